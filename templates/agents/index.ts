@@ -70,7 +70,7 @@ function inlineSourcedFiles(text: string): string {
     );
 }
 
-/** Returns the text of an agent that only loads another agent from the same directory. */
+/** Returns a shell script that makes `targetAgent` available under a second name, by sourcing that agent's file. */
 function createWrapperForAgent(name: string): string {
   return `#!/bin/sh\n#\n# This file is an alias of the agent ocf:kp2pcm:${name}.\n\n. "\${0%/*}/${name}"\n`;
 }
@@ -82,8 +82,8 @@ const earlierAgentNames = {
 } as const;
 
 /**
- * Returns the name of the agent that an alias loads, such as `track` for `track-file`. Both must be installed. Returns
- * undefined if the given agent is not an alias.
+ * Returns the real agent behind an alias, or undefined if the name is not an alias. For example, `track-file` is an
+ * alias of `track`, and works only if `track` is installed too.
  */
 export function findTargetOfAgentAlias(name: AgentName): AgentName | undefined {
   return /^\. "\$\{0%\/\*\}\/([\w-]+)"/m.exec(agentText[name])?.[1] as AgentName | undefined;

@@ -7,7 +7,7 @@ initialize_notify_agent_states() {
   for id in "${planned_ids[@]}"; do
     owner=${active_node[${plan["group $id"]:-none}]:-}
     if [[ ${plan["agent $id"]:-} != ocf:kp2pcm:notify || -z $owner ]]; then continue; fi
-    # In an update of a migrated cluster, initialize only new notify resources. The others have saved their VRRP state.
+    # When migrate.sh updates an existing cluster, skip resources that were there before. They know their VRRP state.
     if [[ $changing == yes && " $earlier_ids " == *" $id "* ]]; then continue; fi
     for node in "${nodes[@]}"; do
       state=BACKUP

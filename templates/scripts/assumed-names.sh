@@ -1,10 +1,10 @@
 # kp2pcm uses a placeholder such as node2 for a node whose name it does not know. This code fills in the real names.
-# The array ASSUMED has an entry for each placeholder, such as `NODE2` or, with a hint, `NODE2 address 192.0.2.2`.
+# ASSUMED lists the variables that hold a placeholder. An entry may also identify the node: `NODE2 address 192.0.2.2`.
 hooks[more_usage]+=' print_help_for_peer_name_option'
 hooks[after_options]+=' replace_assumed_node_names'
 
-# The node names as written in this script, including placeholders such as node2. This string is saved next to the real
-# names, so that a later run can tell whether the saved names belong to a script with the same placeholders.
+# The node names before any placeholder is replaced. A later run of migrate.sh compares this string with its saved copy,
+# to detect whether the script's node names have changed.
 names_as_written="${nodes[*]} ${ASSUMED[*]}"
 
 print_help_for_peer_name_option() {
@@ -24,8 +24,8 @@ replace_assumed_node_names() {
     if [[ $recorded_for == "$names_as_written" ]]; then set_node_names "${recorded[@]}" && return 0; fi
     names=("${recorded[@]}")
   fi
-  # Keep the node names that are written in this script if one of them is this machine's name: the user has probably
-  # edited them. If another name still looks like a placeholder (node2), keep the names only if all of them resolve.
+  # Change nothing if the user seems to have replaced the placeholders by hand, because this machine's name is listed.
+  # A name such as node2 may be a real host name, but then all the listed names must resolve.
   if [[ -z $peers && -n $this_node ]] &&
     { [[ " ${nodes[*]/#"$this_node"/}" != *' node'[0-9]* ]] || getent hosts "${nodes[@]}" >/dev/null; }; then return 0; fi
   if ((${#names[@]} < ${#nodes[@]})) && [[ -z $peers && -t 0 ]]; then
@@ -46,7 +46,7 @@ list_unique_words() { # "WORD..."
 
 # Decides which real node is NODE1, NODE2 and so on. A node is recognised by its IP address or VRRP priority, if known.
 # The other nodes are assigned in order. This machine comes first, because keepalived.conf probably came from it.
-assign_real_names_to_plan_nodes() { # "REAL-NAME..." KNOWN-NAME-OR-EMPTY...
+assign_real_names_to_plan_nodes() { # "ALL-HOST-NAMES" NAME-OF-NODE1 NAME-OF-NODE2... (empty if unknown)
   local entry variable clue found index free=" $1 " names=("${@:2}")
   # shellcheck disable=SC2086 # one word for each name
   set_node_names $1
@@ -68,8 +68,8 @@ assign_real_names_to_plan_nodes() { # "REAL-NAME..." KNOWN-NAME-OR-EMPTY...
   set_node_names "${names[@]}"
 }
 
-# Prints a newline if this node has the given IP address or VRRP priority. The caller sees which node matched, because
-# `on_nodes` puts the node's name in front of each output line.
+# Tests whether this node has the given IP address, or the given priority in its keepalived.conf. If so, it prints an
+# empty line, to which the caller `on_nodes` adds the node's name.
 node_report_if_ip_or_priority_matches() { # "address ADDRESS" or "priority INSTANCE NUMBER"
   if [[ $1 == address* ]]; then
     if [[ -n $(ip -o addr show to "${1#* }") ]]; then echo; fi

@@ -18,13 +18,12 @@ node_start_real_server_checker() { # CHECKER-UNIT
   node_start_lvs_without_failed_servers systemctl start "$1"
 }
 
-# Runs the command that starts Keepalived, and keeps traffic away from failed LVS real servers meanwhile. The previous
-# health checker has removed failed servers from IPVS, but a starting Keepalived adds them all back unchecked. This
-# function therefore gives the weight 0 to each server that reappears.
+# Starts Keepalived without sending traffic to LVS real servers that are known to be down. Such servers are missing from
+# IPVS, and Keepalived adds them back before it has checked them. This function sets their weight to 0.
 node_start_lvs_without_failed_servers() { # START-COMMAND...
   local known new spared='' pid file patience=100
   if [[ ! -e /proc/net/ip_vs ]] || ! known=$(ipvsadm --save -n 2>/dev/null); then patience=0; fi
-  # Warn about real servers that already have the weight 0 (inhibit_on_failure), because Keepalived may not reset it.
+  # Warn about each real server that inhibit_on_failure has set to weight 0. It may keep that weight after it recovers.
   sed -nE 's/^-a .* -r ([^ ]+) .*-w 0( .*)?$/\1/p' <<<"${known:-}" |
     sed 's/$/ has the weight 0. If it keeps that weight after it recovers: ipvsadm --edit-server/'
   "$@" &
@@ -40,7 +39,7 @@ node_start_lvs_without_failed_servers() { # START-COMMAND...
     sed -E 's/^-a/-e/; s/ -w [0-9]+/ -w 0/' <<<"$new" | ipvsadm --restore || true
     spared+=$'\n'$new
   done
-  # After five minutes, restore the weights that were set to 0, in case those real servers are healthy after all.
+  # Start a timer that undoes the weight 0 from the loop above after five minutes, so that no healthy server stays idle.
   if [[ -n $spared ]]; then
     file=$(mktemp /run/kp2pcm.weights.XXXXXX) &&
       { declare -f node_restore_real_server_weights && echo "node_restore_real_server_weights ${spared@Q}"; } >"$file" &&
@@ -89,11 +88,11 @@ stop_real_server_checks() {
   done
 }
 
-# Kills keepalived-checker.service and removes its files, but keeps the LVS virtual servers for the rollback. A
-# Keepalived process clears IPVS when its parent process dies, so all processes get SIGSTOP before they get SIGKILL.
+# Removes keepalived-checker.service during a rollback, without clearing the IPVS table.
 node_remove_real_server_checker() { # CHECKER-UNIT FILE...
   systemctl disable "$1" 2>/dev/null || true
   if systemctl is-active --quiet "$1"; then
+    # Freeze all Keepalived processes before killing them. A child that sees its parent die would clear the IPVS table.
     systemctl kill --signal=SIGSTOP "$1"
     systemctl kill --signal=SIGKILL "$1"
   fi

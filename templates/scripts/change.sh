@@ -39,8 +39,8 @@ preview_plan_update() {
     if [[ " ${nodes[*]} " == *" $node "* ]]; then continue; fi
     if [[ -d $WORK_DIR/backup/$node ]] || grep -qsx "$node" "$WORK_DIR/added-nodes"; then leaving_nodes+="$node "; fi
   done
-  # Apply the new plan to a copy of the pre-migration CIB (before.xml). The installed plan started from the same CIB, so
-  # the two results differ only where the plans differ.
+  # Build the new configuration on a copy of the CIB from before the migration. The installed configuration was built on
+  # the same CIB, so comparing the two shows only what the user has changed.
   cp "$WORK_DIR/new.xml" "$NEW_CIB"
   CIB_file=$NEW_CIB cibadmin --replace --scope configuration --xml-file "$WORK_DIR/before.xml"
   inspect_existing_cluster "$WORK_DIR/before.xml" "$leaving_nodes"
@@ -77,14 +77,14 @@ extract_pcs_commands_from_script() { # SCRIPT
   sed -n '/^plan() {$/,/^}$/p' "$1"
 }
 
-# Writes the updated configuration as two CIB files. first.xml puts new and changed resources last in their group, so
-# that starting them restarts no other member. Once they are running, next.xml moves them to their final position.
+# Writes the updated configuration as two CIB files, which are applied in turn. In first.xml, new and changed resources
+# come last in their group, so that their start restarts nothing else. next.xml has the final order.
 merge_plan_into_live_cib() {
   local kind text group address id node file
   local -A place=()
   collect_node_facts
   cibadmin --query >"$scratch/live.xml"
-  # Merge the new plan into the live CIB. The last argument matches the CIB files that earlier runs have saved.
+  # Merge the new configuration into the live CIB. The files [np]*.xml hold the configurations of earlier runs.
   merge_plans "$scratch"/{live,first,next,planned}.xml "$WORK_DIR"/[np]*.xml >"$scratch/merge-output"
   while read -r kind text; do
     case $kind in
@@ -96,10 +96,10 @@ merge_plan_into_live_cib() {
         read -r group address <<<"$text"
         id=${plan["resource $address $this_node"]:-none}
         node=${holders[$id]:-}
-        # If an interrupted run has left the VIP on two nodes, choose the node on which Pacemaker runs it.
+        # If an interrupted run has left the VIP on two nodes, treat the node that Pacemaker reports as the active node.
         if [[ $node == *' '* ]]; then node=${pacemaker["runs ${id%%/*}"]:-${node%% *}}; fi
         if [[ -z $node || ${place[$group]:-} == "$node" ]]; then continue; fi
-        # If the update merges resource groups that run on different nodes, choose the merged group's preferred node.
+        # If the update merges groups that run on different nodes, place the merged group on the node that it prefers.
         if [[ -z ${place[$group]:-} || -z ${plan["stays $group"]:-} && $node == "$(find_preferred_node "$group")" ]]; then
           place[$group]=$node
           set_active_node "$group" "$node"
@@ -194,12 +194,12 @@ update_cluster_to_new_plan() {
   copy_state_files_to_nodes
 }
 
-# Applies the first or the second stage of a configuration update to the live CIB as a patch. Tries up to five times.
-apply_cib_patch() { # first|next
+# Patches the live CIB so that it matches the given CIB file, first.xml or next.xml. Tries up to five times.
+apply_cib_patch() { # TARGET-CIB-FILE-WITHOUT-EXTENSION
   local updates
   for _ in {1..5}; do
     merge_plan_into_live_cib
-    # Read the CIB's current num_updates counter for the patch, because Pacemaker 3.0.2 rejects an outdated counter.
+    # Put the CIB's latest version number (num_updates) into the patch, because Pacemaker 3.0.2 rejects an older one.
     updates=$(cibadmin --query | sed -nE '/^<cib /s/.* num_updates="([0-9]+)".*/\1/p')
     crm_diff --original "$scratch/live.xml" --new "$scratch/$1.xml" |
       sed -E "/<source /s/ num_updates=\"[^\"]*/ num_updates=\"$updates/

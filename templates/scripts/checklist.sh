@@ -74,7 +74,7 @@ check_resource_groups() {
   done
 }
 
-get_health_check_result_on_node() { # ATTRIBUTE-OR-SERVICE NODE
+get_health_check_result_on_node() { # HEALTH-CHECK-ID NODE
   local value=${pacemaker["attribute $2 $1"]:-}
   if [[ " ${pacemaker["runs $1"]:-} " == *" $2 "* ]]; then value=runs; fi
   case $value in
@@ -86,8 +86,8 @@ get_health_check_result_on_node() { # ATTRIBUTE-OR-SERVICE NODE
   esac
 }
 
-# Reports the result of each health check on each node. A check that passes on no node is reported as a problem. A check
-# that the VIPs cannot run without must pass on at least two nodes, because otherwise no failover is possible.
+# Reports the result of each health check on each node. Every check must pass on at least one node. If the VIPs depend
+# on a check, it must pass on at least two nodes, so that a failover is possible.
 report_track_check_results() {
   local item name node state able places patience=${patience:-10}
   for item in ${plan[watched]}; do
@@ -98,7 +98,7 @@ report_track_check_results() {
       if [[ -n ${plan["avoids $name-clone $node"]:-} ]]; then continue; fi
       places+="$node "
       state=$(get_health_check_result_on_node "$item" "$node")
-      # An agent that has just started needs a moment for its first result.
+      # Wait for the health check's first result, because the check may have only just started.
       while [[ $state == 'not known' ]] && ((patience-- > 0)); do
         sleep 1
         read_cluster_status "$this_node"
@@ -126,8 +126,8 @@ check_cluster() {
   run_check_and_print_ok_or_failure "all nodes are online: ${nodes[*]}" "not all of ${nodes[*]} are online" are_all_nodes_online
   for node in "${nodes[@]}"; do
     state=${pacemaker["node $node"]:-}
-    # Report nodes in standby or maintenance. Suggest no command to end maintenance, because Pacemaker would then act on
-    # any failing health check and could stop a VIP.
+    # Report nodes in standby or maintenance. The maintenance message deliberately suggests no command: ending
+    # maintenance while a health check fails could stop a VIP.
     case $state in
       standby) report_failed_check "$node is on standby, so nothing can move there (pcs node unstandby $node)" ;;
       maintenance) report_failed_check "$node is in maintenance mode, so nothing can move to it or away from it" ;;

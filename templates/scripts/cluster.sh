@@ -1,7 +1,7 @@
-# Describes the Pacemaker cluster that the nodes already have. `text` is an explanation for the user.
-# - `state`: `none`, `there` (all nodes are members), `partial` (some are) or `foreign` (they are in several clusters).
-# - `inside`: the nodes that are members. `missing`: the nodes that are not.
-# - `spare`: the nodes with a leftover cluster that has no resources and may be destroyed.
+# Describes the Pacemaker cluster that already exists on the nodes. The keys are:
+# - state: whether the cluster has all nodes (`there`), some (`partial`) or `none`. `foreign` means several clusters.
+# - inside, missing: the nodes that are members, and the nodes that are not. text: an explanation for the user.
+# - spare: the nodes on which an empty, leftover cluster may be destroyed.
 declare -A cluster=([state]='' [text]='' [inside]='' [missing]='' [spare]='')
 password=
 auth_command=() setup_command=()
@@ -53,7 +53,7 @@ detect_existing_cluster() {
   fi
 }
 
-# True if the nodes agree on the cluster's name and members, and every member still has its corosync.conf.
+# True if all members report the same cluster name and member list, and no listed member lacks a corosync.conf.
 are_nodes_in_same_cluster() { # NAME
   local node inside=${facts["${cluster[inside]%% *} member"]}
   for node in ${cluster[inside]}; do
@@ -94,7 +94,7 @@ authenticate_nodes() { # ON-NODE COMMAND...
 destroy_unused_clusters() {
   if [[ -z ${cluster[spare]} ]]; then return 0; fi
   say "${cluster[spare]% }: removing a cluster without resources, left by Debian's packages or by an interrupted run."
-  # Kill Corosync and Pacemaker, because a clean stop can take 20 s. Without corosync.conf, they cannot restart.
+  # Kill the cluster, because a clean stop can take 20 s. Delete corosync.conf first, so that the cluster stays down.
   run on_nodes "${cluster[spare]}" bash -c 'rm -f /etc/corosync/corosync.conf; pcs cluster kill; pcs cluster destroy'
 }
 
@@ -135,7 +135,7 @@ create_cluster() {
   write_state_file making-cluster "$CLUSTER_NAME $TOKEN 0"
   if ! run "${setup_command[@]::4}" "${words[@]}"; then
     detect_existing_cluster
-    # If pcs created no cluster, delete the state file `making-cluster`, which marks a cluster as created by migrate.sh.
+    # The state file written above claims that migrate.sh has created a cluster. Delete it if pcs has created none.
     if [[ -z ${cluster[inside]}${cluster[spare]} ]]; then remove_state_files making-cluster; fi
     # On busy machines, pcs can time out although the cluster has been created.
     if [[ ${cluster[state]} != there ]]; then die "pcs failed to create the cluster. See above."; fi
@@ -144,8 +144,8 @@ create_cluster() {
   run pcs cluster start --all
 }
 
-# Sets dc-deadtime to 1 s, because Pacemaker otherwise waits 20 s before it elects the first DC. The setting is removed
-# after that election, because it could get a slow node fenced.
+# Speeds up the first election of Pacemaker's Designated Controller (DC), by lowering dc-deadtime from 20 s to 1 s.
+# Such a short time could get a slow node fenced, so migrate.sh restores the default after the election.
 node_shorten_first_dc_election() {
   local cib=/var/lib/pacemaker/cib/cib.xml
   if [[ -e $cib ]]; then return 0; fi
@@ -191,7 +191,7 @@ run_cluster_step() {
     marks=${facts["$this_node marks"]:-}
     write_state_file made-cluster "${marks##* }"
   fi
-  # Delete the state file `making-cluster`, so that migrate.sh never mistakes somebody else's cluster for its own.
+  # Delete the "creating a cluster" marker. Left behind, it could make a later cluster look like migrate.sh's work.
   remove_state_files making-cluster
   # Start the cluster if an earlier run created it and it is not running, as is the case after a rollback.
   if is_cluster_created_by_migration && ! on_nodes "${nodes[*]}" systemctl is-active --quiet pacemaker.service; then
@@ -254,7 +254,7 @@ update_corosync_settings() {
 
 # Edits corosync.conf: replaces node names with IP addresses, and writes the knet ping timers for each link. The timers
 # go into the link's `interface` section, which is added if pcs has not written one.
-node_write_corosync_link_settings() { # "NODE=ADDRESS..." NAME=VALUE...
+node_write_corosync_link_settings() { # "NODE=IP-ADDRESS..." TIMER=VALUE...
   local file=/etc/corosync/corosync.conf new=$1 lines
   shift
   lines=$(printf '        knet_%s\n' "${@/=/: }")

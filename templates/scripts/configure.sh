@@ -2,7 +2,7 @@
 NEW_CIB=$WORK_DIR/new.xml
 # The queue of commands that will edit a copy of the CIB. Each is stored as its number of words, followed by the words.
 queued=()
-# Protects existing cluster properties. `no`: set all planned properties. `yes`: set only unset ones. `all`: set none.
+# Which cluster properties migrate.sh must not change: `all`, those that already have a value (`yes`), or none (`no`).
 keeps_properties=no
 # Lists the cluster's nodes that are not in the plan, each followed by a space.
 other_nodes=
@@ -45,7 +45,7 @@ run_commands_sequentially() { # NUMBER-OF-WORDS PROGRAM WORD...
 # Runs the queued pcs commands. Harmless warnings, such as those about deprecated rule syntax, are hidden.
 run_queued_commands() {
   if [[ $dry_run == yes && $changing == no ]]; then return 0; fi
-  # Use run_commands if this script has it, to avoid starting pcs once per command. kp2pcm adds it only for long plans.
+  # Prefer run_commands, which starts pcs only once. kp2pcm includes that function only if there are many commands.
   if declare -F run_commands >/dev/null; then
     printf '%s\0' "${queued[@]}" | run_commands "$(type -P pcs)"
   else
@@ -54,7 +54,7 @@ run_queued_commands() {
     { grep -vE 'node existence|^Warning: Agent|multiple arguments' || true; } | { tee -a "$log_file" || true; }
 }
 
-# Adds `pcs property set` to the commands that will edit the CIB copy. Omits properties that must keep their value.
+# Queues a `pcs property set` command. In an existing cluster, it may omit properties to keep their current values.
 set_cluster_properties() { # NAME=VALUE...
   local planned names name value version kept force=() set=()
   if [[ $1 == --force ]]; then force=("$1") && shift; fi
@@ -67,7 +67,7 @@ set_cluster_properties() { # NAME=VALUE...
       if printf '%s\n' 3.0.2 "$version" | sort -VC; then planned=fencing-enabled=${planned#*=}; fi
     fi
     kept=
-    # Keep a property that the administrator has set. But always turn fencing on if planned, because it protects data.
+    # Keep a value that the administrator has set. The exception is turning fencing on, because fencing protects data.
     if [[ $keeps_properties == yes && $planned != *-enabled=true ]]; then
       for name in $names; do
         value=$(read_cluster_property "$name")
@@ -83,12 +83,12 @@ set_cluster_properties() { # NAME=VALUE...
   if ((${#set[@]} > 0)); then queue_cib_command pcs -f "$NEW_CIB" property set "${force[@]}" "${set[@]}"; fi
 }
 
-# Runs a command that edits a CIB file. A dry run of a first migration only prints the command.
+# Runs a command that edits a CIB file. A dry run only prints it, unless the dry run previews a cluster update.
 edit_cib_file() { if [[ $changing == yes ]]; then "$@"; else run "$@"; fi; } # COMMAND...
 
 # Sets check_link_status=false on the IPaddr2 resources in a CIB file. Otherwise newer releases of IPaddr2 would fail a
 # VIP whose link is down. Only the link checks that kp2pcm has configured may move a VIP.
-disable_link_status_check() { # FILE
+disable_link_status_check() { # CIB-FILE
   local agent=${OCF_ROOT:-/usr/lib/ocf}/resource.d/heartbeat/IPaddr2 ids
   local begin='<instance_attributes ' pair='<nvpair id="\1-check_link_status" name="check_link_status" value="false"\/>'
   if ((${#resources[@]} == 0)) || ! grep -q check_link_status "$agent" 2>/dev/null; then return 0; fi
@@ -147,7 +147,7 @@ inspect_existing_cluster() { # FILE ["LEAVING-NODE... "]
     fi
   done
   if [[ $changing == yes ]]; then
-    # Leave the cluster properties alone in this update, unless the migration from Keepalived has added one of them.
+    # When updating a migrated cluster, set the planned properties only if the migration has added any of them earlier.
     keeps_properties=all
     for key in ${plan[properties]}; do
       if grep -q " name=\"$key\"" "$WORK_DIR/new.xml" && ! grep -q " name=\"$key\"" "$1"; then keeps_properties=; fi

@@ -1,9 +1,9 @@
-# Earlier kp2pcm releases ran health checks in the daemon watch.py. This code hands them over to the agent `track`.
+# After a kp2pcm upgrade, this code stops the health checks that still run in watch.py, the old release's daemon.
 #
 # Do not remove the text "/watch.py" from this file. After a kp2pcm upgrade, the old daemon watch.py keeps running its
 # health checks only while it finds that text in the installed `track` agent, which includes this file.
 
-is_checked_by_legacy_daemon() { # RESOURCE
+is_checked_by_legacy_daemon() { # TRACK-RESOURCE-ID
   [ -s "$watcher_folder/track/$1" ]
 }
 

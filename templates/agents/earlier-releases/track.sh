@@ -1,7 +1,7 @@
-# In clusters created by earlier kp2pcm releases, Pacemaker monitors a track resource only every 30 seconds. A health
-# check must run more often than that, so this code repeats the check in a background process.
+# This code keeps the agent `track` compatible with clusters that an earlier kp2pcm release has configured. Those
+# clusters call the agent only every 30 seconds, so a background loop must run the health check more often.
 
-# The seconds between two runs of the check. It is set only in clusters that an earlier kp2pcm release has created.
+# The seconds between two health checks in the background loop. Empty if the cluster needs no such loop.
 repeat_interval=
 if [ "$kind" = command ]; then
   repeat_interval=${OCF_RESKEY_interval:-}
@@ -29,7 +29,7 @@ run_check_in_loop() {
 
 # If ACTION is `repeat` or `watch`, runs it and exits. For any other action, returns without doing anything.
 # `repeat` runs the health check in a loop. `watch` starts kp2pcm's watcher daemon, for older VIP agents that call it.
-run_non_ocf_action_if_requested() { # ACTION
+run_non_ocf_action_if_requested() { # ACTION (only `repeat` and `watch` are handled here)
   case $1 in
     repeat) run_check_in_loop ;;
     watch) ensure_watcher_is_running ;;

@@ -26,12 +26,12 @@ require_numeric_parameters() { # NUMBER...
 # hosts accept only one of the two.
 announcer=$(cat parts/announce.py)
 
-# Announces each VIP COUNT times in the background, by gratuitous ARP or neighbour advertisement. If `$awaited` names a
-# route or rule resource, the announcements wait for it to start, so that replies to clients can be routed.
+# Announces each VIP COUNT times in the background, by gratuitous ARP or neighbour advertisement.
 announce_addresses() { # COUNT ADDRESS/LENGTH%INTERFACE...
-  # Return early if there is nothing to send, so that announcements that are still running are not interrupted.
+  # Do not start an announcer process with nothing to send, because a new process makes the running one exit.
   if [ "$1" -eq 0 ] || [ "$#" -eq 1 ]; then return 0; fi
   mkdir -p "$state_folder"
+  # `$awaited` may name a resource that adds a route. The announcer waits for it, so that replies can reach clients.
   "$python" -IS -c "$announcer" "$pid_file" "${awaited:-}" "$arp_interval" "$@" </dev/null >/dev/null 2>&1 9>&- || :
 }
 

@@ -1,7 +1,6 @@
 # This file implements the four kinds of health check of the track agent: script, interface, file and process.
 
-# Runs a track script once, and sets the check's result according to Keepalived's rise and fall counts. The variable
-# `memory` holds the result (0 or 1) from the last time that the script file was present.
+# Runs a track script once, and sets the check's result according to Keepalived's rise and fall counts.
 run_track_command_check() {
   run_file=$state_file.run
   status=137 problem=
@@ -53,12 +52,12 @@ apply_rise_and_fall() { # 0|1 REASON
   set_check_result "$memory" "$2"
 }
 
-# Checks whether a tracked interface is up. After an outage, the check passes only when the interface has been up for
-# two seconds. Corosync needs that time to find the other nodes again. A node that sees no peers would take the VIPs.
+# Checks whether a tracked interface is up and has a link.
 run_track_interface_check() {
   read -r flags <"/sys/class/net/$interface/flags" || flags=0
   read -r operstate <"/sys/class/net/$interface/operstate" || operstate=
-  # Report "up" only after two stable seconds. Each reported change makes Pacemaker recalculate and delays its actions.
+  # Report "up" only after two stable seconds, so that Corosync can find the other nodes first. A node that sees no
+  # other nodes would take the VIPs. The delay also spares Pacemaker a recalculation for every flap of the link.
   case $((flags & 1)):$operstate in
     1:up | 1:unknown) set_check_result_after_delay 2 0 "$interface has a link" ;;
     *) set_check_result 1 "$interface has no link" ;;
@@ -69,7 +68,7 @@ run_track_file_check() {
   call_with_split_arguments read_tracked_file "$file"
 }
 
-# Reads the number in a track_file. The variable `memory` keeps the last valid number between checks.
+# Reads the number in a track_file and converts it to a score. If the number is too large, the previous one is used.
 read_tracked_file() { # PATH
   cd / || return
   # Ignore the tracked file if its directory is missing and the file has never been read, as Keepalived does.
@@ -80,8 +79,8 @@ read_tracked_file() { # PATH
   number=0
   if [ -f "$1" ]; then
     number=$(parse_track_file_number <"$1") || number=0
-    # A command such as `check >file` empties the tracked file long before it writes the number. An empty file is
-    # therefore ignored while it is being written. Keepalived also reads the file only after the writer has closed it.
+    # Keep the previous result if the track_file is empty only because a program is still writing it, as Keepalived
+    # does. For example, with `slow_command >file` the file is empty until the command prints its output.
     if [ "$number" = empty ] && [ "${memory#-}" ] && [ "$memory" != 0 ] && { is_file_open_for_writing "$1" || [ -s "$1" ]; }; then
       return
     fi
@@ -124,8 +123,8 @@ convert_track_file_value_to_score() { # NUMBER
 write_track_file_initial_value() { # FILE
   cd / || return
   if [ -z "$init" ] || { [ -e "$1" ] && [ "$overwrite" = false ]; }; then return; fi
-  # Do not write the init_file value into a track_file that was written since the boot. Such a file holds a current
-  # value, which must not be reset when this resource starts at the cutover or after a configuration change.
+  # Skip init_file if the track_file has been modified since the boot. The file then holds a current value, which a
+  # start or restart of this resource must not overwrite.
   if [ -f "$1" ] && ! is_older_than_boot "$1"; then return; fi
   if [ -e "$1" ] && [ ! -f "$1" ]; then
     log_to_pacemaker "the initial value is not written, because this is not a regular file: $1"
@@ -134,21 +133,20 @@ write_track_file_initial_value() { # FILE
   fi
 }
 
-# True if FILE was last written before the system booted. The kernel's boot time (btime) shifts when the clock is set.
-# So FILE must also be older than /run/systemd/inaccessible, which is created at boot and keeps its timestamp.
+# True if FILE was last modified before the system booted.
 is_older_than_boot() { # FILE
   written_at=$(stat -L -c %Y -- "$1") || return 1
+  # Compare with two boot times. The kernel's btime shifts when the clock is set, but a file created at boot does not.
   for booted_at in $(sed -n 's/^btime //p' /proc/stat) $(stat -c %Y /run/systemd/inaccessible 2>/dev/null); do
     if [ "$written_at" -ge "$booted_at" ]; then return 1; fi
   done
 }
 
-# Checks whether the required number of processes is running, like vrrp_track_process. The variable `memory` holds the
-# number of processes that the previous check found.
+# Checks whether the required number of processes is running, like vrrp_track_process.
 run_track_process_check() {
   count=$(call_with_split_arguments count_processes "$process") || return 0
   quorum=${OCF_RESKEY_quorum:-1} delay=${OCF_RESKEY_fork_delay:-0}
-  # Skip fork_delay in the first check. Like Keepalived, also skip it if no process was running and one is enough.
+  # Ignore fork_delay in the first check. Like Keepalived, also ignore it if the previous count was 0 and quorum <= 1.
   if [ "$memory" = - ] || { [ "$memory" -eq 0 ] && [ "$quorum" -le 1 ]; }; then
     delay=0
   elif [ "$count" -lt "$memory" ]; then

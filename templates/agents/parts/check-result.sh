@@ -2,7 +2,7 @@
 #
 # Between two runs, a health check keeps its state in a one-line file with these fields (- means empty):
 #   value        the check's current result, which is published as a node attribute
-#   memory       data from the previous run; its meaning depends on the kind of check
+#   memory       the previous script result (0 or 1), track_file number or process count, depending on the check
 #   streak       how many runs in a row gave the opposite result; it is compared with rise or fall
 #   deadline     when a new result takes effect, if a setting such as fork_delay postpones it
 #   reported     the result that was last sent to Pacemaker
@@ -28,8 +28,8 @@ is_descriptor_of_file() { # DESCRIPTOR FILE
 # the result, because Pacemaker cannot start a failover while an action of this agent is still running.
 run_check() { # SECONDS-TO-WAIT [resend, to send even an unchanged result to Pacemaker]
   exec 9>>"$state_file.lock"
-  # Lock this health check, so that it never runs twice at once. If the previous run still holds the lock, skip this
-  # run. Only a check of an interface waits for the lock, because a skipped run could miss a link change.
+  # Take a lock, so that this health check never runs twice at once. If the lock is busy, an interface check waits, so
+  # that it misses no link change. All other kinds of check skip this run.
   if [ "$kind" = interface ]; then flock -w 10 9; else flock -n 9; fi || return 0
   run_in_background run_check_and_save_result "${2:-}"
   # Wait for the background check to finish by taking its lock, which is released when the check exits.
@@ -38,11 +38,11 @@ run_check() { # SECONDS-TO-WAIT [resend, to send even an unchanged result to Pac
   exec 9>&-
 }
 
-run_check_and_save_result() { # [resend]
+run_check_and_save_result() { # [resend, to send even an unchanged result to Pacemaker]
   value=- memory=- streak=0 deadline=- reported=- attrd=- verified_at=0
   if [ -s "$state_file.result" ]; then read -r value memory streak deadline reported attrd verified_at <"$state_file.result"; fi
   if [ "$1" = resend ] || ! is_attrd_process_unchanged; then reported=-; fi
-  # If Pacemaker has lost the previous result, send it again now, because the track script may run for a long time.
+  # If Pacemaker has lost the previous result, resend it now. A slow track script would leave Pacemaker without one.
   if [ "$kind" = command ]; then send_result_to_pacemaker; fi
   "run_track_${kind}_check"
   # Discard the result if the resource was stopped or restarted during the check. Both actions delete the lock file.

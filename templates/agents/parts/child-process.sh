@@ -39,7 +39,7 @@ print_option_to_reset_signals() {
 
 # This shell code starts a track or notify script, or reports why the script cannot be started. It writes its process
 # group ID to file descriptor 3, so that the agent can kill the script after a timeout.
-# A script without a `#!` line is refused, as in Keepalived, unless the installed Keepalived was built with libmagic.
+# Like Keepalived, it runs a script that lacks a `#!` line only if the Keepalived binary uses the library libmagic.
 # shellcheck disable=SC2016 # the inner shell expands it
 launcher='
 report_unrunnable_script() {

@@ -23,7 +23,7 @@ read_service_state() { # RESOURCE
 
 # True if the condition of a location rule, such as `my_check eq 1`, holds on this node. Sets `attribute_value`.
 is_rule_condition_true() { # ATTRIBUTE OPERATION VALUE
-  # For the operation `service`, check whether the resource $1 is in the state $3 (started or stopped) on this node.
+  # Handle a condition such as `haproxy service stopped`, which tests a resource's state instead of a node attribute.
   if [ "$2" = service ]; then
     [ "$(read_service_state "$1")" = "$3" ]
     return

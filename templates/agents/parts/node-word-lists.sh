@@ -1,12 +1,12 @@
 # This part handles parameters whose list of words differs between nodes. In `eth0 @lb2 eth1`, the node lb2 gets eth1
 # and all other nodes get eth0. A word that really begins with @ is written with @@.
 
-call_with_values_for_this_node() { # FUNCTION WORDS
+call_with_values_for_this_node() { # FUNCTION "DEFAULT-ARGUMENT... [@NODE ARGUMENT...]..."
   node=${node:-$(get_node_name)}
   call_with_split_arguments call_without_arguments_for_other_nodes "$1 $2"
 }
 
-call_without_arguments_for_other_nodes() { # FUNCTION WORD ...
+call_without_arguments_for_other_nodes() { # FUNCTION DEFAULT-ARGUMENT... [@NODE ARGUMENT...]...
   callee=$1
   shift
   section=

@@ -131,7 +131,7 @@ reject_configuration() { # REASON
 }
 
 # Exits because a parameter that is set per node has no value for this node. Other nodes can still run the resource.
-reject_missing_node_parameter() { # PARAMETER
+reject_missing_node_parameter() { # NAME-OF-PER-NODE-PARAMETER
   case $action in
     start | migrate_from) exit_with_validation_error "$OCF_ERR_INSTALLED" "the parameter $1 has no value for this node" ;;
     *) reject_configuration "the parameter $1 has no value for this node" ;;
@@ -187,7 +187,7 @@ is_started() {
   [ -f "$state_file" ]
 }
 
-# An agent overrides this function to do extra work in each recurring monitor. Pacemaker's probes do not call it.
+# Each recurring monitor action calls this hook after it has found the resource running. An agent may override it.
 monitor() { :; }
 
 # An agent overrides this function to apply changed parameters without a restart. Pacemaker calls it only if the

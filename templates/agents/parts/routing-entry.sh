@@ -7,9 +7,9 @@
 # The agent lists the routes or rules before and after it adds one, and saves the difference in its state file. That
 # text identifies the route or rule later, so the agent never removes one that another program has added.
 #
-# The state file contains the word `absent` if the route or rule was not added. Monitors then report no failure.
-# This happens if the parameter `nodes` does not list this node, or if the kernel has rejected the route or rule.
-# A rejection fails only the start action, and `on-fail=ignore` lets the rest of the group run, as in Keepalived.
+# A route or rule is skipped if the parameter `nodes` excludes this node, or if the kernel rejects it. The state file
+# then contains `absent`, and the monitor action reports success.
+# After a rejection the start action fails, but `on-fail=ignore` lets the rest of the group run, as in Keepalived.
 
 family=${OCF_RESKEY_family:-ipv4}
 nodes=${OCF_RESKEY_nodes:-}
@@ -50,7 +50,7 @@ is_this_node_in_nodes_parameter() {
   return 1
 }
 
-is_route_or_rule_started() { # WORD ...
+is_route_or_rule_started() { # IP-ARGUMENT ...
   [ -f "$state_file" ] || return 1
   # Do not report a failure for a route with an expiry time, because that route is meant to disappear.
   case " $* " in *' expires '*) return 0 ;; esac
@@ -85,10 +85,10 @@ can_adopt_existing_route_or_rule() { # WORD ...
   case $problem in *'File exists'*) ;; *) return 1 ;; esac
   added=$(list_routes_or_rules "$@")
   case $added in '' | *"$NEWLINE"*) return 1 ;; esac
-  # The error "File exists" can also come from a different route to the same destination. So do not reuse the existing
-  # route after `ip route add`. In other cases, reuse an IPv6 route only if its `proto` field names Keepalived.
   case ${placement:-}:$family:$added in
+    # Do not take over a route after `ip route add`, where "File exists" can mean a different route to the destination.
     add:*) return 1 ;;
+    # Take over an existing IPv6 route only if Keepalived has added it. Protocol number 18 stands for Keepalived.
     *:ipv6:*' proto 18'* | *:ipv6:*' proto keepalived'*) ;;
     [!:]*:ipv6:*) return 1 ;;
   esac
@@ -110,7 +110,7 @@ remove_route_or_rule() { # WORD ...
 
 start() { call_with_split_arguments add_route_or_rule "$ip_arguments"; }
 
-# Adds the route or rule on the new node. Errors are ignored, because Pacemaker would otherwise abort the group's move.
+# Adds the route or rule when the VIPs move to this node. Ignores errors, because Pacemaker would abort the move.
 migrate_from() { (start) || :; }
 
 stop() {

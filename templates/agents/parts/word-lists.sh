@@ -5,7 +5,7 @@
 NEWLINE='
 '
 
-call_with_split_arguments() { # FUNCTION WORDS
+call_with_split_arguments() { # FUNCTION STRING-OF-QUOTED-ARGUMENTS
   callee=$1
   set -f
   eval "set -- $2"
