@@ -1,5 +1,5 @@
-# This systemd drop-in restarts Corosync after a crash, which Debian does not do by default. Without fencing, the VIPs
-# would otherwise stay active on two nodes (split brain). rollback.sh removes the drop-in.
+# If Corosync crashes in a cluster without fencing, that node keeps its VIPs and another node starts them too. Debian
+# does not restart Corosync by default, so this systemd drop-in does. rollback.sh removes the drop-in.
 COROSYNC_DROP_IN=/etc/systemd/system/corosync.service.d/kp2pcm.conf
 hooks[cluster_ready]+=' enable_corosync_auto_restart'
 hooks[at_end]+=' disable_corosync_auto_restart'

@@ -41,7 +41,7 @@ run_backup_step() {
     # Merge in the old backup's list of enabled units, so that a rollback re-enables units that an earlier run disabled.
     cat "$directory/$node/services" >>"$directory.new/$node/services" 2>/dev/null || true
   done
-  # If a rollback left a node out (--without), reuse its old backup. That node still has the migrated configuration.
+  # Keep the old backup of a node that `rollback.sh --without NODE` skipped. A new one would show the migrated state.
   left=$(cat "$WORK_DIR/left-out" 2>/dev/null || true)
   for node in $left; do
     if [[ -d $directory/$node ]]; then rm -rf "$directory.new/$node" && mv "$directory/$node" "$directory.new"; fi

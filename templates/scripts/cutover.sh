@@ -47,9 +47,9 @@ hand_vips_to_pacemaker() { # "NODE-WITH-KEEPALIVED..."
     write_state_file cutover-begun
     copy_state_files_to_nodes
   fi
-  # Add the location constraints now, because that is slow. Keepalived still runs and can handle a failure meanwhile.
+  # Add the location constraints before stopping Keepalived, so that failover still works during this slow step.
   pin_resource_groups_to_active_node "${moving_groups[@]}"
-  # Make Pacemaker forget that the VIPs are up. It then runs their start action once maintenance mode ends.
+  # Clear the VIPs' history, so that Pacemaker runs their start action. It records the parameters needed to stop them.
   for group in "${moving_groups[@]}"; do run crm_resource --refresh --resource "$group"; done
   wait_until_idle
   if [[ -n $1 ]]; then
@@ -71,15 +71,15 @@ hand_vips_to_pacemaker() { # "NODE-WITH-KEEPALIVED..."
   run_functions "${hooks[when_managed]}"
 }
 
-# Adds location constraints that keep each resource group on its active node. They also disable probes, so Pacemaker
-# does not notice that a VIP is already up, and runs its start action. That is harmless, and it is needed: Pacemaker
-# records a VIP's parameters at the start, and uses them later to stop the VIP.
+# Adds temporary location constraints that keep each resource group on its active node.
 pin_resource_groups_to_active_node() { # GROUP...
   local group id owner constraints=
   for group in "$@"; do
     owner=${active_node[$group]:-}
     if [[ -z $owner ]]; then continue; fi
     id=kp-cutover-$group
+    # Turn probes off (resource-discovery), so that Pacemaker runs the start action even for a VIP that is already up.
+    # During that harmless start, Pacemaker records the VIP's parameters, which it needs later to stop the VIP.
     constraints+="<rsc_location id='$id' rsc='$group' node='$owner' score='INFINITY' resource-discovery='never'/>
       <rsc_location id='$id-others' rsc='$group' resource-discovery='never'><rule id='$id-rule' score='0'>
       <expression id='$id-node' attribute='#uname' operation='ne' value='$owner'/></rule></rsc_location>"
@@ -133,8 +133,7 @@ check_predicted_moves() { # ERROR-MESSAGE...
   if [[ ${option["accept-moves"]:-} != yes ]]; then die "$*"; fi
 }
 
-# Suspends all of Keepalived's processes with SIGSTOP, so that none can remove the VIPs. Kills them once Keepalived is
-# suspended on every node. If that is not confirmed within 3 s, Keepalived is resumed instead.
+# Kills Keepalived on this node. It first suspends all of Keepalived's processes, so that none can remove the VIPs.
 node_suspend_and_kill_keepalived() { # UNIT EXPECTED-VIP-LOCATIONS VIP...
   local there state=asleep
   # Ignore SIGPIPE, so that this function survives a broken ssh connection and can still resume Keepalived.
@@ -144,6 +143,7 @@ node_suspend_and_kill_keepalived() { # UNIT EXPECTED-VIP-LOCATIONS VIP...
   node_signal_unit SIGSTOP "$1"
   there=$(node_find_addresses "${@:3}" | sed "s/^/$this_node address-of /")
   if [[ $there != "$(grep "^$this_node address-of " <<<"$2")" ]]; then state=moved; fi
+  # Wait up to 3 s for word that Keepalived is suspended on all nodes. Without it, resume Keepalived and fail.
   if ! { echo "$state" && read -r -t 3 _; }; then
     node_signal_unit SIGCONT "$1"
     return 1
@@ -172,15 +172,15 @@ mask_keepalived() {
   run on_nodes "${nodes[*]}" systemctl mask "$KEEPALIVED_UNIT" || true
 }
 
-# Removes leftover copies of each VIP, that is, copies on a node or interface where Pacemaker does not run the VIP.
-# With `in-place`, only the node that runs the VIP is cleaned up.
+# Deletes each VIP from the nodes and interfaces where it is still up although Pacemaker does not run it there.
+# The argument `in-place` limits the cleanup to the other interfaces of the VIP's active node.
 remove_leftover_vips() { # [in-place]
   local resource node place left runs
   collect_node_facts
   read_cluster_status "$this_node"
   for resource in "${resources[@]}" "${former_vips[@]}"; do
     runs=${pacemaker["runs ${resource%%/*}"]:-${active_node[${plan["group $resource"]:-none}]:-}}
-    # If a VIP of the plan has no active node, remove none of its copies. One of them may still be serving clients.
+    # Skip a planned VIP that Pacemaker runs nowhere. The address may still be up on some node and serve clients.
     if [[ -z $runs && -n ${plan["group $resource"]:-} ]]; then continue; fi
     for node in ${holders[$resource]:-}; do
       if runs_keepalived "$node"; then continue; fi
@@ -192,7 +192,7 @@ remove_leftover_vips() { # [in-place]
         continue
       fi
       for place in $left; do
-        # Remove the address only if a kp2pcm plan has put it on this node and interface.
+        # Do not delete an IP address that kp2pcm never configured on this node and interface.
         if [[ -z ${plan["noted $node ${parameter_of["$resource ip"]} $place"]:-} ]]; then continue; fi
         run on_node "$node" node_remove_address "${parameter_of["$resource ip"]}" "$place"
       done

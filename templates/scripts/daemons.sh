@@ -18,20 +18,20 @@ node_list_keepalived_descendants() { # UNIT
       if [[ $state == Z* || /proc/$pid/exe -ef /proc/${main#*=}/exe ]]; then continue; fi
       if [[ -p $(tail -z -n 1 "/proc/$pid/cmdline" 2>/dev/null | tr -d '\0') ]]; then continue; fi
       kind=daemon
-      # Label the process `script` if it is Keepalived's child and leads a process group, but has no session of its own.
+      # Recognise a script: Keepalived starts it in a new process group. A daemon would also have its own session.
       if [[ /proc/$parent/exe -ef /proc/${main#*=}/exe && $leader == "$pid" && $session != "$pid" ]]; then kind=script; fi
       echo "$kind $pid $seconds $name"
     done
 }
 
-# Moves the daemons that Keepalived's scripts have started into a separate systemd scope, so that they survive when
-# Keepalived is killed. It retries, because systemd moves them with a delay and refuses if one of them has just exited.
+# Moves the daemons that Keepalived's scripts have started into a new systemd scope, where they outlive Keepalived.
 node_move_daemons_out_of_cgroup() { # UNIT [resume, to also send SIGCONT to the daemons]
   local attempt pids previous=
+  # Retry until no daemon is left. systemd works asynchronously, and rejects a request if one process has just exited.
   for attempt in {1..30}; do
     mapfile -t pids < <(node_list_keepalived_descendants "$1" | awk '$1 == "daemon" { print $2 }')
     if ((${#pids[@]} == 0)); then return 0; fi
-    # Stop moving processes if every retry finds only new PIDs. These are short-lived commands, not daemons.
+    # Return if none of the PIDs from the previous attempt is left. The new PIDs are short commands, not daemons.
     if ((attempt > 5)) && ! grep -qxF "$previous" < <(printf '%s\n' "${pids[@]}"); then return 0; fi
     previous=$(printf '%s\n' "${pids[@]}")
     busctl call org.freedesktop.systemd1 /org/freedesktop/systemd1 org.freedesktop.systemd1.Manager \

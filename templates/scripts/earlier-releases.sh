@@ -1,16 +1,15 @@
 # These functions support clusters that were migrated by kp2pcm before 0.3.0, or by the scripts of `--plain`. Such
 # a cluster has a separate directory of state files for each plan.
 
-# Prints `legacy`, then `MTIME DIRECTORY PLAN` for each main state file that an old kp2pcm release left in DIRECTORY.
-node_describe_legacy_state() { # DIRECTORY
+# Lists the state files of an old kp2pcm release. Prints the word `legacy`, then lines of `MTIME DIRECTORY PLAN-ID`.
+node_describe_legacy_state() { # STATE-DIRECTORY-OF-OLD-KP2PCM-RELEASE
   echo legacy
-  # List no files if this plan is obsolete. node_disable_old_rollback_script marks such a plan with a checksum of zeros.
+  # Skip the directory if its checksum list has an entry of zeros. That entry marks these state files as obsolete.
   if grep -qs '^0\{64\} ' "$1/backup/SHA256SUMS"; then return 0; fi
   find "$1" -maxdepth 1 \( -name pushed -o -name made-cluster -o -name planned.xml \) -printf "%T@ $1 ${1##*/}\n"
 }
 
-# Makes the rollback.sh of an old kp2pcm release fail with MESSAGE. That script runs sha256sum on its backup, and
-# sha256sum prints the name of any missing file. So MESSAGE is added to the checksum list as a file name.
+# Disables the rollback.sh of an old kp2pcm release. If the user runs that script, it fails and shows MESSAGE.
 node_disable_old_rollback_script() { # WORK-DIRECTORY [MESSAGE]
   local directory sums
   for directory in $(node_list_plan_directories "$1"); do
@@ -18,9 +17,10 @@ node_disable_old_rollback_script() { # WORK-DIRECTORY [MESSAGE]
     mkdir -p "${sums%/*}"
     { grep -sv '^0\{64\} ' "$sums" || true; } >"$sums.new"
     if [[ -n ${2:-} ]]; then
+      # Add MESSAGE as a file name to the backup's checksums. The old script's sha256sum then prints it as missing.
       printf '%064d  %s\n' 0 "$2" >>"$sums.new"
     else
-      # A call without MESSAGE follows a rollback. It deletes the old state files, which are now obsolete.
+      # Delete the old release's state files. MESSAGE is omitted only after a rollback, which makes them obsolete.
       rm -f "$directory"/{pushed,made-cluster,making-cluster,planned.xml,cutover-begun,holding-still,removing-plan}
     fi
     mv "$sums.new" "$sums"

@@ -31,8 +31,8 @@ node_stop_fifo_readers_and_clear_state() { # FIFO-RESOURCE...
   rm -rf /run/resource-agents/kp2pcm-notify
 }
 
-# Removes the interface alias with which the vmac agent marks a macvlan as its own. Keepalived reuses the interface, and
-# a later migration must treat it as Keepalived's.
+# Clears the description (`ip link set alias`) of each VMAC interface that a rollback returns to Keepalived. Otherwise a
+# later migration would conclude from that description that kp2pcm's vmac agent created the interface.
 node_clear_vmac_interface_aliases() { # INTERFACE...
   local interface
   for interface in "$@"; do
@@ -50,7 +50,7 @@ remove_no_accept_rules() {
   done
 }
 
-node_remove_vip_firewall_rules() { # NO-ACCEPT-RESOURCE
+node_remove_vip_firewall_rules() { # ID-OF-FIREWALL-RESOURCE
   local agent=/usr/lib/ocf/resource.d/kp2pcm/no-accept
   if [[ -x $agent ]]; then OCF_RESOURCE_INSTANCE=$1 "$agent" stop; fi
 }

@@ -1,8 +1,8 @@
-# Adds a systemd drop-in that keeps systemd from restarting a killed Keepalived. It also disables ExecStopPost, which
-# often removes the VIPs. The drop-in lasts until the next boot, and its name makes it win over override.conf.
+# Keeps systemd from restarting a killed Keepalived and from running ExecStopPost, which often removes the VIPs.
 node_disable_systemd_auto_restart() { # UNIT
   if [[ $(systemctl show --property=Restart,ExecStopPost "$1") == Restart=no ]]; then return 0; fi
   mkdir -p "/run/systemd/system/$1.d"
+  # Write a drop-in that lasts until the next boot. The prefix zzzz makes systemd apply it after all other drop-ins.
   printf '[Service]\nRestart=no\nRestartForceExitStatus=\nExecStopPost=\n' >"/run/systemd/system/$1.d/zzzz-kp2pcm.conf"
   systemctl daemon-reload
   if [[ $(systemctl show --property=Restart "$1") != Restart=no ]]; then
@@ -36,9 +36,9 @@ node_test_keepalived_config() {
   { keepalived --config-test ${file:+--use-file="$file"} 2>&1 || true; } | sort -u
 }
 
-# Kills Keepalived with SIGKILL, so that the VIPs stay up. With `asleep`, it kills only a Keepalived that an interrupted
-# cutover has left frozen by SIGSTOP. If that process ever continued, it would take the other nodes' VIPs.
-node_kill_keepalived() { # UNIT any|asleep
+# Kills Keepalived with SIGKILL, so that the VIPs stay up. If the second argument is `asleep`, only a suspended
+# Keepalived is killed. An interrupted cutover can leave one behind, which would take all VIPs if it were resumed.
+node_kill_keepalived() { # UNIT any|asleep (asleep: only if suspended by SIGSTOP)
   local process
   process=$(systemctl show --property=MainPID "$1")
   if [[ $2 == any ]] || grep -qs '^State:.T' "/proc/${process#MainPID=}/status"; then
@@ -65,9 +65,8 @@ node_wait_until_stopped() { # UNIT
   return 1
 }
 
-# Runs FUNCTION on several nodes, so that they all act at the same moment. At each synchronization point, FUNCTION
-# prints a line and waits. When every node has printed its line, all nodes get the reply `go`.
-# Returns 2 if a node is too slow, or if a node prints `moved` (a VIP has moved).
+# Runs FUNCTION on several nodes and keeps them in step. Whenever FUNCTION prints a line, it waits until all other nodes
+# have printed theirs. Returns 2 if the nodes cannot continue together.
 run_synchronized_on_nodes() { # NUMBER-OF-SYNC-POINTS "NODE..." FUNCTION ARGUMENT...
   local directory node pid turn patience=30 status=0 fifos=() pids=()
   directory=$(mktemp -d)
@@ -82,13 +81,14 @@ run_synchronized_on_nodes() { # NUMBER-OF-SYNC-POINTS "NODE..." FUNCTION ARGUMEN
   # Forward file descriptor 8 to every node. With -p, tee keeps writing to the other nodes if one disconnects.
   exec 8> >(exec tee -p "${fifos[@]}" >/dev/null)
   for ((turn = 0; turn < $1; turn++)); do
+    # Read one line from each node. Abort if a node is too slow, or answers `moved` because its VIPs have changed.
     if ! timeout "$patience" head -n "${#pids[@]}" <&7 | { ! grep -qx moved; }; then
       warn "Not all of $2 answer, or VRRP has just moved a VIP."
       status=2
       break
     fi
     echo go >&8
-    # From now on, give the nodes only 2 s to answer. They have frozen Keepalived, and unfreeze it after 3 s.
+    # Wait only 2 s for the next answers. A node that has suspended Keepalived waits just 3 s before it resumes it.
     patience=2
   done
   exec 7>&- 8>&-

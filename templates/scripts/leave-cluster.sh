@@ -62,7 +62,7 @@ decide_whether_to_keep_cluster() {
       die "This script does not destroy a cluster that migrate.sh did not create."
     fi
   elif [[ -z ${option["keep-cluster"]:-}$foreign_resources && (-z $left_out || -z $control_node) ]] && is_cluster_created_by_migration; then
-    # Stop the cluster only if no node was left out. Such a node must rejoin later to learn that the VIPs are removed.
+    # Stop the cluster. (With --without NODE it keeps running, so that NODE can rejoin and get the CIB without VIPs.)
     cluster_choice=stop
   fi
 }
@@ -115,8 +115,8 @@ enter_maintenance_for_rollback() {
   if [[ -n $control_node && -n $own_resources ]]; then
     if [[ $dry_run == no ]] && ! is_in_maintenance_mode; then
       strays=any
-      # Before the rollback, undo any `pcs resource move` if the VIPs use Pacemaker's migrate_to/migrate_from. The VIPs
-      # then return to their preferred nodes without downtime. A later move by Keepalived would cause downtime.
+      # Undo any `pcs resource move` now, if Pacemaker can move the VIPs without downtime (allow-migrate). Otherwise
+      # Keepalived would move them back to their preferred nodes after the rollback, with downtime.
       if on_node "$control_node" cibadmin --query --xpath '//nvpair[@name="allow-migrate"]' >/dev/null 2>&1; then
         delete_manual_move_constraints
       fi
@@ -173,8 +173,8 @@ remove_plan_or_shut_down_cluster() {
           run on_nodes "${reachable_nodes[*]}" systemctl stop pacemaker.service corosync.service
       fi
       run on_nodes "${reachable_nodes[*]}" pcs cluster disable
-      # Delete the state file `holding-still`, which tells a later run that the work in maintenance mode is unfinished.
-      # That work really is unfinished if the removal of resources was interrupted, so the file stays in that case.
+      # Delete the state file `holding-still`, which means that a kp2pcm script was interrupted in maintenance mode.
+      # Keep the file if an earlier run has removed only some of the resources, so that the next run can finish the job.
       if [[ -n $own_resources && ! -e $WORK_DIR/removing-plan ]]; then remove_state_files holding-still; fi
       say "The cluster is stopped${own_resources:+, in maintenance mode}. To migrate again, run migrate.sh."
       ;;

@@ -1,7 +1,7 @@
 all_steps='preflight backup prepare cluster configure cutover check'
 advice='Nothing has been changed.'
 scratch= # This temporary directory is removed at exit.
-# Set to `yes` from installing a new plan's resource agents until the user confirms. A refusal removes them again.
+# `yes` while newly installed resource agents must be removed at exit, because the user has not confirmed the update.
 has_unconfirmed_agents=no
 # The rollback command shown in messages. It sets KP_WORK_DIR, because an older rollback.sh may look elsewhere.
 rollback_command="KP_WORK_DIR=$WORK_DIR bash $WORK_DIR/scripts/rollback.sh"
@@ -66,12 +66,12 @@ report_cluster_name_and_token_changes() {
 # Copies the scripts of this plan to every node. From then on, the cluster is rolled back with this plan's rollback.sh.
 copy_plan_scripts_to_nodes() {
   local coming=$WORK_DIR/scripts.new
-  # Write the user's copy of rollback.sh first. The next lines may replace the directory that migrate.sh runs from.
+  # Write rollback.sh beside migrate.sh now, because the lines below may replace the directory that holds migrate.sh.
   write_rollback_script
   rm -rf "$coming"
   mkdir "$coming"
   find "$scratch/scripts" -type f -exec install -t "$coming" {} +
-  # If the previous plan was fully applied, save its scripts in scripts-before. The user can undo the update with them.
+  # Keep the scripts of the last completed migration in the directory `scripts-before`, to allow undoing this update.
   if [[ $changing == yes && -e $WORK_DIR/scripts && ! -e $WORK_DIR/planned.xml ]] &&
     ! cmp -s "$coming/migrate.sh" "$WORK_DIR/scripts/migrate.sh"; then
     rm -rf "$WORK_DIR/scripts-before"
@@ -84,8 +84,8 @@ copy_plan_scripts_to_nodes() {
   if declare -F record_node_names >/dev/null; then record_node_names; fi
   sort -u <(print_planned_vips) <(print_vips_of_earlier_plans) >"$WORK_DIR/places.new"
   mv "$WORK_DIR/places.new" "$WORK_DIR/all-places"
-  # Older kp2pcm releases read the list of VIPs from a file named `places`, so leave that file empty. If the user ran an
-  # old check.sh, it would otherwise report the new plan's VIPs as stray addresses that should be deleted.
+  # Empty the file `places`, from which the check.sh of older kp2pcm releases reads the VIPs of previous plans. That
+  # check.sh does not know the new plan, so it would tell the user to delete the new VIPs as leftovers.
   : >"$WORK_DIR/places"
   copy_state_files_to_nodes
   check_nodes_have_rollback_script
@@ -144,8 +144,8 @@ main() {
     if [[ "$changing $step" == 'no cutover' ]]; then
       advice+=" If Keepalived was stopped above, failover is not possible until then."
     fi
-    # Ask the user for confirmation once. A first migration asks after preflight. An update asks after `prepare`,
-    # because that step installs the resource agents that pcs needs to show the changes.
+    # Ask the user to confirm, unless that has already happened. A first migration asks after the preflight step.
+    # An update asks after the prepare step, because pcs can show the changes only once the new agents are installed.
     if [[ $step != preflight && $asked == no && "$changing $step" != yes\ @(backup|prepare) ]]; then
       confirm_before_changes
       asked=yes

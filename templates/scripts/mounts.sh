@@ -22,7 +22,7 @@ check_mounts() {
   done
 }
 
-# True if the directory is a mount point, or if the block device is mounted anywhere else, such as by a bind mount.
+# True if something is mounted at DIRECTORY, or if the block device DEVICE is mounted at any path.
 node_has_mounted() { # DEVICE DIRECTORY
   mountpoint -q -- "$2" || { [[ $1 == @(/dev/*|UUID=*|LABEL=*) ]] && findmnt --source "$1" >/dev/null; }
 }

@@ -17,8 +17,8 @@ queue_nfs_server_creation() { # CIB-FILE PCS-ARGUMENT...
   queue_cib_command pcs -f "$1" "${words[@]}"
 }
 
-# Prints options that make crm_simulate treat the NFS server as stopped on the standby nodes. It still runs there during
-# the simulation, because Keepalived's health checks may need it. The cutover stops it later.
+# Prints crm_simulate options that mark the NFS server as stopped on the BACKUP nodes, as it will be after the cutover.
+# The server cannot really be stopped there yet, because Keepalived's health checks may need it.
 print_options_to_simulate_stopped_nfs() {
   local node
   local -A nfs
@@ -51,7 +51,7 @@ node_disable_nfs_server() { # ACTIVE-NODE RECORD
     systemctl show --property=ActiveState,UnitFileState nfs-server.service | install -D -m 600 /dev/stdin "$2"
   fi
   systemctl --quiet disable nfs-server.service
-  # On a standby node, also stop rpc.statd. A daemon left running could not write to the shared state directory later.
+  # Stop the NFS server on a passive node. Stop rpc.statd too, or it could not write its state files after a failover.
   if [[ $this_node != "$1" ]]; then systemctl stop nfs-server.service rpc-statd.service; fi
 }
 
@@ -63,11 +63,11 @@ node_link_statd_directory() { # DIRECTORY
   ln -s . "$1/statd"
 }
 
-# Keeps the nfsnotify agent from telling NFS 3 clients at the cutover that the server has restarted. They would lose
-# their locks. The agent stays silent if it has already saved the PID of rpc.statd, so this function saves that PID.
+# Keeps the nfsnotify agent from announcing a server restart at the cutover, which would cost NFS 3 clients their locks.
 node_suppress_nfs_restart_notification() { # NFSNOTIFY-RESOURCE
   local pid
   pid=$(pgrep -x rpc.statd) || return 0
+  # Write the agent's PID file for rpc.statd. The agent sends no notification if that file is up to date.
   install -D -m 644 /dev/stdin "${HA_RSCTMP:-/run/resource-agents}/nfsnotify_$1/rpc.statd_$1.pid" <<<"$pid"
 }
 

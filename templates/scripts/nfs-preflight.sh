@@ -75,7 +75,7 @@ node_check_nfs_server() { # STATE-DIRECTORY [DIRECTORY CLIENTS FSID]...
   done
 }
 
-node_check_nfs_export() { # DIRECTORY CLIENTS FSID ,LIVE-OPTIONS,
+node_check_nfs_export() { # DIRECTORY CLIENTS FSID CURRENT-EXPORT-OPTIONS (such as ",rw,fsid=1,")
   if [[ ! -d $1 ]]; then
     echo "problem the exported directory $1 does not exist. Create it, or correct kp2pcm.yaml."
   elif [[ -z $4 ]]; then

@@ -50,9 +50,9 @@ node_move_nfs_state_to_local_disk() { # DIRECTORY
   for unit in nfs-mountd.service nfsdcld.service; do
     if systemctl is-active --quiet "$unit"; then units+=("$unit"); fi
   done
-  # Stop the daemons that use /var/lib/nfs, but not the NFS server that depends on them. They are restarted below.
-  # Ignore signals, so that Ctrl-C cannot end this function before that restart.
+  # Ignore signals, so that Ctrl-C cannot interrupt this function while the NFS helper daemons are stopped.
   trap '' HUP INT PIPE TERM
+  # Stop only the helper daemons that use /var/lib/nfs. The NFS server stays up, so that clients keep their locks.
   systemctl stop --job-mode=ignore-dependencies "${units[@]}" || status=1
   # Also kill rpc.statd and sm-notify directly, because on Debian the resource agents start them outside systemd.
   killall --quiet --wait rpc.statd sm-notify || true

@@ -37,7 +37,7 @@ find_node_with_nfs_vips() {
   echo "${holders[${vips%% *}]:-}"
 }
 
-# True if the shared state directory is mounted at /var/lib/nfs, as the nfsserver agent does when it starts the server.
+# True if /var/lib/nfs is a mount of DIRECTORY on the shared disk. The nfsserver agent creates that mount at its start.
 node_uses_shared_nfs_state() { # DIRECTORY
   [[ /var/lib/nfs -ef $1 ]]
 }

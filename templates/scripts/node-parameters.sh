@@ -1,4 +1,4 @@
-# This file reads resource parameters that differ by node. pcs cannot set such parameters, so the plan uses XML.
+# This file parses the plan's XML snippets that give a resource different parameters on each node. (pcs cannot do that.)
 
 record_node_parameters() { # XML
   local of_node='^<primitive id="([^"]*)".* attribute="#uname".* value="([^"]*)"/></rule>(.*)'

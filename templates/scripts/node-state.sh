@@ -39,8 +39,8 @@ node_find_addresses() { # IP[%INTERFACE]...
 node_print_facts() { # KEEPALIVED-UNIT VIP...
   local key=none cib=/var/lib/pacemaker/cib/cib.xml
   node_find_addresses "${@:2}" | sed 's/^/address-of /'
-  # Print the state of Keepalived's and Pacemaker's systemd units. Then print `starter UNIT` for each unit that would
-  # start Keepalived even when Keepalived is disabled. Targets such as multi-user.target do not count.
+  # Print the state of Keepalived's and Pacemaker's systemd units. Also print the units that pull Keepalived in, for
+  # example with Wants=, because they would start it even when it is disabled. Ignore systemd targets.
   {
     systemctl show --property=ActiveState,UnitFileState,WantedBy,RequiredBy,BoundBy,TriggeredBy "$1"
     systemctl show --property=ActiveState,UnitFileState pacemaker.service |
@@ -55,7 +55,7 @@ node_print_facts() { # KEEPALIVED-UNIT VIP...
       /etc/hosts /etc/cloud/cloud.cfg{,.d/*.cfg}; then echo 'cloud-init yes'; fi
   if [[ ! -r /etc/corosync/corosync.conf ]]; then return 0; fi
   if [[ -r /etc/corosync/authkey ]]; then key=$(sha256sum </etc/corosync/authkey); fi
-  # Print the cluster's members and name, and a fingerprint: `marks NAME TOKEN TOKEN-COEFFICIENT AUTHKEY-HASH`.
+  # Print the cluster's name and nodes from corosync.conf. The last line, `marks ...`, is a fingerprint of the cluster.
   awk -v key="${key%% *}" '
     BEGIN { cluster = token = coefficient = "-" }
     $1 == "cluster_name:" { cluster = $2 }

@@ -27,7 +27,7 @@ find_reachable_nodes() {
 }
 
 # shellcheck disable=SC2120 # migrate.sh passes no arguments
-set_reachable_nodes() { reachable_nodes=("$@"); } # NODE...
+set_reachable_nodes() { reachable_nodes=("$@"); } # NEW-LIST-OF-NODES...
 
 is_reachable() { # NODE
   [[ " ${reachable_nodes[*]} " == *" $1 "* ]]
@@ -71,7 +71,7 @@ print_bash_script_to_run_on_node() { # FIRST-LINE INPUT-FILE NODE COMMAND...
 on_nodes() { # "NODE NODE..." COMMAND...
   local node pid status=0 pids=()
   for node in $1; do
-    # Use a subshell, because bash loses the exit status of a background pipeline.
+    # Run the pipeline in a subshell, whose exit status `wait` can get. Bash loses that of a background pipeline.
     (on_node "$node" "${@:2}" | sed -u "s/^/$node /") &
     pids+=("$!")
   done

@@ -24,9 +24,8 @@ is_in_maintenance_mode() {
   [[ $(read_cluster_property maintenance-mode) == true ]]
 }
 
-# Caches the cluster status from crm_mon. For example, pacemaker[runs RESOURCE] lists the nodes that run a resource, and
-# pacemaker[remembered] lists deleted resources that Pacemaker still considers running.
-# See node_print_cluster_status for the other keys.
+# This associative array caches the cluster status from crm_mon. For example, the key "runs vip1" gives the nodes that
+# run the resource vip1. The function node_print_cluster_status defines all keys.
 declare -A pacemaker=()
 
 read_cluster_status() { # NODE

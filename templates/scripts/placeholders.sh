@@ -1,13 +1,13 @@
 # During a rollback, a temporary copy of each VIP on lo (a "placeholder") serves clients until Keepalived adds the VIP.
 # A VIP that is tied to one interface, such as the link-local fe80::1%eth0, gets no placeholder.
 
-# Moves VIPs to lo, so that they stay up while a rollback starts Keepalived. At startup, Keepalived deletes its VIPs
-# from their usual interface. Limitation: an IPv6 VIP on lo serves only clients that have cached its MAC address.
+# Moves VIPs to lo during a rollback, because a starting Keepalived deletes them from their usual interface, such as
+# eth0. Limitation: an IPv6 VIP on lo is reachable only for clients that have already cached the MAC address of eth0.
 node_move_vips_to_lo() { # VIP INTERFACE/LENGTH...
   local address addresses length interface
   mapfile -t addresses < <(printf '%s\n' "$@" | grep -v '[%/]')
-  # Set arp_ignore to 0, so that an interface such as eth0 also answers ARP requests for the VIPs on lo. Skip this if lo
-  # already has extra addresses. The node may then be an LVS real server, which must not answer ARP for them.
+  # Set arp_ignore to 0, so that the node keeps answering ARP requests for the VIPs after this function moves them.
+  # Skip this if lo already has extra addresses: the node may be an LVS real server, which must hide them from ARP.
   if [[ -z $(ip -o -4 addr show dev lo | awk '$4 !~ /^127/') ]]; then
     for interface in all $(node_find_addresses "$@" | awk '$2 != "lo" { print $2 }'); do
       node_set_arp_ignore 0 "$interface"
@@ -34,7 +34,7 @@ node_set_arp_ignore() { # VALUE INTERFACE
   echo "$1" >"$file"
 }
 
-# Adds a low-priority route to a VIP's subnet, because the kernel may delete the normal route when the VIP moves to lo.
+# Adds a temporary route to a VIP's subnet. Linux may delete the normal route when the rollback takes the VIP off eth0.
 node_add_fallback_subnet_route() { # ADDRESS
   local version=-4 interface place network spare
   if [[ $1 == *:* ]]; then version=-6; fi
@@ -42,8 +42,8 @@ node_add_fallback_subnet_route() { # ADDRESS
   ip -o addr show to "$1" | awk '$2 != "lo" && $5 != "peer" { print $2, $4 }' | while read -r interface place; do
     network=$(ip "$version" route show exact "$place" dev "$interface" proto kernel | awk 'NR == 1 { print $1 }')
     if [[ -z $network ]]; then continue; fi
-    # Add a temporary address only if moving the VIPs to lo would leave the interface without an IPv4 address. Linux
-    # would then delete its routes. In other cases the address is a risk: Keepalived might send adverts from it.
+    # If the interface has only VIPs, give it a temporary address, because Linux deletes the routes of an interface
+    # without IPv4 addresses. Do not add that address in other cases, because Keepalived might send adverts from it.
     if [[ $version == -4 ]] &&
       ! grep -qvwFf <(node_list_temporary_vips_on_lo) <<<"$(ip -o -4 addr show dev "$interface")"; then
       echo "ip addr del $spare dev $interface" >>/run/kp2pcm.undo
@@ -58,7 +58,7 @@ node_list_temporary_vips_on_lo() {
   sed -n 's/^# //p' /run/kp2pcm.undo
 }
 
-# Runs the commands in /run/kp2pcm.undo, which restore arp_ignore, routes and addresses, unless a VIP is still on lo.
+# Undoes the temporary network changes that are listed in /run/kp2pcm.undo. Does nothing while a VIP is parked on lo.
 node_undo_temporary_network_changes() {
   if [[ ! -e /run/kp2pcm.undo ]] || grep -qwFf <(node_list_temporary_vips_on_lo) <<<"$(ip -o addr show dev lo)"; then return 0; fi
   tac /run/kp2pcm.undo | bash --norc 2>/dev/null || true # Errors are ignored, because an interface may no longer exist.
@@ -73,14 +73,15 @@ node_remove_temporary_vips_from_lo() { # ADDRESS...
   node_undo_temporary_network_changes
 }
 
-# Removes the temporary copies of VIPs from lo after a rollback. `all` removes every copy. `taken` removes a copy if any
-# node has the VIP on a real interface again. `elsewhere` is like `taken`, but keeps the copy on that node itself.
-remove_temporary_vips_from_lo() { # taken|elsewhere|all
+# Removes the temporary copies of VIPs that a rollback has put on lo. The argument `all` removes every copy.
+remove_temporary_vips_from_lo() { # all|taken|elsewhere (all VIPs, those up again, or those up on another node)
   local resource node held
   local -A released=()
   for resource in "${resources[@]}"; do
     held=${holders[$resource]:-}
     for node in ${placeholders[$resource]:-}; do
+      # Unless the argument is `all`, keep the copy on lo until some node has the VIP on a real interface again.
+      # With the argument `elsewhere`, also keep the copy if this very node has the VIP.
       if [[ -z $held && $1 != all || " $held " == *" $node "* && $1 == elsewhere ]]; then continue; fi
       released[$node]+="${parameter_of["$resource ip"]} "
     done

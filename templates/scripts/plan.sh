@@ -4,15 +4,15 @@
 # the VIPs of a resource group. plan[place VIP NODE] is the VIP's interface and prefix length, such as eth0/24.
 declare -A plan=([watched]='' [properties]='' [other_ids]='' [debian]='' [fedora]='' [checked_units]=''
   [notified_units]='' [balancers]='' [balanced_by]='')
-# parameter_of[ID NAME] is the value of parameter NAME of resource ID. parameter_of[ID NAME@NODE] is its value on NODE.
-# leaving[VIP] is set if the VIP must move off an interface that Keepalived created. The value is `vmac` or `ipvlan`.
+# parameter_of holds the resource parameters. Example keys: "vip1 nic", or "vip1 nic@lb1" for the value on node lb1.
+# `leaving` has an entry for each VIP that must leave an interface created by Keepalived. It is `vmac` or `ipvlan`.
 declare -A parameter_of=() leaving=()
-# planned_ids: the IDs of all resources in the plan.  resources: the IDs of the plan's VIPs only.
-# moving_groups: the resource groups that contain VIPs.  former_vips: the VIPs that only an earlier plan had.
-# vip_keys: the addresses of both current and former VIPs, each written as IP or IP%INTERFACE.
+# planned_ids lists all resources of the plan. `resources` lists only the VIPs, and moving_groups lists their groups.
+# former_vips lists the VIPs that an earlier plan had and this plan no longer has.
+# vip_keys lists the IP addresses of all these VIPs, such as 192.0.2.10 or fe80::1%eth0.
 planned_ids=() resources=() moving_groups=() former_vips=() vip_keys=()
-# READ_AS: the Keepalived version that the plan was made for, then the lower and upper limit of compatible versions.
-# The other arrays list the files, programs and secrets that preflight must find on the nodes.
+# These arrays list what the preflight step must find on the nodes: a Keepalived version, files, programs and secrets.
+# Example: READ_AS=(2.2.7 2.2.0 2.3.0) is a plan made for Keepalived 2.2.7 that fits from 2.2.0 to before 2.3.0.
 READ_AS=() needed_files=() requirements=() secrets=()
 
 declare_keepalived_version() { READ_AS=("$1" "$3" "${5:-}"); }                 # RELEASE from RELEASE [before RELEASE]
@@ -117,8 +117,8 @@ build_vip_lookup_tables() {
   done
 }
 
-# Records the nodes and interfaces on which the current plan and earlier plans put their VIPs. The scripts check this
-# record before they delete an IP address, so that they never delete one that kp2pcm did not add.
+# Loads the VIP locations (node and interface) of this plan and of the plans that were applied to the cluster before it.
+# The scripts delete IP addresses only at these locations, so they never delete one that kp2pcm did not add.
 read_vips_of_all_plans() {
   local node address place key
   while read -r node address place; do
@@ -136,7 +136,7 @@ read_vips_of_all_plans() {
   done < <(print_planned_vips && print_vips_of_earlier_plans)
 }
 
-# Prints the VIPs that earlier runs of migrate.sh saved in the state files. After a rollback, there are none.
+# Prints the VIPs that earlier runs of migrate.sh saved in the state files. Prints nothing after a rollback.
 print_vips_of_earlier_plans() {
   { cat "$WORK_DIR/places" && cat "$WORK_DIR/all-places"; } 2>/dev/null || true
 }

@@ -19,14 +19,14 @@ node_run_preflight_checks() { # VARIABLES
   if text=$(firewall-cmd --list-all-zones 2>/dev/null) && [[ ! $text =~ $open ]]; then
     echo "warn firewalld is running, and no zone allows the service high-availability. Run:" \
       "firewall-cmd --add-service=high-availability; firewall-cmd --permanent --add-service=high-availability"
-  # Warn if firewalld allows cluster traffic only until a reboot. A permanent `trusted` zone counts as allowing it.
+  # Warn if firewalld's permanent configuration has neither a rule for cluster traffic nor a `trusted` zone in use.
   elif [[ -n $text && $(firewall-cmd --get-default-zone 2>/dev/null) != trusted ]] &&
     text=$(firewall-cmd --permanent --list-all-zones 2>/dev/null || true) && [[ ! $text =~ ${open#*|} ]] &&
     [[ ! $(sed -n '/^trusted\b/,/^$/p' <<<"$text") =~ (interfaces|sources):\ [^[:space:]] ]]; then
     echo "warn firewalld allows cluster traffic only until the next boot, which would cause a split brain. Run:" \
       "firewall-cmd --permanent --add-service=high-availability"
   fi
-  # Check that Keepalived's version is in the range that the plan supports. The ~ makes `sort -V` exclude the upper end.
+  # Warn unless first supported version <= Keepalived's version < first unsupported version. (2.3~ sorts before 2.3.)
   version=$(keepalived --version 2>&1 | awk 'NR == 1 { sub("v", "", $2); print $2 }' || true)
   if [[ $version =~ ^[0-9.]+$ && -n ${READ_AS[*]} ]] &&
     ! printf '%s\n' "${READ_AS[1]}" "$version" "${READ_AS[2]:-99}~" | sort -VC; then
@@ -75,7 +75,7 @@ node_report_unit_overrides() { # UNIT
 
 # Prints a problem if Keepalived or Corosync belongs to a setup that these scripts must not touch, such as a container.
 # This check runs first, because the other checks would give wrong advice for such a setup.
-node_find_unsupported_setup() { # UNIT " NODES-WITH-EXISTING-COROSYNC-CONF "
+node_find_unsupported_setup() { # KEEPALIVED-UNIT " NODE... " (the nodes that already had a corosync.conf)
   local process group found
   if [[ -d /etc/pve ]]; then
     echo "problem this is a Proxmox VE host. Its Corosync belongs to the hypervisor, and Pacemaker must not share or" \
@@ -175,7 +175,7 @@ run_preflight_step() {
   run_functions "${hooks[preflight]}"
   exit_if_problems_found "Nothing has been changed."
   if [[ ${cluster[state]} == foreign ]]; then problem "${cluster[text]}"; else say "${cluster[text]}"; fi
-  # Warn of host names in corosync.conf. If migrate.sh created the cluster, it replaces them with IP addresses later.
+  # Warn of host names in corosync.conf, but only in a cluster that the user created. migrate.sh fixes its own cluster.
   if ! is_cluster_created_by_migration; then warn_of_hostnames_in_corosync_conf; fi
   for node in "${nodes[@]}"; do
     text=${facts["$node starter"]:-}
@@ -187,7 +187,7 @@ run_preflight_step() {
     for node in "${nodes[@]}"; do
       if runs_keepalived "$node"; then
         problem "Pacemaker holds the VIPs, but Keepalived runs on $node. Run: systemctl disable --now $KEEPALIVED_UNIT"
-      # Keepalived must not start at boot beside Pacemaker. Skip new cluster nodes, as migrate.sh disables it there.
+      # Report a Keepalived that is enabled at boot. On a node that is being added, migrate.sh disables it itself.
       elif [[ ${facts["$node UnitFileState"]:-} == enabled && " ${cluster[missing]}" != *" $node "* ]]; then
         problem "Keepalived would start at the next boot of $node: systemctl disable $KEEPALIVED_UNIT"
       fi
@@ -199,7 +199,7 @@ run_preflight_step() {
   find_active_nodes
   if [[ ! -e $WORK_DIR/cutover-begun ]]; then run_functions "${hooks[before_stop]}"; fi
   for resource in "${!placeholders[@]}"; do
-    # Report a VIP that is also on lo, as on a real server of LVS. The cutover would remove it from lo as a leftover.
+    # Report a VIP that the user has put on lo, as LVS real servers need, because the cutover would delete it there.
     if [[ ! -e $WORK_DIR/pushed ]]; then
       problem "${plan["address $resource"]} is on lo of ${placeholders[$resource]}, and the cutover would remove it."
     fi

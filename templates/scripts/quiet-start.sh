@@ -1,6 +1,6 @@
-# This part keeps Keepalived from running notify scripts when a rollback starts it on an active node. Keepalived would
-# run notify_backup and only seconds later notify_master, so services would be down in between. It therefore starts with
-# a configuration without notify lines, and reloads the real one once it holds the VIPs.
+# This part turns the notify scripts off while a rollback starts Keepalived on an active node. Without it, Keepalived
+# would run notify_backup, and notify_master only seconds later, so services would be down in between.
+# Keepalived gets a configuration without notify lines first, and reloads the real one once it holds the VIPs.
 hooks[before_return]+=' suppress_notify_scripts_at_start'
 hooks[holders_started]+=' restore_notify_scripts'
 
@@ -23,7 +23,7 @@ suppress_notify_scripts_at_start() {
     node=${holders[${plan["members $group"]%% *}]:-}
     if [[ -n $node && $node != "$(find_preferred_node "$group")" ]]; then displaced=$group; fi
   done
-  # Do not suppress the notify scripts if Keepalived may soon move a VIP. They must then move the VIP's services too.
+  # Leave the notify scripts on if a failback is likely, because they must stop and start services when the VIP moves.
   if ((${#active[@]} > 1)) && [[ -n $displaced ]]; then
     warn "$displaced is not on its preferred node. Keepalived therefore runs its notify scripts when it starts, and" \
       "the services that they control are down for a few seconds."
@@ -37,31 +37,31 @@ suppress_notify_scripts_at_start() {
   done
 }
 
-# True if the node gained or lost a VIP since Keepalived started.
-# A VIP that is now down on all nodes counts as lost only if Keepalived is configured to manage it.
+# True if the node has gained or lost a VIP since the rollback turned its notify scripts off.
 has_node_gained_or_lost_vip() { # NODE
   local resource now
   now=$(list_vips_on_node "$1")
   for resource in ${held_before[$1]} $now; do
     if [[ " ${held_before[$1]}" == *" $resource "* && " $now" == *" $resource "* ]]; then continue; fi
+    # Ignore a VIP that is down everywhere and missing from keepalived.conf, because Keepalived does not manage it.
     if [[ -n ${holders[$resource]:-} ]] || is_vip_in_keepalived_config "$resource"; then return 0; fi
   done
   return 1
 }
 
-# Turns Keepalived's notify scripts back on for every node, even where an earlier, interrupted run turned them off.
-# If a node gained or lost a VIP while the scripts were off, Keepalived is restarted there so that it runs them.
+# Turns Keepalived's notify scripts back on, on all reachable nodes. This also cleans up after an interrupted rollback.
 restore_notify_scripts() {
   local node action
   if [[ $dry_run == no ]]; then collect_node_facts; fi
   for node in "${reachable_nodes[@]}"; do
     action=reload
+    # Restart Keepalived if the node gained or lost a VIP in the meantime, so that the missed notify scripts run.
     if [[ -v held_before[$node] ]] && has_node_gained_or_lost_vip "$node"; then action=restart; fi
     run on_node "$node" node_restore_notify_scripts "$KEEPALIVED_UNIT" "$action"
   done
 }
 
-# Prints the paths of the given Keepalived files and their includes. Fails on includes with variables or braces.
+# Prints the given Keepalived files and all files that they include. Fails on include paths such as $DIR/a or {a,b}.
 node_list_included_files() { # DEPTH FILE...
   local file pattern found
   if (($1 > 10)); then return 1; fi
@@ -77,8 +77,7 @@ node_list_included_files() { # DEPTH FILE...
   done
 }
 
-# Turns Keepalived's notify scripts off, by bind-mounting a copy without notify lines over each configuration file. A
-# systemd timer removes the mounts after SECONDS, in case rollback.sh dies.
+# Turns Keepalived's notify scripts off. Each configuration file is hidden by a bind-mounted copy without notify lines.
 node_disable_notify_scripts() { # UNIT SECONDS
   local files file count=0 directory=/run/kp2pcm-quiet-start keyword='notify(_master|_backup|_fault)?\s'
   local line="^\s*(@\S+\s+)?$keyword"
@@ -87,12 +86,13 @@ node_disable_notify_scripts() { # UNIT SECONDS
   files=$(node_list_included_files 0 "${file:-/etc/keepalived/keepalived.conf}" | sort -u) || return 1
   if [[ -z $files ]]; then return 1; fi
   mapfile -t files <<<"$files"
-  # Disable no script if one cannot be disabled, because its notify keyword is in the middle of a line. Otherwise
-  # notify_backup could stop a service, and the disabled notify_master would never start it again.
+  # Give up if a notify keyword is in the middle of a line, where it cannot be removed. Disabling only some scripts is
+  # unsafe: notify_backup could stop a service that the disabled notify_master would never start again.
   if grep -E "^[^#!]*\b$keyword" < <(grep -hvE "$line" "${files[@]}") >/dev/null; then return 1; fi
   install -d -m 700 "$directory"
   printf '%s\n' "${files[@]}" >"$directory/files"
   { declare -f node_restore_notify_scripts && echo "node_restore_notify_scripts ${1@Q} reload"; } >"$directory/restore"
+  # Start a timer that turns the notify scripts back on after SECONDS, in case the rollback is interrupted.
   systemd-run --quiet --collect --unit=kp2pcm-quiet-start --on-active="$2" bash "$directory/restore"
   for file in "${files[@]}"; do
     count=$((count + 1))
@@ -104,7 +104,7 @@ node_disable_notify_scripts() { # UNIT SECONDS
   done
 }
 
-node_restore_notify_scripts() { # UNIT reload|restart
+node_restore_notify_scripts() { # KEEPALIVED-UNIT SYSTEMCTL-ACTION (reload or restart)
   local file count=0 directory=/run/kp2pcm-quiet-start
   if [[ ! -e $directory/files ]]; then return 0; fi
   while IFS= read -r file; do

@@ -4,8 +4,8 @@ node_delete_resources_from_cib() { # "CIB-ID..." RESOURCE...
   node_clear_resource_history "${@:2}"
 }
 
-# Prints an XPath for these CIB elements and for the constraints, ACL permissions and tags that refer to them.
-node_build_removal_xpath() { # "ID..."
+# Prints an XPath that selects the CIB elements with the given IDs, and their constraints, ACL permissions and tags.
+node_build_removal_xpath() { # "CIB-ELEMENT-ID..."
   local id any=
   for id in $1; do any+=" or .='$id'"; done
   any="[${any# or }]"
@@ -61,7 +61,7 @@ has_earlier_plan() {
 }
 
 # Removes the plan from the CIB. It first writes a marker file, so that a later run can detect an interrupted removal.
-remove_plan() { # NODE
+remove_plan() { # NODE-THAT-EDITS-THE-CIB
   write_state_file removing-plan
   copy_state_files_to_nodes
   run on_node "$1" node_delete_resources_from_cib "${planned_ids[*]} ${plan[other_ids]} $earlier_ids" "${planned_ids[@]}" \

@@ -61,7 +61,7 @@ check_keepalived_can_take_vips() {
 node_check_keepalived_unit_and_config() { # UNIT BACKUP-DIRECTORY VIP...
   local state
   state=$(systemctl show --property=LoadState "$1")
-  # Check that Keepalived is installed. A masked systemd unit does not reveal that, so look for the program instead.
+  # Check that Keepalived is installed. The cutover masks its systemd unit, so in that case look for the program.
   if [[ $state != *=loaded ]] && ! { [[ $state == *=masked ]] && command -v keepalived >/dev/null; }; then
     echo "problem the unit $1 does not exist, so it cannot take the VIPs. Is the package installed?"
     return 0
@@ -69,19 +69,19 @@ node_check_keepalived_unit_and_config() { # UNIT BACKUP-DIRECTORY VIP...
   node_test_keepalived_config | grep -vxFf <(cat "$2/$this_node/complaints" 2>/dev/null || true) | sed -E '
     s/^/warn Keepalived complains about its configuration: /
     /missing|No VIP|must be set|[Nn]on-existent|Unknown interface/s/^warn/problem/' || true
-  # Print the VIPs that Keepalived should take back: those named in /etc/keepalived, plus those up before the migration.
+  # Print each VIP that appears in a file under /etc/keepalived, or in the backup's list of IP addresses.
   grep -RhowsiF -f <(printf '%s\n' "${@:3}") /etc/keepalived "$2"/*/addresses | sort -u | sed 's/^/names /' || true
 }
 
 node_start_keepalived_when_all_ready() { # UNIT
   echo ready
   read -r _
-  # Start Keepalived. In a plan with LVS, the start command is passed to node_start_lvs_without_failed_servers.
+  # Start Keepalived. With LVS, do so through a wrapper function that keeps traffic away from failed real servers.
   $(compgen -A function node_start_lvs_without_failed_servers) systemctl start "$1"
 }
 
-# Starts Keepalived on all active nodes at the same moment. A node that started earlier would receive no adverts, and
-# would take the VIPs of the others. Priorities do not prevent this: a difference of 50 is worth only 0.2 s.
+# Starts Keepalived at the same moment on all nodes that hold a VIP. A node that started first would hear no adverts and
+# take all VIPs. A lower priority hardly helps: 50 points less delay the takeover by only 0.2 s.
 start_keepalived_on_active_nodes() {
   local node resource key place room started=
   for node in "${reachable_nodes[@]}"; do
@@ -90,8 +90,8 @@ start_keepalived_on_active_nodes() {
     for resource in "${resources[@]}"; do
       for place in ${facts["$node has $resource"]:-}; do
         key=${plan["key $resource $node"]}
-        # If several nodes hold the VIP (split brain), only the first keeps it up during the rollback. The others get
-        # the VIP as `IP%no`, because node_move_vips_to_lo deletes any address with a % and makes no copy on lo.
+        # If several nodes hold the VIP (split brain), keep it only on the first node. On the other nodes, append `%no`
+        # to the address. That suffix tells node_move_vips_to_lo to delete the VIP instead of moving it.
         if [[ ${holders[$resource]%% *} != "$node" ]]; then key=${key%%\%*}%no; fi
         if [[ -n ${plan["noted $node ${parameter_of["$resource ip"]} $place"]:-} ]]; then
           room+=("$key" "$place")

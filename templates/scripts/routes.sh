@@ -1,4 +1,4 @@
-# This file lets a new manager adopt the routes of ocf:heartbeat:Route: Keepalived in a rollback, ip-route in an update.
+# This file hands the routes of the agent ocf:heartbeat:Route over to Keepalived, or to kp2pcm's own agent ip-route.
 
 set_keepalived_route_protocol() { # RESOURCE
   local pair words=(-4 "${parameter_of["$1 destination"]}")

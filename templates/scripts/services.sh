@@ -87,8 +87,8 @@ node_list_systemd_unit_problems() { # UNIT...
   done
 }
 
-# Prints the systemd unit that has the given alias. It searches the unit files, as a disabled unit has no alias link.
-node_resolve_unit_alias() { # UNIT
+# Prints the systemd unit whose file has `Alias=NAME`. systemctl cannot look up the alias of a disabled unit.
+node_resolve_unit_alias() { # NAME
   { grep -lsE "^Alias=(.* )?${1//./\\.}( |$)" {/etc,/usr/lib,/lib}/systemd/system/*.service || true; } | sed 's#.*/##;q'
 }
 

@@ -44,7 +44,7 @@ node_extract_state_files() { # DIRECTORY NAME...
   rmdir "$1/coming"
 }
 
-# Says which node and directory have the most recent copy of the state files, and which plan that copy belongs to.
+# This array locates the newest copy of the migration's state files. It holds the node, the directory and the plan ID.
 declare -A newest=([node]='' [directory]='' [plan]='' [legacy]=no)
 
 find_newest_state_files() {
@@ -55,8 +55,7 @@ find_newest_state_files() {
   if grep -qx '[^ ]* legacy' <<<"$node_output"; then newest[legacy]=yes; fi
 }
 
-# If the cluster was configured from another plan than this script, prints an error that names the right script to run.
-# Call find_newest_state_files first.
+# Prints an error if this script and the cluster have different plan IDs. Call find_newest_state_files first.
 describe_plan_mismatch() { # SCRIPT
   local command="KP_WORK_DIR=${newest[directory]} bash ${newest[directory]}/scripts/$1"
   if [[ -z ${newest[plan]} || ${newest[plan]} == "$PLAN_ID" ]]; then return 0; fi

@@ -123,7 +123,7 @@ node_check_needed_files() {
 }
 
 # Checks that USER can execute or read a file without supplementary groups, which is how Keepalived runs a script.
-node_check_user_can_access_file() { # USER GROUP run|read|look FILE
+node_check_user_can_access_file() { # USER GROUP run|read|look FILE (look: only scan the text)
   local reason user=${1:-root} sign=-x file=$4
   if [[ -z $1 ]] && id -u keepalived_script >/dev/null 2>&1; then user=keepalived_script; fi
   if [[ $3 == read ]]; then sign=-r; fi
@@ -144,7 +144,7 @@ node_check_user_can_access_file() { # USER GROUP run|read|look FILE
 }
 
 # Reports the lines of a script that start or stop Keepalived. The patterns mirror keepalived-calls.ts in kp2pcm.
-node_scan_for_keepalived_calls() { # run|read|look FILE
+node_scan_for_keepalived_calls() { # ACCESS-MODE SCRIPT-FILE
   local line text of='([^;&|]*[ /])?keepalived(\.service)?($|[ ;&|)`])'
   local start='systemctl ([^;&|]* )?((reload-or-)?(re)?start|enable --now) '$of
   # shellcheck disable=SC2016 # it looks for $(

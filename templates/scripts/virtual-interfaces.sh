@@ -3,7 +3,7 @@ declare -A found_on=()
 
 # Reports that a VIP's MAC address may change, because the cutover moves the VIP from a use_vmac or use_ipvlan interface
 # to the base interface. This counts as a problem unless --accept-new-mac is given.
-check_virtual_interface() { # RESOURCE NODE FAULT
+check_virtual_interface() { # VIP-RESOURCE NODE ERROR-MESSAGE
   local consequence interface more='' planned=${plan["place $1 $2"]}
   interface=$(list_wrong_interfaces_of_vip "$1" "$2")
   if [[ ${interface#*/} != "${planned#*/} " ]]; then
@@ -30,8 +30,8 @@ check_virtual_interface() { # RESOURCE NODE FAULT
 hooks[simulate_options]+=' print_options_to_simulate_running_vips'
 hooks[after_stop]+=' move_vips_off_vmac_interfaces'
 
-# Prints options that tell crm_simulate that the VIPs on Keepalived's VMAC interfaces are running. The cutover will move
-# them to the base interface, such as eth0. Until then, Pacemaker does not find them and would predict a fresh start.
+# Prints crm_simulate options that mark the VIPs on Keepalived's VMAC interfaces as running. Without these options, the
+# simulation would treat those VIPs as stopped, because Pacemaker looks for them on the base interface, such as eth0.
 print_options_to_simulate_running_vips() {
   local id
   for id in "${!found_on[@]}"; do

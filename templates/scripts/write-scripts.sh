@@ -2,14 +2,14 @@
 
 rollback_script= # This file is copied to every node.
 
-# Prints the header of migrate.sh, for reuse in rollback.sh and check.sh. The header ends before the line CLUSTER_NAME=.
-# If text from the user's configuration has such a line too, the argument N says which occurrence ends the header.
+# Prints the first part of migrate.sh, which rollback.sh and check.sh reuse. It stops at the Nth line that begins with
+# CLUSTER_NAME=. The argument N is 1, unless text copied from the user's configuration contains such a line too.
 print_shared_script_header() { # N
   awk -v last="$1" '/^CLUSTER_NAME=/ && ++seen == last { exit } /^# Written by kp2pcm /, 0' "$0"
 }
 
-# Prints the sections of migrate.sh that have the heading `# === NAME ===`. If a heading occurs twice, the last one
-# counts, because the earlier one is only text inside a here-document.
+# Prints the named sections of migrate.sh. Each section begins with the heading `# === NAME ===`. A file that is
+# embedded in migrate.sh might contain the same heading, so only the last match is used.
 print_script_sections() { # NAME...
   local name
   for name in "$@"; do
