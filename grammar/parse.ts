@@ -156,8 +156,8 @@ const RightBrace = createToken({
 const asciiStarts = Array.from({ length: 256 }, (_, code) => code).filter(
   (code) => !' \t\f\v\r\n'.includes(String.fromCharCode(code)),
 );
-// Tell the Chevrotain lexer that a word may start with any character whose code is 256 or higher. One code in every 255
-// is enough, because Chevrotain treats each range of 255 such codes alike when it looks up a word's first character.
+// Tell the Chevrotain lexer that a word may also start with a Unicode character above code 255. Chevrotain divides
+// those characters into groups, so this list needs only one sample character from each group.
 const bucketStarts = Array.from({ length: 257 }, (_, bucket) => Math.max(256, 255 * (bucket + 1)));
 /**
  * The lexer token for one word of keepalived.conf, with or without double quotes. If the closing quote is missing, the

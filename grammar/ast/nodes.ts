@@ -75,7 +75,9 @@ export interface MissingClose {
   readonly before: Directive;
   /** The blocks that are still open because the closing brace is missing. The innermost block comes first. */
   readonly unclosedBlocks: readonly Directive[];
-  /** The block that should contain the line after the missing `}`. Absent if that line belongs at the top level. */
+  /**
+   * The block that the user meant to put the next keyword in, after the forgotten `}`. Absent for a top-level keyword.
+   */
   readonly owner?: Directive;
 }
 

@@ -225,10 +225,9 @@ const fileWeights = { min: -254, max: 254, taken: 254 };
 
 /**
  * The limits for `weight` in track_script and the other track_* lists (measured with Keepalived 2.2.7 and 2.4.3).
- * Keepalived treats the weight of a list entry in one of three ways:
- * - From `min` to `max`: the weight is used unchanged.
- * - Outside that range, but not beyond ±`taken`: the weight is clamped. For example, 254 becomes 253 in track_script.
- * - Beyond ±`taken`: the weight is ignored, and the weight of the vrrp_script or other tracked object applies.
+ * `min` and `max` are the valid range. `taken` is the largest absolute value that Keepalived still accepts.
+ * For example, in track_script, Keepalived accepts `weight 254` but reduces it to 253. It ignores `weight 255`, and
+ * uses the weight from the vrrp_script block instead.
  */
 export const trackWeights = {
   track_interface: scriptWeights,

@@ -118,12 +118,13 @@ export function parseKeywordTable(
 ): DirectiveTable {
   return splitTableRows(String.raw({ raw: strings }, ...tables.keys())).flatMap((row) => {
     const [head = '', kind = '', since = '', meaning = '', ...cells] = row.split(' | ');
-    // A table can include another keyword table, in a row that has only `${otherTable}`. Insert that table's rows.
+    // A row such as `${repetitionKeywords}` stands for a whole list of shared keywords. Replace the row by that list.
     if (kind === '') return tables[Number(head)] ?? [];
     const [keyword, args = defaultsByType[kind]?.args] = splitAtFirstSeparator(head, ' ');
-    // Find out from the row's type column whether the keyword has braces. If so, the column says what the braces
-    // contain: `block` (more keywords), `words` (a list of words), or a text such as `entries of route`.
+    // Find out whether the keyword is followed by braces in keepalived.conf. For example, virtual_routes is, and its
+    // type `entries of route` says that the braces contain a list of routes.
     const [body, entry] = splitAtFirstSeparator(kind, ' of ');
+    // The braces of a `block` contain further keywords. Those of `entries` and `words` contain a list.
     const hasBraces = body === 'block' || body === 'entries' || body === 'words';
     const { children, ...facts } = parseNameValuePairs(cells);
     return {

@@ -31,9 +31,9 @@ log_all_failures | bool | 2.0.11 | Log each failure, not only the last retry.
 
 /**
  * Returns the keywords that LVS health checks have in common, such as connect_port and retry.
- * Each keyword comes with the Keepalived release that added it, which can differ between kinds of health check.
- * @param keywordsByRelease Maps a release to the keywords that it added to this kind of check: `{ '1.2.20': 'retry' }`.
- * @param since The release for keywords that are not in `keywordsByRelease`. Defaults to the one in the keyword table.
+ * Keepalived added these keywords to different checks in different releases, so the caller can override the releases.
+ * @param keywordsByRelease For example, `{ '1.2.20': 'retry' }` says that this check has had `retry` since 1.2.20.
+ * @param since If given, the release that added all the other keywords to this check.
  */
 function listCommonHealthCheckKeywords(
   keywordsByRelease: Readonly<Record<string, string>>,

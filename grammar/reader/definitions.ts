@@ -23,7 +23,10 @@ interface DefinitionScope {
 }
 
 interface SubstitutionResult {
-  /** The input line, with each `$NAME` replaced by its value. Of a multi-line value, it has only the first line. */
+  /**
+   * The input text after each `$NAME` is replaced by its value. If a value has several lines, the text ends after the
+   * first of them.
+   */
   readonly line: TextWithPositions;
   /** If the input line ends in a `$NAME` whose value has several lines, these are the second and later lines. */
   readonly following: readonly TextWithPositions[];

@@ -99,7 +99,10 @@ const isSpaceOrTab = (code: number) => code === 0x20 || code === 0x09;
 
 /** The result of splitting a line at a brace. */
 interface BracedLine {
-  /** The parts of the split line. For example, `global_defs {` gives `global_defs` and `{`. A part may be empty. */
+  /**
+   * The lines that result from putting a brace on its own line. For example, `global_defs {` becomes the two lines
+   * `global_defs` and `{`. If no text comes before the brace, the first line may be empty.
+   */
   readonly lines: readonly TextWithPositions[];
   /** The text after the first brace of a line. It is processed next, as a new line. */
   readonly rest?: TextWithPositions;
@@ -205,8 +208,8 @@ export function createLineCursor(name: string, content: FileContent & { kind: 't
 
 /** Returns how many characters of a line fit into a buffer of `maxBytes` bytes. */
 export function countCharactersWithinByteLimit(text: string, maxBytes: number): number {
-  // Return early for a short line, to save time. A character needs at most three bytes in UTF-8, so such a line always
-  // fits into Keepalived's line buffer.
+  // To save time, skip counting if the text would fit into Keepalived's line buffer even in the worst case. The worst
+  // case is three UTF-8 bytes for each UTF-16 code unit of the string.
   if (text.length * 3 <= limits.lineBytes) return text.length;
   let bytes = 0;
   for (let index = 0; index < text.length; index++) {

@@ -75,9 +75,8 @@ function globToRegExp(segment: string): RegExp {
   }
   const [first = '', ...others] = parts;
   const last = others.length > 0 ? `.*${others.pop()}` : '';
-  // Convert each `*` of the glob, except the last, into a part of the regular expression that never backtracks. A
-  // lookahead followed by a backreference has that effect. With a simple `.*`, a glob with many stars would be very
-  // slow.
+  // Match the text between two `*` at its first occurrence, and never try a later one. Otherwise a glob with many stars
+  // would be very slow. JavaScript has no atomic groups, so `(?=(...))\1` is used to prevent backtracking.
   const between = others.map((part, index) => `(?=(.*?${part}))\\${index + 1}`).join('');
   return new RegExp(`^${first}${between}${last}$`, 'su');
 }

@@ -311,9 +311,8 @@ export function reportIncludeReadTwice(
   at: Span,
 ): Diagnostic | undefined {
   if (!isReleaseAtLeast(release, '2.2.0')) return undefined;
-  // If an included file has a line that starts with `#`, add to the warning that Keepalived will crash.
-  // Keepalived reads the file twice, because `include` is not the first word of its line. The second time, it mistakes
-  // the `#` line for a control line that it has written itself.
+  // Check whether an included file has a line that starts with `#`, because Keepalived then crashes when it reads the
+  // file for the second time. (It mistakes that comment for one of its internal markers, which also start with `#`.)
   const crashes = texts.some((text) => /^#/m.test(text));
   return report(readerFindings.includeReadTwice, {
     summary: 'an include that is not first on its line is read twice',

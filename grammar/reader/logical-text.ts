@@ -124,7 +124,10 @@ export interface ReaderLine {
   readonly kind: 'definition' | 'include' | 'condition' | 'sequence';
   /** A short label that identifies the line, such as `$NAME` for `$NAME=value`, `@lb2` or `include conf.d/x.conf`. */
   readonly label: string;
-  /** False if the line has no effect, because its condition is false or its included file is missing. */
+  /**
+   * False if the line has no effect. Examples are a line that starts with `@lb2` when the node is lb1, and an include
+   * of a missing file.
+   */
   readonly effective: boolean;
   readonly span: Span;
 }

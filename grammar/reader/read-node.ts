@@ -78,10 +78,10 @@ interface QueuedLine {
 }
 
 /**
- * The top-level keywords that only Keepalived's parent process reads. The escapes `\#` and `\!` work only in their
- * lines and blocks.
- * All other lines are read twice. The parent process turns `\#` into `#`, and a child process then takes that `#` for
- * the start of a comment.
+ * The top-level keywords that Keepalived parses only once, in its parent process. All other parts of keepalived.conf
+ * are parsed again by a child process.
+ * This matters for the escapes `\#` and `\!`. They work in global_defs, for example. In a vrrp_instance, the first pass
+ * removes the backslash, so the second pass sees the start of a comment.
  */
 export const readByParentOnly = new Set([
   'global_defs',
@@ -190,8 +190,8 @@ class LineReader {
     if (remark) this.diagnostics.push(remark);
     this.file = file;
     const root = this.depth === 0 ? (/^[^ \t{]*/.exec(line.text)?.[0] ?? '') : this.rootKeyword;
-    // Strip comments a second time if Keepalived does so. Since 2.2, both its parent process and a child process strip
-    // every line, except under the keywords in `readByParentOnly`. So `a\#b` first becomes `a#b`, and then `a`.
+    // Keepalived 2.2 and later strip comments from most lines twice: in the parent process, and again in a child
+    // process. Do the same here, because the second pass cuts the line at an escaped `\#`.
     const isStrippedOnce = !isReleaseAtLeast(this.release, '2.2.0') || readByParentOnly.has(root);
     const stripped = isStrippedOnce ? line : stripComment(line, this.release).line;
     this.wasIncludeFirstWord = isInclude(stripped.text);
@@ -204,9 +204,11 @@ class LineReader {
       return;
     }
     let current = line;
-    // Replace each `$NAME` by its value, and repeat until the line no longer changes. Before Keepalived 2.4, a value
-    // may itself be an `@id` condition, a definition or a loop. So check for these again after each replacement.
+    // Replace each `$NAME` by its value. Repeat until the line no longer changes, because a value may contain another
+    // `$NAME`.
     for (let round = 0; round < limits.nestedIncludes; round++) {
+      // Handle preprocessor syntax at the start of the line, such as `@lb1` or `~SEQ`. Keepalived before 2.4 also
+      // accepts this syntax inside the value of a `$NAME`, so for those releases check again after each replacement.
       if (round === 0 || !isReleaseAtLeast(this.release, '2.4.0')) {
         const conditional = this.evaluateIdCondition(current);
         if (!conditional) return;
@@ -379,8 +381,8 @@ class LineReader {
   }
 
   /**
-   * Splits a line at its first brace, because the parser expects each brace on its own line. The text before the brace
-   * and the brace itself are added to the preprocessed text. The text after the brace is processed next, as a new line.
+   * Passes a preprocessed line on to the parser's input. The parser expects each brace on its own line, so a line such
+   * as `track_script { chk }` is split at its first brace.
    */
   private splitAndStoreLineAtFirstBrace(line: TextWithPositions): void {
     const splitLine = isSyntaxSupportedByRelease(this.release, 'oneLineBlock')
@@ -389,6 +391,7 @@ class LineReader {
     for (const piece of splitLine.lines) this.appendPreprocessedLine(piece);
     if (splitLine.unsupportedSyntax)
       this.checkSyntaxSupport(splitLine.unsupportedSyntax.form, splitLine.unsupportedSyntax.at);
+    // Process the text after the brace next, as if it were a new input line.
     if (splitLine.rest) this.lineSources.push({ queue: [{ line: splitLine.rest }] });
   }
 
@@ -430,8 +433,8 @@ class LineReader {
    */
   private countExpandedLines(count: number, line: TextWithPositions): void {
     this.expandedLines += count;
-    // Check whether `~SEQ` loops and multi-line definitions are nested too deeply. The stack `lineSources` also holds
-    // files, which must not count as nesting. So subtract the number of files that have been opened so far.
+    // Estimate how deeply `~SEQ` loops and multi-line definitions are nested. Each nesting level is one entry in
+    // `lineSources`, but so is each open file. Subtract all files, even closed ones, so the estimate is never too high.
     const isTooDeep = this.lineSources.length - this.openedFileCount > limits.nestedExpansions;
     if (!isTooDeep && this.expandedLines <= limits.expandedLines) return;
     // A `$NAME` definition that refers to itself generates lines endlessly. Report that cause instead of the size

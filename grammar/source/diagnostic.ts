@@ -111,9 +111,9 @@ export interface ReportDetails {
   readonly summary: string;
   readonly detail?: string | undefined;
   /**
-   * A last sentence for `detail` that tells the user whether the migration to Pacemaker fixes the problem.
-   * Setting this field also classifies the problem as one that already affects failover under Keepalived today. Leave
-   * the field out for any other problem.
+   * A sentence that tells the user whether the migration to Pacemaker fixes the problem. It is appended to `detail`.
+   * Set it only for a problem that already affects failover under Keepalived, because the message is then marked as an
+   * existing problem.
    */
   readonly after?: string | undefined;
   readonly isMinor?: boolean;

@@ -159,7 +159,8 @@ const suggestConversionToUtf8 = (encoding: string) =>
 
 /** The binary formats that users may give by mistake. Each has a name for messages, and advice on how to convert it. */
 const binaryFormats = {
-  // kp2pcm can read intact UTF-16 with a byte order mark. So a file of this format is rejected only if it is damaged.
+  // The error message calls this UTF-16 file "damaged", because kp2pcm reads a valid one without complaint. This entry
+  // is for files with a byte order mark.
   'UTF-16': {
     name: 'damaged UTF-16, or UTF-16 with lines in another encoding',
     remedy: 'copy it again with scp, which does not change the encoding',

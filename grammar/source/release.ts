@@ -6,8 +6,8 @@ export type Release = `${number}.${number}.${number}`;
  * This is normally the last release of the series.
  */
 const lastOfSeries = {
-  // Use 1.2.19 although later 1.2 releases exist, because distributions shipped releases up to 1.2.19 for years.
-  // The later ones already behave much like 1.3.
+  // `--keepalived 1.2` means 1.2.19, although that is not the last 1.2 release. Distributions shipped releases up to
+  // 1.2.19 for years, and the later ones already behave much like 1.3.
   '1.2': '1.2.19',
   '1.3': '1.3.9',
   '1.4': '1.4.5',

@@ -140,8 +140,8 @@ function parseRecordedArguments(
   const words = tryReadOrUndefined((): unknown => JSON.parse(text));
   if (!Array.isArray(words) || !words.every((word) => typeof word === 'string'))
     return { problem: 'it has no list of arguments' };
-  // Parse the recorded arguments, and tell the parser that every name among them is a file. Otherwise an input file
-  // called `survey` would be mistaken for the subcommand `survey`.
+  // Pass `() => true` as the test for "this file exists". Otherwise the parser would mistake an input file called
+  // `survey` for the subcommand `kp2pcm survey`.
   const parsed = parseArguments(words, () => true);
   if (parsed.kind === 'wrong') return { problem: parsed.problem };
   if (parsed.kind === 'show' || parsed.invocation.command !== 'translate')

@@ -23,8 +23,8 @@ export async function runDiff(session: Session): Promise<CommandResult> {
   const areFiles = before.files[0] === old && after.files[0] === next;
   if (areFiles && !explicitNames.includes(undefined) && explicitNames[0] !== explicitNames[1])
     return refuseToCompareDifferentNodes(old, next);
-  // If OLD and NEW are single files, give both the same node name. Otherwise old/keepalived.conf and
-  // new/keepalived.conf would be compared as two nodes called `old` and `new`.
+  // If OLD and NEW are single files, choose one node name for both. By default, a node can be named after its
+  // directory, so old/keepalived.conf and new/keepalived.conf would look like two different nodes, `old` and `new`.
   const [onlyName = assumedNodeName] = [
     ...explicitNames,
     ...[after, before].map(({ files: [file, ...more] }) =>
@@ -86,7 +86,10 @@ export function renderOutputComparison(
 /** One of the two arguments of `kp2pcm diff OLD NEW`, resolved to files. */
 interface DiffSide {
   readonly word: string;
-  /** The configuration files to translate. Empty if the argument of `diff` is an output directory. */
+  /**
+   * The keepalived.conf files to translate for this side of the comparison. Empty if the user gave a directory that
+   * kp2pcm generated earlier, because nothing needs translating then.
+   */
   readonly files: readonly string[];
   /** The reason why this argument of `diff` cannot be compared, if there is one. */
   readonly problem?: string;
@@ -116,10 +119,10 @@ function findFilesForDiffArgument(word: string, cwd: string): DiffSide {
 }
 
 /**
- * Maps the name of each node's old configuration file to the name of its new one, such as old.conf to new.conf. Only
- * files in the same directory are mapped.
- * `kp2pcm diff` translates the old file under the new name. Otherwise every generated line that mentions the file name
- * would be reported as changed.
+ * Returns aliases that hide a change of file name from `kp2pcm diff`.
+ * For example, `kp2pcm diff old.conf new.conf` translates old.conf under the alias new.conf. Without the alias, every
+ * generated line that mentions the file name would be reported as changed.
+ * A node's old file gets an alias only if its new file is in the same directory.
  */
 function mapOldFileNamesToNew(
   before: readonly NodeInput[],
@@ -130,7 +133,7 @@ function mapOldFileNamesToNew(
     const alias = after.find((node) => node.name === name)?.path;
     if (alias !== undefined && posix.dirname(alias) === posix.dirname(path)) aliases.set(path, alias);
   }
-  // Rename nothing if two old files would get the same new name, because they could no longer be told apart.
+  // Return no aliases at all if two configuration files would get the same alias, because they could not be told apart.
   return new Set(aliases.values()).size === aliases.size ? aliases : new Map();
 }
 
@@ -152,8 +155,8 @@ async function loadPlanAndFilesToCompare(
     const { plan } = translated;
     return { plan, artefacts: emitArtefacts(plan, undefined, request.options.pcs), build: thisBuild };
   }
-  // The translation has failed. If it used aliases for the file names, run it again without them, so that the errors
-  // name the real files. (`kp2pcm diff` uses aliases so that a renamed file does not show up as a change.)
+  // `kp2pcm diff old.conf new.conf` translates old.conf under the alias new.conf, so its errors would name the wrong
+  // file. Repeat the failed translation without aliases, to get errors with the real file names.
   const { aliases, ...requestWithoutAliases } = request;
   if (aliases) return loadPlanAndFilesToCompare(side, requestWithoutAliases);
   const summary = `'${word}' cannot be translated, so there is nothing to compare`;

@@ -19,7 +19,10 @@ import { tryReadOrUndefined } from './if-readable.ts';
 /** The result of resolving the symbolic links in a path. */
 interface ResolvedPath {
   readonly path: string;
-  /** The target of a symbolic link in the path, if that target is not among the files that the user gave to kp2pcm. */
+  /**
+   * Set if a symbolic link could not be followed, because its target was not copied from the cluster node. The value is
+   * that target, for use in the error message.
+   */
   readonly link?: string;
 }
 
@@ -60,14 +63,14 @@ export function createSymlinkResolver(
       const inTree = place && (isInsideDirectory(place, node.top) ? place : join(node.top, target));
       const targetInCopy = inTree === undefined ? undefined : resolveLinks(inTree);
       if (targetInCopy && (inTree === target || existsSync(targetInCopy.path))) return targetInCopy;
-      // Follow a link that points into an input directory, such as /home/me/configs/a.conf. Such a link was made on the
-      // machine that runs kp2pcm, so its target is a local path.
-      if (
-        isCopied(target) &&
-        // If the input includes the real /etc/keepalived, a local path cannot be told from a path on a cluster node.
-        !inputDirectories.some((directory) => isInsideDirectory('/etc/keepalived', directory))
-      )
-        return resolveLinks(target);
+      // True if an input directory, such as /etc, contains this machine's own /etc/keepalived. A link that was copied
+      // from a cluster node could then lead to this machine's files by accident, so it must not be followed.
+      const includesLocalConfig = inputDirectories.some((directory) =>
+        isInsideDirectory('/etc/keepalived', directory),
+      );
+      // An absolute link target is normally a path on the cluster node. But a target inside an input directory, such
+      // as /home/me/configs/a.conf, is a file on this machine. Follow such a link without mapping its target.
+      if (isCopied(target) && !includesLocalConfig) return resolveLinks(target);
       return { path: targetInCopy?.path ?? target, link: target };
     };
     return resolveLinks(start);

@@ -26,8 +26,8 @@ interface Inputs {
   /** The absolute path of the common directory of all files. */
   readonly root: string;
   /**
-   * Maps a short name for each input directory, such as `lb1`, to the absolute path of that directory.
-   * Messages use these names if the input files have no common directory other than `/`. Otherwise the map is empty.
+   * Short names for the input directories, for use in messages. For example, `lb1` maps to /srv/configs/lb1.
+   * The map is filled only if the input files are so far apart that their common directory is `/`.
    */
   readonly directories: ReadonlyMap<string, string>;
   /** Maps the display name of each input file to its absolute path. The path is undefined for standard input. */

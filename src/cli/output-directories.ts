@@ -110,9 +110,9 @@ function listDirectoriesUpToGitRoot(directory: string): string[] {
 }
 
 /**
- * Chooses among several working directories from which kp2pcm may have generated an output directory.
- * Each of them has input files with the right names, such as lb1.conf, but the files may belong to another cluster. So
- * a working directory is kept if its files define one of the VIPs in the output directory's plan.json.
+ * Returns the candidate commands whose input files belong to the same cluster as an output directory.
+ * Files such as lb1.conf may exist in several places, each for a different cluster. The right files are recognised by
+ * their VIPs: at least one of them must also be in the output directory's plan.json.
  */
 async function keepDirectoriesWithMatchingVips(
   candidates: readonly Session[],
@@ -125,8 +125,8 @@ async function keepDirectoriesWithMatchingVips(
     const request = loadPreviousPlanIntoSession(candidate, directory);
     const translated = await translateFiles(request);
     const storedVips = new Set(request.earlierPlan ? listVips(request.earlierPlan) : []);
-    // Keep this working directory if its keepalived.conf files define a VIP that is also in the stored plan.json.
-    // Also keep it if the files cannot be translated, because then their VIPs cannot be compared.
+    // Accept the candidate if its keepalived.conf files share a VIP with the existing plan.json. If the files cannot be
+    // translated, their VIPs are unknown, so accept the candidate in that case too.
     if ('exitCode' in translated || listVips(translated.plan).some((vip) => storedVips.has(vip)))
       matchingCandidates.push(candidate);
   }
@@ -137,7 +137,7 @@ async function keepDirectoriesWithMatchingVips(
  * Rewrites the file names in warnings and errors, so that they are relative to the user's working directory.
  * This lets the user tell messages apart when one command processes several output directories. For the same reason, a
  * message without a file name is prefixed with the name of its output directory.
- * @param restored The working directory and options of the translation that produced the messages.
+ * @param translationSession The working directory and options of the translation that produced the messages.
  */
 export function makeMessagePathsRelativeToCwd(
   { diagnostics = [], sources = [], pathOf = (file) => file }: Omit<CommandResult, 'exitCode'>,

@@ -56,8 +56,9 @@ export async function runPageCommand(session: Session): Promise<CommandResult> {
 }
 
 /**
- * True if a file has a line of more than `shownCharacters` characters. Such a file cannot be embedded in the HTML page.
- * Passwords are masked before embedding, and the masking code truncates long lines to stay fast.
+ * True if a file has a line that is too long to embed in the HTML page.
+ * The code that masks passwords cuts every line after `shownCharacters` characters, to stay fast. The page would
+ * therefore get an incomplete copy of such a file.
  */
 function hasLineTooLongForHtmlPage(files: FileTree, fileName: string): boolean {
   const content = files.read(fileName);

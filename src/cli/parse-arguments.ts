@@ -180,8 +180,8 @@ function pickOptionDefinitionsByName(rows: OptionDefinitions, names: readonly st
 }
 
 /**
- * The subcommands whose name is read as an input file if a file of that name exists.
- * Before these subcommands were added, `kp2pcm survey` translated a file named "survey". That must keep working.
+ * The subcommands that were added to kp2pcm later. A file of the same name takes precedence over them, for backward
+ * compatibility: if a file named "survey" exists, `kp2pcm survey` still translates that file.
  */
 const laterCommands: readonly string[] = ['regenerate', 'survey'];
 
@@ -348,8 +348,8 @@ const helpColumns = 94;
 
 /**
  * Parses a command line, given without the program name. This function never prints and never exits.
- * @param isFile Tests whether an argument is an existing configuration file. If a file named `survey` or `regenerate`
- * exists, that argument means the file and not the subcommand.
+ * @param isFile Tests whether an argument is an existing configuration file. The parser uses this test to decide
+ * whether the word `survey` or `regenerate` is a file name or a subcommand.
  */
 export function parseArguments(
   argv: readonly string[],

@@ -93,8 +93,8 @@ export async function runCli(argv: readonly string[], io: CliIo): Promise<number
 function isConfigurationPath(path: string): boolean {
   const status = statIfExists(path);
   if (status?.isDirectory()) return findKeepalivedConf(path) !== undefined;
-  // Ignore an empty file, because the shell may have just created it for a `>` redirection. If that file is named like
-  // the subcommand, kp2pcm would otherwise mistake the subcommand for an input file.
+  // Return false for an empty file. For example, with `kp2pcm survey hosts/ > survey`, the shell first creates an empty
+  // file named "survey". kp2pcm must not mistake the subcommand for the name of that file.
   return status !== undefined && (status.size > 0 || !status.isFile());
 }
 

@@ -58,8 +58,8 @@ async function readKeepalivedConfOfHost(
   const inputFiles = await openInputFiles({ ...session, words: [formatHostArgument(file)] });
   if ('exitCode' in inputFiles)
     return { ...file, reason: inputFiles.diagnostics?.[0]?.summary ?? 'it cannot be read' };
-  // If the file is HOST/keepalived.conf, treat the directory HOST as a copy of the host's /etc/keepalived. An include
-  // with an absolute path is then read from that copy, as it is when the host's cluster is translated.
+  // If the file is HOST/keepalived.conf, treat the directory HOST as a copy of the host's /etc/keepalived. For example,
+  // `include /etc/keepalived/vips.conf` then reads HOST/vips.conf. A normal translation does the same.
   const nodes = inputFiles.input.nodes.map((node) =>
     node.path === 'keepalived.conf' ? { ...node, absoluteIncludes: 'own-tree' as const } : node,
   );
@@ -76,8 +76,8 @@ async function translateConfigsOfOneCluster(
 ): Promise<Pick<Translation, 'plan' | 'diagnostics'>> {
   const words = hosts.map(formatHostArgument);
   const { root } = parseFileArgumentsIntoNodes({ words, cwd: session.io.cwd }).value;
-  // Turn off the search for kp2pcm.yaml if no file has exactly that name. The search would list the whole directory to
-  // find misspellings such as kp2pcm.yml, which is slow when it is repeated for every cluster of a large survey.
+  // If kp2pcm.yaml does not exist, tell the translation not to look for it. Otherwise the translation would list the
+  // whole directory to find misspellings such as kp2pcm.yml. Doing that for every cluster makes a large survey slow.
   const hasKp2pcmYaml = statIfExists(join(root, kp2pcmYamlName)) !== undefined;
   const options = hasKp2pcmYaml ? session.options : { ...session.options, companion: false as const };
   const translated = await translateFiles({ ...session, words, options });

@@ -122,8 +122,8 @@ async function translateAndProduceOutput(
 }
 
 /**
- * Returns the message that makes `--strict` fail. It says how many directives were not translated exactly. The list is
- * empty if the translation is exact.
+ * Returns a list with one message for `--strict`, which says how many directives were not translated exactly. Returns
+ * an empty list if the translation is exact.
  */
 function reportInexactTranslation(plan: Plan, diagnostics: readonly Diagnostic[]): Diagnostic[] {
   const countsByOutcome = countDirectivesByOutcome(plan);

@@ -26,8 +26,8 @@ import { tryReadOrUndefined } from './if-readable.ts';
 /** The result of writing an output directory. Unless the kind is `written`, the directory is unchanged. */
 type WriteResult =
   /**
-   * The output directory was written successfully. `copies` lists the backups, such as migrate.sh.old, that were made
-   * of replaced files because the user may have edited them.
+   * The output directory was written successfully. kp2pcm backs up a file before replacing it if the user may have
+   * edited it. `copies` lists those backups, such as migrate.sh.old.
    */
   | { readonly kind: 'written'; readonly copies: readonly string[] }
   | { readonly kind: 'foreign'; readonly name: string }
@@ -110,9 +110,8 @@ function makeDirectory(directory: string): string | undefined {
 }
 
 /**
- * Looks for an existing file that has the name of a generated file but was not written by kp2pcm, and returns its name.
- * The user may have a backup.sh of their own, for example. Files count as written by kp2pcm only if the directory also
- * has a plan.json from kp2pcm.
+ * Returns the name of a user's file that kp2pcm would overwrite, such as a backup.sh that the user wrote.
+ * If the directory has a plan.json from kp2pcm, its regular files and symbolic links are assumed to come from kp2pcm.
  */
 function findFileNotWrittenByKp2pcm(directory: string, artefacts: readonly Artefact[]): string | undefined {
   const isOutputDirectory = hasKp2pcmPlanFile(directory);
@@ -159,7 +158,8 @@ class RestoreFailedError extends Error {}
 /**
  * Moves the generated files from the temporary directory into the output directory. If that fails, the previous files
  * are restored.
- * @param copies Maps the name of each backup copy to the name of the file that it preserves.
+ * @param backups The backups to create first. For example, the key `migrate.sh.old` with the value `migrate.sh` saves
+ * the existing migrate.sh as migrate.sh.old.
  */
 function moveStagedFilesIntoPlace(
   directory: string,
