@@ -188,13 +188,14 @@ function reportIneffectiveNopreempt(
   const hasNopreempt = ({ configured }: Member) => !configured.preempts.value;
   const higherNodesHaveNopreempt = higherPriorityNodes.every(hasNopreempt);
   if (!higherNodesHaveNopreempt && higherPriorityNodes.some(hasNopreempt)) return undefined;
-  // Find the lower-priority nodes for which nopreempt must be reported as missing or as useless.
-  // It counts as missing only if the `nopreempt` line is absent. The effective setting would mislead here, because
-  // Keepalived ignores an existing `nopreempt` line on a node with `state MASTER`.
+  // Look for the `nopreempt` line, not for its effect. Keepalived ignores the line in a block with `state MASTER`,
+  // but kp2pcm must not report it as missing there.
+  const lacksNopreemptLine = ({ configured }: Member) =>
+    findLinesByKeyword(configured.directive, 'nopreempt').length === 0;
+  // Only two cases remain: all higher-priority nodes have nopreempt, or none has. Find the lowest-priority nodes that
+  // differ from them.
   const hasIneffectiveSetting = (member: Member) =>
-    higherNodesHaveNopreempt
-      ? findLinesByKeyword(member.configured.directive, 'nopreempt').length === 0
-      : hasNopreempt(member);
+    higherNodesHaveNopreempt ? lacksNopreemptLine(member) : hasNopreempt(member);
   const affectedNodes = members.filter(
     (member) => !higherPriorityNodes.includes(member) && hasIneffectiveSetting(member),
   );
@@ -381,9 +382,8 @@ function findRouterIdDirective(directives: NodeConfiguration['directives']) {
 }
 
 /**
- * Finds configurations that were probably swapped between nodes, such as lb2.conf given for the node lb1. The sign of a
- * swap is that the file name or router_id is the name of another node. Several files with the same router_id are not
- * returned, because they were probably copied from one template.
+ * Finds keepalived.conf files that were probably given for the wrong node, such as lb2.conf for the node lb1. A file is
+ * suspicious if its file name or router_id is the name of another node.
  */
 function findSwappedConfigFiles(
   configurations: readonly NodeConfiguration[],
@@ -398,6 +398,7 @@ function findSwappedConfigFiles(
     ({ configuration, suggestedNode }) =>
       suggestedNode !== undefined &&
       suggestedNode !== configuration.node &&
+      // If several files name the same node, they are probably copies of one template and not swapped.
       all.every((other) => other.configuration === configuration || other.suggestedNode !== suggestedNode),
   );
 }
@@ -421,10 +422,10 @@ export function checkConsistencyAcrossNodes(cluster: FailoverCluster): Diagnosti
   const groupDiagnostics = groups.flatMap(({ name, instances, syncGroups }) => {
     const ranking = { priorityOf, hasWeight: (member: Member) => hasWeightedTrackEntry(member, syncGroups) };
     const nodes = new Set(instances.flatMap(({ members }) => members.map(({ node }) => node)));
-    // List the nodes whose keepalived.conf has no VRRP instance of this sync group, or lacks this standalone instance.
-    // Skip nodes that belong to a different cluster, because they are not expected to have these instances.
+    // List the nodes whose keepalived.conf has none of the VRRP instances that fail over together here.
     const without = configsWithInstances
       .map(({ node }) => node)
+      // The given files may come from several clusters. Expect an instance only on the nodes of its own cluster.
       .filter((node) => !nodes.has(node) && [...nodes].some((memberNode) => !areSeparate(memberNode, node)));
     return instances.flatMap((instance) =>
       [

@@ -130,10 +130,8 @@ function listCorosyncLinksBestFirst(
 }
 
 /**
- * Chooses the Corosync links, and returns each node's address on each link. The lists are empty if no link is usable.
- * A link is usable only if the addresses of all nodes are known. A node name cannot replace an unknown address, because
- * it might resolve to a different address family, and Corosync rejects a link that mixes IPv4 and IPv6.
- * @param rows Lists the candidate links, best first.
+ * Chooses the Corosync links from the given candidates, which are sorted best first. Returns one list per node, with
+ * that node's address on each chosen link.
  */
 function chooseCorosyncLinks(rows: readonly Link[], nodes: number): string[][] {
   const links: Link[] = [];
@@ -142,6 +140,8 @@ function chooseCorosyncLinks(rows: readonly Link[], nodes: number): string[][] {
     const link = row.flatMap((address) => address ?? []);
     const keys = new Set(link.map(toIpAddressKey));
     const families = new Set(link.map(({ family }) => family));
+    // A link needs a known address for every node. A node name cannot fill a gap: it might resolve to the other address
+    // family, and Corosync rejects a link that mixes IPv4 and IPv6.
     const isUsable = keys.size === row.length && families.size === 1;
     if (!isUsable || [...keys].some((key) => usedAddresses.has(key)) || links.length === maxCorosyncLinks)
       continue;
@@ -266,7 +266,10 @@ export function describeEffectOfSharedSourceAddress(configured: VrrpInstance, re
     : 'Only one node can have this address, and that node drops adverts that come from it. So today several nodes can be master.';
 }
 
-/** Reports the advert source addresses of a VRRP instance that are VIPs or shared between nodes, in one warning. */
+/**
+ * Builds one warning for a VRRP instance that sends its adverts from a wrong address. The address is wrong if it is a
+ * VIP, or if several nodes use it.
+ */
 export function reportUnusableSourceAddresses(
   [{ claims, isVirtual }, ...others]: readonly [UnusableSourceAddress, ...UnusableSourceAddress[]],
   release: Release,

@@ -171,13 +171,15 @@ function markChecksBrokenByNotifyScripts(
   const markIfStopped = (object: TrackedObject): TrackedObject => {
     const found = stoppedChecks.filter(({ kind, name }) => kind === object.kind && name === object.name);
     const isOwn = ({ owner }: StoppedCheck) => blocks.has(owner.directive.span);
-    // If several notify scripts stop the service, prefer the script of the instance or sync group that uses the check.
+    // Several notify scripts may stop the same service, such as haproxy. Record the script that belongs to the instance
+    // or sync group that tracks the service. If there is no such script, record the first.
     const check = found.find(isOwn) ?? found[0];
-    // Mark the check only if a notify script stops the service that it tests. Stopping the service is harmless, and the
-    // check stays unmarked, in two cases:
-    // - The check has `reverse`, so it expects the service to be down.
-    // - The failed check puts the instance into FAULT (weight 0), where a notify script starts the service again.
-    if (!check || object.reverse || (object.weight === 0 && check.stop.startsInFault)) return object;
+    // A check with `reverse` expects its service to be down, so stopping the service does no harm.
+    const expectsStoppedService = object.reverse;
+    // A failed check with weight 0 puts the instance into FAULT. If a notify script starts the service in that state,
+    // the check recovers, so stopping the service does no harm.
+    const recoversInFault = object.weight === 0 && check?.stop.startsInFault;
+    if (!check || expectsStoppedService || recoversInFault) return object;
     const { unit, state, from, at } = check.stop;
     const isNoticedFirst = !takesAtStart && check.failsAfterMs < masterDownTimeMs;
     const by = [from.directive.span, ...(at ? [at] : [])];
@@ -202,10 +204,11 @@ function convertVrrpInstanceToElectionModel(
   const settings = [priority, preempts, virtualRouterId, advertIntervalMs, vrrp.version];
   const lines = [vrrp.directive, ...[...settings, ...vrrp.addresses].map(({ from }) => from)];
   const { tracked: watched, untracked } = listTrackedAndUntrackedInterfaces(vrrp, release);
-  // Ignore a track_interface entry if Keepalived monitors that interface anyway, for example as the `dev` of a VIP. The
-  // weight of such an entry has no effect, because a failure of the interface always leads to FAULT.
+  // True for a redundant track_interface entry, such as `eth1 weight 10` when a VIP has `dev eth1`. Keepalived already
+  // goes to FAULT when eth1 fails, so the weight has no effect.
   const isWatched = ({ kind, name }: TrackedObject) =>
-    // Never ignore the entry for the instance's main `interface`, because Keepalived up to 1.4 applies its weight.
+    // A track_interface entry that names the instance's own `interface` is not redundant, because Keepalived up to 1.4
+    // applies its weight.
     kind === 'interface' && name !== vrrp.interface.value && watched.some((other) => other.name === name);
   const entries = listTrackedChecks(vrrp, definitions).filter((entry) => !isWatched(entry));
   return {
@@ -251,7 +254,7 @@ function listTrackedChecks(source: TrackLists, definitions: CheckDefinitions): T
         ...(stop
           ? { weight: 0, reverse: false, inPacemaker: stop.fails ? weight : 'success' }
           : { weight, reverse }),
-        // A track_* entry with words after the name of the check sets its own weight, as in `chk_haproxy weight 10`.
+        // Record whether the track_* line has options, as in `chk_haproxy weight 10`. Such a line sets its own weight.
         ...(from.directive.words.length > 1 && { ownWeight: true }),
         ...(defined.some(({ isNeverUp }) => isNeverUp) && { isNeverUp: true }),
         ...(idiom?.kind === 'service' && { asks: idiom.unit }),
@@ -283,8 +286,8 @@ export function reportChecksThatNeverCauseFailover(
 ): Diagnostic[] {
   // Do not look for ineffective weights if a node's keepalived.conf is missing, because its priorities are unknown.
   if (nodes.length < 2 || nodes.some(({ file }) => file === undefined)) return [];
-  // Search for weights that are too small to cause a failover, and assume that every checked service is running. This
-  // ignores notify scripts that stop a service on the backup nodes, because they have a separate warning.
+  // Simulate the elections as if no notify script ever stopped a tracked service, such as haproxy. A check that fails
+  // because of such a script gets a different warning.
   return elections.flatMap((group) =>
     reportChecksWithIneffectiveWeight(copyGroupWithAllServicesRunning(group), () =>
       copyGroupWithAllServicesRunning(toPacemakerModel(group)),
@@ -317,12 +320,13 @@ const isSameTrackedObject = (one: TrackedObject, other: TrackedObject) =>
   one.kind === other.kind && one.name === other.name;
 
 /**
- * Returns the checks with a non-zero weight that one node tracks in an instance or sync group, without duplicates. The
- * checks of a node with priority 255 are returned too, although Keepalived ignores their weights.
+ * Returns the weighted checks of one node. Each check is listed once, even if several instances of a sync group track
+ * it.
  */
 function listWeightedChecks(contender: Contender): TrackedObject[] {
   const members = contender.members.map((member) => ({
     ...member,
+    // Treat priority 255 as 254. Keepalived ignores weights at 255, so the node's checks would not be listed.
     priority: Math.min(member.priority, ownerPriority - 1),
   }));
   const all = members.flatMap((member) => listEffectiveTrackedObjects({ ...contender, members }, member));

@@ -18,8 +18,8 @@ export function computePrioritiesWhenChecksSucceed(cluster: FailoverCluster): He
       }),
     ),
   );
-  // Index the priorities by the object that stores the file and line number of each vrrp_instance block. Every node has
-  // a separate object, so the keys are unique even if two nodes use the same keepalived.conf.
+  // Map each vrrp_instance block to its priority, with the block's source position as the key. The Map compares these
+  // keys by object identity, so two nodes get different keys even if they use the same keepalived.conf.
   const byInstanceLine = new Map(entries);
   return ({ configured }) =>
     byInstanceLine.get(configured.directive.directive.span) ?? configured.priority.value;

@@ -19,8 +19,8 @@ export function groupHostsIntoClusters<T extends Host>(hosts: readonly T[]): T[]
     sets.splitIntoDisjointSets(vrrpHosts).flatMap((group) => (group.length > 1 ? group : [])),
   );
   for (const probablePeers of groupHostsByVrrpSetting(vrrpHosts, listKeysForFindingVrrpPeers).values()) {
-    // Put probable VRRP peers into one cluster, unless that would merge two clusters that were already found. Hosts of
-    // unrelated clusters can look like peers, because they often use the same virtual_router_id.
+    // The hosts are already grouped by shared VIPs. Now also join hosts that probably exchange adverts. Never join two
+    // existing clusters in this way, because unrelated clusters often use the same virtual_router_id.
     const existingClusters = new Set(
       probablePeers.filter((host) => hostsWithPartner.has(host)).map((host) => sets.findRootOfSet(host)),
     );
@@ -38,7 +38,8 @@ export function groupHostsIntoClusters<T extends Host>(hosts: readonly T[]): T[]
 export function createTestForNodesInDifferentClusters(
   configurations: readonly NodeConfiguration[],
 ): (one: string, other: string) => boolean {
-  // Do not treat a node without any VRRP peer as a separate cluster, because it may just have a mistyped VIP.
+  // Ignore groups of only one node. Such a node may belong to any of the clusters: a typo in its VIP can be the only
+  // reason why it matched no other node.
   const groups = groupHostsIntoClusters(configurations).filter((group) => group.length > 1);
   const groupOf = new Map(groups.flatMap((group) => group.map(({ node }) => [node, group] as const)));
   return (one, other) => groupOf.has(one) && groupOf.has(other) && groupOf.get(one) !== groupOf.get(other);

@@ -128,8 +128,8 @@ function matchInstancesAcrossNodes(configurations: readonly NodeConfiguration[])
   const allMatches = new Set<Members>();
   const index = new Map<string, Set<Members>>();
   for (const [nodeIndex, { node, instances }] of configurations.entries()) {
-    // Never match an instance with one on the same node, or on a host of another cluster. Unrelated clusters often use
-    // the same virtual_router_id.
+    // The partner of a VRRP instance must be on another node of the same cluster, so exclude all other hosts from the
+    // search. Unrelated clusters often use the same virtual_router_id.
     const isExcluded = (other: string): boolean => other === node || areSeparate(node, other);
     for (const instance of instances) {
       const keys = listLookupKeysOfVrrpInstance(instance);
@@ -178,9 +178,8 @@ function findSameInstanceOnOtherNodes(
     const found = [...(index.get(key) ?? [])].filter(
       (members) => !members.some((member) => isExcluded(member.node)),
     );
-    // Accept a VRRP instance of another node if no other instance has this lookup key. If several instances have the
-    // key, accept the first only if the key contains an instance name or a VIP. Other keys, such as a virtual_router_id
-    // alone, are too weak to choose an instance.
+    // Return the matching VRRP instance if there is exactly one. If several match, return the first only if they match
+    // by instance name or by VIP. An equal virtual_router_id is not enough to choose between them.
     if (found.length === 1 || (found.length > 1 && /name|address/.test(key))) return found[0];
   }
   return undefined;

@@ -15,10 +15,10 @@ interface LocalAddress {
 }
 
 /**
- * Reports each unicast_peer address that is not the fixed address of another node, because the same keepalived.conf
- * uses it as a source address or as a VIP.
+ * Warns if a unicast_peer address is also a source address or a VIP in the same keepalived.conf. A peer should be the
+ * fixed address of another node.
  * @param skippedInstances Instances that already have a warning about their source address.
- * @param permanentVips VIPs that are not reported, because they are the fixed addresses of a node with priority 255.
+ * @param permanentVips The VIPs of nodes with priority 255. Such a node always has its VIPs, so they are valid peers.
  */
 export function reportPeersThatAreLocalAddresses(
   { instances }: NodeConfiguration,
@@ -38,13 +38,15 @@ export function reportPeersThatAreLocalAddresses(
       // link-local address on different networks.
       return own && !isLinkLocal(peer.address) ? [{ instance, peer, own }] : [];
     });
-    // Report nothing if unicast_peer seems to list all nodes on purpose, including the local node. kp2pcm assumes this
-    // if the list also contains another node and the instance sets no unicast_src_ip.
+    // Do not warn about the node's own address in unicast_peer if the user seems to share one peer list between all
+    // nodes. The signs of a shared list are that it also names another node, and that the instance has no node-specific
+    // unicast_src_ip.
     const listsAllNodes = found.length < peers.length && !instance.sourceAddress.value;
     return listsAllNodes ? [] : found.slice(0, 1);
   });
-  // Avoid two warnings for one pair of swapped addresses. For example, VI_1 sends adverts from 10.0.0.1 to 10.0.0.2,
-  // and VI_2 in the same file sends from 10.0.0.2 to 10.0.0.1. Only the later instance, VI_2, is reported.
+  // Report swapped source and peer addresses only once. For example, VI_1 has the source 10.0.0.1 and the peer
+  // 10.0.0.2, and VI_2 in the same file has them the other way round by mistake. Both instances then have a local
+  // address as their peer, but only VI_2 gets the warning.
   const byInstance = new Map(conflicts.map((conflict, place) => [conflict.instance, { ...conflict, place }]));
   const isReportedLater = (instance: VrrpInstance, { instance: other }: LocalAddress, place: number) => {
     const counterpart = byInstance.get(other);

@@ -130,8 +130,8 @@ export function wrapValidatorToRecordSourcePosition<T>(shape: Validator<T>): Val
 }
 
 /**
- * Wraps a validator so that its JSON Schema becomes a named definition under `$defs`. Each such definition gets its own
- * section in the documentation of kp2pcm.yaml.
+ * Gives a name to the JSON Schema that a validator provides, and moves that schema to `$defs`. The documentation of
+ * kp2pcm.yaml has one section for each named schema.
  */
 export function defineNamedJsonSchema<T>(name: string, title: string, shape: Validator<T>): Validator<T> {
   return {
@@ -215,7 +215,7 @@ export const yes: Validator<true> = createScalarValidator('true', { const: true 
     : reportInvalidValue(value, 'true', context),
 );
 
-/** Returns a validator for an integer in a range. If `word` is given, such as INFINITY, that word is accepted too. */
+/** Returns a validator for an integer in a range. It also accepts the optional `extraKeyword`, such as INFINITY. */
 export function createIntegerValidator<const Word extends string = never>(
   minimum: number,
   maximum: number,
@@ -350,8 +350,8 @@ export function createValidatorForFreeFormYamlMapping<T, Entry>(
             summary: `'${key}' is not ${name.takes}`,
             at,
           });
-        // Validate the value with the special validator if the key matches its pattern. For example, the key `password`
-        // needs a validator that accepts only a reference to a file or an environment variable.
+        // Choose the validator by the name of the key. For example, the key `password` gets a stricter validator, which
+        // accepts only a reference to a file or an environment variable.
         const valueValidator = special?.pattern.test(key) ? special.shape : shape;
         const read = valueValidator.validateAndConvert(inner, context.createContextForNestedKey(key));
         return read === undefined ? undefined : buildEntry({ value: key, at }, read);

@@ -10,7 +10,10 @@ import { pacemakerFindings } from '../mapping/findings.ts';
 import { storageFindings } from '../mapping/services/storage-findings.ts';
 import { verifyFindings } from '../verify/findings.ts';
 
-/** The messages about command line errors, and about files that kp2pcm is asked to write or compare. */
+/**
+ * The messages about running the kp2pcm command, such as "the command line is not valid" or "the output cannot be
+ * written".
+ */
 export const useFindings = defineMessageTypes({
   wrongUse: `KP401 error: the command line is not valid
     An option or an argument is unknown or missing, or it cannot be combined with another one. Nothing was read or written. kp2pcm --help lists all options.`,

@@ -56,8 +56,8 @@ interface FrameLine {
 }
 
 /**
- * Returns the source lines up to a position, followed by a row that underlines the position. The result is empty if the
- * source has no such line.
+ * Renders the source excerpt for a message: a few preceding lines (two by default), the line with the problem, and an
+ * underline. The result is empty if the file has no such line.
  */
 export function renderExcerptWithUnderline(
   lines: readonly string[],
@@ -78,11 +78,11 @@ export function renderExcerptWithUnderline(
 }
 
 /**
- * Returns the end column of the word that starts at the given column, so that a message can underline the whole word.
- * Returns 0 if the caller already knows the end column.
+ * Returns the column at which a word ends, so that a message can underline the whole word. This is needed for positions
+ * from plan.json, which records only the column where a directive starts.
  */
 function findEndOfWord(line: string, { column, endColumn }: Span): number {
-  // The end column is missing in positions that come from plan.json, which records only where a directive starts.
+  // Return 0 if the position already has an end column. The caller then underlines up to that column.
   if (endColumn > column) return 0;
   return column + (/^\S*/.exec(line.slice(column - 1))?.[0].length ?? 0);
 }

@@ -141,8 +141,8 @@ function matchNewVipsToOldVips(
  * node.
  */
 function findNodeWithMostVips({ group }: PlanInstance, oldVips: readonly VipInPlan[]): string | undefined {
-  // Break ties in favour of the node that already runs the resource group. The first VIP in the list decides a tie, so
-  // sort the VIPs that were already in this group before those that come from other groups.
+  // Two nodes may hold equally many VIPs. The node that already runs this resource group should then win. So sort the
+  // group's existing VIPs to the front, because the count below prefers the node that comes first.
   const sorted = [...oldVips].sort(
     (a, b) => Number(b.instance.group === group) - Number(a.instance.group === group),
   );
@@ -196,13 +196,12 @@ function explainVipRestart(
   node: string | undefined,
 ): string | undefined {
   const { resource } = newVip.address;
-  // A VIP does not restart when the new plan assigns it to a different Pacemaker resource. The address stays on the
-  // network interface, and the new resource takes it over.
+  // Report no restart if the VIP is handed over to a different Pacemaker resource. The address stays on the network
+  // interface during that handover.
   if (oldVip.address.resource !== resource) return undefined;
   const members = listPrimitivesInGroupOrClone(newVip.plan, newVip.instance.group).map(({ id }) => id);
-  // Leave out the other VIPs of the resource group when searching for the cause of a restart. A changed resource
-  // restarts only the group members after it. migrate.sh moves a changed VIP to the end of the group, so no unchanged
-  // VIP comes after it.
+  // Ignore changes to the other VIPs of the resource group, because they cannot restart this VIP. Pacemaker restarts
+  // only the members after a changed resource, and migrate.sh moves each changed VIP to the end of the group.
   const otherVipResources = new Set(
     newVip.instance.addresses.map((address) => address.resource).filter((id) => id !== resource),
   );

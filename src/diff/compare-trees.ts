@@ -16,8 +16,8 @@ export interface DirectoryPair {
   /** The files of the output directory after the user's change, exactly as they were read from disk. */
   readonly after?: Compared | undefined;
   /**
-   * The files that `kp2pcm regenerate` would write, and the reasons why they differ from the files on disk. Present
-   * only if they do differ, for example because the user edited keepalived.conf and did not run kp2pcm again.
+   * Present only if the output directory is out of date, for example because keepalived.conf was edited later. `files`
+   * holds what `kp2pcm regenerate` would write now. `reasons` says why the directory is out of date.
    */
   readonly regenerated?: { readonly files: Compared; readonly reasons: readonly string[] };
   /** The error message if `kp2pcm regenerate` would fail for this output directory. Absent otherwise. */
@@ -28,8 +28,8 @@ export interface ClusterComparison extends Comparison {
   readonly directory: string;
   readonly kind: 'added' | 'removed' | 'changed';
   /**
-   * The state of the new version of the output directory. It is `up-to-date` if the generated files match their input
-   * files, such as keepalived.conf. Absent if the directory was removed.
+   * Says what `kp2pcm regenerate` would do to the new output directory: change nothing (`up-to-date`), change files
+   * (`out-of-date`), or fail (`cannot-regenerate`). Absent if the directory was removed.
    */
   readonly state?: 'up-to-date' | 'out-of-date' | 'cannot-regenerate';
 }
@@ -41,8 +41,7 @@ export interface TreeComparison {
 }
 
 /**
- * Compares the old and the new version of one kp2pcm output directory. Returns undefined if there is nothing to report:
- * the two versions are equal, and the new version does not need to be regenerated.
+ * Compares the old and the new version of one kp2pcm output directory. Returns undefined if there is nothing to report.
  */
 export function compareOldAndNewOutputDirectory(pair: DirectoryPair): ClusterComparison | undefined {
   const { directory, before, after: stored, regenerated, problem } = pair;

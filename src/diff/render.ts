@@ -34,8 +34,8 @@ export interface Comparison {
   /** Sentences about problems in the Keepalived configuration that the change introduces or fixes. */
   readonly faults?: readonly string[];
   /**
-   * Messages about changed program code. They say that a generated script or resource agent has different code, or that
-   * a different kp2pcm version wrote the new files.
+   * Sentences about changes to the generated scripts and resource agents, such as "Script code has changed in
+   * migrate.sh." They also say if a different kp2pcm version wrote the new files.
    */
   readonly code?: readonly string[];
 }

@@ -82,8 +82,9 @@ function applyNewWordingToOldPlanMessages<T>(
   return oldItems.map((entry) => {
     const siblings: readonly KeyedItem<T>[] = earlierByKey.get(entry.key) ?? [];
     const candidates: readonly KeyedItem<T>[] = laterByKey.get(entry.key) ?? [];
-    // If several texts are about the same directives, pair the old and the new ones in order. Keep the old text if the
-    // two plans have a different number of such texts, because the pairs are then unknown.
+    // Find the new version of this message. If several messages are about the same directives, match them by position:
+    // first with first, second with second. That is unsafe if the two plans have different numbers of them, so the old
+    // message then stays.
     const match = siblings.length === candidates.length ? candidates[siblings.indexOf(entry)] : undefined;
     return (match ?? entry).item;
   });

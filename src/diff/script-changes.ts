@@ -28,8 +28,8 @@ export function describeCodeChanges(
   changes: readonly PlanChange[],
 ): string[] {
   const scripts = findChangedScripts(before, after);
-  // If the plan has changed, compare only the part of each script that does not depend on the plan. The plan's changes
-  // are reported separately.
+  // A generated script such as migrate.sh begins with values from the plan. If the plan has changed, skip that
+  // beginning when comparing the old script with the new one, because plan changes are reported separately.
   const selectComparedCode = changes.length > 0 ? extractCodeSharedByAllPlans : (text: string) => text;
   const changed = scripts
     .filter(

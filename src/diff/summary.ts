@@ -83,8 +83,8 @@ function simulateResourceGroupFailovers(plan: Plan, group: string, checks: reado
 }
 
 /**
- * Converts a Pacemaker health check resource back to the thing that Keepalived tracks: a script, process, interface or
- * BFD session. The failover simulation needs this form to simulate a failure of the check.
+ * Returns the script, process, interface or BFD session that a Pacemaker health check resource monitors. `kp2pcm diff`
+ * simulates a failure of that object to see whether the old and the new plan fail over differently.
  */
 function inferWhatResourceMonitors({ agent, attributes, origin }: Primitive): TrackedObject | undefined {
   const kind =

@@ -8,8 +8,8 @@ export function areFromDifferentBuilds(oneScript: string, otherScript: string): 
 }
 
 /**
- * Parses a comment in a script that kp2pcm 0.2.0 generated. The comment lists the files of templates/scripts from which
- * the script was assembled, and gives their checksum.
+ * Reads the checksum comment of a script from kp2pcm 0.2.0. The comment names the script's template files and gives one
+ * checksum for all of them.
  */
 function parseChecksumComment(
   script: string,

@@ -2,8 +2,8 @@
 // but lacks the fields that were added later.
 
 /**
- * The value of --agents for a plan.json without the field `agents`. Releases before 0.3.0 always used kp2pcm's own
- * resource agents.
+ * A plan.json from a release before 0.3.0 has no field `agents`. Such a plan is read as `--agents fast`, because those
+ * releases always used kp2pcm's own resource agents.
  */
 export const profileOfEarlierPlans = 'fast';
 

@@ -9,8 +9,8 @@ export interface Script {
   /** The names of the files in templates/scripts from which the rest of the script is assembled. */
   readonly parts: readonly PartName[];
   /**
-   * The shell code that follows the script's header. It is copied from files in templates/scripts, and is called fixed
-   * because it contains no values from the migration plan.
+   * The main part of a generated script such as rollback.sh. This shell code comes from templates/scripts and is the
+   * same for every migration plan.
    */
   readonly fixed: string;
 }
@@ -32,8 +32,7 @@ export function renderTemplateAsScriptSection(name: PartName): string {
 }
 
 /**
- * Returns the shell code with which migrate.sh prints a helper script, such as rollback.sh. Code that both scripts use
- * is stored only once, to keep migrate.sh short. At run time, migrate.sh copies that code from its own file.
+ * Embeds a helper script, such as rollback.sh, in migrate.sh. Returns a shell function that prints the helper script.
  * @param sectionsInMigrateScript The names of the files from templates/scripts that are included in migrate.sh.
  */
 export function renderHelperScriptForEmbedding(
@@ -43,10 +42,10 @@ export function renderHelperScriptForEmbedding(
   const sharedFrom = page.indexOf('\n# Written by kp2pcm ') + 1;
   const sharedTo = page.lastIndexOf('\n# Below this line') + 1;
   const lineNumber = page.split('\nCLUSTER_NAME=').length;
-  // Collect the pieces of the script that migrate.sh will print, such as rollback.sh. Code that migrate.sh also
-  // contains is stored as a list of section names, and all other code as literal text. Adjacent pieces of the same kind
-  // are merged, because each piece needs a shell command to print it.
+  // Split the helper script (such as rollback.sh) into pieces. A section that also exists in migrate.sh is represented
+  // by its name only. Everything else is kept as text.
   const pieces: (string | PartName[])[] = [page.slice(sharedTo)];
+  // Merge neighbouring pieces of the same kind, because each piece needs a shell command to print it.
   const appendPiece = (piece: string | PartName[]) => {
     const last = pieces.at(-1);
     if (typeof last === 'string' && typeof piece === 'string') pieces[pieces.length - 1] = last + piece;
@@ -71,6 +70,7 @@ function renderHereDocumentCommand(text: string): string {
   return `  cat <<'KP2PCM_END_OF_FILE'\n${text}KP2PCM_END_OF_FILE\n`;
 }
 
+/** Returns a command that prints sections of migrate.sh itself. This keeps migrate.sh from containing them twice. */
 function buildCommandThatCopiesSharedCode(names: readonly PartName[]): string {
   return `  print_script_sections ${names.join(' ')}\n`;
 }

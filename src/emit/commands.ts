@@ -89,7 +89,7 @@ export function buildOrderedPcsCommands(plan: PlanBody, pcs: PcsDialect = 'porta
         resource.kind === 'clone' ? byId.get(resource.of)?.origin.why : resource.origin.why,
       );
     }),
-    // Add the fencing levels without giving IDs. The IDs that pcs generates are already the ones in the plan.
+    // Add the fencing levels. No `id=` argument is needed, because the plan uses the same IDs as pcs does by default.
     ...plan.fencingLevels.map(({ node, level, devices, origin }) =>
       buildPcsCommand(['stonith', 'level', 'add', `${level}`, formatNodeName(node), ...devices], origin),
     ),
@@ -137,9 +137,9 @@ function addHeadingToFirstCommand(
 }
 
 /**
- * Maps each resource ID to the location constraints that are created right after that resource. A constraint must wait
- * until both the resource that it places and the health check that it uses exist. It is therefore listed under
- * whichever of the two is created last.
+ * Decides when each location constraint is created. A constraint needs two resources to exist: the resource that it
+ * places and the health check that it uses. The result lists each constraint under the ID of the resource that is
+ * created later.
  */
 function groupConstraintsByResource(plan: PlanBody): ReadonlyMap<string, Constraint[]> {
   const { outermost, setting, clones } = getResourceLookupTables(plan);
@@ -309,8 +309,8 @@ function buildCommandsForPerNodeParameters(
 ): ScriptCommand[] {
   const { id, attributesOnNodes: perNodeParameters = [], origin } = primitive;
   return perNodeParameters.map(({ node, attributes }, index) => {
-    // Render the XML that sets the resource's parameters for one node, in two halves. The node name goes between the
-    // halves, either as literal text or as a shell variable.
+    // Render the XML for this node's parameters. The node name may be a shell variable, so it is inserted separately,
+    // between the XML text `before` and `after` it.
     const [before = '', after = ''] = renderPerNodeParametersXml(id, index, attributes);
     const xml = formatNodeName(node, `${after}</primitive>`, `<primitive id=${quoteXml(id)}>${before}`);
     const why = `${Object.keys(attributes).join(', ')} of ${id} for one node; this needs cibadmin, because pcs cannot set a parameter per node`;
@@ -335,8 +335,8 @@ function buildLocationConstraintCommands(
     const { resource, origin } = constraint;
     if (constraint.kind === 'avoids')
       return [buildLocationCommand(resource, ['avoids', formatNodeName(constraint.node)], origin)];
-    // An `unreported` constraint keeps the VIPs away from a node whose checks have no result yet. Its pcs command does
-    // not show that purpose, so put a comment above the command in the generated script.
+    // Put an explaining comment above the pcs command if the constraint keeps the VIPs off a node whose checks have no
+    // result yet. A reader of the generated script could not guess that purpose from the command.
     const heading = constraint.kind === 'unreported' && { heading: origin.why };
     if (constraint.kind !== 'prefers')
       return [

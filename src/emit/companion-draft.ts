@@ -31,15 +31,12 @@ import { proposeDiskAndNfsServices } from './storage-draft.ts';
 interface ServiceUse {
   readonly unit: string;
   readonly group: MovingGroup;
-  /**
-   * How a line of keepalived.conf uses the systemd unit. In these values, "besides" means "among other things".
-   * - `started`: a notify script only starts the unit.
-   * - `started besides`: a notify script starts the unit and also runs other commands.
-   * - `counted`: a check tests only the unit, so its weight counts towards a colocation score that replaces the check.
-   * - `asked besides`: a check asks for the status of the unit, but a colocation cannot replace the check. Either the
-   * check also tests something else, or its weight differs between nodes.
-   */
-  readonly role: 'started' | 'started besides' | 'counted' | 'asked besides';
+  /** Says whether the configuration line starts or checks the systemd unit, and whether the line does anything else. */
+  readonly role:
+    | 'started' // A notify script starts the systemd unit and does nothing else.
+    | 'started besides' // A notify script starts the systemd unit and also runs other commands.
+    | 'counted' // A check tests only the systemd unit, so a colocation constraint can replace the check.
+    | 'asked besides'; // A check must be kept, because it tests more than the unit or its weight differs by node.
   readonly effects: readonly TrackEffect[];
   readonly text: string;
   readonly from: BoundDirective;
@@ -325,9 +322,8 @@ function draftSystemdServiceYaml(
     filterByRole('started', 'started besides').map(({ group }) => group.source.name),
   );
   const [follows] = startingGroups.size === 1 ? startingGroups : [];
-  // If keepalived.conf shows no command that starts the systemd unit, the command may be inside a notify script file.
-  // Find a VRRP instance that checks the unit and calls notify script files, so that the generated kp2pcm.yaml can ask
-  // the user to read those files.
+  // Handle a service such as haproxy that keepalived.conf checks but never visibly starts. An external notify script
+  // may start the service. Find a VRRP instance with such scripts, so that kp2pcm.yaml can ask the user to read them.
   const groupWithScriptFiles = mentions.find(
     ({ group }) => startingGroups.size === 0 && listNotifyScriptFiles(group).length > 0,
   )?.group;

@@ -220,9 +220,8 @@ function realServerToJson(server: VirtualServer['realServers'][number]) {
 
 /** Converts an LVS checker, such as TCP_CHECK, to JSON. */
 function checkerToJson(checker: Checker) {
-  // Return an object literal from every branch, even where `{ ...x }` looks redundant. Only then does TypeScript give
-  // the result the fields of all checker kinds, as optional fields. Callers rely on that to read a field such as `urls`
-  // without first testing `kind`.
+  // Keep `{ ...x }` in every branch, even where it looks redundant. TypeScript merges the return types of object
+  // literals, so callers can read a field such as `urls` without first testing `kind`.
   switch (checker.kind) {
     case 'TCP_CHECK':
     case 'PING_CHECK':

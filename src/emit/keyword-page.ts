@@ -176,8 +176,8 @@ export function suggestKeywords(word: string): readonly string[] {
   const matchingBlocks = findBlocksThatAcceptKeyword(last);
   if (matchingBlocks.length > 0)
     return matchingBlocks.map(({ keyword, block }) => (block === '' ? keyword : `${block}/${keyword}`));
-  // Suggest the real keyword for a name that Keepalived's manual gets wrong. For example, the manual says
-  // state_file_location instead of state_dump_file. The block of the real keyword is not known, so search all blocks.
+  // As a last resort, look for a suggestion in every block. This corrects wrong names from Keepalived's manual: a user
+  // who types state_file_location gets the real keyword, state_dump_file.
   return listKeywordsWithPaths().flatMap(({ path, spec }) => {
     const suggestion = spec.children && suggestKeyword(last, spec.children);
     return suggestion === undefined ? [] : [[...path, suggestion].join('/')];

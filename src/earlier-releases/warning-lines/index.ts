@@ -1,6 +1,6 @@
 // Users accept a warning by quoting a part of its first line under `accepted` in kp2pcm.yaml. That quote must still
-// match after a new kp2pcm release changes the text of the warning. The tables in this directory therefore record the
-// current and the earlier text. If one message code has several table entries, they are applied in table order.
+// match after a new kp2pcm release rewords the warning. This file therefore converts the current text of a warning back
+// to its old text.
 import { clusterRewordings } from './cluster.ts';
 import { mappingRewordings } from './mapping.ts';
 import { outputRewordings } from './output.ts';
@@ -9,7 +9,10 @@ import { convertWarningToEarlierWording } from './rewording.ts';
 import { serviceRewordings } from './service.ts';
 import { storageRewordings } from './storage.ts';
 
-/** Returns the first line of a warning as earlier releases printed it. */
+/**
+ * Returns the first line of a warning as earlier releases printed it. If several phrases of the line have changed, they
+ * are replaced in the order in which the tables list them.
+ */
 export function restoreEarlierWarningText(code: string, summary: string): string {
   return [
     readingRewordings,

@@ -2,9 +2,8 @@
 export interface Rewording {
   readonly code: string;
   /**
-   * The current wording, written as a search pattern such as `no node holds {vip}`. A placeholder in braces matches any
-   * text. If the pattern ends with a placeholder, that placeholder matches the rest of the line. Likewise, a leading
-   * placeholder matches from the start of the line.
+   * The phrase as the current release prints it, such as `no node holds {vip}`. A placeholder in braces stands for any
+   * text.
    */
   readonly now: string;
   /** The wording in earlier releases. It has the same `{name}` placeholders as the current wording, in any order. */
@@ -29,6 +28,7 @@ export function convertWarningToEarlierWording(line: string, { now, earlier }: R
   let position = start + opening.length;
   for (let index = 0; index < rest.length; index += 2) {
     const [name = '', following = ''] = rest.slice(index, index + 2);
+    // A placeholder at the end of the phrase takes the rest of the line.
     const end = following === '' ? line.length : line.indexOf(following, position);
     if (end < 0) return line;
     values.set(name, line.slice(position, end));
