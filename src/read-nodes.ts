@@ -158,7 +158,10 @@ function limitWarningsAndNotes(diagnostics: readonly Diagnostic[]): readonly Dia
   return diagnostics.filter(({ severity }) => severity === 'error' || ++others <= findingsPerStage);
 }
 
-/** Drops the suggested correction from a message if the corrected line would reveal a password in a command. */
+/**
+ * Removes the suggested fix from a message if the fix contains a password. This can happen when the fix repeats a
+ * script's command line from keepalived.conf.
+ */
 function dropSuggestionThatRevealsPassword(diagnostic: Diagnostic): Diagnostic {
   const { suggestion, ...others } = diagnostic;
   return suggestion && commandContainsPassword(suggestion.text) ? others : diagnostic;

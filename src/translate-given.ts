@@ -82,7 +82,8 @@ function rejectNodesWithoutVrrpInstance(
   const contenders = elections.flatMap((election) => election.contenders.map(({ node }) => node));
   // Accept the nodes listed with --bystander. That option says that a node is meant to have no vrrp_instance.
   const acceptedNodes = new Set([...contenders, ...bystanders]);
-  // Also accept a complete, well-formed file if two other nodes have all VRRP instances, since failover still works.
+  // Find out whether at least two nodes have all VRRP instances, so that failover works. In that case, a further node
+  // without any vrrp_instance is not an error, provided that its file is complete and well-formed.
   const hasFailover =
     nodes.filter(({ name }) =>
       elections.every((election) => election.contenders.some(({ node }) => node === name)),
@@ -98,8 +99,8 @@ function rejectNodesWithoutVrrpInstance(
   const includeWarnings = translation.diagnostics.filter(
     ({ code, at }) => missingIncludes.has(code) && !citedPositions.has(at),
   );
-  // A node has no vrrp_instance, so fail the translation and drop the messages about the migration plan. Keep only the
-  // warnings that may explain the error: an included file is missing, or the hosts belong to several clusters.
+  // Return the errors about the nodes without a vrrp_instance, and no migration plan. Keep only the warnings that may
+  // explain these errors: an included file is missing, or the hosts belong to several clusters.
   const clusterWarnings = translation.diagnostics.filter(isWarningAboutMixedClusters);
   return {
     ...resultWithoutPlan,

@@ -92,8 +92,8 @@ export interface TranslateOptions {
    */
   readonly earlierPlan?: Plan;
   /**
-   * Maps each resource group to its value of `--addresses` in the previous plan. That option decides whether the VIPs
-   * share one resource or get one each. The new plan reuses the value, because a different value would make Pacemaker
+   * The layout of the VIP resources in the previous plan, by resource group. A layout is a value of `--addresses`, such
+   * as `single` for one resource per VIP. The new plan keeps each layout, because a change would make Pacemaker
    * recreate the resources of running VIPs.
    */
   readonly former?: ReadonlyMap<string, AddressForm>;

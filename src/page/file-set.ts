@@ -71,8 +71,8 @@ export interface PageFile {
    */
   readonly path: string;
   /**
-   * The full path with which the user added the file, such as `site/lb1.conf`. The field `path` holds a shortened form,
-   * such as `lb1.conf`. If this field is absent, `path` is the full path.
+   * The file's original path, such as `site/lb1.conf`, before the page shortened it to `lb1.conf`. If absent, `path` is
+   * the original path.
    */
   readonly place?: string;
   readonly content: FileContent;
@@ -175,10 +175,10 @@ export function buildTranslationInput(files: readonly PageFile[], options: PageO
     return [value === true ? flag : `${flag}=${value}`];
   });
   const mains = findMainConfigFiles(files);
-  // Check whether the user added only one file, apart from YAML files. A single keepalived.conf needs no node name,
-  // just as in the command `kp2pcm keepalived.conf`.
-  // With several files, the page always names the node. kp2pcm looks up an absolute include, such as
-  // /etc/keepalived/extra.conf, next to keepalived.conf only if the node has a name.
+  // Find out whether the user added only one file, not counting YAML files. The node may then stay unnamed, as in the
+  // command `kp2pcm keepalived.conf`.
+  // Any further file could be the target of an `include` with an absolute path. kp2pcm finds such a file only for a
+  // named node, so the page then always names the node.
   const isOnlyFile = mains.length === 1 && files.every((file) => file === mains[0] || isYamlFile(file));
   const named = mains.map((file, index) => determineNodeNamesForConfigFile(file, index, isOnlyFile));
   return {

@@ -1,7 +1,8 @@
 import { render } from 'preact';
 import { App } from './app.tsx';
 
-// By default, the browser would replace the page with a file that is dropped outside the drop areas.
+// Ignore a file that the user drags and drops outside the drop areas. Otherwise the browser would leave this page and
+// open the file.
 for (const name of ['dragover', 'drop']) addEventListener(name, (event) => event.preventDefault());
 
 const json = document.getElementById('given')?.textContent?.trim();

@@ -206,7 +206,10 @@ interface SideProps {
   readonly title: string;
   readonly subject: VerificationSubject;
   readonly other: VerificationSubject;
-  /** The label for VIPs that exist in only one of the two compared configurations. */
+  /**
+   * The label on a VIP that the other configuration lacks: `new` in the diagram of the new configuration, and `removed`
+   * in the diagram of the old one.
+   */
   readonly as: 'new' | 'removed';
 }
 
@@ -241,7 +244,8 @@ export function GeneratedFilesView({ subject, isOld, words, options, onOptions }
   const text = useMemo(() => {
     if (view === 'pcs commands') return emitTarget(plan, 'configure.sh', options.pcs).value ?? '';
     const [file] = emitArtefacts(plan, [view === 'Report' ? 'MIGRATION.md' : 'migrate.sh'], options.pcs);
-    // Only the first part of migrate.sh is shown, because the rest is the same for every migration.
+    // Cut off migrate.sh at the comment "Below this line nothing depends …", because the rest of the script is the same
+    // for every migration.
     return view === 'Report'
       ? (file?.text ?? '')
       : (file?.text.replace(/\n# Below this line nothing depends[\s\S]*/, '') ?? '');

@@ -54,7 +54,7 @@ function buildResourceLookupTables({ resources, instances, constraints }: PlanBo
     byId,
     /** Returns the primitive with the given ID, or undefined if the ID belongs to a group or clone. */
     primitive,
-    /** The resources that are not part of a group or clone. */
+    /** The top-level resources: groups, clones and standalone primitives. */
     outermost: resources.filter(({ id }) => !nestedIds.has(id)),
     services: primitives.filter(({ origin }) => /^(?:managed-|notified-)?service$/.test(origin.rule)),
     fenceDevices: primitives.filter(({ agent }) => agent.startsWith('stonith:')),
@@ -134,8 +134,8 @@ const addressFormByAgent: Readonly<Record<string, AddressForm>> = {
   [listAgent]: 'list',
   'ocf:heartbeat:IPaddr2': 'single',
   'ocf:kp2pcm:address': 'single',
-  // Route resources are generated with `--addresses single`. This entry lets kp2pcm recognise that setting in a
-  // resource group that has only routes and no VIPs.
+  // A resource group may have routes but no VIPs. Its Route resources then show that it was generated with `--addresses
+  // single`.
   'ocf:heartbeat:Route': 'single',
 };
 
@@ -143,9 +143,9 @@ const addressFormByAgent: Readonly<Record<string, AddressForm>> = {
 export const ableToMigrate = /^ocf:kp2pcm:(?:vip|address|addresses|vmac|ip-route|rule)$/;
 
 /**
- * Finds out which value of `--addresses` each resource group of a plan was generated with. With `single`, each VIP has
- * its own resource. With `list` or `migrating`, all VIPs share one resource.
- * The value is inferred from the group's resource agents. A group is left out if none of its agents is recognised.
+ * Returns the value of the option `--addresses` for each resource group of an existing plan. The value is inferred from
+ * the group's resource agents. For example, IPaddr2 means `single`, which is one resource per VIP. A group with no
+ * recognised agent is left out.
  */
 export function addressFormsOf(plan: Plan): ReadonlyMap<string, AddressForm> {
   const { resources } = plan;

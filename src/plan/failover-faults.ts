@@ -38,7 +38,8 @@ export function listExistingKeepalivedProblems(diagnostics: readonly Diagnostic[
   return mergeDuplicateKeepalivedProblems(found)
     .sort((one, other) => rankDiagnosticBySeverity(one) - rankDiagnosticBySeverity(other))
     .map(({ summary, detail = '', help, at, notes }) => ({
-      // MIGRATION.md lists problems as statements, so "did you mean X?" becomes "probably X is meant".
+      // Turn a question in the message into a statement, because MIGRATION.md lists problems as statements. For
+      // example, "did you mean chk_web?" becomes "probably chk_web is meant".
       summary: summary.replace(/; did you mean (.*)\?$/, '; probably $1 is meant'),
       detail,
       ...(help !== undefined && { help }),

@@ -13,22 +13,27 @@ export function computeKnetLinkTimers(tokenMs: number, linkCount: number): Reado
 /**
  * The time that Corosync needs to detect a dead node, as a multiple of its token timeout. Corosync waits for one token
  * timeout, and then for the consensus timeout, which is 1.2 token timeouts.
+ * The numbers in this file assume the setting token_coefficient=0, which keeps Corosync from extending the token
+ * timeout in larger clusters.
  */
 export const tokenFactor = 2.2;
 
 /**
- * The time from when Corosync detects a dead node until the VIP is up on another node. It was measured as 0.1 to 0.3 s.
- * Like `tokenFactor` and `pauseFactor`, it assumes that Corosync has token_coefficient=0 and that Pacemaker has a
- * transition-delay.
+ * The time that Pacemaker needs to bring up a VIP on another node after Corosync has detected a dead node. Measurements
+ * gave 0.1 to 0.3 s, not counting `schedulerPauseMs`.
  */
 export const restMs = 250;
 
-/** The longest time that a node can freeze without losing its VIP, as a multiple of Corosync's token timeout. */
+/**
+ * A node can be unresponsive for this many Corosync token timeouts without losing its VIP. An example is a virtual
+ * machine that is paused briefly.
+ */
 export const pauseFactor = 2;
 
 /**
- * Pacemaker's controller pauses this long in about half of all failovers, unless the cluster property transition-delay
- * is set.
+ * An extra delay that occurs in about half of all failovers. Pacemaker sleeps this long if CIB updates are still
+ * pending when it wants to run the scheduler. The cluster property transition-delay avoids the sleep, because it gives
+ * the updates time to finish.
  */
 export const schedulerPauseMs = 1000;
 

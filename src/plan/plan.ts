@@ -116,8 +116,9 @@ export interface LocationScore extends RuleElement {
 }
 
 /**
- * A location rule that lowers a node's score while one of its checks has not reported a result yet. This keeps a newly
- * started node from taking the VIPs too early. A check has not reported if its node attribute is not set.
+ * A location rule that lowers a node's score until every check, such as a track script, has produced its first result
+ * on that node. This keeps a newly started node from taking the VIPs too early. The rule applies while any of the
+ * listed node attributes is not set.
  */
 export interface LocationWithoutReport extends RuleElement {
   readonly kind: 'unreported';
@@ -215,10 +216,11 @@ export interface Balancer {
  */
 export interface CheckOffer {
   /**
-   * The ID of the resource that runs the Keepalived check in this plan. With --manage-services, a resource of the type
-   * `agent`, such as `systemd:haproxy`, would take its place.
+   * The ID of the resource that runs the Keepalived check in this plan. The option --manage-services would replace this
+   * resource.
    */
   readonly check: string;
+  /** The resource agent that --manage-services would use instead of the check, such as `systemd:haproxy`. */
   readonly agent: string;
   /** The host that the check pings. Set only if the check could become an ocf:pacemaker:ping resource. */
   readonly host?: string;
@@ -233,14 +235,14 @@ export interface NeededScript {
   /** The path of the user's script as written in keepalived.conf. A name without a directory is searched in PATH. */
   readonly path: string;
   /**
-   * How the user's script is used.
-   * - `run`: the script is executed.
-   * - `read`: an interpreter reads the script, as in `sh script`.
-   * - `look`: the cluster does not run the script, and the preflight step of migrate.sh only scans its text.
+   * The kind of access that is needed to the user's script:
+   * - `run`: the cluster executes the script directly.
+   * - `read`: the cluster runs it through an interpreter, as in `sh script`, so read permission is enough.
+   * - `look`: the cluster never runs it. Only the preflight step of migrate.sh scans its text.
    */
   readonly access: 'run' | 'read' | 'look';
   /**
-   * The user that runs or reads the script. The default is keepalived_script if that account exists, and otherwise
+   * The account under which the script runs. The default is keepalived_script if that account exists, and otherwise
    * root.
    */
   readonly user?: string;
@@ -298,15 +300,15 @@ export const fateKinds = [
 export type FateKind = (typeof fateKinds)[number];
 
 /**
- * The two results of translating a line of keepalived.conf that mean a change in behaviour. `approximate` means that
- * Pacemaker behaves only similarly. `manual` means that the administrator must recreate the behaviour.
+ * The ratings for a line of keepalived.conf whose behaviour is not fully preserved. `approximate` means that Pacemaker
+ * behaves only similarly. `manual` means that the administrator must recreate the behaviour.
  */
 export const lossKinds = ['approximate', 'manual'] as const satisfies readonly FateKind[];
 export type LossKind = (typeof lossKinds)[number];
 
 /**
- * Says how well a line of keepalived.conf was translated, such as "exact", and why. If the line was only approximated
- * or needs manual work, `wayOut` tells the user what to do.
+ * The rating of one translated line of keepalived.conf, such as `exact`, and the reason for it. The ratings
+ * `approximate` and `manual` also come with a workaround for the user, in the field `wayOut`.
  */
 export type FateInWords =
   | { readonly fate: LossKind; readonly reason: string; readonly wayOut: string }
@@ -391,10 +393,9 @@ export interface PlanAddress {
    */
   readonly leaves?: 'vmac' | 'ipvlan';
   /**
-   * True if the generated scripts must look for the VIP only on its configured interface, because the same address may
-   * exist elsewhere. This applies to a VIP that is link-local, on lo, or configured on several interfaces.
-   * The scripts normally add a temporary address to keep a VIP up during cutover and rollback. They skip that step for
-   * such a VIP.
+   * True if the VIP is link-local, on lo, or configured on several interfaces. The same address may then exist
+   * elsewhere, so the generated scripts look for it only on its configured interface.
+   * Such a VIP is briefly down during cutover and rollback, because the scripts add no temporary copy of it.
    */
   readonly byInterface?: boolean;
 }
@@ -510,8 +511,8 @@ export interface Plan {
   readonly colocations: readonly Colocation[];
   readonly orders: readonly Order[];
   /**
-   * The resource groups that must run on the promoted node of a promotable clone, such as a primary database. Absent if
-   * there are none.
+   * The promotable clones that VIPs follow, such as a database. Each entry names a clone and the resource group that
+   * must run on the clone's promoted node. Absent if there are none.
    */
   readonly followed?: readonly Followed[];
   readonly fencingLevels: readonly FencingLevel[];

@@ -82,8 +82,8 @@ function listEvidenceOfSeparateClusters(hostsWithVip: readonly HostWithVip[]): s
 }
 
 /**
- * Splits hosts that share a VIP into groups with identical VIPs and VRRP settings. Each group is probably one cluster.
- * @returns The groups. Returns undefined if any group has only one host, or still looks like several clusters.
+ * Tries to split hosts that share a VIP into clusters. Hosts with identical VIPs and VRRP settings form one cluster.
+ * @returns The clusters, or undefined if one of them is implausible, for example because it has only one host.
  */
 export function splitHostsByVrrpSettings<T extends Host>(hosts: readonly T[]): T[][] | undefined {
   const describeHost = (host: T): string =>

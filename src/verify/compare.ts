@@ -185,8 +185,9 @@ export class GroupHistory {
 
   /**
    * Checks whether Pacemaker and Keepalived run the VIPs on the same node after a simulated event.
-   * @param early Only for the start of a node: where Pacemaker ran the VIPs before the node's first check results.
-   * @returns A new mismatch, or undefined. A mismatch is not new if its cause was already found at a previous event.
+   * @param early Where Pacemaker ran the VIPs before a rebooted node had its first check results. Pass it only if the
+   * event is the start of a node.
+   * @returns The mismatch. Returns undefined if both agree, or if an earlier event has already shown the same cause.
    */
   comparePlacementAfterEvent(
     conditions: Conditions,
@@ -304,10 +305,8 @@ function isPlacementSameAsInKeepalived(
 }
 
 /**
- * True if Pacemaker places the VIPs acceptably while a newly started node waits for its first check results.
- * - Running VIPs may move to the node that Keepalived elects. They may also stay, since Keepalived preempts only after
- * a delay.
- * - Stopped VIPs must start without waiting. Otherwise a check that hangs would keep them down forever.
+ * True if Pacemaker runs the VIPs on an acceptable node in the moment after a node has started. At that moment, the
+ * checks on the started node have no results yet.
  */
 function isPlacementValidWhileNodeStarts(
   election: ElectionGroup,
@@ -315,7 +314,10 @@ function isPlacementValidWhileNodeStarts(
   { before, early }: NonNullable<Observation['start']>,
   explanation: readonly Deviation[],
 ): boolean {
+  // If the VIPs were down, Pacemaker must start them at once. Otherwise a hung check would keep them down forever.
+  // If the VIPs were up, they may stay on their node, because Keepalived also preempts only after a delay.
   if (before.length === 0 ? early.nodes.length > 0 : early.nodes.join() === before.join()) return true;
+  // Also accept any node that Keepalived could elect as master.
   return possible.some(({ masters }) => isPlacementSameAsInKeepalived(election, masters, early, explanation));
 }
 

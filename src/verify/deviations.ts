@@ -30,15 +30,16 @@ export interface Deviation {
   readonly code: string;
   readonly applyToElection: (group: ElectionGroup) => ElectionGroup;
   /**
-   * True if this difference concerns a service, such as haproxy, that fails on every node. Keepalived then removes the
-   * VIPs, but `verify` accepts that Pacemaker keeps them up.
+   * True if Pacemaker may keep the VIPs up when a service, such as haproxy, has failed on every node. Keepalived
+   * removes the VIPs in that case. `verify` treats this as an expected difference, because kp2pcm has told the user
+   * about it.
    */
   readonly withoutService: boolean;
   /** The lines of keepalived.conf that cause this difference between Keepalived and Pacemaker. */
   readonly lines: readonly Place[];
   /**
-   * The entries of the migration report for the lines of keepalived.conf that cause this difference in behaviour. Only
-   * lines that were translated approximately, or that need manual work, are included.
+   * The migration report's explanations of this difference, one per line of keepalived.conf. Only lines rated
+   * `approximate` or `manual` are included.
    */
   readonly fates: readonly Fate[];
 }
@@ -50,18 +51,18 @@ type ElectionAdjustment = (group: ElectionGroup, instance: PlanInstance, plan: P
  * kp2pcm message that reports a difference between the two, such as KP304.
  */
 const adjustmentsByMessageCode: Readonly<Record<string, ElectionAdjustment>> = {
-  // In the model of Keepalived, give all nodes the preemption setting that the migration plan uses. Pacemaker imitates
+  // Make the simulated Keepalived imitate Pacemaker: give all nodes the same preemption setting. Pacemaker replaces
   // nopreempt with resource stickiness, which cannot differ between nodes.
   KP304: (group, { preempts }) => overrideInstanceSettings(group, () => ({ preempts })),
-  // In the model of Keepalived, do not let a starting node become master while another node is master. Pacemaker does
-  // not move the VIPs to a node just because that node has started.
+  // Make the simulated Keepalived imitate Pacemaker: a node does not take the VIPs from the master just because the
+  // node has started.
   KP314: (group) => overrideInstanceSettings(group, () => ({ takesAtStart: false })),
   KP205: (group) => overrideInstanceSettings(group, () => ({ takesAtStart: false })),
   KP313: (group) => ({ ...group, clamps: false }),
   KP420: simulateSameInstancesOnAllNodes,
   KP354: replaceWeightsWithColocationScores,
-  // In the model of Keepalived, treat a checked service, such as haproxy, as stopped on the backup nodes. After the
-  // migration, that service runs only on the node that holds the VIPs.
+  // Make the simulated Keepalived imitate Pacemaker: a checked service, such as haproxy, runs only on the node that
+  // holds the VIPs, and is stopped on the backup nodes.
   KP356: (group) =>
     copyGroupWithModifiedChecks(group, (tracked) =>
       tracked.map((object) =>
@@ -70,8 +71,8 @@ const adjustmentsByMessageCode: Readonly<Record<string, ElectionAdjustment>> = {
           : { ...object, stopped: describeUnitAsStoppedOnBackups(object.asks) },
       ),
     ),
-  // In the model of Keepalived, copy the priority and preemption setting of a sync group's first instance to its other
-  // instances. Pacemaker runs them as one resource group, which has only one set of these settings.
+  // Make the simulated Keepalived imitate Pacemaker: all instances of a sync group get the priority and preemption
+  // setting of the first instance. A resource group has only one set of these settings.
   KP306: (group) =>
     overrideInstanceSettings(group, ({ members: [first] }) => getPriorityAndPreemption(first)),
   KP421: (group) =>
@@ -184,10 +185,8 @@ function overrideInstanceSettings(
 }
 
 /**
- * Changes the model of a VRRP election to match how Pacemaker reacts when a service from kp2pcm.yaml, such as haproxy,
- * fails. The Keepalived check of that service gets a new weight:
- * - For a clone with a finite colocation score, the weight is as large as that score.
- * - For any other service, the weight is 0, so a failure makes the node give up the VIPs.
+ * Makes a simulated VRRP election react as Pacemaker does when a service of kp2pcm.yaml, such as haproxy, fails. For
+ * example, if the colocation score of haproxy is 50, a failed haproxy check lowers the node's priority by 50.
  */
 function replaceWeightsWithColocationScores(
   group: ElectionGroup,
@@ -212,13 +211,16 @@ function replaceWeightsWithColocationScores(
         object.from.some((span) => places.has(formatFileAndLine(span))),
       );
       if (!service) return [object];
-      // Keep only the first check of each service, because Pacemaker counts a failure of the service only once.
+      // If several checks test the same service, simulate only the first one. Pacemaker lowers a node's score only once
+      // for a failed service.
       if (counted.has(service.id)) return [];
       counted.add(service.id);
+      // Use the service's colocation score as the weight of its check. The score INFINITY becomes weight 0, because
+      // both make a node give up the VIPs when the service fails.
       const loss = typeof service.score === 'number' ? service.score : 0;
       const { stopped, ...check } = object;
-      // If the service is in the VIPs' resource group, ignore that a notify script stops it on the backup nodes.
-      // Pacemaker does not count a stopped service on a backup node as a failure.
+      // If the service moves with the VIPs, let its simulated check succeed on the backup nodes, although a notify
+      // script stops the service there. This imitates Pacemaker, for which a deliberate stop is not a failure.
       const adjustedCheck = service.isMember || !stopped ? check : object;
       return [{ ...adjustedCheck, weight: object.weight > 0 ? loss : -loss, reverse: false }];
     });
@@ -260,8 +262,8 @@ function listDistinctChecksOfSyncGroup(contender: Contender): TrackedObject[] {
 }
 
 /**
- * Changes the model of a VRRP election for the case that only some nodes put their instances into a sync group. Every
- * node then gets such a group, because Pacemaker moves these instances together on all nodes.
+ * Puts the VRRP instances of each node into one sync group, in a simulated election. This is needed if, for example,
+ * lb1 has a vrrp_sync_group and lb2 does not. Pacemaker moves the instances together on both nodes.
  */
 function simulateSyncGroupOnAllNodes(group: ElectionGroup): ElectionGroup {
   const contenders = [...groupByKey(group.contenders, ({ node }) => node)].map(

@@ -38,9 +38,8 @@ function findInterdependentResources(plan: Plan): ReadonlyMap<string, readonly s
     ...plan.orders.map(({ first, second }) => ({ dependent: second, needed: first })),
   ];
   const dependents = new Set(dependencies.map(({ dependent }) => dependent));
-  // Find the clones that depend on no other resource. Two groups that need the same resource must normally be simulated
-  // together. These clones are an exception: no group can affect them, so the groups cannot influence each other
-  // through them.
+  // Find the clones that depend on no other resource. Two resource groups that share such a clone can still be
+  // simulated separately, because neither group can affect the clone.
   const shared = new Set(
     getResourceLookupTables(plan).clones.flatMap(({ id }) => (dependents.has(id) ? [] : id)),
   );

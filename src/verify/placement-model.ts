@@ -40,8 +40,8 @@ export interface WatchedAttribute {
    */
   readonly writes: (state: number) => string;
   /**
-   * True if Pacemaker itself sets this node attribute to record the failures of a service (fail-count or last-failure).
-   * Such an attribute is available as soon as the node is up, whereas a check must run first.
+   * True for the node attributes fail-count and last-failure, in which Pacemaker records the failures of a service.
+   * They are available as soon as the node is up. Other attributes appear only after their check has run once.
    */
   readonly isCounted?: true;
   /**
@@ -94,9 +94,9 @@ export function listNodeAttributesSetByChecks(
     const encode = encodersByAgent[agent];
     if (!encode) return [];
     const object = findKeepalivedCheckForResource(resource, objects);
-    // Simulate two kinds of resources as always successful:
-    // - The timer for preempt_delay, because the simulation looks only at the time after the delay.
-    // - A track script that always exits with 0, and signals a failure only by stopping Keepalived.
+    // Give the node attribute the fixed value for "success" in two cases:
+    // - It belongs to the preempt_delay timer. The simulation looks only at the time after the delay.
+    // - It belongs to a track script that always exits with 0, such as one that stops Keepalived instead of failing.
     if (agent === 'ocf:kp2pcm:preempt-delay' || (object && doesCheckAlwaysSucceed(object, objects)))
       return { attribute, nodes, noticedWithinMs, writes: () => encode(1, attributes) };
     return object
@@ -167,8 +167,8 @@ function getFailureAttributesOfService(
     isCounted: true,
     noticedWithinMs: estimateTimeToDetectFailureOrRecovery(service),
   } as const;
-  // Set the fail count of a failing service directly to INFINITY. `verify` compares only stable states, and by then the
-  // service has reached its migration-threshold.
+  // Simulate a failed service with a fail count of INFINITY. This skips the restarts that Pacemaker tries before the
+  // migration-threshold is reached, because `verify` compares only the final state.
   const writes = (state: number) => (state === 0 ? 'INFINITY' : '0');
   return [
     { ...commonFields, attribute: `fail-count-${operation}`, writes },
@@ -192,8 +192,8 @@ function findKeepalivedCheckForResource(
 ): ObjectName | undefined {
   const link = attributes['interface'];
   if (link !== undefined) return { kind: 'interface', name: link };
-  // Find the Keepalived checks that are defined on the line of keepalived.conf from which this resource was generated.
-  // There can be several, because `~SEQ` repeats a line.
+  // Find the Keepalived checks from which this resource was generated, by comparing positions in keepalived.conf.
+  // Several checks can have the same position, because `~SEQ` repeats a line.
   const defined = objects.filter(
     ({ kind, from }) =>
       kind !== 'interface' &&
@@ -202,8 +202,8 @@ function findKeepalivedCheckForResource(
   const findByAttribute = (attribute = '') =>
     defined.find(({ kind, name }) => toNodeAttributeName(attributePrefixes[kind], name) === attribute);
   const attribute = attributes['name'];
-  // Pick the Keepalived check whose name matches the resource's node attribute. If none matches, retry without a suffix
-  // such as `_2`, which kp2pcm appends when an attribute name is already taken.
+  // Pick the Keepalived check by its name, which is part of the node attribute that the resource sets. kp2pcm may have
+  // appended a suffix such as `_2` to make the attribute unique, so also try the attribute without that suffix.
   return findByAttribute(attribute) ?? findByAttribute(attribute?.replace(/_\d+$/, '')) ?? defined[0];
 }
 
@@ -235,8 +235,8 @@ export function computeNodeAttributes(
       .filter(({ nodes }) => nodes.includes(node))
       .map(({ attribute, object, writes, isCounted }) => [
         attribute,
-        // For a fail-count attribute, ignore whether the service is stopped on this node. Pacemaker does not count a
-        // deliberate stop as a failure.
+        // Compute the attribute's value from the state of its check. For fail-count and last-failure, leave out the
+        // list of stopped services, because Pacemaker does not count a deliberate stop as a failure.
         writes(object ? getTrackedObjectState(isCounted ? { away, unusual } : conditions, node, object) : 1),
       ]),
   );
@@ -251,14 +251,14 @@ type Placements = PacemakerState['placements'];
 export const maxSettleRounds = 5;
 
 /**
- * Simulates the checks of services, such as haproxy, that run only on the node with the VIPs. Such a check fails on all
- * other nodes, because the service is stopped there.
+ * Simulates which Keepalived checks fail because a service is stopped. For example, if haproxy runs only on the node
+ * with the VIPs, the haproxy check fails on all other nodes.
  */
 export class RunningServices {
   private readonly elections: readonly { readonly election: ElectionGroup; readonly group: string }[];
   /**
-   * The Keepalived checks of services, such as haproxy, that are members of a resource group. Each entry names a check,
-   * the node that runs the check, and the resource group.
+   * Links each Keepalived check to the resource group that contains the tested service, such as haproxy. There is one
+   * entry per check and node.
    */
   private readonly members: readonly {
     readonly node: string;
@@ -299,8 +299,8 @@ export class RunningServices {
   /**
    * Returns a new simulation state in which the check of a service, such as haproxy, fails on each node where that
    * service is stopped.
-   * @param when Pass 'at once' to leave out slow checks, which notice the stop only after the next VRRP election. By
-   * default, slow checks are included.
+   * @param timing Pass 'at once' for the moment right after an event. Checks that need longer to notice the stop then
+   * still succeed. By default, all checks have noticed it.
    */
   addCheckFailuresOfStoppedServices(
     conditions: Conditions,
@@ -403,8 +403,9 @@ export class PlacementModel implements Scheduler {
   }
 
   /**
-   * Chooses nodes for the resource groups again and again until no group moves. One round is not enough, because a
-   * service moves with its group. That changes the results of its checks, which can move other groups.
+   * Chooses nodes for the resource groups repeatedly, until no group moves. One round is not always enough. For
+   * example, haproxy moves to lb2 with its group, so the haproxy check now fails on lb1. That failure can move a second
+   * group.
    */
   private placeGroupsUntilStable(state: ModelledState, roundsLeft = maxSettleRounds): ModelledState {
     const changed = roundsLeft > 0 && this.running.updateChecksAfterServicesMove(state);
@@ -417,11 +418,8 @@ export class PlacementModel implements Scheduler {
   }
 
   /**
-   * Returns where each resource group runs after the cluster has lost quorum. Pacemaker then starts nothing, so a group
-   * either keeps its node or runs nowhere:
-   * - A group on a surviving node stays there only if the quorum policy is `freeze`.
-   * - A group on the dead node stays listed there only if fencing is enabled. Pacemaker waits for that node to be
-   * fenced, which needs quorum.
+   * Returns where each resource group runs after the cluster has lost quorum. Without quorum, Pacemaker starts nothing,
+   * so no group moves to another node.
    */
   private placeGroupsWithoutQuorum(
     { placements }: PacemakerState,
@@ -432,6 +430,9 @@ export class PlacementModel implements Scheduler {
       this.groups.map(({ id }) => {
         const placement = placements.get(id) ?? nowhere;
         const isLost = event.kind === 'dies' && placement.nodes.includes(event.node);
+        // If the group's node has died and fencing is enabled, Pacemaker still shows the group on that node, because it
+        // cannot fence the node without quorum. On a surviving node, the group keeps running only if the quorum policy
+        // is `freeze`.
         const stays = isLost ? fencing === 'devices' : quorumPolicy === 'freeze';
         return [id, stays ? placement : nowhere];
       }),
@@ -517,8 +518,8 @@ export function rankHealthyNodes(plan: Plan, { group: id, nodes }: PlanInstance,
       const node = { name: member.node, attributes: healthyAttributes.get(member.node) ?? {} };
       const scores =
         group?.kind === 'group' ? computeGroupScores(plan, group, node, node.name === activeNode) : [];
-      // Leave out infinite scores, so that a healthy node is not banned by mistake. For example, a check with `reverse`
-      // and weight 0 bans a node when it succeeds, and this function assumes that all checks succeed.
+      // Add up only the finite scores, so that every node gets a rank. An infinite score can occur although all checks
+      // succeed, because a check with `reverse` and weight 0 bans the node on success.
       return { ...member, name: node.name, sum: sumScores(scores.filter(Number.isFinite)) };
     })
     .sort((a, b) => b.sum - a.sum);
@@ -530,7 +531,7 @@ export function findPreferredNodes(plan: Plan, instance: PlanInstance, activeNod
 }
 
 /**
- * Returns the node that runs a group while all nodes are healthy, or undefined if several nodes have the best score.
+ * Returns the node with the best score for a resource group while all nodes are healthy. Returns undefined for a tie.
  */
 export function findPreferredNode(
   plan: Plan,

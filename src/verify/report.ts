@@ -114,9 +114,10 @@ function convertDifferenceToReportEntry(difference: Difference): ReportedDiffere
 }
 
 /**
- * Lists the differences between Keepalived and Pacemaker that `verify` must report without simulating them:
+ * Lists the differences between Keepalived and Pacemaker that `verify` takes from kp2pcm's warnings, because it cannot
+ * simulate them:
  * - A script stops Keepalived to force a failover. Under Pacemaker, the VIPs stay on the active node.
- * - The VIPs follow a promotable clone, such as a database. The user creates that clone, so it is not in the plan.
+ * - Under Pacemaker, the VIPs follow the user's promotable clone, such as a database, regardless of VRRP priorities.
  */
 function listUnsimulatedDifferences(
   diagnostics: readonly Diagnostic[],
@@ -161,8 +162,8 @@ function describeDifference(difference: Difference): string {
   const when = isEarly ? `${event}, until its checks have reported` : event;
   const keepalived = [...new Set(expected.map((nodes) => describeVipMove(before, nodes)))].join(' or ');
   const partly = !found.whole ? ', but not all of them' : found.lacksService ? ', without their service' : '';
-  // After a loss of quorum, describe VIPs that are down as running "on no node". Do not say that Pacemaker "stops"
-  // them, because they may have been on the node that died.
+  // If the VIPs are down after a loss of quorum, write "runs the VIPs on no node" instead of "stops the VIPs". Quorum
+  // is lost when a node dies. If that node held the VIPs, Pacemaker never stopped them.
   const previousNodes = isMinority && found.nodes.length === 0 ? [] : before;
   return `${when}: Keepalived ${keepalived}, Pacemaker ${describeVipMove(previousNodes, found.nodes)}${partly} (${group})`;
 }

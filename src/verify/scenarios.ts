@@ -28,8 +28,8 @@ export interface ScenarioOptions {
   readonly most?: number;
   readonly seed: number;
   /**
-   * If set, the scenarios use only this many randomly chosen failures, such as "lb1 dies". If absent, they use all
-   * possible failures.
+   * The maximum number of different failures, such as "lb1 dies", that the scenarios use. They are chosen at random. By
+   * default, all possible failures are used.
    */
   readonly changes?: number;
 }

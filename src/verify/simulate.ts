@@ -63,8 +63,8 @@ export interface SimulatedGroup {
   readonly keepalived: VipPlacement;
   readonly pacemaker: VipPlacement;
   /**
-   * The announced causes of a disagreement between Keepalived and Pacemaker about the active node, such as `message
-   * KP304` or `the quorum policy`. Absent if both choose the same node.
+   * The reasons why Keepalived and Pacemaker choose different active nodes, such as `message KP304` or `the quorum
+   * policy`. Only reasons that kp2pcm has told the user about are listed. Absent if both choose the same node.
    */
   readonly announcedBy?: readonly string[];
 }
@@ -76,7 +76,8 @@ export interface SimulatedStep {
   readonly conditions: Conditions;
   readonly groups: readonly SimulatedGroup[];
   /**
-   * If a check failed in this step, the mistakes that kp2pcm found in the configuration of that check. Otherwise empty.
+   * The mistakes in keepalived.conf that concern the check that failed in this step. They can explain why no failover
+   * followed. The list is empty if no check failed.
    */
   readonly faults: readonly FailoverFault[];
 }
@@ -111,7 +112,8 @@ export function simulate(subject: VerificationSubject, events: readonly ClusterE
       const possible = settle(election, atEvent, group.settled.masters, getElectionOptions(event));
       const nodesOf = (masters: Masters) => listMasterNodes(election, masters);
       const formerNodes = nodesOf(group.settled.masters);
-      // If Keepalived's election can end in several ways, choose the result that has the VIPs where Pacemaker has them.
+      // A VRRP election can have several possible winners. Prefer the node that Pacemaker chose, so that no false
+      // difference is shown.
       group.settled = possible.find(({ masters }) => nodesOf(masters).join() === placement.nodes.join()) ??
         possible[0] ?? { masters: [], withinMs: 0 };
       const divergence =

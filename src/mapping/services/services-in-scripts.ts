@@ -264,12 +264,12 @@ export const keepalivedInScript: Rule = {
     const found = cluster.configurations.flatMap((configuration) =>
       (configuration.actingScripts ?? []).flatMap((script) => {
         const isReplaced = script.check !== undefined && replacedCheckKeys.has(`script ${script.check}`);
-        // Do not warn about a vrrp_script that a Pacemaker resource replaces, because the script will no longer run.
-        // A script that stops Keepalived still needs a warning. Stopping Keepalived prevented a failback, and Pacemaker
-        // will allow a failback.
+        // Skip a vrrp_script that no longer runs after the migration, unless the script stops Keepalived. Such a script
+        // also prevents failback, so the user must learn that Pacemaker will allow failback.
         if (isReplaced && script.call?.verb !== 'stop') return [];
-        // Treat a replaced vrrp_script like a script that exits with an error, so that the user is not told that the
-        // failover is lost. The Pacemaker resource that replaces the script still causes a failover when it fails.
+        // If a Pacemaker resource replaces this vrrp_script, mark the script as one that exits with an error. Without
+        // this mark, kp2pcm would warn that no failover happens any more. That would be wrong, because a failure of the
+        // resource causes a failover.
         const effective = isReplaced ? { ...script, call: { verb: 'stop' as const, fails: true } } : script;
         const said = describeScriptThatControlsKeepalived(effective, configuration, cluster);
         return said ? [{ ...script, said }] : [];
@@ -283,7 +283,7 @@ export const keepalivedInScript: Rule = {
 
 interface ScriptWarning {
   readonly finding: Finding;
-  /** The words after the script's name in the warning, such as "starts Keepalived". */
+  /** What the user's script does, such as "starts Keepalived". kp2pcm uses this text in the warning's headline. */
   readonly does: string;
   readonly effect: string;
   readonly help: string;
@@ -375,6 +375,8 @@ function describeScriptThatControlsKeepalived(
     help: suggestFailoverByTrackScript(change, cluster),
   };
   if (call) return check === undefined ? stop : describeCheckThatStopsKeepalived(script, configuration, stop);
+  // If a node is its own only LVS real server, warn even without having seen the script. In that setup,
+  // notify_down scripts often stop Keepalived to force a failover.
   if (!isNodeItsOnlyLvsRealServer(script, configuration, cluster)) return undefined;
   return {
     ...stop,
@@ -404,8 +406,8 @@ function describeCheckThatStopsKeepalived(
       ...defaultWarning,
       effect: `With Pacemaker, only the failure of the check counts, with weight ${weight}.`,
     };
-  // Warn that the VIPs will fail back under Pacemaker when this vrrp_script succeeds again. Today they cannot, because
-  // the script has stopped Keepalived. No warning is needed if all instances have nopreempt.
+  // Skip the warning about failback if all instances have nopreempt, because the VIPs then never fail back.
+  // Otherwise the behaviour changes: a stopped Keepalived cannot take the VIPs back, but Pacemaker can.
   if (instances.every(({ preempts }) => !preempts.value)) return undefined;
   return {
     ...defaultWarning,
@@ -415,8 +417,8 @@ function describeCheckThatStopsKeepalived(
 }
 
 /**
- * Suggests a vrrp_script command that tests the same address and port as the TCP_CHECK of an LVS real server. If the
- * real server has another kind of health check, returns only the words "with the same check".
+ * Returns the end of a help text that advises replacing an LVS health check with a vrrp_script. For a TCP_CHECK, the
+ * text shows a `script` line that connects to the same address and port. For other health checks, it gives no example.
  */
 function suggestTrackScriptForRealServer({
   checkers,
@@ -428,10 +430,8 @@ function suggestTrackScriptForRealServer({
 }
 
 /**
- * True if a node seems to forward LVS traffic only to itself. This is assumed if the virtual server has a single real
- * server, and the other nodes do not list that real server. For example, db1 lists only 192.0.2.1, and db2 lists only
- * 192.0.2.2.
- * kp2pcm looks for this setup because its notify_down scripts often stop Keepalived to force a failover.
+ * True if a node's LVS virtual server has only one real server, which no other node lists. For example, db1 lists only
+ * 192.0.2.1, and db2 lists only 192.0.2.2. kp2pcm then assumes that the real server is the node itself.
  */
 function isNodeItsOnlyLvsRealServer(
   { server }: ScriptTouchingKeepalived,

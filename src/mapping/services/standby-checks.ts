@@ -25,7 +25,8 @@ interface StandbyCheck {
 
 /**
  * Warns about Keepalived checks that always fail on standby nodes, because a notify script stops the tested service.
- * @param inPacemaker Takes the model of a VRRP election, and returns a model that behaves like the migrated cluster.
+ * @param imitatePacemaker Makes a simulated VRRP election behave like Pacemaker. This shows whether a check will still
+ * fail after the migration.
  */
 export function reportChecksThatFailOnStandby(
   elections: readonly ElectionGroup[],

@@ -480,10 +480,9 @@ function reportThatPingIsSlowerThanBfd({
 const firstReportRuleName = 'first-report';
 
 /**
- * Generates the location rules that keep a newly started node from taking over the VIPs until all its checks have a
- * result. Keepalived also waits after it starts:
- * - For a check with weight 0, it stays in FAULT until the check succeeds.
- * - For any other check, the normal wait of three advert intervals is usually long enough to get a result.
+ * Generates location rules that keep a newly started node from taking over the VIPs until all its checks have a result.
+ * These rules imitate Keepalived. After a start, Keepalived stays in FAULT until its checks with weight 0 succeed. Its
+ * other checks usually finish during the initial wait of three advert intervals.
  */
 export const firstReport: Rule<PlacementContext> = {
   name: firstReportRuleName,

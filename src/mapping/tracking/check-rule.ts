@@ -36,11 +36,13 @@ import type { Rule, RuleContext } from '../rule.ts';
  */
 type DefinitionOutcome = FateInWords & {
   /**
-   * Maps a keyword, such as `interval`, to the text in the migration report that explains its translation. If the value
-   * is just a string, the report rates the translation as "equivalent".
+   * The text in the migration report for each keyword of the block, such as `interval`. Each text is either an object
+   * with a rating, such as "approximate", or a plain string, which gets the rating "equivalent".
    */
   readonly lines: Readonly<Record<string, string | FateInWords>>;
-  /** The text in the migration report for all keywords that are not listed in `lines`. */
+  /**
+   * The fallback text in the migration report. It is used for each keyword of the block that has no text of its own.
+   */
   readonly rest?: FateInWords;
 };
 
@@ -223,9 +225,9 @@ export interface CheckKind<One extends Definition = Definition> {
   readonly attributePrefix?: string;
   checksIn(context: RuleContext): readonly ObjectCheck<One>[];
   /**
-   * Returns the checks of this kind that one node defines, for example all vrrp_script blocks of the node.
-   * @param tracked The names of the checks that the VRRP instances track. Interfaces need this list, because no block
-   * defines an interface.
+   * Returns a node's definitions for this kind of check, for example all its vrrp_script blocks.
+   * @param trackedNames The names that the VRRP instances track, such as `eth1`. Only interface tracking uses them,
+   * because keepalived.conf has no block that defines an interface.
    */
   definedIn(configuration: NodeConfiguration, tracked: readonly string[]): readonly One[];
   /**
@@ -234,14 +236,13 @@ export interface CheckKind<One extends Definition = Definition> {
    */
   readonly noun?: string;
   /**
-   * The keyword of the block that defines this kind of check, such as `vrrp_script`. The keyword is quoted in the
-   * message that two nodes define a check differently.
+   * The keyword that defines this kind of check in keepalived.conf, such as `vrrp_script`. kp2pcm prints it when a
+   * check has different settings on two nodes.
    */
   readonly keyword?: string;
   /**
-   * True for ping checks, which are track scripts that only ping a host. The code for ordinary track scripts already
-   * adds the track_script blocks and unused scripts to the migration report. This flag stops the code for ping checks
-   * from adding them again.
+   * True for track scripts that only ping a host. kp2pcm then skips the report entries for track_script blocks and
+   * unused scripts. The translation of ordinary track scripts already writes those entries.
    */
   readonly isSubsetOfScripts?: true;
   /**
@@ -276,8 +277,8 @@ export interface CheckKind<One extends Definition = Definition> {
    */
   readonly unmonitoredOutcome?: DefinitionOutcome;
   /**
-   * Returns a sentence for the migration report that explains how one tracking line was translated, such as `eth1` in a
-   * track_interface block. If this method is absent, the report shows how the line changes the location score.
+   * Explains for the migration report how one entry of a track_interface or similar block was translated. By default,
+   * the report only shows how the entry changes the node's score.
    */
   entryReason?(effect: TrackEffect, group: string): string;
 }
@@ -384,8 +385,8 @@ function buildLocationRulesFromWeights(
         ? [{ ...indexedCheck, ...rule }]
         : [];
     });
-  // Sort the location rules by check, so that all resource groups list their track scripts, processes and BFD sessions
-  // in the same order. Rules for tracked files and interfaces keep their order from keepalived.conf.
+  // Sort the location rules of scripts, processes and BFD sessions, so that every resource group lists them in the same
+  // order. The sort key is the position of the check among all checks of its kind.
   if (!kind.runsWhereTracked) rules.sort((one, other) => one.position - other.position);
   return rules.flatMap(({ check: { variants }, ...rule }) =>
     variants

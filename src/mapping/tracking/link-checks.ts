@@ -29,8 +29,8 @@ const commonLinkSettings: Omit<CheckKind<Definition>, 'agent'> = {
  * Defines which resource agent monitors a tracked interface:
  * - `--agents standard` uses ocf:heartbeat:ethmonitor, which writes 1 for "link up".
  * - `--agents fast` uses ocf:kp2pcm:track, which writes 0 for "link up".
- * The agents must write to different node attributes, because the old value remains when the user switches agents.
- * Pacemaker would misread that value as "link down" and stop the VIPs.
+ * Each agent has its own node attribute. If they shared one, the old agent's "link up" would mean "link down" after the
+ * user switches agents, and Pacemaker would stop the VIPs.
  */
 export const linkChecks: Readonly<Record<AgentProfile, CheckKind<Definition>>> = {
   standard: {
@@ -51,8 +51,8 @@ export const linkChecks: Readonly<Record<AgentProfile, CheckKind<Definition>>> =
     agent: ({ name }, attribute) => ({
       agent: 'ocf:kp2pcm:track',
       attributes: { interface: name, name: attribute },
-      // A long monitor interval is enough, because kp2pcm-watcher.service reports each link change at once. The monitor
-      // only has to restart that service if it hangs.
+      // Use a long monitor interval, because kp2pcm-watcher.service reports each link change at once. The only job of
+      // the monitor operation is to restart a hung watcher.
       operations: '30s',
       meta: retriedAfterFailure,
       description: `monitors the link of ${name} and sets ${attribute} to 0 if it is up and 1 if it is down`,
