@@ -45,9 +45,8 @@ const ignoredOrMisreadCodes = collectMessageCodes(
  * written.
  */
 export function isMessageAboutMisreadLine({ code, suggestion }: Diagnostic): boolean {
-  // A VIP with a netmask such as /255.255.255.0 also counts as misread, because Keepalived refuses it. Its message
-  // shares the code prefixNotMeant with the message about a missing prefix length, which Keepalived accepts. Tell the
-  // two apart by `suggestion`, which only the netmask message has.
+  // Include the message about a VIP such as 10.0.0.1/255.255.255.0, because Keepalived does not accept a netmask. Among
+  // the prefixNotMeant messages, only that one has a suggested fix.
   return (
     ignoredOrMisreadCodes.has(code) ||
     (code === mistakeFindings.prefixNotMeant.code && suggestion !== undefined)

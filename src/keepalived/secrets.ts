@@ -18,8 +18,8 @@ export function maskSecrets(ast: ConfigurationAst) {
   // Mask the passwords in every line. `block` is the keyword of the block around the line, such as auth_hmac.
   const statements = mapDirectives<string>(ast.statements, '', (directive, block) => {
     const { words } = directive;
-    // The parser reads the braces in a password such as `auth_pass a{b}c` as a block, so the content of a block after a
-    // password keyword is masked too.
+    // Also mask the text inside a block that follows a password keyword. For example, the b in `auth_pass a{b}c`
+    // belongs to the password, although the parser sees {b} as a block.
     const last = words.at(-1)?.value ?? '';
     const childBlockKeyword = secretKeyword.test(block) || secretKeyword.test(last) ? last : words[0].value;
     return [maskPasswordsInDirective(directive, block, passwords), childBlockKeyword];

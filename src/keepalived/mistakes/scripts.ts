@@ -76,8 +76,8 @@ function checkScriptSecurity(
   lines: readonly BoundDirective[],
   release: Release,
 ): Diagnostic | [] {
-  // Find the first script that really runs a program, because only such a script causes a security warning in
-  // Keepalived. A disabled script runs nothing, and a `</path` check only opens a file.
+  // Find the first script that runs a program, because Keepalived logs its security warning only for such scripts. Skip
+  // scripts that Keepalived disables, and commands that only open a file by shell input redirection.
   const first = lines.find(({ directive }) => {
     const [command = ''] = parseScriptLine(directive.text, release).argv;
     return (

@@ -128,9 +128,8 @@ export function reportUndefinedTrackGroup(name: string, words: EntryWords): void
 }
 
 /**
- * Returns the values that Keepalived really uses for the options `protocol` and `track_group` of a route or rule.
- * - Keepalived replaces `protocol` with its own number, 18, if it watches the route or rule for deletion (`tracked`).
- * - Keepalived ignores `track_group` if the route or rule names no interface.
+ * Returns the `protocol` and `track_group` options of a route or rule as Keepalived really applies them. Warns if
+ * Keepalived ignores the value that the user wrote.
  */
 export function getEffectiveProtocolAndTrackGroup(
   words: EntryWords,
@@ -138,6 +137,7 @@ export function getEffectiveProtocolAndTrackGroup(
   { tracked, protocol, trackGroup }: Pick<Route, 'tracked' | 'protocol' | 'trackGroup'>,
   device: string | undefined,
 ) {
+  // Keepalived sets its own protocol number, 18, on every route or rule that it monitors.
   if (tracked && protocol !== undefined && protocol !== keepalivedRouteProtocol)
     words.warnThatOptionIsIgnored(
       `protocol ${protocol}`,
@@ -536,8 +536,8 @@ function readRouteDestination(words: EntryWords, word: string): Partial<PartialR
   const type = word === 'to' ? undefined : parseRouteType(word);
   if (type === undefined && word !== 'to') words.moveBackOneWord();
   const destination = readNetworkPrefixOfRouteOrRule(words, 'destination');
-  // Set `hasType` if the line names a route type such as blackhole. It is needed later, because Keepalived up to 2.3.1
-  // installs such a route with `ip route add` semantics, even if the line says `append` (measured with 2.2.7).
+  // Remember that the line names a route type such as blackhole. Keepalived up to 2.3.1 ignores the option `append` on
+  // such a route (measured with 2.2.7).
   return { destination, ...(type !== undefined && { type, hasType: true }) };
 }
 

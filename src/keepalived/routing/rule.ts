@@ -107,7 +107,10 @@ const options: Readonly<Record<string, OptionReader>> = {
     if (protocol !== undefined) return { protocol };
     return words.warnThatOptionIsIgnored(`protocol ${text}`, 'not a number from 0 to 255');
   },
-  /** Reads an IP protocol as a number up to 127 (measured with 2.2.7), or as a name from /etc/protocols. */
+  /**
+   * Reads the option `ipproto`. Keepalived accepts a name from /etc/protocols, such as tcp, or a number up to 127. That
+   * limit was found by testing Keepalived 2.2.7.
+   */
   ipproto(words) {
     const text = words.peekWord() ?? '';
     const isNumber = /^\s*\d/.test(text);

@@ -52,8 +52,8 @@ class ScriptEvaluation {
   private status: Truth;
 
   /**
-   * Prepares to evaluate a shell script or a shell function. `args` become $1, $2 and so on.
-   * @param caller - For a shell function, the code that calls it. Its variables and functions are copied.
+   * Creates the state for one simulated run of a shell script or shell function. `args` become $1, $2 and so on.
+   * @param caller - The state of the calling script. A shell function inherits variables and functions from there.
    */
   constructor(args: readonly string[], caller?: ScriptEvaluation) {
     this.variables = new Map(caller?.variables);
@@ -102,8 +102,8 @@ class ScriptEvaluation {
   }
 
   /**
-   * If the text starts with a `case` pattern such as `BACKUP|FAULT)`, decides whether that branch runs. Returns the
-   * text without the pattern.
+   * Enters a branch of a shell `case` statement if the text starts with a pattern such as `BACKUP|FAULT)`. Records in
+   * the current block whether the pattern matches the word after `case`. Returns the text after the pattern.
    */
   private parseLabelOfCaseBranch(text: string): string {
     const block = this.blocks.at(-1);

@@ -79,8 +79,8 @@ function findServicesStoppedByNotify(
 }
 
 /**
- * Returns the command line that Keepalived runs for a notify script when it enters a VRRP state. Only a generic
- * `notify` script gets the state as an argument.
+ * Returns the command line with which Keepalived calls a notify script. A generic `notify` script gets extra arguments,
+ * such as `INSTANCE VI_1 BACKUP 100`. Scripts such as notify_backup get no extra arguments.
  */
 function buildNotifyCommandLine(
   state: string,
@@ -151,8 +151,8 @@ function scanScriptForServiceChecks(
     commands.some((command) => localRequest.test(command)) && !knownServers.some(isNamed);
   return (unit) => {
     const names = listServiceAliases(unit);
-    // Ignore a check script that starts the service itself. Such a script undoes the stop by the notify script, so the
-    // service keeps running on every node.
+    // Ignore a check script that also starts the service, as in `pidof nginx || systemctl start nginx`. Even if a
+    // notify script stops nginx, this check starts it again, so nginx runs on every node.
     if (calls.some((call) => call.verb === 'start' && names.includes(call.unit))) return undefined;
     const checksUnit = (command: string) =>
       findCommandInShellCode(

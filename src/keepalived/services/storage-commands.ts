@@ -22,8 +22,8 @@ export function readMountsAndNfsExports(
 }
 
 /**
- * Matches an ssh command, or an echo or printf that writes into a file or pipe. Such commands in a notify script can
- * change the system. A separate pattern is needed because `listExecutedCommands` skips every ssh, echo and printf.
+ * Matches an ssh command, or an echo or printf that writes into a file or pipe. These commands can change the system,
+ * but `listExecutedCommands` leaves them out. So kp2pcm searches the text of a notify script for them.
  */
 const sshOrRedirectedOutput =
   /\bssh\b|\b(?:echo|printf)\b[^\n;&]*(?:\|(?!\|)|>\s*(?!&|\/dev\/null|\/var\/log\/)[^\s>])/;

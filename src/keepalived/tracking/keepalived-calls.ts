@@ -17,9 +17,8 @@ import type { BoundDirective } from '../words/bound-directive.ts';
 const shellLineReplacements = [
   [/\s+/g, ' '],
   [/(^| )#.*/g, ''],
-  // Remove the double quotes around single words, and the quotes around a command that `sh -c` or ssh runs. A later
-  // replacement deletes all text that is still in quotes, because such text is usually a log message. Without this
-  // step, it would also delete the real command in `sh -c "pkill keepalived"`.
+  // Unquote single words, and commands such as the one in `sh -c "pkill keepalived"`. This protects them from the
+  // replacement below that deletes all quoted text.
   [/"(\$\([^"]*\)|[^" ]*)"/g, '$1'],
   [/(-c|ssh [^"\x27;&|]*) ?(["\x27])([^"\x27]*)\2/g, ';$3;'],
   // Remove the remaining quoted text and the arguments of echo, printf and logger. They are only messages, so `echo
@@ -71,8 +70,8 @@ interface RequiredFile {
 }
 
 /**
- * Returns the programs and script files that a command runs. For `timeout 5 /opt/check`, the result is /opt/check and
- * then timeout. Program names are not looked up in PATH.
+ * Returns the programs and script files that a command runs. For example, `timeout 5 /opt/check` runs both /opt/check
+ * and timeout. Program names are not looked up in PATH.
  */
 export function listExecutedFiles(argv: readonly string[]): RequiredFile[] {
   const [program = ''] = argv;
@@ -144,7 +143,8 @@ export function findScriptsThatStartStopOrTestKeepalived(
       const first = found.find(({ call }) => call.verb === 'start') ?? found[0];
       if (!first && command.check !== undefined && keepalivedStatusCheck.test(argv.join(' ')))
         return [{ ...command, call: { verb: 'ask', fails: false } }];
-      // Include a real server's notify_down script if kp2pcm has no copy of it, because it might stop Keepalived.
+      // A real server's notify_down script might stop Keepalived. If kp2pcm cannot read the script to find out, add it
+      // to the result as a precaution.
       if (!first) return command.server && files.length === 0 ? [command] : [];
       const { name, call } = first;
       const at = { file: name ?? '', line: call.line, column: 1, endLine: call.line, endColumn: 1 };

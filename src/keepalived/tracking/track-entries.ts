@@ -210,8 +210,8 @@ function parseAndClampTrackWeight(
   }
   if ('problem' in parseResult)
     reportInvalidWeight('not a number from', `Keepalived logs a message and uses ${parsedWeight}.`);
-  // Clamp the weight to the documented range, as Keepalived does since 2.0. Earlier releases use any weight that they
-  // can parse, so for them clamp only to the parser's wider range.
+  // Keepalived 2.0 and later clamp the weight to the documented range. Earlier releases do not, so for them use limits
+  // that leave every parsed weight unchanged.
   const [least, most] = isReleaseAtLeast(log.release, '2.0.0') ? [min, max] : [-parseLimit, parseLimit];
   const clampedWeight = Math.max(least, Math.min(most, parsedWeight));
   if (clampedWeight !== parsedWeight)
@@ -220,9 +220,8 @@ function parseAndClampTrackWeight(
 }
 
 /**
- * Reports an unexpected word after the name in a track_* block, such as the 5 in `chk 5`. Returns true if Keepalived
- * still uses the line. Only releases up to 2.0.17 do so, and only in track_script and track_interface (tested with
- * 1.3.9).
+ * Reports an unexpected word on a line of a track_* block, such as the 5 in `track_script { chk 5 }`. Returns true if
+ * Keepalived ignores only that word, and false if it ignores the whole line.
  */
 function reportUnexpectedWordInTrackEntry(
   entry: BoundDirective,
@@ -230,6 +229,7 @@ function reportUnexpectedWordInTrackEntry(
   keyword: TrackKeyword,
   log: ReadingLog,
 ): boolean {
+  // Keepalived up to 2.0.17 still uses such a line in track_script and track_interface (tested with 1.3.9).
   const isLenient = keyword === 'track_script' || keyword === 'track_interface';
   const keepsEntry = isLenient && !isReleaseAtLeast(log.release, '2.0.18');
   const reason = `'${word.value}' after ${entry.directive.words[0].value} ${keepsEntry ? 'is ignored' : 'drops the entry'}`;

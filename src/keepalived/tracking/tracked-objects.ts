@@ -170,11 +170,8 @@ function reportRemovedTrackFileOrProcess(
 }
 
 /**
- * How Keepalived reads the `weight` lines in each kind of block. Each row has four columns:
- * 1. The largest allowed weight.
- * 2. The default weight.
- * 3. True if later `weight` lines are ignored once a non-default weight is set. False if the last line wins.
- * 4. True if the word `reverse` still applies when the number before it is invalid.
+ * The rules for the `weight` keyword in each kind of block. A row starts with the largest allowed weight and the
+ * default weight. The two flags after them are explained in `readWeightOfTrackableBlock`.
  */
 const weightRules = {
   track_file: [254, 1, true, true],
@@ -193,6 +190,7 @@ function readWeightOfTrackableBlock(block: BoundDirective, kind: keyof typeof we
       log.markDirectiveIgnored(line, 'No number follows: Keepalived logs the line and ignores it.');
       continue;
     }
+    // In some kinds of block, Keepalived ignores further `weight` lines once the weight differs from the default.
     if (firstWins && weight !== fallback) {
       if (usedLine) log.reportRepeatedLine(line, usedLine, 'weight');
       continue;
@@ -209,6 +207,7 @@ function readWeightOfTrackableBlock(block: BoundDirective, kind: keyof typeof we
         help: `give a weight from -${limit} to ${limit}`,
       });
     }
+    // In some kinds of block, Keepalived applies the word `reverse` even if the weight before it is invalid.
     if (value === undefined && !keepsReverse) continue;
     weight = value ?? weight;
     reverse ||= getKeywordArgument(line, 1) === 'reverse';
@@ -248,7 +247,9 @@ function readBfdInstance(
     directive: block,
     // The weight of a bfd_instance is the default for the track_bfd lines that have no weight.
     ...readWeightOfTrackableBlock(block, 'bfd_instance', log),
-    /** Whether Keepalived notifies its VRRP process and its checker process when the BFD session goes up or down. */
+    /**
+     * `vrrp` is true if VRRP instances can track this BFD session. `checker` is true if LVS health checks can track it.
+     */
     informs: { vrrp: vrrp !== undefined || !checker, checker: checker !== undefined || !vrrp },
     /**
      * The settings of the BFD session. They are undefined if Keepalived rejects them, in which case the session is
@@ -347,9 +348,9 @@ export class Definitions {
    */
   readonly vrrpBfds = new Map<string, BfdInstance>();
   /**
-   * The names of blocks that Keepalived skips because their keyword is wrong for this release. An example is
-   * `track_file f` in an old release that knows only `vrrp_track_file f`. The keyword already gets a warning, so an
-   * instance that tracks one of these names gets no second warning.
+   * The names of definitions whose keyword this Keepalived release does not know. For example, it contains "maint" for
+   * `track_file maint` if the release knows only vrrp_track_file. The set prevents a second warning when an instance
+   * tracks "maint".
    */
   readonly misnamed: ReadonlySet<string>;
   private readonly globals: GlobalDefinitions;

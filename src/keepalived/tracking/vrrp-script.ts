@@ -168,7 +168,7 @@ function parseScriptLineOfOldRelease(line: string, release: Release): ScriptCall
  */
 const shellWords = new Set(['[[', 'if', 'while', 'for', 'case', 'source', 'exit', 'export', 'set']);
 
-/** Matches a first word of a command that only a shell understands, such as `~/check`, `A=1`, `$CMD` or `check;`. */
+/** Matches a word that contains shell syntax instead of a plain program name: `~/check`, `A=1`, `$CMD` or `check;`. */
 const shellSyntaxInFirstWord = /^~|^[A-Za-z_]\w*=|\$[\w{(]|`|.[;&|]$/;
 
 /**
@@ -188,9 +188,9 @@ export function startsWithUnsupportedShellSyntax(command: string, release: Relea
 const pastedCharacters = /^[“”„‟«‘’‚‛]|[\u00a0\u00ad\u2000-\u200f\u202f\u2060\u3000\ufeff]/;
 
 /**
- * Returns true if Keepalived disables a check because its command does not start with a program name. This happens if
- * the first word is shell syntax, or has a character pasted from a web page, such as a typographic quote.
- * @param summary - The first line of the warning about a pasted character, such as "vrrp_script chk never runs".
+ * Returns true if Keepalived disables a check because the command does not start with a program name. The cause is
+ * either shell syntax or a stray character such as a typographic quote. For a stray character, the function also logs
+ * a warning with `summary` as its headline.
  */
 export function detectUnrunnableCheckCommand(
   line: BoundDirective,
@@ -256,9 +256,9 @@ export function readVrrpScript(block: BoundDirective, defaultUser: ScriptUser | 
       'Keepalived finds no program of this name, and disables the script: it has no effect.',
     );
   const initFail = log.findLineThatEnablesOption(block, 'init_fail');
-  // Warn that init_fail is not translated exactly: after the migration, one success is enough for the check to pass.
-  // Only releases before 2.0 need this warning, because init_fail has no effect in later ones (measured with 2.0.20 to
-  // 2.4.3).
+  // Warn about init_fail, which makes a check start as failed. The translation is not exact, because the translated
+  // check passes after its first success. Keepalived 2.0 and later need no warning, because init_fail has no effect
+  // there (measured with 2.0.20 to 2.4.3).
   if (initFail && !isReleaseAtLeast(log.release, '2.0.0')) {
     log.reportProblemOnLine(initFail, keepalivedFindings.initFail, {
       summary: `vrrp_script ${name} counts as failed until it has succeeded`,
@@ -370,9 +370,8 @@ export function readCheckCommand(
   // a password.
   const dropped = commandContainsPassword(line.directive.text) ? 'the arguments' : `'${rest.join(' ')}'`;
   const detail = `Keepalived drops ${dropped}: only the first word after ${line.directive.words[0].value} is the command line.`;
-  // Choose the last sentence of the warning about unquoted arguments: "The migration does not change this." Pass no
-  // sentence if the program name has a pasted character, such as a typographic quote, because Keepalived then never
-  // runs the check.
+  // The warning about unquoted arguments normally adds that the check behaves the same after the migration. Leave that
+  // out if the program name has a character such as a typographic quote, because Keepalived never runs such a check.
   const after =
     pastedCharacters.test(argv[0] ?? '') && isReleaseAtLeast(log.release, '2.0.0')
       ? undefined
@@ -400,9 +399,8 @@ function readVrrpScriptCommand(
   if (/^\/dev\/(?:tcp|udp)\/[\w.:-]+\/\w+$/.test(openedPath ?? ''))
     return ['/bin/sh', '-c', `<${openedPath}`];
   if (openedPath !== undefined) return ['test', '-r', openedPath];
-  // Return undefined if the `script` line names nothing that Keepalived can run. The command is either empty, or a
-  // redirection such as `<file`, which Keepalived mistakes for a program name. (A redirection from an absolute path
-  // works, and is handled above.)
+  // Return undefined if Keepalived cannot run the command. That is the case if the command is empty, or if it is a
+  // shell redirection from a relative path, such as `<file`.
   return command === '' || command.startsWith('<') ? undefined : argv;
 }
 

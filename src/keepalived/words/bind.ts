@@ -252,7 +252,7 @@ function reportWordBeforeBrace(spec: DirectiveSpec, word: Word): Diagnostic {
 
 interface UnknownWord {
   readonly directive: Directive;
-  /** The keywords that are valid in the block that contains the unknown keyword. */
+  /** The keywords that Keepalived accepts at this place in keepalived.conf. */
   readonly table: DirectiveTable;
   /** The keywords of the blocks that enclose the unknown keyword, outermost first. */
   readonly keywords: readonly string[];
@@ -352,7 +352,8 @@ function describeUnknownKeywordEffect(release: Release): string {
  */
 function explainThatKeepalivedIgnoresKeyword(keywords: readonly string[], release: Release): string {
   const effect = describeUnknownKeywordEffect(release);
-  // At the top level, the ignored line would have defined a check such as a track_file, so mention that loss too.
+  // Outside any block, the keyword starts a definition such as `track_file maint`. In that case, also tell the user
+  // that the instances run without this check.
   return keywords.length > 0 ? effect : `${effect} Instances that track it run without this check.`;
 }
 
@@ -523,9 +524,9 @@ class Binder {
   }
 
   /**
-   * Adds the lines of an invalid block to the previous block with the same keyword, as Keepalived does if the invalid
-   * block lacks its opening brace. An example is a virtual_server with a wrong address and no {. Keepalived would
-   * normally skip the block, but it needs the brace for that (measured with 2.2.7).
+   * Handles a block that has an invalid first line and no opening brace, such as a virtual_server with a wrong address.
+   * Keepalived cannot skip a block without that brace. Instead, it adds the block's lines to the previous block of the
+   * same kind (measured with 2.2.7).
    */
   private mergeInvalidBlockIntoPreviousBlock(
     directive: Directive,
@@ -533,8 +534,6 @@ class Binder {
     previousBlock: BoundDirective | undefined,
   ): void {
     const { skipped: _, ...frame } = skipped;
-    // Without a previous block to add the lines to, an invalid virtual_server or real_server makes Keepalived write to
-    // invalid memory. Report that as a crash.
     if (previousBlock)
       this.stack.splice(-1, 1, {
         ...frame,
@@ -542,6 +541,8 @@ class Binder {
         children: previousBlock.children as BoundDirective[],
       });
     else if (isVirtualOrRealServerKeyword(frame.spec))
+      // Report a crash. If the first virtual_server or real_server is invalid and has no opening brace, Keepalived
+      // writes to invalid memory.
       this.diagnostics.push(reportCrashOnMalformedServer(directive, frame.spec?.keyword ?? ''));
     else this.stack.splice(-1, 1, frame);
   }
@@ -620,9 +621,9 @@ class Binder {
     this.stack.pop();
     if (frame.endsParent) this.stack.pop();
     if (!isBlockSkippedByVrrpProcess(this.stack[1] ?? frame)) return;
-    // Keepalived's VRRP process and checker process can disagree about where a malformed virtual_server ends, because
-    // the VRRP process only counts braces there. Set `leftByVrrp` when the braces are balanced, so that kp2pcm knows
-    // that the VRRP process reads the following lines again.
+    // Record when the braces of a top-level block such as virtual_server are balanced. Keepalived's VRRP process skips
+    // such a block by counting braces, and resumes parsing here. The checker process may still be inside the block if
+    // the block is malformed.
     const outermost = this.stack[1];
     if (outermost && block !== undefined && outermost.block === block) outermost.leftByVrrp = true;
     const continues = !outermost && frame.block !== block && !frame.leftByVrrp;
@@ -679,7 +680,7 @@ function getBlockArguments({ words }: Directive): readonly Word[] {
   return words.at(-1)?.value === '{' ? words.slice(1, -1) : words.slice(1);
 }
 
-/** Explains to the user why Keepalived ignores a line that starts with "}" in quotes. */
+/** The explanation that the user sees for a line of keepalived.conf that starts with a quoted closing brace. */
 const quotedClosingBraceReason =
   'Keepalived treats a } as the end of the block even in quotes, and ignores the rest of that line.';
 

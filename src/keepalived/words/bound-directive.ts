@@ -3,7 +3,10 @@ import type { DirectiveSpec } from '../../../grammar/directives/spec.ts';
 import { joinSpans, type Span } from '../../../grammar/source/diagnostic.ts';
 import { groupByKey } from '../../../grammar/source/grouped.ts';
 
-/** The reason why Keepalived does not use a directive. */
+/**
+ * Marks a line of keepalived.conf as unknown to Keepalived or ignored by it, and gives the reason. A line that
+ * Keepalived uses has no verdict.
+ */
 interface Verdict {
   readonly kind: 'unknown' | 'ignored';
   readonly reason: string;
@@ -22,8 +25,8 @@ export interface BoundDirective {
    */
   readonly path: string;
   /**
-   * The keywords of the enclosing blocks, followed by the line's own keyword, such as ['vrrp_instance', 'priority']. A
-   * list entry such as a VIP has no keyword of its own.
+   * The keywords that lead to this line, outermost first. For a priority line, they are ['vrrp_instance', 'priority'].
+   * For a VIP, they are ['vrrp_instance', 'virtual_ipaddress'].
    */
   readonly keywords: readonly string[];
   /**

@@ -156,7 +156,10 @@ export class EntryWords {
     return network;
   }
 
-  /** Sets the address family of the VIP, route or rule. Mixing IPv4 and IPv6 makes the whole list entry invalid. */
+  /**
+   * Checks that all addresses in one VIP, route or rule have the same family, IPv4 or IPv6. The first call stores the
+   * family. A later call with the other family marks the entry as invalid.
+   */
   requireSameAddressFamily(family: Family | undefined): void {
     if (family === undefined || this.family === family) return;
     if (this.family === undefined) this.family = family;
@@ -169,8 +172,8 @@ export class EntryWords {
   }
 
   /**
-   * Ends the parsing of a VIP, route or rule. Returns true if the line is valid. Otherwise, reports the first problem
-   * and returns false.
+   * Returns true if the VIP, route or rule was parsed without an error. Otherwise, reports the first error and returns
+   * false.
    */
   finishParsingListEntry(kind: string): boolean {
     if (!this.failure) return true;

@@ -136,8 +136,7 @@ export function readNetwork(text: string, word: Word, log: ReadingLog): Network 
 /**
  * Parses a prefix length as Keepalived does. Only the leading digits count, so /abc becomes /0. A number that is too
  * large, as in /255.255.255.0, becomes 32 for IPv4 and 128 for IPv6.
- * @param isOnInterface - True if the address is assigned to an interface, as a VIP is. A typo such as /abc is then
- * reported as an error and not as a warning, because /0 on an interface would make every address local.
+ * @param isOnInterface - True if the address is assigned to an interface, as a VIP is.
  */
 export function readPrefixLength(
   text: string,
@@ -148,6 +147,7 @@ export function readPrefixLength(
 ): number {
   const parseResult = readLeadingInteger(text, 0, getAddressBitLength(family));
   const prefixLength = getValueUsedByKeepalived(parseResult) ?? getAddressBitLength(family);
+  // Report an error if a typo turns a VIP's prefix into /0. The VIP's subnet would then cover all IP addresses.
   const isFatal = isOnInterface && prefixLength === 0 && !/^\+?0+$/.test(text);
   if (isFatal || 'problem' in parseResult) {
     log.reportConfigProblem(isFatal ? keepalivedFindings.fatalValue : keepalivedFindings.valueNotUsed, {

@@ -21,13 +21,13 @@ import { mistakeFindings } from '../mistakes/findings.ts';
 /** A mistake that makes Keepalived read some lines in a different block than the author intended. */
 interface BraceMistake {
   readonly at: Span;
-  /** The first and last line number of the lines that Keepalived reads in the wrong block. */
+  /** The first and last line that Keepalived assigns to the wrong block because of the missing or misplaced brace. */
   readonly lines: readonly [first: number, last: number];
   /** The block whose content is wrong because of the brace mistake, such as a vrrp_instance that ends too early. */
   readonly owner?: Directive | undefined;
   /**
-   * True if kp2pcm reports this misplaced or missing brace as an error. In that case, the errors that the brace causes
-   * on other lines are hidden. Otherwise only the warnings and notes that it causes are hidden.
+   * True if the brace mistake itself is reported as an error. kp2pcm can then hide even the errors that follow from it,
+   * and not just the warnings.
    */
   readonly isError?: true;
 }
@@ -51,16 +51,16 @@ export function removeFollowUpMessages(
     ...findLinesAfterPrematureClosingBrace(statements),
     ...findLinesAfterUnknownBlock(statements, unknownBlockPositions),
   ].filter(
-    // Hide no messages for a brace mistake in a block that comes from a multi-line `$NAME` variable. The messages to
-    // hide are chosen by line number, which does not work there: all text from the variable has the same line number.
+    // Skip a brace mistake inside a multi-line `$NAME` variable. All text from the variable has the same line number,
+    // so kp2pcm cannot tell which lines the mistake affects.
     ({ at, owner }) => !owner || formatFileLineAndColumn(owner.span) !== formatFileLineAndColumn(at),
   );
   if (braceMistakes.length === 0) return diagnostics;
   return diagnostics.flatMap((diagnostic) => {
     const { at, severity, notes } = diagnostic;
     if (!at) return diagnostic;
-    // Collect the lines that the message is about. The warning "this setting is overridden" is about two lines with the
-    // same keyword. Collect both, because a misplaced brace may have put either line into the wrong block.
+    // A "setting is overridden" warning refers to two lines that set the same keyword. Check both lines, because a
+    // misplaced brace may have moved either of them into this block.
     const isOverridden = diagnostic.code === keepalivedFindings.overridden.code;
     const places = [at, ...(isOverridden ? notes.flatMap((note) => note.at ?? []) : [])];
     const isInMisplacedLines = ({ lines: [first, last], at: { file } }: BraceMistake) =>
@@ -72,7 +72,8 @@ export function removeFollowUpMessages(
     );
     if (!cause) return diagnostic;
     if (severity !== 'error' || cause.isError) return [];
-    // Keep an error such as "no instance has a VIP", but show it at the position of the brace that caused it.
+    // A brace mistake can cause an error about a whole block, for example by cutting an instance off from its VIPs.
+    // Point such an error at the brace mistake, because that is what the user must fix.
     return isAboutAffectedBlock(cause) ? { ...diagnostic, at: cause.at } : diagnostic;
   });
 }
@@ -82,8 +83,8 @@ function findLinesAfterMissingBrace(statements: readonly Statement[]): BraceMist
   if (found.length === 0) return [];
   const blocks = listAllDirectives(statements).flatMap(({ block }) => block ?? []);
   return found.map(({ before, owner }) => {
-    // Find the last line that Keepalived reads in the wrong block. The inner block lacks its }, so it continues up to
-    // the } that was meant for the outer block.
+    // Find the last line that the missing } affects. The unclosed block wrongly takes in all lines up to the } of its
+    // parent block.
     const enclosingBlock = blocks.find((block) => block.statements.includes(before));
     const last = enclosingBlock?.close?.line ?? before.block?.close?.line ?? before.span.endLine;
     return { at: before.span, lines: [before.span.line, last], owner };
@@ -100,8 +101,8 @@ function findLinesAfterPrematureClosingBrace(statements: readonly Statement[]): 
 }
 
 /**
- * Finds the lines that Keepalived reads in the wrong block after `unknown_keyword {`. They reach from there to the }
- * that was meant to close the surrounding block.
+ * Finds the lines that Keepalived assigns to the wrong block because of a block with an unknown keyword. The range
+ * starts after the unknown keyword, and ends where the author meant the parent block to end.
  */
 function findLinesAfterUnknownBlock(
   statements: readonly Statement[],
@@ -124,8 +125,8 @@ function findLinesAfterUnknownBlock(
 }
 
 /**
- * The codes of the messages about a wrong character, such as a typographic quote. Such a message does not say how
- * Keepalived reacts, so kp2pcm appends that explanation from another message about the same line.
+ * The diagnostic codes for a wrong character in keepalived.conf, such as a typographic quote. These diagnostics only
+ * name the character. Its effect on Keepalived is copied from another diagnostic about the same line.
  */
 const characterMistakeCodes = collectMessageCodes(
   readerFindings.definitionNotSubstituted,
@@ -178,7 +179,7 @@ export const rootCauseCodes = collectMessageCodes(
 );
 const { code: unknownKeywordCode } = keepalivedFindings.unknownKeyword;
 const { code: otherReleaseCode } = keepalivedFindings.keywordOfOtherRelease;
-/** The code of the message about a missing enable_script_security. It is shown once, not once per node. */
+/** Identifies the diagnostic about a missing enable_script_security, which kp2pcm shows only once for all nodes. */
 const { code: scriptSecurityCode } = mistakeFindings.scriptSecurity;
 const { code: templateCode } = mistakeFindings.template;
 const { code: mergeConflictCode } = mistakeFindings.mergeConflict;
@@ -246,8 +247,8 @@ function findBetterMessageForSameMistake(
   // If several errors point to the same word, prefer a specific one to a general one about the whole vrrp_instance.
   const error = errors.find(({ summary }) => !summary.startsWith('vrrp_instance ')) ?? errors[0];
   if (fatalCodes.has(code)) return error === diagnostic ? undefined : error;
-  // Find the messages that explain why Keepalived rejects this keyword. If there are several, prefer the one that says
-  // "this keyword is from another Keepalived release".
+  // If several messages reject the same keyword, choose one of them to replace the others. The first choice is the
+  // message that the keyword belongs to another Keepalived release.
   const reasons = overlappingMessages.filter(
     (other) => rootCauseCodes.has(other.code) && areMessagesAboutSameConfigWord(other, diagnostic),
   );
@@ -255,8 +256,8 @@ function findBetterMessageForSameMistake(
   if (cause && cause !== diagnostic && (rootCauseCodes.has(code) || code === unknownKeywordCode))
     return cause;
   if (error && (rejectionCodes.has(code) || characterMistakeCodes.has(code))) return error;
-  // Merge a message such as "unclosed block" into the error that it causes, such as "no instance has a VIP". Find that
-  // error by its `at` object, because removeFollowUpMessages gave both messages the same object.
+  // An unclosed block can cause an error such as "no instance has a VIP". Return that error, so that the two messages
+  // are merged. removeFollowUpMessages has already moved the error to the position of the unclosed block.
   if (rootCauseCodes.has(code)) return errors.find((other) => other.at === at);
   const explanation = overlappingMessages.find(
     (other) => other !== diagnostic && explanatoryCodes.has(other.code),
@@ -292,8 +293,8 @@ function spansOverlap(one: Span, other: Span): boolean {
 function mergeTwoDiagnostics(one: Diagnostic, other: Diagnostic): Diagnostic {
   if (rootCauseCodes.has(one.code)) return copySuggestionIfMissing(one, other);
   if (fatalCodes.has(one.code)) return addExplanationToErrorMessage(one, other);
-  // If `other` describes a problem that already affects failover under Keepalived (`isOfToday`), mark the merged
-  // message in the same way. Otherwise the problem would be missing from the list in MIGRATION.md.
+  // Keep the flag `isOfToday` when merging the two messages. The flag means that the problem exists even before the
+  // migration, and MIGRATION.md lists such problems first.
   return { ...appendDetailToDiagnostic(one, other), ...(other.isOfToday && { isOfToday: true }) };
 }
 

@@ -85,8 +85,8 @@ export class ReadingLog {
       const keyword = configLine.directive.words[0].value;
       const parseResult = read(configLine);
       if ('problem' in parseResult) {
-        // Do not warn about an invalid 0 if Keepalived falls back to 0 anyway. The author gets the intended value, and
-        // many sample files contain such lines.
+        // Do not warn if the line sets 0 and Keepalived ends up using 0, even though 0 is outside the allowed range.
+        // The line does no harm, and many sample configurations contain such lines.
         if (isInvalidSettingHarmless(configLine, parseResult.instead ?? setting.value))
           this.markDirectiveIgnored(
             configLine,
@@ -176,12 +176,13 @@ export class ReadingLog {
 }
 
 /**
- * True if a line sets the value 0, which Keepalived rejects, but the value that Keepalived uses instead is also 0. The
- * user then gets the intended result, so the invalid line does no harm.
+ * True if the line sets a keyword to 0 and Keepalived's fallback value is also 0. It then does not matter that
+ * Keepalived rejects the line.
  */
 function isInvalidSettingHarmless(configLine: BoundDirective, fallbackValue: unknown): boolean {
   const [text = '', ...more] = getKeywordArguments(configLine);
-  // Accept only 0, which is the same in every unit. The line may be in seconds and `fallbackValue` in milliseconds.
+  // Compare only zeros. Other numbers cannot be compared, because keepalived.conf may give seconds where the fallback
+  // value is in milliseconds.
   return fallbackValue === 0 && more.length === 0 && /^0+(?:\.0*)?$/.test(text);
 }
 
@@ -211,8 +212,8 @@ export function readLeadingInteger(text: string, low: number, high: number): Val
 }
 
 /**
- * Parses the first argument of a line as an integer, and ignores trailing characters such as the x in `5x`. If the
- * number is outside the range that the keyword allows, `instead` is used.
+ * Parses the first argument of a line as an integer, and ignores trailing characters such as the x in `5x`.
+ * `fallbackValue` replaces a number that is outside the keyword's allowed range.
  */
 export function readIntegerArgumentIgnoringSuffix(
   configLine: BoundDirective,
@@ -258,8 +259,8 @@ export function parseSecondsAsMs(
   const range = `outside ${lowMs / 1000} to ${highMs / 1000} seconds`;
   if (text.startsWith('-')) return { problem: range };
   const [whole, places = ''] = splitAtFirstSeparator(text, '.');
-  // Convert to microseconds by padding the text with zeros, as Keepalived does since 2.2. This reproduces a bug for
-  // values with a unit: `5m` becomes `5m000000`, which is read as 5 microseconds.
+  // Convert seconds to microseconds by appending zeros to the text, as Keepalived does since 2.2. This copies a
+  // Keepalived bug: the invalid value `5m` becomes `5m000000`. Parsing stops at the m, so the result is 5 microseconds.
   const shifted = isReleaseAtLeast(release, '2.2.0')
     ? `${whole}${places.slice(0, decimalPlaces).padEnd(decimalPlaces, '0')}`
     : toMicrosecondsLikeOldKeepalived(text);

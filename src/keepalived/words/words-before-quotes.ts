@@ -34,8 +34,8 @@ export function splitQuotesLikeOldKeepalived(
 
 function splitQuotedWords(directive: Directive, diagnostics: Diagnostic[]): Directive {
   const [first, ...rest] = directive.words;
-  // Find the first word that the user has put in quotes. A closing brace does not count, because kp2pcm itself marks a
-  // brace as quoted when an old Keepalived release would read it as an ordinary word.
+  // Find the first word that the user has put in quotes. Skip closing braces, because kp2pcm also sets `quoted` on a
+  // brace that is to be read as plain text.
   const quoted = directive.words.find((word) => word.quoted && word.value !== '}');
   if (!quoted || keywordsAcceptingQuotes.test(first.value)) return directive;
   diagnostics.push(

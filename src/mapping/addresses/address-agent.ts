@@ -36,17 +36,16 @@ export function chooseResourceAgentForVip(
     // Otherwise the next member of the resource group would start a second later.
     return { agent: ipAddr2Agent, attributes: { ...detection, ...(isIpv6 && { arp_bg: 'true' }) } };
   const attributes = { ...parameters, ...detection };
-  // Copy the option `preferred_lft forever` from keepalived.conf to the resource. Like Keepalived, ocf:kp2pcm:vip uses
-  // a lifetime of 0 for a /128 VIP by default, which stops the kernel from using the VIP as a source address.
+  // Pass `preferred_lft forever` on to the resource agent, so that the kernel may use the VIP as a source address.
+  // Without it, the agent would give a /128 VIP a preferred lifetime of 0, as Keepalived does.
   const lifetime = isIpv6 && address.preferredLft === 'forever' && { preferred_lft: 'forever' };
   const kp2pcmAgentChoice = { agent: migratingAgent, attributes: { ...attributes, ...lifetime } };
   if (form === 'migrating') return kp2pcmAgentChoice;
   const unsupportedOptionsReason = `adds it with ${words.join(', ')}, which IPaddr2 does not support.`;
   if (profile === 'standard')
     return { ...kp2pcmAgentChoice, reason: `${migratingAgent} ${unsupportedOptionsReason}` };
-  // Choose the agent for `--agents fast` combined with `--addresses single` or `--addresses list`. An IPv4 VIP gets
-  // IPaddr2 if it is on one interface and IPaddr2 supports all its options. Any other VIP gets ocf:kp2pcm:address. This
-  // keeps the output the same as in kp2pcm 0.2.0.
+  // The remaining case is `--agents fast` with `--addresses single` or `--addresses list`. For compatibility, it uses
+  // the same agents as kp2pcm 0.2.0: IPaddr2 for a simple IPv4 VIP, and ocf:kp2pcm:address for any other VIP.
   if (words.length === 0 && !isIpv6 && !isOnSeveralInterfaces) return { agent: ipAddr2Agent, attributes: {} };
   const fallbackReason = isIpv6
     ? 'manages it, like all IPv6 VIPs.'

@@ -62,11 +62,11 @@ function explainTranslationOfGarpDelay(
   instances: readonly Pick<VrrpInstance, 'announcement'>[],
   workaround: string,
 ): RuleOutcome[] {
-  // The resource agents repeat gratuitous ARP only for an instance that has garp_master_refresh. Return no explanation
-  // unless all the instances have that keyword.
+  // Test whether every instance has garp_master_refresh. Only then do the resource agents repeat gratuitous ARP, as the
+  // report text below says.
   const isRepeated = instances.every(({ announcement: { refreshSeconds } }) => refreshSeconds.value > 0);
-  // Handle only garp_master_delay lines here. A vrrp_min_garp line also sets the delay, but the report already explains
-  // that line together with the number of gratuitous ARP packets.
+  // Skip a delay that comes from vrrp_min_garp instead of garp_master_delay. The report has a separate explanation for
+  // vrrp_min_garp.
   if (!from?.keywords.at(-1)?.endsWith('garp_master_delay') || instances.length === 0 || !isRepeated)
     return [];
   return explainLinesInReport(

@@ -148,9 +148,9 @@ function explainInstanceWithOnlyDuplicateVips({ source, duplicateVips }: MovingG
 }
 
 /**
- * Explains for the report what happens to each line of a vrrp_instance that kp2pcm cannot translate automatically. The
- * report gives the administrator pcs commands for the VIPs, the resource group and its location scores. All other
- * lines, such as track_script, are marked as manual work.
+ * Returns the report entries for a vrrp_instance that the administrator must translate by hand. The report offers pcs
+ * commands for the VIPs, the resource group and its location scores. Other lines, such as track_script, are marked as
+ * manual work.
  */
 function markInstanceForManualTranslation({ directive, priority }: VrrpInstance): RuleOutcome[] {
   const coveredLines = findLinesByKeyword(directive, ...basicInstanceKeywords);
@@ -205,8 +205,8 @@ function reportInstanceWithoutVips(
       : 'There is nothing for Pacemaker to run, and nothing happens when the state of the instance changes.';
   const instanceReason = 'The instance has no VIP, so there is nothing for Pacemaker to run.';
   const lineReason = 'The instance has no VIP, so this line has no effect.';
-  // Do not warn that the vrrp_instance has no VIP if it contains a block with an unknown keyword. Keepalived takes that
-  // block's } for the end of the instance, and so misses the VIPs below it. Another message already reports this.
+  // Detect a nested block with an unknown keyword. Such a block makes Keepalived end the instance too early and miss
+  // its VIPs. That mistake has its own message, so the "no VIP" warning is then left out.
   const isCutShort = directive.children.some(
     ({ verdict, directive: line }) => verdict?.kind === 'unknown' && line.block !== undefined,
   );
@@ -230,7 +230,10 @@ function reportInstanceWithoutVips(
 
 const basicInstanceKeywords =
   'state interface virtual_router_id virtual_ipaddress virtual_ipaddress_excluded'.split(' ');
-/** The vrrp_instance keywords that matter only if kp2pcm translates the instance to a resource group. */
+/**
+ * The vrrp_instance keywords that define the VIPs and choose their node. They have no effect on the cluster if the
+ * instance gets no resource group, for example because it has no VIP.
+ */
 const groupKeywords = [
   ...basicInstanceKeywords,
   ...['priority', 'preempt', 'nopreempt', 'preempt_delay', 'dont_track_primary'],

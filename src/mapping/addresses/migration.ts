@@ -57,13 +57,13 @@ function canResourceUseAllowMigrate({ agent, attributes }: Primitive): boolean {
 function orderVipMoveAfterServiceStop(firstVip: Primitive, service: Primitive): Order {
   return {
     id: `${firstVip.id}-leaves-after-${service.id}`,
-    // Make the group's first VIP wait until the service, such as nginx, has stopped. This delays all VIPs of the group,
-    // because Pacemaker moves them in order.
+    // Stop the service, such as nginx, on the old node before the group's first VIP moves away. The other VIPs wait
+    // too, because Pacemaker moves them in order.
     first: service.id,
     second: firstVip.id,
     action: 'stop',
-    // Use kind=Optional, so that the order applies only when the VIPs are moving anyway. With kind=Mandatory, every
-    // restart of a service such as nginx would also stop the VIPs in its group.
+    // Make the constraint optional, so that it applies only when both the service and the VIPs are about to stop or
+    // move. A mandatory constraint would stop the VIPs at every restart of the service.
     strength: 'Optional',
     symmetrical: false,
     origin: { ...firstVip.origin, why: `${firstVip.id} migrates only after ${service.id} has stopped` },

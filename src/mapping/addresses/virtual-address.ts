@@ -84,8 +84,7 @@ function listLostVipFeatures({
       workaround:
         'To keep a virtual MAC address, move the VIP to a separate instance with use_vmac and the interface of the entry, and translate with `--vmac macvlan`. Otherwise, before the cutover, remove static ARP entries and port security for the old MAC address from hosts and switches.',
     });
-  // Report the VIP's change of interface. If Keepalived created a macvlan or ipvlan interface for the VIP and the
-  // cluster does not recreate it, the VIP moves to the parent interface, such as eth0.
+  // Report a VIP that moves from Keepalived's macvlan or ipvlan interface to the parent interface, such as eth0.
   const bases = [...new Set(Object.values(interfaces))].join(' or ');
   if (leaves === 'vmac')
     losses.push({
@@ -106,8 +105,8 @@ const kernelRejectionReasons: Readonly<Record<string, string>> = {
 };
 
 /**
- * Translates the label of a VIP, such as `eth0:web`, to IPaddr2's parameter iflabel (`web`). If the label cannot be
- * kept, returns the reason for each line that configures the VIP.
+ * Translates the label of a VIP, such as `eth0:web`, to IPaddr2's parameter iflabel (`web`). If that is not possible,
+ * returns warnings that say why the label is dropped.
  */
 function translateVipLabel({ id, address, interfaces }: MovingAddress) {
   const names = Object.values(interfaces);
@@ -116,9 +115,8 @@ function translateVipLabel({ id, address, interfaces }: MovingAddress) {
     return { label, nic, suffix: label?.startsWith(`${nic}:`) ? label.slice(nic.length + 1) : undefined };
   });
   const [suffix, ...others] = new Set(labels.map((virtualAddress) => virtualAddress.suffix));
-  // Keep the VIP's label, such as eth0:web, only if IPaddr2's parameter iflabel can reproduce it on every node. IPaddr2
-  // 4.16 cannot take over a VIP from Keepalived if the VIP's label does not match iflabel. Without iflabel, IPaddr2
-  // accepts any label.
+  // Set iflabel only if it gives exactly the VIP's current label on every node. If the labels differed, IPaddr2 4.16
+  // could not take over the VIP from Keepalived. Leaving iflabel out is always safe.
   if (suffix !== undefined && others.length === 0 && findWhyLabelIsUnusable(suffix, names) === undefined)
     return { suffix, lost: [] as AddressLoss[] };
   const lost = labels.map(({ label, nic, suffix: lineSuffix }, place): AddressLoss | undefined => {
@@ -171,9 +169,9 @@ export function mergeVipsIntoSharedResources(group: MovingGroup, ids: ElementIds
   const mergeableVips = group.addresses.filter(
     (vip) => hasOnlyAddressAndPrefixLength(vip) || (isMigrating && canCombineLabelledVipWithOtherVips(vip)),
   );
-  // Sort the VIPs into lists that can share one resource. All VIPs in a list need the same gratuitous ARP settings. An
-  // interface whose name differs between nodes (eth0 on one, ens3 on another) gets a separate list, because the
-  // parameter nic must then be set for each node.
+  // Group the VIPs, so that each list can become one resource. The VIPs in a list must have the same gratuitous ARP
+  // settings. If an interface has different names on different nodes, its VIPs get their own list, because that
+  // resource needs a `nic` parameter for each node.
   const lists = groupByKey(mergeableVips, (vip) =>
     JSON.stringify([
       buildGratuitousArpParameters(group, vip),
@@ -472,8 +470,8 @@ function reportDuplicateAddresses(group: MovingGroup): Contribution[] {
       // Build the pcs commands with which the administrator creates this VIP's resource manually.
       const scores = computeNodeScores(group).map(({ node, score }) => `${node}=${score}`);
       const location = `, and \`pcs constraint location ${group.id} prefers ${scores.join(' ')}\``;
-      // If the resource group has no other VIP, kp2pcm does not create it. The administrator then creates the group,
-      // and must also add its location constraint.
+      // kp2pcm creates no resource group if all VIPs of the group need manual work. In that case, the instructions must
+      // also include the group's location constraint.
       const locationStep = group.addresses.length > 0 ? '' : location;
       const instruction = `Create the resource after the migration: \`pcs resource create ${id} ${formatAgentArguments(address.first, otherInterface, group)}\`, then \`pcs resource group add ${group.id} ${id}\`${locationStep}. Until then, no node holds the VIP on ${otherInterface}.`;
       const manualReason = `The group ${otherGroupId} also has this VIP, and the scripts cannot distinguish the two. Either they share an interface on some nodes, or one of them was on an interface that Keepalived created.`;

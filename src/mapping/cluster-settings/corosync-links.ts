@@ -87,9 +87,8 @@ function findInterfacesWithoutCorosyncLink(members: readonly [Member, ...Member[
   const unlinked = byInterface.filter(
     ([, nicInstances]) => !links.some((link) => isLinkOnVrrpNetwork(link, nicInstances)),
   );
-  // Warn only if at least one VRRP interface certainly carries no Corosync traffic. kp2pcm cannot always tell which
-  // interface a Corosync link uses. For example, one link on an unknown network might use one of the unmatched
-  // interfaces, so the warning then needs at least two such interfaces.
+  // Count the Corosync links whose interface kp2pcm cannot identify. Each of them might run on a VRRP interface that
+  // seems to have no link. So warn only if there are more such interfaces than unidentified links.
   const unknownLinkCount =
     links.length === 0 ? 1 : links.filter((link) => !isLinkOnVrrpNetwork(link, instances)).length;
   if (unlinked.length <= unknownLinkCount) return undefined;

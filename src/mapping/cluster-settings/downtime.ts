@@ -35,8 +35,8 @@ export function estimateFailoverTimeMs(tokenMs: number, groups: readonly MovingG
     sum(estimateVipStartAndStopTimes(group).map(({ startMs }) => startMs)),
   );
   const pauseMs = groups.some(({ profile }) => profile === 'standard') ? schedulerPauseMs : 0;
-  // Add up the time to detect the failure, Pacemaker's reaction time (`restMs` and `pauseMs`) and the time to start the
-  // VIPs. `restMs` was measured up to the moment when one VIP was up, so subtract the start time of one VIP.
+  // The failover time is the sum of Corosync's failure detection, Pacemaker's reaction and the start of the VIPs. The
+  // measured reaction time (`restMs`) already includes the start of one VIP, so do not count that start twice.
   return Math.round(
     tokenMs * tokenFactor + restMs + pauseMs + Math.max(kp2pcmAgent.startMs, ...starts) - kp2pcmAgent.startMs,
   );

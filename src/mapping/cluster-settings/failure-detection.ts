@@ -130,9 +130,8 @@ function findTokenTimeoutOfPreviousPlan(context: RuleContext, failoverMs: number
   if (!earlierPlan) return undefined;
   const { tokenMs, fencing, origins } = earlierPlan.cluster;
   const earlierMs = Math.min(...earlierPlan.instances.map((instance) => instance.failoverMs));
-  // Test whether advert_int has changed since the previous plan.json was written. Compare Keepalived's failover time in
-  // that plan with the time that the current keepalived.conf gives. Ignore small differences, because a changed
-  // priority also shifts the failover time, by less than a second.
+  // Keepalived's failover time depends mainly on advert_int, so a large change since the previous plan means that
+  // advert_int was edited. A small change is ignored, because editing a priority also shifts the time slightly.
   const hasSameTimers = Math.abs(earlierMs - failoverMs) < Math.min(1000, earlierMs / 4, failoverMs / 4);
   const hasSameFencing = (fencing === 'devices') === isFencingEnabled(context);
   const wasConfigured = origins.token.why.startsWith(configuredReasonPrefix);
@@ -270,6 +269,7 @@ function deriveTokenTimeoutFromVrrpTimers(groups: readonly MovingGroup[]): numbe
     Math.min(...groups.map((group) => findShortestTakeoverTimeMs(group, timeMs)));
   const countTokenSteps = (failoverMs: number) => (failoverMs - restMs) / tokenFactor / tokenStepMs;
   const advertMs = findShortestMs(({ advertIntervalMs }) => advertIntervalMs.value);
+  // Compute the token timeout that lets a node freeze for 2.5 advert intervals without a failover.
   const pauseSteps = Math.ceil((2.5 * advertMs) / pauseFactor / tokenStepMs);
   // The average failover is half an advert interval shorter than the worst case. The BACKUP's timer starts at the last
   // advert, and on average the MASTER fails halfway to the next one.
@@ -279,9 +279,8 @@ function deriveTokenTimeoutFromVrrpTimers(groups: readonly MovingGroup[]): numbe
     ),
   );
   const worstCaseSteps = Math.floor(countTokenSteps(findShortestMs(computeMasterDownIntervalMs)));
-  // Start with the token timeout that matches Keepalived's average failover time. Then raise it, so that a node that
-  // freezes for 2.5 advert intervals causes no failover. Limit that increase, so that a failover takes no longer than
-  // Keepalived's master down interval.
+  // Use the token timeout that matches Keepalived's average failover time. Use a longer one if that is needed to
+  // tolerate a short freeze of a node, but do not exceed Keepalived's worst-case failover time for that.
   return Math.max(
     shortestTokenMs,
     tokenStepMs * Math.max(averageSteps, Math.min(pauseSteps, worstCaseSteps)),

@@ -147,9 +147,8 @@ function buildStonithResources(
 }
 
 /**
- * Chooses a fencing delay, so that two nodes that lose contact do not fence each other at the same moment.
- * The device that fences the preferred node waits for a fixed time. A device that fences both nodes waits for
- * a random time. No delay is added if kp2pcm.yaml sets one.
+ * Chooses the delay parameter for a fencing device in a two-node cluster. The delay prevents the nodes from fencing
+ * each other at the same moment. Returns undefined if this device needs no delay, or if kp2pcm.yaml sets one.
  */
 function chooseFencingDelay(
   { nodes }: FenceDevice,
@@ -157,7 +156,9 @@ function chooseFencingDelay(
   { cluster, groups: [first] }: RuleContext,
 ): 'pcmk_delay_base' | 'pcmk_delay_max' | undefined {
   if (cluster.nodes.length !== 2 || devices.some(({ delay }) => delay !== undefined)) return undefined;
+  // A device that can fence both nodes gets a random delay.
   if (nodes.length > 1) return 'pcmk_delay_max';
+  // If each node has its own device, delay the fencing of the node with the highest score, so that this node survives.
   const [best] = first ? [...computeNodeScores(first)].sort((a, b) => b.score - a.score) : [];
   return nodes[0]?.node.value === best?.node ? 'pcmk_delay_base' : undefined;
 }
