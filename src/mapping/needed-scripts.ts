@@ -46,8 +46,8 @@ export function findScriptFilesRequiredOnNodes({
   for (const configuration of cluster.configurations)
     for (const { script } of listNotifyFifos(configuration))
       if (script) recordScript(configuration.node, script);
-  // Add the scripts of LVS virtual servers, such as notify_down, to the result. Pacemaker does not run them, but the
-  // preflight check of migrate.sh searches them for commands that start or stop Keepalived.
+  // Also record the scripts of LVS virtual servers, such as notify_down. The preflight check of migrate.sh only
+  // searches these scripts for commands that start or stop Keepalived. Pacemaker does not run them.
   for (const { node, virtualServers } of cluster.configurations)
     for (const script of virtualServers.flatMap(listVirtualServerScripts))
       recordScript(

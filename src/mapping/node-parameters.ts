@@ -7,10 +7,11 @@ import type { Primitive } from '../plan/plan.ts';
  * and Pacemaker would stop the resource on all nodes.
  */
 export function addDefaultParameters(resource: Primitive): Primitive {
-  // The default values come from the alphabetically first node, so that they do not depend on the order of the input
-  // files.
+  // Take the resource's default parameters from the node whose name sorts first. The result then does not depend on the
+  // order of the input files.
   const [first] = [...(resource.attributesOnNodes ?? [])].sort((a, b) => compareText(a.node, b.node));
-  // Add defaults only for kp2pcm's agents. IPaddr2 needs none, because it finds the interface in the routing table.
+  // Only kp2pcm's own agents need default parameters. For example, IPaddr2 works on a new node without an interface
+  // parameter, because it finds the interface in the routing table.
   if (!first || !resource.agent.startsWith('ocf:kp2pcm:')) return resource;
   return { ...resource, attributes: { ...resource.attributes, ...first.attributes } };
 }

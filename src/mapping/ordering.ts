@@ -41,10 +41,11 @@ export function colocateWithClone(
     symmetrical: false,
     origin: { ...origin, why },
   };
-  // Make the first VIP wait until the cloned service has started, if the VIPs move by Pacemaker's
-  // migrate_to/migrate_from. These actions ignore an order constraint on the whole resource group.
-  // The VIP cannot wait for a clone that starts after the group, because Pacemaker rejects a cycle of constraints.
-  const waitsForClone = form === 'migrating' && !cloneStartsAfterGroup;
+  // VIPs that move by Pacemaker's live migration (migrate_to and migrate_from) ignore an order constraint on their
+  // resource group. So the group's first resource needs its own constraint to wait for the cloned service.
+  const usesLiveMigration = form === 'migrating';
+  // Skip the extra order constraint if the clone starts after the group, because Pacemaker rejects a cycle.
+  const waitsForClone = usesLiveMigration && !cloneStartsAfterGroup;
   const migration =
     waitsForClone && first ? [createOptionalOrderConstraint(clone, first.id, { ...origin, why })] : [];
   return { colocations: [colocation], orders: [...migration, order] };

@@ -121,8 +121,8 @@ function describeEffectOfPreprocessorLine({ kind, label, effective, span }: Read
  */
 function mergeDuplicateReportEntries(outcomes: readonly Fate[]): Fate[] {
   const isCondition = ({ rule, path }: Fate) => rule === 'reader' && path.startsWith('@');
-  // A line such as `@lb1 priority 100` can have two report entries: one for `@lb1` and one for `priority`. Drop the
-  // entry for `@lb1` if the other entry exists, so that the report lists the line only once.
+  // List a conditional line such as `@lb1 priority 100` only once in the report. The prefix `@lb1` and the keyword
+  // `priority` can each produce a report entry. If both do, keep only the entry for the keyword.
   const linesWithDirective = new Set(
     outcomes.filter((outcome) => !isCondition(outcome)).map(formatFileAndLine),
   );

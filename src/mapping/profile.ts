@@ -27,7 +27,7 @@ export function decideWhetherVipsShareOneResource(options: TranslateOptions): (g
   const { addresses, earlierPlan, former } = options;
   const isEarlierFast = earlierPlan !== undefined && profileOf(earlierPlan) === 'fast';
   const earlierForms = isEarlierFast ? addressFormsOf(earlierPlan) : former;
-  // With `--agents fast`, obey `--addresses` if given. Otherwise keep the choice of an earlier translation. By default,
-  // the VIPs share one resource.
+  // The option `--addresses` has the highest precedence, followed by the choice in an earlier translation. If neither
+  // exists, use `migrating`, in which all VIPs of the group share one resource.
   return (group) => addresses ?? earlierForms?.get(group) ?? 'migrating';
 }

@@ -7,7 +7,7 @@ import type { FateKind, LossKind } from '../../plan/plan.ts';
 export interface ExampleNames {
   /** The id of a resource that holds a VIP. */
   readonly vipResource: string;
-  /** An IPv4 VIP. */
+  /** The IPv4 address that the report's example commands show as the VIP. */
   readonly vip: string;
   readonly interface: string;
   /** The id of a resource group. */

@@ -54,8 +54,8 @@ for (const entry of entries) {
 }
 
 /**
- * The keepalived.conf keywords that have their own standard text in the migration report, each with its block, as in
- * `vrrp_instance/priority`. A keyword that is not listed gets the text of its enclosing block.
+ * The keywords for which the migration report has a default explanation. Each keyword is written as a path, such as
+ * `vrrp_instance/priority`.
  */
 export const defaultOutcomePaths: readonly string[] = [...entriesByPath.keys()];
 
@@ -78,13 +78,13 @@ export function getDefaultWorkaroundForKeyword(path: readonly string[], names = 
 }
 
 /**
- * Lists the ways in which a keyword can be translated, such as `exact` or `approximate`, for `kp2pcm explain` and the
- * manual. Two special cases that apply to all keywords are left out:
- * - A line is `ignored` if Keepalived ignores it too.
- * - A line is `manual` if it cannot be written to keepalived-checker.conf.
+ * Lists the outcomes that the migration report can show for a keyword, such as `exact` or `approximate`. The manual and
+ * `kp2pcm explain` print this list.
  */
 export function listPossibleTranslationOutcomes(path: readonly string[]): readonly FateKind[] {
   const entry = lookUpHowKeywordIsTranslated(path);
+  // Two outcomes are possible for any keyword, and so are not added here. A line is `ignored` if Keepalived ignores it
+  // too. It is `manual` if kp2pcm cannot copy it into the configuration file of the LVS health checker.
   return fateKinds.filter((kind) => kind === entry.kind || entry.otherKinds?.includes(kind));
 }
 

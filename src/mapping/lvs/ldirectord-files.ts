@@ -17,7 +17,7 @@ export interface Loss {
   readonly directive: BoundDirective;
   /** Describes how ldirectord's behaviour differs from Keepalived's. The text is a sentence without a full stop. */
   readonly what: string;
-  /** True if this line starts a block, such as a health check, and ldirectord supports nothing in that block. */
+  /** True if ldirectord cannot implement an entire block of keepalived.conf, such as a DNS_CHECK block. */
   readonly whole?: true;
 }
 
@@ -35,8 +35,8 @@ class Losses {
   }
 
   /**
-   * Records that ldirectord does not support some keywords in a block. `reasonsByKeyword` gives the explanation for
-   * each keyword. A keyword whose value is false or undefined is supported and is not recorded.
+   * Records the lines of a keepalived.conf block that ldirectord does not support.
+   * @param reasonsByKeyword Maps a keyword to the reason why it is unsupported. Entries without a reason are skipped.
    */
   recordUnsupportedKeywords(
     block: BoundDirective,
@@ -86,8 +86,8 @@ function getLdirectordProtocol({ protocol = 'TCP' }: VirtualServer, service: str
 type ServerWithServices = ReturnType<typeof removeDuplicateServices>[number];
 
 /**
- * Lists the IPVS services (address and port, or firewall mark) of each virtual_server block. If two blocks define the
- * same service, only the first block keeps it, because ldirectord rejects a configuration with a duplicate service.
+ * Returns each virtual_server block with its IPVS services, such as `192.0.2.1:80`. A service is removed if an earlier
+ * block already has it, because ldirectord rejects duplicate services.
  */
 function removeDuplicateServices(servers: readonly VirtualServer[], losses: Losses) {
   const seenKeys = new Set<string>();
@@ -126,7 +126,8 @@ function buildMiscCheckWrapperScript(servers: readonly VirtualServer[]): string 
     server.realServers.flatMap(({ address, port, checkers }) => {
       const check = checkers.find((checker) => checker.kind === 'MISC_CHECK');
       return listIpvsServices(server).map((service): ShellCaseBranch => {
-        // For a firewall mark, ldirectord passes 0 as the port.
+        // Build the virtual service's name as ldirectord passes it to the check script. A firewall mark has no port, so
+        // ldirectord passes port 0: mark 7 becomes `7:0`.
         const name = isFirewallMark(service) ? `${service}:0` : service;
         return [`${name} ${formatAddressAndPort(address, port)}`, check];
       });
@@ -296,8 +297,8 @@ function chooseFallbackHealthCheck(server: VirtualServer, losses: Losses) {
   if (realServers.every(({ checkers }) => checkers.length === 0))
     return { settings: { checktype: 'on' }, requests: undefined, kept: [] };
   const [checktype, checkDescription] = protocol === 'UDP' ? ['ping', 'a ping'] : ['connect', 'a connection'];
-  // ldirectord will fall back to a basic health check: a ping for UDP, and otherwise a TCP connection. Find the
-  // PING_CHECK or TCP_CHECK blocks that already do the same test, so that they are not reported as lost.
+  // Find the Keepalived checks that match ldirectord's basic check: PING_CHECK for a UDP service, and TCP_CHECK for any
+  // other service. These checks continue to work after the migration, so they need no warning.
   const kept = realServers.flatMap(({ checkers, port }) =>
     checkers.filter((checker) =>
       checktype === 'ping'
@@ -604,8 +605,8 @@ export function buildLdirectordFiles(
 /**
  * The global settings of ldirectord.cf.
  * - `fork=yes` gives each service its own process, so that no service waits for the checks of another.
- * - `cleanstop=no` keeps the IPVS table while a node is in standby. Open connections need it when the node returns.
- * - `readdquiescent=yes` prevents ldirectord from briefly using a failed real server when it starts.
+ * - `cleanstop=no` keeps the IPVS table when ldirectord stops, so that open connections survive `pcs node standby`.
+ * - `readdquiescent=yes` prevents ldirectord from briefly using a failed real server at startup.
  */
 const head = `# The services that Keepalived balanced, written by kp2pcm.
 fork=yes

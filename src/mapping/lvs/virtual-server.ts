@@ -169,7 +169,7 @@ function explainTranslationOfLvsLines(configuration: NodeConfiguration, file: Ch
 
 const serverBlocks: readonly string[] = ['virtual_server', 'virtual_server_group', 'SSL'];
 
-/** Returns the global LVS settings of a node's keepalived.conf, such as the line lvs_timeouts. */
+/** Returns the global keepalived.conf lines that configure Keepalived's LVS health checker, such as lvs_timeouts. */
 export function findLvsHealthCheckerSettings({ directives }: NodeConfiguration): BoundDirective[] {
   return directives
     .flatMap((root) => [root, ...root.children])

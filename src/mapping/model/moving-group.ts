@@ -54,15 +54,12 @@ export interface MovingGroup {
 
 interface DuplicateVip {
   readonly address: FailoverAddress;
-  /**
-   * When two vrrp_instance blocks list the same VIP, only the first block keeps it. This is the ID of that block's
-   * resource group.
-   */
+  /** The ID of the resource group that keeps the VIP. It is the group of the first vrrp_instance that lists the VIP. */
   readonly group: string;
   readonly instance: string;
   /**
-   * If two vrrp_instance blocks put the same VIP on different interfaces, this is the interface in the second block.
-   * Absent if both blocks use the same interface.
+   * The interface of the duplicate VIP, if it differs from that of the original VIP. For example, it is eth1 if VI_1
+   * puts a VIP on eth0 and VI_2 repeats the VIP on eth1.
    */
   readonly otherInterface?: string;
 }
@@ -74,8 +71,8 @@ export interface MovingAddress {
   /** The name of the VIP's interface on each node of the group. */
   readonly interfaces: Readonly<Record<string, string>>;
   /**
-   * The kind of virtual interface (`vmac` or `ipvlan`) that held this VIP under Keepalived. Set only if the migration
-   * removes that interface and puts the VIP on the base interface, such as eth0.
+   * Set if the migration moves this VIP from a virtual interface to the base interface, such as eth0. The value is the
+   * kind of interface that the VIP leaves: `vmac` or `ipvlan`.
    */
   readonly leaves?: VirtualInterface['kind'];
   /**
@@ -83,7 +80,7 @@ export interface MovingAddress {
    * VIPs, VIPs on lo, and VIPs that are configured on several interfaces.
    */
   readonly byInterface: boolean;
-  /** True if the VIP's Pacemaker resource takes a list of addresses, so that several VIPs can share the resource. */
+  /** True if this VIP is an entry in the address list of a Pacemaker resource that can manage several VIPs. */
   readonly isListed?: boolean;
 }
 
@@ -250,8 +247,8 @@ function isVipAmbiguousWithoutInterface(
 type VipPlacement = Pick<MovingAddress, 'interfaces' | 'leaves'> & Pick<DuplicateVip, 'group' | 'instance'>;
 
 /**
- * Finds the conflict that arises when two instances put the same VIP on the same interface. Only the first instance can
- * then keep the VIP. Returns a list with that instance, or an empty list if there is no conflict.
+ * Checks whether two instances that list the same VIP are in conflict. If so, returns a list with only the first
+ * instance, which keeps the VIP. Otherwise returns an empty list.
  */
 function findDuplicateVipConflict(
   first: VipPlacement,
@@ -260,10 +257,12 @@ function findDuplicateVipConflict(
   const all = Object.entries(second.interfaces);
   const others = all.filter(([node, name]) => getOwnProperty(first.interfaces, node) !== name);
   const [, otherInterface] = others[0] ?? [];
-  // Allow two instances to have the same VIP only if they use different interfaces on every node, because the migration
-  // scripts tell the two VIPs apart by interface. A VMAC or ipvlan interface that the migration removes does not count
-  // as different, because its VIP moves to the base interface, where the other VIP may be.
-  const canCoexist = others.length === all.length && !first.leaves && !second.leaves;
+  // Two instances may have the same VIP if they use different interfaces on every node. The migration scripts can then
+  // tell the two VIPs apart by interface.
+  const interfacesDiffer = others.length === all.length;
+  // If the migration moves a VIP from a VMAC or ipvlan interface to the base interface, both VIPs may end up there.
+  const movesToBaseInterface = Boolean(first.leaves || second.leaves);
+  const canCoexist = interfacesDiffer && !movesToBaseInterface;
   if (canCoexist) return [];
   const { group, instance } = first;
   return [{ group, instance, ...(otherInterface !== undefined && { otherInterface }) }];

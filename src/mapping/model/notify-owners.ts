@@ -96,9 +96,8 @@ function listFifoPaths(
 
 /**
  * Builds the parameters of ocf:kp2pcm:notify, the agent that runs the notify scripts of an instance or sync group.
- * The scripts expect a VRRP state and priority, which Pacemaker does not have. So the agent gets a copy of the group's
- * location rules: a ban means FAULT, and any other score changes the priority.
- * @param serviceRules Additional rules for cloned services, such as "subtract 20 while haproxy is stopped".
+ * @param serviceRules Tells the agent how a failed service changes the VRRP priority, for example "subtract 20 while
+ * haproxy is stopped".
  */
 export function buildNotifyParameters(
   { members, type, name, group }: NotifyOwner,
@@ -136,6 +135,8 @@ export function buildNotifyParameters(
   );
   if (members.some(({ configured }) => configured.instance?.notifiesPriorityChanges.value))
     words['priority_changes'] = 'true';
+  // Pass the resource group's location rules to the agent, because Pacemaker has no VRRP state or priority for the
+  // notify scripts. The agent reports a ban as FAULT, and adds any other score to the priority.
   const rules = constraints.filter(({ resource }) => resource === group.id);
   words['rules'] = encodeArgumentsOfAllNodes(
     group.nodes.map((node) => ({

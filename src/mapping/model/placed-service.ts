@@ -33,8 +33,9 @@ export function describeHowToDisableUnitAtBoot(unit: string, nodes: string): str
 }
 
 /**
- * The systemd units that only run /bin/true on Debian and Ubuntu, and therefore never fail there. Each is mapped to an
- * example of the unit that runs the real daemon. On other distributions, these units run the daemon themselves.
+ * Maps a wrapper unit of Debian and Ubuntu, such as postgresql, to the systemd unit of the real daemon, such as
+ * postgresql@15-main. A wrapper unit only runs /bin/true, so it stays active when the daemon crashes.
+ * The values are only examples for a warning. Other distributions do not use these units as wrappers.
  */
 const wrapperUnits: ReadonlyMap<string, string> = new Map([
   ['postgresql', 'postgresql@15-main'],
@@ -80,8 +81,8 @@ export interface PlacedService extends Service {
 }
 
 /**
- * Adds the related resource groups to a service of kp2pcm.yaml, such as haproxy. kp2pcm.yaml names VRRP instances under
- * `follows` and `needed-by`, and this function looks up their resource groups. Each group is listed only once.
+ * Looks up the resource groups that belong to a service of kp2pcm.yaml, such as haproxy. For example, `follows: VI_1`
+ * links the service to the resource group of VI_1. Returns a copy of the service that includes these links.
  */
 export function linkServiceToResourceGroups(service: Service, groups: readonly MovingGroup[]): PlacedService {
   const { place } = service;
@@ -113,7 +114,8 @@ export function createServiceDefinitionForUnit(
  */
 export function findWhereServiceRuns({ place, home, needing }: PlacedService, group: MovingGroup) {
   if (place.kind === 'clone') {
-    // The score is that of the group's colocation with the clone. It is undefined if they are not colocated.
+    // Look up the score of the colocation constraint between the resource group and this cloned service. The score is
+    // undefined if there is no such constraint.
     const score = needing.find((needed) => needed.group === group)?.score;
     return { runs: 'on every node', home: group, score } as const;
   }

@@ -39,8 +39,8 @@ export function translateNopreemptToStickiness({ source }: MovingGroup): {
  * startup. Pacemaker does not, so the VIPs no longer fail back to those nodes.
  */
 export function findInstancesPreemptingAtStartup(group: MovingGroup): MemberOf<VrrpInstance>[] {
-  // Find the instances that can preempt another node. Add 1 to their priority, so that a tie counts too: with equal
-  // priorities, Keepalived may let the node with the higher IP address preempt.
+  // Find the instances that can preempt another node. Include those that can only reach an equal priority, because
+  // Keepalived may then let the node with the higher IP address preempt.
   const preemptors = translateNopreemptToStickiness(group).sticky
     ? findInstancesAbleToPreempt(group.source, 1)
     : [];
@@ -51,9 +51,9 @@ export function findInstancesPreemptingAtStartup(group: MovingGroup): MemberOf<V
 }
 
 /**
- * Finds the instances whose priority can ever be higher than on another node, tracking weights included. Only these
- * instances can preempt.
- * @param bonus Added to the priority of the preempting side only. Pass 1 to let an equal priority count as higher.
+ * Finds the instances that can preempt, because their priority can exceed that of at least one other node. Tracking
+ * weights are taken into account.
+ * @param tieBreaker Pass 1 to also find instances that can only reach an equal priority.
  */
 function findInstancesAbleToPreempt(source: FailoverGroup, bonus = 0): MemberOf<VrrpInstance>[] {
   const { effects } = getEffectiveTrackEntries(source);
@@ -71,8 +71,8 @@ function findInstancesAbleToPreempt(source: FailoverGroup, bonus = 0): MemberOf<
 }
 
 /**
- * Finds the nopreempt lines that have no effect, because their node never has a higher priority than another node.
- * Returns no lines if the keepalived.conf of some node was not given, because that node's priority is unknown.
+ * Finds the nopreempt lines that have no effect. A node that always has the lowest priority never preempts, so it does
+ * not need nopreempt. Returns an empty set if the keepalived.conf of any node is missing.
  */
 export function findIneffectiveNopreemptLines({ groups, nodes }: FailoverCluster): ReadonlySet<string> {
   if (nodes.some(({ file }) => file === undefined)) return new Set();
@@ -108,7 +108,7 @@ export function computePreemptDelays(group: MovingGroup) {
 
 export type NodeScore = ReturnType<typeof computeNodeScores>[number];
 
-/** Converts the VRRP priorities of a resource group to location scores. A score equals the priority if possible. */
+/** Converts the VRRP priorities of a resource group to location scores. Usually, priority 100 becomes score 100. */
 export function computeNodeScores(group: MovingGroup) {
   const { bases, lowest, waiting, unreported } = computeBaseScores(group);
   const lowestTotal = lowest + waiting + unreported;
@@ -145,8 +145,8 @@ export function computeBaseScores(group: MovingGroup) {
   const ranges = group.nodes.map((node, place) => {
     const instance = instances[place];
     const given = instance ? instance.priority.value : firstInstance ? guessPeerPriority(firstInstance) : 100;
-    // If a node's keepalived.conf was not given, guess its tracking weights: use those of the first node that tracks
-    // anything.
+    // Compute how far tracking weights can change this node's priority. If kp2pcm does not have the node's
+    // keepalived.conf, copy the weights from another node.
     const { constant, lowest } = computeWeightRange(effects, instance ? node : (effects[0]?.node ?? node));
     const most = given === ownerPriority ? 0 : given + computeWeightRange(effects, node).highest;
     return { node, instance, given, base: given + constant, lowest: given + lowest, most };
@@ -160,33 +160,32 @@ export function computeBaseScores(group: MovingGroup) {
     base: given === ownerPriority ? Math.max(base, most + 1) : base,
   }));
   const lowest = Math.min(...ranges.map((range) => range.lowest));
-  // Compute a score penalty that is larger than any possible score difference between two nodes. A node with this
-  // penalty cannot take the VIPs from another node. It applies during preempt_delay, and until the node's checks have
-  // results.
+  // Compute a score penalty for nodes that must not preempt yet, for example during preempt_delay. The penalty is
+  // larger than any possible score difference between two nodes.
   const penalty = Math.max(most, ...bases.map(({ base }) => base)) - lowest + 1;
+  // Round the penalty up to a multiple of 1000, so that it stays the same after a small edit of a priority. The
+  // priority also remains visible in the last digits of the score, as in 1150 for priority 150.
   const roundedPenalty = Math.ceil(penalty / 1000) * 1000;
+  // `computeNodeScores` raises all scores if a penalty could make one of them negative. Round the penalty for missing
+  // check results only if the rounding cannot make that raise larger.
+  const isRoundingSafe = lowest >= 0 && lowest < penalty;
   return {
     bases,
     lowest,
     /**
      * The score penalty for a node that is waiting for preempt_delay, or 0 if no node has a delay.
-     * The penalty is finite, so that the node can still take over if no other node can. It is a multiple of 1000, so
-     * that the VRRP priority stays recognisable in the score.
+     * The penalty is not -INFINITY, so the node can still take over if all other nodes fail.
      */
     waiting: computePreemptDelays(group).length > 0 ? -roundedPenalty : 0,
-    /**
-     * The score penalty for a node whose track scripts or other checks have no result yet, or 0 if there are no checks.
-     * Where possible, it is rounded up to a multiple of 1000, so that editing a priority does not change it. It is not
-     * rounded if a larger penalty could force `computeNodeScores` to raise the scores of all nodes further.
-     */
-    unreported: watched.length > 0 ? -(lowest >= 0 && lowest < penalty ? roundedPenalty : penalty) : 0,
+    /** The score penalty for a node whose track scripts or other checks have no result yet. It is 0 without checks. */
+    unreported: watched.length > 0 ? -(isRoundingSafe ? roundedPenalty : penalty) : 0,
   };
 }
 
 /**
- * Guesses the VRRP priority of a peer whose keepalived.conf was not given. The peer gets the same priority as the given
- * instance, or one less if the given instance has state MASTER. The priorities are kept this close so that even a track
- * script with a small weight can cause a failover.
+ * Guesses the VRRP priority of a peer whose keepalived.conf is missing. The guess is this instance's priority, minus 1
+ * if this instance has state MASTER. With such a small gap, a failed track script can cause a failover even if its
+ * weight is small.
  */
 function guessPeerPriority({ state, priority }: VrrpInstance): number {
   return state.value === 'MASTER' ? Math.max(0, priority.value - 1) : priority.value;

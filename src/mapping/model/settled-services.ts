@@ -87,7 +87,7 @@ function identifyServicesTestedByChecks(
       ),
       definitions: variants.flatMap(({ directives }) => directives),
       nodes: variants.flatMap(({ nodes }) => nodes),
-      /** The resource groups that track this script or process, each with the weight that it uses on every node. */
+      /** The resource groups that track this script or process. `effects` has one entry per node, with its weight. */
       tracked: [...byGroup].map(([group, groupEntries]) => ({
         group,
         effects: groupEntries.map(({ effect }) => effect),
@@ -119,10 +119,10 @@ interface TestedService {
 }
 
 /**
- * Decides for each resource group which Keepalived checks are still needed. For example, a vrrp_script that tests nginx
- * is redundant if nginx is a member of the group, because Pacemaker then monitors nginx itself.
+ * Decides which Keepalived checks each resource group still needs. For example, a vrrp_script that tests nginx is
+ * redundant if nginx is in the resource group, because Pacemaker then monitors nginx itself.
  * @param findTestedServices Returns the Pacemaker-managed services that a check tests.
- * @param notifiedGroupIds The groups that have notify scripts or FIFOs. Used only to set `groupHasNotifyScripts`.
+ * @param notifiedGroupIds The IDs of the resource groups that have notify scripts or FIFOs.
  */
 function matchChecksToServices(
   checks: readonly AnalysedCheck[],
@@ -163,8 +163,8 @@ function matchChecksToServices(
     // Keep the Keepalived check, but warn about it. Pacemaker runs the tested service on only one node, so the check
     // will fail on all other nodes.
     if (runs !== 'on every node') return 'distant';
-    // The tested service is a clone. Drop the Keepalived check if a colocation constraint already ties the VIPs to that
-    // clone (role `needed-by`). Otherwise keep the check (role `counted`).
+    // The tested service runs on every node as a clone. Keep the Keepalived check only if no colocation constraint ties
+    // the VIPs to that clone, because such a constraint does the job of the check.
     return score === undefined ? 'counted' : 'needed-by';
   };
   return matches
@@ -187,8 +187,9 @@ function matchChecksToServices(
 }
 
 /**
- * Converts the weights of all Keepalived checks of one service into a score for colocating the VIPs with that service.
- * The score is the sum of the absolute weights: -20 and 10 give 30. Weight 0 (FAULT on failure) gives INFINITY.
+ * Converts the weights of track scripts or processes into the score of a colocation constraint. For example, weights
+ * -20 and 10 give the score 30, because a healthy node is then 30 points ahead of a failing node.
+ * Weight 0 means FAULT on failure, and gives INFINITY.
  */
 export function convertWeightsToColocationScore(
   effects: readonly Pick<TrackEffect, 'weight' | 'name'>[],
@@ -199,11 +200,7 @@ export function convertWeightsToColocationScore(
   return Math.min(253, sum);
 }
 
-/**
- * Returns the Pacemaker-managed services, such as nginx, that a vrrp_script or vrrp_track_process tests.
- * For an unknown script, the service is guessed from a name such as `check_nginx.sh`. The guess serves to warn that the
- * script will fail on nodes without the service. Clones run on every node, so they are never guessed.
- */
+/** Returns the Pacemaker-managed services, such as nginx, that a vrrp_script or vrrp_track_process tests. */
 function findServicesTestedByCheck(
   { kind, name, idiom, check: { variants } }: AnalysedCheck,
   services: readonly PlacedService[],
@@ -214,10 +211,13 @@ function findServicesTestedByCheck(
       .map((service) => ({ service, unit: idiom.unit, isGuess: false }));
   if (kind === 'process' || variants.every(({ definition }) => recogniseServiceOrPingCheck(definition)))
     return [];
+  // kp2pcm does not recognise the script, so guess the service from its name: `check_nginx.sh` probably tests nginx.
+  // The report can then warn that the script will fail on nodes that do not run the service.
   const text = [name, ...variants.flatMap(({ definition }) => definition.argv)].join(' ');
   const words = normaliseForWholeWordSearch(text);
   return services.flatMap((service) => {
     const unit = service.units.find((candidate) => words.includes(normaliseForWholeWordSearch(candidate)));
+    // Skip a cloned service. It runs on every node, so the script will not fail for lack of the service.
     return unit === undefined || service.place.kind === 'clone' ? [] : [{ service, unit, isGuess: true }];
   });
 }
@@ -240,9 +240,8 @@ function replaceChecksWithClonedServices(
     // resource. The existing resource comes from kp2pcm.yaml or replaces a notify script.
     if (isTaken(check)) return 'taken';
     if (isStopped(check, unit)) return 'stopped';
-    // Do not replace the Keepalived check with a clone and a colocation constraint in these cases:
-    // - An earlier check has already created a clone of this systemd unit, and a unit can have only one clone.
-    // - The check uses `reverse` or different weights on different nodes, which a colocation cannot express.
+    // Keep the Keepalived check if another check has already created a Pacemaker clone for this systemd unit. Also keep
+    // the check if it uses `reverse` or different weights per node, which a colocation constraint cannot express.
     return clonedUnits.has(unit) || !check.tracked.every(hasSameWeightOnAllNodes) ? 'weights' : undefined;
   };
   const clones = new Map<AnalysedCheck, TestedService>();
@@ -266,8 +265,8 @@ function replaceChecksWithClonedServices(
 function convertTrackScriptToClone(check: AnalysedCheck, unit: string, id: string, at: Span): PlacedService {
   const { kind, name, nodes, tracked, intervalMs } = check;
   const why = `runs ${unit} as a clone, and replaces ${kind === 'script' ? 'vrrp_script' : 'vrrp_track_process'} ${name}`;
-  // Use the absolute value of the Keepalived weight as the colocation score. Subtracting 20 on nodes where the service
-  // is down has the same effect as adding 20 on nodes where it runs.
+  // Convert each Keepalived weight to a colocation score. For example, weight -20 becomes score 20: penalising the
+  // nodes where the service is down has the same effect as preferring the nodes where it runs.
   const needing = tracked.map(({ group, effects: [first] }) => ({
     group,
     instance: { value: group.source.name, at: first?.from[0]?.directive.span ?? at },
@@ -385,8 +384,8 @@ export function findServicesControlledByNotifyScripts<
   return [...groupByKey(callsByUnit, ({ unit }) => unit)].flatMap(([unit, callers]) => {
     const [{ group }] = callers;
     const nodes = callers.flatMap((caller) => caller.nodes);
-    // Replace the notify scripts of a systemd unit with a resource only if a single resource group controls the unit.
-    // If the notify script of a second group stopped the unit, Pacemaker would treat that as a failure.
+    // Turn the systemd unit into a resource only if all scripts that start or stop it belong to one resource group.
+    // Otherwise another group's notify script could stop the unit, and Pacemaker would treat that as a failure.
     const canReplaceScripts =
       callers.every((caller) => caller.group === group) &&
       nodes.every(
@@ -435,10 +434,10 @@ function replaceNotifyScriptsWithResources(
       home,
       needing: [],
       // Give the systemd unit 100 s to start or stop, which is longer than systemd's own default timeout of 90 s.
-      // Ignore a failed stop, so that Pacemaker does not block the VIPs or fence the node. Under Keepalived, a failed
-      // notify script did not prevent a failover either.
       operations: [
         { name: 'start', timeout: '100s' },
+        // Ignore a failed stop, so that Pacemaker does not block the VIPs or fence the node. Keepalived also went on
+        // with a failover when a notify script failed to stop the service.
         { name: 'stop', timeout: '100s', onFail: 'ignore' },
       ],
     };
@@ -456,10 +455,8 @@ interface ServiceDecisionInput {
 }
 
 /**
- * Removes the track scripts and process checks that Pacemaker resources have replaced in all resource groups. Each
- * remaining check gets two sets of group IDs:
- * - `groupsWithoutCheck`: the groups that no longer need the check.
- * - `groupsWithSingleNodeService`: the groups that need a warning, because the check will fail on standby nodes.
+ * Removes the track scripts and process checks that no resource group needs any more, because Pacemaker resources now
+ * do their job. Returns the remaining checks.
  */
 function removeReplacedChecks(
   allChecks: Checks,
@@ -488,7 +485,7 @@ function removeReplacedChecks(
 /**
  * Replaces Keepalived checks and notify scripts with Pacemaker resources for services such as haproxy. Returns the
  * services that Pacemaker will manage, and the checks that must still run.
- * @param ids Generates resource IDs for --manage-services. If undefined, only the services in kp2pcm.yaml are used.
+ * @param idGenerator Creates the IDs of new resources. It is undefined if the option --manage-services is off.
  */
 export function replaceScriptsWithClusterServices(
   allChecks: Checks,
@@ -564,8 +561,8 @@ export function replaceScriptsWithClusterServices(
 }
 
 /**
- * Returns a function that finds the resource groups in which a Keepalived check has one of the given roles.
- * `decideCheckRole` defines the roles. For example, `member` means that the tested service is a member of the group.
+ * Returns a lookup function that finds the resource groups affected by a vrrp_script or vrrp_track_process. For
+ * example, `lookup('script chk_nginx', 'member')` finds the groups that track chk_nginx and have nginx as a member.
  */
 function indexGroupsByKeepalivedCheck(matches: readonly CheckServiceMatch[]) {
   const matchesByCheck = groupByKey(matches, buildTrackedObjectKey);
@@ -592,8 +589,8 @@ function mightNotifyScriptStopTrackedService(
 }
 
 /**
- * Filters `notifyServices` down to the services that are tested by the given vrrp_script or vrrp_track_process.
- * @param notifyServices The Pacemaker resources that replace notify scripts such as `systemctl start nginx`.
+ * Selects the services, such as nginx, that the given vrrp_script or vrrp_track_process tests.
+ * @param notifyServices The services to select from. Under Keepalived, notify scripts started and stopped them.
  */
 function selectServicesTestedByCheck(
   check: AnalysedCheck,
@@ -656,8 +653,8 @@ function mergePingCheckAcrossNodes({
 }
 
 /**
- * Lists the checks that --manage-services would replace, each with the resource agent that would replace it. This is a
- * dry run that reserves no resource IDs.
+ * Lists the checks that --manage-services would replace, each with the resource agent that would replace it. The
+ * migration plan is not changed.
  */
 export function findChecksReplaceableByAgents(allChecks: Checks, input: ServiceDecisionInput): CheckOffer[] {
   const { serviceChecks, replacedCheckKeys } = replaceScriptsWithClusterServices(

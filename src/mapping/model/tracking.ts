@@ -32,15 +32,18 @@ export interface ObjectCheck<One> {
    */
   readonly key: string;
   /**
-   * The resources that monitor the tracked script, interface, file, process or BFD session. Nodes with the same
-   * definition share one resource.
+   * The different versions of the tracked object, each with the resource that monitors it. For example, a vrrp_script
+   * has two variants if lb1 and lb2 define it with different commands.
    */
   readonly variants: readonly Variant<One>[];
-  /** The IDs of the resource groups that no longer use this check, because Pacemaker monitors the tested service. */
+  /**
+   * The IDs of the resource groups that no longer need this track script or process check. For example, a group does
+   * not need a script that tests nginx if Pacemaker monitors nginx as a member of that group.
+   */
   readonly groupsWithoutCheck?: ReadonlySet<string>;
   /**
-   * The IDs of the resource groups that get a warning about this check in the migration report. The check tests a
-   * service that Pacemaker runs on one node only, so the check will fail on all other nodes.
+   * The IDs of the resource groups for which this track script or process check tests a service that runs on one node
+   * only. The check will fail on all other nodes, so the migration report warns about it.
    */
   readonly groupsWithSingleNodeService?: ReadonlySet<string>;
 }
@@ -68,10 +71,7 @@ export type Checks = {
 /** How a tracked script, interface, file, process or BFD session affects one resource group on one node. */
 export type TrackEffect = Omit<ObjectEntry, 'from'> & {
   readonly node: string;
-  /**
-   * True if the tracked interface is the one on which the VRRP instance runs. Scores are computed as if this interface
-   * were always up, because a node on which it is down cannot hold the VIPs anyway.
-   */
+  /** True if the tracked interface is the VRRP instance's own interface, as set by the `interface` keyword. */
   readonly isOwn?: boolean;
   readonly from: readonly BoundDirective[];
 };
@@ -133,22 +133,20 @@ function computeEffectiveTrackEntries(group: FailoverGroup) {
       ...links,
       ...effects.filter((effect) => !effect.isNeverUp && !isLink.has(buildKeyForTrackEntry(effect))),
     ],
-    /**
-     * The track entries that Keepalived ignores, each with the reason. One script or interface can be listed in several
-     * entries. `isCounted` is true if Keepalived uses one of those other entries.
-     */
+    /** The entries of track_script and similar blocks that Keepalived ignores, each with the reason. */
     dropped: entries.flatMap(({ effect, why }) =>
       why
         ? effect.from.map((from) => ({
             from,
             ...why,
+            /** True if Keepalived still tracks the same script or interface through another entry. */
             isCounted: counted.has(buildKeyForTrackEntry(effect)),
           }))
         : [],
     ),
     /**
-     * The weighted track entries that only some instances of the sync group have. In Keepalived, such an entry cannot
-     * cause a failover by itself, because a sync group moves only if all its instances lose on priority.
+     * The tracking weights that are set in only some instances of a sync group. In Keepalived, such a weight alone
+     * cannot cause a failover. A sync group moves only if another node has the higher priority in every instance.
      */
     partial: findUnequalWeightsInSyncGroup(group, instanceEntries, [...links, ...syncGroupEntries]),
   };
@@ -234,8 +232,8 @@ function findUnequalWeightsInSyncGroup(
   const effectKey = (effect: TrackEffect) =>
     `${buildKeyForTrackEntry(effect)} ${effect.weight} ${effect.reverse}`;
   const counts = groupByKey([...instanceEntries, ...sharedEntries], effectKey);
-  // Collect the scripts and interfaces that any entry of the sync group tracks with weight 0. Their failure puts the
-  // whole group into FAULT, so there is no need to report that other entries give them different weights.
+  // Find the scripts and interfaces that are tracked with weight 0 anywhere in the sync group. Their failure puts the
+  // whole group into FAULT, so unequal weights do not matter for them.
   const keysWithWeightZero = new Set(
     [...instanceEntries, ...sharedEntries].filter(({ weight }) => weight === 0).map(buildKeyForTrackEntry),
   );
@@ -261,8 +259,8 @@ type ObjectEntry = Omit<TrackEntry, 'from'> & {
 function listTrackEntries(source: TrackLists): ObjectEntry[] {
   const mergeEntriesByName = (kind: TrackedKind, entries: readonly TrackEntry[]) =>
     [...groupByKey(entries, ({ name }) => name).values()].map((same): ObjectEntry => {
-      // Merge all lines that track the same script or interface into one weight. Weights -20 and 10 both make a failing
-      // node rank lower, by 30 in total, so the absolute values are added.
+      // Merge the lines that track the same script or interface by adding their absolute weights. The sum gets the sign
+      // of the first weight, so -20 and 10 give -30. This keeps the priority gap between a healthy and a failing node.
       const [first, ...others] = same;
       const isHard = same.some(({ weight }) => weight === 0);
       const more = others.reduce((sum, { weight }) => sum + Math.abs(weight), 0);
@@ -341,11 +339,7 @@ export function convertWeightToScore({ weight, reverse }: Pick<TrackEffect, 'wei
 /** Computes the range by which the weights of tracked objects can change the priority of a node. */
 export function computeWeightRange(effects: readonly TrackEffect[], node: string) {
   const sum = {
-    /**
-     * The sum of the weights that always apply, so that they act as a fixed offset to the priority:
-     * - A BFD session that can never come up always counts as down.
-     * - The instance's own interface always counts as up, because the node is in FAULT whenever it is down.
-     */
+    /** The fixed part of the priority change. It comes from checks whose result is assumed never to change. */
     constant: 0,
     lowest: 0,
     highest: 0,
@@ -355,6 +349,8 @@ export function computeWeightRange(effects: readonly TrackEffect[], node: string
   for (const effect of effects) {
     const { score, when } = convertWeightToScore(effect);
     if (effect.node !== node || score === '-INFINITY') continue;
+    // Treat a BFD session that can never come up as always down. Treat the instance's own interface as always up: while
+    // that interface is down, the node is in FAULT and its priority does not matter.
     const state = effect.isNeverUp ? 'down' : effect.isOwn ? 'up' : undefined;
     const constant = when === state ? score : 0;
     // A vrrp_track_file changes the priority by at most 253 in either direction. If the file's value times its weight

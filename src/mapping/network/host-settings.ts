@@ -29,7 +29,7 @@ interface HostSetting {
    * The name of the resource agent, as in ocf:kp2pcm:no-accept. The resource and the mapping rule have this name too.
    */
   readonly name: 'no-accept' | 'promote-secondaries';
-  /** The name of the resource parameter that lists the VIPs (for no_accept) or interfaces (for promote_secondaries). */
+  /** The name of the resource agent's only parameter, such as `interfaces` for ocf:kp2pcm:promote-secondaries. */
   readonly parameter: string;
   readonly purpose: string;
   /**
@@ -37,16 +37,15 @@ interface HostSetting {
    */
   findLine(instance: VrrpInstance, group: MovingGroup): BoundDirective | undefined;
   /**
-   * Returns the values that this instance adds to the resource's parameter. The no-accept resource takes the VIPs whose
-   * packets it must drop. The promote-secondaries resource takes the interfaces on which it must set the sysctl.
+   * Returns the VIPs or interfaces of a VRRP instance to which the host setting applies: the VIPs for no_accept, and
+   * the interfaces for promote_secondaries.
    */
   listValues(instance: VrrpInstance, group: MovingGroup, node: string): readonly string[];
 }
 
 /**
- * Creates a cloned resource that applies a host setting, such as the firewall rules for no_accept. The setting must
- * last as long as the node holds the VIPs, so an order constraint stops the VIPs before it stops the clone.
- * Returns undefined if no instance needs the given setting.
+ * Creates a cloned resource that applies a host setting, such as the firewall rules for no_accept. Returns undefined if
+ * no VRRP instance uses the setting.
  */
 function buildCloneResourceForHostSetting(setting: HostSetting, { cluster, ids, groups }: RuleContext) {
   const { name, parameter, purpose: does } = setting;
@@ -70,6 +69,7 @@ function buildCloneResourceForHostSetting(setting: HostSetting, { cluster, ids, 
     origin: describeOriginOfClusterElement(name, 'equivalent', does, lines),
   });
   const affectedGroups = [...new Set(usages.map(({ group }) => group))];
+  // Order the VIPs after the clone, because the host setting must be in effect as long as the node holds the VIPs.
   const orders = affectedGroups.map(({ id }) => {
     const origin = describeOriginOfClusterElement(
       name,
@@ -181,9 +181,8 @@ function recordHowStrictModeWasTranslated(
       `${adverts}. No VIP is affected, because each instance in strict mode is the address owner or has accept. The host answered on the VIPs, and it does the same in the cluster.`,
     );
   const instancesWithGroup = new Set(groups.flatMap(({ source }) => listInstanceConfigsOfAllNodes(source)));
-  // Strict mode drops packets sent to the VIPs, and the cluster can do that only for instances with a resource group.
-  // If an instance has none, return no explanation. The migration report then shows its default text for strict mode,
-  // which mentions this limitation.
+  // Skip the explanation below if the cluster cannot drop the packets for every instance in strict mode. This happens
+  // if an instance has no resource group. The migration report then shows a default text that mentions this limit.
   if (id === undefined || !instancesDroppingPackets.every((instance) => instancesWithGroup.has(instance)))
     return [];
   return explainLinesInReport(
@@ -212,17 +211,15 @@ const promoteSecondariesSetting: HostSetting = {
     const { interface: primaryInterface, promotesSecondaries } = instance;
     if (promotesSecondaries.value)
       return primaryInterface.value === undefined ? [] : [primaryInterface.value];
+    // Keepalived 2.2.7 sets promote_secondaries on the virtual interfaces that it creates (observed for macvlan, not
+    // tested for ipvlan). If the migration moves VIPs to the base interface, set the sysctl there instead.
     return findVipsThatLoseVirtualInterface(instance, group).flatMap(
       ({ interfaces }) => getOwnProperty(interfaces, node) ?? [],
     );
   },
 };
 
-/**
- * Finds the VIPs that the migration moves from a macvlan or ipvlan interface to the base interface. These VIPs would
- * lose the sysctl promote_secondaries, so the caller must set it on the base interface. Keepalived 2.2.7 sets it
- * automatically on the interfaces that it creates (observed for macvlan, not tested for ipvlan).
- */
+/** Finds the VIPs that the migration moves from a macvlan or ipvlan interface to the base interface, such as eth0. */
 function findVipsThatLoseVirtualInterface({ addresses }: VrrpInstance, group: MovingGroup): MovingAddress[] {
   return group.addresses.filter(
     ({ leaves, address }) =>

@@ -36,9 +36,8 @@ type NetworkdSection = ReturnType<typeof buildNetworkdSection>;
 
 /**
  * Builds one section of a systemd.network file, such as [Route], with a `NAME=VALUE` line for each setting.
- * The result's field `unsupported` warns of options that systemd-networkd lacks and of values that it might misread.
  * @param device The interface that the section belongs to, or undefined if it does not depend on an interface.
- * @param unsupported The values of the Keepalived options that networkd lacks. Unset options are ignored.
+ * @param keepalivedOnlyOptions The Keepalived options that systemd-networkd lacks. Those that are set cause a warning.
  */
 function buildNetworkdSection(
   title: string,
@@ -58,6 +57,7 @@ function buildNetworkdSection(
     interface: device,
     title,
     lines: definedSettings.map((pair) => pair.join('=')),
+    /** The options that systemd-networkd lacks. If there are none, the values that it might misread. */
     unsupported:
       unsupportedOptions.length > 0
         ? unsupportedOptions
@@ -187,8 +187,8 @@ const staticScriptPath = '/usr/local/sbin/kp2pcm-static-network';
 const staticUnitPath = '/etc/systemd/system/kp2pcm-static-network.service';
 
 /**
- * The directory in which the generated systemd-networkd drop-ins are installed. The administrator copies them from
- * there to /etc/systemd/network.
+ * The directory for the suggested systemd-networkd drop-ins. They have no effect until the administrator copies them to
+ * /etc/systemd/network.
  */
 const networkdDirectory = '/usr/local/share/kp2pcm/networkd';
 

@@ -67,12 +67,12 @@ function buildRouteOptions(route: Route): IpOptions {
     reordering: buildArgumentsForRouteMetric(metrics.reordering),
     cwnd: buildArgumentsForRouteMetric(metrics.cwnd),
     ssthresh: buildArgumentsForRouteMetric(metrics.ssthresh),
-    // Convert rtt and rttvar from milliseconds to the default units of `ip`: 1/8 ms for rtt and 1/4 ms for rttvar. Do
-    // not pass the values with the suffix `ms` instead, because `ip` would round them up.
+    // Convert rtt and rttvar from milliseconds to the default units of `ip`: 1/8 ms for rtt and 1/4 ms for rttvar.
+    // These units are exact, whereas `ip` rounds up a value that has the suffix `ms`.
     rtt: buildArgumentsForRouteMetric(metrics.rtt, 8),
     rttvar: buildArgumentsForRouteMetric(metrics.rttvar, 4),
-    // Pass rto_min to `ip` only if keepalived.conf marks it with `lock`. An unlocked rto_min had no effect under
-    // Keepalived. Passing it to `ip` would activate it, because `ip` always locks this metric.
+    // Leave out rto_min unless keepalived.conf sets it with the keyword `lock`. Without `lock`, rto_min had no effect
+    // under Keepalived. With `ip` it would take effect, because `ip` adds `lock` automatically.
     rto_min: metrics.rtoMin?.locked && `${metrics.rtoMin.value}ms`,
     congctl: buildArgumentsForRouteMetric(metrics.congctl),
     hoplimit: metrics.hoplimit,

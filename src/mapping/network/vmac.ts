@@ -37,8 +37,8 @@ export const vmac: Rule = {
       })),
       outcomes: [
         ...recordHowVirtualMacsWereTranslated(context),
-        // Explain in the migration report each use_vmac or use_vmac_addr line whose virtual MAC address is lost in the
-        // migration. Only these two keywords of vrrp_instance share this explanation.
+        // Tell the user in the migration report that these use_vmac and use_vmac_addr lines lose their virtual MAC
+        // address.
         ...recordHowLinesAreTranslated(
           droppedLines.flatMap(({ line, keyword }) => (/^use_vmac(?:_addr)?$/.test(keyword) ? line : [])),
           getDefaultTranslationOfKeyword(['vrrp_instance', 'use_vmac']),

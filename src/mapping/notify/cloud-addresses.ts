@@ -19,7 +19,7 @@ interface CloudCall {
    * example, `elastic_ip` corresponds to `--public-ip`. An empty string means that the user must fill in the value.
    */
   readonly parameters?: Readonly<Record<string, string>>;
-  /** Further parameters to suggest for the resource agent, as YAML text such as `monapi: true`. */
+  /** Agent parameters whose suggested value is fixed, as YAML text such as `monapi: true`. */
   readonly fixed?: string;
   /** Extra advice for this cloud provider. It is appended to the manual step in MIGRATION.md. */
   readonly remark?: string;
@@ -43,8 +43,8 @@ const calls: readonly CloudCall[] = [
     call: /\bec2 (?:create|replace|delete)-route\b/,
     agent: 'aws-vpc-move-ip',
     parameters: { ip: '', routing_table: '--route-table-id', interface: '' },
-    // Suggest monapi, which makes aws-vpc-move-ip monitor the route in AWS. By default it checks only the local
-    // interface.
+    // The agent parameter `monapi` makes aws-vpc-move-ip monitor the route in AWS. Without this parameter, the agent
+    // checks only the local interface.
     fixed: 'monapi: true',
   },
   {

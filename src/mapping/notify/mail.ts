@@ -106,8 +106,8 @@ function mergeMailSettings(
   const recipients = all.filter(({ problem }) => problem === undefined);
   const mergedSettings = settings.map(({ keyword, option, count }) => {
     const wordsOf = (sender: NodeConfiguration) => readGlobalMailSetting(sender, keyword, count);
-    // Choose which node's value of this mail setting becomes the default. Other nodes override the default by host
-    // name. That is impossible for a node whose host name was not given to kp2pcm, so prefer the value of such a node.
+    // Choose the node that supplies the default value of this mail setting. Prefer a node whose host name is unknown,
+    // because per-node values are looked up by host name, and so that node can only use the default.
     const first = unnamed[0] ?? senders[0];
     const defaultValue = first ? wordsOf(first) : [];
     const differing = senders.filter(
@@ -158,7 +158,10 @@ function mergeMailSettings(
       ),
       silent: joinAsShellWords(silent),
     } as Record<string, string>,
-    /** The mail settings that are lost, because they are specific to a node whose host name kp2pcm does not know. */
+    /**
+     * The mail settings that cannot be migrated. The mail alert looks up per-node settings by host name, so a node
+     * loses its own settings if kp2pcm does not know its host name.
+     */
     lost: [
       ...mergedSettings.flatMap(({ lost }) => lost),
       ...unnamed.flatMap((sender) => findGlobalDefsLines(sender, 'router_id')),
@@ -238,8 +241,9 @@ function buildMailAlert(
   { recipients, options: ofNodes }: MailAcrossNodes,
 ): Alert {
   const options = {
-    // Tell the mail alert agent which VIP resources to watch, as in `vip-a vip-z INSTANCE VI_1`. A resource group stops
-    // in reverse order. So it is fully down when its first VIP (vip-a) stops, and fully up when its last VIP starts.
+    // Give the mail alert agent the first and the last VIP resource of each resource group. Pacemaker starts the
+    // members in order and stops them in reverse order. So the VIPs are all up when the last one has started, and all
+    // down when the first one has stopped.
     watch: joinAsShellWords(
       owners.flatMap(({ group: { addresses }, type, name: owner }) => [
         addresses[0]?.id ?? '',

@@ -292,9 +292,8 @@ function findFifoLines(configuration: NodeConfiguration) {
 }
 
 /**
- * Explains two FIFO options in the migration report:
- * - `notify_priority_changes` is translated if the node has a notify FIFO, and is not needed otherwise.
- * - `notify_fifo_script` is not needed if no FIFO is configured for the script to read.
+ * Creates the migration report entries for `notify_priority_changes` and `notify_fifo_script`. The report marks both
+ * keywords as "not needed" if there is no FIFO for them to use.
  */
 function recordHowFifoOptionsWereTranslated(configuration: NodeConfiguration): RuleOutcome[] {
   const keywords = ['vrrp_notify_priority_changes', 'notify_priority_changes'];

@@ -6,10 +6,10 @@ import type { CheckServiceMatch, ServiceDecisions } from '../model/settled-servi
 import { createOptionalOrderConstraint } from '../ordering.ts';
 
 /**
- * Configures ocf:kp2pcm:notify to check the cloned services, such as haproxy, that have replaced track scripts.
- * Without this, a failure of haproxy would no longer run notify_fault or change the priority that scripts are given.
- * @param notifier The ID of the ocf:kp2pcm:notify resource.
- * @returns One rule per service for that resource, and order constraints that start the services before it.
+ * Makes the notify agent watch the cloned services, such as haproxy, that have replaced track scripts. A failure of
+ * haproxy then still reaches the notify scripts, as the state FAULT or as a lower priority.
+ * @param notifyResourceId The ID of the ocf:kp2pcm:notify resource.
+ * @returns Text for the agent's `rules` parameter, and order constraints that start the services before the agent.
  */
 export function buildServiceRulesForNotifyAgent(
   group: MovingGroup,

@@ -85,8 +85,8 @@ function computeStickiness(group: MovingGroup): number {
   const needed = 255 + reach + Math.max(0, ...weights.map(({ constant }) => Math.abs(constant)));
   const members = Math.max(1, new Set(group.addresses.map(({ id }) => id)).size);
   const usual = Math.max(10_000, Math.ceil(needed / 1000) * 1000);
-  // Lower the stickiness if its sum over all group members would come close to INFINITY (1000000). Pacemaker uses that
-  // sum, and INFINITY would block `pcs resource move` (measured).
+  // Pacemaker adds up the stickiness of all members of a resource group. Keep that total below INFINITY (1000000),
+  // because an infinite stickiness would block `pcs resource move` (measured).
   return usual * members < 990_000 ? usual : Math.max(1, Math.floor(990_000 / members));
 }
 
@@ -238,8 +238,8 @@ function buildPreemptDelayResources(
       cluster,
       (node) => `${node} has a different delay for ${id}, or none`,
     );
-    // Stop the VIPs before the preempt-delay resource when a node leaves the cluster. The resource's stop action must
-    // delete the node attribute that says "the delay is over", but it does so only if the node holds no VIPs.
+    // Add an order constraint, so that a node that leaves the cluster stops its VIPs before the preempt-delay resource.
+    // The resource can reset the node's delay only when the node holds no VIPs.
     const orderOrigin = { ...agent.origin, why: `${id} stops before ${agent.id} does` };
     return { ...onNodes, orders: [createOptionalOrderConstraint(`${agent.id}-clone`, id, orderOrigin)] };
   });
@@ -264,9 +264,9 @@ function buildPreemptDelayResources(
 }
 
 /**
- * Extracts the condition under which a location rule bans a node, such as `['chk_nginx', 'eq', '0']`. Returns an empty
- * list if the rule cannot ban that node. The preempt-delay agent uses these conditions to restart its delay after a
- * ban, just as Keepalived 2.2.7 restarts preempt_delay after FAULT (measured).
+ * Returns the condition under which a location rule bans a node, such as `['chk_nginx', 'eq', '0']`. Returns an empty
+ * list if the rule never bans that node.
+ * A ban must restart the failback delay, because Keepalived 2.2.7 restarts preempt_delay after FAULT (measured).
  */
 function extractBanCondition(rule: Constraint, nodeName: string): string[] {
   if (rule.kind !== 'rule' && rule.kind !== 'score-attribute') return [];

@@ -153,8 +153,8 @@ function reportPriorityOutOfRange({ nodes, source }: MovingGroup): Diagnostic[] 
         : [];
     },
   );
-  // Look for two nodes whose priorities can both reach the same limit (1 or 254), with at least one going past it. For
-  // example, Keepalived cuts both 254 and 260 to 254 and sees a tie, whereas Pacemaker prefers the node with 260.
+  // Keepalived limits priorities to the range 1 to 254, so it sees 254 and 260 as a tie. Pacemaker has no such limit
+  // and prefers the node with 260. Look for nodes whose priorities can end up in such a tie.
   const nodesAtLimit = (['below', 'above'] as const)
     .map((end) => ranges.flatMap(({ at, [end]: beyond }) => (beyond >= 0 ? [{ at, beyond }] : [])))
     .find((candidates) => candidates.length > 1 && candidates.some(({ beyond }) => beyond > 0));

@@ -83,8 +83,8 @@ interface ExclusiveUse {
    */
   readonly words: string;
   /**
-   * The key that is compared to find conflicts, such as `unit nginx`. Two services with the same key conflict. Defaults
-   * to the field `words`.
+   * Identifies the thing that the service uses, such as `unit nginx`. Two services with the same key conflict. If the
+   * key is absent, the descriptions (such as "mounts /dev/sdb1") are compared instead.
    */
   readonly key?: string;
   readonly detail?: string;
@@ -106,8 +106,8 @@ function reportConflictingServices(
 ): Diagnostic[] {
   const firstServiceByKey = new Map<string, Service>();
   return services.flatMap((service) => {
-    // Build the service's resources with an empty service name, so that two services that differ only in name are
-    // detected as duplicates. The name would otherwise appear in the resources, as part of password placeholders.
+    // Clear the service's name before comparing its resources with those of other services. Resource parameters can
+    // contain the name (in a placeholder for a password), which would make two identical services look different.
     const nameless = { ...service, name: { ...service.name, value: '' } };
     const uses = buildServiceResources(nameless, [], '').primitives.flatMap(listExclusiveClaimsOfResource);
     const found = uses.flatMap(({ words, key = words, detail, help, isAllowedOnSameNode: onlyApart }) => {
