@@ -1,6 +1,6 @@
 import { parse } from '../grammar/parse.ts';
 import { doubtfulIncludes, missingIncludes, readerFindings } from '../grammar/reader/findings.ts';
-import { mapNodePathToLocalCopy } from '../grammar/reader/paths.ts';
+import { mapRemotePathToLocalCopy } from '../grammar/reader/paths.ts';
 import { type NodeText, preprocessNodeConfiguration } from '../grammar/reader/read-node.ts';
 import { type Diagnostic, findingsPerStage, report, sortDiagnostics } from '../grammar/source/diagnostic.ts';
 import type { FileTree } from '../grammar/source/file-tree.ts';
@@ -108,7 +108,7 @@ export function readNodeConfigurations({ nodes, files, options }: TranslateInput
 function createScriptReader({ path, absoluteIncludes }: NodeInput, files: FileTree): ReadScript {
   return (script) => {
     if (absoluteIncludes === 'this-machine') return undefined;
-    const name = absoluteIncludes === 'own-tree' ? mapNodePathToLocalCopy(path, script) : script;
+    const name = absoluteIncludes === 'own-tree' ? mapRemotePathToLocalCopy(path, script) : script;
     const content = tryReadFile(files, name);
     return content?.kind === 'text' && content.link === undefined ? { name, text: content.text } : undefined;
   };

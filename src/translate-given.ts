@@ -8,7 +8,7 @@ import {
 import { clusterFindings } from './cluster/findings.ts';
 import { turnAcceptedWarningsIntoNotes } from './companion/accepted.ts';
 import type { Companion } from './companion/companion.ts';
-import { useFindings } from './diagnostics/catalogue.ts';
+import { commandLineFindings } from './diagnostics/catalogue.ts';
 import { keepalivedFindings } from './keepalived/findings.ts';
 import { mistakeFindings } from './keepalived/mistakes/findings.ts';
 import { isNodeName } from './node-name.ts';
@@ -216,7 +216,7 @@ function describeWhyFileHasNoVrrpInstance(
 function reportThatNodeHasNoVrrpInstance({ name, path }: NodeInput, translation: Translation): Diagnostic {
   const includeWarnings = findMissingIncludes(path, translation.diagnostics);
   const remedy = includeWarnings[0]?.help ?? 'fetch the file again';
-  const error = report(useFindings.idleNode, {
+  const error = report(commandLineFindings.idleNode, {
     summary: `${path} has no vrrp_instance, so ${name} could never hold a VIP`,
     detail: describeWhyFileHasNoVrrpInstance(path, translation),
     notes: includeWarnings.map(({ summary, at }) => ({ text: summary, ...(at && { at }) })),
@@ -231,7 +231,7 @@ export function checkNodeNames(nodes: readonly NodeInput[]): Diagnostic[] {
   const bad = nodes
     .filter(({ name }) => !isNodeName(name))
     .map(({ name, path }) =>
-      report(useFindings.badNodeName, {
+      report(commandLineFindings.badNodeName, {
         summary: `'${name}' is not a valid node name`,
         help: `write the node name: ${quoteText(`NAME=${path}`)}`,
       }),
@@ -241,10 +241,10 @@ export function checkNodeNames(nodes: readonly NodeInput[]): Diagnostic[] {
     const first = nodes.find((other) => other.name === name) ?? node;
     if (first === node) return [];
     if (first.path === path)
-      return report(useFindings.sameNodeName, { summary: `the node name '${name}' is given twice` });
+      return report(commandLineFindings.sameNodeName, { summary: `the node name '${name}' is given twice` });
     const summary = `${first.path} and ${path} are both for the node '${name}'`;
     const help = `write the names: ${quoteText(`NAME=${first.path}`)} ${quoteText(`NAME=${path}`)}`;
-    return report(useFindings.sameNodeName, { summary, help });
+    return report(commandLineFindings.sameNodeName, { summary, help });
   });
   return [...bad, ...repeated];
 }

@@ -3,7 +3,7 @@ import { type Diagnostic, hasErrors } from '../grammar/source/diagnostic.ts';
 import { buildVrrpElectionModels, reportChecksThatNeverCauseFailover } from './cluster/election-groups.ts';
 import { mergeNodeConfigurations } from './cluster/join.ts';
 import { isAcceptedWarning } from './companion/accepted.ts';
-import { buildCompletePlanFromBody } from './emit/commands.ts';
+import { finalizeMigrationPlan } from './emit/commands.ts';
 import { draftKp2pcmYaml } from './emit/companion-draft.ts';
 import { buildConfigDocument, type ConfigDocument } from './emit/config-document.ts';
 import { reportFeaturesUnsupportedInPlainMode } from './emit/plain/refusals.ts';
@@ -19,7 +19,7 @@ import { formatFileAndLine } from './plan/plan.ts';
 import { readNodeConfigurations, sortAndDeduplicateDiagnostics } from './read-nodes.ts';
 import { warnIfHostsFormSeveralClusters } from './survey/several-clusters.ts';
 import type { TranslateInput, Translation } from './translation.ts';
-import { modelFailoverAfterMigration } from './verify/deviations.ts';
+import { makeElectionImitatePacemaker } from './verify/deviations.ts';
 
 /**
  * Runs the whole translation: it reads and parses the files of each node, joins them into a cluster, and builds the
@@ -42,11 +42,11 @@ export function translate(input: TranslateInput): Translation {
     const elections = buildVrrpElectionModels(cluster.value);
     const idleNopreemptLines = findIneffectiveNopreemptLines(cluster.value);
     const isPlain = options.plain ?? options.earlierPlan?.plain;
-    const plan = buildCompletePlanFromBody(isPlain ? { ...body, plain: true } : body, options.pcs);
+    const plan = finalizeMigrationPlan(isPlain ? { ...body, plain: true } : body, options.pcs);
     const refusals = isPlain ? reportFeaturesUnsupportedInPlainMode(plan, planMessages) : [];
     if (refusals.length > 0) return { diagnostics: sortAndDeduplicateDiagnostics(refusals), sources };
     const translation = { plan, diagnostics: planMessages };
-    const toPacemakerElection = (group: ElectionGroup) => modelFailoverAfterMigration(group, translation);
+    const toPacemakerElection = (group: ElectionGroup) => makeElectionImitatePacemaker(group, translation);
     const all = [
       ...diagnostics.filter(
         ({ code, at }) =>

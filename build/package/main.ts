@@ -33,7 +33,12 @@ kp2pcm: embedded-library
 /**
  * Fills a directory with the files that a Linux package installs under /usr. They come from the unpacked npm package.
  */
-function populateUsrDirectory(usr: string, npmPackage: string, processor: Processor, scratch: string): void {
+function populateUsrDirectory(
+  usr: string,
+  npmPackage: string,
+  architecture: Processor,
+  scratch: string,
+): void {
   const write = (path: string, text: string | Uint8Array) => {
     mkdirSync(dirname(join(usr, path)), { recursive: true });
     writeFileSync(join(usr, path), text);
@@ -50,7 +55,7 @@ function populateUsrDirectory(usr: string, npmPackage: string, processor: Proces
   const nodeLicence = writeStandaloneExecutable(
     join(usr, 'bin/kp2pcm'),
     join(npmPackage, 'dist'),
-    processor,
+    architecture,
     scratch,
   );
   write('share/doc/kp2pcm/third-party.txt', [read('dist/LICENSES.txt'), nodeLicence].join('\n'));
@@ -62,12 +67,12 @@ function populateUsrDirectory(usr: string, npmPackage: string, processor: Proces
   write('share/lintian/overrides/kp2pcm', lintianOverrides);
 }
 
-function writeDeb(tree: string, processor: Processor): void {
+function buildDebianPackage(packageRoot: string, architecture: Processor): void {
   const control = `Package: kp2pcm
 Version: ${version}
-Architecture: ${debianNames[processor]}
+Architecture: ${debianNames[architecture]}
 Maintainer: ${contact}
-Installed-Size: ${Math.ceil(statSync(join(tree, 'usr/bin/kp2pcm')).size / 1024)}
+Installed-Size: ${Math.ceil(statSync(join(packageRoot, 'usr/bin/kp2pcm')).size / 1024)}
 Depends: libc6 (>= 2.28), libgcc-s1, libstdc++6
 Suggests: pacemaker-cli-utils
 Section: admin
@@ -76,16 +81,16 @@ Description: translate keepalived.conf into a Pacemaker migration
  Reads the configuration of every node as Keepalived does, and writes scripts
  that migrate to Pacemaker, check and roll back, with a report.
 `;
-  mkdirSync(join(tree, 'DEBIAN'));
-  writeFileSync(join(tree, 'DEBIAN/control'), control);
+  mkdirSync(join(packageRoot, 'DEBIAN'));
+  writeFileSync(join(packageRoot, 'DEBIAN/control'), control);
   // Use xz level 3. The highest level would make the .deb a tenth smaller, but take twice as long.
-  const words = ['--root-owner-group', '-Zxz', '-z3', '--build', tree, packages];
+  const words = ['--root-owner-group', '-Zxz', '-z3', '--build', packageRoot, packages];
   execFileSync('dpkg-deb', words, { env: { ...process.env, SOURCE_DATE_EPOCH: epoch }, stdio: 'pipe' });
 }
 
 /** Writes a tar archive that can be unpacked into /usr/local. */
-function writeArchive(tree: string, processor: Processor): void {
-  const name = `kp2pcm-${version}-linux-${processor}`;
+function writeArchive(tree: string, architecture: Processor): void {
+  const name = `kp2pcm-${version}-linux-${architecture}`;
   const reproducibleOptions = [
     '--sort=name',
     `--mtime=@${epoch}`,
@@ -115,12 +120,12 @@ try {
   execFileSync('npm', ['pack', '--silent', '--pack-destination', packages], { cwd: root, stdio: 'inherit' });
   execFileSync('tar', ['-xzf', join(packages, `kp2pcm-${version}.tgz`), '-C', scratch]);
   const chosen = process.argv.slice(2);
-  for (const processor of ['x64', 'arm64'] as const) {
-    if (chosen.length > 0 && !chosen.includes(processor)) continue;
-    const tree = join(scratch, `tree-${processor}`);
-    populateUsrDirectory(join(tree, 'usr'), join(scratch, 'package'), processor, scratch);
-    writeArchive(tree, processor);
-    writeDeb(tree, processor);
+  for (const architecture of ['x64', 'arm64'] as const) {
+    if (chosen.length > 0 && !chosen.includes(architecture)) continue;
+    const tree = join(scratch, `tree-${architecture}`);
+    populateUsrDirectory(join(tree, 'usr'), join(scratch, 'package'), architecture, scratch);
+    writeArchive(tree, architecture);
+    buildDebianPackage(tree, architecture);
   }
 } finally {
   rmSync(scratch, { recursive: true });

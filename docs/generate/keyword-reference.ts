@@ -17,7 +17,7 @@ import type { DirectiveSpec, DirectiveTable, EntryKind } from '../../grammar/dir
 import { groupByKey } from '../../grammar/source/grouped.ts';
 import {
   getDefaultTranslationOfKeyword,
-  listPossibleTranslationOutcomes,
+  listPossibleOutcomesForKeyword,
 } from '../../src/mapping/default-outcomes/index.ts';
 import { type Blocks, renderMarkdownTable } from './marked-blocks.ts';
 
@@ -138,7 +138,7 @@ function escapeMarkdown(text: string): string {
  * and names the footnote that explains them.
  */
 function renderOutcomeCell(path: readonly string[]): string {
-  return `${listPossibleTranslationOutcomes(path).join(', ')} (${getFootnoteName(getFootnoteText(path))})`;
+  return `${listPossibleOutcomesForKeyword(path).join(', ')} (${getFootnoteName(getFootnoteText(path))})`;
 }
 
 /**

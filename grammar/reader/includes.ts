@@ -17,7 +17,7 @@ import {
 import { checkEncodingAndLineLengths } from './file-remarks.ts';
 import { readerFindings } from './findings.ts';
 import { limits } from './logical-text.ts';
-import { getParentDirectory, mapNodePathToLocalCopy, resolvePath } from './paths.ts';
+import { getParentDirectory, mapRemotePathToLocalCopy, resolvePath } from './paths.ts';
 
 const reasons: Record<Unreadable, string> = {
   missing: 'does not exist',
@@ -133,7 +133,7 @@ export function openInclude(request: IncludeRequest): Reported<readonly FileCurs
   const [, keyword = 'include', pattern = ''] = includeLine.exec(request.text) ?? [];
   const isInCopiedFiles = request.absoluteIncludes === 'own-tree' && pattern.startsWith('/');
   const path = isInCopiedFiles
-    ? mapNodePathToLocalCopy(request.path, pattern)
+    ? mapRemotePathToLocalCopy(request.path, pattern)
     : resolvePath(request.directory, pattern);
   const isOnThisMachine = request.absoluteIncludes === 'this-machine' && pattern.startsWith('/');
   const wildcard = /[*?[{]/.test(pattern);
@@ -288,7 +288,7 @@ export function includedFiles(files: FileTree, paths: readonly string[]): Readon
     const lines = content.kind === 'text' ? content.text.split('\n').map((line) => line.trim()) : [];
     return lines.filter(isInclude).flatMap((line) => {
       const pattern = line.replace(/^\S+\s+/, '');
-      const inside = pattern.startsWith('/') ? files.match(mapNodePathToLocalCopy(path, pattern)) : [];
+      const inside = pattern.startsWith('/') ? files.match(mapRemotePathToLocalCopy(path, pattern)) : [];
       return [...inside, ...files.match(resolvePath(getParentDirectory(path), pattern))];
     });
   });

@@ -45,7 +45,7 @@ export function sliceTextKeepingPositions(
   const [only] = mapped.runs;
   // Take a shortcut if the line consists of a single piece with one source position. Nearly every line does.
   if (only && mapped.runs.length === 1) {
-    const place = getSourceSpanAfterSkipping(only, from);
+    const place = moveSpanStartForward(only, from);
     return { text: mapped.text.slice(from, to), runs: [{ start: 0, place, verbatim: only.verbatim }] };
   }
   const runs: TextPiece[] = [];
@@ -55,7 +55,7 @@ export function sliceTextKeepingPositions(
     const skipped = Math.max(0, from - run.start);
     runs.push({
       start: Math.max(0, run.start - from),
-      place: getSourceSpanAfterSkipping(run, skipped),
+      place: moveSpanStartForward(run, skipped),
       verbatim: run.verbatim,
     });
   });
@@ -102,10 +102,10 @@ function getSourceSpanAtOffset(mapped: TextWithPositions, offset: number, atEnd:
   return { ...found.place, column, endColumn: column + (atEnd ? 1 : 0) };
 }
 
-function getSourceSpanAfterSkipping(piece: TextPiece, skippedCharacters: number): Span {
-  if (!piece.verbatim || skippedCharacters === 0) return piece.place;
-  const { file, line, column, endLine, endColumn } = piece.place;
-  return { file, line, column: column + skippedCharacters, endLine, endColumn };
+function moveSpanStartForward(textFragment: TextPiece, characterCount: number): Span {
+  if (!textFragment.verbatim || characterCount === 0) return textFragment.place;
+  const { file, line, column, endLine, endColumn } = textFragment.place;
+  return { file, line, column: column + characterCount, endLine, endColumn };
 }
 
 /**

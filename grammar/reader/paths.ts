@@ -23,10 +23,10 @@ export function resolvePath(directory: string, path: string): string {
  * Returns the directory in which a configuration file is stored on the node, for use as the value of `${_PWD}`.
  * kp2pcm reads only a copy of the files, so it assumes that the node's keepalived.conf is in /etc/keepalived.
  */
-export function getDirectoryOfFileOnNode(mainPath: string, path: string): string {
-  const directory = getParentDirectory(path);
+export function getDirectoryOnClusterNode(keepalivedConfPath: string, localFilePath: string): string {
+  const directory = getParentDirectory(localFilePath);
   if (directory.startsWith('/')) return directory;
-  const base = splitPath(getParentDirectory(mainPath));
+  const base = splitPath(getParentDirectory(keepalivedConfPath));
   const parts = splitPath(directory);
   const differs = base.findIndex((part, index) => part !== parts[index]);
   const shared = differs < 0 ? base.length : differs;
@@ -38,11 +38,11 @@ export function getDirectoryOfFileOnNode(mainPath: string, path: string): string
  * Converts an absolute path on a node to the matching path in the files copied from that node. For example, if the main
  * file is lb1/keepalived.conf, then /etc/keepalived/vips.conf becomes lb1/vips.conf.
  */
-export function mapNodePathToLocalCopy(mainPath: string, absolute: string): string {
-  const parts = splitPath(resolvePath('/', absolute).slice(1));
+export function mapRemotePathToLocalCopy(keepalivedConfPath: string, remotePath: string): string {
+  const parts = splitPath(resolvePath('/', remotePath).slice(1));
   const shared = parts[0] !== 'etc' ? 0 : parts[1] !== 'keepalived' ? 1 : 2;
   return resolvePath(
-    getParentDirectory(mainPath),
+    getParentDirectory(keepalivedConfPath),
     [...Array(2 - shared).fill('..'), ...parts.slice(shared)].join('/'),
   );
 }

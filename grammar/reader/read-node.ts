@@ -43,7 +43,7 @@ import {
   sliceTextKeepingPositions,
   type TextWithPositions,
 } from './logical-text.ts';
-import { getDirectoryOfFileOnNode, getParentDirectory } from './paths.ts';
+import { getDirectoryOnClusterNode, getParentDirectory } from './paths.ts';
 
 /** The configuration of one node after includes, `@id` conditions, definitions and loops have been processed. */
 export interface NodeText {
@@ -66,7 +66,7 @@ interface OpenFile {
    * True for the second reading of a file. Keepalived 2.2 reads an included file twice if `include` is not the first
    * word of its line.
    */
-  readonly isSecondReading: boolean;
+  readonly isDuplicateInclude: boolean;
 }
 
 interface QueuedLine {
@@ -147,17 +147,17 @@ class LineReader {
    * There is one exception since Keepalived 2.1. If the include line is inside a loop or a multi-line definition, the
    * files are read only after that loop or definition has ended.
    */
-  private queueFilesForReading(cursors: readonly FileCursor[], isSecondReading: boolean): void {
+  private queueFilesForReading(openedFiles: readonly FileCursor[], isDuplicateInclude: boolean): void {
     const isReadLater = (lineSource: LineSource) =>
-      'cursor' in lineSource && (isSecondReading || !lineSource.isSecondReading);
-    for (const cursor of [...cursors].reverse()) {
+      'cursor' in lineSource && (isDuplicateInclude || !lineSource.isDuplicateInclude);
+    for (const cursor of [...openedFiles].reverse()) {
       this.sources.set(cursor.name, cursor.text);
       const open = [...(this.file?.includeChain ?? []), cursor.name];
       const defersIncludes = doesKeepalivedDeferIncludesInSeqLoop(this.release);
       const place = defersIncludes
         ? this.lineSources.findLastIndex(isReadLater) + 1
         : this.lineSources.length;
-      this.lineSources.splice(place, 0, { cursor, includeChain: open, isSecondReading });
+      this.lineSources.splice(place, 0, { cursor, includeChain: open, isDuplicateInclude });
       this.openedFileCount++;
     }
   }
@@ -177,10 +177,10 @@ class LineReader {
     return undefined;
   }
 
-  private setLoopVariablesAndGetLine(next: QueuedLine | undefined): TextWithPositions | undefined {
-    if (next?.ofDefinition) this.wasIncludeFirstWord = isInclude(next.line.text);
-    for (const { name, value } of next?.round ?? []) this.definitions.set(name, [value]);
-    return next?.line;
+  private setLoopVariablesAndGetLine(queuedLine: QueuedLine | undefined): TextWithPositions | undefined {
+    if (queuedLine?.ofDefinition) this.wasIncludeFirstWord = isInclude(queuedLine.line.text);
+    for (const { name, value } of queuedLine?.round ?? []) this.definitions.set(name, [value]);
+    return queuedLine?.line;
   }
 
   private readFileLine(file: OpenFile): TextWithPositions | undefined {
@@ -210,7 +210,7 @@ class LineReader {
       // Handle preprocessor syntax at the start of the line, such as `@lb1` or `~SEQ`. Keepalived before 2.4 also
       // accepts this syntax inside the value of a `$NAME`, so for those releases check again after each replacement.
       if (round === 0 || !isReleaseAtLeast(this.release, '2.4.0')) {
-        const conditional = this.evaluateIdCondition(current);
+        const conditional = this.evaluateHostCondition(current);
         if (!conditional) return;
         current = conditional;
         if (
@@ -229,7 +229,7 @@ class LineReader {
       this.diagnostics.push(...diagnostics);
       if (diagnostics.some((diagnostic) => diagnostic.severity === 'error')) this.stopped = true;
       if (following.length > 0) {
-        this.countExpandedLines(following.length, line);
+        this.enforceExpansionLimits(following.length, line);
         const queue = [...following].reverse().map((line) => ({ line, ofDefinition: true }) as const);
         this.lineSources.push({ queue });
         this.wasIncludeFirstWord = isInclude(expanded.text);
@@ -239,7 +239,7 @@ class LineReader {
       if (!changed || current.text === '') break;
     }
     if (current.text === '' || this.tryProcessIncludeLine(current)) return;
-    this.splitAndStoreLineAtFirstBrace(current);
+    this.addLineToParserInput(current);
   }
 
   private getValuesForVariableExpansion() {
@@ -247,7 +247,7 @@ class LineReader {
       definitions: this.definitions,
       release: this.release,
       configId: this.request.configId,
-      directory: getDirectoryOfFileOnNode(this.request.path, this.getCurrentFileName()),
+      directory: getDirectoryOnClusterNode(this.request.path, this.getCurrentFileName()),
     };
   }
 
@@ -261,10 +261,10 @@ class LineReader {
   }
 
   /** Removes the `@id` condition from a line. Returns undefined if the condition is false for this node. */
-  private evaluateIdCondition(line: TextWithPositions): TextWithPositions | undefined {
+  private evaluateHostCondition(line: TextWithPositions): TextWithPositions | undefined {
     const match = /^@(\^?)([^ \t]*)[ \t]*/.exec(line.text);
-    if (!match || !this.checkSyntaxSupport('condition', line)) return line;
-    const isSupported = match[1] !== '^' || this.checkSyntaxSupport('exclusion', line);
+    if (!match || !this.checkKeepalivedSupportsSyntax('condition', line)) return line;
+    const isSupported = match[1] !== '^' || this.checkKeepalivedSupportsSyntax('exclusion', line);
     const effective = (match[2] === this.request.configId) !== (match[1] === '^');
     const rest = sliceTextKeepingPositions(line, match[0].length);
     if (isSupported && effective && rest.text !== '') return rest;
@@ -274,7 +274,7 @@ class LineReader {
 
   private tryParseAndStoreDefinition(line: TextWithPositions): boolean {
     const definition = parseVariableDefinition(line.text);
-    if (!definition || !this.checkSyntaxSupport('definition', line)) return false;
+    if (!definition || !this.checkKeepalivedSupportsSyntax('definition', line)) return false;
     const { name, value } = definition;
     this.recordPreprocessorLine('definition', `$${name}`, true, line);
     if (value.endsWith('\\')) this.unfinishedDefinition = { name, lines: [value.slice(0, -1).trim()] };
@@ -302,7 +302,8 @@ class LineReader {
 
   private tryExpandSeqOrLstLoop(line: TextWithPositions): boolean {
     if (!isSeqOrLstLoop(line.text)) return false;
-    if (!this.checkSyntaxSupport(line.text.startsWith('~LST') ? 'list' : 'sequence', line)) return false;
+    if (!this.checkKeepalivedSupportsSyntax(line.text.startsWith('~LST') ? 'list' : 'sequence', line))
+      return false;
     const close = line.text.indexOf(')') + 1;
     const substituted = expandConfigVariables(
       sliceTextKeepingPositions(line, 0, close),
@@ -321,7 +322,7 @@ class LineReader {
       this.diagnostics.push(report(readerFindings.badSequence, { summary: parsed, detail, at: span }));
       return true;
     }
-    this.countExpandedLines(parsed.rounds.length, line);
+    this.enforceExpansionLimits(parsed.rounds.length, line);
     const text = sliceTextKeepingPositions(line, parsed.textStart - head.length + close);
     this.lineSources.push({ queue: [...parsed.rounds].reverse().map((round) => ({ line: text, round })) });
     return true;
@@ -329,7 +330,8 @@ class LineReader {
 
   private tryProcessIncludeLine(line: TextWithPositions): boolean {
     if (!isInclude(line.text)) return false;
-    if (!/^include[ \t]/.test(line.text) && !this.checkSyntaxSupport('strictInclude', line)) return false;
+    if (!/^include[ \t]/.test(line.text) && !this.checkKeepalivedSupportsSyntax('strictInclude', line))
+      return false;
     const at = getSourceSpan(line);
     const [directory, open] = [getParentDirectory(this.getCurrentFileName()), this.file?.includeChain ?? []];
     const openFiles = () =>
@@ -351,7 +353,7 @@ class LineReader {
         'check the pattern, and whether a file is included many times',
       );
     else {
-      this.queueFilesForReading(included.value, this.file?.isSecondReading ?? false);
+      this.queueFilesForReading(included.value, this.file?.isDuplicateInclude ?? false);
       this.queueFilesForReading(secondCursors, true);
     }
     return true;
@@ -362,10 +364,10 @@ class LineReader {
    * the first word of the line, except in a few blocks such as global_defs.
    * As a side effect, this method adds a warning about such an include line.
    */
-  private isIncludeReadTwice(cursors: readonly FileCursor[], at: Span): boolean {
-    if (this.wasIncludeFirstWord || this.file?.isSecondReading) return false;
+  private isIncludeReadTwice(openedFiles: readonly FileCursor[], at: Span): boolean {
+    if (this.wasIncludeFirstWord || this.file?.isDuplicateInclude) return false;
     if (this.depth > 0 && readByParentOnly.has(this.rootKeyword)) return false;
-    const texts = cursors.map((cursor) => cursor.text);
+    const texts = openedFiles.map((cursor) => cursor.text);
     this.addDiagnosticUnlessDuplicate(reportIncludeReadTwice(this.release, texts, at));
     return canReadIncludedFileTwice(this.release);
   }
@@ -384,24 +386,24 @@ class LineReader {
    * Passes a preprocessed line on to the parser's input. The parser expects each brace on its own line, so a line such
    * as `track_script { chk }` is split at its first brace.
    */
-  private splitAndStoreLineAtFirstBrace(line: TextWithPositions): void {
+  private addLineToParserInput(line: TextWithPositions): void {
     const splitLine = isSyntaxSupportedByRelease(this.release, 'oneLineBlock')
       ? splitAtFirstBrace(line)
       : splitAtBracesLikeOldKeepalived(line);
     for (const piece of splitLine.lines) this.appendPreprocessedLine(piece);
     if (splitLine.unsupportedSyntax)
-      this.checkSyntaxSupport(splitLine.unsupportedSyntax.form, splitLine.unsupportedSyntax.at);
+      this.checkKeepalivedSupportsSyntax(splitLine.unsupportedSyntax.form, splitLine.unsupportedSyntax.at);
     // Process the text after the brace next, as if it were a new input line.
     if (splitLine.rest) this.lineSources.push({ queue: [{ line: splitLine.rest }] });
   }
 
   /** True if the release supports a syntax feature. If it does not, the first use of the feature is reported. */
-  private checkSyntaxSupport(form: SyntaxFeature, line: TextWithPositions): boolean {
-    const isSupported = isSyntaxSupportedByRelease(this.release, form);
+  private checkKeepalivedSupportsSyntax(syntaxFeature: SyntaxFeature, line: TextWithPositions): boolean {
+    const isSupported = isSyntaxSupportedByRelease(this.release, syntaxFeature);
     if (!isSupported)
       this.addDiagnosticUnlessDuplicate(
-        reportUnsupportedSyntax(this.release, form, getSourceSpan(line)),
-        form,
+        reportUnsupportedSyntax(this.release, syntaxFeature, getSourceSpan(line)),
+        syntaxFeature,
       );
     return isSupported;
   }
@@ -431,8 +433,8 @@ class LineReader {
    * the total is too high.
    * Call this method before the lines are processed, because each of them may generate further lines.
    */
-  private countExpandedLines(count: number, line: TextWithPositions): void {
-    this.expandedLines += count;
+  private enforceExpansionLimits(newLineCount: number, line: TextWithPositions): void {
+    this.expandedLines += newLineCount;
     // Estimate how deeply `~SEQ` loops and multi-line definitions are nested. Each nesting level is one entry in
     // `lineSources`, but so is each open file. Subtract all files, even closed ones, so the estimate is never too high.
     const isTooDeep = this.lineSources.length - this.openedFileCount > limits.nestedExpansions;

@@ -61,9 +61,9 @@ export interface Finding {
  * @throws SyntaxError if a definition has another form
  */
 export function defineMessageTypes<Name extends string>(
-  texts: Readonly<Record<Name, string>>,
+  definitionsByName: Readonly<Record<Name, string>>,
 ): Record<Name, Finding> {
-  const entries = Object.entries<string>(texts).map(([name, text]) => {
+  const entries = Object.entries<string>(definitionsByName).map(([name, text]) => {
     const [, code, severity, today, title, explanation] =
       /^(KP\d{3}) (error|warning|note)( today)?: (.+)\n +(.+)$/.exec(text) ?? [];
     if (explanation === undefined) throw new SyntaxError(`not a finding: ${text}`);

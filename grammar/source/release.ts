@@ -79,12 +79,12 @@ export const changedReleases: readonly Release[] = [
 ];
 
 /** Returns the range of releases that read a configuration in the same way as the given release. */
-export function findEquivalentReleases(release: Release): {
+export function findReleasesWithSameParsing(keepalivedRelease: Release): {
   readonly from: Release;
   readonly before?: Release;
 } {
-  const from = changedReleases.findLast((change) => isReleaseAtLeast(release, change)) ?? '0.0.0';
-  const before = changedReleases.find((change) => !isReleaseAtLeast(release, change));
+  const from = changedReleases.findLast((change) => isReleaseAtLeast(keepalivedRelease, change)) ?? '0.0.0';
+  const before = changedReleases.find((change) => !isReleaseAtLeast(keepalivedRelease, change));
   return { from, ...(before && { before }) };
 }
 

@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import { isAbsolute, join, relative, resolve, sep } from 'node:path';
 import { type Diagnostic, report } from '../../grammar/source/diagnostic.ts';
-import { useFindings } from '../diagnostics/catalogue.ts';
+import { commandLineFindings } from '../diagnostics/catalogue.ts';
 import { comparePlans } from '../diff/compare-plans.ts';
 import { haveDifferentKeepalivedConfigs } from '../diff/configuration-changes.ts';
 import { isSameKp2pcmBuild } from '../diff/script-changes.ts';
@@ -9,7 +9,7 @@ import { type BuildIdentity, formatVersionWithChecksum, thisBuild } from '../emi
 import { checksumsName } from '../emit/scripts.ts';
 import type { Plan } from '../plan/plan.ts';
 import { quoteText } from '../shell/quote-text.ts';
-import { describeFileDamage, readNormalizedText } from './disk-file-tree.ts';
+import { detectBadEncodingOrMergeConflict, readNormalizedText } from './disk-file-tree.ts';
 import { tryReadOrUndefined } from './if-readable.ts';
 import { shellPipe, splitNodeArgument } from './inputs.ts';
 import { getOptionHelp, type Options, parseArguments } from './parse-arguments.ts';
@@ -95,7 +95,7 @@ export function readRecordedArguments(
 ): ReturnType<typeof parseRecordedArguments> {
   const { given } = readHeaderOfChecksumFile(directory);
   if (given === undefined) {
-    const damage = describeFileDamage(readChecksumFile(directory));
+    const damage = detectBadEncodingOrMergeConflict(readChecksumFile(directory));
     const reason = damage === undefined ? 'does not record the input files' : `cannot be used: ${damage}`;
     return { problem: `${checksumsName} in '${displayName}' ${reason}` };
   }
@@ -116,7 +116,7 @@ export function loadCliArgumentsFromOutputDirectory(
   const { output = '' } = session.options;
   const defaultHelp = `name the files: kp2pcm --check -o ${quoteText(output)} lb1.conf lb2.conf`;
   const refuse = (summary: string, help = defaultHelp) =>
-    failWithUsageError(useFindings.notRemembered, { summary, help });
+    failWithUsageError(commandLineFindings.notRemembered, { summary, help });
   const found = readRecordedArguments(directory, output);
   if ('problem' in found) return refuse(found.problem);
   const missing = found.words.find(
@@ -175,7 +175,7 @@ export async function reportOptionsDroppedSinceLastRun(
       continue;
     const [flag = ''] = formatCommandLineArguments([], { [name]: value }, session.io.cwd);
     messages.push(
-      report(useFindings.optionLeftOut, {
+      report(commandLineFindings.optionLeftOut, {
         summary: `'${session.options.output}' was last written with ${flag}, but this time without it`,
         detail: `This changes the plan. The meaning of the option: ${getOptionHelp(flag.replace(/=.*/s, ''))}.`,
         help: `to keep the option, write the directory again with ${quoteText(flag)}`,
@@ -198,7 +198,7 @@ export function reportWhyOutputIsOutdated(
   const messages: Diagnostic[] = [];
   const regenerate = 'write the directory again with kp2pcm regenerate, and review the difference';
   const addReason = (summary: string, help = regenerate) =>
-    messages.push(report(useFindings.bundleDiffers, { summary, help }));
+    messages.push(report(commandLineFindings.bundleDiffers, { summary, help }));
   const build = readRecordedKp2pcmVersion(directory);
   const editedFiles = findFilesFailingChecksum(directory).join(', ');
   if (editedFiles !== '')

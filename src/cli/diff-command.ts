@@ -1,6 +1,6 @@
 import { join, posix, resolve } from 'node:path';
 import { report } from '../../grammar/source/diagnostic.ts';
-import { useFindings } from '../diagnostics/catalogue.ts';
+import { commandLineFindings } from '../diagnostics/catalogue.ts';
 import { type Compared, compareBundles } from '../diff/compare-bundles.ts';
 import { renderJson, renderMarkdown, renderText } from '../diff/render.ts';
 import { emitArtefacts } from '../emit/artefacts.ts';
@@ -18,7 +18,7 @@ export async function runDiff(session: Session): Promise<CommandResult> {
   const { io, options } = session;
   const { cwd } = io;
   const [old = '', next = ''] = session.words;
-  const [before, after] = [findFilesForDiffArgument(old, cwd), findFilesForDiffArgument(next, cwd)];
+  const [before, after] = [findFilesToCompare(old, cwd), findFilesToCompare(next, cwd)];
   const explicitNames = [before, after].map((side) => findExplicitNodeName(side, session));
   const areFiles = before.files[0] === old && after.files[0] === next;
   if (areFiles && !explicitNames.includes(undefined) && explicitNames[0] !== explicitNames[1])
@@ -59,7 +59,7 @@ function findExplicitNodeName({ files }: DiffSide, { io, options }: Session): st
 }
 
 function refuseToCompareDifferentNodes(old: string, next: string): CommandResult {
-  return failWithUsageError(useFindings.notComparable, {
+  return failWithUsageError(commandLineFindings.notComparable, {
     summary: `${old} and ${next} belong to different nodes, but diff compares an old and a new version of one cluster`,
     help: 'give the files of all nodes on both sides: kp2pcm diff OLD/ NEW/, or kp2pcm diff lb1=OLD1,lb2=OLD2 lb1=NEW1,lb2=NEW2',
   });
@@ -99,7 +99,7 @@ interface DiffSide {
  * Interprets an argument of `diff` as an output directory, a directory of configurations, a list NODE=FILE,NODE=FILE,
  * or a file.
  */
-function findFilesForDiffArgument(word: string, cwd: string): DiffSide {
+function findFilesToCompare(word: string, cwd: string): DiffSide {
   const path = resolve(cwd, word);
   const status = word === '-' ? undefined : statIfExists(path);
   if (!status?.isDirectory()) return { word, files: status ? [word] : word.split(',') };
@@ -143,12 +143,12 @@ async function loadPlanAndFilesToCompare(
 ): Promise<Compared | CommandResult> {
   const { word, files, problem } = side;
   if (problem !== undefined)
-    return failWithUsageError(useFindings.notComparable, { summary: `'${word}' ${problem}` });
+    return failWithUsageError(commandLineFindings.notComparable, { summary: `'${word}' ${problem}` });
   if (files.length === 0) {
     const outputDirectory = readOutputDirectoryOrReportError(word, request);
     if ('exitCode' in outputDirectory || outputDirectory.plan) return outputDirectory;
     const summary = `plan.json in '${word}' cannot be used: ${outputDirectory.planProblem ?? 'it is missing'}`;
-    return failWithUsageError(useFindings.badPlan, { summary });
+    return failWithUsageError(commandLineFindings.badPlan, { summary });
   }
   const translated = await translateFiles(request);
   if (!('exitCode' in translated)) {
@@ -160,6 +160,9 @@ async function loadPlanAndFilesToCompare(
   const { aliases, ...requestWithoutAliases } = request;
   if (aliases) return loadPlanAndFilesToCompare(side, requestWithoutAliases);
   const summary = `'${word}' cannot be translated, so there is nothing to compare`;
-  const diagnostics = [...(translated.diagnostics ?? []), report(useFindings.notComparable, { summary })];
+  const diagnostics = [
+    ...(translated.diagnostics ?? []),
+    report(commandLineFindings.notComparable, { summary }),
+  ];
   return { ...translated, diagnostics };
 }

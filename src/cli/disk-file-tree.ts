@@ -11,7 +11,7 @@ import {
 } from 'node:fs';
 import { basename, dirname, isAbsolute, join, relative, resolve, sep } from 'node:path';
 import { findPathsMatchingGlob } from '../../grammar/reader/glob.ts';
-import { mapNodePathToLocalCopy } from '../../grammar/reader/paths.ts';
+import { mapRemotePathToLocalCopy } from '../../grammar/reader/paths.ts';
 import { compareText } from '../../grammar/source/diagnostic.ts';
 import { decodeText, type FileContent, type FileTree } from '../../grammar/source/file-tree.ts';
 import { tryReadOrUndefined } from './if-readable.ts';
@@ -59,7 +59,7 @@ export function createSymlinkResolver(
         const isTargetMissing = node?.top !== '/' && links < maxSymlinks && !existsSync(relativeTarget.path);
         return isTargetMissing ? { link: target, ...relativeTarget } : relativeTarget;
       }
-      const place = node && mapNodePathToLocalCopy(`${node.directory}/keepalived.conf`, target);
+      const place = node && mapRemotePathToLocalCopy(`${node.directory}/keepalived.conf`, target);
       const inTree = place && (isInsideDirectory(place, node.top) ? place : join(node.top, target));
       const targetInCopy = inTree === undefined ? undefined : resolveLinks(inTree);
       if (targetInCopy && (inTree === target || existsSync(targetInCopy.path))) return targetInCopy;
@@ -81,9 +81,9 @@ export function createSymlinkResolver(
  * Returns the local directory that stands for a node's `/`, given the local copy of the node's /etc/keepalived. For
  * example, /home/me/lb1/etc/keepalived gives /home/me/lb1.
  */
-export function findRootOfCopiedNodeFiles(configuration: string): string {
-  const [, end = ''] = /((?:\/etc)?\/keepalived)$/.exec(configuration.split(sep).join('/')) ?? [];
-  return configuration.slice(0, configuration.length - end.length) || '/';
+export function findRootOfCopiedNodeFiles(keepalivedDirectory: string): string {
+  const [, end = ''] = /((?:\/etc)?\/keepalived)$/.exec(keepalivedDirectory.split(sep).join('/')) ?? [];
+  return keepalivedDirectory.slice(0, keepalivedDirectory.length - end.length) || '/';
 }
 
 function isInsideDirectory(path: string, directory: string): boolean {
@@ -257,7 +257,7 @@ export function readNormalizedText(path: string): string {
 }
 
 /** Describes obvious damage to a generated file, such as UTF-16 encoding or merge conflict markers. */
-export function describeFileDamage(text: string): string | undefined {
+export function detectBadEncodingOrMergeConflict(text: string): string | undefined {
   if (text.includes('\0')) return 'it was saved as UTF-16: save it as UTF-8';
   if (/^(?:<{7}|>{7}) /m.test(text))
     return 'it contains an unresolved merge conflict: keep one version, or write the directory again with -o';

@@ -1,4 +1,4 @@
-import { catalogue, useFindings } from '../diagnostics/catalogue.ts';
+import { catalogue, commandLineFindings } from '../diagnostics/catalogue.ts';
 import { wrapText } from '../emit/escaped-text.ts';
 import {
   findBlocksAcceptingOption,
@@ -37,7 +37,7 @@ function showHelpForMessageCode(word: string): CommandResult {
       code.length === requestedCode.length &&
       [...code].filter((character, index) => character !== requestedCode[index]).length === 1,
   );
-  return failWithUsageError(useFindings.unknownCode, {
+  return failWithUsageError(commandLineFindings.unknownCode, {
     summary: `there is no message '${word}'`,
     help: similarMessage
       ? `did you mean ${similarMessage.code} (${similarMessage.title})?`
@@ -57,7 +57,7 @@ function showHelpForKeepalivedKeyword(word: string): CommandResult {
         "grammar/README.md in kp2pcm's source explains include, definitions, conditions (@id), ~SEQ and ~LST",
       ]
     : [`there is no keyword and no message '${word}'`, suggestSimilarWord(word)];
-  return failWithUsageError(useFindings.unknownKeyword, { summary, help });
+  return failWithUsageError(commandLineFindings.unknownKeyword, { summary, help });
 }
 
 function suggestSimilarWord(word: string): string {

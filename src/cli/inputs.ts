@@ -4,7 +4,7 @@ import type { AbsoluteIncludes } from '../../grammar/reader/includes.ts';
 import { type Diagnostic, type Reported, report } from '../../grammar/source/diagnostic.ts';
 import { describeBinaryFormat, type FileContent, type Unreadable } from '../../grammar/source/file-tree.ts';
 import { companionFindings } from '../companion/findings.ts';
-import { useFindings } from '../diagnostics/catalogue.ts';
+import { commandLineFindings } from '../diagnostics/catalogue.ts';
 import { assumedNodeName, isNodeName, nodeNameOfDirectory, nodeNameOfFile } from '../node-name.ts';
 import { quoteText } from '../shell/quote-text.ts';
 import { checkNodeNames } from '../translate-given.ts';
@@ -85,10 +85,10 @@ export function parseFileArgumentsIntoNodes(request: InputRequest): Reported<Inp
     ...words
       .filter((word) => word === '' || word.endsWith('='))
       .map((word) =>
-        report(useFindings.wrongUse, { summary: `the argument '${word}' contains no file name` }),
+        report(commandLineFindings.wrongUse, { summary: `the argument '${word}' contains no file name` }),
       ),
     ...filesWithoutNodeName.map(({ word }) =>
-      report(useFindings.noNodeName, {
+      report(commandLineFindings.noNodeName, {
         summary: `the node name for '${word}' is missing`,
         help: `write ${quoteText(`NAME=${word}`)}`,
       }),
@@ -97,7 +97,7 @@ export function parseFileArgumentsIntoNodes(request: InputRequest): Reported<Inp
   ];
   if (fileArguments.filter(({ path }) => path === undefined).length > 1) {
     const summary = "standard input ('-') is given more than once";
-    diagnostics.push(report(useFindings.standardInputTwice, { summary }));
+    diagnostics.push(report(commandLineFindings.standardInputTwice, { summary }));
   }
   const files = new Map(fileArguments.map((file) => [getTreePath(file), file.path]));
   return { value: { nodes, root, directories, files }, diagnostics };
@@ -144,13 +144,15 @@ export function findKeepalivedConf(directory: string): string | undefined {
  * looked up on the machine that runs kp2pcm.
  */
 function chooseRootForAbsoluteIncludes(
-  { place = '', isDirectory }: FileArgument,
-  isOnly: boolean,
+  { place: configPath = '', isDirectory }: FileArgument,
+  isOnlyInputFile: boolean,
 ): AbsoluteIncludes {
-  const isTree = isDirectory || /\/etc\/keepalived\/[^/]+$/.test(place);
+  const isTree = isDirectory || /\/etc\/keepalived\/[^/]+$/.test(configPath);
   // For arguments such as `lb1/keepalived.conf lb2/keepalived.conf`, assume that each directory is a copy of a node's
   // /etc/keepalived.
-  return isTree || (!isOnly && place.endsWith('/keepalived.conf')) ? 'own-tree' : 'this-machine';
+  return isTree || (!isOnlyInputFile && configPath.endsWith('/keepalived.conf'))
+    ? 'own-tree'
+    : 'this-machine';
 }
 
 /**
@@ -203,15 +205,15 @@ function getDisplayPathOfInputFile(
  */
 function listNodesUsingFile(
   file: FileArgument,
-  path: string,
-  isOnly: boolean,
-  { nodes = [], onlyName }: InputRequest,
+  displayPath: string,
+  isOnlyInputFile: boolean,
+  { nodes = [], onlyName: defaultNodeName }: InputRequest,
 ): NodeInput[] {
-  const input = { path, absoluteIncludes: chooseRootForAbsoluteIncludes(file, isOnly) };
-  const names = isOnly ? nodes : [deriveNodeName(file) ?? assumedNodeName];
+  const input = { path: displayPath, absoluteIncludes: chooseRootForAbsoluteIncludes(file, isOnlyInputFile) };
+  const names = isOnlyInputFile ? nodes : [deriveNodeName(file) ?? assumedNodeName];
   if (names.length > 0) return names.map((name) => ({ ...input, name, named: true }));
   const derivedName =
-    onlyName ?? (file.isDirectory ? deriveNodeName(file) : nodeNameOfFile(file.place ?? ''));
+    defaultNodeName ?? (file.isDirectory ? deriveNodeName(file) : nodeNameOfFile(file.place ?? ''));
   // If the file name is not a valid node name, fall back to the default node name instead of reporting an error.
   const name = derivedName !== undefined && isNodeName(derivedName) ? derivedName : assumedNodeName;
   return [{ ...input, name, named: false }];

@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import { dirname, join, relative, resolve, sep } from 'node:path';
 import type { Diagnostic, Span } from '../../grammar/source/diagnostic.ts';
-import { useFindings } from '../diagnostics/catalogue.ts';
+import { commandLineFindings } from '../diagnostics/catalogue.ts';
 import { isOutputDirectoryWithoutChecksums } from '../earlier-releases/directories-without-checksums.ts';
 import { checksumsName } from '../emit/scripts.ts';
 import { getResourceLookupTables } from '../plan/contents.ts';
@@ -42,13 +42,13 @@ export function rejectNonDirectoryArguments(
   );
   return invalidArgument === undefined
     ? undefined
-    : failWithUsageError(useFindings.noOutputDirectory, {
+    : failWithUsageError(commandLineFindings.noOutputDirectory, {
         summary: `'${invalidArgument}' is not a directory`,
       });
 }
 
 export function reportNoOutputDirectoryFound(words: readonly string[]): CommandResult {
-  return failWithUsageError(useFindings.noOutputDirectory, {
+  return failWithUsageError(commandLineFindings.noOutputDirectory, {
     summary: `there is no output directory of kp2pcm in ${words.map((word) => `'${word}'`).join(' or ')}`,
     help: 'write one first: kp2pcm -o migration lb1.conf lb2.conf',
   });
@@ -72,7 +72,10 @@ export async function findCommandThatWroteOutputDirectory(
   const help = `write it again with its files: kp2pcm -o ${quoteText(displayPath)} lb1.conf lb2.conf`;
   const recordedArguments = readRecordedArguments(directory, displayPath);
   if ('problem' in recordedArguments)
-    return failWithUsageError(useFindings.notRemembered, { summary: recordedArguments.problem, help });
+    return failWithUsageError(commandLineFindings.notRemembered, {
+      summary: recordedArguments.problem,
+      help,
+    });
   const files = recordedArguments.words.map((word) => splitNodeArgument(word).file);
   const searchDirectories = [...listDirectoriesUpToGitRoot(directory), session.io.cwd];
   const locate = (cwd: string): string[] => files.map((file) => resolve(cwd, file));
@@ -89,7 +92,7 @@ export async function findCommandThatWroteOutputDirectory(
     options: { ...recordedArguments.options, ...session.options, output: formatRelativePath(cwd, directory) },
   }));
   if (candidates.length === 0)
-    return failWithUsageError(useFindings.notRemembered, {
+    return failWithUsageError(commandLineFindings.notRemembered, {
       summary: `'${displayPath}' was written from ${files.join(', ')}, but not all of these files were found`,
       detail: 'kp2pcm searched the working directory and the directories above the output directory.',
       help,
@@ -97,7 +100,7 @@ export async function findCommandThatWroteOutputDirectory(
   const [chosen, ...others] =
     candidates.length > 1 ? await keepDirectoriesWithMatchingVips(candidates, directory) : candidates;
   if (chosen && others.length === 0) return chosen;
-  return failWithUsageError(useFindings.notRemembered, {
+  return failWithUsageError(commandLineFindings.notRemembered, {
     summary: `'${displayPath}' was written from ${files.join(', ')}, and these files exist in ${distinctDirectories.map((cwd) => `'${formatRelativePath(session.io.cwd, cwd)}'`).join(' and in ')}`,
     help: 'write the directory again from another working directory, so that its paths name only one set of files',
   });
@@ -116,13 +119,13 @@ function listDirectoriesUpToGitRoot(directory: string): string[] {
  */
 async function keepDirectoriesWithMatchingVips(
   candidates: readonly Session[],
-  directory: string,
+  outputDirectory: string,
 ): Promise<Session[]> {
   const listVips = (plan: Plan): string[] =>
     getResourceLookupTables(plan).addresses.map(({ address }) => address);
   const matchingCandidates: Session[] = [];
   for (const candidate of candidates) {
-    const request = loadPreviousPlanIntoSession(candidate, directory);
+    const request = loadPreviousPlanIntoSession(candidate, outputDirectory);
     const translated = await translateFiles(request);
     const storedVips = new Set(request.earlierPlan ? listVips(request.earlierPlan) : []);
     // Accept the candidate if its keepalived.conf files share a VIP with the existing plan.json. If the files cannot be
@@ -141,13 +144,17 @@ async function keepDirectoriesWithMatchingVips(
  */
 export function makeMessagePathsRelativeToCwd(
   { diagnostics = [], sources = [], pathOf = (file) => file }: Omit<CommandResult, 'exitCode'>,
-  restored: Session,
+  translationSession: Session,
   cwd: string,
 ): Required<Pick<CommandResult, 'diagnostics' | 'sources'>> {
-  const relocate = (file: string): string => formatRelativePath(cwd, resolve(restored.io.cwd, pathOf(file)));
+  const relocate = (file: string): string =>
+    formatRelativePath(cwd, resolve(translationSession.io.cwd, pathOf(file)));
   const relocateSpan = <T extends { readonly at?: Span }>(item: T): T =>
     item.at ? { ...item, at: { ...item.at, file: relocate(item.at.file) } } : item;
-  const displayPath = formatRelativePath(cwd, resolve(restored.io.cwd, restored.options.output ?? ''));
+  const displayPath = formatRelativePath(
+    cwd,
+    resolve(translationSession.io.cwd, translationSession.options.output ?? ''),
+  );
   const relocateDiagnostic = (diagnostic: Diagnostic): Diagnostic => ({
     ...relocateSpan(diagnostic),
     ...(!diagnostic.at &&

@@ -1,5 +1,5 @@
 import type { FileTree } from '../../grammar/source/file-tree.ts';
-import { useFindings } from '../diagnostics/catalogue.ts';
+import { commandLineFindings } from '../diagnostics/catalogue.ts';
 import type { EmbeddedPageData } from '../page/translated.ts';
 import { shownCharacters } from '../shown-source.ts';
 import { unrecordedOptions } from './bundle-origin.ts';
@@ -19,7 +19,7 @@ import { translateFiles } from './translate-files.ts';
 export async function runPageCommand(session: Session): Promise<CommandResult> {
   const page = session.io.page?.();
   if (page === undefined)
-    return failWithUsageError(useFindings.noPage, {
+    return failWithUsageError(commandLineFindings.noPage, {
       summary: 'kp2pcm.html is missing from the directory of the program',
       help: 'install kp2pcm again, or run `npm run build:page` in a clone',
     });
@@ -29,7 +29,7 @@ export async function runPageCommand(session: Session): Promise<CommandResult> {
   const { input, sources, diagnostics, pathOf } = translated;
   const sourceWithLongLine = sources.find(({ name }) => hasLineTooLongForHtmlPage(input.files, name));
   if (sourceWithLongLine)
-    return failWithUsageError(useFindings.noPage, {
+    return failWithUsageError(commandLineFindings.noPage, {
       summary: `${sourceWithLongLine.name} has a line of more than ${shownCharacters} characters`,
       help: 'split the line, or run kp2pcm page without files and open the file in the browser',
     });

@@ -183,7 +183,7 @@ function pickOptionDefinitionsByName(rows: OptionDefinitions, names: readonly st
  * The subcommands that were added to kp2pcm later. A file of the same name takes precedence over them, for backward
  * compatibility: if a file named "survey" exists, `kp2pcm survey` still translates that file.
  */
-const laterCommands: readonly string[] = ['regenerate', 'survey'];
+const subcommandsAddedLater: readonly string[] = ['regenerate', 'survey'];
 
 /** The definition of each command: its description, its arguments, and its options under their help headings. */
 export const commandDefinitions = {
@@ -380,7 +380,7 @@ export function parseArguments(
       getErrHelpWidth: () => helpColumns,
     });
   const isShadowed = (name: string): boolean =>
-    laterCommands.includes(name) && argv.includes(name) && isFile(name);
+    subcommandsAddedLater.includes(name) && argv.includes(name) && isFile(name);
   for (const name of commandNames.filter((one) => !isShadowed(one))) {
     const command = name === 'translate' ? program : program.command(name);
     addArgumentsAndOptionsToCommand(command, name);

@@ -1,13 +1,13 @@
 import { readFileSync, statSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { useFindings } from '../diagnostics/catalogue.ts';
+import { commandLineFindings } from '../diagnostics/catalogue.ts';
 import type { Compared } from '../diff/compare-bundles.ts';
 import type { ComparedArtefact } from '../diff/compare-plans.ts';
 import { fillMissingFieldsWithEmptyLists } from '../earlier-releases/stored-plans.ts';
 import { type Plan, planFormat } from '../plan/plan.ts';
 import { artefactNames } from '../translation.ts';
 import { readRecordedKp2pcmVersion } from './bundle-origin.ts';
-import { describeFileDamage, readNormalizedText } from './disk-file-tree.ts';
+import { detectBadEncodingOrMergeConflict, readNormalizedText } from './disk-file-tree.ts';
 import { tryReadOrUndefined } from './if-readable.ts';
 import { type CommandResult, failWithUsageError, type Session } from './session.ts';
 import type { TranslationRequest } from './translate-files.ts';
@@ -33,7 +33,7 @@ export function readOutputDirectoryOrReportError(
     return { ...readOutputDirectory(path), ...(build && { build }), ...(edited.length > 0 && { edited }) };
   } catch (error) {
     const detail = error instanceof Error ? error.message : String(error);
-    return failWithUsageError(useFindings.notComparable, {
+    return failWithUsageError(commandLineFindings.notComparable, {
       summary: `the directory '${directory}' cannot be read`,
       detail,
     });
@@ -69,7 +69,7 @@ export function readOutputDirectory(directory: string): OutputDirectory {
 /** Parses plan.json. Only the format version and the presence of the required lists are checked, not their contents. */
 function parsePlan(text: string): Pick<OutputDirectory, 'plan' | 'planProblem'> {
   const plan = tryReadOrUndefined((): Plan | null => JSON.parse(text));
-  if (plan === undefined) return { planProblem: describeFileDamage(text) ?? 'it is not JSON' };
+  if (plan === undefined) return { planProblem: detectBadEncodingOrMergeConflict(text) ?? 'it is not JSON' };
   if (plan?.format !== planFormat) return { planProblem: `its format is not ${planFormat}` };
   const names = 'nodes instances properties resources constraints files manualSteps fates commands';
   const isList = (list: unknown) => Array.isArray(list) && list.every((element) => element instanceof Object);

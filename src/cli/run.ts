@@ -1,7 +1,7 @@
 import { resolve } from 'node:path';
 import type { Severity } from '../../grammar/source/diagnostic.ts';
 import type { FileContent } from '../../grammar/source/file-tree.ts';
-import { catalogue, useFindings } from '../diagnostics/catalogue.ts';
+import { catalogue, commandLineFindings } from '../diagnostics/catalogue.ts';
 import { renderGithubAnnotations, renderJson, renderSarif } from '../diagnostics/render-for-programs.ts';
 import { noColours, renderHuman, terminalColours } from '../diagnostics/render-human.ts';
 import { escapeInvisibleCharacters } from '../shell/quote-text.ts';
@@ -59,7 +59,7 @@ export async function runCli(argv: readonly string[], io: CliIo): Promise<number
     }
     const result =
       parsed.kind === 'wrong'
-        ? failWithUsageError(useFindings.wrongUse, { summary: parsed.problem, help: parsed.help })
+        ? failWithUsageError(commandLineFindings.wrongUse, { summary: parsed.problem, help: parsed.help })
         : await commands[parsed.invocation.command]({
             ...parsed.invocation,
             io,

@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { useFindings } from '../diagnostics/catalogue.ts';
+import { commandLineFindings } from '../diagnostics/catalogue.ts';
 import { renderSurvey } from '../survey/render-survey.ts';
 import {
   findClusters,
@@ -10,7 +10,7 @@ import {
   summarizeHostGroupAsCluster,
 } from '../survey/survey.ts';
 import {
-  createCommandLineBuilder,
+  createKp2pcmCommandFormatter,
   formatHostArgument,
   type HostFile,
 } from '../survey/translation-command.ts';
@@ -33,12 +33,12 @@ export async function runSurveyCommand(originalSession: Session): Promise<Comman
   const skipped = hosts.filter((host) => 'reason' in host);
   const groups = findClusters(hosts.filter((host) => 'instances' in host));
   if (groups.length === 0)
-    return failWithUsageError(useFindings.noHosts, {
+    return failWithUsageError(commandLineFindings.noHosts, {
       summary: `no configuration with a vrrp_instance was found in ${session.words.join(', ')}`,
       notes: skipped.slice(0, 10).map(({ path, reason }) => ({ text: `${path}: ${reason}` })),
       help: 'give a directory with HOST/etc/keepalived/keepalived.conf or HOST.conf for each host',
     });
-  const writeCommand = createCommandLineBuilder(formatCommandLineArguments([], options, cwd));
+  const writeCommand = createKp2pcmCommandFormatter(formatCommandLineArguments([], options, cwd));
   const clusters: SurveyedCluster[] = [];
   for (const group of groups) {
     const members = group.hosts.map(({ file }) => file);

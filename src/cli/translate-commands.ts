@@ -1,7 +1,7 @@
 import { join, resolve } from 'node:path';
 import { doubtfulIncludes } from '../../grammar/reader/findings.ts';
 import { type Diagnostic, report } from '../../grammar/source/diagnostic.ts';
-import { useFindings } from '../diagnostics/catalogue.ts';
+import { commandLineFindings } from '../diagnostics/catalogue.ts';
 import type { ComparedArtefact } from '../diff/compare-plans.ts';
 import { emitArtefacts } from '../emit/artefacts.ts';
 import { thisBuild } from '../emit/build-identity.ts';
@@ -14,7 +14,7 @@ import {
 } from '../emit/report-outcomes.ts';
 import { computeSha256 } from '../emit/scripts.ts';
 import { emitTarget } from '../emit/target.ts';
-import { isMessageAboutMisreadLine } from '../keepalived/not-as-written.ts';
+import { isIgnoredOrMisreadByKeepalived } from '../keepalived/not-as-written.ts';
 import type { Plan } from '../plan/plan.ts';
 import { describeNodes, initCompanion } from '../translate.ts';
 import { type Artefact, artefactNames, targetNames } from '../translation.ts';
@@ -131,7 +131,7 @@ function reportInexactTranslation(plan: Plan, diagnostics: readonly Diagnostic[]
     [countsByOutcome.get('approximate') ?? 0, 'approximate'],
     [countsByOutcome.get('manual') ?? 0, 'to be done manually'],
     [countsByOutcome.get('unknown') ?? 0, 'unknown'],
-    [diagnostics.filter(isMessageAboutMisreadLine).length, 'not used as written'],
+    [diagnostics.filter(isIgnoredOrMisreadByKeepalived).length, 'not used as written'],
     [
       diagnostics.filter(({ code }) => doubtfulIncludes.has(code)).length,
       'with included files that are missing or uncertain',
@@ -141,7 +141,7 @@ function reportInexactTranslation(plan: Plan, diagnostics: readonly Diagnostic[]
   if (countTexts.length === 0) return [];
   const summary = `the translation is not exact: ${countTexts.join(', ')}`;
   return [
-    report(useFindings.notStrict, {
+    report(commandLineFindings.notStrict, {
       summary,
       help: 'see the other messages and MIGRATION.md (--emit report) for details',
     }),
@@ -194,11 +194,11 @@ async function replaceOutputDirectory(plan: Plan, session: TranslationRequest): 
       return { exitCode: exitCodes.wrongUse, diagnostics };
     }
     case 'failed':
-      return failWithUsageError(useFindings.notWritten, {
+      return failWithUsageError(commandLineFindings.notWritten, {
         summary: `'${output}' cannot be written: ${result.reason}`,
       });
     case 'foreign':
-      return failWithUsageError(useFindings.foreignFile, {
+      return failWithUsageError(commandLineFindings.foreignFile, {
         summary: `'${result.name}' in '${output}' was not written by kp2pcm`,
         detail: 'The directory has no plan.json from kp2pcm, so nothing was written.',
         help: 'choose another directory, or move the file',
@@ -208,7 +208,7 @@ async function replaceOutputDirectory(plan: Plan, session: TranslationRequest): 
 
 function reportBackupOfReplacedFile(copy: string): Diagnostic {
   const summary = `${copy} is a copy of the replaced file, which may have been edited`;
-  return report(useFindings.copyKept, {
+  return report(commandLineFindings.copyKept, {
     summary,
     help: 'copy your changes to the new file, then delete the copy',
   });
@@ -228,7 +228,7 @@ function reportFileEditedByUser(
   const isOriginal = (artefact: Artefact) =>
     artefact.name === name && computeSha256(artefact.text) === checksum;
   const original = previousFiles.find(isOriginal) ?? newFiles.find((artefact) => artefact.name === name);
-  return report(useFindings.editedFile, {
+  return report(commandLineFindings.editedFile, {
     summary: `'${name}' in '${directory}' was edited: ${describeChangedLines(text, original?.text ?? '')}`,
     detail: 'Nothing was written.',
     help: `choose another directory, or use --overwrite: a copy is kept as ${name}.old`,
@@ -245,7 +245,7 @@ function checkOutputDirectory(plan: Plan, session: Session): CommandResult {
     return {
       exitCode: exitCodes.different,
       diagnostics: [
-        report(useFindings.bundleDiffers, {
+        report(commandLineFindings.bundleDiffers, {
           summary: `the files in '${output}' have Windows line endings, so the scripts cannot run`,
           detail: 'Git converts the line endings if core.autocrlf is set.',
           help: `write "* text eol=lf" to ${join(output, '.gitattributes')}, then write the directory again with -o`,

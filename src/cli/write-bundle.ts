@@ -165,12 +165,12 @@ function moveStagedFilesIntoPlace(
   directory: string,
   staging: string,
   files: readonly NewFile[],
-  copies: ReadonlyMap<string, string>,
+  backups: ReadonlyMap<string, string>,
   rename: typeof renameSync,
 ): void {
   const existedBefore = new Map<string, boolean>();
   try {
-    for (const [copy, name] of copies) {
+    for (const [copy, name] of backups) {
       existedBefore.set(copy, false);
       backUpFileByHardLinkOrCopy(join(directory, name), join(directory, copy));
     }

@@ -26,12 +26,12 @@ import { describeEffectOfSharedSourceAddress } from './cluster-nodes.ts';
 import type { FailoverCluster, FailoverGroup, FailoverInstance, Member } from './failover-cluster.ts';
 import { clusterFindings } from './findings.ts';
 import { computePrioritiesWhenChecksSucceed, type HealthyPriority } from './healthy-priorities.ts';
-import { createTestForNodesInDifferentClusters } from './host-groups.ts';
+import { createDifferentClusterPredicate } from './host-groups.ts';
 
 export const splitBrainIsFixed = 'The migration fixes this: Pacemaker runs the VIPs on one node only.';
 
 /** Returns the source position of a line in one node's vrrp_instance, or of the whole block if the line is absent. */
-export function getPositionOfLineOrInstance({ configured }: Member, line?: BoundDirective): Span {
+export function getDirectivePosition({ configured }: Member, line?: BoundDirective): Span {
   return (line ?? configured.directive).directive.span;
 }
 
@@ -43,14 +43,14 @@ export function joinNodeNames(members: readonly Member[], between = ', '): strin
  * Returns the source positions for a warning that concerns one line in the keepalived.conf of each node. The line of
  * the first node is the main position of the warning. The lines of the other nodes are shown below it as notes.
  */
-export function getSourcePositionsForWarning(
+export function locateDirectiveOnEachNode(
   members: readonly Member[],
-  describe: (member: Member) => string,
-  line: (instance: VrrpInstance) => BoundDirective | undefined,
+  describeNode: (member: Member) => string,
+  selectLine: (instance: VrrpInstance) => BoundDirective | undefined,
 ): Pick<Diagnostic, 'at' | 'notes'> {
   const [first, ...notes] = members.map((member) => ({
-    text: describe(member),
-    at: getPositionOfLineOrInstance(member, line(member.configured)),
+    text: describeNode(member),
+    at: getDirectivePosition(member, selectLine(member.configured)),
   }));
   return { ...(first && { at: first.at }), notes };
 }
@@ -82,7 +82,7 @@ function reportDifferentVrrpVersions({ name, members }: FailoverInstance): Diagn
     summary: `${name} has VRRP version 2 on one node and 3 on another`,
     detail: 'Each node drops the adverts of the other, so both become master (split brain).',
     after: splitBrainIsFixed,
-    ...getSourcePositionsForWarning(
+    ...locateDirectiveOnEachNode(
       members,
       ({ node, configured }) => `${node}: version ${configured.version.value}`,
       ({ version }) => version.from,
@@ -103,7 +103,7 @@ function readEffectiveAuthentication(member: Member, configurations: readonly No
     blocks.flatMap((block) => findLinesByKeyword(block, keyword)).at(-1);
   const [type, pass] = [findLastLine('auth_type'), findLastLine('auth_pass')];
   const kind = type ? getKeywordArgument(type) : '';
-  const at = getPositionOfLineOrInstance(member, pass ?? blocks[0]);
+  const at = getDirectivePosition(member, pass ?? blocks[0]);
   const isKnown = (kind === 'PASS' || kind === 'AH') && configured.version.value === 2;
   if (!pass || !isKnown || configured.strict.value) return { node, type: 'none', password: '', at };
   const passwords = configurations.find((configuration) => configuration.node === node)?.passwords;
@@ -162,7 +162,7 @@ function reportTrackScriptMismatch({ name, members }: FailoverInstance): Diagnos
       at: entry.from.directive.span,
       notes: without.map((member) => ({
         text: `${member.node} does not track it`,
-        at: getPositionOfLineOrInstance(member),
+        at: getDirectivePosition(member),
       })),
       help: 'track it on all nodes, unless they are meant to differ',
     });
@@ -206,10 +206,10 @@ function reportIneffectiveNopreempt(
     return report(clusterFindings.nopreemptNotOnLowerNode, {
       summary: `nopreempt of ${name} is missing on ${nodes}`,
       detail: `This has no effect as long as no other node has a lower priority than ${first.node}.`,
-      at: getPositionOfLineOrInstance(highest, highest.configured.preempts.from),
+      at: getDirectivePosition(highest, highest.configured.preempts.from),
       notes: affectedNodes.map((member) => ({
         text: `${member.node} lacks it`,
-        at: getPositionOfLineOrInstance(member),
+        at: getDirectivePosition(member),
       })),
       help: `write nopreempt on ${nodes} too, so that the behaviour stays the same if the priorities change`,
     });
@@ -223,7 +223,7 @@ function reportIneffectiveNopreempt(
       notes: [
         {
           text: `${highest.node} has the higher priority`,
-          at: getPositionOfLineOrInstance(highest, highest.configured.priority.from),
+          at: getDirectivePosition(highest, highest.configured.priority.from),
         },
       ],
       help: `to prevent the failback, write nopreempt and state BACKUP on ${highest.node}`,
@@ -418,12 +418,12 @@ export function checkConsistencyAcrossNodes(cluster: FailoverCluster): Diagnosti
   const { release } = first;
   const configsWithInstances = configurations.filter(({ instances }) => instances.length > 0);
   const priorityOf = computePrioritiesWhenChecksSucceed(cluster);
-  const areSeparate = createTestForNodesInDifferentClusters(cluster.configurations);
+  const areSeparate = createDifferentClusterPredicate(cluster.configurations);
   const groupDiagnostics = groups.flatMap(({ name, instances, syncGroups }) => {
     const ranking = { priorityOf, hasWeight: (member: Member) => hasWeightedTrackEntry(member, syncGroups) };
     const nodes = new Set(instances.flatMap(({ members }) => members.map(({ node }) => node)));
     // List the nodes whose keepalived.conf has none of the VRRP instances that fail over together here.
-    const without = configsWithInstances
+    const nodesWithoutInstance = configsWithInstances
       .map(({ node }) => node)
       // The given files may come from several clusters. Expect an instance only on the nodes of its own cluster.
       .filter((node) => !nodes.has(node) && [...nodes].some((memberNode) => !areSeparate(memberNode, node)));
@@ -437,7 +437,7 @@ export function checkConsistencyAcrossNodes(cluster: FailoverCluster): Diagnosti
         reportEqualPriorities(instance, release, ranking),
         reportMisleadingMasterState(instance, ranking),
         reportDifferentAdvertIntervals(instance),
-        reportNodesThatLackVrrpInstance(instance, without),
+        reportNodesThatLackVrrpInstance(instance, nodesWithoutInstance),
         reportDifferentInstanceNames(instance),
         reportDifferentVrrpVersions(instance),
         reportDifferentAuthentication(instance, configurations),
@@ -529,7 +529,7 @@ function reportDifferentVipLists(
     at: firstDifference.first.from.directive.span,
     notes: firstDifference.without.map((member) => ({
       text: `the VIPs of ${member.node} are listed here`,
-      at: getPositionOfLineOrInstance(
+      at: getDirectivePosition(
         member,
         member.configured.addresses.find((address) => address.excluded === excluded)?.from,
       ),
@@ -677,7 +677,7 @@ function locateSettingOnEachNode(
   keyword: string,
   pick: (instance: VrrpInstance) => Setting<unknown>,
 ) {
-  return getSourcePositionsForWarning(
+  return locateDirectiveOnEachNode(
     members,
     ({ node, configured }) => `${keyword} of ${node} is ${String(pick(configured).value)}`,
     (instance) => pick(instance).from,

@@ -133,10 +133,10 @@ function listCorosyncLinksBestFirst(
  * Chooses the Corosync links from the given candidates, which are sorted best first. Returns one list per node, with
  * that node's address on each chosen link.
  */
-function chooseCorosyncLinks(rows: readonly Link[], nodes: number): string[][] {
+function chooseCorosyncLinks(candidateLinks: readonly Link[], nodeCount: number): string[][] {
   const links: Link[] = [];
   const usedAddresses = new Set<string>();
-  for (const row of rows) {
+  for (const row of candidateLinks) {
     const link = row.flatMap((address) => address ?? []);
     const keys = new Set(link.map(toIpAddressKey));
     const families = new Set(link.map(({ family }) => family));
@@ -148,7 +148,7 @@ function chooseCorosyncLinks(rows: readonly Link[], nodes: number): string[][] {
     links.push(row);
     for (const key of keys) usedAddresses.add(key);
   }
-  return Array.from({ length: nodes }, (_, index) => links.flatMap((link) => link[index]?.text ?? []));
+  return Array.from({ length: nodeCount }, (_, index) => links.flatMap((link) => link[index]?.text ?? []));
 }
 
 /**

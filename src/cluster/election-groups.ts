@@ -12,7 +12,7 @@ import {
   doesReleaseLowerPriority255OnTie,
   type ElectionGroup,
   type ElectionMember,
-  listEffectiveTrackedObjects,
+  listChecksWithEffectiveWeights,
   settle,
   startsAsMaster,
   type TrackedKind,
@@ -32,7 +32,7 @@ import type { BoundDirective } from '../keepalived/words/bound-directive.ts';
 import { toIpAddressKey } from '../keepalived/words/ip-address.ts';
 import type { FailoverCluster, FailoverGroup } from './failover-cluster.ts';
 import { clusterFindings } from './findings.ts';
-import { listTrackedAndUntrackedInterfaces } from './link-model.ts';
+import { splitInterfacesByTracking } from './link-model.ts';
 
 /** A block, such as vrrp_script, that defines a check for a track_* list. */
 interface CheckDefinition {
@@ -158,11 +158,11 @@ function buildElectionCandidatesOfNode(
  * fails on a backup node if notify_backup stops haproxy.
  */
 function markChecksBrokenByNotifyScripts(
-  contender: Contender,
+  electionCandidate: Contender,
   stoppedChecks: readonly StoppedCheck[],
 ): Contender {
-  if (stoppedChecks.length === 0) return contender;
-  const { members, syncGroup } = contender;
+  if (stoppedChecks.length === 0) return electionCandidate;
+  const { members, syncGroup } = electionCandidate;
   const blocks = new Set([...members, ...(syncGroup ? [syncGroup] : [])].map(({ from: [block] }) => block));
   const masterDownTimeMs = Math.min(
     ...members.map((member) => computeMasterDownTimeMs(member, member.priority)),
@@ -189,7 +189,7 @@ function markChecksBrokenByNotifyScripts(
     };
   };
   return {
-    ...contender,
+    ...electionCandidate,
     members: members.map((member) => ({ ...member, tracked: member.tracked.map(markIfStopped) })),
     ...(syncGroup && { syncGroup: { ...syncGroup, tracked: syncGroup.tracked.map(markIfStopped) } }),
   };
@@ -203,14 +203,14 @@ function convertVrrpInstanceToElectionModel(
   const { priority, preempts, sourceAddress, virtualRouterId, advertIntervalMs } = vrrp;
   const settings = [priority, preempts, virtualRouterId, advertIntervalMs, vrrp.version];
   const lines = [vrrp.directive, ...[...settings, ...vrrp.addresses].map(({ from }) => from)];
-  const { tracked: watched, untracked } = listTrackedAndUntrackedInterfaces(vrrp, release);
+  const { tracked: watched, untracked } = splitInterfacesByTracking(vrrp, release);
   // True for a redundant track_interface entry, such as `eth1 weight 10` when a VIP has `dev eth1`. Keepalived already
   // goes to FAULT when eth1 fails, so the weight has no effect.
-  const isWatched = ({ kind, name }: TrackedObject) =>
+  const isRedundantTrackInterface = ({ kind, name }: TrackedObject) =>
     // A track_interface entry that names the instance's own `interface` is not redundant, because Keepalived up to 1.4
     // applies its weight.
     kind === 'interface' && name !== vrrp.interface.value && watched.some((other) => other.name === name);
-  const entries = listTrackedChecks(vrrp, definitions).filter((entry) => !isWatched(entry));
+  const entries = listTrackedChecks(vrrp, definitions).filter((entry) => !isRedundantTrackInterface(entry));
   return {
     instance: instanceName,
     priority: priority.value,
@@ -329,7 +329,7 @@ function listWeightedChecks(contender: Contender): TrackedObject[] {
     // Treat priority 255 as 254. Keepalived ignores weights at 255, so the node's checks would not be listed.
     priority: Math.min(member.priority, ownerPriority - 1),
   }));
-  const all = members.flatMap((member) => listEffectiveTrackedObjects({ ...contender, members }, member));
+  const all = members.flatMap((member) => listChecksWithEffectiveWeights({ ...contender, members }, member));
   return all.filter(
     (object, index) =>
       object.weight !== 0 &&

@@ -14,7 +14,7 @@ export function groupHostsIntoClusters<T extends Host>(hosts: readonly T[]): T[]
   const vrrpHosts = hosts.filter(({ instances }) => instances.length > 0);
   const sets = new DisjointSets<T>();
   for (const hostsWithSameVip of groupHostsByVrrpSetting(vrrpHosts, listNormalisedVipAddresses).values())
-    sets.mergeSetsThatContain(hostsWithSameVip);
+    sets.mergeIntoOneGroup(hostsWithSameVip);
   const hostsWithPartner = new Set(
     sets.splitIntoDisjointSets(vrrpHosts).flatMap((group) => (group.length > 1 ? group : [])),
   );
@@ -22,10 +22,12 @@ export function groupHostsIntoClusters<T extends Host>(hosts: readonly T[]): T[]
     // The hosts are already grouped by shared VIPs. Now also join hosts that probably exchange adverts. Never join two
     // existing clusters in this way, because unrelated clusters often use the same virtual_router_id.
     const existingClusters = new Set(
-      probablePeers.filter((host) => hostsWithPartner.has(host)).map((host) => sets.findRootOfSet(host)),
+      probablePeers
+        .filter((host) => hostsWithPartner.has(host))
+        .map((host) => sets.findGroupRepresentative(host)),
     );
     if (existingClusters.size > 1) continue;
-    sets.mergeSetsThatContain(probablePeers);
+    sets.mergeIntoOneGroup(probablePeers);
     if (existingClusters.size === 1) for (const host of probablePeers) hostsWithPartner.add(host);
   }
   return sets.splitIntoDisjointSets(vrrpHosts);
@@ -35,7 +37,7 @@ export function groupHostsIntoClusters<T extends Host>(hosts: readonly T[]): T[]
  * Returns a function that tests whether two nodes certainly belong to different clusters. Clusters are recognised
  * mainly by the VIPs that their nodes share.
  */
-export function createTestForNodesInDifferentClusters(
+export function createDifferentClusterPredicate(
   configurations: readonly NodeConfiguration[],
 ): (one: string, other: string) => boolean {
   // Ignore groups of only one node. Such a node may belong to any of the clusters: a typo in its VIP can be the only
@@ -93,9 +95,11 @@ function listKeysForFindingVrrpPeers(instance: VrrpInstance): string[] {
 
 function groupHostsByVrrpSetting<T extends Host>(
   hosts: readonly T[],
-  listKeys: (instance: VrrpInstance) => readonly string[],
+  listValuesOfInstance: (instance: VrrpInstance) => readonly string[],
 ): Map<string, T[]> {
-  const entries = hosts.flatMap((host) => host.instances.flatMap(listKeys).map((key) => ({ key, host })));
+  const entries = hosts.flatMap((host) =>
+    host.instances.flatMap(listValuesOfInstance).map((key) => ({ key, host })),
+  );
   const grouped = groupByKey(entries, ({ key }) => key);
   return new Map([...grouped].map(([key, found]) => [key, found.map(({ host }) => host)]));
 }
@@ -104,7 +108,7 @@ function groupHostsByVrrpSetting<T extends Host>(
 class DisjointSets<T> {
   private readonly parents = new Map<T, T>();
 
-  findRootOfSet(item: T): T {
+  findGroupRepresentative(item: T): T {
     const path: T[] = [];
     let root = item;
     for (let parent = this.parents.get(root); parent !== undefined; parent = this.parents.get(root)) {
@@ -115,12 +119,12 @@ class DisjointSets<T> {
     return root;
   }
 
-  mergeSetsThatContain(items: readonly T[]): void {
-    const [first, ...others] = new Set(items.map((item) => this.findRootOfSet(item)));
+  mergeIntoOneGroup(items: readonly T[]): void {
+    const [first, ...others] = new Set(items.map((item) => this.findGroupRepresentative(item)));
     if (first !== undefined) for (const root of others) this.parents.set(root, first);
   }
 
   splitIntoDisjointSets(items: readonly T[]): T[][] {
-    return [...groupByKey(items, (item) => this.findRootOfSet(item)).values()];
+    return [...groupByKey(items, (item) => this.findGroupRepresentative(item)).values()];
   }
 }

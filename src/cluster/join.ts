@@ -15,7 +15,7 @@ import type {
   MemberOf,
 } from './failover-cluster.ts';
 import { clusterFindings } from './findings.ts';
-import { createTestForNodesInDifferentClusters } from './host-groups.ts';
+import { createDifferentClusterPredicate } from './host-groups.ts';
 import { checkAdvertsReachAllNodes } from './unicast-peers.ts';
 
 /** Merges the configurations of all nodes into one model of the cluster, and reports where the nodes disagree. */
@@ -124,7 +124,7 @@ type Members = MemberOf<VrrpInstance>[];
  * - They share a VIP. Such blocks must be combined, because Pacemaker cannot run a VIP twice.
  */
 function matchInstancesAcrossNodes(configurations: readonly NodeConfiguration[]): FailoverInstance[] {
-  const areSeparate = createTestForNodesInDifferentClusters(configurations);
+  const areSeparate = createDifferentClusterPredicate(configurations);
   const allMatches = new Set<Members>();
   const index = new Map<string, Set<Members>>();
   for (const [nodeIndex, { node, instances }] of configurations.entries()) {

@@ -4,9 +4,9 @@ import { ownerPriority } from '../keepalived/instances/vrrp-instance.ts';
 import type { NodeConfiguration, VrrpInstance } from '../keepalived/node-configuration.ts';
 import { toIpAddressKey } from '../keepalived/words/ip-address.ts';
 import {
-  getPositionOfLineOrInstance,
-  getSourcePositionsForWarning,
+  getDirectivePosition,
   joinNodeNames,
+  locateDirectiveOnEachNode,
   removeNodesWithDuplicateConfig,
   splitBrainIsFixed,
 } from './across-nodes.ts';
@@ -68,7 +68,7 @@ function reportNodesThatMissAdverts({ name, members }: FailoverInstance): Diagno
     detail:
       'The other nodes use the multicast group and do not receive the unicast adverts, so several nodes become master (split brain).',
     after: splitBrainIsFixed,
-    ...getSourcePositionsForWarning(
+    ...locateDirectiveOnEachNode(
       members,
       (member) => `${member.node}: ${isUnicast(member) ? 'unicast' : 'multicast'}`,
       ({ unicastPeers }) => unicastPeers[0]?.from,
@@ -102,7 +102,7 @@ function reportNodesMissingFromUnicastPeer(name: string, members: readonly Membe
   const [first, ...more] = gaps;
   if (!first) return reportTooFewPeerAddresses(name, members);
   const locatePeerList = (member: Member) =>
-    getPositionOfLineOrInstance(member, member.configured.unicastPeers[0]?.from);
+    getDirectivePosition(member, member.configured.unicastPeers[0]?.from);
   return report(clusterFindings.transportDiffers, {
     summary: `unicast_peer of ${name} is not complete: ${gaps.map(({ text }) => text).join('; ')}`,
     detail: unlistedNodeDetail,
@@ -111,7 +111,7 @@ function reportNodesMissingFromUnicastPeer(name: string, members: readonly Membe
     notes: [
       ...first.lacking.map((other) => ({
         text: `the address of ${other.node} is here`,
-        at: getPositionOfLineOrInstance(other, other.configured.sourceAddress.from),
+        at: getDirectivePosition(other, other.configured.sourceAddress.from),
       })),
       ...more.map(({ sender }) => ({
         text: `the peers of ${sender.node} are here`,
@@ -138,7 +138,7 @@ function reportTooFewPeerAddresses(name: string, members: readonly Member[]): Di
     summary: `unicast_peer of ${name} has only ${[...texts.values()].join(', ')} on ${joinNodeNames(members, ' and ')}: one node lists itself, and another node is in no list`,
     detail: unlistedNodeDetail,
     after: splitBrainIsFixed,
-    ...getSourcePositionsForWarning(
+    ...locateDirectiveOnEachNode(
       members,
       ({ node }) => `the peers of ${node} are here`,
       ({ unicastPeers }) => unicastPeers[0]?.from,

@@ -4,10 +4,10 @@ import { parameters } from './parameters.ts';
 import {
   acceptSingleItemOrList,
   chooseValidatorByYamlType,
+  createDictionaryValidator,
   createEnumValidator,
   createListValidator,
   createStringValidator,
-  createValidatorForFreeFormYamlMapping,
   createValidatorForMappingWithFixedKeys,
   createValidatorForNamedObjects,
   defineNamedJsonSchema,
@@ -15,13 +15,13 @@ import {
   defineOptionalYamlListKey,
   defineRequiredYamlKey,
   type Located,
+  mapValidatorResult,
   nodeName,
   resourceName,
   time,
   type Validator,
   type ValidatorResult,
   wrapValidatorToRecordSourcePosition,
-  wrapValidatorWithConversion,
 } from './shape.ts';
 
 export type CompanionFencing =
@@ -62,12 +62,12 @@ const plug = createStringValidator({
 
 const fencedNodes = chooseValidatorByYamlType<readonly FencedNode[]>({
   ...acceptSingleItemOrList(
-    wrapValidatorWithConversion(
+    mapValidatorResult(
       wrapValidatorToRecordSourcePosition(createStringValidator(nodeName)),
       (node): FencedNode => ({ node }),
     ),
   ),
-  mapping: createValidatorForFreeFormYamlMapping(nodeName, plug, (node, name) => ({ node, plug: name })),
+  mapping: createDictionaryValidator(nodeName, plug, (node, name) => ({ node, plug: name })),
 });
 
 const device = createValidatorForMappingWithFixedKeys(
@@ -109,7 +109,7 @@ const level = chooseValidatorByYamlType(
   acceptSingleItemOrList(wrapValidatorToRecordSourcePosition(createStringValidator(resourceName))),
 );
 
-const levels = createValidatorForFreeFormYamlMapping(
+const levels = createDictionaryValidator(
   nodeName,
   createListValidator(level),
   (node, all): FenceLevels => ({ node, levels: all }),
@@ -128,13 +128,10 @@ const settings = createValidatorForMappingWithFixedKeys({
 
 /** The schema of the `fencing` key of kp2pcm.yaml, which is either `none` or a mapping with the fencing devices. */
 export const fencing: Validator<CompanionFencing> = chooseValidatorByYamlType<CompanionFencing>({
-  scalar: wrapValidatorWithConversion(createEnumValidator(['none']), (_, { at }) => ({ kind: 'none', at })),
-  mapping: wrapValidatorWithConversion(
-    defineNamedJsonSchema('fencing', 'Fencing', settings),
-    (read, { at }) => ({
-      kind: 'devices',
-      at,
-      ...read,
-    }),
-  ),
+  scalar: mapValidatorResult(createEnumValidator(['none']), (_, { at }) => ({ kind: 'none', at })),
+  mapping: mapValidatorResult(defineNamedJsonSchema('fencing', 'Fencing', settings), (read, { at }) => ({
+    kind: 'devices',
+    at,
+    ...read,
+  })),
 });

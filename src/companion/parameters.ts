@@ -3,16 +3,16 @@ import { companionFindings } from './findings.ts';
 import {
   anyText,
   chooseValidatorByYamlType,
+  createDictionaryValidator,
   createStringValidator,
-  createValidatorForFreeFormYamlMapping,
   createValidatorForMappingWithFixedKeys,
   defineNamedJsonSchema,
   defineOptionalYamlKey,
   type Located,
+  mapValidatorResult,
   parameterName,
   path,
   type Validator,
-  wrapValidatorWithConversion,
 } from './shape.ts';
 
 export interface Parameter {
@@ -40,7 +40,7 @@ export const secretName =
 const secretReference: Validator<SecretReference> = defineNamedJsonSchema(
   'secretReference',
   'A reference to a secret',
-  wrapValidatorWithConversion(
+  mapValidatorResult(
     createValidatorForMappingWithFixedKeys(
       {
         file: defineOptionalYamlKey(
@@ -90,7 +90,7 @@ const secrets = { pattern: secretName, shape: secretParameterValidator };
  * The validator for the `parameters` of a resource agent or fence agent in kp2pcm.yaml. For a secret such as a
  * password, the user must name a file or an environment variable that contains it.
  */
-export const parameters = createValidatorForFreeFormYamlMapping(
+export const parameters = createDictionaryValidator(
   parameterName,
   textOrReference,
   toAgentParameter,
@@ -98,4 +98,4 @@ export const parameters = createValidatorForFreeFormYamlMapping(
 );
 
 /** The schema of a resource's meta attributes, which never hold secrets. */
-export const metaAttributes = createValidatorForFreeFormYamlMapping(parameterName, anyText, toAgentParameter);
+export const metaAttributes = createDictionaryValidator(parameterName, anyText, toAgentParameter);

@@ -2,11 +2,11 @@ import { metaAttributes, type Parameter, parameters } from './parameters.ts';
 import {
   acceptSingleItemOrList,
   chooseValidatorByYamlType,
+  createDictionaryValidator,
   createEnumValidator,
   createIntegerValidator,
   createListValidator,
   createStringValidator,
-  createValidatorForFreeFormYamlMapping,
   createValidatorForMappingWithFixedKeys,
   createValidatorForNamedObjects,
   defineNamedJsonSchema,
@@ -16,13 +16,13 @@ import {
   instanceName,
   type Located,
   line,
+  mapValidatorResult,
   path,
   resourceName,
   time,
   type Validator,
   type ValidatorResult,
   wrapValidatorToRecordSourcePosition,
-  wrapValidatorWithConversion,
   yes,
 } from './shape.ts';
 
@@ -177,7 +177,7 @@ const operation = defineNamedJsonSchema(
 );
 
 const createOperationValidator = (name: ServiceOperation['name']): Validator<ServiceOperation> =>
-  wrapValidatorWithConversion(operation, ({ 'on-fail': onFail, 'check-level': checkLevel, ...times }) => ({
+  mapValidatorResult(operation, ({ 'on-fail': onFail, 'check-level': checkLevel, ...times }) => ({
     name,
     ...times,
     ...(onFail && { onFail }),
@@ -190,7 +190,7 @@ const { scalar: oneMonitor, list: monitors } = acceptSingleItemOrList(createOper
 const operations: Validator<readonly ServiceOperation[]> = defineNamedJsonSchema(
   'operations',
   'The operations',
-  wrapValidatorWithConversion(
+  mapValidatorResult(
     createValidatorForMappingWithFixedKeys({
       monitor: defineOptionalYamlListKey(
         chooseValidatorByYamlType({ mapping: oneMonitor, list: monitors }),
@@ -205,7 +205,7 @@ const operations: Validator<readonly ServiceOperation[]> = defineNamedJsonSchema
 
 const instance = wrapValidatorToRecordSourcePosition(createStringValidator(instanceName));
 const weight = createIntegerValidator(1, 253, 'INFINITY');
-const neededAlways = wrapValidatorWithConversion(
+const neededAlways = mapValidatorResult(
   instance,
   (name): NeededBy => ({ instance: name, score: 'INFINITY' }),
 );
@@ -250,7 +250,7 @@ const serviceKeysValidator = createValidatorForMappingWithFixedKeys(
     'needed-by': defineOptionalYamlListKey(
       chooseValidatorByYamlType({
         ...acceptSingleItemOrList(neededAlways),
-        mapping: createValidatorForFreeFormYamlMapping(
+        mapping: createDictionaryValidator(
           instanceName,
           weight,
           (name, score): NeededBy => ({ instance: name, score }),
@@ -282,35 +282,32 @@ const serviceKeysValidator = createValidatorForMappingWithFixedKeys(
   },
 );
 
-const service = wrapValidatorWithConversion(
-  serviceKeysValidator,
-  (settings): Omit<Service, 'name'> | undefined => {
-    const { agent, nginx: web, filesystem: disk, nfs: server, ganesha: ganeshaServer } = settings;
-    const { follows, start, after, 'needed-by': neededBy } = settings;
-    const what: ServiceKind | undefined =
-      (agent && { kind: 'agent', agent }) ??
-      (web && { kind: 'nginx', nginx: web }) ??
-      (disk && { kind: 'filesystem', filesystem: disk }) ??
-      (server && { kind: 'nfs', nfs: server }) ??
-      (ganeshaServer && { kind: 'ganesha', ganesha: ganeshaServer });
-    const place: ServicePlace = follows
-      ? {
-          kind: 'follows',
-          instance: follows,
-          start: start ?? (disk || server || ganeshaServer ? 'before' : 'after'),
-        }
-      : { kind: 'clone', after, neededBy };
-    return (
-      what && {
-        what,
-        place,
-        parameters: settings.parameters,
-        operations: settings.operations,
-        meta: settings.meta,
+const service = mapValidatorResult(serviceKeysValidator, (settings): Omit<Service, 'name'> | undefined => {
+  const { agent, nginx: web, filesystem: disk, nfs: server, ganesha: ganeshaServer } = settings;
+  const { follows, start, after, 'needed-by': neededBy } = settings;
+  const what: ServiceKind | undefined =
+    (agent && { kind: 'agent', agent }) ??
+    (web && { kind: 'nginx', nginx: web }) ??
+    (disk && { kind: 'filesystem', filesystem: disk }) ??
+    (server && { kind: 'nfs', nfs: server }) ??
+    (ganeshaServer && { kind: 'ganesha', ganesha: ganeshaServer });
+  const place: ServicePlace = follows
+    ? {
+        kind: 'follows',
+        instance: follows,
+        start: start ?? (disk || server || ganeshaServer ? 'before' : 'after'),
       }
-    );
-  },
-);
+    : { kind: 'clone', after, neededBy };
+  return (
+    what && {
+      what,
+      place,
+      parameters: settings.parameters,
+      operations: settings.operations,
+      meta: settings.meta,
+    }
+  );
+});
 
 /** The schema of the `services` key of kp2pcm.yaml, which maps user-chosen names to services. */
 export const services: Validator<readonly Service[]> = createValidatorForNamedObjects(

@@ -96,15 +96,15 @@ export class ValidationContext {
     return new ValidationContext(this.path === '' ? key : `${this.path}.${key}`, this.diagnostics);
   }
 
-  report(finding: Finding, details: ReportDetails): undefined {
-    this.diagnostics.push(report(finding, details));
+  report(messageType: Finding, details: ReportDetails): undefined {
+    this.diagnostics.push(report(messageType, details));
     return undefined;
   }
 
   /** Runs a validation function and returns its result. Returns undefined if that function reported an error. */
-  discardResultIfValidationFails<T>(read: () => T): T | undefined {
+  discardResultIfValidationFails<T>(validate: () => T): T | undefined {
     const previousErrorCount = this.diagnostics.length;
-    const value = read();
+    const value = validate();
     return this.diagnostics.length === previousErrorCount ? value : undefined;
   }
 
@@ -126,7 +126,7 @@ export class ValidationContext {
 
 /** Wraps a validator so that its result includes the position of the value in kp2pcm.yaml. */
 export function wrapValidatorToRecordSourcePosition<T>(shape: Validator<T>): Validator<Located<T>> {
-  return wrapValidatorWithConversion(shape, (value, { at }) => ({ value, at }));
+  return mapValidatorResult(shape, (value, { at }) => ({ value, at }));
 }
 
 /**
@@ -142,14 +142,14 @@ export function defineNamedJsonSchema<T>(name: string, title: string, shape: Val
 }
 
 /** Wraps a validator so that each valid result is passed through the function `convert`. */
-export function wrapValidatorWithConversion<T, U>(
-  shape: Validator<T>,
+export function mapValidatorResult<T, U>(
+  validator: Validator<T>,
   convert: (read: T, value: YamlValue) => U | undefined,
 ): Validator<U> {
   return {
-    ...shape,
+    ...validator,
     validateAndConvert(value, context) {
-      const read = shape.validateAndConvert(value, context);
+      const read = validator.validateAndConvert(value, context);
       return read === undefined ? undefined : convert(read, value);
     },
   };
@@ -219,16 +219,16 @@ export const yes: Validator<true> = createScalarValidator('true', { const: true 
 export function createIntegerValidator<const Word extends string = never>(
   minimum: number,
   maximum: number,
-  word?: Word,
+  extraKeyword?: Word,
 ): Validator<Word | number> {
   const number = `a whole number from ${minimum} to ${maximum}`;
   const schema = { type: 'integer', minimum, maximum };
-  const takes = word === undefined ? number : `${number}, or ${word}`;
+  const takes = extraKeyword === undefined ? number : `${number}, or ${extraKeyword}`;
   return createScalarValidator(
     takes,
-    word === undefined ? schema : { anyOf: [{ const: word }, schema] },
+    extraKeyword === undefined ? schema : { anyOf: [{ const: extraKeyword }, schema] },
     (value, context) => {
-      if (value.text === word) return word;
+      if (value.text === extraKeyword) return extraKeyword;
       const found = /^-?\d{1,15}$/.test(value.text) && value.plain ? Number(value.text) : Number.NaN;
       return found >= minimum && found <= maximum ? found : reportInvalidValue(value, number, context);
     },
@@ -324,35 +324,37 @@ export function createListValidator<T>(item: Validator<T>): Validator<readonly T
  * Returns a validator for a YAML mapping whose keys the user chooses, such as agent parameters. The validator converts
  * the mapping into a list by calling `buildEntry` for each key and its value.
  */
-export function createValidatorForFreeFormYamlMapping<T, Entry>(
-  name: StringFormat,
+export function createDictionaryValidator<T, Entry>(
+  keyFormat: StringFormat,
   shape: Validator<T>,
-  buildEntry: (name: Located<string>, value: T) => Entry,
-  special?: { readonly pattern: RegExp; readonly shape: Validator<T> },
+  buildEntry: (keyFormat: Located<string>, value: T) => Entry,
+  overrideForSomeKeys?: { readonly pattern: RegExp; readonly shape: Validator<T> },
 ): Validator<readonly Entry[]> {
   const takes = 'a mapping';
   return {
     takes,
     schema: {
       type: 'object',
-      propertyNames: { pattern: name.pattern.source },
-      ...(special && { patternProperties: { [special.pattern.source]: special.shape.schema } }),
+      propertyNames: { pattern: keyFormat.pattern.source },
+      ...(overrideForSomeKeys && {
+        patternProperties: { [overrideForSomeKeys.pattern.source]: overrideForSomeKeys.shape.schema },
+      }),
       additionalProperties: shape.schema,
       minProperties: 1,
     },
-    parts: { ...shape.parts, ...special?.shape.parts },
+    parts: { ...shape.parts, ...overrideForSomeKeys?.shape.parts },
     validateAndConvert(value, context) {
       if (value.kind !== 'mapping' || value.entries.length === 0)
         return context.reportWrongType(value, takes);
       const readEntry = ({ key, keyAt: at, value: inner }: YamlEntry) => {
-        if (!name.pattern.test(key))
+        if (!keyFormat.pattern.test(key))
           return context.report(companionFindings.wrongValue, {
-            summary: `'${key}' is not ${name.takes}`,
+            summary: `'${key}' is not ${keyFormat.takes}`,
             at,
           });
         // Choose the validator by the name of the key. For example, the key `password` gets a stricter validator, which
         // accepts only a reference to a file or an environment variable.
-        const valueValidator = special?.pattern.test(key) ? special.shape : shape;
+        const valueValidator = overrideForSomeKeys?.pattern.test(key) ? overrideForSomeKeys.shape : shape;
         const read = valueValidator.validateAndConvert(inner, context.createContextForNestedKey(key));
         return read === undefined ? undefined : buildEntry({ value: key, at }, read);
       };
@@ -371,7 +373,7 @@ export function createValidatorForNamedObjects<T>(
   name: StringFormat,
   shape: Validator<T>,
 ): Validator<readonly ({ name: Located<string> } & T)[]> {
-  return createValidatorForFreeFormYamlMapping(name, shape, (key, value) => ({ name: key, ...value }));
+  return createDictionaryValidator(name, shape, (key, value) => ({ name: key, ...value }));
 }
 
 /** The definition of one predefined key of a YAML mapping, such as `cluster.name`. */
@@ -394,10 +396,10 @@ export function defineOptionalYamlKey<T>(shape: Validator<T>, description: strin
 
 /** Defines an optional key whose value defaults to an empty list. */
 export function defineOptionalYamlListKey<T>(
-  shape: Validator<readonly T[]>,
+  listValidator: Validator<readonly T[]>,
   description: string,
 ): KeyDefinition<readonly T[], true> {
-  return { shape, alwaysHasValue: true, otherwise: [], what: description };
+  return { shape: listValidator, alwaysHasValue: true, otherwise: [], what: description };
 }
 
 // biome-ignore lint/suspicious/noExplicitAny: a field of whatever is read
@@ -537,7 +539,7 @@ export function chooseValidatorByYamlType<T>(shapes: {
  */
 export function acceptSingleItemOrList<T>(item: Validator<T>) {
   return {
-    scalar: wrapValidatorWithConversion(item, (single): readonly T[] => [single]),
+    scalar: mapValidatorResult(item, (single): readonly T[] => [single]),
     list: createListValidator(item),
   };
 }

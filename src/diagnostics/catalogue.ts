@@ -14,7 +14,7 @@ import { verifyFindings } from '../verify/findings.ts';
  * The messages about running the kp2pcm command, such as "the command line is not valid" or "the output cannot be
  * written".
  */
-export const useFindings = defineMessageTypes({
+export const commandLineFindings = defineMessageTypes({
   wrongUse: `KP401 error: the command line is not valid
     An option or an argument is unknown or missing, or it cannot be combined with another one. Nothing was read or written. kp2pcm --help lists all options.`,
   sameNodeName: `KP402 error: two files are given for one node
@@ -72,7 +72,7 @@ const stages = [
   profileFindings,
   storageFindings,
   verifyFindings,
-  useFindings,
+  commandLineFindings,
   retiredFindings,
 ];
 

@@ -14,11 +14,11 @@ import { findPreferredNode } from '../verify/placement-model.ts';
  * a VRRP instance, so old and new groups are matched by the VIPs that they share. migrate.sh matches them in that way
  * too.
  */
-export function renameResourceGroupsInOldPlan(before: Plan, after: Plan): Plan {
-  const names = mapOldToNewResourceGroupNames(before, after);
-  if ([...names].every(([oldName, newName]) => oldName === newName)) return before;
+export function alignGroupNamesForComparison(oldPlan: Plan, newPlan: Plan): Plan {
+  const names = mapOldToNewResourceGroupNames(oldPlan, newPlan);
+  if ([...names].every(([oldName, newName]) => oldName === newName)) return oldPlan;
   const groupNameFields = ['id', 'group', 'resource'];
-  return JSON.parse(JSON.stringify(before), (field, value) =>
+  return JSON.parse(JSON.stringify(oldPlan), (field, value) =>
     groupNameFields.includes(field) ? (names.get(value) ?? value) : value,
   );
 }
@@ -67,7 +67,7 @@ interface VipInPlan {
  * migrate.sh.
  */
 export function describeVipChanges(earlier: Plan, after: Plan): string[] {
-  const before = renameResourceGroupsInOldPlan(earlier, after);
+  const before = alignGroupNamesForComparison(earlier, after);
   const [oldVips, newVips] = [listVips(before), listVips(after)];
   const oldVipByNewVip = matchNewVipsToOldVips(newVips, oldVips);
   const keptVips = new Set([...oldVipByNewVip.values()].map(({ address }) => address));

@@ -3,7 +3,7 @@ import { describeVipChanges } from './address-changes.ts';
 import { comparePlans, diffArtefacts, listChangedCommands } from './compare-plans.ts';
 import { describeNewAndFixedConfigProblems } from './fault-changes.ts';
 import type { ComparedCluster, Comparison } from './render.ts';
-import { copyNewWordingIntoOldPlan, describeRewordedManualSteps } from './rewording.ts';
+import { copyNewWordingIntoOldPlan, reportChangedManualSteps } from './rewording.ts';
 import { describeCodeChanges, isSameKp2pcmBuild, type WrittenFiles } from './script-changes.ts';
 import { describeNewInexactTranslations, summarizeChanges } from './summary.ts';
 
@@ -24,7 +24,7 @@ export function compareBundles(before: Compared, after: Compared): Comparison {
   const artefacts = diffArtefacts(before.artefacts, after.artefacts);
   const code = [
     ...(artefacts.length > 0 ? describeCodeChanges(before, after, planComparison?.changes ?? []) : []),
-    ...(before.plan && rewordedOldPlan ? describeRewordedManualSteps(before.plan, rewordedOldPlan) : []),
+    ...(before.plan && rewordedOldPlan ? reportChangedManualSteps(before.plan, rewordedOldPlan) : []),
   ];
   const plan = after.plan ?? before.plan;
   return {

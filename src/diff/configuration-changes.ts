@@ -6,10 +6,10 @@ import type { Plan } from '../plan/plan.ts';
  * kp2pcm can change them even if keepalived.conf is the same.
  */
 export function haveDifferentKeepalivedConfigs(before: Plan, after: Plan): boolean {
-  return serializeDirectivesAndPriorities(before) !== serializeDirectivesAndPriorities(after);
+  return fingerprintKeepalivedConfig(before) !== fingerprintKeepalivedConfig(after);
 }
 
-function serializeDirectivesAndPriorities({ fates, instances }: Plan): string {
+function fingerprintKeepalivedConfig({ fates, instances }: Plan): string {
   const directives = fates.map(({ file, path }) => `${file} ${path}`);
   const members = instances.flatMap(({ instances: names, nodes }) =>
     nodes.map(({ node, priority, state }) => `${names.join()} ${node} ${priority} ${state}`),

@@ -11,24 +11,30 @@ import { removeComments } from './script-changes.ts';
  * Returns a copy of the old plan in which manual steps, problem descriptions and comments in installed files are worded
  * as in the new plan. This keeps `kp2pcm diff` from reporting a change when a newer kp2pcm only uses different words.
  */
-export function copyNewWordingIntoOldPlan(before: Plan, after: Plan): Plan {
-  const [identifyOld, identifyNew] = [mapLineNumbersToDirectives(before), mapLineNumbersToDirectives(after)];
+export function copyNewWordingIntoOldPlan(oldPlan: Plan, newPlan: Plan): Plan {
+  const [identifyOld, identifyNew] = [
+    mapLineNumbersToDirectives(oldPlan),
+    mapLineNumbersToDirectives(newPlan),
+  ];
   const toOutcomeKey = ({ file, path, fate }: Plan['fates'][number]): string =>
     JSON.stringify([file, path, fate]);
-  const earlierOutcomes = new Set(before.fates.map(toOutcomeKey));
+  const earlierOutcomes = new Set(oldPlan.fates.map(toOutcomeKey));
   return {
-    ...before,
-    fates: [...before.fates, ...after.fates.filter((outcome) => earlierOutcomes.has(toOutcomeKey(outcome)))],
+    ...oldPlan,
+    fates: [
+      ...oldPlan.fates,
+      ...newPlan.fates.filter((outcome) => earlierOutcomes.has(toOutcomeKey(outcome))),
+    ],
     manualSteps: applyNewWordingToOldPlanMessages(
-      before.manualSteps.map((item) => ({ item, key: `${item.when} ${identifyOld(item.from)}` })),
-      after.manualSteps.map((item) => ({ item, key: `${item.when} ${identifyNew(item.from)}` })),
+      oldPlan.manualSteps.map((item) => ({ item, key: `${item.when} ${identifyOld(item.from)}` })),
+      newPlan.manualSteps.map((item) => ({ item, key: `${item.when} ${identifyNew(item.from)}` })),
     ),
     faults: applyNewWordingToOldPlanMessages(
-      (before.faults ?? []).map((item) => ({ item, key: identifyOld(item.from) })),
-      (after.faults ?? []).map((item) => ({ item, key: identifyNew(item.from) })),
+      (oldPlan.faults ?? []).map((item) => ({ item, key: identifyOld(item.from) })),
+      (newPlan.faults ?? []).map((item) => ({ item, key: identifyNew(item.from) })),
     ),
-    files: before.files.map((file) => {
-      const newFile = after.files.find(({ path, node }) => path === file.path && node === file.node);
+    files: oldPlan.files.map((file) => {
+      const newFile = newPlan.files.find(({ path, node }) => path === file.path && node === file.node);
       const hasSameCode = newFile && removeComments(newFile.content) === removeComments(file.content);
       return hasSameCode ? { ...file, content: newFile.content } : file;
     }),
@@ -39,9 +45,9 @@ export function copyNewWordingIntoOldPlan(before: Plan, after: Plan): Plan {
  * Returns a sentence that lists the manual steps whose text differs between the old and the new kp2pcm version. The
  * user should read these steps again, because the new text may contain new instructions.
  */
-export function describeRewordedManualSteps(before: Plan, reworded: Plan): string[] {
-  const titles = reworded.manualSteps.flatMap(({ title, instruction }, index) => {
-    const original = before.manualSteps[index];
+export function reportChangedManualSteps(oldPlan: Plan, rewordedPlan: Plan): string[] {
+  const titles = rewordedPlan.manualSteps.flatMap(({ title, instruction }, index) => {
+    const original = oldPlan.manualSteps[index];
     return original?.title === title && original.instruction === instruction ? [] : `“${title}”`;
   });
   if (titles.length === 0) return [];

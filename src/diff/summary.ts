@@ -9,7 +9,7 @@ import { formatSeconds } from '../plan/failover-time.ts';
 import type { Fate, FateKind, Plan, PlanInstance, Primitive } from '../plan/plan.ts';
 import { escapeToSingleLine } from '../shell/quote-text.ts';
 import { findPreferredNode, PlacementModel } from '../verify/placement-model.ts';
-import { mapOldToNewResourceGroupNames, renameResourceGroupsInOldPlan } from './address-changes.ts';
+import { alignGroupNamesForComparison, mapOldToNewResourceGroupNames } from './address-changes.ts';
 import type { PlanChange } from './compare-plans.ts';
 
 /** Where a resource group moves when its active node fails, or when a check fails on that node. */
@@ -125,7 +125,7 @@ const maxSummarySentences = 10;
  */
 export function summarizeChanges(before: Plan, after: Plan, changes: readonly PlanChange[]): string[] {
   if (changes.length === 0) return [];
-  const renamedOldPlan = renameResourceGroupsInOldPlan(before, after);
+  const renamedOldPlan = alignGroupNamesForComparison(before, after);
   const checks = describeChangedChecks(renamedOldPlan, after);
   const [oldTime, time] = [before, after].map(({ cluster }) => formatSeconds(cluster.failoverMs));
   const failover = `If a node fails, its VIPs are up on another node after about ${time}`;

@@ -6,9 +6,9 @@
  */
 export function isOutputDirectoryWithoutChecksums(
   hasFile: (name: string) => boolean,
-  hasOwnPlan: () => boolean,
+  hasKp2pcmPlanJson: () => boolean,
 ): boolean {
-  return hasFile('migrate.sh') && hasOwnPlan();
+  return hasFile('migrate.sh') && hasKp2pcmPlanJson();
 }
 
 /**

@@ -5,7 +5,7 @@
  * A plan.json from a release before 0.3.0 has no field `agents`. Such a plan is read as `--agents fast`, because those
  * releases always used kp2pcm's own resource agents.
  */
-export const profileOfEarlierPlans = 'fast';
+export const agentsOptionOfOldPlans = 'fast';
 
 /** Returns a copy of a stored plan with an empty list for each list field that earlier releases did not write. */
 export function fillMissingFieldsWithEmptyLists<StoredPlan extends object>(plan: StoredPlan): StoredPlan {

@@ -68,18 +68,20 @@ function buildRoleVariables(plan: Plan): AnsibleMapping {
     node_options: listCorosyncAddressesPerNode(plan),
     transport: { type: 'knet', links: Array.from({ length: linkCount }, () => timers) },
     totem: { options: toNameValuePairs({ token: `${cluster.tokenMs}`, token_coefficient: '0' }) },
-    cluster_properties: toAttributeSets(Object.fromEntries(accepted.map(({ name, value }) => [name, value]))),
+    cluster_properties: toAnsibleAttrsList(
+      Object.fromEntries(accepted.map(({ name, value }) => [name, value])),
+    ),
     resource_primitives: primitives.map(convertPrimitiveForAnsible),
     resource_groups: groups.map(({ id, members, meta, origin }) =>
       addYamlCommentCitingKeepalivedConf(origin, {
         id,
         resource_ids: [...members],
-        meta_attrs: toAttributeSets(meta),
+        meta_attrs: toAnsibleAttrsList(meta),
       }),
     ),
     // No clone ID is given, because the plan already uses the default ID of pcs, which is RESOURCE-clone.
     resource_clones: clones.map(({ of, meta, origin }) =>
-      addYamlCommentCitingKeepalivedConf(origin, { resource_id: of, meta_attrs: toAttributeSets(meta) }),
+      addYamlCommentCitingKeepalivedConf(origin, { resource_id: of, meta_attrs: toAnsibleAttrsList(meta) }),
     ),
     constraints_location: constraints.map(convertLocationConstraintForAnsible),
     constraints_colocation: colocations.map(({ id, resource, with: leader, score, origin }) =>
@@ -112,7 +114,7 @@ function buildRoleVariables(plan: Plan): AnsibleMapping {
         // The Ansible role fails if an alert has no description, although its documentation calls the field optional.
         description: id,
         path,
-        instance_attrs: toAttributeSets(options),
+        instance_attrs: toAnsibleAttrsList(options),
         recipients: recipients.map(({ value, id: recipient }) => ({
           value,
           id: recipient,
@@ -168,8 +170,8 @@ function convertPrimitiveForAnsible(resource: Primitive): AnsibleMapping {
     '#': `${formatReasonWithConfigLines(origin)}${leftOut}`,
     id,
     agent,
-    instance_attrs: toAttributeSets(commonParameters),
-    meta_attrs: toAttributeSets(meta),
+    instance_attrs: toAnsibleAttrsList(commonParameters),
+    meta_attrs: toAnsibleAttrsList(meta),
     operations: operations.map(({ name, options }) => ({ action: name, attrs: toNameValuePairs(options) })),
   };
 }
@@ -188,7 +190,7 @@ function convertLocationConstraintForAnsible(constraint: Constraint): AnsibleMap
  * Converts name-value pairs to the form `[{ attrs: [{ name, value }] }]`, which the Ansible role expects for parameters
  * and properties. The outer list has at most one item, because the role reads only the first.
  */
-function toAttributeSets(values: Values): AnsibleMapping[] {
+function toAnsibleAttrsList(values: Values): AnsibleMapping[] {
   return Object.keys(values).length > 0 ? [{ attrs: toNameValuePairs(values) }] : [];
 }
 

@@ -71,6 +71,6 @@ function renderHereDocumentCommand(text: string): string {
 }
 
 /** Returns a command that prints sections of migrate.sh itself. This keeps migrate.sh from containing them twice. */
-function buildCommandThatCopiesSharedCode(names: readonly PartName[]): string {
-  return `  print_script_sections ${names.join(' ')}\n`;
+function buildCommandThatCopiesSharedCode(sectionNames: readonly PartName[]): string {
+  return `  print_script_sections ${sectionNames.join(' ')}\n`;
 }

@@ -67,7 +67,7 @@ export function quoteWord(word: CommandWord): string {
 }
 
 /** True if an argument contains a literal `$`, backtick, backslash or apostrophe, which would make ShellCheck warn. */
-export function hasLiteralShellCharacters(words: readonly CommandWord[]): boolean {
+export function triggersShellCheckWarning(words: readonly CommandWord[]): boolean {
   const literalTextOf = (word: CommandWord) =>
     typeof word === 'string' ? word : (word.prefix ?? '') + word.suffix;
   return words.some((word) => /[$`\\']/.test(literalTextOf(word)));

@@ -199,15 +199,15 @@ function buildCommandsToCreateGroupOrClone(resource: Resource): ScriptCommand[] 
 }
 
 /** Completes a plan by adding its format version, its ID and its commands. */
-export function buildCompletePlanFromBody(body: PlanBody, pcs?: PcsDialect): Plan {
-  const commands = buildOrderedPcsCommands(body, pcs).map(({ step, words, why, from }) => ({
+export function finalizeMigrationPlan(draftPlan: PlanBody, pcsDialect?: PcsDialect): Plan {
+  const commands = buildOrderedPcsCommands(draftPlan, pcsDialect).map(({ step, words, why, from }) => ({
     step,
     argv: replaceVariablesWithDefaults(words),
     why,
     from,
   }));
   // `format` is the first key of plan.json, because a program needs the format version to interpret the other keys.
-  return { format: planFormat, planId: computePlanId(body), ...body, commands };
+  return { format: planFormat, planId: computePlanId(draftPlan), ...draftPlan, commands };
 }
 
 type Reason = Pick<Origin, 'why' | 'from'>;

@@ -45,7 +45,7 @@ function copyFieldsAsJson<T extends object, Field extends keyof T>(source: T, ..
  * Copies the named settings of a parsed keepalived.conf block, such as `priority`, into a JSON object. A parsed setting
  * holds a value and the directive that set it. Only the value is copied.
  */
-function copySettingValuesAsJson<Field extends string, T extends Readonly<Record<Field, Setting<unknown>>>>(
+function convertSettingsToJson<Field extends string, T extends Readonly<Record<Field, Setting<unknown>>>>(
   block: T,
   ...fields: readonly Field[]
 ) {
@@ -313,19 +313,12 @@ function instanceToJson(
           ...copyFieldsAsJson(virtualInterface, 'address', 'prefixLength', 'mode', 'sendsFromBase'),
         }
       : null,
-    ...copySettingValuesAsJson(instance, 'usesVmacForAddresses', 'virtualRouterId', 'version'),
+    ...convertSettingsToJson(instance, 'usesVmacForAddresses', 'virtualRouterId', 'version'),
     family: instance.family,
-    ...copySettingValuesAsJson(
-      instance,
-      'state',
-      'priority',
-      'advertIntervalMs',
-      'downTimerAdverts',
-      'strict',
-    ),
+    ...convertSettingsToJson(instance, 'state', 'priority', 'advertIntervalMs', 'downTimerAdverts', 'strict'),
     preempt: instance.preempts.value,
-    ...copySettingValuesAsJson(instance, 'preemptDelayMs', 'accepts', 'promotesSecondaries'),
-    ...copySettingValuesAsJson(instance, 'sourceAddress', 'multicastGroup'),
+    ...convertSettingsToJson(instance, 'preemptDelayMs', 'accepts', 'promotesSecondaries'),
+    ...convertSettingsToJson(instance, 'sourceAddress', 'multicastGroup'),
     unicastPeers: instance.unicastPeers.map(({ address }) => formatAddress(address)),
     addresses: instance.addresses.map((vip) => ({
       ...addressToJson(vip, device),
@@ -347,17 +340,17 @@ function instanceToJson(
     ...convertTrackListsToJson({ ...instance, ...listTrackEntriesUsedByKeepalived(instance, group) }),
     syncGroup: group?.name ?? null,
     notifyScripts: instance.notifyScripts.map(notifyScriptToJson),
-    ...copySettingValuesAsJson(instance, 'notifiesDeleted', 'notifiesPriorityChanges', 'smtpAlert'),
+    ...convertSettingsToJson(instance, 'notifiesDeleted', 'notifiesPriorityChanges', 'smtpAlert'),
   };
 }
 
 function syncGroupToJson(group: SyncGroup) {
   return {
     ...copyFieldsAsJson(group, 'name', 'members'),
-    ...copySettingValuesAsJson(group, 'countsMemberWeights'),
+    ...convertSettingsToJson(group, 'countsMemberWeights'),
     ...convertTrackListsToJson(group),
     notifyScripts: group.notifyScripts.map(notifyScriptToJson),
-    ...copySettingValuesAsJson(group, 'smtpAlert'),
+    ...convertSettingsToJson(group, 'smtpAlert'),
   };
 }
 

@@ -23,7 +23,7 @@ import type { DirectiveSpec, DirectiveTable } from '../../grammar/directives/spe
 import { groupByKey } from '../../grammar/source/grouped.ts';
 import {
   getDefaultTranslationOfKeyword,
-  listPossibleTranslationOutcomes,
+  listPossibleOutcomesForKeyword,
 } from '../mapping/default-outcomes/index.ts';
 import { wrapText } from './escaped-text.ts';
 
@@ -140,7 +140,7 @@ function describeTranslationToPacemaker(path: readonly string[], { until }: Dire
   if (until !== undefined) return [];
   const { reason, wayOut: workaround } = getDefaultTranslationOfKeyword(path);
   const paragraphs = workaround === undefined ? [reason] : [reason, `Workaround: ${workaround}`];
-  const outcomes = listPossibleTranslationOutcomes(path)
+  const outcomes = listPossibleOutcomesForKeyword(path)
     .join(', ')
     .replace(/, ([^,]+)$/, ' or $1, depending on its use');
   return ['', `In Pacemaker: ${outcomes}`, ...paragraphs.flatMap((text) => wrapAndIndent(text))];

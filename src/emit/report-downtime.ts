@@ -1,5 +1,5 @@
 import { getResourceLookupTables, listPrimitivesInGroupOrClone, profileOf } from '../plan/contents.ts';
-import { formatSeconds, pauseFactor } from '../plan/failover-time.ts';
+import { formatSeconds, toleratedTokenTimeouts } from '../plan/failover-time.ts';
 import type { Plan } from '../plan/plan.ts';
 import { joinWithAnd } from './report-instances.ts';
 
@@ -28,7 +28,7 @@ export function buildDowntimeSection(plan: Plan) {
   return {
     rows,
     nodeFailure: formatSeconds(failoverMs),
-    pause: formatSeconds(Math.floor((tokenMs * pauseFactor) / 100) * 100),
+    pause: formatSeconds(Math.floor((tokenMs * toleratedTokenTimeouts) / 100) * 100),
     isFenced: fencing === 'devices',
     awaited: joinWithAnd(listResourcesStartedBeforeVips(plan)),
     migrates: migrating.size > 0,

@@ -34,8 +34,8 @@ const maxListedDirectives = 6;
  * `approximate`. Directives are grouped together if they have the same reason for that outcome and the same workaround.
  * A directive that occurs several times is listed once.
  */
-export function groupDirectivesByReason(fates: readonly Fate[], kind: FateKind) {
-  const matchingDirectives = fates.filter(({ fate }) => fate === kind);
+export function groupDirectivesByReason(directiveOutcomes: readonly Fate[], outcomeKind: FateKind) {
+  const matchingDirectives = directiveOutcomes.filter(({ fate }) => fate === outcomeKind);
   const groups = groupByKey(matchingDirectives, ({ reason, wayOut }) => JSON.stringify([reason, wayOut]));
   return [...groups.values()].map((members) => {
     const [{ reason, wayOut = '' }] = members;
@@ -86,7 +86,7 @@ export function formatFileNamesAndLineNumbers(places: readonly Place[]): string 
  * Returns the Pacemaker resources, constraints and cluster settings that do not behave exactly like Keepalived, grouped
  * by the reason for the difference.
  */
-export function listApproximatedResourcesAndSettings(plan: Plan) {
+export function listInexactTranslations(plan: Plan) {
   // Avoid showing a difference twice. MIGRATION.md has a separate list of the keepalived.conf lines that are translated
   // only approximately. Skip a resource or setting if all the lines that it comes from are in that list.
   const listedPositions = new Set(

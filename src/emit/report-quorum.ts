@@ -26,18 +26,18 @@ export function explainQuorum(
 function explainNoQuorumPolicy(
   { quorumPolicy, fencing }: Pick<ClusterSettings, 'quorumPolicy' | 'fencing'>,
   nodeCount: number,
-  comparison: string,
+  splitBrainSuffix: string,
 ) {
   if (quorumPolicy === 'ignore')
     return {
       partition:
         fencing === 'devices'
           ? 'If the nodes lose contact, every partition tries to fence the others, even a single node. The fastest partition holds the VIPs. If they are equally fast, all nodes may be fenced.'
-          : `If the nodes lose contact, every partition activates all VIPs (split brain)${comparison}. When contact is restored, each VIP stays on only one node.`,
+          : `If the nodes lose contact, every partition activates all VIPs (split brain)${splitBrainSuffix}. When contact is restored, each VIP stays on only one node.`,
       singleNodeStart: 'A node that starts alone activates the VIPs, as with Keepalived.',
     };
   const majority = countNodesNeededForQuorum(nodeCount);
-  const stop = describeStopOnQuorumLoss(nodeCount, fencing, comparison);
+  const stop = describeStopOnQuorumLoss(nodeCount, fencing, splitBrainSuffix);
   const partitions = {
     stop,
     freeze:
@@ -79,13 +79,13 @@ const countNodesNeededForQuorum = (nodeCount: number) => Math.floor(nodeCount / 
 function describeStopOnQuorumLoss(
   nodeCount: number,
   fencing: ClusterSettings['fencing'],
-  comparison: string,
+  splitBrainSuffix: string,
 ): string {
   const majority = countNodesNeededForQuorum(nodeCount);
   if (nodeCount === 2)
     return fencing === 'devices'
       ? 'If the nodes lose contact, both keep quorum (two_node), and each tries to fence the other. The node that fences first keeps running and holds the VIPs. A delay on a fencing device decides this race. With Keepalived, both nodes held the VIPs.'
-      : `If the nodes lose contact, both keep quorum (two_node). Without fencing, both activate all VIPs (split brain)${comparison}.`;
+      : `If the nodes lose contact, both keep quorum (two_node). Without fencing, both activate all VIPs (split brain)${splitBrainSuffix}.`;
   const halves =
     nodeCount % 2 === 0 ? ' If the cluster splits into two equal halves, all VIPs are down.' : '';
   return `If the nodes lose contact, the partition with at least ${majority} of the ${nodeCount} nodes holds the VIPs. A smaller partition releases them. With Keepalived, every partition held the VIPs, even a single node.${halves}`;

@@ -38,7 +38,7 @@ import {
   formatSourceFileNames,
   groupDirectivesByReason,
   isMissingInclude,
-  listApproximatedResourcesAndSettings,
+  listInexactTranslations,
 } from './report-outcomes.ts';
 import { describeMajorityRequirement, explainQuorum } from './report-quorum.ts';
 import { listAgentRequirements } from './script-needs.ts';
@@ -172,7 +172,7 @@ function buildReportTemplateData(plan: Plan) {
     notifyScripts.length > 0 && isNotifyScriptDirective(directive);
   const withoutScripts = fates.filter((directive) => !belongsInNotifySection(directive));
   const differs = groupDirectivesByReason(withoutScripts, 'approximate');
-  const approximations = listApproximatedResourcesAndSettings(plan);
+  const approximations = listInexactTranslations(plan);
   const others = fates.filter((directive) => !isMissingInclude(directive));
   return {
     planId: plan.planId,

@@ -1,5 +1,5 @@
 import { groupByKey } from '../../grammar/source/grouped.ts';
-import { findEquivalentReleases } from '../../grammar/source/release.ts';
+import { findReleasesWithSameParsing } from '../../grammar/source/release.ts';
 import { getResourceLookupTables } from '../plan/contents.ts';
 import type { AttributeRule, Plan } from '../plan/plan.ts';
 import { type CommandWord, createNodeNameFormatter } from './command-words.ts';
@@ -143,7 +143,7 @@ export function listRequirementsAsShellCommands(plan: Plan): CommandWord[][] {
   const { release, scripts = [], secrets, balancers = [], nodes } = plan;
   const { addresses, primitives } = getResourceLookupTables(plan);
   const formatNodeName = createNodeNameFormatter(nodes);
-  const equivalentReleases = release && findEquivalentReleases(release);
+  const equivalentReleases = release && findReleasesWithSameParsing(release);
   const scriptsByRequirement = groupByKey(scripts, ({ user = '', group = '', access, path }) =>
     JSON.stringify([user, group, access, path]),
   );
@@ -160,7 +160,7 @@ export function listRequirementsAsShellCommands(plan: Plan): CommandWord[][] {
     ...(release && equivalentReleases
       ? [
           [
-            'declare_keepalived_version',
+            'set_expected_keepalived_version',
             release,
             'from',
             equivalentReleases.from,
@@ -188,7 +188,7 @@ export function listRequirementsAsShellCommands(plan: Plan): CommandWord[][] {
     ...(balancers.length > 0
       ? [
           [
-            'declare_load_balancer_nodes',
+            'add_load_balancers_to_plan',
             balancers[0]?.keeper ?? '',
             ...balancers.map(({ node }) => formatNodeName(node)),
           ],

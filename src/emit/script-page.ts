@@ -6,9 +6,9 @@ import { escapeToSingleLine, quoteText } from '../shell/quote-text.ts';
 import type { PcsDialect } from '../translation.ts';
 import {
   createNodeNameFormatter,
-  hasLiteralShellCharacters,
   type ScriptCommand,
   splitCommandIntoLines,
+  triggersShellCheckWarning,
 } from './command-words.ts';
 import { buildOrderedPcsCommands } from './commands.ts';
 import { wrapText } from './escaped-text.ts';
@@ -45,10 +45,10 @@ export function collectValuesForScriptHeader(plan: Plan, pcs: PcsDialect) {
     takeoverS: `${Math.ceil(takeoverMs / 1000)}`,
     /** The pcs version whose syntax the commands use, or null if the commands work with all supported versions. */
     pcs: pcs === 'portable' ? null : pcs,
-    clusterCommands: wrapCommandsAndHeadings(commands.filter(({ step }) => step === 'cluster')),
-    planCommands: wrapCommandsAndHeadings(commands.filter(({ step }) => step === 'configure')),
+    clusterCommands: formatCommandsForScript(commands.filter(({ step }) => step === 'cluster')),
+    planCommands: formatCommandsForScript(commands.filter(({ step }) => step === 'configure')),
     needs: needs.map(splitCommandIntoLines),
-    literal: hasLiteralShellCharacters([...commands.flatMap(({ words }) => words), ...needs.flat()]),
+    literal: triggersShellCheckWarning([...commands.flatMap(({ words }) => words), ...needs.flat()]),
     /**
      * The files that migrate.sh installs on the nodes. Resource agents are left out, because they have their own
      * section.
@@ -72,7 +72,7 @@ export function isAgentFile({ content }: Pick<PlanFile, 'content'>): boolean {
  * Formats shell commands for a generated script. Long commands are split into several lines. The title of a block of
  * commands (`heading`) becomes a comment above the block.
  */
-export function wrapCommandsAndHeadings(commands: readonly ScriptCommand[]) {
+export function formatCommandsForScript(commands: readonly ScriptCommand[]) {
   return commands.map(({ heading, words }, index) => ({
     isFirst: index === 0,
     comments: heading === undefined ? [] : wrapText(escapeToSingleLine(heading), width - 2),

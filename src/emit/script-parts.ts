@@ -7,7 +7,7 @@ export const scriptNames = ['migrate.sh', 'backup.sh', 'rollback.sh', 'check.sh'
 export type ScriptName = (typeof scriptNames)[number];
 
 /** A file of shell code from templates/scripts that kp2pcm copies into generated scripts such as migrate.sh. */
-interface Part {
+interface ShellLibraryFile {
   readonly name: PartName;
   /** The generated scripts that contain this file. */
   readonly in: readonly ScriptName[];
@@ -21,8 +21,8 @@ const scriptsThatChangeCluster: readonly ScriptName[] = ['migrate.sh', 'rollback
 const scriptsThatRunChecks: readonly ScriptName[] = ['migrate.sh', 'check.sh'];
 
 /** Returns a function that tells whether a plan uses a resource agent whose name matches the pattern. */
-const createTestForPlanUsingAgent = (pattern: RegExp) => (plan: Plan) =>
-  getResourceLookupTables(plan).primitives.some(({ agent }) => pattern.test(agent));
+const createAgentUsagePredicate = (agentNamePattern: RegExp) => (plan: Plan) =>
+  getResourceLookupTables(plan).primitives.some(({ agent }) => agentNamePattern.test(agent));
 
 /** True if Keepalived runs any user script, even one that the migration replaces or drops. */
 const hasUserScripts = ({ scripts = [], fates }: Plan) =>
@@ -51,14 +51,14 @@ const usesKp2pcmVipAgent = (plan: Plan) =>
     /^ocf:kp2pcm:(?:vip|address|addresses)$/.test(toCurrentAgentName(agent)),
   );
 
-const hasNfsServer = createTestForPlanUsingAgent(/^ocf:heartbeat:nfsserver$/);
+const hasNfsServer = createAgentUsagePredicate(/^ocf:heartbeat:nfsserver$/);
 
 /**
  * The shell library files in templates/scripts, in the order in which they are joined into a generated script.
  * The order matters, because some files append function names to a shared shell variable (a hook). Such a file must
  * come after the file that initialises the variable.
  */
-const parts: readonly Part[] = [
+const parts: readonly ShellLibraryFile[] = [
   { name: 'run', in: allScripts },
   { name: 'nodes', in: allScripts },
   { name: 'state-files', in: allScripts },
@@ -127,12 +127,12 @@ const parts: readonly Part[] = [
   {
     name: 'routes',
     in: scriptsThatChangeCluster,
-    when: createTestForPlanUsingAgent(/^ocf:(?:heartbeat:Route|kp2pcm:ip-route)$/),
+    when: createAgentUsagePredicate(/^ocf:(?:heartbeat:Route|kp2pcm:ip-route)$/),
   },
   {
     name: 'preempt-delay',
     in: ['check.sh'],
-    when: createTestForPlanUsingAgent(/^ocf:kp2pcm:preempt-delay$/),
+    when: createAgentUsagePredicate(/^ocf:kp2pcm:preempt-delay$/),
   },
   { name: 'fencing', in: ['migrate.sh'], when: ({ cluster }) => cluster.fencing !== 'none' },
   {
@@ -144,7 +144,7 @@ const parts: readonly Part[] = [
   {
     name: 'services',
     in: scriptsThatChangeCluster,
-    when: createTestForPlanUsingAgent(/^systemd:|:(?:Filesystem|nginx|nfsserver)$/),
+    when: createAgentUsagePredicate(/^systemd:|:(?:Filesystem|nginx|nfsserver)$/),
   },
   { name: 'nfs', in: scriptsThatInspectCluster, when: hasNfsServer },
   { name: 'nfs-preflight', in: ['migrate.sh'], when: hasNfsServer },
@@ -152,19 +152,19 @@ const parts: readonly Part[] = [
   { name: 'nfs-rollback', in: ['rollback.sh'], when: hasNfsServer },
   { name: 'follow-database', in: scriptsThatChangeCluster, when: ({ followed = [] }) => followed.length > 0 },
   { name: 'mounts', in: scriptsThatRunChecks, when: (plan) => getResourceLookupTables(plan).hasMounts },
-  { name: 'adopt-states', in: ['migrate.sh'], when: createTestForPlanUsingAgent(/^ocf:kp2pcm:notify$/) },
+  { name: 'adopt-states', in: ['migrate.sh'], when: createAgentUsagePredicate(/^ocf:kp2pcm:notify$/) },
   {
     name: 'virtual-interfaces',
     in: ['migrate.sh'],
     when: (plan) =>
       getResourceLookupTables(plan).addresses.some(({ leaves }) => leaves) ||
-      createTestForPlanUsingAgent(/^ocf:kp2pcm:vmac$/)(plan),
+      createAgentUsagePredicate(/^ocf:kp2pcm:vmac$/)(plan),
   },
   { name: 'balancers', in: scriptsThatInspectCluster, when: ({ balancers: some = [] }) => some.length > 0 },
   {
     name: 'give-back-network',
     in: ['rollback.sh'],
-    when: createTestForPlanUsingAgent(/^ocf:kp2pcm:(?:notify|fifo|vmac|no-accept)$|^ocf:heartbeat:Route$/),
+    when: createAgentUsagePredicate(/^ocf:kp2pcm:(?:notify|fifo|vmac|no-accept)$|^ocf:heartbeat:Route$/),
   },
 ];
 

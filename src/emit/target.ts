@@ -8,12 +8,12 @@ import { escapeToSingleLine } from '../shell/quote-text.ts';
 import type { PcsDialect, TargetName } from '../translation.ts';
 import { renderAnsibleVariables } from './ansible.ts';
 import { renderCibXml } from './cib.ts';
-import { hasLiteralShellCharacters } from './command-words.ts';
+import { triggersShellCheckWarning } from './command-words.ts';
 import { buildOrderedPcsCommands } from './commands.ts';
 import { canCrmshStoreValueIntact, renderCrmshConfiguration } from './crmsh.ts';
 import { renderInstallFilesScript } from './install-files.ts';
 import { renderTemplate } from './render.ts';
-import { listVariablesForGuessedNodeNames, wrapCommandsAndHeadings } from './script-page.ts';
+import { formatCommandsForScript, listVariablesForGuessedNodeNames } from './script-page.ts';
 import { assignShellVariablesToSecrets, replaceSecretsWithVariables } from './secret-variables.ts';
 import { renderHeaderComment } from './target-head.ts';
 import { explainHowToSetCorosyncTimers } from './target-token.ts';
@@ -41,8 +41,8 @@ function renderConfigureScript(plan: Plan, pcs: PcsDialect = 'portable'): string
     ),
     variables: listVariablesForGuessedNodeNames(plan),
     secrets: assignShellVariablesToSecrets(plan),
-    literal: hasLiteralShellCharacters(commands.flatMap(({ words }) => words)),
-    planCommands: wrapCommandsAndHeadings(commands),
+    literal: triggersShellCheckWarning(commands.flatMap(({ words }) => words)),
+    planCommands: formatCommandsForScript(commands),
   });
 }
 
@@ -59,13 +59,18 @@ const writers: Readonly<Record<TargetName, (plan: Plan, pcs?: PcsDialect) => str
  * Returns errors and no text if the chosen format cannot store the value of a resource parameter unchanged.
  * @param pcs The pcs version whose syntax the commands use.
  */
-export function emitTarget(plan: Plan, name: TargetName, pcs?: PcsDialect): Reported<string | undefined> {
-  const write = writers[name];
+export function emitTarget(
+  plan: Plan,
+  outputFileName: TargetName,
+  pcs?: PcsDialect,
+): Reported<string | undefined> {
+  const write = writers[outputFileName];
   // Skip the validation of resource parameters for install-files.sh, because that script contains none.
-  if (name === 'install-files.sh') return { value: write(plan), diagnostics: [] };
+  if (outputFileName === 'install-files.sh') return { value: write(plan), diagnostics: [] };
   // Some characters cannot be stored in a resource parameter. crmsh has its own limits. The other formats are limited
   // only by the CIB, which must be valid XML.
-  const canStoreValue = name === 'configure.crm' ? canCrmshStoreValueIntact : hasOnlyValidXmlCharacters;
+  const canStoreValue =
+    outputFileName === 'configure.crm' ? canCrmshStoreValueIntact : hasOnlyValidXmlCharacters;
   const { primitives } = getResourceLookupTables(plan);
   const errors = primitives.flatMap(({ id, attributes, attributesOnNodes = [], origin }) =>
     [{ attributes }, ...attributesOnNodes]
@@ -73,14 +78,15 @@ export function emitTarget(plan: Plan, name: TargetName, pcs?: PcsDialect): Repo
       .filter(([, value]) => !canStoreValue(value))
       .map(([attribute]) =>
         report(pacemakerFindings.targetCannotHold, {
-          summary: `${name} cannot represent the parameter ${attribute} of ${escapeToSingleLine(id)}`,
+          summary: `${outputFileName} cannot represent the parameter ${attribute} of ${escapeToSingleLine(id)}`,
           detail: 'The value contains characters that this format would change or drop.',
           at: convertPositionToSpan(origin.from[0]),
-          help: `${name === 'configure.crm' ? 'use --emit cib, or ' : ''}move the command into a separate script file`,
+          help: `${outputFileName === 'configure.crm' ? 'use --emit cib, or ' : ''}move the command into a separate script file`,
         }),
       ),
   );
-  const warnings = name === 'ha_cluster.yml' ? primitives.flatMap(reportOmittedPerNodeParameters) : [];
+  const warnings =
+    outputFileName === 'ha_cluster.yml' ? primitives.flatMap(reportOmittedPerNodeParameters) : [];
   return { value: errors.length === 0 ? write(plan, pcs) : undefined, diagnostics: [...errors, ...warnings] };
 }
 

@@ -7,7 +7,7 @@ import type { VrrpInstance } from './node-configuration.ts';
 export type ObjectName = Pick<TrackedObject, 'kind' | 'name'>;
 
 /** Returns a map key for a tracked script, interface, process, file or BFD session on a particular node. */
-export function buildTrackedObjectMapKey(node: string, { kind, name }: ObjectName): string {
+export function buildKeyForTrackedObject(node: string, { kind, name }: ObjectName): string {
   return `${node} ${kind} ${name}`;
 }
 
@@ -45,7 +45,7 @@ export function getTrackedObjectState(
   node: string,
   object: ObjectName,
 ): number {
-  const key = buildTrackedObjectMapKey(node, object);
+  const key = buildKeyForTrackedObject(node, object);
   return stopped?.has(key) ? 0 : (unusual.get(key) ?? (object.kind === 'file' ? 0 : 1));
 }
 
@@ -57,7 +57,7 @@ export function after(conditions: Conditions, event: ClusterEvent): Conditions {
   const away = new Set(conditions.away);
   const unusual = new Map(conditions.unusual);
   if ('object' in event) {
-    const key = buildTrackedObjectMapKey(event.node, event.object);
+    const key = buildKeyForTrackedObject(event.node, event.object);
     const value = event.kind === 'writes' ? event.value : 0;
     if (event.kind === 'recovers' || (event.kind === 'writes' && value === 0)) unusual.delete(key);
     else unusual.set(key, value);
@@ -69,7 +69,7 @@ export function after(conditions: Conditions, event: ClusterEvent): Conditions {
 /** True if a simulated event can happen now. For example, "lb1 dies" cannot happen if lb1 is already down. */
 export function happens({ away, unusual }: Conditions, event: ClusterEvent): boolean {
   if (!('object' in event)) return (event.kind === 'returns') === away.has(event.node);
-  const key = buildTrackedObjectMapKey(event.node, event.object);
+  const key = buildKeyForTrackedObject(event.node, event.object);
   if (event.kind === 'writes') return (unusual.get(key) ?? 0) !== event.value;
   return (event.kind === 'fails') !== unusual.has(key);
 }
@@ -211,16 +211,16 @@ const isAddressOwner = ({ priority }: ElectionMember): boolean => priority === o
  * Returns the checks and tracked files that affect a VRRP instance, including those of its sync group. Each has the
  * weight that Keepalived really uses, which can differ from the configured weight (measured with 2.2.7).
  */
-export function listEffectiveTrackedObjects(
+export function listChecksWithEffectiveWeights(
   contender: Contender,
-  member: ElectionMember,
+  instance: ElectionMember,
 ): readonly TrackedObject[] {
   const { syncGroup, members } = contender;
   const weightsCount = !syncGroup || syncGroup.countsMemberWeights;
-  const instanceChecks = member.tracked.flatMap((object): TrackedObject[] => {
+  const instanceChecks = instance.tracked.flatMap((object): TrackedObject[] => {
     if (object.weight === 0) return [object];
     // Drop a weighted check if the instance has priority 255, because Keepalived never changes that priority.
-    if (isAddressOwner(member)) return [];
+    if (isAddressOwner(instance)) return [];
     // Keep the weighted check if weights are allowed. Interfaces and processes keep their weight in any sync group,
     // although Keepalived logs that it ignores an interface's weight.
     if (weightsCount || object.kind === 'interface' || object.kind === 'process') return [object];
@@ -257,7 +257,7 @@ export function computePriorityAdjustment(
 }
 
 function listPriorityAdjustments(contender: Contender, member: ElectionMember, conditions: Conditions) {
-  return listEffectiveTrackedObjects(contender, member).map((object) =>
+  return listChecksWithEffectiveWeights(contender, member).map((object) =>
     computePriorityAdjustment(
       object,
       object.isNeverUp ? 0 : getTrackedObjectState(conditions, contender.node, object),
@@ -276,7 +276,7 @@ export function isInFaultState(contender: Contender, conditions: Conditions): bo
 }
 
 /** Returns the configured priority of an instance, followed by the current adjustments from its tracked objects. */
-export function listTermsOfEffectivePriority(
+export function listPriorityAndAdjustments(
   contender: Contender,
   member: ElectionMember,
   conditions: Conditions,
@@ -293,7 +293,7 @@ export function computeEffectivePriority(
   conditions: Conditions,
 ): number {
   if (isAddressOwner(member)) return ownerPriority;
-  const total = listTermsOfEffectivePriority(contender, member, conditions).reduce(
+  const total = listPriorityAndAdjustments(contender, member, conditions).reduce(
     (sum, term) => sum + term,
     0,
   );
@@ -349,8 +349,8 @@ export function listTrackedObjects({ members, syncGroup }: Contender): readonly 
  * haproxy, and its notify_backup script stops haproxy.
  * A check is left out if kp2pcm is not sure which service it tests.
  */
-function findChecksBrokenByNotifyScripts(contender: Contender): SelfStoppedCheck[] {
-  return listTrackedObjects(contender).filter(
+function findChecksBrokenByNotifyScripts(instanceOrSyncGroup: Contender): SelfStoppedCheck[] {
+  return listTrackedObjects(instanceOrSyncGroup).filter(
     (object): object is SelfStoppedCheck => object.stopped?.isOwn === true && !object.stopped.isGuess,
   );
 }
@@ -359,8 +359,10 @@ function findChecksBrokenByNotifyScripts(contender: Contender): SelfStoppedCheck
  * Returns a copy of the election group for a simulation in which notify scripts never stop a tracked service, such as
  * haproxy.
  */
-export function copyGroupWithAllServicesRunning(group: ElectionGroup): ElectionGroup {
-  return copyGroupWithModifiedChecks(group, (tracked) => tracked.map(({ stopped: _, ...object }) => object));
+export function copyGroupWithAllServicesRunning(electionGroup: ElectionGroup): ElectionGroup {
+  return copyGroupWithModifiedChecks(electionGroup, (tracked) =>
+    tracked.map(({ stopped: _, ...object }) => object),
+  );
 }
 
 /** True if, on any node, an instance or sync group tracks a service and also stops that service in a notify script. */
@@ -376,19 +378,19 @@ export function findChecksOfStoppedServices(
   group: ElectionGroup,
   conditions: Conditions,
   masters: readonly number[],
-  when?: 'at once',
+  timing?: 'at once',
 ): ReadonlySet<string> {
   const stopped = new Set(conditions.stopped);
   for (const [index, contender] of group.contenders.entries()) {
     const isFaulty = isInFaultState(contender, conditions);
     for (const object of findChecksBrokenByNotifyScripts(contender)) {
       const { state, isNoticedFirst } = object.stopped;
-      const key = buildTrackedObjectMapKey(contender.node, object);
+      const key = buildKeyForTrackedObject(contender.node, object);
       // Simulate the effect of notify scripts on a check of a service such as haproxy:
       // - On a master, the check passes, because a new master starts the service.
       // - On any other node, the check fails if notify_backup or notify_fault has stopped the service.
       if (masters.includes(index)) stopped.delete(key);
-      else if ((state === 'backup' && (isNoticedFirst || !when)) || (state === 'fault' && isFaulty))
+      else if ((state === 'backup' && (isNoticedFirst || !timing)) || (state === 'fault' && isFaulty))
         stopped.add(key);
     }
   }
@@ -406,16 +408,16 @@ export function areSetsEqual(
  * Takes the checks that failed because their service was stopped, and returns those that still fail after an event. If
  * the event is a recovery of the check or of its node, the simulation assumes that the service runs again.
  */
-export function keepChecksIfServiceStaysStopped(
-  stopped: ReadonlySet<string> = new Set(),
-  before: Conditions,
-  now: Conditions,
+export function listStillFailingChecks(
+  failingChecks: ReadonlySet<string> = new Set(),
+  beforeEvent: Conditions,
+  afterEvent: Conditions,
 ): ReadonlySet<string> {
   return new Set(
-    [...stopped].filter((key) => {
+    [...failingChecks].filter((key) => {
       const [node = ''] = key.split(' ', 1);
-      const isStarted = before.unusual.has(key) && !now.unusual.has(key);
-      return !isStarted && !(before.away.has(node) && !now.away.has(node));
+      const isStarted = beforeEvent.unusual.has(key) && !afterEvent.unusual.has(key);
+      return !isStarted && !(beforeEvent.away.has(node) && !afterEvent.away.has(node));
     }),
   );
 }
@@ -427,22 +429,25 @@ export function keepChecksIfServiceStaysStopped(
  */
 export function markChecksFailedIfServiceIsStopped(
   { contenders }: ElectionGroup,
-  previouslyStopped: ReadonlySet<string> | undefined,
-  now: Conditions,
-  before: Conditions = now,
+  previousFailures: ReadonlySet<string> | undefined,
+  currentConditions: Conditions,
+  previousConditions: Conditions = currentConditions,
 ): Conditions {
-  if (!now.stopped && !previouslyStopped) return now;
+  if (!currentConditions.stopped && !previousFailures) return currentConditions;
   // Keep the failures that another instance or sync group causes. For example, VI_1 tracks haproxy, and VI_2 stops
   // haproxy in notify_backup. That check keeps failing, no matter which node becomes master of VI_1.
   const externallyStoppedKeys = contenders.flatMap((contender) =>
     listTrackedObjects(contender).flatMap((object) =>
-      object.stopped?.isOwn === false ? buildTrackedObjectMapKey(contender.node, object) : [],
+      object.stopped?.isOwn === false ? buildKeyForTrackedObject(contender.node, object) : [],
     ),
   );
-  const failingKeys = externallyStoppedKeys.filter((key) => now.stopped?.has(key));
+  const failingKeys = externallyStoppedKeys.filter((key) => currentConditions.stopped?.has(key));
   return {
-    ...now,
-    stopped: new Set([...keepChecksIfServiceStaysStopped(previouslyStopped, before, now), ...failingKeys]),
+    ...currentConditions,
+    stopped: new Set([
+      ...listStillFailingChecks(previousFailures, previousConditions, currentConditions),
+      ...failingKeys,
+    ]),
   };
 }
 
@@ -496,17 +501,18 @@ interface SettleOptions {
 export function settle(
   group: ElectionGroup,
   conditions: Conditions,
-  before: Masters,
+  previousMasters: Masters,
   options: SettleOptions = {},
 ): readonly Settled[] {
-  if (!doesNotifyScriptStopTrackedService(group)) return runElection(group, conditions, before, options);
+  if (!doesNotifyScriptStopTrackedService(group))
+    return runElection(group, conditions, previousMasters, options);
   const initialConditions = {
     ...conditions,
-    stopped: findChecksOfStoppedServices(group, conditions, before, 'at once'),
+    stopped: findChecksOfStoppedServices(group, conditions, previousMasters, 'at once'),
   };
-  return runElection(group, initialConditions, before, options).flatMap((end) => {
+  return runElection(group, initialConditions, previousMasters, options).flatMap((end) => {
     const stopped = findChecksOfStoppedServices(group, initialConditions, end.masters);
-    if (end.masters.join() === before.join() && areSetsEqual(stopped, initialConditions.stopped))
+    if (end.masters.join() === previousMasters.join() && areSetsEqual(stopped, initialConditions.stopped))
       return { ...end, stopped };
     // Run the election again, because notify scripts have started or stopped tracked services. That changes the results
     // of the checks, and therefore the priorities.
@@ -520,7 +526,7 @@ export function settle(
 function runElection(
   group: ElectionGroup,
   conditions: Conditions,
-  before: Masters,
+  previousMasters: Masters,
   { saidGoodbye = false, started = [] }: SettleOptions,
 ): readonly Settled[] {
   const election = new ElectionRound(group, conditions, { saidGoodbye, started });
@@ -531,7 +537,9 @@ function runElection(
       started.includes(node) &&
       members.some(({ takesAtStart }) => takesAtStart) &&
       members.every(({ preempts, takesAtStart }) => preempts || takesAtStart);
-    return (takesOverAtStart || before.includes(index)) && election.canBecomeMaster(index) ? [index] : [];
+    return (takesOverAtStart || previousMasters.includes(index)) && election.canBecomeMaster(index)
+      ? [index]
+      : [];
   });
   const pendingStates: Settled[] = [{ masters, withinMs: 0 }];
   for (let state = pendingStates.pop(); state; state = pendingStates.pop()) {
@@ -577,8 +585,8 @@ class ElectionRound {
     }));
   }
 
-  canBecomeMaster(index: number): boolean {
-    return this.entries[index]?.canBecomeMaster ?? false;
+  canBecomeMaster(nodeIndex: number): boolean {
+    return this.entries[nodeIndex]?.canBecomeMaster ?? false;
   }
 
   /**
@@ -586,12 +594,12 @@ class ElectionRound {
    * stable.
    */
   simulateNextElectionStep({ masters, withinMs }: Settled): Settled[] {
-    const yielding = masters.filter((index) =>
-      masters.some((other) => this.doesMasterLoseToOtherMaster(index, other)),
+    const yielding = masters.filter((nodeIndex) =>
+      masters.some((otherNodeIndex) => this.mustYieldToOtherMaster(nodeIndex, otherNodeIndex)),
     );
     if (yielding.length > 0) {
       const removeMasters = (losers: readonly number[]) => ({
-        masters: masters.filter((index) => !losers.includes(index)),
+        masters: masters.filter((nodeIndex) => !losers.includes(nodeIndex)),
         withinMs,
       });
       // Normally, all losing masters step down. In a tie, however, every master looks like a loser. Timing then decides
@@ -600,19 +608,19 @@ class ElectionRound {
         ? [removeMasters(yielding)]
         : yielding.map((master) => removeMasters([master]));
     }
-    const challengers = this.entries.flatMap((entry, index) =>
-      entry.canBecomeMaster && !masters.includes(index) && this.wantsToTakeOver(index, masters)
-        ? [index]
+    const challengers = this.entries.flatMap((entry, nodeIndex) =>
+      entry.canBecomeMaster && !masters.includes(nodeIndex) && this.wantsToTakeOver(nodeIndex, masters)
+        ? [nodeIndex]
         : [],
     );
     if (challengers.length === 0) return [];
-    const waits = challengers.map((index) => this.getTakeoverDelayMs(index, masters));
+    const waits = challengers.map((nodeIndex) => this.getTakeoverDelayMs(nodeIndex, masters));
     const shortest = Math.min(...waits);
     const first = challengers.filter((_, place) => waits[place] === shortest);
     // The backup whose timer expires first becomes master. If several timers are equal, return one outcome for each of
     // those backups. Their source addresses do not matter, because VRRP compares addresses only between masters.
-    return first.map((index) => ({
-      masters: [...masters, index].sort((a, b) => a - b),
+    return first.map((nodeIndex) => ({
+      masters: [...masters, nodeIndex].sort((a, b) => a - b),
       withinMs: withinMs + shortest,
     }));
   }
@@ -621,36 +629,41 @@ class ElectionRound {
    * True if the first of two masters steps down when it receives the adverts of the second. A sync group steps down as
    * soon as one of its instances loses.
    */
-  private doesMasterLoseToOtherMaster(index: number, other: number): boolean {
-    return this.listPairsOfCompetingInstances(index, other).some(([receiver, sender]) => {
+  private mustYieldToOtherMaster(nodeIndex: number, otherNodeIndex: number): boolean {
+    return this.listPairsOfCompetingInstances(nodeIndex, otherNodeIndex).some(([receiver, sender]) => {
       if (receiver.priority !== sender.priority) return receiver.priority < sender.priority;
       if (receiver.member.givesWayToOwner)
-        return !this.hasKeepalivedJustStartedOnNode(index) || this.hasKeepalivedJustStartedOnNode(other);
+        return (
+          !this.hasKeepalivedJustStartedOnNode(nodeIndex) ||
+          this.hasKeepalivedJustStartedOnNode(otherNodeIndex)
+        );
       const [mine, theirs] = [receiver.member.sourceAddress, sender.member.sourceAddress];
       return mine === undefined || theirs === undefined || mine < theirs;
     });
   }
 
   /** True if Keepalived has just started on the node. The simulation assumes that such a node advertises first. */
-  private hasKeepalivedJustStartedOnNode(index: number): boolean {
-    return this.options.started.includes(this.entries[index]?.contender.node ?? '');
+  private hasKeepalivedJustStartedOnNode(nodeIndex: number): boolean {
+    return this.options.started.includes(this.entries[nodeIndex]?.contender.node ?? '');
   }
 
   /**
    * True if the given backup node would preempt the current masters. The backup must allow preemption and have the
    * higher priority in every VRRP instance. Only masters whose adverts the backup accepts are compared.
    */
-  private wantsToTakeOver(index: number, masters: Masters): boolean {
+  private wantsToTakeOver(nodeIndex: number, masters: Masters): boolean {
     return masters.every((master) =>
-      this.listPairsOfCompetingInstances(index, master).every(
+      this.listPairsOfCompetingInstances(nodeIndex, master).every(
         ([receiver, sender]) => receiver.member.preempts && receiver.priority > sender.priority,
       ),
     );
   }
 
-  private getTakeoverDelayMs(index: number, masters: Masters): number {
-    const preempts = masters.some((master) => this.listPairsOfCompetingInstances(index, master).length > 0);
-    const members = [...(this.entries[index]?.members.values() ?? [])];
+  private getTakeoverDelayMs(nodeIndex: number, masters: Masters): number {
+    const preempts = masters.some(
+      (master) => this.listPairsOfCompetingInstances(nodeIndex, master).length > 0,
+    );
+    const members = [...(this.entries[nodeIndex]?.members.values() ?? [])];
     return Math.max(
       ...members.map(({ member, priority }) => {
         if (preempts) return member.preemptDelayMs + computeMasterDownTimeMs(member, priority);
@@ -665,8 +678,8 @@ class ElectionRound {
    * Pairs each VRRP instance of a receiving node with the instance of the same name on a sending node, as `[receiver,
    * sender]`. A pair is left out if the receiver would drop the sender's adverts.
    */
-  private listPairsOfCompetingInstances(index: number, other: number) {
-    const [receiver, sender] = [this.entries[index], this.entries[other]];
+  private listPairsOfCompetingInstances(nodeIndex: number, otherNodeIndex: number) {
+    const [receiver, sender] = [this.entries[nodeIndex], this.entries[otherNodeIndex]];
     if (!receiver || !sender || receiver.contender.node === sender.contender.node) return [];
     return [...receiver.members].flatMap(([instance, mine]) => {
       const theirs = sender.members.get(instance);

@@ -13,7 +13,7 @@ import {
   type Family,
   type IpAddress,
   isMulticast,
-  parseAddressIgnoringSuffix,
+  parseAddressPartOfCidrOrRange,
   parseIpAddress,
 } from './words/ip-address.ts';
 import {
@@ -37,7 +37,7 @@ export function readGlobalDefs(blocks: readonly BoundDirective[], log: ReadingLo
   const readBooleanSetting = (keyword: string) => log.readLastSetting(globals, keyword, false, readBoolean);
   // Before Keepalived 2.3.0, vrrp_strict and vrrp_skip_check_adv_addr take no value. For example, `vrrp_strict off`
   // turns strict mode on in those releases.
-  const boolFrom23 = isReleaseAtLeast(log.release, '2.3.0') ? readBooleanSetting : readFlag;
+  const readBooleanOrFlag = isReleaseAtLeast(log.release, '2.3.0') ? readBooleanSetting : readFlag;
   const [alertOfAll, alertOfVrrp] = [readBooleanSetting('smtp_alert'), readBooleanSetting('smtp_alert_vrrp')];
   const readInterval = (keyword: string) => log.readLastSetting(globals, keyword, 0, readSecondsAsMs);
   const vmacPrefix = findFirstLineWithValue(globals, 'vmac_prefix', log);
@@ -50,7 +50,7 @@ export function readGlobalDefs(blocks: readonly BoundDirective[], log: ReadingLo
   for (const keyword of ['vrrp_lower_prio_no_advert', 'vrrp_higher_prio_send_advert'])
     readBooleanSetting(keyword);
   for (const keyword of ['vrrp_garp_interval', 'vrrp_gna_interval']) readInterval(keyword);
-  boolFrom23('vrrp_skip_check_adv_addr');
+  readBooleanOrFlag('vrrp_skip_check_adv_addr');
   const scriptUser = log.readLastSetting(globals, 'script_user', { user: 'root' }, readScriptUserAndGroup);
   return {
     announcement: readGarpSettings(globals, log),
@@ -59,7 +59,7 @@ export function readGlobalDefs(blocks: readonly BoundDirective[], log: ReadingLo
       ipv6: readMulticastGroup(globals, 'vrrp_mcast_group6', 'ipv6', 'ff02::12', log),
     },
     /** The default strict mode for instances that do not set strict_mode. */
-    strict: boolFrom23('vrrp_strict'),
+    strict: readBooleanOrFlag('vrrp_strict'),
     smtpAlert: alertOfVrrp.from ? alertOfVrrp : alertOfAll,
     notifiesPriorityChanges: readBooleanSetting('vrrp_notify_priority_changes'),
     /** True if Keepalived accepts interfaces that do not exist yet. */
@@ -112,7 +112,7 @@ function readMulticastGroup(
 ): Setting<IpAddress> {
   const standard = parseIpAddress(fallback) ?? { family, value: 0n, text: fallback };
   return log.readLastSetting(globals, keyword, standard, (line): ValueParseResult<IpAddress> => {
-    const value = parseAddressIgnoringSuffix(getKeywordArgument(line));
+    const value = parseAddressPartOfCidrOrRange(getKeywordArgument(line));
     if (value?.family === family && isMulticast(value, 'any')) return { value };
     return { problem: `not a multicast address of ${family}` };
   });

@@ -44,7 +44,7 @@ const ignoredOrMisreadCodes = collectMessageCodes(
  * True if the message says that Keepalived ignores a line of keepalived.conf, or reads it differently than it is
  * written.
  */
-export function isMessageAboutMisreadLine({ code, suggestion }: Diagnostic): boolean {
+export function isIgnoredOrMisreadByKeepalived({ code, suggestion }: Diagnostic): boolean {
   // Include the message about a VIP such as 10.0.0.1/255.255.255.0, because Keepalived does not accept a netmask. Among
   // the prefixNotMeant messages, only that one has a suggested fix.
   return (

@@ -55,7 +55,7 @@ export function interpretKeepalivedConf(
   // is defined above it.
   for (const block of blocks) {
     const keyword = block.directive.words[0].value;
-    definitions.readBlockIfTrackable(block);
+    definitions.readCheckDefinition(block);
     statics.readStaticEntriesFromBlock(block);
     if (keyword === 'vrrp_instance') {
       const context = { globals, definitions, preferences, interfacesTaken, log };

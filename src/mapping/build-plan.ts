@@ -43,12 +43,12 @@ import {
 } from './model/settled-services.ts';
 import { findScriptFilesRequiredOnNodes } from './needed-scripts.ts';
 import { decideReportEntriesForAllDirectives, defaultRuleName } from './outcomes.ts';
-import { chooseAgentProfile } from './profile.ts';
+import { chooseStandardOrFastAgents } from './profile.ts';
 import type { Rule, RuleContext } from './rule.ts';
 import { firstStageRules, secondStageRules } from './rules.ts';
 import { checkCorosyncLinkAddresses, validateServiceDefinitions } from './services/companion-checks.ts';
 import { reportUnknownAndDuplicateNames } from './services/companion-names.ts';
-import { copyFollowsSettingIntoGroup } from './services/service.ts';
+import { linkGroupToPromotableClone } from './services/service.ts';
 import { collectChecksForTrackedObjects } from './tracking/check-kinds.ts';
 
 /**
@@ -99,7 +99,7 @@ export function buildPlan(
 ): Reported<PlanBody | undefined> {
   const ids = new ElementIds();
   const allGroups = mapInstancesToResourceGroups(cluster, ids, options).map((group) =>
-    copyFollowsSettingIntoGroup(mergeVipsIntoSharedResources(group, ids), options.companion),
+    linkGroupToPromotableClone(mergeVipsIntoSharedResources(group, ids), options.companion),
   );
   const groups = allGroups.filter(
     ({ addresses, duplicateVips }) => addresses.length > 0 || duplicateVips.length === 0,
@@ -110,7 +110,7 @@ export function buildPlan(
       value: undefined,
       diagnostics: cluster.groups.length === 0 ? [] : [reportThatNoInstanceHasVips(cluster)],
     };
-  const allChecks = collectChecksForTrackedObjects(cluster, groups, ids, chooseAgentProfile(options));
+  const allChecks = collectChecksForTrackedObjects(cluster, groups, ids, chooseStandardOrFastAgents(options));
   const { manageServices, companion } = options;
   const surroundings = { cluster, groups, companion };
   const { checks, services } = replaceScriptsWithClusterServices(
@@ -129,7 +129,7 @@ export function buildPlan(
     ids,
   };
   const firstStage = applyTranslationRules(firstStageRules, context);
-  const constraints = collectFieldFromAllRuleResults(firstStage, 'constraints');
+  const constraints = collectFromTranslationResults(firstStage, 'constraints');
   const ruleResults = [
     ...firstStage,
     ...applyTranslationRules(secondStageRules, { ...context, constraints }),
@@ -138,7 +138,7 @@ export function buildPlan(
   return {
     value,
     diagnostics: [
-      ...collectFieldFromAllRuleResults(ruleResults, 'diagnostics'),
+      ...collectFromTranslationResults(ruleResults, 'diagnostics'),
       ...(companion ? validateKp2pcmYaml(companion, context, value) : []),
       ...warnOfPasswordsInCommands(cluster.configurations),
       ...reportValuesNotStorableInCib(value),
@@ -165,8 +165,8 @@ function applyTranslationRules<Context extends RuleContext>(
 function assemblePlan(
   context: RuleContext,
   ruleResults: readonly RuleResult[],
-  readerLines: readonly ReaderLine[],
-  offers: readonly CheckOffer[],
+  preprocessorLines: readonly ReaderLine[],
+  replaceableChecks: readonly CheckOffer[],
 ): PlanBody {
   const { cluster, options, groups } = context;
   const { resources, orders } = setAllowMigrateOnGroupMembers(assembleFinalResourceList(ruleResults), groups);
@@ -177,36 +177,36 @@ function assemblePlan(
   const names = pickNamesForExampleCommands({ instances, resources });
   const outcomes = decideReportEntriesForAllDirectives(
     cluster.configurations,
-    readerLines,
+    preprocessorLines,
     outcomesByRule,
     names,
   );
-  const balancers = collectFieldFromAllRuleResults(ruleResults, 'balancers');
-  const followed = collectFieldFromAllRuleResults(ruleResults, 'followed');
+  const balancers = collectFromTranslationResults(ruleResults, 'balancers');
+  const followed = collectFromTranslationResults(ruleResults, 'followed');
   const scripts = findScriptFilesRequiredOnNodes(context);
   const files = new Set(cluster.configurations.map(({ file }) => file));
   return {
     sources: [...files, ...(options.companion ? [options.companion.file] : [])],
     release: options.keepalived ?? defaultRelease,
-    agents: chooseAgentProfile(options),
+    agents: chooseStandardOrFastAgents(options),
     nodes: buildPlanNodes(cluster, options),
     cluster: mergeClusterSettings(ruleResults),
     instances,
-    properties: collectFieldFromAllRuleResults(ruleResults, 'properties'),
+    properties: collectFromTranslationResults(ruleResults, 'properties'),
     resources,
-    constraints: makeRuleIdsUnique(collectFieldFromAllRuleResults(ruleResults, 'constraints'), resources),
-    colocations: collectFieldFromAllRuleResults(ruleResults, 'colocations'),
-    orders: [...collectFieldFromAllRuleResults(ruleResults, 'orders'), ...orders],
+    constraints: makeRuleIdsUnique(collectFromTranslationResults(ruleResults, 'constraints'), resources),
+    colocations: collectFromTranslationResults(ruleResults, 'colocations'),
+    orders: [...collectFromTranslationResults(ruleResults, 'orders'), ...orders],
     ...(followed.length > 0 && { followed }),
-    fencingLevels: collectFieldFromAllRuleResults(ruleResults, 'fencingLevels'),
-    alerts: collectFieldFromAllRuleResults(ruleResults, 'alerts'),
+    fencingLevels: collectFromTranslationResults(ruleResults, 'fencingLevels'),
+    alerts: collectFromTranslationResults(ruleResults, 'alerts'),
     ...(balancers.length > 0 && { balancers }),
-    ...(offers.length > 0 && { offers }),
-    secrets: collectFieldFromAllRuleResults(ruleResults, 'secrets'),
+    ...(replaceableChecks.length > 0 && { offers: replaceableChecks }),
+    secrets: collectFromTranslationResults(ruleResults, 'secrets'),
     ...(scripts.length > 0 && { scripts }),
     files: collectFilesToInstall(ruleResults),
     manualSteps: [
-      ...collectFieldFromAllRuleResults(ruleResults, 'manualSteps'),
+      ...collectFromTranslationResults(ruleResults, 'manualSteps'),
       ...createManualStepsForUntranslatedLines(outcomes),
     ],
     fates: outcomes,
@@ -214,7 +214,7 @@ function assemblePlan(
 }
 
 /** Collects one field, such as `resources`, from the results of all translation rules into a single list. */
-function collectFieldFromAllRuleResults<Name extends Exclude<keyof Contribution, 'cluster'>>(
+function collectFromTranslationResults<Name extends Exclude<keyof Contribution, 'cluster'>>(
   ruleResults: readonly Contribution[],
   fieldName: Name,
 ) {
@@ -285,12 +285,9 @@ function mergeClusterSettings(ruleResults: readonly Contribution[]): ClusterSett
  * members and meta attributes to it, so those parts are merged here.
  */
 function assembleFinalResourceList(ruleResults: readonly Contribution[]): Resource[] {
-  const groupMeta = groupByKey(
-    collectFieldFromAllRuleResults(ruleResults, 'groupMeta'),
-    ({ group }) => group,
-  );
+  const groupMeta = groupByKey(collectFromTranslationResults(ruleResults, 'groupMeta'), ({ group }) => group);
   const addedMembers = groupByKey(
-    collectFieldFromAllRuleResults(ruleResults, 'groupMembers'),
+    collectFromTranslationResults(ruleResults, 'groupMembers'),
     ({ group }) => group,
   );
   const constrainedIds = new Set(
@@ -299,7 +296,7 @@ function assembleFinalResourceList(ruleResults: readonly Contribution[]): Resour
       ...orders.flatMap(({ first, second }) => [first, second]),
     ]),
   );
-  return collectFieldFromAllRuleResults(ruleResults, 'resources').map((resource) => {
+  return collectFromTranslationResults(ruleResults, 'resources').map((resource) => {
     // Set interleave on each clone that appears in a colocation or order constraint. Without interleave, restarting
     // the clone on one node would restart its dependent resources on all nodes.
     if (resource.kind === 'clone' && constrainedIds.has(resource.id))

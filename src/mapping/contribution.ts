@@ -130,10 +130,10 @@ export function recordHowLinesAreTranslated(
 export function describeOriginOfClusterElement(
   rule: string,
   fidelity: Origin['fidelity'],
-  why: string,
-  sources: readonly (BoundDirective | Span | undefined)[],
+  explanation: string,
+  sourceLines: readonly (BoundDirective | Span | undefined)[],
 ): Origin {
-  return { rule, fidelity, why, from: listSourcePositions(sources) };
+  return { rule, fidelity, why: explanation, from: listSourcePositions(sourceLines) };
 }
 
 /**
@@ -195,10 +195,7 @@ export function createPrimitive(parts: PrimitiveParts): Primitive {
  * @param restartsAfterFailure If true, Pacemaker restarts the resource after a failed monitor. If false, it ignores
  * that failure too.
  */
-export function buildNonCriticalResourceOperations(
-  interval: string,
-  restartsAfterFailure = false,
-): Operation[] {
+export function buildFailureTolerantOperations(interval: string, restartsAfterFailure = false): Operation[] {
   const ignoreFailure = { timeout: '20s', 'on-fail': 'ignore' };
   return [
     {

@@ -7,7 +7,7 @@ import {
 import { findLinesByKeyword } from '../keepalived/words/bound-directive.ts';
 import { type NeededScript, toSourcePosition } from '../plan/plan.ts';
 import { explainLinesInReport, findGlobalDefsLines } from './contribution.ts';
-import { findInstancesAndSyncGroupsToNotify, listNotifyFifos } from './model/notify-owners.ts';
+import { findVrrpBlocksWithNotifications, listNotifyFifos } from './model/notify-owners.ts';
 import type { Rule, RuleContext } from './rule.ts';
 
 /**
@@ -40,7 +40,7 @@ export function findScriptFilesRequiredOnNodes({
           ...script,
           from: findLinesByKeyword(script.directive, 'script')[0] ?? script.directive,
         });
-  for (const { members } of findInstancesAndSyncGroupsToNotify(cluster, groups, services.replaced))
+  for (const { members } of findVrrpBlocksWithNotifications(cluster, groups, services.replaced))
     for (const { node, configured } of members)
       for (const script of configured.scripts) recordScript(node, script);
   for (const configuration of cluster.configurations)

@@ -23,7 +23,7 @@ export function createOptionalOrderConstraint(first: string, second: string, ori
  * Besides the colocation, order constraints keep the VIPs on the old node until the service has started on the new one.
  * Otherwise Pacemaker would move the VIPs too early, and would have to move them back if the service failed to start.
  */
-export function colocateWithClone(
+export function colocateVipsWithClonedService(
   colocation: Colocation,
   { form, vmacs, addresses }: MovingGroup,
   cloneStartsAfterGroup = false,

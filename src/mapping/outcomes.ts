@@ -45,31 +45,33 @@ export function decideReportEntriesForAllDirectives(
   }
   const outcomes = configurations.flatMap((configuration) =>
     [...walkDirectiveTree(configuration.directives)].map((bound) =>
-      decideReportEntryForDirective(bound, configuration, ruleOutcomes, names),
+      buildReportEntry(bound, configuration, ruleOutcomes, names),
     ),
   );
-  return mergeDuplicateReportEntries([...outcomes, ...readerLines.map(describeEffectOfPreprocessorLine)]);
+  return mergeDuplicateReportEntries([...outcomes, ...readerLines.map(describeIncludeOrMacroLine)]);
 }
 
-function decideReportEntryForDirective(
-  bound: BoundDirective,
+function buildReportEntry(
+  configLine: BoundDirective,
   { ignored }: NodeConfiguration,
   ruleOutcomes: ReadonlyMap<BoundDirective, RuleOutcome & { readonly rule: string }>,
-  names: ExampleNames,
+  exampleNames: ExampleNames,
 ): Fate {
-  const common = { ...toSourcePosition(bound.directive.span), path: bound.path };
-  if (bound.verdict?.kind === 'unknown')
-    return { ...common, fate: 'unknown', reason: bound.verdict.reason, rule: 'daemon' };
-  const reason = ignored.get(bound);
+  const common = { ...toSourcePosition(configLine.directive.span), path: configLine.path };
+  if (configLine.verdict?.kind === 'unknown')
+    return { ...common, fate: 'unknown', reason: configLine.verdict.reason, rule: 'daemon' };
+  const reason = ignored.get(configLine);
   if (reason !== undefined) return { ...common, fate: 'ignored', reason, rule: 'daemon' };
-  const ruleOutcome = ruleOutcomes.get(bound);
+  const ruleOutcome = ruleOutcomes.get(configLine);
   if (ruleOutcome) {
     const { directive: _, ...words } = ruleOutcome;
     return { ...common, ...words };
   }
-  const defaultOutcome = getDefaultTranslationOfKeyword(bound.keywords, names);
+  const defaultOutcome = getDefaultTranslationOfKeyword(configLine.keywords, exampleNames);
   const words =
-    needsWorkaround(defaultOutcome.fate) && isEmptyBlock(bound, ignored) ? emptyBlockOutcome : defaultOutcome;
+    needsWorkaround(defaultOutcome.fate) && isEmptyBlock(configLine, ignored)
+      ? emptyBlockOutcome
+      : defaultOutcome;
   return { ...common, ...words, rule: defaultRuleName };
 }
 
@@ -103,7 +105,7 @@ const readerReasons: Record<ReaderLine['kind'], readonly [effective: string, idl
   ],
 };
 
-function describeEffectOfPreprocessorLine({ kind, label, effective, span }: ReaderLine): Fate {
+function describeIncludeOrMacroLine({ kind, label, effective, span }: ReaderLine): Fate {
   const reason = readerReasons[kind][effective ? 0 : 1];
   return {
     ...toSourcePosition(span),

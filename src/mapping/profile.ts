@@ -6,7 +6,7 @@ import type { TranslateOptions } from '../translation.ts';
  * Chooses the set of resource agents: `standard` (the default) or `fast`. Command line options take precedence over the
  * choice in a previously generated plan.
  */
-export function chooseAgentProfile({
+export function chooseStandardOrFastAgents({
   agents,
   addresses,
   earlierPlan,
@@ -23,7 +23,7 @@ export function chooseAgentProfile({
  * function that gives the decision for a group ID.
  */
 export function decideWhetherVipsShareOneResource(options: TranslateOptions): (group: string) => AddressForm {
-  if (chooseAgentProfile(options) === 'standard') return () => 'single';
+  if (chooseStandardOrFastAgents(options) === 'standard') return () => 'single';
   const { addresses, earlierPlan, former } = options;
   const isEarlierFast = earlierPlan !== undefined && profileOf(earlierPlan) === 'fast';
   const earlierForms = isEarlierFast ? addressFormsOf(earlierPlan) : former;

@@ -260,13 +260,13 @@ export function ClusterView({ subject, isOld, missing }: ClusterViewProps) {
  * Reduces the list of simulated failures to one for each check on each node, because every failure becomes a button.
  * Without this, a track_file would get several buttons, one for each value that can be written to the file.
  */
-function deduplicateSimulatedFailures(changes: readonly Change[]): Change[] {
+function deduplicateSimulatedFailures(failures: readonly Change[]): Change[] {
   const failuresByTarget = new Map<string, Change>();
-  for (const change of changes) {
-    const { breaks } = change;
+  for (const failure of failures) {
+    const { breaks } = failure;
     const targetKey = JSON.stringify([breaks.node, 'object' in breaks && breaks.object]);
     if (!failuresByTarget.has(targetKey) || (breaks.kind === 'writes' && breaks.value === 20))
-      failuresByTarget.set(targetKey, change);
+      failuresByTarget.set(targetKey, failure);
   }
   return [...failuresByTarget.values()];
 }

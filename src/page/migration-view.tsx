@@ -17,7 +17,7 @@ interface Bar {
  */
 export interface Timeline {
   readonly title: string;
-  readonly script: string;
+  readonly scriptName: string;
   readonly phases: readonly string[];
   readonly rows: readonly (readonly Bar[])[];
   readonly note: string;
@@ -39,7 +39,7 @@ export function buildMigrationAndRollbackTimelines(
   const nodes = plan.nodes.map(({ name }) => name);
   const migration: Timeline = {
     title: 'Migration',
-    script: 'migrate.sh',
+    scriptName: 'migrate.sh',
     phases: ['Before', 'Prepared', 'Cutover', 'After'],
     rows: [
       ...shown,
@@ -56,7 +56,7 @@ export function buildMigrationAndRollbackTimelines(
   };
   const rollback: Timeline = {
     title: 'Rollback',
-    script: 'rollback.sh',
+    scriptName: 'rollback.sh',
     phases: ['Migrated', 'Paused', 'Handover', 'Rolled back'],
     rows: [
       ...shown,
@@ -144,14 +144,14 @@ export function MigrationView({ subject }: { readonly subject: VerificationSubje
       <h2 id="migration">The migration</h2>
       <div class="sides">
         {timelines.map((timeline) => (
-          <TimelineTable key={timeline.script} {...timeline} />
+          <TimelineTable key={timeline.scriptName} {...timeline} />
         ))}
       </div>
     </section>
   );
 }
 
-function TimelineTable({ title, script, phases: moments, rows: lanes, note }: Timeline) {
+function TimelineTable({ title, scriptName: script, phases: phaseNames, rows: barRows, note }: Timeline) {
   return (
     <figure>
       <table class="course">
@@ -160,17 +160,17 @@ function TimelineTable({ title, script, phases: moments, rows: lanes, note }: Ti
         </caption>
         <thead>
           <tr>
-            {moments.map((moment) => (
-              <th key={moment} scope="col">
-                {moment}
+            {phaseNames.map((phaseName) => (
+              <th key={phaseName} scope="col">
+                {phaseName}
               </th>
             ))}
           </tr>
         </thead>
         <tbody>
-          {lanes.map((lane, index) => (
+          {barRows.map((bars, index) => (
             <tr key={index}>
-              {lane.map(({ kind, phaseCount: length, text }) => (
+              {bars.map(({ kind, phaseCount: length, text }) => (
                 <td key={kind} colSpan={length} class={kind === 'nothing' ? '' : `bar ${kind}`}>
                   {text}
                 </td>

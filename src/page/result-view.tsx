@@ -190,8 +190,18 @@ function ConfigDifferencesView({ before, after }: Sides) {
         <p class="hint">Change the old or the new configuration, and see what that means for the cluster.</p>
       ) : (
         <div class="sides">
-          <DiagramOfAddedOrRemovedVips title="The old cluster" subject={before} other={after} as="removed" />
-          <DiagramOfAddedOrRemovedVips title="The new cluster" subject={after} other={before} as="new" />
+          <DiagramOfAddedOrRemovedVips
+            title="The old cluster"
+            subject={before}
+            other={after}
+            vipLabel="removed"
+          />
+          <DiagramOfAddedOrRemovedVips
+            title="The new cluster"
+            subject={after}
+            other={before}
+            vipLabel="new"
+          />
         </div>
       )}
     </>
@@ -210,10 +220,10 @@ interface SideProps {
    * The label on a VIP that the other configuration lacks: `new` in the diagram of the new configuration, and `removed`
    * in the diagram of the old one.
    */
-  readonly as: 'new' | 'removed';
+  readonly vipLabel: 'new' | 'removed';
 }
 
-function DiagramOfAddedOrRemovedVips({ title, subject, other, as }: SideProps) {
+function DiagramOfAddedOrRemovedVips({ title, subject, other, vipLabel: as }: SideProps) {
   const addresses = collectVips(subject);
   for (const address of collectVips(other)) addresses.delete(address);
   const [step] = useMemo(() => simulate(subject, []), [subject]);

@@ -1,7 +1,7 @@
 import { groupByKey } from '../../grammar/source/grouped.ts';
 import type { Parameter } from '../companion/parameters.ts';
 import { toCurrentAgentName } from '../earlier-releases/agent-names.ts';
-import { profileOfEarlierPlans } from '../earlier-releases/stored-plans.ts';
+import { agentsOptionOfOldPlans } from '../earlier-releases/stored-plans.ts';
 import type { AgentProfile, Plan, PlanBody, PlanSecret, Primitive } from './plan.ts';
 
 const lookupTableCache = new WeakMap<PlanBody, ReturnType<typeof buildResourceLookupTables>>();
@@ -18,7 +18,7 @@ export function getResourceLookupTables(plan: PlanBody): ReturnType<typeof build
  * record this, and count as `fast`.
  */
 export function profileOf({ agents }: Pick<PlanBody, 'agents'>): AgentProfile {
-  return agents === 'standard' || agents === 'fast' ? agents : profileOfEarlierPlans;
+  return agents === 'standard' || agents === 'fast' ? agents : agentsOptionOfOldPlans;
 }
 
 /** Returns the resources that run the user's services, as opposed to VIPs, checks and other helper resources. */

@@ -22,13 +22,13 @@ export const tokenFactor = 2.2;
  * The time that Pacemaker needs to bring up a VIP on another node after Corosync has detected a dead node. Measurements
  * gave 0.1 to 0.3 s, not counting `schedulerPauseMs`.
  */
-export const restMs = 250;
+export const vipTakeoverMs = 250;
 
 /**
  * A node can be unresponsive for this many Corosync token timeouts without losing its VIP. An example is a virtual
  * machine that is paused briefly.
  */
-export const pauseFactor = 2;
+export const toleratedTokenTimeouts = 2;
 
 /**
  * An extra delay that occurs in about half of all failovers. Pacemaker sleeps this long if CIB updates are still

@@ -337,8 +337,8 @@ export function buildDirectiveOutcome(outcome: FateKind, reason: string, workaro
   return needsWorkaround(outcome) ? { fate: outcome, reason, wayOut: workaround } : { fate: outcome, reason };
 }
 
-export function needsWorkaround(outcome: FateKind): outcome is LossKind {
-  return lossKinds.some((kind) => kind === outcome);
+export function needsWorkaround(translationRating: FateKind): translationRating is LossKind {
+  return lossKinds.some((kind) => kind === translationRating);
 }
 
 export interface PlanNode {

@@ -1,9 +1,9 @@
 import { type Diagnostic, report } from '../../grammar/source/diagnostic.ts';
 import { groupHostsIntoClusters } from '../cluster/host-groups.ts';
-import { useFindings } from '../diagnostics/catalogue.ts';
+import { commandLineFindings } from '../diagnostics/catalogue.ts';
 import type { NodeConfiguration } from '../keepalived/node-configuration.ts';
 import type { NodeInput } from '../translation.ts';
-import { createCommandLineBuilder } from './translation-command.ts';
+import { createKp2pcmCommandFormatter } from './translation-command.ts';
 
 /**
  * Warns if the given nodes seem to belong to several separate clusters. The warning shows a kp2pcm command for
@@ -16,12 +16,12 @@ export function warnIfHostsFormSeveralClusters(
   const groups = groupHostsIntoClusters(configurations);
   if (groups.length < 2) return [];
   const paths = new Map(nodes.map(({ name, path, givenAs = path }) => [name, givenAs]));
-  const writeCommand = createCommandLineBuilder([]);
+  const writeCommand = createKp2pcmCommandFormatter([]);
   const commands = groups.map((group) =>
     writeCommand(group.map(({ node, file }) => ({ name: node, path: paths.get(node) ?? file }))),
   );
   return [
-    report(useFindings.severalClusters, {
+    report(commandLineFindings.severalClusters, {
       summary: `these ${groups.flat().length} hosts look like ${groups.length} separate clusters, which share no VIP`,
       detail:
         'kp2pcm puts all given hosts into one Pacemaker cluster, with one quorum. These commands translate the clusters separately:',
@@ -43,5 +43,5 @@ export function prioritiseWarningAboutMixedClusters(diagnostics: readonly Diagno
 }
 
 export function isWarningAboutMixedClusters({ code }: Diagnostic): boolean {
-  return code === useFindings.severalClusters.code;
+  return code === commandLineFindings.severalClusters.code;
 }

@@ -17,7 +17,9 @@ export function formatHostArgument({ name, path }: HostFile): string {
  * directory.
  * @param flags The options to include in every command line.
  */
-export function createCommandLineBuilder(flags: readonly string[]): (hosts: readonly HostFile[]) => string {
+export function createKp2pcmCommandFormatter(
+  flags: readonly string[],
+): (hosts: readonly HostFile[]) => string {
   const counts = new Map<string, number>();
   return (hosts) => {
     const name = buildDefaultClusterName(hosts);

@@ -66,7 +66,7 @@ export function listOnlineNodesThatHoldVips({ nodes }: Placement, { away }: Cond
  * Formats where a resource group runs as a short string that can serve as a map key, such as `lb1`. If the group does
  * not run completely on one node, ` in part` is appended.
  */
-export function formatNodesOfResourceGroup({ nodes, whole, lacksService }: Placement): string {
+export function formatResourceGroupPlacement({ nodes, whole, lacksService }: Placement): string {
   return `${nodes.join('+')}${whole && !lacksService ? '' : ' in part'}`;
 }
 
@@ -207,7 +207,7 @@ export class GroupHistory {
     else if (agreeing.length > 0) this.possibleStates = agreeing;
     else {
       const expected = listPossibleMasterNodes(election, possible);
-      const announcedBy = this.explainMismatchByKnownDifferences();
+      const announcedBy = this.findCausesOfPlacementMismatch();
       if (!announcedBy) this.isComparable = false;
       return { expected, found: (isEarly && early) || placement, isEarly, before, announcedBy };
     }
@@ -236,7 +236,7 @@ export class GroupHistory {
       this.seen[index - 1]?.conditions,
     );
     const isEarly =
-      start !== undefined && !isPlacementValidWhileNodeStarts(election, possible, start, explanation);
+      start !== undefined && !isVipPlacementValidAtNodeStartup(election, possible, start, explanation);
     const agreeing = possible.filter(
       ({ masters }) => !isEarly && isPlacementSameAsInKeepalived(election, masters, placement, explanation),
     );
@@ -249,7 +249,7 @@ export class GroupHistory {
    * Each combination of these differences is applied to the model of Keepalived, and the scenario is replayed. Returns
    * the smallest combination that makes the model match Pacemaker, or undefined if there is none.
    */
-  private explainMismatchByKnownDifferences(): readonly Deviation[] | undefined {
+  private findCausesOfPlacementMismatch(): readonly Deviation[] | undefined {
     const bySize = listSubsets(this.group.deviations).sort((a, b) => a.length - b.length);
     for (const chosen of bySize) {
       const election = applyKnownDifferencesToElection(this.group, chosen);
@@ -300,7 +300,10 @@ function isPlacementSameAsInKeepalived(
 ): boolean {
   const masterNodes = listMasterNodes(election, masters);
   if (lacksService)
-    return masterNodes.length === 0 && explanation.some(({ withoutService }) => withoutService);
+    return (
+      masterNodes.length === 0 &&
+      explanation.some(({ allowsVipsWithoutService: withoutService }) => withoutService)
+    );
   return whole && masterNodes.join() === nodes.join();
 }
 
@@ -308,25 +311,32 @@ function isPlacementSameAsInKeepalived(
  * True if Pacemaker runs the VIPs on an acceptable node in the moment after a node has started. At that moment, the
  * checks on the started node have no results yet.
  */
-function isPlacementValidWhileNodeStarts(
+function isVipPlacementValidAtNodeStartup(
   election: ElectionGroup,
-  possible: readonly ElectionState[],
-  { before, early }: NonNullable<Observation['start']>,
-  explanation: readonly Deviation[],
+  electionResults: readonly ElectionState[],
+  { before: previousNodes, early: startupPlacement }: NonNullable<Observation['start']>,
+  knownDifferences: readonly Deviation[],
 ): boolean {
   // If the VIPs were down, Pacemaker must start them at once. Otherwise a hung check would keep them down forever.
   // If the VIPs were up, they may stay on their node, because Keepalived also preempts only after a delay.
-  if (before.length === 0 ? early.nodes.length > 0 : early.nodes.join() === before.join()) return true;
+  if (
+    previousNodes.length === 0
+      ? startupPlacement.nodes.length > 0
+      : startupPlacement.nodes.join() === previousNodes.join()
+  )
+    return true;
   // Also accept any node that Keepalived could elect as master.
-  return possible.some(({ masters }) => isPlacementSameAsInKeepalived(election, masters, early, explanation));
+  return electionResults.some(({ masters }) =>
+    isPlacementSameAsInKeepalived(election, masters, startupPlacement, knownDifferences),
+  );
 }
 
 /** Returns one list of master nodes for each possible result of a VRRP election. Duplicate lists are removed. */
 function listPossibleMasterNodes(
   election: ElectionGroup,
-  possible: readonly ElectionState[],
+  electionResults: readonly ElectionState[],
 ): (readonly string[])[] {
-  const lists = possible.map(({ masters }) => listMasterNodes(election, masters));
+  const lists = electionResults.map(({ masters }) => listMasterNodes(election, masters));
   return [...new Map(lists.map((list) => [list.join(), list])).values()];
 }
 
@@ -533,7 +543,7 @@ function recordDifference(
     ? 'minority'
     : announcedBy
       ? announcedBy.map(({ code }) => code).join()
-      : `${last?.kind ?? 'start'}${isEarly ? ' early' : ''} ${expected.map((nodes) => nodes.join('+')).join('/')} ${formatNodesOfResourceGroup(found)}`;
+      : `${last?.kind ?? 'start'}${isEarly ? ' early' : ''} ${expected.map((nodes) => nodes.join('+')).join('/')} ${formatResourceGroupPlacement(found)}`;
   const key = `${id} ${kind}`;
   if (!differences.has(key)) {
     differences.set(key, { ...divergence, group: id, election, scenario, isQuorumLoss, count: 1 });

@@ -5,7 +5,7 @@ import {
   copyGroupWithModifiedChecks,
   type ElectionGroup,
   type ElectionMember,
-  listEffectiveTrackedObjects,
+  listChecksWithEffectiveWeights,
   type TrackedObject,
 } from '../keepalived/election.ts';
 import { listPrimitivesInGroupOrClone, servicesOf } from '../plan/contents.ts';
@@ -34,14 +34,14 @@ export interface Deviation {
    * removes the VIPs in that case. `verify` treats this as an expected difference, because kp2pcm has told the user
    * about it.
    */
-  readonly withoutService: boolean;
+  readonly allowsVipsWithoutService: boolean;
   /** The lines of keepalived.conf that cause this difference between Keepalived and Pacemaker. */
   readonly lines: readonly Place[];
   /**
    * The migration report's explanations of this difference, one per line of keepalived.conf. Only lines rated
    * `approximate` or `manual` are included.
    */
-  readonly fates: readonly Fate[];
+  readonly reportEntries: readonly Fate[];
 }
 
 type ElectionAdjustment = (group: ElectionGroup, instance: PlanInstance, plan: Plan) => ElectionGroup;
@@ -59,7 +59,7 @@ const adjustmentsByMessageCode: Readonly<Record<string, ElectionAdjustment>> = {
   KP314: (group) => overrideInstanceSettings(group, () => ({ takesAtStart: false })),
   KP205: (group) => overrideInstanceSettings(group, () => ({ takesAtStart: false })),
   KP313: (group) => ({ ...group, clamps: false }),
-  KP420: simulateSameInstancesOnAllNodes,
+  KP420: addMissingVrrpInstances,
   KP354: replaceWeightsWithColocationScores,
   // Make the simulated Keepalived imitate Pacemaker: a checked service, such as haproxy, runs only on the node that
   // holds the VIPs, and is stopped on the backup nodes.
@@ -68,7 +68,7 @@ const adjustmentsByMessageCode: Readonly<Record<string, ElectionAdjustment>> = {
       tracked.map((object) =>
         object.asks === undefined || object.stopped
           ? object
-          : { ...object, stopped: describeUnitAsStoppedOnBackups(object.asks) },
+          : { ...object, stopped: markServiceAsStoppedOnBackups(object.asks) },
       ),
     ),
   // Make the simulated Keepalived imitate Pacemaker: all instances of a sync group get the priority and preemption
@@ -90,7 +90,7 @@ const adjustmentsByMessageCode: Readonly<Record<string, ElectionAdjustment>> = {
   KP208: (group) => overrideInstanceSettings(group, () => ({ advertIntervalMs: 1000 })),
 };
 
-const describeUnitAsStoppedOnBackups = (unit: string) =>
+const markServiceAsStoppedOnBackups = (unit: string) =>
   ({ unit, state: 'backup', isOwn: false, isGuess: false, isNoticedFirst: false, by: [] }) as const;
 
 interface PlanWithMessages {
@@ -121,9 +121,9 @@ export function listReportedBehaviourDifferences(
       {
         code,
         applyToElection,
-        withoutService,
-        lines: keepOnePositionPerLine(lines),
-        fates: findInexactlyTranslatedLines(plan, lines),
+        allowsVipsWithoutService: withoutService,
+        lines: listDistinctSourceLines(lines),
+        reportEntries: findInexactlyTranslatedLines(plan, lines),
       },
     ];
   });
@@ -133,7 +133,7 @@ export function listReportedBehaviourDifferences(
  * Returns a copy of a simulated VRRP election that behaves as Pacemaker will. To achieve this, it applies each
  * difference between Keepalived and Pacemaker that kp2pcm reported during the translation.
  */
-export function modelFailoverAfterMigration(
+export function makeElectionImitatePacemaker(
   group: ElectionGroup,
   translation: PlanWithMessages,
 ): ElectionGroup {
@@ -165,7 +165,7 @@ export function listConfigLinesAffectingElection({ contenders }: ElectionGroup):
 }
 
 /** Converts ranges in configuration files to their start positions, and keeps one position per line. */
-export function keepOnePositionPerLine(spans: readonly Place[]): Place[] {
+export function listDistinctSourceLines(spans: readonly Place[]): Place[] {
   return [...new Map(spans.map((span) => [formatFileAndLine(span), toSourcePosition(span)])).values()];
 }
 
@@ -232,7 +232,7 @@ function getPriorityAndPreemption(member?: ElectionMember): Partial<ElectionMemb
 }
 
 /** Completes a sync group on nodes that configure only some of its VRRP instances, by adding the missing instances. */
-function simulateSameInstancesOnAllNodes(group: ElectionGroup): ElectionGroup {
+function addMissingVrrpInstances(group: ElectionGroup): ElectionGroup {
   const allMembers = new Map(
     group.contenders.flatMap(({ members }) => members.map((member) => [member.instance, member] as const)),
   );
@@ -256,7 +256,7 @@ function simulateSameInstancesOnAllNodes(group: ElectionGroup): ElectionGroup {
  * instances give a check different weights, weight 0 takes precedence.
  */
 function listDistinctChecksOfSyncGroup(contender: Contender): TrackedObject[] {
-  const objects = contender.members.flatMap((member) => listEffectiveTrackedObjects(contender, member));
+  const objects = contender.members.flatMap((member) => listChecksWithEffectiveWeights(contender, member));
   const same = groupByKey(objects, ({ kind, name }) => `${kind} ${name}`);
   return [...same.values()].map((some) => some.find(({ weight }) => weight === 0) ?? some[0]);
 }

@@ -2,7 +2,7 @@ import type { Span } from '../../grammar/source/diagnostic.ts';
 import {
   after,
   areSetsEqual,
-  buildTrackedObjectMapKey,
+  buildKeyForTrackedObject,
   type ClusterEvent,
   type Conditions,
   computePriorityAdjustment,
@@ -10,7 +10,7 @@ import {
   type ElectionGroup,
   findChecksOfStoppedServices,
   getTrackedObjectState,
-  keepChecksIfServiceStaysStopped,
+  listStillFailingChecks,
   listTrackedObjects,
   type ObjectName,
   type TrackedObject,
@@ -57,14 +57,14 @@ export interface WatchedAttribute {
  */
 type AttributeEncoder = (state: number, parameters: Primitive['attributes']) => string;
 
-const encodeFailureAsOne: AttributeEncoder = (state) => (state === 0 ? '1' : '0');
-const encodeSuccessAsOne: AttributeEncoder = (state) => (state === 0 ? '0' : '1');
+const toCheckFailedFlag: AttributeEncoder = (state) => (state === 0 ? '1' : '0');
+const toCheckSucceededFlag: AttributeEncoder = (state) => (state === 0 ? '0' : '1');
 
 const encodersByAgent: Readonly<Record<string, AttributeEncoder>> = {
-  'ocf:kp2pcm:track': encodeFailureAsOne,
-  'ocf:kp2pcm:track-process': encodeFailureAsOne,
-  'ocf:heartbeat:ethmonitor': encodeSuccessAsOne,
-  'ocf:pacemaker:ping': encodeSuccessAsOne,
+  'ocf:kp2pcm:track': toCheckFailedFlag,
+  'ocf:kp2pcm:track-process': toCheckFailedFlag,
+  'ocf:heartbeat:ethmonitor': toCheckSucceededFlag,
+  'ocf:pacemaker:ping': toCheckSucceededFlag,
   // `verify` compares only stable states, in which every preempt_delay has expired.
   'ocf:kp2pcm:preempt-delay': () => '0',
   'ocf:kp2pcm:track-file': (value, { weight = '1', reverse = 'false' }) => {
@@ -86,7 +86,7 @@ export function listNodeAttributesSetByChecks(
   const { primitives, services } = getResourceLookupTables(plan);
   return primitives.flatMap((resource): WatchedAttribute | WatchedAttribute[] => {
     const { agent, attributes } = resource;
-    if (services.includes(resource)) return getFailureAttributesOfService(resource, plan, objects);
+    if (services.includes(resource)) return listFailCountAttributes(resource, plan, objects);
     const attribute = attributes['name'];
     if (attribute === undefined) return [];
     const nodes = listNodesAllowedToRunClone(resource, plan);
@@ -151,7 +151,7 @@ const neverExpires = '4102444800';
  * Returns the two node attributes in which Pacemaker records a failed monitor of a service: fail-count and
  * last-failure.
  */
-function getFailureAttributesOfService(
+function listFailCountAttributes(
   service: Primitive,
   plan: Plan,
   trackedObjects: readonly TrackedObject[],
@@ -286,7 +286,7 @@ export class RunningServices {
         listTrackedObjects(contender).flatMap((object) => {
           const { node } = contender;
           const group = groupOf(object);
-          return group === undefined ? [] : [{ node, key: buildTrackedObjectMapKey(node, object), group }];
+          return group === undefined ? [] : [{ node, key: buildKeyForTrackedObject(node, object), group }];
         }),
       ),
     );
@@ -305,7 +305,7 @@ export class RunningServices {
   addCheckFailuresOfStoppedServices(
     conditions: Conditions,
     placements: Placements,
-    when?: 'at once',
+    timing?: 'at once',
   ): Conditions {
     if (this.elections.length + this.members.length === 0) return conditions;
     const runsOnNode = (group: string, node: string) => placements.get(group)?.nodes.includes(node) ?? false;
@@ -314,7 +314,7 @@ export class RunningServices {
       const masters = election.contenders.flatMap(({ node }, index) =>
         runsOnNode(group, node) ? [index] : [],
       );
-      stopped = new Set(findChecksOfStoppedServices(election, { ...conditions, stopped }, masters, when));
+      stopped = new Set(findChecksOfStoppedServices(election, { ...conditions, stopped }, masters, timing));
     }
     for (const { node, key, group } of this.members) {
       if (runsOnNode(group, node)) stopped.delete(key);
@@ -327,7 +327,7 @@ export class RunningServices {
   applyEvent({ conditions: before, placements }: PacemakerState, event: ClusterEvent): Conditions {
     const now = after(before, event);
     return this.addCheckFailuresOfStoppedServices(
-      { ...now, stopped: keepChecksIfServiceStaysStopped(before.stopped, before, now) },
+      { ...now, stopped: listStillFailingChecks(before.stopped, before, now) },
       placements,
       'at once',
     );

@@ -4,7 +4,7 @@ import { type Fate, formatFileAndLine, type Place } from '../plan/plan.ts';
 import { hasOnlyValidXmlCharacters, quoteXml } from '../quote-xml.ts';
 import { formatTerminalSafeJson } from '../shell/quote-text.ts';
 import type { Difference, Verification } from './compare.ts';
-import { keepOnePositionPerLine, listConfigLinesAffectingElection } from './deviations.ts';
+import { listConfigLinesAffectingElection, listDistinctSourceLines } from './deviations.ts';
 import type { Scenario } from './scenarios.ts';
 
 /** One way in which Pacemaker behaves differently from Keepalived, as the output of `verify` shows it. */
@@ -108,8 +108,8 @@ function convertDifferenceToReportEntry(difference: Difference): ReportedDiffere
     keepalived: expected,
     pacemaker: found.nodes,
     scenarios: count,
-    lines: isMinority ? [] : keepOnePositionPerLine(lines),
-    fates: (announcedBy ?? []).flatMap(({ fates }) => fates),
+    lines: isMinority ? [] : listDistinctSourceLines(lines),
+    fates: (announcedBy ?? []).flatMap(({ reportEntries: fates }) => fates),
   };
 }
 
@@ -131,7 +131,7 @@ function listUnsimulatedDifferences(
       code === 'KP387' ? summary : `${summary}: with Pacemaker, the VIPs stay on the active node`;
     const emptyFields = { group: '', events: [], keepalived: [], pacemaker: [], scenarios: 0, fates: [] };
     return [
-      { ...emptyFields, announced: true, codes: [code], sentence, lines: keepOnePositionPerLine([at]) },
+      { ...emptyFields, announced: true, codes: [code], sentence, lines: listDistinctSourceLines([at]) },
     ];
   });
 }

@@ -4,7 +4,7 @@ import {
   type Conditions,
   type ElectionGroup,
   happens,
-  listEffectiveTrackedObjects,
+  listChecksWithEffectiveWeights,
   type TrackedObject,
   usualConditions,
 } from '../keepalived/election.ts';
@@ -70,7 +70,7 @@ export function changesOf(groups: readonly ElectionGroup[]): Change[] {
   );
   const failures = contenders.flatMap((contender) =>
     contender.members
-      .flatMap((member) => listEffectiveTrackedObjects(contender, member))
+      .flatMap((member) => listChecksWithEffectiveWeights(contender, member))
       .flatMap((object) => listFailuresOfTrackedObject(contender.node, object)),
   );
   return removeDuplicateFailures([...deaths, ...failures]);

@@ -6,7 +6,7 @@ import {
   type ElectionGroup,
   isInFaultState,
   listMasterNodes,
-  listTermsOfEffectivePriority,
+  listPriorityAndAdjustments,
   listTrackedObjects,
   type Masters,
   markChecksFailedIfServiceIsStopped,
@@ -30,7 +30,7 @@ import { describeEvent, describeVipMove } from './report.ts';
  * Returns the mistakes in keepalived.conf that concern the check or interface that has just failed in the simulation.
  * Such a mistake can explain why the failure causes no failover. Returns an empty list for other kinds of events.
  */
-function findConfigMistakesInFailedCheck(
+function findRelatedConfigMistakes(
   event: ClusterEvent | undefined,
   { plan, elections }: VerificationSubject,
 ): readonly FailoverFault[] {
@@ -147,7 +147,7 @@ export function simulate(subject: VerificationSubject, events: readonly ClusterE
       ...(event && { event: describeEvent(event) }),
       conditions,
       groups: simulated,
-      faults: findConfigMistakesInFailedCheck(event, subject),
+      faults: findRelatedConfigMistakes(event, subject),
     });
   }
   return steps;
@@ -189,23 +189,29 @@ function isQuorate({ nodes, cluster }: Plan, { away }: Conditions): boolean {
 }
 
 function describeWhereVipsRun(
-  before: readonly string[],
-  nodes: readonly string[],
-  scores: ReadonlyMap<string, string>,
-  time = '',
+  previousNodes: readonly string[],
+  currentNodes: readonly string[],
+  scoreTextsByNode: ReadonlyMap<string, string>,
+  reactionTimeText = '',
 ): VipPlacement {
-  const isSame = before.join() === nodes.join();
+  const isSame = previousNodes.join() === currentNodes.join();
   // If the active node has died and no other node can take over, the VIPs are down immediately.
   const delayText = isSame
     ? ''
-    : nodes.length === 0 && before.every((node) => scores.get(node) === 'is down')
+    : currentNodes.length === 0 && previousNodes.every((node) => scoreTextsByNode.get(node) === 'is down')
       ? ' at once'
-      : time;
-  const sortedScores = [...scores].sort(([a], [b]) => Number(nodes.includes(b)) - Number(nodes.includes(a)));
+      : reactionTimeText;
+  const sortedScores = [...scoreTextsByNode].sort(
+    ([a], [b]) => Number(currentNodes.includes(b)) - Number(currentNodes.includes(a)),
+  );
   const reasons = sortedScores.map(([node, score]) =>
     isScore(score) ? `${node} has ${score}` : `${node} ${score}`,
   );
-  return { nodes, scores, sentence: `${describeVipMove(before, nodes)}${delayText}: ${reasons.join(', ')}` };
+  return {
+    nodes: currentNodes,
+    scores: scoreTextsByNode,
+    sentence: `${describeVipMove(previousNodes, currentNodes)}${delayText}: ${reasons.join(', ')}`,
+  };
 }
 
 /**
@@ -238,7 +244,7 @@ function describePriorities(election: ElectionGroup, conditions: Conditions): Ma
       if (conditions.away.has(node) || !member) return [node, 'is down'];
       if (isInFaultState(contender, conditions)) return [node, 'is in FAULT'];
       const total = computeEffectivePriority(election, contender, member, conditions);
-      const sum = formatSum(listTermsOfEffectivePriority(contender, member, conditions), total);
+      const sum = formatSum(listPriorityAndAdjustments(contender, member, conditions), total);
       return [node, member.preempts ? sum : `${sum} (nopreempt)`];
     }),
   );

@@ -71,8 +71,8 @@ function inlineSourcedFiles(text: string): string {
 }
 
 /** Returns a shell script that makes `targetAgent` available under a second name, by sourcing that agent's file. */
-function createWrapperForAgent(name: string): string {
-  return `#!/bin/sh\n#\n# This file is an alias of the agent ocf:kp2pcm:${name}.\n\n. "\${0%/*}/${name}"\n`;
+function createWrapperForAgent(targetAgent: string): string {
+  return `#!/bin/sh\n#\n# This file is an alias of the agent ocf:kp2pcm:${targetAgent}.\n\n. "\${0%/*}/${targetAgent}"\n`;
 }
 
 /** `address` and `addresses` are old names of the agent `vip`. Clusters created by earlier releases still use them. */

@@ -6,7 +6,7 @@ print_planned_vips() {
 }
 
 # Prints INTERFACE/PREFIX for each copy of the VIP on NODE that has the wrong interface or prefix length.
-list_wrong_interfaces_of_vip() { # RESOURCE NODE
+list_vip_interface_mismatches() { # RESOURCE NODE
   local place
   for place in ${facts["$2 has $1"]:-}; do
     if [[ $place != "${plan["place $1 $2"]:-}" ]]; then printf '%s ' "$place"; fi
@@ -19,7 +19,7 @@ describe_vip_problem() { # RESOURCE "NODE-THAT-HAS-IT..."
     '') echo "$address is down" ;;
     *' '*) echo "$address is on more than one node: $2" ;;
     *)
-      places=$(list_wrong_interfaces_of_vip "$1" "$2")
+      places=$(list_vip_interface_mismatches "$1" "$2")
       if [[ -n $places ]]; then echo "$address is ${places% } on $2, the plan says ${plan["place $1 $2"]}"; fi
       ;;
   esac

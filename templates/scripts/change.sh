@@ -62,7 +62,7 @@ preview_plan_update() {
 
 read_installed_agent_profile() {
   sed -n 's/^AGENTS=\([a-z]*\).*/\1/p; /^cluster() {$/q' "$WORK_DIR/scripts/migrate.sh" 2>/dev/null | grep . ||
-    guess_agents_option_from_cib "$WORK_DIR/new.xml"
+    guess_agent_profile_from_cib "$WORK_DIR/new.xml"
 }
 
 warn_if_agents_option_changed() {
@@ -148,7 +148,7 @@ report_vip_changes() {
       cost=', with a short downtime'
       if grep -qE "action: +$id +migrate_from on $later\$" <<<"$actions"; then cost=', without downtime'; fi
       say "  ${plan["address $resource"]} moves from $now to $later$cost$why"
-    elif [[ -n $(list_wrong_interfaces_of_vip "$resource" "$now") ]]; then
+    elif [[ -n $(list_vip_interface_mismatches "$resource" "$now") ]]; then
       say "  ${plan["address $resource"]} on $now becomes ${plan["place $resource $now"]}, with a short downtime"
     elif [[ -z $taken_over ]] && grep -qE "action: +$id +stop on $now\$" <<<"$actions"; then
       say "  ${plan["address $resource"]} restarts on $now, with a short downtime$why"

@@ -88,7 +88,7 @@ edit_cib_file() { if [[ $changing == yes ]]; then "$@"; else run "$@"; fi; } # C
 
 # Sets check_link_status=false on the IPaddr2 resources in a CIB file. Otherwise newer releases of IPaddr2 would fail a
 # VIP whose link is down. Only the link checks that kp2pcm has configured may move a VIP.
-disable_link_status_check() { # CIB-FILE
+disable_ipaddr2_link_check() { # CIB-FILE
   local agent=${OCF_ROOT:-/usr/lib/ocf}/resource.d/heartbeat/IPaddr2 ids
   local begin='<instance_attributes ' pair='<nvpair id="\1-check_link_status" name="check_link_status" value="false"\/>'
   if ((${#resources[@]} == 0)) || ! grep -q check_link_status "$agent" 2>/dev/null; then return 0; fi
@@ -174,7 +174,7 @@ build_configuration() {
     done
   done
   run_queued_commands
-  disable_link_status_check "$NEW_CIB"
+  disable_ipaddr2_link_check "$NEW_CIB"
   if declare -F disable_unsafe_live_migration >/dev/null; then disable_unsafe_live_migration "$NEW_CIB"; fi
 }
 

@@ -42,7 +42,7 @@ hand_vips_to_pacemaker() { # "NODE-WITH-KEEPALIVED..."
   if [[ -n $1 && $dry_run == no ]]; then
     run_functions "${hooks[before_stop]}" # The preflight step runs these checks too.
     exit_if_problems_found "Keepalived has not been touched."
-    check_predicted_moves "Keepalived has not been touched. Move the VIPs to their preferred nodes first" \
+    abort_on_predicted_resource_moves "Keepalived has not been touched. Move the VIPs to their preferred nodes first" \
       "(is a check failing?), or allow the moves with --accept-moves."
     write_state_file cutover-begun
     copy_state_files_to_nodes
@@ -108,7 +108,7 @@ remove_cutover_constraints() {
 }
 
 # Simulates the end of the cutover. Exits if Pacemaker would then move a resource, unless --accept-moves is given.
-check_predicted_moves() { # ERROR-MESSAGE...
+abort_on_predicted_resource_moves() { # ERROR-MESSAGE...
   local copy=$scratch/prediction.xml moves found
   cibadmin --query >"$copy"
   CIB_file=$copy cibadmin --delete-all --force --xpath '//rsc_location[starts-with(@id,"kp-cutover-")]'
@@ -159,7 +159,7 @@ finish_cutover() {
   check_vips
   check_services_enabled_at_boot
   exit_if_problems_found "The groups stay pinned to their nodes until this is fixed."
-  check_predicted_moves "The VIPs are up and stay where they are. To let them move: --step cutover,check --accept-moves."
+  abort_on_predicted_resource_moves "The VIPs are up and stay where they are. To let them move: --step cutover,check --accept-moves."
   remove_cutover_constraints
   mask_keepalived
 }
@@ -187,7 +187,7 @@ remove_leftover_vips() { # [in-place]
       left=${facts["$node has $resource"]}
       if [[ " $runs " == *" $node "* ]]; then
         if [[ " $left " != *" ${plan["place $resource $node"]} "* ]]; then continue; fi
-        left=$(list_wrong_interfaces_of_vip "$resource" "$node")
+        left=$(list_vip_interface_mismatches "$resource" "$node")
       elif [[ ${1:-} == in-place ]]; then
         continue
       fi

@@ -29,9 +29,9 @@ check_vips_are_on_promoted_node() {
   done
 }
 
-hooks[before_return]+=' warn_that_database_colocation_ends'
+hooks[before_return]+=' warn_keepalived_ignores_database_role'
 
-warn_that_database_colocation_ends() {
+warn_keepalived_ignores_database_role() {
   local group
   for_each_pcs_or_cibadmin_command plan record_database_colocation
   for group in "${!followed[@]}"; do

@@ -56,8 +56,8 @@ import watcher from './watcher.sh?raw';
 import writeScripts from './write-scripts.sh?raw';
 
 /** Wraps a Python program in a shell function. */
-function wrapPythonProgram(name: string, program: string): string {
-  return `${name}() {\n  run_with_pcs_python_interpreter /dev/fd/3 "$@" 3<<'END_OF_PYTHON'\n${program}END_OF_PYTHON\n}\n`;
+function embedPythonInShellFunction(functionName: string, pythonSource: string): string {
+  return `${functionName}() {\n  run_with_pcs_python_interpreter /dev/fd/3 "$@" 3<<'END_OF_PYTHON'\n${pythonSource}END_OF_PYTHON\n}\n`;
 }
 
 /** The shell files from which migrate.sh and the other scripts are assembled. Each is included unchanged. */
@@ -88,7 +88,7 @@ export const scriptParts = {
   'ipv6-vips': ipv6Vips,
   keepalived,
   'leave-cluster': leaveCluster,
-  'merge-plans': wrapPythonProgram('merge_plans', mergePlans),
+  'merge-plans': embedPythonInShellFunction('merge_plans', mergePlans),
   migrate,
   mounts,
   packages,
@@ -110,7 +110,7 @@ export const scriptParts = {
   rollback,
   routes,
   run,
-  'run-commands': wrapPythonProgram('run_commands', runCommands),
+  'run-commands': embedPythonInShellFunction('run_commands', runCommands),
   'create-backup': createBackup,
   secrets,
   services,

@@ -101,7 +101,7 @@ prepare_dry_run() {
   say "Not every node can be reached from here. This dry run assumes that there is no cluster yet, that Keepalived" \
     "runs on all nodes, and that each group is on its preferred node."
   set_reachable_nodes
-  set_cluster_state_to_none
+  assume_no_cluster_exists
   for group in "${moving_groups[@]}"; do set_active_node "$group" "$(find_preferred_node "$group")"; done
 }
 

@@ -15,7 +15,7 @@ planned_ids=() resources=() moving_groups=() former_vips=() vip_keys=()
 # Example: READ_AS=(2.2.7 2.2.0 2.3.0) is a plan made for Keepalived 2.2.7 that fits from 2.2.0 to before 2.3.0.
 READ_AS=() needed_files=() requirements=() secrets=()
 
-declare_keepalived_version() { READ_AS=("$1" "$3" "${5:-}"); }                 # RELEASE from RELEASE [before RELEASE]
+set_expected_keepalived_version() { READ_AS=("$1" "$3" "${5:-}"); }                 # RELEASE from RELEASE [before RELEASE]
 needs_file() { needed_files+=("$2" "${7:-}" "${8:-}" "$4" "$5"); }             # on NODE to run|read|look FILE [as USER [GROUP]]
 needs_programs() { requirements+=("$@"); }                                     # PROGRAM-OR-AGENT-REQUIRED-ON-EVERY-NODE...
 needs_debian_packages() { plan[debian]+=" $*"; }                               # PACKAGE-TO-INSTALL...
@@ -25,7 +25,7 @@ record_units_that_replace_track_scripts() { plan[checked_units]=$*; }          #
 record_units_that_replace_notify_scripts() { plan[notified_units]=$*; }        # SYSTEMD-UNIT...
 mark_vip_for_move_to_base_interface() { leaving[$1]=$2; }                      # VIP vmac|ipvlan
 needs_secret() { secrets+=("$@"); }                                            # PLACEHOLDER file|environment PATH|NAME
-declare_load_balancer_nodes() { plan[balanced_by]=$1 plan[balancers]=${*:2}; } # keepalived|ldirectord NODE...
+add_load_balancers_to_plan() { plan[balanced_by]=$1 plan[balancers]=${*:2}; } # keepalived|ldirectord NODE...
 
 # Records a health check, such as a track script, in the array `plan`. RESOURCE runs the check. When the result on a
 # node is BAD-VALUE, no resource group in the GROUP arguments may run on that node.

@@ -5,7 +5,7 @@ declare -A found_on=()
 # to the base interface. This counts as a problem unless --accept-new-mac is given.
 check_virtual_interface() { # VIP-RESOURCE NODE ERROR-MESSAGE
   local consequence interface more='' planned=${plan["place $1 $2"]}
-  interface=$(list_wrong_interfaces_of_vip "$1" "$2")
+  interface=$(list_vip_interface_mismatches "$1" "$2")
   if [[ ${interface#*/} != "${planned#*/} " ]]; then
     problem "${plan["group $1"]}: $3."
     return 0

@@ -3,7 +3,7 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
-import { buildCompletePlanFromBody } from '../../src/emit/commands.ts';
+import { finalizeMigrationPlan } from '../../src/emit/commands.ts';
 import type { Plan } from '../../src/plan/plan.ts';
 import { requireTool } from '../require-tool.ts';
 import { samplePlans } from './sample-plans.ts';
@@ -21,7 +21,7 @@ function addEightCorosyncLinks({ format: _, planId: __, commands: ___, ...body }
   const links = [1, 2, 3, 4, 5, 6, 7, 8];
   const getLinkAddress = (link: number, node: number) =>
     link % 2 ? `10.0.${link}.${node}` : `fd00:${link}::${node}`;
-  return buildCompletePlanFromBody({
+  return finalizeMigrationPlan({
     ...body,
     nodes: body.nodes.map((node, index) => ({
       ...node,

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { replaceVariablesWithDefaults } from '../../src/emit/command-words.ts';
-import { buildCompletePlanFromBody, buildOrderedPcsCommands } from '../../src/emit/commands.ts';
+import { buildOrderedPcsCommands, finalizeMigrationPlan } from '../../src/emit/commands.ts';
 import type { Plan, PlanBody } from '../../src/plan/plan.ts';
 import { samplePlans } from './sample-plans.ts';
 
@@ -55,7 +55,7 @@ describe('the commands of a plan', () => {
       }));
       const links = timeouts.map((timeout) => `link ping_interval=200 ping_timeout=${timeout} pong_count=1`);
       expect(
-        listCommandLines(buildCompletePlanFromBody({ ...body, nodes, cluster: { ...settings, tokenMs } }))[1],
+        listCommandLines(finalizeMigrationPlan({ ...body, nodes, cluster: { ...settings, tokenMs } }))[1],
       ).toMatch(
         new RegExp(` transport knet ${links.join(' ')} totem token=${tokenMs} token_coefficient=0 --enable$`),
       );
@@ -96,7 +96,7 @@ describe('the commands of a plan', () => {
   it('give Corosync as many links as every node has addresses', () => {
     const body = stripGeneratedPlanFields(getSamplePlan('pair'));
     const planWithNodeAddresses = (...addresses: string[][]) =>
-      buildCompletePlanFromBody({
+      finalizeMigrationPlan({
         ...body,
         nodes: body.nodes.map((node, i) => ({ ...node, addresses: addresses[i] ?? [] })),
       });
@@ -122,14 +122,14 @@ describe('the id of a plan', () => {
     const reversed = Object.fromEntries(
       Object.entries(stripGeneratedPlanFields(plan)).reverse(),
     ) as unknown as PlanBody;
-    expect(buildCompletePlanFromBody(reversed).planId).toBe(plan.planId);
+    expect(finalizeMigrationPlan(reversed).planId).toBe(plan.planId);
   });
 
   it('changes with what a rollback goes by, and with nothing else', () => {
     const plan = getSamplePlan('pair');
     const body = stripGeneratedPlanFields(plan);
     const getPlanIdAfterChange = (change: Partial<PlanBody>) =>
-      buildCompletePlanFromBody({ ...body, ...change }).planId;
+      finalizeMigrationPlan({ ...body, ...change }).planId;
     expect(getPlanIdAfterChange({ cluster: { ...body.cluster, tokenMs: 1319 } })).toBe(plan.planId);
     expect(getPlanIdAfterChange({ constraints: [] })).toBe(plan.planId);
     expect(getPlanIdAfterChange({ resources: body.resources.slice(1) })).not.toBe(plan.planId);

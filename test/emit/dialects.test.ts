@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { emitArtefacts } from '../../src/emit/artefacts.ts';
 import { quoteWord, replaceVariablesWithDefaults } from '../../src/emit/command-words.ts';
-import { buildCompletePlanFromBody, buildOrderedPcsCommands } from '../../src/emit/commands.ts';
+import { buildOrderedPcsCommands, finalizeMigrationPlan } from '../../src/emit/commands.ts';
 import type { Plan } from '../../src/plan/plan.ts';
 import type { PcsDialect } from '../../src/translation.ts';
 import { samplePlans } from './sample-plans.ts';
@@ -12,9 +12,9 @@ function stripGeneratedPlanFields({ format: _, planId: __, commands: ___, ...bod
 
 const body = stripGeneratedPlanFields(samplePlans['single file'] as Plan);
 const getLastCommandArguments = (pcs: PcsDialect) =>
-  buildCompletePlanFromBody(body, pcs).commands.at(-1)?.argv.slice(3);
+  finalizeMigrationPlan(body, pcs).commands.at(-1)?.argv.slice(3);
 const emitMigrateScriptForPcsVersion = (pcs: PcsDialect) =>
-  emitArtefacts(buildCompletePlanFromBody(body, pcs), ['migrate.sh'], pcs)[0]?.text ?? '';
+  emitArtefacts(finalizeMigrationPlan(body, pcs), ['migrate.sh'], pcs)[0]?.text ?? '';
 
 describe('the commands for one version of pcs', () => {
   it('have a rule in words up to 0.11 and as one string for 0.12', () => {

@@ -25,7 +25,7 @@ describe.skipIf(!ready)('what IPaddr2 does with a link by itself', () => {
   const machine = new Machine(folder);
 
   /**
-   * Runs migrate.sh's `disable_link_status_check` on the plan's CIB, and returns the resulting resources. `agent` is
+   * Runs migrate.sh's `disable_ipaddr2_link_check` on the plan's CIB, and returns the resulting resources. `agent` is
    * the content of the stub IPaddr2 file that the function inspects.
    */
   function runDisableLinkStatusCheck(plan: Plan, agent: string): Primitive[] {
@@ -35,7 +35,7 @@ describe.skipIf(!ready)('what IPaddr2 does with a link by itself', () => {
       world.writeFile('resource.d/heartbeat/IPaddr2', agent);
       const file = join(folder, 'changed.xml');
       writeFileSync(file, machine.buildCibWithPcs(plan).cib);
-      const commands = `OCF_ROOT='${world.folder}'; disable_link_status_check '${file}'`;
+      const commands = `OCF_ROOT='${world.folder}'; disable_ipaddr2_link_check '${file}'`;
       expect(world.callScriptFunctions('migrate.sh', commands).status).toBe(0);
       return normaliseCib(machine.verifyCibText(readFileSync(file, 'utf8'))).resources as Primitive[];
     } finally {

@@ -1,13 +1,13 @@
 import { execFileSync } from 'node:child_process';
 import { expect, it } from 'vitest';
-import { findEquivalentReleases, type Release } from '../../grammar/source/release.ts';
+import { findReleasesWithSameParsing, type Release } from '../../grammar/source/release.ts';
 
 /**
  * Returns the output of preflight on a node that has the Keepalived version `installed`, when the plan was translated
  * for the version `plannedRelease`.
  */
 function runKeepalivedVersionCheck(plannedRelease: Release, installed: string): string {
-  const { from, before = '' } = findEquivalentReleases(plannedRelease);
+  const { from, before = '' } = findReleasesWithSameParsing(plannedRelease);
   // Stub everything else that node_run_preflight_checks checks, so that only the Keepalived version can cause a message.
   const program = `set -euo pipefail
     node_list_missing_programs() { :; }; command() { false; }; systemctl() { echo LoadState=loaded; }; pgrep() { :; }

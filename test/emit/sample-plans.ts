@@ -1,4 +1,4 @@
-import { buildCompletePlanFromBody } from '../../src/emit/commands.ts';
+import { finalizeMigrationPlan } from '../../src/emit/commands.ts';
 import { joinAsShellWords } from '../../src/mapping/script-arguments.ts';
 import { deriveLocationConstraintId } from '../../src/plan/element-ids.ts';
 import {
@@ -147,7 +147,7 @@ function buildSamplePlan({
   clusterName = 'keepalived',
   quorumPolicy = 'ignore',
 }: Sample): Plan {
-  return buildCompletePlanFromBody({
+  return finalizeMigrationPlan({
     sources: nodes.flatMap(({ file }) => file ?? []),
     nodes,
     cluster: {

@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { preprocessNodeConfiguration } from '../../grammar/reader/read-node.ts';
 import {
   changedReleases,
-  findEquivalentReleases,
+  findReleasesWithSameParsing,
   isReleaseAtLeast,
   type Release,
   releaseNamed,
@@ -55,10 +55,10 @@ describe('a release', () => {
   });
 
   it('reads as those do between which nothing has changed', () => {
-    expect(findEquivalentReleases('1.2.19')).toEqual({ from: '0.0.0', before: '1.2.20' });
-    expect(findEquivalentReleases('2.2.8')).toEqual({ from: '2.2.0', before: '2.3.0' });
-    expect(findEquivalentReleases('2.3.3')).toEqual({ from: '2.3.3', before: '2.4.0' });
-    expect(findEquivalentReleases('2.4.3')).toEqual({ from: '2.4.0' });
+    expect(findReleasesWithSameParsing('1.2.19')).toEqual({ from: '0.0.0', before: '1.2.20' });
+    expect(findReleasesWithSameParsing('2.2.8')).toEqual({ from: '2.2.0', before: '2.3.0' });
+    expect(findReleasesWithSameParsing('2.3.3')).toEqual({ from: '2.3.3', before: '2.4.0' });
+    expect(findReleasesWithSameParsing('2.4.3')).toEqual({ from: '2.4.0' });
   });
 
   it('has changed something wherever the sources compare with it', () => {

@@ -5,7 +5,7 @@ import { extractKeywordsFromPath } from '../../docs/generate/keywords-of.ts';
 import { type Diagnostic, hasErrors } from '../../grammar/source/diagnostic.ts';
 import { kp2pcmYamlName } from '../../src/cli/inputs.ts';
 import { emitConfig } from '../../src/emit/config-document.ts';
-import { listPossibleTranslationOutcomes } from '../../src/mapping/default-outcomes/index.ts';
+import { listPossibleOutcomesForKeyword } from '../../src/mapping/default-outcomes/index.ts';
 import type { Place, Plan } from '../../src/plan/plan.ts';
 import { describeNodes } from '../../src/translate.ts';
 import type { Translation } from '../../src/translation.ts';
@@ -112,7 +112,7 @@ function isOutcomeMissingFromExplain({ path, fate, rule, reason }: Plan['fates']
   const keywords = extractKeywordsFromPath(path);
   if (!keywords || rule === 'reader' || fate === 'ignored' || fate === 'unknown') return false;
   return (
-    !listPossibleTranslationOutcomes(keywords).includes(fate) &&
+    !listPossibleOutcomesForKeyword(keywords).includes(fate) &&
     !reason.startsWith('This line cannot be written')
   );
 }

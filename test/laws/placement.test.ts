@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import {
   type Contender,
   type ElectionGroup,
-  listEffectiveTrackedObjects,
+  listChecksWithEffectiveWeights,
 } from '../../src/keepalived/election.ts';
 import type { Translation } from '../../src/translation.ts';
 import { type ExpectedCandidate, type ExpectedCheck, expectedElections } from './placement-stories.ts';
@@ -26,7 +26,7 @@ function toComparableCandidate(contender: Contender): ExpectedCandidate & { name
   const [first] = members;
   if (!first) throw new Error(`nothing on ${node}`);
   const checks = members.flatMap((member) =>
-    listEffectiveTrackedObjects(contender, member),
+    listChecksWithEffectiveWeights(contender, member),
   ) as ExpectedCheck[];
   const { priority, preempts } = first;
   return { node, priority, preempts, checks, names: [...new Set(formatSortedChecks(checks))] };

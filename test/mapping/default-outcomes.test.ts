@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import {
   defaultOutcomePaths,
   getDefaultTranslationOfKeyword,
-  listPossibleTranslationOutcomes,
+  listPossibleOutcomesForKeyword,
 } from '../../src/mapping/default-outcomes/index.ts';
 import { needsWorkaround } from '../../src/plan/plan.ts';
 import { knownPaths, placedKeywords } from '../grammar/keyword-paths.ts';
@@ -75,8 +75,8 @@ describe('defaultOutcomeOf', () => {
       if (spec.aliasOf === undefined) continue;
       const other = [...path.slice(0, -1), spec.aliasOf];
       expect(getDefaultTranslationOfKeyword(other).fate, path.join('/')).toBe(fate);
-      expect(listPossibleTranslationOutcomes(other), path.join('/')).toEqual(
-        listPossibleTranslationOutcomes(path),
+      expect(listPossibleOutcomesForKeyword(other), path.join('/')).toEqual(
+        listPossibleOutcomesForKeyword(path),
       );
     }
   });

@@ -12,7 +12,7 @@ import type { Plan } from '../../src/plan/plan.ts';
 import type { Translation } from '../../src/translation.ts';
 import {
   Comparison,
-  formatNodesOfResourceGroup,
+  formatResourceGroupPlacement,
   type PacemakerState,
   type Scheduler,
   type VerificationSubject,
@@ -83,7 +83,7 @@ class ComparedScheduler implements Scheduler {
   private compareStates(stepLabel: string, real: PacemakerState, modelled: PacemakerState): PacemakerState {
     const [predicted, expected] = [modelled, real].map(({ placements, early = new Map() }) =>
       [...placements, ...early]
-        .map(([id, placement]) => `${id}: ${formatNodesOfResourceGroup(placement)}`)
+        .map(([id, placement]) => `${id}: ${formatResourceGroupPlacement(placement)}`)
         .join(', '),
     );
     if (predicted !== expected)

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { renderConfigurationXml } from '../../src/emit/cib.ts';
-import { formatNodesOfResourceGroup, parseWhereResourceGroupsRun } from '../../src/verify/compare.ts';
+import { formatResourceGroupPlacement, parseWhereResourceGroupsRun } from '../../src/verify/compare.ts';
 import {
   type Attributes,
   bringNodeBackOnline,
@@ -43,7 +43,7 @@ class Cluster {
       encoding: 'utf8',
     });
     const placement = parseWhereResourceGroupsRun(output, this.plan).get('VI_1');
-    return placement && formatNodesOfResourceGroup(placement);
+    return placement && formatResourceGroupPlacement(placement);
   }
 
   simulateNodeFailure(name: string) {

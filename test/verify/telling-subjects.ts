@@ -1,4 +1,4 @@
-import { type ElectionGroup, listEffectiveTrackedObjects } from '../../src/keepalived/election.ts';
+import { type ElectionGroup, listChecksWithEffectiveWeights } from '../../src/keepalived/election.ts';
 import type { VerificationSubject } from '../../src/verify/compare.ts';
 
 export type NamedSubject = readonly [name: string, subject: VerificationSubject];
@@ -45,7 +45,7 @@ function listTrackingTraits({ contenders }: ElectionGroup): string[] {
   return contenders.flatMap((contender) => [
     contender.syncGroup ? 'a sync group' : 'an instance',
     ...contender.members
-      .flatMap((member) => listEffectiveTrackedObjects(contender, member))
+      .flatMap((member) => listChecksWithEffectiveWeights(contender, member))
       .map(({ kind, weight, reverse }) => `${kind} ${Math.sign(weight)} ${reverse}`),
   ]);
 }

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { type ClusterEvent, type Conditions, usualConditions } from '../../keepalived/election.ts';
 import type { Plan } from '../../plan/plan.ts';
 import {
-  formatNodesOfResourceGroup,
+  formatResourceGroupPlacement,
   type PacemakerState,
   parseWhereResourceGroupsRun,
   type Scheduler,
@@ -275,7 +275,7 @@ export class CrmSimulation implements Scheduler {
   private simulateEventForResourceGroups(
     { part, file: from, placements }: PartState,
     conditions: Conditions,
-    { quorate, injected = [], silent, updated = [] }: Change,
+    { quorate, injected: nodeFailureOptions = [], silent, updated = [] }: Change,
   ): Promise<PartState> {
     const getNodeAttributes = (node: string) => {
       const availableAttributes =
@@ -285,13 +285,15 @@ export class CrmSimulation implements Scheduler {
     const nodes = part.plan.nodes.map(({ name }) =>
       conditions.away.has(name) ? 'away' : JSON.stringify(getNodeAttributes(name)),
     );
-    const places = [...placements].map(([id, placement]) => `${id} ${formatNodesOfResourceGroup(placement)}`);
-    const key = [...nodes, quorate, ...injected, ...places].join('|');
+    const places = [...placements].map(
+      ([id, placement]) => `${id} ${formatResourceGroupPlacement(placement)}`,
+    );
+    const key = [...nodes, quorate, ...nodeFailureOptions, ...places].join('|');
     const simulateChange = async (): Promise<PartState> => {
       let cib = readFileSync(from, 'utf8');
       if (silent !== undefined) cib = bringNodeBackOnline(cib, silent, getNodeAttributes(silent));
       for (const node of updated) cib = setNodeAttributes(cib, node, getNodeAttributes(node));
-      return { ...(await this.runCrmSimulate(cib, part.plan, injected, quorate)), part };
+      return { ...(await this.runCrmSimulate(cib, part.plan, nodeFailureOptions, quorate)), part };
     };
     const state = part.states.get(key) ?? simulateChange();
     part.states.set(key, state);
@@ -305,13 +307,18 @@ export class CrmSimulation implements Scheduler {
   }
 
   /** Runs crm_simulate on a CIB. Returns the resulting placements, and the file that contains the resulting CIB. */
-  private async runCrmSimulate(cib: string, plan: Plan, injected: readonly string[] = [], quorate = true) {
+  private async runCrmSimulate(
+    cib: string,
+    plan: Plan,
+    nodeFailureOptions: readonly string[] = [],
+    quorate = true,
+  ) {
     // Set have-quorum="0" in the CIB to simulate the loss of quorum. Scenarios with quorum must not have that value,
     // because crm_simulate 2.1.5 lets it override the option `--quorum=1`.
     const file = this.writeTemporaryCibFile(
       quorate ? cib : cib.replace(/ have-quorum="[^"]*"/, ' have-quorum="0"'),
     );
-    const words = ['-x', file, ...injected, `--quorum=${quorate ? 1 : 0}`, '-S', '-O', file];
+    const words = ['-x', file, ...nodeFailureOptions, `--quorum=${quorate ? 1 : 0}`, '-S', '-O', file];
     const output = await this.workspace.run('crm_simulate', words);
     return { placements: parseWhereResourceGroupsRun(output, plan), file };
   }

@@ -16,24 +16,24 @@ const placeholder = /\{(\w+)\}/g;
  * Replaces one phrase in the first line of a warning with the phrase that earlier kp2pcm releases printed, for example
  * "has no VIP" with "has no address". If the line does not contain the phrase, it is returned unchanged.
  */
-export function convertWarningToEarlierWording(line: string, { now, earlier }: Rewording): string {
+export function convertWarningToEarlierWording(warningLine: string, { now, earlier }: Rewording): string {
   const [opening = '', ...rest] = now.split(placeholder);
-  if (rest.length === 0) return line.replaceAll(now, () => earlier);
+  if (rest.length === 0) return warningLine.replaceAll(now, () => earlier);
 
   // Find the current wording in the warning line by searching for the text between its placeholders, piece by piece. A
   // regular expression could be very slow on a long line.
-  const start = line.indexOf(opening);
-  if (start < 0) return line;
+  const start = warningLine.indexOf(opening);
+  if (start < 0) return warningLine;
   const values = new Map<string, string>();
   let position = start + opening.length;
   for (let index = 0; index < rest.length; index += 2) {
     const [name = '', following = ''] = rest.slice(index, index + 2);
     // A placeholder at the end of the phrase takes the rest of the line.
-    const end = following === '' ? line.length : line.indexOf(following, position);
-    if (end < 0) return line;
-    values.set(name, line.slice(position, end));
+    const end = following === '' ? warningLine.length : warningLine.indexOf(following, position);
+    if (end < 0) return warningLine;
+    values.set(name, warningLine.slice(position, end));
     position = end + following.length;
   }
   const restored = earlier.replace(placeholder, (whole, name: string) => values.get(name) ?? whole);
-  return line.slice(0, start) + restored + line.slice(position);
+  return warningLine.slice(0, start) + restored + warningLine.slice(position);
 }

@@ -31,13 +31,13 @@ export function formatPcsCommandsWithComments(plan: Plan, pcs: PcsDialect) {
       .filter((command) => command.step === step)
       .map((command, index, all) => ({
         comments: wrapText(
-          formatCommandComment(command, findKeepalivedLinesToCite(plan, command, all[index + 1])),
+          formatCommandComment(command, findSourceLinesOfCommand(plan, command, all[index + 1])),
           lineWidth - '# '.length,
         ),
         lines: wrapShellArguments(adapt(replaceSecretsWithVariables(plan, command.words))),
       }));
   return {
-    clusterCommands: layOutStep('cluster', (words) => adaptClusterSetupCommand(words, namesCluster)),
+    clusterCommands: layOutStep('cluster', (words) => inlineClusterSetupVariables(words, namesCluster)),
     namesCluster,
     planCommands: layOutStep('configure', makeCommandEditCibFile),
   };
@@ -46,16 +46,16 @@ export function formatPcsCommandsWithComments(plan: Plan, pcs: PcsDialect) {
 /**
  * Returns the lines of keepalived.conf that a pcs command comes from, so that a comment in the script can cite them.
  */
-function findKeepalivedLinesToCite(
+function findSourceLinesOfCommand(
   plan: Plan,
   { words, from }: ScriptCommand,
-  next: ScriptCommand | undefined,
+  nextCommand: ScriptCommand | undefined,
 ): readonly Place[] {
   if (from.length > 0) return from;
   const [, noun, verb, resource = ''] = replaceVariablesWithDefaults(words);
   // A `pcs resource create` without source lines creates a link monitor. Return the source lines of the command after
   // it, which adds the location rule for the same link.
-  if (noun === 'resource' && verb === 'create') return next?.from ?? [];
+  if (noun === 'resource' && verb === 'create') return nextCommand?.from ?? [];
   // If this command adds a location rule for a resource group, cite the lines of keepalived.conf that the group was
   // translated from.
   return verb === 'location' ? (getResourceLookupTables(plan).byId.get(resource)?.origin.from ?? []) : [];
@@ -74,10 +74,10 @@ function formatCommandComment({ words, why }: ScriptCommand, from: readonly Plac
  * That script does not define shell variables such as TOKEN, so their values are written directly into the command.
  * `pcs cluster setup` also gets the option --start, so that it starts the new cluster.
  */
-function adaptClusterSetupCommand(words: CommandWord[], namesCluster: boolean): CommandWord[] {
+function inlineClusterSetupVariables(words: CommandWord[], keepsClusterNameVariable: boolean): CommandWord[] {
   const isKept = (word: CommandWord) =>
     typeof word !== 'string' &&
-    (word.variable === 'CLUSTER_NAME' ? namesCluster : word.variable.startsWith('NODE'));
+    (word.variable === 'CLUSTER_NAME' ? keepsClusterNameVariable : word.variable.startsWith('NODE'));
   const inlinedWords = words.flatMap((word) =>
     isKept(word) ? [word] : replaceVariablesWithDefaults([word]),
   );

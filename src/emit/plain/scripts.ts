@@ -3,7 +3,7 @@ import type { Plan } from '../../plan/plan.ts';
 import { escapeToSingleLine } from '../../shell/quote-text.ts';
 import type { Artefact, ArtefactName, PcsDialect } from '../../translation.ts';
 import { formatVersionWithChecksum, thisBuild } from '../build-identity.ts';
-import { createNodeNameFormatter, hasLiteralShellCharacters } from '../command-words.ts';
+import { createNodeNameFormatter, triggersShellCheckWarning } from '../command-words.ts';
 import { countCorosyncLinks } from '../commands.ts';
 import { renderTemplate } from '../render.ts';
 import { listAgentRequirements } from '../script-needs.ts';
@@ -79,7 +79,7 @@ function buildDataForScriptTemplates(plan: Plan, pcs: PcsDialect) {
     hasLiteralSigns:
       units.length > 0 ||
       hasNotifyScripts(plan) ||
-      hasLiteralShellCharacters([
+      triggersShellCheckWarning([
         scriptSearch,
         ...commands.planCommands.flatMap(({ lines }) => lines.flat()),
       ]),

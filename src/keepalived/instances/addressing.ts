@@ -11,7 +11,7 @@ import {
 import {
   type Family,
   type IpAddress,
-  parseAddressIgnoringSuffix,
+  parseAddressPartOfCidrOrRange,
   toIpAddressKey,
 } from '../words/ip-address.ts';
 import {
@@ -102,7 +102,7 @@ function findImpliedAddressFamily(
   if (line.kind !== 'keyword' || line.verdict) return undefined;
   const entries = line.children.filter((child) => child.kind === 'entry' && !child.verdict);
   const parseFamilies = (texts: readonly string[]) =>
-    texts.map((text) => parseAddressIgnoringSuffix(text)?.family);
+    texts.map((text) => parseAddressPartOfCidrOrRange(text)?.family);
   const findFirstFamily = (families: readonly (Family | undefined)[]) => families.find((family) => family);
   switch (line.directive.words[0].value) {
     case 'virtual_ipaddress':
@@ -112,7 +112,7 @@ function findImpliedAddressFamily(
     case 'unicast_src_ip':
     case 'mcast_src_ip':
     case 'mcast_dst_ip':
-      return parseAddressIgnoringSuffix(getKeywordArgument(line))?.family;
+      return parseAddressPartOfCidrOrRange(getKeywordArgument(line))?.family;
     case 'use_ipvlan':
       return findFirstFamily(parseFamilies(getKeywordArguments(line)));
     case 'native_ipv6':
@@ -164,10 +164,10 @@ function readSourceAddress(
   log: ReadingLog,
 ): Setting<IpAddress | undefined> {
   const ipvlanAddress = findLinesByKeyword(block, 'use_ipvlan')
-    .flatMap((line) => getKeywordArguments(line).flatMap((word) => parseAddressIgnoringSuffix(word) ?? []))
+    .flatMap((line) => getKeywordArguments(line).flatMap((word) => parseAddressPartOfCidrOrRange(word) ?? []))
     .find((address) => address.family === family);
   const readSourceLine = (line: BoundDirective): ValueParseResult<IpAddress | undefined> => {
-    const value = parseAddressIgnoringSuffix(getKeywordArgument(line));
+    const value = parseAddressPartOfCidrOrRange(getKeywordArgument(line));
     if (value?.family === family) return { value };
     return { problem: value ? otherFamily : 'not an address', instead: undefined, shown: 'none' };
   };
@@ -178,7 +178,7 @@ function readUnicastPeers(block: BoundDirective, family: Family, log: ReadingLog
   const seenPeers = new Set<string>();
   return findListBlockEntries(block, 'unicast_peer').flatMap((from) => {
     const text = from.directive.words[0].value;
-    const address = parseAddressIgnoringSuffix(text);
+    const address = parseAddressPartOfCidrOrRange(text);
     if (address?.family !== family) {
       const reason = address ? otherFamily : 'not an address';
       log.reportProblemOnLine(from, keepalivedFindings.entryDropped, {

@@ -14,10 +14,10 @@ import { ownerPriority, readNotifyPriorityChanges, type VrrpInstance } from './v
  * The bug is in some 2.1 and 2.2 releases (see vrrp_complete_instance in Keepalived's source). It affects only
  * instances that ignore weights, such as an instance with priority 255.
  */
-function doesReleaseDropUnweightedChecks(list: keyof TrackLists, release: Release): boolean {
+function doesReleaseDropUnweightedChecks(trackListName: keyof TrackLists, release: Release): boolean {
   return (
     isReleaseAtLeast(release, '2.1.0') &&
-    !isReleaseAtLeast(release, list === 'trackScripts' ? '2.2.0' : '2.2.2')
+    !isReleaseAtLeast(release, trackListName === 'trackScripts' ? '2.2.0' : '2.2.2')
   );
 }
 
@@ -235,24 +235,24 @@ const linkWeightResetMessage = {
  * @param resetMessage Pass a warning text to keep the entry with weight 0 instead.
  */
 function dropTrackEntryOrResetItsWeight(
-  entry: TrackEntry,
+  trackEntry: TrackEntry,
   resetMessage: typeof fileWeightResetMessage | undefined,
   { reason, group, log }: { reason: string; group: SyncGroup | undefined; log: ReadingLog },
 ): TrackEntry[] {
-  if (entry.weight === 0) return [entry];
+  if (trackEntry.weight === 0) return [trackEntry];
   const shared = [...(group?.trackFiles ?? []), ...(group?.trackBfds ?? [])];
-  if (!resetMessage && shared.some(({ name }) => name === entry.name)) {
+  if (!resetMessage && shared.some(({ name }) => name === trackEntry.name)) {
     log.markDirectiveIgnored(
-      entry.from,
+      trackEntry.from,
       'Keepalived drops the entry, and uses the entry of the sync group instead.',
     );
     return [];
   }
-  log.reportProblemOnLine(entry.from, keepalivedFindings.syncWeightDropped, {
+  log.reportProblemOnLine(trackEntry.from, keepalivedFindings.syncWeightDropped, {
     ...(!resetMessage && { ignoredBecause: `Keepalived drops the entry: ${reason}.` }),
-    summary: `the weight of ${entry.name} is ignored: ${reason}`,
+    summary: `the weight of ${trackEntry.name} is ignored: ${reason}`,
     detail: resetMessage?.detail ?? 'Keepalived drops the entry: the instance runs without this check.',
     help: resetMessage?.help ?? fileWeightResetMessage.help,
   });
-  return resetMessage ? [{ ...entry, weight: 0 }] : [];
+  return resetMessage ? [{ ...trackEntry, weight: 0 }] : [];
 }

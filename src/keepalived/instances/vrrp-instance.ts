@@ -13,7 +13,7 @@ import {
   getKeywordArguments,
 } from '../words/bound-directive.ts';
 import { reportSettingWithoutEffect } from '../words/entry-words.ts';
-import { type IpAddress, isMulticast, parseAddressIgnoringSuffix } from '../words/ip-address.ts';
+import { type IpAddress, isMulticast, parseAddressPartOfCidrOrRange } from '../words/ip-address.ts';
 import {
   isValidInterfaceName,
   type ReadingLog,
@@ -281,7 +281,7 @@ function readSettingsForSendingAdverts(facts: InstanceFacts) {
   const vrf = log.readFirstValidValueOfKeyword(block, 'vrf', (line) => ({ value: line }));
   if (vrf && (!isUnicast || hasInterface))
     reportSettingWithoutEffect(vrf, 'it is for unicast instances without an interface', log);
-  log.readLastSetting(block, 'old_unicast_checksum', undefined, readOldUnicastChecksumKeyword);
+  log.readLastSetting(block, 'old_unicast_checksum', undefined, validateOldUnicastChecksumValue);
   const fault = log.findLineThatEnablesOption(block, 'unicast_fault_no_peer');
   if (fault && !isUnicast) {
     log.reportProblemOnLine(fault, keepalivedFindings.alwaysInFault, {
@@ -317,7 +317,7 @@ function readMulticastGroup({
     'mcast_dst_ip',
     undefined,
     (line): ValueParseResult<IpAddress | undefined> => {
-      const value = parseAddressIgnoringSuffix(getKeywordArgument(line));
+      const value = parseAddressPartOfCidrOrRange(getKeywordArgument(line));
       let problem = 'not a multicast address that Keepalived accepts';
       if (!value) problem = 'not an address';
       else if (value.family !== family) problem = 'of another address family than the instance';
@@ -330,7 +330,7 @@ function readMulticastGroup({
   return { value: undefined };
 }
 
-function readOldUnicastChecksumKeyword(line: BoundDirective): ValueParseResult<undefined> {
+function validateOldUnicastChecksumValue(line: BoundDirective): ValueParseResult<undefined> {
   const [word = 'never'] = getKeywordArguments(line);
   return word === 'never' ? { value: undefined } : { problem: 'the only valid value is never' };
 }
@@ -408,7 +408,7 @@ export function readVrrpInstance(block: BoundDirective, context: InstanceContext
      * is on it. The bug was fixed in 2.0.20 (see Keepalived's vrrp.c).
      */
     addressesTrackOwnInterface: !isReleaseAtLeast(log.release, '2.0.20'),
-    ...readTrackLists(block, definitions, createTrackInterfaceValidator(block, log), log),
+    ...readTrackLists(block, definitions, createInterfaceWeightLookup(block, log), log),
     virtualRoutes: findListBlockEntries(block, 'virtual_routes').flatMap(
       (entry) => readRoute(entry, context) ?? [],
     ),
@@ -453,7 +453,7 @@ function readAdvertInterval({ block, version, log }: InstanceFacts): Setting<num
  * Returns a callback that gives the default weight of a track_interface entry, or undefined if Keepalived ignores the
  * entry. The callback also reports invalid interface names.
  */
-function createTrackInterfaceValidator(block: BoundDirective, log: ReadingLog): DefaultWeight {
+function createInterfaceWeightLookup(block: BoundDirective, log: ReadingLog): DefaultWeight {
   const interfaceLine = findLinesByKeyword(block, 'interface').at(-1);
   return (name, entry) => {
     if (!isValidInterfaceName(name))

@@ -155,13 +155,13 @@ export function buildLvsOnlyKeepalivedConf(configuration: NodeConfiguration) {
     });
     if (inside.length === 0) return [];
     copied.kept.add(root);
-    return [attachBlockToDirective(root.directive, inside)];
+    return [setDirectiveChildren(root.directive, inside)];
   });
   // If the user configured the IPVS sync daemon inside a vrrp_instance (lvs_sync_daemon_interface), move the setting to
   // a new global_defs block as lvs_sync_daemon. This is needed because the generated file has no vrrp_instance.
   const movedSyncLines = daemon?.directive.keywords[0] === 'global_defs' ? [] : sync;
   const statements = [
-    ...movedSyncLines.map((line) => attachBlockToDirective(buildDirective(line, ['global_defs']), [line])),
+    ...movedSyncLines.map((line) => setDirectiveChildren(buildDirective(line, ['global_defs']), [line])),
     ...lines,
   ];
   const text = printConfiguration(
@@ -214,7 +214,7 @@ function copyDirectiveToLoadBalancerConfig(
   const inside = children.flatMap((child) =>
     copyDirectiveToLoadBalancerConfig(child, root, configuration, copied),
   );
-  return [isBlock ? attachBlockToDirective(line, inside) : line];
+  return [isBlock ? setDirectiveChildren(line, inside) : line];
 }
 
 /**
@@ -240,10 +240,7 @@ function listLoadBalancerBlocks(configuration: NodeConfiguration): BoundDirectiv
   ].map(({ directive }) => directive);
 }
 
-function attachBlockToDirective(
-  { block: _, ...line }: Directive,
-  statements: readonly Statement[],
-): Directive {
+function setDirectiveChildren({ block: _, ...line }: Directive, statements: readonly Statement[]): Directive {
   return { ...line, block: { open: line.span, close: line.span, statements } };
 }
 
@@ -261,9 +258,12 @@ function buildDirective(
  * @param topLevelBlock The block that contains the directive. It matters because Keepalived treats comment characters
  * differently in some blocks.
  */
-function canWriteDirectiveAsValidSyntax(directive: Directive, root: Directive): boolean {
+function canWriteDirectiveAsValidSyntax(directive: Directive, topLevelBlock: Directive): boolean {
   try {
-    printConfiguration({ kind: 'configuration', statements: [attachBlockToDirective(root, [directive])] });
+    printConfiguration({
+      kind: 'configuration',
+      statements: [setDirectiveChildren(topLevelBlock, [directive])],
+    });
     return true;
   } catch (error) {
     if (error instanceof RangeError) return false;

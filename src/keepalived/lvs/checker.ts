@@ -16,7 +16,7 @@ import {
 import {
   type IpAddress,
   isLinkLocal,
-  parseAddressIgnoringSuffix,
+  parseAddressPartOfCidrOrRange,
   type ServerAddress,
 } from '../words/ip-address.ts';
 import {
@@ -163,7 +163,7 @@ function readConnectAndBindAddresses(
     const keyword = line.directive.words[0].value;
     const [end, otherEndName] =
       keyword === 'bindto' ? ['connect_ip', 'the address to connect to'] : ['bindto', 'bindto'];
-    const [address, other] = [parseAddressIgnoringSuffix(getKeywordArgument(line)), ends[end]];
+    const [address, other] = [parseAddressPartOfCidrOrRange(getKeywordArgument(line)), ends[end]];
     const fits = address && (!other || other.family === address.family);
     const problem = address ? `not of the family of ${otherEndName}` : 'not an address';
     readings.set(line, fits ? { value: address } : { problem, instead: undefined, shown: 'none' });

@@ -8,7 +8,7 @@ import {
   formatIpAddress,
   getAddressBitLength,
   type IpAddress,
-  parseAddressIgnoringSuffix,
+  parseAddressPartOfCidrOrRange,
   readFirewallMark,
   readServerAddress,
 } from '../words/ip-address.ts';
@@ -149,7 +149,7 @@ function parseLastAddressOfRange(text: string, first: IpAddress): IpAddress | st
   const end = text.slice(dash + 1);
   const { family } = first;
   if (end.includes(family === 'ipv4' ? '.' : ':')) {
-    const last = parseAddressIgnoringSuffix(end);
+    const last = parseAddressPartOfCidrOrRange(end);
     if (last?.family !== family) return `'${end}' is not an ${family === 'ipv4' ? 'IPv4' : 'IPv6'} address`;
     return last.value < first.value ? `${end} is before the first address` : last;
   }

@@ -24,7 +24,7 @@ export function findInstanceMistakes(instance: VrrpInstance): Diagnostic[] {
     checkAdvertIntervalRounding(instance),
     checkAuthentication(instance),
     checkUnicastWithoutPeers(instance),
-    warnIfInstanceTracksItsInterface(instance),
+    warnOfRedundantTrackInterface(instance),
   ].flat();
 }
 
@@ -142,7 +142,7 @@ function checkUnicastWithoutPeers({ directive, unicastPeers, name }: VrrpInstanc
   });
 }
 
-function warnIfInstanceTracksItsInterface({
+function warnOfRedundantTrackInterface({
   directive,
   interface: instanceInterface,
   trackInterfaces,

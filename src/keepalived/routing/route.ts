@@ -104,7 +104,7 @@ export function readNetworkPrefixOfRouteOrRule(
 }
 
 function readIpAddressOfRouteOption(words: EntryWords, option: string): IpAddress | undefined {
-  const address = words.readAddress(option);
+  const address = words.readNextWordAsAddress(option);
   words.requireSameAddressFamily(address?.family);
   return address;
 }
@@ -131,7 +131,7 @@ export function reportUndefinedTrackGroup(name: string, words: EntryWords): void
  * Returns the `protocol` and `track_group` options of a route or rule as Keepalived really applies them. Warns if
  * Keepalived ignores the value that the user wrote.
  */
-export function getEffectiveProtocolAndTrackGroup(
+export function getEffectiveRouteOrRuleOptions(
   words: EntryWords,
   kind: 'route' | 'rule',
   { tracked, protocol, trackGroup }: Pick<Route, 'tracked' | 'protocol' | 'trackGroup'>,
@@ -279,13 +279,13 @@ const attributeReaders: Readonly<Record<Tunnel['type'], Readonly<Record<string, 
 
 function createParserForNumericTunnelOption(
   field: 'id' | 'ttl' | 'flags',
-  high: number,
-  name: string = field,
+  maxValue: number,
+  optionName: string = field,
 ): AttributeReader {
   return (words) => {
     const text = words.readWord();
-    const value = readStrictInteger(text, 0, high);
-    if (value === undefined) return `${name} ${text} is not a valid number`;
+    const value = readStrictInteger(text, 0, maxValue);
+    if (value === undefined) return `${optionName} ${text} is not a valid number`;
     // Keepalived uses only 32 of the 64 bits of a tunnel id (measured with 2.2.7).
     return { [field]: field === 'id' ? Number(BigInt.asUintN(32, BigInt(text.trim()))) : value };
   };
@@ -480,7 +480,7 @@ const routeOptions: Readonly<Record<string, RouteOptionReader>> = {
   /** The old syntax `via GATEWAY1 or GATEWAY2` creates a route with two nexthops. */
   or(words, { nexthops, gateway }) {
     if (nexthops.length === 0) {
-      const second = words.readAddress('or');
+      const second = words.readNextWordAsAddress('or');
       return {
         gateway: undefined,
         nexthops: [gateway, second].map((address) => ({ gateway: address, onLink: false })),
@@ -563,7 +563,7 @@ function buildRouteFromParsedOptions(
   }
   return {
     ...route,
-    ...getEffectiveProtocolAndTrackGroup(words, 'route', route, route.device),
+    ...getEffectiveRouteOrRuleOptions(words, 'route', route, route.device),
     placement: hasType && !isNewer ? 'add' : route.placement,
     family: family ?? 'ipv4',
     destination: expandDefaultRouteToZeroPrefix(destination, family),

@@ -228,17 +228,17 @@ function parseIproute2NameOrNumber(text: string, space: NameSpace): NamedNumber 
 }
 
 function reportNamesNeededInEtcIproute2(
-  values: readonly NamedNumber[],
+  namesOrNumbers: readonly NamedNumber[],
   words: EntryWords,
-  space: NameSpace,
+  nameTable: NameSpace,
 ): void {
-  for (const value of values) {
+  for (const value of namesOrNumbers) {
     if (typeof value === 'number' || words.hasFailed) continue;
     words.log.reportConfigProblem(keepalivedFindings.hostName, {
-      summary: `${space.label} ${value} must be a name that the host knows`,
-      detail: `Keepalived looks it up in ${space.file}. If it is not there, Keepalived ${space === routingNames.transport ? 'ignores the option' : 'drops the entry'}.`,
+      summary: `${nameTable.label} ${value} must be a name that the host knows`,
+      detail: `Keepalived looks it up in ${nameTable.file}. If it is not there, Keepalived ${nameTable === routingNames.transport ? 'ignores the option' : 'drops the entry'}.`,
       at: words.last.span,
-      help: `write the number, or make sure that ${space.file} has the name on every node`,
+      help: `write the number, or make sure that ${nameTable.file} has the name on every node`,
     });
   }
 }

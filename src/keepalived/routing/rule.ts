@@ -8,7 +8,7 @@ import { readStrictInteger } from '../words/reading-log.ts';
 import {
   type EntryContext,
   findRouteOrRuleOptionParser,
-  getEffectiveProtocolAndTrackGroup,
+  getEffectiveRouteOrRuleOptions,
   parseRouteType,
   readAddressFamilyOption,
   readInterfaceOption,
@@ -192,7 +192,7 @@ function buildRuleFromParsedOptions(
   }
   return {
     ...rule,
-    ...getEffectiveProtocolAndTrackGroup(words, 'rule', rule, rule.incomingInterface),
+    ...getEffectiveRouteOrRuleOptions(words, 'rule', rule, rule.incomingInterface),
     family,
     source: source && expandDefaultRouteToZeroPrefix(source, family),
     destination: destination && expandDefaultRouteToZeroPrefix(destination, family),

@@ -4,11 +4,11 @@ import type { ReadScript } from '../tracking/keepalived-calls.ts';
 /** The value of a shell condition. It is undefined if the value is known only when the script runs. */
 type Truth = boolean | undefined;
 
-const logicalNot = (truth: Truth): Truth => (truth === undefined ? undefined : !truth);
-const logicalAnd = (one: Truth, other: Truth): Truth =>
+const threeValuedNot = (truth: Truth): Truth => (truth === undefined ? undefined : !truth);
+const threeValuedAnd = (one: Truth, other: Truth): Truth =>
   one === false || other === false ? false : one === undefined || other === undefined ? undefined : true;
-const logicalOr = (one: Truth, other: Truth): Truth =>
-  logicalNot(logicalAnd(logicalNot(one), logicalNot(other)));
+const threeValuedOr = (one: Truth, other: Truth): Truth =>
+  threeValuedNot(threeValuedAnd(threeValuedNot(one), threeValuedNot(other)));
 
 /** An `if`, `case` or `{ … }` block of a shell script that encloses the command that kp2pcm is analysing. */
 interface Block {
@@ -93,7 +93,7 @@ class ScriptEvaluation {
           precedingOperator,
           lineOffset + index + 1,
         );
-        if (next.startsWith(';') && next !== ';') this.endCaseBranch();
+        if (next.startsWith(';') && next !== ';') this.leaveShellCaseBranch();
         precedingOperator = next;
         rest = rest.slice(end + next.length).trim();
       }
@@ -112,17 +112,17 @@ class ScriptEvaluation {
     const matches = label
       .split('|')
       .map((pattern) => matchesShellPattern(block.subject ?? '', this.expandVariables(pattern)));
-    this.enterConditionalBranch(block, matches.reduce(logicalOr));
+    this.enterConditionalBranch(block, matches.reduce(threeValuedOr));
     block.isBetween = false;
     return text.slice(whole.length);
   }
 
   private enterConditionalBranch(block: Block, condition: Truth): void {
-    block.runs = logicalAnd(logicalNot(block.hasEarlierMatch), condition);
-    block.hasEarlierMatch = logicalOr(block.hasEarlierMatch, condition);
+    block.runs = threeValuedAnd(threeValuedNot(block.hasEarlierMatch), condition);
+    block.hasEarlierMatch = threeValuedOr(block.hasEarlierMatch, condition);
   }
 
-  private endCaseBranch(): void {
+  private leaveShellCaseBranch(): void {
     const block = this.blocks.at(-1);
     if (block?.subject !== undefined) Object.assign(block, { runs: false, isBetween: true });
   }
@@ -142,14 +142,14 @@ class ScriptEvaluation {
       this.blocks.push({ runs: true, hasEarlierMatch: false });
       this.simulateShellStatement(more, ';', line);
     } else if (first === 'elif' && top) {
-      top.runs = logicalNot(top.hasEarlierMatch);
+      top.runs = threeValuedNot(top.hasEarlierMatch);
       this.simulateShellStatement(more, ';', line);
     } else if (/^(?:then|else)$/.test(first) && top) {
       this.enterConditionalBranch(top, first === 'then' ? this.status : true);
       this.simulateShellStatement(more, ';', line);
     } else if (/^(?:do|!)$/.test(first)) {
       this.simulateShellStatement(more, precedingOperator, line);
-      if (first === '!') this.status = logicalNot(this.status);
+      if (first === '!') this.status = threeValuedNot(this.status);
     } else if (text !== '') this.evaluateSimpleCommand(text, precedingOperator, line);
   }
 
@@ -158,13 +158,13 @@ class ScriptEvaluation {
     return precedingOperator === '&&'
       ? this.status
       : precedingOperator === '||'
-        ? logicalNot(this.status)
+        ? threeValuedNot(this.status)
         : true;
   }
 
   private evaluateSimpleCommand(text: string, precedingOperator: string, line: number): void {
     const isAllowedByOperator = this.wouldNextShellCommandRun(precedingOperator);
-    const runs = this.blocks.reduce((all, block) => logicalAnd(all, block.runs), isAllowedByOperator);
+    const runs = this.blocks.reduce((all, block) => threeValuedAnd(all, block.runs), isAllowedByOperator);
     const [, name, value = ''] = /^(?:(?:export|local|readonly) )?(\w+)=(\S*)$/.exec(text) ?? [];
     const [, each, values = ''] = /^for (\w+) in (.*)$/.exec(text) ?? [];
     if (runs !== false) {
@@ -177,8 +177,8 @@ class ScriptEvaluation {
     }
     if (isAllowedByOperator === false) return;
     const truth = evaluateStringComparison(text);
-    if (precedingOperator === '&&') this.status = logicalAnd(this.status, truth);
-    else if (precedingOperator === '||') this.status = logicalOr(this.status, truth);
+    if (precedingOperator === '&&') this.status = threeValuedAnd(this.status, truth);
+    else if (precedingOperator === '||') this.status = threeValuedOr(this.status, truth);
     else this.status = truth;
   }
 
@@ -213,7 +213,7 @@ class ScriptEvaluation {
 function evaluateStringComparison(text: string): Truth {
   const [, left = '', sign, right = ''] = /^(?:\[\[?|test) (\S+) (==?|!=) (\S+)(?: \]\]?)?$/.exec(text) ?? [];
   const isSame = matchesShellPattern(left, right);
-  return sign === undefined ? undefined : sign === '!=' ? logicalNot(isSame) : isSame;
+  return sign === undefined ? undefined : sign === '!=' ? threeValuedNot(isSame) : isSame;
 }
 
 /**

@@ -136,7 +136,7 @@ export function findScriptsThatStartStopOrTestKeepalived(
       const files = listExecutedFiles(argv).flatMap(({ path }) =>
         path.startsWith('/') ? (readScript(path) ?? []) : [],
       );
-      const texts = [{ name: undefined, text: joinWordsBeforeShellOperator(argv) }, ...files];
+      const texts = [{ name: undefined, text: extractFirstShellCommand(argv) }, ...files];
       const found = texts.flatMap(({ name, text }) =>
         findKeepalivedStartStopCommands(text).map((call) => ({ name, call })),
       );
@@ -157,7 +157,7 @@ export function findScriptsThatStartStopOrTestKeepalived(
  * Joins the words of a command into one string, up to the first `&&`, `;` or vertical bar. The rest never runs as a
  * command, because Keepalived uses no shell and passes those words as arguments.
  */
-function joinWordsBeforeShellOperator(argv: readonly string[]): string {
+function extractFirstShellCommand(argv: readonly string[]): string {
   const end = argv.findIndex((word) => /^[;&|]/.test(word));
   return argv.slice(0, end < 0 ? argv.length : end).join(' ');
 }

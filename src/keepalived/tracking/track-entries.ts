@@ -56,13 +56,13 @@ export function readTrackLists(
   const { scripts, trackFiles, trackProcesses, vrrpBfds, misnamed } = definitions;
   const readListOfDefinedObjects = (
     keyword: TrackKeyword,
-    definitionsByName: Parameters<typeof createLookupOfDefinitionsByName>[0],
+    definitionsByName: Parameters<typeof createTrackedObjectLookup>[0],
     definition: string,
   ) =>
     readTrackEntries(
       block,
       keyword,
-      createLookupOfDefinitionsByName(definitionsByName, keyword, definition, misnamed, log),
+      createTrackedObjectLookup(definitionsByName, keyword, definition, misnamed, log),
       log,
     );
   const fileDefinition = isReleaseAtLeast(log.release, '2.1.0') ? 'track_file' : 'vrrp_track_file';
@@ -127,33 +127,33 @@ function suggestTrackEntryFix({ directive }: BoundDirective): { at: Span; text: 
  * Returns a function that finds the definition, such as a vrrp_script, for a name in a track_* block. As in Keepalived,
  * only definitions earlier in the file are found.
  */
-function createLookupOfDefinitionsByName(
-  definitions: ReadonlyMap<string, Weight & { readonly isDisabled?: boolean }>,
+function createTrackedObjectLookup(
+  objectsByName: ReadonlyMap<string, Weight & { readonly isDisabled?: boolean }>,
   keyword: TrackKeyword,
-  definition: string,
-  misnamed: ReadonlySet<string>,
+  definitionKeyword: string,
+  skippedNames: ReadonlySet<string>,
   log: ReadingLog,
 ): DefaultWeight {
   return (name, entry) => {
-    const found = definitions.get(name);
+    const found = objectsByName.get(name);
     if (found && !found.isDisabled) return found;
     if (found)
       log.markDirectiveIgnored(
         entry,
-        `Keepalived has disabled ${definition} ${name}: it finds no such program.`,
+        `Keepalived has disabled ${definitionKeyword} ${name}: it finds no such program.`,
       );
-    else if (misnamed.has(name))
+    else if (skippedNames.has(name))
       log.markDirectiveIgnored(
         entry,
-        `This release of Keepalived does not read the definition, because it expects the keyword ${definition}.`,
+        `This release of Keepalived does not read the definition, because it expects the keyword ${definitionKeyword}.`,
       );
     else
       log.reportProblemOnLine(entry, keepalivedFindings.notTracked, {
-        ignoredBecause: `No ${definition} ${name} is defined before this line: Keepalived ignores the entry.`,
-        summary: `${keyword} ${name}: no such ${definition} at this point`,
+        ignoredBecause: `No ${definitionKeyword} ${name} is defined before this line: Keepalived ignores the entry.`,
+        summary: `${keyword} ${name}: no such ${definitionKeyword} at this point`,
         detail:
           'Keepalived finds only definitions above the entry. It ignores the entry, so the instance runs without this check.',
-        help: `define ${definition} ${name} above the instance, or correct the name`,
+        help: `define ${definitionKeyword} ${name} above the instance, or correct the name`,
       });
     return undefined;
   };

@@ -9,7 +9,7 @@ import {
   getKeywordArguments,
 } from '../words/bound-directive.ts';
 import { reportIgnoredOption } from '../words/entry-words.ts';
-import { type IpAddress, parseAddressIgnoringSuffix, toIpAddressKey } from '../words/ip-address.ts';
+import { type IpAddress, parseAddressPartOfCidrOrRange, toIpAddressKey } from '../words/ip-address.ts';
 import {
   getAllowedRange,
   getValueUsedByKeepalived,
@@ -181,8 +181,8 @@ const weightRules = {
 
 /** Reads the `weight N [reverse]` lines of a track_file, vrrp_track_process or bfd_instance block. */
 function readWeightOfTrackableBlock(block: BoundDirective, kind: keyof typeof weightRules, log: ReadingLog) {
-  const [limit, fallback, firstWins, keepsReverse] = weightRules[kind];
-  let weight: number = fallback;
+  const [maxWeight, defaultWeight, firstWins, keepsReverse] = weightRules[kind];
+  let weight: number = defaultWeight;
   let reverse = false;
   let usedLine: BoundDirective | undefined;
   for (const line of findLinesByKeyword(block, 'weight')) {
@@ -191,11 +191,11 @@ function readWeightOfTrackableBlock(block: BoundDirective, kind: keyof typeof we
       continue;
     }
     // In some kinds of block, Keepalived ignores further `weight` lines once the weight differs from the default.
-    if (firstWins && weight !== fallback) {
+    if (firstWins && weight !== defaultWeight) {
       if (usedLine) log.reportRepeatedLine(line, usedLine, 'weight');
       continue;
     }
-    const parseResult = readLeadingInteger(getKeywordArgument(line), -limit, limit);
+    const parseResult = readLeadingInteger(getKeywordArgument(line), -maxWeight, maxWeight);
     const value = getValueUsedByKeepalived(parseResult);
     if ('problem' in parseResult) {
       log.reportProblemOnLine(line, keepalivedFindings.valueNotUsed, {
@@ -203,8 +203,8 @@ function readWeightOfTrackableBlock(block: BoundDirective, kind: keyof typeof we
           ignoredBecause: `The weight is invalid (${parseResult.problem}). Keepalived ignores it.`,
         }),
         summary: `weight ${getKeywordArgument(line)}: ${parseResult.problem}`,
-        detail: `Keepalived logs a message and uses ${value ?? fallback}.`,
-        help: `give a weight from -${limit} to ${limit}`,
+        detail: `Keepalived logs a message and uses ${value ?? defaultWeight}.`,
+        help: `give a weight from -${maxWeight} to ${maxWeight}`,
       });
     }
     // In some kinds of block, Keepalived applies the word `reverse` even if the weight before it is invalid.
@@ -284,13 +284,13 @@ interface BfdEndpoints {
 
 function readBfdSession(block: BoundDirective, earlier: readonly BfdEndpoints[], log: ReadingLog) {
   const lines = findLinesByKeyword(block, 'neighbor_ip', 'neighbour_ip');
-  const malformed = lines.find((line) => !parseAddressIgnoringSuffix(getKeywordArgument(line)));
+  const malformed = lines.find((line) => !parseAddressPartOfCidrOrRange(getKeywordArgument(line)));
   if (malformed)
     return reportDisabledBfdInstance(block, `${getKeywordArgument(malformed)} is not an address`, log);
-  const neighbor = parseAddressIgnoringSuffix(getKeywordArgument(lines.at(-1) ?? block));
+  const neighbor = parseAddressPartOfCidrOrRange(getKeywordArgument(lines.at(-1) ?? block));
   if (lines.length === 0 || !neighbor) return reportDisabledBfdInstance(block, 'it has no neighbor_ip', log);
   const source = log.readLastSetting<IpAddress | undefined>(block, 'source_ip', undefined, (line) => {
-    const value = parseAddressIgnoringSuffix(getKeywordArgument(line));
+    const value = parseAddressPartOfCidrOrRange(getKeywordArgument(line));
     return value ? { value } : { problem: 'not an address' };
   }).value;
   if (source && source.family !== neighbor.family)
@@ -368,7 +368,7 @@ export class Definitions {
   }
 
   /** Reads a vrrp_script, track_file, vrrp_track_process or bfd_instance block, and skips any other block. */
-  readBlockIfTrackable(block: BoundDirective): void {
+  readCheckDefinition(block: BoundDirective): void {
     const { log } = this;
     const keyword = block.directive.words[0].value;
     if (keyword === 'vrrp_script') {

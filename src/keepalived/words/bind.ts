@@ -23,7 +23,7 @@ import {
 } from '../../../grammar/source/release.ts';
 import { keepalivedFindings } from '../findings.ts';
 import type { BoundDirective } from './bound-directive.ts';
-import { findReasonToSkipLvsServer } from './ip-address.ts';
+import { findErrorInLvsServerAddress } from './ip-address.ts';
 
 /** A block of keepalived.conf, such as a vrrp_instance, that Keepalived's parser has entered and not yet left. */
 interface OpenBlock {
@@ -158,8 +158,8 @@ function reportMissingOpeningBrace(
 }
 
 /** Returns the sentence that describes what Keepalived does if a keyword has no value. */
-export function describeMissingValueEffect(release: Release): string {
-  return isReleaseAtLeast(release, '1.3.0')
+export function describeMissingValueEffect(keepalivedRelease: Release): string {
+  return isReleaseAtLeast(keepalivedRelease, '1.3.0')
     ? 'The keyword has no value: Keepalived exits at this line.'
     : 'The keyword has no value: Keepalived uses a default, or crashes.';
 }
@@ -195,10 +195,10 @@ function reportStrayBraceInInterfaceList(block: Block, path: string): Diagnostic
  */
 function reportBlockThatEndsTooEarly(
   { path, body }: OpenBlock,
-  head: Directive,
+  lineBeforeBrace: Directive,
   block: Block | undefined,
 ): Diagnostic {
-  const [{ value: word, span }] = head.words;
+  const [{ value: word, span }] = lineBeforeBrace.words;
   const isList = body !== 'block';
   return report(keepalivedFindings.blockClosesParent, {
     summary: `the block ${isList ? 'after' : 'of the unknown keyword'} '${word}' ends ${path} early`,
@@ -445,15 +445,15 @@ class Binder {
   private walkStatements(statements: readonly Statement[]): void {
     for (const statement of statements) {
       if (statement.kind === 'stray-close') {
-        this.closeBlock(undefined);
+        this.handleClosingBrace(undefined);
         continue;
       }
       const unknown = statement.kind === 'directive' && this.addLineToCurrentBlock(statement);
       if (!statement.block) continue;
       if (unknown) this.insideUnknown++;
-      this.openBlock(statement.block, statement.kind === 'directive' ? statement : undefined);
+      this.handleOpeningBrace(statement.block, statement.kind === 'directive' ? statement : undefined);
       this.walkStatements(statement.block.statements);
-      if (statement.block.close) this.closeBlock(statement.block);
+      if (statement.block.close) this.handleClosingBrace(statement.block);
       if (unknown) this.insideUnknown--;
     }
   }
@@ -481,7 +481,7 @@ class Binder {
       this.appendDirectiveToBlock(frame, directive, keyword, {
         verdict: { kind: 'ignored', reason: quotedClosingBraceReason },
       });
-      this.closeBlock(undefined);
+      this.handleClosingBrace(undefined);
       return false;
     }
     if (frame.body !== 'block') {
@@ -502,7 +502,7 @@ class Binder {
       }
       return true;
     }
-    this.addLineWithValidKeyword(frame, directive, spec);
+    this.addKeywordLineToBlock(frame, directive, spec);
     return false;
   }
 
@@ -547,7 +547,7 @@ class Binder {
     else this.stack.splice(-1, 1, frame);
   }
 
-  private addLineWithValidKeyword(frame: OpenBlock, directive: Directive, spec: DirectiveSpec): void {
+  private addKeywordLineToBlock(frame: OpenBlock, directive: Directive, spec: DirectiveSpec): void {
     const skipped = this.findReasonToSkipBlock(directive, spec);
     const argumentCount =
       spec.body === 'nothing' ? directive.words.length - 1 : getBlockArguments(directive).length;
@@ -598,7 +598,7 @@ class Binder {
     return bound;
   }
 
-  private openBlock(block: Block, head: Directive | undefined): void {
+  private handleOpeningBrace(block: Block, lineBeforeBrace: Directive | undefined): void {
     const { frame } = this;
     if (frame.awaitsBrace) {
       frame.awaitsBrace = false;
@@ -606,14 +606,14 @@ class Binder {
     } else if (frame.skipped !== undefined) {
       // Keepalived is skipping the current block, so skip this nested block too, up to its matching }.
       this.stack.push({ ...frame, block, endsParent: false });
-    } else if (head) {
-      frame.firstLineWithUnexpectedBrace ??= head;
+    } else if (lineBeforeBrace) {
+      frame.firstLineWithUnexpectedBrace ??= lineBeforeBrace;
       if (frame.spec?.keyword === 'track_interface')
         this.diagnostics.push(reportStrayBraceInInterfaceList(block, frame.path));
     }
   }
 
-  private closeBlock(block: Block | undefined): void {
+  private handleClosingBrace(block: Block | undefined): void {
     const { frame } = this;
     if (this.stack.length === 1) return;
     if (frame.block !== block && frame.firstLineWithUnexpectedBrace)
@@ -633,9 +633,9 @@ class Binder {
 
   /** Returns the reason why Keepalived skips a whole block, or undefined if it reads the block. */
   private findReasonToSkipBlock(directive: Directive, spec: DirectiveSpec): string | undefined {
-    if (spec.keyword === 'group') return this.rejectDuplicateGroupBlock(directive);
+    if (spec.keyword === 'group') return this.rejectSecondListOfGroupMembers(directive);
     if (isVirtualOrRealServerKeyword(spec)) {
-      const problem = findReasonToSkipLvsServer(directive);
+      const problem = findErrorInLvsServerAddress(directive);
       if (problem !== undefined)
         this.diagnostics.push(reportSkippedVirtualOrRealServer(directive, spec.keyword, problem));
       return problem;
@@ -661,7 +661,7 @@ class Binder {
    * Reports a second `group { }` list of instances in a block such as vrrp_sync_group. Keepalived skips that list and
    * the rest of the surrounding block.
    */
-  private rejectDuplicateGroupBlock(directive: Directive): string | undefined {
+  private rejectSecondListOfGroupMembers(directive: Directive): string | undefined {
     const { children, path } = this.frame;
     const earlier = children.find(
       (child) => child.directive.words[0].value === 'group' && child.children.length > 0,

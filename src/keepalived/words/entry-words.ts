@@ -142,7 +142,7 @@ export class EntryWords {
    * Reads the next word as an IP address without a prefix length. If the word is not such an address, the whole list
    * entry is invalid.
    */
-  readAddress(optionText: string): IpAddress | undefined {
+  readNextWordAsAddress(optionText: string): IpAddress | undefined {
     const text = this.readWord();
     const address = parseIpAddress(text);
     if (!address) this.markListEntryInvalid(`${optionText} ${text} is not an address`);

@@ -22,7 +22,7 @@ export function parseIpAddress(text: string): IpAddress | undefined {
 }
 
 /** Parses an address and ignores a following prefix length or range, as in `10.0.0.1/24` or `10.0.0.1-9`. */
-export function parseAddressIgnoringSuffix(text: string): IpAddress | undefined {
+export function parseAddressPartOfCidrOrRange(text: string): IpAddress | undefined {
   const end = text.search(text.includes('-') ? '-' : '/');
   return parseIpAddress(end < 0 ? text : text.slice(0, end));
 }
@@ -178,7 +178,7 @@ export interface ServerAddress {
 
 /** Parses the `ADDR [PORT]` of a server. Returns undefined if it is invalid. Port 0 is the same as no port. */
 export function readServerAddress(address: string, port?: string): ServerAddress | undefined {
-  const parsed = parseAddressIgnoringSuffix(address);
+  const parsed = parseAddressPartOfCidrOrRange(address);
   if (port === undefined || /^0*$/.test(port)) return parsed && { address: parsed, port: 0 };
   const value = getValueUsedByKeepalived(readLeadingInteger(port, 1, 65_535));
   return parsed && value !== undefined ? { address: parsed, port: value } : undefined;
@@ -190,7 +190,7 @@ export function readFirewallMark(text: string): number | undefined {
 }
 
 /** Returns the reason why Keepalived skips a whole virtual_server or real_server block, or undefined if it does not. */
-export function findReasonToSkipLvsServer({ words }: Directive): string | undefined {
+export function findErrorInLvsServerAddress({ words }: Directive): string | undefined {
   const [keyword, first, second] = words.map(({ value }) => value);
   if (first === undefined) return undefined;
   if (keyword === 'virtual_server' && first === 'group') return undefined;

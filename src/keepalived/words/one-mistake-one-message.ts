@@ -327,10 +327,10 @@ function addExplanationToErrorMessage(error: Diagnostic, explanation: Diagnostic
 /** Builds one warning for all `@id` conditions that match no node, such as `@lb3` if the nodes are lb1 and lb2. */
 export function warnOfConditionsThatMatchNoNode(
   nodes: readonly string[],
-  readerLines: readonly ReaderLine[],
+  preprocessorLines: readonly ReaderLine[],
 ): Diagnostic[] {
   const first = new Map<string, ReaderLine>();
-  for (const line of readerLines) {
+  for (const line of preprocessorLines) {
     const id = /^@([^^].*)$/s.exec(line.label)?.[1];
     if (line.kind !== 'condition' || id === undefined || nodes.includes(id) || first.has(id)) continue;
     first.set(id, line);

@@ -87,7 +87,7 @@ export class ReadingLog {
       if ('problem' in parseResult) {
         // Do not warn if the line sets 0 and Keepalived ends up using 0, even though 0 is outside the allowed range.
         // The line does no harm, and many sample configurations contain such lines.
-        if (isInvalidSettingHarmless(configLine, parseResult.instead ?? setting.value))
+        if (areValueAndFallbackBothZero(configLine, parseResult.instead ?? setting.value))
           this.markDirectiveIgnored(
             configLine,
             `The value is invalid (${parseResult.problem}), but Keepalived falls back to 0 anyway.`,
@@ -179,7 +179,7 @@ export class ReadingLog {
  * True if the line sets a keyword to 0 and Keepalived's fallback value is also 0. It then does not matter that
  * Keepalived rejects the line.
  */
-function isInvalidSettingHarmless(configLine: BoundDirective, fallbackValue: unknown): boolean {
+function areValueAndFallbackBothZero(configLine: BoundDirective, fallbackValue: unknown): boolean {
   const [text = '', ...more] = getKeywordArguments(configLine);
   // Compare only zeros. Other numbers cannot be compared, because keepalived.conf may give seconds where the fallback
   // value is in milliseconds.
@@ -217,20 +217,22 @@ export function readLeadingInteger(text: string, low: number, high: number): Val
  */
 export function readIntegerArgumentIgnoringSuffix(
   configLine: BoundDirective,
-  instead?: number,
+  fallbackValue?: number,
 ): ValueParseResult<number> {
   const parseResult = readLeadingInteger(getKeywordArgument(configLine), ...getAllowedRange(configLine));
-  return 'problem' in parseResult && instead !== undefined ? { instead, ...parseResult } : parseResult;
+  return 'problem' in parseResult && fallbackValue !== undefined
+    ? { instead: fallbackValue, ...parseResult }
+    : parseResult;
 }
 
 /** Parses the first argument of a line as an integer, and refuses any trailing characters. */
 export function readIntegerArgument(
   configLine: BoundDirective,
-  instead?: number,
+  fallbackValue?: number,
   [low, high] = getAllowedRange(configLine),
 ): ValueParseResult<number> {
   const value = parseInteger(getKeywordArgument(configLine));
-  const fallback = instead === undefined ? {} : { instead };
+  const fallback = fallbackValue === undefined ? {} : { instead: fallbackValue };
   if (value === undefined) return { problem: 'not a whole number', ...fallback };
   if (value < low || value > high) return { problem: `outside ${low} to ${high}`, ...fallback };
   return { value };

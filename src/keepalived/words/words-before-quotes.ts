@@ -46,10 +46,10 @@ function splitQuotedWords(directive: Directive, diagnostics: Diagnostic[]): Dire
       help: 'remove the quotes',
     }),
   );
-  return { ...directive, words: [first, ...rest.flatMap(splitQuoteMarksFromWord)] };
+  return { ...directive, words: [first, ...rest.flatMap(turnQuotesIntoSeparateWords)] };
 }
 
-function splitQuoteMarksFromWord(word: Word): Word[] {
+function turnQuotesIntoSeparateWords(word: Word): Word[] {
   if (!word.quoted || word.value === '}') return [word];
   const values = ['"', ...word.value.split(/[ \t]+/).filter((value) => value !== ''), '"'];
   return values.map((value) => ({ ...word, value, quoted: false }));

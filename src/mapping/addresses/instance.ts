@@ -71,7 +71,7 @@ function buildPacemakerResourceGroup(group: MovingGroup): Contribution {
       },
     ],
     outcomes: instances.flatMap((configured) => explainTranslationOfInstance(configured, group)),
-    ...(!hasAddresses && warnThatMasterCannotBeDetected(group, lines)),
+    ...(!hasAddresses && warnOfGroupWithoutVips(group, lines)),
   };
 }
 
@@ -79,10 +79,7 @@ function buildPacemakerResourceGroup(group: MovingGroup): Contribution {
  * Warns that a resource group without VIPs may start on a node other than the current MASTER during the migration.
  * migrate.sh recognises the MASTER by its VIPs, so it cannot find the MASTER of such a group.
  */
-function warnThatMasterCannotBeDetected(
-  { id, source }: MovingGroup,
-  lines: readonly BoundDirective[],
-): Contribution {
+function warnOfGroupWithoutVips({ id, source }: MovingGroup, lines: readonly BoundDirective[]): Contribution {
   const detail =
     'Without a VIP, migrate.sh cannot find out which node is MASTER. At the cutover, Pacemaker starts the group on a node with the highest score and runs the scripts there. If another node was MASTER, whatever the scripts move is down for a few seconds.';
   const remedy = 'test what happens when the scripts run a second time on the MASTER';

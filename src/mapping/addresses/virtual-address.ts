@@ -57,9 +57,9 @@ interface AddressLoss {
  * Lists the features of a VIP that the cluster cannot keep, such as a virtual MAC address. Labels are handled
  * separately, by translateVipLabel.
  */
-function listLostVipFeatures({
+function listUnsupportedVipFeatures({
   address: { first: address },
-  leaves,
+  leaves: removedInterfaceKind,
   interfaces,
 }: MovingAddress): AddressLoss[] {
   const at = address.from.directive.span;
@@ -86,12 +86,12 @@ function listLostVipFeatures({
     });
   // Report a VIP that moves from Keepalived's macvlan or ipvlan interface to the parent interface, such as eth0.
   const bases = [...new Set(Object.values(interfaces))].join(' or ');
-  if (leaves === 'vmac')
+  if (removedInterfaceKind === 'vmac')
     losses.push({
       reason: `The VIP loses its virtual MAC address and gets the MAC address of ${bases}.`,
       workaround: 'See use_vmac of the instance.',
     });
-  if (leaves === 'ipvlan')
+  if (removedInterfaceKind === 'ipvlan')
     losses.push({
       reason: `The VIP moves from its ipvlan interface to ${bases}, which has the same MAC address.`,
       workaround: 'See use_ipvlan of the instance.',
@@ -167,7 +167,7 @@ export function mergeVipsIntoSharedResources(group: MovingGroup, ids: ElementIds
   if (group.form === 'single') return group;
   const isMigrating = group.form === 'migrating';
   const mergeableVips = group.addresses.filter(
-    (vip) => hasOnlyAddressAndPrefixLength(vip) || (isMigrating && canCombineLabelledVipWithOtherVips(vip)),
+    (vip) => hasOnlyAddressAndPrefixLength(vip) || (isMigrating && canVipWithLabelShareResource(vip)),
   );
   // Group the VIPs, so that each list can become one resource. The VIPs in a list must have the same gratuitous ARP
   // settings. If an interface has different names on different nodes, its VIPs get their own list, because that
@@ -208,7 +208,7 @@ function findInterfaceNameSharedByAllNodes({ interfaces }: MovingAddress): strin
  * True if a VIP with a label can still share a resource with other VIPs. The VIP must have no other option, its label
  * must be translatable, and its interface must have the same name on all nodes.
  */
-function canCombineLabelledVipWithOtherVips(vip: MovingAddress): boolean {
+function canVipWithLabelShareResource(vip: MovingAddress): boolean {
   return (
     translateVipLabel(vip).suffix !== undefined &&
     findInterfaceNameSharedByAllNodes(vip) !== undefined &&
@@ -325,7 +325,7 @@ function translateSingleVip(group: MovingGroup, vip: MovingAddress): Contributio
   const nic = findInterfaceNameSharedByAllNodes(vip);
   const label = translateVipLabel(vip);
   const { agent, attributes, reason: whyAgent } = chooseResourceAgentForVip(first, vip.byInterface, group);
-  const losses = listLostVipFeatures(vip);
+  const losses = listUnsupportedVipFeatures(vip);
   const from = entries.map(({ configured }) => configured.from);
   const chooseFidelity = (all: readonly AddressLoss[]) =>
     all.length > 0 ? 'approximate' : whyAgent === undefined ? 'exact' : 'equivalent';

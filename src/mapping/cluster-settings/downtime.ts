@@ -1,6 +1,6 @@
 import { groupByKey } from '../../../grammar/source/grouped.ts';
 import { ElementIds } from '../../plan/element-ids.ts';
-import { restMs, schedulerPauseMs, tokenFactor } from '../../plan/failover-time.ts';
+import { schedulerPauseMs, tokenFactor, vipTakeoverMs } from '../../plan/failover-time.ts';
 import type { AgentProfile, Downtime } from '../../plan/plan.ts';
 import { chooseResourceAgentForVip, ipAddr2Agent } from '../addresses/address-agent.ts';
 import { mergeVipsIntoSharedResources } from '../addresses/virtual-address.ts';
@@ -34,11 +34,15 @@ export function estimateFailoverTimeMs(tokenMs: number, groups: readonly MovingG
   const starts = groups.map((group) =>
     sum(estimateVipStartAndStopTimes(group).map(({ startMs }) => startMs)),
   );
-  const pauseMs = groups.some(({ profile }) => profile === 'standard') ? schedulerPauseMs : 0;
+  const schedulerDelayMs = groups.some(({ profile }) => profile === 'standard') ? schedulerPauseMs : 0;
   // The failover time is the sum of Corosync's failure detection, Pacemaker's reaction and the start of the VIPs. The
-  // measured reaction time (`restMs`) already includes the start of one VIP, so do not count that start twice.
+  // measured reaction time (`vipTakeoverMs`) already includes the start of one VIP, so do not count that start twice.
   return Math.round(
-    tokenMs * tokenFactor + restMs + pauseMs + Math.max(kp2pcmAgent.startMs, ...starts) - kp2pcmAgent.startMs,
+    tokenMs * tokenFactor +
+      vipTakeoverMs +
+      schedulerDelayMs +
+      Math.max(kp2pcmAgent.startMs, ...starts) -
+      kp2pcmAgent.startMs,
   );
 }
 

@@ -3,14 +3,19 @@ import { listInstanceConfigsOfAllNodes } from '../../cluster/failover-cluster.ts
 import { computeSkewTimeMs, computeMasterDownTimeMs as masterDownOf } from '../../keepalived/election.ts';
 import type { VrrpInstance } from '../../keepalived/node-configuration.ts';
 import { type BoundDirective, findLinesByKeyword } from '../../keepalived/words/bound-directive.ts';
-import { formatSeconds, pauseFactor, restMs, tokenFactor } from '../../plan/failover-time.ts';
+import {
+  formatSeconds,
+  tokenFactor,
+  toleratedTokenTimeouts,
+  vipTakeoverMs,
+} from '../../plan/failover-time.ts';
 import type { Downtime, Property } from '../../plan/plan.ts';
 import { hasOnlyAddressAndPrefixLength } from '../addresses/virtual-address.ts';
 import { describeOriginOfClusterElement, explainLinesInReport, type RuleOutcome } from '../contribution.ts';
 import { getDefaultWorkaroundForKeyword } from '../default-outcomes/index.ts';
 import { pacemakerFindings } from '../findings.ts';
 import type { MovingGroup } from '../model/moving-group.ts';
-import { chooseAgentProfile } from '../profile.ts';
+import { chooseStandardOrFastAgents } from '../profile.ts';
 import type { Rule, RuleContext } from '../rule.ts';
 import { isFencingEnabled } from '../rule.ts';
 import { estimateDowntime, estimateFailoverTimeMs } from './downtime.ts';
@@ -30,12 +35,12 @@ export const failureDetection: Rule = {
     const lines = context.groups
       .flatMap(({ source }) => listInstanceConfigsOfAllNodes(source))
       .map(({ advertIntervalMs, directive }) => advertIntervalMs.from ?? directive);
-    const shortestMs = Math.round((reason ? tokenMs : shortestTokenMs) * tokenFactor + restMs);
+    const shortestMs = Math.round((reason ? tokenMs : shortestTokenMs) * tokenFactor + vipTakeoverMs);
     const isSlower = failoverMs < shortestMs;
     const fidelity = isSlower ? 'approximate' : 'equivalent';
     const reasonPrefix = reason ? `${reason}; ` : '';
     const why = `${reasonPrefix}Keepalived took up to ${formatSeconds(failoverMs)} to take over the VIPs of a failed node; with this token they are up on another node after about ${formatSeconds(afterMs)}`;
-    const isFast = chooseAgentProfile(context.options) === 'fast';
+    const isFast = chooseStandardOrFastAgents(context.options) === 'fast';
     return {
       cluster: {
         tokenMs,
@@ -248,14 +253,11 @@ export function computeKeepalivedFailoverMs(group: MovingGroup): number {
   return findShortestTakeoverTimeMs(group, computeMasterDownIntervalMs);
 }
 
-function findShortestTakeoverTimeMs(
-  group: MovingGroup,
-  takeoverMs: (backup: VrrpInstance) => number,
-): number {
+function findShortestTakeoverTimeMs(group: MovingGroup, getTimeMs: (backup: VrrpInstance) => number): number {
   const times = group.source.instances.flatMap(({ members }) => {
     const highest = Math.max(...members.map(({ configured }) => configured.priority.value));
     const backups = members.filter(({ configured }) => configured.priority.value < highest);
-    return (backups.length > 0 ? backups : members).map(({ configured }) => takeoverMs(configured));
+    return (backups.length > 0 ? backups : members).map(({ configured }) => getTimeMs(configured));
   });
   return Math.min(...times);
 }
@@ -267,10 +269,10 @@ function findShortestTakeoverTimeMs(
 function deriveTokenTimeoutFromVrrpTimers(groups: readonly MovingGroup[]): number {
   const findShortestMs = (timeMs: (backup: VrrpInstance) => number) =>
     Math.min(...groups.map((group) => findShortestTakeoverTimeMs(group, timeMs)));
-  const countTokenSteps = (failoverMs: number) => (failoverMs - restMs) / tokenFactor / tokenStepMs;
+  const countTokenSteps = (failoverMs: number) => (failoverMs - vipTakeoverMs) / tokenFactor / tokenStepMs;
   const advertMs = findShortestMs(({ advertIntervalMs }) => advertIntervalMs.value);
   // Compute the token timeout that lets a node freeze for 2.5 advert intervals without a failover.
-  const pauseSteps = Math.ceil((2.5 * advertMs) / pauseFactor / tokenStepMs);
+  const pauseSteps = Math.ceil((2.5 * advertMs) / toleratedTokenTimeouts / tokenStepMs);
   // The average failover is half an advert interval shorter than the worst case. The BACKUP's timer starts at the last
   // advert, and on average the MASTER fails halfway to the next one.
   const averageSteps = Math.round(

@@ -81,8 +81,8 @@ export function getDefaultWorkaroundForKeyword(path: readonly string[], names = 
  * Lists the outcomes that the migration report can show for a keyword, such as `exact` or `approximate`. The manual and
  * `kp2pcm explain` print this list.
  */
-export function listPossibleTranslationOutcomes(path: readonly string[]): readonly FateKind[] {
-  const entry = lookUpHowKeywordIsTranslated(path);
+export function listPossibleOutcomesForKeyword(keywordPath: readonly string[]): readonly FateKind[] {
+  const entry = lookUpHowKeywordIsTranslated(keywordPath);
   // Two outcomes are possible for any keyword, and so are not added here. A line is `ignored` if Keepalived ignores it
   // too. It is `manual` if kp2pcm cannot copy it into the configuration file of the LVS health checker.
   return fateKinds.filter((kind) => kind === entry.kind || entry.otherKinds?.includes(kind));

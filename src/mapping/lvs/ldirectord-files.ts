@@ -216,7 +216,7 @@ interface ServerWithCheck<Check = Checker> {
  * @returns The `settings` for ldirectord.cf and the Keepalived checks that are `kept`. If the real servers have
  * different HTTP checks, `requests` lists the request and the expected answer for each server.
  */
-function chooseHealthCheck(server: VirtualServer, losses: Losses) {
+function chooseHealthCheck(server: VirtualServer, unsupportedLines: Losses) {
   const { realServers, protocol } = server;
   for (const kind of Object.keys(settingsByCheckKind) as SupportedCheckKind[]) {
     const pairs = realServers.flatMap((real): ServerWithCheck[] => {
@@ -227,14 +227,19 @@ function chooseHealthCheck(server: VirtualServer, losses: Losses) {
     });
     if (pairs.length < realServers.length) continue;
     const kept = pairs.map(({ check }) => check);
-    recordDiscardedHealthChecks(server, kept, `it runs only one check per server, here ${kind}`, losses);
+    recordDiscardedHealthChecks(
+      server,
+      kept,
+      `it runs only one check per server, here ${kind}`,
+      unsupportedLines,
+    );
     const pages = pairs.flatMap(({ real, check }) => ('urls' in check ? [{ real, check }] : []));
-    const { requests, settings } = translateHttpChecks(pages, server, losses);
+    const { requests, settings } = translateHttpChecks(pages, server, unsupportedLines);
     const name = takeSettingFromFirstRealServer(
       kept.filter((check) => check.kind === 'DNS_CHECK'),
       (check) => check.name,
       ({ directive }) =>
-        losses.recordUnsupportedKeywords(directive, {
+        unsupportedLines.recordUnsupportedKeywords(directive, {
           name: 'ldirectord queries all servers for the DNS name of the first check',
         }),
     );
@@ -244,13 +249,13 @@ function chooseHealthCheck(server: VirtualServer, losses: Losses) {
         // The pattern "." accepts any address in the DNS answer, as Keepalived does.
         ...(name !== undefined && { request: `"${name}"`, receive: '"."' }),
         ...settings,
-        ...choosePortForHealthCheck(pairs, losses),
+        ...choosePortForHealthCheck(pairs, unsupportedLines),
       },
       requests,
       kept,
     };
   }
-  return chooseFallbackHealthCheck(server, losses);
+  return chooseFallbackHealthCheck(server, unsupportedLines);
 }
 
 /**
@@ -258,14 +263,14 @@ function chooseHealthCheck(server: VirtualServer, losses: Losses) {
  * server's value wins. `reportDifference` is called for each real server that has a different value.
  */
 function takeSettingFromFirstRealServer<Item, Value>(
-  items: readonly Item[],
-  read: (item: Item) => Value,
+  realServers: readonly Item[],
+  getSetting: (item: Item) => Value,
   reportDifference: (item: Item, value: Value) => void,
 ): Value | undefined {
-  const [first] = items;
+  const [first] = realServers;
   if (!first) return undefined;
-  const value = read(first);
-  for (const item of items) if (read(item) !== value) reportDifference(item, value);
+  const value = getSetting(first);
+  for (const item of realServers) if (getSetting(item) !== value) reportDifference(item, value);
   return value;
 }
 

@@ -15,7 +15,7 @@ import {
   type RuleOutcome,
 } from '../contribution.ts';
 import { pacemakerFindings } from '../findings.ts';
-import { colocateWithClone } from '../ordering.ts';
+import { colocateVipsWithClonedService } from '../ordering.ts';
 import type { Rule } from '../rule.ts';
 import { buildLdirectordFiles, checkScriptPath, type Loss, quorumScriptPath } from './ldirectord-files.ts';
 import { findLvsHealthCheckerSettings } from './virtual-server.ts';
@@ -59,8 +59,10 @@ export const ldirectord: Rule = {
     // before it takes over the VIPs. If ldirectord fails to start, the node still takes over the VIPs.
     const orders = groups.flatMap((group) => {
       const origin = describeOriginOfClusterElement(name, 'equivalent', '', []);
-      return colocateWithClone({ id: '', resource: group.id, with: clone.id, score: 0, origin }, group)
-        .orders;
+      return colocateVipsWithClonedService(
+        { id: '', resource: group.id, with: clone.id, score: 0, origin },
+        group,
+      ).orders;
     });
     return [{ resources: [agent, clone], constraints, orders }, ...lvsConfigs.map(configureLdirectordOnNode)];
   },

@@ -24,7 +24,7 @@ import type { AddressForm } from '../../plan/contents.ts';
 import type { ElementIds } from '../../plan/element-ids.ts';
 import type { AgentProfile } from '../../plan/plan.ts';
 import type { TranslateOptions } from '../../translation.ts';
-import { chooseAgentProfile, decideWhetherVipsShareOneResource } from '../profile.ts';
+import { chooseStandardOrFastAgents, decideWhetherVipsShareOneResource } from '../profile.ts';
 
 /**
  * A vrrp_instance or vrrp_sync_group that becomes a Pacemaker resource group. It usually has VIPs, but may have only
@@ -128,7 +128,7 @@ export function mapInstancesToResourceGroups(
       const kept = options.vmac === 'macvlan' ? findVmacSharedByAllNodes(instance, made, nodes) : undefined;
       const vips = instance.addresses.flatMap((address): Omit<MovingAddress, 'byInterface'>[] => {
         const interfaces = findVipInterfaceOnEachNode(instance.members, address, nodes, kept);
-        const leaves = getKindOfDroppedVirtualInterface(instance, address, made, kept);
+        const leaves = detectRemovedVmacOrIpvlan(instance, address, made, kept);
         const moving = { interfaces, ...(leaves && { leaves }) };
         const holder: VipPlacement = { group: id, instance: instance.name, ...moving };
         const key = toIpAddressKey(address.first.address);
@@ -154,7 +154,7 @@ export function mapInstancesToResourceGroups(
   const formOf = decideWhetherVipsShareOneResource(options);
   return groups.map((group) => ({
     ...group,
-    profile: chooseAgentProfile(options),
+    profile: chooseStandardOrFastAgents(options),
     form: formOf(group.id),
     addresses: group.addresses.map((moving) => ({
       ...moving,
@@ -211,7 +211,7 @@ function createResourceForVmacInterface(
  * Returns `vmac` or `ipvlan` if Keepalived put the VIP on such a virtual interface and the cluster will not recreate
  * that interface. Otherwise returns undefined.
  */
-function getKindOfDroppedVirtualInterface(
+function detectRemovedVmacOrIpvlan(
   { members }: FailoverInstance,
   { entries }: FailoverAddress,
   virtualInterfaces: ReadonlyMap<VrrpInstance, VirtualInterface>,
@@ -238,10 +238,10 @@ function getKindOfDroppedVirtualInterface(
  */
 function isVipAmbiguousWithoutInterface(
   { address, interfaces, leaves }: Omit<MovingAddress, 'byInterface'>,
-  isOnSeveral: boolean,
+  isOnSeveralInterfaces: boolean,
 ): boolean {
   if (Object.values(interfaces).includes('lo')) return true;
-  return (isLinkLocal(address.first.address) || isOnSeveral) && leaves === undefined;
+  return (isLinkLocal(address.first.address) || isOnSeveralInterfaces) && leaves === undefined;
 }
 
 type VipPlacement = Pick<MovingAddress, 'interfaces' | 'leaves'> & Pick<DuplicateVip, 'group' | 'instance'>;

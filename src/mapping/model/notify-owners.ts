@@ -30,8 +30,8 @@ export interface NotifyOwner {
  * Lists the VRRP instances that form a resource group, followed by their sync group if there is one. Keepalived runs
  * their notify scripts in this order.
  */
-export function listInstancesAndSyncGroup(group: MovingGroup): NotifyOwner[] {
-  const { instances, syncGroups, name } = group.source;
+export function listInstancesAndSyncGroup(resourceGroup: MovingGroup): NotifyOwner[] {
+  const { instances, syncGroups, name } = resourceGroup.source;
   const memberOf = ({ directive, smtpAlert, notifyScripts: scripts }: VrrpInstance | SyncGroup) => {
     return { directive, smtpAlert, scripts };
   };
@@ -40,18 +40,18 @@ export function listInstancesAndSyncGroup(group: MovingGroup): NotifyOwner[] {
       node,
       configured: { ...memberOf(configured), instance: configured },
     }));
-    return { type: 'INSTANCE', name: instance.name, group, members };
+    return { type: 'INSTANCE', name: instance.name, group: resourceGroup, members };
   });
   if (syncGroups.length === 0) return owners;
   const members = syncGroups.map(({ node, configured }) => ({ node, configured: memberOf(configured) }));
-  return [...owners, { type: 'GROUP', name, group, members }];
+  return [...owners, { type: 'GROUP', name, group: resourceGroup, members }];
 }
 
 /**
  * Returns the instances and sync groups whose state changes must run a notify script or be written to a FIFO. A notify
  * script does not count if a Pacemaker resource replaces it.
  */
-export function findInstancesAndSyncGroupsToNotify(
+export function findVrrpBlocksWithNotifications(
   cluster: FailoverCluster,
   groups: readonly MovingGroup[],
   replacedScripts: ReadonlySet<NotifyScript>,
@@ -106,7 +106,7 @@ export function buildNotifyParameters(
   serviceRules: readonly string[],
 ): Record<string, string> {
   const users = members.flatMap(({ configured }) =>
-    configured.scripts.map(({ user }) => listScriptUserAndGroup(user)),
+    configured.scripts.map(({ user }) => getUserAndGroupNames(user)),
   );
   const [firstUser, ...others] = new Set(
     users.map((user) => encodeArgumentsOfAllNodes([{ node: '', configured: user }]) ?? ''),
@@ -127,7 +127,7 @@ export function buildNotifyParameters(
     words[parameter] = buildNotifyParameterForEachNode(members, (member) => find(member)?.argv ?? []);
     if (commonUser === undefined)
       words[`${parameter}_user`] = buildNotifyParameterForEachNode(members, (member) =>
-        listScriptUserAndGroup(find(member)?.user),
+        getUserAndGroupNames(find(member)?.user),
       );
   }
   words['deleted'] = buildNotifyParameterForEachNode(members, (member) =>
@@ -159,11 +159,11 @@ export function buildNotifyParameters(
 }
 
 function buildNotifyParameterForEachNode(
-  members: readonly MemberOf<NotifyMember>[],
-  words: (member: NotifyMember) => readonly string[],
+  nodeConfigs: readonly MemberOf<NotifyMember>[],
+  getValues: (member: NotifyMember) => readonly string[],
 ): string | undefined {
   return encodeArgumentsOfAllNodes(
-    members.map(({ node, configured }) => ({ node, configured: words(configured) })),
+    nodeConfigs.map(({ node, configured }) => ({ node, configured: getValues(configured) })),
   );
 }
 
@@ -171,7 +171,7 @@ function buildNotifyParameterForEachNode(
  * Returns `[user]` or `[user, group]` for the Unix account that runs a script. Returns an empty list if no account is
  * given. The resource agent then uses Keepalived's default script user.
  */
-export function listScriptUserAndGroup(account: ScriptUser | undefined): string[] {
+export function getUserAndGroupNames(account: ScriptUser | undefined): string[] {
   if (!account) return [];
   return account.group === undefined ? [account.user] : [account.user, account.group];
 }

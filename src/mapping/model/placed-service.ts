@@ -112,7 +112,7 @@ export function createServiceDefinitionForUnit(
  * Tells whether a service such as haproxy runs together with the VIPs of `group`. The answer is "in the group", "in
  * another group" or "on every node" (a clone).
  */
-export function findWhereServiceRuns({ place, home, needing }: PlacedService, group: MovingGroup) {
+export function getServicePlacement({ place, home, needing }: PlacedService, group: MovingGroup) {
   if (place.kind === 'clone') {
     // Look up the score of the colocation constraint between the resource group and this cloned service. The score is
     // undefined if there is no such constraint.

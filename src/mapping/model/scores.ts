@@ -55,9 +55,9 @@ export function findInstancesPreemptingAtStartup(group: MovingGroup): MemberOf<V
  * weights are taken into account.
  * @param tieBreaker Pass 1 to also find instances that can only reach an equal priority.
  */
-function findInstancesAbleToPreempt(source: FailoverGroup, bonus = 0): MemberOf<VrrpInstance>[] {
-  const { effects } = getEffectiveTrackEntries(source);
-  const members = listInstanceConfigsWithNodeNames(source);
+function findInstancesAbleToPreempt(failoverGroup: FailoverGroup, tieBreaker = 0): MemberOf<VrrpInstance>[] {
+  const { effects } = getEffectiveTrackEntries(failoverGroup);
+  const members = listInstanceConfigsWithNodeNames(failoverGroup);
   const nodes = [...groupByKey(members, ({ node }) => node)].map(([node, nodeMembers]) => {
     const { lowest, highest } = computeWeightRange(effects, node);
     const least = lowest + Math.min(...nodeMembers.map(({ configured }) => configured.priority.value));
@@ -65,7 +65,7 @@ function findInstancesAbleToPreempt(source: FailoverGroup, bonus = 0): MemberOf<
   });
   const maxWeights = new Map(nodes.map(({ node, highest }) => [node, highest]));
   return members.filter(({ node, configured }) => {
-    const maxPriority = configured.priority.value + (maxWeights.get(node) ?? 0) + bonus;
+    const maxPriority = configured.priority.value + (maxWeights.get(node) ?? 0) + tieBreaker;
     return nodes.some((other) => other.node !== node && maxPriority > other.least);
   });
 }

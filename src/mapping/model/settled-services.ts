@@ -23,10 +23,10 @@ import { ElementIds } from '../../plan/element-ids.ts';
 import type { CheckOffer } from '../../plan/plan.ts';
 import { describeOriginOfClusterElement, formatInterval } from '../contribution.ts';
 import { isNotifyEventSupported, type MovingGroup } from './moving-group.ts';
-import { findInstancesAndSyncGroupsToNotify, listInstancesAndSyncGroup } from './notify-owners.ts';
+import { findVrrpBlocksWithNotifications, listInstancesAndSyncGroup } from './notify-owners.ts';
 import {
   createServiceDefinitionForUnit,
-  findWhereServiceRuns,
+  getServicePlacement,
   linkServiceToResourceGroups,
   type PlacedService,
 } from './placed-service.ts';
@@ -34,7 +34,7 @@ import { findRedundantMountAndNfsScripts } from './storage-scripts.ts';
 import {
   type Checks,
   getEffectiveTrackEntries,
-  listConfiguredNodes,
+  listNodesWithVrrpInstance,
   type ObjectCheck,
   splitLocationRulesByNode,
   type TrackEffect,
@@ -132,7 +132,7 @@ function matchChecksToServices(
   const matches = checks.flatMap((check) =>
     findTestedServices(check).flatMap((testedService) =>
       check.tracked.flatMap(({ group, effects }) => {
-        const place = findWhereServiceRuns(testedService.service, group);
+        const place = getServicePlacement(testedService.service, group);
         // Skip a Keepalived check that is tracked with `reverse`. Such a check wants the service to be down, so a
         // Pacemaker resource that keeps the service running cannot replace it.
         if (!place || effects.some(({ reverse }) => reverse)) return [];
@@ -262,18 +262,23 @@ function replaceChecksWithClonedServices(
   return { clones, keptChecks };
 }
 
-function convertTrackScriptToClone(check: AnalysedCheck, unit: string, id: string, at: Span): PlacedService {
+function convertTrackScriptToClone(
+  check: AnalysedCheck,
+  unit: string,
+  id: string,
+  sourcePosition: Span,
+): PlacedService {
   const { kind, name, nodes, tracked, intervalMs } = check;
   const why = `runs ${unit} as a clone, and replaces ${kind === 'script' ? 'vrrp_script' : 'vrrp_track_process'} ${name}`;
   // Convert each Keepalived weight to a colocation score. For example, weight -20 becomes score 20: penalising the
   // nodes where the service is down has the same effect as preferring the nodes where it runs.
   const needing = tracked.map(({ group, effects: [first] }) => ({
     group,
-    instance: { value: group.source.name, at: first?.from[0]?.directive.span ?? at },
+    instance: { value: group.source.name, at: first?.from[0]?.directive.span ?? sourcePosition },
     score: first?.weight ? Math.abs(first.weight) : ('INFINITY' as const),
   }));
   return {
-    ...createServiceDefinitionForUnit(id, at, {
+    ...createServiceDefinitionForUnit(id, sourcePosition, {
       unit,
       nodes,
       origin: describeOriginOfClusterElement('managed-service', 'approximate', why, []),
@@ -286,7 +291,7 @@ function convertTrackScriptToClone(check: AnalysedCheck, unit: string, id: strin
 
 /** True if all nodes of a resource group track the check with the same weight and without `reverse`. */
 export function hasSameWeightOnAllNodes({ group, effects }: AnalysedCheck['tracked'][number]): boolean {
-  const [rule, ...others] = splitLocationRulesByNode(listConfiguredNodes(group), effects);
+  const [rule, ...others] = splitLocationRulesByNode(listNodesWithVrrpInstance(group), effects);
   return rule?.node === undefined && others.length === 0 && !rule?.effect.reverse;
 }
 
@@ -330,7 +335,7 @@ function findServiceCommandsInNotifyScripts(
     return scripts.flatMap(({ node, script, call }) => {
       const service = call && services.find(({ units }) => units.includes(call.unit));
       if (!service) return [];
-      const runs = findWhereServiceRuns(service, group)?.runs;
+      const runs = getServicePlacement(service, group)?.runs;
       const isRedundant = runs === 'in the group' && isStartOrStopCommandRedundant({ ...call, ...script });
       const stopsInBackup = scripts.some(
         ({ node: on, script: { event }, call: other }) =>
@@ -413,7 +418,7 @@ function replaceNotifyScriptsWithResources(
   const owners = groups.flatMap((group) =>
     listInstancesAndSyncGroup(group).map(({ members }) => {
       const nodes = members.map(({ configured }) => configured.scripts.filter(isNotifyEventSupported));
-      const isOnAll = [...listConfiguredNodes(group)].every((node) =>
+      const isOnAll = [...listNodesWithVrrpInstance(group)].every((node) =>
         members.some((member) => member.node === node),
       );
       // A node that does not configure this instance runs none of its notify scripts, so that node gets an empty script
@@ -458,7 +463,7 @@ interface ServiceDecisionInput {
  * Removes the track scripts and process checks that no resource group needs any more, because Pacemaker resources now
  * do their job. Returns the remaining checks.
  */
-function removeReplacedChecks(
+function removeRedundantHealthChecks(
   allChecks: Checks,
   replacedCheckKeys: ReadonlySet<string>,
   findGroupsByRole: ReturnType<typeof indexGroupsByKeepalivedCheck>,
@@ -490,7 +495,7 @@ function removeReplacedChecks(
 export function replaceScriptsWithClusterServices(
   allChecks: Checks,
   input: ServiceDecisionInput,
-  ids: ElementIds | undefined,
+  idGenerator: ElementIds | undefined,
 ) {
   const { cluster, groups, companion } = input;
   const declaredServices = (companion?.services ?? []).map((service) =>
@@ -501,8 +506,8 @@ export function replaceScriptsWithClusterServices(
   const stopped = cluster.configurations.flatMap(({ stoppedChecks = [] }) => stoppedChecks);
   const waitingFor = (unit: string, group: string) =>
     analysedChecks.find((check) => couldCheckBlockServiceStartup(check, unit, group, stopped));
-  const notifyServices = ids
-    ? replaceNotifyScriptsWithResources(groups, new Set(units), waitingFor, ids)
+  const notifyServices = idGenerator
+    ? replaceNotifyScriptsWithResources(groups, new Set(units), waitingFor, idGenerator)
     : [];
   const notifyCommands = findServiceCommandsInNotifyScripts(groups, [...declaredServices, ...notifyServices]);
   const storageScripts = findRedundantMountAndNfsScripts(cluster, groups, declaredServices).filter(
@@ -514,7 +519,7 @@ export function replaceScriptsWithClusterServices(
     ),
   );
   const notifiedGroupIds = new Set(
-    findInstancesAndSyncGroupsToNotify(cluster, groups, replaced).map(({ group }) => group.id),
+    findVrrpBlocksWithNotifications(cluster, groups, replaced).map(({ group }) => group.id),
   );
 
   const servicesOf = (check: AnalysedCheck) => [
@@ -526,7 +531,12 @@ export function replaceScriptsWithClusterServices(
   const stoppedUnits = new Set(stopped.map(({ stop }) => stop.unit));
   const isStopped = (check: AnalysedCheck, unit: string) =>
     stoppedUnits.has(unit) || mightNotifyScriptStopTrackedService(check, replaced);
-  const { clones, keptChecks } = replaceChecksWithClonedServices(analysedChecks, isTaken, isStopped, ids);
+  const { clones, keptChecks } = replaceChecksWithClonedServices(
+    analysedChecks,
+    isTaken,
+    isStopped,
+    idGenerator,
+  );
   const findFinalServices = (check: AnalysedCheck) => [clones.get(check) ?? servicesOf(check)].flat();
   const serviceChecks = matchChecksToServices(analysedChecks, findFinalServices, notifiedGroupIds);
   const findGroupsByRole = indexGroupsByKeepalivedCheck(serviceChecks);
@@ -536,12 +546,12 @@ export function replaceScriptsWithClusterServices(
       groupsWithoutCheck.size > 0 && check.tracked.every(({ group }) => groupsWithoutCheck.has(group.id))
     );
   });
-  const pings = ids
+  const pings = idGenerator
     ? analysedChecks.filter((check) => check.idiom?.kind === 'ping' && !replacedChecks.includes(check))
     : [];
   const replacedCheckKeys = new Set([...replacedChecks, ...pings].map(buildTrackedObjectKey));
   return {
-    checks: removeReplacedChecks(allChecks, replacedCheckKeys, findGroupsByRole),
+    checks: removeRedundantHealthChecks(allChecks, replacedCheckKeys, findGroupsByRole),
     services: {
       /** The services in kp2pcm.yaml, and the services that --manage-services has found. */
       all: [...declaredServices, ...notifyServices, ...[...clones.values()].map(({ service }) => service)],
@@ -564,8 +574,8 @@ export function replaceScriptsWithClusterServices(
  * Returns a lookup function that finds the resource groups affected by a vrrp_script or vrrp_track_process. For
  * example, `lookup('script chk_nginx', 'member')` finds the groups that track chk_nginx and have nginx as a member.
  */
-function indexGroupsByKeepalivedCheck(matches: readonly CheckServiceMatch[]) {
-  const matchesByCheck = groupByKey(matches, buildTrackedObjectKey);
+function indexGroupsByKeepalivedCheck(checkServiceMatches: readonly CheckServiceMatch[]) {
+  const matchesByCheck = groupByKey(checkServiceMatches, buildTrackedObjectKey);
   return (check: string, ...roles: readonly CheckServiceMatch['role'][]) =>
     new Set(
       matchesByCheck.get(check)?.flatMap((object) => (roles.includes(object.role) ? [object.group.id] : [])),
@@ -578,13 +588,13 @@ function indexGroupsByKeepalivedCheck(matches: readonly CheckServiceMatch[]) {
  */
 function mightNotifyScriptStopTrackedService(
   { tracked, idiom }: AnalysedCheck,
-  replaced: ReadonlySet<NotifyScript>,
+  replacedScripts: ReadonlySet<NotifyScript>,
 ): boolean {
   return tracked
     .flatMap(({ group }) => listNotifyScripts(group))
     .some(
       ({ script, call }) =>
-        call?.verb === 'stop' && !replaced.has(script) && !isCheckUnrelatedToService(idiom, call.unit),
+        call?.verb === 'stop' && !replacedScripts.has(script) && !isCheckUnrelatedToService(idiom, call.unit),
     );
 }
 
@@ -610,10 +620,14 @@ function selectServicesTestedByCheck(
  * just this unit, and `also` means that it tests other things too. The result is a set, because each node can give a
  * different answer. An empty set means "no" or "not sure".
  */
-function matchCheckAgainstSystemdUnit(check: AnalysedCheck, unit: string, stopped: readonly StoppedCheck[]) {
+function matchCheckAgainstSystemdUnit(
+  check: AnalysedCheck,
+  unit: string,
+  checksOfStoppedServices: readonly StoppedCheck[],
+) {
   if (check.isDeclared && !isCheckUnrelatedToService(check.idiom, unit))
     return new Set<ServiceCheckCoverage>(['only']);
-  const matchingChecks = stopped.filter(
+  const matchingChecks = checksOfStoppedServices.filter(
     ({ kind, name, stop }) => kind === check.kind && name === check.name && stop.unit === unit,
   );
   return new Set(matchingChecks.map(({ asks }) => asks).filter((asks) => asks !== 'perhaps'));
@@ -626,13 +640,13 @@ function matchCheckAgainstSystemdUnit(check: AnalysedCheck, unit: string, stoppe
 function couldCheckBlockServiceStartup(
   check: AnalysedCheck,
   unit: string,
-  id: string,
-  stopped: readonly StoppedCheck[],
+  groupId: string,
+  checksOfStoppedServices: readonly StoppedCheck[],
 ): boolean {
-  const effects = check.tracked.find(({ group }) => group.id === id)?.effects ?? [];
+  const effects = check.tracked.find(({ group }) => group.id === groupId)?.effects ?? [];
   if (!effects.some(({ weight }) => weight === 0) || isCheckUnrelatedToService(check.idiom, unit))
     return false;
-  const answers = matchCheckAgainstSystemdUnit(check, unit, stopped);
+  const answers = matchCheckAgainstSystemdUnit(check, unit, checksOfStoppedServices);
   return !answers.has('only') || answers.has('also') || effects.some(({ reverse }) => reverse);
 }
 

@@ -98,7 +98,7 @@ function computeEffectiveTrackEntries(group: FailoverGroup) {
       effect: {
         ...entry,
         node,
-        isOwn: entry.kind === 'interface' && entry.name === findTrackedPrimaryInterface(configured),
+        isOwn: entry.kind === 'interface' && entry.name === getTrackedVrrpInterface(configured),
       },
       why: findReasonTrackEntryIsIgnored(entry, configured, syncGroups.get(node)),
     })),
@@ -184,7 +184,7 @@ export function listTrackEntriesUsedByKeepalived(
  * Returns the interface on which the instance runs, which Keepalived tracks by default. Returns undefined with
  * dont_track_primary.
  */
-function findTrackedPrimaryInterface({
+function getTrackedVrrpInterface({
   tracksOwnInterface,
   interface: primaryInterface,
 }: VrrpInstance): string | undefined {
@@ -198,7 +198,7 @@ function findTrackedPrimaryInterface({
 function listInterfacesTrackedByDefault(group: FailoverGroup): TrackEffect[] {
   const links = listInstanceConfigsWithNodeNames(group).flatMap(({ node, configured }) => {
     const primaryInterface = {
-      name: findTrackedPrimaryInterface(configured),
+      name: getTrackedVrrpInterface(configured),
       from: configured.interface.from ?? configured.directive,
     };
     const byName = groupByKey(
@@ -302,7 +302,7 @@ export function getLookupKeyOfTrackEntry({ kind, name, weight, reverse }: TrackE
   return kind === 'file' ? JSON.stringify([name, weight, reverse]) : name;
 }
 
-export function listConfiguredNodes({ source }: MovingGroup): ReadonlySet<string> {
+export function listNodesWithVrrpInstance({ source }: MovingGroup): ReadonlySet<string> {
   return new Set(listInstanceConfigsWithNodeNames(source).map(({ node }) => node));
 }
 

@@ -205,7 +205,7 @@ const promoteSecondariesSetting: HostSetting = {
     // This early return saves time, because most instances have no promote_secondaries line and a sync group can have a
     // thousand instances.
     if (from === undefined) return undefined;
-    return value || findVipsThatLoseVirtualInterface(instance, group).length > 0 ? from : undefined;
+    return value || findVipsMovedToBaseInterface(instance, group).length > 0 ? from : undefined;
   },
   listValues: (instance, group, node) => {
     const { interface: primaryInterface, promotesSecondaries } = instance;
@@ -213,14 +213,14 @@ const promoteSecondariesSetting: HostSetting = {
       return primaryInterface.value === undefined ? [] : [primaryInterface.value];
     // Keepalived 2.2.7 sets promote_secondaries on the virtual interfaces that it creates (observed for macvlan, not
     // tested for ipvlan). If the migration moves VIPs to the base interface, set the sysctl there instead.
-    return findVipsThatLoseVirtualInterface(instance, group).flatMap(
+    return findVipsMovedToBaseInterface(instance, group).flatMap(
       ({ interfaces }) => getOwnProperty(interfaces, node) ?? [],
     );
   },
 };
 
 /** Finds the VIPs that the migration moves from a macvlan or ipvlan interface to the base interface, such as eth0. */
-function findVipsThatLoseVirtualInterface({ addresses }: VrrpInstance, group: MovingGroup): MovingAddress[] {
+function findVipsMovedToBaseInterface({ addresses }: VrrpInstance, group: MovingGroup): MovingAddress[] {
   return group.addresses.filter(
     ({ leaves, address }) =>
       leaves !== undefined && address.entries.some(({ configured }) => addresses.includes(configured)),

@@ -43,13 +43,13 @@ function buildNetworkdSection(
   title: string,
   device: string | undefined,
   settings: Readonly<Record<string, NamedNumber | boolean | undefined>>,
-  unsupported: Readonly<Record<string, unknown>>,
+  keepalivedOnlyOptions: Readonly<Record<string, unknown>>,
 ) {
   const isGiven = ([, value]: readonly [string, unknown]) => value !== undefined && value !== false;
   const definedSettings = Object.entries(settings)
     .filter(isGiven)
     .map(([name, value]) => [name, value === true ? 'yes' : String(value)] as const);
-  const unsupportedOptions = Object.entries(unsupported)
+  const unsupportedOptions = Object.entries(keepalivedOnlyOptions)
     .filter(isGiven)
     .map(([word]) => word);
   const unsafeSettings = definedSettings.filter(([, value]) => !/^[A-Za-z0-9_.:/-]+$/.test(value));

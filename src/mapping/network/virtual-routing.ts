@@ -22,7 +22,7 @@ import {
   type Network,
 } from '../../keepalived/words/ip-address.ts';
 import {
-  buildNonCriticalResourceOperations,
+  buildFailureTolerantOperations,
   type Contribution,
   createPrimitive,
   describeOriginOfClusterElement,
@@ -139,7 +139,7 @@ export function convertRouteToAgentParameters(route: Route): Record<string, stri
  *   front (measured with resource-agents 4.12 and Keepalived 2.2.7).
  * - The device or table has special characters. The agent passes its parameters to the shell unquoted.
  */
-function toHeartbeatRouteParameters(route: Route): Record<string, string> | undefined {
+function toOcfRouteAgentParameters(route: Route): Record<string, string> | undefined {
   const {
     destination = '',
     options: _,
@@ -309,7 +309,7 @@ export const virtualRoute = createTranslatorForRoutesOrRules<Route>({
   describeEntry: (route) => ({
     id: `route-${formatNetwork(route.destination)}`,
     why: `route to ${formatNetwork(route.destination)}`,
-    plain: toHeartbeatRouteParameters(route),
+    plain: toOcfRouteAgentParameters(route),
     unused: listIgnoredRouteOptions(route),
   }),
 });
@@ -372,7 +372,7 @@ function buildRouteOrPolicyRuleResources<Entry extends Route | RoutingRule>(
         : { ...parametersOf(first), ...(!isEverywhere && { nodes: nodes.join(' ') }) },
       // Ignore failures to add or remove the route or rule, so that they never move or block the VIPs.
       // Like Keepalived, restore a deleted route or rule unless it has the option no_track.
-      operations: buildNonCriticalResourceOperations('10s', tracked),
+      operations: buildFailureTolerantOperations('10s', tracked),
       // Disable the failure limit, so that deleting the route or rule repeatedly does not cause a failover.
       meta: { 'migration-threshold': '0' },
       origin: describeOriginOfClusterElement(`virtual-${kind}`, 'equivalent', why, from),

@@ -82,8 +82,8 @@ type MailAcrossNodes = ReturnType<typeof mergeMailSettings>;
  * Lists the instances and sync groups about which this node must send no mail, because smtp_alert is off.
  * The result is a flat list of node, type and name, such as `['lb1', 'INSTANCE', 'VI_1', 'lb1', 'GROUP', 'VG_1']`.
  */
-function listBlocksWithoutSmtpAlert(node: string, owners: readonly NotifyOwner[]): string[] {
-  return owners.flatMap(({ type, name, members }) =>
+function listBlocksWithoutSmtpAlert(node: string, instancesAndSyncGroups: readonly NotifyOwner[]): string[] {
+  return instancesAndSyncGroups.flatMap(({ type, name, members }) =>
     members.some((member) => member.node === node && !member.configured.smtpAlert.value)
       ? [node, type, name]
       : [],

@@ -6,7 +6,7 @@ import type { NodeConfiguration, NotifyScript } from '../../keepalived/node-conf
 import { type BoundDirective, findLinesByKeyword } from '../../keepalived/words/bound-directive.ts';
 import type { ManualStep } from '../../plan/plan.ts';
 import {
-  buildNonCriticalResourceOperations,
+  buildFailureTolerantOperations,
   type Contribution,
   createClone,
   createCloneLimitedToNodes,
@@ -21,10 +21,10 @@ import { pacemakerFindings } from '../findings.ts';
 import { hasNotifyFifo, isNotifyEventSupported, type MovingGroup } from '../model/moving-group.ts';
 import {
   buildNotifyParameters,
-  findInstancesAndSyncGroupsToNotify,
+  findVrrpBlocksWithNotifications,
+  getUserAndGroupNames,
   listInstancesAndSyncGroup,
   listNotifyFifos,
-  listScriptUserAndGroup,
   type NotifyMember,
   type NotifyOwner,
 } from '../model/notify-owners.ts';
@@ -32,7 +32,7 @@ import type { PlacementContext, Rule, RuleContext } from '../rule.ts';
 import { joinAsShellWords } from '../script-arguments.ts';
 import { formatUmask } from '../script-umask.ts';
 import { cloudScriptRisk, findCloudCliCall, reportCloudCliCallsInNotifyScripts } from './cloud-addresses.ts';
-import { buildServiceRulesForNotifyAgent } from './services-for-notify.ts';
+import { configureServiceMonitoring } from './services-for-notify.ts';
 
 const name = 'notify';
 
@@ -41,7 +41,7 @@ export const notify: Rule<PlacementContext> = {
   sentence:
     'a notify script is run by a cloned agent that tracks the state of each node; a member of the resource group notifies that agent when the group moves',
   translateToPacemaker(context) {
-    const owners = findInstancesAndSyncGroupsToNotify(
+    const owners = findVrrpBlocksWithNotifications(
       context.cluster,
       context.groups,
       context.services.replaced,
@@ -64,13 +64,13 @@ function buildNotifyResources(owner: NotifyOwner, context: PlacementContext): Co
   const member = ids.reserveId(`master-${owner.name}`);
   const { group } = owner;
   const lines = owner.members.flatMap(({ configured }) => configured.scripts.map(({ from }) => from));
-  const watched = buildServiceRulesForNotifyAgent(owner.group, id, context.services);
+  const watched = configureServiceMonitoring(owner.group, id, context.services);
   const kind = owner.type === 'GROUP' ? 'sync group' : 'instance';
   const scripts = createPrimitive({
     id,
     agent: 'ocf:kp2pcm:notify',
     attributes: buildNotifyParameters(owner, cluster, constraints, watched.ruleWords),
-    operations: buildNonCriticalResourceOperations('5s'),
+    operations: buildFailureTolerantOperations('5s'),
     origin: describeOriginOfClusterElement(
       name,
       'equivalent',
@@ -82,7 +82,7 @@ function buildNotifyResources(owner: NotifyOwner, context: PlacementContext): Co
     id: member,
     agent: 'ocf:kp2pcm:notify',
     attributes: { tell: id },
-    operations: buildNonCriticalResourceOperations('10s'),
+    operations: buildFailureTolerantOperations('10s'),
     origin: describeOriginOfClusterElement(
       name,
       'equivalent',
@@ -227,9 +227,9 @@ function listConfiguredFifos(configuration: NodeConfiguration) {
   return listNotifyFifos(configuration).map(({ path, user, script }, index) => {
     const attributes = {
       path: joinAsShellWords([path]),
-      owner: joinAsShellWords(listScriptUserAndGroup(user)),
+      owner: joinAsShellWords(getUserAndGroupNames(user)),
       script: joinAsShellWords(script?.argv ?? []),
-      script_user: joinAsShellWords(listScriptUserAndGroup(script?.user)),
+      script_user: joinAsShellWords(getUserAndGroupNames(script?.user)),
       umask: (script && formatUmask(configuration)) ?? '',
     };
     const nonEmptyAttributes = Object.entries(attributes).filter(([, value]) => value !== '');

@@ -11,9 +11,9 @@ import { createOptionalOrderConstraint } from '../ordering.ts';
  * @param notifyResourceId The ID of the ocf:kp2pcm:notify resource.
  * @returns Text for the agent's `rules` parameter, and order constraints that start the services before the agent.
  */
-export function buildServiceRulesForNotifyAgent(
+export function configureServiceMonitoring(
   group: MovingGroup,
-  notifier: string,
+  notifyResourceId: string,
   { serviceChecks }: ServiceDecisions,
 ): { ruleWords: string[]; orders: Order[] } {
   const replaced = serviceChecks.filter((check) => check.group === group && check.role === 'needed-by');
@@ -25,9 +25,9 @@ export function buildServiceRulesForNotifyAgent(
       ...describeHowServiceChangesPriority(check),
     ]),
     orders: services.map(([id, [{ definitions }]]) => {
-      const why = `${notifier} starts after ${id}, so that a node does not report FAULT while it is starting`;
+      const why = `${notifyResourceId} starts after ${id}, so that a node does not report FAULT while it is starting`;
       const origin = describeOriginOfClusterElement('notify', 'equivalent', why, definitions);
-      return createOptionalOrderConstraint(`${id}-clone`, `${notifier}-clone`, origin);
+      return createOptionalOrderConstraint(`${id}-clone`, `${notifyResourceId}-clone`, origin);
     }),
   };
 }

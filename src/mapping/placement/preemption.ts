@@ -31,7 +31,7 @@ export const preemption: Rule = {
     return groups.map((group) => {
       const { sticky, exact } = translateNopreemptToStickiness(group);
       const stickiness = sticky ? computeStickiness(group) : 0;
-      const mismatch = exact ? undefined : describeInconsistentNopreempt(group, sticky);
+      const mismatch = exact ? undefined : warnAboutPartialNopreempt(group, sticky);
       const atStart = findInstancesPreemptingAtStartup(group);
       const instancesAtStart = new Set(atStart.map(({ configured }) => configured));
       const effect = sticky
@@ -94,7 +94,7 @@ function computeStickiness(group: MovingGroup): number {
  * Builds the warning for a group in which only some nodes or instances have nopreempt. Failback then changes with the
  * migration, because Pacemaker has one resource-stickiness for the whole resource group on all nodes.
  */
-function describeInconsistentNopreempt({ source }: MovingGroup, sticky: boolean) {
+function warnAboutPartialNopreempt({ source }: MovingGroup, isFailbackDisabled: boolean) {
   const listInstanceNames = (preempts: boolean) =>
     source.instances
       .filter(({ members }) => members.every(({ configured }) => configured.preempts.value === preempts))
@@ -107,13 +107,13 @@ function describeInconsistentNopreempt({ source }: MovingGroup, sticky: boolean)
           source.name,
           nopreemptNames.join(' and '),
           preemptNames.join(' and '),
-          sticky,
+          isFailbackDisabled,
         )
-      : describeNopreemptMismatchBetweenNodes(source.name, instances, sticky);
+      : describeNopreemptMismatchBetweenNodes(source.name, instances, isFailbackDisabled);
   const at = instances.find(({ preempts }) => !preempts.value)?.preempts.from?.directive.span;
   return {
     example,
-    wayOut: `No action is needed if the group may always ${sticky ? 'stay where it is' : 'fail back to the preferred node'}. Otherwise use nopreempt ${where}, or nowhere, and translate again.`,
+    wayOut: `No action is needed if the group may always ${isFailbackDisabled ? 'stay where it is' : 'fail back to the preferred node'}. Otherwise use nopreempt ${where}, or nowhere, and translate again.`,
     diagnostic: report(pacemakerFindings.nopreemptOnSomeNodes, { at, ...details }),
   };
 }
@@ -183,7 +183,7 @@ export const preemptDelay: Rule<PlacementContext> = {
       const outcomes = explainTranslationOfPreemptDelay(
         group,
         waits.length > 0,
-        listDeviationsFromPreemptDelay(group, waits, context),
+        listPreemptDelayLimitations(group, waits, context),
       );
       return waits.length > 0 ? [...buildPreemptDelayResources(group, waits, context), outcomes] : [outcomes];
     });
@@ -276,12 +276,12 @@ function extractBanCondition(rule: Constraint, nodeName: string): string[] {
 }
 
 /** Lists the cases in which the cluster's failback delay differs from Keepalived's preempt_delay. */
-function listDeviationsFromPreemptDelay(
+function listPreemptDelayLimitations(
   group: MovingGroup,
-  waits: PreemptDelays,
+  preemptDelays: PreemptDelays,
   { services }: RuleContext,
 ): string[] {
-  if (waits.length === 0)
+  if (preemptDelays.length === 0)
     return [
       'the preferred node has nopreempt, which applies to all nodes in the cluster, so there is no automatic failback and no node waits',
     ];

@@ -81,7 +81,7 @@ interface ExclusiveUse {
    * A phrase that says what the service does, such as "runs the NFS server" or "mounts /dev/sdb1". It is shown in the
    * error message when two services conflict.
    */
-  readonly words: string;
+  readonly description: string;
   /**
    * Identifies the thing that the service uses, such as `unit nginx`. Two services with the same key conflict. If the
    * key is absent, the descriptions (such as "mounts /dev/sdb1") are compared instead.
@@ -109,19 +109,21 @@ function reportConflictingServices(
     // Clear the service's name before comparing its resources with those of other services. Resource parameters can
     // contain the name (in a placeholder for a password), which would make two identical services look different.
     const nameless = { ...service, name: { ...service.name, value: '' } };
-    const uses = buildServiceResources(nameless, [], '').primitives.flatMap(listExclusiveClaimsOfResource);
-    const found = uses.flatMap(({ words, key = words, detail, help, isAllowedOnSameNode: onlyApart }) => {
-      const first = firstServiceByKey.get(key);
-      if (!first || (onlyApart && areInSameResourceGroup(first, service, groups))) return [];
-      return report(key.startsWith('unit ') ? companionFindings.unitTwice : companionFindings.usedTwice, {
-        summary: `${first.name.value} already ${words}`,
-        detail,
-        at: findYamlLineOfService(service),
-        notes: [{ text: 'the first service is here', at: findYamlLineOfService(first) }],
-        help,
-      });
-    });
-    for (const { words, key = words } of uses)
+    const uses = buildServiceResources(nameless, [], '').primitives.flatMap(listPossibleResourceConflicts);
+    const found = uses.flatMap(
+      ({ description: words, key = words, detail, help, isAllowedOnSameNode: onlyApart }) => {
+        const first = firstServiceByKey.get(key);
+        if (!first || (onlyApart && areInSameResourceGroup(first, service, groups))) return [];
+        return report(key.startsWith('unit ') ? companionFindings.unitTwice : companionFindings.usedTwice, {
+          summary: `${first.name.value} already ${words}`,
+          detail,
+          at: findYamlLineOfService(service),
+          notes: [{ text: 'the first service is here', at: findYamlLineOfService(first) }],
+          help,
+        });
+      },
+    );
+    for (const { description: words, key = words } of uses)
       if (!firstServiceByKey.has(key)) firstServiceByKey.set(key, service);
     return found.slice(0, 1);
   });
@@ -145,7 +147,7 @@ function findYamlLineOfService({ name, what }: Service) {
 
 const oneClone = 'merge them into one service with clone: true, and list every instance under needed-by';
 
-function listExclusiveClaimsOfResource({ agent, attributes }: Primitive): ExclusiveUse[] {
+function listPossibleResourceConflicts({ agent, attributes }: Primitive): ExclusiveUse[] {
   const unit = getSystemdUnitFromAgentName(agent);
   return [
     unit === undefined ? [] : { key: `unit ${unit}`, words: `runs ${agent}`, help: oneClone },
@@ -170,7 +172,7 @@ function detectNfsNginxOrApache(
 ): ExclusiveUse | [] {
   if (/^(?:ocf:heartbeat:nfsserver|unit nfs-(?:(?:kernel-)?server|ganesha))$/.test(program))
     return {
-      words: 'runs the NFS server',
+      description: 'runs the NFS server',
       detail:
         'A node can run only one NFS server. If both services run on one node, stopping either of them also stops the server for the clients of the other.',
       help: 'list all exports of VIPs that move together in one `nfs`. To serve NFS from several nodes at once, run the server on every node, as in docs/companion.md, and give each instance its own file system and exports',
@@ -180,7 +182,7 @@ function detectNfsNginxOrApache(
   const usual = isNginx ? configfile || '/etc/nginx/nginx.conf' : configfile.replace(usualApache, '');
   const server = `${isNginx ? 'nginx' : 'Apache'} with ${usual || 'its default configuration'}`;
   return {
-    words: `runs ${server}`,
+    description: `runs ${server}`,
     detail:
       'If both services run on one node, each treats the other’s processes as its own, and stops them when it stops.',
     help: `${oneClone}. Or give each service its own configuration, with its own PID file and addresses`,
@@ -199,14 +201,14 @@ function identifyMountedDiskAndDirectory({
 }: Primitive['attributes']): ExclusiveUse[] {
   const isDisk = !sharedFilesystemTypes.test(fstype) && !/(?:^|,)r?bind(?:,|$)/.test(options);
   const disk: ExclusiveUse = {
-    words: `mounts ${device}`,
+    description: `mounts ${device}`,
     detail:
       'The services follow different instances, whose VIPs may be on different nodes. A file system is destroyed if two nodes mount it at once.',
     help: 'give each instance its own disk. Or put the instances into one vrrp_sync_group, so that they move together, and mount the disk once',
     isAllowedOnSameNode: true,
   };
   const mounted: ExclusiveUse = {
-    words: `mounts a file system at ${directory.replace(/(?<=.)\/+$/, '')}`,
+    description: `mounts a file system at ${directory.replace(/(?<=.)\/+$/, '')}`,
     detail:
       'If both services run on one node, the second counts as already mounted, and stopping either of them unmounts the directory.',
     help: 'give each service its own directory',
@@ -222,7 +224,7 @@ function identifyDataStoreOfResource(agent: string, attributes: Primitive['attri
   if (!dataAgents.test(agent) || agent === 'ocf:heartbeat:nfsserver') return [];
   return {
     key: JSON.stringify([agent, Object.entries(attributes).sort()]),
-    words: `runs ${agent} with the same parameters`,
+    description: `runs ${agent} with the same parameters`,
     detail: 'Both services would open the same data, possibly on two nodes at once, which would destroy it.',
     help: 'keep only one of the services, or point their parameters at different data',
   };

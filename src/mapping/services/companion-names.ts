@@ -31,23 +31,19 @@ export function reportUnknownAndDuplicateNames(
       ...companion.nodes.map(({ name }) => name),
       ...devices.flatMap((device) => device.nodes.map(({ node }) => node)),
       ...levels.map(({ node }) => node),
-    ].flatMap(createUnknownNameReporter('node', nodes)),
-    ...(companion.instances ?? [])
-      .map(({ name }) => name)
-      .flatMap(createUnknownNameReporter('instance', names)),
+    ].flatMap(createNameValidator('node', nodes)),
+    ...(companion.instances ?? []).map(({ name }) => name).flatMap(createNameValidator('instance', names)),
     ...(companion.checks ?? [])
       .map(({ name }) => name)
-      .flatMap(createUnknownNameReporter('tracked vrrp_script', checks)),
+      .flatMap(createNameValidator('tracked vrrp_script', checks)),
     ...levels
       .flatMap((entry) => entry.levels.flat())
-      .flatMap(createUnknownNameReporter('fencing device', deviceNames)),
+      .flatMap(createNameValidator('fencing device', deviceNames)),
     ...services.flatMap(({ place }) => {
-      if (place.kind === 'follows') return createUnknownNameReporter('instance', names)(place.instance);
+      if (place.kind === 'follows') return createNameValidator('instance', names)(place.instance);
       return [
-        ...place.neededBy
-          .map(({ instance }) => instance)
-          .flatMap(createUnknownNameReporter('instance', names)),
-        ...place.after.flatMap(createUnknownNameReporter('instance or clone', [...names, ...clones])),
+        ...place.neededBy.map(({ instance }) => instance).flatMap(createNameValidator('instance', names)),
+        ...place.after.flatMap(createNameValidator('instance or clone', [...names, ...clones])),
         ...reportConflictingColocationScores(place.neededBy, groups),
       ];
     }),
@@ -55,7 +51,7 @@ export function reportUnknownAndDuplicateNames(
   ];
 }
 
-function createUnknownNameReporter(kindOfName: string, validNames: readonly string[]) {
+function createNameValidator(kindOfName: string, validNames: readonly string[]) {
   return ({ value, at }: Located<string>) => {
     if (validNames.includes(value)) return [];
     const near = findSimilarName(value, validNames);

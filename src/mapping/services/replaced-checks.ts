@@ -60,7 +60,7 @@ function explainWhyServiceReplacesCheck(
       fate: 'approximate',
       reason: `Pacemaker runs ${unit} ${where}, as the service ${id} of the cluster. It starts, restarts and stops the service, whereas the check only tested whether it was running.`,
       wayOut: optOutAdvice,
-      lines: {
+      textsByKeyword: {
         script: `The resource ${id} is the service that this line checked.`,
         process: `The resource ${id} is the service that this line checked.`,
         interval: interval ?? `This becomes the monitor interval of ${id}.`,
@@ -133,12 +133,12 @@ function describeColocationScoreInReport({
 }
 
 function reportThatSystemdUnitReplacesCheck(
-  { name, unit, idiom, definitions, tracked }: CheckServiceMatch,
+  { name, unit, idiom: checkPattern, definitions, tracked }: CheckServiceMatch,
   nodes: string,
 ): Diagnostic {
   // Tell the user if the name of the systemd unit is only a guess. That is the case if the Keepalived check tests a
   // process, because kp2pcm then assumes that the unit has the name of that process.
-  const isGuess = idiom?.kind === 'service' && idiom.isGuess;
+  const isGuess = checkPattern?.kind === 'service' && checkPattern.isGuess;
   return report(isGuess ? pacemakerFindings.unitGuessed : pacemakerFindings.serviceManaged, {
     summary: `${name} becomes the service ${unit}, ${isGuess ? 'whose name is taken from the process' : 'which the cluster starts and stops'}`,
     detail: `Pacemaker runs systemd:${unit} on ${nodes}, so systemd must no longer start it.${tracked.map(({ group }) => adviseAgainstStoppingUnitInScripts(group, unit)).join('')}`,
@@ -219,7 +219,10 @@ export const memberCheck: Rule = {
 };
 
 /** Returns the instruction for turning a service into a clone in kp2pcm.yaml, so that it runs on every node. */
-function describeHowToCloneService({ service: { name, what, found }, unit }: CheckServiceMatch): string {
+function explainHowToRunServiceOnAllNodes({
+  service: { name, what, found },
+  unit,
+}: CheckServiceMatch): string {
   if (found)
     return `remove ${unit} from the notify scripts and make it a service in kp2pcm.yaml with \`clone: true\``;
   if (what.kind === 'ganesha')
@@ -239,7 +242,7 @@ function describeDefaultNfsMonitorInterval(id: string): FateInWords {
 
 function reportThatServiceResourceReplacesCheck(
   match: CheckServiceMatch,
-  reportsDefinition: boolean,
+  shouldExplainCheckDefinition: boolean,
 ): Contribution {
   const { name, service, unit, group, effects, definitions, groupHasNotifyScripts } = match;
   const { name: instance } = group.source;
@@ -260,14 +263,14 @@ function reportThatServiceResourceReplacesCheck(
   );
   return {
     outcomes: [
-      ...explainWhyServiceReplacesCheck(reportsDefinition ? definitions : [], {
+      ...explainWhyServiceReplacesCheck(shouldExplainCheckDefinition ? definitions : [], {
         id,
         unit,
         weight: `No weight is needed, because ${id} runs on the node that holds the VIPs.`,
         where: `together with the VIPs of ${instance}`,
         interval: what.kind === 'nfs' ? describeDefaultNfsMonitorInterval(id) : undefined,
         failureText: failureText,
-        optOutAdvice: `If ${unit} should run on every node, ${describeHowToCloneService(match)}. Add \`needed-by: ${instance}\`, and translate again.`,
+        optOutAdvice: `If ${unit} should run on every node, ${explainHowToRunServiceOnAllNodes(match)}. Add \`needed-by: ${instance}\`, and translate again.`,
         thresholdAdvice: thresholdAdvice,
       }),
       ...effects.flatMap((effect) => recordHowTrackLineWasTranslated(effect, group, entry)),
@@ -291,7 +294,7 @@ function warnThatTestedServiceRunsOnOneNode(match: CheckServiceMatch): Contribut
   const isHard = effects.some(({ weight }) => weight === 0);
   const placementText = `${instance} ${isHard ? 'can only run' : 'prefers to run'}`;
   const checkText = `${name} ${isGuess ? 'seems to test' : 'tests'}`;
-  const clone = describeHowToCloneService(match).replace(/^./, (first) => first.toUpperCase());
+  const clone = explainHowToRunServiceOnAllNodes(match).replace(/^./, (first) => first.toUpperCase());
   const entry = buildDirectiveOutcome(
     'approximate',
     `This becomes location rules of ${group.id}, as for any check. But ${checkText} ${id}, which runs only where ${place} is active${isSameGroup ? '' : `, so ${placementText} there too`}. With Keepalived, ${id} ran on every node.`,

@@ -183,7 +183,7 @@ export const serviceInScript: Rule = {
       );
       const mentions = scripts.flatMap((script) => {
         const written = script.argv.flatMap((word) => word.split(/[\s'"`;&|()<>=]+/));
-        const scriptWords = new Set(written.map(normaliseUnitOrPath));
+        const scriptWords = new Set(written.map(stripServiceSuffixOrTrailingSlash));
         return services.flatMap(({ service, words }) => {
           const word = words.find((candidate) => scriptWords.has(candidate));
           return word === undefined ? [] : [{ script, word, service }];
@@ -240,8 +240,8 @@ function warnThatNotifyScriptMentionsService(
 function listNamesThatReferToService(service: PlacedService): string[] {
   const paths = buildServiceResources(service, [], '')
     .primitives.flatMap(({ attributes }) => [attributes['device'], attributes['directory']])
-    .flatMap((word) => (word?.startsWith('/') ? normaliseUnitOrPath(word) : []));
-  return [...service.units.map(normaliseUnitOrPath), ...paths, ...paths.map(toMountUnitName)];
+    .flatMap((word) => (word?.startsWith('/') ? stripServiceSuffixOrTrailingSlash(word) : []));
+  return [...service.units.map(stripServiceSuffixOrTrailingSlash), ...paths, ...paths.map(toMountUnitName)];
 }
 
 /** Returns the name of the systemd mount unit for a path, escaped as `systemd-escape --path` does. */
@@ -253,7 +253,7 @@ function toMountUnitName(path: string): string {
   return `${escaped}.mount`;
 }
 
-function normaliseUnitOrPath(word: string): string {
+function stripServiceSuffixOrTrailingSlash(word: string): string {
   return word.replace(/\.service$|(?<=.)\/+$/, '');
 }
 
@@ -364,7 +364,7 @@ function describeScriptThatControlsKeepalived(
   const names = configuration.instances.map(({ name }) => name);
   if (names.length === 0) return undefined;
   const change = server
-    ? `track the server of each node in a vrrp_script${suggestTrackScriptForRealServer(server)}`
+    ? `track the server of each node in a vrrp_script${suggestReplacementForLvsCheck(server)}`
     : check === undefined
       ? 'test the same condition in a vrrp_script that fails with exit 1'
       : 'let the script fail with exit 1 instead';
@@ -377,7 +377,7 @@ function describeScriptThatControlsKeepalived(
   if (call) return check === undefined ? stop : describeCheckThatStopsKeepalived(script, configuration, stop);
   // If a node is its own only LVS real server, warn even without having seen the script. In that setup,
   // notify_down scripts often stop Keepalived to force a failover.
-  if (!isNodeItsOnlyLvsRealServer(script, configuration, cluster)) return undefined;
+  if (!hasOnlyLocalRealServer(script, configuration, cluster)) return undefined;
   return {
     ...stop,
     finding: pacemakerFindings.serverMayStopKeepalived,
@@ -420,7 +420,7 @@ function describeCheckThatStopsKeepalived(
  * Returns the end of a help text that advises replacing an LVS health check with a vrrp_script. For a TCP_CHECK, the
  * text shows a `script` line that connects to the same address and port. For other health checks, it gives no example.
  */
-function suggestTrackScriptForRealServer({
+function suggestReplacementForLvsCheck({
   checkers,
 }: NonNullable<ScriptTouchingKeepalived['server']>): string {
   const [check] = checkers;
@@ -433,7 +433,7 @@ function suggestTrackScriptForRealServer({
  * True if a node's LVS virtual server has only one real server, which no other node lists. For example, db1 lists only
  * 192.0.2.1, and db2 lists only 192.0.2.2. kp2pcm then assumes that the real server is the node itself.
  */
-function isNodeItsOnlyLvsRealServer(
+function hasOnlyLocalRealServer(
   { server }: ScriptTouchingKeepalived,
   configuration: NodeConfiguration,
   { configurations }: FailoverCluster,

@@ -8,7 +8,7 @@ import {
   copyGroupWithAllServicesRunning,
   copyGroupWithModifiedChecks,
   type ElectionGroup,
-  listEffectiveTrackedObjects,
+  listChecksWithEffectiveWeights,
   type StoppedService,
   settle,
   type TrackedObject,
@@ -30,19 +30,19 @@ interface StandbyCheck {
  */
 export function reportChecksThatFailOnStandby(
   elections: readonly ElectionGroup[],
-  inPacemaker: (group: ElectionGroup) => ElectionGroup,
+  imitatePacemaker: (group: ElectionGroup) => ElectionGroup,
 ): Diagnostic[] {
   return elections.flatMap((group) => {
-    const found = group.contenders.flatMap(findChecksOfStoppedServices);
+    const found = group.contenders.flatMap(findChecksFailingOnStandby);
     if (found.length === 0) return [];
     const remainingChecks = new Set(
-      inPacemaker(group).contenders.flatMap(findChecksOfStoppedServices).map(formatTrackedObjectKey),
+      imitatePacemaker(group).contenders.flatMap(findChecksFailingOnStandby).map(formatTrackedObjectKey),
     );
     return [...groupByKey(found, formatTrackedObjectKey).values()].flatMap((checks) => {
       const effect =
         checks[0].object.weight === 0
           ? explainWhyStandbyCannotTakeOver(group, checks)
-          : explainWhyWeightCausesNoFailover(group, checks[0]);
+          : warnAboutIneffectiveCheckWeight(group, checks[0]);
       return effect
         ? warnAboutCheckFailingOnStandby(
             group,
@@ -57,10 +57,10 @@ export function reportChecksThatFailOnStandby(
 
 const formatTrackedObjectKey = ({ object: { kind, name } }: StandbyCheck) => `${kind} ${name}`;
 
-function findChecksOfStoppedServices(contender: Contender): StandbyCheck[] {
-  const objects = contender.members.flatMap((member) => listEffectiveTrackedObjects(contender, member));
+function findChecksFailingOnStandby(vrrpNode: Contender): StandbyCheck[] {
+  const objects = vrrpNode.members.flatMap((member) => listChecksWithEffectiveWeights(vrrpNode, member));
   return [...groupByKey(objects, ({ kind, name }) => `${kind} ${name}`).values()].flatMap(([object]) =>
-    object.stopped?.isOwn ? [{ node: contender.node, object, stopped: object.stopped }] : [],
+    object.stopped?.isOwn ? [{ node: vrrpNode.node, object, stopped: object.stopped }] : [],
   );
 }
 
@@ -109,7 +109,7 @@ function explainWhyStandbyCannotTakeOver(
  * For example, notify_backup stops haproxy, so the haproxy check always fails on the standby nodes. When haproxy fails
  * on the master too, the weight applies to every node, and the master still has the highest priority.
  */
-function explainWhyWeightCausesNoFailover(
+function warnAboutIneffectiveCheckWeight(
   originalGroup: ElectionGroup,
   { object, stopped }: StandbyCheck,
 ): StandbyWarning | undefined {

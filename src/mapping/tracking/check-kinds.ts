@@ -37,13 +37,13 @@ import { joinAsShellWords } from '../script-arguments.ts';
 import { formatUmask } from '../script-umask.ts';
 import {
   type CheckKind,
-  createTranslationRuleForChecks,
+  createTranslatorForChecks,
   type MonitoringAgent,
   recordHowTrackLineWasTranslated,
 } from './check-rule.ts';
 import { linkChecks, trackInterface } from './link-checks.ts';
 
-const markAsExactlyTranslated = (reason: string) => ({ fate: 'exact', reason }) as const;
+const markLineAsExactlyTranslated = (reason: string) => ({ fate: 'exact', reason }) as const;
 const markAsUnnecessaryInPacemaker = (reason: string) => ({ fate: 'not-needed', reason }) as const;
 
 const describeDefaultWeight = (block: string) =>
@@ -84,16 +84,16 @@ const scripts: CheckKind<VrrpScript & { readonly umask?: string | undefined }> =
   outcome: ({ id, attribute }) => ({
     fate: 'equivalent',
     reason: `The agent ${id} runs the script on each node and sets the attribute ${attribute}.`,
-    lines: {
-      script: markAsExactlyTranslated(`${id} runs this command exactly as written, without a shell.`),
-      interval: markAsExactlyTranslated(
+    textsByKeyword: {
+      script: markLineAsExactlyTranslated(`${id} runs this command exactly as written, without a shell.`),
+      interval: markLineAsExactlyTranslated(
         `This becomes the monitor interval of ${id}. Each monitor runs the script.`,
       ),
-      timeout: markAsExactlyTranslated(`${id} kills the script after this time and counts a failure.`),
-      rise: markAsExactlyTranslated(`This becomes a parameter of ${id}.`),
-      fall: markAsExactlyTranslated(`This becomes a parameter of ${id}.`),
-      weight: markAsExactlyTranslated(describeDefaultWeight('track_script')),
-      user: markAsExactlyTranslated(`${id} runs the command as this user.`),
+      timeout: markLineAsExactlyTranslated(`${id} kills the script after this time and counts a failure.`),
+      rise: markLineAsExactlyTranslated(`This becomes a parameter of ${id}.`),
+      fall: markLineAsExactlyTranslated(`This becomes a parameter of ${id}.`),
+      weight: markLineAsExactlyTranslated(describeDefaultWeight('track_script')),
+      user: markLineAsExactlyTranslated(`${id} runs the command as this user.`),
       init_fail: markAsUnnecessaryInPacemaker(
         'This setting has no effect in Keepalived 2. The first result decides, as in the cluster.',
       ),
@@ -128,7 +128,7 @@ const files: CheckKind<TrackedFile> = {
   outcome: ({ id, attribute }) => ({
     fate: 'equivalent',
     reason: `The agent ${id} reads the file every second and sets the attribute ${attribute}.`,
-    lines: {
+    textsByKeyword: {
       file: `${id} reads this file.`,
       weight: `${id} multiplies the value in the file by this weight, unless the track_file entry has its own weight.`,
       init_file: `${id} writes the value when it starts and the file is missing. With overwrite it also replaces a file from before the last boot.`,
@@ -167,7 +167,7 @@ const processes: CheckKind<TrackedProcess> = {
     return {
       fate: 'equivalent',
       reason: `The agent ${id} counts the matching processes every second.`,
-      lines: {
+      textsByKeyword: {
         process: `${id} counts the processes that match this line.`,
         param_match: `This sets how ${id} compares the arguments.`,
         full_command: `${id} compares the command line instead of the kernel's name for the process.`,
@@ -215,7 +215,7 @@ function createPingResourceDefinition(
   };
 }
 
-const unopenedSessionOutcome = markAsExactlyTranslated(
+const unopenedSessionOutcome = markLineAsExactlyTranslated(
   'Keepalived never opens this session, so it is always down. The scores take that into account.',
 );
 
@@ -237,7 +237,7 @@ const sessions: CheckKind<BfdInstance> = {
     ),
   states: { up: ['eq', '1', 'answers'], down: ['lt', '1', 'does not answer'] },
   noun: 'BFD session',
-  unmonitoredOutcome: { ...unopenedSessionOutcome, lines: {}, rest: unopenedSessionOutcome },
+  unmonitoredOutcome: { ...unopenedSessionOutcome, textsByKeyword: {}, rest: unopenedSessionOutcome },
   outcome: ({ id, definition: { session } }) => {
     const approximateOutcome = {
       fate: 'approximate' as const,
@@ -247,7 +247,7 @@ const sessions: CheckKind<BfdInstance> = {
     const neighbourReason = `${id} pings this address. The neighbour no longer needs a BFD daemon.`;
     return {
       ...approximateOutcome,
-      lines: {
+      textsByKeyword: {
         neighbor_ip: neighbourReason,
         neighbour_ip: neighbourReason,
         source_ip: `${id} pings from this address.`,
@@ -277,7 +277,7 @@ const pings: CheckKind<VrrpScript | TrackedProcess> = {
   kind: 'script',
   checksIn: ({ services }) => services.pings,
   definedIn: ({ scripts }) => scripts,
-  isSubsetOfScripts: true,
+  isPingScript: true,
   agent: ({ name, argv }, attribute) => {
     const idiom = recogniseServiceOrPingCheck({ argv });
     if (idiom?.kind !== 'ping') return undefined;
@@ -298,7 +298,7 @@ const pings: CheckKind<VrrpScript | TrackedProcess> = {
     };
     return {
       ...approximateOutcome,
-      lines: {
+      textsByKeyword: {
         script: `${id} pings the same host.`,
         weight: describeDefaultWeight('track_script'),
         user: markAsUnnecessaryInPacemaker('The agent runs as root, as all resource agents do.'),
@@ -411,15 +411,15 @@ function groupNodesByCheckParameters<One extends Definition>(
  * node attributes and location rules.
  */
 export const trackRules: readonly Rule[] = [
-  createTranslationRuleForChecks(scripts, ({ groups }) => ({
+  createTranslatorForChecks(scripts, ({ groups }) => ({
     outcomes: groups
       .flatMap(({ source }) => getEffectiveTrackEntries(source).dropped)
       .flatMap(({ from, reason }) => explainLinesInReport([from], 'ignored', reason)),
   })),
   trackInterface,
-  createTranslationRuleForChecks(files),
-  createTranslationRuleForChecks(processes),
-  createTranslationRuleForChecks(sessions, ({ groups, checks }) => [
+  createTranslatorForChecks(files),
+  createTranslatorForChecks(processes),
+  createTranslatorForChecks(sessions, ({ groups, checks }) => [
     ...groups.flatMap((group) => {
       const neverUp = getEffectiveTrackEntries(group.source).effects.filter(({ isNeverUp }) => isNeverUp);
       return neverUp.map((effect) => translateBfdSessionThatIsAlwaysDown(group, effect));
@@ -430,7 +430,7 @@ export const trackRules: readonly Rule[] = [
       ),
     },
   ]),
-  createTranslationRuleForChecks(pings),
+  createTranslatorForChecks(pings),
 ];
 
 /**
@@ -484,7 +484,7 @@ const firstReportRuleName = 'first-report';
  * These rules imitate Keepalived. After a start, Keepalived stays in FAULT until its checks with weight 0 succeed. Its
  * other checks usually finish during the initial wait of three advert intervals.
  */
-export const firstReport: Rule<PlacementContext> = {
+export const waitForFirstCheckResults: Rule<PlacementContext> = {
   name: firstReportRuleName,
   sentence:
     'until all its checks have reported, a node that has just started does not take a resource group from another node',

@@ -21,7 +21,7 @@ import {
   type Definition,
   getEffectiveTrackEntries,
   getLookupKeyOfTrackEntry,
-  listConfiguredNodes,
+  listNodesWithVrrpInstance,
   type ObjectCheck,
   partialExample,
   splitLocationRulesByNode,
@@ -39,7 +39,7 @@ type DefinitionOutcome = FateInWords & {
    * The text in the migration report for each keyword of the block, such as `interval`. Each text is either an object
    * with a rating, such as "approximate", or a plain string, which gets the rating "equivalent".
    */
-  readonly lines: Readonly<Record<string, string | FateInWords>>;
+  readonly textsByKeyword: Readonly<Record<string, string | FateInWords>>;
   /**
    * The fallback text in the migration report. It is used for each keyword of the block that has no text of its own.
    */
@@ -48,7 +48,7 @@ type DefinitionOutcome = FateInWords & {
 
 export function recordHowCheckBlockWasTranslated(
   directive: BoundDirective,
-  { lines, rest, ...blockOutcome }: DefinitionOutcome,
+  { textsByKeyword: lines, rest, ...blockOutcome }: DefinitionOutcome,
 ): RuleOutcome[] {
   return [
     ...recordHowLinesAreTranslated([directive], blockOutcome),
@@ -89,7 +89,13 @@ export function recordHowTrackLineWasTranslated(
  * group were translated.
  */
 function recordHowTrackBlocksWereTranslated(
-  { kind, states, fidelity = 'equivalent', isSubsetOfScripts: isPart, entryReason }: CheckKind,
+  {
+    kind,
+    states,
+    fidelity = 'equivalent',
+    isPingScript: skipsBlocks,
+    explainTrackingEntry: entryReason,
+  }: CheckKind,
   group: MovingGroup,
   checks: ChecksByKey,
 ): RuleOutcome[] {
@@ -98,7 +104,7 @@ function recordHowTrackBlocksWereTranslated(
     ...listInstanceConfigsOfAllNodes(source),
     ...source.syncGroups.map(({ configured }) => configured),
   ];
-  const blocks = isPart
+  const blocks = skipsBlocks
     ? []
     : parentBlocks.flatMap((parentBlock) => findLinesByKeyword(parentBlock.directive, `track_${kind}`));
   const linkSuffix = kind === 'interface' ? ` on the link's state` : '';
@@ -136,7 +142,7 @@ function recordHowChecksWereTranslated(
   const effects = groups.flatMap(({ source }) => getEffectiveTrackEntries(source).effects);
   const neverUp = new Set(effects.flatMap(({ isNeverUp, name }) => (isNeverUp ? [name] : [])));
   return cluster.configurations.flatMap((configuration) => {
-    const usedByRealServers = listObjectsTrackedByLvsCheckers(configuration);
+    const usedByRealServers = listFilesAndBfdSessionsUsedByLvs(configuration);
     return kind.definedIn(configuration, []).flatMap((definition) => {
       const { name, directive } = definition;
       if (!directive) return [];
@@ -147,7 +153,7 @@ function recordHowChecksWereTranslated(
       if (kind.unmonitoredOutcome && neverUp.has(name) && !kind.agent(definition, ''))
         return recordHowCheckBlockWasTranslated(directive, kind.unmonitoredOutcome);
       const object = `${kind.kind} ${name}`;
-      if (kind.isSubsetOfScripts || services.replacedCheckKeys.has(object) || usedByRealServers.has(object))
+      if (kind.isPingScript || services.replacedCheckKeys.has(object) || usedByRealServers.has(object))
         return [];
       const reason = 'No instance with VIPs tracks this check, so it has no effect.';
       return explainLinesInReport([directive, ...directive.children], 'not-needed', reason);
@@ -159,7 +165,7 @@ function recordHowChecksWereTranslated(
  * Returns the tracked files and BFD sessions that LVS health checks (FILE_CHECK and BFD_CHECK) use. Each is returned as
  * `file NAME` or `bfd NAME`.
  */
-function listObjectsTrackedByLvsCheckers({ virtualServers }: NodeConfiguration): ReadonlySet<string> {
+function listFilesAndBfdSessionsUsedByLvs({ virtualServers }: NodeConfiguration): ReadonlySet<string> {
   const checkers = virtualServers.flatMap(({ realServers }) =>
     realServers.flatMap((realServer) => realServer.checkers),
   );
@@ -229,7 +235,7 @@ export interface CheckKind<One extends Definition = Definition> {
    * @param trackedNames The names that the VRRP instances track, such as `eth1`. Only interface tracking uses them,
    * because keepalived.conf has no block that defines an interface.
    */
-  definedIn(configuration: NodeConfiguration, tracked: readonly string[]): readonly One[];
+  definedIn(configuration: NodeConfiguration, trackedNames: readonly string[]): readonly One[];
   /**
    * The name that kp2pcm's messages use for this kind of check, such as `script` or `BFD session`. Absent for tracked
    * interfaces.
@@ -244,7 +250,7 @@ export interface CheckKind<One extends Definition = Definition> {
    * True for track scripts that only ping a host. kp2pcm then skips the report entries for track_script blocks and
    * unused scripts. The translation of ordinary track scripts already writes those entries.
    */
-  readonly isSubsetOfScripts?: true;
+  readonly isPingScript?: true;
   /**
    * True if the check's resource agent runs only on nodes where a VRRP instance tracks the check. If absent, the agent
    * runs on every node that defines the check.
@@ -280,7 +286,7 @@ export interface CheckKind<One extends Definition = Definition> {
    * Explains for the migration report how one entry of a track_interface or similar block was translated. By default,
    * the report only shows how the entry changes the node's score.
    */
-  entryReason?(effect: TrackEffect, group: string): string;
+  explainTrackingEntry?(effect: TrackEffect, group: string): string;
 }
 
 export type MonitoringAgent = Omit<PrimitiveParts, 'id' | 'origin'> & {
@@ -306,7 +312,7 @@ type AttributeState = readonly [LocationRule['operation'], value: string, words:
  * check into a cloned resource, and each weight into a location rule.
  * @param translateExtras Returns additional resources, constraints or messages for the migration plan.
  */
-export function createTranslationRuleForChecks(
+export function createTranslatorForChecks(
   kind: CheckKind,
   translateExtras: Rule['translateToPacemaker'] = () => [],
 ): Rule {
@@ -376,7 +382,7 @@ function buildLocationRulesFromWeights(
   const watched = getEffectiveTrackEntries(group.source).watched.filter(
     (effect) => effect.kind === kind.kind,
   );
-  const nodes = listConfiguredNodes(group);
+  const nodes = listNodesWithVrrpInstance(group);
   const rules = [...groupByKey(watched, ({ name }) => name).values()]
     .flatMap((checkEffects) => splitLocationRulesByNode(nodes, checkEffects))
     .flatMap((rule) => {

@@ -3,9 +3,9 @@ import { listInstanceConfigsOfAllNodes } from '../../cluster/failover-cluster.ts
 import type { AgentProfile, PlanFile } from '../../plan/plan.ts';
 import { explainLinesInReport, retriedAfterFailure } from '../contribution.ts';
 import type { Definition } from '../model/tracking.ts';
-import { chooseAgentProfile } from '../profile.ts';
+import { chooseStandardOrFastAgents } from '../profile.ts';
 import type { Rule } from '../rule.ts';
-import { type CheckKind, createTranslationRuleForChecks } from './check-rule.ts';
+import { type CheckKind, createTranslatorForChecks } from './check-rule.ts';
 
 /**
  * The monitor interval of ethmonitor, in seconds. Each run costs about 0.1 s of CPU time. At this interval, a VIP still
@@ -21,7 +21,7 @@ const commonLinkSettings: Omit<CheckKind<Definition>, 'agent'> = {
   checksIn: ({ checks }) => checks.links,
   definedIn: (_, tracked) => tracked.map((name) => ({ name })),
   runsWhereTracked: true,
-  entryReason: ({ name, isOwn, weight }, group) =>
+  explainTrackingEntry: ({ name, isOwn, weight }, group) =>
     `A clone monitors ${name}, and a location rule of ${group} uses the result${isOwn && weight > 0 ? '. The weight is part of the node’s score' : ''}.`,
 };
 
@@ -84,8 +84,8 @@ export const trackInterface: Rule = {
   name: commonLinkSettings.rule,
   sentence: commonLinkSettings.sentence,
   translateToPacemaker(context) {
-    const profile = chooseAgentProfile(context.options);
-    const links = createTranslationRuleForChecks(
+    const profile = chooseStandardOrFastAgents(context.options);
+    const links = createTranslatorForChecks(
       linkChecks[profile],
       recordHowDontTrackPrimaryWasTranslated,
     ).translateToPacemaker(context);

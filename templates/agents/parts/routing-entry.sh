@@ -14,7 +14,7 @@
 family=${OCF_RESKEY_family:-ipv4}
 nodes=${OCF_RESKEY_nodes:-}
 
-print_metadata_for_node_list() {
+describe_nodes_parameter() {
   print_parameter nodes string '' 'Only on these nodes' \
     'Names of the nodes that get the entry, separated by spaces. On other nodes the resource runs but does nothing, so that one
 resource group can have different entries on each node. If empty, all nodes get the entry.'

@@ -1,4 +1,4 @@
-import { buildCompletePlanFromBody } from '../../../src/emit/commands.ts';
+import { finalizeMigrationPlan } from '../../../src/emit/commands.ts';
 import type { Plan, Resource } from '../../../src/plan/plan.ts';
 import { selectInputsCoveringAllFeatures } from '../../cover.ts';
 
@@ -63,7 +63,7 @@ function replacePlanResources(
   resources: readonly Resource[],
 ): Plan {
   const emptyLists = { constraints: [], colocations: [], orders: [], fencingLevels: [], alerts: [] };
-  return buildCompletePlanFromBody({ ...body, ...emptyLists, resources });
+  return finalizeMigrationPlan({ ...body, ...emptyLists, resources });
 }
 
 /**

@@ -1,4 +1,4 @@
-import { buildCompletePlanFromBody } from '../../../src/emit/commands.ts';
+import { finalizeMigrationPlan } from '../../../src/emit/commands.ts';
 import type { Plan, Primitive } from '../../../src/plan/plan.ts';
 import { samplePlans } from '../sample-plans.ts';
 
@@ -17,5 +17,5 @@ export function buildPlanContainingTexts(texts: readonly string[]): Plan {
       origin: { ...origin, why: text },
     }),
   );
-  return buildCompletePlanFromBody({ ...body, resources, constraints: [] });
+  return finalizeMigrationPlan({ ...body, resources, constraints: [] });
 }
