@@ -487,6 +487,15 @@ function removeRedundantHealthChecks(
   };
 }
 
+/** True if a service resource replaces this Keepalived check in every resource group that tracks the check. */
+function isCheckReplacedInAllGroups(
+  check: AnalysedCheck,
+  findGroupsByRole: ReturnType<typeof indexGroupsByKeepalivedCheck>,
+): boolean {
+  const groupsWithoutCheck = findGroupsByRole(buildTrackedObjectKey(check), 'member', 'needed-by');
+  return groupsWithoutCheck.size > 0 && check.tracked.every(({ group }) => groupsWithoutCheck.has(group.id));
+}
+
 /**
  * Replaces Keepalived checks and notify scripts with Pacemaker resources for services such as haproxy. Returns the
  * services that Pacemaker will manage, and the checks that must still run.
@@ -540,12 +549,9 @@ export function replaceScriptsWithClusterServices(
   const findFinalServices = (check: AnalysedCheck) => [clones.get(check) ?? servicesOf(check)].flat();
   const serviceChecks = matchChecksToServices(analysedChecks, findFinalServices, notifiedGroupIds);
   const findGroupsByRole = indexGroupsByKeepalivedCheck(serviceChecks);
-  const replacedChecks = analysedChecks.filter((check) => {
-    const groupsWithoutCheck = findGroupsByRole(buildTrackedObjectKey(check), 'member', 'needed-by');
-    return (
-      groupsWithoutCheck.size > 0 && check.tracked.every(({ group }) => groupsWithoutCheck.has(group.id))
-    );
-  });
+  const replacedChecks = analysedChecks.filter((check) =>
+    isCheckReplacedInAllGroups(check, findGroupsByRole),
+  );
   const pings = idGenerator
     ? analysedChecks.filter((check) => check.idiom?.kind === 'ping' && !replacedChecks.includes(check))
     : [];

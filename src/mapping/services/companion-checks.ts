@@ -110,20 +110,18 @@ function reportConflictingServices(
     // contain the name (in a placeholder for a password), which would make two identical services look different.
     const nameless = { ...service, name: { ...service.name, value: '' } };
     const uses = buildServiceResources(nameless, [], '').primitives.flatMap(listPossibleResourceConflicts);
-    const found = uses.flatMap(
-      ({ description: words, key = words, detail, help, isAllowedOnSameNode: onlyApart }) => {
-        const first = firstServiceByKey.get(key);
-        if (!first || (onlyApart && areInSameResourceGroup(first, service, groups))) return [];
-        return report(key.startsWith('unit ') ? companionFindings.unitTwice : companionFindings.usedTwice, {
-          summary: `${first.name.value} already ${words}`,
-          detail,
-          at: findYamlLineOfService(service),
-          notes: [{ text: 'the first service is here', at: findYamlLineOfService(first) }],
-          help,
-        });
-      },
-    );
-    for (const { description: words, key = words } of uses)
+    const found = uses.flatMap(({ description, key = description, detail, help, isAllowedOnSameNode }) => {
+      const first = firstServiceByKey.get(key);
+      if (!first || (isAllowedOnSameNode && areInSameResourceGroup(first, service, groups))) return [];
+      return report(key.startsWith('unit ') ? companionFindings.unitTwice : companionFindings.usedTwice, {
+        summary: `${first.name.value} already ${description}`,
+        detail,
+        at: findYamlLineOfService(service),
+        notes: [{ text: 'the first service is here', at: findYamlLineOfService(first) }],
+        help,
+      });
+    });
+    for (const { description, key = description } of uses)
       if (!firstServiceByKey.has(key)) firstServiceByKey.set(key, service);
     return found.slice(0, 1);
   });
@@ -150,7 +148,7 @@ const oneClone = 'merge them into one service with clone: true, and list every i
 function listPossibleResourceConflicts({ agent, attributes }: Primitive): ExclusiveUse[] {
   const unit = getSystemdUnitFromAgentName(agent);
   return [
-    unit === undefined ? [] : { key: `unit ${unit}`, words: `runs ${agent}`, help: oneClone },
+    unit === undefined ? [] : { key: `unit ${unit}`, description: `runs ${agent}`, help: oneClone },
     detectNfsNginxOrApache(unit === undefined ? agent : `unit ${unit}`, attributes),
     agent === 'ocf:heartbeat:Filesystem'
       ? identifyMountedDiskAndDirectory(attributes)
