@@ -488,7 +488,7 @@ function removeRedundantHealthChecks(
 }
 
 /** True if a service resource replaces this Keepalived check in every resource group that tracks the check. */
-function isCheckReplacedInAllGroups(
+function isCheckFullyReplaced(
   check: AnalysedCheck,
   findGroupsByRole: ReturnType<typeof indexGroupsByKeepalivedCheck>,
 ): boolean {
@@ -549,9 +549,7 @@ export function replaceScriptsWithClusterServices(
   const findFinalServices = (check: AnalysedCheck) => [clones.get(check) ?? servicesOf(check)].flat();
   const serviceChecks = matchChecksToServices(analysedChecks, findFinalServices, notifiedGroupIds);
   const findGroupsByRole = indexGroupsByKeepalivedCheck(serviceChecks);
-  const replacedChecks = analysedChecks.filter((check) =>
-    isCheckReplacedInAllGroups(check, findGroupsByRole),
-  );
+  const replacedChecks = analysedChecks.filter((check) => isCheckFullyReplaced(check, findGroupsByRole));
   const pings = idGenerator
     ? analysedChecks.filter((check) => check.idiom?.kind === 'ping' && !replacedChecks.includes(check))
     : [];
