@@ -130,8 +130,9 @@ function findUserImpliedByScriptSecurity(
   lines: readonly BoundDirective[],
   release: Release,
 ): Setting<ScriptUser> | undefined {
-  // Find the line that fixes the default user for scripts. Keepalived decides only once. If a script or FIFO line
-  // without a user name comes before enable_script_security, it is too late to switch to the user keepalived_script.
+  // A line in global_defs can name a script without a user, such as `startup_script /opt/start.sh`. At the first line
+  // like that, Keepalived chooses the default user for all scripts and keeps that choice. An enable_script_security
+  // line further down no longer changes the default user. So check whether enable_script_security comes first.
   const from = lines.find(({ directive }) => {
     const keyword = directive.words[0].value;
     if (keyword === 'enable_script_security') return true;

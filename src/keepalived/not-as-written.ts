@@ -45,8 +45,9 @@ const ignoredOrMisreadCodes = collectMessageCodes(
  * written.
  */
 export function isIgnoredOrMisreadByKeepalived({ code, suggestion }: Diagnostic): boolean {
-  // Include the message about a VIP such as 10.0.0.1/255.255.255.0, because Keepalived does not accept a netmask. Among
-  // the prefixNotMeant messages, only that one has a suggested fix.
+  // Keepalived misreads a VIP with a netmask, such as 10.0.0.1/255.255.255.0, so return true for kp2pcm's warning about
+  // that mistake. The warning about a missing prefix length has the same diagnostic code, but must give false. Only the
+  // netmask warning has a suggested fix, so use that to tell the two warnings apart.
   return (
     ignoredOrMisreadCodes.has(code) ||
     (code === mistakeFindings.prefixNotMeant.code && suggestion !== undefined)

@@ -194,9 +194,10 @@ export function applySyncGroupSettings(
       entries.flatMap((entry) => dropTrackEntryOrResetItsWeight(entry, resetMessage, { reason, group, log }));
     const removeFileWeight = (entry: TrackEntry) => {
       if (entry.weight !== 1) return removeWeights([entry]);
-      // This instance ignores weights, so Keepalived resets a track_file entry with the default weight 1 to weight 0.
-      // Warn about that, except in releases whose bug disables the entry: warnIfKeepalivedBugDisablesChecks covers
-      // those.
+      // A track_file entry has weight 1 by default. Some instances cannot use weights, for example an instance with
+      // priority 255, so Keepalived changes that weight to 0. Keepalived 2.1.0 to 2.2.1 then stops tracking the file
+      // because of a bug, and kp2pcm has a separate warning for that bug. So warn about the changed weight only for
+      // other releases.
       return doesReleaseDropUnweightedChecks('trackFiles', log.release)
         ? [{ ...entry, weight: 0 }]
         : removeWeights([entry], fileWeightResetMessage);
@@ -230,9 +231,10 @@ const linkWeightResetMessage = {
 };
 
 /**
- * Handles a weighted track_* entry of an instance that ignores weights, and tells the user what Keepalived does with
- * it. By default, the entry is dropped and the result is empty.
- * @param resetMessage Pass a warning text to keep the entry with weight 0 instead.
+ * Some VRRP instances cannot use weights, for example an instance with priority 255. If a track_* entry of that
+ * instance has a weight, Keepalived either drops the entry or changes its weight to 0. This function does the same and
+ * tells the user. It returns an empty list for a dropped entry, and a list with the one entry if the entry is kept.
+ * @param resetMessage The warning to show if Keepalived changes the weight to 0. Undefined if it drops the entry.
  */
 function dropTrackEntryOrResetItsWeight(
   trackEntry: TrackEntry,

@@ -72,7 +72,9 @@ interface VirtualInterfaceOptions {
 function getVmacOrIpvlanArguments(line: BoundDirective, { log }: InstanceFacts): readonly string[] {
   const words = getKeywordArguments(line);
   if (!isReleaseAtLeast(log.release, '2.3.0')) return words;
-  // Skip the option keywords of Keepalived 2.3.0 and later. For example, `name vmac0 group 5` becomes just `vmac0`.
+  // Since Keepalived 2.3.0, a line can have extra options, as in `use_vmac name vmac0 group 5 netlink_notify_msg`.
+  // These options must not be mistaken for the interface name, which is vmac0 here. So remove the word `name`, the word
+  // `netlink_notify_msg`, and the word `group` together with its value.
   return words.filter(
     (word, index) => !['name', 'group', 'netlink_notify_msg'].includes(word) && words[index - 1] !== 'group',
   );

@@ -157,8 +157,9 @@ export function buildLvsOnlyKeepalivedConf(configuration: NodeConfiguration) {
     copied.kept.add(root);
     return [setDirectiveChildren(root.directive, inside)];
   });
-  // If the user configured the IPVS sync daemon inside a vrrp_instance (lvs_sync_daemon_interface), move the setting to
-  // a new global_defs block as lvs_sync_daemon. This is needed because the generated file has no vrrp_instance.
+  // After the migration, Keepalived still runs the LVS load balancer, with a new keepalived.conf that has no
+  // vrrp_instance blocks. A user may have set up the IPVS sync daemon inside a vrrp_instance, with
+  // lvs_sync_daemon_interface. That setting would be lost. So write it as lvs_sync_daemon in a new global_defs block.
   const movedSyncLines = daemon?.directive.keywords[0] === 'global_defs' ? [] : sync;
   const statements = [
     ...movedSyncLines.map((line) => setDirectiveChildren(buildDirective(line, ['global_defs']), [line])),

@@ -498,9 +498,9 @@ function readSmtpChecks(block: BoundDirective, context: CheckerContext) {
   );
   const connections: Connection[] = [];
   if (hosts.length === 0 || hasConnectionSettings) {
-    // If the SMTP_CHECK sets no address or port, use those of the real server. They are filled in this late so that
-    // bindto is not compared with the real server's address family. Keepalived accepts an IPv6 bindto with an IPv4 real
-    // server.
+    // An SMTP_CHECK without its own address or port uses the address or port of its real server. Keepalived accepts an
+    // IPv6 bindto in this case, even if the real server is IPv4. So apply these defaults only after bindto has been
+    // validated, or kp2pcm would reject that bindto for mixing IPv4 and IPv6.
     const mainConnection = {
       ...configuredConnection,
       address: configuredConnection.address ?? destination.address,

@@ -596,7 +596,8 @@ class VirtualServerResolver {
   keepHysteresisBelowQuorum(quorum: number): number {
     const { value: configured, from } = this.configured.hysteresis;
     if (configured < quorum) return configured;
-    // Subtract without a sign, as Keepalived does. With quorum 0, the result wraps around to 4294967295.
+    // Keepalived computes quorum - 1 as an unsigned 32-bit integer, so quorum 0 gives a hysteresis of 4294967295. Use
+    // unsigned arithmetic here too, to get the same value.
     const value = (quorum - 1) >>> 0;
     const summary = `hysteresis ${configured} is not below the quorum of ${quorum}: Keepalived uses ${value}`;
     if (from) this.reportSettingChangedByKeepalived(from, summary, 'give a hysteresis below the quorum');

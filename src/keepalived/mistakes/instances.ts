@@ -217,7 +217,9 @@ function checkNetmaskNotation({ directive }: BoundDirective): Diagnostic | [] {
     convertNetmaskToPrefixLength(mask) ?? (netmaskWord && convertNetmaskToPrefixLength(netmaskWord.value));
   if (bits === undefined || !parseIpAddress(address)) return [];
   const last = convertNetmaskToPrefixLength(mask) === undefined ? index : 0;
-  // Only the word `netmask` or `mask` may stand between the address and its netmask.
+  // A user may write a VIP with a netmask by mistake, as in `10.0.0.1 netmask 255.255.255.0`. But a value that looks
+  // like a netmask can also belong to another option, as in `10.0.0.1 brd 255.255.255.255`. So warn only if the value
+  // follows the VIP directly, or with just the word `netmask` or `mask` in between.
   if (last > 2 || (last === 2 && !/^(?:net)?mask$/i.test(words[1]?.value ?? ''))) return [];
   const found = getPositionAndTextOfWords(directive, 0, last);
   return report(mistakeFindings.prefixNotMeant, {

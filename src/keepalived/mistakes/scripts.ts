@@ -76,8 +76,9 @@ function checkScriptSecurity(
   lines: readonly BoundDirective[],
   release: Release,
 ): Diagnostic | [] {
-  // Find the first script that runs a program, because Keepalived logs its security warning only for such scripts. Skip
-  // scripts that Keepalived disables, and commands that only open a file by shell input redirection.
+  // Without enable_script_security, Keepalived logs "SECURITY VIOLATION" if it has a script to run. Some script lines
+  // run no program and do not cause that message. For example, `script "</run/ready"` only tests that a file can be
+  // opened. So attach kp2pcm's warning to the first line that really runs a program.
   const first = lines.find(({ directive }) => {
     const [command = ''] = parseScriptLine(directive.text, release).argv;
     return (

@@ -22,8 +22,10 @@ export function readMountsAndNfsExports(
 }
 
 /**
- * Matches an ssh command, or an echo or printf that writes into a file or pipe. These commands can change the system,
- * but `listExecutedCommands` leaves them out. So kp2pcm searches the text of a notify script for them.
+ * Matches an ssh command, or an echo or printf whose output goes to a file or pipe, such as `echo 1 > /proc/sys/x`.
+ * kp2pcm can replace a notify script with Pacemaker resources if the script only manages storage. A script with one of
+ * the matched commands does other work too, which would be lost. kp2pcm's shell parser skips ssh, echo and printf, so
+ * this pattern is used to search the script's text for them.
  */
 const sshOrRedirectedOutput =
   /\bssh\b|\b(?:echo|printf)\b[^\n;&]*(?:\|(?!\|)|>\s*(?!&|\/dev\/null|\/var\/log\/)[^\s>])/;

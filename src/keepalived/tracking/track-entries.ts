@@ -229,7 +229,8 @@ function reportUnexpectedWordInTrackEntry(
   keyword: TrackKeyword,
   log: ReadingLog,
 ): boolean {
-  // Keepalived up to 2.0.17 still uses such a line in track_script and track_interface (tested with 1.3.9).
+  // A line in a track_script or track_interface block may have an extra word, such as the 5 in `chk_haproxy 5`.
+  // Keepalived up to 2.0.17 ignores only the extra word (tested with 1.3.9). Later releases ignore the whole line.
   const isLenient = keyword === 'track_script' || keyword === 'track_interface';
   const keepsEntry = isLenient && !isReleaseAtLeast(log.release, '2.0.18');
   const reason = `'${word.value}' after ${entry.directive.words[0].value} ${keepsEntry ? 'is ignored' : 'drops the entry'}`;

@@ -170,8 +170,12 @@ function reportRemovedTrackFileOrProcess(
 }
 
 /**
- * The rules for the `weight` keyword in each kind of block. A row starts with the largest allowed weight and the
- * default weight. The two flags after them are explained in `readWeightOfTrackableBlock`.
+ * Describes how Keepalived reads `weight` lines in track_file, vrrp_track_process and bfd_instance blocks. Each of
+ * these block types has a list of four values:
+ * 1. The largest allowed weight.
+ * 2. The default weight.
+ * 3. True if Keepalived ignores a second `weight` line after the first has set a non-default weight.
+ * 4. True if Keepalived applies the word `reverse` even after an invalid number, as in `weight 999 reverse`.
  */
 const weightRules = {
   track_file: [254, 1, true, true],
@@ -190,7 +194,9 @@ function readWeightOfTrackableBlock(block: BoundDirective, kind: keyof typeof we
       log.markDirectiveIgnored(line, 'No number follows: Keepalived logs the line and ignores it.');
       continue;
     }
-    // In some kinds of block, Keepalived ignores further `weight` lines once the weight differs from the default.
+    // A track_file or vrrp_track_process block may have several `weight` lines, such as `weight 10` followed by a line
+    // `weight 20`. Keepalived uses the first line that sets a non-default weight, here 10. So report each later line as
+    // a repetition and skip it.
     if (firstWins && weight !== defaultWeight) {
       if (usedLine) log.reportRepeatedLine(line, usedLine, 'weight');
       continue;
@@ -348,9 +354,10 @@ export class Definitions {
    */
   readonly vrrpBfds = new Map<string, BfdInstance>();
   /**
-   * The names of definitions whose keyword this Keepalived release does not know. For example, it contains "maint" for
-   * `track_file maint` if the release knows only vrrp_track_file. The set prevents a second warning when an instance
-   * tracks "maint".
+   * The names of blocks that Keepalived skips because their keyword belongs to another Keepalived release. For example,
+   * Keepalived 2.0 expects `vrrp_track_file maint` and skips `track_file maint`, so this set contains "maint". kp2pcm
+   * already warns about the wrong keyword. When an instance tracks "maint", kp2pcm uses this set to avoid also warning
+   * that "maint" is not defined.
    */
   readonly misnamed: ReadonlySet<string>;
   private readonly globals: GlobalDefinitions;

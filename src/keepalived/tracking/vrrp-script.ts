@@ -370,8 +370,10 @@ export function readCheckCommand(
   // a password.
   const dropped = commandContainsPassword(line.directive.text) ? 'the arguments' : `'${rest.join(' ')}'`;
   const detail = `Keepalived drops ${dropped}: only the first word after ${line.directive.words[0].value} is the command line.`;
-  // The warning about unquoted arguments normally adds that the check behaves the same after the migration. Leave that
-  // out if the program name has a character such as a typographic quote, because Keepalived never runs such a check.
+  // Keepalived drops the arguments of an unquoted command, such as `script /opt/check 80`. kp2pcm's warning about this
+  // normally says that the check will run the same way after the migration. But a command copied from a web page may
+  // start with a typographic quote, and Keepalived 2.0 or later then does not run the check at all. So leave the
+  // sentence about the migration out of the warning in that case.
   const after =
     pastedCharacters.test(argv[0] ?? '') && isReleaseAtLeast(log.release, '2.0.0')
       ? undefined
@@ -394,8 +396,9 @@ function readVrrpScriptCommand(
   const argv = readCheckCommand(line, `vrrp_script ${name}`, log);
   const [command = ''] = argv;
   const openedPath = parseInputRedirection(command);
-  // A check such as `</dev/tcp/HOST/PORT` works only if /bin/sh is bash. Keepalived runs it with /bin/sh, so the
-  // translated check does the same.
+  // A check such as `</dev/tcp/HOST/PORT` tests a network port with a feature of bash. Keepalived runs the check with
+  // /bin/sh, so it always fails on systems where /bin/sh is not bash. The check must give the same result after the
+  // migration. So deliberately run it with /bin/sh too.
   if (/^\/dev\/(?:tcp|udp)\/[\w.:-]+\/\w+$/.test(openedPath ?? ''))
     return ['/bin/sh', '-c', `<${openedPath}`];
   if (openedPath !== undefined) return ['test', '-r', openedPath];
