@@ -82,8 +82,8 @@ function rejectNodesWithoutVrrpInstance(
   const contenders = elections.flatMap((election) => election.contenders.map(({ node }) => node));
   // Accept the nodes listed with --bystander. That option says that a node is meant to have no vrrp_instance.
   const acceptedNodes = new Set([...contenders, ...bystanders]);
-  // Find out whether at least two nodes have all VRRP instances, so that failover works. In that case, a further node
-  // without any vrrp_instance is not an error, provided that its file is complete and well-formed.
+  // A cluster can have a node that never holds a VIP. For example, lb1 and lb2 both define every vrrp_instance, and lb3
+  // defines none. Failover still works between lb1 and lb2, so lb3 is accepted if its keepalived.conf is undamaged.
   const hasFailover =
     nodes.filter(({ name }) =>
       elections.every((election) => election.contenders.some(({ node }) => node === name)),
@@ -99,8 +99,9 @@ function rejectNodesWithoutVrrpInstance(
   const includeWarnings = translation.diagnostics.filter(
     ({ code, at }) => missingIncludes.has(code) && !citedPositions.has(at),
   );
-  // Return the errors about the nodes without a vrrp_instance, and no migration plan. Keep only the warnings that may
-  // explain these errors: an included file is missing, or the hosts belong to several clusters.
+  // The translation fails here, because a node's keepalived.conf has no vrrp_instance. Most warnings would only
+  // distract the user from that error. So keep just two kinds, which can reveal wrong input files: "an included file is
+  // missing" and "these hosts look like separate clusters".
   const clusterWarnings = translation.diagnostics.filter(isWarningAboutMixedClusters);
   return {
     ...resultWithoutPlan,

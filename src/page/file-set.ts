@@ -175,10 +175,10 @@ export function buildTranslationInput(files: readonly PageFile[], options: PageO
     return [value === true ? flag : `${flag}=${value}`];
   });
   const mains = findMainConfigFiles(files);
-  // Find out whether the user added only one file, not counting YAML files. The node may then stay unnamed, as in the
-  // command `kp2pcm keepalived.conf`.
-  // Any further file could be the target of an `include` with an absolute path. kp2pcm finds such a file only for a
-  // named node, so the page then always names the node.
+  // A user who adds a single keepalived.conf need not name its node, as in the command `kp2pcm keepalived.conf`.
+  // A second file may be needed by a line such as `include /etc/keepalived/vrrp.conf`. For an unnamed node, kp2pcm
+  // normally looks for that path on the local machine, and not next to keepalived.conf. So the page always names the
+  // node if there is a second file other than a YAML file.
   const isOnlyFile = mains.length === 1 && files.every((file) => file === mains[0] || isYamlFile(file));
   const named = mains.map((file, index) => determineNodeNamesForConfigFile(file, index, isOnlyFile));
   return {

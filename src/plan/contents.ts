@@ -134,8 +134,9 @@ const addressFormByAgent: Readonly<Record<string, AddressForm>> = {
   [listAgent]: 'list',
   'ocf:heartbeat:IPaddr2': 'single',
   'ocf:kp2pcm:address': 'single',
-  // A resource group may have routes but no VIPs. Its Route resources then show that it was generated with `--addresses
-  // single`.
+  // A VRRP instance can have virtual_routes but no VIPs. Its resource group then has no VIP resource that shows which
+  // value of the option `--addresses` was used. So treat a Route resource like IPaddr2: both mean `single`, which is
+  // one resource per VIP or route.
   'ocf:heartbeat:Route': 'single',
 };
 

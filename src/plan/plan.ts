@@ -393,9 +393,11 @@ export interface PlanAddress {
    */
   readonly leaves?: 'vmac' | 'ipvlan';
   /**
-   * True if the VIP is link-local, on lo, or configured on several interfaces. The same address may then exist
-   * elsewhere, so the generated scripts look for it only on its configured interface.
-   * Such a VIP is briefly down during cutover and rollback, because the scripts add no temporary copy of it.
+   * True if the migration scripts must look for this VIP only on its configured interface. For example, the link-local
+   * address fe80::1 can exist on both eth0 and docker0. The flag is also set for a VIP on lo, and for a VIP that is
+   * configured on several interfaces.
+   * During cutover and rollback, the scripts keep a normal VIP reachable by adding it to lo for a short time. They
+   * cannot do that for a VIP with this flag, so it is briefly down.
    */
   readonly byInterface?: boolean;
 }

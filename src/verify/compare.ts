@@ -185,9 +185,10 @@ export class GroupHistory {
 
   /**
    * Checks whether Pacemaker and Keepalived run the VIPs on the same node after a simulated event.
-   * @param early Where Pacemaker ran the VIPs before a rebooted node had its first check results. Pass it only if the
-   * event is the start of a node.
-   * @returns The mismatch. Returns undefined if both agree, or if an earlier event has already shown the same cause.
+   * @param early Pass this only if the event is the start of a node. The track scripts of a starting node need some
+   * time to report their first results. This argument says where Pacemaker ran the VIPs during that time.
+   * @returns A description of the mismatch, or undefined if there is no new mismatch. A known difference, such as
+   * KP304, is reported only for the first event that shows it.
    */
   comparePlacementAfterEvent(
     conditions: Conditions,
@@ -317,14 +318,12 @@ function isVipPlacementValidAtNodeStartup(
   { before: previousNodes, early: startupPlacement }: NonNullable<Observation['start']>,
   knownDifferences: readonly Deviation[],
 ): boolean {
-  // If the VIPs were down, Pacemaker must start them at once. Otherwise a hung check would keep them down forever.
-  // If the VIPs were up, they may stay on their node, because Keepalived also preempts only after a delay.
-  if (
-    previousNodes.length === 0
-      ? startupPlacement.nodes.length > 0
-      : startupPlacement.nodes.join() === previousNodes.join()
-  )
-    return true;
+  // A node may boot while no other node holds the VIPs. A track script on the booting node could hang and never report
+  // a result. So Pacemaker is right to start the VIPs without waiting for track scripts.
+  if (previousNodes.length === 0 && startupPlacement.nodes.length > 0) return true;
+  // A node may boot while another node holds the VIPs. Keepalived would preempt only after a delay. So Pacemaker is
+  // right to leave the VIPs where they are for the moment.
+  if (previousNodes.length > 0 && startupPlacement.nodes.join() === previousNodes.join()) return true;
   // Also accept any node that Keepalived could elect as master.
   return electionResults.some(({ masters }) =>
     isPlacementSameAsInKeepalived(election, masters, startupPlacement, knownDifferences),

@@ -38,8 +38,8 @@ export interface Deviation {
   /** The lines of keepalived.conf that cause this difference between Keepalived and Pacemaker. */
   readonly lines: readonly Place[];
   /**
-   * The migration report's explanations of this difference, one per line of keepalived.conf. Only lines rated
-   * `approximate` or `manual` are included.
+   * The texts in MIGRATION.md that tell the user how Pacemaker will differ from Keepalived. Each text is about one line
+   * of keepalived.conf that kp2pcm could not translate exactly.
    */
   readonly reportEntries: readonly Fate[];
 }
@@ -219,8 +219,10 @@ function replaceWeightsWithColocationScores(
       // both make a node give up the VIPs when the service fails.
       const loss = typeof service.score === 'number' ? service.score : 0;
       const { stopped, ...check } = object;
-      // If the service moves with the VIPs, let its simulated check succeed on the backup nodes, although a notify
-      // script stops the service there. This imitates Pacemaker, for which a deliberate stop is not a failure.
+      // A notify script may stop haproxy on the backup nodes, so that Keepalived's haproxy check fails there. Pacemaker
+      // also stops haproxy on those nodes if haproxy is in the resource group of the VIPs, but does not count that as a
+      // failure. The simulated Keepalived must behave like Pacemaker here. So, for a service in the resource group,
+      // make the check ignore the stop by the notify script.
       const adjustedCheck = service.isMember || !stopped ? check : object;
       return [{ ...adjustedCheck, weight: object.weight > 0 ? loss : -loss, reverse: false }];
     });

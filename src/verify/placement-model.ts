@@ -94,9 +94,9 @@ export function listNodeAttributesSetByChecks(
     const encode = encodersByAgent[agent];
     if (!encode) return [];
     const object = findKeepalivedCheckForResource(resource, objects);
-    // Give the node attribute the fixed value for "success" in two cases:
-    // - It belongs to the preempt_delay timer. The simulation looks only at the time after the delay.
-    // - It belongs to a track script that always exits with 0, such as one that stops Keepalived instead of failing.
+    // Some node attributes never change during a simulation, so they always get the value that means "success". One
+    // example is the attribute that says whether preempt_delay has expired: the simulation assumes that it has. Another
+    // is the result of a track script that always exits with 0.
     if (agent === 'ocf:kp2pcm:preempt-delay' || (object && doesCheckAlwaysSucceed(object, objects)))
       return { attribute, nodes, noticedWithinMs, writes: () => encode(1, attributes) };
     return object
@@ -202,8 +202,10 @@ function findKeepalivedCheckForResource(
   const findByAttribute = (attribute = '') =>
     defined.find(({ kind, name }) => toNodeAttributeName(attributePrefixes[kind], name) === attribute);
   const attribute = attributes['name'];
-  // Pick the Keepalived check by its name, which is part of the node attribute that the resource sets. kp2pcm may have
-  // appended a suffix such as `_2` to make the attribute unique, so also try the attribute without that suffix.
+  // One line of keepalived.conf can define several track scripts by using `~SEQ`. Each script gets its own Pacemaker
+  // resource, which sets a node attribute named after the script: `kp_check_web1` for the script `web1`. So use the
+  // attribute name to find the script that belongs to a resource. If no script matches, try again without a suffix such
+  // as `_2`, which kp2pcm appends to make attribute names unique.
   return findByAttribute(attribute) ?? findByAttribute(attribute?.replace(/_\d+$/, '')) ?? defined[0];
 }
 
@@ -235,8 +237,9 @@ export function computeNodeAttributes(
       .filter(({ nodes }) => nodes.includes(node))
       .map(({ attribute, object, writes, isCounted }) => [
         attribute,
-        // Compute the attribute's value from the state of its check. For fail-count and last-failure, leave out the
-        // list of stopped services, because Pacemaker does not count a deliberate stop as a failure.
+        // A service such as haproxy may be stopped on purpose on a backup node. A track script for haproxy then fails,
+        // but Pacemaker records no failure of the haproxy resource. So ignore deliberate stops when computing the node
+        // attributes fail-count and last-failure.
         writes(object ? getTrackedObjectState(isCounted ? { away, unusual } : conditions, node, object) : 1),
       ]),
   );
@@ -257,8 +260,9 @@ export const maxSettleRounds = 5;
 export class RunningServices {
   private readonly elections: readonly { readonly election: ElectionGroup; readonly group: string }[];
   /**
-   * Links each Keepalived check to the resource group that contains the tested service, such as haproxy. There is one
-   * entry per check and node.
+   * The Keepalived checks that test a service inside a resource group, such as a track script for haproxy. A check of
+   * this kind fails on every node that does not run the group. Each list item holds a node name, the key that
+   * identifies the check on that node, and the ID of the resource group.
    */
   private readonly members: readonly {
     readonly node: string;
@@ -430,9 +434,9 @@ export class PlacementModel implements Scheduler {
       this.groups.map(({ id }) => {
         const placement = placements.get(id) ?? nowhere;
         const isLost = event.kind === 'dies' && placement.nodes.includes(event.node);
-        // If the group's node has died and fencing is enabled, Pacemaker still shows the group on that node, because it
-        // cannot fence the node without quorum. On a surviving node, the group keeps running only if the quorum policy
-        // is `freeze`.
+        // A cluster without quorum cannot fence a node that has died. So, if fencing is enabled, Pacemaker still lists
+        // the dead node's resource groups as running there.
+        // Resource groups on the surviving nodes keep running only with no-quorum-policy=freeze.
         const stays = isLost ? fencing === 'devices' : quorumPolicy === 'freeze';
         return [id, stays ? placement : nowhere];
       }),
@@ -518,8 +522,9 @@ export function rankHealthyNodes(plan: Plan, { group: id, nodes }: PlanInstance,
       const node = { name: member.node, attributes: healthyAttributes.get(member.node) ?? {} };
       const scores =
         group?.kind === 'group' ? computeGroupScores(plan, group, node, node.name === activeNode) : [];
-      // Add up only the finite scores, so that every node gets a rank. An infinite score can occur although all checks
-      // succeed, because a check with `reverse` and weight 0 bans the node on success.
+      // Even a healthy node can have the score -INFINITY. For example, a track script with `weight 0 reverse` bans a
+      // node while the script succeeds. Two banned nodes would have the same total score and could not be sorted by
+      // priority. So leave infinite scores out of the total.
       return { ...member, name: node.name, sum: sumScores(scores.filter(Number.isFinite)) };
     })
     .sort((a, b) => b.sum - a.sum);

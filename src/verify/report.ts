@@ -162,8 +162,9 @@ function describeDifference(difference: Difference): string {
   const when = isEarly ? `${event}, until its checks have reported` : event;
   const keepalived = [...new Set(expected.map((nodes) => describeVipMove(before, nodes)))].join(' or ');
   const partly = !found.whole ? ', but not all of them' : found.lacksService ? ', without their service' : '';
-  // If the VIPs are down after a loss of quorum, write "runs the VIPs on no node" instead of "stops the VIPs". Quorum
-  // is lost when a node dies. If that node held the VIPs, Pacemaker never stopped them.
+  // A node that holds the VIPs can crash and leave the remaining nodes without quorum. The VIPs are then down, but it
+  // would be wrong to report that Pacemaker "stops the VIPs". So, for VIPs that are down after a loss of quorum, ignore
+  // where they ran before. The report then says that Pacemaker "runs the VIPs on no node".
   const previousNodes = isMinority && found.nodes.length === 0 ? [] : before;
   return `${when}: Keepalived ${keepalived}, Pacemaker ${describeVipMove(previousNodes, found.nodes)}${partly} (${group})`;
 }
