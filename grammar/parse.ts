@@ -156,8 +156,9 @@ const RightBrace = createToken({
 const asciiStarts = Array.from({ length: 256 }, (_, code) => code).filter(
   (code) => !' \t\f\v\r\n'.includes(String.fromCharCode(code)),
 );
-// Tell the Chevrotain lexer that a word may also start with a Unicode character above code 255. Chevrotain divides
-// those characters into groups, so this list needs only one sample character from each group.
+// A word in keepalived.conf may start with a Unicode character, such as a Chinese one. The Chevrotain lexer needs a
+// list of all characters that can start a word. Above character code 255, Chevrotain stores only ranges of 255 codes,
+// and listing one code enables its whole range. So list one code from each range.
 const bucketStarts = Array.from({ length: 257 }, (_, bucket) => Math.max(256, 255 * (bucket + 1)));
 /**
  * The lexer token for one word of keepalived.conf, with or without double quotes. If the closing quote is missing, the

@@ -76,7 +76,9 @@ export interface MissingClose {
   /** The blocks that are still open because the closing brace is missing. The innermost block comes first. */
   readonly unclosedBlocks: readonly Directive[];
   /**
-   * The block that the user meant to put the next keyword in, after the forgotten `}`. Absent for a top-level keyword.
+   * The block in which a line belongs, when a missing `}` has put that line into an inner block. For example, if
+   * virtual_ipaddress is not closed and a `priority` line follows, this field is the surrounding vrrp_instance. Absent
+   * if the line belongs at the top level of keepalived.conf.
    */
   readonly owner?: Directive;
 }

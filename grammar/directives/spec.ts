@@ -121,8 +121,9 @@ export function parseKeywordTable(
     // A row such as `${repetitionKeywords}` stands for a whole list of shared keywords. Replace the row by that list.
     if (kind === '') return tables[Number(head)] ?? [];
     const [keyword, args = defaultsByType[kind]?.args] = splitAtFirstSeparator(head, ' ');
-    // Find out whether the keyword is followed by braces in keepalived.conf. For example, virtual_routes is, and its
-    // type `entries of route` says that the braces contain a list of routes.
+    // Some keywords of keepalived.conf take a list in braces, such as `virtual_routes { ... }`. The keyword table
+    // writes the type of virtual_routes as "entries of route". Split that text into "entries", which means a list, and
+    // "route", which is the type of each list item.
     const [body, entry] = splitAtFirstSeparator(kind, ' of ');
     // The braces of a `block` contain further keywords. Those of `entries` and `words` contain a list.
     const hasBraces = body === 'block' || body === 'entries' || body === 'words';

@@ -24,8 +24,8 @@ interface DefinitionScope {
 
 interface SubstitutionResult {
   /**
-   * The input text after each `$NAME` is replaced by its value. If a value has several lines, the text ends after the
-   * first of them.
+   * A line of keepalived.conf after each variable, such as `$NAME`, has been replaced by its value. A variable with a
+   * multi-line value can turn one line into several lines. This field then holds only the first resulting line.
    */
   readonly line: TextWithPositions;
   /** If the input line ends in a `$NAME` whose value has several lines, these are the second and later lines. */

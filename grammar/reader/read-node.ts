@@ -207,8 +207,9 @@ class LineReader {
     // Replace each `$NAME` by its value. Repeat until the line no longer changes, because a value may contain another
     // `$NAME`.
     for (let round = 0; round < limits.nestedIncludes; round++) {
-      // Handle preprocessor syntax at the start of the line, such as `@lb1` or `~SEQ`. Keepalived before 2.4 also
-      // accepts this syntax inside the value of a `$NAME`, so for those releases check again after each replacement.
+      // A line of keepalived.conf can start with a preprocessor instruction, such as the host condition `@lb1`. Before
+      // Keepalived 2.4, an instruction also works if it comes from the value of a variable. So for those releases, look
+      // for instructions again each time the line's variables have been expanded.
       if (round === 0 || !isReleaseAtLeast(this.release, '2.4.0')) {
         const conditional = this.evaluateHostCondition(current);
         if (!conditional) return;
@@ -435,8 +436,10 @@ class LineReader {
    */
   private enforceExpansionLimits(newLineCount: number, line: TextWithPositions): void {
     this.expandedLines += newLineCount;
-    // Estimate how deeply `~SEQ` loops and multi-line definitions are nested. Each nesting level is one entry in
-    // `lineSources`, but so is each open file. Subtract all files, even closed ones, so the estimate is never too high.
+    // A `~SEQ` loop or a multi-line variable in keepalived.conf can contain another one, and kp2pcm limits the depth of
+    // this nesting. The stack `lineSources` has one entry per nesting level, plus one per open file. Only the total
+    // number of files opened so far is counted, and some may be closed again. So the depth computed here may be too
+    // low, but never too high.
     const isTooDeep = this.lineSources.length - this.openedFileCount > limits.nestedExpansions;
     if (!isTooDeep && this.expandedLines <= limits.expandedLines) return;
     // A `$NAME` definition that refers to itself generates lines endlessly. Report that cause instead of the size

@@ -56,8 +56,10 @@ export interface Finding {
 
 /**
  * Parses the definitions of kp2pcm's errors, warnings and notes. Each definition is a text of two lines. The first line
- * looks like `KP107 warning: title`, and the second line is the explanation.
- * A definition says `warning today` if the problem already affects failover under Keepalived, before any migration.
+ * has a code, a severity and a title, as in `KP107 warning: title`. The second line is the explanation.
+ *
+ * Some problems already affect failover under Keepalived, before any migration. To mark such a problem, add the word
+ * "today" after the severity, as in `KP107 warning today: title`.
  * @throws SyntaxError if a definition has another form
  */
 export function defineMessageTypes<Name extends string>(

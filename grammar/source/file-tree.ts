@@ -159,8 +159,8 @@ const suggestConversionToUtf8 = (encoding: string) =>
 
 /** The binary formats that users may give by mistake. Each has a name for messages, and advice on how to convert it. */
 const binaryFormats = {
-  // The error message calls this UTF-16 file "damaged", because kp2pcm reads a valid one without complaint. This entry
-  // is for files with a byte order mark.
+  // kp2pcm can read a valid UTF-16 file that starts with a byte order mark. A file with that mark is rejected only if
+  // it is not valid UTF-16. So the error message says "damaged UTF-16".
   'UTF-16': {
     name: 'damaged UTF-16, or UTF-16 with lines in another encoding',
     remedy: 'copy it again with scp, which does not change the encoding',

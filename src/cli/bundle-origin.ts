@@ -140,8 +140,9 @@ function parseRecordedArguments(
   const words = tryReadOrUndefined((): unknown => JSON.parse(text));
   if (!Array.isArray(words) || !words.every((word) => typeof word === 'string'))
     return { problem: 'it has no list of arguments' };
-  // Pass `() => true` as the test for "this file exists". Otherwise the parser would mistake an input file called
-  // `survey` for the subcommand `kp2pcm survey`.
+  // kp2pcm.sha256 records the command line of an earlier translation, whose input file may be named "survey". That word
+  // is also a subcommand, and the argument parser takes it as a file name only if such a file exists. So tell the
+  // parser that every file exists.
   const parsed = parseArguments(words, () => true);
   if (parsed.kind === 'wrong') return { problem: parsed.problem };
   if (parsed.kind === 'show' || parsed.invocation.command !== 'translate')

@@ -133,7 +133,9 @@ function mapOldFileNamesToNew(
     const alias = after.find((node) => node.name === name)?.path;
     if (alias !== undefined && posix.dirname(alias) === posix.dirname(path)) aliases.set(path, alias);
   }
-  // Return no aliases at all if two configuration files would get the same alias, because they could not be told apart.
+  // `kp2pcm diff` translates each old configuration file under the name of its new version, so that a renamed file does
+  // not count as a change. Two old files could end up with the same name, and could then not be told apart. In that
+  // case, let all files keep their real names.
   return new Set(aliases.values()).size === aliases.size ? aliases : new Map();
 }
 

@@ -63,8 +63,10 @@ export function createSymlinkResolver(
       const inTree = place && (isInsideDirectory(place, node.top) ? place : join(node.top, target));
       const targetInCopy = inTree === undefined ? undefined : resolveLinks(inTree);
       if (targetInCopy && (inTree === target || existsSync(targetInCopy.path))) return targetInCopy;
-      // True if an input directory, such as /etc, contains this machine's own /etc/keepalived. A link that was copied
-      // from a cluster node could then lead to this machine's files by accident, so it must not be followed.
+      // Files copied from a cluster node may include a symlink to a path such as /etc/keepalived/vips.conf. That path
+      // means a file on the node, but the machine that runs kp2pcm may have an unrelated file at the same path. The two
+      // could be confused if the user's input directory is, for example, /etc. So check whether an input directory
+      // contains the local /etc/keepalived.
       const includesLocalConfig = inputDirectories.some((directory) =>
         isInsideDirectory('/etc/keepalived', directory),
       );

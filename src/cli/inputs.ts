@@ -48,7 +48,10 @@ interface FileArgument {
   readonly name: string | undefined;
   /** The absolute path to open, or undefined for standard input. */
   readonly path?: string;
-  /** The absolute path of the file, which is used to name the node and the file in messages. Absent for a pipe. */
+  /**
+   * The absolute path of an input file on disk, such as /home/me/lb1.conf. Absent for a pipe. kp2pcm derives the
+   * default node name (lb1) from this path, and also the short file name that messages show.
+   */
   readonly place?: string;
   /** True if the command line argument is a directory in which keepalived.conf was found. */
   readonly isDirectory?: boolean;

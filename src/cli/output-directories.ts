@@ -113,9 +113,9 @@ function listDirectoriesUpToGitRoot(directory: string): string[] {
 }
 
 /**
- * Returns the candidate commands whose input files belong to the same cluster as an output directory.
- * Files such as lb1.conf may exist in several places, each for a different cluster. The right files are recognised by
- * their VIPs: at least one of them must also be in the output directory's plan.json.
+ * Helps to find the input files from which an output directory was generated. A file such as lb1.conf may exist in
+ * several directories, each for a different cluster. This function receives one kp2pcm command for each of those
+ * directories. It returns the commands whose input files define a VIP that is also in the output directory's plan.json.
  */
 async function keepDirectoriesWithMatchingVips(
   candidates: readonly Session[],
@@ -128,8 +128,8 @@ async function keepDirectoriesWithMatchingVips(
     const request = loadPreviousPlanIntoSession(candidate, outputDirectory);
     const translated = await translateFiles(request);
     const storedVips = new Set(request.earlierPlan ? listVips(request.earlierPlan) : []);
-    // Accept the candidate if its keepalived.conf files share a VIP with the existing plan.json. If the files cannot be
-    // translated, their VIPs are unknown, so accept the candidate in that case too.
+    // Input files with errors cannot be translated, so their VIPs are unknown. They may still be the files from which
+    // the output directory was generated. So treat them like files that share a VIP with its plan.json.
     if ('exitCode' in translated || listVips(translated.plan).some((vip) => storedVips.has(vip)))
       matchingCandidates.push(candidate);
   }

@@ -98,7 +98,7 @@ async function runCommandOnInputFiles(
 }
 
 /**
- * Translates the input files into a migration plan. Then calls `produceOutput` with that plan, for example to print
+ * Translates the input files into a migration plan. Then calls `printOrWritePlan` with that plan, for example to print
  * migrate.sh or to write the output directory.
  */
 async function translateAndProduceOutput(

@@ -192,8 +192,9 @@ function reportIneffectiveNopreempt(
   // but kp2pcm must not report it as missing there.
   const lacksNopreemptLine = ({ configured }: Member) =>
     findLinesByKeyword(configured.directive, 'nopreempt').length === 0;
-  // Only two cases remain: all higher-priority nodes have nopreempt, or none has. Find the lowest-priority nodes that
-  // differ from them.
+  // The nopreempt setting has no effect on the node with the lowest priority, because that node never preempts. So
+  // kp2pcm reports that node in two cases: it is the only one with nopreempt, or it is the only one without. Several
+  // nodes that share the lowest priority are each compared with the nodes above them.
   const hasIneffectiveSetting = (member: Member) =>
     higherNodesHaveNopreempt ? lacksNopreemptLine(member) : hasNopreempt(member);
   const affectedNodes = members.filter(
@@ -398,7 +399,9 @@ function findSwappedConfigFiles(
     ({ configuration, suggestedNode }) =>
       suggestedNode !== undefined &&
       suggestedNode !== configuration.node &&
-      // If several files name the same node, they are probably copies of one template and not swapped.
+      // A file with `router_id lb2` that is given for the node lb1 suggests that the user mixed up the files. But if
+      // several files have `router_id lb2`, they are probably just copies of one template. So do not warn about them.
+      // The same rule applies to file names such as lb2.conf.
       all.every((other) => other.configuration === configuration || other.suggestedNode !== suggestedNode),
   );
 }

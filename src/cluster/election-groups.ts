@@ -171,13 +171,15 @@ function markChecksBrokenByNotifyScripts(
   const markIfStopped = (object: TrackedObject): TrackedObject => {
     const found = stoppedChecks.filter(({ kind, name }) => kind === object.kind && name === object.name);
     const isOwn = ({ owner }: StoppedCheck) => blocks.has(owner.directive.span);
-    // Several notify scripts may stop the same service, such as haproxy. Record the script that belongs to the instance
-    // or sync group that tracks the service. If there is no such script, record the first.
+    // A check such as chk_haproxy fails when a notify script stops haproxy. Several VRRP instances may have such a
+    // script, but the election model stores only one script per check. Prefer a script of the instance or sync group
+    // that has the check, because that instance or group then breaks its own check.
     const check = found.find(isOwn) ?? found[0];
     // A check with `reverse` expects its service to be down, so stopping the service does no harm.
     const expectsStoppedService = object.reverse;
-    // A failed check with weight 0 puts the instance into FAULT. If a notify script starts the service in that state,
-    // the check recovers, so stopping the service does no harm.
+    // A notify_backup script may stop haproxy, so that a check of haproxy fails. With weight 0, the failure puts the
+    // VRRP instance into FAULT. If notify_fault then starts haproxy again, the check recovers. So such a check does not
+    // count as broken.
     const recoversInFault = object.weight === 0 && check?.stop.startsInFault;
     if (!check || expectsStoppedService || recoversInFault) return object;
     const { unit, state, from, at } = check.stop;
@@ -207,8 +209,8 @@ function convertVrrpInstanceToElectionModel(
   // True for a redundant track_interface entry, such as `eth1 weight 10` when a VIP has `dev eth1`. Keepalived already
   // goes to FAULT when eth1 fails, so the weight has no effect.
   const isRedundantTrackInterface = ({ kind, name }: TrackedObject) =>
-    // A track_interface entry that names the instance's own `interface` is not redundant, because Keepalived up to 1.4
-    // applies its weight.
+    // Keepalived up to 1.4 applies the weight of `track_interface { eth0 weight 10 }` even if the VRRP instance itself
+    // runs on eth0. So always keep a track_interface entry for the interface on which the instance runs.
     kind === 'interface' && name !== vrrp.interface.value && watched.some((other) => other.name === name);
   const entries = listTrackedChecks(vrrp, definitions).filter((entry) => !isRedundantTrackInterface(entry));
   return {
@@ -286,8 +288,9 @@ export function reportChecksThatNeverCauseFailover(
 ): Diagnostic[] {
   // Do not look for ineffective weights if a node's keepalived.conf is missing, because its priorities are unknown.
   if (nodes.length < 2 || nodes.some(({ file }) => file === undefined)) return [];
-  // Simulate the elections as if no notify script ever stopped a tracked service, such as haproxy. A check that fails
-  // because of such a script gets a different warning.
+  // A check can fail permanently because a notify script stops the service that it tests, such as haproxy. kp2pcm
+  // reports that problem elsewhere. This function looks only for weights that never cause a failover, so it simulates
+  // the VRRP elections with all services running.
   return elections.flatMap((group) =>
     reportChecksWithIneffectiveWeight(copyGroupWithAllServicesRunning(group), () =>
       copyGroupWithAllServicesRunning(toPacemakerModel(group)),
@@ -326,7 +329,9 @@ const isSameTrackedObject = (one: TrackedObject, other: TrackedObject) =>
 function listWeightedChecks(contender: Contender): TrackedObject[] {
   const members = contender.members.map((member) => ({
     ...member,
-    // Treat priority 255 as 254. Keepalived ignores weights at 255, so the node's checks would not be listed.
+    // Keepalived ignores the weights of checks on a node with priority 255, and kp2pcm must warn about such useless
+    // weights. But `listChecksWithEffectiveWeights` leaves out the checks whose weights are ignored. So pass priority
+    // 254 instead of 255 to that function, to get those checks too.
     priority: Math.min(member.priority, ownerPriority - 1),
   }));
   const all = members.flatMap((member) => listChecksWithEffectiveWeights({ ...contender, members }, member));

@@ -178,8 +178,10 @@ function findSameInstanceOnOtherNodes(
     const found = [...(index.get(key) ?? [])].filter(
       (members) => !members.some((member) => isExcluded(member.node)),
     );
-    // Return the matching VRRP instance if there is exactly one. If several match, return the first only if they match
-    // by instance name or by VIP. An equal virtual_router_id is not enough to choose between them.
+    // kp2pcm pairs a VRRP instance of one node with the same instance on the other nodes. Several instances there may
+    // fit, for example because they all use virtual_router_id 51. If they also have the right instance name or VIP,
+    // take the first of them. A virtual_router_id and an interface are weaker evidence, so they count only if exactly
+    // one instance fits.
     if (found.length === 1 || (found.length > 1 && /name|address/.test(key))) return found[0];
   }
   return undefined;
