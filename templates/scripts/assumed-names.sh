@@ -3,8 +3,8 @@
 hooks[more_usage]+=' print_help_for_peer_name_option'
 hooks[after_options]+=' replace_assumed_node_names'
 
-# The node names before any placeholder is replaced. A later run of migrate.sh compares this string with its saved copy,
-# to detect whether the script's node names have changed.
+# The node names as written in migrate.sh, such as `lb1 node2`, where node2 stands for an unknown host name. migrate.sh
+# saves this text with the real host names. A later run reuses them without questions only if this text is unchanged.
 names_as_written="${nodes[*]} ${ASSUMED[*]}"
 
 print_help_for_peer_name_option() {
@@ -24,8 +24,9 @@ replace_assumed_node_names() {
     if [[ $recorded_for == "$names_as_written" ]]; then set_node_names "${recorded[@]}" && return 0; fi
     names=("${recorded[@]}")
   fi
-  # Change nothing if the user seems to have replaced the placeholders by hand, because this machine's name is listed.
-  # A name such as node2 may be a real host name, but then all the listed names must resolve.
+  # The user may have edited migrate.sh to replace placeholders such as node2 with real host names. Assume so, and keep
+  # the node list, if it includes this machine and no other name in it looks like a placeholder. A host can really be
+  # called node2, so also keep a list that includes this machine if all its names resolve.
   if [[ -z $peers && -n $this_node ]] &&
     { [[ " ${nodes[*]/#"$this_node"/}" != *' node'[0-9]* ]] || getent hosts "${nodes[@]}" >/dev/null; }; then return 0; fi
   if ((${#names[@]} < ${#nodes[@]})) && [[ -z $peers && -t 0 ]]; then

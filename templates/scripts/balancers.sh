@@ -18,8 +18,8 @@ node_start_real_server_checker() { # CHECKER-UNIT
   node_start_lvs_without_failed_servers systemctl start "$1"
 }
 
-# Starts Keepalived without sending traffic to LVS real servers that are known to be down. Such servers are missing from
-# IPVS, and Keepalived adds them back before it has checked them. This function sets their weight to 0.
+# When Keepalived starts, it adds all LVS real servers to IPVS before checking them, even those that it had removed as
+# failed. So this function starts Keepalived, watches IPVS, and sets each server that reappears to weight 0.
 node_start_lvs_without_failed_servers() { # START-COMMAND...
   local known new spared='' pid file patience=100
   if [[ ! -e /proc/net/ip_vs ]] || ! known=$(ipvsadm --save -n 2>/dev/null); then patience=0; fi
@@ -39,7 +39,8 @@ node_start_lvs_without_failed_servers() { # START-COMMAND...
     sed -E 's/^-a/-e/; s/ -w [0-9]+/ -w 0/' <<<"$new" | ipvsadm --restore || true
     spared+=$'\n'$new
   done
-  # Start a timer that undoes the weight 0 from the loop above after five minutes, so that no healthy server stays idle.
+  # LVS real servers that were down before Keepalived's start have been given weight 0, to keep clients away. A server
+  # that has recovered might keep that weight forever. So start a five-minute timer that restores the weights.
   if [[ -n $spared ]]; then
     file=$(mktemp /run/kp2pcm.weights.XXXXXX) &&
       { declare -f node_restore_real_server_weights && echo "node_restore_real_server_weights ${spared@Q}"; } >"$file" &&

@@ -84,7 +84,8 @@ merge_plan_into_live_cib() {
   local -A place=()
   collect_node_facts
   cibadmin --query >"$scratch/live.xml"
-  # Merge the new configuration into the live CIB. The files [np]*.xml hold the configurations of earlier runs.
+  # Apply the user's changes to a copy of the live CIB. To find them, merge_plans needs the configuration that
+  # migrate.sh installed last. `[np]*.xml` matches it: new.xml, and also planned.xml after an interrupted update.
   merge_plans "$scratch"/{live,first,next,planned}.xml "$WORK_DIR"/[np]*.xml >"$scratch/merge-output"
   while read -r kind text; do
     case $kind in

@@ -1,7 +1,8 @@
-# Describes the Pacemaker cluster that already exists on the nodes. The keys are:
-# - state: whether the cluster has all nodes (`there`), some (`partial`) or `none`. `foreign` means several clusters.
-# - inside, missing: the nodes that are members, and the nodes that are not. text: an explanation for the user.
-# - spare: the nodes on which an empty, leftover cluster may be destroyed.
+# Describes the Pacemaker cluster, if any, that already exists on the nodes to be migrated. The keys are:
+# - state: `none` (no cluster), `partial` (some nodes are members), `there` (all are) or `foreign` (different clusters).
+# - inside, missing: the nodes that are members, and the nodes that are not.
+# - text: an explanation of the state for the user.
+# - spare: the nodes that have only an unused cluster, such as Debian's default one. migrate.sh may destroy it.
 declare -A cluster=([state]='' [text]='' [inside]='' [missing]='' [spare]='')
 password=
 auth_command=() setup_command=()

@@ -2,7 +2,8 @@
 NEW_CIB=$WORK_DIR/new.xml
 # The queue of commands that will edit a copy of the CIB. Each is stored as its number of words, followed by the words.
 queued=()
-# Which cluster properties migrate.sh must not change: `all`, those that already have a value (`yes`), or none (`no`).
+# Protects the properties of an existing cluster, such as no-quorum-policy. With `all`, migrate.sh sets no property.
+# With `yes`, it keeps the values that the administrator has set. With `no`, it sets every property that it needs.
 keeps_properties=no
 # Lists the cluster's nodes that are not in the plan, each followed by a space.
 other_nodes=
@@ -54,7 +55,8 @@ run_queued_commands() {
     { grep -vE 'node existence|^Warning: Agent|multiple arguments' || true; } | { tee -a "$log_file" || true; }
 }
 
-# Queues a `pcs property set` command. In an existing cluster, it may omit properties to keep their current values.
+# Queues a `pcs property set` command. If the cluster existed before the migration, its administrator's settings must be
+# kept. So this function leaves out the properties that the variable `keeps_properties` protects.
 set_cluster_properties() { # NAME=VALUE...
   local planned names name value version kept force=() set=()
   if [[ $1 == --force ]]; then force=("$1") && shift; fi
@@ -122,7 +124,6 @@ check_new_configuration() { # PREVIOUS-CONFIGURATION
   write_state_file pushed "$(compute_plan_checksum)"
 }
 
-# Finishes removing a previous plan's resources from the CIB, for example after an interrupted rollback.sh.
 finish_removing_earlier_plan() {
   if [[ -e $WORK_DIR/pushed && $(<"$WORK_DIR/pushed") != "$(compute_plan_checksum)" ]] && is_in_maintenance_mode; then
     write_state_file removing-plan
@@ -147,7 +148,8 @@ inspect_existing_cluster() { # FILE ["LEAVING-NODE... "]
     fi
   done
   if [[ $changing == yes ]]; then
-    # When updating a migrated cluster, set the planned properties only if the migration has added any of them earlier.
+    # The first run of migrate.sh may have left the cluster properties alone, for example because the cluster ran other
+    # resources. An update must do the same. So set properties only if an earlier run has added at least one.
     keeps_properties=all
     for key in ${plan[properties]}; do
       if grep -q " name=\"$key\"" "$WORK_DIR/new.xml" && ! grep -q " name=\"$key\"" "$1"; then keeps_properties=; fi

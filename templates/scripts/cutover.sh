@@ -47,9 +47,11 @@ hand_vips_to_pacemaker() { # "NODE-WITH-KEEPALIVED..."
     write_state_file cutover-begun
     copy_state_files_to_nodes
   fi
-  # Add the location constraints before stopping Keepalived, so that failover still works during this slow step.
+  # Pin each resource group to the node that holds its VIPs, so that Pacemaker takes them over there. Pinning is slow,
+  # so do it while Keepalived still runs and can fail over.
   pin_resource_groups_to_active_node "${moving_groups[@]}"
-  # Clear the VIPs' history, so that Pacemaker runs their start action. It records the parameters needed to stop them.
+  # Make Pacemaker forget that it has found the VIPs running, so that it runs their start action. Pacemaker saves a
+  # VIP's parameters at a start, and needs them to remove the old address after the resource is edited.
   for group in "${moving_groups[@]}"; do run crm_resource --refresh --resource "$group"; done
   wait_until_idle
   if [[ -n $1 ]]; then
@@ -78,8 +80,8 @@ pin_resource_groups_to_active_node() { # GROUP...
     owner=${active_node[$group]:-}
     if [[ -z $owner ]]; then continue; fi
     id=kp-cutover-$group
-    # Turn probes off (resource-discovery), so that Pacemaker runs the start action even for a VIP that is already up.
-    # During that harmless start, Pacemaker records the VIP's parameters, which it needs later to stop the VIP.
+    # Pacemaker never starts a VIP that a probe finds already up. But only a start makes it save the VIP's parameters,
+    # which a later stop needs. So turn probes off (resource-discovery). The start leaves an existing address in place.
     constraints+="<rsc_location id='$id' rsc='$group' node='$owner' score='INFINITY' resource-discovery='never'/>
       <rsc_location id='$id-others' rsc='$group' resource-discovery='never'><rule id='$id-rule' score='0'>
       <expression id='$id-node' attribute='#uname' operation='ne' value='$owner'/></rule></rsc_location>"
@@ -143,7 +145,8 @@ node_suspend_and_kill_keepalived() { # UNIT EXPECTED-VIP-LOCATIONS VIP...
   node_signal_unit SIGSTOP "$1"
   there=$(node_find_addresses "${@:3}" | sed "s/^/$this_node address-of /")
   if [[ $there != "$(grep "^$this_node address-of " <<<"$2")" ]]; then state=moved; fi
-  # Wait up to 3 s for word that Keepalived is suspended on all nodes. Without it, resume Keepalived and fail.
+  # Keepalived must die on all nodes or on none. So report that it is suspended here, and wait for migrate.sh to confirm
+  # that all nodes are that far. If no confirmation comes within 3 s, resume Keepalived and fail.
   if ! { echo "$state" && read -r -t 3 _; }; then
     node_signal_unit SIGCONT "$1"
     return 1
@@ -172,15 +175,16 @@ mask_keepalived() {
   run on_nodes "${nodes[*]}" systemctl mask "$KEEPALIVED_UNIT" || true
 }
 
-# Deletes each VIP from the nodes and interfaces where it is still up although Pacemaker does not run it there.
-# The argument `in-place` limits the cleanup to the other interfaces of the VIP's active node.
-remove_leftover_vips() { # [in-place]
+# Deletes stray copies of the VIPs: addresses on a node or interface other than the one that Pacemaker uses.
+# With the argument `in-place`, it cleans up only on each VIP's active node.
+remove_leftover_vips() { # [in-place, to clean up only on each VIP's active node]
   local resource node place left runs
   collect_node_facts
   read_cluster_status "$this_node"
   for resource in "${resources[@]}" "${former_vips[@]}"; do
     runs=${pacemaker["runs ${resource%%/*}"]:-${active_node[${plan["group $resource"]:-none}]:-}}
-    # Skip a planned VIP that Pacemaker runs nowhere. The address may still be up on some node and serve clients.
+    # If Pacemaker should run a VIP but has not started it on any node, a leftover copy of the address may be the only
+    # one that serves clients. So do not delete any copy of that VIP.
     if [[ -z $runs && -n ${plan["group $resource"]:-} ]]; then continue; fi
     for node in ${holders[$resource]:-}; do
       if runs_keepalived "$node"; then continue; fi

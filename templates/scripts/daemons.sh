@@ -18,7 +18,8 @@ node_list_keepalived_descendants() { # UNIT
       if [[ $state == Z* || /proc/$pid/exe -ef /proc/${main#*=}/exe ]]; then continue; fi
       if [[ -p $(tail -z -n 1 "/proc/$pid/cmdline" 2>/dev/null | tr -d '\0') ]]; then continue; fi
       kind=daemon
-      # Recognise a script: Keepalived starts it in a new process group. A daemon would also have its own session.
+      # Tell a running track or notify script from a daemon that it has started, such as haproxy. A script is a child of
+      # Keepalived and leads its own process group. Unlike a daemon, it does not lead its own session.
       if [[ /proc/$parent/exe -ef /proc/${main#*=}/exe && $leader == "$pid" && $session != "$pid" ]]; then kind=script; fi
       echo "$kind $pid $seconds $name"
     done
@@ -31,7 +32,8 @@ node_move_daemons_out_of_cgroup() { # UNIT [resume, to also send SIGCONT to the 
   for attempt in {1..30}; do
     mapfile -t pids < <(node_list_keepalived_descendants "$1" | awk '$1 == "daemon" { print $2 }')
     if ((${#pids[@]} == 0)); then return 0; fi
-    # Return if none of the PIDs from the previous attempt is left. The new PIDs are short commands, not daemons.
+    # This loop moves daemons out of Keepalived's cgroup, but short commands of track scripts keep appearing there. A
+    # daemon would keep its PID. So report success if no PID has stayed in the cgroup since the last iteration.
     if ((attempt > 5)) && ! grep -qxF "$previous" < <(printf '%s\n' "${pids[@]}"); then return 0; fi
     previous=$(printf '%s\n' "${pids[@]}")
     busctl call org.freedesktop.systemd1 /org/freedesktop/systemd1 org.freedesktop.systemd1.Manager \

@@ -28,10 +28,12 @@ announcer=$(cat parts/announce.py)
 
 # Announces each VIP COUNT times in the background, by gratuitous ARP or neighbour advertisement.
 announce_addresses() { # COUNT ADDRESS/LENGTH%INTERFACE...
-  # Do not start an announcer process with nothing to send, because a new process makes the running one exit.
+  # A background process sends the gratuitous ARP messages. Starting a second process stops the first, even if it has
+  # not finished. So start one only if there is something to send.
   if [ "$1" -eq 0 ] || [ "$#" -eq 1 ]; then return 0; fi
   mkdir -p "$state_folder"
-  # `$awaited` may name a resource that adds a route. The announcer waits for it, so that replies can reach clients.
+  # Gratuitous ARP draws clients to this node, but replying to them may need a route that is added after the VIPs. So
+  # the process that sends gratuitous ARP first waits for the route's resource, whose ID is in `$awaited` (optional).
   "$python" -IS -c "$announcer" "$pid_file" "${awaited:-}" "$arp_interval" "$@" </dev/null >/dev/null 2>&1 9>&- || :
 }
 

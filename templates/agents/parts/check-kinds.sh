@@ -52,7 +52,6 @@ apply_rise_and_fall() { # 0|1 REASON
   set_check_result "$memory" "$2"
 }
 
-# Checks whether a tracked interface is up and has a link.
 run_track_interface_check() {
   read -r flags <"/sys/class/net/$interface/flags" || flags=0
   read -r operstate <"/sys/class/net/$interface/operstate" || operstate=
@@ -133,20 +132,20 @@ write_track_file_initial_value() { # FILE
   fi
 }
 
-# True if FILE was last modified before the system booted.
 is_older_than_boot() { # FILE
   written_at=$(stat -L -c %Y -- "$1") || return 1
-  # Compare with two boot times. The kernel's btime shifts when the clock is set, but a file created at boot does not.
+  # The boot time in /proc/stat shifts when the clock is set, so a file written after the boot can look older. So also
+  # compare the file's time with that of /run/systemd/inaccessible, which systemd creates at boot.
   for booted_at in $(sed -n 's/^btime //p' /proc/stat) $(stat -c %Y /run/systemd/inaccessible 2>/dev/null); do
     if [ "$written_at" -ge "$booted_at" ]; then return 1; fi
   done
 }
 
-# Checks whether the required number of processes is running, like vrrp_track_process.
 run_track_process_check() {
   count=$(call_with_split_arguments count_processes "$process") || return 0
   quorum=${OCF_RESKEY_quorum:-1} delay=${OCF_RESKEY_fork_delay:-0}
-  # Ignore fork_delay in the first check. Like Keepalived, also ignore it if the previous count was 0 and quorum <= 1.
+  # vrrp_track_process waits for fork_delay before it accepts a newly started process. Do not wait in the first check.
+  # Like Keepalived, do not wait either if no process ran at the last check and one is enough (`quorum 1`).
   if [ "$memory" = - ] || { [ "$memory" -eq 0 ] && [ "$quorum" -le 1 ]; }; then
     delay=0
   elif [ "$count" -lt "$memory" ]; then

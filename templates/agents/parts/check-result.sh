@@ -42,7 +42,8 @@ run_check_and_save_result() { # [resend, to send even an unchanged result to Pac
   value=- memory=- streak=0 deadline=- reported=- attrd=- verified_at=0
   if [ -s "$state_file.result" ]; then read -r value memory streak deadline reported attrd verified_at <"$state_file.result"; fi
   if [ "$1" = resend ] || ! is_attrd_process_unchanged; then reported=-; fi
-  # If Pacemaker has lost the previous result, resend it now. A slow track script would leave Pacemaker without one.
+  # Pacemaker can lose a track script's last result, for example when pacemaker-attrd restarts. The script's next run
+  # may take long. So resend a lost result before running the script.
   if [ "$kind" = command ]; then send_result_to_pacemaker; fi
   "run_track_${kind}_check"
   # Discard the result if the resource was stopped or restarted during the check. Both actions delete the lock file.

@@ -39,7 +39,8 @@ print_option_to_reset_signals() {
 
 # This shell code starts a track or notify script, or reports why the script cannot be started. It writes its process
 # group ID to file descriptor 3, so that the agent can kill the script after a timeout.
-# Like Keepalived, it runs a script that lacks a `#!` line only if the Keepalived binary uses the library libmagic.
+# Only some builds of Keepalived (those with libmagic) run a script that has no `#!` line. This code therefore inspects
+# /usr/sbin/keepalived, and runs a script without `#!` only if the installed Keepalived would run it.
 # shellcheck disable=SC2016 # the inner shell expands it
 launcher='
 report_unrunnable_script() {

@@ -23,7 +23,8 @@ read_service_state() { # RESOURCE
 
 # True if the condition of a location rule, such as `my_check eq 1`, holds on this node. Sets `attribute_value`.
 is_rule_condition_true() { # ATTRIBUTE OPERATION VALUE
-  # Handle a condition such as `haproxy service stopped`, which tests a resource's state instead of a node attribute.
+  # kp2pcm can replace a track script with a Pacemaker resource, for example for haproxy. It then passes this agent a
+  # condition in its own syntax, `haproxy service stopped`. Evaluate that by asking whether the resource runs here.
   if [ "$2" = service ]; then
     [ "$(read_service_state "$1")" = "$3" ]
     return

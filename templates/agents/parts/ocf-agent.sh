@@ -187,7 +187,7 @@ is_started() {
   [ -f "$state_file" ]
 }
 
-# Each recurring monitor action calls this hook after it has found the resource running. An agent may override it.
+# An agent overrides this empty function to do periodic work while its resource runs, such as updating a node attribute.
 monitor() { :; }
 
 # An agent overrides this function to apply changed parameters without a restart. Pacemaker calls it only if the

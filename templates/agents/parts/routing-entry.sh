@@ -7,9 +7,9 @@
 # The agent lists the routes or rules before and after it adds one, and saves the difference in its state file. That
 # text identifies the route or rule later, so the agent never removes one that another program has added.
 #
-# A route or rule is skipped if the parameter `nodes` excludes this node, or if the kernel rejects it. The state file
-# then contains `absent`, and the monitor action reports success.
-# After a rejection the start action fails, but `on-fail=ignore` lets the rest of the group run, as in Keepalived.
+# A node that is not listed in the parameter `nodes` gets no route or rule, but its resource still counts as running.
+# If the kernel rejects a route or rule, the start action fails. The resource has `on-fail=ignore`, so the VIPs stay up,
+# as in Keepalived. The agent writes `absent` to its state file, so that later monitor actions report no failure.
 
 family=${OCF_RESKEY_family:-ipv4}
 nodes=${OCF_RESKEY_nodes:-}
@@ -86,7 +86,8 @@ can_adopt_existing_route_or_rule() { # WORD ...
   added=$(list_routes_or_rules "$@")
   case $added in '' | *"$NEWLINE"*) return 1 ;; esac
   case ${placement:-}:$family:$added in
-    # Do not take over a route after `ip route add`, where "File exists" can mean a different route to the destination.
+    # `ip route add` also fails with "File exists" if the destination already has a different route, for example via
+    # another gateway. So after that command, do not treat the existing route as the configured one.
     add:*) return 1 ;;
     # Take over an existing IPv6 route only if Keepalived has added it. Protocol number 18 stands for Keepalived.
     *:ipv6:*' proto 18'* | *:ipv6:*' proto keepalived'*) ;;
