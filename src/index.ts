@@ -73,8 +73,8 @@ export {
 export { assumedNodeName, isNodeName, nodeNameOfDirectory, nodeNameOfFile } from './node-name.ts';
 export { type AddressForm, addressFormsOf, profileOf, servicesOf } from './plan/contents.ts';
 export type * from './plan/plan.ts';
-// Keep the old names of four renamed functions, so that existing code such as `typeof lineOf` still compiles. Only
-// their types are exported, so they cannot be called.
+// Earlier releases exported the types of four functions under the names after `as` below. TypeScript code that uses
+// kp2pcm as a library may still refer to those names, so keep exporting them as aliases.
 export type {
   buildDirectiveOutcome as fateInWords,
   formatFileAndLine as lineOf,

@@ -44,9 +44,10 @@ export function reportPeersThatAreLocalAddresses(
     const listsAllNodes = found.length < peers.length && !instance.sourceAddress.value;
     return listsAllNodes ? [] : found.slice(0, 1);
   });
-  // Report swapped source and peer addresses only once. For example, VI_1 has the source 10.0.0.1 and the peer
-  // 10.0.0.2, and VI_2 in the same file has them the other way round by mistake. Both instances then have a local
-  // address as their peer, but only VI_2 gets the warning.
+  // A user may swap unicast_src_ip and unicast_peer in one VRRP instance by mistake. For example, VI_1 sends from
+  // 10.0.0.1 to 10.0.0.2, but VI_2 in the same file sends from 10.0.0.2 to 10.0.0.1. Each instance's peer is then the
+  // other instance's source address, so this one mistake would cause two warnings. So warn only about the instance that
+  // comes later in the file.
   const byInstance = new Map(conflicts.map((conflict, place) => [conflict.instance, { ...conflict, place }]));
   const isReportedLater = (instance: VrrpInstance, { instance: other }: LocalAddress, place: number) => {
     const counterpart = byInstance.get(other);

@@ -123,8 +123,8 @@ function reportNodesMissingFromUnicastPeer(name: string, members: readonly Membe
 }
 
 /**
- * Reports a unicast VRRP instance that has fewer addresses than nodes. For example, lb2's keepalived.conf is a copy of
- * lb1's, so both name only lb2's address in unicast_peer. Then lb1 receives no adverts.
+ * Reports a VRRP instance whose unicast_peer lists leave out a node. For example, lb1 and lb2 both list only lb2's
+ * address as their peer. No node then sends adverts to lb1.
  */
 function reportTooFewPeerAddresses(name: string, members: readonly Member[]): Diagnostic | [] {
   const allAddresses = members.flatMap(({ configured: { sourceAddress, unicastPeers } }) => [

@@ -79,10 +79,10 @@ export function renderExcerptWithUnderline(
 
 /**
  * Returns the column at which a word ends, so that a message can underline the whole word. This is needed for positions
- * from plan.json, which records only the column where a directive starts.
+ * from plan.json, which records only the column where a directive starts. For a position that already has an end
+ * column, no search is needed and the result is 0.
  */
 function findEndOfWord(line: string, { column, endColumn }: Span): number {
-  // Return 0 if the position already has an end column. The caller then underlines up to that column.
   if (endColumn > column) return 0;
   return column + (/^\S*/.exec(line.slice(column - 1))?.[0].length ?? 0);
 }

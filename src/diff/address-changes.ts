@@ -141,8 +141,9 @@ function matchNewVipsToOldVips(
  * node.
  */
 function findNodeWithMostVips({ group }: PlanInstance, oldVips: readonly VipInPlan[]): string | undefined {
-  // Two nodes may hold equally many VIPs. The node that already runs this resource group should then win. So sort the
-  // group's existing VIPs to the front, because the count below prefers the node that comes first.
+  // A changed plan may combine VIPs from several nodes in one resource group. The group starts on the node that holds
+  // most of those VIPs. In a tie, the group should stay where it runs now. The node of the earliest VIP in the list
+  // wins a tie, so put the VIPs that already belong to the group first.
   const sorted = [...oldVips].sort(
     (a, b) => Number(b.instance.group === group) - Number(a.instance.group === group),
   );
@@ -200,8 +201,9 @@ function explainVipRestart(
   // interface during that handover.
   if (oldVip.address.resource !== resource) return undefined;
   const members = listPrimitivesInGroupOrClone(newVip.plan, newVip.instance.group).map(({ id }) => id);
-  // Ignore changes to the other VIPs of the resource group, because they cannot restart this VIP. Pacemaker restarts
-  // only the members after a changed resource, and migrate.sh moves each changed VIP to the end of the group.
+  // When a member of a resource group changes, Pacemaker also restarts all members after it. migrate.sh therefore moves
+  // a changed VIP to the end of its group, behind the unchanged VIPs. As a result, changing one VIP does not restart
+  // another. So leave the group's other VIPs out of the search for a cause of a restart.
   const otherVipResources = new Set(
     newVip.instance.addresses.map((address) => address.resource).filter((id) => id !== resource),
   );

@@ -88,9 +88,9 @@ function applyNewWordingToOldPlanMessages<T>(
   return oldItems.map((entry) => {
     const siblings: readonly KeyedItem<T>[] = earlierByKey.get(entry.key) ?? [];
     const candidates: readonly KeyedItem<T>[] = laterByKey.get(entry.key) ?? [];
-    // Find the new version of this message. If several messages are about the same directives, match them by position:
-    // first with first, second with second. That is unsafe if the two plans have different numbers of them, so the old
-    // message then stays.
+    // One keepalived.conf directive can cause several messages, such as two manual steps. To pair the messages of the
+    // old plan with those of the new plan, use their order: first with first, second with second. If a message was
+    // added or removed, the order proves nothing. So in that case return the old plan's message unchanged.
     const match = siblings.length === candidates.length ? candidates[siblings.indexOf(entry)] : undefined;
     return (match ?? entry).item;
   });

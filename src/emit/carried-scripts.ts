@@ -4,7 +4,7 @@ import type { ScriptName } from './script-parts.ts';
 /** A generated shell script, such as rollback.sh. It has a header with values from the plan, then fixed code. */
 export interface Script {
   readonly name: ScriptName;
-  /** The header of the script, which is rendered from a template with the values of the migration plan. */
+  /** The first part of a generated script such as rollback.sh. It holds the values of the plan, such as node names. */
   readonly page: string;
   /** The names of the files in templates/scripts from which the rest of the script is assembled. */
   readonly parts: readonly PartName[];
@@ -45,7 +45,9 @@ export function renderHelperScriptForEmbedding(
   // Split the helper script (such as rollback.sh) into pieces. A section that also exists in migrate.sh is represented
   // by its name only. Everything else is kept as text.
   const pieces: (string | PartName[])[] = [page.slice(sharedTo)];
-  // Merge neighbouring pieces of the same kind, because each piece needs a shell command to print it.
+  // migrate.sh writes helper scripts such as rollback.sh with a series of shell commands. One command can print either
+  // literal text or a list of sections copied from migrate.sh itself. To need fewer commands, join consecutive texts
+  // into one text, and consecutive section names into one list.
   const appendPiece = (piece: string | PartName[]) => {
     const last = pieces.at(-1);
     if (typeof last === 'string' && typeof piece === 'string') pieces[pieces.length - 1] = last + piece;
@@ -70,7 +72,11 @@ function renderHereDocumentCommand(text: string): string {
   return `  cat <<'KP2PCM_END_OF_FILE'\n${text}KP2PCM_END_OF_FILE\n`;
 }
 
-/** Returns a command that prints sections of migrate.sh itself. This keeps migrate.sh from containing them twice. */
+/**
+ * migrate.sh writes helper scripts, such as rollback.sh, that need some of the same shell code as migrate.sh. Returns a
+ * shell command that copies the named sections of code from migrate.sh into a helper script. migrate.sh then needs no
+ * second copy of that code.
+ */
 function buildCommandThatCopiesSharedCode(sectionNames: readonly PartName[]): string {
   return `  print_script_sections ${sectionNames.join(' ')}\n`;
 }

@@ -322,8 +322,9 @@ function draftSystemdServiceYaml(
     filterByRole('started', 'started besides').map(({ group }) => group.source.name),
   );
   const [follows] = startingGroups.size === 1 ? startingGroups : [];
-  // Handle a service such as haproxy that keepalived.conf checks but never visibly starts. An external notify script
-  // may start the service. Find a VRRP instance with such scripts, so that kp2pcm.yaml can ask the user to read them.
+  // keepalived.conf may check a service such as haproxy without containing a command that starts it. The start command
+  // could be in a notify script file, such as /etc/keepalived/master.sh. So find a VRRP instance or sync group that
+  // uses this service and has notify script files. The draft of kp2pcm.yaml names those files in a hint for the user.
   const groupWithScriptFiles = mentions.find(
     ({ group }) => startingGroups.size === 0 && listNotifyScriptFiles(group).length > 0,
   )?.group;

@@ -220,8 +220,9 @@ function realServerToJson(server: VirtualServer['realServers'][number]) {
 
 /** Converts an LVS checker, such as TCP_CHECK, to JSON. */
 function checkerToJson(checker: Checker) {
-  // Keep `{ ...x }` in every branch, even where it looks redundant. TypeScript merges the return types of object
-  // literals, so callers can read a field such as `urls` without first testing `kind`.
+  // Every case below must return an object literal, even if that is only a copy like `{ ...value }`. When a function
+  // returns several object literals, TypeScript adds the fields that a literal lacks to its type as optional fields.
+  // Callers rely on this: they read `urls` from any checker, although only HTTP_GET and SSL_GET have that field.
   switch (checker.kind) {
     case 'TCP_CHECK':
     case 'PING_CHECK':

@@ -89,8 +89,9 @@ function listUsedKp2pcmAgents(plan: Plan) {
   return [...rows.values()].map((sameUses) => {
     const [{ resource, does, without }] = sameUses;
     const sourceLines = sameUses.flatMap((use) => use.resource.origin.from);
-    // Collect the keepalived.conf lines that make this resource agent necessary. Only the helper resources of a notify
-    // FIFO have no lines of their own, so use the FIFO's lines for them.
+    // For each resource agent that kp2pcm installs, MIGRATION.md cites the keepalived.conf lines that make the agent
+    // necessary. Some resources exist only to support a notify FIFO (vrrp_notify_fifo) and have no lines recorded. For
+    // those resources, cite the lines that configure the FIFO.
     const places = (sourceLines.length > 0 ? sourceLines : fifoLines).map(formatFileAndLine);
     // Cite each directive only once in MIGRATION.md, although it usually appears in the keepalived.conf of every node.
     const directives = groupByKey(places, (place) => paths.get(place) ?? place);

@@ -87,8 +87,9 @@ export function formatFileNamesAndLineNumbers(places: readonly Place[]): string 
  * by the reason for the difference.
  */
 export function listInexactTranslations(plan: Plan) {
-  // Avoid showing a difference twice. MIGRATION.md has a separate list of the keepalived.conf lines that are translated
-  // only approximately. Skip a resource or setting if all the lines that it comes from are in that list.
+  // MIGRATION.md has two lists of differences between Keepalived and Pacemaker. The first lists keepalived.conf lines,
+  // and the second, built here, lists Pacemaker resources and settings. A difference should appear only once. So leave
+  // out a resource or setting if all the keepalived.conf lines that it comes from are in the first list.
   const listedPositions = new Set(
     plan.fates.flatMap((directive) =>
       directive.fate === 'approximate' ? [formatFileLineAndColumn(directive)] : [],

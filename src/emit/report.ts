@@ -136,7 +136,8 @@ function listServicesThatCouldReplaceNotifyScripts(plan: Plan) {
     rule.kind === 'rule' &&
     rule.score === '-INFINITY' &&
     /^track-(?:script|process)$/.test(rule.origin.rule) &&
-    // A check is no obstacle if --manage-services turns the check itself into a Pacemaker resource.
+    // --manage-services can replace a check such as `pidof haproxy` with a Pacemaker resource for haproxy. The check
+    // then no longer exists, so do not count it as a check that the resource group needs.
     !replaceableChecks.has(rule.attribute)
       ? rule.resource
       : [],

@@ -148,8 +148,8 @@ function explainLocationScores({ instances }: Plan): string {
   if (offset % 1000 !== 0 || scoreOffsets.some((other) => other !== offset))
     return `${start}, adjusted for what the group tracks or follows. An added thousand ${reason}. ${rule}`;
   if (offset === 0) return `${start}. ${rule}`;
-  // Explain the offset with a made-up priority of 150. With a real priority, this paragraph of the script would change
-  // whenever the user edits that priority.
+  // The generated script explains location scores with an example, such as "1150 stands for priority 150". Always use
+  // 150 here, not a real priority, so that the text stays the same when the user edits a priority.
   return `${start} plus ${offset}: ${offset + 150} stands for priority 150. The ${offset} ${reason}. ${rule}`;
 }
 

@@ -20,10 +20,11 @@ export function buildConstraintsToFollowPromotedNode(
   return [
     ['constraint', 'colocation', 'add', group, 'with', 'Promoted', resource, 'score=INFINITY', `id=${id}`],
     buildOrderConstraint('order', ['promote', resource], ['start', group]),
-    // If the resource group mounts a disk, the promoted resource is typically DRBD. Stop the group first, because DRBD
-    // cannot be demoted while its disk is mounted.
-    // Otherwise, demote first, while the old primary still has the VIP. A PostgreSQL standby replicates through that
-    // VIP, and the agent pgsqlms promotes the standby only if it has received all data.
+    // A resource group may follow the primary of a replicated resource, such as DRBD or PostgreSQL. When the primary
+    // moves, Pacemaker must stop the group and demote the old primary. The right order depends on the group:
+    // - With a file system, stop the group first. DRBD cannot be demoted while its disk is mounted.
+    // - Without a file system, demote first, so that the VIP stays up. A PostgreSQL standby replicates through the VIP,
+    //   and the agent pgsqlms promotes a standby only if it has received all data.
     hasFilesystemResource(group, plan)
       ? buildOrderConstraint('order-back', stop, demote)
       : buildOrderConstraint('order-back', demote, stop),

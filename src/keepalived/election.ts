@@ -19,8 +19,9 @@ export interface Conditions {
   /** The nodes that are down, or on which Keepalived is not running. */
   readonly away: ReadonlySet<string>;
   /**
-   * The tracked objects that are not in their normal state. A key has the form `NODE KIND NAME`, as in `lb2 script
-   * chk_haproxy`. A failing check has the value 0. A tracked file has the number that it contains.
+   * The simulated check failures and contents of tracked files. Healthy checks and files that contain 0 have no entry.
+   * - `lb2 script chk_haproxy` → 0 means that the script chk_haproxy fails on lb2.
+   * - `lb2 file maintenance` → 5 means that the tracked file "maintenance" on lb2 contains 5.
    */
   readonly unusual: ReadonlyMap<string, number>;
   /**
@@ -94,11 +95,9 @@ export interface TrackedObject {
   readonly inPacemaker?: number | 'success';
   /** The systemd unit that this check tests, such as haproxy. It is set only if the check tests nothing else. */
   readonly asks?: string;
-  /** Set if this check tests a service, such as haproxy, that a notify script stops. It describes that service. */
+  /** The service, such as haproxy, that this check tests. Present only if a notify script stops that service. */
   readonly stopped?: StoppedService;
-  /**
-   * The positions in keepalived.conf of the track_* entry and of the block that it refers to, such as a vrrp_script.
-   */
+  /** The positions in keepalived.conf of the track_* entry and of the block it refers to, such as a vrrp_script. */
   readonly from: readonly Span[];
 }
 
@@ -112,18 +111,16 @@ export interface StoppedService {
   readonly state: 'backup' | 'fault' | 'stop';
   /** True if the notify script that stops the service belongs to the instance or sync group that has the check. */
   readonly isOwn: boolean;
-  /**
-   * True if kp2pcm is not sure that the check tests this service, because the check only mentions the service's name.
-   */
+  /** True if the check only mentions this service's name, so kp2pcm is not sure that it tests the service. */
   readonly isGuess: boolean;
   /**
-   * True if the check notices the stopped service before the backup's master-down timer expires. The check then fails
-   * before a newly started node has had a chance to become master.
+   * When Keepalived starts as BACKUP, notify_backup may stop a tracked service such as haproxy. This field is true if
+   * the haproxy check then fails before the node can become master, that is, within the master-down time.
    */
   readonly isNoticedFirst: boolean;
   /**
-   * The source positions that show where the service is stopped: the notify_* line in keepalived.conf, and the stop
-   * command inside the notify script.
+   * A notify script may stop a service that Keepalived tracks, such as haproxy. This field has the positions of the
+   * notify_* line in keepalived.conf and of the command in the script that stops the service.
    */
   readonly by: readonly Span[];
 }
@@ -221,11 +218,12 @@ export function listChecksWithEffectiveWeights(
     if (object.weight === 0) return [object];
     // Drop a weighted check if the instance has priority 255, because Keepalived never changes that priority.
     if (isAddressOwner(instance)) return [];
-    // Keep the weighted check if weights are allowed. Interfaces and processes keep their weight in any sync group,
-    // although Keepalived logs that it ignores an interface's weight.
+    // In a sync group, an instance's weights normally count only with sync_group_tracking_weight. But the weights of
+    // interfaces and processes always count, even when Keepalived logs that it ignores an interface's weight.
     if (weightsCount || object.kind === 'interface' || object.kind === 'process') return [object];
-    // The sync group allows no weights, so Keepalived drops the whole check. Only a track_file entry without a `weight`
-    // option survives: its weight changes from the default 1 to 0.
+    // In a sync group without sync_group_tracking_weight, Keepalived ignores an instance's weighted scripts, files and
+    // BFD sessions, so leave them out. The exception is a track_file entry with no `weight` option. Keepalived still
+    // tracks that file, but with weight 0 instead of the default 1.
     return object.kind === 'file' && !object.ownWeight ? [{ ...object, weight: 0 }] : [];
   });
   // Collect the checks that the sync group itself tracks. If an instance in the group has priority 255, that priority
@@ -405,8 +403,9 @@ export function areSetsEqual(
 }
 
 /**
- * Takes the checks that failed because their service was stopped, and returns those that still fail after an event. If
- * the event is a recovery of the check or of its node, the simulation assumes that the service runs again.
+ * A check fails after a notify script has stopped its service, such as haproxy. Given a set of such checks, returns
+ * those that still fail after a simulated event. Two events count as restarting the service and so end the failure:
+ * "the check recovers" and "the node comes back".
  */
 export function listStillFailingChecks(
   failingChecks: ReadonlySet<string> = new Set(),
@@ -434,8 +433,9 @@ export function markChecksFailedIfServiceIsStopped(
   previousConditions: Conditions = currentConditions,
 ): Conditions {
   if (!currentConditions.stopped && !previousFailures) return currentConditions;
-  // Keep the failures that another instance or sync group causes. For example, VI_1 tracks haproxy, and VI_2 stops
-  // haproxy in notify_backup. That check keeps failing, no matter which node becomes master of VI_1.
+  // Each VRRP instance or sync group is simulated separately, but one can break the checks of another. For example,
+  // VI_1 tracks haproxy, and VI_2 stops haproxy in notify_backup. An election in VI_1 cannot repair that check. So copy
+  // such failed checks unchanged into the returned conditions.
   const externallyStoppedKeys = contenders.flatMap((contender) =>
     listTrackedObjects(contender).flatMap((object) =>
       object.stopped?.isOwn === false ? buildKeyForTrackedObject(contender.node, object) : [],

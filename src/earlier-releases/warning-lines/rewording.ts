@@ -20,15 +20,15 @@ export function convertWarningToEarlierWording(warningLine: string, { now, earli
   const [opening = '', ...rest] = now.split(placeholder);
   if (rest.length === 0) return warningLine.replaceAll(now, () => earlier);
 
-  // Find the current wording in the warning line by searching for the text between its placeholders, piece by piece. A
-  // regular expression could be very slow on a long line.
+  // A phrase such as `no node holds {vip} now` has to be matched against a warning such as "no node holds 10.0.0.1
+  // now", to get the value of {vip}. A regular expression could be very slow on a long warning. So search for the fixed
+  // parts, "no node holds " and " now", one after the other.
   const start = warningLine.indexOf(opening);
   if (start < 0) return warningLine;
   const values = new Map<string, string>();
   let position = start + opening.length;
   for (let index = 0; index < rest.length; index += 2) {
     const [name = '', following = ''] = rest.slice(index, index + 2);
-    // A placeholder at the end of the phrase takes the rest of the line.
     const end = following === '' ? warningLine.length : warningLine.indexOf(following, position);
     if (end < 0) return warningLine;
     values.set(name, warningLine.slice(position, end));

@@ -53,8 +53,9 @@ function findSourceLinesOfCommand(
 ): readonly Place[] {
   if (from.length > 0) return from;
   const [, noun, verb, resource = ''] = replaceVariablesWithDefaults(words);
-  // A `pcs resource create` without source lines creates a link monitor. Return the source lines of the command after
-  // it, which adds the location rule for the same link.
+  // In the generated script, each pcs command has a comment that cites lines of keepalived.conf. The command that
+  // creates a monitor for a network link has no such lines recorded. The next command adds the location rule for the
+  // same link, so cite the lines of that next command.
   if (noun === 'resource' && verb === 'create') return nextCommand?.from ?? [];
   // If this command adds a location rule for a resource group, cite the lines of keepalived.conf that the group was
   // translated from.
@@ -62,8 +63,9 @@ function findSourceLinesOfCommand(
 }
 
 function formatCommandComment({ words, why }: ScriptCommand, from: readonly Place[]): string {
-  // Write a separate explanation for `pcs resource meta`. Its `why` text is the same as that of the preceding `pcs
-  // resource group add`, and the script should not show that text twice.
+  // In the generated script, each pcs command has a comment that explains it. By default, `pcs resource group add` and
+  // the following `pcs resource meta` would get the same comment. To avoid the repetition, give `pcs resource meta` a
+  // different text.
   const isGroupSettings = replaceVariablesWithDefaults(words).join(' ').startsWith('pcs resource meta ');
   const reason = isGroupSettings ? 'these settings control failback, and how failures move the group' : why;
   return escapeToSingleLine(from.length > 0 ? `${reason} (${formatFileNamesAndLineNumbers(from)})` : reason);

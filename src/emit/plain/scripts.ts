@@ -102,8 +102,9 @@ function buildDataForScriptTemplates(plan: Plan, pcs: PcsDialect) {
       ...file,
       why: escapeToSingleLine(why),
       /**
-       * The number of the shell argument that holds the name of the node that gets this file. For example, '2' stands
-       * for $2, which is the first node. It is empty if all nodes get the file.
+       * Some files are installed on one node only. The shell code that installs files gets the local node's name in $1
+       * and the names of all nodes in $2, $3 and so on. A value of '3' means "install this file only if $1 equals $3".
+       * An empty value means "install this file on every node".
        */
       nodeArgument: node === undefined ? '' : `${nodes.findIndex(({ name }) => name === node) + 2}`,
     })),
