@@ -10,8 +10,9 @@ export function addDefaultParameters(resource: Primitive): Primitive {
   // Take the resource's default parameters from the node whose name sorts first. The result then does not depend on the
   // order of the input files.
   const [first] = [...(resource.attributesOnNodes ?? [])].sort((a, b) => compareText(a.node, b.node));
-  // Only kp2pcm's own agents need default parameters. For example, IPaddr2 works on a new node without an interface
-  // parameter, because it finds the interface in the routing table.
+  // A node that joins the cluster later has no node-specific resource parameters, such as an interface name. Standard
+  // agents work without them: IPaddr2, for example, finds the interface in the routing table. So copy another node's
+  // values only for the ocf:kp2pcm agents.
   if (!first || !resource.agent.startsWith('ocf:kp2pcm:')) return resource;
   return { ...resource, attributes: { ...resource.attributes, ...first.attributes } };
 }

@@ -41,10 +41,12 @@ export function colocateVipsWithClonedService(
     symmetrical: false,
     origin: { ...origin, why },
   };
-  // VIPs that move by Pacemaker's live migration (migrate_to and migrate_from) ignore an order constraint on their
-  // resource group. So the group's first resource needs its own constraint to wait for the cloned service.
+  // A resource group may depend on a cloned service, such as haproxy. Its VIPs should move only after haproxy has
+  // started on the new node. An order constraint on the group does not delay Pacemaker's live migration (migrate_to and
+  // migrate_from). So VIPs that move in that way need a constraint on the first resource of the group.
   const usesLiveMigration = form === 'migrating';
-  // Skip the extra order constraint if the clone starts after the group, because Pacemaker rejects a cycle.
+  // A cloned service may be configured to start after the VIPs. The VIPs then cannot also wait for that service to
+  // start, because Pacemaker rejects a cycle of order constraints.
   const waitsForClone = usesLiveMigration && !cloneStartsAfterGroup;
   const migration =
     waitsForClone && first ? [createOptionalOrderConstraint(clone, first.id, { ...origin, why })] : [];

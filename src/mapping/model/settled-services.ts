@@ -87,7 +87,7 @@ function identifyServicesTestedByChecks(
       ),
       definitions: variants.flatMap(({ directives }) => directives),
       nodes: variants.flatMap(({ nodes }) => nodes),
-      /** The resource groups that track this script or process. `effects` has one entry per node, with its weight. */
+      /** Each resource group that tracks this script or process, with the tracking weight on each node (`effects`). */
       tracked: [...byGroup].map(([group, groupEntries]) => ({
         group,
         effects: groupEntries.map(({ effect }) => effect),
@@ -217,7 +217,8 @@ function findServicesTestedByCheck(
   const words = normaliseForWholeWordSearch(text);
   return services.flatMap((service) => {
     const unit = service.units.find((candidate) => words.includes(normaliseForWholeWordSearch(candidate)));
-    // Skip a cloned service. It runs on every node, so the script will not fail for lack of the service.
+    // An unrecognised track script may test a service that runs on one node only, and then fails on the other nodes. A
+    // cloned service runs on every node and needs no warning about that, so leave clones out of the result.
     return unit === undefined || service.place.kind === 'clone' ? [] : [{ service, unit, isGuess: true }];
   });
 }
@@ -240,9 +241,11 @@ function replaceChecksWithClonedServices(
     // resource. The existing resource comes from kp2pcm.yaml or replaces a notify script.
     if (isTaken(check)) return 'taken';
     if (isStopped(check, unit)) return 'stopped';
-    // Keep the Keepalived check if another check has already created a Pacemaker clone for this systemd unit. Also keep
-    // the check if it uses `reverse` or different weights per node, which a colocation constraint cannot express.
-    return clonedUnits.has(unit) || !check.tracked.every(hasSameWeightOnAllNodes) ? 'weights' : undefined;
+    // Two track scripts may test one systemd unit. The unit can be only one resource, so replace only the first script.
+    if (clonedUnits.has(unit)) return 'weights';
+    // Replacing a track script with a cloned service turns its weight into one colocation score for all nodes. So a
+    // script cannot be replaced if it is tracked with `reverse`, or with a different weight on each node.
+    return check.tracked.every(hasSameWeightOnAllNodes) ? undefined : 'weights';
   };
   const clones = new Map<AnalysedCheck, TestedService>();
   const keptChecks = checks.flatMap((check) => {
@@ -575,8 +578,9 @@ export function replaceScriptsWithClusterServices(
 }
 
 /**
- * Returns a lookup function that finds the resource groups affected by a vrrp_script or vrrp_track_process. For
- * example, `lookup('script chk_nginx', 'member')` finds the groups that track chk_nginx and have nginx as a member.
+ * Returns a function that lists the IDs of the resource groups that track a check, such as `script chk_nginx`. Further
+ * arguments filter the groups by their relation to the service that the check tests. For example, the argument `member`
+ * selects the groups that contain the nginx resource.
  */
 function indexGroupsByKeepalivedCheck(checkServiceMatches: readonly CheckServiceMatch[]) {
   const matchesByCheck = groupByKey(checkServiceMatches, buildTrackedObjectKey);

@@ -42,8 +42,8 @@ export interface ObjectCheck<One> {
    */
   readonly groupsWithoutCheck?: ReadonlySet<string>;
   /**
-   * The IDs of the resource groups for which this track script or process check tests a service that runs on one node
-   * only. The check will fail on all other nodes, so the migration report warns about it.
+   * The IDs of the resource groups for which this track script or process check fails on standby nodes. For example, a
+   * script tests nginx, but Pacemaker runs nginx on one node only. The migration report warns about each listed group.
    */
   readonly groupsWithSingleNodeService?: ReadonlySet<string>;
 }
@@ -139,7 +139,10 @@ function computeEffectiveTrackEntries(group: FailoverGroup) {
         ? effect.from.map((from) => ({
             from,
             ...why,
-            /** True if Keepalived still tracks the same script or interface through another entry. */
+            /**
+             * Keepalived ignores some tracking lines, but a second line may name the same script or interface. True if
+             * there is such a second line and Keepalived uses it.
+             */
             isCounted: counted.has(buildKeyForTrackEntry(effect)),
           }))
         : [],
@@ -259,8 +262,9 @@ type ObjectEntry = Omit<TrackEntry, 'from'> & {
 function listTrackEntries(source: TrackLists): ObjectEntry[] {
   const mergeEntriesByName = (kind: TrackedKind, entries: readonly TrackEntry[]) =>
     [...groupByKey(entries, ({ name }) => name).values()].map((same): ObjectEntry => {
-      // Merge the lines that track the same script or interface by adding their absolute weights. The sum gets the sign
-      // of the first weight, so -20 and 10 give -30. This keeps the priority gap between a healthy and a failing node.
+      // Old Keepalived versions let several lines track one script or interface, for example with weights -20 and 10. A
+      // healthy node then gains 10 and a failing node loses 20, so their priorities are 30 apart. Merge such lines into
+      // one entry with the same difference. Its weight takes the sign of the first line, here -30.
       const [first, ...others] = same;
       const isHard = same.some(({ weight }) => weight === 0);
       const more = others.reduce((sum, { weight }) => sum + Math.abs(weight), 0);

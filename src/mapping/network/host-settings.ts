@@ -181,8 +181,9 @@ function recordHowStrictModeWasTranslated(
       `${adverts}. No VIP is affected, because each instance in strict mode is the address owner or has accept. The host answered on the VIPs, and it does the same in the cluster.`,
     );
   const instancesWithGroup = new Set(groups.flatMap(({ source }) => listInstanceConfigsOfAllNodes(source)));
-  // Skip the explanation below if the cluster cannot drop the packets for every instance in strict mode. This happens
-  // if an instance has no resource group. The migration report then shows a default text that mentions this limit.
+  // In strict mode, Keepalived drops packets that are sent to the VIPs. The cluster can do the same only for VRRP
+  // instances that have become a resource group. If one instance is left out, do not call the translation equivalent.
+  // Return nothing, so that the migration report shows its default text for the keyword.
   if (id === undefined || !instancesDroppingPackets.every((instance) => instancesWithGroup.has(instance)))
     return [];
   return explainLinesInReport(

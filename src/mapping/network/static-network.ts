@@ -57,7 +57,10 @@ function buildNetworkdSection(
     interface: device,
     title,
     lines: definedSettings.map((pair) => pair.join('=')),
-    /** The options that systemd-networkd lacks. If there are none, the values that it might misread. */
+    /**
+     * The reasons why a static address, route or rule cannot be written as systemd-networkd configuration. Each is an
+     * option that systemd-networkd lacks, or a value with special characters that systemd-networkd might misread.
+     */
     unsupported:
       unsupportedOptions.length > 0
         ? unsupportedOptions

@@ -106,8 +106,9 @@ function mergeMailSettings(
   const recipients = all.filter(({ problem }) => problem === undefined);
   const mergedSettings = settings.map(({ keyword, option, count }) => {
     const wordsOf = (sender: NodeConfiguration) => readGlobalMailSetting(sender, keyword, count);
-    // Choose the node that supplies the default value of this mail setting. Prefer a node whose host name is unknown,
-    // because per-node values are looked up by host name, and so that node can only use the default.
+    // A mail setting, such as smtp_server, may differ between nodes. The mail alert has one default value for it, plus
+    // exceptions by host name. A node whose host name kp2pcm does not know cannot get an exception. So take the default
+    // value from such a node, if there is one.
     const first = unnamed[0] ?? senders[0];
     const defaultValue = first ? wordsOf(first) : [];
     const differing = senders.filter(

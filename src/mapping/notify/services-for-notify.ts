@@ -6,8 +6,10 @@ import type { CheckServiceMatch, ServiceDecisions } from '../model/settled-servi
 import { createOptionalOrderConstraint } from '../ordering.ts';
 
 /**
- * Makes the notify agent watch the cloned services, such as haproxy, that have replaced track scripts. A failure of
- * haproxy then still reaches the notify scripts, as the state FAULT or as a lower priority.
+ * Configures ocf:kp2pcm:notify, the agent that runs the user's notify scripts, to watch services such as haproxy.
+ * In Keepalived, a track script tested haproxy, and a failure put the node into FAULT or lowered its priority.
+ * After the migration, Pacemaker monitors haproxy as a clone, and the track script no longer runs.
+ * So the agent must watch that clone to pass the same state and priority to the notify scripts.
  * @param notifyResourceId The ID of the ocf:kp2pcm:notify resource.
  * @returns Text for the agent's `rules` parameter, and order constraints that start the services before the agent.
  */

@@ -238,8 +238,9 @@ function buildPreemptDelayResources(
       cluster,
       (node) => `${node} has a different delay for ${id}, or none`,
     );
-    // Add an order constraint, so that a node that leaves the cluster stops its VIPs before the preempt-delay resource.
-    // The resource can reset the node's delay only when the node holds no VIPs.
+    // A cloned resource imitates Keepalived's preempt_delay and keeps its state in a node attribute. When the resource
+    // stops, it deletes that attribute, but only if the node holds no VIPs. So add an order constraint: a node that
+    // leaves the cluster stops its VIPs first, and then stops the cloned resource.
     const orderOrigin = { ...agent.origin, why: `${id} stops before ${agent.id} does` };
     return { ...onNodes, orders: [createOptionalOrderConstraint(`${agent.id}-clone`, id, orderOrigin)] };
   });

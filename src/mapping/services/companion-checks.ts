@@ -90,8 +90,8 @@ interface ExclusiveUse {
   readonly detail?: string;
   readonly help: string;
   /**
-   * Set to true if two services in the same resource group may share this disk. That is safe, because members of one
-   * group always run on the same node.
+   * Two services of kp2pcm.yaml normally must not use the same thing. True if they may do so when they are in one
+   * resource group, and so always run on the same node. For example, one node can safely mount a disk twice.
    */
   readonly isAllowedOnSameNode?: true;
 }

@@ -264,12 +264,13 @@ export const keepalivedInScript: Rule = {
     const found = cluster.configurations.flatMap((configuration) =>
       (configuration.actingScripts ?? []).flatMap((script) => {
         const isReplaced = script.check !== undefined && replacedCheckKeys.has(`script ${script.check}`);
-        // Skip a vrrp_script that no longer runs after the migration, unless the script stops Keepalived. Such a script
-        // also prevents failback, so the user must learn that Pacemaker will allow failback.
+        // A vrrp_script no longer runs if a Pacemaker resource replaces it, so it usually needs no warning. The
+        // exception is a script that stops Keepalived to force a failover. The VIPs never returned to a node whose
+        // Keepalived was stopped, but Pacemaker may move them back. The user must be warned about that.
         if (isReplaced && script.call?.verb !== 'stop') return [];
-        // If a Pacemaker resource replaces this vrrp_script, mark the script as one that exits with an error. Without
-        // this mark, kp2pcm would warn that no failover happens any more. That would be wrong, because a failure of the
-        // resource causes a failover.
+        // A vrrp_script may force a failover by stopping Keepalived. After the migration, that works only if the script
+        // also exits with an error. A Pacemaker resource that replaces the script causes a failover too when it fails.
+        // So choose the warning for a replaced script as if the script exited with an error.
         const effective = isReplaced ? { ...script, call: { verb: 'stop' as const, fails: true } } : script;
         const said = describeScriptThatControlsKeepalived(effective, configuration, cluster);
         return said ? [{ ...script, said }] : [];
@@ -375,8 +376,9 @@ function describeScriptThatControlsKeepalived(
     help: suggestFailoverByTrackScript(change, cluster),
   };
   if (call) return check === undefined ? stop : describeCheckThatStopsKeepalived(script, configuration, stop);
-  // If a node is its own only LVS real server, warn even without having seen the script. In that setup,
-  // notify_down scripts often stop Keepalived to force a failover.
+  // A common LVS setup gives each node a single real server: the node itself. A notify_down script then often stops
+  // Keepalived to force a failover, which no longer works with Pacemaker. So warn about this setup even if kp2pcm could
+  // not read the script file.
   if (!hasOnlyLocalRealServer(script, configuration, cluster)) return undefined;
   return {
     ...stop,
@@ -406,8 +408,9 @@ function describeCheckThatStopsKeepalived(
       ...defaultWarning,
       effect: `With Pacemaker, only the failure of the check counts, with weight ${weight}.`,
     };
-  // Skip the warning about failback if all instances have nopreempt, because the VIPs then never fail back.
-  // Otherwise the behaviour changes: a stopped Keepalived cannot take the VIPs back, but Pacemaker can.
+  // A track script that stops Keepalived also prevents failback, because the node no longer takes part in VRRP.
+  // Pacemaker does move the VIPs back when the script succeeds again, which needs a warning. If all instances have
+  // nopreempt, Pacemaker does not move the VIPs back either, so return no warning.
   if (instances.every(({ preempts }) => !preempts.value)) return undefined;
   return {
     ...defaultWarning,

@@ -25,8 +25,8 @@ interface StandbyCheck {
 
 /**
  * Warns about Keepalived checks that always fail on standby nodes, because a notify script stops the tested service.
- * @param imitatePacemaker Makes a simulated VRRP election behave like Pacemaker. This shows whether a check will still
- * fail after the migration.
+ * @param toMigratedGroup A function that takes a model of VRRP instances and their checks, and returns the model as it
+ * will be after the migration. The warning uses the result to say whether a check will still fail with Pacemaker.
  */
 export function reportChecksThatFailOnStandby(
   elections: readonly ElectionGroup[],
@@ -114,8 +114,9 @@ function warnAboutIneffectiveCheckWeight(
   { object, stopped }: StandbyCheck,
 ): StandbyWarning | undefined {
   if (stopped.state !== 'backup') return undefined;
-  // Simulate the VRRP election to see whether a failure of this check moves the VIPs. For this simulation, assume that
-  // the check really tests the stopped service, even if kp2pcm has only guessed that.
+  // A notify_backup script may stop a service, such as haproxy, that a track script seems to test. kp2pcm sometimes
+  // only guesses from names which service a script tests. Treat that guess as certain in a copy of the configuration.
+  // The copy is used to simulate whether a failure of the track script moves the VIPs.
   const group = copyGroupWithModifiedChecks(originalGroup, (tracked) =>
     tracked.map((one) =>
       one.stopped && one.name === object.name ? { ...one, stopped: { ...one.stopped, isGuess: false } } : one,

@@ -247,8 +247,10 @@ export interface CheckKind<One extends Definition = Definition> {
    */
   readonly keyword?: string;
   /**
-   * True for track scripts that only ping a host. kp2pcm then skips the report entries for track_script blocks and
-   * unused scripts. The translation of ordinary track scripts already writes those entries.
+   * True if this kind of check is a track script that only pings a host. kp2pcm translates track scripts in two passes:
+   * one for ping scripts and one for all other scripts. Some lines concern both passes, such as the opening line of a
+   * track_script block or an unused vrrp_script. The migration report must list them only once, so the pass for ping
+   * scripts leaves them out.
    */
   readonly isPingScript?: true;
   /**
@@ -283,8 +285,8 @@ export interface CheckKind<One extends Definition = Definition> {
    */
   readonly unmonitoredOutcome?: DefinitionOutcome;
   /**
-   * Explains for the migration report how one entry of a track_interface or similar block was translated. By default,
-   * the report only shows how the entry changes the node's score.
+   * Returns the text for the migration report about one line in a track_interface or similar block. If this method is
+   * absent, the report uses a standard text that says how the line changes the node's score.
    */
   explainTrackingEntry?(effect: TrackEffect, group: string): string;
 }
@@ -310,7 +312,7 @@ type AttributeState = readonly [LocationRule['operation'], value: string, words:
 /**
  * Returns the object that translates one kind of Keepalived check, such as track scripts, to Pacemaker. It turns each
  * check into a cloned resource, and each weight into a location rule.
- * @param translateExtras Returns additional resources, constraints or messages for the migration plan.
+ * @param buildExtraPlanParts Returns additional resources, constraints or messages for the migration plan.
  */
 export function createTranslatorForChecks(
   kind: CheckKind,
