@@ -352,8 +352,8 @@ function describeUnknownKeywordEffect(release: Release): string {
  */
 function explainThatKeepalivedIgnoresKeyword(keywords: readonly string[], release: Release): string {
   const effect = describeUnknownKeywordEffect(release);
-  // Outside any block, the keyword starts a definition such as `track_file maint`. In that case, also tell the user
-  // that the instances run without this check.
+  // A top-level block such as `track_file maint` defines a health check that VRRP instances can track. If Keepalived
+  // ignores that block, the health check does not exist. So for a top-level keyword, add a sentence that says so.
   return keywords.length > 0 ? effect : `${effect} Instances that track it run without this check.`;
 }
 
@@ -541,8 +541,9 @@ class Binder {
         children: previousBlock.children as BoundDirective[],
       });
     else if (isVirtualOrRealServerKeyword(frame.spec))
-      // Report a crash. If the first virtual_server or real_server is invalid and has no opening brace, Keepalived
-      // writes to invalid memory.
+      // Keepalived crashes if the first virtual_server or real_server in a configuration has an invalid address and no
+      // opening brace. It tries to add the following lines to a previous server, but none exists. So tell the user that
+      // this configuration crashes Keepalived.
       this.diagnostics.push(reportCrashOnMalformedServer(directive, frame.spec?.keyword ?? ''));
     else this.stack.splice(-1, 1, frame);
   }
@@ -621,9 +622,9 @@ class Binder {
     this.stack.pop();
     if (frame.endsParent) this.stack.pop();
     if (!isBlockSkippedByVrrpProcess(this.stack[1] ?? frame)) return;
-    // Record when the braces of a top-level block such as virtual_server are balanced. Keepalived's VRRP process skips
-    // such a block by counting braces, and resumes parsing here. The checker process may still be inside the block if
-    // the block is malformed.
+    // Keepalived's VRRP process and its LVS checker process each parse keepalived.conf separately. The VRRP process
+    // skips a virtual_server block by counting braces. If that block is malformed, the checker process may think that
+    // it ends on a later line. So mark the block as finished for the VRRP process as soon as its matching } is reached.
     const outermost = this.stack[1];
     if (outermost && block !== undefined && outermost.block === block) outermost.leftByVrrp = true;
     const continues = !outermost && frame.block !== block && !frame.leftByVrrp;

@@ -26,8 +26,9 @@ interface BraceMistake {
   /** The block whose content is wrong because of the brace mistake, such as a vrrp_instance that ends too early. */
   readonly owner?: Directive | undefined;
   /**
-   * True if the brace mistake itself is reported as an error. kp2pcm can then hide even the errors that follow from it,
-   * and not just the warnings.
+   * True if kp2pcm reports this misplaced or missing brace as an error. One wrong brace can cause many follow-up
+   * messages. Follow-up warnings are always hidden. Follow-up errors are hidden only if this field is true, so that the
+   * user still sees at least one error.
    */
   readonly isError?: true;
 }
@@ -59,8 +60,9 @@ export function removeFollowUpMessages(
   return diagnostics.flatMap((diagnostic) => {
     const { at, severity, notes } = diagnostic;
     if (!at) return diagnostic;
-    // A "setting is overridden" warning refers to two lines that set the same keyword. Check both lines, because a
-    // misplaced brace may have moved either of them into this block.
+    // A keyword that appears twice in one block gets the warning "this line is overridden". A wrong brace can cause
+    // that warning, by putting either of the two lines into the wrong block. So collect the positions of both lines.
+    // The warning is hidden if a wrong brace affects either position.
     const isOverridden = diagnostic.code === keepalivedFindings.overridden.code;
     const places = [at, ...(isOverridden ? notes.flatMap((note) => note.at ?? []) : [])];
     const isInMisplacedLines = ({ lines: [first, last], at: { file } }: BraceMistake) =>
@@ -101,8 +103,10 @@ function findLinesAfterPrematureClosingBrace(statements: readonly Statement[]): 
 }
 
 /**
- * Finds the lines that Keepalived assigns to the wrong block because of a block with an unknown keyword. The range
- * starts after the unknown keyword, and ends where the author meant the parent block to end.
+ * Finds the lines that Keepalived reads in the wrong block after a misspelt block name. For example, a vrrp_instance
+ * contains `track_scrip { ... }`. Keepalived ignores the unknown keyword and its {, so the next } closes the
+ * vrrp_instance too early. The result covers all lines from the one after `track_scrip` to the real end of the
+ * vrrp_instance.
  */
 function findLinesAfterUnknownBlock(
   statements: readonly Statement[],
@@ -125,8 +129,9 @@ function findLinesAfterUnknownBlock(
 }
 
 /**
- * The diagnostic codes for a wrong character in keepalived.conf, such as a typographic quote. These diagnostics only
- * name the character. Its effect on Keepalived is copied from another diagnostic about the same line.
+ * The codes of the messages that point out a wrong character in keepalived.conf, such as a typographic quote. These
+ * messages do not say how Keepalived reacts to the character. A second message about the same line often does, for
+ * example "Keepalived ignores the line". kp2pcm then appends that sentence to the message about the character.
  */
 const characterMistakeCodes = collectMessageCodes(
   readerFindings.definitionNotSubstituted,
@@ -256,8 +261,9 @@ function findBetterMessageForSameMistake(
   if (cause && cause !== diagnostic && (rootCauseCodes.has(code) || code === unknownKeywordCode))
     return cause;
   if (error && (rejectionCodes.has(code) || characterMistakeCodes.has(code))) return error;
-  // An unclosed block can cause an error such as "no instance has a VIP". Return that error, so that the two messages
-  // are merged. removeFollowUpMessages has already moved the error to the position of the unclosed block.
+  // A missing } can produce two messages at the same position: "unclosed block", and a resulting error such as "no
+  // instance has a VIP". The user should see only one message. So for "unclosed block", return the resulting error as
+  // the better message. The caller then merges the two.
   if (rootCauseCodes.has(code)) return errors.find((other) => other.at === at);
   const explanation = overlappingMessages.find(
     (other) => other !== diagnostic && explanatoryCodes.has(other.code),

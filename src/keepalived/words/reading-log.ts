@@ -181,8 +181,9 @@ export class ReadingLog {
  */
 function areValueAndFallbackBothZero(configLine: BoundDirective, fallbackValue: unknown): boolean {
   const [text = '', ...more] = getKeywordArguments(configLine);
-  // Compare only zeros. Other numbers cannot be compared, because keepalived.conf may give seconds where the fallback
-  // value is in milliseconds.
+  // When Keepalived rejects a number in keepalived.conf, it uses a default or an earlier value instead. The two numbers
+  // may have different units, such as seconds and milliseconds. Only 0 means the same in every unit, so treat the two
+  // numbers as equal only if both are 0.
   return fallbackValue === 0 && more.length === 0 && /^0+(?:\.0*)?$/.test(text);
 }
 

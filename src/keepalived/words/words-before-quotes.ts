@@ -34,8 +34,9 @@ export function splitQuotesLikeOldKeepalived(
 
 function splitQuotedWords(directive: Directive, diagnostics: Diagnostic[]): Directive {
   const [first, ...rest] = directive.words;
-  // Find the first word that the user has put in quotes. Skip closing braces, because kp2pcm also sets `quoted` on a
-  // brace that is to be read as plain text.
+  // Find the first word that the user has put in quotes. A quoted } does not count, because kp2pcm may have added those
+  // quotes itself. Before Keepalived 1.4, a } after other words on a line does not close a block. kp2pcm imitates that
+  // by putting such a } in quotes before parsing.
   const quoted = directive.words.find((word) => word.quoted && word.value !== '}');
   if (!quoted || keywordsAcceptingQuotes.test(first.value)) return directive;
   diagnostics.push(

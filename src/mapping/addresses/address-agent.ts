@@ -44,8 +44,10 @@ export function chooseResourceAgentForVip(
   const unsupportedOptionsReason = `adds it with ${words.join(', ')}, which IPaddr2 does not support.`;
   if (profile === 'standard')
     return { ...kp2pcmAgentChoice, reason: `${migratingAgent} ${unsupportedOptionsReason}` };
-  // The remaining case is `--agents fast` with `--addresses single` or `--addresses list`. For compatibility, it uses
-  // the same agents as kp2pcm 0.2.0: IPaddr2 for a simple IPv4 VIP, and ocf:kp2pcm:address for any other VIP.
+  // A user can choose kp2pcm's fast resource agents, but have each VIP stop on the old node before it starts on the new
+  // node (`--addresses single` or `--addresses list`). Clusters built by kp2pcm 0.2.0 work that way, so choose the same
+  // agents as that release. An IPv4 VIP gets IPaddr2 if it is on only one interface and IPaddr2 supports all its
+  // options. Every other VIP gets ocf:kp2pcm:address.
   if (words.length === 0 && !isIpv6 && !isOnSeveralInterfaces) return { agent: ipAddr2Agent, attributes: {} };
   const fallbackReason = isIpv6
     ? 'manages it, like all IPv6 VIPs.'

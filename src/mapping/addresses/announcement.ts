@@ -65,8 +65,8 @@ function explainTranslationOfGarpDelay(
   // Test whether every instance has garp_master_refresh. Only then do the resource agents repeat gratuitous ARP, as the
   // report text below says.
   const isRepeated = instances.every(({ announcement: { refreshSeconds } }) => refreshSeconds.value > 0);
-  // Skip a delay that comes from vrrp_min_garp instead of garp_master_delay. The report has a separate explanation for
-  // vrrp_min_garp.
+  // Two keywords can set the delay before Keepalived repeats its gratuitous ARP: garp_master_delay and vrrp_min_garp.
+  // The migration report explains vrrp_min_garp elsewhere. So return an explanation only for a garp_master_delay line.
   if (!from?.keywords.at(-1)?.endsWith('garp_master_delay') || instances.length === 0 || !isRepeated)
     return [];
   return explainLinesInReport(

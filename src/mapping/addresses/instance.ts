@@ -314,9 +314,9 @@ function supportsTrackingInSyncGroups({ keepalived = defaultRelease }: Translate
 }
 
 /**
- * Warns if a weighted check, such as a track script, applies to only some instances of a sync group. Keepalived moves
- * the sync group only if all its instances would move. In Pacemaker, the failure of that check alone may move the whole
- * resource group.
+ * Warns if the instances of a sync group do not all give the same weight to a check. For example, VI_1 tracks a script
+ * with weight -20, and VI_2 does not track it. When the script fails, Keepalived does not fail over, because VI_2 keeps
+ * its priority. Pacemaker has one score for both instances together, so it may fail over.
  */
 function warnOfUnequalWeightsInSyncGroup({ groups, options }: RuleContext): Diagnostic[] {
   return groups.flatMap(({ id, source }) =>

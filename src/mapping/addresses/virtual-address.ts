@@ -470,8 +470,9 @@ function reportDuplicateAddresses(group: MovingGroup): Contribution[] {
       // Build the pcs commands with which the administrator creates this VIP's resource manually.
       const scores = computeNodeScores(group).map(({ node, score }) => `${node}=${score}`);
       const location = `, and \`pcs constraint location ${group.id} prefers ${scores.join(' ')}\``;
-      // kp2pcm creates no resource group if all VIPs of the group need manual work. In that case, the instructions must
-      // also include the group's location constraint.
+      // An administrator must sometimes create all VIP resources of a vrrp_instance by hand. kp2pcm then generates
+      // neither a resource group nor a location constraint for that instance. So add `pcs constraint location` to the
+      // commands that the administrator is told to run.
       const locationStep = group.addresses.length > 0 ? '' : location;
       const instruction = `Create the resource after the migration: \`pcs resource create ${id} ${formatAgentArguments(address.first, otherInterface, group)}\`, then \`pcs resource group add ${group.id} ${id}\`${locationStep}. Until then, no node holds the VIP on ${otherInterface}.`;
       const manualReason = `The group ${otherGroupId} also has this VIP, and the scripts cannot distinguish the two. Either they share an interface on some nodes, or one of them was on an interface that Keepalived created.`;

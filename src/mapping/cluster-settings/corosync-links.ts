@@ -87,8 +87,9 @@ function findInterfacesWithoutCorosyncLink(members: readonly [Member, ...Member[
   const unlinked = byInterface.filter(
     ([, nicInstances]) => !links.some((link) => isLinkOnVrrpNetwork(link, nicInstances)),
   );
-  // Count the Corosync links whose interface kp2pcm cannot identify. Each of them might run on a VRRP interface that
-  // seems to have no link. So warn only if there are more such interfaces than unidentified links.
+  // kp2pcm warns if a network interface carries VRRP but no Corosync traffic. But kp2pcm cannot always tell which
+  // interface a Corosync link (ring) uses. Each unidentified ring might use one of the interfaces that appear to lack
+  // Corosync traffic. So warn only if those interfaces outnumber the unidentified rings.
   const unknownLinkCount =
     links.length === 0 ? 1 : links.filter((link) => !isLinkOnVrrpNetwork(link, instances)).length;
   if (unlinked.length <= unknownLinkCount) return undefined;

@@ -135,8 +135,9 @@ function findTokenTimeoutOfPreviousPlan(context: RuleContext, failoverMs: number
   if (!earlierPlan) return undefined;
   const { tokenMs, fencing, origins } = earlierPlan.cluster;
   const earlierMs = Math.min(...earlierPlan.instances.map((instance) => instance.failoverMs));
-  // Keepalived's failover time depends mainly on advert_int, so a large change since the previous plan means that
-  // advert_int was edited. A small change is ignored, because editing a priority also shifts the time slightly.
+  // A user may edit advert_int and run kp2pcm again. Corosync's token timeout must then be computed anew. To detect
+  // that edit, compare Keepalived's failover time in the previous run and in this run. Allow a small difference,
+  // because editing a priority also changes the failover time slightly.
   const hasSameTimers = Math.abs(earlierMs - failoverMs) < Math.min(1000, earlierMs / 4, failoverMs / 4);
   const hasSameFencing = (fencing === 'devices') === isFencingEnabled(context);
   const wasConfigured = origins.token.why.startsWith(configuredReasonPrefix);

@@ -38,8 +38,9 @@ interface CommonFields {
    */
   readonly otherKinds?: readonly FateKind[];
   /**
-   * Overrides the field `otherKinds` for single keywords. For example, `{ 'vrrp_instance/use_vmac': ['equivalent'] }`
-   * says that the migration report may rate use_vmac as `equivalent` in some configurations.
+   * Lists, for individual keywords, the ratings that the migration report may give them besides their usual rating. For
+   * example, `{ 'vrrp_instance/use_vmac': ['equivalent'] }` says that use_vmac is rated `equivalent` in some
+   * configurations. For each keyword named here, this list replaces the list that the whole group of keywords shares.
    */
   readonly otherKindsByPath?: Readonly<Record<string, readonly FateKind[]>>;
 }

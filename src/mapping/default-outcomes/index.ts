@@ -83,8 +83,9 @@ export function getDefaultWorkaroundForKeyword(path: readonly string[], names = 
  */
 export function listPossibleOutcomesForKeyword(keywordPath: readonly string[]): readonly FateKind[] {
   const entry = lookUpHowKeywordIsTranslated(keywordPath);
-  // Two outcomes are possible for any keyword, and so are not added here. A line is `ignored` if Keepalived ignores it
-  // too. It is `manual` if kp2pcm cannot copy it into the configuration file of the LVS health checker.
+  // The returned list leaves out two special cases, because they do not depend on the keyword. The report marks a line
+  // as `ignored` if Keepalived itself ignores it. The report marks a line as `manual` if it must be copied into the LVS
+  // health checker's configuration file and kp2pcm cannot copy it.
   return fateKinds.filter((kind) => kind === entry.kind || entry.otherKinds?.includes(kind));
 }
 

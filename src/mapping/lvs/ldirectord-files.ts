@@ -17,7 +17,10 @@ export interface Loss {
   readonly directive: BoundDirective;
   /** Describes how ldirectord's behaviour differs from Keepalived's. The text is a sentence without a full stop. */
   readonly what: string;
-  /** True if ldirectord cannot implement an entire block of keepalived.conf, such as a DNS_CHECK block. */
+  /**
+   * True if the unsupported line starts a block, such as DNS_CHECK, and all lines inside that block are unsupported
+   * too.
+   */
   readonly whole?: true;
 }
 

@@ -260,7 +260,9 @@ function findDuplicateVipConflict(
   // Two instances may have the same VIP if they use different interfaces on every node. The migration scripts can then
   // tell the two VIPs apart by interface.
   const interfacesDiffer = others.length === all.length;
-  // If the migration moves a VIP from a VMAC or ipvlan interface to the base interface, both VIPs may end up there.
+  // Two instances can have the same VIP on different interfaces, for example on eth0 and on the VMAC interface vrrp.51.
+  // The migration may move a VIP from a VMAC or ipvlan interface to its base interface. Both instances could then have
+  // the same address on eth0, so treat that as a conflict.
   const movesToBaseInterface = Boolean(first.leaves || second.leaves);
   const canCoexist = interfacesDiffer && !movesToBaseInterface;
   if (canCoexist) return [];

@@ -14,8 +14,9 @@ export function findResourceGroupByVrrpName(
 }
 
 /**
- * Finds the resource groups that need a service of kp2pcm.yaml, such as haproxy. The service's `needed-by` list names
- * VRRP instances. Each resource group is returned with the list items that name its instances.
+ * Finds the resource groups that depend on a service such as haproxy. In kp2pcm.yaml, a service can have a `needed-by`
+ * list of VRRP instances, such as VI_1 and VI_2. This function groups the items of that list by the resource group that
+ * contains each instance.
  */
 export function findResourceGroupsNeedingService(
   neededBy: readonly NeededBy[],

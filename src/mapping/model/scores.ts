@@ -166,8 +166,10 @@ export function computeBaseScores(group: MovingGroup) {
   // Round the penalty up to a multiple of 1000, so that it stays the same after a small edit of a priority. The
   // priority also remains visible in the last digits of the score, as in 1150 for priority 150.
   const roundedPenalty = Math.ceil(penalty / 1000) * 1000;
-  // `computeNodeScores` raises all scores if a penalty could make one of them negative. Round the penalty for missing
-  // check results only if the rounding cannot make that raise larger.
+  // A node whose track scripts have no result yet gets a score penalty. Pacemaker runs nothing on a node with a
+  // negative score, so kp2pcm adds a multiple of 1000 to all scores if necessary. A penalty that is rounded up could
+  // force kp2pcm to add 1000 more. So round it only if the lowest score is 0 or more, and even the exact penalty would
+  // make that score negative.
   const isRoundingSafe = lowest >= 0 && lowest < penalty;
   return {
     bases,
@@ -183,9 +185,9 @@ export function computeBaseScores(group: MovingGroup) {
 }
 
 /**
- * Guesses the VRRP priority of a peer whose keepalived.conf is missing. The guess is this instance's priority, minus 1
- * if this instance has state MASTER. With such a small gap, a failed track script can cause a failover even if its
- * weight is small.
+ * Guesses the VRRP priority of a peer node whose keepalived.conf was not given to kp2pcm. If the given instance has
+ * `state MASTER`, the guess is its priority minus 1. In all other cases, the guess is the same priority. The two
+ * priorities are kept close so that a failed track script can cause a failover even if its weight is small.
  */
 function guessPeerPriority({ state, priority }: VrrpInstance): number {
   return state.value === 'MASTER' ? Math.max(0, priority.value - 1) : priority.value;
