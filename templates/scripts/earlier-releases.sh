@@ -4,7 +4,8 @@
 # Lists the state files of an old kp2pcm release. Prints the word `legacy`, then lines of `MTIME DIRECTORY PLAN-ID`.
 node_describe_legacy_state() { # STATE-DIRECTORY-OF-OLD-KP2PCM-RELEASE
   echo legacy
-  # Skip the directory if its checksum list has an entry of zeros. That entry marks these state files as obsolete.
+  # Old state files become obsolete when a newer migrate.sh updates the cluster. That script marks them as obsolete by
+  # adding an all-zero checksum to backup/SHA256SUMS. Do not list state files that have this mark.
   if grep -qs '^0\{64\} ' "$1/backup/SHA256SUMS"; then return 0; fi
   find "$1" -maxdepth 1 \( -name pushed -o -name made-cluster -o -name planned.xml \) -printf "%T@ $1 ${1##*/}\n"
 }
@@ -17,10 +18,11 @@ node_disable_old_rollback_script() { # WORK-DIRECTORY [MESSAGE]
     mkdir -p "${sums%/*}"
     { grep -sv '^0\{64\} ' "$sums" || true; } >"$sums.new"
     if [[ -n ${2:-} ]]; then
-      # Add MESSAGE as a file name to the backup's checksums. The old script's sha256sum then prints it as missing.
+      # An old rollback.sh first verifies its backup with sha256sum, which fails and prints the name of any missing
+      # file. So add a fake file to the list of checksums, and use the message for the user as its file name.
       printf '%064d  %s\n' 0 "$2" >>"$sums.new"
     else
-      # Delete the old release's state files. MESSAGE is omitted only after a rollback, which makes them obsolete.
+      # A rollback has just finished. Delete the old release's state files, because the migration is now undone.
       rm -f "$directory"/{pushed,made-cluster,making-cluster,planned.xml,cutover-begun,holding-still,removing-plan}
     fi
     mv "$sums.new" "$sums"

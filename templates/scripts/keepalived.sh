@@ -65,8 +65,9 @@ node_wait_until_stopped() { # UNIT
   return 1
 }
 
-# Runs FUNCTION on several nodes and keeps them in step. Whenever FUNCTION prints a line, it waits until all other nodes
-# have printed theirs. Returns 2 if the nodes cannot continue together.
+# Runs a shell function on several nodes, so that they all act at the same moment, for example to start Keepalived. Each
+# node prints a line when it is ready, and then waits. Once all nodes are ready, they are told to continue. Returns 2 if
+# a node does not answer in time, or reports that a VIP has moved.
 run_synchronized_on_nodes() { # NUMBER-OF-SYNC-POINTS "NODE..." FUNCTION ARGUMENT...
   local directory node pid turn patience=30 status=0 fifos=() pids=()
   directory=$(mktemp -d)
@@ -78,7 +79,8 @@ run_synchronized_on_nodes() { # NUMBER-OF-SYNC-POINTS "NODE..." FUNCTION ARGUMEN
     exec_on_node_with_stdin "$directory/to-$node" "$node" "${@:3}" >&7 &
     pids+=("$!")
   done
-  # Forward file descriptor 8 to every node. With -p, tee keeps writing to the other nodes if one disconnects.
+  # All nodes must get the start signal `go` at the same moment. So tee copies each line written to file descriptor 8 to
+  # every node. With -p, tee keeps working if one node disconnects.
   exec 8> >(exec tee -p "${fifos[@]}" >/dev/null)
   for ((turn = 0; turn < $1; turn++)); do
     # Read one line from each node. Abort if a node is too slow, or answers `moved` because its VIPs have changed.
@@ -88,7 +90,8 @@ run_synchronized_on_nodes() { # NUMBER-OF-SYNC-POINTS "NODE..." FUNCTION ARGUMEN
       break
     fi
     echo go >&8
-    # Wait only 2 s for the next answers. A node that has suspended Keepalived waits just 3 s before it resumes it.
+    # At the cutover, each node now suspends Keepalived and waits at most 3 s for the next signal from this script. To
+    # send that signal in time, give the nodes only 2 s to reply.
     patience=2
   done
   exec 7>&- 8>&-

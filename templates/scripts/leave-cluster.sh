@@ -62,7 +62,8 @@ decide_whether_to_keep_cluster() {
       die "This script does not destroy a cluster that migrate.sh did not create."
     fi
   elif [[ -z ${option["keep-cluster"]:-}$foreign_resources && (-z $left_out || -z $control_node) ]] && is_cluster_created_by_migration; then
-    # Stop the cluster. (With --without NODE it keeps running, so that NODE can rejoin and get the CIB without VIPs.)
+    # A cluster that migrate.sh created is no longer needed after a rollback, so stop it. Exception: an unreachable node
+    # still has the VIPs in its CIB. A running cluster then stays up, to update that CIB when the node returns.
     cluster_choice=stop
   fi
 }
@@ -173,8 +174,9 @@ remove_plan_or_shut_down_cluster() {
           run on_nodes "${reachable_nodes[*]}" systemctl stop pacemaker.service corosync.service
       fi
       run on_nodes "${reachable_nodes[*]}" pcs cluster disable
-      # Delete the state file `holding-still`, which means that a kp2pcm script was interrupted in maintenance mode.
-      # Keep the file if an earlier run has removed only some of the resources, so that the next run can finish the job.
+      # The marker file `holding-still` tells a later run that a script was interrupted while in maintenance mode. This
+      # rollback is complete, so delete the marker. Exception: a half-finished removal of resources still needs the
+      # marker.
       if [[ -n $own_resources && ! -e $WORK_DIR/removing-plan ]]; then remove_state_files holding-still; fi
       say "The cluster is stopped${own_resources:+, in maintenance mode}. To migrate again, run migrate.sh."
       ;;

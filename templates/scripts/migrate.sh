@@ -1,7 +1,8 @@
 all_steps='preflight backup prepare cluster configure cutover check'
 advice='Nothing has been changed.'
 scratch= # This temporary directory is removed at exit.
-# `yes` while newly installed resource agents must be removed at exit, because the user has not confirmed the update.
+# An update of a migrated cluster installs new resource agents before it asks the user for confirmation. This variable
+# is `yes` until the user confirms. If the script exits before that, it removes the unused agents again.
 has_unconfirmed_agents=no
 # The rollback command shown in messages. It sets KP_WORK_DIR, because an older rollback.sh may look elsewhere.
 rollback_command="KP_WORK_DIR=$WORK_DIR bash $WORK_DIR/scripts/rollback.sh"
@@ -66,7 +67,8 @@ report_cluster_name_and_token_changes() {
 # Copies the scripts of this plan to every node. From then on, the cluster is rolled back with this plan's rollback.sh.
 copy_plan_scripts_to_nodes() {
   local coming=$WORK_DIR/scripts.new
-  # Write rollback.sh beside migrate.sh now, because the lines below may replace the directory that holds migrate.sh.
+  # To undo an update, the user runs migrate.sh from `scripts-before`. The lines below refill that directory with the
+  # scripts of another plan. So write rollback.sh beside migrate.sh first, or it would displace that plan's rollback.sh.
   write_rollback_script
   rm -rf "$coming"
   mkdir "$coming"
@@ -84,8 +86,8 @@ copy_plan_scripts_to_nodes() {
   if declare -F record_node_names >/dev/null; then record_node_names; fi
   sort -u <(print_planned_vips) <(print_vips_of_earlier_plans) >"$WORK_DIR/places.new"
   mv "$WORK_DIR/places.new" "$WORK_DIR/all-places"
-  # Empty the file `places`, from which the check.sh of older kp2pcm releases reads the VIPs of previous plans. That
-  # check.sh does not know the new plan, so it would tell the user to delete the new VIPs as leftovers.
+  # After this update, a user may still run a check.sh from an older kp2pcm release. That script would advise deleting
+  # the new VIPs as leftovers if it found them in the state file `places`. So keep that file empty.
   : >"$WORK_DIR/places"
   copy_state_files_to_nodes
   check_nodes_have_rollback_script

@@ -67,7 +67,8 @@ node_link_statd_directory() { # DIRECTORY
 node_suppress_nfs_restart_notification() { # NFSNOTIFY-RESOURCE
   local pid
   pid=$(pgrep -x rpc.statd) || return 0
-  # Write the agent's PID file for rpc.statd. The agent sends no notification if that file is up to date.
+  # The nfsnotify agent announces a server restart to NFS clients unless its PID file has the current PID of rpc.statd.
+  # The server has not restarted, so write that PID file to prevent the announcement.
   install -D -m 644 /dev/stdin "${HA_RSCTMP:-/run/resource-agents}/nfsnotify_$1/rpc.statd_$1.pid" <<<"$pid"
 }
 

@@ -42,8 +42,8 @@ node_uses_shared_nfs_state() { # DIRECTORY
   [[ /var/lib/nfs -ef $1 ]]
 }
 
-# True if nfsdcld runs, but the kernel does not send it the NFS 4 clients. While the kernel uses nfsdcld, that daemon
-# has the pipe nfsd/cld open.
+# True if the daemon nfsdcld runs, but the kernel's NFS server does not use it to keep its list of NFS 4 clients. The
+# sign of this is that nfsdcld has not opened nfsd/cld, its pipe to the kernel.
 node_is_nfsdcld_unused() {
   local pid
   pid=$(systemctl show --property=MainPID nfsdcld.service | cut -d= -f2)

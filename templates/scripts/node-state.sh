@@ -55,7 +55,8 @@ node_print_facts() { # KEEPALIVED-UNIT VIP...
       /etc/hosts /etc/cloud/cloud.cfg{,.d/*.cfg}; then echo 'cloud-init yes'; fi
   if [[ ! -r /etc/corosync/corosync.conf ]]; then return 0; fi
   if [[ -r /etc/corosync/authkey ]]; then key=$(sha256sum </etc/corosync/authkey); fi
-  # Print the cluster's name and nodes from corosync.conf. The last line, `marks ...`, is a fingerprint of the cluster.
+  # Print the cluster's name and nodes from corosync.conf. Also print Corosync's token settings and a checksum of its
+  # authkey. The checksum shows later whether this is still the cluster that migrate.sh created.
   awk -v key="${key%% *}" '
     BEGIN { cluster = token = coefficient = "-" }
     $1 == "cluster_name:" { cluster = $2 }

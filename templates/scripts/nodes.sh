@@ -71,7 +71,7 @@ print_bash_script_to_run_on_node() { # FIRST-LINE INPUT-FILE NODE COMMAND...
 on_nodes() { # "NODE NODE..." COMMAND...
   local node pid status=0 pids=()
   for node in $1; do
-    # Run the pipeline in a subshell, whose exit status `wait` can get. Bash loses that of a background pipeline.
+    # `wait` does not reliably report the failure of a pipeline in the background. So wrap the pipeline in a subshell.
     (on_node "$node" "${@:2}" | sed -u "s/^/$node /") &
     pids+=("$!")
   done

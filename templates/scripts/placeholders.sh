@@ -6,8 +6,8 @@
 node_move_vips_to_lo() { # VIP INTERFACE/LENGTH...
   local address addresses length interface
   mapfile -t addresses < <(printf '%s\n' "$@" | grep -v '[%/]')
-  # Set arp_ignore to 0, so that the node keeps answering ARP requests for the VIPs after this function moves them.
-  # Skip this if lo already has extra addresses: the node may be an LVS real server, which must hide them from ARP.
+  # A rollback moves the VIPs to lo. Set arp_ignore to 0, so that eth0 still answers ARP requests for them. Exception: a
+  # node that already has extra addresses on lo may be an LVS real server, which must hide those addresses from ARP.
   if [[ -z $(ip -o -4 addr show dev lo | awk '$4 !~ /^127/') ]]; then
     for interface in all $(node_find_addresses "$@" | awk '$2 != "lo" { print $2 }'); do
       node_set_arp_ignore 0 "$interface"
@@ -42,8 +42,8 @@ node_add_fallback_subnet_route() { # ADDRESS
   ip -o addr show to "$1" | awk '$2 != "lo" && $5 != "peer" { print $2, $4 }' | while read -r interface place; do
     network=$(ip "$version" route show exact "$place" dev "$interface" proto kernel | awk 'NR == 1 { print $1 }')
     if [[ -z $network ]]; then continue; fi
-    # If the interface has only VIPs, give it a temporary address, because Linux deletes the routes of an interface
-    # without IPv4 addresses. Do not add that address in other cases, because Keepalived might send adverts from it.
+    # A rollback is about to take the VIPs off an interface. If no IPv4 address remains, Linux deletes its routes. So
+    # add a temporary address, but only in that case, because Keepalived might send adverts from that address.
     if [[ $version == -4 ]] &&
       ! grep -qvwFf <(node_list_temporary_vips_on_lo) <<<"$(ip -o -4 addr show dev "$interface")"; then
       echo "ip addr del $spare dev $interface" >>/run/kp2pcm.undo
@@ -58,7 +58,8 @@ node_list_temporary_vips_on_lo() {
   sed -n 's/^# //p' /run/kp2pcm.undo
 }
 
-# Undoes the temporary network changes that are listed in /run/kp2pcm.undo. Does nothing while a VIP is parked on lo.
+# Undoes temporary changes to routes and ARP settings, by running the commands saved in /run/kp2pcm.undo. A rollback
+# keeps VIPs on lo for a short time, and they need those changes. So nothing is undone until they have left lo.
 node_undo_temporary_network_changes() {
   if [[ ! -e /run/kp2pcm.undo ]] || grep -qwFf <(node_list_temporary_vips_on_lo) <<<"$(ip -o addr show dev lo)"; then return 0; fi
   tac /run/kp2pcm.undo | bash --norc 2>/dev/null || true # Errors are ignored, because an interface may no longer exist.
@@ -73,15 +74,15 @@ node_remove_temporary_vips_from_lo() { # ADDRESS...
   node_undo_temporary_network_changes
 }
 
-# Removes the temporary copies of VIPs that a rollback has put on lo. The argument `all` removes every copy.
-remove_temporary_vips_from_lo() { # all|taken|elsewhere (all VIPs, those up again, or those up on another node)
+# A rollback keeps a temporary copy of each VIP on lo, to serve clients until Keepalived adds the VIP. This function
+# removes such copies. With `all`, it removes every copy. With `taken`, only those whose VIP is on a real interface of
+# some node again. With `elsewhere`, only those whose VIP is on a real interface of a different node.
+remove_temporary_vips_from_lo() { # all|taken|elsewhere (which VIPs: all, those that any node holds, or another node)
   local resource node held
   local -A released=()
   for resource in "${resources[@]}"; do
     held=${holders[$resource]:-}
     for node in ${placeholders[$resource]:-}; do
-      # Unless the argument is `all`, keep the copy on lo until some node has the VIP on a real interface again.
-      # With the argument `elsewhere`, also keep the copy if this very node has the VIP.
       if [[ -z $held && $1 != all || " $held " == *" $node "* && $1 == elsewhere ]]; then continue; fi
       released[$node]+="${parameter_of["$resource ip"]} "
     done

@@ -4,15 +4,16 @@
 # the VIPs of a resource group. plan[place VIP NODE] is the VIP's interface and prefix length, such as eth0/24.
 declare -A plan=([watched]='' [properties]='' [other_ids]='' [debian]='' [fedora]='' [checked_units]=''
   [notified_units]='' [balancers]='' [balanced_by]='')
-# parameter_of holds the resource parameters. Example keys: "vip1 nic", or "vip1 nic@lb1" for the value on node lb1.
-# `leaving` has an entry for each VIP that must leave an interface created by Keepalived. It is `vmac` or `ipvlan`.
+# parameter_of["vip1 nic"] is the parameter nic of the resource vip1. The key "vip1 nic@lb1" gives its value on lb1.
+# leaving["vip1"] is `vmac` or `ipvlan` if the cutover moves vip1 from such a virtual interface to one like eth0.
 declare -A parameter_of=() leaving=()
-# planned_ids lists all resources of the plan. `resources` lists only the VIPs, and moving_groups lists their groups.
-# former_vips lists the VIPs that an earlier plan had and this plan no longer has.
-# vip_keys lists the IP addresses of all these VIPs, such as 192.0.2.10 or fe80::1%eth0.
+# planned_ids lists the IDs of all Pacemaker resources that the migration creates.
+# `resources` lists the IDs of the VIP resources. moving_groups lists the resource groups that contain a VIP.
+# former_vips lists the VIPs that an earlier run of migrate.sh configured, but that are no longer wanted.
+# vip_keys lists the IP addresses of both the current and the former VIPs, such as 192.0.2.10 or fe80::1%eth0.
 planned_ids=() resources=() moving_groups=() former_vips=() vip_keys=()
-# These arrays list what the preflight step must find on the nodes: a Keepalived version, files, programs and secrets.
-# Example: READ_AS=(2.2.7 2.2.0 2.3.0) is a plan made for Keepalived 2.2.7 that fits from 2.2.0 to before 2.3.0.
+# The preflight step checks that the nodes have the Keepalived version, files, programs and secrets in these arrays.
+# READ_AS holds three Keepalived versions: the expected one, the oldest compatible one, and the first that is too new.
 READ_AS=() needed_files=() requirements=() secrets=()
 
 set_expected_keepalived_version() { READ_AS=("$1" "$3" "${5:-}"); }                 # RELEASE from RELEASE [before RELEASE]

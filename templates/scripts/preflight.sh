@@ -26,7 +26,8 @@ node_run_preflight_checks() { # VARIABLES
     echo "warn firewalld allows cluster traffic only until the next boot, which would cause a split brain. Run:" \
       "firewall-cmd --permanent --add-service=high-availability"
   fi
-  # Warn unless first supported version <= Keepalived's version < first unsupported version. (2.3~ sorts before 2.3.)
+  # Keepalived versions differ in how they read keepalived.conf. So warn if the installed version is outside the range
+  # for which the file was translated. Appending `~` to the upper limit excludes that limit from the range.
   version=$(keepalived --version 2>&1 | awk 'NR == 1 { sub("v", "", $2); print $2 }' || true)
   if [[ $version =~ ^[0-9.]+$ && -n ${READ_AS[*]} ]] &&
     ! printf '%s\n' "${READ_AS[1]}" "$version" "${READ_AS[2]:-99}~" | sort -VC; then
@@ -75,7 +76,7 @@ node_report_unit_overrides() { # UNIT
 
 # Prints a problem if Keepalived or Corosync belongs to a setup that these scripts must not touch, such as a container.
 # This check runs first, because the other checks would give wrong advice for such a setup.
-node_find_unsupported_setup() { # KEEPALIVED-UNIT " NODE... " (the nodes that already had a corosync.conf)
+node_find_unsupported_setup() { # KEEPALIVED-UNIT NODES-WITH-AN-EXISTING-COROSYNC.CONF
   local process group found
   if [[ -d /etc/pve ]]; then
     echo "problem this is a Proxmox VE host. Its Corosync belongs to the hypervisor, and Pacemaker must not share or" \
@@ -187,7 +188,8 @@ run_preflight_step() {
     for node in "${nodes[@]}"; do
       if runs_keepalived "$node"; then
         problem "Pacemaker holds the VIPs, but Keepalived runs on $node. Run: systemctl disable --now $KEEPALIVED_UNIT"
-      # Report a Keepalived that is enabled at boot. On a node that is being added, migrate.sh disables it itself.
+      # Pacemaker already holds the VIPs, so Keepalived must not start at boot. Report a node where it is enabled. Skip
+      # nodes that are only now joining the cluster, because migrate.sh will disable Keepalived there.
       elif [[ ${facts["$node UnitFileState"]:-} == enabled && " ${cluster[missing]}" != *" $node "* ]]; then
         problem "Keepalived would start at the next boot of $node: systemctl disable $KEEPALIVED_UNIT"
       fi

@@ -23,7 +23,8 @@ suppress_notify_scripts_at_start() {
     node=${holders[${plan["members $group"]%% *}]:-}
     if [[ -n $node && $node != "$(find_preferred_node "$group")" ]]; then displaced=$group; fi
   done
-  # Leave the notify scripts on if a failback is likely, because they must stop and start services when the VIP moves.
+  # A rollback normally starts Keepalived without notify scripts. But a VIP that is not on its preferred node may fail
+  # back at once. With several active nodes, keep the scripts on in that case, so that the services follow the VIP.
   if ((${#active[@]} > 1)) && [[ -n $displaced ]]; then
     warn "$displaced is not on its preferred node. Keepalived therefore runs its notify scripts when it starts, and" \
       "the services that they control are down for a few seconds."

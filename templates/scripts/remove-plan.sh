@@ -82,7 +82,7 @@ remove_unused_agents() { # [PROFILE]
 
 # Deletes the kp2pcm resource agents that are not in use. An agent is in use if the CIB names it, or if an agent that is
 # in use calls it. With --agents standard, the link watcher daemon is not needed and is deleted too.
-node_remove_unused_agents() { # PROFILE
+node_remove_unused_agents() { # fast|standard (the value of --agents)
   local cib file used stored=/var/lib/pacemaker/cib/cib.xml
   cd /usr/lib/ocf/resource.d/kp2pcm 2>/dev/null || return 0
   if ! cib=$(cibadmin --query 2>/dev/null) && [[ -e $stored ]]; then cib=$(<"$stored"); fi

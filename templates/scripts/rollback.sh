@@ -76,7 +76,8 @@ node_check_keepalived_unit_and_config() { # UNIT BACKUP-DIRECTORY VIP...
 node_start_keepalived_when_all_ready() { # UNIT
   echo ready
   read -r _
-  # Start Keepalived. With LVS, do so through a wrapper function that keeps traffic away from failed real servers.
+  # A starting Keepalived sends traffic to all LVS real servers, even dead ones, until it has checked them. So with LVS,
+  # start it through a helper function that sets the weight of the dead servers to 0.
   $(compgen -A function node_start_lvs_without_failed_servers) systemctl start "$1"
 }
 

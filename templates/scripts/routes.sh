@@ -1,4 +1,5 @@
-# This file hands the routes of the agent ocf:heartbeat:Route over to Keepalived, or to kp2pcm's own agent ip-route.
+# Routes that ocf:heartbeat:Route has added can get a new manager: Keepalived after a rollback, or kp2pcm's ip-route
+# agent after an update. Both remove only routes with protocol number 18, so this file gives the routes that number.
 
 set_keepalived_route_protocol() { # RESOURCE
   local pair words=(-4 "${parameter_of["$1 destination"]}")

@@ -122,8 +122,9 @@ node_check_needed_files() {
   done
 }
 
-# Checks that USER can execute or read a file without supplementary groups, which is how Keepalived runs a script.
-node_check_user_can_access_file() { # USER GROUP run|read|look FILE (look: only scan the text)
+# Checks that USER can execute (`run`) or `read` a file without supplementary groups, as Keepalived runs its scripts.
+# The mode `look` checks no permissions. It only searches the file for commands that start or stop Keepalived.
+node_check_user_can_access_file() { # USER GROUP MODE FILE
   local reason user=${1:-root} sign=-x file=$4
   if [[ -z $1 ]] && id -u keepalived_script >/dev/null 2>&1; then user=keepalived_script; fi
   if [[ $3 == read ]]; then sign=-r; fi

@@ -2,8 +2,8 @@
 
 rollback_script= # This file is copied to every node.
 
-# Prints the first part of migrate.sh, which rollback.sh and check.sh reuse. It stops at the Nth line that begins with
-# CLUSTER_NAME=. The argument N is 1, unless text copied from the user's configuration contains such a line too.
+# Prints the top of migrate.sh, which rollback.sh and check.sh share. The shared text ends before the line that sets
+# CLUSTER_NAME. A user's script that is embedded further up may set CLUSTER_NAME too, so N says which match is meant.
 print_shared_script_header() { # N
   awk -v last="$1" '/^CLUSTER_NAME=/ && ++seen == last { exit } /^# Written by kp2pcm /, 0' "$0"
 }
