@@ -58,7 +58,7 @@ function convertToAstDirective(node: CstNode, preprocessed: LogicalText): Direct
     .map((token) => convertTokenToAstWord(token, preprocessed));
   const block = getChildNodes(node, 'block')[0];
   // If the line starts with an unclosed quote and so has no words, use an empty keyword, as Keepalived does.
-  const [first = createPlaceholderKeyword(unclosedQuote, preprocessed), ...rest] = words;
+  const [first = createEmptyKeywordForUnclosedQuote(unclosedQuote, preprocessed), ...rest] = words;
   const last = rest.at(-1) ?? first;
   return {
     kind: 'directive',
@@ -95,7 +95,10 @@ function isQuoted(image: string): boolean {
   return image.length > 1 && image.startsWith('"') && image.endsWith('"');
 }
 
-function createPlaceholderKeyword(unclosedQuote: IToken | undefined, preprocessed: LogicalText): Word {
+function createEmptyKeywordForUnclosedQuote(
+  unclosedQuote: IToken | undefined,
+  preprocessed: LogicalText,
+): Word {
   if (!unclosedQuote) throw new Error('a line without a word');
   return { value: '', quoted: true, span: getSourceSpanOfToken(unclosedQuote, preprocessed) };
 }

@@ -22,7 +22,7 @@ export function quoteXml(text: string): string {
  * Replaces spaces and non-ASCII characters in attribute values with character references. The XML then survives
  * programs that split their input at whitespace.
  */
-export function escapeSpacesInValues(xml: string): string {
+export function encodeSpacesInXmlAttributeValues(xml: string): string {
   return xml.replace(/"[^"]*"/g, (value) => value.replace(/[^!-~]/gu, toCharacterReference));
 }
 

@@ -39,13 +39,13 @@ export function translateGiven(
     read,
     bystander,
   }: { readonly read?: ReadSettings | undefined; readonly bystander?: readonly string[] | undefined } = {},
-  translateNodes = translate,
+  translateConfigurations = translate,
 ): Translation {
   const nodeNameErrors = checkNodeNames(input.nodes);
   if (nodeNameErrors.length > 0) return { diagnostics: nodeNameErrors, sources: [] };
   const options = { ...input.options, ...(read?.companion && { companion: read.companion }) };
   const translation = rejectNodesWithoutVrrpInstance(
-    translateNodes({ ...input, options }),
+    translateConfigurations({ ...input, options }),
     input.nodes,
     bystander,
   );

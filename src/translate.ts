@@ -19,7 +19,7 @@ import { formatFileAndLine } from './plan/plan.ts';
 import { readNodeConfigurations, sortAndDeduplicateDiagnostics } from './read-nodes.ts';
 import { warnIfHostsFormSeveralClusters } from './survey/several-clusters.ts';
 import type { TranslateInput, Translation } from './translation.ts';
-import { makeElectionImitatePacemaker } from './verify/deviations.ts';
+import { adjustVrrpSimulationToMatchPacemaker } from './verify/deviations.ts';
 
 /**
  * Runs the whole translation: it reads and parses the files of each node, joins them into a cluster, and builds the
@@ -46,7 +46,8 @@ export function translate(input: TranslateInput): Translation {
     const refusals = isPlain ? reportFeaturesUnsupportedInPlainMode(plan, planMessages) : [];
     if (refusals.length > 0) return { diagnostics: sortAndDeduplicateDiagnostics(refusals), sources };
     const translation = { plan, diagnostics: planMessages };
-    const toPacemakerElection = (group: ElectionGroup) => makeElectionImitatePacemaker(group, translation);
+    const toPacemakerElection = (group: ElectionGroup) =>
+      adjustVrrpSimulationToMatchPacemaker(group, translation);
     const all = [
       ...diagnostics.filter(
         ({ code, at }) =>

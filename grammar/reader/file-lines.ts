@@ -1,6 +1,6 @@
 import { type Diagnostic, report, type Span } from '../source/diagnostic.ts';
 import type { FileContent } from '../source/file-tree.ts';
-import { isReleaseAtLeast, type Release, suggestValueForKeepalivedOption } from '../source/release.ts';
+import { isReleaseAtLeast, type Release, suggestKeepalivedVersionFlagValue } from '../source/release.ts';
 import { readerFindings } from './findings.ts';
 import {
   attachPositionToGeneratedText,
@@ -284,6 +284,6 @@ export function reportUnsupportedSyntax(release: Release, form: SyntaxFeature, a
     summary: `keepalived ${release} does not know ${name}: it was added in ${since}`,
     detail: before,
     at,
-    help: `use --keepalived ${suggestValueForKeepalivedOption(since)} if the host runs such a release`,
+    help: `use --keepalived ${suggestKeepalivedVersionFlagValue(since)} if the host runs such a release`,
   });
 }

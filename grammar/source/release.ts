@@ -38,7 +38,7 @@ export function releaseNamed(text: string): Release | undefined {
  * For 2.1.0 it returns the short form `2.1`, because `--keepalived 2.1` means 2.1.5, which is new enough.
  * For 1.2.20 it returns `1.2.20`, because `--keepalived 1.2` means 1.2.19, which is too old.
  */
-export function suggestValueForKeepalivedOption(version: Release): string | undefined {
+export function suggestKeepalivedVersionFlagValue(version: Release): string | undefined {
   const name = series.find((candidate) => version.startsWith(`${candidate}.`));
   if (name === undefined) return undefined;
   return isReleaseAtLeast(lastOfSeries[name], version) ? name : version;

@@ -3,7 +3,7 @@ import { wrapText } from '../emit/escaped-text.ts';
 import {
   findBlocksAcceptingOption,
   findKeywordsByNameOrPath,
-  renderHelpPagesForOption,
+  renderHelpForKeepalivedConfOption,
   renderKeywordPages,
   suggestAddingMissingLeadingDash,
   suggestKeywords,
@@ -49,7 +49,7 @@ function showHelpForKeepalivedKeyword(word: string): CommandResult {
   const found = findKeywordsByNameOrPath(word);
   if (found.length > 0) return toCommandResult(renderKeywordPages(found));
   const lists = findBlocksAcceptingOption(word);
-  if (lists.length > 0) return toCommandResult(renderHelpPagesForOption(word, lists));
+  if (lists.length > 0) return toCommandResult(renderHelpForKeepalivedConfOption(word, lists));
   const [, form] = lineForms.find(([pattern]) => pattern.test(word)) ?? [];
   const [summary, help] = form
     ? [

@@ -98,7 +98,7 @@ export async function findCommandThatWroteOutputDirectory(
       help,
     });
   const [chosen, ...others] =
-    candidates.length > 1 ? await keepDirectoriesWithMatchingVips(candidates, directory) : candidates;
+    candidates.length > 1 ? await selectInputsSharingVipWithSavedPlan(candidates, directory) : candidates;
   if (chosen && others.length === 0) return chosen;
   return failWithUsageError(commandLineFindings.notRemembered, {
     summary: `'${displayPath}' was written from ${files.join(', ')}, and these files exist in ${distinctDirectories.map((cwd) => `'${formatRelativePath(session.io.cwd, cwd)}'`).join(' and in ')}`,
@@ -117,14 +117,14 @@ function listDirectoriesUpToGitRoot(directory: string): string[] {
  * several directories, each for a different cluster. This function receives one kp2pcm command for each of those
  * directories. It returns the commands whose input files define a VIP that is also in the output directory's plan.json.
  */
-async function keepDirectoriesWithMatchingVips(
-  candidates: readonly Session[],
+async function selectInputsSharingVipWithSavedPlan(
+  translationCommands: readonly Session[],
   outputDirectory: string,
 ): Promise<Session[]> {
   const listVips = (plan: Plan): string[] =>
     getResourceLookupTables(plan).addresses.map(({ address }) => address);
   const matchingCandidates: Session[] = [];
-  for (const candidate of candidates) {
+  for (const candidate of translationCommands) {
     const request = loadPreviousPlanIntoSession(candidate, outputDirectory);
     const translated = await translateFiles(request);
     const storedVips = new Set(request.earlierPlan ? listVips(request.earlierPlan) : []);

@@ -57,7 +57,7 @@ export async function runTranslateCommand(originalSession: Session): Promise<Com
   const request = directory === undefined ? session : loadPreviousPlanIntoSession(session, directory);
   const produceOutput =
     directory === undefined ? printOneGeneratedFile : check ? checkOutputDirectory : replaceOutputDirectory;
-  const result = await translateAndProduceOutput(request, produceOutput);
+  const result = await translateFilesThenPrintOrWriteResult(request, produceOutput);
   // Hide the messages on which the user does not have to act. Show them for --strict and --fail-on, because such a
   // message may then explain why the command failed. Machine-readable formats always get all messages.
   const { diagnostics: format = 'human', strict, failOn } = originalSession.options;
@@ -70,7 +70,7 @@ export async function runTranslateCommand(originalSession: Session): Promise<Com
  * need manual work or are unknown.
  */
 export function runCheckCommand(session: Session): Promise<CommandResult> {
-  return translateAndProduceOutput(session, (plan) => {
+  return translateFilesThenPrintOrWriteResult(session, (plan) => {
     const directiveLines = (['approximate', 'manual', 'unknown'] as const).flatMap((kind) =>
       groupDirectivesByReason(plan.fates, kind).map(({ directives, moreCount }) => {
         const more = moreCount > 0 ? ` and ${moreCount} more` : '';
@@ -101,14 +101,14 @@ async function runCommandOnInputFiles(
  * Translates the input files into a migration plan. Then calls `printOrWritePlan` with that plan, for example to print
  * migrate.sh or to write the output directory.
  */
-async function translateAndProduceOutput(
+async function translateFilesThenPrintOrWriteResult(
   session: TranslationRequest,
-  produceOutput: (plan: Plan, session: TranslationRequest) => CommandResult | Promise<CommandResult>,
+  printOrWritePlan: (plan: Plan, session: TranslationRequest) => CommandResult | Promise<CommandResult>,
 ): Promise<CommandResult> {
   const translated = await translateFiles(session);
   if ('exitCode' in translated) return translated;
   const { plan, diagnostics, sources, pathOf } = translated;
-  const result = await produceOutput(plan, session);
+  const result = await printOrWritePlan(plan, session);
   const { strict } = session.options;
   const strictModeWarnings =
     strict && result.exitCode === exitCodes.done ? reportInexactTranslation(plan, diagnostics) : [];

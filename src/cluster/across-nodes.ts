@@ -8,7 +8,7 @@ import {
 import type { Release } from '../../grammar/source/release.ts';
 import {
   doesReleaseDropAdvertsOnVipMismatch,
-  doesReleaseLowerPriority255OnTie,
+  isPriorityReducedWhenTwoNodesHave255,
   startsAsMaster,
 } from '../keepalived/election.ts';
 import { ownerPriority } from '../keepalived/instances/vrrp-instance.ts';
@@ -43,14 +43,14 @@ export function joinNodeNames(members: readonly Member[], between = ', '): strin
  * Returns the source positions for a warning that concerns one line in the keepalived.conf of each node. The line of
  * the first node is the main position of the warning. The lines of the other nodes are shown below it as notes.
  */
-export function locateDirectiveOnEachNode(
+export function findConfigLinesToShowInWarning(
   members: readonly Member[],
   describeNode: (member: Member) => string,
-  selectLine: (instance: VrrpInstance) => BoundDirective | undefined,
+  selectConfigLine: (instance: VrrpInstance) => BoundDirective | undefined,
 ): Pick<Diagnostic, 'at' | 'notes'> {
   const [first, ...notes] = members.map((member) => ({
     text: describeNode(member),
-    at: getDirectivePosition(member, selectLine(member.configured)),
+    at: getDirectivePosition(member, selectConfigLine(member.configured)),
   }));
   return { ...(first && { at: first.at }), notes };
 }
@@ -82,7 +82,7 @@ function reportDifferentVrrpVersions({ name, members }: FailoverInstance): Diagn
     summary: `${name} has VRRP version 2 on one node and 3 on another`,
     detail: 'Each node drops the adverts of the other, so both become master (split brain).',
     after: splitBrainIsFixed,
-    ...locateDirectiveOnEachNode(
+    ...findConfigLinesToShowInWarning(
       members,
       ({ node, configured }) => `${node}: version ${configured.version.value}`,
       ({ version }) => version.from,
@@ -605,7 +605,7 @@ function describeEffectOfEqualPriorities(
 ): string {
   const isOwner = tiedNodes.some(({ configured }) => configured.priority.value === ownerPriority);
   if (tiedNodes.some(({ configured }) => startsAsMaster(configured, release))) {
-    const from = doesReleaseLowerPriority255OnTie(release)
+    const from = isPriorityReducedWhenTwoNodesHave255(release)
       ? 'the other node'
       : 'a node with a lower source address';
     return `With ${isOwner ? 'priority 255 and ' : ''}state MASTER, a node on which Keepalived starts takes over the VIPs from ${from}. Pacemaker leaves them on the active node`;
@@ -680,7 +680,7 @@ function locateSettingOnEachNode(
   keyword: string,
   pick: (instance: VrrpInstance) => Setting<unknown>,
 ) {
-  return locateDirectiveOnEachNode(
+  return findConfigLinesToShowInWarning(
     members,
     ({ node, configured }) => `${keyword} of ${node} is ${String(pick(configured).value)}`,
     (instance) => pick(instance).from,

@@ -9,9 +9,9 @@ import {
   copyGroupWithAllServicesRunning,
   copyGroupWithModifiedChecks,
   doesReleaseDropAdvertsOnVipMismatch,
-  doesReleaseLowerPriority255OnTie,
   type ElectionGroup,
   type ElectionMember,
+  isPriorityReducedWhenTwoNodesHave255,
   listChecksWithEffectiveWeights,
   settle,
   startsAsMaster,
@@ -32,7 +32,7 @@ import type { BoundDirective } from '../keepalived/words/bound-directive.ts';
 import { toIpAddressKey } from '../keepalived/words/ip-address.ts';
 import type { FailoverCluster, FailoverGroup } from './failover-cluster.ts';
 import { clusterFindings } from './findings.ts';
-import { splitInterfacesByTracking } from './link-model.ts';
+import { splitInterfacesIntoTrackedAndUntracked } from './link-model.ts';
 
 /** A block, such as vrrp_script, that defines a check for a track_* list. */
 interface CheckDefinition {
@@ -102,7 +102,7 @@ export function buildVrrpElectionModels({ groups, configurations }: FailoverClus
   }));
   return groups.map((group) => ({
     name: group.name,
-    contenders: nodes.flatMap((node) => buildElectionCandidatesOfNode(group, node)),
+    contenders: nodes.flatMap((node) => listSyncGroupsAndUngroupedInstances(group, node)),
   }));
 }
 
@@ -119,7 +119,7 @@ interface NodeElectionSettings {
  * Returns one node's candidates in a VRRP election. A sync group is a single candidate, because its instances become
  * master together. Each instance outside a sync group is a separate candidate.
  */
-function buildElectionCandidatesOfNode(
+function listSyncGroupsAndUngroupedInstances(
   group: FailoverGroup,
   nodeSettings: NodeElectionSettings,
 ): Contender[] {
@@ -149,7 +149,7 @@ function buildElectionCandidatesOfNode(
     })),
   ];
   return contenders.map((contender) =>
-    markChecksBrokenByNotifyScripts(contender, nodeSettings.stoppedChecks),
+    markChecksIfNotifyScriptStopsService(contender, nodeSettings.stoppedChecks),
   );
 }
 
@@ -157,7 +157,7 @@ function buildElectionCandidatesOfNode(
  * Marks the checks that will fail because a notify script stops the service that they test. For example, chk_haproxy
  * fails on a backup node if notify_backup stops haproxy.
  */
-function markChecksBrokenByNotifyScripts(
+function markChecksIfNotifyScriptStopsService(
   electionCandidate: Contender,
   stoppedChecks: readonly StoppedCheck[],
 ): Contender {
@@ -205,7 +205,7 @@ function convertVrrpInstanceToElectionModel(
   const { priority, preempts, sourceAddress, virtualRouterId, advertIntervalMs } = vrrp;
   const settings = [priority, preempts, virtualRouterId, advertIntervalMs, vrrp.version];
   const lines = [vrrp.directive, ...[...settings, ...vrrp.addresses].map(({ from }) => from)];
-  const { tracked: watched, untracked } = splitInterfacesByTracking(vrrp, release);
+  const { tracked: watched, untracked } = splitInterfacesIntoTrackedAndUntracked(vrrp, release);
   // True for a redundant track_interface entry, such as `eth1 weight 10` when a VIP has `dev eth1`. Keepalived already
   // goes to FAULT when eth1 fails, so the weight has no effect.
   const isRedundantTrackInterface = ({ kind, name }: TrackedObject) =>
@@ -219,7 +219,7 @@ function convertVrrpInstanceToElectionModel(
     preempts: preempts.value,
     ...(startsAsMaster(vrrp, release) && { takesAtStart: true }),
     ...(priority.value === ownerPriority &&
-      doesReleaseLowerPriority255OnTie(release) && { givesWayToOwner: true }),
+      isPriorityReducedWhenTwoNodesHave255(release) && { givesWayToOwner: true }),
     preemptDelayMs: vrrp.preemptDelayMs.value,
     version: vrrp.version.value,
     advertIntervalMs: advertIntervalMs.value,
@@ -353,7 +353,7 @@ function canCauseFailover(group: ElectionGroup, index: number, object: TrackedOb
   if (others.length >= maxChecksToCombine) return true;
   const fail = (conditions: Conditions, failed: TrackedObject) =>
     after(conditions, { kind: 'fails', node: contender.node, object: failed });
-  const causesFailover = (conditions: Conditions) => losesMasterRole(group, index, conditions);
+  const causesFailover = (conditions: Conditions) => wouldNodeStopBeingMaster(group, index, conditions);
   let combinations: readonly Conditions[] = [usualConditions];
   for (const other of others)
     combinations = combinations.flatMap((conditions) => [conditions, fail(conditions, other)]);
@@ -370,8 +370,12 @@ const keywords = {
   bfd: 'bfd_instance',
 } as const;
 
-function losesMasterRole(group: ElectionGroup, index: number, conditions: Conditions): boolean {
-  return settle(group, conditions, [index]).some(({ masters }) => !masters.includes(index));
+function wouldNodeStopBeingMaster(
+  election: ElectionGroup,
+  nodeIndex: number,
+  conditions: Conditions,
+): boolean {
+  return settle(election, conditions, [nodeIndex]).some(({ masters }) => !masters.includes(nodeIndex));
 }
 
 function reportCheckThatCausesNoFailover(
@@ -421,7 +425,10 @@ function describeWeightNeededForFailover(group: ElectionGroup, index: number, ob
         isSameTrackedObject(candidate, object) ? { ...candidate, weight } : candidate,
       ),
     );
-    return !losesMasterRole(changed, index, usualConditions) && losesMasterRole(changed, index, failed);
+    return (
+      !wouldNodeStopBeingMaster(changed, index, usualConditions) &&
+      wouldNodeStopBeingMaster(changed, index, failed)
+    );
   };
   const sign = [Math.sign(object.weight), -1].find((direction) => isEnough(direction * highestWeight));
   if (sign === undefined) return '';

@@ -9,7 +9,7 @@ import type { BoundDirective } from '../keepalived/words/bound-directive.ts';
  * The logic follows vrrp_complete_instance in Keepalived's vrrp.c. It shares no code with the translation in
  * src/mapping, so that `kp2pcm verify` can detect mistakes in the translation.
  */
-export function splitInterfacesByTracking(
+export function splitInterfacesIntoTrackedAndUntracked(
   instance: VrrpInstance,
   release: Release,
 ): { readonly tracked: TrackedObject[]; readonly untracked: string[] } {

@@ -4,9 +4,9 @@ import { ownerPriority } from '../keepalived/instances/vrrp-instance.ts';
 import type { NodeConfiguration, VrrpInstance } from '../keepalived/node-configuration.ts';
 import { toIpAddressKey } from '../keepalived/words/ip-address.ts';
 import {
+  findConfigLinesToShowInWarning,
   getDirectivePosition,
   joinNodeNames,
-  locateDirectiveOnEachNode,
   removeNodesWithDuplicateConfig,
   splitBrainIsFixed,
 } from './across-nodes.ts';
@@ -68,7 +68,7 @@ function reportNodesThatMissAdverts({ name, members }: FailoverInstance): Diagno
     detail:
       'The other nodes use the multicast group and do not receive the unicast adverts, so several nodes become master (split brain).',
     after: splitBrainIsFixed,
-    ...locateDirectiveOnEachNode(
+    ...findConfigLinesToShowInWarning(
       members,
       (member) => `${member.node}: ${isUnicast(member) ? 'unicast' : 'multicast'}`,
       ({ unicastPeers }) => unicastPeers[0]?.from,
@@ -138,7 +138,7 @@ function reportTooFewPeerAddresses(name: string, members: readonly Member[]): Di
     summary: `unicast_peer of ${name} has only ${[...texts.values()].join(', ')} on ${joinNodeNames(members, ' and ')}: one node lists itself, and another node is in no list`,
     detail: unlistedNodeDetail,
     after: splitBrainIsFixed,
-    ...locateDirectiveOnEachNode(
+    ...findConfigLinesToShowInWarning(
       members,
       ({ node }) => `the peers of ${node} are here`,
       ({ unicastPeers }) => unicastPeers[0]?.from,

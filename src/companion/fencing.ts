@@ -9,7 +9,7 @@ import {
   createListValidator,
   createStringValidator,
   createValidatorForMappingWithFixedKeys,
-  createValidatorForNamedObjects,
+  createValidatorForObjectsKeyedByName,
   defineNamedJsonSchema,
   defineOptionalYamlKey,
   defineOptionalYamlListKey,
@@ -117,7 +117,10 @@ const levels = createDictionaryValidator(
 
 const settings = createValidatorForMappingWithFixedKeys({
   devices: defineRequiredYamlKey(
-    createValidatorForNamedObjects(resourceName, defineNamedJsonSchema('device', 'A fencing device', device)),
+    createValidatorForObjectsKeyedByName(
+      resourceName,
+      defineNamedJsonSchema('device', 'A fencing device', device),
+    ),
     'The fencing devices. Each key is a name of your choice.',
   ),
   levels: defineOptionalYamlListKey(

@@ -8,7 +8,7 @@ import {
   createListValidator,
   createStringValidator,
   createValidatorForMappingWithFixedKeys,
-  createValidatorForNamedObjects,
+  createValidatorForObjectsKeyedByName,
   defineNamedJsonSchema,
   defineOptionalYamlKey,
   defineOptionalYamlListKey,
@@ -310,7 +310,7 @@ const service = mapValidatorResult(serviceKeysValidator, (settings): Omit<Servic
 });
 
 /** The schema of the `services` key of kp2pcm.yaml, which maps user-chosen names to services. */
-export const services: Validator<readonly Service[]> = createValidatorForNamedObjects(
+export const services: Validator<readonly Service[]> = createValidatorForObjectsKeyedByName(
   resourceName,
   defineNamedJsonSchema('service', 'A service', service),
 );

@@ -369,11 +369,11 @@ export function createDictionaryValidator<T, Entry>(
  * Returns a validator for a YAML mapping from user-chosen names to objects. Each resulting object gets its key as the
  * field `name`.
  */
-export function createValidatorForNamedObjects<T>(
-  name: StringFormat,
-  shape: Validator<T>,
+export function createValidatorForObjectsKeyedByName<T>(
+  keyFormat: StringFormat,
+  valueValidator: Validator<T>,
 ): Validator<readonly ({ name: Located<string> } & T)[]> {
-  return createDictionaryValidator(name, shape, (key, value) => ({ name: key, ...value }));
+  return createDictionaryValidator(keyFormat, valueValidator, (key, value) => ({ name: key, ...value }));
 }
 
 /** The definition of one predefined key of a YAML mapping, such as `cluster.name`. */

@@ -3,7 +3,7 @@ import { describeVipChanges } from './address-changes.ts';
 import { comparePlans, diffArtefacts, listChangedCommands } from './compare-plans.ts';
 import { describeNewAndFixedConfigProblems } from './fault-changes.ts';
 import type { ComparedCluster, Comparison } from './render.ts';
-import { copyNewWordingIntoOldPlan, reportChangedManualSteps } from './rewording.ts';
+import { reportChangedManualSteps, rewordOldPlanMessagesToMatchNewPlan } from './rewording.ts';
 import { describeCodeChanges, isSameKp2pcmBuild, type WrittenFiles } from './script-changes.ts';
 import { describeNewInexactTranslations, summarizeChanges } from './summary.ts';
 
@@ -18,7 +18,7 @@ export function compareBundles(before: Compared, after: Compared): Comparison {
   const mayBeReworded = !isSameKp2pcmBuild(before.build, after.build);
   const rewordedOldPlan =
     before.plan && after.plan && mayBeReworded
-      ? copyNewWordingIntoOldPlan(before.plan, after.plan)
+      ? rewordOldPlanMessagesToMatchNewPlan(before.plan, after.plan)
       : before.plan;
   const planComparison = rewordedOldPlan && after.plan && describePlanChanges(rewordedOldPlan, after.plan);
   const artefacts = diffArtefacts(before.artefacts, after.artefacts);

@@ -11,7 +11,7 @@ import { removeComments } from './script-changes.ts';
  * Returns a copy of the old plan in which manual steps, problem descriptions and comments in installed files are worded
  * as in the new plan. This keeps `kp2pcm diff` from reporting a change when a newer kp2pcm only uses different words.
  */
-export function copyNewWordingIntoOldPlan(oldPlan: Plan, newPlan: Plan): Plan {
+export function rewordOldPlanMessagesToMatchNewPlan(oldPlan: Plan, newPlan: Plan): Plan {
   const [identifyOld, identifyNew] = [
     mapLineNumbersToDirectives(oldPlan),
     mapLineNumbersToDirectives(newPlan),

@@ -60,7 +60,7 @@ function simulateFailovers(plan: Plan): Failover[] {
 
 function simulateResourceGroupFailovers(plan: Plan, group: string, checks: readonly Primitive[]): Failover[] {
   const objects = checks.flatMap((check) => {
-    const object = inferWhatResourceMonitors(check);
+    const object = findObjectMonitoredByResource(check);
     return object ? [{ check: check.id, object }] : [];
   });
   const tracked = objects.map(({ object }) => object);
@@ -86,7 +86,7 @@ function simulateResourceGroupFailovers(plan: Plan, group: string, checks: reado
  * Returns the script, process, interface or BFD session that a Pacemaker health check resource monitors. `kp2pcm diff`
  * simulates a failure of that object to see whether the old and the new plan fail over differently.
  */
-function inferWhatResourceMonitors({ agent, attributes, origin }: Primitive): TrackedObject | undefined {
+function findObjectMonitoredByResource({ agent, attributes, origin }: Primitive): TrackedObject | undefined {
   const kind =
     attributes['interface'] === undefined ? getOwnProperty(trackedKindByAgent, agent) : 'interface';
   if (!kind) return undefined;
@@ -183,8 +183,14 @@ function listNamesOnlyInFirstList(some: readonly string[], others: readonly stri
  * Builds a sentence whose subject is a list of names, such as "lb2 and lb3 are new nodes of the cluster." The verb is
  * singular or plural as needed. Returns an empty list if there are no names.
  */
-function formatSentenceAboutNames(names: readonly string[], singular: string, plural: string): string[] {
-  return names.length === 0 ? [] : [`${joinWithAnd(names)} ${names.length === 1 ? singular : plural}.`];
+function formatSentenceAboutNames(
+  names: readonly string[],
+  singularVerbPhrase: string,
+  pluralVerbPhrase: string,
+): string[] {
+  return names.length === 0
+    ? []
+    : [`${joinWithAnd(names)} ${names.length === 1 ? singularVerbPhrase : pluralVerbPhrase}.`];
 }
 
 function describeChangedNodes(before: Plan, after: Plan): string[] {

@@ -5,7 +5,7 @@ import type { ScriptName } from './script-parts.ts';
 export interface Script {
   readonly name: ScriptName;
   /** The first part of a generated script such as rollback.sh. It holds the values of the plan, such as node names. */
-  readonly page: string;
+  readonly header: string;
   /** The names of the files in templates/scripts from which the rest of the script is assembled. */
   readonly parts: readonly PartName[];
   /**
@@ -36,7 +36,7 @@ export function renderTemplateAsScriptSection(name: PartName): string {
  * @param sectionsInMigrateScript The names of the files from templates/scripts that are included in migrate.sh.
  */
 export function renderHelperScriptForEmbedding(
-  { name, page, parts }: Script,
+  { name, header: page, parts }: Script,
   sectionsInMigrateScript: readonly PartName[],
 ): string {
   const sharedFrom = page.indexOf('\n# Written by kp2pcm ') + 1;
@@ -61,7 +61,9 @@ export function renderHelperScriptForEmbedding(
     renderHereDocumentCommand(page.slice(0, sharedFrom)),
     `  print_shared_script_header ${lineNumber}\n`,
     ...pieces.map((piece) =>
-      typeof piece === 'string' ? renderHereDocumentCommand(piece) : buildCommandThatCopiesSharedCode(piece),
+      typeof piece === 'string'
+        ? renderHereDocumentCommand(piece)
+        : buildCommandToCopySectionsOfMigrateSh(piece),
     ),
   ];
   const body = `print_${name.replace('.sh', '')}_script() {\n${commands.join('')}}\n`;
@@ -77,6 +79,6 @@ function renderHereDocumentCommand(text: string): string {
  * shell command that copies the named sections of code from migrate.sh into a helper script. migrate.sh then needs no
  * second copy of that code.
  */
-function buildCommandThatCopiesSharedCode(sectionNames: readonly PartName[]): string {
+function buildCommandToCopySectionsOfMigrateSh(sectionNames: readonly PartName[]): string {
   return `  print_script_sections ${sectionNames.join(' ')}\n`;
 }

@@ -1,6 +1,6 @@
 import { groupByKey } from '../../grammar/source/grouped.ts';
 import type { Constraint, FencingLevel, Origin, Plan, Primitive, Resource } from '../plan/plan.ts';
-import { escapeHyphensForXmlComment, escapeSpacesInValues } from '../quote-xml.ts';
+import { encodeSpacesInXmlAttributeValues, escapeHyphensForXmlComment } from '../quote-xml.ts';
 import { quoteText } from '../shell/quote-text.ts';
 import {
   formatRuleCondition,
@@ -99,7 +99,7 @@ function renderLocationConstraint(constraint: Constraint): string {
 
 /** Returns a crmsh `xml` statement, which embeds raw XML for elements that crmsh has no syntax for. */
 function embedXmlInCrmshStatement(lines: readonly string[]): string {
-  return `xml ${escapeSpacesInValues(joinIntoOneLine(lines))}`;
+  return `xml ${encodeSpacesInXmlAttributeValues(joinIntoOneLine(lines))}`;
 }
 
 /** Returns the fencing_topology statement for all nodes. The devices of one level are separated by commas. */

@@ -55,9 +55,12 @@ export function renderKeywordPages(keywords: readonly KeywordWithPath[]): string
  * Renders the help that `kp2pcm explain` prints for an option inside a line, such as `brd` in a line of
  * virtual_ipaddress. The help covers every keepalived.conf block that accepts the option.
  */
-export function renderHelpPagesForOption(word: string, lists: readonly KeywordWithPath[]): string {
-  const pages = lists.flatMap(({ path, spec }) => {
-    const found = spec.entry && findOptionBySpelling(entryShapes[spec.entry], word);
+export function renderHelpForKeepalivedConfOption(
+  optionName: string,
+  configBlocks: readonly KeywordWithPath[],
+): string {
+  const pages = configBlocks.flatMap(({ path, spec }) => {
+    const found = spec.entry && findOptionBySpelling(entryShapes[spec.entry], optionName);
     if (!found) return [];
     return [
       {

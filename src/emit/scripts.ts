@@ -67,7 +67,7 @@ export function renderMigrationScripts(
     const extraSections =
       name === 'migrate.sh' ? renderEmbeddedAgentsAndScripts(plan, parts, [...embeddedScripts.values()]) : [];
     const script = embeddedScripts.get(name) ?? assembleShellScript(name, headerData, parts, extraSections);
-    return { name, text: script.page + script.fixed, executable: true };
+    return { name, text: script.header + script.fixed, executable: true };
   });
 }
 
@@ -95,7 +95,7 @@ function assembleShellScript(
     parts: wrapText(titles.join(', '), 112),
     sum: computeChecksumWithCache(fixed),
   };
-  return { name, page: renderTemplate(name, view), parts, fixed };
+  return { name, header: renderTemplate(name, view), parts, fixed };
 }
 
 /**

@@ -324,7 +324,7 @@ export function startsAsMaster(
  * 255. Releases 2.0.0 to 2.3.2 do so (tested with 2.2.7, see vrrp_state_master_rx in Keepalived's source).
  * In all other releases, the node with the higher source address wins.
  */
-export function doesReleaseLowerPriority255OnTie(release: Release): boolean {
+export function isPriorityReducedWhenTwoNodesHave255(release: Release): boolean {
   return isReleaseAtLeast(release, '2.0.0') && !isReleaseAtLeast(release, '2.3.3');
 }
 

@@ -42,8 +42,8 @@ import {
   replaceScriptsWithClusterServices,
 } from './model/settled-services.ts';
 import { findScriptFilesRequiredOnNodes } from './needed-scripts.ts';
-import { decideReportEntriesForAllDirectives, defaultRuleName } from './outcomes.ts';
-import { chooseStandardOrFastAgents } from './profile.ts';
+import { buildReportEntryForEachDirective, defaultRuleName } from './outcomes.ts';
+import { decideWhichResourceAgentsToUse } from './profile.ts';
 import type { Rule, RuleContext } from './rule.ts';
 import { firstStageRules, secondStageRules } from './rules.ts';
 import { checkCorosyncLinkAddresses, validateServiceDefinitions } from './services/companion-checks.ts';
@@ -110,7 +110,12 @@ export function buildPlan(
       value: undefined,
       diagnostics: cluster.groups.length === 0 ? [] : [reportThatNoInstanceHasVips(cluster)],
     };
-  const allChecks = collectChecksForTrackedObjects(cluster, groups, ids, chooseStandardOrFastAgents(options));
+  const allChecks = collectChecksForTrackedObjects(
+    cluster,
+    groups,
+    ids,
+    decideWhichResourceAgentsToUse(options),
+  );
   const { manageServices, companion } = options;
   const surroundings = { cluster, groups, companion };
   const { checks, services } = replaceScriptsWithClusterServices(
@@ -175,7 +180,7 @@ function assemblePlan(
     outcomes.map((outcome) => ({ ...outcome, rule })),
   );
   const names = pickNamesForExampleCommands({ instances, resources });
-  const outcomes = decideReportEntriesForAllDirectives(
+  const outcomes = buildReportEntryForEachDirective(
     cluster.configurations,
     preprocessorLines,
     outcomesByRule,
@@ -188,7 +193,7 @@ function assemblePlan(
   return {
     sources: [...files, ...(options.companion ? [options.companion.file] : [])],
     release: options.keepalived ?? defaultRelease,
-    agents: chooseStandardOrFastAgents(options),
+    agents: decideWhichResourceAgentsToUse(options),
     nodes: buildPlanNodes(cluster, options),
     cluster: mergeClusterSettings(ruleResults),
     instances,

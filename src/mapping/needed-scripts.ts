@@ -1,6 +1,6 @@
 import type { NotifyScript } from '../keepalived/node-configuration.ts';
 import {
-  findCustomScriptPath,
+  getPathOfUserScriptRunByCommand,
   listExecutedFiles,
   listVirtualServerScripts,
 } from '../keepalived/tracking/keepalived-calls.ts';
@@ -54,7 +54,7 @@ export function findScriptFilesRequiredOnNodes({
         node,
         { ...script, user: undefined },
         listExecutedFiles(script.argv).flatMap(({ path }) =>
-          findCustomScriptPath([path]) === path ? { path, access: 'look' } : [],
+          getPathOfUserScriptRunByCommand([path]) === path ? { path, access: 'look' } : [],
         ),
       );
   return [...found.values()];

@@ -27,14 +27,14 @@ export const defaultRuleName = 'disposition';
  * 3. the default outcome of the keyword
  * Throws if two translation rules give different outcomes to one directive, because that is a bug in kp2pcm.
  */
-export function decideReportEntriesForAllDirectives(
+export function buildReportEntryForEachDirective(
   configurations: readonly NodeConfiguration[],
-  readerLines: readonly ReaderLine[],
-  byRule: readonly (RuleOutcome & { readonly rule: string })[],
-  names: ExampleNames,
+  includeAndMacroLines: readonly ReaderLine[],
+  translationResults: readonly (RuleOutcome & { readonly rule: string })[],
+  exampleNames: ExampleNames,
 ): Fate[] {
   const ruleOutcomes = new Map<BoundDirective, RuleOutcome & { readonly rule: string }>();
-  for (const outcome of byRule) {
+  for (const outcome of translationResults) {
     const other = ruleOutcomes.get(outcome.directive);
     if (other && (other.rule !== outcome.rule || other.fate !== outcome.fate)) {
       throw new Error(
@@ -45,10 +45,10 @@ export function decideReportEntriesForAllDirectives(
   }
   const outcomes = configurations.flatMap((configuration) =>
     [...walkDirectiveTree(configuration.directives)].map((bound) =>
-      buildReportEntry(bound, configuration, ruleOutcomes, names),
+      buildReportEntry(bound, configuration, ruleOutcomes, exampleNames),
     ),
   );
-  return mergeDuplicateReportEntries([...outcomes, ...readerLines.map(describeIncludeOrMacroLine)]);
+  return mergeDuplicateReportEntries([...outcomes, ...includeAndMacroLines.map(describeIncludeOrMacroLine)]);
 }
 
 function buildReportEntry(

@@ -6,7 +6,7 @@ import type { TranslateOptions } from '../translation.ts';
  * Chooses the set of resource agents: `standard` (the default) or `fast`. Command line options take precedence over the
  * choice in a previously generated plan.
  */
-export function chooseStandardOrFastAgents({
+export function decideWhichResourceAgentsToUse({
   agents,
   addresses,
   earlierPlan,
@@ -23,7 +23,7 @@ export function chooseStandardOrFastAgents({
  * function that gives the decision for a group ID.
  */
 export function decideWhetherVipsShareOneResource(options: TranslateOptions): (group: string) => AddressForm {
-  if (chooseStandardOrFastAgents(options) === 'standard') return () => 'single';
+  if (decideWhichResourceAgentsToUse(options) === 'standard') return () => 'single';
   const { addresses, earlierPlan, former } = options;
   const isEarlierFast = earlierPlan !== undefined && profileOf(earlierPlan) === 'fast';
   const earlierForms = isEarlierFast ? addressFormsOf(earlierPlan) : former;

@@ -190,16 +190,16 @@ function ConfigDifferencesView({ before, after }: Sides) {
         <p class="hint">Change the old or the new configuration, and see what that means for the cluster.</p>
       ) : (
         <div class="sides">
-          <DiagramOfAddedOrRemovedVips
+          <ClusterDiagramHighlightingVipChanges
             title="The old cluster"
-            subject={before}
-            other={after}
+            shownCluster={before}
+            clusterToCompareWith={after}
             vipLabel="removed"
           />
-          <DiagramOfAddedOrRemovedVips
+          <ClusterDiagramHighlightingVipChanges
             title="The new cluster"
-            subject={after}
-            other={before}
+            shownCluster={after}
+            clusterToCompareWith={before}
             vipLabel="new"
           />
         </div>
@@ -214,8 +214,8 @@ function collectVips({ plan }: VerificationSubject): Set<string> {
 
 interface SideProps {
   readonly title: string;
-  readonly subject: VerificationSubject;
-  readonly other: VerificationSubject;
+  readonly shownCluster: VerificationSubject;
+  readonly clusterToCompareWith: VerificationSubject;
   /**
    * The label on a VIP that the other configuration lacks: `new` in the diagram of the new configuration, and `removed`
    * in the diagram of the old one.
@@ -223,7 +223,12 @@ interface SideProps {
   readonly vipLabel: 'new' | 'removed';
 }
 
-function DiagramOfAddedOrRemovedVips({ title, subject, other, vipLabel: as }: SideProps) {
+function ClusterDiagramHighlightingVipChanges({
+  title,
+  shownCluster: subject,
+  clusterToCompareWith: other,
+  vipLabel: as,
+}: SideProps) {
   const addresses = collectVips(subject);
   for (const address of collectVips(other)) addresses.delete(address);
   const [step] = useMemo(() => simulate(subject, []), [subject]);

@@ -59,7 +59,7 @@ const adjustmentsByMessageCode: Readonly<Record<string, ElectionAdjustment>> = {
   KP314: (group) => overrideInstanceSettings(group, () => ({ takesAtStart: false })),
   KP205: (group) => overrideInstanceSettings(group, () => ({ takesAtStart: false })),
   KP313: (group) => ({ ...group, clamps: false }),
-  KP420: addMissingVrrpInstances,
+  KP420: copyVrrpInstancesToNodesThatLackThem,
   KP354: replaceWeightsWithColocationScores,
   // Make the simulated Keepalived imitate Pacemaker: a checked service, such as haproxy, runs only on the node that
   // holds the VIPs, and is stopped on the backup nodes.
@@ -76,7 +76,9 @@ const adjustmentsByMessageCode: Readonly<Record<string, ElectionAdjustment>> = {
   KP306: (group) =>
     overrideInstanceSettings(group, ({ members: [first] }) => getPriorityAndPreemption(first)),
   KP421: (group) =>
-    overrideInstanceSettings(group, (contender) => ({ tracked: listDistinctChecksOfSyncGroup(contender) })),
+    overrideInstanceSettings(group, (contender) => ({
+      tracked: listSyncGroupChecksWithoutDuplicates(contender),
+    })),
   KP211: simulateSyncGroupOnAllNodes,
   KP203: (group) => overrideInstanceSettings(group, () => ({ virtualRouterId: 0 })),
   KP204: (group) => overrideInstanceSettings(group, () => ({ advertised: [] })),
@@ -133,13 +135,15 @@ export function listReportedBehaviourDifferences(
  * Returns a copy of a simulated VRRP election that behaves as Pacemaker will. To achieve this, it applies each
  * difference between Keepalived and Pacemaker that kp2pcm reported during the translation.
  */
-export function makeElectionImitatePacemaker(
-  group: ElectionGroup,
+export function adjustVrrpSimulationToMatchPacemaker(
+  simulatedElection: ElectionGroup,
   translation: PlanWithMessages,
 ): ElectionGroup {
-  const instance = findResourceGroupForElection(group, translation.plan);
-  const deviations = instance ? listReportedBehaviourDifferences(group, instance, translation) : [];
-  return deviations.reduce((election, { applyToElection: applied }) => applied(election), group);
+  const instance = findResourceGroupForElection(simulatedElection, translation.plan);
+  const deviations = instance
+    ? listReportedBehaviourDifferences(simulatedElection, instance, translation)
+    : [];
+  return deviations.reduce((election, { applyToElection: applied }) => applied(election), simulatedElection);
 }
 
 /** Finds the resource group in the migration plan that replaces a VRRP instance or sync group. */
@@ -234,11 +238,13 @@ function getPriorityAndPreemption(member?: ElectionMember): Partial<ElectionMemb
 }
 
 /** Completes a sync group on nodes that configure only some of its VRRP instances, by adding the missing instances. */
-function addMissingVrrpInstances(group: ElectionGroup): ElectionGroup {
+function copyVrrpInstancesToNodesThatLackThem(simulatedSyncGroup: ElectionGroup): ElectionGroup {
   const allMembers = new Map(
-    group.contenders.flatMap(({ members }) => members.map((member) => [member.instance, member] as const)),
+    simulatedSyncGroup.contenders.flatMap(({ members }) =>
+      members.map((member) => [member.instance, member] as const),
+    ),
   );
-  const contenders = group.contenders.map((contender) => {
+  const contenders = simulatedSyncGroup.contenders.map((contender) => {
     const nodeMembers = new Map(contender.members.map((member) => [member.instance, member]));
     const [first] = contender.members;
     const inheritedSettings = {
@@ -250,15 +256,17 @@ function addMissingVrrpInstances(group: ElectionGroup): ElectionGroup {
     );
     return { ...contender, members };
   });
-  return { ...group, contenders };
+  return { ...simulatedSyncGroup, contenders };
 }
 
 /**
  * Returns all scripts, interfaces and other checks that the instances of a sync group track, each only once. If the
  * instances give a check different weights, weight 0 takes precedence.
  */
-function listDistinctChecksOfSyncGroup(contender: Contender): TrackedObject[] {
-  const objects = contender.members.flatMap((member) => listChecksWithEffectiveWeights(contender, member));
+function listSyncGroupChecksWithoutDuplicates(syncGroupOnNode: Contender): TrackedObject[] {
+  const objects = syncGroupOnNode.members.flatMap((member) =>
+    listChecksWithEffectiveWeights(syncGroupOnNode, member),
+  );
   const same = groupByKey(objects, ({ kind, name }) => `${kind} ${name}`);
   return [...same.values()].map((some) => some.find(({ weight }) => weight === 0) ?? some[0]);
 }

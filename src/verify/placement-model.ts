@@ -57,8 +57,8 @@ export interface WatchedAttribute {
  */
 type AttributeEncoder = (state: number, parameters: Primitive['attributes']) => string;
 
-const toCheckFailedFlag: AttributeEncoder = (state) => (state === 0 ? '1' : '0');
-const toCheckSucceededFlag: AttributeEncoder = (state) => (state === 0 ? '0' : '1');
+const toCheckFailedFlag: AttributeEncoder = (checkResult) => (checkResult === 0 ? '1' : '0');
+const toCheckSucceededFlag: AttributeEncoder = (checkResult) => (checkResult === 0 ? '0' : '1');
 
 const encodersByAgent: Readonly<Record<string, AttributeEncoder>> = {
   'ocf:kp2pcm:track': toCheckFailedFlag,

@@ -55,7 +55,7 @@ assign_real_names_to_plan_nodes() { # "ALL-HOST-NAMES" NAME-OF-NODE1 NAME-OF-NOD
   for found in "${names[@]}"; do free=${free/ $found / }; done
   for entry in "${ASSUMED[@]}"; do
     read -r variable clue <<<"$entry"
-    found=$(on_nodes "${clue:+$free}" node_report_if_ip_or_priority_matches "$clue" 2>/dev/null | xargs || true)
+    found=$(on_nodes "${clue:+$free}" node_report_if_it_has_ip_or_priority "$clue" 2>/dev/null | xargs || true)
     if [[ $found != +([! ]) ]]; then continue; fi
     say "$found is $variable of the plan, because it has the $clue."
     names[${variable#NODE} - 1]=$found
@@ -71,7 +71,7 @@ assign_real_names_to_plan_nodes() { # "ALL-HOST-NAMES" NAME-OF-NODE1 NAME-OF-NOD
 
 # Tests whether this node has the given IP address, or the given priority in its keepalived.conf. If so, it prints an
 # empty line, to which the caller `on_nodes` adds the node's name.
-node_report_if_ip_or_priority_matches() { # "address ADDRESS" or "priority INSTANCE NUMBER"
+node_report_if_it_has_ip_or_priority() { # "address ADDRESS" or "priority INSTANCE NUMBER"
   if [[ $1 == address* ]]; then
     if [[ -n $(ip -o addr show to "${1#* }") ]]; then echo; fi
   else

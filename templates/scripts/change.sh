@@ -5,7 +5,7 @@ changing=no
 # These variables describe what changes when migrate.sh updates a cluster that has already been migrated.
 leaving_nodes='' earlier_plan='' taken_over='' left_units=''
 
-find_earlier_plan() {
+enter_update_mode_if_already_migrated() {
   local own=$WORK_DIR
   find_newest_state_files
   if [[ -z ${newest[directory]} || -z $this_node ]]; then return 0; fi
@@ -62,7 +62,7 @@ preview_plan_update() {
 
 read_installed_agent_profile() {
   sed -n 's/^AGENTS=\([a-z]*\).*/\1/p; /^cluster() {$/q' "$WORK_DIR/scripts/migrate.sh" 2>/dev/null | grep . ||
-    guess_agent_profile_from_cib "$WORK_DIR/new.xml"
+    print_whether_agents_are_fast_or_standard "$WORK_DIR/new.xml"
 }
 
 warn_if_agents_option_changed() {
@@ -179,11 +179,11 @@ update_cluster_to_new_plan() {
     run on_nodes "${nodes[*]}" node_remove_agent_state_files $taken_over $remembered
     # shellcheck disable=SC2086 # one word for each ID
     run node_clear_resource_history $taken_over $remembered "${moving_groups[@]}"
-    remove_leftover_vips in-place
+    remove_vips_from_wrong_nodes_or_nics in-place
     end_maintenance_mode
     reenable_units_removed_from_plan
   fi
-  remove_leftover_vips
+  remove_vips_from_wrong_nodes_or_nics
   apply_cib_patch next
   remove_cutover_constraints
   for node in $leaving_nodes; do

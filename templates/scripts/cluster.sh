@@ -9,7 +9,7 @@ auth_command=() setup_command=()
 link_timers=()         # Each timer has the form ping_interval=200.
 declare -A links_of=() # Maps each node to its `addr=` arguments for pcs.
 
-assume_no_cluster_exists() { cluster[state]=none; }
+record_that_no_cluster_exists() { cluster[state]=none; }
 
 # Detects which nodes already belong to a Pacemaker cluster, and fills in the array `cluster`. It ignores an unused
 # cluster that was left by the installation of Debian's packages or by an interrupted run of this script.

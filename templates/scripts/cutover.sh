@@ -142,22 +142,22 @@ node_suspend_and_kill_keepalived() { # UNIT EXPECTED-VIP-LOCATIONS VIP...
   trap '' PIPE
   echo ready
   read -r _
-  node_signal_unit SIGSTOP "$1"
+  node_send_signal_to_systemd_unit SIGSTOP "$1"
   there=$(node_find_addresses "${@:3}" | sed "s/^/$this_node address-of /")
   if [[ $there != "$(grep "^$this_node address-of " <<<"$2")" ]]; then state=moved; fi
   # Keepalived must die on all nodes or on none. So report that it is suspended here, and wait for migrate.sh to confirm
   # that all nodes are that far. If no confirmation comes within 3 s, resume Keepalived and fail.
   if ! { echo "$state" && read -r -t 3 _; }; then
-    node_signal_unit SIGCONT "$1"
+    node_send_signal_to_systemd_unit SIGCONT "$1"
     return 1
   fi
-  node_signal_unit SIGKILL "$1"
+  node_send_signal_to_systemd_unit SIGKILL "$1"
   node_wait_until_stopped "$1"
 }
 
 finish_cutover() {
   local quiet=yes
-  remove_leftover_vips
+  remove_vips_from_wrong_nodes_or_nics
   remove_temporary_vips_from_lo taken
   check_vips
   check_services_enabled_at_boot
@@ -177,7 +177,7 @@ mask_keepalived() {
 
 # Deletes stray copies of the VIPs: addresses on a node or interface other than the one that Pacemaker uses.
 # With the argument `in-place`, it cleans up only on each VIP's active node.
-remove_leftover_vips() { # [in-place, to clean up only on each VIP's active node]
+remove_vips_from_wrong_nodes_or_nics() { # [in-place, to clean up only on each VIP's active node]
   local resource node place left runs
   collect_node_facts
   read_cluster_status "$this_node"

@@ -40,7 +40,7 @@ recreate_pre_migration_cib_file() {
 }
 
 # Prints the value of --agents (fast or standard) that an old migration probably used, judging by its CIB.
-guess_agent_profile_from_cib() { # CIB-FILE
+print_whether_agents_are_fast_or_standard() { # CIB-FILE
   if grep -qs 'provider="kp2pcm"' "$1" && ! grep -q '"ethmonitor_' "$1"; then echo fast; else echo standard; fi
 }
 

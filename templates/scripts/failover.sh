@@ -57,8 +57,8 @@ node_find_disk_and_link_faults() { # "VIP INTERFACE"...
       echo "there is no interface $interface for the VIPs"
     elif [[ $link == *' state '@(DOWN|LOWERLAYERDOWN)' '* ]]; then
       echo "the link of $interface is down, so a VIP would be unreachable there"
-    elif declare -F node_report_if_vip_is_primary_ip >/dev/null; then
-      node_report_if_vip_is_primary_ip "$interface" "${@% *}"
+    elif declare -F node_warn_if_removing_vip_deletes_host_ip >/dev/null; then
+      node_warn_if_removing_vip_deletes_host_ip "$interface" "${@% *}"
     fi
   done
 }

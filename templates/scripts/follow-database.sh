@@ -3,7 +3,7 @@ declare -A followed=()
 # pcs 0.10.10 is the first release that accepts the role name Promoted.
 oldest_pcs=0.10.10
 
-record_database_colocation() { # pcs|cibadmin ARGUMENT...
+remember_which_database_a_group_follows() { # pcs|cibadmin ARGUMENT...
   if [[ "$3 ${7:-}" == 'colocation Promoted' ]]; then followed[$5]=$8; fi
 }
 
@@ -12,7 +12,7 @@ hooks[preflight]+=' check_vips_are_on_promoted_node'
 # Checks that each VIP is on the node where its database is promoted, so that the cutover does not have to move either.
 check_vips_are_on_promoted_node() {
   local group resource promoted holder member=${cluster[inside]%% *}
-  for_each_pcs_or_cibadmin_command plan record_database_colocation
+  for_each_pcs_or_cibadmin_command plan remember_which_database_a_group_follows
   for group in "${!followed[@]}"; do
     resource=${followed[$group]}
     holder=${holders[${plan["members $group"]%% *}]:-}
@@ -33,7 +33,7 @@ hooks[before_return]+=' warn_keepalived_ignores_database_role'
 
 warn_keepalived_ignores_database_role() {
   local group
-  for_each_pcs_or_cibadmin_command plan record_database_colocation
+  for_each_pcs_or_cibadmin_command plan remember_which_database_a_group_follows
   for group in "${!followed[@]}"; do
     warn "Keepalived moves $group by its priorities, regardless of where ${followed[$group]} is promoted."
   done

@@ -17,13 +17,13 @@ return_network_setup_to_keepalived() {
       ocf:heartbeat:Route) set_keepalived_route_protocol "$id" ;;
     esac
   done
-  run on_nodes "${reachable_nodes[*]}" node_stop_fifo_readers_and_clear_state "${fifos[@]}"
+  run on_nodes "${reachable_nodes[*]}" node_stop_scripts_that_read_notify_fifos "${fifos[@]}"
   mapfile -t words < <(printf %s "$interfaces" | sort -u)
   if ((${#words[@]} > 0)); then run on_nodes "${reachable_nodes[*]}" node_clear_vmac_interface_aliases "${words[@]}"; fi
 }
 
 # Stops the scripts that read the notify FIFOs, as Keepalived will start its own. Also deletes the saved VRRP states.
-node_stop_fifo_readers_and_clear_state() { # FIFO-RESOURCE...
+node_stop_scripts_that_read_notify_fifos() { # FIFO-RESOURCE...
   local id agent=/usr/lib/ocf/resource.d/kp2pcm/fifo
   for id in "$@"; do
     if [[ -x $agent ]]; then OCF_RESOURCE_INSTANCE=$id "$agent" stop; fi

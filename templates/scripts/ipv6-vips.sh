@@ -2,11 +2,11 @@
 hooks[preflight]+=' check_ipv6_announcements'
 
 check_ipv6_announcements() {
-  query_nodes "${reachable_nodes[*]}" node_check_ipv6_announcement_tool "${OCF_ROOT:-/usr/lib/ocf}"
+  query_nodes "${reachable_nodes[*]}" node_warn_if_ipv6_vips_cannot_be_announced "${OCF_ROOT:-/usr/lib/ocf}"
   print_messages_from_nodes
 }
 
-node_check_ipv6_announcement_tool() { # OCF-ROOT
+node_warn_if_ipv6_vips_cannot_be_announced() { # OCF-ROOT
   local directory
   if [[ ! -e $1/lib/heartbeat/ocf-directories ]]; then return 0; fi
   # shellcheck disable=SC2016 # the inner shell expands it

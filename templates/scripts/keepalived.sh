@@ -43,14 +43,14 @@ node_kill_keepalived() { # UNIT any|asleep (asleep: only if suspended by SIGSTOP
   process=$(systemctl show --property=MainPID "$1")
   if [[ $2 == any ]] || grep -qs '^State:.T' "/proc/${process#MainPID=}/status"; then
     node_disable_systemd_auto_restart "$1"
-    node_signal_unit SIGKILL "$1"
+    node_send_signal_to_systemd_unit SIGKILL "$1"
     node_wait_until_stopped "$1"
   fi
   node_restore_systemd_auto_restart "$1"
   node_undo_temporary_network_changes
 }
 
-node_signal_unit() { # SIGNAL UNIT
+node_send_signal_to_systemd_unit() { # SIGNAL UNIT
   if [[ $1 == SIGKILL ]] && declare -F node_move_daemons_out_of_cgroup >/dev/null; then node_move_daemons_out_of_cgroup "$2" resume || true; fi
   if systemctl is-active --quiet "$2"; then systemctl kill --signal="$1" "$2"; fi
 }

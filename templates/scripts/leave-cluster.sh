@@ -72,10 +72,10 @@ fake_cluster_state_for_dry_run() {
   local resource node
   say "This dry run assumes that the nodes are in a cluster that migrate.sh created."
   for node in "${nodes[@]}"; do
-    override_cached_node_status "$node" offline
+    mark_node_online_or_offline_for_dry_run "$node" offline
     if [[ ,${option[without]:-}, == *",$node,"* ]]; then left_out+="$node " && continue; fi
     set_reachable_nodes "${reachable_nodes[@]}" "$node"
-    override_cached_node_status "$node" online
+    mark_node_online_or_offline_for_dry_run "$node" online
   done
   control_node=${reachable_nodes[0]:-}
   own_resources=${planned_ids[*]}

@@ -103,7 +103,7 @@ prepare_dry_run() {
   say "Not every node can be reached from here. This dry run assumes that there is no cluster yet, that Keepalived" \
     "runs on all nodes, and that each group is on its preferred node."
   set_reachable_nodes
-  assume_no_cluster_exists
+  record_that_no_cluster_exists
   for group in "${moving_groups[@]}"; do set_active_node "$group" "$(find_preferred_node "$group")"; done
 }
 
@@ -134,7 +134,7 @@ main() {
     find_reachable_nodes
     check_no_concurrent_kp2pcm_script
   fi
-  if ((${#reachable_nodes[@]} > 0)); then find_earlier_plan; fi
+  if ((${#reachable_nodes[@]} > 0)); then enter_update_mode_if_already_migrated; fi
   read_vips_of_all_plans
   for step in $all_steps; do
     if ! is_step_selected "$step"; then continue; fi

@@ -71,7 +71,7 @@ node_print_cluster_status() {
     /<attribute name=/ { print "attribute " node " " value("name") "\t" value("value") }'
 }
 
-override_cached_node_status() { pacemaker["node $1"]=$2; } # NODE online|offline
+mark_node_online_or_offline_for_dry_run() { pacemaker["node $1"]=$2; } # NODE online|offline
 
 is_online() { # NODE
   [[ ${pacemaker["node $1"]:-offline} != offline ]]

@@ -19,7 +19,7 @@ node_move_vips_to_lo() { # VIP INTERFACE/LENGTH...
     echo "# $address" >>/run/kp2pcm.undo
     if [[ -z $(ip -o addr show dev lo to "$address") ]]; then ip addr add "$address/$length" dev lo; fi
   done
-  for address in "${addresses[@]}"; do node_add_fallback_subnet_route "$address"; done
+  for address in "${addresses[@]}"; do node_add_temporary_route_to_vip_subnet "$address"; done
   while (($# > 0)); do
     node_remove_address "${1%%\%*}" "$2"
     shift 2
@@ -35,7 +35,7 @@ node_set_arp_ignore() { # VALUE INTERFACE
 }
 
 # Adds a temporary route to a VIP's subnet. Linux may delete the normal route when the rollback takes the VIP off eth0.
-node_add_fallback_subnet_route() { # ADDRESS
+node_add_temporary_route_to_vip_subnet() { # ADDRESS
   local version=-4 interface place network spare
   if [[ $1 == *:* ]]; then version=-6; fi
   spare=$(uname -n | cksum | awk '{ printf "169.254.%d.%d/32", $1 / 256 % 254 + 1, $1 % 256 }')

@@ -51,7 +51,7 @@ node_run_preflight_checks() { # VARIABLES
         "[Service], ExecStart= and ExecStart=/usr/sbin/ip vrf exec ${BASH_REMATCH[1]} /usr/sbin/corosync -f."
     fi
   done
-  if ((${#needed_files[@]} > 0)); then node_check_needed_files; fi
+  if ((${#needed_files[@]} > 0)); then node_verify_required_files_are_accessible; fi
 }
 
 # Warns of local settings in Keepalived's systemd unit that do not apply under Pacemaker. Secret values are not shown.
@@ -76,7 +76,7 @@ node_report_unit_overrides() { # UNIT
 
 # Prints a problem if Keepalived or Corosync belongs to a setup that these scripts must not touch, such as a container.
 # This check runs first, because the other checks would give wrong advice for such a setup.
-node_find_unsupported_setup() { # KEEPALIVED-UNIT NODES-WITH-AN-EXISTING-COROSYNC.CONF
+node_print_why_host_cannot_be_migrated() { # KEEPALIVED-UNIT NODES-WITH-AN-EXISTING-COROSYNC.CONF
   local process group found
   if [[ -d /etc/pve ]]; then
     echo "problem this is a Proxmox VE host. Its Corosync belongs to the hypervisor, and Pacemaker must not share or" \
@@ -168,7 +168,7 @@ run_preflight_step() {
   fi
   detect_existing_cluster
   if is_cluster_created_by_migration; then text=; else text=" ${cluster[inside]}"; fi
-  query_nodes "${reachable_nodes[*]}" node_find_unsupported_setup "$KEEPALIVED_UNIT" "$text"
+  query_nodes "${reachable_nodes[*]}" node_print_why_host_cannot_be_migrated "$KEEPALIVED_UNIT" "$text"
   print_messages_from_nodes
   exit_if_problems_found "Nothing has been changed."
   check_nodes

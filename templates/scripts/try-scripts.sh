@@ -72,7 +72,7 @@ node_run_check_script_once() { # ID COMMAND USER GROUP TIMEOUT
   file=$(type -P -- "${words[0]}") || return 0
   if [[ -n $(node_print_why_file_cannot_execute "$file") ]]; then
     return 0
-  elif node_script_checks_if_keepalived_runs < <(echo "${words[*]}" && grep -I '' "$file"); then
+  elif node_does_script_test_for_running_keepalived < <(echo "${words[*]}" && grep -I '' "$file"); then
     echo "problem the check $1 tests whether Keepalived runs. After the cutover it would fail on every node, and" \
       "Pacemaker would stop the VIPs. Remove that test from the check."
   else
@@ -89,7 +89,7 @@ node_run_check_script_once() { # ID COMMAND USER GROUP TIMEOUT
 
 # True if the shell code on standard input tests whether Keepalived runs. Each pipeline is examined alone, with quotes
 # removed. Pipelines that only print a message, or send Keepalived a signal other than 0, do not count.
-node_script_checks_if_keepalived_runs() {
+node_does_script_test_for_running_keepalived() {
   local name='[ /]keepalived(\.service)?($|[ |)>`])'
   local query='\b(pgrep|pidof|pidwait|ps|is-active|(systemctl|service) .*status|SIGNAL0)\b'
   # shellcheck disable=SC2016 # it removes the $ that ends a pattern of grep
@@ -115,16 +115,16 @@ node_print_why_file_cannot_execute() { # FILE
   fi
 }
 
-node_check_needed_files() {
+node_verify_required_files_are_accessible() {
   local at
   for ((at = 0; at < ${#needed_files[@]}; at += 5)); do
-    if [[ ${needed_files[at]} == "$this_node" ]]; then node_check_user_can_access_file "${needed_files[@]:at+1:4}"; fi
+    if [[ ${needed_files[at]} == "$this_node" ]]; then node_verify_user_can_run_or_read_file "${needed_files[@]:at+1:4}"; fi
   done
 }
 
 # Checks that USER can execute (`run`) or `read` a file without supplementary groups, as Keepalived runs its scripts.
 # The mode `look` checks no permissions. It only searches the file for commands that start or stop Keepalived.
-node_check_user_can_access_file() { # USER GROUP MODE FILE
+node_verify_user_can_run_or_read_file() { # USER GROUP MODE FILE
   local reason user=${1:-root} sign=-x file=$4
   if [[ -z $1 ]] && id -u keepalived_script >/dev/null 2>&1; then user=keepalived_script; fi
   if [[ $3 == read ]]; then sign=-r; fi

@@ -20,7 +20,7 @@ print_script_sections() { # NAME...
   done
 }
 
-is_script_of_this_plan() { [[ -f $1 ]] && grep -qsxF "PLAN_ID=$PLAN_ID" "$1"; } # FILE
+was_file_generated_for_this_migration() { [[ -f $1 ]] && grep -qsxF "PLAN_ID=$PLAN_ID" "$1"; } # FILE
 
 # Puts migrate.sh, check.sh and rollback.sh into $scratch/scripts, from where they are later copied to the nodes.
 copy_scripts_to_temp_directory() {
@@ -29,23 +29,23 @@ copy_scripts_to_temp_directory() {
   if declare -F fill_in_real_node_names >/dev/null; then fill=fill_in_real_node_names; fi
   mkdir "$scratch/scripts"
   rollback_script=${option[rollback]:-$here/rollback.sh}
-  if is_script_of_this_plan "$0"; then
+  if was_file_generated_for_this_migration "$0"; then
     "$fill" <"$0" >"$scratch/scripts/migrate.sh"
     print_check_script | "$fill" >"$scratch/scripts/check.sh"
     # Generate rollback.sh, unless kp2pcm already wrote one beside this script, which the user may have edited.
     if [[ -z ${option[rollback]:-} ]] &&
-      ! { [[ -e $here/kp2pcm.sha256 ]] && is_script_of_this_plan "$rollback_script"; }; then
+      ! { [[ -e $here/kp2pcm.sha256 ]] && was_file_generated_for_this_migration "$rollback_script"; }; then
       rollback_script=$scratch/rollback.sh
       print_rollback_script >"$rollback_script"
     fi
   fi
-  if is_script_of_this_plan "$rollback_script"; then "$fill" <"$rollback_script" >"$scratch/scripts/rollback.sh"; fi
-  if is_script_of_this_plan "$here/backup.sh"; then "$fill" <"$here/backup.sh" >"$scratch/scripts/backup.sh"; fi
+  if was_file_generated_for_this_migration "$rollback_script"; then "$fill" <"$rollback_script" >"$scratch/scripts/rollback.sh"; fi
+  if was_file_generated_for_this_migration "$here/backup.sh"; then "$fill" <"$here/backup.sh" >"$scratch/scripts/backup.sh"; fi
 }
 
 check_rollback_script() {
   if [[ ${option["no-rollback"]:-} == yes || $changing == yes ]] || ! is_step_selected cutover; then return 0; fi
-  if is_script_of_this_plan "$rollback_script"; then
+  if was_file_generated_for_this_migration "$rollback_script"; then
     bash -n "$rollback_script" || problem "The rollback script has a syntax error. See above."
   elif [[ -z ${option[rollback]:-} ]]; then
     problem "This script cannot write rollback.sh, because bash reads it from a pipe. Save it to a file and run that."

@@ -3,7 +3,7 @@ import { expect, it } from 'vitest';
 
 function isDetectedAsKeepalivedCheck(code: string): boolean {
   const program = `set -euo pipefail; declare -A hooks; . templates/scripts/try-scripts.sh
-    if node_script_checks_if_keepalived_runs <<<"$1"; then echo yes; else echo no; fi`;
+    if node_does_script_test_for_running_keepalived <<<"$1"; then echo yes; else echo no; fi`;
   const { stdout, stderr } = spawnSync('bash', ['-c', program, 'bash', code], {
     encoding: 'utf8',
     stdio: ['ignore', 'pipe', 'pipe'],

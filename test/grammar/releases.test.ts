@@ -8,7 +8,7 @@ import {
   type Release,
   releaseNamed,
   series,
-  suggestValueForKeepalivedOption,
+  suggestKeepalivedVersionFlagValue,
 } from '../../grammar/source/release.ts';
 import { createMemoryTree } from '../memory-tree.ts';
 
@@ -50,8 +50,8 @@ describe('a release', () => {
   });
 
   it('is asked for by its series where that stands for it or a later one', () => {
-    expect(suggestValueForKeepalivedOption('2.3.3')).toBe('2.3');
-    expect(suggestValueForKeepalivedOption('1.2.24')).toBe('1.2.24');
+    expect(suggestKeepalivedVersionFlagValue('2.3.3')).toBe('2.3');
+    expect(suggestKeepalivedVersionFlagValue('1.2.24')).toBe('1.2.24');
   });
 
   it('reads as those do between which nothing has changed', () => {

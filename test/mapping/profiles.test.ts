@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { readCompanion } from '../../src/companion/companion.ts';
 import { renderMigrationReport } from '../../src/emit/report.ts';
-import { chooseStandardOrFastAgents } from '../../src/mapping/profile.ts';
+import { decideWhichResourceAgentsToUse } from '../../src/mapping/profile.ts';
 import { buildDefaultClusterName } from '../../src/plan/cluster-name.ts';
 import { getResourceLookupTables } from '../../src/plan/contents.ts';
 import type { Plan } from '../../src/plan/plan.ts';
@@ -89,7 +89,7 @@ describe('the choice of the profile', () => {
     ['an option against the earlier plan', { agents: 'standard', earlierPlan: fastPlan }, 'standard'],
     ['the forms of an earlier plan', { former: new Map([['VI_1', 'migrating']]) }, 'fast'],
   ])('follows from %s', (_name, options, profile) =>
-    expect(chooseStandardOrFastAgents(options)).toBe(profile),
+    expect(decideWhichResourceAgentsToUse(options)).toBe(profile),
   );
 
   it('gives a standard plan that becomes fast the VIPs that move without downtime', () => {

@@ -204,17 +204,17 @@ export class CrmSimulation implements Scheduler {
   }
 
   async next(
-    before: PacemakerState,
+    stateBeforeEvent: PacemakerState,
     event: ClusterEvent,
     { quorate }: { quorate: boolean },
   ): Promise<PacemakerState> {
-    const conditions = this.runningServices.applyEvent(before, event);
+    const conditions = this.runningServices.applyEvent(stateBeforeEvent, event);
     // A check that fails or recovers on a node that is down has no effect until the node is back online.
     if ('object' in event && conditions.away.has(event.node) && quorate) {
-      const { early: _, ...same } = before;
+      const { early: _, ...same } = stateBeforeEvent;
       return { ...same, conditions };
     }
-    const from = before as SimulatedState;
+    const from = stateBeforeEvent as SimulatedState;
     if (event.kind === 'returns') {
       const early = await this.simulateEventForWholeCluster(from, conditions, {
         quorate,
@@ -256,14 +256,14 @@ export class CrmSimulation implements Scheduler {
   }
 
   private async simulateEventForWholeCluster(
-    before: SimulatedState,
+    stateBeforeEvent: SimulatedState,
     conditions: Conditions,
     change: Change,
   ): Promise<SimulatedState> {
     const parts: PartState[] = [];
     // Simulate the independent resource groups one after another. Running them in parallel would gain nothing, because
     // `verify` already runs one failure scenario per processor.
-    for (const state of before.parts)
+    for (const state of stateBeforeEvent.parts)
       parts.push(await this.simulateEventForResourceGroups(state, conditions, change));
     return { conditions, parts, placements: new Map(parts.flatMap(({ placements }) => [...placements])) };
   }

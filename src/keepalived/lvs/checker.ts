@@ -40,14 +40,14 @@ const longestConnectMs = 4_294_967.295;
 const longestMs = 1e16;
 const microsecondMs = 0.001;
 
-const readCheckInterval = (bound: BoundDirective) =>
-  parseSecondsAsMs(getKeywordArgument(bound), microsecondMs, longestMs);
-const readDelayAsMilliseconds = (bound: BoundDirective) =>
-  parseSecondsAsMs(getKeywordArgument(bound), 0, longestMs);
+const readCheckInterval = (keywordLine: BoundDirective) =>
+  parseSecondsAsMs(getKeywordArgument(keywordLine), microsecondMs, longestMs);
+const readDelayAsMilliseconds = (keywordLine: BoundDirective) =>
+  parseSecondsAsMs(getKeywordArgument(keywordLine), 0, longestMs);
 
 export function readConnectTimeout(block: BlockContent, inheritedMs: number, log: ReadingLog): number {
-  return log.readLastSetting(block, 'connect_timeout', inheritedMs, (bound) =>
-    parseSecondsAsMs(getKeywordArgument(bound), microsecondMs, longestConnectMs),
+  return log.readLastSetting(block, 'connect_timeout', inheritedMs, (keywordLine) =>
+    parseSecondsAsMs(getKeywordArgument(keywordLine), microsecondMs, longestConnectMs),
   ).value;
 }
 
@@ -131,7 +131,8 @@ function readCheckerConnectionSettings(
   log: ReadingLog,
 ) {
   const readings = readConnectAndBindAddresses(block, server.address);
-  const readAddress = (bound: BoundDirective) => readings.get(bound) ?? { problem: 'not an address' };
+  const readAddress = (keywordLine: BoundDirective) =>
+    readings.get(keywordLine) ?? { problem: 'not an address' };
   return {
     /**
      * The IP address that the health check connects to. It is undefined if the last connect_ip line is invalid. The
@@ -142,7 +143,7 @@ function readCheckerConnectionSettings(
     bindAddress: log.readLastSetting(block, 'bindto', undefined, readAddress).value,
     /** The source port of the check. 0 means any port. */
     bindPort: log.readLastSetting(block, 'bind_port', 0, readIntegerArgumentIgnoringSuffix).value,
-    bindInterface: log.readLastSetting(block, 'bind_if', undefined, readInterfaceName).value,
+    bindInterface: log.readLastSetting(block, 'bind_if', undefined, readAndValidateInterfaceName).value,
     connectTimeoutMs: readConnectTimeout(block, connectTimeoutMs, log),
     /** The firewall mark of the check's packets. 0 means no mark. */
     firewallMark: log.readLastSetting(block, 'fwmark', 0, readIntegerArgumentIgnoringSuffix).value,
@@ -172,8 +173,8 @@ function readConnectAndBindAddresses(
   return readings;
 }
 
-function readInterfaceName(bound: BoundDirective): ValueParseResult<string | undefined> {
-  const name = getKeywordArgument(bound);
+function readAndValidateInterfaceName(keywordLine: BoundDirective): ValueParseResult<string | undefined> {
+  const name = getKeywordArgument(keywordLine);
   return name.length > 15 ? { problem: 'longer than 15 characters' } : { value: name };
 }
 
@@ -232,22 +233,22 @@ export function readNameAfterKeyword(
   keyword: string,
   log: ReadingLog,
 ): string | undefined {
-  return log.readLastSetting<string | undefined>(block, keyword, undefined, (bound) => {
-    const [name] = getKeywordArguments(bound);
+  return log.readLastSetting<string | undefined>(block, keyword, undefined, (keywordLine) => {
+    const [name] = getKeywordArguments(keywordLine);
     return name === undefined ? { problem: 'it has no name' } : { value: name };
   }).value;
 }
 
-function readHttpProtocol(bound: BoundDirective): ValueParseResult<'1.0' | '1.1' | '1.0C'> {
-  const version = getKeywordArgument(bound);
+function readHttpProtocol(keywordLine: BoundDirective): ValueParseResult<'1.0' | '1.1' | '1.0C'> {
+  const version = getKeywordArgument(keywordLine);
   if (version === '1.0' || version === '1.1') return { value: version };
   if (version === '1.0C' || version === '1.0c') return { value: '1.0C' };
   return { problem: 'neither 1.0 nor 1.1 nor 1.0C' };
 }
 
 function readHttpCheckUrlBlock(block: BoundDirective, log: ReadingLog) {
-  const path = log.readLastSetting<string | undefined>(block, 'path', undefined, (bound) => ({
-    value: getKeywordArgument(bound),
+  const path = log.readLastSetting<string | undefined>(block, 'path', undefined, (keywordLine) => ({
+    value: getKeywordArgument(keywordLine),
   })).value;
   if (path === undefined) {
     log.reportProblemOnLine(block, keepalivedFindings.checkerDropped, {
@@ -362,15 +363,15 @@ function readResponseBodyRegex(block: BoundDirective, log: ReadingLog) {
 }
 
 /** Reads the pattern of a regex line. Keepalived splits this line like a script command, with quotes and escapes. */
-function readRegexPattern(bound: BoundDirective): ValueParseResult<string | undefined> {
-  const words = splitCommandIntoWords(bound.directive.text);
+function readRegexPattern(keywordLine: BoundDirective): ValueParseResult<string | undefined> {
+  const words = splitCommandIntoWords(keywordLine.directive.text);
   if (words?.length === 2) return { value: words[1] };
   return { problem: 'not one word: quote it, and escape backslashes and quotes in it' };
 }
 
 /** Reads regex_min_offset or regex_max_offset. Keepalived logs an invalid number and uses 0. */
-function readRegexOffset(bound: BoundDirective): ValueParseResult<number> {
-  const words = getKeywordArguments(bound);
+function readRegexOffset(keywordLine: BoundDirective): ValueParseResult<number> {
+  const words = getKeywordArguments(keywordLine);
   const [text = ''] = words;
   if (words.length === 1 && /^\s*\+?\d+$/.test(text)) return { value: Number(text) };
   return { problem: 'not one whole number', instead: 0 };
@@ -526,8 +527,8 @@ function readSmtpChecks(block: BoundDirective, context: CheckerContext) {
 const recordTypes = ['A', 'NS', 'CNAME', 'SOA', 'MX', 'TXT', 'AAAA', 'RRSIG', 'DNSKEY'];
 
 function readDnsQuery(block: BoundDirective, log: ReadingLog) {
-  const recordType = log.readLastSetting(block, 'type', 'SOA', (bound): ValueParseResult<string> => {
-    const type = getKeywordArgument(bound).toUpperCase();
+  const recordType = log.readLastSetting(block, 'type', 'SOA', (keywordLine): ValueParseResult<string> => {
+    const type = getKeywordArgument(keywordLine).toUpperCase();
     return recordTypes.includes(type) ? { value: type } : { problem: 'an unknown record type' };
   }).value;
   const name = log.readFirstValidValueOfKeyword(block, 'name', (line) => {
@@ -546,8 +547,8 @@ function readMiscCheckBlock(
     block,
     'misc_path',
     [],
-    (bound) => {
-      const command = readCheckCommand(bound, 'MISC_CHECK', log);
+    (keywordLine) => {
+      const command = readCheckCommand(keywordLine, 'MISC_CHECK', log);
       return command.length > 0 ? { value: command } : { problem: 'not a valid command' };
     },
   );
@@ -575,8 +576,8 @@ function readFileCheckBlock(block: BoundDirective, { files, log }: CheckerContex
     block,
     'track_file',
     undefined,
-    (bound): ValueParseResult<TrackedFile | undefined> => {
-      const found = files.get(getKeywordArgument(bound));
+    (keywordLine): ValueParseResult<TrackedFile | undefined> => {
+      const found = files.get(getKeywordArgument(keywordLine));
       return found ? { value: found } : { problem: 'no track_file of this name is defined before' };
     },
   ).value;
@@ -600,8 +601,8 @@ type FileWeight = Pick<TrackedFile, 'weight' | 'reverse'>;
 
 const largestWeight = 2_147_483_647;
 
-function readFileCheckWeight(bound: BoundDirective): ValueParseResult<FileWeight> {
-  const [text, option] = getKeywordArguments(bound);
+function readFileCheckWeight(keywordLine: BoundDirective): ValueParseResult<FileWeight> {
+  const [text, option] = getKeywordArguments(keywordLine);
   if (text === undefined) return { problem: 'it has no value' };
   const weight = getValueUsedByKeepalived(readLeadingInteger(text, -largestWeight, largestWeight));
   if (weight === undefined) return { problem: `outside ${-largestWeight} to ${largestWeight}` };
@@ -631,8 +632,8 @@ function readBfdCheck(block: BoundDirective, usedBfdNames: Set<string>, context:
 function readUdpPayloadAndReply(block: BoundDirective, log: ReadingLog) {
   const minLength = log.readLastSetting(block, 'min_reply_length', 0, readIntegerArgument).value;
   const maxLength = log.readLastSetting(block, 'max_reply_length', 255, readIntegerArgument).value;
-  const pattern = log.readLastSetting<string | undefined>(block, 'require_reply', undefined, (bound) =>
-    getKeywordArguments(bound).length === 0 ? { value: undefined } : readHexBytes(bound, true),
+  const pattern = log.readLastSetting<string | undefined>(block, 'require_reply', undefined, (keywordLine) =>
+    getKeywordArguments(keywordLine).length === 0 ? { value: undefined } : readHexBytes(keywordLine, true),
   ).value;
   const isRequired = findLinesByKeyword(block, 'require_reply').length > 0;
   if (isRequired && minLength > maxLength) {
@@ -644,8 +645,10 @@ function readUdpPayloadAndReply(block: BoundDirective, log: ReadingLog) {
   }
   return {
     /** The bytes that the UDP_CHECK sends, in hexadecimal. Without a payload, the check sends an empty packet. */
-    payload: log.readLastSetting<string | undefined>(block, 'payload', undefined, (bound) =>
-      getKeywordArguments(bound).length === 0 ? { problem: 'it has no bytes' } : readHexBytes(bound, false),
+    payload: log.readLastSetting<string | undefined>(block, 'payload', undefined, (keywordLine) =>
+      getKeywordArguments(keywordLine).length === 0
+        ? { problem: 'it has no bytes' }
+        : readHexBytes(keywordLine, false),
     ).value,
     /**
      * The reply that the UDP_CHECK requires, if any. The reply must begin with the hexadecimal `pattern`, in which x
@@ -659,8 +662,8 @@ function readUdpPayloadAndReply(block: BoundDirective, log: ReadingLog) {
  * Parses the hexadecimal bytes after `payload` or `require_reply` in a UDP_CHECK. For example, `1 a2b3` means the bytes
  * 01, a2 and b3. In require_reply, the letter x is a wildcard for one digit.
  */
-function readHexBytes(bound: BoundDirective, isPattern: boolean): ValueParseResult<string | undefined> {
-  const text = getKeywordArguments(bound).join(' ').toLowerCase();
+function readHexBytes(keywordLine: BoundDirective, isPattern: boolean): ValueParseResult<string | undefined> {
+  const text = getKeywordArguments(keywordLine).join(' ').toLowerCase();
   const bytes = (text.match(/[^ \t][^ ]?/g) ?? []).map((digits) => digits.padStart(2, '0')).join('');
   if ((isPattern ? /[^0-9a-fx]/ : /[^0-9a-f]/).test(bytes))
     return { problem: `'${text}' is not hexadecimal`, instead: undefined, shown: 'nothing' };

@@ -17,17 +17,17 @@ export const forwardingDefault: Forwarding = { method: 'NAT', tunnel: plainTunne
  * Reads a forwarding method (`NAT`, `DR` or `TUN`) and its tunnel options. If an option is invalid, Keepalived still
  * uses the method, and keeps the previous tunnel settings.
  */
-export function readForwardingMethodLine(
-  bound: BoundDirective,
-  before?: Forwarding,
+export function parseLvsForwardingMethodFromLine(
+  line: BoundDirective,
+  previousForwarding?: Forwarding,
 ): ValueParseResult<Forwarding> {
-  const [method = '', ...words] = getKeywordArguments(bound);
+  const [method = '', ...words] = getKeywordArguments(line);
   if (method !== 'NAT' && method !== 'DR' && method !== 'TUN') {
     return { problem: `'${method}' is not NAT, DR or TUN` };
   }
   const tunnel = parseTunnelOptions(words);
   if (typeof tunnel !== 'string') return { value: { method, tunnel } };
-  const instead: Forwarding = { method, tunnel: before?.tunnel ?? plainTunnel };
+  const instead: Forwarding = { method, tunnel: previousForwarding?.tunnel ?? plainTunnel };
   return { problem: tunnel, instead, shown: `${method} without it` };
 }
 
@@ -67,7 +67,7 @@ export function readForwardingMethodOfBlock(
 ): Forwarding | undefined {
   let method = inheritedMethod;
   log.readLastSetting(block, ['lb_kind', 'lvs_method'], inheritedMethod, (line) => {
-    const reading = readForwardingMethodLine(line, method);
+    const reading = parseLvsForwardingMethodFromLine(line, method);
     method = getValueUsedByKeepalived(reading) ?? method;
     return reading;
   });

@@ -25,7 +25,7 @@ import {
 } from './checker.ts';
 import {
   forwardingDefault,
-  readForwardingMethodLine,
+  parseLvsForwardingMethodFromLine,
   readForwardingMethodOfBlock,
 } from './forwarding-method.ts';
 import { readScheduler } from './scheduler.ts';
@@ -198,7 +198,7 @@ function applySorryServerLine(
     });
   } else if (keyword === 'sorry_server_inhibit') return { ...server, inhibitOnFailure: true };
   else {
-    const reading = readForwardingMethodLine(line, server.forwarding);
+    const reading = parseLvsForwardingMethodFromLine(line, server.forwarding);
     if ('problem' in reading) log.reportInvalidValue(line, reading.problem, reading.shown);
     return { ...server, forwarding: getValueUsedByKeepalived(reading) ?? server.forwarding };
   }

@@ -4,7 +4,7 @@ import { type Diagnostic, joinSpans, report, type Span } from '../../../grammar/
 import { quoteText } from '../../shell/quote-text.ts';
 import {
   type BoundDirective,
-  createSpacesUpToColumn,
+  buildIndentationForNewConfigLine,
   getPositionAndTextOfWords,
   getWordSourceText,
   walkDirectiveTree,
@@ -223,7 +223,7 @@ function checkForStrayCommas({ kind, directive }: BoundDirective): Diagnostic | 
     at,
     parts.length > 1 ? 'commas do not separate entries' : `the comma is part of '${words[last]?.value}'`,
     parts.length > 1 ? 'write each entry on a line of its own' : 'remove the comma',
-    found ? parts.join(`\n${createSpacesUpToColumn(at)}`) : undefined,
+    found ? parts.join(`\n${buildIndentationForNewConfigLine(at)}`) : undefined,
   );
 }
 

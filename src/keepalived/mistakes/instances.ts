@@ -5,7 +5,7 @@ import { unicastKeywords } from '../instances/vrrp-instance.ts';
 import type { VrrpInstance } from '../node-configuration.ts';
 import {
   type BoundDirective,
-  createSpacesUpToColumn,
+  buildIndentationForNewConfigLine,
   findLinesByKeyword,
   getArgumentPosition,
   getKeywordArgument,
@@ -277,7 +277,7 @@ function warnIfLineHasSeveralAddresses({ directive }: BoundDirective): Diagnosti
     help: 'put each address on a line of its own',
     suggestion: found && {
       at: found.at,
-      text: words.map(({ value }) => value).join(`\n${createSpacesUpToColumn(found.at)}`),
+      text: words.map(({ value }) => value).join(`\n${buildIndentationForNewConfigLine(found.at)}`),
     },
   });
 }

@@ -12,7 +12,7 @@ import {
 } from '../tracking/vrrp-script.ts';
 import {
   type BoundDirective,
-  createSpacesUpToColumn,
+  buildIndentationForNewConfigLine,
   findLinesByKeyword,
   getArgumentPosition,
   getKeywordArgument,
@@ -330,7 +330,7 @@ function reportUntrackedScript(
   const isDefinedBefore =
     instanceBlock !== undefined && directives.indexOf(directive) < directives.indexOf(instanceBlock);
   const isCertain = others.length === 0 && isDefinedBefore && close && child && child.line < close.line;
-  const indent = child ? createSpacesUpToColumn(child) : '';
+  const indent = child ? buildIndentationForNewConfigLine(child) : '';
   const lines = [`${indent}track_script {`, `${indent}${indent}${name}`, `${indent}}`, ''].join('\n');
   return report(mistakeFindings.neverTracked, {
     summary: `vrrp_script ${name} never runs: no instance tracks it`,
@@ -340,7 +340,7 @@ function reportUntrackedScript(
     suggestion: isCertain
       ? {
           at: { ...close, endLine: close.line, endColumn: close.column },
-          text: `${lines.slice(close.column - 1)}${createSpacesUpToColumn(close)}`,
+          text: `${lines.slice(close.column - 1)}${buildIndentationForNewConfigLine(close)}`,
         }
       : undefined,
   });

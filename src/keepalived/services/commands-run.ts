@@ -93,7 +93,7 @@ class ScriptEvaluation {
           precedingOperator,
           lineOffset + index + 1,
         );
-        if (next.startsWith(';') && next !== ';') this.leaveShellCaseBranch();
+        if (next.startsWith(';') && next !== ';') this.markEndOfBranchInCaseStatement();
         precedingOperator = next;
         rest = rest.slice(end + next.length).trim();
       }
@@ -122,7 +122,7 @@ class ScriptEvaluation {
     block.hasEarlierMatch = threeValuedOr(block.hasEarlierMatch, condition);
   }
 
-  private leaveShellCaseBranch(): void {
+  private markEndOfBranchInCaseStatement(): void {
     const block = this.blocks.at(-1);
     if (block?.subject !== undefined) Object.assign(block, { runs: false, isBetween: true });
   }

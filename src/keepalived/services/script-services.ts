@@ -1,5 +1,5 @@
 import type { NodeConfiguration, ScriptService, VrrpScript } from '../node-configuration.ts';
-import { findCustomScriptPath, type ReadScript } from '../tracking/keepalived-calls.ts';
+import { getPathOfUserScriptRunByCommand, type ReadScript } from '../tracking/keepalived-calls.ts';
 import { listExecutedCommands } from './commands-run.ts';
 import {
   findCommandInShellCode,
@@ -18,7 +18,7 @@ export function guessServicesCheckedByScripts(
   readScript: ReadScript,
 ): ScriptService[] {
   return scripts.flatMap((script) => {
-    const file = findCustomScriptPath(script.argv);
+    const file = getPathOfUserScriptRunByCommand(script.argv);
     if (file === undefined || recogniseServiceOrPingCheck(script)) return [];
     const checkedUnits = findSystemdUnitsCheckedByScript(script, readScript);
     const [unit, ...others] =

@@ -76,7 +76,7 @@ interface RequiredFile {
 export function listExecutedFiles(argv: readonly string[]): RequiredFile[] {
   const [program = ''] = argv;
   const inner = findCommandStartedByWrapper(argv);
-  const script = findCustomScriptPath(argv);
+  const script = getPathOfUserScriptRunByCommand(argv);
   return [
     ...(inner ? listExecutedFiles(inner) : []),
     ...(program === '' ? [] : [{ path: program, access: 'run' } as const]),
@@ -106,7 +106,9 @@ const interpreter =
   /^(?:\/(?:usr\/)?(?:local\/)?bin\/)?(?:(?:ba|da|k|z)?sh|(?:python|perl|ruby|php|node)[\d.]*)$/;
 
 /** Returns the path of the custom script that a command runs, or undefined if it runs a standard system program. */
-export function findCustomScriptPath([program = '', script = '']: readonly string[]): string | undefined {
+export function getPathOfUserScriptRunByCommand([program = '', script = '']: readonly string[]):
+  | string
+  | undefined {
   if (interpreter.test(program)) return script.startsWith('/') ? script : undefined;
   return program.startsWith('/') && !/^\/(?:usr\/)?s?bin\/[^/]+$/.test(program) ? program : undefined;
 }

@@ -6,7 +6,7 @@ import { keepalivedFindings } from '../findings.ts';
 import {
   type BlockContent,
   type BoundDirective,
-  createSpacesUpToColumn,
+  buildIndentationForNewConfigLine,
   findListBlockEntries,
   getPositionAndTextOfWords,
 } from '../words/bound-directive.ts';
@@ -120,7 +120,7 @@ function suggestTrackEntryFix({ directive }: BoundDirective): { at: Span; text: 
   const areNames = names.every(
     (name) => /^[A-Za-z_][\w.-]*$/.test(name) && !/^(?:weight|(?:no)?reverse)$/.test(name),
   );
-  return areNames ? { at, text: names.join(`\n${createSpacesUpToColumn(at)}`) } : undefined;
+  return areNames ? { at, text: names.join(`\n${buildIndentationForNewConfigLine(at)}`) } : undefined;
 }
 
 /**

@@ -92,7 +92,7 @@ function readTrackProcessBlock(block: BoundDirective, log: ReadingLog) {
     block,
     'param_match',
     defaultMatch,
-    readModeForMatchingProcessArguments,
+    readParamMatchOptionOfTrackProcess,
   ).value;
   // The keyword `delay` sets both terminate_delay and fork_delay.
   const readDelayMs = (keyword: string) =>
@@ -117,7 +117,7 @@ function readTrackProcessBlock(block: BoundDirective, log: ReadingLog) {
 
 type ParamMatchMode = 'exact' | 'initial' | 'partial';
 
-function readModeForMatchingProcessArguments(line: BoundDirective): ValueParseResult<ParamMatchMode> {
+function readParamMatchOptionOfTrackProcess(line: BoundDirective): ValueParseResult<ParamMatchMode> {
   const [word] = getKeywordArguments(line);
   if (word === undefined) return { value: 'exact' };
   return word === 'initial' || word === 'partial'

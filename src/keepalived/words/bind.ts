@@ -19,7 +19,7 @@ import {
 import {
   isReleaseAtLeast,
   type Release,
-  suggestValueForKeepalivedOption,
+  suggestKeepalivedVersionFlagValue,
 } from '../../../grammar/source/release.ts';
 import { keepalivedFindings } from '../findings.ts';
 import type { BoundDirective } from './bound-directive.ts';
@@ -371,8 +371,8 @@ function reportKeywordOfOtherRelease(
     ? `was known up to ${until}`
     : `is known since ${first ?? `after ${spec.since.slice(1)}`}`;
   const option = wasRemoved
-    ? suggestValueForKeepalivedOption(until)
-    : first && suggestValueForKeepalivedOption(first);
+    ? suggestKeepalivedVersionFlagValue(until)
+    : first && suggestKeepalivedVersionFlagValue(first);
   const releaseHint = option && `use --keepalived ${option} if the host runs such a release`;
   const name = findEquivalentValidKeyword(directive, table, release);
   const isOnlyNew = releaseHint !== undefined && !wasRemoved;

@@ -151,6 +151,6 @@ function findWordOffset(words: readonly Word[], index: number, text: string): nu
 }
 
 /** Returns as many spaces as are needed to indent a new line to the column of the given source position. */
-export function createSpacesUpToColumn(at: Span): string {
-  return ' '.repeat(at.column - 1);
+export function buildIndentationForNewConfigLine(sourcePosition: Span): string {
+  return ' '.repeat(sourcePosition.column - 1);
 }

@@ -2,7 +2,7 @@ import { listInstanceConfigsOfAllNodes } from '../../cluster/failover-cluster.ts
 import type { Announcement } from '../../keepalived/instances/announcement.ts';
 import type { VrrpInstance } from '../../keepalived/node-configuration.ts';
 import { explainLinesInReport, type RuleOutcome } from '../contribution.ts';
-import { genericNames, getDefaultWorkaroundForKeyword } from '../default-outcomes/index.ts';
+import { genericNames, getMigrationAdviceForKeyword } from '../default-outcomes/index.ts';
 import type { MovingAddress, MovingGroup } from '../model/moving-group.ts';
 import type { Rule } from '../rule.ts';
 
@@ -19,7 +19,7 @@ export const announcement: Rule = {
   translateToPacemaker({ cluster, groups }) {
     const addresses = groups.flatMap((group) => group.addresses);
     const example = addresses.find(({ address }) => address.first.address.family === 'ipv4') ?? addresses[0];
-    const workaround = getDefaultWorkaroundForKeyword(['vrrp_instance', 'garp_master_refresh'], {
+    const workaround = getMigrationAdviceForKeyword(['vrrp_instance', 'garp_master_refresh'], {
       ...genericNames,
       vipResource: example?.id ?? '',
     });

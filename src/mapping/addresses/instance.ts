@@ -137,7 +137,7 @@ function explainInstanceWithOnlyDuplicateVips({ source, duplicateVips }: MovingG
       'No action is needed if the VIPs may move with those groups. Otherwise list each VIP only in the instance whose priority, checks and scripts should apply, and translate again.',
     ),
     ...explainLinesInReport(
-      findLinesIrrelevantWithoutVips(directive),
+      findLinesThatDefineOrPlaceVips(directive),
       'not-needed',
       'The VIPs of this instance move with other groups, and this line does not affect those groups.',
     ),
@@ -153,7 +153,7 @@ function markInstanceForManualTranslation({ directive, priority }: VrrpInstance)
   const coveredLines = findLinesByKeyword(directive, ...basicInstanceKeywords);
   const workaround =
     'After you have created the VIP resources, add what the group needs: a location rule for a check or a link, `resource-stickiness` for nopreempt (`pcs resource meta`), or a resource for a route.';
-  const lines = findLinesIrrelevantWithoutVips(directive).filter(
+  const lines = findLinesThatDefineOrPlaceVips(directive).filter(
     (line) => line !== priority.from && !coveredLines.includes(line),
   );
   const reasonStart = 'You must create the group manually, with the commands listed for its VIPs';
@@ -210,7 +210,7 @@ function reportInstanceWithoutVips(
   return {
     outcomes: [
       ...explainLinesInReport([directive], 'not-needed', instanceReason),
-      ...explainLinesInReport(findLinesIrrelevantWithoutVips(directive), 'not-needed', lineReason),
+      ...explainLinesInReport(findLinesThatDefineOrPlaceVips(directive), 'not-needed', lineReason),
     ],
     diagnostics: isCutShort
       ? []
@@ -236,7 +236,7 @@ const groupKeywords = [
   ...['priority', 'preempt', 'nopreempt', 'preempt_delay', 'dont_track_primary'],
 ];
 
-function findLinesIrrelevantWithoutVips(directive: BoundDirective): BoundDirective[] {
+function findLinesThatDefineOrPlaceVips(directive: BoundDirective): BoundDirective[] {
   const tracking = walkDirectiveTree(findLinesByKeyword(directive, 'track_script', 'track_interface'));
   return [
     ...findLinesByKeyword(directive, ...groupKeywords),

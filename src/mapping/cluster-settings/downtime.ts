@@ -20,7 +20,7 @@ const duplicateDetectionMs = 2000;
  * `profile`, the value of the option --agents (standard or fast).
  */
 export function estimateDowntime(context: RuleContext, profile: AgentProfile, tokenMs: number): Downtime {
-  const groups = context.groups.map((group) => convertGroupToStandardOrFastAgents(group, profile));
+  const groups = context.groups.map((group) => copyGroupWithOtherResourceAgents(group, profile));
   const services = context.options.companion?.services ?? [];
   const waitsForService = services.some(({ place }) => place.kind === 'follows' && place.start === 'before');
   return {
@@ -65,7 +65,7 @@ export function estimatePlannedMoveMs(group: MovingGroup, waitsForService = fals
  * Returns a copy of the resource group as it would be with `--agents standard` or `--agents fast`. The copy is used to
  * estimate the downtime with both options.
  */
-function convertGroupToStandardOrFastAgents(group: MovingGroup, profile: AgentProfile): MovingGroup {
+function copyGroupWithOtherResourceAgents(group: MovingGroup, profile: AgentProfile): MovingGroup {
   if (group.profile === profile) return group;
   if (profile === 'fast')
     return mergeVipsIntoSharedResources({ ...group, profile, form: 'migrating' }, new ElementIds());

@@ -12,10 +12,10 @@ import {
 import type { Downtime, Property } from '../../plan/plan.ts';
 import { hasOnlyAddressAndPrefixLength } from '../addresses/virtual-address.ts';
 import { describeOriginOfClusterElement, explainLinesInReport, type RuleOutcome } from '../contribution.ts';
-import { getDefaultWorkaroundForKeyword } from '../default-outcomes/index.ts';
+import { getMigrationAdviceForKeyword } from '../default-outcomes/index.ts';
 import { pacemakerFindings } from '../findings.ts';
 import type { MovingGroup } from '../model/moving-group.ts';
-import { chooseStandardOrFastAgents } from '../profile.ts';
+import { decideWhichResourceAgentsToUse } from '../profile.ts';
 import type { Rule, RuleContext } from '../rule.ts';
 import { isFencingEnabled } from '../rule.ts';
 import { estimateDowntime, estimateFailoverTimeMs } from './downtime.ts';
@@ -40,7 +40,7 @@ export const failureDetection: Rule = {
     const fidelity = isSlower ? 'approximate' : 'equivalent';
     const reasonPrefix = reason ? `${reason}; ` : '';
     const why = `${reasonPrefix}Keepalived took up to ${formatSeconds(failoverMs)} to take over the VIPs of a failed node; with this token they are up on another node after about ${formatSeconds(afterMs)}`;
-    const isFast = chooseStandardOrFastAgents(context.options) === 'fast';
+    const isFast = decideWhichResourceAgentsToUse(context.options) === 'fast';
     return {
       cluster: {
         tokenMs,
@@ -120,7 +120,7 @@ function chooseCorosyncTokenTimeout(
           reason: 'the token timeout is Corosync’s default, so that a node that pauses briefly is not fenced',
         }
       : { tokenMs: derivedMs };
-  const keptMs = findTokenTimeoutOfPreviousPlan(context, failoverMs) ?? defaultChoice.tokenMs;
+  const keptMs = readSavedTokenTimeoutIfStillValid(context, failoverMs) ?? defaultChoice.tokenMs;
   return keptMs === defaultChoice.tokenMs
     ? defaultChoice
     : { tokenMs: keptMs, reason: 'kept from the earlier plan' };
@@ -130,7 +130,10 @@ function chooseCorosyncTokenTimeout(
  * Returns the Corosync token timeout from the previous run of kp2pcm, so that the timeout stays the same. Returns
  * undefined if the user has since changed fencing, advert_int or the token in kp2pcm.yaml.
  */
-function findTokenTimeoutOfPreviousPlan(context: RuleContext, failoverMs: number): number | undefined {
+function readSavedTokenTimeoutIfStillValid(
+  context: RuleContext,
+  currentFailoverMs: number,
+): number | undefined {
   const { earlierPlan } = context.options;
   if (!earlierPlan) return undefined;
   const { tokenMs, fencing, origins } = earlierPlan.cluster;
@@ -138,7 +141,8 @@ function findTokenTimeoutOfPreviousPlan(context: RuleContext, failoverMs: number
   // A user may edit advert_int and run kp2pcm again. Corosync's token timeout must then be computed anew. To detect
   // that edit, compare Keepalived's failover time in the previous run and in this run. Allow a small difference,
   // because editing a priority also changes the failover time slightly.
-  const hasSameTimers = Math.abs(earlierMs - failoverMs) < Math.min(1000, earlierMs / 4, failoverMs / 4);
+  const hasSameTimers =
+    Math.abs(earlierMs - currentFailoverMs) < Math.min(1000, earlierMs / 4, currentFailoverMs / 4);
   const hasSameFencing = (fencing === 'devices') === isFencingEnabled(context);
   const wasConfigured = origins.token.why.startsWith(configuredReasonPrefix);
   const isUsable = Number.isSafeInteger(tokenMs) && tokenMs >= shortestTokenMs;
@@ -167,7 +171,7 @@ function explainTranslationOfVrrpTimers(
       timers,
       fidelity,
       reason,
-      getDefaultWorkaroundForKeyword(['vrrp_instance', 'advert_int']),
+      getMigrationAdviceForKeyword(['vrrp_instance', 'advert_int']),
     ),
     ...explainLinesInReport(
       versions,

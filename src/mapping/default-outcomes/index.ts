@@ -73,8 +73,11 @@ export function getDefaultTranslationOfKeyword(path: readonly string[], names = 
  * Returns the report's standard advice for a keyword that cannot be translated fully, such as garp_master_refresh.
  * Returns an empty string if the keyword needs no advice.
  */
-export function getDefaultWorkaroundForKeyword(path: readonly string[], names = genericNames): string {
-  return getDefaultTranslationOfKeyword(path, names).wayOut ?? '';
+export function getMigrationAdviceForKeyword(
+  keywordPath: readonly string[],
+  namesForExampleCommands = genericNames,
+): string {
+  return getDefaultTranslationOfKeyword(keywordPath, namesForExampleCommands).wayOut ?? '';
 }
 
 /**

@@ -24,7 +24,7 @@ import type { AddressForm } from '../../plan/contents.ts';
 import type { ElementIds } from '../../plan/element-ids.ts';
 import type { AgentProfile } from '../../plan/plan.ts';
 import type { TranslateOptions } from '../../translation.ts';
-import { chooseStandardOrFastAgents, decideWhetherVipsShareOneResource } from '../profile.ts';
+import { decideWhetherVipsShareOneResource, decideWhichResourceAgentsToUse } from '../profile.ts';
 
 /**
  * A vrrp_instance or vrrp_sync_group that becomes a Pacemaker resource group. It usually has VIPs, but may have only
@@ -154,7 +154,7 @@ export function mapInstancesToResourceGroups(
   const formOf = decideWhetherVipsShareOneResource(options);
   return groups.map((group) => ({
     ...group,
-    profile: chooseStandardOrFastAgents(options),
+    profile: decideWhichResourceAgentsToUse(options),
     form: formOf(group.id),
     addresses: group.addresses.map((moving) => ({
       ...moving,
@@ -276,9 +276,9 @@ function findDuplicateVipConflict(
  */
 function needsResourceGroupEvenWithoutVips(
   { instances, syncGroups }: FailoverGroup,
-  nodesWithFifo: ReadonlySet<string>,
+  nodesWithNotifyFifo: ReadonlySet<string>,
 ): boolean {
-  if (listInstanceConfigsWithNodeNames({ instances }).some(({ node }) => nodesWithFifo.has(node)))
+  if (listInstanceConfigsWithNodeNames({ instances }).some(({ node }) => nodesWithNotifyFifo.has(node)))
     return true;
   const configured = listInstanceConfigsOfAllNodes({ instances });
   return (

@@ -72,7 +72,7 @@ export interface PlacedService extends Service {
    */
   readonly home?: MovingGroup | undefined;
   /** The resource groups that depend on this service. The list is empty unless the service runs as a clone. */
-  readonly needing: readonly (NeededBy & { readonly group: MovingGroup })[];
+  readonly dependentGroups: readonly (NeededBy & { readonly group: MovingGroup })[];
   /**
    * Present if the service is not defined in kp2pcm.yaml, but the option --manage-services found its systemd unit in a
    * track script, a tracked process or a notify script.
@@ -91,7 +91,7 @@ export function linkServiceToResourceGroups(service: Service, groups: readonly M
     ...service,
     units: listSystemdUnitsOfService(service),
     home: place.kind === 'follows' ? findResourceGroupByVrrpName(groups, place.instance.value) : undefined,
-    needing: needing.map(({ group, needed: [first] }) => ({ ...first, group })),
+    dependentGroups: needing.map(({ group, needed: [first] }) => ({ ...first, group })),
   };
 }
 
@@ -112,7 +112,10 @@ export function createServiceDefinitionForUnit(
  * Tells whether a service such as haproxy runs together with the VIPs of `group`. The answer is "in the group", "in
  * another group" or "on every node" (a clone).
  */
-export function getServicePlacement({ place, home, needing }: PlacedService, group: MovingGroup) {
+export function findWhereServiceRunsRelativeToGroup(
+  { place, home, dependentGroups: needing }: PlacedService,
+  group: MovingGroup,
+) {
   if (place.kind === 'clone') {
     // Look up the score of the colocation constraint between the resource group and this cloned service. The score is
     // undefined if there is no such constraint.

@@ -17,7 +17,7 @@ import {
   type ServiceCall,
   type SimpleCheck,
 } from '../../keepalived/services/service-idioms.ts';
-import { findCustomScriptPath } from '../../keepalived/tracking/keepalived-calls.ts';
+import { getPathOfUserScriptRunByCommand } from '../../keepalived/tracking/keepalived-calls.ts';
 import type { TrackedProcess } from '../../keepalived/tracking/tracked-objects.ts';
 import { ElementIds } from '../../plan/element-ids.ts';
 import type { CheckOffer } from '../../plan/plan.ts';
@@ -26,7 +26,7 @@ import { isNotifyEventSupported, type MovingGroup } from './moving-group.ts';
 import { findVrrpBlocksWithNotifications, listInstancesAndSyncGroup } from './notify-owners.ts';
 import {
   createServiceDefinitionForUnit,
-  getServicePlacement,
+  findWhereServiceRunsRelativeToGroup,
   linkServiceToResourceGroups,
   type PlacedService,
 } from './placed-service.ts';
@@ -132,7 +132,7 @@ function matchChecksToServices(
   const matches = checks.flatMap((check) =>
     findTestedServices(check).flatMap((testedService) =>
       check.tracked.flatMap(({ group, effects }) => {
-        const place = getServicePlacement(testedService.service, group);
+        const place = findWhereServiceRunsRelativeToGroup(testedService.service, group);
         // Skip a Keepalived check that is tracked with `reverse`. Such a check wants the service to be down, so a
         // Pacemaker resource that keeps the service running cannot replace it.
         if (!place || effects.some(({ reverse }) => reverse)) return [];
@@ -287,7 +287,7 @@ function convertTrackScriptToClone(
       origin: describeOriginOfClusterElement('managed-service', 'approximate', why, []),
     }),
     place: { kind: 'clone', after: [], neededBy: needing },
-    needing,
+    dependentGroups: needing,
     operations: [{ name: 'monitor', interval: formatInterval(intervalMs) }],
   };
 }
@@ -319,7 +319,7 @@ export function listNotifyScripts(group: MovingGroup) {
  */
 export function listNotifyScriptFiles(group: MovingGroup): string[] {
   const files = listNotifyScripts(group).flatMap(({ script, call }) =>
-    call ? [] : (findCustomScriptPath(script.argv) ?? []),
+    call ? [] : (getPathOfUserScriptRunByCommand(script.argv) ?? []),
   );
   return [...new Set(files)];
 }
@@ -338,7 +338,7 @@ function findServiceCommandsInNotifyScripts(
     return scripts.flatMap(({ node, script, call }) => {
       const service = call && services.find(({ units }) => units.includes(call.unit));
       if (!service) return [];
-      const runs = getServicePlacement(service, group)?.runs;
+      const runs = findWhereServiceRunsRelativeToGroup(service, group)?.runs;
       const isRedundant = runs === 'in the group' && isStartOrStopCommandRedundant({ ...call, ...script });
       const stopsInBackup = scripts.some(
         ({ node: on, script: { event }, call: other }) =>

@@ -13,7 +13,7 @@ export interface StorageScript {
   readonly services: readonly string[];
 }
 
-export function getFilesystemOfService({ what }: PlacedService): MountedFilesystem | undefined {
+export function getFilesystemThatServiceMounts({ what }: PlacedService): MountedFilesystem | undefined {
   if (what.kind === 'filesystem') return what.filesystem;
   if (what.kind === 'nfs') return what.nfs.filesystem;
   return what.kind === 'ganesha' ? what.ganesha.filesystem : undefined;
@@ -30,7 +30,8 @@ export function findRedundantMountAndNfsScripts(
 ): StorageScript[] {
   return groups.flatMap((group) => {
     const members = services.filter(
-      (service) => service.home === group && (service.what.kind === 'nfs' || getFilesystemOfService(service)),
+      (service) =>
+        service.home === group && (service.what.kind === 'nfs' || getFilesystemThatServiceMounts(service)),
     );
     if (members.length === 0) return [];
     const names = members.map(({ name }) => name.value);
@@ -48,7 +49,7 @@ function isStorageCommandRedundant(
   group: MovingGroup,
   members: readonly PlacedService[],
 ): boolean {
-  const disks = members.flatMap((member) => getFilesystemOfService(member) ?? []);
+  const disks = members.flatMap((member) => getFilesystemThatServiceMounts(member) ?? []);
   const isManaged = (target: string | undefined) =>
     disks.some(({ device, directory }) => target === device || isSamePath(target, directory));
   switch (command.kind) {

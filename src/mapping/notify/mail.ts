@@ -18,7 +18,7 @@ import {
   type RuleOutcome,
   recordHowLinesAreTranslated,
 } from '../contribution.ts';
-import { getDefaultWorkaroundForKeyword } from '../default-outcomes/index.ts';
+import { getMigrationAdviceForKeyword } from '../default-outcomes/index.ts';
 import { pacemakerFindings } from '../findings.ts';
 import { listInstancesAndSyncGroup, type NotifyOwner } from '../model/notify-owners.ts';
 import type { PlacementContext, Rule } from '../rule.ts';
@@ -346,7 +346,7 @@ function recordHowMailSettingsWereTranslated(
     fate: 'approximate',
     reason:
       'The Pacemaker alert “mail” sends one mail per recipient from the node where the resource group starts (MASTER) or stops (BACKUP, FAULT, Stopping). It sends no mail about BACKUP when a node starts, or about FAULT on a node where the group is not active.',
-    wayOut: getDefaultWorkaroundForKeyword(['vrrp_instance', 'smtp_alert']),
+    wayOut: getMigrationAdviceForKeyword(['vrrp_instance', 'smtp_alert']),
   } as const;
   return [
     ...findSmtpAlertLines(configuration).flatMap((line) =>

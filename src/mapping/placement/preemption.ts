@@ -202,7 +202,7 @@ function buildPreemptDelayResources(
   const { id, source } = group;
   const { cluster, ids } = context;
   const lines = listInstanceConfigsOfAllNodes(source).map(({ preemptDelayMs }) => preemptDelayMs.from);
-  const attribute = ids.reserveAttributeName('kp_wait', id);
+  const attribute = ids.generateUniqueNodeAttributeName('kp_wait', id);
   const addresses = group.addresses.map(({ address }) => address.first.address.text).join(' ');
   const rules = context.constraints.filter(({ resource }) => resource === id);
   const nodeSettings = waits.map(({ node, delayS }) => {
@@ -299,7 +299,9 @@ function listPreemptDelayLimitations(
       'a node that starts with state MASTER waits, whereas Keepalived up to 1.4 takes the VIPs immediately',
     ],
     [
-      services.all.some(({ needing }) => needing.some((needed) => needed.group.id === group.id)),
+      services.all.some(({ dependentGroups: needing }) =>
+        needing.some((needed) => needed.group.id === group.id),
+      ),
       'when a service that the cluster runs has recovered from a failure, the group fails back immediately',
     ],
     [

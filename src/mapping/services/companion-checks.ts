@@ -93,7 +93,7 @@ interface ExclusiveUse {
    * Two services of kp2pcm.yaml normally must not use the same thing. True if they may do so when they are in one
    * resource group, and so always run on the same node. For example, one node can safely mount a disk twice.
    */
-  readonly isAllowedOnSameNode?: true;
+  readonly isShareableWithinResourceGroup?: true;
 }
 
 /**
@@ -110,17 +110,25 @@ function reportConflictingServices(
     // contain the name (in a placeholder for a password), which would make two identical services look different.
     const nameless = { ...service, name: { ...service.name, value: '' } };
     const uses = buildServiceResources(nameless, [], '').primitives.flatMap(listPossibleResourceConflicts);
-    const found = uses.flatMap(({ description, key = description, detail, help, isAllowedOnSameNode }) => {
-      const first = firstServiceByKey.get(key);
-      if (!first || (isAllowedOnSameNode && areInSameResourceGroup(first, service, groups))) return [];
-      return report(key.startsWith('unit ') ? companionFindings.unitTwice : companionFindings.usedTwice, {
-        summary: `${first.name.value} already ${description}`,
+    const found = uses.flatMap(
+      ({
+        description,
+        key = description,
         detail,
-        at: findYamlLineOfService(service),
-        notes: [{ text: 'the first service is here', at: findYamlLineOfService(first) }],
         help,
-      });
-    });
+        isShareableWithinResourceGroup: isAllowedOnSameNode,
+      }) => {
+        const first = firstServiceByKey.get(key);
+        if (!first || (isAllowedOnSameNode && areInSameResourceGroup(first, service, groups))) return [];
+        return report(key.startsWith('unit ') ? companionFindings.unitTwice : companionFindings.usedTwice, {
+          summary: `${first.name.value} already ${description}`,
+          detail,
+          at: findYamlLineOfService(service),
+          notes: [{ text: 'the first service is here', at: findYamlLineOfService(first) }],
+          help,
+        });
+      },
+    );
     for (const { description, key = description } of uses)
       if (!firstServiceByKey.has(key)) firstServiceByKey.set(key, service);
     return found.slice(0, 1);
@@ -203,7 +211,7 @@ function identifyMountedDiskAndDirectory({
     detail:
       'The services follow different instances, whose VIPs may be on different nodes. A file system is destroyed if two nodes mount it at once.',
     help: 'give each instance its own disk. Or put the instances into one vrrp_sync_group, so that they move together, and mount the disk once',
-    isAllowedOnSameNode: true,
+    isShareableWithinResourceGroup: true,
   };
   const mounted: ExclusiveUse = {
     description: `mounts a file system at ${directory.replace(/(?<=.)\/+$/, '')}`,

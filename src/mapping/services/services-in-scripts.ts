@@ -6,7 +6,7 @@ import type {
   NotifyScript,
   ScriptTouchingKeepalived,
 } from '../../keepalived/node-configuration.ts';
-import { findCustomScriptPath } from '../../keepalived/tracking/keepalived-calls.ts';
+import { getPathOfUserScriptRunByCommand } from '../../keepalived/tracking/keepalived-calls.ts';
 import { formatFileAndLine, type ManualStep } from '../../plan/plan.ts';
 import {
   type Contribution,
@@ -189,10 +189,10 @@ export const serviceInScript: Rule = {
           return word === undefined ? [] : [{ script, word, service }];
         });
       });
-      const inFiles = scripts.filter(({ argv }) => findCustomScriptPath(argv) !== undefined);
+      const inFiles = scripts.filter(({ argv }) => getPathOfUserScriptRunByCommand(argv) !== undefined);
       const step: ManualStep = {
         title: `Remove ${names.join(', ')} from the notify scripts of ${group.source.name}`,
-        instruction: `Check ${[...new Set(inFiles.map(({ argv }) => findCustomScriptPath(argv)))].join(', ')} on every node. Remove all commands that start, stop or restart ${names.join(', ')}, or that mount or unmount a disk for it. Pacemaker now does that work, and the rest of each script still runs. Before a rollback, put the commands back.`,
+        instruction: `Check ${[...new Set(inFiles.map(({ argv }) => getPathOfUserScriptRunByCommand(argv)))].join(', ')} on every node. Remove all commands that start, stop or restart ${names.join(', ')}, or that mount or unmount a disk for it. Pacemaker now does that work, and the rest of each script still runs. Before a rollback, put the commands back.`,
         when: 'before',
         from: listSourcePositions(inFiles.map(({ from }) => from)),
       };
@@ -324,11 +324,14 @@ function reportScriptsThatControlKeepalived(
  * Returns advice for a user whose script forces a failover by stopping Keepalived. The advice is to use a vrrp_script
  * that exits with an error. If any instance uses preemption, the advice adds that the VIPs will then fail back.
  */
-function suggestFailoverByTrackScript(change: string, { configurations }: FailoverCluster): string {
+function buildAdviceToUseTrackScript(
+  firstSentenceOfAdvice: string,
+  { configurations }: FailoverCluster,
+): string {
   const preempts = configurations.some(({ instances }) =>
     instances.some((instance) => instance.preempts.value),
   );
-  const tried = `${change}. Track it without a weight, and try that with Keepalived first`;
+  const tried = `${firstSentenceOfAdvice}. Track it without a weight, and try that with Keepalived first`;
   return preempts
     ? `${tried}. The VIPs then fail back automatically when the check succeeds again. ${nopreemptAdvice}`
     : tried;
@@ -373,13 +376,13 @@ function describeScriptThatControlsKeepalived(
     finding: pacemakerFindings.scriptStopsKeepalived,
     does: 'stops Keepalived to give up the VIPs',
     effect: `With Pacemaker, stopping Keepalived moves nothing, so this failover of ${names.length > 3 ? 'all instances' : names.join(', ')} would no longer happen.`,
-    help: suggestFailoverByTrackScript(change, cluster),
+    help: buildAdviceToUseTrackScript(change, cluster),
   };
   if (call) return check === undefined ? stop : describeCheckThatStopsKeepalived(script, configuration, stop);
   // A common LVS setup gives each node a single real server: the node itself. A notify_down script then often stops
   // Keepalived to force a failover, which no longer works with Pacemaker. So warn about this setup even if kp2pcm could
   // not read the script file.
-  if (!hasOnlyLocalRealServer(script, configuration, cluster)) return undefined;
+  if (!doesNodeLoadBalanceOnlyToItself(script, configuration, cluster)) return undefined;
   return {
     ...stop,
     finding: pacemakerFindings.serverMayStopKeepalived,
@@ -436,7 +439,7 @@ function suggestReplacementForLvsCheck({
  * True if a node's LVS virtual server has only one real server, which no other node lists. For example, db1 lists only
  * 192.0.2.1, and db2 lists only 192.0.2.2. kp2pcm then assumes that the real server is the node itself.
  */
-function hasOnlyLocalRealServer(
+function doesNodeLoadBalanceOnlyToItself(
   { server }: ScriptTouchingKeepalived,
   configuration: NodeConfiguration,
   { configurations }: FailoverCluster,

@@ -30,13 +30,13 @@ interface StandbyCheck {
  */
 export function reportChecksThatFailOnStandby(
   elections: readonly ElectionGroup[],
-  imitatePacemaker: (group: ElectionGroup) => ElectionGroup,
+  toMigratedGroup: (group: ElectionGroup) => ElectionGroup,
 ): Diagnostic[] {
   return elections.flatMap((group) => {
     const found = group.contenders.flatMap(findChecksFailingOnStandby);
     if (found.length === 0) return [];
     const remainingChecks = new Set(
-      imitatePacemaker(group).contenders.flatMap(findChecksFailingOnStandby).map(formatTrackedObjectKey),
+      toMigratedGroup(group).contenders.flatMap(findChecksFailingOnStandby).map(formatTrackedObjectKey),
     );
     return [...groupByKey(found, formatTrackedObjectKey).values()].flatMap((checks) => {
       const effect =

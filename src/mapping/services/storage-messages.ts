@@ -3,7 +3,7 @@ import { groupByKey } from '../../../grammar/source/grouped.ts';
 import { type Contribution, explainLinesInReport, listSourcePositions } from '../contribution.ts';
 import { findStorageManagedByScripts, isSamePath } from '../model/found-storage.ts';
 import type { MovingGroup } from '../model/moving-group.ts';
-import { getFilesystemOfService, type StorageScript } from '../model/storage-scripts.ts';
+import { getFilesystemThatServiceMounts, type StorageScript } from '../model/storage-scripts.ts';
 import type { RuleContext } from '../rule.ts';
 import { isFencingEnabled } from '../rule.ts';
 import { storageFindings } from './storage-findings.ts';
@@ -56,7 +56,7 @@ function reportUnmanagedStorage(group: MovingGroup, context: RuleContext): Diagn
   const { name } = group.source;
   const { all } = context.services;
   const { disks, nfsLine } = findStorageManagedByScripts(group, context.cluster);
-  const managed = all.flatMap((service) => getFilesystemOfService(service) ?? []);
+  const managed = all.flatMap((service) => getFilesystemThatServiceMounts(service) ?? []);
   const unmanaged = disks.filter((disk) =>
     managed.every(
       ({ device, directory }) => device !== disk.device && !isSamePath(directory, disk.directory),

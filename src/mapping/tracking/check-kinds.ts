@@ -18,7 +18,7 @@ import {
   formatInterval,
   retriedAfterFailure,
 } from '../contribution.ts';
-import { getDefaultWorkaroundForKeyword } from '../default-outcomes/index.ts';
+import { getMigrationAdviceForKeyword } from '../default-outcomes/index.ts';
 import { pacemakerFindings } from '../findings.ts';
 import type { MovingGroup } from '../model/moving-group.ts';
 import { computeBaseScores } from '../model/scores.ts';
@@ -37,7 +37,7 @@ import { joinAsShellWords } from '../script-arguments.ts';
 import { formatUmask } from '../script-umask.ts';
 import {
   type CheckKind,
-  createTranslatorForChecks,
+  createRuleThatTranslatesHealthChecks,
   type MonitoringAgent,
   recordHowTrackLineWasTranslated,
 } from './check-rule.ts';
@@ -242,7 +242,7 @@ const sessions: CheckKind<BfdInstance> = {
     const approximateOutcome = {
       fate: 'approximate' as const,
       reason: `Pacemaker has no BFD. ${id} pings the neighbour every second, and its settings make it notice a failure within about 2 to 4 seconds. The BFD session noticed a failure after ${session && computeBfdDetectionTimeMs(session)} ms. The ping does not test whether the neighbour forwards packets.`,
-      wayOut: getDefaultWorkaroundForKeyword(['bfd_instance']),
+      wayOut: getMigrationAdviceForKeyword(['bfd_instance']),
     };
     const neighbourReason = `${id} pings this address. The neighbour no longer needs a BFD daemon.`;
     return {
@@ -365,7 +365,7 @@ function collectTrackedChecksOfOneKind<One extends Definition>(
         ? [{ node, definition: { ...definition, weight, reverse } }]
         : [];
     });
-    const attribute = ids.reserveAttributeName(kind.attributePrefix ?? prefix, name);
+    const attribute = ids.generateUniqueNodeAttributeName(kind.attributePrefix ?? prefix, name);
     const variants = groupNodesByCheckParameters(kind, nodeDefinitions).map(
       (variant, index): Variant<One> => {
         const id = `${prefix.replace('kp_', '')}-${name}`;
@@ -373,7 +373,9 @@ function collectTrackedChecksOfOneKind<One extends Definition>(
           ...variant,
           id: ids.reserveId(index === 0 ? id : `${id}-${variant.nodes[0]}`),
           attribute:
-            index > 0 && kind.needsSeparateAttributes ? ids.reserveAttributeName(prefix, name) : attribute,
+            index > 0 && kind.needsSeparateAttributes
+              ? ids.generateUniqueNodeAttributeName(prefix, name)
+              : attribute,
           // Also run the check on the nodes whose keepalived.conf the user did not provide. kp2pcm cannot know how
           // those nodes define the check, so it gives them the first definition that it found.
           nodes: index === 0 ? [...variant.nodes, ...nodesWithoutFile] : variant.nodes,
@@ -411,15 +413,15 @@ function groupNodesByCheckParameters<One extends Definition>(
  * node attributes and location rules.
  */
 export const trackRules: readonly Rule[] = [
-  createTranslatorForChecks(scripts, ({ groups }) => ({
+  createRuleThatTranslatesHealthChecks(scripts, ({ groups }) => ({
     outcomes: groups
       .flatMap(({ source }) => getEffectiveTrackEntries(source).dropped)
       .flatMap(({ from, reason }) => explainLinesInReport([from], 'ignored', reason)),
   })),
   trackInterface,
-  createTranslatorForChecks(files),
-  createTranslatorForChecks(processes),
-  createTranslatorForChecks(sessions, ({ groups, checks }) => [
+  createRuleThatTranslatesHealthChecks(files),
+  createRuleThatTranslatesHealthChecks(processes),
+  createRuleThatTranslatesHealthChecks(sessions, ({ groups, checks }) => [
     ...groups.flatMap((group) => {
       const neverUp = getEffectiveTrackEntries(group.source).effects.filter(({ isNeverUp }) => isNeverUp);
       return neverUp.map((effect) => translateBfdSessionThatIsAlwaysDown(group, effect));
@@ -430,7 +432,7 @@ export const trackRules: readonly Rule[] = [
       ),
     },
   ]),
-  createTranslatorForChecks(pings),
+  createRuleThatTranslatesHealthChecks(pings),
 ];
 
 /**

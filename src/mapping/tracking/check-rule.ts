@@ -314,29 +314,29 @@ type AttributeState = readonly [LocationRule['operation'], value: string, words:
  * check into a cloned resource, and each weight into a location rule.
  * @param buildExtraPlanParts Returns additional resources, constraints or messages for the migration plan.
  */
-export function createTranslatorForChecks(
-  kind: CheckKind,
-  translateExtras: Rule['translateToPacemaker'] = () => [],
+export function createRuleThatTranslatesHealthChecks(
+  checkType: CheckKind,
+  buildExtraPlanParts: Rule['translateToPacemaker'] = () => [],
 ): Rule {
   return {
-    name: kind.rule,
-    sentence: kind.sentence,
+    name: checkType.rule,
+    sentence: checkType.sentence,
     translateToPacemaker(context) {
-      const checks = kind.checksIn(context);
+      const checks = checkType.checksIn(context);
       const checksByKey = new Map(checks.map((check, position) => [check.key, { check, position }]));
       return [
         ...checks.flatMap(({ variants }) =>
-          variants.map((variant) => translateKeepalivedCheckToClone(kind, variant, context.cluster)),
+          variants.map((variant) => buildPacemakerCloneThatRunsCheck(checkType, variant, context.cluster)),
         ),
         ...context.groups.map((group) => ({
-          constraints: buildLocationRulesFromWeights(kind, group, checksByKey),
-          outcomes: recordHowTrackBlocksWereTranslated(kind, group, checksByKey),
+          constraints: buildLocationRulesFromWeights(checkType, group, checksByKey),
+          outcomes: recordHowTrackBlocksWereTranslated(checkType, group, checksByKey),
         })),
         {
-          outcomes: recordHowChecksWereTranslated(kind, checks, context),
-          diagnostics: reportChecksThatDifferBetweenNodes(kind, checks),
+          outcomes: recordHowChecksWereTranslated(checkType, checks, context),
+          diagnostics: reportChecksThatDifferBetweenNodes(checkType, checks),
         },
-        ...[translateExtras(context)].flat(),
+        ...[buildExtraPlanParts(context)].flat(),
       ];
     },
   };
@@ -346,19 +346,19 @@ export function createTranslatorForChecks(
  * Builds the Pacemaker clone that runs a check, such as a vrrp_script. The clone is banned from nodes that do not need
  * the check. It is also banned from nodes that define the check differently, because those nodes get another clone.
  */
-function translateKeepalivedCheckToClone(
+function buildPacemakerCloneThatRunsCheck(
   { rule, noun, agent }: CheckKind,
-  variant: Variant<Definition>,
+  checkOnNodes: Variant<Definition>,
   cluster: FailoverCluster,
 ) {
-  const { name } = variant.definition;
-  const agentDefinition = agent(variant.definition, variant.attribute);
+  const { name } = checkOnNodes.definition;
+  const agentDefinition = agent(checkOnNodes.definition, checkOnNodes.attribute);
   if (!agentDefinition) return {};
   const { description: does, fidelity = 'equivalent', ...parts } = agentDefinition;
-  const origin = describeOriginOfClusterElement(rule, fidelity, does, variant.directives);
+  const origin = describeOriginOfClusterElement(rule, fidelity, does, checkOnNodes.directives);
   return createCloneLimitedToNodes(
-    createPrimitive({ ...parts, id: variant.id, origin }),
-    variant.nodes,
+    createPrimitive({ ...parts, id: checkOnNodes.id, origin }),
+    checkOnNodes.nodes,
     cluster,
     (node) =>
       noun

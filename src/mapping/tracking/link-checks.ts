@@ -3,9 +3,9 @@ import { listInstanceConfigsOfAllNodes } from '../../cluster/failover-cluster.ts
 import type { AgentProfile, PlanFile } from '../../plan/plan.ts';
 import { explainLinesInReport, retriedAfterFailure } from '../contribution.ts';
 import type { Definition } from '../model/tracking.ts';
-import { chooseStandardOrFastAgents } from '../profile.ts';
+import { decideWhichResourceAgentsToUse } from '../profile.ts';
 import type { Rule } from '../rule.ts';
-import { type CheckKind, createTranslatorForChecks } from './check-rule.ts';
+import { type CheckKind, createRuleThatTranslatesHealthChecks } from './check-rule.ts';
 
 /**
  * The monitor interval of ethmonitor, in seconds. Each run costs about 0.1 s of CPU time. At this interval, a VIP still
@@ -84,8 +84,8 @@ export const trackInterface: Rule = {
   name: commonLinkSettings.rule,
   sentence: commonLinkSettings.sentence,
   translateToPacemaker(context) {
-    const profile = chooseStandardOrFastAgents(context.options);
-    const links = createTranslatorForChecks(
+    const profile = decideWhichResourceAgentsToUse(context.options);
+    const links = createRuleThatTranslatesHealthChecks(
       linkChecks[profile],
       recordHowDontTrackPrimaryWasTranslated,
     ).translateToPacemaker(context);

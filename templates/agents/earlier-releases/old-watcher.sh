@@ -8,7 +8,7 @@ is_checked_by_legacy_daemon() { # TRACK-RESOURCE-ID
 }
 
 # Stops one check in watch.py, the daemon of earlier kp2pcm releases, by emptying the file that describes the check.
-stop_check_in_legacy_daemon() { # RESOURCE
+tell_old_daemon_to_stop_health_check() { # RESOURCE
   if ! is_checked_by_legacy_daemon "$1"; then return 0; fi
   : >"$watcher_folder/track/$1"
   if read -r old_pid _ <"$watcher_folder/alive" && grep -qsF "$watcher_folder/watch.py" "/proc/$old_pid/cmdline"; then

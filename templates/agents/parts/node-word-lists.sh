@@ -1,12 +1,12 @@
 # This part handles parameters whose list of words differs between nodes. In `eth0 @lb2 eth1`, the node lb2 gets eth1
 # and all other nodes get eth0. A word that really begins with @ is written with @@.
 
-call_with_values_for_this_node() { # FUNCTION PER-NODE-LIST (with "eth0 @lb2 eth1", lb2 passes eth1 and others eth0)
+call_with_arguments_for_this_node() { # FUNCTION PER-NODE-LIST (with "eth0 @lb2 eth1", lb2 passes eth1 and others eth0)
   node=${node:-$(get_node_name)}
-  call_with_split_arguments call_without_arguments_for_other_nodes "$1 $2"
+  call_with_split_arguments filter_arguments_by_node_then_call "$1 $2"
 }
 
-call_without_arguments_for_other_nodes() { # FUNCTION WORD... (of eth0 @lb2 eth1, lb2 passes only eth1)
+filter_arguments_by_node_then_call() { # FUNCTION WORD... (of eth0 @lb2 eth1, lb2 passes only eth1)
   callee=$1
   shift
   section=

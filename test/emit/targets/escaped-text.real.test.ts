@@ -2,7 +2,7 @@ import { execFileSync } from 'node:child_process';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import {
-  escapeSpacesInValues,
+  encodeSpacesInXmlAttributeValues,
   hasOnlyValidXmlCharacters,
   quoteXml,
   toXmlComment,
@@ -33,7 +33,7 @@ function evaluateXpathsWithXmllint(document: string, paths: readonly string[]): 
 const textBatch = fc.array(validXmlText, { minLength: 100, maxLength: 100 });
 
 describe.skipIf(!requireTool('xmllint'))('xmllint', () => {
-  const quoteXmlWord = (text: string) => escapeSpacesInValues(quoteXml(text));
+  const quoteXmlWord = (text: string) => encodeSpacesInXmlAttributeValues(quoteXml(text));
 
   it.each([quoteXml, quoteXmlWord])('reads every value as it was: %o', (quote) => {
     fc.assert(
