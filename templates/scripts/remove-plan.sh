@@ -77,12 +77,12 @@ node_remove_agent_state_files() { # RESOURCE-OR-PATTERN...
 
 remove_unused_agents() { # [PROFILE]
   log_description_and_run "remove the kp2pcm agents that no resource uses" \
-    on_nodes "${reachable_nodes[*]}" node_delete_unused_resource_agents "${1:-}" || warn "Some unused agents are still installed."
+    on_nodes "${reachable_nodes[*]}" node_remove_unused_agents "${1:-}" || warn "Some unused agents are still installed."
 }
 
 # Deletes the kp2pcm resource agents that are not in use. An agent is in use if the CIB names it, or if an agent that is
 # in use calls it. With --agents standard, the link watcher daemon is not needed and is deleted too.
-node_delete_unused_resource_agents() { # fast|standard (the value of --agents)
+node_remove_unused_agents() { # fast|standard (the value of --agents)
   local cib file used stored=/var/lib/pacemaker/cib/cib.xml
   cd /usr/lib/ocf/resource.d/kp2pcm 2>/dev/null || return 0
   if ! cib=$(cibadmin --query 2>/dev/null) && [[ -e $stored ]]; then cib=$(<"$stored"); fi

@@ -58,7 +58,12 @@ describe.skipIf(!findInstalledKeepalived())('the real keepalived, told to stop w
   afterAll(() => rmSync(folder, { recursive: true, force: true }));
   const resolveTestFilePath = (name: string) => fileURLToPath(new URL(name, import.meta.url));
   const plan = getFixturePlan('lvs/kept-checker');
-  const names = ['suspend_and_kill_keepalived', 'find_addresses', 'signal_unit', 'wait_until_stopped'];
+  const names = [
+    'suspend_and_kill_keepalived',
+    'find_addresses',
+    'send_signal_to_systemd_unit',
+    'wait_until_stopped',
+  ];
   const functions = names.map((end) => extractShellFunction(plan, `node_${end}`, 'migrate.sh'));
   mkdirSync(join(folder, 'bin'));
   writeFileSync(join(folder, 'functions'), functions.join('\n'));

@@ -440,7 +440,7 @@ function replaceNotifyScriptsWithResources(
       ...createServiceDefinitionForUnit(ids.reserveId(unit), at, { unit, nodes: home.nodes, origin }),
       place: { kind: 'follows', instance: { value: home.source.name, at }, start: 'after' },
       home,
-      needing: [],
+      dependentGroups: [],
       // Give the systemd unit 100 s to start or stop, which is longer than systemd's own default timeout of 90 s.
       operations: [
         { name: 'start', timeout: '100s' },
