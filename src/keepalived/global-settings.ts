@@ -130,9 +130,9 @@ function findUserImpliedByScriptSecurity(
   lines: readonly BoundDirective[],
   release: Release,
 ): Setting<ScriptUser> | undefined {
-  // A line in global_defs can name a script without a user, such as `startup_script /opt/start.sh`. At the first line
-  // like that, Keepalived chooses the default user for all scripts and keeps that choice. An enable_script_security
-  // line further down no longer changes the default user. So check whether enable_script_security comes first.
+  // enable_script_security makes keepalived_script the default user for scripts. But it has no effect on that default
+  // if it comes after a script line that names no user, such as `startup_script /opt/start.sh`. Keepalived has already
+  // chosen the default user by then. So find out which of the two lines comes first.
   const from = lines.find(({ directive }) => {
     const keyword = directive.words[0].value;
     if (keyword === 'enable_script_security') return true;

@@ -45,9 +45,9 @@ const ignoredOrMisreadCodes = collectMessageCodes(
  * written.
  */
 export function isIgnoredOrMisreadByKeepalived({ code, suggestion }: Diagnostic): boolean {
-  // Keepalived misreads a VIP with a netmask, such as 10.0.0.1/255.255.255.0, so return true for kp2pcm's warning about
-  // that mistake. The warning about a missing prefix length has the same diagnostic code, but must give false. Only the
-  // netmask warning has a suggested fix, so use that to tell the two warnings apart.
+  // Two warnings share the code `prefixNotMeant`: one for a VIP with a netmask (10.0.0.1/255.255.255.0), and one for a
+  // VIP without a prefix length. Keepalived misreads only the VIP with a netmask. Recognize the netmask warning by its
+  // suggested fix, which the other warning lacks.
   return (
     ignoredOrMisreadCodes.has(code) ||
     (code === mistakeFindings.prefixNotMeant.code && suggestion !== undefined)

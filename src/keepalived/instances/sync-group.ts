@@ -194,10 +194,8 @@ export function applySyncGroupSettings(
       entries.flatMap((entry) => dropTrackEntryOrResetItsWeight(entry, resetMessage, { reason, group, log }));
     const removeFileWeight = (entry: TrackEntry) => {
       if (entry.weight !== 1) return removeWeights([entry]);
-      // A track_file entry has weight 1 by default. Some instances cannot use weights, for example an instance with
-      // priority 255, so Keepalived changes that weight to 0. Keepalived 2.1.0 to 2.2.1 then stops tracking the file
-      // because of a bug, and kp2pcm has a separate warning for that bug. So warn about the changed weight only for
-      // other releases.
+      // Keepalived 2.1.0 to 2.2.1 has a bug that disables a track_file entry with weight 0. kp2pcm has a separate
+      // warning for that bug. So with these releases, set the weight to 0 without adding a second warning.
       return doesReleaseDropUnweightedChecks('trackFiles', log.release)
         ? [{ ...entry, weight: 0 }]
         : removeWeights([entry], fileWeightResetMessage);

@@ -196,9 +196,10 @@ function copyDirectiveToLoadBalancerConfig(
   copied: CopiedLines,
 ): Directive[] {
   const { directive, kind, spec, children, verdict } = bound;
-  // Do not copy lines that Keepalived skips when parsing, or blocks that it ignores. Do copy invalid or repeated
-  // settings, because they can still have an effect. For example, the first of two lb_kind lines applies to the real
-  // servers between them.
+  // kp2pcm generates a new keepalived.conf that runs only the load balancer. Leave out the user's lines that Keepalived
+  // skips when parsing, and the blocks that it ignores.
+  // Keep an invalid or repeated setting, because it can still have an effect. For example, if lb_kind appears twice,
+  // the first value still applies to a real_server that is defined before the second lb_kind.
   const isBlock = kind === 'keyword' && spec !== undefined && spec.body !== 'nothing';
   if (verdict || (isBlock && configuration.ignored.has(bound))) return [];
   const { block: _, ...line } = directive;

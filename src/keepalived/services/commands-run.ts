@@ -102,8 +102,8 @@ class ScriptEvaluation {
   }
 
   /**
-   * Enters a branch of a shell `case` statement if the text starts with a pattern such as `BACKUP|FAULT)`. Records in
-   * the current block whether the pattern matches the word after `case`. Returns the text after the pattern.
+   * Parses a label of a shell `case` statement, such as `BACKUP|FAULT)`, and records whether the commands under that
+   * label would run. Returns the text after the label, or the whole text if it does not start with a label.
    */
   private parseLabelOfCaseBranch(text: string): string {
     const block = this.blocks.at(-1);

@@ -256,9 +256,9 @@ export function readVrrpScript(block: BoundDirective, defaultUser: ScriptUser | 
       'Keepalived finds no program of this name, and disables the script: it has no effect.',
     );
   const initFail = log.findLineThatEnablesOption(block, 'init_fail');
-  // Warn about init_fail, which makes a check start as failed. The translation is not exact, because the translated
-  // check passes after its first success. Keepalived 2.0 and later need no warning, because init_fail has no effect
-  // there (measured with 2.0.20 to 2.4.3).
+  // With init_fail, Keepalived 1.x treats a vrrp_script as failed until it has succeeded `rise` times. After the
+  // migration, one success is enough, so warn the user about the difference. Keepalived 2.x needs no warning, because
+  // init_fail has no effect there (measured with 2.0.20 to 2.4.3).
   if (initFail && !isReleaseAtLeast(log.release, '2.0.0')) {
     log.reportProblemOnLine(initFail, keepalivedFindings.initFail, {
       summary: `vrrp_script ${name} counts as failed until it has succeeded`,
@@ -278,7 +278,7 @@ export function readVrrpScript(block: BoundDirective, defaultUser: ScriptUser | 
   return {
     name,
     directive: block,
-    /** The program and its arguments. A check of the form `</path` is stored as a command such as `test -r /path`. */
+    /** The program that the vrrp_script runs, followed by its arguments, such as `['/opt/check', '80']`. */
     argv,
     /**
      * True if Keepalived disables this vrrp_script because its command does not start with a program, as in `$CMD
@@ -370,10 +370,9 @@ export function readCheckCommand(
   // a password.
   const dropped = commandContainsPassword(line.directive.text) ? 'the arguments' : `'${rest.join(' ')}'`;
   const detail = `Keepalived drops ${dropped}: only the first word after ${line.directive.words[0].value} is the command line.`;
-  // Keepalived drops the arguments of an unquoted command, such as `script /opt/check 80`. kp2pcm's warning about this
-  // normally says that the check will run the same way after the migration. But a command copied from a web page may
-  // start with a typographic quote, and Keepalived 2.0 or later then does not run the check at all. So leave the
-  // sentence about the migration out of the warning in that case.
+  // A command copied from a web page may start with a curly quote (“). Keepalived 2.0 and later cannot run such a
+  // command. So the warning about unquoted arguments must not claim that the command runs as before after the
+  // migration.
   const after =
     pastedCharacters.test(argv[0] ?? '') && isReleaseAtLeast(log.release, '2.0.0')
       ? undefined

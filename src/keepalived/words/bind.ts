@@ -105,8 +105,8 @@ function reportSkippedVirtualOrRealServer(
 }
 
 /**
- * Builds the error message for a virtual_server or real_server line that makes Keepalived crash. The crash happens if
- * the first such line has neither a valid address nor an opening brace.
+ * Builds the error message for a mistake that crashes Keepalived: the first virtual_server or real_server in the
+ * configuration has neither a valid address nor an opening brace.
  */
 function reportCrashOnMalformedServer(directive: Directive, keyword: string): Diagnostic {
   return report(keepalivedFindings.serverCrash, {
@@ -622,9 +622,10 @@ class Binder {
     this.stack.pop();
     if (frame.endsParent) this.stack.pop();
     if (!isBlockSkippedByVrrpProcess(this.stack[1] ?? frame)) return;
-    // Keepalived's VRRP process and its LVS checker process each parse keepalived.conf separately. The VRRP process
-    // skips a virtual_server block by counting braces. If that block is malformed, the checker process may think that
-    // it ends on a later line. So mark the block as finished for the VRRP process as soon as its matching } is reached.
+    // kp2pcm imitates two parsers at once: Keepalived's VRRP process and its LVS checker process. After a syntax
+    // mistake in a virtual_server block, the checker process may still be inside the block at its closing brace. The
+    // VRRP process only counts braces, so it always leaves the block there. Record that, so that a vrrp_instance
+    // further down is still read as a top-level block.
     const outermost = this.stack[1];
     if (outermost && block !== undefined && outermost.block === block) outermost.leftByVrrp = true;
     const continues = !outermost && frame.block !== block && !frame.leftByVrrp;

@@ -85,8 +85,8 @@ function findLinesAfterMissingBrace(statements: readonly Statement[]): BraceMist
   if (found.length === 0) return [];
   const blocks = listAllDirectives(statements).flatMap(({ block }) => block ?? []);
   return found.map(({ before, owner }) => {
-    // Find the last line that the missing } affects. The unclosed block wrongly takes in all lines up to the } of its
-    // parent block.
+    // When a nested block lacks its closing brace, Keepalived reads the following lines as part of that block. This
+    // continues until the closing brace of the surrounding block. So use that brace as the end of the misread lines.
     const enclosingBlock = blocks.find((block) => block.statements.includes(before));
     const last = enclosingBlock?.close?.line ?? before.block?.close?.line ?? before.span.endLine;
     return { at: before.span, lines: [before.span.line, last], owner };

@@ -181,9 +181,9 @@ export class ReadingLog {
  */
 function areValueAndFallbackBothZero(configLine: BoundDirective, fallbackValue: unknown): boolean {
   const [text = '', ...more] = getKeywordArguments(configLine);
-  // When Keepalived rejects a number in keepalived.conf, it uses a default or an earlier value instead. The two numbers
-  // may have different units, such as seconds and milliseconds. Only 0 means the same in every unit, so treat the two
-  // numbers as equal only if both are 0.
+  // A rejected line in keepalived.conf is harmless if Keepalived falls back to the same value anyway. But the line may
+  // be in seconds while kp2pcm stores the fallback value in milliseconds. So compare only with 0, which is the same in
+  // every unit.
   return fallbackValue === 0 && more.length === 0 && /^0+(?:\.0*)?$/.test(text);
 }
 

@@ -65,8 +65,8 @@ function explainTranslationOfGarpDelay(
   // Test whether every instance has garp_master_refresh. Only then do the resource agents repeat gratuitous ARP, as the
   // report text below says.
   const isRepeated = instances.every(({ announcement: { refreshSeconds } }) => refreshSeconds.value > 0);
-  // Two keywords can set the delay before Keepalived repeats its gratuitous ARP: garp_master_delay and vrrp_min_garp.
-  // The migration report explains vrrp_min_garp elsewhere. So return an explanation only for a garp_master_delay line.
+  // The report text below describes garp_master_delay. The same delay can also be set by a vrrp_min_garp line, which
+  // has a separate text in the migration report. So skip a delay that does not come from garp_master_delay.
   if (!from?.keywords.at(-1)?.endsWith('garp_master_delay') || instances.length === 0 || !isRepeated)
     return [];
   return explainLinesInReport(
@@ -83,8 +83,9 @@ function explainTranslationOfGarpSettings(
 ): RuleOutcome[] {
   const formatTimes = (count: number) => (count === 1 ? 'once' : `${count} times`);
   const repeatReason = `The resource agent announces a VIP ${formatTimes(repeat.value)} when it starts (arp_count). IPaddr2 sends both ARP requests and ARP replies.`;
-  // Collect the lines that configure periodic gratuitous ARP, so that the report explains them together. Skip a line
-  // that also sets the initial packet count (vrrp_min_garp sets both), so that the report does not explain it twice.
+  // A vrrp_min_garp line can set both the number of gratuitous ARP packets at failover and the settings for periodic
+  // repeats. The migration report should explain such a line only once. So leave it out of this list of lines about
+  // periodic repeats.
   const lines = [refreshSeconds.from, refreshRepeat.from].filter((line) => line !== repeat.from);
   const refreshReason = `Keepalived announced each VIP again every ${refreshSeconds.value} s. The resource agents announce it ${formatTimes(refreshRepeat.value)} at each monitor operation, every 10 s (arp_count_refresh).`;
   const refreshOutcomes =

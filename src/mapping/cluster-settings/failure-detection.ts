@@ -138,9 +138,9 @@ function readSavedTokenTimeoutIfStillValid(
   if (!earlierPlan) return undefined;
   const { tokenMs, fencing, origins } = earlierPlan.cluster;
   const earlierMs = Math.min(...earlierPlan.instances.map((instance) => instance.failoverMs));
-  // A user may edit advert_int and run kp2pcm again. Corosync's token timeout must then be computed anew. To detect
-  // that edit, compare Keepalived's failover time in the previous run and in this run. Allow a small difference,
-  // because editing a priority also changes the failover time slightly.
+  // When a user runs kp2pcm again, Corosync's token timeout should be recomputed after an edit of advert_int, but not
+  // after an edit of a priority. Both edits change Keepalived's failover time, but a priority changes it only slightly.
+  // So treat the timers as unchanged if the old and the new failover time are close.
   const hasSameTimers =
     Math.abs(earlierMs - currentFailoverMs) < Math.min(1000, earlierMs / 4, currentFailoverMs / 4);
   const hasSameFencing = (fencing === 'devices') === isFencingEnabled(context);
@@ -286,8 +286,9 @@ function deriveTokenTimeoutFromVrrpTimers(groups: readonly MovingGroup[]): numbe
     ),
   );
   const worstCaseSteps = Math.floor(countTokenSteps(findShortestMs(computeMasterDownIntervalMs)));
-  // Use the token timeout that matches Keepalived's average failover time. Use a longer one if that is needed to
-  // tolerate a short freeze of a node, but do not exceed Keepalived's worst-case failover time for that.
+  // Corosync's token timeout is chosen so that a failover takes as long as it did on average with Keepalived. With a
+  // short timeout, a node that freezes briefly would cause a needless failover. So raise the timeout in that case, but
+  // only until a failover is as slow as Keepalived's worst case.
   return Math.max(
     shortestTokenMs,
     tokenStepMs * Math.max(averageSteps, Math.min(pauseSteps, worstCaseSteps)),

@@ -38,9 +38,10 @@ interface CommonFields {
    */
   readonly otherKinds?: readonly FateKind[];
   /**
-   * Lists, for individual keywords, the ratings that the migration report may give them besides their usual rating. For
-   * example, `{ 'vrrp_instance/use_vmac': ['equivalent'] }` says that use_vmac is rated `equivalent` in some
-   * configurations. For each keyword named here, this list replaces the list that the whole group of keywords shares.
+   * The migration report says how closely each keyword is translated, for example `equivalent` or `approximate`. This
+   * field lists, per keyword, the results that are possible besides the usual one. For example,
+   * `{ 'vrrp_instance/use_vmac': ['equivalent'] }` means that the translation of use_vmac is sometimes `equivalent`.
+   * A list given here overrides the field `otherKinds` for its keyword.
    */
   readonly otherKindsByPath?: Readonly<Record<string, readonly FateKind[]>>;
 }

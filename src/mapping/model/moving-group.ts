@@ -80,7 +80,10 @@ export interface MovingAddress {
    * VIPs, VIPs on lo, and VIPs that are configured on several interfaces.
    */
   readonly byInterface: boolean;
-  /** True if this VIP is an entry in the address list of a Pacemaker resource that can manage several VIPs. */
+  /**
+   * A VIP can have a Pacemaker resource of its own, or be listed in a resource that manages a whole list of VIPs. True
+   * in the second case.
+   */
   readonly isListed?: boolean;
 }
 
@@ -247,8 +250,9 @@ function isVipAmbiguousWithoutInterface(
 type VipPlacement = Pick<MovingAddress, 'interfaces' | 'leaves'> & Pick<DuplicateVip, 'group' | 'instance'>;
 
 /**
- * Checks whether two instances that list the same VIP are in conflict. If so, returns a list with only the first
- * instance, which keeps the VIP. Otherwise returns an empty list.
+ * Finds the conflict between two vrrp_instance blocks that define the same VIP. Returns a list with one conflict, which
+ * names the first instance as the one that keeps the VIP. The list is empty if both instances can keep the VIP, because
+ * they use different interfaces.
  */
 function findDuplicateVipConflict(
   first: VipPlacement,

@@ -135,8 +135,9 @@ export function buildNotifyParameters(
   );
   if (members.some(({ configured }) => configured.instance?.notifiesPriorityChanges.value))
     words['priority_changes'] = 'true';
-  // Pass the resource group's location rules to the agent, because Pacemaker has no VRRP state or priority for the
-  // notify scripts. The agent reports a ban as FAULT, and adds any other score to the priority.
+  // Notify scripts expect a VRRP state and a priority, but Pacemaker has neither. So the resource agent that runs the
+  // scripts derives them from the resource group's location rules, which are passed to it here. A rule that bans the
+  // node means state FAULT. The scores of the other matching rules are added to the priority.
   const rules = constraints.filter(({ resource }) => resource === group.id);
   words['rules'] = encodeArgumentsOfAllNodes(
     group.nodes.map((node) => ({

@@ -53,7 +53,8 @@ export function findInstancesPreemptingAtStartup(group: MovingGroup): MemberOf<V
 /**
  * Finds the instances that can preempt, because their priority can exceed that of at least one other node. Tracking
  * weights are taken into account.
- * @param tieBreaker Pass 1 to also find instances that can only reach an equal priority.
+ * @param priorityBonus A number added to an instance's priority before the comparison. With a bonus of 1, an equal
+ * priority is enough to preempt.
  */
 function findInstancesAbleToPreempt(failoverGroup: FailoverGroup, tieBreaker = 0): MemberOf<VrrpInstance>[] {
   const { effects } = getEffectiveTrackEntries(failoverGroup);
@@ -71,8 +72,8 @@ function findInstancesAbleToPreempt(failoverGroup: FailoverGroup, tieBreaker = 0
 }
 
 /**
- * Finds the nopreempt lines that have no effect. A node that always has the lowest priority never preempts, so it does
- * not need nopreempt. Returns an empty set if the keepalived.conf of any node is missing.
+ * Finds the nopreempt lines that have no effect, because their node always has the lowest priority and could never
+ * preempt. Returns an empty set if the keepalived.conf of any node is missing.
  */
 export function findIneffectiveNopreemptLines({ groups, nodes }: FailoverCluster): ReadonlySet<string> {
   if (nodes.some(({ file }) => file === undefined)) return new Set();
@@ -163,13 +164,14 @@ export function computeBaseScores(group: MovingGroup) {
   // Compute a score penalty for nodes that must not preempt yet, for example during preempt_delay. The penalty is
   // larger than any possible score difference between two nodes.
   const penalty = Math.max(most, ...bases.map(({ base }) => base)) - lowest + 1;
-  // Round the penalty up to a multiple of 1000, so that it stays the same after a small edit of a priority. The
-  // priority also remains visible in the last digits of the score, as in 1150 for priority 150.
+  // A node that must not preempt yet has a penalty subtracted from its location score. Round that penalty up to a
+  // multiple of 1000, so that it stays the same after a small edit of a priority. Round numbers also keep the priority
+  // readable in the last digits of a score.
   const roundedPenalty = Math.ceil(penalty / 1000) * 1000;
-  // A node whose track scripts have no result yet gets a score penalty. Pacemaker runs nothing on a node with a
-  // negative score, so kp2pcm adds a multiple of 1000 to all scores if necessary. A penalty that is rounded up could
-  // force kp2pcm to add 1000 more. So round it only if the lowest score is 0 or more, and even the exact penalty would
-  // make that score negative.
+  // Pacemaker runs nothing on a node with a negative score, so kp2pcm raises all scores if a penalty could cause that.
+  // For example, a node with score 100 may get a penalty of 51 until its track scripts have run. Rounding that penalty
+  // up to 1000 would force kp2pcm to raise all scores for no good reason. So round the penalty only if the scores must
+  // be raised by that much anyway.
   const isRoundingSafe = lowest >= 0 && lowest < penalty;
   return {
     bases,
