@@ -3,8 +3,8 @@
 hooks[more_usage]+=' print_help_for_peer_name_option'
 hooks[after_options]+=' replace_assumed_node_names'
 
-# The node names as written in migrate.sh, such as `lb1 node2`, where node2 stands for an unknown host name. migrate.sh
-# saves this text with the real host names. A later run reuses them without questions only if this text is unchanged.
+# The node names as kp2pcm generated them, such as `lb1 node2`, where node2 is a placeholder for an unknown host name.
+# This text is stored next to the real host names, so that a later run can tell whether they belong to the same nodes.
 names_as_written="${nodes[*]} ${ASSUMED[*]}"
 
 print_help_for_peer_name_option() {
@@ -24,9 +24,9 @@ replace_assumed_node_names() {
     if [[ $recorded_for == "$names_as_written" ]]; then set_node_names "${recorded[@]}" && return 0; fi
     names=("${recorded[@]}")
   fi
-  # The user may have edited migrate.sh to replace placeholders such as node2 with real host names. Assume so, and keep
-  # the node list, if it includes this machine and no other name in it looks like a placeholder. A host can really be
-  # called node2, so also keep a list that includes this machine if all its names resolve.
+  # kp2pcm writes a placeholder such as node2 for an unknown host name, but the user may have edited in the real names.
+  # The node list needs no replacement if it includes this machine and the other names look real. A name such as node2
+  # counts as real if all names in the list resolve.
   if [[ -z $peers && -n $this_node ]] &&
     { [[ " ${nodes[*]/#"$this_node"/}" != *' node'[0-9]* ]] || getent hosts "${nodes[@]}" >/dev/null; }; then return 0; fi
   if ((${#names[@]} < ${#nodes[@]})) && [[ -z $peers && -t 0 ]]; then
@@ -69,8 +69,8 @@ assign_real_names_to_plan_nodes() { # "ALL-HOST-NAMES" NAME-OF-NODE1 NAME-OF-NOD
   set_node_names "${names[@]}"
 }
 
-# Tests whether this node has the given IP address, or the given priority in its keepalived.conf. If so, it prints an
-# empty line, to which the caller `on_nodes` adds the node's name.
+# Helps to find out which host has a given IP address, or a given priority in keepalived.conf. It runs on several nodes,
+# and the caller prefixes each output line with the node's name. So the matching node just prints an empty line.
 node_report_if_it_has_ip_or_priority() { # "address ADDRESS" or "priority INSTANCE NUMBER"
   if [[ $1 == address* ]]; then
     if [[ -n $(ip -o addr show to "${1#* }") ]]; then echo; fi
@@ -105,7 +105,6 @@ derive_cluster_name() { # NAME...
   if ((${#hosts} <= 32)); then echo "${hosts//$'\n'/-}"; else printf '%.24s-cluster\n' "${hosts%%$'\n'*}"; fi
 }
 
-# Copies a script from standard input to standard output, with the real node names filled in.
 fill_in_real_node_names() {
   local variable edits=(-e '0,/^ASSUMED=.*/s//ASSUMED=()/')
   for variable in "${ASSUMED[@]%% *}" ${ASSUMED[0]:+CLUSTER_NAME}; do

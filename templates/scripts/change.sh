@@ -77,15 +77,15 @@ extract_pcs_commands_from_script() { # SCRIPT
   sed -n '/^plan() {$/,/^}$/p' "$1"
 }
 
-# Writes the updated configuration as two CIB files, which are applied in turn. In first.xml, new and changed resources
-# come last in their group, so that their start restarts nothing else. next.xml has the final order.
+# Prepares a cluster update as two CIB files, which are applied in turn. When a resource starts, Pacemaker restarts all
+# later resources of its group. To avoid that, first.xml puts new and changed resources last. next.xml reorders them.
 merge_plan_into_live_cib() {
   local kind text group address id node file
   local -A place=()
   collect_node_facts
   cibadmin --query >"$scratch/live.xml"
-  # Apply the user's changes to a copy of the live CIB. To find them, merge_plans needs the configuration that
-  # migrate.sh installed last. `[np]*.xml` matches it: new.xml, and also planned.xml after an interrupted update.
+  # An update applies only the differences between the previous and the new generated configuration. The previous one is
+  # saved in $WORK_DIR/new.xml. An interrupted update also leaves planned.xml there, so pass both files if they exist.
   merge_plans "$scratch"/{live,first,next,planned}.xml "$WORK_DIR"/[np]*.xml >"$scratch/merge-output"
   while read -r kind text; do
     case $kind in

@@ -2,8 +2,8 @@
 NEW_CIB=$WORK_DIR/new.xml
 # The queue of commands that will edit a copy of the CIB. Each is stored as its number of words, followed by the words.
 queued=()
-# Protects the properties of an existing cluster, such as no-quorum-policy. With `all`, migrate.sh sets no property.
-# With `yes`, it keeps the values that the administrator has set. With `no`, it sets every property that it needs.
+# Says which cluster properties, such as no-quorum-policy, migrate.sh must leave unchanged. This variable is `all`
+# (change no property), `yes` (keep those that the administrator has set) or `no` (change any property).
 keeps_properties=no
 # Lists the cluster's nodes that are not in the plan, each followed by a space.
 other_nodes=
@@ -55,8 +55,8 @@ run_queued_commands() {
     { grep -vE 'node existence|^Warning: Agent|multiple arguments' || true; } | { tee -a "$log_file" || true; }
 }
 
-# Queues a `pcs property set` command. If the cluster existed before the migration, its administrator's settings must be
-# kept. So this function leaves out the properties that the variable `keeps_properties` protects.
+# Queues a `pcs property set` command. A cluster that existed before the migration may have properties that its
+# administrator has set, such as no-quorum-policy. Properties that must keep their value are left out of the command.
 set_cluster_properties() { # NAME=VALUE...
   local planned names name value version kept force=() set=()
   if [[ $1 == --force ]]; then force=("$1") && shift; fi
@@ -85,7 +85,8 @@ set_cluster_properties() { # NAME=VALUE...
   if ((${#set[@]} > 0)); then queue_cib_command pcs -f "$NEW_CIB" property set "${force[@]}" "${set[@]}"; fi
 }
 
-# Runs a command that edits a CIB file. A dry run only prints it, unless the dry run previews a cluster update.
+# Runs a command that edits a temporary copy of the CIB. A dry run of a first migration only prints the command. A dry
+# run of an update really runs it, because the edited copy is needed to show what would change.
 edit_cib_file() { if [[ $changing == yes ]]; then "$@"; else run "$@"; fi; } # COMMAND...
 
 # Sets check_link_status=false on the IPaddr2 resources in a CIB file. Otherwise newer releases of IPaddr2 would fail a
@@ -148,8 +149,8 @@ inspect_existing_cluster() { # FILE ["LEAVING-NODE... "]
     fi
   done
   if [[ $changing == yes ]]; then
-    # The first run of migrate.sh may have left the cluster properties alone, for example because the cluster ran other
-    # resources. An update must do the same. So set properties only if an earlier run has added at least one.
+    # migrate.sh sets no cluster properties in some clusters, for example in those that run other resources. An update
+    # must respect that. So it sets properties only if an earlier run of migrate.sh added a property to the CIB.
     keeps_properties=all
     for key in ${plan[properties]}; do
       if grep -q " name=\"$key\"" "$WORK_DIR/new.xml" && ! grep -q " name=\"$key\"" "$1"; then keeps_properties=; fi

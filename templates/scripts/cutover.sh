@@ -50,8 +50,8 @@ hand_vips_to_pacemaker() { # "NODE-WITH-KEEPALIVED..."
   # Pin each resource group to the node that holds its VIPs, so that Pacemaker takes them over there. Pinning is slow,
   # so do it while Keepalived still runs and can fail over.
   pin_resource_groups_to_active_node "${moving_groups[@]}"
-  # Make Pacemaker forget that it has found the VIPs running, so that it runs their start action. Pacemaker saves a
-  # VIP's parameters at a start, and needs them to remove the old address after the resource is edited.
+  # Pacemaker must run each VIP's start action, which records the parameters that a later stop uses. But Pacemaker has
+  # already found Keepalived's VIPs running, and would skip the start. So erase those probe results.
   for group in "${moving_groups[@]}"; do run crm_resource --refresh --resource "$group"; done
   wait_until_idle
   if [[ -n $1 ]]; then
@@ -73,15 +73,14 @@ hand_vips_to_pacemaker() { # "NODE-WITH-KEEPALIVED..."
   run_functions "${hooks[when_managed]}"
 }
 
-# Adds temporary location constraints that keep each resource group on its active node.
 pin_resource_groups_to_active_node() { # GROUP...
   local group id owner constraints=
   for group in "$@"; do
     owner=${active_node[$group]:-}
     if [[ -z $owner ]]; then continue; fi
     id=kp-cutover-$group
-    # Pacemaker never starts a VIP that a probe finds already up. But only a start makes it save the VIP's parameters,
-    # which a later stop needs. So turn probes off (resource-discovery). The start leaves an existing address in place.
+    # Pacemaker must run each VIP's start action, which records the parameters that a later stop uses. It would skip the
+    # start if a probe found the VIP already up. So turn probes off. Starting a VIP that is already up is harmless.
     constraints+="<rsc_location id='$id' rsc='$group' node='$owner' score='INFINITY' resource-discovery='never'/>
       <rsc_location id='$id-others' rsc='$group' resource-discovery='never'><rule id='$id-rule' score='0'>
       <expression id='$id-node' attribute='#uname' operation='ne' value='$owner'/></rule></rsc_location>"
@@ -145,8 +144,8 @@ node_suspend_and_kill_keepalived() { # UNIT EXPECTED-VIP-LOCATIONS VIP...
   node_send_signal_to_systemd_unit SIGSTOP "$1"
   there=$(node_find_addresses "${@:3}" | sed "s/^/$this_node address-of /")
   if [[ $there != "$(grep "^$this_node address-of " <<<"$2")" ]]; then state=moved; fi
-  # Keepalived must die on all nodes or on none. So report that it is suspended here, and wait for migrate.sh to confirm
-  # that all nodes are that far. If no confirmation comes within 3 s, resume Keepalived and fail.
+  # Keepalived must be killed on all nodes or on none. Each node first suspends it, which can be undone, and reports to
+  # migrate.sh. When all have reported, migrate.sh allows the kill. Without an answer in 3 s, resume Keepalived.
   if ! { echo "$state" && read -r -t 3 _; }; then
     node_send_signal_to_systemd_unit SIGCONT "$1"
     return 1

@@ -18,8 +18,8 @@ node_list_keepalived_descendants() { # UNIT
       if [[ $state == Z* || /proc/$pid/exe -ef /proc/${main#*=}/exe ]]; then continue; fi
       if [[ -p $(tail -z -n 1 "/proc/$pid/cmdline" 2>/dev/null | tr -d '\0') ]]; then continue; fi
       kind=daemon
-      # Tell a running track or notify script from a daemon that it has started, such as haproxy. A script is a child of
-      # Keepalived and leads its own process group. Unlike a daemon, it does not lead its own session.
+      # Keepalived's cgroup contains track and notify scripts, and daemons started by them, such as haproxy. A process
+      # counts as a script if it is a child of Keepalived and leads a process group, but not a session.
       if [[ /proc/$parent/exe -ef /proc/${main#*=}/exe && $leader == "$pid" && $session != "$pid" ]]; then kind=script; fi
       echo "$kind $pid $seconds $name"
     done

@@ -4,8 +4,8 @@
 # Lists the state files of an old kp2pcm release. Prints the word `legacy`, then lines of `MTIME DIRECTORY PLAN-ID`.
 node_describe_legacy_state() { # STATE-DIRECTORY-OF-OLD-KP2PCM-RELEASE
   echo legacy
-  # Old state files become obsolete when a newer migrate.sh updates the cluster. That script marks them as obsolete by
-  # adding an all-zero checksum to backup/SHA256SUMS. Do not list state files that have this mark.
+  # An old kp2pcm release may have left a directory of state files. When a newer migrate.sh updates the cluster, it
+  # marks that directory as obsolete, with a line of zeros in its backup/SHA256SUMS. Ignore a directory with this mark.
   if grep -qs '^0\{64\} ' "$1/backup/SHA256SUMS"; then return 0; fi
   find "$1" -maxdepth 1 \( -name pushed -o -name made-cluster -o -name planned.xml \) -printf "%T@ $1 ${1##*/}\n"
 }
@@ -18,8 +18,8 @@ node_disable_old_rollback_script() { # WORK-DIRECTORY [MESSAGE]
     mkdir -p "${sums%/*}"
     { grep -sv '^0\{64\} ' "$sums" || true; } >"$sums.new"
     if [[ -n ${2:-} ]]; then
-      # An old rollback.sh first verifies its backup with sha256sum, which fails and prints the name of any missing
-      # file. So add a fake file to the list of checksums, and use the message for the user as its file name.
+      # The rollback.sh of an old release must fail and show the user a message. It starts by running sha256sum, which
+      # fails and prints the name of any missing file. So list a missing file whose name is the message.
       printf '%064d  %s\n' 0 "$2" >>"$sums.new"
     else
       # A rollback has just finished. Delete the old release's state files, because the migration is now undone.

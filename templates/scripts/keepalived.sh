@@ -36,8 +36,9 @@ node_test_keepalived_config() {
   { keepalived --config-test ${file:+--use-file="$file"} 2>&1 || true; } | sort -u
 }
 
-# Kills Keepalived with SIGKILL, so that the VIPs stay up. If the second argument is `asleep`, only a suspended
-# Keepalived is killed. An interrupted cutover can leave one behind, which would take all VIPs if it were resumed.
+# Kills Keepalived with SIGKILL, so that the VIPs stay up. With the argument `asleep`, it is killed only if suspended.
+# The cutover suspends Keepalived before killing it, so an interrupted cutover can leave it suspended. If it were
+# resumed later, it would take all VIPs.
 node_kill_keepalived() { # UNIT any|asleep (asleep: only if suspended by SIGSTOP)
   local process
   process=$(systemctl show --property=MainPID "$1")
@@ -83,15 +84,14 @@ run_synchronized_on_nodes() { # NUMBER-OF-SYNC-POINTS "NODE..." FUNCTION ARGUMEN
   # every node. With -p, tee keeps working if one node disconnects.
   exec 8> >(exec tee -p "${fifos[@]}" >/dev/null)
   for ((turn = 0; turn < $1; turn++)); do
-    # Read one line from each node. Abort if a node is too slow, or answers `moved` because its VIPs have changed.
     if ! timeout "$patience" head -n "${#pids[@]}" <&7 | { ! grep -qx moved; }; then
       warn "Not all of $2 answer, or VRRP has just moved a VIP."
       status=2
       break
     fi
     echo go >&8
-    # At the cutover, each node now suspends Keepalived and waits at most 3 s for the next signal from this script. To
-    # send that signal in time, give the nodes only 2 s to reply.
+    # At the cutover, each node suspends Keepalived, reports back, and waits 3 s for permission to kill it. That
+    # permission needs the reports of all nodes. So wait only 2 s for the reports, to answer before any node gives up.
     patience=2
   done
   exec 7>&- 8>&-

@@ -62,8 +62,8 @@ decide_whether_to_keep_cluster() {
       die "This script does not destroy a cluster that migrate.sh did not create."
     fi
   elif [[ -z ${option["keep-cluster"]:-}$foreign_resources && (-z $left_out || -z $control_node) ]] && is_cluster_created_by_migration; then
-    # A cluster that migrate.sh created is no longer needed after a rollback, so stop it. Exception: an unreachable node
-    # still has the VIPs in its CIB. A running cluster then stays up, to update that CIB when the node returns.
+    # After a rollback, stop the cluster that migrate.sh created. But if a node is unreachable, leave a running cluster
+    # up. That node's CIB still contains the VIPs, and the other nodes must update it when the node returns.
     cluster_choice=stop
   fi
 }
@@ -174,9 +174,8 @@ remove_plan_or_shut_down_cluster() {
           run on_nodes "${reachable_nodes[*]}" systemctl stop pacemaker.service corosync.service
       fi
       run on_nodes "${reachable_nodes[*]}" pcs cluster disable
-      # The marker file `holding-still` tells a later run that a script was interrupted while in maintenance mode. This
-      # rollback is complete, so delete the marker. Exception: a half-finished removal of resources still needs the
-      # marker.
+      # The file `holding-still` tells the next run of migrate.sh that a script was interrupted in maintenance mode.
+      # Delete it after a rollback. But keep it if an earlier run was interrupted while deleting resources from the CIB.
       if [[ -n $own_resources && ! -e $WORK_DIR/removing-plan ]]; then remove_state_files holding-still; fi
       say "The cluster is stopped${own_resources:+, in maintenance mode}. To migrate again, run migrate.sh."
       ;;

@@ -4,7 +4,8 @@ scratch= # This temporary directory is removed at exit.
 # An update of a migrated cluster installs new resource agents before it asks the user for confirmation. This variable
 # is `yes` until the user confirms. If the script exits before that, it removes the unused agents again.
 has_unconfirmed_agents=no
-# The rollback command shown in messages. It sets KP_WORK_DIR, because an older rollback.sh may look elsewhere.
+# The rollback command shown in messages. KP_WORK_DIR tells rollback.sh where the state files and backups are, because a
+# rollback.sh from an older kp2pcm release may have a different default directory.
 rollback_command="KP_WORK_DIR=$WORK_DIR bash $WORK_DIR/scripts/rollback.sh"
 
 usage() {
@@ -67,8 +68,8 @@ report_cluster_name_and_token_changes() {
 # Copies the scripts of this plan to every node. From then on, the cluster is rolled back with this plan's rollback.sh.
 copy_plan_scripts_to_nodes() {
   local coming=$WORK_DIR/scripts.new
-  # To undo an update, the user runs migrate.sh from `scripts-before`. The lines below refill that directory with the
-  # scripts of another plan. So write rollback.sh beside migrate.sh first, or it would displace that plan's rollback.sh.
+  # Write rollback.sh into this script's directory first. When the user undoes an update, that directory is
+  # `scripts-before`, which is replaced below. Writing later would displace the rollback.sh in the replacement.
   write_rollback_script
   rm -rf "$coming"
   mkdir "$coming"
@@ -86,8 +87,8 @@ copy_plan_scripts_to_nodes() {
   if declare -F record_node_names >/dev/null; then record_node_names; fi
   sort -u <(print_planned_vips) <(print_vips_of_earlier_plans) >"$WORK_DIR/places.new"
   mv "$WORK_DIR/places.new" "$WORK_DIR/all-places"
-  # After this update, a user may still run a check.sh from an older kp2pcm release. That script would advise deleting
-  # the new VIPs as leftovers if it found them in the state file `places`. So keep that file empty.
+  # The check.sh of older kp2pcm releases reads the file `places` as a list of VIPs, and advises deleting those that it
+  # does not know. A user may still run such a script. Keep the file empty, so that no new VIP gets deleted.
   : >"$WORK_DIR/places"
   copy_state_files_to_nodes
   check_nodes_have_rollback_script
@@ -203,7 +204,6 @@ node_install_file() { # PATH MODE CONTENT
   case $1 in /etc/systemd/*) systemctl daemon-reload ;; esac
 }
 
-# Installs standard input as a file on the given node, or on every node.
 install_file() { # PATH MODE [NODE]
   local node content
   # The added full stop keeps the command substitution from dropping trailing newlines.

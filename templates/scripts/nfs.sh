@@ -24,7 +24,6 @@ list_nfs_group_resources() { # AGENT-NAME, such as exportfs
   done
 }
 
-# Prints the reachable nodes on which the NFS server's group may run.
 list_nfs_nodes() {
   local node
   for node in "${reachable_nodes[@]}"; do

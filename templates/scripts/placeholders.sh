@@ -6,8 +6,9 @@
 node_move_vips_to_lo() { # VIP INTERFACE/LENGTH...
   local address addresses length interface
   mapfile -t addresses < <(printf '%s\n' "$@" | grep -v '[%/]')
-  # A rollback moves the VIPs to lo. Set arp_ignore to 0, so that eth0 still answers ARP requests for them. Exception: a
-  # node that already has extra addresses on lo may be an LVS real server, which must hide those addresses from ARP.
+  # A rollback keeps the VIPs on lo until Keepalived adds them again. eth0 answers ARP requests for them only with
+  # arp_ignore=0, so set that value. But leave arp_ignore unchanged if lo already has extra addresses. Such a node may
+  # be an LVS real server, which must hide those addresses from ARP.
   if [[ -z $(ip -o -4 addr show dev lo | awk '$4 !~ /^127/') ]]; then
     for interface in all $(node_find_addresses "$@" | awk '$2 != "lo" { print $2 }'); do
       node_set_arp_ignore 0 "$interface"
@@ -26,7 +27,6 @@ node_move_vips_to_lo() { # VIP INTERFACE/LENGTH...
   done
 }
 
-# Sets the sysctl arp_ignore of an interface, and records how to restore the old value.
 node_set_arp_ignore() { # VALUE INTERFACE
   local file=/proc/sys/net/ipv4/conf/$2/arp_ignore
   if [[ $(<"$file") == "$1" ]]; then return 0; fi
@@ -42,8 +42,9 @@ node_add_temporary_route_to_vip_subnet() { # ADDRESS
   ip -o addr show to "$1" | awk '$2 != "lo" && $5 != "peer" { print $2, $4 }' | while read -r interface place; do
     network=$(ip "$version" route show exact "$place" dev "$interface" proto kernel | awk 'NR == 1 { print $1 }')
     if [[ -z $network ]]; then continue; fi
-    # A rollback is about to take the VIPs off an interface. If no IPv4 address remains, Linux deletes its routes. So
-    # add a temporary address, but only in that case, because Keepalived might send adverts from that address.
+    # Linux deletes the routes of an interface that loses its last IPv4 address. So if an interface has only VIPs, add a
+    # temporary address before the rollback removes them. Other interfaces get no such address, because Keepalived might
+    # use it as the source of its adverts.
     if [[ $version == -4 ]] &&
       ! grep -qvwFf <(node_list_temporary_vips_on_lo) <<<"$(ip -o -4 addr show dev "$interface")"; then
       echo "ip addr del $spare dev $interface" >>/run/kp2pcm.undo
@@ -75,9 +76,9 @@ node_remove_temporary_vips_from_lo() { # ADDRESS...
 }
 
 # A rollback keeps a temporary copy of each VIP on lo, to serve clients until Keepalived adds the VIP. This function
-# removes such copies. With `all`, it removes every copy. With `taken`, only those whose VIP is on a real interface of
-# some node again. With `elsewhere`, only those whose VIP is on a real interface of a different node.
-remove_temporary_vips_from_lo() { # all|taken|elsewhere (which VIPs: all, those that any node holds, or another node)
+# removes such copies. The mode `all` removes every copy. The mode `taken` removes a copy if its VIP is up again on any
+# node. The mode `elsewhere` is like `taken`, but keeps the copy on a node that holds the VIP.
+remove_temporary_vips_from_lo() { # MODE (all, taken or elsewhere)
   local resource node held
   local -A released=()
   for resource in "${resources[@]}"; do

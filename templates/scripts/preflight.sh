@@ -147,7 +147,8 @@ find_active_nodes() {
     fault=$(describe_vip_problem "$resource" "$node")
     node=${node%% *}
     if [[ -z $node && -e $WORK_DIR/cutover-begun ]]; then
-      # A VIP can be down if its node rebooted during the cutover. Let Pacemaker start that VIP on the preferred node.
+      # The user may run migrate.sh again after a reboot has interrupted the cutover. A VIP can then be down on all
+      # nodes. Do not report that as a problem, and let Pacemaker start the VIP on its preferred node.
       node=$(find_preferred_node "$group")
     elif [[ -n ${leaving[$resource]:-} && $fault == *', the plan says '* ]]; then
       check_virtual_interface "$resource" "$node" "$fault"
@@ -176,7 +177,8 @@ run_preflight_step() {
   run_functions "${hooks[preflight]}"
   exit_if_problems_found "Nothing has been changed."
   if [[ ${cluster[state]} == foreign ]]; then problem "${cluster[text]}"; else say "${cluster[text]}"; fi
-  # Warn of host names in corosync.conf, but only in a cluster that the user created. migrate.sh fixes its own cluster.
+  # Corosync cannot start if a host name in corosync.conf does not resolve. So warn of host names in a cluster that the
+  # user created. In a cluster that migrate.sh created, migrate.sh replaces them with IP addresses.
   if ! is_cluster_created_by_migration; then warn_of_hostnames_in_corosync_conf; fi
   for node in "${nodes[@]}"; do
     text=${facts["$node starter"]:-}

@@ -23,8 +23,9 @@ suppress_notify_scripts_at_start() {
     node=${holders[${plan["members $group"]%% *}]:-}
     if [[ -n $node && $node != "$(find_preferred_node "$group")" ]]; then displaced=$group; fi
   done
-  # A rollback normally starts Keepalived without notify scripts. But a VIP that is not on its preferred node may fail
-  # back at once. With several active nodes, keep the scripts on in that case, so that the services follow the VIP.
+  # A rollback normally starts Keepalived without notify scripts on every node that holds a VIP. If two nodes hold VIPs,
+  # one may at once preempt a VIP from the other, and its services would not follow. Preemption is likely when a VIP is
+  # not on its preferred node, so leave the notify scripts on in that case.
   if ((${#active[@]} > 1)) && [[ -n $displaced ]]; then
     warn "$displaced is not on its preferred node. Keepalived therefore runs its notify scripts when it starts, and" \
       "the services that they control are down for a few seconds."
@@ -87,8 +88,9 @@ node_disable_notify_scripts() { # UNIT SECONDS
   files=$(node_list_included_files 0 "${file:-/etc/keepalived/keepalived.conf}" | sort -u) || return 1
   if [[ -z $files ]]; then return 1; fi
   mapfile -t files <<<"$files"
-  # Give up if a notify keyword is in the middle of a line, where it cannot be removed. Disabling only some scripts is
-  # unsafe: notify_backup could stop a service that the disabled notify_master would never start again.
+  # This function disables notify scripts by blanking the lines that begin with a notify keyword. If such a keyword is
+  # in the middle of a line, disable nothing and fail. Disabling only some scripts is unsafe: notify_backup could stop a
+  # service that the disabled notify_master would never start again.
   if grep -E "^[^#!]*\b$keyword" < <(grep -hvE "$line" "${files[@]}") >/dev/null; then return 1; fi
   install -d -m 700 "$directory"
   printf '%s\n' "${files[@]}" >"$directory/files"

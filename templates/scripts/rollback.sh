@@ -61,7 +61,7 @@ check_keepalived_can_take_vips() {
 node_check_keepalived_unit_and_config() { # UNIT BACKUP-DIRECTORY VIP...
   local state
   state=$(systemctl show --property=LoadState "$1")
-  # Check that Keepalived is installed. The cutover masks its systemd unit, so in that case look for the program.
+  # systemd reports a masked unit as masked even if its package is gone. So also look for the keepalived program.
   if [[ $state != *=loaded ]] && ! { [[ $state == *=masked ]] && command -v keepalived >/dev/null; }; then
     echo "problem the unit $1 does not exist, so it cannot take the VIPs. Is the package installed?"
     return 0
@@ -82,7 +82,7 @@ node_start_keepalived_when_all_ready() { # UNIT
 }
 
 # Starts Keepalived at the same moment on all nodes that hold a VIP. A node that started first would hear no adverts and
-# take all VIPs. A lower priority hardly helps: 50 points less delay the takeover by only 0.2 s.
+# take all VIPs. Priorities hardly prevent that: a node with priority 100 waits only 0.2 s longer than one with 150.
 start_keepalived_on_active_nodes() {
   local node resource key place room started=
   for node in "${reachable_nodes[@]}"; do

@@ -1,5 +1,5 @@
-# Routes that ocf:heartbeat:Route has added can get a new manager: Keepalived after a rollback, or kp2pcm's ip-route
-# agent after an update. Both remove only routes with protocol number 18, so this file gives the routes that number.
+# Keepalived marks its routes with `proto 18`, and removes only such routes. So does kp2pcm's ip-route agent. Routes
+# added by ocf:heartbeat:Route lack that mark. This file adds it before Keepalived or ip-route takes such a route over.
 
 set_keepalived_route_protocol() { # RESOURCE
   local pair words=(-4 "${parameter_of["$1 destination"]}")

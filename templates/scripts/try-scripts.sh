@@ -122,8 +122,9 @@ node_verify_required_files_are_accessible() {
   done
 }
 
-# Checks that USER can execute (`run`) or `read` a file without supplementary groups, as Keepalived runs its scripts.
-# The mode `look` checks no permissions. It only searches the file for commands that start or stop Keepalived.
+# Checks that USER may access FILE. MODE is `run` (execute it) or `read`. A third mode, `look`, checks no permissions
+# and only searches FILE for commands that start or stop Keepalived. USER's supplementary groups are ignored, because
+# Keepalived runs its scripts without them.
 node_verify_user_can_run_or_read_file() { # USER GROUP MODE FILE
   local reason user=${1:-root} sign=-x file=$4
   if [[ -z $1 ]] && id -u keepalived_script >/dev/null 2>&1; then user=keepalived_script; fi

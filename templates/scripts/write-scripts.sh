@@ -2,9 +2,9 @@
 
 rollback_script= # This file is copied to every node.
 
-# Prints the top of migrate.sh, which rollback.sh and check.sh share. The shared text ends before the line that sets
-# CLUSTER_NAME. A user's script that is embedded further up may set CLUSTER_NAME too, so N says which match is meant.
-print_shared_script_header() { # N
+# Prints the top of migrate.sh, which is reused in rollback.sh and check.sh. It stops before the Nth line that begins
+# with CLUSTER_NAME=. N can exceed 1, because migrate.sh embeds the user's scripts, which may contain such lines too.
+print_shared_script_header() { # N (stop at the Nth line that sets CLUSTER_NAME)
   awk -v last="$1" '/^CLUSTER_NAME=/ && ++seen == last { exit } /^# Written by kp2pcm /, 0' "$0"
 }
 

@@ -28,8 +28,8 @@ announcer=$(cat parts/announce.py)
 
 # Announces each VIP COUNT times in the background, by gratuitous ARP or neighbour advertisement.
 announce_addresses() { # COUNT ADDRESS/LENGTH%INTERFACE...
-  # A background process sends the gratuitous ARP messages. Starting a second process stops the first, even if it has
-  # not finished. So start one only if there is something to send.
+  # A background process sends the gratuitous ARP messages. Starting a new process cancels the messages that the
+  # previous process has not sent yet. So do not start a process if there are no messages to send.
   if [ "$1" -eq 0 ] || [ "$#" -eq 1 ]; then return 0; fi
   mkdir -p "$state_folder"
   # Gratuitous ARP draws clients to this node, but replying to them may need a route that is added after the VIPs. So

@@ -144,8 +144,8 @@ is_older_than_boot() { # FILE
 run_track_process_check() {
   count=$(call_with_split_arguments count_processes "$process") || return 0
   quorum=${OCF_RESKEY_quorum:-1} delay=${OCF_RESKEY_fork_delay:-0}
-  # vrrp_track_process waits for fork_delay before it accepts a newly started process. Do not wait in the first check.
-  # Like Keepalived, do not wait either if no process ran at the last check and one is enough (`quorum 1`).
+  # With fork_delay, vrrp_track_process counts a new process only after a delay. Skip the delay in the first check. Like
+  # Keepalived, also skip it with `quorum 1` when the number of processes rises from zero.
   if [ "$memory" = - ] || { [ "$memory" -eq 0 ] && [ "$quorum" -le 1 ]; }; then
     delay=0
   elif [ "$count" -lt "$memory" ]; then

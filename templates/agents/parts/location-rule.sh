@@ -23,8 +23,8 @@ read_service_state() { # RESOURCE
 
 # True if the condition of a location rule, such as `my_check eq 1`, holds on this node. Sets `attribute_value`.
 is_rule_condition_true() { # ATTRIBUTE OPERATION VALUE
-  # kp2pcm can replace a track script with a Pacemaker resource, for example for haproxy. It then passes this agent a
-  # condition in its own syntax, `haproxy service stopped`. Evaluate that by asking whether the resource runs here.
+  # A track script that checks haproxy, for example, can be replaced by a Pacemaker resource. The condition then reads
+  # `haproxy service stopped` and names no node attribute. So compare it with the resource's state on this node.
   if [ "$2" = service ]; then
     [ "$(read_service_state "$1")" = "$3" ]
     return

@@ -6,7 +6,7 @@ call_with_arguments_for_this_node() { # FUNCTION PER-NODE-LIST (with "eth0 @lb2 
   call_with_split_arguments filter_arguments_by_node_then_call "$1 $2"
 }
 
-filter_arguments_by_node_then_call() { # FUNCTION WORD... (of eth0 @lb2 eth1, lb2 passes only eth1)
+filter_arguments_by_node_then_call() { # FUNCTION WORD... (the words after a marker @NODE are only for that node)
   callee=$1
   shift
   section=

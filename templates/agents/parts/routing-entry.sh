@@ -86,8 +86,8 @@ can_adopt_existing_route_or_rule() { # WORD ...
   added=$(list_routes_or_rules "$@")
   case $added in '' | *"$NEWLINE"*) return 1 ;; esac
   case ${placement:-}:$family:$added in
-    # `ip route add` also fails with "File exists" if the destination already has a different route, for example via
-    # another gateway. So after that command, do not treat the existing route as the configured one.
+    # "File exists" from `ip route add` does not prove that the configured route exists. The destination may have a
+    # different route, for example via another gateway. So do not take over the existing route.
     add:*) return 1 ;;
     # Take over an existing IPv6 route only if Keepalived has added it. Protocol number 18 stands for Keepalived.
     *:ipv6:*' proto 18'* | *:ipv6:*' proto keepalived'*) ;;
