@@ -83,7 +83,8 @@ function rejectNodesWithoutVrrpInstance(
   // Accept the nodes listed with --bystander. That option says that a node is meant to have no vrrp_instance.
   const acceptedNodes = new Set([...contenders, ...bystanders]);
   // A cluster can have a node that never holds a VIP. For example, lb1 and lb2 both define every vrrp_instance, and lb3
-  // defines none. Failover still works between lb1 and lb2, so lb3 is accepted if its keepalived.conf is undamaged.
+  // defines none. Failover still works between lb1 and lb2. So accept lb3, unless its keepalived.conf looks broken, for
+  // example because of a syntax error or a missing include file.
   const hasFailover =
     nodes.filter(({ name }) =>
       elections.every((election) => election.contenders.some(({ node }) => node === name)),

@@ -175,10 +175,9 @@ export function buildTranslationInput(files: readonly PageFile[], options: PageO
     return [value === true ? flag : `${flag}=${value}`];
   });
   const mains = findMainConfigFiles(files);
-  // A user who adds a single keepalived.conf need not name its node, as in the command `kp2pcm keepalived.conf`.
-  // A second file may be needed by a line such as `include /etc/keepalived/vrrp.conf`. For an unnamed node, kp2pcm
-  // normally looks for that path on the local machine, and not next to keepalived.conf. So the page always names the
-  // node if there is a second file other than a YAML file.
+  // A user may add a keepalived.conf to the web page together with an included file, such as /etc/keepalived/vrrp.conf.
+  // If the node has a name, as in `kp2pcm lb1=keepalived.conf`, kp2pcm looks for that file next to keepalived.conf.
+  // So leave the node unnamed only if the user has added no other file. YAML files do not count.
   const isOnlyFile = mains.length === 1 && files.every((file) => file === mains[0] || isYamlFile(file));
   const named = mains.map((file, index) => determineNodeNamesForConfigFile(file, index, isOnlyFile));
   return {

@@ -134,9 +134,9 @@ const addressFormByAgent: Readonly<Record<string, AddressForm>> = {
   [listAgent]: 'list',
   'ocf:heartbeat:IPaddr2': 'single',
   'ocf:kp2pcm:address': 'single',
-  // A VRRP instance can have virtual_routes but no VIPs. Its resource group then has no VIP resource that shows which
-  // value of the option `--addresses` was used. So treat a Route resource like IPaddr2: both mean `single`, which is
-  // one resource per VIP or route.
+  // kp2pcm looks at the resource agents of an existing plan to find out which value of `--addresses` was used. A VRRP
+  // instance with virtual_routes but no VIPs has only Route resources to look at. A Route resource indicates
+  // `--addresses single`, which creates one resource per VIP or route.
   'ocf:heartbeat:Route': 'single',
 };
 

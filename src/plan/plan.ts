@@ -216,8 +216,8 @@ export interface Balancer {
  */
 export interface CheckOffer {
   /**
-   * The ID of the resource that runs the Keepalived check in this plan. The option --manage-services would replace this
-   * resource.
+   * The ID of a Pacemaker resource that runs a Keepalived check, such as a track script for haproxy. With the option
+   * --manage-services, a native resource such as `systemd:haproxy` would take its place.
    */
   readonly check: string;
   /** The resource agent that --manage-services would use instead of the check, such as `systemd:haproxy`. */
@@ -393,11 +393,10 @@ export interface PlanAddress {
    */
   readonly leaves?: 'vmac' | 'ipvlan';
   /**
-   * True if the migration scripts must look for this VIP only on its configured interface. For example, the link-local
-   * address fe80::1 can exist on both eth0 and docker0. The flag is also set for a VIP on lo, and for a VIP that is
-   * configured on several interfaces.
-   * During cutover and rollback, the scripts keep a normal VIP reachable by adding it to lo for a short time. They
-   * cannot do that for a VIP with this flag, so it is briefly down.
+   * True if the VIP is link-local, is on lo, or is configured on several interfaces. The same IP address can then exist
+   * twice on a node, like fe80::1 on eth0 and docker0. So the migration scripts identify the VIP by its address and its
+   * interface together.
+   * Unlike other VIPs, it gets no temporary copy on lo, so it is briefly down during cutover and rollback.
    */
   readonly byInterface?: boolean;
 }

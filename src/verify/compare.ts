@@ -318,8 +318,8 @@ function isVipPlacementValidAtNodeStartup(
   { before: previousNodes, early: startupPlacement }: NonNullable<Observation['start']>,
   knownDifferences: readonly Deviation[],
 ): boolean {
-  // A node may boot while no other node holds the VIPs. A track script on the booting node could hang and never report
-  // a result. So Pacemaker is right to start the VIPs without waiting for track scripts.
+  // A node may boot while no other node holds the VIPs. Pacemaker may then start the VIPs before the node's track
+  // scripts have a result. Accept this as correct, because waiting for a script that hangs would keep the VIPs down.
   if (previousNodes.length === 0 && startupPlacement.nodes.length > 0) return true;
   // A node may boot while another node holds the VIPs. Keepalived would preempt only after a delay. So Pacemaker is
   // right to leave the VIPs where they are for the moment.

@@ -219,14 +219,15 @@ function replaceWeightsWithColocationScores(
       // for a failed service.
       if (counted.has(service.id)) return [];
       counted.add(service.id);
-      // Use the service's colocation score as the weight of its check. The score INFINITY becomes weight 0, because
-      // both make a node give up the VIPs when the service fails.
+      // To imitate Pacemaker, the simulated Keepalived uses a service's colocation score as the weight of the track
+      // script for that service. With the score INFINITY, a node must give up the VIPs when the service fails. In
+      // Keepalived, weight 0 has that effect (FAULT state), so convert INFINITY to 0.
       const loss = typeof service.score === 'number' ? service.score : 0;
       const { stopped, ...check } = object;
-      // A notify script may stop haproxy on the backup nodes, so that Keepalived's haproxy check fails there. Pacemaker
-      // also stops haproxy on those nodes if haproxy is in the resource group of the VIPs, but does not count that as a
-      // failure. The simulated Keepalived must behave like Pacemaker here. So, for a service in the resource group,
-      // make the check ignore the stop by the notify script.
+      // This code adjusts a simulated Keepalived check so that it behaves like Pacemaker. A service such as haproxy may
+      // be in the resource group of the VIPs. It is then stopped on purpose on the backup nodes, and Pacemaker does not
+      // count that as a failure. So the simulated haproxy check must not fail either when a notify script stops
+      // haproxy.
       const adjustedCheck = service.isMember || !stopped ? check : object;
       return [{ ...adjustedCheck, weight: object.weight > 0 ? loss : -loss, reverse: false }];
     });

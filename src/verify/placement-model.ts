@@ -40,8 +40,8 @@ export interface WatchedAttribute {
    */
   readonly writes: (state: number) => string;
   /**
-   * True for the node attributes fail-count and last-failure, in which Pacemaker records the failures of a service.
-   * They are available as soon as the node is up. Other attributes appear only after their check has run once.
+   * True if this node attribute is fail-count or last-failure, in which Pacemaker records the failures of a service.
+   * The simulation sets these two attributes as soon as a node is up, without waiting for the first result of a check.
    */
   readonly isCounted?: true;
   /**
@@ -260,9 +260,8 @@ export const maxSettleRounds = 5;
 export class RunningServices {
   private readonly elections: readonly { readonly election: ElectionGroup; readonly group: string }[];
   /**
-   * The Keepalived checks that test a service inside a resource group, such as a track script for haproxy. A check of
-   * this kind fails on every node that does not run the group. Each list item holds a node name, the key that
-   * identifies the check on that node, and the ID of the resource group.
+   * The Keepalived checks that test a service inside a resource group, such as a track script for haproxy. These checks
+   * fail on every node that does not run the resource group. The list has one item per check and node.
    */
   private readonly members: readonly {
     readonly node: string;

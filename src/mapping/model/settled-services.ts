@@ -217,8 +217,8 @@ function findServicesTestedByCheck(
   const words = normaliseForWholeWordSearch(text);
   return services.flatMap((service) => {
     const unit = service.units.find((candidate) => words.includes(normaliseForWholeWordSearch(candidate)));
-    // An unrecognised track script may test a service that runs on one node only, and then fails on the other nodes. A
-    // cloned service runs on every node and needs no warning about that, so leave clones out of the result.
+    // A script such as check_nginx.sh fails on nodes where nginx is stopped, so kp2pcm warns about it. A cloned nginx
+    // runs on every node and needs no warning. So omit clones from the list of services that the script seems to test.
     return unit === undefined || service.place.kind === 'clone' ? [] : [{ service, unit, isGuess: true }];
   });
 }
@@ -578,9 +578,9 @@ export function replaceScriptsWithClusterServices(
 }
 
 /**
- * Returns a function that lists the IDs of the resource groups that track a check, such as `script chk_nginx`. Further
- * arguments filter the groups by their relation to the service that the check tests. For example, the argument `member`
- * selects the groups that contain the nginx resource.
+ * Builds a lookup function that returns the IDs of resource groups, given a Keepalived check that they track.
+ * For example, a script chk_nginx tests nginx. The lookup `('script chk_nginx', 'member')` returns the groups that
+ * track chk_nginx and also have the nginx resource as a member.
  */
 function indexGroupsByKeepalivedCheck(checkServiceMatches: readonly CheckServiceMatch[]) {
   const matchesByCheck = groupByKey(checkServiceMatches, buildTrackedObjectKey);

@@ -140,8 +140,9 @@ function computeEffectiveTrackEntries(group: FailoverGroup) {
             from,
             ...why,
             /**
-             * Keepalived ignores some tracking lines, but a second line may name the same script or interface. True if
-             * there is such a second line and Keepalived uses it.
+             * True if the script or interface on this ignored line is still tracked through another line. For example,
+             * Keepalived ignores `chk_nginx weight 10` in an instance of a sync group, but the vrrp_sync_group block
+             * may track chk_nginx too.
              */
             isCounted: counted.has(buildKeyForTrackEntry(effect)),
           }))
@@ -262,11 +263,12 @@ type ObjectEntry = Omit<TrackEntry, 'from'> & {
 function listTrackEntries(source: TrackLists): ObjectEntry[] {
   const mergeEntriesByName = (kind: TrackedKind, entries: readonly TrackEntry[]) =>
     [...groupByKey(entries, ({ name }) => name).values()].map((same): ObjectEntry => {
-      // Old Keepalived versions let several lines track one script or interface, for example with weights -20 and 10. A
-      // healthy node then gains 10 and a failing node loses 20, so their priorities are 30 apart. Merge such lines into
-      // one entry with the same difference. Its weight takes the sign of the first line, here -30.
+      // Old Keepalived versions let an instance track one script or interface twice, for example with the weights -20
+      // and -10. A failure then lowers the priority by 30. So merge both lines into one entry with the weight -30.
       const [first, ...others] = same;
       const isHard = same.some(({ weight }) => weight === 0);
+      // The track weights 10 and -10 both put a failing node 10 points behind a healthy node. So ignore the signs when
+      // adding up several weights for one script or interface.
       const more = others.reduce((sum, { weight }) => sum + Math.abs(weight), 0);
       const weight = isHard ? 0 : first.weight + Math.sign(first.weight) * more;
       const from = [first.from, ...others.map((tracked) => tracked.from)] as const;

@@ -181,9 +181,10 @@ function recordHowStrictModeWasTranslated(
       `${adverts}. No VIP is affected, because each instance in strict mode is the address owner or has accept. The host answered on the VIPs, and it does the same in the cluster.`,
     );
   const instancesWithGroup = new Set(groups.flatMap(({ source }) => listInstanceConfigsOfAllNodes(source)));
-  // In strict mode, Keepalived drops packets that are sent to the VIPs. The cluster can do the same only for VRRP
-  // instances that have become a resource group. If one instance is left out, do not call the translation equivalent.
-  // Return nothing, so that the migration report shows its default text for the keyword.
+  // In strict mode, Keepalived drops packets that are sent to the VIPs. Pacemaker does the same, but only for VRRP
+  // instances that kp2pcm could translate into a resource group. If an instance could not be translated, the migration
+  // report must not claim that its packets are still dropped. So return no explanation, and the report shows its
+  // default text for strict mode.
   if (id === undefined || !instancesDroppingPackets.every((instance) => instancesWithGroup.has(instance)))
     return [];
   return explainLinesInReport(
@@ -212,8 +213,9 @@ const promoteSecondariesSetting: HostSetting = {
     const { interface: primaryInterface, promotesSecondaries } = instance;
     if (promotesSecondaries.value)
       return primaryInterface.value === undefined ? [] : [primaryInterface.value];
-    // Keepalived 2.2.7 sets promote_secondaries on the virtual interfaces that it creates (observed for macvlan, not
-    // tested for ipvlan). If the migration moves VIPs to the base interface, set the sysctl there instead.
+    // With use_vmac, Keepalived 2.2.7 creates a macvlan interface for the VIPs and turns on the sysctl
+    // promote_secondaries for it. After the migration, those VIPs may be on the base interface, such as eth0. So turn
+    // on the sysctl for the base interface. kp2pcm assumes that use_ipvlan behaves like use_vmac, but this is untested.
     return findVipsMovedToBaseInterface(instance, group).flatMap(
       ({ interfaces }) => getOwnProperty(interfaces, node) ?? [],
     );

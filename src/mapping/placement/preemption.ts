@@ -238,9 +238,9 @@ function buildPreemptDelayResources(
       cluster,
       (node) => `${node} has a different delay for ${id}, or none`,
     );
-    // A cloned resource imitates Keepalived's preempt_delay and keeps its state in a node attribute. When the resource
-    // stops, it deletes that attribute, but only if the node holds no VIPs. So add an order constraint: a node that
-    // leaves the cluster stops its VIPs first, and then stops the cloned resource.
+    // The preempt-delay resource sets a node attribute, which should be deleted when the node leaves the cluster. The
+    // resource deletes the attribute when it stops, but only if the node holds no VIPs. If the VIPs stopped later, the
+    // attribute would be left behind. So add an order constraint that stops the VIPs first.
     const orderOrigin = { ...agent.origin, why: `${id} stops before ${agent.id} does` };
     return { ...onNodes, orders: [createOptionalOrderConstraint(`${agent.id}-clone`, id, orderOrigin)] };
   });
@@ -250,8 +250,8 @@ function buildPreemptDelayResources(
     resource: id,
     score: computeBaseScores(group).waiting,
     attribute,
-    // Apply the penalty unless the preempt-delay attribute is 0, which means that the node's delay is over.
-    // `ne 0` also matches a missing attribute, so a node that has just joined the cluster is penalised at once.
+    // This location rule lowers a node's score during preempt_delay, when a node attribute is 1 instead of 0.
+    // A node that has just joined must wait too, but has no attribute yet. So test for "not 0" rather than for 1.
     operation: 'ne',
     value: '0',
     origin: describeOriginOfClusterElement(

@@ -90,8 +90,8 @@ interface ExclusiveUse {
   readonly detail?: string;
   readonly help: string;
   /**
-   * Two services of kp2pcm.yaml normally must not use the same thing. True if they may do so when they are in one
-   * resource group, and so always run on the same node. For example, one node can safely mount a disk twice.
+   * True if two services of kp2pcm.yaml may share this item, such as a disk, when they are in the same resource group.
+   * The members of a resource group run on one node, and one node can safely mount a disk twice.
    */
   readonly isShareableWithinResourceGroup?: true;
 }

@@ -268,9 +268,10 @@ export const keepalivedInScript: Rule = {
         // exception is a script that stops Keepalived to force a failover. The VIPs never returned to a node whose
         // Keepalived was stopped, but Pacemaker may move them back. The user must be warned about that.
         if (isReplaced && script.call?.verb !== 'stop') return [];
-        // A vrrp_script may force a failover by stopping Keepalived. After the migration, that works only if the script
-        // also exits with an error. A Pacemaker resource that replaces the script causes a failover too when it fails.
-        // So choose the warning for a replaced script as if the script exited with an error.
+        // kp2pcm warns that a vrrp_script can no longer force a failover by stopping Keepalived, unless the script also
+        // exits with an error. A script may instead be replaced by a Pacemaker resource, such as systemd:haproxy. A
+        // failure of that resource does cause a failover. So treat a replaced script like a script that exits with an
+        // error.
         const effective = isReplaced ? { ...script, call: { verb: 'stop' as const, fails: true } } : script;
         const said = describeScriptThatControlsKeepalived(effective, configuration, cluster);
         return said ? [{ ...script, said }] : [];

@@ -114,9 +114,9 @@ function warnAboutIneffectiveCheckWeight(
   { object, stopped }: StandbyCheck,
 ): StandbyWarning | undefined {
   if (stopped.state !== 'backup') return undefined;
-  // A notify_backup script may stop a service, such as haproxy, that a track script seems to test. kp2pcm sometimes
-  // only guesses from names which service a script tests. Treat that guess as certain in a copy of the configuration.
-  // The copy is used to simulate whether a failure of the track script moves the VIPs.
+  // kp2pcm sometimes only guesses which service a track script tests, for example haproxy for chk_haproxy.sh. The user
+  // should get a warning in that case too. So simulate the VRRP election as if the guess were certain, which means that
+  // the script fails wherever haproxy is stopped.
   const group = copyGroupWithModifiedChecks(originalGroup, (tracked) =>
     tracked.map((one) =>
       one.stopped && one.name === object.name ? { ...one, stopped: { ...one.stopped, isGuess: false } } : one,

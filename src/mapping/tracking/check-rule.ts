@@ -41,7 +41,8 @@ type DefinitionOutcome = FateInWords & {
    */
   readonly textsByKeyword: Readonly<Record<string, string | FateInWords>>;
   /**
-   * The fallback text in the migration report. It is used for each keyword of the block that has no text of its own.
+   * The default explanation that the migration report shows for a keyword inside a block such as vrrp_script. It is
+   * used for keywords that have no explanation in the field `textsByKeyword`.
    */
   readonly rest?: FateInWords;
 };
@@ -247,10 +248,9 @@ export interface CheckKind<One extends Definition = Definition> {
    */
   readonly keyword?: string;
   /**
-   * True if this kind of check is a track script that only pings a host. kp2pcm translates track scripts in two passes:
-   * one for ping scripts and one for all other scripts. Some lines concern both passes, such as the opening line of a
-   * track_script block or an unused vrrp_script. The migration report must list them only once, so the pass for ping
-   * scripts leaves them out.
+   * True for track scripts that only ping a host, which kp2pcm translates separately from all other track scripts.
+   * The code for the other track scripts already adds shared lines, such as `track_script {`, to the migration report.
+   * This flag prevents those lines from being added twice.
    */
   readonly isPingScript?: true;
   /**
