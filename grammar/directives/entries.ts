@@ -225,9 +225,9 @@ const fileWeights = { min: -254, max: 254, taken: 254 };
 
 /**
  * The limits for `weight` in track_script and the other track_* lists (measured with Keepalived 2.2.7 and 2.4.3).
- * `min` and `max` are the valid range. `taken` is the largest absolute value that Keepalived still accepts.
- * For example, in track_script, Keepalived accepts `weight 254` but reduces it to 253. It ignores `weight 255`, and
- * uses the weight from the vrrp_script block instead.
+ * Keepalived uses a weight between `min` and `max` unchanged. A weight just outside that range is corrected: in
+ * track_script, 254 becomes 253. A weight beyond plus or minus `parseLimit` is ignored: with 255, Keepalived uses the
+ * weight from the vrrp_script block instead.
  */
 export const trackWeights = {
   track_interface: scriptWeights,

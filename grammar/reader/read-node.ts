@@ -436,10 +436,10 @@ class LineReader {
    */
   private enforceExpansionLimits(newLineCount: number, line: TextWithPositions): void {
     this.expandedLines += newLineCount;
-    // A `~SEQ` loop or a multi-line variable in keepalived.conf can contain another one, and kp2pcm limits the depth of
-    // this nesting. The stack `lineSources` has one entry per nesting level, plus one per open file. Only the total
-    // number of files opened so far is counted, and some may be closed again. So the depth computed here may be too
-    // low, but never too high.
+    // `~SEQ` loops and multi-line variables in keepalived.conf can be nested, and kp2pcm limits the nesting depth. The
+    // stack `lineSources` has one entry per nesting level and one per open file. So estimate the depth as the stack
+    // size minus the number of files opened so far. That number includes files that are already closed, so the estimate
+    // may be too low, but never too high.
     const isTooDeep = this.lineSources.length - this.openedFileCount > limits.nestedExpansions;
     if (!isTooDeep && this.expandedLines <= limits.expandedLines) return;
     // A `$NAME` definition that refers to itself generates lines endlessly. Report that cause instead of the size

@@ -113,9 +113,9 @@ export interface ReportDetails {
   readonly summary: string;
   readonly detail?: string | undefined;
   /**
-   * A sentence that tells the user whether the migration to Pacemaker fixes the problem. It is appended to `detail`.
-   * Set it only for a problem that already affects failover under Keepalived, because the message is then marked as an
-   * existing problem.
+   * Some messages describe a failover problem that the user already has with Keepalived. They end with a sentence that
+   * says whether the migration to Pacemaker fixes the problem. This field holds that sentence.
+   * Leave it undefined for all other messages. Any message with this field is marked as an existing problem.
    */
   readonly after?: string | undefined;
   readonly isMinor?: boolean;

@@ -20,8 +20,9 @@ import { tryReadOrUndefined } from './if-readable.ts';
 interface ResolvedPath {
   readonly path: string;
   /**
-   * Set if a symbolic link could not be followed, because its target was not copied from the cluster node. The value is
-   * that target, for use in the error message.
+   * The target of a broken symbolic link in the path, for use in an error message. For example, a user copies
+   * /etc/keepalived from a cluster node, and a link in that copy points to /opt/vips.conf, which was not copied. The
+   * value is then /opt/vips.conf.
    */
   readonly link?: string;
 }

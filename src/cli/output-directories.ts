@@ -113,9 +113,10 @@ function listDirectoriesUpToGitRoot(directory: string): string[] {
 }
 
 /**
- * Helps to find the input files from which an output directory was generated. A file such as lb1.conf may exist in
- * several directories, each for a different cluster. This function receives one kp2pcm command for each of those
- * directories. It returns the commands whose input files define a VIP that is also in the output directory's plan.json.
+ * Finds out which input files an output directory was generated from. The output directory records file names such as
+ * lb1.conf, but both site-a/ and site-b/ may have a file of that name. So this function translates the files in each
+ * place, and keeps the places whose files define a VIP that is also in the output directory's plan.json.
+ * @param translationCommands The kp2pcm command line to try, once for each possible working directory.
  */
 async function selectInputsSharingVipWithSavedPlan(
   translationCommands: readonly Session[],
@@ -128,8 +129,9 @@ async function selectInputsSharingVipWithSavedPlan(
     const request = loadPreviousPlanIntoSession(candidate, outputDirectory);
     const translated = await translateFiles(request);
     const storedVips = new Set(request.earlierPlan ? listVips(request.earlierPlan) : []);
-    // Input files with errors cannot be translated, so their VIPs are unknown. They may still be the files from which
-    // the output directory was generated. So treat them like files that share a VIP with its plan.json.
+    // kp2pcm recognises the input files of an output directory by comparing their VIPs with those in plan.json. A
+    // keepalived.conf with errors cannot be translated, so its VIPs are unknown. It may still be the right file, so
+    // keep it in the list of possible input files.
     if ('exitCode' in translated || listVips(translated.plan).some((vip) => storedVips.has(vip)))
       matchingCandidates.push(candidate);
   }

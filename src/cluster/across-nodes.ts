@@ -192,9 +192,9 @@ function reportIneffectiveNopreempt(
   // but kp2pcm must not report it as missing there.
   const lacksNopreemptLine = ({ configured }: Member) =>
     findLinesByKeyword(configured.directive, 'nopreempt').length === 0;
-  // The nopreempt setting has no effect on the node with the lowest priority, because that node never preempts. So
-  // kp2pcm reports that node in two cases: it is the only one with nopreempt, or it is the only one without. Several
-  // nodes that share the lowest priority are each compared with the nodes above them.
+  // A user may write nopreempt on some nodes of a VRRP instance and not on others. On a node with the lowest priority,
+  // the setting makes no difference, because that node never preempts. The user may not know this. So kp2pcm prints a
+  // message if that node's nopreempt setting differs from the setting of all higher-priority nodes.
   const hasIneffectiveSetting = (member: Member) =>
     higherNodesHaveNopreempt ? lacksNopreemptLine(member) : hasNopreempt(member);
   const affectedNodes = members.filter(

@@ -140,8 +140,9 @@ function chooseCorosyncLinks(candidateLinks: readonly Link[], nodeCount: number)
     const link = row.flatMap((address) => address ?? []);
     const keys = new Set(link.map(toIpAddressKey));
     const families = new Set(link.map(({ family }) => family));
-    // A link needs a known address for every node. A node name cannot fill a gap: it might resolve to the other address
-    // family, and Corosync rejects a link that mixes IPv4 and IPv6.
+    // A Corosync link consists of one IP address per node, and Corosync rejects a link that mixes IPv4 and IPv6. If a
+    // node's address is unknown, using its host name instead is unsafe: the name might resolve to IPv6 while the other
+    // nodes use IPv4. So use a link only if every node has its own known address, all of the same IP version.
     const isUsable = keys.size === row.length && families.size === 1;
     if (!isUsable || [...keys].some((key) => usedAddresses.has(key)) || links.length === maxCorosyncLinks)
       continue;

@@ -171,9 +171,9 @@ function markChecksIfNotifyScriptStopsService(
   const markIfStopped = (object: TrackedObject): TrackedObject => {
     const found = stoppedChecks.filter(({ kind, name }) => kind === object.kind && name === object.name);
     const isOwn = ({ owner }: StoppedCheck) => blocks.has(owner.directive.span);
-    // A check such as chk_haproxy fails when a notify script stops haproxy. Several VRRP instances may have such a
-    // script, but the election model stores only one script per check. Prefer a script of the instance or sync group
-    // that has the check, because that instance or group then breaks its own check.
+    // A check such as chk_haproxy fails when a notify script stops haproxy. Suppose that VI_1 tracks chk_haproxy, and
+    // both VI_1 and VI_2 stop haproxy in notify_backup. kp2pcm can record only one notify script per check. Choose the
+    // script of VI_1, because the simulation of VI_1's failovers must know that VI_1 itself stops haproxy.
     const check = found.find(isOwn) ?? found[0];
     // A check with `reverse` expects its service to be down, so stopping the service does no harm.
     const expectsStoppedService = object.reverse;

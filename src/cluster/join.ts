@@ -178,10 +178,10 @@ function findSameInstanceOnOtherNodes(
     const found = [...(index.get(key) ?? [])].filter(
       (members) => !members.some((member) => isExcluded(member.node)),
     );
-    // kp2pcm pairs a VRRP instance of one node with the same instance on the other nodes. Several instances there may
-    // fit, for example because they all use virtual_router_id 51. If they also have the right instance name or VIP,
-    // take the first of them. A virtual_router_id and an interface are weaker evidence, so they count only if exactly
-    // one instance fits.
+    // kp2pcm looks for the same VRRP instance in the keepalived.conf files of the other nodes, and tries several
+    // searches in turn. A search by instance name or by VIP is reliable, so use its first result. A search by
+    // virtual_router_id, with or without the interface, is less reliable, because unrelated instances may share an ID.
+    // So use its result only if it finds exactly one instance.
     if (found.length === 1 || (found.length > 1 && /name|address/.test(key))) return found[0];
   }
   return undefined;

@@ -78,11 +78,12 @@ export function renderExcerptWithUnderline(
 }
 
 /**
- * Returns the column at which a word ends, so that a message can underline the whole word. This is needed for positions
- * from plan.json, which records only the column where a directive starts. For a position that already has an end
- * column, no search is needed and the result is 0.
+ * Returns the column at which a word in a line of keepalived.conf ends, so that an error message can underline the
+ * whole word. This is needed for positions from plan.json, which records only the column where a directive starts.
  */
 function findEndOfWord(line: string, { column, endColumn }: Span): number {
+  // A position in keepalived.conf may already include its end column, and the underline must then end there. The caller
+  // uses the larger of that column and this function's result, so return 0.
   if (endColumn > column) return 0;
   return column + (/^\S*/.exec(line.slice(column - 1))?.[0].length ?? 0);
 }

@@ -201,9 +201,9 @@ function explainVipRestart(
   // interface during that handover.
   if (oldVip.address.resource !== resource) return undefined;
   const members = listPrimitivesInGroupOrClone(newVip.plan, newVip.instance.group).map(({ id }) => id);
-  // When a member of a resource group changes, Pacemaker also restarts all members after it. migrate.sh therefore moves
-  // a changed VIP to the end of its group, behind the unchanged VIPs. As a result, changing one VIP does not restart
-  // another. So leave the group's other VIPs out of the search for a cause of a restart.
+  // `kp2pcm diff` warns if a change will restart a VIP. Pacemaker restarts a VIP when an earlier member of its resource
+  // group changes. But that earlier member is never another VIP, because migrate.sh moves changed VIPs behind the
+  // unchanged ones. So ignore the other VIPs when looking for changed members of the group.
   const otherVipResources = new Set(
     newVip.instance.addresses.map((address) => address.resource).filter((id) => id !== resource),
   );

@@ -88,9 +88,10 @@ function applyNewWordingToOldPlanMessages<T>(
   return oldItems.map((entry) => {
     const siblings: readonly KeyedItem<T>[] = earlierByKey.get(entry.key) ?? [];
     const candidates: readonly KeyedItem<T>[] = laterByKey.get(entry.key) ?? [];
-    // One keepalived.conf directive can cause several messages, such as two manual steps. To pair the messages of the
-    // old plan with those of the new plan, use their order: first with first, second with second. If a message was
-    // added or removed, the order proves nothing. So in that case return the old plan's message unchanged.
+    // A newer kp2pcm may word a message differently, and `kp2pcm diff` should not show that as a change. So each
+    // message of the old plan is replaced with the new plan's message about the same keepalived.conf directive. If a
+    // directive has several messages, they are paired in order. If the plans have different numbers of messages for a
+    // directive, pairing is not possible, so the old messages are kept.
     const match = siblings.length === candidates.length ? candidates[siblings.indexOf(entry)] : undefined;
     return (match ?? entry).item;
   });

@@ -45,9 +45,9 @@ export function renderHelperScriptForEmbedding(
   // Split the helper script (such as rollback.sh) into pieces. A section that also exists in migrate.sh is represented
   // by its name only. Everything else is kept as text.
   const pieces: (string | PartName[])[] = [page.slice(sharedTo)];
-  // migrate.sh writes helper scripts such as rollback.sh with a series of shell commands. One command can print either
-  // literal text or a list of sections copied from migrate.sh itself. To need fewer commands, join consecutive texts
-  // into one text, and consecutive section names into one list.
+  // migrate.sh creates rollback.sh and other helper scripts by printing them piece by piece. A piece is either literal
+  // text or a list of code sections to copy from migrate.sh itself. Each piece costs one shell command. So merge
+  // neighbouring pieces of the same kind, to keep migrate.sh short.
   const appendPiece = (piece: string | PartName[]) => {
     const last = pieces.at(-1);
     if (typeof last === 'string' && typeof piece === 'string') pieces[pieces.length - 1] = last + piece;

@@ -137,9 +137,9 @@ function addHeadingToFirstCommand(
 }
 
 /**
- * Decides when each location constraint is created. A constraint needs two resources to exist: the resource that it
- * places and the health check that it uses. The result lists each constraint under the ID of the resource that is
- * created later.
+ * Groups the location constraints by the resource after whose `pcs` command they can be created. For example, a
+ * constraint keeps a VIP group off nodes where a health check fails. Both the VIP group and the health check resource
+ * must exist first. So the constraint is listed under the ID of whichever of the two is created last.
  */
 function groupConstraintsByResource(plan: PlanBody): ReadonlyMap<string, Constraint[]> {
   const { outermost, setting, clones } = getResourceLookupTables(plan);
@@ -309,8 +309,9 @@ function buildCommandsForPerNodeParameters(
 ): ScriptCommand[] {
   const { id, attributesOnNodes: perNodeParameters = [], origin } = primitive;
   return perNodeParameters.map(({ node, attributes }, index) => {
-    // Render the XML for this node's parameters. The node name may be a shell variable, so it is inserted separately,
-    // between the XML text `before` and `after` it.
+    // The XML that sets resource parameters for one node contains that node's name. The name may be a shell variable,
+    // which is expanded only when the generated script runs. So render the XML in two halves, and insert the name
+    // between them.
     const [before = '', after = ''] = renderPerNodeParametersXml(id, index, attributes);
     const xml = formatNodeName(node, `${after}</primitive>`, `<primitive id=${quoteXml(id)}>${before}`);
     const why = `${Object.keys(attributes).join(', ')} of ${id} for one node; this needs cibadmin, because pcs cannot set a parameter per node`;

@@ -129,9 +129,10 @@ function listServicesThatCouldReplaceNotifyScripts(plan: Plan) {
   }));
   const managedUnits = new Set(primitives.flatMap(({ agent }) => listServiceNamesOfResourceAgent(agent)));
   const replaceableChecks = new Set(plan.offers?.map(({ check }) => primitive(check)?.attributes['name']));
-  // Find the resource groups that can run only while a track_script or track_process check succeeds. Do not offer
-  // --manage-services for them. Their check may depend on a service that a notify script starts, so that script must
-  // stay.
+  // MIGRATION.md may suggest --manage-services, which lets Pacemaker start a service such as haproxy instead of a
+  // notify script. But a resource group may be allowed to run only while a track_script or track_process check
+  // succeeds. That check may rely on the notify script to start haproxy. So collect the resource groups that need a
+  // successful check, and do not suggest the option for them.
   const groupsWithRequiredCheck = plan.constraints.flatMap((rule) =>
     rule.kind === 'rule' &&
     rule.score === '-INFINITY' &&

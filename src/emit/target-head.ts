@@ -20,11 +20,11 @@ export function buildConstraintsToFollowPromotedNode(
   return [
     ['constraint', 'colocation', 'add', group, 'with', 'Promoted', resource, 'score=INFINITY', `id=${id}`],
     buildOrderConstraint('order', ['promote', resource], ['start', group]),
-    // A resource group may follow the primary of a replicated resource, such as DRBD or PostgreSQL. When the primary
-    // moves, Pacemaker must stop the group and demote the old primary. The right order depends on the group:
-    // - With a file system, stop the group first. DRBD cannot be demoted while its disk is mounted.
-    // - Without a file system, demote first, so that the VIP stays up. A PostgreSQL standby replicates through the VIP,
-    //   and the agent pgsqlms promotes a standby only if it has received all data.
+    // A resource group with a VIP may run on the primary node of DRBD or PostgreSQL. When the primary moves, Pacemaker
+    // must stop the group and demote the old primary.
+    // If the group has a file system, stop the group first, because DRBD cannot be demoted while it is mounted.
+    // If it has none, demote first. A PostgreSQL standby receives its data through the VIP. Stopping the VIP first
+    // would cut off the last writes, and the pgsqlms agent refuses to promote a standby that lacks data.
     hasFilesystemResource(group, plan)
       ? buildOrderConstraint('order-back', stop, demote)
       : buildOrderConstraint('order-back', demote, stop),

@@ -89,8 +89,9 @@ export interface TrackedObject {
   /** True if this is a BFD session that is always down, because Keepalived never starts it. */
   readonly isNeverUp?: boolean;
   /**
-   * Set only for a track script that forces a failover by stopping Keepalived. It says how the script acts under
-   * Pacemaker: as a normal check with this weight, or as a check that always succeeds (`success`).
+   * Some track scripts force a failover by stopping Keepalived. Under Pacemaker that has no effect, so only the
+   * script's exit status counts. If the script exits with an error, this field holds its configured weight. If it exits
+   * with 0, this field holds `success`. For all other checks, it is undefined.
    */
   readonly inPacemaker?: number | 'success';
   /** The systemd unit that this check tests, such as haproxy. It is set only if the check tests nothing else. */
@@ -114,14 +115,11 @@ export interface StoppedService {
   /** True if the check only mentions this service's name, so kp2pcm is not sure that it tests the service. */
   readonly isGuess: boolean;
   /**
-   * When Keepalived starts as BACKUP, notify_backup may stop a tracked service such as haproxy. This field is true if
-   * the haproxy check then fails before the node can become master, that is, within the master-down time.
+   * True if this check fails before a newly started node can become master. For example, Keepalived starts as BACKUP,
+   * notify_backup stops haproxy, and chk_haproxy fails while the node is still waiting for adverts.
    */
   readonly isNoticedFirst: boolean;
-  /**
-   * A notify script may stop a service that Keepalived tracks, such as haproxy. This field has the positions of the
-   * notify_* line in keepalived.conf and of the command in the script that stops the service.
-   */
+  /** Where the service is stopped: the notify_* line in keepalived.conf and, if known, the line in the script. */
   readonly by: readonly Span[];
 }
 
@@ -221,9 +219,9 @@ export function listChecksWithEffectiveWeights(
     // In a sync group, an instance's weights normally count only with sync_group_tracking_weight. But the weights of
     // interfaces and processes always count, even when Keepalived logs that it ignores an interface's weight.
     if (weightsCount || object.kind === 'interface' || object.kind === 'process') return [object];
-    // In a sync group without sync_group_tracking_weight, Keepalived ignores an instance's weighted scripts, files and
-    // BFD sessions, so leave them out. The exception is a track_file entry with no `weight` option. Keepalived still
-    // tracks that file, but with weight 0 instead of the default 1.
+    // In a sync group without sync_group_tracking_weight, Keepalived ignores an instance's track_script, track_file and
+    // track_bfd entries if they have a weight. So drop them. A track_file entry without a `weight` option has the
+    // default weight 1, but Keepalived does not ignore it. It sets the weight to 0, so do the same.
     return object.kind === 'file' && !object.ownWeight ? [{ ...object, weight: 0 }] : [];
   });
   // Collect the checks that the sync group itself tracks. If an instance in the group has priority 255, that priority
@@ -433,9 +431,9 @@ export function markChecksFailedIfServiceIsStopped(
   previousConditions: Conditions = currentConditions,
 ): Conditions {
   if (!currentConditions.stopped && !previousFailures) return currentConditions;
-  // Each VRRP instance or sync group is simulated separately, but one can break the checks of another. For example,
-  // VI_1 tracks haproxy, and VI_2 stops haproxy in notify_backup. An election in VI_1 cannot repair that check. So copy
-  // such failed checks unchanged into the returned conditions.
+  // A notify script of one VRRP instance can make a check of another instance fail. For example, VI_2 stops haproxy in
+  // notify_backup, and VI_1 tracks haproxy. This function simulates only VI_1, whose state changes do not start haproxy
+  // again. So a check that fails because of another instance stays in the list of failed checks.
   const externallyStoppedKeys = contenders.flatMap((contender) =>
     listTrackedObjects(contender).flatMap((object) =>
       object.stopped?.isOwn === false ? buildKeyForTrackedObject(contender.node, object) : [],
@@ -602,8 +600,9 @@ class ElectionRound {
         masters: masters.filter((nodeIndex) => !losers.includes(nodeIndex)),
         withinMs,
       });
-      // Normally, all losing masters step down. In a tie, however, every master looks like a loser. Timing then decides
-      // which one steps down, so return one possible outcome for each.
+      // When two masters see each other's adverts, the one with the lower priority steps down. Sometimes either master
+      // could step down, for example with equal priorities and unknown source addresses. kp2pcm cannot predict which
+      // one does so first. So return one possible outcome for each master.
       return yielding.length < masters.length
         ? [removeMasters(yielding)]
         : yielding.map((master) => removeMasters([master]));

@@ -22,8 +22,9 @@ const lineWidth = 120;
  */
 export function formatPcsCommandsWithComments(plan: Plan, pcs: PcsDialect) {
   const commands = buildOrderedPcsCommands(plan, pcs);
-  // The default cluster name is made from the node names. If some of those were guessed, the script must build the
-  // cluster name at run time from the real ones.
+  // By default, the cluster name is built from the node names. keepalived.conf does not always show a node's name, so
+  // kp2pcm may have to guess it. In that case, migrate.sh must build the cluster name at run time, when the real node
+  // names are known.
   const namesCluster =
     plan.nodes.some(({ variable }) => variable) && plan.cluster.name === buildDefaultClusterName(plan.nodes);
   const layOutStep = (step: ScriptCommand['step'], adapt: (words: CommandWord[]) => CommandWord[]) =>
