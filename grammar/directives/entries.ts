@@ -226,7 +226,7 @@ const fileWeights = { min: -254, max: 254, taken: 254 };
 /**
  * The limits for `weight` in track_script and the other track_* lists (measured with Keepalived 2.2.7 and 2.4.3).
  * Keepalived uses a weight between `min` and `max` unchanged. A weight just outside that range is corrected: in
- * track_script, 254 becomes 253. A weight beyond plus or minus `parseLimit` is ignored: with 255, Keepalived uses the
+ * track_script, 254 becomes 253. A weight beyond plus or minus `taken` is ignored: with 255, Keepalived uses the
  * weight from the vrrp_script block instead.
  */
 export const trackWeights = {

@@ -148,16 +148,14 @@ function listSyncGroupsAndUngroupedInstances(
       members: buildMembers([instance]),
     })),
   ];
-  return contenders.map((contender) =>
-    markChecksIfNotifyScriptStopsService(contender, nodeSettings.stoppedChecks),
-  );
+  return contenders.map((contender) => markChecksOfStoppedServices(contender, nodeSettings.stoppedChecks));
 }
 
 /**
  * Marks the checks that will fail because a notify script stops the service that they test. For example, chk_haproxy
  * fails on a backup node if notify_backup stops haproxy.
  */
-function markChecksIfNotifyScriptStopsService(
+function markChecksOfStoppedServices(
   electionCandidate: Contender,
   stoppedChecks: readonly StoppedCheck[],
 ): Contender {

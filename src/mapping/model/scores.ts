@@ -56,7 +56,10 @@ export function findInstancesPreemptingAtStartup(group: MovingGroup): MemberOf<V
  * @param priorityBonus A number added to an instance's priority before the comparison. With a bonus of 1, an equal
  * priority is enough to preempt.
  */
-function findInstancesAbleToPreempt(failoverGroup: FailoverGroup, tieBreaker = 0): MemberOf<VrrpInstance>[] {
+function findInstancesAbleToPreempt(
+  failoverGroup: FailoverGroup,
+  priorityBonus = 0,
+): MemberOf<VrrpInstance>[] {
   const { effects } = getEffectiveTrackEntries(failoverGroup);
   const members = listInstanceConfigsWithNodeNames(failoverGroup);
   const nodes = [...groupByKey(members, ({ node }) => node)].map(([node, nodeMembers]) => {
@@ -66,7 +69,7 @@ function findInstancesAbleToPreempt(failoverGroup: FailoverGroup, tieBreaker = 0
   });
   const maxWeights = new Map(nodes.map(({ node, highest }) => [node, highest]));
   return members.filter(({ node, configured }) => {
-    const maxPriority = configured.priority.value + (maxWeights.get(node) ?? 0) + tieBreaker;
+    const maxPriority = configured.priority.value + (maxWeights.get(node) ?? 0) + priorityBonus;
     return nodes.some((other) => other.node !== node && maxPriority > other.least);
   });
 }

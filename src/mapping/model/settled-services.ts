@@ -617,7 +617,7 @@ function selectServicesTestedByCheck(
 ): TestedService[] {
   return notifyServices.flatMap((service) =>
     service.units.flatMap((unit) => {
-      const answers = matchCheckAgainstSystemdUnit(check, unit, checksOfStoppedServices);
+      const answers = classifyHowCheckTestsSystemdUnit(check, unit, checksOfStoppedServices);
       return answers.size > 0 ? [{ service, unit, isGuess: answers.has('also') }] : [];
     }),
   );
@@ -628,7 +628,7 @@ function selectServicesTestedByCheck(
  * just this unit, and `also` means that it tests other things too. The result is a set, because each node can give a
  * different answer. An empty set means "no" or "not sure".
  */
-function matchCheckAgainstSystemdUnit(
+function classifyHowCheckTestsSystemdUnit(
   check: AnalysedCheck,
   unit: string,
   checksOfStoppedServices: readonly StoppedCheck[],
@@ -654,7 +654,7 @@ function couldCheckBlockServiceStartup(
   const effects = check.tracked.find(({ group }) => group.id === groupId)?.effects ?? [];
   if (!effects.some(({ weight }) => weight === 0) || isCheckUnrelatedToService(check.idiom, unit))
     return false;
-  const answers = matchCheckAgainstSystemdUnit(check, unit, checksOfStoppedServices);
+  const answers = classifyHowCheckTestsSystemdUnit(check, unit, checksOfStoppedServices);
   return !answers.has('only') || answers.has('also') || effects.some(({ reverse }) => reverse);
 }
 
