@@ -327,7 +327,7 @@ export function createListValidator<T>(item: Validator<T>): Validator<readonly T
 export function createDictionaryValidator<T, Entry>(
   keyFormat: StringFormat,
   shape: Validator<T>,
-  buildEntry: (keyFormat: Located<string>, value: T) => Entry,
+  buildEntry: (key: Located<string>, value: T) => Entry,
   overrideForSomeKeys?: { readonly pattern: RegExp; readonly shape: Validator<T> },
 ): Validator<readonly Entry[]> {
   const takes = 'a mapping';

@@ -9,8 +9,8 @@ export interface Script {
   /** The names of the files in templates/scripts from which the rest of the script is assembled. */
   readonly parts: readonly PartName[];
   /**
-   * The main part of a generated script such as rollback.sh. This shell code comes from templates/scripts and is the
-   * same for every migration plan.
+   * The main part of a generated script such as rollback.sh. This shell code comes from templates/scripts. The plan
+   * decides which of those files are included, but no values are inserted into them.
    */
   readonly fixed: string;
 }
@@ -36,15 +36,15 @@ export function renderTemplateAsScriptSection(name: PartName): string {
  * @param sectionsInMigrateScript The names of the files from templates/scripts that are included in migrate.sh.
  */
 export function renderHelperScriptForEmbedding(
-  { name, header: page, parts }: Script,
+  { name, header, parts }: Script,
   sectionsInMigrateScript: readonly PartName[],
 ): string {
-  const sharedFrom = page.indexOf('\n# Written by kp2pcm ') + 1;
-  const sharedTo = page.lastIndexOf('\n# Below this line') + 1;
-  const lineNumber = page.split('\nCLUSTER_NAME=').length;
+  const sharedFrom = header.indexOf('\n# Written by kp2pcm ') + 1;
+  const sharedTo = header.lastIndexOf('\n# Below this line') + 1;
+  const lineNumber = header.split('\nCLUSTER_NAME=').length;
   // Split the helper script (such as rollback.sh) into pieces. A section that also exists in migrate.sh is represented
   // by its name only. Everything else is kept as text.
-  const pieces: (string | PartName[])[] = [page.slice(sharedTo)];
+  const pieces: (string | PartName[])[] = [header.slice(sharedTo)];
   // migrate.sh creates rollback.sh and other helper scripts by printing them piece by piece. A piece is either literal
   // text or a list of code sections to copy from migrate.sh itself. Each piece costs one shell command. So merge
   // neighbouring pieces of the same kind, to keep migrate.sh short.
@@ -58,7 +58,7 @@ export function renderHelperScriptForEmbedding(
     appendPiece(sectionsInMigrateScript.includes(part) ? [part] : renderTemplateAsScriptSection(part));
   appendPiece(lastLines);
   const commands = [
-    renderHereDocumentCommand(page.slice(0, sharedFrom)),
+    renderHereDocumentCommand(header.slice(0, sharedFrom)),
     `  print_shared_script_header ${lineNumber}\n`,
     ...pieces.map((piece) =>
       typeof piece === 'string'

@@ -583,8 +583,8 @@ class ElectionRound {
     }));
   }
 
-  canBecomeMaster(nodeIndex: number): boolean {
-    return this.entries[nodeIndex]?.canBecomeMaster ?? false;
+  canBecomeMaster(index: number): boolean {
+    return this.entries[index]?.canBecomeMaster ?? false;
   }
 
   /**
@@ -592,12 +592,12 @@ class ElectionRound {
    * stable.
    */
   simulateNextElectionStep({ masters, withinMs }: Settled): Settled[] {
-    const yielding = masters.filter((nodeIndex) =>
-      masters.some((otherNodeIndex) => this.mustYieldToOtherMaster(nodeIndex, otherNodeIndex)),
+    const yielding = masters.filter((index) =>
+      masters.some((otherIndex) => this.mustYieldToOtherMaster(index, otherIndex)),
     );
     if (yielding.length > 0) {
       const removeMasters = (losers: readonly number[]) => ({
-        masters: masters.filter((nodeIndex) => !losers.includes(nodeIndex)),
+        masters: masters.filter((index) => !losers.includes(index)),
         withinMs,
       });
       // When two masters see each other's adverts, the one with the lower priority steps down. Sometimes either master
@@ -607,19 +607,19 @@ class ElectionRound {
         ? [removeMasters(yielding)]
         : yielding.map((master) => removeMasters([master]));
     }
-    const challengers = this.entries.flatMap((entry, nodeIndex) =>
-      entry.canBecomeMaster && !masters.includes(nodeIndex) && this.wantsToTakeOver(nodeIndex, masters)
-        ? [nodeIndex]
+    const challengers = this.entries.flatMap((entry, index) =>
+      entry.canBecomeMaster && !masters.includes(index) && this.wantsToTakeOver(index, masters)
+        ? [index]
         : [],
     );
     if (challengers.length === 0) return [];
-    const waits = challengers.map((nodeIndex) => this.getTakeoverDelayMs(nodeIndex, masters));
+    const waits = challengers.map((index) => this.getTakeoverDelayMs(index, masters));
     const shortest = Math.min(...waits);
     const first = challengers.filter((_, place) => waits[place] === shortest);
     // The backup whose timer expires first becomes master. If several timers are equal, return one outcome for each of
     // those backups. Their source addresses do not matter, because VRRP compares addresses only between masters.
-    return first.map((nodeIndex) => ({
-      masters: [...masters, nodeIndex].sort((a, b) => a - b),
+    return first.map((index) => ({
+      masters: [...masters, index].sort((a, b) => a - b),
       withinMs: withinMs + shortest,
     }));
   }
@@ -628,41 +628,36 @@ class ElectionRound {
    * True if the first of two masters steps down when it receives the adverts of the second. A sync group steps down as
    * soon as one of its instances loses.
    */
-  private mustYieldToOtherMaster(nodeIndex: number, otherNodeIndex: number): boolean {
-    return this.listPairsOfCompetingInstances(nodeIndex, otherNodeIndex).some(([receiver, sender]) => {
+  private mustYieldToOtherMaster(index: number, otherIndex: number): boolean {
+    return this.listPairsOfCompetingInstances(index, otherIndex).some(([receiver, sender]) => {
       if (receiver.priority !== sender.priority) return receiver.priority < sender.priority;
       if (receiver.member.givesWayToOwner)
-        return (
-          !this.hasKeepalivedJustStartedOnNode(nodeIndex) ||
-          this.hasKeepalivedJustStartedOnNode(otherNodeIndex)
-        );
+        return !this.hasKeepalivedJustStartedOnNode(index) || this.hasKeepalivedJustStartedOnNode(otherIndex);
       const [mine, theirs] = [receiver.member.sourceAddress, sender.member.sourceAddress];
       return mine === undefined || theirs === undefined || mine < theirs;
     });
   }
 
   /** True if Keepalived has just started on the node. The simulation assumes that such a node advertises first. */
-  private hasKeepalivedJustStartedOnNode(nodeIndex: number): boolean {
-    return this.options.started.includes(this.entries[nodeIndex]?.contender.node ?? '');
+  private hasKeepalivedJustStartedOnNode(index: number): boolean {
+    return this.options.started.includes(this.entries[index]?.contender.node ?? '');
   }
 
   /**
    * True if the given backup node would preempt the current masters. The backup must allow preemption and have the
    * higher priority in every VRRP instance. Only masters whose adverts the backup accepts are compared.
    */
-  private wantsToTakeOver(nodeIndex: number, masters: Masters): boolean {
+  private wantsToTakeOver(index: number, masters: Masters): boolean {
     return masters.every((master) =>
-      this.listPairsOfCompetingInstances(nodeIndex, master).every(
+      this.listPairsOfCompetingInstances(index, master).every(
         ([receiver, sender]) => receiver.member.preempts && receiver.priority > sender.priority,
       ),
     );
   }
 
-  private getTakeoverDelayMs(nodeIndex: number, masters: Masters): number {
-    const preempts = masters.some(
-      (master) => this.listPairsOfCompetingInstances(nodeIndex, master).length > 0,
-    );
-    const members = [...(this.entries[nodeIndex]?.members.values() ?? [])];
+  private getTakeoverDelayMs(index: number, masters: Masters): number {
+    const preempts = masters.some((master) => this.listPairsOfCompetingInstances(index, master).length > 0);
+    const members = [...(this.entries[index]?.members.values() ?? [])];
     return Math.max(
       ...members.map(({ member, priority }) => {
         if (preempts) return member.preemptDelayMs + computeMasterDownTimeMs(member, priority);
@@ -677,8 +672,8 @@ class ElectionRound {
    * Pairs each VRRP instance of a receiving node with the instance of the same name on a sending node, as `[receiver,
    * sender]`. A pair is left out if the receiver would drop the sender's adverts.
    */
-  private listPairsOfCompetingInstances(nodeIndex: number, otherNodeIndex: number) {
-    const [receiver, sender] = [this.entries[nodeIndex], this.entries[otherNodeIndex]];
+  private listPairsOfCompetingInstances(index: number, otherIndex: number) {
+    const [receiver, sender] = [this.entries[index], this.entries[otherIndex]];
     if (!receiver || !sender || receiver.contender.node === sender.contender.node) return [];
     return [...receiver.members].flatMap(([instance, mine]) => {
       const theirs = sender.members.get(instance);

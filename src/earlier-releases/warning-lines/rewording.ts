@@ -3,7 +3,7 @@ export interface Rewording {
   readonly code: string;
   /**
    * The phrase as the current release prints it, such as `no node holds {vip}`. A placeholder in braces stands for any
-   * text.
+   * text. A placeholder at the start or end of the phrase matches everything up to that end of the line.
    */
   readonly now: string;
   /** The wording in earlier releases. It has the same `{name}` placeholders as the current wording, in any order. */
