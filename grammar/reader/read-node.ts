@@ -439,7 +439,7 @@ class LineReader {
     // `~SEQ` loops and multi-line variables in keepalived.conf can be nested, and kp2pcm limits the nesting depth. The
     // stack `lineSources` has one entry per nesting level and one per open file. So estimate the depth as the stack
     // size minus the number of files opened so far. That number includes files that are already closed, so the estimate
-    // may be too low, but never too high.
+    // may be too low. It may also be too high, because the text after a brace gets its own stack entry.
     const isTooDeep = this.lineSources.length - this.openedFileCount > limits.nestedExpansions;
     if (!isTooDeep && this.expandedLines <= limits.expandedLines) return;
     // A `$NAME` definition that refers to itself generates lines endlessly. Report that cause instead of the size

@@ -59,7 +59,7 @@ export interface Finding {
  * has a code, a severity and a title, as in `KP107 warning: title`. The second line is the explanation.
  *
  * Some problems already affect failover under Keepalived, before any migration. To mark such a problem, add the word
- * "today" after the severity, as in `KP107 warning today: title`.
+ * "today" after the severity, as in `KP112 warning today: title`.
  * @throws SyntaxError if a definition has another form
  */
 export function defineMessageTypes<Name extends string>(

@@ -147,15 +147,13 @@ export function findKeepalivedConf(directory: string): string | undefined {
  * looked up on the machine that runs kp2pcm.
  */
 function chooseRootForAbsoluteIncludes(
-  { place: configPath = '', isDirectory }: FileArgument,
+  { place = '', isDirectory }: FileArgument,
   isOnlyInputFile: boolean,
 ): AbsoluteIncludes {
-  const isTree = isDirectory || /\/etc\/keepalived\/[^/]+$/.test(configPath);
+  const isTree = isDirectory || /\/etc\/keepalived\/[^/]+$/.test(place);
   // For arguments such as `lb1/keepalived.conf lb2/keepalived.conf`, assume that each directory is a copy of a node's
   // /etc/keepalived.
-  return isTree || (!isOnlyInputFile && configPath.endsWith('/keepalived.conf'))
-    ? 'own-tree'
-    : 'this-machine';
+  return isTree || (!isOnlyInputFile && place.endsWith('/keepalived.conf')) ? 'own-tree' : 'this-machine';
 }
 
 /**
@@ -210,13 +208,13 @@ function listNodesUsingFile(
   file: FileArgument,
   displayPath: string,
   isOnlyInputFile: boolean,
-  { nodes = [], onlyName: defaultNodeName }: InputRequest,
+  { nodes = [], onlyName }: InputRequest,
 ): NodeInput[] {
   const input = { path: displayPath, absoluteIncludes: chooseRootForAbsoluteIncludes(file, isOnlyInputFile) };
   const names = isOnlyInputFile ? nodes : [deriveNodeName(file) ?? assumedNodeName];
   if (names.length > 0) return names.map((name) => ({ ...input, name, named: true }));
   const derivedName =
-    defaultNodeName ?? (file.isDirectory ? deriveNodeName(file) : nodeNameOfFile(file.place ?? ''));
+    onlyName ?? (file.isDirectory ? deriveNodeName(file) : nodeNameOfFile(file.place ?? ''));
   // If the file name is not a valid node name, fall back to the default node name instead of reporting an error.
   const name = derivedName !== undefined && isNodeName(derivedName) ? derivedName : assumedNodeName;
   return [{ ...input, name, named: false }];

@@ -98,7 +98,7 @@ interface SimulatedState extends PacemakerState {
 interface Change {
   readonly quorate: boolean;
   /** The options of crm_simulate that make a node fail or leave the cluster. */
-  readonly injected?: readonly string[];
+  readonly nodeFailureOptions?: readonly string[];
   /** The name of a node that has just booted, so that its health checks have not reported any result yet. */
   readonly silent?: string;
   /** The nodes whose node attributes must be updated in the CIB before the next simulation. */
@@ -227,7 +227,8 @@ export class CrmSimulation implements Scheduler {
       return { ...(await this.simulateUntilNoResourceMoves(state, quorate)), early: early.placements };
     }
     const flag = event.kind === 'dies' ? '--node-fail' : event.kind === 'leaves' ? '--node-down' : undefined;
-    const change = flag === undefined ? { updated: [event.node] } : { injected: [flag, event.node] };
+    const change =
+      flag === undefined ? { updated: [event.node] } : { nodeFailureOptions: [flag, event.node] };
     return this.simulateUntilNoResourceMoves(
       await this.simulateEventForWholeCluster(from, conditions, { quorate, ...change }),
       quorate,
@@ -275,7 +276,7 @@ export class CrmSimulation implements Scheduler {
   private simulateEventForResourceGroups(
     { part, file: from, placements }: PartState,
     conditions: Conditions,
-    { quorate, injected: nodeFailureOptions = [], silent, updated = [] }: Change,
+    { quorate, nodeFailureOptions = [], silent, updated = [] }: Change,
   ): Promise<PartState> {
     const getNodeAttributes = (node: string) => {
       const availableAttributes =
