@@ -305,8 +305,9 @@ function chooseFallbackHealthCheck(server: VirtualServer, losses: Losses) {
   if (realServers.every(({ checkers }) => checkers.length === 0))
     return { settings: { checktype: 'on' }, requests: undefined, kept: [] };
   const [checktype, checkDescription] = protocol === 'UDP' ? ['ping', 'a ping'] : ['connect', 'a connection'];
-  // Find the Keepalived checks that match ldirectord's basic check: PING_CHECK for a UDP service, and TCP_CHECK for any
-  // other service. These checks continue to work after the migration, so they need no warning.
+  // Find the Keepalived checks that match ldirectord's basic check: PING_CHECK for a UDP service, and otherwise a
+  // TCP_CHECK of the real server's own port. These checks continue to work after the migration, so they need no
+  // warning.
   const kept = realServers.flatMap(({ checkers, port }) =>
     checkers.filter((checker) =>
       checktype === 'ping'
@@ -613,7 +614,7 @@ export function buildLdirectordFiles(
 /**
  * The global settings of ldirectord.cf.
  * - `fork=yes` gives each service its own process, so that no service waits for the checks of another.
- * - `cleanstop=no` keeps the IPVS table when ldirectord stops, so that open connections survive `pcs node standby`.
+ * - `cleanstop=no` keeps the IPVS table when ldirectord stops. Open connections need it when the node leaves standby.
  * - `readdquiescent=yes` prevents ldirectord from briefly using a failed real server at startup.
  */
 const head = `# The services that Keepalived balanced, written by kp2pcm.

@@ -113,13 +113,13 @@ export function createServiceDefinitionForUnit(
  * another group" or "on every node" (a clone).
  */
 export function findWhereServiceRunsRelativeToGroup(
-  { place, home, dependentGroups: needing }: PlacedService,
+  { place, home, dependentGroups }: PlacedService,
   group: MovingGroup,
 ) {
   if (place.kind === 'clone') {
     // Look up the score of the colocation constraint between the resource group and this cloned service. The score is
     // undefined if there is no such constraint.
-    const score = needing.find((needed) => needed.group === group)?.score;
+    const score = dependentGroups.find((needed) => needed.group === group)?.score;
     return { runs: 'on every node', home: group, score } as const;
   }
   const runs = home === group ? 'in the group' : 'in another group';

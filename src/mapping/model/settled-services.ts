@@ -275,7 +275,7 @@ function convertTrackScriptToClone(
   const why = `runs ${unit} as a clone, and replaces ${kind === 'script' ? 'vrrp_script' : 'vrrp_track_process'} ${name}`;
   // Convert each Keepalived weight to a colocation score. For example, weight -20 becomes score 20: penalising the
   // nodes where the service is down has the same effect as preferring the nodes where it runs.
-  const needing = tracked.map(({ group, effects: [first] }) => ({
+  const dependentGroups = tracked.map(({ group, effects: [first] }) => ({
     group,
     instance: { value: group.source.name, at: first?.from[0]?.directive.span ?? sourcePosition },
     score: first?.weight ? Math.abs(first.weight) : ('INFINITY' as const),
@@ -286,8 +286,8 @@ function convertTrackScriptToClone(
       nodes,
       origin: describeOriginOfClusterElement('managed-service', 'approximate', why, []),
     }),
-    place: { kind: 'clone', after: [], neededBy: needing },
-    dependentGroups: needing,
+    place: { kind: 'clone', after: [], neededBy: dependentGroups },
+    dependentGroups,
     operations: [{ name: 'monitor', interval: formatInterval(intervalMs) }],
   };
 }

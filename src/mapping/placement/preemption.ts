@@ -299,8 +299,8 @@ function listPreemptDelayLimitations(
       'a node that starts with state MASTER waits, whereas Keepalived up to 1.4 takes the VIPs immediately',
     ],
     [
-      services.all.some(({ dependentGroups: needing }) =>
-        needing.some((needed) => needed.group.id === group.id),
+      services.all.some(({ dependentGroups }) =>
+        dependentGroups.some((needed) => needed.group.id === group.id),
       ),
       'when a service that the cluster runs has recovered from a failure, the group fails back immediately',
     ],

@@ -111,15 +111,10 @@ function reportConflictingServices(
     const nameless = { ...service, name: { ...service.name, value: '' } };
     const uses = buildServiceResources(nameless, [], '').primitives.flatMap(listPossibleResourceConflicts);
     const found = uses.flatMap(
-      ({
-        description,
-        key = description,
-        detail,
-        help,
-        isShareableWithinResourceGroup: isAllowedOnSameNode,
-      }) => {
+      ({ description, key = description, detail, help, isShareableWithinResourceGroup }) => {
         const first = firstServiceByKey.get(key);
-        if (!first || (isAllowedOnSameNode && areInSameResourceGroup(first, service, groups))) return [];
+        if (!first || (isShareableWithinResourceGroup && areInSameResourceGroup(first, service, groups)))
+          return [];
         return report(key.startsWith('unit ') ? companionFindings.unitTwice : companionFindings.usedTwice, {
           summary: `${first.name.value} already ${description}`,
           detail,
