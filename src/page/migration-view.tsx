@@ -151,12 +151,12 @@ export function MigrationView({ subject }: { readonly subject: VerificationSubje
   );
 }
 
-function TimelineTable({ title, scriptName: script, phases: phaseNames, rows: barRows, note }: Timeline) {
+function TimelineTable({ title, scriptName, phases: phaseNames, rows: barRows, note }: Timeline) {
   return (
     <figure>
       <table class="course">
         <caption>
-          <strong>{title}</strong> with <code>{script}</code>
+          <strong>{title}</strong> with <code>{scriptName}</code>
         </caption>
         <thead>
           <tr>

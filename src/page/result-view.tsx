@@ -225,17 +225,17 @@ interface SideProps {
 
 function ClusterDiagramHighlightingVipChanges({
   title,
-  shownCluster: subject,
-  clusterToCompareWith: other,
-  vipLabel: as,
+  shownCluster,
+  clusterToCompareWith,
+  vipLabel,
 }: SideProps) {
-  const addresses = collectVips(subject);
-  for (const address of collectVips(other)) addresses.delete(address);
-  const [step] = useMemo(() => simulate(subject, []), [subject]);
+  const addresses = collectVips(shownCluster);
+  for (const address of collectVips(clusterToCompareWith)) addresses.delete(address);
+  const [step] = useMemo(() => simulate(shownCluster, []), [shownCluster]);
   return (
     <div>
       <h3>{title}</h3>
-      {step && <ClusterPicture plan={subject.plan} step={step} marked={{ as, addresses }} />}
+      {step && <ClusterPicture plan={shownCluster.plan} step={step} marked={{ as: vipLabel, addresses }} />}
     </div>
   );
 }

@@ -396,7 +396,7 @@ export interface PlanAddress {
    * True if the VIP is link-local, is on lo, or is configured on several interfaces. The same IP address can then exist
    * twice on a node, like fe80::1 on eth0 and docker0. So the migration scripts identify the VIP by its address and its
    * interface together.
-   * Unlike other VIPs, it gets no temporary copy on lo, so it is briefly down during cutover and rollback.
+   * Unlike other VIPs, it gets no temporary copy on lo, so a rollback leaves it down until Keepalived is MASTER.
    */
   readonly byInterface?: boolean;
 }

@@ -302,8 +302,7 @@ function isPlacementSameAsInKeepalived(
   const masterNodes = listMasterNodes(election, masters);
   if (lacksService)
     return (
-      masterNodes.length === 0 &&
-      explanation.some(({ allowsVipsWithoutService: withoutService }) => withoutService)
+      masterNodes.length === 0 && explanation.some(({ allowsVipsWithoutService }) => allowsVipsWithoutService)
     );
   return whole && masterNodes.join() === nodes.join();
 }

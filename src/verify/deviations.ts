@@ -118,12 +118,12 @@ export function listReportedBehaviourDifferences(
       .flat();
     if (lines.length === 0) return [];
     const applyToElection = (election: ElectionGroup) => change(election, instance, plan);
-    const withoutService = change === replaceWeightsWithColocationScores;
+    const allowsVipsWithoutService = change === replaceWeightsWithColocationScores;
     return [
       {
         code,
         applyToElection,
-        allowsVipsWithoutService: withoutService,
+        allowsVipsWithoutService,
         lines: listDistinctSourceLines(lines),
         reportEntries: findInexactlyTranslatedLines(plan, lines),
       },

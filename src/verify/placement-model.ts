@@ -96,7 +96,7 @@ export function listNodeAttributesSetByChecks(
     const object = findKeepalivedCheckForResource(resource, objects);
     // Some node attributes never change during a simulation, so they always get the value that means "success". One
     // example is the attribute that says whether preempt_delay has expired: the simulation assumes that it has. Another
-    // is the result of a track script that always exits with 0.
+    // is the result of a track script that always exits with 0, and signals a failure only by stopping Keepalived.
     if (agent === 'ocf:kp2pcm:preempt-delay' || (object && doesCheckAlwaysSucceed(object, objects)))
       return { attribute, nodes, noticedWithinMs, writes: () => encode(1, attributes) };
     return object

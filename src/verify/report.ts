@@ -109,15 +109,16 @@ function convertDifferenceToReportEntry(difference: Difference): ReportedDiffere
     pacemaker: found.nodes,
     scenarios: count,
     lines: isMinority ? [] : listDistinctSourceLines(lines),
-    fates: (announcedBy ?? []).flatMap(({ reportEntries: fates }) => fates),
+    fates: (announcedBy ?? []).flatMap(({ reportEntries }) => reportEntries),
   };
 }
 
 /**
- * Lists the differences between Keepalived and Pacemaker that `verify` takes from kp2pcm's warnings, because it cannot
- * simulate them:
+ * Lists the differences between Keepalived and Pacemaker that `verify` takes from kp2pcm's warnings, because the
+ * simulation has not shown them:
  * - A script stops Keepalived to force a failover. Under Pacemaker, the VIPs stay on the active node.
  * - Under Pacemaker, the VIPs follow the user's promotable clone, such as a database, regardless of VRRP priorities.
+ * The user creates that clone, so it is not in the plan and cannot be simulated.
  */
 function listUnsimulatedDifferences(
   diagnostics: readonly Diagnostic[],

@@ -49,12 +49,12 @@ type DefinitionOutcome = FateInWords & {
 
 export function recordHowCheckBlockWasTranslated(
   directive: BoundDirective,
-  { textsByKeyword: lines, rest, ...blockOutcome }: DefinitionOutcome,
+  { textsByKeyword, rest, ...blockOutcome }: DefinitionOutcome,
 ): RuleOutcome[] {
   return [
     ...recordHowLinesAreTranslated([directive], blockOutcome),
     ...directive.children.flatMap((child) => {
-      const line = getOwnProperty(lines, child.directive.words[0].value) ?? rest;
+      const line = getOwnProperty(textsByKeyword, child.directive.words[0].value) ?? rest;
       if (line === undefined) return [];
       return typeof line === 'string'
         ? explainLinesInReport([child], 'equivalent', line)
@@ -90,13 +90,7 @@ export function recordHowTrackLineWasTranslated(
  * group were translated.
  */
 function recordHowTrackBlocksWereTranslated(
-  {
-    kind,
-    states,
-    fidelity = 'equivalent',
-    isPingScript: skipsBlocks,
-    explainTrackingEntry: entryReason,
-  }: CheckKind,
+  { kind, states, fidelity = 'equivalent', isPingScript, explainTrackingEntry }: CheckKind,
   group: MovingGroup,
   checks: ChecksByKey,
 ): RuleOutcome[] {
@@ -105,7 +99,7 @@ function recordHowTrackBlocksWereTranslated(
     ...listInstanceConfigsOfAllNodes(source),
     ...source.syncGroups.map(({ configured }) => configured),
   ];
-  const blocks = skipsBlocks
+  const blocks = isPingScript
     ? []
     : parentBlocks.flatMap((parentBlock) => findLinesByKeyword(parentBlock.directive, `track_${kind}`));
   const linkSuffix = kind === 'interface' ? ` on the link's state` : '';
@@ -123,7 +117,7 @@ function recordHowTrackBlocksWereTranslated(
       const rule = `This becomes a ${states ? 'location rule' : 'score'} of ${id}: ${describeWeightAsLocationRule(effect, states)}.`;
       return recordHowTrackLineWasTranslated(effect, group, {
         fate: fidelity,
-        reason: entryReason?.(effect, id) ?? rule,
+        reason: explainTrackingEntry?.(effect, id) ?? rule,
       });
     }),
   ];

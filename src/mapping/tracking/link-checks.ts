@@ -51,8 +51,8 @@ export const linkChecks: Readonly<Record<AgentProfile, CheckKind<Definition>>> =
     agent: ({ name }, attribute) => ({
       agent: 'ocf:kp2pcm:track',
       attributes: { interface: name, name: attribute },
-      // Use a long monitor interval, because kp2pcm-watcher.service reports each link change at once. The only job of
-      // the monitor operation is to restart a hung watcher.
+      // Use a long monitor interval, because kp2pcm-watcher.service reports each link change at once. The monitor
+      // operation only has to restart the watcher if it hangs or dies.
       operations: '30s',
       meta: retriedAfterFailure,
       description: `monitors the link of ${name} and sets ${attribute} to 0 if it is up and 1 if it is down`,
