@@ -131,8 +131,8 @@ function findUserImpliedByScriptSecurity(
   release: Release,
 ): Setting<ScriptUser> | undefined {
   // enable_script_security makes keepalived_script the default user for scripts. But it has no effect on that default
-  // if it comes after a script line that names no user, such as `startup_script /opt/start.sh`. Keepalived has already
-  // chosen the default user by then. So find out which of the two lines comes first.
+  // if it comes after a script or FIFO line in global_defs that names no user, such as `startup_script /opt/start.sh`.
+  // Keepalived has already chosen the default user by then. So find out which of the two lines comes first.
   const from = lines.find(({ directive }) => {
     const keyword = directive.words[0].value;
     if (keyword === 'enable_script_security') return true;

@@ -294,7 +294,10 @@ function readVirtualServerLines(block: BoundDirective, context: ServerContext) {
     /** How long a client stays with one real server. With 0, every connection is balanced separately. */
     persistenceTimeoutS: log.readLastSetting(block, 'persistence_timeout', standardS, readPersistenceTimeout)
       .value,
-    /** With persistence, clients in one subnet share a real server. This is the subnet's mask or prefix length. */
+    /**
+     * With persistence, clients in one subnet share a real server. This is the subnet's mask or prefix length. If it is
+     * undefined, clients are not grouped.
+     */
     persistenceGranularity: granularity === '255.255.255.255' ? undefined : granularity,
     persistenceEngine: log.readLastSetting<string | undefined>(
       block,

@@ -278,7 +278,10 @@ export function readVrrpScript(block: BoundDirective, defaultUser: ScriptUser | 
   return {
     name,
     directive: block,
-    /** The program that the vrrp_script runs, followed by its arguments, such as `['/opt/check', '80']`. */
+    /**
+     * The program that the vrrp_script runs, followed by its arguments, such as `['/opt/check', '80']`. A check of the
+     * form `</path` is stored as a command such as `test -r /path`.
+     */
     argv,
     /**
      * True if Keepalived disables this vrrp_script because its command does not start with a program, as in `$CMD

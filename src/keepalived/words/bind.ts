@@ -105,8 +105,8 @@ function reportSkippedVirtualOrRealServer(
 }
 
 /**
- * Builds the error message for a mistake that crashes Keepalived: the first virtual_server or real_server in the
- * configuration has neither a valid address nor an opening brace.
+ * Builds the error message for a mistake that crashes Keepalived: the first virtual_server, or the first real_server
+ * of a virtual_server, has neither a valid address nor an opening brace.
  */
 function reportCrashOnMalformedServer(directive: Directive, keyword: string): Diagnostic {
   return report(keepalivedFindings.serverCrash, {
@@ -541,9 +541,9 @@ class Binder {
         children: previousBlock.children as BoundDirective[],
       });
     else if (isVirtualOrRealServerKeyword(frame.spec))
-      // Keepalived crashes if the first virtual_server or real_server in a configuration has an invalid address and no
-      // opening brace. It tries to add the following lines to a previous server, but none exists. So tell the user that
-      // this configuration crashes Keepalived.
+      // Keepalived crashes if the first virtual_server, or the first real_server of a virtual_server, has an invalid
+      // address and no opening brace. It tries to add the following lines to a previous server, but none exists. So
+      // tell the user that this configuration crashes Keepalived.
       this.diagnostics.push(reportCrashOnMalformedServer(directive, frame.spec?.keyword ?? ''));
     else this.stack.splice(-1, 1, frame);
   }

@@ -263,7 +263,8 @@ function findBetterMessageForSameMistake(
   if (error && (rejectionCodes.has(code) || characterMistakeCodes.has(code))) return error;
   // A missing } can produce two messages at the same position: "unclosed block", and a resulting error such as "no
   // instance has a VIP". The user should see only one message. So for "unclosed block", return the resulting error as
-  // the better message. The caller then merges the two.
+  // the better message. The caller then merges the two. Comparing `at` by identity works because removeFollowUpMessages
+  // gave both messages the same object.
   if (rootCauseCodes.has(code)) return errors.find((other) => other.at === at);
   const explanation = overlappingMessages.find(
     (other) => other !== diagnostic && explanatoryCodes.has(other.code),

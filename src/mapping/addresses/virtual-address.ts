@@ -116,7 +116,7 @@ function translateVipLabel({ id, address, interfaces }: MovingAddress) {
   });
   const [suffix, ...others] = new Set(labels.map((virtualAddress) => virtualAddress.suffix));
   // Set iflabel only if it gives exactly the VIP's current label on every node. If the labels differed, IPaddr2 4.16
-  // could not take over the VIP from Keepalived. Leaving iflabel out is always safe.
+  // could not take over the VIP from Keepalived. Without iflabel, IPaddr2 accepts any label.
   if (suffix !== undefined && others.length === 0 && findWhyLabelIsUnusable(suffix, names) === undefined)
     return { suffix, lost: [] as AddressLoss[] };
   const lost = labels.map(({ label, nic, suffix: lineSuffix }, place): AddressLoss | undefined => {
