@@ -23,7 +23,7 @@ node_start_real_server_checker() { # CHECKER-UNIT
 node_start_lvs_without_failed_servers() { # START-COMMAND...
   local known new spared='' pid file patience=100
   if [[ ! -e /proc/net/ip_vs ]] || ! known=$(ipvsadm --save -n 2>/dev/null); then patience=0; fi
-  # Warn about each real server that inhibit_on_failure has set to weight 0. It may keep that weight after it recovers.
+  # Warn about each real server with weight 0, as set by inhibit_on_failure. It may keep that weight after it recovers.
   sed -nE 's/^-a .* -r ([^ ]+) .*-w 0( .*)?$/\1/p' <<<"${known:-}" |
     sed 's/$/ has the weight 0. If it keeps that weight after it recovers: ipvsadm --edit-server/'
   "$@" &

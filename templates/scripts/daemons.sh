@@ -33,7 +33,7 @@ node_move_daemons_out_of_cgroup() { # UNIT [resume, to also send SIGCONT to the 
     mapfile -t pids < <(node_list_keepalived_descendants "$1" | awk '$1 == "daemon" { print $2 }')
     if ((${#pids[@]} == 0)); then return 0; fi
     # This loop moves daemons out of Keepalived's cgroup, but short commands of track scripts keep appearing there. A
-    # daemon would keep its PID. So report success if no PID has stayed in the cgroup since the last iteration.
+    # daemon would keep its PID. So after five attempts, report success if no PID is left from the previous attempt.
     if ((attempt > 5)) && ! grep -qxF "$previous" < <(printf '%s\n' "${pids[@]}"); then return 0; fi
     previous=$(printf '%s\n' "${pids[@]}")
     busctl call org.freedesktop.systemd1 /org/freedesktop/systemd1 org.freedesktop.systemd1.Manager \

@@ -22,7 +22,7 @@ node_disable_old_rollback_script() { # WORK-DIRECTORY [MESSAGE]
       # fails and prints the name of any missing file. So list a missing file whose name is the message.
       printf '%064d  %s\n' 0 "$2" >>"$sums.new"
     else
-      # A rollback has just finished. Delete the old release's state files, because the migration is now undone.
+      # A call without MESSAGE follows a rollback. The migration is undone, so delete the old release's state files.
       rm -f "$directory"/{pushed,made-cluster,making-cluster,planned.xml,cutover-begun,holding-still,removing-plan}
     fi
     mv "$sums.new" "$sums"

@@ -204,7 +204,7 @@ node_install_file() { # PATH MODE CONTENT
   case $1 in /etc/systemd/*) systemctl daemon-reload ;; esac
 }
 
-install_file() { # PATH MODE [NODE]
+install_file() { # PATH MODE [NODE, by default every node] (the content comes from standard input)
   local node content
   # The added full stop keeps the command substitution from dropping trailing newlines.
   content=$(cat && echo .)

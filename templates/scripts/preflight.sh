@@ -76,7 +76,7 @@ node_report_unit_overrides() { # UNIT
 
 # Prints a problem if Keepalived or Corosync belongs to a setup that these scripts must not touch, such as a container.
 # This check runs first, because the other checks would give wrong advice for such a setup.
-node_print_why_host_cannot_be_migrated() { # KEEPALIVED-UNIT NODES-WITH-AN-EXISTING-COROSYNC.CONF
+node_print_why_host_cannot_be_migrated() { # KEEPALIVED-UNIT " NODES-WITH-AN-EXISTING-COROSYNC.CONF "
   local process group found
   if [[ -d /etc/pve ]]; then
     echo "problem this is a Proxmox VE host. Its Corosync belongs to the hypervisor, and Pacemaker must not share or" \

@@ -1,4 +1,4 @@
-# Keepalived marks its routes with `proto 18`, and removes only such routes. So does kp2pcm's ip-route agent. Routes
+# By default, Keepalived and kp2pcm's ip-route resources mark routes with `proto 18`, and remove only those. Routes
 # added by ocf:heartbeat:Route lack that mark. This file adds it before Keepalived or ip-route takes such a route over.
 
 set_keepalived_route_protocol() { # RESOURCE

@@ -187,7 +187,7 @@ is_started() {
   [ -f "$state_file" ]
 }
 
-# An agent overrides this empty function to do periodic work while its resource runs, such as updating a node attribute.
+# An agent overrides this empty function to do periodic work while its resource runs. Probes do not call it.
 monitor() { :; }
 
 # An agent overrides this function to apply changed parameters without a restart. Pacemaker calls it only if the

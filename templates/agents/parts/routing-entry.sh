@@ -9,7 +9,7 @@
 #
 # A node that is not listed in the parameter `nodes` gets no route or rule, but its resource still counts as running.
 # If the kernel rejects a route or rule, the start action fails. The resource has `on-fail=ignore`, so the VIPs stay up,
-# as in Keepalived. The agent writes `absent` to its state file, so that later monitor actions report no failure.
+# as in Keepalived. In both cases, the agent writes `absent` to its state file, so that monitors report no failure.
 
 family=${OCF_RESKEY_family:-ipv4}
 nodes=${OCF_RESKEY_nodes:-}
