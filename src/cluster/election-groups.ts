@@ -370,10 +370,12 @@ const keywords = {
 
 function wouldNodeStopBeingMaster(
   election: ElectionGroup,
-  nodeIndex: number,
+  contenderIndex: number,
   conditions: Conditions,
 ): boolean {
-  return settle(election, conditions, [nodeIndex]).some(({ masters }) => !masters.includes(nodeIndex));
+  return settle(election, conditions, [contenderIndex]).some(
+    ({ masters }) => !masters.includes(contenderIndex),
+  );
 }
 
 function reportCheckThatCausesNoFailover(

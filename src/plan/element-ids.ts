@@ -35,7 +35,7 @@ export class ElementIds {
    * Reserves and returns an unused node attribute name. If the name is taken, a number is appended. For example, the
    * scripts `chk-web` and `chk.web` get `kp_check_chk_web` and `kp_check_chk_web_2`.
    */
-  generateUniqueNodeAttributeName(prefix: string, name: string): string {
+  reserveUniqueNodeAttributeName(prefix: string, name: string): string {
     const base = toNodeAttributeName(prefix, name);
     for (let number = this.nextAttributeSuffix.get(base) ?? 1; ; number++) {
       const attribute = number === 1 ? base : `${base}_${number}`;

@@ -155,14 +155,16 @@ export function buildLvsOnlyKeepalivedConf(configuration: NodeConfiguration) {
     });
     if (inside.length === 0) return [];
     copied.kept.add(root);
-    return [setDirectiveChildren(root.directive, inside)];
+    return [copyDirectiveWithNewChildren(root.directive, inside)];
   });
   // After the migration, Keepalived still runs the LVS load balancer, with a new keepalived.conf that has no
   // vrrp_instance blocks. A user may have set up the IPVS sync daemon inside a vrrp_instance, with
   // lvs_sync_daemon_interface. That setting would be lost. So write it as lvs_sync_daemon in a new global_defs block.
   const movedSyncLines = daemon?.directive.keywords[0] === 'global_defs' ? [] : sync;
   const statements = [
-    ...movedSyncLines.map((line) => setDirectiveChildren(buildDirective(line, ['global_defs']), [line])),
+    ...movedSyncLines.map((line) =>
+      copyDirectiveWithNewChildren(buildDirective(line, ['global_defs']), [line]),
+    ),
     ...lines,
   ];
   const text = printConfiguration(
@@ -216,7 +218,7 @@ function copyDirectiveToLoadBalancerConfig(
   const inside = children.flatMap((child) =>
     copyDirectiveToLoadBalancerConfig(child, root, configuration, copied),
   );
-  return [isBlock ? setDirectiveChildren(line, inside) : line];
+  return [isBlock ? copyDirectiveWithNewChildren(line, inside) : line];
 }
 
 /**
@@ -242,7 +244,10 @@ function listLoadBalancerBlocks(configuration: NodeConfiguration): BoundDirectiv
   ].map(({ directive }) => directive);
 }
 
-function setDirectiveChildren({ block: _, ...line }: Directive, statements: readonly Statement[]): Directive {
+function copyDirectiveWithNewChildren(
+  { block: _, ...line }: Directive,
+  statements: readonly Statement[],
+): Directive {
   return { ...line, block: { open: line.span, close: line.span, statements } };
 }
 
@@ -264,7 +269,7 @@ function canWriteDirectiveAsValidSyntax(directive: Directive, topLevelBlock: Dir
   try {
     printConfiguration({
       kind: 'configuration',
-      statements: [setDirectiveChildren(topLevelBlock, [directive])],
+      statements: [copyDirectiveWithNewChildren(topLevelBlock, [directive])],
     });
     return true;
   } catch (error) {

@@ -202,7 +202,7 @@ function buildPreemptDelayResources(
   const { id, source } = group;
   const { cluster, ids } = context;
   const lines = listInstanceConfigsOfAllNodes(source).map(({ preemptDelayMs }) => preemptDelayMs.from);
-  const attribute = ids.generateUniqueNodeAttributeName('kp_wait', id);
+  const attribute = ids.reserveUniqueNodeAttributeName('kp_wait', id);
   const addresses = group.addresses.map(({ address }) => address.first.address.text).join(' ');
   const rules = context.constraints.filter(({ resource }) => resource === id);
   const nodeSettings = waits.map(({ node, delayS }) => {

@@ -82,7 +82,7 @@ export const coveredCheck: Rule = {
     return [...groupByKey(replaced, buildTrackedObjectKey).values()].map((groups) => ({
       outcomes: [
         ...(replacedCheckKeys.has(buildTrackedObjectKey(groups[0]))
-          ? explainWhyTrackScriptIsNoLongerNeeded(groups[0])
+          ? explainWhyCheckIsNoLongerNeeded(groups[0])
           : []),
         ...groups.flatMap(describeColocationScoreInReport),
       ],
@@ -95,11 +95,7 @@ export const coveredCheck: Rule = {
   },
 };
 
-function explainWhyTrackScriptIsNoLongerNeeded({
-  service,
-  unit,
-  definitions,
-}: CheckServiceMatch): RuleOutcome[] {
+function explainWhyCheckIsNoLongerNeeded({ service, unit, definitions }: CheckServiceMatch): RuleOutcome[] {
   const id = service.name.value;
   const [optOutStep, thresholdStep] = service.found
     ? [

@@ -365,7 +365,7 @@ function collectTrackedChecksOfOneKind<One extends Definition>(
         ? [{ node, definition: { ...definition, weight, reverse } }]
         : [];
     });
-    const attribute = ids.generateUniqueNodeAttributeName(kind.attributePrefix ?? prefix, name);
+    const attribute = ids.reserveUniqueNodeAttributeName(kind.attributePrefix ?? prefix, name);
     const variants = groupNodesByCheckParameters(kind, nodeDefinitions).map(
       (variant, index): Variant<One> => {
         const id = `${prefix.replace('kp_', '')}-${name}`;
@@ -374,7 +374,7 @@ function collectTrackedChecksOfOneKind<One extends Definition>(
           id: ids.reserveId(index === 0 ? id : `${id}-${variant.nodes[0]}`),
           attribute:
             index > 0 && kind.needsSeparateAttributes
-              ? ids.generateUniqueNodeAttributeName(prefix, name)
+              ? ids.reserveUniqueNodeAttributeName(prefix, name)
               : attribute,
           // Also run the check on the nodes whose keepalived.conf the user did not provide. kp2pcm cannot know how
           // those nodes define the check, so it gives them the first definition that it found.
