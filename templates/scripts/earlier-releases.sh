@@ -10,7 +10,7 @@ node_describe_legacy_state() { # STATE-DIRECTORY-OF-OLD-KP2PCM-RELEASE
   find "$1" -maxdepth 1 \( -name pushed -o -name made-cluster -o -name planned.xml \) -printf "%T@ $1 ${1##*/}\n"
 }
 
-# Disables the rollback.sh of an old kp2pcm release. If the user runs that script, it fails and shows MESSAGE.
+# Makes the rollback.sh of an old kp2pcm release fail and show MESSAGE. Without MESSAGE, it lets that script run again.
 node_disable_old_rollback_script() { # WORK-DIRECTORY [MESSAGE]
   local directory sums
   for directory in $(node_list_plan_directories "$1"); do

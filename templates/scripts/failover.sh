@@ -49,7 +49,7 @@ check_node_health() {
 
 node_find_disk_and_link_faults() { # "VIP INTERFACE"...
   local interface link
-  # Report a file system with no free space. Corosync and Pacemaker write to /dev/shm, and the agents write to /run.
+  # Report a file system with less than 4 MB free. Corosync and Pacemaker write to /dev/shm, and the agents to /run.
   { df -Pk /dev/shm /run /var/lib/pacemaker 2>/dev/null || true; } |
     awk 'NR > 1 && $4 < 4096 { print "the file system " $6 " is full, so the cluster cannot work there" }'
   for interface in $(printf '%s\n' "${@#* }" | sort -u | grep -vx -e - -e lo); do

@@ -16,8 +16,8 @@ check_vips_on_unreachable_nodes() {
   done
 }
 
-# Reports each VIP that is the primary address of its subnet, if the sysctl promote_secondaries is off. Removing such a
-# VIP would make the kernel delete the node's own address too.
+# Reports a VIP that is the primary address of the node's own subnet, if the sysctl promote_secondaries is off. Removing
+# such a VIP would make the kernel delete the node's own address too.
 node_warn_if_removing_vip_deletes_host_ip() { # INTERFACE VIP...
   local primary vips
   if grep -qsx 1 /proc/sys/net/ipv4/conf/{all,"$1"}/promote_secondaries; then return 0; fi

@@ -106,7 +106,7 @@ delete_manual_move_constraints() {
 }
 
 # Turns maintenance mode on, so that the VIPs stay up when the cluster stops. It first waits for running moves to end.
-# It also kills any Keepalived that somebody has started beside Pacemaker.
+# If maintenance mode was off, it also kills any Keepalived that somebody has started beside Pacemaker.
 enter_maintenance_for_rollback() {
   local node strays=asleep
   if [[ -n $own_resources ]]; then

@@ -30,7 +30,7 @@ is_step_selected() { # STEP
   [[ ,${option[step]:-$1}, == *",$1,"* ]]
 }
 
-# Asks all questions before the first change, so that the rest of the run needs no input.
+# Asks all questions at once, so that the rest of the run needs no input.
 confirm_before_changes() {
   local question='Nothing has been changed yet.'
   if [[ $dry_run == no && ${#reachable_nodes[@]} != "${#nodes[@]}" ]]; then

@@ -12,7 +12,7 @@ declare -A parameter_of=() leaving=()
 # former_vips lists the VIPs that an earlier run of migrate.sh configured, but that are no longer wanted.
 # vip_keys lists the IP addresses of both the current and the former VIPs, such as 192.0.2.10 or fe80::1%eth0.
 planned_ids=() resources=() moving_groups=() former_vips=() vip_keys=()
-# The preflight step checks that the nodes have the Keepalived version, files, programs and secrets in these arrays.
+# The preflight step checks the Keepalived version, files and programs on the nodes, and the secrets on this node.
 # READ_AS holds three Keepalived versions: the expected one, the oldest compatible one, and the first that is too new.
 READ_AS=() needed_files=() requirements=() secrets=()
 
@@ -119,7 +119,7 @@ build_vip_lookup_tables() {
 }
 
 # Loads the VIP locations (node and interface) of this plan and of the plans that were applied to the cluster before it.
-# The scripts delete IP addresses only at these locations, so they never delete one that kp2pcm did not add.
+# The scripts delete leftover copies of a VIP only at these locations. A copy at any other location stays.
 read_vips_of_all_plans() {
   local node address place key
   while read -r node address place; do

@@ -35,7 +35,7 @@ has_unit_property_in_backup() { # NODE PROPERTY=VALUE
   [[ ! -s $WORK_DIR/backup/$1/unit ]] || grep -qx "$2" "$WORK_DIR/backup/$1/unit"
 }
 
-named_vips=() # The VIPs that a text search finds in Keepalived's files. It misses addresses in another notation.
+named_vips=() # The VIPs that a text search finds in Keepalived's files or the backup. It misses other IP notations.
 is_vip_in_keepalived_config() { [[ " ${named_vips[*]} " == *" $1 "* ]]; }
 
 check_keepalived_can_take_vips() {
