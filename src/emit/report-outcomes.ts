@@ -13,9 +13,7 @@ import {
 
 /** Counts the directives per translation outcome, such as exact or manual. Outcomes that do not occur are omitted. */
 export function countDirectivesByOutcome({ fates }: Pick<Plan, 'fates'>): ReadonlyMap<FateKind, number> {
-  const counts = fateKinds.map(
-    (kind) => [kind, fates.filter(({ fate: outcome }) => outcome === kind).length] as const,
-  );
+  const counts = fateKinds.map((kind) => [kind, fates.filter(({ fate }) => fate === kind).length] as const);
   return new Map(counts.filter(([, count]) => count > 0));
 }
 

@@ -140,7 +140,7 @@ const parts: readonly ShellLibraryFile[] = [
     in: scriptsThatRunChecks,
     when: ({ constraints }) => constraints.some(({ kind }) => kind === 'avoids'),
   },
-  { name: 'secrets', in: ['migrate.sh'], when: ({ secrets: some }) => some.length > 0 },
+  { name: 'secrets', in: ['migrate.sh'], when: ({ secrets }) => secrets.length > 0 },
   {
     name: 'services',
     in: scriptsThatChangeCluster,
@@ -160,7 +160,7 @@ const parts: readonly ShellLibraryFile[] = [
       getResourceLookupTables(plan).addresses.some(({ leaves }) => leaves) ||
       createAgentUsagePredicate(/^ocf:kp2pcm:vmac$/)(plan),
   },
-  { name: 'balancers', in: scriptsThatInspectCluster, when: ({ balancers: some = [] }) => some.length > 0 },
+  { name: 'balancers', in: scriptsThatInspectCluster, when: ({ balancers = [] }) => balancers.length > 0 },
   {
     name: 'give-back-network',
     in: ['rollback.sh'],

@@ -274,8 +274,8 @@ function removeDuplicateAddresses(
 }
 
 /**
- * Reports invalid `min_ttl N` and `max_ttl N` options of a unicast peer. The check stops at the first unknown option on
- * the line.
+ * Reports invalid `min_ttl N` and `max_ttl N` options of a unicast peer. The check stops at the first unknown option
+ * that is followed by a number from 0 to 255.
  */
 function checkPeerTtl(entry: BoundDirective, log: ReadingLog): void {
   const words = entry.directive.words.slice(1);

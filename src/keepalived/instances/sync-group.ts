@@ -163,7 +163,7 @@ function doesKeepalivedKeepSyncGroup(group: SyncGroup, names: ReadonlySet<string
 
 /**
  * Returns the instances with the settings that they inherit from their sync groups.
- * Also removes the weights of checks where Keepalived ignores them:
+ * Also removes the weights of tracked files and BFD sessions where Keepalived ignores them:
  * - In an instance with priority 255.
  * - In the members of a sync group, unless the group has sync_group_tracking_weight.
  */
@@ -201,7 +201,8 @@ export function applySyncGroupSettings(
         : removeWeights([entry], fileWeightResetMessage);
     };
     // This instance ignores weights, because of its sync group or its priority of 255. Remove the weights from its
-    // checks as Keepalived does. Tracked processes keep theirs.
+    // tracked files and BFD sessions, as Keepalived does. Tracked processes keep theirs. The weights of tracked scripts
+    // are handled later, in `listChecksWithEffectiveWeights`.
     const member = {
       ...updatedInstance,
       trackFiles: trackFiles.flatMap(removeFileWeight),

@@ -92,7 +92,7 @@ export function getIpv6PreferredLifetime({
 }
 
 /**
- * True if the Linux kernel refuses to add this VIP to an interface. That applies to `0.0.0.0`, to `::`, to `::1` on any
+ * True if the Linux kernel ignores or refuses this VIP. That applies to `0.0.0.0`, to `::`, to `::1` on any
  * interface but lo, and to IPv6 multicast addresses without autojoin.
  * Keepalived still announces such a VIP and monitors its interface (seen with 2.2.7).
  */

@@ -11,14 +11,14 @@ import type { InstanceFacts } from './instance-facts.ts';
  * keywords, Keepalived 2.2.7 creates two interfaces, and this function returns only the ipvlan interface.
  */
 export function readVirtualInterface(facts: InstanceFacts) {
-  const { block, log, hasUnicastKeyword: saysUnicast, hasInterface } = facts;
+  const { block, log, hasUnicastKeyword, hasInterface } = facts;
   const vmacs = findLinesByKeyword(block, 'use_vmac');
   const [ipvlan, ...repeats] = findLinesByKeyword(block, 'use_ipvlan');
   const from = ipvlan ?? vmacs[0];
   const base = log.findLineThatEnablesOption(block, 'vmac_xmit_base');
   if (base && vmacs.length === 0) reportSettingWithoutEffect(base, 'vmac_xmit_base needs use_vmac', log);
   if (!from) return undefined;
-  if (saysUnicast && !hasInterface)
+  if (hasUnicastKeyword && !hasInterface)
     return reportSettingWithoutEffect(
       from,
       'a unicast instance without an interface cannot have a virtual interface',
@@ -34,20 +34,20 @@ export function readVirtualInterface(facts: InstanceFacts) {
 function sendsAdvertsFromBaseInterface(
   base: BoundDirective | undefined,
   from: BoundDirective,
-  { hasUnicastKeyword: saysUnicast, strict, log }: InstanceFacts,
+  { hasUnicastKeyword, strict, log }: InstanceFacts,
 ): boolean {
-  if (strict && (base || saysUnicast)) {
+  if (strict && (base || hasUnicastKeyword)) {
     if (base) reportSettingWithoutEffect(base, 'strict mode excludes vmac_xmit_base', log);
     return false;
   }
-  if (saysUnicast && !base) {
+  if (hasUnicastKeyword && !base) {
     log.reportProblemOnLine(from, keepalivedFindings.withoutEffect, {
       summary: 'use_vmac with unicast settings sends from the base interface',
       detail: 'Keepalived sets vmac_xmit_base: unicast adverts cannot be sent from a virtual MAC address.',
       help: 'add vmac_xmit_base',
     });
   }
-  return base !== undefined || saysUnicast;
+  return base !== undefined || hasUnicastKeyword;
 }
 
 interface VirtualInterfaceOptions {

@@ -398,8 +398,8 @@ interface CheckerContext extends ServerContext {
   readonly defaults: CheckDefaults;
   readonly destination: ServerAddress;
   /**
-   * The connect_timeout that a health check inherits from its real or virtual server. Only the connect_timeout lines
-   * above the health check count.
+   * The connect_timeout that an SMTP_CHECK inherits from its real or virtual server. Only the connect_timeout lines
+   * above the SMTP_CHECK count. Other health checks inherit the timeout in `defaults`.
    */
   readonly connectTimeoutMs: number;
 }
@@ -511,7 +511,7 @@ function readSmtpChecks(block: BoundDirective, context: CheckerContext) {
           ? connectTimeoutMs
           : configuredConnection.connectTimeoutMs,
     };
-    // If the connection settings outside the `host` blocks are invalid, Keepalived drops the whole SMTP_CHECK.
+    // If the SMTP_CHECK itself has a link-local address but no bind_if, Keepalived drops it with all its `host` blocks.
     if (!validateLinkLocalAddressHasInterface(mainConnection, block, log)) return [];
     connections.push(mainConnection);
   }

@@ -97,8 +97,8 @@ type Granularity = string | number;
 
 /**
  * Returns the real servers, the sorry server and the address family (IPv4 or IPv6) of a virtual_server.
- * The order of the lines matters. For example, a real server inherits the forwarding method and the connect_timeout
- * only from the lines above it.
+ * The order of the lines matters. For example, a real server inherits the forwarding method from the lines above it. A
+ * later line counts only if no earlier line sets a method.
  */
 function readRealServersAndAddressFamily(
   block: BoundDirective,

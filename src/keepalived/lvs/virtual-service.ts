@@ -54,7 +54,7 @@ export interface CheckDefaults {
 /** The settings from the rest of the file that are needed to read servers and their health checks. */
 export interface ServerContext {
   readonly groups: ReadonlyMap<string, VirtualServerGroup>;
-  /** The value of smtp_alert in global_defs, if it is set there. */
+  /** The value of smtp_alert_checker in global_defs, or else of smtp_alert. It is undefined if neither is set. */
   readonly smtpAlert: boolean | undefined;
   readonly scriptUser: ScriptUser | undefined;
   /** The tracked files that are defined earlier in the configuration. Health checks can use only these. */
