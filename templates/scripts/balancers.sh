@@ -18,8 +18,8 @@ node_start_real_server_checker() { # CHECKER-UNIT
   node_start_lvs_without_failed_servers systemctl start "$1"
 }
 
-# When Keepalived starts, it adds all LVS real servers to IPVS before checking them, even those that it had removed as
-# failed. So this function starts Keepalived, watches IPVS, and sets each server that reappears to weight 0.
+# When Keepalived starts, it adds all LVS real servers to IPVS before checking them, even failed ones. So this function
+# starts Keepalived and sets each server that reappears to weight 0, unless its IPVS service had no working server.
 node_start_lvs_without_failed_servers() { # START-COMMAND...
   local known new spared='' pid file patience=100
   if [[ ! -e /proc/net/ip_vs ]] || ! known=$(ipvsadm --save -n 2>/dev/null); then patience=0; fi

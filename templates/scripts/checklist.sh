@@ -1,7 +1,7 @@
 hooks[place_checks]='check_vips check_resource_groups'
 hooks[more_checks]='check_cluster check_services_enabled_at_boot check_fencing'
 
-quiet=no # With yes, only failed checks are printed.
+quiet=no # With yes, passed checks are not printed.
 faults=()
 
 report_passed_check() {

@@ -73,8 +73,8 @@ fi
 exec "$@" 3>&-'
 
 # Replaces this process with the user's script, and runs it as Keepalived does: in /, with the configured umask, user
-# and group. The script does not inherit the agent's environment. WRAPPER is a command such as `setsid` that gives the
-# script its own process group.
+# and group. The script inherits only PATH and LANG from the agent's environment. WRAPPER is a command such as `setsid`
+# that gives the script its own process group.
 exec_script() { # check|background WRAPPER COMMAND ARGUMENT ...
   purpose=$1 wrapper=$2
   shift 2

@@ -5,7 +5,7 @@
 # - `list_routes_or_rules [WORD ...]`, which prints the matching ones, one per line, without fields that change.
 #
 # The agent lists the routes or rules before and after it adds one, and saves the difference in its state file. That
-# text identifies the route or rule later, so the agent never removes one that another program has added.
+# text identifies the route or rule later, so the agent can tell it from similar ones that other programs have added.
 #
 # A node that is not listed in the parameter `nodes` gets no route or rule, but its resource still counts as running.
 # If the kernel rejects a route or rule, the start action fails. The resource has `on-fail=ignore`, so the VIPs stay up,
