@@ -406,7 +406,7 @@ function findSwappedConfigFiles(
   );
 }
 
-/** True if two names refer to the same host, ignoring case and domain: `LB1` and `lb1.example.org` both match `lb1`. */
+/** True if two host names are equal, or if one only adds a domain: `lb1.example.org` matches `lb1`. Case is ignored. */
 function isSameHost(one: string, other: string): boolean {
   const [first, second] = [one.toLowerCase(), other.toLowerCase()];
   return first === second || first.startsWith(`${second}.`) || second.startsWith(`${first}.`);

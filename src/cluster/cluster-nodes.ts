@@ -32,6 +32,7 @@ export function buildClusterNodes(
 
 /**
  * Adds a placeholder node for each unicast peer. This is needed if the user gave the keepalived.conf of only one node.
+ * If that file lists no unicast peer, one placeholder node is added.
  */
 function addPlaceholderPeerNodes(
   configuredNodes: readonly ClusterNode[],
@@ -108,7 +109,8 @@ type Link = readonly (IpAddress | undefined)[];
 
 /**
  * Returns the candidates for Corosync links, in the order in which kp2pcm tries them. Each VRRP instance gives one
- * candidate: the addresses from which its nodes send adverts.
+ * candidate: the addresses from which its nodes send adverts. An instance is skipped unless it gives an address for
+ * every node.
  */
 function listCorosyncLinksBestFirst(
   instances: readonly FailoverInstance[],

@@ -182,8 +182,8 @@ export function createStringValidator({ takes, pattern, numbers }: StringFormat)
 }
 
 /**
- * The validator for agent parameters, which are always strings. It accepts any non-empty YAML scalar and returns its
- * original text.
+ * The validator for agent parameters, which are always strings. It accepts any YAML scalar except null (`null`, `~` or
+ * no value), and returns its original text.
  */
 export const anyText: Validator<string> = createScalarValidator(
   'a single value',

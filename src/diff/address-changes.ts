@@ -32,15 +32,15 @@ export function mapOldToNewResourceGroupNames(before: Plan, after: Plan): Readon
     for (const { instance } of addresses.flatMap(({ address }) => newVipsByAddress.get(address) ?? []))
       common.set(instance.group, (common.get(instance.group) ?? 0) + 1);
     return [...common].map(([newName, count]) => ({
-      old: oldName,
-      fresh: newName,
+      oldName,
+      newName,
       isSame: oldName === newName,
       common: count,
     }));
   });
   const names = new Map<string, string>();
   const usedNames = new Set<string>();
-  for (const { old: oldName, fresh: newName } of pairs.sort(
+  for (const { oldName, newName } of pairs.sort(
     (a, b) => b.common - a.common || Number(b.isSame) - Number(a.isSame),
   )) {
     if (names.has(oldName) || usedNames.has(newName)) continue;

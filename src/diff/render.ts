@@ -29,7 +29,7 @@ export interface Comparison {
   readonly artefacts: readonly ArtefactDiff[];
   /** The paths of generated files that are missing or were edited by hand, and so may not do what plan.json says. */
   readonly edited?: readonly string[];
-  /** Warnings about directives that were added to keepalived.conf and that kp2pcm cannot translate exactly. */
+  /** Warnings about directives that kp2pcm cannot translate exactly. Those known from the old plan are left out. */
   readonly losses?: readonly string[];
   /** Sentences about problems in the Keepalived configuration that the change introduces or fixes. */
   readonly faults?: readonly string[];

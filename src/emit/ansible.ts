@@ -149,19 +149,11 @@ function listCorosyncAddressesPerNode({ nodes }: Plan): AnsibleMapping[] {
  * operations are not listed, because the Ansible role adds them from the agent's metadata, just as pcs does.
  */
 function convertPrimitiveForAnsible(resource: Primitive): AnsibleMapping {
-  const {
-    id,
-    agent,
-    attributes: parameters,
-    attributesOnNodes: [first] = [],
-    operations,
-    meta,
-    origin,
-  } = resource;
+  const { id, agent, attributes, attributesOnNodes: [first] = [], operations, meta, origin } = resource;
   // The Ansible role has only one set of parameters per resource. A parameter that differs between nodes is omitted,
   // because any single value would be wrong on some node.
   const commonParameters = Object.fromEntries(
-    Object.entries(parameters).filter(([name]) => first?.attributes[name] === undefined),
+    Object.entries(attributes).filter(([name]) => first?.attributes[name] === undefined),
   );
   const leftOut = first
     ? `. LEFT OUT, because the role does not support parameters that differ between nodes: ${Object.keys(first.attributes).join(', ')}`

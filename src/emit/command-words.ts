@@ -13,7 +13,7 @@ interface VariableWord {
   readonly variable: string;
   /** The default value of the shell variable. */
   readonly value: string;
-  /** Literal text that follows the variable in the same argument, such as `=150` in `"$NODE2=150"`. */
+  /** Literal text that follows the variable in the same argument, such as `=150` in `"$NODE2"=150`. */
   readonly suffix: string;
   /** Literal text before the shell variable in the same command argument, such as `token=` in `token="$TOKEN"`. */
   readonly prefix?: string;

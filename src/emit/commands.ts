@@ -27,7 +27,7 @@ import { buildConstraintsToFollowPromotedNode } from './target-head.ts';
 
 /**
  * Computes the plan ID as a hash of what a rollback depends on: the nodes, resources, VIPs and load balancers. Changing
- * a priority, a comment or a timer keeps the ID.
+ * a priority, a comment or a timer keeps the ID, unless the change moves a virtual_server block to another line.
  */
 function computePlanId({ nodes, resources, instances, balancers }: PlanBody): string {
   const kindOf = (resource: Resource) => (resource.kind === 'primitive' ? resource.agent : resource.kind);
@@ -174,11 +174,8 @@ function buildCommandsToSetClusterProperties({ properties }: PlanBody): ScriptCo
  * True if `pcs resource create` can clone the primitive in the same command. A clone with meta attributes needs a
  * separate command, because newer versions of pcs print a warning for the combined form.
  */
-function canCreateAndCloneInOneCommand(
-  parentResource: Resource,
-  { attributesOnNodes: perNodeParameters }: Primitive,
-): boolean {
-  return parentResource.kind === 'clone' && !hasNameValuePairs(parentResource.meta) && !perNodeParameters;
+function canCreateAndCloneInOneCommand(parentResource: Resource, { attributesOnNodes }: Primitive): boolean {
+  return parentResource.kind === 'clone' && !hasNameValuePairs(parentResource.meta) && !attributesOnNodes;
 }
 
 /** Returns the commands that put existing primitives into a group or a clone. */
@@ -307,8 +304,8 @@ function buildCommandsForPerNodeParameters(
   primitive: Primitive,
   formatNodeName: NodeNameFormatter,
 ): ScriptCommand[] {
-  const { id, attributesOnNodes: perNodeParameters = [], origin } = primitive;
-  return perNodeParameters.map(({ node, attributes }, index) => {
+  const { id, attributesOnNodes = [], origin } = primitive;
+  return attributesOnNodes.map(({ node, attributes }, index) => {
     // The XML that sets resource parameters for one node contains that node's name. The name may be a shell variable,
     // which is expanded only when the generated script runs. So render the XML in two halves, and insert the name
     // between them.

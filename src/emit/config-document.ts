@@ -222,7 +222,7 @@ function realServerToJson(server: VirtualServer['realServers'][number]) {
 function checkerToJson(checker: Checker) {
   // Every case below must return an object literal, even if that is only a copy like `{ ...value }`. When a function
   // returns several object literals, TypeScript adds the fields that a literal lacks to its type as optional fields.
-  // Callers rely on this: they read `urls` from any checker, although only HTTP_GET and SSL_GET have that field.
+  // A caller can then read `urls` from any checker, although only HTTP_GET and SSL_GET have that field.
   switch (checker.kind) {
     case 'TCP_CHECK':
     case 'PING_CHECK':
