@@ -294,10 +294,10 @@ function checkBracesAndQuotes(
   }
 }
 
-function reportMissingClosingBrace({ before, unclosedBlocks: open }: MissingClose): Diagnostic {
+function reportMissingClosingBrace({ before, unclosedBlocks }: MissingClose): Diagnostic {
   const [{ span }] = before.words;
-  const [inner] = open;
-  const [first = '}', ...others] = open.map((head) => `${' '.repeat(head.span.column - 1)}}`);
+  const [inner] = unclosedBlocks;
+  const [first = '}', ...others] = unclosedBlocks.map((head) => `${' '.repeat(head.span.column - 1)}}`);
   return report(parserFindings.unclosedBlock, {
     summary: `a } is missing before ${describeDirective(before)}`,
     detail: `Keepalived reads the line as part of ${inner ? describeDirective(inner) : 'the block'}, so the line and its settings are lost.`,

@@ -39,7 +39,8 @@ export type Severity = 'error' | 'warning' | 'note';
 export interface Finding {
   /**
    * `KP` and three digits. The first digit is the stage: 0 for reading and parsing, 1 for checking a single node, 2 for
-   * comparing nodes, 3 for the mapping to Pacemaker, and 4 for the command line.
+   * comparing nodes, 3 for the mapping to Pacemaker, and 4 for the command line and kp2pcm.yaml. Codes that start with
+   * 5 are about NFS and the --plain scripts.
    */
   readonly code: string;
   readonly severity: Severity;

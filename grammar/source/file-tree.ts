@@ -28,7 +28,8 @@ export type FileContent = (
 ) & {
   /**
    * The target of a symbolic link that points outside the files that the user gave to kp2pcm. Absent for other files.
-   * Such a target is read on the machine that runs kp2pcm, so its content may differ from the file on the cluster node.
+   * Such a target is either missing, or read on the machine that runs kp2pcm. On that machine, its content may differ
+   * from the file on the cluster node.
    */
   readonly link?: string;
 };

@@ -23,8 +23,8 @@ export async function runDiff(session: Session): Promise<CommandResult> {
   const areFiles = before.files[0] === old && after.files[0] === next;
   if (areFiles && !explicitNames.includes(undefined) && explicitNames[0] !== explicitNames[1])
     return refuseToCompareDifferentNodes(old, next);
-  // If OLD and NEW are single files, choose one node name for both. By default, a node can be named after its
-  // directory, so old/keepalived.conf and new/keepalived.conf would look like two different nodes, `old` and `new`.
+  // If OLD and NEW are single files, choose one node name for both. By default, a node is named after its file, so
+  // v1.conf and v2.conf would look like two different nodes, `v1` and `v2`.
   const [onlyName = assumedNodeName] = [
     ...explicitNames,
     ...[after, before].map(({ files: [file, ...more] }) =>
@@ -122,7 +122,7 @@ function findFilesToCompare(word: string, cwd: string): DiffSide {
  * Returns aliases that hide a change of file name from `kp2pcm diff`.
  * For example, `kp2pcm diff old.conf new.conf` translates old.conf under the alias new.conf. Without the alias, every
  * generated line that mentions the file name would be reported as changed.
- * A node's old file gets an alias only if its new file is in the same directory.
+ * A node's old file gets an alias only if messages would show the same directory, or none, for its old and new file.
  */
 function mapOldFileNamesToNew(
   before: readonly NodeInput[],

@@ -20,9 +20,9 @@ import { tryReadOrUndefined } from './if-readable.ts';
 interface ResolvedPath {
   readonly path: string;
   /**
-   * The target of a broken symbolic link in the path, for use in an error message. For example, a user copies
-   * /etc/keepalived from a cluster node, and a link in that copy points to /opt/vips.conf, which was not copied. The
-   * value is then /opt/vips.conf.
+   * The target of a symbolic link that is broken or points outside the user's input files, for use in a message.
+   * For example, a user copies /etc/keepalived from a cluster node, and a link in that copy points to /opt/vips.conf,
+   * which was not copied. The value is then /opt/vips.conf.
    */
   readonly link?: string;
 }

@@ -329,7 +329,7 @@ export interface Invocation {
   readonly options: Options;
 }
 
-/** The options that control how messages are shown. Every command has them. */
+/** The options that control how messages are shown. They apply to every command. */
 export type Presentation = Required<Pick<Options, 'diagnostics' | 'color'>>;
 
 type ParsedArguments =

@@ -23,7 +23,10 @@ import { planFormat } from '../plan/plan.ts';
 import type { Artefact, ArtefactName } from '../translation.ts';
 import { tryReadOrUndefined } from './if-readable.ts';
 
-/** The result of writing an output directory. Unless the kind is `written`, the directory is unchanged. */
+/**
+ * The result of writing an output directory. If the kind is not `written`, the directory is unchanged, unless restoring
+ * the previous files has failed too.
+ */
 type WriteResult =
   /**
    * The output directory was written successfully. kp2pcm backs up a file before replacing it if the user may have
@@ -53,6 +56,7 @@ interface WriteOptions {
  * Writes all generated files into a directory, or none of them. The files are first written to a temporary subdirectory
  * and then renamed into place. If a rename fails, the previous files are restored.
  * Other files are left alone. Edited files are replaced only with `overwrite`, and a copy of each is kept.
+ * If a file has no recorded checksum, kp2pcm cannot detect edits, and replaces that file even without `overwrite`.
  */
 export function writeOutputDirectory(
   directory: string,
