@@ -119,7 +119,7 @@ function describeIncludeOrMacroLine({ kind, label, effective, span }: ReaderLine
 /**
  * Removes the duplicate report entries that arise when several nodes read the same line of a shared file. If the
  * entries differ, the most serious one is kept, for example `manual` rather than `exact`. A line that `~SEQ` repeats
- * still has one entry for each repetition.
+ * still has several entries if it belongs to a different block each time, such as VI_1 and VI_2.
  */
 function mergeDuplicateReportEntries(outcomes: readonly Fate[]): Fate[] {
   const isCondition = ({ rule, path }: Fate) => rule === 'reader' && path.startsWith('@');

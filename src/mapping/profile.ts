@@ -19,8 +19,8 @@ export function decideWhichResourceAgentsToUse({
 }
 
 /**
- * Decides whether each VIP gets its own Pacemaker resource, or all VIPs of a resource group share one. Returns a
- * function that gives the decision for a group ID.
+ * Decides whether each VIP gets its own Pacemaker resource, or the VIPs of a resource group share one where possible.
+ * Returns a function that gives the decision for a group ID.
  */
 export function decideWhetherVipsShareOneResource(options: TranslateOptions): (group: string) => AddressForm {
   if (decideWhichResourceAgentsToUse(options) === 'standard') return () => 'single';
@@ -28,6 +28,6 @@ export function decideWhetherVipsShareOneResource(options: TranslateOptions): (g
   const isEarlierFast = earlierPlan !== undefined && profileOf(earlierPlan) === 'fast';
   const earlierForms = isEarlierFast ? addressFormsOf(earlierPlan) : former;
   // The option `--addresses` has the highest precedence, followed by the choice in an earlier translation. If neither
-  // exists, use `migrating`, in which all VIPs of the group share one resource.
+  // exists, use `migrating`, in which the VIPs of the group share one resource where possible.
   return (group) => addresses ?? earlierForms?.get(group) ?? 'migrating';
 }

@@ -625,7 +625,7 @@ readdquiescent=yes`;
 
 /**
  * Returns the global and per-service settings that make ldirectord send mail as Keepalived did. Both are empty if
- * Keepalived sent none.
+ * keepalived.conf has no recipient or no mail server that ldirectord can use.
  */
 function buildMailSettings(directives: readonly BoundDirective[]) {
   const recipients = findGlobalDefsLines({ directives }, 'notification_email')

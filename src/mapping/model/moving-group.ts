@@ -77,7 +77,8 @@ export interface MovingAddress {
   readonly leaves?: VirtualInterface['kind'];
   /**
    * True if the VIP is identified by its address together with its interface. That applies to link-local
-   * VIPs, VIPs on lo, and VIPs that are configured on several interfaces.
+   * VIPs, VIPs on lo, and VIPs that are configured on several interfaces. It does not apply if the migration moves the
+   * VIP from a virtual interface to a base interface such as eth0.
    */
   readonly byInterface: boolean;
   /**
@@ -237,7 +238,8 @@ function detectRemovedVmacOrIpvlan(
  * be on another interface. This applies to:
  * - a link-local VIP;
  * - a VIP that keepalived.conf puts on several interfaces;
- * - a VIP on lo, because the cutover also adds temporary copies of VIPs to lo.
+ * - a VIP on lo, because a rollback also adds temporary copies of VIPs to lo.
+ * The first two cases do not apply if the migration moves the VIP from a virtual interface to the base interface.
  */
 function isVipAmbiguousWithoutInterface(
   { address, interfaces, leaves }: Omit<MovingAddress, 'byInterface'>,

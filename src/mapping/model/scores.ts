@@ -14,7 +14,8 @@ import { computeWeightRange, getEffectiveTrackEntries } from './tracking.ts';
 
 /**
  * Translates nopreempt for a resource group. `sticky` is true if the group must not fail back to its preferred node.
- * `exact` is false if the nodes disagree about nopreempt, because one resource-stickiness applies to all nodes.
+ * `exact` is false if the instances whose priority is high enough to preempt disagree about nopreempt. Pacemaker has
+ * only one resource-stickiness for the whole group on all nodes.
  */
 export function translateNopreemptToStickiness({ source }: MovingGroup): {
   readonly sticky: boolean;

@@ -48,7 +48,7 @@ interface HostSetting {
  * no VRRP instance uses the setting.
  */
 function buildCloneResourceForHostSetting(setting: HostSetting, { cluster, ids, groups }: RuleContext) {
-  const { name, parameter, purpose: does } = setting;
+  const { name, parameter, purpose } = setting;
   const usages = groups.flatMap((group) =>
     listInstanceConfigsWithNodeNames(group.source).flatMap(({ node, configured }) => {
       const line = setting.findLine(configured, group);
@@ -66,7 +66,7 @@ function buildCloneResourceForHostSetting(setting: HostSetting, { cluster, ids, 
     id: ids.reserveId(name),
     agent: `ocf:kp2pcm:${name}`,
     attributes: { [parameter]: words },
-    origin: describeOriginOfClusterElement(name, 'equivalent', does, lines),
+    origin: describeOriginOfClusterElement(name, 'equivalent', purpose, lines),
   });
   const affectedGroups = [...new Set(usages.map(({ group }) => group))];
   // Order the VIPs after the clone, because the host setting must be in effect as long as the node holds the VIPs.

@@ -37,7 +37,8 @@ type NetworkdSection = ReturnType<typeof buildNetworkdSection>;
 /**
  * Builds one section of a systemd.network file, such as [Route], with a `NAME=VALUE` line for each setting.
  * @param device The interface that the section belongs to, or undefined if it does not depend on an interface.
- * @param keepalivedOnlyOptions The Keepalived options that systemd-networkd lacks. Those that are set cause a warning.
+ * @param keepalivedOnlyOptions The Keepalived options that systemd-networkd lacks. If one of them is set, the generated
+ * file marks the address, route or rule as NOT SUPPORTED.
  */
 function buildNetworkdSection(
   title: string,

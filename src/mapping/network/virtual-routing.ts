@@ -345,7 +345,7 @@ function createTranslatorForRoutesOrRules<Entry extends Route | RoutingRule>(rou
  * the order of keepalived.conf. Equal entries share one resource.
  */
 function buildRouteOrPolicyRuleResources<Entry extends Route | RoutingRule>(
-  { kind, kp2pcmAgent: ownAgent, after, entriesOf, parametersOf, describeEntry }: Routing<Entry>,
+  { kind, kp2pcmAgent, after, entriesOf, parametersOf, describeEntry }: Routing<Entry>,
   { id: group, source, form }: MovingGroup,
   { ids }: RuleContext,
 ): Contribution {
@@ -366,7 +366,7 @@ function buildRouteOrPolicyRuleResources<Entry extends Route | RoutingRule>(
     const tracked = same.some(({ entry }) => entry.tracked);
     const resource = createPrimitive({
       id: ids.reserveId(id),
-      agent: isPlain ? 'ocf:heartbeat:Route' : ownAgent,
+      agent: isPlain ? 'ocf:heartbeat:Route' : kp2pcmAgent,
       attributes: isPlain
         ? plain
         : { ...parametersOf(first), ...(!isEverywhere && { nodes: nodes.join(' ') }) },
@@ -416,7 +416,7 @@ function buildRouteOrPolicyRuleResources<Entry extends Route | RoutingRule>(
  * resource group, Pacemaker cannot add these routes or rules.
  */
 function reportUntranslatedRoutesOrRules<Entry>(
-  { kind, pluralName: what }: Routing<Entry>,
+  { kind, pluralName }: Routing<Entry>,
   { cluster, groups }: RuleContext,
 ): Contribution {
   const grouped = new Set(groups.map(({ source }) => source));
@@ -428,7 +428,7 @@ function reportUntranslatedRoutesOrRules<Entry>(
   return requireManualStep(
     `Carry over virtual_${kind}s`,
     [first, ...others],
-    `The instance has no VIP, so there is no group that could add its ${what}.`,
+    `The instance has no VIP, so there is no group that could add its ${pluralName}.`,
     'Add them to the network configuration of the node that needs them, or give the instance a VIP.',
   );
 }

@@ -265,8 +265,8 @@ function buildPreemptDelayResources(
 }
 
 /**
- * Returns the condition under which a location rule bans a node, such as `['chk_nginx', 'eq', '0']`. Returns an empty
- * list if the rule never bans that node.
+ * Returns the condition under which a location rule bans a node, such as `['kp_check_chk_nginx', 'eq', '1']`. Returns
+ * an empty list if the rule never bans that node.
  * A ban must restart the failback delay, because Keepalived 2.2.7 restarts preempt_delay after FAULT (measured).
  */
 function extractBanCondition(rule: Constraint, nodeName: string): string[] {
