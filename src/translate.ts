@@ -112,7 +112,8 @@ export function describeNodes(input: TranslateInput): Description {
 /**
  * Improves the error "the configuration has no VIPs" when a syntax mistake has caused it.
  * - For an extra closing brace, removes the error, because another message already reports that brace.
- * - For any other misplaced brace or block, moves the error to the line of that mistake.
+ * - For a block that is not closed or is closed too early, moves the error to the line of that mistake. The same
+ * applies to a keyword that only other Keepalived releases know.
  */
 function refineErrorAboutMissingVips(
   errors: readonly Diagnostic[],

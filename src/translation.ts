@@ -87,8 +87,9 @@ export interface TranslateOptions {
    */
   readonly addresses?: AddressForm;
   /**
-   * A previously generated plan, which may already be running on the cluster. Four settings are copied from it to the
-   * new plan: the values of `--agents` and `--addresses`, the cluster name, and the Corosync token timeout.
+   * A previously generated plan, which may already be running on the cluster. It supplies the defaults for the new
+   * plan: the values of `--agents`, `--addresses` and `--plain`, and the cluster name. Its Corosync token timeout is
+   * usually kept too, but is recomputed after a change of advert_int or fencing, for example.
    */
   readonly earlierPlan?: Plan;
   /**

@@ -151,7 +151,7 @@ export function MigrationView({ subject }: { readonly subject: VerificationSubje
   );
 }
 
-function TimelineTable({ title, scriptName, phases: phaseNames, rows: barRows, note }: Timeline) {
+function TimelineTable({ title, scriptName, phases, rows, note }: Timeline) {
   return (
     <figure>
       <table class="course">
@@ -160,7 +160,7 @@ function TimelineTable({ title, scriptName, phases: phaseNames, rows: barRows, n
         </caption>
         <thead>
           <tr>
-            {phaseNames.map((phaseName) => (
+            {phases.map((phaseName) => (
               <th key={phaseName} scope="col">
                 {phaseName}
               </th>
@@ -168,10 +168,10 @@ function TimelineTable({ title, scriptName, phases: phaseNames, rows: barRows, n
           </tr>
         </thead>
         <tbody>
-          {barRows.map((bars, index) => (
+          {rows.map((bars, index) => (
             <tr key={index}>
-              {bars.map(({ kind, phaseCount: length, text }) => (
-                <td key={kind} colSpan={length} class={kind === 'nothing' ? '' : `bar ${kind}`}>
+              {bars.map(({ kind, phaseCount, text }) => (
+                <td key={kind} colSpan={phaseCount} class={kind === 'nothing' ? '' : `bar ${kind}`}>
                   {text}
                 </td>
               ))}

@@ -259,8 +259,8 @@ export function GeneratedFilesView({ subject, isOld, words, options, onOptions }
   const text = useMemo(() => {
     if (view === 'pcs commands') return emitTarget(plan, 'configure.sh', options.pcs).value ?? '';
     const [file] = emitArtefacts(plan, [view === 'Report' ? 'MIGRATION.md' : 'migrate.sh'], options.pcs);
-    // Cut off migrate.sh at the comment "Below this line nothing depends …", because the rest of the script is the same
-    // for every migration.
+    // Cut off migrate.sh at the comment "Below this line nothing depends …", because the rest of the script is only
+    // kp2pcm's built-in code.
     return view === 'Report'
       ? (file?.text ?? '')
       : (file?.text.replace(/\n# Below this line nothing depends[\s\S]*/, '') ?? '');

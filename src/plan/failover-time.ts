@@ -2,8 +2,8 @@
  * Returns the knet timer settings for a Corosync link. libknet evaluates these timers every 200 ms.
  * - If the cluster has only one link, the link timeout is longer than the token timeout. Otherwise a node that freezes
  * briefly would lose the link and have to rejoin the cluster.
- * - If there are several links, the link timeout is shorter than the token timeout. Traffic then switches to another
- * link before a node is declared dead.
+ * - If there are several links, the link timeout is half the token timeout, but at least 400 ms. Traffic then switches
+ * to another link before a node is declared dead.
  */
 export function computeKnetLinkTimers(tokenMs: number, linkCount: number): Readonly<Record<string, string>> {
   const timeoutMs = linkCount > 1 ? Math.max(400, Math.round(tokenMs / 2)) : tokenMs * 3;

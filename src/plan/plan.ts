@@ -397,6 +397,7 @@ export interface PlanAddress {
    * twice on a node, like fe80::1 on eth0 and docker0. So the migration scripts identify the VIP by its address and its
    * interface together.
    * Unlike other VIPs, it gets no temporary copy on lo, so a rollback leaves it down until Keepalived is MASTER.
+   * Not set for a VIP that migrate.sh moves from a use_vmac or use_ipvlan interface to a network card.
    */
   readonly byInterface?: boolean;
 }

@@ -275,7 +275,7 @@ function applyKnownDifferencesToElection(
   { election }: ComparedGroup,
   deviations: readonly Deviation[],
 ): ElectionGroup {
-  return deviations.reduce((group, { applyToElection: applied }) => applied(group), election);
+  return deviations.reduce((group, { applyToElection }) => applyToElection(group), election);
 }
 
 function simulateNextVrrpElection(
@@ -371,8 +371,9 @@ export interface Verification {
   readonly compared: number;
   readonly differences: readonly Difference[];
   /**
-   * The names of the VRRP instances that `verify` did not compare with Pacemaker. Such an instance has no resource
-   * group of its own, because its VIPs are already in the resource group of another instance.
+   * The names of the VRRP instances that `verify` did not compare with Pacemaker. There are two possible reasons:
+   * - The VIPs of the instance are already in the resource group of another instance.
+   * - The instance follows a promotable clone, such as a database, which `verify` cannot simulate.
    */
   readonly leftOut: readonly string[];
   /** Groups that Pacemaker cannot start on any node, even if nothing has failed. */
@@ -453,7 +454,7 @@ export class Comparison {
     const differences = new Map<string, Difference>();
     const histories = this.groups.map((group) => new GroupHistory(group));
     const compare = (state: PacemakerState, events: Scenario) => {
-      for (const history of histories.filter(({ isComparable: continues }) => continues)) {
+      for (const history of histories.filter(({ isComparable }) => isComparable)) {
         const divergence = this.comparePlacementAfterEvent(history, state);
         if (divergence) recordDifference(differences, history.group, divergence, events);
       }
@@ -462,7 +463,7 @@ export class Comparison {
     compare(state, []);
     for (const { before, group } of histories) if (before.length === 0) this.neverStarted.add(group.id);
     for (const [index, event] of scenario.entries()) {
-      if (histories.every(({ isComparable: continues }) => !continues)) break;
+      if (histories.every(({ isComparable }) => !isComparable)) break;
       state = await this.scheduler.next(state, event, { quorate: true });
       compare(state, scenario.slice(0, index + 1));
     }

@@ -143,7 +143,7 @@ export function adjustVrrpSimulationToMatchPacemaker(
   const deviations = instance
     ? listReportedBehaviourDifferences(simulatedElection, instance, translation)
     : [];
-  return deviations.reduce((election, { applyToElection: applied }) => applied(election), simulatedElection);
+  return deviations.reduce((election, { applyToElection }) => applyToElection(election), simulatedElection);
 }
 
 /** Finds the resource group in the migration plan that replaces a VRRP instance or sync group. */

@@ -86,29 +86,20 @@ export function buildVerificationReport(
 }
 
 function convertDifferenceToReportEntry(difference: Difference): ReportedDifference {
-  const {
-    group,
-    scenario,
-    expected,
-    found,
-    announcedBy,
-    count,
-    election,
-    isQuorumLoss: isMinority,
-  } = difference;
+  const { group, scenario, expected, found, announcedBy, count, election, isQuorumLoss } = difference;
   const lines = announcedBy
     ? announcedBy.flatMap((deviation) => deviation.lines)
     : listConfigLinesAffectingElection(election);
   return {
     group,
     announced: announcedBy !== undefined,
-    codes: isMinority ? ['quorum policy'] : [...new Set((announcedBy ?? []).map(({ code }) => code))],
+    codes: isQuorumLoss ? ['quorum policy'] : [...new Set((announcedBy ?? []).map(({ code }) => code))],
     sentence: describeDifference(difference),
     events: scenario.map(describeEvent),
     keepalived: expected,
     pacemaker: found.nodes,
     scenarios: count,
-    lines: isMinority ? [] : listDistinctSourceLines(lines),
+    lines: isQuorumLoss ? [] : listDistinctSourceLines(lines),
     fates: (announcedBy ?? []).flatMap(({ reportEntries }) => reportEntries),
   };
 }
@@ -158,7 +149,7 @@ export function describeEvent(event: ClusterEvent): string {
 
 /** Describes a difference, for example `Keepalived keeps the VIPs on lb2, Pacemaker moves the VIPs to lb1`. */
 function describeDifference(difference: Difference): string {
-  const { scenario, before, expected, found, group, isEarly, isQuorumLoss: isMinority } = difference;
+  const { scenario, before, expected, found, group, isEarly, isQuorumLoss } = difference;
   const event = scenario.length === 0 ? 'At the start' : `After ${describeScenario(scenario)}`;
   const when = isEarly ? `${event}, until its checks have reported` : event;
   const keepalived = [...new Set(expected.map((nodes) => describeVipMove(before, nodes)))].join(' or ');
@@ -166,7 +157,7 @@ function describeDifference(difference: Difference): string {
   // A node that holds the VIPs can crash and leave the remaining nodes without quorum. The VIPs are then down, but it
   // would be wrong to report that Pacemaker "stops the VIPs". So, for VIPs that are down after a loss of quorum, ignore
   // where they ran before. The report then says that Pacemaker "runs the VIPs on no node".
-  const previousNodes = isMinority && found.nodes.length === 0 ? [] : before;
+  const previousNodes = isQuorumLoss && found.nodes.length === 0 ? [] : before;
   return `${when}: Keepalived ${keepalived}, Pacemaker ${describeVipMove(previousNodes, found.nodes)}${partly} (${group})`;
 }
 

@@ -25,8 +25,8 @@ interface ReplacedCheckTexts {
   readonly weight: string;
   readonly where?: string;
   /**
-   * Tells the user how the `interval` line of the Keepalived check was translated. Set only if Pacemaker will monitor
-   * the service at a different interval.
+   * Tells the user how the `interval` line of the Keepalived check was translated. Set only for the kernel's NFS
+   * server, which Pacemaker monitors at the default interval of its resource agent.
    */
   readonly interval?: FateInWords | undefined;
   /** The sentence that explains what happens when the service fails. */

@@ -348,8 +348,8 @@ function buildPacemakerCloneThatRunsCheck(
   const { name } = checkOnNodes.definition;
   const agentDefinition = agent(checkOnNodes.definition, checkOnNodes.attribute);
   if (!agentDefinition) return {};
-  const { description: does, fidelity = 'equivalent', ...parts } = agentDefinition;
-  const origin = describeOriginOfClusterElement(rule, fidelity, does, checkOnNodes.directives);
+  const { description, fidelity = 'equivalent', ...parts } = agentDefinition;
+  const origin = describeOriginOfClusterElement(rule, fidelity, description, checkOnNodes.directives);
   return createCloneLimitedToNodes(
     createPrimitive({ ...parts, id: checkOnNodes.id, origin }),
     checkOnNodes.nodes,
