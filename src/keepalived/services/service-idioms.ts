@@ -148,11 +148,11 @@ export function recogniseServiceOrPingCheck(
   const [program = '', ...rest] = normaliseCommand(check.argv);
   const form = getOwnProperty(checkSyntaxByProgram, program);
   if (!form) return undefined;
-  const { needs, allows, valued, identifyTargetOfHealthCheck: recognise } = form;
+  const { needs, allows, valued, identifyTargetOfHealthCheck } = form;
   const { options, operands } = splitOptionsAndOperands(rest, valued);
   const isKnown = options.every((option) => allows.test(option));
   return isKnown && (!needs || options.some((option) => needs.test(option)))
-    ? recognise(operands, options)
+    ? identifyTargetOfHealthCheck(operands, options)
     : undefined;
 }
 

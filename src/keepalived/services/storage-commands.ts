@@ -23,6 +23,7 @@ export function readMountsAndNfsExports(
 
 /**
  * Matches an ssh command, or an echo or printf whose output goes to a file or pipe, such as `echo 1 > /proc/sys/x`.
+ * Output to /dev/null or to a file in /var/log does not count.
  * kp2pcm can replace a notify script with Pacemaker resources if the script only manages storage. A script with one of
  * the matched commands does other work too, which would be lost. kp2pcm's shell parser skips ssh, echo and printf, so
  * this pattern is used to search the script's text for them.

@@ -200,7 +200,10 @@ function listCheckAndNotifyCommands(configuration: NodeConfiguration): Command[]
   ];
 }
 
-/** Returns the notify and quorum scripts of a virtual server. Keepalived still runs them after the migration. */
+/**
+ * Returns the notify and quorum scripts of a virtual server. Keepalived still runs them after the migration, unless
+ * ldirectord replaces it.
+ */
 export function listVirtualServerScripts({
   quorumUp,
   quorumDown,

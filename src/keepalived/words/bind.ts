@@ -288,7 +288,7 @@ function describeBlockPath(block: string): string {
 
 /**
  * Returns an extra sentence for the warning about a keyword that Keepalived ignores: "After the migration the check is
- * missing too." Only vrrp_script and the track_* keywords get this sentence, because only they affect failover.
+ * missing too." Only keywords that define or track a check, such as vrrp_script and track_script, get this sentence.
  */
 function explainThatMigrationOmitsHealthCheck(keyword: string): string | undefined {
   const isCheck = /^(?:(?:vrrp_)?track_(?:script|file|process|interface|bfd)|vrrp_script)$/.test(keyword);

@@ -130,7 +130,7 @@ function findLinesAfterUnknownBlock(
 
 /**
  * The codes of the messages that point out a wrong character in keepalived.conf, such as a typographic quote. These
- * messages do not say how Keepalived reacts to the character. A second message about the same line often does, for
+ * messages do not say what Keepalived then does with the line. A second message about the same line often does, for
  * example "Keepalived ignores the line". kp2pcm then appends that sentence to the message about the character.
  */
 const characterMistakeCodes = collectMessageCodes(

@@ -19,7 +19,8 @@ interface AddressAgent {
 /**
  * Chooses the resource agent for one VIP.
  *
- * @param isOnSeveralInterfaces This is true if the same address is also on another interface.
+ * @param isOnSeveralInterfaces This is true if the same address may also be on another interface. That includes
+ * link-local VIPs and VIPs on lo.
  */
 export function chooseResourceAgentForVip(
   address: VirtualAddress,
@@ -28,8 +29,8 @@ export function chooseResourceAgentForVip(
 ): AddressAgent {
   const isIpv6 = address.address.family === 'ipv6';
   const { words, parameters } = listOptionsUnsupportedByIpAddr2(address);
-  // IPv6 duplicate address detection is turned off, as in Keepalived. The detection takes seconds, and it would reject
-  // the VIP while an isolated node still holds that address.
+  // IPv6 duplicate address detection is turned off, as in Keepalived, unless the VIP has the option `-nodad`. The
+  // detection takes seconds, and it would reject the VIP while an isolated node still holds that address.
   const detection = isIpv6 && !address.unusual.includes('-nodad') && { nodad: 'true' };
   if (profile === 'standard' && words.length === 0)
     // Use IPaddr2, and set arp_bg for an IPv6 VIP, so that its neighbour advertisements are sent in the background.
@@ -46,8 +47,8 @@ export function chooseResourceAgentForVip(
     return { ...kp2pcmAgentChoice, reason: `${migratingAgent} ${unsupportedOptionsReason}` };
   // A user can choose kp2pcm's fast resource agents, but have each VIP stop on the old node before it starts on the new
   // node (`--addresses single` or `--addresses list`). Clusters built by kp2pcm 0.2.0 work that way, so choose the same
-  // agents as that release. An IPv4 VIP gets IPaddr2 if it is on only one interface and IPaddr2 supports all its
-  // options. Every other VIP gets ocf:kp2pcm:address.
+  // agents as that release. An IPv4 VIP gets IPaddr2 if it is on only one interface, other than lo, and IPaddr2
+  // supports all its options. Every other VIP gets ocf:kp2pcm:address.
   if (words.length === 0 && !isIpv6 && !isOnSeveralInterfaces) return { agent: ipAddr2Agent, attributes: {} };
   const fallbackReason = isIpv6
     ? 'manages it, like all IPv6 VIPs.'

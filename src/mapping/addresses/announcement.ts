@@ -28,9 +28,9 @@ export const announcement: Rule = {
     const repeatOutcomes = [...instanceConfigs, ...defaults].flatMap((settings) =>
       explainTranslationOfGarpSettings(settings.announcement, workaround),
     );
-    const delayOutcomes = cluster.configurations.flatMap(({ globals, instances: users }) => [
-      ...explainTranslationOfGarpDelay(globals.announcement, users, workaround),
-      ...users.flatMap((user) => explainTranslationOfGarpDelay(user.announcement, [user], workaround)),
+    const delayOutcomes = cluster.configurations.flatMap(({ globals, instances }) => [
+      ...explainTranslationOfGarpDelay(globals.announcement, instances, workaround),
+      ...instances.flatMap((user) => explainTranslationOfGarpDelay(user.announcement, [user], workaround)),
     ]);
     return { outcomes: [...repeatOutcomes, ...delayOutcomes] };
   },

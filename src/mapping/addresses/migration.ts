@@ -3,10 +3,11 @@ import type { Order, Primitive, Resource } from '../../plan/plan.ts';
 import type { MovingGroup } from '../model/moving-group.ts';
 
 /**
- * Sets allow-migrate on the VIPs and similar members of each resource group, to avoid downtime in a planned move.
+ * Sets allow-migrate on the VIPs and similar members of a resource group, to avoid downtime in a planned move.
  * Pacemaker then calls migrate_to and migrate_from, and only afterwards stop on the old node. So kp2pcm's resource
- * agents add a VIP on the new node shortly before they remove it from the old node. A group that must run with a
- * promoted resource, such as a database primary, is left unchanged.
+ * agents add a VIP on the new node shortly before they remove it from the old node. This applies only with
+ * `--addresses migrating`, the default of `--agents fast`. A group that must run with a promoted resource, such as a
+ * database primary, is left unchanged.
  */
 export function setAllowMigrateOnGroupMembers(
   resources: readonly Resource[],

@@ -114,7 +114,7 @@ function translateVipLabel({ id, address, interfaces }: MovingAddress) {
     const nic = getOwnProperty(interfaces, node) ?? names[0] ?? '';
     return { label, nic, suffix: label?.startsWith(`${nic}:`) ? label.slice(nic.length + 1) : undefined };
   });
-  const [suffix, ...others] = new Set(labels.map((virtualAddress) => virtualAddress.suffix));
+  const [suffix, ...others] = new Set(labels.map((label) => label.suffix));
   // Set iflabel only if it gives exactly the VIP's current label on every node. If the labels differed, IPaddr2 4.16
   // could not take over the VIP from Keepalived. Without iflabel, IPaddr2 accepts any label.
   if (suffix !== undefined && others.length === 0 && findWhyLabelIsUnusable(suffix, names) === undefined)
@@ -255,8 +255,8 @@ function createAddressResource(
     id: vip.id,
     agent,
     attributes: { ...attributes, ...arpParameters },
-    // Choose the monitor interval. 30 s is enough for the agent ocf:kp2pcm:vip, because its background process notices
-    // a lost VIP at once. Use 10 s for other agents, or if the monitor operation must also repeat gratuitous ARP.
+    // Choose the monitor interval. 30 s is enough with `--addresses migrating`, because a background process notices
+    // a lost VIP at once. Use 10 s in all other cases, or if the monitor operation must also repeat gratuitous ARP.
     operations:
       group.form === 'migrating' && arpParameters['arp_count_refresh'] === undefined ? '30s' : '10s',
     // If the interface name differs between nodes, nic is set per node with a rule.
@@ -431,9 +431,9 @@ const duplicateVipWorkaround =
   'No action is needed if the VIP may move with that group. Otherwise list the VIP only in the instance with which it should move, and translate again.';
 
 /**
- * Reports each VIP of a resource group that an earlier vrrp_instance also has. kp2pcm creates a resource only for the
- * earlier instance. If the two instances use different interfaces, the report tells the administrator to create the
- * second resource after the migration.
+ * Reports the VIPs of a resource group that get no resource, because they conflict with the same VIP in an earlier
+ * vrrp_instance. If the two instances use different interfaces on some node, the report tells the administrator to
+ * create the second resource after the migration.
  */
 function reportDuplicateAddresses(group: MovingGroup): Contribution[] {
   return group.duplicateVips.map(

@@ -1,6 +1,6 @@
 import { type Diagnostic, report } from '../../../grammar/source/diagnostic.ts';
 import { listInstanceConfigsOfAllNodes } from '../../cluster/failover-cluster.ts';
-import { computeSkewTimeMs, computeMasterDownTimeMs as masterDownOf } from '../../keepalived/election.ts';
+import { computeMasterDownTimeMs, computeSkewTimeMs } from '../../keepalived/election.ts';
 import type { VrrpInstance } from '../../keepalived/node-configuration.ts';
 import { type BoundDirective, findLinesByKeyword } from '../../keepalived/words/bound-directive.ts';
 import {
@@ -226,7 +226,7 @@ const shortestTokenMs = 400;
  * unexpectedly.
  */
 function computeMasterDownIntervalMs(backup: VrrpInstance): number {
-  return Math.round(masterDownOf(getVrrpTimers(backup), backup.priority.value));
+  return Math.round(computeMasterDownTimeMs(getVrrpTimers(backup), backup.priority.value));
 }
 
 function getVrrpTimers({ advertIntervalMs, downTimerAdverts, version }: VrrpInstance) {

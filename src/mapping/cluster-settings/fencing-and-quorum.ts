@@ -148,7 +148,8 @@ function buildStonithResources(
 
 /**
  * Chooses the delay parameter for a fencing device in a two-node cluster. The delay prevents the nodes from fencing
- * each other at the same moment. Returns undefined if this device needs no delay, or if kp2pcm.yaml sets one.
+ * each other at the same moment. Returns undefined if this device needs no delay, or if kp2pcm.yaml sets a delay for
+ * any device.
  */
 function chooseFencingDelay(
   { nodes }: FenceDevice,
