@@ -31,7 +31,7 @@ parse_options() {
       print_usage
       printf '\nEnvironment: KP_WORK_DIR (logs and state files), KP_LOCK_FILE, KP_SSH (command that reaches a node).\n'
       exit 0
-    elif [[ $1 != --* || -z $line ]] || [[ $line =~ ^\ \ --[a-z-]+\ [A-Z] && $# -lt 2 ]]; then
+    elif [[ ! $1 =~ ^--[a-z0-9-]+$ || -z $line ]] || [[ $line =~ ^\ \ --[a-z-]+\ [A-Z] && $# -lt 2 ]]; then
       print_usage >&2
       exit 2
     elif [[ $line =~ ^\ \ --[a-z-]+\ [A-Z] ]]; then

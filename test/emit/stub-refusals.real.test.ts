@@ -31,6 +31,12 @@ const buildStatusWithOnlineNodes = (...names: readonly string[]) =>
   `<x>${names.map((name) => `\n<node name="${name}" id="1" online="true"/>`).join('')}\n</x>`;
 
 describe('migrate.sh refuses', () => {
+  it.each(['--dry.run', '--dry_run', '--.*'])('the mistyped option %s', (option) => {
+    const world = simulateTwoNodes();
+    expect(world.runScript('migrate.sh', [option, '--yes']).status).toBe(2);
+    expect(world.listCalls()).toEqual([]);
+  });
+
   it('while a script of kp2pcm runs on another node', () => {
     const world = simulateTwoNodes();
     world.writeFile('locked', '');
