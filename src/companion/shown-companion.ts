@@ -14,6 +14,9 @@ const mayBeSecret = (key: string) =>
 
 const reference = /^\{?\s*(?:file|environment)\s*:/;
 
+/** Matches a duration such as 3000ms. The key `token` with such a value is Corosync's token timeout, and not a secret. */
+const duration = /^\d{1,6}(?:\.\d+)? ?(?:ms|s|seconds|m|min)?\s*(?:$|[,}#])/;
+
 /**
  * Returns the lines of kp2pcm.yaml with secrets masked, so that messages can quote them. After a key such as
  * `password`, the rest of the line and all more deeply indented lines are masked. The text is not parsed, so this also
@@ -30,7 +33,7 @@ export function shownCompanion(text: string): string[] {
       if (!mayBeSecret(key)) continue;
       const from = match.index + whole.length;
       const value = line.slice(from);
-      if (reference.test(value) || (key === 'token' && /^\d/.test(value))) continue;
+      if (reference.test(value) || (key === 'token' && duration.test(value))) continue;
       secretIndent = Math.max(indent, 0);
       return value.trim() === '' ? line : line.slice(0, from) + maskedSecret;
     }

@@ -135,6 +135,7 @@ describe('a secret in a settings file', () => {
     buildFencingDeviceYaml(`parameters:\n        password: [${secret}]`),
     buildFencingDeviceYaml(`parameters:\n        password: {text: ${secret}}`),
     buildFencingDeviceYaml(`password: ${secret}`),
+    buildFencingDeviceYaml(`parameters: {token: 9${secret}}`),
     buildFencingDeviceYaml(`parameters: {password: &p ${secret}}`),
     `services: {db: {agent: "ocf:heartbeat:mysql", follows: A, parameters: {test_passwd: ${secret}}}}\n`,
   ];
