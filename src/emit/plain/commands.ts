@@ -40,7 +40,7 @@ export function formatPcsCommandsWithComments(plan: Plan, pcs: PcsDialect) {
   return {
     clusterCommands: layOutStep('cluster', (words) => inlineClusterSetupVariables(words, namesCluster)),
     namesCluster,
-    planCommands: layOutStep('configure', makeCommandEditCibFile),
+    planCommands: layOutStep('configure', addCibFileOptionToCommand),
   };
 }
 
@@ -87,7 +87,7 @@ function inlineClusterSetupVariables(words: CommandWord[], keepsClusterNameVaria
   return words[2] === 'setup' ? [...inlinedWords, '--start', '--wait=120'] : inlinedWords;
 }
 
-function makeCommandEditCibFile([program = '', ...rest]: CommandWord[]): CommandWord[] {
+function addCibFileOptionToCommand([program = '', ...rest]: CommandWord[]): CommandWord[] {
   return program === 'pcs' ? [program, '-f', 'new.xml', ...rest] : ['CIB_file=new.xml', program, ...rest];
 }
 

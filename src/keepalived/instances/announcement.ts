@@ -98,7 +98,7 @@ export function readGarpSettings(
     refreshRepeat: readGarpSetting('refreshRepeat'),
     lowerPriorityDelaySeconds: readLowerPrioritySetting('lower_prio_delay', lowerPriorityDelaySeconds),
     lowerPriorityRepeat: readLowerPrioritySetting('lower_prio_repeat', lowerPriorityRepeat),
-    extraInterfaces: parseArgumentsOfGarpExtraIfKeyword(block, log, inherited?.extraInterfaces),
+    extraInterfaces: readGarpIntervalForOtherInterfaces(block, log, inherited?.extraInterfaces),
   };
 }
 
@@ -122,7 +122,7 @@ function findVrrpMinGarpLine(globals: BlockContent, log: ReadingLog): BoundDirec
  * Reads garp_extra_if, whose arguments are the word `all` and an interval, in any order. Once a garp_extra_if line has
  * `all`, that option stays on even if later lines omit it.
  */
-function parseArgumentsOfGarpExtraIfKeyword(
+function readGarpIntervalForOtherInterfaces(
   block: BlockContent,
   log: ReadingLog,
   inherited?: Announcement['extraInterfaces'],
