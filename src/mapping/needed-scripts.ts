@@ -46,8 +46,8 @@ export function findScriptFilesRequiredOnNodes({
   for (const configuration of cluster.configurations)
     for (const { script } of listNotifyFifos(configuration))
       if (script) recordScript(configuration.node, script);
-  // Also record the scripts of LVS virtual servers, such as notify_down. The preflight check of migrate.sh only
-  // searches these scripts for commands that start or stop Keepalived. Pacemaker does not run them.
+  // Also record the scripts of LVS virtual servers, such as notify_down, although Pacemaker does not run them.
+  // migrate.sh searches them for commands that start or stop Keepalived.
   for (const { node, virtualServers } of cluster.configurations)
     for (const script of virtualServers.flatMap(listVirtualServerScripts))
       recordScript(

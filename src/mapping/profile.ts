@@ -27,7 +27,7 @@ export function decideWhetherVipsShareOneResource(options: TranslateOptions): (g
   const { addresses, earlierPlan, former } = options;
   const isEarlierFast = earlierPlan !== undefined && profileOf(earlierPlan) === 'fast';
   const earlierForms = isEarlierFast ? addressFormsOf(earlierPlan) : former;
-  // The option `--addresses` has the highest precedence, followed by the choice in an earlier translation. If neither
-  // exists, use `migrating`, in which the VIPs of the group share one resource where possible.
+  // Without the option `--addresses`, reuse the value that this resource group had in an earlier translation. A new
+  // group gets the default, `--addresses migrating`.
   return (group) => addresses ?? earlierForms?.get(group) ?? 'migrating';
 }

@@ -140,17 +140,16 @@ function computeEffectiveTrackEntries(group: FailoverGroup) {
             from,
             ...why,
             /**
-             * True if the script or interface on this ignored line is still tracked through another line. For example,
-             * Keepalived ignores `chk_nginx weight 10` in an instance of a sync group, but the vrrp_sync_group block
-             * may track chk_nginx too.
+             * True if Keepalived ignores this line, but another line tracks the same script or interface. For example,
+             * both a vrrp_instance and its vrrp_sync_group may list the script chk_nginx.
              */
             isCounted: counted.has(buildKeyForTrackEntry(effect)),
           }))
         : [],
     ),
     /**
-     * The tracking weights that are set in only some instances of a sync group. In Keepalived, such a weight alone
-     * cannot cause a failover. A sync group moves only if another node has the higher priority in every instance.
+     * The track lines whose weight differs between the instances of a sync group. For example, one instance tracks eth1
+     * with weight -20, and another instance does not track eth1.
      */
     partial: findUnequalWeightsInSyncGroup(group, instanceEntries, [...links, ...syncGroupEntries]),
   };
@@ -236,11 +235,13 @@ function findUnequalWeightsInSyncGroup(
   const effectKey = (effect: TrackEffect) =>
     `${buildKeyForTrackEntry(effect)} ${effect.weight} ${effect.reverse}`;
   const counts = groupByKey([...instanceEntries, ...sharedEntries], effectKey);
-  // Find the scripts and interfaces that are tracked with weight 0 anywhere in the sync group. Their failure puts the
-  // whole group into FAULT, so unequal weights do not matter for them.
+  // Do not compare the weights of a script or interface that also has a track line with weight 0. Its failure puts the
+  // whole sync group into FAULT, so its other weights do not matter.
   const keysWithWeightZero = new Set(
     [...instanceEntries, ...sharedEntries].filter(({ weight }) => weight === 0).map(buildKeyForTrackEntry),
   );
+  // Find the weights that only some instances of the sync group have. Keepalived does not fail over for such a weight
+  // alone, because another node needs the higher priority in every instance.
   const partial = instanceEntries.filter((effect) => {
     const alike = counts.get(effectKey(effect))?.length ?? 0;
     return (

@@ -181,10 +181,8 @@ function recordHowStrictModeWasTranslated(
       `${adverts}. No VIP is affected, because each instance in strict mode is the address owner or has accept. The host answered on the VIPs, and it does the same in the cluster.`,
     );
   const instancesWithGroup = new Set(groups.flatMap(({ source }) => listInstanceConfigsOfAllNodes(source)));
-  // In strict mode, Keepalived drops packets that are sent to the VIPs. Pacemaker does the same, but only for VRRP
-  // instances that kp2pcm could translate into a resource group. If an instance could not be translated, the migration
-  // report must not claim that its packets are still dropped. So return no explanation, and the report shows its
-  // default text for strict mode.
+  // Do not report strict mode as translated if a VRRP instance that drops packets got no resource group. The cluster
+  // would not drop the packets sent to that instance's VIPs, as Keepalived did.
   if (id === undefined || !instancesDroppingPackets.every((instance) => instancesWithGroup.has(instance)))
     return [];
   return explainLinesInReport(

@@ -363,6 +363,7 @@ function buildRouteOrPolicyRuleResources<Entry extends Route | RoutingRule>(
     // Do not use ocf:heartbeat:Route if the VIPs move by live migration, because that agent cannot migrate live.
     const isPlain = isEverywhere && plain !== undefined && form !== 'migrating';
     const from = same.map(({ entry }) => entry.from);
+    // Like Keepalived, the cluster restores a deleted route or routing rule unless it has the option no_track.
     const tracked = same.some(({ entry }) => entry.tracked);
     const resource = createPrimitive({
       id: ids.reserveId(id),
@@ -370,8 +371,8 @@ function buildRouteOrPolicyRuleResources<Entry extends Route | RoutingRule>(
       attributes: isPlain
         ? plain
         : { ...parametersOf(first), ...(!isEverywhere && { nodes: nodes.join(' ') }) },
-      // Ignore failures to add or remove the route or rule, so that they never move or block the VIPs.
-      // Like Keepalived, restore a deleted route or rule unless it has the option no_track.
+      // Configure Pacemaker to ignore a failed start or stop of this resource. A route or routing rule that cannot be
+      // added or removed must not move or block the VIPs.
       operations: buildFailureTolerantOperations('10s', tracked),
       // Disable the failure limit, so that deleting the route or rule repeatedly does not cause a failover.
       meta: { 'migration-threshold': '0' },

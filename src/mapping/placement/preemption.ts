@@ -206,6 +206,7 @@ function buildPreemptDelayResources(
   const addresses = group.addresses.map(({ address }) => address.first.address.text).join(' ');
   const rules = context.constraints.filter(({ resource }) => resource === id);
   const nodeSettings = waits.map(({ node, delayS }) => {
+    // Restart the failback delay after a node was banned, as Keepalived 2.2.7 does after FAULT (measured).
     const watch = delayS > 0 ? rules.flatMap((rule) => extractBanCondition(rule, node)).join(' ') : '';
     return { node, delayS, watch };
   });
@@ -238,9 +239,8 @@ function buildPreemptDelayResources(
       cluster,
       (node) => `${node} has a different delay for ${id}, or none`,
     );
-    // The preempt-delay resource sets a node attribute, which should be deleted when the node leaves the cluster. The
-    // resource deletes the attribute when it stops, but only if the node holds no VIPs. If the VIPs stopped later, the
-    // attribute would be left behind. So add an order constraint that stops the VIPs first.
+    // Stop the VIPs before the preempt-delay resource. That resource cannot delete its node attribute on stop while the
+    // node still holds a VIP.
     const orderOrigin = { ...agent.origin, why: `${id} stops before ${agent.id} does` };
     return { ...onNodes, orders: [createOptionalOrderConstraint(`${agent.id}-clone`, id, orderOrigin)] };
   });
@@ -250,8 +250,8 @@ function buildPreemptDelayResources(
     resource: id,
     score: computeBaseScores(group).waiting,
     attribute,
-    // This location rule lowers a node's score during preempt_delay, when a node attribute is 1 instead of 0.
-    // A node that has just joined must wait too, but has no attribute yet. So test for "not 0" rather than for 1.
+    // Test for "not 0" rather than for 1, so that the rule also matches a node that lacks the node attribute. A node
+    // that has just joined has no attribute yet, but must wait for preempt_delay too.
     operation: 'ne',
     value: '0',
     origin: describeOriginOfClusterElement(
@@ -267,7 +267,6 @@ function buildPreemptDelayResources(
 /**
  * Returns the condition under which a location rule bans a node, such as `['kp_check_chk_nginx', 'eq', '1']`. Returns
  * an empty list if the rule never bans that node.
- * A ban must restart the failback delay, because Keepalived 2.2.7 restarts preempt_delay after FAULT (measured).
  */
 function extractBanCondition(rule: Constraint, nodeName: string): string[] {
   if (rule.kind !== 'rule' && rule.kind !== 'score-attribute') return [];

@@ -83,15 +83,15 @@ interface ExclusiveUse {
    */
   readonly description: string;
   /**
-   * Identifies the thing that the service uses, such as `unit nginx`. Two services with the same key conflict. If the
-   * key is absent, the descriptions (such as "mounts /dev/sdb1") are compared instead.
+   * Identifies a systemd unit, server, disk or directory, for example `unit nginx`. kp2pcm reports a conflict if two
+   * services of kp2pcm.yaml have the same key. Defaults to the `description` field.
    */
   readonly key?: string;
   readonly detail?: string;
   readonly help: string;
   /**
-   * True if two services of kp2pcm.yaml may share this item, such as a disk, when they are in the same resource group.
-   * The members of a resource group run on one node, and one node can safely mount a disk twice.
+   * True if two services of kp2pcm.yaml may use the same disk when they are in the same resource group. They then run
+   * on the same node, so the disk is never mounted on two nodes at once.
    */
   readonly isShareableWithinResourceGroup?: true;
 }

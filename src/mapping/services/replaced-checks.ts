@@ -25,8 +25,8 @@ interface ReplacedCheckTexts {
   readonly weight: string;
   readonly where?: string;
   /**
-   * Tells the user how the `interval` line of the Keepalived check was translated. Set only for the kernel's NFS
-   * server, which Pacemaker monitors at the default interval of its resource agent.
+   * A custom text for the migration report about the `interval` line of a vrrp_script. The default text says that the
+   * line becomes Pacemaker's monitor interval, which is not true for an NFS server.
    */
   readonly interval?: FateInWords | undefined;
   /** The sentence that explains what happens when the service fails. */

@@ -264,14 +264,13 @@ export const keepalivedInScript: Rule = {
     const found = cluster.configurations.flatMap((configuration) =>
       (configuration.actingScripts ?? []).flatMap((script) => {
         const isReplaced = script.check !== undefined && replacedCheckKeys.has(`script ${script.check}`);
-        // A vrrp_script no longer runs if a Pacemaker resource replaces it, so it usually needs no warning. The
-        // exception is a script that stops Keepalived to force a failover. The VIPs never returned to a node whose
-        // Keepalived was stopped, but Pacemaker may move them back. The user must be warned about that.
-        if (isReplaced && script.call?.verb !== 'stop') return [];
-        // kp2pcm warns that a vrrp_script can no longer force a failover by stopping Keepalived, unless the script also
-        // exits with an error. A script may instead be replaced by a Pacemaker resource, such as systemd:haproxy. A
-        // failure of that resource does cause a failover. So treat a replaced script like a script that exits with an
-        // error.
+        // Warn about failback if a script stops Keepalived, even if the script no longer runs after the migration.
+        // Stopping Keepalived kept the VIPs from returning to the node, but Pacemaker may move them back.
+        const stopsKeepalived = script.call?.verb === 'stop';
+        // Do not warn about a vrrp_script that a Pacemaker resource replaces, because the script no longer runs.
+        if (isReplaced && !stopsKeepalived) return [];
+        // Treat a vrrp_script that a Pacemaker resource replaces like a script that exits with an error. A failure of
+        // the resource causes a failover, so kp2pcm must not warn that the failover is lost.
         const effective = isReplaced ? { ...script, call: { verb: 'stop' as const, fails: true } } : script;
         const said = describeScriptThatControlsKeepalived(effective, configuration, cluster);
         return said ? [{ ...script, said }] : [];
@@ -380,9 +379,8 @@ function describeScriptThatControlsKeepalived(
     help: buildAdviceToUseTrackScript(change, cluster),
   };
   if (call) return check === undefined ? stop : describeCheckThatStopsKeepalived(script, configuration, stop);
-  // A common LVS setup gives each node a single real server: the node itself. A notify_down script then often stops
-  // Keepalived to force a failover, which no longer works with Pacemaker. So warn about this setup even if kp2pcm could
-  // not read the script file.
+  // Warn about an LVS script that kp2pcm could not read, if the node balances load only to itself. In that setup, a
+  // notify_down script often stops Keepalived to force a failover.
   if (!doesNodeLoadBalanceOnlyToItself(script, configuration, cluster)) return undefined;
   return {
     ...stop,
@@ -437,8 +435,8 @@ function suggestReplacementForLvsCheck({
 }
 
 /**
- * True if a node's LVS virtual server has only one real server, which no other node lists. For example, db1 lists only
- * 192.0.2.1, and db2 lists only 192.0.2.2. kp2pcm then assumes that the real server is the node itself.
+ * True if an LVS virtual server seems to send all traffic to the node itself. kp2pcm assumes this if the node lists a
+ * single real_server that the other nodes do not list.
  */
 function doesNodeLoadBalanceOnlyToItself(
   { server }: ScriptTouchingKeepalived,
