@@ -220,14 +220,13 @@ export function findOptionBySpelling(shape: EntrySyntax, word: string): EntryOpt
   return shape.tokens.find(({ words }) => words.includes(word));
 }
 
+// `taken` is the largest absolute value that Keepalived parses as a weight. For example, `weight 254` in track_script
+// is parsed and then reduced to 253, but `weight 255` is ignored.
 const scriptWeights = { min: -253, max: 253, taken: 254 };
 const fileWeights = { min: -254, max: 254, taken: 254 };
 
 /**
- * The limits for `weight` in track_script and the other track_* lists (measured with Keepalived 2.2.7 and 2.4.3).
- * Keepalived uses a weight between `min` and `max` unchanged. A weight just outside that range is corrected: in
- * track_script, 254 becomes 253. A weight beyond plus or minus `taken` is ignored: with 255, Keepalived uses the
- * weight from the vrrp_script block instead.
+ * The valid range of `weight` in track_script and the other track_* blocks, measured with Keepalived 2.2.7 and 2.4.3.
  */
 export const trackWeights = {
   track_interface: scriptWeights,

@@ -125,7 +125,6 @@ export function parseKeywordTable(
     // writes the type of virtual_routes as "entries of route". Split that text into "entries", which means a list, and
     // "route", which is the type of each list item.
     const [body, entry] = splitAtFirstSeparator(kind, ' of ');
-    // The braces of a `block` contain further keywords. Those of `entries` and `words` contain a list.
     const hasBraces = body === 'block' || body === 'entries' || body === 'words';
     const { children, ...facts } = parseNameValuePairs(cells);
     return {

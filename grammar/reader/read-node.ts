@@ -118,6 +118,7 @@ class LineReader {
   private rootKeyword = '';
   private depth = 0;
   private characters = 0;
+  /** The number of configuration files opened so far, including those that are already closed. */
   private openedFileCount = 0;
   private expandedLines = 0;
   private stopped = false;
@@ -436,10 +437,8 @@ class LineReader {
    */
   private enforceExpansionLimits(newLineCount: number, line: TextWithPositions): void {
     this.expandedLines += newLineCount;
-    // `~SEQ` loops and multi-line variables in keepalived.conf can be nested, and kp2pcm limits the nesting depth. The
-    // stack `lineSources` has one entry per nesting level and one per open file. So estimate the depth as the stack
-    // size minus the number of files opened so far. That number includes files that are already closed, so the estimate
-    // may be too low. It may also be too high, because the text after a brace gets its own stack entry.
+    // Estimate how deeply `~SEQ` loops and multi-line variables are nested. Subtract the number of opened files,
+    // because included files are stored on the same stack as the loops and variables.
     const isTooDeep = this.lineSources.length - this.openedFileCount > limits.nestedExpansions;
     if (!isTooDeep && this.expandedLines <= limits.expandedLines) return;
     // A `$NAME` definition that refers to itself generates lines endlessly. Report that cause instead of the size

@@ -27,9 +27,8 @@ export type FileContent = (
     }
 ) & {
   /**
-   * The target of a symbolic link that points outside the files that the user gave to kp2pcm. Absent for other files.
-   * Such a target is either missing, or read on the machine that runs kp2pcm. On that machine, its content may differ
-   * from the file on the cluster node.
+   * The target path, if this file is a symbolic link that points outside the user's input files. kp2pcm reports such
+   * links, because the target on the local machine may differ from the target on the cluster node.
    */
   readonly link?: string;
 };

@@ -119,10 +119,8 @@ function findFilesToCompare(word: string, cwd: string): DiffSide {
 }
 
 /**
- * Returns aliases that hide a change of file name from `kp2pcm diff`.
- * For example, `kp2pcm diff old.conf new.conf` translates old.conf under the alias new.conf. Without the alias, every
- * generated line that mentions the file name would be reported as changed.
- * A node's old file gets an alias only if messages would show the same directory, or none, for its old and new file.
+ * Maps the names of the old configuration files to the new names, such as old.conf to new.conf. `kp2pcm diff` uses the
+ * new names for both versions, so that renaming a file does not count as a change.
  */
 function mapOldFileNamesToNew(
   before: readonly NodeInput[],
@@ -131,11 +129,11 @@ function mapOldFileNamesToNew(
   const aliases = new Map<string, string>();
   for (const { name, path } of before) {
     const alias = after.find((node) => node.name === name)?.path;
+    // Use the new name only if both paths have the same directory part, such as lb1/old.conf and lb1/new.conf.
     if (alias !== undefined && posix.dirname(alias) === posix.dirname(path)) aliases.set(path, alias);
   }
-  // `kp2pcm diff` translates each old configuration file under the name of its new version, so that a renamed file does
-  // not count as a change. Two old files could end up with the same name, and could then not be told apart. In that
-  // case, let all files keep their real names.
+  // Keep the real file names if two old files would get the same new name, because the two files could not be told
+  // apart.
   return new Set(aliases.values()).size === aliases.size ? aliases : new Map();
 }
 
@@ -157,8 +155,8 @@ async function loadPlanAndFilesToCompare(
     const { plan } = translated;
     return { plan, artefacts: emitArtefacts(plan, undefined, request.options.pcs), build: thisBuild };
   }
-  // `kp2pcm diff old.conf new.conf` translates old.conf under the alias new.conf, so its errors would name the wrong
-  // file. Repeat the failed translation without aliases, to get errors with the real file names.
+  // Repeat the failed translation with the real file names, so that the error messages name the right file. The first
+  // attempt may have used aliases for the file names.
   const { aliases, ...requestWithoutAliases } = request;
   if (aliases) return loadPlanAndFilesToCompare(side, requestWithoutAliases);
   const summary = `'${word}' cannot be translated, so there is nothing to compare`;

@@ -294,8 +294,8 @@ export function reportMisnamedOrMisplacedYaml(
 
 function resemblesKp2pcmYaml(name: string): boolean {
   const [, stem = ''] = /^([a-z\d]+)[^.]*(?:\.(?:ya?ml|json|txt))+(?:\.\w+)?~?$/i.exec(name) ?? [];
-  // Remove the digits from both names before comparing them, so that kp3pcm.yaml counts as a misspelling of
-  // kp2pcm.yaml. `findSimilarName` never matches two names that differ only in their digits.
+  // Compare the file name with "kp2pcm" without digits, so that kp3pcm.yaml is recognised as a typo. With the digits
+  // left in, `findSimilarName` would treat kp3pcm as an intentionally different name.
   return findSimilarName(stem.replace(/\d/g, ''), ['kppcm']) !== undefined;
 }
 

@@ -113,9 +113,8 @@ function listDirectoriesUpToGitRoot(directory: string): string[] {
 }
 
 /**
- * Finds out which input files an output directory was generated from. The output directory records file names such as
- * lb1.conf, but both site-a/ and site-b/ may have a file of that name. So this function translates the files in each
- * place, and keeps the places whose files define a VIP that is also in the output directory's plan.json.
+ * Finds the input files that an output directory was generated from, by comparing their VIPs with those in plan.json.
+ * The recorded file name is not enough: for example, both site-a/ and site-b/ may contain a file lb1.conf.
  * @param translationCommands The kp2pcm command line to try, once for each possible working directory.
  */
 async function selectInputsSharingVipWithSavedPlan(
@@ -129,9 +128,7 @@ async function selectInputsSharingVipWithSavedPlan(
     const request = loadPreviousPlanIntoSession(candidate, outputDirectory);
     const translated = await translateFiles(request);
     const storedVips = new Set(request.earlierPlan ? listVips(request.earlierPlan) : []);
-    // kp2pcm recognises the input files of an output directory by comparing their VIPs with those in plan.json. A
-    // keepalived.conf with errors cannot be translated, so its VIPs are unknown. It may still be the right file, so
-    // keep it in the list of possible input files.
+    // Keep input files that fail to translate as a possible match, because their VIPs are unknown.
     if ('exitCode' in translated || listVips(translated.plan).some((vip) => storedVips.has(vip)))
       matchingCandidates.push(candidate);
   }

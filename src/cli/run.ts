@@ -93,8 +93,8 @@ export async function runCli(argv: readonly string[], io: CliIo): Promise<number
 function isConfigurationPath(path: string): boolean {
   const status = statIfExists(path);
   if (status?.isDirectory()) return findKeepalivedConf(path) !== undefined;
-  // Return false for an empty file. For example, with `kp2pcm survey hosts/ > survey`, the shell first creates an empty
-  // file named "survey". kp2pcm must not mistake the subcommand for the name of that file.
+  // An empty file does not count as a configuration. For example, `kp2pcm survey hosts/ > survey` creates an empty file
+  // named "survey", but the argument `survey` must still be read as a subcommand.
   return status !== undefined && (status.size > 0 || !status.isFile());
 }
 

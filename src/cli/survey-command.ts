@@ -59,7 +59,7 @@ async function readKeepalivedConfOfHost(
   if ('exitCode' in inputFiles)
     return { ...file, reason: inputFiles.diagnostics?.[0]?.summary ?? 'it cannot be read' };
   // If the file is HOST/keepalived.conf, treat the directory HOST as a copy of the host's /etc/keepalived. For example,
-  // `include /etc/keepalived/vips.conf` then reads HOST/vips.conf. Translating several hosts does the same.
+  // `include /etc/keepalived/vips.conf` then reads HOST/vips.conf.
   const nodes = inputFiles.input.nodes.map((node) =>
     node.path === 'keepalived.conf' ? { ...node, absoluteIncludes: 'own-tree' as const } : node,
   );

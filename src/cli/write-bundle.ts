@@ -40,6 +40,7 @@ type WriteResult =
 type NewFile = Pick<Artefact, 'text' | 'executable'> & { readonly name: string };
 
 interface WriteOptions {
+  /** True if generated files that the user has edited may be replaced. A backup of each edited file is kept. */
   readonly overwrite?: boolean | undefined;
   /**
    * The command line arguments of this run. They are saved in the checksum file kp2pcm.sha256.
@@ -54,9 +55,7 @@ interface WriteOptions {
 
 /**
  * Writes all generated files into a directory, or none of them. The files are first written to a temporary subdirectory
- * and then renamed into place. If a rename fails, the previous files are restored.
- * Other files are left alone. Edited files are replaced only with `overwrite`, and a copy of each is kept.
- * If a file has no recorded checksum, kp2pcm cannot detect edits, and replaces that file even without `overwrite`.
+ * and then renamed into place.
  */
 export function writeOutputDirectory(
   directory: string,
@@ -70,6 +69,7 @@ export function writeOutputDirectory(
     const foreignFileName = findFileNotWrittenByKp2pcm(directory, artefacts);
     if (foreignFileName !== undefined) return { kind: 'foreign', name: foreignFileName };
     const edited = findEditedFiles(directory, artefacts);
+    // Only a file with a recorded checksum can block the write, because kp2pcm needs the checksum to detect an edit.
     const filesWithChecksumMismatch = edited.filter(({ checksum }) => checksum !== undefined);
     if (filesWithChecksumMismatch.length > 0 && !overwrite)
       return { kind: 'edited', files: filesWithChecksumMismatch };

@@ -425,7 +425,7 @@ export function checkConsistencyAcrossNodes(cluster: FailoverCluster): Diagnosti
   const groupDiagnostics = groups.flatMap(({ name, instances, syncGroups }) => {
     const ranking = { priorityOf, hasWeight: (member: Member) => hasWeightedTrackEntry(member, syncGroups) };
     const nodes = new Set(instances.flatMap(({ members }) => members.map(({ node }) => node)));
-    // List the nodes whose keepalived.conf has none of the VRRP instances that fail over together here.
+    // List the nodes whose keepalived.conf has none of the VRRP instances of this failover group.
     const nodesWithoutInstance = configsWithInstances
       .map(({ node }) => node)
       // The given files may come from several clusters. Expect an instance only on the nodes of its own cluster.

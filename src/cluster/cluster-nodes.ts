@@ -223,7 +223,8 @@ export function findUnusableSourceAddresses(
       const instancesThatBind = claims.filter(
         ({ configured }) => release && mustSourceAddressExistLocally(configured, release),
       );
-      // A node with priority 255 owns its VIPs permanently, so it may use one as its source address.
+      // Reject a VIP as the source address of unicast adverts, because a backup node does not have the VIP. Allow it
+      // with priority 255, which means that the node owns the VIP permanently.
       if (
         vips.has(key) &&
         instancesThatBind.some(({ configured }) => configured.priority.value !== ownerPriority)

@@ -169,9 +169,8 @@ function markChecksOfStoppedServices(
   const markIfStopped = (object: TrackedObject): TrackedObject => {
     const found = stoppedChecks.filter(({ kind, name }) => kind === object.kind && name === object.name);
     const isOwn = ({ owner }: StoppedCheck) => blocks.has(owner.directive.span);
-    // A check such as chk_haproxy fails when a notify script stops haproxy. Suppose that VI_1 tracks chk_haproxy, and
-    // both VI_1 and VI_2 stop haproxy in notify_backup. kp2pcm can record only one notify script per check. Choose the
-    // script of VI_1, because the simulation of VI_1's failovers must know that VI_1 itself stops haproxy.
+    // If several notify scripts stop the checked service, prefer a script of the current VRRP instance or sync group.
+    // The failover simulation needs to know whether an instance makes its own check fail.
     const check = found.find(isOwn) ?? found[0];
     // A check with `reverse` expects its service to be down, so stopping the service does no harm.
     const expectsStoppedService = object.reverse;

@@ -2,7 +2,7 @@ import { computeEffectivePriority, usualConditions } from '../keepalived/electio
 import { buildVrrpElectionModels } from './election-groups.ts';
 import type { FailoverCluster, Member } from './failover-cluster.ts';
 
-/** Returns the priority that a VRRP instance advertises on one node while all its checks succeed. */
+/** A function that returns the priority of a VRRP instance on one node while all its checks succeed. */
 export type HealthyPriority = (member: Member) => number;
 
 /**

@@ -128,8 +128,8 @@ function matchInstancesAcrossNodes(configurations: readonly NodeConfiguration[])
   const allMatches = new Set<Members>();
   const index = new Map<string, Set<Members>>();
   for (const [nodeIndex, { node, instances }] of configurations.entries()) {
-    // The partner of a VRRP instance must be on another node of the same cluster, so exclude all other hosts from the
-    // search. Unrelated clusters often use the same virtual_router_id.
+    // When searching for the same VRRP instance on other nodes, skip the current node and the nodes of other clusters.
+    // Unrelated clusters often use the same virtual_router_id.
     const isExcluded = (other: string): boolean => other === node || areSeparate(node, other);
     for (const instance of instances) {
       const keys = listLookupKeysOfVrrpInstance(instance);
@@ -178,10 +178,8 @@ function findSameInstanceOnOtherNodes(
     const found = [...(index.get(key) ?? [])].filter(
       (members) => !members.some((member) => isExcluded(member.node)),
     );
-    // kp2pcm looks for the same VRRP instance in the keepalived.conf files of the other nodes, and tries several
-    // searches in turn. A search by instance name or by VIP is reliable, so use its first result. A search by
-    // virtual_router_id, with or without the interface, is less reliable, because unrelated instances may share an ID.
-    // So use its result only if it finds exactly one instance.
+    // If several VRRP instances match, take the first one only when the match includes the instance name or a VIP. The
+    // virtual_router_id and the interface are not enough, because unrelated instances may share them.
     if (found.length === 1 || (found.length > 1 && /name|address/.test(key))) return found[0];
   }
   return undefined;

@@ -82,8 +82,8 @@ export function renderExcerptWithUnderline(
  * whole word. This is needed for positions from plan.json, which records only the column where a directive starts.
  */
 function findEndOfWord(line: string, { column, endColumn }: Span): number {
-  // A position in keepalived.conf may already include its end column, and the underline must then end there. The caller
-  // uses the larger of that column and this function's result, so return 0.
+  // Do not extend the underline if the source position already has an end column. Returning 0 makes the caller use
+  // `endColumn`.
   if (endColumn > column) return 0;
   return column + (/^\S*/.exec(line.slice(column - 1))?.[0].length ?? 0);
 }

@@ -314,8 +314,8 @@ export class CrmSimulation implements Scheduler {
     nodeFailureOptions: readonly string[] = [],
     quorate = true,
   ) {
-    // Set have-quorum="0" in the CIB to simulate the loss of quorum. Scenarios with quorum must not have that value,
-    // because crm_simulate 2.1.5 lets it override the option `--quorum=1`.
+    // Set have-quorum="0" in the CIB only when simulating the loss of quorum. In crm_simulate 2.1.5, have-quorum="0"
+    // overrides even the option `--quorum=1`.
     const file = this.writeTemporaryCibFile(
       quorate ? cib : cib.replace(/ have-quorum="[^"]*"/, ' have-quorum="0"'),
     );
