@@ -110,10 +110,8 @@ export function describeNodes(input: TranslateInput): Description {
 }
 
 /**
- * Improves the error "the configuration has no VIPs" when a syntax mistake has caused it.
- * - For an extra closing brace, removes the error, because another message already reports that brace.
- * - For a block that is not closed or is closed too early, moves the error to the line of that mistake. The same
- * applies to a keyword that only other Keepalived releases know.
+ * Points the error "the configuration has no VIPs" at the line that probably caused it. For example, a block that is
+ * not closed can hide the VIPs from the parser.
  */
 function refineErrorAboutMissingVips(
   errors: readonly Diagnostic[],
@@ -125,6 +123,7 @@ function refineErrorAboutMissingVips(
   );
   return errors.flatMap((error) => {
     if (!cause?.at || error.code !== pacemakerFindings.noAddresses.code) return error;
+    // Drop the error about missing VIPs if an extra closing brace caused it. Another message already reports the brace.
     return isStrayBrace(cause) ? [] : { ...error, at: cause.at };
   });
 }

@@ -87,9 +87,8 @@ export interface TranslateOptions {
    */
   readonly addresses?: AddressForm;
   /**
-   * A previously generated plan, which may already be running on the cluster. It supplies the defaults for the new
-   * plan: the values of `--agents`, `--addresses` and `--plain`, and the cluster name. Its Corosync token timeout is
-   * usually kept too, but is recomputed after a change of advert_int or fencing, for example.
+   * The plan from a previous run of kp2pcm, which supplies defaults for the new plan. For example, the cluster keeps
+   * its name unless the user gives a new name.
    */
   readonly earlierPlan?: Plan;
   /**

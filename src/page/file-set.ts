@@ -175,9 +175,7 @@ export function buildTranslationInput(files: readonly PageFile[], options: PageO
     return [value === true ? flag : `${flag}=${value}`];
   });
   const mains = findMainConfigFiles(files);
-  // A user may add a keepalived.conf to the web page together with an included file, such as /etc/keepalived/vrrp.conf.
-  // If the node has a name, as in `kp2pcm lb1=keepalived.conf`, kp2pcm looks for that file next to keepalived.conf.
-  // So leave the node unnamed only if the user has added no other file. YAML files do not count.
+  // True if the user has added just one file to the web page, not counting YAML files.
   const isOnlyFile = mains.length === 1 && files.every((file) => file === mains[0] || isYamlFile(file));
   const named = mains.map((file, index) => determineNodeNamesForConfigFile(file, index, isOnlyFile));
   return {
@@ -196,6 +194,8 @@ function determineNodeNamesForConfigFile(file: PageFile, index: number, isOnlyFi
   const typedNames = (file.nodes ?? '').split(',').flatMap((name) => name.trim() || []);
   const nameFromFile = nodeNameOfFile(path);
   const nameFromDirectory = isKeepalivedConf(path) ? nodeNameOfDirectory(`/${getFullPath(file)}`) : undefined;
+  // Treat keepalived.conf as a copy from a named node if the user has added more files. kp2pcm then looks for an
+  // included file, such as /etc/keepalived/vrrp.conf, next to keepalived.conf.
   const isUnnamed = isOnlyFile && typedNames.length !== 1 && nameFromDirectory === undefined;
   const isTree = /(?:^|\/)etc\/keepalived\/[^/]+$/.test(path) || (!isUnnamed && isKeepalivedConf(path));
   const input = { path, absoluteIncludes: isTree ? 'own-tree' : 'this-machine' } as const;

@@ -134,9 +134,7 @@ const addressFormByAgent: Readonly<Record<string, AddressForm>> = {
   [listAgent]: 'list',
   'ocf:heartbeat:IPaddr2': 'single',
   'ocf:kp2pcm:address': 'single',
-  // kp2pcm looks at the resource agents of an existing plan to find out which value of `--addresses` was used. A VRRP
-  // instance with virtual_routes but no VIPs has only Route resources to look at. A Route resource indicates
-  // `--addresses single`, which creates one resource per VIP or route.
+  // Route resources are listed too, because a VRRP instance may have routes but no VIPs.
   'ocf:heartbeat:Route': 'single',
 };
 

@@ -215,10 +215,7 @@ export interface Balancer {
  * script that tests haproxy could become `systemd:haproxy`.
  */
 export interface CheckOffer {
-  /**
-   * The ID of a Pacemaker resource that runs a Keepalived check, such as a track script for haproxy. With the option
-   * --manage-services, a native resource such as `systemd:haproxy` would take its place.
-   */
+  /** The ID of the Pacemaker resource that runs a Keepalived check, such as a track script for haproxy. */
   readonly check: string;
   /** The resource agent that --manage-services would use instead of the check, such as `systemd:haproxy`. */
   readonly agent: string;
@@ -388,16 +385,13 @@ export interface PlanAddress {
   /** Maps each node that may hold the VIP to the interface that it uses there. */
   readonly interfaces: Readonly<Record<string, string>>;
   /**
-   * The type of virtual interface (use_vmac or use_ipvlan) that the VIP leaves during the cutover. migrate.sh moves the
-   * VIP from there to the interface listed in `interfaces`. Absent if the VIP does not leave such an interface.
+   * Set if migrate.sh moves the VIP from a use_vmac or use_ipvlan interface to the underlying network interface. The
+   * value says which of the two keywords keepalived.conf uses.
    */
   readonly leaves?: 'vmac' | 'ipvlan';
   /**
-   * True if the VIP is link-local, is on lo, or is configured on several interfaces. The same IP address can then exist
-   * twice on a node, like fe80::1 on eth0 and docker0. So the migration scripts identify the VIP by its address and its
-   * interface together.
-   * Unlike other VIPs, it gets no temporary copy on lo, so a rollback leaves it down until Keepalived is MASTER.
-   * Not set for a VIP that migrate.sh moves from a use_vmac or use_ipvlan interface to a network card.
+   * True if the migration scripts must identify this VIP by both its IP address and its interface. For example, the
+   * link-local address fe80::1 can exist on eth0 and on docker0 at the same time.
    */
   readonly byInterface?: boolean;
 }

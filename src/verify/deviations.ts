@@ -219,9 +219,8 @@ function replaceWeightsWithColocationScores(
       // for a failed service.
       if (counted.has(service.id)) return [];
       counted.add(service.id);
-      // To imitate Pacemaker, the simulated Keepalived uses a service's colocation score as the weight of the track
-      // script for that service. With the score INFINITY, a node must give up the VIPs when the service fails. In
-      // Keepalived, weight 0 has that effect (FAULT state), so convert INFINITY to 0.
+      // Convert the colocation score INFINITY to the track script weight 0. Both mean that a node must give up the VIPs
+      // when the service fails.
       const loss = typeof service.score === 'number' ? service.score : 0;
       const { stopped, ...check } = object;
       // This code adjusts a simulated Keepalived check so that it behaves like Pacemaker. A service such as haproxy may
@@ -273,8 +272,8 @@ function listSyncGroupChecksWithoutDuplicates(syncGroupOnNode: Contender): Track
 }
 
 /**
- * Puts the VRRP instances of each node into one sync group, in a simulated election. This is needed if, for example,
- * lb1 has a vrrp_sync_group and lb2 does not. Pacemaker moves the instances together on both nodes.
+ * Makes the simulated Keepalived move VRRP instances together on all nodes, as a Pacemaker resource group does. For
+ * example, if only lb1 has a vrrp_sync_group, the simulation adds a sync group on lb2 too.
  */
 function simulateSyncGroupOnAllNodes(group: ElectionGroup): ElectionGroup {
   const contenders = [...groupByKey(group.contenders, ({ node }) => node)].map(

@@ -9,10 +9,12 @@ import type { Group, Plan } from '../plan/plan.ts';
  */
 export function splitIntoIndependentParts(plan: Plan): Plan[] {
   const { groups } = getResourceLookupTables(plan);
-  // Simulate all resource groups together if there are more than two nodes and their scores can tie. Pacemaker breaks a
-  // tie by choosing the node with fewer resources, so each group influences where the others run.
-  // With only two nodes, a tie is harmless, because a running group stays on its node.
-  if (plan.nodes.length > 2 && groups.some((group) => canNodesHaveEqualScores(plan, group))) return [plan];
+  // Ignore equal scores in a two-node cluster. A resource group either stays on its node or fails over to the only
+  // other node, so Pacemaker has no tie to break.
+  const hasChoiceOfFailoverNodes = plan.nodes.length > 2;
+  // Simulate all resource groups together if nodes can have equal scores. Pacemaker breaks a tie by choosing the node
+  // with fewer resources, so one group can influence where another group runs.
+  if (hasChoiceOfFailoverNodes && groups.some((group) => canNodesHaveEqualScores(plan, group))) return [plan];
   const neighbours = findInterdependentResources(plan);
   const assigned = new Set<string>();
   const parts: Plan[] = [];

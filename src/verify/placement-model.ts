@@ -39,10 +39,7 @@ export interface WatchedAttribute {
    * node attribute.
    */
   readonly writes: (state: number) => string;
-  /**
-   * True if this node attribute is fail-count or last-failure, in which Pacemaker records the failures of a service.
-   * The simulation sets these two attributes as soon as a node is up, without waiting for the first result of a check.
-   */
+  /** True for the node attributes fail-count and last-failure, which Pacemaker itself sets when a resource fails. */
   readonly isCounted?: true;
   /**
    * Returns the maximum time, in milliseconds, that the resource agent needs to notice that its check has failed or
@@ -94,9 +91,8 @@ export function listNodeAttributesSetByChecks(
     const encode = encodersByAgent[agent];
     if (!encode) return [];
     const object = findKeepalivedCheckForResource(resource, objects);
-    // Some node attributes never change during a simulation, so they always get the value that means "success". One
-    // example is the attribute that says whether preempt_delay has expired: the simulation assumes that it has. Another
-    // is the result of a track script that always exits with 0, and signals a failure only by stopping Keepalived.
+    // Use the fixed value "success" for a node attribute that cannot change during a simulation. For example, a track
+    // script may always exit with 0.
     if (agent === 'ocf:kp2pcm:preempt-delay' || (object && doesCheckAlwaysSucceed(object, objects)))
       return { attribute, nodes, noticedWithinMs, writes: () => encode(1, attributes) };
     return object
@@ -260,8 +256,8 @@ export const maxSettleRounds = 5;
 export class RunningServices {
   private readonly elections: readonly { readonly election: ElectionGroup; readonly group: string }[];
   /**
-   * The Keepalived checks that test a service inside a resource group, such as a track script for haproxy. These checks
-   * fail on every node that does not run the resource group. The list has one item per check and node.
+   * The Keepalived checks of services that move together with the VIPs, listed per node. For example, if haproxy is in
+   * the resource group, its track script fails on the backup nodes because haproxy is stopped there.
    */
   private readonly members: readonly {
     readonly node: string;
@@ -300,10 +296,9 @@ export class RunningServices {
   }
 
   /**
-   * Returns a new simulation state in which the check of a service, such as haproxy, fails on each node where that
-   * service is stopped.
-   * @param timing Pass 'at once' for the moment right after an event. Checks that need longer to notice the stop then
-   * still succeed. By default, all checks have noticed it.
+   * Returns a new simulation state in which the checks of stopped services fail. For example, chk_haproxy fails on a
+   * node where haproxy is stopped.
+   * @param timing Pass 'at once' to simulate the moment right after an event, before slow checks have failed.
    */
   addCheckFailuresOfStoppedServices(
     conditions: Conditions,
@@ -454,6 +449,8 @@ export class PlacementModel implements Scheduler {
     const nodes = this.plan.nodes
       .filter(({ name }) => !conditions.away.has(name))
       .map(({ name }) => {
+        // Until a node's checks have a result, give the node only the attributes fail-count and last-failure. Pacemaker
+        // itself maintains these two attributes, so they do not depend on a check.
         const availableAttributes = hasNoResultsYet?.(name)
           ? this.watched.filter(({ isCounted }) => isCounted)
           : this.watched;

@@ -105,11 +105,8 @@ function convertDifferenceToReportEntry(difference: Difference): ReportedDiffere
 }
 
 /**
- * Lists the differences between Keepalived and Pacemaker that `verify` takes from kp2pcm's warnings, because the
- * simulation has not shown them:
- * - A script stops Keepalived to force a failover. Under Pacemaker, the VIPs stay on the active node.
- * - Under Pacemaker, the VIPs follow the user's promotable clone, such as a database, regardless of VRRP priorities.
- * The user creates that clone, so it is not in the plan and cannot be simulated.
+ * Lists behaviour changes that kp2pcm has warned about, but that did not appear in the simulation. For example,
+ * stopping Keepalived from a script no longer causes a failover after the migration.
  */
 function listUnsimulatedDifferences(
   diagnostics: readonly Diagnostic[],
@@ -119,6 +116,8 @@ function listUnsimulatedDifferences(
   return diagnostics.flatMap(({ code, summary, at }): ReportedDifference[] => {
     if (!['KP382', 'KP384', 'KP387'].includes(code) || !at || reportedLines.has(formatFileAndLine(at)))
       return [];
+    // KP387 says that the VIPs follow a promotable clone, such as a database. `verify` cannot simulate that clone,
+    // because the user creates it outside the migration plan.
     const sentence =
       code === 'KP387' ? summary : `${summary}: with Pacemaker, the VIPs stay on the active node`;
     const emptyFields = { group: '', events: [], keepalived: [], pacemaker: [], scenarios: 0, fates: [] };

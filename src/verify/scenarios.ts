@@ -27,10 +27,7 @@ export interface ScenarioOptions {
    */
   readonly most?: number;
   readonly seed: number;
-  /**
-   * The maximum number of different failures, such as "lb1 dies", that the scenarios use. They are chosen at random. By
-   * default, all possible failures are used.
-   */
+  /** Limits the simulation to this many randomly chosen failures, such as "lb1 dies". By default, there is no limit. */
   readonly changes?: number;
 }
 

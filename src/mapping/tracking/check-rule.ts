@@ -99,6 +99,8 @@ function recordHowTrackBlocksWereTranslated(
     ...listInstanceConfigsOfAllNodes(source),
     ...source.syncGroups.map(({ configured }) => configured),
   ];
+  // Skip the `track_script {` lines when translating ping scripts, so that the migration report lists them only once.
+  // The translation of ordinary track scripts already lists them.
   const blocks = isPingScript
     ? []
     : parentBlocks.flatMap((parentBlock) => findLinesByKeyword(parentBlock.directive, `track_${kind}`));
@@ -241,11 +243,7 @@ export interface CheckKind<One extends Definition = Definition> {
    * check has different settings on two nodes.
    */
   readonly keyword?: string;
-  /**
-   * True for track scripts that only ping a host, which kp2pcm translates separately from all other track scripts.
-   * The code for the other track scripts already adds shared lines, such as `track_script {`, to the migration report.
-   * This flag prevents those lines from being added twice.
-   */
+  /** True for track scripts that only ping a host. kp2pcm translates them separately from all other track scripts. */
   readonly isPingScript?: true;
   /**
    * True if the check's resource agent runs only on nodes where a VRRP instance tracks the check. If absent, the agent
@@ -266,9 +264,8 @@ export interface CheckKind<One extends Definition = Definition> {
   /** How closely the location rules match Keepalived's weights. The default is "equivalent". */
   readonly fidelity?: 'exact' | 'equivalent';
   /**
-   * How a location rule tests whether the check is up or down. For example, a track script is down if its node
-   * attribute equals 1.
-   * Absent for a track_file, which has no up or down state and gives a number instead.
+   * The conditions on a node attribute that mean "the check is up" and "the check is down". Absent for a track_file,
+   * whose result is a number instead of up or down.
    */
   readonly states?: Readonly<Record<'up' | 'down', AttributeState>>;
   /** Describes for the migration report how the block that defines a check, such as vrrp_script, was translated. */
@@ -296,10 +293,8 @@ export type MonitoringAgent = Omit<PrimitiveParts, 'id' | 'origin'> & {
 };
 
 /**
- * The condition that a location rule uses to test whether a check has succeeded or failed. It consists of a comparison
- * operator, a value of the check's node attribute, and a wording for messages. For example, `['eq', '1', 'fails']`
- * means that the check fails if the attribute equals 1. An attribute that is not set yet means neither success nor
- * failure.
+ * A comparison in a location rule, followed by its meaning in words. For example, `['eq', '0', 'succeeds']` stands for
+ * "if the node attribute equals 0, the track script succeeds".
  */
 type AttributeState = readonly [LocationRule['operation'], value: string, words: string];
 
@@ -337,8 +332,8 @@ export function createRuleThatTranslatesHealthChecks(
 }
 
 /**
- * Builds the Pacemaker clone that runs a check, such as a vrrp_script. The clone is banned from nodes that do not need
- * the check. It is also banned from nodes that define the check differently, because those nodes get another clone.
+ * Builds the Pacemaker clone that runs a check, such as a vrrp_script. The clone may run only on the nodes that need
+ * this check with these settings.
  */
 function buildPacemakerCloneThatRunsCheck(
   { rule, noun, agent }: CheckKind,
@@ -387,8 +382,8 @@ function buildLocationRulesFromWeights(
         ? [{ ...indexedCheck, ...rule }]
         : [];
     });
-  // Sort the location rules of scripts, processes and BFD sessions, so that every resource group lists them in the same
-  // order. The sort key is the position of the check among all checks of its kind.
+  // Sort the location rules for tracked scripts, processes and BFD sessions, so that every resource group lists these
+  // rules in the same order.
   if (!kind.runsWhereTracked) rules.sort((one, other) => one.position - other.position);
   return rules.flatMap(({ check: { variants }, ...rule }) =>
     variants
@@ -415,6 +410,7 @@ function buildLocationRule(
     return { kind: 'score-attribute', id, resource, attribute, ...onNode, origin };
   }
   const { score, when } = convertWeightToScore(effect);
+  // A node attribute that is not set yet matches neither the condition for "up" nor the condition for "down".
   const [operation, value] = states[when];
   const origin = describeOriginOfClusterElement(rule, fidelity, why, effect.from);
   return { kind: 'rule', id, resource, score, attribute, operation, value, ...onNode, origin };
