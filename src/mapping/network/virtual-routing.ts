@@ -371,8 +371,7 @@ function buildRouteOrPolicyRuleResources<Entry extends Route | RoutingRule>(
       attributes: isPlain
         ? plain
         : { ...parametersOf(first), ...(!isEverywhere && { nodes: nodes.join(' ') }) },
-      // Configure Pacemaker to ignore a failed start or stop of this resource. A route or routing rule that cannot be
-      // added or removed must not move or block the VIPs.
+      // Make Pacemaker ignore a failed start or stop, because a faulty route or rule must not move or block the VIPs.
       operations: buildFailureTolerantOperations('10s', tracked),
       // Disable the failure limit, so that deleting the route or rule repeatedly does not cause a failover.
       meta: { 'migration-threshold': '0' },
