@@ -18,8 +18,8 @@ node_list_keepalived_descendants() { # UNIT
       if [[ $state == Z* || /proc/$pid/exe -ef /proc/${main#*=}/exe ]]; then continue; fi
       if [[ -p $(tail -z -n 1 "/proc/$pid/cmdline" 2>/dev/null | tr -d '\0') ]]; then continue; fi
       kind=daemon
-      # Keepalived's cgroup contains track and notify scripts, and daemons started by them, such as haproxy. A process
-      # counts as a script if it is a child of Keepalived and leads a process group, but not a session.
+      # Tell Keepalived's track and notify scripts apart from daemons that they have started, such as haproxy. A script
+      # is a child of Keepalived with its own process group, but without its own session.
       if [[ /proc/$parent/exe -ef /proc/${main#*=}/exe && $leader == "$pid" && $session != "$pid" ]]; then kind=script; fi
       echo "$kind $pid $seconds $name"
     done
@@ -32,8 +32,8 @@ node_move_daemons_out_of_cgroup() { # UNIT [resume, to also send SIGCONT to the 
   for attempt in {1..30}; do
     mapfile -t pids < <(node_list_keepalived_descendants "$1" | awk '$1 == "daemon" { print $2 }')
     if ((${#pids[@]} == 0)); then return 0; fi
-    # This loop moves daemons out of Keepalived's cgroup, but short commands of track scripts keep appearing there. A
-    # daemon would keep its PID. So after five attempts, report success if no PID is left from the previous attempt.
+    # After five attempts, report success if Keepalived's cgroup has only processes that are new since the last attempt.
+    # These are short-lived commands of track scripts, not daemons that must be saved from the cutover.
     if ((attempt > 5)) && ! grep -qxF "$previous" < <(printf '%s\n' "${pids[@]}"); then return 0; fi
     previous=$(printf '%s\n' "${pids[@]}")
     busctl call org.freedesktop.systemd1 /org/freedesktop/systemd1 org.freedesktop.systemd1.Manager \

@@ -18,11 +18,11 @@ node_disable_old_rollback_script() { # WORK-DIRECTORY [MESSAGE]
     mkdir -p "${sums%/*}"
     { grep -sv '^0\{64\} ' "$sums" || true; } >"$sums.new"
     if [[ -n ${2:-} ]]; then
-      # The rollback.sh of an old release must fail and show the user a message. It starts by running sha256sum, which
-      # fails and prints the name of any missing file. So list a missing file whose name is the message.
+      # Block the outdated rollback.sh of an old kp2pcm release by adding a nonexistent file to its checksum list. The
+      # file name is a message for the user, because sha256sum prints that name when it fails.
       printf '%064d  %s\n' 0 "$2" >>"$sums.new"
     else
-      # A call without MESSAGE follows a rollback. The migration is undone, so delete the old release's state files.
+      # Delete the state files of the old kp2pcm release, because a rollback has just undone its migration.
       rm -f "$directory"/{pushed,made-cluster,making-cluster,planned.xml,cutover-begun,holding-still,removing-plan}
     fi
     mv "$sums.new" "$sums"

@@ -36,12 +36,11 @@ node_test_keepalived_config() {
   { keepalived --config-test ${file:+--use-file="$file"} 2>&1 || true; } | sort -u
 }
 
-# Kills Keepalived with SIGKILL, so that the VIPs stay up. With the argument `asleep`, it is killed only if suspended.
-# The cutover suspends Keepalived before killing it, so an interrupted cutover can leave it suspended. If it were
-# resumed later, it would take all VIPs.
+# Kills Keepalived with SIGKILL, so that it has no chance to remove the VIPs.
 node_kill_keepalived() { # UNIT any|asleep (asleep: only if suspended by SIGSTOP)
   local process
   process=$(systemctl show --property=MainPID "$1")
+  # An interrupted cutover can leave Keepalived suspended. Kill it, because it would take all VIPs if it were resumed.
   if [[ $2 == any ]] || grep -qs '^State:.T' "/proc/${process#MainPID=}/status"; then
     node_disable_systemd_auto_restart "$1"
     node_send_signal_to_systemd_unit SIGKILL "$1"
@@ -90,8 +89,8 @@ run_synchronized_on_nodes() { # NUMBER-OF-SYNC-POINTS "NODE..." FUNCTION ARGUMEN
       break
     fi
     echo go >&8
-    # At the cutover, each node suspends Keepalived, reports back, and waits 3 s for permission to kill it. That
-    # permission needs the reports of all nodes. So wait only 2 s for the reports, to answer before any node gives up.
+    # migrate.sh waits only 2 s for all nodes to report that they have suspended Keepalived. It must answer quickly,
+    # because each node resumes Keepalived after 3 s without an answer.
     patience=2
   done
   exec 7>&- 8>&-

@@ -62,8 +62,8 @@ decide_whether_to_keep_cluster() {
       die "This script does not destroy a cluster that migrate.sh did not create."
     fi
   elif [[ -z ${option["keep-cluster"]:-}$foreign_resources && (-z $left_out || -z $control_node) ]] && is_cluster_created_by_migration; then
-    # After a rollback, stop the cluster that migrate.sh created. But if a node is unreachable, leave a running cluster
-    # up. That node's CIB still contains the VIPs, and the other nodes must update it when the node returns.
+    # The rollback stops a cluster that migrate.sh created, except while a node is unreachable. The cluster must then
+    # keep running, so that the missing node gets a CIB without the VIPs when it rejoins.
     cluster_choice=stop
   fi
 }
@@ -105,8 +105,7 @@ delete_manual_move_constraints() {
     "//rsc_location[starts-with(@id,\"cli-\")][contains(\" ${planned_ids[*]} $earlier_ids \",concat(\" \",@rsc,\" \"))]"
 }
 
-# Turns maintenance mode on, so that the VIPs stay up when the cluster stops. It first waits for running moves to end.
-# If maintenance mode was off, it also kills any Keepalived that somebody has started beside Pacemaker.
+# Turns Pacemaker's maintenance mode on, so that the VIPs stay up when the rollback stops the cluster.
 enter_maintenance_for_rollback() {
   local node strays=asleep
   if [[ -n $own_resources ]]; then
@@ -115,9 +114,9 @@ enter_maintenance_for_rollback() {
   fi
   if [[ -n $control_node && -n $own_resources ]]; then
     if [[ $dry_run == no ]] && ! is_in_maintenance_mode; then
-      strays=any
-      # Undo any `pcs resource move` now, if Pacemaker can move the VIPs without downtime (allow-migrate). Otherwise
-      # Keepalived would move them back to their preferred nodes after the rollback, with downtime.
+      strays=any # Pacemaker still manages the VIPs, so kill any Keepalived that somebody has started beside it.
+      # Undo any `pcs resource move` while Pacemaker can still move the VIPs without downtime (allow-migrate). After the
+      # rollback, Keepalived would move the VIPs back to their preferred nodes with downtime.
       if on_node "$control_node" cibadmin --query --xpath '//nvpair[@name="allow-migrate"]' >/dev/null 2>&1; then
         delete_manual_move_constraints
       fi
@@ -174,8 +173,8 @@ remove_plan_or_shut_down_cluster() {
           run on_nodes "${reachable_nodes[*]}" systemctl stop pacemaker.service corosync.service
       fi
       run on_nodes "${reachable_nodes[*]}" pcs cluster disable
-      # The file `holding-still` tells the next run of migrate.sh that a script was interrupted in maintenance mode.
-      # Delete it after a rollback. But keep it if an earlier run was interrupted while deleting resources from the CIB.
+      # Delete the marker file `holding-still`, which tells migrate.sh that a kp2pcm script left maintenance mode on.
+      # Keep it while resources are only partly deleted from the CIB, so that migrate.sh can finish deleting them.
       if [[ -n $own_resources && ! -e $WORK_DIR/removing-plan ]]; then remove_state_files holding-still; fi
       say "The cluster is stopped${own_resources:+, in maintenance mode}. To migrate again, run migrate.sh."
       ;;

@@ -68,8 +68,8 @@ report_cluster_name_and_token_changes() {
 # Copies the scripts of this plan to every node. From then on, the cluster is rolled back with this plan's rollback.sh.
 copy_plan_scripts_to_nodes() {
   local coming=$WORK_DIR/scripts.new
-  # Write rollback.sh into this script's directory first. When the user undoes an update, that directory is
-  # `scripts-before`, which is replaced below. Writing later would displace the rollback.sh in the replacement.
+  # Write rollback.sh before moving any directory, so that it cannot replace the rollback.sh of another plan. When the
+  # user undoes an update, the code below puts another plan's scripts into the directory of the running migrate.sh.
   write_rollback_script
   rm -rf "$coming"
   mkdir "$coming"
@@ -87,8 +87,8 @@ copy_plan_scripts_to_nodes() {
   if declare -F record_node_names >/dev/null; then record_node_names; fi
   sort -u <(print_planned_vips) <(print_vips_of_earlier_plans) >"$WORK_DIR/places.new"
   mv "$WORK_DIR/places.new" "$WORK_DIR/all-places"
-  # The check.sh of older kp2pcm releases reads the file `places` as a list of VIPs, and advises deleting those that it
-  # does not know. A user may still run such a script. Keep the file empty, so that no new VIP gets deleted.
+  # Leave the VIP list that older kp2pcm releases read (the file named `places`) empty. If it listed a newly added VIP,
+  # an old check.sh would advise the user to delete that VIP.
   : >"$WORK_DIR/places"
   copy_state_files_to_nodes
   check_nodes_have_rollback_script

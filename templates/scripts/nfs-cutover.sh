@@ -17,8 +17,8 @@ queue_nfs_server_creation() { # CIB-FILE PCS-ARGUMENT...
   queue_cib_command pcs -f "$1" "${words[@]}"
 }
 
-# Prints crm_simulate options that mark the NFS server as stopped on the BACKUP nodes, as it will be after the cutover.
-# The server cannot really be stopped there yet, because Keepalived's health checks may need it.
+# Prints options that make crm_simulate assume that the NFS server is stopped on the BACKUP nodes. The real server may
+# keep running there until the cutover, because Keepalived's track scripts may check it.
 print_options_to_simulate_stopped_nfs() {
   local node
   local -A nfs

@@ -12,9 +12,9 @@ read_cluster_property() { # NAME
   on_node "${control_node:-$this_node}" crm_attribute --type crm_config --name "$1" --query --quiet 2>/dev/null || true
 }
 
-# True if crm_verify finds no errors in the CIB. Warnings make crm_verify fail too, so they are recognised by its last
-# line: `Warnings found` (up to Pacemaker 2), `(with warnings)` (3.0.0) or `may need attention` (since 3.0.2).
+# True if crm_verify finds no errors in the CIB. Warnings are accepted, although crm_verify fails on them too.
 is_cib_valid() { # --live-check, or --xml-file FILE
+  # If there are only warnings, crm_verify's last line says `warnings` or, since Pacemaker 3.0.2, `may need attention`.
   complaints=$(crm_verify -V "$@" 2>&1) || [[ ${complaints##*$'\n'} == *@([Ww]arnings|need attention)* ]]
 }
 

@@ -6,9 +6,8 @@
 node_move_vips_to_lo() { # VIP INTERFACE/LENGTH...
   local address addresses length interface
   mapfile -t addresses < <(printf '%s\n' "$@" | grep -v '[%/]')
-  # A rollback keeps the VIPs on lo until Keepalived adds them again. eth0 answers ARP requests for them only with
-  # arp_ignore=0, so set that value. But leave arp_ignore unchanged if lo already has extra addresses. Such a node may
-  # be an LVS real server, which must hide those addresses from ARP.
+  # Set arp_ignore=0, so that the node still answers ARP requests for the VIPs once they are on lo. Skip a node that had
+  # extra addresses on lo before the rollback: it may be an LVS real server, which must hide them from ARP.
   if [[ -z $(ip -o -4 addr show dev lo | awk '$4 !~ /^127/') ]]; then
     for interface in all $(node_find_addresses "$@" | awk '$2 != "lo" { print $2 }'); do
       node_set_arp_ignore 0 "$interface"
@@ -34,7 +33,8 @@ node_set_arp_ignore() { # VALUE INTERFACE
   echo "$1" >"$file"
 }
 
-# Adds a temporary route to a VIP's subnet. Linux may delete the normal route when the rollback takes the VIP off eth0.
+# Adds a temporary route to a VIP's subnet, so that clients stay reachable during a rollback. Linux may delete the
+# normal route when the rollback removes the VIP from its interface.
 node_add_temporary_route_to_vip_subnet() { # ADDRESS
   local version=-4 interface place network spare
   if [[ $1 == *:* ]]; then version=-6; fi
@@ -42,12 +42,12 @@ node_add_temporary_route_to_vip_subnet() { # ADDRESS
   ip -o addr show to "$1" | awk '$2 != "lo" && $5 != "peer" { print $2, $4 }' | while read -r interface place; do
     network=$(ip "$version" route show exact "$place" dev "$interface" proto kernel | awk 'NR == 1 { print $1 }')
     if [[ -z $network ]]; then continue; fi
-    # Linux deletes the routes of an interface that loses its last IPv4 address. So if an interface has only VIPs, add a
-    # temporary address before the rollback removes them. Other interfaces get no such address, because Keepalived might
-    # use it as the source of its adverts.
+    # Add a temporary IPv4 address to an interface that has only VIPs, so that Linux keeps its routes when the rollback
+    # removes the VIPs.
     if [[ $version == -4 ]] &&
       ! grep -qvwFf <(node_list_temporary_vips_on_lo) <<<"$(ip -o -4 addr show dev "$interface")"; then
       echo "ip addr del $spare dev $interface" >>/run/kp2pcm.undo
+      # Only an interface that needs a temporary address gets one, because Keepalived might send adverts from it.
       ip addr replace "$spare" dev "$interface" scope host
     fi
     echo "ip $version route del $network dev $interface metric 4242" >>/run/kp2pcm.undo
@@ -59,9 +59,9 @@ node_list_temporary_vips_on_lo() {
   sed -n 's/^# //p' /run/kp2pcm.undo
 }
 
-# Undoes temporary changes to routes and ARP settings, by running the commands saved in /run/kp2pcm.undo. A rollback
-# keeps VIPs on lo for a short time, and they need those changes. So nothing is undone until they have left lo.
+# Undoes temporary changes to routes and ARP settings, by running the commands saved in /run/kp2pcm.undo.
 node_undo_temporary_network_changes() {
+  # Keep the temporary routes and ARP settings while a VIP is still on lo, because clients need them to reach the VIP.
   if [[ ! -e /run/kp2pcm.undo ]] || grep -qwFf <(node_list_temporary_vips_on_lo) <<<"$(ip -o addr show dev lo)"; then return 0; fi
   tac /run/kp2pcm.undo | bash --norc 2>/dev/null || true # Errors are ignored, because an interface may no longer exist.
   rm /run/kp2pcm.undo
@@ -75,15 +75,14 @@ node_remove_temporary_vips_from_lo() { # ADDRESS...
   node_undo_temporary_network_changes
 }
 
-# A rollback keeps a temporary copy of each VIP on lo, to serve clients until Keepalived adds the VIP. This function
-# removes such copies. The mode `all` removes every copy. The mode `taken` removes a copy if its VIP is up again on any
-# node. The mode `elsewhere` is like `taken`, but keeps the copy on a node that holds the VIP.
-remove_temporary_vips_from_lo() { # MODE (all, taken or elsewhere)
+# Removes the temporary copies of the VIPs from lo. A rollback adds them to serve clients while Keepalived starts.
+remove_temporary_vips_from_lo() { # all|taken|elsewhere (taken: only for VIPs that are up again on some node)
   local resource node held
   local -A released=()
   for resource in "${resources[@]}"; do
     held=${holders[$resource]:-}
     for node in ${placeholders[$resource]:-}; do
+      # With the argument `elsewhere`, remove a VIP from lo only if the VIP is up on another node and not on this one.
       if [[ -z $held && $1 != all || " $held " == *" $node "* && $1 == elsewhere ]]; then continue; fi
       released[$node]+="${parameter_of["$resource ip"]} "
     done

@@ -7,16 +7,12 @@ declare -A plan=([watched]='' [properties]='' [other_ids]='' [debian]='' [fedora
 # parameter_of["vip1 nic"] is the parameter nic of the resource vip1. The key "vip1 nic@lb1" gives its value on lb1.
 # leaving["vip1"] is `vmac` or `ipvlan` if the cutover moves vip1 from such a virtual interface to one like eth0.
 declare -A parameter_of=() leaving=()
-# planned_ids lists the IDs of all Pacemaker resources that the migration creates.
-# `resources` lists the IDs of the VIP resources. moving_groups lists the resource groups that contain a VIP.
-# former_vips lists the VIPs that an earlier run of migrate.sh configured, but that are no longer wanted.
-# vip_keys lists the IP addresses of both the current and the former VIPs, such as 192.0.2.10 or fe80::1%eth0.
+# planned_ids lists the IDs of all Pacemaker resources that the migration creates. `resources` lists only the VIPs.
 planned_ids=() resources=() moving_groups=() former_vips=() vip_keys=()
-# The preflight step checks the Keepalived version, files and programs on the nodes, and the secrets on this node.
-# READ_AS holds three Keepalived versions: the expected one, the oldest compatible one, and the first that is too new.
+# These arrays list what the preflight step checks: the Keepalived version, files, programs and secrets.
 READ_AS=() needed_files=() requirements=() secrets=()
 
-set_expected_keepalived_version() { READ_AS=("$1" "$3" "${5:-}"); }           # RELEASE from RELEASE [before RELEASE]
+set_expected_keepalived_version() { READ_AS=("$1" "$3" "${5:-}"); }           # EXPECTED from OLDEST [before TOO-NEW]
 needs_file() { needed_files+=("$2" "${7:-}" "${8:-}" "$4" "$5"); }            # on NODE to run|read|look FILE [as USER [GROUP]]
 needs_programs() { requirements+=("$@"); }                                    # PROGRAM-OR-AGENT-REQUIRED-ON-EVERY-NODE...
 needs_debian_packages() { plan[debian]+=" $*"; }                              # PACKAGE-TO-INSTALL...
@@ -99,6 +95,7 @@ build_vip_lookup_tables() {
   for resource in "${resources[@]}"; do uses[${parameter_of["$resource ip"]}]+=x; done
   for resource in "${resources[@]}"; do
     group=${plan["group $resource"]}
+    # Collect the resource groups that contain a VIP in moving_groups.
     if [[ -z ${plan["members $group"]:-} ]]; then moving_groups+=("$group"); fi
     plan["members $group"]+="$resource "
     address=${parameter_of["$resource ip"]}
@@ -113,13 +110,14 @@ build_vip_lookup_tables() {
       plan["key $resource $node"]=$key
       plan["resource $key $node"]=$resource
       plan["address $resource"]=${plan["address $resource"]:-$key}
+      # Collect the IP address of each VIP in vip_keys, for example 192.0.2.10 or fe80::1%eth0.
       if [[ " ${vip_keys[*]} " != *" $key "* ]]; then vip_keys+=("$key"); fi
     done
   done
 }
 
-# Loads the VIP locations (node and interface) of this plan and of the plans that were applied to the cluster before it.
-# The scripts delete leftover copies of a VIP only at these locations. A copy at any other location stays.
+# Loads the node and interface of each VIP, from this migration plan and from earlier ones. When the scripts clean up
+# VIPs, they delete an address only at these locations, so that addresses added by the user stay.
 read_vips_of_all_plans() {
   local node address place key
   while read -r node address place; do
@@ -133,7 +131,7 @@ read_vips_of_all_plans() {
     plan["address $key"]=$key
     parameter_of["$key ip"]=$address
     vip_keys+=("$key")
-    former_vips+=("$key")
+    former_vips+=("$key") # An earlier run of migrate.sh configured this VIP, but the current plan no longer has it.
   done < <(print_planned_vips && print_vips_of_earlier_plans)
 }
 

@@ -109,7 +109,7 @@ check_nodes() {
   local node versions links='' naming=problem PCS=${PCS:+$PCS.} oldest_pcs=${oldest_pcs:-0.10.8}
   local lacking='problem & is missing. Install it (on RHEL from HighAvailability), or add --install.'
   if [[ ${option[install]:-} == yes ]]; then lacking='say & is missing. The prepare step installs packages.'; fi
-  # If the plan gives Corosync the nodes' IP addresses, only this node must resolve their names. Others get a warning.
+  # If Corosync will use IP addresses, it is only a warning when another node cannot resolve a node name.
   if ((${#links_of[@]} > 0)); then naming=warn; fi
   if [[ -z $this_node ]]; then
     problem "This machine is not one of the nodes (${nodes[*]}). Run the script on a node."
@@ -177,8 +177,7 @@ run_preflight_step() {
   run_functions "${hooks[preflight]}"
   exit_if_problems_found "Nothing has been changed."
   if [[ ${cluster[state]} == foreign ]]; then problem "${cluster[text]}"; else say "${cluster[text]}"; fi
-  # Corosync cannot start if a host name in corosync.conf does not resolve. So warn of host names in a cluster that the
-  # user created. In a cluster that migrate.sh created, migrate.sh replaces them with IP addresses.
+  # Warn if an existing corosync.conf uses host names, because Corosync cannot start when a name does not resolve.
   if ! is_cluster_created_by_migration; then warn_of_hostnames_in_corosync_conf; fi
   for node in "${nodes[@]}"; do
     text=${facts["$node starter"]:-}

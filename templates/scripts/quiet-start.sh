@@ -23,9 +23,8 @@ suppress_notify_scripts_at_start() {
     node=${holders[${plan["members $group"]%% *}]:-}
     if [[ -n $node && $node != "$(find_preferred_node "$group")" ]]; then displaced=$group; fi
   done
-  # A rollback normally starts Keepalived without notify scripts on every node that holds a VIP. If two nodes hold VIPs,
-  # one may at once preempt a VIP from the other, and its services would not follow. Preemption is likely when a VIP is
-  # not on its preferred node, so leave the notify scripts on in that case.
+  # Leave the notify scripts on if Keepalived is likely to move a VIP right after it starts. Without notify scripts,
+  # services such as haproxy would not follow the VIP to its new node.
   if ((${#active[@]} > 1)) && [[ -n $displaced ]]; then
     warn "$displaced is not on its preferred node. Keepalived therefore runs its notify scripts when it starts, and" \
       "the services that they control are down for a few seconds."
@@ -57,7 +56,7 @@ restore_notify_scripts() {
   if [[ $dry_run == no ]]; then collect_node_facts; fi
   for node in "${reachable_nodes[@]}"; do
     action=reload
-    # Restart Keepalived if the node gained or lost a VIP in the meantime, so that the missed notify scripts run.
+    # If the node gained or lost a VIP while its notify scripts were off, restart Keepalived so that they run now.
     if [[ -v held_before[$node] ]] && has_node_gained_or_lost_vip "$node"; then action=restart; fi
     run on_node "$node" node_restore_notify_scripts "$KEEPALIVED_UNIT" "$action"
   done

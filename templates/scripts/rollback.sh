@@ -69,7 +69,7 @@ node_check_keepalived_unit_and_config() { # UNIT BACKUP-DIRECTORY VIP...
   node_test_keepalived_config | grep -vxFf <(cat "$2/$this_node/complaints" 2>/dev/null || true) | sed -E '
     s/^/warn Keepalived complains about its configuration: /
     /missing|No VIP|must be set|[Nn]on-existent|Unknown interface/s/^warn/problem/' || true
-  # Print each VIP that appears in a file under /etc/keepalived, or in the backup's list of IP addresses.
+  # Print each VIP that appears in a file under /etc/keepalived, or in the `ip addr` output saved before the migration.
   grep -RhowsiF -f <(printf '%s\n' "${@:3}") /etc/keepalived "$2"/*/addresses | sort -u | sed 's/^/names /' || true
 }
 

@@ -5,7 +5,7 @@ export LC_ALL=C
 WORK_DIR=${KP_WORK_DIR:-/var/lib/kp2pcm/cluster}
 set_work_dir() { WORK_DIR=$1; } # DIRECTORY
 
-# The kp2pcm scripts lock this file, so that only one runs on a node at a time. Dry runs and check.sh --brief do not.
+# This lock file keeps two kp2pcm scripts from changing a node at the same time.
 LOCK_FILE=${KP_LOCK_FILE:-/run/kp2pcm.lock}
 
 # `$KP_SSH NODE bash --norc -s` must start a shell on the node without a prompt, as root or as a user with sudo. A dead

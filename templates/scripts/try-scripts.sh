@@ -10,7 +10,7 @@ run_check_scripts_once() {
   print_messages_from_nodes
   for item in $(list_attributes_set_by_track_scripts); do
     id=${plan["tracker $item"]}
-    # Skip a track script with `weight 0 reverse`, because such a script has to fail on a healthy node.
+    # Do not test a track script that is expected to fail on a healthy node (`weight 0 reverse` in keepalived.conf).
     if [[ ${plan["bad $item"]} != 1 ]]; then continue; fi
     for node in $(for group in ${plan["needed $item"]}; do echo "${active_node[$group]:-}"; done | sort -u); do
       if ! is_reachable "$node" || [[ -n ${plan["avoids $id-clone $node"]:-} ]]; then continue; fi

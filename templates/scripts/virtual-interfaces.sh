@@ -65,8 +65,8 @@ node_move_vips_to_base_interface() { # RESOURCE ADDRESS INTERFACE...
   for ((at = 0; at < $#; at += 3)); do
     read -r old length < <(ip -o addr show to "${words[at + 1]}" | awk -v new="${words[at + 2]}" '
       $2 != new && $2 != "lo" { split($5 == "peer" ? $6 : $4, place, "/"); print $2, place[2]; exit }') || continue
-    # The cutover moves a VIP from its use_vmac interface to the real one, such as eth0. `crm_resource --force-start`
-    # adds the VIP there. That command ignores per-node parameters, so pass the interface in an environment variable.
+    # Add the VIP to its base interface, such as eth0. The interface is passed in an environment variable, because
+    # `crm_resource --force-start` ignores resource parameters that are set per node.
     OCF_RESKEY_nic=${words[at + 2]} crm_resource --force-start --resource "${words[at]}"
     if [[ -z $(ip -o addr show dev "${words[at + 2]}" to "${words[at + 1]}") ]]; then return 1; fi
     places+=("${words[at + 1]}" "$old/$length")

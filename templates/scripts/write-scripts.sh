@@ -2,9 +2,9 @@
 
 rollback_script= # This file is copied to every node.
 
-# Prints the top of migrate.sh, which is reused in rollback.sh and check.sh. It stops before the Nth line that begins
-# with CLUSTER_NAME=. N can exceed 1, because migrate.sh embeds the user's scripts, which may contain such lines too.
+# Prints the top of migrate.sh, up to the line that sets CLUSTER_NAME, for reuse in rollback.sh and check.sh.
 print_shared_script_header() { # N (stop at the Nth line that sets CLUSTER_NAME)
+  # Count the CLUSTER_NAME= lines to find the real one. A user's script embedded in migrate.sh may have one too.
   awk -v last="$1" '/^CLUSTER_NAME=/ && ++seen == last { exit } /^# Written by kp2pcm /, 0' "$0"
 }
 
