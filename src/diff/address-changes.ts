@@ -201,9 +201,8 @@ function explainVipRestart(
   // interface during that handover.
   if (oldVip.address.resource !== resource) return undefined;
   const members = listPrimitivesInGroupOrClone(newVip.plan, newVip.instance.group).map(({ id }) => id);
-  // `kp2pcm diff` warns if a change will restart a VIP. Pacemaker restarts a VIP when an earlier member of its resource
-  // group changes. But that earlier member is never another VIP, because migrate.sh moves changed VIPs behind the
-  // unchanged ones. So ignore the other VIPs when looking for changed members of the group.
+  // A change to another VIP in the same resource group does not restart this VIP, so ignore the other VIPs. The reason
+  // is that migrate.sh moves changed VIPs behind the unchanged ones in the group's start order.
   const otherVipResources = new Set(
     newVip.instance.addresses.map((address) => address.resource).filter((id) => id !== resource),
   );

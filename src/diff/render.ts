@@ -29,7 +29,10 @@ export interface Comparison {
   readonly artefacts: readonly ArtefactDiff[];
   /** The paths of generated files that are missing or were edited by hand, and so may not do what plan.json says. */
   readonly edited?: readonly string[];
-  /** Warnings about directives that kp2pcm cannot translate exactly. Those known from the old plan are left out. */
+  /**
+   * Warnings about directives that kp2pcm cannot translate exactly. Only warnings that are new in the changed
+   * configuration are listed.
+   */
   readonly losses?: readonly string[];
   /** Sentences about problems in the Keepalived configuration that the change introduces or fixes. */
   readonly faults?: readonly string[];

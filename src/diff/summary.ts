@@ -314,9 +314,8 @@ function describeChangedChecks(before: Plan, after: Plan): string[] {
 }
 
 /**
- * Returns an explanation for the user if the penalty score has changed, or an empty list otherwise. The penalty keeps
- * the VIPs away from a node whose checks have no result yet. kp2pcm computes it from the other scores, so it can change
- * although the user did not edit any check.
+ * Returns a message for `kp2pcm diff` if a location constraint named `*-unreported` has a new score. kp2pcm derives
+ * that score from the VRRP priorities and weights, so the user may not expect the change.
  */
 function explainChangedPenaltyScore(before: Plan, after: Plan): string[] {
   const getUnreportedScores = ({ constraints }: Plan) =>

@@ -42,8 +42,6 @@ export function renderHelperScriptForEmbedding(
   const sharedFrom = header.indexOf('\n# Written by kp2pcm ') + 1;
   const sharedTo = header.lastIndexOf('\n# Below this line') + 1;
   const lineNumber = header.split('\nCLUSTER_NAME=').length;
-  // Split the helper script (such as rollback.sh) into pieces. A section that also exists in migrate.sh is represented
-  // by its name only. Everything else is kept as text.
   const pieces: (string | PartName[])[] = [header.slice(sharedTo)];
   // migrate.sh creates rollback.sh and other helper scripts by printing them piece by piece. A piece is either literal
   // text or a list of code sections to copy from migrate.sh itself. Each piece costs one shell command. So merge
@@ -54,6 +52,7 @@ export function renderHelperScriptForEmbedding(
     else if (Array.isArray(last) && Array.isArray(piece)) last.push(...piece);
     else pieces.push(piece);
   };
+  // Store only the name of a code section that migrate.sh already contains, so that the code is not embedded twice.
   for (const part of parts)
     appendPiece(sectionsInMigrateScript.includes(part) ? [part] : renderTemplateAsScriptSection(part));
   appendPiece(lastLines);

@@ -25,10 +25,7 @@ import {
 import { needsPcsForceOption } from './forced-property.ts';
 import { buildConstraintsToFollowPromotedNode } from './target-head.ts';
 
-/**
- * Computes the plan ID as a hash of what a rollback depends on: the nodes, resources, VIPs and load balancers. Changing
- * a priority, a comment or a timer keeps the ID, unless the change moves a virtual_server block to another line.
- */
+/** Computes the plan ID as a hash of what a rollback depends on: the nodes, resources, VIPs and load balancers. */
 function computePlanId({ nodes, resources, instances, balancers }: PlanBody): string {
   const kindOf = (resource: Resource) => (resource.kind === 'primitive' ? resource.agent : resource.kind);
   return computeShortHash(
@@ -36,6 +33,7 @@ function computePlanId({ nodes, resources, instances, balancers }: PlanBody): st
       nodes.map(({ name }) => name),
       resources.map((resource) => [resource.id, kindOf(resource)]),
       instances.map(({ group, addresses }) => [group, addresses]),
+      // Moving a virtual_server block within keepalived.conf can change the plan ID, because its line number is hashed.
       balancers,
     ]),
   );
@@ -137,9 +135,9 @@ function addHeadingToFirstCommand(
 }
 
 /**
- * Groups the location constraints by the resource after whose `pcs` command they can be created. For example, a
- * constraint keeps a VIP group off nodes where a health check fails. Both the VIP group and the health check resource
- * must exist first. So the constraint is listed under the ID of whichever of the two is created last.
+ * Groups the location constraints by the ID of the last resource that must be created before them. For example, a
+ * constraint may need both a VIP group and a health check resource. If the health check is created later, the
+ * constraint is listed under the ID of the health check.
  */
 function groupConstraintsByResource(plan: PlanBody): ReadonlyMap<string, Constraint[]> {
   const { outermost, setting, clones } = getResourceLookupTables(plan);
@@ -306,9 +304,8 @@ function buildCommandsForPerNodeParameters(
 ): ScriptCommand[] {
   const { id, attributesOnNodes = [], origin } = primitive;
   return attributesOnNodes.map(({ node, attributes }, index) => {
-    // The XML that sets resource parameters for one node contains that node's name. The name may be a shell variable,
-    // which is expanded only when the generated script runs. So render the XML in two halves, and insert the name
-    // between them.
+    // Keep the node name separate from the XML before and after it, because the name may be a shell variable. The
+    // generated script must expand that variable, but nothing else in the XML.
     const [before = '', after = ''] = renderPerNodeParametersXml(id, index, attributes);
     const xml = formatNodeName(node, `${after}</primitive>`, `<primitive id=${quoteXml(id)}>${before}`);
     const why = `${Object.keys(attributes).join(', ')} of ${id} for one node; this needs cibadmin, because pcs cannot set a parameter per node`;

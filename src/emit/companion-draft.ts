@@ -31,7 +31,7 @@ import { proposeDiskAndNfsServices } from './storage-draft.ts';
 interface ServiceUse {
   readonly unit: string;
   readonly group: MovingGroup;
-  /** Says whether the configuration line starts or checks the systemd unit, and whether the line does anything else. */
+  /** How a line of keepalived.conf uses a service such as haproxy: in a notify script or in a health check. */
   readonly role:
     | 'started' // A notify script starts the systemd unit and does nothing else.
     | 'started besides' // A notify script starts the systemd unit and also runs other commands.
@@ -322,9 +322,8 @@ function draftSystemdServiceYaml(
     filterByRole('started', 'started besides').map(({ group }) => group.source.name),
   );
   const [follows] = startingGroups.size === 1 ? startingGroups : [];
-  // keepalived.conf may check a service such as haproxy without containing a command that starts it. The start command
-  // could be in a notify script file, such as /etc/keepalived/master.sh. So find a VRRP instance or sync group that
-  // uses this service and has notify script files. The draft of kp2pcm.yaml names those files in a hint for the user.
+  // Find a VRRP instance or sync group whose notify script files might start a service such as haproxy. The generated
+  // kp2pcm.yaml asks the user to review those files.
   const groupWithScriptFiles = mentions.find(
     ({ group }) => startingGroups.size === 0 && listNotifyScriptFiles(group).length > 0,
   )?.group;

@@ -220,9 +220,8 @@ function realServerToJson(server: VirtualServer['realServers'][number]) {
 
 /** Converts an LVS checker, such as TCP_CHECK, to JSON. */
 function checkerToJson(checker: Checker) {
-  // Every case below must return an object literal, even if that is only a copy like `{ ...value }`. When a function
-  // returns several object literals, TypeScript adds the fields that a literal lacks to its type as optional fields.
-  // A caller can then read `urls` from any checker, although only HTTP_GET and SSL_GET have that field.
+  // Keep the copies such as `{ ...value }` below, although they look unnecessary. TypeScript lets callers read a field
+  // like `urls` without testing the checker's kind only if every case returns an object literal.
   switch (checker.kind) {
     case 'TCP_CHECK':
     case 'PING_CHECK':

@@ -129,10 +129,8 @@ function listServicesThatCouldReplaceNotifyScripts(plan: Plan) {
   }));
   const managedUnits = new Set(primitives.flatMap(({ agent }) => listServiceNamesOfResourceAgent(agent)));
   const replaceableChecks = new Set(plan.offers?.map(({ check }) => primitive(check)?.attributes['name']));
-  // MIGRATION.md may suggest --manage-services, which lets Pacemaker start a service such as haproxy instead of a
-  // notify script. But a resource group may be allowed to run only while a track_script or track_process check
-  // succeeds. That check may rely on the notify script to start haproxy. So collect the resource groups that need a
-  // successful check, and do not suggest the option for them.
+  // Do not suggest --manage-services for a resource group that can run only while a track_script or track_process check
+  // succeeds. The check might wait for haproxy, while haproxy would start only with the group.
   const groupsWithRequiredCheck = plan.constraints.flatMap((rule) =>
     rule.kind === 'rule' &&
     rule.score === '-INFINITY' &&

@@ -110,8 +110,8 @@ export function listChecksThatAffectPlacement(plan: Plan): string[][] {
  * check has failed": '0', '1' or '-INFINITY'.
  */
 function getValueThatMeansCheckFailed(rule: Exclude<AttributeRule, { kind: 'unreported' }>): string {
-  // A location rule with `score-attribute` takes its score from the node attribute. A failed check sets that attribute
-  // to -INFINITY, which bans the node.
+  // With `score-attribute`, the value that a health check reports is used directly as the location score. So a failed
+  // check reports -INFINITY, which bans the node.
   if (rule.kind === 'score-attribute') return '-INFINITY';
   const comparedValue = rule.operation === 'lt' ? '0' : rule.value;
   // A health check writes 0 or 1 to a node attribute, and a location rule tests for one of these values. To find out

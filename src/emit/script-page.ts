@@ -138,8 +138,8 @@ function describeInstalledFiles(files: readonly PlanFile[]): string {
 function explainLocationScores({ instances }: Plan): string {
   const rule = 'The node with the highest total score runs the group.';
   const start = 'A score in "prefers NODE=SCORE" is the priority of that node in keepalived.conf';
-  // A node's location score is its VRRP priority plus an offset, such as 1150 = 150 + 1000. Compute each node's offset.
-  // The first resource group serves as the example for the whole script.
+  // Compute how much kp2pcm added to each node's VRRP priority to get its location score. For example, priority 150 and
+  // score 1150 give 1000.
   const scoreOffsets = (instances[0]?.nodes ?? []).flatMap(({ score, priority }) =>
     priority === undefined ? [] : [score - priority],
   );

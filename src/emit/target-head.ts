@@ -20,14 +20,12 @@ export function buildConstraintsToFollowPromotedNode(
   return [
     ['constraint', 'colocation', 'add', group, 'with', 'Promoted', resource, 'score=INFINITY', `id=${id}`],
     buildOrderConstraint('order', ['promote', resource], ['start', group]),
-    // A resource group with a VIP may run on the primary node of DRBD or PostgreSQL. When the primary moves, Pacemaker
-    // must stop the group and demote the old primary.
-    // If the group has a file system, stop the group first, because DRBD cannot be demoted while it is mounted.
-    // If it has none, demote first. A PostgreSQL standby receives its data through the VIP. Stopping the VIP first
-    // would cut off the last writes, and the pgsqlms agent refuses to promote a standby that lacks data.
     hasFilesystemResource(group, plan)
-      ? buildOrderConstraint('order-back', stop, demote)
-      : buildOrderConstraint('order-back', demote, stop),
+      ? // Stop the resource group before demoting DRBD, because DRBD cannot be demoted while it is mounted.
+        buildOrderConstraint('order-back', stop, demote)
+      : // Demote the database before stopping the VIP, because a PostgreSQL standby receives the last writes through
+        // the VIP. The pgsqlms agent refuses to promote a standby that lacks data.
+        buildOrderConstraint('order-back', demote, stop),
   ];
 }
 

@@ -65,7 +65,7 @@ export function emitTarget(
   pcs?: PcsDialect,
 ): Reported<string | undefined> {
   const write = writers[outputFileName];
-  // Skip the validation of resource parameters for install-files.sh, because that script contains none.
+  // install-files.sh contains no resource parameters, so there is nothing to validate.
   if (outputFileName === 'install-files.sh') return { value: write(plan), diagnostics: [] };
   // Some characters cannot be stored in a resource parameter. crmsh has its own limits. The other formats are limited
   // only by the CIB, which must be valid XML.

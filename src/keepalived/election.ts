@@ -89,9 +89,8 @@ export interface TrackedObject {
   /** True if this is a BFD session that is always down, because Keepalived never starts it. */
   readonly isNeverUp?: boolean;
   /**
-   * Some track scripts force a failover by stopping Keepalived. Under Pacemaker that has no effect, so only the
-   * script's exit status counts. If the script exits with an error, this field holds its configured weight. If it exits
-   * with 0, this field holds `success`. For all other checks, it is undefined.
+   * How a track script that stops Keepalived behaves after the migration, when only its exit status counts. The value
+   * is `success` if the script exits with 0. If the script exits with an error, the value is its configured weight.
    */
   readonly inPacemaker?: number | 'success';
   /** The systemd unit that this check tests, such as haproxy. It is set only if the check tests nothing else. */
@@ -106,11 +105,11 @@ export interface TrackedObject {
 export interface StoppedService {
   readonly unit: string;
   /**
-   * Which script stops the service: notify_backup, notify_fault or notify_stop. If several do, the first one in this
-   * list is recorded.
+   * The type of notify script that stops a service such as haproxy. For example, 'backup' means notify_backup. If
+   * several scripts stop the service, 'backup' is preferred to 'fault', and 'fault' to 'stop'.
    */
   readonly state: 'backup' | 'fault' | 'stop';
-  /** True if the notify script that stops the service belongs to the instance or sync group that has the check. */
+  /** True if the same VRRP instance or sync group both tracks a service and stops it in a notify script. */
   readonly isOwn: boolean;
   /** True if the check only mentions this service's name, so kp2pcm is not sure that it tests the service. */
   readonly isGuess: boolean;
@@ -219,10 +218,11 @@ export function listChecksWithEffectiveWeights(
     // In a sync group, an instance's weights normally count only with sync_group_tracking_weight. But the weights of
     // interfaces and processes always count, even when Keepalived logs that it ignores an interface's weight.
     if (weightsCount || object.kind === 'interface' || object.kind === 'process') return [object];
-    // In a sync group without sync_group_tracking_weight, Keepalived ignores an instance's track_script, track_file and
-    // track_bfd entries if they have a weight. So drop them. A track_file entry without a `weight` option has the
-    // default weight 1, but Keepalived does not ignore it. It sets the weight to 0, so do the same.
-    return object.kind === 'file' && !object.ownWeight ? [{ ...object, weight: 0 }] : [];
+    // In a sync group without sync_group_tracking_weight, Keepalived uses weight 0 for an instance's track_file entry
+    // that has no `weight` option.
+    if (object.kind === 'file' && !object.ownWeight) return [{ ...object, weight: 0 }];
+    // Keepalived ignores an instance's weighted script, file or BFD check if its sync group does not allow weights.
+    return [];
   });
   // Collect the checks that the sync group itself tracks. If an instance in the group has priority 255, that priority
   // must not change. The checks then get weight 0, so a failure causes FAULT instead.
@@ -420,9 +420,9 @@ export function listStillFailingChecks(
 }
 
 /**
- * Returns a copy of the current conditions with an updated list of the checks that fail because a notify script has
- * stopped their service, such as haproxy.
- * @param previousFailures The same list, as it was before the simulated event.
+ * Returns the simulated cluster state after an event, with the checks of stopped services marked as failed. For
+ * example, chk_haproxy keeps failing on a node where notify_backup has stopped haproxy.
+ * @param previousFailures The checks that failed before the event because their service was stopped.
  */
 export function markChecksFailedIfServiceIsStopped(
   { contenders }: ElectionGroup,
@@ -431,9 +431,8 @@ export function markChecksFailedIfServiceIsStopped(
   previousConditions: Conditions = currentConditions,
 ): Conditions {
   if (!currentConditions.stopped && !previousFailures) return currentConditions;
-  // A notify script of one VRRP instance can make a check of another instance fail. For example, VI_2 stops haproxy in
-  // notify_backup, and VI_1 tracks haproxy. This function simulates only VI_1, whose state changes do not start haproxy
-  // again. So a check that fails because of another instance stays in the list of failed checks.
+  // Find the checks whose service is stopped by a notify script of another VRRP instance. A failover of the simulated
+  // instance does not restart those services, so it must not clear the failures of their checks.
   const externallyStoppedKeys = contenders.flatMap((contender) =>
     listTrackedObjects(contender).flatMap((object) =>
       object.stopped?.isOwn === false ? buildKeyForTrackedObject(contender.node, object) : [],

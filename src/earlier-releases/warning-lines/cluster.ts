@@ -1,9 +1,8 @@
 import type { Rewording } from './rewording.ts';
 
 /**
- * The current and the earlier text of warnings about differences between the nodes, and of warnings from the commands
- * `verify` and `survey`. If a user accepted a warning in kp2pcm.yaml by quoting its earlier text, this table keeps the
- * warning accepted.
+ * Lists reworded warnings about the cluster, each with its current and its old text. The old text is still needed,
+ * because a user may have quoted it in kp2pcm.yaml to accept the warning.
  */
 export const clusterRewordings: readonly Rewording[] = [
   {

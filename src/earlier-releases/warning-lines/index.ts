@@ -1,6 +1,5 @@
-// Users accept a warning by quoting a part of its first line under `accepted` in kp2pcm.yaml. That quote must still
-// match after a new kp2pcm release rewords the warning. This file therefore converts the current text of a warning back
-// to its old text.
+// This file recreates the text that a warning had in earlier kp2pcm releases. Users accept a warning by quoting it in
+// kp2pcm.yaml, so kp2pcm looks for the quote in both the current and the old text.
 import { clusterRewordings } from './cluster.ts';
 import { mappingRewordings } from './mapping.ts';
 import { outputRewordings } from './output.ts';

@@ -54,9 +54,8 @@ function findSourceLinesOfCommand(
 ): readonly Place[] {
   if (from.length > 0) return from;
   const [, noun, verb, resource = ''] = replaceVariablesWithDefaults(words);
-  // In the generated script, each pcs command has a comment that cites lines of keepalived.conf. The command that
-  // creates a monitor for a network link has no such lines recorded. The next command adds the location rule for the
-  // same link, so cite the lines of that next command.
+  // A resource that monitors a network link has no source lines in keepalived.conf. Use the source lines of the link's
+  // location rule instead, which is the next pcs command.
   if (noun === 'resource' && verb === 'create') return nextCommand?.from ?? [];
   // If this command adds a location rule for a resource group, cite the lines of keepalived.conf that the group was
   // translated from.

@@ -32,8 +32,8 @@ export function reportFeaturesUnsupportedInPlainMode(
     find(plan),
   );
   obstacles.push(...findChecksThatNeedKeepalivedRunning(diagnostics));
-  // `--plain` also rejects resource agents that contain Python. Report those agents only if there is no other problem.
-  // They are often needed by an unsupported feature that has already been reported.
+  // Report resource agents that need Python only if nothing else prevents the use of `--plain`. An unsupported feature
+  // often uses a Python agent, and the user would then get two errors for one cause.
   const all = obstacles.length > 0 ? obstacles : findAgentsThatNeedPython(plan);
   return [...groupByKey(all, ({ reason }) => reason).values()].map(([first]) =>
     reportUnsupportedFeature(first),

@@ -102,9 +102,8 @@ function buildDataForScriptTemplates(plan: Plan, pcs: PcsDialect) {
       ...file,
       why: escapeToSingleLine(why),
       /**
-       * Some files are installed on one node only. The shell code that installs files gets the local node's name in $1
-       * and the names of all nodes in $2, $3 and so on. A value of '3' means "install this file only if $1 equals $3".
-       * An empty value means "install this file on every node".
+       * Selects the node on which to install the file. The value '3' means the node whose name is in the shell argument
+       * $3. An empty value means every node.
        */
       nodeArgument: node === undefined ? '' : `${nodes.findIndex(({ name }) => name === node) + 2}`,
     })),
