@@ -3,11 +3,8 @@ import type { Order, Primitive, Resource } from '../../plan/plan.ts';
 import type { MovingGroup } from '../model/moving-group.ts';
 
 /**
- * Sets allow-migrate on the VIPs and similar members of a resource group, to avoid downtime in a planned move.
- * Pacemaker then calls migrate_to and migrate_from, and only afterwards stop on the old node. So kp2pcm's resource
- * agents add a VIP on the new node shortly before they remove it from the old node. This applies only with
- * `--addresses migrating`, the default of `--agents fast`. A group that must run with a promoted resource, such as a
- * database primary, is left unchanged.
+ * Sets Pacemaker's allow-migrate on the VIPs and routes that support it, so that a planned move causes no downtime.
+ * With allow-migrate, the new node adds a VIP shortly before the old node removes it.
  */
 export function setAllowMigrateOnGroupMembers(
   resources: readonly Resource[],
@@ -16,8 +13,10 @@ export function setAllowMigrateOnGroupMembers(
   const byId = new Map(resources.map((resource) => [resource.id, resource]));
   const updatedMembers = new Map<Resource, Resource>();
   const orders: Order[] = [];
+  // Only resource groups that are translated with the option `--addresses migrating` get allow-migrate.
   for (const { id, form, following } of groups) {
     const group = byId.get(id);
+    // Skip a resource group that must run with a promoted resource, such as a database primary.
     if (form !== 'migrating' || following || group?.kind !== 'group') continue;
     const members = group.members
       .map((member) => byId.get(member))

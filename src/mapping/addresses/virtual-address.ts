@@ -115,8 +115,8 @@ function translateVipLabel({ id, address, interfaces }: MovingAddress) {
     return { label, nic, suffix: label?.startsWith(`${nic}:`) ? label.slice(nic.length + 1) : undefined };
   });
   const [suffix, ...others] = new Set(labels.map((label) => label.suffix));
-  // Set iflabel only if it gives exactly the VIP's current label on every node. If the labels differed, IPaddr2 4.16
-  // could not take over the VIP from Keepalived. Without iflabel, IPaddr2 accepts any label.
+  // Set IPaddr2's parameter iflabel only if the VIP has the same label suffix on all nodes, such as `web` in
+  // `eth0:web`. IPaddr2 4.16 cannot take over a VIP from Keepalived if iflabel does not match the VIP's label.
   if (suffix !== undefined && others.length === 0 && findWhyLabelIsUnusable(suffix, names) === undefined)
     return { suffix, lost: [] as AddressLoss[] };
   const lost = labels.map(({ label, nic, suffix: lineSuffix }, place): AddressLoss | undefined => {
@@ -138,6 +138,7 @@ function translateVipLabel({ id, address, interfaces }: MovingAddress) {
       }),
     };
   });
+  // Leaving out iflabel is safe, because IPaddr2 then accepts a VIP with any label.
   return { suffix: undefined, lost };
 }
 
@@ -255,9 +256,10 @@ function createAddressResource(
     id: vip.id,
     agent,
     attributes: { ...attributes, ...arpParameters },
-    // Choose the monitor interval. 30 s is enough with `--addresses migrating`, because a background process notices
-    // a lost VIP at once. Use 10 s in all other cases, or if the monitor operation must also repeat gratuitous ARP.
+    // Monitor the VIP only every 30 s if a background process watches it too. That process runs with the option
+    // `--addresses migrating`, and it notices a lost VIP at once.
     operations:
+      // Keep the interval at 10 s if the monitor operation must also repeat gratuitous ARP.
       group.form === 'migrating' && arpParameters['arp_count_refresh'] === undefined ? '30s' : '10s',
     // If the interface name differs between nodes, nic is set per node with a rule.
     ...(findInterfaceNameSharedByAllNodes(vip) === undefined && { attributesOnNodes: nics }),
@@ -430,11 +432,7 @@ function formatAgentArguments(address: VirtualAddress, nic: string, group: Movin
 const duplicateVipWorkaround =
   'No action is needed if the VIP may move with that group. Otherwise list the VIP only in the instance with which it should move, and translate again.';
 
-/**
- * Reports the VIPs of a resource group that get no resource, because they conflict with the same VIP in an earlier
- * vrrp_instance. If the two instances use different interfaces on some node, the report tells the administrator to
- * create the second resource after the migration.
- */
+/** Reports each VIP that gets no Pacemaker resource because another vrrp_instance already has the same IP address. */
 function reportDuplicateAddresses(group: MovingGroup): Contribution[] {
   return group.duplicateVips.map(
     ({ address, group: otherGroupId, instance, otherInterface }): Contribution => {

@@ -127,8 +127,8 @@ function chooseCorosyncTokenTimeout(
 }
 
 /**
- * Returns the Corosync token timeout from the previous run of kp2pcm, so that the timeout stays the same. Returns
- * undefined if the user has since changed fencing, advert_int or the token in kp2pcm.yaml.
+ * Returns the Corosync token timeout that the previous run of kp2pcm chose, so that a new run does not change it
+ * needlessly. Returns undefined if the timeout must be computed again, for example because advert_int has changed.
  */
 function readSavedTokenTimeoutIfStillValid(
   context: RuleContext,
@@ -138,11 +138,11 @@ function readSavedTokenTimeoutIfStillValid(
   if (!earlierPlan) return undefined;
   const { tokenMs, fencing, origins } = earlierPlan.cluster;
   const earlierMs = Math.min(...earlierPlan.instances.map((instance) => instance.failoverMs));
-  // When a user runs kp2pcm again, Corosync's token timeout should be recomputed after an edit of advert_int, but not
-  // after an edit of a priority. Both edits change Keepalived's failover time, but a priority changes it only slightly.
-  // So treat the timers as unchanged if the old and the new failover time are close.
+  // Ignore a small change in Keepalived's failover time. Editing a priority changes that time slightly, and such an
+  // edit should not change Corosync's token timeout.
   const hasSameTimers =
     Math.abs(earlierMs - currentFailoverMs) < Math.min(1000, earlierMs / 4, currentFailoverMs / 4);
+  // Check that fencing was not turned on or off, because fencing needs a longer minimum token timeout.
   const hasSameFencing = (fencing === 'devices') === isFencingEnabled(context);
   const wasConfigured = origins.token.why.startsWith(configuredReasonPrefix);
   const isUsable = Number.isSafeInteger(tokenMs) && tokenMs >= shortestTokenMs;
@@ -286,9 +286,8 @@ function deriveTokenTimeoutFromVrrpTimers(groups: readonly MovingGroup[]): numbe
     ),
   );
   const worstCaseSteps = Math.floor(countTokenSteps(findShortestMs(computeMasterDownIntervalMs)));
-  // Corosync's token timeout is chosen so that a failover takes as long as it did on average with Keepalived. With a
-  // short timeout, a node that freezes briefly would cause a needless failover. So raise the timeout in that case, but
-  // only until a failover is as slow as Keepalived's worst case.
+  // Prefer a Corosync token timeout that is long enough for a node to freeze briefly without causing a failover. But do
+  // not go so far that a failover becomes slower than Keepalived's worst case.
   return Math.max(
     shortestTokenMs,
     tokenStepMs * Math.max(averageSteps, Math.min(pauseSteps, worstCaseSteps)),

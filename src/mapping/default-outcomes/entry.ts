@@ -32,16 +32,13 @@ interface CommonFields {
    */
   readonly reason: string;
   /**
-   * Lists the other possible results of translating these keepalived.conf keywords, besides the usual result. For
-   * example, the translation of `priority` is usually `equivalent`, but in some configurations it is `exact` or
-   * `approximate`.
+   * The other ratings that the migration report may give these keywords, besides their usual rating. For example,
+   * `priority` is rated `approximate` in configurations where Pacemaker cannot behave quite like Keepalived.
    */
   readonly otherKinds?: readonly FateKind[];
   /**
-   * The migration report says how closely each keyword is translated, for example `equivalent` or `approximate`. This
-   * field lists, per keyword, the results that are possible besides the usual one. For example,
-   * `{ 'vrrp_instance/use_vmac': ['equivalent'] }` means that the translation of use_vmac is sometimes `equivalent`.
-   * A list given here overrides the field `otherKinds` for its keyword.
+   * The other ratings that the migration report may give one specific keyword, besides its usual rating. For example,
+   * `{ 'vrrp_instance/use_vmac': ['equivalent'] }` means that use_vmac is sometimes rated `equivalent`.
    */
   readonly otherKindsByPath?: Readonly<Record<string, readonly FateKind[]>>;
 }

@@ -143,8 +143,6 @@ function buildMiscCheckWrapperScript(servers: readonly VirtualServer[]): string 
 /**
  * Generates the script through which ldirectord runs Keepalived's quorum_down and quorum_up commands. Returns undefined
  * if there are no such commands.
- * ldirectord calls the script with `start` when an IPVS service loses its last real server, and with `stop` when a real
- * server returns.
  */
 function buildScriptForQuorumUpAndDown(served: readonly ServerWithServices[]): string | undefined {
   const cases = served.flatMap(({ server, services }) =>
@@ -152,6 +150,8 @@ function buildScriptForQuorumUpAndDown(served: readonly ServerWithServices[]): s
       // Skip IPVS services with a firewall mark, because ldirectord does not pass the mark to the script.
       .filter((service) => !isFirewallMark(service))
       .map((service) => `${service} ${getLdirectordProtocol(server, service)}`)
+      // `start` means quorum_down and `stop` means quorum_up, because ldirectord's words refer to the sorry server.
+      // ldirectord starts using the sorry server when the last real server fails.
       .flatMap((words): ShellCaseBranch[] => [
         [`start ${words}`, server.quorumDown],
         [`stop ${words}`, server.quorumUp],
@@ -305,9 +305,8 @@ function chooseFallbackHealthCheck(server: VirtualServer, losses: Losses) {
   if (realServers.every(({ checkers }) => checkers.length === 0))
     return { settings: { checktype: 'on' }, requests: undefined, kept: [] };
   const [checktype, checkDescription] = protocol === 'UDP' ? ['ping', 'a ping'] : ['connect', 'a connection'];
-  // Find the Keepalived checks that match ldirectord's basic check: PING_CHECK for a UDP service, and otherwise a
-  // TCP_CHECK of the real server's own port. These checks continue to work after the migration, so they need no
-  // warning.
+  // Find the Keepalived health checks that need no warning, because ldirectord will run the same test. For example,
+  // ldirectord's `checktype=ping` does the same as a PING_CHECK.
   const kept = realServers.flatMap(({ checkers, port }) =>
     checkers.filter((checker) =>
       checktype === 'ping'
@@ -614,7 +613,7 @@ export function buildLdirectordFiles(
 /**
  * The global settings of ldirectord.cf.
  * - `fork=yes` gives each service its own process, so that no service waits for the checks of another.
- * - `cleanstop=no` keeps the IPVS table when ldirectord stops. Open connections need it when the node leaves standby.
+ * - `cleanstop=no` keeps the IPVS table when ldirectord stops, because clearing the table would break open connections.
  * - `readdquiescent=yes` prevents ldirectord from briefly using a failed real server at startup.
  */
 const head = `# The services that Keepalived balanced, written by kp2pcm.

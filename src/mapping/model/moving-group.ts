@@ -76,9 +76,8 @@ export interface MovingAddress {
    */
   readonly leaves?: VirtualInterface['kind'];
   /**
-   * True if the VIP is identified by its address together with its interface. That applies to link-local
-   * VIPs, VIPs on lo, and VIPs that are configured on several interfaces. It does not apply if the migration moves the
-   * VIP from a virtual interface to a base interface such as eth0.
+   * True if the IP address alone does not identify this VIP, so the interface name is needed too. For example, the
+   * link-local address fe80::1 can be on both eth0 and eth1.
    */
   readonly byInterface: boolean;
   /**
@@ -235,26 +234,23 @@ function detectRemovedVmacOrIpvlan(
 
 /**
  * True if the migration scripts must look for this VIP on its own interface only, because the same IP address may also
- * be on another interface. This applies to:
- * - a link-local VIP;
- * - a VIP that keepalived.conf puts on several interfaces;
- * - a VIP on lo, because a rollback also adds temporary copies of VIPs to lo.
- * The first two cases do not apply if the migration moves the VIP from a virtual interface to the base interface.
+ * be on another interface. For example, the link-local address fe80::1 can be on both eth0 and eth1.
  */
 function isVipAmbiguousWithoutInterface(
   { address, interfaces, leaves }: Omit<MovingAddress, 'byInterface'>,
   isOnSeveralInterfaces: boolean,
 ): boolean {
+  // A VIP on lo is ambiguous, because a rollback also adds temporary copies of VIPs to lo.
   if (Object.values(interfaces).includes('lo')) return true;
+  // Exclude a VIP that changes its interface during the migration, for example from vrrp.51 to eth0.
   return (isLinkLocal(address.first.address) || isOnSeveralInterfaces) && leaves === undefined;
 }
 
 type VipPlacement = Pick<MovingAddress, 'interfaces' | 'leaves'> & Pick<DuplicateVip, 'group' | 'instance'>;
 
 /**
- * Finds the conflict between two vrrp_instance blocks that define the same VIP. Returns a list with one conflict, which
- * names the first instance as the one that keeps the VIP. The list is empty if both instances can keep the VIP, because
- * they use different interfaces.
+ * Checks whether two vrrp_instance blocks with the same VIP conflict, so that only the first can keep the VIP. Returns
+ * the conflict in a list, or an empty list if both can keep the VIP.
  */
 function findDuplicateVipConflict(
   first: VipPlacement,

@@ -178,8 +178,8 @@ export function getUserAndGroupNames(account: ScriptUser | undefined): string[] 
 }
 
 /**
- * Converts a location rule to four words for a parameter of the notify agent: attribute, comparison, value and score.
- * Returns an empty list if the constraint is not such a rule or applies to another node.
+ * Converts a Pacemaker location rule to four words: node attribute, comparison, value and score. The resource agent
+ * that runs notify scripts uses these words to work out a node's VRRP state and priority.
  */
 function formatLocationRuleForNotifyAgent(rule: Constraint, node: string): string[] {
   if (rule.kind === 'prefers' || rule.kind === 'avoids' || rule.kind === 'unreported') return [];

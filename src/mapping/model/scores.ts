@@ -13,9 +13,8 @@ import type { MovingGroup } from './moving-group.ts';
 import { computeWeightRange, getEffectiveTrackEntries } from './tracking.ts';
 
 /**
- * Translates nopreempt for a resource group. `sticky` is true if the group must not fail back to its preferred node.
- * `exact` is false if the instances whose priority is high enough to preempt disagree about nopreempt. Pacemaker has
- * only one resource-stickiness for the whole group on all nodes.
+ * Decides whether a resource group must stay on its current node instead of failing back, as with Keepalived's
+ * nopreempt.
  */
 export function translateNopreemptToStickiness({ source }: MovingGroup): {
   readonly sticky: boolean;
@@ -27,7 +26,12 @@ export function translateNopreemptToStickiness({ source }: MovingGroup): {
   const candidates = preemptors.length > 0 ? preemptors : members;
   const nopreemptMembers = candidates.filter(({ configured }) => !configured.preempts.value);
   return {
+    /** True if the resource group must not fail back to its preferred node. */
     sticky: nopreemptMembers.some(({ configured }) => configured.priority.value === highest),
+    /**
+     * False if only some of the instances that could preempt have nopreempt. Pacemaker cannot copy that, because a
+     * resource group has the same resource-stickiness on all nodes.
+     */
     exact:
       preemptors.length === 0 ||
       nopreemptMembers.length === 0 ||
@@ -40,8 +44,8 @@ export function translateNopreemptToStickiness({ source }: MovingGroup): {
  * startup. Pacemaker does not, so the VIPs no longer fail back to those nodes.
  */
 export function findInstancesPreemptingAtStartup(group: MovingGroup): MemberOf<VrrpInstance>[] {
-  // Find the instances that can preempt another node. Include those that can only reach an equal priority, because
-  // Keepalived may then let the node with the higher IP address preempt.
+  // Count a node as able to preempt even if its priority is at best equal to another node's. With equal priorities,
+  // Keepalived may let the node with the higher IP address preempt.
   const preemptors = translateNopreemptToStickiness(group).sticky
     ? findInstancesAbleToPreempt(group.source, 1)
     : [];
@@ -52,10 +56,9 @@ export function findInstancesPreemptingAtStartup(group: MovingGroup): MemberOf<V
 }
 
 /**
- * Finds the instances that can preempt, because their priority can exceed that of at least one other node. Tracking
- * weights are taken into account.
- * @param priorityBonus A number added to an instance's priority before the comparison. With a bonus of 1, an equal
- * priority is enough to preempt.
+ * Finds the VRRP instances whose priority can be higher than the priority on another node, so that they could preempt.
+ * Tracking weights are taken into account.
+ * @param priorityBonus Pass 1 if an equal priority is enough to preempt, or 0 if the priority must be higher.
  */
 function findInstancesAbleToPreempt(
   failoverGroup: FailoverGroup,
@@ -168,14 +171,11 @@ export function computeBaseScores(group: MovingGroup) {
   // Compute a score penalty for nodes that must not preempt yet, for example during preempt_delay. The penalty is
   // larger than any possible score difference between two nodes.
   const penalty = Math.max(most, ...bases.map(({ base }) => base)) - lowest + 1;
-  // A node that must not preempt yet has a penalty subtracted from its location score. Round that penalty up to a
-  // multiple of 1000, so that it stays the same after a small edit of a priority. Round numbers also keep the priority
-  // readable in the last digits of a score.
+  // Round the location score penalty up to a multiple of 1000. The penalty is computed from the VRRP priorities, and
+  // rounding keeps it the same when the user changes a priority slightly.
   const roundedPenalty = Math.ceil(penalty / 1000) * 1000;
-  // Pacemaker runs nothing on a node with a negative score, so kp2pcm raises all scores if a penalty could cause that.
-  // For example, a node with score 100 may get a penalty of 51 until its track scripts have run. Rounding that penalty
-  // up to 1000 would force kp2pcm to raise all scores for no good reason. So round the penalty only if the scores must
-  // be raised by that much anyway.
+  // Use the rounded penalty only if the exact penalty could already make a node's location score negative. A negative
+  // score forces kp2pcm to raise the scores of all nodes, and rounding alone should not cause that.
   const isRoundingSafe = lowest >= 0 && lowest < penalty;
   return {
     bases,

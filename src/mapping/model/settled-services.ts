@@ -78,11 +78,9 @@ function identifyServicesTestedByChecks(
        * nodes test different things.
        */
       idiom: isAlike ? idiom : undefined,
-      /**
-       * The shortest interval of the check on any node. A process check counts as one second, because Keepalived
-       * notices the exit of a process at once.
-       */
+      /** How often Keepalived runs the check. If the nodes differ, this is the shortest interval. */
       intervalMs: Math.min(
+        // A vrrp_track_process has no interval, so use one second. Keepalived notices the exit of a process at once.
         ...variants.map(({ definition }) => ('intervalMs' in definition ? definition.intervalMs : 1000)),
       ),
       definitions: variants.flatMap(({ directives }) => directives),
@@ -217,8 +215,8 @@ function findServicesTestedByCheck(
   const words = normaliseForWholeWordSearch(text);
   return services.flatMap((service) => {
     const unit = service.units.find((candidate) => words.includes(normaliseForWholeWordSearch(candidate)));
-    // A script such as check_nginx.sh fails on nodes where nginx is stopped, so kp2pcm warns about it. A cloned nginx
-    // runs on every node and needs no warning. So omit clones from the list of services that the script seems to test.
+    // Skip cloned services, because they run on every node. A script such as check_nginx.sh needs a warning only if
+    // nginx is stopped on some nodes.
     return unit === undefined || service.place.kind === 'clone' ? [] : [{ service, unit, isGuess: true }];
   });
 }
@@ -452,7 +450,7 @@ function replaceNotifyScriptsWithResources(
   });
 }
 
-/** The services that Pacemaker will manage, and the Keepalived checks and notify scripts that they replace. */
+/** Records which services Pacemaker will manage, and which Keepalived checks and notify scripts no longer run. */
 export type ServiceDecisions = ReturnType<typeof replaceScriptsWithClusterServices>['services'];
 
 /** The input for deciding which Keepalived checks and notify scripts can be replaced by Pacemaker resources. */
@@ -578,12 +576,12 @@ export function replaceScriptsWithClusterServices(
 }
 
 /**
- * Builds a lookup function that returns the IDs of resource groups, given a Keepalived check that they track.
- * For example, a script chk_nginx tests nginx. The lookup `('script chk_nginx', 'member')` returns the groups that
- * track chk_nginx and also have the nginx resource as a member.
+ * Builds a function that answers the question "Which resource groups track this Keepalived check?". It covers only
+ * checks that test a service which Pacemaker manages, such as nginx.
  */
 function indexGroupsByKeepalivedCheck(checkServiceMatches: readonly CheckServiceMatch[]) {
   const matchesByCheck = groupByKey(checkServiceMatches, buildTrackedObjectKey);
+  // Filter by how a resource group relates to the tested service. For example, `member` means the group contains it.
   return (check: string, ...roles: readonly CheckServiceMatch['role'][]) =>
     new Set(
       matchesByCheck.get(check)?.flatMap((object) => (roles.includes(object.role) ? [object.group.id] : [])),
