@@ -281,7 +281,6 @@ const keywordsThatStartVrrp = new Set(['vrrp_instance', 'static_ipaddress', 'sta
  * vrrp_instance at the top level. For example, a missing `}` in an earlier block can hide that keyword.
  */
 function wouldKeepalivedStartVrrp(statements: readonly Statement[], release: Release): boolean {
-  // Imitate the parser of Keepalived's parent process, which skips the contents of blocks by counting braces.
   let table = rootTable;
   let skipDepth = 0;
   let nextBlockKind: 'skipped' | 'list' | undefined;
@@ -289,6 +288,7 @@ function wouldKeepalivedStartVrrp(statements: readonly Statement[], release: Rel
     const line = typeof lineOrBrace === 'string' ? lineOrBrace : lineOrBrace.words[0].value;
     const currentBlockKind = nextBlockKind;
     nextBlockKind = undefined;
+    // Skip the contents of a block by counting braces, as Keepalived does when it decides whether to start VRRP.
     if (skipDepth > 0) skipDepth += line === '{' ? 1 : line === '}' ? -1 : 0;
     else if (currentBlockKind !== undefined && (line === '{' || currentBlockKind === 'list')) skipDepth = 1;
     else if (line === '}') table = rootTable;

@@ -130,9 +130,8 @@ function findUserImpliedByScriptSecurity(
   lines: readonly BoundDirective[],
   release: Release,
 ): Setting<ScriptUser> | undefined {
-  // enable_script_security makes keepalived_script the default user for scripts. But it has no effect on that default
-  // if it comes after a script or FIFO line in global_defs that names no user, such as `startup_script /opt/start.sh`.
-  // Keepalived has already chosen the default user by then. So find out which of the two lines comes first.
+  // Check that enable_script_security comes early enough to change the default user for scripts. Keepalived picks that
+  // default at the first script or FIFO line without a user name, such as `startup_script /opt/start.sh`.
   const from = lines.find(({ directive }) => {
     const keyword = directive.words[0].value;
     if (keyword === 'enable_script_security') return true;

@@ -45,11 +45,10 @@ const ignoredOrMisreadCodes = collectMessageCodes(
  * written.
  */
 export function isIgnoredOrMisreadByKeepalived({ code, suggestion }: Diagnostic): boolean {
-  // Two warnings share the code `prefixNotMeant`: one for a VIP with a netmask (10.0.0.1/255.255.255.0), and one for a
-  // VIP without a prefix length. Keepalived misreads only the VIP with a netmask. Recognize the netmask warning by its
-  // suggested fix, which the other warning lacks.
   return (
     ignoredOrMisreadCodes.has(code) ||
+    // Include the warning about a VIP with a netmask (10.0.0.1/255.255.255.0), because Keepalived misreads that VIP.
+    // Another warning has the same code, but only the netmask warning suggests a fix.
     (code === mistakeFindings.prefixNotMeant.code && suggestion !== undefined)
   );
 }

@@ -273,10 +273,7 @@ function removeDuplicateAddresses(
   });
 }
 
-/**
- * Reports invalid `min_ttl N` and `max_ttl N` options of a unicast peer. The check stops at the first unknown option
- * that is followed by a number from 0 to 255.
- */
+/** Reports invalid options of a unicast peer. The valid options are `min_ttl N` and `max_ttl N`. */
 function checkPeerTtl(entry: BoundDirective, log: ReadingLog): void {
   const words = entry.directive.words.slice(1);
   for (let index = 0; index < words.length; index += 2) {

@@ -194,8 +194,8 @@ export function applySyncGroupSettings(
       entries.flatMap((entry) => dropTrackEntryOrResetItsWeight(entry, resetMessage, { reason, group, log }));
     const removeFileWeight = (entry: TrackEntry) => {
       if (entry.weight !== 1) return removeWeights([entry]);
-      // Keepalived 2.1.0 to 2.2.1 has a bug that disables a track_file entry with weight 0. kp2pcm has a separate
-      // warning for that bug. So with these releases, set the weight to 0 without adding a second warning.
+      // Keepalived changes the weight of this track_file entry to 0. Warn about that change, except for releases 2.1.0
+      // to 2.2.1, where a bug disables the whole entry and gets its own warning.
       return doesReleaseDropUnweightedChecks('trackFiles', log.release)
         ? [{ ...entry, weight: 0 }]
         : removeWeights([entry], fileWeightResetMessage);
@@ -230,13 +230,12 @@ const linkWeightResetMessage = {
 };
 
 /**
- * Some VRRP instances cannot use weights, for example an instance with priority 255. If a track_* entry of that
- * instance has a weight, Keepalived either drops the entry or changes its weight to 0. This function does the same and
- * tells the user. It returns an empty list for a dropped entry, and a list with the one entry if the entry is kept.
- * @param resetMessage The warning to show if Keepalived changes the weight to 0. Undefined if it drops the entry.
+ * Imitates how Keepalived treats a weighted track_* entry in a VRRP instance that cannot use weights, such as an
+ * instance with priority 255. Keepalived either drops the entry or changes its weight to 0.
  */
 function dropTrackEntryOrResetItsWeight(
   trackEntry: TrackEntry,
+  /** The warning to show when the weight is changed to 0. Without this argument, a weighted entry is dropped. */
   resetMessage: typeof fileWeightResetMessage | undefined,
   { reason, group, log }: { reason: string; group: SyncGroup | undefined; log: ReadingLog },
 ): TrackEntry[] {

@@ -89,7 +89,7 @@ function readAcceptMode({ block, strict, isOwner, version, log }: InstanceFacts)
       value: line.directive.words[0].value === 'accept',
     }),
   );
-  // In strict mode with VRRP version 2, Keepalived allows `accept` only for priority 255. Otherwise force no_accept.
+  // Strict mode with VRRP version 2 turns `accept` into `no_accept`, unless the priority is 255.
   if (!setting.value || isOwner || !strict || version !== 2) return setting;
   if (setting.from)
     reportSettingWithoutEffect(setting.from, 'strict mode excludes it in VRRP version 2', log);

@@ -198,11 +198,9 @@ function copyDirectiveToLoadBalancerConfig(
   copied: CopiedLines,
 ): Directive[] {
   const { directive, kind, spec, children, verdict } = bound;
-  // kp2pcm generates a new keepalived.conf that runs only the load balancer. Leave out the user's lines that Keepalived
-  // skips when parsing, and the blocks that it ignores.
-  // Keep an invalid or repeated setting, because it can still have an effect. For example, if lb_kind appears twice,
-  // the first value still applies to a real_server that is defined before the second lb_kind.
   const isBlock = kind === 'keyword' && spec !== undefined && spec.body !== 'nothing';
+  // Copy a single setting even if kp2pcm reports it as ignored, because it can still have an effect. For example, the
+  // first of two lb_kind lines still applies to a real_server between them.
   if (verdict || (isBlock && configuration.ignored.has(bound))) return [];
   const { block: _, ...line } = directive;
   const isSecret = line.words.some(({ value }) => value === maskedSecret);

@@ -398,8 +398,8 @@ interface CheckerContext extends ServerContext {
   readonly defaults: CheckDefaults;
   readonly destination: ServerAddress;
   /**
-   * The connect_timeout that an SMTP_CHECK inherits from its real or virtual server. Only the connect_timeout lines
-   * above the SMTP_CHECK count. Other health checks inherit the timeout in `defaults`.
+   * The timeout for an SMTP_CHECK that has no connect_timeout of its own. The value comes from the connect_timeout
+   * lines above the SMTP_CHECK, in its real_server or virtual_server block.
    */
   readonly connectTimeoutMs: number;
 }

@@ -95,11 +95,7 @@ interface ConfiguredSorryServer extends ServerAddress {
 
 type Granularity = string | number;
 
-/**
- * Returns the real servers, the sorry server and the address family (IPv4 or IPv6) of a virtual_server.
- * The order of the lines matters. For example, a real server inherits the forwarding method from the lines above it. A
- * later line counts only if no earlier line sets a method.
- */
+/** Returns the real servers, the sorry server and the address family (IPv4 or IPv6) of a virtual_server. */
 function readRealServersAndAddressFamily(
   block: BoundDirective,
   service: Service,
@@ -117,6 +113,7 @@ function readRealServersAndAddressFamily(
   for (const line of block.children) {
     if (line.kind !== 'keyword' || line.verdict) continue;
     const keyword = line.directive.words[0].value;
+    // Keep track of the latest lb_kind, because a real server inherits the forwarding method from the lines above it.
     methodBefore = readForwardingMethodOfBlock({ children: [line] }, methodBefore, discardedLog);
     connectTimeoutMs = readConnectTimeout({ children: [line] }, connectTimeoutMs, discardedLog);
     if (keyword === 'ip_family') family = readIpFamily(line, family, log);

@@ -22,13 +22,11 @@ export function readMountsAndNfsExports(
 }
 
 /**
- * Matches an ssh command, or an echo or printf whose output goes to a file or pipe, such as `echo 1 > /proc/sys/x`.
- * Output to /dev/null or to a file in /var/log does not count.
- * kp2pcm can replace a notify script with Pacemaker resources if the script only manages storage. A script with one of
- * the matched commands does other work too, which would be lost. kp2pcm's shell parser skips ssh, echo and printf, so
- * this pattern is used to search the script's text for them.
+ * Matches signs that a notify script does more than manage storage: an ssh command, or an echo or printf that writes to
+ * a file or pipe. That extra work would be lost if kp2pcm replaced the script with Pacemaker resources.
  */
 const sshOrRedirectedOutput =
+  // Output to /dev/null or to a file in /var/log does not match.
   /\bssh\b|\b(?:echo|printf)\b[^\n;&]*(?:\|(?!\|)|>\s*(?!&|\/dev\/null|\/var\/log\/)[^\s>])/;
 
 /**
@@ -59,6 +57,7 @@ function findStorageCommands(
   const commands = calls
     .flatMap((call) => listExecutedCommands(call, readAndRememberScript))
     .flatMap(({ words }) => classifyStorageCommand(words));
+  // Search the script's raw text for ssh, echo and printf, because kp2pcm's shell parser skips these commands.
   return texts.some((text) => sshOrRedirectedOutput.test(text)) ? [...commands, { kind: 'other' }] : commands;
 }
 

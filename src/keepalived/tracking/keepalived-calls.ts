@@ -145,8 +145,7 @@ export function findScriptsThatStartStopOrTestKeepalived(
       const first = found.find(({ call }) => call.verb === 'start') ?? found[0];
       if (!first && command.check !== undefined && keepalivedStatusCheck.test(argv.join(' ')))
         return [{ ...command, call: { verb: 'ask', fails: false } }];
-      // A real server's notify_down script might stop Keepalived. If kp2pcm cannot read the script to find out, add it
-      // to the result as a precaution.
+      // If kp2pcm cannot read a real server's notify_down script, assume that the script might stop Keepalived.
       if (!first) return command.server && files.length === 0 ? [command] : [];
       const { name, call } = first;
       const at = { file: name ?? '', line: call.line, column: 1, endLine: call.line, endColumn: 1 };

@@ -210,8 +210,7 @@ function parseAndClampTrackWeight(
   }
   if ('problem' in parseResult)
     reportInvalidWeight('not a number from', `Keepalived logs a message and uses ${parsedWeight}.`);
-  // Keepalived 2.0 and later clamp the weight to the documented range. Earlier releases do not, so for them use limits
-  // that leave every parsed weight unchanged.
+  // Only Keepalived 2.0 and later clamp the weight to the documented range.
   const [least, most] = isReleaseAtLeast(log.release, '2.0.0') ? [min, max] : [-parseLimit, parseLimit];
   const clampedWeight = Math.max(least, Math.min(most, parsedWeight));
   if (clampedWeight !== parsedWeight)

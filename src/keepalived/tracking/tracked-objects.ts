@@ -213,7 +213,7 @@ function readWeightOfTrackableBlock(block: BoundDirective, kind: keyof typeof we
         help: `give a weight from -${maxWeight} to ${maxWeight}`,
       });
     }
-    // In some kinds of block, Keepalived applies the word `reverse` even if the weight before it is invalid.
+    // In a track_file or bfd_instance block, `weight 999 reverse` still turns on `reverse`, although 999 is invalid.
     if (value === undefined && !keepsReverse) continue;
     weight = value ?? weight;
     reverse ||= getKeywordArgument(line, 1) === 'reverse';

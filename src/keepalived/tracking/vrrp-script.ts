@@ -278,10 +278,7 @@ export function readVrrpScript(block: BoundDirective, defaultUser: ScriptUser | 
   return {
     name,
     directive: block,
-    /**
-     * The program that the vrrp_script runs, followed by its arguments, such as `['/opt/check', '80']`. A check of the
-     * form `</path` is stored as a command such as `test -r /path`.
-     */
+    /** The program that the vrrp_script runs, followed by its arguments, such as `['/opt/check', '80']`. */
     argv,
     /**
      * True if Keepalived disables this vrrp_script because its command does not start with a program, as in `$CMD
@@ -373,9 +370,8 @@ export function readCheckCommand(
   // a password.
   const dropped = commandContainsPassword(line.directive.text) ? 'the arguments' : `'${rest.join(' ')}'`;
   const detail = `Keepalived drops ${dropped}: only the first word after ${line.directive.words[0].value} is the command line.`;
-  // A command copied from a web page may start with a curly quote (“). Keepalived 2.0 and later cannot run such a
-  // command. So the warning about unquoted arguments must not claim that the command runs as before after the
-  // migration.
+  // If the command starts with a character such as a curly quote (“), do not tell the user that it will keep running
+  // after the migration. Keepalived 2.0 and later cannot run that command at all.
   const after =
     pastedCharacters.test(argv[0] ?? '') && isReleaseAtLeast(log.release, '2.0.0')
       ? undefined

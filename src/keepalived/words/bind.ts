@@ -347,8 +347,8 @@ function describeUnknownKeywordEffect(release: Release): string {
 }
 
 /**
- * Returns the text that tells the user what happens when a keyword is the wrong variant for this release or block. An
- * example is track_file in a release that knows only vrrp_track_file. The text says that Keepalived ignores the line.
+ * Returns the message that Keepalived ignores a line because its keyword needs a different name. For example, the line
+ * says track_file, but the installed release knows only vrrp_track_file.
  */
 function explainThatKeepalivedIgnoresKeyword(keywords: readonly string[], release: Release): string {
   const effect = describeUnknownKeywordEffect(release);
@@ -622,10 +622,8 @@ class Binder {
     this.stack.pop();
     if (frame.endsParent) this.stack.pop();
     if (!isBlockSkippedByVrrpProcess(this.stack[1] ?? frame)) return;
-    // kp2pcm imitates two parsers at once: Keepalived's VRRP process and its LVS checker process. After a syntax
-    // mistake in a virtual_server block, the checker process may still be inside the block at its closing brace. The
-    // VRRP process only counts braces, so it always leaves the block there. Record that, so that a vrrp_instance
-    // further down is still read as a top-level block.
+    // Record that Keepalived's VRRP process has left a malformed block, such as a virtual_server, at its closing brace.
+    // A vrrp_instance further down must then be read as a top-level block.
     const outermost = this.stack[1];
     if (outermost && block !== undefined && outermost.block === block) outermost.leftByVrrp = true;
     const continues = !outermost && frame.block !== block && !frame.leftByVrrp;

@@ -128,11 +128,7 @@ function findLinesAfterUnknownBlock(
   });
 }
 
-/**
- * The codes of the messages that point out a wrong character in keepalived.conf, such as a typographic quote. These
- * messages do not say what Keepalived then does with the line. A second message about the same line often does, for
- * example "Keepalived ignores the line". kp2pcm then appends that sentence to the message about the character.
- */
+/** The codes of the messages that point out a wrong character in keepalived.conf, such as a typographic quote. */
 const characterMistakeCodes = collectMessageCodes(
   readerFindings.definitionNotSubstituted,
   mistakeFindings.typographicQuotes,
@@ -140,7 +136,10 @@ const characterMistakeCodes = collectMessageCodes(
   mistakeFindings.foreignPunctuation,
   mistakeFindings.singleQuotes,
 );
-/** The codes of the messages that explain a mistake in keepalived.conf, such as a misspelt vrrp_script name. */
+/**
+ * The codes of the messages that name the user's actual mistake, such as a misspelt vrrp_script name. kp2pcm shows
+ * these messages in place of generic ones, such as "unknown keyword".
+ */
 const explanatoryCodes = new Set([
   ...characterMistakeCodes,
   ...collectMessageCodes(
@@ -252,8 +251,8 @@ function findBetterMessageForSameMistake(
   // If several errors point to the same word, prefer a specific one to a general one about the whole vrrp_instance.
   const error = errors.find(({ summary }) => !summary.startsWith('vrrp_instance ')) ?? errors[0];
   if (fatalCodes.has(code)) return error === diagnostic ? undefined : error;
-  // If several messages reject the same keyword, choose one of them to replace the others. The first choice is the
-  // message that the keyword belongs to another Keepalived release.
+  // If several messages reject the same keyword, keep only one. Prefer the message that says "this Keepalived release
+  // does not know the keyword".
   const reasons = overlappingMessages.filter(
     (other) => rootCauseCodes.has(other.code) && areMessagesAboutSameConfigWord(other, diagnostic),
   );
@@ -261,11 +260,12 @@ function findBetterMessageForSameMistake(
   if (cause && cause !== diagnostic && (rootCauseCodes.has(code) || code === unknownKeywordCode))
     return cause;
   if (error && (rejectionCodes.has(code) || characterMistakeCodes.has(code))) return error;
-  // A missing } can produce two messages at the same position: "unclosed block", and a resulting error such as "no
-  // instance has a VIP". The user should see only one message. So for "unclosed block", return the resulting error as
-  // the better message. The caller then merges the two. Comparing `at` by identity works because removeFollowUpMessages
-  // gave both messages the same object.
-  if (rootCauseCodes.has(code)) return errors.find((other) => other.at === at);
+  // Merge a message about a cause into the error that it leads to, so that the user sees only one message. For example,
+  // "unclosed block" is merged into "no instance has a VIP".
+  if (rootCauseCodes.has(code))
+    // Comparing positions with `===` works, because an earlier step gave the error the position object of its cause.
+    // See removeFollowUpMessages and refineErrorAboutMissingVips.
+    return errors.find((other) => other.at === at);
   const explanation = overlappingMessages.find(
     (other) => other !== diagnostic && explanatoryCodes.has(other.code),
   );
@@ -310,6 +310,10 @@ function copySuggestionIfMissing(diagnostic: Diagnostic, { help, suggestion }: D
   return { ...diagnostic, suggestion, ...(help !== undefined && { help }) };
 }
 
+/**
+ * Extends a message about a wrong character, such as a typographic quote, with its consequence, such as "Keepalived
+ * ignores the line". The added text comes from a second message about the same line.
+ */
 function appendDetailToDiagnostic(diagnostic: Diagnostic, { detail }: Diagnostic): Diagnostic {
   const existingDetail = diagnostic.detail ?? '';
   if (detail === undefined || !characterMistakeCodes.has(diagnostic.code) || existingDetail.includes(detail))

@@ -181,9 +181,8 @@ export class ReadingLog {
  */
 function areValueAndFallbackBothZero(configLine: BoundDirective, fallbackValue: unknown): boolean {
   const [text = '', ...more] = getKeywordArguments(configLine);
-  // A rejected line in keepalived.conf is harmless if Keepalived falls back to the same value anyway. But the line may
-  // be in seconds while kp2pcm stores the fallback value in milliseconds. So compare only with 0, which is the same in
-  // every unit.
+  // Accept only 0, rather than any two equal numbers, because the units may differ. keepalived.conf may give a time in
+  // seconds, while kp2pcm stores the fallback value in milliseconds.
   return fallbackValue === 0 && more.length === 0 && /^0+(?:\.0*)?$/.test(text);
 }
 

@@ -19,8 +19,8 @@ interface AddressAgent {
 /**
  * Chooses the resource agent for one VIP.
  *
- * @param isOnSeveralInterfaces This is true if the same address may also be on another interface. That includes
- * link-local VIPs and VIPs on lo.
+ * @param isOnSeveralInterfaces True if the same IP address may also be on another interface. For example, the
+ * link-local address fe80::1 can be on both eth0 and eth1.
  */
 export function chooseResourceAgentForVip(
   address: VirtualAddress,
@@ -45,10 +45,8 @@ export function chooseResourceAgentForVip(
   const unsupportedOptionsReason = `adds it with ${words.join(', ')}, which IPaddr2 does not support.`;
   if (profile === 'standard')
     return { ...kp2pcmAgentChoice, reason: `${migratingAgent} ${unsupportedOptionsReason}` };
-  // A user can choose kp2pcm's fast resource agents, but have each VIP stop on the old node before it starts on the new
-  // node (`--addresses single` or `--addresses list`). Clusters built by kp2pcm 0.2.0 work that way, so choose the same
-  // agents as that release. An IPv4 VIP gets IPaddr2 if it is on only one interface, other than lo, and IPaddr2
-  // supports all its options. Every other VIP gets ocf:kp2pcm:address.
+  // Choose the same resource agents as kp2pcm 0.2.0, to match the clusters that it built. This code runs only for
+  // the fast resource agents with `--addresses single` or `--addresses list`.
   if (words.length === 0 && !isIpv6 && !isOnSeveralInterfaces) return { agent: ipAddr2Agent, attributes: {} };
   const fallbackReason = isIpv6
     ? 'manages it, like all IPv6 VIPs.'

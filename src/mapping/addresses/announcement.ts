@@ -62,11 +62,10 @@ function explainTranslationOfGarpDelay(
   instances: readonly Pick<VrrpInstance, 'announcement'>[],
   workaround: string,
 ): RuleOutcome[] {
-  // Test whether every instance has garp_master_refresh. Only then do the resource agents repeat gratuitous ARP, as the
-  // report text below says.
+  // The resource agents repeat gratuitous ARP only for a VRRP instance that has garp_master_refresh.
   const isRepeated = instances.every(({ announcement: { refreshSeconds } }) => refreshSeconds.value > 0);
-  // The report text below describes garp_master_delay. The same delay can also be set by a vrrp_min_garp line, which
-  // has a separate text in the migration report. So skip a delay that does not come from garp_master_delay.
+  // Skip a delay that comes from vrrp_min_garp rather than garp_master_delay. The migration report explains
+  // vrrp_min_garp elsewhere.
   if (!from?.keywords.at(-1)?.endsWith('garp_master_delay') || instances.length === 0 || !isRepeated)
     return [];
   return explainLinesInReport(
@@ -83,9 +82,8 @@ function explainTranslationOfGarpSettings(
 ): RuleOutcome[] {
   const formatTimes = (count: number) => (count === 1 ? 'once' : `${count} times`);
   const repeatReason = `The resource agent announces a VIP ${formatTimes(repeat.value)} when it starts (arp_count). IPaddr2 sends both ARP requests and ARP replies.`;
-  // A vrrp_min_garp line can set both the number of gratuitous ARP packets at failover and the settings for periodic
-  // repeats. The migration report should explain such a line only once. So leave it out of this list of lines about
-  // periodic repeats.
+  // Leave out a line that also sets the number of gratuitous ARP packets at failover, as vrrp_min_garp does. The
+  // migration report already explains that line under arp_count.
   const lines = [refreshSeconds.from, refreshRepeat.from].filter((line) => line !== repeat.from);
   const refreshReason = `Keepalived announced each VIP again every ${refreshSeconds.value} s. The resource agents announce it ${formatTimes(refreshRepeat.value)} at each monitor operation, every 10 s (arp_count_refresh).`;
   const refreshOutcomes =
