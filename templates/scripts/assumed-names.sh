@@ -1,10 +1,9 @@
-# kp2pcm uses a placeholder such as node2 for a node whose name it does not know. This code fills in the real names.
-# ASSUMED lists the variables that hold a placeholder. An entry may also identify the node: `NODE2 address 192.0.2.2`.
+# This part replaces placeholder node names, such as node2, with the real host names.
+# The array ASSUMED lists the variables, such as NODE2, that hold a placeholder.
 hooks[more_usage]+=' print_help_for_peer_name_option'
 hooks[after_options]+=' replace_assumed_node_names'
 
-# The node names as kp2pcm generated them, such as `lb1 node2`, where node2 is a placeholder for an unknown host name.
-# This text is stored next to the real host names, so that a later run can tell whether they belong to the same nodes.
+# A copy of the node names, taken before placeholders such as node2 are replaced with real host names.
 names_as_written="${nodes[*]} ${ASSUMED[*]}"
 
 print_help_for_peer_name_option() {
@@ -18,15 +17,16 @@ replace_assumed_node_names() {
   find_this_node
   # Remove placeholders such as node2 from the array `given`, so that it keeps only the names that the user supplied.
   for entry in "${ASSUMED[@]%% *}"; do given[${entry#NODE} - 1]=; done
+  # Put this machine first in the list of host names, because keepalived.conf probably came from this machine.
   read -ra names <<<"$(list_unique_words "${this_node:-$(uname -n)} ${peers//,/ } ${given[*]}")"
   if ((${#recorded[@]} == ${#nodes[@]})) &&
     [[ $(list_unique_words "${recorded[*]} ${peers//,/ }") == "${recorded[*]}" ]]; then
+    # Reuse an earlier run's mapping of placeholders to host names, if that run had the same nodes and placeholders.
     if [[ $recorded_for == "$names_as_written" ]]; then set_node_names "${recorded[@]}" && return 0; fi
     names=("${recorded[@]}")
   fi
-  # kp2pcm writes a placeholder such as node2 for an unknown host name, but the user may have edited in the real names.
-  # The node list needs no replacement if it includes this machine and the other names look real. A name such as node2
-  # counts as real if all names in the list resolve.
+  # Keep the node names if they already look like real host names, because the user may have edited them by hand.
+  # If all node names resolve, even a name such as node2 is accepted as a real host name.
   if [[ -z $peers && -n $this_node ]] &&
     { [[ " ${nodes[*]/#"$this_node"/}" != *' node'[0-9]* ]] || getent hosts "${nodes[@]}" >/dev/null; }; then return 0; fi
   if ((${#names[@]} < ${#nodes[@]})) && [[ -z $peers && -t 0 ]]; then
@@ -45,8 +45,7 @@ list_unique_words() { # "WORD..."
   awk '{ for (at = 1; at <= NF; at++) if (!seen[$at]++) printf "%s%s", (at > 1 ? " " : ""), $at }' <<<"$1"
 }
 
-# Decides which real node is NODE1, NODE2 and so on. A node is recognised by its IP address or VRRP priority, if known.
-# The other nodes are assigned in order. This machine comes first, because keepalived.conf probably came from it.
+# Decides which real host name belongs in each of this script's node variables (NODE1, NODE2 and so on).
 assign_real_names_to_plan_nodes() { # "ALL-HOST-NAMES" NAME-OF-NODE1 NAME-OF-NODE2... (empty if unknown)
   local entry variable clue found index free=" $1 " names=("${@:2}")
   # shellcheck disable=SC2086 # one word for each name
@@ -54,6 +53,7 @@ assign_real_names_to_plan_nodes() { # "ALL-HOST-NAMES" NAME-OF-NODE1 NAME-OF-NOD
   find_this_node
   for found in "${names[@]}"; do free=${free/ $found / }; done
   for entry in "${ASSUMED[@]}"; do
+    # Identify a node by its IP address or VRRP priority. For example, NODE2 may be the host that has 192.0.2.2.
     read -r variable clue <<<"$entry"
     found=$(on_nodes "${clue:+$free}" node_report_if_it_has_ip_or_priority "$clue" 2>/dev/null | xargs || true)
     if [[ $found != +([! ]) ]]; then continue; fi
@@ -69,8 +69,8 @@ assign_real_names_to_plan_nodes() { # "ALL-HOST-NAMES" NAME-OF-NODE1 NAME-OF-NOD
   set_node_names "${names[@]}"
 }
 
-# Helps to find out which host has a given IP address, or a given priority in keepalived.conf. It runs on several nodes,
-# and the caller prefixes each output line with the node's name. So the matching node just prints an empty line.
+# Prints an empty line if this node has the given IP address, or the given VRRP priority in keepalived.conf.
+# The caller adds the node's name to each output line, and so gets the names of the matching nodes.
 node_report_if_it_has_ip_or_priority() { # "address ADDRESS" or "priority INSTANCE NUMBER"
   if [[ $1 == address* ]]; then
     if [[ -n $(ip -o addr show to "${1#* }") ]]; then echo; fi

@@ -18,8 +18,8 @@ node_start_real_server_checker() { # CHECKER-UNIT
   node_start_lvs_without_failed_servers systemctl start "$1"
 }
 
-# When Keepalived starts, it adds all LVS real servers to IPVS before checking them, even failed ones. So this function
-# starts Keepalived and sets each server that reappears to weight 0, unless its IPVS service had no working server.
+# Starts Keepalived while keeping clients away from failed LVS real servers. A starting Keepalived adds failed servers
+# back to the IPVS table, so this function sets their weight to 0.
 node_start_lvs_without_failed_servers() { # START-COMMAND...
   local known new spared='' pid file patience=100
   if [[ ! -e /proc/net/ip_vs ]] || ! known=$(ipvsadm --save -n 2>/dev/null); then patience=0; fi
@@ -30,6 +30,7 @@ node_start_lvs_without_failed_servers() { # START-COMMAND...
   pid=$!
   while ((patience > 0)); do
     kill -0 "$pid" 2>/dev/null || patience=$((patience - 1))
+    # Find the real servers that Keepalived has just added. Ignore LVS virtual servers that had no working server.
     new=$(ipvsadm --save -n | awk '
       $1 != "-a" || !match($0, / -r [^ ]+/) { next }
       { service = substr($0, 1, RSTART); server = substr($0, 1, RSTART + RLENGTH) }

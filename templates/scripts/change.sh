@@ -77,15 +77,15 @@ extract_pcs_commands_from_script() { # SCRIPT
   sed -n '/^plan() {$/,/^}$/p' "$1"
 }
 
-# Prepares a cluster update as two CIB files, which are applied in turn. When a resource starts, Pacemaker restarts all
-# later resources of its group. To avoid that, first.xml puts new and changed resources last. next.xml reorders them.
+# Writes two CIB files that update the cluster in two stages, to avoid restarting running resources. first.xml adds new
+# and changed resources at the end of their resource groups. next.xml then moves them to their final positions.
 merge_plan_into_live_cib() {
   local kind text group address id node file
   local -A place=()
   collect_node_facts
   cibadmin --query >"$scratch/live.xml"
-  # An update applies only the differences between the previous and the new generated configuration. The previous one is
-  # saved in $WORK_DIR/new.xml. An interrupted update also leaves planned.xml there, so pass both files if they exist.
+  # Give merge_plans the configuration that kp2pcm generated earlier, so that it applies only what has changed since.
+  # The glob matches new.xml from the last completed run, and planned.xml from an interrupted run.
   merge_plans "$scratch"/{live,first,next,planned}.xml "$WORK_DIR"/[np]*.xml >"$scratch/merge-output"
   while read -r kind text; do
     case $kind in
@@ -100,7 +100,7 @@ merge_plan_into_live_cib() {
         # If an interrupted run has left the VIP on two nodes, treat the node that Pacemaker reports as the active node.
         if [[ $node == *' '* ]]; then node=${pacemaker["runs ${id%%/*}"]:-${node%% *}}; fi
         if [[ -z $node || ${place[$group]:-} == "$node" ]]; then continue; fi
-        # If the update merges groups that run on different nodes, place the merged group on the node that it prefers.
+        # If a newly merged resource group has VIPs on several nodes, favour the group's preferred node as active node.
         if [[ -z ${place[$group]:-} || -z ${plan["stays $group"]:-} && $node == "$(find_preferred_node "$group")" ]]; then
           place[$group]=$node
           set_active_node "$group" "$node"

@@ -126,10 +126,9 @@ check_cluster() {
   run_check_and_print_ok_or_failure "all nodes are online: ${nodes[*]}" "not all of ${nodes[*]} are online" are_all_nodes_online
   for node in "${nodes[@]}"; do
     state=${pacemaker["node $node"]:-}
-    # Report nodes in standby or maintenance. The maintenance message deliberately suggests no command: ending
-    # maintenance while a health check fails could stop a VIP.
     case $state in
       standby) report_failed_check "$node is on standby, so nothing can move there (pcs node unstandby $node)" ;;
+      # Do not advise ending maintenance mode, because Pacemaker could then stop a VIP whose health check is failing.
       maintenance) report_failed_check "$node is in maintenance mode, so nothing can move to it or away from it" ;;
     esac
   done

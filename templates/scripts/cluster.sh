@@ -136,7 +136,7 @@ create_cluster() {
   write_state_file making-cluster "$CLUSTER_NAME $TOKEN 0"
   if ! run "${setup_command[@]::4}" "${words[@]}"; then
     detect_existing_cluster
-    # The state file written above claims that migrate.sh has created a cluster. Delete it if pcs has created none.
+    # If pcs has not created a cluster, delete the state file that says that migrate.sh is creating one.
     if [[ -z ${cluster[inside]}${cluster[spare]} ]]; then remove_state_files making-cluster; fi
     # On busy machines, pcs can time out although the cluster has been created.
     if [[ ${cluster[state]} != there ]]; then die "pcs failed to create the cluster. See above."; fi
@@ -192,7 +192,7 @@ run_cluster_step() {
     marks=${facts["$this_node marks"]:-}
     write_state_file made-cluster "${marks##* }"
   fi
-  # Delete the "creating a cluster" marker. Left behind, it could make a later cluster look like migrate.sh's work.
+  # Delete this state file, so that migrate.sh does not later mistake someone else's cluster for one that it created.
   remove_state_files making-cluster
   # Start the cluster if an earlier run created it and it is not running, as is the case after a rollback.
   if is_cluster_created_by_migration && ! on_nodes "${nodes[*]}" systemctl is-active --quiet pacemaker.service; then

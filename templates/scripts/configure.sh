@@ -2,8 +2,8 @@
 NEW_CIB=$WORK_DIR/new.xml
 # The queue of commands that will edit a copy of the CIB. Each is stored as its number of words, followed by the words.
 queued=()
-# Says which cluster properties, such as no-quorum-policy, migrate.sh must leave unchanged. This variable is `all`
-# (change no property), `yes` (keep those that the administrator has set) or `no` (change any property).
+# Protects cluster properties, such as no-quorum-policy, from being changed by migrate.sh. The value `all` protects
+# every property, `yes` protects those that the administrator has set, and `no` protects none.
 keeps_properties=no
 # Lists the cluster's nodes that are not in the plan, each followed by a space.
 other_nodes=
@@ -46,7 +46,7 @@ run_commands_sequentially() { # NUMBER-OF-WORDS PROGRAM WORD...
 # Runs the queued pcs commands. Harmless warnings, such as those about deprecated rule syntax, are hidden.
 run_queued_commands() {
   if [[ $dry_run == yes && $changing == no ]]; then return 0; fi
-  # Prefer run_commands, which starts pcs only once. kp2pcm includes that function only if there are many commands.
+  # Use the faster function run_commands if it exists. It is part of migrate.sh only if there are many pcs commands.
   if declare -F run_commands >/dev/null; then
     printf '%s\0' "${queued[@]}" | run_commands "$(type -P pcs)"
   else
@@ -55,8 +55,7 @@ run_queued_commands() {
     { grep -vE 'node existence|^Warning: Agent|multiple arguments' || true; } | { tee -a "$log_file" || true; }
 }
 
-# Queues a `pcs property set` command. A cluster that existed before the migration may have properties that its
-# administrator has set, such as no-quorum-policy. Properties that must keep their value are left out of the command.
+# Queues a `pcs property set` command for those of the given cluster properties that migrate.sh is allowed to change.
 set_cluster_properties() { # NAME=VALUE...
   local planned names name value version kept force=() set=()
   if [[ $1 == --force ]]; then force=("$1") && shift; fi
@@ -69,7 +68,7 @@ set_cluster_properties() { # NAME=VALUE...
       if printf '%s\n' 3.0.2 "$version" | sort -VC; then planned=fencing-enabled=${planned#*=}; fi
     fi
     kept=
-    # Keep a value that the administrator has set. The exception is turning fencing on, because fencing protects data.
+    # Do not overwrite a cluster property that the administrator has set, except to enable fencing for data safety.
     if [[ $keeps_properties == yes && $planned != *-enabled=true ]]; then
       for name in $names; do
         value=$(read_cluster_property "$name")
@@ -149,8 +148,8 @@ inspect_existing_cluster() { # FILE ["LEAVING-NODE... "]
     fi
   done
   if [[ $changing == yes ]]; then
-    # migrate.sh sets no cluster properties in some clusters, for example in those that run other resources. An update
-    # must respect that. So it sets properties only if an earlier run of migrate.sh added a property to the CIB.
+    # When updating a migrated cluster, set cluster properties only if migrate.sh has set some before. For example, a
+    # cluster that also runs unrelated resources must keep its own properties.
     keeps_properties=all
     for key in ${plan[properties]}; do
       if grep -q " name=\"$key\"" "$WORK_DIR/new.xml" && ! grep -q " name=\"$key\"" "$1"; then keeps_properties=; fi

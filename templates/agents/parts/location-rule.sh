@@ -23,8 +23,8 @@ read_service_state() { # RESOURCE
 
 # True if the condition of a location rule, such as `my_check eq 1`, holds on this node. Sets `attribute_value`.
 is_rule_condition_true() { # ATTRIBUTE OPERATION VALUE
-  # A track script that checks haproxy, for example, can be replaced by a Pacemaker resource. The condition then reads
-  # `haproxy service stopped` and names no node attribute. So compare it with the resource's state on this node.
+  # The operation `service` tests the state of a Pacemaker resource instead of a node attribute.
+  # For example, `haproxy service stopped` is true if the resource haproxy is stopped on this node.
   if [ "$2" = service ]; then
     [ "$(read_service_state "$1")" = "$3" ]
     return

@@ -125,7 +125,8 @@ exit_with_validation_error() { # STATUS REASON
 
 # Exits with OCF_ERR_CONFIGURED because a parameter is invalid. Pacemaker then stops the resource on all nodes.
 reject_configuration() { # REASON
-  # In a probe, report "not running". Pacemaker probes every node, even one for which a per-node parameter is not set.
+  # Answer a probe with "not running" instead of a configuration error. Pacemaker probes every node, so a parameter that
+  # is set per node may have no value for the probed node.
   if [ "$action" = monitor ] && [ "${OCF_RESKEY_CRM_meta_interval:-0}" -eq 0 ]; then exit "$OCF_NOT_RUNNING"; fi
   exit_with_validation_error "$OCF_ERR_CONFIGURED" "$1"
 }
@@ -144,10 +145,10 @@ require_programs() { # PROGRAM ...
   done
 }
 
-# Runs a function in the background, with its output sent to /dev/null. Pacemaker would otherwise wait until the
-# function closes the agent's output. `exec` is needed because `func >/dev/null` keeps a copy of that output open.
+# Runs a function in the background. Its output is discarded, so that Pacemaker does not wait for it to finish.
 run_in_background() { # FUNCTION ARGUMENT ...
   (
+    # Redirect with `exec`, because with `my_function >/dev/null` the shell would keep the original stdout open.
     exec </dev/null >/dev/null 2>&1
     "$@"
   ) &

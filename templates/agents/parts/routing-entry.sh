@@ -6,10 +6,6 @@
 #
 # The agent lists the routes or rules before and after it adds one, and saves the difference in its state file. That
 # text identifies the route or rule later, so the agent can tell it from similar ones that other programs have added.
-#
-# A node that is not listed in the parameter `nodes` gets no route or rule, but its resource still counts as running.
-# If the kernel rejects a route or rule, the start action fails. The resource has `on-fail=ignore`, so the VIPs stay up,
-# as in Keepalived. In both cases, the agent writes `absent` to its state file, so that monitors report no failure.
 
 family=${OCF_RESKEY_family:-ipv4}
 nodes=${OCF_RESKEY_nodes:-}
@@ -58,6 +54,7 @@ is_route_or_rule_started() { # IP-ARGUMENT ...
 }
 
 add_route_or_rule() { # WORD ...
+  # If the parameter `nodes` excludes this node, add no route or rule, but let the resource count as running.
   if ! is_this_node_in_nodes_parameter; then
     save_resource_state absent
     return
@@ -86,8 +83,8 @@ can_adopt_existing_route_or_rule() { # WORD ...
   added=$(list_routes_or_rules "$@")
   case $added in '' | *"$NEWLINE"*) return 1 ;; esac
   case ${placement:-}:$family:$added in
-    # "File exists" from `ip route add` does not prove that the configured route exists. The destination may have a
-    # different route, for example via another gateway. So do not take over the existing route.
+    # Never reuse an existing route after `ip route add` has failed. That command reports "File exists" even for a
+    # different route to the same destination, such as a route via another gateway.
     add:*) return 1 ;;
     # Take over an existing IPv6 route only if Keepalived has added it. Protocol number 18 stands for Keepalived.
     *:ipv6:*' proto 18'* | *:ipv6:*' proto keepalived'*) ;;
@@ -95,7 +92,9 @@ can_adopt_existing_route_or_rule() { # WORD ...
   esac
 }
 
+# Fails because a route or rule could not be added. The VIPs stay up, because the resource has `on-fail=ignore`.
 exit_with_route_or_rule_error() {
+  # Record the route or rule as absent, so that later monitor actions do not report it as a failure.
   save_resource_state absent
   fail "could not add $entry_name: $problem"
 }
