@@ -3,8 +3,8 @@ import type { Order, Primitive, Resource } from '../../plan/plan.ts';
 import type { MovingGroup } from '../model/moving-group.ts';
 
 /**
- * Sets Pacemaker's allow-migrate on the VIPs and routes that support it, so that a planned move causes no downtime.
- * With allow-migrate, the new node adds a VIP shortly before the old node removes it.
+ * Sets Pacemaker's allow-migrate on VIPs, virtual MAC interfaces, routes and policy rules, so that a planned move
+ * causes no downtime. With allow-migrate, the new node adds a VIP shortly before the old node removes it.
  */
 export function setAllowMigrateOnGroupMembers(
   resources: readonly Resource[],

@@ -286,8 +286,8 @@ function deriveTokenTimeoutFromVrrpTimers(groups: readonly MovingGroup[]): numbe
     ),
   );
   const worstCaseSteps = Math.floor(countTokenSteps(findShortestMs(computeMasterDownIntervalMs)));
-  // Prefer a Corosync token timeout that is long enough for a node to freeze briefly without causing a failover. But do
-  // not go so far that a failover becomes slower than Keepalived's worst case.
+  // Choose the Corosync token timeout that matches Keepalived's average failover time. Raise it if a brief freeze of a
+  // node would cause a failover, but only until a failover is as slow as Keepalived's worst case.
   return Math.max(
     shortestTokenMs,
     tokenStepMs * Math.max(averageSteps, Math.min(pauseSteps, worstCaseSteps)),

@@ -39,6 +39,7 @@ interface CommonFields {
   /**
    * The other ratings that the migration report may give one specific keyword, besides its usual rating. For example,
    * `{ 'vrrp_instance/use_vmac': ['equivalent'] }` means that use_vmac is sometimes rated `equivalent`.
+   * A list given here replaces `otherKinds` for that keyword.
    */
   readonly otherKindsByPath?: Readonly<Record<string, readonly FateKind[]>>;
 }

@@ -613,7 +613,8 @@ export function buildLdirectordFiles(
 /**
  * The global settings of ldirectord.cf.
  * - `fork=yes` gives each service its own process, so that no service waits for the checks of another.
- * - `cleanstop=no` keeps the IPVS table when ldirectord stops, because clearing the table would break open connections.
+ * - `cleanstop=no` keeps the IPVS table when ldirectord stops. Otherwise open connections would break when the node
+ *   returns from standby.
  * - `readdquiescent=yes` prevents ldirectord from briefly using a failed real server at startup.
  */
 const head = `# The services that Keepalived balanced, written by kp2pcm.

@@ -174,8 +174,8 @@ export function computeBaseScores(group: MovingGroup) {
   // Round the location score penalty up to a multiple of 1000. The penalty is computed from the VRRP priorities, and
   // rounding keeps it the same when the user changes a priority slightly.
   const roundedPenalty = Math.ceil(penalty / 1000) * 1000;
-  // Use the rounded penalty only if the exact penalty could already make a node's location score negative. A negative
-  // score forces kp2pcm to raise the scores of all nodes, and rounding alone should not cause that.
+  // For a node whose checks have no result yet, round the penalty only if the exact one could already make a score
+  // negative. A negative score forces kp2pcm to raise the scores of all nodes, and rounding should not cause that.
   const isRoundingSafe = lowest >= 0 && lowest < penalty;
   return {
     bases,
