@@ -69,7 +69,7 @@ export function writeOutputDirectory(
     const foreignFileName = findFileNotWrittenByKp2pcm(directory, artefacts);
     if (foreignFileName !== undefined) return { kind: 'foreign', name: foreignFileName };
     const edited = findEditedFiles(directory, artefacts);
-    // Only a file with a recorded checksum can block the write, because kp2pcm needs the checksum to detect an edit.
+    // A file without a recorded checksum is replaced even without `overwrite`, because an edit cannot be proved.
     const filesWithChecksumMismatch = edited.filter(({ checksum }) => checksum !== undefined);
     if (filesWithChecksumMismatch.length > 0 && !overwrite)
       return { kind: 'edited', files: filesWithChecksumMismatch };

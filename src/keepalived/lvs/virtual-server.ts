@@ -114,6 +114,7 @@ function readRealServersAndAddressFamily(
     if (line.kind !== 'keyword' || line.verdict) continue;
     const keyword = line.directive.words[0].value;
     // Keep track of the latest lb_kind, because a real server inherits the forwarding method from the lines above it.
+    // An lb_kind below the real server counts only if no earlier line sets a method.
     methodBefore = readForwardingMethodOfBlock({ children: [line] }, methodBefore, discardedLog);
     connectTimeoutMs = readConnectTimeout({ children: [line] }, connectTimeoutMs, discardedLog);
     if (keyword === 'ip_family') family = readIpFamily(line, family, log);
