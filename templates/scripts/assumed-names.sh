@@ -1,5 +1,5 @@
 # This part replaces placeholder node names, such as node2, with the real host names.
-# The array ASSUMED lists the variables, such as NODE2, that hold a placeholder.
+# ASSUMED lists the variables that hold a placeholder. An entry may also identify the node: `NODE2 address 192.0.2.2`.
 hooks[more_usage]+=' print_help_for_peer_name_option'
 hooks[after_options]+=' replace_assumed_node_names'
 

@@ -77,8 +77,8 @@ extract_pcs_commands_from_script() { # SCRIPT
   sed -n '/^plan() {$/,/^}$/p' "$1"
 }
 
-# Writes two CIB files that update the cluster in two stages, to avoid restarting running resources. first.xml adds new
-# and changed resources at the end of their resource groups. next.xml then moves them to their final positions.
+# Writes two CIB files that update the cluster in two stages. first.xml puts new and changed resources last in their
+# group, because starting a resource restarts all later ones. next.xml then moves them to their final positions.
 merge_plan_into_live_cib() {
   local kind text group address id node file
   local -A place=()
