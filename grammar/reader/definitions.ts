@@ -3,9 +3,9 @@ import { getOwnProperty } from '../source/grouped.ts';
 import { isReleaseAtLeast, type Release } from '../source/release.ts';
 import { readerFindings } from './findings.ts';
 import {
-  attachPositionToGeneratedText,
   concatTextsKeepingPositions,
   getSourceSpan,
+  giveAllCharactersSameSourcePosition,
   limits,
   sliceTextKeepingPositions,
   type TextWithPositions,
@@ -81,13 +81,13 @@ export function expandConfigVariables(line: TextWithPositions, scope: Definition
     const head = sliceTextKeepingPositions(current, 0, start);
     current = concatTextsKeepingPositions([
       head,
-      attachPositionToGeneratedText(first, at),
+      giveAllCharactersSameSourcePosition(first, at),
       sliceTextKeepingPositions(current, end),
     ]);
     if (rest.length > 0)
       return {
         line: current,
-        following: rest.map((text) => attachPositionToGeneratedText(text, at)),
+        following: rest.map((text) => giveAllCharactersSameSourcePosition(text, at)),
         diagnostics,
       };
     searchFrom = start;

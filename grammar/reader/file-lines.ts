@@ -3,10 +3,10 @@ import type { FileContent } from '../source/file-tree.ts';
 import { isReleaseAtLeast, type Release, suggestKeepalivedVersionFlagValue } from '../source/release.ts';
 import { readerFindings } from './findings.ts';
 import {
-  attachPositionToGeneratedText,
   concatTextsKeepingPositions,
   createTextWithSourcePosition,
   getSourceSpan,
+  giveAllCharactersSameSourcePosition,
   limits,
   sliceTextKeepingPositions,
   type TextWithPositions,
@@ -41,7 +41,8 @@ export function stripComment(line: TextWithPositions, release: Release) {
   const body = trimBlanks(
     concatTextsKeepingPositions([...keptParts, sliceTextKeepingPositions(line, from, end)]),
   );
-  const buildBackslash = () => attachPositionToGeneratedText('\\', getSourceSpan(line, text.length - 1));
+  const buildBackslash = () =>
+    giveAllCharactersSameSourcePosition('\\', getSourceSpan(line, text.length - 1));
   return {
     line: continued ? concatTextsKeepingPositions([body, buildBackslash()]) : body,
     remark: comment < 0 ? undefined : reportValueCutOffByComment(line, comment),
@@ -163,7 +164,7 @@ export function splitAtBracesLikeOldKeepalived(line: TextWithPositions): BracedL
   const at = getSourceSpan(line, text.length - 1);
   const lineWithQuotedBrace = concatTextsKeepingPositions([
     sliceTextKeepingPositions(line, 0, text.length - 1),
-    attachPositionToGeneratedText('"}"', at),
+    giveAllCharactersSameSourcePosition('"}"', at),
   ]);
   return { lines: [lineWithQuotedBrace], unsupportedSyntax: { form: 'closingBrace', at: line } };
 }

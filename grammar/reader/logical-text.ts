@@ -32,7 +32,7 @@ export function createTextWithSourcePosition(
  * Attaches a source position to text that kp2pcm inserted into a line, such as the value that replaces a `$NAME`. All
  * characters get the same position.
  */
-export function attachPositionToGeneratedText(text: string, place: Span): TextWithPositions {
+export function giveAllCharactersSameSourcePosition(text: string, place: Span): TextWithPositions {
   return { text, runs: [{ start: 0, place, verbatim: false }] };
 }
 

@@ -33,7 +33,7 @@ import {
   openMainFile,
   type ReadRequest,
   reportIncludeReadTwice,
-  reportIncludesReadInReverseOrder,
+  reportThatSeqLoopReversesIncludes,
 } from './includes.ts';
 import {
   getSourceSpan,
@@ -171,14 +171,14 @@ class LineReader {
       const line =
         'cursor' in lineSource
           ? this.readFileLine(lineSource)
-          : this.setLoopVariablesAndGetLine(lineSource.queue.pop());
+          : this.prepareQueuedLineForParsing(lineSource.queue.pop());
       if (line) return line;
       this.lineSources.pop();
     }
     return undefined;
   }
 
-  private setLoopVariablesAndGetLine(queuedLine: QueuedLine | undefined): TextWithPositions | undefined {
+  private prepareQueuedLineForParsing(queuedLine: QueuedLine | undefined): TextWithPositions | undefined {
     if (queuedLine?.ofDefinition) this.wasIncludeFirstWord = isInclude(queuedLine.line.text);
     for (const { name, value } of queuedLine?.round ?? []) this.definitions.set(name, [value]);
     return queuedLine?.line;
@@ -347,7 +347,7 @@ class LineReader {
       (lineSource) => 'queue' in lineSource && lineSource.queue.length > 0,
     );
     if (included.value.length > 0 && doesKeepalivedDeferIncludesInSeqLoop(this.release) && isQueued)
-      this.addDiagnosticUnlessDuplicate(reportIncludesReadInReverseOrder(at));
+      this.addDiagnosticUnlessDuplicate(reportThatSeqLoopReversesIncludes(at));
     if (this.openedFileCount + included.value.length + secondCursors.length > limits.includedFiles)
       this.stopAtSizeLimit(
         line,

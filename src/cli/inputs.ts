@@ -81,7 +81,7 @@ export function parseFileArgumentsIntoNodes(request: InputRequest): Reported<Inp
     ? []
     : fileArguments.filter((file) => deriveNodeName(file) === undefined);
   const nodes = (filesWithoutNodeName.length > 0 ? [] : fileArguments).flatMap((file) =>
-    listNodesUsingFile(file, getTreePath(file), file === onlyUnnamedFile, request),
+    listClusterNodesForConfigFile(file, getTreePath(file), file === onlyUnnamedFile, request),
   );
   const diagnostics = [
     // An empty argument, or NAME= without a file, usually comes from an unset shell variable.
@@ -204,7 +204,7 @@ function getDisplayPathOfInputFile(
  * Returns the nodes that use a configuration file. Usually that is one node. With --nodes, several nodes share the only
  * input file.
  */
-function listNodesUsingFile(
+function listClusterNodesForConfigFile(
   file: FileArgument,
   displayPath: string,
   isOnlyInputFile: boolean,

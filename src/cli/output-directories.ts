@@ -98,7 +98,7 @@ export async function findCommandThatWroteOutputDirectory(
       help,
     });
   const [chosen, ...others] =
-    candidates.length > 1 ? await selectInputsSharingVipWithSavedPlan(candidates, directory) : candidates;
+    candidates.length > 1 ? await guessWhichCommandsWroteOutputDirectory(candidates, directory) : candidates;
   if (chosen && others.length === 0) return chosen;
   return failWithUsageError(commandLineFindings.notRemembered, {
     summary: `'${displayPath}' was written from ${files.join(', ')}, and these files exist in ${distinctDirectories.map((cwd) => `'${formatRelativePath(session.io.cwd, cwd)}'`).join(' and in ')}`,
@@ -117,7 +117,7 @@ function listDirectoriesUpToGitRoot(directory: string): string[] {
  * The recorded file name is not enough: for example, both site-a/ and site-b/ may contain a file lb1.conf.
  * @param translationCommands The kp2pcm command line to try, once for each possible working directory.
  */
-async function selectInputsSharingVipWithSavedPlan(
+async function guessWhichCommandsWroteOutputDirectory(
   translationCommands: readonly Session[],
   outputDirectory: string,
 ): Promise<Session[]> {

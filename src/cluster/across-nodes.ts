@@ -7,7 +7,7 @@ import {
 } from '../../grammar/source/diagnostic.ts';
 import type { Release } from '../../grammar/source/release.ts';
 import {
-  doesReleaseDropAdvertsOnVipMismatch,
+  doesVersionRequireMatchingVipsInAdverts,
   isPriorityReducedWhenTwoNodesHave255,
   startsAsMaster,
 } from '../keepalived/election.ts';
@@ -260,7 +260,7 @@ export function reportSwappedOrDuplicateConfigFiles(
 ): Diagnostic[] {
   return [
     reportFilesSwappedBetweenNodes(configurations),
-    ...findDuplicateConfigs(configurations).map(reportDuplicateConfig),
+    ...findDuplicateConfigs(configurations).map(reportNodesWithIdenticalConfig),
   ].flat();
 }
 
@@ -333,7 +333,7 @@ function haveSameDirectives(one: NodeConfiguration, other: NodeConfiguration): b
   return serializeDirectives(one) === serializeDirectives(other);
 }
 
-function reportDuplicateConfig({ of, copy }: DuplicateConfig): Diagnostic {
+function reportNodesWithIdenticalConfig({ of, copy }: DuplicateConfig): Diagnostic {
   const nodes = `${of.node} and ${copy.node}`;
   const instanceWithSourceAddress = copy.instances.find(({ sourceAddress }) => sourceAddress.value);
   const currentEffect = instanceWithSourceAddress
@@ -519,14 +519,14 @@ function reportDifferentVipLists(
   });
   const keepalivedBehaviour = excluded
     ? 'Adverts do not contain excluded VIPs, so each node uses its own list.'
-    : doesReleaseDropAdvertsOnVipMismatch(release)
+    : doesVersionRequireMatchingVipsInAdverts(release)
       ? 'A node ignores adverts whose VIPs differ from its own, so both nodes become master (split brain).'
       : 'One node is master, and holds only the VIPs in its own list.';
   return report(clusterFindings.addressesDiffer, {
     summary: `${name} has different ${excluded ? 'excluded VIPs' : 'VIPs'} on its nodes: ${missingVipTexts.join('; ')}`,
     detail: `${keepalivedBehaviour} Pacemaker runs the VIPs of all lists.`,
     after:
-      !excluded && doesReleaseDropAdvertsOnVipMismatch(release)
+      !excluded && doesVersionRequireMatchingVipsInAdverts(release)
         ? 'After the migration, only one node holds them.'
         : undefined,
     at: firstDifference.first.from.directive.span,

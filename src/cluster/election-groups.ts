@@ -8,7 +8,7 @@ import {
   computeMasterDownTimeMs,
   copyGroupWithAllServicesRunning,
   copyGroupWithModifiedChecks,
-  doesReleaseDropAdvertsOnVipMismatch,
+  doesVersionRequireMatchingVipsInAdverts,
   type ElectionGroup,
   type ElectionMember,
   isPriorityReducedWhenTwoNodesHave255,
@@ -222,7 +222,7 @@ function convertVrrpInstanceToElectionModel(
     advertIntervalMs: advertIntervalMs.value,
     downTimerAdverts: vrrp.downTimerAdverts.value,
     virtualRouterId: virtualRouterId.value,
-    advertised: (doesReleaseDropAdvertsOnVipMismatch(release) ? vrrp.addresses : [])
+    advertised: (doesVersionRequireMatchingVipsInAdverts(release) ? vrrp.addresses : [])
       .filter(({ excluded }) => !excluded)
       .map(({ address }) => toIpAddressKey(address))
       .sort(),

@@ -27,7 +27,7 @@ export function reportPeersThatAreLocalAddresses(
 ): Diagnostic[] {
   const instancesToCheck = instances.filter((instance) => !skippedInstances.has(instance));
   const localAddresses = groupByKey(
-    instancesToCheck.flatMap((instance) => listSourceAddressAndVips(instance, permanentVips)),
+    instancesToCheck.flatMap((instance) => listUnicastSourceIpAndVips(instance, permanentVips)),
     ({ key }) => key,
   );
   const conflicts = instancesToCheck.flatMap((instance) => {
@@ -70,7 +70,7 @@ export function reportPeersThatAreLocalAddresses(
     );
 }
 
-function listSourceAddressAndVips(
+function listUnicastSourceIpAndVips(
   instance: VrrpInstance,
   permanentVips: ReadonlySet<string>,
 ): LocalAddress[] {

@@ -12,15 +12,15 @@ export function turnAcceptedWarningsIntoNotes(
   accepted: readonly AcceptedMessage[],
 ): Diagnostic[] {
   const updatedDiagnostics = diagnostics.map((diagnostic): Diagnostic => {
-    const entry = accepted.find((candidate) => doesEntryAcceptWarning(candidate, diagnostic));
+    const entry = accepted.find((candidate) => isWarningAcceptedByYamlEntry(candidate, diagnostic));
     if (!entry) return diagnostic;
     const note = { text: `accepted: ${entry.reason}`, at: entry.message.at };
     return { ...diagnostic, severity: 'note', notes: [...diagnostic.notes, note] };
   });
   const unusedEntries = accepted.filter(
-    (entry) => !diagnostics.some((diagnostic) => doesEntryAcceptWarning(entry, diagnostic)),
+    (entry) => !diagnostics.some((diagnostic) => isWarningAcceptedByYamlEntry(entry, diagnostic)),
   );
-  return [...updatedDiagnostics, ...unusedEntries.map(reportEntryThatMatchesNoWarning)];
+  return [...updatedDiagnostics, ...unusedEntries.map(reportUnusedEntryInAcceptedWarnings)];
 }
 
 /** True if one of the `accepted` entries of kp2pcm.yaml matches the message. */
@@ -28,10 +28,10 @@ export function isAcceptedWarning(
   diagnostic: Diagnostic,
   accepted: readonly AcceptedMessage[] = [],
 ): boolean {
-  return accepted.some((entry) => doesEntryAcceptWarning(entry, diagnostic));
+  return accepted.some((entry) => isWarningAcceptedByYamlEntry(entry, diagnostic));
 }
 
-function doesEntryAcceptWarning(
+function isWarningAcceptedByYamlEntry(
   { message, about = '' }: AcceptedMessage,
   { code, severity, summary }: Diagnostic,
 ): boolean {
@@ -39,7 +39,7 @@ function doesEntryAcceptWarning(
   return summary.includes(about) || restoreEarlierWarningText(code, summary).includes(about);
 }
 
-function reportEntryThatMatchesNoWarning({
+function reportUnusedEntryInAcceptedWarnings({
   message: { value: code, at },
   about,
 }: AcceptedMessage): Diagnostic {

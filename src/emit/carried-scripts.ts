@@ -62,7 +62,7 @@ export function renderHelperScriptForEmbedding(
     ...pieces.map((piece) =>
       typeof piece === 'string'
         ? renderHereDocumentCommand(piece)
-        : buildCommandToCopySectionsOfMigrateSh(piece),
+        : buildCommandToCopyCodeIntoHelperScript(piece),
     ),
   ];
   const body = `print_${name.replace('.sh', '')}_script() {\n${commands.join('')}}\n`;
@@ -78,6 +78,6 @@ function renderHereDocumentCommand(text: string): string {
  * shell command that copies the named sections of code from migrate.sh into a helper script. migrate.sh then needs no
  * second copy of that code.
  */
-function buildCommandToCopySectionsOfMigrateSh(sectionNames: readonly PartName[]): string {
+function buildCommandToCopyCodeIntoHelperScript(sectionNames: readonly PartName[]): string {
   return `  print_script_sections ${sectionNames.join(' ')}\n`;
 }

@@ -163,7 +163,7 @@ export function draftKp2pcmYaml(cluster: FailoverCluster, settings?: ClusterSett
     ],
     draftNodesSection(cluster),
     draftFencingSection(cluster),
-    draftChecksSection(usesByUnit),
+    renderSuggestedChecksAsYaml(usesByUnit),
     draftServicesSection(cluster, usesByUnit, storage),
     draftDrbdSection(storage),
   ].filter((lines) => lines.length > 0);
@@ -214,7 +214,7 @@ function draftFencingSection({ nodes }: FailoverCluster): string[] {
   ];
 }
 
-function draftChecksSection(usesByUnit: ReadonlyMap<string, readonly ServiceUse[]>): string[] {
+function renderSuggestedChecksAsYaml(usesByUnit: ReadonlyMap<string, readonly ServiceUse[]>): string[] {
   const guesses = [...usesByUnit.values()].flat().flatMap(({ guess }) => guess ?? []);
   if (guesses.length === 0) return [];
   return [

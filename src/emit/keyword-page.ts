@@ -36,7 +36,7 @@ const columns = 92;
 export function renderKeywordPages(keywords: readonly KeywordWithPath[]): string {
   const pages = keywords.map(({ path, spec }) => {
     const detailLines = [
-      ...renderKeywordRangeAndDefaults(spec, findKeywordsOfParentBlock(path)),
+      ...renderKeywordRangeAndDefaults(spec, listKeywordsValidInEnclosingBlock(path)),
       ...describeBlockContents(spec),
       ...describeTranslationToPacemaker(path, spec),
     ];
@@ -174,7 +174,7 @@ export function suggestKeywords(word: string): readonly string[] {
   const parts = word.split('/');
   const last = parts.at(-1) ?? '';
   if (last === '') return [];
-  const inBlock = suggestKeyword(last, parts.length > 1 ? findKeywordsOfParentBlock(parts) : []);
+  const inBlock = suggestKeyword(last, parts.length > 1 ? listKeywordsValidInEnclosingBlock(parts) : []);
   if (inBlock !== undefined) return [[...parts.slice(0, -1), inBlock].join('/')];
   const matchingBlocks = findBlocksThatAcceptKeyword(last);
   if (matchingBlocks.length > 0)
@@ -191,7 +191,7 @@ export function suggestKeywords(word: string): readonly string[] {
  * Returns all keywords that are valid in the same block as the given keyword. For the path `vrrp_instance/priority`,
  * these are all keywords of vrrp_instance.
  */
-function findKeywordsOfParentBlock(path: readonly string[]): DirectiveTable {
+function listKeywordsValidInEnclosingBlock(path: readonly string[]): DirectiveTable {
   return path
     .slice(0, -1)
     .reduce<DirectiveTable>((table, keyword) => lookUpKeyword(table, keyword)?.children ?? [], rootTable);

@@ -23,7 +23,7 @@ export function buildNotifyScriptTableRows(plan: Plan) {
     Object.entries(notifyEventDescriptions).flatMap(([event, when]) =>
       [...groupByKey(nodes, (node) => describeNotifyCommand(event, node, agent))].flatMap(
         ([command, commandNodes]) => {
-          const [name = group] = parseNotifyParameterForNode(agent.attributes['name'], commandNodes[0]);
+          const [name = group] = getNotifyAgentSettingForNode(agent.attributes['name'], commandNodes[0]);
           const of = commandNodes.length === nodes.length ? name : `${name} on ${commandNodes.join(', ')}`;
           return command === '' ? [] : [{ of, when, command }];
         },
@@ -39,7 +39,7 @@ export function buildNotifyScriptTableRows(plan: Plan) {
 export function buildExampleNotifyCommand(plan: Plan): string {
   for (const { agent } of getResourceLookupTables(plan).notifiers) {
     const readParameter = (parameter: string) =>
-      parseNotifyParameterForNode(agent.attributes[parameter], plan.nodes[0]?.name);
+      getNotifyAgentSettingForNode(agent.attributes[parameter], plan.nodes[0]?.name);
     if (readParameter('notify').length === 0) continue;
     const { type = 'INSTANCE' } = agent.attributes;
     // A sync group has no priority, so its scripts get 0 as the priority argument.
@@ -80,7 +80,7 @@ export function findNodesMissingNotifyScripts(plan: Plan) {
       }))
       .filter(({ lacks }) => lacks !== '');
     return [...groupByKey(incomplete, ({ lacks }) => lacks)].map(([lacks, affectedNodes]) => {
-      const [name = group] = parseNotifyParameterForNode(agent.attributes['name'], affectedNodes[0].node);
+      const [name = group] = getNotifyAgentSettingForNode(agent.attributes['name'], affectedNodes[0].node);
       const on =
         affectedNodes.length === members.length
           ? ''
@@ -101,14 +101,14 @@ export function isNotifyScriptDirective({ path }: Pick<Fate, 'path'>): boolean {
  */
 function describeNotifyCommand(event: string, node: string, { attributes }: Primitive): string {
   const parameter = getNotifyParameterName(event);
-  const command = parseNotifyParameterForNode(attributes[parameter], node);
+  const command = getNotifyAgentSettingForNode(attributes[parameter], node);
   if (command.length === 0) return '';
-  const [user] = parseNotifyParameterForNode(attributes[`${parameter}_user`] ?? attributes['user'], node);
+  const [user] = getNotifyAgentSettingForNode(attributes[`${parameter}_user`] ?? attributes['user'], node);
   const appendedArguments =
     event === 'any'
       ? [
           attributes['type'] ?? 'INSTANCE',
-          ...parseNotifyParameterForNode(attributes['name'], node),
+          ...getNotifyAgentSettingForNode(attributes['name'], node),
           'STATE PRIORITY',
         ]
       : [];
@@ -143,7 +143,7 @@ function parseNotifyCommand(node: string, event: string, { attributes }: Primiti
  * Splits a parameter of the ocf:kp2pcm:notify agent into shell words, and returns the words that apply to the given
  * node. Quotes are not removed, so the words can be joined into a shell command again.
  */
-function parseNotifyParameterForNode(text = '', node = ''): string[] {
+function getNotifyAgentSettingForNode(text = '', node = ''): string[] {
   return selectParameterValueForNode(text.match(/(?:'[^']*'|"[^"]*"|\\.|[^\s'"\\])+/g) ?? [], node);
 }
 

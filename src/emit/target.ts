@@ -1,5 +1,5 @@
 import { type Diagnostic, type Reported, report } from '../../grammar/source/diagnostic.ts';
-import { convertPositionToSpan } from '../mapping/contribution.ts';
+import { convertLineAndColumnToRange } from '../mapping/contribution.ts';
 import { pacemakerFindings } from '../mapping/findings.ts';
 import { getResourceLookupTables } from '../plan/contents.ts';
 import type { Plan, Primitive } from '../plan/plan.ts';
@@ -80,7 +80,7 @@ export function emitTarget(
         report(pacemakerFindings.targetCannotHold, {
           summary: `${outputFileName} cannot represent the parameter ${attribute} of ${escapeToSingleLine(id)}`,
           detail: 'The value contains characters that this format would change or drop.',
-          at: convertPositionToSpan(origin.from[0]),
+          at: convertLineAndColumnToRange(origin.from[0]),
           help: `${outputFileName === 'configure.crm' ? 'use --emit cib, or ' : ''}move the command into a separate script file`,
         }),
       ),
@@ -109,7 +109,7 @@ function reportOmittedPerNodeParameters({
     report(pacemakerFindings.roleHasOneValue, {
       summary: `ha_cluster.yml leaves out ${Object.keys(first.attributes).join(', ')} of ${id}`,
       detail: `The value differs between nodes, and the role supports only one value for all nodes. ${consequence}`,
-      at: convertPositionToSpan(origin.from[0]),
+      at: convertLineAndColumnToRange(origin.from[0]),
       help: `${isAddress ? 'make sure that each node has a route to the VIP on the right interface, or ' : ''}use --emit cib`,
     }),
   ];

@@ -272,7 +272,7 @@ export function isInFaultState(contender: Contender, conditions: Conditions): bo
 }
 
 /** Returns the configured priority of an instance, followed by the current adjustments from its tracked objects. */
-export function listPriorityAndAdjustments(
+export function listBasePriorityAndActiveTrackWeights(
   contender: Contender,
   member: ElectionMember,
   conditions: Conditions,
@@ -289,7 +289,7 @@ export function computeEffectivePriority(
   conditions: Conditions,
 ): number {
   if (isAddressOwner(member)) return ownerPriority;
-  const total = listPriorityAndAdjustments(contender, member, conditions).reduce(
+  const total = listBasePriorityAndActiveTrackWeights(contender, member, conditions).reduce(
     (sum, term) => sum + term,
     0,
   );
@@ -300,7 +300,7 @@ export function computeEffectivePriority(
  * True if this Keepalived release drops an advert whose VIPs differ from those of the receiving instance. Since 2.3.3,
  * Keepalived only logs the difference (see vrrp_check_packet).
  */
-export function doesReleaseDropAdvertsOnVipMismatch(release: Release): boolean {
+export function doesVersionRequireMatchingVipsInAdverts(release: Release): boolean {
   return !isReleaseAtLeast(release, '2.3.3');
 }
 
@@ -370,7 +370,7 @@ export function doesNotifyScriptStopTrackedService({ contenders }: ElectionGroup
  * Returns the checks that fail because a notify script has stopped the service that they test, such as haproxy.
  * @param timing Pass 'at once' to leave out the checks that are too slow to notice the stop before the next election.
  */
-export function findChecksOfStoppedServices(
+export function findHealthChecksWhoseServiceIsStopped(
   group: ElectionGroup,
   conditions: Conditions,
   masters: readonly number[],
@@ -505,10 +505,10 @@ export function settle(
     return runElection(group, conditions, previousMasters, options);
   const initialConditions = {
     ...conditions,
-    stopped: findChecksOfStoppedServices(group, conditions, previousMasters, 'at once'),
+    stopped: findHealthChecksWhoseServiceIsStopped(group, conditions, previousMasters, 'at once'),
   };
   return runElection(group, initialConditions, previousMasters, options).flatMap((end) => {
-    const stopped = findChecksOfStoppedServices(group, initialConditions, end.masters);
+    const stopped = findHealthChecksWhoseServiceIsStopped(group, initialConditions, end.masters);
     if (end.masters.join() === previousMasters.join() && areSetsEqual(stopped, initialConditions.stopped))
       return { ...end, stopped };
     // Run the election again, because notify scripts have started or stopped tracked services. That changes the results

@@ -27,7 +27,7 @@ import { computeKeepalivedFailoverMs } from './cluster-settings/failure-detectio
 import { checkNodeAddresses } from './cluster-settings/transport.ts';
 import {
   type Contribution,
-  convertPositionToSpan,
+  convertLineAndColumnToRange,
   listAgentFilesForResources,
   memberPlaces,
   reportManualStep,
@@ -47,8 +47,8 @@ import { decideWhichResourceAgentsToUse } from './profile.ts';
 import type { Rule, RuleContext } from './rule.ts';
 import { firstStageRules, secondStageRules } from './rules.ts';
 import { checkCorosyncLinkAddresses, validateServiceDefinitions } from './services/companion-checks.ts';
-import { reportUnknownAndDuplicateNames } from './services/companion-names.ts';
-import { linkGroupToPromotableClone } from './services/service.ts';
+import { validateNamesInKp2pcmYaml } from './services/companion-names.ts';
+import { recordWhichResourceVipsFollow } from './services/service.ts';
 import { collectChecksForTrackedObjects } from './tracking/check-kinds.ts';
 
 /**
@@ -99,7 +99,7 @@ export function buildPlan(
 ): Reported<PlanBody | undefined> {
   const ids = new ElementIds();
   const allGroups = mapInstancesToResourceGroups(cluster, ids, options).map((group) =>
-    linkGroupToPromotableClone(mergeVipsIntoSharedResources(group, ids), options.companion),
+    recordWhichResourceVipsFollow(mergeVipsIntoSharedResources(group, ids), options.companion),
   );
   const groups = allGroups.filter(
     ({ addresses, duplicateVips }) => addresses.length > 0 || duplicateVips.length === 0,
@@ -149,7 +149,7 @@ export function buildPlan(
       ...reportValuesNotStorableInCib(value),
       ...warnOfSystemdUnitsThatNeverFail(value),
       ...createManualStepsForUntranslatedLines(value.fates).map(({ title, instruction, from: [first] }) =>
-        reportManualStep(title.replace('Carry over ', ''), instruction, convertPositionToSpan(first)),
+        reportManualStep(title.replace('Carry over ', ''), instruction, convertLineAndColumnToRange(first)),
       ),
     ],
   };
@@ -234,7 +234,7 @@ function validateKp2pcmYaml(
   plan: PlanBody,
 ): Diagnostic[] {
   return [
-    ...reportUnknownAndDuplicateNames(companion, groups, plan),
+    ...validateNamesInKp2pcmYaml(companion, groups, plan),
     ...checkNodeAddresses(companion, cluster),
     ...checkCorosyncLinkAddresses(companion, plan.nodes),
     ...validateServiceDefinitions(companion, groups),

@@ -1,6 +1,6 @@
 import { type Diagnostic, report } from '../../grammar/source/diagnostic.ts';
 import type { PlanBody, Resource } from '../plan/plan.ts';
-import { convertPositionToSpan } from './contribution.ts';
+import { convertLineAndColumnToRange } from './contribution.ts';
 import { pacemakerFindings } from './findings.ts';
 
 /**
@@ -41,7 +41,7 @@ export function reportValuesNotStorableInCib({ resources, alerts, secrets }: Pla
             value === ''
               ? 'pcs does not accept an empty value.'
               : 'The value contains characters that these tools would change, or that would make the configuration invalid.',
-          at: convertPositionToSpan(origin.from[0]),
+          at: convertLineAndColumnToRange(origin.from[0]),
           help: 'write the value without control characters, and without &, < or a double quote after a non-ASCII letter',
         }),
       ),

@@ -95,7 +95,7 @@ export function findGlobalDefsLines(
 }
 
 /** Converts a source position in the plan (file, line and column) to the source range that a warning or error needs. */
-export function convertPositionToSpan(place: Place | undefined): Span | undefined {
+export function convertLineAndColumnToRange(place: Place | undefined): Span | undefined {
   return place && { ...place, endLine: place.line, endColumn: place.column };
 }
 

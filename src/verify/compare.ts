@@ -176,7 +176,7 @@ export class GroupHistory {
 
   /** Returns the nodes on which Keepalived could hold the VIPs, given the current failures and the events so far. */
   predictKeepalivedMasters(conditions: Conditions): readonly (readonly string[])[] {
-    const election = applyKnownDifferencesToElection(this.group, this.explanation);
+    const election = adjustElectionToMatchPacemaker(this.group, this.explanation);
     return listPossibleMasterNodes(
       election,
       simulateNextVrrpElection(this.possibleStates, election, conditions, this.seen.at(-1)?.conditions),
@@ -197,7 +197,7 @@ export class GroupHistory {
   ): Divergence | undefined {
     const { before } = this;
     const index = this.seen.push({ conditions, placement, ...(early && { start: { before, early } }) }) - 1;
-    const election = applyKnownDifferencesToElection(this.group, this.explanation);
+    const election = adjustElectionToMatchPacemaker(this.group, this.explanation);
     const { possible, agreeing, isEarly } = this.comparePlacementWithVrrpElection(
       index,
       this.possibleStates,
@@ -237,7 +237,7 @@ export class GroupHistory {
       this.seen[index - 1]?.conditions,
     );
     const isEarly =
-      start !== undefined && !isVipPlacementValidAtNodeStartup(election, possible, start, explanation);
+      start !== undefined && !areVipsOnExpectedNodeAfterBoot(election, possible, start, explanation);
     const agreeing = possible.filter(
       ({ masters }) => !isEarly && isPlacementSameAsInKeepalived(election, masters, placement, explanation),
     );
@@ -253,7 +253,7 @@ export class GroupHistory {
   private findCausesOfPlacementMismatch(): readonly Deviation[] | undefined {
     const bySize = listSubsets(this.group.deviations).sort((a, b) => a.length - b.length);
     for (const chosen of bySize) {
-      const election = applyKnownDifferencesToElection(this.group, chosen);
+      const election = adjustElectionToMatchPacemaker(this.group, chosen);
       let possibleStates: readonly ElectionState[] = [{ masters: [] }];
       for (const index of this.seen.keys())
         possibleStates = this.comparePlacementWithVrrpElection(
@@ -271,7 +271,7 @@ export class GroupHistory {
   }
 }
 
-function applyKnownDifferencesToElection(
+function adjustElectionToMatchPacemaker(
   { election }: ComparedGroup,
   deviations: readonly Deviation[],
 ): ElectionGroup {
@@ -311,7 +311,7 @@ function isPlacementSameAsInKeepalived(
  * True if Pacemaker runs the VIPs on an acceptable node in the moment after a node has started. At that moment, the
  * checks on the started node have no results yet.
  */
-function isVipPlacementValidAtNodeStartup(
+function areVipsOnExpectedNodeAfterBoot(
   election: ElectionGroup,
   electionResults: readonly ElectionState[],
   { before: previousNodes, early: startupPlacement }: NonNullable<Observation['start']>,

@@ -53,11 +53,11 @@ type ElectionAdjustment = (group: ElectionGroup, instance: PlanInstance, plan: P
 const adjustmentsByMessageCode: Readonly<Record<string, ElectionAdjustment>> = {
   // Make the simulated Keepalived imitate Pacemaker: give all nodes the same preemption setting. Pacemaker replaces
   // nopreempt with resource stickiness, which cannot differ between nodes.
-  KP304: (group, { preempts }) => overrideInstanceSettings(group, () => ({ preempts })),
+  KP304: (group, { preempts }) => overrideSettingsOfAllVrrpInstances(group, () => ({ preempts })),
   // Make the simulated Keepalived imitate Pacemaker: a node does not take the VIPs from the master just because the
   // node has started.
-  KP314: (group) => overrideInstanceSettings(group, () => ({ takesAtStart: false })),
-  KP205: (group) => overrideInstanceSettings(group, () => ({ takesAtStart: false })),
+  KP314: (group) => overrideSettingsOfAllVrrpInstances(group, () => ({ takesAtStart: false })),
+  KP205: (group) => overrideSettingsOfAllVrrpInstances(group, () => ({ takesAtStart: false })),
   KP313: (group) => ({ ...group, clamps: false }),
   KP420: copyVrrpInstancesToNodesThatLackThem,
   KP354: replaceWeightsWithColocationScores,
@@ -74,22 +74,22 @@ const adjustmentsByMessageCode: Readonly<Record<string, ElectionAdjustment>> = {
   // Make the simulated Keepalived imitate Pacemaker: all instances of a sync group get the priority and preemption
   // setting of the first instance. A resource group has only one set of these settings.
   KP306: (group) =>
-    overrideInstanceSettings(group, ({ members: [first] }) => getPriorityAndPreemption(first)),
+    overrideSettingsOfAllVrrpInstances(group, ({ members: [first] }) => getPriorityAndPreemption(first)),
   KP421: (group) =>
-    overrideInstanceSettings(group, (contender) => ({
+    overrideSettingsOfAllVrrpInstances(group, (contender) => ({
       tracked: listSyncGroupChecksWithoutDuplicates(contender),
     })),
   KP211: simulateSyncGroupOnAllNodes,
-  KP203: (group) => overrideInstanceSettings(group, () => ({ virtualRouterId: 0 })),
-  KP204: (group) => overrideInstanceSettings(group, () => ({ advertised: [] })),
-  KP214: (group) => overrideInstanceSettings(group, () => ({ version: 3 })),
+  KP203: (group) => overrideSettingsOfAllVrrpInstances(group, () => ({ virtualRouterId: 0 })),
+  KP204: (group) => overrideSettingsOfAllVrrpInstances(group, () => ({ advertised: [] })),
+  KP214: (group) => overrideSettingsOfAllVrrpInstances(group, () => ({ version: 3 })),
   KP382: (group) =>
     copyGroupWithModifiedChecks(group, (tracked) =>
       tracked.flatMap(({ inPacemaker, ...object }) =>
         inPacemaker === 'success' ? [] : { ...object, weight: inPacemaker ?? object.weight },
       ),
     ),
-  KP208: (group) => overrideInstanceSettings(group, () => ({ advertIntervalMs: 1000 })),
+  KP208: (group) => overrideSettingsOfAllVrrpInstances(group, () => ({ advertIntervalMs: 1000 })),
 };
 
 const markServiceAsStoppedOnBackups = (unit: string) =>
@@ -177,7 +177,7 @@ export function listDistinctSourceLines(spans: readonly Place[]): Place[] {
  * Returns a copy of a simulated VRRP election in which some settings, such as the priority, are overridden in every
  * instance.
  */
-function overrideInstanceSettings(
+function overrideSettingsOfAllVrrpInstances(
   group: ElectionGroup,
   settingsOf: (contender: Contender) => Partial<ElectionMember>,
 ): ElectionGroup {

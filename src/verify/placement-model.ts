@@ -8,7 +8,7 @@ import {
   computePriorityAdjustment,
   doesNotifyScriptStopTrackedService,
   type ElectionGroup,
-  findChecksOfStoppedServices,
+  findHealthChecksWhoseServiceIsStopped,
   getTrackedObjectState,
   listStillFailingChecks,
   listTrackedObjects,
@@ -312,7 +312,9 @@ export class RunningServices {
       const masters = election.contenders.flatMap(({ node }, index) =>
         runsOnNode(group, node) ? [index] : [],
       );
-      stopped = new Set(findChecksOfStoppedServices(election, { ...conditions, stopped }, masters, timing));
+      stopped = new Set(
+        findHealthChecksWhoseServiceIsStopped(election, { ...conditions, stopped }, masters, timing),
+      );
     }
     for (const { node, key, group } of this.members) {
       if (runsOnNode(group, node)) stopped.delete(key);

@@ -200,9 +200,9 @@ function renderReportAsText(report: VerificationReport): string {
       `not compared: configuration that Keepalived skips today, and adverts that do not arrive (${report.notCompared.join(', ')}): see the warnings of kp2pcm check`,
     neverStarted &&
       `no node can hold the VIPs of ${neverStarted.join(', ')}, even if nothing has failed: see the warnings of kp2pcm check`,
-    ...unannounced.map(renderDifference),
+    ...unannounced.map(formatBehaviourDifferenceForReport),
     announced.length > 0 && `\nannounced by the translation: ${formatCount(announced.length, 'difference')}`,
-    ...announced.map(renderDifference),
+    ...announced.map(formatBehaviourDifferenceForReport),
   ];
   return `${lines.filter((line) => line !== false && line !== undefined).join('\n')}\n`;
 }
@@ -212,7 +212,7 @@ function renderReportAsText(report: VerificationReport): string {
  */
 const maxListedLines = 12;
 
-function renderDifference({
+function formatBehaviourDifferenceForReport({
   sentence,
   announced,
   codes,

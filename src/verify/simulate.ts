@@ -5,8 +5,8 @@ import {
   computeEffectivePriority,
   type ElectionGroup,
   isInFaultState,
+  listBasePriorityAndActiveTrackWeights,
   listMasterNodes,
-  listPriorityAndAdjustments,
   listTrackedObjects,
   type Masters,
   markChecksFailedIfServiceIsStopped,
@@ -244,7 +244,7 @@ function describePriorities(election: ElectionGroup, conditions: Conditions): Ma
       if (conditions.away.has(node) || !member) return [node, 'is down'];
       if (isInFaultState(contender, conditions)) return [node, 'is in FAULT'];
       const total = computeEffectivePriority(election, contender, member, conditions);
-      const sum = formatSum(listPriorityAndAdjustments(contender, member, conditions), total);
+      const sum = formatSum(listBasePriorityAndActiveTrackWeights(contender, member, conditions), total);
       return [node, member.preempts ? sum : `${sum} (nopreempt)`];
     }),
   );

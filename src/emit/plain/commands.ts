@@ -38,7 +38,9 @@ export function formatPcsCommandsWithComments(plan: Plan, pcs: PcsDialect) {
         lines: wrapShellArguments(adapt(replaceSecretsWithVariables(plan, command.words))),
       }));
   return {
-    clusterCommands: layOutStep('cluster', (words) => inlineClusterSetupVariables(words, namesCluster)),
+    clusterCommands: layOutStep('cluster', (words) =>
+      replaceShellVariablesInPcsSetupCommand(words, namesCluster),
+    ),
     namesCluster,
     planCommands: layOutStep('configure', addCibFileOptionToCommand),
   };
@@ -76,7 +78,10 @@ function formatCommandComment({ words, why }: ScriptCommand, from: readonly Plac
  * That script does not define shell variables such as TOKEN, so their values are written directly into the command.
  * `pcs cluster setup` also gets the option --start, so that it starts the new cluster.
  */
-function inlineClusterSetupVariables(words: CommandWord[], keepsClusterNameVariable: boolean): CommandWord[] {
+function replaceShellVariablesInPcsSetupCommand(
+  words: CommandWord[],
+  keepsClusterNameVariable: boolean,
+): CommandWord[] {
   const isKept = (word: CommandWord) =>
     typeof word !== 'string' &&
     (word.variable === 'CLUSTER_NAME' ? keepsClusterNameVariable : word.variable.startsWith('NODE'));

@@ -1,6 +1,6 @@
 import { type Diagnostic, report } from '../../../grammar/source/diagnostic.ts';
 import { groupByKey } from '../../../grammar/source/grouped.ts';
-import { convertPositionToSpan } from '../../mapping/contribution.ts';
+import { convertLineAndColumnToRange } from '../../mapping/contribution.ts';
 import { pacemakerFindings } from '../../mapping/findings.ts';
 import { getResourceLookupTables, profileOf } from '../../plan/contents.ts';
 import type { Origin, Plan } from '../../plan/plan.ts';
@@ -44,7 +44,7 @@ function reportUnsupportedFeature({ what, reason, origin }: UnsupportedFeature):
   return report(pacemakerFindings.notPlain, {
     summary: `--plain cannot migrate ${what}`,
     detail: reason,
-    at: convertPositionToSpan(origin?.from[0]),
+    at: convertLineAndColumnToRange(origin?.from[0]),
     help: 'use the full scripts: omit --plain, or pass --no-plain if the output directory has plain scripts',
   });
 }

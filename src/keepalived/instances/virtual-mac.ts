@@ -25,13 +25,13 @@ export function readVirtualInterface(facts: InstanceFacts) {
       log,
     );
   /** True if adverts are sent from the parent interface instead of the VMAC interface (vmac_xmit_base). */
-  const sendsFromBase = vmacs.length > 0 && sendsAdvertsFromBaseInterface(base, from, facts);
+  const sendsFromBase = vmacs.length > 0 && areAdvertsSentFromBaseInterface(base, from, facts);
   for (const repeat of repeats) log.reportRepeatedLine(repeat, from, 'use_ipvlan');
   const options = ipvlan ? readUseIpvlanOptions(ipvlan, facts) : readUseVmacOptions(vmacs, facts);
   return { ...options, sendsFromBase, from };
 }
 
-function sendsAdvertsFromBaseInterface(
+function areAdvertsSentFromBaseInterface(
   base: BoundDirective | undefined,
   from: BoundDirective,
   { hasUnicastKeyword, strict, log }: InstanceFacts,

@@ -466,7 +466,7 @@ class VirtualServerResolver {
       return value ?? this.warnAboutMissingSettingAndUseDefault('protocol', 'UDP', 'add: protocol TCP');
     const ignoredBecause = 'A firewall mark matches every protocol.';
     if (from)
-      this.reportSettingChangedByKeepalived(
+      this.warnThatKeepalivedOverridesSetting(
         from,
         'protocol has no effect with a firewall mark',
         'delete the line',
@@ -490,7 +490,7 @@ class VirtualServerResolver {
     const { onePacket } = this.configured;
     if (!onePacket || protocol === undefined || protocol === 'UDP') return onePacket !== undefined;
     const ignoredBecause = 'One-packet scheduling is for UDP.';
-    this.reportSettingChangedByKeepalived(
+    this.warnThatKeepalivedOverridesSetting(
       onePacket,
       'ops has no effect without UDP',
       'delete the line',
@@ -519,7 +519,7 @@ class VirtualServerResolver {
     if (!haSuspend || !hasMark) return haSuspend !== undefined;
     const ignoredBecause =
       'A service with a firewall mark has no address whose presence Keepalived could check.';
-    this.reportSettingChangedByKeepalived(
+    this.warnThatKeepalivedOverridesSetting(
       haSuspend,
       'ha_suspend has no effect with a firewall mark',
       'delete the line',
@@ -576,7 +576,7 @@ class VirtualServerResolver {
     const { inhibitOnFailure } =
       realServers.find((real) => buildAddressAndPortKey(real) === buildAddressAndPortKey(sorry)) ?? sorry;
     if (inhibitOnFailure !== sorry.inhibitOnFailure)
-      this.reportSettingChangedByKeepalived(
+      this.warnThatKeepalivedOverridesSetting(
         from,
         `the sorry server is also a real server, and gets its setting: inhibit_on_failure is ${inhibitOnFailure ? 'on' : 'off'}`,
         'give both the same setting',
@@ -589,7 +589,7 @@ class VirtualServerResolver {
     const sum = realServers.reduce((total, { weight }) => total + weight, 0) % 2 ** 32;
     if (value <= sum) return value;
     const summary = `quorum ${value} is higher than the sum of the weights: Keepalived uses ${sum}`;
-    this.reportSettingChangedByKeepalived(from, summary, 'give a quorum that the real servers can reach');
+    this.warnThatKeepalivedOverridesSetting(from, summary, 'give a quorum that the real servers can reach');
     return sum;
   }
 
@@ -601,7 +601,7 @@ class VirtualServerResolver {
     // unsigned arithmetic here too, to get the same value.
     const value = (quorum - 1) >>> 0;
     const summary = `hysteresis ${configured} is not below the quorum of ${quorum}: Keepalived uses ${value}`;
-    if (from) this.reportSettingChangedByKeepalived(from, summary, 'give a hysteresis below the quorum');
+    if (from) this.warnThatKeepalivedOverridesSetting(from, summary, 'give a hysteresis below the quorum');
     return value;
   }
 
@@ -631,7 +631,7 @@ class VirtualServerResolver {
     return virtualServerPort;
   }
 
-  private reportSettingChangedByKeepalived(
+  private warnThatKeepalivedOverridesSetting(
     from: BoundDirective,
     summary: string,
     help: string,

@@ -4,11 +4,11 @@ import type { ReadScript } from '../tracking/keepalived-calls.ts';
 /** The value of a shell condition. It is undefined if the value is known only when the script runs. */
 type Truth = boolean | undefined;
 
-const threeValuedNot = (truth: Truth): Truth => (truth === undefined ? undefined : !truth);
+const negateUnlessUndefined = (truth: Truth): Truth => (truth === undefined ? undefined : !truth);
 const threeValuedAnd = (one: Truth, other: Truth): Truth =>
   one === false || other === false ? false : one === undefined || other === undefined ? undefined : true;
 const threeValuedOr = (one: Truth, other: Truth): Truth =>
-  threeValuedNot(threeValuedAnd(threeValuedNot(one), threeValuedNot(other)));
+  negateUnlessUndefined(threeValuedAnd(negateUnlessUndefined(one), negateUnlessUndefined(other)));
 
 /** An `if`, `case` or `{ … }` block of a shell script that encloses the command that kp2pcm is analysing. */
 interface Block {
@@ -118,7 +118,7 @@ class ScriptEvaluation {
   }
 
   private enterConditionalBranch(block: Block, condition: Truth): void {
-    block.runs = threeValuedAnd(threeValuedNot(block.hasEarlierMatch), condition);
+    block.runs = threeValuedAnd(negateUnlessUndefined(block.hasEarlierMatch), condition);
     block.hasEarlierMatch = threeValuedOr(block.hasEarlierMatch, condition);
   }
 
@@ -142,14 +142,14 @@ class ScriptEvaluation {
       this.blocks.push({ runs: true, hasEarlierMatch: false });
       this.simulateShellStatement(more, ';', line);
     } else if (first === 'elif' && top) {
-      top.runs = threeValuedNot(top.hasEarlierMatch);
+      top.runs = negateUnlessUndefined(top.hasEarlierMatch);
       this.simulateShellStatement(more, ';', line);
     } else if (/^(?:then|else)$/.test(first) && top) {
       this.enterConditionalBranch(top, first === 'then' ? this.status : true);
       this.simulateShellStatement(more, ';', line);
     } else if (/^(?:do|!)$/.test(first)) {
       this.simulateShellStatement(more, precedingOperator, line);
-      if (first === '!') this.status = threeValuedNot(this.status);
+      if (first === '!') this.status = negateUnlessUndefined(this.status);
     } else if (text !== '') this.evaluateSimpleCommand(text, precedingOperator, line);
   }
 
@@ -158,7 +158,7 @@ class ScriptEvaluation {
     return precedingOperator === '&&'
       ? this.status
       : precedingOperator === '||'
-        ? threeValuedNot(this.status)
+        ? negateUnlessUndefined(this.status)
         : true;
   }
 
@@ -213,7 +213,7 @@ class ScriptEvaluation {
 function evaluateStringComparison(text: string): Truth {
   const [, left = '', sign, right = ''] = /^(?:\[\[?|test) (\S+) (==?|!=) (\S+)(?: \]\]?)?$/.exec(text) ?? [];
   const isSame = matchesShellPattern(left, right);
-  return sign === undefined ? undefined : sign === '!=' ? threeValuedNot(isSame) : isSame;
+  return sign === undefined ? undefined : sign === '!=' ? negateUnlessUndefined(isSame) : isSame;
 }
 
 /**

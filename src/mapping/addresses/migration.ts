@@ -39,7 +39,7 @@ export function setAllowMigrateOnGroupMembers(
     }
     const [first, second] = migrating;
     if (first && second && firstNonMigrating && firstNonMigrating.agent !== 'ocf:kp2pcm:notify')
-      orders.push(orderVipMoveAfterServiceStop(first, firstNonMigrating));
+      orders.push(buildConstraintToStopServiceFirst(first, firstNonMigrating));
   }
   return { resources: resources.map((resource) => updatedMembers.get(resource) ?? resource), orders };
 }
@@ -56,7 +56,7 @@ function canResourceUseAllowMigrate({ agent, attributes }: Primitive): boolean {
  * migrate_to/migrate_from adds a VIP on the new node before it removes the VIP from the old node. Without the
  * constraint, some VIPs would be on both nodes for as long as the service takes to stop, or forever if the stop fails.
  */
-function orderVipMoveAfterServiceStop(firstVip: Primitive, service: Primitive): Order {
+function buildConstraintToStopServiceFirst(firstVip: Primitive, service: Primitive): Order {
   return {
     id: `${firstVip.id}-leaves-after-${service.id}`,
     // Stop the service, such as nginx, on the old node before the group's first VIP moves away. The other VIPs wait

@@ -137,14 +137,14 @@ function buildMiscCheckWrapperScript(servers: readonly VirtualServer[]): string 
     }),
   );
   const head = '# Calls for each server the command of its MISC_CHECK: SERVICE PORT SERVER PORT.';
-  return buildCommandDispatchScript(head, '"$1:$2 $3:$4"', cases, 'exit 1');
+  return buildScriptThatPicksCommandByArguments(head, '"$1:$2 $3:$4"', cases, 'exit 1');
 }
 
 /**
  * Generates the script through which ldirectord runs Keepalived's quorum_down and quorum_up commands. Returns undefined
  * if there are no such commands.
  */
-function buildScriptForQuorumUpAndDown(served: readonly ServerWithServices[]): string | undefined {
+function buildScriptThatRunsLvsQuorumCommands(served: readonly ServerWithServices[]): string | undefined {
   const cases = served.flatMap(({ server, services }) =>
     services
       // Skip IPVS services with a firewall mark, because ldirectord does not pass the mark to the script.
@@ -159,10 +159,10 @@ function buildScriptForQuorumUpAndDown(served: readonly ServerWithServices[]): s
   );
   const head =
     '# Calls quorum_down (start) or quorum_up (stop) of a service: start|stop SERVICE:PORT PROTOCOL.';
-  return buildCommandDispatchScript(head, '"$1 $2 $3"', cases, 'exit 0');
+  return buildScriptThatPicksCommandByArguments(head, '"$1 $2 $3"', cases, 'exit 0');
 }
 
-function buildCommandDispatchScript(
+function buildScriptThatPicksCommandByArguments(
   head: string,
   subject: string,
   cases: readonly ShellCaseBranch[],
@@ -604,7 +604,7 @@ export function buildLdirectordFiles(
   return {
     text: `${[[head, ...mail.global].join('\n'), ...sections].join('\n\n')}\n`,
     checkScript: buildMiscCheckWrapperScript(serversWithMiscCheck),
-    quorumScript: buildScriptForQuorumUpAndDown(served),
+    quorumScript: buildScriptThatRunsLvsQuorumCommands(served),
     losses: [...losses.byLine.values()],
     refused,
   };

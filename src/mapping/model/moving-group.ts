@@ -131,7 +131,7 @@ export function mapInstancesToResourceGroups(
       const kept = options.vmac === 'macvlan' ? findVmacSharedByAllNodes(instance, made, nodes) : undefined;
       const vips = instance.addresses.flatMap((address): Omit<MovingAddress, 'byInterface'>[] => {
         const interfaces = findVipInterfaceOnEachNode(instance.members, address, nodes, kept);
-        const leaves = detectRemovedVmacOrIpvlan(instance, address, made, kept);
+        const leaves = detectVmacOrIpvlanDroppedByMigration(instance, address, made, kept);
         const moving = { interfaces, ...(leaves && { leaves }) };
         const holder: VipPlacement = { group: id, instance: instance.name, ...moving };
         const key = toIpAddressKey(address.first.address);
@@ -214,7 +214,7 @@ function createResourceForVmacInterface(
  * Returns `vmac` or `ipvlan` if Keepalived put the VIP on such a virtual interface and the cluster will not recreate
  * that interface. Otherwise returns undefined.
  */
-function detectRemovedVmacOrIpvlan(
+function detectVmacOrIpvlanDroppedByMigration(
   { members }: FailoverInstance,
   { entries }: FailoverAddress,
   virtualInterfaces: ReadonlyMap<VrrpInstance, VirtualInterface>,

@@ -2,7 +2,7 @@ import { type Diagnostic, report, type Span } from '../../../grammar/source/diag
 import type { NeededBy, Service } from '../../companion/services.ts';
 import { listServiceNamesOfResourceAgent } from '../../keepalived/services/service-idioms.ts';
 import type { Origin, PlanBody } from '../../plan/plan.ts';
-import { convertPositionToSpan } from '../contribution.ts';
+import { convertLineAndColumnToRange } from '../contribution.ts';
 import { pacemakerFindings } from '../findings.ts';
 import type { MovingGroup } from './moving-group.ts';
 import { findResourceGroupByVrrpName, findResourceGroupsNeedingService } from './named-groups.ts';
@@ -56,7 +56,7 @@ export function warnOfSystemdUnitsThatNeverFail({ resources }: PlanBody): Diagno
     return report(pacemakerFindings.unitWithoutProcess, {
       summary: `on Debian and Ubuntu the unit ${unit} never fails`,
       detail: `This unit only runs /bin/true. The real service is an instance such as ${instance}, and Pacemaker would not notice if it stopped.`,
-      at: convertPositionToSpan(resource.origin.from[0]),
+      at: convertLineAndColumnToRange(resource.origin.from[0]),
       help: `find the running instance with systemctl list-units '${unit}@*'. Use it in the check, as in systemctl is-active ${instance}, or as the agent in kp2pcm.yaml`,
     });
   });
@@ -112,7 +112,7 @@ export function createServiceDefinitionForUnit(
  * Tells whether a service such as haproxy runs together with the VIPs of `group`. The answer is "in the group", "in
  * another group" or "on every node" (a clone).
  */
-export function findWhereServiceRunsRelativeToGroup(
+export function findWhichGroupOrCloneRunsService(
   { place, home, dependentGroups }: PlacedService,
   group: MovingGroup,
 ) {

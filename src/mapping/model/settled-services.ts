@@ -26,17 +26,17 @@ import { isNotifyEventSupported, type MovingGroup } from './moving-group.ts';
 import { findVrrpBlocksWithNotifications, listInstancesAndSyncGroup } from './notify-owners.ts';
 import {
   createServiceDefinitionForUnit,
-  findWhereServiceRunsRelativeToGroup,
+  findWhichGroupOrCloneRunsService,
   linkServiceToResourceGroups,
   type PlacedService,
 } from './placed-service.ts';
 import { findRedundantMountAndNfsScripts } from './storage-scripts.ts';
 import {
   type Checks,
+  chooseSharedOrPerNodeRules,
   getEffectiveTrackEntries,
   listNodesWithVrrpInstance,
   type ObjectCheck,
-  splitLocationRulesByNode,
   type TrackEffect,
 } from './tracking.ts';
 
@@ -130,7 +130,7 @@ function matchChecksToServices(
   const matches = checks.flatMap((check) =>
     findTestedServices(check).flatMap((testedService) =>
       check.tracked.flatMap(({ group, effects }) => {
-        const place = findWhereServiceRunsRelativeToGroup(testedService.service, group);
+        const place = findWhichGroupOrCloneRunsService(testedService.service, group);
         // Skip a Keepalived check that is tracked with `reverse`. Such a check wants the service to be down, so a
         // Pacemaker resource that keeps the service running cannot replace it.
         if (!place || effects.some(({ reverse }) => reverse)) return [];
@@ -292,7 +292,7 @@ function convertTrackScriptToClone(
 
 /** True if all nodes of a resource group track the check with the same weight and without `reverse`. */
 export function hasSameWeightOnAllNodes({ group, effects }: AnalysedCheck['tracked'][number]): boolean {
-  const [rule, ...others] = splitLocationRulesByNode(listNodesWithVrrpInstance(group), effects);
+  const [rule, ...others] = chooseSharedOrPerNodeRules(listNodesWithVrrpInstance(group), effects);
   return rule?.node === undefined && others.length === 0 && !rule?.effect.reverse;
 }
 
@@ -336,8 +336,8 @@ function findServiceCommandsInNotifyScripts(
     return scripts.flatMap(({ node, script, call }) => {
       const service = call && services.find(({ units }) => units.includes(call.unit));
       if (!service) return [];
-      const runs = findWhereServiceRunsRelativeToGroup(service, group)?.runs;
-      const isRedundant = runs === 'in the group' && isStartOrStopCommandRedundant({ ...call, ...script });
+      const runs = findWhichGroupOrCloneRunsService(service, group)?.runs;
+      const isRedundant = runs === 'in the group' && isStartOrStopCoveredByPacemaker({ ...call, ...script });
       const stopsInBackup = scripts.some(
         ({ node: on, script: { event }, call: other }) =>
           on === node && event === 'backup' && other?.verb === 'stop' && other.unit === call.unit,
@@ -354,7 +354,7 @@ function findServiceCommandsInNotifyScripts(
  * True if a notify script's start or stop command is redundant once the service is in the VIPs' resource group.
  * Pacemaker then starts the service on the MASTER and stops it in all other states.
  */
-function isStartOrStopCommandRedundant({
+function isStartOrStopCoveredByPacemaker({
   verb,
   event,
 }: Pick<ServiceCall, 'verb'> & { readonly event: string }): boolean {
@@ -396,7 +396,7 @@ export function findServicesControlledByNotifyScripts<
       callers.every((caller) => caller.group === group) &&
       nodes.every(
         (calls) =>
-          calls.every(isStartOrStopCommandRedundant) &&
+          calls.every(isStartOrStopCoveredByPacemaker) &&
           calls.some(({ verb }) => verb === 'start') &&
           calls.some(({ verb, event }) => verb === 'stop' && event !== 'deleted'),
       );
@@ -515,7 +515,7 @@ export function replaceScriptsWithClusterServices(
   const analysedChecks = identifyServicesTestedByChecks(allChecks, input);
   const stopped = cluster.configurations.flatMap(({ stoppedChecks = [] }) => stoppedChecks);
   const waitingFor = (unit: string, group: string) =>
-    analysedChecks.find((check) => couldCheckBlockServiceStartup(check, unit, group, stopped));
+    analysedChecks.find((check) => couldCheckPreventServiceFromStarting(check, unit, group, stopped));
   const notifyServices = idGenerator
     ? replaceNotifyScriptsWithResources(groups, new Set(units), waitingFor, idGenerator)
     : [];
@@ -643,7 +643,7 @@ function classifyHowCheckTestsSystemdUnit(
  * True if adding a systemd unit to the VIPs' resource group could cause a deadlock. For example, a track script with
  * weight 0 may test nginx. The VIPs then wait for nginx to run, while nginx waits for the VIPs to start.
  */
-function couldCheckBlockServiceStartup(
+function couldCheckPreventServiceFromStarting(
   check: AnalysedCheck,
   unit: string,
   groupId: string,

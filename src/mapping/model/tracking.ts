@@ -317,7 +317,7 @@ export function listNodesWithVrrpInstance({ source }: MovingGroup): ReadonlySet<
  * Decides how many location rules a tracked script, interface or similar needs. One rule is enough if all nodes track
  * it with the same weight and `reverse` setting. Otherwise each node gets its own rule.
  */
-export function splitLocationRulesByNode(
+export function chooseSharedOrPerNodeRules(
   nodes: ReadonlySet<string>,
   effects: readonly TrackEffect[],
 ): { readonly effect: TrackEffect; readonly node?: string }[] {

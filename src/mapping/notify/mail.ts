@@ -228,7 +228,9 @@ export const mail: Rule<PlacementContext> = {
       ),
       diagnostics: [
         ...mails.unwritable.map(reportUnusableRecipient),
-        ...senders.flatMap((configuration) => reportSmtpAlertWithoutVip(configuration, blocksWithMail)),
+        ...senders.flatMap((configuration) =>
+          reportInstancesThatStopSendingMail(configuration, blocksWithMail),
+        ),
         ...(isSent ? mails.lost.map(reportLostMailSetting) : []),
       ],
     };
@@ -426,7 +428,7 @@ function isBooleanSettingOn(line: BoundDirective): boolean {
   return 'value' in result && result.value;
 }
 
-function reportSmtpAlertWithoutVip(
+function reportInstancesThatStopSendingMail(
   configuration: NodeConfiguration,
   blocksWithMail: ReadonlySet<BoundDirective>,
 ): Diagnostic[] {

@@ -24,7 +24,7 @@ export function configureServiceMonitoring(
     ruleWords: services.flatMap(([id, [check]]) => [
       id,
       'service',
-      ...describeHowServiceChangesPriority(check),
+      ...encodeTrackWeightForNotifyAgent(check),
     ]),
     orders: services.map(([id, [{ definitions }]]) => {
       const why = `${notifyResourceId} starts after ${id}, so that a node does not report FAULT while it is starting`;
@@ -38,7 +38,7 @@ export function configureServiceMonitoring(
  * Describes for ocf:kp2pcm:notify how a service changes the VRRP priority. For example, a Keepalived weight of 20 gives
  * `started 20`: add 20 while the service runs. A weight of -20 gives `stopped -20`: subtract 20 while it is stopped.
  */
-function describeHowServiceChangesPriority({
+function encodeTrackWeightForNotifyAgent({
   score,
   effects,
 }: CheckServiceMatch): [state: string, score: string] {

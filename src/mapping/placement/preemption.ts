@@ -31,7 +31,7 @@ export const preemption: Rule = {
     return groups.map((group) => {
       const { sticky, exact } = translateNopreemptToStickiness(group);
       const stickiness = sticky ? computeStickiness(group) : 0;
-      const mismatch = exact ? undefined : warnAboutPartialNopreempt(group, sticky);
+      const mismatch = exact ? undefined : warnThatPreemptionSettingsDiffer(group, sticky);
       const atStart = findInstancesPreemptingAtStartup(group);
       const instancesAtStart = new Set(atStart.map(({ configured }) => configured));
       const effect = sticky
@@ -94,7 +94,7 @@ function computeStickiness(group: MovingGroup): number {
  * Builds the warning for a group in which only some nodes or instances have nopreempt. Failback then changes with the
  * migration, because Pacemaker has one resource-stickiness for the whole resource group on all nodes.
  */
-function warnAboutPartialNopreempt({ source }: MovingGroup, isFailbackDisabled: boolean) {
+function warnThatPreemptionSettingsDiffer({ source }: MovingGroup, isFailbackDisabled: boolean) {
   const listInstanceNames = (preempts: boolean) =>
     source.instances
       .filter(({ members }) => members.every(({ configured }) => configured.preempts.value === preempts))

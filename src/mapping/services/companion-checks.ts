@@ -282,7 +282,7 @@ const promotableAgents =
  * True if this resource parameter turns on replication for PostgreSQL or MySQL. With replication, their resource agents
  * must run as a promotable clone.
  */
-function isReplicationParameter(agent: string, { name, value }: Parameter): boolean {
+function doesParameterEnableDatabaseReplication(agent: string, { name, value }: Parameter): boolean {
   return (
     (agent === 'ocf:heartbeat:pgsql' && name === 'rep_mode' && (value === 'sync' || value === 'async')) ||
     (agent === 'ocf:heartbeat:mysql' && (name === 'replication_user' || name === 'replication_passwd'))
@@ -301,7 +301,7 @@ function reportUnsupportedAgent({ what, parameters }: Service): Diagnostic | [] 
     });
   if (
     !promotableAgents.test(agent) &&
-    !parameters.some((parameter) => isReplicationParameter(agent, parameter))
+    !parameters.some((parameter) => doesParameterEnableDatabaseReplication(agent, parameter))
   )
     return [];
   const name = agent.replace(/^.*:/, '');

@@ -11,7 +11,7 @@ import { findResourceGroupsNeedingService } from '../model/named-groups.ts';
 import { getEffectiveTrackEntries } from '../model/tracking.ts';
 
 /** Reports the names in kp2pcm.yaml that refer to nothing, and the names that are used twice. */
-export function reportUnknownAndDuplicateNames(
+export function validateNamesInKp2pcmYaml(
   companion: Companion,
   groups: readonly MovingGroup[],
   plan: PlanBody,

@@ -84,7 +84,7 @@ export const coveredCheck: Rule = {
         ...(replacedCheckKeys.has(buildTrackedObjectKey(groups[0]))
           ? explainWhyCheckIsNoLongerNeeded(groups[0])
           : []),
-        ...groups.flatMap(describeColocationScoreInReport),
+        ...groups.flatMap(explainThatColocationReplacesTracking),
       ],
       diagnostics: [
         groups[0].service.found
@@ -117,7 +117,7 @@ function explainWhyCheckIsNoLongerNeeded({ service, unit, definitions }: CheckSe
   });
 }
 
-function describeColocationScoreInReport({
+function explainThatColocationReplacesTracking({
   group,
   effects,
   service: { name, found },

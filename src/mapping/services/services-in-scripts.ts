@@ -40,7 +40,7 @@ export const notifiedService: Rule = {
 };
 
 /** Returns the migration report's entry for a notify script that Pacemaker replaces by managing the service itself. */
-function describeNotifyScriptReplacedByService({
+function explainThatServiceReplacesNotifyScript({
   script,
   call,
   service,
@@ -124,7 +124,7 @@ export const coveredScript: Rule = {
       formatFileAndLine(script.from.directive.span),
     );
     const starts = {
-      outcomes: replaced.flatMap(describeNotifyScriptReplacedByService),
+      outcomes: replaced.flatMap(explainThatServiceReplacesNotifyScript),
       diagnostics: [
         ...[...groupByKey(replaced, ({ service }) => service).values()].map(([first]) =>
           reportNotifyScriptsReplacedByService(first, formatNodeNames(first.group.nodes, cluster)),
@@ -324,7 +324,7 @@ function reportScriptsThatControlKeepalived(
  * Returns advice for a user whose script forces a failover by stopping Keepalived. The advice is to use a vrrp_script
  * that exits with an error. If any instance uses preemption, the advice adds that the VIPs will then fail back.
  */
-function buildAdviceToUseTrackScript(
+function suggestAlternativeToStoppingKeepalived(
   firstSentenceOfAdvice: string,
   { configurations }: FailoverCluster,
 ): string {
@@ -376,9 +376,10 @@ function describeScriptThatControlsKeepalived(
     finding: pacemakerFindings.scriptStopsKeepalived,
     does: 'stops Keepalived to give up the VIPs',
     effect: `With Pacemaker, stopping Keepalived moves nothing, so this failover of ${names.length > 3 ? 'all instances' : names.join(', ')} would no longer happen.`,
-    help: buildAdviceToUseTrackScript(change, cluster),
+    help: suggestAlternativeToStoppingKeepalived(change, cluster),
   };
-  if (call) return check === undefined ? stop : describeCheckThatStopsKeepalived(script, configuration, stop);
+  if (call)
+    return check === undefined ? stop : warnThatTrackScriptStopsKeepalived(script, configuration, stop);
   // Warn about an LVS script that kp2pcm could not read, if the node balances load only to itself. In that setup, a
   // notify_down script often stops Keepalived to force a failover.
   if (!doesNodeLoadBalanceOnlyToItself(script, configuration, cluster)) return undefined;
@@ -395,7 +396,7 @@ function describeScriptThatControlsKeepalived(
  * Keepalived has no effect on the VIPs. Pacemaker moves them only if the script also exits with an error, and only if
  * the script's weight is 0 or large enough.
  */
-function describeCheckThatStopsKeepalived(
+function warnThatTrackScriptStopsKeepalived(
   { check, call }: ScriptTouchingKeepalived,
   { instances, syncGroups }: NodeConfiguration,
   defaultWarning: ScriptWarning,

@@ -37,7 +37,7 @@ import { joinAsShellWords } from '../script-arguments.ts';
 import { formatUmask } from '../script-umask.ts';
 import {
   type CheckKind,
-  createRuleThatTranslatesHealthChecks,
+  createHealthCheckTranslator,
   type MonitoringAgent,
   recordHowTrackLineWasTranslated,
 } from './check-rule.ts';
@@ -413,15 +413,15 @@ function groupNodesByCheckParameters<One extends Definition>(
  * node attributes and location rules.
  */
 export const trackRules: readonly Rule[] = [
-  createRuleThatTranslatesHealthChecks(scripts, ({ groups }) => ({
+  createHealthCheckTranslator(scripts, ({ groups }) => ({
     outcomes: groups
       .flatMap(({ source }) => getEffectiveTrackEntries(source).dropped)
       .flatMap(({ from, reason }) => explainLinesInReport([from], 'ignored', reason)),
   })),
   trackInterface,
-  createRuleThatTranslatesHealthChecks(files),
-  createRuleThatTranslatesHealthChecks(processes),
-  createRuleThatTranslatesHealthChecks(sessions, ({ groups, checks }) => [
+  createHealthCheckTranslator(files),
+  createHealthCheckTranslator(processes),
+  createHealthCheckTranslator(sessions, ({ groups, checks }) => [
     ...groups.flatMap((group) => {
       const neverUp = getEffectiveTrackEntries(group.source).effects.filter(({ isNeverUp }) => isNeverUp);
       return neverUp.map((effect) => translateBfdSessionThatIsAlwaysDown(group, effect));
@@ -432,7 +432,7 @@ export const trackRules: readonly Rule[] = [
       ),
     },
   ]),
-  createRuleThatTranslatesHealthChecks(pings),
+  createHealthCheckTranslator(pings),
 ];
 
 /**

@@ -17,6 +17,7 @@ import {
 import { pacemakerFindings } from '../findings.ts';
 import type { MovingGroup } from '../model/moving-group.ts';
 import {
+  chooseSharedOrPerNodeRules,
   convertWeightToScore,
   type Definition,
   getEffectiveTrackEntries,
@@ -24,7 +25,6 @@ import {
   listNodesWithVrrpInstance,
   type ObjectCheck,
   partialExample,
-  splitLocationRulesByNode,
   type TrackEffect,
   type Variant,
 } from '../model/tracking.ts';
@@ -303,7 +303,7 @@ type AttributeState = readonly [LocationRule['operation'], value: string, words:
  * check into a cloned resource, and each weight into a location rule.
  * @param buildExtraPlanParts Returns additional resources, constraints or messages for the migration plan.
  */
-export function createRuleThatTranslatesHealthChecks(
+export function createHealthCheckTranslator(
   checkType: CheckKind,
   buildExtraPlanParts: Rule['translateToPacemaker'] = () => [],
 ): Rule {
@@ -375,7 +375,7 @@ function buildLocationRulesFromWeights(
   );
   const nodes = listNodesWithVrrpInstance(group);
   const rules = [...groupByKey(watched, ({ name }) => name).values()]
-    .flatMap((checkEffects) => splitLocationRulesByNode(nodes, checkEffects))
+    .flatMap((checkEffects) => chooseSharedOrPerNodeRules(nodes, checkEffects))
     .flatMap((rule) => {
       const indexedCheck = checks.get(getLookupKeyOfTrackEntry(rule.effect));
       return indexedCheck && !indexedCheck.check.groupsWithoutCheck?.has(group.id)

@@ -5,7 +5,7 @@ import { explainLinesInReport, retriedAfterFailure } from '../contribution.ts';
 import type { Definition } from '../model/tracking.ts';
 import { decideWhichResourceAgentsToUse } from '../profile.ts';
 import type { Rule } from '../rule.ts';
-import { type CheckKind, createRuleThatTranslatesHealthChecks } from './check-rule.ts';
+import { type CheckKind, createHealthCheckTranslator } from './check-rule.ts';
 
 /**
  * The monitor interval of ethmonitor, in seconds. Each run costs about 0.1 s of CPU time. At this interval, a VIP still
@@ -85,7 +85,7 @@ export const trackInterface: Rule = {
   sentence: commonLinkSettings.sentence,
   translateToPacemaker(context) {
     const profile = decideWhichResourceAgentsToUse(context.options);
-    const links = createRuleThatTranslatesHealthChecks(
+    const links = createHealthCheckTranslator(
       linkChecks[profile],
       recordHowDontTrackPrimaryWasTranslated,
     ).translateToPacemaker(context);
