@@ -89,7 +89,7 @@ function listComparableElementsOfPlan(plan: Plan) {
       createPlanElementForDiff(property, { value }),
     ),
     resource: plan.resources.map((resource) =>
-      createPlanElementForDiff(resource.id, convertResourceToDiffFields(resource)),
+      createPlanElementForDiff(resource.id, listResourceFieldsToCompare(resource)),
     ),
     constraint: makeKeysUnique([
       ...plan.constraints.map(convertConstraintToDiffFields),
@@ -147,7 +147,7 @@ function makeKeysUnique(items: readonly ComparedElement[]): ComparedElement[] {
   });
 }
 
-function convertResourceToDiffFields(resource: Resource): ComparedElement['fields'] {
+function listResourceFieldsToCompare(resource: Resource): ComparedElement['fields'] {
   const { kind } = resource;
   const meta = prefixKeys('meta ', resource.meta);
   if (kind === 'group') return { kind, members: resource.members.join(' '), ...meta };

@@ -35,7 +35,7 @@ export function collectValuesForScriptHeader(plan: Plan, pcs: PcsDialect) {
     ),
     installs: describeInstalledFiles(files),
     scores: wrapText(escapeToSingleLine(explainLocationScores(plan)), width),
-    variables: listVariablesForGuessedNodeNames(plan),
+    variables: listShellVariablesForNodeNames(plan),
     assumed: listHintsForGuessedNodeNames(plan),
     nodes: nodes.map(({ name }) => toNodeArgument(name)),
     profile: profileOf(plan),
@@ -84,7 +84,7 @@ export function formatCommandsForScript(commands: readonly ScriptCommand[]) {
  * Returns the shell variables for the node names that kp2pcm had to guess. The user can edit them at the top of each
  * generated script.
  */
-export function listVariablesForGuessedNodeNames({ nodes }: Plan) {
+export function listShellVariablesForNodeNames({ nodes }: Plan) {
   // Pad the assignments to equal length, so that their trailing comments line up. The generated script must already
   // look the way shfmt would format it.
   const lengthOf = (name: string, variable?: string) =>

@@ -13,7 +13,7 @@ import { buildOrderedPcsCommands } from './commands.ts';
 import { canCrmshStoreValueIntact, renderCrmshConfiguration } from './crmsh.ts';
 import { renderInstallFilesScript } from './install-files.ts';
 import { renderTemplate } from './render.ts';
-import { formatCommandsForScript, listVariablesForGuessedNodeNames } from './script-page.ts';
+import { formatCommandsForScript, listShellVariablesForNodeNames } from './script-page.ts';
 import { assignShellVariablesToSecrets, replaceSecretsWithVariables } from './secret-variables.ts';
 import { renderHeaderComment } from './target-head.ts';
 import { explainHowToSetCorosyncTimers } from './target-token.ts';
@@ -39,7 +39,7 @@ function renderConfigureScript(plan: Plan, pcs: PcsDialect = 'portable'): string
       [...usageInstructions, explainHowToSetCorosyncTimers(plan)],
       'Set each variable below to the output of uname -n on that node.',
     ),
-    variables: listVariablesForGuessedNodeNames(plan),
+    variables: listShellVariablesForNodeNames(plan),
     secrets: assignShellVariablesToSecrets(plan),
     literal: triggersShellCheckWarning(commands.flatMap(({ words }) => words)),
     planCommands: formatCommandsForScript(commands),

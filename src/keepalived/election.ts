@@ -351,10 +351,7 @@ function findChecksBrokenByNotifyScripts(instanceOrSyncGroup: Contender): SelfSt
   );
 }
 
-/**
- * Returns a copy of the election group for a simulation in which notify scripts never stop a tracked service, such as
- * haproxy.
- */
+/** Returns a copy of a simulated VRRP election that ignores notify scripts which stop a service, such as haproxy. */
 export function copyGroupWithAllServicesRunning(electionGroup: ElectionGroup): ElectionGroup {
   return copyGroupWithModifiedChecks(electionGroup, (tracked) =>
     tracked.map(({ stopped: _, ...object }) => object),

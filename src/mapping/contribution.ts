@@ -195,7 +195,10 @@ export function createPrimitive(parts: PrimitiveParts): Primitive {
  * @param restartsAfterFailure If true, Pacemaker restarts the resource after a failed monitor. If false, it ignores
  * that failure too.
  */
-export function buildFailureTolerantOperations(interval: string, restartsAfterFailure = false): Operation[] {
+export function buildOperationsThatIgnoreFailures(
+  interval: string,
+  restartsAfterFailure = false,
+): Operation[] {
   const ignoreFailure = { timeout: '20s', 'on-fail': 'ignore' };
   return [
     {

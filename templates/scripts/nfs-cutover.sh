@@ -98,8 +98,8 @@ configure_nfs_nodes() {
   if [[ -z ${nfs[state]} ]]; then run on_nodes "$(list_nfs_nodes)" node_link_statd_directory /var/lib/nfs; fi
 }
 
-# Adds each VIP without a host name to /etc/hosts, because sm-notify refuses to send from such an address. Any name
-# works, because clients recognise the server by its address.
+# Adds a host name to /etc/hosts for each VIP that has none, because sm-notify refuses to send from a nameless address.
+# Any name works, because clients recognise the server by its address.
 node_add_nfs_vips_to_etc_hosts() { # VIP...
   local vip
   for vip in "$@"; do

@@ -99,7 +99,7 @@ interface Change {
   readonly quorate: boolean;
   /** The options of crm_simulate that make a node fail or leave the cluster. */
   readonly nodeFailureOptions?: readonly string[];
-  /** The name of a node that has just booted, so that its health checks have not reported any result yet. */
+  /** The name of a node that has just booted. Its health checks have not reported a result yet. */
   readonly silent?: string;
   /** The nodes whose node attributes must be updated in the CIB before the next simulation. */
   readonly updated?: readonly string[];

@@ -25,8 +25,7 @@ type ScriptName = Extract<ArtefactName, `${string}.sh`>;
 
 /**
  * Returns the directory on the nodes in which the `--plain` scripts keep their state files.
- * Do not change its path or layout. They match kp2pcm 0.2.0, so that migrate.sh can use the same code to update
- * clusters created by 0.2.0 and clusters created with `--plain`.
+ * Keep the path and the files in it as in kp2pcm 0.2.0, because migrate.sh reads them when it updates a cluster.
  */
 export function getStateDirectoryPath({ planId }: Plan): string {
   return `/var/lib/kp2pcm/${planId}`;

@@ -127,7 +127,11 @@ function reportDuplicateBlockName(directive: Directive, earlier: Directive, key:
   });
 }
 
-function reportDuplicateGroupBlock(directive: Directive, earlier: Directive, path: string): Diagnostic {
+function reportSecondMemberListOfSyncGroup(
+  directive: Directive,
+  earlier: Directive,
+  path: string,
+): Diagnostic {
   return report(keepalivedFindings.skippedBlock, {
     summary: `a second group in ${path} is skipped`,
     detail: `Keepalived uses the first list. It treats the end of the second list as the end of ${path}, so the rest of that block is lost.`,
@@ -667,7 +671,7 @@ class Binder {
       (child) => child.directive.words[0].value === 'group' && child.children.length > 0,
     );
     if (!earlier) return undefined;
-    this.diagnostics.push(reportDuplicateGroupBlock(directive, earlier.directive, path));
+    this.diagnostics.push(reportSecondMemberListOfSyncGroup(directive, earlier.directive, path));
     return 'A second group block is skipped as a whole.';
   }
 }

@@ -47,10 +47,10 @@ function splitQuotedWords(directive: Directive, diagnostics: Diagnostic[]): Dire
       help: 'remove the quotes',
     }),
   );
-  return { ...directive, words: [first, ...rest.flatMap(turnQuotesIntoSeparateWords)] };
+  return { ...directive, words: [first, ...rest.flatMap(splitQuotedStringIntoWords)] };
 }
 
-function turnQuotesIntoSeparateWords(word: Word): Word[] {
+function splitQuotedStringIntoWords(word: Word): Word[] {
   if (!word.quoted || word.value === '}') return [word];
   const values = ['"', ...word.value.split(/[ \t]+/).filter((value) => value !== ''), '"'];
   return values.map((value) => ({ ...word, value, quoted: false }));

@@ -10,8 +10,8 @@ interface AddressAgent {
   /** The parameters that this agent needs in addition to those that all VIP agents share. */
   readonly attributes: Readonly<Record<string, string>>;
   /**
-   * A sentence for the user that explains why the VIP gets one of kp2pcm's resource agents instead of IPaddr2. It is
-   * absent if the VIP gets the default agent for the chosen `--agents` option.
+   * A sentence for the user that explains why IPaddr2 cannot manage this VIP. It is present only if the VIP needs a
+   * different resource agent than usual.
    */
   readonly reason?: string;
 }

@@ -161,8 +161,8 @@ function findWhyLabelIsUnusable(suffix: string, names: readonly string[]): strin
 const maxAddressesPerResource = 1000;
 
 /**
- * Combines those VIPs of a resource group that have no special options into one resource. This speeds up a failover,
- * because Pacemaker would start separate resources one after the other.
+ * Merges the VIPs of a resource group into one resource, except for VIPs with special options. This speeds up a
+ * failover, because Pacemaker would start separate resources one after the other.
  */
 export function mergeVipsIntoSharedResources(group: MovingGroup, ids: ElementIds): MovingGroup {
   if (group.form === 'single') return group;

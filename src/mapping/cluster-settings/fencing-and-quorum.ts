@@ -159,7 +159,7 @@ function chooseFencingDelay(
   if (cluster.nodes.length !== 2 || devices.some(({ delay }) => delay !== undefined)) return undefined;
   // A device that can fence both nodes gets a random delay.
   if (nodes.length > 1) return 'pcmk_delay_max';
-  // If each node has its own device, delay the fencing of the node with the highest score, so that this node survives.
+  // If each node has its own fencing device, delay the fencing of the preferred node, so that it survives a split.
   const [best] = first ? [...computeNodeScores(first)].sort((a, b) => b.score - a.score) : [];
   return nodes[0]?.node.value === best?.node ? 'pcmk_delay_base' : undefined;
 }

@@ -39,7 +39,10 @@ export const transport: Rule = {
       ],
       outcomes: cluster.configurations.flatMap(({ node, instances }) =>
         instances.flatMap((instance) =>
-          explainTranslationOfUnicastAndAuth(instance, isAdvertSourceUsedByCorosync(cluster, node, instance)),
+          explainTranslationOfUnicastAndAuth(
+            instance,
+            isVrrpSourceAddressUsedByCorosync(cluster, node, instance),
+          ),
         ),
       ),
     };
@@ -94,7 +97,7 @@ function explainTranslationOfUnicastAndAuth(
 }
 
 /** True if Corosync uses the source address of the instance's adverts for one of its links. */
-function isAdvertSourceUsedByCorosync(
+function isVrrpSourceAddressUsedByCorosync(
   { nodes }: FailoverCluster,
   node: string,
   instance: VrrpInstance,
@@ -125,7 +128,7 @@ function reportUnusedSourceAddresses(cluster: FailoverCluster): Diagnostic[] {
                 value,
                 text: value.text,
                 from,
-                isLink: isAdvertSourceUsedByCorosync(cluster, node, configured),
+                isLink: isVrrpSourceAddressUsedByCorosync(cluster, node, configured),
               },
             ]
           : [];

@@ -22,7 +22,7 @@ import {
   type Network,
 } from '../../keepalived/words/ip-address.ts';
 import {
-  buildFailureTolerantOperations,
+  buildOperationsThatIgnoreFailures,
   type Contribution,
   createPrimitive,
   describeOriginOfClusterElement,
@@ -372,7 +372,7 @@ function buildRouteOrPolicyRuleResources<Entry extends Route | RoutingRule>(
         ? plain
         : { ...parametersOf(first), ...(!isEverywhere && { nodes: nodes.join(' ') }) },
       // Make Pacemaker ignore a failed start or stop, because a faulty route or rule must not move or block the VIPs.
-      operations: buildFailureTolerantOperations('10s', tracked),
+      operations: buildOperationsThatIgnoreFailures('10s', tracked),
       // Disable the failure limit, so that deleting the route or rule repeatedly does not cause a failover.
       meta: { 'migration-threshold': '0' },
       origin: describeOriginOfClusterElement(`virtual-${kind}`, 'equivalent', why, from),

@@ -6,7 +6,7 @@ import type { NodeConfiguration, NotifyScript } from '../../keepalived/node-conf
 import { type BoundDirective, findLinesByKeyword } from '../../keepalived/words/bound-directive.ts';
 import type { ManualStep } from '../../plan/plan.ts';
 import {
-  buildFailureTolerantOperations,
+  buildOperationsThatIgnoreFailures,
   type Contribution,
   createClone,
   createCloneLimitedToNodes,
@@ -70,7 +70,7 @@ function buildNotifyResources(owner: NotifyOwner, context: PlacementContext): Co
     id,
     agent: 'ocf:kp2pcm:notify',
     attributes: buildNotifyParameters(owner, cluster, constraints, watched.ruleWords),
-    operations: buildFailureTolerantOperations('5s'),
+    operations: buildOperationsThatIgnoreFailures('5s'),
     origin: describeOriginOfClusterElement(
       name,
       'equivalent',
@@ -82,7 +82,7 @@ function buildNotifyResources(owner: NotifyOwner, context: PlacementContext): Co
     id: member,
     agent: 'ocf:kp2pcm:notify',
     attributes: { tell: id },
-    operations: buildFailureTolerantOperations('10s'),
+    operations: buildOperationsThatIgnoreFailures('10s'),
     origin: describeOriginOfClusterElement(
       name,
       'equivalent',

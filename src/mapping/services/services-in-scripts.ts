@@ -269,8 +269,8 @@ export const keepalivedInScript: Rule = {
         const stopsKeepalived = script.call?.verb === 'stop';
         // Do not warn about a vrrp_script that a Pacemaker resource replaces, because the script no longer runs.
         if (isReplaced && !stopsKeepalived) return [];
-        // Treat a vrrp_script that a Pacemaker resource replaces like a script that exits with an error. A failure of
-        // the resource causes a failover, so kp2pcm must not warn that the failover is lost.
+        // If a Pacemaker resource replaces the vrrp_script, a failure of that resource still causes a failover. Set
+        // `fails`, so that the warning does not claim that failovers no longer happen.
         const effective = isReplaced ? { ...script, call: { verb: 'stop' as const, fails: true } } : script;
         const said = describeScriptThatControlsKeepalived(effective, configuration, cluster);
         return said ? [{ ...script, said }] : [];

@@ -31,8 +31,8 @@ import {
 import type { Rule, RuleContext } from '../rule.ts';
 
 /**
- * The texts with which the migration report explains how a block of keepalived.conf, such as vrrp_script, was
- * translated. There is one text for the whole block, and one for each keyword inside it.
+ * The migration report's explanations for a block of keepalived.conf, such as vrrp_script. There is one text for the
+ * whole block, and one for each keyword inside it.
  */
 type DefinitionOutcome = FateInWords & {
   /**
