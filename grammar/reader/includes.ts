@@ -338,7 +338,7 @@ export function doesKeepalivedDeferIncludesInSeqLoop(release: Release): boolean 
   return isReleaseAtLeast(release, '2.1.0');
 }
 
-export function reportThatSeqLoopReversesIncludes(at: Span): Diagnostic {
+export function warnOfReversedIncludeOrder(at: Span): Diagnostic {
   return report(readerFindings.filesInReverse, {
     summary: 'the files of this include are read in reverse order',
     detail:

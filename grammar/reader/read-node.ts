@@ -33,7 +33,7 @@ import {
   openMainFile,
   type ReadRequest,
   reportIncludeReadTwice,
-  reportThatSeqLoopReversesIncludes,
+  warnOfReversedIncludeOrder,
 } from './includes.ts';
 import {
   getSourceSpan,
@@ -347,7 +347,7 @@ class LineReader {
       (lineSource) => 'queue' in lineSource && lineSource.queue.length > 0,
     );
     if (included.value.length > 0 && doesKeepalivedDeferIncludesInSeqLoop(this.release) && isQueued)
-      this.addDiagnosticUnlessDuplicate(reportThatSeqLoopReversesIncludes(at));
+      this.addDiagnosticUnlessDuplicate(warnOfReversedIncludeOrder(at));
     if (this.openedFileCount + included.value.length + secondCursors.length > limits.includedFiles)
       this.stopAtSizeLimit(
         line,

@@ -129,10 +129,11 @@ function mapOldFileNamesToNew(
   const aliases = new Map<string, string>();
   for (const { name, path } of before) {
     const alias = after.find((node) => node.name === name)?.path;
-    // Use the new name only if both paths have the same directory part, such as lb1/old.conf and lb1/new.conf.
+    // Treat two paths as one renamed file only if they are in the same directory, such as lb1/old.conf and
+    // lb1/new.conf.
     if (alias !== undefined && posix.dirname(alias) === posix.dirname(path)) aliases.set(path, alias);
   }
-  // Keep the real file names if two old files would get the same new name, because the two files could not be told
+  // Give up on hiding renamed files if two old files would be shown under the same path. The user could not tell them
   // apart.
   return new Set(aliases.values()).size === aliases.size ? aliases : new Map();
 }

@@ -64,15 +64,12 @@ export function createSymlinkResolver(
       const inTree = place && (isInsideDirectory(place, node.top) ? place : join(node.top, target));
       const targetInCopy = inTree === undefined ? undefined : resolveLinks(inTree);
       if (targetInCopy && (inTree === target || existsSync(targetInCopy.path))) return targetInCopy;
-      // Files copied from a cluster node may include a symlink to a path such as /etc/keepalived/vips.conf. That path
-      // means a file on the node, but the machine that runs kp2pcm may have an unrelated file at the same path. The two
-      // could be confused if the user's input directory is, for example, /etc. So check whether an input directory
-      // contains the local /etc/keepalived.
+      // True if the user's input includes this machine's own /etc/keepalived, for example because the input directory
+      // is /etc. A symlink may then point to a local file, although it means a file on a cluster node.
       const includesLocalConfig = inputDirectories.some((directory) =>
         isInsideDirectory('/etc/keepalived', directory),
       );
-      // An absolute link target is normally a path on the cluster node. But a target inside an input directory, such
-      // as /home/me/configs/a.conf, is a file on this machine. Follow such a link without mapping its target.
+      // Follow a symlink as it is if it points into one of the input directories, such as /home/me/configs.
       if (isCopied(target) && !includesLocalConfig) return resolveLinks(target);
       return { path: targetInCopy?.path ?? target, link: target };
     };

@@ -294,8 +294,8 @@ export function reportMisnamedOrMisplacedYaml(
 
 function resemblesKp2pcmYaml(name: string): boolean {
   const [, stem = ''] = /^([a-z\d]+)[^.]*(?:\.(?:ya?ml|json|txt))+(?:\.\w+)?~?$/i.exec(name) ?? [];
-  // Compare the file name with "kp2pcm" without digits, so that kp3pcm.yaml is recognised as a typo. With the digits
-  // left in, `findSimilarName` would treat kp3pcm as an intentionally different name.
+  // Remove all digits first, so that kp3pcm.yaml is recognised as a typo of kp2pcm.yaml. `findSimilarName` alone would
+  // miss it, because it assumes that names such as eth0 and eth1 differ on purpose.
   return findSimilarName(stem.replace(/\d/g, ''), ['kppcm']) !== undefined;
 }
 

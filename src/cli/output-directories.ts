@@ -113,9 +113,8 @@ function listDirectoriesUpToGitRoot(directory: string): string[] {
 }
 
 /**
- * Finds the input files that an output directory was generated from, by comparing their VIPs with those in plan.json.
- * The recorded file name is not enough: for example, both site-a/ and site-b/ may contain a file lb1.conf.
- * @param translationCommands The kp2pcm command line to try, once for each possible working directory.
+ * Returns the kp2pcm commands that may have written an output directory. A command qualifies if its input files share a
+ * VIP with the directory's plan.json. File names are not enough, because both site-a/ and site-b/ may contain lb1.conf.
  */
 async function guessWhichCommandsWroteOutputDirectory(
   translationCommands: readonly Session[],
@@ -128,7 +127,7 @@ async function guessWhichCommandsWroteOutputDirectory(
     const request = loadPreviousPlanIntoSession(candidate, outputDirectory);
     const translated = await translateFiles(request);
     const storedVips = new Set(request.earlierPlan ? listVips(request.earlierPlan) : []);
-    // Keep input files that fail to translate as a possible match, because their VIPs are unknown.
+    // Assume that a command wrote the output directory if its input has errors now, because no VIPs can be compared.
     if ('exitCode' in translated || listVips(translated.plan).some((vip) => storedVips.has(vip)))
       matchingCandidates.push(candidate);
   }

@@ -93,8 +93,8 @@ export async function runCli(argv: readonly string[], io: CliIo): Promise<number
 function isConfigurationPath(path: string): boolean {
   const status = statIfExists(path);
   if (status?.isDirectory()) return findKeepalivedConf(path) !== undefined;
-  // An empty file does not count as a configuration. For example, `kp2pcm survey hosts/ > survey` creates an empty file
-  // named "survey", but the argument `survey` must still be read as a subcommand.
+  // Ignore empty files. The shell creates one for `kp2pcm survey hosts/ > survey`, and kp2pcm would then mistake the
+  // subcommand `survey` for the name of a configuration file.
   return status !== undefined && (status.size > 0 || !status.isFile());
 }
 

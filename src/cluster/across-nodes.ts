@@ -26,7 +26,7 @@ import { describeEffectOfSharedSourceAddress } from './cluster-nodes.ts';
 import type { FailoverCluster, FailoverGroup, FailoverInstance, Member } from './failover-cluster.ts';
 import { clusterFindings } from './findings.ts';
 import { computePrioritiesWhenChecksSucceed, type HealthyPriority } from './healthy-priorities.ts';
-import { createDifferentClusterPredicate } from './host-groups.ts';
+import { createTestForSeparateClusters } from './host-groups.ts';
 
 export const splitBrainIsFixed = 'The migration fixes this: Pacemaker runs the VIPs on one node only.';
 
@@ -421,7 +421,7 @@ export function checkConsistencyAcrossNodes(cluster: FailoverCluster): Diagnosti
   const { release } = first;
   const configsWithInstances = configurations.filter(({ instances }) => instances.length > 0);
   const priorityOf = computePrioritiesWhenChecksSucceed(cluster);
-  const areSeparate = createDifferentClusterPredicate(cluster.configurations);
+  const areSeparate = createTestForSeparateClusters(cluster.configurations);
   const groupDiagnostics = groups.flatMap(({ name, instances, syncGroups }) => {
     const ranking = { priorityOf, hasWeight: (member: Member) => hasWeightedTrackEntry(member, syncGroups) };
     const nodes = new Set(instances.flatMap(({ members }) => members.map(({ node }) => node)));

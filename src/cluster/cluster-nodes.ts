@@ -221,7 +221,7 @@ export function findUnusableSourceAddresses(
     const [first, ...others] = [...bySource].flatMap(([key, claims]): UnusableSourceAddress | [] => {
       const [claim] = claims;
       const instancesThatBind = claims.filter(
-        ({ configured }) => release && mustSourceAddressExistLocally(configured, release),
+        ({ configured }) => release && requiresLocalUnicastSourceAddress(configured, release),
       );
       // Reject a VIP as the source address of unicast adverts, because a backup node does not have the VIP. Allow it
       // with priority 255, which means that the node owns the VIP permanently.
@@ -255,7 +255,7 @@ function listConfiguredSourceAddresses({ name, members }: FailoverInstance): Con
  * True if Keepalived needs the advert source address to exist on the node. Since 2.1.0, Keepalived binds the socket of
  * a unicast instance to that address.
  */
-function mustSourceAddressExistLocally({ unicastPeers }: VrrpInstance, release: Release): boolean {
+function requiresLocalUnicastSourceAddress({ unicastPeers }: VrrpInstance, release: Release): boolean {
   return unicastPeers.length > 0 && isReleaseAtLeast(release, '2.1.0');
 }
 
@@ -265,7 +265,7 @@ function mustSourceAddressExistLocally({ unicastPeers }: VrrpInstance, release: 
  * Linux drops incoming packets whose source is a local address.
  */
 export function describeEffectOfSharedSourceAddress(configured: VrrpInstance, release: Release): string {
-  return mustSourceAddressExistLocally(configured, release)
+  return requiresLocalUnicastSourceAddress(configured, release)
     ? 'Only one node can have this address. On the other nodes, Keepalived stays in FAULT today and never takes over.'
     : 'Only one node can have this address, and that node drops adverts that come from it. So today several nodes can be master.';
 }

@@ -169,14 +169,13 @@ function markChecksOfStoppedServices(
   const markIfStopped = (object: TrackedObject): TrackedObject => {
     const found = stoppedChecks.filter(({ kind, name }) => kind === object.kind && name === object.name);
     const isOwn = ({ owner }: StoppedCheck) => blocks.has(owner.directive.span);
-    // If several notify scripts stop the checked service, prefer a script of the current VRRP instance or sync group.
-    // The failover simulation needs to know whether an instance makes its own check fail.
+    // Several notify scripts may stop the same service. Prefer the script of the VRRP instance or sync group that is
+    // being simulated.
     const check = found.find(isOwn) ?? found[0];
     // A check with `reverse` expects its service to be down, so stopping the service does no harm.
     const expectsStoppedService = object.reverse;
-    // A notify_backup script may stop haproxy, so that a check of haproxy fails. With weight 0, the failure puts the
-    // VRRP instance into FAULT. If notify_fault then starts haproxy again, the check recovers. So such a check does not
-    // count as broken.
+    // Stopping a service does no harm if notify_fault starts it again. This needs a check with weight 0, because only
+    // such a check leads to the state FAULT.
     const recoversInFault = object.weight === 0 && check?.stop.startsInFault;
     if (!check || expectsStoppedService || recoversInFault) return object;
     const { unit, state, from, at } = check.stop;

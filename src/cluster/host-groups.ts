@@ -37,7 +37,7 @@ export function groupHostsIntoClusters<T extends Host>(hosts: readonly T[]): T[]
  * Returns a function that tests whether two nodes certainly belong to different clusters. Clusters are recognised
  * mainly by the VIPs that their nodes share.
  */
-export function createDifferentClusterPredicate(
+export function createTestForSeparateClusters(
   configurations: readonly NodeConfiguration[],
 ): (one: string, other: string) => boolean {
   // Ignore groups of only one node. Such a node may belong to any of the clusters: a typo in its VIP can be the only

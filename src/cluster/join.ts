@@ -15,7 +15,7 @@ import type {
   MemberOf,
 } from './failover-cluster.ts';
 import { clusterFindings } from './findings.ts';
-import { createDifferentClusterPredicate } from './host-groups.ts';
+import { createTestForSeparateClusters } from './host-groups.ts';
 import { checkAdvertsReachAllNodes } from './unicast-peers.ts';
 
 /** Merges the configurations of all nodes into one model of the cluster, and reports where the nodes disagree. */
@@ -124,7 +124,7 @@ type Members = MemberOf<VrrpInstance>[];
  * - They share a VIP. Such blocks must be combined, because Pacemaker cannot run a VIP twice.
  */
 function matchInstancesAcrossNodes(configurations: readonly NodeConfiguration[]): FailoverInstance[] {
-  const areSeparate = createDifferentClusterPredicate(configurations);
+  const areSeparate = createTestForSeparateClusters(configurations);
   const allMatches = new Set<Members>();
   const index = new Map<string, Set<Members>>();
   for (const [nodeIndex, { node, instances }] of configurations.entries()) {
@@ -178,8 +178,8 @@ function findSameInstanceOnOtherNodes(
     const found = [...(index.get(key) ?? [])].filter(
       (members) => !members.some((member) => isExcluded(member.node)),
     );
-    // If several VRRP instances match, take the first one only when the match includes the instance name or a VIP. The
-    // virtual_router_id and the interface are not enough, because unrelated instances may share them.
+    // Another node may have several VRRP instances that look like this one. Choose among them only if they have the
+    // same name or VIP. An equal virtual_router_id or interface could be a coincidence.
     if (found.length === 1 || (found.length > 1 && /name|address/.test(key))) return found[0];
   }
   return undefined;

@@ -15,9 +15,8 @@ export function splitInterfacesIntoTrackedAndUntracked(
 ): { readonly tracked: TrackedObject[]; readonly untracked: string[] } {
   const trackingLines = new Map<string, BoundDirective | undefined>();
   const addInterface = (name: string | undefined, isTracked: boolean, line: BoundDirective) => {
-    // Do not record the loopback interface, because it is always up.
-    // Do not overwrite an interface that is already recorded as tracked. For example, if two VIPs use eth1 and only the
-    // second has the option no_track, Keepalived still tracks eth1.
+    // Skip the loopback interface, which is always up. Also skip an interface that Keepalived already tracks, because a
+    // later VIP with no_track does not turn tracking off.
     if (name === undefined || name === 'lo' || trackingLines.get(name)) return;
     trackingLines.set(name, isTracked ? line : undefined);
   };

@@ -176,7 +176,7 @@ const operation = defineNamedJsonSchema(
   }),
 );
 
-const createOperationValidator = (name: ServiceOperation['name']): Validator<ServiceOperation> =>
+const createResourceOperationValidator = (name: ServiceOperation['name']): Validator<ServiceOperation> =>
   mapValidatorResult(operation, ({ 'on-fail': onFail, 'check-level': checkLevel, ...times }) => ({
     name,
     ...times,
@@ -184,7 +184,9 @@ const createOperationValidator = (name: ServiceOperation['name']): Validator<Ser
     ...(checkLevel !== undefined && { checkLevel }),
   }));
 
-const { scalar: oneMonitor, list: monitors } = acceptSingleItemOrList(createOperationValidator('monitor'));
+const { scalar: oneMonitor, list: monitors } = acceptSingleItemOrList(
+  createResourceOperationValidator('monitor'),
+);
 
 /** The schema of the `operations` key of a service in kp2pcm.yaml. */
 const operations: Validator<readonly ServiceOperation[]> = defineNamedJsonSchema(
@@ -196,8 +198,8 @@ const operations: Validator<readonly ServiceOperation[]> = defineNamedJsonSchema
         chooseValidatorByYamlType({ mapping: oneMonitor, list: monitors }),
         'One monitor operation, or a list of several with different intervals.',
       ),
-      start: defineOptionalYamlKey(createOperationValidator('start'), 'The start operation.'),
-      stop: defineOptionalYamlKey(createOperationValidator('stop'), 'The stop operation.'),
+      start: defineOptionalYamlKey(createResourceOperationValidator('start'), 'The start operation.'),
+      stop: defineOptionalYamlKey(createResourceOperationValidator('stop'), 'The stop operation.'),
     }),
     ({ monitor, start, stop }) => [...monitor, ...(start ? [start] : []), ...(stop ? [stop] : [])],
   ),

@@ -157,7 +157,7 @@ export function mapValidatorResult<T, U>(
 
 /** The format that a string value or a key must have. */
 interface StringFormat {
-  /** The format in words, such as `an absolute path`. Error messages use it to say what a key expects. */
+  /** A description of the expected value for error messages, such as `an absolute path`. */
   readonly takes: string;
   readonly pattern: RegExp;
   /** True if an unquoted integer is accepted too, such as `10` for ten seconds. */

@@ -60,9 +60,7 @@ export function renderHelperScriptForEmbedding(
     renderHereDocumentCommand(header.slice(0, sharedFrom)),
     `  print_shared_script_header ${lineNumber}\n`,
     ...pieces.map((piece) =>
-      typeof piece === 'string'
-        ? renderHereDocumentCommand(piece)
-        : buildCommandToCopyCodeIntoHelperScript(piece),
+      typeof piece === 'string' ? renderHereDocumentCommand(piece) : buildCommandToPrintScriptSections(piece),
     ),
   ];
   const body = `print_${name.replace('.sh', '')}_script() {\n${commands.join('')}}\n`;
@@ -78,6 +76,6 @@ function renderHereDocumentCommand(text: string): string {
  * shell command that copies the named sections of code from migrate.sh into a helper script. migrate.sh then needs no
  * second copy of that code.
  */
-function buildCommandToCopyCodeIntoHelperScript(sectionNames: readonly PartName[]): string {
+function buildCommandToPrintScriptSections(sectionNames: readonly PartName[]): string {
   return `  print_script_sections ${sectionNames.join(' ')}\n`;
 }

@@ -23,7 +23,7 @@ import {
   type ScriptCommand,
 } from './command-words.ts';
 import { needsPcsForceOption } from './forced-property.ts';
-import { buildConstraintsToKeepGroupWithPrimary } from './target-head.ts';
+import { buildConstraintsToFollowPromotedNode } from './target-head.ts';
 
 /** Computes the plan ID as a hash of what a rollback depends on: the nodes, resources, VIPs and load balancers. */
 function computePlanId({ nodes, resources, instances, balancers }: PlanBody): string {
@@ -103,7 +103,7 @@ export function buildOrderedPcsCommands(plan: PlanBody, pcs: PcsDialect = 'porta
         return buildPcsCommand(['constraint', ...words], origin);
       }),
       ...(plan.followed ?? []).flatMap((followed) =>
-        buildConstraintsToKeepGroupWithPrimary(followed, plan).map((words) =>
+        buildConstraintsToFollowPromotedNode(followed, plan).map((words) =>
           buildPcsCommand(words, followed.origin),
         ),
       ),

@@ -220,8 +220,8 @@ function realServerToJson(server: VirtualServer['realServers'][number]) {
 
 /** Converts an LVS checker, such as TCP_CHECK, to JSON. */
 function checkerToJson(checker: Checker) {
-  // Keep the copies such as `{ ...value }` below, although they look unnecessary. TypeScript lets callers read a field
-  // like `urls` without testing the checker's kind only if every case returns an object literal.
+  // The copies such as `{ ...value }` look unnecessary, but they change the return type. Without them, TypeScript would
+  // not let callers read a field like `urls`, which only some checkers have.
   switch (checker.kind) {
     case 'TCP_CHECK':
     case 'PING_CHECK':

@@ -129,8 +129,8 @@ function listServicesThatCouldReplaceNotifyScripts(plan: Plan) {
   }));
   const managedUnits = new Set(primitives.flatMap(({ agent }) => listServiceNamesOfResourceAgent(agent)));
   const replaceableChecks = new Set(plan.offers?.map(({ check }) => primitive(check)?.attributes['name']));
-  // Do not suggest --manage-services for a resource group that can run only while a track_script or track_process check
-  // succeeds. The check might wait for haproxy, while haproxy would start only with the group.
+  // Do not suggest --manage-services where it could cause a deadlock: a resource group waits for a successful check of
+  // haproxy, but haproxy starts only as part of that group.
   const groupsWithRequiredCheck = plan.constraints.flatMap((rule) =>
     rule.kind === 'rule' &&
     rule.score === '-INFINITY' &&

@@ -38,8 +38,7 @@ export function checksumsFile(artefacts: readonly Artefact[], commandLine?: read
   const words =
     commandLine === undefined ? '' : ` ${formatTerminalSafeJson(commandLine).replace(/\n */g, '')}`;
   const sums = artefacts.map(({ name, text }) => `${computeSha256(text)}  ${name}\n`);
-  // Put two header lines above the checksums: the kp2pcm version with its command line, and a hash of kp2pcm's built-in
-  // shell code. The hash needs a line of its own, because kp2pcm 0.2.0 must still be able to parse the first line.
+  // Do not add anything to the first line of kp2pcm.sha256, because kp2pcm 0.2.0 must still be able to parse it.
   return `# kp2pcm ${thisBuild.version}${words}\n# script code ${thisBuild.scriptCode}\n${sums.join('')}`;
 }
 

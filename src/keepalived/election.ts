@@ -89,8 +89,10 @@ export interface TrackedObject {
   /** True if this is a BFD session that is always down, because Keepalived never starts it. */
   readonly isNeverUp?: boolean;
   /**
-   * How a track script that stops Keepalived behaves after the migration, when only its exit status counts. The value
-   * is `success` if the script exits with 0. If the script exits with an error, the value is its configured weight.
+   * Describes a track script that forces a failover by stopping Keepalived. After the migration, only its exit status
+   * matters:
+   * - `success` means that the script always exits with 0, so it has no effect.
+   * - A number means that the script can fail. The number is its weight.
    */
   readonly inPacemaker?: number | 'success';
   /** The systemd unit that this check tests, such as haproxy. It is set only if the check tests nothing else. */

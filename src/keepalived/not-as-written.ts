@@ -47,8 +47,8 @@ const ignoredOrMisreadCodes = collectMessageCodes(
 export function isIgnoredOrMisreadByKeepalived({ code, suggestion }: Diagnostic): boolean {
   return (
     ignoredOrMisreadCodes.has(code) ||
-    // Include the warning about a VIP with a netmask (10.0.0.1/255.255.255.0), because Keepalived misreads that VIP.
-    // Another warning has the same code, but only the netmask warning suggests a fix.
+    // Keepalived also misreads a VIP with a netmask, such as 10.0.0.1/255.255.255.0. Two warnings share that message
+    // code, and the netmask warning is the one with a suggested fix.
     (code === mistakeFindings.prefixNotMeant.code && suggestion !== undefined)
   );
 }

@@ -48,7 +48,7 @@ import type { Rule, RuleContext } from './rule.ts';
 import { firstStageRules, secondStageRules } from './rules.ts';
 import { checkCorosyncLinkAddresses, validateServiceDefinitions } from './services/companion-checks.ts';
 import { validateNamesInKp2pcmYaml } from './services/companion-names.ts';
-import { recordWhichResourceVipsFollow } from './services/service.ts';
+import { linkGroupToPromotableClone } from './services/service.ts';
 import { collectChecksForTrackedObjects } from './tracking/check-kinds.ts';
 
 /**
@@ -99,7 +99,7 @@ export function buildPlan(
 ): Reported<PlanBody | undefined> {
   const ids = new ElementIds();
   const allGroups = mapInstancesToResourceGroups(cluster, ids, options).map((group) =>
-    recordWhichResourceVipsFollow(mergeVipsIntoSharedResources(group, ids), options.companion),
+    linkGroupToPromotableClone(mergeVipsIntoSharedResources(group, ids), options.companion),
   );
   const groups = allGroups.filter(
     ({ addresses, duplicateVips }) => addresses.length > 0 || duplicateVips.length === 0,

@@ -10,9 +10,8 @@ export function addDefaultParameters(resource: Primitive): Primitive {
   // Take the resource's default parameters from the node whose name sorts first. The result then does not depend on the
   // order of the input files.
   const [first] = [...(resource.attributesOnNodes ?? [])].sort((a, b) => compareText(a.node, b.node));
-  // A node that joins the cluster later has no node-specific resource parameters, such as an interface name. Standard
-  // agents work without them: IPaddr2, for example, finds the interface in the routing table. So copy another node's
-  // values only for the ocf:kp2pcm agents.
+  // Only the ocf:kp2pcm agents need default parameters. The distribution's agents can do without them: IPaddr2, for
+  // example, finds the network interface in the routing table.
   if (!first || !resource.agent.startsWith('ocf:kp2pcm:')) return resource;
   return { ...resource, attributes: { ...resource.attributes, ...first.attributes } };
 }

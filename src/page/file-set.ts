@@ -194,9 +194,9 @@ function determineNodeNamesForConfigFile(file: PageFile, index: number, isOnlyFi
   const typedNames = (file.nodes ?? '').split(',').flatMap((name) => name.trim() || []);
   const nameFromFile = nodeNameOfFile(path);
   const nameFromDirectory = isKeepalivedConf(path) ? nodeNameOfDirectory(`/${getFullPath(file)}`) : undefined;
-  // Treat keepalived.conf as a copy from a named node if the user has added more files. kp2pcm then looks for an
-  // included file, such as /etc/keepalived/vrrp.conf, next to keepalived.conf.
+  // True if the web page has only one file, and neither its directory nor the user gives it a single node name.
   const isUnnamed = isOnlyFile && typedNames.length !== 1 && nameFromDirectory === undefined;
+  // If the files are a copy of a node's /etc/keepalived, look for included files next to keepalived.conf.
   const isTree = /(?:^|\/)etc\/keepalived\/[^/]+$/.test(path) || (!isUnnamed && isKeepalivedConf(path));
   const input = { path, absoluteIncludes: isTree ? 'own-tree' : 'this-machine' } as const;
   const [name = nameFromFile ?? nameFromDirectory ?? `node${index + 1}`, ...others] = typedNames;

@@ -249,7 +249,7 @@ export interface NeededScript {
 
 /** A file that must be installed on the nodes before the cluster is configured. */
 export interface PlanFile {
-  /** The only node that gets the file. If it is absent, all nodes get the file. */
+  /** The node on which the file is installed. Without this field, the file is installed on all nodes. */
   readonly node?: string;
   readonly path: string;
   /** The file permissions in octal, as for chmod. */

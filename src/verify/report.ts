@@ -153,9 +153,8 @@ function describeDifference(difference: Difference): string {
   const when = isEarly ? `${event}, until its checks have reported` : event;
   const keepalived = [...new Set(expected.map((nodes) => describeVipMove(before, nodes)))].join(' or ');
   const partly = !found.whole ? ', but not all of them' : found.lacksService ? ', without their service' : '';
-  // A node that holds the VIPs can crash and leave the remaining nodes without quorum. The VIPs are then down, but it
-  // would be wrong to report that Pacemaker "stops the VIPs". So, for VIPs that are down after a loss of quorum, ignore
-  // where they ran before. The report then says that Pacemaker "runs the VIPs on no node".
+  // After a loss of quorum, write that Pacemaker "runs the VIPs on no node". The usual wording, "stops the VIPs", would
+  // be wrong if the VIPs went down because their node crashed.
   const previousNodes = isQuorumLoss && found.nodes.length === 0 ? [] : before;
   return `${when}: Keepalived ${keepalived}, Pacemaker ${describeVipMove(previousNodes, found.nodes)}${partly} (${group})`;
 }

@@ -40,8 +40,8 @@ node_start_lvs_without_failed_servers() { # START-COMMAND...
     sed -E 's/^-a/-e/; s/ -w [0-9]+/ -w 0/' <<<"$new" | ipvsadm --restore || true
     spared+=$'\n'$new
   done
-  # LVS real servers that were down before Keepalived's start have been given weight 0, to keep clients away. A server
-  # that has recovered might keep that weight forever. So start a five-minute timer that restores the weights.
+  # The loop above has set failed LVS real servers to weight 0, to keep clients away. Keepalived may never raise that
+  # weight again, so start a timer that restores the weights after five minutes.
   if [[ -n $spared ]]; then
     file=$(mktemp /run/kp2pcm.weights.XXXXXX) &&
       { declare -f node_restore_real_server_weights && echo "node_restore_real_server_weights ${spared@Q}"; } >"$file" &&

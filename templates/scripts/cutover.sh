@@ -144,8 +144,8 @@ node_suspend_and_kill_keepalived() { # UNIT EXPECTED-VIP-LOCATIONS VIP...
   node_send_signal_to_systemd_unit SIGSTOP "$1"
   there=$(node_find_addresses "${@:3}" | sed "s/^/$this_node address-of /")
   if [[ $there != "$(grep "^$this_node address-of " <<<"$2")" ]]; then state=moved; fi
-  # This node resumes its suspended Keepalived unless migrate.sh confirms the kill within 3 s. The confirmation is
-  # needed because Keepalived must be killed on all nodes or on none.
+  # Keepalived is suspended now. Wait up to 3 s for migrate.sh to order the kill, and resume Keepalived otherwise. This
+  # ensures that Keepalived is killed on all nodes or on none.
   if ! { echo "$state" && read -r -t 3 _; }; then
     node_send_signal_to_systemd_unit SIGCONT "$1"
     return 1

@@ -32,8 +32,8 @@ node_move_daemons_out_of_cgroup() { # UNIT [resume, to also send SIGCONT to the 
   for attempt in {1..30}; do
     mapfile -t pids < <(node_list_keepalived_descendants "$1" | awk '$1 == "daemon" { print $2 }')
     if ((${#pids[@]} == 0)); then return 0; fi
-    # After five attempts, report success if all processes that are left to move are new since the last attempt.
-    # These are short-lived commands of track scripts, not daemons that must be saved from the cutover.
+    # Track scripts keep starting new processes, which are not daemons. So after five attempts, report success if none
+    # of the processes was already there at the previous attempt.
     if ((attempt > 5)) && ! grep -qxF "$previous" < <(printf '%s\n' "${pids[@]}"); then return 0; fi
     previous=$(printf '%s\n' "${pids[@]}")
     busctl call org.freedesktop.systemd1 /org/freedesktop/systemd1 org.freedesktop.systemd1.Manager \

@@ -115,8 +115,8 @@ enter_maintenance_for_rollback() {
   if [[ -n $control_node && -n $own_resources ]]; then
     if [[ $dry_run == no ]] && ! is_in_maintenance_mode; then
       strays=any # Pacemaker still manages the VIPs, so kill any Keepalived that somebody has started beside it.
-      # Undo any `pcs resource move` while Pacemaker can still move the VIPs without downtime (allow-migrate). After the
-      # rollback, Keepalived would move the VIPs back to their preferred nodes with downtime.
+      # Undo any `pcs resource move` now, while Pacemaker can move the VIPs without downtime (allow-migrate). Otherwise
+      # Keepalived would move them back to their preferred nodes after the rollback, with downtime.
       if on_node "$control_node" cibadmin --query --xpath '//nvpair[@name="allow-migrate"]' >/dev/null 2>&1; then
         delete_manual_move_constraints
       fi

@@ -68,8 +68,8 @@ report_cluster_name_and_token_changes() {
 # Copies the scripts of this plan to every node. From then on, the cluster is rolled back with this plan's rollback.sh.
 copy_plan_scripts_to_nodes() {
   local coming=$WORK_DIR/scripts.new
-  # Write rollback.sh before moving any directory, so that it cannot replace the rollback.sh of another plan. When the
-  # user undoes an update, the code below puts another plan's scripts into the directory of the running migrate.sh.
+  # Write rollback.sh first. The code below may fill this script's directory with the scripts of another plan, and
+  # writing later would overwrite that plan's rollback.sh.
   write_rollback_script
   rm -rf "$coming"
   mkdir "$coming"

@@ -17,8 +17,8 @@ queue_nfs_server_creation() { # CIB-FILE PCS-ARGUMENT...
   queue_cib_command pcs -f "$1" "${words[@]}"
 }
 
-# Prints options that make crm_simulate assume that the NFS server is stopped on the BACKUP nodes. The real server may
-# keep running there until the cutover, because Keepalived's track scripts may check it.
+# Prints options that make crm_simulate assume that the NFS server is stopped on the BACKUP nodes. In reality, it may
+# run there until the cutover, because Keepalived's track scripts may need it.
 print_options_to_simulate_stopped_nfs() {
   local node
   local -A nfs

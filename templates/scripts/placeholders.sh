@@ -47,7 +47,7 @@ node_add_temporary_route_to_vip_subnet() { # ADDRESS
     if [[ $version == -4 ]] &&
       ! grep -qvwFf <(node_list_temporary_vips_on_lo) <<<"$(ip -o -4 addr show dev "$interface")"; then
       echo "ip addr del $spare dev $interface" >>/run/kp2pcm.undo
-      # Only an interface that needs a temporary address gets one, because Keepalived might send adverts from it.
+      # Do not add this temporary address to other interfaces, because Keepalived might send VRRP adverts from it.
       ip addr replace "$spare" dev "$interface" scope host
     fi
     echo "ip $version route del $network dev $interface metric 4242" >>/run/kp2pcm.undo
@@ -61,7 +61,7 @@ node_list_temporary_vips_on_lo() {
 
 # Undoes temporary changes to routes and ARP settings, by running the commands saved in /run/kp2pcm.undo.
 node_undo_temporary_network_changes() {
-  # Keep the temporary routes and ARP settings while a VIP is still on lo, because clients need them to reach the VIP.
+  # During a rollback, lo holds temporary copies of the VIPs. Undo nothing until the last copy has been removed.
   if [[ ! -e /run/kp2pcm.undo ]] || grep -qwFf <(node_list_temporary_vips_on_lo) <<<"$(ip -o addr show dev lo)"; then return 0; fi
   tac /run/kp2pcm.undo | bash --norc 2>/dev/null || true # Errors are ignored, because an interface may no longer exist.
   rm /run/kp2pcm.undo

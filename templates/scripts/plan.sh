@@ -95,7 +95,7 @@ build_vip_lookup_tables() {
   for resource in "${resources[@]}"; do uses[${parameter_of["$resource ip"]}]+=x; done
   for resource in "${resources[@]}"; do
     group=${plan["group $resource"]}
-    # Collect the resource groups that contain a VIP in moving_groups.
+    # The array moving_groups lists the resource groups that contain a VIP.
     if [[ -z ${plan["members $group"]:-} ]]; then moving_groups+=("$group"); fi
     plan["members $group"]+="$resource "
     address=${parameter_of["$resource ip"]}

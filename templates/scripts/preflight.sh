@@ -177,7 +177,7 @@ run_preflight_step() {
   run_functions "${hooks[preflight]}"
   exit_if_problems_found "Nothing has been changed."
   if [[ ${cluster[state]} == foreign ]]; then problem "${cluster[text]}"; else say "${cluster[text]}"; fi
-  # Warn of host names in corosync.conf: Corosync fails if one does not resolve. migrate.sh fixes its own clusters.
+  # Corosync fails if a host name in corosync.conf does not resolve. Warn only if migrate.sh cannot fix that itself.
   if ! is_cluster_created_by_migration; then warn_of_hostnames_in_corosync_conf; fi
   for node in "${nodes[@]}"; do
     text=${facts["$node starter"]:-}

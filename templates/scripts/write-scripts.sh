@@ -4,7 +4,7 @@ rollback_script= # This file is copied to every node.
 
 # Prints the top of migrate.sh, up to the line that sets CLUSTER_NAME, for reuse in rollback.sh and check.sh.
 print_shared_script_header() { # N (stop at the Nth line that sets CLUSTER_NAME)
-  # Count the CLUSTER_NAME= lines to find the real one. A user's script embedded in migrate.sh may have one too.
+  # migrate.sh may embed a user's script that also sets CLUSTER_NAME, so the first such line is not always the end.
   awk -v last="$1" '/^CLUSTER_NAME=/ && ++seen == last { exit } /^# Written by kp2pcm /, 0' "$0"
 }
 

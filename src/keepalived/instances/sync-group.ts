@@ -235,7 +235,7 @@ const linkWeightResetMessage = {
  */
 function dropTrackEntryOrResetItsWeight(
   trackEntry: TrackEntry,
-  /** The warning to show when the weight is changed to 0. Without this argument, a weighted entry is dropped. */
+  /** Pass a warning text to reset the entry's weight to 0, or pass undefined to drop the entry. */
   resetMessage: typeof fileWeightResetMessage | undefined,
   { reason, group, log }: { reason: string; group: SyncGroup | undefined; log: ReadingLog },
 ): TrackEntry[] {

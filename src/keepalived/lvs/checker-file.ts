@@ -199,8 +199,8 @@ function copyDirectiveToLoadBalancerConfig(
 ): Directive[] {
   const { directive, kind, spec, children, verdict } = bound;
   const isBlock = kind === 'keyword' && spec !== undefined && spec.body !== 'nothing';
-  // Copy a single setting even if kp2pcm reports it as ignored, because it can still have an effect. For example, the
-  // first of two lb_kind lines still applies to a real_server between them.
+  // Leave out ignored blocks, but copy ignored one-line settings, because they can still have an effect. For example,
+  // the first of two lb_kind lines still applies to a real_server between them.
   if (verdict || (isBlock && configuration.ignored.has(bound))) return [];
   const { block: _, ...line } = directive;
   const isSecret = line.words.some(({ value }) => value === maskedSecret);

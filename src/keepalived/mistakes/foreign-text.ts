@@ -350,10 +350,8 @@ const shellTemplateLanguage = 'envsubst or a shell';
 const mayBeTemplateOrCopy = /\{[{%]|<%|\$|^[ \t]*[^\s#!@].*vrrp_instance/m;
 
 /**
- * The common start of the regular expressions that detect template syntax such as `{{`. It matches the text of a line
- * before that syntax, and prevents false matches:
- * - It does not match inside a comment or inside quotes.
- * - It skips lines with a command, a password or a router_id, because such values may really contain braces.
+ * A prefix for regular expressions that search keepalived.conf for template syntax such as `{{`. The prefix prevents
+ * false matches in comments, quoted text, commands, passwords and the router_id.
  */
 const textBeforeTemplateSyntax =
   '^(?!\\s*(?:script|notify\\w*|misc_path|quorum_(?:up|down)|auth_pass|password|router_id)\\b)((?:"[^"]*"|[^"#!])*?)';

@@ -26,7 +26,7 @@ export function readMountsAndNfsExports(
  * a file or pipe. That extra work would be lost if kp2pcm replaced the script with Pacemaker resources.
  */
 const sshOrRedirectedOutput =
-  // Output to /dev/null or to a file in /var/log does not match.
+  // Writing to /dev/null or to a file in /var/log is only logging, so the regular expression ignores it.
   /\bssh\b|\b(?:echo|printf)\b[^\n;&]*(?:\|(?!\|)|>\s*(?!&|\/dev\/null|\/var\/log\/)[^\s>])/;
 
 /**

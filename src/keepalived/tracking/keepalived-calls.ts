@@ -17,8 +17,8 @@ import type { BoundDirective } from '../words/bound-directive.ts';
 const shellLineReplacements = [
   [/\s+/g, ' '],
   [/(^| )#.*/g, ''],
-  // Unquote single words, and commands such as the one in `sh -c "pkill keepalived"`. This protects them from the
-  // replacement below that deletes all quoted text.
+  // Remove the quotes around single words and around commands, as in `sh -c "pkill keepalived"`. Otherwise these would
+  // be mistaken for printed messages.
   [/"(\$\([^"]*\)|[^" ]*)"/g, '$1'],
   [/(-c|ssh [^"\x27;&|]*) ?(["\x27])([^"\x27]*)\2/g, ';$3;'],
   // Remove the remaining quoted text and the arguments of echo, printf and logger. They are only messages, so `echo

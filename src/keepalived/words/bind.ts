@@ -626,8 +626,8 @@ class Binder {
     this.stack.pop();
     if (frame.endsParent) this.stack.pop();
     if (!isBlockSkippedByVrrpProcess(this.stack[1] ?? frame)) return;
-    // Record that Keepalived's VRRP process has left a malformed block, such as a virtual_server, at its closing brace.
-    // A vrrp_instance further down must then be read as a top-level block.
+    // Remember that a malformed block, such as a virtual_server, ends at this brace for Keepalived's VRRP process. That
+    // process reads any later vrrp_instance as a top-level block.
     const outermost = this.stack[1];
     if (outermost && block !== undefined && outermost.block === block) outermost.leftByVrrp = true;
     const continues = !outermost && frame.block !== block && !frame.leftByVrrp;

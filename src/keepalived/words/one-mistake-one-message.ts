@@ -26,9 +26,8 @@ interface BraceMistake {
   /** The block whose content is wrong because of the brace mistake, such as a vrrp_instance that ends too early. */
   readonly owner?: Directive | undefined;
   /**
-   * True if kp2pcm reports this misplaced or missing brace as an error. One wrong brace can cause many follow-up
-   * messages. Follow-up warnings are always hidden. Follow-up errors are hidden only if this field is true, so that the
-   * user still sees at least one error.
+   * True if kp2pcm reports the misplaced or missing brace as an error. Only then may other errors that the brace causes
+   * be hidden, because the user must see at least one error.
    */
   readonly isError?: true;
 }
@@ -263,8 +262,8 @@ function findBetterMessageForSameMistake(
   // Merge a message about a cause into the error that it leads to, so that the user sees only one message. For example,
   // "unclosed block" is merged into "no instance has a VIP".
   if (rootCauseCodes.has(code))
-    // Comparing positions with `===` works, because an earlier step gave the error the position object of its cause.
-    // See removeFollowUpMessages and refineErrorAboutMissingVips.
+    // An error and the message about its cause share one position object, so `===` finds the pair. See
+    // removeFollowUpMessages and refineErrorAboutMissingVips.
     return errors.find((other) => other.at === at);
   const explanation = overlappingMessages.find(
     (other) => other !== diagnostic && explanatoryCodes.has(other.code),

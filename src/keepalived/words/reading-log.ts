@@ -181,8 +181,8 @@ export class ReadingLog {
  */
 function areValueAndFallbackBothZero(configLine: BoundDirective, fallbackValue: unknown): boolean {
   const [text = '', ...more] = getKeywordArguments(configLine);
-  // Accept only 0, rather than any two equal numbers, because the units may differ. keepalived.conf may give a time in
-  // seconds, while kp2pcm stores the fallback value in milliseconds.
+  // Only 0 is the same in every unit. Other numbers cannot be compared, because keepalived.conf may use seconds while
+  // kp2pcm uses milliseconds.
   return fallbackValue === 0 && more.length === 0 && /^0+(?:\.0*)?$/.test(text);
 }
 

@@ -29,8 +29,8 @@ export function chooseResourceAgentForVip(
 ): AddressAgent {
   const isIpv6 = address.address.family === 'ipv6';
   const { words, parameters } = listOptionsUnsupportedByIpAddr2(address);
-  // IPv6 duplicate address detection is turned off, as in Keepalived, unless the VIP has the option `-nodad`. The
-  // detection takes seconds, and it would reject the VIP while an isolated node still holds that address.
+  // Turn off IPv6 duplicate address detection, as Keepalived does by default. It takes seconds, and it would reject the
+  // VIP while an isolated node still holds that address. The VIP option `-nodad` asks for the detection.
   const detection = isIpv6 && !address.unusual.includes('-nodad') && { nodad: 'true' };
   if (profile === 'standard' && words.length === 0)
     // Use IPaddr2, and set arp_bg for an IPv6 VIP, so that its neighbour advertisements are sent in the background.

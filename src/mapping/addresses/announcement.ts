@@ -82,8 +82,8 @@ function explainTranslationOfGarpSettings(
 ): RuleOutcome[] {
   const formatTimes = (count: number) => (count === 1 ? 'once' : `${count} times`);
   const repeatReason = `The resource agent announces a VIP ${formatTimes(repeat.value)} when it starts (arp_count). IPaddr2 sends both ARP requests and ARP replies.`;
-  // Leave out a line that also sets the number of gratuitous ARP packets at failover, as vrrp_min_garp does. The
-  // migration report already explains that line under arp_count.
+  // Collect the lines of keepalived.conf that configure periodic gratuitous ARP. Skip a line such as vrrp_min_garp,
+  // which the migration report already explains under arp_count.
   const lines = [refreshSeconds.from, refreshRepeat.from].filter((line) => line !== repeat.from);
   const refreshReason = `Keepalived announced each VIP again every ${refreshSeconds.value} s. The resource agents announce it ${formatTimes(refreshRepeat.value)} at each monitor operation, every 10 s (arp_count_refresh).`;
   const refreshOutcomes =

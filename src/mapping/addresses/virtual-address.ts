@@ -168,7 +168,7 @@ export function mergeVipsIntoSharedResources(group: MovingGroup, ids: ElementIds
   if (group.form === 'single') return group;
   const isMigrating = group.form === 'migrating';
   const mergeableVips = group.addresses.filter(
-    (vip) => hasOnlyAddressAndPrefixLength(vip) || (isMigrating && canVipWithLabelShareResource(vip)),
+    (vip) => hasOnlyAddressAndPrefixLength(vip) || (isMigrating && canMergeLabelledVipWithOtherVips(vip)),
   );
   // Group the VIPs, so that each list can become one resource. The VIPs in a list must have the same gratuitous ARP
   // settings. If an interface has different names on different nodes, its VIPs get their own list, because that
@@ -209,7 +209,7 @@ function findInterfaceNameSharedByAllNodes({ interfaces }: MovingAddress): strin
  * True if a VIP with a label can still share a resource with other VIPs. The VIP must have no other option, its label
  * must be translatable, and its interface must have the same name on all nodes.
  */
-function canVipWithLabelShareResource(vip: MovingAddress): boolean {
+function canMergeLabelledVipWithOtherVips(vip: MovingAddress): boolean {
   return (
     translateVipLabel(vip).suffix !== undefined &&
     findInterfaceNameSharedByAllNodes(vip) !== undefined &&
@@ -244,7 +244,7 @@ function doesVipNeedItsOwnResource({
   );
 }
 
-/** Creates the Pacemaker resource for one VIP or for several VIPs. For several VIPs, pass the first as `vip`. */
+/** Creates a Pacemaker resource that manages VIPs. If the resource manages a list of VIPs, `vip` is the first. */
 function createAddressResource(
   group: MovingGroup,
   vip: MovingAddress,

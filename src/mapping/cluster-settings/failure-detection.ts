@@ -286,8 +286,8 @@ function deriveTokenTimeoutFromVrrpTimers(groups: readonly MovingGroup[]): numbe
     ),
   );
   const worstCaseSteps = Math.floor(countTokenSteps(findShortestMs(computeMasterDownIntervalMs)));
-  // Choose the Corosync token timeout that matches Keepalived's average failover time. Raise it if a brief freeze of a
-  // node would cause a failover, but only until a failover is as slow as Keepalived's worst case.
+  // Choose the Corosync token timeout that matches Keepalived's average failover time. Make it longer if a brief freeze
+  // of a node would cause a failover. Keepalived's slowest failover is the limit for that increase.
   return Math.max(
     shortestTokenMs,
     tokenStepMs * Math.max(averageSteps, Math.min(pauseSteps, worstCaseSteps)),

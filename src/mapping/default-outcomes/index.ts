@@ -86,9 +86,8 @@ export function getMigrationAdviceForKeyword(
  */
 export function listPossibleOutcomesForKeyword(keywordPath: readonly string[]): readonly FateKind[] {
   const entry = lookUpHowKeywordIsTranslated(keywordPath);
-  // The returned list leaves out two special cases, because they do not depend on the keyword. The report marks a line
-  // as `ignored` if Keepalived itself ignores it. The report marks a line as `manual` if it must be copied into the LVS
-  // health checker's configuration file and kp2pcm cannot copy it.
+  // Outcomes that do not depend on the keyword are not listed. For example, any line is rated `ignored` if Keepalived
+  // itself ignores it. An LVS line that kp2pcm fails to copy to the health checker is rated `manual`.
   return fateKinds.filter((kind) => kind === entry.kind || entry.otherKinds?.includes(kind));
 }
 

@@ -240,9 +240,9 @@ function isVipAmbiguousWithoutInterface(
   { address, interfaces, leaves }: Omit<MovingAddress, 'byInterface'>,
   isOnSeveralInterfaces: boolean,
 ): boolean {
-  // A VIP on lo is ambiguous, because a rollback also adds temporary copies of VIPs to lo.
+  // A VIP that is configured on lo could be confused with the temporary VIPs that rollback.sh adds to lo.
   if (Object.values(interfaces).includes('lo')) return true;
-  // Exclude a VIP that changes its interface during the migration, for example from vrrp.51 to eth0.
+  // Return false for a VIP that moves to another interface during the migration, for example from vrrp.51 to eth0.
   return (isLinkLocal(address.first.address) || isOnSeveralInterfaces) && leaves === undefined;
 }
 

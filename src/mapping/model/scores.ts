@@ -44,8 +44,7 @@ export function translateNopreemptToStickiness({ source }: MovingGroup): {
  * startup. Pacemaker does not, so the VIPs no longer fail back to those nodes.
  */
 export function findInstancesPreemptingAtStartup(group: MovingGroup): MemberOf<VrrpInstance>[] {
-  // Count a node as able to preempt even if its priority is at best equal to another node's. With equal priorities,
-  // Keepalived may let the node with the higher IP address preempt.
+  // A node may preempt even with the same priority as the MASTER, because the higher IP address wins a tie.
   const preemptors = translateNopreemptToStickiness(group).sticky
     ? findInstancesAbleToPreempt(group.source, 1)
     : [];
@@ -174,8 +173,8 @@ export function computeBaseScores(group: MovingGroup) {
   // Round the location score penalty up to a multiple of 1000. The penalty is computed from the VRRP priorities, and
   // rounding keeps it the same when the user changes a priority slightly.
   const roundedPenalty = Math.ceil(penalty / 1000) * 1000;
-  // For a node whose checks have no result yet, round the penalty only if the exact one could already make a score
-  // negative. A negative score forces kp2pcm to raise the scores of all nodes, and rounding should not cause that.
+  // Rounding a penalty up can make a location score negative, and kp2pcm must then raise the scores of all nodes.
+  // Rounding is harmless if even the unrounded penalty would make a score negative.
   const isRoundingSafe = lowest >= 0 && lowest < penalty;
   return {
     bases,

@@ -581,7 +581,7 @@ export function replaceScriptsWithClusterServices(
  */
 function indexGroupsByKeepalivedCheck(checkServiceMatches: readonly CheckServiceMatch[]) {
   const matchesByCheck = groupByKey(checkServiceMatches, buildTrackedObjectKey);
-  // Filter by how a resource group relates to the tested service. For example, `member` means the group contains it.
+  // The roles select the resource groups. For example, `member` selects groups that contain the checked service.
   return (check: string, ...roles: readonly CheckServiceMatch['role'][]) =>
     new Set(
       matchesByCheck.get(check)?.flatMap((object) => (roles.includes(object.role) ? [object.group.id] : [])),

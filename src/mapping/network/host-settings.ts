@@ -181,8 +181,8 @@ function recordHowStrictModeWasTranslated(
       `${adverts}. No VIP is affected, because each instance in strict mode is the address owner or has accept. The host answered on the VIPs, and it does the same in the cluster.`,
     );
   const instancesWithGroup = new Set(groups.flatMap(({ source }) => listInstanceConfigsOfAllNodes(source)));
-  // Do not report strict mode as translated if a VRRP instance that drops packets got no resource group. The cluster
-  // would not drop the packets sent to that instance's VIPs, as Keepalived did.
+  // In strict mode, Keepalived drops packets that are sent to the VIPs. Report this as translated only if the cluster
+  // does the same for every affected VRRP instance.
   if (id === undefined || !instancesDroppingPackets.every((instance) => instancesWithGroup.has(instance)))
     return [];
   return explainLinesInReport(

@@ -6,12 +6,10 @@ import type { CheckServiceMatch, ServiceDecisions } from '../model/settled-servi
 import { createOptionalOrderConstraint } from '../ordering.ts';
 
 /**
- * Configures ocf:kp2pcm:notify, the agent that runs the user's notify scripts, to watch services such as haproxy.
- * In Keepalived, a track script tested haproxy, and a failure put the node into FAULT or lowered its priority.
- * After the migration, Pacemaker monitors haproxy as a clone, and the track script no longer runs.
- * So the agent must watch that clone to pass the same state and priority to the notify scripts.
+ * Tells the agent ocf:kp2pcm:notify which cloned services, such as haproxy, to watch. When such a service fails, the
+ * user's notify scripts then get the state FAULT or a lower priority, as they did from Keepalived.
  * @param notifyResourceId The ID of the ocf:kp2pcm:notify resource.
- * @returns Text for the agent's `rules` parameter, and order constraints that start the services before the agent.
+ * @returns The agent's settings, and order constraints that start the services before the agent.
  */
 export function configureServiceMonitoring(
   group: MovingGroup,

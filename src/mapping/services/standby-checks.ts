@@ -25,8 +25,8 @@ interface StandbyCheck {
 
 /**
  * Warns about Keepalived checks that always fail on standby nodes, because a notify script stops the tested service.
- * @param toMigratedGroup A function that takes a model of VRRP instances and their checks, and returns the model as it
- * will be after the migration. The warning uses the result to say whether a check will still fail with Pacemaker.
+ * The warning also says whether the check will still fail after the migration.
+ * @param toMigratedGroup Adapts a simulated VRRP election to the behaviour of Pacemaker.
  */
 export function reportChecksThatFailOnStandby(
   elections: readonly ElectionGroup[],
