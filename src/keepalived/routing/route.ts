@@ -186,35 +186,41 @@ type NexthopOptionReader = (words: EntryWords, nexthop: Nexthop) => Partial<Next
 
 const mixedFamiliesProblem = 'it mixes IPv4 and IPv6';
 
+function readNexthopGateway(words: EntryWords): Partial<Nexthop> | string {
+  const isIpv4 = words.consumeWordIfEquals('inet');
+  const requestedFamily = isIpv4 ? 'ipv4' : words.consumeWordIfEquals('inet6') ? 'ipv6' : words.family;
+  if (words.family !== undefined && words.family !== requestedFamily) return mixedFamiliesProblem;
+  words.family = requestedFamily;
+  const text = words.readWord();
+  const gateway = parseIpAddress(text);
+  if (!gateway) return `${text} is not an address`;
+  if (requestedFamily !== undefined && requestedFamily !== gateway.family) return mixedFamiliesProblem;
+  words.family = gateway.family;
+  return { gateway };
+}
+
+function readNexthopWeight(words: EntryWords): Partial<Nexthop> | string {
+  const text = words.readWord();
+  const weight = readStrictInteger(text, 1, 256);
+  return weight === undefined ? `weight ${text} is not from 1 to 256` : { weight };
+}
+
+function readNexthopRealms(words: EntryWords): Partial<Nexthop> | string {
+  const realms = readRoutingRealms(words);
+  if (!realms) return `realms ${words.last.value} cannot be used`;
+  if (words.family === 'ipv6') return 'realms are for IPv4';
+  words.family = 'ipv4';
+  return { realms };
+}
+
 /** Maps the keyword of each nexthop option, such as `via` or `weight`, to the function that parses its value. */
 const nexthopOptions: Readonly<Record<string, NexthopOptionReader>> = {
-  via(words) {
-    const isIpv4 = words.consumeWordIfEquals('inet');
-    const requestedFamily = isIpv4 ? 'ipv4' : words.consumeWordIfEquals('inet6') ? 'ipv6' : words.family;
-    if (words.family !== undefined && words.family !== requestedFamily) return mixedFamiliesProblem;
-    words.family = requestedFamily;
-    const text = words.readWord();
-    const gateway = parseIpAddress(text);
-    if (!gateway) return `${text} is not an address`;
-    if (requestedFamily !== undefined && requestedFamily !== gateway.family) return mixedFamiliesProblem;
-    words.family = gateway.family;
-    return { gateway };
-  },
+  via: readNexthopGateway,
   dev: (words) => ({ device: readInterfaceOption(words) }),
-  weight(words) {
-    const text = words.readWord();
-    const weight = readStrictInteger(text, 1, 256);
-    return weight === undefined ? `weight ${text} is not from 1 to 256` : { weight };
-  },
+  weight: readNexthopWeight,
   onlink: () => ({ onLink: true }),
   encap: (words, { encapsulation }) => ({ encapsulation: readRouteEncapsulation(words) ?? encapsulation }),
-  realms(words) {
-    const realms = readRoutingRealms(words);
-    if (!realms) return `realms ${words.last.value} cannot be used`;
-    if (words.family === 'ipv6') return 'realms are for IPv4';
-    words.family = 'ipv4';
-    return { realms };
-  },
+  realms: readNexthopRealms,
   as: () => 'address translation is not supported',
 };
 
@@ -419,6 +425,64 @@ type RouteOptionReader = (
 
 const routerPreferenceByName: Readonly<Record<string, number>> = { low: 3, medium: 0, high: 1 };
 
+function readRouteGateway(words: EntryWords): Partial<PartialRoute> | undefined {
+  if (words.consumeWordIfEquals('inet')) words.requireSameAddressFamily('ipv4');
+  else if (words.consumeWordIfEquals('inet6')) words.requireSameAddressFamily('ipv6');
+  return { gateway: readIpAddressOfRouteOption(words, 'via') };
+}
+
+function readRouteSourcePrefix(words: EntryWords): Partial<PartialRoute> | undefined {
+  const network = words.readNetwork('from');
+  if (network === 'default' || network?.family === 'ipv4')
+    return words.markListEntryInvalid('from is for IPv6 only');
+  words.requireSameAddressFamily(network?.family);
+  return { sourceSelector: network };
+}
+
+function skipAddressTranslationOption(words: EntryWords): Partial<PartialRoute> | undefined {
+  words.consumeWordIfEquals('to') ? words.skipWord() : words.readWord();
+  return words.warnThatOptionIsIgnored('as', 'address translation is not supported');
+}
+
+function readRouteExpiryTime(words: EntryWords): Partial<PartialRoute> | undefined {
+  words.requireSameAddressFamily('ipv6');
+  return { expiresSeconds: words.readInteger('expires') };
+}
+
+function readRouterPreference(words: EntryWords): Partial<PartialRoute> | undefined {
+  words.requireSameAddressFamily('ipv6');
+  const text = words.readWord();
+  const preference = getOwnProperty(routerPreferenceByName, text) ?? readStrictInteger(text, 0, 255);
+  if (preference !== undefined) return { preference };
+  return words.markListEntryInvalid(`pref ${text} is neither low, medium, high nor a number`);
+}
+
+function readTtlPropagateOption(words: EntryWords): Partial<PartialRoute> | undefined {
+  const text = words.readWord();
+  if (text !== 'enabled' && text !== 'disabled')
+    words.warnThatOptionIsIgnored(
+      `ttl-propagate ${text}`,
+      'neither enabled nor disabled, and treated as disabled',
+    );
+  return { ttlPropagate: text === 'enabled' };
+}
+
+/** The old syntax `via GATEWAY1 or GATEWAY2` creates a route with two nexthops. */
+function readAlternativeGateway(
+  words: EntryWords,
+  { nexthops, gateway }: PartialRoute,
+): Partial<PartialRoute> | undefined {
+  if (nexthops.length === 0) {
+    const second = words.readNextWordAsAddress('or');
+    return {
+      gateway: undefined,
+      nexthops: [gateway, second].map((address) => ({ gateway: address, onLink: false })),
+    };
+  }
+  words.skipWord();
+  return words.warnThatOptionIsIgnored('the second or', 'the first one is used');
+}
+
 /**
  * Maps the keyword of each route option, such as `via`, to the function that parses its value. Metrics, track_group,
  * nexthop and the destination are parsed separately.
@@ -427,22 +491,9 @@ const routeOptions: Readonly<Record<string, RouteOptionReader>> = {
   inet: (words) => readAddressFamilyOption(words, 'ipv4'),
   inet6: (words) => readAddressFamilyOption(words, 'ipv6'),
   src: (words) => ({ preferredSource: readIpAddressOfRouteOption(words, 'src') }),
-  via(words) {
-    if (words.consumeWordIfEquals('inet')) words.requireSameAddressFamily('ipv4');
-    else if (words.consumeWordIfEquals('inet6')) words.requireSameAddressFamily('ipv6');
-    return { gateway: readIpAddressOfRouteOption(words, 'via') };
-  },
-  from(words) {
-    const network = words.readNetwork('from');
-    if (network === 'default' || network?.family === 'ipv4')
-      return words.markListEntryInvalid('from is for IPv6 only');
-    words.requireSameAddressFamily(network?.family);
-    return { sourceSelector: network };
-  },
-  as(words) {
-    words.consumeWordIfEquals('to') ? words.skipWord() : words.readWord();
-    return words.warnThatOptionIsIgnored('as', 'address translation is not supported');
-  },
+  via: readRouteGateway,
+  from: readRouteSourcePrefix,
+  as: skipAddressTranslationOption,
   table: (words) => ({ table: readIproute2NameOrNumber(words, routingNames.table) }),
   protocol: (words) => ({ protocol: readIproute2NameOrNumber(words, routingNames.protocol) }),
   scope: (words) => ({ scope: readIproute2NameOrNumber(words, routingNames.scope) }),
@@ -452,43 +503,15 @@ const routeOptions: Readonly<Record<string, RouteOptionReader>> = {
   vrf: (words) => ({ vrf: words.readWord() }),
   realms: (words) => ({ realms: readRealmsOption(words) }),
   onlink: () => ({ onLink: true }),
-  expires(words) {
-    words.requireSameAddressFamily('ipv6');
-    return { expiresSeconds: words.readInteger('expires') };
-  },
-  pref(words) {
-    words.requireSameAddressFamily('ipv6');
-    const text = words.readWord();
-    const preference = getOwnProperty(routerPreferenceByName, text) ?? readStrictInteger(text, 0, 255);
-    if (preference !== undefined) return { preference };
-    return words.markListEntryInvalid(`pref ${text} is neither low, medium, high nor a number`);
-  },
-  'ttl-propagate'(words) {
-    const text = words.readWord();
-    if (text !== 'enabled' && text !== 'disabled')
-      words.warnThatOptionIsIgnored(
-        `ttl-propagate ${text}`,
-        'neither enabled nor disabled, and treated as disabled',
-      );
-    return { ttlPropagate: text === 'enabled' };
-  },
+  expires: readRouteExpiryTime,
+  pref: readRouterPreference,
+  'ttl-propagate': readTtlPropagateOption,
   encap: (words, { encapsulation }) => ({ encapsulation: readRouteEncapsulation(words) ?? encapsulation }),
   no_track: () => ({ tracked: false }),
   add: () => ({ placement: 'add' }),
   prepend: () => ({ placement: 'prepend' }),
   append: () => ({ placement: 'append' }),
-  /** The old syntax `via GATEWAY1 or GATEWAY2` creates a route with two nexthops. */
-  or(words, { nexthops, gateway }) {
-    if (nexthops.length === 0) {
-      const second = words.readNextWordAsAddress('or');
-      return {
-        gateway: undefined,
-        nexthops: [gateway, second].map((address) => ({ gateway: address, onLink: false })),
-      };
-    }
-    words.skipWord();
-    return words.warnThatOptionIsIgnored('the second or', 'the first one is used');
-  },
+  or: readAlternativeGateway,
 };
 
 /**

@@ -41,6 +41,68 @@ type PartialRule = Partial<Omit<RoutingRule, 'family' | 'source' | 'destination'
 /** Reads the argument of a rule option, and returns the fields of the rule that the option sets. */
 type OptionReader = (words: EntryWords, rule: PartialRule) => Partial<PartialRule> | undefined;
 
+function readRoutingTableOption(words: EntryWords, rule: PartialRule): Partial<PartialRule> | undefined {
+  const table = readIproute2NameOrNumber(words, routingNames.table);
+  return table === 0
+    ? words.markListEntryInvalid('table 0 does not exist')
+    : setRuleAction(words, rule, { kind: 'table', table });
+}
+
+function readRulePreference(words: EntryWords): Partial<PartialRule> | undefined {
+  const text = words.readWord();
+  const preference = parseNonNegativeInteger(text);
+  return preference === undefined
+    ? words.markListEntryInvalid(`preference ${text} is not a number`)
+    : { preference };
+}
+
+/**
+ * Reads the fwmark option of a routing rule in the form VALUE[/MASK]. If VALUE or MASK is an empty string, it counts
+ * as 0.
+ */
+function readFirewallMark(words: EntryWords): Partial<PartialRule> | undefined {
+  const text = words.readWord();
+  const [value, mask] = splitAtFirstSeparator(text, '/').map((part = '') =>
+    part === '' ? 0 : parseNonNegativeInteger(part),
+  );
+  if (value === undefined || (text.includes('/') && mask === undefined))
+    return words.markListEntryInvalid(`fwmark ${text} is not a number`);
+  return { fwmark: { value, ...(mask !== undefined && { mask }) } };
+}
+
+function readTunnelId(words: EntryWords): Partial<PartialRule> | undefined {
+  const text = words.readWord();
+  if (readStrictInteger(text, 0, 2 ** 64) === undefined)
+    return words.markListEntryInvalid(`tunnel-id ${text} is invalid`);
+  // Keepalived uses only 32 of the 64 bits of a tunnel id (measured with 2.2.7).
+  return { tunnelId: Number(BigInt.asUintN(32, BigInt(text.trim()))) };
+}
+
+function readUserIdRange(words: EntryWords): Partial<PartialRule> | undefined {
+  const userIds = parseNumberRange(words.readWord(), 32);
+  return userIds ? { userIds } : words.markListEntryInvalid(`uidrange ${words.last.value} is not LOW-HIGH`);
+}
+
+function readRoutingProtocolNumber(words: EntryWords): Partial<PartialRule> | undefined {
+  const text = words.readWord();
+  const protocol = readStrictInteger(text, 0, 255);
+  if (protocol !== undefined) return { protocol };
+  return words.warnThatOptionIsIgnored(`protocol ${text}`, 'not a number from 0 to 255');
+}
+
+/**
+ * Reads the option `ipproto`. Keepalived accepts a name from /etc/protocols, such as tcp, or a number up to 127. That
+ * limit was found by testing Keepalived 2.2.7.
+ */
+function readIpProtocolOption(words: EntryWords): Partial<PartialRule> | undefined {
+  const text = words.peekWord() ?? '';
+  const isNumber = /^\s*\d/.test(text);
+  if (isNumber ? readStrictInteger(text, 0, 127) !== undefined : !/^\s*(?:-.*)?$/.test(text))
+    return { transport: readIproute2NameOrNumber(words, routingNames.transport) };
+  words.readWord();
+  return words.warnThatOptionIsIgnored(`ipproto ${text}`, 'neither a number from 0 to 127 nor a name');
+}
+
 /**
  * Maps the keyword of each rule option, such as `fwmark`, to the function that parses its value. track_group and
  * actions such as goto and blackhole are parsed separately.
@@ -50,34 +112,11 @@ const options: Readonly<Record<string, OptionReader>> = {
   inet6: (words) => readAddressFamilyOption(words, 'ipv6'),
   from: (words) => ({ source: readNetworkPrefixOfRouteOrRule(words, 'from', 'from ') }),
   to: (words) => ({ destination: readNetworkPrefixOfRouteOrRule(words, 'to', 'to ') }),
-  table(words, rule) {
-    const table = readIproute2NameOrNumber(words, routingNames.table);
-    return table === 0
-      ? words.markListEntryInvalid('table 0 does not exist')
-      : setRuleAction(words, rule, { kind: 'table', table });
-  },
+  table: readRoutingTableOption,
   not: () => ({ inverted: true }),
-  preference(words) {
-    const text = words.readWord();
-    const preference = parseNonNegativeInteger(text);
-    return preference === undefined
-      ? words.markListEntryInvalid(`preference ${text} is not a number`)
-      : { preference };
-  },
+  preference: readRulePreference,
   tos: (words) => ({ tos: readIproute2NameOrNumber(words, routingNames.tos) }),
-  /**
-   * Reads the fwmark option of a routing rule in the form VALUE[/MASK]. If VALUE or MASK is an empty string, it counts
-   * as 0.
-   */
-  fwmark(words) {
-    const text = words.readWord();
-    const [value, mask] = splitAtFirstSeparator(text, '/').map((part = '') =>
-      part === '' ? 0 : parseNonNegativeInteger(part),
-    );
-    if (value === undefined || (text.includes('/') && mask === undefined))
-      return words.markListEntryInvalid(`fwmark ${text} is not a number`);
-    return { fwmark: { value, ...(mask !== undefined && { mask }) } };
-  },
+  fwmark: readFirewallMark,
   realms: (words) => ({ realms: readRealmsOption(words), needsTable: true }),
   suppress_prefixlength: (words) => ({
     suppressPrefixLength: words.readInteger('suppress_prefixlength', 2_147_483_647),
@@ -89,36 +128,11 @@ const options: Readonly<Record<string, OptionReader>> = {
   }),
   dev: (words) => ({ incomingInterface: readInterfaceOption(words) }),
   oif: (words) => ({ outgoingInterface: readInterfaceOption(words) }),
-  'tunnel-id'(words) {
-    const text = words.readWord();
-    if (readStrictInteger(text, 0, 2 ** 64) === undefined)
-      return words.markListEntryInvalid(`tunnel-id ${text} is invalid`);
-    // Keepalived uses only 32 of the 64 bits of a tunnel id (measured with 2.2.7).
-    return { tunnelId: Number(BigInt.asUintN(32, BigInt(text.trim()))) };
-  },
-  uidrange(words) {
-    const userIds = parseNumberRange(words.readWord(), 32);
-    return userIds ? { userIds } : words.markListEntryInvalid(`uidrange ${words.last.value} is not LOW-HIGH`);
-  },
+  'tunnel-id': readTunnelId,
+  uidrange: readUserIdRange,
   l3mdev: (words, rule) => setRuleAction(words, rule, { kind: 'l3mdev' }),
-  protocol(words) {
-    const text = words.readWord();
-    const protocol = readStrictInteger(text, 0, 255);
-    if (protocol !== undefined) return { protocol };
-    return words.warnThatOptionIsIgnored(`protocol ${text}`, 'not a number from 0 to 255');
-  },
-  /**
-   * Reads the option `ipproto`. Keepalived accepts a name from /etc/protocols, such as tcp, or a number up to 127. That
-   * limit was found by testing Keepalived 2.2.7.
-   */
-  ipproto(words) {
-    const text = words.peekWord() ?? '';
-    const isNumber = /^\s*\d/.test(text);
-    if (isNumber ? readStrictInteger(text, 0, 127) !== undefined : !/^\s*(?:-.*)?$/.test(text))
-      return { transport: readIproute2NameOrNumber(words, routingNames.transport) };
-    words.readWord();
-    return words.warnThatOptionIsIgnored(`ipproto ${text}`, 'neither a number from 0 to 127 nor a name');
-  },
+  protocol: readRoutingProtocolNumber,
+  ipproto: readIpProtocolOption,
   sport: (words) => readPortRange(words, 'sourcePorts', 'sport'),
   dport: (words) => readPortRange(words, 'destinationPorts', 'dport'),
   no_track: () => ({ tracked: false }),
