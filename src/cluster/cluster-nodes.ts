@@ -125,8 +125,8 @@ function listCorosyncLinksBestFirst(
   const rows = candidates.map(({ row }) => row);
   if (new Set(rows.map(([address]) => address && toIpAddressKey(address))).size <= maxCorosyncLinks)
     return rows;
-  // There are more candidates than the eight links that Corosync allows. Put one candidate per network interface first,
-  // so that the links cover as many interfaces as possible.
+  // Corosync allows only eight links, and more addresses are available. Put one address per network interface first, so
+  // that the links cover as many interfaces as possible.
   const firstOfEach = [...groupByKey(candidates, ({ nic }) => nic).values()].map(([{ row }]) => row);
   return [...firstOfEach, ...rows];
 }

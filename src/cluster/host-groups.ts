@@ -14,7 +14,7 @@ export function groupHostsIntoClusters<T extends Host>(hosts: readonly T[]): T[]
   const vrrpHosts = hosts.filter(({ instances }) => instances.length > 0);
   const sets = new DisjointSets<T>();
   for (const hostsWithSameVip of groupHostsByVrrpSetting(vrrpHosts, listNormalisedVipAddresses).values())
-    sets.mergeIntoOneGroup(hostsWithSameVip);
+    sets.mergeSetsThatContain(hostsWithSameVip);
   const hostsWithPartner = new Set(
     sets.splitIntoDisjointSets(vrrpHosts).flatMap((group) => (group.length > 1 ? group : [])),
   );
@@ -27,7 +27,7 @@ export function groupHostsIntoClusters<T extends Host>(hosts: readonly T[]): T[]
         .map((host) => sets.findGroupRepresentative(host)),
     );
     if (existingClusters.size > 1) continue;
-    sets.mergeIntoOneGroup(probablePeers);
+    sets.mergeSetsThatContain(probablePeers);
     if (existingClusters.size === 1) for (const host of probablePeers) hostsWithPartner.add(host);
   }
   return sets.splitIntoDisjointSets(vrrpHosts);
@@ -119,7 +119,7 @@ class DisjointSets<T> {
     return root;
   }
 
-  mergeIntoOneGroup(items: readonly T[]): void {
+  mergeSetsThatContain(items: readonly T[]): void {
     const [first, ...others] = new Set(items.map((item) => this.findGroupRepresentative(item)));
     if (first !== undefined) for (const root of others) this.parents.set(root, first);
   }

@@ -141,9 +141,8 @@ function matchNewVipsToOldVips(
  * node.
  */
 function findNodeWithMostVips({ group }: PlanInstance, oldVips: readonly VipInPlan[]): string | undefined {
-  // A changed plan may combine VIPs from several nodes in one resource group. The group starts on the node that holds
-  // most of those VIPs. In a tie, the group should stay where it runs now. The node of the earliest VIP in the list
-  // wins a tie, so put the VIPs that already belong to the group first.
+  // Put the VIPs that already belong to the resource group first. If two nodes hold equally many VIPs, the group then
+  // stays where it runs now.
   const sorted = [...oldVips].sort(
     (a, b) => Number(b.instance.group === group) - Number(a.instance.group === group),
   );

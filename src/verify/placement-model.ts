@@ -91,8 +91,7 @@ export function listNodeAttributesSetByChecks(
     const encode = encodersByAgent[agent];
     if (!encode) return [];
     const object = findKeepalivedCheckForResource(resource, objects);
-    // Use the fixed value "success" for a node attribute that cannot change during a simulation. For example, a track
-    // script may always exit with 0.
+    // Simulate these resources as always successful: the preemption delay, and a track script that cannot fail.
     if (agent === 'ocf:kp2pcm:preempt-delay' || (object && doesCheckAlwaysSucceed(object, objects)))
       return { attribute, nodes, noticedWithinMs, writes: () => encode(1, attributes) };
     return object

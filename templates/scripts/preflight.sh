@@ -109,7 +109,7 @@ check_nodes() {
   local node versions links='' naming=problem PCS=${PCS:+$PCS.} oldest_pcs=${oldest_pcs:-0.10.8}
   local lacking='problem & is missing. Install it (on RHEL from HighAvailability), or add --install.'
   if [[ ${option[install]:-} == yes ]]; then lacking='say & is missing. The prepare step installs packages.'; fi
-  # If Corosync will use IP addresses, it is only a warning when another node cannot resolve a node name.
+  # If Corosync gets IP addresses, a peer that cannot resolve a node name causes a warning instead of an error.
   if ((${#links_of[@]} > 0)); then naming=warn; fi
   if [[ -z $this_node ]]; then
     problem "This machine is not one of the nodes (${nodes[*]}). Run the script on a node."

@@ -36,7 +36,7 @@ function readTrackFile(block: BoundDirective, log: ReadingLog) {
     value: getKeywordArgument(line),
   }));
   if (path === undefined)
-    return reportRemovedTrackFileOrProcess(block, `track_file ${name}`, 'it names no file', log);
+    return reportIgnoredTrackFileOrProcess(block, `track_file ${name}`, 'it names no file', log);
   return {
     name,
     directive: block,
@@ -83,7 +83,7 @@ function readTrackProcessBlock(block: BoundDirective, log: ReadingLog) {
     value: getKeywordArguments(line),
   }));
   if (!argv)
-    return reportRemovedTrackFileOrProcess(block, `vrrp_track_process ${name}`, 'it names no process', log);
+    return reportIgnoredTrackFileOrProcess(block, `vrrp_track_process ${name}`, 'it names no process', log);
   const defaultMatch = argv.length > 1 ? 'exact' : undefined;
   /**
    * How Keepalived compares the arguments of the tracked process (param_match). Undefined means that it ignores them.
@@ -155,7 +155,7 @@ function readTrackProcessQuorum(block: BoundDirective, log: ReadingLog) {
   return { quorum, quorumMax };
 }
 
-function reportRemovedTrackFileOrProcess(
+function reportIgnoredTrackFileOrProcess(
   block: BoundDirective,
   blockLabel: string,
   reason: string,

@@ -30,7 +30,7 @@ const gluedRedirection = /^[\w./:-]*[\w./]>>?(?:&\d|\/[\w./-]*)?$/;
 export function findShellSyntax(argv: readonly string[]): string | undefined {
   const [command = '', ...others] = argv;
   if (builtins.test(command)) return command;
-  // Do not search the text after `sh -c` for shell syntax. A shell runs that text, so shell syntax works there.
+  // Shell syntax is no mistake in the argument of `sh -c`, because a shell runs that text.
   const isForShell = (index: number) => shells.test(command) && /^-\w*c$/.test(others[index - 1] ?? '');
   const rest = others.filter((_, index) => !isForShell(index));
   const separator = rest.find((word) => operators.test(word) || gluedRedirection.test(word));

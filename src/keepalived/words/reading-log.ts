@@ -181,8 +181,8 @@ export class ReadingLog {
  */
 function areValueAndFallbackBothZero(configLine: BoundDirective, fallbackValue: unknown): boolean {
   const [text = '', ...more] = getKeywordArguments(configLine);
-  // Only 0 is the same in every unit. Other numbers cannot be compared, because keepalived.conf may use seconds while
-  // kp2pcm uses milliseconds.
+  // This works only for 0, which is the same in every unit. keepalived.conf may use seconds where kp2pcm uses
+  // milliseconds.
   return fallbackValue === 0 && more.length === 0 && /^0+(?:\.0*)?$/.test(text);
 }
 

@@ -45,8 +45,7 @@ export function chooseResourceAgentForVip(
   const unsupportedOptionsReason = `adds it with ${words.join(', ')}, which IPaddr2 does not support.`;
   if (profile === 'standard')
     return { ...kp2pcmAgentChoice, reason: `${migratingAgent} ${unsupportedOptionsReason}` };
-  // Choose the same resource agents as kp2pcm 0.2.0, to match the clusters that it built. This code runs only for
-  // the fast resource agents with `--addresses single` or `--addresses list`.
+  // In the remaining cases, choose the same resource agents as kp2pcm 0.2.0, to match the clusters that it built.
   if (words.length === 0 && !isIpv6 && !isOnSeveralInterfaces) return { agent: ipAddr2Agent, attributes: {} };
   const fallbackReason = isIpv6
     ? 'manages it, like all IPv6 VIPs.'

@@ -87,9 +87,8 @@ function findInterfacesWithoutCorosyncLink(members: readonly [Member, ...Member[
   const unlinked = byInterface.filter(
     ([, nicInstances]) => !links.some((link) => isLinkOnVrrpNetwork(link, nicInstances)),
   );
-  // kp2pcm warns if a network interface carries VRRP but no Corosync traffic. But kp2pcm cannot always tell which
-  // interface a Corosync link (ring) uses. Each unidentified ring might use one of the interfaces that appear to lack
-  // Corosync traffic. So warn only if those interfaces outnumber the unidentified rings.
+  // Count the Corosync links whose network interface is unknown. Any of them might use a VRRP interface, so kp2pcm must
+  // not warn that this interface has no Corosync link.
   const unknownLinkCount =
     links.length === 0 ? 1 : links.filter((link) => !isLinkOnVrrpNetwork(link, instances)).length;
   if (unlinked.length <= unknownLinkCount) return undefined;
