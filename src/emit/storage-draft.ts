@@ -41,7 +41,8 @@ export function proposeDiskAndNfsServices(
     ...new Map(storage.exports.map((entry) => [`${entry.directory} ${entry.clients}`, entry])).values(),
   ];
   const example = {
-    directory: serverDisk?.directory ?? '/srv/nfs',
+    // Export a subdirectory, so that clients cannot reach the server's state directory on the same disk.
+    directory: serverDisk ? `${serverDisk.directory?.replace(/\/+$/, '') ?? '/srv/data'}/share` : '/srv/nfs',
     clients: '192.0.2.0/24',
     options: 'rw,sync',
   };

@@ -83,6 +83,27 @@ describe('the translation', () => {
     expect(listStorageDiagnosticCodes(buildTwoNodeInput(mounting), fencing)).toEqual(['KP502']);
   });
 
+  it.each([
+    'sudo mount /dev/sdb1 /srv/data',
+    '/usr/bin/timeout 30 /bin/mount /srv/data',
+    'systemctl start srv-data.mount',
+  ])('recognises the mount in: %s', (command) => {
+    const input = buildTwoNodeInput(['notify_master /opt/up.sh'], { '/opt/up.sh': `${command}\n` });
+    expect(listStorageDiagnosticCodes(input)).toEqual(['KP501']);
+    expect(parseKp2pcmYaml(readSuggestedSettings(input)).services).toMatchObject([
+      { what: { filesystem: { directory: '/srv/data' } } },
+    ]);
+  });
+
+  it('warns of a script file that still runs and mounts the disk of the cluster', () => {
+    const input = buildTwoNodeInput(['notify /opt/state.sh'], {
+      '/opt/state.sh': stateScript.replace('umount', 'fuser -km /srv/nfs; umount'),
+    });
+    const { plan, diagnostics } = translateWithSettings(input, readSuggestedSettings(input));
+    expect(diagnostics.find(({ code }) => code === 'KP381')?.summary).toContain('which the cluster manages');
+    expect(plan?.manualSteps.map(({ instruction }) => instruction).join()).toContain('`drbdadm primary`');
+  });
+
   it.each(['files:/export /mnt', '-t cifs //files/share /mnt', '--bind /a /b', '-o remount,rw /data'])(
     'does not take mount %s for a shared disk',
     (words) =>
@@ -172,6 +193,7 @@ describe('kp2pcm init', () => {
     const text = initCompanion(buildTwoNodeInput([tracked, ...mounting])).text ?? '';
     expect(text).toContain('These values are examples: type.');
     expect(text).toContain('The export is an example');
+    expect(text).toMatch(/- directory: "?\/data\/share/);
     expect(parseKp2pcmYaml(text.replace(/^# /gm, '')).services).toMatchObject([
       { what: { nfs: { filesystem: { device: '/dev/sdb1', directory: '/data' } } } },
     ]);

@@ -65,13 +65,24 @@ function findStorageCommands(
 const readOnlyCommand =
   /^(?:exit|return|sleep|set|true|false|test|done|sync|mountpoint|findmnt|grep|\[\[?|:)$/;
 
+/** Matches `sudo` or `timeout 30` in front of a command. */
+const commandWrappers = /^(?:(?:\/usr)?(?:\/bin\/)?(?:sudo(?: -n)?|timeout \d+s?) )+/;
+
+/** Matches a command that starts or stops a systemd mount unit, such as `systemctl start srv-data.mount`. */
+const mountUnitCommand = /^systemctl (start|stop) (\w[\w.-]*)\.mount$/;
+
 function classifyStorageCommand(command: readonly string[]): StorageCommand[] {
-  const text = command.join(' ');
+  const text = command.join(' ').replace(commandWrappers, '');
   const [path = '', ...words] = text.replace(/\s*(?:&>|[12]?>>?)\s*\S+/g, '').split(' ');
   const program = path.replace(/^\/(?:usr\/)?s?bin\//, '');
   if (/\$\(|`/.test(text)) return [{ kind: 'other' }];
   if (readOnlyCommand.test(program)) return [];
   if (program === 'mount') return [parseMountCommand(words)];
+  const [, action, unitName] = mountUnitCommand.exec([program, ...words].join(' ')) ?? [];
+  if (unitName !== undefined) {
+    const directory = `/${unitName.replaceAll('-', '/')}`;
+    return [action === 'start' ? parseMountCommand([directory]) : { kind: 'unmount', target: directory }];
+  }
   const operands = words.filter((word) => !word.startsWith('-'));
   if (program === 'umount' && operands.length > 0)
     return operands.map((target) => ({ kind: 'unmount', target }));

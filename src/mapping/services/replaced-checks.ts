@@ -228,7 +228,7 @@ function explainHowToRunServiceOnAllNodes({
   if (what.kind === 'ganesha')
     return `make the disk of ${name.value} a separate service in kp2pcm.yaml, and give ${name.value} \`agent: systemd:nfs-ganesha\` and \`clone: true\``;
   return what.kind === 'nfs'
-    ? `replace the block services.${name.value}.nfs in kp2pcm.yaml with three services: the disk, the exports and the server. Give the server \`agent: systemd:nfs-server\` and \`clone: true\``
+    ? `replace the block services.${name.value}.nfs in kp2pcm.yaml with three services: the disk, the exports and the server. Clients then lose their locks at each failover. Give the server \`agent: systemd:nfs-server\` and \`clone: true\``
     : `replace \`follows\` with \`clone: true\` for ${name.value} in kp2pcm.yaml`;
 }
 

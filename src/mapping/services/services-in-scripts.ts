@@ -5,6 +5,7 @@ import type {
   NodeConfiguration,
   NotifyScript,
   ScriptTouchingKeepalived,
+  StorageCommand,
 } from '../../keepalived/node-configuration.ts';
 import { getPathOfUserScriptRunByCommand } from '../../keepalived/tracking/keepalived-calls.ts';
 import { formatFileAndLine, type ManualStep } from '../../plan/plan.ts';
@@ -16,6 +17,7 @@ import {
   type RuleOutcome,
 } from '../contribution.ts';
 import { pacemakerFindings } from '../findings.ts';
+import { findStorageManagedByScripts } from '../model/found-storage.ts';
 import type { MovingGroup } from '../model/moving-group.ts';
 import { formatServiceName, type PlacedService } from '../model/placed-service.ts';
 import { listNotifyScripts, type NotifyServiceCommand } from '../model/settled-services.ts';
@@ -170,7 +172,7 @@ export const serviceInScript: Rule = {
   name: 'service-in-script',
   sentence:
     'a notify script that may manage the same service or disk as a service in kp2pcm.yaml runs unchanged, with a warning',
-  translateToPacemaker({ groups, services: { all, replaced } }) {
+  translateToPacemaker({ cluster, groups, services: { all, replaced } }) {
     const services = all.flatMap((service) =>
       service.found ? [] : [{ service, words: listNamesThatReferToService(service) }],
     );
@@ -181,8 +183,13 @@ export const serviceInScript: Rule = {
       const scripts = listNotifyScripts(group).flatMap(({ script, call }) =>
         call || replaced.has(script) ? [] : [script],
       );
+      const storage = findStorageManagedByScripts(group, cluster);
+      const commandsByScript = new Map(storage.scripts.map(({ script, commands }) => [script, commands]));
       const mentions = scripts.flatMap((script) => {
-        const written = script.argv.flatMap((word) => word.split(/[\s'"`;&|()<>=]+/));
+        const written = [
+          ...script.argv.flatMap((word) => word.split(/[\s'"`;&|()<>=]+/)),
+          ...(commandsByScript.get(script) ?? []).flatMap(listNamesInStorageCommand),
+        ];
         const scriptWords = new Set(written.map(stripServiceSuffixOrTrailingSlash));
         return services.flatMap(({ service, words }) => {
           const word = words.find((candidate) => scriptWords.has(candidate));
@@ -190,9 +197,11 @@ export const serviceInScript: Rule = {
         });
       });
       const inFiles = scripts.filter(({ argv }) => getPathOfUserScriptRunByCommand(argv) !== undefined);
+      const drbdAdvice =
+        group.following && storage.drbd ? ' Remove `drbdadm primary` and `drbdadm secondary` too.' : '';
       const step: ManualStep = {
         title: `Remove ${names.join(', ')} from the notify scripts of ${group.source.name}`,
-        instruction: `Check ${[...new Set(inFiles.map(({ argv }) => getPathOfUserScriptRunByCommand(argv)))].join(', ')} on every node. Remove all commands that start, stop or restart ${names.join(', ')}, or that mount or unmount a disk for it. Pacemaker now does that work, and the rest of each script still runs. Before a rollback, put the commands back.`,
+        instruction: `Check ${[...new Set(inFiles.map(({ argv }) => getPathOfUserScriptRunByCommand(argv)))].join(', ')} on every node. Remove all commands that start, stop or restart ${names.join(', ')}, or that mount or unmount a disk for it.${drbdAdvice} Pacemaker now does that work, and the rest of each script still runs. Before a rollback, put the commands back.`,
         when: 'before',
         from: listSourcePositions(inFiles.map(({ from }) => from)),
       };
@@ -205,6 +214,13 @@ export const serviceInScript: Rule = {
     });
   },
 };
+
+/** Returns the disk or systemd unit that a command in a notify script acts on. */
+function listNamesInStorageCommand(command: StorageCommand): string[] {
+  if (command.kind === 'mount') return [command.device ?? [], command.directory ?? []].flat();
+  if (command.kind === 'unmount') return [command.target];
+  return command.kind === 'nfs-server' ? ['nfs-server'] : [];
+}
 
 interface ServiceMention {
   readonly script: NotifyScript;
