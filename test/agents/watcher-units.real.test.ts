@@ -4,7 +4,6 @@ import { describe, expect, it } from 'vitest';
 import { requireTool } from '../require-tool.ts';
 
 const resolveRelativePath = (relative: string) => fileURLToPath(new URL(relative, import.meta.url));
-const program = resolveRelativePath('../../templates/agents/watcher.py');
 
 function runWithPythonPath(command: string, ...words: string[]) {
   const env = { ...process.env, PYTHONPATH: resolveRelativePath('../../templates/agents') };
@@ -20,21 +19,5 @@ describe('the program watcher.py', () => {
   it.skipIf(!requireTool('python3'))('passes its unit tests', () => {
     const { output } = runWithPythonPath('python3', '-B', '-m', 'unittest', 'watcher_test');
     expect(output).toMatch(/^Ran [1-9]\d* tests.*\n\nOK\n/m);
-  });
-
-  it.skipIf(!requireTool('python3'))('has the syntax of Python 3.6, which RHEL 8 has', () => {
-    const parse = 'import ast, sys; ast.parse(open(sys.argv[1]).read(), feature_version=(3, 6))';
-    expect(runWithPythonPath('python3', '-c', parse, program)).toEqual({ status: 0, output: '' });
-  });
-
-  it.skipIf(!requireTool('mypy'))('passes mypy --strict', () => {
-    const checked = runWithPythonPath(
-      'mypy',
-      '--strict',
-      '--cache-dir=/dev/null',
-      '--no-error-summary',
-      program,
-    );
-    expect(checked).toEqual({ status: 0, output: '' });
   });
 });

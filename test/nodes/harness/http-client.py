@@ -46,7 +46,7 @@ def summarize(port: int, results: List[Tuple[float, bool]]) -> Dict[str, int]:
 
 async def ask(address: str, ports: List[int]) -> None:
     ended = asyncio.get_running_loop().run_in_executor(None, sys.stdin.read)
-    tasks = {port: [] for port in ports}  # type: Dict[int, list]
+    tasks = {port: [] for port in ports}  # type: Dict[int, List[asyncio.Task[Tuple[float, bool]]]]
     print("ready", flush=True)
     while not ended.done():
         for port in ports:
