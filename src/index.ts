@@ -45,7 +45,7 @@ export {
   type SarifOptions,
 } from './diagnostics/render-for-programs.ts';
 export { type HumanOptions, renderHuman } from './diagnostics/render-human.ts';
-export { type Compared, compareBundles } from './diff/compare-bundles.ts';
+export { type Compared, compareBundles } from './diff/compare-output-directories.ts';
 export {
   type ArtefactDiff,
   type ComparedArtefact,

@@ -1,7 +1,7 @@
 import { join, posix, resolve } from 'node:path';
 import { report } from '../../grammar/source/diagnostic.ts';
 import { commandLineFindings } from '../diagnostics/catalogue.ts';
-import { type Compared, compareBundles } from '../diff/compare-bundles.ts';
+import { type Compared, compareBundles } from '../diff/compare-output-directories.ts';
 import { renderJson, renderMarkdown, renderText } from '../diff/render.ts';
 import { emitArtefacts } from '../emit/artefacts.ts';
 import { thisBuild } from '../emit/build-identity.ts';
@@ -9,7 +9,7 @@ import { assumedNodeName, nodeNameOfFile } from '../node-name.ts';
 import type { NodeInput } from '../translation.ts';
 import { listDirectory, statIfExists } from './disk-file-tree.ts';
 import { findKeepalivedConf, parseFileArgumentsIntoNodes } from './inputs.ts';
-import { readOutputDirectoryOrReportError } from './read-bundle.ts';
+import { readOutputDirectoryOrReportError } from './read-output-directory.ts';
 import { type CommandResult, exitCodes, failWithUsageError, type Session } from './session.ts';
 import { type TranslationRequest, translateFiles } from './translate-files.ts';
 

@@ -1,6 +1,6 @@
 import { join, resolve } from 'node:path';
 import { compareText } from '../../grammar/source/diagnostic.ts';
-import type { Compared } from '../diff/compare-bundles.ts';
+import type { Compared } from '../diff/compare-output-directories.ts';
 import { diffArtefacts } from '../diff/compare-plans.ts';
 import {
   type ClusterComparison,
@@ -11,7 +11,6 @@ import { renderRecursiveDiffAsMarkdown, renderRecursiveDiffAsText } from '../dif
 import { emitArtefacts } from '../emit/artefacts.ts';
 import { thisBuild } from '../emit/build-identity.ts';
 import { formatTerminalSafeJson } from '../shell/quote-text.ts';
-import { reportWhyOutputIsOutdated } from './bundle-origin.ts';
 import {
   findCommandThatWroteOutputDirectory,
   findOutputDirectories,
@@ -19,7 +18,8 @@ import {
   rejectNonDirectoryArguments,
   reportNoOutputDirectoryFound,
 } from './output-directories.ts';
-import { loadPreviousPlanIntoSession, readOutputDirectoryOrReportError } from './read-bundle.ts';
+import { reportWhyOutputIsOutdated } from './output-directory-origin.ts';
+import { loadPreviousPlanIntoSession, readOutputDirectoryOrReportError } from './read-output-directory.ts';
 import { type CommandResult, exitCodes, type Session } from './session.ts';
 import { translateFiles } from './translate-files.ts';
 

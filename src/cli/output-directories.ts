@@ -7,13 +7,13 @@ import { checksumsName } from '../emit/scripts.ts';
 import { getResourceLookupTables } from '../plan/contents.ts';
 import type { Plan } from '../plan/plan.ts';
 import { quoteText } from '../shell/quote-text.ts';
-import { readRecordedArguments } from './bundle-origin.ts';
 import { listSubdirectories, statIfExists } from './disk-file-tree.ts';
 import { splitNodeArgument } from './inputs.ts';
-import { loadPreviousPlanIntoSession } from './read-bundle.ts';
+import { readRecordedArguments } from './output-directory-origin.ts';
+import { loadPreviousPlanIntoSession } from './read-output-directory.ts';
 import { type CommandResult, failWithUsageError, type Session } from './session.ts';
 import { translateFiles } from './translate-files.ts';
-import { hasKp2pcmPlanFile } from './write-bundle.ts';
+import { hasKp2pcmPlanFile } from './write-output-directory.ts';
 
 /**
  * Returns the absolute paths of all kp2pcm output directories in a directory tree.

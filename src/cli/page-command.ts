@@ -2,7 +2,7 @@ import type { FileTree } from '../../grammar/source/file-tree.ts';
 import { commandLineFindings } from '../diagnostics/catalogue.ts';
 import type { EmbeddedPageData } from '../page/translated.ts';
 import { shownCharacters } from '../shown-source.ts';
-import { unrecordedOptions } from './bundle-origin.ts';
+import { unrecordedOptions } from './output-directory-origin.ts';
 import {
   type CommandResult,
   exitCodes,

@@ -1,6 +1,5 @@
 import { resolve } from 'node:path';
 import { escapeToSingleLine } from '../shell/quote-text.ts';
-import { readChecksumFile } from './bundle-origin.ts';
 import {
   findCommandThatWroteOutputDirectory,
   findOutputDirectories,
@@ -9,9 +8,10 @@ import {
   rejectNonDirectoryArguments,
   reportNoOutputDirectoryFound,
 } from './output-directories.ts';
+import { readChecksumFile } from './output-directory-origin.ts';
 import { type CommandResult, exitCodes, type Session } from './session.ts';
 import { runTranslateCommand } from './translate-commands.ts';
-import { findFilesFailingChecksum } from './write-bundle.ts';
+import { findFilesFailingChecksum } from './write-output-directory.ts';
 
 const outcomes = ['up to date', 'regenerated', 'out of date', 'failed'] as const;
 

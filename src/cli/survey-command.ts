@@ -15,10 +15,10 @@ import {
   type HostFile,
 } from '../survey/translation-command.ts';
 import type { Translation } from '../translation.ts';
-import { formatCommandLineArguments } from './bundle-origin.ts';
 import { statIfExists } from './disk-file-tree.ts';
 import { findHosts } from './find-hosts.ts';
 import { kp2pcmYamlName, parseFileArgumentsIntoNodes } from './inputs.ts';
+import { formatCommandLineArguments } from './output-directory-origin.ts';
 import { type CommandResult, failWithUsageError, type Session, toCommandResult } from './session.ts';
 import { openInputFiles, translateFiles } from './translate-files.ts';
 

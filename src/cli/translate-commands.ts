@@ -18,18 +18,18 @@ import { isIgnoredOrMisreadByKeepalived } from '../keepalived/not-as-written.ts'
 import type { Plan } from '../plan/plan.ts';
 import { describeNodes, initCompanion } from '../translate.ts';
 import { type Artefact, artefactNames, targetNames } from '../translation.ts';
+import { renderOutputComparison } from './diff-command.ts';
 import {
   getCliArgumentsForRegeneration,
   loadCliArgumentsFromOutputDirectory,
   reportOptionsDroppedSinceLastRun,
   reportWhyOutputIsOutdated,
-} from './bundle-origin.ts';
-import { renderOutputComparison } from './diff-command.ts';
+} from './output-directory-origin.ts';
 import {
   loadPreviousPlanIntoSession,
   readOutputDirectory,
   readOutputDirectoryOrReportError,
-} from './read-bundle.ts';
+} from './read-output-directory.ts';
 import {
   type CommandResult,
   exitCodes,
@@ -38,7 +38,7 @@ import {
   toCommandResult,
 } from './session.ts';
 import { openInputFiles, type TranslationRequest, translateFiles } from './translate-files.ts';
-import { describeChangedLines, type EditedFile, writeOutputDirectory } from './write-bundle.ts';
+import { describeChangedLines, type EditedFile, writeOutputDirectory } from './write-output-directory.ts';
 
 /** Runs `kp2pcm FILES…`, the translation itself. */
 export async function runTranslateCommand(originalSession: Session): Promise<CommandResult> {

@@ -2,7 +2,7 @@ import { joinWithAnd } from '../emit/report-instances.ts';
 import { getResourceLookupTables } from '../plan/contents.ts';
 import type { Plan } from '../plan/plan.ts';
 import { escapeToSingleLine } from '../shell/quote-text.ts';
-import { type Compared, compareBundles, getClusterNameAndNodes } from './compare-bundles.ts';
+import { type Compared, compareBundles, getClusterNameAndNodes } from './compare-output-directories.ts';
 import type { Comparison } from './render.ts';
 
 /**

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { compareBundles } from '../../src/diff/compare-bundles.ts';
+import { compareBundles } from '../../src/diff/compare-output-directories.ts';
 import { renderMarkdown } from '../../src/diff/render.ts';
 import { emitArtefacts } from '../../src/emit/artefacts.ts';
 import { planNodes } from '../memory-tree.ts';

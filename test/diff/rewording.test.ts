@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { compareBundles } from '../../src/diff/compare-bundles.ts';
+import { compareBundles } from '../../src/diff/compare-output-directories.ts';
 import type { Plan } from '../../src/plan/plan.ts';
 import { planNodes } from '../memory-tree.ts';
 import { renderVrrpPair } from '../vrrp-instance.ts';

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { type Compared, compareBundles } from '../../src/diff/compare-bundles.ts';
+import { type Compared, compareBundles } from '../../src/diff/compare-output-directories.ts';
 import { renderMarkdown, renderText } from '../../src/diff/render.ts';
 import type { BuildIdentity } from '../../src/emit/build-identity.ts';
 import { computeSha256 } from '../../src/emit/scripts.ts';

@@ -1,17 +1,17 @@
 import { readFileSync, statSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { commandLineFindings } from '../diagnostics/catalogue.ts';
-import type { Compared } from '../diff/compare-bundles.ts';
+import type { Compared } from '../diff/compare-output-directories.ts';
 import type { ComparedArtefact } from '../diff/compare-plans.ts';
 import { fillMissingFieldsWithEmptyLists } from '../earlier-releases/stored-plans.ts';
 import { type Plan, planFormat } from '../plan/plan.ts';
 import { artefactNames } from '../translation.ts';
-import { readRecordedKp2pcmVersion } from './bundle-origin.ts';
 import { detectBadEncodingOrMergeConflict, readNormalizedText } from './disk-file-tree.ts';
 import { tryReadOrUndefined } from './if-readable.ts';
+import { readRecordedKp2pcmVersion } from './output-directory-origin.ts';
 import { type CommandResult, failWithUsageError, type Session } from './session.ts';
 import type { TranslationRequest } from './translate-files.ts';
-import { findFilesFailingChecksum } from './write-bundle.ts';
+import { findFilesFailingChecksum } from './write-output-directory.ts';
 
 /**
  * Reads the plan.json of an existing output directory and adds it to the input of a new translation. This lets the new

@@ -15,7 +15,7 @@ import { shellPipe, splitNodeArgument } from './inputs.ts';
 import { getOptionHelp, type Options, parseArguments } from './parse-arguments.ts';
 import { type CommandResult, failWithUsageError, type Session } from './session.ts';
 import { type TranslationRequest, translateFiles } from './translate-files.ts';
-import { findFilesFailingChecksum } from './write-bundle.ts';
+import { findFilesFailingChecksum } from './write-output-directory.ts';
 
 /** The options that are not recorded in an output directory, because they do not affect the generated files. */
 export const unrecordedOptions: ReadonlySet<string> = new Set<keyof Options>([
