@@ -1,4 +1,4 @@
-import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, linkSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { joinAsShellWords } from '../../src/mapping/script-arguments.ts';
@@ -82,6 +82,17 @@ describe('the agent ocf:kp2pcm:notify', () => {
     waitForLines(4);
     for (const _ of [1, 2]) runGroupMemberAction('stop');
     expectStateChanges('BACKUP', 'MASTER', 'BACKUP');
+  });
+
+  it('does not rewrite a saved parameter in place, where a running script could find it empty', () => {
+    runCloneAction('start', { name: 'old' });
+    const files = readdirSync(folder, { recursive: true, encoding: 'utf8' });
+    const saved = join(folder, files.find((path) => path.endsWith('parameters/name')) ?? '');
+    // The hard link stands for a process that has opened the file.
+    const opened = join(folder, 'opened');
+    linkSync(saved, opened);
+    runCloneAction('start', { name: 'new' });
+    expect([opened, saved].map((path) => readFileSync(path, 'utf8'))).toEqual(['old\n', 'new\n']);
   });
 
   it('runs FAULT where a rule forbids the node, with the group there before or not, and BACKUP afterwards', () => {
