@@ -10,6 +10,8 @@ packages=(
   # what a user of the migration has
   keepalived pacemaker pacemaker-cli-utils corosync pcs resource-agents openssh-server
   iproute2 iputils-arping bc cron kmod
+  # a third vote, and fencing by watchdog
+  corosync-qdevice corosync-qnetd sbd
   # services that move with the addresses, or run on every node
   nfs-ganesha nfs-ganesha-vfs nginx haproxy apache2 redis-server wget ldirectord
   # what the tests ask inside the nodes
@@ -78,7 +80,8 @@ rm -f "$root/usr/sbin/policy-rc.d" "$root/etc/resolv.conf"
 chroot "$root" systemctl mask getty.target console-getty.service systemd-udevd.service systemd-logind.service \
   apt-daily.timer apt-daily-upgrade.timer dpkg-db-backup.timer e2scrub_all.timer fstrim.timer >/dev/null
 chroot "$root" systemctl disable keepalived.service nfs-ganesha.service nginx.service haproxy.service apache2.service \
-  redis-server.service ldirectord.service rpcbind.service rpcbind.socket >/dev/null 2>&1
+  redis-server.service ldirectord.service rpcbind.service rpcbind.socket \
+  corosync-qdevice.service corosync-qnetd.service sbd.service >/dev/null 2>&1
 : >"$root/etc/machine-id"
 
 # root reaches every node from every node without a question. The keys are of this image and serve nothing else.

@@ -18,6 +18,8 @@ mount -t proc -o nosuid,noexec,nodev proc "$root/proc"
 mount --bind "$root/proc/sys" "$root/proc/sys"
 mount --bind "$root/proc/sys/net" "$root/proc/sys/net"
 mount -o remount,bind,ro "$root/proc/sys"
+# sbd resets a machine through /proc/sysrq-trigger, which would reboot the host. Hide that file.
+if [[ -e $root/proc/sysrq-trigger ]]; then mount --bind /dev/null "$root/proc/sysrq-trigger"; fi
 mount -t sysfs -o nosuid,noexec,nodev,ro sysfs "$root/sys"
 mount -t cgroup2 -o nosuid,noexec,nodev cgroup2 "$root/sys/fs/cgroup"
 
@@ -52,5 +54,6 @@ mount --bind "$run/exchange" "$root/exchange"
 mkdir -p "$root/.old"
 cd "$root"
 pivot_root . .old
-exec chroot . /bin/bash -c 'umount -l /.old && exec env -i container=kp2pcm \
+# The node does not get CAP_SYS_BOOT, because sbd also calls reboot(2).
+exec chroot . /bin/bash -c 'umount -l /.old && exec setpriv --bounding-set -sys_boot env -i container=kp2pcm \
   PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin /sbin/init' </dev/null >/dev/null 2>&1
