@@ -69,7 +69,8 @@ assign_real_names_to_plan_nodes() { # "ALL-HOST-NAMES" NAME-OF-NODE1 NAME-OF-NOD
   set_node_names "${names[@]}"
 }
 
-# Reports with an empty line that this node has the given IP address, or the given priority in keepalived.conf.
+# Tests whether this node has the given IP address, or the given VRRP priority in keepalived.conf.
+# It signals a match with an empty line, to which the caller adds the node's name.
 node_report_if_it_has_ip_or_priority() { # "address ADDRESS" or "priority INSTANCE NUMBER"
   if [[ $1 == address* ]]; then
     if [[ -n $(ip -o addr show to "${1#* }") ]]; then echo; fi

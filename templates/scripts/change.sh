@@ -112,7 +112,8 @@ merge_plan_into_live_cib() {
     if declare -F insert_secrets >/dev/null; then insert_secrets "$file" "$file"; fi
     die_unless_cib_is_valid "$file" "Pacemaker refuses the changed configuration. The cluster has not been changed."
   done
-  # Pin each resource group to its node. Otherwise it would move to the first node that passes a new health check.
+  # Pin each resource group to its current node. Otherwise the first node to pass a newly added health check would
+  # briefly have the highest score, and the group would move there.
   dry_run=no CIB_file=$scratch/first.xml pin_resource_groups_to_active_node "${moving_groups[@]}" >/dev/null
 }
 

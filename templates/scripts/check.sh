@@ -53,7 +53,8 @@ test_node_failover() { # NODE
   run_functions "${hooks[place_checks]}"
 }
 
-# Prints one line like a Nagios plugin. Exits with 2 if a VIP is down or misplaced, and with 1 for other problems.
+# Prints a one-line status and exits like a Nagios plugin: CRITICAL (2) if a VIP is down or not where it should be,
+# WARNING (1) for any other problem, and otherwise OK (0).
 print_brief_status() {
   local check problems=0
   # The first failure ends the loop, because the later checks need Pacemaker, which may be down.

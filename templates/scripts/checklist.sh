@@ -163,7 +163,8 @@ warn_of_hostnames_in_corosync_conf() {
   done
 }
 
-# Reports location constraints added by hand. A permanent one from `pcs resource move` or `ban` makes check.sh fail.
+# Reports location constraints that an administrator has added. Most are printed only as a note. A permanent constraint
+# left by `pcs resource move` or `ban` makes check.sh fail.
 report_manual_constraints() {
   local id resource node score end seconds text planned
   while IFS='|' read -r id resource node score end; do

@@ -148,7 +148,8 @@ inspect_existing_cluster() { # FILE ["LEAVING-NODE... "]
     fi
   done
   if [[ $changing == yes ]]; then
-    # An update sets cluster properties only if migrate.sh has set some before. A shared cluster must keep its own.
+    # When updating a migrated cluster, set cluster properties only if migrate.sh has set some before. For example, a
+    # cluster that also runs unrelated resources must keep its own properties.
     keeps_properties=all
     for key in ${plan[properties]}; do
       if grep -q " name=\"$key\"" "$WORK_DIR/new.xml" && ! grep -q " name=\"$key\"" "$1"; then keeps_properties=; fi

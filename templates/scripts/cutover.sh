@@ -47,7 +47,8 @@ hand_vips_to_pacemaker() { # "NODE-WITH-KEEPALIVED..."
     write_state_file cutover-begun
     copy_state_files_to_nodes
   fi
-  # Pin each resource group to the node that holds its VIPs. This is slow, so do it while Keepalived still runs.
+  # Pin each resource group to the node that holds its VIPs, so that Pacemaker takes them over there. Pinning is slow,
+  # so do it while Keepalived still runs and can fail over.
   pin_resource_groups_to_active_node "${moving_groups[@]}"
   # Pacemaker must run each VIP's start action, which records the parameters that a later stop uses. But Pacemaker has
   # already found Keepalived's VIPs running, and would skip the start. So erase those probe results.
@@ -165,7 +166,8 @@ finish_cutover() {
   mask_keepalived
 }
 
-# Masks Keepalived's unit, because reinstalling the package would start it. A unit file in /etc cannot be masked.
+# Masks Keepalived's systemd unit, because reinstalling the package would enable and start it. A unit whose file is in
+# /etc cannot be masked, and only stays disabled.
 mask_keepalived() {
   local undo_script=$WORK_DIR/scripts-before/migrate.sh
   if [[ -e $undo_script ]] && is_script_too_old_to_unmask_keepalived "$undo_script"; then return 0; fi
@@ -180,7 +182,8 @@ remove_vips_from_wrong_nodes_or_nics() { # [in-place, to clean up only on each V
   read_cluster_status "$this_node"
   for resource in "${resources[@]}" "${former_vips[@]}"; do
     runs=${pacemaker["runs ${resource%%/*}"]:-${active_node[${plan["group $resource"]:-none}]:-}}
-    # If Pacemaker has not started a VIP anywhere, keep all copies of that address. One may be serving clients.
+    # If Pacemaker should run a VIP but has not started it on any node, a leftover copy of the address may be the only
+    # one that serves clients. So do not delete any copy of that VIP.
     if [[ -z $runs && -n ${plan["group $resource"]:-} ]]; then continue; fi
     for node in ${holders[$resource]:-}; do
       if runs_keepalived "$node"; then continue; fi

@@ -79,7 +79,8 @@ run_synchronized_on_nodes() { # NUMBER-OF-SYNC-POINTS "NODE..." FUNCTION ARGUMEN
     exec_on_node_with_stdin "$directory/to-$node" "$node" "${@:3}" >&7 &
     pids+=("$!")
   done
-  # tee sends the start signal from file descriptor 8 to all nodes at once. With -p, it survives a lost connection.
+  # All nodes must get the start signal `go` at the same moment. So tee copies each line written to file descriptor 8 to
+  # every node. With -p, tee keeps working if one node disconnects.
   exec 8> >(exec tee -p "${fifos[@]}" >/dev/null)
   for ((turn = 0; turn < $1; turn++)); do
     if ! timeout "$patience" head -n "${#pids[@]}" <&7 | { ! grep -qx moved; }; then
@@ -88,7 +89,8 @@ run_synchronized_on_nodes() { # NUMBER-OF-SYNC-POINTS "NODE..." FUNCTION ARGUMEN
       break
     fi
     echo go >&8
-    # Wait only 2 s for all nodes to suspend Keepalived, because each node resumes Keepalived by itself after 3 s.
+    # migrate.sh waits only 2 s for all nodes to report that they have suspended Keepalived. It must answer quickly,
+    # because each node resumes Keepalived after 3 s without an answer.
     patience=2
   done
   exec 7>&- 8>&-

@@ -137,7 +137,8 @@ enter_maintenance_for_rollback() {
   run on_nodes "${reachable_nodes[*]}" node_kill_keepalived "$KEEPALIVED_UNIT" "$strays"
 }
 
-# Sets maintenance mode in the CIB file of an offline node, so that Pacemaker cannot take the VIPs when it starts.
+# Turns maintenance mode on in the CIB file of a node that is currently not in the cluster. Otherwise Pacemaker would
+# take the VIPs if it started on that node later.
 node_set_maintenance_mode_in_cib_file() { # CONTROL-NODE
   if systemctl is-active --quiet pacemaker.service; then
     echo "$this_node and $1 have lost contact (split brain). Stopping the cluster on $this_node."

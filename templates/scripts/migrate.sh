@@ -87,7 +87,8 @@ copy_plan_scripts_to_nodes() {
   if declare -F record_node_names >/dev/null; then record_node_names; fi
   sort -u <(print_planned_vips) <(print_vips_of_earlier_plans) >"$WORK_DIR/places.new"
   mv "$WORK_DIR/places.new" "$WORK_DIR/all-places"
-  # Leave the file `places` empty. An old check.sh would advise the user to delete new VIPs that are listed in it.
+  # Leave the VIP list that older kp2pcm releases read (the file named `places`) empty. If it listed a newly added VIP,
+  # an old check.sh would advise the user to delete that VIP.
   : >"$WORK_DIR/places"
   copy_state_files_to_nodes
   check_nodes_have_rollback_script

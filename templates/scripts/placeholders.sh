@@ -33,7 +33,8 @@ node_set_arp_ignore() { # VALUE INTERFACE
   echo "$1" >"$file"
 }
 
-# Adds a temporary route to a VIP's subnet, because Linux may delete the normal route when a rollback removes the VIP.
+# Adds a temporary route to a VIP's subnet, so that clients stay reachable during a rollback. Linux may delete the
+# normal route when the rollback removes the VIP from its interface.
 node_add_temporary_route_to_vip_subnet() { # ADDRESS
   local version=-4 interface place network spare
   if [[ $1 == *:* ]]; then version=-6; fi
@@ -41,7 +42,8 @@ node_add_temporary_route_to_vip_subnet() { # ADDRESS
   ip -o addr show to "$1" | awk '$2 != "lo" && $5 != "peer" { print $2, $4 }' | while read -r interface place; do
     network=$(ip "$version" route show exact "$place" dev "$interface" proto kernel | awk 'NR == 1 { print $1 }')
     if [[ -z $network ]]; then continue; fi
-    # If an interface has only VIPs, give it a temporary IPv4 address, so that Linux keeps its routes in a rollback.
+    # Add a temporary IPv4 address to an interface that has only VIPs, so that Linux keeps its routes when the rollback
+    # removes the VIPs.
     if [[ $version == -4 ]] &&
       ! grep -qvwFf <(node_list_temporary_vips_on_lo) <<<"$(ip -o -4 addr show dev "$interface")"; then
       echo "ip addr del $spare dev $interface" >>/run/kp2pcm.undo

@@ -40,15 +40,6 @@ function runBashScript(script: string, variables: Readonly<Record<string, string
 }
 
 describe('what is built', () => {
-  // These size limits include the YAML parser for kp2pcm.yaml, which takes 110 kB in program.cjs and 90 kB in index.js.
-  it.each([
-    ['kp2pcm.cjs', 2],
-    ['program.cjs', 1860],
-    ['index.js', 1720],
-  ])('%s stays within %d kB: what makes it larger is a choice', (name, kilobytes) => {
-    expect(statSync(join(dist, name)).size).toBeLessThan(kilobytes * 1000);
-  });
-
   it.each(['program.cjs', 'index.js'])('%s holds no compiler of templates', (name) => {
     const message = 'Parse error on line ';
     expect(

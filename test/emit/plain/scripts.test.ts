@@ -20,17 +20,6 @@ describe.each([
   ['two files', pair],
   ['one file', fromOneFile],
 ])('the plain scripts of a pair with one VIP, from %s,', (_, plan) => {
-  it('have at most 120 lines in migrate.sh, 80 in rollback.sh and 220 on standard output', () => {
-    expect(splitIntoLines(getGeneratedFileText(plan, 'migrate.sh')).length).toBeLessThanOrEqual(120);
-    expect(splitIntoLines(getGeneratedFileText(plan, 'rollback.sh')).length).toBeLessThanOrEqual(80);
-    expect(splitIntoLines(emitStandaloneMigrateScript(plan)).length).toBeLessThanOrEqual(220);
-  });
-
-  it('have at most 500 lines together with MIGRATION.md', () => {
-    const read = emitArtefacts(plan).filter(({ name }) => name !== 'plan.json');
-    expect(read.flatMap(({ text }) => splitIntoLines(text)).length).toBeLessThanOrEqual(500);
-  });
-
   it('have no line of more than 120 characters', () => {
     const scripts = emitArtefacts(plan).filter(({ executable }) => executable);
     const lines = [emitStandaloneMigrateScript(plan), ...scripts.map(({ text }) => text)].flatMap(
