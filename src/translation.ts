@@ -43,6 +43,8 @@ export interface TranslateOptions {
   readonly keepalived?: Release;
   /** Overrides the quorum policy that follows from the number of nodes. */
   readonly quorum?: QuorumPolicy;
+  /** The host name or IP address of a machine that runs corosync-qnetd. It gives the cluster a further vote. */
+  readonly quorumDevice?: string;
   /** The name of the Pacemaker cluster. Defaults to the name in `earlierPlan`, or else to the joined node names. */
   readonly clusterName?: string;
   /** The pcs version for which the commands are written. The default, `portable`, works with all supported versions. */

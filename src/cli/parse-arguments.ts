@@ -104,9 +104,11 @@ const cluster: OptionDefinitions = {
     parseClusterName,
   ],
   '--quorum <policy>': [
-    `the no-quorum-policy of Pacemaker: ${joinChoicesWithOr(quorumPolicies)} (default: ignore for two nodes without fencing, otherwise stop)`,
+    `the no-quorum-policy of Pacemaker: ${joinChoicesWithOr(quorumPolicies)} (default: ignore for two nodes without fencing or a quorum device, otherwise stop)`,
     quorumPolicies,
   ],
+  '--quorum-device <host>':
+    'a third machine with corosync-qnetd, whose vote prevents split brain when the nodes lose contact',
   '--fencing <kind>': [
     'none: use no fencing, even with fence devices or a shared disk in kp2pcm.yaml (default: fencing as set in kp2pcm.yaml)',
     ['none'],

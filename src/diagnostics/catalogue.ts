@@ -6,6 +6,7 @@ import { retiredFindings } from '../earlier-releases/findings.ts';
 import { keepalivedFindings } from '../keepalived/findings.ts';
 import { mistakeFindings } from '../keepalived/mistakes/findings.ts';
 import { profileFindings } from '../mapping/cluster-settings/findings.ts';
+import { quorumDeviceFindings } from '../mapping/cluster-settings/quorum-device-findings.ts';
 import { pacemakerFindings } from '../mapping/findings.ts';
 import { storageFindings } from '../mapping/services/storage-findings.ts';
 import { verifyFindings } from '../verify/findings.ts';
@@ -70,6 +71,7 @@ const stages = [
   companionFindings,
   pacemakerFindings,
   profileFindings,
+  quorumDeviceFindings,
   storageFindings,
   verifyFindings,
   commandLineFindings,

@@ -23,6 +23,7 @@ import {
   type ScriptCommand,
 } from './command-words.ts';
 import { needsPcsForceOption } from './forced-property.ts';
+import { buildQuorumDeviceCommands } from './quorum-device-commands.ts';
 import { buildConstraintsToFollowPromotedNode } from './target-head.ts';
 
 /** Computes the plan ID as a hash of what a rollback depends on: the nodes, resources, VIPs and load balancers. */
@@ -70,6 +71,7 @@ export function buildOrderedPcsCommands(plan: PlanBody, pcs: PcsDialect = 'porta
   const locations = groupConstraintsByResource(plan);
   return [
     ...buildClusterSetupCommands(plan, formatNodeName),
+    ...buildQuorumDeviceCommands(plan),
     ...buildCommandsToSetClusterProperties(plan).flatMap((command) => addHeadingToFirstCommand([command])),
     ...outermost.flatMap((resource) => {
       const primitives = listPrimitivesInGroupOrClone(plan, resource.id).flatMap((member) => [

@@ -45,7 +45,9 @@ export function collectValuesForScriptHeader(plan: Plan, pcs: PcsDialect) {
     takeoverS: `${Math.ceil(takeoverMs / 1000)}`,
     /** The pcs version whose syntax the commands use, or null if the commands work with all supported versions. */
     pcs: pcs === 'portable' ? null : pcs,
-    clusterCommands: formatCommandsForScript(commands.filter(({ step }) => step === 'cluster')),
+    clusterCommands: formatCommandsForScript(
+      commands.filter(({ step, subject }) => step === 'cluster' && !subject),
+    ),
     planCommands: formatCommandsForScript(commands.filter(({ step }) => step === 'configure')),
     needs: needs.map(splitCommandIntoLines),
     literal: triggersShellCheckWarning([...commands.flatMap(({ words }) => words), ...needs.flat()]),

@@ -415,6 +415,26 @@ export interface Downtime {
   readonly nodeFailureMs: number;
 }
 
+/** A machine outside the cluster that runs corosync-qnetd, and gives the cluster one further vote. */
+export interface QuorumDevice {
+  /** The host name or IP address of the machine. */
+  readonly host: string;
+  /** With ffsplit, the device gives its vote to exactly one of two halves of the cluster. */
+  readonly algorithm: 'ffsplit';
+  /** `timeout` of corosync-qdevice, from which it derives the interval of its heartbeats. */
+  readonly timeoutMs: number;
+  /** `sync_timeout` of corosync-qdevice: how long a node waits for the vote after the membership has changed. */
+  readonly syncTimeoutMs: number;
+  /** The name of the node whose half wins if the heuristics give the same result in both halves. */
+  readonly tieBreaker: string;
+  /**
+   * The commands that each node runs when the membership changes, by name. The half in which they succeed wins. They
+   * succeed on a node that holds a VIP on a link that is not down. Empty if no VIP shows which node is active.
+   */
+  readonly heuristics: Readonly<Record<string, string>>;
+  readonly origin: Origin;
+}
+
 export interface ClusterSettings {
   readonly name: string;
   /**
@@ -430,6 +450,8 @@ export interface ClusterSettings {
    */
   readonly downtime?: Readonly<Record<'keepalived' | AgentProfile, Downtime>>;
   readonly quorumPolicy: 'ignore' | 'stop' | 'freeze' | 'suicide' | 'demote';
+  /** Absent if the cluster has no quorum device. */
+  readonly quorumDevice?: QuorumDevice;
   readonly fencing: 'none' | 'devices';
   /**
    * The network interfaces that carried VRRP adverts but, as far as kp2pcm knows, will carry no Corosync traffic.

@@ -29,7 +29,7 @@ export function formatPcsCommandsWithComments(plan: Plan, pcs: PcsDialect) {
     plan.nodes.some(({ variable }) => variable) && plan.cluster.name === buildDefaultClusterName(plan.nodes);
   const layOutStep = (step: ScriptCommand['step'], adapt: (words: CommandWord[]) => CommandWord[]) =>
     commands
-      .filter((command) => command.step === step)
+      .filter((command) => command.step === step && !command.subject)
       .map((command, index, all) => ({
         comments: wrapText(
           formatCommandComment(command, findSourceLinesOfCommand(plan, command, all[index + 1])),

@@ -16,6 +16,7 @@ import { canSplitBrainCorruptData } from '../model/placed-service.ts';
 import { computeNodeScores } from '../model/scores.ts';
 import type { Rule, RuleContext } from '../rule.ts';
 import { isFencingEnabled } from '../rule.ts';
+import { findQuorumDeviceHost } from './quorum-device.ts';
 import { reportOverriddenSetting } from './transport.ts';
 
 const rule = 'fencing';
@@ -270,6 +271,10 @@ function chooseQuorumPolicy(context: RuleContext): QuorumChoice {
     const why = options.quorum === undefined ? `as set in ${configured?.at.file}` : 'as chosen with --quorum';
     // The no-quorum-policy `fence` is written with its older name `suicide`, which every Pacemaker release accepts.
     return { policy: chosen === 'fence' ? 'suicide' : chosen, why, fidelity: 'approximate' };
+  }
+  if (findQuorumDeviceHost(options)) {
+    const why = 'a node that has neither a majority nor the vote of the quorum device stops its VIPs';
+    return { policy: 'stop', why, fidelity: 'approximate' };
   }
   const hasTwoNodes = cluster.nodes.length <= 2;
   if (hasTwoNodes && !isFencingEnabled(context)) {

@@ -213,7 +213,7 @@ export function checkNodeAddresses({ nodes }: Companion, cluster: FailoverCluste
  * Checks a node address from kp2pcm.yaml that is not a valid IP address and must therefore be a host name. Returns the
  * reason if it cannot be used as a host name either. Returns undefined if the host name is usable.
  */
-function findHostNameProblem(text: string): string | undefined {
+export function findHostNameProblem(text: string): string | undefined {
   if (text.includes(':')) return 'is not an IPv6 address';
   if (/^localhost(?:\.|$)|^ip6-(?:localhost|loopback)$/i.test(text))
     return 'refers to the local host on every node';
@@ -222,7 +222,7 @@ function findHostNameProblem(text: string): string | undefined {
   return /(?:^|\.)(?:\d+|0x[\da-f]*)\.?$/i.test(text) ? 'is not an IPv4 address' : undefined;
 }
 
-function explainWhyNodeAddressIsUnusable({ family, value }: IpAddress): string | undefined {
+export function explainWhyNodeAddressIsUnusable({ family, value }: IpAddress): string | undefined {
   const first = Number(value >> (family === 'ipv4' ? 24n : 120n));
   const isLoopback = family === 'ipv4' ? first === 127 : value === 1n;
   if (isLoopback) return 'is a loopback address: other nodes cannot reach it';

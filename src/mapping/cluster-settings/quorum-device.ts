@@ -1,0 +1,207 @@
+import { type Diagnostic, report, type Span } from '../../../grammar/source/diagnostic.ts';
+import { indexVipsByAddress } from '../../cluster/cluster-nodes.ts';
+import { parseIpAddress, toIpAddressKey } from '../../keepalived/words/ip-address.ts';
+import { isNodeName } from '../../node-name.ts';
+import type { TranslateOptions } from '../../translation.ts';
+import { describeOriginOfClusterElement } from '../contribution.ts';
+import type { MovingGroup } from '../model/moving-group.ts';
+import { computeNodeScores } from '../model/scores.ts';
+import { isFencingEnabled, type Rule, type RuleContext } from '../rule.ts';
+import { quorumDeviceFindings } from './quorum-device-findings.ts';
+import {
+  explainWhyNodeAddressIsUnusable,
+  findHostNameProblem,
+  reportOverriddenSetting,
+} from './transport.ts';
+
+/**
+ * The timers of corosync-qdevice. With its defaults of 10 s and 30 s, an isolated node keeps its VIPs for about 5 s
+ * after the other node has started them. `syncTimeoutMs` must leave room for the heuristics, and for qnetd to notice a
+ * dead node, which takes 1.2 times `timeoutMs`.
+ */
+export const quorumDeviceTimers = { timeoutMs: 2000, syncTimeoutMs: 4000 } as const;
+
+/** Returns the host of the quorum device, and its place if it comes from kp2pcm.yaml. */
+export function findQuorumDeviceHost({
+  quorumDevice,
+  companion,
+}: TranslateOptions): { readonly value: string; readonly at?: Span } | undefined {
+  return quorumDevice === undefined ? companion?.cluster.quorumDevice : { value: quorumDevice };
+}
+
+const name = 'quorum-device';
+
+export const quorumDevice: Rule = {
+  name,
+  sentence:
+    'the host given with --quorum-device becomes a further vote, which goes to the node that holds the VIPs when the nodes lose contact',
+  translateToPacemaker(context) {
+    const { options, groups } = context;
+    const given = findQuorumDeviceHost(options);
+    if (!given) return {};
+    const { value: host, at } = given;
+    const why = `when the nodes lose contact, ${host} gives its vote to the side that holds VIPs`;
+    return {
+      cluster: {
+        quorumDevice: {
+          host,
+          algorithm: 'ffsplit',
+          ...quorumDeviceTimers,
+          tieBreaker: chooseTieBreaker(context),
+          heuristics: buildHeuristics(groups),
+          origin: describeOriginOfClusterElement(name, 'approximate', why, [at]),
+        },
+      },
+      diagnostics: [
+        ...reportOverriddenSetting(
+          '--quorum-device',
+          options.quorumDevice,
+          options.companion?.cluster.quorumDevice,
+        ),
+        ...reportUnusableHost(host, at),
+        ...reportHostInsideCluster(host, at, context),
+        ...reportOddNodeCount(at, context),
+        ...reportPolicyThatDefeatsDevice(context),
+      ],
+    };
+  },
+};
+
+/**
+ * Chooses the node that wins if the heuristics give the same result on both sides.
+ * - If healthy nodes share the VIPs, both sides pass. The node with the most VIPs wins, so that the fewest VIPs move.
+ * - If one node is preferred for all VIPs, a tie means that no side has a working VIP. The preferred node has then lost
+ * its link or failed a check, so the next node wins.
+ */
+function chooseTieBreaker({ groups, cluster }: RuleContext): string {
+  const rankings = groups.map((group) => ({
+    vips: group.addresses.length,
+    nodes: computeNodeScores(group)
+      .sort((a, b) => b.score - a.score)
+      .map(({ node }) => node),
+  }));
+  const sortByVips = (rank: number) =>
+    cluster.nodes
+      .map(({ name: node }) => ({
+        node,
+        vips: rankings.reduce((sum, { nodes, vips }) => sum + (nodes[rank] === node ? vips : 0), 0),
+      }))
+      .sort((a, b) => b.vips - a.vips);
+  const [busiest, second] = sortByVips(0);
+  const standby = second?.vips === 0 ? sortByVips(1).find(({ vips }) => vips > 0) : undefined;
+  return (standby ?? busiest)?.node ?? '';
+}
+
+/** Corosync refuses a line of corosync.conf with more than 511 characters. The rest of the line needs about 130. */
+const maxVipListLength = 360;
+
+/**
+ * Builds the command with which a node tells the device that it serves. The command succeeds if the node holds the
+ * first VIP of any group on a link that is not down. It asks the kernel, because Pacemaker may not answer while
+ * Corosync forms a new membership.
+ */
+function buildHeuristics(groups: readonly MovingGroup[]): Record<string, string> {
+  // An address such as fe80::1 can also exist on a standby node, so it does not show which node serves.
+  const vips = groups.flatMap(({ addresses }) => addresses.find(({ byInterface }) => !byInterface) ?? []);
+  const texts = [...new Set(vips.map(({ address }) => address.first.address.text))];
+  const list = texts.filter((_, index) => texts.slice(0, index + 1).join(' ').length <= maxVipListLength);
+  if (list.length === 0) return {};
+  // A real server of LVS has the VIP on lo in every state.
+  const isOnLoopback = vips.some(({ interfaces }) => Object.values(interfaces).includes('lo'));
+  const filter = `grep -qv -e DOWN${isOnLoopback ? '' : " -e '^lo '"}`;
+  const show =
+    list.length === 1
+      ? `ip -brief address show to ${list[0]}`
+      : `echo ${list.join(' ')} | xargs -n 1 ip -brief address show to`;
+  return { holds_vip: `/bin/sh -c "${show} | ${filter}"` };
+}
+
+function reportUnusableHost(host: string, at: Span | undefined): Diagnostic[] {
+  const address = parseIpAddress(host);
+  const hasOnlyHostCharacters = /^[\dA-Fa-f:.]+$/.test(host) || isNodeName(host);
+  const problem = !hasOnlyHostCharacters
+    ? 'is not a host name or an IP address'
+    : address
+      ? explainWhyNodeAddressIsUnusable(address)
+      : (findHostNameProblem(host) ?? (isNodeName(host) ? undefined : 'is not a host name'));
+  if (problem === undefined) return [];
+  return [
+    report(quorumDeviceFindings.badHost, {
+      summary: `the quorum device '${host}' ${problem}`,
+      at,
+      help: 'give the name or the address of the machine that runs corosync-qnetd, without a port',
+    }),
+  ];
+}
+
+/** True if two texts are the same IP address, or the same host name. A name without a domain matches any domain. */
+function isSameHost(first: string, second: string): boolean {
+  const [one, other] = [first, second].map((text) => parseIpAddress(text));
+  if (one || other) return !!one && !!other && toIpAddressKey(one) === toIpAddressKey(other);
+  const [shorter = '', longer = ''] = [first, second]
+    .map((text) => text.toLowerCase())
+    .sort((a, b) => a.length - b.length);
+  return shorter === longer || shorter === longer.split('.')[0];
+}
+
+function reportHostInsideCluster(
+  host: string,
+  at: Span | undefined,
+  { cluster, options }: RuleContext,
+): Diagnostic[] {
+  const vips = indexVipsByAddress(cluster.groups.flatMap(({ instances }) => instances));
+  const listHostsOfNode = (node: string, addresses: readonly string[]) => [
+    node,
+    ...addresses,
+    ...(options.companion?.nodes ?? [])
+      .filter(({ name: { value } }) => value === node)
+      .flatMap((configured) => configured.addresses.map(({ value }) => value)),
+    ...cluster.configurations
+      .filter((configuration) => configuration.node === node)
+      .flatMap(({ instances, staticAddresses }) => [
+        ...instances.flatMap(({ sourceAddress }) => sourceAddress.value?.text ?? []),
+        ...staticAddresses.map(({ address }) => address.text),
+      ]),
+  ];
+  const node = cluster.nodes.find(({ name, addresses }) =>
+    listHostsOfNode(name, addresses).some((text) => isSameHost(host, text)),
+  );
+  const isVip = [...vips.values()].some(({ address }) => isSameHost(host, address.text));
+  if (!node && !isVip) return [];
+  return [
+    report(quorumDeviceFindings.insideCluster, {
+      summary: `the quorum device ${host} is ${isVip ? 'a VIP' : `the node ${node?.name}`} of this cluster`,
+      detail: 'The device would fail together with a node, and the other node would not take over.',
+      at,
+      help: 'run corosync-qnetd on a third machine, and give its name',
+    }),
+  ];
+}
+
+function reportOddNodeCount(at: Span | undefined, { cluster: { nodes } }: RuleContext): Diagnostic[] {
+  if (nodes.length % 2 === 0) return [];
+  return [
+    report(quorumDeviceFindings.oddNodeCount, {
+      summary: `a quorum device needs an even number of nodes, and this cluster has ${nodes.length}`,
+      at,
+      help:
+        nodes.length === 1
+          ? 'give the keepalived.conf of the other node too'
+          : 'leave out the quorum device: a majority of the nodes already decides',
+    }),
+  ];
+}
+
+function reportPolicyThatDefeatsDevice(context: RuleContext): Diagnostic[] {
+  const { quorum, companion } = context.options;
+  const policy = quorum ?? companion?.cluster.quorum?.value;
+  if (policy !== 'ignore' && (policy !== 'freeze' || isFencingEnabled(context))) return [];
+  return [
+    report(quorumDeviceFindings.policyDefeatsDevice, {
+      summary: `a quorum device has no effect with no-quorum-policy=${policy}`,
+      detail: 'The node without quorum would keep its VIPs, while the other node starts them too.',
+      at: quorum === undefined ? companion?.cluster.quorum?.at : undefined,
+      help: 'do not set the quorum policy; with a quorum device it defaults to stop',
+    }),
+  ];
+}

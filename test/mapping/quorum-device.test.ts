@@ -1,0 +1,112 @@
+import { describe, expect, test } from 'vitest';
+import { readCompanion } from '../../src/companion/companion.ts';
+import type { TranslateOptions } from '../../src/translation.ts';
+import { translateNodes } from '../memory-tree.ts';
+
+const instance = (id: number, priority: number, vips = [`192.0.2.${id}`], more = '') =>
+  `vrrp_instance VI_${id} {\n interface eth0\n virtual_router_id ${id}\n priority ${priority}\n ${more}\n virtual_ipaddress {\n${vips.join('\n')}\n }\n}\n`;
+
+const pair = {
+  lb1: instance(10, 150, undefined, 'unicast_src_ip 192.0.2.1\n unicast_peer {\n 192.0.2.2\n }'),
+  lb2: instance(10, 100, undefined, 'unicast_src_ip 192.0.2.2\n unicast_peer {\n 192.0.2.1\n }'),
+};
+
+const translate = (options: TranslateOptions, texts: Readonly<Record<string, string>> = pair) =>
+  translateNodes(texts, { agents: 'standard', ...options });
+const listErrors = (...given: Parameters<typeof translate>) =>
+  translate(...given).diagnostics.flatMap(({ severity, code }) => (severity === 'error' ? code : []));
+const planDevice = (texts: Readonly<Record<string, string>>) =>
+  translate({ quorumDevice: 'witness' }, texts).plan?.cluster.quorumDevice;
+
+function readYaml(text: string): TranslateOptions {
+  const { value } = readCompanion(text, 'kp2pcm.yaml');
+  if (!value) throw new Error(`not valid: ${text}`);
+  return { companion: value };
+}
+
+describe('a plan with a quorum device', () => {
+  test('registers the cluster with the device, and stops the VIPs without quorum', () => {
+    const { plan } = translate({ quorumDevice: 'witness' });
+    expect(plan?.properties).toContainEqual(
+      expect.objectContaining({ name: 'no-quorum-policy', value: 'stop' }),
+    );
+    expect(plan?.commands.slice(2, 4).map(({ argv }) => argv.join(' '))).toEqual([
+      'pcs host auth witness -u hacluster',
+      `pcs quorum device add timeout=2000 sync_timeout=4000 model net host=witness algorithm=ffsplit tie_breaker=2 heuristics mode=sync exec_holds_vip=/bin/sh -c "ip -brief address show to 192.0.2.10 | grep -qv -e DOWN -e '^lo '"`,
+    ]);
+  });
+
+  test('takes the host from kp2pcm.yaml, unless the option names another', () => {
+    const yaml = readYaml('cluster:\n  quorum-device: q1.example.com\n');
+    expect(translate(yaml).plan?.cluster.quorumDevice).toMatchObject({
+      host: 'q1.example.com',
+      origin: { from: [{ file: 'kp2pcm.yaml', line: 2 }] },
+    });
+    expect(translate({ ...yaml, quorumDevice: '2001:db8::9' }).plan?.cluster.quorumDevice?.host).toBe(
+      '2001:db8::9',
+    );
+  });
+
+  test('lets the node with the most VIPs win a tie if both nodes are active', () => {
+    const two = ['192.0.2.20', '192.0.2.21'];
+    const texts = {
+      lb1: instance(10, 150) + instance(20, 100, two),
+      lb2: instance(10, 100) + instance(20, 150, two),
+    };
+    expect(planDevice(texts)?.tieBreaker).toBe('lb2');
+    expect(planDevice({ lb1: texts.lb2, lb2: texts.lb1 })?.tieBreaker).toBe('lb1');
+    expect(planDevice(texts)?.heuristics).toEqual({
+      holds_vip: expect.stringContaining('192.0.2.10 192.0.2.20 |'),
+    });
+  });
+
+  test('lets the standby node win if no node has a working VIP', () => {
+    expect(planDevice({ lb1: instance(10, 100), lb2: instance(10, 150) })?.tieBreaker).toBe('lb1');
+  });
+
+  test('keeps the heuristics within the line length of corosync.conf', () => {
+    const many = (priority: number) =>
+      Array.from({ length: 60 }, (_, index) => instance(index + 100, priority)).join('');
+    const [command = ''] = Object.values(planDevice({ lb1: many(150), lb2: many(100) })?.heuristics ?? {});
+    expect(command).toContain('192.0.2.100 ');
+    expect(`            exec_holds_vip: ${command}\n`.length).toBeLessThan(511);
+  });
+});
+
+describe('a quorum device is refused', () => {
+  test.each([
+    '',
+    '-x',
+    'a b',
+    'q:5403',
+    '[2001:db8::9]',
+    'q;reboot',
+    'q\n',
+    '..',
+    'localhost',
+    '127.0.0.1',
+    '10.0.0.256',
+  ])('if its host is %j', (quorumDevice) => expect(listErrors({ quorumDevice })).toEqual(['KP530']));
+
+  test.each(['lb1', 'LB2.example.com', '192.0.2.2', '192.0.2.10'])(
+    'if %s is part of the cluster',
+    (quorumDevice) => expect(listErrors({ quorumDevice })).toEqual(['KP531']),
+  );
+
+  test('if kp2pcm.yaml gives its address to a node', () => {
+    const yaml = readYaml(
+      'nodes:\n  lb1:\n    addresses: ["2001:db8::1"]\n  lb2:\n    addresses: ["2001:db8::2"]\n',
+    );
+    expect(listErrors({ ...yaml, quorumDevice: '2001:DB8:0::2' })).toEqual(['KP531']);
+  });
+
+  test('for three nodes, but not for four', () => {
+    const three = { lb1: instance(10, 150), lb2: instance(10, 100), lb3: instance(10, 50) };
+    expect(listErrors({ quorumDevice: 'witness' }, three)).toEqual(['KP532']);
+    expect(listErrors({ quorumDevice: 'witness' }, { ...three, lb4: instance(10, 40) })).toEqual([]);
+  });
+
+  test.each(['ignore', 'freeze'] as const)('with the quorum policy %s', (quorum) =>
+    expect(listErrors({ quorumDevice: 'witness', quorum })).toEqual(['KP533']),
+  );
+});
