@@ -6,6 +6,7 @@
 #   install NODE IMAGE      Switches a powered-off node to another image. Changed files on its disk are kept.
 #   renew NODE              Erases the disk of a powered-off node, to simulate a replacement machine.
 #   power-off NODE          Simulates a power cut: takes the link down, then kills all processes of the node.
+#   freeze NODE             Suspends all processes of the node, as if its kernel hung. Its addresses stay up.
 #   cable NODE up|down      Connects or disconnects the node's network cable.
 #   enter NODE COMMAND...   Runs a command on a node. Other machines, such as client, use the host's programs.
 set -euo pipefail
@@ -99,8 +100,11 @@ boot() { # NODE
   attach "$1"
   prepare_disk "$1"
   : >"$folder/console"
+  mkdir -p "$folder/watchdog"
+  if [[ ! -p $folder/watchdog/fifo ]]; then mkfifo "$folder/watchdog/fifo"; fi
   group=$run/cgroup/kp2pcm-$(cat "$run/name")-$1
   mkdir -p "$group"
+  if [[ -e $group/cgroup.freeze ]]; then echo 0 >"$group/cgroup.freeze"; fi
   (
     echo "$BASHPID" >"$group/cgroup.procs"
     exec setsid nsenter --net="/run/netns/$1" \
@@ -113,6 +117,8 @@ boot() { # NODE
     pid=${pid%% *}
     if [[ -n $pid && $(cat "/proc/$pid/comm" 2>/dev/null) == systemd ]]; then
       printf '%s\n' "$pid" >"$folder/pid"
+      setsid --fork python3 "$here/watchdog.py" "$folder/watchdog" "$pid" "$here/inside.sh" power-off "$1" \
+        </dev/null >"$folder/watchdog/log" 2>&1
       echo on >"$run/power/$1"
       return 0
     fi
@@ -146,8 +152,9 @@ enter() { # NODE COMMAND...
     exit 1
   fi
   # Enter all namespaces of the node, including its cgroup namespace. The command belongs to no systemd unit, so the
-  # node's systemd kills it only at shutdown.
-  exec nsenter --target "$pid" --mount --uts --ipc --net --pid --cgroup --root --wd -- env -i \
+  # node's systemd kills it only at shutdown. Like the node's own processes, it does not get CAP_SYS_BOOT.
+  exec setpriv --bounding-set -sys_boot --inh-caps -sys_boot \
+    nsenter --target "$pid" --mount --uts --ipc --net --pid --cgroup --root --wd -- env -i \
     PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin HOME=/root TERM="${TERM:-dumb}" \
     LC_ALL=C.UTF-8 "${@:2}"
 }
@@ -158,6 +165,7 @@ case $1 in
   install) install_system "$2" "$3" ;;
   renew) rm -rf "$run/nodes/$2"/{upper,work} ;;
   power-off) power_off "$2" ;;
+  freeze) echo 1 >"$run/cgroup/kp2pcm-$(cat "$run/name")-$2/cgroup.freeze" ;;
   cable) ip link set "port-$2" "$3" ;;
   enter) enter "${@:2}" ;;
   *) exit 2 ;;

@@ -5,6 +5,7 @@
 set -euo pipefail
 
 name=$1 image=$2 run=$3
+here=$(cd "$(dirname "$0")" && pwd)
 node=$run/nodes/$name
 root=$node/root
 
@@ -34,6 +35,8 @@ random 1 8
 urandom 1 9
 tty 5 0
 END
+# This is a null device, and never a watchdog of the host. sbd.sh replaces it with the simulated watchdog.
+mknod -m 600 "$root/dev/watchdog" c 1 3
 ln -s /proc/self/fd "$root/dev/fd"
 for stream in 0:stdin 1:stdout 2:stderr; do ln -s "/proc/self/fd/${stream%:*}" "$root/dev/${stream#*:}"; done
 mkdir "$root/dev/pts" "$root/dev/shm"
@@ -51,9 +54,17 @@ mkdir -p "$root/power" "$root/exchange"
 mount --bind "$run/power" "$root/power"
 mount --bind "$run/exchange" "$root/exchange"
 
+# Put sbd.sh in the place of sbd. It starts the real program only if that cannot reboot the host.
+if [[ -e $root/usr/sbin/sbd ]]; then
+  mkdir -p "$root/run/harness/watchdog"
+  cp "$root/usr/sbin/sbd" "$here"/{sbd,sbd-guard}.sh "$root/run/harness"
+  mount --bind "$root/run/harness/sbd.sh" "$root/usr/sbin/sbd"
+  mount --bind "$node/watchdog" "$root/run/harness/watchdog"
+fi
+
 mkdir -p "$root/.old"
 cd "$root"
 pivot_root . .old
 # The node does not get CAP_SYS_BOOT, because sbd also calls reboot(2).
-exec chroot . /bin/bash -c 'umount -l /.old && exec setpriv --bounding-set -sys_boot env -i container=kp2pcm \
-  PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin /sbin/init' </dev/null >/dev/null 2>&1
+exec chroot . /bin/bash -c 'umount -l /.old && exec setpriv --bounding-set -sys_boot --inh-caps -sys_boot \
+  env -i container=kp2pcm PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin /sbin/init' </dev/null >/dev/null 2>&1
