@@ -21,12 +21,6 @@ export function createMemoryTree(
   return memoryFileTree(new Map(contents));
 }
 
-/**
- * The default options of the test helpers in this file. They select the fast profile, because it has more agents and
- * more forms of VIP resources to test. Pass `agents: 'standard'` to test kp2pcm's default profile.
- */
-const defaultTestOptions: TranslateOptions = { agents: 'fast' };
-
 /** Translates a cluster in memory. `texts` maps each node name to the text of its keepalived.conf. */
 export function translateNodes(
   texts: Readonly<Record<string, string>>,
@@ -36,7 +30,7 @@ export function translateNodes(
     Object.fromEntries(Object.entries(texts).map(([name, text]) => [`${name}.conf`, text])),
   );
   const nodes = Object.keys(texts).map((name) => ({ name, path: `${name}.conf`, named: true }));
-  return translate({ nodes, files, options: { ...defaultTestOptions, ...options } });
+  return translate({ nodes, files, options });
 }
 
 /** Translates a cluster like `translateNodes`, but throws an error if the translation produces no plan. */
@@ -52,7 +46,7 @@ export function planNodes(
 export function translateSingleFile(text: string, options: TranslateOptions = {}): Translation {
   const files = createMemoryTree({ 'keepalived.conf': text });
   const nodes = [{ name: 'node1', path: 'keepalived.conf', named: false }];
-  return translate({ nodes, files, options: { ...defaultTestOptions, ...options } });
+  return translate({ nodes, files, options });
 }
 
 export function listDiagnosticCodes(translation: Pick<Translation, 'diagnostics'>): string[] {

@@ -68,7 +68,7 @@ const buildKeepalivedConf = (addresses: readonly string[], excludedAddresses: re
   });
 
 function planTwoNodeCluster(configuration: string): Plan {
-  return planNodes({ lb1: configuration, lb2: configuration.replace('255', '100') }).plan;
+  return planNodes({ lb1: configuration, lb2: configuration.replace('255', '100') }, { agents: 'fast' }).plan;
 }
 
 const listVipResources = (plan: Plan): Primitive[] =>

@@ -144,7 +144,7 @@ describe('clients of NFSv3', () => {
   it('are notified of their locks after the addresses have come, and not by the server before', () => {
     const group = plan.resources.find(({ id }) => id === 'VI_1');
     expect(group?.kind === 'group' && group.members).toEqual([
-      ...['share-server', 'share-export-1', 'ip-VI_1', 'share-notify'],
+      ...['share-server', 'share-export-1', 'vip-192.0.2.1', 'share-notify'],
     ]);
     const attributes = plan.resources.flatMap((resource) =>
       resource.kind === 'primitive' ? [[resource.id, resource.attributes]] : [],

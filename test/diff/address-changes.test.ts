@@ -135,8 +135,9 @@ describe('what becomes of the addresses', () => {
   });
 
   test('an address that comes to a second interface is added there', () => {
-    const twice = planTwoNodeCluster({ web: ['192.0.2.50/24', '192.0.2.50/24 dev eth1'] });
-    expect(describeVipChanges(planTwoNodeCluster(), twice)).toEqual([
+    const options = { agents: 'fast', addresses: 'single' } as const;
+    const twice = planTwoNodeCluster({ web: ['192.0.2.50/24', '192.0.2.50/24 dev eth1'] }, options);
+    expect(describeVipChanges(planTwoNodeCluster({}, options), twice)).toEqual([
       '192.0.2.50%eth0 restarts on lb1, with a short downtime: vip-192.0.2.50 gets a new agent',
       '192.0.2.50%eth1 is added on lb1',
       formatUnchangedVipsMessage('192.0.2.60 192.0.2.51'),
@@ -151,7 +152,7 @@ describe('what becomes of the addresses', () => {
     };
     expect(
       describeVipChanges(planWithTrackingLines(''), planWithTrackingLines('track_script {\nchk\n}\n')),
-    ).toEqual(['192.0.2.1 moves from lb2 to lb1, without downtime: lb1 has the highest score for VI_1']);
+    ).toEqual(['192.0.2.1 moves from lb2 to lb1, with a short downtime: lb1 has the highest score for VI_1']);
   });
 
   test('where no node was preferred, none is named from which an address moves', () => {

@@ -45,7 +45,9 @@ test('which failures move the addresses elsewhere than before comes first', () =
 test('an address more is told where the addresses are, also in a shared resource', () => {
   const planWithVipCount = (count: number) => {
     const addresses = Array.from({ length: count }, (_, index) => `198.51.100.${index + 1}/24`);
-    return translateToPlan(replaceInBothConfigs(/^.*10\.20\.0\.10.*\n/m, `${addresses.join('\n')}\n`));
+    return translateToPlan(replaceInBothConfigs(/^.*10\.20\.0\.10.*\n/m, `${addresses.join('\n')}\n`), {
+      agents: 'fast',
+    });
   };
   const [before, after] = [planWithVipCount(3), planWithVipCount(4)];
   expect(summarizeChanges(before, after, comparePlans(before, after))).toEqual([
@@ -55,7 +57,7 @@ test('an address more is told where the addresses are, also in a shared resource
 });
 
 test('a plan of 0.2.0, whose monitors were the checks, is read with its own agents', () => {
-  const now = translateToPlan({ lb1, lb2 });
+  const now = translateToPlan({ lb1, lb2 }, { agents: 'fast' });
   const text = JSON.stringify(now)
     .replaceAll('interface-eth0', 'link-eth0')
     .replaceAll(
@@ -107,7 +109,7 @@ describe('the sentences about a change', () => {
     [
       'another time of failover',
       replaceInBothConfigs('advert_int 1', 'advert_int 3'),
-      'If a node fails, its VIPs are up on another node after about 8.5 s instead of 3.1 s.',
+      'If a node fails, its VIPs are up on another node after about 9.8 s instead of 4.4 s.',
     ],
     [
       'a further node',

@@ -45,7 +45,7 @@ describe.skipIf(!ready)('what IPaddr2 does with a link by itself', () => {
 
   it.each([
     [['ocf:heartbeat:IPaddr2', 'ocf:kp2pcm:address'], samplePlans['same address elsewhere'] as Plan],
-    [['ocf:kp2pcm:vip'], planNodes(renderVrrpPair()).plan],
+    [['ocf:kp2pcm:vip'], planNodes(renderVrrpPair(), { agents: 'fast' }).plan],
   ])('is turned off where the agent knows how, and for its addresses alone: %j', (agents, plan) => {
     const before = normaliseCib(machine.buildCibWithPcs(plan).cib).resources as Primitive[];
     expect(before.map(({ agent }) => agent)).toEqual(expect.arrayContaining(agents));

@@ -29,10 +29,8 @@ test('a plan has one failover time, in the report, in migrate.sh and in a compar
 test('nothing says that addresses are away at a planned move, unless they are', () => {
   const getDowntimeOfPlannedMove = (plan: Plan) =>
     /this plan.*? \| (.+?) \|/.exec(renderReportText(plan))?.[1];
-  expect(getDowntimeOfPlannedMove(planNodes(renderVrrpPair()).plan)).toBe('none');
-  expect(getDowntimeOfPlannedMove(planNodes(renderVrrpPair(), { addresses: 'single' }).plan)).toMatch(
-    /^0\.\d s$/,
-  );
+  expect(getDowntimeOfPlannedMove(planNodes(renderVrrpPair(), { agents: 'fast' }).plan)).toBe('none');
+  expect(getDowntimeOfPlannedMove(planNodes(renderVrrpPair()).plan)).toMatch(/^0\.\d s$/);
 });
 
 test('the later way back needs what the page says, and each step of migrate.sh has a line for the night', () => {

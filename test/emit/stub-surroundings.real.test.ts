@@ -156,7 +156,7 @@ describe('migrate.sh', () => {
       renderVrrpInstance({ name: 'V', priority, addresses: ['192.0.2.50/24'] });
     const world = registerForCleanup(
       new StubCorosyncCluster(
-        planNodes({ lb1: buildKeepalivedConf(150), lb2: buildKeepalivedConf(100) }).plan,
+        planNodes({ lb1: buildKeepalivedConf(150), lb2: buildKeepalivedConf(100) }, { agents: 'fast' }).plan,
       ),
     );
     const buildAllowMigrateXml = (id: string) =>

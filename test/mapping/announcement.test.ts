@@ -9,6 +9,6 @@ it.each([
   const { plan } = translateNodes(renderVrrpPair({ lines: ['garp_master_delay 5', more] }));
   const fate = plan?.fates.find(({ path }) => path.endsWith('garp_master_delay'));
   expect(fate?.reason).toContain(words);
-  const address = plan?.resources.find(({ id }) => id === 'ip-VI_1');
+  const address = plan?.resources.find(({ id }) => id === 'vip-192.0.2.1');
   expect(address?.kind === 'primitive' && address.attributes['arp_count_refresh']).toBe(refresh);
 });

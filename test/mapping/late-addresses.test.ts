@@ -5,7 +5,7 @@ import { renderVrrpPair } from '../vrrp-instance.ts';
 
 const getLateVipWarnings = (count: number, form: AddressForm = 'single') => {
   const addresses = Array.from({ length: count }, (_, index) => `192.0.2.${index + 10}/24`);
-  const { diagnostics } = translateNodes(renderVrrpPair({ addresses }), { addresses: form });
+  const { diagnostics } = translateNodes(renderVrrpPair({ addresses }), { agents: 'fast', addresses: form });
   return diagnostics.filter(({ code }) => code === 'KP366');
 };
 

@@ -1,8 +1,12 @@
 import { describe, expect, it } from 'vitest';
 import type { Plan } from '../../src/plan/plan.ts';
+import type { TranslateOptions } from '../../src/translation.ts';
 import { parseKp2pcmYaml } from '../companion/companion-of.ts';
 import { planNodes } from '../memory-tree.ts';
 import { renderVrrpInstance, renderVrrpPair } from '../vrrp-instance.ts';
+
+const planFastProfile = (texts: Parameters<typeof planNodes>[0], options: TranslateOptions = {}) =>
+  planNodes(texts, { agents: 'fast', ...options });
 
 const listVipResources = (plan: Plan) =>
   plan.resources.flatMap((resource) =>
@@ -17,7 +21,7 @@ const listGroupMembers = ({ resources }: Plan) =>
 
 describe('the addresses of an instance', () => {
   it('are in a group of its name, monitored, and migrate', () => {
-    const { plan } = planNodes(renderVrrpPair({ addresses: ['10.0.0.5/24', '10.0.0.6'] }));
+    const { plan } = planFastProfile(renderVrrpPair({ addresses: ['10.0.0.5/24', '10.0.0.6'] }));
     expect(listVipResources(plan)).toMatchObject([
       {
         attributes: { ip: '10.0.0.5/24 10.0.0.6/32', nic: 'eth0' },
@@ -33,7 +37,7 @@ describe('the addresses of an instance', () => {
   it('share one resource, however many they are, on whatever interface and with a label', () => {
     const many = Array.from({ length: 30 }, (_, index) => `10.0.0.${index + 10}/24`);
     const addresses = ['10.0.0.5/24 label eth0:web', ...many, '10.9.0.1/16 dev eth1'];
-    const { plan } = planNodes(renderVrrpPair({ addresses }));
+    const { plan } = planFastProfile(renderVrrpPair({ addresses }));
     expect(listVipResources(plan)).toMatchObject([
       {
         id: 'ip-VI_1',
@@ -62,7 +66,7 @@ describe('the addresses of an instance', () => {
       'fd00::6 peer FD00:0::7': ['exact', { peer: 'fd00::7', preferred_lft: '0', nodad: 'true' }],
     };
     const lines = ['virtual_ipaddress_excluded {', ...Object.keys(entries), '}'];
-    const { plan } = planNodes(renderVrrpPair({ lines }));
+    const { plan } = planFastProfile(renderVrrpPair({ lines }));
     const [shared, ...others] = listVipResources(plan);
     expect(shared).toMatchObject({ id: 'ip-VI_1', ip: '192.0.2.1/24' });
     expect(others.map(({ ip }) => ip)).toEqual(
@@ -85,7 +89,7 @@ describe('the addresses of an instance', () => {
       renderVrrpInstance({ id, ...(id === 2 && { lines: 'garp_master_repeat 9' }) }),
     );
     const text = `${instances.join('')}vrrp_sync_group G {\ngroup {\nVI_1\nVI_2\nVI_3\n}\n}\n`;
-    const { plan } = planNodes({ lb1: text, lb2: text });
+    const { plan } = planFastProfile({ lb1: text, lb2: text });
     expect(listVipResources(plan).map(({ id, attributes }) => [id, attributes])).toEqual([
       ['ip-G', { ip: '192.0.2.1/24 192.0.2.3/24', nic: 'eth0' }],
       ['ip-G-2', { ip: '192.0.2.2/24', nic: 'eth0', arp_count: '9' }],
@@ -102,7 +106,7 @@ describe('what migrates', () => {
   ];
 
   it('is each address, with the routes behind them', () => {
-    const { plan } = planNodes(
+    const { plan } = planFastProfile(
       renderVrrpPair({
         lines: [...buildExcludedVipsBlock('fd00::1/64', '10.0.0.3/24 scope link'), ...routes],
       }),
@@ -119,7 +123,7 @@ describe('what migrates', () => {
       ...buildExcludedVipsBlock('10.0.0.3/24 scope link', 'fd00::1/64 -nodad', '10.0.0.4/24 scope link'),
       ...routes,
     ];
-    const { plan } = planNodes(renderVrrpPair({ lines }));
+    const { plan } = planFastProfile(renderVrrpPair({ lines }));
     expect(listGroupMembers(plan)).toEqual([
       ['ip-VI_1', 'vip-10.0.0.3', 'vip-fd00-1', 'vip-10.0.0.4', 'route-10.1.0.0-16'],
     ]);
@@ -127,7 +131,7 @@ describe('what migrates', () => {
   });
 
   it('is an interface with a virtual MAC address, with the addresses on it', () => {
-    const { plan } = planNodes(renderVrrpPair({ lines: 'use_vmac' }), { vmac: 'macvlan' });
+    const { plan } = planFastProfile(renderVrrpPair({ lines: 'use_vmac' }), { vmac: 'macvlan' });
     expect(listGroupMembers(plan)).toEqual([['vmac-vrrp.1', 'ip-VI_1']]);
     expect(listLiveMigratingIds(plan)).toEqual(['vmac-vrrp.1', 'ip-VI_1']);
   });
@@ -138,7 +142,7 @@ describe('what migrates', () => {
       'notify_backup "systemctl stop squid"',
       ...routes,
     ];
-    const { plan } = planNodes(renderVrrpPair({ lines }), { manageServices: true });
+    const { plan } = planFastProfile(renderVrrpPair({ lines }), { manageServices: true });
     const [members = []] = listGroupMembers(plan);
     expect(members).toContain('squid');
     expect(listLiveMigratingIds(plan)).toEqual(members.slice(0, members.indexOf('squid')));
@@ -147,13 +151,13 @@ describe('what migrates', () => {
 
   it('is nothing where the addresses follow a resource of the cluster', () => {
     const companion = parseKp2pcmYaml('instances:\n  VI_1:\n    follows: db-clone\n');
-    const { plan } = planNodes(renderVrrpPair({ lines: routes }), { companion });
+    const { plan } = planFastProfile(renderVrrpPair({ lines: routes }), { companion });
     expect(listGroupMembers(plan).flat()).toContain('ip-VI_1');
     expect(listLiveMigratingIds(plan)).toEqual([]);
   });
 
   it.each(['single', 'list'] as const)('is nothing with --addresses %s', (addresses) => {
-    const { plan } = planNodes(renderVrrpPair({ lines: routes }), { addresses });
+    const { plan } = planFastProfile(renderVrrpPair({ lines: routes }), { addresses });
     expect(plan.resources.find(({ id }) => id === 'route-10.1.0.0-16')).toMatchObject({
       agent: 'ocf:heartbeat:Route',
     });

@@ -43,13 +43,15 @@ describe('the cluster', () => {
     ['advert_int 10', 10_000, 100, 12_500],
     ['', 1000, 254, 1250],
   ])(
-    'with %j (%i ms) and a backup of priority %i has the token %i: a pause of 2.5 adverts moves nothing, a death takes no longer',
+    'with %j (%i ms) and a backup of priority %i has the token %i: a pause of 2.5 adverts moves nothing, a death takes no longer in the fast profile',
     (line, advertIntervalMs, priority, tokenMs) => {
       const buildInstanceWithPriority = (own: number) => renderVrrpInstance({ lines: line, priority: own });
-      const { plan } = planNodes({
+      const texts = {
         lb1: buildInstanceWithPriority(priority + 1),
         lb2: buildInstanceWithPriority(priority),
-      });
+      };
+      expect(planNodes(texts).plan.cluster.tokenMs).toBe(tokenMs);
+      const { plan } = planNodes(texts, { agents: 'fast' });
       expect(plan.cluster.tokenMs).toBe(tokenMs);
       expect(2 * tokenMs).toBeGreaterThanOrEqual(2.5 * advertIntervalMs);
       expect(plan.cluster.failoverMs).toBeLessThanOrEqual(plan.instances[0]?.failoverMs ?? 0);

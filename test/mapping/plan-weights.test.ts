@@ -33,15 +33,15 @@ describe('weights', () => {
       operations: [{ name: 'monitor', options: { interval: '2s', timeout: '20s' } }],
       meta: { 'failure-timeout': '60s' },
     });
-    expect(plan.files.map(({ path }) => path.split('/').at(-1))).toEqual(['vip', 'track', 'watcher.py']);
+    expect(plan.files.map(({ path }) => path.split('/').at(-1))).toEqual(['track']);
   });
 
   it.each([
     ['eth1', 'VI_1 -INFINITY if kp_interface_eth1 eq 1'],
     ['eth1 weight -10', 'VI_1 -10 if kp_interface_eth1 eq 1'],
     ['eth1 weight 10', 'VI_1 10 if kp_interface_eth1 eq 0'],
-  ])('of an interface: %s', (entry, expected) => {
-    const plan = planTwoNodes({ lines: `track_interface {\n${entry}\n}` });
+  ])('of an interface in the fast profile: %s', (entry, expected) => {
+    const plan = planTwoNodes({ lines: `track_interface {\n${entry}\n}` }, { agents: 'fast' });
     expect(formatConstraints(plan.constraints)).toEqual(
       expect.arrayContaining([expected, 'VI_1 -INFINITY if kp_interface_eth0 eq 1']),
     );

@@ -36,7 +36,10 @@ describe('addresses', () => {
     ['list', 'vips-VI_1', { addresses: '192.0.2.1/24', nic: 'eth0' }],
   ])('without a common interface name have it by node, and both are watched: %s', (addresses, id, all) => {
     const other = renderVrrpInstance({ priority: 100, interface: 'ens3' });
-    const plan = buildPlan({ lb1: renderVrrpInstance({ priority: 150 }), lb2: other }, { addresses });
+    const plan = buildPlan(
+      { lb1: renderVrrpInstance({ priority: 150 }), lb2: other },
+      { agents: 'fast', addresses },
+    );
     expect(getPrimitiveById(plan, id)).toMatchObject({
       attributesOnNodes: [
         { node: 'lb1', attributes: { nic: 'eth0' } },
@@ -61,8 +64,8 @@ describe('addresses', () => {
       resource.kind === 'primitive' ? [[resource.id, resource.attributes['ip']]] : [],
     );
     expect(ipByResource.filter(([, ip]) => ip !== undefined)).toEqual([
-      ['ip-VI_1', '10.0.0.5/24'],
-      ['ip-VI_3', '192.0.2.3/24'],
+      ['vip-10.0.0.5', '10.0.0.5'],
+      ['vip-192.0.2.3', '192.0.2.3'],
     ]);
   });
 });
@@ -149,14 +152,11 @@ describe('sync groups', () => {
       lb2: renderVrrpInstance({ priority: 100 }) + second + buildSyncGroup(),
     });
     expect(plan.resources.filter(({ kind }) => kind === 'group')).toMatchObject([
-      { id: 'G', members: ['ip-G'] },
+      { id: 'G', members: ['vip-192.0.2.1', 'vip-192.0.2.2'] },
     ]);
-    expect(getPrimitiveById(plan, 'ip-G').attributes).toEqual({ ip: '192.0.2.1/24%eth0 192.0.2.2/24%eth1' });
+    expect(getPrimitiveById(plan, 'vip-192.0.2.2').attributes).toMatchObject({ nic: 'eth1' });
     expect(formatConstraints(plan.constraints)).toEqual(
-      expect.arrayContaining([
-        'G -INFINITY if kp_interface_eth0 eq 1',
-        'G -INFINITY if kp_interface_eth1 eq 1',
-      ]),
+      expect.arrayContaining(['G -INFINITY if ethmonitor_eth0 eq 0', 'G -INFINITY if ethmonitor_eth1 ne 1']),
     );
   });
 

@@ -13,7 +13,7 @@ import { renderVrrpPair } from '../vrrp-instance.ts';
 /** Returns a plan with a VIP and a squid resource. The resource replaces notify scripts that start and stop squid. */
 function planWithManagedSquid(more = ''): Plan {
   const lines = `notify_master "systemctl start squid"\nnotify_backup "systemctl stop squid"\n${more}`;
-  return planNodes(renderVrrpPair({ lines }), { manageServices: true }).plan;
+  return planNodes(renderVrrpPair({ lines }), { agents: 'fast', manageServices: true }).plan;
 }
 
 /** Returns a plan in which a haproxy resource replaces the track script for haproxy. lb1 has the higher priority. */
@@ -21,7 +21,7 @@ function planWithManagedHaproxy(addresses?: readonly string[]): Plan {
   const check = 'vrrp_script chk {\nscript "/usr/bin/killall -0 haproxy"\n}\n';
   const lines = 'dont_track_primary\ntrack_script {\nchk\n}';
   const text = renderVrrpPair({ lines, before: check, ...(addresses && { addresses }) });
-  return planNodes(text, { manageServices: true }).plan;
+  return planNodes(text, { agents: 'fast', manageServices: true }).plan;
 }
 
 const folder = mkdtempSync(join(tmpdir(), 'kp2pcm-notified-'));

@@ -86,9 +86,9 @@ describe('with --manage-services', () => {
     ['backup, fault and the end', [start, stop, fault, end]],
   ])('twins become a member of the group after the addresses: %s', (_, scripts) => {
     const plan = planNotifyScripts(scripts);
-    expect(listGroupMembers(plan)).toEqual([['ip-VI_1', 'squid']]);
+    expect(listGroupMembers(plan)).toEqual([['vip-192.0.2.1', 'squid']]);
     expect(listSystemdAgents(plan)).toEqual(['systemd:squid']);
-    expect(plan.files.map(({ path }) => path.split('/').at(-1))).toEqual(['vip', 'track', 'watcher.py']);
+    expect(plan.files).toEqual([]);
     expect(new Set(listNotifyOutcomes(plan).map((fate) => fate.split(' ')[1]))).toEqual(
       new Set(['equivalent']),
     );
@@ -114,7 +114,7 @@ describe('with --manage-services', () => {
       'notify_fault "/etc/keepalived/fault.sh"',
       'notify "/etc/keepalived/tell.sh"',
     ]);
-    expect(listGroupMembers(plan)).toEqual([['ip-VI_1', 'squid', 'master-VI_1']]);
+    expect(listGroupMembers(plan)).toEqual([['vip-192.0.2.1', 'squid', 'master-VI_1']]);
     const agent = plan.resources.find(({ id }) => id === 'notify-VI_1');
     expect(agent?.kind === 'primitive' && agent.attributes).toMatchObject({
       notify: '/etc/keepalived/tell.sh',

@@ -105,7 +105,7 @@ describe('addresses', () => {
       const v30 = buildInstanceBlock(30, 'eth3', 'fe80:0:0::1/64');
       const { plan, diagnostics } = translateNodes(
         { lb1: v10 + v20 + v30 + buildInstanceBlock(40, 'eth1', '10.0.0.9/24') },
-        { addresses: form },
+        { agents: 'fast', addresses: form },
       );
       expect(summarizePlannedVips(plan)).toEqual([
         ['VI_10', 'vip-10.0.0.9', 'eth0', true],
@@ -163,7 +163,7 @@ describe('addresses', () => {
     (vmac, form, agent, fate, second) => {
       const v20 = buildInstanceBlock(20, 'eth2', '10.0.0.9/24').replace('{', '{\nuse_vmac');
       const text = buildInstanceBlock(10, 'eth0', '10.0.0.9/24') + v20;
-      const { plan } = translateNodes({ lb1: text }, { vmac, addresses: form });
+      const { plan } = translateNodes({ lb1: text }, { agents: 'fast', vmac, addresses: form });
       expect(summarizePlannedVips(plan)?.[0]).toEqual(['VI_10', 'vip-10.0.0.9', 'eth0', true]);
       expect(summarizePlannedVips(plan)?.[1]?.[2]).toBe(second);
       expect(plan?.fates.find(({ line, path }) => line > 8 && path.includes('10.0.0.9'))?.fate).toBe(fate);
@@ -200,7 +200,7 @@ describe('addresses', () => {
     const text = renderVrrpInstance({ lines: `virtual_ipaddress_excluded {\n${list}\n}` });
     const { plan, diagnostics } = translateNodes(
       { n1: text, n2: text.replace('10.0.1.4', '10.0.1.5') },
-      { addresses: 'single' },
+      { agents: 'fast', addresses: 'single' },
     );
     for (const [entry, [agent, fate, expectedAttributes = {}]] of Object.entries(entries)) {
       const line = text.split('\n').indexOf(entry) + 1;

@@ -75,7 +75,7 @@ describe('the outcome of preempt_delay', () => {
     };
     const { plan } = translateNodes(nodes);
     expect(listPreemptDelayOutcomes(translateNodes(nodes))).toEqual(['ignored']);
-    expect(plan?.files.map(({ path }) => path.split('/').at(-1))).toEqual(['vip', 'track', 'watcher.py']);
+    expect(plan?.files).toEqual([]);
   });
 });
 

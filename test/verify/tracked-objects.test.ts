@@ -237,12 +237,12 @@ describe('a node that has just started', () => {
   };
 
   it('waits for what is tracked there, and for nothing that only another node tracks', () => {
-    const [check, link] = ['kp_check_chk', 'kp_interface_eth0'];
+    const [check, link] = ['kp_check_chk', 'ethmonitor_eth0'];
     expect(listUnreportedNodePenalties(translateTwoNodes(tracking, tracking))).toEqual([
-      [undefined, -51, [check, link]],
+      [undefined, -51, [link, check]],
     ]);
     expect(listUnreportedNodePenalties(translateTwoNodes(tracking, ''))).toEqual([
-      ['n1', -51, [check, link]],
+      ['n1', -51, [link, check]],
       ['n2', -51, [link]],
     ]);
     expect(

@@ -85,7 +85,12 @@ describe.skipIf(!canRunClusterTests())('after changes, a rollback.sh from an arc
       );
       await runScriptExpectingSuccess('/root/old', 'migrate.sh');
       for (const [folder, setup] of Object.entries({ earlier, latest, never })) {
-        await copyOutputToNode(cluster, 'lb1', generateOutputFiles(setup, nodes), `/root/${folder}`);
+        await copyOutputToNode(
+          cluster,
+          'lb1',
+          generateOutputFiles(setup, nodes, { agents: 'fast' }),
+          `/root/${folder}`,
+        );
         if (setup === never) continue;
         // Run the current migrate.sh, which also replaces the resource agents that the earlier release installed.
         const applyChange = () => runScriptExpectingSuccess(`/root/${folder}`, 'migrate.sh');

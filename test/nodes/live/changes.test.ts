@@ -105,7 +105,7 @@ describe.skipIf(!canRunClusterTests()).each([
 
   const generateAndUploadScripts = (next: Setup, options: TranslateOptions = {}) => {
     const nodes = cluster.nodes.filter((node) => next.instances.some(({ priorities }) => node in priorities));
-    return copyOutputToNode(cluster, 'lb1', generateOutputFiles(next, nodes, options));
+    return copyOutputToNode(cluster, 'lb1', generateOutputFiles(next, nodes, { agents: 'fast', ...options }));
   };
   const mapVipsToPreferredNodes = ({ instances }: Setup) =>
     new Map(

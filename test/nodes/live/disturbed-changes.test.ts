@@ -71,7 +71,7 @@ describe.skipIf(!canRunClusterTests())('a change of a cluster that runs', () => 
    * the configured VIPs, and that no temporary constraint or maintenance mode remains.
    */
   async function applyConfigurationChange(next: Setup, options: TranslateOptions = {}): Promise<void> {
-    await copyOutputToNode(cluster, 'lb1', generateOutputFiles(next, nodes, options));
+    await copyOutputToNode(cluster, 'lb1', generateOutputFiles(next, nodes, { agents: 'fast', ...options }));
     const { status, stdout } = await runScriptInDirectory(cluster, 'lb1', nodeOutputDirectory, 'migrate.sh');
     expect(status, stdout).toBe(0);
     await waitForVipsOnPreferredNodes(cluster, next);
@@ -91,7 +91,7 @@ describe.skipIf(!canRunClusterTests())('a change of a cluster that runs', () => 
     between: string,
     options: TranslateOptions = {},
   ): Promise<CommandResult> {
-    await copyOutputToNode(cluster, 'lb1', generateOutputFiles(next, nodes, options));
+    await copyOutputToNode(cluster, 'lb1', generateOutputFiles(next, nodes, { agents: 'fast', ...options }));
     await cluster.run('lb1', 'rm -f /root/between-has-run');
     const ended = await runScriptInDirectory(
       cluster,
@@ -169,7 +169,11 @@ describe.skipIf(!canRunClusterTests())('a change of a cluster that runs', () => 
   it('is refused where another one has begun at the same moment on another node', async () => {
     await expectVipsUnaffected('three changes at once', [web, api], async () => {
       for (const [index, node] of nodes.entries())
-        await copyOutputToNode(cluster, node, generateOutputFiles(buildSetup(`192.0.2.7${index}`), nodes));
+        await copyOutputToNode(
+          cluster,
+          node,
+          generateOutputFiles(buildSetup(`192.0.2.7${index}`), nodes, { agents: 'fast' }),
+        );
       const ended = await Promise.all(
         nodes.map((node) => runScriptInDirectory(cluster, node, nodeOutputDirectory, 'migrate.sh')),
       );

@@ -18,7 +18,7 @@ describe.skipIf(!canRunClusterTests())('a move that ends half-way', () => {
     cluster = await LiveCluster.boot(`test-${process.pid}`, nodes);
     const setup = buildOneInstanceSetup(`${address}/24`);
     await startKeepalived(cluster, setup);
-    await copyOutputToNode(cluster, 'lb1', generateOutputFiles(setup, nodes));
+    await copyOutputToNode(cluster, 'lb1', generateOutputFiles(setup, nodes, { agents: 'fast' }));
     await runScriptOrThrow(cluster, 'lb1', 'migrate.sh');
   });
   afterAll(() => cluster?.destroy());

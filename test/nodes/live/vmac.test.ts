@@ -33,7 +33,7 @@ describe.skipIf(!canRunClusterTests()).each(families)('a virtual MAC address for
     // Ping lb2 now, so that the ARP exchange happens before the measurement. With an IPv6 VIP, the macvlan interface of
     // the BACKUP also answers ARP for lb2. The bridge then briefly sends traffic for the virtual MAC address to lb2.
     await booted.run('lb1', 'ping -c 1 lb2');
-    await copyOutputToNode(booted, 'lb1', generateOutputFiles(setup, nodes, { vmac }));
+    await copyOutputToNode(booted, 'lb1', generateOutputFiles(setup, nodes, { agents: 'fast', vmac }));
     return booted;
   }
 

@@ -96,7 +96,7 @@ export async function measureVipMoves(
   await cluster.runOnAll(trackedLinkScript);
   await startKeepalived(cluster, setup);
   await measureEvents('Keepalived', [buildServiceStopEvent('keepalived')]);
-  await copyOutputToNode(cluster, 'lb1', generateOutputFiles(setup, cluster.nodes));
+  await copyOutputToNode(cluster, 'lb1', generateOutputFiles(setup, cluster.nodes, { agents: 'fast' }));
   await runScriptOrThrow(cluster, 'lb1', 'migrate.sh');
   await measureEvents('migrated', [
     buildServiceStopEvent('pacemaker'),

@@ -136,7 +136,11 @@ export async function measureFailureReactions(
   for (const node of cluster.nodes) await cluster.writeFile(node, '/root/flap', flappingScript, '755');
   await startKeepalived(cluster, buildTrackingSetup(false));
   await measureEvents('Keepalived', commonEvents);
-  await copyOutputToNode(cluster, 'lb1', generateOutputFiles(buildTrackingSetup(true), cluster.nodes));
+  await copyOutputToNode(
+    cluster,
+    'lb1',
+    generateOutputFiles(buildTrackingSetup(true), cluster.nodes, { agents: 'fast' }),
+  );
   await runScriptOrThrow(cluster, 'lb1', 'migrate.sh');
   await measureEvents('migrated', [...commonEvents, processEnds, standby]);
 }

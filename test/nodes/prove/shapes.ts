@@ -89,7 +89,11 @@ export async function measureTopology(
   if (!companion) throw new Error('kp2pcm.yaml is not read.');
   await startKeepalived(cluster, setup);
   await cluster.runOnAll(topology.prepare);
-  await copyOutputToNode(cluster, 'lb1', generateOutputFiles(setup, cluster.nodes, { companion }));
+  await copyOutputToNode(
+    cluster,
+    'lb1',
+    generateOutputFiles(setup, cluster.nodes, { agents: 'fast', companion }),
+  );
   const log = new EventLog(cluster, name, report);
   const measureAndCheckWebServer = async (event: string, run: () => Promise<unknown>) => {
     await log.measureEvent(event, addresses, run);
