@@ -16,6 +16,7 @@ import childProcess from './parts/child-process.sh?raw';
 import locationRule from './parts/location-rule.sh?raw';
 import nodeAttribute from './parts/node-attribute.sh?raw';
 import nodeWordLists from './parts/node-word-lists.sh?raw';
+import notifyRelease from './parts/notify-release.sh?raw';
 import ocfAgent from './parts/ocf-agent.sh?raw';
 import routingEntry from './parts/routing-entry.sh?raw';
 import watcherClient from './parts/watcher-client.sh?raw';
@@ -37,6 +38,7 @@ const sharedShellFiles: Readonly<Record<string, string>> = {
   'child-process': childProcess,
   'routing-entry': routingEntry,
   'node-attribute': nodeAttribute,
+  'notify-release': notifyRelease,
   'ocf-agent': ocfAgent,
   'node-word-lists': nodeWordLists,
   'watcher-client': watcherClient,

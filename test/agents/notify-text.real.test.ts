@@ -18,7 +18,7 @@ describe('the text of ocf:kp2pcm:notify', () => {
       ),
     ];
     const stored = lists.flatMap(([, names = '']) => names.split(' ')).filter((name) => /^\w+$/.test(name));
-    expect(new Set(described)).toEqual(new Set(['tell', 'type', ...stored]));
+    expect(new Set(described)).toEqual(new Set(['tell', 'release', 'type', ...stored]));
   });
 
   it.skipIf(!requireTool('ocf-tester') || !requireRoot('ocf-tester writes to /run'))(

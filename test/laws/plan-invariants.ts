@@ -88,10 +88,13 @@ function expectValidReferences(plan: Plan): void {
     if (resource.kind === 'group') return resource.members;
     return resource.kind === 'clone' ? [resource.of] : [];
   });
-  // Check that each primitive, except fence devices, belongs to exactly one group or clone. Also check that no group is
-  // empty, because pcs would reject an empty group.
+  // Check that each primitive belongs to exactly one group or clone, except fence devices and the resources that wait
+  // for notify scripts. Also check that no group is empty, because pcs would reject an empty group.
+  const releases = expectOneGroupForEachRelease(plan);
   const primitives = resources.flatMap((resource) =>
-    resource.kind === 'primitive' && !resource.agent.startsWith('stonith:') ? [resource.id] : [],
+    resource.kind === 'primitive' && !resource.agent.startsWith('stonith:') && !releases.includes(resource.id)
+      ? [resource.id]
+      : [],
   );
   expect([...members].sort()).toEqual([...primitives].sort());
   for (const resource of resources) if (resource.kind === 'group') expect(resource.members).not.toEqual([]);
@@ -101,8 +104,11 @@ function expectValidReferences(plan: Plan): void {
     resource.kind === 'group' ? resource.members.slice(0, 1) : [],
   );
   const referencedIds = [
-    ...colocations.flatMap((colocation) => [colocation.resource, colocation.with]),
+    ...colocations.flatMap(({ resource, with: other }) =>
+      releases.includes(resource) ? [] : [resource, other],
+    ),
     ...orders.flatMap(({ first, second, action }) => {
+      if (releases.includes(first) || releases.includes(second)) return [];
       if (!firstMembers.includes(second)) return [first, second];
       return action === 'stop' && members.includes(first) ? [] : [first];
     }),
@@ -119,6 +125,30 @@ function expectValidReferences(plan: Plan): void {
     const addresses = new Set(instance.addresses.map(({ resource }) => resource));
     expect(groupMembers.filter((id) => addresses.has(id))).toEqual([...addresses]);
   }
+}
+
+/**
+ * Checks that each resource that waits for notify scripts runs with one group, stops after it, and starts before the
+ * first member that triggers a script. Returns the IDs of these resources.
+ */
+function expectOneGroupForEachRelease({ resources, colocations, orders }: Plan): string[] {
+  const listIdsWith = (parameter: string) =>
+    resources.flatMap((one) =>
+      one.kind === 'primitive' && one.agent === 'ocf:kp2pcm:notify' && parameter in one.attributes
+        ? one.id
+        : [],
+    );
+  const [releases, triggers] = [listIdsWith('release'), listIdsWith('tell')];
+  const actual = releases.map((id) => [
+    ...colocations.flatMap((colocation) => (colocation.resource === id ? colocation.with : [])),
+    ...orders.flatMap(({ first, second }) => (second === id ? first : first === id ? second : [])),
+  ]);
+  const expected = resources.flatMap((group) => {
+    const trigger = group.kind === 'group' && group.members.find((id) => triggers.includes(id));
+    return trigger ? [[group.id, group.id, trigger]] : [];
+  });
+  expect(actual).toEqual(expected);
+  return releases;
 }
 
 const filterConstraintsByResource = (constraints: readonly Constraint[], resource: string) =>

@@ -32,6 +32,7 @@ import type { PlacementContext, Rule, RuleContext } from '../rule.ts';
 import { joinAsShellWords } from '../script-arguments.ts';
 import { formatUmask } from '../script-umask.ts';
 import { cloudScriptRisk, findCloudCliCall, reportCloudCliCallsInNotifyScripts } from './cloud-addresses.ts';
+import { type Notifier, orderNotifyScriptsAcrossNodes } from './release.ts';
 import { configureServiceMonitoring } from './services-for-notify.ts';
 
 const name = 'notify';
@@ -47,8 +48,14 @@ export const notify: Rule<PlacementContext> = {
       context.services.replaced,
     );
     const sourcesWithGroup = new Set(context.groups.map(({ source }) => source));
+    const notifiers = owners.map((owner) => ({
+      owner,
+      id: context.ids.reserveId(`notify-${owner.name}`),
+      member: context.ids.reserveId(`master-${owner.name}`),
+    }));
     return [
-      ...owners.map((owner) => buildNotifyResources(owner, context)),
+      ...notifiers.map((notifier) => buildNotifyResources(notifier, context)),
+      ...orderNotifyScriptsAcrossNodes(notifiers, context.ids),
       ...owners.flatMap((owner) => reportCloudCliCallsInNotifyScripts(owner, context.options.companion)),
       { outcomes: reportUselessNotifyDeletedLines(owners, context) },
       ...context.cluster.groups
@@ -58,10 +65,8 @@ export const notify: Rule<PlacementContext> = {
   },
 };
 
-function buildNotifyResources(owner: NotifyOwner, context: PlacementContext): Contribution {
-  const { cluster, ids, options, constraints } = context;
-  const id = ids.reserveId(`notify-${owner.name}`);
-  const member = ids.reserveId(`master-${owner.name}`);
+function buildNotifyResources({ owner, id, member }: Notifier, context: PlacementContext): Contribution {
+  const { cluster, options, constraints } = context;
   const { group } = owner;
   const lines = owner.members.flatMap(({ configured }) => configured.scripts.map(({ from }) => from));
   const watched = configureServiceMonitoring(owner.group, id, context.services);
@@ -160,7 +165,8 @@ const vipFailureWorkaround =
   'No action is needed unless you want a notification when only a VIP fails. In that case, create an alert, which is notified of every failed monitor: `pcs alert create path=/usr/local/sbin/state-alert id=state`.';
 
 const eventDescriptions: Record<NotifyScript['event'], string> = {
-  master: 'on the node where the resource group has started, after the VIPs are up',
+  master:
+    'on the node where the resource group has started, after the VIPs are up and the scripts of the old node have started',
   backup:
     'on the node where the resource group has stopped, after the VIPs are removed, and on a node where the cluster starts',
   fault:
