@@ -51,9 +51,9 @@ export interface TranslateOptions {
   readonly pcs?: PcsDialect;
   /**
    * Set this to `none` to disable fencing, even if kp2pcm.yaml defines fencing devices. The user thereby accepts that a
-   * split brain can corrupt data on shared disks.
+   * split brain can corrupt data on shared disks. `watchdog` selects SBD without a disk.
    */
-  readonly fencing?: 'none';
+  readonly fencing?: 'none' | 'watchdog';
   /** The settings of kp2pcm.yaml. */
   readonly companion?: Companion;
   /** If true, Pacemaker starts and monitors services such as haproxy, which Keepalived only checked with a script. */

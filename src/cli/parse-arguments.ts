@@ -110,8 +110,8 @@ const cluster: OptionDefinitions = {
   '--quorum-device <host>':
     'a third machine with corosync-qnetd, whose vote prevents split brain when the nodes lose contact',
   '--fencing <kind>': [
-    'none: use no fencing, even with fence devices or a shared disk in kp2pcm.yaml (default: fencing as set in kp2pcm.yaml)',
-    ['none'],
+    'watchdog: a node that hangs or loses quorum resets itself, which needs a third vote; none: use no fencing, even with fence devices or a shared disk in kp2pcm.yaml (default: fencing as set in kp2pcm.yaml)',
+    ['none', 'watchdog'],
   ],
   '--manage-services': 'let Pacemaker run a service if a track script checks it or a notify script starts it',
   '--lvs <checker>': [

@@ -25,7 +25,7 @@ import {
 } from './shape.ts';
 
 export type CompanionFencing =
-  | { readonly kind: 'none'; readonly at: Span }
+  | { readonly kind: 'none' | 'watchdog'; readonly at: Span }
   | {
       readonly kind: 'devices';
       readonly at: Span;
@@ -129,9 +129,12 @@ const settings = createValidatorForMappingWithFixedKeys({
   ),
 });
 
-/** The schema of the `fencing` key of kp2pcm.yaml, which is either `none` or a mapping with the fencing devices. */
+/** The schema of the `fencing` key of kp2pcm.yaml, which is `none`, `watchdog` or a mapping with the fencing devices. */
 export const fencing: Validator<CompanionFencing> = chooseValidatorByYamlType<CompanionFencing>({
-  scalar: mapValidatorResult(createEnumValidator(['none']), (_, { at }) => ({ kind: 'none', at })),
+  scalar: mapValidatorResult(createEnumValidator(['none', 'watchdog'] as const), (kind, { at }) => ({
+    kind,
+    at,
+  })),
   mapping: mapValidatorResult(defineNamedJsonSchema('fencing', 'Fencing', settings), (read, { at }) => ({
     kind: 'devices',
     at,

@@ -7,6 +7,7 @@ import { keepalivedFindings } from '../keepalived/findings.ts';
 import { mistakeFindings } from '../keepalived/mistakes/findings.ts';
 import { profileFindings } from '../mapping/cluster-settings/findings.ts';
 import { quorumDeviceFindings } from '../mapping/cluster-settings/quorum-device-findings.ts';
+import { watchdogFindings } from '../mapping/cluster-settings/watchdog-findings.ts';
 import { pacemakerFindings } from '../mapping/findings.ts';
 import { storageFindings } from '../mapping/services/storage-findings.ts';
 import { verifyFindings } from '../verify/findings.ts';
@@ -72,6 +73,7 @@ const stages = [
   pacemakerFindings,
   profileFindings,
   quorumDeviceFindings,
+  watchdogFindings,
   storageFindings,
   verifyFindings,
   commandLineFindings,

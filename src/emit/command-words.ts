@@ -28,7 +28,7 @@ export interface ScriptCommand extends Omit<Command, 'argv'> {
   /** A comment for a block of related commands. Only the first command of the block has it. */
   readonly heading?: string;
   /** Set for a command of the step `cluster` that the scripts run apart from the creation of the cluster. */
-  readonly subject?: 'quorum-device';
+  readonly subject?: 'quorum-device' | 'watchdog';
 }
 
 /** Returns the arguments of a command, with each shell variable replaced by its default value. */

@@ -25,9 +25,10 @@ import {
 import { needsPcsForceOption } from './forced-property.ts';
 import { buildQuorumDeviceCommands } from './quorum-device-commands.ts';
 import { buildConstraintsToFollowPromotedNode } from './target-head.ts';
+import { buildWatchdogCommands } from './watchdog-commands.ts';
 
 /** Computes the plan ID as a hash of what a rollback depends on: the nodes, resources, VIPs and load balancers. */
-function computePlanId({ nodes, resources, instances, balancers }: PlanBody): string {
+function computePlanId({ nodes, resources, instances, balancers, cluster }: PlanBody): string {
   const kindOf = (resource: Resource) => (resource.kind === 'primitive' ? resource.agent : resource.kind);
   return computeShortHash(
     JSON.stringify([
@@ -36,6 +37,8 @@ function computePlanId({ nodes, resources, instances, balancers }: PlanBody): st
       instances.map(({ group, addresses }) => [group, addresses]),
       // Moving a virtual_server block within keepalived.conf can change the plan ID, because its line number is hashed.
       balancers,
+      // Only the rollback.sh of a plan with a watchdog stops the nodes in an order that resets none of them.
+      ...(cluster.watchdog ? ['watchdog'] : []),
     ]),
   );
 }
@@ -72,6 +75,7 @@ export function buildOrderedPcsCommands(plan: PlanBody, pcs: PcsDialect = 'porta
   return [
     ...buildClusterSetupCommands(plan, formatNodeName),
     ...buildQuorumDeviceCommands(plan),
+    ...buildWatchdogCommands(plan),
     ...buildCommandsToSetClusterProperties(plan).flatMap((command) => addHeadingToFirstCommand([command])),
     ...outermost.flatMap((resource) => {
       const primitives = listPrimitivesInGroupOrClone(plan, resource.id).flatMap((member) => [

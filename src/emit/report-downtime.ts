@@ -29,7 +29,7 @@ export function buildDowntimeSection(plan: Plan) {
     rows,
     nodeFailure: formatSeconds(failoverMs),
     pause: formatSeconds(Math.floor((tokenMs * toleratedTokenTimeouts) / 100) * 100),
-    isFenced: fencing === 'devices',
+    isFenced: fencing !== 'none',
     awaited: joinWithAnd(listResourcesStartedBeforeVips(plan)),
     migrates: migrating.size > 0,
     hasVirtualMac: primitives.some(({ agent }) => agent === 'ocf:kp2pcm:vmac'),

@@ -133,7 +133,7 @@ export function buildSectionAboutChangesOnNodes(plan: Plan) {
       .map(formatSetting)
       .join(', '),
     pacemakerTimers: timers.map(({ name, value }) => formatSetting([name, value])).join(', '),
-    hasShortFencedToken: cluster.fencing === 'devices' && cluster.tokenMs < 3000,
+    hasShortFencedToken: cluster.fencing !== 'none' && cluster.tokenMs < 3000,
     hasScripts: scripts.length > 0,
   };
 }

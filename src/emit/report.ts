@@ -271,6 +271,7 @@ function buildQuorumAndFencingSection(plan: Plan) {
     quorumPolicy: cluster.quorumPolicy,
     quorum: explainQuorum(cluster, nodes.length),
     fencingOff: cluster.fencing === 'none',
+    watchdog: cluster.watchdog ?? null,
     devices: getResourceLookupTables(plan).fenceDevices.map(({ id, origin }) => ({ id, why: origin.why })),
     levels: fencingLevels.map(({ node, level, devices }) => ({ node, level, devices: devices.join(', ') })),
     secrets,

@@ -1,6 +1,6 @@
 import type { FailoverCluster } from '../cluster/failover-cluster.ts';
 import type { ElementIds } from '../plan/element-ids.ts';
-import type { Constraint } from '../plan/plan.ts';
+import type { ClusterSettings, Constraint } from '../plan/plan.ts';
 import type { TranslateOptions } from '../translation.ts';
 import type { Contribution } from './contribution.ts';
 import type { MovingGroup } from './model/moving-group.ts';
@@ -39,6 +39,11 @@ export interface Rule<Context extends RuleContext = RuleContext> {
   readonly translateToPacemaker: (context: Context) => Contribution | readonly Contribution[];
 }
 
-export function isFencingEnabled({ options }: RuleContext): boolean {
-  return options.companion?.fencing?.kind === 'devices' && options.fencing !== 'none';
+/** Returns how the cluster is fenced. The option --fencing overrides kp2pcm.yaml. */
+export function chooseFencingMode({ options }: RuleContext): ClusterSettings['fencing'] {
+  return options.fencing ?? options.companion?.fencing?.kind ?? 'none';
+}
+
+export function isFencingEnabled(context: RuleContext): boolean {
+  return chooseFencingMode(context) !== 'none';
 }

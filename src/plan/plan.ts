@@ -407,8 +407,8 @@ export interface PlanInstanceNode {
 }
 
 /**
- * Estimated downtime of the VIP that is down longest, in milliseconds. The time for fencing and for starting services
- * is not included.
+ * Estimated downtime of the VIP that is down longest, in milliseconds. The wait for a watchdog is included. The time
+ * for a fencing device and for starting services is not.
  */
 export interface Downtime {
   readonly plannedMoveMs: number;
@@ -435,6 +435,20 @@ export interface QuorumDevice {
   readonly origin: Origin;
 }
 
+/** The settings of fencing by watchdog, which is SBD without a disk. */
+export interface WatchdogFencing {
+  /** The path of the watchdog device on every node. */
+  readonly device: string;
+  /** SBD_WATCHDOG_TIMEOUT: the watchdog resets a node on which sbd has not fed it for this time. */
+  readonly timeoutS: number;
+  /** stonith-watchdog-timeout: how long the other nodes wait before they assume that a lost node has been reset. */
+  readonly waitS: number;
+  /** stonith-timeout: the time after which fencing counts as failed. */
+  readonly fencingTimeoutS: number;
+  /** SBD_DELAY_START: how long sbd, and therefore Pacemaker, waits when the cluster starts on a node. */
+  readonly startDelayS: number;
+}
+
 export interface ClusterSettings {
   readonly name: string;
   /**
@@ -452,7 +466,9 @@ export interface ClusterSettings {
   readonly quorumPolicy: 'ignore' | 'stop' | 'freeze' | 'suicide' | 'demote';
   /** Absent if the cluster has no quorum device. */
   readonly quorumDevice?: QuorumDevice;
-  readonly fencing: 'none' | 'devices';
+  readonly fencing: 'none' | 'devices' | 'watchdog';
+  /** Present only if `fencing` is `watchdog`. */
+  readonly watchdog?: WatchdogFencing;
   /**
    * The network interfaces that carried VRRP adverts but, as far as kp2pcm knows, will carry no Corosync traffic.
    * Absent if there are none.

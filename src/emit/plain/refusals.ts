@@ -137,7 +137,13 @@ function findUnsupportedSettings(plan: Plan): UnsupportedFeature[] {
         'Its agent would start while Keepalived is still running, and would overwrite the value that decides where the VIPs run.',
       origin,
     }));
-  return [...settings, ...overwrittenFiles];
+  const watchdog = {
+    what: 'a cluster with fencing by watchdog',
+    reason:
+      'sbd resets a node that loses quorum. Only the full scripts check the watchdog, and start and stop the nodes in an order that resets none of them.',
+    origin: plan.cluster.origins.fencing,
+  };
+  return [...settings, ...overwrittenFiles, ...(plan.cluster.watchdog ? [watchdog] : [])];
 }
 
 function findChecksThatNeedKeepalivedRunning(diagnostics: readonly Diagnostic[]): UnsupportedFeature[] {

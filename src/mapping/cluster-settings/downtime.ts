@@ -6,6 +6,7 @@ import { chooseResourceAgentForVip, ipAddr2Agent } from '../addresses/address-ag
 import { mergeVipsIntoSharedResources } from '../addresses/virtual-address.ts';
 import type { MovingAddress, MovingGroup } from '../model/moving-group.ts';
 import type { RuleContext } from '../rule.ts';
+import { chooseWatchdogTimeouts } from './watchdog.ts';
 
 /**
  * Upper estimates of the time that IPaddr2 and kp2pcm's agents need to start or stop one VIP resource. To measure the
@@ -25,8 +26,13 @@ export function estimateDowntime(context: RuleContext, profile: AgentProfile, to
   const waitsForService = services.some(({ place }) => place.kind === 'follows' && place.start === 'before');
   return {
     plannedMoveMs: Math.max(0, ...groups.map((group) => estimatePlannedMoveMs(group, waitsForService))),
-    nodeFailureMs: estimateFailoverTimeMs(tokenMs, groups),
+    nodeFailureMs: estimateFailoverTimeMs(tokenMs, groups) + getWatchdogWaitMs(context, tokenMs),
   };
+}
+
+/** Returns how long the nodes wait for the watchdog of a lost node, or 0 if the cluster has no watchdog. */
+export function getWatchdogWaitMs(context: RuleContext, tokenMs: number): number {
+  return (chooseWatchdogTimeouts(context, tokenMs)?.waitS ?? 0) * 1000;
 }
 
 /** Estimates the time from a node failure until all VIPs of these groups are up on another node. */

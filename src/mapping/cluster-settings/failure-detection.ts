@@ -18,7 +18,7 @@ import type { MovingGroup } from '../model/moving-group.ts';
 import { decideWhichResourceAgentsToUse } from '../profile.ts';
 import type { Rule, RuleContext } from '../rule.ts';
 import { isFencingEnabled } from '../rule.ts';
-import { estimateDowntime, estimateFailoverTimeMs } from './downtime.ts';
+import { estimateDowntime, estimateFailoverTimeMs, getWatchdogWaitMs } from './downtime.ts';
 import { warnOfDrawbacksOfStandardAgents } from './profile-warnings.ts';
 
 const name = 'failure-detection';
@@ -31,12 +31,12 @@ export const failureDetection: Rule = {
     const failoverMs = Math.min(...context.groups.map(computeKeepalivedFailoverMs));
     const configuredToken = context.options.companion?.cluster.tokenMs;
     const { tokenMs, reason } = chooseCorosyncTokenTimeout(context, failoverMs);
-    const afterMs = estimateFailoverTimeMs(tokenMs, context.groups);
+    const afterMs = estimateFailoverTimeMs(tokenMs, context.groups) + getWatchdogWaitMs(context, tokenMs);
     const lines = context.groups
       .flatMap(({ source }) => listInstanceConfigsOfAllNodes(source))
       .map(({ advertIntervalMs, directive }) => advertIntervalMs.from ?? directive);
     const shortestMs = Math.round((reason ? tokenMs : shortestTokenMs) * tokenFactor + vipTakeoverMs);
-    const isSlower = failoverMs < shortestMs;
+    const isSlower = failoverMs < shortestMs + getWatchdogWaitMs(context, tokenMs);
     const fidelity = isSlower ? 'approximate' : 'equivalent';
     const reasonPrefix = reason ? `${reason}; ` : '';
     const why = `${reasonPrefix}Keepalived took up to ${formatSeconds(failoverMs)} to take over the VIPs of a failed node; with this token they are up on another node after about ${formatSeconds(afterMs)}`;
@@ -55,7 +55,7 @@ export const failureDetection: Rule = {
       properties: isFast ? [transitionDelay] : [],
       outcomes: explainTranslationOfVrrpTimers(context, fidelity, tokenMs),
       diagnostics: [
-        ...(isSlower && !reason ? [warnOfSlowerFailover(failoverMs, afterMs, lines[0])] : []),
+        ...(failoverMs < shortestMs && !reason ? [warnOfSlowerFailover(failoverMs, afterMs, lines[0])] : []),
         ...(configuredToken && configuredToken.value < shortestTokenMs
           ? [
               report(pacemakerFindings.tokenWithoutRoom, {
@@ -101,6 +101,12 @@ const minTokenWithFencingMs = 3000;
  */
 const configuredReasonPrefix = 'as set in ';
 
+/** Returns the token timeout of the plan, for the settings that depend on it. */
+export function chooseTokenMs(context: RuleContext): number {
+  const failoverMs = Math.min(...context.groups.map(computeKeepalivedFailoverMs));
+  return chooseCorosyncTokenTimeout(context, failoverMs).tokenMs;
+}
+
 /**
  * Chooses Corosync's token timeout. Normally the timeout is derived from Keepalived's timers. If it has another source,
  * such as kp2pcm.yaml, `reason` names that source.
@@ -143,7 +149,7 @@ function readSavedTokenTimeoutIfStillValid(
   const hasSameTimers =
     Math.abs(earlierMs - currentFailoverMs) < Math.min(1000, earlierMs / 4, currentFailoverMs / 4);
   // Check that fencing was not turned on or off, because fencing needs a longer minimum token timeout.
-  const hasSameFencing = (fencing === 'devices') === isFencingEnabled(context);
+  const hasSameFencing = (fencing !== 'none') === isFencingEnabled(context);
   const wasConfigured = origins.token.why.startsWith(configuredReasonPrefix);
   const isUsable = Number.isSafeInteger(tokenMs) && tokenMs >= shortestTokenMs;
   return isUsable && hasSameTimers && hasSameFencing && !wasConfigured ? tokenMs : undefined;

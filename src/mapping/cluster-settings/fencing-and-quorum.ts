@@ -15,28 +15,32 @@ import { pacemakerFindings } from '../findings.ts';
 import { canSplitBrainCorruptData } from '../model/placed-service.ts';
 import { computeNodeScores } from '../model/scores.ts';
 import type { Rule, RuleContext } from '../rule.ts';
-import { isFencingEnabled } from '../rule.ts';
+import { chooseFencingMode, isFencingEnabled } from '../rule.ts';
+import { chooseTokenMs } from './failure-detection.ts';
 import { findQuorumDeviceHost } from './quorum-device.ts';
 import { reportOverriddenSetting } from './transport.ts';
+import { chooseWatchdogTimeouts, enableWatchdogFencing } from './watchdog.ts';
 
 const rule = 'fencing';
 
 export const fencing: Rule = {
   name: rule,
   sentence:
-    'the fencing devices in kp2pcm.yaml become stonith resources; without a device, fencing is switched off and kp2pcm warns about it',
+    'the fencing devices in kp2pcm.yaml become stonith resources, and --fencing watchdog becomes SBD without a disk; without either, fencing is switched off and kp2pcm warns about it',
   translateToPacemaker(context) {
     const { fencing: fencingOption, companion } = context.options;
     const configured = companion?.fencing;
-    if (configured?.kind !== 'devices') return disableFencing(context, configured?.at);
-    if (fencingOption !== 'none') {
+    const watchdog = chooseWatchdogTimeouts(context, chooseTokenMs(context));
+    if (watchdog) return enableWatchdogFencing(context, watchdog);
+    if (!configured || configured.kind === 'none') return disableFencing(context, configured?.at);
+    if (configured.kind === 'devices' && fencingOption !== 'none') {
       const why = 'a device from kp2pcm.yaml fences an unresponsive node before its VIPs move';
       return {
         ...buildStonithEnabledProperty('devices', why, configured.at),
         ...buildStonithResources(context, configured),
       };
     }
-    const summary = '--fencing none overrides the fencing devices in kp2pcm.yaml';
+    const summary = `--fencing none overrides the ${configured.kind === 'devices' ? 'fencing devices' : 'watchdog'} in kp2pcm.yaml`;
     const overruled = report(companionFindings.overruled, { summary, at: configured.at });
     return { ...disableFencing(context, configured.at), diagnostics: [overruled] };
   },
@@ -246,7 +250,9 @@ export const quorum: Rule = {
       properties: [{ name: 'no-quorum-policy', value: policy, origin }],
       diagnostics: [
         ...reportOverriddenSetting('--quorum', chosen, configured),
-        ...(policy === 'ignore' && isFencingEnabled(context) ? [warnOfFencingWithoutQuorum(at)] : []),
+        ...(policy === 'ignore' && chooseFencingMode(context) === 'devices'
+          ? [warnOfFencingWithoutQuorum(at)]
+          : []),
       ],
     };
   },

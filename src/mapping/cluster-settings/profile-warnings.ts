@@ -4,7 +4,7 @@ import type { Downtime } from '../../plan/plan.ts';
 import type { MovingGroup } from '../model/moving-group.ts';
 import { getEffectiveTrackEntries } from '../model/tracking.ts';
 import type { RuleContext } from '../rule.ts';
-import { estimateFailoverTimeMs, estimatePlannedMoveMs } from './downtime.ts';
+import { estimateFailoverTimeMs, estimatePlannedMoveMs, getWatchdogWaitMs } from './downtime.ts';
 import { profileFindings } from './findings.ts';
 
 /** kp2pcm warns if a planned move of the VIPs is slower than with Keepalived by more than this time. */
@@ -29,7 +29,13 @@ export function warnOfDrawbacksOfStandardAgents(
   keepalivedDowntime: (group: MovingGroup) => Downtime,
 ): Diagnostic[] {
   return [
-    ...context.groups.flatMap((group) => warnIfManyVipsMoveSlowly(group, tokenMs, keepalivedDowntime(group))),
+    ...context.groups.flatMap((group) =>
+      warnIfManyVipsMoveSlowly(
+        group,
+        estimateFailoverTimeMs(tokenMs, [group]) + getWatchdogWaitMs(context, tokenMs),
+        keepalivedDowntime(group),
+      ),
+    ),
     ...warnThatIpv6VipsStartSlowly(context),
     ...warnOfEthmonitorCpuLoad(context),
   ];
@@ -37,7 +43,7 @@ export function warnOfDrawbacksOfStandardAgents(
 
 function warnIfManyVipsMoveSlowly(
   group: MovingGroup,
-  tokenMs: number,
+  failoverMs: number,
   keepalivedDowntime: Downtime,
 ): Diagnostic[] {
   const { id, addresses } = group;
@@ -46,7 +52,7 @@ function warnIfManyVipsMoveSlowly(
   return [
     report(profileFindings.manyAddresses, {
       summary: `the last of the ${addresses.length} VIPs of ${id} is down for about ${formatSeconds(moveMs)} at each planned move`,
-      detail: `Keepalived took ${formatSeconds(keepalivedDowntime.plannedMoveMs)}. Pacemaker stops and starts one IPaddr2 resource after the other. After a node failure, the last VIP is down for up to ${formatSeconds(estimateFailoverTimeMs(tokenMs, [group]))} instead of ${formatSeconds(keepalivedDowntime.nodeFailureMs)}.`,
+      detail: `Keepalived took ${formatSeconds(keepalivedDowntime.plannedMoveMs)}. Pacemaker stops and starts one IPaddr2 resource after the other. After a node failure, the last VIP is down for up to ${formatSeconds(failoverMs)} instead of ${formatSeconds(keepalivedDowntime.nodeFailureMs)}.`,
       at: addresses[0]?.address.first.from.directive.span,
       help: 'use --agents fast, which moves all VIPs at once; or list the most important VIPs first',
     }),
