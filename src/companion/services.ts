@@ -55,8 +55,8 @@ export type ServicePlace =
 
 /**
  * An entry under `needed-by` in kp2pcm.yaml: a VRRP instance that needs a cloned service, such as haproxy. The VIPs of
- * the instance prefer the nodes where the service is running, and `score` is the strength of that preference. With
- * INFINITY, the VIPs can run only on those nodes.
+ * the instance go to the nodes where the service is running, and `score` is the weight of this service among others.
+ * With INFINITY, the VIPs are down if no node runs the service.
  */
 export interface NeededBy {
   readonly instance: Located<string>;
@@ -258,7 +258,7 @@ const serviceKeysValidator = createValidatorForMappingWithFixedKeys(
           (name, score): NeededBy => ({ instance: name, score }),
         ),
       }),
-      'Instances that may run only on nodes where this clone runs. Alternatively, map each instance to a weight, which is added to the score of every node where the clone runs.',
+      'Instances that may run only on nodes where this clone runs. Alternatively, map each instance to a weight, so that it also stays up if no node runs the clone. The weight decides between nodes that lack different services.',
     ),
     parameters: defineOptionalYamlListKey(parameters, "The agent's parameters."),
     operations: defineOptionalYamlListKey(

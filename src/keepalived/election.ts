@@ -183,6 +183,8 @@ export interface ElectionGroup {
   readonly contenders: readonly Contender[];
   /** Set this to false to simulate an election without Keepalived's limit of 1 to 254 on effective priorities. */
   readonly clamps?: false;
+  /** Narrows down the contenders that may be master. Only the models of Pacemaker's behaviour use this. */
+  readonly selectEligible?: (able: readonly Contender[], conditions: Conditions) => readonly Contender[];
 }
 
 /**
@@ -569,9 +571,14 @@ class ElectionRound {
 
   constructor(group: ElectionGroup, conditions: Conditions, options: Required<SettleOptions>) {
     this.options = options;
-    this.entries = group.contenders.map((contender) => ({
+    const { contenders, selectEligible } = group;
+    const able = contenders.filter(
+      (one) => !conditions.away.has(one.node) && !isInFaultState(one, conditions),
+    );
+    const eligible = selectEligible?.(able, conditions) ?? able;
+    this.entries = contenders.map((contender) => ({
       contender,
-      canBecomeMaster: !conditions.away.has(contender.node) && !isInFaultState(contender, conditions),
+      canBecomeMaster: eligible.includes(contender),
       members: new Map(
         contender.members.map((member) => [
           member.instance,

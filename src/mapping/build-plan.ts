@@ -49,6 +49,7 @@ import { firstStageRules, secondStageRules } from './rules.ts';
 import { checkCorosyncLinkAddresses, validateServiceDefinitions } from './services/companion-checks.ts';
 import { validateNamesInKp2pcmYaml } from './services/companion-names.ts';
 import { linkGroupToPromotableClone } from './services/service.ts';
+import { preferNodesWithRunningServices } from './services/service-scores.ts';
 import { collectChecksForTrackedObjects } from './tracking/check-kinds.ts';
 
 /**
@@ -139,7 +140,9 @@ export function buildPlan(
     ...firstStage,
     ...applyTranslationRules(secondStageRules, { ...context, constraints }),
   ];
-  const value = assemblePlan(context, ruleResults, readerLines.flat(), offers);
+  const value = preferNodesWithRunningServices(
+    assemblePlan(context, ruleResults, readerLines.flat(), offers),
+  );
   return {
     value,
     diagnostics: [

@@ -264,11 +264,14 @@ function describeNodesWithoutQuorum({ nodes }: Plan, { away }: Conditions): Map<
   return new Map(nodes.map(({ name }) => [name, away.has(name) ? 'is down' : 'has no quorum']));
 }
 
-function getDetectionTimeMs(event: ClusterEvent, watched: readonly WatchedAttribute[]): number {
-  if (!('object' in event)) return 0;
+function findAttributeChangedByEvent(event: ClusterEvent, watched: readonly WatchedAttribute[]) {
+  if (!('object' in event)) return undefined;
   const { kind, name } = event.object;
-  const found = watched.find(({ object }) => object?.kind === kind && object.name === name);
-  return found?.noticedWithinMs(event.kind !== 'recovers') ?? 0;
+  return watched.find(({ object }) => object?.kind === kind && object.name === name);
+}
+
+function getDetectionTimeMs(event: ClusterEvent, watched: readonly WatchedAttribute[]): number {
+  return findAttributeChangedByEvent(event, watched)?.noticedWithinMs(event.kind !== 'recovers') ?? 0;
 }
 
 /**
@@ -291,6 +294,10 @@ function describePacemakerReactionTime(
   watched: readonly WatchedAttribute[],
 ): string {
   if (event.kind === 'returns') return ' when its checks have reported';
+  if (findAttributeChangedByEvent(event, watched)?.isCounted)
+    return event.kind === 'fails'
+      ? ' if restarting the service does not help'
+      : ' when it has started the service again';
   // Show Pacemaker's failover time as "in about N s", because it is only a typical value. Keepalived's time is an upper
   // limit, and is therefore shown as "within N s".
   const usualMs =

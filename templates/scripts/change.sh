@@ -218,6 +218,7 @@ reenable_units_removed_from_plan() {
   local unit node
   for unit in $left_units; do
     for node in "${nodes[@]}"; do
+      remove_pacemaker_drop_ins "$node" "$unit"
       if grep -qsxF "$unit.service enabled" "$WORK_DIR/backup/$node/services"; then
         run on_node "$node" systemctl enable "$unit.service"
       else

@@ -92,7 +92,15 @@ node_resolve_unit_alias() { # NAME
   { grep -lsE "^Alias=(.* )?${1//./\\.}( |$)" {/etc,/usr/lib,/lib}/systemd/system/*.service || true; } | sed 's#.*/##;q'
 }
 
-hooks[at_end]+=' reenable_systemd_units'
+hooks[at_end]+=' remove_pacemaker_drop_ins_of_services reenable_systemd_units'
+
+remove_pacemaker_drop_ins_of_services() {
+  local node
+  for node in "${reachable_nodes[@]}"; do
+    # shellcheck disable=SC2046 # one word for each unit
+    remove_pacemaker_drop_ins "$node" $(list_systemd_units_run_by_cluster "$node")
+  done
+}
 
 # After a rollback, re-enables the systemd units that were enabled before Pacemaker took them over.
 # Each unit is also started, unless Keepalived's notify scripts are responsible for starting it.

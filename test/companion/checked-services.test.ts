@@ -31,10 +31,10 @@ describe('init proposes one service for each unit', () => {
     expect(services).not.toContain('haproxy-2');
     const translation = translateWithServices(input, services);
     expect(describeColocations(translation)).toEqual([
-      'VI_1 haproxy-clone 20',
+      'VI_1 haproxy-clone 10020',
       'VI_2 haproxy-clone INFINITY',
-      'VI_1 nginx-clone 60',
-      'VI_2 nginx-clone 60',
+      'VI_1 nginx-clone 10060',
+      'VI_2 nginx-clone 10060',
     ]);
     expect(listCheckResourceIds(translation)).toEqual([]);
     expect(translation.plan.constraints.filter(({ id }) => /check/.test(id))).toEqual([]);
@@ -161,7 +161,7 @@ describe('a service of kp2pcm.yaml', () => {
           buildClonedServiceYaml('{ VI_1: 20, VI_2: 20 }'),
         ),
       ),
-    ).toEqual(['G web-clone 20']);
+    ).toEqual(['G web-clone 10020']);
     const companion = parseKp2pcmYaml(buildClonedServiceYaml('{ VI_1: 20, VI_2: 30 }'));
     const { plan, diagnostics } = translate({
       ...buildTwoNodeInput(buildSyncGroupConfiguration),

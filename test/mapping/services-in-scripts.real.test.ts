@@ -4,24 +4,24 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
 import { renderConfigurationXml } from '../../src/emit/cib.ts';
-import type { Plan } from '../../src/plan/plan.ts';
+import { type AgentProfile, agentProfiles, type Plan } from '../../src/plan/plan.ts';
 import { setNodeAttributes, setOnlineNodes } from '../../src/verify/simulated-cib.ts';
 import { planNodes } from '../memory-tree.ts';
 import { requireTool } from '../require-tool.ts';
 import { renderVrrpPair } from '../vrrp-instance.ts';
 
 /** Returns a plan with a VIP and a squid resource. The resource replaces notify scripts that start and stop squid. */
-function planWithManagedSquid(more = ''): Plan {
+function planWithManagedSquid(agents: AgentProfile, more = ''): Plan {
   const lines = `notify_master "systemctl start squid"\nnotify_backup "systemctl stop squid"\n${more}`;
-  return planNodes(renderVrrpPair({ lines }), { agents: 'fast', manageServices: true }).plan;
+  return planNodes(renderVrrpPair({ lines }), { agents, manageServices: true }).plan;
 }
 
 /** Returns a plan in which a haproxy resource replaces the track script for haproxy. lb1 has the higher priority. */
-function planWithManagedHaproxy(addresses?: readonly string[]): Plan {
+function planWithManagedHaproxy(agents: AgentProfile, addresses?: readonly string[]): Plan {
   const check = 'vrrp_script chk {\nscript "/usr/bin/killall -0 haproxy"\n}\n';
   const lines = 'dont_track_primary\ntrack_script {\nchk\n}';
   const text = renderVrrpPair({ lines, before: check, ...(addresses && { addresses }) });
-  return planNodes(text, { agents: 'fast', manageServices: true }).plan;
+  return planNodes(text, { agents, manageServices: true }).plan;
 }
 
 const folder = mkdtempSync(join(tmpdir(), 'kp2pcm-notified-'));
@@ -36,7 +36,7 @@ class Simulation {
     const cibXml = empty.replace(/<configuration>[\s\S]*<\/configuration>/, () =>
       renderConfigurationXml(plan).join('\n'),
     );
-    const up = { kp_interface_eth0: '0' };
+    const up = { kp_interface_eth0: '0', ethmonitor_eth0: '1' };
     writeFileSync(this.file, setOnlineNodes(cibXml, new Map(plan.nodes.map(({ name }) => [name, up]))));
   }
 
@@ -60,109 +60,113 @@ class Simulation {
   /** Marks eth0 of a node as down, so that the resource group must leave that node. */
   markLinkDown(node: string): void {
     const text = readFileSync(this.file, 'utf8');
-    writeFileSync(this.file, setNodeAttributes(text, node, { kp_interface_eth0: '1' }));
+    writeFileSync(this.file, setNodeAttributes(text, node, { kp_interface_eth0: '1', ethmonitor_eth0: '0' }));
   }
 }
 
-describe.skipIf(!['cibadmin', 'crm_simulate'].every(requireTool))('Pacemaker’s scheduler', () => {
-  const startSimulatedCluster = () => {
-    const simulation = new Simulation(planWithManagedSquid());
-    simulation.runTransition();
-    return simulation;
-  };
-  const buildSquidFailureOptions = (times: number) =>
-    Array.from({ length: times }, () => ['--op-inject', 'squid_monitor_10000@lb1=7']).flat();
+describe.skipIf(!['cibadmin', 'crm_simulate'].every(requireTool)).each(agentProfiles)(
+  'the scheduler in the %s profile',
+  (agents) => {
+    const vip = agents === 'fast' ? 'ip-VI_1' : 'vip-192.0.2.1';
+    const startSimulatedCluster = () => {
+      const simulation = new Simulation(planWithManagedSquid(agents));
+      simulation.runTransition();
+      return simulation;
+    };
+    const buildSquidFailureOptions = (times: number) =>
+      Array.from({ length: times }, () => ['--op-inject', 'squid_monitor_10000@lb1=7']).flat();
 
-  const listVipMigrationActions = (from: string, to: string) =>
-    [`migrate_to on ${from}`, `migrate_from on ${to}`, `stop on ${from}`].map(
-      (action) => `ip-VI_1 ${action}`,
-    );
+    const listVipMoveActions = (from: string, to: string) =>
+      (agents === 'fast'
+        ? [`migrate_to on ${from}`, `migrate_from on ${to}`, `stop on ${from}`]
+        : [`stop on ${from}`, `start on ${to}`]
+      ).map((action) => `${vip} ${action}`);
 
-  it('starts the service after the address, and stops it before', () => {
-    const simulation = new Simulation(planWithManagedSquid());
-    expect(simulation.runTransition()).toEqual(['ip-VI_1 start on lb1', 'squid start on lb1']);
-    simulation.markLinkDown('lb1');
-    expect(simulation.runTransition()).toEqual([
-      'squid stop on lb1',
-      ...listVipMigrationActions('lb1', 'lb2'),
-      'squid start on lb2',
-    ]);
-  });
+    it('starts the service after the address, and stops it before', () => {
+      const simulation = new Simulation(planWithManagedSquid(agents));
+      expect(simulation.runTransition()).toEqual([`${vip} start on lb1`, 'squid start on lb1']);
+      simulation.markLinkDown('lb1');
+      expect(simulation.runTransition()).toEqual([
+        'squid stop on lb1',
+        ...listVipMoveActions('lb1', 'lb2'),
+        'squid start on lb2',
+      ]);
+    });
 
-  it('begins no migration before the service has stopped, with a route between them too', () => {
-    const simulation = new Simulation(planWithManagedSquid('virtual_routes {\n10.9.0.0/16 dev eth0\n}'));
-    simulation.runTransition();
-    expect(simulation.runTransition(...buildSquidFailureOptions(1))).toEqual([
-      'squid stop on lb1',
-      'squid start on lb1',
-    ]);
-    simulation.markLinkDown('lb1');
-    expect(simulation.runTransition().slice(0, 2)).toEqual([
-      'squid stop on lb1',
-      'ip-VI_1 migrate_to on lb1',
-    ]);
-  });
+    it('begins no move before the service has stopped, with a route between them too', () => {
+      const simulation = new Simulation(
+        planWithManagedSquid(agents, 'virtual_routes {\n10.9.0.0/16 dev eth0\n}'),
+      );
+      simulation.runTransition();
+      expect(simulation.runTransition(...buildSquidFailureOptions(1))).toEqual([
+        'squid stop on lb1',
+        'squid start on lb1',
+      ]);
+      simulation.markLinkDown('lb1');
+      expect(simulation.runTransition().slice(0, 2)).toEqual([
+        'squid stop on lb1',
+        agents === 'fast' ? 'ip-VI_1 migrate_to on lb1' : expect.stringMatching(/^route-.* stop on lb1$/),
+      ]);
+    });
 
-  it('starts it again in its place when it fails, and leaves the address alone', () => {
-    expect(startSimulatedCluster().runTransition(...buildSquidFailureOptions(1))).toEqual([
-      'squid stop on lb1',
-      'squid start on lb1',
-    ]);
-  });
+    it('starts it again in its place when it fails, and leaves the address alone', () => {
+      expect(startSimulatedCluster().runTransition(...buildSquidFailureOptions(1))).toEqual([
+        'squid stop on lb1',
+        'squid start on lb1',
+      ]);
+    });
 
-  it('moves the group after three failures', () => {
-    expect(startSimulatedCluster().runTransition(...buildSquidFailureOptions(3))).toEqual([
-      'squid stop on lb1',
-      ...listVipMigrationActions('lb1', 'lb2'),
-      'squid start on lb2',
-    ]);
-  });
+    it('moves the group after three failures', () => {
+      expect(startSimulatedCluster().runTransition(...buildSquidFailureOptions(3))).toEqual([
+        'squid stop on lb1',
+        ...listVipMoveActions('lb1', 'lb2'),
+        'squid start on lb2',
+      ]);
+    });
 
-  it('moves the address although the service cannot be stopped', () => {
-    const simulation = startSimulatedCluster();
-    simulation.markLinkDown('lb1');
-    simulation.runTransition('--op-fail', 'squid_stop_0@lb1=1');
-    expect(simulation.runTransition()).toEqual([
-      ...listVipMigrationActions('lb1', 'lb2'),
-      'squid start on lb2',
-    ]);
-    expect(simulation.findActiveNode('ip-VI_1')).toBe('lb2');
-  });
+    it('moves the address although the service cannot be stopped', () => {
+      const simulation = startSimulatedCluster();
+      simulation.markLinkDown('lb1');
+      simulation.runTransition('--op-fail', 'squid_stop_0@lb1=1');
+      expect(simulation.runTransition()).toEqual([...listVipMoveActions('lb1', 'lb2'), 'squid start on lb2']);
+      expect(simulation.findActiveNode(vip)).toBe('lb2');
+    });
 
-  it('holds the address where the service cannot be started on any node', () => {
-    const simulation = new Simulation(planWithManagedSquid());
-    const startFailureOptions = ['lb1', 'lb2'].flatMap((node) => ['--op-fail', `squid_start_0@${node}=1`]);
-    for (let round = 0; round < 3; round++) simulation.runTransition(...startFailureOptions);
-    expect(simulation.findActiveNode('ip-VI_1')).toBeDefined();
-    expect(simulation.findActiveNode('squid')).toBeUndefined();
-  });
+    it('holds the address where the service cannot be started on any node', () => {
+      const simulation = new Simulation(planWithManagedSquid(agents));
+      const startFailureOptions = ['lb1', 'lb2'].flatMap((node) => ['--op-fail', `squid_start_0@${node}=1`]);
+      for (let round = 0; round < 3; round++) simulation.runTransition(...startFailureOptions);
+      expect(simulation.findActiveNode(vip)).toBeDefined();
+      expect(simulation.findActiveNode('squid')).toBeUndefined();
+    });
 
-  it('leaves the address where it is until the service runs on the node that returns', () => {
-    const simulation = new Simulation(planWithManagedHaproxy());
-    simulation.runTransition();
-    simulation.runTransition('--node-down', 'lb1');
-    expect(simulation.runTransition('--node-up', 'lb1', '--op-fail', 'haproxy_start_0@lb1=1')).toEqual([
-      'haproxy start on lb1',
-    ]);
-    simulation.runTransition('--node-down', 'lb1');
-    expect(simulation.runTransition('--node-up', 'lb1')).toEqual([
-      'haproxy start on lb1',
-      ...listVipMigrationActions('lb2', 'lb1'),
-    ]);
-  });
+    it('leaves the address where it is until the service runs on the node that returns', () => {
+      const simulation = new Simulation(planWithManagedHaproxy(agents));
+      simulation.runTransition();
+      simulation.runTransition('--node-down', 'lb1');
+      expect(simulation.runTransition('--node-up', 'lb1', '--op-fail', 'haproxy_start_0@lb1=1')).toEqual([
+        'haproxy start on lb1',
+      ]);
+      simulation.runTransition('--node-down', 'lb1');
+      expect(simulation.runTransition('--node-up', 'lb1')).toEqual([
+        'haproxy start on lb1',
+        ...listVipMoveActions('lb2', 'lb1'),
+      ]);
+    });
 
-  it('does the same with an address that cannot migrate', () => {
-    const simulation = new Simulation(planWithManagedHaproxy(['fd00::1/64 -nodad']));
-    simulation.runTransition();
-    simulation.runTransition('--node-down', 'lb1');
-    expect(simulation.runTransition('--node-up', 'lb1', '--op-fail', 'haproxy_start_0@lb1=1')).toEqual([
-      'haproxy start on lb1',
-    ]);
-    simulation.runTransition('--node-down', 'lb1');
-    expect(simulation.runTransition('--node-up', 'lb1')).toEqual([
-      'haproxy start on lb1',
-      'vip-fd00-1 stop on lb2',
-      'vip-fd00-1 start on lb1',
-    ]);
-  });
-});
+    it('does the same with an address that cannot migrate', () => {
+      const simulation = new Simulation(planWithManagedHaproxy(agents, ['fd00::1/64 -nodad']));
+      simulation.runTransition();
+      simulation.runTransition('--node-down', 'lb1');
+      expect(simulation.runTransition('--node-up', 'lb1', '--op-fail', 'haproxy_start_0@lb1=1')).toEqual([
+        'haproxy start on lb1',
+      ]);
+      simulation.runTransition('--node-down', 'lb1');
+      expect(simulation.runTransition('--node-up', 'lb1')).toEqual([
+        'haproxy start on lb1',
+        'vip-fd00-1 stop on lb2',
+        'vip-fd00-1 start on lb1',
+      ]);
+    });
+  },
+);

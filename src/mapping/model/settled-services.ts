@@ -30,6 +30,7 @@ import {
   linkServiceToResourceGroups,
   type PlacedService,
 } from './placed-service.ts';
+import { stopThatNeverBlocks } from './service-recovery.ts';
 import { findRedundantMountAndNfsScripts } from './storage-scripts.ts';
 import {
   type Checks,
@@ -439,13 +440,10 @@ function replaceNotifyScriptsWithResources(
       place: { kind: 'follows', instance: { value: home.source.name, at }, start: 'after' },
       home,
       dependentGroups: [],
-      // Give the systemd unit 100 s to start or stop, which is longer than systemd's own default timeout of 90 s.
-      operations: [
-        { name: 'start', timeout: '100s' },
-        // Ignore a failed stop, so that Pacemaker does not block the VIPs or fence the node. Keepalived also went on
-        // with a failover when a notify script failed to stop the service.
-        { name: 'stop', timeout: '100s', onFail: 'ignore' },
-      ],
+      // Give the systemd unit 100 s to start, which is longer than systemd's own default timeout of 90 s. A slow or
+      // failed stop must not block the VIPs or fence the node. Keepalived also went on with a failover when a notify
+      // script had not stopped the service.
+      operations: [{ name: 'start', timeout: '100s' }, stopThatNeverBlocks],
     };
   });
 }

@@ -7,6 +7,7 @@ import { type Contribution, formatNodeNames, type RuleOutcome } from '../contrib
 import { pacemakerFindings } from '../findings.ts';
 import type { MovingGroup } from '../model/moving-group.ts';
 import { formatServiceName } from '../model/placed-service.ts';
+import { describeRestartPolicy } from '../model/service-recovery.ts';
 import {
   buildTrackedObjectKey,
   type CheckServiceMatch,
@@ -54,7 +55,7 @@ function explainWhyServiceReplacesCheck(
     thresholdAdvice,
   }: ReplacedCheckTexts,
 ): RuleOutcome[] {
-  const defaultFailureText = `A single failed monitor of ${id} counts as a failure. Pacemaker tries the service on that node again after 60 s.`;
+  const defaultFailureText = `A single failed monitor counts as a failure. ${describeRestartPolicy(id)} The VIPs move only then.`;
   return definitions.flatMap((definition) =>
     recordHowCheckBlockWasTranslated(definition, {
       fate: 'approximate',
@@ -90,6 +91,7 @@ export const coveredCheck: Rule = {
         groups[0].service.found
           ? reportThatSystemdUnitReplacesCheck(groups[0], formatNodeNames(groups[0].nodes, cluster))
           : reportThatCloneReplacesCheck(groups),
+        ...groups.filter(({ score }) => score !== 'INFINITY').map(reportThatServiceOutweighsPriorities),
       ],
     }));
   },
@@ -100,20 +102,20 @@ function explainWhyCheckIsNoLongerNeeded({ service, unit, definitions }: CheckSe
   const [optOutStep, thresholdStep] = service.found
     ? [
         'translate without `--manage-services`',
-        `run \`pcs resource meta ${id} migration-threshold=3\`. The service is then restarted on the same node, and the third failure moves the VIPs`,
+        `run \`pcs resource meta ${id} migration-threshold=1\`. The service then stays stopped on that node for 60 s`,
       ]
     : [
         `remove ${id} from kp2pcm.yaml and translate again`,
-        `set migration-threshold in \`meta\` of ${id} in kp2pcm.yaml, and translate again`,
+        `set \`migration-threshold: 1\` in \`meta\` of ${id} in kp2pcm.yaml, and translate again`,
       ];
   return explainWhyServiceReplacesCheck(definitions, {
     id,
     unit,
     weight: service.found
-      ? 'This becomes the score of the colocation constraint, unless the tracking entry has its own weight.'
+      ? 'This becomes part of the score of the colocation constraint, unless the tracking entry has its own weight.'
       : 'The score under needed-by in kp2pcm.yaml replaces this weight.',
     optOutAdvice: `If the cluster should not start and stop the service, ${optOutStep}. The check then only tests the service, as before.`,
-    thresholdAdvice: `No action is needed unless the VIPs should move only after several failures. In that case, ${thresholdStep}.`,
+    thresholdAdvice: `No action is needed unless the first failure should move the VIPs, without a restart. In that case, ${thresholdStep}.`,
   });
 }
 
@@ -124,12 +126,27 @@ function explainThatColocationReplacesTracking({
   score,
   weight,
 }: CheckServiceMatch): RuleOutcome[] {
+  const isRequired = score === 'INFINITY';
+  const colocated = `${group.id} is colocated with ${name.value}-clone, with the ${isRequired ? 'score' : 'weight'} ${score}${found ? '' : ', as set in kp2pcm.yaml'}.`;
   const words = buildDirectiveOutcome(
-    score === weight ? 'equivalent' : 'approximate',
-    `${group.id} is colocated with ${name.value}-clone, with the score ${score}${found ? '' : ', as set in kp2pcm.yaml'}.`,
-    `In keepalived.conf, the check has ${weight === 'INFINITY' ? 'weight 0, which corresponds to the score INFINITY' : `the weight ${weight}`}. To keep the same effect, write that value under needed-by of ${name.value}.`,
+    score === weight && isRequired ? 'equivalent' : 'approximate',
+    isRequired ? colocated : `${colocated} ${describeHowVipsFollowService(name.value)}`,
+    score === weight
+      ? `No action is needed unless the VIPs should stay on a node without ${name.value}. In that case, ${found ? 'translate without `--manage-services`' : `remove ${group.source.name} from needed-by of ${name.value}, and translate again`}.`
+      : `In keepalived.conf, the check has ${weight === 'INFINITY' ? 'weight 0, which corresponds to the score INFINITY' : `the weight ${weight}`}. To keep that value, write it under needed-by of ${name.value}.`,
   );
   return effects.flatMap((effect) => recordHowTrackLineWasTranslated(effect, group, words));
+}
+
+const describeHowVipsFollowService = (service: string) =>
+  `If Pacemaker gives ${service} up on the active node, the VIPs move to a node that runs it, whatever the weight, the priorities and nopreempt. If no node runs ${service}, the VIPs stay up.`;
+
+function reportThatServiceOutweighsPriorities({ group, service, effects }: CheckServiceMatch): Diagnostic {
+  return report(pacemakerFindings.serviceOutweighs, {
+    summary: `the VIPs of ${group.source.name} follow ${service.name.value}, whatever its weight`,
+    detail: describeHowVipsFollowService(service.name.value),
+    at: effects[0]?.from[0]?.directive.span,
+  });
 }
 
 function reportThatSystemdUnitReplacesCheck(
@@ -141,7 +158,7 @@ function reportThatSystemdUnitReplacesCheck(
   const isGuess = checkPattern?.kind === 'service' && checkPattern.isGuess;
   return report(isGuess ? pacemakerFindings.unitGuessed : pacemakerFindings.serviceManaged, {
     summary: `${name} becomes the service ${unit}, ${isGuess ? 'whose name is taken from the process' : 'which the cluster starts and stops'}`,
-    detail: `Pacemaker runs systemd:${unit} on ${nodes}, so systemd must no longer start it.${tracked.map(({ group }) => adviseAgainstStoppingUnitInScripts(group, unit)).join('')}`,
+    detail: `Pacemaker runs systemd:${unit} on ${nodes}, so systemd must no longer start it. ${describeRestartPolicy(unit)}${tracked.map(({ group }) => adviseAgainstStoppingUnitInScripts(group, unit)).join('')}`,
     at: definitions[0]?.directive.span,
     help: isGuess
       ? `verify the name of the unit with systemctl status ${unit} on ${nodes}, and disable it there. If the name is wrong, make the check test the right unit with systemctl is-active`

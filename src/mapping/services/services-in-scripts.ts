@@ -139,12 +139,12 @@ export const coveredScript: Rule = {
 };
 
 function reportNotifyScriptsReplacedByService(
-  { script, call, service: { name }, group }: NotifyServiceCommand,
+  { script, call, service: { name, found }, group }: NotifyServiceCommand,
   nodes: string,
 ): Diagnostic {
   return report(pacemakerFindings.serviceFollows, {
     summary: `the notify scripts of ${group.id} that start and stop ${call.unit} become the service ${name.value}`,
-    detail: `The cluster runs the service together with the VIPs of ${group.id}, so these scripts no longer run. Unlike Keepalived, the cluster restarts the service after a failure, and waits for it to stop before it moves the VIPs.`,
+    detail: `The cluster runs the service together with the VIPs of ${group.id}, so these scripts no longer run. Unlike Keepalived, the cluster restarts the service after a failure, and waits ${found ? 'up to five seconds ' : ''}for it to stop before it moves the VIPs.`,
     at: script.from.directive.span,
     help: `disable ${call.unit} in systemd on ${nodes}, without stopping it on the active node`,
   });

@@ -1,0 +1,25 @@
+import type { ServiceOperation } from '../../companion/services.ts';
+
+/**
+ * Pacemaker restarts a failed service on the same node, and gives it up there at the third failure or after a failed
+ * start. The failures expire a minute after the last one, and Pacemaker then tries again.
+ */
+export const restartPolicy = { 'migration-threshold': '3', 'failure-timeout': '60s' } as const;
+
+/** Describes `restartPolicy` for the report and the messages. */
+export function describeRestartPolicy(service: string): string {
+  return `Pacemaker restarts ${service} at once on the node where it fails. If the restart fails, or at the third failure in a row with less than 60 s between them, Pacemaker gives ${service} up on that node for 60 s.`;
+}
+
+/**
+ * The stop operation of a systemd unit that may briefly run on two nodes.
+ *
+ * Pacemaker asks systemd to stop the unit, and then polls until the unit is inactive. If somebody starts the unit in
+ * between, the stop lasts until its timeout, and Pacemaker begins no failover in that time. A failed stop would then
+ * block the resource or fence the node. So the timeout is short and is ignored. systemd finishes a slower stop by
+ * itself.
+ *
+ * The short timeout also speeds up a restart, because Pacemaker polls after a tenth of the timeout, and at most after
+ * two seconds (action_complete in Pacemaker's execd_commands.c).
+ */
+export const stopThatNeverBlocks: ServiceOperation = { name: 'stop', timeout: '5s', onFail: 'ignore' };

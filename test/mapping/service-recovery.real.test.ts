@@ -1,0 +1,118 @@
+import { describe, expect, it } from 'vitest';
+import { agentProfiles } from '../../src/plan/plan.ts';
+import type { TranslateOptions } from '../../src/translation.ts';
+import { chooseFailureScenarios } from '../../src/verify/scenarios.ts';
+import { parseKp2pcmYaml } from '../companion/companion-of.ts';
+import { listDiagnosticCodes, planNodes } from '../memory-tree.ts';
+import { requireTool } from '../require-tool.ts';
+import {
+  describeUnannouncedDifferences,
+  toVerificationSubject,
+  verifyWithCrmSimulate,
+} from '../verify/play.ts';
+import { type InstanceOptions, renderVrrpPair } from '../vrrp-instance.ts';
+import { SimulatedCluster } from './crm-transitions.ts';
+
+/** Translates a pair that tracks each of these services with the given weight. */
+function translatePair(
+  weights: Readonly<Record<string, number>>,
+  { lines = [], ...instance }: InstanceOptions = {},
+  options: TranslateOptions = {},
+) {
+  const before = Object.entries(weights)
+    .map(
+      ([unit, weight]) => `vrrp_script ${unit} {\nscript "pidof ${unit}"\ninterval 2\nweight ${weight}\n}\n`,
+    )
+    .join('');
+  const all = ['dont_track_primary', ...[lines].flat(), 'track_script {', ...Object.keys(weights), '}'];
+  const texts = renderVrrpPair({ ...instance, before, lines: all });
+  return planNodes(texts, { agents: 'standard', manageServices: true, ...options });
+}
+
+const failMonitor = (node: string, times = 1) =>
+  Array.from({ length: times }, () => ['--op-inject', `haproxy_monitor_2000@${node}=7`]).flat();
+const nopreempt = ['state BACKUP', 'nopreempt'];
+const vipMove = expect.stringMatching(/^(?:Move|Migrate) (?:ip|vip)-\S+ \( lb1 -> lb2 \)$/);
+
+describe.skipIf(!['crm_simulate', 'cibadmin'].every(requireTool))('a cloned service that VIPs need', () => {
+  describe.each(agentProfiles)('in the %s profile', (agents) => {
+    const start = (weight: number, lines: readonly string[] = []) =>
+      new SimulatedCluster(translatePair({ haproxy: weight }, { lines }, { agents }).plan, {});
+
+    it.each([0, -60])('is restarted where it failed, twice, with weight %i', (weight) => {
+      const cluster = start(weight);
+      for (const _ of [1, 2])
+        expect(cluster.runTransition(...failMonitor('lb1')).summary).toEqual([
+          expect.stringMatching(/^Recover haproxy:\d \( lb1 \)$/),
+        ]);
+    });
+
+    it.each([
+      [0, []],
+      [2, []],
+      [-2, nopreempt],
+    ])('takes the VIP along at the third failure, with weight %i and %j', (weight, lines) => {
+      expect(start(weight, lines).runTransition(...failMonitor('lb1', 3)).summary).toContainEqual(vipMove);
+    });
+
+    it('leaves the VIP up if it has a weight and runs nowhere', () => {
+      const { summary } = start(2).runTransition(...failMonitor('lb1', 3), ...failMonitor('lb2', 3));
+      expect(summary.map((line) => line.replace(/:.*/, ''))).toEqual(['Stop haproxy', 'Stop haproxy']);
+    });
+
+    it('does not block a failover after a start by hand has made its stop fail', () => {
+      const cluster = start(0);
+      cluster.runTransition(...failMonitor('lb2'), '--op-fail', 'haproxy_stop_0@lb2=1');
+      cluster.runTransition();
+      expect(cluster.setAttributes('lb1', { standby: 'on' }).runTransition().summary).toContainEqual(vipMove);
+    });
+  });
+
+  it('outweighs the stickiness of a group with very many VIPs, without becoming mandatory', () => {
+    const addresses = Array.from({ length: 60 }, (_, index) => `192.0.2.${index + 10}/24`);
+    const { plan } = translatePair({ haproxy: 2, nginx: 3 }, { addresses, lines: nopreempt });
+    const stickiness =
+      60 * Number(plan.resources.find(({ id }) => id === 'VI_1')?.meta['resource-stickiness']);
+    const scores = plan.colocations.map(({ score }) => Number(score));
+    expect(Math.min(...scores)).toBeGreaterThan(stickiness + 150);
+    expect(stickiness).toBeGreaterThan(10_000);
+    expect(scores.reduce((sum, score) => sum + score, stickiness)).toBeLessThan(990_000);
+  });
+
+  const yaml = 'services:\n  haproxy: { agent: systemd:haproxy, clone: true, needed-by: { VI_1: 7 } }\n';
+  it.each([
+    ['a small weight', { haproxy: 2 }, [], {}],
+    ['nopreempt', { haproxy: -60 }, nopreempt, {}],
+    ['two services', { haproxy: -60, nginx: 2 }, [], {}],
+    ['a weight in kp2pcm.yaml', { haproxy: 2 }, [], { companion: parseKp2pcmYaml(yaml) }],
+  ])('moves the VIP as the messages and the model say, with %s', async (_, weights, lines, options) => {
+    const translation = translatePair(weights, { lines }, options);
+    const subject = toVerificationSubject(translation);
+    if (!subject) throw new Error('no subject');
+    const { scenarios } = chooseFailureScenarios(subject.elections, { count: 12, most: 12, seed: 3 });
+    const failures = Object.keys(weights).map(
+      (name) => [{ kind: 'fails', node: 'lb1', object: { kind: 'script', name } }] as const,
+    );
+    const report = await verifyWithCrmSimulate(subject, [...failures, ...scenarios]);
+    expect(describeUnannouncedDifferences(report)).toBe('');
+    expect(report.differences.flatMap(({ codes }) => codes)).toContain('KP575');
+    expect(listDiagnosticCodes(translation)).not.toContain('KP390');
+  });
+});
+
+describe('the stop of a systemd unit', () => {
+  const readStop = (service: string) => {
+    const companion = parseKp2pcmYaml(`services:\n  web: { agent: systemd:nginx, ${service} }\n`);
+    const web = planNodes(renderVrrpPair(), { companion }).plan.resources.find(({ id }) => id === 'web');
+    return web?.kind === 'primitive' && web.operations.find(({ name }) => name === 'stop')?.options;
+  };
+
+  it('is short and ignored for a clone, unless kp2pcm.yaml sets it', () => {
+    expect(readStop('clone: true')).toEqual({ timeout: '5s', 'on-fail': 'ignore' });
+    expect(readStop('clone: true, operations: { stop: { timeout: 90s } }')).toEqual({ timeout: '90s' });
+  });
+
+  it('must succeed for a service of kp2pcm.yaml that runs on one node', () => {
+    expect(readStop('follows: VI_1')).toEqual({ timeout: '60s' });
+  });
+});
