@@ -39,7 +39,16 @@ const allowedImports: Readonly<Record<string, readonly string[]>> = {
   companion: ['earlier-releases', 'grammar'],
   plan: ['earlier-releases', 'companion', 'grammar'],
   // `mapping` imports `templates`, because it copies the source code of resource agents into the plan.
-  mapping: ['plan', 'cluster', 'companion', 'keepalived', 'grammar', 'shell', 'templates'],
+  mapping: [
+    'plan',
+    'cluster',
+    'companion',
+    'keepalived',
+    'grammar',
+    'shell',
+    'templates',
+    'src/node-name.ts',
+  ],
   // `diagnostics` imports many areas, because its catalogue collects the messages that each of them defines.
   diagnostics: [
     'earlier-releases',

@@ -41,6 +41,7 @@ import {
   listInexactTranslations,
 } from './report-outcomes.ts';
 import { describeMajorityRequirement, explainQuorum } from './report-quorum.ts';
+import { describeQuorumDevice } from './report-quorum-device.ts';
 import { listAgentRequirements } from './script-needs.ts';
 import { isAgentFile } from './script-page.ts';
 
@@ -78,6 +79,7 @@ function describeRequiredPackages(plan: Plan): string {
     requirements.find(([call]) => call === system)?.slice(1) ?? [];
   const debian = [
     ...['pacemaker', 'corosync', 'pcs', 'resource-agents'],
+    ...(plan.cluster.quorumDevice ? ['corosync-qdevice'] : []),
     ...listExtraPackages('needs_debian_packages'),
   ];
   const others = listExtraPackages('needs_fedora_packages').filter((name) => !debian.includes(name));
@@ -212,6 +214,7 @@ function buildReportTemplateData(plan: Plan) {
     ignored: groupDirectivesByReason(others, 'ignored'),
     fates: formatDirectiveCounts(plan),
     ...buildQuorumAndFencingSection(plan),
+    quorumDevice: describeQuorumDevice(plan),
     files: files
       .filter((file) => !isAgentFile(file))
       .map(({ path, mode, why, node = '' }) => ({ path, mode, why, node })),

@@ -48,6 +48,7 @@ export function collectValuesForScriptHeader(plan: Plan, pcs: PcsDialect) {
     clusterCommands: formatCommandsForScript(
       commands.filter(({ step, subject }) => step === 'cluster' && !subject),
     ),
+    deviceCommands: formatCommandsForScript(commands.filter(({ subject }) => subject === 'quorum-device')),
     planCommands: formatCommandsForScript(commands.filter(({ step }) => step === 'configure')),
     needs: needs.map(splitCommandIntoLines),
     literal: triggersShellCheckWarning([...commands.flatMap(({ words }) => words), ...needs.flat()]),

@@ -51,6 +51,8 @@ const usesKp2pcmVipAgent = (plan: Plan) =>
     /^ocf:kp2pcm:(?:vip|address|addresses)$/.test(toCurrentAgentName(agent)),
   );
 
+const hasQuorumDevice = ({ cluster }: Plan) => cluster.quorumDevice !== undefined;
+
 const hasNfsServer = createAgentUsagePredicate(/^ocf:heartbeat:nfsserver$/);
 
 /**
@@ -134,6 +136,10 @@ const parts: readonly ShellLibraryFile[] = [
     in: ['check.sh'],
     when: createAgentUsagePredicate(/^ocf:kp2pcm:preempt-delay$/),
   },
+  { name: 'quorum-device-settings', in: scriptsThatRunChecks },
+  { name: 'quorum-device-removal', in: ['migrate.sh'] },
+  { name: 'quorum-device', in: scriptsThatRunChecks, when: hasQuorumDevice },
+  { name: 'quorum-device-setup', in: ['migrate.sh'], when: hasQuorumDevice },
   { name: 'fencing', in: ['migrate.sh'], when: ({ cluster }) => cluster.fencing !== 'none' },
   {
     name: 'banned-nodes',

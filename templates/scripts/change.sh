@@ -54,6 +54,7 @@ preview_plan_update() {
       sed -n 's/^[-+] /&/p'
   fi
   if is_cluster_created_by_migration; then dry_run=yes update_corosync_settings; fi
+  dry_run=yes run_functions "${hooks[preview]}"
   warn_if_agents_option_changed
   say "Effect on the VIPs:"
   report_vip_changes

@@ -186,6 +186,7 @@ run_cluster_step() {
     partial) add_missing_nodes ;;
     foreign) die "Nothing has been changed." ;;
   esac
+  if [[ "$dry_run $changing" == 'yes no' ]]; then run_functions "${hooks[preview]}"; fi
   if [[ $dry_run == yes ]]; then return 0; fi
   collect_node_facts
   if [[ -e $WORK_DIR/making-cluster ]] && is_cluster_created_by_migration; then

@@ -42,6 +42,10 @@ import plan from './plan.sh?raw';
 import preemptDelay from './preempt-delay.sh?raw';
 import preflight from './preflight.sh?raw';
 import quietStart from './quiet-start.sh?raw';
+import quorumDevice from './quorum-device.sh?raw';
+import quorumDeviceRemoval from './quorum-device-removal.sh?raw';
+import quorumDeviceSettings from './quorum-device-settings.sh?raw';
+import quorumDeviceSetup from './quorum-device-setup.sh?raw';
 import removePlan from './remove-plan.sh?raw';
 import rollback from './rollback.sh?raw';
 import routes from './routes.sh?raw';
@@ -106,6 +110,10 @@ export const scriptParts = {
   'preempt-delay': preemptDelay,
   preflight,
   'quiet-start': quietStart,
+  'quorum-device': quorumDevice,
+  'quorum-device-removal': quorumDeviceRemoval,
+  'quorum-device-settings': quorumDeviceSettings,
+  'quorum-device-setup': quorumDeviceSetup,
   'remove-plan': removePlan,
   rollback,
   routes,

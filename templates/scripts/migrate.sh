@@ -166,7 +166,9 @@ main() {
       fi
     fi
     say "== $step"
+    run_functions "${hooks[before_${step}_step]:-}"
     "run_${step}_step"
+    run_functions "${hooks[after_${step}_step]:-}"
     if [[ $step == cutover ]]; then remove_unused_agents "$AGENTS"; fi
   done
   if [[ $dry_run == yes ]]; then say "This was a dry run: nothing has been changed."; else say "Done."; fi

@@ -27,9 +27,13 @@ export function formatPcsCommandsWithComments(plan: Plan, pcs: PcsDialect) {
   // names are known.
   const namesCluster =
     plan.nodes.some(({ variable }) => variable) && plan.cluster.name === buildDefaultClusterName(plan.nodes);
-  const layOutStep = (step: ScriptCommand['step'], adapt: (words: CommandWord[]) => CommandWord[]) =>
+  const layOutStep = (
+    step: ScriptCommand['step'],
+    adapt: (words: CommandWord[]) => CommandWord[],
+    subject?: ScriptCommand['subject'],
+  ) =>
     commands
-      .filter((command) => command.step === step && !command.subject)
+      .filter((command) => command.step === step && command.subject === subject)
       .map((command, index, all) => ({
         comments: wrapText(
           formatCommandComment(command, findSourceLinesOfCommand(plan, command, all[index + 1])),
@@ -42,6 +46,11 @@ export function formatPcsCommandsWithComments(plan: Plan, pcs: PcsDialect) {
       replaceShellVariablesInPcsSetupCommand(words, namesCluster),
     ),
     namesCluster,
+    clusterNameWord: namesCluster
+      ? { variable: 'CLUSTER_NAME', value: plan.cluster.name, suffix: '' }
+      : plan.cluster.name,
+    quorumDevice: plan.cluster.quorumDevice?.host ?? null,
+    deviceCommands: layOutStep('cluster', (words) => words, 'quorum-device'),
     planCommands: layOutStep('configure', addCibFileOptionToCommand),
   };
 }

@@ -140,7 +140,14 @@ function listRequiredPrograms(plan: Plan): string[] {
   const needs = listAgentRequirements(getResourceLookupTables(plan).primitives.map(({ agent }) => agent));
   const agentPrograms = needs.find(([call]) => call === 'needs_programs')?.slice(1) ?? [];
   const pathOf = (name: string) => name.replace(/^ocf:(.*):/, '/usr/lib/ocf/resource.d/$1/');
-  return ['pcs', 'corosync', 'crm_simulate', 'pkill', ...agentPrograms.map(pathOf)];
+  return [
+    'pcs',
+    'corosync',
+    'crm_simulate',
+    'pkill',
+    ...(plan.cluster.quorumDevice ? ['corosync-qdevice'] : []),
+    ...agentPrograms.map(pathOf),
+  ];
 }
 
 /**

@@ -3,7 +3,7 @@ import { indexVipsByAddress } from '../../cluster/cluster-nodes.ts';
 import { parseIpAddress, toIpAddressKey } from '../../keepalived/words/ip-address.ts';
 import { isNodeName } from '../../node-name.ts';
 import type { TranslateOptions } from '../../translation.ts';
-import { describeOriginOfClusterElement } from '../contribution.ts';
+import { describeOriginOfClusterElement, listSourcePositions } from '../contribution.ts';
 import type { MovingGroup } from '../model/moving-group.ts';
 import { computeNodeScores } from '../model/scores.ts';
 import { isFencingEnabled, type Rule, type RuleContext } from '../rule.ts';
@@ -52,6 +52,14 @@ export const quorumDevice: Rule = {
           origin: describeOriginOfClusterElement(name, 'approximate', why, [at]),
         },
       },
+      manualSteps: [
+        {
+          title: `Prepare the quorum device ${host}`,
+          instruction: `${host} must run pcsd and corosync-qnetd, and every node needs the package corosync-qdevice. The section “The quorum device” has the commands.`,
+          when: 'before',
+          from: listSourcePositions([at]),
+        },
+      ],
       diagnostics: [
         ...reportOverriddenSetting(
           '--quorum-device',

@@ -24,6 +24,7 @@ import { measureTimeWithoutFailover } from './no-failover.ts';
 import { measureNetworkPartition } from './partition.ts';
 import { plainParts } from './plain.ts';
 import { compareAgentProfiles, profileScenarios } from './profiles.ts';
+import { measureQuorumDevice } from './quorum-device.ts';
 import { measureFailureReactions } from './reactions.ts';
 import { measureHttpLossDuringMoves } from './requests.ts';
 import { saveResults } from './results.ts';
@@ -68,6 +69,7 @@ const parts: Readonly<Record<string, readonly Trial[]>> = {
     [2, measureNetworkPartition],
     [3, measureNetworkPartition],
   ],
+  'quorum-device': [[3, measureQuorumDevice]],
   faults: [[3, measureRecoveryFromKills]],
   upgrade: [[3, measureRollingUpgrade]],
   nfs: [[2, (cluster, report) => measureNfsFailover(cluster, 700, report)]],

@@ -10,6 +10,7 @@ export function renderMeasuredPage(page: string, all: Results): string {
     'timers-of-two': twoNodeRows = [],
     'timers-of-three': threeNodeRows = [],
     services = [],
+    'quorum-device': deviceRows = [],
     ...results
   } = more;
   const selectRows = (isPlain: boolean) =>
@@ -59,6 +60,11 @@ export function renderMeasuredPage(page: string, all: Results): string {
       row.lost === 0 ? '**0**' : `${row.lost} of ${row.sent}`,
     ),
     services: renderEventByClusterTable(services, ({ finding = '' }) => finding),
+    'quorum-device': renderComparisonTable(deviceRows, [
+      ['Keepalived', 'Keepalived', formatFailedRequests],
+      ['Pacemaker without a device', 'no device', formatFailedRequests],
+      ['Pacemaker with a quorum device', 'quorum device', formatFailedRequests],
+    ]),
     plain: renderPlainScriptsTable(selectRows(true)),
     cluster: lines.join('\n'),
   });
@@ -133,6 +139,14 @@ const formatDowntimeOrCpuTime = ({ gapsMs, lost, processorMs }: EventRow) =>
       ? '**0**'
       : formatSeconds(Math.max(...gapsMs))
     : `${formatSeconds(processorMs)} of processor time a minute`;
+
+/** Formats the failed HTTP requests of an event, with its downtime and its time of split brain if there was any. */
+const formatFailedRequests = ({ sent, lost, gapsMs, twoOwnersMs }: EventRow) =>
+  [
+    `${lost || '**0**'} of ${sent} failed`,
+    ...(lost > 0 ? [`down for ${formatSeconds(Math.max(...gapsMs))}`] : []),
+    ...(twoOwnersMs > 0 ? [`on two nodes for ${formatSeconds(twoOwnersMs)}`] : []),
+  ].join(', ');
 
 function renderResultRow({ system, cluster, event, sent, lost, gapsMs, twoOwnersMs }: EventRow): string {
   const cells =

@@ -1,0 +1,46 @@
+# This part reads the quorum device from quorum_device() on the first page, and checks that the device votes.
+device_host='' device_auth_command=() device_add_command=()
+hooks[after_options]+=' read_planned_quorum_device'
+hooks[more_checks]+=' check_quorum_device'
+
+read_planned_quorum_device() { for_each_pcs_or_cibadmin_command quorum_device parse_quorum_device_command; }
+
+parse_quorum_device_command() { # PROGRAM WORD...
+  if [[ $2 == host ]]; then device_auth_command=("$@") device_host=$4; else device_add_command=("$@"); fi
+}
+
+# Prints the members of the cluster that do not have the vote of the device. corosync-quorumtool shows A,V for a member
+# whose corosync-qdevice is alive and votes. Without a device in Corosync, it does not show that column.
+list_nodes_without_device_vote() {
+  { corosync-quorumtool -s 2>/dev/null || true; } | awk '
+    $1 == "Nodeid" { inside = 1; column = $3 == "Qdevice" ? 4 : 3; next }
+    inside && $1 + 0 > 0 && $3 !~ /^A,V,/ { printf "%s%s", separator, $column; separator = " " }
+    END { if (!inside) printf "%s", "any node" }'
+}
+
+check_quorum_device() {
+  local node host without
+  host=$(node_print_quorum_device_settings | sed -n 's/^host=//p')
+  if [[ -z $host ]]; then
+    report_failed_check "the cluster has no quorum device, but the plan has $device_host. Run migrate.sh again"
+    return 0
+  elif [[ $host != "$device_host" ]]; then
+    say "note    the quorum device is $host, but the plan has $device_host"
+  fi
+  without=$(list_nodes_without_device_vote)
+  if [[ -z $without ]]; then
+    report_passed_check "the quorum device $host votes"
+  else
+    report_failed_check "the quorum device $host does not vote for $without. See corosync-qdevice-tool -s on the" \
+      "nodes, and corosync-qnetd on $host"
+  fi
+  if [[ $(read_cluster_property no-quorum-policy) == ignore ]]; then
+    report_failed_check "the quorum device has no effect, because no-quorum-policy is ignore:" \
+      "pcs property set no-quorum-policy=${plan["property no-quorum-policy"]}"
+  fi
+  for node in "${reachable_nodes[@]}"; do
+    if [[ ${facts["$node cluster-boot"]:-} != enabled ]]; then continue; fi
+    on_node "$node" systemctl is-enabled --quiet corosync-qdevice.service ||
+      report_failed_check "$node would boot without the vote of the quorum device: systemctl enable corosync-qdevice"
+  done
+}
