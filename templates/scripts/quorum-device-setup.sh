@@ -151,7 +151,7 @@ look_up_id_of_tie_breaker() {
 }
 
 has_planned_device_settings() {
-  ! printf '%s\n' "${device_add_command[@]}" | grep = | grep -vxFf <(read_configured_device_settings) >/dev/null
+  ! printf '%s\n' "${device_add_command[@]}" | grep '=' | grep -vxFf <(read_configured_device_settings) >/dev/null
 }
 
 # Prints the words of `pcs quorum device update` for the planned settings, each followed by a NUL character.
