@@ -45,6 +45,7 @@ const headings: Readonly<Record<string, string>> = {
   fencingLevel: 'A fencing level',
   alert: 'An alert',
   recipient: 'A recipient of an alert',
+  roleCheck: 'A check that fails on some nodes by design',
   offer: 'A check that a service could replace',
   balancer: 'A balancer',
   file: 'A file',

@@ -99,6 +99,9 @@ function listComparableElementsOfPlan(plan: Plan) {
       ...(plan.followed ?? []).map(({ group, resource }) =>
         createPlanElementForDiff(`${group} where ${resource} is promoted`, {}),
       ),
+      ...(plan.roleChecks ?? []).map(({ name: check, succeedsOn }) =>
+        createPlanElementForDiff(`role check ${check}`, { 'succeeds on': succeedsOn }),
+      ),
       ...plan.orders.map(({ first, second, action, secondAction, strength, symmetrical }) => {
         const then = secondAction === undefined ? second : `${secondAction} ${second}`;
         return createPlanElementForDiff(`${action} ${first} then ${then}`, {

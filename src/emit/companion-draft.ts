@@ -21,6 +21,7 @@ import {
   listNotifyScripts,
 } from '../mapping/model/settled-services.ts';
 import { getEffectiveTrackEntries, type TrackEffect } from '../mapping/model/tracking.ts';
+import { guessRoleChecks } from '../mapping/tracking/role-checks.ts';
 import { ElementIds } from '../plan/element-ids.ts';
 import { type ClusterSettings, formatFileAndLine } from '../plan/plan.ts';
 import { escapeToSingleLine } from '../shell/quote-text.ts';
@@ -163,7 +164,7 @@ export function draftKp2pcmYaml(cluster: FailoverCluster, settings?: ClusterSett
     ],
     draftNodesSection(cluster),
     draftFencingSection(cluster),
-    renderSuggestedChecksAsYaml(usesByUnit),
+    renderSuggestedChecksAsYaml(usesByUnit, groups),
     draftServicesSection(cluster, usesByUnit, storage),
     draftDrbdSection(storage),
   ].filter((lines) => lines.length > 0);
@@ -214,18 +215,30 @@ function draftFencingSection({ nodes }: FailoverCluster): string[] {
   ];
 }
 
-function renderSuggestedChecksAsYaml(usesByUnit: ReadonlyMap<string, readonly ServiceUse[]>): string[] {
-  const guesses = [...usesByUnit.values()].flat().flatMap(({ guess }) => guess ?? []);
-  if (guesses.length === 0) return [];
+function renderSuggestedChecksAsYaml(
+  usesByUnit: ReadonlyMap<string, readonly ServiceUse[]>,
+  groups: readonly MovingGroup[],
+): string[] {
+  const roles = guessRoleChecks(groups);
+  const guesses = [...usesByUnit.values()]
+    .flat()
+    .flatMap(({ guess }) => (guess && !roles.has(guess.script) ? guess : []));
+  if (guesses.length + roles.size === 0) return [];
   return [
     ...formatExplanatoryYamlComment(
-      'These track scripts appear to check only whether a service is running. Read each script to confirm that. If you enable these lines and Pacemaker manages the service (under "services" below, or with --manage-services), Pacemaker monitors the service itself and no longer runs the script.',
+      guesses.length > 0 &&
+        'These track scripts appear to check only whether a service is running. Read each script to confirm that. If you enable these lines and Pacemaker manages the service (under "services" below, or with --manage-services), Pacemaker monitors the service itself and no longer runs the script.',
+      roles.size > 0 &&
+        'The checks with "succeeds-on" have a name that suggests a role, such as the primary database. Enable their lines if they fail on the other nodes by design. Otherwise check.sh reports each node on which they fail.',
     ),
     ...commentOutYamlLines(['checks:']),
     ...[...groupByKey(guesses, ({ script }) => script)].flatMap(([script, [{ file, unit }]]) => [
       ...formatExplanatoryYamlComment(file),
       ...commentOutYamlLines([`  ${quoteYaml(script)}:`, `    service: ${quoteYaml(unit)}`]),
     ]),
+    ...[...roles].flatMap(([name, succeedsOn]) =>
+      commentOutYamlLines([`  ${quoteYaml(name)}:`, `    succeeds-on: ${succeedsOn}`]),
+    ),
   ];
 }
 

@@ -31,7 +31,8 @@ const checkDescribersByAgent: Readonly<Record<string, (attributes: Primitive['at
 export function buildHealthCheckTableRows({
   resources,
   constraints,
-}: Pick<Plan, 'resources' | 'constraints'>) {
+  roleChecks = [],
+}: Pick<Plan, 'resources' | 'constraints' | 'roleChecks'>) {
   const rules = groupByKey(
     constraints.filter((constraint) => constraint.kind === 'rule' || constraint.kind === 'score-attribute'),
     ({ attribute }) => attribute,
@@ -46,6 +47,11 @@ export function buildHealthCheckTableRows({
       ({ resource: group, node, origin }) =>
         `${group}${node === undefined ? '' : ` on ${node}`}: ${origin.why}`,
     );
+    const role = roleChecks.find(({ attribute }) => attribute === attributes['name']);
+    if (role)
+      effects.push(
+        `by design, it succeeds on ${role.succeedsOn === 'one-node' ? 'only one node' : 'only some nodes'}`,
+      );
     return [
       {
         id,

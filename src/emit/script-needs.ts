@@ -121,6 +121,11 @@ function getValueThatMeansCheckFailed(rule: Exclude<AttributeRule, { kind: 'unre
   return comparedValue === '0' ? '1' : '0';
 }
 
+/** Returns one `declare_role_check` shell command for each check that fails on some nodes by design. */
+function listRoleCheckDeclarations({ roleChecks = [] }: Plan): string[][] {
+  return roleChecks.map(({ attribute, succeedsOn }) => ['declare_role_check', attribute, succeedsOn]);
+}
+
 /**
  * Returns one `declare_preempt_delay` shell command for each resource group that has a preempt_delay. If the nodes have
  * different delays, the longest delay is used.
@@ -176,6 +181,7 @@ export function listRequirementsAsShellCommands(plan: Plan): CommandWord[][] {
     ]),
     ...listAgentRequirements(primitives.map(({ agent }) => agent)),
     ...listChecksThatAffectPlacement(plan),
+    ...listRoleCheckDeclarations(plan),
     ...listFailbackDelays(plan),
     ...(unitsReplacingChecks.length > 0
       ? [['record_units_that_replace_track_scripts', ...unitsReplacingChecks]]

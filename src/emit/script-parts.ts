@@ -66,12 +66,14 @@ const parts: readonly ShellLibraryFile[] = [
   { name: 'state-files', in: allScripts },
   { name: 'earlier-releases', in: allScripts },
   { name: 'plan', in: scriptsThatInspectCluster },
+  { name: 'scores', in: scriptsThatInspectCluster },
   { name: 'addresses', in: scriptsThatInspectCluster },
   { name: 'placeholders', in: scriptsThatChangeCluster },
   { name: 'keepalived', in: ['migrate.sh', 'rollback.sh', 'backup.sh'] },
   { name: 'pacemaker', in: scriptsThatInspectCluster },
   { name: 'node-state', in: scriptsThatInspectCluster },
   { name: 'checklist', in: scriptsThatInspectCluster },
+  { name: 'failing-checks', in: scriptsThatRunChecks },
   { name: 'failover', in: scriptsThatRunChecks },
   {
     name: 'ipv4-vips',
@@ -158,6 +160,11 @@ const parts: readonly ShellLibraryFile[] = [
   { name: 'nfs-rollback', in: ['rollback.sh'], when: hasNfsServer },
   { name: 'follow-database', in: scriptsThatChangeCluster, when: ({ followed = [] }) => followed.length > 0 },
   { name: 'mounts', in: scriptsThatRunChecks, when: (plan) => getResourceLookupTables(plan).hasMounts },
+  {
+    name: 'adopt-checks',
+    in: ['migrate.sh'],
+    when: createAgentUsagePredicate(/^ocf:(?:kp2pcm:track|heartbeat:ethmonitor)/),
+  },
   { name: 'adopt-states', in: ['migrate.sh'], when: createAgentUsagePredicate(/^ocf:kp2pcm:notify$/) },
   {
     name: 'virtual-interfaces',

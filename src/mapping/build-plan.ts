@@ -51,6 +51,7 @@ import { validateNamesInKp2pcmYaml } from './services/companion-names.ts';
 import { linkGroupToPromotableClone } from './services/service.ts';
 import { preferNodesWithRunningServices } from './services/service-scores.ts';
 import { collectChecksForTrackedObjects } from './tracking/check-kinds.ts';
+import { listRoleChecks } from './tracking/role-checks.ts';
 
 /**
  * Limits the length of the warning about passwords in script commands. After the first command with a password, the
@@ -192,6 +193,7 @@ function assemblePlan(
   const balancers = collectFromTranslationResults(ruleResults, 'balancers');
   const followed = collectFromTranslationResults(ruleResults, 'followed');
   const scripts = findScriptFilesRequiredOnNodes(context);
+  const roleChecks = listRoleChecks(context);
   const files = new Set(cluster.configurations.map(({ file }) => file));
   return {
     sources: [...files, ...(options.companion ? [options.companion.file] : [])],
@@ -210,6 +212,7 @@ function assemblePlan(
     alerts: collectFromTranslationResults(ruleResults, 'alerts'),
     ...(balancers.length > 0 && { balancers }),
     ...(replaceableChecks.length > 0 && { offers: replaceableChecks }),
+    ...(roleChecks.length > 0 && { roleChecks }),
     secrets: collectFromTranslationResults(ruleResults, 'secrets'),
     ...(scripts.length > 0 && { scripts }),
     files: collectFilesToInstall(ruleResults),

@@ -224,6 +224,19 @@ export interface CheckOffer {
 }
 
 /**
+ * A check that fails on some nodes by design, such as "is the primary database". The plan does not name these nodes,
+ * because they change with every switchover.
+ */
+export interface RoleCheck {
+  /** The name of the vrrp_script, track_file or vrrp_track_process. */
+  readonly name: string;
+  /** The node attribute that holds the result of the check. */
+  readonly attribute: string;
+  /** `one-node` means exactly one node, and `some-nodes` means at least one. */
+  readonly succeedsOn: 'one-node' | 'some-nodes';
+}
+
+/**
  * A script of the user that must already exist on a node, such as a track script or a notify script. The migration does
  * not install these scripts.
  */
@@ -558,6 +571,8 @@ export interface Plan {
    * there are none, or if that option was already given.
    */
   readonly offers?: readonly CheckOffer[];
+  /** The checks that fail on some nodes by design. Absent if kp2pcm.yaml declares none. */
+  readonly roleChecks?: readonly RoleCheck[];
   readonly secrets: readonly PlanSecret[];
   /** The user's scripts that must exist on the nodes. The field is absent if there are none. */
   readonly scripts?: readonly NeededScript[];

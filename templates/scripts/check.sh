@@ -18,8 +18,13 @@ take_node_out_of_standby() {
 }
 
 test_node_failover() { # NODE
-  local key group first place text wanted running=' '
+  local key group first place text wanted tied running=' '
   local -A went_to=()
+  tied=$(list_groups_tied_to_node "$1" | xargs)
+  if [[ -n $tied ]]; then
+    say "note    $1 is not tested, because a role check keeps $tied off all other nodes. Test that with a switchover."
+    return 0
+  fi
   for key in "${!pacemaker[@]}"; do
     if [[ $key == 'runs '* && " ${pacemaker[$key]} " == *" $1 "* ]]; then running+="${key#runs } "; fi
   done

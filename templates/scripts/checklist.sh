@@ -62,7 +62,7 @@ check_resource_groups() {
     best=$(find_preferred_node "$group")
     place="which has the highest score"
     if [[ $holding != "$best" ]]; then
-      place="not on $best. Either it does not fail back, or a check lowers the score there (crm_simulate -sL)"
+      place="not on $best. Either it does not fail back, or something else lowers the score there (crm_simulate -sL)"
     fi
     report_passed_check "$group runs on $holding, $place"
     for resource in ${pacemaker["parts $group"]:-}; do
@@ -86,16 +86,15 @@ get_health_check_result_on_node() { # HEALTH-CHECK-ID NODE
   esac
 }
 
-# Reports the result of each health check on each node. Every check must pass on at least one node. If the VIPs depend
-# on a check, it must pass on at least two nodes, so that a failover is possible.
+# Reports the result of each health check on each node. Every check must succeed on all nodes, unless it is a role
+# check. Even a role check must succeed on at least one node.
 report_track_check_results() {
-  local item name node state able places patience=${patience:-10}
+  local item name node state able excused places succeeding surplus patience=${patience:-10}
   for item in ${plan[watched]}; do
-    name=${plan["tracker $item"]}
-    able=
-    places=
+    able='' excused='' places='' succeeding=()
     for node in "${nodes[@]}"; do
-      if [[ -n ${plan["avoids $name-clone $node"]:-} ]]; then continue; fi
+      name=$(find_check_resource "$item" "$node")
+      if [[ -z $name ]]; then continue; fi
       places+="$node "
       state=$(get_health_check_result_on_node "$item" "$node")
       # Wait for the health check's first result, because the check may have only just started.
@@ -106,16 +105,24 @@ report_track_check_results() {
       done
       if [[ $state == healthy ]]; then
         report_passed_check "$name is healthy on $node"
+      elif [[ $state == failing ]]; then
+        report_failing_check "$item" "$node"
+        if is_check_failure_expected "$item" "$node"; then excused=yes; fi
       elif [[ $state == 'not known' && ${pacemaker["node $node"]:-} == online ]]; then
         report_failed_check "$name has no result on $node, so a failure there would go unnoticed. See pcs status"
       else
         say "note    $name is $state on $node"
       fi
       if [[ $state == healthy || $state == 'not tracked'* ]]; then able+="$node "; fi
+      if [[ $(get_check_value "$item" "$node") == 0 ]]; then succeeding+=("$node"); fi
     done
+    name=${plan["tracker $item"]}
+    surplus=$(describe_surplus_successes "$item" "${succeeding[@]}")
     if [[ -z $able ]]; then
       report_failed_check "$name is not healthy on any node. To see what it checks: pcs resource config $name"
-    elif [[ -n ${plan["needed $item"]} && $places == *' '?* && $able != *' '?* ]]; then
+    elif [[ -n $surplus ]]; then
+      report_failed_check "$surplus"
+    elif [[ -n ${plan["needed $item"]} && -z $excused && $places == *' '?* && $able != *' '?* ]]; then
       report_failed_check "$name is healthy only on ${able% }. If that node fails, the VIPs cannot fail over"
     fi
   done

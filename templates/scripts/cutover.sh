@@ -42,6 +42,9 @@ hand_vips_to_pacemaker() { # "NODE-WITH-KEEPALIVED..."
   if [[ -n $1 && $dry_run == no ]]; then
     run_functions "${hooks[before_stop]}" # The preflight step runs these checks too.
     exit_if_problems_found "Keepalived has not been touched."
+  fi
+  run_functions "${hooks[before_handover]}"
+  if [[ -n $1 && $dry_run == no ]]; then
     abort_on_predicted_resource_moves "Keepalived has not been touched. Move the VIPs to their preferred nodes first" \
       "(is a check failing?), or allow the moves with --accept-moves."
     write_state_file cutover-begun
@@ -110,12 +113,15 @@ remove_cutover_constraints() {
 
 # Simulates the end of the cutover. Exits if Pacemaker would then move a resource, unless --accept-moves is given.
 abort_on_predicted_resource_moves() { # ERROR-MESSAGE...
-  local copy=$scratch/prediction.xml moves found
+  local copy=$scratch/prediction.xml moves found current=
   cibadmin --query >"$copy"
   CIB_file=$copy cibadmin --delete-all --force --xpath '//rsc_location[starts-with(@id,"kp-cutover-")]'
-  # Simulate without the health check results (kp_* attributes), because maintenance mode keeps them from updating.
+  # Maintenance mode keeps the results of the checks (kp_* attributes) from updating. So simulate only with the results
+  # that this run has just collected.
   if is_in_maintenance_mode; then
-    CIB_file=$copy cibadmin --delete-all --force --xpath "//transient_attributes//nvpair[starts-with(@name,'kp_')]"
+    if declare -F list_adopted_checks >/dev/null; then current=$(list_adopted_checks); fi
+    CIB_file=$copy cibadmin --delete-all --force --xpath \
+      "//transient_attributes//nvpair[starts-with(@name,'kp_')][not(contains(' $current ',concat(' ',@name,' ')))]"
   fi
   CIB_file=$copy crm_attribute --type crm_config --name maintenance-mode --update false
   mapfile -t found < <(run_functions "${hooks[simulate_options]}")

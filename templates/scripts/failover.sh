@@ -9,12 +9,8 @@ check_failover() {
       parts=${pacemaker["parts $group"]:-$group}
       if [[ ${pacemaker["runs ${parts%% *}"]:-} != "$node" ]]; then continue; fi
       if declare -F report_if_group_has_one_allowed_node >/dev/null && report_if_group_has_one_allowed_node "$group" "$node"; then continue; fi
-      for resource in $parts; do
-        # crm_simulate prints lines such as `* Move RESOURCE ( lb1 -> lb2 )` and `* Start RESOURCE ( lb2 )`.
-        target=$(awk -v id="$resource" '$2 ~ /^(Start|Move|Recover|Migrate)$/ && $3 == id && !/blocked/ {
-          sub(/ *\).*/, ""); print $NF }' <<<"$actions")
-        if [[ ${target:-$node} == "$node" ]]; then target= && break; fi
-      done
+      read -r resource target < <(find_failover_target "$node" "$parts" "$actions")
+      if [[ -z $target ]] && report_failover_that_waits_for_checks "$group" "$node" "$parts"; then continue; fi
       run_check_and_print_ok_or_failure "if $node fails, $group moves to $target" \
         "no failover: if $node fails, Pacemaker starts $resource on no other node (crm_simulate -sL --node-fail $node)" \
         test -n "$target"
@@ -30,6 +26,19 @@ check_failover() {
     /^Total votes:/ { votes = $3 } /^Quorum:/ { needed = $2 } END { exit !(votes && votes <= needed) }'; then
     report_failed_check "no failover: the cluster loses its quorum if another node fails (corosync-quorumtool -s)"
   fi
+}
+
+# Prints the last member of a group and the node to which a simulation moves it. If a member does not move, prints
+# only that member.
+find_failover_target() { # FAILED-NODE "MEMBER..." OUTPUT-OF-CRM_SIMULATE
+  local resource target
+  for resource in $2; do
+    # crm_simulate prints lines such as `* Move RESOURCE ( lb1 -> lb2 )` and `* Start RESOURCE ( lb2 )`.
+    target=$(awk -v id="$resource" '$2 ~ /^(Start|Move|Recover|Migrate)$/ && $3 == id && !/blocked/ {
+      sub(/ *\).*/, ""); print $NF }' <<<"$3")
+    if [[ ${target:-$1} == "$1" ]]; then target= && break; fi
+  done
+  echo "$resource $target"
 }
 
 # Finds faults that Pacemaker does not detect but that would keep a node from taking over, such as a full disk.

@@ -1,5 +1,6 @@
 import addressLists from './address-lists.sh?raw';
 import addresses from './addresses.sh?raw';
+import adoptChecks from './adopt-checks.sh?raw';
 import adoptStates from './adopt-states.sh?raw';
 import allowMigrate from './allow-migrate.sh?raw';
 import assumedNames from './assumed-names.sh?raw';
@@ -16,6 +17,7 @@ import createBackup from './create-backup.sh?raw';
 import cutover from './cutover.sh?raw';
 import daemons from './daemons.sh?raw';
 import earlierReleases from './earlier-releases.sh?raw';
+import failingChecks from './failing-checks.sh?raw';
 import failover from './failover.sh?raw';
 import fencing from './fencing.sh?raw';
 import followDatabase from './follow-database.sh?raw';
@@ -51,6 +53,7 @@ import rollback from './rollback.sh?raw';
 import routes from './routes.sh?raw';
 import run from './run.sh?raw';
 import runCommands from './run-commands.py?raw';
+import scores from './scores.sh?raw';
 import secrets from './secrets.sh?raw';
 import services from './services.sh?raw';
 import stateFiles from './state-files.sh?raw';
@@ -68,6 +71,7 @@ function embedPythonInShellFunction(functionName: string, pythonSource: string):
 export const scriptParts = {
   'address-lists': addressLists,
   addresses,
+  'adopt-checks': adoptChecks,
   'adopt-states': adoptStates,
   'allow-migrate': allowMigrate,
   'assumed-names': assumedNames,
@@ -83,6 +87,7 @@ export const scriptParts = {
   cutover,
   daemons,
   'earlier-releases': earlierReleases,
+  'failing-checks': failingChecks,
   failover,
   fencing,
   'follow-database': followDatabase,
@@ -120,6 +125,7 @@ export const scriptParts = {
   run,
   'run-commands': embedPythonInShellFunction('run_commands', runCommands),
   'create-backup': createBackup,
+  scores,
   secrets,
   services,
   'try-scripts': tryScripts,

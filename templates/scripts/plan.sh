@@ -33,6 +33,9 @@ declare_health_check() { # ATTRIBUTE-OR-SERVICE RESOURCE BAD-VALUE GROUP...
   plan["needed $1"]=${4:+ ${*:4} }
 }
 
+# Records that a check fails on some nodes by design.
+declare_role_check() { plan["succeeds-on $1"]=$2; } # ATTRIBUTE one-node|some-nodes
+
 for_each_pcs_or_cibadmin_command() { # FUNCTION-WITH-THE-COMMANDS CALLBACK
   eval "pcs() { $2 pcs \"\$@\"; }; cibadmin() { $2 cibadmin \"\$@\"; }"
   "$1"
@@ -59,6 +62,7 @@ parse_pcs_command_into_plan() { # PROGRAM WORD...
         case $word in op | meta) break ;; esac
         parameter_of["$id ${word%%=*}"]=${word#*=}
       done
+      if [[ -n ${parameter_of["$id name"]:-} ]]; then plan["setters ${parameter_of["$id name"]}"]+="$id "; fi
       if [[ ${*: -1} == clone ]]; then planned_ids+=("$id-clone"); fi
       ;;
     'resource group')
@@ -71,8 +75,10 @@ parse_pcs_command_into_plan() { # PROGRAM WORD...
       case $5 in
         avoids) plan["avoids $id $6"]=yes ;;
         prefers) for word in "${@:6}"; do plan["score $id ${word%=*}"]=${word##*=}; done ;;
+        rule) record_location_rule "$id" "${*:6}" ;;
       esac
       ;;
+    'constraint colocation') if [[ ${8:-} == score=* ]]; then record_colocation "$5" "$7" "${8#score=}"; fi ;;
     'stonith level') plan[other_ids]+=${plan[other_ids]:+ }fl-$6-$5 ;;
     'alert create') plan[other_ids]+=${plan[other_ids]:+ }${5#id=} ;;
     '--modify --scope') record_node_parameters "${*: -1}" ;;
@@ -141,13 +147,3 @@ print_vips_of_earlier_plans() {
 }
 
 include_vips_of_earlier_plans() { resources+=("${former_vips[@]}"); }
-
-# Prints the node with the highest score for the group. Nodes that are known to be offline or on standby are skipped.
-find_preferred_node() { # GROUP
-  local node
-  for node in "${nodes[@]}"; do
-    if [[ -n ${plan["score $1 $node"]:-} && ${pacemaker["node $node"]:-online} == @(online|maintenance) ]]; then
-      printf '%s %s\n' "${plan["score $1 $node"]}" "$node"
-    fi
-  done | sort -srnk 1,1 | sed 's/.* //;q'
-}

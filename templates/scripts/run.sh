@@ -115,7 +115,7 @@ log_description_and_run() { # DESCRIPTION COMMAND...
 # For example, the functions in hooks[after_stop] are called right after Keepalived has been stopped.
 declare -A hooks=([preflight]='' [cluster_ready]='' [before_stop]='' [after_stop]='' [when_managed]=''
   [simulate_options]='' [place_checks]='' [more_checks]='' [before_return]='' [holders_started]='' [after_return]=''
-  [at_end]='' [more_usage]='' [after_options]='')
+  [before_handover]='' [at_end]='' [more_usage]='' [after_options]='')
 
 run_functions() { # "FUNCTION..."
   local each

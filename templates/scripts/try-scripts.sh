@@ -2,26 +2,49 @@
 hooks[before_stop]+=' run_check_scripts_once'
 hooks[when_managed]+=' wait_for_first_check_results'
 
-# Runs each track script once, on the active nodes whose VIPs depend on it. This finds a script that works only under
-# Keepalived. After the cutover, such a script would fail and Pacemaker would stop the VIPs.
+# Runs each track script on every node, and compares the results with what the plan assumes. This also finds a script
+# that works only under Keepalived. After the cutover, such a script would fail and Pacemaker would stop the VIPs.
 run_check_scripts_once() {
-  local item id group node name words
+  local item id node name words kind status user succeeding surplus
   query_nodes "${reachable_nodes[*]}" node_report_long_running_scripts "$KEEPALIVED_UNIT"
   print_messages_from_nodes
   for item in $(list_attributes_set_by_track_scripts); do
-    id=${plan["tracker $item"]}
-    # Do not test a track script that is expected to fail on a healthy node (`weight 0 reverse` in keepalived.conf).
-    if [[ ${plan["bad $item"]} != 1 ]]; then continue; fi
-    for node in $(for group in ${plan["needed $item"]}; do echo "${active_node[$group]:-}"; done | sort -u); do
-      if ! is_reachable "$node" || [[ -n ${plan["avoids $id-clone $node"]:-} ]]; then continue; fi
+    succeeding=()
+    for node in "${reachable_nodes[@]}"; do
+      id=$(find_check_resource "$item" "$node")
+      if [[ -z $id ]] || ! does_check_matter_on_node "$item" "$node"; then continue; fi
       words=()
-      for name in command user group timeout; do
+      for name in command user group timeout fall; do
         words+=("${parameter_of["$id $name@$node"]:-${parameter_of["$id $name"]:-}}")
       done
-      query_nodes "$node" node_run_check_script_once "$id" "${words[@]}"
-      print_messages_from_nodes
+      query_nodes "$node" node_run_check_script "${words[@]}"
+      read -r _ kind status user <<<"$node_output"
+      if [[ $kind == asks-for-keepalived ]]; then
+        if would_check_stop_vips "$item" "$node" 1; then kind=problem; else kind=warn; fi
+        "$kind" "$node: the check $id tests whether Keepalived runs. After the cutover it would fail on every node, and" \
+          "Pacemaker would stop the VIPs that need it. Remove that test from the check."
+      elif [[ $kind != status ]]; then
+        continue
+      elif would_check_stop_vips "$item" "$node" "$((status != 0))"; then
+        problem "$node: the check $id exits with status $status as $user, so Pacemaker would stop the VIPs on this" \
+          "node. If the check needs a variable of Keepalived's unit, put NAME=VALUE into /etc/kp2pcm/environment on each node."
+      elif [[ $((status != 0)) == "${plan["bad $item"]}" ]]; then
+        report_failure_before_cutover "$item" "$node"
+      fi
+      if [[ $status == 0 ]]; then succeeding+=("$node"); fi
     done
+    surplus=$(describe_surplus_successes "$item" "${succeeding[@]}")
+    if [[ -n $surplus ]]; then warn "$surplus."; fi
   done
+}
+
+# True if a check with this result bans a group from the node that holds the group's VIPs.
+would_check_stop_vips() { # CHECK NODE 0|1
+  local group
+  for group in $(list_groups_banned_by_check "$@"); do
+    if [[ ${active_node[$group]:-} == "$2" ]]; then return 0; fi
+  done
+  return 1
 }
 
 list_attributes_set_by_track_scripts() {
@@ -41,7 +64,7 @@ wait_for_first_check_results() {
     id=${plan["tracker $item"]}
     seconds=${parameter_of["$id timeout"]:-10}
     for node in "${nodes[@]}"; do
-      if [[ -n ${plan["avoids $id-clone $node"]:-} ]]; then continue; fi
+      if [[ -z $(find_check_resource "$item" "$node") ]]; then continue; fi
       while [[ $(get_health_check_result_on_node "$item" "$node") == 'not known' ]] && ((SECONDS < began + ${seconds%.*} + 10)); do
         sleep 1
         read_cluster_status "$this_node"
@@ -63,28 +86,30 @@ node_report_long_running_scripts() { # UNIT
   done
 }
 
-# Runs a track script once, and reports a problem if it fails or if it tests whether Keepalived is running.
-node_run_check_script_once() { # ID COMMAND USER GROUP TIMEOUT
-  local words file status=0 user=${3:-root}
+# Runs a track script, and prints `status EXIT-STATUS USER`. Like Keepalived, it accepts a failure only after FALL runs,
+# but it runs the script at most five times. Prints `asks-for-keepalived` if the script tests whether Keepalived runs.
+node_run_check_script() { # COMMAND USER GROUP TIMEOUT FALL
+  local words file run status user=${2:-root}
   # eval is safe here, because kp2pcm has quoted each word of the command.
-  eval "words=($2)"
-  if [[ -z $3 ]] && id -u keepalived_script &>/dev/null; then user=keepalived_script; fi
+  eval "words=($1)"
+  if [[ -z $2 ]] && id -u keepalived_script &>/dev/null; then user=keepalived_script; fi
   file=$(type -P -- "${words[0]}") || return 0
-  if [[ -n $(node_print_why_file_cannot_execute "$file") ]]; then
+  if [[ -n $(node_print_why_file_cannot_execute "$file") ]]; then return 0; fi
+  if node_does_script_test_for_running_keepalived < <(echo "${words[*]}" && grep -I '' "$file"); then
+    echo asks-for-keepalived
     return 0
-  elif node_does_script_test_for_running_keepalived < <(echo "${words[*]}" && grep -I '' "$file"); then
-    echo "problem the check $1 tests whether Keepalived runs. After the cutover it would fail on every node, and" \
-      "Pacemaker would stop the VIPs. Remove that test from the check."
-  else
+  fi
+  for run in 1 2 3 4 5; do
+    status=0
     # shellcheck disable=SC2016 # the inner shell expands it
     env -i 'PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin' \
       sh -ac 'if [ -e "$0" ]; then . "$0"; fi; exec "$@"' /etc/kp2pcm/environment \
-      chroot --userspec="$user${4:+:$4}" --groups='' / \
-      timeout --kill-after=2 "${5:-10}" "${words[@]}" </dev/null &>/dev/null || status=$?
-    if ((status == 0)); then return 0; fi
-    echo "problem the check $1 exits with status $status as $user, so Pacemaker would stop the VIPs on this node. If" \
-      "the check needs a variable of Keepalived's unit, put NAME=VALUE into /etc/kp2pcm/environment on each node."
-  fi
+      chroot --userspec="$user${3:+:$3}" --groups='' / \
+      timeout --kill-after=2 "${4:-10}" "${words[@]}" </dev/null &>/dev/null || status=$?
+    if ((status == 0 || run >= ${5:-1})); then break; fi
+    sleep 1
+  done
+  echo "status $status $user"
 }
 
 # True if the shell code on standard input tests whether Keepalived runs. Each pipeline is examined alone, with quotes

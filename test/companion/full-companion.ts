@@ -23,7 +23,7 @@ export const settingsWithEveryKey = {
     },
     levels: { lb1: ['ipmi-lb1', ['pdu-a', 'pdu-b']], lb2: [['pdu-a', 'pdu-b']] },
   },
-  checks: { chk_nginx: { service: 'nginx' } },
+  checks: { chk_nginx: { service: 'nginx' }, is_primary: { 'succeeds-on': 'one-node' } },
   instances: { VI_PG: { follows: 'pg-clone' } },
   accepted: [{ message: 'KP390', about: 'check_disk', reason: 'only for the log' }],
   services: {

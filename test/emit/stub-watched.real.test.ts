@@ -41,12 +41,15 @@ function runCheckWithEditedStatus(
 
 const attribute = /<attribute name="kp_chk_haproxy" value="0"\/>/;
 
-it('check.sh names each check on each node, and one that fails on a single node is no fault', () => {
+it('check.sh names each check on each node, and reports a weighted check that fails on a single node', () => {
   const { lines, status } = runCheckWithEditedStatus((text) =>
     text.replace(attribute, (found) => found.replace('0', '1')),
   );
-  expect(lines).toEqual(['note    chk_haproxy is failing on lb1', 'ok      chk_haproxy is healthy on lb2']);
-  expect(status).toBe(0);
+  expect(lines).toEqual([
+    expect.stringMatching(/^NOT OK {2}chk_haproxy is failing on lb1/),
+    'ok      chk_haproxy is healthy on lb2',
+  ]);
+  expect(status).toBe(1);
 });
 
 it('check.sh is not content with a check that is bad or not known on every node', () => {
@@ -54,7 +57,7 @@ it('check.sh is not content with a check that is bad or not known on every node'
     text.replace(attribute, (found) => found.replace('0', '1')).replace(attribute, ''),
   );
   expect(lines).toEqual([
-    'note    chk_haproxy is failing on lb1',
+    expect.stringMatching(/^NOT OK {2}chk_haproxy is failing on lb1/),
     expect.stringMatching(/^NOT OK {2}chk_haproxy has no result on lb2/),
     expect.stringMatching(/^NOT OK {2}chk_haproxy is not healthy on any node/),
   ]);

@@ -220,6 +220,7 @@ export class StubWorld {
         KP_WORK_DIR: join(this.folder, 'work'),
         KP_LOCK_FILE: join(this.folder, 'lock'),
         KP_SSH: 'stand_in ssh',
+        HA_RSCTMP: join(this.folder, 'agent-states'),
         ...environment,
       },
     });

@@ -8,6 +8,7 @@ import { countCorosyncLinks } from '../commands.ts';
 import { renderTemplate } from '../render.ts';
 import { listAgentRequirements } from '../script-needs.ts';
 import { assignShellVariablesToSecrets } from '../secret-variables.ts';
+import { listChecksForPlainScripts } from './checks.ts';
 import { formatPcsCommandsWithComments, wrapShellArguments } from './commands.ts';
 import {
   describeServicesUnmanagedAfterRollback,
@@ -56,6 +57,7 @@ function buildDataForScriptTemplates(plan: Plan, pcs: PcsDialect) {
   const commands = formatPcsCommandsWithComments(plan, pcs);
   const variables = listHostNameArguments(plan);
   const units = listManagedSystemdUnits(plan);
+  const checks = listChecksForPlainScripts(plan);
   const scriptSearch = buildGrepCommandForUserScripts(plan, keepalivedControlPattern);
   const vips = new Set(getResourceLookupTables(plan).addresses.map(({ address }) => address));
   return {
@@ -77,6 +79,7 @@ function buildDataForScriptTemplates(plan: Plan, pcs: PcsDialect) {
     ...commands,
     hasLiteralSigns:
       units.length > 0 ||
+      checks.some(({ scripts }) => scripts.length > 0) ||
       hasNotifyScripts(plan) ||
       triggersShellCheckWarning([
         scriptSearch,
@@ -93,6 +96,10 @@ function buildDataForScriptTemplates(plan: Plan, pcs: PcsDialect) {
     hasNotifyScripts: hasNotifyScripts(plan),
     waiting: listResourcesToStartAtCutover(plan),
     units,
+    checks,
+    banningRoleChecks: checks.flatMap(({ bansByDesign, attribute }) =>
+      bansByDesign ? [` name="${attribute}"`] : [],
+    ),
     notifiers: listCommandsToSetInitialVrrpState(plan),
     routeMarks: listCommandsToGiveRoutesToKeepalived(plan),
     cleanups: listCleanupCommands(plan),

@@ -48,7 +48,7 @@ function identifyServicesTestedByChecks(
   { scripts, processes }: Checks,
   { groups, companion }: ServiceDecisionInput,
 ) {
-  const declaredUnits = new Map(companion?.checks?.map(({ name, service }) => [name.value, service]));
+  const declared = new Map(companion?.checks?.map((entry) => [entry.name.value, entry]));
   // Index the track_script and track_process entries by name. Searching all entries for each script or process would be
   // too slow, because a configuration may have thousands of them.
   const effects = groups.flatMap((group) =>
@@ -57,7 +57,7 @@ function identifyServicesTestedByChecks(
   const tracked = groupByKey(effects, ({ effect }) => buildTrackedObjectKey(effect));
   const analyseCheck = (kind: 'script' | 'process', check: ObjectCheck<VrrpScript | TrackedProcess>) => {
     const { name, variants } = check;
-    const unit = kind === 'script' ? declaredUnits.get(name) : undefined;
+    const unit = kind === 'script' ? declared.get(name)?.service : undefined;
     const [idiom, ...others] = variants.map(({ definition }): SimpleCheck | undefined =>
       unit === undefined
         ? recogniseServiceOrPingCheck(definition)
@@ -75,10 +75,10 @@ function identifyServicesTestedByChecks(
       /** True if kp2pcm.yaml names the service that this check tests. */
       isDeclared: unit !== undefined,
       /**
-       * The service or host that the check tests. Undefined if kp2pcm does not recognise the check's command, or if the
-       * nodes test different things.
+       * The service or host that the check tests. Undefined if kp2pcm does not recognise the check's command, if the
+       * nodes test different things, or if the check must go on failing on some nodes.
        */
-      idiom: isAlike ? idiom : undefined,
+      idiom: isAlike && !declared.get(name)?.['succeeds-on'] ? idiom : undefined,
       /** How often Keepalived runs the check. If the nodes differ, this is the shortest interval. */
       intervalMs: Math.min(
         // A vrrp_track_process has no interval, so use one second. Keepalived notices the exit of a process at once.

@@ -22,8 +22,16 @@ export function validateNamesInKp2pcmYaml(
   const names = groups.flatMap(({ source }) => [source.name, ...source.instances.map(({ name }) => name)]);
   const clones = services.filter(({ place }) => place.kind === 'clone').map(({ name }) => name.value);
   const nodes = plan.nodes.map(({ name }) => name);
-  const checks = groups.flatMap(({ source }) =>
-    getEffectiveTrackEntries(source).effects.flatMap(({ kind, name }) => (kind === 'script' ? [name] : [])),
+  const listTrackedNames = (...kinds: readonly string[]) =>
+    groups.flatMap(({ source }) =>
+      getEffectiveTrackEntries(source).effects.flatMap(({ kind, name }) =>
+        kinds.includes(kind) ? [name] : [],
+      ),
+    );
+  const validateScriptName = createNameValidator('tracked vrrp_script', listTrackedNames('script'));
+  const validateCheckName = createNameValidator(
+    'tracked check',
+    listTrackedNames('script', 'file', 'process'),
   );
   const deviceNames = devices.map(({ name }) => name.value);
   return [
@@ -33,9 +41,9 @@ export function validateNamesInKp2pcmYaml(
       ...levels.map(({ node }) => node),
     ].flatMap(createNameValidator('node', nodes)),
     ...(companion.instances ?? []).map(({ name }) => name).flatMap(createNameValidator('instance', names)),
-    ...(companion.checks ?? [])
-      .map(({ name }) => name)
-      .flatMap(createNameValidator('tracked vrrp_script', checks)),
+    ...(companion.checks ?? []).flatMap(({ name, service }) =>
+      service === undefined ? validateCheckName(name) : validateScriptName(name),
+    ),
     ...levels
       .flatMap((entry) => entry.levels.flat())
       .flatMap(createNameValidator('fencing device', deviceNames)),

@@ -44,7 +44,8 @@ is_previous_script_run_stuck() {
     grep -qs ") D [0-9]* $process_group " /proc/[0-9]*/stat
 }
 
-# The very first result counts at once, regardless of rise and fall, as in Keepalived.
+# The very first result counts at once, regardless of rise and fall, as in Keepalived. After a cutover, the adopted
+# result is the first one.
 apply_rise_and_fall() { # 0|1 REASON
   if [ "$1" = 0 ]; then needed=${OCF_RESKEY_rise:-1}; else needed=${OCF_RESKEY_fall:-1}; fi
   if [ "$1" = "$memory" ]; then streak=0; else streak=$((streak + 1)); fi
