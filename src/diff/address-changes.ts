@@ -221,11 +221,20 @@ function explainVipRestart(
       )
         return undefined;
       const changed = Object.keys({ ...oldParameters, ...newParameters }).filter(
-        (name) => oldParameters[name] !== newParameters[name],
+        (name) => oldParameters[name] !== newParameters[name] && !isChangedInPlace(name, newParameters),
       );
       return changed.length === 0 ? undefined : `${id} gets a new ${changed.join(', ')}`;
     })
     .find((why) => why !== undefined);
+}
+
+/** True for the parameters of an IPv6 VIP that migrate.sh changes without a restart (`HARMLESS` in merge-plans.py). */
+function isChangedInPlace(name: string, { agent, ip = '' }: Primitive['attributes']): boolean {
+  return (
+    agent === 'ocf:heartbeat:IPaddr2' &&
+    ip.includes(':') &&
+    ['lvs_ipv6_addrlabel', 'arp_count_refresh'].includes(name)
+  );
 }
 
 function getResourceParametersOnNode(

@@ -6,6 +6,7 @@ import { formatReasonWithConfigLines } from './command-words.ts';
 import { countCorosyncLinks } from './commands.ts';
 import { quoteForAnsible } from './escaped-text.ts';
 import { needsPcsForceOption } from './forced-property.ts';
+import { explainOmittedParameters, removeParametersOfNewerAgents } from './release-parameters.ts';
 import { renderHeaderComment } from './target-head.ts';
 
 const usageInstructions = [
@@ -37,9 +38,10 @@ export function renderAnsibleVariables(plan: Plan): string {
       ? ['NOT COMPLETE: the role does not support parameters that differ between nodes. See LEFT OUT below.']
       : []),
     ...plan.properties.filter(needsPcsForceOption).map(explainOmittedClusterProperty),
+    ...explainOmittedParameters(plan, true),
     `Run the play on the nodes of the cluster: ${names}.`,
   ]);
-  const variables = Object.entries(buildRoleVariables(plan))
+  const variables = Object.entries(buildRoleVariables(removeParametersOfNewerAgents(plan)))
     .map(([name, value]) => renderYamlField(`ha_cluster_${name}`, value).join('\n'))
     .filter((text) => text !== '');
   return `${head.map((line) => `# ${line}`.trimEnd()).join('\n')}\n---\n${variables.join('\n\n')}\n`;

@@ -338,7 +338,9 @@ function buildLocationConstraintCommands(
       return [buildLocationCommand(resource, ['avoids', formatNodeName(constraint.node)], origin)];
     // Put an explaining comment above the pcs command if the constraint keeps the VIPs off a node whose checks have no
     // result yet. A reader of the generated script could not guess that purpose from the command.
-    const heading = constraint.kind === 'unreported' && { heading: origin.why };
+    // The same applies to a rule on a fail count.
+    const needsHeading = constraint.kind === 'unreported' || origin.rule === 'failed-vip';
+    const heading = needsHeading && { heading: origin.why };
     if (constraint.kind !== 'prefers')
       return [
         {

@@ -12,6 +12,7 @@ import {
   renderPrimitiveXml,
 } from './cib.ts';
 import { formatReasonWithConfigLines } from './command-words.ts';
+import { explainOmittedParameters } from './release-parameters.ts';
 import { renderHeaderComment } from './target-head.ts';
 import { explainHowToSetCorosyncTimers } from './target-token.ts';
 
@@ -55,9 +56,11 @@ export function renderCrmshConfiguration(plan: Plan): string {
     // Alerts are written as XML, because the alert syntax of crmsh cannot set the IDs of recipients.
     ...alerts.map((alert) => addOriginComment(alert, embedXmlInCrmshStatement(renderAlertXml(alert)))),
   ];
-  const head = renderHeaderComment(plan, [...usageInstructions, explainHowToSetCorosyncTimers(plan)]).map(
-    formatComment,
-  );
+  const head = renderHeaderComment(plan, [
+    ...usageInstructions,
+    explainHowToSetCorosyncTimers(plan),
+    ...explainOmittedParameters(plan, false),
+  ]).map(formatComment);
   return `${[head, ...blocks].map((lines) => lines.join('\n')).join('\n\n')}\n`;
 }
 

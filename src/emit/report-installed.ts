@@ -12,12 +12,12 @@ import { joinWithAnd } from './report-instances.ts';
  */
 const agentUses: Readonly<Record<string, readonly [does: string, without: string]>> = {
   'virtual-address': [
-    'manages a VIP with an option that IPaddr2 does not support',
-    'Remove `peer`, `scope`, `home`, `mngtmpaddr` and `autojoin` from the VIP.',
+    'manages a VIP with an option that IPaddr2 does not support, or with the address of another VIP',
+    'Remove `peer`, `scope`, `home`, `mngtmpaddr` and `autojoin` from the VIP, and use each address on only one interface.',
   ],
   'virtual-route': [
     'adds a route that ocf:heartbeat:Route cannot add',
-    'Give the route a gateway (`via`) and use no other options than `dev`, `src` and `table`. The route must be the same on all nodes. Move a default route to the network configuration of the nodes.',
+    'Give the route a gateway (`via`) and use no other options than `dev`, `src` and `table`. The route must be the same on all nodes, and no other route may have its destination. Move a default route to the network configuration of the nodes.',
   ],
   'virtual-rule': ['adds a policy routing rule', 'Move the rule to the network configuration of every node.'],
   'track-script': [

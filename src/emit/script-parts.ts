@@ -122,6 +122,14 @@ const parts: readonly ShellLibraryFile[] = [
     in: ['migrate.sh'],
     when: (plan) => getResourceLookupTables(plan).primitives.some(({ meta }) => 'allow-migrate' in meta),
   },
+  { name: 'agent-preflight', in: ['migrate.sh'], when: createAgentUsagePredicate(/:(?:IPaddr2|Route)$/) },
+  { name: 'ip-addr2', in: ['migrate.sh'], when: createAgentUsagePredicate(/:IPaddr2$/) },
+  { name: 'route-agent', in: ['migrate.sh'], when: createAgentUsagePredicate(/:Route$/) },
+  {
+    name: 'fatal-starts',
+    in: scriptsThatRunChecks,
+    when: createAgentUsagePredicate(/^ocf:heartbeat:(?:nginx|Filesystem|exportfs)$/),
+  },
   {
     name: 'ipv6-vips',
     in: ['migrate.sh'],

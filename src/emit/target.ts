@@ -9,9 +9,13 @@ import type { PcsDialect, TargetName } from '../translation.ts';
 import { renderAnsibleVariables } from './ansible.ts';
 import { renderCibXml } from './cib.ts';
 import { triggersShellCheckWarning } from './command-words.ts';
-import { buildOrderedPcsCommands } from './commands.ts';
 import { canCrmshStoreValueIntact, renderCrmshConfiguration } from './crmsh.ts';
 import { renderInstallFilesScript } from './install-files.ts';
+import {
+  addParametersForNewerAgents,
+  buildPcsCommandsForAnyAgentRelease,
+  explainForcedParameters,
+} from './release-parameters.ts';
 import { renderTemplate } from './render.ts';
 import { formatCommandsForScript, listShellVariablesForNodeNames } from './script-page.ts';
 import { assignShellVariablesToSecrets, replaceSecretsWithVariables } from './secret-variables.ts';
@@ -28,7 +32,7 @@ const usageInstructions = [
  * no passwords. It reads them from files or environment variables when it runs.
  */
 function renderConfigureScript(plan: Plan, pcs: PcsDialect = 'portable'): string {
-  const commands = buildOrderedPcsCommands(plan, pcs)
+  const commands = buildPcsCommandsForAnyAgentRelease(plan, pcs)
     .filter(({ step }) => step === 'configure')
     .map((command) => ({ ...command, words: replaceSecretsWithVariables(plan, command.words) }));
   return renderTemplate('configure.sh', {
@@ -36,7 +40,7 @@ function renderConfigureScript(plan: Plan, pcs: PcsDialect = 'portable'): string
     // configure.sh reads the passwords itself when it runs.
     head: renderHeaderComment(
       { ...plan, secrets: [] },
-      [...usageInstructions, explainHowToSetCorosyncTimers(plan)],
+      [...usageInstructions, explainHowToSetCorosyncTimers(plan), ...explainForcedParameters(plan)],
       'Set each variable below to the output of uname -n on that node.',
     ),
     variables: listShellVariablesForNodeNames(plan),
@@ -48,7 +52,7 @@ function renderConfigureScript(plan: Plan, pcs: PcsDialect = 'portable'): string
 
 const writers: Readonly<Record<TargetName, (plan: Plan, pcs?: PcsDialect) => string>> = {
   'configure.sh': renderConfigureScript,
-  'cib.xml': renderCibXml,
+  'cib.xml': (plan) => renderCibXml(addParametersForNewerAgents(plan)),
   'configure.crm': renderCrmshConfiguration,
   'ha_cluster.yml': renderAnsibleVariables,
   'install-files.sh': renderInstallFilesScript,

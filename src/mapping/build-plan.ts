@@ -21,6 +21,7 @@ import type {
 } from '../plan/plan.ts';
 import type { TranslateOptions } from '../translation.ts';
 import { setAllowMigrateOnGroupMembers } from './addresses/migration.ts';
+import { linkBeforeVip } from './addresses/missing-interface.ts';
 import { mergeVipsIntoSharedResources } from './addresses/virtual-address.ts';
 import { reportValuesNotStorableInCib } from './carried-values.ts';
 import { computeKeepalivedFailoverMs } from './cluster-settings/failure-detection.ts';
@@ -304,7 +305,10 @@ function assembleFinalResourceList(ruleResults: readonly Contribution[]): Resour
   const constrainedIds = new Set(
     ruleResults.flatMap(({ colocations = [], orders = [] }) => [
       ...colocations.flatMap((colocation) => [colocation.resource, colocation.with]),
-      ...orders.flatMap(({ first, second }) => [first, second]),
+      // The order after a link monitor restarts nothing, so that clone needs no interleave.
+      ...orders.flatMap(({ first, second, origin }) =>
+        origin.rule === linkBeforeVip.name ? [] : [first, second],
+      ),
     ]),
   );
   return collectFromTranslationResults(ruleResults, 'resources').map((resource) => {

@@ -102,7 +102,7 @@ export interface LocationRule extends RuleElement {
   readonly kind: 'rule';
   readonly score: number | '-INFINITY';
   readonly attribute: string;
-  readonly operation: 'eq' | 'lt' | 'ne';
+  readonly operation: 'eq' | 'lt' | 'ne' | 'gte';
   readonly value: string;
 }
 

@@ -618,7 +618,9 @@ function computeConstraintScore(node: string, attributes: Attributes, constraint
   if (value === undefined) return 0;
   if (constraint.kind === 'score-attribute') return parseScore(value);
   const difference = Number(value) - Number(constraint.value);
-  const holds = { lt: difference < 0, eq: difference === 0, ne: difference !== 0 }[constraint.operation];
+  const holds = { lt: difference < 0, eq: difference === 0, ne: difference !== 0, gte: difference >= 0 }[
+    constraint.operation
+  ];
   return holds ? parseScore(constraint.score) : 0;
 }
 

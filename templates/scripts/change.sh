@@ -186,6 +186,7 @@ update_cluster_to_new_plan() {
   fi
   remove_vips_from_wrong_nodes_or_nics
   apply_cib_patch next
+  if declare -F change_parameters_of_running_vips >/dev/null; then change_parameters_of_running_vips; fi
   remove_cutover_constraints
   for node in $leaving_nodes; do
     run pcs cluster node remove "$node"

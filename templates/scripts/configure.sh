@@ -88,16 +88,6 @@ set_cluster_properties() { # NAME=VALUE...
 # run of an update really runs it, because the edited copy is needed to show what would change.
 edit_cib_file() { if [[ $changing == yes ]]; then "$@"; else run "$@"; fi; } # COMMAND...
 
-# Sets check_link_status=false on the IPaddr2 resources in a CIB file. Otherwise newer releases of IPaddr2 would fail a
-# VIP whose link is down. Only the link checks that kp2pcm has configured may move a VIP.
-disable_ipaddr2_link_check() { # CIB-FILE
-  local agent=${OCF_ROOT:-/usr/lib/ocf}/resource.d/heartbeat/IPaddr2 ids
-  local begin='<instance_attributes ' pair='<nvpair id="\1-check_link_status" name="check_link_status" value="false"\/>'
-  if ((${#resources[@]} == 0)) || ! grep -q check_link_status "$agent" 2>/dev/null; then return 0; fi
-  ids=$(IFS='|' && printf '%s' "${resources[*]%%/*}")
-  edit_cib_file sed -i -E "/( provider=\"heartbeat\"| type=\"IPaddr2\"){2}/,/$begin/s/${begin}id=\"(${ids//./\\.})-.*\">/&$pair/" "$1"
-}
-
 # True if an earlier run has loaded this configuration. Exits if other resources in the CIB already use the same IDs.
 is_plan_already_loaded() { # FILE
   if ! grep -qFf <(printf ' id="%s"\n' "${planned_ids[@]}") "$1"; then return 1; fi
@@ -176,7 +166,7 @@ build_configuration() {
     done
   done
   run_queued_commands
-  disable_ipaddr2_link_check "$NEW_CIB"
+  if declare -F add_parameters_for_newer_ipaddr2 >/dev/null; then add_parameters_for_newer_ipaddr2 "$NEW_CIB"; fi
   if declare -F disable_unsafe_live_migration >/dev/null; then disable_unsafe_live_migration "$NEW_CIB"; fi
 }
 

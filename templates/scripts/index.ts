@@ -2,6 +2,7 @@ import addressLists from './address-lists.sh?raw';
 import addresses from './addresses.sh?raw';
 import adoptChecks from './adopt-checks.sh?raw';
 import adoptStates from './adopt-states.sh?raw';
+import agentPreflight from './agent-preflight.sh?raw';
 import allowMigrate from './allow-migrate.sh?raw';
 import assumedNames from './assumed-names.sh?raw';
 import backup from './backup.sh?raw';
@@ -19,10 +20,12 @@ import daemons from './daemons.sh?raw';
 import earlierReleases from './earlier-releases.sh?raw';
 import failingChecks from './failing-checks.sh?raw';
 import failover from './failover.sh?raw';
+import fatalStarts from './fatal-starts.sh?raw';
 import fencing from './fencing.sh?raw';
 import followDatabase from './follow-database.sh?raw';
 import giveBackNetwork from './give-back-network.sh?raw';
 import groupsWithoutVip from './groups-without-vip.sh?raw';
+import ipAddr2 from './ip-addr2.sh?raw';
 import ipv4Vips from './ipv4-vips.sh?raw';
 import ipv6Vips from './ipv6-vips.sh?raw';
 import keepalived from './keepalived.sh?raw';
@@ -50,6 +53,7 @@ import quorumDeviceSettings from './quorum-device-settings.sh?raw';
 import quorumDeviceSetup from './quorum-device-setup.sh?raw';
 import removePlan from './remove-plan.sh?raw';
 import rollback from './rollback.sh?raw';
+import routeAgent from './route-agent.sh?raw';
 import routes from './routes.sh?raw';
 import run from './run.sh?raw';
 import runCommands from './run-commands.py?raw';
@@ -92,6 +96,10 @@ export const scriptParts = {
   fencing,
   'follow-database': followDatabase,
   'give-back-network': giveBackNetwork,
+  'agent-preflight': agentPreflight,
+  'ip-addr2': ipAddr2,
+  'route-agent': routeAgent,
+  'fatal-starts': fatalStarts,
   'ipv4-vips': ipv4Vips,
   'groups-without-vip': groupsWithoutVip,
   'ipv6-vips': ipv6Vips,

@@ -12,6 +12,8 @@ since Pacemaker would start again what stands behind it. Prints
                        over, or their stop would run notify scripts, or it does not know how they were started
   units NAME...        those that systemd takes over
   group NAME ADDRESS   an address that it has, and that runs: first those that it had before
+  later ID/NAME=VALUE... ; ID...   parameters of running VIPs that neither file changes (no VALUE: delete it), and the
+                       groups that must be started in place when they do change
 """
 import re
 import sys
@@ -22,6 +24,8 @@ REFERENCES = "rsc", "with-rsc", "first", "then", "reference"
 # What the cluster sets itself, and what migrate.sh sets for a while.
 PASSING = ("have-watchdog", "dc-version", "cluster-infrastructure", "cluster-name", "last-lrm-refresh",
            "maintenance-mode")
+# Parameters of IPaddr2 that do not alter the address, so that a change needs no restart.
+HARMLESS = "check_link_status", "proto", "lvs_ipv6_addrlabel", "arp_count_refresh"
 
 
 def say(element, text):
@@ -176,6 +180,49 @@ def groups(configuration):
     return {one.get("id") for one in configuration.iter("group")}
 
 
+def hold_back_harmless_parameters(old, new, live):
+    """Takes them out of both plans for each VIP that keeps running, and returns the changes. A change by hand stays."""
+    def find_vips(configuration):
+        return {one.get("id"): one for one in configuration.findall(".//group/primitive[@type='IPaddr2']")}
+
+    def read_values(vip):
+        return {pair.get("name"): pair.get("value") for pair in vip.findall("instance_attributes/nvpair")}
+
+    changes = []
+    earlier, planned, running = map(find_vips, (old, new, live))
+    for name in sorted(earlier.keys() & planned.keys() & running.keys()):
+        was, wanted, now = (read_values(vips[name]) for vips in (earlier, planned, running))
+        # The monitor of an IPv6 VIP only logs an error for arp_count_refresh. For IPv4 it is an ordinary parameter.
+        held_back = HARMLESS if ":" in wanted["ip"] else HARMLESS[:-1]
+        changes += [(name, key, wanted.get(key, "")) for key in held_back if (key in now) != (key in wanted)
+                    and (key in wanted or key in was or key == "arp_count_refresh")]
+        for pairs in earlier[name].findall("instance_attributes") + planned[name].findall("instance_attributes"):
+            pairs[:] = [pair for pair in pairs if pair.get("name") not in held_back]
+    return changes
+
+
+def print_held_back_changes(changes, configuration):
+    """The whole group is started in place, because crm_resource erases the history of all its members."""
+    words, started = [], []
+    dependencies = {one.get("first") for one in configuration.iter("rsc_order")
+                    if one.get("kind") != "Optional" and one.get("first-action", "start") == "start"}
+    for group in configuration.iter("group"):
+        names = [one.get("id") for one in group.findall("primitive")]
+        own = [change for change in changes if change[0] in names]
+        if not own:
+            continue
+        # Filesystem refuses to start if something is mounted below its directory, even if the disk is mounted.
+        if group.find("primitive[@type='Filesystem']") is not None or dependencies & {group.get("id"), *names}:
+            commands = "; ".join("pcs resource update --force %s %s=%s" % change for change in own)
+            say(group, "keeps the parameters of its VIPs, because other resources would restart. "
+                "Run these commands when a restart of the group does no harm: " + commands)
+        else:
+            words += ["%s/%s=%s" % change for change in own]
+            started.append(group.get("id"))
+    if words:
+        print("later", *words, ";", *started)
+
+
 def main(live, first, following, *plans):
     cib = tree.parse(live)
     configuration, before = (one.getroot().find("configuration") for one in (cib, tree.parse(live)))
@@ -189,6 +236,7 @@ def main(live, first, following, *plans):
     if taken:
         sys.exit("A group that was created by hand has the name of a VRRP instance: " + " ".join(taken))
     former, planned = members(configuration), homes(old)
+    held_back = hold_back_harmless_parameters(old, new, configuration)
     merge(old, new, configuration)
     tidy(configuration, {None, *(one.get("id") for one in configuration.iter() if not one.tag.endswith("_ref"))},
          {one.get("id") for plan in (old, new) for one in plan.iter()})
@@ -214,6 +262,7 @@ def main(live, first, following, *plans):
     for file, last in (first, starting), (following, ()):
         sort_groups(configuration, order, last)
         cib.write(file)
+    print_held_back_changes(held_back, configuration)
 
 
 main(*sys.argv[1:])

@@ -25,6 +25,8 @@ check_nfs_server() {
     directory=${parameter_of["$id directory"]:-}
     exports+=("${directory%/}" "${parameter_of["$id clientspec"]:-}" "${parameter_of["$id fsid"]:-}")
   done
+  query_nodes "$(list_nfs_nodes)" node_check_nfs_client_names "${exports[@]}"
+  print_messages_from_nodes
   query_nodes "$active" node_check_nfs_server "${nfs[state]}" "${exports[@]}"
   print_messages_from_nodes
 }
@@ -62,8 +64,9 @@ node_check_nfs_server() { # STATE-DIRECTORY [DIRECTORY CLIENTS FSID]...
     if [[ -n $directory ]]; then live["$directory ${client/#<world>/*}"]=,${options%)},; fi
   done < <(exportfs -s)
   while (($# > 0)); do
-    node_check_nfs_export "$1" "$2" "$3" "${live["$1 $2"]:-}"
-    live["$1 $2"]=
+    client=${2//[][]/} # exportfs lists an IPv6 address without the brackets that the agent needs.
+    node_check_nfs_export "$1" "$client" "$3" "${live["$1 $client"]:-}"
+    live["$1 $client"]=
     if [[ $state/ == "$1"/* ]]; then
       echo "warn clients of $1 can change the server's state in $state. If possible, export a subdirectory of the disk."
     fi
@@ -72,6 +75,24 @@ node_check_nfs_server() { # STATE-DIRECTORY [DIRECTORY CLIENTS FSID]...
   for directory in "${!live[@]}"; do
     if [[ -z ${live[$directory]} ]]; then continue; fi
     echo "warn the export $directory is not in kp2pcm.yaml. It exists only on nodes whose /etc/exports has it."
+  done
+}
+
+# exportfs lists a host under its canonical name. The agent looks for the name in the plan, so each monitor would fail.
+node_check_nfs_client_names() { # [DIRECTORY CLIENTS FSID]...
+  local canonical
+  while (($# > 0)); do
+    # Addresses, networks, wildcards and netgroups are listed as they are.
+    if [[ $2 == +([A-Za-z0-9._-]) && $2 != +([0-9.]) ]]; then
+      canonical=$(getent ahosts "$2" | awk 'NR == 1 { print $3 }') || true
+      if [[ -z $canonical ]]; then
+        echo "warn the NFS client $2 does not resolve here, so the export of $1 cannot start on this node."
+      elif [[ $canonical != "$2" ]]; then
+        echo "problem exportfs lists the NFS client $2 as $canonical, so the agent would never find the export of $1." \
+          "Write clients: $canonical in kp2pcm.yaml, and translate again."
+      fi
+    fi
+    shift 3
   done
 }
 

@@ -47,7 +47,7 @@ warn_if_nfs_state_on_shared_disk() {
 node_move_nfs_state_to_local_disk() { # DIRECTORY
   local unit units=(rpc-statd.service) pipes=/var/lib/nfs/rpc_pipefs has_pipes=no status=0
   if ! node_uses_shared_nfs_state "$1"; then return 0; fi
-  for unit in nfs-mountd.service nfsdcld.service; do
+  for unit in nfs-mountd.service nfsdcld.service fsidd.service; do
     if systemctl is-active --quiet "$unit"; then units+=("$unit"); fi
   done
   # Ignore signals, so that Ctrl-C cannot interrupt this function while the NFS helper daemons are stopped.
@@ -67,7 +67,7 @@ node_move_nfs_state_to_local_disk() { # DIRECTORY
 # owner of the local file that it replaces, because that owner decides which user rpc.statd runs as.
 node_copy_nfs_state() { # DIRECTORY
   local name owner
-  for name in etab rmtab nfsdcld state sm statd; do
+  for name in etab rmtab nfsdcld reexpdb.sqlite3 state sm statd; do
     if [[ ! -e $1/$name || -L $1/$name ]]; then continue; fi
     owner=$(stat -c %u:%g "/var/lib/nfs/$name" 2>/dev/null) || owner=0:0
     cp -R --preserve=mode "$1/$name" /var/lib/nfs/ && chown -R "$owner" "/var/lib/nfs/$name" || return 1

@@ -138,6 +138,7 @@ describe('the translation', () => {
     expect(primitive('nfs-server')?.attributes['nfs_server_scope']).toBe('nfs-192.0.2.50');
     expect(plan.files.map(({ path }) => path)).toEqual([
       '/etc/systemd/system/nfsdcld.service.d/kp2pcm.conf',
+      '/etc/systemd/system/fsidd.service.d/kp2pcm.conf',
       '/etc/nfs.conf.d/kp2pcm.conf',
     ]);
     expect(diagnostics.find(({ code }) => code === 'KP354')?.detail).toContain('the VIPs are down too');

@@ -2,10 +2,9 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'nod
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
+import { parametersForNewerIpAddr2 } from '../../src/emit/release-parameters.ts';
 import type { Plan } from '../../src/plan/plan.ts';
-import { planNodes } from '../memory-tree.ts';
 import { requireRoot, requireTool } from '../require-tool.ts';
-import { renderVrrpPair } from '../vrrp-instance.ts';
 import { samplePlans } from './sample-plans.ts';
 import { StubWorld } from './stub-world.ts';
 import { normaliseCib } from './targets/cib-content.ts';
@@ -25,8 +24,8 @@ describe.skipIf(!ready)('what IPaddr2 does with a link by itself', () => {
   const machine = new Machine(folder);
 
   /**
-   * Runs migrate.sh's `disable_ipaddr2_link_check` on the plan's CIB, and returns the resulting resources. `agent` is
-   * the content of the stub IPaddr2 file that the function inspects.
+   * Runs migrate.sh's `add_parameters_for_newer_ipaddr2` on the plan's CIB, and returns the resulting resources. `agent` is
+   * the content of the stub IPaddr2 file on the node.
    */
   function runDisableLinkStatusCheck(plan: Plan, agent: string): Primitive[] {
     const world = new StubWorld(plan);
@@ -35,7 +34,7 @@ describe.skipIf(!ready)('what IPaddr2 does with a link by itself', () => {
       world.writeFile('resource.d/heartbeat/IPaddr2', agent);
       const file = join(folder, 'changed.xml');
       writeFileSync(file, machine.buildCibWithPcs(plan).cib);
-      const commands = `OCF_ROOT='${world.folder}'; disable_ipaddr2_link_check '${file}'`;
+      const commands = `OCF_ROOT='${world.folder}'; add_parameters_for_newer_ipaddr2 '${file}'`;
       expect(world.callScriptFunctions('migrate.sh', commands).status).toBe(0);
       return normaliseCib(machine.verifyCibText(readFileSync(file, 'utf8'))).resources as Primitive[];
     } finally {
@@ -43,19 +42,18 @@ describe.skipIf(!ready)('what IPaddr2 does with a link by itself', () => {
     }
   }
 
-  it.each([
-    [['ocf:heartbeat:IPaddr2', 'ocf:kp2pcm:address'], samplePlans['same address elsewhere'] as Plan],
-    [['ocf:kp2pcm:vip'], planNodes(renderVrrpPair(), { agents: 'fast' }).plan],
-  ])('is turned off where the agent knows how, and for its addresses alone: %j', (agents, plan) => {
-    const before = normaliseCib(machine.buildCibWithPcs(plan).cib).resources as Primitive[];
-    expect(before.map(({ agent }) => agent)).toEqual(expect.arrayContaining(agents));
-    expect(runDisableLinkStatusCheck(plan, '<parameter name="nic">')).toEqual(before);
-    expect(runDisableLinkStatusCheck(plan, '<parameter name="check_link_status">')).toEqual(
-      before.map((resource) =>
-        resource.agent === 'ocf:heartbeat:IPaddr2'
-          ? { ...resource, attributes: { ...resource.attributes, check_link_status: 'false' } }
-          : resource,
-      ),
-    );
-  });
+  it.each([[['ocf:heartbeat:IPaddr2', 'ocf:kp2pcm:address'], samplePlans['same address elsewhere'] as Plan]])(
+    'is turned off even before the agent knows how, and for its addresses alone: %j',
+    (agents, plan) => {
+      const before = normaliseCib(machine.buildCibWithPcs(plan).cib).resources as Primitive[];
+      expect(before.map(({ agent }) => agent)).toEqual(expect.arrayContaining(agents));
+      expect(runDisableLinkStatusCheck(plan, '<parameter name="nic">')).toEqual(
+        before.map((resource) =>
+          resource.agent === 'ocf:heartbeat:IPaddr2'
+            ? { ...resource, attributes: { ...resource.attributes, ...parametersForNewerIpAddr2 } }
+            : resource,
+        ),
+      );
+    },
+  );
 });

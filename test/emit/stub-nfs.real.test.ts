@@ -142,7 +142,7 @@ describe('the cutover of an NFS server', () => {
 
   const helperCalls = ['stop', 'start'].map(
     (verb) =>
-      `node1: systemctl ${verb} --job-mode=ignore-dependencies rpc-statd.service nfs-mountd.service nfsdcld.service`,
+      `node1: systemctl ${verb} --job-mode=ignore-dependencies rpc-statd.service nfs-mountd.service nfsdcld.service fsidd.service`,
   );
 
   it('is followed by a note until the server uses the shared state', () => {

@@ -107,6 +107,8 @@ function adaptScriptToStubs(script: string): string {
       .replace('read -r -t 3 _', 'read -r -t 15 _')
       .replace('scratch=$(mktemp -d)', 'scratch=$STUB_WORLD/scratch; rm -rf "$scratch"; mkdir "$scratch"')
       .replace('unset -f pcs cibadmin', 'make_stand_ins')
+      // The installed agents cannot answer for simulated nodes. A test that wants an agent sets OCF_ROOT.
+      .replace('"$2" "${OCF_ROOT:-/usr/lib/ocf}"', '"$2" "${OCF_ROOT:-$STUB_WORLD/ocf}"')
       .replace('/#ocf//usr/lib/ocf/resource.d}', '/#ocf/$STUB_WORLD/agents}')
       .replace(/^(node_install_file\(\) \{).*$/m, '$1\n  set -- "$STUB_WORLD/files/$STUB_NODE$$1" "${@:2}"')
       .replace(

@@ -1,4 +1,5 @@
 import { afterEach, describe, expect, it } from 'vitest';
+import { addParametersForNewerAgents } from '../../src/emit/release-parameters.ts';
 import { getResourceLookupTables } from '../../src/plan/contents.ts';
 import {
   canUseNetworkNamespaces,
@@ -19,11 +20,11 @@ const [success, notRunning] = [0, 7];
 /** The VIP entries to test: some ordinary ones, and the kinds that use IPaddr2 only in the standard profile. */
 const entries = [
   '192.0.2.10/24 label eth0:web',
-  '192.0.2.10/24 dev eth1',
+  '192.0.2.11/24 dev eth1',
   '198.51.100.10 scope global',
   '203.0.113.60/32 dev lo',
   'fe80::10/64',
-  'fe80::10/64 dev eth1',
+  'fe80::11/64 dev eth1',
   '2001:db8::10/64',
   '2001:DB8:99::11',
   '2001:db8::60 dev lo',
@@ -35,7 +36,7 @@ const buildNodeConfig = (priority: number) =>
     lines: ['state MASTER', 'virtual_ipaddress_excluded {', ...entries.slice(1), '}'],
   });
 const { plan } = planNodes({ lb1: buildNodeConfig(255), lb2: buildNodeConfig(100) }, { agents: 'standard' });
-const vips = getResourceLookupTables(plan).primitives.filter(
+const vips = getResourceLookupTables(addParametersForNewerAgents(plan)).primitives.filter(
   ({ agent }) => agent === 'ocf:heartbeat:IPaddr2',
 );
 

@@ -11,6 +11,8 @@ it('a VIP of the fast profile does not wait for a clone that starts after its gr
   const { plan } = translate({ ...input, options: { ...input.options, agents: 'fast' } });
   const starts = plan?.orders.filter(({ secondAction }) => secondAction !== 'stop');
   expect(starts?.map(({ first, second }) => `${first}, then ${second}`)).toEqual([
+    'interface-ens32-clone, then WEB_A',
+    'interface-ens32-clone, then WEB_B',
     'WEB_A, then haproxy-clone',
     'WEB_B, then haproxy-clone',
     'httpd-clone, then haproxy-clone',

@@ -21,7 +21,10 @@ describe('addresses', () => {
     expect(getPrimitiveById(plan, 'vip-10.0.0.5')).toMatchObject({
       agent: 'ocf:heartbeat:IPaddr2',
       attributes: { ip: '10.0.0.5', cidr_netmask: '24', nic: 'eth0' },
-      operations: [{ name: 'monitor', options: { interval: '10s', timeout: '20s' } }],
+      operations: [
+        { name: 'monitor', options: { interval: '10s', timeout: '20s' } },
+        { name: 'start', options: { timeout: '20s', 'on-fail': 'ignore' } },
+      ],
     });
     expect(getPrimitiveById(plan, 'vip-10.0.0.6').attributes['cidr_netmask']).toBe('32');
     expect(plan.resources.find(({ kind }) => kind === 'group')).toMatchObject({

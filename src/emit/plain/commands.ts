@@ -9,8 +9,8 @@ import {
   replaceVariablesWithDefaults,
   type ScriptCommand,
 } from '../command-words.ts';
-import { buildOrderedPcsCommands } from '../commands.ts';
 import { wrapText } from '../escaped-text.ts';
+import { buildPcsCommandsForAnyAgentRelease, explainForcedParameters } from '../release-parameters.ts';
 import { formatFileNamesAndLineNumbers } from '../report-outcomes.ts';
 import { replaceSecretsWithVariables } from '../secret-variables.ts';
 
@@ -21,7 +21,7 @@ const lineWidth = 120;
  * comment that says why it is needed and which lines of keepalived.conf it comes from.
  */
 export function formatPcsCommandsWithComments(plan: Plan, pcs: PcsDialect) {
-  const commands = buildOrderedPcsCommands(plan, pcs);
+  const commands = buildPcsCommandsForAnyAgentRelease(plan, pcs);
   // By default, the cluster name is built from the node names. keepalived.conf does not always show a node's name, so
   // kp2pcm may have to guess it. In that case, migrate.sh must build the cluster name at run time, when the real node
   // names are known.
@@ -51,6 +51,7 @@ export function formatPcsCommandsWithComments(plan: Plan, pcs: PcsDialect) {
       : plan.cluster.name,
     quorumDevice: plan.cluster.quorumDevice?.host ?? null,
     deviceCommands: layOutStep('cluster', (words) => words, 'quorum-device'),
+    forceComment: explainForcedParameters(plan).flatMap((text) => wrapText(text, lineWidth - '# '.length)),
     planCommands: layOutStep('configure', addCibFileOptionToCommand),
   };
 }

@@ -9,6 +9,7 @@ import { renderTemplate } from '../render.ts';
 import { listAgentRequirements } from '../script-needs.ts';
 import { assignShellVariablesToSecrets } from '../secret-variables.ts';
 import { listChecksForPlainScripts } from './checks.ts';
+import { listAgentChecks, listServiceChecks } from './agent-checks.ts';
 import { formatPcsCommandsWithComments, wrapShellArguments } from './commands.ts';
 import {
   describeServicesUnmanagedAfterRollback,
@@ -76,6 +77,8 @@ function buildDataForScriptTemplates(plan: Plan, pcs: PcsDialect) {
     electionS: `${estimateElectionSeconds(plan)}`,
     programLines: wrapShellArguments(listRequiredPrograms(plan), 'on_all type '.length),
     needsNodad: getResourceLookupTables(plan).primitives.some(({ attributes }) => 'nodad' in attributes),
+    agentChecks: listAgentChecks(plan),
+    serviceChecks: listServiceChecks(plan),
     ...commands,
     hasLiteralSigns:
       units.length > 0 ||

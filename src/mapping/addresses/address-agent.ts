@@ -1,7 +1,8 @@
+import { groupByKey } from '../../../grammar/source/grouped.ts';
 import type { VirtualAddress } from '../../keepalived/node-configuration.ts';
-import { formatIpAddress, isMulticast } from '../../keepalived/words/ip-address.ts';
+import { formatIpAddress, isMulticast, toIpAddressKey } from '../../keepalived/words/ip-address.ts';
 import { migratingAgent } from '../../plan/contents.ts';
-import type { MovingGroup } from '../model/moving-group.ts';
+import type { MovingAddress, MovingGroup } from '../model/moving-group.ts';
 
 export const ipAddr2Agent = 'ocf:heartbeat:IPaddr2';
 
@@ -21,21 +22,28 @@ interface AddressAgent {
  *
  * @param isOnSeveralInterfaces True if the same IP address may also be on another interface. For example, the
  * link-local address fe80::1 can be on both eth0 and eth1.
+ * @param isTaken True if another IPaddr2 resource of the plan has the same IP address.
  */
 export function chooseResourceAgentForVip(
   address: VirtualAddress,
   isOnSeveralInterfaces: boolean,
   { profile, form }: Pick<MovingGroup, 'profile' | 'form'>,
+  isTaken = false,
 ): AddressAgent {
   const isIpv6 = address.address.family === 'ipv6';
   const { words, parameters } = listOptionsUnsupportedByIpAddr2(address);
   // Turn off IPv6 duplicate address detection, as Keepalived does by default. It takes seconds, and it would reject the
   // VIP while an isolated node still holds that address. The VIP option `-nodad` asks for the detection.
   const detection = isIpv6 && !address.unusual.includes('-nodad') && { nodad: 'true' };
-  if (profile === 'standard' && words.length === 0)
+  if (profile === 'standard' && words.length === 0 && !isTaken)
     // Use IPaddr2, and set arp_bg for an IPv6 VIP, so that its neighbour advertisements are sent in the background.
     // Otherwise the next member of the resource group would start a second later.
-    return { agent: ipAddr2Agent, attributes: { ...detection, ...(isIpv6 && { arp_bg: 'true' }) } };
+    // From resource-agents 4.15 on, IPaddr2 would also give an IPv6 VIP an address label, and outgoing connections would
+    // no longer use the VIP as their source.
+    return {
+      agent: ipAddr2Agent,
+      attributes: { ...detection, ...(isIpv6 && { arp_bg: 'true', lvs_ipv6_addrlabel: 'false' }) },
+    };
   const attributes = { ...parameters, ...detection };
   // Pass `preferred_lft forever` on to the resource agent, so that the kernel may use the VIP as a source address.
   // Without it, the agent would give a /128 VIP a preferred lifetime of 0, as Keepalived does.
@@ -43,8 +51,12 @@ export function chooseResourceAgentForVip(
   const kp2pcmAgentChoice = { agent: migratingAgent, attributes: { ...attributes, ...lifetime } };
   if (form === 'migrating') return kp2pcmAgentChoice;
   const unsupportedOptionsReason = `adds it with ${words.join(', ')}, which IPaddr2 does not support.`;
+  const takenReason = 'adds it, because pcs refuses a second IPaddr2 resource with the same address.';
   if (profile === 'standard')
-    return { ...kp2pcmAgentChoice, reason: `${migratingAgent} ${unsupportedOptionsReason}` };
+    return {
+      ...kp2pcmAgentChoice,
+      reason: `${migratingAgent} ${words.length > 0 ? unsupportedOptionsReason : takenReason}`,
+    };
   // In the remaining cases, choose the same resource agents as kp2pcm 0.2.0, to match the clusters that it built.
   if (words.length === 0 && !isIpv6 && !isOnSeveralInterfaces) return { agent: ipAddr2Agent, attributes: {} };
   const fallbackReason = isIpv6
@@ -56,6 +68,24 @@ export function chooseResourceAgentForVip(
     attributes,
     reason: `${agent} ${words.length > 0 ? unsupportedOptionsReason : fallbackReason}`,
   };
+}
+
+/** Lists the VIPs for which IPaddr2 is suitable, including those whose address an earlier one already has. */
+export function listVipsSuitableForIpAddr2(groups: readonly MovingGroup[]): MovingAddress[] {
+  return groups.flatMap((group) =>
+    group.addresses.filter(
+      ({ address, byInterface, isListed }) =>
+        !isListed && chooseResourceAgentForVip(address.first, byInterface, group).agent === ipAddr2Agent,
+    ),
+  );
+}
+
+/** Finds the VIPs whose address an earlier IPaddr2 resource has. The agent declares its parameter `ip` as unique. */
+export function findVipsWithTakenAddress(groups: readonly MovingGroup[]): ReadonlySet<MovingAddress> {
+  const byAddress = groupByKey(listVipsSuitableForIpAddr2(groups), ({ address }) =>
+    toIpAddressKey(address.first.address),
+  );
+  return new Set([...byAddress.values()].flatMap((vips) => vips.slice(1)));
 }
 
 /**

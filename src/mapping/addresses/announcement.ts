@@ -5,12 +5,19 @@ import { explainLinesInReport, type RuleOutcome } from '../contribution.ts';
 import { genericNames, getMigrationAdviceForKeyword } from '../default-outcomes/index.ts';
 import type { MovingAddress, MovingGroup } from '../model/moving-group.ts';
 import type { Rule } from '../rule.ts';
+import { listVipsSuitableForIpAddr2 } from './address-agent.ts';
 
 /**
  * The default number of gratuitous ARP packets in Keepalived, IPaddr2 (resource-agents 4.7 to 4.16) and the
  * kp2pcm agent.
  */
 const defaultArpCount = 5;
+
+/** What the report adds about repeated announcements: a sentence on what is not repeated, and the workaround. */
+interface RefreshLimit {
+  readonly reason: string;
+  readonly workaround: string;
+}
 
 export const announcement: Rule = {
   name: 'announcement',
@@ -19,18 +26,27 @@ export const announcement: Rule = {
   translateToPacemaker({ cluster, groups }) {
     const addresses = groups.flatMap((group) => group.addresses);
     const example = addresses.find(({ address }) => address.first.address.family === 'ipv4') ?? addresses[0];
-    const workaround = getMigrationAdviceForKeyword(['vrrp_instance', 'garp_master_refresh'], {
+    const advice = getMigrationAdviceForKeyword(['vrrp_instance', 'garp_master_refresh'], {
       ...genericNames,
       vipResource: example?.id ?? '',
     });
+    const skipsIpv6 = listVipsSuitableForIpAddr2(groups).some(
+      ({ address }) => address.first.address.family === 'ipv6',
+    );
+    const limit: RefreshLimit = skipsIpv6
+      ? {
+          reason: ' IPaddr2 does this only for IPv4. It announces an IPv6 VIP only when it starts.',
+          workaround: `To repeat the announcement of an IPv6 VIP, translate with \`--agents fast\`. ${advice}`,
+        }
+      : { reason: '', workaround: advice };
     const instanceConfigs = groups.flatMap(({ source }) => listInstanceConfigsOfAllNodes(source));
     const defaults = cluster.configurations.map(({ globals }) => globals);
     const repeatOutcomes = [...instanceConfigs, ...defaults].flatMap((settings) =>
-      explainTranslationOfGarpSettings(settings.announcement, workaround),
+      explainTranslationOfGarpSettings(settings.announcement, limit),
     );
     const delayOutcomes = cluster.configurations.flatMap(({ globals, instances }) => [
-      ...explainTranslationOfGarpDelay(globals.announcement, instances, workaround),
-      ...instances.flatMap((user) => explainTranslationOfGarpDelay(user.announcement, [user], workaround)),
+      ...explainTranslationOfGarpDelay(globals.announcement, instances, limit),
+      ...instances.flatMap((user) => explainTranslationOfGarpDelay(user.announcement, [user], limit)),
     ]);
     return { outcomes: [...repeatOutcomes, ...delayOutcomes] };
   },
@@ -60,7 +76,7 @@ export function buildGratuitousArpParameters(group: MovingGroup, vip: MovingAddr
 function explainTranslationOfGarpDelay(
   { delaySeconds: { from } }: Announcement,
   instances: readonly Pick<VrrpInstance, 'announcement'>[],
-  workaround: string,
+  limit: RefreshLimit,
 ): RuleOutcome[] {
   // The resource agents repeat gratuitous ARP only for a VRRP instance that has garp_master_refresh.
   const isRepeated = instances.every(({ announcement: { refreshSeconds } }) => refreshSeconds.value > 0);
@@ -71,24 +87,24 @@ function explainTranslationOfGarpDelay(
   return explainLinesInReport(
     [from],
     'approximate',
-    'Keepalived announced its VIPs a second time, this many seconds after it became MASTER. The resource agents repeat the announcement at each monitor operation, every 10 s (arp_count_refresh).',
-    workaround,
+    `Keepalived announced its VIPs a second time, this many seconds after it became MASTER. The resource agents repeat the announcement at each monitor operation, every 10 s (arp_count_refresh).${limit.reason}`,
+    limit.workaround,
   );
 }
 
 function explainTranslationOfGarpSettings(
   { repeat, refreshSeconds, refreshRepeat }: Announcement,
-  workaround: string,
+  limit: RefreshLimit,
 ): RuleOutcome[] {
   const formatTimes = (count: number) => (count === 1 ? 'once' : `${count} times`);
   const repeatReason = `The resource agent announces a VIP ${formatTimes(repeat.value)} when it starts (arp_count). IPaddr2 sends both ARP requests and ARP replies.`;
   // Collect the lines of keepalived.conf that configure periodic gratuitous ARP. Skip a line such as vrrp_min_garp,
   // which the migration report already explains under arp_count.
   const lines = [refreshSeconds.from, refreshRepeat.from].filter((line) => line !== repeat.from);
-  const refreshReason = `Keepalived announced each VIP again every ${refreshSeconds.value} s. The resource agents announce it ${formatTimes(refreshRepeat.value)} at each monitor operation, every 10 s (arp_count_refresh).`;
+  const refreshReason = `Keepalived announced each VIP again every ${refreshSeconds.value} s. The resource agents announce it ${formatTimes(refreshRepeat.value)} at each monitor operation, every 10 s (arp_count_refresh).${limit.reason}`;
   const refreshOutcomes =
     refreshSeconds.value === 0
       ? explainLinesInReport(lines, 'equivalent', 'As with Keepalived, announcements are not repeated.')
-      : explainLinesInReport(lines, 'approximate', refreshReason, workaround);
+      : explainLinesInReport(lines, 'approximate', refreshReason, limit.workaround);
   return [...explainLinesInReport([repeat.from], 'equivalent', repeatReason), ...refreshOutcomes];
 }

@@ -4,7 +4,7 @@ import { listInstanceConfigsOfAllNodes } from '../../cluster/failover-cluster.ts
 import { getIpv6PreferredLifetime } from '../../keepalived/instances/virtual-address.ts';
 import type { VirtualAddress } from '../../keepalived/node-configuration.ts';
 import { findLinesByKeyword } from '../../keepalived/words/bound-directive.ts';
-import { formatIpAddress } from '../../keepalived/words/ip-address.ts';
+import { formatIpAddress, isLinkLocal } from '../../keepalived/words/ip-address.ts';
 import { listAgent, migratingAgent } from '../../plan/contents.ts';
 import type { ElementIds } from '../../plan/element-ids.ts';
 import type { Primitive } from '../../plan/plan.ts';
@@ -23,8 +23,14 @@ import type { MovingAddress, MovingGroup } from '../model/moving-group.ts';
 import { computeNodeScores } from '../model/scores.ts';
 import { addDefaultParameters } from '../node-parameters.ts';
 import type { Rule } from '../rule.ts';
-import { chooseResourceAgentForVip, findVipOptionRejectedByKernel } from './address-agent.ts';
+import {
+  chooseResourceAgentForVip,
+  findVipOptionRejectedByKernel,
+  findVipsWithTakenAddress,
+  ipAddr2Agent,
+} from './address-agent.ts';
 import { buildGratuitousArpParameters } from './announcement.ts';
+import { ipAddr2StartOperation } from './missing-interface.ts';
 
 /**
  * Returns sentences for the report about VIP options, such as -nodad, that have the same effect after the migration.
@@ -251,6 +257,9 @@ function createAddressResource(
   { agent, attributes, origin }: Pick<Primitive, 'agent' | 'attributes' | 'origin'>,
 ): Primitive {
   const arpParameters = buildGratuitousArpParameters(group, vip);
+  // The monitor of IPaddr2 repeats only gratuitous ARP. For an IPv6 VIP it sends nothing, and logs an error.
+  if (agent === ipAddr2Agent && vip.address.first.address.family === 'ipv6')
+    delete arpParameters['arp_count_refresh'];
   const nics = Object.entries(vip.interfaces).map(([node, nic]) => ({ node, attributes: { nic } }));
   const resource = createPrimitive({
     id: vip.id,
@@ -265,7 +274,8 @@ function createAddressResource(
     ...(findInterfaceNameSharedByAllNodes(vip) === undefined && { attributesOnNodes: nics }),
     origin,
   });
-  return addDefaultParameters(resource);
+  const start = agent === ipAddr2Agent ? [ipAddr2StartOperation] : [];
+  return addDefaultParameters({ ...resource, operations: [...resource.operations, ...start] });
 }
 
 /**
@@ -311,22 +321,34 @@ export const virtualAddress: Rule = {
   name,
   sentence:
     'a VIP becomes an ocf:heartbeat:IPaddr2 resource, or an ocf:kp2pcm:vip if it has an option that IPaddr2 lacks; in the fast profile the VIPs of an instance share an ocf:kp2pcm:vip resource, which moves without downtime',
-  translateToPacemaker: ({ groups, groupsWithOnlyDuplicateVips }) => [
-    ...groups.flatMap((group) =>
-      [...groupByKey(group.addresses, ({ id }) => id).values()].map((vips) =>
-        vips[0].isListed ? translateVipsToOneResource(group, vips) : translateSingleVip(group, vips[0]),
+  translateToPacemaker({ groups, groupsWithOnlyDuplicateVips }) {
+    const taken = findVipsWithTakenAddress(groups);
+    return [
+      ...groups.flatMap((group) =>
+        [...groupByKey(group.addresses, ({ id }) => id).values()].map((vips) =>
+          vips[0].isListed
+            ? translateVipsToOneResource(group, vips)
+            : translateSingleVip(group, vips[0], taken.has(vips[0])),
+        ),
       ),
-    ),
-    ...[...groups, ...groupsWithOnlyDuplicateVips].flatMap(reportDuplicateAddresses),
-    { outcomes: groups.flatMap(explainTranslationOfVipBlocks) },
-  ],
+      ...[...groups, ...groupsWithOnlyDuplicateVips].flatMap(reportDuplicateAddresses),
+      { outcomes: groups.flatMap(explainTranslationOfVipBlocks) },
+    ];
+  },
 };
 
-function translateSingleVip(group: MovingGroup, vip: MovingAddress): Contribution {
+const missingRouterFlag =
+  'IPaddr2 never announces a VIP as a router, so an IPv6 gateway needs `--agents fast`. migrate.sh stops if the interface forwards IPv6.';
+
+function translateSingleVip(group: MovingGroup, vip: MovingAddress, isTaken: boolean): Contribution {
   const { first, entries } = vip.address;
   const nic = findInterfaceNameSharedByAllNodes(vip);
   const label = translateVipLabel(vip);
-  const { agent, attributes, reason: whyAgent } = chooseResourceAgentForVip(first, vip.byInterface, group);
+  const {
+    agent,
+    attributes,
+    reason: whyAgent,
+  } = chooseResourceAgentForVip(first, vip.byInterface, group, isTaken);
   const losses = listUnsupportedVipFeatures(vip);
   const from = entries.map(({ configured }) => configured.from);
   const chooseFidelity = (all: readonly AddressLoss[]) =>
@@ -338,6 +360,9 @@ function translateSingleVip(group: MovingGroup, vip: MovingAddress): Contributio
     `Becomes the resource ${vip.id}: ${vipText}.`,
     ...(whyAgent === undefined ? [] : [whyAgent]),
     ...describeExactlyTranslatedVipOptions(first),
+    ...(agent === ipAddr2Agent && first.address.family === 'ipv6' && isLinkLocal(first.address)
+      ? [missingRouterFlag]
+      : []),
   ];
   const resource = createAddressResource(group, vip, {
     agent,
@@ -426,7 +451,9 @@ function formatAgentArguments(address: VirtualAddress, nic: string, group: Movin
   const { agent, attributes } = chooseResourceAgentForVip(address, true, group);
   const { text } = address.address;
   const all = { ip: text, cidr_netmask: String(address.prefixLength), nic, ...attributes };
-  return [agent, ...Object.entries(all).map(([name, value]) => `${name}=${value}`)].join(' ');
+  // pcs refuses a second IPaddr2 resource with the same address.
+  const force = agent === ipAddr2Agent ? ['--force'] : [];
+  return [agent, ...Object.entries(all).map(([name, value]) => `${name}=${value}`), ...force].join(' ');
 }
 
 const duplicateVipWorkaround =

@@ -333,11 +333,45 @@ function createTranslatorForRoutesOrRules<Entry extends Route | RoutingRule>(rou
   return {
     name: `virtual-${kind}`,
     sentence,
-    translateToPacemaker: (context) => [
-      ...context.groups.map((group) => buildRouteOrPolicyRuleResources(routing, group, context)),
-      reportUntranslatedRoutesOrRules(routing, context),
-    ],
+    translateToPacemaker(context) {
+      const shared = findSharedDestinations(routing, context);
+      return [
+        ...context.groups.map((group) => buildRouteOrPolicyRuleResources(routing, group, context, shared)),
+        reportUntranslatedRoutesOrRules(routing, context),
+      ];
+    },
   };
+}
+
+/** Lists the routes or policy rules of a group. Equal entries of several nodes or instances form one item. */
+function listDistinctEntries<Entry>(
+  { entriesOf, parametersOf, describeEntry }: Routing<Entry>,
+  { source, form }: MovingGroup,
+) {
+  const all = new Set(listInstanceConfigsWithNodeNames(source).map(({ node }) => node));
+  const entries = source.instances
+    // The nodes are sorted by name, so that resource ids do not depend on the order of the input files.
+    .flatMap(({ members }) => [...members].sort((one, other) => (one.node < other.node ? -1 : 1)))
+    .flatMap(({ node, configured }) => entriesOf(configured).map((entry) => ({ node, entry })));
+  return [...groupByKey(entries, ({ entry }) => JSON.stringify(parametersOf(entry))).values()].map((same) => {
+    const nodes = [...new Set(same.map(({ node }) => node))];
+    const isEverywhere = nodes.length === all.size;
+    // Do not use ocf:heartbeat:Route if the VIPs move by live migration, because that agent cannot migrate live.
+    const plain = isEverywhere && form !== 'migrating' ? describeEntry(same[0].entry).plain : undefined;
+    return { same, nodes, isEverywhere, plain };
+  });
+}
+
+/** Finds the destinations of several routes. pcs refuses two resources of Route with one destination, even in two tables. */
+function findSharedDestinations<Entry>(
+  routing: Routing<Entry>,
+  { groups }: RuleContext,
+): ReadonlySet<string> {
+  const destinations = groups
+    .flatMap((group) => listDistinctEntries(routing, group))
+    .flatMap(({ plain }) => plain?.['destination'] ?? []);
+  const counted = groupByKey(destinations, (destination) => destination);
+  return new Set(destinations.filter((destination) => counted.get(destination)?.length !== 1));
 }
 
 /**
@@ -345,55 +379,55 @@ function createTranslatorForRoutesOrRules<Entry extends Route | RoutingRule>(rou
  * the order of keepalived.conf. Equal entries share one resource.
  */
 function buildRouteOrPolicyRuleResources<Entry extends Route | RoutingRule>(
-  { kind, kp2pcmAgent, after, entriesOf, parametersOf, describeEntry }: Routing<Entry>,
-  { id: group, source, form }: MovingGroup,
+  routing: Routing<Entry>,
+  movingGroup: MovingGroup,
   { ids }: RuleContext,
+  sharedDestinations: ReadonlySet<string>,
 ): Contribution {
-  const all = new Set(listInstanceConfigsWithNodeNames(source).map(({ node }) => node));
-  const entries = source.instances
-    // The nodes are sorted by name, so that resource ids do not depend on the order of the input files.
-    .flatMap(({ members }) => [...members].sort((one, other) => (one.node < other.node ? -1 : 1)))
-    .flatMap(({ node, configured }) => entriesOf(configured).map((entry) => ({ node, entry })));
-  const distinct = groupByKey(entries, ({ entry }) => JSON.stringify(parametersOf(entry)));
-  const translations = [...distinct.values()].map((same) => {
-    const [{ entry: first }] = same;
-    const { id, why, plain, unused = [] } = describeEntry(first);
-    const nodes = [...new Set(same.map(({ node }) => node))];
-    const isEverywhere = nodes.length === all.size;
-    // Do not use ocf:heartbeat:Route if the VIPs move by live migration, because that agent cannot migrate live.
-    const isPlain = isEverywhere && plain !== undefined && form !== 'migrating';
-    const from = same.map(({ entry }) => entry.from);
-    // Like Keepalived, the cluster restores a deleted route or routing rule unless it has the option no_track.
-    const tracked = same.some(({ entry }) => entry.tracked);
-    const resource = createPrimitive({
-      id: ids.reserveId(id),
-      agent: isPlain ? 'ocf:heartbeat:Route' : kp2pcmAgent,
-      attributes: isPlain
-        ? plain
-        : { ...parametersOf(first), ...(!isEverywhere && { nodes: nodes.join(' ') }) },
-      // Make Pacemaker ignore a failed start or stop, because a faulty route or rule must not move or block the VIPs.
-      operations: buildOperationsThatIgnoreFailures('10s', tracked),
-      // Disable the failure limit, so that deleting the route or rule repeatedly does not cause a failover.
-      meta: { 'migration-threshold': '0' },
-      origin: describeOriginOfClusterElement(`virtual-${kind}`, 'equivalent', why, from),
-    });
-    const reasons = [
-      `${resource.id} adds the ${kind} on the active node, after ${after}.`,
-      tracked
-        ? `If the ${kind} is deleted, the cluster adds it again without a failover.`
-        : `As before, nothing happens if the ${kind} is deleted.`,
-      ...(isEverywhere
-        ? []
-        : [
-            `The ${kind} is configured only on ${nodes.join(', ')}. On other nodes the resource does nothing.`,
-          ]),
-      ...(unused.length > 0 ? [`The kernel does not use ${unused.join(' and ')}, so it is left out.`] : []),
-    ];
-    return {
-      resource,
-      outcomes: explainLinesInReport(from, tracked ? 'equivalent' : 'exact', reasons.join(' ')),
-    };
-  });
+  const { kind, kp2pcmAgent, after, parametersOf, describeEntry } = routing;
+  const { id: group, source } = movingGroup;
+  const translations = listDistinctEntries(routing, movingGroup).map(
+    ({ same, nodes, isEverywhere, plain }) => {
+      const [{ entry: first }] = same;
+      const { id, why, unused = [] } = describeEntry(first);
+      const isShared = sharedDestinations.has(plain?.['destination'] ?? '');
+      const isPlain = plain !== undefined && !isShared;
+      const from = same.map(({ entry }) => entry.from);
+      // Like Keepalived, the cluster restores a deleted route or routing rule unless it has the option no_track.
+      const tracked = same.some(({ entry }) => entry.tracked);
+      const resource = createPrimitive({
+        id: ids.reserveId(id),
+        agent: isPlain ? 'ocf:heartbeat:Route' : kp2pcmAgent,
+        attributes: isPlain
+          ? plain
+          : { ...parametersOf(first), ...(!isEverywhere && { nodes: nodes.join(' ') }) },
+        // Make Pacemaker ignore a failed start or stop, because a faulty route or rule must not move or block the VIPs.
+        operations: buildOperationsThatIgnoreFailures('10s', tracked),
+        // Disable the failure limit, so that deleting the route or rule repeatedly does not cause a failover.
+        meta: { 'migration-threshold': '0' },
+        origin: describeOriginOfClusterElement(`virtual-${kind}`, 'equivalent', why, from),
+      });
+      const reasons = [
+        `${resource.id} adds the ${kind} on the active node, after ${after}.`,
+        tracked
+          ? `If the ${kind} is deleted, the cluster adds it again without a failover.`
+          : `As before, nothing happens if the ${kind} is deleted.`,
+        ...(isEverywhere
+          ? []
+          : [
+              `The ${kind} is configured only on ${nodes.join(', ')}. On other nodes the resource does nothing.`,
+            ]),
+        ...(isShared
+          ? [`It uses ${kp2pcmAgent}, because pcs refuses two resources of Route with one destination.`]
+          : []),
+        ...(unused.length > 0 ? [`The kernel does not use ${unused.join(' and ')}, so it is left out.`] : []),
+      ];
+      return {
+        resource,
+        outcomes: explainLinesInReport(from, tracked ? 'equivalent' : 'exact', reasons.join(' ')),
+      };
+    },
+  );
   const resources = translations.map(({ resource }) => resource);
   return {
     resources,

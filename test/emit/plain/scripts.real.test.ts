@@ -47,7 +47,7 @@ describe('the plain scripts', () => {
     expect([chosen.length > 4, stdout + stderr]).toEqual([true, '']);
   });
 
-  it('give pcs exactly the commands of the plan', () => {
+  it('give pcs exactly the commands of the plan, with the parameters for newer agents', () => {
     for (const { name, plan } of plainPlans.filter(({ plan }) => plan.secrets.length === 0)) {
       const text = emitArtefacts(plan).find((artefact) => artefact.name === 'migrate.sh')?.text ?? '';
       const [, section = ''] =
@@ -56,7 +56,12 @@ describe('the plain scripts', () => {
       const names = plan.nodes.flatMap((node) => (node.variable ? [[node.variable, node.name]] : []));
       const env = { ...process.env, ...Object.fromEntries(names) };
       const { stdout } = spawnSync('bash', ['-euc', `${recorders}\n${section}`], { env, encoding: 'utf8' });
-      const planned = plan.commands.flatMap(({ step, argv }) => (step === 'configure' ? argv : []));
+      const planned = plan.commands.flatMap(({ step, argv }) => {
+        if (step !== 'configure') return [];
+        if (argv[4] !== 'ocf:heartbeat:IPaddr2') return argv;
+        const end = argv.indexOf('op');
+        return [...argv.slice(0, end), 'check_link_status=false', 'proto=255', ...argv.slice(end), '--force'];
+      });
       expect(stdout.split('\0').slice(0, -1), name).toEqual(planned);
     }
   });

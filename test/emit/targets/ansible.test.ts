@@ -1,5 +1,6 @@
 import { Ajv2020 } from 'ajv/dist/2020.js';
 import { describe, expect, it } from 'vitest';
+import { removeParametersOfNewerAgents } from '../../../src/emit/release-parameters.ts';
 import type { Plan } from '../../../src/plan/plan.ts';
 import { parseAnsibleVariables } from './ansible-variables.ts';
 import { normalisePlan } from './cib-content.ts';
@@ -11,8 +12,9 @@ const validate = new Ajv2020({ allErrors: true, strict: true }).compile(roleVari
 describe('ha_cluster.yml', () => {
   it.each(allPlans)(
     'has the variables that the role documents, and says what the plan says: %s',
-    (_, plan) => {
-      const text = renderTarget(plan, 'ha_cluster.yml');
+    (_, completePlan) => {
+      const text = renderTarget(completePlan, 'ha_cluster.yml');
+      const plan = removeParametersOfNewerAgents(completePlan);
       const variables = parseAnsibleVariables(text);
       expect(text.includes('NOT COMPLETE')).toBe(text.includes('LEFT OUT,'));
       validate(variables);

@@ -1,10 +1,13 @@
 import { describe, expect, it } from 'vitest';
+import { addParametersForNewerAgents } from '../../../src/emit/release-parameters.ts';
 import { normaliseCib, normalisePlan } from './cib-content.ts';
 import { allPlans, renderTarget } from './written-plans.ts';
 
 describe('cib.xml', () => {
   it.each(allPlans)('says what the plan says: %s', (_, plan) => {
-    expect(normaliseCib(renderTarget(plan, 'cib.xml'))).toEqual(normalisePlan(plan));
+    expect(normaliseCib(renderTarget(plan, 'cib.xml'))).toEqual(
+      normalisePlan(addParametersForNewerAgents(plan)),
+    );
   });
 });
 

@@ -7,6 +7,7 @@
 // - The variable KP2PCM_SEED selects different random events for `soak`, and a different order for `month`.
 import { readFileSync, writeFileSync } from 'node:fs';
 import { parseArgs } from 'node:util';
+import { agentProfiles } from '../../../src/plan/plan.ts';
 import { LiveCluster } from '../harness/live-cluster.ts';
 import { findMissingClusterRequirement, isUserModeLinux } from '../harness/requirements.ts';
 import { measureLoadBalancer } from './balancer.ts';
@@ -16,6 +17,7 @@ import { measureDefaultPacemakerFailover } from './failover.ts';
 import { measureRecoveryFromKills } from './faults.ts';
 import { compareIdleCpuUsage } from './idle.ts';
 import { renderMeasuredPage } from './measured-page.ts';
+import { measureMissingInterface } from './missing-interface.ts';
 import { simulateMonthOfOperation } from './month.ts';
 import { measureVipMoves } from './moves.ts';
 import { measureNetworkTypes } from './networks.ts';
@@ -61,6 +63,11 @@ const parts: Readonly<Record<string, readonly Trial[]>> = {
   idle: [[2, compareIdleCpuUsage]],
   moves: [[2, measureVipMoves]],
   reactions: [[2, measureFailureReactions]],
+  'missing-interface': agentProfiles.map((profile) => [
+    2,
+    async (cluster, report, { only }) =>
+      only.test(profile) && measureMissingInterface(cluster, profile, report),
+  ]),
   'timers-of-two': [[2, measureDowntimeByAdvertInterval]],
   'timers-of-three': [[3, measureDowntimeByAdvertInterval]],
   requests: [[2, measureHttpLossDuringMoves]],

@@ -11,6 +11,7 @@ export function renderMeasuredPage(page: string, all: Results): string {
     'timers-of-three': threeNodeRows = [],
     services = [],
     'quorum-device': deviceRows = [],
+    'missing-interface': missingInterface = [],
     ...results
   } = more;
   const selectRows = (isPlain: boolean) =>
@@ -65,6 +66,7 @@ export function renderMeasuredPage(page: string, all: Results): string {
       ['Pacemaker without a device', 'no device', formatFailedRequests],
       ['Pacemaker with a quorum device', 'quorum device', formatFailedRequests],
     ]),
+    'missing-interface': renderEventByClusterTable(missingInterface, ({ finding = '' }) => finding),
     plain: renderPlainScriptsTable(selectRows(true)),
     cluster: lines.join('\n'),
   });

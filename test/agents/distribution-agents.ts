@@ -1,0 +1,72 @@
+// Runs the agents of resource-agents, and the preflight checks that ask them, on a host in a network namespace.
+import { mkdirSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { listAgentChecks } from '../../src/emit/plain/agent-checks.ts';
+import { addParametersForNewerAgents } from '../../src/emit/release-parameters.ts';
+import { getResourceLookupTables } from '../../src/plan/contents.ts';
+import type { Plan, Primitive } from '../../src/plan/plan.ts';
+import type { RoutingHost } from './routing-host.ts';
+import { getScriptWithoutMainCall } from './script-function.ts';
+
+/** The directory with `resource.d` and `lib`. Set OCF_ROOT to test another release of resource-agents. */
+export const ocfRoot = process.env['OCF_ROOT'] ?? '/usr/lib/ocf';
+
+/** Returns the plan's first resource of an agent, with the parameters that it has in the cluster. */
+export function findResource(plan: Plan, agent: string): Primitive {
+  const { primitives } = getResourceLookupTables(addParametersForNewerAgents(plan));
+  const resource = primitives.find((one) => one.agent.endsWith(`:${agent}`));
+  if (!resource) throw new Error(`the plan has no ${agent}`);
+  return resource;
+}
+
+/** Runs one action as Pacemaker would. `monitor` is the recurring monitor, and `probe` the one before a start. */
+export function runDistributionAgent(
+  host: RoutingHost,
+  { id, agent, attributes }: Primitive,
+  action: string,
+) {
+  mkdirSync(join(host.folder, 'state'), { recursive: true });
+  const parameters = {
+    ...attributes,
+    arp_count: '1',
+    CRM_meta_interval: action === 'monitor' ? '10000' : '0',
+  };
+  const path = join(ocfRoot, 'resource.d', ...agent.split(':').slice(1));
+  return host.run([path, action === 'probe' ? 'monitor' : action], {
+    OCF_ROOT: ocfRoot,
+    OCF_RESOURCE_INSTANCE: id,
+    ...Object.fromEntries(Object.entries(parameters).map(([name, value]) => [`OCF_RESKEY_${name}`, value])),
+  });
+}
+
+/** Calls functions of the full migrate.sh or check.sh with this host as lb1, and returns all output. */
+export function callScriptOnHost(
+  host: RoutingHost,
+  plan: Plan,
+  commands: string,
+  root = ocfRoot,
+  script = 'migrate.sh',
+): string {
+  const file = join(host.folder, script);
+  writeFileSync(
+    file,
+    `${getScriptWithoutMainCall(plan, script)}cache_shell_functions_for_nodes
+    this_node=lb1; set_reachable_nodes lb1; ${commands}; echo "problems: $problems"`,
+  );
+  const { status, output, log } = host.run(['bash', file], { OCF_ROOT: root, KP_WORK_DIR: host.folder });
+  if (status !== 0) throw new Error(`${commands} ended with ${status}: ${output}${log}`);
+  return log + output;
+}
+
+/** Runs the checks of the full and of the plain migrate.sh. Throws unless both stop or both go on. */
+export function runPreflight(host: RoutingHost, plan: Plan, root = ocfRoot) {
+  const output = callScriptOnHost(host, plan, 'check_installed_agents', root);
+  const stops = !output.includes('problems: 0');
+  const failed = listAgentChecks(plan).filter(
+    ({ commandLines }) =>
+      host.run(['bash', '-c', commandLines.join(' ').replaceAll('/usr/lib/ocf', root)]).status !== 0,
+  );
+  if (failed.length > 0 !== stops)
+    throw new Error(`the scripts disagree: ${output} ${JSON.stringify(failed)}`);
+  return { stops, output };
+}

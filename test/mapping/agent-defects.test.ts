@@ -1,0 +1,79 @@
+import { describe, expect, it } from 'vitest';
+import { emitTarget } from '../../src/emit/target.ts';
+import { getResourceLookupTables } from '../../src/plan/contents.ts';
+import { parseKp2pcmYaml } from '../companion/companion-of.ts';
+import { planNodes } from '../memory-tree.ts';
+import { type InstanceOptions, renderVrrpPair } from '../vrrp-instance.ts';
+
+const planPair = (instance: InstanceOptions, yaml?: string) =>
+  planNodes(renderVrrpPair(instance), {
+    agents: 'standard',
+    ...(yaml && { companion: parseKp2pcmYaml(yaml) }),
+  }).plan;
+const listMembers = (instance: InstanceOptions, prefix: string, yaml?: string) =>
+  getResourceLookupTables(planPair(instance, yaml)).primitives.filter(({ id }) => id.startsWith(prefix));
+
+describe('a standard plan', () => {
+  it('ignores a failed start of IPaddr2, and moves the group after three failures of its monitor', () => {
+    expect(listMembers({}, 'vip-')[0]?.operations).toEqual([
+      { name: 'monitor', options: { interval: '10s', timeout: '20s' } },
+      { name: 'start', options: { timeout: '20s', 'on-fail': 'ignore' } },
+    ]);
+    expect(planPair({}).constraints).toContainEqual(
+      expect.objectContaining({
+        resource: 'VI_1',
+        score: '-INFINITY',
+        attribute: 'fail-count-vip-192.0.2.1#monitor_10000',
+        operation: 'gte',
+        value: '3',
+      }),
+    );
+  });
+
+  it('starts a group after the link monitors of its VIPs', () => {
+    expect(planPair({ addresses: ['192.0.2.1/24', '203.0.113.1/24 dev eth1'] }).orders).toMatchObject(
+      ['eth0', 'eth1'].map((link) => ({
+        first: `interface-${link}-clone`,
+        second: 'VI_1',
+        strength: 'Optional',
+      })),
+    );
+  });
+
+  it('gives neither IPaddr2 nor Route a value twice that pcs requires to be unique', () => {
+    const addresses = ['192.0.2.1/24 dev eth0', '192.0.2.1/24 dev eth1'];
+    expect(listMembers({ addresses }, 'vip-').map(({ agent }) => agent)).toEqual([
+      'ocf:heartbeat:IPaddr2',
+      'ocf:kp2pcm:vip',
+    ]);
+    const routes = [
+      '10.0.0.0/8 via 192.0.2.254 table 1',
+      '10.0.0.0/8 via 192.0.2.254 table 2',
+      '172.16.0.0/12 via 192.0.2.254',
+    ];
+    expect(
+      listMembers({ lines: ['virtual_routes {', ...routes, '}'] }, 'route-').map(({ agent }) => agent),
+    ).toEqual(['ocf:kp2pcm:ip-route', 'ocf:kp2pcm:ip-route', 'ocf:heartbeat:Route']);
+  });
+
+  it('gives exportfs an IPv6 client in brackets', () => {
+    const exports = ['2001:db8::/64', '[2001:db8:1::]/64', '192.0.2.0/24'].map((clients) => ({
+      directory: '/srv',
+      clients,
+    }));
+    const yaml = JSON.stringify({ services: { nfs: { follows: 'VI_1', nfs: { exports } } } });
+    expect(listMembers({}, 'nfs-export', yaml).map(({ attributes }) => attributes['clientspec'])).toEqual([
+      '[2001:db8::]/64',
+      '[2001:db8:1::]/64',
+      '192.0.2.0/24',
+    ]);
+  });
+
+  it('forces the parameters of newer agents for pcs, and leaves them out for Ansible', () => {
+    const plan = planPair({ addresses: ['2001:db8::10/64'] });
+    expect(emitTarget(plan, 'configure.sh').value?.replace(/\\\n */g, '')).toMatch(
+      /^pcs resource create vip-.* check_link_status=false proto=255 .*--force$/m,
+    );
+    expect(emitTarget(plan, 'ha_cluster.yml').value?.replace(/^#.*/gm, '')).not.toContain('nodad');
+  });
+});
