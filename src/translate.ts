@@ -7,6 +7,7 @@ import { finalizeMigrationPlan } from './emit/commands.ts';
 import { draftKp2pcmYaml } from './emit/companion-draft.ts';
 import { buildConfigDocument, type ConfigDocument } from './emit/config-document.ts';
 import { reportFeaturesUnsupportedInPlainMode } from './emit/plain/refusals.ts';
+import { mergeAssumedSettings } from './keepalived/assumed-settings.ts';
 import type { ElectionGroup } from './keepalived/election.ts';
 import { keepalivedFindings } from './keepalived/findings.ts';
 import { rootCauseCodes } from './keepalived/words/one-mistake-one-message.ts';
@@ -28,7 +29,8 @@ import { adjustVrrpSimulationToMatchPacemaker } from './verify/deviations.ts';
  */
 export function translate(input: TranslateInput): Translation {
   const { nodes, options } = input;
-  const { configurations, readerLines, unread, diagnostics, sources } = readNodeConfigurations(input);
+  const { readings, configurations, readerLines, unread, diagnostics, sources } =
+    readNodeConfigurations(input);
   // If a file was read only in part, report only the read errors. Other messages about that file would be misleading.
   if (hasErrors(unread)) return { diagnostics: sortAndDeduplicateDiagnostics(unread), sources };
   const cluster = mergeNodeConfigurations(nodes, configurations);
@@ -36,7 +38,7 @@ export function translate(input: TranslateInput): Translation {
   // causes most other messages.
   const clusterWarnings = warnIfHostsFormSeveralClusters(nodes, configurations);
   const planned = buildPlan(cluster.value, readerLines, options);
-  const body = planned.value;
+  const body = planned.value && { ...planned.value, assumedSettings: mergeAssumedSettings(readings) };
   const planMessages = [...cluster.diagnostics, ...planned.diagnostics];
   if (body && !hasErrors([...diagnostics, ...planMessages])) {
     const elections = buildVrrpElectionModels(cluster.value);

@@ -28,7 +28,8 @@ import { clusterFindings } from './findings.ts';
 import { computePrioritiesWhenChecksSucceed, type HealthyPriority } from './healthy-priorities.ts';
 import { createTestForSeparateClusters } from './host-groups.ts';
 
-export const splitBrainIsFixed = 'The migration fixes this: Pacemaker runs the VIPs on one node only.';
+export const splitBrainIsFixed =
+  'Fix this first, because migrate.sh stops if a VIP is active on two nodes. After the migration, Pacemaker runs the VIPs on one node only.';
 
 /** Returns the source position of a line in one node's vrrp_instance, or of the whole block if the line is absent. */
 export function getDirectivePosition({ configured }: Member, line?: BoundDirective): Span {

@@ -9,6 +9,7 @@ import { profileFindings } from '../mapping/cluster-settings/findings.ts';
 import { quorumDeviceFindings } from '../mapping/cluster-settings/quorum-device-findings.ts';
 import { watchdogFindings } from '../mapping/cluster-settings/watchdog-findings.ts';
 import { pacemakerFindings } from '../mapping/findings.ts';
+import { strictModeFindings } from '../mapping/network/strict-mode-warning.ts';
 import { storageFindings } from '../mapping/services/storage-findings.ts';
 import { verifyFindings } from '../verify/findings.ts';
 
@@ -75,6 +76,7 @@ const stages = [
   quorumDeviceFindings,
   watchdogFindings,
   storageFindings,
+  strictModeFindings,
   verifyFindings,
   commandLineFindings,
   retiredFindings,

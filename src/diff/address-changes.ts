@@ -5,6 +5,7 @@ import {
   listPrimitivesInGroupOrClone,
   migratingAgent,
 } from '../plan/contents.ts';
+import { listVipsDroppedOnNode } from '../plan/dropped-vips.ts';
 import type { Plan, PlanAddress, PlanInstance, Primitive } from '../plan/plan.ts';
 import { escapeToSingleLine } from '../shell/quote-text.ts';
 import { findPreferredNode } from '../verify/placement-model.ts';
@@ -77,11 +78,24 @@ export function describeVipChanges(earlier: Plan, after: Plan): string[] {
       return [instance, findPreferredNode(after, instance, findNodeWithMostVips(instance, oldGroupVips))];
     }),
   );
+  const [droppedBefore, droppedAfter] = [indexDroppedVips(before), indexDroppedVips(after)];
   const unchangedVips: string[] = [];
   const changed = newVips.flatMap((member) => {
     const [oldVip, node] = [oldVipByNewVip.get(member.address), nodes.get(member.instance)];
     if (!oldVip) return `${formatVipName(member)} is added${node === undefined ? '' : ` on ${node}`}`;
-    const change = describeVipChange(oldVip, member, node);
+    const { address } = member.address;
+    const [oldNodes, newNodes] = [droppedBefore.get(address) ?? [], droppedAfter.get(address) ?? []];
+    // A node that joins does not count if the VIP was already silent on other nodes.
+    const silenced = newNodes.filter(
+      (name) => !oldNodes.includes(name) && (oldNodes.length === 0 || name in oldVip.address.interfaces),
+    );
+    if (silenced.length > 0)
+      return `${formatVipName(member)} stops answering on ${silenced.join(', ')}: the cluster drops all packets to it (no_accept or strict mode)`;
+    const change =
+      describeVipChange(oldVip, member, node) ??
+      (oldNodes.length > 0 && newNodes.length === 0
+        ? `${formatVipName(member)} begins to answer: the cluster no longer drops packets to it`
+        : undefined);
     if (change === undefined) unchangedVips.push(formatVipName(member));
     return change ?? [];
   });
@@ -94,6 +108,15 @@ export function describeVipChanges(earlier: Plan, after: Plan): string[] {
   const unchangedLines =
     unchangedVips.length === 0 ? [] : [`stay where they are, without downtime: ${unchangedVips.join(' ')}`];
   return [...changed, ...removed, ...unchangedLines].map(escapeToSingleLine);
+}
+
+/** Maps each VIP to the nodes that drop all packets to it. */
+function indexDroppedVips(plan: Plan): ReadonlyMap<string, readonly string[]> {
+  const pairs = plan.nodes.flatMap(({ name }) =>
+    listVipsDroppedOnNode(plan, name).map((address) => ({ name, address })),
+  );
+  const byAddress = groupByKey(pairs, ({ address }) => address);
+  return new Map([...byAddress].map(([address, found]) => [address, found.map(({ name }) => name)]));
 }
 
 function listVips(plan: Plan): VipInPlan[] {

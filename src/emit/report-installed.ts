@@ -42,7 +42,7 @@ const agentUses: Readonly<Record<string, readonly [does: string, without: string
   ],
   'no-accept': [
     'drops packets to the VIPs',
-    'Add `accept` to the instance, and drop the packets in the firewall of every node.',
+    'Remove `vrrp_strict`, `strict_mode` and `no_accept`. If the nodes must not answer on the VIPs, drop the packets in the firewall of every node.',
   ],
   'promote-secondaries': [
     'sets a sysctl',

@@ -4,6 +4,7 @@ import { formatSeconds } from '../plan/failover-time.ts';
 import type { Plan, PlanFile } from '../plan/plan.ts';
 import { escapeToSingleLine, quoteText } from '../shell/quote-text.ts';
 import type { PcsDialect } from '../translation.ts';
+import { renderAssumedSettingsFunction } from './assumed-settings.ts';
 import {
   createNodeNameFormatter,
   type ScriptCommand,
@@ -50,6 +51,7 @@ export function collectValuesForScriptHeader(plan: Plan, pcs: PcsDialect) {
     ),
     deviceCommands: formatCommandsForScript(commands.filter(({ subject }) => subject === 'quorum-device')),
     planCommands: formatCommandsForScript(commands.filter(({ step }) => step === 'configure')),
+    assumedSettings: renderAssumedSettingsFunction(plan),
     needs: needs.map(splitCommandIntoLines),
     literal: triggersShellCheckWarning([...commands.flatMap(({ words }) => words), ...needs.flat()]),
     /**

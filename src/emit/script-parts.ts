@@ -52,6 +52,7 @@ const usesKp2pcmVipAgent = (plan: Plan) =>
   );
 
 const hasQuorumDevice = ({ cluster }: Plan) => cluster.quorumDevice !== undefined;
+const hasAssumedSettings = ({ assumedSettings = [] }: Plan) => assumedSettings.length > 0;
 
 const hasNfsServer = createAgentUsagePredicate(/^ocf:heartbeat:nfsserver$/);
 
@@ -81,6 +82,19 @@ const parts: readonly ShellLibraryFile[] = [
     when: (plan) => getResourceLookupTables(plan).addresses.some(({ family }) => family === 'ipv4'),
   },
   { name: 'assumed-names', in: allScripts, when: ({ nodes }) => nodes.some(({ variable }) => variable) },
+  { name: 'split-brain', in: scriptsThatChangeCluster },
+  { name: 'keepalived-settings', in: scriptsThatChangeCluster },
+  { name: 'setting-differences', in: ['migrate.sh'], when: hasAssumedSettings },
+  { name: 'compare-settings', in: ['migrate.sh'], when: hasAssumedSettings },
+  // Every plan needs these parts, because Keepalived or an earlier plan may drop packets that this plan accepts.
+  { name: 'drop-rules', in: ['migrate.sh'] },
+  { name: 'compare-drop-rules', in: ['migrate.sh'] },
+  { name: 'rollback-drop-rules', in: ['rollback.sh'] },
+  {
+    name: 'neighbour-proxy',
+    in: ['rollback.sh'],
+    when: (plan) => getResourceLookupTables(plan).addresses.some(({ family }) => family === 'ipv6'),
+  },
   { name: 'corosync-restart', in: scriptsThatChangeCluster },
   { name: 'create-backup', in: ['migrate.sh', 'backup.sh'] },
   { name: 'remove-plan', in: scriptsThatChangeCluster },

@@ -576,6 +576,11 @@ export interface Plan {
   readonly secrets: readonly PlanSecret[];
   /** The user's scripts that must exist on the nodes. The field is absent if there are none. */
   readonly scripts?: readonly NeededScript[];
+  /**
+   * The settings of keepalived.conf that migrate.sh compares with the files on the nodes. A setting without `node`
+   * applies to all nodes. Absent in plans of kp2pcm 0.3.0 and earlier.
+   */
+  readonly assumedSettings?: readonly { readonly setting: string; readonly node?: string }[];
   readonly files: readonly PlanFile[];
   readonly manualSteps: readonly ManualStep[];
   /** The problems of the existing Keepalived setup. The field is absent if there are none. */

@@ -133,6 +133,7 @@ report_vip_changes() {
   CIB_file=$scratch/after.xml cibadmin --delete-all --force --xpath '//rsc_location[starts-with(@id,"kp-cutover-")]'
   actions+=$(crm_simulate --simulate --xml-file "$scratch/after.xml" --save-output "$scratch/after.xml")
   CIB_file=$scratch/after.xml try_read_cluster_status "$this_node"
+  read_drop_rules
   for resource in "${resources[@]}" "${former_vips[@]}"; do
     id=${resource%%/*}
     now=${holders[$resource]:-}
@@ -146,6 +147,8 @@ report_vip_changes() {
       problem "${plan["address $resource"]} is on $now, and would be down after the change$why."
     elif [[ -z $now ]]; then
       say "  ${plan["address $resource"]} is added on $later"
+    elif would_plan_cut_off_vip "$resource"; then
+      say "  ${plan["address $resource"]} stops answering, because the plan drops all packets to it"
     elif [[ $now != "$later" ]]; then
       cost=', with a short downtime'
       if grep -qE "action: +$id +migrate_from on $later\$" <<<"$actions"; then cost=', without downtime'; fi

@@ -12,11 +12,14 @@ import change from './change.sh?raw';
 import check from './check.sh?raw';
 import checklist from './checklist.sh?raw';
 import cluster from './cluster.sh?raw';
+import compareDropRules from './compare-drop-rules.sh?raw';
+import compareSettings from './compare-settings.sh?raw';
 import configure from './configure.sh?raw';
 import corosyncRestart from './corosync-restart.sh?raw';
 import createBackup from './create-backup.sh?raw';
 import cutover from './cutover.sh?raw';
 import daemons from './daemons.sh?raw';
+import dropRules from './drop-rules.sh?raw';
 import earlierReleases from './earlier-releases.sh?raw';
 import failingChecks from './failing-checks.sh?raw';
 import failover from './failover.sh?raw';
@@ -29,10 +32,12 @@ import ipAddr2 from './ip-addr2.sh?raw';
 import ipv4Vips from './ipv4-vips.sh?raw';
 import ipv6Vips from './ipv6-vips.sh?raw';
 import keepalived from './keepalived.sh?raw';
+import keepalivedSettings from './keepalived-settings.sh?raw';
 import leaveCluster from './leave-cluster.sh?raw';
 import mergePlans from './merge-plans.py?raw';
 import migrate from './migrate.sh?raw';
 import mounts from './mounts.sh?raw';
+import neighbourProxy from './neighbour-proxy.sh?raw';
 import nfs from './nfs.sh?raw';
 import nfsCutover from './nfs-cutover.sh?raw';
 import nfsPreflight from './nfs-preflight.sh?raw';
@@ -54,12 +59,15 @@ import quorumDeviceSetup from './quorum-device-setup.sh?raw';
 import removePlan from './remove-plan.sh?raw';
 import rollback from './rollback.sh?raw';
 import routeAgent from './route-agent.sh?raw';
+import rollbackDropRules from './rollback-drop-rules.sh?raw';
 import routes from './routes.sh?raw';
 import run from './run.sh?raw';
 import runCommands from './run-commands.py?raw';
 import scores from './scores.sh?raw';
 import secrets from './secrets.sh?raw';
 import services from './services.sh?raw';
+import settingDifferences from './setting-differences.sh?raw';
+import splitBrain from './split-brain.sh?raw';
 import stateFiles from './state-files.sh?raw';
 import tryScripts from './try-scripts.sh?raw';
 import virtualInterfaces from './virtual-interfaces.sh?raw';
@@ -86,10 +94,13 @@ export const scriptParts = {
   check,
   checklist,
   cluster,
+  'compare-drop-rules': compareDropRules,
+  'compare-settings': compareSettings,
   configure,
   'corosync-restart': corosyncRestart,
   cutover,
   daemons,
+  'drop-rules': dropRules,
   'earlier-releases': earlierReleases,
   'failing-checks': failingChecks,
   failover,
@@ -104,10 +115,12 @@ export const scriptParts = {
   'groups-without-vip': groupsWithoutVip,
   'ipv6-vips': ipv6Vips,
   keepalived,
+  'keepalived-settings': keepalivedSettings,
   'leave-cluster': leaveCluster,
   'merge-plans': embedPythonInShellFunction('merge_plans', mergePlans),
   migrate,
   mounts,
+  'neighbour-proxy': neighbourProxy,
   packages,
   nfs,
   'nfs-cutover': nfsCutover,
@@ -129,6 +142,7 @@ export const scriptParts = {
   'quorum-device-setup': quorumDeviceSetup,
   'remove-plan': removePlan,
   rollback,
+  'rollback-drop-rules': rollbackDropRules,
   routes,
   run,
   'run-commands': embedPythonInShellFunction('run_commands', runCommands),
@@ -136,6 +150,8 @@ export const scriptParts = {
   scores,
   secrets,
   services,
+  'setting-differences': settingDifferences,
+  'split-brain': splitBrain,
   'try-scripts': tryScripts,
   'virtual-interfaces': virtualInterfaces,
   watcher,

@@ -2,7 +2,7 @@
 # A VIP that is tied to one interface, such as the link-local fe80::1%eth0, gets no placeholder.
 
 # Moves VIPs to lo during a rollback, because a starting Keepalived deletes them from their usual interface, such as
-# eth0. Limitation: an IPv6 VIP on lo is reachable only for clients that have already cached the MAC address of eth0.
+# eth0.
 node_move_vips_to_lo() { # VIP INTERFACE/LENGTH...
   local address addresses length interface
   mapfile -t addresses < <(printf '%s\n' "$@" | grep -v '[%/]')
@@ -18,6 +18,11 @@ node_move_vips_to_lo() { # VIP INTERFACE/LENGTH...
     if [[ $address == *:* ]]; then length=128; fi
     echo "# $address" >>/run/kp2pcm.undo
     if [[ -z $(ip -o addr show dev lo to "$address") ]]; then ip addr add "$address/$length" dev lo; fi
+    if [[ $address == *:* ]] && declare -F node_answer_neighbour_solicitations >/dev/null; then
+      for interface in $(node_find_addresses "$address" | awk '$2 != "lo" { print $2 }'); do
+        node_answer_neighbour_solicitations "$address" "$interface"
+      done
+    fi
   done
   for address in "${addresses[@]}"; do node_add_temporary_route_to_vip_subnet "$address"; done
   while (($# > 0)); do
@@ -71,6 +76,8 @@ node_remove_temporary_vips_from_lo() { # ADDRESS...
   local address
   for address in "$@"; do
     if [[ $address == *:* ]]; then node_remove_address "$address" lo/128; else node_remove_address "$address" lo/32; fi
+    # Stop answering neighbour solicitations for this VIP at once, because another node may hold it now.
+    grep -sF "del proxy $address " /run/kp2pcm.undo | bash --norc 2>/dev/null || true
   done
   node_undo_temporary_network_changes
 }

@@ -152,6 +152,8 @@ find_active_nodes() {
       node=$(find_preferred_node "$group")
     elif [[ -n ${leaving[$resource]:-} && $fault == *', the plan says '* ]]; then
       check_virtual_interface "$resource" "$node" "$fault"
+    elif has_keepalived_split_brain "$resource"; then
+      problem "$group: $fault. $(print_split_brain_advice "$resource")"
     elif [[ -n $fault ]]; then
       problem "$group: $fault."
     elif [[ ${active_node[$group]:-$node} != "$node" ]]; then

@@ -112,6 +112,14 @@ start_keepalived_on_active_nodes() {
 }
 
 missing_vips= # The VIPs that are down or active on several nodes. wait_for_keepalived_vips sets this variable.
+split_vips=' ' # The VIPs that Keepalived had on several nodes before the rollback, which the rollback does not change.
+
+record_existing_split_brain() {
+  local resource
+  for resource in "${resources[@]}"; do
+    if has_keepalived_split_brain "$resource"; then split_vips+="$resource "; fi
+  done
+}
 
 wait_for_keepalived_vips() { # RESOURCE...
   local resource end=$((SECONDS + TAKEOVER + 10))
@@ -120,6 +128,7 @@ wait_for_keepalived_vips() { # RESOURCE...
     missing_vips=
     collect_node_facts
     for resource in "$@"; do
+      if [[ $split_vips == *" $resource "* ]] && has_keepalived_split_brain "$resource"; then continue; fi
       if [[ ${holders[$resource]:-} != +([! ]) ]]; then missing_vips+="${plan["address $resource"]} "; fi
     done
     remove_temporary_vips_from_lo elsewhere
@@ -139,7 +148,8 @@ return_vips_to_keepalived() {
   run on_nodes "${reachable_nodes[*]}" node_unmask_keepalived "$KEEPALIVED_UNIT"
   start_keepalived_on_active_nodes
   wait_for_keepalived_vips "${up[@]}" ||
-    warn "Keepalived runs, but has not taken ${missing_vips% }. Is it in FAULT? Starting it on the other nodes now."
+    warn "Keepalived runs, but has not taken ${missing_vips% } on exactly one node. Is it in FAULT? Starting it on the" \
+      "other nodes now."
   run_functions "${hooks[holders_started]}" # At this point, Keepalived has been started on the active nodes.
   for node in "${reachable_nodes[@]}"; do
     if has_unit_property_in_backup "$node" ActiveState=active; then run on_node "$node" "${start[@]}" "$KEEPALIVED_UNIT" || true; fi
@@ -148,13 +158,15 @@ return_vips_to_keepalived() {
   if wait_for_keepalived_vips "${up[@]}"; then return 0; fi
   for resource in "${named_vips[@]}"; do
     if [[ " $missing_vips" != *" ${plan["address $resource"]} "* ]]; then continue; fi
+    # A split brain does not stop the rollback, because Keepalived has the VIP. verify_rollback reports it.
+    if has_keepalived_split_brain "$resource"; then continue; fi
     die "No Keepalived has taken ${missing_vips% }. Are all nodes in FAULT? The placeholders on lo still answer." \
       "See journalctl -u $KEEPALIVED_UNIT, then run this script again."
   done
 }
 
 verify_rollback() {
-  local resource node place reason absent=''
+  local resource node place reason absent='' split=''
   wait_for_keepalived_vips "${named_vips[@]}" || true
   remove_temporary_vips_from_lo all
   collect_node_facts
@@ -167,6 +179,11 @@ verify_rollback() {
     elif [[ -z $place && -n $reason ]]; then
       absent+="${plan["address $resource"]} "
       say "${plan["address $resource"]} is down$reason."
+    elif has_keepalived_split_brain "$resource" && [[ $split_vips == *" $resource "* ]]; then
+      split+="${plan["address $resource"]} "
+      warn "${plan["address $resource"]} is on $place, as before the rollback. $(print_split_brain_causes)"
+    elif has_keepalived_split_brain "$resource"; then
+      problem "${plan["address $resource"]} is on $place. $(print_split_brain_causes)"
     else
       problem "${plan["address $resource"]} is on ${place:-no node}."
     fi
@@ -183,7 +200,7 @@ verify_rollback() {
   exit_if_problems_found "Check Keepalived: journalctl -u $KEEPALIVED_UNIT"
   remove_state_files places all-places
   finish_rollback_and_print_advice
-  say "Keepalived holds the VIPs${absent:+, except ${absent% }}."
+  say "Keepalived holds the VIPs${absent:+, except ${absent% }}${split:+, but has ${split% } on several nodes}."
 }
 
 main() {
@@ -210,6 +227,8 @@ main() {
     decide_whether_to_keep_cluster
     warn_of_manually_added_cib_elements
     check_keepalived_can_take_vips
+    warn_if_keepalived_will_drop_packets
+    record_existing_split_brain
     confirm "Keepalived will take the VIPs back, and this script will $cluster_choice the cluster."
     trap 'if (($? != 0)); then warn "Fix the cause and run rollback.sh again. It continues from here."; fi' EXIT
   fi

@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { joinAsShellWords } from '../../src/mapping/script-arguments.ts';
 import { hostileTexts } from '../emit/sample-plans.ts';
+import { requireTool } from '../require-tool.ts';
 import { getAgentPath } from './agent-sandbox.ts';
 
 const agent = getAgentPath('mail');
@@ -91,6 +92,26 @@ describe('the alert that sends mail', () => {
     const words = readFileSync(join(folder, 'arguments'), 'utf8').split('\0').slice(0, -1);
     expect(words).toEqual(['-i', '-f', 'lb@example.com', '--', 'admin@example.com']);
   });
+
+  it.skipIf(!requireTool('cibadmin'))(
+    'sends no mail for a VIP that the cutover starts where it already is',
+    async () => {
+      const primitive = '<primitive id="vip-192.0.2.10" class="ocf" provider="heartbeat" type="IPaddr2"/>';
+      const runWithPin = (group: string, node: string) => {
+        const cib = `<cib validate-with="pacemaker-3.0" epoch="1" num_updates="0" admin_epoch="0"><configuration>
+        <crm_config/><nodes/><resources><group id="VI_1">${primitive}</group></resources><constraints>
+        <rsc_location id="kp-cutover-${group}" rsc="${group}" node="${node}" score="INFINITY"/>
+        </constraints></configuration><status/></cib>`;
+        writeFileSync(join(folder, 'cib.xml'), cib);
+        return runMailAlert({}, { ...options, CIB_file: join(folder, 'cib.xml') });
+      };
+      await runWithPin('VI_1', 'lb1');
+      expect(listMailSubjects()).toEqual([]);
+      await runWithPin('VI_1', 'lb2');
+      await runWithPin('VI_2', 'lb1');
+      expect(listMailSubjects()).toHaveLength(2);
+    },
+  );
 
   it('tells BACKUP, FAULT and Stopping apart', async () => {
     const alertOptions = {

@@ -4,7 +4,8 @@ import { measureOutputDiffSizes } from '../tools/quiet-diffs.ts';
 test.each([
   // A new comment changes one line of the report, because the report cites a line number of keepalived.conf.
   ['a comment', 1],
-  ['another priority', 6],
+  // One of these lines is the priority that migrate.sh expects in keepalived.conf on the node.
+  ['another priority', 7],
   ['a further address, on both nodes', 25],
 ])('%s changes no more than %d lines of the scripts and the report', (change, maxChangedLines) => {
   const lines = [...(measureOutputDiffSizes().get(change)?.values() ?? [Number.NaN])];

@@ -66,6 +66,7 @@ stand_in() { # PROGRAM ARGUMENT...
     crm_resource) if [[ $1 == --version ]]; then echo "Pacemaker ${STUB_PACEMAKER:-2.1.5}"; fi ;;
     crm_mon) answer status ;;
     firewall-cmd) [[ -e $STUB_WORLD/firewall ]] && answer firewall ;;
+    nft | ipset | *tables*-save) if [[ ${1:-list} == @(list|save) ]]; then answer "$name-$STUB_NODE"; fi ;;
     keepalived) answer keepalived-version ;;
     corosync) echo "Corosync Cluster Engine, version '3.1.7'" ;;
     corosync-cmapctl) answer "$2" ;;

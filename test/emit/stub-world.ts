@@ -58,6 +58,7 @@ const stubbedPrograms = [
     'crm_diff',
   ],
   ...['attrd_updater', 'corosync', 'corosync-cmapctl', 'keepalived', 'apt-get', 'firewall-cmd'],
+  ...['nft', 'ipset', 'iptables-save', 'ip6tables-save', 'iptables-legacy-save', 'ip6tables-legacy-save'],
 ];
 
 export interface StubRun {
@@ -78,9 +79,10 @@ function adaptScriptToStubs(script: string): string {
       .replaceAll('/etc/cloud/cloud', '$STUB_WORLD/etc/$STUB_NODE/cloud')
       .replaceAll('/var/lib/pacemaker/cib/', '$STUB_WORLD/stored/')
       .replaceAll(/\/proc\/sys\/net\/ipv4\/conf\/[^/]+\//g, '$STUB_WORLD/')
+      .replaceAll('/proc/sys/net/ipv6', '$STUB_WORLD/ipv6')
       .replace('[[ -d /etc/pve ]]', '[[ -d $STUB_WORLD/etc/$STUB_NODE/pve ]]')
       .replace(/^(node_remove_drop_in\(\) \{).*$/m, '$1\n  set -- "$STUB_WORLD/files/$STUB_NODE$$1"')
-      .replace('{file:-/etc/keepalived/', '{file:-$STUB_WORLD/etc/$STUB_NODE/')
+      .replaceAll('{file:-/etc/keepalived/', '{file:-$STUB_WORLD/etc/$STUB_NODE/')
       .replaceAll('/run/kp2pcm-quiet-start', '$STUB_WORLD/quiet-$STUB_NODE')
       .replace('/run/resource-agents/kp2pcm/heartbeat', '$STUB_WORLD/heartbeat')
       .replaceAll('/run/kp2pcm.undo', '$STUB_WORLD/undo-$STUB_NODE')

@@ -22,6 +22,7 @@ import {
   listManagedSystemdUnits,
   listResourcesToStartAtCutover,
 } from './handover.ts';
+import { collectValuesForTakeover } from './takeover.ts';
 
 type ScriptName = Extract<ArtefactName, `${string}.sh`>;
 
@@ -94,6 +95,7 @@ function buildDataForScriptTemplates(plan: Plan, pcs: PcsDialect) {
         `the ${secret.isFile ? 'file' : 'variable'} ${secret.source} does not contain a secret.`,
       ),
     })),
+    takeover: collectValuesForTakeover(plan),
     scriptSearch,
     questionSearch: buildGrepCommandForUserScripts(plan, keepalivedStatusPattern),
     hasNotifyScripts: hasNotifyScripts(plan),

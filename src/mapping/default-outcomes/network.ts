@@ -71,7 +71,7 @@ export const networkOutcomes: readonly OutcomeEntry[] = [
     reason:
       'This line made Keepalived follow the VRRP standard: unless the host was the address owner, it did not answer on the VIPs, not even to ping. The agent ocf:kp2pcm:no-accept creates the same firewall rules for the VIPs in resource groups. The host does answer on a VIP that is in no group.',
     workaround: (names) =>
-      `No action is needed unless the host must not answer on such a VIP. In that case, add a permanent firewall rule on every node, for example \`nft add rule inet filter input ip daddr ${names.vip} drop\`.`,
+      `If the nodes must answer on the VIPs, remove this line on all nodes and translate again. \`accept\` does not help with VRRP version 2. If the host must not answer on a VIP that is in no group, add a permanent firewall rule on every node, for example \`nft add rule inet filter input ip daddr ${names.vip} drop\`.`,
     otherKinds: ['equivalent', 'not-needed'],
   },
   {

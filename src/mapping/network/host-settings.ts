@@ -19,6 +19,7 @@ import type { MovingAddress, MovingGroup } from '../model/moving-group.ts';
 import { createOptionalOrderConstraint } from '../ordering.ts';
 import type { Rule, RuleContext } from '../rule.ts';
 import { encodeArgumentsOfAllNodes } from '../script-arguments.ts';
+import { warnThatStrictModeDropsPackets } from './strict-mode-warning.ts';
 
 /**
  * Describes how to translate no_accept or promote_secondaries. Each of these settings becomes a cloned resource that
@@ -52,7 +53,9 @@ function buildCloneResourceForHostSetting(setting: HostSetting, { cluster, ids, 
   const usages = groups.flatMap((group) =>
     listInstanceConfigsWithNodeNames(group.source).flatMap(({ node, configured }) => {
       const line = setting.findLine(configured, group);
-      return line ? [{ group, node, line, words: setting.listValues(configured, group, node) }] : [];
+      return line
+        ? [{ group, node, line, configured, words: setting.listValues(configured, group, node) }]
+        : [];
     }),
   );
   const listValuesOnNode = (node: string) =>
@@ -86,7 +89,8 @@ function buildCloneResourceForHostSetting(setting: HostSetting, { cluster, ids, 
     cluster,
     (node) => `${node} runs none of these VIPs`,
   );
-  return { id: resource.id, lines, contribution: { ...clone, orders } };
+  const instances = usages.map(({ configured }) => configured);
+  return { id: resource.id, lines, instances, contribution: { ...clone, orders } };
 }
 
 /**
@@ -123,7 +127,7 @@ const noAcceptSetting: HostSetting = {
 export const noAccept: Rule = {
   name: noAcceptSetting.name,
   sentence:
-    'no_accept becomes a clone of ocf:kp2pcm:no-accept, which drops packets to the VIPs with the same nftables rules as Keepalived; so does strict mode, unless the instance has accept or is the address owner',
+    'no_accept becomes a clone of ocf:kp2pcm:no-accept, which drops packets to the VIPs with the same nftables rules as Keepalived; so does strict mode, unless the instance is the address owner or has accept with VRRP version 3',
   translateToPacemaker(context) {
     const { configurations } = context.cluster;
     const clone = buildCloneResourceForHostSetting(noAcceptSetting, context);
@@ -136,6 +140,7 @@ export const noAccept: Rule = {
     );
     return {
       ...clone?.contribution,
+      diagnostics: warnThatStrictModeDropsPackets(clone?.instances ?? []),
       outcomes: [
         ...explainLinesInReport(
           instances.filter(isAddressOwner).map(({ accepts }) => (accepts.value ? undefined : accepts.from)),
@@ -148,7 +153,7 @@ export const noAccept: Rule = {
         ...explainLinesInReport(
           clone?.lines.filter((line) => !strict.has(line)) ?? [],
           'equivalent',
-          `${clone?.id} keeps the same nftables rules on every node that can run the VIPs. On a node without the VIPs, the rules match no packets. Keepalived’s own table stays until the next boot and has the same effect.`,
+          `${clone?.id} keeps the same nftables rules on every node that can run the VIPs. On a node without the VIPs, the rules match no packets. The cluster restores the rules if a reload of the firewall removes them.`,
         ),
       ],
     };
@@ -188,7 +193,7 @@ function recordHowStrictModeWasTranslated(
   return explainLinesInReport(
     [line],
     'equivalent',
-    `${adverts}. Unless the host was the address owner, it also did not answer on the VIPs, not even to ping. ${id} drops the same packets with nftables rules on every node that can run the VIPs. Keepalived’s own rules stay until the next boot and have the same effect.`,
+    `${adverts}. Unless the host was the address owner, it also did not answer on the VIPs, not even to ping. ${id} drops the same packets with nftables rules on every node that can run the VIPs. If the nodes must answer on the VIPs, remove this line.`,
   );
 }
 

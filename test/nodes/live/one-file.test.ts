@@ -15,6 +15,13 @@ const setup: Setup = {
     { name: 'VI_WEB', routerId: 51, addresses: ['192.0.2.50/24'], priorities: { lb1: 150, lb2: 100 } },
   ],
 };
+/** The usual pair: lb1 has state MASTER, and lb2 has state BACKUP. */
+const setupOfNode = (node: string): Setup => ({
+  instances: setup.instances.map((instance) => ({
+    ...instance,
+    lines: node === 'lb1' ? ['state MASTER'] : [],
+  })),
+});
 const storedScripts = '/var/lib/kp2pcm/cluster/scripts';
 
 describe.skipIf(!canRunClusterTests())('kp2pcm keepalived.conf > migrate.sh', () => {
@@ -23,7 +30,7 @@ describe.skipIf(!canRunClusterTests())('kp2pcm keepalived.conf > migrate.sh', ()
 
   beforeAll(async () => {
     cluster = await LiveCluster.boot(`test-${process.pid}`, ['lb1', 'lb2']);
-    await startKeepalived(cluster, setup);
+    await startKeepalived(cluster, setupOfNode);
   });
   afterAll(() => cluster?.destroy());
 
@@ -42,10 +49,22 @@ describe.skipIf(!canRunClusterTests())('kp2pcm keepalived.conf > migrate.sh', ()
     return output;
   }
 
-  it('migrates from the file of the BACKUP without an edit, and its rollback.sh works alone', async () => {
-    workplace.write({ 'keepalived.conf': renderKeepalivedConf(setup, 'lb2') });
+  async function translateFileOf(node: string): Promise<void> {
+    workplace.write({ 'keepalived.conf': renderKeepalivedConf(setupOfNode, node) });
     const { stdout: script } = await workplace.kp2pcm(['keepalived.conf']);
     await cluster.writeFile('lb2', '/root/one/migrate.sh', script);
+  }
+
+  it('stops with the file of the BACKUP, because the plan would lose the failback', async () => {
+    await translateFileOf('lb2');
+    const { status, stdout } = await cluster.tryRun('lb2', 'bash /root/one/migrate.sh --yes --peer lb1 2>&1');
+    expect(status, stdout).toBe(1);
+    expect(stdout).toMatch(/lb1: keepalived.conf differs.*\n.* priority 150, but the plan assumes 100\n/);
+    expect(stdout).toContain('Nothing has been changed.');
+  });
+
+  it('migrates from the file of the MASTER without an edit, and its rollback.sh works alone', async () => {
+    await translateFileOf('lb1');
     await cluster.writeFile('lb2', '/root/password', 'password\n', '600');
 
     const migrate = 'bash /root/one/migrate.sh --yes';

@@ -1,0 +1,28 @@
+import { scriptParts } from '../../../templates/scripts/index.ts';
+import { getResourceLookupTables } from '../../plan/contents.ts';
+import { listVipsDroppedOnNode } from '../../plan/dropped-vips.ts';
+import type { Plan } from '../../plan/plan.ts';
+import { renderAssumedSettingsFunction } from '../assumed-settings.ts';
+import { createNodeNameFormatter } from '../command-words.ts';
+
+/**
+ * Returns the values with which the plain scripts compare the nodes with the plan, and keep IPv6 VIPs reachable in a
+ * rollback. The shell functions are the same as in the full scripts.
+ */
+export function collectValuesForTakeover(plan: Plan) {
+  const formatNodeName = createNodeNameFormatter(plan.nodes);
+  const assumedSettings = renderAssumedSettingsFunction(plan);
+  const drops = plan.nodes
+    .map(({ name }) => ({ node: formatNodeName(name), vips: listVipsDroppedOnNode(plan, name) }))
+    .filter(({ vips }) => vips.length > 0);
+  const hasIpv6Vips = getResourceLookupTables(plan).addresses.some(({ family }) => family === 'ipv6');
+  return {
+    assumedSettings,
+    drops,
+    comparisonFunctions: [
+      ...(assumedSettings ? [scriptParts['keepalived-settings'], scriptParts['setting-differences']] : []),
+      ...(drops.length > 0 ? [scriptParts['drop-rules']] : []),
+    ].join('\n'),
+    neighbourProxyFunctions: hasIpv6Vips ? scriptParts['neighbour-proxy'] : '',
+  };
+}

@@ -1,0 +1,82 @@
+import type { LogicalText } from '../../grammar/reader/logical-text.ts';
+import { compareText } from '../../grammar/source/diagnostic.ts';
+import { maskCommandPasswords } from './secrets.ts';
+
+// templates/scripts/keepalived-settings.sh reads the same settings on the nodes, and must have the same three lists.
+const matchFirstWord = (words: readonly string[]) => new RegExp(`^(?:${words.join('|')})(?: |$)`);
+
+/** The top-level blocks whose settings are compared. */
+const comparedBlocks = matchFirstWord([
+  'global_defs|vrrp_(instance|sync_group|script|track_process)|(vrrp_)?track_file|virtual_server',
+]);
+
+/** The lists in these blocks whose entries are compared. */
+const comparedLists = matchFirstWord([
+  'virtual_(ipaddress|ipaddress_excluded|routes|rules)|track_(script|interface|file|process|bfd)|group',
+]);
+
+/**
+ * The keywords that decide where the VIPs run, whether they answer, and which scripts run. Settings that only concern
+ * adverts, such as passwords and unicast addresses, are left out.
+ */
+const comparedKeywords = matchFirstWord([
+  'interface|virtual_router_id|state|priority|nopreempt|preempt_delay|dont_track_primary|use_vmac',
+  'use_ipvlan|accept|no_accept|strict_mode|vrrp_strict|notify(_master|_backup|_fault|_stop)?',
+  'script|script_user|user|interval|timeout|rise|fall|weight|file|process|real_server',
+]);
+
+/**
+ * Lists the settings of a node that migrate.sh compares with the file on that node, such as
+ * `vrrp_instance VI_1 > priority 150`. Passwords in commands are masked.
+ */
+function listComparedSettings({ lines }: LogicalText): string[] {
+  const settings = new Set<string>();
+  const openBlocks: string[] = [];
+  let last = '';
+  for (const { text: line } of lines) {
+    if (line === '{' || line === '}') {
+      if (line === '{') openBlocks.push(last);
+      else openBlocks.pop();
+      last = '';
+      continue;
+    }
+    const text = normalizeLine(maskCommandPasswords(line));
+    if (text === '') continue;
+    last = text;
+    if (isCompared(openBlocks, text)) settings.add([...openBlocks, text].join(' > '));
+  }
+  return [...settings];
+}
+
+function isCompared(openBlocks: readonly string[], text: string): boolean {
+  const [block = '', list] = openBlocks;
+  // A missing brace can put the line of a password into a list.
+  if (openBlocks.length > 2 || !comparedBlocks.test(block) || /auth.?pass/i.test(text)) return false;
+  return list === undefined ? comparedKeywords.test(text) : comparedLists.test(list);
+}
+
+/** Removes quotes and extra spaces. Other characters than ASCII become `?`, so that the encoding does not matter. */
+function normalizeLine(line: string): string {
+  return line
+    .replaceAll('"', '')
+    .replace(/[ \t]+/g, ' ')
+    .replace(/^ | $/g, '')
+    .replace(/[^ -~]+/g, '?');
+}
+
+/** Merges the compared settings of all given nodes. A setting that all of them have is listed once, without a node. */
+export function mergeAssumedSettings(
+  readings: readonly { readonly name: string; readonly text: { readonly logical: LogicalText } }[],
+): { readonly setting: string; readonly node?: string }[] {
+  const nodesBySetting = new Map<string, string[]>();
+  for (const { name, text } of readings)
+    for (const setting of listComparedSettings(text.logical))
+      nodesBySetting.set(setting, [...(nodesBySetting.get(setting) ?? []), name]);
+  return [...nodesBySetting]
+    .sort(([one], [other]) => compareText(one, other))
+    .flatMap(([setting, nodes]) =>
+      nodes.length === readings.length
+        ? { setting }
+        : nodes.sort(compareText).map((node) => ({ setting, node })),
+    );
+}

@@ -1,0 +1,76 @@
+# Prints the settings of this node's keepalived.conf that a plan depends on. Each line has a place, a tab and a setting
+# such as `vrrp_instance VI_1 > priority 150`. The function fails if it cannot read the configuration.
+# It mirrors assumed-settings.ts in kp2pcm.
+node_list_keepalived_settings() { # UNIT
+  local process arguments file='' id
+  local -A definitions=()
+  process=$(systemctl show --property=MainPID "$1" | tr -dc 0-9)
+  arguments=$(tr '\0' ' ' 2>/dev/null <"/proc/${process:-0}/cmdline" ||
+    grep -hsE '^\w+=' /etc/{default,sysconfig}/keepalived | tr "\"'\n" ' ' || true)
+  if [[ $arguments =~ [\ =](-f\ *|--use-file[=\ ])([^ ]+) ]]; then file=${BASH_REMATCH[2]}; fi
+  if [[ $arguments =~ [\ =](-i\ *|--config-id[=\ ])([^ ]+) ]]; then id=${BASH_REMATCH[2]}; else id=$(uname -n); fi
+  node_expand_keepalived_file "$id" 0 "${file:-/etc/keepalived/keepalived.conf}" | LC_ALL=C awk -F '\t' '
+    BEGIN {
+      blocks = "global_defs|vrrp_(instance|sync_group|script|track_process)|(vrrp_)?track_file|virtual_server"
+      lists = "virtual_(ipaddress|ipaddress_excluded|routes|rules)|track_(script|interface|file|process|bfd)|group"
+      keywords = "interface|virtual_router_id|state|priority|nopreempt|preempt_delay|dont_track_primary|use_vmac"
+      keywords = keywords "|use_ipvlan|accept|no_accept|strict_mode|vrrp_strict|notify(_master|_backup|_fault|_stop)?"
+      keywords = keywords "|script|script_user|user|interval|timeout|rise|fall|weight|file|process|real_server"
+    }
+    function begins(text, words) { return text ~ "^(" words ")( |$)" }
+    function add(text) {
+      gsub(/"/, "", text); gsub(/[ \t]+/, " ", text); gsub(/^ | $/, "", text); gsub(/[^ -~]+/, "?", text)
+      if (text == "") return
+      last = text
+      if (depth < 1 || depth > 2 || !begins(open[1], blocks) || tolower(text) ~ /auth.?pass/) return
+      if (depth == 1 && begins(text, keywords)) print $1 "\t" open[1] " > " text
+      if (depth == 2 && begins(open[2], lists)) print $1 "\t" open[1] " > " open[2] " > " text
+    }
+    {
+      rest = substr($0, length($1) + 2)
+      while (match(rest, /^("[^"]*"|[^"{}])*[{}]/)) {
+        add(substr(rest, 1, RLENGTH - 1))
+        if (substr(rest, RLENGTH, 1) == "{") open[++depth] = last; else if (depth > 0) depth--
+        last = ""
+        rest = substr(rest, RLENGTH + 1)
+      }
+      add(rest)
+    }'
+}
+
+# Prints each line of a file after its place and a tab. It removes comments, and resolves @ conditions, $ definitions
+# and includes. It fails on loops (~SEQ, ~LST), on definitions of several lines, and on variables such as ${_RANDOM}.
+node_expand_keepalived_file() { # CONFIG-ID DEPTH FILE
+  local text name file number=0
+  if [[ ! -f $3 || ! -r $3 ]] || (($2 > 32)); then return 1; fi
+  while read -r text || [[ -n $text ]]; do
+    number=$((number + 1))
+    for _ in {1..10}; do # The value of a definition can contain a condition or another definition.
+      if [[ $text =~ ^@(\^?)([^[:blank:]]*)[[:blank:]]*(.*) ]]; then
+        text=${BASH_REMATCH[3]}
+        if [[ ${BASH_REMATCH[2]} == @("$1"|"${1%%.*}") ]]; then name=; else name=^; fi
+        if [[ ${BASH_REMATCH[1]} != "$name" ]]; then text=; fi
+      fi
+      if [[ $text == '~'@(SEQ|LST)* || $text == '$'*\\ ]]; then return 1; fi
+      if [[ $text =~ ^\$([A-Za-z_][A-Za-z0-9_]*)[[:blank:]]*=[[:blank:]]*(.*) ]]; then
+        definitions[${BASH_REMATCH[1]}]=${BASH_REMATCH[2]} text=
+      fi
+      if [[ $text != *'$'* ]]; then break; fi
+      definitions[_PWD]=${3%/*} definitions[_INSTANCE]=${1%%.*} text+=' '
+      for name in "${!definitions[@]}"; do
+        text=${text//"\${$name}"/"${definitions[$name]}"}
+        text=${text//"\$$name"[[:blank:]]/"${definitions[$name]} "}
+      done
+    done
+    if [[ $text == *\$?(\{)_@(RANDOM|ENV|HASH|BANG)* ]]; then return 1; fi
+    if [[ $text =~ ^include[a-z]?[[:blank:]]+\"?([^\"[:blank:]]+) ]]; then
+      name=${BASH_REMATCH[1]}
+      if [[ $name == *'{'* ]]; then return 1; elif [[ $name != /* ]]; then name=${3%/*}/$name; fi
+      while read -r file; do
+        if [[ -f $file ]]; then node_expand_keepalived_file "$1" "$(($2 + 1))" "$file" || return 1; fi
+      done < <(compgen -G "$name" | sort)
+    elif [[ -n $text ]]; then
+      printf '%s\t%s\n' "$3:$number" "$text"
+    fi
+  done < <(LC_ALL=C sed -E 's/\r+$//; s/^(("[^"]*"|[^"#!])*)[#!].*/\1/' "$3")
+}

@@ -1,0 +1,175 @@
+import { spawnSync } from 'node:child_process';
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { dirname, join } from 'node:path';
+import { afterAll, describe, expect, it } from 'vitest';
+import { renderAssumedSettingsFunction } from '../../src/emit/assumed-settings.ts';
+import type { Plan } from '../../src/plan/plan.ts';
+import { translate } from '../../src/translate.ts';
+import { scriptParts } from '../../templates/scripts/index.ts';
+import { buildTranslateInputForFixture, translatedCases } from '../fixtures.ts';
+import { planNodes, translateSingleFile } from '../memory-tree.ts';
+import { type InstanceOptions, renderVrrpInstance, renderVrrpPair } from '../vrrp-instance.ts';
+
+const folder = mkdtempSync(join(tmpdir(), 'kp2pcm-settings-'));
+afterAll(() => rmSync(folder, { recursive: true, force: true }));
+
+/** Runs the comparison of migrate.sh for one node, whose keepalived.conf is the given file. */
+function compareFileWithPlan(plan: Plan, node: string, file: string): string[] {
+  const script = `set -euo pipefail
+    ${plan.nodes.map(({ name, variable }) => (variable ? `${variable}=${name}` : '')).join('\n')}
+    systemctl() { :; }
+    uname() { echo ${node}.example.com; }
+    ${scriptParts['keepalived-settings'].replace('{file:-/etc/keepalived/keepalived.conf}', '{FILE}')}
+    ${scriptParts['setting-differences']}
+    ${renderAssumedSettingsFunction(plan)}
+    node_list_setting_differences keepalived "$(print_assumed_settings ${node})"`;
+  const env = { ...process.env, FILE: file, LC_ALL: 'C' };
+  const { stdout, stderr, status } = spawnSync('bash', ['--norc', '-s'], {
+    input: script,
+    env,
+    encoding: 'utf8',
+  });
+  expect([status, stderr]).toEqual([0, '']);
+  return stdout.replaceAll(`${folder}/`, '').split('\n').filter(Boolean);
+}
+
+function compareTextWithPlan(plan: Plan, node: string, text: string, others: Record<string, string> = {}) {
+  for (const [name, content] of Object.entries({ 'keepalived.conf': text, ...others })) {
+    mkdirSync(dirname(join(folder, name)), { recursive: true });
+    writeFileSync(join(folder, name), content);
+  }
+  return compareFileWithPlan(plan, node, join(folder, 'keepalived.conf'));
+}
+
+function compareWithPeer(given: InstanceOptions | string, peer: InstanceOptions | string): string[] {
+  const render = (options: InstanceOptions | string) =>
+    typeof options === 'string' ? options : renderVrrpInstance(options);
+  const { plan } = translateSingleFile(render(given), { agents: 'standard' });
+  return compareTextWithPlan(plan as Plan, 'node2', render(peer));
+}
+
+const master = { priority: 150, lines: ['state MASTER'] };
+
+describe('the peer of a plan from one file', () => {
+  it('may differ in priority, state, addresses, names, passwords, comments and layout', () => {
+    const given = `global_defs {\nrouter_id lb1\n}
+      vrrp_script chk {\nscript "/bin/check  web"\nweight -60\n}
+      vrrp_sync_group G1 {\ngroup {\nVI_1\n}\nnotify /bin/tell\n}
+      ${renderVrrpInstance({
+        priority: 150,
+        addresses: ['192.0.2.1/24 dev eth0', '192.0.2.9/32'],
+        lines: [
+          'state MASTER\nunicast_src_ip 10.0.0.1\nunicast_peer {\n10.0.0.2\n}\ntrack_script {\nchk\n}',
+          'authentication {\nauth_type PASS\nauth_pass one\n}',
+        ],
+      })}`;
+    const peer = `! The standby\r\nglobal_defs { router_id lb2 }\r
+      vrrp_script unused { script /bin/false }
+      vrrp_sync_group G2 { group { STANDBY }\nnotify "/bin/tell" }
+      vrrp_instance STANDBY
+      {
+      \tpriority\t100 # lower
+        state BACKUP\nnopreempt\ninterface eth0\nvirtual_router_id 1
+        virtual_ipaddress { 192.0.2.9\n192.0.2.1/24 }
+        unicast_src_ip 10.0.0.2\nunicast_peer { 10.0.0.1 }\ntrack_script { chk }
+        authentication { auth_type PASS\nauth_pass two }
+      }
+      vrrp_script chk { weight -60\nscript "/bin/check web" }`;
+    expect(compareWithPeer(given, peer)).toEqual([]);
+  });
+
+  it('must have the same notify script, whose arguments are not printed', () => {
+    expect(
+      compareWithPeer(
+        { ...master, lines: ['state MASTER', 'notify_master /etc/notify-lb1.sh'] },
+        { lines: 'notify_master "/etc/notify-lb2.sh s3cret"' },
+      ),
+    ).toEqual([
+      'the plan assumes: vrrp_instance VI_1 > notify_master /etc/notify-lb1.sh',
+      'keepalived.conf:4 has: vrrp_instance VI_1 > notify_master /etc/notify-lb2.sh ...',
+    ]);
+  });
+
+  it.each([
+    ['another interface', { interface: 'ens3' }, 'interface ens3'],
+    ['another VIP', { addresses: ['192.0.2.1/24', '192.0.2.7/24'] }, 'virtual_ipaddress > 192.0.2.7/24'],
+    ['strict mode', { before: 'global_defs {\nvrrp_strict\n}\n' }, 'global_defs > vrrp_strict'],
+    ['another instance', { before: renderVrrpInstance({ id: 2 }) }, 'VI_2 > interface eth0'],
+  ])('is reported if it has %s', (_, peer, text) => {
+    expect(compareWithPeer(master, peer).join('\n')).toContain(text);
+  });
+
+  it.each([
+    ['is higher than that of a BACKUP', { priority: 100 }, { ...master }, '150, but the plan assumes 100'],
+    ['is lower than that of a BACKUP', { priority: 150 }, { priority: 100 }, '100, but the plan assumes 150'],
+    ['is higher than that of a MASTER', master, { priority: 200 }, '200, but the plan assumes less than 150'],
+  ])('is reported if its priority %s, because the failback would differ', (_, given, peer, text) => {
+    expect(compareWithPeer(given, peer)).toEqual([`this node has: vrrp_instance VI_1 > priority ${text}`]);
+  });
+
+  it.each([
+    [150, 100],
+    [100, 150],
+  ])('may have any priority if nothing fails back: %d and %d', (given, peer) => {
+    const lines = 'nopreempt';
+    expect(compareWithPeer({ priority: given, lines }, { priority: peer, lines })).toEqual([]);
+  });
+});
+
+describe('a node whose file was translated', () => {
+  const pair = renderVrrpPair();
+  const { plan } = planNodes(pair, { agents: 'standard' });
+
+  it('is reported if its priority has changed', () => {
+    expect(compareTextWithPlan(plan, 'lb2', pair.lb2.replace('100', '120'))).toEqual([
+      'the plan assumes: vrrp_instance VI_1 > priority 100',
+      'keepalived.conf:4 has: vrrp_instance VI_1 > priority 120',
+    ]);
+  });
+
+  it('may use includes, conditions and definitions', () => {
+    const instance = renderVrrpInstance({
+      interface: '$NIC',
+      lines: '@lb1 priority 150\n@^lb1 priority ${LOW}',
+    });
+    const text = '$NIC=eth0\n$LOW = 100\ninclude conf.d/*.conf\n';
+    for (const node of ['lb1', 'lb2'])
+      expect(compareTextWithPlan(plan, node, text, { 'conf.d/web.conf': instance })).toEqual([]);
+  });
+
+  it('is not compared if its file has a loop or is missing', () => {
+    expect(compareTextWithPlan(plan, 'lb1', `~SEQ(N, 1, 2) $X=1\n${pair.lb1}`)).toEqual(['unreadable']);
+    expect(compareFileWithPlan(plan, 'lb1', join(folder, 'missing'))).toEqual(['unreadable']);
+  });
+
+  it('has no password in its assumed settings, and still matches them', () => {
+    const secret = renderVrrpPair({ lines: 'notify_master "/usr/bin/mysql -ps3cret"' });
+    const withSecret = planNodes(secret, { agents: 'standard' }).plan;
+    expect(JSON.stringify(withSecret.assumedSettings)).not.toContain('s3cret');
+    expect(compareTextWithPlan(withSecret, 'lb1', secret.lb1)).toEqual([]);
+  });
+});
+
+it('the script and kp2pcm have the same lists of compared keywords', () => {
+  const source = readFileSync(new URL('../../src/keepalived/assumed-settings.ts', import.meta.url), 'utf8');
+  const inProgram = [...source.matchAll(/^ {2}'(.*\|.*)',$/gm)].map(([, words]) => words);
+  const inScript = scriptParts['keepalived-settings'].matchAll(/^ +\w+ = (?:keywords "\||")(.*\|.*)"$/gm);
+  expect(inProgram).toHaveLength(5);
+  expect([...inScript].map(([, words]) => words)).toEqual(inProgram);
+});
+
+it('the files of every fixture match the plan that was made from them', () => {
+  const results = translatedCases.flatMap((fixture) => {
+    const { plan } = translate(buildTranslateInputForFixture(fixture));
+    return (plan?.nodes ?? []).flatMap(({ name, file = '' }) => {
+      const path = join(fixture.folder, file);
+      // An absolute include would refer to the machine that runs this test.
+      if (!plan || file === '' || /^[^#!\n]*include\w? +"?\//m.test(readFileSync(path, 'utf8'))) return [];
+      return { node: `${fixture.name} ${name}`, lines: compareFileWithPlan(plan, name, path) };
+    });
+  });
+  const compared = results.filter(({ lines }) => lines[0] !== 'unreadable');
+  expect(compared.filter(({ lines }) => lines.length > 0)).toEqual([]);
+  expect(compared.length).toBeGreaterThan(results.length * 0.9);
+}, 300_000);
