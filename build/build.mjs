@@ -35,6 +35,7 @@ const program = await build({
   // The bundled code is wrapped in a function, so that src/cli/load-program.ts can pass `require` and `module` to it.
   banner: { js: '(function (require, module, exports) {' },
   footer: { js: '})' },
+  plugins: [createEsbuildTemplatePlugin(), createLazyShellParserPlugin()],
   // Turn each import() into a call of require(). The program runs from V8's code cache, where import() does not work.
   supported: { 'dynamic-import': false },
   // The Commander library imports child_process only to start external subcommands. kp2pcm has no such subcommands,
@@ -54,6 +55,25 @@ await build({
 });
 chmodSync(join(folder, 'kp2pcm.cjs'), 0o755);
 await writeV8CodeCache();
+
+/**
+ * Makes the command initialise the shell parser at its first use, so that a translation without shell code does not pay
+ * for it. esbuild initialises a module when it is required, and not at start-up as for an import.
+ * @returns {import('esbuild').Plugin}
+ */
+function createLazyShellParserPlugin() {
+  const namespace = 'lazy-shell-parser';
+  return {
+    name: namespace,
+    setup({ onResolve, onLoad }) {
+      onResolve({ filter: /^unbash$/, namespace: 'file' }, () => ({ path: 'parse', namespace }));
+      onLoad({ filter: /^/, namespace }, () => ({
+        contents: "export const parse = (code) => require('unbash').parse(code);",
+        resolveDir: root,
+      }));
+    },
+  };
+}
 
 /**
  * Escapes the non-ASCII characters that esbuild leaves in the regular expressions of a bundle. The bundle must be pure

@@ -7,14 +7,15 @@ import type { FileTree } from '../grammar/source/file-tree.ts';
 import { defaultRelease } from '../grammar/source/release.ts';
 import { detectTemplateOrPastedText } from './keepalived/mistakes/foreign-text.ts';
 import type { NodeConfiguration } from './keepalived/node-configuration.ts';
+import { createScriptReader } from './keepalived/scripts/script-reader.ts';
+import type { ReadScript } from './keepalived/scripts/script-run.ts';
 import { commandContainsPassword } from './keepalived/secrets.ts';
+import { findScriptsThatMoveData } from './keepalived/services/data-commands.ts';
+import { findScriptsThatDependOnKeepalived } from './keepalived/services/keepalived-commands.ts';
+import { findDoubtfulScripts, listCalledScripts } from './keepalived/services/script-calls.ts';
 import { guessServicesCheckedByScripts } from './keepalived/services/script-services.ts';
 import { findChecksThatNotifyScriptsBreak } from './keepalived/services/stopped-checks.ts';
 import { readMountsAndNfsExports } from './keepalived/services/storage-commands.ts';
-import {
-  findScriptsThatStartStopOrTestKeepalived,
-  type ReadScript,
-} from './keepalived/tracking/keepalived-calls.ts';
 import { interpretKeepalivedConf } from './keepalived/understand.ts';
 import {
   mergeRedundantMessages,
@@ -54,13 +55,17 @@ function readConfigurationOfOneNode(node: NodeInput, files: FileTree, options: T
     options.keepalived,
     hasMessage(missingIncludes),
   );
-  const read = createScriptReader(node, files);
+  const readScript = createReaderOfCopiedFiles(node, files);
+  const read = createScriptReader(readScript);
+  const calledScripts = listCalledScripts(value);
   const configuration: NodeConfiguration = {
     ...value,
-    actingScripts: findScriptsThatStartStopOrTestKeepalived(value, read),
+    actingScripts: findScriptsThatDependOnKeepalived(calledScripts, read),
+    doubtfulScripts: findDoubtfulScripts(calledScripts, read),
+    dataScripts: findScriptsThatMoveData(calledScripts, read),
     stoppedChecks: findChecksThatNotifyScriptsBreak(value, read),
     scriptServices: guessServicesCheckedByScripts(value, read),
-    storage: readMountsAndNfsExports(value, read),
+    storage: readMountsAndNfsExports(value, read, readScript),
   };
   const diagnostics = [
     ...limitWarningsAndNotes(ast.diagnostics),
@@ -105,12 +110,14 @@ export function readNodeConfigurations({ nodes, files, options }: TranslateInput
  * Scripts that are installed on the machine running kp2pcm are never read, because they may differ from those on the
  * node.
  */
-function createScriptReader({ path, absoluteIncludes }: NodeInput, files: FileTree): ReadScript {
+function createReaderOfCopiedFiles({ path, absoluteIncludes }: NodeInput, files: FileTree): ReadScript {
   return (script) => {
     if (absoluteIncludes === 'this-machine') return undefined;
     const name = absoluteIncludes === 'own-tree' ? mapRemotePathToLocalCopy(path, script) : script;
     const content = tryReadFile(files, name);
-    return content?.kind === 'text' && content.link === undefined ? { name, text: content.text } : undefined;
+    if (!content || content.link !== undefined) return undefined;
+    if (content.kind === 'text') return { name, text: content.text };
+    return content.kind === 'forbidden' ? { name } : undefined;
   };
 }
 

@@ -59,7 +59,7 @@ export function translate(input: TranslateInput): Translation {
       ),
       ...planMessages,
       ...reportChecksThatNeverCauseFailover(cluster.value, elections, toPacemakerElection),
-      ...reportChecksThatFailOnStandby(elections, toPacemakerElection),
+      ...reportChecksThatFailOnStandby(elections, toPacemakerElection, plan),
     ];
     const messages = [
       ...clusterWarnings,

@@ -215,6 +215,7 @@ describe('the areas of the source', () => {
       'emit: @noble/hashes/utils.js',
       'emit: handlebars/runtime.js',
       'grammar: chevrotain',
+      'keepalived: unbash',
       'page: fflate',
       'page: marked',
       'page: preact',

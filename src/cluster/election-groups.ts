@@ -63,10 +63,12 @@ export function buildVrrpElectionModels({ groups, configurations }: FailoverClus
   const script = groupByName(
     configurations.flatMap(({ scripts, actingScripts = [] }) =>
       scripts.map((defined) => {
-        const call = actingScripts.find(({ check }) => check === defined.name)?.call;
+        const call = actingScripts.find(
+          ({ check, call }) => check === defined.name && call?.verb === 'stop',
+        )?.call;
         return {
           ...defined,
-          stop: call?.verb === 'stop' ? call : undefined,
+          stop: call,
           idiom: recogniseServiceOrPingCheck(defined),
         };
       }),
@@ -181,9 +183,19 @@ function markChecksOfStoppedServices(
     const { unit, state, from, at } = check.stop;
     const isNoticedFirst = !takesAtStart && check.failsAfterMs < masterDownTimeMs;
     const by = [from.directive.span, ...(at ? [at] : [])];
+    const isConditional = check.asks !== 'perhaps' && !(check.isAlwaysAsked && check.stop.isCertain);
+    const isGuess = check.asks === 'perhaps' || isConditional;
     return {
       ...object,
-      stopped: { unit, state, isOwn: isOwn(check), isGuess: check.asks === 'perhaps', isNoticedFirst, by },
+      stopped: {
+        unit,
+        state,
+        isOwn: isOwn(check),
+        isGuess,
+        ...(isConditional && { isConditional }),
+        isNoticedFirst,
+        by,
+      },
     };
   };
   return {

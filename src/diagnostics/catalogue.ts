@@ -10,6 +10,7 @@ import { quorumDeviceFindings } from '../mapping/cluster-settings/quorum-device-
 import { watchdogFindings } from '../mapping/cluster-settings/watchdog-findings.ts';
 import { pacemakerFindings } from '../mapping/findings.ts';
 import { strictModeFindings } from '../mapping/network/strict-mode-warning.ts';
+import { scriptFindings } from '../mapping/services/script-findings.ts';
 import { storageFindings } from '../mapping/services/storage-findings.ts';
 import { verifyFindings } from '../verify/findings.ts';
 
@@ -77,6 +78,7 @@ const stages = [
   watchdogFindings,
   storageFindings,
   strictModeFindings,
+  scriptFindings,
   verifyFindings,
   commandLineFindings,
   retiredFindings,

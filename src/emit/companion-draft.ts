@@ -1,9 +1,9 @@
 import { groupByKey } from '../../grammar/source/grouped.ts';
 import type { FailoverCluster, FailoverGroup } from '../cluster/failover-cluster.ts';
 import type { ScriptService, VrrpScript } from '../keepalived/node-configuration.ts';
+import { findInCommandLine } from '../keepalived/services/local-commands.ts';
 import { findSystemdUnitCheckedByCommand } from '../keepalived/services/script-services.ts';
 import {
-  findCommandInShellCode,
   guessSystemdUnitOfProcess,
   parseSingleServiceAction,
   type ServiceCall,
@@ -26,7 +26,7 @@ import { ElementIds } from '../plan/element-ids.ts';
 import { type ClusterSettings, formatFileAndLine } from '../plan/plan.ts';
 import { escapeToSingleLine } from '../shell/quote-text.ts';
 import { quoteYaml, wrapText } from './escaped-text.ts';
-import { proposeDiskAndNfsServices } from './storage-draft.ts';
+import { describeDatabasePromotions, proposeDiskAndNfsServices } from './storage-draft.ts';
 
 /** A configuration line that starts or checks a systemd unit. */
 interface ServiceUse {
@@ -100,7 +100,7 @@ function findServiceTestedByCheck(check: VrrpScript | TrackedProcess, guess: Scr
     onlyTestedUnit ??
     ('quorum' in check
       ? undefined
-      : findCommandInShellCode(text, (argv) => findSystemdUnitCheckedByCommand({ argv })));
+      : findInCommandLine(check.argv, (argv) => findSystemdUnitCheckedByCommand({ argv })));
   if (unit === undefined) return [];
   return [
     {
@@ -121,7 +121,7 @@ function parseServiceStartCommand(argv: readonly string[]): ServiceCall | undefi
 function findServicesStartedByNotifyScripts(group: MovingGroup): ServiceUse[] {
   return listNotifyScripts(group).flatMap(({ script: { event, argv, from }, call }): ServiceUse[] => {
     const text = argv.join(' ');
-    const startCall = call?.verb === 'start' ? call : findCommandInShellCode(text, parseServiceStartCommand);
+    const startCall = call?.verb === 'start' ? call : findInCommandLine(argv, parseServiceStartCommand);
     if (event !== 'master' || !startCall) return [];
     return [
       { unit: startCall.unit, group, role: call ? 'started' : 'started besides', effects: [], text, from },
@@ -167,6 +167,7 @@ export function draftKp2pcmYaml(cluster: FailoverCluster, settings?: ClusterSett
     renderSuggestedChecksAsYaml(usesByUnit, groups),
     draftServicesSection(cluster, usesByUnit, storage),
     draftDrbdSection(storage),
+    formatExplanatoryYamlComment(...describeDatabasePromotions(cluster)),
   ].filter((lines) => lines.length > 0);
   return `${sections.map((lines) => lines.join('\n')).join('\n\n')}\n`;
 }

@@ -42,6 +42,7 @@ import {
 } from './report-outcomes.ts';
 import { describeMajorityRequirement, explainQuorum } from './report-quorum.ts';
 import { describeQuorumDevice } from './report-quorum-device.ts';
+import { listDecisionsAboutData, listReplacedScripts } from './report-scripts.ts';
 import { listAgentRequirements } from './script-needs.ts';
 import { isAgentFile } from './script-page.ts';
 
@@ -204,6 +205,7 @@ function buildReportTemplateData(plan: Plan) {
     instances: buildVrrpInstancesSection(plan),
     checks: buildHealthCheckTableRows(plan),
     notifyScripts,
+    replacedScripts: listReplacedScripts(plan),
     exampleCall: buildExampleNotifyCommand(plan),
     notifyDiffers: groupDirectivesByReason(fates.filter(belongsInNotifySection), 'approximate'),
     balancing: buildLoadBalancingSection(plan),
@@ -228,7 +230,7 @@ function listDecisionsForAdministrator(plan: Plan) {
       .filter((step) => step.when === when)
       .map(({ title, instruction, from }) => ({ title, instruction, places: formatSourceFileNames(from) }));
   const manual = groupDirectivesByReason(findManualWorkWithoutInstructions(plan), 'manual');
-  const stepsAfter = listManualSteps('after');
+  const stepsAfter = [...listDecisionsAboutData(plan), ...listManualSteps('after')];
   /**
    * Suggestions to use --manage-services. Each one pairs a check or notify script with the Pacemaker resource that
    * could replace it, such as systemd:haproxy.

@@ -3,6 +3,7 @@ import { findReleasesWithSameParsing } from '../../grammar/source/release.ts';
 import { getResourceLookupTables } from '../plan/contents.ts';
 import type { AttributeRule, Plan } from '../plan/plan.ts';
 import { type CommandWord, createNodeNameFormatter } from './command-words.ts';
+import { listDrillWarnings } from './report-scripts.ts';
 
 /**
  * The programs that a resource agent needs, and the extra packages that provide them on Debian and on Fedora or RHEL.
@@ -183,6 +184,7 @@ export function listRequirementsAsShellCommands(plan: Plan): CommandWord[][] {
     ...listChecksThatAffectPlacement(plan),
     ...listRoleCheckDeclarations(plan),
     ...listFailbackDelays(plan),
+    ...listDrillWarnings(plan).map((text) => ['warn_before_drill', text]),
     ...(unitsReplacingChecks.length > 0
       ? [['record_units_that_replace_track_scripts', ...unitsReplacingChecks]]
       : []),

@@ -119,6 +119,7 @@ const parts: readonly ShellLibraryFile[] = [
       getResourceLookupTables(plan).primitives.some(({ attributesOnNodes }) => attributesOnNodes),
   },
   { name: 'daemons', in: scriptsThatChangeCluster, when: hasUserScripts },
+  { name: 'find-keepalived', in: ['migrate.sh'], when: hasUserScripts },
   { name: 'try-scripts', in: ['migrate.sh'], when: hasUserScripts },
   {
     name: 'groups-without-vip',

@@ -1,3 +1,4 @@
+import type { FailoverCluster } from '../cluster/failover-cluster.ts';
 import type { ExportEntry, MountEntry } from '../keepalived/node-configuration.ts';
 import { type FoundStorage, isSamePath } from '../mapping/model/found-storage.ts';
 import { quoteYaml } from './escaped-text.ts';
@@ -64,6 +65,17 @@ export function proposeDiskAndNfsServices(
   return [...disks, { name: 'nfs', remarks, lines: [follows, 'nfs:', ...indent(block)] }];
 }
 
+/** Returns a remark for each database that the scripts promote. */
+export function describeDatabasePromotions({ configurations }: FailoverCluster): string[] {
+  const targets = configurations.flatMap(({ dataScripts = [] }) => dataScripts.map(({ target }) => target));
+  return [...new Set(targets)]
+    .filter((target) => target !== 'disk' && target !== 'DRBD')
+    .map(
+      (database) =>
+        `Your scripts may promote ${database}. The cluster can promote the database instead, and let the VIPs follow it. docs/database.md describes the key "instances" for that.`,
+    );
+}
+
 const indent = (lines: readonly string[]): string[] => lines.map((line) => `  ${line}`);
 
 function isExportUnderMountPoint(
@@ -75,7 +87,7 @@ function isExportUnderMountPoint(
 
 /**
  * Returns the settings of a mount that can be copied into kp2pcm.yaml. An unusable setting is returned as undefined.
- * Shell variables, relative directories and the file system type `auto` are unusable.
+ * Unexpanded variables, relative directories and the file system type `auto` are unusable.
  */
 function dropUnusableMountParameters({ device, directory, type }: Partial<MountEntry>) {
   const keep = (value: string | undefined) => (value === 'auto' || value?.includes('$') ? undefined : value);
@@ -91,7 +103,11 @@ function warnAboutExampleMountValues(disk: Partial<MountEntry>): string[] {
     value === undefined ? key : [],
   );
   if (missingKeys.length === 0) return [];
+  const isUnknown = disk.device === undefined && disk.directory === undefined;
   return [
+    ...(isUnknown
+      ? ['A notify script mounts a disk, for example with mount -a, but the disk is unknown.']
+      : []),
     `These values are examples: ${missingKeys.join(', ')}. findmnt on the active node shows the real ones.`,
   ];
 }

@@ -113,8 +113,10 @@ export interface StoppedService {
   readonly state: 'backup' | 'fault' | 'stop';
   /** True if the same VRRP instance or sync group both tracks a service and stops it in a notify script. */
   readonly isOwn: boolean;
-  /** True if the check only mentions this service's name, so kp2pcm is not sure that it tests the service. */
+  /** True if the check only mentions this service's name, or if `isConditional` is set. The failure is then not sure. */
   readonly isGuess: boolean;
+  /** True if the check tests the service, but the test or the stop depends on a condition that kp2pcm cannot decide. */
+  readonly isConditional?: boolean;
   /**
    * True if this check fails before a newly started node can become master. For example, Keepalived starts as BACKUP,
    * notify_backup stops haproxy, and chk_haproxy fails while the node is still waiting for adverts.

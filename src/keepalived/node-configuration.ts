@@ -7,6 +7,7 @@ import type { VrrpInstance } from './instances/vrrp-instance.ts';
 import type { LvsConfiguration } from './lvs/lvs-configuration.ts';
 import type { RealServer } from './lvs/virtual-server.ts';
 import type { StaticEntries } from './routing/static-entries.ts';
+import type { Doubt } from './scripts/script-run.ts';
 import type { BfdInstance, TrackedFile, TrackedProcess } from './tracking/tracked-objects.ts';
 import type { VrrpScript } from './tracking/vrrp-script.ts';
 import type { BoundDirective } from './words/bound-directive.ts';
@@ -34,6 +35,10 @@ export interface NodeConfiguration extends StaticEntries, LvsConfiguration {
    * analysed the node's script files.
    */
   readonly actingScripts?: readonly ScriptTouchingKeepalived[];
+  /** The scripts that kp2pcm has a copy of, but does not understand completely. */
+  readonly doubtfulScripts?: readonly DoubtfulScript[];
+  /** The scripts that mount a disk, or promote DRBD or a database. */
+  readonly dataScripts?: readonly DataScript[];
   readonly stoppedChecks?: readonly StoppedCheck[];
   readonly scriptServices?: readonly ScriptService[];
   readonly storage?: NodeStorage;
@@ -55,18 +60,8 @@ export type { TrackEntry, TrackLists } from './tracking/track-entries.ts';
 export type { ScriptUser } from './tracking/vrrp-script.ts';
 export type { GlobalDefinitions, NotifyScript, SyncGroup, VrrpInstance, VrrpScript };
 
-/** A command in a script that starts or stops Keepalived itself. */
-export interface KeepalivedCall {
-  /** Whether the command starts or stops Keepalived. A restart counts as a start. */
-  readonly verb: 'start' | 'stop';
-  /** The line of the command in the script, counted from 1. */
-  readonly line: number;
-  /** True if the script exits with a non-zero status after it has started or stopped Keepalived. */
-  readonly fails: boolean;
-}
-
-/** A check or notify script in the configuration that starts, stops or tests Keepalived itself. */
-export interface ScriptTouchingKeepalived {
+/** A line of the configuration that makes Keepalived run a script. */
+export interface ConfiguredScript {
   /** A label for messages, such as `vrrp_script chk_db` or `notify_fault of VI_1`. */
   readonly what: string;
   /** The name of the vrrp_script or vrrp_track_process block, such as `chk_db`. A notify script has no such name. */
@@ -74,13 +69,45 @@ export interface ScriptTouchingKeepalived {
   /** The real server whose notify_down line runs this script. It is absent for all other scripts. */
   readonly server?: RealServer | undefined;
   readonly from: BoundDirective;
+  /** The notify script of an instance or sync group. It is absent for all other scripts. */
+  readonly notify?: NotifyScript;
+}
+
+/** Something that a script does with Keepalived itself. */
+export interface KeepalivedCall {
   /**
-   * What the script does with Keepalived: `verb` is 'start', 'stop' or 'ask' (it tests whether Keepalived is running).
-   * The field is undefined if kp2pcm has no copy of the script file.
+   * - `start`, `stop`: the script starts or stops Keepalived. A restart counts as a start.
+   * - `ask`: it tests whether Keepalived is running, or reads its pid file.
+   * - `read`: it reads Keepalived's dump or journal, or sends it a signal.
+   * - `name`: it names Keepalived in a way that kp2pcm does not understand.
    */
-  readonly call?: Pick<KeepalivedCall, 'fails'> & { readonly verb: KeepalivedCall['verb'] | 'ask' };
-  /** The position in the script file of the command that starts or stops Keepalived. */
-  readonly at?: Span;
+  readonly verb: 'start' | 'stop' | 'ask' | 'read' | 'name';
+  /** True if the script always exits with a non-zero status after this command. */
+  readonly fails: boolean;
+  /** True if the script runs the command every time, in at least one VRRP state. */
+  readonly isCertain: boolean;
+}
+
+/** A check or notify script in the configuration that depends on Keepalived itself. */
+export interface ScriptTouchingKeepalived extends ConfiguredScript {
+  /** What the script does with Keepalived. The field is undefined if kp2pcm has no copy of the script file. */
+  readonly call?: KeepalivedCall;
+  /** The position of the command in the script file. */
+  readonly at?: Span | undefined;
+}
+
+export interface DoubtfulScript extends ConfiguredScript {
+  readonly doubt: Doubt;
+}
+
+/** A script that changes which node may write to some data. */
+export interface DataScript extends ConfiguredScript {
+  readonly target: 'disk' | 'DRBD' | 'PostgreSQL' | 'MySQL or MariaDB' | 'Redis';
+  /** True if the script does so every time, in at least one VRRP state. */
+  readonly isCertain: boolean;
+  readonly at?: Span | undefined;
+  /** The arguments of the mount command, if the target is a disk. */
+  readonly mount?: Partial<MountEntry>;
 }
 
 /** Describes a service that a notify script stops when the node does not hold the VIPs. */
@@ -94,6 +121,8 @@ export interface ServiceStop {
   readonly from: BoundDirective;
   /** True if a notify script starts this service when the instance or sync group enters the FAULT state. */
   readonly startsInFault: boolean;
+  /** False if the script stops the service only under a condition that kp2pcm cannot decide. */
+  readonly isCertain: boolean;
   /**
    * The position of the command that stops the service. It is absent if the command is written directly in
    * keepalived.conf and not in a script file.
@@ -115,6 +144,8 @@ export interface StoppedCheck {
    * - `perhaps`: unknown, because the check only mentions the service or connects to the local host.
    */
   readonly asks: ServiceCheckCoverage;
+  /** False if the check can succeed without testing the service, for example while the node is not MASTER. */
+  readonly isAlwaysAsked: boolean;
   /** How many milliseconds Keepalived needs to mark the check as failed after the checked service has stopped. */
   readonly failsAfterMs: number;
 }
@@ -144,7 +175,7 @@ export interface NodeStorage {
  * not recognise the command, or if it has no copy of the script file.
  */
 export type StorageCommand =
-  | ({ readonly kind: 'mount' } & Partial<MountEntry>)
+  | ({ readonly kind: 'mount'; readonly isCertain?: boolean } & Partial<MountEntry>)
   | { readonly kind: 'unmount'; readonly target: string }
   | { readonly kind: 'export'; readonly exports: readonly ExportEntry[] }
   | { readonly kind: 'drbd'; readonly resource: string }

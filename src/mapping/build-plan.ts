@@ -193,6 +193,8 @@ function assemblePlan(
   );
   const balancers = collectFromTranslationResults(ruleResults, 'balancers');
   const followed = collectFromTranslationResults(ruleResults, 'followed');
+  const replacedScripts = collectFromTranslationResults(ruleResults, 'replacedScripts');
+  const dataScripts = collectFromTranslationResults(ruleResults, 'dataScripts');
   const scripts = findScriptFilesRequiredOnNodes(context);
   const roleChecks = listRoleChecks(context);
   const files = new Set(cluster.configurations.map(({ file }) => file));
@@ -216,6 +218,8 @@ function assemblePlan(
     ...(roleChecks.length > 0 && { roleChecks }),
     secrets: collectFromTranslationResults(ruleResults, 'secrets'),
     ...(scripts.length > 0 && { scripts }),
+    ...(replacedScripts.length > 0 && { replacedScripts }),
+    ...(dataScripts.length > 0 && { dataScripts }),
     files: collectFilesToInstall(ruleResults),
     manualSteps: [
       ...collectFromTranslationResults(ruleResults, 'manualSteps'),

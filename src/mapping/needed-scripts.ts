@@ -3,7 +3,7 @@ import {
   getPathOfUserScriptRunByCommand,
   listExecutedFiles,
   listVirtualServerScripts,
-} from '../keepalived/tracking/keepalived-calls.ts';
+} from '../keepalived/services/script-files.ts';
 import { findLinesByKeyword } from '../keepalived/words/bound-directive.ts';
 import { type NeededScript, toSourcePosition } from '../plan/plan.ts';
 import { explainLinesInReport, findGlobalDefsLines } from './contribution.ts';

@@ -260,6 +260,25 @@ export interface NeededScript {
   readonly from: Place;
 }
 
+/** A check or notify script that is left out, because resources do its work. */
+export interface ReplacedScript {
+  /** The directive and the script file, such as `notify_master of VI_1 (/etc/keepalived/up.sh)`. */
+  readonly script: string;
+  /** The services or resource agents that replace the script. */
+  readonly by: readonly string[];
+  readonly from: readonly Place[];
+}
+
+/** A check or notify script that mounts a disk, or promotes DRBD or a database. */
+export interface PlanDataScript {
+  /** The directive that runs the script, such as `notify_master of VI_1`. */
+  readonly script: string;
+  readonly target: 'disk' | 'DRBD' | 'PostgreSQL' | 'MySQL or MariaDB' | 'Redis';
+  /** False if the script does so only under a condition that kp2pcm cannot decide. */
+  readonly isCertain: boolean;
+  readonly from: readonly Place[];
+}
+
 /** A file that must be installed on the nodes before the cluster is configured. */
 export interface PlanFile {
   /** The node on which the file is installed. Without this field, the file is installed on all nodes. */
@@ -581,6 +600,10 @@ export interface Plan {
    * applies to all nodes. Absent in plans of kp2pcm 0.3.0 and earlier.
    */
   readonly assumedSettings?: readonly { readonly setting: string; readonly node?: string }[];
+  /** The user's scripts that the cluster does not run. The field is absent if there are none. */
+  readonly replacedScripts?: readonly ReplacedScript[];
+  /** The user's scripts that the cluster runs, and that move data. The field is absent if there are none. */
+  readonly dataScripts?: readonly PlanDataScript[];
   readonly files: readonly PlanFile[];
   readonly manualSteps: readonly ManualStep[];
   /** The problems of the existing Keepalived setup. The field is absent if there are none. */

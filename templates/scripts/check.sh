@@ -28,6 +28,9 @@ test_node_failover() { # NODE
   for key in "${!pacemaker[@]}"; do
     if [[ $key == 'runs '* && " ${pacemaker[$key]} " == *" $1 "* ]]; then running+="${key#runs } "; fi
   done
+  while read -r text; do
+    if [[ -n $text ]]; then warn "$text"; fi
+  done <<<"${plan[drill_warnings]:-}"
   confirm "Put $1 on standby? These resources will move or stop:$running"
   on_standby=$1
   trap take_node_out_of_standby EXIT

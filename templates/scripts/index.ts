@@ -25,6 +25,7 @@ import failingChecks from './failing-checks.sh?raw';
 import failover from './failover.sh?raw';
 import fatalStarts from './fatal-starts.sh?raw';
 import fencing from './fencing.sh?raw';
+import findKeepalived from './find-keepalived.sh?raw';
 import followDatabase from './follow-database.sh?raw';
 import giveBackNetwork from './give-back-network.sh?raw';
 import groupsWithoutVip from './groups-without-vip.sh?raw';
@@ -152,6 +153,7 @@ export const scriptParts = {
   services,
   'setting-differences': settingDifferences,
   'split-brain': splitBrain,
+  'find-keepalived': findKeepalived,
   'try-scripts': tryScripts,
   'virtual-interfaces': virtualInterfaces,
   watcher,

@@ -95,7 +95,7 @@ node_run_check_script() { # COMMAND USER GROUP TIMEOUT FALL
   if [[ -z $2 ]] && id -u keepalived_script &>/dev/null; then user=keepalived_script; fi
   file=$(type -P -- "${words[0]}") || return 0
   if [[ -n $(node_print_why_file_cannot_execute "$file") ]]; then return 0; fi
-  if node_does_script_test_for_running_keepalived < <(echo "${words[*]}" && grep -I '' "$file"); then
+  if node_find_keepalived_in_scripts <(echo "${words[*]}") "$file" | grep '^tests ' >/dev/null; then
     echo asks-for-keepalived
     return 0
   fi
@@ -110,18 +110,6 @@ node_run_check_script() { # COMMAND USER GROUP TIMEOUT FALL
     sleep 1
   done
   echo "status $status $user"
-}
-
-# True if the shell code on standard input tests whether Keepalived runs. Each pipeline is examined alone, with quotes
-# removed. Pipelines that only print a message, or send Keepalived a signal other than 0, do not count.
-node_does_script_test_for_running_keepalived() {
-  local name='[ /]keepalived(\.service)?($|[ |)>`])'
-  local query='\b(pgrep|pidof|pidwait|ps|is-active|(systemctl|service) .*status|SIGNAL0)\b'
-  # shellcheck disable=SC2016 # it removes the $ that ends a pattern of grep
-  sed -E 's/(^|\s)#.*//; s/\s+/ /g; s/[]["\x27^]//g; s/\$( |$)/\1/g; s/;|&&|\|\|/\n/g' |
-    sed -E 's/\bp?kill(all)? (-\S+ )*-(s ?|-signal[ =])?0\b/SIGNAL0/; s/\bgrep -\w*v\w* \S+//g
-      /\bp?kill(all)?\b/d; /^ ?(then |else )?(echo|printf|logger) /d' |
-    grep -E "$query.*$name|${name}status\b|/(keepalived|vrrp)\.pid\b" >/dev/null
 }
 
 node_print_why_file_cannot_execute() { # FILE
@@ -148,14 +136,15 @@ node_verify_required_files_are_accessible() {
 }
 
 # Checks that USER may access FILE. MODE is `run` (execute it) or `read`. A third mode, `look`, checks no permissions
-# and only searches FILE for commands that start or stop Keepalived. USER's supplementary groups are ignored, because
+# and only searches FILE for lines that name Keepalived. USER's supplementary groups are ignored, because
 # Keepalived runs its scripts without them.
 node_verify_user_can_run_or_read_file() { # USER GROUP MODE FILE
   local reason user=${1:-root} sign=-x file=$4
   if [[ -z $1 ]] && id -u keepalived_script >/dev/null 2>&1; then user=keepalived_script; fi
   if [[ $3 == read ]]; then sign=-r; fi
   if [[ $file != */* ]]; then file=$(type -P -- "$file" || true); fi
-  if ! node_scan_for_keepalived_calls "$3" "$file"; then return 0; fi
+  node_report_lines_that_name_keepalived "$file"
+  if [[ $3 == look ]]; then return 0; fi
   if [[ ! -f $file ]]; then
     echo "problem there is no $4. Install it, or remove it from the configuration and translate again."
   elif ! id -- "$user" >/dev/null 2>&1; then
@@ -170,19 +159,13 @@ node_verify_user_can_run_or_read_file() { # USER GROUP MODE FILE
   fi
 }
 
-# Reports the lines of a script that start or stop Keepalived. The patterns mirror keepalived-calls.ts in kp2pcm.
-node_scan_for_keepalived_calls() { # ACCESS-MODE SCRIPT-FILE
-  local line text of='([^;&|]*[ /])?keepalived(\.service)?($|[ ;&|)`])'
-  local start='systemctl ([^;&|]* )?((reload-or-)?(re)?start|enable --now) '$of
-  # shellcheck disable=SC2016 # it looks for $(
-  local end='(systemctl ([^;&|]* )?(stop|kill|disable --now)|p?kill(all)?) '$of'|\bkill [^;&|]*(\$\(|`)[^)`]*keepalived'
-  LC_ALL=C grep -sI '' "$2" | LC_ALL=C sed -E 's/\s+/ /g; s/(^| )#.*//; s/"(\$\([^"]*\)|[^" ]*)"/\1/g
-    s/(-c|ssh [^"\x27;&|]*) ?(["\x27])([^"\x27]*)\2/;\3;/g; s/"[^"]*"|\x27[^\x27]*\x27//g
-    s/\b(echo|printf|logger) [^;&|]*//g; s~(service |init\.d/)keepalived (\w+)~systemctl \2 keepalived~g
-    s/\bp?kill(all)? ([^;&|]* )?-(-signal |s ?)?(0|1|10|12|(SIG)?(HUP|USR1|USR2))( [^;&|]*|$)//g
-    s~.*'"$start"'.*~problem starts Keepalived, which would run beside Pacemaker. Remove that command.~
-    s~.*('"$end"'|keepalived.*xargs ([^;&]* )?kill).*~warn stops Keepalived, which moves no VIP under Pacemaker.~
-    /^(problem|warn) /!s/.*//' | grep -n . |
-    while IFS=: read -r line text; do echo "${text%% *} $2:$line ${text#* }"; done || true
-  [[ $1 != look ]] # Return 1 for the mode `look`, which tells the caller to do no further checks on this file.
+node_report_lines_that_name_keepalived() { # SCRIPT-FILE
+  local verb place
+  node_find_keepalived_in_scripts "$1" | while read -r verb place; do
+    if [[ $verb == starts ]]; then
+      echo "problem $place starts Keepalived, which would run beside Pacemaker. Remove that command."
+    else
+      echo "warn $place names Keepalived. After the cutover, Keepalived does not run, and stopping it moves no VIP."
+    fi
+  done
 }

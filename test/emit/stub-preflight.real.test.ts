@@ -49,7 +49,7 @@ it('preflight stops at a script that restarts Keepalived, with its line, and mis
     );
     const found = listPreflightWarnings(simulateNodesWithChangedPlan(() => ({ scripts })));
     expect(found.slice(0, 2)).toEqual([
-      `lb1: ${path}:2 stops Keepalived, which moves no VIP under Pacemaker.`,
+      `lb1: ${path}:2 names Keepalived. After the cutover, Keepalived does not run, and stopping it moves no VIP.`,
       expect.stringContaining(`lb1: ${path}:3 starts Keepalived`),
     ]);
     expect(found.join()).toContain('Nothing has been changed');

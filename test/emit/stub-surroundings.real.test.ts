@@ -111,11 +111,20 @@ describe('preflight runs each check where the VIP depends on it', () => {
 
   it.each([
     ['#!/bin/sh\n[ -n "$STUB_WORLD" ]\n', 1, /exits with status 1 as root, so Pacemaker would stop the VIPs/],
-    ['#!/bin/sh\npidof keepalived || true\n', 1, /tests whether Keepalived runs/],
     ['exit 1\n', 0, /does not begin with #!, so it has never run/],
     ['#!/bin/sh\r\nexit 1\r\n', 0, /has Windows line endings/],
   ])('and reports %j', (text, status, message) => {
     expect(runPreflightWithTrackScript(text)).toEqual({ status, warnings: [expect.stringMatching(message)] });
+  });
+
+  it('and stops at one that tests whether Keepalived runs, with the line', () => {
+    expect(runPreflightWithTrackScript('#!/bin/sh\npidof keepalived || true\n')).toEqual({
+      status: 1,
+      warnings: [
+        expect.stringMatching(/:2 names Keepalived/),
+        expect.stringMatching(/tests whether Keepalived runs/),
+      ],
+    });
   });
 
   it('and says nothing about one that succeeds', () => {

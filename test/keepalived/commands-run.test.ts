@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { listCommandsRunByShellScript } from '../../src/keepalived/services/commands-run.ts';
+import { readScriptText } from './read-script.ts';
 
 const scripts = {
   'case, with a default': `STATE=$3
@@ -47,8 +47,8 @@ it.each(Object.entries(scripts))('a script comes to the commands that bash runs:
     for (const state of ['MASTER', 'BACKUP', 'FAULT']) {
       const words = ['INSTANCE', 'VI_1', state, '100'];
       const output = execFileSync('bash', ['-c', '. "$0" "$@"; true', file, ...words], { encoding: 'utf8' });
-      const found = listCommandsRunByShellScript(script, words).flatMap(({ text }) =>
-        text.startsWith('systemctl') ? [text] : [],
+      const found = readScriptText(script, words).commands.flatMap(({ words: command, isCertain }) =>
+        command[0] === 'systemctl' ? [`${isCertain ? '' : 'may: '}${command.join(' ')}`] : [],
       );
       expect([state, ...found]).toEqual([state, ...(output.match(/.+/g) ?? [])]);
     }

@@ -2,16 +2,18 @@ import { execFileSync } from 'node:child_process';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { expect, it } from 'vitest';
-import { findKeepalivedStartStopCommands } from '../../src/keepalived/tracking/keepalived-calls.ts';
+import { afterAll, expect, it } from 'vitest';
+import { findKeepalivedCalls } from '../../src/keepalived/services/keepalived-commands.ts';
+import { readScriptText } from './read-script.ts';
 
+/** Lines of a script, by what the translation finds in them and, after the slash, by what preflight finds. */
 const lines = {
-  stop: [
+  'stop/names': [
     'systemctl stop keepalived',
     '  sudo /usr/bin/systemctl  --no-block stop\tnginx keepalived.service >/dev/null 2>&1',
     'service keepalived stop',
     'if ! pidof nginx; then /etc/rc.d/init.d/keepalived stop; fi',
-    '[ $? -ne 0 ] && cd /opt && pkill keepalived # hand over',
+    '[ $? -ne 0 ] || cd /opt && pkill keepalived # hand over',
     '/usr/bin/killall -9 keepalived',
     'pkill -f "/usr/sbin/keepalived"',
     'kill $(cat /var/run/keepalived.pid)',
@@ -20,67 +22,112 @@ const lines = {
     "ps -ef|grep keepalived|grep -v grep|awk '{print $2}'|xargs kill -9",
     "bash -c 'sleep 1; systemctl stop keepalived'",
     'echo "no answer" && systemctl stop keepalived && echo "it is over" >>/var/log/x',
+    'pgrep nginx || systemctl stop keepalived',
+    'UNIT=keepalived; pidof nginx || systemctl stop $UNIT',
+    'pidof nginx || systemctl stop keepalived>/dev/null',
+    'logger "node #1 is down"; systemctl stop keepalived',
+    "trap 'pkill keepalived' EXIT",
   ],
-  start: [
+  'stop/tests': ['pid=$(pidof keepalived); kill "$pid"', 'read -r pid </run/keepalived.pid; kill "$pid"'],
+  'start/starts': [
     'systemctl restart keepalived',
-    'systemctl is-active -q keepalived || systemctl start keepalived',
     'service keepalived restart',
     'ssh lb2 "systemctl restart keepalived"',
     'systemctl enable --now keepalived',
-    'systemctl stop keepalived; systemctl start keepalived',
   ],
-  nothing: [
-    '#!/bin/bash',
+  'start/names': ['/usr/sbin/keepalived -D'],
+  'stop,start/starts': ['systemctl stop keepalived; systemctl start keepalived'],
+  'ask,start/starts': ['systemctl is-active -q keepalived || systemctl start keepalived'],
+  'ask,start/names': [
+    'for unit in nfs keepalived; do systemctl is-active $unit || systemctl restart $unit; done',
+  ],
+  'ask/tests': [
+    'systemctl status keepalived',
+    'systemctl is-active --quiet keepalived.service || exit 1',
+    'service keepalived status',
+    'pkill -0 keepalived',
+    'killall -q -0 keepalived || exit 1',
+    '/usr/bin/killall -s 0 keepalived',
+    'pgrep -x "keepalived"',
+    'pidof /usr/sbin/keepalived',
+    'count=$(ps -C keepalived --no-header | wc -l)',
+    'ps aux | grep [k]eepalived',
+    'kill -0 $(pidof keepalived)',
+    'kill -0 $(cat /run/keepalived.pid)',
+    '[[ -e /run/keepalived.pid ]]',
+  ],
+  'read/names': [
+    'kill -USR1 $(cat /run/keepalived.pid); grep -q MASTER /tmp/keepalived.data || exit 0',
+    'kill -HUP "$(cat /run/keepalived.pid)"',
+    'journalctl -u keepalived | tail -1 | grep -q MASTER || exit 0',
+    'systemctl try-restart keepalived',
+    'systemctl reload keepalived',
+  ],
+  '/names': ['text="service keepalived start failed"'],
+  '/': [
     '# systemctl stop keepalived',
     'true # pkill keepalived',
     'echo "systemctl restart keepalived"',
+    'echo "$(date): systemctl restart keepalived"',
     'echo systemctl stop keepalived',
-    'logger -t check "killall keepalived: $?"',
-    'text="service keepalived stop failed"',
-    'kill -USR1 $(cat /var/run/keepalived.pid)',
-    'kill -HUP "$(cat /run/keepalived.pid)"',
-    'killall -q -0 keepalived || exit 1',
-    'systemctl is-active keepalived',
-    'systemctl try-restart keepalived',
-    'systemctl reload keepalived',
-    'systemctl stop keepalived-exporter; systemctl status keepalived',
+    'logger -t keepalived "killall keepalived: $?"',
+    'systemctl stop keepalived-exporter',
     'systemctl restart nginx; tail /var/log/keepalived.log',
+    'ps aux | grep nginx | grep -v keepalived',
+    'ps -C nginx >>/etc/keepalived/keepalived.log',
     '/etc/keepalived/stop.sh',
   ],
 };
-const testCases = Object.entries(lines).flatMap(([verb, some]) => some.map((line) => [line, verb] as const));
+const testCases = Object.entries(lines).flatMap(([verbs, some]) =>
+  some.map((line) => [line, ...verbs.split('/')] as [string, string, string]),
+);
 
-it.each(testCases)('%s: %s', (line, verb) => {
-  expect(
-    findKeepalivedStartStopCommands(`#!/bin/sh\n${line}\n`).map((call) => [call.line, call.verb]),
-  ).toEqual(verb === 'nothing' ? [] : [[2, verb]]);
+it.each(testCases)('the translation finds in %s: %s', (line, verbs) => {
+  const calls = findKeepalivedCalls(readScriptText(`#!/bin/bash\n${line}\n`));
+  expect([...new Set(calls.map(({ call }) => call.verb))].join()).toBe(verbs);
+  expect(calls.filter(({ at }) => at?.line !== 2)).toEqual([]);
 });
 
-it('the preflight finds the same in a file on a node, and stops at a start', () => {
-  const directory = mkdtempSync(join(tmpdir(), 'kp2pcm-calls-'));
-  try {
-    const file = join(directory, 'check.sh');
-    // Start the script with a comment that is not valid UTF-8, to check that the remaining lines are still scanned.
-    writeFileSync(file, Buffer.from(`# \xb2\xe2\n${testCases.map(([line]) => line).join('\n')}\n`, 'latin1'));
-    const program =
-      'set -euo pipefail; declare -A hooks; . templates/scripts/try-scripts.sh; node_scan_for_keepalived_calls run "$1"';
-    const output = execFileSync('bash', ['-c', program, 'bash', file], { encoding: 'utf8' });
-    const found = output.split('\n').map((line) => line.replace(/(:\d+ \S+).*/, '$1'));
-    const expected = testCases.flatMap(([, verb], index) => {
-      const place = `${file}:${index + 2}`;
-      return verb === 'nothing' ? [] : verb === 'start' ? `problem ${place} starts` : `warn ${place} stops`;
-    });
-    expect(found).toEqual([...expected, '']);
-  } finally {
-    rmSync(directory, { recursive: true });
-  }
+const directory = mkdtempSync(join(tmpdir(), 'kp2pcm-calls-'));
+afterAll(() => rmSync(directory, { recursive: true }));
+
+function searchAsPreflight(file: string): string[] {
+  const program =
+    'set -euo pipefail; . templates/scripts/find-keepalived.sh; node_find_keepalived_in_scripts "$1"';
+  return execFileSync('bash', ['-c', program, 'bash', file], { encoding: 'utf8' }).split('\n').slice(0, -1);
+}
+
+it('preflight finds each of these lines in a file on a node', () => {
+  const file = join(directory, 'check.sh');
+  // Start the script with a comment that is not valid UTF-8, to check that the remaining lines are still scanned.
+  writeFileSync(file, Buffer.from(`# \xb2\xe2\n${testCases.map(([line]) => line).join('\n')}\n`, 'latin1'));
+  const found = searchAsPreflight(file).map((text) => {
+    const [, verb, line] = /^(\w+) .*:(\d+)$/.exec(text) ?? [];
+    return `${verb}: ${testCases[Number(line) - 2]?.[0]}`;
+  });
+  expect(found).toEqual(testCases.flatMap(([line, , verb]) => (verb === '' ? [] : `${verb}: ${line}`)));
+});
+
+it('preflight also searches the files that a script sources or calls, each once', () => {
+  const write = (name: string, text: string, mode: number) =>
+    writeFileSync(join(directory, name), text, { mode });
+  write('main.sh', `. "$(dirname "$0")/lib"\ncat ${directory}/notes\npidof x || ${directory}/leave\n`, 0o755);
+  write('lib', 'give_up() { systemctl stop keepalived; }\n', 0o644);
+  write('leave', `${directory}/main.sh\nservice keepalived restart\n`, 0o755);
+  write('notes', 'systemctl start keepalived\n', 0o644);
+  expect(searchAsPreflight(join(directory, 'main.sh'))).toEqual([
+    `names ${directory}/lib:1`,
+    `starts ${directory}/leave:2`,
+  ]);
 });
 
 it.each([
   ['systemctl stop keepalived\nexit 1', true],
   ['if bad; then\n  pkill keepalived\n  sleep 1; exit 2\nfi\nexit 0', true],
+  ['fail() { exit 1; }\nbad || { pkill keepalived; fail; }', true],
   ['if bad; then\n  pkill keepalived\nfi\nexit 0', false],
   ['if bad; then pkill keepalived; else exit 1; fi', false],
-])('what follows in the same branch says whether the script fails: %j', (text, fails) => {
-  expect(findKeepalivedStartStopCommands(text)).toMatchObject([{ fails }]);
+  ['while bad; do pkill keepalived; worse && exit 1; done', false],
+])('what follows the command says whether the script fails: %j', (text, fails) => {
+  expect(findKeepalivedCalls(readScriptText(text))).toMatchObject([{ call: { fails } }]);
 });

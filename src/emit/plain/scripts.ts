@@ -1,3 +1,4 @@
+import { scriptParts } from '../../../templates/scripts/index.ts';
 import { getResourceLookupTables } from '../../plan/contents.ts';
 import type { Plan } from '../../plan/plan.ts';
 import { escapeToSingleLine } from '../../shell/quote-text.ts';
@@ -60,7 +61,7 @@ function buildDataForScriptTemplates(plan: Plan, pcs: PcsDialect) {
   const variables = listHostNameArguments(plan);
   const units = listManagedSystemdUnits(plan);
   const checks = listChecksForPlainScripts(plan);
-  const scriptSearch = buildGrepCommandForUserScripts(plan, keepalivedControlPattern);
+  const scriptSearch = describeSearchForKeepalived(plan);
   const vips = new Set(getResourceLookupTables(plan).addresses.map(({ address }) => address));
   return {
     sources: escapeToSingleLine(plan.sources.join(', ')),
@@ -86,7 +87,7 @@ function buildDataForScriptTemplates(plan: Plan, pcs: PcsDialect) {
       checks.some(({ scripts }) => scripts.length > 0) ||
       hasNotifyScripts(plan) ||
       triggersShellCheckWarning([
-        scriptSearch,
+        scriptSearch?.files ?? '',
         ...commands.planCommands.flatMap(({ lines }) => lines.flat()),
       ]),
     secrets: assignShellVariablesToSecrets(plan).map((secret) => ({
@@ -97,7 +98,6 @@ function buildDataForScriptTemplates(plan: Plan, pcs: PcsDialect) {
     })),
     takeover: collectValuesForTakeover(plan),
     scriptSearch,
-    questionSearch: buildGrepCommandForUserScripts(plan, keepalivedStatusPattern),
     hasNotifyScripts: hasNotifyScripts(plan),
     waiting: listResourcesToStartAtCutover(plan),
     units,
@@ -163,15 +163,21 @@ function listRequiredPrograms(plan: Plan): string[] {
 }
 
 /**
- * These extended regular expressions match script lines that start or stop Keepalived, or that test whether it is
- * running.
+ * Returns what the search for Keepalived in the user's scripts needs: the shell function of the full scripts, all script
+ * files, and those of the checks. Returns null if the plan has no script files.
  */
-const keepalivedControlPattern = '(stop|start|kill).*keepalived|keepalived (stop|start|restart)';
-const keepalivedStatusPattern =
-  '^[^#]*((pidof|pgrep|is-active|status|killall -0|ps )[^#/]*keepalived|keepalived.pid)';
-
-/** Returns a grep command that searches the user's scripts for a pattern. Returns '' if the plan has no scripts. */
-function buildGrepCommandForUserScripts({ scripts = [] }: Plan, pattern: string): string {
-  const paths = new Set(scripts.map(({ path }) => path).filter((path) => path.startsWith('/')));
-  return paths.size === 0 ? '' : `grep -sHnIE "${pattern}" ${formatShellCommand(...paths)} || true`;
+function describeSearchForKeepalived(plan: Plan) {
+  const paths = [...new Set((plan.scripts ?? []).map(({ path }) => path))].filter((path) =>
+    path.startsWith('/'),
+  );
+  if (paths.length === 0) return null;
+  const checkCommands = getResourceLookupTables(plan).primitives.flatMap(({ agent, attributes }) =>
+    agent === 'ocf:kp2pcm:track' ? (attributes['command'] ?? []) : [],
+  );
+  const checks = paths.filter((path) => checkCommands.some((command) => command.includes(path)));
+  return {
+    code: scriptParts['find-keepalived'],
+    files: formatShellCommand(...paths),
+    checks: formatShellCommand(...checks),
+  };
 }

@@ -3,7 +3,7 @@ import { type Diagnostic, report, sameAfterMigration } from '../../../grammar/so
 import { isReleaseAtLeast, type Release } from '../../../grammar/source/release.ts';
 import { keepalivedFindings } from '../findings.ts';
 import type { NodeConfiguration, ScriptUser, VrrpScript } from '../node-configuration.ts';
-import { listVirtualServerScripts } from '../tracking/keepalived-calls.ts';
+import { listVirtualServerScripts } from '../services/script-files.ts';
 import {
   findShellSyntax,
   parseInputRedirection,

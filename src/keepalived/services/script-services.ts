@@ -1,8 +1,8 @@
 import type { NodeConfiguration, ScriptService, VrrpScript } from '../node-configuration.ts';
-import { getPathOfUserScriptRunByCommand, type ReadScript } from '../tracking/keepalived-calls.ts';
-import { listExecutedCommands } from './commands-run.ts';
+import type { ReadCommandLine } from '../scripts/script-run.ts';
+import { listLocalCommands } from './local-commands.ts';
+import { getPathOfUserScriptRunByCommand } from './script-files.ts';
 import {
-  findCommandInShellCode,
   guessSystemdUnitOfProcess,
   knownServers,
   normaliseForWholeWordSearch,
@@ -15,12 +15,12 @@ import {
  */
 export function guessServicesCheckedByScripts(
   { scripts }: NodeConfiguration,
-  readScript: ReadScript,
+  read: ReadCommandLine,
 ): ScriptService[] {
   return scripts.flatMap((script) => {
     const file = getPathOfUserScriptRunByCommand(script.argv);
     if (file === undefined || recogniseServiceOrPingCheck(script)) return [];
-    const checkedUnits = findSystemdUnitsCheckedByScript(script, readScript);
+    const checkedUnits = findSystemdUnitsCheckedByScript(script, read);
     const [unit, ...others] =
       checkedUnits.size > 0 ? checkedUnits : guessSystemdUnitsFromScriptName(script, file);
     // Suggest a systemd unit only if the script seems to check exactly one. A script that checks several units cannot
@@ -37,12 +37,10 @@ export function findSystemdUnitCheckedByCommand(
   return idiom?.kind === 'service' ? idiom.unit : undefined;
 }
 
-function findSystemdUnitsCheckedByScript({ argv }: VrrpScript, readScript: ReadScript): Set<string> {
-  const commands = listExecutedCommands(argv, readScript).map(({ words }) => words.join(' '));
+function findSystemdUnitsCheckedByScript({ argv }: VrrpScript, read: ReadCommandLine): Set<string> {
   return new Set(
-    commands.flatMap(
-      (text) =>
-        findCommandInShellCode(text, (words) => findSystemdUnitCheckedByCommand({ argv: words })) ?? [],
+    listLocalCommands(read(argv)).flatMap(
+      ({ words }) => findSystemdUnitCheckedByCommand({ argv: words }) ?? [],
     ),
   );
 }

@@ -1,5 +1,7 @@
 import { getOwnProperty } from '../../../grammar/source/grouped.ts';
 import type { VrrpScript } from '../node-configuration.ts';
+import { parseSingleCommand } from '../scripts/parse-shell.ts';
+import { classifyInterpreter } from '../scripts/wrapper-programs.ts';
 import type { TrackedProcess } from '../tracking/tracked-objects.ts';
 
 /** Maps the names of server processes and client programs to their systemd unit, where the names differ. */
@@ -220,24 +222,6 @@ export function parseServiceStartsAndStops(argv: readonly string[]): ServiceCall
 }
 
 /**
- * Searches shell code for a command that the callback `find` recognises, and returns the callback's first result. Every
- * word is tried as the start of a command.
- */
-export function findCommandInShellCode<T>(
-  text: string,
-  find: (argv: readonly string[]) => T | undefined,
-): T | undefined {
-  for (const piece of text.split(/[;|(){}`'"\n]|&&|\s&\s/)) {
-    const words = piece.trim().split(/\s+/);
-    for (const index of words.keys()) {
-      const result = find(['sh', '-c', words.slice(index).join(' ')]);
-      if (result !== undefined) return result;
-    }
-  }
-  return undefined;
-}
-
-/**
  * Normalises a command. It removes system directories and a simple `sh -c` wrapper, and rewrites `service X start` and
  * `/etc/init.d/X start` as `systemctl start X`. Returns an empty list for a command that cannot be normalised.
  */
@@ -252,22 +236,17 @@ function normaliseCommand(argv: readonly string[]): readonly string[] {
 
 function stripShellWrapperFromCommand(argv: readonly string[]): readonly string[] {
   const [shell = '', option, text, ...more] = argv;
-  if (!/^(?:\/(?:usr\/)?bin\/)?(?:ba|da)?sh$/.test(shell)) return argv;
-  if (option !== '-c' || text === undefined || more.length > 0) return [];
-  const bare = text
-    .trim()
-    .replace(/(?:\s*(?:&>|[12]?>>?)\s*(?:\/dev\/null|&[12]))+$/, '')
-    .replace(/^exec\s+/, '');
-  return /^[\w\s./@:+,=-]+$/.test(bare) ? bare.split(/\s+/) : [];
+  if (classifyInterpreter(shell) !== 'shell') return argv;
+  return option !== '-c' || text === undefined || more.length > 0 ? [] : (parseSingleCommand(text) ?? []);
 }
 
 function splitOptionsAndOperands(words: readonly string[], optionsWithValue?: RegExp) {
   const options: string[] = [];
   const operands: string[] = [];
-  const remainingWords = [...words];
-  for (let word = remainingWords.shift(); word !== undefined; word = remainingWords.shift()) {
+  const remainingWords = [...words].reverse();
+  for (let word = remainingWords.pop(); word !== undefined; word = remainingWords.pop()) {
     if (!word.startsWith('-')) operands.push(word);
-    else options.push(optionsWithValue?.test(word) ? `${word} ${remainingWords.shift() ?? ''}` : word);
+    else options.push(optionsWithValue?.test(word) ? `${word} ${remainingWords.pop() ?? ''}` : word);
   }
   return { options, operands };
 }

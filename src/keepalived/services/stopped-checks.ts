@@ -1,18 +1,22 @@
 import { groupByKey } from '../../../grammar/source/grouped.ts';
 import type {
   NodeConfiguration,
-  NotifyScript,
-  ServiceCheckCoverage,
   ServiceStop,
   StoppedCheck,
   SyncGroup,
   VrrpInstance,
   VrrpScript,
 } from '../node-configuration.ts';
-import type { ReadScript } from '../tracking/keepalived-calls.ts';
-import { listExecutedCommands } from './commands-run.ts';
 import {
-  findCommandInShellCode,
+  getProgramName,
+  isMessageCommand,
+  isRedirection,
+  type ReadCommandLine,
+  type ScriptRun,
+} from '../scripts/script-run.ts';
+import { isLogging, listLocalCommands } from './local-commands.ts';
+import { buildNotifyCommandLine } from './script-calls.ts';
+import {
   guessSystemdUnitOfProcess,
   knownServers,
   listServiceAliases,
@@ -31,41 +35,36 @@ const statesWithoutVips = ['backup', 'fault', 'stop'] as const;
  */
 export function findChecksThatNotifyScriptsBreak(
   configuration: NodeConfiguration,
-  readScript: ReadScript,
+  read: ReadCommandLine,
 ): StoppedCheck[] {
   const instancesAndGroups = [...configuration.instances, ...configuration.syncGroups];
   const stops = instancesAndGroups.flatMap((owner) =>
-    findServicesStoppedByNotify(owner, readScript).map((stop) => ({ owner: owner.directive, stop })),
+    findServicesStoppedByNotify(owner, read).map((stop) => ({ owner: owner.directive, stop })),
   );
   if (stops.length === 0) return [];
-  const allChecks = listScriptAndProcessChecks(configuration, readScript);
+  const allChecks = listScriptAndProcessChecks(configuration, read);
   // Group the stop commands by systemd unit, and search only once for the checks that test each unit. This saves time,
   // because thousands of instances may stop the same unit.
   return [...groupByKey(stops, ({ stop }) => stop.unit)].flatMap(([unit, stopsOfUnit]) => {
     const checksOfUnit = allChecks.flatMap(({ asksFor, ...check }) => {
-      const asks = asksFor(unit);
-      return asks ? [{ ...check, asks }] : [];
+      const answer = asksFor(unit);
+      return answer ? [{ ...check, ...answer }] : [];
     });
     return stopsOfUnit.flatMap((unitStop) => checksOfUnit.map((check) => ({ ...check, ...unitStop })));
   });
 }
 
 /** Returns the services that the notify scripts of an instance or sync group stop, without duplicates. */
-function findServicesStoppedByNotify(
-  { notifyScripts, name }: VrrpInstance | SyncGroup,
-  readScript: ReadScript,
-): ServiceStop[] {
+function findServicesStoppedByNotify(owner: VrrpInstance | SyncGroup, read: ReadCommandLine): ServiceStop[] {
   const listActionsInState = (state: (typeof statesWithoutVips)[number]) =>
-    notifyScripts
+    owner.notifyScripts
       .filter(({ event }) => event === state || event === 'any')
       .flatMap((script) =>
-        findLastStartOrStopPerService(buildNotifyCommandLine(state, name, script), readScript).map(
-          (call) => ({
-            ...call,
-            state,
-            from: script.from,
-          }),
-        ),
+        findLastStartOrStopPerService(read(buildNotifyCommandLine(script, owner, state))).map((call) => ({
+          ...call,
+          state,
+          from: script.from,
+        })),
       );
   const started = new Set(
     listActionsInState('fault').flatMap(({ verb, unit }) => (verb === 'start' ? [unit] : [])),
@@ -78,36 +77,27 @@ function findServicesStoppedByNotify(
   return [...new Map([...found].reverse().map((stop) => [stop.unit, stop])).values()];
 }
 
-/**
- * Returns the command line with which Keepalived calls a notify script. A generic `notify` script gets extra arguments,
- * such as `INSTANCE VI_1 BACKUP 100`. Scripts such as notify_backup get no extra arguments.
- */
-function buildNotifyCommandLine(
-  state: string,
-  name: string,
-  { event, argv }: NotifyScript,
-): readonly string[] {
-  return event === 'any' ? [...argv, 'INSTANCE', name, state.toUpperCase(), '100'] : argv;
-}
-
-/** Returns the last start or stop action that a command performs on each service. */
-function findLastStartOrStopPerService(words: readonly string[], readScript: ReadScript) {
-  const calls = listExecutedCommands(words, readScript).flatMap(({ words: command, ...place }) =>
-    (findCommandInShellCode(command.join(' '), findServiceStartsAndStops) ?? []).map((call) => ({
-      ...call,
-      ...place,
-    })),
+/** Returns the last start or stop action that a script performs on each service. */
+function findLastStartOrStopPerService(run: ScriptRun) {
+  const calls = listLocalCommands(run).flatMap(({ words, at, isCertain }) =>
+    parseServiceStartsAndStops(words).map((call) => ({ ...call, isCertain, ...(at && { at }) })),
   );
-  return [...new Map(calls.map((call) => [call.unit, call])).values()];
+  const lastCalls = new Map<string, (typeof calls)[number]>();
+  for (const call of calls) {
+    // A certain stop stays certain if the script may then stop the service in a second way.
+    const earlier = lastCalls.get(call.unit);
+    if (call.isCertain || !earlier?.isCertain || earlier.verb !== call.verb) lastCalls.set(call.unit, call);
+  }
+  return [...lastCalls.values()];
 }
 
-function findServiceStartsAndStops(argv: readonly string[]) {
-  const calls = parseServiceStartsAndStops(argv);
-  return calls.length > 0 ? calls : undefined;
+/** True for a command that only controls the flow of a check script. A test of a file is a condition of its own. */
+function isControlFlow(words: readonly string[]): boolean {
+  const name = getProgramName(words);
+  return name === 'sleep' || (name === 'test' && !words.some((word) => /^-[a-mp-y]$|\//i.test(word)));
 }
 
-/** Matches shell commands that only control the flow of a check script and test no service. */
-const controlFlowCommand = /^(?:exit|return|sleep|set|true|false|test|done|\[\[?)(?: |$)/;
+type CheckAnswer = Pick<StoppedCheck, 'asks' | 'isAlwaysAsked'>;
 
 /** Matches a request to a server on the local host. */
 const localRequest = /\b(?:curl|wget|nc|ncat|dev\/tcp)\b.*(?:\blocalhost\b|\b127\.0\.|[[ ]::1\b)/;
@@ -116,19 +106,21 @@ const localRequest = /\b(?:curl|wget|nc|ncat|dev\/tcp)\b.*(?:\blocalhost\b|\b127
  * Lists every vrrp_script and vrrp_track_process of a node. Each item includes a function that takes a systemd unit and
  * answers whether this check tests that unit.
  */
-function listScriptAndProcessChecks({ scripts, trackProcesses }: NodeConfiguration, readScript: ReadScript) {
+function listScriptAndProcessChecks({ scripts, trackProcesses }: NodeConfiguration, read: ReadCommandLine) {
   return [
     ...scripts.map((script) => ({
       kind: 'script' as const,
       name: script.name,
-      asksFor: scanScriptForServiceChecks(script, readScript),
+      asksFor: scanScriptForServiceChecks(script, read),
       failsAfterMs: script.intervalMs * script.fall,
     })),
     ...trackProcesses.map((tracked) => ({
       kind: 'process' as const,
       name: tracked.name,
-      asksFor: (unit: string) =>
-        isCheckForAnyOfServices(tracked, listServiceAliases(unit)) ? 'only' : undefined,
+      asksFor: (unit: string): CheckAnswer | undefined =>
+        isCheckForAnyOfServices(tracked, listServiceAliases(unit))
+          ? { asks: 'only', isAlwaysAsked: true }
+          : undefined,
       failsAfterMs: tracked.terminateDelayMs,
     })),
   ];
@@ -136,12 +128,16 @@ function listScriptAndProcessChecks({ scripts, trackProcesses }: NodeConfigurati
 
 function scanScriptForServiceChecks(
   { name, argv }: VrrpScript,
-  readScript: ReadScript,
-): (unit: string) => ServiceCheckCoverage | undefined {
-  const commands = listExecutedCommands(argv, readScript).map(({ words }) => words.join(' '));
-  const calls = commands.flatMap(
-    (command) => findCommandInShellCode(command, findServiceStartsAndStops) ?? [],
+  read: ReadCommandLine,
+): (unit: string) => CheckAnswer | undefined {
+  const run = read(argv);
+  const local = listLocalCommands(run);
+  const commands = local.flatMap(({ words }) =>
+    isMessageCommand(words) || (isRedirection(words) && !words[1]?.startsWith('/dev/tcp/'))
+      ? []
+      : words.join(' '),
   );
+  const calls = local.flatMap(({ words }) => parseServiceStartsAndStops(words));
   const guessedUnits = commands.map((command) =>
     guessSystemdUnitOfProcess(command.replace(/^\S*\/| .*/g, '')),
   );
@@ -154,20 +150,27 @@ function scanScriptForServiceChecks(
     // Ignore a check script that also starts the service, as in `pidof nginx || systemctl start nginx`. Even if a
     // notify script stops nginx, this check starts it again, so nginx runs on every node.
     if (calls.some((call) => call.verb === 'start' && names.includes(call.unit))) return undefined;
-    const checksUnit = (command: string) =>
-      findCommandInShellCode(
-        command,
-        (words) => isCheckForAnyOfServices({ argv: words }, names) || undefined,
-      ) ?? false;
-    if (commands.some(checksUnit))
-      return commands.every((command) => checksUnit(command) || controlFlowCommand.test(command))
-        ? 'only'
-        : 'also';
+    const checksUnit = (words: readonly string[]) => isCheckForAnyOfServices({ argv: words }, names);
+    const tests = local.filter(({ words }) => checksUnit(words));
+    if (tests.length > 0) {
+      // A check may test the service only under a condition, for example while the node is MASTER.
+      const isAlwaysAsked = tests.some(({ isNeededForSuccess }) => isNeededForSuccess);
+      // A service can replace a check that does nothing else, so every command must be understood. The check must not
+      // invert or ignore the result of its test either.
+      const followsTest = (status: boolean) =>
+        read(argv, (words) => (checksUnit(words) ? status : undefined)).succeeds !== !status;
+      const isOnlyTest =
+        isAlwaysAsked &&
+        run.doubts.length === 0 &&
+        run.commands.every(({ words }) => checksUnit(words) || isControlFlow(words) || isLogging(words)) &&
+        [true, false].every(followsTest);
+      return { asks: isOnlyTest ? 'only' : 'also', isAlwaysAsked };
+    }
     // Return 'perhaps' if the check script might test the systemd unit indirectly. That is so if the script mentions
     // the unit's name, or sends a request to localhost, which the unit might answer. Simple checks such as `pidof
     // other` or a ping are excluded, because they clearly test something else.
     return !recogniseServiceOrPingCheck({ argv }) && (queriesUnknownLocalServer || names.some(isNamed))
-      ? 'perhaps'
+      ? { asks: 'perhaps', isAlwaysAsked: true }
       : undefined;
   };
 }

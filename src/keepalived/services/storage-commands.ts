@@ -1,6 +1,14 @@
-import type { NodeConfiguration, NodeStorage, NotifyScript, StorageCommand } from '../node-configuration.ts';
-import type { ReadScript } from '../tracking/keepalived-calls.ts';
-import { listExecutedCommands } from './commands-run.ts';
+import type { NodeConfiguration, NodeStorage, StorageCommand } from '../node-configuration.ts';
+import {
+  getProgramName,
+  type ReadCommandLine,
+  type ReadScript,
+  type ScriptCommand,
+  type ScriptRun,
+  unknownText,
+} from '../scripts/script-run.ts';
+import { isLogging } from './local-commands.ts';
+import { listNotifyCommandLines } from './script-calls.ts';
 import { listServiceNamesOfResourceAgent, parseServiceStartsAndStops } from './service-idioms.ts';
 import { parseExports, parseFstab } from './storage-files.ts';
 
@@ -9,75 +17,63 @@ export const nfsServerUnits: readonly string[] = listServiceNamesOfResourceAgent
 /** Reads the storage and NFS commands in a node's notify scripts, and the node's /etc/fstab and /etc/exports. */
 export function readMountsAndNfsExports(
   { instances, syncGroups }: NodeConfiguration,
+  read: ReadCommandLine,
   readScript: ReadScript,
 ): NodeStorage {
-  const scripts = [...instances, ...syncGroups].flatMap(({ name, notifyScripts }) =>
-    notifyScripts.map((script) => [script, findStorageCommands(script, name, readScript)] as const),
+  // For a generic `notify` script, the result combines the commands of all VRRP states.
+  const scripts = [...instances, ...syncGroups].flatMap((owner) =>
+    owner.notifyScripts.map(
+      (script) =>
+        [
+          script,
+          listNotifyCommandLines(script, owner).flatMap((argv) => findStorageCommands(read(argv))),
+        ] as const,
+    ),
   );
+  const readText = (path: string) => {
+    const file = readScript(path);
+    return file && 'text' in file ? file.text : '';
+  };
   return {
     commands: new Map(scripts),
-    fstab: parseFstab(readScript('/etc/fstab')?.text ?? ''),
-    exports: parseExports(readScript('/etc/exports')?.text ?? ''),
+    fstab: parseFstab(readText('/etc/fstab')),
+    exports: parseExports(readText('/etc/exports')),
   };
 }
 
 /**
- * Matches signs that a notify script does more than manage storage: an ssh command, or an echo or printf that writes to
- * a file or pipe. That extra work would be lost if kp2pcm replaced the script with Pacemaker resources.
+ * Returns the mount, NFS and DRBD commands that a script may run. Anything else that the script does, and anything that
+ * is not understood, gives the kind `other`. That work would be lost if Pacemaker resources replaced the script.
  */
-const sshOrRedirectedOutput =
-  // Writing to /dev/null or to a file in /var/log is only logging, so the regular expression ignores it.
-  /\bssh\b|\b(?:echo|printf)\b[^\n;&]*(?:\|(?!\|)|>\s*(?!&|\/dev\/null|\/var\/log\/)[^\s>])/;
-
-/**
- * Returns the mount, NFS and DRBD commands that a notify script runs. For a generic `notify` script, the result
- * combines the commands of all VRRP states.
- */
-function findStorageCommands(
-  { event, argv }: NotifyScript,
-  instanceOrGroupName: string,
-  readScript: ReadScript,
-): StorageCommand[] {
-  const texts = [argv.join(' ')];
-  const readAndRememberScript: ReadScript = (path) => {
-    const file = readScript(path);
-    if (file) texts.push(file.text);
-    return file;
-  };
-  const calls =
-    event === 'any'
-      ? ['MASTER', 'BACKUP', 'FAULT', 'STOP'].map((state) => [
-          ...argv,
-          'INSTANCE',
-          instanceOrGroupName,
-          state,
-          '100',
-        ])
-      : [argv];
-  const commands = calls
-    .flatMap((call) => listExecutedCommands(call, readAndRememberScript))
-    .flatMap(({ words }) => classifyStorageCommand(words));
-  // Search the script's raw text for ssh, echo and printf, because kp2pcm's shell parser skips these commands.
-  return texts.some((text) => sshOrRedirectedOutput.test(text)) ? [...commands, { kind: 'other' }] : commands;
+function findStorageCommands({ commands, doubts }: ScriptRun): StorageCommand[] {
+  return [...commands.flatMap(classifyStorageCommand), ...(doubts.length > 0 ? [other] : [])];
 }
 
-/** Matches commands that do not change the system. */
-const readOnlyCommand =
-  /^(?:exit|return|sleep|set|true|false|test|done|sync|mountpoint|findmnt|grep|\[\[?|:)$/;
+const other: StorageCommand = { kind: 'other' };
 
-/** Matches `sudo` or `timeout 30` in front of a command. */
-const commandWrappers = /^(?:(?:\/usr)?(?:\/bin\/)?(?:sudo(?: -n)?|timeout \d+s?) )+/;
+/** Matches programs that do not change the system. */
+const readOnlyProgram = /^(?:sleep|true|false|test|\[|sync|mountpoint|findmnt|[ef]?grep|dirname|basename)$/;
 
 /** Matches a command that starts or stops a systemd mount unit, such as `systemctl start srv-data.mount`. */
 const mountUnitCommand = /^systemctl (start|stop) (\w[\w.-]*)\.mount$/;
 
-function classifyStorageCommand(command: readonly string[]): StorageCommand[] {
-  const text = command.join(' ').replace(commandWrappers, '');
-  const [path = '', ...words] = text.replace(/\s*(?:&>|[12]?>>?)\s*\S+/g, '').split(' ');
-  const program = path.replace(/^\/(?:usr\/)?s?bin\//, '');
-  if (/\$\(|`/.test(text)) return [{ kind: 'other' }];
-  if (readOnlyCommand.test(program)) return [];
-  if (program === 'mount') return [parseMountCommand(words)];
+export function classifyStorageCommand({ words, isRemote, isCertain }: ScriptCommand): StorageCommand[] {
+  if (isRemote) return [other];
+  const [, file = ''] = words;
+  const readsFile = words[0] === '<' && !file.startsWith('/dev/') && !file.includes(unknownText);
+  if (readOnlyProgram.test(getProgramName(words)) || isLogging(words) || readsFile || words[0] === '<<')
+    return [];
+  const found = parseStorageCommand(words).map((command) =>
+    command.kind === 'mount' ? { ...command, isCertain } : command,
+  );
+  // An argument that is known only at run time may name something that no resource replaces.
+  return words.some((word) => word.includes(unknownText)) ? [...found, other] : found;
+}
+
+function parseStorageCommand(command: readonly string[]): StorageCommand[] {
+  const [program, words] = [getProgramName(command), command.slice(1)];
+  // Without arguments, mount only lists the mounts.
+  if (program === 'mount') return words.every((word) => word === '-l') ? [] : [parseMountCommand(words)];
   const [, action, unitName] = mountUnitCommand.exec([program, ...words].join(' ')) ?? [];
   if (unitName !== undefined) {
     const directory = `/${unitName.replaceAll('-', '/')}`;
@@ -89,14 +85,13 @@ function classifyStorageCommand(command: readonly string[]): StorageCommand[] {
   if (program === 'exportfs') return [parseExportfs(words)];
   const [verb, resource] = operands;
   if (program === 'drbdadm' && resource !== undefined && /^(?:primary|secondary)$/.test(verb ?? ''))
-    return [{ kind: 'drbd', resource }];
-  const calls = parseServiceStartsAndStops([path, ...words]);
-  return [
-    {
-      kind:
-        calls.length > 0 && calls.every(({ unit }) => nfsServerUnits.includes(unit)) ? 'nfs-server' : 'other',
-    },
-  ];
+    return operands.slice(1).map((name) => ({ kind: 'drbd', resource: name }));
+  const calls = parseServiceStartsAndStops(command);
+  // `systemctl start` may also name units that are no services, such as a socket or a target.
+  const isComplete = program !== 'systemctl' || calls.length === operands.length - 1;
+  const isNfsServer =
+    calls.length > 0 && isComplete && calls.every(({ unit }) => nfsServerUnits.includes(unit));
+  return [isNfsServer ? { kind: 'nfs-server' } : other];
 }
 
 /** Splits arguments into operands and options that have a value. Options without a value are dropped. */
@@ -121,18 +116,26 @@ function parseMountCommand(words: readonly string[]): StorageCommand {
   ];
   const [first, second, ...more] = [...tags.filter((tag) => tag !== false), ...operands];
   const isNewMount = !/(?:^|[\s,])(?:-[BRM]|(?:--)?(?:r?bind|move|remount))(?:$|[\s,])/.test(words.join(' '));
-  if (first === undefined || more.length > 0 || !isNewMount) return { kind: 'other' };
+  if (!isNewMount || /^(?:tmpfs|ramfs|proc|sysfs|devpts|cgroup2?)$/.test(type ?? '')) return other;
+  // `mount -a` mounts whatever /etc/fstab lists and is not mounted yet.
+  if (first === undefined)
+    return words.some((word) => /^(?:-[a-z]*a[a-z]*|--all)$/.test(word)) ? { kind: 'mount', type } : other;
+  if (more.length > 0) return { kind: 'mount' };
   // If a mount command has only one operand, that operand may be the device or the mount point. mount looks up the
   // missing one in /etc/fstab.
   const isDevice = second !== undefined || /^(?:\/dev\/|[A-Z]+=)/.test(first);
   return {
     kind: 'mount',
-    device: isDevice ? first : undefined,
-    directory: isDevice ? second : first,
-    type,
-    options,
+    device: keepIfKnown(isDevice ? first : undefined),
+    directory: keepIfKnown(isDevice ? second : first),
+    type: keepIfKnown(type),
+    options: keepIfKnown(options),
+    // `host:/path` and `//host/share` are network file systems, even if a part of the name is unknown.
+    ...(/^\/\/|:\//.test(first) && { device: first }),
   };
 }
+
+const keepIfKnown = (word: string | undefined) => (word?.includes(unknownText) ? undefined : word);
 
 function parseExportfs(words: readonly string[]): StorageCommand {
   const { values, operands } = splitOptionValuesAndOperands(words, /^-[a-z]*o$/);
@@ -140,7 +143,10 @@ function parseExportfs(words: readonly string[]): StorageCommand {
   const unexports = words.some((word) => /^-[a-z]*u/.test(word));
   const exports = operands.flatMap((operand) => {
     const [, clients, directory] = /^(.+?):(\/.*)$/.exec(operand) ?? [];
-    return clients === undefined || directory === undefined || unexports
+    return clients === undefined ||
+      directory === undefined ||
+      unexports ||
+      `${operand}${options}`.includes(unknownText)
       ? []
       : [{ directory, clients, options }];
   });

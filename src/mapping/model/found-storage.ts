@@ -1,3 +1,4 @@
+import { groupByKey } from '../../../grammar/source/grouped.ts';
 import type { FailoverCluster } from '../../cluster/failover-cluster.ts';
 import type { MountEntry, NodeStorage } from '../../keepalived/node-configuration.ts';
 import { findSystemdUnitCheckedByCommand } from '../../keepalived/services/script-services.ts';
@@ -43,13 +44,11 @@ export function findStorageManagedByScripts(group: MovingGroup, { configurations
     scripts,
     /** The disks that the notify scripts mount, without duplicates and without network or cluster file systems. */
     disks: [
-      ...new Map(
-        mounts
-          .filter(isSingleNodeFilesystem)
-          .reverse()
-          .map((mount) => [mount.directory ?? mount.device, mount]),
+      ...groupByKey(
+        mounts.filter(isSingleNodeFilesystem),
+        (mount) => mount.directory ?? mount.device,
       ).values(),
-    ].reverse(),
+    ].map((same) => same.find(({ isCertain }) => isCertain) ?? same[0]),
     /** The first keepalived.conf line that checks, starts or configures an NFS server. */
     nfsLine: nfsLines[0],
     /**
@@ -66,11 +65,11 @@ export function findStorageManagedByScripts(group: MovingGroup, { configurations
 }
 
 /** True if only one node may mount this file system. `host:/path` and `//host/share` are network file systems. */
-function isSingleNodeFilesystem({ device = '', type = '' }: Partial<MountEntry>): boolean {
+export function isSingleNodeFilesystem({ device = '', type = '' }: Partial<MountEntry>): boolean {
   return !sharedFilesystemTypes.test(type) && !/^\/\/|:\//.test(device);
 }
 
-function fillInMountDetailsFromFstab(
+export function fillInMountDetailsFromFstab(
   mount: Partial<MountEntry>,
   storages: readonly NodeStorage[],
 ): Partial<MountEntry> {

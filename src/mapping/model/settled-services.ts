@@ -9,6 +9,7 @@ import type {
   StoppedCheck,
   VrrpScript,
 } from '../../keepalived/node-configuration.ts';
+import { getPathOfUserScriptRunByCommand } from '../../keepalived/services/script-files.ts';
 import {
   isCheckUnrelatedToService,
   normaliseForWholeWordSearch,
@@ -17,7 +18,6 @@ import {
   type ServiceCall,
   type SimpleCheck,
 } from '../../keepalived/services/service-idioms.ts';
-import { getPathOfUserScriptRunByCommand } from '../../keepalived/tracking/keepalived-calls.ts';
 import type { TrackedProcess } from '../../keepalived/tracking/tracked-objects.ts';
 import { ElementIds } from '../../plan/element-ids.ts';
 import type { CheckOffer } from '../../plan/plan.ts';

@@ -7,7 +7,7 @@ import type {
   ScriptTouchingKeepalived,
   StorageCommand,
 } from '../../keepalived/node-configuration.ts';
-import { getPathOfUserScriptRunByCommand } from '../../keepalived/tracking/keepalived-calls.ts';
+import { getPathOfUserScriptRunByCommand } from '../../keepalived/services/script-files.ts';
 import { formatFileAndLine, type ManualStep } from '../../plan/plan.ts';
 import {
   type Contribution,
@@ -22,6 +22,8 @@ import type { MovingGroup } from '../model/moving-group.ts';
 import { formatServiceName, type PlacedService } from '../model/placed-service.ts';
 import { listNotifyScripts, type NotifyServiceCommand } from '../model/settled-services.ts';
 import type { Rule, RuleContext } from '../rule.ts';
+import { describeWhatScriptsDo } from './script-effects.ts';
+import { scriptFindings } from './script-findings.ts';
 import { translateServiceToResources } from './service.ts';
 import { buildServiceResources } from './service-resources.ts';
 import { reportScriptsThatManageDisksOrNfs } from './storage-messages.ts';
@@ -134,7 +136,7 @@ export const coveredScript: Rule = {
         ...[...lines.values()].map(([first]) => warnThatScriptConflictsWithPacemaker(first)),
       ],
     };
-    return [starts, reportScriptsThatManageDisksOrNfs(context)];
+    return [starts, reportScriptsThatManageDisksOrNfs(context), ...describeWhatScriptsDo(context)];
   },
 };
 
@@ -275,7 +277,8 @@ function stripServiceSuffixOrTrailingSlash(word: string): string {
 
 export const keepalivedInScript: Rule = {
   name: 'keepalived-in-script',
-  sentence: 'a script that stops or starts Keepalived itself runs unchanged, with a warning',
+  sentence:
+    'a script that stops or starts Keepalived, or depends on it in another way, runs unchanged, with a warning',
   translateToPacemaker({ cluster, services: { replacedCheckKeys } }) {
     const found = cluster.configurations.flatMap((configuration) =>
       (configuration.actingScripts ?? []).flatMap((script) => {
@@ -287,7 +290,8 @@ export const keepalivedInScript: Rule = {
         if (isReplaced && !stopsKeepalived) return [];
         // If a Pacemaker resource replaces the vrrp_script, a failure of that resource still causes a failover. Set
         // `fails`, so that the warning does not claim that failovers no longer happen.
-        const effective = isReplaced ? { ...script, call: { verb: 'stop' as const, fails: true } } : script;
+        const effective =
+          isReplaced && script.call ? { ...script, call: { ...script.call, fails: true } } : script;
         const said = describeScriptThatControlsKeepalived(effective, configuration, cluster);
         return said ? [{ ...script, said }] : [];
       }),
@@ -320,7 +324,14 @@ function reportScriptsThatControlKeepalived(
     at: from.directive.span,
     notes: scripts.flatMap((script, index) => [
       ...(index > 0 ? [{ text: 'the same applies here', at: script.from.directive.span }] : []),
-      ...(script.at ? [{ text: 'this command does it', at: script.at }] : []),
+      ...(script.at
+        ? [
+            {
+              text: script.call?.verb === 'name' ? 'this line names it' : 'this command does it',
+              at: script.at,
+            },
+          ]
+        : []),
     ]),
     help,
   });
@@ -371,14 +382,37 @@ const statusQueryWarning: ScriptWarning = {
   help: 'remove the check before the migration. It never caused a failover, because a stopped Keepalived runs no checks',
 };
 
+function describeDependencyOnKeepalived(verb: 'ask' | 'read' | 'name'): ScriptWarning {
+  const reason = {
+    ask: 'The script tests whether Keepalived is running.',
+    read: 'The script reads the dump or the journal of Keepalived, or sends it a signal.',
+    name: 'The script names Keepalived, and kp2pcm cannot tell what it does with it.',
+  }[verb];
+  return {
+    finding: scriptFindings.scriptDependsOnKeepalived,
+    does: 'may depend on Keepalived',
+    effect: `${reason} After the migration, the script still runs, but Keepalived does not.`,
+    help: 'make the script work without Keepalived. To find out whether the node is MASTER, look for the VIP with ip address',
+  };
+}
+
 function describeScriptThatControlsKeepalived(
   script: ScriptTouchingKeepalived,
   configuration: NodeConfiguration,
   cluster: FailoverCluster,
 ): ScriptWarning | undefined {
   const { check, server, call } = script;
-  if (call?.verb === 'start') return startWarning;
-  if (call?.verb === 'ask') return statusQueryWarning;
+  if (call?.verb === 'start')
+    return call.isCertain ? startWarning : { ...startWarning, does: 'may start Keepalived' };
+  if (call?.verb === 'ask' && check !== undefined)
+    return call.isCertain
+      ? statusQueryWarning
+      : {
+          ...statusQueryWarning,
+          does: 'may fail on every node as soon as Keepalived is stopped',
+          help: 'remove that test from the check before the migration. It never caused a failover, because a stopped Keepalived runs no checks',
+        };
+  if (call && call.verb !== 'stop') return describeDependencyOnKeepalived(call.verb);
   // List all VRRP instances of the node. A script that stops Keepalived makes all of them fail over, so the warning
   // about that script must name them all.
   const names = configuration.instances.map(({ name }) => name);
@@ -390,7 +424,7 @@ function describeScriptThatControlsKeepalived(
       : 'let the script fail with exit 1 instead';
   const stop = {
     finding: pacemakerFindings.scriptStopsKeepalived,
-    does: 'stops Keepalived to give up the VIPs',
+    does: `${call?.isCertain ? 'stops' : 'may stop'} Keepalived to give up the VIPs`,
     effect: `With Pacemaker, stopping Keepalived moves nothing, so this failover of ${names.length > 3 ? 'all instances' : names.join(', ')} would no longer happen.`,
     help: suggestAlternativeToStoppingKeepalived(change, cluster),
   };
@@ -402,7 +436,6 @@ function describeScriptThatControlsKeepalived(
   return {
     ...stop,
     finding: pacemakerFindings.serverMayStopKeepalived,
-    does: 'may stop Keepalived to give up the VIPs',
     effect: `The only real server is the node’s own, and its script is not among the given files. ${stop.effect}`,
   };
 }

@@ -14,6 +14,9 @@ import {
   type TrackedObject,
   usualConditions,
 } from '../../keepalived/election.ts';
+import { listServiceNamesOfResourceAgent } from '../../keepalived/services/service-idioms.ts';
+import { getResourceLookupTables } from '../../plan/contents.ts';
+import type { Plan } from '../../plan/plan.ts';
 import { pacemakerFindings } from '../findings.ts';
 
 /** A Keepalived check that always fails on a standby node, because a notify script stops the tested service there. */
@@ -31,7 +34,10 @@ interface StandbyCheck {
 export function reportChecksThatFailOnStandby(
   elections: readonly ElectionGroup[],
   toMigratedGroup: (group: ElectionGroup) => ElectionGroup,
+  plan: Plan,
 ): Diagnostic[] {
+  const { primitives } = getResourceLookupTables(plan);
+  const managedUnits = new Set(primitives.flatMap(({ agent }) => listServiceNamesOfResourceAgent(agent)));
   return elections.flatMap((group) => {
     const found = group.contenders.flatMap(findChecksFailingOnStandby);
     if (found.length === 0) return [];
@@ -48,7 +54,11 @@ export function reportChecksThatFailOnStandby(
             group,
             checks,
             effect,
-            remainingChecks.has(formatTrackedObjectKey(checks[0])),
+            remainingChecks.has(formatTrackedObjectKey(checks[0]))
+              ? 'remains'
+              : managedUnits.has(checks[0].stopped.unit)
+                ? 'is replaced'
+                : 'has no effect',
           )
         : [];
     });
@@ -147,19 +157,30 @@ function warnAboutCheckFailingOnStandby(
   { name }: ElectionGroup,
   checks: readonly [StandbyCheck, ...StandbyCheck[]],
   { summary, detail }: StandbyWarning,
-  remains: boolean,
+  checkAfterMigration: 'remains' | 'is replaced' | 'has no effect',
 ): Diagnostic {
   const [{ object, stopped }, ...others] = checks;
-  const { unit, by, isGuess } = stopped;
+  const { unit, by, isConditional } = stopped;
+  const isGuess = stopped.isGuess && !isConditional;
   const [entry, definition = entry] = object.from;
-  const migrated = remains
-    ? `After the migration, the problem remains: the notify script still stops ${unit}, and the check still counts.`
-    : `After the migration, the problem is gone: the cluster runs ${unit} together with the VIPs, and does not use the check.`;
+  const migrated = {
+    remains: isConditional
+      ? `The migration changes neither the notify script nor the check.`
+      : `After the migration, the problem remains: the notify script still stops ${unit}, and the check still counts.`,
+    'is replaced': `After the migration, the problem is gone: the cluster runs ${unit} together with the VIPs, and does not use the check.`,
+    'has no effect': `After the migration, the notify script still stops ${unit}, and the check still runs. But the check no longer moves the VIPs, even if ${unit} fails on the active node.`,
+  }[checkAfterMigration];
+  const doubt = isConditional
+    ? `The scripts test or stop ${unit} only under a condition that kp2pcm cannot decide. There is no problem if the check skips its test on a node without the VIPs. Otherwise, this applies: `
+    : isGuess
+      ? 'kp2pcm guesses this dependency from the name and the command of the check. '
+      : '';
+  const possible = summary
+    .replace(' can never take ', ' may be unable to take ')
+    .replace(' never moves ', ' may never move ');
   return report(pacemakerFindings.checkOfStopped, {
-    summary: isGuess ? `${summary}, if ${object.name} needs ${unit}` : summary,
-    detail: isGuess
-      ? `kp2pcm guesses this dependency from the name and the command of the check. ${detail}`
-      : detail,
+    summary: isConditional ? possible : isGuess ? `${summary}, if ${object.name} needs ${unit}` : summary,
+    detail: doubt + detail,
     after: migrated,
     at: by[0],
     notes: [
@@ -173,8 +194,9 @@ function warnAboutCheckFailingOnStandby(
         return at && at !== by[0] ? [{ text: `${other.node} stops it here`, at }] : [];
       }),
     ],
-    help: remains
-      ? `let ${unit} run on every node, and remove this stop command. Or make it a service in kp2pcm.yaml with \`follows: ${name}\`, remove ${object.name}, and remove the commands that start and stop ${unit} from the scripts`
-      : `to fix it before the migration, remove ${object.name} from ${name}, or remove this stop command`,
+    help:
+      checkAfterMigration !== 'is replaced'
+        ? `${isConditional ? `accept this warning if the check succeeds on a node without the VIPs. Otherwise ` : ''}let ${unit} run on every node, and remove this stop command. Or make it a service in kp2pcm.yaml with \`follows: ${name}\`, remove ${object.name}, and remove the commands that start and stop ${unit} from the scripts`
+        : `to fix it before the migration, remove ${object.name} from ${name}, or remove this stop command`,
   });
 }

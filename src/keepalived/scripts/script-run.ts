@@ -1,0 +1,79 @@
+import type { Span } from '../../../grammar/source/diagnostic.ts';
+
+/** Stands for text that is known only when the script runs. A word that contains it may be any number of words. */
+export const unknownText = '…';
+
+/** A command of a user's script, after the shell has expanded its words. */
+export interface ScriptCommand {
+  /**
+   * The program and its arguments. A redirection is a command of its own: `> FILE` writes to a file, `< FILE` reads
+   * one, and `<< TEXT` is a here-document or a here-string.
+   */
+  readonly words: readonly string[];
+  /** The position of the command, if it is in a script file. */
+  readonly at?: Span | undefined;
+  /** The words of the commands whose output reaches this command, through a pipe, a substitution or a variable. */
+  readonly inputs: readonly (readonly string[])[];
+  /** True if ssh runs the command on another host. */
+  readonly isRemote: boolean;
+  /** True if every run of the script reaches this command. Otherwise the command only may run. */
+  readonly isCertain: boolean;
+  /** True if the script cannot exit with 0 unless it has run this command. */
+  readonly isNeededForSuccess: boolean;
+  /** True if the script always exits with an error once it has run this command. */
+  readonly leadsToFailure: boolean;
+}
+
+/** The reason why a script, or a part of it, is not understood. */
+export interface Doubt {
+  readonly kind: 'unreadable' | 'language' | 'syntax' | 'limit' | 'unsupported';
+  /** A clause for messages, such as "it has a syntax error". It never quotes the script, which may contain secrets. */
+  readonly reason: string;
+  /** The file that the reason is about, if it is not the file of `at`. */
+  readonly file?: string | undefined;
+  readonly at?: Span | undefined;
+}
+
+/** A script file from the copy of a node's files. */
+export interface ScriptFile {
+  readonly name: string;
+  readonly text: string;
+}
+
+/** What a command line does when Keepalived runs it. */
+export interface ScriptRun {
+  /** The commands that may run, in the order of the script. With a doubt, other commands may run too. */
+  readonly commands: readonly ScriptCommand[];
+  /** The script is understood only if this list is empty. */
+  readonly doubts: readonly Doubt[];
+  /** The files that the command line runs or sources, as far as kp2pcm has a copy. */
+  readonly files: readonly ScriptFile[];
+  /** The exit status: true if it is always 0, false if it never is, and undefined if both are possible. */
+  readonly succeeds: boolean | undefined;
+}
+
+/**
+ * Reads a file from the copy of a node's files that the user gave to kp2pcm. Returns undefined if the file was not
+ * copied, or is a compiled program. A file that kp2pcm has no permission to read is returned without a text.
+ */
+export type ReadScript = (path: string) => ScriptFile | { readonly name: string } | undefined;
+
+/** Says whether a program with these words succeeds. Undefined means that it may also fail. */
+export type AssumeStatus = (words: readonly string[]) => boolean | undefined;
+
+/** Returns what a command line does, as Keepalived runs it: with these words, and without a shell. */
+export type ReadCommandLine = (argv: readonly string[], assumeStatus?: AssumeStatus) => ScriptRun;
+
+/** Returns the name of a program without a directory of the system, such as `mount` for /bin/mount. */
+export function getProgramName([program = '']: readonly string[]): string {
+  return program.replace(/^\/(?:usr\/)?s?bin\//, '');
+}
+
+/** True for a command that only prints or logs its arguments. */
+export function isMessageCommand(words: readonly string[]): boolean {
+  return /^(?:echo|printf|logger)$/.test(getProgramName(words));
+}
+
+export function isRedirection([first = '']: readonly string[]): boolean {
+  return /^(?:>|<|<<)$/.test(first);
+}

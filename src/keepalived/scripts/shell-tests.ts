@@ -1,0 +1,96 @@
+import type { TestExpression } from 'unbash';
+import type { WordExpansion } from './expand-words.ts';
+import { combineAlternatives, isKnown, negate, type Truth, unknownWords } from './shell-values.ts';
+
+/** Evaluates the arguments of `test` or `[`. Only comparisons of known texts and numbers are decided. */
+export function evaluateTestArguments(words: readonly string[]): Truth {
+  if (words.some((word) => word.includes(unknownWords))) return undefined;
+  const [first = '', second = '', third = ''] = words;
+  if (words.length <= 1) return evaluateUnary('-n', first);
+  if (words.length === 3 && /^(?:!?=|==|-eq|-ne|-[lg][te])$/.test(second))
+    return compare(first, second, third);
+  // `-a` and `-o` join two tests, each of which may be an error.
+  if (words.includes('-a') || words.includes('-o')) return evaluateJoinedComparisons(words);
+  if (first === '!' && words.length <= 4) {
+    // An error gives a failure with and without `!`, so only a success can be negated without a closer look.
+    const inner = evaluateTestArguments(words.slice(1));
+    return inner === undefined || (!inner && words.length === 4 && !/=/.test(third)) ? undefined : !inner;
+  }
+  return words.length === 2 ? evaluateUnary(first, second) : undefined;
+}
+
+/** Evaluates `A = B -o C = D`, or the same with `-a`. */
+function evaluateJoinedComparisons(words: readonly string[]): Truth {
+  const joiner = words[3];
+  if (words.length % 4 !== 3 || words.some((word) => !isKnown(word) || /^[!()]$/.test(word)))
+    return undefined;
+  const truths: Truth[] = [];
+  for (let index = 0; index < words.length; index += 4) {
+    const [left = '', sign = '', right = '', next = joiner] = words.slice(index, index + 4);
+    if (next !== joiner || !/^(?:!?=|==)$/.test(sign)) return undefined;
+    truths.push(compare(left, sign, right));
+  }
+  if (joiner === '-o') return truths.includes(true);
+  return joiner === '-a' ? !truths.includes(false) : undefined;
+}
+
+function evaluateUnary(operator: string, text: string): Truth {
+  if (!isKnown(text) || !/^-[nz]$/.test(operator)) return undefined;
+  return (text === '') === (operator === '-z');
+}
+
+function compare(left: string, operator: string, right: string): Truth {
+  if (!isKnown(left + right)) return undefined;
+  if (operator.endsWith('=')) return (left === right) === (operator !== '!=');
+  if (![left, right].every((text) => /^(?:0|-?[1-9]\d{0,14})$/.test(text))) return undefined;
+  const order = Math.sign(Number(left) - Number(right));
+  const accepted = { '-eq': [0], '-ne': [-1, 1], '-lt': [-1], '-le': [-1, 0], '-gt': [1], '-ge': [0, 1] };
+  return (accepted as Readonly<Record<string, readonly number[]>>)[operator]?.includes(order);
+}
+
+/**
+ * Evaluates the expression in `[[ ]]`, and runs the substitutions in it.
+ * @param operands Collects the operands of tests such as `-e FILE`.
+ */
+export function evaluateTestExpression(
+  expression: TestExpression,
+  expansion: WordExpansion,
+  operands: string[],
+): Truth {
+  switch (expression.type) {
+    case 'TestGroup':
+      return evaluateTestExpression(expression.expression, expansion, operands);
+    case 'TestNot': {
+      const truth = evaluateTestExpression(expression.operand, expansion, operands);
+      return expression.negations.length % 2 === 1 ? negate(truth) : truth;
+    }
+    case 'TestUnary': {
+      const texts = expansion.expand(expression.operand, 'text');
+      operands.push(...texts);
+      return combineAlternatives(texts.map((text) => evaluateUnary(expression.operator, text)));
+    }
+    case 'TestBinary': {
+      const { operator } = expression;
+      const isPattern = /^(?:!?=|==)$/.test(operator);
+      const lefts = expansion.expand(expression.left, 'text');
+      const rights = expansion.expand(expression.right, isPattern ? 'pattern' : 'text');
+      if (!isPattern)
+        return combineAlternatives(
+          lefts.flatMap((left) => rights.map((right) => compare(left, operator, right))),
+        );
+      const truth = expansion.matchAll(lefts, rights);
+      return operator === '!=' ? negate(truth) : truth;
+    }
+    case 'TestLogical': {
+      const decisive = expression.operator === '||';
+      let isOpen = false;
+      for (const operand of expression.operands) {
+        const evaluate = () => evaluateTestExpression(operand, expansion, operands);
+        const truth: Truth = isOpen ? expansion.runPerhaps(evaluate) : evaluate();
+        if (truth === decisive) return decisive;
+        isOpen ||= truth === undefined;
+      }
+      return isOpen ? undefined : !decisive;
+    }
+  }
+}

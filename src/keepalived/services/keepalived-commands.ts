@@ -1,0 +1,161 @@
+import type { KeepalivedCall, ScriptTouchingKeepalived } from '../node-configuration.ts';
+import {
+  getProgramName,
+  isMessageCommand,
+  type ReadCommandLine,
+  type ScriptCommand,
+  type ScriptFile,
+  type ScriptRun,
+  unknownText,
+} from '../scripts/script-run.ts';
+import type { CalledScript } from './script-calls.ts';
+
+type Verb = KeepalivedCall['verb'];
+type Words = readonly string[];
+
+/** Finds the scripts that start or stop Keepalived, or depend on it in another way. A script may be listed twice. */
+export function findScriptsThatDependOnKeepalived(
+  scripts: readonly CalledScript[],
+  read: ReadCommandLine,
+): ScriptTouchingKeepalived[] {
+  return scripts.flatMap(({ commandLines, ...script }): ScriptTouchingKeepalived[] => {
+    const runs = commandLines.map((argv) => read(cutAtShellOperator(argv)));
+    const calls = runs.flatMap(findKeepalivedCalls);
+    const findFirst = (...verbs: Verb[]) => {
+      const [same = []] = verbs
+        .map((verb) => calls.filter(({ call }) => call.verb === verb))
+        .filter((found) => found.length > 0);
+      const first = same.find(({ call }) => call.isCertain) ?? same[0];
+      const fails = same.every(({ call }) => call.fails);
+      return first ? [{ ...script, at: first.at, call: { ...first.call, fails } }] : [];
+    };
+    // A script that stops Keepalived and starts it again has the effect of a start.
+    const found = [...findFirst('start', 'stop'), ...findFirst('ask', 'read')];
+    if (calls.length > 0) return found.length > 0 ? found : findFirst('name');
+    // If kp2pcm cannot read a real server's notify_down script, assume that the script might stop Keepalived.
+    return script.server && runs.every(({ files }) => files.length === 0) ? [script] : [];
+  });
+}
+
+/**
+ * Returns the words of a command up to the first `&&`, `;` or vertical bar. The rest never runs as a command, because
+ * Keepalived uses no shell and passes those words as arguments.
+ */
+function cutAtShellOperator(argv: Words): Words {
+  const end = argv.findIndex((word) => /^[;&|]/.test(word));
+  return end < 0 ? argv : argv.slice(0, end);
+}
+
+/** Returns what one run of a script does with Keepalived. */
+export function findKeepalivedCalls({ commands, doubts, files }: ScriptRun) {
+  const classified = commands.flatMap((command) => {
+    const verb = classifyCommand(command);
+    return verb ? [{ command, verb }] : [];
+  });
+  // A search for Keepalived's process is no test if it only finds the target of a signal.
+  const targets = new Set(
+    classified.flatMap(({ command, verb }) => (verb === 'stop' || verb === 'read' ? command.inputs : [])),
+  );
+  const calls = classified
+    .filter(({ command, verb }) => verb !== 'ask' || !targets.has(command.words))
+    .map(({ command: { at, isCertain, leadsToFailure }, verb }) => ({
+      at,
+      // A test of Keepalived makes the script fail for certain only if the script does nothing else.
+      call: {
+        verb,
+        fails: leadsToFailure,
+        isCertain: isCertain && (verb !== 'ask' || files.length + commands.length === 1),
+      },
+    }));
+  const hasUnknownTarget = commands.some(
+    ({ words }) =>
+      /^(?:systemctl|service|pkill|killall)$/.test(getProgramName(words)) && words.includes(unknownText),
+  );
+  const call: KeepalivedCall = { verb: 'name', fails: false, isCertain: false };
+  const named = doubts.length > 0 || hasUnknownTarget ? files.flatMap(findLineThatNamesKeepalived) : [];
+  return [...calls, ...named.map((at) => ({ at, call }))];
+}
+
+/** Searches a file that is not understood for Keepalived's name, outside comment lines and names of other files. */
+function findLineThatNamesKeepalived({ name: file, text }: ScriptFile) {
+  const name = /(?<!etc\/|log\/)keepalived(?![\w/-]|\.(?!service|pid|data|stats|json)\w)/;
+  const line = text.split('\n').findIndex((code) => name.test(code) && !code.trimStart().startsWith('#')) + 1;
+  return line === 0 ? [] : [{ file, line, column: 1, endLine: line, endColumn: 1 }];
+}
+
+/** Matches Keepalived as a unit, a process or a pattern for grep, such as `[k]eepalived`. */
+const daemonName = /^\^?(?:\/[\w/]*bin\/)?(?:k|\[k\]|…)eepalived(?:\.service|…)?\$?$/;
+const pidFile = /(?:^|\/)(?:keepalived[\w-]*|vrrp|keepalived\/[\w-]+)\.pid$/;
+const dumpOrInterface =
+  /(?:^|\/)keepalived(?:_\w+)?\.(?:data|stats|json)$|^org\.keepalived\.|^KEEPALIVED-MIB/;
+
+const namesDaemon = (words: Words): boolean => words.slice(1).some((word) => daemonName.test(word));
+
+/** True for a command that looks for Keepalived's process, or prints its process ID. */
+function isProcessQuery(words: Words, inputs: readonly Words[]): boolean {
+  const program = getProgramName(words);
+  if (isMessageCommand(words) || /^(?:>|rm)$/.test(program)) return false;
+  if (words.slice(1).some((word) => pidFile.test(word))) return true;
+  if (/^(?:pidof|pgrep|pidwait|ps)$/.test(program)) return namesDaemon(words);
+  if (program === 'systemctl') return words.includes('show') && namesDaemon(words);
+  const readsProcesses = inputs.some((input) =>
+    /^(?:ps|pstree|top|systemctl|docker)$/.test(getProgramName(input)),
+  );
+  if (program === 'awk')
+    return readsProcesses && words.some((word) => /(?<!!)\/\[?k\]?eepalived\//.test(word));
+  return /^[ef]?grep$/.test(program) && readsProcesses && namesDaemon(words) && !isInvertedSearch(words);
+}
+
+const isInvertedSearch = (words: Words): boolean => words.some((word) => /^-[A-Za-z]*v/.test(word));
+
+function classifyCommand({ words, inputs }: ScriptCommand): Verb | undefined {
+  const program = getProgramName(words);
+  if (isMessageCommand(words) || /^(?:>|<<|ssh|su|runuser|flock|xargs)$/.test(program)) return undefined;
+  if (/^p?kill(?:all)?$/.test(program)) {
+    const isTarget =
+      namesDaemon(words) ||
+      words.some((word) => pidFile.test(word)) ||
+      inputs.some((input) => isProcessQuery(input, inputs));
+    return isTarget ? classifySignal(words, inputs) : undefined;
+  }
+  if (isProcessQuery(words, inputs)) return 'ask';
+  if (words.slice(1).some((word) => dumpOrInterface.test(word))) return program === 'rm' ? undefined : 'read';
+  if (program === 'journalctl')
+    return words.some((word) => /(?:^|=|^-[ut])keepalived/i.test(word)) ? 'read' : undefined;
+  if (/^[ef]?grep$/.test(program)) {
+    const searchesLog = [words, ...inputs].some((some) =>
+      some.some((word) => /^journalctl$|\/(?:messages|syslog|daemon\.log)$/.test(word)),
+    );
+    const namesKeepalived = words.some((word) => /keepalived(?![/.])|^VRRP_Instance/i.test(word));
+    return searchesLog && namesKeepalived && !isInvertedSearch(words) ? 'read' : undefined;
+  }
+  if (/^(?:\/[\w/]*bin\/)?keepalived$/.test(program))
+    return words.some((word) => /^-[vht]$|^--(?:version|help|signum|config-test|genhash)/.test(word))
+      ? undefined
+      : 'start';
+  return namesDaemon(words) || /\/init\.d\/keepalived$/.test(program)
+    ? classifyServiceAction(words, inputs)
+    : undefined;
+}
+
+/** Classifies a command of systemctl, service, docker or a similar program that names Keepalived. */
+function classifyServiceAction(words: Words, inputs: readonly Words[]): Verb {
+  const has = (pattern: RegExp) => words.some((word) => pattern.test(word));
+  const isNow = words.includes('--now');
+  if (has(/^(?:(?:reload-or-)?re)?start$/) || (isNow && words.includes('enable'))) return 'start';
+  if (words.includes('kill')) return classifySignal(words, inputs);
+  if (words.includes('stop') || (isNow && has(/^(?:disable|mask)$/))) return 'stop';
+  if (has(/^(?:is-active|is-failed|status)$/)) return 'ask';
+  return has(/^(?:reload|try-restart|condrestart|try-reload-or-restart)$/) ? 'read' : 'name';
+}
+
+/** Signal 0 only tests for the process. HUP, USR1, USR2 and the signals of `keepalived --signum` do not stop it. */
+function classifySignal(words: Words, inputs: readonly Words[]): Verb {
+  const signal =
+    /(?:^| )-(?:-signal[ =]|[sn] ?)?(0|1|10|12|3[4-9]|(?:SIG)?(?:HUP|USR[12]|RTMIN\S*))(?: |$)/.exec(
+      words.join(' '),
+    )?.[1];
+  if (signal === '0') return 'ask';
+  const asksForSignal = inputs.some((input) => input.some((word) => word.startsWith('--signum')));
+  return signal !== undefined || asksForSignal ? 'read' : 'stop';
+}

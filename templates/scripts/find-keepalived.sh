@@ -1,0 +1,27 @@
+# Prints "VERB FILE:LINE" for each line of a user's script that names Keepalived, outside comments and messages. VERB is
+# `starts` or `tests` if the line plainly starts Keepalived or tests whether it runs, and otherwise `names`. The scripts
+# that a FILE sources or calls are searched too. The text of a line is not printed, because it may contain a password.
+# shellcheck disable=SC2016 # The $ signs are meant for sed.
+node_find_keepalived_in_scripts() { # FILE...
+  local file code word path seen=' ' name='[ /]keepalived(\.service)?($|[ ;&|)<>`])'
+  while [ $# -gt 0 ]; do
+    file=$1 && shift
+    case $seen in *" $file "*) continue ;; *) seen="$seen$file " ;; esac
+    code=$(LC_ALL=C grep -sIn '' "$file" | LC_ALL=C sed -E 's/:/ /; s/\s+/ /g
+      s/\b(echo|printf|logger) ([^;&|"\x27`#]|"[^"]*"|\x27[^\x27]*\x27)*//g; s/ #.*//; s/\bgrep -\w*v\w* \S+//g') || true
+    printf '%s\n' "$code" | LC_ALL=C sed -nE 's~/(etc|log)/keepalived[[:alnum:]_./-]*|keepalived([_-]\w+|\.(log|sh|state))~~g
+      /\[?k\]?eepalived|\/vrrp\.pid/!d; s/=("[^"$`]*"|\x27[^\x27]*\x27)//g; s/[]["\x27^]//g; s/\$( |$)/\1/g; s/\|\|/;/g
+      s~(service |init\.d/)keepalived (\w+)~systemctl \2 keepalived~g
+      /systemctl ([^;&|]* )?((reload-or-)?(re)?start|enable --now)( [^;&|]*)?'"$name"'/{s/ .*/ starts/p;d}
+      s/\bp?kill(all)? (-\S+ )*-(s ?|-signal[ =])?0\b/pidof/g; s/ [^;&]*\bp?kill(all)?\b[^;&]*/ /g
+      /\b(pgrep|pidof|pidwait|ps|systemctl [^;&|]*(is-active|status))\b[^;&]*'"$name"'|\/(keepalived|vrrp)\.pid\b/{s/ .*/ tests/p;d}
+      s/ .*/ names/p' | while read -r word path; do echo "$path $file:$word"; done
+    # A path counts if it is sourced, passed to a shell, or executable. It may be relative to the script's directory.
+    for word in $(printf '%s\n' "$code" | LC_ALL=C grep -oE '([ ;&/](\.|source|(ba)?sh) [^/;&|]*)?/[[:alnum:]_./-]+' |
+      LC_ALL=C sed -E 's~^.*(\.|source|sh) [^/]*~+~; \~^\+?/((usr/)?s?bin|etc/(rc\.d/)?init\.d|dev|proc|sys)/~d'); do
+      for path in "${word#+}" "${file%/*}${word#+}"; do
+        if [ -f "$path" ] && { [ -x "$path" ] || [ "$word" != "${word#+}" ]; }; then set -- "$@" "$path"; fi
+      done
+    done
+  done
+}

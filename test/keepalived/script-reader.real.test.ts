@@ -1,0 +1,89 @@
+import { execFileSync, spawnSync } from 'node:child_process';
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import fc from 'fast-check';
+import { afterAll, expect, it } from 'vitest';
+import { type ScriptCommand, unknownText } from '../../src/keepalived/scripts/script-run.ts';
+import { createRandomScripts, stubNames } from './random-scripts.ts';
+import { readScriptText } from './read-script.ts';
+
+const folder = mkdtempSync(join(tmpdir(), 'kp2pcm-bash-'));
+afterAll(() => rmSync(folder, { recursive: true }));
+const [bin, log, counter, mainPath, otherPath] = ['bin', 'log', 'counter', 'main.sh', 'other.sh'].map(
+  (name) => join(folder, name),
+) as [string, string, string, string, string];
+const bash = execFileSync('sh', ['-c', 'command -v bash'], { encoding: 'utf8' }).trim();
+
+// PATH has only the stubs, and bash itself. Each stub logs its arguments. `maybe` takes its results from the bits of
+// ANSWERS, and then alternates, so that every loop ends.
+mkdirSync(bin);
+symlinkSync(bash, join(bin, 'bash'));
+const endings: Readonly<Record<string, string>> = {
+  no1: 'exit 1',
+  maybe: `read -r n <${counter}; echo $((n + 1)) >${counter}; exit $((n < 8 ? ANSWERS >> n & 1 : n % 3 > 0))`,
+  yes2: 'echo "x y"',
+};
+for (const name of stubNames) {
+  const text = `#!/bin/sh\nline=${name}; for word; do line="$line|$word"; done; echo "$line" >>${log}\n${endings[name] ?? ''}\n`;
+  writeFileSync(join(bin, name), text, { mode: 0o755 });
+}
+writeFileSync(join(bin, 'dirname'), '#!/bin/sh\necho "${1%/*}"\n', { mode: 0o755 });
+
+function runWithBash(args: readonly string[], answers: number) {
+  writeFileSync(log, '');
+  writeFileSync(counter, '0\n');
+  const env = { PATH: bin, ANSWERS: `${answers}` };
+  const { status, error } = spawnSync(bash, [mainPath, ...args], {
+    cwd: folder,
+    env,
+    stdio: 'ignore',
+    timeout: 20_000,
+  });
+  return { status, hasEnded: !error, ran: readFileSync(log, 'utf8').split('\n').slice(0, -1) };
+}
+
+/** True if a logged command fits a predicted one. From the first unknown text on, any words may follow. */
+function fits(logged: string, { words }: ScriptCommand): boolean {
+  const [known = '', ...rest] = words.join('|').split(unknownText);
+  return rest.length === 0 ? logged === known : `${logged}|`.startsWith(known);
+}
+
+it('every command that bash runs is among those that may run, and a certain command does run', {
+  timeout: 1_800_000,
+}, () => {
+  const seed = Number(process.env['KP2PCM_SEED'] ?? 1);
+  const numRuns = process.env['KP2PCM_ALL'] ? 2000 : 250;
+  const counts = { understood: 0, ran: 0, exact: 0, certain: 0 };
+  const property = fc.property(
+    createRandomScripts(otherPath),
+    fc.constantFrom('MASTER', 'BACKUP'),
+    fc.nat(255),
+    ({ main, other }, state, answers) => {
+      const args = ['INSTANCE', 'VI_1', state];
+      const { commands, doubts, succeeds } = readScriptText(main, args, { [otherPath]: other });
+      if (doubts.length > 0) return;
+      writeFileSync(mainPath, main);
+      writeFileSync(otherPath, other);
+      const { ran, status, hasEnded } = runWithBash(args, answers);
+      expect(ran.filter((logged) => !commands.some((command) => fits(logged, command)))).toEqual([]);
+      if (!hasEnded) return;
+      // A command counts as certain on the assumption that its redirections work.
+      const certain = commands.filter(
+        ({ words: [name], isCertain }) =>
+          isCertain && stubNames.some((stub) => stub === name) && !(main + other).includes('missing/'),
+      );
+      expect(certain.filter((command) => !ran.some((logged) => fits(logged, command)))).toEqual([]);
+      if (succeeds !== undefined) expect(status === 0).toBe(succeeds);
+      counts.understood++;
+      counts.ran += ran.length;
+      counts.exact += ran.filter((logged) => commands.some(({ words }) => words.join('|') === logged)).length;
+      counts.certain += certain.length;
+    },
+  );
+  fc.assert(property, { seed, numRuns, endOnFailure: !process.env['KP2PCM_SEED'] });
+  // A reader that gives up on every script, or knows no word, would pass the comparison too.
+  expect(counts.understood).toBeGreaterThan(numRuns * 0.8);
+  expect(counts.exact).toBeGreaterThan(counts.ran * 0.5);
+  expect(counts.certain).toBeGreaterThan(numRuns / 2);
+});

@@ -1,0 +1,166 @@
+import { describe, expect, it } from 'vitest';
+import { renderMigrationReport } from '../../src/emit/report.ts';
+import { listRequirementsAsShellCommands } from '../../src/emit/script-needs.ts';
+import { initCompanion, translate } from '../../src/translate.ts';
+import { parseKp2pcmYaml } from '../companion/companion-of.ts';
+import { createMemoryTree } from '../memory-tree.ts';
+import { renderVrrpInstance } from '../vrrp-instance.ts';
+
+type Files = Readonly<Record<string, string>>;
+
+/** Builds a pair whose nodes have the same files in /etc/keepalived. */
+function buildPair(lines: string, files: Files, before = '', yaml?: string) {
+  const names = ['n1', 'n2'];
+  const entries = names.flatMap((node, index) =>
+    Object.entries({
+      'keepalived.conf': before + renderVrrpInstance({ priority: 150 - 50 * index, lines: [lines] }),
+      ...files,
+    }).map(([name, text]) => [`${node}/etc/keepalived/${name}`, text]),
+  );
+  const nodes = names.map((name) => ({
+    ...{ name, named: true, path: `${name}/etc/keepalived/keepalived.conf` },
+    absoluteIncludes: 'own-tree' as const,
+  }));
+  const options = { agents: 'standard' as const, ...(yaml && { companion: parseKp2pcmYaml(yaml) }) };
+  return { nodes, files: createMemoryTree(Object.fromEntries(entries)), options };
+}
+
+function translatePair(...pair: Parameters<typeof buildPair>) {
+  const { plan, diagnostics, elections = [] } = translate(buildPair(...pair));
+  if (!plan) throw new Error(JSON.stringify(diagnostics));
+  const find = (code: string) => diagnostics.find((diagnostic) => diagnostic.code === code);
+  return { plan, elections, find, keepsScript: JSON.stringify(plan.resources).includes('notify.sh') };
+}
+
+const notify = 'notify /etc/keepalived/notify.sh';
+const track = 'track_script {\nchk\n}';
+const check = (more = '') => `vrrp_script chk {\nscript /etc/keepalived/check.sh\n${more}\n}\n`;
+const syncGroup = (lines: string) =>
+  `vrrp_sync_group G {\ngroup {\nVI_1\nVI_2\n}\n${lines}\n}\nvrrp_instance VI_2 {\ninterface eth0\nvirtual_router_id 99\nvirtual_ipaddress {\n192.0.2.99\n}\n}\n`;
+const diskService = (follows: string) =>
+  `fencing: none\nservices:\n  disk:\n    follows: ${follows}\n    filesystem: { device: /dev/sdb1, directory: /data, type: ext4 }\n`;
+const mountAnd = (line: string) =>
+  `#!/bin/bash\ncase $3 in\nMASTER) mount /dev/sdb1 /data\n${line}\n;;\n*) umount /data ;;\nesac\n`;
+
+describe('a notify script that mounts the disk of a service', () => {
+  const translateWith = (line: string) =>
+    translatePair(notify, { 'notify.sh': mountAnd(line), flag: '' }, '', diskService('VI_1'));
+
+  it('is left out if it otherwise only logs, and the report names what replaces it', () => {
+    const { keepsScript, plan } = translateWith('echo "$(date +%T) node #1" >>/var/log/ha.log');
+    expect(keepsScript).toBe(false);
+    expect(renderMigrationReport(plan).text).toMatch(/no longer run[\s\S]*notify\.sh\S* \| disk \|/);
+  });
+
+  it.each([
+    'RESULT=`/usr/local/bin/move-route`',
+    'cp /data/flag /etc/keepalived/flag',
+    'touch /etc/keepalived/flag',
+    'logger "node #1 is up"; systemctl start smbd',
+    'if [ "$4" = 90 ]; then systemctl start smbd; fi',
+    ': > /run/is-master',
+    'logger "route: $(/usr/local/bin/move-route up)"',
+    'if [ -e /data/smb ]; then smb=yes; else smb=no; fi; if [ $smb = yes ]; then systemctl start smbd; fi',
+    "trap 'systemctl start smbd' EXIT",
+    '. /etc/not-copied',
+    '$COMMAND',
+    'if true; then',
+  ])('stays, with a warning, if it has: %s', (line) => {
+    const { keepsScript, find } = translateWith(line);
+    expect([keepsScript, find('KP381')?.code]).toEqual([true, 'KP381']);
+  });
+});
+
+it('the notify script of a sync group is read with the argument GROUP', () => {
+  const mounts = { 'notify.sh': '[ "$1" = GROUP ] && mount /dev/sdb1 /data' };
+  expect(translatePair('', mounts, syncGroup(notify)).find('KP501')?.summary).toContain('mounts /dev/sdb1');
+  expect(translatePair(notify, mounts).find('KP501')).toBeUndefined();
+  const more = { 'notify.sh': mountAnd('[ "$1" != GROUP ] || update-dns') };
+  expect(translatePair('', more, syncGroup(notify), diskService('G')).keepsScript).toBe(true);
+});
+
+it.each([
+  ['for unit in nfs keepalived; do systemctl is-active $unit || systemctl restart $unit; done', 'KP383'],
+  ['UNIT=keepalived; pidof nginx || systemctl stop $UNIT', 'KP382'],
+  ['. "$(dirname "$0")/lib.sh"; pidof nginx || give_up', 'KP382'],
+  ['pidof nginx || /etc/keepalived/give-up.sh', 'KP382'],
+  ['pidof keepalived', 'KP386'],
+  ['kill -USR1 $(cat /run/keepalived.pid); grep -q MASTER /tmp/keepalived.data', 'KP572'],
+  ['journalctl -u keepalived | tail -1 | grep -q MASTER', 'KP572'],
+  ['#!/usr/bin/python3\nos.system("systemctl stop keepalived")', 'KP572'],
+])('a check that may depend on Keepalived is found: %s', (text, code) => {
+  const files = { 'check.sh': text, 'lib.sh': 'give_up() { pkill keepalived; }', 'give-up.sh': 'pkill keepalived' };
+  expect(translatePair(track, files, check()).find(code)?.summary).toMatch(/^vrrp_script chk may /);
+});
+
+it.each([
+  ['mount /dev/sdb1 /data &>> /var/log/ha.log', 'mounts /dev/sdb1'],
+  ['until mount /dev/sdb1 /data; do sleep 1; done', 'mounts /dev/sdb1'],
+  ['out=$(mount /dev/sdb1 /data 2>&1)', 'mounts /dev/sdb1'],
+  ['mount "$(blkid -L data)" /data', 'mounts /data'],
+  ['run() { "$@" >> $LOG; }; run mount /dev/sdb1 /data', 'mounts /dev/sdb1'],
+  ['mountpoint -q /data || mount /dev/sdb1 /data', 'may mount /dev/sdb1'],
+  ['mount -a', 'mounts a disk that is not known'],
+])('a mount gets its warning: %s', (text, phrase) => {
+  expect(translatePair(notify, { 'notify.sh': text }).find('KP501')?.summary).toContain(phrase);
+});
+
+const stopInBackup = 'notify_backup "/usr/bin/systemctl stop haproxy"';
+
+it('a check that tests its service only under a condition is not assumed to fail on a standby', () => {
+  const files = { 'check.sh': '[ -e /run/is-master ] || exit 0\nkillall -0 haproxy' };
+  const { find, elections } = translatePair(`${track}\n${stopInBackup}`, files, check());
+  expect(find('KP358')?.summary).toContain('may be unable to take');
+  expect(JSON.stringify(elections)).toContain('"isGuess":true');
+});
+
+it('a check that stops Keepalived is not said to be replaced, and gets no warning if it never runs', () => {
+  const files = { 'check.sh': 'killall -0 haproxy || pkill keepalived' };
+  const lines = `${track}\n${stopInBackup}`;
+  const text = JSON.stringify(translatePair(lines, files, check()).find('KP358'));
+  expect(text).toContain('the check still runs');
+  expect(text).not.toContain('the problem is gone');
+  const { find } = translatePair(lines, files, check('weight 20') + syncGroup(''));
+  expect([find('KP382'), find('KP358')]).toEqual([undefined, undefined]);
+});
+
+it.each([
+  ['su - postgres -c "/usr/pgsql-15/bin/pg_ctl promote -D /srv/pg"', 'PostgreSQL', 'docs/database.md'],
+  ['mysql <<END\nSET GLOBAL read_only = OFF;\nEND', 'MySQL or MariaDB', 'docs/database.md'],
+  ['CLI="redis-cli -p 6379"; $CLI SLAVEOF NO ONE', 'Redis', 'docs/database.md'],
+  ['drbdadm primary r0', 'DRBD', 'docs/nfs.md'],
+])('the report and the drill name the promotion in: %s', (text, target, page) => {
+  const { plan } = translatePair(notify, { 'notify.sh': text });
+  const decision = renderMigrationReport(plan).text.split('\n').find((line) => line.includes(`promotes ${target}`));
+  expect(decision).toContain(page);
+  expect(listRequirementsAsShellCommands(plan)).toContainEqual([
+    'warn_before_drill',
+    `A real promotion will happen: notify of VI_1 promotes ${target}.`,
+  ]);
+});
+
+it('a script that is in the copy but cannot be read is named', () => {
+  expect(translatePair(notify, { 'notify.sh': 'forbidden' }).find('KP570')?.summary).toContain(
+    'n1/etc/keepalived/notify.sh',
+  );
+});
+
+const nestedFunctions = Array.from({ length: 40 }, (_, level) => `f${level + 1}() { f${level}; f${level}; }`);
+
+it.each([
+  ['a long line', `KEY=${'A'.repeat(100_000)}`],
+  ['functions that double their calls', `f0() { /bin/true; }\n${nestedFunctions.join('\n')}\nf40`],
+  ['calls of itself', '/etc/keepalived/notify.sh x$1\n'.repeat(40)],
+  ['deep nesting', `${'$('.repeat(2000)}a${')'.repeat(2000)}`],
+])('a script with %s counts as not understood, and stays', (_, line) => {
+  const { keepsScript, find } = translatePair(notify, { 'notify.sh': mountAnd(line) }, '', diskService('VI_1'));
+  expect([keepsScript, find('KP571')?.code]).toEqual([true, 'KP571']);
+});
+
+it('init takes a directory from a sourced file, and says when a disk is unknown', () => {
+  const draft = (text: string) =>
+    initCompanion(buildPair(notify, { 'notify.sh': `${text}\nsystemctl start nfs-server`, ha: 'DATA=/mnt/d' })).text;
+  expect(draft('. /etc/keepalived/ha; mount /dev/sdb1 $DATA')).toContain('/mnt/d/share');
+  expect(draft('mount /dev/sdb1 $DATA')).toContain('/srv/data/share');
+  expect(draft('mount -a')).toContain('the disk is unknown');
+});
