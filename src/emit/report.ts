@@ -82,6 +82,7 @@ function describeRequiredPackages(plan: Plan): string {
     ...['pacemaker', 'corosync', 'pcs', 'resource-agents'],
     ...(plan.cluster.quorumDevice ? ['corosync-qdevice'] : []),
     ...listExtraPackages('needs_debian_packages'),
+    ...(plan.cluster.watchdog ? ['sbd'] : []),
   ];
   const others = listExtraPackages('needs_fedora_packages').filter((name) => !debian.includes(name));
   const onRhel = others.length > 0 ? `; RHEL uses ${others.join(', ')}` : '';

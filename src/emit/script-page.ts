@@ -52,6 +52,7 @@ export function collectValuesForScriptHeader(plan: Plan, pcs: PcsDialect) {
     deviceCommands: formatCommandsForScript(commands.filter(({ subject }) => subject === 'quorum-device')),
     planCommands: formatCommandsForScript(commands.filter(({ step }) => step === 'configure')),
     assumedSettings: renderAssumedSettingsFunction(plan),
+    watchdogCommands: formatCommandsForScript(commands.filter(({ subject }) => subject === 'watchdog')),
     needs: needs.map(splitCommandIntoLines),
     literal: triggersShellCheckWarning([...commands.flatMap(({ words }) => words), ...needs.flat()]),
     /**

@@ -53,6 +53,7 @@ const usesKp2pcmVipAgent = (plan: Plan) =>
 
 const hasQuorumDevice = ({ cluster }: Plan) => cluster.quorumDevice !== undefined;
 const hasAssumedSettings = ({ assumedSettings = [] }: Plan) => assumedSettings.length > 0;
+const hasWatchdog = ({ cluster }: Plan) => cluster.watchdog !== undefined;
 
 const hasNfsServer = createAgentUsagePredicate(/^ocf:heartbeat:nfsserver$/);
 
@@ -166,6 +167,13 @@ const parts: readonly ShellLibraryFile[] = [
   { name: 'quorum-device', in: scriptsThatRunChecks, when: hasQuorumDevice },
   { name: 'quorum-device-setup', in: ['migrate.sh'], when: hasQuorumDevice },
   { name: 'fencing', in: ['migrate.sh'], when: ({ cluster }) => cluster.fencing !== 'none' },
+  { name: 'watchdog-record', in: ['migrate.sh'] },
+  { name: 'watchdog-record', in: ['rollback.sh'], when: hasWatchdog },
+  { name: 'watchdog-guard', in: ['migrate.sh'] },
+  { name: 'watchdog-check', in: scriptsThatInspectCluster, when: hasWatchdog },
+  { name: 'watchdog', in: scriptsThatChangeCluster, when: hasWatchdog },
+  { name: 'watchdog-setup', in: ['migrate.sh'], when: hasWatchdog },
+  { name: 'watchdog-rollback', in: ['rollback.sh'], when: hasWatchdog },
   {
     name: 'banned-nodes',
     in: scriptsThatRunChecks,

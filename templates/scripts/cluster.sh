@@ -95,6 +95,7 @@ authenticate_nodes() { # ON-NODE COMMAND...
 destroy_unused_clusters() {
   if [[ -z ${cluster[spare]} ]]; then return 0; fi
   say "${cluster[spare]% }: removing a cluster without resources, left by Debian's packages or by an interrupted run."
+  if [[ $dry_run == no ]]; then on_nodes "${cluster[spare]}" node_stop_cluster_if_sbd_runs; fi
   # Kill the cluster, because a clean stop can take 20 s. Delete corosync.conf first, so that the cluster stays down.
   run on_nodes "${cluster[spare]}" bash -c 'rm -f /etc/corosync/corosync.conf; pcs cluster kill; pcs cluster destroy'
 }

@@ -62,6 +62,8 @@ set_cluster_properties() { # NAME=VALUE...
   if [[ $keeps_properties == all ]]; then return 0; fi
   version=$(crm_resource --version 2>/dev/null | awk 'NR == 1 { print $2 }') || true
   for planned in "$@"; do
+    # The timeouts of the plan do not fit an sbd that the administrator has set up, and could shut Pacemaker down.
+    if [[ $planned == stonith-*timeout=* ]] && is_sbd_left_to_administrator; then continue; fi
     names=${planned%%=*}
     if [[ $names == stonith-enabled ]]; then # Pacemaker 3.0.2 has renamed stonith-enabled to fencing-enabled.
       names='stonith-enabled fencing-enabled stonith-watchdog-timeout fencing-watchdog-timeout'
@@ -144,6 +146,8 @@ inspect_existing_cluster() { # FILE ["LEAVING-NODE... "]
     for key in ${plan[properties]}; do
       if grep -q " name=\"$key\"" "$WORK_DIR/new.xml" && ! grep -q " name=\"$key\"" "$1"; then keeps_properties=; fi
     done
+    # After a rollback and a new migration, the cluster had all these properties before, but from migrate.sh.
+    if [[ -z $other_nodes ]] && is_cluster_created_by_migration && ! grep -qE '<(primitive|bundle) ' "$1"; then keeps_properties=; fi
   elif grep -qE '<(primitive|bundle) ' "$1"; then
     say "The cluster runs other resources, so its properties are kept. They are all unmanaged until the cutover."
     keeps_properties=all

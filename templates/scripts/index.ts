@@ -72,6 +72,12 @@ import splitBrain from './split-brain.sh?raw';
 import stateFiles from './state-files.sh?raw';
 import tryScripts from './try-scripts.sh?raw';
 import virtualInterfaces from './virtual-interfaces.sh?raw';
+import watchdog from './watchdog.sh?raw';
+import watchdogCheck from './watchdog-check.sh?raw';
+import watchdogGuard from './watchdog-guard.sh?raw';
+import watchdogRecord from './watchdog-record.sh?raw';
+import watchdogRollback from './watchdog-rollback.sh?raw';
+import watchdogSetup from './watchdog-setup.sh?raw';
 import watcher from './watcher.sh?raw';
 import writeScripts from './write-scripts.sh?raw';
 
@@ -156,6 +162,12 @@ export const scriptParts = {
   'find-keepalived': findKeepalived,
   'try-scripts': tryScripts,
   'virtual-interfaces': virtualInterfaces,
+  watchdog,
+  'watchdog-check': watchdogCheck,
+  'watchdog-guard': watchdogGuard,
+  'watchdog-record': watchdogRecord,
+  'watchdog-rollback': watchdogRollback,
+  'watchdog-setup': watchdogSetup,
   watcher,
   'write-scripts': writeScripts,
 } as const;

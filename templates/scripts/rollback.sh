@@ -232,6 +232,7 @@ main() {
     confirm "Keepalived will take the VIPs back, and this script will $cluster_choice the cluster."
     trap 'if (($? != 0)); then warn "Fix the cause and run rollback.sh again. It continues from here."; fi' EXIT
   fi
+  run_functions "${hooks[before_maintenance]:-}"
   enter_maintenance_for_rollback
   # Query the nodes again, because VIPs may have moved before maintenance mode began.
   if [[ $dry_run == no ]]; then collect_node_facts; fi

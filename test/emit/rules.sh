@@ -236,7 +236,7 @@ change_world() { # ARGUMENT...
       ;;
     'cibadmin --modify '*kp-cutover-*) echo "$last" >"$STUB_WORLD/pins" ;;
     'cibadmin --delete-all '*kp-cutover*) : >"$STUB_WORLD/pins" && react ;;
-    'cibadmin --delete-all '*cli-*) ;;
+    'cibadmin --delete-all '*cli-* | 'cibadmin --delete-all '*op_defaults*) ;;
     'cibadmin --delete-all '*)
       : >"$STUB_WORLD/primitives"
       echo "$no_configuration" >"$STUB_WORLD/cib"

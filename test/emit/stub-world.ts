@@ -95,6 +95,19 @@ function adaptScriptToStubs(script: string): string {
         '      /etc/keepalived/keepalived.conf\n',
         '      $STUB_WORLD/etc/$STUB_NODE/keepalived.conf\n',
       )
+      .replace(
+        '"$(node_print_sbd_drop_in_path)" 2>',
+        '"$STUB_WORLD/files/$STUB_NODE$(node_print_sbd_drop_in_path)" 2>',
+      )
+      .replaceAll('/etc/{default,sysconfig}/sbd', '$STUB_WORLD/etc/$STUB_NODE/{default,sysconfig}/sbd')
+      .replace('/run/sbd.pid', '$STUB_WORLD/sbd.pid')
+      .replace('mktemp -p /run', 'mktemp -p "$STUB_WORLD"')
+      .replace(/^node_check_watchdog\(\) \{[\s\S]*?^\}$/m, (text) =>
+        text
+          .replace('! -c $1', '! -e $STUB_WORLD/dev/$STUB_NODE/$${1##*/}')
+          .replaceAll('/sys/', '$STUB_WORLD/sys/$STUB_NODE/')
+          .replace('find /proc/', 'find $STUB_WORLD/proc/'),
+      )
       .replaceAll('/run/resource-agents/', '$STUB_WORLD/states/')
       .replace(
         /^(exec_on_node_with_stdin\(\) \{).*$/m,

@@ -104,7 +104,6 @@ boot() { # NODE
   if [[ ! -p $folder/watchdog/fifo ]]; then mkfifo "$folder/watchdog/fifo"; fi
   group=$run/cgroup/kp2pcm-$(cat "$run/name")-$1
   mkdir -p "$group"
-  if [[ -e $group/cgroup.freeze ]]; then echo 0 >"$group/cgroup.freeze"; fi
   (
     echo "$BASHPID" >"$group/cgroup.procs"
     exec setsid nsenter --net="/run/netns/$1" \
@@ -130,13 +129,16 @@ boot() { # NODE
 }
 
 power_off() { # NODE
-  local pid
+  local pid freezer
+  freezer=$run/cgroup/kp2pcm-$(cat "$run/name")-$1/cgroup.freeze
   ip link set "port-$1" down 2>/dev/null || true
   pid=$(pid_of "$1")
   if [[ -n $pid ]]; then
     # Kill PID 1 of the node's PID namespace, which kills all processes of the node. Ignore an error, because the node
     # may have just shut down by itself.
     kill -KILL "$pid" 2>/dev/null || true
+    # In a frozen node, the parent of that process is frozen too, and could not collect its exit status.
+    if [[ -e $freezer ]]; then echo 0 >"$freezer"; fi
     while [[ -e /proc/$pid ]]; do sleep 0.05; done
   fi
   rm -f "$run/nodes/$1/pid"

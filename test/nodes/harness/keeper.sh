@@ -26,14 +26,14 @@ ip link set segment up
 "$here/inside.sh" attach client
 "$here/inside.sh" attach monitor
 
-# Keeps raising the CPU priority of Corosync, Pacemaker and Keepalived, so that other work on the host does not distort
+# Keeps raising the CPU priority of Corosync, Pacemaker, sbd and Keepalived, so that other work does not distort
 # the tests' timings. `nice` is not enough: each daemon has its own session, and with kernel.sched_autogroup_enabled the
 # kernel shares CPU time between sessions. So this sets the priority of each session's autogroup.
 prefer_daemons() {
   local pid nice
   while sleep 0.5; do
     # Select only session leaders. This skips a keepalived command that a script runs in the script's session.
-    for pid in $(ps -A -o pid=,sid=,comm= | awk '$1 == $2 && $3 ~ /^(corosync|pacemaker|keepalived)/ { print $1 }'); do
+    for pid in $(ps -A -o pid=,sid=,comm= | awk '$1 == $2 && $3 ~ /^(corosync|pacemaker|keepalived|sbd)/ { print $1 }'); do
       # Ignore errors, because the process may have exited since ps listed it.
       {
         read -r _ _ nice <"/proc/$pid/autogroup"

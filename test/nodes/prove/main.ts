@@ -36,6 +36,7 @@ import { runSoakTest } from './soak.ts';
 import { measureDowntimeByAdvertInterval } from './timers.ts';
 import { measureRollingUpgrade } from './upgrade.ts';
 import { printLine } from './watch.ts';
+import { measureWatchdogFencing } from './watchdog.ts';
 
 const page = new URL('../../../docs/measured.md', import.meta.url);
 
@@ -78,6 +79,10 @@ const parts: Readonly<Record<string, readonly Trial[]>> = {
   ],
   'quorum-device': [[3, measureQuorumDevice]],
   faults: [[3, measureRecoveryFromKills]],
+  watchdog: (['pair', 'three nodes'] as const).map((shape) => [
+    3,
+    (cluster, report, amount) => measureWatchdogFencing(cluster, shape, report, amount),
+  ]),
   upgrade: [[3, measureRollingUpgrade]],
   nfs: [[2, (cluster, report) => measureNfsFailover(cluster, 700, report)]],
   month: [[2, simulateMonthOfOperation]],

@@ -7,6 +7,7 @@ import type { Results } from './results.ts';
 export function renderMeasuredPage(page: string, all: Results): string {
   const { profiles = [], idle = [], moves = [], reactions = [], balancer = [], networks = [], ...more } = all;
   const {
+    watchdog = [],
     'timers-of-two': twoNodeRows = [],
     'timers-of-three': threeNodeRows = [],
     services = [],
@@ -68,6 +69,10 @@ export function renderMeasuredPage(page: string, all: Results): string {
     ]),
     'missing-interface': renderEventByClusterTable(missingInterface, ({ finding = '' }) => finding),
     plain: renderPlainScriptsTable(selectRows(true)),
+    watchdog: renderMarkdownTable(
+      ['System', 'Cluster', 'Event', 'Result'],
+      watchdog.map(({ system, cluster, event, finding = '' }) => [system, cluster, event, finding]),
+    ),
     cluster: lines.join('\n'),
   });
 }

@@ -1,0 +1,41 @@
+# This part is in every migrate.sh, because a plan without a watchdog can also meet a running sbd. sbd starts, stops and
+# reads its settings only together with Corosync. It resets a node that loses quorum, as can happen while nodes or votes
+# change. A running cluster therefore keeps its watchdog, its nodes and its timeouts.
+hooks[preflight]+=' refuse_change_of_watchdog'
+hooks[before_prepare_step]+=' refuse_change_of_watchdog_without_preflight'
+hooks[before_cluster_step]+=' refuse_change_of_watchdog_without_preflight'
+hooks[before_configure_step]+=' refuse_change_of_watchdog_without_preflight'
+
+refuse_change_of_watchdog() {
+  local node found text planned=
+  if declare -F describe_planned_watchdog >/dev/null; then planned=$(describe_planned_watchdog); fi
+  for node in "${reachable_nodes[@]}"; do
+    found=$(on_node "$node" node_print_watchdog_record)
+    if [[ $found == "$planned" ]]; then
+      continue
+    elif [[ -z $planned ]]; then
+      text="The cluster is fenced by watchdog, and this plan is not."
+    elif [[ -n $found ]]; then
+      text="The watchdog is set up for $found, and this plan needs it for $planned."
+    elif [[ $changing == yes ]] && is_cluster_created_by_migration; then
+      text="This plan is fenced by watchdog, and $node is not."
+    else
+      continue
+    fi
+    problem "$text That needs a restart of the whole cluster. First roll back: $rollback_command. Then run this script" \
+      "again. The VIPs stay up during both. Keepalived's configuration must have all VIPs that the cluster has now."
+    return 0
+  done
+}
+
+refuse_change_of_watchdog_without_preflight() {
+  if is_step_selected preflight || ((${#reachable_nodes[@]} == 0)); then return 0; fi
+  refuse_change_of_watchdog
+  exit_if_problems_found "The cluster has not been changed."
+}
+
+# Debian enables sbd when it is installed, so sbd may run in the unused cluster of the packages. Killing that cluster
+# would reset the node.
+node_stop_cluster_if_sbd_runs() {
+  if [[ -e /run/sbd.pid ]]; then systemctl stop pacemaker.service corosync.service; fi
+}
