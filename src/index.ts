@@ -101,6 +101,7 @@ export {
   targetNames,
 } from './translation.ts';
 export type { VerificationSubject } from './verify/compare.ts';
+export { listDeviceKinds, type Network, type NetworkEvent } from './verify/partitions.ts';
 export { type ModelledState, PlacementModel } from './verify/placement-model.ts';
 export { type Change, changesOf } from './verify/scenarios.ts';
 export { isScore, type SimulatedGroup, type SimulatedStep, simulate } from './verify/simulate.ts';

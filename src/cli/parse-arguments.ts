@@ -173,7 +173,7 @@ function joinChoicesWithOr(choices: readonly string[]): string {
 const commonOptionGroups = { 'Input:': input, 'Cluster:': cluster };
 
 /** The translation options that `kp2pcm survey` accepts, because they can apply to all clusters at once. */
-const surveyFlags = ['--keepalived', '--agents', '--fencing', '--manage-services'];
+const surveyFlags = ['--keepalived', '--agents', '--quorum-device', '--fencing', '--manage-services'];
 
 function pickOptionDefinitionsByName(rows: OptionDefinitions, names: readonly string[]): OptionDefinitions {
   return Object.fromEntries(

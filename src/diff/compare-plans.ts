@@ -1,5 +1,7 @@
 import { createTwoFilesPatch, diffArrays, FILE_HEADERS_ONLY } from 'diff';
+import { listQuorumDeviceOptions } from '../emit/quorum-device-commands.ts';
 import type { Constraint, Plan, Resource } from '../plan/plan.ts';
+import { listSbdOptions } from '../plan/watchdog.ts';
 import { escapeToSingleLine, quoteText } from '../shell/quote-text.ts';
 
 /** The categories in which two plans are compared, such as `node`, `resource` and `constraint`. */
@@ -71,6 +73,25 @@ function listChangedFields(
   });
 }
 
+/** Lists the quorum device and the watchdog, with the settings that Corosync and sbd get. */
+function listProtectionElements({ cluster: { quorumDevice, watchdog }, nodes }: Plan) {
+  const options = quorumDevice && listQuorumDeviceOptions(quorumDevice, nodes);
+  return [
+    ...(options
+      ? [
+          createPlanElementForDiff('quorum device', {
+            ...options.model,
+            ...options.generic,
+            ...prefixKeys('heuristics ', options.heuristics),
+          }),
+        ]
+      : []),
+    ...(watchdog
+      ? [createPlanElementForDiff('watchdog', { device: watchdog.device, ...listSbdOptions(watchdog) })]
+      : []),
+  ];
+}
+
 /**
  * Converts each element of a plan (node, resource, constraint and so on) to a name and a set of string fields, which
  * are easy to compare. The result is grouped by category, in the order in which `kp2pcm diff` prints the categories.
@@ -84,6 +105,7 @@ function listComparableElementsOfPlan(plan: Plan) {
     ),
     cluster: [
       createPlanElementForDiff('settings', { name, ...times, 'quorum policy': quorumPolicy, fencing }),
+      ...listProtectionElements(plan),
     ],
     property: plan.properties.map(({ name: property, value }) =>
       createPlanElementForDiff(property, { value }),

@@ -11,6 +11,7 @@ import { escapeToSingleLine } from '../shell/quote-text.ts';
 import { findPreferredNode, PlacementModel } from '../verify/placement-model.ts';
 import { alignGroupNamesForComparison, mapOldToNewResourceGroupNames } from './address-changes.ts';
 import type { PlanChange } from './compare-plans.ts';
+import { describeChangedProtection } from './protection-changes.ts';
 
 /** Where a resource group moves when its active node fails, or when a check fails on that node. */
 interface Failover {
@@ -340,9 +341,7 @@ function describeChangedSettings(before: Plan, after: Plan): string[] {
     ...(oldSettings.name === newSettings.name
       ? []
       : [`The cluster is now called ${newSettings.name} instead of ${oldSettings.name}.`]),
-    ...(oldSettings.fencing === newSettings.fencing
-      ? []
-      : [`Fencing is now ${newSettings.fencing === 'none' ? 'off' : 'on'}.`]),
+    ...describeChangedProtection(before, after),
     ...(describePartition(before) === describePartition(after) ? [] : [describePartition(after)]),
   ];
 }

@@ -1,13 +1,16 @@
 import { getResourceLookupTables } from '../plan/contents.ts';
 import { computeKnetLinkTimers } from '../plan/failover-time.ts';
 import type { Constraint, Origin, Plan, Primitive, Property } from '../plan/plan.ts';
+import { listSbdOptions } from '../plan/watchdog.ts';
 import { formatRuleCondition, getScoreOptionOfConstraint } from './cib.ts';
 import { formatReasonWithConfigLines } from './command-words.ts';
 import { countCorosyncLinks } from './commands.ts';
 import { quoteForAnsible } from './escaped-text.ts';
 import { needsPcsForceOption } from './forced-property.ts';
+import { listQuorumDeviceOptions } from './quorum-device-commands.ts';
 import { explainOmittedParameters, removeParametersOfNewerAgents } from './release-parameters.ts';
 import { renderHeaderComment } from './target-head.ts';
+import { explainProtectionForAnsible } from './target-protection.ts';
 
 const usageInstructions = [
   'These are variables for the Ansible role ha_cluster (fedora.linux_system_roles.ha_cluster). The role supports RHEL 8.3 and later, its derivatives, Fedora and SLES. It does not support Debian or Ubuntu. The role replaces the whole cluster configuration and starts the cluster, which activates the VIPs. To run the role while Keepalived still holds the VIPs, add the property maintenance-mode with the value true.',
@@ -20,7 +23,7 @@ const usageInstructions = [
  * named `#`, its value is written as a comment above the item. An empty list is left out of the file.
  */
 type AnsibleListItem = string | AnsibleMapping | AnsibleMapping[];
-type AnsibleValue = string | AnsibleListItem[] | AnsibleMapping;
+type AnsibleValue = string | boolean | AnsibleListItem[] | AnsibleMapping;
 interface AnsibleMapping {
   readonly [name: string]: AnsibleValue;
 }
@@ -33,6 +36,7 @@ export function renderAnsibleVariables(plan: Plan): string {
     ({ attributesOnNodes }) => attributesOnNodes,
   );
   const head = renderHeaderComment(plan, [
+    ...explainProtectionForAnsible(plan),
     ...usageInstructions,
     ...(isIncomplete
       ? ['NOT COMPLETE: the role does not support parameters that differ between nodes. See LEFT OUT below.']
@@ -70,6 +74,8 @@ function buildRoleVariables(plan: Plan): AnsibleMapping {
     node_options: listCorosyncAddressesPerNode(plan),
     transport: { type: 'knet', links: Array.from({ length: linkCount }, () => timers) },
     totem: { options: toNameValuePairs({ token: `${cluster.tokenMs}`, token_coefficient: '0' }) },
+    ...buildQuorumDeviceVariables(plan),
+    ...buildSbdVariables(plan),
     cluster_properties: toAnsibleAttrsList(
       Object.fromEntries(accepted.map(({ name, value }) => [name, value])),
     ),
@@ -125,6 +131,28 @@ function buildRoleVariables(plan: Plan): AnsibleMapping {
       }),
     ),
   };
+}
+
+function buildQuorumDeviceVariables({ cluster: { quorumDevice }, nodes }: Plan): AnsibleMapping {
+  if (!quorumDevice) return {};
+  const { generic, model, heuristics } = listQuorumDeviceOptions(quorumDevice, nodes);
+  const device = {
+    model: 'net',
+    model_options: toNameValuePairs(model),
+    generic_options: toNameValuePairs(generic),
+    heuristics_options: toNameValuePairs(heuristics),
+  };
+  return { quorum: { device } };
+}
+
+/** The role calls the option SBD_DELAY_START delay-start, and so on. Its default watchdog is /dev/watchdog too. */
+function buildSbdVariables({ cluster: { watchdog } }: Plan): AnsibleMapping {
+  if (!watchdog) return {};
+  const options = Object.entries(listSbdOptions(watchdog)).map(([name, value]) => ({
+    name: name.replace(/^SBD_/, '').replaceAll('_', '-').toLowerCase(),
+    value,
+  }));
+  return { sbd_enabled: true, sbd_options: options };
 }
 
 function addYamlCommentCitingKeepalivedConf(origin: Origin, fields: AnsibleMapping): AnsibleMapping {
@@ -194,6 +222,7 @@ function toNameValuePairs(values: Values): AnsibleMapping[] {
 
 function renderYamlField(name: string, value: AnsibleValue): string[] {
   if (typeof value === 'string') return [`${name}: ${quoteForAnsible(value)}`];
+  if (typeof value === 'boolean') return [`${name}: ${value}`];
   const inside = renderYamlBlock(value);
   return inside.length > 0 ? [`${name}:`, ...inside.map((line) => `  ${line}`)] : [];
 }

@@ -14,6 +14,7 @@ import { quoteXml, toXmlComment } from '../quote-xml.ts';
 import { escapeToSingleLine } from '../shell/quote-text.ts';
 import { formatReasonWithConfigLines } from './command-words.ts';
 import { renderHeaderComment } from './target-head.ts';
+import { explainWhatProtectionNeedsFirst } from './target-protection.ts';
 import { explainHowToSetCorosyncTimers } from './target-token.ts';
 
 /**
@@ -117,9 +118,11 @@ const usageInstructions = [
 
 /** Renders cib.xml, which contains the same configuration that the plan's pcs commands create. */
 export function renderCibXml(plan: Plan): string {
-  const head = renderHeaderComment(plan, [...usageInstructions, explainHowToSetCorosyncTimers(plan)]).map(
-    (line) => `     ${line}`,
-  );
+  const head = renderHeaderComment(plan, [
+    ...explainWhatProtectionNeedsFirst(plan),
+    ...usageInstructions,
+    explainHowToSetCorosyncTimers(plan),
+  ]).map((line) => `     ${line}`);
   // Each node gets a status entry. Otherwise crm_verify assumes that the node must be fenced, and prints a warning.
   const states = plan.nodes.flatMap(({ name }, index) =>
     renderXmlElement('node_state', { id: `${index + 1}`, uname: name, in_ccm: 'true', crmd: 'online' }),
@@ -140,7 +143,12 @@ export function renderCibXml(plan: Plan): string {
  */
 export function renderConfigurationXml(plan: Plan): string[] {
   const { properties, fencingLevels, alerts } = plan;
-  const settings = Object.fromEntries(properties.map(({ name, value }) => [name, value]));
+  const settings = {
+    ...Object.fromEntries(properties.map(({ name, value }) => [name, value])),
+    // A cluster with sbd sets have-watchdog itself. This file replaces all properties, and without that one the
+    // scheduler finds no way to fence a node.
+    ...(plan.cluster.watchdog && { 'have-watchdog': 'true' }),
+  };
   const options = 'cib-bootstrap-options';
   const resources = getResourceLookupTables(plan).outermost.flatMap((resource) =>
     renderResourceXml(resource, plan),

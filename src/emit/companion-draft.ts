@@ -161,6 +161,7 @@ export function draftKp2pcmYaml(cluster: FailoverCluster, settings?: ClusterSett
         `  name: ${quoteYaml(settings?.name ?? 'keepalived')}`,
         ...(settings ? [`  token: ${settings.tokenMs}ms`] : []),
       ]),
+      ...draftQuorumDevice(cluster, settings),
     ],
     draftNodesSection(cluster),
     draftFencingSection(cluster),
@@ -198,6 +199,19 @@ function draftNodesSection({ nodes }: FailoverCluster): string[] {
   ];
 }
 
+/** Suggests a quorum device under the key `cluster`. A cluster with an odd number of nodes cannot have one. */
+function draftQuorumDevice({ nodes }: FailoverCluster, settings: ClusterSettings | undefined): string[] {
+  if (nodes.length % 2 === 1) return [];
+  return [
+    ...formatExplanatoryYamlComment(
+      'A third machine with corosync-qnetd. When the nodes lose contact, its vote lets only one side keep the VIPs. This is not fencing, so it does not protect shared disks. docs/fencing.md has the commands that prepare the machine.',
+    ),
+    ...commentOutYamlLines([
+      `  quorum-device: ${quoteYaml(settings?.quorumDevice?.host ?? 'qnetd.example.com')}`,
+    ]),
+  ];
+}
+
 function draftFencingSection({ nodes }: FailoverCluster): string[] {
   const devices = nodes.flatMap(({ name }, index) => [
     `    ipmi-${index + 1}:`,
@@ -211,6 +225,7 @@ function draftFencingSection({ nodes }: FailoverCluster): string[] {
   return [
     ...formatExplanatoryYamlComment(
       'Fencing devices, which isolate a node that stops responding. Keepalived has no fencing, but fencing is required if the nodes share disks. The other kinds of device are xvm, virsh, vmware, aws, azure, gce, sbd. If you decide against fencing, write "fencing: none".',
+      `Without such a device, write "fencing: watchdog" instead of the lines below. A node that hangs or loses quorum then resets itself, and a failover takes 20 s or more. That needs a watchdog on each node${nodes.length > 2 ? '' : ', and the quorum device above'}.`,
     ),
     ...commentOutYamlLines(['fencing:', '  devices:', ...devices]),
   ];

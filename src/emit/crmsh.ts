@@ -14,6 +14,7 @@ import {
 import { formatReasonWithConfigLines } from './command-words.ts';
 import { explainOmittedParameters } from './release-parameters.ts';
 import { renderHeaderComment } from './target-head.ts';
+import { explainWhatProtectionNeedsFirst } from './target-protection.ts';
 import { explainHowToSetCorosyncTimers } from './target-token.ts';
 
 // The usage instructions that are written into a comment at the top of configure.crm. They must not contain `--`,
@@ -57,6 +58,7 @@ export function renderCrmshConfiguration(plan: Plan): string {
     ...alerts.map((alert) => addOriginComment(alert, embedXmlInCrmshStatement(renderAlertXml(alert)))),
   ];
   const head = renderHeaderComment(plan, [
+    ...explainWhatProtectionNeedsFirst(plan),
     ...usageInstructions,
     explainHowToSetCorosyncTimers(plan),
     ...explainOmittedParameters(plan, false),

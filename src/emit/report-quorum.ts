@@ -1,22 +1,66 @@
 import type { ClusterSettings } from '../plan/plan.ts';
+import { listChosenProtections, listProtectionChoices } from '../plan/protection.ts';
+
+type QuorumSettings = Pick<ClusterSettings, 'quorumPolicy' | 'fencing' | 'quorumDevice'>;
 
 /**
  * Explains what the quorum policy does in a network partition and when a single node starts. The sources are
  * votequorum(5) and Pacemaker's documentation of no-quorum-policy.
  */
 export function explainQuorum(
-  cluster: Pick<ClusterSettings, 'quorumPolicy' | 'fencing' | 'unlinkedInterfaces'>,
+  cluster: QuorumSettings & Pick<ClusterSettings, 'unlinkedInterfaces'>,
   nodeCount: number,
 ) {
   const isLinked = cluster.unlinkedInterfaces === undefined;
-  const { partition, singleNodeStart } = explainNoQuorumPolicy(
-    cluster,
-    nodeCount,
-    isLinked ? ', as with Keepalived' : '',
-  );
+  const { partition, singleNodeStart } = cluster.quorumDevice
+    ? explainVoteOfQuorumDevice(cluster, nodeCount)
+    : cluster.fencing === 'watchdog'
+      ? explainWatchdogWithoutDevice(nodeCount)
+      : explainNoQuorumPolicy(cluster, nodeCount, isLinked ? ', as with Keepalived' : '');
   const difference =
     ' Unlike with Keepalived, a failure of Corosync’s network affects all VIPs, even if the other networks that VRRP used still work.';
   return { partition: partition + (isLinked ? '' : difference), singleNodeStart };
+}
+
+/** Returns the rows of the table that lists the choices against split brain, and marks those of this plan. */
+export function listProtectionTableRows(cluster: QuorumSettings, nodeCount: number) {
+  const chosen = listChosenProtections(cluster);
+  return listProtectionChoices(nodeCount).map((choice) => ({
+    ...choice,
+    how: choice.how.startsWith('--') ? `\`${choice.how}\`` : choice.how,
+    isChosen: chosen.includes(choice.name),
+  }));
+}
+
+function explainVoteOfQuorumDevice({ fencing }: QuorumSettings, nodeCount: number) {
+  const loser = { none: 'releases its VIPs', watchdog: 'is reset by its watchdog', devices: 'is fenced' }[
+    fencing
+  ];
+  if (nodeCount === 2)
+    return {
+      partition: `If the nodes lose contact, the node that gets the vote of the quorum device holds the VIPs. The other node ${loser}. With Keepalived, both nodes held the VIPs.`,
+      singleNodeStart:
+        'A node that starts alone activates the VIPs if it reaches the quorum device. With Keepalived, it needed no other machine.',
+    };
+  const majority = countNodesNeededForQuorum(nodeCount);
+  return {
+    partition: `If the nodes lose contact, the partition with at least ${majority} of the ${nodeCount} nodes holds the VIPs. The quorum device decides between two equal halves. Each other node ${loser}. With Keepalived, every partition held the VIPs, even a single node.`,
+    singleNodeStart: `No resource starts until ${majority} of the ${nodeCount} nodes are up, or ${majority - 1} nodes and the quorum device. With Keepalived, one node was enough.`,
+  };
+}
+
+/** With sbd and an even number of nodes, pcs turns on auto_tie_breaker, which favours the lowest node ID. */
+function explainWatchdogWithoutDevice(nodeCount: number) {
+  const majority = countNodesNeededForQuorum(nodeCount);
+  const isEven = nodeCount % 2 === 0;
+  const halves = isEven
+    ? ' Of two equal halves, the one with the first node continues (auto_tie_breaker).'
+    : '';
+  return {
+    partition: `If the nodes lose contact, the partition with at least ${majority} of the ${nodeCount} nodes holds the VIPs.${halves} Each other node is reset by its watchdog. With Keepalived, every partition held the VIPs, even a single node.`,
+    singleNodeStart:
+      'A node that starts alone has no quorum, and waits for the others. With Keepalived, one node was enough.',
+  };
 }
 
 /**
@@ -62,11 +106,15 @@ function explainNoQuorumPolicy(
  * Returns '' if a single node can still hold the VIPs.
  */
 export function describeMajorityRequirement(
-  { quorumPolicy, fencing }: Pick<ClusterSettings, 'quorumPolicy' | 'fencing'>,
+  { quorumPolicy, fencing, quorumDevice }: QuorumSettings,
   nodeCount: number,
 ): string {
   if (nodeCount < 3 || !['stop', 'demote'].includes(quorumPolicy)) return '';
   const majority = countNodesNeededForQuorum(nodeCount);
+  if (quorumDevice)
+    return `If fewer than ${majority - 1} of the ${nodeCount} nodes are up, all VIPs are down. Without the quorum device, ${majority} nodes must be up. With Keepalived, one node was enough.`;
+  if (fencing === 'watchdog')
+    return `If fewer than ${majority} of the ${nodeCount} nodes are up, the remaining nodes can lose quorum and reset themselves. All VIPs are then down. With Keepalived, one node was enough.`;
   const advice =
     fencing === 'devices'
       ? 'Keep this rule: without it, nodes that lose contact could all fence each other.'

@@ -40,7 +40,7 @@ import {
   isMissingInclude,
   listInexactTranslations,
 } from './report-outcomes.ts';
-import { describeMajorityRequirement, explainQuorum } from './report-quorum.ts';
+import { describeMajorityRequirement, explainQuorum, listProtectionTableRows } from './report-quorum.ts';
 import { describeQuorumDevice } from './report-quorum-device.ts';
 import { listDecisionsAboutData, listReplacedScripts } from './report-scripts.ts';
 import { listAgentRequirements } from './script-needs.ts';
@@ -276,6 +276,7 @@ function buildQuorumAndFencingSection(plan: Plan) {
   return {
     quorumPolicy: cluster.quorumPolicy,
     quorum: explainQuorum(cluster, nodes.length),
+    protections: listProtectionTableRows(cluster, nodes.length),
     fencingOff: cluster.fencing === 'none',
     watchdog: cluster.watchdog ?? null,
     devices: getResourceLookupTables(plan).fenceDevices.map(({ id, origin }) => ({ id, why: origin.why })),

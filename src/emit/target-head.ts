@@ -42,10 +42,13 @@ const width = 100;
 const fencingLine =
   'FENCING IS OFF: no fencing device is configured, because Keepalived had none. A node that stops responding is considered failed. A VIP that cannot be stopped is not moved to another node.';
 
+/** A text that is wrapped, or a command that stays on one line so that it can be copied. */
+export type HeaderParagraph = string | { readonly command: string };
+
 /** Returns the lines of the header comment for the output of `--emit pcs`, `cib`, `crmsh` and `ansible`. */
 export function renderHeaderComment(
   plan: Plan,
-  usageInstructions: readonly string[],
+  usageInstructions: readonly HeaderParagraph[],
   nodeNameInstruction = 'Replace each assumed name throughout this file with the output of uname -n on that node.',
 ): string[] {
   const { sources, planId, files, nodes, properties, secrets } = plan;
@@ -71,5 +74,10 @@ export function renderHeaderComment(
     secretSources.length > 0 &&
       `SECRETS: replace these placeholders with the secrets, and then keep this file private. ${secretSources.join('; ')}.`,
   ];
-  return paragraphs.flatMap((text) => (text ? wrapText(escapeToSingleLine(text), width, '  ') : []));
+  return paragraphs.flatMap((text) => {
+    if (!text) return [];
+    return typeof text === 'string'
+      ? wrapText(escapeToSingleLine(text), width, '  ')
+      : `    ${escapeToSingleLine(text.command)}`;
+  });
 }

@@ -20,6 +20,7 @@ import { renderTemplate } from './render.ts';
 import { formatCommandsForScript, listShellVariablesForNodeNames } from './script-page.ts';
 import { assignShellVariablesToSecrets, replaceSecretsWithVariables } from './secret-variables.ts';
 import { renderHeaderComment } from './target-head.ts';
+import { explainWhatProtectionNeedsFirst } from './target-protection.ts';
 import { explainHowToSetCorosyncTimers } from './target-token.ts';
 
 const usageInstructions = [
@@ -40,9 +41,16 @@ function renderConfigureScript(plan: Plan, pcs: PcsDialect = 'portable'): string
     // configure.sh reads the passwords itself when it runs.
     head: renderHeaderComment(
       { ...plan, secrets: [] },
-      [...usageInstructions, explainHowToSetCorosyncTimers(plan), ...explainForcedParameters(plan)],
+      [
+        ...explainWhatProtectionNeedsFirst(plan),
+        ...usageInstructions,
+        explainHowToSetCorosyncTimers(plan),
+        ...explainForcedParameters(plan),
+      ],
       'Set each variable below to the output of uname -n on that node.',
     ),
+    /** The number of nodes on which sbd must run before the script may change anything. */
+    sbdNodeCount: plan.cluster.watchdog ? `${plan.nodes.length}` : '',
     variables: listShellVariablesForNodeNames(plan),
     secrets: assignShellVariablesToSecrets(plan),
     literal: triggersShellCheckWarning(commands.flatMap(({ words }) => words)),

@@ -5,6 +5,7 @@ import {
   changesOf,
   happens,
   isScore,
+  type NetworkEvent,
   type Plan,
   type SimulatedGroup,
   type SimulatedStep,
@@ -12,6 +13,7 @@ import {
   simulate,
   type VerificationSubject,
 } from '../index.ts';
+import { listNetworkEvents, NetworkButtons } from './network-buttons.tsx';
 
 /** The number of VIPs listed per group. Further VIPs are only counted. */
 const shownAddresses = 4;
@@ -86,6 +88,7 @@ function SimulateFailureButton({ change: { breaks, heals }, step, onEvent }: Swi
     <button
       type="button"
       class={isBroken ? 'broken' : ''}
+      disabled={step.network.split !== undefined}
       aria-label={`${action}${'object' in breaks ? ' on' : ''} ${breaks.node}`}
       onClick={() => onEvent?.(isBroken ? heals : breaks)}
     >
@@ -201,13 +204,15 @@ interface ClusterViewProps {
  * Pacemaker react.
  */
 export function ClusterView({ subject, isOld, missing }: ClusterViewProps) {
-  const [chosenEvents, setEvents] = useState<readonly ClusterEvent[]>([]);
+  const [chosenEvents, setEvents] = useState<readonly (ClusterEvent | NetworkEvent)[]>([]);
   const changes = useMemo(() => deduplicateSimulatedFailures(changesOf(subject.elections)), [subject]);
   const steps = useMemo(() => {
-    // Drop the simulated failures of nodes and checks that no longer exist. The user may have removed them by editing a
-    // configuration file.
+    // Drop the simulated failures of nodes, checks and devices that no longer exist. The user may have removed them by
+    // editing a configuration file.
     const validEvents = new Set(
-      changes.flatMap(({ breaks, heals }) => [breaks, heals]).map((event) => JSON.stringify(event)),
+      [...changes.flatMap(({ breaks, heals }) => [breaks, heals]), ...listNetworkEvents(subject.plan)].map(
+        (event) => JSON.stringify(event),
+      ),
     );
     const simulatedSteps = simulate(
       subject,
@@ -236,6 +241,11 @@ export function ClusterView({ subject, isOld, missing }: ClusterViewProps) {
         plan={subject.plan}
         step={step}
         changes={changes}
+        onEvent={(event) => setEvents([...chosenEvents, event])}
+      />
+      <NetworkButtons
+        plan={subject.plan}
+        network={step.network}
         onEvent={(event) => setEvents([...chosenEvents, event])}
       />
       <div aria-live="polite">{step.event !== undefined && <EventSummary step={step} />}</div>
@@ -284,6 +294,7 @@ function EventSummary({ step }: { readonly step: SimulatedStep }) {
       {described.slice(0, shownGroups).map((group) => (
         <FailoverComparison key={group.group} {...group} />
       ))}
+      {step.reasons.length > 0 && <p>{step.reasons.join(' ')}</p>}
       {step.faults.map(({ summary, detail, help }) => (
         <p key={summary}>
           {detail} {help && `To fix this: ${help}.`}

@@ -10,6 +10,20 @@ interface Props {
   readonly onOpen: (place: Span) => void;
 }
 
+/** Shows the detail of a message. Lines after the first one, such as a table, keep their layout. */
+function DetailText({ text }: { readonly text: string }) {
+  const [first, ...others] = text.split('\n');
+  return (
+    <>
+      <p>{first}</p>
+      {others.length > 0 && (
+        // biome-ignore lint/a11y/noNoninteractiveTabindex: it is scrolled by the keyboard too
+        <pre tabIndex={0}>{others.join('\n')}</pre>
+      )}
+    </>
+  );
+}
+
 /** Lists the messages with their advice. A click on a message's position opens that line in the editor. */
 export function DiagnosticList({ diagnostics, onOpen }: Props) {
   const [shownCount, setShownCount] = useState(initialMessageCount);
@@ -38,7 +52,7 @@ export function DiagnosticList({ diagnostics, onOpen }: Props) {
                 <summary>
                   {summary} <small>{code}</small>
                 </summary>
-                {detail !== undefined && <p>{detail}</p>}
+                {detail !== undefined && <DetailText text={detail} />}
                 {suggestion && (
                   <p>
                     Write <code>{suggestion.text}</code>

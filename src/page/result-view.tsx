@@ -334,6 +334,16 @@ function OptionsForm({ options, onOptions }: Pick<ResultViewProps, 'options' | '
           series.flatMap((name) => releaseNamed(name) ?? []),
         )}
         {renderSelect('quorum', 'Quorum policy', 'automatic', quorumPolicies)}
+        <label>
+          Quorum device{' '}
+          <input
+            type="text"
+            placeholder="host with corosync-qnetd"
+            value={options.quorumDevice ?? ''}
+            onInput={({ currentTarget: { value } }) => setOption('quorumDevice', value.trim() || undefined)}
+          />
+        </label>
+        {renderSelect('fencing', 'Fencing', 'as in kp2pcm.yaml', ['none', 'watchdog'])}
         {renderSelect('lvs', 'Health checker for virtual servers', 'keepalived', lvsKeepers.slice(1))}
         {renderSelect('agents', 'Resource agents', 'standard', ['fast'])}
         {renderSelect('vmac', 'Virtual MAC address', 'drop', ['macvlan'])}

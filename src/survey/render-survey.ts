@@ -1,3 +1,4 @@
+import { alignColumns } from '../../grammar/source/table.ts';
 import { escapeForPullRequestComment } from '../diff/comment-text.ts';
 import { escapeMarkdownIncludingBackticks } from '../emit/render.ts';
 import { joinWithAnd } from '../emit/report-instances.ts';
@@ -53,8 +54,9 @@ function renderAsText(survey: Survey): string {
     `${cluster.wrongToday?.length ?? '?'}`,
     `${cluster.manualSteps?.length ?? '?'}`,
     cluster.agents ? cluster.agents.join(' ') || 'none' : '?',
+    cluster.protection ? cluster.protection.join(', ') || 'none' : '?',
   ]);
-  const heads = ['CLUSTER', 'NODES', 'VIPS', 'PROBLEMS', 'MANUAL STEPS', 'KP2PCM AGENTS'];
+  const heads = ['CLUSTER', 'NODES', 'VIPS', 'PROBLEMS', 'MANUAL STEPS', 'KP2PCM AGENTS', 'PROTECTION'];
   const skipped = survey.skipped.map(({ name, path, reason }) => `  ${name} (${path}): ${reason}`);
   const blocks = [
     [summarizeSurvey(survey)],
@@ -78,18 +80,6 @@ function listClusterDetails(cluster: SurveyedCluster): string[] {
   return [`${formatClusterLabel(cluster)}:`, ...lines.map((line) => `  ${line}`)];
 }
 
-function alignColumns(rows: readonly (readonly string[])[]): string[] {
-  const widths = (rows[0] ?? []).map((_, column) =>
-    rows.reduce((width, row) => Math.max(width, row[column]?.length ?? 0), 0),
-  );
-  return rows.map((row) =>
-    row
-      .map((cell, column) => cell.padEnd(widths[column] ?? 0))
-      .join('  ')
-      .trimEnd(),
-  );
-}
-
 function renderAsMarkdown(survey: Survey): string {
   const quote = (text: string): string => escapeForPullRequestComment(escapeToSingleLine(text));
   const toCell = (lines: readonly string[] | undefined): string =>
@@ -101,11 +91,21 @@ function renderAsMarkdown(survey: Survey): string {
     toCell(cluster.wrongToday),
     toCell(cluster.manualSteps),
     toCell(cluster.agents),
+    toCell(cluster.protection),
     cluster.command === undefined
       ? 'none'
       : `<code>${escapeMarkdownIncludingBackticks(escapeToSingleLine(cluster.command))}</code>`,
   ]);
-  const heads = ['Cluster', 'Nodes', 'VIPs', 'Existing problems', 'Manual steps', 'kp2pcm agents', 'Command'];
+  const heads = [
+    'Cluster',
+    'Nodes',
+    'VIPs',
+    'Existing problems',
+    'Manual steps',
+    'kp2pcm agents',
+    'Protection',
+    'Command',
+  ];
   const table = [heads, heads.map(() => '---'), ...rows].map((cells) => `| ${cells.join(' | ')} |\n`);
   const skipped = survey.skipped.map(
     ({ name, path, reason }) => `- ${quote(`${name} (${path}): ${reason}`)}\n`,

@@ -5,6 +5,7 @@ import { toIpAddressKey } from '../keepalived/words/ip-address.ts';
 import { buildDefaultClusterName } from '../plan/cluster-name.ts';
 import { getResourceLookupTables } from '../plan/contents.ts';
 import type { Plan } from '../plan/plan.ts';
+import { listProtectionsFromSplitBrain } from '../plan/protection.ts';
 import { readNodeConfigurations } from '../read-nodes.ts';
 import type { TranslateInput, Translation } from '../translation.ts';
 import { explainWhyHostsMayBeSeveralClusters, splitHostsByVrrpSettings } from './ambiguous-hosts.ts';
@@ -40,12 +41,14 @@ export interface SurveyedCluster extends Pick<HostGroup, 'status' | 'note'> {
   /** The errors that prevent the translation of the cluster. */
   readonly errors: readonly string[];
   /**
-   * The problems that kp2pcm found in the existing Keepalived setup. This field, `manualSteps` and `agents` are absent
-   * if the cluster was not translated.
+   * The problems that kp2pcm found in the existing Keepalived setup. This field and the next three are absent if the
+   * cluster was not translated.
    */
   readonly wrongToday?: readonly string[];
   readonly manualSteps?: readonly string[];
   readonly agents?: readonly string[];
+  /** What protects the migrated cluster from split brain, such as `quorum device`. Empty if nothing does. */
+  readonly protection?: readonly string[];
   /**
    * The kp2pcm command with which the user can translate this cluster. Absent if it is unclear which of the hosts form
    * a cluster.
@@ -119,7 +122,9 @@ export function summarizeHostGroupAsCluster(
   };
 }
 
-function summarizePlan(plan: Plan): Pick<SurveyedCluster, 'wrongToday' | 'manualSteps' | 'agents'> {
+function summarizePlan(
+  plan: Plan,
+): Pick<SurveyedCluster, 'wrongToday' | 'manualSteps' | 'agents' | 'protection'> {
   const used = getResourceLookupTables(plan).primitives.flatMap(
     ({ agent }) => /^ocf:kp2pcm:(.+)/.exec(agent)?.[1] ?? [],
   );
@@ -132,5 +137,6 @@ function summarizePlan(plan: Plan): Pick<SurveyedCluster, 'wrongToday' | 'manual
     wrongToday: (plan.faults ?? []).map(({ summary }) => summary),
     manualSteps: plan.manualSteps.map(({ title }) => title.replace(/\.$/, '')),
     agents: [...new Set([...used, ...alerts])].sort(),
+    protection: listProtectionsFromSplitBrain(plan),
   };
 }

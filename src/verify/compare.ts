@@ -43,6 +43,13 @@ export interface PacemakerState {
   readonly early?: ReadonlyMap<string, Placement>;
 }
 
+/** What the scheduler may do about an event. */
+export interface SchedulerOptions {
+  readonly quorate: boolean;
+  /** False if the fencing devices do not respond. The default is true. */
+  readonly canFence?: boolean;
+}
+
 /** A simulation of Pacemaker's scheduler, which computes each cluster state from the previous one. */
 export interface Scheduler {
   /** Returns the initial state, in which all nodes are up and all checks succeed. */
@@ -50,7 +57,7 @@ export interface Scheduler {
   next(
     before: PacemakerState,
     event: ClusterEvent,
-    options: { quorate: boolean },
+    options: SchedulerOptions,
   ): PacemakerState | Promise<PacemakerState>;
 }
 
@@ -477,8 +484,9 @@ export class Comparison {
   async runQuorumLossScenario(): Promise<void> {
     const { nodes, cluster } = this.subject.plan;
     if (cluster.quorumPolicy === 'ignore' || nodes.length < 3) return;
+    // With the vote of a quorum device, half of the nodes still have quorum.
     const scenario = nodes
-      .slice(0, Math.ceil(nodes.length / 2))
+      .slice(0, Math.ceil(nodes.length / 2) + (cluster.quorumDevice ? 1 : 0))
       .map(({ name }) => ({ kind: 'dies', node: name }) as const);
     const histories = this.groups.map((group) => new GroupHistory(group));
     let state = await this.scheduler.start();

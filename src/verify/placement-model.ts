@@ -20,7 +20,13 @@ import { listServiceNamesOfResourceAgent } from '../keepalived/services/service-
 import { getResourceLookupTables, listPrimitivesInGroupOrClone, servicesOf } from '../plan/contents.ts';
 import { attributePrefixes, toNodeAttributeName } from '../plan/element-ids.ts';
 import type { Constraint, Group, Place, Plan, PlanInstance, Primitive } from '../plan/plan.ts';
-import type { PacemakerState, Placement, Scheduler, VerificationSubject } from './compare.ts';
+import type {
+  PacemakerState,
+  Placement,
+  Scheduler,
+  SchedulerOptions,
+  VerificationSubject,
+} from './compare.ts';
 import { findResourceGroupForElection } from './deviations.ts';
 import type { Attributes } from './simulated-cib.ts';
 
@@ -389,7 +395,7 @@ export class PlacementModel implements Scheduler {
     };
   }
 
-  next(before: PacemakerState, event: ClusterEvent, { quorate }: { quorate: boolean }): ModelledState {
+  next(before: PacemakerState, event: ClusterEvent, options: SchedulerOptions): ModelledState {
     const conditions = this.running.applyEvent(before, event);
     const early =
       event.kind === 'returns' &&
@@ -398,7 +404,13 @@ export class PlacementModel implements Scheduler {
       this.chooseNodesForAllResourceGroups(conditions, (early || before).placements),
     );
     const state = { ...settled, ...(early && { early: early.placements }) };
-    return quorate ? state : { ...state, placements: this.placeGroupsWithoutQuorum(before, event) };
+    return this.restrictPlacements(state, before, options, event.kind === 'leaves' ? event.node : undefined);
+  }
+
+  /** Places the groups again although no node or check has changed, for example when quorum has returned. */
+  placeAgain(before: PacemakerState, options: SchedulerOptions): ModelledState {
+    const chosen = this.chooseNodesForAllResourceGroups(before.conditions, before.placements);
+    return this.restrictPlacements(this.placeGroupsUntilStable(chosen), before, options);
   }
 
   /**
@@ -417,25 +429,28 @@ export class PlacementModel implements Scheduler {
   }
 
   /**
-   * Returns where each resource group runs after the cluster has lost quorum. Without quorum, Pacemaker starts nothing,
-   * so no group moves to another node.
+   * Takes back the moves that Pacemaker cannot make without quorum, or without a fencing device that responds. Without
+   * quorum, Pacemaker starts nothing, so no group moves to another node.
+   * @param stoppedNode A node that has just been stopped cleanly, and so needs no fencing.
    */
-  private placeGroupsWithoutQuorum(
-    { placements }: PacemakerState,
-    event: ClusterEvent,
-  ): Map<string, Placement> {
+  private restrictPlacements(
+    state: ModelledState,
+    before: PacemakerState,
+    { quorate, canFence = true }: SchedulerOptions,
+    stoppedNode?: string,
+  ): ModelledState {
+    if (quorate && canFence) return state;
     const { quorumPolicy, fencing } = this.plan.cluster;
-    return new Map(
-      this.groups.map(({ id }) => {
-        const placement = placements.get(id) ?? nowhere;
-        const isLost = event.kind === 'dies' && placement.nodes.includes(event.node);
-        // A cluster without quorum cannot fence a node that has died. So, if fencing is enabled, Pacemaker still lists
-        // the dead node's resource groups as running there.
-        // Resource groups on the surviving nodes keep running only with no-quorum-policy=freeze.
-        const stays = isLost ? fencing === 'devices' : quorumPolicy === 'freeze';
-        return [id, stays ? placement : nowhere];
-      }),
-    );
+    const placements = [...state.placements].map(([id, wanted]) => {
+      const placement = before.placements.get(id) ?? nowhere;
+      const isLost = placement.nodes.some((node) => state.conditions.away.has(node) && node !== stoppedNode);
+      // A cluster without quorum cannot fence a node that has died either. So, if fencing is enabled, Pacemaker still
+      // lists the dead node's resource groups as running there.
+      if (isLost) return [id, fencing === 'none' ? nowhere : placement] as const;
+      // Without quorum, resource groups on the surviving nodes keep running only with no-quorum-policy=freeze.
+      return [id, quorate ? wanted : quorumPolicy === 'freeze' ? placement : nowhere] as const;
+    });
+    return { ...state, placements: new Map(placements) };
   }
 
   /**

@@ -1,4 +1,5 @@
 import type { Diagnostic } from '../../grammar/source/diagnostic.ts';
+import { groupByKey } from '../../grammar/source/grouped.ts';
 import type { ClusterEvent } from '../keepalived/election.ts';
 import { type Fate, formatFileAndLine, type Place } from '../plan/plan.ts';
 import { hasOnlyValidXmlCharacters, quoteXml } from '../quote-xml.ts';
@@ -26,6 +27,21 @@ interface ReportedDifference {
   readonly fates: readonly Fate[];
 }
 
+/** The nodes that hold the VIPs of a group. Two nodes mean split brain. */
+interface Holders {
+  readonly keepalived: readonly string[];
+  readonly pacemaker: readonly string[];
+}
+
+/** Where the VIPs are after a failure of the network. */
+export interface NetworkFailure {
+  readonly events: readonly string[];
+  /** The holders after the last event, and `before` it. */
+  readonly groups: readonly (Holders & { readonly group: string; readonly before: Holders })[];
+  /** Sentences that explain Pacemaker's result, such as `lb2 has no quorum.` */
+  readonly reasons: readonly string[];
+}
+
 /** The result of `kp2pcm verify`, before it is rendered as text, JSON or JUnit XML. */
 export interface VerificationReport {
   readonly format: 'kp2pcm.verify/1';
@@ -46,13 +62,15 @@ export interface VerificationReport {
    */
   readonly notCompared?: readonly string[];
   readonly differences: readonly ReportedDifference[];
+  /** These results do not affect `agrees`. Absent if no network failure was simulated. */
+  readonly networkFailures?: readonly NetworkFailure[];
 }
 
 /**
  * Details of one run of `kp2pcm verify` that its report needs, such as the random seed and the warnings from
  * translating.
  */
-interface Run extends Pick<VerificationReport, 'seed' | 'tools' | 'pairsLeftOut'> {
+interface Run extends Pick<VerificationReport, 'seed' | 'tools' | 'pairsLeftOut' | 'networkFailures'> {
   readonly diagnostics?: readonly Diagnostic[];
 }
 
@@ -62,7 +80,7 @@ interface Run extends Pick<VerificationReport, 'seed' | 'tools' | 'pairsLeftOut'
  */
 export function buildVerificationReport(
   { scenarios, compared, differences, leftOut, neverStarted }: Verification,
-  { pairsLeftOut, seed, tools, diagnostics = [] }: Run,
+  { pairsLeftOut, seed, tools, diagnostics = [], networkFailures = [] }: Run,
 ): VerificationReport {
   const seen = differences.map(convertDifferenceToReportEntry);
   const reported = [...seen, ...listUnsimulatedDifferences(diagnostics, seen)].sort(
@@ -82,7 +100,13 @@ export function buildVerificationReport(
     ...(neverStarted.length > 0 && { neverStarted }),
     ...(notCompared.length > 0 && { notCompared }),
   };
-  return { format: 'kp2pcm.verify/1', agrees, ...counts, differences: reported };
+  return {
+    format: 'kp2pcm.verify/1',
+    agrees,
+    ...counts,
+    differences: reported,
+    ...(networkFailures.length > 0 && { networkFailures }),
+  };
 }
 
 function convertDifferenceToReportEntry(difference: Difference): ReportedDifference {
@@ -202,8 +226,37 @@ function renderReportAsText(report: VerificationReport): string {
     ...unannounced.map(formatBehaviourDifferenceForReport),
     announced.length > 0 && `\nannounced by the translation: ${formatCount(announced.length, 'difference')}`,
     ...announced.map(formatBehaviourDifferenceForReport),
+    report.networkFailures && '\nnetwork failures (these results do not change the exit code):',
+    ...(report.networkFailures ?? []).map(formatNetworkFailure),
   ];
   return `${lines.filter((line) => line !== false && line !== undefined).join('\n')}\n`;
+}
+
+/** Describes what happens to the VIPs when the network fails, and calls a split brain by its name. */
+export function describeVipsAfterNetworkFailure(before: readonly string[], nodes: readonly string[]): string {
+  return `${describeVipMove(before, nodes)}${nodes.length > 1 ? ' (split brain)' : ''}`;
+}
+
+/** Describes the result of Keepalived and of Pacemaker. Groups with the same result share a line. */
+function describeNetworkFailure({ groups, reasons }: NetworkFailure): string[] {
+  const describeProduct = (name: string, product: keyof Holders) => {
+    const bySentence = groupByKey(groups, (group) =>
+      describeVipsAfterNetworkFailure(group.before[product], group[product]),
+    );
+    return [...bySentence].map(([sentence, alike]) => {
+      const prefix = bySentence.size > 1 ? `${alike.map(({ group }) => group).join(', ')}: ` : '';
+      return `${prefix}${name} ${sentence}.`;
+    });
+  };
+  return [
+    ...describeProduct('Keepalived', 'keepalived'),
+    ...describeProduct('Pacemaker', 'pacemaker'),
+    ...(reasons.length > 0 ? [reasons.join(' ')] : []),
+  ];
+}
+
+function formatNetworkFailure(failure: NetworkFailure): string {
+  return `\n${[`After ${failure.events.join(', then ')}:`, ...describeNetworkFailure(failure)].join('\n   ')}`;
 }
 
 /**

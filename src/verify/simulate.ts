@@ -1,5 +1,4 @@
 import {
-  after,
   type ClusterEvent,
   type Conditions,
   computeEffectivePriority,
@@ -17,14 +16,24 @@ import { formatSeconds } from '../plan/failover-time.ts';
 import { type FailoverFault, formatFileAndLine, type Plan } from '../plan/plan.ts';
 import { GroupHistory, listOnlineNodesThatHoldVips, type VerificationSubject } from './compare.ts';
 import { findResourceGroupForElection, listReportedBehaviourDifferences } from './deviations.ts';
+import { modelEventWithNetwork, type NetworkedState } from './network-model.ts';
+import {
+  describeNetworkEvent,
+  describeWhyPartitionIsOut,
+  isNetworkEvent,
+  type Network,
+  type NetworkEvent,
+  type Partition,
+  workingNetwork,
+} from './partitions.ts';
 import {
   listNodeAttributesSetByChecks,
-  type ModelledState,
   PlacementModel,
   type Scores,
   type WatchedAttribute,
 } from './placement-model.ts';
-import { describeEvent, describeVipMove } from './report.ts';
+import { describeEvent, describeVipMove, describeVipsAfterNetworkFailure } from './report.ts';
+import { electMastersOnBothSides } from './split-election.ts';
 
 /**
  * Returns the mistakes in keepalived.conf that concern the check or interface that has just failed in the simulation.
@@ -74,6 +83,9 @@ export interface SimulatedStep {
   /** The event in words, such as `chk_web fails on lb1`. Absent for the initial state. */
   readonly event?: string;
   readonly conditions: Conditions;
+  readonly network: Network;
+  /** Sentences that say what the quorum device or fencing has decided in this step. */
+  readonly reasons: readonly string[];
   readonly groups: readonly SimulatedGroup[];
   /**
    * The mistakes in keepalived.conf that concern the check that failed in this step. They can explain why no failover
@@ -87,70 +99,110 @@ const moveMs = 500;
 
 /**
  * Simulates how Keepalived and the planned Pacemaker cluster react to a sequence of events, such as node failures. At
- * the start, all nodes are up and all checks succeed.
+ * the start, all nodes are up and all checks succeed. Nodes that have lost contact regain it with the next event.
  */
-export function simulate(subject: VerificationSubject, events: readonly ClusterEvent[]): SimulatedStep[] {
+export function simulate(
+  subject: VerificationSubject,
+  events: readonly (ClusterEvent | NetworkEvent)[],
+): SimulatedStep[] {
   const { plan, elections } = subject;
   const model = new PlacementModel(subject);
   const watched = listNodeAttributesSetByChecks(plan, elections);
   const groups = createInitialElectionStates(subject);
   const steps: SimulatedStep[] = [];
-  let state: ModelledState | undefined;
-  for (const event of [undefined, ...events]) {
-    const before = state;
-    const hasQuorum = !event || !before || isQuorate(plan, after(before.conditions, event));
-    const now = event && before ? model.next(before, event, { quorate: hasQuorum }) : model.start();
-    const { conditions } = now;
-    state = now;
-    const simulated = groups.map((group): SimulatedGroup => {
-      const { election, history } = group;
-      const placement = now.placements.get(history.group.id);
-      if (!placement) throw new Error(`the model has no group ${history.group.id}`);
-      const applyStoppedServices = (previous?: typeof conditions) =>
-        markChecksFailedIfServiceIsStopped(election, group.settled.stopped, conditions, previous);
-      const atEvent = applyStoppedServices(before?.conditions);
-      const possible = settle(election, atEvent, group.settled.masters, getElectionOptions(event));
-      const nodesOf = (masters: Masters) => listMasterNodes(election, masters);
-      const formerNodes = nodesOf(group.settled.masters);
-      // A VRRP election can have several possible winners. Prefer the node that Pacemaker chose, so that no false
-      // difference is shown.
-      group.settled = possible.find(({ masters }) => nodesOf(masters).join() === placement.nodes.join()) ??
-        possible[0] ?? { masters: [], withinMs: 0 };
-      const divergence =
-        history.isComparable && hasQuorum
-          ? history.comparePlacementAfterEvent(conditions, placement, now.early?.get(history.group.id))
-          : undefined;
-      if (divergence) group.differs = (divergence.announcedBy ?? []).map(({ code }) => `message ${code}`);
-      const masterNodes = nodesOf(group.settled.masters);
-      const agrees = masterNodes.join() === placement.nodes.join();
-      const settledConditions = applyStoppedServices();
-      return {
-        group: history.group.id,
-        keepalived: describeWhereVipsRun(
-          formerNodes,
-          masterNodes,
-          describePriorities(election, settledConditions),
-          event && describeKeepalivedReactionTime(event, group.settled.withinMs, watched),
-        ),
-        pacemaker: describeWhereVipsRun(
-          before?.placements.get(history.group.id)?.nodes ?? [],
-          listOnlineNodesThatHoldVips(placement, conditions),
-          hasQuorum
-            ? describeLocationScores(plan, now.scores.get(history.group.id))
-            : describeNodesWithoutQuorum(plan, conditions),
-          event && describePacemakerReactionTime(event, plan, watched),
-        ),
-        ...(!agrees && { announcedBy: hasQuorum ? (group.differs ?? []) : ['the quorum policy'] }),
-      };
-    });
+  let before: NetworkedState | undefined;
+  for (const anyEvent of [undefined, ...events]) {
+    const now =
+      anyEvent && before
+        ? modelEventWithNetwork(plan, model, before, anyEvent)
+        : { ...model.start(), network: workingNetwork, partitions: [], reasons: [] };
+    const event = anyEvent && !isNetworkEvent(anyEvent) ? anyEvent : undefined;
+    const transition = { plan, watched, event, before, now };
     steps.push({
-      ...(event && { event: describeEvent(event) }),
-      conditions,
-      groups: simulated,
+      ...(anyEvent && {
+        event: isNetworkEvent(anyEvent) ? describeNetworkEvent(anyEvent, plan) : describeEvent(anyEvent),
+      }),
+      conditions: now.conditions,
+      network: now.network,
+      reasons: now.reasons,
+      groups: groups.map((group) => simulateGroup(group, transition)),
       faults: findRelatedConfigMistakes(event, subject),
     });
+    before = now;
   }
   return steps;
+}
+
+/** One step of the simulation. `event` is absent at the start, and if only the network has changed. */
+interface Transition {
+  readonly plan: Plan;
+  readonly watched: readonly WatchedAttribute[];
+  readonly event: ClusterEvent | undefined;
+  readonly before: NetworkedState | undefined;
+  readonly now: NetworkedState;
+}
+
+/** Runs Keepalived's election for one group, updates its state, and compares the result with Pacemaker's. */
+function simulateGroup(
+  group: ReturnType<typeof createInitialElectionStates>[number],
+  { plan, watched, event, before, now }: Transition,
+): SimulatedGroup {
+  const { election, history } = group;
+  const { id } = history.group;
+  const { conditions, network, partitions } = now;
+  const placement = now.placements.get(id);
+  if (!placement) throw new Error(`the model has no group ${id}`);
+  const applyStoppedServices = (previous?: Conditions) =>
+    markChecksFailedIfServiceIsStopped(election, group.settled.stopped, conditions, previous);
+  const atEvent = applyStoppedServices(before?.conditions);
+  const possible = network.split
+    ? [electMastersOnBothSides(election, atEvent, group.settled.masters, network.split)]
+    : settle(election, atEvent, group.settled.masters, getElectionOptions(event));
+  const nodesOf = (masters: Masters) => listMasterNodes(election, masters);
+  const formerNodes = nodesOf(group.settled.masters);
+  // A VRRP election can have several possible winners. Prefer the node that Pacemaker chose, so that no false
+  // difference is shown.
+  group.settled = possible.find(({ masters }) => nodesOf(masters).join() === placement.nodes.join()) ??
+    possible[0] ?? { masters: [], withinMs: 0 };
+  const masterNodes = nodesOf(group.settled.masters);
+  const holders = listOnlineNodesThatHoldVips(placement, conditions);
+  const agrees = masterNodes.join() === holders.join();
+  const restriction = nameRestriction(now);
+  if (history.isComparable && restriction === undefined) {
+    const divergence = history.comparePlacementAfterEvent(conditions, placement, now.early?.get(id));
+    if (divergence) group.differs = (divergence.announcedBy ?? []).map(({ code }) => `message ${code}`);
+  }
+  const isSplit = network.split !== undefined;
+  return {
+    group: id,
+    keepalived: describeWhereVipsRun(
+      formerNodes,
+      masterNodes,
+      describePriorities(election, applyStoppedServices()),
+      {
+        isSplit,
+        reactionTime: event && describeKeepalivedReactionTime(event, group.settled.withinMs, watched),
+      },
+    ),
+    pacemaker: describeWhereVipsRun(
+      listFormerHolders(id, before),
+      holders,
+      new Map([...describeLocationScores(plan, now.scores.get(id)), ...describeNodesThatAreOut(partitions)]),
+      { isSplit, reactionTime: event && describePacemakerReactionTime(event, plan, watched) },
+    ),
+    ...(!agrees && { announcedBy: restriction === undefined ? (group.differs ?? []) : [restriction] }),
+  };
+}
+
+function listFormerHolders(group: string, before: NetworkedState | undefined): readonly string[] {
+  const placement = before?.placements.get(group);
+  return before && placement ? listOnlineNodesThatHoldVips(placement, before.conditions) : [];
+}
+
+/** Names what keeps Pacemaker from following its scores alone. Returns undefined if nothing does. */
+function nameRestriction({ network, partitions }: NetworkedState): string | undefined {
+  if (network.split || network.unreachable.includes('fencing')) return '“Quorum and fencing” in the report';
+  return partitions.every(({ quorate }) => quorate) ? undefined : 'the quorum policy';
 }
 
 function getElectionOptions(event: ClusterEvent | undefined) {
@@ -179,20 +231,11 @@ function canMasterSendPriorityZeroAdvert(event: ClusterEvent): boolean {
   return 'object' in event ? event.object.kind !== 'interface' : event.kind === 'leaves';
 }
 
-/**
- * True if the cluster has quorum. A two-node cluster keeps quorum with one node, and a larger cluster needs a majority.
- */
-function isQuorate({ nodes, cluster }: Plan, { away }: Conditions): boolean {
-  return (
-    cluster.quorumPolicy === 'ignore' || nodes.length < 3 || (nodes.length - away.size) * 2 > nodes.length
-  );
-}
-
 function describeWhereVipsRun(
   previousNodes: readonly string[],
   currentNodes: readonly string[],
   scoreTextsByNode: ReadonlyMap<string, string>,
-  reactionTimeText = '',
+  { isSplit, reactionTime = '' }: { readonly isSplit: boolean; readonly reactionTime: string | undefined },
 ): VipPlacement {
   const isSame = previousNodes.join() === currentNodes.join();
   // If the active node has died and no other node can take over, the VIPs are down immediately.
@@ -200,17 +243,18 @@ function describeWhereVipsRun(
     ? ''
     : currentNodes.length === 0 && previousNodes.every((node) => scoreTextsByNode.get(node) === 'is down')
       ? ' at once'
-      : reactionTimeText;
+      : reactionTime;
   const sortedScores = [...scoreTextsByNode].sort(
     ([a], [b]) => Number(currentNodes.includes(b)) - Number(currentNodes.includes(a)),
   );
   const reasons = sortedScores.map(([node, score]) =>
     isScore(score) ? `${node} has ${score}` : `${node} ${score}`,
   );
+  const describe = isSplit ? describeVipsAfterNetworkFailure : describeVipMove;
   return {
     nodes: currentNodes,
     scores: scoreTextsByNode,
-    sentence: `${describeVipMove(previousNodes, currentNodes)}${delayText}: ${reasons.join(', ')}`,
+    sentence: `${describe(previousNodes, currentNodes)}${delayText}: ${reasons.join(', ')}`,
   };
 }
 
@@ -260,8 +304,11 @@ function describeLocationScores({ nodes }: Plan, scores?: ReadonlyMap<string, Sc
   );
 }
 
-function describeNodesWithoutQuorum({ nodes }: Plan, { away }: Conditions): Map<string, string> {
-  return new Map(nodes.map(({ name }) => [name, away.has(name) ? 'is down' : 'has no quorum']));
+function describeNodesThatAreOut(partitions: readonly Partition[]): (readonly [string, string])[] {
+  return partitions.flatMap((partition) => {
+    const why = describeWhyPartitionIsOut(partition);
+    return why === undefined ? [] : partition.nodes.map((node) => [node, why] as const);
+  });
 }
 
 function findAttributeChangedByEvent(event: ClusterEvent, watched: readonly WatchedAttribute[]) {

@@ -136,6 +136,16 @@ export function removeUnsimulatedResourcesFromCib(cib: string, part: Plan): stri
   return smaller;
 }
 
+/**
+ * Returns a CIB in which fencing is still on, but no device exists. crm_simulate lets every fencing succeed, so this
+ * stands in for a device that does not respond. The scheduler then leaves every resource where it is.
+ */
+export function removeFencingDevices(cib: string): string {
+  return cib
+    .replace(/<(primitive|lrm_resource) [^>]*?\bclass="stonith"[^>]*?(?:\/>|>[\s\S]*?<\/\1>)/g, '')
+    .replace(/<fencing-topology>[\s\S]*?<\/fencing-topology>/, '');
+}
+
 /** True if any location rule in the CIB uses the node attribute, either in a condition or as its score. */
 export function isNodeAttributeUsedInCib(cib: string, attribute: string): boolean {
   return cib.includes(`attribute=${quoteXml(attribute)}`);

@@ -111,7 +111,8 @@ it.each([
     .filter((command) => !/^(?:verify|\/)/.test(command));
   expect(commands).not.toEqual([]);
   for (const command of commands) {
-    const { exitCode } = await workplace.kp2pcm(command.split(' '));
+    const { exitCode, stderr } = await workplace.kp2pcm(command.split(' '));
+    if (exitCode) console.log('DBG', stderr);
     expect({ command, exitCode }).toEqual({ command, exitCode: 0 });
   }
 });

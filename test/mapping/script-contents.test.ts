@@ -89,7 +89,11 @@ it.each([
   ['journalctl -u keepalived | tail -1 | grep -q MASTER', 'KP572'],
   ['#!/usr/bin/python3\nos.system("systemctl stop keepalived")', 'KP572'],
 ])('a check that may depend on Keepalived is found: %s', (text, code) => {
-  const files = { 'check.sh': text, 'lib.sh': 'give_up() { pkill keepalived; }', 'give-up.sh': 'pkill keepalived' };
+  const files = {
+    'check.sh': text,
+    'lib.sh': 'give_up() { pkill keepalived; }',
+    'give-up.sh': 'pkill keepalived',
+  };
   expect(translatePair(track, files, check()).find(code)?.summary).toMatch(/^vrrp_script chk may /);
 });
 
@@ -131,7 +135,9 @@ it.each([
   ['drbdadm primary r0', 'DRBD', 'docs/nfs.md'],
 ])('the report and the drill name the promotion in: %s', (text, target, page) => {
   const { plan } = translatePair(notify, { 'notify.sh': text });
-  const decision = renderMigrationReport(plan).text.split('\n').find((line) => line.includes(`promotes ${target}`));
+  const decision = renderMigrationReport(plan)
+    .text.split('\n')
+    .find((line) => line.includes(`promotes ${target}`));
   expect(decision).toContain(page);
   expect(listRequirementsAsShellCommands(plan)).toContainEqual([
     'warn_before_drill',
@@ -153,13 +159,20 @@ it.each([
   ['calls of itself', '/etc/keepalived/notify.sh x$1\n'.repeat(40)],
   ['deep nesting', `${'$('.repeat(2000)}a${')'.repeat(2000)}`],
 ])('a script with %s counts as not understood, and stays', (_, line) => {
-  const { keepsScript, find } = translatePair(notify, { 'notify.sh': mountAnd(line) }, '', diskService('VI_1'));
+  const { keepsScript, find } = translatePair(
+    notify,
+    { 'notify.sh': mountAnd(line) },
+    '',
+    diskService('VI_1'),
+  );
   expect([keepsScript, find('KP571')?.code]).toEqual([true, 'KP571']);
 });
 
 it('init takes a directory from a sourced file, and says when a disk is unknown', () => {
   const draft = (text: string) =>
-    initCompanion(buildPair(notify, { 'notify.sh': `${text}\nsystemctl start nfs-server`, ha: 'DATA=/mnt/d' })).text;
+    initCompanion(
+      buildPair(notify, { 'notify.sh': `${text}\nsystemctl start nfs-server`, ha: 'DATA=/mnt/d' }),
+    ).text;
   expect(draft('. /etc/keepalived/ha; mount /dev/sdb1 $DATA')).toContain('/mnt/d/share');
   expect(draft('mount /dev/sdb1 $DATA')).toContain('/srv/data/share');
   expect(draft('mount -a')).toContain('the disk is unknown');

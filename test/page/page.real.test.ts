@@ -89,6 +89,22 @@ describe.skipIf(!ready)('the page in a browser', () => {
     expectNoRequestsOrErrors(open);
   });
 
+  it('shows the split brain when the nodes lose contact, and how a quorum device prevents it', async () => {
+    const open = await openExample();
+    await open.click('button', 'Separate the nodes');
+    await open.waitForText('Pacemaker runs the VIPs on lb1 and lb2 at the same time (split brain)');
+    await (await open.page.waitForSelector('summary::-p-text(Options)'))?.click();
+    await open.type('Quorum device', 'qnetd');
+    await open.waitForText('Pacemaker keeps the VIPs on lb1: lb1 has 1150, lb2 has no quorum.');
+    await open.waitForText('Keepalived runs the VIPs on lb1 and lb2 at the same time (split brain)');
+    await open.waitForText('--quorum-device=qnetd');
+    await open.click('button', 'Restore contact');
+    await open.click('button', 'Disconnect the quorum device');
+    await open.click('button', 'Switch off lb2');
+    await open.waitForText('Pacemaker stops the VIPs');
+    expectNoRequestsOrErrors(open);
+  });
+
   it('lets nothing move an address that follows a database', async () => {
     const open = await browser.open();
     const input = (await open.page.$('input[type=file]')) as ElementHandle<HTMLInputElement>;

@@ -33,7 +33,7 @@ const runVerifyCommand = (words: readonly string[] = [], options: Parameters<typ
   });
 
 describe.skipIf(!ready)('kp2pcm verify', () => {
-  it('says in one line that all agree, takes its progress away, and needs neither pcs nor the units', async () => {
+  it('says in its first line that all agree, takes its progress away, and needs neither pcs nor the units', async () => {
     const check = 'vrrp_script web {\nscript "systemctl is-active kp2pcm-no-such-unit"\n}\n';
     const renderConfigWithTrackScript = (priority: number) =>
       check +
@@ -48,11 +48,20 @@ describe.skipIf(!ready)('kp2pcm verify', () => {
       terminal: true,
     });
     expect(stdout).toMatch(
-      /^\d+ scenarios, \d+ states compared: Keepalived and Pacemaker run .* \(Pacemaker \d\S+\)\nnot simulated: \d+ sequences of two events; --scenarios \d+ simulates all\n$/,
+      /^\d+ scenarios, \d+ states compared: Keepalived and Pacemaker run .* \(Pacemaker \d\S+\)\nnot simulated: \d+ sequences of two events; --scenarios \d+ simulates all\n\nnetwork failures /,
     );
     expect(stderr).not.toContain('KP423');
     expect(stderr).toMatch(/crm_simulate: scenario 5 of \d+/);
     expect(stderr).toContain('\r\u001b[K');
+    expect(exitCode).toBe(0);
+  });
+
+  it('shows the split brain of a pair without protection, and still ends with 0', async () => {
+    writeTwoNodeConfigs();
+    const { exitCode, stdout } = await runVerifyCommand();
+    expect(stdout).toContain(
+      'After the nodes lose contact:\n   Keepalived runs the VIPs on lb1 and lb2 at the same time (split brain).\n   Pacemaker runs the VIPs on lb1 and lb2 at the same time (split brain).\n',
+    );
     expect(exitCode).toBe(0);
   });
 

@@ -97,25 +97,34 @@ class ComparedScheduler implements Scheduler {
  * crm_simulate at any step.
  * @param tested a modified plan to simulate, to test that a mistake is detected
  */
-export async function verifyWithCrmSimulate(
+export function verifyWithCrmSimulate(
   subject: VerificationSubject,
   scenarios: readonly Scenario[],
   tested: Plan = subject.plan,
 ): Promise<VerificationReport> {
-  const folder = mkdtempSync(join(tmpdir(), 'kp2pcm-verify-'));
-  try {
-    const [version = ''] = /\d[\d.]+/.exec(spawnSync('crm_simulate', ['--version']).output.join('')) ?? [];
-    const cib = adaptCibToPacemakerVersion(version, renderCibXml(tested));
-    const real = new CrmSimulation(cib, subject, {
-      run: createExternalProgramRunner(process.env),
-      directory: folder,
-    });
+  return useCrmSimulate(subject, tested, async (real) => {
     const scheduler = new ComparedScheduler(real, new PlacementModel(subject, tested));
     const report = await runWithScheduler(scheduler, subject, scenarios);
     if (scheduler.differences.length > 0) throw new Error(scheduler.differences.slice(0, 3).join('\n'));
     return report;
+  });
+}
+
+/** Calls a function with a scheduler that runs crm_simulate on a plan, and removes its files afterwards. */
+export async function useCrmSimulate<T>(
+  subject: VerificationSubject,
+  tested: Plan,
+  use: (scheduler: Scheduler) => Promise<T>,
+): Promise<T> {
+  const directory = mkdtempSync(join(tmpdir(), 'kp2pcm-verify-'));
+  try {
+    const [version = ''] = /\d[\d.]+/.exec(spawnSync('crm_simulate', ['--version']).output.join('')) ?? [];
+    const cib = adaptCibToPacemakerVersion(version, renderCibXml(tested));
+    return await use(
+      new CrmSimulation(cib, subject, { run: createExternalProgramRunner(process.env), directory }),
+    );
   } finally {
-    rmSync(folder, { recursive: true, force: true });
+    rmSync(directory, { recursive: true, force: true });
   }
 }
 

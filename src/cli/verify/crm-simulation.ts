@@ -8,6 +8,7 @@ import {
   type PacemakerState,
   parseWhereResourceGroupsRun,
   type Scheduler,
+  type SchedulerOptions,
   type VerificationSubject,
 } from '../../verify/compare.ts';
 import { splitIntoIndependentParts } from '../../verify/independent-parts.ts';
@@ -22,6 +23,7 @@ import {
   bringNodeBackOnline,
   isNodeAttributeUsedInCib,
   limitVipsPerGroupForSimulation,
+  removeFencingDevices,
   removeUnsimulatedResourcesFromCib,
   setNodeAttributes,
   setOnlineNodes,
@@ -95,8 +97,7 @@ interface SimulatedState extends PacemakerState {
 }
 
 /** A change in the simulated cluster, such as a node failure, to which Pacemaker's scheduler has to react. */
-interface Change {
-  readonly quorate: boolean;
+interface Change extends SchedulerOptions {
   /** The options of crm_simulate that make a node fail or leave the cluster. */
   readonly nodeFailureOptions?: readonly string[];
   /** The name of a node that has just booted. Its health checks have not reported a result yet. */
@@ -206,7 +207,7 @@ export class CrmSimulation implements Scheduler {
   async next(
     stateBeforeEvent: PacemakerState,
     event: ClusterEvent,
-    { quorate }: { quorate: boolean },
+    { quorate, canFence = true }: SchedulerOptions,
   ): Promise<PacemakerState> {
     const conditions = this.runningServices.applyEvent(stateBeforeEvent, event);
     // A check that fails or recovers on a node that is down has no effect until the node is back online.
@@ -228,7 +229,7 @@ export class CrmSimulation implements Scheduler {
     }
     const flag = event.kind === 'dies' ? '--node-fail' : event.kind === 'leaves' ? '--node-down' : undefined;
     const change =
-      flag === undefined ? { updated: [event.node] } : { nodeFailureOptions: [flag, event.node] };
+      flag === undefined ? { updated: [event.node] } : { nodeFailureOptions: [flag, event.node], canFence };
     return this.simulateUntilNoResourceMoves(
       await this.simulateEventForWholeCluster(from, conditions, { quorate, ...change }),
       quorate,
@@ -276,7 +277,7 @@ export class CrmSimulation implements Scheduler {
   private simulateEventForResourceGroups(
     { part, file: from, placements }: PartState,
     conditions: Conditions,
-    { quorate, nodeFailureOptions = [], silent, updated = [] }: Change,
+    { quorate, canFence = true, nodeFailureOptions = [], silent, updated = [] }: Change,
   ): Promise<PartState> {
     const getNodeAttributes = (node: string) => {
       const availableAttributes =
@@ -289,9 +290,11 @@ export class CrmSimulation implements Scheduler {
     const places = [...placements].map(
       ([id, placement]) => `${id} ${formatResourceGroupPlacement(placement)}`,
     );
-    const key = [...nodes, quorate, ...nodeFailureOptions, ...places].join('|');
+    const key = [...nodes, quorate, canFence, ...nodeFailureOptions, ...places].join('|');
     const simulateChange = async (): Promise<PartState> => {
       let cib = readFileSync(from, 'utf8');
+      // Nodes without quorum do not fence anyway.
+      if (quorate && !canFence) cib = removeFencingDevices(cib);
       if (silent !== undefined) cib = bringNodeBackOnline(cib, silent, getNodeAttributes(silent));
       for (const node of updated) cib = setNodeAttributes(cib, node, getNodeAttributes(node));
       return { ...(await this.runCrmSimulate(cib, part.plan, nodeFailureOptions, quorate)), part };

@@ -9,8 +9,8 @@ import { countCorosyncLinks } from '../commands.ts';
 import { renderTemplate } from '../render.ts';
 import { listAgentRequirements } from '../script-needs.ts';
 import { assignShellVariablesToSecrets } from '../secret-variables.ts';
-import { listChecksForPlainScripts } from './checks.ts';
 import { listAgentChecks, listServiceChecks } from './agent-checks.ts';
+import { listChecksForPlainScripts } from './checks.ts';
 import { formatPcsCommandsWithComments, wrapShellArguments } from './commands.ts';
 import {
   describeServicesUnmanagedAfterRollback,

@@ -17,6 +17,7 @@ import { computeNodeScores } from '../model/scores.ts';
 import type { Rule, RuleContext } from '../rule.ts';
 import { chooseFencingMode, isFencingEnabled } from '../rule.ts';
 import { chooseTokenMs } from './failure-detection.ts';
+import { askForDecisionOnFencing, warnOfMissingFencing } from './no-fencing.ts';
 import { findQuorumDeviceHost } from './quorum-device.ts';
 import { reportOverriddenSetting } from './transport.ts';
 import { chooseWatchdogTimeouts, enableWatchdogFencing } from './watchdog.ts';
@@ -58,16 +59,11 @@ function buildStonithEnabledProperty(
   };
 }
 
-function disableFencing({ options }: RuleContext, settingAt: Span | undefined): Contribution {
+function disableFencing(context: RuleContext, settingAt: Span | undefined): Contribution {
+  const { options } = context;
   const why = 'no fencing device is configured';
   const isExplicit = settingAt !== undefined || options.fencing === 'none';
   const servicesAtRisk = (options.companion?.services ?? []).filter(canSplitBrainCorruptData);
-  const warning = report(pacemakerFindings.fencingOff, {
-    summary: 'the cluster is set up without fencing',
-    detail:
-      'Keepalived had no fencing either. An isolated node may still hold the VIPs after another node has taken them over (split brain).',
-    help: 'add fencing devices to kp2pcm.yaml, especially if the service behind the VIPs has data on shared disks',
-  });
   const fencingOff = buildStonithEnabledProperty('none', why, settingAt);
   const deadtimeReason = 'a starting node waits 3 s for the others, about as long as Keepalived did';
   return {
@@ -83,17 +79,11 @@ function disableFencing({ options }: RuleContext, settingAt: Span | undefined): 
         origin: describeOriginOfClusterElement(rule, 'equivalent', deadtimeReason, []),
       },
     ],
-    manualSteps: [
-      {
-        title: 'Decide on fencing',
-        instruction:
-          'Fencing is off. As with Keepalived, a node that hangs may keep the VIPs while another node takes them over (split brain). If the nodes have IPMI, a hypervisor or a cloud API, add fencing devices to kp2pcm.yaml (`kp2pcm init` prints a draft). You can also add fencing to the running cluster later, as docs/fencing.md describes. Fencing is required if there is data on shared disks.',
-        when: 'after',
-        from: [],
-      },
-    ],
-    // A user who has explicitly turned fencing off gets no warning about it.
-    diagnostics: isExplicit ? [] : [warning, ...servicesAtRisk.map(reportSharedStorageWithoutFencing)],
+    // A user who has explicitly turned fencing off gets neither a warning nor a task about it.
+    ...(!isExplicit && {
+      manualSteps: [askForDecisionOnFencing(context)],
+      diagnostics: [warnOfMissingFencing(context), ...servicesAtRisk.map(reportSharedStorageWithoutFencing)],
+    }),
   };
 }
 

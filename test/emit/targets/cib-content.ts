@@ -91,7 +91,12 @@ export function normaliseCib(text: string): ClusterContent {
   ];
   const [settings] = findElementsByName(cib, 'crm_config');
   return {
-    properties: settings ? readNvpairs(settings, 'cluster_property_set') : {},
+    // have-watchdog is no setting of a plan. A cluster that runs sbd sets it itself.
+    properties: Object.fromEntries(
+      Object.entries(settings ? readNvpairs(settings, 'cluster_property_set') : {}).filter(
+        ([name]) => name !== 'have-watchdog',
+      ),
+    ),
     resources: resources.sort(compareById),
     constraints: readLocationConstraints(cib),
     ...readRelationsFromCib(cib),

@@ -41,6 +41,24 @@ export const roleVariablesSchema = buildObjectSchema(
       links: buildArraySchema(nameValuePairsSchema),
     }),
     ha_cluster_totem: buildObjectSchema({ options: nameValuePairsSchema }),
+    ha_cluster_quorum: buildObjectSchema({
+      device: buildObjectSchema(
+        {
+          model: { const: 'net' },
+          model_options: nameValuePairsSchema,
+          generic_options: nameValuePairsSchema,
+          heuristics_options: nameValuePairsSchema,
+        },
+        ['model', 'model_options'],
+      ),
+    }),
+    ha_cluster_sbd_enabled: { type: 'boolean' },
+    ha_cluster_sbd_options: buildArraySchema(
+      buildObjectSchema({
+        name: { enum: ['delay-start', 'startmode', 'timeout-action', 'watchdog-timeout'] },
+        value: stringSchema,
+      }),
+    ),
     ha_cluster_cluster_properties: attributeSetsSchema,
     ha_cluster_resource_primitives: buildArraySchema(
       buildObjectSchema(

@@ -1,0 +1,64 @@
+import type { ClusterSettings, Plan } from './plan.ts';
+
+/** One way to deal with split brain. The warning KP303 and MIGRATION.md show these as a table. */
+export interface ProtectionChoice {
+  readonly name: 'nothing' | 'quorum device' | 'watchdog' | 'fencing device';
+  /** The option or file that selects the choice. */
+  readonly how: string;
+  readonly needs: string;
+  readonly protects: string;
+}
+
+/** Lists the choices of a cluster with so many nodes. An odd number of nodes cannot have a quorum device. */
+export function listProtectionChoices(nodeCount: number): ProtectionChoice[] {
+  const isPair = nodeCount <= 2;
+  const quorumDevice: ProtectionChoice = {
+    name: 'quorum device',
+    how: '--quorum-device HOST',
+    needs: 'a third machine',
+    protects: 'VIPs; it is not fencing',
+  };
+  return [
+    {
+      name: 'nothing',
+      how: '--fencing none',
+      needs: 'nothing',
+      protects: isPair ? 'nothing' : 'VIPs, if the quorum policy is stop',
+    },
+    ...(isPair || nodeCount % 2 === 0 ? [quorumDevice] : []),
+    {
+      name: 'watchdog',
+      how: '--fencing watchdog',
+      needs: isPair ? 'a watchdog and a quorum device' : 'a watchdog on each node',
+      protects: 'VIPs and data',
+    },
+    {
+      name: 'fencing device',
+      how: 'kp2pcm.yaml',
+      needs: 'IPMI, a hypervisor or a cloud',
+      protects: 'VIPs and data',
+    },
+  ];
+}
+
+/** Returns the choices that a cluster uses. A quorum device can be combined with either kind of fencing. */
+export function listChosenProtections({
+  quorumDevice,
+  fencing,
+}: Pick<ClusterSettings, 'quorumDevice' | 'fencing'>): ProtectionChoice['name'][] {
+  const chosen = [
+    ...(quorumDevice ? ['quorum device' as const] : []),
+    ...(fencing === 'watchdog' ? ['watchdog' as const] : []),
+    ...(fencing === 'devices' ? ['fencing device' as const] : []),
+  ];
+  return chosen.length > 0 ? chosen : ['nothing'];
+}
+
+/** Lists what keeps two nodes from holding a VIP when they lose contact. The list is empty if nothing does. */
+export function listProtectionsFromSplitBrain({ cluster, nodes }: Pick<Plan, 'cluster' | 'nodes'>): string[] {
+  const stopsMinority = nodes.length > 2 && !['ignore', 'freeze'].includes(cluster.quorumPolicy);
+  return [
+    ...(stopsMinority ? ['majority'] : []),
+    ...listChosenProtections(cluster).filter((name) => name !== 'nothing'),
+  ];
+}

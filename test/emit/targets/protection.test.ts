@@ -1,0 +1,65 @@
+import { Ajv2020 } from 'ajv/dist/2020.js';
+import { describe, expect, it } from 'vitest';
+import { quoteText } from '../../../src/shell/quote-text.ts';
+import {
+  renderNodes,
+  translateCluster,
+  withQuorumDevice,
+  withWatchdog,
+} from '../../verify/protected-clusters.ts';
+import { parseAnsibleVariables } from './ansible-variables.ts';
+import { roleVariablesSchema } from './ha-cluster-role.ts';
+import { renderTarget } from './written-plans.ts';
+
+const { plan } = translateCluster(renderNodes(2), withWatchdog);
+const findCommand = (start: string) =>
+  plan.commands.find(({ argv }) => argv.join(' ').startsWith(start))?.argv ?? [];
+const [addDevice, enableSbd] = [findCommand('pcs quorum device add'), findCommand('pcs stonith sbd enable')];
+
+describe.each(['configure.sh', 'cib.xml', 'configure.crm'] as const)('%s', (name) => {
+  it('gives the commands for the device and for sbd, in this order, before the properties that need them', () => {
+    const text = renderTarget(plan, name);
+    const positions = [
+      addDevice.map(quoteText).join(' '),
+      'PACEMAKER SHUTS',
+      enableSbd.map(quoteText).join(' ').replace('--', '-\\-'),
+    ].map((part) => text.indexOf(part));
+    expect(positions.every((position) => position > 0)).toBe(true);
+    expect(positions).toEqual([...positions].sort((a, b) => a - b));
+    expect(text.search(/stonith-watchdog-timeout(?:=|" value)/)).toBeGreaterThan(Math.max(...positions));
+  });
+
+  it('asks only for what the plan has', () => {
+    const withDevice = renderTarget(translateCluster(renderNodes(2), withQuorumDevice).plan, name);
+    expect(withDevice).toContain('QUORUM DEVICE FIRST');
+    expect(withDevice).not.toContain('sbd');
+    expect(renderTarget(translateCluster(renderNodes(2)).plan, name)).not.toContain('QUORUM DEVICE');
+  });
+});
+
+it('ha_cluster.yml gives the role the same options as migrate.sh gives to pcs', () => {
+  type Pairs = readonly { readonly name: string; readonly value: string }[];
+  const variables = parseAnsibleVariables(renderTarget(plan, 'ha_cluster.yml'));
+  const validate = new Ajv2020({ allErrors: true, strict: true }).compile(roleVariablesSchema);
+  validate(variables);
+  expect(validate.errors ?? []).toEqual([]);
+  const { ha_cluster_quorum, ha_cluster_sbd_enabled, ha_cluster_sbd_options } = variables as unknown as {
+    ha_cluster_quorum: { device: Record<`${'generic' | 'model' | 'heuristics'}_options`, Pairs> };
+    ha_cluster_sbd_enabled: boolean;
+    ha_cluster_sbd_options: Pairs;
+  };
+  const { generic_options, model_options, heuristics_options } = ha_cluster_quorum.device;
+  const format = (pairs: Pairs) => pairs.map(({ name, value }) => `${name}=${value}`);
+  expect(addDevice.slice(4)).toEqual([
+    ...format(generic_options),
+    ...['model', 'net', ...format(model_options)],
+    ...['heuristics', ...format(heuristics_options)],
+  ]);
+  expect(ha_cluster_sbd_enabled).toBe(true);
+  expect(format(ha_cluster_sbd_options)).toEqual(
+    expect.arrayContaining([
+      `watchdog-timeout=${plan.cluster.watchdog?.timeoutS}`,
+      `delay-start=${plan.cluster.watchdog?.startDelayS}`,
+    ]),
+  );
+});
