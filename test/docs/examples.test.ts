@@ -111,8 +111,7 @@ it.each([
     .filter((command) => !/^(?:verify|\/)/.test(command));
   expect(commands).not.toEqual([]);
   for (const command of commands) {
-    const { exitCode, stderr } = await workplace.kp2pcm(command.split(' '));
-    if (exitCode) console.log('DBG', stderr);
+    const { exitCode } = await workplace.kp2pcm(command.split(' '));
     expect({ command, exitCode }).toEqual({ command, exitCode: 0 });
   }
 });
