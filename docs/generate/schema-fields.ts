@@ -50,6 +50,8 @@ const headings: Readonly<Record<string, string>> = {
   balancer: 'A balancer',
   file: 'A file',
   neededScript: 'A script that a node needs',
+  replacedScript: 'A script that the cluster does not run',
+  dataScript: 'A script that moves data',
   manualStep: 'A manual step',
   fault: 'A fault in the current failover',
   fate: 'An outcome',

@@ -9,7 +9,7 @@ import type { RoutingHost } from './routing-host.ts';
 import { getScriptWithoutMainCall } from './script-function.ts';
 
 /** The directory with `resource.d` and `lib`. Set OCF_ROOT to test another release of resource-agents. */
-export const ocfRoot = process.env['OCF_ROOT'] ?? '/usr/lib/ocf';
+const ocfRoot = process.env['OCF_ROOT'] ?? '/usr/lib/ocf';
 
 /** Returns the plan's first resource of an agent, with the parameters that it has in the cluster. */
 export function findResource(plan: Plan, agent: string): Primitive {

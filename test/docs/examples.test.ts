@@ -59,7 +59,7 @@ it('the README shows pcs commands that its configuration really becomes', async 
       .map((line) => line.trim().replace(/ +/g, ' '))
       .filter((line) => line.startsWith('pcs '));
   writeMasterAndBackupConfigs(readColumn(0));
-  const { stdout } = await workplace.kp2pcm(['--emit', 'pcs', 'lb1.conf', 'lb2.conf']);
+  const { stdout } = await workplace.kp2pcm(['lb1.conf', 'lb2.conf']);
   const shown = splitCommands(readColumn(1));
   expect(shown).toHaveLength(4);
   expect(splitCommands(stdout)).toEqual(expect.arrayContaining(shown));

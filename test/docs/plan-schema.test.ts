@@ -3,14 +3,21 @@ import { Ajv2020 } from 'ajv/dist/2020.js';
 import { expect, it } from 'vitest';
 import { fateKinds, planFormat } from '../../src/plan/plan.ts';
 import { samplePlans } from '../emit/sample-plans.ts';
+import { planNodes } from '../memory-tree.ts';
+import { renderVrrpPair } from '../vrrp-instance.ts';
 import { fixturePlans } from './fixture-plans.ts';
 import { collectUsedFieldPaths, listSchemaFieldPaths } from './schema-fields.ts';
 
 const schema = JSON.parse(readFileSync(new URL('../../docs/plan.schema.json', import.meta.url), 'utf8'));
 const validate = new Ajv2020({ allErrors: true, strict: true }).compile(schema);
 
+const protectedDatabase = planNodes(renderVrrpPair({ lines: 'notify_master "/usr/bin/pg_ctl promote"' }), {
+  quorumDevice: 'witness',
+  fencing: 'watchdog',
+}).plan;
+
 /** The plans of all fixtures after a round trip through JSON, as a program that reads plan.json would see them. */
-const plans = [...fixturePlans].map(([name, plan]) => ({
+const plans = [...fixturePlans, ['a database with a watchdog', protectedDatabase] as const].map(([name, plan]) => ({
   name,
   plan: JSON.parse(JSON.stringify(plan)),
 }));

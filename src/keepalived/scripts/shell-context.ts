@@ -8,10 +8,10 @@ import { mergeInputs, unknownValue, type Value } from './shell-values.ts';
  * The most work that one run of a script may cause. A step is about one word or one command, each time that the
  * analysis passes it. The limit also keeps the number of variables within what `State` can store.
  */
-export const maxSteps = 30_000;
+const maxSteps = 30_000;
 
 /** The deepest nesting of blocks, substitutions, function calls and script files. */
-export const maxDepth = 100;
+const maxDepth = 100;
 
 /** Ends the analysis of a script that has exceeded a limit. */
 export class LimitExceeded extends Error {}

@@ -19,7 +19,7 @@ export interface Value {
 
 /** Beyond these limits, a value counts as unknown. */
 export const maxAlternatives = 16;
-export const maxValueLength = 4096;
+const maxValueLength = 4096;
 const maxInputs = 16;
 
 export const createValue = (...texts: string[]): Value => ({ texts, inputs: [] });
