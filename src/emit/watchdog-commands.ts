@@ -7,7 +7,7 @@ export function buildWatchdogCommands({ cluster: { watchdog, origins } }: PlanBo
   if (!watchdog) return [];
   const options = Object.entries(listSbdOptions(watchdog)).map(([name, value]) => `${name}=${value}`);
   const why =
-    'sbd starts with the next start of the cluster; pcs must not validate the watchdog, because that opens it and can reset the node';
+    'sbd starts with the next start of the cluster; pcs must not validate the watchdog, because that opens it and can reset the node; --force is needed because pcs does not know SBD_SYNC_RESOURCE_STARTUP';
   return [
     {
       step: 'cluster',
@@ -16,6 +16,7 @@ export function buildWatchdogCommands({ cluster: { watchdog, origins } }: PlanBo
         ...['pcs', 'stonith', 'sbd', 'enable', `watchdog=${watchdog.device}`],
         ...options,
         '--no-watchdog-validation',
+        '--force',
       ],
       why,
       from: origins.fencing.from,

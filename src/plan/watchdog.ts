@@ -41,5 +41,11 @@ export function computeWatchdogFencing(tokenMs: number, syncTimeoutMs: number): 
 
 /** Returns the settings of sbd, by their names in /etc/default/sbd or /etc/sysconfig/sbd. */
 export function listSbdOptions({ timeoutS, startDelayS }: WatchdogFencing): Readonly<Record<string, string>> {
-  return { SBD_WATCHDOG_TIMEOUT: `${timeoutS}`, SBD_DELAY_START: `${startDelayS}` };
+  return {
+    SBD_WATCHDOG_TIMEOUT: `${timeoutS}`,
+    SBD_DELAY_START: `${startDelayS}`,
+    // Debian's file has this line, but pcs drops it. Without it, sbd and Pacemaker of Debian 12 assume different
+    // defaults. sbd then takes a clean stop of Pacemaker for a crash, and resets the node.
+    SBD_SYNC_RESOURCE_STARTUP: 'yes',
+  };
 }

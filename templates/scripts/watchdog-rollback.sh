@@ -12,7 +12,10 @@ prepare_watchdog_for_rollback() {
     die "Pacemaker runs on $node and on $control_node, but they are not in contact. Wait until $node has joined, or" \
       "until sbd has reset the side without quorum. Nothing has been changed."
   done
-  if [[ $cluster_choice != keep ]]; then require_all_members_reachable; fi
+  if [[ $cluster_choice != keep ]]; then
+    require_all_members_reachable
+    require_sbd_in_sync_with_pacemaker
+  fi
   if [[ -n $own_resources ]]; then block_failed_stops; fi
 }
 

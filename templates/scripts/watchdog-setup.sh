@@ -33,7 +33,8 @@ check_watchdogs() {
     else
       problem "The plan is fenced by watchdog. This script does not restart a cluster that it has not created, so it" \
         "cannot start sbd there. All of ${nodes[*]} must be members and run sbd, and stonith-watchdog-timeout must be" \
-        "set. Set that up first (pcs stonith sbd enable), or translate without the watchdog."
+        "set. Set that up first (pcs stonith sbd enable SBD_SYNC_RESOURCE_STARTUP=yes --force), or translate without" \
+        "the watchdog."
     fi
   elif [[ $changing == no ]]; then
     query_nodes "${reachable_nodes[*]}" node_check_watchdog "$(get_sbd_option watchdog)" "$(get_sbd_option SBD_WATCHDOG_TIMEOUT)"

@@ -40,10 +40,25 @@ require_all_members_reachable() {
   done
 }
 
+# Exits if sbd might take a clean stop of Pacemaker for a crash. That happens if the two assume different defaults for
+# SBD_SYNC_RESOURCE_STARTUP, as in Debian 12. `pcs stonith sbd enable` drops that setting unless it is given.
+require_sbd_in_sync_with_pacemaker() {
+  if [[ $dry_run == yes ]] || on_nodes "${reachable_nodes[*]}" node_is_sbd_in_sync_with_pacemaker; then return 0; fi
+  die "sbd runs without SBD_SYNC_RESOURCE_STARTUP, and could reset a node when Pacemaker stops. On one node after the" \
+    "other: add SBD_SYNC_RESOURCE_STARTUP=yes to /etc/default/sbd or /etc/sysconfig/sbd, then run pcs cluster stop and" \
+    "pcs cluster start."
+}
+
+node_is_sbd_in_sync_with_pacemaker() {
+  if ! systemctl is-active --quiet sbd.service || ! systemctl is-active --quiet pacemaker.service; then return 0; fi
+  grep -qs '^SBD_SYNC_RESOURCE_STARTUP=' /etc/{default,sysconfig}/sbd
+}
+
 # Stops Pacemaker on all nodes, and leaves Corosync running, so that no node loses quorum. After a clean stop of
 # Pacemaker, sbd no longer cares about quorum. `pcs cluster stop --all` is not enough: if it fails to stop Pacemaker on
 # one node, it still stops Corosync on the others.
 stop_pacemaker_on_all_nodes() {
+  require_sbd_in_sync_with_pacemaker
   run on_nodes "${reachable_nodes[*]}" systemctl stop pacemaker.service ||
     die "Pacemaker has not stopped on all nodes. Corosync keeps running, so that sbd resets none of them."
 }

@@ -197,6 +197,14 @@ describe('rollback.sh with a watchdog', () => {
     expect(describeSbd(world)).toEqual(onAllNodes(true));
   });
 
+  it('changes nothing if sbd could take the stop of Pacemaker for a crash', () => {
+    const world = copy(migrated);
+    world.writeFile('etc/lb2/default/sbd', 'SBD_WATCHDOG_TIMEOUT=7\n');
+    world.writeFile('calls', '');
+    expect(world.runScript('rollback.sh', ['--yes']).output).toContain('without SBD_SYNC_RESOURCE_STARTUP');
+    expect(world.listChangingCommands()).toEqual([]);
+  });
+
   it('changes nothing while the nodes have lost contact', () => {
     const world = copy(migrated);
     world.writeFile('split', '');

@@ -18,7 +18,7 @@ simulate_sbd() { # ARGUMENT...
     'pcs stonith sbd enable '*)
       for node in $ALL_NODES; do
         echo yes >"$STUB_WORLD/boot/$node-sbd"
-        echo "$*" >"$STUB_WORLD/etc/$node/default/sbd"
+        printf '%s\n' "$@" >"$STUB_WORLD/etc/$node/default/sbd"
       done
       ;;
     'pcs cluster start --all')
@@ -30,7 +30,12 @@ simulate_sbd() { # ARGUMENT...
         fi
       done
       ;;
-    'systemctl stop pacemaker.service') if is_listed hanging "$STUB_NODE"; then exit 1; fi ;;
+    'systemctl stop pacemaker.service')
+      if is_listed hanging "$STUB_NODE"; then exit 1; fi
+      if runs "$STUB_NODE" sbd && ! is_listed "etc/$STUB_NODE/default/sbd" SBD_SYNC_RESOURCE_STARTUP=yes; then
+        echo "sbd takes the stop of Pacemaker on $STUB_NODE for a crash" >>"$STUB_WORLD/resets"
+      fi
+      ;;
     'systemctl stop corosync.service' | 'pcs cluster destroy') stop_corosync "$STUB_NODE" ;;
     'pcs cluster stop --all')
       for node in $ALL_NODES; do is_listed hanging "$node" || : >"$STUB_WORLD/on/$node-pacemaker"; done

@@ -31,7 +31,7 @@ describe('a plan with fencing by watchdog', () => {
   test('enables sbd without opening the watchdog, and makes Pacemaker wait for the reset', () => {
     const { plan, diagnostics } = planThree();
     expect(plan.commands.map(({ argv }) => argv.join(' ')).slice(2, 4)).toEqual([
-      'pcs stonith sbd enable watchdog=/dev/watchdog SBD_WATCHDOG_TIMEOUT=7 SBD_DELAY_START=23 --no-watchdog-validation',
+      'pcs stonith sbd enable watchdog=/dev/watchdog SBD_WATCHDOG_TIMEOUT=7 SBD_DELAY_START=23 SBD_SYNC_RESOURCE_STARTUP=yes --no-watchdog-validation --force',
       'pcs property set stonith-enabled=true stonith-watchdog-timeout=16 stonith-timeout=67s dc-deadtime=20s no-quorum-policy=stop',
     ]);
     expect(diagnostics.map(({ code }) => code)).not.toContain('KP303');
