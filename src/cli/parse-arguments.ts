@@ -108,7 +108,7 @@ const cluster: OptionDefinitions = {
     quorumPolicies,
   ],
   '--quorum-device <host>':
-    'a third machine with corosync-qnetd, whose vote prevents split brain when the nodes lose contact',
+    'a third machine with corosync-qnetd, whose vote prevents split brain when the nodes lose contact (default: none)',
   '--fencing <kind>': [
     'watchdog: a node that hangs or loses quorum resets itself, which needs a third vote; none: use no fencing, even with fence devices or a shared disk in kp2pcm.yaml (default: fencing as set in kp2pcm.yaml)',
     ['none', 'watchdog'],

@@ -148,7 +148,9 @@ function buildQuorumDeviceVariables({ cluster: { quorumDevice }, nodes }: Plan):
 /** The role calls the option SBD_DELAY_START delay-start, and so on. Its default watchdog is /dev/watchdog too. */
 function buildSbdVariables({ cluster: { watchdog } }: Plan): AnsibleMapping {
   if (!watchdog) return {};
-  const options = Object.entries(listSbdOptions(watchdog)).map(([name, value]) => ({
+  // The role has no variable for this option. The header of the file says so.
+  const { SBD_SYNC_RESOURCE_STARTUP: _, ...supported } = listSbdOptions(watchdog);
+  const options = Object.entries(supported).map(([name, value]) => ({
     name: name.replace(/^SBD_/, '').replaceAll('_', '-').toLowerCase(),
     value,
   }));

@@ -59,6 +59,6 @@ export function explainProtectionForAnsible({ cluster: { quorumDevice, watchdog 
     quorumDevice &&
       `On SLES the role does not set the timeouts, the tie breaker and the heuristics of the device. Write them into corosync.conf yourself. Otherwise the node that holds the VIPs may lose the vote${watchdog ? ', and the timeouts of sbd are too short to be safe' : ''}.`,
     watchdog &&
-      `SBD: every node needs a working ${watchdog.device}. The role restarts the cluster to start sbd, and only then sets stonith-watchdog-timeout. Never keep that property without ha_cluster_sbd_enabled, because Pacemaker shuts down on a node where sbd does not run.`,
+      `SBD: every node needs a working ${watchdog.device}. The role has no variable for SBD_SYNC_RESOURCE_STARTUP. Check that the settings of sbd on each node contain SBD_SYNC_RESOURCE_STARTUP=yes, because sbd may otherwise reset a node on which Pacemaker stops cleanly. The role restarts the cluster to start sbd, and only then sets stonith-watchdog-timeout. Never keep that property without ha_cluster_sbd_enabled, because Pacemaker shuts down on a node where sbd does not run.`,
   ].filter((paragraph) => paragraph !== undefined);
 }

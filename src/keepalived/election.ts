@@ -574,9 +574,8 @@ class ElectionRound {
   constructor(group: ElectionGroup, conditions: Conditions, options: Required<SettleOptions>) {
     this.options = options;
     const { contenders, selectEligible } = group;
-    const able = contenders.filter(
-      (one) => !conditions.away.has(one.node) && !isInFaultState(one, conditions),
-    );
+    const isAble = (one: Contender) => !conditions.away.has(one.node) && !isInFaultState(one, conditions);
+    const able = contenders.filter(isAble);
     const eligible = selectEligible?.(able, conditions) ?? able;
     this.entries = contenders.map((contender) => ({
       contender,

@@ -136,20 +136,6 @@ sys.exit(0 if answer.status == 200 and answer.read().strip() else 3)'
   fi
 }
 
-# Replaces the tie breaker in the planned command, which counts the nodes of the plan, with Corosync's ID of that node.
-# The two differ if the cluster existed before, or if nodes have been replaced.
-look_up_id_of_tie_breaker() {
-  local index id
-  for index in "${!device_add_command[@]}"; do
-    if [[ ${device_add_command[index]} != tie_breaker=[1-9]* || ! -r /etc/corosync/corosync.conf ]]; then continue; fi
-    id=$(awk -v wanted="${nodes[${device_add_command[index]#*=} - 1]:-}" '
-      $1 == "name:" { name = $2 }
-      $1 == "nodeid:" { id = $2 }
-      $1 == "}" { if (name == wanted) printf "%s", id; name = id = "" }' /etc/corosync/corosync.conf)
-    if [[ -n $id ]]; then device_add_command[index]=tie_breaker=$id; fi
-  done
-}
-
 has_planned_device_settings() {
   ! printf '%s\n' "${device_add_command[@]}" | grep '=' | grep -vxFf <(read_configured_device_settings) >/dev/null
 }

@@ -9,6 +9,20 @@ parse_quorum_device_command() { # PROGRAM WORD...
   if [[ $2 == host ]]; then device_auth_command=("$@") device_host=$4; else device_add_command=("$@"); fi
 }
 
+# Replaces the tie breaker in the planned command, which counts the nodes of the plan, with Corosync's ID of that node.
+# The two differ if the cluster existed before, or if nodes have been replaced.
+look_up_id_of_tie_breaker() {
+  local index id
+  for index in "${!device_add_command[@]}"; do
+    if [[ ${device_add_command[index]} != tie_breaker=[1-9]* || ! -r /etc/corosync/corosync.conf ]]; then continue; fi
+    id=$(awk -v wanted="${nodes[${device_add_command[index]#*=} - 1]:-}" '
+      $1 == "name:" { name = $2 }
+      $1 == "nodeid:" { id = $2 }
+      $1 == "}" { if (name == wanted) printf "%s", id; name = id = "" }' /etc/corosync/corosync.conf)
+    if [[ -n $id ]]; then device_add_command[index]=tie_breaker=$id; fi
+  done
+}
+
 # Prints the members of the cluster that do not have the vote of the device. corosync-quorumtool shows A,V for a member
 # whose corosync-qdevice is alive and votes. Without a device in Corosync, it does not show that column.
 list_nodes_without_device_vote() {

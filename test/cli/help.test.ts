@@ -94,7 +94,7 @@ describe('a default in the help is the value that applies without the option', (
   test('--quorum and --cluster-name depend on the nodes', async () => {
     write(files);
     expect(await readDefaultFromHelp('translate', '--quorum')).toBe(
-      'ignore for two nodes without fencing, otherwise stop',
+      'ignore for two nodes without fencing or a quorum device, otherwise stop',
     );
     expect(await readDefaultFromHelp('translate', '--cluster-name')).toBe('the node names, such as lb1-lb2');
     expect((await readPlan(...pair)).cluster).toMatchObject({ quorumPolicy: 'ignore', name: 'lb1-lb2' });

@@ -1,6 +1,6 @@
 /** The content of a kp2pcm.yaml that uses every supported key, as a JavaScript object. */
 export const settingsWithEveryKey = {
-  cluster: { name: 'web', token: '1500ms', quorum: 'stop' },
+  cluster: { name: 'web', token: '1500ms', quorum: 'stop', 'quorum-device': 'witness' },
   nodes: {
     lb1: { addresses: ['10.0.0.1', 'fd00::1'] },
     lb2: { addresses: ['10.0.0.2', 'fd00::2'] },

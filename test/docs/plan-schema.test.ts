@@ -17,10 +17,12 @@ const protectedDatabase = planNodes(renderVrrpPair({ lines: 'notify_master "/usr
 }).plan;
 
 /** The plans of all fixtures after a round trip through JSON, as a program that reads plan.json would see them. */
-const plans = [...fixturePlans, ['a database with a watchdog', protectedDatabase] as const].map(([name, plan]) => ({
-  name,
-  plan: JSON.parse(JSON.stringify(plan)),
-}));
+const plans = [...fixturePlans, ['a database with a watchdog', protectedDatabase] as const].map(
+  ([name, plan]) => ({
+    name,
+    plan: JSON.parse(JSON.stringify(plan)),
+  }),
+);
 
 it.each(plans)('the plan of $name has the documented fields and no others', ({ plan }) => {
   validate(plan);

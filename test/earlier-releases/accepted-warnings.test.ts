@@ -15,6 +15,9 @@ const released = [...text.matchAll(/^(\S+) (\S+) (.*)$/gm)].map(([, fixture = ''
   about: JSON.parse(line) as string,
 }));
 
+/** The warnings that a fixture no longer gets, because the cluster no longer has the problem. */
+const corrected = [{ fixture: 'companion/checked-services', code: 'KP390' }];
+
 describe('an `accepted` entry that quotes the whole released first line', () => {
   it.each([...groupByKey(released, ({ fixture }) => fixture)])('still matches in %s', (name, entries) => {
     const [fixture] = translatedCases.filter((candidate) => candidate.name === name);
@@ -24,7 +27,7 @@ describe('an `accepted` entry that quotes the whole released first line', () => 
       const entry = { message: { value: code, at }, about, reason: 'reviewed' };
       return !diagnostics.some((diagnostic) => isAcceptedWarning(diagnostic, [entry]));
     });
-    expect(unmatched).toEqual([]);
+    expect(unmatched).toMatchObject(corrected.filter((warning) => warning.fixture === name));
   });
 });
 

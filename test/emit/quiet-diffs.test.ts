@@ -6,7 +6,8 @@ test.each([
   ['a comment', 1],
   // One of these lines is the priority that migrate.sh expects in keepalived.conf on the node.
   ['another priority', 7],
-  ['a further address, on both nodes', 25],
+  // Each VIP also has a start operation, and a rule on its fail count.
+  ['a further address, on both nodes', 38],
 ])('%s changes no more than %d lines of the scripts and the report', (change, maxChangedLines) => {
   const lines = [...(measureOutputDiffSizes().get(change)?.values() ?? [Number.NaN])];
   expect(lines.reduce((sum, count) => sum + count, 0)).toBeLessThanOrEqual(maxChangedLines);

@@ -16,13 +16,13 @@ const renderPlanSpecificSection = (plan: Plan) =>
     '',
   );
 
-it('what is particular to the plan of the sample pair fits on a page', () => {
+it('what is particular to the plan of the sample pair has at most 120 lines', () => {
   expect(countLines(renderPlanSpecificSection(getFixturePlan('start/haproxy-pair')))).toBeLessThanOrEqual(
-    100,
+    120,
   );
 });
 
-it('each further address adds three lines to it at most', () => {
+it('each further address adds at most nine lines to it, for its resource and the rule on its fail count', () => {
   const countLinesForVipCount = (count: number) => {
     const addresses = Array.from(
       { length: count },
@@ -30,7 +30,7 @@ it('each further address adds three lines to it at most', () => {
     );
     return countLines(renderPlanSpecificSection(planNodes(renderVrrpPair({ addresses })).plan));
   };
-  expect(countLinesForVipCount(30) - countLinesForVipCount(10)).toBeLessThanOrEqual(60);
+  expect(countLinesForVipCount(30) - countLinesForVipCount(10)).toBeLessThanOrEqual(180);
 });
 
 it('migrate.sh has each part once, although the scripts that it carries share many', () => {

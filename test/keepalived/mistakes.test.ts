@@ -113,7 +113,7 @@ const withoutSuggestion: readonly MistakeCase[] = [
   ],
   [
     'authentication in strict mode',
-    buildInstanceBlock('strict_mode\nauthentication {\n  auth_type PASS\n  auth_pass x\n  }'),
+    buildInstanceBlock('strict_mode\nno_accept\nauthentication {\n  auth_type PASS\n  auth_pass x\n  }'),
     'KP168',
     'authentication',
   ],

@@ -159,7 +159,7 @@ describe('sync groups', () => {
     ]);
     expect(getPrimitiveById(plan, 'vip-192.0.2.2').attributes).toMatchObject({ nic: 'eth1' });
     expect(formatConstraints(plan.constraints)).toEqual(
-      expect.arrayContaining(['G -INFINITY if ethmonitor_eth0 eq 0', 'G -INFINITY if ethmonitor_eth1 ne 1']),
+      expect.arrayContaining(['G -INFINITY if ethmonitor_eth0 eq 0', 'G -INFINITY if ethmonitor_eth1 eq 0']),
     );
   });
 

@@ -156,7 +156,7 @@ const nestedFunctions = Array.from({ length: 40 }, (_, level) => `f${level + 1}(
 it.each([
   ['a long line', `KEY=${'A'.repeat(100_000)}`],
   ['functions that double their calls', `f0() { /bin/true; }\n${nestedFunctions.join('\n')}\nf40`],
-  ['calls of itself', '/etc/keepalived/notify.sh x$1\n'.repeat(40)],
+  ['calls of itself', '/etc/keepalived/notify.sh x$1 VI_1 MASTER\n'.repeat(40)],
   ['deep nesting', `${'$('.repeat(2000)}a${')'.repeat(2000)}`],
 ])('a script with %s counts as not understood, and stays', (_, line) => {
   const { keepsScript, find } = translatePair(

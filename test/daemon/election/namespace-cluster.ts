@@ -6,6 +6,12 @@ import type { ClusterEvent, ObjectName } from '../../../src/keepalived/election.
 import { BfdNeighbour } from './bfd-neighbour.ts';
 import { closeNamespace, createNetworkNamespace, runIpInNamespace } from './namespace.ts';
 
+/** A stub for service(8). A service counts as running while a file of its name exists beside the stub. */
+const serviceStub = `#!/bin/sh
+file=$(dirname "$0")/$1
+case $2 in start) touch "$file" ;; stop) rm -f "$file" ;; status) test -e "$file" ;; esac
+`;
+
 /**
  * A simulated node. It consists of a network namespace, a sleeping process that keeps the namespace alive, and
  * Keepalived while that is running.
@@ -47,6 +53,7 @@ export class NamespaceCluster {
       const nodeDirectory = join(folder, name);
       mkdirSync(nodeDirectory, { recursive: true });
       writeFileSync(join(nodeDirectory, 'keepalived.conf'), text.replaceAll('@DIR@', nodeDirectory));
+      writeFileSync(join(nodeDirectory, 'service'), serviceStub, { mode: 0o755 });
       nodes.push({
         name,
         number: nodes.length + 1,

@@ -221,16 +221,13 @@ const returningLink: ElectionScenario = {
   ],
 };
 
-/**
- * Returns a vrrp_script block that runs `service haproxy status`. `service` is a stub shell function here: it reports
- * haproxy as running if a marker file exists.
- */
+/** Returns a vrrp_script block that runs `service haproxy status`, with the stub in the node's directory. */
 const buildHaproxyCheckBlock = (interval: number) =>
-  `vrrp_script haproxy {\n  script "/bin/sh -c 'service() (test -e @DIR@/haproxy); service haproxy status'"\n  interval ${interval}\n}\n`;
-const buildHaproxyNotifyLine = (event: string, verb: string, command: string) =>
-  `notify_${event} "/bin/sh -c 'service() (${command} @DIR@/haproxy); service haproxy ${verb}'"`;
+  `vrrp_script haproxy {\n  script "/bin/sh -c 'PATH=@DIR@:/usr/bin:/bin; service haproxy status'"\n  interval ${interval}\n}\n`;
+const buildHaproxyNotifyLine = (event: string, verb: string) =>
+  `notify_${event} "/bin/sh -c 'PATH=@DIR@:/usr/bin:/bin; service haproxy ${verb}'"`;
 const trackHaproxyBlock = 'track_script {\n    haproxy\n  }';
-const startHaproxyOnMaster = buildHaproxyNotifyLine('master', 'start', 'touch');
+const startHaproxyOnMaster = buildHaproxyNotifyLine('master', 'start');
 
 const buildHaproxyOnMasterScenario = (
   name: string,
@@ -239,7 +236,7 @@ const buildHaproxyOnMasterScenario = (
   sequences: ElectionScenario['sequences'],
 ): ElectionScenario => {
   const buildNodeConfig = (priority: number) =>
-    `${globalDefsBlock}${buildHaproxyCheckBlock(interval)}${buildVrrpInstanceBlock(1, `priority ${priority}\n  ${trackHaproxyBlock}\n  ${startHaproxyOnMaster}\n  ${buildHaproxyNotifyLine('backup', 'stop', 'rm -f')}`, advert)}`;
+    `${globalDefsBlock}${buildHaproxyCheckBlock(interval)}${buildVrrpInstanceBlock(1, `priority ${priority}\n  ${trackHaproxyBlock}\n  ${startHaproxyOnMaster}\n  ${buildHaproxyNotifyLine('backup', 'stop')}`, advert)}`;
   return { name, nodes: { n1: buildNodeConfig(150), n2: buildNodeConfig(100) }, sequences };
 };
 
@@ -262,7 +259,7 @@ const stoppedInFault: ElectionScenario = {
   nodes: buildConfigsWithPriorities(
     [150, 100],
     buildHaproxyCheckBlock(1),
-    `${trackHaproxyBlock}\n  ${startHaproxyOnMaster}\n  ${buildHaproxyNotifyLine('fault', 'stop', 'rm -f')}`,
+    `${trackHaproxyBlock}\n  ${startHaproxyOnMaster}\n  ${buildHaproxyNotifyLine('fault', 'stop')}`,
   ),
   sequences: [
     [...startBothNodes, createLinkDownEvent('n2'), createLinkUpEvent('n2'), createNodeCrashEvent('n1')],

@@ -22,7 +22,7 @@ describe.each(['configure.sh', 'cib.xml', 'configure.crm'] as const)('%s', (name
     const positions = [
       addDevice.map(quoteText).join(' '),
       'PACEMAKER SHUTS',
-      enableSbd.map(quoteText).join(' ').replace('--', '-\\-'),
+      enableSbd.map(quoteText).join(' ').replaceAll('--', '-\\-'),
     ].map((part) => text.indexOf(part));
     expect(positions.every((position) => position > 0)).toBe(true);
     expect(positions).toEqual([...positions].sort((a, b) => a - b));
