@@ -149,7 +149,7 @@ class DeviceTrial {
       await waitForVipOnNode(this.cluster, vip, 'lb2');
     });
     await this.cluster.powerOn('lb1');
-    await this.cluster.run('lb1', this.startWebServer);
+    await this.cluster.run('lb1', `${this.startWebServer} &>/dev/null`);
     await this.recover(side, 'lb1');
     return downtimeMs;
   }
@@ -178,7 +178,7 @@ export async function measureQuorumDevice(cluster: LiveCluster, report: RowRepor
     device,
     'systemctl disable --now pacemaker corosync; systemctl enable --now pcsd corosync-qnetd',
   );
-  for (const node of pair) await cluster.run(node, start);
+  for (const node of pair) await cluster.run(node, `${start} &>/dev/null`);
   await startKeepalived(cluster, setup, pair);
   await trial.measureLostContact('Keepalived');
   await trial.measureNodeFailure('Keepalived');

@@ -107,7 +107,8 @@ export async function measureWatchdogFencing(
   const setup = buildOneInstanceSetup(`${address}/24`);
   const web = await installWebServer(cluster, port);
   // Debian's package enables sbd, and only the image of the test nodes has it disabled.
-  for (const node of nodes) await cluster.run(node, `systemctl enable sbd 2>/dev/null; ${web.start}`);
+  for (const node of nodes)
+    await cluster.run(node, `systemctl enable sbd 2>/dev/null; ${web.start} &>/dev/null`);
   if (shape === 'pair') await cluster.run('lb3', 'systemctl enable --now pcsd corosync-qnetd 2>/dev/null');
   await startKeepalived(cluster, setup, nodes);
   await copyOutputToNode(cluster, 'lb1', generateOutputFiles(setup, nodes, options));
@@ -115,7 +116,7 @@ export async function measureWatchdogFencing(
     runScriptOrThrow(cluster, 'lb1', 'migrate.sh', shape === 'pair' ? '--device-password-file password' : '');
   const bootFirstNode = async () => {
     await cluster.powerOn('lb1');
-    await cluster.run('lb1', web.start);
+    await cluster.run('lb1', `${web.start} &>/dev/null`);
     await waitUntil('the cluster is healthy again', 180, async () => {
       if ((await cluster.findNodesWithAddress(address)).join() !== 'lb1') return false;
       return (await runScript(cluster, 'lb1', 'check.sh', '--brief')).status === 0;
