@@ -36,18 +36,19 @@ describe.skipIf(!['crm_simulate', 'cibadmin'].every(requireTool))('a service in 
     expect(describeUnannouncedDifferences(await verifyWithCrmSimulate(subject, scenarios))).toBe('');
   });
 
-  it.each(['[VI_1, VI_2]', '{ VI_1: 5, VI_2: 100 }'])(
-    'explains all that is different by its own weights: %s',
-    async (neededBy) => {
-      const input = buildTwoNodeInput((priorities) => buildTwoInstanceConfiguration(priorities));
-      const subject = toVerificationSubject(translateWithServices(input, buildClonedServiceYaml(neededBy)));
-      if (!subject) throw new Error('no subject');
-      const { scenarios } = chooseFailureScenarios(subject.elections, { count: 20, most: 40, seed: 3 });
-      const report = await verifyWithCrmSimulate(subject, scenarios);
-      expect(describeUnannouncedDifferences(report)).toBe('');
-      expect(new Set(report.differences.flatMap(({ codes }) => codes))).toEqual(new Set(['KP354']));
-    },
-  );
+  it.each([
+    ['[VI_1, VI_2]', ['KP354']],
+    // A running service outweighs the priorities, however small its weight is.
+    ['{ VI_1: 5, VI_2: 100 }', ['KP354', 'KP575']],
+  ])('explains all that is different by its own weights: %s', async (neededBy, expectedCodes) => {
+    const input = buildTwoNodeInput((priorities) => buildTwoInstanceConfiguration(priorities));
+    const subject = toVerificationSubject(translateWithServices(input, buildClonedServiceYaml(neededBy)));
+    if (!subject) throw new Error('no subject');
+    const { scenarios } = chooseFailureScenarios(subject.elections, { count: 20, most: 40, seed: 3 });
+    const report = await verifyWithCrmSimulate(subject, scenarios);
+    expect(describeUnannouncedDifferences(report)).toBe('');
+    expect(new Set(report.differences.flatMap(({ codes }) => codes))).toEqual(new Set(expectedCodes));
+  });
 
   it.each([
     // With weight 0, expect a difference when nginx fails on both nodes: Pacemaker then runs the VIPs without nginx.

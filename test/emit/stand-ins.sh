@@ -10,7 +10,8 @@ stand_in() { # PROGRAM ARGUMENT...
   shift
   # Run the test's hook, if there is one. The hook can change the simulated state, or call `exit` to end a command that
   # the script started with `run`.
-  if [[ -f $STUB_WORLD/hook ]]; then . "$STUB_WORLD/hook"; fi
+  # The hooks read $1, so they are not run for iptables-save, which has no arguments.
+  if [[ -f $STUB_WORLD/hook && $name != *-save ]]; then . "$STUB_WORLD/hook"; fi
   case $name in
     # The ssh stub may use `exit` and `exec`. It runs in a subshell, so it does not end the calling script.
     ssh)

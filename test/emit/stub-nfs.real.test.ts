@@ -204,7 +204,7 @@ describe('the cutover of an NFS server', () => {
       PATH: process.env['PATH'],
       OCF_ROOT: '/usr/lib/ocf',
       OCF_RESOURCE_INSTANCE: 'nfs-notify',
-      HA_RSCTMP: join(world.folder, 'states'),
+      HA_RSCTMP: join(world.folder, 'agent-states'),
     };
     const runNfsnotifyMonitor = () =>
       spawnSync('/usr/lib/ocf/resource.d/heartbeat/nfsnotify', ['monitor'], { env }).status;

@@ -188,8 +188,8 @@ it('preflight names each script that a node lacks or may not run', () => {
     buildNeededScript('lb2', 'cat', 5),
     buildNeededScript('lb2', 'no-such-program', 6),
   ];
-  // Use this test file as an example of a file that exists but is not executable.
-  const plain = fileURLToPath(import.meta.url);
+  // Use the licence as an example of a file that exists but is not executable. It does not name Keepalived.
+  const plain = fileURLToPath(new URL('../../LICENSE', import.meta.url));
   const ofNobody = { ...buildNeededScript('lb2', 'cat', 8), user: 'no-such-account' };
   const world = simulateNodesWithChangedPlan(() => ({
     scripts: [...scripts, buildNeededScript('lb2', plain, 7), ofNobody],
@@ -199,7 +199,7 @@ it('preflight names each script that a node lacks or may not run', () => {
   expect(found.slice(0, -2)).toEqual([
     expect.stringMatching(/^lb1: there is no \/no\/such check\.sh\./),
     expect.stringMatching(/^lb2: there is no no-such-program\./),
-    expect.stringMatching(/^lb2: the user \S+ may not use .*stub-preflight\.real\.test\.ts\. /),
+    expect.stringMatching(/^lb2: the user \S+ may not use .*LICENSE\. /),
     expect.stringMatching(/^lb2: there is no account no-such-account, so cat has never run\./),
   ]);
 });

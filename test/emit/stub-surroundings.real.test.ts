@@ -26,12 +26,14 @@ const runPreflight = (world: StubWorld) =>
   world.runScript('migrate.sh', ['--step', 'preflight', '--no-rollback']);
 const extractWarningsForLb1 = (output: string) => output.match(/(?<=^!! lb1: ).*/gm) ?? [];
 
-function buildTwoNodePlan(before: string, lines: readonly string[], address = '192.0.2.50/24'): Plan {
+function buildTwoConfigurations(before: string, lines: readonly string[], address = '192.0.2.50/24') {
   const buildKeepalivedConf = (priority: number) =>
     before + renderVrrpInstance({ priority, lines, addresses: [address] });
-  return planNodes({ lb1: buildKeepalivedConf(150), lb2: buildKeepalivedConf(100) }, { agents: 'standard' })
-    .plan;
+  return { lb1: buildKeepalivedConf(150), lb2: buildKeepalivedConf(100) };
 }
+
+const buildTwoNodePlan = (...parts: Parameters<typeof buildTwoConfigurations>): Plan =>
+  planNodes(buildTwoConfigurations(...parts)).plan;
 
 describe("preflight and Keepalived's unit", () => {
   it('names what the administrator has added to the unit, without the values of variables', () => {
@@ -102,9 +104,10 @@ describe('preflight runs each check where the VIP depends on it', () => {
     const path = join(files.folder, 'check');
     chmodSync(path, 0o755);
     const script = `vrrp_script chk {\nscript ${path}\nuser root\n}\n`;
-    const world = registerForCleanup(
-      new ReactingWorld(buildTwoNodePlan(script, ['track_script {', 'chk', '}'])),
-    );
+    const configurations = buildTwoConfigurations(script, ['track_script {', 'chk', '}']);
+    const world = registerForCleanup(new ReactingWorld(planNodes(configurations).plan));
+    for (const [node, configuration] of Object.entries(configurations))
+      world.writeFile(`etc/${node}/keepalived.conf`, configuration);
     const { status, output } = runPreflight(world);
     return { status, warnings: extractWarningsForLb1(output) };
   }

@@ -151,6 +151,15 @@ it('a script that is in the copy but cannot be read is named', () => {
   );
 });
 
+it.each([
+  ['another device', 'mount /dev/sdc1 /data'],
+  ['a network file system', 'mount -t nfs 192.0.2.1:/data /data'],
+  ['options that the service lacks', 'mount -o ro,nosuid /dev/sdb1 /data'],
+])('a script stays if it mounts %s on the directory of a service', (_, line) => {
+  const { keepsScript } = translatePair(notify, { 'notify.sh': mountAnd(line) }, '', diskService('VI_1'));
+  expect(keepsScript).toBe(true);
+});
+
 const nestedFunctions = Array.from({ length: 40 }, (_, level) => `f${level + 1}() { f${level}; f${level}; }`);
 
 it.each([

@@ -14,8 +14,8 @@ import {
 import { requireTool } from '../require-tool.ts';
 import { delayOnBothNodes, delayOnPreferredNode } from './delayed-pair.ts';
 
-const waitingAttributes = { kp_interface_eth0: '0', kp_wait_VI_1: '1' };
-const readyAttributes = { kp_interface_eth0: '0', kp_wait_VI_1: '0' };
+const waitingAttributes = { ethmonitor_eth0: '1', kp_wait_VI_1: '1' };
+const readyAttributes = { ethmonitor_eth0: '1', kp_wait_VI_1: '0' };
 /** The node attributes of a node that has just joined the cluster. No resource agent has set an attribute yet. */
 const noAttributes = {};
 
@@ -95,9 +95,7 @@ describe.skipIf(!['crm_simulate', 'cibadmin'].every(requireTool)).each([
 
   it('lets a node that waits take over where the link of the other is lost', () => {
     expect(cluster.simulateNodeReturn('lb1', waitingAttributes)).toBe('lb2');
-    expect(cluster.simulateAttributeChange('lb2', { ...readyAttributes, kp_interface_eth0: '1' })).toBe(
-      'lb1',
-    );
+    expect(cluster.simulateAttributeChange('lb2', { ...readyAttributes, ethmonitor_eth0: '0' })).toBe('lb1');
   });
 });
 
@@ -117,7 +115,7 @@ describe.skipIf(!['crm_simulate', 'cibadmin'].every(requireTool))('where every n
 
   it('and the lesser one, which holds it and says so, keeps it for the time of the delay', () => {
     const cluster = new Cluster(delayOnBothNodes, {
-      lb1: { ...noAttributes, kp_interface_eth0: '1' },
+      lb1: { ...noAttributes, ethmonitor_eth0: '0' },
       lb2: readyAttributes,
     });
     expect(cluster.simulateAndGetActiveNode()).toBe('lb2');

@@ -31,6 +31,7 @@ export function listChecksForPlainScripts(plan: Plan) {
           ? []
           : {
               nodes: listNodesThatRunCheck(plan, resource),
+              isOnOneNode: listNodesThatRunCheck(plan, resource).length === 1,
               trial: bad === '1' && !succeedsOn ? buildTrialCommand(resource) : '',
               warning: escapeToSingleLine(
                 `${resource.id} fails, but the plan assumes that it succeeds on every node.${advice}`,

@@ -35,13 +35,28 @@ export function findRedundantMountAndNfsScripts(
     );
     if (members.length === 0) return [];
     const names = members.map(({ name }) => name.value);
-    return findStorageManagedByScripts(group, cluster)
-      .scripts.filter(({ commands }) => commands.length > 0)
-      .filter(({ commands }) =>
-        commands.every((command) => isStorageCommandRedundant(command, group, members)),
-      )
-      .map(({ script }) => ({ script, group, services: names }));
+    return (
+      findStorageManagedByScripts(group, cluster)
+        .scripts.filter(({ commands }) => commands.length > 0)
+        // A group follows one promotable clone, and that promotes one DRBD resource.
+        .filter(
+          ({ commands }) =>
+            new Set(commands.flatMap((one) => (one.kind === 'drbd' ? one.resource : []))).size <= 1,
+        )
+        .filter(({ commands }) =>
+          commands.every((command) => isStorageCommandRedundant(command, group, members)),
+        )
+        .map(({ script }) => ({ script, group, services: names }))
+    );
   });
+}
+
+/** True if a resource has every option of mount or exportfs that the script gives. An fsid has a key of its own. */
+function includesOptions(planned: string | undefined, scripted: string | undefined): boolean {
+  const plannedOptions = (planned ?? '').split(',');
+  return (scripted ?? '')
+    .split(',')
+    .every((option) => /^(?:|defaults|rw|fsid=.*)$/.test(option) || plannedOptions.includes(option));
 }
 
 function isStorageCommandRedundant(
@@ -54,17 +69,26 @@ function isStorageCommandRedundant(
     disks.some(({ device, directory }) => target === device || isSamePath(target, directory));
   switch (command.kind) {
     case 'mount':
-      return isManaged(command.directory ?? command.device);
+      return disks.some(
+        ({ device, directory, options }) =>
+          (command.device === undefined || command.device === device) &&
+          (command.directory === undefined
+            ? command.device !== undefined
+            : isSamePath(command.directory, directory)) &&
+          includesOptions(options, command.options),
+      );
     case 'unmount':
       return isManaged(command.target);
     case 'nfs-server':
       return members.some(({ what }) => what.kind === 'nfs');
     case 'export': {
       const planned = members.flatMap(({ what }) => (what.kind === 'nfs' ? what.nfs.exports : []));
-      const isPlanned = ({ directory, clients }: (typeof command.exports)[number]) =>
+      const isPlanned = ({ directory, clients, options }: (typeof command.exports)[number]) =>
         planned.some(
           (plannedExport) =>
-            plannedExport.clients === clients && isSamePath(plannedExport.directory, directory),
+            plannedExport.clients === clients &&
+            isSamePath(plannedExport.directory, directory) &&
+            includesOptions(plannedExport.options, options),
         );
       return planned.length > 0 && command.exports.every(isPlanned);
     }

@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import fc from 'fast-check';
 import { afterAll, describe, expect, it } from 'vitest';
+import { addParametersForNewerAgents } from '../../../src/emit/release-parameters.ts';
 import { emitTarget } from '../../../src/emit/target.ts';
 import { isStoredUnchangedInCib } from '../../../src/mapping/carried-values.ts';
 import type { Plan } from '../../../src/plan/plan.ts';
@@ -33,7 +34,9 @@ function expectValuesUnchangedInCib(plan: Plan): void {
   const expectedContent = removeResourceOperations(normalisePlan(plan));
   expect(removeResourceOperations(normaliseCib(machine.buildCibWithPcs(plan).cib))).toEqual(expectedContent);
   const { value: cib } = emitTarget(plan, 'cib.xml');
-  expect(removeResourceOperations(normaliseCib(machine.verifyCibText(cib ?? '')))).toEqual(expectedContent);
+  expect(removeResourceOperations(normaliseCib(machine.verifyCibText(cib ?? '')))).toEqual(
+    removeResourceOperations(normalisePlan(addParametersForNewerAgents(plan))),
+  );
 }
 
 function removeResourceOperations({ resources, ...rest }: ClusterContent) {

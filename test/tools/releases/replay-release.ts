@@ -1,4 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
+import { addParametersForNewerAgents } from '../../../src/emit/release-parameters.ts';
 import { emitTarget } from '../../../src/emit/target.ts';
 import type { Plan } from '../../../src/plan/plan.ts';
 import { translate } from '../../../src/translate.ts';
@@ -112,8 +113,9 @@ function buildAndCompareCibs(
   for (const subject of subjects) {
     try {
       const cib = walk(subject);
+      const expected = name === 'cib.xml' ? addParametersForNewerAgents(subject.plan) : subject.plan;
       if (cib === undefined) refused++;
-      else if (!isDeepStrictEqual(normaliseCib(cib), normalisePlan(subject.plan)))
+      else if (!isDeepStrictEqual(normaliseCib(cib), normalisePlan(expected)))
         failures.push(`${subject.name}: another configuration`);
     } catch (error) {
       failures.push(`${subject.name}: ${error instanceof Error ? error.message : error}`);
