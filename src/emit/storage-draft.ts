@@ -1,6 +1,7 @@
 import type { FailoverCluster } from '../cluster/failover-cluster.ts';
 import type { ExportEntry, MountEntry } from '../keepalived/node-configuration.ts';
 import { type FoundStorage, isSamePath } from '../mapping/model/found-storage.ts';
+import { bootOptions } from '../mapping/model/storage-scripts.ts';
 import { quoteYaml } from './escaped-text.ts';
 
 /**
@@ -111,9 +112,6 @@ function warnAboutExampleMountValues(disk: Partial<MountEntry>): string[] {
     `These values are examples: ${missingKeys.join(', ')}. findmnt on the active node shows the real ones.`,
   ];
 }
-
-/** The mount options that have a meaning only in /etc/fstab. */
-const bootOptions = /^(?:defaults|auto|noauto|nofail|_netdev|x-.*)$/;
 
 function draftFilesystemYaml(disk: Partial<MountEntry>): string[] {
   const {

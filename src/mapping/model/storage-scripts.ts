@@ -51,12 +51,18 @@ export function findRedundantMountAndNfsScripts(
   });
 }
 
+/** The mount options that have a meaning only in /etc/fstab. */
+export const bootOptions = /^(?:defaults|auto|noauto|nofail|_netdev|x-.*)$/;
+
 /** True if a resource has every option of mount or exportfs that the script gives. An fsid has a key of its own. */
 function includesOptions(planned: string | undefined, scripted: string | undefined): boolean {
   const plannedOptions = (planned ?? '').split(',');
   return (scripted ?? '')
     .split(',')
-    .every((option) => /^(?:|defaults|rw|fsid=.*)$/.test(option) || plannedOptions.includes(option));
+    .every(
+      (option) =>
+        /^(?:|rw|fsid=.*)$/.test(option) || bootOptions.test(option) || plannedOptions.includes(option),
+    );
 }
 
 function isStorageCommandRedundant(

@@ -114,10 +114,9 @@ describe.skipIf(!canRunClusterTests())('a pair with a notify script and a manage
   afterAll(() => cluster?.destroy());
 
   it('lets the old node go first under Keepalived, and fails over after a restart by hand', async () => {
-    expect(await move('Keepalived, stop', 'systemctl stop keepalived', 'lb2')).toEqual([
-      'lb1 STOP',
-      'lb2 MASTER',
-    ]);
+    // Keepalived does not always get to run its STOP script before systemd ends the processes of its unit.
+    const calls = await move('Keepalived, stop', 'systemctl stop keepalived', 'lb2');
+    expect([['lb1 STOP', 'lb2 MASTER'], ['lb2 MASTER']]).toContainEqual(calls);
     await move('Keepalived, start', 'systemctl start keepalived', 'lb1');
     await observe('Keepalived, restart by hand on the active node', () => cluster.run('lb1', restartByHand));
     expect(await failOverAfter('Keepalived', 'a restart by hand', restartByHand)).toEqual([
