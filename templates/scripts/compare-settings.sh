@@ -3,13 +3,13 @@
 hooks[preflight]+=' compare_settings_with_plan'
 
 compare_settings_with_plan() {
-  local node assumed text remedy files=''
+  local node settings text remedy files=''
   # After the cutover, keepalived.conf on the nodes has no effect.
   if [[ $changing == yes || -e $WORK_DIR/cutover-begun ]]; then return 0; fi
   for node in "${nodes[@]}"; do files+=" $node=$node.conf"; done
   for node in "${reachable_nodes[@]}"; do
-    assumed=$(print_assumed_settings "$node")
-    query_nodes "$node" node_list_setting_differences "$KEEPALIVED_UNIT" "$assumed"
+    settings=$(print_assumed_settings "$node")
+    query_nodes "$node" node_list_setting_differences "$KEEPALIVED_UNIT" "$settings"
     if [[ -z $node_output ]]; then continue; fi
     if [[ $node_output == "$node unreadable" ]]; then
       warn "$node: keepalived.conf is missing, or has loops or definitions that this script cannot read. Make sure" \
@@ -18,7 +18,7 @@ compare_settings_with_plan() {
     fi
     text=$(sed -n '1,12s/^[^ ]*/    /p; 13s/.*/     and more/p' <<<"$node_output")
     remedy="Translate the files that the nodes have now."
-    if grep -qx peer <<<"$assumed"; then
+    if grep -qx peer <<<"$settings"; then
       remedy="The plan was made without the file of $node. Copy the file of each node, and run: kp2pcm$files > migrate.sh"
     fi
     text="$node: keepalived.conf differs from what the plan assumes."$'\n'$text$'\n'
