@@ -1,3 +1,4 @@
+import { posix } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { renderMigrationReport } from '../../src/emit/report.ts';
 import { listRequirementsAsShellCommands } from '../../src/emit/script-needs.ts';
@@ -15,7 +16,7 @@ function buildPair(lines: string, files: Files, before = '', yaml?: string) {
     Object.entries({
       'keepalived.conf': before + renderVrrpInstance({ priority: 150 - 50 * index, lines: [lines] }),
       ...files,
-    }).map(([name, text]) => [`${node}/etc/keepalived/${name}`, text]),
+    }).map(([name, text]) => [posix.join(node, 'etc/keepalived', name), text]),
   );
   const nodes = names.map((name) => ({
     ...{ name, named: true, path: `${name}/etc/keepalived/keepalived.conf` },
@@ -158,6 +159,25 @@ it.each([
 ])('a script stays if it mounts %s on the directory of a service', (_, line) => {
   const { keepsScript } = translatePair(notify, { 'notify.sh': mountAnd(line) }, '', diskService('VI_1'));
   expect(keepsScript).toBe(true);
+});
+
+it.each([
+  ['stays if /etc/exports has a directory that the service lacks', '/data/b 192.0.2.0/24(rw)\n', true],
+  ['is left out if the service has all of /etc/exports', '', false],
+])('a script that runs exportfs -ra %s', (_, moreExports, keepsScript) => {
+  const service = `fencing: none
+services:
+  share:
+    follows: VI_1
+    nfs:
+      filesystem: { device: /dev/sdb1, directory: /data, type: ext4 }
+      exports: [{ directory: /data/a, clients: 192.0.2.0/24, options: rw }]
+`;
+  const files = {
+    'notify.sh': mountAnd('exportfs -ra'),
+    '../exports': `/data/a 192.0.2.0/24(rw)\n${moreExports}`,
+  };
+  expect(translatePair(notify, files, '', service).keepsScript).toBe(keepsScript);
 });
 
 const nestedFunctions = Array.from({ length: 40 }, (_, level) => `f${level + 1}() { f${level}; f${level}; }`);

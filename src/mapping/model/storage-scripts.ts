@@ -35,16 +35,20 @@ export function findRedundantMountAndNfsScripts(
     );
     if (members.length === 0) return [];
     const names = members.map(({ name }) => name.value);
+    const { scripts, exports } = findStorageManagedByScripts(group, cluster);
+    // `exportfs -r` and `exportfs -a` name no directory. They export whatever /etc/exports lists.
+    const resolveExports = (command: StorageCommand): StorageCommand =>
+      command.kind === 'export' && command.exports.length === 0 ? { ...command, exports } : command;
     return (
-      findStorageManagedByScripts(group, cluster)
-        .scripts.filter(({ commands }) => commands.length > 0)
+      scripts
+        .filter(({ commands }) => commands.length > 0)
         // A group follows one promotable clone, and that promotes one DRBD resource.
         .filter(
           ({ commands }) =>
             new Set(commands.flatMap((one) => (one.kind === 'drbd' ? one.resource : []))).size <= 1,
         )
         .filter(({ commands }) =>
-          commands.every((command) => isStorageCommandRedundant(command, group, members)),
+          commands.every((command) => isStorageCommandRedundant(resolveExports(command), group, members)),
         )
         .map(({ script }) => ({ script, group, services: names }))
     );
