@@ -49,7 +49,8 @@ ExecStopPost=
 ExecStopPost=/usr/local/bin/release --key secret`;
     world.writeFile('hook', `if [[ "$name $1" == 'systemctl cat' ]]; then echo '${unit}'; fi\n`);
     const { status, output } = runPreflight(world);
-    expect(extractWarningsForLb1(output)).toEqual([
+    // Preflight also runs the plan's check, whose result depends on whether this machine runs haproxy.
+    expect(extractWarningsForLb1(output).filter((text) => !text.startsWith('chk_haproxy '))).toEqual([
       expect.stringMatching(/starts route-reader\.service, .*systemctl enable route-reader\.service$/),
       expect.stringMatching(/sets FLOATING_IPS TOKEN\. .*\/etc\/kp2pcm\/environment/),
       expect.stringMatching(/reads variables from \/etc\/site\.env/),
