@@ -53,6 +53,7 @@ const allowedImports: Readonly<Record<string, readonly string[]>> = {
   diagnostics: [
     'earlier-releases',
     'shell',
+    'rehearsal',
     'verify',
     'mapping',
     'cluster',
@@ -92,6 +93,17 @@ const allowedImports: Readonly<Record<string, readonly string[]>> = {
     'keepalived',
     'shell',
     'grammar',
+    'src/read-nodes.ts',
+  ],
+  // `rehearsal` derives the nodes, stubs and events of `kp2pcm rehearse`, and judges what was observed. `cli` runs them.
+  rehearsal: [
+    'diff',
+    'emit',
+    'plan',
+    'keepalived',
+    'shell',
+    'grammar',
+    'src/quote-xml.ts',
     'src/read-nodes.ts',
   ],
   'src/quote-xml.ts': [],
@@ -142,6 +154,7 @@ const allowedImports: Readonly<Record<string, readonly string[]>> = {
   page: ['src/index.ts'],
   cli: [
     'earlier-releases',
+    'rehearsal',
     'survey',
     'emit',
     'diff',
@@ -223,14 +236,21 @@ describe('the areas of the source', () => {
     ]);
   });
 
-  it('start other programs in one place, which only the command line loads', () => {
+  it('start other programs in two files, which only the command line loads', () => {
     const starting = imports.filter(({ to, typeOnly }) => !typeOnly && /^(?:node:)?child_process$/.test(to));
-    expect(starting.map(({ from }) => from)).toEqual(['src/cli/verify/crm-simulation.ts']);
+    expect(starting.map(({ from }) => from)).toEqual([
+      'src/cli/nodes/run-command.ts',
+      'src/cli/verify/crm-simulation.ts',
+    ]);
   });
 
   it('are reached by imports that say the file, so that Node finds it unaided', () => {
     const relative = imports.filter(({ to }) => /^(?:grammar|src|templates)\//.test(to));
-    expect(relative.filter(({ to }) => !/\.(?:tsx?|hbs|json|checksum|conf\?raw)$/.test(to))).toEqual([]);
+    expect(
+      relative.filter(
+        ({ to }) => !/\.(?:tsx?|hbs|json|checksum|conf\?raw)$|^src\/cli\/nodes\/programs\/.*\?raw$/.test(to),
+      ),
+    ).toEqual([]);
   });
 });
 

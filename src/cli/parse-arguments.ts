@@ -4,6 +4,7 @@ import { quorumPolicies } from '../companion/choices.ts';
 import { isClusterName } from '../plan/cluster-name.ts';
 import { addressForms, doVipsShareOneResource } from '../plan/contents.ts';
 import { agentProfiles } from '../plan/plan.ts';
+import { type EventKind, eventKinds } from '../rehearsal/events.ts';
 import {
   lvsKeepers,
   pcsDialects,
@@ -39,6 +40,13 @@ export interface Options extends Omit<TranslateOptions, 'companion' | 'earlierPl
   readonly recursive?: boolean;
   readonly scenarios?: number;
   readonly seed?: number;
+  readonly events?: readonly EventKind[];
+  readonly quick?: boolean;
+  readonly debian?: '12' | '13';
+  readonly results?: string;
+  readonly keep?: boolean;
+  readonly enter?: string;
+  readonly stop?: boolean;
 }
 
 /**
@@ -159,6 +167,24 @@ const scenarios: OptionDefinitions = {
   ...messages,
 };
 
+const rehearsal: OptionDefinitions = {
+  '--quick': 'rehearse only the migration, one planned move with its failback, and the rollback',
+  '--events <a,b,...>': [
+    `the failures to cause: any of ${eventKinds.join(', ')}, or none (default: all)`,
+    parseEventKinds,
+  ],
+  '--debian <release>': [
+    'the Debian release of the nodes: 12 or 13 (default: that of this machine, or else 12)',
+    ['12', '13'],
+  ],
+  ...defineOutputFormatOption([...diffFormats, 'html']),
+  '--results <dir>': 'also write the result in all formats, and the logs of the nodes, to this directory',
+  '--keep': 'leave out the rollback, and keep the nodes running',
+  '--enter <node>': 'run the given command, or a shell, on a node that --keep has left running',
+  '--stop': 'remove the nodes that --keep has left running',
+  ...messages,
+};
+
 function defineOutputFormatOption(formats: readonly string[]): OptionDefinitions {
   return {
     '--format <format>': [`the format of the result: ${joinChoicesWithOr(formats)} (default: text)`, formats],
@@ -185,7 +211,7 @@ function pickOptionDefinitionsByName(rows: OptionDefinitions, names: readonly st
  * The subcommands that were added to kp2pcm later. A file of the same name takes precedence over them, for backward
  * compatibility: if a file named "survey" exists, `kp2pcm survey` still translates that file.
  */
-const subcommandsAddedLater: readonly string[] = ['regenerate', 'survey'];
+const subcommandsAddedLater: readonly string[] = ['regenerate', 'survey', 'rehearse'];
 
 /** The definition of each command: its description, its arguments, and its options under their help headings. */
 export const commandDefinitions = {
@@ -251,6 +277,11 @@ export const commandDefinitions = {
     takes: { '<files...>': 'the keepalived.conf of every node' },
     options: { 'Options:': scenarios, ...commonOptionGroups },
   },
+  rehearse: {
+    does: 'migrate throwaway nodes, and compare their failover with that of Keepalived',
+    takes: { '[files...]': 'the keepalived.conf of every node, or an output directory' },
+    options: { 'Options:': rehearsal, ...commonOptionGroups },
+  },
   page: {
     does: 'print an HTML page that shows the cluster and its failovers',
     takes: {
@@ -298,6 +329,14 @@ function parseEmitOptionValue(word: string): Options['emit'] {
 /** Parses a comma-separated list of node names. If the option is repeated, the lists are joined. */
 function parseNodeNames(list: string, previous: unknown = []): unknown {
   return [previous, list.split(',').map((name) => name.trim())].flat();
+}
+
+/** Parses the value of --events, such as `leave,death`. */
+function parseEventKinds(list: string): EventKind[] {
+  const words = list === 'none' ? [] : list.split(',').map((word) => word.trim());
+  if (words.some((word) => !eventKinds.some((kind) => kind === word)))
+    rejectOptionValue(`Allowed choices are ${eventKinds.join(', ')}, separated by commas, or none.`);
+  return eventKinds.filter((kind) => words.includes(kind));
 }
 
 /** Parses the value of --keepalived into an exact Keepalived release, such as 2.1.5 for `2.1`. */
@@ -442,6 +481,11 @@ function findOptionConflict({ command, words, options }: Invocation): string | u
   if (command === 'explain') return undefined;
   if (command === 'regenerate' || command === 'survey' || options.recursive)
     return findUnsupportedOption(command, options);
+  if (options.quick && options.events)
+    return "'--quick' selects the events itself: use only one of '--quick' and '--events'";
+  if (options.stop && (words.length > 0 || options.enter !== undefined))
+    return "'--stop' takes no files or command";
+  if (options.stop || options.enter !== undefined) return undefined;
   if (output === '') return "the directory name after '-o' is empty";
   if (command !== 'translate' && (output !== undefined || emit !== undefined || check || overwrite))
     return `'-o', '--emit', '--overwrite' and '--check' cannot be used with '${command}'`;
@@ -498,8 +542,8 @@ Examples:
 ${examples}
 Exit codes:
   0   success
-  1   a difference was found, or --strict or --fail-on failed the command
+  1   a difference was found, a rehearsal failed, or --strict or --fail-on failed the command
   2   the command line is not valid, or the output cannot be written
   3   the configuration cannot be translated
-  4   a program that verify needs is missing or has failed
+  4   something that verify or rehearse needs is missing or has failed
   70  a bug in kp2pcm`;

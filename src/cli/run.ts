@@ -34,6 +34,9 @@ const commands = {
   survey: runSurveyCommand,
   init: runInitCommand,
   verify: runVerifyCommand,
+  // Only this command loads the code that builds nodes.
+  rehearse: async (session: Session) =>
+    (await import('./rehearse/rehearse-command.ts')).runRehearseCommand(session),
   explain: runExplainCommand,
   page: runPageCommand,
 };

@@ -40,12 +40,12 @@ export const exitCodes = {
   done: 0,
   /**
    * The exit code if `diff` or `--check` finds a difference, or if `--strict` or `--fail-on` fails the command.
-   * `verify` also exits with this code if it finds an unexpected difference between Pacemaker and Keepalived.
+   * `verify` and `rehearse` also exit with this code if they find an unexpected difference between Pacemaker and Keepalived.
    */
   different: 1,
   wrongUse: 2,
   notTranslatable: 3,
-  /** A program that `verify` needs is not installed or has failed. */
+  /** Something that `verify` or `rehearse` needs is not installed or has failed. */
   toolMissing: 4,
   bug: 70,
 } as const;

@@ -12,6 +12,7 @@ import { pacemakerFindings } from '../mapping/findings.ts';
 import { strictModeFindings } from '../mapping/network/strict-mode-warning.ts';
 import { scriptFindings } from '../mapping/services/script-findings.ts';
 import { storageFindings } from '../mapping/services/storage-findings.ts';
+import { rehearsalFindings } from '../rehearsal/findings.ts';
 import { verifyFindings } from '../verify/findings.ts';
 
 /**
@@ -80,6 +81,7 @@ const stages = [
   strictModeFindings,
   scriptFindings,
   verifyFindings,
+  rehearsalFindings,
   commandLineFindings,
   retiredFindings,
 ];

@@ -8,7 +8,7 @@ import { planNodes } from '../memory-tree.ts';
 import { requireRoot, requireTool } from '../require-tool.ts';
 import { renderVrrpPair } from '../vrrp-instance.ts';
 import { buildConfigBlock } from './harness/keepalived-nodes.ts';
-import { getHarnessFilePath } from './harness/keeper-process.ts';
+import { getTestProgramPath } from './harness/test-programs.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'kp2pcm-checker-'));
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -62,7 +62,7 @@ describe.skipIf(
     );
     writeFileSync(join(folder, 'script'), script);
     const { stdout, stderr } = spawnSync(
-      getHarnessFilePath('in-kernel.sh'),
+      getTestProgramPath('in-kernel.sh'),
       ['bash', join(folder, 'script')],
       {
         encoding: 'utf8',

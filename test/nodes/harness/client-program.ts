@@ -1,7 +1,7 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { getHarnessFilePath } from './keeper-process.ts';
-import type { LiveCluster } from './live-cluster.ts';
+import type { LiveCluster } from '../../../src/cli/nodes/live-cluster.ts';
+import { getTestProgramPath } from './test-programs.ts';
 
 /**
  * Runs a Python program of the test harness on the client machine while the callback `run` executes, and returns the
@@ -16,7 +16,7 @@ export async function runWithClientProgram<Result>(
   const [program = '', ...words] = cluster.buildMachineCommand(
     'client',
     'python3',
-    getHarnessFilePath(file),
+    getTestProgramPath(file),
     ...parameters,
   );
   const child = spawn(program, words, { stdio: ['pipe', 'pipe', 'inherit'] });

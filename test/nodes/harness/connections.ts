@@ -1,7 +1,7 @@
 import { spawn } from 'node:child_process';
+import type { LiveCluster } from '../../../src/cli/nodes/live-cluster.ts';
 import { runWithClientProgram } from './client-program.ts';
-import { getHarnessFilePath } from './keeper-process.ts';
-import type { LiveCluster } from './live-cluster.ts';
+import { getTestProgramPath } from './test-programs.ts';
 
 /** Statistics about the client's TCP connections to one load-balanced address, as reported by connections.py. */
 export interface ConnectionStatistics {
@@ -25,7 +25,7 @@ export function startRealServer(
 ): () => void {
   const script = 'exec 3<&0; python3 "$@" & read -r _ <&3; kill "$!"';
   const [program = '', ...words] = cluster.buildMachineCommand(machine, 'bash', '-c', script, 'bash');
-  const child = spawn(program, [...words, getHarnessFilePath('connections.py'), 'serve', ...addresses], {
+  const child = spawn(program, [...words, getTestProgramPath('connections.py'), 'serve', ...addresses], {
     stdio: ['pipe', 'inherit', 'inherit'],
   });
   return () => child.stdin.end();

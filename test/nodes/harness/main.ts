@@ -2,9 +2,9 @@
 // [COMMAND…]` and `npm run cluster:down`.
 // The subcommand `image` builds the root file system that all nodes share. Otherwise the first boot builds it.
 import { spawnSync } from 'node:child_process';
-import { ensureNodeImage } from './keeper-process.ts';
-import { LiveCluster } from './live-cluster.ts';
-import { findMissingClusterRequirement } from './requirements.ts';
+import { LiveCluster } from '../../../src/cli/nodes/live-cluster.ts';
+import { ensureNodeImage } from '../../../src/cli/nodes/node-image.ts';
+import { findMissingRequirement } from '../../../src/cli/nodes/requirements.ts';
 
 const clusterName = process.env['KP2PCM_CLUSTER'] ?? 'hand';
 
@@ -14,7 +14,7 @@ async function bootCluster(count = '3'): Promise<number> {
   process.stdout.write(
     `Booting ${nodes.join(', ')}; the first time the image is made, which takes some minutes.\n`,
   );
-  await LiveCluster.boot(clusterName, nodes, false);
+  await (await LiveCluster.boot(clusterName, nodes)).keepRunning();
   process.stdout.write(
     `Node N is 192.0.2.N and 2001:db8:77::N on eth0, hacluster's password is «password».\nnpm run cluster:exec lb1 is a shell in lb1; client and monitor are machines too. npm run cluster:down ends it all.\n`,
   );
@@ -45,7 +45,7 @@ function printUsage(): number {
 }
 
 async function main([subcommand, ...words]: readonly string[]): Promise<number> {
-  const reason = findMissingClusterRequirement();
+  const reason = findMissingRequirement()?.summary;
   if (reason !== undefined) {
     process.stderr.write(`A test cluster cannot run here: ${reason}\n`);
     return 1;

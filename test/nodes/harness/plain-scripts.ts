@@ -1,8 +1,8 @@
+import type { LiveCluster } from '../../../src/cli/nodes/live-cluster.ts';
+import type { CommandResult } from '../../../src/cli/nodes/run-command.ts';
 import { emitArtefacts } from '../../../src/emit/artefacts.ts';
 import type { Plan } from '../../../src/plan/plan.ts';
 import { copyOutputToNode, nodeOutputDirectory } from './bundle.ts';
-import type { LiveCluster } from './live-cluster.ts';
-import type { CommandResult } from './run-command.ts';
 
 /**
  * Copies the output of `kp2pcm --plain` to the node lb1. The form 'directory' copies all output files, and 'one file'

@@ -1,11 +1,11 @@
-import { findMissingClusterRequirement } from './requirements.ts';
+import { findMissingRequirement } from '../../../src/cli/nodes/requirements.ts';
 
 /**
  * True if this machine can run test clusters. Use it as `describe.skipIf(!canRunClusterTests())`. If the machine
  * cannot, the function throws in CI. Outside CI it prints a warning and returns false.
  */
 export function canRunClusterTests(): boolean {
-  const reason = findMissingClusterRequirement();
+  const reason = findMissingRequirement()?.summary;
   if (reason === undefined) return true;
   if (process.env['CI']) throw new Error(`CI must run the tests on real machines: ${reason}`);
   process.stderr.write(`\n*** no test cluster, since ${reason}: its tests are SKIPPED ***\n\n`);

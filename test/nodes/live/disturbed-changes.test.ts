@@ -1,5 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { LiveCluster } from '../../../src/cli/nodes/live-cluster.ts';
+import type { CommandResult } from '../../../src/cli/nodes/run-command.ts';
 import type { TranslateOptions } from '../../../src/translation.ts';
 import {
   copyOutputToNode,
@@ -15,10 +17,8 @@ import {
   startKeepalived,
   waitForVipsOnPreferredNodes,
 } from '../harness/keepalived-nodes.ts';
-import { getHarnessFilePath } from '../harness/keeper-process.ts';
-import { LiveCluster } from '../harness/live-cluster.ts';
 import { canRunClusterTests } from '../harness/require-cluster.ts';
-import type { CommandResult } from '../harness/run-command.ts';
+import { getTestProgramPath } from '../harness/test-programs.ts';
 import { buildNoLossSummary, pingDuring, summarizePings } from '../harness/watched.ts';
 
 const nodes = ['lb1', 'lb2', 'lb3'];
@@ -59,7 +59,7 @@ describe.skipIf(!canRunClusterTests())('a change of a cluster that runs', () => 
     await cluster.writeFile(
       'lb1',
       '/root/between.sh',
-      readFileSync(getHarnessFilePath('between.sh'), 'utf8'),
+      readFileSync(getTestProgramPath('between.sh'), 'utf8'),
     );
     await startKeepalived(cluster, buildSetup());
     await applyConfigurationChange(buildSetup());

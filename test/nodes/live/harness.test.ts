@@ -2,10 +2,10 @@ import { execFileSync } from 'node:child_process';
 import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it, onTestFinished, vi } from 'vitest';
-import { ensureNodeImage } from '../harness/keeper-process.ts';
-import { LiveCluster } from '../harness/live-cluster.ts';
+import { LiveCluster } from '../../../src/cli/nodes/live-cluster.ts';
+import { ensureNodeImage } from '../../../src/cli/nodes/node-image.ts';
+import { runCommandOrThrow } from '../../../src/cli/nodes/run-command.ts';
 import { canRunClusterTests } from '../harness/require-cluster.ts';
-import { runCommandOrThrow } from '../harness/run-command.ts';
 
 const clusterName = `harness-${process.pid}`;
 

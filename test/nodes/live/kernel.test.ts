@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { LiveCluster } from '../harness/live-cluster.ts';
+import { LiveCluster } from '../../../src/cli/nodes/live-cluster.ts';
 import { canRunClusterTests } from '../harness/require-cluster.ts';
-import { isUserModeLinux } from '../harness/requirements.ts';
+import { isUserModeLinux } from '../harness/test-programs.ts';
 import { measureLoadBalancer } from '../prove/balancer.ts';
 import { measureNetworkTypes } from '../prove/networks.ts';
 

@@ -6,8 +6,8 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
-import { getHarnessFilePath } from '../harness/keeper-process.ts';
-import { findMissingClusterRequirement } from '../harness/requirements.ts';
+import { findMissingRequirement } from '../../../src/cli/nodes/requirements.ts';
+import { getTestProgramPath } from '../harness/test-programs.ts';
 import { printLine } from '../prove/watch.ts';
 import { fetchServerPackage } from './example-cluster.ts';
 import { proveKernelNfs } from './kernel-proof.ts';
@@ -20,7 +20,7 @@ async function startKernel(servers: readonly string[]): Promise<number> {
   try {
     for (const { name, text } of translateExample(servers)) writeFileSync(join(scripts, name), text);
     const again = [process.execPath, ...process.execArgv, ...process.argv.slice(1), '--scripts', scripts];
-    return spawnSync(getHarnessFilePath('in-kernel.sh'), again, { stdio: 'inherit' }).status ?? 1;
+    return spawnSync(getTestProgramPath('in-kernel.sh'), again, { stdio: 'inherit' }).status ?? 1;
   } finally {
     rmSync(scripts, { recursive: true });
   }
@@ -44,7 +44,7 @@ async function main(): Promise<number> {
     );
     return 2;
   }
-  const why = findMissingClusterRequirement();
+  const why = findMissingRequirement()?.summary;
   if (why !== undefined) {
     printLine(`A test cluster cannot run here: ${why}`);
     return 1;

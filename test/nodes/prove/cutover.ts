@@ -1,3 +1,4 @@
+import type { LiveCluster } from '../../../src/cli/nodes/live-cluster.ts';
 import { copyOutputToNode, generateOutputFiles, runScriptOrThrow } from '../harness/bundle.ts';
 import { makeEmptyCluster } from '../harness/empty-cluster.ts';
 import {
@@ -7,7 +8,6 @@ import {
   startKeepalived,
   waitForVipsOnPreferredNodes,
 } from '../harness/keepalived-nodes.ts';
-import type { LiveCluster } from '../harness/live-cluster.ts';
 import { EventLog, type RowReporter } from './event-row.ts';
 import { migrationScenarios, threeNodes } from './setups.ts';
 import { type Observation, printLine, probeVipsDuring } from './watch.ts';

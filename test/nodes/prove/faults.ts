@@ -1,11 +1,11 @@
 import { readFileSync } from 'node:fs';
+import type { LiveCluster } from '../../../src/cli/nodes/live-cluster.ts';
+import { formatProbeResult } from '../../../src/cli/nodes/probe.ts';
+import type { CommandResult } from '../../../src/cli/nodes/run-command.ts';
 import { copyOutputToNode, generateOutputFiles, nodeOutputDirectory, workFolder } from '../harness/bundle.ts';
 import { makeEmptyCluster } from '../harness/empty-cluster.ts';
 import { startKeepalived, waitForVipOnNode } from '../harness/keepalived-nodes.ts';
-import { getHarnessFilePath } from '../harness/keeper-process.ts';
-import type { LiveCluster } from '../harness/live-cluster.ts';
-import { formatProbeResult } from '../harness/probe.ts';
-import type { CommandResult } from '../harness/run-command.ts';
+import { getTestProgramPath } from '../harness/test-programs.ts';
 import { EventLog, type RowReporter } from './event-row.ts';
 import { buildOneInstanceSetup, threeNodes } from './setups.ts';
 import { type Observation, printLine } from './watch.ts';
@@ -76,7 +76,7 @@ export async function measureRecoveryFromKills(
   await startKeepalived(cluster, setup);
   await copyOutputToNode(cluster, 'lb1', generateOutputFiles(setup, threeNodes));
   for (const name of ['kill-at.sh', 'session.py'])
-    await cluster.writeFile('lb1', `/root/${name}`, readFileSync(getHarnessFilePath(name), 'utf8'));
+    await cluster.writeFile('lb1', `/root/${name}`, readFileSync(getTestProgramPath(name), 'utf8'));
   await cluster.runOnAll('find /etc/keepalived -type f -exec sha256sum {} + >/root/before');
   const faults: KillTrial[] = [];
   let trialNumber = 0;

@@ -7,9 +7,10 @@
 // - The variable KP2PCM_SEED selects different random events for `soak`, and a different order for `month`.
 import { readFileSync, writeFileSync } from 'node:fs';
 import { parseArgs } from 'node:util';
+import { LiveCluster } from '../../../src/cli/nodes/live-cluster.ts';
+import { findMissingRequirement } from '../../../src/cli/nodes/requirements.ts';
 import { agentProfiles } from '../../../src/plan/plan.ts';
-import { LiveCluster } from '../harness/live-cluster.ts';
-import { findMissingClusterRequirement, isUserModeLinux } from '../harness/requirements.ts';
+import { isUserModeLinux } from '../harness/test-programs.ts';
 import { measureLoadBalancer } from './balancer.ts';
 import { measureManualMigrations, measureMigrationAndRollback } from './cutover.ts';
 import type { EventRow, MeasurementOptions, RowReporter } from './event-row.ts';
@@ -125,7 +126,7 @@ async function runMeasurementGroup(name: string, amount: MeasurementOptions): Pr
 }
 
 async function main(argv: readonly string[]): Promise<number> {
-  const reason = findMissingClusterRequirement();
+  const reason = findMissingRequirement()?.summary;
   if (reason !== undefined) {
     printLine(`A test cluster cannot run here: ${reason}`);
     return 1;

@@ -1,3 +1,4 @@
+import { type LiveCluster, pause } from '../../../src/cli/nodes/live-cluster.ts';
 import { copyOutputToNode, generateOutputFiles, runScriptOrThrow } from '../harness/bundle.ts';
 import {
   buildConfigBlock,
@@ -5,7 +6,6 @@ import {
   startKeepalived,
   waitForVipOnNode,
 } from '../harness/keepalived-nodes.ts';
-import { type LiveCluster, pause } from '../harness/live-cluster.ts';
 import { EventLog, type MeasurementOptions, type RowReporter } from './event-row.ts';
 import { measureActiveNodePowerCuts } from './failover.ts';
 import {

@@ -1,8 +1,8 @@
+import type { LiveCluster } from '../../../src/cli/nodes/live-cluster.ts';
+import { runCommandOrThrow } from '../../../src/cli/nodes/run-command.ts';
 import type { TranslateOptions } from '../../../src/translation.ts';
 import { copyOutputToNode, generateOutputFiles, runScriptOrThrow } from '../harness/bundle.ts';
 import { type Setup, startKeepalived, waitForVipOnNode } from '../harness/keepalived-nodes.ts';
-import type { LiveCluster } from '../harness/live-cluster.ts';
-import { runCommandOrThrow } from '../harness/run-command.ts';
 import type { RowReporter } from './event-row.ts';
 import { buildOneInstanceSetup } from './setups.ts';
 import { haproxySetupScript } from './shapes.ts';

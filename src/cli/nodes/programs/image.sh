@@ -1,11 +1,11 @@
 #!/usr/bin/env bash
-# image.sh FOLDER [SUITE]: makes the root that nodes of the test cluster share, of the Debian (or Ubuntu) that runs here or
-# of another suite, from where its own apt gets packages. As root, with debootstrap; takes two minutes and 700 MB, once. It
-# is complete when FOLDER exists. Nothing of it is started here.
+# Usage: image.sh FOLDER SUITE
+# Builds the root file system that the nodes share, with debootstrap. That needs root, and takes a few minutes and 800 MB.
+# The image is complete when FOLDER exists. None of its services is started on the host.
 set -euo pipefail
 umask 022
 
-folder=$1 suite=${2:-}
+folder=$1 suite=$2
 packages=(
   # what a user of the migration has
   keepalived pacemaker pacemaker-cli-utils corosync pcs resource-agents openssh-server
@@ -20,7 +20,7 @@ packages=(
 
 # shellcheck source=/dev/null
 . /etc/os-release
-suite=${suite:-$VERSION_CODENAME}
+VERSION_CODENAME=${VERSION_CODENAME:-}
 
 # The first source of this release in deb822 or in one-line form: `MIRROR COMPONENTS`.
 source_of_release() {
@@ -47,22 +47,28 @@ source_of_release() {
         print $2, components; exit }'
 }
 
-read -r mirror components <<<"$(source_of_release | sed -n 1p)"
-if [[ -z ${mirror:-} ]]; then
-  echo "No apt source of $VERSION_CODENAME is configured here: there is nothing to make a node of." >&2
-  exit 1
-fi
-
-# In mounts of its own, which end with the script.
-if [[ ${KP2PCM_IMAGE_INSIDE:-} != yes ]]; then
-  KP2PCM_IMAGE_INSIDE=yes exec unshare --mount "$0" "$folder" "$suite"
-fi
-
 root=$folder.new
+
+# Run the build in its own namespaces, so that no mount or process outlives it. Remove an unfinished image.
+if [[ ${KP2PCM_IMAGE_INSIDE:-} != yes ]]; then
+  trap 'rm -rf --one-file-system "$root"' EXIT
+  KP2PCM_IMAGE_INSIDE=yes unshare --mount --pid --fork --kill-child --mount-proc "$0" "$folder" "$suite" &
+  trap 'kill -KILL $!; wait; exit 1' HUP INT TERM
+  wait $!
+  exit
+fi
+
+# Use the host's mirror if it has the suite. Otherwise debootstrap uses its default, unless KP2PCM_MIRROR names another.
+mirror='' components=''
+if [[ $ID == debian || $suite == "$VERSION_CODENAME" ]]; then
+  read -r mirror components <<<"$(source_of_release | sed -n 1p)"
+fi
+mirror=${KP2PCM_MIRROR:-$mirror}
+
 rm -rf --one-file-system "$root"
 mkdir -p "$root"
-debootstrap --variant=minbase --components="$components" \
-  --include=systemd,systemd-sysv,dbus,libpam-systemd,passwd "$suite" "$root" "$mirror"
+debootstrap --variant=minbase --components="${components:-main}" \
+  --include=systemd,systemd-sysv,dbus,libpam-systemd,passwd "$suite" "$root" ${mirror:+"$mirror"}
 
 printf '#!/bin/sh\nexit 101\n' >"$root/usr/sbin/policy-rc.d"
 chmod +x "$root/usr/sbin/policy-rc.d"

@@ -1,4 +1,7 @@
-import { spawn } from 'node:child_process';
+// biome-ignore lint/style/useNodejsImportProtocol: the build replaces node:child_process with an empty module
+import { spawn, spawnSync } from 'child_process';
+
+export { spawn, spawnSync };
 
 /** The exit status and output of a finished command. `status` is 137 if any signal killed the command. */
 export interface CommandResult {
@@ -10,8 +13,13 @@ export interface CommandResult {
 /**
  * Runs a command with the given standard input, and waits until it exits. A non-zero exit status does not reject the
  * promise.
+ * @param onOutput Is called with each piece of the standard output, as soon as it arrives.
  */
-export function runCommand(argv: readonly string[], input = ''): Promise<CommandResult> {
+export function runCommand(
+  argv: readonly string[],
+  input = '',
+  onOutput?: (text: string) => void,
+): Promise<CommandResult> {
   const [program = '', ...args] = argv;
   return new Promise((resolve, reject) => {
     const child = spawn(program, args, { stdio: 'pipe' });
@@ -19,6 +27,7 @@ export function runCommand(argv: readonly string[], input = ''): Promise<Command
     let stderr = '';
     child.stdout.setEncoding('utf8').on('data', (text: string) => {
       stdout += text;
+      onOutput?.(text);
     });
     child.stderr.setEncoding('utf8').on('data', (text: string) => {
       stderr += text;

@@ -1,16 +1,17 @@
+import { quoteText } from '../../shell/quote-text.ts';
+import { getHarnessFilePath } from './installed-programs.ts';
 import {
   type ClusterProcess,
-  ensureNodeImage,
   findClusterProcess,
-  getHarnessFilePath,
   startClusterProcess,
   stopClusterProcess,
 } from './keeper-process.ts';
+import { ensureNodeImage } from './node-image.ts';
 import { Probe } from './probe.ts';
 import { type CommandResult, runCommand, runCommandOrThrow } from './run-command.ts';
 
 /**
- * A test cluster of containers on one network, with two or three nodes, a client and a monitor machine. Each node runs
+ * A cluster of containers on one network, for `kp2pcm rehearse` and the live tests. It has nodes, a client and a monitor machine. Each node runs
  * systemd as PID 1 and has Debian's keepalived, corosync, pacemaker, pcs and sshd. Node N has the addresses 192.0.2.N
  * and 2001:db8:77::N on eth0. A node's disk survives power cuts and is deleted with the cluster.
  */
@@ -23,12 +24,14 @@ export class LiveCluster {
     this.nodes = keeper.nodes;
   }
 
-  /**
-   * Boots a test cluster, after stopping any cluster with the same name. If `owned` is true and this process exits
-   * without stopping the cluster, the next boot of any test cluster removes it.
-   */
-  static async boot(name: string, nodes: readonly string[], owned = true): Promise<LiveCluster> {
-    const cluster = new LiveCluster(await startClusterProcess(name, nodes, owned));
+  /** Creates a cluster whose nodes are powered off. It replaces any cluster with the same name, and ends with this process. */
+  static async create(name: string, nodes: readonly string[], image: string): Promise<LiveCluster> {
+    return new LiveCluster(await startClusterProcess(name, nodes, image));
+  }
+
+  /** Creates a cluster with the default image, and boots all its nodes. */
+  static async boot(name: string, nodes: readonly string[]): Promise<LiveCluster> {
+    const cluster = await LiveCluster.create(name, nodes, await ensureNodeImage());
     try {
       await Promise.all(nodes.map((node) => cluster.powerOn(node)));
     } catch (error) {
@@ -41,6 +44,11 @@ export class LiveCluster {
   static find(name: string): LiveCluster | undefined {
     const keeper = findClusterProcess(name);
     return keeper && new LiveCluster(keeper);
+  }
+
+  /** Lets the cluster keep running after this process has exited. `find` returns it later. */
+  async keepRunning(): Promise<void> {
+    await this.#keeper.release?.(true);
   }
 
   async destroy(): Promise<void> {
@@ -94,7 +102,7 @@ export class LiveCluster {
   async writeFile(node: string, path: string, content: string, mode = '644'): Promise<void> {
     await this.run(
       node,
-      `mkdir -p '${path.replace(/\/[^/]*$/, '')}'; cat >'${path}'; chmod ${mode} '${path}'`,
+      `file=${quoteText(path)}; mkdir -p "\${file%/*}/"; cat >"$file"; chmod ${mode} "$file"`,
       content,
     );
   }

@@ -5,7 +5,7 @@
 #   boot NODE               Powers a node on, unless it is already running.
 #   install NODE IMAGE      Switches a powered-off node to another image. Changed files on its disk are kept.
 #   renew NODE              Erases the disk of a powered-off node, to simulate a replacement machine.
-#   power-off NODE          Simulates a power cut: takes the link down, then kills all processes of the node.
+#   power-off NODE          Simulates a power cut: takes the links down, then kills all processes of the node.
 #   freeze NODE             Suspends all processes of the node, as if its kernel hung. Its addresses stay up.
 #   cable NODE up|down      Connects or disconnects the node's network cable.
 #   enter NODE COMMAND...   Runs a command on a node. Other machines, such as client, use the host's programs.
@@ -39,6 +39,8 @@ attach() { # NAME
   ip -n "$1" link set eth0 up
   echo 1 >"/proc/sys/net/ipv6/conf/port-$1/disable_ipv6"
   ip link set "port-$1" master segment up
+  # A rehearsal replaces these interfaces and addresses with its own.
+  if [[ -e $run/wiring/$1 ]]; then bash -e "$run/wiring/$1"; fi
 }
 
 pid_of() { # NODE
@@ -129,9 +131,9 @@ boot() { # NODE
 }
 
 power_off() { # NODE
-  local pid freezer
+  local pid port freezer
   freezer=$run/cgroup/kp2pcm-$(cat "$run/name")-$1/cgroup.freeze
-  ip link set "port-$1" down 2>/dev/null || true
+  for port in $(ip -o link | sed -nE "s/^[0-9]+: (port[0-9]*-$1)@.*/\1/p"); do ip link set "$port" down; done
   pid=$(pid_of "$1")
   if [[ -n $pid ]]; then
     # Kill PID 1 of the node's PID namespace, which kills all processes of the node. Ignore an error, because the node

@@ -186,6 +186,16 @@ def runs_of(sequences):
     return found
 
 
+def list_phases(target, ms):
+    """Returns one entry for each time that the holders of the address change, or that pings begin or cease to be lost."""
+    phases = []
+    for sequence, (at, nodes) in enumerate(target.rounds):
+        state = {"holders": sorted(nodes), "answersPing": sequence in target.answered}
+        if not phases or any(phases[-1][key] != value for key, value in state.items()):
+            phases.append({"atMs": ms(at), **state})
+    return phases
+
+
 def report(target, begin):
     ms = lambda at: round((at - begin) * 1000)
     lost = [s for s in target.sent if s not in target.answered]
@@ -213,6 +223,8 @@ def report(target, begin):
         "nobodyMs": round(sum(1 for _, nodes in target.rounds if not nodes) * INTERVAL_S * 1000),
         "announcements": {node: len(times) for node, times in target.announced.items()},
         "sendErrors": target.errors,
+        "phases": list_phases(target, ms),
+        "durationMs": ms(max(target.sent.values(), default=begin) + INTERVAL_S),
     }
 
 

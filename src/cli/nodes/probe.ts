@@ -1,4 +1,6 @@
-import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process';
+import type { ChildProcessWithoutNullStreams } from 'node:child_process';
+import type { ProbePhase } from '../../rehearsal/result.ts';
+import { spawn } from './run-command.ts';
 
 /** The result of pinging one IP address every 10 ms with probe.py. Points in time are in ms since the first ping. */
 export interface ProbeResult {
@@ -18,6 +20,8 @@ export interface ProbeResult {
   readonly nobodyMs: number;
   readonly announcements: Readonly<Record<string, number>>;
   readonly sendErrors: number;
+  readonly phases: readonly ProbePhase[];
+  readonly durationMs: number;
 }
 
 interface ProbeOutput {
@@ -35,6 +39,8 @@ export class Probe {
   private constructor(argv: readonly string[]) {
     const [program = '', ...words] = argv;
     this.#child = spawn(program, words);
+    // Ignore write errors, because the probe ends by itself when the cluster is removed.
+    this.#child.stdin.on('error', () => undefined);
     this.#child.stdout.setEncoding('utf8').on('data', (text: string) => {
       this.#output += text;
     });

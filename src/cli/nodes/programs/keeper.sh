@@ -2,7 +2,7 @@
 # Usage: keeper.sh IMAGE NAME NODE...
 # Runs as PID 1 of the namespaces that contain a whole test cluster: a network bridge, the nodes, a client, a monitor
 # machine and a simulated power switch. The cluster exists only in memory and only in these namespaces. When this
-# process exits, only empty cgroups remain, and keeper-process.ts removes them.
+# process exits, only empty cgroups remain, and remove-cluster.sh removes them.
 set -euo pipefail
 
 image=$1 cluster=$2
@@ -11,7 +11,7 @@ here=$(cd "$(dirname "$0")" && pwd)
 run=/run/cluster
 
 mount -t tmpfs -o mode=755 tmpfs /run
-mkdir -p "$run"/{cgroup,nodes,power,exchange} /run/netns
+mkdir -p "$run"/{cgroup,nodes,power,exchange,wiring} /run/netns
 mount -t cgroup2 cgroup2 "$run/cgroup"
 printf '%s\n' "$image" >"$run/image"
 printf '%s\n' "$cluster" >"$run/name"

@@ -1,0 +1,133 @@
+# shellcheck shell=bash
+# The functions that replace a user's scripts and services on a rehearsal node. src/rehearsal/stand-ins.ts calls them.
+#
+# The node runs the unchanged keepalived.conf, so a stub must have the path of the program that it replaces. That can be
+# a program of the system, such as systemctl or sh. A stub therefore acts only if it gets exactly the arguments of a
+# configured command. With other arguments, it runs the original program, if there was one.
+base=/opt/rehearsal
+# The state is on the node's disk, so it survives a power cut.
+state=/var/lib/rehearsal
+
+add_account() { # USER GROUP
+  if [[ -n $2 ]]; then groupadd --force -- "$2"; fi
+  id -- "$1" &>/dev/null || useradd --system --no-user-group --badname -- "$1" 2>/dev/null
+}
+
+add_stub() { # ACTION NUMBER-OF-APPENDED-ARGUMENTS PROGRAM ARGUMENT...
+  local file=$3 rules test='' at=1 word
+  case $file in
+    /*) ;;
+    */*) return 0 ;; # Keepalived runs in /, and does not find a relative path.
+    *) file=$(type -P -- "$file" || echo "/usr/local/bin/$file") ;;
+  esac
+  file=$(realpath -m -- "${file%/*}/")/${file##*/}
+  if [[ -d $file || $file =~ ^/+(proc|sys|dev|exchange|power|opt/rehearsal)/ ]]; then return 0; fi
+  rules=$base/rules$file
+  if [[ ! -e $file || ! -e $rules ]]; then replace_program_with_stub "$file" "$rules"; fi
+  for word in "${@:4}"; do
+    test+=" && \${$at} == ${word@Q}"
+    at=$((at + 1))
+  done
+  if (($2 == 4)); then test+=" && \${$at} == @(INSTANCE|GROUP)"; fi
+  printf '%s\n' "if [[ \$# == $(($# - 3 + $2))$test ]]; then $1; fi" >>"$rules"
+}
+
+# The stub is run by a copy of bash, because bash itself may be replaced.
+replace_program_with_stub() { # FILE FILE-OF-RULES
+  local original=$base/original$1
+  mkdir -p -- "${1%/*}" "${2%/*}" "${original%/*}"
+  if [[ -e $1 ]]; then cp -L -- "$1" "$original"; fi
+  : >"$2"
+  printf '%s\n' "#!$base/bash" ". $base/stand-ins.sh" ". ${2@Q}" "exec -a \"\$0\" ${original@Q} \"\$@\"" >"$1.stub"
+  chmod 755 -- "$1.stub"
+  mv -fT -- "$1.stub" "$1"
+  # Let every account reach the stub, as it reaches the script on the real node. /root is the usual exception.
+  if [[ $1 == /root/* ]]; then chmod a+x /root; fi
+}
+
+act_as_check() { # NUMBER
+  if [[ -s $state/fail-once-$1 ]]; then : >"$state/fail-once-$1" && exit 1; fi
+  if [[ -e $state/failing-script-$1 ]]; then exit 1; fi
+  exit 0
+}
+
+act_as_notify_script() { # INSTANCE STATE [VERB UNIT]
+  printf '%s\t%s\t%s\t%s\n' "${EPOCHREALTIME/[.,]/}" "$HOSTNAME" "$1" "$2" >>/exchange/notify.log
+  if (($# == 4)); then systemctl --quiet --no-block "$3" "$4.service"; fi
+  exit 0
+}
+
+act_as_general_notify_script() { # ARGUMENT... TYPE INSTANCE STATE PRIORITY
+  act_as_notify_script "${@: -3:2}"
+}
+
+act_as_fifo_reader() { # ARGUMENT... FIFO
+  while read -r _; do :; done <"${*: -1}"
+  exit 0
+}
+
+add_track_file() { # PATH VALUE
+  if [[ $1 == /* && ! -e $1 ]]; then mkdir -p -- "${1%/*}/" && echo "$2" >"$1"; fi
+}
+
+# Starts processes with the name and the command line that a vrrp_track_process looks for. Perl can set both.
+add_process() { # NUMBER COUNT COMMAND ARGUMENT...
+  # shellcheck disable=SC2016 # it is Perl
+  local program='$0 = join "\0", @ARGV, ""; sleep'
+  echo "for ((n = 0; n < $2; n++)); do perl -e ${program@Q} -- $(quote_arguments "${@:3}") & done; wait" >"$base/process-$1"
+  write_unit "process-$1" "$base/bash $base/process-$1" enabled
+}
+
+quote_arguments() { # WORD...
+  if (($# > 0)); then printf '%q ' "$@"; fi
+}
+
+add_unit() { # UNIT enabled|disabled
+  install -D /usr/bin/sleep "$base/units/$1"
+  write_unit "$1" "$base/units/$1 infinity" "$2"
+}
+
+write_unit() { # UNIT COMMAND enabled|disabled
+  local file=/etc/systemd/system/$1.service
+  if [[ -e $file ]]; then return 0; fi
+  printf '%s\n' '[Unit]' 'StartLimitIntervalSec=0' '[Service]' "ExecStartPre=$base/bash -c '! test -e $state/failing-unit-$1'" \
+    "ExecStart=$2" '[Install]' 'WantedBy=multi-user.target' >"$file"
+  systemctl daemon-reload
+  if [[ $3 == enabled ]]; then systemctl --quiet enable --now "$1.service"; fi
+}
+
+# Installs a fence agent that uses the simulated power switch. pcs checks the parameters against its metadata.
+add_fence_agent() { # AGENT PARAMETER...
+  printf '%s\n' "#!$base/bash" "exec $base/fence_switch $(quote_arguments "$@")" >"/usr/sbin/$1"
+  chmod 755 "/usr/sbin/$1"
+}
+
+switch_script() { # failing|healthy NUMBER [UNIT]
+  if [[ $1 == failing ]]; then touch "$state/failing-script-$2"; else rm -f "$state/failing-script-$2"; fi
+  if (($# == 3)); then switch_unit "$1" "$3"; fi
+}
+
+switch_file() { # PATH VALUE
+  echo "$2" >"$1"
+}
+
+# A failing unit crashes, and cannot be started again. An administrator who repairs it also clears its failures.
+switch_unit() { # failing|healthy UNIT
+  if [[ $1 == failing ]]; then
+    touch "$state/failing-unit-$2"
+    systemctl kill --signal=KILL "$2.service" 2>/dev/null || true
+  else
+    rm -f "$state/failing-unit-$2"
+    if systemctl is-active --quiet pacemaker.service; then
+      crm_resource --cleanup --node "$HOSTNAME" >/dev/null
+    elif systemctl is-enabled --quiet "$2.service"; then
+      systemctl --quiet start "$2.service"
+    fi
+  fi
+}
+
+fail_once_after_keepalived() { # NUMBER
+  install -m 666 /dev/null "$state/fail-once-$1"
+  systemd-run --quiet --collect "$base/bash" -c "while pgrep -x -r D,R,S keepalived >/dev/null; do sleep 0.2; done
+    echo >$state/fail-once-$1"
+}

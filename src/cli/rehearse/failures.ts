@@ -1,0 +1,146 @@
+import type { FailureEvent } from '../../rehearsal/events.ts';
+import type { Layout, RehearsalNode } from '../../rehearsal/layout.ts';
+import type { Observation } from '../../rehearsal/result.ts';
+import { writeCheckSwitch } from '../../rehearsal/stand-ins.ts';
+import { namePort, writePartitionScript, writeReconnectionScript } from '../../rehearsal/wiring.ts';
+import { quoteText } from '../../shell/quote-text.ts';
+import { getHarnessFilePath } from '../nodes/installed-programs.ts';
+import { type LiveCluster, waitUntil } from '../nodes/live-cluster.ts';
+import { runOutsideNodes, runStandInFunctions } from './fitted-nodes.ts';
+import type { Observer, Patience, Snapshot } from './observer.ts';
+
+/** The running machines of a rehearsal. */
+export interface Stage {
+  readonly cluster: LiveCluster;
+  readonly layout: Layout;
+  readonly observer: Observer;
+}
+
+export type System = 'Keepalived' | 'Pacemaker';
+
+/** Causes one failure on the active node, or repairs it. */
+async function switchFailure(
+  { cluster, layout }: Stage,
+  system: System,
+  { kind, check, segment }: FailureEvent,
+  node: RehearsalNode,
+  fails: boolean,
+): Promise<unknown> {
+  const { machine, name } = node;
+  if (check) return runStandInFunctions(cluster, node, writeCheckSwitch(layout, node, check, fails));
+  if (segment !== undefined)
+    return runOutsideNodes(
+      cluster,
+      `ip link set ${namePort(segment, machine)} ${fails ? 'down' : 'up'} 2>/dev/null || true`,
+    );
+  if (kind === 'death')
+    return (
+      fails && runOutsideNodes(cluster, `${quoteText(getHarnessFilePath('inside.sh'))} power-off ${machine}`)
+    );
+  if (kind === 'contact')
+    return runOutsideNodes(
+      cluster,
+      fails ? writePartitionScript(layout, layout.nodes.indexOf(node)) : writeReconnectionScript(layout),
+    );
+  return cluster.run(
+    machine,
+    system === 'Keepalived'
+      ? `systemctl --quiet ${fails ? 'stop' : 'start'} keepalived.service`
+      : `pcs node ${fails ? 'standby' : 'unstandby'} ${quoteText(name)}`,
+  );
+}
+
+/** Waits until every node is a member of the cluster again, and Pacemaker has nothing left to do. */
+async function waitUntilPacemakerIsIdle({ cluster, layout }: Stage): Promise<void> {
+  const script = `status=$(crm_mon --output-as=xml)
+    (($(grep -c '<node .* online="true"' <<<"$status") == ${layout.nodes.length})) && crm_resource --wait --timeout=10s`;
+  // If the cluster never settles, the observation goes on and shows what that means for the VIPs.
+  await waitUntil(
+    'Pacemaker is idle',
+    90,
+    async () => (await cluster.tryRun('lb1', script)).status === 0,
+  ).catch(() => {});
+}
+
+const hasOneHolderEach = ({ holders }: Snapshot): boolean => holders.every((nodes) => nodes.length === 1);
+
+/** A VIP that stays down is watched for this long, which is longer than Pacemaker's failure-timeout of 60 s. */
+const longestOutageMs = 75_000;
+/** The notify agent runs BACKUP and FAULT at its next monitor, which can be this much later than under Keepalived. */
+const lateNotifyMs = 6000;
+
+/** Under Keepalived, an event is over when the VIPs have moved, or when Keepalived's timers have run out. */
+function waitForKeepalived(reactionMs: number): Patience {
+  return { isDone: hasOneHolderEach, leastMs: reactionMs + 1000, mostMs: reactionMs + 2500 };
+}
+
+/** Under Pacemaker, an event is over when the same has happened as under Keepalived, or much later. */
+function waitForPacemaker(
+  expected: Observation,
+  { plan }: Layout,
+  { kind }: FailureEvent,
+  isRepair: boolean,
+  reactionMs: number,
+): Patience {
+  const hasMoved = (before: readonly string[], after: readonly string[]) => before.join() !== after.join();
+  const mustMove = expected.vips.map(
+    ({ before, after }) => before.length === 1 && after.length === 1 && hasMoved(before, after),
+  );
+  // A split brain begins only after Corosync has noticed the loss, and a fenced node must be waited for.
+  const detectionMs = kind === 'contact' && !isRepair ? plan.cluster.failoverMs + 2000 : 0;
+  const startMs = Date.now();
+  const isDone = (now: Snapshot, before: Snapshot): boolean => {
+    const waitedMs = Date.now() - startMs;
+    const isPlaced = now.holders.every((nodes, at) => {
+      const expectedCount = expected.vips[at]?.after.length ?? 1;
+      const hasHadTime = waitedMs > reactionMs + plan.cluster.failoverMs + 10_000;
+      return (
+        (nodes.length === 1 || nodes.length === expectedCount) &&
+        (!mustMove[at] || hasHadTime || hasMoved(before.holders[at] ?? [], nodes))
+      );
+    });
+    const hasAllCalls = now.calls.length - before.calls.length >= expected.notifyCalls.length;
+    return isPlaced && waitedMs > detectionMs && (hasAllCalls || waitedMs > reactionMs + lateNotifyMs);
+  };
+  return {
+    isDone,
+    leastMs: isRepair && kind !== 'check' ? 0 : reactionMs,
+    mostMs: reactionMs + detectionMs + longestOutageMs,
+  };
+}
+
+/**
+ * Causes a failure on the active node and repairs it. Returns the observations of both.
+ * @param expected What happened under Keepalived. It is undefined while Keepalived is observed.
+ */
+export async function causeAndRepair(
+  stage: Stage,
+  event: FailureEvent,
+  expected: readonly Observation[] | undefined,
+  announce: (title: string) => void,
+): Promise<Observation[]> {
+  const { cluster, layout, observer } = stage;
+  const system = expected ? 'Pacemaker' : 'Keepalived';
+  const [holder] = observer.findHolders(await observer.takeSnapshot(), event.vip);
+  const node = layout.nodes.find(({ name }) => name === holder) ?? layout.nodes[0];
+  if (!node) return [];
+  const observations: Observation[] = [];
+  for (const [step, title] of event.titles.entries()) {
+    announce(`${system}: ${title}`);
+    const [isRepair, reactionMs, like] = [step === 1, event.reactionMs[step] ?? 0, expected?.[step]];
+    const cause = async (): Promise<void> => {
+      await switchFailure(stage, system, event, node, !isRepair);
+      if (!isRepair) return;
+      // A node may also have been fenced.
+      await Promise.all(
+        (await observer.takeSnapshot()).poweredOff.map((machine) => cluster.powerOn(machine)),
+      );
+      if (expected) await waitUntilPacemakerIsIdle(stage);
+    };
+    const patience = like
+      ? waitForPacemaker(like, layout, event, isRepair, reactionMs)
+      : waitForKeepalived(reactionMs);
+    observations.push({ node: node.name, ...(await observer.observe(cause, patience)) });
+  }
+  return observations;
+}

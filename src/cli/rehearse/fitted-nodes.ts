@@ -1,0 +1,103 @@
+import type { Layout, RehearsalNode } from '../../rehearsal/layout.ts';
+import { notifyLog, writeCheckSwitch, writeStandInScript } from '../../rehearsal/stand-ins.ts';
+import {
+  listMachines,
+  quorumDeviceMachine,
+  writeHostsFile,
+  writeIsolationTest,
+  writeNodeWiringScript,
+  writeSegmentScript,
+} from '../../rehearsal/wiring.ts';
+import { quoteText } from '../../shell/quote-text.ts';
+import { harnessPrograms } from '../nodes/installed-programs.ts';
+import type { LiveCluster } from '../nodes/live-cluster.ts';
+import { runCommandOrThrow } from '../nodes/run-command.ts';
+
+/** Runs a script in the namespace of the bridges, outside of all nodes, and returns its output. */
+export const runOutsideNodes = (cluster: LiveCluster, script: string, input = ''): Promise<string> =>
+  runCommandOrThrow(cluster.buildNamespaceCommand('bash', '-ec', script), input);
+
+/** Runs functions of stand-ins.sh on a node. */
+export const runStandInFunctions = (
+  cluster: LiveCluster,
+  { machine }: RehearsalNode,
+  script: string,
+): Promise<string> => cluster.run(machine, `. /opt/rehearsal/stand-ins.sh\n${script}`);
+
+/** Stubs in /run or /tmp are lost in a power cut, so this unit installs all stubs again at each boot. */
+const standInUnit = `[Unit]
+Before=keepalived.service pacemaker.service
+[Service]
+Type=oneshot
+ExecStart=/opt/rehearsal/bash -e /opt/rehearsal/install
+[Install]
+WantedBy=multi-user.target
+`;
+
+/** Boots the machines of a layout with their interfaces, stubs and configuration files. Keepalived is not started. */
+export async function bootAndFitNodes(cluster: LiveCluster, layout: Layout): Promise<void> {
+  for (const [at, { machine }] of layout.nodes.entries())
+    await runOutsideNodes(cluster, `cat >/run/cluster/wiring/${machine}`, writeNodeWiringScript(layout, at));
+  await runOutsideNodes(
+    cluster,
+    `${writeSegmentScript(layout)}
+    install -m 666 /dev/null /run/cluster${notifyLog}
+    mkdir /run/cluster/power/hosts
+    ${layout.nodes.map(({ name, machine }) => `echo ${machine} >/run/cluster/power/hosts/${quoteText(name)}`).join('\n')}`,
+  );
+  await Promise.all(listMachines(layout).map((machine) => cluster.powerOn(machine)));
+  // The configuration contains production addresses, so nothing of it starts before the isolation is certain.
+  await runOutsideNodes(cluster, writeIsolationTest(layout)).catch(() => {
+    throw new Error('The nodes are not isolated from the network of this machine.');
+  });
+  await Promise.all([
+    ...layout.nodes.map((node) => fitNode(cluster, layout, node)),
+    layout.plan.cluster.quorumDevice && prepareQuorumDevice(cluster, layout),
+  ]);
+}
+
+async function fitNode(cluster: LiveCluster, layout: Layout, node: RehearsalNode): Promise<void> {
+  const { machine, name, files } = node;
+  const ownFiles = {
+    '/etc/hosts': writeHostsFile(layout),
+    '/etc/hostname': `${name}\n`,
+    '/etc/systemd/system/rehearsal-stand-ins.service': standInUnit,
+    '/opt/rehearsal/stand-ins.sh': harnessPrograms['stand-ins.sh'],
+    '/opt/rehearsal/fence_switch': harnessPrograms.fence_switch,
+    '/opt/rehearsal/install': `. /opt/rehearsal/stand-ins.sh\n${writeStandInScript(layout, node)}\n`,
+  };
+  await Promise.all(
+    [...files, ...Object.entries(ownFiles)].map(([path, text]) => cluster.writeFile(machine, path, text)),
+  );
+  await cluster.run(
+    machine,
+    `hostname ${quoteText(name)}
+    install /bin/bash /opt/rehearsal/bash
+    chmod +x /opt/rehearsal/fence_switch
+    mkdir /var/lib/rehearsal
+    systemctl --quiet enable rehearsal-stand-ins.service
+    /opt/rehearsal/bash -e /opt/rehearsal/install`,
+  );
+  const switches = node.configured.scripts.map(({ name: check }) =>
+    writeCheckSwitch(layout, node, { kind: 'script', name: check }, false),
+  );
+  await runStandInFunctions(cluster, node, switches.join('\n'));
+}
+
+/** Prepares the third machine as docs/fencing.md tells the administrator to. */
+async function prepareQuorumDevice(cluster: LiveCluster, layout: Layout): Promise<void> {
+  await cluster.writeFile(quorumDeviceMachine, '/etc/hosts', writeHostsFile(layout));
+  await cluster.run(
+    quorumDeviceMachine,
+    'systemctl --quiet enable --now pcsd.service corosync-qnetd.service',
+  );
+}
+
+/** Returns the releases of Debian, Keepalived and Pacemaker on the nodes. */
+export async function readSoftwareReleases(cluster: LiveCluster): Promise<Record<string, string>> {
+  const query = "dpkg-query --show --showformat='${source:Upstream-Version}\\n' keepalived pacemaker";
+  const [Debian = '', Keepalived = '', Pacemaker = ''] = (
+    await cluster.run('lb1', `cut -d . -f 1 /etc/debian_version; ${query}`)
+  ).split('\n');
+  return { Debian, Keepalived, Pacemaker };
+}

@@ -1,0 +1,84 @@
+import { getStateDirectoryPath } from '../../emit/plain/scripts.ts';
+import type { Plan } from '../../plan/plan.ts';
+import type { ScriptRun } from '../../rehearsal/result.ts';
+import { quoteText } from '../../shell/quote-text.ts';
+import type { LiveCluster } from '../nodes/live-cluster.ts';
+import { runCommand } from '../nodes/run-command.ts';
+
+const directory = '/root/migration';
+/** A script that runs longer than this hangs. On a quiet machine, migrate.sh takes about a minute. */
+const timeoutS = 900;
+
+/** Copies the generated files to the first node, with the password of hacluster and placeholders for other secrets. */
+export async function copyScriptsToNode(
+  cluster: LiveCluster,
+  files: readonly { readonly name: string; readonly text: string }[],
+  { secrets }: Plan,
+): Promise<void> {
+  await Promise.all([
+    ...files.map(({ name, text }) => cluster.writeFile('lb1', `${directory}/${name}`, text)),
+    cluster.writeFile('lb1', '/root/password', 'password\n', '600'),
+    ...secrets
+      .filter(({ kind }) => kind === 'file')
+      .map(({ source }) =>
+        cluster.writeFile(
+          'lb1',
+          source.startsWith('/') ? source : `${directory}/${source}`,
+          'rehearsal\n',
+          '600',
+        ),
+      ),
+  ]);
+}
+
+/**
+ * Returns the shell commands that run the migrate.sh of `--plain`, which has no options. They type the password for
+ * each `pcs host auth`, and "yes" for each question. An answer that came early would be read by another command.
+ */
+export function writeAnsweredPlainMigration(command: string): string {
+  return `: >/root/output; rm -f /root/ended
+    type_answers() {
+      local typed=0
+      until [[ -e /root/ended ]]; do
+        while read -r prompt; do
+          if [[ $prompt == Password* ]]; then echo password; else echo yes; fi
+          typed=$((typed + 1))
+        done < <(grep -oE 'Password:|Type yes' /root/output | tail -n "+$((typed + 1))")
+        sleep 0.3
+      done
+    }
+    ${command} < <(type_answers 2>/dev/null) 2>&1 | tee /root/output
+    status=\${PIPESTATUS[0]}; touch /root/ended; exit "$status"`;
+}
+
+export type ScriptName = 'migrate.sh' | 'check.sh' | 'rollback.sh';
+
+function writeScriptCommand(name: ScriptName, plan: Plan): string {
+  const run = `timeout ${timeoutS} bash`;
+  if (!plan.plain)
+    return `${run} ${name} ${{ 'migrate.sh': '--yes --password-file /root/password', 'check.sh': '', 'rollback.sh': '--yes' }[name]} 2>&1`;
+  if (name === 'migrate.sh') return writeAnsweredPlainMigration(`${run} migrate.sh`);
+  return `echo yes | ${run} ${quoteText(`${getStateDirectoryPath(plan)}/${name}`)} 2>&1`;
+}
+
+/** Runs a generated script on the first node. `onOutput` gets its output as it arrives. */
+export async function runGeneratedScript(
+  cluster: LiveCluster,
+  name: ScriptName,
+  plan: Plan,
+  onOutput: (text: string) => void,
+): Promise<ScriptRun> {
+  const variables = plan.secrets.flatMap(({ kind, source }) =>
+    kind === 'environment' ? `export ${quoteText(`${source}=rehearsal`)}` : [],
+  );
+  const script = [`cd ${directory}`, ...variables, writeScriptCommand(name, plan)].join('\n');
+  const { status, stdout } = await runCommand(
+    cluster.buildMachineCommand('lb1', 'bash', '-c', script),
+    '',
+    onOutput,
+  );
+  const lines = stdout.split('\n').filter((line) => line.trim() !== '');
+  const notable = lines.filter((line) => /^\s*(?:NOT OK|warning|problem|error)\b/i.test(line));
+  const messages = status === 0 ? notable : [...notable, ...lines.slice(-2)];
+  return { exitCode: status, messages: [...new Set(messages.map((line) => line.trim()))] };
+}

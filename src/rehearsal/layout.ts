@@ -1,0 +1,158 @@
+import { type Diagnostic, report } from '../../grammar/source/diagnostic.ts';
+import { buildConfigDocument } from '../emit/config-document.ts';
+import type { NodeConfiguration } from '../keepalived/node-configuration.ts';
+import { getResourceLookupTables } from '../plan/contents.ts';
+import type { Plan } from '../plan/plan.ts';
+import { readNodeConfigurations } from '../read-nodes.ts';
+import type { TranslateInput } from '../translation.ts';
+import { rehearsalFindings } from './findings.ts';
+import { type ConfiguredNode, deriveNetworks, type Network } from './networks.ts';
+
+/** The machines of a rehearsal, as derived from the configurations and the plan. */
+export interface Layout {
+  readonly plan: Plan;
+  readonly nodes: readonly RehearsalNode[];
+  readonly networks: readonly Network[];
+  /** The systemd units that Pacemaker will run. A process that only sleeps stands in for each of them. */
+  readonly units: readonly string[];
+}
+
+export interface RehearsalNode {
+  /** The host name, as in the plan. */
+  readonly name: string;
+  /** The name of the node's namespace and ports. A host name can be too long for that. */
+  readonly machine: string;
+  readonly configured: ConfiguredNode;
+  readonly configuration: NodeConfiguration;
+  /** The unchanged keepalived.conf and the files that it includes, by their paths on the node. */
+  readonly files: ReadonlyMap<string, string>;
+}
+
+/** The harness numbers its nodes with one digit, and each node takes about 200 MB of memory. */
+const maxNodeCount = 9;
+/** The client sends a ping and an ARP request to each VIP every 10 ms. With more VIPs, it loses packets itself. */
+const maxVipCount = 64;
+
+/** Derives the machines for a rehearsal. There is no layout if the cluster cannot be rehearsed. */
+export function deriveLayout(
+  input: TranslateInput,
+  plan: Plan,
+): { readonly layout?: Layout; readonly diagnostics: readonly Diagnostic[] } {
+  const { readings } = readNodeConfigurations(input);
+  const nodes = plan.nodes.flatMap(({ name, file }, at): RehearsalNode[] => {
+    const reading = readings.find((candidate) => candidate.name === name);
+    const configuration = file === undefined ? undefined : reading?.configuration;
+    const [configured] = configuration ? buildConfigDocument([{ configuration, diagnostics: [] }]).nodes : [];
+    if (!reading || !configuration || !configured) return [];
+    const files = [...reading.text.sources].map(([path, text], index): [string, string] => [
+      index === 0 ? mainFile : locateIncludedFile(reading.path, path),
+      text,
+    ]);
+    return [{ name, machine: `lb${at + 1}`, configured, configuration, files: new Map(files) }];
+  });
+  const diagnostics = listObstacles(plan, nodes).map((details) =>
+    report(rehearsalFindings.cannotBeRehearsed, details),
+  );
+  if (diagnostics.length > 0) return { diagnostics };
+  const networks = deriveNetworks(
+    nodes.map(({ configured }) => configured),
+    plan,
+  );
+  const units = getResourceLookupTables(plan).primitives.flatMap(({ agent }) =>
+    agent.startsWith('systemd:') ? agent.replace(/^systemd:|\.service$/g, '') : [],
+  );
+  return { layout: { plan, nodes, networks, units: [...new Set(units)] }, diagnostics };
+}
+
+const mainFile = '/etc/keepalived/keepalived.conf';
+
+/** Returns the path that an included file has on the node. It keeps its position relative to the main file. */
+function locateIncludedFile(mainPath: string, path: string): string {
+  if (path.startsWith('/')) return path;
+  const [directory, parts] = [mainPath.split('/').slice(0, -1), path.split('/')];
+  const differsAt = directory.findIndex((part, at) => part !== parts[at]);
+  const common = differsAt < 0 ? directory.length : differsAt;
+  const start = ['etc', 'keepalived'].slice(0, Math.max(0, 2 - (directory.length - common)));
+  return `/${[...start, ...parts.slice(common)].join('/')}`;
+}
+
+/** Matches the agents that need only a network, or for which the nodes get a stand-in. */
+const rehearsableAgent =
+  /^(?:ocf:kp2pcm:|systemd:|stonith:|ocf:heartbeat:(?:IPaddr2|Route|ethmonitor)$|ocf:pacemaker:attribute$)/;
+
+function listObstacles(plan: Plan, nodes: readonly RehearsalNode[]): { summary: string; help: string }[] {
+  const { primitives, addresses } = getResourceLookupTables(plan);
+  const missing = plan.nodes
+    .map(({ name }) => name)
+    .filter((name) => !nodes.some((node) => node.name === name));
+  const agents = [...new Set(primitives.map(({ agent }) => agent))].filter(
+    (agent) => !rehearsableAgent.test(agent),
+  );
+  const hasVirtualServers = nodes.some(({ configured }) => configured.virtualServers.length > 0);
+  const obstacles = [
+    missing.length > 0 && {
+      summary: `the configuration of ${missing.join(', ')} is missing`,
+      help: 'give the files of all nodes: kp2pcm rehearse lb1=lb1.conf lb2=lb2.conf',
+    },
+    hasVirtualServers && {
+      summary: 'virtual_server cannot be rehearsed, because it needs IPVS and the real servers',
+      help: 'to rehearse the VIPs alone, give copies of the files without the virtual_server blocks',
+    },
+    plan.fates.some(({ path }) => path === 'net_namespace') && {
+      summary: 'net_namespace cannot be rehearsed, because the nodes have no further network namespaces',
+      help: 'give copies of the files without that line',
+    },
+    !hasVirtualServers &&
+      agents.length > 0 && {
+        summary: `${agents.join(', ')} cannot be rehearsed, because the nodes have none of your disks, programs or hosts`,
+        help: 'to rehearse the VIPs alone, use --no-companion and leave out --manage-services',
+      },
+    (plan.followed ?? []).length > 0 && {
+      summary: 'a VIP that follows a database cannot be rehearsed, because the nodes have no database',
+      help: 'to rehearse the VIPs alone, use --no-companion',
+    },
+    plan.nodes.length > maxNodeCount && {
+      summary: `a rehearsal has at most ${maxNodeCount} nodes, and this cluster has ${plan.nodes.length}`,
+      help: 'give the files of fewer nodes',
+    },
+    (addresses.length === 0 || addresses.length > maxVipCount) && {
+      summary: `a rehearsal probes 1 to ${maxVipCount} VIPs, and this cluster has ${addresses.length}`,
+      help: 'give copies of the files with a number of VIPs in that range',
+    },
+  ];
+  return obstacles.filter((obstacle) => obstacle !== false);
+}
+
+/** Lists what a rehearsal of this cluster does not show, as sentences for its result. */
+export function listWhatIsNotRehearsed({ plan, nodes, networks, units }: Layout): string[] {
+  const configured = nodes.map((node) => node.configured);
+  const instances = configured.flatMap((node) => node.instances);
+  const unprobed = plan.instances
+    .flatMap(({ addresses }) => addresses)
+    .filter(({ interfaces }) => Object.values(interfaces).every((name) => name === 'lo'))
+    .map(({ address }) => address);
+  const stacked = networks
+    .flatMap(({ interfaces }) => interfaces)
+    .filter((name) => /\.\d|^(?:bond|team|vlan|br)/.test(name ?? ''));
+  const sentences = [
+    'Your real scripts. Stubs stood in for the check and notify scripts, and they return at once.',
+    'Your firewall, switches and routers. The nodes and the client shared a Linux bridge, and only pings and ARP were sent.',
+    "Your distribution, and its releases of Keepalived, Pacemaker and the resource agents. The nodes shared this machine's kernel.",
+    units.length > 0 && `The real ${units.join(', ')}. A sleeping process stood in for each service.`,
+    plan.cluster.fencing === 'devices' && 'Your fencing devices. A simulated power switch stood in for them.',
+    plan.cluster.fencing === 'watchdog' && 'Your watchdog. A simulated one stood in for it.',
+    stacked.length > 0 &&
+      `VLANs, bonds and bridges. ${[...new Set(stacked)].join(', ')} were ordinary interfaces.`,
+    instances.some(({ smtpAlert }) => smtpAlert) && 'Mail (smtp_alert). The nodes had no mail server.',
+    configured.some(({ trackProcesses }) => trackProcesses.length > 0) &&
+      'The end of a tracked process. Linux reports that to Keepalived only outside of namespaces.',
+    configured.some(({ bfdInstances }) => bfdInstances.length > 0) && 'The failure of a BFD session.',
+    configured.some(({ notifyFifo, vrrpNotifyFifo }) => notifyFifo ?? vrrpNotifyFifo) &&
+      'The lines in the notify FIFO. They were read, but not compared.',
+    instances.some(({ virtualInterface }) => virtualInterface) &&
+      'Two owners of a VIP with a virtual MAC address. The client cannot tell such nodes apart.',
+    unprobed.length > 0 && `The downtime of ${unprobed.join(', ')}. No client can reach a VIP on lo by ARP.`,
+    plan.manualSteps.length > 0 && 'The manual steps of MIGRATION.md.',
+  ];
+  return sentences.filter((sentence) => sentence !== false);
+}

@@ -1,0 +1,126 @@
+import { alignColumns } from '../../grammar/source/table.ts';
+import { escapeForPullRequestComment } from '../diff/comment-text.ts';
+import { escapeToSingleLine } from '../shell/quote-text.ts';
+import { failsRehearsal, formatTime } from './judge.ts';
+import type { JudgedEvent, Observation, Rehearsal } from './result.ts';
+
+export const tableHead = [
+  'Event',
+  'With',
+  'VIPs',
+  'Downtime',
+  'Two owners',
+  'Notify calls',
+  'Verdict',
+] as const;
+
+/** Says where the VIPs went, such as `lb1 → lb2`. VIPs that went the same way are named once. */
+function describePlacement({ vips }: Observation): string {
+  const name = (nodes: readonly string[]) => nodes.join('+') || 'none';
+  const ways = vips.map(({ before, after }) => [...new Set([name(before), name(after)])].join(' → '));
+  return [...new Set(ways)].join(', ');
+}
+
+/** Lists the notify calls in their order, such as `lb1 STOP, lb2 MASTER`. Several instances are told apart by name. */
+function describeNotifyCalls({ notifyCalls }: Observation, hasSeveralOwners: boolean): string {
+  const calls = notifyCalls.map(({ node, owner, state }) =>
+    [node, ...(hasSeveralOwners ? [owner] : []), state].join(' '),
+  );
+  return calls.join(', ') || '-';
+}
+
+/** Returns the rows of one event: one for Keepalived and one for Pacemaker, or a single row for a script. */
+export function listRowsOfEvent(event: JudgedEvent, { events }: Rehearsal): string[][] {
+  const calls = events.flatMap(({ keepalived, pacemaker }) =>
+    [keepalived, pacemaker].flatMap((one) => one?.notifyCalls ?? []),
+  );
+  const hasSeveralOwners = new Set(calls.map(({ owner }) => owner)).size > 1;
+  const describe = (system: string, observation: Observation | undefined): string[][] =>
+    observation
+      ? [
+          [
+            system,
+            describePlacement(observation),
+            formatTime(observation.downtimeMs),
+            observation.vips.some(({ after }) => after.length > 1)
+              ? 'lasting'
+              : formatTime(observation.twoOwnersMs),
+            describeNotifyCalls(observation, hasSeveralOwners),
+          ],
+        ]
+      : [];
+  const observed = [
+    ...describe('Keepalived', event.keepalived),
+    ...describe(event.script ? '' : 'Pacemaker', event.pacemaker),
+  ];
+  const rows = observed.length > 0 ? observed : [['', '', '', '', '']];
+  const verdict = failsRehearsal(event) ? event.verdict.toUpperCase() : event.verdict;
+  return rows.map((cells, at) => [
+    at === 0 ? event.title : '',
+    ...cells,
+    at === rows.length - 1 ? verdict : '',
+  ]);
+}
+
+export function describeSetup({ nodes, software, planId }: Rehearsal): string {
+  const releases = Object.entries(software).map((entry) => entry.join(' '));
+  return `Rehearsal of plan ${planId} on ${nodes.join(', ')}, with ${releases.join(', ')}.`;
+}
+
+export function describeOutcome({ passed, events }: Rehearsal): string {
+  if (!passed)
+    return `The rehearsal failed: ${events
+      .filter(failsRehearsal)
+      .map(({ title }) => title)
+      .join('; ')}.`;
+  return 'The rehearsal passed. The scripts lost no probe, and Pacemaker is nowhere worse than MIGRATION.md announces.';
+}
+
+/** Returns the explanations below the table, by heading: why events failed or differ, and what the scripts reported. */
+export function listExplanations({
+  events,
+  notRehearsed,
+}: Rehearsal): [heading: string, items: readonly string[]][] {
+  const explain = (chosen: readonly JudgedEvent[]) =>
+    chosen.flatMap(({ title, reasons }) => (reasons.length > 0 ? `${title}: ${reasons.join(' ')}` : []));
+  const sections: [string, readonly string[]][] = [
+    ['Why the rehearsal failed', explain(events.filter(failsRehearsal))],
+    ['Other differences', explain(events.filter(({ verdict }) => verdict === 'different'))],
+    [
+      'Messages of the scripts',
+      events.flatMap(({ title, script }) => (script?.messages ?? []).map((line) => `${title}: ${line}`)),
+    ],
+    ['Not rehearsed', notRehearsed],
+  ];
+  return sections.filter(([, items]) => items.length > 0);
+}
+
+export function renderRehearsalAsText(rehearsal: Rehearsal): string {
+  const rows = rehearsal.events.flatMap((event) => listRowsOfEvent(event, rehearsal));
+  const paragraphs = [
+    [describeSetup(rehearsal)],
+    alignColumns([tableHead, ...rows].map((row) => row.map(escapeToSingleLine))),
+    ...listExplanations(rehearsal).map(([heading, items]) => [
+      `${heading}:`,
+      ...items.map((item) => `- ${item}`),
+    ]),
+    [describeOutcome(rehearsal)],
+  ];
+  return paragraphs.map((lines) => `${lines.map(escapeToSingleLine).join('\n')}\n`).join('\n');
+}
+
+export function renderRehearsalAsMarkdown(rehearsal: Rehearsal): string {
+  const quote = (text: string): string => escapeForPullRequestComment(escapeToSingleLine(text));
+  const toRow = (cells: readonly string[]): string => `| ${cells.map(quote).join(' | ')} |`;
+  const rows = rehearsal.events.flatMap((event) => listRowsOfEvent(event, rehearsal));
+  const paragraphs = [
+    [`**${quote(describeOutcome(rehearsal))}**`],
+    [quote(describeSetup(rehearsal))],
+    [toRow(tableHead), `${'|---'.repeat(tableHead.length)}|`, ...rows.map(toRow)],
+    ...listExplanations(rehearsal).flatMap(([heading, items]) => [
+      [`**${heading}**`],
+      items.map((item) => `- ${quote(item)}`),
+    ]),
+  ];
+  return paragraphs.map((lines) => `${lines.join('\n')}\n`).join('\n');
+}

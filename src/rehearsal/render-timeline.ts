@@ -1,0 +1,120 @@
+import { formatSeconds } from '../plan/failover-time.ts';
+import { quoteXml } from '../quote-xml.ts';
+import { escapeToSingleLine } from '../shell/quote-text.ts';
+import { failsRehearsal } from './judge.ts';
+import {
+  describeOutcome,
+  describeSetup,
+  listExplanations,
+  listRowsOfEvent,
+  tableHead,
+} from './render-table.ts';
+import { isDown, type JudgedEvent, type Observation, type Rehearsal, type VipHistory } from './result.ts';
+
+/** Quotes a text as the value of an attribute. Without the outer quotes, the result is also safe between tags. */
+const quote = (text: string): string => quoteXml(escapeToSingleLine(text));
+const tag = (name: string, text: string): string =>
+  `<${name}>${quote(text).slice(1, -1)}</${name.split(' ')[0]}>`;
+
+const styles = `
+body { font: 15px/1.45 system-ui, sans-serif; color: #1c2330; max-width: 70rem; margin: 2rem auto; padding: 0 1rem }
+table { border-collapse: collapse; width: 100% }
+th, td { text-align: left; padding: .15rem .6rem; vertical-align: top }
+tbody { border-top: 1px solid #c9ced8 }
+h3 { margin: 1.4rem 0 .3rem; font-size: 1rem }
+.failed { color: #a4161a; font-weight: 600 }
+.lane { display: grid; grid-template-columns: 6rem 11rem 1fr; align-items: center; margin: 2px 0; font-size: .85rem }
+.bar { position: relative; height: 1.5rem }
+.bar span { position: absolute; top: 0; height: 100%; min-width: 2px; overflow: hidden; white-space: nowrap; text-indent: .3rem; line-height: 1.5rem }
+.calls span { overflow: visible; border-left: 2px solid #1c2330 }
+.axis span { overflow: visible; color: #525b6b; border-left: 1px solid #c9ced8 }
+.key span { padding: .1rem .5rem; margin-right: .4rem }
+.node0 { background: #bcd7f5 } .node1 { background: #c5e8c8 } .node2 { background: #ddd0f2 }
+.down { background: #b3181d; color: #fff; z-index: 1 } .two { background: #f5b942 }`;
+
+/** Renders the result as a page without scripts or external files: the table, and a timeline for each event. */
+export function renderRehearsalAsHtml(rehearsal: Rehearsal): string {
+  const bodies = rehearsal.events.map((event) => {
+    const rows = listRowsOfEvent(event, rehearsal).map(
+      (cells) => `<tr>${cells.map((cell) => tag('td', cell)).join('')}</tr>`,
+    );
+    return `<tbody${failsRehearsal(event) ? ' class="failed"' : ''}>${rows.join('')}</tbody>`;
+  });
+  const lines = [
+    '<!doctype html>',
+    '<html lang="en"><head><meta charset="utf-8"><meta name="viewport" content="width=device-width">',
+    `<meta http-equiv="Content-Security-Policy" content="default-src 'none'; style-src 'unsafe-inline'">`,
+    tag('title', `Rehearsal of ${rehearsal.nodes.join(', ')}`),
+    `<style>${styles}</style></head><body><main>`,
+    tag('h1', `Rehearsal of ${rehearsal.nodes.join(', ')}`),
+    tag(rehearsal.passed ? 'p' : 'p class="failed"', describeOutcome(rehearsal)),
+    tag('p', describeSetup(rehearsal)),
+    `<table><thead><tr>${tableHead.map((cell) => tag('th', cell)).join('')}</tr></thead>`,
+    ...bodies,
+    '</table>',
+    ...listExplanations(rehearsal).map(
+      ([heading, items]) => `${tag('h2', heading)}<ul>${items.map((item) => tag('li', item)).join('')}</ul>`,
+    ),
+    tag('h2', 'Timeline'),
+    '<p class="key"><span class="node0">answered by one node</span><span class="two">two owners</span><span class="down">down</span></p>',
+    ...rehearsal.events.flatMap((event) => renderTimeline(event, rehearsal.nodes)),
+    '</main></body></html>',
+  ];
+  return `${lines.join('\n')}\n`;
+}
+
+/** Both systems of an event share one time axis, which begins when the event was caused. */
+function renderTimeline(event: JudgedEvent, nodes: readonly string[]): string[] {
+  const { title, keepalived, pacemaker, script, reasons } = event;
+  const totalMs = Math.max(keepalived?.durationMs ?? 0, pacemaker?.durationMs ?? 0);
+  if (totalMs === 0) return [];
+  const toPercent = (timeMs: number): string => `${((100 * Math.max(0, timeMs)) / totalMs).toFixed(2)}%`;
+  const renderLanes = (system: string, observation: Observation | undefined): string[] => [
+    ...(observation?.vips ?? []).map((vip, at) =>
+      renderLane(
+        at === 0 ? system : '',
+        vip.address,
+        '',
+        renderPhases(vip, observation?.durationMs ?? 0, nodes, toPercent),
+      ),
+    ),
+    ...(observation?.notifyCalls ?? []).map(({ atMs, node, owner, state }) =>
+      renderLane('', `notify ${owner}`, 'calls', [
+        tag(`span style="left:${toPercent(atMs)}"`, `${node} ${state}`),
+      ]),
+    ),
+  ];
+  const stepMs = [1000, 2000, 5000, 10_000, 30_000].find((step) => totalMs / step <= 12) ?? 60_000;
+  const ticks = Array.from({ length: Math.ceil(totalMs / stepMs) }, (_, at) =>
+    tag(`span style="left:${toPercent(at * stepMs)}"`, formatSeconds(at * stepMs)),
+  );
+  return [
+    tag(failsRehearsal(event) ? 'h3 class="failed"' : 'h3', title),
+    ...(reasons.length > 0 ? [tag('p', reasons.join(' '))] : []),
+    ...renderLanes('Keepalived', keepalived),
+    ...renderLanes(script ? '' : 'Pacemaker', pacemaker),
+    renderLane('', '', 'axis', ticks),
+  ];
+}
+
+const renderLane = (system: string, subject: string, kind: string, spans: readonly string[]): string =>
+  `<div class="lane">${tag('b', system)}${tag('span', subject)}<div class="bar ${kind}">${spans.join('')}</div></div>`;
+
+function renderPhases(
+  { phases, isPinged }: VipHistory,
+  durationMs: number,
+  nodes: readonly string[],
+  toPercent: (timeMs: number) => string,
+): string[] {
+  return phases.map((phase, at) => {
+    const [startMs, endMs] = [Math.max(0, phase.atMs), phases[at + 1]?.atMs ?? durationMs];
+    const label = isDown(phase, isPinged) ? 'down' : phase.holders.join(' + ');
+    const node = Math.max(0, nodes.indexOf(phase.holders[0] ?? '')) % 3;
+    const kind = isDown(phase, isPinged) ? 'down' : phase.holders.length > 1 ? 'two' : `node${node}`;
+    const hint = quote(`${label}: ${formatSeconds(startMs)} to ${formatSeconds(endMs)}`);
+    return tag(
+      `span class="${kind}" style="left:${toPercent(startMs)};width:${toPercent(endMs - startMs)}" title=${hint}`,
+      label,
+    );
+  });
+}
