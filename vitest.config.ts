@@ -4,8 +4,8 @@ import { createViteTemplatePlugin } from './build/vite-plugin.mjs';
 
 const real = 'test/**/*.real.test.ts';
 const live = 'test/nodes/live/*.test.ts';
-/** These run with every change: a pair in the default profile, with the plain scripts, and in the fast profile. */
-const usualLive = 'test/nodes/live/{standard,plain,fast}-pair.test.ts';
+/** These run with every change: a pair in the default profile, one with the plain scripts, and a rehearsal. */
+const usualLive = 'test/nodes/live/{standard-pair,plain-pair,rehearsal}.test.ts';
 const everythingElse = [...configDefaults.exclude, live];
 
 /** Common settings. Files share their worker, since the import of the sources takes longer than most tests. */

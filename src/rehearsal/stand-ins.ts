@@ -34,6 +34,7 @@ export function writeStandInScript(
   ].flatMap(({ user, group }) => (user ? [callFunction('add_account', user, group ?? '')] : []));
   const otherCommands = [startupScript, shutdownScript].flatMap((script) => (script ? [script.argv] : []));
   const lines = [
+    'hide_load_of_host',
     ...new Set(accounts),
     ...configured.scripts.map(({ argv }) =>
       callFunction('add_stub', callFunction('act_as_check', findStubNumber(configured, argv)), 0, ...argv),

@@ -32,7 +32,7 @@ describe('a plan with a quorum device', () => {
     );
     expect(plan?.commands.slice(2, 4).map(({ argv }) => argv.join(' '))).toEqual([
       'pcs host auth witness -u hacluster',
-      `pcs quorum device add timeout=2000 sync_timeout=4000 model net host=witness algorithm=ffsplit tie_breaker=2 heuristics mode=sync exec_holds_vip=/bin/sh -c "ip -brief address show to 192.0.2.10 | grep -qv -e DOWN -e '^lo '"`,
+      `pcs quorum device add timeout=1250 sync_timeout=4000 model net host=witness algorithm=ffsplit tie_breaker=2 heuristics mode=sync exec_holds_vip=/bin/sh -c "ip -brief address show to 192.0.2.10 | grep -qv -e DOWN -e '^lo ' || (sleep 0.5; false)"`,
     ]);
   });
 

@@ -29,6 +29,7 @@ const standInUnit = `[Unit]
 Before=keepalived.service pacemaker.service
 [Service]
 Type=oneshot
+RemainAfterExit=yes
 ExecStart=/opt/rehearsal/bash -e /opt/rehearsal/install
 [Install]
 WantedBy=multi-user.target

@@ -16,10 +16,17 @@ import {
 
 /**
  * The timers of corosync-qdevice. With its defaults of 10 s and 30 s, an isolated node keeps its VIPs for about 5 s
- * after the other node has started them. `syncTimeoutMs` must leave room for the heuristics, and for qnetd to notice a
- * dead node, which takes 1.2 times `timeoutMs`.
+ * after the other node has started them. It notices the loss of the device within 1.6 times `timeoutMs`, and tells
+ * Corosync within half of `timeoutMs`. 1250 ms is the lowest value that qnetd accepts. `syncTimeoutMs` must leave room
+ * for the heuristics, and for qnetd to notice a dead node, which takes 1.2 times `timeoutMs`.
  */
-export const quorumDeviceTimers = { timeoutMs: 2000, syncTimeoutMs: 4000 } as const;
+export const quorumDeviceTimers = { timeoutMs: 1250, syncTimeoutMs: 4000 } as const;
+
+/**
+ * A node without VIPs waits this long before it asks for the vote. An isolated node needs up to 1.5 s longer to stop
+ * its VIPs than the other node needs to start them, so the wait keeps the time with two owners below a second.
+ */
+const standbyDelayS = 0.5;
 
 /** Returns the host of the quorum device, and its place if it comes from kp2pcm.yaml. */
 export function findQuorumDeviceHost({
@@ -121,7 +128,7 @@ function buildHeuristics(groups: readonly MovingGroup[]): Record<string, string>
     list.length === 1
       ? `ip -brief address show to ${list[0]}`
       : `echo ${list.join(' ')} | xargs -n 1 ip -brief address show to`;
-  return { holds_vip: `/bin/sh -c "${show} | ${filter}"` };
+  return { holds_vip: `/bin/sh -c "${show} | ${filter} || (sleep ${standbyDelayS}; false)"` };
 }
 
 function reportUnusableHost(host: string, at: Span | undefined): Diagnostic[] {

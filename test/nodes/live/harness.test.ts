@@ -1,52 +1,26 @@
-import { execFileSync } from 'node:child_process';
-import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
+import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { LiveCluster } from '../../../src/cli/nodes/live-cluster.ts';
 import { ensureNodeImage } from '../../../src/cli/nodes/node-image.ts';
 import { runCommandOrThrow } from '../../../src/cli/nodes/run-command.ts';
+import { listClusterTracesOnHost, noTraces } from '../harness/host-traces.ts';
 import { canRunClusterTests } from '../harness/require-cluster.ts';
 
 const clusterName = `harness-${process.pid}`;
 
-function readProcessCommandLine(process: string): string {
-  try {
-    return readFileSync(`/proc/${process}/cmdline`, 'utf8');
-  } catch {
-    // Return no command line, because this /proc entry is not a process, or the process has just exited.
-    return '';
-  }
-}
-
-/** Lists the files, mounts, processes and cgroups on the host that contain the name of the test cluster. */
-function listClusterTracesOnHost() {
-  const filterByClusterName = (lines: readonly string[]) =>
-    lines.filter((line) => line.includes(clusterName));
-  // Mount cgroup v2 on /mnt in a private namespace, because the host's /sys/fs/cgroup may be a different hierarchy.
-  const groups = 'mount -t cgroup2 cgroup2 /mnt && find /mnt -type d';
-  return {
-    files: filterByClusterName([...readdirSync('/run'), ...readdirSync('/tmp')]),
-    mounts: filterByClusterName(readFileSync('/proc/self/mounts', 'utf8').split('\n')),
-    processes: filterByClusterName(readdirSync('/proc').map(readProcessCommandLine)),
-    groups: filterByClusterName(
-      execFileSync('unshare', ['--mount', 'bash', '-c', groups], { encoding: 'utf8' }).split('\n'),
-    ),
-  };
-}
-
 it.skipIf(!canRunClusterTests())(
   'a test cluster is machines of its own, and leaves nothing behind',
   async () => {
-    const noTraces = { files: [], mounts: [], processes: [], groups: [] };
-    expect(listClusterTracesOnHost()).toEqual(noTraces);
+    expect(listClusterTracesOnHost(clusterName)).toEqual(noTraces);
     const cluster = await LiveCluster.boot(clusterName, ['lb1', 'lb2']);
-    const { files, processes, groups } = listClusterTracesOnHost();
+    const { files, processes, groups } = listClusterTracesOnHost(clusterName);
     for (const found of [files, processes, groups]) expect(found).not.toEqual([]);
     expect(await cluster.run('lb1', 'cat /proc/1/comm; uname -n; ping -c 1 -W 2 lb2 >/dev/null')).toBe(
       'systemd\nlb1\n',
     );
     await cluster.destroy();
-    expect(listClusterTracesOnHost()).toEqual(noTraces);
+    expect(listClusterTracesOnHost(clusterName)).toEqual(noTraces);
   },
 );
 

@@ -1,5 +1,6 @@
 // Usage: npm run cluster:prove -- [--rounds N] [--every N] [--only PATTERN] [PART…]
-// Measures the generated scripts on test clusters, and writes the results to docs/measured.md. It needs root on Linux.
+// Measures the generated scripts on test clusters, as root on Linux. The results of a part go to its table in
+// docs/measured.md, or are printed if it has none.
 // - PART names a group of measurements. Without PART, all groups run, which takes hours.
 // - --rounds is the number of repetitions of each measurement. For `soak`, it is the duration in minutes.
 // - --every N runs only every Nth configuration of `cutover`, and every Nth trial of `faults`.
@@ -17,7 +18,7 @@ import type { EventRow, MeasurementOptions, RowReporter } from './event-row.ts';
 import { measureDefaultPacemakerFailover } from './failover.ts';
 import { measureRecoveryFromKills } from './faults.ts';
 import { compareIdleCpuUsage } from './idle.ts';
-import { renderMeasuredPage } from './measured-page.ts';
+import { publishedTables, renderMeasuredPage } from './measured-page.ts';
 import { measureMissingInterface } from './missing-interface.ts';
 import { simulateMonthOfOperation } from './month.ts';
 import { measureVipMoves } from './moves.ts';
@@ -109,6 +110,7 @@ async function runMeasurementGroup(name: string, amount: MeasurementOptions): Pr
     const nodes = Array.from({ length: nodeCount }, (_, index) => `lb${index + 1}`);
     const cluster = await LiveCluster.boot(`prove-${process.pid}`, nodes);
     const saveResultRow = (row: EventRow) => {
+      if (!Object.hasOwn(publishedTables, name)) return printLine(JSON.stringify(row));
       rows.push(row);
       writeFileSync(
         page,

@@ -3,7 +3,7 @@ import type { TranslateOptions } from '../../../src/translation.ts';
 import { copyOutputToNode, generateOutputFiles, runScript, runScriptOrThrow } from '../harness/bundle.ts';
 import { type Setup, startKeepalived, waitForVipOnNode } from '../harness/keepalived-nodes.ts';
 import { countHttpRequestsDuring, installWebServer } from '../harness/web-servers.ts';
-import type { EventRow, RowReporter } from './event-row.ts';
+import type { EventRow, MeasurementOptions, RowReporter } from './event-row.ts';
 import { checkLines } from './pair-events.ts';
 import { printLine, probeVipsDuring } from './watch.ts';
 
@@ -40,19 +40,27 @@ class DeviceTrial {
   private readonly report: RowReporter;
   private readonly system: string;
   private readonly startWebServer: string;
+  private readonly rounds: number;
 
-  constructor(cluster: LiveCluster, report: RowReporter, system: string, startWebServer: string) {
+  constructor(
+    cluster: LiveCluster,
+    report: RowReporter,
+    system: string,
+    startWebServer: string,
+    rounds: number,
+  ) {
     this.cluster = cluster;
     this.report = report;
     this.system = system;
     this.startWebServer = startWebServer;
+    this.rounds = rounds;
   }
 
   expect(isMet: boolean, text: string): void {
     if (!isMet) this.problems.push(text);
   }
 
-  async measure(side: Side, event: string, action: () => Promise<unknown>): Promise<Figures> {
+  async measureOnce(side: Side, event: string, action: () => Promise<unknown>): Promise<Figures> {
     let twoOwnersMs = 0;
     const [requests] = await countHttpRequestsDuring(this.cluster, vip, [port], async () => {
       ({ twoOwnersMs } = await probeVipsDuring(this.cluster, `${side}, ${event}`, [vip], action, 1000));
@@ -60,8 +68,33 @@ class DeviceTrial {
     if (!requests) throw new Error('The HTTP client has returned no result');
     const { sent, failed: lost, longestGapMs: downtimeMs } = requests;
     printLine(`${side}, ${event}: ${lost} of ${sent} requests failed`);
-    this.report({ system: this.system, cluster: side, event, sent, lost, gapsMs: [downtimeMs], twoOwnersMs });
     return { sent, lost, twoOwnersMs, downtimeMs };
+  }
+
+  /**
+   * Measures an event and reports its worst result. An event with a `repair` is repeated, because its times vary by a
+   * second: Pacemaker sometimes pauses before it runs the scheduler.
+   */
+  async measure(
+    side: Side,
+    event: string,
+    action: () => Promise<unknown>,
+    repair?: () => Promise<unknown>,
+  ): Promise<Figures> {
+    const runs: Figures[] = [];
+    while (runs.length < (repair ? this.rounds : 1)) {
+      runs.push(await this.measureOnce(side, event, action));
+      await repair?.();
+    }
+    const add = (key: 'sent' | 'lost') => runs.reduce((sum, run) => sum + run[key], 0);
+    const totals = {
+      sent: add('sent'),
+      lost: add('lost'),
+      twoOwnersMs: Math.max(...runs.map((run) => run.twoOwnersMs)),
+    };
+    const gapsMs = runs.map(({ downtimeMs }) => downtimeMs);
+    this.report({ system: this.system, cluster: side, event, ...totals, gapsMs });
+    return { ...totals, downtimeMs: Math.max(...gapsMs) };
   }
 
   /** Measures an event that clients must not notice if the cluster has a quorum device. */
@@ -136,21 +169,27 @@ class DeviceTrial {
       side,
       'the active node is isolated, but clients reach it',
       () => this.loseContact(side, ['lb2', device]),
+      () => this.recover(side, 'lb1'),
     );
     if (side === 'quorum device')
       this.expect(twoOwnersMs <= 1000, `isolation: two owners for ${twoOwnersMs} ms`);
-    await this.recover(side, 'lb1');
   }
 
   /** Cuts the power of the active node, and returns the downtime. */
   async measureNodeFailure(side: Side): Promise<number> {
-    const { downtimeMs } = await this.measure(side, 'the active node dies', async () => {
-      await this.cluster.powerOff('lb1');
-      await waitForVipOnNode(this.cluster, vip, 'lb2');
-    });
-    await this.cluster.powerOn('lb1');
-    await this.cluster.run('lb1', `${this.startWebServer} &>/dev/null`);
-    await this.recover(side, 'lb1');
+    const { downtimeMs } = await this.measure(
+      side,
+      'the active node dies',
+      async () => {
+        await this.cluster.powerOff('lb1');
+        await waitForVipOnNode(this.cluster, vip, 'lb2');
+      },
+      async () => {
+        await this.cluster.powerOn('lb1');
+        await this.cluster.run('lb1', `${this.startWebServer} &>/dev/null`);
+        await this.recover(side, 'lb1');
+      },
+    );
     return downtimeMs;
   }
 
@@ -170,10 +209,14 @@ class DeviceTrial {
  * Measures a pair with Keepalived, with a quorum device and without one. The cluster needs three nodes, and the third
  * one is the device. Returns the results that miss their limits.
  */
-export async function measureQuorumDevice(cluster: LiveCluster, report: RowReporter): Promise<string[]> {
+export async function measureQuorumDevice(
+  cluster: LiveCluster,
+  report: RowReporter,
+  { rounds }: MeasurementOptions,
+): Promise<string[]> {
   const system = (await cluster.run('lb1', '. /etc/os-release; echo "Debian $VERSION_ID"')).trim();
   const { start } = await installWebServer(cluster, port);
-  const trial = new DeviceTrial(cluster, report, system, start);
+  const trial = new DeviceTrial(cluster, report, system, start, rounds);
   await cluster.run(
     device,
     'systemctl disable --now pacemaker corosync; systemctl enable --now pcsd corosync-qnetd',

@@ -8,6 +8,12 @@ base=/opt/rehearsal
 # The state is on the node's disk, so it survives a power cut.
 state=/var/lib/rehearsal
 
+# The kernel shows the load of the whole host, which would make Pacemaker throttle itself as if the node were busy.
+hide_load_of_host() {
+  echo '0.00 0.00 0.00 1/1 1' >/run/loadavg
+  mount --bind /run/loadavg /proc/loadavg
+}
+
 add_account() { # USER GROUP
   if [[ -n $2 ]]; then groupadd --force -- "$2"; fi
   id -- "$1" &>/dev/null || useradd --system --no-user-group --badname -- "$1" 2>/dev/null

@@ -1,0 +1,31 @@
+import { deriveLayout } from '../../src/rehearsal/layout.ts';
+import { translate } from '../../src/translate.ts';
+import type { TranslateOptions } from '../../src/translation.ts';
+import { createMemoryTree } from '../memory-tree.ts';
+
+/** Returns a keepalived.conf with one instance. `lines` go into the instance, and `before` in front of it. */
+export const writeConfiguration = (priority: number, lines = '', before = '') =>
+  `${before}\nvrrp_instance VI_1 {\n interface eth0\n virtual_router_id 51\n priority ${priority}\n virtual_ipaddress {\n 10.1.0.2/24\n }\n${lines}\n}\n`;
+
+export function deriveLayoutOfNodes(texts: Record<string, string>, options: TranslateOptions = {}) {
+  const input = {
+    nodes: Object.keys(texts).map((name) => ({ name, path: `${name}.conf`, named: true })),
+    files: createMemoryTree(
+      Object.fromEntries(Object.entries(texts).map(([name, text]) => [`${name}.conf`, text])),
+    ),
+    options,
+  };
+  const { plan, diagnostics } = translate(input);
+  if (!plan) throw new Error(`no plan: ${JSON.stringify(diagnostics)}`);
+  return deriveLayout(input, plan);
+}
+
+/** Returns the layout of the pair `a` and `b`, which differ only in their priorities. */
+export function derivePairLayout(lines = '', before = '', options: TranslateOptions = {}) {
+  const { layout } = deriveLayoutOfNodes(
+    { a: writeConfiguration(150, lines, before), b: writeConfiguration(100, lines, before) },
+    options,
+  );
+  if (!layout) throw new Error('no layout');
+  return layout;
+}
