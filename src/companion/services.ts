@@ -228,7 +228,10 @@ const serviceKeysValidator = createValidatorForMappingWithFixedKeys(
       ),
       'The resource agent, with its class.',
     ),
-    nginx: defineOptionalYamlKey(nginx, 'An nginx server, with the agent `ocf:heartbeat:nginx`.'),
+    nginx: defineOptionalYamlKey(
+      nginx,
+      'An nginx server, with the agent `ocf:heartbeat:nginx` in a wrapper of kp2pcm.',
+    ),
     filesystem: defineOptionalYamlKey(
       filesystem,
       'A file system that is mounted on the node that holds the VIPs.',

@@ -7,6 +7,7 @@ import {
 } from '../plan/contents.ts';
 import { listVipsDroppedOnNode } from '../plan/dropped-vips.ts';
 import type { Plan, PlanAddress, PlanInstance, Primitive } from '../plan/plan.ts';
+import { unwrapAgent } from '../plan/wrapped-agents.ts';
 import { escapeToSingleLine } from '../shell/quote-text.ts';
 import { findPreferredNode } from '../verify/placement-model.ts';
 
@@ -267,5 +268,6 @@ function getResourceParametersOnNode(
 ): Primitive['attributes'] | undefined {
   const resource = getResourceLookupTables(plan).primitive(id);
   const nodeParameters = resource?.attributesOnNodes?.find((onNode) => onNode.node === node)?.attributes;
-  return resource && { agent: resource.agent, ...resource.attributes, ...nodeParameters };
+  // migrate.sh puts the wrapper around a running resource without a restart.
+  return resource && { agent: unwrapAgent(resource.agent), ...resource.attributes, ...nodeParameters };
 }

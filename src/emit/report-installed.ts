@@ -3,6 +3,7 @@ import { checkerUnit } from '../mapping/checker-unit.ts';
 import { getResourceLookupTables, profileOf } from '../plan/contents.ts';
 import { computeKnetLinkTimers } from '../plan/failover-time.ts';
 import { type CheckOffer, formatFileAndLine, type Plan, type Primitive } from '../plan/plan.ts';
+import { localCausesByAgent, unwrapAgent } from '../plan/wrapped-agents.ts';
 import { countCorosyncLinks } from './commands.ts';
 import { joinWithAnd } from './report-instances.ts';
 
@@ -65,7 +66,17 @@ const fastAgentDescriptions: Readonly<Record<string, string>> = {
   'track-interface': 'monitors links',
 };
 
-function explainWhyCustomAgentIsNeeded(plan: Plan, { origin }: Primitive, offer: CheckOffer | undefined) {
+function explainWhyCustomAgentIsNeeded(
+  plan: Plan,
+  { agent, origin }: Primitive,
+  offer: CheckOffer | undefined,
+) {
+  const cause = getOwnProperty(localCausesByAgent, agent.replace('ocf:kp2pcm:', ''));
+  if (cause)
+    return {
+      does: `runs ${unwrapAgent(agent)}, and keeps it from stopping the VIPs on all nodes if one node ${cause}`,
+      without: `Define the service in kp2pcm.yaml with \`agent: ${unwrapAgent(agent)}\`, and accept that risk.`,
+    };
   const fastUse = profileOf(plan) === 'fast' ? getOwnProperty(fastAgentDescriptions, origin.rule) : undefined;
   if (fastUse) return { does: fastUse, without: 'Run kp2pcm with `--agents standard`.' };
   const [does, without] = getOwnProperty(agentUses, origin.rule) ?? [origin.why, 'Remove the directive.'];

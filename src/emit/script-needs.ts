@@ -2,6 +2,7 @@ import { groupByKey } from '../../grammar/source/grouped.ts';
 import { findReleasesWithSameParsing } from '../../grammar/source/release.ts';
 import { getResourceLookupTables } from '../plan/contents.ts';
 import type { AttributeRule, Plan } from '../plan/plan.ts';
+import { unwrapAgent } from '../plan/wrapped-agents.ts';
 import { type CommandWord, createNodeNameFormatter } from './command-words.ts';
 import { listDrillWarnings } from './report-scripts.ts';
 
@@ -59,7 +60,7 @@ function lookUpRequirementsOfAgent(agent: string): Requirement {
  * such as `needs_programs arping bc`. These shell functions are defined in templates/scripts/plan.sh.
  */
 export function listAgentRequirements(agents: readonly string[]): string[][] {
-  const all = [...new Set(agents)].sort().map(lookUpRequirementsOfAgent);
+  const all = [...new Set(agents.map(unwrapAgent))].sort().map(lookUpRequirementsOfAgent);
   const listPackages = (system: 'debian' | 'fedora') =>
     all.flatMap((requirement) => requirement[system]?.split(' ') ?? []);
   const calls = {

@@ -144,7 +144,7 @@ const parts: readonly ShellLibraryFile[] = [
   {
     name: 'fatal-starts',
     in: scriptsThatRunChecks,
-    when: createAgentUsagePredicate(/^ocf:heartbeat:(?:nginx|Filesystem|exportfs)$/),
+    when: createAgentUsagePredicate(/^ocf:(?:heartbeat|kp2pcm):(?:nginx|Filesystem|exportfs)$/),
   },
   {
     name: 'ipv6-vips',

@@ -1,5 +1,6 @@
 import { getResourceLookupTables } from '../plan/contents.ts';
 import type { Followed, Plan, PlanBody } from '../plan/plan.ts';
+import { unwrapAgent } from '../plan/wrapped-agents.ts';
 import { escapeToSingleLine } from '../shell/quote-text.ts';
 import { wrapText } from './escaped-text.ts';
 
@@ -34,7 +35,7 @@ function hasFilesystemResource(group: string, plan: PlanBody): boolean {
   const members = plan.resources.flatMap((resource) =>
     resource.kind === 'group' && resource.id === group ? resource.members : [],
   );
-  return members.some((member) => primitive(member)?.agent === 'ocf:heartbeat:Filesystem');
+  return members.some((member) => unwrapAgent(primitive(member)?.agent ?? '') === 'ocf:heartbeat:Filesystem');
 }
 
 const width = 100;

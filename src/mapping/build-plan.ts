@@ -22,6 +22,7 @@ import type {
 import type { TranslateOptions } from '../translation.ts';
 import { setAllowMigrateOnGroupMembers } from './addresses/migration.ts';
 import { linkBeforeVip } from './addresses/missing-interface.ts';
+import { monitorVipsOnUntrackedLinksOften } from './addresses/untracked-links.ts';
 import { mergeVipsIntoSharedResources } from './addresses/virtual-address.ts';
 import { reportValuesNotStorableInCib } from './carried-values.ts';
 import { computeKeepalivedFailoverMs } from './cluster-settings/failure-detection.ts';
@@ -143,7 +144,7 @@ export function buildPlan(
     ...applyTranslationRules(secondStageRules, { ...context, constraints }),
   ];
   const value = preferNodesWithRunningServices(
-    assemblePlan(context, ruleResults, readerLines.flat(), offers),
+    monitorVipsOnUntrackedLinksOften(assemblePlan(context, ruleResults, readerLines.flat(), offers)),
   );
   return {
     value,

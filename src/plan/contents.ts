@@ -3,6 +3,7 @@ import type { Parameter } from '../companion/parameters.ts';
 import { toCurrentAgentName } from '../earlier-releases/agent-names.ts';
 import { agentsOptionOfOldPlans } from '../earlier-releases/stored-plans.ts';
 import type { AgentProfile, Plan, PlanBody, PlanSecret, Primitive } from './plan.ts';
+import { unwrapAgent } from './wrapped-agents.ts';
 
 const lookupTableCache = new WeakMap<PlanBody, ReturnType<typeof buildResourceLookupTables>>();
 
@@ -64,7 +65,9 @@ function buildResourceLookupTables({ resources, instances, constraints }: PlanBo
      */
     hasMounts: primitives.some(
       ({ id, agent, attributes }) =>
-        agent === 'ocf:heartbeat:Filesystem' && 'directory' in attributes && groupMemberIds.has(id),
+        unwrapAgent(agent) === 'ocf:heartbeat:Filesystem' &&
+        'directory' in attributes &&
+        groupMemberIds.has(id),
     ),
     /**
      * The resource groups that have notify scripts. `agent` is the resource that runs those scripts when the group

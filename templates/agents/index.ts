@@ -4,6 +4,7 @@ import earlierTrack from './earlier-releases/track.sh?raw';
 import earlierVip from './earlier-releases/vip.sh?raw';
 import fifo from './fifo?raw';
 import ipRoute from './ip-route?raw';
+import localErrors from './local-errors?raw';
 import mail from './mail?raw';
 import noAccept from './no-accept?raw';
 import notify from './notify?raw';
@@ -91,10 +92,14 @@ export function findTargetOfAgentAlias(name: AgentName): AgentName | undefined {
   return /^\. "\$\{0%\/\*\}\/([\w-]+)"/m.exec(agentText[name])?.[1] as AgentName | undefined;
 }
 
+/** The agents that only run the distribution's agent of the same name. */
+const wrappers = { exportfs: localErrors, Filesystem: localErrors, nginx: localErrors } as const;
+
 /** The source code of kp2pcm's OCF agents, its mail alert agent and its watcher daemon, keyed by name. */
 export const agentText = {
   vip: inlineSourcedFiles(vip),
   ...earlierAgentNames,
+  ...wrappers,
   fifo: inlineSourcedFiles(fifo),
   mail: inlineSourcedFiles(mail),
   'no-accept': inlineSourcedFiles(noAccept),

@@ -1,5 +1,6 @@
 # The agents nginx, Filesystem and exportfs answer "not configured" for some causes that concern only one node. Pacemaker
-# then stops the resource and its VIPs on all nodes. This part looks for these causes on every node.
+# then stops the resource and its VIPs on all nodes, unless a wrapper of kp2pcm runs the agent. Even with the wrapper,
+# that node cannot take over. This part looks for these causes on every node.
 hooks[preflight]+=' report_causes_of_fatal_starts'
 hooks[more_checks]+=' check_causes_of_fatal_starts'
 
@@ -17,10 +18,13 @@ check_causes_of_fatal_starts() {
 }
 
 list_causes_of_fatal_starts() { # yes|no, whether Pacemaker already runs the resources
-  local id node cause path words
+  local id node cause path words agent effect
   for id in "${planned_ids[@]}"; do
     path=${parameter_of["$id directory"]:-}
-    case ${plan["agent $id"]:-} in
+    agent=${plan["agent $id"]:-}
+    effect='may stop on all nodes, together with its VIPs'
+    if [[ $agent == ocf:kp2pcm:* ]]; then effect='cannot start on that node'; fi
+    case ${agent/:kp2pcm:/:heartbeat:} in
       ocf:heartbeat:nginx)
         words=(node_find_missing_nginx_files "${parameter_of["$id httpd"]:-nginx}" "${parameter_of["$id configfile"]:-}"
           "${parameter_of["$id status10url"]:-}")
@@ -35,7 +39,7 @@ list_causes_of_fatal_starts() { # yes|no, whether Pacemaker already runs the res
     for node in "${reachable_nodes[@]}"; do
       if [[ -n ${plan["avoids ${plan["group $id"]:-$id-clone} $node"]:-} ]]; then continue; fi
       cause=$(on_node "$node" "${words[@]}") || true
-      if [[ -n $cause ]]; then echo "$node: $cause Until then, $id may stop on all nodes, together with its VIPs."; fi
+      if [[ -n $cause ]]; then echo "$node: $cause Until then, $id $effect."; fi
     done
   done
 }
@@ -44,7 +48,7 @@ list_causes_of_fatal_starts() { # yes|no, whether Pacemaker already runs the res
 is_on_planned_disk() { # DIRECTORY
   local id disk
   for id in "${planned_ids[@]}"; do
-    if [[ ${plan["agent $id"]:-} != ocf:heartbeat:Filesystem ]]; then continue; fi
+    if [[ ${plan["agent $id"]:-} != ocf:@(heartbeat|kp2pcm):Filesystem ]]; then continue; fi
     disk=${parameter_of["$id directory"]:-}
     if [[ $1/ == "${disk%/}"/* || $(realpath -m -- "$1")/ == "${disk%/}"/* ]]; then return 0; fi
   done

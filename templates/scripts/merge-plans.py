@@ -26,6 +26,8 @@ PASSING = ("have-watchdog", "dc-version", "cluster-infrastructure", "cluster-nam
            "maintenance-mode")
 # Parameters of IPaddr2 that do not alter the address, so that a change needs no restart.
 HARMLESS = "check_link_status", "proto", "lvs_ipv6_addrlabel", "arp_count_refresh"
+# The agents of the distribution that a plan may run through a wrapper of the same name.
+WRAPPED = "nginx", "Filesystem", "exportfs"
 
 
 def say(element, text):
@@ -41,8 +43,10 @@ def held(resource):
 
 
 def agents(configuration):
-    """The agent of each member of a group. With another one Pacemaker would stop the member and start it again."""
-    return {(one.get("id"), one.get("provider"), one.get("type")) for one in configuration.findall(".//group/primitive")}
+    """The agent of each group member and cloned service. With another one Pacemaker would restart the resource."""
+    services = [one for one in configuration.findall(".//clone/primitive") if one.get("type") in WRAPPED]
+    return {(one.get("id"), one.get("provider"), one.get("type"))
+            for one in configuration.findall(".//group/primitive") + services}
 
 
 def homes(configuration):
@@ -211,8 +215,9 @@ def print_held_back_changes(changes, configuration):
         own = [change for change in changes if change[0] in names]
         if not own:
             continue
-        # Filesystem refuses to start if something is mounted below its directory, even if the disk is mounted.
-        if group.find("primitive[@type='Filesystem']") is not None or dependencies & {group.get("id"), *names}:
+        # Without its wrapper, Filesystem refuses to start if something is mounted below the disk that it has mounted.
+        has_disk = group.find("primitive[@type='Filesystem'][@provider='heartbeat']") is not None
+        if has_disk or dependencies & {group.get("id"), *names}:
             commands = "; ".join("pcs resource update --force %s %s=%s" % change for change in own)
             say(group, "keeps the parameters of its VIPs, because other resources would restart. "
                 "Run these commands when a restart of the group does no harm: " + commands)

@@ -4,7 +4,7 @@ hooks[place_checks]+=' check_mounts'
 check_mounts() {
   local id node directory active others
   for id in "${planned_ids[@]}"; do
-    if [[ ${plan["agent $id"]:-} != ocf:heartbeat:Filesystem || -z ${plan["group $id"]:-} ]]; then continue; fi
+    if [[ ${plan["agent $id"]:-} != ocf:@(heartbeat|kp2pcm):Filesystem || -z ${plan["group $id"]:-} ]]; then continue; fi
     directory=${parameter_of["$id directory"]}
     active=${pacemaker["runs $id"]:-}
     if [[ -n $active ]] && is_reachable "$active" && on_node "$active" mountpoint -q -- "$directory"; then

@@ -20,7 +20,7 @@ list_nfs_group_resources() { # AGENT-NAME, such as exportfs
   local id
   for id in "${planned_ids[@]}"; do
     if [[ ${plan["group $id"]:-none} != "${nfs[group]}" ]]; then continue; fi
-    if [[ ${plan["agent $id"]:-} == "ocf:heartbeat:$1" ]]; then echo "$id"; fi
+    if [[ ${plan["agent $id"]:-} == ocf:@(heartbeat|kp2pcm):"$1" ]]; then echo "$id"; fi
   done
 }
 

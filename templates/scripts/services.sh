@@ -126,11 +126,11 @@ reenable_systemd_units() {
   done
   for id in "${planned_ids[@]}"; do
     case ${plan["agent $id"]:-} in
-      ocf:heartbeat:Filesystem)
+      ocf:heartbeat:Filesystem | ocf:kp2pcm:Filesystem)
         warn "The cluster no longer manages $id. If /etc/fstab mounted ${parameter_of["$id directory"]} before the" \
           "migration, restore that line on the nodes that had it."
         ;;
-      ocf:heartbeat:nginx)
+      ocf:heartbeat:nginx | ocf:kp2pcm:nginx)
         warn "The cluster no longer manages $id. If systemd started it before, run: systemctl enable --now nginx"
         ;;
     esac

@@ -5,11 +5,13 @@ import { listAgentChecks } from '../../src/emit/plain/agent-checks.ts';
 import { addParametersForNewerAgents } from '../../src/emit/release-parameters.ts';
 import { getResourceLookupTables } from '../../src/plan/contents.ts';
 import type { Plan, Primitive } from '../../src/plan/plan.ts';
+import type { AgentName } from '../../templates/agents/index.ts';
+import { getAgentPath } from './agent-sandbox.ts';
 import type { RoutingHost } from './routing-host.ts';
 import { getScriptWithoutMainCall } from './script-function.ts';
 
 /** The directory with `resource.d` and `lib`. Set OCF_ROOT to test another release of resource-agents. */
-const ocfRoot = process.env['OCF_ROOT'] ?? '/usr/lib/ocf';
+export const ocfRoot = process.env['OCF_ROOT'] ?? '/usr/lib/ocf';
 
 /** Returns the plan's first resource of an agent, with the parameters that it has in the cluster. */
 export function findResource(plan: Plan, agent: string): Primitive {
@@ -19,11 +21,15 @@ export function findResource(plan: Plan, agent: string): Primitive {
   return resource;
 }
 
-/** Runs one action as Pacemaker would. `monitor` is the recurring monitor, and `probe` the one before a start. */
+/**
+ * Runs one action as Pacemaker would. `monitor` is the recurring monitor, and `probe` the one before a start.
+ * @param prefix A command that runs the agent, such as `env NAME=VALUE`.
+ */
 export function runDistributionAgent(
   host: RoutingHost,
   { id, agent, attributes }: Primitive,
   action: string,
+  prefix: readonly string[] = [],
 ) {
   mkdirSync(join(host.folder, 'state'), { recursive: true });
   const parameters = {
@@ -31,8 +37,10 @@ export function runDistributionAgent(
     arp_count: '1',
     CRM_meta_interval: action === 'monitor' ? '10000' : '0',
   };
-  const path = join(ocfRoot, 'resource.d', ...agent.split(':').slice(1));
-  return host.run([path, action === 'probe' ? 'monitor' : action], {
+  const [, provider = '', name = ''] = agent.split(':');
+  const path =
+    provider === 'kp2pcm' ? getAgentPath(name as AgentName) : join(ocfRoot, 'resource.d', provider, name);
+  return host.run([...prefix, path, action === 'probe' ? 'monitor' : action], {
     OCF_ROOT: ocfRoot,
     OCF_RESOURCE_INSTANCE: id,
     ...Object.fromEntries(Object.entries(parameters).map(([name, value]) => [`OCF_RESKEY_${name}`, value])),

@@ -134,9 +134,14 @@ describe('the translation', () => {
     expect(reportFeaturesUnsupportedInPlainMode(plan)).toMatchObject([
       { summary: '--plain cannot migrate an NFS server' },
     ]);
-    expect(primitives.filter(({ agent }) => agent.includes('kp2pcm'))).toEqual([]);
+    expect(primitives.flatMap(({ agent }) => (agent.includes('kp2pcm') ? agent : []))).toEqual([
+      'ocf:kp2pcm:Filesystem',
+      'ocf:kp2pcm:exportfs',
+    ]);
     expect(primitive('nfs-server')?.attributes['nfs_server_scope']).toBe('nfs-192.0.2.50');
     expect(plan.files.map(({ path }) => path)).toEqual([
+      '/usr/lib/ocf/resource.d/kp2pcm/Filesystem',
+      '/usr/lib/ocf/resource.d/kp2pcm/exportfs',
       '/etc/systemd/system/nfsdcld.service.d/kp2pcm.conf',
       '/etc/systemd/system/fsidd.service.d/kp2pcm.conf',
       '/etc/nfs.conf.d/kp2pcm.conf',

@@ -5,8 +5,10 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, describe, expect, it } from 'vitest';
 import { renderCibXml } from '../../src/emit/cib.ts';
+import { addParametersForNewerAgents } from '../../src/emit/release-parameters.ts';
 import type { AddressForm } from '../../src/plan/contents.ts';
 import type { Plan } from '../../src/plan/plan.ts';
+import { parseKp2pcmYaml } from '../companion/companion-of.ts';
 import { fixturePlans } from '../docs/fixture-plans.ts';
 import { planNodes } from '../memory-tree.ts';
 import { requireTool } from '../require-tool.ts';
@@ -103,6 +105,22 @@ describe.skipIf(!requireTool('python3'))('the change from one plan to the next',
       /^release vip-192.0.2.10 route-198.51.100.0-24$/m,
     );
     expect(runMergePlansScript(fast, fast).said).toMatch(/^release$/m);
+  });
+
+  it('puts the wrapper around a running service without a stop, also in a clone', () => {
+    const companion = parseKp2pcmYaml(`services:
+      data: { follows: VI_1, filesystem: { device: tmpfs, directory: /srv, type: tmpfs } }
+      web: { clone: true, nginx: {} }`);
+    const { plan } = planNodes(renderVrrpPair(), { companion });
+    const earlier: Plan = JSON.parse(JSON.stringify(plan).replaceAll('"ocf:kp2pcm:', '"ocf:heartbeat:'));
+    expect(runMergePlansScript(earlier, plan).said).toMatch(/^release data web$/m);
+  });
+
+  it('holds back the parameters of a running VIP that need no restart', () => {
+    const { plan } = planNodes(renderVrrpPair({ addresses: [one] }));
+    const { said, cib } = runMergePlansScript(plan, addParametersForNewerAgents(plan));
+    expect(said).toContain('later vip-192.0.2.10/check_link_status=false vip-192.0.2.10/proto=255 ; VI_1\n');
+    expect(normaliseCib(cib)).toEqual(normaliseCib(renderCibXml(plan)));
   });
 
   it('recognises a group by its addresses, with what people have added to it', () => {

@@ -95,6 +95,20 @@ describe('the preflight for an NFS server', () => {
     world.writeFile(file, text.replace('WORLD', world.folder));
     expect(runPreflight()).toEqual({ output: expect.stringContaining(message), status: problems });
   });
+
+  it.each([
+    ['web1', /Write clients: web1\.example\.com in kp2pcm\.yaml/, 3],
+    ['web1.example.com', /^(?![\s\S]*NFS client)/, 0],
+    ['web2', /the NFS client web2 does not resolve/, 0],
+  ])('compares the client %s with its canonical name', (client, message, problems) => {
+    const { output, status } = callScriptOnActiveNode(
+      'migrate.sh',
+      `getent() { [[ $2 == web1* ]] && echo '192.0.2.9 STREAM web1.example.com'; }
+      cache_shell_functions_for_nodes; parameter_of['nfs-export-1 clientspec']=${client}
+      check_nfs_server; exit "$problems"`,
+    );
+    expect({ output, status }).toEqual({ output: expect.stringMatching(message), status: problems });
+  });
 });
 
 describe('the cutover of an NFS server', () => {

@@ -139,3 +139,11 @@ describe('a pair without vrrp_strict in its plan', () => {
     expect(output).not.toMatch(/No Keepalived has taken|has not taken/);
   });
 });
+
+it('a node answers neighbour solicitations for an IPv6 VIP that the rollback moves to lo', () => {
+  const world = simulateNodes(planNodes(renderVrrpPair({ addresses: ['2001:db8::10/64'] })).plan, {});
+  world.callScriptFunctions('rollback.sh', 'node_move_vips_to_lo 2001:db8::10 eth0/64');
+  expect(world.listCalls('ip').map(({ words }) => words.join(' '))).toContain(
+    '-6 neigh replace proxy 2001:db8::10 dev eth0',
+  );
+});

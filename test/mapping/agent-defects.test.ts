@@ -30,6 +30,18 @@ describe('a standard plan', () => {
     );
   });
 
+  it('monitors one VIP on each untracked link every 2 s, so that a deleted interface is noticed', () => {
+    const addresses = ['192.0.2.1/24', '192.0.2.2/24', '203.0.113.1/24 dev eth1', '198.51.100.1/32 dev lo'];
+    const instance = { addresses, lines: ['dont_track_primary'] };
+    const intervals = listMembers(instance, 'vip-').map(
+      ({ operations }) => operations[0]?.options['interval'],
+    );
+    expect(intervals).toEqual(['2s', '10s', '10s', '10s']);
+    expect(planPair(instance).constraints).toContainEqual(
+      expect.objectContaining({ attribute: 'fail-count-vip-192.0.2.1#monitor_2000' }),
+    );
+  });
+
   it('starts a group after the link monitors of its VIPs', () => {
     expect(planPair({ addresses: ['192.0.2.1/24', '203.0.113.1/24 dev eth1'] }).orders).toMatchObject(
       ['eth0', 'eth1'].map((link) => ({

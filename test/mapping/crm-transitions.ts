@@ -10,6 +10,8 @@ import { type Attributes, setNodeAttributes, setOnlineNodes } from '../../src/ve
 export interface Transition {
   /** The lines of crm_simulate's summary, such as `Recover haproxy:0 ( lb1 )`. */
   readonly summary: readonly string[];
+  /** For each running member of a group, its node after the transition. */
+  readonly started: ReadonlyMap<string, string>;
   /** True if the action `later` cannot begin before the action `earlier` has ended. */
   waitsFor(later: string, earlier: string): boolean;
 }
@@ -31,6 +33,11 @@ export class SimulatedCluster {
   setAttributes(node: string, attributes: Attributes): this {
     this.cib = setNodeAttributes(this.cib, node, { ...this.attributes, ...attributes });
     return this;
+  }
+
+  /** Returns a cluster in the same state, which saves the transition that starts all resources. */
+  copy(): SimulatedCluster {
+    return Object.assign(Object.create(SimulatedCluster.prototype), this);
   }
 
   addConstraint(xml: string): this {
@@ -58,7 +65,10 @@ function parseTransition(output: string, graph: string): Transition {
   // A bold edge is an ordering that Pacemaker enforces in this transition.
   const edges = [...graph.matchAll(/^"(.+)" -> "(.+)" \[ style = bold\]/gm)];
   const summary = output.match(/(?<=^ *\* )(?:Start|Stop|Move|Migrate|Recover|Restart) .*?\)/gm) ?? [];
+  const revised = output.slice(output.indexOf('Revised Cluster Status'));
+  const started = [...revised.matchAll(/^ *\* (\S+)\s+\(\S+\):\s+Started (\S+)/gm)];
   return {
+    started: new Map(started.map(([, id = '', node = '']) => [id, node])),
     summary: summary.map((line) => line.replace(/\s+/g, ' ')),
     waitsFor(later, earlier) {
       const reached = new Set([earlier]);

@@ -34,7 +34,7 @@ const failMonitor = (node: string, times = 1) =>
 const nopreempt = ['state BACKUP', 'nopreempt'];
 const vipMove = expect.stringMatching(/^(?:Move|Migrate) (?:ip|vip)-\S+ \( lb1 -> lb2 \)$/);
 
-describe.skipIf(!['crm_simulate', 'cibadmin'].every(requireTool))('a cloned service that VIPs need', () => {
+describe.skipIf(!['crm_simulate', 'cibadmin'].every(requireTool))('a service that VIPs need', () => {
   describe.each(agentProfiles)('in the %s profile', (agents) => {
     const start = (weight: number, lines: readonly string[] = []) =>
       new SimulatedCluster(translatePair({ haproxy: weight }, { lines }, { agents }).plan, {});
@@ -66,6 +66,17 @@ describe.skipIf(!['crm_simulate', 'cibadmin'].every(requireTool))('a cloned serv
       cluster.runTransition();
       expect(cluster.setAttributes('lb1', { standby: 'on' }).runTransition().summary).toContainEqual(vipMove);
     });
+  });
+
+  it.each(['before', 'after'])('is stopped again after a failed stop if it starts %s the VIP', (start) => {
+    const companion = parseKp2pcmYaml(
+      `services: { web: { agent: systemd:web, follows: VI_1, start: ${start} } }`,
+    );
+    const cluster = new SimulatedCluster(translatePair({}, {}, { companion }).plan, {});
+    cluster.runTransition('--op-inject', 'web_monitor_10000@lb1=7', '--op-fail', 'web_stop_0@lb1=1');
+    const { started, waitsFor } = cluster.runTransition();
+    expect(Object.fromEntries(started)).toEqual({ 'vip-192.0.2.1': 'lb2', web: 'lb2' });
+    expect(waitsFor('web_start_0 lb2', 'web_stop_0 lb1')).toBe(true);
   });
 
   it('outweighs the stickiness of a group with very many VIPs, without becoming mandatory', () => {
@@ -112,7 +123,7 @@ describe('the stop of a systemd unit', () => {
     expect(readStop('clone: true, operations: { stop: { timeout: 90s } }')).toEqual({ timeout: '90s' });
   });
 
-  it('must succeed for a service of kp2pcm.yaml that runs on one node', () => {
-    expect(readStop('follows: VI_1')).toEqual({ timeout: '60s' });
+  it('is repeated until it succeeds for a service of kp2pcm.yaml that runs on one node', () => {
+    expect(readStop('follows: VI_1')).toEqual({ timeout: '10s', 'on-fail': 'restart' });
   });
 });

@@ -1,6 +1,8 @@
 // The checks with which the plain migrate.sh finds out whether the distribution's agents can run the plan.
+
 import { getResourceLookupTables, listPrimitivesInGroupOrClone } from '../../plan/contents.ts';
 import type { Plan, Primitive } from '../../plan/plan.ts';
+import { unwrapAgent } from '../../plan/wrapped-agents.ts';
 import { escapeToSingleLine, quoteText } from '../../shell/quote-text.ts';
 import { createNodeNameFormatter } from '../command-words.ts';
 import { listIpAddr2Vips, parametersForNewerIpAddr2 } from '../release-parameters.ts';
@@ -31,7 +33,7 @@ export function listAgentChecks(plan: Plan) {
   ]);
 }
 
-/** Lists the checks of check.sh: nothing on a node may make a service fail in a way that stops it on all nodes. */
+/** Lists the checks of check.sh: nothing on a node may keep a service from starting there. */
 export function listServiceChecks(plan: Plan) {
   return formatChecks(plan, listLocalCauses(plan));
 }
@@ -93,10 +95,14 @@ function checkProbeOfMissingTable({ attributes: { destination = '', family = '' 
 /** Lists the same checks as templates/scripts/fatal-starts.sh. The plain scripts migrate no NFS server. */
 function listLocalCauses(plan: Plan): AgentCheck[] {
   const { services, locations, outermost } = getResourceLookupTables(plan);
-  const consequence = 'A start on that node would stop the resource and its VIPs on all nodes.';
   return services.flatMap((service) => {
-    const cause = describeLocalCause(service);
+    const agent = unwrapAgent(service.agent);
+    const cause = describeLocalCause({ ...service, agent });
     if (!cause) return [];
+    const consequence =
+      agent === service.agent
+        ? 'A start on that node would stop the resource and its VIPs on all nodes.'
+        : `That node cannot start ${service.id}.`;
     const check = { command: cause.command, failure: `${cause.failure} ${consequence}` };
     const parent = outermost.find(({ id }) =>
       listPrimitivesInGroupOrClone(plan, id).some((member) => member === service),

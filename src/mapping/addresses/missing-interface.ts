@@ -38,6 +38,11 @@ export const failedVip: Rule<PlacementContext> = {
   },
 };
 
+/** Pacemaker names a fail count after the operation and its interval in milliseconds. */
+export function formatFailCountName(vip: string, intervalS = 10): string {
+  return `fail-count-${vip}#monitor_${intervalS * 1000}`;
+}
+
 function banAfterFailures(group: string, vip: string): Constraint {
   const value = failureMetaAttributes['migration-threshold'];
   const why = `${group} leaves a node after ${value} failures of ${vip}; on-fail=ignore keeps a failed start from stopping it on all nodes`;
@@ -46,8 +51,7 @@ function banAfterFailures(group: string, vip: string): Constraint {
     id: `${vip}-failed`,
     resource: group,
     score: '-INFINITY',
-    // Pacemaker names a fail count after the operation and its interval in milliseconds.
-    attribute: `fail-count-${vip}#monitor_10000`,
+    attribute: formatFailCountName(vip),
     operation: 'gte',
     value,
     origin: describeOriginOfClusterElement(failedVip.name, 'equivalent', why, []),

@@ -23,3 +23,12 @@ export function describeRestartPolicy(service: string): string {
  * two seconds (action_complete in Pacemaker's execd_commands.c).
  */
 export const stopThatNeverBlocks: ServiceOperation = { name: 'stop', timeout: '5s', onFail: 'ignore' };
+
+/**
+ * The stop operation of a systemd unit that must never run on two nodes, because it may write to shared data.
+ *
+ * A start by hand makes this stop time out too. Pacemaker then repeats the stop, and starts the unit on another node
+ * only after a stop has succeeded. That also covers a unit that needs longer than the timeout. The repetitions end,
+ * because systemd kills a unit that does not stop within its own TimeoutStopSec.
+ */
+export const stopThatIsRepeated: ServiceOperation = { name: 'stop', timeout: '10s', onFail: 'restart' };

@@ -1,0 +1,26 @@
+import { afterEach, expect, it } from 'vitest';
+import { planNodes } from '../memory-tree.ts';
+import { renderVrrpPair } from '../vrrp-instance.ts';
+import { StubWorld } from './stub-world.ts';
+
+let world: StubWorld;
+afterEach(() => world.remove());
+
+const properties = '<nvpair name="stonith-enabled"/>\n<nvpair name="no-quorum-policy"/>\n';
+
+it.each([
+  ['it has set them before', false, '', ''],
+  ['they are left from its own earlier migration', true, properties, ''],
+  ['the administrator has made the cluster', false, properties, 'all'],
+  ['the cluster runs other resources', true, `${properties}<primitive id="other"/>\n`, 'all'],
+])('an update decides whether it may set cluster properties if %s', (_, isOwnCluster, before, kept) => {
+  world = new StubWorld(planNodes(renderVrrpPair()).plan);
+  world.writeFile('work/new.xml', properties);
+  world.writeFile('work/before.xml', before);
+  const { output } = world.callScriptFunctions(
+    'migrate.sh',
+    `changing=yes; read_cluster_status() { :; }; is_cluster_created_by_migration() { ${isOwnCluster}; }
+    inspect_existing_cluster "$WORK_DIR/before.xml"; echo "keeps: $keeps_properties"`,
+  );
+  expect(output).toBe(`keeps: ${kept}\n`);
+});
