@@ -11,6 +11,7 @@ import removeCluster from './programs/remove-cluster.sh?raw';
 import sbd from './programs/sbd.sh?raw';
 import sbdGuard from './programs/sbd-guard.sh?raw';
 import standIns from './programs/stand-ins.sh?raw';
+import stubActions from './programs/stub-actions.sh?raw';
 import supervisor from './programs/supervisor.sh?raw';
 import watchdog from './programs/watchdog.py?raw';
 
@@ -26,6 +27,7 @@ export const harnessPrograms = {
   'sbd.sh': sbd,
   'sbd-guard.sh': sbdGuard,
   'stand-ins.sh': standIns,
+  'stub-actions.sh': stubActions,
   'supervisor.sh': supervisor,
   'watchdog.py': watchdog,
 } as const;

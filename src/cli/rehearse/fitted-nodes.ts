@@ -64,6 +64,7 @@ async function fitNode(cluster: LiveCluster, layout: Layout, node: RehearsalNode
     '/etc/hostname': `${name}\n`,
     '/etc/systemd/system/rehearsal-stand-ins.service': standInUnit,
     '/opt/rehearsal/stand-ins.sh': harnessPrograms['stand-ins.sh'],
+    '/opt/rehearsal/stub-actions.sh': harnessPrograms['stub-actions.sh'],
     '/opt/rehearsal/fence_switch': harnessPrograms.fence_switch,
     '/opt/rehearsal/install': `. /opt/rehearsal/stand-ins.sh\n${writeStandInScript(layout, node)}\n`,
   };

@@ -78,7 +78,7 @@ export async function runGeneratedScript(
     onOutput,
   );
   const lines = stdout.split('\n').filter((line) => line.trim() !== '');
-  const notable = lines.filter((line) => /^\s*(?:NOT OK|warning|problem|error)\b/i.test(line));
+  const notable = lines.filter((line) => /^(?:!! |\s*(?:NOT OK|warning|problem|error)\b)/i.test(line));
   const messages = status === 0 ? notable : [...notable, ...lines.slice(-2)];
-  return { exitCode: status, messages: [...new Set(messages.map((line) => line.trim()))] };
+  return { exitCode: status, messages: [...new Set(messages.map((line) => line.replace('!! ', '').trim()))] };
 }

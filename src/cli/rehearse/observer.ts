@@ -93,7 +93,7 @@ export class Observer {
     const startMs = Date.now();
     let [last, changedMs] = [before, startMs];
     for (;;) {
-      await pause(250);
+      await pause(400);
       const now = await this.takeSnapshot();
       if (formatPlacement(now) !== formatPlacement(last) || now.calls.length !== last.calls.length)
         changedMs = Date.now();
@@ -117,6 +117,11 @@ export class Observer {
     const before = await this.takeSnapshot();
     const segments = this.#layout.networks.flatMap(({ vips }, segment) =>
       vips.length > 0 ? [{ vips, segment }] : [],
+    );
+    // After a split brain, a client may still send to the node that has given up a VIP. That belongs to the last event.
+    await runOutsideNodes(
+      this.#cluster,
+      segments.map(({ segment }) => `ip -n ${nameClient(segment)} neighbour flush all`).join('\n'),
     );
     const probes = await Promise.all(
       segments.map(({ vips, segment }) => this.#cluster.startProbeFrom(nameClient(segment), ...vips)),

@@ -133,16 +133,23 @@ boot() { # NODE
 power_off() { # NODE
   local pid port freezer
   freezer=$run/cgroup/kp2pcm-$(cat "$run/name")-$1/cgroup.freeze
+  # Suspend the node first, or its daemons would still react to the loss of their links.
+  if [[ -e $freezer ]]; then echo 1 >"$freezer"; fi
   for port in $(ip -o link | sed -nE "s/^[0-9]+: (port[0-9]*-$1)@.*/\1/p"); do ip link set "$port" down; done
   pid=$(pid_of "$1")
   if [[ -n $pid ]]; then
     # Kill PID 1 of the node's PID namespace, which kills all processes of the node. Ignore an error, because the node
     # may have just shut down by itself.
     kill -KILL "$pid" 2>/dev/null || true
-    # In a frozen node, the parent of that process is frozen too, and could not collect its exit status.
-    if [[ -e $freezer ]]; then echo 0 >"$freezer"; fi
-    while [[ -e /proc/$pid ]]; do sleep 0.05; done
+    # It becomes a zombie when all other processes of the node are gone.
+    for _ in {1..100}; do
+      if ! grep -qs '^State:.[^Z]' "/proc/$pid/status"; then break; fi
+      sleep 0.05
+    done
   fi
+  # The parent of that process is suspended too, and could not collect its exit status.
+  if [[ -e $freezer ]]; then echo 0 >"$freezer"; fi
+  while [[ -n $pid && -e /proc/$pid ]]; do sleep 0.05; done
   rm -f "$run/nodes/$1/pid"
   echo off >"$run/power/$1"
 }

@@ -5,8 +5,8 @@
 # a program of the system, such as systemctl or sh. A stub therefore acts only if it gets exactly the arguments of a
 # configured command. With other arguments, it runs the original program, if there was one.
 base=/opt/rehearsal
-# The state is on the node's disk, so it survives a power cut.
-state=/var/lib/rehearsal
+# shellcheck source=src/cli/nodes/programs/stub-actions.sh
+. "$base/stub-actions.sh"
 
 # The kernel shows the load of the whole host, which would make Pacemaker throttle itself as if the node were busy.
 hide_load_of_host() {
@@ -28,7 +28,8 @@ add_stub() { # ACTION NUMBER-OF-APPENDED-ARGUMENTS PROGRAM ARGUMENT...
   esac
   file=$(realpath -m -- "${file%/*}/")/${file##*/}
   if [[ -d $file || $file =~ ^/+(proc|sys|dev|exchange|power|opt/rehearsal)/ ]]; then return 0; fi
-  rules=$base/rules$file
+  # Name the stub's own files by a checksum, because preflight would take a path with "keepalived" for a use of it.
+  rules=$base/rules/$(md5sum <<<"$file" | cut -c -16)
   if [[ ! -e $file || ! -e $rules ]]; then replace_program_with_stub "$file" "$rules"; fi
   for word in "${@:4}"; do
     test+=" && \${$at} == ${word@Q}"
@@ -40,36 +41,15 @@ add_stub() { # ACTION NUMBER-OF-APPENDED-ARGUMENTS PROGRAM ARGUMENT...
 
 # The stub is run by a copy of bash, because bash itself may be replaced.
 replace_program_with_stub() { # FILE FILE-OF-RULES
-  local original=$base/original$1
-  mkdir -p -- "${1%/*}" "${2%/*}" "${original%/*}"
+  local original=$2.original
+  mkdir -p -- "${1%/*}" "${2%/*}"
   if [[ -e $1 ]]; then cp -L -- "$1" "$original"; fi
   : >"$2"
-  printf '%s\n' "#!$base/bash" ". $base/stand-ins.sh" ". ${2@Q}" "exec -a \"\$0\" ${original@Q} \"\$@\"" >"$1.stub"
+  printf '%s\n' "#!$base/bash" ". $base/stub-actions.sh" ". ${2@Q}" "exec -a \"\$0\" ${original@Q} \"\$@\"" >"$1.stub"
   chmod 755 -- "$1.stub"
   mv -fT -- "$1.stub" "$1"
   # Let every account reach the stub, as it reaches the script on the real node. /root is the usual exception.
   if [[ $1 == /root/* ]]; then chmod a+x /root; fi
-}
-
-act_as_check() { # NUMBER
-  if [[ -s $state/fail-once-$1 ]]; then : >"$state/fail-once-$1" && exit 1; fi
-  if [[ -e $state/failing-script-$1 ]]; then exit 1; fi
-  exit 0
-}
-
-act_as_notify_script() { # INSTANCE STATE [VERB UNIT]
-  printf '%s\t%s\t%s\t%s\n' "${EPOCHREALTIME/[.,]/}" "$HOSTNAME" "$1" "$2" >>/exchange/notify.log
-  if (($# == 4)); then systemctl --quiet --no-block "$3" "$4.service"; fi
-  exit 0
-}
-
-act_as_general_notify_script() { # ARGUMENT... TYPE INSTANCE STATE PRIORITY
-  act_as_notify_script "${@: -3:2}"
-}
-
-act_as_fifo_reader() { # ARGUMENT... FIFO
-  while read -r _; do :; done <"${*: -1}"
-  exit 0
 }
 
 add_track_file() { # PATH VALUE

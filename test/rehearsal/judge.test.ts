@@ -1,0 +1,113 @@
+import { describe, expect, it } from 'vitest';
+import { failsRehearsal, judgeEvent } from '../../src/rehearsal/judge.ts';
+import { renderRehearsalAsMarkdown, renderRehearsalAsText } from '../../src/rehearsal/render-table.ts';
+import { renderRehearsalAsHtml } from '../../src/rehearsal/render-timeline.ts';
+import { type Observation, type ObservedEvent, rehearsalFormat } from '../../src/rehearsal/result.ts';
+import { derivePairLayout } from './sample-layout.ts';
+
+const { plan } = derivePairLayout();
+
+/** Returns an observation of one VIP that was on `a`. Each call is a node and a state, 100 ms after the one before. */
+function observe({
+  downtimeMs = 0,
+  twoOwnersMs = 0,
+  after = ['b'],
+  calls = [] as string[],
+} = {}): Observation {
+  const phases = [
+    { atMs: 0, holders: [], answersPing: false },
+    { atMs: downtimeMs, holders: after, answersPing: true },
+  ];
+  return {
+    node: 'a',
+    durationMs: 10_000,
+    downtimeMs,
+    twoOwnersMs,
+    vips: [{ address: '10.1.0.2', before: ['a'], after, isPinged: true, phases, downtimeMs, twoOwnersMs }],
+    notifyCalls: calls.map((call, at) => {
+      const [node = '', state = ''] = call.split(' ');
+      return { atMs: 100 * at, node, owner: 'VI_1', state };
+    }),
+  };
+}
+
+const judge = (kind: ObservedEvent['kind'], more: Partial<ObservedEvent>) =>
+  judgeEvent({ kind, title: 'It <happens> | now', isRepair: false, ...more }, plan);
+
+describe('a planned move', () => {
+  const keepalived = observe({ downtimeMs: 600, calls: ['a STOP', 'b MASTER'] });
+  const calls = ['a STOP', 'b MASTER'];
+
+  it.each([
+    ['better', 'its downtime is shorter', { downtimeMs: 200, calls }],
+    ['same', 'its downtime is about the same', { downtimeMs: 650, calls }],
+    ['worse', 'its downtime is far above the estimate', { downtimeMs: 2000, calls }],
+    ['worse', 'the VIP ends on no node', { after: [], calls }],
+    ['worse', 'the VIP stays on the node that leaves', { after: ['a'] }],
+    ['worse', 'two nodes hold the VIP for a time', { twoOwnersMs: 500, calls }],
+    ['worse', 'no MASTER script runs', { calls: ['a STOP'] }],
+    ['worse', 'MASTER runs before STOP', { calls: ['b MASTER', 'a STOP'] }],
+  ])('is judged %s if %s', (verdict, _, pacemaker) => {
+    expect(judge('leave', { keepalived, pacemaker: observe(pacemaker) }).verdict).toBe(verdict);
+  });
+
+  it('may lose probes at a failback, where Keepalived loses none, because the report announces that', () => {
+    const event = judge('leave', {
+      isRepair: true,
+      keepalived: observe(),
+      pacemaker: observe({ downtimeMs: 250 }),
+    });
+    expect([event.verdict, failsRehearsal(event)]).toEqual(['announced', false]);
+  });
+});
+
+it('lost contact is judged better if only Keepalived has a split brain', () => {
+  const event = judge('contact', {
+    keepalived: observe({ after: ['a', 'b'], twoOwnersMs: 5000 }),
+    pacemaker: observe({ after: ['a'] }),
+  });
+  expect(event.verdict).toBe('better');
+});
+
+it.each([
+  ['passed', 'nothing is lost', 0, {}],
+  ['failed', 'one probe is lost', 0, { downtimeMs: 10 }],
+  ['failed', 'a notify script runs although no VIP moves', 0, { calls: ['a MASTER'] }],
+  ['failed', 'the script exits with 1', 1, {}],
+])('migrate.sh has %s if %s', (verdict, _, exitCode, observed) => {
+  const pacemaker = observe({ after: ['a'], ...observed });
+  expect(judge('migrate', { script: { exitCode, messages: [] }, pacemaker }).verdict).toBe(verdict);
+});
+
+describe('the result of a failed rehearsal', () => {
+  const rehearsal = {
+    format: rehearsalFormat,
+    passed: false,
+    planId: plan.planId,
+    nodes: ['a', 'b'],
+    software: { Debian: '12' },
+    events: [
+      judge('leave', { keepalived: observe({ downtimeMs: 600 }), pacemaker: observe({ downtimeMs: 2000 }) }),
+    ],
+    notRehearsed: ['Your \u001b[2Jscripts.'],
+  } as const;
+
+  it('has both systems in its table, and names the event in its last line', () => {
+    const text = renderRehearsalAsText(rehearsal);
+    expect(text).toMatch(/Keepalived +a → b +0\.6 s +none +-\n +Pacemaker +a → b +2 s +none +- +WORSE/);
+    expect(text).toMatch(/The rehearsal failed: It <happens> \| now\.\n$/);
+  });
+
+  it('quotes the text of the configuration for a terminal, a pull request and a page', () => {
+    expect(renderRehearsalAsText(rehearsal)).not.toContain('\u001b');
+    expect(renderRehearsalAsMarkdown(rehearsal)).not.toMatch(/<happens>| \| now/);
+    expect(renderRehearsalAsHtml(rehearsal)).not.toContain('<happens>');
+  });
+
+  it('draws the downtime of both systems on one time axis', () => {
+    const widths = [
+      ...renderRehearsalAsHtml(rehearsal).matchAll(/class="down" style="left:0.00%;width:([\d.]+)%/g),
+    ];
+    expect(widths.map(([, width]) => width)).toEqual(['6.00', '20.00']);
+  });
+});
