@@ -44,8 +44,18 @@ function stripExtensionsAndBackupSuffixes(name: string): string {
   return shorter === name ? name : stripExtensionsAndBackupSuffixes(shorter);
 }
 
-/** Derives a node name from the directories in a path: `lb1/etc/keepalived/keepalived.conf` gives `lb1`. */
+/** Matches the end of the path of a configuration if Keepalived is installed under /usr, /usr/local or /opt. */
+const pathUnderPrefix = /\/(?:usr(?:\/local)?|opt)(?:\/(?:keepalived(?:-[\d.]+)?|etc|conf))+(?=\/[^/]*$)/;
+
+/**
+ * Derives a node name from the directories in a path. Both `lb1/etc/keepalived/keepalived.conf` and
+ * `lb1/usr/local/etc/keepalived/keepalived.conf` give `lb1`.
+ */
 export function nodeNameOfDirectory(absolutePath: string): string | undefined {
-  const directories = absolutePath.split('/').slice(0, -1);
-  return directories.findLast((directory) => !genericDirectory.test(directory));
+  const findName = (path: string) =>
+    path
+      .split('/')
+      .slice(0, -1)
+      .findLast((directory) => !genericDirectory.test(directory));
+  return findName(absolutePath.replace(pathUnderPrefix, '')) ?? findName(absolutePath);
 }

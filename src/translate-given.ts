@@ -19,6 +19,7 @@ import {
 } from './survey/several-clusters.ts';
 import { translate } from './translate.ts';
 import type { NodeInput, ShownSource, TranslateInput, Translation } from './translation.ts';
+import { reportOptionsWithoutEffect, warnOfIgnoredBystanders } from './unused-options.ts';
 
 /** The result of reading kp2pcm.yaml. */
 export interface ReadSettings {
@@ -44,9 +45,9 @@ export function translateGiven(
   const nodeNameErrors = checkNodeNames(input.nodes);
   if (nodeNameErrors.length > 0) return { diagnostics: nodeNameErrors, sources: [] };
   const options = { ...input.options, ...(read?.companion && { companion: read.companion }) };
-  const translation = rejectNodesWithoutVrrpInstance(
-    translateConfigurations({ ...input, options }),
-    input.nodes,
+  const translation = addMessagesAboutUnusedOptions(
+    rejectNodesWithoutVrrpInstance(translateConfigurations({ ...input, options }), input.nodes, bystander),
+    options,
     bystander,
   );
   if (!read) return translation;
@@ -66,6 +67,17 @@ export function translateGiven(
     diagnostics: prioritiseWarningAboutMixedClusters(sortDiagnostics([...reported, ...read.diagnostics])),
     sources,
   };
+}
+
+function addMessagesAboutUnusedOptions(
+  translation: Translation,
+  options: TranslateInput['options'],
+  bystanders: readonly string[] = [],
+): Translation {
+  const { plan, diagnostics } = translation;
+  if (!plan) return translation;
+  const unused = [...warnOfIgnoredBystanders(plan, bystanders), ...reportOptionsWithoutEffect(plan, options)];
+  return { ...translation, diagnostics: [...diagnostics, ...unused] };
 }
 
 /**

@@ -44,7 +44,11 @@ export function translate(input: TranslateInput): Translation {
     const elections = buildVrrpElectionModels(cluster.value);
     const idleNopreemptLines = findIneffectiveNopreemptLines(cluster.value);
     const isPlain = options.plain ?? options.earlierPlan?.plain;
-    const plan = finalizeMigrationPlan(isPlain ? { ...body, plain: true } : body, options.pcs);
+    const plan = finalizeMigrationPlan(
+      isPlain ? { ...body, plain: true } : body,
+      options.pcs,
+      options.earlierPlan,
+    );
     const refusals = isPlain ? reportFeaturesUnsupportedInPlainMode(plan, planMessages) : [];
     if (refusals.length > 0) return { diagnostics: sortAndDeduplicateDiagnostics(refusals), sources };
     const translation = { plan, diagnostics: planMessages };

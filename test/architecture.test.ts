@@ -123,6 +123,7 @@ const allowedImports: Readonly<Record<string, readonly string[]>> = {
     'src/read-nodes.ts',
   ],
   'src/node-name.ts': [],
+  'src/unused-options.ts': ['diagnostics', 'plan', 'shell', 'grammar'],
   'src/translate-given.ts': [
     'survey',
     'cluster',
@@ -133,6 +134,7 @@ const allowedImports: Readonly<Record<string, readonly string[]>> = {
     'grammar',
     'src/node-name.ts',
     'src/translate.ts',
+    'src/unused-options.ts',
   ],
   'src/index.ts': [
     'emit',
@@ -155,6 +157,7 @@ const allowedImports: Readonly<Record<string, readonly string[]>> = {
   cli: [
     'earlier-releases',
     'rehearsal',
+    'cluster',
     'survey',
     'emit',
     'diff',

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { type CommandLineFile, createDiskFileTree } from '../src/cli/disk-file-tree.ts';
 import { kp2pcmYamlName, parseFileArgumentsIntoNodes } from '../src/cli/inputs.ts';
-import { parseArguments } from '../src/cli/parse-arguments.ts';
+import { omitDefaultSeries, parseArguments } from '../src/cli/parse-arguments.ts';
 import { runCli } from '../src/cli/run.ts';
 import { type Companion, readCompanion } from '../src/companion/companion.ts';
 import type { ArtefactName, TranslateInput } from '../src/translation.ts';
@@ -84,7 +84,7 @@ export function buildTranslateInputForFixture({
   if (parsed.kind !== 'run' || parsed.invocation.command !== 'translate')
     throw new Error(`${name}: not a translation`);
   const { words: files, options: cliOptions } = parsed.invocation;
-  const { nodes, companion: yamlOption, ...options } = cliOptions;
+  const { nodes, companion: yamlOption, ...options } = omitDefaultSeries(cliOptions);
   const { value: inputs, diagnostics } = parseFileArgumentsIntoNodes({ words: files, cwd: folder, nodes });
   if (diagnostics.length > 0) throw new Error(`${name}: ${diagnostics[0]?.summary}`);
   const inputFiles = new Map<string, CommandLineFile>(

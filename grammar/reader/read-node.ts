@@ -120,6 +120,7 @@ class LineReader {
   private characters = 0;
   /** The number of configuration files opened so far, including those that are already closed. */
   private openedFileCount = 0;
+  private finishedFileCount = 0;
   private expandedLines = 0;
   private stopped = false;
 
@@ -173,6 +174,7 @@ class LineReader {
           ? this.readFileLine(lineSource)
           : this.prepareQueuedLineForParsing(lineSource.queue.pop());
       if (line) return line;
+      if ('cursor' in lineSource) this.finishedFileCount++;
       this.lineSources.pop();
     }
     return undefined;
@@ -437,9 +439,10 @@ class LineReader {
    */
   private enforceExpansionLimits(newLineCount: number, line: TextWithPositions): void {
     this.expandedLines += newLineCount;
-    // Estimate how deeply `~SEQ` loops and multi-line variables are nested. Subtract the number of opened files,
+    // Estimate how deeply `~SEQ` loops and multi-line variables are nested. Subtract the number of open files,
     // because included files are stored on the same stack as the loops and variables.
-    const isTooDeep = this.lineSources.length - this.openedFileCount > limits.nestedExpansions;
+    const openFileCount = this.openedFileCount - this.finishedFileCount;
+    const isTooDeep = this.lineSources.length - openFileCount > limits.nestedExpansions;
     if (!isTooDeep && this.expandedLines <= limits.expandedLines) return;
     // A `$NAME` definition that refers to itself generates lines endlessly. Report that cause instead of the size
     // limit.

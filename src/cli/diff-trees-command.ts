@@ -11,17 +11,20 @@ import { renderRecursiveDiffAsMarkdown, renderRecursiveDiffAsText } from '../dif
 import { emitArtefacts } from '../emit/artefacts.ts';
 import { thisBuild } from '../emit/build-identity.ts';
 import { formatTerminalSafeJson } from '../shell/quote-text.ts';
+import { statIfExists } from './disk-file-tree.ts';
 import {
   findCommandThatWroteOutputDirectory,
   findOutputDirectories,
   formatRelativePath,
   rejectNonDirectoryArguments,
   reportNoOutputDirectoryFound,
+  warnOfUnreadableDirectory,
 } from './output-directories.ts';
 import { reportWhyOutputIsOutdated } from './output-directory-origin.ts';
 import { loadPreviousPlanIntoSession, readOutputDirectoryOrReportError } from './read-output-directory.ts';
 import { type CommandResult, exitCodes, type Session } from './session.ts';
 import { translateFiles } from './translate-files.ts';
+import { findUnrecordedHosts, type UnrecordedHost } from './unrecorded-hosts.ts';
 
 /**
  * Runs `kp2pcm diff --recursive OLD NEW`, which compares the output directories in two trees, such as two commits of a
@@ -33,12 +36,22 @@ export async function runRecursiveDiff(session: Session): Promise<CommandResult>
   if (refusal) return refusal;
   const [oldTop = '', newTop = ''] = words.map((word) => resolve(io.cwd, word));
   // The OLD directory tree may be inside the NEW one, or the reverse. So each search skips the other tree.
-  const listDirectories = (top: string, other: string): Set<string> =>
-    new Set(findOutputDirectories(top, other).map((path) => formatRelativePath(top, path)));
-  const [inOld, inNew] = [listDirectories(oldTop, newTop), listDirectories(newTop, oldTop)];
+  const [oldTree, newTree] = [
+    findOutputDirectories([oldTop], newTop),
+    findOutputDirectories([newTop], oldTop),
+  ];
+  const inOld = new Set(oldTree.found.map((path) => formatRelativePath(oldTop, path)));
+  const inNew = new Set(newTree.found.map((path) => formatRelativePath(newTop, path)));
+  const diagnostics = [...oldTree.unreadable, ...newTree.unreadable].map((path) =>
+    warnOfUnreadableDirectory(path, io.cwd),
+  );
   const directories = [...new Set([...inOld, ...inNew])].sort(compareText);
-  if (directories.length === 0) return reportNoOutputDirectoryFound(words);
+  if (directories.length === 0) return reportNoOutputDirectoryFound(words, diagnostics);
   const createSessionIn = (cwd: string): Session => ({ ...session, io: { ...io, cwd }, options: {} });
+  const commands = new Map<string, Session | CommandResult>();
+  for (const path of newTree.found)
+    commands.set(path, await findCommandThatWroteOutputDirectory(path, createSessionIn(newTop)));
+  const newHosts = await findFilesOfNewNodes(commands, oldTop, newTop);
   const clusters: ClusterComparison[] = [];
   const unchanged: string[] = [];
   for (const directory of directories) {
@@ -50,13 +63,16 @@ export async function runRecursiveDiff(session: Session): Promise<CommandResult>
       : undefined;
     if (before && 'exitCode' in before) return before;
     if (after && 'exitCode' in after) return after;
-    const state = after && (await regenerateOutputFilesInMemory(directory, after, createSessionIn(newTop)));
+    const path = join(newTop, directory);
+    const command = commands.get(path);
+    const state = after && command && (await regenerateOutputFilesInMemory(directory, path, after, command));
     // Ignore manual edits of generated files in the OLD tree, because they are not part of the change under review.
     const comparison = compareOldAndNewOutputDirectory({
       directory,
       before: before && { ...before, edited: [] },
       after,
       ...state,
+      newHosts: newHosts.filter((host) => host.directory === path),
     });
     if (comparison) clusters.push(comparison);
     else unchanged.push(directory);
@@ -64,6 +80,7 @@ export async function runRecursiveDiff(session: Session): Promise<CommandResult>
   const trees = { clusters, unchanged };
   return {
     exitCode: clusters.length === 0 ? exitCodes.done : exitCodes.different,
+    diagnostics,
     output:
       options.format === 'json'
         ? formatTerminalSafeJson({ format: 'kp2pcm.tree-diff/1', ...trees })
@@ -73,14 +90,30 @@ export async function runRecursiveDiff(session: Session): Promise<CommandResult>
   };
 }
 
+/**
+ * Finds the files that the change adds beside those of a cluster, and that have one of its VIPs. The path of each file
+ * is relative to the new tree.
+ */
+async function findFilesOfNewNodes(
+  commands: ReadonlyMap<string, Session | CommandResult>,
+  oldTop: string,
+  newTop: string,
+): Promise<UnrecordedHost[]> {
+  const known = [...commands].flatMap(([path, command]) =>
+    'exitCode' in command ? [] : [[path, command] as const],
+  );
+  return (await findUnrecordedHosts(new Map(known)))
+    .map((host) => ({ ...host, path: formatRelativePath(newTop, host.path) }))
+    .filter(({ path }) => !statIfExists(join(oldTop, path)));
+}
+
 /** Regenerates the files of an output directory in memory, to detect whether the stored files are out of date. */
 async function regenerateOutputFilesInMemory(
   directory: string,
+  path: string,
   stored: Compared,
-  session: Session,
+  restored: Session | CommandResult,
 ): Promise<Pick<DirectoryPair, 'regenerated' | 'problem'>> {
-  const path = join(session.io.cwd, directory);
-  const restored = await findCommandThatWroteOutputDirectory(path, session);
   const translated =
     'exitCode' in restored ? restored : await translateFiles(loadPreviousPlanIntoSession(restored, path));
   if ('exitCode' in translated) {

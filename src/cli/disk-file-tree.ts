@@ -6,6 +6,7 @@ import {
   readFileSync,
   readlinkSync,
   readSync,
+  realpathSync,
   type Stats,
   statSync,
 } from 'node:fs';
@@ -86,7 +87,7 @@ export function findRootOfCopiedNodeFiles(keepalivedDirectory: string): string {
   return keepalivedDirectory.slice(0, keepalivedDirectory.length - end.length) || '/';
 }
 
-function isInsideDirectory(path: string, directory: string): boolean {
+export function isInsideDirectory(path: string, directory: string): boolean {
   const relativePath = relative(directory, path);
   return relativePath !== '' && !isAbsolute(relativePath) && relativePath.split(sep)[0] !== '..';
 }
@@ -262,4 +263,16 @@ export function detectBadEncodingOrMergeConflict(text: string): string | undefin
   if (/^(?:<{7}|>{7}) /m.test(text))
     return 'it contains an unresolved merge conflict: keep one version, or write the directory again with -o';
   return undefined;
+}
+
+/** True if the path is a directory whose entries cannot be listed or opened. */
+export function isUnreadableDirectory(path: string): boolean {
+  if (!statIfExists(path)?.isDirectory()) return false;
+  // A path through the directory needs the execute permission, which a listing does not.
+  return listDirectory(path) === undefined || statIfExists(`${path}${sep}.`) === undefined;
+}
+
+/** Returns a path without symbolic links, or the same path if it cannot be resolved. */
+export function resolveRealPath(path: string): string {
+  return tryReadOrUndefined(() => realpathSync(path)) ?? path;
 }

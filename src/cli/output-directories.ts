@@ -1,13 +1,14 @@
 import { existsSync } from 'node:fs';
-import { dirname, join, relative, resolve, sep } from 'node:path';
-import type { Diagnostic, Span } from '../../grammar/source/diagnostic.ts';
+import { basename, dirname, join, relative, resolve, sep } from 'node:path';
+import { type Diagnostic, report, type Span } from '../../grammar/source/diagnostic.ts';
 import { commandLineFindings } from '../diagnostics/catalogue.ts';
+import { unusedInputFindings } from '../diagnostics/unused-input-findings.ts';
 import { isOutputDirectoryWithoutChecksums } from '../earlier-releases/directories-without-checksums.ts';
 import { checksumsName } from '../emit/scripts.ts';
 import { getResourceLookupTables } from '../plan/contents.ts';
 import type { Plan } from '../plan/plan.ts';
 import { quoteText } from '../shell/quote-text.ts';
-import { listSubdirectories, statIfExists } from './disk-file-tree.ts';
+import { isUnreadableDirectory, listSubdirectories, statIfExists } from './disk-file-tree.ts';
 import { splitNodeArgument } from './inputs.ts';
 import { readRecordedArguments } from './output-directory-origin.ts';
 import { loadPreviousPlanIntoSession } from './read-output-directory.ts';
@@ -15,21 +16,41 @@ import { type CommandResult, failWithUsageError, type Session } from './session.
 import { translateFiles } from './translate-files.ts';
 import { hasKp2pcmPlanFile } from './write-output-directory.ts';
 
+/** The result of a search for output directories. Both lists have absolute paths. */
+interface FoundDirectories {
+  readonly found: readonly string[];
+  /** The directories that could not be searched. */
+  readonly unreadable: readonly string[];
+}
+
 /**
- * Returns the absolute paths of all kp2pcm output directories in a directory tree.
+ * Finds all kp2pcm output directories in some directory trees.
  * @param excluded The search skips this directory.
  */
-export function findOutputDirectories(top: string, excluded?: string): string[] {
-  const hasFile = (name: string): boolean => existsSync(join(top, name));
-  const isOutput =
-    hasFile(checksumsName) || isOutputDirectoryWithoutChecksums(hasFile, () => hasKp2pcmPlanFile(top));
-  const subdirectories = listSubdirectories(top)
-    .map((name) => join(top, name))
-    .filter((path) => path !== excluded);
-  return [
-    ...(isOutput ? [top] : []),
-    ...subdirectories.flatMap((path) => findOutputDirectories(path, excluded)),
-  ];
+export function findOutputDirectories(tops: readonly string[], excluded?: string): FoundDirectories {
+  const [found, unreadable] = [new Set<string>(), new Set<string>()];
+  const search = (directory: string): void => {
+    const hasFile = (name: string): boolean => statIfExists(join(directory, name)) !== undefined;
+    if (
+      hasFile(checksumsName) ||
+      isOutputDirectoryWithoutChecksums(hasFile, () => hasKp2pcmPlanFile(directory))
+    )
+      found.add(directory);
+    // The top directory of a file system has lost+found, which only root may read.
+    else if (basename(directory) !== 'lost+found' && isUnreadableDirectory(directory))
+      unreadable.add(directory);
+    for (const name of listSubdirectories(directory))
+      if (join(directory, name) !== excluded) search(join(directory, name));
+  };
+  for (const top of tops) search(top);
+  return { found: [...found], unreadable: [...unreadable] };
+}
+
+export function warnOfUnreadableDirectory(directory: string, cwd: string): Diagnostic {
+  return report(unusedInputFindings.directoryNotSearched, {
+    summary: `'${formatRelativePath(cwd, directory)}' cannot be searched for output directories: permission is denied`,
+    help: 'make it readable, or name only the directories to search',
+  });
 }
 
 /** Returns a usage error for the first argument that is not a directory, or undefined if all are directories. */
@@ -47,11 +68,15 @@ export function rejectNonDirectoryArguments(
       });
 }
 
-export function reportNoOutputDirectoryFound(words: readonly string[]): CommandResult {
-  return failWithUsageError(commandLineFindings.noOutputDirectory, {
+export function reportNoOutputDirectoryFound(
+  words: readonly string[],
+  warnings: readonly Diagnostic[],
+): CommandResult {
+  const { exitCode, diagnostics = [] } = failWithUsageError(commandLineFindings.noOutputDirectory, {
     summary: `there is no output directory of kp2pcm in ${words.map((word) => `'${word}'`).join(' or ')}`,
     help: 'write one first: kp2pcm -o migration lb1.conf lb2.conf',
   });
+  return { exitCode, diagnostics: [...warnings, ...diagnostics] };
 }
 
 /** Returns a relative path with forward slashes, for use in messages. */

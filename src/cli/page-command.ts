@@ -3,6 +3,7 @@ import { commandLineFindings } from '../diagnostics/catalogue.ts';
 import type { EmbeddedPageData } from '../page/translated.ts';
 import { shownCharacters } from '../shown-source.ts';
 import { unrecordedOptions } from './output-directory-origin.ts';
+import { omitDefaultSeries } from './parse-arguments.ts';
 import {
   type CommandResult,
   exitCodes,
@@ -44,7 +45,7 @@ export async function runPageCommand(session: Session): Promise<CommandResult> {
   // Embed the translation options in the HTML page. Leave out --nodes and --companion, because the node names and
   // kp2pcm.yaml are embedded together with the files.
   const options = Object.fromEntries(
-    Object.entries(session.options).filter(
+    Object.entries(omitDefaultSeries(session.options)).filter(
       ([name]) => !unrecordedOptions.has(name) && !/^(?:nodes|companion)$/.test(name),
     ),
   );

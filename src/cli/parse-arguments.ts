@@ -22,8 +22,16 @@ const colorModes = ['auto', 'always', 'never'] as const;
 /** The severities of messages, most severe first. */
 export const severities = ['error', 'warning', 'note'] as const;
 
+/**
+ * `--keepalived 2.2` names no exact release, so the translation is the same as without the option. The value is kept
+ * nevertheless, because it overrides the release that an output directory has recorded.
+ */
+const defaultSeries = '2.2';
+
 /** The options of a command line. An option that was not given is absent. */
-export interface Options extends Omit<TranslateOptions, 'companion' | 'earlierPlan' | 'former'> {
+export interface Options
+  extends Omit<TranslateOptions, 'companion' | 'earlierPlan' | 'former' | 'keepalived'> {
+  readonly keepalived?: Release | typeof defaultSeries;
   readonly emit?: (typeof filesByEmitValue)[keyof typeof filesByEmitValue];
   readonly output?: string;
   readonly overwrite?: boolean;
@@ -340,9 +348,8 @@ function parseEventKinds(list: string): EventKind[] {
 }
 
 /** Parses the value of --keepalived into an exact Keepalived release, such as 2.1.5 for `2.1`. */
-function parseKeepalivedRelease(text: string): Release | '' {
-  // Treat `--keepalived 2.2` as if the option were not given, because 2.2 is the default.
-  if (text === '2.2') return '';
+function parseKeepalivedRelease(text: string): Options['keepalived'] {
+  if (text === defaultSeries) return text;
   const choices = `${series.join(', ')}, or a release such as 2.2.7`;
   return releaseNamed(text) ?? rejectOptionValue(`Allowed choices are ${choices}.`);
 }
@@ -360,6 +367,14 @@ function parseWholeNumber(word: string): number {
 
 function rejectOptionValue(reason: string): never {
   throw new InvalidArgumentError(reason);
+}
+
+/** Returns the options without `--keepalived 2.2`, which a translation treats as not given. */
+export function omitDefaultSeries<Given extends Pick<Options, 'keepalived'>>({
+  keepalived,
+  ...others
+}: Given) {
+  return { ...others, ...(keepalived && keepalived !== defaultSeries && { keepalived }) };
 }
 
 /** A parsed command line. */
@@ -427,9 +442,7 @@ export function parseArguments(
     addArgumentsAndOptionsToCommand(command, name);
     command.action(() => {
       const words = command.processedArgs.flat().filter((word) => word !== undefined);
-      const options = command.optsWithGlobals<{ -readonly [Name in keyof Options]: Options[Name] }>();
-      if (!options.keepalived) delete options.keepalived;
-      invocation = { command: name, words, options };
+      invocation = { command: name, words, options: command.optsWithGlobals<Options>() };
     });
   }
   program.optionsGroup('Output:').version(version, '-V, --version', 'print the version');

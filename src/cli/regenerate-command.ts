@@ -1,4 +1,6 @@
 import { resolve } from 'node:path';
+import { type Diagnostic, report } from '../../grammar/source/diagnostic.ts';
+import { unusedInputFindings } from '../diagnostics/unused-input-findings.ts';
 import { escapeToSingleLine } from '../shell/quote-text.ts';
 import {
   findCommandThatWroteOutputDirectory,
@@ -7,10 +9,12 @@ import {
   makeMessagePathsRelativeToCwd,
   rejectNonDirectoryArguments,
   reportNoOutputDirectoryFound,
+  warnOfUnreadableDirectory,
 } from './output-directories.ts';
 import { readChecksumFile } from './output-directory-origin.ts';
 import { type CommandResult, exitCodes, type Session } from './session.ts';
 import { runTranslateCommand } from './translate-commands.ts';
+import { findUnrecordedHosts, type UnrecordedHost } from './unrecorded-hosts.ts';
 import { findFilesFailingChecksum } from './write-output-directory.ts';
 
 const outcomes = ['up to date', 'regenerated', 'out of date', 'failed'] as const;
@@ -28,29 +32,48 @@ export async function runRegenerateCommand(session: Session): Promise<CommandRes
   const words = session.words.length > 0 ? session.words : ['.'];
   const usageError = rejectNonDirectoryArguments(words, cwd);
   if (usageError) return usageError;
-  const directories = [...new Set(words.flatMap((word) => findOutputDirectories(resolve(cwd, word))))];
-  if (directories.length === 0) return reportNoOutputDirectoryFound(words);
+  const { found: directories, unreadable } = findOutputDirectories(words.map((word) => resolve(cwd, word)));
+  const warnings = unreadable.map((directory) => warnOfUnreadableDirectory(directory, cwd));
+  if (directories.length === 0) return reportNoOutputDirectoryFound(words, warnings);
+  const commands = new Map<string, Session>();
   const results: DirectoryResult[] = [];
   const lines: string[] = [];
   // An error in one output directory does not stop the others. Each directory is written completely or not at all.
   for (const directory of directories) {
-    const result = await regenerateOutputDirectory(directory, session);
+    const command = await findCommandThatWroteOutputDirectory(directory, session);
+    const result: DirectoryResult =
+      'exitCode' in command
+        ? { ...command, outcome: 'failed' }
+        : await regenerateOutputDirectory(directory, command, session);
+    if (!('exitCode' in command) && result.outcome !== 'failed') commands.set(directory, command);
     results.push(result);
     if (result.outcome === 'up to date') continue;
     lines.push(`${escapeToSingleLine(formatRelativePath(cwd, directory))}: ${result.outcome}\n`);
     lines.push((result.output ?? '').replace(/^(?=.)/gm, '  '));
   }
+  const notes = (await findUnrecordedHosts(commands)).map((host) => reportUnrecordedHost(host, cwd));
+  const leastExitCode = session.options.check && unreadable.length > 0 ? exitCodes.different : exitCodes.done;
   return {
-    exitCode: results.reduce((worst, { exitCode }) => Math.max(worst, exitCode), 0),
+    exitCode: results.reduce<number>((worst, { exitCode }) => Math.max(worst, exitCode), leastExitCode),
     output: lines.join('') + formatRegenerationSummary(results),
-    diagnostics: results.flatMap(({ diagnostics = [] }) => diagnostics),
+    diagnostics: [...results.flatMap(({ diagnostics = [] }) => diagnostics), ...warnings, ...notes],
     sources: results.flatMap(({ sources = [] }) => sources),
   };
 }
 
-async function regenerateOutputDirectory(directory: string, session: Session): Promise<DirectoryResult> {
-  const restoredSession = await findCommandThatWroteOutputDirectory(directory, session);
-  if ('exitCode' in restoredSession) return { ...restoredSession, outcome: 'failed' };
+function reportUnrecordedHost({ path, directory, vip }: UnrecordedHost, cwd: string): Diagnostic {
+  const [file, output] = [path, directory].map((absolute) => formatRelativePath(cwd, absolute));
+  return report(unusedInputFindings.hostNotInOutputDirectory, {
+    summary: `${file} has the VIP ${vip} of '${output}', but is not one of its input files`,
+    help: 'if it belongs to a new node, write the directory again with -o and the files of all nodes',
+  });
+}
+
+async function regenerateOutputDirectory(
+  directory: string,
+  restoredSession: Session,
+  session: Session,
+): Promise<DirectoryResult> {
   const readState = (): string => readChecksumFile(directory) + findFilesFailingChecksum(directory).join();
   const { check } = session.options;
   const previousState = check ? undefined : readState();

@@ -22,6 +22,8 @@ export interface CliIo {
   readonly env: Readonly<Record<string, string | undefined>>;
   /** Returns the text of kp2pcm.html for `kp2pcm page`, or undefined if that file is not installed. */
   readonly page?: () => string | undefined;
+  /** Runs a function that signals such as SIGINT must not interrupt. */
+  readonly withoutInterruption?: <T>(action: () => T) => Promise<T>;
 }
 
 /** The input of every command: its arguments, its options, and access to streams and the environment. */

@@ -1,5 +1,6 @@
 import { fstatSync, ftruncateSync, readFileSync, realpathSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
+import { runWithSignalsDeferred } from './defer-signals.ts';
 import { tryReadOrUndefined } from './if-readable.ts';
 import { runCli } from './run.ts';
 import { exitCodes } from './session.ts';
@@ -62,6 +63,7 @@ export function start(readHtmlPage: () => string | undefined = readInstalledHtml
     cwd: process.cwd(),
     env: process.env,
     page: readHtmlPage,
+    withoutInterruption: runWithSignalsDeferred,
   }).then((exitCode) => {
     process.exitCode = exitCode;
   });

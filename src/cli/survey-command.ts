@@ -1,9 +1,10 @@
-import { join } from 'node:path';
+import { join, resolve } from 'node:path';
 import { commandLineFindings } from '../diagnostics/catalogue.ts';
+import { buildDefaultClusterName } from '../plan/cluster-name.ts';
+import { assignDistinctClusterNames } from '../survey/cluster-names.ts';
 import { renderSurvey } from '../survey/render-survey.ts';
 import {
   findClusters,
-  readHostConfiguration,
   type SkippedHost,
   type SurveyedCluster,
   type SurveyedHost,
@@ -15,21 +16,20 @@ import {
   type HostFile,
 } from '../survey/translation-command.ts';
 import type { Translation } from '../translation.ts';
-import { statIfExists } from './disk-file-tree.ts';
-import { findHosts } from './find-hosts.ts';
-import { kp2pcmYamlName, parseFileArgumentsIntoNodes } from './inputs.ts';
+import { resolveRealPath, statIfExists } from './disk-file-tree.ts';
+import { type FoundHost, findHosts } from './find-hosts.ts';
+import { findKeepalivedConf, kp2pcmYamlName, parseFileArgumentsIntoNodes } from './inputs.ts';
 import { formatCommandLineArguments } from './output-directory-origin.ts';
+import { readKeepalivedConfOfHost } from './read-host.ts';
 import { type CommandResult, failWithUsageError, type Session, toCommandResult } from './session.ts';
-import { openInputFiles, translateFiles } from './translate-files.ts';
+import { translateFiles } from './translate-files.ts';
 
 /** Runs `kp2pcm survey PATHS…`, which finds the clusters among many hosts and reports what each migration needs. */
 export async function runSurveyCommand(originalSession: Session): Promise<CommandResult> {
   const { format, ...options } = originalSession.options;
   const session = { ...originalSession, options };
   const { cwd } = session.io;
-  const files = findHosts(session.words, cwd);
-  const hosts: (SurveyedHost | SkippedHost)[] = [];
-  for (const file of files) hosts.push(await readKeepalivedConfOfHost(file, session));
+  const hosts = await readHosts(findHosts(session.words, cwd), session);
   const skipped = hosts.filter((host) => 'reason' in host);
   const groups = findClusters(hosts.filter((host) => 'instances' in host));
   if (groups.length === 0)
@@ -40,30 +40,41 @@ export async function runSurveyCommand(originalSession: Session): Promise<Comman
     });
   const writeCommand = createKp2pcmCommandFormatter(formatCommandLineArguments([], options, cwd));
   const clusters: SurveyedCluster[] = [];
-  for (const group of groups) {
+  const names = assignDistinctClusterNames(groups.map((group) => group.hosts.map(({ file }) => file)));
+  for (const [index, group] of groups.entries()) {
     const members = group.hosts.map(({ file }) => file);
+    const name = names[index] ?? '';
+    // A quorum device tells its clusters apart by their names.
+    const needsName = options.quorumDevice !== undefined && name !== buildDefaultClusterName(members);
+    const flags = needsName ? [`--cluster-name=${name}`] : [];
     const translation =
       group.status === 'ambiguous' ? undefined : await translateConfigsOfOneCluster(members, session);
-    clusters.push(
-      summarizeHostGroupAsCluster(group, translation && { ...translation, command: writeCommand(members) }),
-    );
+    const result = translation && { ...translation, command: writeCommand(members, flags) };
+    clusters.push({ ...summarizeHostGroupAsCluster(group, result), name });
   }
   return toCommandResult(renderSurvey({ format: 'kp2pcm.survey/1', clusters, skipped }, format));
 }
 
-async function readKeepalivedConfOfHost(
-  file: HostFile,
+/** Reads the hosts that were found. A file that the configuration of a host includes is not a host itself. */
+async function readHosts(
+  found: readonly FoundHost[],
   session: Session,
-): Promise<SurveyedHost | SkippedHost> {
-  const inputFiles = await openInputFiles({ ...session, words: [formatHostArgument(file)] });
-  if ('exitCode' in inputFiles)
-    return { ...file, reason: inputFiles.diagnostics?.[0]?.summary ?? 'it cannot be read' };
-  // If the file is HOST/keepalived.conf, treat the directory HOST as a copy of the host's /etc/keepalived. For example,
-  // `include /etc/keepalived/vips.conf` then reads HOST/vips.conf.
-  const nodes = inputFiles.input.nodes.map((node) =>
-    node.path === 'keepalived.conf' ? { ...node, absoluteIncludes: 'own-tree' as const } : node,
-  );
-  return readHostConfiguration(file, { ...inputFiles.input, nodes });
+): Promise<(SurveyedHost | SkippedHost)[]> {
+  const hosts: (SurveyedHost | SkippedHost)[] = [];
+  const includedFiles = new Set<string>();
+  for (const { name, path, reason, mayBeIncluded } of found) {
+    const absolute = resolve(session.io.cwd, path);
+    if (mayBeIncluded && includedFiles.has(resolveRealPath(findKeepalivedConf(absolute) ?? absolute)))
+      continue;
+    if (reason !== undefined) {
+      hosts.push({ name, path, reason });
+      continue;
+    }
+    const reading = await readKeepalivedConfOfHost({ name, path }, session);
+    hosts.push(reading.host);
+    for (const file of reading.includedFiles) includedFiles.add(file);
+  }
+  return hosts;
 }
 
 /**

@@ -169,11 +169,13 @@ async function replaceOutputDirectory(plan: Plan, session: TranslationRequest): 
   const directory = resolve(io.cwd, output);
   const artefacts = emitArtefacts(plan, undefined, pcs);
   const droppedOptionWarnings = await reportOptionsDroppedSinceLastRun(plan, directory, session);
-  const result = writeOutputDirectory(directory, artefacts, {
-    overwrite,
-    given: getCliArgumentsForRegeneration(session),
-    gitAttributes: renderGitAttributes(plan.plain ?? false),
-  });
+  const write = () =>
+    writeOutputDirectory(directory, artefacts, {
+      overwrite,
+      given: getCliArgumentsForRegeneration(session),
+      gitAttributes: renderGitAttributes(plan.plain ?? false),
+    });
+  const result = await (io.withoutInterruption?.(write) ?? write());
   switch (result.kind) {
     case 'written': {
       const names = artefacts.map(({ name }) => name).join(', ');

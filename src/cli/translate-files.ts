@@ -7,7 +7,7 @@ import { translateGiven } from '../translate-given.ts';
 import type { TranslateInput, Translation } from '../translation.ts';
 import { type CommandLineFile, createDiskFileTree, listDirectory, statIfExists } from './disk-file-tree.ts';
 import { parseFileArgumentsIntoNodes, readKp2pcmYaml, reportMisnamedOrMisplacedYaml } from './inputs.ts';
-import { commandNames } from './parse-arguments.ts';
+import { commandNames, omitDefaultSeries } from './parse-arguments.ts';
 import { type CommandResult, exitCodes, type Session } from './session.ts';
 
 export interface TranslationRequest extends Session {
@@ -59,7 +59,7 @@ export async function openInputFiles(request: TranslationRequest): Promise<Opene
     const file = absoluteIncludes === 'own-tree' ? files.get(path) : undefined;
     return file === undefined ? [] : [posix.dirname(file)];
   });
-  const { companion: _file, ...options } = givenOptions;
+  const { companion: _file, ...options } = omitDefaultSeries(givenOptions);
   // A name in angle brackets, such as <stdin>, stands for a pipe and has no path.
   const pathOf = (file: string): string =>
     file.startsWith('<') || posix.isAbsolute(file)

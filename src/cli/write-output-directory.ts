@@ -8,6 +8,7 @@ import {
   mkdirSync,
   mkdtempSync,
   openSync,
+  readdirSync,
   readFileSync,
   renameSync,
   rmdirSync,
@@ -20,7 +21,7 @@ import { mayHaveBeenEditedByHand } from '../earlier-releases/directories-without
 import { gitAttributesName, isUnmodifiedGitAttributes } from '../emit/git-attributes.ts';
 import { checksumsFile, checksumsName, computeSha256 } from '../emit/scripts.ts';
 import { planFormat } from '../plan/plan.ts';
-import type { Artefact, ArtefactName } from '../translation.ts';
+import { type Artefact, type ArtefactName, artefactNames } from '../translation.ts';
 import { tryReadOrUndefined } from './if-readable.ts';
 
 /**
@@ -55,7 +56,8 @@ interface WriteOptions {
 
 /**
  * Writes all generated files into a directory, or none of them. The files are first written to a temporary subdirectory
- * and then renamed into place.
+ * and then renamed into place. If an earlier run was killed between two renames, this run replaces its files and removes
+ * its temporary subdirectory.
  */
 export function writeOutputDirectory(
   directory: string,
@@ -66,14 +68,16 @@ export function writeOutputDirectory(
   let staging: string | undefined;
   try {
     firstCreatedDirectory = makeDirectory(directory);
-    const foreignFileName = findFileNotWrittenByKp2pcm(directory, artefacts);
+    const abandoned = findAbandonedStagingDirectories(directory);
+    const otherFiles = artefacts.filter(({ name }) => !isFromKilledRun(directory, name, abandoned));
+    const foreignFileName = findFileNotWrittenByKp2pcm(directory, otherFiles);
     if (foreignFileName !== undefined) return { kind: 'foreign', name: foreignFileName };
-    const edited = findEditedFiles(directory, artefacts);
+    const edited = findEditedFiles(directory, otherFiles);
     // A file without a recorded checksum is replaced even without `overwrite`, because an edit cannot be proved.
     const filesWithChecksumMismatch = edited.filter(({ checksum }) => checksum !== undefined);
     if (filesWithChecksumMismatch.length > 0 && !overwrite)
       return { kind: 'edited', files: filesWithChecksumMismatch };
-    staging = mkdtempSync(join(directory, '.kp2pcm-'));
+    staging = mkdtempSync(join(directory, stagingPrefix));
     const checksums = { name: checksumsName, text: checksumsFile(artefacts, given), executable: false };
     const files: NewFile[] = [...artefacts, checksums];
     if (gitAttributes !== undefined && isSafeToWriteGitAttributes(directory))
@@ -82,6 +86,7 @@ export function writeOutputDirectory(
     const copies = new Map(edited.map(({ name }) => [findUnusedBackupName(directory, name), name]));
     moveStagedFilesIntoPlace(directory, staging, files, copies, rename);
     firstCreatedDirectory = undefined;
+    for (const path of abandoned) tryReadOrUndefined(() => rmSync(path, { recursive: true }));
     return { kind: 'written', copies: [...copies.keys()] };
   } catch (error) {
     // If restoring the previous output files has failed, keep the temporary directory, which holds their only copies.
@@ -91,6 +96,33 @@ export function writeOutputDirectory(
     if (staging !== undefined) rmSync(staging, { recursive: true, force: true });
     if (firstCreatedDirectory !== undefined) removeEmptyDirectories(directory, firstCreatedDirectory);
   }
+}
+
+const stagingPrefix = '.kp2pcm-';
+
+/** Returns the temporary subdirectories that killed runs have left in an output directory. */
+function findAbandonedStagingDirectories(directory: string): string[] {
+  const stagedNames: readonly string[] = [...artefactNames, checksumsName, gitAttributesName];
+  const hasOnlyStagedFiles = (path: string) =>
+    tryReadOrUndefined(() => readdirSync(path))?.every((name) =>
+      stagedNames.includes(name.replace(/^former-/, '')),
+    );
+  return readdirSync(directory, { withFileTypes: true })
+    .filter(({ name }) => name.startsWith(stagingPrefix) && name.length === `${stagingPrefix}XXXXXX`.length)
+    .filter((entry) => entry.isDirectory())
+    .map(({ name }) => join(directory, name))
+    .filter(hasOnlyStagedFiles);
+}
+
+/**
+ * True if a killed run has moved this file into place, and nobody has edited it since. The checksum file is moved after
+ * the other files, so it is still in the temporary subdirectory of that run.
+ */
+function isFromKilledRun(directory: string, name: string, abandoned: readonly string[]): boolean {
+  return abandoned.some((staging) => {
+    const checksum = tryReadOrUndefined(() => computeSha256(readTextFile(join(directory, name))));
+    return checksum !== undefined && checksum === readChecksums(staging).get(name);
+  });
 }
 
 function isSafeToWriteGitAttributes(directory: string): boolean {
@@ -187,7 +219,8 @@ function moveStagedFilesIntoPlace(
     }
   } catch (error) {
     try {
-      for (const [name, existed] of existedBefore) {
+      // The backups of edited files are removed last, so that they still exist if the restoring fails.
+      for (const [name, existed] of [...existedBefore].reverse()) {
         if (existed) renameSync(join(staging, `former-${name}`), join(directory, name));
         else rmSync(join(directory, name), { force: true });
       }

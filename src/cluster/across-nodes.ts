@@ -592,7 +592,7 @@ function reportEqualPriorities(
   const isWrittenAlike = top.every(({ configured }) => configured.priority.value === configuredPriority);
   return report(clusterFindings.equalPriorities, {
     summary: `${name} has priority ${isWrittenAlike ? configuredPriority : priorityOf(first)} on ${joinNodeNames(top, ' and ')}`,
-    detail: `${isWrittenAlike ? '' : describePrioritiesWithWeights(top, priorityOf)}${describeEffectOfEqualPriorities(top, release, ranking)}. If no node is active yet, Pacemaker chooses one.`,
+    detail: `${isWrittenAlike ? '' : describePrioritiesWithWeights(top, priorityOf)}When these nodes start together or regain contact, Keepalived elects the one with the higher source address, but Pacemaker may choose another. ${describeEffectOfEqualPriorities(top, release, ranking)}.`,
     ...locateSettingOnEachNode(top, 'priority', ({ priority }) => priority),
     help: 'give the preferred node a higher priority',
   });
@@ -612,7 +612,7 @@ function describeEffectOfEqualPriorities(
     return `With ${isOwner ? 'priority 255 and ' : ''}state MASTER, a node on which Keepalived starts takes over the VIPs from ${from}. Pacemaker leaves them on the active node`;
   }
   const until = !isOwner && tiedNodes.some(hasWeight) ? ' until a weight changes a priority' : '';
-  return `The VIPs stay on the active node${until}, both with Keepalived and with Pacemaker`;
+  return `At other times, the VIPs stay on the active node${until}`;
 }
 
 function reportMisleadingMasterState(

@@ -1,3 +1,4 @@
+import { groupByKey } from '../../grammar/source/grouped.ts';
 import type {
   NodeConfiguration,
   SyncGroup,
@@ -60,6 +61,22 @@ export interface FailoverAddress {
 /** Returns the vrrp_instance blocks of a failover group from all nodes, each with the name of its node. */
 export function listInstanceConfigsWithNodeNames({ instances }: Pick<FailoverGroup, 'instances'>): Member[] {
   return instances.flatMap(({ members }) => members);
+}
+
+/**
+ * Returns the nodes on which the instances of a group do not fail over together with Keepalived. Such a node configures
+ * several of the instances, but has no sync group that contains them all.
+ */
+export function listNodesThatGroupInstancesDifferently(group: FailoverGroup): string[] {
+  const membersByNode = groupByKey(listInstanceConfigsWithNodeNames(group), ({ node }) => node);
+  return [...membersByNode].flatMap(([node, members]) => {
+    const hasCompleteSyncGroup = group.syncGroups.some(
+      (syncGroup) =>
+        syncGroup.node === node &&
+        members.every(({ configured }) => syncGroup.configured.members.includes(configured.name)),
+    );
+    return members.length > 1 && !hasCompleteSyncGroup ? node : [];
+  });
 }
 
 /** Returns every node's vrrp_instance blocks for a group of instances that fail over together. */

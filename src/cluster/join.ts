@@ -7,12 +7,13 @@ import { toIpAddressKey } from '../keepalived/words/ip-address.ts';
 import type { NodeInput } from '../translation.ts';
 import { checkConsistencyAcrossNodes, reportSwappedOrDuplicateConfigFiles } from './across-nodes.ts';
 import { buildClusterNodes } from './cluster-nodes.ts';
-import type {
-  FailoverAddress,
-  FailoverCluster,
-  FailoverGroup,
-  FailoverInstance,
-  MemberOf,
+import {
+  type FailoverAddress,
+  type FailoverCluster,
+  type FailoverGroup,
+  type FailoverInstance,
+  listNodesThatGroupInstancesDifferently,
+  type MemberOf,
 } from './failover-cluster.ts';
 import { clusterFindings } from './findings.ts';
 import { createTestForSeparateClusters } from './host-groups.ts';
@@ -112,7 +113,25 @@ function groupBySyncGroup(
         instances: [instance],
       },
   );
-  return { value: [...new Set(groupPerInstance)], diagnostics };
+  return {
+    value: [...new Set(groupPerInstance)],
+    diagnostics: [...diagnostics, ...groups.flatMap(reportSyncGroupMissingOnNodes)],
+  };
+}
+
+function reportSyncGroupMissingOnNodes(group: FailoverGroup): Diagnostic | [] {
+  const [first] = group.syncGroups;
+  // A node that has the sync group with other members gets a message of its own.
+  const nodes = listNodesThatGroupInstancesDifferently(group)
+    .filter((node) => !group.syncGroups.some((syncGroup) => syncGroup.node === node))
+    .join(', ');
+  if (!first || nodes === '') return [];
+  return report(clusterFindings.syncGroupsDiffer, {
+    summary: `vrrp_sync_group ${first.configured.name} of ${first.node} is missing on ${nodes}`,
+    detail: `With Keepalived, ${nodes} can keep the VIPs of one instance when another instance fails. Pacemaker keeps all of these instances together on every node, so one failure moves or stops all of their VIPs.`,
+    at: first.configured.directive.directive.span,
+    help: 'configure the sync group on all nodes, or on none',
+  });
 }
 
 type Members = MemberOf<VrrpInstance>[];
@@ -139,7 +158,7 @@ function matchInstancesAcrossNodes(configurations: readonly NodeConfiguration[])
         (nodeIndex === 0 ? undefined : findSameInstanceOnOtherNodes(index, isExcluded, keys)) ?? [];
       allMatches.add(matchingInstances);
       matchingInstances.push({ node, configured: instance });
-      for (const key of keys) index.set(key, (index.get(key) ?? new Set()).add(matchingInstances));
+      for (const { key } of keys) index.set(key, (index.get(key) ?? new Set()).add(matchingInstances));
     }
   }
   return [...allMatches].flatMap((members) => {
@@ -153,34 +172,42 @@ function matchInstancesAcrossNodes(configurations: readonly NodeConfiguration[])
   });
 }
 
+interface LookupKey {
+  readonly key: string;
+  readonly hasNameOrVip: boolean;
+}
+
 /** Returns the keys under which the same instance may be found on another node, the most reliable key first. */
-function listLookupKeysOfVrrpInstance(instance: VrrpInstance): string[] {
+function listLookupKeysOfVrrpInstance(instance: VrrpInstance): LookupKey[] {
   const election = `${instance.family} ${instance.virtualRouterId.value}`;
   const addresses = instance.addresses
     .filter((entry) => !isAddressRejectedByKernel(entry))
     .map(({ address }) => toIpAddressKey(address));
   return [
-    `${election} interface ${instance.interface.value ?? ''} name ${instance.name}`,
-    ...addresses.map((key) => `${election} address ${key}`),
-    `${election} interface ${instance.interface.value ?? ''}`,
-    `${election} name ${instance.name}`,
-    election,
-    ...addresses.map((key) => `address ${key}`),
+    {
+      key: `${election} interface ${instance.interface.value ?? ''} name ${instance.name}`,
+      hasNameOrVip: true,
+    },
+    ...addresses.map((vip) => ({ key: `${election} address ${vip}`, hasNameOrVip: true })),
+    { key: `${election} interface ${instance.interface.value ?? ''}`, hasNameOrVip: false },
+    { key: `${election} name ${instance.name}`, hasNameOrVip: true },
+    { key: election, hasNameOrVip: false },
+    ...addresses.map((vip) => ({ key: `address ${vip}`, hasNameOrVip: true })),
   ];
 }
 
 function findSameInstanceOnOtherNodes(
   index: ReadonlyMap<string, ReadonlySet<Members>>,
   isExcluded: (node: string) => boolean,
-  keys: readonly string[],
+  keys: readonly LookupKey[],
 ): Members | undefined {
-  for (const key of keys) {
+  for (const { key, hasNameOrVip } of keys) {
     const found = [...(index.get(key) ?? [])].filter(
       (members) => !members.some((member) => isExcluded(member.node)),
     );
     // Another node may have several VRRP instances that look like this one. Choose among them only if they have the
     // same name or VIP. An equal virtual_router_id or interface could be a coincidence.
-    if (found.length === 1 || (found.length > 1 && /name|address/.test(key))) return found[0];
+    if (found.length === 1 || (found.length > 1 && hasNameOrVip)) return found[0];
   }
   return undefined;
 }

@@ -14,6 +14,7 @@ import { scriptFindings } from '../mapping/services/script-findings.ts';
 import { storageFindings } from '../mapping/services/storage-findings.ts';
 import { rehearsalFindings } from '../rehearsal/findings.ts';
 import { verifyFindings } from '../verify/findings.ts';
+import { unusedInputFindings } from './unused-input-findings.ts';
 
 /**
  * The messages about running the kp2pcm command, such as "the command line is not valid" or "the output cannot be
@@ -83,6 +84,7 @@ const stages = [
   verifyFindings,
   rehearsalFindings,
   commandLineFindings,
+  unusedInputFindings,
   retiredFindings,
 ];
 

@@ -22,6 +22,8 @@ export interface DirectoryPair {
   readonly regenerated?: { readonly files: Compared; readonly reasons: readonly string[] };
   /** The error message if `kp2pcm regenerate` would fail for this output directory. Absent otherwise. */
   readonly problem?: string;
+  /** The new files that have a VIP of this cluster, but that the output directory has not recorded. */
+  readonly newHosts?: readonly { readonly path: string; readonly vip: string }[];
 }
 
 export interface ClusterComparison extends Comparison {
@@ -32,6 +34,8 @@ export interface ClusterComparison extends Comparison {
    * (`out-of-date`), or fail (`cannot-regenerate`). Absent if the directory was removed.
    */
   readonly state?: 'up-to-date' | 'out-of-date' | 'cannot-regenerate';
+  /** The new files that may belong to new nodes, and that the output directory does not use. */
+  readonly unrecordedFiles?: readonly string[];
 }
 
 export interface TreeComparison {
@@ -44,7 +48,7 @@ export interface TreeComparison {
  * Compares the old and the new version of one kp2pcm output directory. Returns undefined if there is nothing to report.
  */
 export function compareOldAndNewOutputDirectory(pair: DirectoryPair): ClusterComparison | undefined {
-  const { directory, before, after: stored, regenerated, problem } = pair;
+  const { directory, before, after: stored, regenerated, problem, newHosts = [] } = pair;
   if (!stored) {
     const summary = ['The output directory was removed. This changes nothing on a running cluster.'];
     return { directory, kind: 'removed', ...describeAddedOrRemovedDirectory(before, summary) };
@@ -55,9 +59,21 @@ export function compareOldAndNewOutputDirectory(pair: DirectoryPair): ClusterCom
     ? compareBundles(before, after)
     : describeAddedOrRemovedDirectory(after, describeNewCluster(after));
   const { artefacts, changes = [] } = comparison;
-  if (before && state === 'up-to-date' && artefacts.length + changes.length === 0) return undefined;
-  const notices = warnIfDirectoryIsOutdated(pair).map(escapeToSingleLine);
-  return { directory, kind: before ? 'changed' : 'added', state, ...comparison, notices };
+  if (before && state === 'up-to-date' && artefacts.length + changes.length + newHosts.length === 0)
+    return undefined;
+  const hostNotices = newHosts.map(
+    ({ path, vip }) =>
+      `The new file ${path} has the VIP ${vip}, but is not an input file of this output directory. If it belongs to a new node, write the directory again with -o and the files of all nodes.`,
+  );
+  const notices = [...warnIfDirectoryIsOutdated(pair), ...hostNotices].map(escapeToSingleLine);
+  return {
+    directory,
+    kind: before ? 'changed' : 'added',
+    state,
+    ...comparison,
+    notices,
+    ...(newHosts.length > 0 && { unrecordedFiles: newHosts.map(({ path }) => path) }),
+  };
 }
 
 function warnIfDirectoryIsOutdated({ regenerated, problem }: DirectoryPair): string[] {

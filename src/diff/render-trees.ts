@@ -90,6 +90,7 @@ function listKindsOfChange(comparison: ClusterComparison): string[] {
   ];
   return [
     ...(areas.length === 0 && artefacts.length > 0 ? ['only comments and wording'] : areas),
+    ...(comparison.unrecordedFiles ? ['a new file that is not used'] : []),
     ...(state === 'out-of-date' ? ['not regenerated'] : []),
     ...(state === 'cannot-regenerate' ? ['cannot be regenerated'] : []),
   ];

@@ -31,11 +31,20 @@ export function describeCodeChanges(
   // A generated script such as migrate.sh begins with values from the plan. If the plan has changed, skip that
   // beginning when comparing the old script with the new one, because plan changes are reported separately.
   const selectComparedCode = changes.length > 0 ? extractCodeSharedByAllPlans : (text: string) => text;
+  // One build of kp2pcm has only one text for each part of a script. A changed plan merely selects other parts.
+  const isOneBuild = after.build?.scriptCode !== undefined && isSameKp2pcmBuild(before.build, after.build);
+  const editedPaths = [...(before.edited ?? []), ...(after.edited ?? [])];
+  const followsFromPlan = (script: ScriptPair) =>
+    isOneBuild &&
+    changes.length > 0 &&
+    !editedPaths.some((path) => path.endsWith(script.name)) &&
+    [script.before, script.after].every((text) => extractCodeSharedByAllPlans(text) !== '');
   const changed = scripts
     .filter(
       (script) =>
+        !followsFromPlan(script) &&
         removeComments(selectComparedCode(script.before)) !==
-        removeComments(selectComparedCode(script.after)),
+          removeComments(selectComparedCode(script.after)),
     )
     .map(({ name }) => name);
   const agents = changes.flatMap(({ area, kind, name }) => {

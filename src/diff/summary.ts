@@ -127,6 +127,7 @@ const maxSummarySentences = 10;
 export function summarizeChanges(before: Plan, after: Plan, changes: readonly PlanChange[]): string[] {
   if (changes.length === 0) return [];
   const renamedOldPlan = alignGroupNamesForComparison(before, after);
+  const groupChanges = describeChangedResourceGroups(renamedOldPlan, after);
   const checks = describeChangedChecks(renamedOldPlan, after);
   const [oldTime, time] = [before, after].map(({ cluster }) => formatSeconds(cluster.failoverMs));
   const failover = `If a node fails, its VIPs are up on another node after about ${time}`;
@@ -134,7 +135,7 @@ export function summarizeChanges(before: Plan, after: Plan, changes: readonly Pl
     ...describeChangedFailovers(renamedOldPlan, after),
     ...describeChangedNodes(before, after),
     ...describeRenamedResourceGroups(before, after),
-    ...describeChangedResourceGroups(renamedOldPlan, after),
+    ...groupChanges,
     ...checks,
     ...(oldTime === time ? [] : [`${failover} instead of ${oldTime}.`]),
     ...describeChangedSettings(before, after),
@@ -143,7 +144,7 @@ export function summarizeChanges(before: Plan, after: Plan, changes: readonly Pl
   const unchangedRemarks = [
     ...describeNodesWithoutConfigFile(after),
     ...(checks.length === 0 ? ['The checks stay the same.'] : []),
-    ...explainChangedPenaltyScore(before, after),
+    ...(groupChanges.length === 0 ? explainChangedPenaltyScore(before, after) : []),
     ...(oldTime === time ? [`${failover}, as before.`] : []),
   ];
   const shown = [...changed, ...unchangedRemarks].slice(0, maxSummarySentences);
@@ -316,7 +317,8 @@ function describeChangedChecks(before: Plan, after: Plan): string[] {
 
 /**
  * Returns a message for `kp2pcm diff` if a location constraint named `*-unreported` has a new score. kp2pcm derives
- * that score from the VRRP priorities and weights, so the user may not expect the change.
+ * that score from the VRRP priorities and weights, so the user may not expect the change. The message is left out
+ * after a change of a priority, where a new score is no surprise.
  */
 function explainChangedPenaltyScore(before: Plan, after: Plan): string[] {
   const getUnreportedScores = ({ constraints }: Plan) =>

@@ -35,12 +35,21 @@ function computePlanId({ nodes, resources, instances, balancers, cluster }: Plan
       nodes.map(({ name }) => name),
       resources.map((resource) => [resource.id, kindOf(resource)]),
       instances.map(({ group, addresses }) => [group, addresses]),
-      // Moving a virtual_server block within keepalived.conf can change the plan ID, because its line number is hashed.
-      balancers,
+      balancers?.map(({ node, keeper }) => [node, keeper]),
       // Only the rollback.sh of a plan with a watchdog stops the nodes in an order that resets none of them.
       ...(cluster.watchdog ? ['watchdog'] : []),
     ]),
   );
+}
+
+/**
+ * Returns the ID of a plan. Up to 0.3.0, the ID of a load balancer also covered the line numbers of its virtual servers.
+ * Such a plan keeps its earlier ID, because the scripts refuse to work on a cluster that runs a plan with another ID.
+ */
+function choosePlanId(plan: PlanBody, earlierPlan: Plan | undefined): string {
+  const planId = computePlanId(plan);
+  const isSameLoadBalancer = Array.isArray(earlierPlan?.balancers) && computePlanId(earlierPlan) === planId;
+  return isSameLoadBalancer && /^[0-9a-f]{12}$/.test(earlierPlan.planId) ? earlierPlan.planId : planId;
 }
 
 /**
@@ -200,7 +209,11 @@ function buildCommandsToCreateGroupOrClone(resource: Resource): ScriptCommand[] 
 }
 
 /** Completes a plan by adding its format version, its ID and its commands. */
-export function finalizeMigrationPlan(draftPlan: PlanBody, pcsDialect?: PcsDialect): Plan {
+export function finalizeMigrationPlan(
+  draftPlan: PlanBody,
+  pcsDialect?: PcsDialect,
+  earlierPlan?: Plan,
+): Plan {
   const commands = buildOrderedPcsCommands(draftPlan, pcsDialect).map(({ step, words, why, from }) => ({
     step,
     argv: replaceVariablesWithDefaults(words),
@@ -208,7 +221,7 @@ export function finalizeMigrationPlan(draftPlan: PlanBody, pcsDialect?: PcsDiale
     from,
   }));
   // `format` is the first key of plan.json, because a program needs the format version to interpret the other keys.
-  return { format: planFormat, planId: computePlanId(draftPlan), ...draftPlan, commands };
+  return { format: planFormat, planId: choosePlanId(draftPlan, earlierPlan), ...draftPlan, commands };
 }
 
 type Reason = Pick<Origin, 'why' | 'from'>;

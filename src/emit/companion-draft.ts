@@ -25,8 +25,9 @@ import { guessRoleChecks } from '../mapping/tracking/role-checks.ts';
 import { ElementIds } from '../plan/element-ids.ts';
 import { type ClusterSettings, formatFileAndLine } from '../plan/plan.ts';
 import { escapeToSingleLine } from '../shell/quote-text.ts';
+import { describeDatabases } from './database-draft.ts';
 import { quoteYaml, wrapText } from './escaped-text.ts';
-import { describeDatabasePromotions, proposeDiskAndNfsServices } from './storage-draft.ts';
+import { proposeDiskAndNfsServices } from './storage-draft.ts';
 
 /** A configuration line that starts or checks a systemd unit. */
 interface ServiceUse {
@@ -168,7 +169,7 @@ export function draftKp2pcmYaml(cluster: FailoverCluster, settings?: ClusterSett
     renderSuggestedChecksAsYaml(usesByUnit, groups),
     draftServicesSection(cluster, usesByUnit, storage),
     draftDrbdSection(storage),
-    formatExplanatoryYamlComment(...describeDatabasePromotions(cluster)),
+    formatExplanatoryYamlComment(...describeDatabases(cluster)),
   ].filter((lines) => lines.length > 0);
   return `${sections.map((lines) => lines.join('\n')).join('\n\n')}\n`;
 }
@@ -282,9 +283,11 @@ function draftServicesSection(
     ),
   );
   if (usesByUnit.size + storageServices.length === 0) {
+    // The example of a web server would mislead the administrator of a database.
+    if (describeDatabases(cluster).length > 0) return [];
     return [
       ...formatExplanatoryYamlComment(
-        'Services that move with the VIPs of an instance, or that run on every node.',
+        'Services that move with the VIPs of an instance, or that run on every node. kp2pcm has recognised no service in your scripts, so nginx is only an example.',
       ),
       ...commentOutYamlLines([
         'services:',

@@ -1,4 +1,3 @@
-import type { FailoverCluster } from '../cluster/failover-cluster.ts';
 import type { ExportEntry, MountEntry } from '../keepalived/node-configuration.ts';
 import { type FoundStorage, isSamePath } from '../mapping/model/found-storage.ts';
 import { bootOptions } from '../mapping/model/storage-scripts.ts';
@@ -42,9 +41,10 @@ export function proposeDiskAndNfsServices(
   const exports = [
     ...new Map(storage.exports.map((entry) => [`${entry.directory} ${entry.clients}`, entry])).values(),
   ];
+  const { directory: mountPoint = exampleMountPoint } = dropUnusableMountParameters(serverDisk ?? {});
   const example = {
     // Export a subdirectory, so that clients cannot reach the server's state directory on the same disk.
-    directory: serverDisk ? `${serverDisk.directory?.replace(/\/+$/, '') ?? '/srv/data'}/share` : '/srv/nfs',
+    directory: serverDisk ? `${mountPoint.replace(/\/+$/, '')}/share` : '/srv/nfs',
     clients: '192.0.2.0/24',
     options: 'rw,sync',
   };
@@ -66,16 +66,7 @@ export function proposeDiskAndNfsServices(
   return [...disks, { name: 'nfs', remarks, lines: [follows, 'nfs:', ...indent(block)] }];
 }
 
-/** Returns a remark for each database that the scripts promote. */
-export function describeDatabasePromotions({ configurations }: FailoverCluster): string[] {
-  const targets = configurations.flatMap(({ dataScripts = [] }) => dataScripts.map(({ target }) => target));
-  return [...new Set(targets)]
-    .filter((target) => target !== 'disk' && target !== 'DRBD')
-    .map(
-      (database) =>
-        `Your scripts may promote ${database}. The cluster can promote the database instead, and let the VIPs follow it. docs/database.md describes the key "instances" for that.`,
-    );
-}
+const exampleMountPoint = '/srv/data';
 
 const indent = (lines: readonly string[]): string[] => lines.map((line) => `  ${line}`);
 
@@ -116,7 +107,7 @@ function warnAboutExampleMountValues(disk: Partial<MountEntry>): string[] {
 function draftFilesystemYaml(disk: Partial<MountEntry>): string[] {
   const {
     device = '/dev/vg0/data',
-    directory = '/srv/data',
+    directory = exampleMountPoint,
     type = 'ext4',
   } = dropUnusableMountParameters(disk);
   const options = (disk.options?.split(',') ?? []).filter((option) => !bootOptions.test(option)).join(',');

@@ -45,6 +45,7 @@ import {
 } from './model/settled-services.ts';
 import { findScriptFilesRequiredOnNodes } from './needed-scripts.ts';
 import { buildReportEntryForEachDirective, defaultRuleName } from './outcomes.ts';
+import { keepTotalStickinessFinite } from './placement/stickiness-limit.ts';
 import { decideWhichResourceAgentsToUse } from './profile.ts';
 import type { Rule, RuleContext } from './rule.ts';
 import { firstStageRules, secondStageRules } from './rules.ts';
@@ -329,7 +330,8 @@ function assembleFinalResourceList(ruleResults: readonly Contribution[]): Resour
       ),
     ]);
     const addedMeta = (groupMeta.get(resource.id) ?? []).map(({ meta }) => meta);
-    return { ...resource, members, meta: Object.assign({}, ...addedMeta, resource.meta) };
+    const meta = Object.assign({}, ...addedMeta, resource.meta);
+    return keepTotalStickinessFinite({ ...resource, members, meta });
   });
 }
 

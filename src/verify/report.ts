@@ -218,7 +218,7 @@ function renderReportAsText(report: VerificationReport): string {
     pairsLeftOut > 0 &&
       `not simulated: ${formatCount(pairsLeftOut, 'sequence')} of two events; --scenarios ${scenarios + pairsLeftOut} simulates all`,
     leftOut.length > 0 &&
-      `not compared, because their VIPs are in other resource groups: ${leftOut.join(', ')}`,
+      `not compared, because they follow a promotable resource, or have no VIPs of their own: ${leftOut.join(', ')}`,
     report.notCompared &&
       `not compared: configuration that Keepalived skips today, and adverts that do not arrive (${report.notCompared.join(', ')}): see the warnings of kp2pcm check`,
     neverStarted &&

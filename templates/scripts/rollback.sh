@@ -47,7 +47,7 @@ check_keepalived_can_take_vips() {
   for resource in "${resources[@]}"; do
     if grep -qxF "${parameter_of["$resource ip"]}" <<<"$names"; then
       named_vips+=("$resource")
-    else
+    elif [[ " ${former_vips[*]} " != *" $resource "* ]]; then # A former VIP was removed on purpose.
       unnamed+="${plan["address $resource"]} "
     fi
   done

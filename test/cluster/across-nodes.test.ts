@@ -175,13 +175,13 @@ it.each([
     'KP205',
     buildPriority100Settings(),
     buildPriority100Settings(),
-    'The VIPs stay on the active node, both with Keepalived and with Pacemaker',
+    'Keepalived elects the one with the higher source address, but Pacemaker may choose another',
   ],
   [
     'KP205',
     buildPriority100Settings(trackScriptBlock),
     buildPriority100Settings(trackScriptBlock),
-    'The VIPs stay on the active node until a weight changes a priority',
+    'the VIPs stay on the active node until a weight changes a priority',
   ],
   [
     'KP205',
@@ -193,7 +193,7 @@ it.each([
     'KP205',
     buildPriority100Settings('state BACKUP').replace('100', '255'),
     buildPriority100Settings('state BACKUP').replace('100', '255'),
-    'The VIPs stay on the active node,',
+    'the VIPs stay on the active node.',
   ],
   [
     'KP207',
@@ -221,7 +221,7 @@ it.each([
     buildPriority100Settings('state MASTER'),
     'With state MASTER, a node on which Keepalived starts takes over the VIPs from a node with a lower',
   ],
-  ['2.0.0', buildPriority100Settings('state MASTER'), 'The VIPs stay on the active node'],
+  ['2.0.0', buildPriority100Settings('state MASTER'), 'the VIPs stay on the active node'],
   [
     '2.3.3',
     buildPriority100Settings('state MASTER').replace('100', '255'),

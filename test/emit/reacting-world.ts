@@ -27,10 +27,13 @@ const rules = readFileSync(new URL('rules.sh', import.meta.url), 'utf8');
  * Pacemaker react.
  */
 export class ReactingWorld extends StubCorosyncCluster {
+  readonly nodeNames: readonly string[];
+
   /** Sets up nodes on which Keepalived is running, with each VIP on its preferred node. */
   constructor(plan: Plan) {
     super(plan);
     const nodes = plan.nodes.map(({ name }) => name);
+    this.nodeNames = nodes;
     for (const name of ['on', 'boot', 'masked', 'started', 'corosync']) mkdirSync(join(this.folder, name));
     for (const node of nodes)
       for (const name of ['on', 'boot']) this.writeFile(`${name}/${node}-keepalived`, 'yes\n');

@@ -6,7 +6,7 @@
 
 stand_in() { # PROGRAM ARGUMENT...
   local name=$1 last=${*: -1} address holder interface length device line text
-  printf '%s\0' "$STUB_NODE" "$name" ${CIB_file:+--on-a-file} "${@:2}" '' >>"$STUB_WORLD/calls"
+  printf '%s\0' "$STUB_NODE" "$name" ${CIB_file:+--on-a-file} "${@:2}" $'\x1e' >>"$STUB_WORLD/calls"
   shift
   # Run the test's hook, if there is one. The hook can change the simulated state, or call `exit` to end a command that
   # the script started with `run`.

@@ -40,7 +40,7 @@ if words[0] == "-f" and (os.path.exists(planned) or not os.path.exists(world + "
         with open(planned) as text, open(words[1], "w") as file:
             file.write(text.read())
     with open(world + "/calls", "ab") as calls:
-        calls.write(os.fsencode("\\0".join([os.environ["STUB_NODE"], "pcs"] + words + ["", ""])))
+        calls.write(os.fsencode("\\0".join([os.environ["STUB_NODE"], "pcs"] + words + ["\\x1e", ""])))
     sys.exit()
 os.execvp("bash", ["bash", "-c", "pcs \\"$@\\"", "pcs"] + words)
 `;
@@ -251,7 +251,7 @@ export class StubWorld {
   parseDryRunPcsCommands(output: string): string[][] {
     const word = /(?:\$'(?:\\[\s\S]|[^'\\])*'|'[^']*'|\\[\s\S]|[^'\\\n])*/;
     const shown = output.match(new RegExp(`(?<=^\\+ )pcs -f ${word.source}$`, 'gm')) ?? [];
-    const read = ["pcs() { printf '%s\\0' pcs \"${@:3}\" ''; }", ...shown].join('\n');
+    const read = ["pcs() { printf '%s\\0' pcs \"${@:3}\" $'\\x1e'; }", ...shown].join('\n');
     return parseCallLog(spawnSync('bash', ['-c', read], { encoding: 'utf8' }).stdout);
   }
 
@@ -288,19 +288,12 @@ export class StubWorld {
 }
 
 /**
- * Splits a log of stub calls into one list of words per call. Each word ends with a NUL character, and each call ends
- * with one more.
+ * Splits a log of stub calls into one list of words per call. Each word ends with a NUL character. The last word of each
+ * call is a record separator, because an argument may be empty.
  */
 function parseCallLog(text: string): string[][] {
-  const records: string[][] = [];
-  let record: string[] = [];
-  const words = text.split('\0');
-  for (const [index, word] of words.entries()) {
-    // Treat an empty word as the end of a call if the call already has two words, or if the text ends here.
-    if (word === '' && (index === words.length - 1 || record.length >= 2)) {
-      if (record.length > 0) records.push(record);
-      record = [];
-    } else record.push(word);
-  }
-  return records;
+  return text
+    .split('\0\x1e\0')
+    .slice(0, -1)
+    .map((record) => record.split('\0'));
 }

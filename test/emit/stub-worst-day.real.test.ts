@@ -141,6 +141,14 @@ describe('rollback.sh on the worst day', () => {
     expect(world.listChangingCommands()).toEqual([]);
   });
 
+  it('does not warn of a VIP that only an earlier plan had', () => {
+    const world = simulateTwoNodes();
+    world.writeFile('work/places', 'lb1 192.0.2.73 eth0/24\n');
+    const { output } = world.runScript('rollback.sh', ['--yes']);
+    expect(output).toContain('192.0.2.73 is down');
+    expect(output).toMatch(/configuration does not mention 192\.0\.2\.50 192\.0\.2\.51\. /);
+  });
+
   it('removes nothing where Keepalived runs, however its files write the addresses', () => {
     const world = simulateTwoNodes();
     const { status, output } = world.runScript('rollback.sh', ['--yes']);

@@ -42,6 +42,14 @@ it.each([
   expect(collectPreprocessorMessages(text)).toEqual(['KP020 ${LOOP} refers to itself']);
 });
 
+it('files that were included earlier do not raise the limit for nested definitions', () => {
+  const nested = `${generateRepeatedText(600, (level) => `$L${level}=\\\nx\\\n$L${level + 1}\\\nx\n`)}$L600=x\n$L0\n`;
+  const messages = collectPreprocessorMessages('include *.inc\n'.concat(nested), {
+    ...Object.fromEntries(Array.from({ length: 200 }, (_, index) => [`${index}.inc`, 'a\n'])),
+  });
+  expect(messages).toEqual([expect.stringContaining('more than 512 definitions and sequences are nested')]);
+});
+
 it('a long chain of includes is not called a loop', () => {
   const chain = Array.from({ length: 40 }, (_, index) => [`${index}.conf`, `include ${index + 1}.conf\n`]);
   expect(collectPreprocessorMessages('include 0.conf\n', Object.fromEntries(chain))).toEqual([

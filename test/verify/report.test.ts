@@ -63,6 +63,16 @@ describe('the report of a verification', () => {
     expect(text).toMatch(/announced \(KP382\): notify_fault of VI_1 stops Keepalived[\s\S]*not simulated/);
   });
 
+  it('gives both reasons for which an instance is not compared', () => {
+    const result = { scenarios: 1, compared: 1, differences: [], leftOut: ['VI_DB'], neverStarted: [] };
+    const report = buildVerificationReport(result, {
+      seed: 1,
+      pairsLeftOut: 0,
+      tools: { Pacemaker: '2.1.5' },
+    });
+    expect(renderVerification(report)).toMatch(/^not compared, .*promotable.*no VIPs of their own: VI_DB/m);
+  });
+
   it('names what Keepalived does otherwise today than it was simulated', () => {
     const lb2 = buildSampleKeepalivedConf(100).replace(/auth_pass .*/, 'auth_pass other');
     const { diagnostics } = translateNodes({ lb1: buildSampleKeepalivedConf(150), lb2 });

@@ -74,7 +74,7 @@ function checkAdvertIntervalRounding({ advertIntervalMs, version }: VrrpInstance
   const seconds = value / 1000;
   return report(keepalivedFindings.valueNotUsed, {
     summary: `advert_int ${getKeywordArgument(from)} is rounded to ${seconds} in VRRP version 2`,
-    detail: `Version 2 supports only whole seconds. Keepalived logs a message and uses ${seconds}. Failover then takes longer than intended.`,
+    detail: `Version 2 supports only whole seconds. Keepalived logs a message and uses ${seconds}. ${seconds > configuredSeconds ? 'Failover then takes longer than intended.' : 'A node is then considered failed sooner than intended.'}`,
     at: getArgumentPosition(from),
     help: `write ${seconds}, or use version 3 on all nodes`,
   });

@@ -75,6 +75,8 @@ function parseIpv6(text: string): bigint | undefined {
   const halves = text.split('::');
   if (halves.length > 2) return undefined;
   const [head = '', tail] = halves;
+  // An IPv4 address can only be the end of an IPv6 address.
+  if (tail !== undefined && head.includes('.')) return undefined;
   const front = parseIpv6Groups(head);
   const back = tail === undefined ? [] : parseIpv6Groups(tail);
   if (!front || !back) return undefined;

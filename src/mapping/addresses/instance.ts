@@ -1,6 +1,10 @@
 import { type Diagnostic, report } from '../../../grammar/source/diagnostic.ts';
 import { defaultRelease, isReleaseAtLeast } from '../../../grammar/source/release.ts';
-import { type FailoverCluster, listInstanceConfigsOfAllNodes } from '../../cluster/failover-cluster.ts';
+import {
+  type FailoverCluster,
+  listInstanceConfigsOfAllNodes,
+  listNodesThatGroupInstancesDifferently,
+} from '../../cluster/failover-cluster.ts';
 import { keepalivedFindings } from '../../keepalived/findings.ts';
 import type { VrrpInstance } from '../../keepalived/node-configuration.ts';
 import {
@@ -260,25 +264,29 @@ export const syncGroup: Rule = {
 };
 
 function explainTranslationOfSyncGroups({ cluster, groups }: RuleContext): RuleOutcome[] {
-  const ids = new Map(
-    groups.flatMap(({ id, source }) => source.syncGroups.map(({ configured }) => [configured, id] as const)),
+  const groupOf = new Map(
+    groups.flatMap((group) => group.source.syncGroups.map(({ configured }) => [configured, group] as const)),
   );
   return cluster.configurations.flatMap(({ syncGroups }) =>
     syncGroups.flatMap((configured) => {
       const { directive, countsMemberWeights } = configured;
-      const id = ids.get(configured);
+      const group = groupOf.get(configured);
       const lines = [
         directive,
         ...findLinesByKeyword(directive, 'group'),
         ...findListBlockEntries(directive, 'group'),
       ];
-      if (id === undefined)
-        return explainLinesInReport(lines, 'not-needed', 'No member of this sync group has a VIP.');
+      if (!group) return explainLinesInReport(lines, 'not-needed', 'No member of this sync group has a VIP.');
+      const { id, source } = group;
+      const together = `All members of the sync group form one resource group, ${id}, and run on the same node.`;
+      const otherNodes = listNodesThatGroupInstancesDifferently(source).join(', ');
       return [
+        ...explainLinesInReport(lines.slice(otherNodes === '' ? 0 : 1), 'equivalent', together),
         ...explainLinesInReport(
-          lines,
-          'equivalent',
-          `All members of the sync group form one resource group, ${id}, and run on the same node.`,
+          otherNodes === '' ? [] : [directive],
+          'approximate',
+          `${together} Keepalived does not group all of these instances on ${otherNodes}. It can keep some of the VIPs there after a failure, whereas Pacemaker moves or stops them all.`,
+          'No action is needed if the instances belong together. Otherwise remove the sync group on all nodes, and translate again.',
         ),
         ...explainLinesInReport(
           [countsMemberWeights.from],

@@ -66,7 +66,7 @@ export const addressOutcomes: readonly OutcomeEntry[] = [
     kind: 'equivalent',
     reason:
       'The instances of this sync group changed state together. One resource group contains the VIPs of all these instances and moves as a whole.',
-    otherKinds: ['not-needed'],
+    otherKinds: ['approximate', 'not-needed'],
   },
   {
     keywords: { vrrp_sync_group: ['group'] },

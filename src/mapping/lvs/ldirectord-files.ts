@@ -5,12 +5,11 @@ import type { NotifyScript } from '../../keepalived/node-configuration.ts';
 import {
   type BoundDirective,
   findLinesByKeyword,
-  getKeywordArgument,
   getKeywordArguments,
 } from '../../keepalived/words/bound-directive.ts';
 import { formatIpAddress, type IpAddress } from '../../keepalived/words/ip-address.ts';
 import { quoteText } from '../../shell/quote-text.ts';
-import { findGlobalDefsLines } from '../contribution.ts';
+import { translateMailForLdirectord } from '../model/ldirectord-mail.ts';
 
 /** A configuration line that ldirectord cannot implement in the same way as Keepalived. */
 export interface Loss {
@@ -595,7 +594,7 @@ export function buildLdirectordFiles(
     const what = findWhyVirtualServerIsUnsupported(server);
     return what === undefined ? [] : [{ directive: server.directive, what }];
   });
-  const mail = buildMailSettings(directives);
+  const mail = translateMailForLdirectord({ virtualServers: servers, directives });
   const served = refused.length > 0 ? [] : removeDuplicateServices(servers, losses);
   const sections = served.flatMap((virtual) => formatVirtualServerSections(virtual, mail.section, losses));
   const serversWithMiscCheck = servers.filter(({ realServers }) =>
@@ -607,6 +606,7 @@ export function buildLdirectordFiles(
     quorumScript: buildScriptThatRunsLvsQuorumCommands(served),
     losses: [...losses.byLine.values()],
     refused,
+    mail,
   };
 }
 
@@ -622,25 +622,3 @@ fork=yes
 autoreload=no
 cleanstop=no
 readdquiescent=yes`;
-
-/**
- * Returns the global and per-service settings that make ldirectord send mail as Keepalived did. Both are empty if
- * keepalived.conf has no recipient or no mail server that ldirectord can use.
- */
-function buildMailSettings(directives: readonly BoundDirective[]) {
-  const recipients = findGlobalDefsLines({ directives }, 'notification_email')
-    .flatMap((list) => list.children)
-    .flatMap(({ directive }) => directive.words.map(({ value }) => value))
-    .filter((address) => /^[^\s"#,]+$/.test(address));
-  const readLastArgument = (keyword: string) =>
-    findGlobalDefsLines({ directives }, keyword)
-      .map((line) => getKeywordArgument(line))
-      .at(-1) ?? '';
-  const smtp = readLastArgument('smtp_server');
-  if (recipients.length === 0 || !/^[0-9A-Za-z._+-]+$/.test(smtp)) return { global: [], section: {} };
-  const from = readLastArgument('notification_email_from');
-  return {
-    global: /^[^\s"#]+$/.test(from) ? [`emailalertfrom=${from}`] : [],
-    section: { emailalert: `"${recipients.join(', ')}"`, smtp },
-  };
-}

@@ -15,6 +15,7 @@ import {
   type RuleOutcome,
 } from '../contribution.ts';
 import { pacemakerFindings } from '../findings.ts';
+import type { LdirectordMail, LostMailSetting } from '../model/ldirectord-mail.ts';
 import { colocateVipsWithClonedService } from '../ordering.ts';
 import type { Rule } from '../rule.ts';
 import { buildLdirectordFiles, checkScriptPath, type Loss, quorumScriptPath } from './ldirectord-files.ts';
@@ -77,9 +78,30 @@ function reportLostClientCertificate({ directive }: NonNullable<NodeConfiguratio
   });
 }
 
+function reportLostMailSetting({ directive, what, remedy }: LostMailSetting) {
+  return report(pacemakerFindings.lostOnLdirectord, {
+    summary: what,
+    at: directive.directive.span,
+    help: `${remedy}; without --lvs ldirectord, Keepalived keeps sending this mail`,
+  });
+}
+
+/** Returns the smtp_alert lines of the virtual and real servers if ldirectord cannot send the mail that they ask for. */
+function listLostAlertLines(
+  { virtualServers }: NodeConfiguration,
+  { section, lost }: LdirectordMail,
+): Loss[] {
+  if (lost.length === 0 || 'emailalert' in section) return [];
+  const what = 'ldirectord sends no mail, because it cannot use the mail settings of global_defs';
+  return virtualServers
+    .flatMap((virtual) => [virtual, ...virtual.realServers])
+    .flatMap(({ smtpAlert, directive }) => (smtpAlert ? findLinesByKeyword(directive, 'smtp_alert') : []))
+    .map((directive) => ({ directive, what }));
+}
+
 function configureLdirectordOnNode(configuration: NodeConfiguration): Contribution {
   const { node, virtualServers, directives, sslClient } = configuration;
-  const { text, checkScript, quorumScript, losses, refused } = buildLdirectordFiles(
+  const { text, checkScript, quorumScript, losses, refused, mail } = buildLdirectordFiles(
     virtualServers,
     directives,
   );
@@ -111,7 +133,10 @@ function configureLdirectordOnNode(configuration: NodeConfiguration): Contributi
       },
     ],
     outcomes: [
-      ...explainTranslationOfVirtualServers(configuration, losses),
+      ...explainTranslationOfVirtualServers(configuration, [
+        ...listLostAlertLines(configuration, mail),
+        ...losses,
+      ]),
       ...findLvsHealthCheckerSettings(configuration).flatMap(explainUnsupportedLvsSetting),
       ...explainTranslationOfSslBlock(configuration, usesTls),
     ],
@@ -125,6 +150,7 @@ function configureLdirectordOnNode(configuration: NodeConfiguration): Contributi
         }),
       ),
       ...(sslClient && usesTls ? [reportLostClientCertificate(sslClient)] : []),
+      ...mail.lost.map(reportLostMailSetting),
       ...losses.map(({ directive, what }) =>
         report(pacemakerFindings.lostOnLdirectord, {
           summary: what,

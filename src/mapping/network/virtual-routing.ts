@@ -462,7 +462,7 @@ function reportUntranslatedRoutesOrRules<Entry>(
   return requireManualStep(
     `Carry over virtual_${kind}s`,
     [first, ...others],
-    `The instance has no VIP, so there is no group that could add its ${pluralName}.`,
-    'Add them to the network configuration of the node that needs them, or give the instance a VIP.',
+    `All VIPs of the instance are in the resource groups of other instances, so it has no group that could add its ${pluralName}.`,
+    'Add them to the network configuration of the node that needs them, or give the instance a VIP of its own.',
   );
 }

@@ -20,6 +20,7 @@ import {
 } from '../contribution.ts';
 import { getMigrationAdviceForKeyword } from '../default-outcomes/index.ts';
 import { pacemakerFindings } from '../findings.ts';
+import { translateMailForLdirectord } from '../model/ldirectord-mail.ts';
 import { listInstancesAndSyncGroup, type NotifyOwner } from '../model/notify-owners.ts';
 import type { PlacementContext, Rule } from '../rule.ts';
 import { joinAsShellWords } from '../script-arguments.ts';
@@ -221,11 +222,12 @@ export const mail: Rule<PlacementContext> = {
     );
     return {
       ...(isSent && { alerts: [buildMailAlert(context, owners, senders, mails)], files: [alertFile] }),
-      outcomes: cluster.configurations.flatMap((configuration) =>
-        isSendingMail(configuration)
+      outcomes: cluster.configurations.flatMap((configuration) => {
+        const outcomes = isSendingMail(configuration)
           ? recordHowMailSettingsWereTranslated(configuration, mails, blocksWithMail)
-          : markMailSettingsNotNeeded(configuration),
-      ),
+          : markMailSettingsNotNeeded(configuration);
+        return context.options.lvs === 'ldirectord' ? addUseByLdirectord(outcomes, configuration) : outcomes;
+      }),
       diagnostics: [
         ...mails.unwritable.map(reportUnusableRecipient),
         ...senders.flatMap((configuration) =>
@@ -236,6 +238,32 @@ export const mail: Rule<PlacementContext> = {
     };
   },
 };
+
+/** Corrects the outcomes of the mail settings, because ldirectord needs them too, for its mail about real servers. */
+function addUseByLdirectord(
+  outcomes: readonly RuleOutcome[],
+  configuration: NodeConfiguration,
+): RuleOutcome[] {
+  const { carried, lost } = translateMailForLdirectord(configuration);
+  return outcomes.flatMap((outcome) => {
+    const { directive, fate, reason } = outcome;
+    const loss = lost.find((setting) => setting.directive === directive);
+    if (loss && fate !== 'manual')
+      return explainLinesInReport(
+        [directive],
+        'approximate',
+        `${fate === 'not-needed' ? '' : `${reason} `}${loss.what}.`,
+        `If you need this mail, ${loss.remedy}. Or translate without \`--lvs ldirectord\`.`,
+      );
+    return fate === 'not-needed' && carried.includes(directive)
+      ? explainLinesInReport(
+          [directive],
+          'equivalent',
+          'ldirectord uses this setting for mail about real servers.',
+        )
+      : outcome;
+  });
+}
 
 function buildMailAlert(
   { ids, constraints }: PlacementContext,

@@ -71,15 +71,16 @@ function buildNotifyResources({ owner, id, member }: Notifier, context: Placemen
   const lines = owner.members.flatMap(({ configured }) => configured.scripts.map(({ from }) => from));
   const watched = configureServiceMonitoring(owner.group, id, context.services);
   const kind = owner.type === 'GROUP' ? 'sync group' : 'instance';
+  const attributes = buildNotifyParameters(owner, cluster, constraints, watched.ruleWords);
   const scripts = createPrimitive({
     id,
     agent: 'ocf:kp2pcm:notify',
-    attributes: buildNotifyParameters(owner, cluster, constraints, watched.ruleWords),
+    attributes,
     operations: buildOperationsThatIgnoreFailures('5s'),
     origin: describeOriginOfClusterElement(
       name,
       'equivalent',
-      `runs the notify scripts of ${kind} ${owner.name}`,
+      `runs the notify scripts of ${kind} ${owner.name}${explainNotifyParameters(attributes)}`,
       lines,
     ),
   });
@@ -107,6 +108,16 @@ function buildNotifyResources({ owner, id, member }: Notifier, context: Placemen
     groupMembers: [{ group: group.id, place: 'notify', members: [member] }],
     outcomes: recordHowNotifyScriptsWereTranslated(owner, id, options.companion),
   };
+}
+
+/** Explains the parameters of the notify agent that have no counterpart in keepalived.conf. */
+function explainNotifyParameters(attributes: Readonly<Record<string, string>>): string {
+  return [
+    'rules' in attributes ? '; rules= repeats the location rules, which decide FAULT and the priority' : '',
+    Object.values(attributes).some((value) => /(?:^| )'?@/.test(value))
+      ? '; the values after @NODE apply only to that node'
+      : '',
+  ].join('');
 }
 
 function recordHowNotifyScriptsWereTranslated(

@@ -35,7 +35,7 @@ export const preemption: Rule = {
       const atStart = findInstancesPreemptingAtStartup(group);
       const instancesAtStart = new Set(atStart.map(({ configured }) => configured));
       const effect = sticky
-        ? `The group has stickiness ${stickiness}, so it stays where it is when the preferred node returns.`
+        ? 'The group has a high stickiness, so it stays where it is when the preferred node returns.'
         : 'The group has stickiness 0, so it fails back to the preferred node.';
       const reason = mismatch ? [effect, mismatch.example] : [effect];
       return {
@@ -76,18 +76,15 @@ function reportNopreemptIgnoredAtStartup({ configured, node }: MemberOf<VrrpInst
 
 /**
  * Computes the resource-stickiness that replaces nopreempt. To prevent failback, it should exceed any score difference
- * that priorities and tracking weights can cause between two nodes.
+ * that priorities and tracking weights can cause between two nodes. `keepTotalStickinessFinite` may lower the value
+ * later, when all members of the group are known.
  */
 function computeStickiness(group: MovingGroup): number {
   const { effects } = getEffectiveTrackEntries(group.source);
   const weights = group.nodes.map((node) => computeWeightRange(effects, node));
   const reach = weights.reduce((sum, weight) => sum + weight.reach, 0);
   const needed = 255 + reach + Math.max(0, ...weights.map(({ constant }) => Math.abs(constant)));
-  const members = Math.max(1, new Set(group.addresses.map(({ id }) => id)).size);
-  const usual = Math.max(10_000, Math.ceil(needed / 1000) * 1000);
-  // Pacemaker adds up the stickiness of all members of a resource group. Keep that total below INFINITY (1000000),
-  // because an infinite stickiness would block `pcs resource move` (measured).
-  return usual * members < 990_000 ? usual : Math.max(1, Math.floor(990_000 / members));
+  return Math.max(10_000, Math.ceil(needed / 1000) * 1000);
 }
 
 /**

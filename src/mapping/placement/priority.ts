@@ -149,15 +149,20 @@ function reportPriorityOutOfRange({ nodes, source }: MovingGroup): Diagnostic[] 
       const { lowest = 0, highest = 0 } = adjustments.get(node) ?? {};
       const at = (base.from ?? directive).directive.span;
       return base.value < ownerPriority
-        ? [{ at, below: 1 - base.value - lowest, above: base.value + highest - 254 }]
+        ? [{ node, at, below: 1 - base.value - lowest, above: base.value + highest - 254 }]
         : [];
     },
   );
   // Keepalived limits priorities to the range 1 to 254, so it sees 254 and 260 as a tie. Pacemaker has no such limit
   // and prefers the node with 260. Look for nodes whose priorities can end up in such a tie.
   const nodesAtLimit = (['below', 'above'] as const)
-    .map((end) => ranges.flatMap(({ at, [end]: beyond }) => (beyond >= 0 ? [{ at, beyond }] : [])))
-    .find((candidates) => candidates.length > 1 && candidates.some(({ beyond }) => beyond > 0));
+    .map((end) =>
+      ranges.flatMap(({ node, at, [end]: beyond }) => (beyond >= 0 ? [{ node, at, beyond }] : [])),
+    )
+    .find(
+      (candidates) =>
+        new Set(candidates.map(({ node }) => node)).size > 1 && candidates.some(({ beyond }) => beyond > 0),
+    );
   if (!nodesAtLimit) return [];
   return [
     report(pacemakerFindings.clampLost, {

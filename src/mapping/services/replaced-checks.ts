@@ -3,7 +3,7 @@ import { groupByKey } from '../../../grammar/source/grouped.ts';
 import { companionFindings } from '../../companion/findings.ts';
 import type { BoundDirective } from '../../keepalived/words/bound-directive.ts';
 import { buildDirectiveOutcome, type FateInWords } from '../../plan/plan.ts';
-import { type Contribution, formatNodeNames, type RuleOutcome } from '../contribution.ts';
+import { type Contribution, formatInterval, formatNodeNames, type RuleOutcome } from '../contribution.ts';
 import { pacemakerFindings } from '../findings.ts';
 import type { MovingGroup } from '../model/moving-group.ts';
 import { formatServiceName } from '../model/placed-service.ts';
@@ -25,11 +25,8 @@ interface ReplacedCheckTexts {
   /** The sentence in the migration report that explains how the check's `weight` line was translated. */
   readonly weight: string;
   readonly where?: string;
-  /**
-   * A custom text for the migration report about the `interval` line of a vrrp_script. The default text says that the
-   * line becomes Pacemaker's monitor interval, which is not true for an NFS server.
-   */
-  readonly interval?: FateInWords | undefined;
+  /** The outcome of the `interval` line of a vrrp_script. A sentence alone means that nothing is lost. */
+  readonly interval: FateInWords | string;
   /** The sentence that explains what happens when the service fails. */
   readonly failureText?: string;
   /** The workaround for users who want systemd to keep managing the service. */
@@ -64,7 +61,7 @@ function explainWhyServiceReplacesCheck(
       textsByKeyword: {
         script: `The resource ${id} is the service that this line checked.`,
         process: `The resource ${id} is the service that this line checked.`,
-        interval: interval ?? `This becomes the monitor interval of ${id}.`,
+        interval,
         weight,
         user: { fate: 'not-needed', reason: 'The systemd unit defines the user of the service.' },
         init_fail: { fate: 'not-needed', reason: 'The cluster starts the service and monitors its state.' },
@@ -97,7 +94,8 @@ export const coveredCheck: Rule = {
   },
 };
 
-function explainWhyCheckIsNoLongerNeeded({ service, unit, definitions }: CheckServiceMatch): RuleOutcome[] {
+function explainWhyCheckIsNoLongerNeeded(match: CheckServiceMatch): RuleOutcome[] {
+  const { service, unit, definitions } = match;
   const id = service.name.value;
   const [optOutStep, thresholdStep] = service.found
     ? [
@@ -111,6 +109,7 @@ function explainWhyCheckIsNoLongerNeeded({ service, unit, definitions }: CheckSe
   return explainWhyServiceReplacesCheck(definitions, {
     id,
     unit,
+    interval: describeMonitorInterval(match),
     weight: service.found
       ? 'This becomes part of the score of the colocation constraint, unless the tracking entry has its own weight.'
       : 'The score under needed-by in kp2pcm.yaml replaces this weight.',
@@ -249,6 +248,25 @@ function explainHowToRunServiceOnAllNodes({
     : `replace \`follows\` with \`clone: true\` for ${name.value} in kp2pcm.yaml`;
 }
 
+/** Describes how often Pacemaker monitors a service, compared with the interval of the check that it replaces. */
+function describeMonitorInterval({ service, intervalMs }: CheckServiceMatch): FateInWords | string {
+  const id = service.name.value;
+  if (service.what.kind === 'nfs') return describeDefaultNfsMonitorInterval(id);
+  const configured = service.operations.find(
+    ({ name, interval }) => name === 'monitor' && interval,
+  )?.interval;
+  if (configured === undefined || configured === formatInterval(intervalMs))
+    return `Pacemaker monitors ${id} at least this often.`;
+  const [source, remedy] = service.found
+    ? ['the interval of another check of this service', 'give all checks of the service the same interval']
+    : ['as set in kp2pcm.yaml', `change the monitor operation of ${id} in kp2pcm.yaml`];
+  return buildDirectiveOutcome(
+    'approximate',
+    `Pacemaker monitors ${id} every ${configured} instead, ${source}.`,
+    `No action is needed unless a failure must be noticed sooner. In that case, ${remedy}, and translate again.`,
+  );
+}
+
 function describeDefaultNfsMonitorInterval(id: string): FateInWords {
   return buildDirectiveOutcome(
     'approximate',
@@ -285,7 +303,7 @@ function reportThatServiceResourceReplacesCheck(
         unit,
         weight: `No weight is needed, because ${id} runs on the node that holds the VIPs.`,
         where: `together with the VIPs of ${instance}`,
-        interval: what.kind === 'nfs' ? describeDefaultNfsMonitorInterval(id) : undefined,
+        interval: describeMonitorInterval(match),
         failureText,
         optOutAdvice: `If ${unit} should run on every node, ${explainHowToRunServiceOnAllNodes(match)}. Add \`needed-by: ${instance}\`, and translate again.`,
         thresholdAdvice,

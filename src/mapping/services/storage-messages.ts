@@ -1,5 +1,6 @@
 import { type Diagnostic, report } from '../../../grammar/source/diagnostic.ts';
 import { groupByKey } from '../../../grammar/source/grouped.ts';
+import type { ManualStep } from '../../plan/plan.ts';
 import { type Contribution, explainLinesInReport, listSourcePositions } from '../contribution.ts';
 import { findStorageManagedByScripts, isSamePath } from '../model/found-storage.ts';
 import type { MovingGroup } from '../model/moving-group.ts';
@@ -16,18 +17,7 @@ export function reportScriptsThatManageDisksOrNfs(context: RuleContext): Contrib
   const { storageScripts } = context.services;
   const unmanaged = context.groups.flatMap((group) => reportUnmanagedStorage(group, context));
   return {
-    manualSteps: unmanaged.flatMap(({ severity, summary, detail, help, at }) =>
-      severity === 'warning' && at
-        ? [
-            {
-              title: 'Let the cluster manage the disk',
-              instruction: `Warning: ${summary}. ${detail} Fix: ${help}. See docs/nfs.md.`,
-              when: 'before' as const,
-              from: listSourcePositions([at]),
-            },
-          ]
-        : [],
-    ),
+    manualSteps: unmanaged.map(convertStorageMessageToManualStep),
     outcomes: storageScripts.flatMap(({ script, group, services }) =>
       explainLinesInReport(
         [script.from],
@@ -41,6 +31,23 @@ export function reportScriptsThatManageDisksOrNfs(context: RuleContext): Contrib
       ),
       ...unmanaged,
     ],
+  };
+}
+
+function convertStorageMessageToManualStep({ code, summary, detail, help, at }: Diagnostic): ManualStep {
+  const from = listSourcePositions([at]);
+  if (code === storageFindings.nfsServerFound.code)
+    return {
+      title: 'Decide whether the cluster should manage the NFS server',
+      instruction: `kp2pcm has found that ${summary}. ${detail} To change that, ${help}.`,
+      when: 'after',
+      from,
+    };
+  return {
+    title: 'Let the cluster manage the disk',
+    instruction: `Warning: ${summary}. ${detail} Fix: ${help}. See docs/nfs.md.`,
+    when: 'before',
+    from,
   };
 }
 

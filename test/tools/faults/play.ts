@@ -142,7 +142,7 @@ function findProblemAfterSuccess(world: ReactingWorld, script: Script): string {
     const units = world.listSystemdUnits(which);
     if (units.some((unit) => unit.endsWith(other ?? '')))
       return `${script} is done, and ${other} is ${which}`;
-    if (!units.every((unit) => unit.endsWith(wanted ?? '')) || units.length === 0)
+    if (!world.nodeNames.every((node) => units.includes(`${node}-${wanted}`)))
       return `${script} is done, and ${wanted} is not ${which} everywhere`;
   }
   for (const address of world.vips)
