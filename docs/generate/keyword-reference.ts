@@ -138,7 +138,9 @@ function escapeMarkdown(text: string): string {
  * and names the footnote that explains them.
  */
 function renderOutcomeCell(path: readonly string[]): string {
-  return `${listPossibleOutcomesForKeyword(path).join(', ')} (${getFootnoteName(getFootnoteText(path))})`;
+  const note = getFootnoteName(getFootnoteText(path));
+  const reference = note === path.join('/') ? note : `same reason as ${note}`;
+  return `${listPossibleOutcomesForKeyword(path).join(', ')} (${reference})`;
 }
 
 /**

@@ -1,18 +1,14 @@
-import { formatSeconds, tokenFactor } from '../plan/failover-time.ts';
 import type { Plan } from '../plan/plan.ts';
 
 /** Returns the values for the section of MIGRATION.md on the quorum device, or null if the plan has no device. */
-export function describeQuorumDevice({ cluster: { quorumDevice, tokenMs }, nodes, instances }: Plan) {
+export function describeQuorumDevice({ cluster: { quorumDevice }, nodes, instances }: Plan) {
   if (!quorumDevice) return null;
-  const { host, tieBreaker, timeoutMs } = quorumDevice;
-  // qnetd gives up on a node after 1.5 heartbeats, and a heartbeat is 0.8 times the timeout.
-  const extraMs = timeoutMs * 1.2 - tokenMs * tokenFactor;
+  const { host, tieBreaker } = quorumDevice;
   const preferredNodes = new Set(
     instances.map((instance) => [...instance.nodes].sort((a, b) => b.score - a.score)[0]?.node),
   );
   return {
     host,
-    extraDowntime: extraMs >= 100 ? formatSeconds(extraMs) : null,
     half: nodes.length === 2 ? 'a node' : 'half of the nodes',
     tie:
       preferredNodes.size > 1

@@ -122,7 +122,7 @@ export function describeMajorityRequirement(
   return `If fewer than ${majority} of the ${nodeCount} nodes are up, all VIPs are down. With Keepalived, one node was enough. ${advice}`;
 }
 
-const countNodesNeededForQuorum = (nodeCount: number) => Math.floor(nodeCount / 2) + 1;
+export const countNodesNeededForQuorum = (nodeCount: number) => Math.floor(nodeCount / 2) + 1;
 
 function describeStopOnQuorumLoss(
   nodeCount: number,

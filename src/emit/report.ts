@@ -1,9 +1,7 @@
 import { groupByKey } from '../../grammar/source/grouped.ts';
 import { checkerSecretFile } from '../keepalived/lvs/checker-file.ts';
-import { listServiceNamesOfResourceAgent } from '../keepalived/services/service-idioms.ts';
 import { checkerFilePath, checkerUnit } from '../mapping/checker-unit.ts';
 import { ldirectordFilePath } from '../mapping/lvs/ldirectord.ts';
-import { findServicesControlledByNotifyScripts } from '../mapping/model/settled-services.ts';
 import { isCustomScriptRunAsRoot } from '../mapping/needed-scripts.ts';
 import { buildDefaultClusterName } from '../plan/cluster-name.ts';
 import { getResourceLookupTables } from '../plan/contents.ts';
@@ -11,6 +9,7 @@ import type { Fate, ManualStep, Plan } from '../plan/plan.ts';
 import { escapeToSingleLine, formatTerminalSafeJson } from '../shell/quote-text.ts';
 import type { Artefact } from '../translation.ts';
 import { findPreferredNode } from '../verify/placement-model.ts';
+import { buildGainAndCostSection } from './gain-and-cost/assessment.ts';
 import { buildReportDataForPlainMode } from './plain/report.ts';
 import { renderTemplate } from './render.ts';
 import { buildHealthCheckTableRows } from './report-checks.ts';
@@ -30,7 +29,6 @@ import {
   buildNotifyScriptTableRows,
   findNodesMissingNotifyScripts,
   isNotifyScriptDirective,
-  listNotifyCommands,
 } from './report-notify.ts';
 import {
   findManualWorkWithoutInstructions,
@@ -45,6 +43,7 @@ import { describeQuorumDevice } from './report-quorum-device.ts';
 import { listDecisionsAboutData, listReplacedScripts } from './report-scripts.ts';
 import { listAgentRequirements } from './script-needs.ts';
 import { isAgentFile } from './script-page.ts';
+import { listServicesThatCouldReplaceNotifyScripts } from './service-offers.ts';
 
 /** Returns the data for the "Load balancing" section of the report, or null if no node has virtual servers. */
 function buildLoadBalancingSection({ balancers = [], fates, instances }: Plan) {
@@ -120,37 +119,6 @@ function chooseNodeToRunMigrationOn(plan: Plan): string {
   return first?.name ?? '';
 }
 
-/**
- * Lists the services that are started by notify scripts, but that Pacemaker could manage directly if the user passed
- * --manage-services. Each item also has the ID of the Pacemaker resource that runs the notify scripts.
- */
-function listServicesThatCouldReplaceNotifyScripts(plan: Plan) {
-  const { primitives, primitive, notifiers } = getResourceLookupTables(plan);
-  const nodesWithConfig = plan.nodes.filter(({ file }) => file !== undefined);
-  const notifyCommandsByGroup = notifiers.map(({ group, agent }) => ({
-    group,
-    nodes: nodesWithConfig.map(({ name }) => listNotifyCommands(name, agent)),
-  }));
-  const managedUnits = new Set(primitives.flatMap(({ agent }) => listServiceNamesOfResourceAgent(agent)));
-  const replaceableChecks = new Set(plan.offers?.map(({ check }) => primitive(check)?.attributes['name']));
-  // Do not suggest --manage-services where it could cause a deadlock: a resource group waits for a successful check of
-  // haproxy, but haproxy starts only as part of that group.
-  const groupsWithRequiredCheck = plan.constraints.flatMap((rule) =>
-    rule.kind === 'rule' &&
-    rule.score === '-INFINITY' &&
-    /^track-(?:script|process)$/.test(rule.origin.rule) &&
-    // --manage-services can replace a check such as `pidof haproxy` with a Pacemaker resource for haproxy. The check
-    // then no longer exists, so do not count it as a check that the resource group needs.
-    !replaceableChecks.has(rule.attribute)
-      ? rule.resource
-      : [],
-  );
-  return findServicesControlledByNotifyScripts(notifyCommandsByGroup, managedUnits).flatMap(
-    ({ unit, group, scripts: [first] }) =>
-      first && !groupsWithRequiredCheck.includes(group) ? [{ id: first.id, group, unit }] : [],
-  );
-}
-
 /** Renders MIGRATION.md, the report that an administrator reviews before running the scripts. */
 export function renderMigrationReport(plan: Plan): Artefact {
   const text = renderTemplate(
@@ -199,6 +167,7 @@ function buildReportTemplateData(plan: Plan) {
     signs: buildClusterDrawingLegend(drawing),
     scores: describeScoreFormula(plan),
     silent: listVipsDownDuringRollback(plan),
+    gainAndCost: buildGainAndCostSection(plan),
     downtime: buildDowntimeSection(plan),
     installed: buildSectionAboutChangesOnNodes(plan),
     plain: buildReportDataForPlainMode(plan),
@@ -290,7 +259,10 @@ function buildQuorumAndFencingSection(plan: Plan) {
  * this configuration.
  */
 function createReplacerForExampleScriptPath({ scripts = [] }: Plan): (text: string) => string {
-  const realScriptPath = scripts.find(isCustomScriptRunAsRoot)?.path;
+  // A command without a directory, such as `killall`, is searched in PATH and cannot stand for a file.
+  const realScriptPath = scripts.find(
+    (script) => isCustomScriptRunAsRoot(script) && script.path.startsWith('/'),
+  )?.path;
   if (realScriptPath === undefined) return (text) => text;
   return (text) => text.replace(/\/usr\/local\/bin\/check(?![\w./-])/g, () => realScriptPath);
 }

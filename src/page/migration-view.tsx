@@ -44,7 +44,7 @@ export function buildMigrationAndRollbackTimelines(
     rows: [
       ...shown,
       // Draw Keepalived's row of the timeline: Keepalived runs until the cutover, and then a short gap follows. The gap
-      // stands for the 0.1 s in which no failover is possible (see docs/measured.md).
+      // stands for the 0.1 s in which no failover is possible.
       [
         createKeepalivedTimelineBar(2, nodes),
         createTimelineBar('gap', 1, 'no failover for about 0.1 s'),

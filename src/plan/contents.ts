@@ -27,6 +27,19 @@ export function servicesOf(plan: PlanBody): readonly Primitive[] {
   return getResourceLookupTables(plan).services;
 }
 
+/** Returns the names of the resource agents and alert agents of kp2pcm that a plan uses, such as `track`. */
+export function listOwnAgents(plan: PlanBody): string[] {
+  const used = getResourceLookupTables(plan).primitives.flatMap(
+    ({ agent }) => /^ocf:kp2pcm:(.+)/.exec(agent)?.[1] ?? [],
+  );
+  // Also collect the alert agents that kp2pcm installs, such as the one that sends mail. Alerts are not resources, so
+  // the search through the resources does not find them.
+  const alerts = plan.alerts.flatMap(({ path }) =>
+    plan.files.some((file) => file.path === path) ? path.replace(/.*\/(?:kp2pcm-)?/, '') : [],
+  );
+  return [...new Set([...used, ...alerts])].sort();
+}
+
 /**
  * Returns the primitives of a group or clone in start order. For the ID of a primitive, returns just that primitive.
  */

@@ -6,8 +6,15 @@
  * to another link before a node is declared dead.
  */
 export function computeKnetLinkTimers(tokenMs: number, linkCount: number): Readonly<Record<string, string>> {
-  const timeoutMs = linkCount > 1 ? Math.max(400, Math.round(tokenMs / 2)) : tokenMs * 3;
-  return { ping_interval: '200', ping_timeout: `${timeoutMs}`, pong_count: '1' };
+  return {
+    ping_interval: '200',
+    ping_timeout: `${getKnetLinkTimeoutMs(tokenMs, linkCount)}`,
+    pong_count: '1',
+  };
+}
+
+export function getKnetLinkTimeoutMs(tokenMs: number, linkCount: number): number {
+  return linkCount > 1 ? Math.max(400, Math.round(tokenMs / 2)) : tokenMs * 3;
 }
 
 /**
@@ -24,6 +31,9 @@ export const tokenFactor = 2.2;
  */
 export const vipTakeoverMs = 250;
 
+/** In a planned move, the time from the scheduler's decision until the VIP answers on another node. */
+export const plannedTakeoverMs = 500;
+
 /**
  * A node can be unresponsive for this many Corosync token timeouts without losing its VIP. An example is a virtual
  * machine that is paused briefly.
@@ -36,6 +46,29 @@ export const toleratedTokenTimeouts = 2;
  * the updates time to finish.
  */
 export const schedulerPauseMs = 1000;
+
+/**
+ * The time by which one member of a resource group prolongs a move when it starts and when it stops. To measure the
+ * times, run `npm run cluster:prove -- profiles`, or `kp2pcm rehearse` with several VIPs.
+ */
+export const memberTimes = {
+  ipAddr2: { startMs: 100, stopMs: 100 },
+  kp2pcmAgent: { startMs: 100, stopMs: 100 },
+  /** An IPv6 VIP with the option `-nodad`. */
+  withDuplicateDetection: { startMs: 2000, stopMs: 100 },
+} as const;
+
+/**
+ * The monitor interval of ethmonitor. Each run costs about 0.1 s of CPU time. At this interval, a VIP still moves
+ * within 5 s of a link failure.
+ */
+export const linkPollIntervalMs = 3000;
+
+/** With a quorum device, the remaining node needs this long to run its heuristics and get the vote. */
+export const quorumVoteMs = 1000;
+
+/** qnetd gives up on a node after 1.5 heartbeats, and a heartbeat is 0.8 times the timeout of the quorum device. */
+export const quorumDeviceTimeoutFactor = 1.2;
 
 /**
  * Formats milliseconds as seconds with one decimal, such as `3.6 s`. Failover times are not known more precisely than

@@ -447,6 +447,8 @@ export interface Downtime {
   readonly nodeFailureMs: number;
 }
 
+export type DowntimeBySetup = Readonly<Record<'keepalived' | AgentProfile, Downtime>>;
+
 /** A machine outside the cluster that runs corosync-qnetd, and gives the cluster one further vote. */
 export interface QuorumDevice {
   /** The host name or IP address of the machine. */
@@ -494,7 +496,10 @@ export interface ClusterSettings {
    * The estimated downtime of the VIPs with Keepalived, with `--agents standard` and with `--agents fast`. Absent in
    * plans written before kp2pcm 0.3.0.
    */
-  readonly downtime?: Readonly<Record<'keepalived' | AgentProfile, Downtime>>;
+  readonly downtime?: DowntimeBySetup & {
+    /** The same figures for each resource group. Absent if there is only one, and in plans of kp2pcm 0.3.0. */
+    readonly groups?: readonly (DowntimeBySetup & { readonly group: string })[];
+  };
   readonly quorumPolicy: 'ignore' | 'stop' | 'freeze' | 'suicide' | 'demote';
   /** Absent if the cluster has no quorum device. */
   readonly quorumDevice?: QuorumDevice;

@@ -40,6 +40,20 @@ function listClusterNotesAndErrors({ note, errors }: SurveyedCluster): string[] 
   return [...(note === undefined ? [] : [note]), ...errors.map((error) => `Cannot be translated: ${error}`)];
 }
 
+function describeGainAndCost({ gainAndCost }: SurveyedCluster): string[] | undefined {
+  if (!gainAndCost) return undefined;
+  const { gains, costs } = gainAndCost;
+  return [
+    `gain: ${gains.join(', ') || 'little'}`,
+    ...(costs.length > 0 ? [`cost: ${costs.join(', ')}`] : []),
+  ];
+}
+
+function describeBestOptions({ gainAndCost }: SurveyedCluster): string[] {
+  const { options = [] } = gainAndCost ?? {};
+  return options.length > 0 ? [`Would gain most from: ${options.join(', ')}`] : [];
+}
+
 /**
  * Renders the result of `kp2pcm survey` as plain text. A table shows how many problems and manual steps each cluster
  * has, and the details follow below the table.
@@ -55,8 +69,18 @@ function renderAsText(survey: Survey): string {
     `${cluster.manualSteps?.length ?? '?'}`,
     cluster.agents ? cluster.agents.join(' ') || 'none' : '?',
     cluster.protection ? cluster.protection.join(', ') || 'none' : '?',
+    describeGainAndCost(cluster)?.join('; ') ?? '?',
   ]);
-  const heads = ['CLUSTER', 'NODES', 'VIPS', 'PROBLEMS', 'MANUAL STEPS', 'KP2PCM AGENTS', 'PROTECTION'];
+  const heads = [
+    'CLUSTER',
+    'NODES',
+    'VIPS',
+    'PROBLEMS',
+    'MANUAL STEPS',
+    'KP2PCM AGENTS',
+    'PROTECTION',
+    'GAIN AND COST',
+  ];
   const skipped = survey.skipped.map(({ name, path, reason }) => `  ${name} (${path}): ${reason}`);
   const blocks = [
     [summarizeSurvey(survey)],
@@ -73,6 +97,7 @@ function listClusterDetails(cluster: SurveyedCluster): string[] {
   const { wrongToday = [], manualSteps = [], command, nodes } = cluster;
   const lines = [
     ...listClusterNotesAndErrors(cluster),
+    ...describeBestOptions(cluster),
     ...wrongToday.map((fault) => `Existing problem: ${fault}`),
     ...manualSteps.map((step) => `Manual step: ${step}`),
     command ?? `Files: ${nodes.map(({ path }) => path).join(' ')}`,
@@ -92,6 +117,7 @@ function renderAsMarkdown(survey: Survey): string {
     toCell(cluster.manualSteps),
     toCell(cluster.agents),
     toCell(cluster.protection),
+    toCell(describeGainAndCost(cluster)?.concat(describeBestOptions(cluster))),
     cluster.command === undefined
       ? 'none'
       : `<code>${escapeMarkdownIncludingBackticks(escapeToSingleLine(cluster.command))}</code>`,
@@ -104,6 +130,7 @@ function renderAsMarkdown(survey: Survey): string {
     'Manual steps',
     'kp2pcm agents',
     'Protection',
+    'Gain and cost',
     'Command',
   ];
   const table = [heads, heads.map(() => '---'), ...rows].map((cells) => `| ${cells.join(' | ')} |\n`);

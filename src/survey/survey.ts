@@ -1,9 +1,10 @@
 import { hasErrors } from '../../grammar/source/diagnostic.ts';
 import { groupHostsIntoClusters } from '../cluster/host-groups.ts';
+import { type GainAndCost, summarizeGainAndCost } from '../emit/gain-and-cost/assessment.ts';
 import type { NodeConfiguration } from '../keepalived/node-configuration.ts';
 import { toIpAddressKey } from '../keepalived/words/ip-address.ts';
 import { buildDefaultClusterName } from '../plan/cluster-name.ts';
-import { getResourceLookupTables } from '../plan/contents.ts';
+import { listOwnAgents } from '../plan/contents.ts';
 import type { Plan } from '../plan/plan.ts';
 import { listProtectionsFromSplitBrain } from '../plan/protection.ts';
 import { readNodeConfigurations } from '../read-nodes.ts';
@@ -41,7 +42,7 @@ export interface SurveyedCluster extends Pick<HostGroup, 'status' | 'note'> {
   /** The errors that prevent the translation of the cluster. */
   readonly errors: readonly string[];
   /**
-   * The problems that kp2pcm found in the existing Keepalived setup. This field and the next three are absent if the
+   * The problems that kp2pcm found in the existing Keepalived setup. This field and the next four are absent if the
    * cluster was not translated.
    */
   readonly wrongToday?: readonly string[];
@@ -49,6 +50,7 @@ export interface SurveyedCluster extends Pick<HostGroup, 'status' | 'note'> {
   readonly agents?: readonly string[];
   /** What protects the migrated cluster from split brain, such as `quorum device`. Empty if nothing does. */
   readonly protection?: readonly string[];
+  readonly gainAndCost?: GainAndCost;
   /**
    * The kp2pcm command with which the user can translate this cluster. Absent if it is unclear which of the hosts form
    * a cluster.
@@ -124,19 +126,12 @@ export function summarizeHostGroupAsCluster(
 
 function summarizePlan(
   plan: Plan,
-): Pick<SurveyedCluster, 'wrongToday' | 'manualSteps' | 'agents' | 'protection'> {
-  const used = getResourceLookupTables(plan).primitives.flatMap(
-    ({ agent }) => /^ocf:kp2pcm:(.+)/.exec(agent)?.[1] ?? [],
-  );
-  // Also collect the alert agents that kp2pcm installs, such as the one that sends mail. Alerts are not resources, so
-  // the search through the resources does not find them.
-  const alerts = plan.alerts.flatMap(({ path }) =>
-    plan.files.some((file) => file.path === path) ? path.replace(/.*\/(?:kp2pcm-)?/, '') : [],
-  );
+): Pick<SurveyedCluster, 'wrongToday' | 'manualSteps' | 'agents' | 'protection' | 'gainAndCost'> {
   return {
     wrongToday: (plan.faults ?? []).map(({ summary }) => summary),
     manualSteps: plan.manualSteps.map(({ title }) => title.replace(/\.$/, '')),
-    agents: [...new Set([...used, ...alerts])].sort(),
+    agents: listOwnAgents(plan),
     protection: listProtectionsFromSplitBrain(plan),
+    gainAndCost: summarizeGainAndCost(plan),
   };
 }

@@ -12,7 +12,7 @@ import {
   type Settled,
   settle,
 } from '../keepalived/election.ts';
-import { formatSeconds } from '../plan/failover-time.ts';
+import { formatSeconds, plannedTakeoverMs } from '../plan/failover-time.ts';
 import { type FailoverFault, formatFileAndLine, type Plan } from '../plan/plan.ts';
 import { GroupHistory, listOnlineNodesThatHoldVips, type VerificationSubject } from './compare.ts';
 import { findResourceGroupForElection, listReportedBehaviourDifferences } from './deviations.ts';
@@ -93,9 +93,6 @@ export interface SimulatedStep {
    */
   readonly faults: readonly FailoverFault[];
 }
-
-/** The time from the scheduler's decision until the VIP answers on another node (see docs/measured.md). */
-const moveMs = 500;
 
 /**
  * Simulates how Keepalived and the planned Pacemaker cluster react to a sequence of events, such as node failures. At
@@ -348,6 +345,6 @@ function describePacemakerReactionTime(
   // Show Pacemaker's failover time as "in about N s", because it is only a typical value. Keepalived's time is an upper
   // limit, and is therefore shown as "within N s".
   const usualMs =
-    event.kind === 'dies' ? plan.cluster.failoverMs : getDetectionTimeMs(event, watched) + moveMs;
+    event.kind === 'dies' ? plan.cluster.failoverMs : getDetectionTimeMs(event, watched) + plannedTakeoverMs;
   return ` in about ${formatSeconds(usualMs)}`;
 }

@@ -16,8 +16,7 @@ test('a plan has one failover time, in the report, in migrate.sh and in a compar
   const { plan } = planNodes(renderVrrpPair({ addresses }), { addresses: 'single' });
   const time = formatSeconds(plan.cluster.failoverMs);
   expect(time).not.toBe(formatSeconds(before.cluster.failoverMs));
-  expect(renderReportText(plan)).toMatch(new RegExp(`this plan.* \\| up to ${time} \\|$`, 'm'));
-  expect(renderReportText(plan)).toContain('| Keepalived | 0.6 s | up to 3.6 s |');
+  expect(renderReportText(plan)).toContain(`| The active node dies | up to 3.6 s | up to ${time} |`);
   expect(renderMigrationScripts(plan, ['migrate.sh'])[0]?.text).toContain(
     `are up elsewhere in about ${time}\n`,
   );
@@ -27,8 +26,15 @@ test('a plan has one failover time, in the report, in migrate.sh and in a compar
 });
 
 test('nothing says that addresses are away at a planned move, unless they are', () => {
-  const getDowntimeOfPlannedMove = (plan: Plan) =>
-    /this plan.*? \| (.+?) \|/.exec(renderReportText(plan))?.[1];
+  const getDowntimeOfPlannedMove = (plan: Plan) => {
+    const readRow = (start: string) =>
+      renderReportText(plan)
+        .split('\n')
+        .find((line) => line.startsWith(`| ${start}`))
+        ?.split('|') ?? [];
+    const column = readRow('Event').findIndex((head) => head.includes('this plan'));
+    return readRow('The active node stops')[column]?.trim();
+  };
   expect(getDowntimeOfPlannedMove(planNodes(renderVrrpPair(), { agents: 'fast' }).plan)).toBe('none');
   expect(getDowntimeOfPlannedMove(planNodes(renderVrrpPair()).plan)).toMatch(/^0\.\d s$/);
 });

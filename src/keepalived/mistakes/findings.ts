@@ -27,7 +27,7 @@ export const mistakeFindings = defineMessageTypes({
   trackedNameMisspelt: `KP164 warning today: a tracked name is not defined, but a similar one is
     If Keepalived does not find a tracked name, it logs a message and ignores the entry. The instance then runs without this check. The name is probably misspelt.`,
   scriptSecurity: `KP165 note: scripts run without script security
-    Without enable_script_security, Keepalived logs \`SECURITY VIOLATION - scripts are being executed but script_security not enabled\`. It still runs every script, even a script that users other than root can modify. The missing setting has no other effect. Pacemaker runs the scripts as root, so make sure that only root can write to them and to their directories.`,
+    Without enable_script_security, Keepalived logs \`SECURITY VIOLATION - scripts are being executed but script_security not enabled\`. It still runs every script, even a script that users other than root can modify. The missing setting has no other effect. The cluster runs each script as the same user as Keepalived did, which is often root. Make sure that no other user can write to a script or to its directories.`,
   unicastWithoutPeers: `KP166 warning: unicast is configured, but there is no peer
     If unicast_peer has no entry, Keepalived logs a message and uses multicast. Nodes that do have unicast peers do not receive these adverts, and most clouds do not forward multicast. Each node then becomes master, which is a split brain.`,
   prefixNotMeant: `KP167 warning: an address probably has the wrong prefix length

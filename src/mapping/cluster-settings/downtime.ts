@@ -1,45 +1,54 @@
 import { groupByKey } from '../../../grammar/source/grouped.ts';
 import { ElementIds } from '../../plan/element-ids.ts';
-import { schedulerPauseMs, tokenFactor, vipTakeoverMs } from '../../plan/failover-time.ts';
+import {
+  memberTimes,
+  quorumDeviceTimeoutFactor,
+  quorumVoteMs,
+  schedulerPauseMs,
+  tokenFactor,
+  vipTakeoverMs,
+} from '../../plan/failover-time.ts';
 import type { AgentProfile, Downtime } from '../../plan/plan.ts';
 import { chooseResourceAgentForVip, ipAddr2Agent } from '../addresses/address-agent.ts';
 import { mergeVipsIntoSharedResources } from '../addresses/virtual-address.ts';
 import type { MovingAddress, MovingGroup } from '../model/moving-group.ts';
 import type { RuleContext } from '../rule.ts';
+import { findQuorumDeviceHost, quorumDeviceTimers } from './quorum-device.ts';
 import { chooseWatchdogTimeouts } from './watchdog.ts';
-
-/**
- * Upper estimates of the time that IPaddr2 and kp2pcm's agents need to start or stop one VIP resource. To measure the
- * real times, run `npm run cluster:prove -- profiles`.
- */
-const ipAddr2 = { startMs: 200, stopMs: 150 };
-const kp2pcmAgent = { startMs: 100, stopMs: 100 };
-const duplicateDetectionMs = 2000;
 
 /**
  * Estimates how long a VIP is down at most, both in a planned move and after a node failure. The estimate depends on
  * `profile`, the value of the option --agents (standard or fast).
  */
-export function estimateDowntime(context: RuleContext, profile: AgentProfile, tokenMs: number): Downtime {
-  const groups = context.groups.map((group) => copyGroupWithOtherResourceAgents(group, profile));
+export function estimateDowntime(
+  context: RuleContext,
+  chosenGroups: readonly MovingGroup[],
+  profile: AgentProfile,
+  tokenMs: number,
+): Downtime {
+  const groups = chosenGroups.map((group) => copyGroupWithOtherResourceAgents(group, profile));
   const services = context.options.companion?.services ?? [];
   const waitsForService = services.some(({ place }) => place.kind === 'follows' && place.start === 'before');
   return {
     plannedMoveMs: Math.max(0, ...groups.map((group) => estimatePlannedMoveMs(group, waitsForService))),
-    nodeFailureMs: estimateFailoverTimeMs(tokenMs, groups) + getWatchdogWaitMs(context, tokenMs),
+    nodeFailureMs: estimateFailoverTimeMs(tokenMs, groups) + estimateWaitForLostNodeMs(context, tokenMs),
   };
 }
 
-/** Returns how long the nodes wait for the watchdog of a lost node, or 0 if the cluster has no watchdog. */
-export function getWatchdogWaitMs(context: RuleContext, tokenMs: number): number {
-  return (chooseWatchdogTimeouts(context, tokenMs)?.waitS ?? 0) * 1000;
+/**
+ * Returns how long the nodes wait after Corosync has noticed a lost node. They wait for the vote of a quorum device,
+ * which may notice the loss later, and for the watchdog of that node.
+ */
+export function estimateWaitForLostNodeMs(context: RuleContext, tokenMs: number): number {
+  const watchdogMs = (chooseWatchdogTimeouts(context, tokenMs)?.waitS ?? 0) * 1000;
+  if (!findQuorumDeviceHost(context.options)) return watchdogMs;
+  const lagMs = quorumDeviceTimers.timeoutMs * quorumDeviceTimeoutFactor - tokenMs * tokenFactor;
+  return Math.max(0, Math.round(lagMs)) + quorumVoteMs + watchdogMs;
 }
 
 /** Estimates the time from a node failure until all VIPs of these groups are up on another node. */
 export function estimateFailoverTimeMs(tokenMs: number, groups: readonly MovingGroup[]): number {
-  const starts = groups.map((group) =>
-    sum(estimateVipStartAndStopTimes(group).map(({ startMs }) => startMs)),
-  );
+  const starts = groups.map((group) => sum(estimateStartAndStopTimes(group).map(({ startMs }) => startMs)));
   const schedulerDelayMs = groups.some(({ profile }) => profile === 'standard') ? schedulerPauseMs : 0;
   // The failover time is the sum of Corosync's failure detection, Pacemaker's reaction and the start of the VIPs. The
   // measured reaction time (`vipTakeoverMs`) already includes the start of one VIP, so do not count that start twice.
@@ -47,8 +56,8 @@ export function estimateFailoverTimeMs(tokenMs: number, groups: readonly MovingG
     tokenMs * tokenFactor +
       vipTakeoverMs +
       schedulerDelayMs +
-      Math.max(kp2pcmAgent.startMs, ...starts) -
-      kp2pcmAgent.startMs,
+      Math.max(memberTimes.kp2pcmAgent.startMs, ...starts) -
+      memberTimes.kp2pcmAgent.startMs,
   );
 }
 
@@ -62,9 +71,7 @@ export function estimatePlannedMoveMs(group: MovingGroup, waitsForService = fals
     !group.following &&
     !waitsForService &&
     !group.addresses.some(usesDuplicateAddressDetection);
-  return migrates
-    ? 0
-    : sum(estimateVipStartAndStopTimes(group).map(({ startMs, stopMs }) => startMs + stopMs));
+  return migrates ? 0 : sum(estimateStartAndStopTimes(group).map(({ startMs, stopMs }) => startMs + stopMs));
 }
 
 /**
@@ -79,14 +86,16 @@ function copyGroupWithOtherResourceAgents(group: MovingGroup, profile: AgentProf
   return { ...group, profile, form: 'single', addresses };
 }
 
-/** Returns the estimated start and stop times of each VIP resource in the group. */
-function estimateVipStartAndStopTimes(group: MovingGroup) {
-  return [...groupByKey(group.addresses, ({ id }) => id).values()].map(([vip]) => {
+/** Returns the estimated start and stop times of the group's virtual MAC interfaces and VIP resources. */
+function estimateStartAndStopTimes(group: MovingGroup) {
+  const { ipAddr2, kp2pcmAgent, withDuplicateDetection } = memberTimes;
+  const vips = [...groupByKey(group.addresses, ({ id }) => id).values()].map(([vip]) => {
     if (vip.isListed) return kp2pcmAgent;
+    if (usesDuplicateAddressDetection(vip)) return withDuplicateDetection;
     const { agent } = chooseResourceAgentForVip(vip.address.first, vip.byInterface, group);
-    const cost = agent === ipAddr2Agent ? ipAddr2 : kp2pcmAgent;
-    return usesDuplicateAddressDetection(vip) ? { ...cost, startMs: duplicateDetectionMs } : cost;
+    return agent === ipAddr2Agent ? ipAddr2 : kp2pcmAgent;
   });
+  return [...group.vmacs.map(() => kp2pcmAgent), ...vips];
 }
 
 function usesDuplicateAddressDetection({ address: { first } }: MovingAddress): boolean {

@@ -9,7 +9,7 @@ import {
   toleratedTokenTimeouts,
   vipTakeoverMs,
 } from '../../plan/failover-time.ts';
-import type { Downtime, Property } from '../../plan/plan.ts';
+import type { ClusterSettings, Downtime, Property } from '../../plan/plan.ts';
 import { hasOnlyAddressAndPrefixLength } from '../addresses/virtual-address.ts';
 import { describeOriginOfClusterElement, explainLinesInReport, type RuleOutcome } from '../contribution.ts';
 import { getMigrationAdviceForKeyword } from '../default-outcomes/index.ts';
@@ -18,7 +18,7 @@ import type { MovingGroup } from '../model/moving-group.ts';
 import { decideWhichResourceAgentsToUse } from '../profile.ts';
 import type { Rule, RuleContext } from '../rule.ts';
 import { isFencingEnabled } from '../rule.ts';
-import { estimateDowntime, estimateFailoverTimeMs, getWatchdogWaitMs } from './downtime.ts';
+import { estimateDowntime, estimateFailoverTimeMs, estimateWaitForLostNodeMs } from './downtime.ts';
 import { warnOfDrawbacksOfStandardAgents } from './profile-warnings.ts';
 
 const name = 'failure-detection';
@@ -26,17 +26,18 @@ const name = 'failure-detection';
 export const failureDetection: Rule = {
   name,
   sentence:
-    'advert_int and down_timer_adverts become Corosync’s token timeout, chosen so that failover is not slower than with Keepalived',
+    'advert_int and down_timer_adverts become Corosync’s token timeout, chosen so that a dead node is noticed about as soon as with Keepalived',
   translateToPacemaker(context) {
     const failoverMs = Math.min(...context.groups.map(computeKeepalivedFailoverMs));
     const configuredToken = context.options.companion?.cluster.tokenMs;
     const { tokenMs, reason } = chooseCorosyncTokenTimeout(context, failoverMs);
-    const afterMs = estimateFailoverTimeMs(tokenMs, context.groups) + getWatchdogWaitMs(context, tokenMs);
+    const afterMs =
+      estimateFailoverTimeMs(tokenMs, context.groups) + estimateWaitForLostNodeMs(context, tokenMs);
     const lines = context.groups
       .flatMap(({ source }) => listInstanceConfigsOfAllNodes(source))
       .map(({ advertIntervalMs, directive }) => advertIntervalMs.from ?? directive);
     const shortestMs = Math.round((reason ? tokenMs : shortestTokenMs) * tokenFactor + vipTakeoverMs);
-    const isSlower = failoverMs < shortestMs + getWatchdogWaitMs(context, tokenMs);
+    const isSlower = failoverMs < shortestMs + estimateWaitForLostNodeMs(context, tokenMs);
     const fidelity = isSlower ? 'approximate' : 'equivalent';
     const reasonPrefix = reason ? `${reason}; ` : '';
     const why = `${reasonPrefix}Keepalived took up to ${formatSeconds(failoverMs)} to take over the VIPs of a failed node; with this token they are up on another node after about ${formatSeconds(afterMs)}`;
@@ -45,11 +46,7 @@ export const failureDetection: Rule = {
       cluster: {
         tokenMs,
         failoverMs: afterMs,
-        downtime: {
-          keepalived: computeKeepalivedDowntime(context.groups),
-          standard: estimateDowntime(context, 'standard', tokenMs),
-          fast: estimateDowntime(context, 'fast', tokenMs),
-        },
+        downtime: estimateDowntimeOfAllSetups(context, tokenMs),
         origins: { token: describeOriginOfClusterElement(name, fidelity, why, lines) },
       },
       properties: isFast ? [transitionDelay] : [],
@@ -72,6 +69,22 @@ export const failureDetection: Rule = {
     };
   },
 };
+
+function estimateDowntimeOfAllSetups(
+  context: RuleContext,
+  tokenMs: number,
+): NonNullable<ClusterSettings['downtime']> {
+  const estimate = (groups: readonly MovingGroup[]) => ({
+    keepalived: computeKeepalivedDowntime(groups),
+    standard: estimateDowntime(context, groups, 'standard', tokenMs),
+    fast: estimateDowntime(context, groups, 'fast', tokenMs),
+  });
+  const { groups } = context;
+  return {
+    ...estimate(groups),
+    ...(groups.length > 1 && { groups: groups.map((group) => ({ group: group.id, ...estimate([group]) })) }),
+  };
+}
 
 /**
  * The cluster property transition-delay=100ms, which makes failovers faster. In about half of all failovers, Pacemaker

@@ -65,11 +65,11 @@ function disableFencing(context: RuleContext, settingAt: Span | undefined): Cont
   const isExplicit = settingAt !== undefined || options.fencing === 'none';
   const servicesAtRisk = (options.companion?.services ?? []).filter(canSplitBrainCorruptData);
   const fencingOff = buildStonithEnabledProperty('none', why, settingAt);
-  const deadtimeReason = 'a starting node waits 3 s for the others, about as long as Keepalived did';
+  const deadtimeReason = 'a starting node waits only 3 s for the others, instead of 20 s';
   return {
     ...fencingOff,
     // Since fencing is off here, shorten dc-deadtime, the time that a starting node waits for the other nodes. A node
-    // that boots alone then starts the VIPs about as soon as Keepalived did. With fencing, such a short wait could get
+    // that boots alone then starts the VIPs soon, as Keepalived did. With fencing, such a short wait could get
     // a slowly booting node fenced.
     properties: [
       ...(fencingOff.properties ?? []),

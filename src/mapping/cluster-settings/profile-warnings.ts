@@ -1,10 +1,11 @@
 import { type Diagnostic, report } from '../../../grammar/source/diagnostic.ts';
 import { formatSeconds } from '../../plan/failover-time.ts';
 import type { Downtime } from '../../plan/plan.ts';
+import { linkCostMs } from '../../plan/processor-time.ts';
 import type { MovingGroup } from '../model/moving-group.ts';
 import { getEffectiveTrackEntries } from '../model/tracking.ts';
 import type { RuleContext } from '../rule.ts';
-import { estimateFailoverTimeMs, estimatePlannedMoveMs, getWatchdogWaitMs } from './downtime.ts';
+import { estimateFailoverTimeMs, estimatePlannedMoveMs, estimateWaitForLostNodeMs } from './downtime.ts';
 import { profileFindings } from './findings.ts';
 
 /** kp2pcm warns if a planned move of the VIPs is slower than with Keepalived by more than this time. */
@@ -12,9 +13,6 @@ const toleratedMs = 1000;
 
 /** IPaddr2 without the parameter nodad takes this long to start an IPv6 address (measured with 4.12). */
 const ipv6StartMs = 3600;
-
-/** The CPU time per minute that the agent ethmonitor uses to monitor one network interface. */
-const linkCostMs = 1300;
 
 /** kp2pcm warns about the CPU load if a node monitors at least this many network interfaces. */
 const manyLinks = 4;
@@ -32,7 +30,7 @@ export function warnOfDrawbacksOfStandardAgents(
     ...context.groups.flatMap((group) =>
       warnIfManyVipsMoveSlowly(
         group,
-        estimateFailoverTimeMs(tokenMs, [group]) + getWatchdogWaitMs(context, tokenMs),
+        estimateFailoverTimeMs(tokenMs, [group]) + estimateWaitForLostNodeMs(context, tokenMs),
         keepalivedDowntime(group),
       ),
     ),

@@ -1,17 +1,12 @@
 import { agentText, watcherPath } from '../../../templates/agents/index.ts';
 import { listInstanceConfigsOfAllNodes } from '../../cluster/failover-cluster.ts';
+import { linkPollIntervalMs } from '../../plan/failover-time.ts';
 import type { AgentProfile, PlanFile } from '../../plan/plan.ts';
 import { explainLinesInReport, retriedAfterFailure } from '../contribution.ts';
 import type { Definition } from '../model/tracking.ts';
 import { decideWhichResourceAgentsToUse } from '../profile.ts';
 import type { Rule } from '../rule.ts';
 import { type CheckKind, createHealthCheckTranslator } from './check-rule.ts';
-
-/**
- * The monitor interval of ethmonitor, in seconds. Each run costs about 0.1 s of CPU time. At this interval, a VIP still
- * moves within 5 s of a link failure.
- */
-const linkIntervalS = 3;
 
 const commonLinkSettings: Omit<CheckKind<Definition>, 'agent'> = {
   rule: 'track-interface',
@@ -41,7 +36,7 @@ export const linkChecks: Readonly<Record<AgentProfile, CheckKind<Definition>>> =
       // Without these parameters, ethmonitor also sends ARP requests, and retries for 40 s before it reports a link as
       // down.
       attributes: { interface: name, name: attribute, link_status_only: 'true', repeat_count: '1' },
-      operations: `${linkIntervalS}s`,
+      operations: `${linkPollIntervalMs / 1000}s`,
       description: `monitors the link of ${name} and sets ${attribute} to 1 if it is up and 0 if it is down`,
     }),
     states: { up: ['eq', '1', 'has a link'], down: ['eq', '0', 'has no link'] },

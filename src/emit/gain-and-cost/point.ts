@@ -1,0 +1,15 @@
+/** One gain, cost or option. It contains no text of the configuration, except for the IDs of resources. */
+export interface Point {
+  /** A few words for the table of `kp2pcm survey`. */
+  readonly label: string;
+  /** Full sentences for MIGRATION.md. */
+  readonly text: string;
+}
+
+/** Returns a list with the point if the condition holds, and otherwise an empty list. */
+export function pointIf(condition: boolean, label: string, text: string): Point[] {
+  return condition ? [{ label, text }] : [];
+}
+
+/** Two estimates that differ by less than this are not worth a remark, because they are not more precise. */
+export const negligibleMs = 300;
