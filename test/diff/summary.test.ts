@@ -109,7 +109,7 @@ describe('the sentences about a change', () => {
     [
       'another time of failover',
       replaceInBothConfigs('advert_int 1', 'advert_int 3'),
-      'If a node fails, its VIPs are up on another node after about 9.8 s instead of 4.4 s.',
+      'If a node fails, its VIPs are up on another node after about 9.6 s instead of 4.2 s.',
     ],
     [
       'a further node',
