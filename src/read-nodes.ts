@@ -62,7 +62,7 @@ function readConfigurationOfOneNode(node: NodeInput, files: FileTree, options: T
     ...value,
     actingScripts: findScriptsThatDependOnKeepalived(calledScripts, read),
     doubtfulScripts: findDoubtfulScripts(calledScripts, read),
-    dataScripts: findScriptsThatMoveData(calledScripts, read),
+    dataScripts: findScriptsThatMoveData(calledScripts, read, readScript),
     stoppedChecks: findChecksThatNotifyScriptsBreak(value, read),
     scriptServices: guessServicesCheckedByScripts(value, read),
     storage: readMountsAndNfsExports(value, read, readScript),

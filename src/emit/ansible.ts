@@ -2,7 +2,14 @@ import { getResourceLookupTables } from '../plan/contents.ts';
 import { computeKnetLinkTimers } from '../plan/failover-time.ts';
 import type { Constraint, Origin, Plan, Primitive, Property } from '../plan/plan.ts';
 import { listSbdOptions } from '../plan/watchdog.ts';
-import { formatRuleCondition, getScoreOptionOfConstraint } from './cib.ts';
+import {
+  convertRuleForBothShells,
+  encryptionForBothShells,
+  listDevicesForBothShells,
+  needsSeveralRulesInCrmsh,
+  ValueByShell,
+} from './ansible-crmsh.ts';
+import { getScoreOptionOfConstraint, listOperationsWithDefaults } from './cib.ts';
 import { formatReasonWithConfigLines } from './command-words.ts';
 import { countCorosyncLinks } from './commands.ts';
 import { quoteForAnsible } from './escaped-text.ts';
@@ -15,15 +22,38 @@ import { explainProtectionForAnsible } from './target-protection.ts';
 const usageInstructions = [
   'These are variables for the Ansible role ha_cluster (fedora.linux_system_roles.ha_cluster). The role supports RHEL 8.3 and later, its derivatives, Fedora and SLES. It does not support Debian or Ubuntu. The role replaces the whole cluster configuration and starts the cluster, which activates the VIPs. To run the role while Keepalived still holds the VIPs, add the property maintenance-mode with the value true.',
   'Set ha_cluster_hacluster_password yourself, preferably in a vault. If the nodes run firewalld, also set ha_cluster_manage_firewall: true.',
-  'On SLES the role uses crmsh, and supports neither alerts nor the constraint option score-attribute.',
 ];
+
+/** Says what the role does in another way on SLES, where it uses crmsh. */
+function explainLimitsOfCrmsh({ cluster, nodes, alerts, constraints }: Plan): string[] {
+  const timers = Object.entries(
+    computeKnetLinkTimers(cluster.tokenMs, Math.max(1, countCorosyncLinks(nodes))),
+  );
+  const split = constraints.flatMap((constraint) =>
+    constraint.kind !== 'prefers' && constraint.kind !== 'avoids' && needsSeveralRulesInCrmsh(constraint)
+      ? constraint.id
+      : [],
+  );
+  return [
+    'ON SLES the role uses crmsh. It then switches maintenance-mode off at its end, so stop Keepalived before you run it. Values with ha_cluster_pacemaker_shell differ between pcs and crmsh. Keep the space at the start of each rule, because crmsh needs it.',
+    `On SLES the role ignores the timers of the links. After each run, add an interface section for each link to the totem section of corosync.conf, with its linknumber and ${timers.map(([name, value]) => `knet_${name}: ${value}`).join(', ')}.`,
+    ...(alerts.length > 0
+      ? ['On SLES the role creates no alerts. Take them from the output for crmsh.']
+      : []),
+    ...(split.length > 0
+      ? [
+          `On SLES these constraints get several rules, which Pacemaker 3 refuses: ${split.join(', ')}. With Pacemaker 3, take them from the output for crmsh.`,
+        ]
+      : []),
+  ];
+}
 
 /**
  * An item of a YAML list in ha_cluster.yml, the file with the variables for the Ansible role. If the item has a field
  * named `#`, its value is written as a comment above the item. An empty list is left out of the file.
  */
 type AnsibleListItem = string | AnsibleMapping | AnsibleMapping[];
-type AnsibleValue = string | boolean | AnsibleListItem[] | AnsibleMapping;
+type AnsibleValue = string | boolean | ValueByShell | AnsibleListItem[] | AnsibleMapping;
 interface AnsibleMapping {
   readonly [name: string]: AnsibleValue;
 }
@@ -38,6 +68,7 @@ export function renderAnsibleVariables(plan: Plan): string {
   const head = renderHeaderComment(plan, [
     ...explainProtectionForAnsible(plan),
     ...usageInstructions,
+    ...explainLimitsOfCrmsh(plan),
     ...(isIncomplete
       ? ['NOT COMPLETE: the role does not support parameters that differ between nodes. See LEFT OUT below.']
       : []),
@@ -72,7 +103,11 @@ function buildRoleVariables(plan: Plan): AnsibleMapping {
     // Make the Ansible role install the cloud fence agents if the plan uses one. The role omits them by default.
     ...(primitives.some(({ agent }) => cloudAgent.test(agent)) && { install_cloud_agents: 'true' }),
     node_options: listCorosyncAddressesPerNode(plan),
-    transport: { type: 'knet', links: Array.from({ length: linkCount }, () => timers) },
+    transport: {
+      type: 'knet',
+      links: Array.from({ length: linkCount }, () => timers),
+      crypto: encryptionForBothShells,
+    },
     totem: { options: toNameValuePairs({ token: `${cluster.tokenMs}`, token_coefficient: '0' }) },
     ...buildQuorumDeviceVariables(plan),
     ...buildSbdVariables(plan),
@@ -87,9 +122,13 @@ function buildRoleVariables(plan: Plan): AnsibleMapping {
         meta_attrs: toAnsibleAttrsList(meta),
       }),
     ),
-    // No clone ID is given, because the plan already uses the default ID of pcs, which is RESOURCE-clone.
-    resource_clones: clones.map(({ of, meta, origin }) =>
-      addYamlCommentCitingKeepalivedConf(origin, { resource_id: of, meta_attrs: toAnsibleAttrsList(meta) }),
+    // The ID is the default of pcs, but for crmsh the role would choose another one.
+    resource_clones: clones.map(({ id, of, meta, origin }) =>
+      addYamlCommentCitingKeepalivedConf(origin, {
+        id,
+        resource_id: of,
+        meta_attrs: toAnsibleAttrsList(meta),
+      }),
     ),
     constraints_location: constraints.map(convertLocationConstraintForAnsible),
     constraints_colocation: colocations.map(({ id, resource, with: leader, score, origin }) =>
@@ -113,24 +152,32 @@ function buildRoleVariables(plan: Plan): AnsibleMapping {
       addYamlCommentCitingKeepalivedConf(origin, {
         level: `${level}`,
         target: node,
-        resource_ids: [...devices],
+        resource_ids: listDevicesForBothShells(devices),
       }),
     ),
-    alerts: alerts.map(({ id, path, options, recipients, origin }) =>
-      addYamlCommentCitingKeepalivedConf(origin, {
-        id,
-        // The Ansible role fails if an alert has no description, although its documentation calls the field optional.
-        description: id,
-        path,
-        instance_attrs: toAnsibleAttrsList(options),
-        recipients: recipients.map(({ value, id: recipient }) => ({
-          value,
-          id: recipient,
-          description: value,
-        })),
-      }),
-    ),
+    alerts: alerts.map(convertAlertForAnsible),
   };
+}
+
+function convertAlertForAnsible({
+  id,
+  path,
+  options,
+  recipients,
+  origin,
+}: Plan['alerts'][number]): AnsibleMapping {
+  return addYamlCommentCitingKeepalivedConf(origin, {
+    id,
+    // The Ansible role fails if an alert has no description, although its documentation calls the field optional.
+    description: id,
+    path,
+    instance_attrs: toAnsibleAttrsList(options),
+    recipients: recipients.map(({ value, id: recipient }) => ({
+      value,
+      id: recipient,
+      description: value,
+    })),
+  });
 }
 
 function buildQuorumDeviceVariables({ cluster: { quorumDevice }, nodes }: Plan): AnsibleMapping {
@@ -178,10 +225,10 @@ function listCorosyncAddressesPerNode({ nodes }: Plan): AnsibleMapping[] {
 
 /**
  * Converts a Pacemaker primitive into an item of the Ansible variable ha_cluster_resource_primitives. Default
- * operations are not listed, because the Ansible role adds them from the agent's metadata, just as pcs does.
+ * operations are listed too, because the role adds them from the agent's metadata only if it uses pcs.
  */
 function convertPrimitiveForAnsible(resource: Primitive): AnsibleMapping {
-  const { id, agent, attributes, attributesOnNodes: [first] = [], operations, meta, origin } = resource;
+  const { id, agent, attributes, attributesOnNodes: [first] = [], meta, origin } = resource;
   // The Ansible role has only one set of parameters per resource. A parameter that differs between nodes is omitted,
   // because any single value would be wrong on some node.
   const commonParameters = Object.fromEntries(
@@ -196,7 +243,10 @@ function convertPrimitiveForAnsible(resource: Primitive): AnsibleMapping {
     agent,
     instance_attrs: toAnsibleAttrsList(commonParameters),
     meta_attrs: toAnsibleAttrsList(meta),
-    operations: operations.map(({ name, options }) => ({ action: name, attrs: toNameValuePairs(options) })),
+    operations: listOperationsWithDefaults(resource).map(({ name, options }) => ({
+      action: name,
+      attrs: toNameValuePairs(options),
+    })),
   };
 }
 
@@ -204,9 +254,10 @@ function convertLocationConstraintForAnsible(constraint: Constraint): AnsibleMap
   const { id, resource, kind, node, origin } = constraint;
   return addYamlCommentCitingKeepalivedConf(origin, {
     resource: { id: resource },
-    ...(kind === 'prefers' || kind === 'avoids' ? { node } : { rule: formatRuleCondition(constraint) }),
     id,
-    options: toNameValuePairs(getScoreOptionOfConstraint(constraint)),
+    ...(kind === 'prefers' || kind === 'avoids'
+      ? { node, options: toNameValuePairs(getScoreOptionOfConstraint(constraint)) }
+      : convertRuleForBothShells(constraint)),
   });
 }
 
@@ -225,6 +276,7 @@ function toNameValuePairs(values: Values): AnsibleMapping[] {
 function renderYamlField(name: string, value: AnsibleValue): string[] {
   if (typeof value === 'string') return [`${name}: ${quoteForAnsible(value)}`];
   if (typeof value === 'boolean') return [`${name}: ${value}`];
+  if (value instanceof ValueByShell) return [`${name}: ${value.render()}`];
   const inside = renderYamlBlock(value);
   return inside.length > 0 ? [`${name}:`, ...inside.map((line) => `  ${line}`)] : [];
 }

@@ -13,6 +13,12 @@ function describeDataScript({ script, target, isCertain }: PlanDataScript): stri
   return `${script} ${isCertain ? `${verb}s` : `may ${verb}`} ${target === 'disk' ? 'a disk' : target}`;
 }
 
+/** Returns the place in the manual that describes how the cluster can manage the data itself. */
+function findPageOfManual(target: PlanDataScript['target']) {
+  const file = target === 'disk' || target === 'DRBD' ? 'docs/nfs.md' : 'docs/database.md';
+  return { file, anchor: target === 'DRBD' ? 'drbd-instead-of-a-shared-disk' : null };
+}
+
 /** Returns one decision for each script that mounts a disk, or promotes DRBD or a database. */
 export function listDecisionsAboutData({ dataScripts = [], plain }: Plan) {
   const moves = `That applies to each move of the VIPs, including ${plain ? '' : '`check.sh --drill` and '}\`pcs node standby\`.`;
@@ -21,13 +27,14 @@ export function listDecisionsAboutData({ dataScripts = [], plain }: Plan) {
     const { target, from } = dataScript;
     const risk =
       target === 'disk'
-        ? `${unchecked}, so two nodes can have the disk mounted. Decide whether the cluster should mount the disk instead. docs/nfs.md in the manual of kp2pcm describes that.`
+        ? `${unchecked}, so two nodes can have the disk mounted. Decide whether the cluster should mount the disk instead.`
         : target === 'DRBD'
-          ? `${unchecked}, so the two copies can diverge. Decide whether the cluster should promote DRBD instead. docs/nfs.md in the manual of kp2pcm describes that, under “DRBD instead of a shared disk”.`
-          : 'A promotion cannot be undone by moving the VIPs back: there are then two primaries with different data, unless your scripts demote one. Decide whether the cluster should promote the database instead. docs/database.md in the manual of kp2pcm describes that.';
+          ? `${unchecked}, so the two copies can diverge. Decide whether the cluster should promote DRBD instead.`
+          : 'A promotion cannot be undone by moving the VIPs back: there are then two primaries with different data, unless your scripts demote one. Decide whether the cluster should promote the database instead.';
     return {
       title: `Data is at stake: ${describeDataScript(dataScript)}`,
       instruction: `${moves} ${risk}`,
+      page: findPageOfManual(target),
       places: formatSourceFileNames(from),
     };
   });

@@ -200,7 +200,10 @@ function listDecisionsForAdministrator(plan: Plan) {
       .filter((step) => step.when === when)
       .map(({ title, instruction, from }) => ({ title, instruction, places: formatSourceFileNames(from) }));
   const manual = groupDirectivesByReason(findManualWorkWithoutInstructions(plan), 'manual');
-  const stepsAfter = [...listDecisionsAboutData(plan), ...listManualSteps('after')];
+  const stepsAfter = [
+    ...listDecisionsAboutData(plan),
+    ...listManualSteps('after').map((step) => ({ ...step, page: null })),
+  ];
   /**
    * Suggestions to use --manage-services. Each one pairs a check or notify script with the Pacemaker resource that
    * could replace it, such as systemd:haproxy.

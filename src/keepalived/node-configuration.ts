@@ -177,7 +177,13 @@ export interface NodeStorage {
 export type StorageCommand =
   | ({ readonly kind: 'mount'; readonly isCertain?: boolean } & Partial<MountEntry>)
   | { readonly kind: 'unmount'; readonly target: string }
-  | { readonly kind: 'export'; readonly exports: readonly ExportEntry[] }
+  | {
+      readonly kind: 'export';
+      /** The exports that the command names and creates. */
+      readonly exports: readonly ExportEntry[];
+      /** The exports that the command removes, or that it takes from /etc/exports. */
+      readonly alsoChanged: readonly ExportEntry[];
+    }
   | { readonly kind: 'drbd'; readonly resource: string }
   | { readonly kind: 'nfs-server' | 'other' };
 

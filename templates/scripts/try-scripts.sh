@@ -132,7 +132,7 @@ node_verify_required_files_are_accessible() {
   local at
   for ((at = 0; at < ${#needed_files[@]}; at += 5)); do
     if [[ ${needed_files[at]} == "$this_node" ]]; then node_verify_user_can_run_or_read_file "${needed_files[@]:at+1:4}"; fi
-  done
+  done | awk '!printed[$0]++' # Several scripts may source the same file.
 }
 
 # Checks that USER may access FILE. MODE is `run` (execute it) or `read`. A third mode, `look`, checks no permissions

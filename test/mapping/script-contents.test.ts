@@ -1,3 +1,4 @@
+import { readFileSync } from 'node:fs';
 import { posix } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { renderMigrationReport } from '../../src/emit/report.ts';
@@ -60,6 +61,10 @@ describe('a notify script that mounts the disk of a service', () => {
     'logger "node #1 is up"; systemctl start smbd',
     'if [ "$4" = 90 ]; then systemctl start smbd; fi',
     ': > /run/is-master',
+    'echo $3 > /var/log/ha.log',
+    'echo $3 | tee /var/log/ha.log',
+    'echo $3 >> /var/log/keepalived.state',
+    'grep -q MASTER /var/log/ha.log; echo $3 >> /var/log/ha.log',
     'logger "route: $(/usr/local/bin/move-route up)"',
     'if [ -e /data/smb ]; then smb=yes; else smb=no; fi; if [ $smb = yes ]; then systemctl start smbd; fi',
     "trap 'systemctl start smbd' EXIT",
@@ -85,6 +90,8 @@ it.each([
   ['UNIT=keepalived; pidof nginx || systemctl stop $UNIT', 'KP382'],
   ['. "$(dirname "$0")/lib.sh"; pidof nginx || give_up', 'KP382'],
   ['pidof nginx || /etc/keepalived/give-up.sh', 'KP382'],
+  ['pidof nginx || run-one /etc/keepalived/give-up.sh', 'KP382'],
+  ['pidof nginx || in-path.sh', 'KP382'],
   ['pidof keepalived', 'KP386'],
   ['kill -USR1 $(cat /run/keepalived.pid); grep -q MASTER /tmp/keepalived.data', 'KP572'],
   ['journalctl -u keepalived | tail -1 | grep -q MASTER', 'KP572'],
@@ -94,6 +101,7 @@ it.each([
     'check.sh': text,
     'lib.sh': 'give_up() { pkill keepalived; }',
     'give-up.sh': 'pkill keepalived',
+    '../../usr/local/bin/in-path.sh': 'pkill keepalived',
   };
   expect(translatePair(track, files, check()).find(code)?.summary).toMatch(/^vrrp_script chk may /);
 });
@@ -105,6 +113,11 @@ it.each([
   ['mount "$(blkid -L data)" /data', 'mounts /data'],
   ['run() { "$@" >> $LOG; }; run mount /dev/sdb1 /data', 'mounts /dev/sdb1'],
   ['mountpoint -q /data || mount /dev/sdb1 /data', 'may mount /dev/sdb1'],
+  ['mount.ext4 /dev/sdb1 /data', 'mounts /dev/sdb1'],
+  ['systemctl start data.mount smbd', 'mounts /data'],
+  ['zpool import -f tank', 'mounts a disk that is not known'],
+  ['run-one mount /dev/sdb1 /data', 'may mount /dev/sdb1'],
+  ['ip netns exec ha sh -c "mount /dev/sdb1 /data"', 'may mount /dev/sdb1'],
   ['mount -a', 'mounts a disk that is not known'],
 ])('a mount gets its warning: %s', (text, phrase) => {
   expect(translatePair(notify, { 'notify.sh': text }).find('KP501')?.summary).toContain(phrase);
@@ -133,17 +146,57 @@ it.each([
   ['su - postgres -c "/usr/pgsql-15/bin/pg_ctl promote -D /srv/pg"', 'PostgreSQL', 'docs/database.md'],
   ['mysql <<END\nSET GLOBAL read_only = OFF;\nEND', 'MySQL or MariaDB', 'docs/database.md'],
   ['CLI="redis-cli -p 6379"; $CLI SLAVEOF NO ONE', 'Redis', 'docs/database.md'],
-  ['drbdadm primary r0', 'DRBD', 'docs/nfs.md'],
+  ['drbdadm primary r0', 'DRBD', 'docs/nfs.md#drbd-instead-of-a-shared-disk'],
 ])('the report and the drill name the promotion in: %s', (text, target, page) => {
   const { plan } = translatePair(notify, { 'notify.sh': text });
   const decision = renderMigrationReport(plan)
     .text.split('\n')
     .find((line) => line.includes(`promotes ${target}`));
-  expect(decision).toContain(page);
+  expect(decision).toContain(`(/usr/share/doc/kp2pcm/${page})`);
+  const [file = '', anchor = ''] = page.split('#');
+  expect(readFileSync(file, 'utf8').toLowerCase()).toContain(`# ${anchor.replaceAll('-', ' ')}`);
   expect(listRequirementsAsShellCommands(plan)).toContainEqual([
     'warn_before_drill',
     `A real promotion will happen: notify of VI_1 promotes ${target}.`,
   ]);
+});
+
+const statementFiles = {
+  'promote.sql': 'SET GLOBAL read_only=0;',
+  'flush.sql': '-- read_only=0\nFLUSH LOGS;',
+};
+
+it.each([
+  ['mysql < /etc/keepalived/promote.sql', 'promotes MySQL or MariaDB'],
+  ['cat /etc/keepalived/promote.sql | mariadb', 'promotes MySQL or MariaDB'],
+  ['mysql -e "source /etc/keepalived/promote.sql"', 'promotes MySQL or MariaDB'],
+  ['mysql < /etc/keepalived/flush.sql', undefined],
+  ['mysql < /root/not-copied.sql', 'may promote MySQL or MariaDB'],
+  ['[ $3 = BACKUP ] && mysql < /root/not-copied.sql', undefined],
+  ['psql -f /root/not-copied.sql', 'may promote PostgreSQL'],
+  ['mysql -e "$(get-statements)"', 'may promote MySQL or MariaDB'],
+  ['mysql -e "stop slave"', 'may promote MySQL or MariaDB'],
+  ['mysql -e "stop slave; reset slave all"', 'promotes MySQL or MariaDB'],
+  ['mysql -e "stop slave; start slave"', undefined],
+  ['touch /var/lib/pgsql/data/failover', 'may promote PostgreSQL'],
+  ['sudo -u postgres touch /tmp/go', 'may promote PostgreSQL'],
+  ['rm /srv/db/standby.signal', 'may promote PostgreSQL'],
+  ['touch /run/is-master', undefined],
+])('a promotion is reported as certain, as possible or not at all: %s', (text, phrase) => {
+  const { find } = translatePair(notify, { ...statementFiles, 'notify.sh': text });
+  expect(find('KP573')?.summary).toBe(phrase && `notify of VI_1 ${phrase}`);
+});
+
+it('a check that may test Keepalived is not replaced by a service', () => {
+  for (const command of ['/usr/bin/pgrep keepalive', '/usr/bin/systemctl is-active keepalived@vip']) {
+    const input = buildPair(track, {}, `vrrp_script chk {\nscript "${command}"\n}\n`);
+    const { plan, diagnostics } = translate({
+      ...input,
+      options: { ...input.options, manageServices: true },
+    });
+    expect(JSON.stringify(plan?.resources)).not.toContain('systemd:');
+    expect(diagnostics.map(({ code }) => code)).toContain('KP386');
+  }
 });
 
 it('a script that is in the copy but cannot be read is named', () => {
@@ -161,23 +214,55 @@ it.each([
   expect(keepsScript).toBe(true);
 });
 
-it.each([
-  ['stays if /etc/exports has a directory that the service lacks', '/data/b 192.0.2.0/24(rw)\n', true],
-  ['is left out if the service has all of /etc/exports', '', false],
-])('a script that runs exportfs -ra %s', (_, moreExports, keepsScript) => {
-  const service = `fencing: none
+const nfsService = (options: string) => `fencing: none
 services:
   share:
     follows: VI_1
     nfs:
       filesystem: { device: /dev/sdb1, directory: /data, type: ext4 }
-      exports: [{ directory: /data/a, clients: 192.0.2.0/24, options: rw }]
+      exports: [{ directory: /data/a, clients: 192.0.2.0/24, options: "${options}" }]
 `;
+const plannedExport = '/data/a 192.0.2.0/24(rw)\n';
+
+it.each([
+  ['exportfs -ra', plannedExport, 'rw', false],
+  ['exportfs -ra', `${plannedExport}/data/b 192.0.2.0/24(rw)\n`, 'rw', true],
+  ['exportfs -r', undefined, 'rw', true],
+  ['exportfs -ua', undefined, 'rw', false],
+  ['exportfs -u 192.0.2.0/24:/data/a', undefined, 'rw', false],
+  ['exportfs -u 198.51.100.7:/srv/other', undefined, 'rw', true],
+  ['exportfs -o rw,async,fsid=1 192.0.2.0/24:/data/a', undefined, 'async,rw', false],
+  ['exportfs -o rw,async 192.0.2.0/24:/data/a', undefined, 'rw', true],
+  ['exportfs -o rw 192.0.2.0/24:/data/a', undefined, 'sync', true],
+])(
+  'a script with %s, with the copy %j of /etc/exports and an export with %s, stays: %s',
+  (line, exports, options, stays) => {
+    const files = { 'notify.sh': mountAnd(line), ...(exports !== undefined && { '../exports': exports }) };
+    expect(translatePair(notify, files, '', nfsService(options)).keepsScript).toBe(stays);
+  },
+);
+
+it.each([
+  ['drbdadm primary r0', false],
+  ['drbdadm primary r0 r1', true],
+  ['drbdadm primary r0; drbdadm primary r1', true],
+])('a group follows one DRBD resource, so a script with %s stays: %s', (line, stays) => {
+  const yaml = `${diskService('VI_1')}instances:\n  VI_1:\n    follows: drbd-clone\n`;
+  expect(translatePair(notify, { 'notify.sh': mountAnd(line) }, '', yaml).keepsScript).toBe(stays);
+});
+
+it('a script stays if a check reads the log that it writes', () => {
   const files = {
-    'notify.sh': mountAnd('exportfs -ra'),
-    '../exports': `/data/a 192.0.2.0/24(rw)\n${moreExports}`,
+    'notify.sh': mountAnd('echo $3 >>/var/log/ha.log'),
+    'check.sh': 'tail -1 /var/log/ha.log | grep -v FAULT',
   };
-  expect(translatePair(notify, files, '', service).keepsScript).toBe(keepsScript);
+  expect(translatePair(`${notify}\n${track}`, files, check(), diskService('VI_1')).keepsScript).toBe(true);
+});
+
+it('a script of which only one node has a copy is not said to be replaced', () => {
+  const files = { '../../../n1/etc/keepalived/notify.sh': mountAnd('') };
+  const { keepsScript, find, plan } = translatePair(notify, files, '', diskService('VI_1'));
+  expect([keepsScript, find('KP503'), plan.replacedScripts]).toEqual([true, undefined, undefined]);
 });
 
 const nestedFunctions = Array.from({ length: 40 }, (_, level) => `f${level + 1}() { f${level}; f${level}; }`);

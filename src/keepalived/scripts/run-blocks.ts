@@ -109,7 +109,8 @@ function dispatchNode(node: PipelineNode | AndOr | CompoundList, state: State, c
       const operands: string[] = [];
       const truth = evaluateTestExpression(node.expression, expansion, operands);
       if (truth !== undefined) return endWith(expansion.state, truth);
-      return endWith(recordCommand(['test', ...operands], expansion.state, context), undefined);
+      const fed = { ...context, inputs: mergeInputs(context.inputs, expansion.inputs) };
+      return endWith(recordCommand(['test', ...operands], expansion.state, fed), undefined);
     }
     case 'ArithmeticCommand': {
       const expansion = new WordExpansion(state, context);
@@ -180,12 +181,19 @@ function runCase({ word, items }: Case, state: State, context: Context): Outcome
   const all: Outcome = {};
   let unmatched: State | undefined = subject.state;
   let fallsThrough: State | undefined;
-  for (const [index, { pattern: patterns, body, terminator }] of items.entries()) {
+  for (const [index, { pattern: alternatives, body, terminator }] of items.entries()) {
     let matched = fallsThrough;
-    for (const pattern of patterns) {
+    for (const pattern of alternatives) {
       if (!unmatched) break;
       const expansion: WordExpansion = new WordExpansion(unmatched, context);
-      const matches = expansion.matchAll(texts, expansion.expand(pattern, 'pattern'));
+      const patterns = expansion.expand(pattern, 'pattern');
+      const matches = expansion.matchAll(texts, patterns);
+      // A pattern may search the output of a command, as in `case $(ps) in *nginx*)`.
+      if (matches === undefined && subject.inputs.length > 0)
+        expansion.state = recordCommand(['test', ...patterns], expansion.state, {
+          ...context,
+          inputs: subject.inputs,
+        });
       if (matches !== false) matched = joinStates(matched, expansion.state);
       unmatched = matches ? undefined : expansion.state;
     }

@@ -249,7 +249,7 @@ export function runWithRedirections(
     const records = texts.map((text) => recordCommand([sign, text], expansion.state, fed));
     expansion.state =
       records.reduce<State | undefined>((one, other) => joinStates(one, other), undefined) ?? expansion.state;
-    if (sign !== '>') inputs = mergeInputs(inputs, listCommandsSince(context, first));
+    if (sign.startsWith('<')) inputs = mergeInputs(inputs, listCommandsSince(context, first));
     mayFail ||= sign !== '<<' && texts.length > 0;
   }
   const keepsOutput = redirections.every(({ descriptor, operator }) =>
@@ -279,5 +279,9 @@ function expandRedirection(redirection: Redirection, expansion: WordExpansion, c
   const { operator } = redirection;
   const isFile = (text: string) =>
     text !== '/dev/null' && !(operator.endsWith('&') && /^(?:\d+-?|-)$/.test(text));
-  return { sign: operator === '<' || operator === '<&' ? '<' : '>', texts: texts.some(isFile) ? texts : [] };
+  const writes = operator.endsWith('>>') ? '>>' : '>';
+  return {
+    sign: operator === '<' || operator === '<&' ? '<' : writes,
+    texts: texts.some(isFile) ? texts : [],
+  };
 }

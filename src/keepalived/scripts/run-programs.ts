@@ -16,13 +16,14 @@ import {
   continueAfter,
   endWith,
   getVariable,
+  joinStates,
   mapOutcome,
   type Outcome,
   type State,
   setVariable,
 } from './shell-state.ts';
 import { createValue, isKnown, joinValues, limitTexts, unknownValue } from './shell-values.ts';
-import { classifyInterpreter, findWrappedCommand } from './wrapper-programs.ts';
+import { classifyInterpreter, findWrappedCommand, guessWrappedCommand } from './wrapper-programs.ts';
 
 /** Runs a program, as opposed to a function or a built-in. Wrappers, shells and script files are followed. */
 export function runProgram(words: readonly string[], state: State, context: Context): Outcome {
@@ -50,7 +51,7 @@ export function runProgram(words: readonly string[], state: State, context: Cont
   const isServiceCommand =
     getProgramName(words) === 'service' || /^\/etc\/(?:rc\.d\/)?init\.d\//.test(program);
   const file = program.includes('/') && !isServiceCommand ? findFile(program, state, context) : undefined;
-  if (!file) return runUnreadProgram(words, state, context);
+  if (!file) return runUnreadProgram(words, runCommandsThatProgramMayStart(words, state, context), context);
   const [, interpreter = 'sh', options = ''] =
     /^#![ \t]*(?:\S*\/env[ \t]+(?:-S[ \t]+)?)?(\S+)(.*)/.exec(file.text.slice(0, 256)) ?? [];
   const outcome = runScriptFile(
@@ -62,6 +63,27 @@ export function runProgram(words: readonly string[], state: State, context: Cont
     context,
   );
   return outcome ?? runUnreadProgram(words, state, context);
+}
+
+/**
+ * Follows what a program that kp2pcm does not know may start, such as the script in `run-one /opt/promote.sh`. Whether
+ * the program really does so is open, so none of these commands is certain.
+ */
+function runCommandsThatProgramMayStart(words: readonly string[], state: State, context: Context): State {
+  const [program = '', ...args] = words;
+  if (/^(?:at|batch|crontab)$/.test(getProgramName(words)))
+    recordDoubt(context, 'unsupported', 'it runs code that is known only at run time');
+  const isScript = (path: string) => {
+    if (!isKnown(path) || context.isRemote) return false;
+    const file = context.recording.readScript(path);
+    return file !== undefined && (!('text' in file) || file.text.startsWith('#!') || path.endsWith('.sh'));
+  };
+  // These directories are in the PATH of Keepalived, and have the scripts of the administrator.
+  const directories = /^[\w.-]+\.sh$/.test(program) ? ['/usr/local/sbin', '/usr/local/bin'] : [];
+  const inPath = directories.map((directory) => `${directory}/${program}`).find(isScript);
+  const inner = inPath === undefined ? guessWrappedCommand(words, isScript) : [inPath, ...args];
+  if (!inner) return state;
+  return joinStates(state, continueAfter(runProgram(inner, state, enter(context)))) ?? state;
 }
 
 /** Records a program whose code is not read. It may succeed or fail. */

@@ -18,7 +18,12 @@ import { unknownWords } from './shell-values.ts';
  * Creates the reader for the check and notify scripts of one node. It follows a script as bash would, but runs nothing.
  * Where a condition depends on the node, it follows both branches.
  */
-export function createScriptReader(readScript: ReadScript): ReadCommandLine {
+export function createScriptReader(readFile: ReadScript): ReadCommandLine {
+  const files = new Map<string, ReturnType<ReadScript>>();
+  const readScript: ReadScript = (path) => {
+    if (!files.has(path)) files.set(path, readFile(path));
+    return files.get(path);
+  };
   const runs = new Map<string, ScriptRun>();
   const parsed = new Map<string, ParsedScript | undefined>();
   const parse = (code: string) => {

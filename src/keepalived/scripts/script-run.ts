@@ -6,8 +6,8 @@ export const unknownText = '…';
 /** A command of a user's script, after the shell has expanded its words. */
 export interface ScriptCommand {
   /**
-   * The program and its arguments. A redirection is a command of its own: `> FILE` writes to a file, `< FILE` reads
-   * one, and `<< TEXT` is a here-document or a here-string.
+   * The program and its arguments. A redirection is a command of its own: `> FILE` overwrites a file, `>> FILE`
+   * appends to one, `< FILE` reads one, and `<< TEXT` is a here-document or a here-string.
    */
   readonly words: readonly string[];
   /** The position of the command, if it is in a script file. */
@@ -75,5 +75,10 @@ export function isMessageCommand(words: readonly string[]): boolean {
 }
 
 export function isRedirection([first = '']: readonly string[]): boolean {
-  return /^(?:>|<|<<)$/.test(first);
+  return /^(?:>>?|<<?)$/.test(first);
+}
+
+/** True for a redirection that overwrites a file or appends to it. */
+export function isWrite([first]: readonly string[]): boolean {
+  return first === '>' || first === '>>';
 }

@@ -8,7 +8,7 @@ import { mergeInputs, unknownValue, type Value } from './shell-values.ts';
  * The most work that one run of a script may cause. A step is about one word or one command, each time that the
  * analysis passes it. The limit also keeps the number of variables within what `State` can store.
  */
-const maxSteps = 30_000;
+const maxSteps = 10_000;
 
 /** The deepest nesting of blocks, substitutions, function calls and script files. */
 const maxDepth = 100;

@@ -50,7 +50,7 @@ function compare(left: string, operator: string, right: string): Truth {
 
 /**
  * Evaluates the expression in `[[ ]]`, and runs the substitutions in it.
- * @param operands Collects the operands of tests such as `-e FILE`.
+ * @param operands Collects the operands of tests such as `-e FILE`, and the patterns that are compared with output.
  */
 export function evaluateTestExpression(
   expression: TestExpression,
@@ -74,6 +74,8 @@ export function evaluateTestExpression(
       const isPattern = /^(?:!?=|==)$/.test(operator);
       const lefts = expansion.expand(expression.left, 'text');
       const rights = expansion.expand(expression.right, isPattern ? 'pattern' : 'text');
+      // A comparison may search the output of a command, as in `[[ $(ps) == *nginx* ]]`.
+      if (expansion.inputs.length > 0) operands.push(...rights);
       if (!isPattern)
         return combineAlternatives(
           lefts.flatMap((left) => rights.map((right) => compare(left, operator, right))),

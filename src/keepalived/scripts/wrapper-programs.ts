@@ -61,6 +61,36 @@ export function findWrappedCommand(words: readonly string[]): WrappedCommand | u
   return { words: name === 'xargs' ? [...inner, unknownWords] : inner, acts };
 }
 
+/** Matches common programs that take the name of a program or a script only as data, or run it in a container. */
+const programThatStartsNothing =
+  /^(?:echo|printf|logger|mailx?|wall|[efz]?grep|[gm]?awk|sed|cat|head|tail|wc|cut|tr|tee|diff|cmp|\w+sum|test|ls|stat|file|rm|cp|mv|ln|touch|ch(?:mod|own|grp)|install|scp|rsync|tar|dirname|basename|realpath|readlink|which|whereis|ps|pgrep|pidof|pkill|killall|fuser|lsof|systemctl|service|journalctl|docker|podman|kubectl)$/;
+
+/** Matches the programs whose calls kp2pcm looks for. */
+const programOfInterest =
+  /^(?:(?:ba|da)?sh|su|sudo|systemctl|pkill|killall|pgrep|pidof|mount(?:\.\w+)?|umount|zpool|drbdadm|mysql|mariadb|psql)$/;
+
+/**
+ * Returns the command that an unknown program may run. It starts at the first argument that is a script or a program
+ * of interest.
+ */
+export function guessWrappedCommand(
+  words: readonly string[],
+  isScript: (path: string) => boolean,
+): readonly string[] | undefined {
+  if (programThatStartsNothing.test(getProgramName(words)) || words[0]?.includes('/init.d/'))
+    return undefined;
+  // The last word is more likely the name of a database or a user than a command without arguments.
+  const start = words.findIndex(
+    (word, index) =>
+      index > 0 &&
+      ((programOfInterest.test(getProgramName([word])) &&
+        index < words.length - 1 &&
+        !/^-[a-zA-Z]$/.test(words[index - 1] ?? '')) ||
+        (word.startsWith('/') && isScript(word))),
+  );
+  return start < 0 ? undefined : words.slice(start);
+}
+
 /** Returns the kind of language that an interpreter runs, or undefined if the program is no known interpreter. */
 export function classifyInterpreter(program: string): 'shell' | 'other shell' | 'other' | undefined {
   const name = program.replace(/^\/(?:usr\/)?(?:local\/)?bin\//, '');

@@ -4,8 +4,10 @@ import {
   isMessageCommand,
   isRedirection,
   type ReadCommandLine,
+  type ReadScript,
   type ScriptCommand,
   type ScriptRun,
+  unknownText,
 } from '../scripts/script-run.ts';
 import type { CalledScript } from './script-calls.ts';
 import { classifyStorageCommand } from './storage-commands.ts';
@@ -16,12 +18,18 @@ type Promotion = Pick<DataScript, 'target' | 'isCertain' | 'at' | 'mount'>;
 export function findScriptsThatMoveData(
   scripts: readonly CalledScript[],
   read: ReadCommandLine,
+  readScript: ReadScript,
 ): DataScript[] {
-  return scripts.flatMap(({ commandLines, ...script }) =>
-    commandLines
-      .flatMap((argv) => findPromotions(read(argv)))
-      .map((promotion) => ({ ...script, ...promotion })),
-  );
+  return scripts.flatMap(({ commandLines, ...script }) => {
+    const runs = commandLines.map((argv) => read(argv));
+    // The first command line of a generic `notify` script is the one for MASTER.
+    const [onMaster] = script.notify?.event === 'master' || script.notify?.event === 'any' ? runs : [];
+    const promotions = [
+      ...[...new Set(runs)].flatMap((run) => findPromotions(run, readScript)),
+      ...(onMaster ? findHiddenPromotions(onMaster, readScript) : []),
+    ];
+    return promotions.map((promotion) => ({ ...script, ...promotion }));
+  });
 }
 
 /** The commands and statements that make a standby copy writable. Each pattern is applied to one command. */
@@ -38,28 +46,24 @@ const promotionPatterns: readonly (readonly [DataScript['target'], RegExp])[] = 
   ['Redis', /\b(?:slaveof|replicaof) no one\b|\b(?:cluster|sentinel) failover\b/i],
 ];
 
-/** `STOP SLAVE` promotes a replica, unless the script goes on to replicate from another server. */
+/** `STOP SLAVE` may promote a replica, unless the script goes on to replicate from another server. */
 const [replicationStop, replicationStart] = [
-  /\bstop[ -](?:slave|replica)\b/i,
-  /\bstart[ -](?:slave|replica)\b/i,
+  /\bstop[ -](?:all )?(?:slave|replica)s?\b/i,
+  /\bstart[ -](?:all )?(?:slave|replica)s?\b/i,
 ];
 
-/** PostgreSQL up to version 15 promotes itself when its trigger file appears. The name of that file is free. */
-const triggerFile = /^(?:touch|>) (?=.*(?:trigger|promote))(?=.*(?:pg|postgres))/i;
-
-function findPromotions({ commands, doubts, files }: ScriptRun): Promotion[] {
-  const described = commands.map((command) => ({ command, text: describeCommand(command) }));
+function findPromotions({ commands, doubts, files }: ScriptRun, readScript: ReadScript): Promotion[] {
+  const described = commands.map((command) => ({ command, text: describeCommand(command, readScript) }));
   const resumesReplication = described.some(({ text }) => replicationStart.test(text));
   const found = described.flatMap(({ command, text }): Promotion[] => {
     const { at, isCertain } = command;
     const mounts = classifyStorageCommand(command).filter((storage) => storage.kind === 'mount');
     const targets = promotionPatterns.flatMap(([target, pattern]) => (pattern.test(text) ? [target] : []));
-    if (replicationStop.test(text) && !resumesReplication) targets.push('MySQL or MariaDB');
     return [
       ...mounts.map((mount) => ({ target: 'disk' as const, isCertain, at, mount })),
       ...targets.map((target) => ({ target, isCertain, at })),
-      ...(triggerFile.test(command.words.join(' ').slice(0, 256)) && !/\.log$/.test(command.words[1] ?? '')
-        ? [{ target: 'PostgreSQL' as const, isCertain: false, at }]
+      ...(replicationStop.test(text) && !resumesReplication
+        ? [{ target: 'MySQL or MariaDB' as const, isCertain: false, at }]
         : []),
     ];
   });
@@ -70,14 +74,99 @@ function findPromotions({ commands, doubts, files }: ScriptRun): Promotion[] {
   return [...found, ...possible.map(([target]) => ({ target, isCertain: false }))];
 }
 
-/** Returns a command as one line. A database client also gets the statements that it reads from its input. */
-function describeCommand({ words, inputs }: ScriptCommand): string {
+/**
+ * Finds the commands of a script for MASTER that may promote a database, although their text does not say so. These are
+ * statements that kp2pcm cannot see, and files that may be signals for PostgreSQL.
+ */
+function findHiddenPromotions({ commands, files }: ScriptRun, readScript: ReadScript): Promotion[] {
+  const namesPostgres = files.some(({ text }) => postgres.test(text));
+  return commands.flatMap((command): Promotion[] => {
+    const { words, at } = command;
+    const hasUnknownStatements =
+      words.some(
+        (word, index) =>
+          word === unknownText && /^(?:-[ec]|--execute|--command)$/.test(words[index - 1] ?? ''),
+      ) ||
+      listStatementFiles(command).some((path) => readStatements(path, command, readScript) === undefined);
+    const database = hasUnknownStatements ? findDatabaseOfClient(words) : undefined;
+    const target = isSignalForPostgres(words, namesPostgres) ? 'PostgreSQL' : database;
+    return target ? [{ target, isCertain: false, at }] : [];
+  });
+}
+
+const postgres = /postgres|pgsql|pgdata|\bpsql\b|(?<![a-z])pg(?![a-z])/i;
+
+/**
+ * PostgreSQL up to version 15 promotes itself when its trigger file appears, and the name of that file is free. Without
+ * standby.signal or recovery.conf, every version starts as a primary.
+ */
+function isSignalForPostgres(words: readonly string[], namesPostgres: boolean): boolean {
+  const program = getProgramName(words);
+  const paths = words.slice(1).filter((word) => !word.startsWith('-') && !/\.(?:log|lock|pid)$/.test(word));
+  if (/^(?:rm|mv)$/.test(program))
+    return paths.some((path) => /(?:standby\.signal|recovery\.conf)$/.test(path));
+  if (program !== 'touch' && program !== '>') return false;
+  return paths.some(
+    (path) =>
+      /trigger/i.test(path) ||
+      ((namesPostgres || postgres.test(path)) && (program === 'touch' || /promote|failover/i.test(path))),
+  );
+}
+
+const clients: readonly (readonly [DataScript['target'], RegExp])[] = [
+  ['PostgreSQL', /(?:^|\/)psql$/],
+  ['MySQL or MariaDB', /(?:^|\/)(?:mysql|mariadb)$/],
+  ['Redis', /(?:^|\/)(?:redis|valkey)-cli$/],
+];
+
+/** Returns the database whose client a command runs, itself or in a container. */
+function findDatabaseOfClient(words: readonly string[]): DataScript['target'] | undefined {
+  const programs = /^(?:docker|podman|kubectl)$/.test(getProgramName(words)) ? words : words.slice(0, 1);
+  return clients.find(([, client]) => programs.some((word) => client.test(word)))?.[0];
+}
+
+/** Returns the files from which a database client takes statements: its input, `psql -f`, `source` or `\i`. */
+function listStatementFiles({ words, inputs }: ScriptCommand): string[] {
+  const database = findDatabaseOfClient(words);
+  if (!database) return [];
+  const piped = inputs.flatMap((input) =>
+    /^(?:<|cat)$/.test(getProgramName(input)) ? input.slice(1).filter((word) => !word.startsWith('-')) : [],
+  );
+  const option =
+    database === 'PostgreSQL'
+      ? /(?:^|\s)(?:-[A-Za-z]*f ?|--file[= ]|\\i )([^\s;]+)/g
+      : /(?:^|[\s;])(?:source|\\\.) ([^\s;]+)/gi;
+  const named = [...[words, ...inputs].flat().join(' ').matchAll(option)].map(([, path = '']) => path);
+  return [...piped, ...named];
+}
+
+/** Returns the text of a file with statements, without comment lines, or undefined if kp2pcm cannot see all of it. */
+function readStatements(
+  path: string,
+  { isRemote }: ScriptCommand,
+  readScript: ReadScript,
+): string | undefined {
+  if (!path.startsWith('/') || isRemote) return undefined;
+  const file = readScript(path);
+  if (!file || !('text' in file) || file.text.length > maxStatementsLength) return undefined;
+  return file.text.replace(/^[ \t]*(?:--|#).*/gm, '');
+}
+
+/** A promotion takes a few statements. The limit keeps the work small if a script passes a file many times. */
+const maxStatementsLength = 4096;
+
+/** Returns a command as one line. A database client also gets the statements that it reads from its input or a file. */
+function describeCommand(command: ScriptCommand, readScript: ReadScript): string {
+  const { words, inputs } = command;
   if (
     isMessageCommand(words) ||
     isRedirection(words) ||
     /^(?:[ef]?grep|mailx?|test)$/.test(getProgramName(words))
   )
     return '';
-  const isClient = words.some((word) => /(?:^|\/)(?:mysql|mariadb|psql|(?:redis|valkey)-cli|nc)$/.test(word));
-  return [words, ...(isClient ? inputs : [])].flat().join(' ').replace(/\s+/g, ' ');
+  const readsStatements = findDatabaseOfClient(words) !== undefined || getProgramName(words) === 'nc';
+  const fromFiles = listStatementFiles(command).flatMap(
+    (path) => readStatements(path, command, readScript) ?? [],
+  );
+  return [words, ...(readsStatements ? inputs : []), fromFiles].flat().join(' ').replace(/\s+/g, ' ');
 }

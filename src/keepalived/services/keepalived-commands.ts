@@ -2,12 +2,25 @@ import type { KeepalivedCall, ScriptTouchingKeepalived } from '../node-configura
 import {
   getProgramName,
   isMessageCommand,
+  isWrite,
   type ReadCommandLine,
   type ScriptCommand,
   type ScriptFile,
   type ScriptRun,
   unknownText,
 } from '../scripts/script-run.ts';
+import {
+  daemonName,
+  dumpOrInterface,
+  logFile,
+  logMessage,
+  mayBeKeepalivedService,
+  mayLineReferToKeepalived,
+  mayMatchKeepalivedProcess,
+  nameAsWord,
+  pidFile,
+} from './keepalived-names.ts';
+import { listWrittenFiles } from './local-commands.ts';
 import type { CalledScript } from './script-calls.ts';
 
 type Verb = KeepalivedCall['verb'];
@@ -19,7 +32,7 @@ export function findScriptsThatDependOnKeepalived(
   read: ReadCommandLine,
 ): ScriptTouchingKeepalived[] {
   return scripts.flatMap(({ commandLines, ...script }): ScriptTouchingKeepalived[] => {
-    const runs = commandLines.map((argv) => read(cutAtShellOperator(argv)));
+    const runs = [...new Set(commandLines.map((argv) => read(cutAtShellOperator(argv))))];
     const calls = runs.flatMap(findKeepalivedCalls);
     const findFirst = (...verbs: Verb[]) => {
       const [same = []] = verbs
@@ -48,8 +61,9 @@ function cutAtShellOperator(argv: Words): Words {
 
 /** Returns what one run of a script does with Keepalived. */
 export function findKeepalivedCalls({ commands, doubts, files }: ScriptRun) {
+  const written = new Set(commands.flatMap(({ words }) => listWrittenFiles(words)));
   const classified = commands.flatMap((command) => {
-    const verb = classifyCommand(command);
+    const verb = classifyCommand(command) ?? (readsKeepalivedLog(command, written) ? 'read' : undefined);
     return verb ? [{ command, verb }] : [];
   });
   // A search for Keepalived's process is no test if it only finds the target of a signal.
@@ -58,62 +72,84 @@ export function findKeepalivedCalls({ commands, doubts, files }: ScriptRun) {
   );
   const calls = classified
     .filter(({ command, verb }) => verb !== 'ask' || !targets.has(command.words))
-    .map(({ command: { at, isCertain, leadsToFailure }, verb }) => ({
+    .map(({ command: { words, at, isCertain, leadsToFailure }, verb }) => ({
       at,
       // A test of Keepalived makes the script fail for certain only if the script does nothing else.
       call: {
         verb,
         fails: leadsToFailure,
-        isCertain: isCertain && (verb !== 'ask' || files.length + commands.length === 1),
+        isCertain:
+          isCertain && !isMatchedByPattern(words) && (verb !== 'ask' || files.length + commands.length === 1),
       },
     }));
+  const explained = new Set(classified.map(({ command }) => command.words));
   const hasUnknownTarget = commands.some(
     ({ words }) =>
-      /^(?:systemctl|service|pkill|killall)$/.test(getProgramName(words)) && words.includes(unknownText),
+      !explained.has(words) &&
+      /^(?:systemctl|service|p?kill|killall)$/.test(getProgramName(words)) &&
+      words.includes(unknownText),
   );
   const call: KeepalivedCall = { verb: 'name', fails: false, isCertain: false };
   const named = doubts.length > 0 || hasUnknownTarget ? files.flatMap(findLineThatNamesKeepalived) : [];
   return [...calls, ...named.map((at) => ({ at, call }))];
 }
 
-/** Searches a file that is not understood for Keepalived's name, outside comment lines and names of other files. */
+/** Searches a file that is not understood for the first line that may refer to Keepalived. */
 function findLineThatNamesKeepalived({ name: file, text }: ScriptFile) {
-  const name = /(?<!etc\/|log\/)keepalived(?![\w/-]|\.(?!service|pid|data|stats|json)\w)/;
-  const line = text.split('\n').findIndex((code) => name.test(code) && !code.trimStart().startsWith('#')) + 1;
+  const line = text.split('\n').findIndex(mayLineReferToKeepalived) + 1;
   return line === 0 ? [] : [{ file, line, column: 1, endLine: line, endColumn: 1 }];
 }
 
-/** Matches Keepalived as a unit, a process or a pattern for grep, such as `[k]eepalived`. */
-const daemonName = /^\^?(?:\/[\w/]*bin\/)?(?:k|\[k\]|…)eepalived(?:\.service|…)?\$?$/;
-const pidFile = /(?:^|\/)(?:keepalived[\w-]*|vrrp|keepalived\/[\w-]+)\.pid$/;
-const dumpOrInterface =
-  /(?:^|\/)keepalived(?:_\w+)?\.(?:data|stats|json)$|^org\.keepalived\.|^KEEPALIVED-MIB/;
-
 const namesDaemon = (words: Words): boolean => words.slice(1).some((word) => daemonName.test(word));
+
+/** True for a command that selects processes by a pattern or a list, which may include Keepalived. */
+const isMatchedByPattern = (words: Words): boolean =>
+  /^(?:pgrep|pkill|killall|pidwait|ps)$/.test(getProgramName(words)) &&
+  !namesDaemon(words) &&
+  words.slice(1).some(mayMatchKeepalivedProcess);
+
+/** Returns the arguments with which a command searches in text. An inverted search only removes lines. */
+function listSearchArguments(words: Words): Words {
+  const program = getProgramName(words);
+  if (/^[efz]?grep$/.test(program))
+    return words.some((word) => /^-[A-Za-z]*v|^--invert-match$/.test(word)) ? [] : words.slice(1);
+  return /^(?:[gm]?awk|sed|perl|test)$/.test(program) ? words.slice(1) : [];
+}
 
 /** True for a command that looks for Keepalived's process, or prints its process ID. */
 function isProcessQuery(words: Words, inputs: readonly Words[]): boolean {
   const program = getProgramName(words);
-  if (isMessageCommand(words) || /^(?:>|rm)$/.test(program)) return false;
+  if (isMessageCommand(words) || isWrite(words) || program === 'rm') return false;
   if (words.slice(1).some((word) => pidFile.test(word))) return true;
-  if (/^(?:pidof|pgrep|pidwait|ps)$/.test(program)) return namesDaemon(words);
+  if (/^(?:pidof|pgrep|pidwait|ps)$/.test(program)) return namesDaemon(words) || isMatchedByPattern(words);
   if (program === 'systemctl') return words.includes('show') && namesDaemon(words);
-  const readsProcesses = inputs.some((input) =>
-    /^(?:ps|pstree|top|systemctl|docker)$/.test(getProgramName(input)),
+  const patterns = listSearchArguments(words);
+  return (
+    patterns.some((word) => daemonName.test(word) || mayMatchKeepalivedProcess(word)) &&
+    inputs.some((input) =>
+      /^(?:ps|pgrep|pstree|top|systemctl|docker|podman|ss|netstat|lsof)$/.test(getProgramName(input)),
+    )
   );
-  if (program === 'awk')
-    return readsProcesses && words.some((word) => /(?<!!)\/\[?k\]?eepalived\//.test(word));
-  return /^[ef]?grep$/.test(program) && readsProcesses && namesDaemon(words) && !isInvertedSearch(words);
 }
 
-const isInvertedSearch = (words: Words): boolean => words.some((word) => /^-[A-Za-z]*v/.test(word));
+/** True for a command that reads the log file of Keepalived. A file that the script itself writes is its own log. */
+function readsKeepalivedLog({ words }: ScriptCommand, written: ReadonlySet<string>): boolean {
+  const maintainsFiles = /^(?:rm|mv|touch|mkdir|chmod|chown|install|truncate|dirname|basename|test|<<)$/;
+  return (
+    !isMessageCommand(words) &&
+    !maintainsFiles.test(getProgramName(words)) &&
+    words.slice(1).some((word) => logFile.test(word) && !written.has(word))
+  );
+}
 
 function classifyCommand({ words, inputs }: ScriptCommand): Verb | undefined {
   const program = getProgramName(words);
-  if (isMessageCommand(words) || /^(?:>|<<|ssh|su|runuser|flock|xargs)$/.test(program)) return undefined;
+  if (isMessageCommand(words) || isWrite(words) || /^(?:<<|ssh|su|runuser|flock|xargs|mailx?)$/.test(program))
+    return undefined;
   if (/^p?kill(?:all)?$/.test(program)) {
     const isTarget =
       namesDaemon(words) ||
+      isMatchedByPattern(words) ||
       words.some((word) => pidFile.test(word)) ||
       inputs.some((input) => isProcessQuery(input, inputs));
     return isTarget ? classifySignal(words, inputs) : undefined;
@@ -122,20 +158,33 @@ function classifyCommand({ words, inputs }: ScriptCommand): Verb | undefined {
   if (words.slice(1).some((word) => dumpOrInterface.test(word))) return program === 'rm' ? undefined : 'read';
   if (program === 'journalctl')
     return words.some((word) => /(?:^|=|^-[ut])keepalived/i.test(word)) ? 'read' : undefined;
-  if (/^[ef]?grep$/.test(program)) {
-    const searchesLog = [words, ...inputs].some((some) =>
-      some.some((word) => /^journalctl$|\/(?:messages|syslog|daemon\.log)$/.test(word)),
-    );
-    const namesKeepalived = words.some((word) => /keepalived(?![/.])|^VRRP_Instance/i.test(word));
-    return searchesLog && namesKeepalived && !isInvertedSearch(words) ? 'read' : undefined;
-  }
+  if (/^(?:[efz]?grep|[gm]?awk|sed|perl|test)$/.test(program)) return classifySearch(words, inputs);
   if (/^(?:\/[\w/]*bin\/)?keepalived$/.test(program))
     return words.some((word) => /^-[vht]$|^--(?:version|help|signum|config-test|genhash)/.test(word))
       ? undefined
       : 'start';
-  return namesDaemon(words) || /\/init\.d\/keepalived$/.test(program)
-    ? classifyServiceAction(words, inputs)
-    : undefined;
+  if (namesDaemon(words) || /\/init\.d\/keepalived$/.test(program))
+    return classifyServiceAction(words, inputs);
+  const controlsServices = /^(?:systemctl|service|supervisorctl|monit|snap|docker|podman|docker-compose)$/;
+  const names = program.includes('/init.d/')
+    ? [program.replace(/.*\//, '')]
+    : controlsServices.test(program)
+      ? words
+      : [];
+  return names.some(mayBeKeepalivedService) ? 'name' : undefined;
+}
+
+/** Classifies a search in something other than the list of processes. */
+function classifySearch(words: Words, inputs: readonly Words[]): Verb | undefined {
+  const patterns = listSearchArguments(words).filter(
+    (word) => !/^\/(?:etc|var|run|tmp|opt|usr)\//.test(word),
+  );
+  const searchesLog = [words, ...inputs].some((some) =>
+    some.some((word) => /(?:^|\/)journalctl$|^\/var\/log\/./.test(word)),
+  );
+  if (searchesLog && patterns.some((word) => logMessage.test(word) || mayMatchKeepalivedProcess(word)))
+    return 'read';
+  return patterns.some((word) => nameAsWord.test(word) || /Keepalived_vrrp/.test(word)) ? 'name' : undefined;
 }
 
 /** Classifies a command of systemctl, service, docker or a similar program that names Keepalived. */

@@ -27,7 +27,8 @@ export function listExecutedFiles(argv: readonly string[]): RequiredFile[] {
 }
 
 /** Matches wrapper programs that only start another program as the same user. */
-const wrapper = /^(?:\/(?:usr\/)?bin\/)?(?:timeout|nice|ionice|setsid|nohup|env|stdbuf|chrt)$/;
+const wrapper =
+  /^(?:\/(?:usr\/)?bin\/)?(?:timeout|nice|ionice|setsid|nohup|env|stdbuf|chrt|taskset|chronic|systemd-cat|run-(?:this-)?one)$/;
 
 /**
  * Returns the inner command of a wrapper such as `timeout` or `sh -c`. For `timeout 5 /opt/check`, that is

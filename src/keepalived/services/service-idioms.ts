@@ -3,6 +3,7 @@ import type { VrrpScript } from '../node-configuration.ts';
 import { parseSingleCommand } from '../scripts/parse-shell.ts';
 import { classifyInterpreter } from '../scripts/wrapper-programs.ts';
 import type { TrackedProcess } from '../tracking/tracked-objects.ts';
+import { mayBeKeepalivedService, mayMatchKeepalivedProcess } from './keepalived-names.ts';
 
 /** Maps the names of server processes and client programs to their systemd unit, where the names differ. */
 const unitsOfProcesses: ReadonlyMap<string, string> = new Map([
@@ -257,7 +258,7 @@ function splitOptionsAndOperands(words: readonly string[], optionsWithValue?: Re
  */
 function parseServiceUnitName(text: string): string | undefined {
   const unit = text.replace(/\.service$/, '');
-  return /^(?!keepalived$)[\w:@][\w:@-]*$/.test(unit) ? unit : undefined;
+  return /^[\w:@][\w:@-]*$/.test(unit) && !mayBeKeepalivedService(unit) ? unit : undefined;
 }
 
 /**
@@ -266,6 +267,7 @@ function parseServiceUnitName(text: string): string | undefined {
  */
 function recogniseProcessCheck([path = '', ...more]: readonly string[]): SimpleCheck | undefined {
   const name = path.replace(/^\/(?:\S*\/)?/, '');
-  if (more.length > 0 || !/^(?!keepalived$)[A-Za-z][\w.+@-]*$/.test(name)) return undefined;
+  if (more.length > 0 || !/^[A-Za-z][\w.+@-]*$/.test(name) || mayMatchKeepalivedProcess(name))
+    return undefined;
   return { kind: 'service', unit: guessSystemdUnitOfProcess(name), isGuess: true };
 }

@@ -14,7 +14,7 @@ import {
   type ReadCommandLine,
   type ScriptRun,
 } from '../scripts/script-run.ts';
-import { isLogging, listLocalCommands } from './local-commands.ts';
+import { isLogging, listLocalCommands, listLogsThatScriptsRead } from './local-commands.ts';
 import { buildNotifyCommandLine } from './script-calls.ts';
 import {
   guessSystemdUnitOfProcess,
@@ -106,12 +106,14 @@ const localRequest = /\b(?:curl|wget|nc|ncat|dev\/tcp)\b.*(?:\blocalhost\b|\b127
  * Lists every vrrp_script and vrrp_track_process of a node. Each item includes a function that takes a systemd unit and
  * answers whether this check tests that unit.
  */
-function listScriptAndProcessChecks({ scripts, trackProcesses }: NodeConfiguration, read: ReadCommandLine) {
+function listScriptAndProcessChecks(configuration: NodeConfiguration, read: ReadCommandLine) {
+  const { scripts, trackProcesses } = configuration;
+  const readLogs = listLogsThatScriptsRead(configuration, read);
   return [
     ...scripts.map((script) => ({
       kind: 'script' as const,
       name: script.name,
-      asksFor: scanScriptForServiceChecks(script, read),
+      asksFor: scanScriptForServiceChecks(script, read, readLogs),
       failsAfterMs: script.intervalMs * script.fall,
     })),
     ...trackProcesses.map((tracked) => ({
@@ -129,6 +131,7 @@ function listScriptAndProcessChecks({ scripts, trackProcesses }: NodeConfigurati
 function scanScriptForServiceChecks(
   { name, argv }: VrrpScript,
   read: ReadCommandLine,
+  readLogs: ReadonlySet<string>,
 ): (unit: string) => CheckAnswer | undefined {
   const run = read(argv);
   const local = listLocalCommands(run);
@@ -162,7 +165,9 @@ function scanScriptForServiceChecks(
       const isOnlyTest =
         isAlwaysAsked &&
         run.doubts.length === 0 &&
-        run.commands.every(({ words }) => checksUnit(words) || isControlFlow(words) || isLogging(words)) &&
+        run.commands.every(
+          ({ words }) => checksUnit(words) || isControlFlow(words) || isLogging(words, readLogs),
+        ) &&
         [true, false].every(followsTest);
       return { asks: isOnlyTest ? 'only' : 'also', isAlwaysAsked };
     }

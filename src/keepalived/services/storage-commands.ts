@@ -1,4 +1,4 @@
-import type { NodeConfiguration, NodeStorage, StorageCommand } from '../node-configuration.ts';
+import type { ExportEntry, NodeConfiguration, NodeStorage, StorageCommand } from '../node-configuration.ts';
 import {
   getProgramName,
   type ReadCommandLine,
@@ -7,7 +7,7 @@ import {
   type ScriptRun,
   unknownText,
 } from '../scripts/script-run.ts';
-import { isLogging } from './local-commands.ts';
+import { isLogging, listLogsThatScriptsRead } from './local-commands.ts';
 import { listNotifyCommandLines } from './script-calls.ts';
 import { listServiceNamesOfResourceAgent, parseServiceStartsAndStops } from './service-idioms.ts';
 import { parseExports, parseFstab } from './storage-files.ts';
@@ -16,37 +16,47 @@ export const nfsServerUnits: readonly string[] = listServiceNamesOfResourceAgent
 
 /** Reads the storage and NFS commands in a node's notify scripts, and the node's /etc/fstab and /etc/exports. */
 export function readMountsAndNfsExports(
-  { instances, syncGroups }: NodeConfiguration,
+  configuration: NodeConfiguration,
   read: ReadCommandLine,
   readScript: ReadScript,
 ): NodeStorage {
-  // For a generic `notify` script, the result combines the commands of all VRRP states.
-  const scripts = [...instances, ...syncGroups].flatMap((owner) =>
-    owner.notifyScripts.map(
-      (script) =>
-        [
-          script,
-          listNotifyCommandLines(script, owner).flatMap((argv) => findStorageCommands(read(argv))),
-        ] as const,
-    ),
-  );
   const readText = (path: string) => {
     const file = readScript(path);
-    return file && 'text' in file ? file.text : '';
+    return file && 'text' in file ? file.text : undefined;
   };
+  const exportsText = readText('/etc/exports');
+  const exports = exportsText === undefined ? undefined : parseExports(exportsText);
+  const readLogs = listLogsThatScriptsRead(configuration, read);
+  // For a generic `notify` script, the result combines the commands of all VRRP states.
+  const scripts = [...configuration.instances, ...configuration.syncGroups].flatMap((owner) =>
+    owner.notifyScripts.map((script) => {
+      const runs = new Set(listNotifyCommandLines(script, owner).map((argv) => read(argv)));
+      return [script, [...runs].flatMap((run) => findStorageCommands(run, readLogs, exports))] as const;
+    }),
+  );
   return {
     commands: new Map(scripts),
-    fstab: parseFstab(readText('/etc/fstab')),
-    exports: parseExports(readText('/etc/exports')),
+    fstab: parseFstab(readText('/etc/fstab') ?? ''),
+    exports: exports ?? [],
   };
 }
+
+/** The entries of a node's /etc/exports, or undefined if kp2pcm has no copy of that file. */
+type ExportsFile = readonly ExportEntry[] | undefined;
 
 /**
  * Returns the mount, NFS and DRBD commands that a script may run. Anything else that the script does, and anything that
  * is not understood, gives the kind `other`. That work would be lost if Pacemaker resources replaced the script.
  */
-function findStorageCommands({ commands, doubts }: ScriptRun): StorageCommand[] {
-  return [...commands.flatMap(classifyStorageCommand), ...(doubts.length > 0 ? [other] : [])];
+function findStorageCommands(
+  { commands, doubts }: ScriptRun,
+  readLogs: ReadonlySet<string>,
+  exportsFile: ExportsFile,
+): StorageCommand[] {
+  const found = commands
+    .filter(({ words, isRemote }) => isRemote || !isLogging(words, readLogs))
+    .flatMap((command) => classifyStorageCommand(command, exportsFile));
+  return [...found, ...(doubts.length > 0 ? [other] : [])];
 }
 
 const other: StorageCommand = { kind: 'other' };
@@ -54,35 +64,39 @@ const other: StorageCommand = { kind: 'other' };
 /** Matches programs that do not change the system. */
 const readOnlyProgram = /^(?:sleep|true|false|test|\[|sync|mountpoint|findmnt|[ef]?grep|dirname|basename)$/;
 
-/** Matches a command that starts or stops a systemd mount unit, such as `systemctl start srv-data.mount`. */
-const mountUnitCommand = /^systemctl (start|stop) (\w[\w.-]*)\.mount$/;
+/** Matches the commands that mount a disk without mount(8). `zpool import` without an argument only lists pools. */
+const otherMountCommand =
+  /^(?:zpool import |zfs mount |systemd-mount (?!--list|-u|--umount)|udisksctl mount )/;
 
-export function classifyStorageCommand({ words, isRemote, isCertain }: ScriptCommand): StorageCommand[] {
+export function classifyStorageCommand(
+  { words, isRemote, isCertain }: ScriptCommand,
+  exportsFile?: ExportsFile,
+): StorageCommand[] {
   if (isRemote) return [other];
   const [, file = ''] = words;
   const readsFile = words[0] === '<' && !file.startsWith('/dev/') && !file.includes(unknownText);
-  if (readOnlyProgram.test(getProgramName(words)) || isLogging(words) || readsFile || words[0] === '<<')
-    return [];
-  const found = parseStorageCommand(words).map((command) =>
+  if (readOnlyProgram.test(getProgramName(words)) || readsFile || words[0] === '<<') return [];
+  const found = parseStorageCommand(words, exportsFile).map((command) =>
     command.kind === 'mount' ? { ...command, isCertain } : command,
   );
   // An argument that is known only at run time may name something that no resource replaces.
   return words.some((word) => word.includes(unknownText)) ? [...found, other] : found;
 }
 
-function parseStorageCommand(command: readonly string[]): StorageCommand[] {
+function parseStorageCommand(command: readonly string[], exportsFile: ExportsFile): StorageCommand[] {
   const [program, words] = [getProgramName(command), command.slice(1)];
   // Without arguments, mount only lists the mounts.
   if (program === 'mount') return words.every((word) => word === '-l') ? [] : [parseMountCommand(words)];
-  const [, action, unitName] = mountUnitCommand.exec([program, ...words].join(' ')) ?? [];
-  if (unitName !== undefined) {
-    const directory = `/${unitName.replaceAll('-', '/')}`;
-    return [action === 'start' ? parseMountCommand([directory]) : { kind: 'unmount', target: directory }];
-  }
+  const [, type] = /^mount\.([\w.-]+)$/.exec(program) ?? [];
+  if (type !== undefined) return [parseMountCommand(['-t', type, ...words])];
   const operands = words.filter((word) => !word.startsWith('-'));
+  if (program === 'systemctl' && operands.some((word) => word.endsWith('.mount')))
+    return parseMountUnitCommand(operands);
+  // No service of kp2pcm.yaml replaces these ways to mount a disk.
+  if (otherMountCommand.test([program, ...words].join(' '))) return [{ kind: 'mount' }, other];
   if (program === 'umount' && operands.length > 0)
     return operands.map((target) => ({ kind: 'unmount', target }));
-  if (program === 'exportfs') return [parseExportfs(words)];
+  if (program === 'exportfs') return parseExportfs(words, exportsFile);
   const [verb, resource] = operands;
   if (program === 'drbdadm' && resource !== undefined && /^(?:primary|secondary)$/.test(verb ?? ''))
     return operands.slice(1).map((name) => ({ kind: 'drbd', resource: name }));
@@ -92,6 +106,17 @@ function parseStorageCommand(command: readonly string[]): StorageCommand[] {
   const isNfsServer =
     calls.length > 0 && isComplete && calls.every(({ unit }) => nfsServerUnits.includes(unit));
   return [isNfsServer ? { kind: 'nfs-server' } : other];
+}
+
+/** Parses the operands of a systemctl command that names mount units, such as `start srv-data.mount`. */
+function parseMountUnitCommand([action = '', ...units]: readonly string[]): StorageCommand[] {
+  return units.map((unit) => {
+    const [, name] = /^(\w[\w.-]*)\.mount$/.exec(unit) ?? [];
+    if (name === undefined) return other;
+    const directory = `/${name.replaceAll('-', '/')}`;
+    if (/^(?:re)?start$/.test(action)) return parseMountCommand([directory]);
+    return action === 'stop' ? { kind: 'unmount', target: directory } : other;
+  });
 }
 
 /** Splits arguments into operands and options that have a value. Options without a value are dropped. */
@@ -137,18 +162,27 @@ function parseMountCommand(words: readonly string[]): StorageCommand {
 
 const keepIfKnown = (word: string | undefined) => (word?.includes(unknownText) ? undefined : word);
 
-function parseExportfs(words: readonly string[]): StorageCommand {
+function parseExportfs(words: readonly string[], exportsFile: ExportsFile): StorageCommand[] {
   const { values, operands } = splitOptionValuesAndOperands(words, /^-[a-z]*o$/);
   const [options = ''] = values.values();
-  const unexports = words.some((word) => /^-[a-z]*u/.test(word));
-  const exports = operands.flatMap((operand) => {
+  const hasFlag = (letters: string) =>
+    words.some((word) => /^-[a-z]+$/.test(word) && [...letters].some((letter) => word.includes(letter)));
+  const named = operands.flatMap((operand) => {
     const [, clients, directory] = /^(.+?):(\/.*)$/.exec(operand) ?? [];
-    return clients === undefined ||
-      directory === undefined ||
-      unexports ||
-      `${operand}${options}`.includes(unknownText)
+    return clients === undefined || directory === undefined || `${operand}${options}`.includes(unknownText)
       ? []
       : [{ directory, clients, options }];
   });
-  return { kind: 'export', exports };
+  // `-a` and `-r` apply to whatever /etc/exports lists.
+  const fromFile = hasFlag('ar') ? exportsFile : [];
+  const command: StorageCommand = hasFlag('u')
+    ? {
+        kind: 'export',
+        exports: [],
+        alsoChanged: [...named, ...(fromFile ?? [])].map((entry) => ({ ...entry, options: '' })),
+      }
+    : { kind: 'export', exports: named, alsoChanged: fromFile ?? [] };
+  // `exportfs -ua` needs no copy of the file, because the cluster stops the whole server in its place.
+  const isComplete = named.length === operands.length && (fromFile !== undefined || hasFlag('u'));
+  return isComplete ? [command] : [command, other];
 }

@@ -18,12 +18,15 @@ export type FoundStorage = ReturnType<typeof findStorageManagedByScripts>;
 export function findStorageManagedByScripts(group: MovingGroup, { configurations }: FailoverCluster) {
   const storages = configurations.flatMap(({ storage }) => storage ?? []);
   const scripts = listInstancesAndSyncGroup(group)
-    .flatMap(({ members }) =>
-      members.flatMap(({ configured }) => configured.scripts.filter(isNotifyEventSupported)),
+    .flatMap(({ name: owner, members }) =>
+      members.flatMap(({ configured }) =>
+        configured.scripts.filter(isNotifyEventSupported).map((script) => ({ owner, script })),
+      ),
     )
-    .map((script) => {
+    .map(({ owner, script }) => {
       const commands = storages.flatMap((storage) => storage.commands.get(script) ?? []);
       return {
+        owner,
         script,
         commands: commands.map((command) =>
           command.kind === 'mount'

@@ -1,3 +1,4 @@
+import { groupByKey } from '../../../grammar/source/grouped.ts';
 import type { FailoverCluster } from '../../cluster/failover-cluster.ts';
 import type { MountedFilesystem } from '../../companion/services.ts';
 import type { NotifyScript, StorageCommand } from '../../keepalived/node-configuration.ts';
@@ -35,37 +36,33 @@ export function findRedundantMountAndNfsScripts(
     );
     if (members.length === 0) return [];
     const names = members.map(({ name }) => name.value);
-    const { scripts, exports } = findStorageManagedByScripts(group, cluster);
-    // `exportfs -r` and `exportfs -a` name no directory. They export whatever /etc/exports lists.
-    const resolveExports = (command: StorageCommand): StorageCommand =>
-      command.kind === 'export' && command.exports.length === 0 ? { ...command, exports } : command;
-    return (
-      scripts
-        .filter(({ commands }) => commands.length > 0)
-        // A group follows one promotable clone, and that promotes one DRBD resource.
-        .filter(
-          ({ commands }) =>
-            new Set(commands.flatMap((one) => (one.kind === 'drbd' ? one.resource : []))).size <= 1,
-        )
-        .filter(({ commands }) =>
-          commands.every((command) => isStorageCommandRedundant(resolveExports(command), group, members)),
-        )
-        .map(({ script }) => ({ script, group, services: names }))
-    );
+    const { scripts } = findStorageManagedByScripts(group, cluster);
+    const isRedundant = ({ commands }: (typeof scripts)[number]) =>
+      commands.length > 0 &&
+      // A group follows one promotable clone, and that promotes one DRBD resource.
+      new Set(commands.flatMap((one) => (one.kind === 'drbd' ? one.resource : []))).size <= 1 &&
+      commands.every((command) => isStorageCommandRedundant(command, group, members));
+    // A script is left out on all nodes or on none, so that the nodes behave alike at a failover.
+    return [...groupByKey(scripts, ({ owner, script }) => `${owner} ${script.event}`).values()]
+      .filter((copies) => copies.every(isRedundant))
+      .flatMap((copies) => copies.map(({ script }) => ({ script, group, services: names })));
   });
 }
 
 /** The mount options that have a meaning only in /etc/fstab. */
 export const bootOptions = /^(?:defaults|auto|noauto|nofail|_netdev|x-.*)$/;
 
-/** True if a resource has every option of mount or exportfs that the script gives. An fsid has a key of its own. */
-function includesOptions(planned: string | undefined, scripted: string | undefined): boolean {
-  const plannedOptions = (planned ?? '').split(',');
+/**
+ * True if a resource has every option of mount or exportfs that the script gives. An fsid has a key of its own.
+ * @param isWritable True if `rw` applies to the resource without being named. That is the default only for a mount.
+ */
+function includesOptions(planned: string, scripted: string | undefined, isWritable: boolean): boolean {
+  const plannedOptions = [...planned.split(','), ...(isWritable ? ['rw'] : [])];
   return (scripted ?? '')
     .split(',')
     .every(
       (option) =>
-        /^(?:|rw|fsid=.*)$/.test(option) || bootOptions.test(option) || plannedOptions.includes(option),
+        /^(?:|fsid=.*)$/.test(option) || bootOptions.test(option) || plannedOptions.includes(option),
     );
 }
 
@@ -85,7 +82,7 @@ function isStorageCommandRedundant(
           (command.directory === undefined
             ? command.device !== undefined
             : isSamePath(command.directory, directory)) &&
-          includesOptions(options, command.options),
+          includesOptions(options ?? '', command.options, !options?.split(',').includes('ro')),
       );
     case 'unmount':
       return isManaged(command.target);
@@ -98,9 +95,9 @@ function isStorageCommandRedundant(
           (plannedExport) =>
             plannedExport.clients === clients &&
             isSamePath(plannedExport.directory, directory) &&
-            includesOptions(plannedExport.options, options),
+            includesOptions(plannedExport.options ?? '', options, false),
         );
-      return planned.length > 0 && command.exports.every(isPlanned);
+      return planned.length > 0 && [...command.exports, ...command.alsoChanged].every(isPlanned);
     }
     case 'drbd':
       return group.following !== undefined;

@@ -385,7 +385,7 @@ const statusQueryWarning: ScriptWarning = {
 function describeDependencyOnKeepalived(verb: 'ask' | 'read' | 'name'): ScriptWarning {
   const reason = {
     ask: 'The script tests whether Keepalived is running.',
-    read: 'The script reads the dump or the journal of Keepalived, or sends it a signal.',
+    read: 'The script reads the dump or the log of Keepalived, or sends it a signal.',
     name: 'The script names Keepalived, and kp2pcm cannot tell what it does with it.',
   }[verb];
   return {

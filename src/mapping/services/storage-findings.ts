@@ -9,5 +9,5 @@ export const storageFindings = defineMessageTypes({
   mountInScript: `KP502 warning: a notify script mounts a disk
     The cluster does not wait for a notify script and does not check its result. If the unmount is slow or fails, the next node mounts the disk too, and fencing does not prevent that. Let the cluster mount the disk with \`nfs\` or \`filesystem\` in kp2pcm.yaml.`,
   storageScriptsReplaced: `KP503 note: a service replaces notify scripts that manage its storage
-    The scripts only mount or unmount the disk of a service in kp2pcm.yaml, control its NFS server and exports, or change the role of the DRBD resource that the instance follows. Pacemaker does that itself. Commands that only write to a log are dropped with the script. A script with any other command is still run, and so is a script file that is not among the given files or that kp2pcm does not understand.`,
+    The scripts only mount or unmount the disk of a service in kp2pcm.yaml, control its NFS server and exports, or change the role of the DRBD resource that the instance follows. Pacemaker does that itself. Commands that only append to a log are dropped with the script. A script with any other command is still run, and so is a script file that is not among the given files or that kp2pcm does not understand. A script that must still run on one node runs on all nodes.`,
 });

@@ -26,9 +26,7 @@ export function reportScriptsThatManageDisksOrNfs(context: RuleContext): Contrib
       ),
     ),
     diagnostics: [
-      ...[...groupByKey(storageScripts, ({ group }) => group).values()].map(([first]) =>
-        reportReplacedStorageScripts(first),
-      ),
+      ...[...groupByKey(storageScripts, ({ group }) => group).values()].map(reportReplacedStorageScripts),
       ...unmanaged,
     ],
   };
@@ -51,10 +49,12 @@ function convertStorageMessageToManualStep({ code, summary, detail, help, at }: 
   };
 }
 
-function reportReplacedStorageScripts({ script, group, services }: StorageScript): Diagnostic {
+function reportReplacedStorageScripts(scripts: readonly [StorageScript, ...StorageScript[]]): Diagnostic {
+  const [{ script, group, services }] = scripts;
+  const keywords = [...new Set(scripts.map(({ script: { from } }) => from.directive.words[0].value))];
   return report(storageFindings.storageScriptsReplaced, {
-    summary: `kp2pcm.yaml replaces the notify scripts of ${group.source.name} that manage the storage of ${services.join(' and ')}`,
-    detail: 'The cluster does not run these scripts. Leave them in keepalived.conf for a rollback.',
+    summary: `kp2pcm.yaml replaces notify scripts of ${group.source.name} that manage the storage of ${services.join(' and ')}`,
+    detail: `The cluster does not run ${keywords.join(', ')}. Leave these lines in keepalived.conf for a rollback.`,
     at: script.from.directive.span,
   });
 }

@@ -1,8 +1,9 @@
 import { Ajv2020 } from 'ajv/dist/2020.js';
 import { describe, expect, it } from 'vitest';
+import { listOperationsWithDefaults } from '../../../src/emit/cib.ts';
 import { removeParametersOfNewerAgents } from '../../../src/emit/release-parameters.ts';
 import type { Plan } from '../../../src/plan/plan.ts';
-import { parseAnsibleVariables } from './ansible-variables.ts';
+import { parseVariablesForShell } from './ansible-variables.ts';
 import { normalisePlan } from './cib-content.ts';
 import { roleVariablesSchema } from './ha-cluster-role.ts';
 import { allPlans, renderTarget } from './written-plans.ts';
@@ -15,7 +16,7 @@ describe('ha_cluster.yml', () => {
     (_, completePlan) => {
       const text = renderTarget(completePlan, 'ha_cluster.yml');
       const plan = removeParametersOfNewerAgents(completePlan);
-      const variables = parseAnsibleVariables(text);
+      const variables = parseVariablesForShell(text, 'pcs');
       expect(text.includes('NOT COMPLETE')).toBe(text.includes('LEFT OUT,'));
       validate(variables);
       expect(validate.errors ?? []).toEqual([]);
@@ -45,6 +46,7 @@ interface Variables {
     readonly meta_attrs?: AttributeSets;
   }[];
   readonly ha_cluster_resource_clones?: readonly {
+    readonly id: string;
     readonly resource_id: string;
     readonly meta_attrs?: AttributeSets;
   }[];
@@ -111,11 +113,13 @@ function readClusterFromVariables(parsedYaml: Record<string, never>) {
       meta: readFirstAttributeSet(group.meta_attrs),
     })),
     clones: (variables.ha_cluster_resource_clones ?? []).map((clone) => ({
-      id: `${clone.resource_id}-clone`,
+      id: clone.id,
+      of: clone.resource_id,
       meta: readFirstAttributeSet(clone.meta_attrs),
     })),
     constraints: (variables.ha_cluster_constraints_location ?? []).map(({ resource, options, ...rest }) => ({
       ...rest,
+      ...(rest.rule && { rule: rest.rule.trimStart() }),
       resource: resource.id,
       ...getConstraintScore(convertPairsToRecord(options)),
     })),
@@ -182,15 +186,18 @@ function buildExpectedRoleConfiguration(plan: Plan) {
     properties: Object.fromEntries(
       Object.entries(properties).filter(([name]) => name !== 'transition-delay'),
     ),
-    primitives: listResourcesOfKind('primitive').map(
-      ({ kind: _, origin: __, attributesOnNodes = [], ...rest }) => {
-        const byNode = attributesOnNodes.flatMap(({ attributes }) => Object.keys(attributes));
-        const shared = Object.entries(rest.attributes).filter(([name]) => !byNode.includes(name));
-        return { ...rest, attributes: Object.fromEntries(shared) };
-      },
-    ),
+    primitives: listResourcesOfKind('primitive').map((primitive) => {
+      const { kind: _, origin: __, attributesOnNodes = [], ...rest } = primitive;
+      const byNode = attributesOnNodes.flatMap(({ attributes }) => Object.keys(attributes));
+      const shared = Object.entries(rest.attributes).filter(([name]) => !byNode.includes(name));
+      return {
+        ...rest,
+        attributes: Object.fromEntries(shared),
+        operations: listOperationsWithDefaults(primitive),
+      };
+    }),
     groups: listResourcesOfKind('group').map(({ id, members, meta }) => ({ id, members, meta })),
-    clones: listResourcesOfKind('clone').map(({ id, meta }) => ({ id, meta })),
+    clones: listResourcesOfKind('clone').map(({ id, of, meta }) => ({ id, of, meta })),
     constraints: plan.constraints.map((constraint) => {
       const { id, resource } = constraint;
       if (constraint.kind === 'avoids') return { id, resource, node: constraint.node, score: '-INFINITY' };

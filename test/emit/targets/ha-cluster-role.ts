@@ -39,6 +39,7 @@ export const roleVariablesSchema = buildObjectSchema(
     ha_cluster_transport: buildObjectSchema({
       type: stringSchema,
       links: buildArraySchema(nameValuePairsSchema),
+      crypto: nameValuePairsSchema,
     }),
     ha_cluster_totem: buildObjectSchema({ options: nameValuePairsSchema }),
     ha_cluster_quorum: buildObjectSchema({
@@ -81,7 +82,11 @@ export const roleVariablesSchema = buildObjectSchema(
       ),
     ),
     ha_cluster_resource_clones: buildArraySchema(
-      buildObjectSchema({ resource_id: stringSchema, meta_attrs: attributeSetsSchema }, ['resource_id']),
+      // Require the ID, because the default of the role differs between pcs and crmsh.
+      buildObjectSchema({ id: stringSchema, resource_id: stringSchema, meta_attrs: attributeSetsSchema }, [
+        'id',
+        'resource_id',
+      ]),
     ),
     ha_cluster_constraints_location: buildArraySchema({
       oneOf: [

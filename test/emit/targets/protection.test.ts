@@ -7,7 +7,7 @@ import {
   withQuorumDevice,
   withWatchdog,
 } from '../../verify/protected-clusters.ts';
-import { parseAnsibleVariables } from './ansible-variables.ts';
+import { parseVariablesForShell } from './ansible-variables.ts';
 import { roleVariablesSchema } from './ha-cluster-role.ts';
 import { renderTarget } from './written-plans.ts';
 
@@ -39,7 +39,7 @@ describe.each(['configure.sh', 'cib.xml', 'configure.crm'] as const)('%s', (name
 
 it('ha_cluster.yml gives the role the same options as migrate.sh gives to pcs', () => {
   type Pairs = readonly { readonly name: string; readonly value: string }[];
-  const variables = parseAnsibleVariables(renderTarget(plan, 'ha_cluster.yml'));
+  const variables = parseVariablesForShell(renderTarget(plan, 'ha_cluster.yml'), 'pcs');
   const validate = new Ajv2020({ allErrors: true, strict: true }).compile(roleVariablesSchema);
   validate(variables);
   expect(validate.errors ?? []).toEqual([]);
