@@ -1,6 +1,8 @@
 import { profileOf } from '../plan/contents.ts';
+import { type DowntimeEvent, estimateDowntimeByEvent } from '../plan/downtime-by-event.ts';
 import { formatSeconds } from '../plan/failover-time.ts';
 import type { Plan } from '../plan/plan.ts';
+import { listProtectionsFromSplitBrain } from '../plan/protection.ts';
 import type { JudgedEvent, NotifyCall, Observation, ObservedEvent, Verdict } from './result.ts';
 
 /** One finding about an event. The worst verdict of all findings becomes that of the event. */
@@ -91,12 +93,26 @@ function comparePlacement(
   });
 }
 
+/** Without any protection, MIGRATION.md announces a split brain. It ends when the nodes have formed one cluster again. */
+const endsSplitBrain = ({ kind, isRepair }: ObservedEvent, plan: Plan): boolean =>
+  isRepair && (kind === 'contact' || kind === 'link') && listProtectionsFromSplitBrain(plan).length === 0;
+
+/** Returns the rows of the downtime table in MIGRATION.md that an event can belong to. */
+function listAnnouncedEvents(event: ObservedEvent, plan: Plan): DowntimeEvent[] {
+  if (event.isRepair) return [endsSplitBrain(event, plan) ? 'splitBrainEnds' : 'failback'];
+  if (event.kind === 'check') return ['failedCheck', 'failedWeightedCheck'];
+  if (event.kind === 'leave') return ['stop'];
+  return [event.kind === 'link' ? 'lostLink' : 'death'];
+}
+
 /** Returns the downtime that MIGRATION.md announces for an event. */
-function findAnnouncedDowntimeMs({ kind, isRepair }: ObservedEvent, plan: Plan): number {
-  const { downtime, failoverMs, fencing } = plan.cluster;
-  const { plannedMoveMs = 0, nodeFailureMs = failoverMs } = downtime?.[profileOf(plan)] ?? {};
-  const isNodeLost = !isRepair && (kind === 'link' || kind === 'death' || kind === 'contact');
-  return isNodeLost ? nodeFailureMs + (fencing === 'devices' ? fencingMs : 0) : plannedMoveMs;
+function findAnnouncedDowntimeMs(event: ObservedEvent, plan: Plan): number {
+  const estimates = estimateDowntimeByEvent(plan);
+  const rows = listAnnouncedEvents(event, plan);
+  const isFenced = plan.cluster.fencing === 'devices' && (rows[0] === 'lostLink' || rows[0] === 'death');
+  // The report of a plan before kp2pcm 0.3.0 has only one figure.
+  const times = rows.map((row) => estimates?.[row].pacemakerMs ?? plan.cluster.failoverMs);
+  return Math.max(...times) + (isFenced ? fencingMs : 0);
 }
 
 function compareDowntime(
@@ -120,7 +136,7 @@ function compareDowntime(
 const announcedOverlapMs = 1000;
 
 function compareTwoOwners(
-  { kind, isRepair }: ObservedEvent,
+  event: ObservedEvent,
   keepalived: Observation,
   pacemaker: Observation,
   plan: Plan,
@@ -130,10 +146,7 @@ function compareTwoOwners(
   // A split brain that lasts is as long as the observation, so its length says nothing. The placement shows it.
   if (endsWithTwo(keepalived) || endsWithTwo(pacemaker) || after <= before + noiseMs) return [];
   const comparison = `A VIP had two owners for ${formatTime(after)}, and for ${formatTime(before)} with Keepalived.`;
-  // Without fencing, MIGRATION.md announces a split brain. It ends when the nodes have formed one cluster again.
-  const endsSplitBrain =
-    isRepair && (kind === 'contact' || kind === 'link') && plan.cluster.quorumPolicy === 'ignore';
-  const limitMs = endsSplitBrain
+  const limitMs = endsSplitBrain(event, plan)
     ? plan.cluster.failoverMs
     : profileOf(plan) === 'fast'
       ? announcedOverlapMs
