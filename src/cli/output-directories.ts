@@ -4,7 +4,7 @@ import { type Diagnostic, report, type Span } from '../../grammar/source/diagnos
 import { commandLineFindings } from '../diagnostics/catalogue.ts';
 import { unusedInputFindings } from '../diagnostics/unused-input-findings.ts';
 import { isOutputDirectoryWithoutChecksums } from '../earlier-releases/directories-without-checksums.ts';
-import { checksumsName } from '../emit/scripts.ts';
+import { checksumsName } from '../emit/scripts/scripts.ts';
 import { getResourceLookupTables } from '../plan/contents.ts';
 import type { Plan } from '../plan/plan.ts';
 import { quoteText } from '../shell/quote-text.ts';

@@ -6,7 +6,7 @@ import { comparePlans } from '../diff/compare-plans.ts';
 import { haveDifferentKeepalivedConfigs } from '../diff/configuration-changes.ts';
 import { isSameKp2pcmBuild } from '../diff/script-changes.ts';
 import { type BuildIdentity, formatVersionWithChecksum, thisBuild } from '../emit/build-identity.ts';
-import { checksumsName } from '../emit/scripts.ts';
+import { checksumsName } from '../emit/scripts/scripts.ts';
 import type { Plan } from '../plan/plan.ts';
 import { quoteText } from '../shell/quote-text.ts';
 import { detectBadEncodingOrMergeConflict, readNormalizedText } from './disk-file-tree.ts';

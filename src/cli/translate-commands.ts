@@ -11,9 +11,9 @@ import {
   countDirectivesByOutcome,
   formatDirectiveCounts,
   groupDirectivesByReason,
-} from '../emit/report-outcomes.ts';
-import { computeSha256 } from '../emit/scripts.ts';
-import { emitTarget } from '../emit/target.ts';
+} from '../emit/report/outcomes.ts';
+import { computeSha256 } from '../emit/scripts/scripts.ts';
+import { emitTarget } from '../emit/targets/target.ts';
 import { isIgnoredOrMisreadByKeepalived } from '../keepalived/not-as-written.ts';
 import type { Plan } from '../plan/plan.ts';
 import { describeNodes, initCompanion } from '../translate.ts';

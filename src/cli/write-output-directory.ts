@@ -19,7 +19,7 @@ import {
 import { dirname, join } from 'node:path';
 import { mayHaveBeenEditedByHand } from '../earlier-releases/directories-without-checksums.ts';
 import { gitAttributesName, isUnmodifiedGitAttributes } from '../emit/git-attributes.ts';
-import { checksumsFile, checksumsName, computeSha256 } from '../emit/scripts.ts';
+import { checksumsFile, checksumsName, computeSha256 } from '../emit/scripts/scripts.ts';
 import { planFormat } from '../plan/plan.ts';
 import { type Artefact, type ArtefactName, artefactNames } from '../translation.ts';
 import { tryReadOrUndefined } from './if-readable.ts';

@@ -1,5 +1,5 @@
 import { createTwoFilesPatch, diffArrays, FILE_HEADERS_ONLY } from 'diff';
-import { listQuorumDeviceOptions } from '../emit/quorum-device-commands.ts';
+import { listQuorumDeviceOptions } from '../emit/commands/quorum-device.ts';
 import type { Constraint, Plan, Resource } from '../plan/plan.ts';
 import { listSbdOptions } from '../plan/watchdog.ts';
 import { escapeToSingleLine, quoteText } from '../shell/quote-text.ts';

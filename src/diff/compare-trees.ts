@@ -1,4 +1,4 @@
-import { joinWithAnd } from '../emit/report-instances.ts';
+import { joinWithAnd } from '../emit/report/instances.ts';
 import { getResourceLookupTables } from '../plan/contents.ts';
 import type { Plan } from '../plan/plan.ts';
 import { escapeToSingleLine } from '../shell/quote-text.ts';

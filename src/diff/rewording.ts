@@ -2,7 +2,7 @@
 // diff` from reporting the new wording as a change to the cluster. Such texts have no IDs in plan.json, so an old and a
 // new text count as the same if they refer to the same directives.
 import { groupByKey } from '../../grammar/source/grouped.ts';
-import { joinWithAnd } from '../emit/report-instances.ts';
+import { joinWithAnd } from '../emit/report/instances.ts';
 import { formatFileAndLine, type Place, type Plan } from '../plan/plan.ts';
 import { escapeToSingleLine } from '../shell/quote-text.ts';
 import { removeComments } from './script-changes.ts';

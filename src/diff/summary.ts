@@ -1,7 +1,7 @@
 import { getOwnProperty } from '../../grammar/source/grouped.ts';
-import { buildHealthCheckTableRows } from '../emit/report-checks.ts';
-import { joinWithAnd } from '../emit/report-instances.ts';
-import { explainQuorum } from '../emit/report-quorum.ts';
+import { buildHealthCheckTableRows } from '../emit/report/checks.ts';
+import { joinWithAnd } from '../emit/report/instances.ts';
+import { explainQuorum } from '../emit/report/quorum.ts';
 import type { ClusterEvent, TrackedObject } from '../keepalived/election.ts';
 import { getResourceLookupTables } from '../plan/contents.ts';
 import { attributePrefixes } from '../plan/element-ids.ts';

@@ -1,9 +1,9 @@
 import type { Plan } from '../plan/plan.ts';
 import type { Artefact, ArtefactName, PcsDialect } from '../translation.ts';
 import { renderSimplifiedMigrationScripts } from './plain/scripts.ts';
-import { renderMigrationReport, renderPlanJson } from './report.ts';
-import { scriptNames } from './script-parts.ts';
-import { renderMigrationScripts } from './scripts.ts';
+import { renderMigrationReport, renderPlanJson } from './report/report.ts';
+import { scriptNames } from './scripts/parts.ts';
+import { renderMigrationScripts } from './scripts/scripts.ts';
 
 /**
  * Renders the output files of a plan, such as migrate.sh and MIGRATION.md. The same plan always gives the same bytes.

@@ -10,7 +10,7 @@ import plainCheck from '../../templates/plain/check.sh.hbs';
 import plainMigrate from '../../templates/plain/migrate.sh.hbs';
 import plainRollback from '../../templates/plain/rollback.sh.hbs';
 import rollback from '../../templates/rollback.sh.hbs';
-import { type CommandWord, quoteWord } from './command-words.ts';
+import { type CommandWord, quoteWord } from './commands/words.ts';
 
 /** The result of importing a template: its precompiled Handlebars form, and the partials that it includes. */
 interface CompiledTemplate {

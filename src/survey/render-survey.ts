@@ -1,7 +1,7 @@
 import { alignColumns } from '../../grammar/source/table.ts';
 import { escapeForPullRequestComment } from '../diff/comment-text.ts';
 import { escapeMarkdownIncludingBackticks } from '../emit/render.ts';
-import { joinWithAnd } from '../emit/report-instances.ts';
+import { joinWithAnd } from '../emit/report/instances.ts';
 import { escapeToSingleLine, formatTerminalSafeJson } from '../shell/quote-text.ts';
 import type { Survey, SurveyedCluster } from './survey.ts';
 

@@ -1,6 +1,6 @@
 import { hasErrors } from '../../grammar/source/diagnostic.ts';
 import { groupHostsIntoClusters } from '../cluster/host-groups.ts';
-import { type GainAndCost, summarizeGainAndCost } from '../emit/gain-and-cost/assessment.ts';
+import { type GainAndCost, summarizeGainAndCost } from '../emit/report/gain-and-cost/assessment.ts';
 import type { NodeConfiguration } from '../keepalived/node-configuration.ts';
 import { toIpAddressKey } from '../keepalived/words/ip-address.ts';
 import { buildDefaultClusterName } from '../plan/cluster-name.ts';

@@ -1,8 +1,8 @@
 // Runs the agents of resource-agents, and the preflight checks that ask them, on a host in a network namespace.
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { addParametersForNewerAgents } from '../../src/emit/commands/release-parameters.ts';
 import { listAgentChecks } from '../../src/emit/plain/agent-checks.ts';
-import { addParametersForNewerAgents } from '../../src/emit/release-parameters.ts';
 import { getResourceLookupTables } from '../../src/plan/contents.ts';
 import type { Plan, Primitive } from '../../src/plan/plan.ts';
 import type { AgentName } from '../../templates/agents/index.ts';

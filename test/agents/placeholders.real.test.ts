@@ -1,6 +1,6 @@
 import { type ChildProcess, spawnSync } from 'node:child_process';
 import { afterEach, describe, expect, it } from 'vitest';
-import { renderMigrationScripts } from '../../src/emit/scripts.ts';
+import { renderMigrationScripts } from '../../src/emit/scripts/scripts.ts';
 import type { Plan } from '../../src/plan/plan.ts';
 import {
   closeNamespace,

@@ -1,4 +1,4 @@
-import { renderMigrationScripts } from '../../src/emit/scripts.ts';
+import { renderMigrationScripts } from '../../src/emit/scripts/scripts.ts';
 import type { Plan } from '../../src/plan/plan.ts';
 
 /** Returns the source code of one shell function from a generated script, such as migrate.sh. */

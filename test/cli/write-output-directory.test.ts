@@ -14,7 +14,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { writeOutputDirectory } from '../../src/cli/write-output-directory.ts';
-import { checksumsName } from '../../src/emit/scripts.ts';
+import { checksumsName } from '../../src/emit/scripts/scripts.ts';
 import { planFormat } from '../../src/plan/plan.ts';
 import { type Artefact, artefactNames } from '../../src/translation.ts';
 

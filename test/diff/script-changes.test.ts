@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { type Compared, compareBundles } from '../../src/diff/compare-output-directories.ts';
 import { renderMarkdown, renderText } from '../../src/diff/render.ts';
 import type { BuildIdentity } from '../../src/emit/build-identity.ts';
-import { computeSha256 } from '../../src/emit/scripts.ts';
+import { computeSha256 } from '../../src/emit/scripts/scripts.ts';
 import { buildExampleKeepalivedConf } from '../example-clusters.ts';
 import { planNodes } from '../memory-tree.ts';
 

@@ -3,7 +3,7 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'nod
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
-import { renderAssumedSettingsFunction } from '../../src/emit/assumed-settings.ts';
+import { renderAssumedSettingsFunction } from '../../src/emit/scripts/assumed-settings.ts';
 import type { Plan } from '../../src/plan/plan.ts';
 import { translate } from '../../src/translate.ts';
 import { scriptParts } from '../../templates/scripts/index.ts';

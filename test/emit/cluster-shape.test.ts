@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { buildVrrpInstancesSection, describeClusterLayout } from '../../src/emit/report-instances.ts';
+import { buildVrrpInstancesSection, describeClusterLayout } from '../../src/emit/report/instances.ts';
 import { translateNodes } from '../memory-tree.ts';
 import { renderVrrpInstance } from '../vrrp-instance.ts';
 

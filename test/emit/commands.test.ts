@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { replaceVariablesWithDefaults } from '../../src/emit/command-words.ts';
-import { buildOrderedPcsCommands, finalizeMigrationPlan } from '../../src/emit/commands.ts';
+import { buildOrderedPcsCommands, finalizeMigrationPlan } from '../../src/emit/commands/commands.ts';
+import { replaceVariablesWithDefaults } from '../../src/emit/commands/words.ts';
 import type { Plan, PlanBody } from '../../src/plan/plan.ts';
 import { samplePlans } from './sample-plans.ts';
 

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { collectValuesForScriptHeader } from '../../src/emit/script-page.ts';
+import { collectValuesForScriptHeader } from '../../src/emit/scripts/page.ts';
 import { translateNodes, translateSingleFile } from '../memory-tree.ts';
 import { renderVrrpInstance, renderVrrpPair } from '../vrrp-instance.ts';
 

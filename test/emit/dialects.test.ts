@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { emitArtefacts } from '../../src/emit/artefacts.ts';
-import { quoteWord, replaceVariablesWithDefaults } from '../../src/emit/command-words.ts';
-import { buildOrderedPcsCommands, finalizeMigrationPlan } from '../../src/emit/commands.ts';
+import { buildOrderedPcsCommands, finalizeMigrationPlan } from '../../src/emit/commands/commands.ts';
+import { quoteWord, replaceVariablesWithDefaults } from '../../src/emit/commands/words.ts';
 import type { Plan } from '../../src/plan/plan.ts';
 import type { PcsDialect } from '../../src/translation.ts';
 import { samplePlans } from './sample-plans.ts';

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { renderMigrationScripts } from '../../src/emit/scripts.ts';
+import { renderMigrationScripts } from '../../src/emit/scripts/scripts.ts';
 import type { Plan } from '../../src/plan/plan.ts';
 import { getFixturePlan } from '../docs/fixture-plans.ts';
 import { planNodes } from '../memory-tree.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { summarizeGainAndCost } from '../../src/emit/gain-and-cost/assessment.ts';
+import { summarizeGainAndCost } from '../../src/emit/report/gain-and-cost/assessment.ts';
 import type { Plan } from '../../src/plan/plan.ts';
 import type { TranslateOptions } from '../../src/translation.ts';
 import { useTemporaryDirectory } from '../cli/cli-run.ts';

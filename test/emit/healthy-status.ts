@@ -1,4 +1,4 @@
-import { listChecksThatAffectPlacement } from '../../src/emit/script-needs.ts';
+import { listChecksThatAffectPlacement } from '../../src/emit/scripts/needs.ts';
 import type { Plan } from '../../src/plan/plan.ts';
 
 /**

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
-import { renderMigrationScripts } from '../../src/emit/scripts.ts';
+import { renderMigrationScripts } from '../../src/emit/scripts/scripts.ts';
 import { getFixturePlan } from '../docs/fixture-plans.ts';
 
 // kill-at.sh finds its kill points by function name. After a rename it would skip those points without any error.

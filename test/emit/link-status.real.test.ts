@@ -2,7 +2,7 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'nod
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
-import { parametersForNewerIpAddr2 } from '../../src/emit/release-parameters.ts';
+import { parametersForNewerIpAddr2 } from '../../src/emit/commands/release-parameters.ts';
 import type { Plan } from '../../src/plan/plan.ts';
 import { requireRoot, requireTool } from '../require-tool.ts';
 import { samplePlans } from './sample-plans.ts';

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { findNodesMissingNotifyScripts } from '../../src/emit/report-notify.ts';
+import { findNodesMissingNotifyScripts } from '../../src/emit/report/notify.ts';
 import { planNodes } from '../memory-tree.ts';
 import { renderVrrpInstance } from '../vrrp-instance.ts';
 

@@ -1,6 +1,6 @@
 import { execFileSync } from 'node:child_process';
 import { describe, expect, it } from 'vitest';
-import { listAgentRequirements } from '../../src/emit/script-needs.ts';
+import { listAgentRequirements } from '../../src/emit/scripts/needs.ts';
 import { requireTool } from '../require-tool.ts';
 
 /**

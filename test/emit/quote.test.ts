@@ -1,7 +1,7 @@
 import { execFileSync } from 'node:child_process';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { quoteWord } from '../../src/emit/command-words.ts';
+import { quoteWord } from '../../src/emit/commands/words.ts';
 import { hostileTexts } from './sample-plans.ts';
 
 /** Lets a real shell parse a line of arguments, and returns the words that the shell produces. */

@@ -3,7 +3,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, it } from 'vitest';
-import { renderCibXml } from '../../src/emit/cib.ts';
+import { renderCibXml } from '../../src/emit/targets/cib.ts';
 import { getFixturePlan } from '../docs/fixture-plans.ts';
 import { requireTool } from '../require-tool.ts';
 

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { renderTemplate } from '../../src/emit/render.ts';
-import { collectValuesForScriptHeader } from '../../src/emit/script-page.ts';
+import { collectValuesForScriptHeader } from '../../src/emit/scripts/page.ts';
 import { samplePlans } from './sample-plans.ts';
 
 const plan = Object.values(samplePlans)[0];

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { describeMajorityRequirement, explainQuorum } from '../../src/emit/report-quorum.ts';
+import { describeMajorityRequirement, explainQuorum } from '../../src/emit/report/quorum.ts';
 
 test.each([
   ['ignore', 2, /every partition activates all VIPs/, /starts alone activates the VIPs/],

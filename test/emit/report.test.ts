@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import { renderPlanJson } from '../../src/emit/report.ts';
-import { renderMigrationScripts } from '../../src/emit/scripts.ts';
+import { renderPlanJson } from '../../src/emit/report/report.ts';
+import { renderMigrationScripts } from '../../src/emit/scripts/scripts.ts';
 import type { Fate, Plan, PlanInstance } from '../../src/plan/plan.ts';
 import { planNodes, translateNodes } from '../memory-tree.ts';
 import { renderVrrpInstance, renderVrrpPair } from '../vrrp-instance.ts';

@@ -1,4 +1,4 @@
-import { renderMigrationReport } from '../../src/emit/report.ts';
+import { renderMigrationReport } from '../../src/emit/report/report.ts';
 import type { Plan } from '../../src/plan/plan.ts';
 import { samplePlans } from './sample-plans.ts';
 

@@ -3,7 +3,7 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'n
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
-import { renderMigrationScripts } from '../../src/emit/scripts.ts';
+import { renderMigrationScripts } from '../../src/emit/scripts/scripts.ts';
 import { selectInputsCoveringAllFeatures } from '../cover.ts';
 import { requireTool } from '../require-tool.ts';
 import { allPlans } from './targets/written-plans.ts';

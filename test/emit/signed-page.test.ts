@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
 import { comparePlans } from '../../src/diff/compare-plans.ts';
 import { summarizeChanges } from '../../src/diff/summary.ts';
-import { renderMigrationReport } from '../../src/emit/report.ts';
-import { renderMigrationScripts } from '../../src/emit/scripts.ts';
+import { renderMigrationReport } from '../../src/emit/report/report.ts';
+import { renderMigrationScripts } from '../../src/emit/scripts/scripts.ts';
 import { formatSeconds } from '../../src/plan/failover-time.ts';
 import type { Plan } from '../../src/plan/plan.ts';
 import { planNodes } from '../memory-tree.ts';

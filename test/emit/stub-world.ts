@@ -10,7 +10,7 @@ import {
 } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
-import { renderMigrationScripts } from '../../src/emit/scripts.ts';
+import { renderMigrationScripts } from '../../src/emit/scripts/scripts.ts';
 import type { Plan } from '../../src/plan/plan.ts';
 
 const stubFunctions = readFileSync(new URL('stand-ins.sh', import.meta.url), 'utf8');

@@ -2,9 +2,9 @@ import { readdirSync, readFileSync } from 'node:fs';
 import Handlebars from 'handlebars';
 import { describe, expect, it } from 'vitest';
 import { renderTemplate } from '../../src/emit/render.ts';
-import { collectValuesForScriptHeader } from '../../src/emit/script-page.ts';
-import { scriptNames } from '../../src/emit/script-parts.ts';
-import { renderMigrationScripts } from '../../src/emit/scripts.ts';
+import { collectValuesForScriptHeader } from '../../src/emit/scripts/page.ts';
+import { scriptNames } from '../../src/emit/scripts/parts.ts';
+import { renderMigrationScripts } from '../../src/emit/scripts/scripts.ts';
 import { samplePlans } from './sample-plans.ts';
 
 const folder = new URL('../../templates/', import.meta.url);

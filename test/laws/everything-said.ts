@@ -1,7 +1,7 @@
 import { renderGithubAnnotations, renderJson } from '../../src/diagnostics/render-for-programs.ts';
 import { renderHuman } from '../../src/diagnostics/render-human.ts';
 import { emitArtefacts } from '../../src/emit/artefacts.ts';
-import { emitTarget } from '../../src/emit/target.ts';
+import { emitTarget } from '../../src/emit/targets/target.ts';
 import { type Translation, targetNames } from '../../src/translation.ts';
 
 /** Returns all user-visible output of a translation as one text: source lines, diagnostics and generated files. */

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { emitTarget } from '../../src/emit/target.ts';
+import { emitTarget } from '../../src/emit/targets/target.ts';
 import { getResourceLookupTables } from '../../src/plan/contents.ts';
 import { parseKp2pcmYaml } from '../companion/companion-of.ts';
 import { planNodes } from '../memory-tree.ts';

@@ -6,7 +6,7 @@ import fc from 'fast-check';
 import { afterAll, describe, expect, it } from 'vitest';
 import { stringify } from 'yaml';
 import { emitArtefacts } from '../../src/emit/artefacts.ts';
-import { emitTarget } from '../../src/emit/target.ts';
+import { emitTarget } from '../../src/emit/targets/target.ts';
 import { isStoredUnchangedInCib } from '../../src/mapping/carried-values.ts';
 import type { Plan } from '../../src/plan/plan.ts';
 import type { TranslateOptions } from '../../src/translation.ts';

@@ -2,7 +2,7 @@ import { execFileSync } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { emitTarget } from '../../src/emit/target.ts';
+import { emitTarget } from '../../src/emit/targets/target.ts';
 import type { Plan } from '../../src/plan/plan.ts';
 import { type Attributes, setNodeAttributes, setOnlineNodes } from '../../src/verify/simulated-cib.ts';
 

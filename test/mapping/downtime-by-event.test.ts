@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { turnAcceptedWarningsIntoNotes } from '../../src/companion/accepted.ts';
 import { readCompanion } from '../../src/companion/companion.ts';
-import { renderMigrationReport } from '../../src/emit/report.ts';
+import { renderMigrationReport } from '../../src/emit/report/report.ts';
 import { downtimeEvents, estimateDowntimeByEvent } from '../../src/plan/downtime-by-event.ts';
 import type { TranslateOptions } from '../../src/translation.ts';
 import { planNodes } from '../memory-tree.ts';

@@ -3,7 +3,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
-import { renderCibXml } from '../../src/emit/cib.ts';
+import { renderCibXml } from '../../src/emit/targets/cib.ts';
 import { planNodes, translateNodes } from '../memory-tree.ts';
 import { requireTool } from '../require-tool.ts';
 import { renderVrrpInstance } from '../vrrp-instance.ts';

@@ -1,5 +1,5 @@
 import { afterEach, describe, expect, it } from 'vitest';
-import { addParametersForNewerAgents } from '../../src/emit/release-parameters.ts';
+import { addParametersForNewerAgents } from '../../src/emit/commands/release-parameters.ts';
 import { getResourceLookupTables } from '../../src/plan/contents.ts';
 import {
   canUseNetworkNamespaces,

@@ -3,7 +3,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, inject, it } from 'vitest';
-import { renderCibXml } from '../../src/emit/cib.ts';
+import { renderCibXml } from '../../src/emit/targets/cib.ts';
 import { getResourceLookupTables } from '../../src/plan/contents.ts';
 import type { Plan, Primitive } from '../../src/plan/plan.ts';
 import type { TranslateOptions } from '../../src/translation.ts';

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { readCompanion } from '../../src/companion/companion.ts';
-import { renderMigrationReport } from '../../src/emit/report.ts';
+import { renderMigrationReport } from '../../src/emit/report/report.ts';
 import { decideWhichResourceAgentsToUse } from '../../src/mapping/profile.ts';
 import { buildDefaultClusterName } from '../../src/plan/cluster-name.ts';
 import { getResourceLookupTables } from '../../src/plan/contents.ts';

@@ -1,8 +1,8 @@
 import { readFileSync } from 'node:fs';
 import { posix } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { renderMigrationReport } from '../../src/emit/report.ts';
-import { listRequirementsAsShellCommands } from '../../src/emit/script-needs.ts';
+import { renderMigrationReport } from '../../src/emit/report/report.ts';
+import { listRequirementsAsShellCommands } from '../../src/emit/scripts/needs.ts';
 import { initCompanion, translate } from '../../src/translate.ts';
 import { parseKp2pcmYaml } from '../companion/companion-of.ts';
 import { createMemoryTree } from '../memory-tree.ts';

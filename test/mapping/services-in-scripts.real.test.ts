@@ -3,7 +3,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
-import { renderConfigurationXml } from '../../src/emit/cib.ts';
+import { renderConfigurationXml } from '../../src/emit/targets/cib.ts';
 import { type AgentProfile, agentProfiles, type Plan } from '../../src/plan/plan.ts';
 import { setNodeAttributes, setOnlineNodes } from '../../src/verify/simulated-cib.ts';
 import { planNodes } from '../memory-tree.ts';

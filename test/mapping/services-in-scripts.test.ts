@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { renderMigrationReport } from '../../src/emit/report.ts';
+import { renderMigrationReport } from '../../src/emit/report/report.ts';
 import { parseSingleServiceAction } from '../../src/keepalived/services/service-idioms.ts';
 import type { Plan } from '../../src/plan/plan.ts';
 import type { TranslateOptions } from '../../src/translation.ts';

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { renderMigrationReport } from '../../src/emit/report.ts';
+import { renderMigrationReport } from '../../src/emit/report/report.ts';
 import { translate } from '../../src/translate.ts';
 import type { TranslateOptions } from '../../src/translation.ts';
 import { createMemoryTree, listDiagnosticCodes } from '../memory-tree.ts';

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { defineMessageTypes, report } from '../../grammar/source/diagnostic.ts';
-import { renderMigrationReport } from '../../src/emit/report.ts';
+import { renderMigrationReport } from '../../src/emit/report/report.ts';
 import {
   listExistingKeepalivedProblems,
   mergeDuplicateKeepalivedProblems,

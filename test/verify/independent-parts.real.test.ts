@@ -4,7 +4,7 @@ import {
   createExternalProgramRunner,
   type RunProgram,
 } from '../../src/cli/verify/crm-simulation.ts';
-import { renderCibXml } from '../../src/emit/cib.ts';
+import { renderCibXml } from '../../src/emit/targets/cib.ts';
 import { Comparison } from '../../src/verify/compare.ts';
 import { chooseFailureScenarios } from '../../src/verify/scenarios.ts';
 import { useTemporaryDirectory } from '../cli/cli-run.ts';

@@ -7,7 +7,7 @@ import {
   CrmSimulation,
   createExternalProgramRunner,
 } from '../../src/cli/verify/crm-simulation.ts';
-import { renderCibXml } from '../../src/emit/cib.ts';
+import { renderCibXml } from '../../src/emit/targets/cib.ts';
 import type { Plan } from '../../src/plan/plan.ts';
 import type { Translation } from '../../src/translation.ts';
 import {

@@ -3,7 +3,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { renderConfigurationXml } from '../../src/emit/cib.ts';
+import { renderConfigurationXml } from '../../src/emit/targets/cib.ts';
 import { formatResourceGroupPlacement, parseWhereResourceGroupsRun } from '../../src/verify/compare.ts';
 import {
   type Attributes,

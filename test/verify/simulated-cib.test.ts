@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { renderConfigurationXml } from '../../src/emit/cib.ts';
+import { renderConfigurationXml } from '../../src/emit/targets/cib.ts';
 import { limitVipsPerGroupForSimulation } from '../../src/verify/simulated-cib.ts';
 import { planNodes } from '../memory-tree.ts';
 import { renderVrrpPair } from '../vrrp-instance.ts';

@@ -4,8 +4,8 @@ import { getResourceLookupTables, listPrimitivesInGroupOrClone } from '../../pla
 import type { Plan, Primitive } from '../../plan/plan.ts';
 import { unwrapAgent } from '../../plan/wrapped-agents.ts';
 import { escapeToSingleLine, quoteText } from '../../shell/quote-text.ts';
-import { createNodeNameFormatter } from '../command-words.ts';
-import { listIpAddr2Vips, parametersForNewerIpAddr2 } from '../release-parameters.ts';
+import { listIpAddr2Vips, parametersForNewerIpAddr2 } from '../commands/release-parameters.ts';
+import { createNodeNameFormatter } from '../commands/words.ts';
 import { formatShellCommand } from './handover.ts';
 
 /** A shell command that must succeed, and the message for its failure. Without `node`, it runs on every node. */

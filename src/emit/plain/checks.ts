@@ -1,8 +1,8 @@
 import { getResourceLookupTables } from '../../plan/contents.ts';
 import type { Plan, Primitive } from '../../plan/plan.ts';
 import { escapeToSingleLine, quoteText } from '../../shell/quote-text.ts';
-import { createNodeNameFormatter } from '../command-words.ts';
-import { listChecksThatAffectPlacement } from '../script-needs.ts';
+import { createNodeNameFormatter } from '../commands/words.ts';
+import { listChecksThatAffectPlacement } from '../scripts/needs.ts';
 
 /**
  * Lists the checks that decide where the VIPs run, with what the plain scripts need to run them and to judge their

@@ -4,15 +4,18 @@ import type { Place, Plan } from '../../plan/plan.ts';
 import { escapeToSingleLine } from '../../shell/quote-text.ts';
 import type { PcsDialect } from '../../translation.ts';
 import {
+  buildPcsCommandsForAnyAgentRelease,
+  explainForcedParameters,
+} from '../commands/release-parameters.ts';
+import { replaceSecretsWithVariables } from '../commands/secret-variables.ts';
+import {
   type CommandWord,
   quoteWord,
   replaceVariablesWithDefaults,
   type ScriptCommand,
-} from '../command-words.ts';
+} from '../commands/words.ts';
 import { wrapText } from '../escaped-text.ts';
-import { buildPcsCommandsForAnyAgentRelease, explainForcedParameters } from '../release-parameters.ts';
-import { formatFileNamesAndLineNumbers } from '../report-outcomes.ts';
-import { replaceSecretsWithVariables } from '../secret-variables.ts';
+import { formatFileNamesAndLineNumbers } from '../report/outcomes.ts';
 
 const lineWidth = 120;
 

@@ -2,8 +2,8 @@ import { getAgentInstallPath } from '../../../templates/agents/index.ts';
 import { getResourceLookupTables, listPrimitivesInGroupOrClone } from '../../plan/contents.ts';
 import type { Plan, Primitive } from '../../plan/plan.ts';
 import { escapeToSingleLine, quoteText } from '../../shell/quote-text.ts';
-import { createNodeNameFormatter } from '../command-words.ts';
-import { isAgentFile } from '../script-page.ts';
+import { createNodeNameFormatter } from '../commands/words.ts';
+import { isAgentFile } from '../scripts/page.ts';
 
 /**
  * Builds a shell command that will run on a cluster node, by quoting each argument and joining them with spaces. The

@@ -2,8 +2,8 @@ import { scriptParts } from '../../../templates/scripts/index.ts';
 import { getResourceLookupTables } from '../../plan/contents.ts';
 import { listVipsDroppedOnNode } from '../../plan/dropped-vips.ts';
 import type { Plan } from '../../plan/plan.ts';
-import { renderAssumedSettingsFunction } from '../assumed-settings.ts';
-import { createNodeNameFormatter } from '../command-words.ts';
+import { createNodeNameFormatter } from '../commands/words.ts';
+import { renderAssumedSettingsFunction } from '../scripts/assumed-settings.ts';
 
 /**
  * Returns the values with which the plain scripts compare the nodes with the plan, and keep IPv6 VIPs reachable in a

@@ -3,8 +3,8 @@ import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { renderConfigurationXml } from '../../../src/emit/cib.ts';
-import { renderMigrationScripts } from '../../../src/emit/scripts.ts';
+import { renderMigrationScripts } from '../../../src/emit/scripts/scripts.ts';
+import { renderConfigurationXml } from '../../../src/emit/targets/cib.ts';
 import type { Plan } from '../../../src/plan/plan.ts';
 import { normaliseCib } from '../targets/cib-content.ts';
 import { applyManualChangeToCib } from './changed-by-hand.ts';

@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
-import { renderAnsibleVariables } from '../../../src/emit/ansible.ts';
+import { renderAnsibleVariables } from '../../../src/emit/targets/ansible.ts';
 import { planNodes } from '../../memory-tree.ts';
 import { requireTool } from '../../require-tool.ts';
 import { renderVrrpPair } from '../../vrrp-instance.ts';

@@ -1,7 +1,7 @@
 import { Ajv2020 } from 'ajv/dist/2020.js';
 import { describe, expect, it } from 'vitest';
-import { listOperationsWithDefaults } from '../../../src/emit/cib.ts';
-import { removeParametersOfNewerAgents } from '../../../src/emit/release-parameters.ts';
+import { removeParametersOfNewerAgents } from '../../../src/emit/commands/release-parameters.ts';
+import { listOperationsWithDefaults } from '../../../src/emit/targets/cib.ts';
 import type { Plan } from '../../../src/plan/plan.ts';
 import { parseVariablesForShell } from './ansible-variables.ts';
 import { normalisePlan } from './cib-content.ts';

@@ -1,5 +1,5 @@
 import { expect } from 'vitest';
-import { listOperationsWithDefaults } from '../../../src/emit/cib.ts';
+import { listOperationsWithDefaults } from '../../../src/emit/targets/cib.ts';
 import type { Constraint, Plan, Resource } from '../../../src/plan/plan.ts';
 import { findElementsByName, parseXml, readNvpairs, type XmlElement } from '../../xml.ts';
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { addParametersForNewerAgents } from '../../../src/emit/release-parameters.ts';
+import { addParametersForNewerAgents } from '../../../src/emit/commands/release-parameters.ts';
 import { normaliseCib, normalisePlan } from './cib-content.ts';
 import { allPlans, renderTarget } from './written-plans.ts';
 

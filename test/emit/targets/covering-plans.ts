@@ -1,4 +1,4 @@
-import { finalizeMigrationPlan } from '../../../src/emit/commands.ts';
+import { finalizeMigrationPlan } from '../../../src/emit/commands/commands.ts';
 import type { Plan, Resource } from '../../../src/plan/plan.ts';
 import { selectInputsCoveringAllFeatures } from '../../cover.ts';
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { emitTarget } from '../../../src/emit/target.ts';
+import { emitTarget } from '../../../src/emit/targets/target.ts';
 import { buildPlanContainingTexts } from './plan-with-texts.ts';
 
 describe('what a target cannot hold', () => {

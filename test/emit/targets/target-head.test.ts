@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { emitTarget } from '../../../src/emit/target.ts';
+import { emitTarget } from '../../../src/emit/targets/target.ts';
 import type { TargetName } from '../../../src/translation.ts';
 import { planNodes } from '../../memory-tree.ts';
 import { renderVrrpPair } from '../../vrrp-instance.ts';

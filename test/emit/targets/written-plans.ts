@@ -1,4 +1,4 @@
-import { emitTarget } from '../../../src/emit/target.ts';
+import { emitTarget } from '../../../src/emit/targets/target.ts';
 import type { Plan } from '../../../src/plan/plan.ts';
 import { fixturePlans } from '../../docs/fixture-plans.ts';
 import { samplePlans } from '../sample-plans.ts';

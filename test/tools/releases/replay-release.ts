@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
-import { addParametersForNewerAgents } from '../../../src/emit/release-parameters.ts';
-import { emitTarget } from '../../../src/emit/target.ts';
+import { addParametersForNewerAgents } from '../../../src/emit/commands/release-parameters.ts';
+import { emitTarget } from '../../../src/emit/targets/target.ts';
 import type { Plan } from '../../../src/plan/plan.ts';
 import { translate } from '../../../src/translate.ts';
 import type { PcsDialect, TargetName } from '../../../src/translation.ts';

@@ -1,0 +1,402 @@
+import { groupByKey } from '../../../grammar/source/grouped.ts';
+import { getResourceLookupTables, listPrimitivesInGroupOrClone } from '../../plan/contents.ts';
+import { computeKnetLinkTimers } from '../../plan/failover-time.ts';
+import {
+  type AttributeRule,
+  type Constraint,
+  type Origin,
+  type Plan,
+  type PlanBody,
+  type PlanNode,
+  type Primitive,
+  planFormat,
+  type Resource,
+} from '../../plan/plan.ts';
+import { quoteXml } from '../../quote-xml.ts';
+import type { PcsDialect } from '../../translation.ts';
+import {
+  buildRuleCondition,
+  getScoreOptionOfConstraint,
+  renderPerNodeParametersXml,
+} from '../targets/cib.ts';
+import { buildConstraintsToFollowPromotedNode } from '../targets/head.ts';
+import { needsPcsForceOption } from './forced-property.ts';
+import { buildQuorumDeviceCommands } from './quorum-device.ts';
+import { buildWatchdogCommands } from './watchdog.ts';
+import {
+  type CommandWord,
+  createNodeNameFormatter,
+  type NodeNameFormatter,
+  replaceVariablesWithDefaults,
+  type ScriptCommand,
+} from './words.ts';
+
+/** Computes the plan ID as a hash of what a rollback depends on: the nodes, resources, VIPs and load balancers. */
+function computePlanId({ nodes, resources, instances, balancers, cluster }: PlanBody): string {
+  const kindOf = (resource: Resource) => (resource.kind === 'primitive' ? resource.agent : resource.kind);
+  return computeShortHash(
+    JSON.stringify([
+      nodes.map(({ name }) => name),
+      resources.map((resource) => [resource.id, kindOf(resource)]),
+      instances.map(({ group, addresses }) => [group, addresses]),
+      balancers?.map(({ node, keeper }) => [node, keeper]),
+      // Only the rollback.sh of a plan with a watchdog stops the nodes in an order that resets none of them.
+      ...(cluster.watchdog ? ['watchdog'] : []),
+    ]),
+  );
+}
+
+/**
+ * Returns the ID of a plan. Up to 0.3.0, the ID of a load balancer also covered the line numbers of its virtual servers.
+ * Such a plan keeps its earlier ID, because the scripts refuse to work on a cluster that runs a plan with another ID.
+ */
+function choosePlanId(plan: PlanBody, earlierPlan: Plan | undefined): string {
+  const planId = computePlanId(plan);
+  const isSameLoadBalancer = Array.isArray(earlierPlan?.balancers) && computePlanId(earlierPlan) === planId;
+  return isSameLoadBalancer && /^[0-9a-f]{12}$/.test(earlierPlan.planId) ? earlierPlan.planId : planId;
+}
+
+/**
+ * Hashes a text to twelve hexadecimal digits. The hash only distinguishes plans and is not cryptographically secure.
+ */
+function computeShortHash(text: string): string {
+  // The loop computes two 32-bit hashes, FNV-1a and a variant with another multiplier. The result uses 48 of the 64
+  // bits.
+  let first = 0x811c9dc5;
+  let second = 0x01000193;
+  for (let index = 0; index < text.length; index++) {
+    const code = text.charCodeAt(index);
+    first = Math.imul(first ^ code, 0x01000193);
+    second = Math.imul(second ^ code, 0x85ebca6b);
+  }
+  return (toHexadecimal(first ^ (second >>> 15)) + toHexadecimal(second ^ (first >>> 13))).slice(0, 12);
+}
+
+function toHexadecimal(value: number): string {
+  return (value >>> 0).toString(16).padStart(8, '0');
+}
+
+/**
+ * Returns the pcs commands that create and configure the cluster, in the order in which they must run. The first
+ * command for each resource group or clone carries a heading comment. The commands have no `-f FILE` option. The
+ * generated scripts add that option to collect the configuration in a CIB file.
+ */
+export function buildOrderedPcsCommands(plan: PlanBody, pcs: PcsDialect = 'portable'): ScriptCommand[] {
+  const formatNodeName = createNodeNameFormatter(plan.nodes);
+  const { outermost, byId } = getResourceLookupTables(plan);
+  const locations = groupConstraintsByResource(plan);
+  return [
+    ...buildClusterSetupCommands(plan, formatNodeName),
+    ...buildQuorumDeviceCommands(plan),
+    ...buildWatchdogCommands(plan),
+    ...buildCommandsToSetClusterProperties(plan).flatMap((command) => addHeadingToFirstCommand([command])),
+    ...outermost.flatMap((resource) => {
+      const primitives = listPrimitivesInGroupOrClone(plan, resource.id).flatMap((member) => [
+        buildResourceCreateCommand(member, canCreateAndCloneInOneCommand(resource, member)),
+        ...buildCommandsForPerNodeParameters(member, formatNodeName),
+      ]);
+      return addHeadingToFirstCommand(
+        [
+          ...primitives,
+          ...(primitives.some(({ words }) => words.at(-1) === 'clone')
+            ? []
+            : buildCommandsToCreateGroupOrClone(resource)),
+          ...buildLocationConstraintCommands(locations.get(resource.id) ?? [], formatNodeName, pcs),
+        ],
+        resource.kind === 'clone' ? byId.get(resource.of)?.origin.why : resource.origin.why,
+      );
+    }),
+    // Add the fencing levels. No `id=` argument is needed, because the plan uses the same IDs as pcs does by default.
+    ...plan.fencingLevels.map(({ node, level, devices, origin }) =>
+      buildPcsCommand(['stonith', 'level', 'add', `${level}`, formatNodeName(node), ...devices], origin),
+    ),
+    ...addHeadingToFirstCommand([
+      ...plan.colocations.map(({ id, resource, with: other, score, origin }) => {
+        const words = ['colocation', 'add', resource, 'with', other, `score=${score}`, `id=${id}`];
+        return buildPcsCommand(['constraint', ...words], origin);
+      }),
+      ...plan.orders.map((order) => {
+        const { id, first, second, action, secondAction = action, strength, symmetrical, origin } = order;
+        const options = [`kind=${strength}`, ...(symmetrical ? [] : ['symmetrical=false']), `id=${id}`];
+        const words = ['order', action, first, 'then', secondAction, second, ...options];
+        return buildPcsCommand(['constraint', ...words], origin);
+      }),
+      ...(plan.followed ?? []).flatMap((followed) =>
+        buildConstraintsToFollowPromotedNode(followed, plan).map((words) =>
+          buildPcsCommand(words, followed.origin),
+        ),
+      ),
+    ]),
+    ...plan.alerts.flatMap(({ id, path, options, recipients, origin }) =>
+      addHeadingToFirstCommand([
+        buildPcsCommand(
+          ['alert', 'create', `path=${path}`, `id=${id}`, ...formatOptionalClause('options', options)],
+          origin,
+        ),
+        ...recipients.map((recipient) => {
+          const words = ['alert', 'recipient', 'add', id, `value=${recipient.value}`, `id=${recipient.id}`];
+          return buildPcsCommand(words, origin);
+        }),
+      ]),
+    ),
+  ];
+}
+
+/**
+ * Attaches a heading comment to the first command of a block. By default, the heading is the explanation (`why`) of
+ * that command.
+ */
+function addHeadingToFirstCommand(
+  [first, ...rest]: readonly ScriptCommand[],
+  heading = first?.why,
+): ScriptCommand[] {
+  return first ? [{ ...first, ...(heading !== undefined && { heading }) }, ...rest] : [];
+}
+
+/**
+ * Groups the location constraints by the ID of the last resource that must be created before them. For example, a
+ * constraint may need both a VIP group and a health check resource. If the health check is created later, the
+ * constraint is listed under the ID of the health check.
+ */
+function groupConstraintsByResource(plan: PlanBody): ReadonlyMap<string, Constraint[]> {
+  const { outermost, setting, clones } = getResourceLookupTables(plan);
+  const creationOrder = new Map(outermost.map(({ id }, index) => [id, index]));
+  return groupByKey(plan.constraints, (constraint) => {
+    const agent = 'attribute' in constraint ? setting.get(constraint.attribute)?.at(-1)?.id : undefined;
+    const checkResourceId = clones.find(({ of }) => of === agent)?.id ?? agent ?? constraint.resource;
+    return (creationOrder.get(checkResourceId) ?? -1) > (creationOrder.get(constraint.resource) ?? 0)
+      ? checkResourceId
+      : constraint.resource;
+  });
+}
+
+/**
+ * Returns the commands that set the cluster properties. Properties share a command if possible, because each pcs call
+ * takes half a second.
+ */
+function buildCommandsToSetClusterProperties({ properties }: PlanBody): ScriptCommand[] {
+  return [
+    properties.filter((one) => !needsPcsForceOption(one)),
+    properties.filter(needsPcsForceOption),
+  ].flatMap((batch, forced) => {
+    if (batch.length === 0) return [];
+    const words = batch.map(({ name, value }) => `${name}=${value}`);
+    const why = batch.map(({ name, origin }) => `${name}: ${origin.why}.`).join(' ');
+    const from = batch.flatMap(({ origin }) => origin.from);
+    return [buildPcsCommand(['property', 'set', ...(forced ? ['--force'] : []), ...words], { why, from })];
+  });
+}
+
+/**
+ * True if `pcs resource create` can clone the primitive in the same command. A clone with meta attributes needs a
+ * separate command, because newer versions of pcs print a warning for the combined form.
+ */
+function canCreateAndCloneInOneCommand(parentResource: Resource, { attributesOnNodes }: Primitive): boolean {
+  return parentResource.kind === 'clone' && !hasNameValuePairs(parentResource.meta) && !attributesOnNodes;
+}
+
+/** Returns the commands that put existing primitives into a group or a clone. */
+function buildCommandsToCreateGroupOrClone(resource: Resource): ScriptCommand[] {
+  if (resource.kind === 'primitive') return [];
+  const { id, kind, meta, origin } = resource;
+  // Newer versions of pcs warn if the clone's options are not preceded by the keyword `meta`.
+  if (kind === 'clone')
+    return [
+      buildPcsCommand(['resource', 'clone', resource.of, ...formatOptionalClause('meta', meta)], origin),
+    ];
+  return [
+    buildPcsCommand(['resource', 'group', 'add', id, ...resource.members], origin),
+    ...(hasNameValuePairs(meta)
+      ? [buildPcsCommand(['resource', 'meta', id, ...formatNameValueArguments(meta)], origin)]
+      : []),
+  ];
+}
+
+/** Completes a plan by adding its format version, its ID and its commands. */
+export function finalizeMigrationPlan(
+  draftPlan: PlanBody,
+  pcsDialect?: PcsDialect,
+  earlierPlan?: Plan,
+): Plan {
+  const commands = buildOrderedPcsCommands(draftPlan, pcsDialect).map(({ step, words, why, from }) => ({
+    step,
+    argv: replaceVariablesWithDefaults(words),
+    why,
+    from,
+  }));
+  // `format` is the first key of plan.json, because a program needs the format version to interpret the other keys.
+  return { format: planFormat, planId: choosePlanId(draftPlan, earlierPlan), ...draftPlan, commands };
+}
+
+type Reason = Pick<Origin, 'why' | 'from'>;
+type Values = Readonly<Record<string, string>>;
+
+function buildPcsCommand(words: readonly CommandWord[], { why, from }: Reason): ScriptCommand {
+  return { step: 'configure', words: ['pcs', ...words], why, from };
+}
+
+function hasNameValuePairs(values: Values): boolean {
+  return Object.keys(values).length > 0;
+}
+
+function formatNameValueArguments(values: Values): string[] {
+  return Object.entries(values).map(([name, value]) => `${name}=${value}`);
+}
+
+function formatOptionalClause(keyword: string, values: Values): string[] {
+  return hasNameValuePairs(values) ? [keyword, ...formatNameValueArguments(values)] : [];
+}
+
+/**
+ * Returns the number of Corosync links. Each link needs an address on every node, so the node with the fewest addresses
+ * sets the number.
+ * If one node has no address, the result is 0, and Corosync uses host names for all nodes. Names and addresses are not
+ * mixed, because a name might resolve to IPv6 while the addresses are IPv4, or the reverse.
+ */
+export function countCorosyncLinks(nodes: readonly PlanNode[]): number {
+  return Math.min(...nodes.map(({ addresses }) => addresses.length));
+}
+
+/** Returns the `addr=` arguments that give pcs the link addresses of a node. */
+function buildCorosyncAddressArguments({ addresses }: PlanNode, links: number): string[] {
+  return addresses.slice(0, links).map((address) => `addr=${address}`);
+}
+
+function buildClusterSetupCommands(
+  { cluster, nodes }: PlanBody,
+  formatNodeName: NodeNameFormatter,
+): ScriptCommand[] {
+  const links = countCorosyncLinks(nodes);
+  const buildNodeArguments = (count: number) =>
+    nodes.flatMap((node) => [formatNodeName(node.name), ...buildCorosyncAddressArguments(node, count)]);
+  const name = { variable: 'CLUSTER_NAME', value: cluster.name, suffix: '' };
+  const token = { variable: 'TOKEN', value: `${cluster.tokenMs}`, suffix: '', prefix: 'token=' };
+  const { name: nameOrigin, token: tokenOrigin } = cluster.origins;
+  const timers = formatNameValueArguments(computeKnetLinkTimers(cluster.tokenMs, links));
+  const linkArguments = Array.from({ length: Math.max(1, links) }, () => ['link', ...timers]);
+  const transport = ['transport', 'knet', ...linkArguments.flat()];
+  const totem = ['totem', token, 'token_coefficient=0'];
+  return [
+    {
+      step: 'cluster',
+      words: ['pcs', 'host', 'auth', ...buildNodeArguments(Math.min(1, links)), '-u', 'hacluster'],
+      why: 'pcs asks for the password of hacluster, the account with which the nodes authenticate to each other',
+      from: [],
+    },
+    {
+      step: 'cluster',
+      // --enable starts the cluster at boot, just as Keepalived was started at boot.
+      words: [
+        'pcs',
+        'cluster',
+        'setup',
+        name,
+        ...buildNodeArguments(links),
+        ...transport,
+        ...totem,
+        '--enable',
+      ],
+      why: tokenOrigin.why,
+      from: [...nameOrigin.from, ...tokenOrigin.from],
+    },
+  ];
+}
+
+function buildResourceCreateCommand(
+  { id, agent, attributes, operations, meta, origin }: Primitive,
+  isCloned: boolean,
+): ScriptCommand {
+  const [, device] = /^stonith:(.*)$/.exec(agent) ?? [];
+  const words = [
+    ...(device === undefined ? ['resource', 'create', id, agent] : ['stonith', 'create', id, device]),
+    ...formatNameValueArguments(attributes),
+    ...operations.flatMap(({ name, options }) => ['op', name, ...formatNameValueArguments(options)]),
+    ...formatOptionalClause('meta', meta),
+    ...(isCloned ? ['clone'] : []),
+  ];
+  return buildPcsCommand(words, origin);
+}
+
+/**
+ * Returns cibadmin commands for parameters that differ between nodes, because pcs has no syntax for them. They must run
+ * before the primitive is added to a group.
+ */
+function buildCommandsForPerNodeParameters(
+  primitive: Primitive,
+  formatNodeName: NodeNameFormatter,
+): ScriptCommand[] {
+  const { id, attributesOnNodes = [], origin } = primitive;
+  return attributesOnNodes.map(({ node, attributes }, index) => {
+    // Keep the node name separate from the XML before and after it, because the name may be a shell variable. The
+    // generated script must expand that variable, but nothing else in the XML.
+    const [before = '', after = ''] = renderPerNodeParametersXml(id, index, attributes);
+    const xml = formatNodeName(node, `${after}</primitive>`, `<primitive id=${quoteXml(id)}>${before}`);
+    const why = `${Object.keys(attributes).join(', ')} of ${id} for one node; this needs cibadmin, because pcs cannot set a parameter per node`;
+    const words = ['cibadmin', '--modify', '--scope', 'resources', '--xml-text', xml];
+    return { step: 'configure', words, why, from: origin.from };
+  });
+}
+
+function buildLocationConstraintCommands(
+  constraints: readonly Constraint[],
+  formatNodeName: NodeNameFormatter,
+  pcs: PcsDialect,
+) {
+  const buildLocationCommand = (resource: string, words: readonly CommandWord[], origin: Reason) =>
+    buildPcsCommand(['constraint', 'location', resource, ...words], origin);
+  // All `prefers` constraints of a resource go into one pcs command, so that the node priorities appear side by side.
+  const preferences = groupByKey(
+    constraints.filter((constraint) => constraint.kind === 'prefers'),
+    ({ resource }) => resource,
+  );
+  return constraints.flatMap((constraint): ScriptCommand[] => {
+    const { resource, origin } = constraint;
+    if (constraint.kind === 'avoids')
+      return [buildLocationCommand(resource, ['avoids', formatNodeName(constraint.node)], origin)];
+    // Put an explaining comment above the pcs command if the constraint keeps the VIPs off a node whose checks have no
+    // result yet. A reader of the generated script could not guess that purpose from the command.
+    // The same applies to a rule on a fail count.
+    const needsHeading = constraint.kind === 'unreported' || origin.rule === 'failed-vip';
+    const heading = needsHeading && { heading: origin.why };
+    if (constraint.kind !== 'prefers')
+      return [
+        {
+          ...buildLocationCommand(
+            resource,
+            buildLocationRuleArguments(constraint, formatNodeName, pcs),
+            origin,
+          ),
+          ...heading,
+        },
+      ];
+    const resourcePreferences = preferences.get(resource) ?? [];
+    if (resourcePreferences[0] !== constraint) return [];
+    const scores = resourcePreferences.map(({ node, score }) => formatNodeName(node, `=${score}`));
+    const why = [...new Set(resourcePreferences.map(({ origin }) => origin.why))].join('; ');
+    const from = resourcePreferences.flatMap(({ origin }) => origin.from);
+    return [buildLocationCommand(resource, ['prefers', ...scores], { why, from })];
+  });
+}
+
+/**
+ * Returns the pcs arguments of a location rule. pcs 0.11 needs one argument per word of the condition. pcs 0.12 warns
+ * about that form and prefers a single string.
+ */
+function buildLocationRuleArguments(
+  rule: AttributeRule,
+  formatNodeName: NodeNameFormatter,
+  pcs: PcsDialect,
+): CommandWord[] {
+  const head = [
+    'rule',
+    `id=${rule.id}-rule`,
+    `constraint-id=${rule.id}`,
+    ...formatNameValueArguments(getScoreOptionOfConstraint(rule)),
+  ];
+  const condition = buildRuleCondition(rule);
+  if (rule.node === undefined) return [...head, ...(pcs === '0.12' ? [condition.join(' ')] : condition)];
+  const onNode = [...condition, 'and', '#uname', 'eq'];
+  return pcs === '0.12'
+    ? [...head, formatNodeName(rule.node, '', `${onNode.join(' ')} `)]
+    : [...head, ...onNode, formatNodeName(rule.node)];
+}

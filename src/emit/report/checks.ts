@@ -1,0 +1,77 @@
+import { getOwnProperty, groupByKey } from '../../../grammar/source/grouped.ts';
+import { didAgentUseWatcherDaemonInOldReleases } from '../../earlier-releases/stored-plans.ts';
+import type { Plan, Primitive } from '../../plan/plan.ts';
+
+/**
+ * Maps each health check agent to a function that describes what the agent checks, such as `link of eth0`. The function
+ * gets the parameters of the resource, and its result appears in MIGRATION.md.
+ */
+const checkDescribersByAgent: Readonly<Record<string, (attributes: Primitive['attributes']) => string>> = {
+  'ocf:kp2pcm:track': ({ interface: link, command = '', user }) =>
+    link === undefined ? `${command}${user === undefined ? '' : ` (as ${user})`}` : `link of ${link}`,
+  'ocf:heartbeat:ethmonitor': ({ interface: link = '' }) => `link of ${link}`,
+  'ocf:kp2pcm:preempt-delay': ({ delay = '0' }) =>
+    delay === '0'
+      ? 'node startup (no delay)'
+      : `whether ${delay} s have passed since startup or since the last FAULT`,
+  'ocf:kp2pcm:track-file': ({ file = '' }) => `the number in ${file}`,
+  'ocf:kp2pcm:track-process': ({ process = '', quorum, quorum_max: most }) =>
+    [
+      `processes named ${process}`,
+      ...(quorum ? [`at least ${quorum}`] : []),
+      ...(most ? [`at most ${most}`] : []),
+    ].join(', '),
+  'ocf:pacemaker:ping': ({ host_list: hosts = '' }) => `ping of ${hosts}`,
+};
+
+/**
+ * Returns one table row for each health check of the plan. A health check is a resource that sets a node attribute, and
+ * its effects are the location rules that read that attribute.
+ */
+export function buildHealthCheckTableRows({
+  resources,
+  constraints,
+  roleChecks = [],
+}: Pick<Plan, 'resources' | 'constraints' | 'roleChecks'>) {
+  const rules = groupByKey(
+    constraints.filter((constraint) => constraint.kind === 'rule' || constraint.kind === 'score-attribute'),
+    ({ attribute }) => attribute,
+  );
+  return resources.flatMap((resource) => {
+    const describeCheck =
+      resource.kind === 'primitive' && getOwnProperty(checkDescribersByAgent, resource.agent);
+    if (!describeCheck) return [];
+    const { id, attributes } = resource;
+    const checkRules = rules.get(attributes['name'] ?? '') ?? [];
+    const effects = checkRules.map(
+      ({ resource: group, node, origin }) =>
+        `${group}${node === undefined ? '' : ` on ${node}`}: ${origin.why}`,
+    );
+    const role = roleChecks.find(({ attribute }) => attribute === attributes['name']);
+    if (role)
+      effects.push(
+        `by design, it succeeds on ${role.succeedsOn === 'one-node' ? 'only one node' : 'only some nodes'}`,
+      );
+    return [
+      {
+        id,
+        what: describeCheck(attributes),
+        timing: describeCheckTiming(resource),
+        effects: [...new Set(effects)],
+      },
+    ];
+  });
+}
+
+function describeCheckTiming({ agent, operations, attributes }: Primitive): string {
+  const monitor = operations.find(({ name }) => name === 'monitor');
+  const formatThreshold = (name: string, times = '1') => (times === '1' ? '' : `, ${name} ${times}`);
+  const { interval, command, fall, rise } = attributes;
+  const mayUseWatcher = agent === 'ocf:kp2pcm:track' || didAgentUseWatcherDaemonInOldReleases(agent);
+  // Detect a link check that is driven by events from kp2pcm's watcher daemon. Pacemaker's monitor operation is then
+  // only a safety net, which is why it runs as rarely as every 30 s.
+  if (mayUseWatcher && command === undefined && monitor?.options['interval'] === '30s')
+    return 'on every change';
+  const every = interval === undefined ? monitor?.options['interval'] : `${interval}s`;
+  return `every ${every ?? '?'}${formatThreshold('fall', fall)}${formatThreshold('rise', rise)}`;
+}

@@ -1,0 +1,113 @@
+import { getResourceLookupTables, listOwnAgents } from '../../../plan/contents.ts';
+import { estimateDowntimeByEvent } from '../../../plan/downtime-by-event.ts';
+import { formatSeconds, linkPollIntervalMs } from '../../../plan/failover-time.ts';
+import type { Plan } from '../../../plan/plan.ts';
+import { countPolledLinks, estimateIdleProcessorTimeMs } from '../../../plan/processor-time.ts';
+import { formatDowntime } from '../downtime.ts';
+import { joinWithAnd } from '../instances.ts';
+import { countNodesNeededForQuorum } from '../quorum.ts';
+import { negligibleMs, type Point, pointIf } from './point.ts';
+
+/** Lists the events in which this cluster is slower than Keepalived, or in which it is down although Keepalived was not. */
+export function listLossesOfAvailability(plan: Plan): Point[] {
+  return [...listSlowerEvents(plan), ...listPolledLinks(plan), ...listNewOutages(plan)];
+}
+
+/** Corosync notices the loss of its only link. The loss of any other link is noticed by ethmonitor alone. */
+function listPolledLinks(plan: Plan): Point[] {
+  const interval = formatSeconds(linkPollIntervalMs);
+  return pointIf(
+    countPolledLinks(plan) > 1,
+    `tracked link +${interval}`,
+    `The failure of a further tracked link is noticed up to ${interval} later.`,
+  );
+}
+
+function listSlowerEvents(plan: Plan): Point[] {
+  const events = estimateDowntimeByEvent(plan);
+  if (!events) return [];
+  const { stop, failback, failedWeightedCheck, death, splitBrainEnds } = events;
+  const preemptions = [
+    { ...failback, name: 'a failback' },
+    { ...failedWeightedCheck, name: 'a failed check with a weight' },
+  ].filter(({ movesVips, pacemakerMs }) => movesVips && pacemakerMs > 0);
+  const preemption = formatDowntime(Math.max(0, ...preemptions.map(({ pacemakerMs }) => pacemakerMs)));
+  const deviceTime = plan.cluster.fencing === 'devices' ? ' plus the time of the fencing device,' : '';
+  return [
+    ...pointIf(
+      death.movesVips && (deviceTime !== '' || death.pacemakerMs >= death.keepalivedMs + negligibleMs),
+      death.pacemakerMs > death.keepalivedMs
+        ? `failover +${formatSeconds(death.pacemakerMs - death.keepalivedMs)}`
+        : 'failover waits for fencing',
+      `When the active node dies, the VIPs are down for up to ${formatSeconds(death.pacemakerMs)}${deviceTime} instead of ${formatSeconds(death.keepalivedMs)}.`,
+    ),
+    ...pointIf(
+      stop.movesVips && stop.pacemakerMs >= stop.keepalivedMs + negligibleMs,
+      `stop +${formatSeconds(stop.pacemakerMs - stop.keepalivedMs)}`,
+      `At a planned stop, the downtime is ${formatDowntime(stop.pacemakerMs)} instead of ${formatDowntime(stop.keepalivedMs)}.`,
+    ),
+    ...pointIf(
+      preemptions.length > 0,
+      `${failback.movesVips ? 'failback' : 'weighted check'} +${preemption}`,
+      `At ${preemptions.map(({ name }) => name).join(' or ')}, the VIPs are down for ${preemption}. Keepalived lost nothing there.`,
+    ),
+    ...pointIf(
+      splitBrainEnds.movesVips,
+      `end of split brain +${formatSeconds(splitBrainEnds.pacemakerMs)}`,
+      `The end of a split brain now causes a downtime of up to ${formatSeconds(splitBrainEnds.pacemakerMs)}.`,
+    ),
+  ];
+}
+
+function listNewOutages({ cluster, nodes }: Plan): Point[] {
+  const { quorumPolicy, quorumDevice, fencing } = cluster;
+  const needsQuorum = quorumPolicy !== 'ignore';
+  const votes = nodes.length + (quorumDevice ? 1 : 0);
+  const needed = `${countNodesNeededForQuorum(votes)} of ${votes} ${quorumDevice ? 'votes' : 'nodes'}`;
+  const reset = fencing === 'watchdog' ? ' A node without quorum is reset.' : '';
+  return [
+    ...pointIf(
+      needsQuorum && votes > 2,
+      `needs ${needed}`,
+      `The cluster needs ${needed}${quorumDevice ? ', counting the quorum device' : ''}. With Keepalived, one node was enough.${reset}`,
+    ),
+    ...pointIf(
+      needsQuorum && votes === 2,
+      'needs both nodes to start',
+      'After an outage of both nodes, the VIPs stay down until both are up.',
+    ),
+    ...pointIf(
+      fencing === 'devices',
+      'depends on fencing',
+      'No node takes over from a dead node while its fencing device does not answer.',
+    ),
+  ];
+}
+
+/** Lists what makes this cluster more work to run than Keepalived. */
+export function listCostsOfOperation(plan: Plan): Point[] {
+  const { notifiers } = getResourceLookupTables(plan);
+  const agents = listOwnAgents(plan);
+  const percent = Math.round((estimateIdleProcessorTimeMs(plan) / 60_000) * 100);
+  return [
+    ...pointIf(
+      notifiers.length > 0,
+      'later notify scripts',
+      'Notify scripts start up to half a second later, and so does a service that they start.',
+    ),
+    {
+      label: 'more daemons',
+      text: `Corosync, Pacemaker and pcsd are more to learn and to maintain than Keepalived. They use about ${percent} % of a processor core on an idle node, plus the cost of checks. Keepalived used almost nothing.`,
+    },
+    ...pointIf(
+      agents.length > 0,
+      'agents of kp2pcm',
+      `The cluster depends on ${agents.length === 1 ? 'an agent' : 'agents'} of kp2pcm that no vendor maintains: ${joinWithAnd(agents)}.`,
+    ),
+    ...pointIf(
+      plan.balancers?.[0]?.keeper === 'keepalived',
+      'Keepalived stays',
+      'Keepalived keeps running too, as the health checker of the virtual servers.',
+    ),
+  ];
+}

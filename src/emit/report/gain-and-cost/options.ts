@@ -1,0 +1,87 @@
+import { getResourceLookupTables, profileOf } from '../../../plan/contents.ts';
+import { estimateDowntimeByEvent } from '../../../plan/downtime-by-event.ts';
+import { formatSeconds } from '../../../plan/failover-time.ts';
+import type { Plan } from '../../../plan/plan.ts';
+import { listProtectionsFromSplitBrain } from '../../../plan/protection.ts';
+import { formatDowntime } from '../downtime.ts';
+import { listServicesThatCouldReplaceNotifyScripts } from '../service-offers.ts';
+import { negligibleMs, type Point, pointIf } from './point.ts';
+
+/** Returns the one or two options that would gain most for this cluster. */
+export function listBestOptions(plan: Plan): Point[] {
+  const offerCount = (plan.offers ?? []).length + listServicesThatCouldReplaceNotifyScripts(plan).length;
+  return [
+    ...listOptionsForData(plan),
+    ...listOptionsAgainstSplitBrain(plan),
+    ...listOptionsForFasterMoves(plan),
+    ...pointIf(
+      offerCount > 0,
+      '--manage-services',
+      '`--manage-services` lets Pacemaker run the services that your scripts check or start, and restart them when they fail.',
+    ),
+  ].slice(0, 2);
+}
+
+/** True if the cluster or the user's scripts mount a disk or promote a replica. */
+export function movesData(plan: Plan): boolean {
+  const { dataScripts = [], followed = [] } = plan;
+  return dataScripts.length + followed.length > 0 || getResourceLookupTables(plan).hasMounts;
+}
+
+function listOptionsForData(plan: Plan): Point[] {
+  const { cluster, nodes, dataScripts = [] } = plan;
+  const needsDevice = nodes.length <= 2 && !cluster.quorumDevice;
+  const isDisk = dataScripts.some(({ target }) => target === 'disk' || target === 'DRBD');
+  return [
+    ...pointIf(
+      cluster.fencing === 'none' && movesData(plan),
+      'fencing',
+      `Fencing keeps two nodes from writing to the data at once. Use fencing devices, or \`--fencing watchdog\`${needsDevice ? ' with `--quorum-device HOST`' : ''} (docs/fencing.md).`,
+    ),
+    ...pointIf(
+      dataScripts.length > 0,
+      isDisk ? 'storage in kp2pcm.yaml' : 'a promotable database',
+      isDisk
+        ? 'With the storage in kp2pcm.yaml, Pacemaker moves it in a safe order and checks each step, which your scripts cannot do (docs/nfs.md).'
+        : 'If Pacemaker promotes the database, it also demotes the old primary, and the VIPs follow the new one (docs/database.md).',
+    ),
+  ];
+}
+
+function listOptionsAgainstSplitBrain(plan: Plan): Point[] {
+  const { cluster, nodes } = plan;
+  if (movesData(plan)) return [];
+  const isUnprotected = listProtectionsFromSplitBrain(plan).length === 0;
+  return [
+    ...pointIf(
+      isUnprotected && nodes.length === 2,
+      '--quorum-device',
+      '`--quorum-device HOST` prevents split brain when the nodes lose contact. It needs a small third machine, which many clusters can share.',
+    ),
+    ...pointIf(
+      isUnprotected && nodes.length > 2,
+      '--quorum stop',
+      '`--quorum stop` prevents split brain when the nodes lose contact. The VIPs then need a majority of the nodes.',
+    ),
+    ...pointIf(
+      cluster.quorumPolicy === 'stop' &&
+        cluster.fencing === 'none' &&
+        !cluster.quorumDevice &&
+        nodes.length > 2 &&
+        nodes.length % 2 === 0,
+      '--quorum-device',
+      '`--quorum-device HOST` keeps the VIPs up when half of the nodes are lost.',
+    ),
+  ];
+}
+
+function listOptionsForFasterMoves(plan: Plan): Point[] {
+  const [own, fast] = [estimateDowntimeByEvent(plan), estimateDowntimeByEvent(plan, 'fast')];
+  if (!own || !fast || profileOf(plan) === 'fast') return [];
+  const { keepalivedMs, pacemakerMs } = own.stop;
+  return pointIf(
+    pacemakerMs >= Math.max(keepalivedMs, fast.stop.pacemakerMs) + negligibleMs,
+    '--agents fast',
+    `\`--agents fast\` cuts the downtime of a move from ${formatSeconds(pacemakerMs)} to ${formatDowntime(fast.stop.pacemakerMs)}. It uses agents of kp2pcm for the VIPs.`,
+  );
+}

@@ -1,0 +1,150 @@
+import { getOwnProperty, groupByKey } from '../../../grammar/source/grouped.ts';
+import { checkerUnit } from '../../mapping/checker-unit.ts';
+import { getResourceLookupTables, profileOf } from '../../plan/contents.ts';
+import { computeKnetLinkTimers } from '../../plan/failover-time.ts';
+import { type CheckOffer, formatFileAndLine, type Plan, type Primitive } from '../../plan/plan.ts';
+import { localCausesByAgent, unwrapAgent } from '../../plan/wrapped-agents.ts';
+import { countCorosyncLinks } from '../commands/commands.ts';
+import { joinWithAnd } from './instances.ts';
+
+/**
+ * For each Keepalived feature that may need one of kp2pcm's own resource agents: what the agent does, and how the user
+ * can avoid it.
+ */
+const agentUses: Readonly<Record<string, readonly [does: string, without: string]>> = {
+  'virtual-address': [
+    'manages a VIP with an option that IPaddr2 does not support, or with the address of another VIP',
+    'Remove `peer`, `scope`, `home`, `mngtmpaddr` and `autojoin` from the VIP, and use each address on only one interface.',
+  ],
+  'virtual-route': [
+    'adds a route that ocf:heartbeat:Route cannot add',
+    'Give the route a gateway (`via`) and use no other options than `dev`, `src` and `table`. The route must be the same on all nodes, and no other route may have its destination. Move a default route to the network configuration of the nodes.',
+  ],
+  'virtual-rule': ['adds a policy routing rule', 'Move the rule to the network configuration of every node.'],
+  'track-script': [
+    'runs a track script',
+    'If the script only checks whether a service is running, list that service under `checks` in kp2pcm.yaml (`kp2pcm init` suggests the entry). Then run kp2pcm with `--manage-services`.',
+  ],
+  'track-process': [
+    'counts processes',
+    'If the process is a service, add it to `services` in kp2pcm.yaml and remove `track_process`.',
+  ],
+  'track-file': [
+    'reads a tracked file',
+    'Remove `track_file`. To drain a node, use `pcs node standby` instead of the file.',
+  ],
+  notify: [
+    'runs notify scripts and writes to FIFOs',
+    'Let Pacemaker manage the services that the scripts start (`services` in kp2pcm.yaml). Use `pcs alert` for notifications, and remove the `notify` lines.',
+  ],
+  'notify-fifo': [
+    'creates a FIFO, and starts its reader if the configuration names one',
+    'Remove the FIFO, and use `pcs alert` instead.',
+  ],
+  'no-accept': [
+    'drops packets to the VIPs',
+    'Remove `vrrp_strict`, `strict_mode` and `no_accept`. If the nodes must not answer on the VIPs, drop the packets in the firewall of every node.',
+  ],
+  'promote-secondaries': [
+    'sets a sysctl',
+    'Set `net.ipv4.conf.all.promote_secondaries=1` in /etc/sysctl.d, and remove `promote_secondaries` from keepalived.conf.',
+  ],
+  'preempt-delay': [
+    'delays the failback',
+    'Remove `preempt_delay`, or use `nopreempt` and move the VIPs back manually.',
+  ],
+  vmac: ['creates an interface with a virtual MAC address', 'Run kp2pcm without `--vmac macvlan`.'],
+};
+
+/**
+ * The texts in MIGRATION.md that say what kp2pcm's own resource agents do, by Keepalived feature. These texts are used
+ * only with `--agents fast`, where kp2pcm's agents replace standard agents such as IPaddr2.
+ */
+const fastAgentDescriptions: Readonly<Record<string, string>> = {
+  'virtual-address': 'manages VIPs',
+  'virtual-route': 'adds routes',
+  'track-interface': 'monitors links',
+};
+
+function explainWhyCustomAgentIsNeeded(
+  plan: Plan,
+  { agent, origin }: Primitive,
+  offer: CheckOffer | undefined,
+) {
+  const cause = getOwnProperty(localCausesByAgent, agent.replace('ocf:kp2pcm:', ''));
+  if (cause)
+    return {
+      does: `runs ${unwrapAgent(agent)}, and keeps it from stopping the VIPs on all nodes if one node ${cause}`,
+      without: `Define the service in kp2pcm.yaml with \`agent: ${unwrapAgent(agent)}\`, and accept that risk.`,
+    };
+  const fastUse = profileOf(plan) === 'fast' ? getOwnProperty(fastAgentDescriptions, origin.rule) : undefined;
+  if (fastUse) return { does: fastUse, without: 'Run kp2pcm with `--agents standard`.' };
+  const [does, without] = getOwnProperty(agentUses, origin.rule) ?? [origin.why, 'Remove the directive.'];
+  return { does, without: offer ? 'Run kp2pcm with `--manage-services`.' : without };
+}
+
+/** Lists the kp2pcm resource agents that the plan uses, each with the configuration lines that need it. */
+function listUsedKp2pcmAgents(plan: Plan) {
+  const offers = new Map(plan.offers?.map((offer) => [offer.check, offer]));
+  const paths = new Map(plan.fates.map((directive) => [formatFileAndLine(directive), directive.path]));
+  const uses = getResourceLookupTables(plan)
+    .primitives.filter(({ agent }) => agent.startsWith('ocf:kp2pcm:'))
+    .map((resource) => ({
+      resource,
+      ...explainWhyCustomAgentIsNeeded(plan, resource, offers.get(resource.id)),
+    }));
+  const fifoLines = uses.flatMap(({ resource: { origin } }) =>
+    origin.rule === 'notify-fifo' ? origin.from : [],
+  );
+  const rows = groupByKey(uses, ({ resource, does, without }) => `${resource.agent} ${does} ${without}`);
+  return [...rows.values()].map((sameUses) => {
+    const [{ resource, does, without }] = sameUses;
+    const sourceLines = sameUses.flatMap((use) => use.resource.origin.from);
+    // For each resource agent that kp2pcm installs, MIGRATION.md cites the keepalived.conf lines that make the agent
+    // necessary. Some resources exist only to support a notify FIFO (vrrp_notify_fifo) and have no lines recorded. For
+    // those resources, cite the lines that configure the FIFO.
+    const places = (sourceLines.length > 0 ? sourceLines : fifoLines).map(formatFileAndLine);
+    // Cite each directive only once in MIGRATION.md, although it usually appears in the keepalived.conf of every node.
+    const directives = groupByKey(places, (place) => paths.get(place) ?? place);
+    const lines = [...directives].map(([path, [first]]) => (path === first ? first : `${path} (${first})`));
+    return { agent: resource.agent, does, without, lines: joinWithAnd(lines) };
+  });
+}
+
+/** Lists the processes that run permanently on the nodes in addition to Corosync, Pacemaker and pcsd. */
+function listBackgroundProcesses(plan: Plan): string[] {
+  const { primitives } = getResourceLookupTables(plan);
+  const hasReader = primitives.some(
+    ({ agent, attributes }) => agent === 'ocf:kp2pcm:fifo' && 'script' in attributes,
+  );
+  const keeper = plan.balancers?.[0]?.keeper;
+  return [
+    ...(profileOf(plan) === 'fast'
+      ? [
+          'the kp2pcm watcher, a Python process that runs as root and monitors links and VIPs (`systemctl status kp2pcm-watcher`)',
+        ]
+      : []),
+    ...(hasReader ? ['your script that reads the FIFO'] : []),
+    ...(keeper
+      ? [`the health checker of the virtual servers (${keeper === 'keepalived' ? checkerUnit : keeper})`]
+      : []),
+  ];
+}
+
+/** Returns the data for the "What changes on the nodes" section of the report. */
+export function buildSectionAboutChangesOnNodes(plan: Plan) {
+  const { cluster, nodes, properties, scripts = [] } = plan;
+  const formatSetting = ([name, value]: readonly string[]) => `\`${name}=${value}\``;
+  const timers = properties.filter(({ name }) => name === 'transition-delay' || name === 'dc-deadtime');
+  return {
+    ownAgents: listUsedKp2pcmAgents(plan),
+    residents: listBackgroundProcesses(plan).join('; '),
+    tokenMs: `${cluster.tokenMs}`,
+    linkTimers: Object.entries(computeKnetLinkTimers(cluster.tokenMs, countCorosyncLinks(nodes)))
+      .map(formatSetting)
+      .join(', '),
+    pacemakerTimers: timers.map(({ name, value }) => formatSetting([name, value])).join(', '),
+    hasShortFencedToken: cluster.fencing !== 'none' && cluster.tokenMs < 3000,
+    hasScripts: scripts.length > 0,
+  };
+}

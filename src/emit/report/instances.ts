@@ -1,0 +1,293 @@
+import { groupByKey } from '../../../grammar/source/grouped.ts';
+import { measureDisplayWidth } from '../../diagnostics/render-human.ts';
+import { getResourceLookupTables, listPrimitivesInGroupOrClone } from '../../plan/contents.ts';
+import type { Plan, PlanAddress, PlanInstance, PlanInstanceNode, Primitive } from '../../plan/plan.ts';
+import { escapeToSingleLine } from '../../shell/quote-text.ts';
+import { findPreferredNode, findPreferredNodes, rankHealthyNodes } from '../../verify/placement-model.ts';
+
+/**
+ * Returns the data for the "VRRP instances" section of the report: where each instance or sync group runs, and its
+ * VIPs.
+ */
+export function buildVrrpInstancesSection(plan: Plan) {
+  const { instances, followed = [] } = plan;
+  const resources = new Map(followed.map(({ group, resource }) => [group, resource]));
+  return instances.map((instance) => ({
+    group: instance.group,
+    keepalived: describeInstanceNamesAndVrids(instance),
+    placement: resources.has(instance.group)
+      ? `the node where ${resources.get(instance.group)} is promoted`
+      : describeActiveAndStandbyNodes(plan, instance),
+    addresses: instance.addresses.map((vip) => ({
+      address: `${vip.address}/${vip.prefixLength}`,
+      interfaces: describeInterfaces(vip),
+    })),
+  }));
+}
+
+/**
+ * Describes where a resource group runs, such as `lb1 (priority 150). It fails over to lb2 (priority 100). It fails
+ * back when lb1 recovers`.
+ */
+function describeActiveAndStandbyNodes(plan: Plan, instance: PlanInstance): string {
+  const names = plan.nodes.map(({ name }) => name);
+  const preferredNodes = findPreferredNodes(plan, instance);
+  const [first, ...others] = rankHealthyNodes(plan, instance);
+  const standbyNodes = others.filter(({ node }) => !preferredNodes.includes(node));
+  const excludedNodes = names.filter((name) => instance.nodes.every(({ node }) => node !== name));
+  const either = names.length === 2 ? 'either node' : `one of ${joinWithAnd(preferredNodes)}`;
+  // True if the weights of successful checks change the order of the nodes. For example, priority 100 plus weight 60
+  // beats priority 150.
+  const isByWeights = others.some(
+    ({ score, sum }) => first && Math.sign(first.score - score) !== Math.sign(first.sum - sum),
+  );
+  const why = isByWeights ? ', plus the weights of its checks' : '';
+  return [
+    `${preferredNodes.length > 1 ? either : preferredNodes[0]} (priority ${formatPriority(first)}${why})`,
+    ...(standbyNodes.length > 0
+      ? [
+          `It fails over to ${standbyNodes.map((standbyNode) => `${standbyNode.node} (priority ${formatPriority(standbyNode)})`).join(', ')}`,
+        ]
+      : []),
+    ...(excludedNodes.length > 0 ? [`It never runs on ${joinWithAnd(excludedNodes)}`] : []),
+    ...describeFailback(instance, preferredNodes),
+  ].join('. ');
+}
+
+function formatPriority(member: PlanInstanceNode | undefined): string {
+  return `${member?.priority ?? 'unknown'}`;
+}
+
+/**
+ * Returns a sentence for MIGRATION.md that says whether a resource group moves back to its preferred node after that
+ * node recovers. If several nodes have the same highest score, the sentence says that the group stays where it is.
+ */
+function describeFailback({ preempts, nodes }: PlanInstance, preferredNodes: readonly string[]): string[] {
+  if (nodes.length < 2) return [];
+  if (!preempts) return ['It does not fail back after a failover'];
+  return [
+    preferredNodes.length > 1
+      ? 'It does not move as long as the priorities are equal'
+      : `It fails back when ${preferredNodes[0]} recovers`,
+  ];
+}
+
+/** Describes the Keepalived origin of a resource group, such as `sync group of VI_1, VI_2; VRID 51, 52`. */
+function describeInstanceNamesAndVrids({
+  group,
+  instances,
+  syncGroup,
+  virtualRouterIds,
+}: PlanInstance): string {
+  const name = syncGroup ?? instances.join(', ');
+  return [
+    ...(name === group ? [] : [name]),
+    ...(syncGroup === undefined ? [] : [`sync group of ${instances.join(', ')}`]),
+    `VRID ${virtualRouterIds.join(', ')}`,
+  ].join('; ');
+}
+
+function describeInterfaces({ interfaces }: PlanAddress): string {
+  const names = [...new Set(Object.values(interfaces))];
+  if (names.length < 2) return names[0] ?? 'unknown';
+  return Object.entries(interfaces)
+    .map(([node, name]) => `${name} (${node})`)
+    .join(', ');
+}
+
+/**
+ * Returns a phrase for MIGRATION.md that says how the Pacemaker location scores are calculated from the VRRP
+ * priorities, such as `Keepalived's priority + 1000`.
+ */
+export function describeScoreFormula({ instances }: Pick<Plan, 'instances'>): string {
+  const scoreOffsets = instances.flatMap(({ group, nodes }) =>
+    nodes.flatMap(({ score, priority }) => (priority === undefined ? [] : { group, by: score - priority })),
+  );
+  const groupsByOffset = groupByKey(scoreOffsets, ({ by }) => by);
+  if ([...groupsByOffset.keys()].some((by) => by < 0 || by % 1000 !== 0))
+    return "derived from Keepalived's priority";
+  const groups = [...groupsByOffset].flatMap(([by, all]) => {
+    const names = [...new Set(all.map(({ group }) => group))];
+    return by === 0 ? [] : ` + ${by}${groupsByOffset.size > 1 ? ` for ${joinWithAnd(names)}` : ''}`;
+  });
+  return `Keepalived's priority${groups.join(',')}`;
+}
+
+/**
+ * Lists the VIPs that have a short downtime during a rollback. rollback.sh normally keeps a VIP up by adding a
+ * temporary copy of the address while Keepalived starts. It cannot do that for a VIP that is link-local, on lo, or on
+ * several interfaces.
+ */
+export function listVipsDownDuringRollback(plan: Plan): string {
+  const interruptedVips = getResourceLookupTables(plan).addresses.flatMap(({ address, byInterface }) =>
+    byInterface ? address : [],
+  );
+  return joinWithAnd([...new Set(interruptedVips)]);
+}
+
+/**
+ * Returns a sentence that names the cluster layout (such as active/passive or N+1) and its active and passive nodes.
+ * Returns '' if the layout has no common name.
+ */
+export function describeClusterLayout(plan: Plan): string {
+  const { nodes, instances } = plan;
+  const preferredNodes = instances.map((instance) => findPreferredNode(plan, instance));
+  // If two nodes have equal scores, the active node cannot be predicted.
+  if (preferredNodes.includes(undefined) || instances.some((instance) => instance.nodes.length < 2))
+    return '';
+  const eligibleNodes = new Set(instances.flatMap((instance) => instance.nodes.map(({ node }) => node)));
+  const names = nodes.map(({ name }) => name);
+  const activeNodes = names.filter((name) => preferredNodes.includes(name));
+  const passiveNodes = names.filter((name) => !preferredNodes.includes(name) && eligibleNodes.has(name));
+  const [activeNames, passiveNames] = [joinWithAnd(activeNodes), joinWithAnd(passiveNodes)];
+  if (passiveNodes.length === 0) {
+    const active = `${activeNames} are active and can take over from each other.`;
+    if (nodes.length === 2) return `The new cluster is active/active: ${active}`;
+    return activeNodes.length < 2 ? '' : `The new cluster is N-to-M: ${active}`;
+  }
+  const groupsWithoutFailback = instances.flatMap(({ preempts, group }) => (preempts ? [] : [group]));
+  const allGroupsFailBack = groupsWithoutFailback.length === 0;
+  const isMixed = !allGroupsFailBack && groupsWithoutFailback.length < instances.length;
+  const failbackPhrase = `${allGroupsFailBack || isMixed ? 'fail back' : 'do not fail back'}${isMixed ? `, except for ${joinWithAnd(groupsWithoutFailback)}` : ''}`;
+  if (activeNodes.length === 1 && passiveNodes.length === 1)
+    return `The new cluster is active/passive: ${activeNames} is active, and ${passiveNames} is passive.`;
+  const failbackSentence = `When a failed node recovers, its resource groups ${failbackPhrase}`;
+  if (passiveNodes.length > 1)
+    return `The new cluster has several passive nodes (N+M): ${activeNames} ${activeNodes.length === 1 ? 'is' : 'are'} active, and ${passiveNames} are passive. ${failbackSentence}.`;
+  // Choose the standard term for this topology of several active nodes and one passive node: "N-to-1" with failback,
+  // "N+1" without. Use neither term if only some resource groups fail back.
+  const layout = isMixed
+    ? 'In the new cluster,'
+    : `The new cluster is ${allGroupsFailBack ? 'N-to-1' : 'N+1'}:`;
+  return `${layout} ${activeNames} are active, and ${passiveNames} is passive. ${failbackSentence}.`;
+}
+
+export function joinWithAnd(names: readonly string[]): string {
+  if (names.length > 6) return `${names.slice(0, 5).join(', ')} and ${names.length - 5} more`;
+  return names.length < 2 ? (names[0] ?? '') : `${names.slice(0, -1).join(', ')} and ${names.at(-1)}`;
+}
+
+/**
+ * Two width limits for the ASCII drawing of the cluster, in characters. `pageColumns` limits the whole drawing, and
+ * `boxColumns` limits the text inside the box of one node.
+ */
+const pageColumns = 100;
+const boxColumns = 34;
+/**
+ * The ASCII drawing of the cluster shows at most this many instances, to stay readable. MIGRATION.md lists all of them
+ * further down.
+ */
+const maxDrawnInstances = 8;
+const maxDrawnAddresses = 6;
+
+/**
+ * Draws the cluster in ASCII, with one box per node. A box shows the resource groups with their scores, the cloned
+ * services and the fencing devices of that node.
+ */
+export function drawClusterDiagram(plan: Plan): string[] {
+  const { clones, services, fenceDevices } = getResourceLookupTables(plan);
+  const clonedServiceLines = clones.flatMap(({ of }) =>
+    services.filter(({ id }) => id === of).map((service) => `o ${describeService(service)}`),
+  );
+  const shownInstances = plan.instances.slice(0, maxDrawnInstances);
+  const boxes = plan.nodes.map(({ name, addresses }): readonly string[] => {
+    const devices = fenceDevices
+      .filter((device) => listNodesThatDeviceCanFence(device).includes(name))
+      .map(({ id }) => id);
+    return [
+      [name, ...addresses.slice(0, 1)].join('  '),
+      devices.length === 0 ? '' : `X ${devices.join(', ')}`,
+      ...shownInstances.flatMap((instance) => drawResourceGroupOnNode(instance, name, plan)),
+      ...clonedServiceLines,
+    ];
+  });
+  const widths = boxes.flat().map((line) => measureDisplayWidth(escapeToSingleLine(line)));
+  const width = Math.min(boxColumns, Math.max(12, ...widths));
+  const perRow = Math.max(1, Math.floor((pageColumns + 2) / (width + 6)));
+  const rows = Array.from({ length: Math.ceil(boxes.length / perRow) }, (_, row) =>
+    drawNodeBoxesSideBySide(boxes.slice(row * perRow, (row + 1) * perRow), width),
+  );
+  const more = plan.instances.length - shownInstances.length;
+  return [
+    ...rows.flatMap((row, index) => (index > 0 ? ['', ...row] : row)),
+    ...(more > 0 ? [`and ${more} more groups, listed below`] : []),
+  ];
+}
+
+/** Returns the legend of the cluster drawing: each symbol that the drawing uses, with its meaning. */
+export function buildClusterDrawingLegend(drawing: readonly string[]) {
+  const meanings = {
+    '*': 'the active node in normal operation',
+    '?': 'nodes with equal scores, one of which is active',
+    o: 'a service that runs on every node',
+    X: 'the fencing devices of the node',
+  };
+  return Object.entries(meanings).flatMap(([sign, meaning]) =>
+    drawing.some((line) => line.includes(`${sign === 'X' ? ' ' : '|'} ${sign} `)) ? [{ sign, meaning }] : [],
+  );
+}
+
+/**
+ * Returns the text lines for one resource group in the ASCII diagram of the cluster, which has one box per node. In the
+ * box of the active node, the lines list the group's VIPs and services. In the other boxes, those lines are blank, so
+ * that all boxes line up.
+ */
+function drawResourceGroupOnNode(instance: PlanInstance, node: string, plan: Plan): string[] {
+  const memberLines = drawResourceGroupMembers(instance, plan);
+  const score = instance.nodes.find((candidate) => candidate.node === node)?.score;
+  const title = score === undefined ? '' : `${instance.group}  ${score}`;
+  const preferredNodes = findPreferredNodes(plan, instance);
+  if (preferredNodes.includes(node))
+    return [`${preferredNodes.length > 1 ? '?' : '*'} ${title}`, ...memberLines];
+  return [title && `  ${title}`, ...memberLines.map(() => '')];
+}
+
+/** Returns one line for each VIP and service of a resource group, in start order. */
+function drawResourceGroupMembers({ group, addresses }: PlanInstance, plan: Plan): string[] {
+  const vipsByResource = groupByKey(addresses, ({ resource }) => resource);
+  const lines = listPrimitivesInGroupOrClone(plan, group).flatMap(
+    (member) =>
+      vipsByResource.get(member.id)?.map(({ address, prefixLength }) => `    ${address}/${prefixLength}`) ??
+      `    ${describeService(member)}`,
+  );
+  if (lines.length <= maxDrawnAddresses + 1) return lines;
+  return [...lines.slice(0, maxDrawnAddresses), `    and ${lines.length - maxDrawnAddresses} more`];
+}
+
+function describeService({ id, agent }: Primitive): string {
+  return `${id} (${agent.split(':').at(-1)})`;
+}
+
+/** Returns the names of the nodes that a fencing device can fence. */
+function listNodesThatDeviceCanFence({
+  attributes: { pcmk_host_list: list = '', pcmk_host_map: map = '' },
+}: Primitive): string[] {
+  return [...list.split(' '), ...map.split(';').map((entry) => entry.replace(/:.*/, ''))];
+}
+
+/** Draws the boxes of several nodes side by side. Each box is given as `[title, caption below the box, ...content]`. */
+function drawNodeBoxesSideBySide(boxes: readonly (readonly string[])[], width: number): string[] {
+  const joinBoxes = (draw: (box: readonly string[]) => string) => boxes.map(draw).join('  ').trimEnd();
+  const edge = joinBoxes(() => `+${'-'.repeat(width + 2)}+`);
+  const height = Math.max(...boxes.map(({ length }) => length));
+  const content = Array.from({ length: height - 2 }, (_, row) =>
+    joinBoxes((lines) => `| ${padOrTruncate(lines[row + 2], width)} |`),
+  );
+  const below = joinBoxes(([, text]) => `  ${padOrTruncate(text, width)}  `);
+  return [
+    joinBoxes(([title]) => `  ${padOrTruncate(title, width)}  `),
+    edge,
+    ...content.filter((line) => /[^| ]/.test(line)),
+    edge,
+    ...(below === '' ? [] : [below]),
+  ];
+}
+
+function padOrTruncate(text = '', width: number): string {
+  let shown = escapeToSingleLine(text);
+  if (measureDisplayWidth(shown) > width) {
+    while (measureDisplayWidth(shown) > width - 1) shown = shown.slice(0, -1);
+    shown += '~';
+  }
+  return shown + ' '.repeat(width - measureDisplayWidth(shown));
+}

@@ -1,0 +1,137 @@
+import { formatFileLineAndColumn } from '../../../grammar/source/diagnostic.ts';
+import { groupByKey } from '../../../grammar/source/grouped.ts';
+import {
+  type Constraint,
+  type Fate,
+  type FateKind,
+  fateKinds,
+  formatFileAndLine,
+  type Origin,
+  type Place,
+  type Plan,
+} from '../../plan/plan.ts';
+
+/** Counts the directives per translation outcome, such as exact or manual. Outcomes that do not occur are omitted. */
+export function countDirectivesByOutcome({ fates }: Pick<Plan, 'fates'>): ReadonlyMap<FateKind, number> {
+  const counts = fateKinds.map((kind) => [kind, fates.filter(({ fate }) => fate === kind).length] as const);
+  return new Map(counts.filter(([, count]) => count > 0));
+}
+
+/** Summarises the outcomes in one line, such as `41 directives: 30 exact, 2 approximate, 9 not-needed`. */
+export function formatDirectiveCounts(plan: Pick<Plan, 'fates'>): string {
+  const total = plan.fates.length;
+  const parts = [...countDirectivesByOutcome(plan)].map(([kind, count]) => `${count} ${kind}`);
+  return `${total} directive${total === 1 ? '' : 's'}${parts.length > 0 ? `: ${parts.join(', ')}` : ''}`;
+}
+
+/** The maximum number of directives or source lines that one list in MIGRATION.md shows. plan.json has all of them. */
+const maxListedDirectives = 6;
+
+/**
+ * Prepares a list for MIGRATION.md of all keepalived.conf directives with the given translation outcome, such as
+ * `approximate`. Directives are grouped together if they have the same reason for that outcome and the same workaround.
+ * A directive that occurs several times is listed once.
+ */
+export function groupDirectivesByReason(directiveOutcomes: readonly Fate[], outcomeKind: FateKind) {
+  const matchingDirectives = directiveOutcomes.filter(({ fate }) => fate === outcomeKind);
+  const groups = groupByKey(matchingDirectives, ({ reason, wayOut }) => JSON.stringify([reason, wayOut]));
+  return [...groups.values()].map((members) => {
+    const [{ reason, wayOut = '' }] = members;
+    const directives = [...groupByKey(members, ({ path }) => path)].map(([path, places]) => ({
+      path,
+      places: formatSourceFileNames(places),
+    }));
+    return {
+      reason,
+      /** The workaround that MIGRATION.md suggests for these directives, or an empty string if none is needed. */
+      wayOut,
+      directives: directives.slice(0, maxListedDirectives),
+      /** The number of further directives that were left out of the list. */
+      moreCount: Math.max(0, directives.length - maxListedDirectives),
+    };
+  });
+}
+
+/**
+ * True if the directive is an `include` line whose file kp2pcm could not read. The file may still exist on the nodes.
+ */
+export function isMissingInclude({ rule, fate, path }: Fate): boolean {
+  return rule === 'reader' && fate === 'ignored' && path.startsWith('include');
+}
+
+/**
+ * Returns the directives that the user must migrate by hand, but for which the plan has no step with instructions.
+ * MIGRATION.md lists these directives separately.
+ */
+export function findManualWorkWithoutInstructions({
+  fates,
+  manualSteps,
+}: Pick<Plan, 'fates' | 'manualSteps'>): Fate[] {
+  const linesWithStep = new Set(manualSteps.flatMap(({ from }) => from.map(formatFileAndLine)));
+  return fates.filter(
+    (directive) => directive.fate === 'manual' && !linesWithStep.has(formatFileAndLine(directive)),
+  );
+}
+
+/** Formats source locations without duplicates, such as `lb1.conf:3, lb2.conf:4`. */
+export function formatFileNamesAndLineNumbers(places: readonly Place[]): string {
+  const locations = [...new Set(places.map(formatFileAndLine))];
+  const more = locations.length - maxListedDirectives;
+  return locations.slice(0, maxListedDirectives).join(', ') + (more > 0 ? ` and ${more} more` : '');
+}
+
+/**
+ * Returns the Pacemaker resources, constraints and cluster settings that do not behave exactly like Keepalived, grouped
+ * by the reason for the difference.
+ */
+export function listInexactTranslations(plan: Plan) {
+  // MIGRATION.md has two lists of differences between Keepalived and Pacemaker. The first lists keepalived.conf lines,
+  // and the second, built here, lists Pacemaker resources and settings. A difference should appear only once. So leave
+  // out a resource or setting if all the keepalived.conf lines that it comes from are in the first list.
+  const listedPositions = new Set(
+    plan.fates.flatMap((directive) =>
+      directive.fate === 'approximate' ? [formatFileLineAndColumn(directive)] : [],
+    ),
+  );
+  const isAlreadyListed = ({ from }: Origin) =>
+    from.length > 0 && from.every((place) => listedPositions.has(formatFileLineAndColumn(place)));
+  const approximatedElements = listPlanElementsWithSourceLines(plan).filter(
+    ([, origin]) => origin.fidelity === 'approximate' && !isAlreadyListed(origin),
+  );
+  return [...groupByKey(approximatedElements, ([, { why }]) => why)].map(([why, all]) => ({
+    why,
+    elements: all.map(([name, { from }]) => ({ name, places: formatSourceFileNames(from) })),
+  }));
+}
+
+function listPlanElementsWithSourceLines({
+  cluster,
+  properties,
+  resources,
+  constraints,
+}: Plan): [string, Origin][] {
+  const { name, token, quorum, fencing } = cluster.origins;
+  return [
+    ['cluster name', name],
+    ['totem token', token],
+    ['quorum policy', quorum],
+    ['fencing', fencing],
+    ...properties.map((property): [string, Origin] => [`property ${property.name}`, property.origin]),
+    ...resources.map((resource): [string, Origin] => [`resource ${resource.id}`, resource.origin]),
+    ...constraints.map((constraint): [string, Origin] => [describeConstraint(constraint), constraint.origin]),
+  ];
+}
+
+function describeConstraint(constraint: Constraint): string {
+  if (constraint.kind === 'avoids') return `${constraint.resource} avoids ${constraint.node}`;
+  if (constraint.kind !== 'prefers') return `rule ${constraint.id}`;
+  return `${constraint.resource} prefers ${constraint.node} with ${constraint.score}`;
+}
+
+/**
+ * Formats the file names of source locations, such as `lb1.conf, lb2.conf`. Line numbers are omitted, so that adding a
+ * comment to keepalived.conf does not change the report.
+ */
+export function formatSourceFileNames(places: readonly Place[]): string {
+  return [...new Set(places.map(({ file }) => file))].join(', ');
+}

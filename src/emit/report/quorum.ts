@@ -1,0 +1,140 @@
+import type { ClusterSettings } from '../../plan/plan.ts';
+import { listChosenProtections, listProtectionChoices } from '../../plan/protection.ts';
+
+type QuorumSettings = Pick<ClusterSettings, 'quorumPolicy' | 'fencing' | 'quorumDevice'>;
+
+/**
+ * Explains what the quorum policy does in a network partition and when a single node starts. The sources are
+ * votequorum(5) and Pacemaker's documentation of no-quorum-policy.
+ */
+export function explainQuorum(
+  cluster: QuorumSettings & Pick<ClusterSettings, 'unlinkedInterfaces'>,
+  nodeCount: number,
+) {
+  const isLinked = cluster.unlinkedInterfaces === undefined;
+  const { partition, singleNodeStart } = cluster.quorumDevice
+    ? explainVoteOfQuorumDevice(cluster, nodeCount)
+    : cluster.fencing === 'watchdog'
+      ? explainWatchdogWithoutDevice(nodeCount)
+      : explainNoQuorumPolicy(cluster, nodeCount, isLinked ? ', as with Keepalived' : '');
+  const difference =
+    ' Unlike with Keepalived, a failure of Corosync’s network affects all VIPs, even if the other networks that VRRP used still work.';
+  return { partition: partition + (isLinked ? '' : difference), singleNodeStart };
+}
+
+/** Returns the rows of the table that lists the choices against split brain, and marks those of this plan. */
+export function listProtectionTableRows(cluster: QuorumSettings, nodeCount: number) {
+  const chosen = listChosenProtections(cluster);
+  return listProtectionChoices(nodeCount).map((choice) => ({
+    ...choice,
+    how: choice.how.startsWith('--') ? `\`${choice.how}\`` : choice.how,
+    isChosen: chosen.includes(choice.name),
+  }));
+}
+
+function explainVoteOfQuorumDevice({ fencing }: QuorumSettings, nodeCount: number) {
+  const loser = { none: 'releases its VIPs', watchdog: 'is reset by its watchdog', devices: 'is fenced' }[
+    fencing
+  ];
+  if (nodeCount === 2)
+    return {
+      partition: `If the nodes lose contact, the node that gets the vote of the quorum device holds the VIPs. The other node ${loser}. With Keepalived, both nodes held the VIPs.`,
+      singleNodeStart:
+        'A node that starts alone activates the VIPs if it reaches the quorum device. With Keepalived, it needed no other machine.',
+    };
+  const majority = countNodesNeededForQuorum(nodeCount);
+  return {
+    partition: `If the nodes lose contact, the partition with at least ${majority} of the ${nodeCount} nodes holds the VIPs. The quorum device decides between two equal halves. Each other node ${loser}. With Keepalived, every partition held the VIPs, even a single node.`,
+    singleNodeStart: `No resource starts until ${majority} of the ${nodeCount} nodes are up, or ${majority - 1} nodes and the quorum device. With Keepalived, one node was enough.`,
+  };
+}
+
+/** With sbd and an even number of nodes, pcs turns on auto_tie_breaker, which favours the lowest node ID. */
+function explainWatchdogWithoutDevice(nodeCount: number) {
+  const majority = countNodesNeededForQuorum(nodeCount);
+  const isEven = nodeCount % 2 === 0;
+  const halves = isEven
+    ? ' Of two equal halves, the one with the first node continues (auto_tie_breaker).'
+    : '';
+  return {
+    partition: `If the nodes lose contact, the partition with at least ${majority} of the ${nodeCount} nodes holds the VIPs.${halves} Each other node is reset by its watchdog. With Keepalived, every partition held the VIPs, even a single node.`,
+    singleNodeStart:
+      'A node that starts alone has no quorum, and waits for the others. With Keepalived, one node was enough.',
+  };
+}
+
+/**
+ * Returns two explanations of the quorum policy for MIGRATION.md: what happens when the nodes lose contact, and what
+ * happens when a node starts alone.
+ */
+function explainNoQuorumPolicy(
+  { quorumPolicy, fencing }: Pick<ClusterSettings, 'quorumPolicy' | 'fencing'>,
+  nodeCount: number,
+  splitBrainSuffix: string,
+) {
+  if (quorumPolicy === 'ignore')
+    return {
+      partition:
+        fencing === 'devices'
+          ? 'If the nodes lose contact, every partition tries to fence the others, even a single node. The fastest partition holds the VIPs. If they are equally fast, all nodes may be fenced.'
+          : `If the nodes lose contact, every partition activates all VIPs (split brain)${splitBrainSuffix}. When contact is restored, each VIP stays on only one node.`,
+      singleNodeStart: 'A node that starts alone activates the VIPs, as with Keepalived.',
+    };
+  const majority = countNodesNeededForQuorum(nodeCount);
+  const stop = describeStopOnQuorumLoss(nodeCount, fencing, splitBrainSuffix);
+  const partitions = {
+    stop,
+    freeze:
+      'If the nodes lose contact, all resources keep running. A partition without quorum starts nothing new, so it does not take over VIPs from other nodes.',
+    suicide:
+      fencing === 'devices'
+        ? 'The nodes of a partition without quorum are fenced.'
+        : 'The nodes of a partition without quorum should be fenced. Fencing is off here, so the policy cannot be enforced. Choose another policy, or add fencing.',
+    demote: `${stop} Promoted resources are demoted instead of stopped, but this plan does not create any.`,
+  };
+  return {
+    partition: partitions[quorumPolicy],
+    singleNodeStart:
+      nodeCount === 2
+        ? 'After an outage of both nodes, no resource starts until both nodes are up and in contact (wait_for_all). With Keepalived, one node was enough.'
+        : `No resource starts until ${majority} of the ${nodeCount} nodes are up. With Keepalived, one node was enough.`,
+  };
+}
+
+/**
+ * Returns a warning that the VIPs need a majority of the nodes to be up, whereas Keepalived needed only one node.
+ * Returns '' if a single node can still hold the VIPs.
+ */
+export function describeMajorityRequirement(
+  { quorumPolicy, fencing, quorumDevice }: QuorumSettings,
+  nodeCount: number,
+): string {
+  if (nodeCount < 3 || !['stop', 'demote'].includes(quorumPolicy)) return '';
+  const majority = countNodesNeededForQuorum(nodeCount);
+  if (quorumDevice)
+    return `If fewer than ${majority - 1} of the ${nodeCount} nodes are up, all VIPs are down. Without the quorum device, ${majority} nodes must be up. With Keepalived, one node was enough.`;
+  if (fencing === 'watchdog')
+    return `If fewer than ${majority} of the ${nodeCount} nodes are up, the remaining nodes can lose quorum and reset themselves. All VIPs are then down. With Keepalived, one node was enough.`;
+  const advice =
+    fencing === 'devices'
+      ? 'Keep this rule: without it, nodes that lose contact could all fence each other.'
+      : 'To keep that behaviour, run kp2pcm with `--quorum ignore`, but never if the nodes share a disk.';
+  return `If fewer than ${majority} of the ${nodeCount} nodes are up, all VIPs are down. With Keepalived, one node was enough. ${advice}`;
+}
+
+export const countNodesNeededForQuorum = (nodeCount: number) => Math.floor(nodeCount / 2) + 1;
+
+function describeStopOnQuorumLoss(
+  nodeCount: number,
+  fencing: ClusterSettings['fencing'],
+  splitBrainSuffix: string,
+): string {
+  const majority = countNodesNeededForQuorum(nodeCount);
+  if (nodeCount === 2)
+    return fencing === 'devices'
+      ? 'If the nodes lose contact, both keep quorum (two_node), and each tries to fence the other. The node that fences first keeps running and holds the VIPs. A delay on a fencing device decides this race. With Keepalived, both nodes held the VIPs.'
+      : `If the nodes lose contact, both keep quorum (two_node). Without fencing, both activate all VIPs (split brain)${splitBrainSuffix}.`;
+  const halves =
+    nodeCount % 2 === 0 ? ' If the cluster splits into two equal halves, all VIPs are down.' : '';
+  return `If the nodes lose contact, the partition with at least ${majority} of the ${nodeCount} nodes holds the VIPs. A smaller partition releases them. With Keepalived, every partition held the VIPs, even a single node.${halves}`;
+}

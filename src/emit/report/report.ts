@@ -1,0 +1,284 @@
+import { groupByKey } from '../../../grammar/source/grouped.ts';
+import { checkerSecretFile } from '../../keepalived/lvs/checker-file.ts';
+import { checkerFilePath, checkerUnit } from '../../mapping/checker-unit.ts';
+import { ldirectordFilePath } from '../../mapping/lvs/ldirectord.ts';
+import { isCustomScriptRunAsRoot } from '../../mapping/needed-scripts.ts';
+import { buildDefaultClusterName } from '../../plan/cluster-name.ts';
+import { getResourceLookupTables } from '../../plan/contents.ts';
+import type { Fate, ManualStep, Plan } from '../../plan/plan.ts';
+import { escapeToSingleLine, formatTerminalSafeJson } from '../../shell/quote-text.ts';
+import type { Artefact } from '../../translation.ts';
+import { findPreferredNode } from '../../verify/placement-model.ts';
+import { buildReportDataForPlainMode } from '../plain/report.ts';
+import { renderTemplate } from '../render.ts';
+import { listAgentRequirements } from '../scripts/needs.ts';
+import { isAgentFile } from '../scripts/page.ts';
+import { buildHealthCheckTableRows } from './checks.ts';
+import { buildDowntimeSection } from './downtime.ts';
+import { buildGainAndCostSection } from './gain-and-cost/assessment.ts';
+import { buildSectionAboutChangesOnNodes } from './installed.ts';
+import {
+  buildClusterDrawingLegend,
+  buildVrrpInstancesSection,
+  describeClusterLayout,
+  describeScoreFormula,
+  drawClusterDiagram,
+  joinWithAnd,
+  listVipsDownDuringRollback,
+} from './instances.ts';
+import {
+  buildExampleNotifyCommand,
+  buildNotifyScriptTableRows,
+  findNodesMissingNotifyScripts,
+  isNotifyScriptDirective,
+} from './notify.ts';
+import {
+  findManualWorkWithoutInstructions,
+  formatDirectiveCounts,
+  formatSourceFileNames,
+  groupDirectivesByReason,
+  isMissingInclude,
+  listInexactTranslations,
+} from './outcomes.ts';
+import { describeMajorityRequirement, explainQuorum, listProtectionTableRows } from './quorum.ts';
+import { describeQuorumDevice } from './quorum-device.ts';
+import { listDecisionsAboutData, listReplacedScripts } from './scripts.ts';
+import { listServicesThatCouldReplaceNotifyScripts } from './service-offers.ts';
+
+/** Returns the data for the "Load balancing" section of the report, or null if no node has virtual servers. */
+function buildLoadBalancingSection({ balancers = [], fates, instances }: Plan) {
+  const [first] = balancers;
+  if (!first) return null;
+  const isKept = first.keeper === 'keepalived';
+  return {
+    isKept,
+    nodes: balancers.map(({ node }) => node).join(', '),
+    file: isKept ? checkerFilePath : ldirectordFilePath,
+    unit: checkerUnit,
+    secretFile: checkerSecretFile,
+    isFlushed: fates.some(({ path, fate }) => path === 'global_defs/lvs_flush' && fate !== 'ignored'),
+    colocation: `\`pcs constraint colocation add ${instances[0]?.group ?? 'GROUP'} with ldirectord-clone\``,
+  };
+}
+
+/** Lists the files and environment variables from which the secrets are read. Returns '' if the plan has no secrets. */
+function describeSecretSources({ secrets }: Plan): string {
+  const sources = secrets.map(({ kind, source }) => `the ${kind === 'file' ? kind : 'variable'} ${source}`);
+  return [...new Set(sources)].join(', ');
+}
+
+/**
+ * Returns a text for MIGRATION.md that lists the packages that the nodes need. It gives the Debian package names, and
+ * mentions the names that differ on Ubuntu and RHEL. templates/scripts/packages.sh installs these packages.
+ */
+function describeRequiredPackages(plan: Plan): string {
+  const requirements = listAgentRequirements(
+    getResourceLookupTables(plan).primitives.map(({ agent }) => agent),
+  );
+  const listExtraPackages = (system: string) =>
+    requirements.find(([call]) => call === system)?.slice(1) ?? [];
+  const debian = [
+    ...['pacemaker', 'corosync', 'pcs', 'resource-agents'],
+    ...(plan.cluster.quorumDevice ? ['corosync-qdevice'] : []),
+    ...listExtraPackages('needs_debian_packages'),
+    ...(plan.cluster.watchdog ? ['sbd'] : []),
+  ];
+  const others = listExtraPackages('needs_fedora_packages').filter((name) => !debian.includes(name));
+  const onRhel = others.length > 0 ? `; RHEL uses ${others.join(', ')}` : '';
+  return `${debian.join(', ')} (these are Debian's names; Ubuntu 24.04 uses resource-agents-base and resource-agents-extra${onRhel})`;
+}
+
+/** Describes how Corosync reaches each node: by a known IP address or by the node name. */
+function describeCorosyncAddresses(nodes: Plan['nodes']): string {
+  const nodesWithAddress = nodes.filter(({ addresses }) => addresses.length > 0);
+  const nodesWithoutAddress = nodes.filter(({ addresses }) => addresses.length === 0).map(({ name }) => name);
+  const addressTexts = nodesWithAddress.map(({ name, addresses }) => `${addresses.join(' and ')} (${name})`);
+  return [
+    ...(addressTexts.length > 0 ? [`Corosync uses ${addressTexts.join(', ')}.`] : []),
+    ...(nodesWithoutAddress.length > 0
+      ? [
+          `Corosync finds ${joinWithAnd(nodesWithoutAddress)} by name. A node name must not resolve to 127.0.1.1.`,
+        ]
+      : []),
+    'You can set other addresses in kp2pcm.yaml.',
+  ].join(' ');
+}
+
+/**
+ * Returns the node that normally holds the most VIPs. The administrator should run the migration scripts there, so that
+ * they handle those VIPs without SSH.
+ */
+function chooseNodeToRunMigrationOn(plan: Plan): string {
+  const { nodes, instances } = plan;
+  const countVips = (name: string) =>
+    instances.reduce(
+      (sum, instance) => sum + (findPreferredNode(plan, instance) === name ? instance.addresses.length : 0),
+      0,
+    );
+  const [first] = [...nodes].sort((one, other) => countVips(other.name) - countVips(one.name));
+  return first?.name ?? '';
+}
+
+/** Renders MIGRATION.md, the report that an administrator reviews before running the scripts. */
+export function renderMigrationReport(plan: Plan): Artefact {
+  const text = renderTemplate(
+    'MIGRATION.md',
+    rewriteAllStringsInReportData(createReplacerForExampleScriptPath(plan), buildReportTemplateData(plan)),
+  );
+  // Collapse the extra blank lines that empty sections of MIGRATION.md leave behind. This cannot damage text quoted
+  // from keepalived.conf, because the line feeds in such text are already escaped.
+  return { name: 'MIGRATION.md', text: `${text.replace(/\n{3,}/g, '\n\n').trimEnd()}\n`, executable: false };
+}
+
+/** Renders plan.json, the machine-readable form of the whole plan. */
+export function renderPlanJson(plan: Plan): Artefact {
+  return { name: 'plan.json', text: formatTerminalSafeJson(plan), executable: false };
+}
+
+/** Builds the data for MIGRATION.md.hbs and its partials. Every field is always present, even if it is empty. */
+function buildReportTemplateData(plan: Plan) {
+  const { cluster, nodes, fates, files } = plan;
+  const notifyScripts = buildNotifyScriptTableRows(plan);
+  const drawing = drawClusterDiagram(plan);
+  const belongsInNotifySection = (directive: Fate) =>
+    notifyScripts.length > 0 && isNotifyScriptDirective(directive);
+  const withoutScripts = fates.filter((directive) => !belongsInNotifySection(directive));
+  const differs = groupDirectivesByReason(withoutScripts, 'approximate');
+  const approximations = listInexactTranslations(plan);
+  const others = fates.filter((directive) => !isMissingInclude(directive));
+  return {
+    planId: plan.planId,
+    sources: plan.sources.join(', '),
+    clusterName: cluster.name,
+    isNamedByDefault: cluster.name === buildDefaultClusterName(plan.nodes),
+    missingIncludes: [...groupByKey(fates.filter(isMissingInclude), ({ path }) => path)].map(
+      ([path, places]) => ({ path, places: formatSourceFileNames(places) }),
+    ),
+    packages: describeRequiredPackages(plan),
+    reach: describeCorosyncAddresses(nodes),
+    runsOn: chooseNodeToRunMigrationOn(plan),
+    secretSources: describeSecretSources(plan),
+    assumedNodes: nodes.flatMap(({ name, variable }) => (variable === undefined ? [] : [{ name, variable }])),
+    /**
+     * A sentence that names the cluster layout, such as active/passive. It is empty if the layout has no common name.
+     */
+    shape: describeClusterLayout(plan),
+    drawing,
+    signs: buildClusterDrawingLegend(drawing),
+    scores: describeScoreFormula(plan),
+    silent: listVipsDownDuringRollback(plan),
+    gainAndCost: buildGainAndCostSection(plan),
+    downtime: buildDowntimeSection(plan),
+    installed: buildSectionAboutChangesOnNodes(plan),
+    plain: buildReportDataForPlainMode(plan),
+    ...listDecisionsForAdministrator(plan),
+    instances: buildVrrpInstancesSection(plan),
+    checks: buildHealthCheckTableRows(plan),
+    notifyScripts,
+    replacedScripts: listReplacedScripts(plan),
+    exampleCall: buildExampleNotifyCommand(plan),
+    notifyDiffers: groupDirectivesByReason(fates.filter(belongsInNotifySection), 'approximate'),
+    balancing: buildLoadBalancingSection(plan),
+    differs,
+    approximations,
+    hasDifferences: differs.length + approximations.length > 0,
+    unknown: groupDirectivesByReason(others, 'unknown'),
+    ignored: groupDirectivesByReason(others, 'ignored'),
+    fates: formatDirectiveCounts(plan),
+    ...buildQuorumAndFencingSection(plan),
+    quorumDevice: describeQuorumDevice(plan),
+    files: files
+      .filter((file) => !isAgentFile(file))
+      .map(({ path, mode, why, node = '' }) => ({ path, mode, why, node })),
+  };
+}
+
+/** Collects the decisions and manual tasks that the report lists for the administrator. */
+function listDecisionsForAdministrator(plan: Plan) {
+  const listManualSteps = (when: ManualStep['when']) =>
+    plan.manualSteps
+      .filter((step) => step.when === when)
+      .map(({ title, instruction, from }) => ({ title, instruction, places: formatSourceFileNames(from) }));
+  const manual = groupDirectivesByReason(findManualWorkWithoutInstructions(plan), 'manual');
+  const stepsAfter = [
+    ...listDecisionsAboutData(plan),
+    ...listManualSteps('after').map((step) => ({ ...step, page: null })),
+  ];
+  /**
+   * Suggestions to use --manage-services. Each one pairs a check or notify script with the Pacemaker resource that
+   * could replace it, such as systemd:haproxy.
+   */
+  const offers = [
+    ...(plan.offers ?? []).map(({ check, agent, host }) => ({
+      id: check,
+      what: host === undefined ? agent : `${agent} of ${host}`,
+    })),
+    ...listServicesThatCouldReplaceNotifyScripts(plan).map(({ id, unit, group }) => ({
+      id,
+      what: `systemd:${unit} in ${group}`,
+    })),
+  ];
+  const minority = describeMajorityRequirement(plan.cluster, plan.nodes.length);
+  const unstopped = findNodesMissingNotifyScripts(plan);
+  const faults = (plan.faults ?? []).map(({ summary, detail, help = '', from }) => ({
+    summary,
+    detail,
+    help: help.replace(/^did you mean (.*)\?$/, 'check whether you meant $1'),
+    places: formatSourceFileNames(from),
+  }));
+  const isNone =
+    minority === '' &&
+    faults.length + manual.length + stepsAfter.length + offers.length + unstopped.length === 0;
+  return {
+    stepsBefore: listManualSteps('before'),
+    /** Problems that the existing Keepalived setup already has. */
+    faults,
+    minority,
+    managesUnits: plan.resources.some((one) => one.kind === 'primitive' && one.agent.startsWith('systemd:')),
+    unstopped,
+    manual,
+    stepsAfter,
+    offers,
+    nothingToDecide: isNone,
+  };
+}
+
+function buildQuorumAndFencingSection(plan: Plan) {
+  const { cluster, nodes, fencingLevels, secrets } = plan;
+  return {
+    quorumPolicy: cluster.quorumPolicy,
+    quorum: explainQuorum(cluster, nodes.length),
+    protections: listProtectionTableRows(cluster, nodes.length),
+    fencingOff: cluster.fencing === 'none',
+    watchdog: cluster.watchdog ?? null,
+    devices: getResourceLookupTables(plan).fenceDevices.map(({ id, origin }) => ({ id, why: origin.why })),
+    levels: fencingLevels.map(({ node, level, devices }) => ({ node, level, devices: devices.join(', ') })),
+    secrets,
+  };
+}
+
+/**
+ * Returns a function that replaces the example path /usr/local/bin/check in a text with the path of a real script from
+ * this configuration.
+ */
+function createReplacerForExampleScriptPath({ scripts = [] }: Plan): (text: string) => string {
+  // A command without a directory, such as `killall`, is searched in PATH and cannot stand for a file.
+  const realScriptPath = scripts.find(
+    (script) => isCustomScriptRunAsRoot(script) && script.path.startsWith('/'),
+  )?.path;
+  if (realScriptPath === undefined) return (text) => text;
+  return (text) => text.replace(/\/usr\/local\/bin\/check(?![\w./-])/g, () => realScriptPath);
+}
+
+/**
+ * Returns a deep copy of the data for MIGRATION.md, with `replaceText` applied to every string. Also escapes the
+ * control characters in each string, so that MIGRATION.md is safe to print in a terminal.
+ */
+function rewriteAllStringsInReportData<T>(replaceText: (text: string) => string, value: T): T {
+  if (typeof value === 'string') return escapeToSingleLine(replaceText(value)) as T;
+  if (Array.isArray(value)) return value.map((item) => rewriteAllStringsInReportData(replaceText, item)) as T;
+  if (typeof value !== 'object' || value === null) return value;
+  return Object.fromEntries(
+    Object.entries(value).map(([name, field]) => [name, rewriteAllStringsInReportData(replaceText, field)]),
+  ) as T;
+}

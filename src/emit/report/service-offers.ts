@@ -1,0 +1,36 @@
+import { listServiceNamesOfResourceAgent } from '../../keepalived/services/service-idioms.ts';
+import { findServicesControlledByNotifyScripts } from '../../mapping/model/settled-services.ts';
+import { getResourceLookupTables } from '../../plan/contents.ts';
+import type { Plan } from '../../plan/plan.ts';
+import { listNotifyCommands } from './notify.ts';
+
+/**
+ * Lists the services that are started by notify scripts, but that Pacemaker could manage directly if the user passed
+ * --manage-services. Each item also has the ID of the Pacemaker resource that runs the notify scripts.
+ */
+export function listServicesThatCouldReplaceNotifyScripts(plan: Plan) {
+  const { primitives, primitive, notifiers } = getResourceLookupTables(plan);
+  const nodesWithConfig = plan.nodes.filter(({ file }) => file !== undefined);
+  const notifyCommandsByGroup = notifiers.map(({ group, agent }) => ({
+    group,
+    nodes: nodesWithConfig.map(({ name }) => listNotifyCommands(name, agent)),
+  }));
+  const managedUnits = new Set(primitives.flatMap(({ agent }) => listServiceNamesOfResourceAgent(agent)));
+  const replaceableChecks = new Set(plan.offers?.map(({ check }) => primitive(check)?.attributes['name']));
+  // Do not suggest --manage-services where it could cause a deadlock: a resource group waits for a successful check of
+  // haproxy, but haproxy starts only as part of that group.
+  const groupsWithRequiredCheck = plan.constraints.flatMap((rule) =>
+    rule.kind === 'rule' &&
+    rule.score === '-INFINITY' &&
+    /^track-(?:script|process)$/.test(rule.origin.rule) &&
+    // --manage-services can replace a check such as `pidof haproxy` with a Pacemaker resource for haproxy. The check
+    // then no longer exists, so do not count it as a check that the resource group needs.
+    !replaceableChecks.has(rule.attribute)
+      ? rule.resource
+      : [],
+  );
+  return findServicesControlledByNotifyScripts(notifyCommandsByGroup, managedUnits).flatMap(
+    ({ unit, group, scripts: [first] }) =>
+      first && !groupsWithRequiredCheck.includes(group) ? [{ id: first.id, group, unit }] : [],
+  );
+}

@@ -1,0 +1,209 @@
+import { groupByKey } from '../../../grammar/source/grouped.ts';
+import { findReleasesWithSameParsing } from '../../../grammar/source/release.ts';
+import { getResourceLookupTables } from '../../plan/contents.ts';
+import type { AttributeRule, Plan } from '../../plan/plan.ts';
+import { unwrapAgent } from '../../plan/wrapped-agents.ts';
+import { type CommandWord, createNodeNameFormatter } from '../commands/words.ts';
+import { listDrillWarnings } from '../report/scripts.ts';
+
+/**
+ * The programs that a resource agent needs, and the extra packages that provide them on Debian and on Fedora or RHEL.
+ */
+interface Requirement {
+  readonly programs: readonly string[];
+  readonly debian?: string;
+  readonly fedora?: string;
+}
+
+const requirements: Readonly<Record<string, Requirement>> = {
+  'ocf:kp2pcm:no-accept': { programs: ['nft'], debian: 'nftables', fedora: 'nftables' },
+  // The ethmonitor agent needs the programs arping and bc. If one is missing, it fails with the error "not installed".
+  'ocf:heartbeat:ethmonitor': {
+    programs: ['arping', 'bc'],
+    debian: 'iputils-arping bc',
+    fedora: 'iputils bc',
+  },
+  'ocf:heartbeat:ldirectord': {
+    programs: ['ldirectord', 'ipvsadm'],
+    debian: 'ldirectord',
+    fedora: 'ldirectord',
+  },
+  'ocf:heartbeat:nfsserver': { programs: ['exportfs'], debian: 'nfs-kernel-server', fedora: 'nfs-utils' },
+  'ocf:heartbeat:nfsnotify': {
+    programs: ['killall', 'pgrep', 'sm-notify'],
+    debian: 'psmisc nfs-common',
+    fedora: 'psmisc nfs-utils',
+  },
+  'ocf:pacemaker:ping': { programs: ['ping'], debian: 'iputils-ping' },
+  'stonith:fence_xvm': { programs: ['fence_xvm'], debian: 'fence-virt', fedora: 'fence-virt' },
+};
+
+/**
+ * Matches the fence agents that need their own package, because some releases of fence-agents-all do not include them.
+ */
+const separatelyPackagedFenceAgents = /^stonith:fence_(aws|azure_arm|gce|virsh)$/;
+
+function lookUpRequirementsOfAgent(agent: string): Requirement {
+  const [, device] = /^stonith:(fence_.*)$/.exec(agent) ?? [];
+  const [, packageSuffix = 'all'] = separatelyPackagedFenceAgents.exec(agent) ?? [];
+  const fencing = { debian: 'fence-agents', fedora: `fence-agents-${packageSuffix.replaceAll('_', '-')}` };
+  const requirement = requirements[agent] ?? (device ? { programs: [device], ...fencing } : { programs: [] });
+  // Treat an OCF agent as a required program too, because its file must already be installed on each node. Skip
+  // kp2pcm's own agents, because migrate.sh installs them.
+  return /^ocf:(?!kp2pcm:)/.test(agent)
+    ? { ...requirement, programs: [agent, ...requirement.programs] }
+    : requirement;
+}
+
+/**
+ * Returns the shell commands that tell a generated script which programs and packages the given resource agents need,
+ * such as `needs_programs arping bc`. These shell functions are defined in templates/scripts/plan.sh.
+ */
+export function listAgentRequirements(agents: readonly string[]): string[][] {
+  const all = [...new Set(agents.map(unwrapAgent))].sort().map(lookUpRequirementsOfAgent);
+  const listPackages = (system: 'debian' | 'fedora') =>
+    all.flatMap((requirement) => requirement[system]?.split(' ') ?? []);
+  const calls = {
+    needs_programs: all.flatMap(({ programs }) => programs),
+    needs_debian_packages: listPackages('debian'),
+    needs_fedora_packages: listPackages('fedora'),
+  };
+  return Object.entries(calls).flatMap(([name, words]) =>
+    words.length > 0 ? [[name, ...new Set(words)]] : [],
+  );
+}
+
+/**
+ * Returns one `declare_health_check` shell command for each health check or cloned service that affects where a
+ * resource group runs. That shell function is defined in templates/scripts/plan.sh.
+ */
+export function listChecksThatAffectPlacement(plan: Plan): string[][] {
+  const { setting, clones } = getResourceLookupTables(plan);
+  const attributes = plan.constraints.flatMap((rule) => {
+    const agent = 'attribute' in rule ? setting.get(rule.attribute)?.at(-1) : undefined;
+    if (!agent || !('attribute' in rule) || agent.agent === 'ocf:kp2pcm:preempt-delay') return [];
+    const isNeeded = rule.kind === 'rule' ? rule.score === '-INFINITY' : agent.attributes['weight'] === '0';
+    return [
+      {
+        name: rule.attribute,
+        agent: agent.id,
+        bad: getValueThatMeansCheckFailed(rule),
+        by: rule.resource,
+        isNeeded,
+      },
+    ];
+  });
+  const services = plan.colocations.flatMap(({ resource: by, with: other, score }) => {
+    const name = clones.find(({ id }) => id === other)?.of;
+    return name === undefined
+      ? []
+      : [{ name, agent: name, bad: '', by, isNeeded: typeof score === 'string' }];
+  });
+  const grouped = groupByKey([...attributes, ...services], ({ name }) => name);
+  return [...grouped.values()].map((all) => {
+    const [{ name, agent, bad }] = all;
+    const dependentGroups = all.flatMap(({ by, isNeeded }) => (isNeeded ? [by] : []));
+    return ['declare_health_check', name, agent, bad, ...new Set(dependentGroups)];
+  });
+}
+
+/**
+ * Takes a location rule that reads the node attribute of a health check. Returns the attribute value that means "the
+ * check has failed": '0', '1' or '-INFINITY'.
+ */
+function getValueThatMeansCheckFailed(rule: Exclude<AttributeRule, { kind: 'unreported' }>): string {
+  // With `score-attribute`, the value that a health check reports is used directly as the location score. So a failed
+  // check reports -INFINITY, which bans the node.
+  if (rule.kind === 'score-attribute') return '-INFINITY';
+  const comparedValue = rule.operation === 'lt' ? '0' : rule.value;
+  // A health check writes 0 or 1 to a node attribute, and a location rule tests for one of these values. To find out
+  // which value means "check failed", look at the rule's score. A rule like "score -20 if the value is 0" is a penalty,
+  // so 0 means failed. A rule like "score +20 if the value is 1" is a bonus, so 1 means healthy and 0 means failed.
+  if (rule.score === '-INFINITY' || rule.score < 0) return comparedValue;
+  return comparedValue === '0' ? '1' : '0';
+}
+
+/** Returns one `declare_role_check` shell command for each check that fails on some nodes by design. */
+function listRoleCheckDeclarations({ roleChecks = [] }: Plan): string[][] {
+  return roleChecks.map(({ attribute, succeedsOn }) => ['declare_role_check', attribute, succeedsOn]);
+}
+
+/**
+ * Returns one `declare_preempt_delay` shell command for each resource group that has a preempt_delay. If the nodes have
+ * different delays, the longest delay is used.
+ */
+function listFailbackDelays(plan: Plan): string[][] {
+  return plan.constraints.flatMap((rule) => {
+    const agents = (rule.kind === 'rule' && getResourceLookupTables(plan).setting.get(rule.attribute)) || [];
+    const delays = agents.flatMap(({ agent, attributes }) =>
+      agent === 'ocf:kp2pcm:preempt-delay' ? Number(attributes['delay']) : [],
+    );
+    return delays.length > 0 ? [['declare_preempt_delay', rule.resource, `${Math.max(...delays)}`]] : [];
+  });
+}
+
+/**
+ * Returns the shell commands at the top of a generated script that declare what this migration needs, such as
+ * `needs_file …` and `needs_secret …`. They cover files, packages, secrets, health checks and similar facts.
+ * These shell functions are defined in templates/scripts/plan.sh.
+ */
+export function listRequirementsAsShellCommands(plan: Plan): CommandWord[][] {
+  const { release, scripts = [], secrets, balancers = [], nodes } = plan;
+  const { addresses, primitives } = getResourceLookupTables(plan);
+  const formatNodeName = createNodeNameFormatter(nodes);
+  const equivalentReleases = release && findReleasesWithSameParsing(release);
+  const scriptsByRequirement = groupByKey(scripts, ({ user = '', group = '', access, path }) =>
+    JSON.stringify([user, group, access, path]),
+  );
+  const files = [...scriptsByRequirement.values()].flat();
+  const listUnitsOfRule = (rule: string) =>
+    primitives.flatMap(({ agent, origin }) =>
+      origin.rule === rule && agent.startsWith('systemd:') ? [agent.slice('systemd:'.length)] : [],
+    );
+  const [unitsReplacingChecks, unitsReplacingNotifyScripts] = [
+    listUnitsOfRule('managed-service'),
+    listUnitsOfRule('notified-service'),
+  ];
+  return [
+    ...(release && equivalentReleases
+      ? [
+          [
+            'set_expected_keepalived_version',
+            release,
+            'from',
+            equivalentReleases.from,
+            ...(equivalentReleases.before ? ['before', equivalentReleases.before] : []),
+          ],
+        ]
+      : []),
+    ...files.map(({ node, user = '', group = '', access, path }) => [
+      ...['needs_file', 'on', formatNodeName(node), 'to', access, path],
+      ...(user === '' && group === '' ? [] : ['as', user]),
+      ...(group === '' ? [] : [group]),
+    ]),
+    ...listAgentRequirements(primitives.map(({ agent }) => agent)),
+    ...listChecksThatAffectPlacement(plan),
+    ...listRoleCheckDeclarations(plan),
+    ...listFailbackDelays(plan),
+    ...listDrillWarnings(plan).map((text) => ['warn_before_drill', text]),
+    ...(unitsReplacingChecks.length > 0
+      ? [['record_units_that_replace_track_scripts', ...unitsReplacingChecks]]
+      : []),
+    ...(unitsReplacingNotifyScripts.length > 0
+      ? [['record_units_that_replace_notify_scripts', ...unitsReplacingNotifyScripts]]
+      : []),
+    ...addresses.flatMap(({ resource, leaves }) =>
+      leaves ? [['mark_vip_for_move_to_base_interface', resource, leaves]] : [],
+    ),
+    ...(balancers.length > 0
+      ? [
+          [
+            'add_load_balancers_to_plan',
+            balancers[0]?.keeper ?? '',
+            ...balancers.map(({ node }) => formatNodeName(node)),
+          ],
+        ]
+      : []),
+    ...secrets.map(({ placeholder, kind, source }) => ['needs_secret', placeholder, kind, source]),
+  ];
+}

@@ -1,0 +1,178 @@
+import { agentText } from '../../../templates/agents/index.ts';
+import { profileOf } from '../../plan/contents.ts';
+import { formatSeconds } from '../../plan/failover-time.ts';
+import type { Plan, PlanFile } from '../../plan/plan.ts';
+import { escapeToSingleLine, quoteText } from '../../shell/quote-text.ts';
+import type { PcsDialect } from '../../translation.ts';
+import { buildOrderedPcsCommands } from '../commands/commands.ts';
+import {
+  createNodeNameFormatter,
+  type ScriptCommand,
+  splitCommandIntoLines,
+  triggersShellCheckWarning,
+} from '../commands/words.ts';
+import { wrapText } from '../escaped-text.ts';
+import { explainQuorum } from '../report/quorum.ts';
+import { renderAssumedSettingsFunction } from './assumed-settings.ts';
+import { listRequirementsAsShellCommands } from './needs.ts';
+
+const width = 112;
+
+/**
+ * Builds the template data for the top part of each generated script, such as migrate.sh. That part contains everything
+ * that is specific to this cluster, for example the node names and the pcs commands.
+ */
+export function collectValuesForScriptHeader(plan: Plan, pcs: PcsDialect) {
+  const { nodes, cluster, files, instances, planId } = plan;
+  const toNodeArgument = createNodeNameFormatter(nodes);
+  const commands = buildOrderedPcsCommands(plan, pcs);
+  const needs = listRequirementsAsShellCommands(plan);
+  const takeoverMs = Math.max(0, ...instances.map(({ failoverMs }) => failoverMs));
+  return {
+    planId,
+    sources: escapeToSingleLine(plan.sources.join(', ')),
+    decisions: listNotesForAdministrator(plan).map((text) =>
+      wrapText(escapeToSingleLine(`- ${text}`), width, '  '),
+    ),
+    installs: describeInstalledFiles(files),
+    scores: wrapText(escapeToSingleLine(explainLocationScores(plan)), width),
+    variables: listShellVariablesForNodeNames(plan),
+    assumed: listHintsForGuessedNodeNames(plan),
+    nodes: nodes.map(({ name }) => toNodeArgument(name)),
+    profile: profileOf(plan),
+    clusterName: cluster.name,
+    tokenMs: `${cluster.tokenMs}`,
+    failover: formatSeconds(cluster.failoverMs),
+    takeoverS: `${Math.ceil(takeoverMs / 1000)}`,
+    /** The pcs version whose syntax the commands use, or null if the commands work with all supported versions. */
+    pcs: pcs === 'portable' ? null : pcs,
+    clusterCommands: formatCommandsForScript(
+      commands.filter(({ step, subject }) => step === 'cluster' && !subject),
+    ),
+    deviceCommands: formatCommandsForScript(commands.filter(({ subject }) => subject === 'quorum-device')),
+    planCommands: formatCommandsForScript(commands.filter(({ step }) => step === 'configure')),
+    assumedSettings: renderAssumedSettingsFunction(plan),
+    watchdogCommands: formatCommandsForScript(commands.filter(({ subject }) => subject === 'watchdog')),
+    needs: needs.map(splitCommandIntoLines),
+    literal: triggersShellCheckWarning([...commands.flatMap(({ words }) => words), ...needs.flat()]),
+    /**
+     * The files that migrate.sh installs on the nodes. Resource agents are left out, because they have their own
+     * section.
+     */
+    files: files
+      .filter((file) => !isAgentFile(file))
+      .map(({ node, ...file }) => ({
+        ...file,
+        /** The only node on which the file is installed, or null if it is installed on all nodes. */
+        node: node === undefined ? null : toNodeArgument(node),
+        why: escapeToSingleLine(file.why),
+      })),
+  };
+}
+
+export function isAgentFile({ content }: Pick<PlanFile, 'content'>): boolean {
+  return Object.values(agentText).some((text) => text === content);
+}
+
+/**
+ * Formats shell commands for a generated script. Long commands are split into several lines. The title of a block of
+ * commands (`heading`) becomes a comment above the block.
+ */
+export function formatCommandsForScript(commands: readonly ScriptCommand[]) {
+  return commands.map(({ heading, words }, index) => ({
+    isFirst: index === 0,
+    comments: heading === undefined ? [] : wrapText(escapeToSingleLine(heading), width - 2),
+    lines: splitCommandIntoLines(words),
+  }));
+}
+
+/**
+ * Returns the shell variables for the node names that kp2pcm had to guess. The user can edit them at the top of each
+ * generated script.
+ */
+export function listShellVariablesForNodeNames({ nodes }: Plan) {
+  // Pad the assignments to equal length, so that their trailing comments line up. The generated script must already
+  // look the way shfmt would format it.
+  const lengthOf = (name: string, variable?: string) =>
+    variable ? `${variable}${quoteText(name)}`.length : 0;
+  const longest = Math.max(...nodes.map(({ name, variable }) => lengthOf(name, variable)));
+  return nodes.flatMap(({ name, variable, file, addresses }) => {
+    if (variable === undefined) return [];
+    const nodeDescription =
+      file === undefined ? 'a node that the given files only mention' : `the node of ${file}`;
+    const addressSuffix = addresses.length > 0 ? `, ${addresses.join(', ')}` : '';
+    return [
+      {
+        name: variable,
+        value: name,
+        padding: ' '.repeat(longest - lengthOf(name, variable)),
+        comment: escapeToSingleLine(`assumed: the output of uname -n on ${nodeDescription}${addressSuffix}`),
+      },
+    ];
+  });
+}
+
+/**
+ * Returns one hint for each node whose name kp2pcm had to guess. A hint has the shell variable for the node's name and,
+ * if known, the node's IP address or VRRP priority. A generated script uses the hints to find the real name of each
+ * node (see templates/scripts/assumed-names.sh).
+ */
+function listHintsForGuessedNodeNames({ nodes, instances }: Plan): string[] {
+  const [first] = instances;
+  const [instance = ''] = first?.instances ?? [];
+  return nodes.flatMap(({ name, variable, addresses: [address] }) => {
+    if (variable === undefined) return [];
+    if (address !== undefined) return [`${variable} address ${address}`];
+    const priority = first?.nodes.find(({ node }) => node === name)?.priority;
+    const isUsable = priority !== undefined && /^[\w.:-]+$/.test(instance);
+    return [isUsable ? `${variable} priority ${instance} ${priority}` : variable];
+  });
+}
+
+function describeInstalledFiles(files: readonly PlanFile[]): string {
+  const kinds = [
+    ...(files.some(isAgentFile) ? ["kp2pcm's agents (listed below)"] : []),
+    ...(files.every(isAgentFile) ? [] : ['the files in install_plan_files() below']),
+  ];
+  return kinds.length > 0 ? kinds.join(' and ') : 'no agents, and packages only with --install';
+}
+
+/**
+ * Returns a paragraph for the generated scripts that explains how Pacemaker's location scores relate to the VRRP
+ * priorities, as in "1150 stands for priority 150".
+ */
+function explainLocationScores({ instances }: Plan): string {
+  const rule = 'The node with the highest total score runs the group.';
+  const start = 'A score in "prefers NODE=SCORE" is the priority of that node in keepalived.conf';
+  // Compute how much kp2pcm added to each node's VRRP priority to get its location score. For example, priority 150 and
+  // score 1150 give 1000.
+  const scoreOffsets = (instances[0]?.nodes ?? []).flatMap(({ score, priority }) =>
+    priority === undefined ? [] : [score - priority],
+  );
+  const [offset = 0] = scoreOffsets;
+  const reason = 'keeps the total above zero when rules lower it, because Pacemaker bans a node below zero';
+  if (offset % 1000 !== 0 || scoreOffsets.some((other) => other !== offset))
+    return `${start}, adjusted for what the group tracks or follows. An added thousand ${reason}. ${rule}`;
+  if (offset === 0) return `${start}. ${rule}`;
+  // The generated script explains location scores with an example, such as "1150 stands for priority 150". Always use
+  // 150 here, not a real priority, so that the text stays the same when the user edits a priority.
+  return `${start} plus ${offset}: ${offset + 150} stands for priority 150. The ${offset} ${reason}. ${rule}`;
+}
+
+/**
+ * Returns short notes on what the administrator must accept or do before running migrate.sh. MIGRATION.md has the
+ * details.
+ */
+function listNotesForAdministrator(plan: Plan): string[] {
+  const { cluster, nodes, manualSteps } = plan;
+  const preparationSteps = manualSteps
+    .filter(({ when }) => when === 'before')
+    .map(({ title }) => title.replace(/\.$/, ''));
+  return [
+    ...(preparationSteps.length > 0 ? [`To do before the migration: ${preparationSteps.join('; ')}.`] : []),
+    cluster.fencing === 'none'
+      ? 'Fencing is off, as with Keepalived. A node that hangs may keep VIPs that another node has taken over.'
+      : 'Fencing is on: a node that stops responding is fenced before its VIPs start on another node.',
+    explainQuorum(cluster, nodes.length).partition,
+  ];
+}

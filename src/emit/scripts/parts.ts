@@ -1,0 +1,220 @@
+import type { PartName } from '../../../templates/scripts/index.ts';
+import { toCurrentAgentName } from '../../earlier-releases/agent-names.ts';
+import { getResourceLookupTables } from '../../plan/contents.ts';
+import type { Plan } from '../../plan/plan.ts';
+
+export const scriptNames = ['migrate.sh', 'backup.sh', 'rollback.sh', 'check.sh'] as const;
+export type ScriptName = (typeof scriptNames)[number];
+
+/** A file of shell code from templates/scripts that kp2pcm copies into generated scripts such as migrate.sh. */
+interface ShellLibraryFile {
+  readonly name: PartName;
+  /** The generated scripts that contain this file. */
+  readonly in: readonly ScriptName[];
+  /** If this is set, the file is included only if the function returns true for the migration plan. */
+  readonly when?: (plan: Plan) => boolean;
+}
+
+const allScripts = scriptNames;
+const scriptsThatInspectCluster: readonly ScriptName[] = ['migrate.sh', 'rollback.sh', 'check.sh'];
+const scriptsThatChangeCluster: readonly ScriptName[] = ['migrate.sh', 'rollback.sh'];
+const scriptsThatRunChecks: readonly ScriptName[] = ['migrate.sh', 'check.sh'];
+
+/** Returns a function that tells whether a plan uses a resource agent whose name matches the pattern. */
+const createAgentUsagePredicate = (agentNamePattern: RegExp) => (plan: Plan) =>
+  getResourceLookupTables(plan).primitives.some(({ agent }) => agentNamePattern.test(agent));
+
+/** True if Keepalived runs any user script, even one that the migration replaces or drops. */
+const hasUserScripts = ({ scripts = [], fates }: Plan) =>
+  scripts.length > 0 ||
+  fates.some(({ path }) => /\/(?:\w*script|notify\w*|misc_path|quorum_(?:up|down))$/.test(path));
+
+/**
+ * True if Pacemaker runs a notify script from keepalived.conf, or replaces such a script with a resource. Notify
+ * scripts that the migration simply drops do not count.
+ */
+const hasNotifyScripts = (plan: Plan) =>
+  plan.fates.some(({ rule }) => rule === 'covered-script') ||
+  getResourceLookupTables(plan).primitives.some(
+    ({ agent, origin }) => agent === 'ocf:kp2pcm:notify' || origin.rule === 'notified-service',
+  );
+
+/**
+ * True if the plan has so many pcs commands that migrate.sh should run them all in one pcs process. Each start of pcs
+ * takes about half a second.
+ */
+const shouldBatchPcsCommands = ({ commands }: Plan) =>
+  commands.filter(({ step }) => step === 'configure').length > 10;
+
+const usesKp2pcmVipAgent = (plan: Plan) =>
+  getResourceLookupTables(plan).primitives.some(({ agent }) =>
+    /^ocf:kp2pcm:(?:vip|address|addresses)$/.test(toCurrentAgentName(agent)),
+  );
+
+const hasQuorumDevice = ({ cluster }: Plan) => cluster.quorumDevice !== undefined;
+const hasAssumedSettings = ({ assumedSettings = [] }: Plan) => assumedSettings.length > 0;
+const hasWatchdog = ({ cluster }: Plan) => cluster.watchdog !== undefined;
+
+const hasNfsServer = createAgentUsagePredicate(/^ocf:heartbeat:nfsserver$/);
+
+/**
+ * The shell library files in templates/scripts, in the order in which they are joined into a generated script.
+ * The order matters, because some files append function names to a shared shell variable (a hook). Such a file must
+ * come after the file that initialises the variable.
+ */
+const parts: readonly ShellLibraryFile[] = [
+  { name: 'run', in: allScripts },
+  { name: 'nodes', in: allScripts },
+  { name: 'state-files', in: allScripts },
+  { name: 'earlier-releases', in: allScripts },
+  { name: 'plan', in: scriptsThatInspectCluster },
+  { name: 'scores', in: scriptsThatInspectCluster },
+  { name: 'addresses', in: scriptsThatInspectCluster },
+  { name: 'placeholders', in: scriptsThatChangeCluster },
+  { name: 'keepalived', in: ['migrate.sh', 'rollback.sh', 'backup.sh'] },
+  { name: 'pacemaker', in: scriptsThatInspectCluster },
+  { name: 'node-state', in: scriptsThatInspectCluster },
+  { name: 'checklist', in: scriptsThatInspectCluster },
+  { name: 'failing-checks', in: scriptsThatRunChecks },
+  { name: 'failover', in: scriptsThatRunChecks },
+  {
+    name: 'ipv4-vips',
+    in: scriptsThatRunChecks,
+    when: (plan) => getResourceLookupTables(plan).addresses.some(({ family }) => family === 'ipv4'),
+  },
+  { name: 'assumed-names', in: allScripts, when: ({ nodes }) => nodes.some(({ variable }) => variable) },
+  { name: 'split-brain', in: scriptsThatChangeCluster },
+  { name: 'keepalived-settings', in: scriptsThatChangeCluster },
+  { name: 'setting-differences', in: ['migrate.sh'], when: hasAssumedSettings },
+  { name: 'compare-settings', in: ['migrate.sh'], when: hasAssumedSettings },
+  // Every plan needs these parts, because Keepalived or an earlier plan may drop packets that this plan accepts.
+  { name: 'drop-rules', in: ['migrate.sh'] },
+  { name: 'compare-drop-rules', in: ['migrate.sh'] },
+  { name: 'rollback-drop-rules', in: ['rollback.sh'] },
+  {
+    name: 'neighbour-proxy',
+    in: ['rollback.sh'],
+    when: (plan) => getResourceLookupTables(plan).addresses.some(({ family }) => family === 'ipv6'),
+  },
+  { name: 'corosync-restart', in: scriptsThatChangeCluster },
+  { name: 'create-backup', in: ['migrate.sh', 'backup.sh'] },
+  { name: 'remove-plan', in: scriptsThatChangeCluster },
+  { name: 'packages', in: ['migrate.sh'] },
+  { name: 'preflight', in: ['migrate.sh'] },
+  { name: 'cluster', in: ['migrate.sh'] },
+  { name: 'configure', in: ['migrate.sh'] },
+  { name: 'merge-plans', in: ['migrate.sh'] },
+  { name: 'run-commands', in: ['migrate.sh'], when: shouldBatchPcsCommands },
+  { name: 'change', in: ['migrate.sh'] },
+  { name: 'cutover', in: ['migrate.sh'] },
+  { name: 'leave-cluster', in: ['rollback.sh'] },
+  { name: 'write-scripts', in: ['migrate.sh'] },
+  { name: 'migrate', in: ['migrate.sh'] },
+  { name: 'backup', in: ['backup.sh'] },
+  { name: 'rollback', in: ['rollback.sh'] },
+  { name: 'check', in: ['check.sh'] },
+  {
+    name: 'node-parameters',
+    in: scriptsThatInspectCluster,
+    when: (plan) =>
+      getResourceLookupTables(plan).primitives.some(({ attributesOnNodes }) => attributesOnNodes),
+  },
+  { name: 'daemons', in: scriptsThatChangeCluster, when: hasUserScripts },
+  { name: 'find-keepalived', in: ['migrate.sh'], when: hasUserScripts },
+  { name: 'try-scripts', in: ['migrate.sh'], when: hasUserScripts },
+  {
+    name: 'groups-without-vip',
+    in: scriptsThatRunChecks,
+    when: ({ instances }) => instances.some(({ addresses }) => addresses.length === 0),
+  },
+  {
+    name: 'watcher',
+    in: scriptsThatRunChecks,
+    when: ({ files }) => files.some(({ path }) => path.endsWith('/watcher.py')),
+  },
+  { name: 'quiet-start', in: ['rollback.sh'], when: hasNotifyScripts },
+  {
+    name: 'allow-migrate',
+    in: ['migrate.sh'],
+    when: (plan) => getResourceLookupTables(plan).primitives.some(({ meta }) => 'allow-migrate' in meta),
+  },
+  { name: 'agent-preflight', in: ['migrate.sh'], when: createAgentUsagePredicate(/:(?:IPaddr2|Route)$/) },
+  { name: 'ip-addr2', in: ['migrate.sh'], when: createAgentUsagePredicate(/:IPaddr2$/) },
+  { name: 'route-agent', in: ['migrate.sh'], when: createAgentUsagePredicate(/:Route$/) },
+  {
+    name: 'fatal-starts',
+    in: scriptsThatRunChecks,
+    when: createAgentUsagePredicate(/^ocf:(?:heartbeat|kp2pcm):(?:nginx|Filesystem|exportfs)$/),
+  },
+  {
+    name: 'ipv6-vips',
+    in: ['migrate.sh'],
+    when: (plan) => getResourceLookupTables(plan).primitives.some(({ attributes }) => 'nodad' in attributes),
+  },
+  { name: 'address-lists', in: scriptsThatInspectCluster, when: usesKp2pcmVipAgent },
+  {
+    name: 'routes',
+    in: scriptsThatChangeCluster,
+    when: createAgentUsagePredicate(/^ocf:(?:heartbeat:Route|kp2pcm:ip-route)$/),
+  },
+  {
+    name: 'preempt-delay',
+    in: ['check.sh'],
+    when: createAgentUsagePredicate(/^ocf:kp2pcm:preempt-delay$/),
+  },
+  { name: 'quorum-device-settings', in: scriptsThatRunChecks },
+  { name: 'quorum-device-removal', in: ['migrate.sh'] },
+  { name: 'quorum-device', in: scriptsThatRunChecks, when: hasQuorumDevice },
+  { name: 'quorum-device-setup', in: ['migrate.sh'], when: hasQuorumDevice },
+  { name: 'fencing', in: ['migrate.sh'], when: ({ cluster }) => cluster.fencing !== 'none' },
+  { name: 'watchdog-record', in: ['migrate.sh'] },
+  { name: 'watchdog-record', in: ['rollback.sh'], when: hasWatchdog },
+  { name: 'watchdog-guard', in: ['migrate.sh'] },
+  { name: 'watchdog-check', in: scriptsThatInspectCluster, when: hasWatchdog },
+  { name: 'watchdog', in: scriptsThatChangeCluster, when: hasWatchdog },
+  { name: 'watchdog-setup', in: ['migrate.sh'], when: hasWatchdog },
+  { name: 'watchdog-rollback', in: ['rollback.sh'], when: hasWatchdog },
+  {
+    name: 'banned-nodes',
+    in: scriptsThatRunChecks,
+    when: ({ constraints }) => constraints.some(({ kind }) => kind === 'avoids'),
+  },
+  { name: 'secrets', in: ['migrate.sh'], when: ({ secrets }) => secrets.length > 0 },
+  {
+    name: 'services',
+    in: scriptsThatChangeCluster,
+    when: createAgentUsagePredicate(/^systemd:|:(?:Filesystem|nginx|nfsserver)$/),
+  },
+  { name: 'nfs', in: scriptsThatInspectCluster, when: hasNfsServer },
+  { name: 'nfs-preflight', in: ['migrate.sh'], when: hasNfsServer },
+  { name: 'nfs-cutover', in: ['migrate.sh'], when: hasNfsServer },
+  { name: 'nfs-rollback', in: ['rollback.sh'], when: hasNfsServer },
+  { name: 'follow-database', in: scriptsThatChangeCluster, when: ({ followed = [] }) => followed.length > 0 },
+  { name: 'mounts', in: scriptsThatRunChecks, when: (plan) => getResourceLookupTables(plan).hasMounts },
+  {
+    name: 'adopt-checks',
+    in: ['migrate.sh'],
+    when: createAgentUsagePredicate(/^ocf:(?:kp2pcm:track|heartbeat:ethmonitor)/),
+  },
+  { name: 'adopt-states', in: ['migrate.sh'], when: createAgentUsagePredicate(/^ocf:kp2pcm:notify$/) },
+  {
+    name: 'virtual-interfaces',
+    in: ['migrate.sh'],
+    when: (plan) =>
+      getResourceLookupTables(plan).addresses.some(({ leaves }) => leaves) ||
+      createAgentUsagePredicate(/^ocf:kp2pcm:vmac$/)(plan),
+  },
+  { name: 'balancers', in: scriptsThatInspectCluster, when: ({ balancers = [] }) => balancers.length > 0 },
+  {
+    name: 'give-back-network',
+    in: ['rollback.sh'],
+    when: createAgentUsagePredicate(/^ocf:kp2pcm:(?:notify|fifo|vmac|no-accept)$|^ocf:heartbeat:Route$/),
+  },
+];
+
+/** Returns the names of the files in templates/scripts that a generated script needs for the given plan, in order. */
+export function selectLibraryFilesForScript(plan: Plan, script: ScriptName): PartName[] {
+  return parts
+    .filter((part) => part.in.includes(script) && (part.when?.(plan) ?? true))
+    .map(({ name }) => name);
+}

@@ -1,0 +1,141 @@
+import { sha256 } from '@noble/hashes/sha2.js';
+import { bytesToHex, utf8ToBytes } from '@noble/hashes/utils.js';
+import type { PartName } from '../../../templates/scripts/index.ts';
+import type { Plan, PlanFile } from '../../plan/plan.ts';
+import { formatTerminalSafeJson } from '../../shell/quote-text.ts';
+import type { Artefact, PcsDialect } from '../../translation.ts';
+import { formatVersionWithChecksum, thisBuild } from '../build-identity.ts';
+import { wrapText } from '../escaped-text.ts';
+import { renderTemplate } from '../render.ts';
+import {
+  formatScriptSection,
+  lastLines,
+  renderHelperScriptForEmbedding,
+  renderTemplateAsScriptSection,
+  type Script,
+} from './carried-scripts.ts';
+import { collectValuesForScriptHeader, isAgentFile } from './page.ts';
+import { type ScriptName, scriptNames, selectLibraryFilesForScript } from './parts.ts';
+
+/**
+ * The name of the checksum file in the output directory. `sha256sum -c kp2pcm.sha256` shows which generated files were
+ * edited.
+ */
+export const checksumsName = 'kp2pcm.sha256';
+
+/** Returns the SHA-256 checksum of a text in hexadecimal, as sha256sum prints it. */
+export function computeSha256(text: string): string {
+  return bytesToHex(sha256(utf8ToBytes(text)));
+}
+
+/**
+ * Returns the text of kp2pcm.sha256. That file lists the checksums of the generated files, and records the kp2pcm
+ * version and command line that generated them.
+ * @param commandLine The arguments with which kp2pcm was run. Omit them if the run cannot be repeated, for example
+ * because the configuration came from standard input.
+ */
+export function checksumsFile(artefacts: readonly Artefact[], commandLine?: readonly string[]): string {
+  const words =
+    commandLine === undefined ? '' : ` ${formatTerminalSafeJson(commandLine).replace(/\n */g, '')}`;
+  const sums = artefacts.map(({ name, text }) => `${computeSha256(text)}  ${name}\n`);
+  // Do not add anything to the first line of kp2pcm.sha256, because kp2pcm 0.2.0 must still be able to parse it.
+  return `# kp2pcm ${thisBuild.version}${words}\n# script code ${thisBuild.scriptCode}\n${sums.join('')}`;
+}
+
+/**
+ * Generates migrate.sh, backup.sh, rollback.sh and check.sh for a migration plan, or only the scripts in `names`. Each
+ * script contains the ID of the plan.
+ */
+export function renderMigrationScripts(
+  plan: Plan,
+  names: readonly ScriptName[] = scriptNames,
+  pcs: PcsDialect = 'portable',
+): Artefact[] {
+  const headerData = collectValuesForScriptHeader(plan, pcs);
+  const embeddedNames = (['rollback.sh', 'check.sh'] as const).filter(
+    (name) => names.includes(name) || names.includes('migrate.sh'),
+  );
+  const embeddedScripts = new Map<ScriptName, Script>(
+    embeddedNames.map((name) => [
+      name,
+      assembleShellScript(name, headerData, selectLibraryFilesForScript(plan, name)),
+    ]),
+  );
+  return names.map((name) => {
+    const parts = selectLibraryFilesForScript(plan, name);
+    const extraSections =
+      name === 'migrate.sh' ? renderEmbeddedAgentsAndScripts(plan, parts, [...embeddedScripts.values()]) : [];
+    const script = embeddedScripts.get(name) ?? assembleShellScript(name, headerData, parts, extraSections);
+    return { name, text: script.header + script.fixed, executable: true };
+  });
+}
+
+/** A section of a generated script. `titles` are its entries in the table of contents at the top of the script. */
+interface Section {
+  readonly titles: readonly string[];
+  readonly text: string;
+}
+
+function assembleShellScript(
+  name: ScriptName,
+  page: ReturnType<typeof collectValuesForScriptHeader>,
+  parts: readonly PartName[],
+  extraSections: readonly Section[] = [],
+): Script {
+  const fixed = [
+    ...parts.map(renderTemplateAsScriptSection),
+    ...extraSections.map(({ text }) => text),
+    lastLines,
+  ].join('');
+  const titles = [...parts, ...extraSections.flatMap((section) => section.titles)];
+  const view = {
+    ...page,
+    version: formatVersionWithChecksum(thisBuild),
+    parts: wrapText(titles.join(', '), 112),
+    sum: computeChecksumWithCache(fixed),
+  };
+  return { name, header: renderTemplate(name, view), parts, fixed };
+}
+
+/**
+ * Returns the sections that only migrate.sh has: the embedded resource agents, and the embedded rollback.sh and
+ * check.sh.
+ */
+function renderEmbeddedAgentsAndScripts(
+  plan: Plan,
+  parts: readonly PartName[],
+  embeddedScripts: readonly Script[],
+): Section[] {
+  const agents = plan.files.filter(isAgentFile);
+  const titles = agents.map(({ path }) => `agent ${path.split('/').at(-1)}`);
+  return [
+    ...(agents.length > 0
+      ? [{ titles, text: formatScriptSection('agents', renderInstallAgentsFunction(agents)) }]
+      : []),
+    ...embeddedScripts.map((script) => ({
+      titles: [`text of ${script.name}`],
+      text: renderHelperScriptForEmbedding(script, parts),
+    })),
+  ];
+}
+
+/** Renders the shell function install_agents, which writes each agent from a here-document. */
+function renderInstallAgentsFunction(agents: readonly PlanFile[]): string {
+  const end = 'KP2PCM_END_OF_FILE';
+  const files = agents.map(
+    ({ path, mode, content }) => `  install_file ${path} ${mode} <<'${end}'\n${content}${end}\n`,
+  );
+  return `install_agents() {\n${files.join('')}}\n`;
+}
+
+const checksumCache = new Map<string, string>();
+
+/**
+ * Returns the SHA-256 checksum of the shell library code in a generated script, and caches the result. The cache stays
+ * small without a size limit, because most migration plans use the same library code.
+ */
+function computeChecksumWithCache(text: string): string {
+  const sum = checksumCache.get(text) ?? computeSha256(text);
+  checksumCache.set(text, sum);
+  return sum;
+}
