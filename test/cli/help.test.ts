@@ -28,9 +28,9 @@ describe.each(commandNames)('the help of %s', (command) => {
     expect(listed).toEqual(accepted);
   });
 
-  test('gives a default for every option with a value, except for the directory and lists of nodes', async () => {
+  test('gives a default for every option with a value, except for directories and nodes', async () => {
     const withoutDefault = [...(await readOptionDescriptions(command))].filter(
-      ([flags, meaning]) => /<(?!dir>|a,b)/.test(flags) && !meaning.includes('(default: '),
+      ([flags, meaning]) => /<(?!dir>|node>|a,b)/.test(flags) && !meaning.includes('(default: '),
     );
     expect(withoutDefault).toEqual([]);
   });

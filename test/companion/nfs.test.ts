@@ -112,7 +112,7 @@ describe('the translation', () => {
       ),
   );
 
-  it('gives the usual group with the usual intervals, and no agent of kp2pcm', () => {
+  it('gives the usual group with the usual intervals, and wrappers only for Filesystem and exportfs', () => {
     const { plan, diagnostics } = translateWithSettings(
       buildTwoNodeInput([tracked, ...mounting]),
       fencing + service,
@@ -125,9 +125,9 @@ describe('the translation', () => {
       return `${primitive(id)?.agent.replace('ocf:heartbeat:', '')} ${monitor?.options['interval']}`;
     });
     expect(described).toEqual([
-      'Filesystem 20s',
+      'ocf:kp2pcm:Filesystem 20s',
       'nfsserver 10s',
-      'exportfs 10s',
+      'ocf:kp2pcm:exportfs 10s',
       'IPaddr2 10s',
       'nfsnotify 30s',
     ]);

@@ -15,8 +15,13 @@ const released = [...text.matchAll(/^(\S+) (\S+) (.*)$/gm)].map(([, fixture = ''
   about: JSON.parse(line) as string,
 }));
 
-/** The warnings that a fixture no longer gets, because the cluster no longer has the problem. */
-const corrected = [{ fixture: 'companion/checked-services', code: 'KP390' }];
+/** The warnings that a fixture no longer gets, because the cluster does not have the problem. */
+const corrected = [
+  { fixture: 'companion/checked-services', code: 'KP390' },
+  // Release 0.3.0 overestimated the time for each further VIP.
+  { fixture: 'language/sequences', code: 'KP393' },
+  { fixture: 'pairs/same-address', code: 'KP393' },
+];
 
 describe('an `accepted` entry that quotes the whole released first line', () => {
   it.each([...groupByKey(released, ({ fixture }) => fixture)])('still matches in %s', (name, entries) => {

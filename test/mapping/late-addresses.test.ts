@@ -11,12 +11,12 @@ const getLateVipWarnings = (count: number, form: AddressForm = 'single') => {
 
 it('says that the last of many addresses is up late, and where the list begins', () => {
   expect(getLateVipWarnings(5)).toEqual([]);
-  const [found, ...others] = getLateVipWarnings(20);
+  const [found, ...others] = getLateVipWarnings(30);
   expect(others).toEqual([]);
   expect(found?.summary).toBe(
-    'after a node failure the last of the 20 VIPs of VI_1 is up about 3.8 s after the first',
+    'after a node failure the last of the 30 VIPs of VI_1 is up about 2.9 s after the first',
   );
   expect(found?.at).toMatchObject({ file: 'lb1.conf', line: 6 });
   expect(found?.help).toMatch(/--addresses migrating/);
-  for (const form of ['migrating', 'list'] as const) expect(getLateVipWarnings(20, form)).toEqual([]);
+  for (const form of ['migrating', 'list'] as const) expect(getLateVipWarnings(30, form)).toEqual([]);
 });

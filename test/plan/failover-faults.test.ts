@@ -48,16 +48,16 @@ it('a node that can never take over comes before a check that moves nothing', ()
   ]);
 });
 
-it('what is wrong with today’s failover is the first thing that MIGRATION.md says, until somebody accepts it', () => {
+it('what is wrong with today’s failover is the first task in MIGRATION.md, until somebody accepts it', () => {
   const check = 'vrrp_script chk {\nscript /bin/chk\nweight -5\n}\n';
   const pair = renderVrrpPair({ before: check, lines: 'track_script {\nchk\n}' });
-  const getFirstReportBullet = (plan?: Plan) =>
-    /^- .*$/m.exec(plan ? renderMigrationReport(plan).text : '')?.[0];
-  expect(getFirstReportBullet(translateNodes(pair).plan)).toMatch(
+  const getFirstTask = (plan?: Plan) =>
+    /^- \[ \] .*$/m.exec(plan ? renderMigrationReport(plan).text : '')?.[0];
+  expect(getFirstTask(translateNodes(pair).plan)).toMatch(
     /^- \[ \] \*\*Existing problem: vrrp_script chk never moves VI_1 away from lb1\.\*\* .* The migration does not change this\. Fix: .*lb1\.conf/,
   );
   const companion = parseKp2pcmYaml('accepted:\n  - message: KP390\n    reason: a test\n');
-  expect(getFirstReportBullet(translateNodes(pair, { companion }).plan)).not.toContain('Existing problem');
+  expect(getFirstTask(translateNodes(pair, { companion }).plan)).not.toContain('Existing problem');
 });
 
 const renderAuthenticationBlock = (text: string) => `authentication {\nauth_type PASS\nauth_pass ${text}\n}`;

@@ -7,6 +7,7 @@ import type { Service } from '../../companion/services.ts';
 import type { Located } from '../../companion/shape.ts';
 import { parseIpAddress, toIpAddressKey } from '../../keepalived/words/ip-address.ts';
 import type { PlanNode, Primitive } from '../../plan/plan.ts';
+import { unwrapAgent } from '../../plan/wrapped-agents.ts';
 import type { MovingGroup } from '../model/moving-group.ts';
 import { findResourceGroupByVrrpName } from '../model/named-groups.ts';
 import { dataAgents, getSystemdUnitFromAgentName, sharedFilesystemTypes } from '../model/placed-service.ts';
@@ -148,7 +149,9 @@ function findYamlLineOfService({ name, what }: Service) {
 
 const oneClone = 'merge them into one service with clone: true, and list every instance under needed-by';
 
-function listPossibleResourceConflicts({ agent, attributes }: Primitive): ExclusiveUse[] {
+function listPossibleResourceConflicts(primitive: Primitive): ExclusiveUse[] {
+  const { attributes } = primitive;
+  const agent = unwrapAgent(primitive.agent);
   const unit = getSystemdUnitFromAgentName(agent);
   return [
     unit === undefined ? [] : { key: `unit ${unit}`, description: `runs ${agent}`, help: oneClone },

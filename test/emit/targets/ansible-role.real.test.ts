@@ -111,7 +111,8 @@ describe.skipIf(!canRunCrmsh)('crmsh', () => {
     const resources = renderTarget({ ...rulesPlan, constraints: [], fencingLevels: [] }, 'configure.crm');
     const cib = new Machine(folder).buildCibWithCrmsh(resources + afterShell);
     expect(omitSplitConstraints(normaliseCib(cib))).toEqual(omitSplitConstraints(normalisePlan(rulesPlan)));
-    expectScoresOfPlan(cib, folder);
+    const [nodes = ''] = /<nodes>.*<\/nodes>/.exec(buildEmptyCib(rulesPlan)) ?? [];
+    expectScoresOfPlan(cib.replace('<nodes/>', nodes), folder);
   }, 120_000);
 
   it.each([

@@ -7,11 +7,19 @@ import { renderVrrpInstance } from '../../vrrp-instance.ts';
 const check = `vrrp_script web {\nscript "/usr/bin/curl -sf -H 'Host: www' http://localhost/?a=1&b=$"\nweight -60\n}\n`;
 const files = ['load', 'Drain'].map((name) => `track_file ${name} {\nfile /run/${name}\n}\n`).join('');
 
+/** These lines give the plan the addresses of the nodes, so that the role needs neither DNS nor a network. */
+const renderUnicast = (index: number) =>
+  `unicast_src_ip 192.0.2.${11 + index}\nunicast_peer {\n192.0.2.${12 - index}\n}`;
+
 const renderPair = (before: string, listLines: (node: string) => string) =>
   Object.fromEntries(
     ['lb1', 'lb2'].map((node, index) => [
       node,
-      renderVrrpInstance({ priority: 150 - 50 * index, before, lines: listLines(node) }),
+      renderVrrpInstance({
+        priority: 150 - 50 * index,
+        before,
+        lines: [renderUnicast(index), listLines(node)],
+      }),
     ]),
   );
 

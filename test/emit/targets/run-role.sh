@@ -5,8 +5,11 @@
 set -eu
 role=$1 shell=$2 nodes=$3
 for directory in /etc/corosync /var/lib/pacemaker/cib /var/log /run; do mount -t tmpfs none "$directory"; done
+mkdir /var/log/crmsh
 cp -a /usr/lib/ocf ocf
 mount --bind ocf /usr/lib/ocf
+# With tasks_from, Ansible looks for included task files beside the play.
+ln -s "$role/tasks/shell_$shell"/* .
 cat >play.yml <<END
 - hosts: all
   connection: local

@@ -1,13 +1,13 @@
 import { readFileSync } from 'node:fs';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { LiveCluster, waitUntil } from '../../../src/cli/nodes/live-cluster.ts';
 import { parseKp2pcmYaml } from '../../companion/companion-of.ts';
 import { copyOutputToNode, generateOutputFiles, runScriptInDirectory } from '../harness/bundle.ts';
 import { listSetupVips, startKeepalived, waitForVipOnNode } from '../harness/keepalived-nodes.ts';
-import { LiveCluster, waitUntil } from '../harness/live-cluster.ts';
 import { canRunClusterTests } from '../harness/require-cluster.ts';
 import { buildNoLossSummary, pingDuring, summarizePings } from '../harness/watched.ts';
 import { printLine } from '../prove/watch.ts';
-import { setup, yaml } from './archived/setup-of-0.3.0.ts';
+import { setup, yaml } from './archived/setup-with-services.ts';
 
 const nodes = ['lb1', 'lb2'];
 const [vip, vipOnEth1] = ['192.0.2.50', '203.0.113.50'];
