@@ -68,6 +68,12 @@ describe('the gain and cost of a migration', () => {
       {},
       ['fencing', 'storage in kp2pcm.yaml'],
     ],
+    [
+      'a script that starts an NFS server',
+      { lines: 'notify_master "/bin/systemctl start nfs-server"' },
+      {},
+      ['fencing', 'storage in kp2pcm.yaml'],
+    ],
   ])('suggests at most two options: %s', (_name, instance, options, expected) => {
     expect(summarizeGainAndCost(planPair(instance, options)).options).toEqual(expected);
   });
@@ -76,6 +82,12 @@ describe('the gain and cost of a migration', () => {
     const hint = 'you gain more from fencing';
     expect(readFirstSection(planPair({ lines: 'notify_master /usr/local/bin/up' }))).toContain(hint);
     expect(readFirstSection(planPair())).not.toContain(hint);
+  });
+
+  it('names the packets that vrrp_strict drops as a cost', () => {
+    const strict = planPair({ before: 'global_defs {\nvrrp_strict\n}\n' });
+    expect(summarizeGainAndCost(strict).costs).toContain('drops packets to VIPs');
+    expect(summarizeGainAndCost(planPair()).costs).not.toContain('drops packets to VIPs');
   });
 
   it('says what to decide first', () => {

@@ -1,5 +1,6 @@
 import { type Diagnostic, report } from '../../../grammar/source/diagnostic.ts';
 import { groupByKey } from '../../../grammar/source/grouped.ts';
+import { unmanagedNfsServerTitle } from '../../plan/contents.ts';
 import type { ManualStep } from '../../plan/plan.ts';
 import { type Contribution, explainLinesInReport, listSourcePositions } from '../contribution.ts';
 import { findStorageManagedByScripts, isSamePath } from '../model/found-storage.ts';
@@ -36,7 +37,7 @@ function convertStorageMessageToManualStep({ code, summary, detail, help, at }: 
   const from = listSourcePositions([at]);
   if (code === storageFindings.nfsServerFound.code)
     return {
-      title: 'Decide whether the cluster should manage the NFS server',
+      title: unmanagedNfsServerTitle,
       instruction: `kp2pcm has found that ${summary}. ${detail} To change that, ${help}.`,
       when: 'after',
       from,

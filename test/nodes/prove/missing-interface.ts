@@ -87,9 +87,9 @@ async function measureEvents(cluster: LiveCluster, log: EventLog, waitForWorstMo
       });
     };
     const [result] = await probeEachVipDuring(cluster, event, [probed], run);
-    const firstChange = result?.changes.find(([atMs]) => atMs > causeAtMs);
-    if (!firstChange) throw new Error(`${event}: no node has taken the VIP`);
-    const afterMs = Math.round(firstChange[0] - causeAtMs);
+    if (!result?.changes.length) throw new Error(`${event}: no node has taken the VIP`);
+    // The client's kernel queues pings until ARP is answered, so only the end of the gap shows when the VIP came up.
+    const afterMs = Math.round(result.gapAtMs + result.longestGapMs - causeAtMs);
     const { stdout } = await cluster.tryRun('lb1', 'xargs </run/states');
     await log.addTextResult(
       event,

@@ -1,5 +1,6 @@
 import { getResourceLookupTables, listOwnAgents } from '../../../plan/contents.ts';
 import { estimateDowntimeByEvent } from '../../../plan/downtime-by-event.ts';
+import { listVipsDroppedOnNode } from '../../../plan/dropped-vips.ts';
 import { formatSeconds, linkPollIntervalMs } from '../../../plan/failover-time.ts';
 import type { Plan } from '../../../plan/plan.ts';
 import { countPolledLinks, estimateIdleProcessorTimeMs } from '../../../plan/processor-time.ts';
@@ -10,7 +11,12 @@ import { negligibleMs, type Point, pointIf } from './point.ts';
 
 /** Lists the events in which this cluster is slower than Keepalived, or in which it is down although Keepalived was not. */
 export function listLossesOfAvailability(plan: Plan): Point[] {
-  return [...listSlowerEvents(plan), ...listPolledLinks(plan), ...listNewOutages(plan)];
+  return [
+    ...listSlowerEvents(plan),
+    ...listPolledLinks(plan),
+    ...listNewOutages(plan),
+    ...listDroppedVips(plan),
+  ];
 }
 
 /** Corosync notices the loss of its only link. The loss of any other link is noticed by ethmonitor alone. */
@@ -49,7 +55,7 @@ function listSlowerEvents(plan: Plan): Point[] {
     ...pointIf(
       preemptions.length > 0,
       `${failback.movesVips ? 'failback' : 'weighted check'} +${preemption}`,
-      `At ${preemptions.map(({ name }) => name).join(' or ')}, the VIPs are down for ${preemption}. Keepalived lost nothing there.`,
+      `At ${preemptions.map(({ name }) => name).join(' or ')}, the VIPs are down for ${preemption}. With Keepalived, they stayed up.`,
     ),
     ...pointIf(
       splitBrainEnds.movesVips,
@@ -82,6 +88,15 @@ function listNewOutages({ cluster, nodes }: Plan): Point[] {
       'No node takes over from a dead node while its fencing device does not answer.',
     ),
   ];
+}
+
+/** Keepalived loses its firewall rules at a reload of the firewall, and the cluster does not. */
+function listDroppedVips(plan: Plan): Point[] {
+  return pointIf(
+    plan.nodes.some(({ name }) => listVipsDroppedOnNode(plan, name).length > 0),
+    'drops packets to VIPs',
+    'The cluster always drops the packets to VIPs with vrrp_strict or no_accept. If such a VIP answers today, the migration would cut off its clients, so preflight stops.',
+  );
 }
 
 /** Lists what makes this cluster more work to run than Keepalived. */

@@ -29,7 +29,7 @@ export function listNewAbilities(plan: Plan): Point[] {
     ...pointIf(
       !isFenced && listProtectionsFromSplitBrain(plan).length > 0,
       'quorum',
-      'If the nodes lose contact, only one side keeps the VIPs. With Keepalived, each side held them (split brain).',
+      'If the nodes lose contact, only one side keeps the VIPs. With Keepalived, each side held them (split brain). Without fencing, a node that hangs can still keep them.',
     ),
     ...pointIf(
       ids.length > 0,

@@ -1,4 +1,4 @@
-import { getResourceLookupTables, profileOf } from '../../../plan/contents.ts';
+import { getResourceLookupTables, hasUnmanagedNfsServer, profileOf } from '../../../plan/contents.ts';
 import { estimateDowntimeByEvent } from '../../../plan/downtime-by-event.ts';
 import { formatSeconds } from '../../../plan/failover-time.ts';
 import type { Plan } from '../../../plan/plan.ts';
@@ -22,16 +22,21 @@ export function listBestOptions(plan: Plan): Point[] {
   ].slice(0, 2);
 }
 
-/** True if the cluster or the user's scripts mount a disk or promote a replica. */
+/** True if the cluster or the user's scripts mount a disk, promote a replica or run an NFS server. */
 export function movesData(plan: Plan): boolean {
   const { dataScripts = [], followed = [] } = plan;
-  return dataScripts.length + followed.length > 0 || getResourceLookupTables(plan).hasMounts;
+  return (
+    dataScripts.length + followed.length > 0 ||
+    getResourceLookupTables(plan).hasMounts ||
+    hasUnmanagedNfsServer(plan)
+  );
 }
 
 function listOptionsForData(plan: Plan): Point[] {
   const { cluster, nodes, dataScripts = [] } = plan;
   const needsDevice = nodes.length <= 2 && !cluster.quorumDevice;
-  const isDisk = dataScripts.some(({ target }) => target === 'disk' || target === 'DRBD');
+  const isDisk =
+    hasUnmanagedNfsServer(plan) || dataScripts.some(({ target }) => target === 'disk' || target === 'DRBD');
   return [
     ...pointIf(
       cluster.fencing === 'none' && movesData(plan),
@@ -39,7 +44,7 @@ function listOptionsForData(plan: Plan): Point[] {
       `Fencing keeps two nodes from writing to the data at once. Use fencing devices, or \`--fencing watchdog\`${needsDevice ? ' with `--quorum-device HOST`' : ''} (docs/fencing.md).`,
     ),
     ...pointIf(
-      dataScripts.length > 0,
+      isDisk || dataScripts.length > 0,
       isDisk ? 'storage in kp2pcm.yaml' : 'a promotable database',
       isDisk
         ? 'With the storage in kp2pcm.yaml, Pacemaker moves it in a safe order and checks each step, which your scripts cannot do (docs/nfs.md).'
