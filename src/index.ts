@@ -72,6 +72,8 @@ export {
 } from './keepalived/election.ts';
 export { assumedNodeName, isNodeName, nodeNameOfDirectory, nodeNameOfFile } from './node-name.ts';
 export { type AddressForm, addressFormsOf, profileOf, servicesOf } from './plan/contents.ts';
+export type { VerificationSubject } from './plan/pacemaker-state.ts';
+export { type ModelledState, PlacementModel } from './plan/placement-model.ts';
 export type * from './plan/plan.ts';
 // Earlier releases exported the types of four functions under the names after `as` below. TypeScript code that uses
 // kp2pcm as a library may still refer to those names, so keep exporting them as aliases.
@@ -100,9 +102,7 @@ export {
   type Translation,
   targetNames,
 } from './translation.ts';
-export type { VerificationSubject } from './verify/compare.ts';
 export { listDeviceKinds, type Network, type NetworkEvent } from './verify/partitions.ts';
-export { type ModelledState, PlacementModel } from './verify/placement-model.ts';
 export { type Change, changesOf } from './verify/scenarios.ts';
 export { isScore, type SimulatedGroup, type SimulatedStep, simulate } from './verify/simulate.ts';
 export { version } from './version.ts';

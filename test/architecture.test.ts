@@ -37,7 +37,8 @@ const allowedImports: Readonly<Record<string, readonly string[]>> = {
   cluster: ['keepalived', 'grammar', 'src/node-name.ts'],
   'earlier-releases': ['grammar'],
   companion: ['earlier-releases', 'grammar'],
-  plan: ['earlier-releases', 'companion', 'grammar'],
+  // `plan` imports `keepalived`, because its placement model follows the checks of Keepalived's election.
+  plan: ['earlier-releases', 'companion', 'keepalived', 'grammar'],
   // `mapping` imports `templates`, because it copies the source code of resource agents into the plan.
   mapping: [
     'plan',
@@ -64,11 +65,8 @@ const allowedImports: Readonly<Record<string, readonly string[]>> = {
   // `verify` compares Keepalived's MASTER election with the placement in a plan. It does not start Pacemaker's
   // scheduler itself. `cli` does that.
   verify: ['shell', 'plan', 'keepalived', 'grammar', 'src/quote-xml.ts'],
-  // `emit` imports `verify`, because the report uses its model of Pacemaker's scores to say where a resource group
-  // runs.
   emit: [
     'earlier-releases',
-    'verify',
     'plan',
     'mapping',
     'cluster',
@@ -80,9 +78,7 @@ const allowedImports: Readonly<Record<string, readonly string[]>> = {
     'src/quote-xml.ts',
     'src/version.ts',
   ],
-  // `diff` imports `verify`, because it uses the model of Pacemaker's scores to compare the failover behaviour of two
-  // plans.
-  diff: ['earlier-releases', 'emit', 'verify', 'keepalived', 'shell', 'plan', 'diagnostics', 'grammar'],
+  diff: ['earlier-releases', 'emit', 'keepalived', 'shell', 'plan', 'diagnostics', 'grammar'],
   // `survey` finds out which of many hosts form a cluster, and prints a table of those clusters.
   survey: [
     'diff',

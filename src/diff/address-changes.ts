@@ -6,10 +6,10 @@ import {
   migratingAgent,
 } from '../plan/contents.ts';
 import { listVipsDroppedOnNode } from '../plan/dropped-vips.ts';
+import { findPreferredNode } from '../plan/placement-model.ts';
 import type { Plan, PlanAddress, PlanInstance, Primitive } from '../plan/plan.ts';
 import { unwrapAgent } from '../plan/wrapped-agents.ts';
 import { escapeToSingleLine } from '../shell/quote-text.ts';
-import { findPreferredNode } from '../verify/placement-model.ts';
 
 /**
  * Returns a copy of the old plan in which each resource group has its name from the new plan. The user may have renamed

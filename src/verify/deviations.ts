@@ -9,6 +9,7 @@ import {
   type TrackedObject,
 } from '../keepalived/election.ts';
 import { listPrimitivesInGroupOrClone, servicesOf } from '../plan/contents.ts';
+import { findResourceGroupForElection } from '../plan/placement-model.ts';
 import {
   type Fate,
   formatFileAndLine,
@@ -147,15 +148,6 @@ export function adjustVrrpSimulationToMatchPacemaker(
     ? listReportedBehaviourDifferences(simulatedElection, instance, translation)
     : [];
   return deviations.reduce((election, { applyToElection }) => applyToElection(election), simulatedElection);
-}
-
-/** Finds the resource group in the migration plan that replaces a VRRP instance or sync group. */
-export function findResourceGroupForElection(
-  { contenders }: ElectionGroup,
-  { instances }: Plan,
-): PlanInstance | undefined {
-  const names = new Set(contenders.flatMap(({ members }) => members.map((member) => member.instance)));
-  return instances.find((instance) => instance.instances.some((name) => names.has(name)));
 }
 
 function findInexactlyTranslatedLines({ fates }: Plan, lines: readonly Place[]): Fate[] {

@@ -2,8 +2,9 @@
 // their results are shown side by side, and do not count as differences.
 
 import { after, type ClusterEvent } from '../keepalived/election.ts';
+import type { PacemakerState, Scheduler, VerificationSubject } from '../plan/pacemaker-state.ts';
+import { PlacementModel } from '../plan/placement-model.ts';
 import type { Plan } from '../plan/plan.ts';
-import type { PacemakerState, Scheduler, VerificationSubject } from './compare.ts';
 import {
   applyNetworkEvent,
   decidePartitions,
@@ -18,7 +19,6 @@ import {
   type Split,
   workingNetwork,
 } from './partitions.ts';
-import { PlacementModel } from './placement-model.ts';
 import type { NetworkFailure } from './report.ts';
 import { changesOf, type Scenario } from './scenarios.ts';
 import { simulate } from './simulate.ts';

@@ -1,6 +1,7 @@
 import { after, type ClusterEvent } from '../keepalived/election.ts';
+import type { Placement } from '../plan/pacemaker-state.ts';
+import type { ModelledState, PlacementModel } from '../plan/placement-model.ts';
 import type { Plan } from '../plan/plan.ts';
-import type { Placement } from './compare.ts';
 import {
   applyNetworkEvent,
   decidePartitions,
@@ -12,7 +13,6 @@ import {
   type Partition,
   type Partitions,
 } from './partitions.ts';
-import type { ModelledState, PlacementModel } from './placement-model.ts';
 
 /** A state of the modelled cluster and of its network. During a split, a group can run on a node of each side. */
 export interface NetworkedState extends ModelledState, Partitions {

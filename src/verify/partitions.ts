@@ -2,8 +2,8 @@
 // only starts from their result: which nodes it still sees, and whether they have quorum.
 
 import { getResourceLookupTables } from '../plan/contents.ts';
+import type { PacemakerState, SchedulerOptions } from '../plan/pacemaker-state.ts';
 import type { Plan } from '../plan/plan.ts';
-import type { PacemakerState, SchedulerOptions } from './compare.ts';
 
 export type DeviceKind = 'quorum' | 'fencing';
 

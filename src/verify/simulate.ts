@@ -13,9 +13,17 @@ import {
   settle,
 } from '../keepalived/election.ts';
 import { formatSeconds, plannedTakeoverMs } from '../plan/failover-time.ts';
+import type { VerificationSubject } from '../plan/pacemaker-state.ts';
+import {
+  findResourceGroupForElection,
+  listNodeAttributesSetByChecks,
+  PlacementModel,
+  type Scores,
+  type WatchedAttribute,
+} from '../plan/placement-model.ts';
 import { type FailoverFault, formatFileAndLine, type Plan } from '../plan/plan.ts';
-import { GroupHistory, listOnlineNodesThatHoldVips, type VerificationSubject } from './compare.ts';
-import { findResourceGroupForElection, listReportedBehaviourDifferences } from './deviations.ts';
+import { GroupHistory, listOnlineNodesThatHoldVips } from './compare.ts';
+import { listReportedBehaviourDifferences } from './deviations.ts';
 import { modelEventWithNetwork, type NetworkedState } from './network-model.ts';
 import {
   describeNetworkEvent,
@@ -26,12 +34,6 @@ import {
   type Partition,
   workingNetwork,
 } from './partitions.ts';
-import {
-  listNodeAttributesSetByChecks,
-  PlacementModel,
-  type Scores,
-  type WatchedAttribute,
-} from './placement-model.ts';
 import { describeEvent, describeVipMove, describeVipsAfterNetworkFailure } from './report.ts';
 import { electMastersOnBothSides } from './split-election.ts';
 

@@ -3,8 +3,9 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { emitTarget } from '../../src/emit/targets/target.ts';
+import type { Attributes } from '../../src/plan/pacemaker-state.ts';
 import type { Plan } from '../../src/plan/plan.ts';
-import { type Attributes, setNodeAttributes, setOnlineNodes } from '../../src/verify/simulated-cib.ts';
+import { setNodeAttributes, setOnlineNodes } from '../../src/verify/simulated-cib.ts';
 
 /** What Pacemaker's scheduler decides after an event. An action has a name such as `haproxy_stop_0 lb1`. */
 export interface Transition {

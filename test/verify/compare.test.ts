@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
+import type { VerificationSubject } from '../../src/plan/pacemaker-state.ts';
 import type { Constraint, Plan, Resource } from '../../src/plan/plan.ts';
-import type { VerificationSubject } from '../../src/verify/compare.ts';
 import { chooseFailureScenarios } from '../../src/verify/scenarios.ts';
 import { moderateClusters, smallClusters } from '../laws/random-cluster.ts';
 import { fixtureSubjects, getCachedTranslation } from '../laws/subjects.ts';

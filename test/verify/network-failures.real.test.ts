@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
+import { PlacementModel } from '../../src/plan/placement-model.ts';
 import { chooseNetworkScenarios, simulateNetworkFailures } from '../../src/verify/network-failures.ts';
-import { PlacementModel } from '../../src/verify/placement-model.ts';
 import { simulate } from '../../src/verify/simulate.ts';
 import { requireTool } from '../require-tool.ts';
 import { useCrmSimulate } from './play.ts';

@@ -1,9 +1,9 @@
 import { readFileSync } from 'node:fs';
 import { Ajv2020 } from 'ajv/dist/2020.js';
 import { describe, expect, it } from 'vitest';
-import type { VerificationSubject } from '../../src/verify/compare.ts';
+import type { VerificationSubject } from '../../src/plan/pacemaker-state.ts';
+import { PlacementModel } from '../../src/plan/placement-model.ts';
 import { simulateNetworkFailures } from '../../src/verify/network-failures.ts';
-import { PlacementModel } from '../../src/verify/placement-model.ts';
 import { buildVerificationReport, renderVerification } from '../../src/verify/report.ts';
 import { simulate } from '../../src/verify/simulate.ts';
 import { renderVrrpPair } from '../vrrp-instance.ts';

@@ -8,16 +8,11 @@ import {
   createExternalProgramRunner,
 } from '../../src/cli/verify/crm-simulation.ts';
 import { renderCibXml } from '../../src/emit/targets/cib.ts';
+import type { PacemakerState, Scheduler, VerificationSubject } from '../../src/plan/pacemaker-state.ts';
+import { PlacementModel } from '../../src/plan/placement-model.ts';
 import type { Plan } from '../../src/plan/plan.ts';
 import type { Translation } from '../../src/translation.ts';
-import {
-  Comparison,
-  formatResourceGroupPlacement,
-  type PacemakerState,
-  type Scheduler,
-  type VerificationSubject,
-} from '../../src/verify/compare.ts';
-import { PlacementModel } from '../../src/verify/placement-model.ts';
+import { Comparison, formatResourceGroupPlacement } from '../../src/verify/compare.ts';
 import {
   buildVerificationReport,
   renderVerification,

@@ -4,13 +4,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { renderConfigurationXml } from '../../src/emit/targets/cib.ts';
+import type { Attributes } from '../../src/plan/pacemaker-state.ts';
 import { formatResourceGroupPlacement, parseWhereResourceGroupsRun } from '../../src/verify/compare.ts';
-import {
-  type Attributes,
-  bringNodeBackOnline,
-  setNodeAttributes,
-  setOnlineNodes,
-} from '../../src/verify/simulated-cib.ts';
+import { bringNodeBackOnline, setNodeAttributes, setOnlineNodes } from '../../src/verify/simulated-cib.ts';
 import { requireTool } from '../require-tool.ts';
 import { delayOnBothNodes, delayOnPreferredNode } from './delayed-pair.ts';
 

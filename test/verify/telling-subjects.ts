@@ -1,5 +1,5 @@
 import { type ElectionGroup, listChecksWithEffectiveWeights } from '../../src/keepalived/election.ts';
-import type { VerificationSubject } from '../../src/verify/compare.ts';
+import type { VerificationSubject } from '../../src/plan/pacemaker-state.ts';
 
 export type NamedSubject = readonly [name: string, subject: VerificationSubject];
 

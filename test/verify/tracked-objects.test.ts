@@ -7,8 +7,8 @@ import {
   type TrackedKind,
   usualConditions,
 } from '../../src/keepalived/election.ts';
+import type { VerificationSubject } from '../../src/plan/pacemaker-state.ts';
 import type { Constraint } from '../../src/plan/plan.ts';
-import type { VerificationSubject } from '../../src/verify/compare.ts';
 import { describeScenario } from '../../src/verify/report.ts';
 import { chooseFailureScenarios } from '../../src/verify/scenarios.ts';
 import { translateNodes } from '../memory-tree.ts';

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
+import { PlacementModel } from '../../src/plan/placement-model.ts';
 import type { Translation } from '../../src/translation.ts';
 import { Comparison } from '../../src/verify/compare.ts';
-import { PlacementModel } from '../../src/verify/placement-model.ts';
 import { chooseFailureScenarios } from '../../src/verify/scenarios.ts';
 import { planNodes } from '../memory-tree.ts';
 import { untrackedLinkCases } from '../untracked-links.ts';

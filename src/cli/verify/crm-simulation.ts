@@ -2,23 +2,22 @@ import type { ExecFileException } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type ClusterEvent, type Conditions, usualConditions } from '../../keepalived/election.ts';
-import type { Plan } from '../../plan/plan.ts';
-import {
-  formatResourceGroupPlacement,
-  type PacemakerState,
-  parseWhereResourceGroupsRun,
-  type Scheduler,
-  type SchedulerOptions,
-  type VerificationSubject,
-} from '../../verify/compare.ts';
-import { splitIntoIndependentParts } from '../../verify/independent-parts.ts';
+import type {
+  PacemakerState,
+  Scheduler,
+  SchedulerOptions,
+  VerificationSubject,
+} from '../../plan/pacemaker-state.ts';
 import {
   computeNodeAttributes,
   listNodeAttributesSetByChecks,
   maxSettleRounds,
   RunningServices,
   type WatchedAttribute,
-} from '../../verify/placement-model.ts';
+} from '../../plan/placement-model.ts';
+import type { Plan } from '../../plan/plan.ts';
+import { formatResourceGroupPlacement, parseWhereResourceGroupsRun } from '../../verify/compare.ts';
+import { splitIntoIndependentParts } from '../../verify/independent-parts.ts';
 import {
   bringNodeBackOnline,
   isNodeAttributeUsedInCib,

@@ -1,9 +1,9 @@
 import { groupByKey } from '../../../grammar/source/grouped.ts';
 import { measureDisplayWidth } from '../../diagnostics/render-human.ts';
 import { getResourceLookupTables, listPrimitivesInGroupOrClone } from '../../plan/contents.ts';
+import { findPreferredNode, findPreferredNodes, rankHealthyNodes } from '../../plan/placement-model.ts';
 import type { Plan, PlanAddress, PlanInstance, PlanInstanceNode, Primitive } from '../../plan/plan.ts';
 import { escapeToSingleLine } from '../../shell/quote-text.ts';
-import { findPreferredNode, findPreferredNodes, rankHealthyNodes } from '../../verify/placement-model.ts';
 
 /**
  * Returns the data for the "VRRP instances" section of the report: where each instance or sync group runs, and its

@@ -17,18 +17,17 @@ import {
   usualConditions,
 } from '../keepalived/election.ts';
 import { listServiceNamesOfResourceAgent } from '../keepalived/services/service-idioms.ts';
-import { getResourceLookupTables, listPrimitivesInGroupOrClone, servicesOf } from '../plan/contents.ts';
-import { attributePrefixes, toNodeAttributeName } from '../plan/element-ids.ts';
-import type { Constraint, Group, Place, Plan, PlanInstance, Primitive } from '../plan/plan.ts';
+import { getResourceLookupTables, listPrimitivesInGroupOrClone, servicesOf } from './contents.ts';
+import { attributePrefixes, toNodeAttributeName } from './element-ids.ts';
 import type {
+  Attributes,
   PacemakerState,
   Placement,
   Scheduler,
   SchedulerOptions,
   VerificationSubject,
-} from './compare.ts';
-import { findResourceGroupForElection } from './deviations.ts';
-import type { Attributes } from './simulated-cib.ts';
+} from './pacemaker-state.ts';
+import type { Constraint, Group, Place, Plan, PlanInstance, Primitive } from './plan.ts';
 
 /** A node attribute that stores the state of a check, such as a track script or a tracked interface. */
 export interface WatchedAttribute {
@@ -244,6 +243,15 @@ export function computeNodeAttributes(
         writes(object ? getTrackedObjectState(isCounted ? { away, unusual } : conditions, node, object) : 1),
       ]),
   );
+}
+
+/** Finds the resource group in the migration plan that replaces a VRRP instance or sync group. */
+export function findResourceGroupForElection(
+  { contenders }: ElectionGroup,
+  { instances }: Plan,
+): PlanInstance | undefined {
+  const names = new Set(contenders.flatMap(({ members }) => members.map((member) => member.instance)));
+  return instances.find((instance) => instance.instances.some((name) => names.has(name)));
 }
 
 type Placements = PacemakerState['placements'];
