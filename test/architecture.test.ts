@@ -1,6 +1,6 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
-import { groupByKey } from '../grammar/source/grouped.ts';
+import { groupByKey } from '../src/group-by-key.ts';
 import { listImports, readProjectFiles, root } from './source-files.ts';
 
 const product = [
@@ -33,6 +33,8 @@ function getSourceArea(path: string): string {
 const allowedImports: Readonly<Record<string, readonly string[]>> = {
   grammar: [],
   shell: [],
+  text: [],
+  'src/group-by-key.ts': [],
   keepalived: ['grammar', 'shell'],
   cluster: ['keepalived', 'grammar', 'src/node-name.ts'],
   'earlier-releases': ['grammar'],
@@ -180,6 +182,9 @@ const allowedImports: Readonly<Record<string, readonly string[]>> = {
 const translationTypesFile = 'src/translation.ts';
 const mayImportTranslationValues = ['src/index.ts', 'cli'];
 
+/** The areas with general functions. Every source area except `grammar` and `page` may import them. */
+const generalAreas = ['text', 'src/group-by-key.ts'];
+
 describe('the areas of the source', () => {
   it('import one way only, down the pipeline', () => {
     const violations = imports.filter(({ from, to, typeOnly }) => {
@@ -187,6 +192,7 @@ describe('the areas of the source', () => {
       if (!to.includes('/') || !/^(?:grammar|src|templates|test)\//.test(to) || own === other) return false;
       if (other === translationTypesFile && own !== 'grammar')
         return !typeOnly && !mayImportTranslationValues.includes(own);
+      if (generalAreas.includes(other)) return own === 'grammar' || own === 'page';
       return !(allowedImports[own] ?? []).includes(other);
     });
     expect(violations).toEqual([]);

@@ -1,4 +1,4 @@
-import { getOwnProperty } from '../source/grouped.ts';
+import { getOwnProperty } from '../source/own-property.ts';
 import { isReleaseAtLeast, type Release } from '../source/release.ts';
 import type { EntryOption } from './entries.ts';
 import { rootTable } from './root.ts';

@@ -1,5 +1,5 @@
 import { type Diagnostic, report, type Span } from '../source/diagnostic.ts';
-import { getOwnProperty } from '../source/grouped.ts';
+import { getOwnProperty } from '../source/own-property.ts';
 import { isReleaseAtLeast, type Release } from '../source/release.ts';
 import { readerFindings } from './findings.ts';
 import {

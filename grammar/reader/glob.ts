@@ -1,5 +1,5 @@
 import { compareText } from '../source/diagnostic.ts';
-import { getOwnProperty } from '../source/grouped.ts';
+import { getOwnProperty } from '../source/own-property.ts';
 import { expandBraces } from './definitions.ts';
 
 /**

@@ -5,7 +5,7 @@ import {
   type FileTree,
   type Unreadable,
 } from '../source/file-tree.ts';
-import { getOwnProperty } from '../source/grouped.ts';
+import { getOwnProperty } from '../source/own-property.ts';
 import { isReleaseAtLeast, type Release } from '../source/release.ts';
 import { expandBraces } from './definitions.ts';
 import {

@@ -1,5 +1,4 @@
 import { catalogue, commandLineFindings } from '../diagnostics/catalogue.ts';
-import { wrapText } from '../emit/escaped-text.ts';
 import {
   findBlocksAcceptingOption,
   findKeywordsByNameOrPath,
@@ -8,6 +7,7 @@ import {
   suggestAddingMissingLeadingDash,
   suggestKeywords,
 } from '../emit/keyword-page.ts';
+import { wrapText } from '../text/wrap-text.ts';
 import { type CommandResult, failWithUsageError, type Session, toCommandResult } from './session.ts';
 
 const columns = 92;

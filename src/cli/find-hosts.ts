@@ -1,5 +1,5 @@
 import { basename, dirname, join, relative, resolve, sep } from 'node:path';
-import { groupByKey } from '../../grammar/source/grouped.ts';
+import { groupByKey } from '../group-by-key.ts';
 import { assumedNodeName, nodeNameOfDirectory, nodeNameOfFile } from '../node-name.ts';
 import type { HostFile } from '../survey/translation-command.ts';
 import {

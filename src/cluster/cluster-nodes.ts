@@ -1,6 +1,6 @@
 import { type Diagnostic, type Reported, report } from '../../grammar/source/diagnostic.ts';
-import { groupByKey } from '../../grammar/source/grouped.ts';
 import { isReleaseAtLeast, type Release } from '../../grammar/source/release.ts';
+import { groupByKey } from '../group-by-key.ts';
 import { ownerPriority } from '../keepalived/instances/vrrp-instance.ts';
 import type { NodeConfiguration, VirtualAddress, VrrpInstance } from '../keepalived/node-configuration.ts';
 import { type IpAddress, isLinkLocal, toIpAddressKey } from '../keepalived/words/ip-address.ts';

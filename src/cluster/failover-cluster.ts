@@ -1,4 +1,4 @@
-import { groupByKey } from '../../grammar/source/grouped.ts';
+import { groupByKey } from '../group-by-key.ts';
 import type {
   NodeConfiguration,
   SyncGroup,

@@ -1,5 +1,5 @@
 import { compareText, type Diagnostic, type Reported, report } from '../../grammar/source/diagnostic.ts';
-import { groupByKey } from '../../grammar/source/grouped.ts';
+import { groupByKey } from '../group-by-key.ts';
 import { isAddressRejectedByKernel } from '../keepalived/instances/virtual-address.ts';
 import { reportScriptsTrackedNowhere } from '../keepalived/mistakes/scripts.ts';
 import type { NodeConfiguration, VirtualAddress, VrrpInstance } from '../keepalived/node-configuration.ts';

@@ -1,7 +1,7 @@
-import { joinWithAnd } from '../emit/report/instances.ts';
 import { getResourceLookupTables } from '../plan/contents.ts';
 import type { Plan } from '../plan/plan.ts';
 import { escapeToSingleLine } from '../shell/quote-text.ts';
+import { joinWithAnd } from '../text/phrases.ts';
 import { type Compared, compareBundles, getClusterNameAndNodes } from './compare-output-directories.ts';
 import type { Comparison } from './render.ts';
 

@@ -1,5 +1,6 @@
 import type { Colours } from '../diagnostics/render-human.ts';
 import { escapeToSingleLine } from '../shell/quote-text.ts';
+import { formatCount } from '../text/phrases.ts';
 import { escapeForPullRequestComment, maxCommentLength, takeLinesThatFit } from './comment-text.ts';
 import type { ClusterComparison, TreeComparison } from './compare-trees.ts';
 import { formatClusterNameWithNodes, type RenderOptions, renderMarkdownBody, renderText } from './render.ts';
@@ -58,7 +59,7 @@ function formatClusterHeading({ cluster, directory }: ClusterComparison): string
 
 function describeHowManyClustersChanged({ clusters, unchanged }: TreeComparison): string {
   const total = clusters.length + unchanged.length;
-  const ofAll = `${total} cluster${total === 1 ? '' : 's'}`;
+  const ofAll = formatCount(total, 'cluster');
   if (clusters.length === 0) return `No difference in ${ofAll}.`;
   const outdated = clusters.filter(({ state }) => state !== undefined && state !== 'up-to-date').length;
   const directories = outdated === 1 ? 'output directory is' : 'output directories are';

@@ -1,6 +1,6 @@
 import { areFromDifferentBuilds } from '../earlier-releases/script-headers.ts';
 import { type BuildIdentity, formatVersionWithChecksum } from '../emit/build-identity.ts';
-import { joinWithAnd } from '../emit/report/instances.ts';
+import { joinWithAnd } from '../text/phrases.ts';
 import type { ComparedArtefact, PlanChange } from './compare-plans.ts';
 
 /** The files that kp2pcm generated for one cluster, together with the kp2pcm version that generated them. */

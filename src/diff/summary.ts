@@ -1,6 +1,5 @@
-import { getOwnProperty } from '../../grammar/source/grouped.ts';
+import { getOwnProperty } from '../../grammar/source/own-property.ts';
 import { buildHealthCheckTableRows } from '../emit/report/checks.ts';
-import { joinWithAnd } from '../emit/report/instances.ts';
 import { explainQuorum } from '../emit/report/quorum.ts';
 import type { ClusterEvent, TrackedObject } from '../keepalived/election.ts';
 import { getResourceLookupTables } from '../plan/contents.ts';
@@ -9,6 +8,7 @@ import { formatSeconds } from '../plan/failover-time.ts';
 import { findPreferredNode, PlacementModel } from '../plan/placement-model.ts';
 import type { Fate, FateKind, Plan, PlanInstance, Primitive } from '../plan/plan.ts';
 import { escapeToSingleLine } from '../shell/quote-text.ts';
+import { joinWithAnd } from '../text/phrases.ts';
 import { alignGroupNamesForComparison, mapOldToNewResourceGroupNames } from './address-changes.ts';
 import type { PlanChange } from './compare-plans.ts';
 import { describeChangedProtection } from './protection-changes.ts';

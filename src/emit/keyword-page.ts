@@ -20,12 +20,12 @@ import {
   suggestKeyword,
 } from '../../grammar/directives/index.ts';
 import type { DirectiveSpec, DirectiveTable } from '../../grammar/directives/spec.ts';
-import { groupByKey } from '../../grammar/source/grouped.ts';
+import { groupByKey } from '../group-by-key.ts';
 import {
   getDefaultTranslationOfKeyword,
   listPossibleOutcomesForKeyword,
 } from '../mapping/default-outcomes/index.ts';
-import { wrapText } from './escaped-text.ts';
+import { wrapText } from '../text/wrap-text.ts';
 
 const columns = 92;
 

@@ -1,4 +1,4 @@
-import { getOwnProperty } from '../../grammar/source/grouped.ts';
+import { getOwnProperty } from '../../grammar/source/own-property.ts';
 import { isReleaseAtLeast, type Release } from '../../grammar/source/release.ts';
 import { type BlockContent, type BoundDirective, getKeywordArguments } from './words/bound-directive.ts';
 import type { ReadingLog, Setting, ValueParseResult } from './words/reading-log.ts';

@@ -1,9 +1,9 @@
 import type { ReaderLine } from '../../grammar/reader/logical-text.ts';
 import { type Diagnostic, type Reported, report } from '../../grammar/source/diagnostic.ts';
-import { groupByKey } from '../../grammar/source/grouped.ts';
 import { defaultRelease } from '../../grammar/source/release.ts';
 import type { FailoverCluster } from '../cluster/failover-cluster.ts';
 import type { Companion } from '../companion/companion.ts';
+import { groupByKey } from '../group-by-key.ts';
 import type { NodeConfiguration } from '../keepalived/node-configuration.ts';
 import { commandContainsPassword } from '../keepalived/secrets.ts';
 import { walkDirectiveTree } from '../keepalived/words/bound-directive.ts';

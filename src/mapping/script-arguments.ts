@@ -1,5 +1,5 @@
-import { groupByKey } from '../../grammar/source/grouped.ts';
 import type { MemberOf } from '../cluster/failover-cluster.ts';
+import { groupByKey } from '../group-by-key.ts';
 import { quoteText } from '../shell/quote-text.ts';
 
 /**

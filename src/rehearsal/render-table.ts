@@ -1,6 +1,6 @@
-import { alignColumns } from '../../grammar/source/table.ts';
 import { escapeForPullRequestComment } from '../diff/comment-text.ts';
 import { escapeToSingleLine } from '../shell/quote-text.ts';
+import { alignColumns } from '../text/table.ts';
 import { failsRehearsal, formatTime } from './judge.ts';
 import type { JudgedEvent, Observation, Rehearsal } from './result.ts';
 

@@ -1,17 +1,13 @@
-import { alignColumns } from '../../grammar/source/table.ts';
 import { escapeForPullRequestComment } from '../diff/comment-text.ts';
 import { escapeMarkdownIncludingBackticks } from '../emit/render.ts';
-import { joinWithAnd } from '../emit/report/instances.ts';
 import { escapeToSingleLine, formatTerminalSafeJson } from '../shell/quote-text.ts';
+import { formatCount, joinWithAnd } from '../text/phrases.ts';
+import { alignColumns } from '../text/table.ts';
 import type { Survey, SurveyedCluster } from './survey.ts';
 
 export function renderSurvey(survey: Survey, format: string | undefined): string {
   if (format === 'json') return formatTerminalSafeJson(survey);
   return format === 'markdown' ? renderAsMarkdown(survey) : renderAsText(survey);
-}
-
-function formatCount(number: number, noun: string): string {
-  return `${number} ${noun}${number === 1 ? '' : 's'}`;
 }
 
 function summarizeSurvey({ clusters, skipped }: Survey): string {

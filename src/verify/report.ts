@@ -1,9 +1,10 @@
 import type { Diagnostic } from '../../grammar/source/diagnostic.ts';
-import { groupByKey } from '../../grammar/source/grouped.ts';
+import { groupByKey } from '../group-by-key.ts';
 import type { ClusterEvent } from '../keepalived/election.ts';
 import { type Fate, formatFileAndLine, type Place } from '../plan/plan.ts';
 import { hasOnlyValidXmlCharacters, quoteXml } from '../quote-xml.ts';
 import { formatTerminalSafeJson } from '../shell/quote-text.ts';
+import { formatCount } from '../text/phrases.ts';
 import type { Difference, Verification } from './compare.ts';
 import { listConfigLinesAffectingElection, listDistinctSourceLines } from './deviations.ts';
 import type { Scenario } from './scenarios.ts';
@@ -284,10 +285,6 @@ function formatBehaviourDifferenceForReport({
     ...fates.slice(0, 3).map(({ path, fate, reason }) => `${fate}: ${path}: ${reason}`),
   ];
   return `\n${[`${title}: ${sentence}`, ...details].join('\n   ')}`;
-}
-
-function formatCount(count: number, noun: string): string {
-  return `${count} ${noun}${count === 1 ? '' : 's'}`;
 }
 
 /**

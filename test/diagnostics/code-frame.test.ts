@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
-import { measureDisplayWidth, renderExcerptWithUnderline } from '../../src/diagnostics/render-human.ts';
+import { renderExcerptWithUnderline } from '../../src/diagnostics/render-human.ts';
+import { measureDisplayWidth } from '../../src/text/display-width.ts';
 
 const createSourceSpan = (line: number, column: number, endColumn: number, endLine = line) => ({
   file: 'a.conf',

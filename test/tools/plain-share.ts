@@ -3,8 +3,8 @@
 // counts are grouped by the source_class that the corpus's manifest.json gives to each file.
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { groupByKey } from '../../grammar/source/grouped.ts';
 import { emitArtefacts } from '../../src/emit/artefacts.ts';
+import { groupByKey } from '../../src/group-by-key.ts';
 import { translate } from '../../src/translate.ts';
 import { corpusCases, corpusFolder } from '../corpus.ts';
 

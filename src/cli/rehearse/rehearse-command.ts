@@ -1,7 +1,6 @@
 import { accessSync, constants, existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { report } from '../../../grammar/source/diagnostic.ts';
-import { alignColumns } from '../../../grammar/source/table.ts';
 import { commandLineFindings } from '../../diagnostics/catalogue.ts';
 import { emitArtefacts } from '../../emit/artefacts.ts';
 import { eventKinds } from '../../rehearsal/events.ts';
@@ -16,6 +15,7 @@ import {
   escapeToSingleLine,
   formatTerminalSafeJson,
 } from '../../shell/quote-text.ts';
+import { alignColumns } from '../../text/table.ts';
 import { LiveCluster } from '../nodes/live-cluster.ts';
 import { chooseDefaultSuite, debianSuites, ensureNodeImage, getNodeImagePath } from '../nodes/node-image.ts';
 import { findMissingRequirement } from '../nodes/requirements.ts';

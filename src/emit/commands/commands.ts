@@ -1,4 +1,4 @@
-import { groupByKey } from '../../../grammar/source/grouped.ts';
+import { groupByKey } from '../../group-by-key.ts';
 import { getResourceLookupTables, listPrimitivesInGroupOrClone } from '../../plan/contents.ts';
 import { computeKnetLinkTimers } from '../../plan/failover-time.ts';
 import {
@@ -19,7 +19,7 @@ import {
   getScoreOptionOfConstraint,
   renderPerNodeParametersXml,
 } from '../targets/cib.ts';
-import { buildConstraintsToFollowPromotedNode } from '../targets/head.ts';
+import { buildConstraintsToFollowPromotedNode } from './follow-promoted.ts';
 import { needsPcsForceOption } from './forced-property.ts';
 import { buildQuorumDeviceCommands } from './quorum-device.ts';
 import { buildWatchdogCommands } from './watchdog.ts';

@@ -1,5 +1,5 @@
-import { groupByKey } from '../../../grammar/source/grouped.ts';
 import type { FailoverCluster, FailoverGroup } from '../../cluster/failover-cluster.ts';
+import { groupByKey } from '../../group-by-key.ts';
 import type { ScriptService, VrrpScript } from '../../keepalived/node-configuration.ts';
 import { findInCommandLine } from '../../keepalived/services/local-commands.ts';
 import { findSystemdUnitCheckedByCommand } from '../../keepalived/services/script-services.ts';
@@ -25,7 +25,8 @@ import { guessRoleChecks } from '../../mapping/tracking/role-checks.ts';
 import { ElementIds } from '../../plan/element-ids.ts';
 import { type ClusterSettings, formatFileAndLine } from '../../plan/plan.ts';
 import { escapeToSingleLine } from '../../shell/quote-text.ts';
-import { quoteYaml, wrapText } from '../escaped-text.ts';
+import { wrapText } from '../../text/wrap-text.ts';
+import { quoteYaml } from '../escaped-text.ts';
 import { describeDatabases } from './database.ts';
 import { proposeDiskAndNfsServices } from './storage.ts';
 

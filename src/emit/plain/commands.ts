@@ -2,6 +2,7 @@ import { buildDefaultClusterName } from '../../plan/cluster-name.ts';
 import { getResourceLookupTables } from '../../plan/contents.ts';
 import type { Place, Plan } from '../../plan/plan.ts';
 import { escapeToSingleLine } from '../../shell/quote-text.ts';
+import { wrapText } from '../../text/wrap-text.ts';
 import type { PcsDialect } from '../../translation.ts';
 import {
   buildPcsCommandsForAnyAgentRelease,
@@ -14,7 +15,6 @@ import {
   replaceVariablesWithDefaults,
   type ScriptCommand,
 } from '../commands/words.ts';
-import { wrapText } from '../escaped-text.ts';
 import { formatFileNamesAndLineNumbers } from '../report/outcomes.ts';
 
 const lineWidth = 120;

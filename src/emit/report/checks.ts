@@ -1,5 +1,6 @@
-import { getOwnProperty, groupByKey } from '../../../grammar/source/grouped.ts';
+import { getOwnProperty } from '../../../grammar/source/own-property.ts';
 import { didAgentUseWatcherDaemonInOldReleases } from '../../earlier-releases/stored-plans.ts';
+import { groupByKey } from '../../group-by-key.ts';
 import type { Plan, Primitive } from '../../plan/plan.ts';
 
 /**

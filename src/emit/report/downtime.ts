@@ -8,7 +8,7 @@ import {
 } from '../../plan/downtime-by-event.ts';
 import { formatSeconds, toleratedTokenTimeouts } from '../../plan/failover-time.ts';
 import { agentProfiles, type Plan } from '../../plan/plan.ts';
-import { joinWithAnd } from './instances.ts';
+import { joinWithAnd } from '../../text/phrases.ts';
 
 const eventTitles: Readonly<Record<DowntimeEvent, string>> = {
   stop: 'The active node stops (standby, reboot)',

@@ -1,11 +1,12 @@
-import { getOwnProperty, groupByKey } from '../../../grammar/source/grouped.ts';
+import { getOwnProperty } from '../../../grammar/source/own-property.ts';
+import { groupByKey } from '../../group-by-key.ts';
 import { checkerUnit } from '../../mapping/checker-unit.ts';
 import { getResourceLookupTables, profileOf } from '../../plan/contents.ts';
 import { computeKnetLinkTimers } from '../../plan/failover-time.ts';
 import { type CheckOffer, formatFileAndLine, type Plan, type Primitive } from '../../plan/plan.ts';
 import { localCausesByAgent, unwrapAgent } from '../../plan/wrapped-agents.ts';
+import { joinWithAnd } from '../../text/phrases.ts';
 import { countCorosyncLinks } from '../commands/commands.ts';
-import { joinWithAnd } from './instances.ts';
 
 /**
  * For each Keepalived feature that may need one of kp2pcm's own resource agents: what the agent does, and how the user

@@ -1,4 +1,4 @@
-import { groupByKey } from '../../../grammar/source/grouped.ts';
+import { groupByKey } from '../../group-by-key.ts';
 import { getResourceLookupTables } from '../../plan/contents.ts';
 import type { Fate, Plan, Primitive } from '../../plan/plan.ts';
 

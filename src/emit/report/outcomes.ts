@@ -1,5 +1,5 @@
 import { formatFileLineAndColumn } from '../../../grammar/source/diagnostic.ts';
-import { groupByKey } from '../../../grammar/source/grouped.ts';
+import { groupByKey } from '../../group-by-key.ts';
 import {
   type Constraint,
   type Fate,
@@ -10,6 +10,7 @@ import {
   type Place,
   type Plan,
 } from '../../plan/plan.ts';
+import { formatCount } from '../../text/phrases.ts';
 
 /** Counts the directives per translation outcome, such as exact or manual. Outcomes that do not occur are omitted. */
 export function countDirectivesByOutcome({ fates }: Pick<Plan, 'fates'>): ReadonlyMap<FateKind, number> {
@@ -21,7 +22,7 @@ export function countDirectivesByOutcome({ fates }: Pick<Plan, 'fates'>): Readon
 export function formatDirectiveCounts(plan: Pick<Plan, 'fates'>): string {
   const total = plan.fates.length;
   const parts = [...countDirectivesByOutcome(plan)].map(([kind, count]) => `${count} ${kind}`);
-  return `${total} directive${total === 1 ? '' : 's'}${parts.length > 0 ? `: ${parts.join(', ')}` : ''}`;
+  return `${formatCount(total, 'directive')}${parts.length > 0 ? `: ${parts.join(', ')}` : ''}`;
 }
 
 /** The maximum number of directives or source lines that one list in MIGRATION.md shows. plan.json has all of them. */

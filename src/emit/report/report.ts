@@ -1,4 +1,4 @@
-import { groupByKey } from '../../../grammar/source/grouped.ts';
+import { groupByKey } from '../../group-by-key.ts';
 import { checkerSecretFile } from '../../keepalived/lvs/checker-file.ts';
 import { checkerFilePath, checkerUnit } from '../../mapping/checker-unit.ts';
 import { ldirectordFilePath } from '../../mapping/lvs/ldirectord.ts';
@@ -8,22 +8,21 @@ import { getResourceLookupTables } from '../../plan/contents.ts';
 import { findPreferredNode } from '../../plan/placement-model.ts';
 import type { Fate, ManualStep, Plan } from '../../plan/plan.ts';
 import { escapeToSingleLine, formatTerminalSafeJson } from '../../shell/quote-text.ts';
+import { joinWithAnd } from '../../text/phrases.ts';
 import type { Artefact } from '../../translation.ts';
 import { buildReportDataForPlainMode } from '../plain/report.ts';
 import { renderTemplate } from '../render.ts';
 import { listAgentRequirements } from '../scripts/needs.ts';
 import { isAgentFile } from '../scripts/page.ts';
 import { buildHealthCheckTableRows } from './checks.ts';
+import { buildClusterDrawingLegend, drawClusterDiagram } from './cluster-drawing.ts';
 import { buildDowntimeSection } from './downtime.ts';
 import { buildGainAndCostSection } from './gain-and-cost/assessment.ts';
 import { buildSectionAboutChangesOnNodes } from './installed.ts';
 import {
-  buildClusterDrawingLegend,
   buildVrrpInstancesSection,
   describeClusterLayout,
   describeScoreFormula,
-  drawClusterDiagram,
-  joinWithAnd,
   listVipsDownDuringRollback,
 } from './instances.ts';
 import {

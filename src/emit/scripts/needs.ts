@@ -1,5 +1,5 @@
-import { groupByKey } from '../../../grammar/source/grouped.ts';
 import { findReleasesWithSameParsing } from '../../../grammar/source/release.ts';
+import { groupByKey } from '../../group-by-key.ts';
 import { getResourceLookupTables } from '../../plan/contents.ts';
 import type { AttributeRule, Plan } from '../../plan/plan.ts';
 import { unwrapAgent } from '../../plan/wrapped-agents.ts';

@@ -3,6 +3,7 @@ import { profileOf } from '../../plan/contents.ts';
 import { formatSeconds } from '../../plan/failover-time.ts';
 import type { Plan, PlanFile } from '../../plan/plan.ts';
 import { escapeToSingleLine, quoteText } from '../../shell/quote-text.ts';
+import { wrapText } from '../../text/wrap-text.ts';
 import type { PcsDialect } from '../../translation.ts';
 import { buildOrderedPcsCommands } from '../commands/commands.ts';
 import {
@@ -11,7 +12,6 @@ import {
   splitCommandIntoLines,
   triggersShellCheckWarning,
 } from '../commands/words.ts';
-import { wrapText } from '../escaped-text.ts';
 import { explainQuorum } from '../report/quorum.ts';
 import { renderAssumedSettingsFunction } from './assumed-settings.ts';
 import { listRequirementsAsShellCommands } from './needs.ts';

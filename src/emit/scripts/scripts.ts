@@ -3,9 +3,9 @@ import { bytesToHex, utf8ToBytes } from '@noble/hashes/utils.js';
 import type { PartName } from '../../../templates/scripts/index.ts';
 import type { Plan, PlanFile } from '../../plan/plan.ts';
 import { formatTerminalSafeJson } from '../../shell/quote-text.ts';
+import { wrapText } from '../../text/wrap-text.ts';
 import type { Artefact, PcsDialect } from '../../translation.ts';
 import { formatVersionWithChecksum, thisBuild } from '../build-identity.ts';
-import { wrapText } from '../escaped-text.ts';
 import { renderTemplate } from '../render.ts';
 import {
   formatScriptSection,

@@ -1,4 +1,4 @@
-import { groupByKey } from '../../../grammar/source/grouped.ts';
+import { groupByKey } from '../../group-by-key.ts';
 import type { Constraint, FencingLevel, Origin, Plan, Primitive, Resource } from '../../plan/plan.ts';
 import { encodeSpacesInXmlAttributeValues, escapeHyphensForXmlComment } from '../../quote-xml.ts';
 import { quoteText } from '../../shell/quote-text.ts';

@@ -1,6 +1,6 @@
 import type { Plan } from '../../plan/plan.ts';
 import { escapeToSingleLine } from '../../shell/quote-text.ts';
-import { wrapText } from '../escaped-text.ts';
+import { wrapText } from '../../text/wrap-text.ts';
 import { renderTemplate } from '../render.ts';
 
 /** Renders install-files.sh, which installs the agents and other files of a plan on the node where it runs. */

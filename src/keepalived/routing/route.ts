@@ -1,5 +1,5 @@
 import { entryShapes, findOptionBySpelling, routeTypes } from '../../../grammar/directives/entries.ts';
-import { getOwnProperty } from '../../../grammar/source/grouped.ts';
+import { getOwnProperty } from '../../../grammar/source/own-property.ts';
 import { isReleaseAtLeast } from '../../../grammar/source/release.ts';
 import { keepalivedFindings } from '../findings.ts';
 import type { BoundDirective } from '../words/bound-directive.ts';

@@ -1,5 +1,5 @@
 import { splitAtFirstSeparator } from '../../../grammar/directives/spec.ts';
-import { getOwnProperty } from '../../../grammar/source/grouped.ts';
+import { getOwnProperty } from '../../../grammar/source/own-property.ts';
 import { keepalivedFindings } from '../findings.ts';
 import type { BoundDirective } from '../words/bound-directive.ts';
 import type { EntryWords } from '../words/entry-words.ts';

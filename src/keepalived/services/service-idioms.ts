@@ -1,4 +1,4 @@
-import { getOwnProperty } from '../../../grammar/source/grouped.ts';
+import { getOwnProperty } from '../../../grammar/source/own-property.ts';
 import type { VrrpScript } from '../node-configuration.ts';
 import { parseSingleCommand } from '../scripts/parse-shell.ts';
 import { classifyInterpreter } from '../scripts/wrapper-programs.ts';

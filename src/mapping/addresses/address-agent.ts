@@ -1,4 +1,4 @@
-import { groupByKey } from '../../../grammar/source/grouped.ts';
+import { groupByKey } from '../../group-by-key.ts';
 import type { VirtualAddress } from '../../keepalived/node-configuration.ts';
 import { formatIpAddress, isMulticast, toIpAddressKey } from '../../keepalived/words/ip-address.ts';
 import { migratingAgent } from '../../plan/contents.ts';

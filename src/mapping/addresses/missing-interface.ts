@@ -1,5 +1,5 @@
 // Keeps an interface that is missing on one node from stopping a VIP on all nodes.
-import { groupByKey } from '../../../grammar/source/grouped.ts';
+import { groupByKey } from '../../group-by-key.ts';
 import type { Constraint, Operation, Order } from '../../plan/plan.ts';
 import { describeOriginOfClusterElement } from '../contribution.ts';
 import type { MovingGroup } from '../model/moving-group.ts';

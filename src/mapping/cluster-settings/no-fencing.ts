@@ -1,9 +1,9 @@
 // This file has what kp2pcm tells a user who has not yet decided on fencing.
 
 import { type Diagnostic, report } from '../../../grammar/source/diagnostic.ts';
-import { alignColumns } from '../../../grammar/source/table.ts';
 import type { ManualStep } from '../../plan/plan.ts';
 import { listProtectionChoices } from '../../plan/protection.ts';
+import { alignColumns } from '../../text/table.ts';
 import { pacemakerFindings } from '../findings.ts';
 import type { RuleContext } from '../rule.ts';
 import { findQuorumDeviceHost } from './quorum-device.ts';

@@ -1,4 +1,4 @@
-import { getOwnProperty } from '../../../grammar/source/grouped.ts';
+import { getOwnProperty } from '../../../grammar/source/own-property.ts';
 import type { CheckedUrl, Checker, HttpCheck } from '../../keepalived/lvs/checker.ts';
 import type { RealServer, VirtualServer } from '../../keepalived/lvs/virtual-server.ts';
 import type { NotifyScript } from '../../keepalived/node-configuration.ts';

@@ -1,4 +1,4 @@
-import { getOwnProperty } from '../../../grammar/source/grouped.ts';
+import { getOwnProperty } from '../../../grammar/source/own-property.ts';
 import {
   type FailoverAddress,
   type FailoverCluster,

@@ -1,10 +1,10 @@
-import { groupByKey } from '../../../grammar/source/grouped.ts';
 import {
   type FailoverCluster,
   type FailoverGroup,
   listInstanceConfigsWithNodeNames,
   type MemberOf,
 } from '../../cluster/failover-cluster.ts';
+import { groupByKey } from '../../group-by-key.ts';
 import { ownerPriority } from '../../keepalived/instances/vrrp-instance.ts';
 import type { VrrpInstance } from '../../keepalived/node-configuration.ts';
 import { findLinesByKeyword } from '../../keepalived/words/bound-directive.ts';

@@ -1,6 +1,6 @@
-import { groupByKey } from '../../../grammar/source/grouped.ts';
 import type { FailoverCluster } from '../../cluster/failover-cluster.ts';
 import type { MountedFilesystem } from '../../companion/services.ts';
+import { groupByKey } from '../../group-by-key.ts';
 import type { NotifyScript, StorageCommand } from '../../keepalived/node-configuration.ts';
 import { findStorageManagedByScripts, isSamePath } from './found-storage.ts';
 import type { MovingGroup } from './moving-group.ts';

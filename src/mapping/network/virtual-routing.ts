@@ -1,8 +1,8 @@
-import { groupByKey } from '../../../grammar/source/grouped.ts';
 import {
   listInstanceConfigsOfAllNodes,
   listInstanceConfigsWithNodeNames,
 } from '../../cluster/failover-cluster.ts';
+import { groupByKey } from '../../group-by-key.ts';
 import type { VrrpInstance } from '../../keepalived/node-configuration.ts';
 import { keepalivedRouteProtocol } from '../../keepalived/routing/route.ts';
 import type {

@@ -1,6 +1,6 @@
 import { type Diagnostic, type Finding, report } from '../../../grammar/source/diagnostic.ts';
-import { groupByKey } from '../../../grammar/source/grouped.ts';
 import type { FailoverCluster } from '../../cluster/failover-cluster.ts';
+import { groupByKey } from '../../group-by-key.ts';
 import type {
   NodeConfiguration,
   NotifyScript,

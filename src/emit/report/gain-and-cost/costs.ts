@@ -4,8 +4,8 @@ import { listVipsDroppedOnNode } from '../../../plan/dropped-vips.ts';
 import { formatSeconds, linkPollIntervalMs } from '../../../plan/failover-time.ts';
 import type { Plan } from '../../../plan/plan.ts';
 import { countPolledLinks, estimateIdleProcessorTimeMs } from '../../../plan/processor-time.ts';
+import { joinWithAnd } from '../../../text/phrases.ts';
 import { formatDowntime } from '../downtime.ts';
-import { joinWithAnd } from '../instances.ts';
 import { countNodesNeededForQuorum } from '../quorum.ts';
 import { negligibleMs, type Point, pointIf } from './point.ts';
 

@@ -3,8 +3,8 @@ import { estimateDowntimeByEvent } from '../../../plan/downtime-by-event.ts';
 import { formatSeconds } from '../../../plan/failover-time.ts';
 import type { Plan } from '../../../plan/plan.ts';
 import { listProtectionsFromSplitBrain } from '../../../plan/protection.ts';
+import { joinWithAnd } from '../../../text/phrases.ts';
 import { formatDowntime } from '../downtime.ts';
-import { joinWithAnd } from '../instances.ts';
 import { negligibleMs, type Point, pointIf } from './point.ts';
 
 const maxNamedServices = 4;
