@@ -57,7 +57,9 @@ function renderKeywordTable(table: DirectiveTable, block: readonly string[]): st
     escapeMarkdown(describeValidRange(spec) ?? ''),
     escapeMarkdown(spec.default ?? ''),
     describeReleases(spec),
-    `${escapeMarkdown(spec.meaning)}${describeAlias(spec)}${describeRepetition(spec)}${formatMissingValueRemark(spec)}${describeWeightRange(spec)}${spec.children ? '' : formatKeywordNotes(spec)}`,
+    `${escapeMarkdown(spec.meaning)}${describeAlias(spec)}${describeRepetition(spec)}` +
+      `${formatMissingValueRemark(spec)}${describeWeightRange(spec)}` +
+      `${spec.children ? '' : formatKeywordNotes(spec)}`,
     renderOutcomeCell([...block, spec.keyword]),
   ]);
   return renderMarkdownTable(['Keyword', 'Range', 'Default', 'Since', 'Meaning', 'In Pacemaker'], rows);

@@ -63,7 +63,9 @@ function reportValueCutOffByComment(line: TextWithPositions, comment: number): D
       summary: `'${sign}' starts a comment: ${startsWord ? 'there is no password' : 'the password ends before it'}`,
       detail: startsWord
         ? 'Keepalived reads auth_pass without a value and exits.'
-        : 'Keepalived drops the rest of the password without logging it. Different passwords with the same beginning then match by accident. The same password in quotes on another node does not match.',
+        : 'Keepalived drops the rest of the password without logging it. ' +
+          'Different passwords with the same beginning then match by accident. ' +
+          'The same password in quotes on another node does not match.',
       at,
       help: 'Pacemaker needs no password; for Keepalived, put the password in double quotes on all nodes at the same time',
     });

@@ -229,7 +229,8 @@ function reportFatalIncludeProblem(keyword: string, summary: string, at: Span): 
 }
 
 const copyAllFilesAdvice =
-  "copy the node's whole /etc/keepalived to NODE/etc/keepalived, copy other included files to their paths below NODE, and give the directories: kp2pcm lb1/ lb2/";
+  "copy the node's whole /etc/keepalived to NODE/etc/keepalived, " +
+  'copy other included files to their paths below NODE, and give the directories: kp2pcm lb1/ lb2/';
 
 function reportIncludeOutsideInputFiles(pattern: string, at: Span | undefined, link?: string): Diagnostic {
   return report(readerFindings.includeFromThisMachine, {
@@ -342,7 +343,8 @@ export function warnOfReversedIncludeOrder(at: Span): Diagnostic {
   return report(readerFindings.filesInReverse, {
     summary: 'the files of this include are read in reverse order',
     detail:
-      'Keepalived opens one file in each repetition, and starts to read only after the last one. It resolves each path from the directory of the previously opened file.',
+      'Keepalived opens one file in each repetition, and starts to read only after the last one. ' +
+      'It resolves each path from the directory of the previously opened file.',
     at,
     help: 'write one include line for each file, or one with a wildcard',
   });

@@ -56,8 +56,9 @@ export interface Finding {
 }
 
 /**
- * Parses the definitions of kp2pcm's errors, warnings and notes. Each definition is a text of two lines. The first line
- * has a code, a severity and a title, as in `KP107 warning: title`. The second line is the explanation.
+ * Parses the definitions of kp2pcm's errors, warnings and notes. The first line of a definition has a code, a severity
+ * and a title, as in `KP107 warning: title`. The indented lines after it are the explanation. They are joined with
+ * spaces.
  *
  * Some problems already affect failover under Keepalived, before any migration. To mark such a problem, add the word
  * "today" after the severity, as in `KP112 warning today: title`.
@@ -67,9 +68,10 @@ export function defineMessageTypes<Name extends string>(
   definitionsByName: Readonly<Record<Name, string>>,
 ): Record<Name, Finding> {
   const entries = Object.entries<string>(definitionsByName).map(([name, text]) => {
-    const [, code, severity, today, title, explanation] =
-      /^(KP\d{3}) (error|warning|note)( today)?: (.+)\n +(.+)$/.exec(text) ?? [];
-    if (explanation === undefined) throw new SyntaxError(`not a finding: ${text}`);
+    const [, code, severity, today, title, lines] =
+      /^(KP\d{3}) (error|warning|note)( today)?: (.+)((?:\n +.+)+)$/.exec(text) ?? [];
+    if (lines === undefined) throw new SyntaxError(`not a finding: ${text}`);
+    const explanation = lines.trimStart().replace(/\n +/g, ' ');
     return [name, { code, severity, title, explanation, ...(today && { isOfToday: true }) }];
   });
   return Object.fromEntries(entries);

@@ -126,7 +126,9 @@ export async function findCommandThatWroteOutputDirectory(
     candidates.length > 1 ? await guessWhichCommandsWroteOutputDirectory(candidates, directory) : candidates;
   if (chosen && others.length === 0) return chosen;
   return failWithUsageError(commandLineFindings.notRemembered, {
-    summary: `'${displayPath}' was written from ${files.join(', ')}, and these files exist in ${distinctDirectories.map((cwd) => `'${formatRelativePath(session.io.cwd, cwd)}'`).join(' and in ')}`,
+    summary:
+      `'${displayPath}' was written from ${files.join(', ')}, and these files exist in ` +
+      `${distinctDirectories.map((cwd) => `'${formatRelativePath(session.io.cwd, cwd)}'`).join(' and in ')}`,
     help: 'write the directory again from another working directory, so that its paths name only one set of files',
   });
 }

@@ -120,13 +120,16 @@ const cluster: OptionDefinitions = {
     parseClusterName,
   ],
   '--quorum <policy>': [
-    `the no-quorum-policy of Pacemaker: ${joinChoicesWithOr(quorumPolicies)} (default: ignore for two nodes without fencing or a quorum device, otherwise stop)`,
+    `the no-quorum-policy of Pacemaker: ${joinChoicesWithOr(quorumPolicies)} (default: ` +
+      'ignore for two nodes without fencing or a quorum device, otherwise stop)',
     quorumPolicies,
   ],
   '--quorum-device <host>':
     'a third machine with corosync-qnetd, whose vote prevents split brain when the nodes lose contact (default: none)',
   '--fencing <kind>': [
-    'watchdog: a node that hangs or loses quorum resets itself, which needs a third vote; none: use no fencing, even with fence devices or a shared disk in kp2pcm.yaml (default: fencing as set in kp2pcm.yaml)',
+    'watchdog: a node that hangs or loses quorum resets itself, which needs a third vote; ' +
+      'none: use no fencing, even with fence devices or a shared disk in kp2pcm.yaml (default: ' +
+      'fencing as set in kp2pcm.yaml)',
     ['none', 'watchdog'],
   ],
   '--manage-services': 'let Pacemaker run a service if a track script checks it or a notify script starts it',

@@ -73,7 +73,15 @@ function reportMissingPeerConfigs(
   const names = placeholderNodes.map(({ name }) => name).join(', ');
   return report(clusterFindings.peersUnknown, {
     summary: `only ${configuration.file} is given: the names and priorities of its peers are not known`,
-    detail: `The scripts assume ${placeholderNodes.length === 1 ? 'one peer' : `${placeholderNodes.length} peers`} (${names}) with ${master ? 'a slightly lower priority in each instance that has state MASTER in this file, and with the same priority in the others' : 'the same priority as this node'}. migrate.sh asks for the real names, or takes them from --peer NAME. A plain script takes the names as its arguments. Both stop if the file of a peer does not match these assumptions.`,
+    detail:
+      'The scripts assume ' +
+      `${placeholderNodes.length === 1 ? 'one peer' : `${placeholderNodes.length} peers`} (${names}) with ` +
+      (master
+        ? 'a slightly lower priority in each instance that has state MASTER in this file, ' +
+          'and with the same priority in the others. '
+        : 'the same priority as this node. ') +
+      'migrate.sh asks for the real names, or takes them from --peer NAME. A plain script takes the names ' +
+      'as its arguments. Both stop if the file of a peer does not match these assumptions.',
     at: first?.directive.directive.span,
     help: 'give the files of all nodes: kp2pcm lb1=lb1.conf lb2=lb2.conf',
   });

@@ -5,7 +5,7 @@ import { reportScriptsTrackedNowhere } from '../keepalived/mistakes/scripts.ts';
 import type { NodeConfiguration, VirtualAddress, VrrpInstance } from '../keepalived/node-configuration.ts';
 import { toIpAddressKey } from '../keepalived/words/ip-address.ts';
 import type { NodeInput } from '../translation.ts';
-import { checkConsistencyAcrossNodes, reportSwappedOrDuplicateConfigFiles } from './across-nodes.ts';
+import { checkConsistencyAcrossNodes } from './across-nodes.ts';
 import { buildClusterNodes } from './cluster-nodes.ts';
 import {
   type FailoverAddress,
@@ -17,6 +17,7 @@ import {
 } from './failover-cluster.ts';
 import { clusterFindings } from './findings.ts';
 import { createTestForSeparateClusters } from './host-groups.ts';
+import { reportSwappedOrDuplicateConfigFiles } from './mixed-up-files.ts';
 import { checkAdvertsReachAllNodes } from './unicast-peers.ts';
 
 /** Merges the configurations of all nodes into one model of the cluster, and reports where the nodes disagree. */
@@ -128,7 +129,10 @@ function reportSyncGroupMissingOnNodes(group: FailoverGroup): Diagnostic | [] {
   if (!first || nodes === '') return [];
   return report(clusterFindings.syncGroupsDiffer, {
     summary: `vrrp_sync_group ${first.configured.name} of ${first.node} is missing on ${nodes}`,
-    detail: `With Keepalived, ${nodes} can keep the VIPs of one instance when another instance fails. Pacemaker keeps all of these instances together on every node, so one failure moves or stops all of their VIPs.`,
+    detail:
+      `With Keepalived, ${nodes} can keep the VIPs of one instance when another instance fails. ` +
+      'Pacemaker keeps all of these instances together on every node, ' +
+      'so one failure moves or stops all of their VIPs.',
     at: first.configured.directive.directive.span,
     help: 'configure the sync group on all nodes, or on none',
   });

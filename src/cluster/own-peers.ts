@@ -61,7 +61,8 @@ export function reportPeersThatAreLocalAddresses(
         detail:
           own.role === 'a VIP'
             ? 'Adverts to a VIP reach only the node that holds it. A node that receives no adverts becomes master too.'
-            : 'The address belongs either to this node or to its peer. One of the two instances therefore stays in FAULT, or its adverts do not reach the peer.',
+            : 'The address belongs either to this node or to its peer. ' +
+              'One of the two instances therefore stays in FAULT, or its adverts do not reach the peer.',
         after: 'The cluster does not use adverts, but Corosync’s addresses can come from these lines.',
         at: peer.from.directive.span,
         notes: [{ text: `${own.instance.name} uses the address here`, at: own.from.directive.span }],

@@ -7,7 +7,6 @@ import {
   findConfigLinesToShowInWarning,
   getDirectivePosition,
   joinNodeNames,
-  removeNodesWithDuplicateConfig,
   splitBrainIsFixed,
 } from './across-nodes.ts';
 import {
@@ -22,6 +21,7 @@ import {
   type Member,
 } from './failover-cluster.ts';
 import { clusterFindings } from './findings.ts';
+import { removeNodesWithDuplicateConfig } from './mixed-up-files.ts';
 import { reportPeersThatAreLocalAddresses } from './own-peers.ts';
 
 /** Reports nodes that cannot send adverts, or whose adverts do not reach all other nodes. */
@@ -135,7 +135,9 @@ function reportTooFewPeerAddresses(name: string, members: readonly Member[]): Di
   // Each node needs an address, so unicast_peer and unicast_src_ip must together name at least one address per node.
   if (texts.size >= members.length) return [];
   return report(clusterFindings.transportDiffers, {
-    summary: `unicast_peer of ${name} has only ${[...texts.values()].join(', ')} on ${joinNodeNames(members, ' and ')}: one node lists itself, and another node is in no list`,
+    summary:
+      `unicast_peer of ${name} has only ${[...texts.values()].join(', ')} on ` +
+      `${joinNodeNames(members, ' and ')}: one node lists itself, and another node is in no list`,
     detail: unlistedNodeDetail,
     after: splitBrainIsFixed,
     ...findConfigLinesToShowInWarning(

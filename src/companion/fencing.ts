@@ -87,7 +87,8 @@ const device = createValidatorForMappingWithFixedKeys(
     ),
     nodes: defineRequiredYamlKey(
       fencedNodes,
-      'The node or list of nodes that the device can fence. If the device uses other names, such as plug numbers or VM names, map each node to its name on the device.',
+      'The node or list of nodes that the device can fence. If the device uses other names, ' +
+        'such as plug numbers or VM names, map each node to its name on the device.',
     ),
     parameters: defineOptionalYamlListKey(
       parameters,

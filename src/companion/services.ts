@@ -141,7 +141,8 @@ const ganesha = defineNamedJsonSchema(
     ),
     state: defineOptionalYamlKey(
       path,
-      'The directory in which the server records its clients, so that they keep their locks after a failover. The default is `ganesha` in the directory of the file system.',
+      'The directory in which the server records its clients, so that they keep their locks after a ' +
+        'failover. The default is `ganesha` in the directory of the file system.',
     ),
   }),
 );
@@ -261,7 +262,9 @@ const serviceKeysValidator = createValidatorForMappingWithFixedKeys(
           (name, score): NeededBy => ({ instance: name, score }),
         ),
       }),
-      'Instances that may run only on nodes where this clone runs. Alternatively, map each instance to a weight, so that it also stays up if no node runs the clone. The weight decides between nodes that lack different services.',
+      'Instances that may run only on nodes where this clone runs. ' +
+        'Alternatively, map each instance to a weight, so that it also stays up if no node runs the clone. ' +
+        'The weight decides between nodes that lack different services.',
     ),
     parameters: defineOptionalYamlListKey(parameters, "The agent's parameters."),
     operations: defineOptionalYamlListKey(

@@ -63,7 +63,8 @@ export function compareOldAndNewOutputDirectory(pair: DirectoryPair): ClusterCom
     return undefined;
   const hostNotices = newHosts.map(
     ({ path, vip }) =>
-      `The new file ${path} has the VIP ${vip}, but is not an input file of this output directory. If it belongs to a new node, write the directory again with -o and the files of all nodes.`,
+      `The new file ${path} has the VIP ${vip}, but is not an input file of this output directory. ` +
+      'If it belongs to a new node, write the directory again with -o and the files of all nodes.',
   );
   const notices = [...warnIfDirectoryIsOutdated(pair), ...hostNotices].map(escapeToSingleLine);
   return {

@@ -107,7 +107,10 @@ function describeChangedFailovers(before: Plan, after: Plan): string[] {
   return simulateFailovers(after).flatMap((newFailover) => {
     const oldFailover = oldFailovers.get(keyOf(newFailover));
     if (!oldFailover || oldFailover.to === newFailover.to) return [];
-    return `If ${newFailover.cause}, ${newFailover.group} ${describeFailoverResult(newFailover)}. Before the change, it ${describeFailoverResult(oldFailover, true)}.`;
+    return (
+      `If ${newFailover.cause}, ${newFailover.group} ${describeFailoverResult(newFailover)}. ` +
+      `Before the change, it ${describeFailoverResult(oldFailover, true)}.`
+    );
   });
 }
 
@@ -332,7 +335,8 @@ function explainChangedPenaltyScore(before: Plan, after: Plan): string[] {
     ([id, score]) => (oldScores.get(id) ?? score) !== score,
   );
   const explanation =
-    'Constraints that end in -unreported get a new score. Their effect stays the same: a node does not take over VIPs from another node until its checks have reported.';
+    'Constraints that end in -unreported get a new score. Their effect stays the same: ' +
+    'a node does not take over VIPs from another node until its checks have reported.';
   return hasScoreChanged ? [explanation] : [];
 }
 

@@ -127,7 +127,13 @@ function checkUnicastWithoutInterface(
   if (!isSure && !isReleaseAssumed) return [];
   return report(keepalivedFindings.notRunToday, {
     summary: `keepalived ${isSure ? release : '2.2.5 to 2.2.7 (Debian 12)'} does not run vrrp_instance ${instance.name} without an interface`,
-    detail: `${isLocal ? 'Its source address is link-local, so Keepalived' : isSure ? 'In this release Keepalived' : 'If the node has one of these releases, Keepalived'} exits, although the instance is unicast. This node holds no VIP today.`,
+    detail:
+      (isLocal
+        ? 'Its source address is link-local, so Keepalived'
+        : isSure
+          ? 'In this release Keepalived'
+          : 'If the node has one of these releases, Keepalived') +
+      ' exits, although the instance is unicast. This node holds no VIP today.',
     after: `After the migration, Pacemaker runs the VIPs of ${instance.name}. After a rollback they would be down again, because Keepalived does not run them.`,
     at: instance.directive.directive.span,
     help: 'add: interface NAME; or give the release of the host with --keepalived',

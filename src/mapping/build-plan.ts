@@ -82,7 +82,8 @@ function warnOfPasswordsInCommands(configurations: readonly NodeConfiguration[])
     report(pacemakerFindings.passwordInCommand, {
       summary: `the command of ${words[0].value} contains a password`,
       detail:
-        'The password is in the generated files, where anyone with access to their repository can read it. It is also in the cluster configuration, which the group haclient can read.',
+        'The password is in the generated files, where anyone with access to their repository can read ' +
+        'it. It is also in the cluster configuration, which the group haclient can read.',
       at: span,
       notes: others
         .slice(0, maxExtraPasswordLines)

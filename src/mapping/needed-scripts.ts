@@ -69,7 +69,8 @@ export const scriptSecurity: Rule = {
       outcomes: explainLinesInReport(
         context.cluster.configurations.flatMap((node) => findGlobalDefsLines(node, 'enable_script_security')),
         'not-needed',
-        'Keepalived refused to run a script as root if other users could modify it. In this configuration, root runs no scripts other than programs from system packages.',
+        'Keepalived refused to run a script as root if other users could modify it. ' +
+          'In this configuration, root runs no scripts other than programs from system packages.',
       ),
     };
   },

@@ -42,7 +42,11 @@ export function explainWhyHostsMayBeSeveralClusters(hosts: readonly Host[]): str
     ];
     const signs = listEvidenceOfSeparateClusters(hostsWithVip);
     if (signs.length > 0)
-      return `${hostsWithVip.length} hosts have the VIP ${vipEntries[0].vip.text}, but ${signs.join(', and ')}. They may be one misconfigured cluster, or several clusters on separate networks.`;
+      return (
+        `${hostsWithVip.length} hosts have the VIP ${vipEntries[0].vip.text}, ` +
+        `but ${signs.join(', and ')}. ` +
+        'They may be one misconfigured cluster, or several clusters on separate networks.'
+      );
   }
   const repeated = [...groupByKey(hosts, ({ node }) => node)].find(([, named]) => named.length > 1);
   if (repeated)

@@ -221,7 +221,8 @@ function renderReportAsText(report: VerificationReport): string {
     leftOut.length > 0 &&
       `not compared, because they follow a promotable resource, or have no VIPs of their own: ${leftOut.join(', ')}`,
     report.notCompared &&
-      `not compared: configuration that Keepalived skips today, and adverts that do not arrive (${report.notCompared.join(', ')}): see the warnings of kp2pcm check`,
+      'not compared: configuration that Keepalived skips today, and adverts that do not arrive ' +
+        `(${report.notCompared.join(', ')}): see the warnings of kp2pcm check`,
     neverStarted &&
       `no node can hold the VIPs of ${neverStarted.join(', ')}, even if nothing has failed: see the warnings of kp2pcm check`,
     ...unannounced.map(formatBehaviourDifferenceForReport),

@@ -81,5 +81,8 @@ export function formatProbeResult(result: ProbeResult): string {
   const { address, sent, lost, longestGapMs, gapAtMs, changes, twoOwnersMs } = result;
   const order = changes.map(([at, node]) => `${node}@${at}`).join(' > ') || 'nobody';
   const runs = result.lostRuns.map(([at, count]) => `${count}@${at}`).join(' ');
-  return `${address}: sent ${sent}, lost ${lost}${runs && ` (${runs})`}, longest gap ${longestGapMs} ms at ${gapAtMs}, two owners ${twoOwnersMs} ms, answered by ${order}`;
+  return (
+    `${address}: sent ${sent}, lost ${lost}${runs && ` (${runs})`}, ` +
+    `longest gap ${longestGapMs} ms at ${gapAtMs}, two owners ${twoOwnersMs} ms, answered by ${order}`
+  );
 }

@@ -79,6 +79,8 @@ export function explainOmittedParameters(plan: Plan, omitsNodad: boolean): strin
       ? ` Also add nodad=true to ${ipv6Vips.join(', ')}, or each move takes about 2 s longer.`
       : '';
   return [
-    `PARAMETERS: add ${parameterText} to each IPaddr2 resource. ${purpose}${nodad} This file leaves them out, because the tool refuses a parameter that the installed agent lacks. Add only those that the metadata of the installed IPaddr2 lists, and look again after each upgrade of resource-agents.`,
+    `PARAMETERS: add ${parameterText} to each IPaddr2 resource. ${purpose}${nodad} This file leaves them ` +
+      'out, because the tool refuses a parameter that the installed agent lacks. Add only those that the ' +
+      'metadata of the installed IPaddr2 lists, and look again after each upgrade of resource-agents.',
   ];
 }

@@ -7,7 +7,9 @@ export function buildWatchdogCommands({ cluster: { watchdog, origins } }: PlanBo
   if (!watchdog) return [];
   const options = Object.entries(listSbdOptions(watchdog)).map(([name, value]) => `${name}=${value}`);
   const why =
-    'sbd starts with the next start of the cluster; pcs must not validate the watchdog, because that opens it and can reset the node; --force is needed because pcs does not know SBD_SYNC_RESOURCE_STARTUP';
+    'sbd starts with the next start of the cluster; pcs must not validate the watchdog, ' +
+    'because that opens it and can reset the node; --force is needed because pcs does not know ' +
+    'SBD_SYNC_RESOURCE_STARTUP';
   return [
     {
       step: 'cluster',

@@ -16,9 +16,14 @@ export function describeDatabases({ configurations }: FailoverCluster): string[]
   const words = configurations.flatMap(listWordsOfChecksAndScripts);
   return Object.entries(databasePatterns).flatMap(([database, pattern]) => {
     if (promoted.has(database))
-      return `Your scripts may promote ${database}. The cluster can promote the database instead, and let the VIPs follow it. docs/database.md describes the key "instances" for that.`;
+      return (
+        `Your scripts may promote ${database}. The cluster can promote the database instead, ` +
+        'and let the VIPs follow it. docs/database.md describes the key "instances" for that.'
+      );
     return words.some((word) => pattern.test(word))
-      ? `Your checks or scripts seem to be about ${database}. If the database has a primary and a standby, the cluster can promote it, and let the VIPs follow the primary. docs/database.md describes the key "instances" for that.`
+      ? `Your checks or scripts seem to be about ${database}. ` +
+          'If the database has a primary and a standby, the cluster can promote it, ' +
+          'and let the VIPs follow the primary. docs/database.md describes the key "instances" for that.'
       : [];
   });
 }

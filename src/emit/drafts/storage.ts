@@ -125,7 +125,8 @@ function warnAboutExportsWithoutFsid(exports: readonly ExportEntry[]): string[] 
     if (/(?:^|,)fsid=/.test(options)) directories.delete(directory);
   return [...directories].map(
     (directory) =>
-      `The fsid of ${directory} is new. Connected clients may have to mount the export again, so add the fsid to /etc/exports in a maintenance window before the migration.`,
+      `The fsid of ${directory} is new. Connected clients may have to mount the export again, ` +
+      'so add the fsid to /etc/exports in a maintenance window before the migration.',
   );
 }
 

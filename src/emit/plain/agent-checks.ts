@@ -81,7 +81,9 @@ function checkThatDestinationIsFree({ attributes }: Primitive): AgentCheck {
   const list = formatShellCommand('ip', flag, '-o', 'route', 'show', 'exact', destination, 'table', table);
   return {
     command: `! ${list} metric ${metric} 2>/dev/null | grep -vwE "proto (18|keepalived)"`,
-    failure: `a node has its own route to ${destination}, see above, so the agent Route cannot add the virtual route. Give the node's route a higher metric, or ${otherAgents}.`,
+    failure:
+      `a node has its own route to ${destination}, see above, so the agent Route cannot add the virtual ` +
+      `route. Give the node's route a higher metric, or ${otherAgents}.`,
   };
 }
 

@@ -17,7 +17,9 @@ export function listChecksForPlainScripts(plan: Plan) {
     const [first] = resources;
     if (!first) return [];
     const canBeRole = first.agent.startsWith('ocf:kp2pcm:track');
-    const advice = ` If that is by design, translate again with this in kp2pcm.yaml: checks: { ${first.id.replace(/^\w+-/, '')}: { succeeds-on: one-node } } (or some-nodes)`;
+    const advice =
+      ' If that is by design, translate again with this in kp2pcm.yaml: checks: ' +
+      `{ ${first.id.replace(/^\w+-/, '')}: { succeeds-on: one-node } } (or some-nodes)`;
     return {
       id: first.id,
       attribute,

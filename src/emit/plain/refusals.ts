@@ -24,7 +24,8 @@ export function reportFeaturesUnsupportedInPlainMode(
       reportUnsupportedFeature({
         what: 'a plan of the fast profile',
         reason:
-          'The agents of that profile need a background process that is written in Python. An output directory keeps its profile unless you pass --agents standard.',
+          'The agents of that profile need a background process that is written in Python. ' +
+          'An output directory keeps its profile unless you pass --agents standard.',
         origin: undefined,
       }),
     ];

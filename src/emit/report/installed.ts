@@ -19,12 +19,15 @@ const agentUses: Readonly<Record<string, readonly [does: string, without: string
   ],
   'virtual-route': [
     'adds a route that ocf:heartbeat:Route cannot add',
-    'Give the route a gateway (`via`) and use no other options than `dev`, `src` and `table`. The route must be the same on all nodes, and no other route may have its destination. Move a default route to the network configuration of the nodes.',
+    'Give the route a gateway (`via`) and use no other options than `dev`, `src` and `table`. ' +
+      'The route must be the same on all nodes, and no other route may have its destination. ' +
+      'Move a default route to the network configuration of the nodes.',
   ],
   'virtual-rule': ['adds a policy routing rule', 'Move the rule to the network configuration of every node.'],
   'track-script': [
     'runs a track script',
-    'If the script only checks whether a service is running, list that service under `checks` in kp2pcm.yaml (`kp2pcm init` suggests the entry). Then run kp2pcm with `--manage-services`.',
+    'If the script only checks whether a service is running, list that service under `checks` in ' +
+      'kp2pcm.yaml (`kp2pcm init` suggests the entry). Then run kp2pcm with `--manage-services`.',
   ],
   'track-process': [
     'counts processes',

@@ -147,12 +147,18 @@ export function describeClusterLayout(plan: Plan): string {
   const groupsWithoutFailback = instances.flatMap(({ preempts, group }) => (preempts ? [] : [group]));
   const allGroupsFailBack = groupsWithoutFailback.length === 0;
   const isMixed = !allGroupsFailBack && groupsWithoutFailback.length < instances.length;
-  const failbackPhrase = `${allGroupsFailBack || isMixed ? 'fail back' : 'do not fail back'}${isMixed ? `, except for ${joinWithAnd(groupsWithoutFailback)}` : ''}`;
+  const failbackPhrase =
+    `${allGroupsFailBack || isMixed ? 'fail back' : 'do not fail back'}` +
+    `${isMixed ? `, except for ${joinWithAnd(groupsWithoutFailback)}` : ''}`;
   if (activeNodes.length === 1 && passiveNodes.length === 1)
     return `The new cluster is active/passive: ${activeNames} is active, and ${passiveNames} is passive.`;
   const failbackSentence = `When a failed node recovers, its resource groups ${failbackPhrase}`;
   if (passiveNodes.length > 1)
-    return `The new cluster has several passive nodes (N+M): ${activeNames} ${activeNodes.length === 1 ? 'is' : 'are'} active, and ${passiveNames} are passive. ${failbackSentence}.`;
+    return (
+      'The new cluster has several passive nodes (N+M): ' +
+      `${activeNames} ${activeNodes.length === 1 ? 'is' : 'are'} active, and ${passiveNames} are passive. ` +
+      `${failbackSentence}.`
+    );
   // Choose the standard term for this topology of several active nodes and one passive node: "N-to-1" with failback,
   // "N+1" without. Use neither term if only some resource groups fail back.
   const layout = isMixed

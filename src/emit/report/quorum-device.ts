@@ -12,7 +12,9 @@ export function describeQuorumDevice({ cluster: { quorumDevice }, nodes, instanc
     half: nodes.length === 2 ? 'a node' : 'half of the nodes',
     tie:
       preferredNodes.size > 1
-        ? `If both sides hold VIPs, the side of ${tieBreaker} wins, because no other node is preferred for more VIPs. Its own VIPs stay up. The other side stops its VIPs, and they start on the winning side, as after the failure of a node.`
+        ? `If both sides hold VIPs, the side of ${tieBreaker} wins, because no other node ` +
+          'is preferred for more VIPs. Its own VIPs stay up. The other side stops its VIPs, ' +
+          'and they start on the winning side, as after the failure of a node.'
         : `Its VIPs stay up. If no side has a working VIP, the side of ${tieBreaker} wins.`,
   };
 }

@@ -38,14 +38,21 @@ function explainVoteOfQuorumDevice({ fencing }: QuorumSettings, nodeCount: numbe
   ];
   if (nodeCount === 2)
     return {
-      partition: `If the nodes lose contact, the node that gets the vote of the quorum device holds the VIPs. The other node ${loser}. With Keepalived, both nodes held the VIPs.`,
+      partition:
+        'If the nodes lose contact, the node that gets the vote of the quorum device holds the VIPs. ' +
+        `The other node ${loser}. With Keepalived, both nodes held the VIPs.`,
       singleNodeStart:
         'A node that starts alone activates the VIPs if it reaches the quorum device. With Keepalived, it needed no other machine.',
     };
   const majority = countNodesNeededForQuorum(nodeCount);
   return {
-    partition: `If the nodes lose contact, the partition with at least ${majority} of the ${nodeCount} nodes holds the VIPs. The quorum device decides between two equal halves. Each other node ${loser}. With Keepalived, every partition held the VIPs, even a single node.`,
-    singleNodeStart: `No resource starts until ${majority} of the ${nodeCount} nodes are up, or ${majority - 1} nodes and the quorum device. With Keepalived, one node was enough.`,
+    partition:
+      `If the nodes lose contact, the partition with at least ${majority} of the ${nodeCount} nodes holds ` +
+      `the VIPs. The quorum device decides between two equal halves. Each other node ${loser}. ` +
+      'With Keepalived, every partition held the VIPs, even a single node.',
+    singleNodeStart:
+      `No resource starts until ${majority} of the ${nodeCount} nodes are up, ` +
+      `or ${majority - 1} nodes and the quorum device. With Keepalived, one node was enough.`,
   };
 }
 
@@ -57,7 +64,10 @@ function explainWatchdogWithoutDevice(nodeCount: number) {
     ? ' Of two equal halves, the one with the first node continues (auto_tie_breaker).'
     : '';
   return {
-    partition: `If the nodes lose contact, the partition with at least ${majority} of the ${nodeCount} nodes holds the VIPs.${halves} Each other node is reset by its watchdog. With Keepalived, every partition held the VIPs, even a single node.`,
+    partition:
+      `If the nodes lose contact, the partition with at least ${majority} of the ${nodeCount} nodes ` +
+      `holds the VIPs.${halves} Each other node is reset by its watchdog. ` +
+      'With Keepalived, every partition held the VIPs, even a single node.',
     singleNodeStart:
       'A node that starts alone has no quorum, and waits for the others. With Keepalived, one node was enough.',
   };
@@ -76,8 +86,10 @@ function explainNoQuorumPolicy(
     return {
       partition:
         fencing === 'devices'
-          ? 'If the nodes lose contact, every partition tries to fence the others, even a single node. The fastest partition holds the VIPs. If they are equally fast, all nodes may be fenced.'
-          : `If the nodes lose contact, every partition activates all VIPs (split brain)${splitBrainSuffix}. When contact is restored, each VIP stays on only one node.`,
+          ? 'If the nodes lose contact, every partition tries to fence the others, even a single node. ' +
+            'The fastest partition holds the VIPs. If they are equally fast, all nodes may be fenced.'
+          : 'If the nodes lose contact, every partition activates all VIPs (split ' +
+            `brain)${splitBrainSuffix}. When contact is restored, each VIP stays on only one node.`,
       singleNodeStart: 'A node that starts alone activates the VIPs, as with Keepalived.',
     };
   const majority = countNodesNeededForQuorum(nodeCount);
@@ -89,7 +101,8 @@ function explainNoQuorumPolicy(
     suicide:
       fencing === 'devices'
         ? 'The nodes of a partition without quorum are fenced.'
-        : 'The nodes of a partition without quorum should be fenced. Fencing is off here, so the policy cannot be enforced. Choose another policy, or add fencing.',
+        : 'The nodes of a partition without quorum should be fenced. ' +
+          'Fencing is off here, so the policy cannot be enforced. Choose another policy, or add fencing.',
     demote: `${stop} Promoted resources are demoted instead of stopped, but this plan does not create any.`,
   };
   return {
@@ -112,9 +125,15 @@ export function describeMajorityRequirement(
   if (nodeCount < 3 || !['stop', 'demote'].includes(quorumPolicy)) return '';
   const majority = countNodesNeededForQuorum(nodeCount);
   if (quorumDevice)
-    return `If fewer than ${majority - 1} of the ${nodeCount} nodes are up, all VIPs are down. Without the quorum device, ${majority} nodes must be up. With Keepalived, one node was enough.`;
+    return (
+      `If fewer than ${majority - 1} of the ${nodeCount} nodes are up, all VIPs are down. ` +
+      `Without the quorum device, ${majority} nodes must be up. With Keepalived, one node was enough.`
+    );
   if (fencing === 'watchdog')
-    return `If fewer than ${majority} of the ${nodeCount} nodes are up, the remaining nodes can lose quorum and reset themselves. All VIPs are then down. With Keepalived, one node was enough.`;
+    return (
+      `If fewer than ${majority} of the ${nodeCount} nodes are up, the remaining nodes can lose quorum ` +
+      'and reset themselves. All VIPs are then down. With Keepalived, one node was enough.'
+    );
   const advice =
     fencing === 'devices'
       ? 'Keep this rule: without it, nodes that lose contact could all fence each other.'
@@ -132,9 +151,15 @@ function describeStopOnQuorumLoss(
   const majority = countNodesNeededForQuorum(nodeCount);
   if (nodeCount === 2)
     return fencing === 'devices'
-      ? 'If the nodes lose contact, both keep quorum (two_node), and each tries to fence the other. The node that fences first keeps running and holds the VIPs. A delay on a fencing device decides this race. With Keepalived, both nodes held the VIPs.'
+      ? 'If the nodes lose contact, both keep quorum (two_node), and each tries to fence the other. ' +
+          'The node that fences first keeps running and holds the VIPs. ' +
+          'A delay on a fencing device decides this race. With Keepalived, both nodes held the VIPs.'
       : `If the nodes lose contact, both keep quorum (two_node). Without fencing, both activate all VIPs (split brain)${splitBrainSuffix}.`;
   const halves =
     nodeCount % 2 === 0 ? ' If the cluster splits into two equal halves, all VIPs are down.' : '';
-  return `If the nodes lose contact, the partition with at least ${majority} of the ${nodeCount} nodes holds the VIPs. A smaller partition releases them. With Keepalived, every partition held the VIPs, even a single node.${halves}`;
+  return (
+    `If the nodes lose contact, the partition with at least ${majority} of the ${nodeCount} ` +
+    'nodes holds the VIPs. A smaller partition releases them. ' +
+    `With Keepalived, every partition held the VIPs, even a single node.${halves}`
+  );
 }

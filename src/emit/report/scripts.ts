@@ -30,7 +30,9 @@ export function listDecisionsAboutData({ dataScripts = [], plain }: Plan) {
         ? `${unchecked}, so two nodes can have the disk mounted. Decide whether the cluster should mount the disk instead.`
         : target === 'DRBD'
           ? `${unchecked}, so the two copies can diverge. Decide whether the cluster should promote DRBD instead.`
-          : 'A promotion cannot be undone by moving the VIPs back: there are then two primaries with different data, unless your scripts demote one. Decide whether the cluster should promote the database instead.';
+          : 'A promotion cannot be undone by moving the VIPs back: ' +
+            'there are then two primaries with different data, unless your scripts demote one. ' +
+            'Decide whether the cluster should promote the database instead.';
     return {
       title: `Data is at stake: ${describeDataScript(dataScript)}`,
       instruction: `${moves} ${risk}`,

@@ -20,7 +20,11 @@ import { renderHeaderComment } from './head.ts';
 import { explainProtectionForAnsible } from './protection.ts';
 
 const usageInstructions = [
-  'These are variables for the Ansible role ha_cluster (fedora.linux_system_roles.ha_cluster). The role supports RHEL 8.3 and later, its derivatives, Fedora and SLES. It does not support Debian or Ubuntu. The role replaces the whole cluster configuration and starts the cluster, which activates the VIPs. To run the role while Keepalived still holds the VIPs, add the property maintenance-mode with the value true.',
+  'These are variables for the Ansible role ha_cluster (fedora.linux_system_roles.ha_cluster). ' +
+    'The role supports RHEL 8.3 and later, its derivatives, Fedora and SLES. ' +
+    'It does not support Debian or Ubuntu. The role replaces the whole cluster configuration and starts ' +
+    'the cluster, which activates the VIPs. To run the role while Keepalived still holds the VIPs, ' +
+    'add the property maintenance-mode with the value true.',
   'Set ha_cluster_hacluster_password yourself, preferably in a vault. If the nodes run firewalld, also set ha_cluster_manage_firewall: true.',
 ];
 
@@ -35,8 +39,12 @@ function explainLimitsOfCrmsh({ cluster, nodes, alerts, constraints }: Plan): st
       : [],
   );
   return [
-    'ON SLES the role uses crmsh. It then switches maintenance-mode off at its end, so stop Keepalived before you run it. Values with ha_cluster_pacemaker_shell differ between pcs and crmsh. Keep the space at the start of each rule, because crmsh needs it.',
-    `On SLES the role ignores the timers of the links. After each run, add an interface section for each link to the totem section of corosync.conf, with its linknumber and ${timers.map(([name, value]) => `knet_${name}: ${value}`).join(', ')}.`,
+    'ON SLES the role uses crmsh. It then switches maintenance-mode off at its end, so stop Keepalived ' +
+      'before you run it. Values with ha_cluster_pacemaker_shell differ between pcs and crmsh. ' +
+      'Keep the space at the start of each rule, because crmsh needs it.',
+    'On SLES the role ignores the timers of the links. ' +
+      'After each run, add an interface section for each link to the totem section of corosync.conf, ' +
+      `with its linknumber and ${timers.map(([name, value]) => `knet_${name}: ${value}`).join(', ')}.`,
     ...(alerts.length > 0
       ? ['On SLES the role creates no alerts. Take them from the output for crmsh.']
       : []),
@@ -87,7 +95,11 @@ export function renderAnsibleVariables(plan: Plan): string {
  * --force, and pcs would reject the value.
  */
 function explainOmittedClusterProperty({ name, value, origin }: Property): string {
-  return `LEFT OUT: the property ${name}, because pcs rejects its value when the role sets it. Purpose of the property: ${origin.why}. After each run of the role, run this command on one node: pcs property set --force ${name}=${value}`;
+  return (
+    `LEFT OUT: the property ${name}, because pcs rejects its value when the role sets it. ` +
+    `Purpose of the property: ${origin.why}. ` +
+    `After each run of the role, run this command on one node: pcs property set --force ${name}=${value}`
+  );
 }
 
 const cloudAgent = /^stonith:fence_(?:aws|azure_arm|gce)$/;

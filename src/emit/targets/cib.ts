@@ -112,7 +112,9 @@ const featureSet = '3.1.0';
 // options such as -x, because an XML comment must not contain `--`.
 const usageInstructions = [
   'To check this file, run: crm_verify -x cib.xml. The status section is only there for that check, and is not loaded.',
-  'To load it, run: pcs cluster cib-push cib.xml scope=configuration, or cibadmin -R -o configuration -x cib.xml. Both commands replace the whole cluster configuration. To load it while Keepalived still holds the VIPs, add maintenance-mode=true to crm_config first.',
+  'To load it, run: pcs cluster cib-push cib.xml scope=configuration, ' +
+    'or cibadmin -R -o configuration -x cib.xml. Both commands replace the whole cluster configuration. ' +
+    'To load it while Keepalived still holds the VIPs, add maintenance-mode=true to crm_config first.',
   'The node IDs are the ones that pcs cluster setup assigns if it is given the nodes in this order. crm_node -l shows the IDs in your cluster.',
 ];
 

@@ -21,7 +21,8 @@ import { explainHowToSetCorosyncTimers } from './token.ts';
 // because crmsh stores comments as XML comments, where `--` is not allowed.
 const usageInstructions = [
   'To try this file in a shadow CIB, run: crm cib new kp2pcm, then crm -c kp2pcm configure load update configure.crm',
-  'To load it, run: crm configure load update configure.crm. To load it while Keepalived still holds the VIPs, run crm configure property maintenance-mode=true first.',
+  'To load it, run: crm configure load update configure.crm. To load it while Keepalived still holds the ' +
+    'VIPs, run crm configure property maintenance-mode=true first.',
 ];
 
 /**

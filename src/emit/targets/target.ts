@@ -24,7 +24,9 @@ import { explainWhatProtectionNeedsFirst } from './protection.ts';
 import { explainHowToSetCorosyncTimers } from './token.ts';
 
 const usageInstructions = [
-  'Paste these commands into a root shell on one node of an existing cluster, or run this file there with bash -e. To configure the cluster while Keepalived still holds the VIPs, run pcs property set maintenance-mode=true first.',
+  'Paste these commands into a root shell on one node of an existing cluster, ' +
+    'or run this file there with bash -e. To configure the cluster while Keepalived still holds the VIPs, ' +
+    'run pcs property set maintenance-mode=true first.',
   'The command pcs property set changes cluster-wide settings, including fencing. Leave it out if the cluster runs other resources.',
 ];
 

@@ -6,5 +6,9 @@ import type { Plan } from '../../plan/plan.ts';
  */
 export function explainHowToSetCorosyncTimers({ cluster: { tokenMs, failoverMs } }: Plan): string {
   const timers = `token=${tokenMs} token_coefficient=0`;
-  return `COROSYNC: the failover time of ${formatSeconds(failoverMs)} in MIGRATION.md needs ${timers}, which this file does not set. Write both into the totem section of corosync.conf on every node, or run: pcs cluster config update totem ${timers}`;
+  return (
+    `COROSYNC: the failover time of ${formatSeconds(failoverMs)} in MIGRATION.md needs ${timers}, ` +
+    'which this file does not set. Write both into the totem section of corosync.conf on every node, ' +
+    `or run: pcs cluster config update totem ${timers}`
+  );
 }

@@ -88,7 +88,9 @@ function reportUnmonitoredInterfaces(
     watched.add(device);
     log.reportProblemOnLine(from, keepalivedFindings.linkNotWatched, {
       summary: `the VIPs stay on a node where ${device} has no link`,
-      detail: `Up to 1.4 Keepalived does not monitor the interface of an address. Since 2.0, all VIPs of ${getKeywordArgument(block)} move away from such a node.`,
+      detail:
+        'Up to 1.4 Keepalived does not monitor the interface of an address. ' +
+        `Since 2.0, all VIPs of ${getKeywordArgument(block)} move away from such a node.`,
       help: `add ${device} to track_interface if a lost link should cause a failover`,
     });
   }

@@ -38,7 +38,10 @@ function warnIfKeepalivedBugDisablesChecks(
       if (weight !== 0 || namesTrackedByGroup.has(name)) continue;
       log.reportProblemOnLine(from, keepalivedFindings.notRunToday, {
         summary: `keepalived ${log.release} does not track ${name} in vrrp_instance ${instance.name}`,
-        detail: `This release loses the checks of ${group ? 'the members of a sync group' : 'an instance with priority 255'}, without logging it. The VIPs stay on the node even if ${name} fails.`,
+        detail:
+          'This release loses the checks of ' +
+          `${group ? 'the members of a sync group' : 'an instance with priority 255'}, ` +
+          `without logging it. The VIPs stay on the node even if ${name} fails.`,
         after: 'After the migration, the check takes effect.',
         help: `delete the entry if ${name} should have no effect${group ? `; to make it work today, move it to vrrp_sync_group ${group.name}` : ''}`,
       });

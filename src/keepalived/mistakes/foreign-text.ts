@@ -53,7 +53,8 @@ function reportMergeConflict([first, ...others]: readonly [ConflictMarker, ...Co
   return report(mistakeFindings.mergeConflict, {
     summary: `an unfinished merge: both versions of lines ${first.at.line} to ${last.at.line} are read`,
     detail:
-      'Keepalived logs only the conflict markers, as unknown keywords. If both versions have a keyword, it usually uses the last line. It uses the list entries of both versions.',
+      'Keepalived logs only the conflict markers, as unknown keywords. If both versions have a keyword, ' +
+      'it usually uses the last line. It uses the list entries of both versions.',
     at: first.at.file === last.at.file ? joinSpans(first.at, last.at) : first.at,
     notes: others.map(({ text, at }) => ({ text, at })),
     help: 'keep one version, and delete the lines with <<<<<<<, ======= and >>>>>>>',

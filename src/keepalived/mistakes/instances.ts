@@ -41,7 +41,9 @@ function checkInterfaceName(instance: VrrpInstance): Diagnostic | [] {
     ? `name the interface instead: \`ip -br addr\` shows which one has ${name}`
     : 'name the real interface; to keep the alias, write `label` and the alias after the address';
   return report(keepalivedFindings.fatalValue, {
-    summary: `${name} is ${isAddress ? 'an address, not the name of an interface' : alias === undefined ? 'not the name of an interface' : 'an alias, not an interface'}`,
+    summary:
+      `${name} is ` +
+      `${isAddress ? 'an address, not the name of an interface' : alias === undefined ? 'not the name of an interface' : 'an alias, not an interface'}`,
     detail: 'Keepalived exits: `Non-existent interface specified in configuration`.',
     at: getArgumentPosition(line),
     help: hasStrayPunctuation ? 'give the name of a network interface' : help,
@@ -58,7 +60,9 @@ function checkPreemptArguments({ directive }: VrrpInstance): Diagnostic[] {
     const intendedKeyword = isNo ? (keyword.value === 'preempt' ? 'nopreempt' : 'preempt') : keyword.value;
     return report(keepalivedFindings.surplusWords, {
       summary: `'${word.value}' after ${keyword.value} is ignored`,
-      detail: `${keyword.value} takes no value: Keepalived ignores the word without logging it, and ${isNo ? 'does what the keyword says' : 'reads the keyword alone'}.`,
+      detail:
+        `${keyword.value} takes no value: Keepalived ignores the word without logging it, ` +
+        `and ${isNo ? 'does what the keyword says' : 'reads the keyword alone'}.`,
       at: line.directive.span,
       help: isNo ? `if it was meant to be off, write ${intendedKeyword}` : 'remove the word',
       suggestion: { at: line.directive.span, text: getWordSourceText(word) && intendedKeyword },
@@ -74,7 +78,9 @@ function checkAdvertIntervalRounding({ advertIntervalMs, version }: VrrpInstance
   const seconds = value / 1000;
   return report(keepalivedFindings.valueNotUsed, {
     summary: `advert_int ${getKeywordArgument(from)} is rounded to ${seconds} in VRRP version 2`,
-    detail: `Version 2 supports only whole seconds. Keepalived logs a message and uses ${seconds}. ${seconds > configuredSeconds ? 'Failover then takes longer than intended.' : 'A node is then considered failed sooner than intended.'}`,
+    detail:
+      `Version 2 supports only whole seconds. Keepalived logs a message and uses ${seconds}. ` +
+      `${seconds > configuredSeconds ? 'Failover then takes longer than intended.' : 'A node is then considered failed sooner than intended.'}`,
     at: getArgumentPosition(from),
     help: `write ${seconds}, or use version 3 on all nodes`,
   });
@@ -156,7 +162,8 @@ function warnOfRedundantTrackInterface({
     summary: `track_interface ${instanceInterface.value} has no effect: it is the instance's own interface`,
     detail: hasDontTrackPrimary
       ? 'Keepalived logs the entry and ignores it. With dont_track_primary the interface is not tracked at all.'
-      : `Keepalived logs the entry and ignores it. It tracks the interface anyway${hasWeight ? ', but without a weight, so a lost link puts the instance into FAULT' : ''}.`,
+      : 'Keepalived logs the entry and ignores it. It tracks the interface ' +
+        `anyway${hasWeight ? ', but without a weight, so a lost link puts the instance into FAULT' : ''}.`,
     isMinor: !hasDontTrackPrimary && !hasWeight,
     at: entry.directive.span,
     help: hasDontTrackPrimary ? 'if it should be tracked, delete dont_track_primary' : 'delete the entry',

@@ -124,14 +124,19 @@ export function warnIfScriptsNeedDefaultAccount(
   if (!first) return [];
   const after =
     nonLvsScripts.length > 0
-      ? 'After the migration, every script that the cluster still runs uses this account too. If there is such a script, migrate.sh changes nothing until the account exists on every node.'
+      ? 'After the migration, every script that the cluster still runs uses this account too. ' +
+        'If there is such a script, migrate.sh changes nothing until the account exists on every node.'
       : 'After the migration, the same applies to the scripts of the load balancer.';
   return report(keepalivedFindings.notRunToday, {
     summary: `Keepalived runs ${scripts.length === 1 ? 'this script' : `${scripts.length} scripts`} only if the account ${account} exists`,
-    detail: `enable_script_security is set, and no user is named. If the account is missing, Keepalived drops such scripts: a check has no effect, and a notify script does not run.`,
+    detail:
+      'enable_script_security is set, and no user is named. If the account is missing, ' +
+      'Keepalived drops such scripts: a check has no effect, and a notify script does not run.',
     after,
     at: (findLinesByKeyword(first.from, 'script', 'misc_path')[0] ?? first.from).directive.span,
-    help: `\`id ${account}\` on each node shows whether the account exists; if it does not, the scripts have never run, so either name a user in script_user or delete them`,
+    help:
+      `\`id ${account}\` on each node shows whether the account exists; if it does not, ` +
+      'the scripts have never run, so either name a user in script_user or delete them',
   });
 }
 
@@ -336,7 +341,10 @@ function reportUntrackedScript(
     summary: `vrrp_script ${name} never runs: no instance tracks it`,
     detail: `Keepalived logs at startup that the script is not used. A failure that it would detect causes no failover.`,
     at: getArgumentPosition(directive),
-    help: `add track_script { ${name} } to ${others.length > 0 ? 'the instances that depend on it' : `vrrp_instance ${instance?.name}`}, or delete the vrrp_script`,
+    help:
+      `add track_script { ${name} } to ` +
+      `${others.length > 0 ? 'the instances that depend on it' : `vrrp_instance ${instance?.name}`}, ` +
+      'or delete the vrrp_script',
     suggestion: isCertain
       ? {
           at: { ...close, endLine: close.line, endColumn: close.column },

@@ -236,7 +236,9 @@ function reportNamesNeededInEtcIproute2(
     if (typeof value === 'number' || words.hasFailed) continue;
     words.log.reportConfigProblem(keepalivedFindings.hostName, {
       summary: `${nameTable.label} ${value} must be a name that the host knows`,
-      detail: `Keepalived looks it up in ${nameTable.file}. If it is not there, Keepalived ${nameTable === routingNames.transport ? 'ignores the option' : 'drops the entry'}.`,
+      detail:
+        `Keepalived looks it up in ${nameTable.file}. If it is not there, ` +
+        `Keepalived ${nameTable === routingNames.transport ? 'ignores the option' : 'drops the entry'}.`,
       at: words.last.span,
       help: `write the number, or make sure that ${nameTable.file} has the name on every node`,
     });

@@ -62,8 +62,11 @@ export function findWrappedCommand(words: readonly string[]): WrappedCommand | u
 }
 
 /** Matches common programs that take the name of a program or a script only as data, or run it in a container. */
-const programThatStartsNothing =
-  /^(?:echo|printf|logger|mailx?|wall|[efz]?grep|[gm]?awk|sed|cat|head|tail|wc|cut|tr|tee|diff|cmp|\w+sum|test|ls|stat|file|rm|cp|mv|ln|touch|ch(?:mod|own|grp)|install|scp|rsync|tar|dirname|basename|realpath|readlink|which|whereis|ps|pgrep|pidof|pkill|killall|fuser|lsof|systemctl|service|journalctl|docker|podman|kubectl)$/;
+const programThatStartsNothing = new RegExp(
+  '^(?:echo|printf|logger|mailx?|wall|[efz]?grep|[gm]?awk|sed|cat|head|tail|wc|cut|tr|tee|diff|cmp|\\w+sum|' +
+    'test|ls|stat|file|rm|cp|mv|ln|touch|ch(?:mod|own|grp)|install|scp|rsync|tar|dirname|basename|realpath|readlink|' +
+    'which|whereis|ps|pgrep|pidof|pkill|killall|fuser|lsof|systemctl|service|journalctl|docker|podman|kubectl)$',
+);
 
 /** Matches the programs whose calls kp2pcm looks for. */
 const programOfInterest =

@@ -207,8 +207,11 @@ function reportBlockThatEndsTooEarly(
   return report(keepalivedFindings.blockClosesParent, {
     summary: `the block ${isList ? 'after' : 'of the unknown keyword'} '${word}' ends ${path} early`,
     detail: isList
-      ? `In ${path} Keepalived reads each line as an entry, also '${word}' and the content of its block. It treats the } of this block as the end of ${path}. The rest of ${path} is lost, also in the translation.`
-      : `Keepalived does not know '${word}', reads the content of its block as part of ${path}, and treats its } as the end of ${path}. The rest of ${path} is lost, also in the translation.`,
+      ? `In ${path} Keepalived reads each line as an entry, also '${word}' and the content of its block. ` +
+        `It treats the } of this block as the end of ${path}. ` +
+        `The rest of ${path} is lost, also in the translation.`
+      : `Keepalived does not know '${word}', reads the content of its block as part of ${path}, ` +
+        `and treats its } as the end of ${path}. The rest of ${path} is lost, also in the translation.`,
     at: span,
     ...(block?.close && { notes: [{ text: `${path} ends here for Keepalived`, at: block.close }] }),
     help: isList

@@ -87,7 +87,9 @@ function explainTranslationOfGarpDelay(
   return explainLinesInReport(
     [from],
     'approximate',
-    `Keepalived announced its VIPs a second time, this many seconds after it became MASTER. The resource agents repeat the announcement at each monitor operation, every 10 s (arp_count_refresh).${limit.reason}`,
+    'Keepalived announced its VIPs a second time, this many seconds after it became MASTER. ' +
+      'The resource agents repeat the announcement at each monitor operation, ' +
+      `every 10 s (arp_count_refresh).${limit.reason}`,
     limit.workaround,
   );
 }
@@ -97,11 +99,16 @@ function explainTranslationOfGarpSettings(
   limit: RefreshLimit,
 ): RuleOutcome[] {
   const formatTimes = (count: number) => (count === 1 ? 'once' : `${count} times`);
-  const repeatReason = `The resource agent announces a VIP ${formatTimes(repeat.value)} when it starts (arp_count). IPaddr2 sends both ARP requests and ARP replies.`;
+  const repeatReason =
+    `The resource agent announces a VIP ${formatTimes(repeat.value)} when it starts (arp_count). ` +
+    'IPaddr2 sends both ARP requests and ARP replies.';
   // Collect the lines of keepalived.conf that configure periodic gratuitous ARP. Skip a line such as vrrp_min_garp,
   // which the migration report already explains under arp_count.
   const lines = [refreshSeconds.from, refreshRepeat.from].filter((line) => line !== repeat.from);
-  const refreshReason = `Keepalived announced each VIP again every ${refreshSeconds.value} s. The resource agents announce it ${formatTimes(refreshRepeat.value)} at each monitor operation, every 10 s (arp_count_refresh).${limit.reason}`;
+  const refreshReason =
+    `Keepalived announced each VIP again every ${refreshSeconds.value} s. ` +
+    `The resource agents announce it ${formatTimes(refreshRepeat.value)} at each monitor operation, ` +
+    `every 10 s (arp_count_refresh).${limit.reason}`;
   const refreshOutcomes =
     refreshSeconds.value === 0
       ? explainLinesInReport(lines, 'equivalent', 'As with Keepalived, announcements are not repeated.')

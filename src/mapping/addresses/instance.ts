@@ -85,7 +85,9 @@ function buildPacemakerResourceGroup(group: MovingGroup): Contribution {
  */
 function warnOfGroupWithoutVips({ id, source }: MovingGroup, lines: readonly BoundDirective[]): Contribution {
   const detail =
-    'Without a VIP, migrate.sh cannot find out which node is MASTER. At the cutover, Pacemaker starts the group on a node with the highest score and runs the scripts there. If another node was MASTER, whatever the scripts move is down for a few seconds.';
+    'Without a VIP, migrate.sh cannot find out which node is MASTER. At the cutover, ' +
+    'Pacemaker starts the group on a node with the highest score and runs the scripts there. ' +
+    'If another node was MASTER, whatever the scripts move is down for a few seconds.';
   const remedy = 'test what happens when the scripts run a second time on the MASTER';
   return {
     diagnostics: [
@@ -138,7 +140,8 @@ function explainInstanceWithOnlyDuplicateVips({ source, duplicateVips }: MovingG
       [directive],
       'approximate',
       'All VIPs of this instance are already in other groups.',
-      'No action is needed if the VIPs may move with those groups. Otherwise list each VIP only in the instance whose priority, checks and scripts should apply, and translate again.',
+      'No action is needed if the VIPs may move with those groups. Otherwise list each VIP only in the ' +
+        'instance whose priority, checks and scripts should apply, and translate again.',
     ),
     ...explainLinesInReport(
       findLinesThatDefineOrPlaceVips(directive),
@@ -156,7 +159,8 @@ function explainInstanceWithOnlyDuplicateVips({ source, duplicateVips }: MovingG
 function markInstanceForManualTranslation({ directive, priority }: VrrpInstance): RuleOutcome[] {
   const coveredLines = findLinesByKeyword(directive, ...basicInstanceKeywords);
   const workaround =
-    'After you have created the VIP resources, add what the group needs: a location rule for a check or a link, `resource-stickiness` for nopreempt (`pcs resource meta`), or a resource for a route.';
+    'After you have created the VIP resources, add what the group needs: a location rule for a check or ' +
+    'a link, `resource-stickiness` for nopreempt (`pcs resource meta`), or a resource for a route.';
   const lines = findLinesThatDefineOrPlaceVips(directive).filter(
     (line) => line !== priority.from && !coveredLines.includes(line),
   );
@@ -202,7 +206,8 @@ function reportInstanceWithoutVips(
   const lostNotifications = [...(smtpAlert.value ? ['mail'] : []), ...listeners];
   const detail =
     lostNotifications.length > 0
-      ? `There is nothing for Pacemaker to run. Keepalived reported the state changes of the instance by ${lostNotifications.join(' and ')}. The cluster does not.`
+      ? 'There is nothing for Pacemaker to run. Keepalived reported the state changes of the instance by ' +
+        `${lostNotifications.join(' and ')}. The cluster does not.`
       : 'There is nothing for Pacemaker to run, and nothing happens when the state of the instance changes.';
   const instanceReason = 'The instance has no VIP, so there is nothing for Pacemaker to run.';
   const lineReason = 'The instance has no VIP, so this line has no effect.';
@@ -285,7 +290,8 @@ function explainTranslationOfSyncGroups({ cluster, groups }: RuleContext): RuleO
         ...explainLinesInReport(
           otherNodes === '' ? [] : [directive],
           'approximate',
-          `${together} Keepalived does not group all of these instances on ${otherNodes}. It can keep some of the VIPs there after a failure, whereas Pacemaker moves or stops them all.`,
+          `${together} Keepalived does not group all of these instances on ${otherNodes}. ` +
+            'It can keep some of the VIPs there after a failure, whereas Pacemaker moves or stops them all.',
           'No action is needed if the instances belong together. Otherwise remove the sync group on all nodes, and translate again.',
         ),
         ...explainLinesInReport(
@@ -331,7 +337,9 @@ function warnOfUnequalWeightsInSyncGroup({ groups, options }: RuleContext): Diag
     [...getEffectiveTrackEntries(source).partial].map((from) =>
       report(pacemakerFindings.partialWeight, {
         summary: `the weight of ${from.directive.words[0].value} applies to some members of ${source.name} only`,
-        detail: `Keepalived moves the group only if all of its members would move. In Pacemaker, the weight applies to the whole group ${id} and may move it. ${partialExample}`,
+        detail:
+          'Keepalived moves the group only if all of its members would move. ' +
+          `In Pacemaker, the weight applies to the whole group ${id} and may move it. ${partialExample}`,
         at: from.directive.span,
         help: `track the object in ${supportsTrackingInSyncGroups(options) ? 'the vrrp_sync_group, or in ' : ''}every member with the same weight`,
       }),

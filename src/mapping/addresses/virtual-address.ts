@@ -74,7 +74,9 @@ function listUnsupportedVipFeatures({
   const rejectedOption = findVipOptionRejectedByKernel(address);
   if (rejectedOption !== undefined) {
     const { text } = address.address;
-    const detail = `${kernelRejectionReasons[rejectedOption]} Keepalived logs the error and continues without the VIP. Pacemaker adds the VIP without the option.`;
+    const detail =
+      `${kernelRejectionReasons[rejectedOption]} Keepalived logs the error and continues without the VIP. ` +
+      'Pacemaker adds the VIP without the option.';
     const diagnostic = report(pacemakerFindings.addressRefused, {
       summary: `no node holds ${text}, because the kernel rejects it with ${rejectedOption}`,
       detail,
@@ -89,7 +91,9 @@ function listUnsupportedVipFeatures({
       reason:
         'The VIP loses the virtual MAC address that its entry requests, and moves to the base interface.',
       workaround:
-        'To keep a virtual MAC address, move the VIP to a separate instance with use_vmac and the interface of the entry, and translate with `--vmac macvlan`. Otherwise, before the cutover, remove static ARP entries and port security for the old MAC address from hosts and switches.',
+        'To keep a virtual MAC address, move the VIP to a separate instance with use_vmac and the ' +
+        'interface of the entry, and translate with `--vmac macvlan`. Otherwise, before the cutover, ' +
+        'remove static ARP entries and port security for the old MAC address from hosts and switches.',
     });
   // Report a VIP that moves from Keepalived's macvlan or ipvlan interface to the parent interface, such as eth0.
   const bases = [...new Set(Object.values(interfaces))].join(' or ');
@@ -137,7 +141,10 @@ function translateVipLabel({ id, address, interfaces }: MovingAddress) {
     const labelText = label === '' ? 'an empty label' : `label ${label}`;
     return {
       reason: `${labelText.replace(/^./, (first) => first.toUpperCase())} is left out: ${why}.`,
-      workaround: `No action is needed unless a program uses the label. In that case, use the same short label of the form interface:word in all files, reload Keepalived and translate again. Alternatively, set a label after the migration with \`pcs resource update ${id} iflabel=web\`.`,
+      workaround:
+        'No action is needed unless a program uses the label. In that case, use the same short label ' +
+        'of the form interface:word in all files, reload Keepalived and translate again. ' +
+        `Alternatively, set a label after the migration with \`pcs resource update ${id} iflabel=web\`.`,
       diagnostic: report(pacemakerFindings.labelTooLong, {
         summary: `${labelText} is left out: ${why}`,
         at: address.entries[place]?.configured.from.directive.span,
@@ -321,7 +328,9 @@ const name = 'virtual-address';
 export const virtualAddress: Rule = {
   name,
   sentence:
-    'a VIP becomes an ocf:heartbeat:IPaddr2 resource, or an ocf:kp2pcm:vip if it has an option that IPaddr2 lacks; in the fast profile the VIPs of an instance share an ocf:kp2pcm:vip resource, which moves without downtime',
+    'a VIP becomes an ocf:heartbeat:IPaddr2 resource, or an ocf:kp2pcm:vip if it has an option that ' +
+    'IPaddr2 lacks; in the fast profile the VIPs of an instance share an ocf:kp2pcm:vip resource, ' +
+    'which moves without downtime',
   translateToPacemaker({ groups, groupsWithOnlyDuplicateVips }) {
     const taken = findVipsWithTakenAddress(groups);
     return [
@@ -500,8 +509,14 @@ function reportDuplicateAddresses(group: MovingGroup): Contribution[] {
       // neither a resource group nor a location constraint for that instance. So add `pcs constraint location` to the
       // commands that the administrator is told to run.
       const locationStep = group.addresses.length > 0 ? '' : location;
-      const instruction = `Create the resource after the migration: \`pcs resource create ${id} ${formatAgentArguments(address.first, otherInterface, group)}\`, then \`pcs resource group add ${group.id} ${id}\`${locationStep}. Until then, no node holds the VIP on ${otherInterface}.`;
-      const manualReason = `The group ${otherGroupId} also has this VIP, and the scripts cannot distinguish the two. Either they share an interface on some nodes, or one of them was on an interface that Keepalived created.`;
+      const instruction =
+        `Create the resource after the migration: \`pcs resource create ${id} ` +
+        `${formatAgentArguments(address.first, otherInterface, group)}\`, then \`pcs resource group add ` +
+        `${group.id} ${id}\`${locationStep}. Until then, no node holds the VIP on ${otherInterface}.`;
+      const manualReason =
+        `The group ${otherGroupId} also has this VIP, and the scripts cannot distinguish the two. ` +
+        'Either they share an interface on some nodes, or one of them was on an interface ' +
+        'that Keepalived created.';
       const vipText = `${text} on ${otherInterface}`;
       return {
         outcomes: explainLinesInReport(from, 'manual', manualReason, instruction),

@@ -32,7 +32,9 @@ export const corosyncLinkPerInterface: Rule = {
         ? `VRRP runs on ${used.join(', ')}, but Corosync has only one link`
         : `VRRP runs on ${used.join(', ')}, but Corosync has no link on ${unlinked.join(', ')}`;
     const detail =
-      'If only Corosync’s network fails, the nodes lose contact, and that affects all VIPs. VIPs on the other networks can become active on two nodes (split brain) or move unnecessarily. With Keepalived, they were not affected.';
+      'If only Corosync’s network fails, the nodes lose contact, and that affects all VIPs. ' +
+      'VIPs on the other networks can become active on two nodes (split brain) or move unnecessarily. ' +
+      'With Keepalived, they were not affected.';
     const remedy = `list one fixed address on each of ${used.join(', ')} under \`nodes\` in kp2pcm.yaml, for ${node} and in the same order for the other nodes`;
     return {
       cluster: { unlinkedInterfaces: unlinked },

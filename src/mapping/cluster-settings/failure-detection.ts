@@ -40,7 +40,9 @@ export const failureDetection: Rule = {
     const isSlower = failoverMs < shortestMs + estimateWaitForLostNodeMs(context, tokenMs);
     const fidelity = isSlower ? 'approximate' : 'equivalent';
     const reasonPrefix = reason ? `${reason}; ` : '';
-    const why = `${reasonPrefix}Keepalived took up to ${formatSeconds(failoverMs)} to take over the VIPs of a failed node; with this token they are up on another node after about ${formatSeconds(afterMs)}`;
+    const why =
+      `${reasonPrefix}Keepalived took up to ${formatSeconds(failoverMs)} to take over the VIPs of a ` +
+      `failed node; with this token they are up on another node after about ${formatSeconds(afterMs)}`;
     const isFast = decideWhichResourceAgentsToUse(context.options) === 'fast';
     return {
       cluster: {
@@ -212,12 +214,18 @@ function warnOfSlowSequentialVipStart(group: MovingGroup, tokenMs: number): Diag
   const firstMs = first ? estimateFailoverTimeMs(tokenMs, [{ ...group, addresses: [first] }]) : lastMs;
   if (lastMs - firstMs <= toleratedVipStartSpreadMs) return [];
   return report(pacemakerFindings.lateAddresses, {
-    summary: `after a node failure the last of the ${group.addresses.length} VIPs of ${group.id} is up about ${formatSeconds(lastMs - firstMs)} after the first`,
-    detail: `With Keepalived, all of them were up after ${formatSeconds(computeKeepalivedFailoverMs(group))}. Pacemaker starts them one after the other, in the order of keepalived.conf.`,
+    summary:
+      `after a node failure the last of the ${group.addresses.length} VIPs of ${group.id} is up about ` +
+      `${formatSeconds(lastMs - firstMs)} after the first`,
+    detail:
+      `With Keepalived, all of them were up after ${formatSeconds(computeKeepalivedFailoverMs(group))}. ` +
+      'Pacemaker starts them one after the other, in the order of keepalived.conf.',
     at: first?.address.first.from.directive.span,
     help: group.addresses.every(hasOnlyAddressAndPrefixLength)
       ? 'use --addresses migrating, so that the VIPs share one resource and start together'
-      : `list the most important VIPs first, or move some to another vrrp_instance${group.source.syncGroups.length > 0 ? ', outside the sync group' : ''}, because different groups start in parallel`,
+      : 'list the most important VIPs first, or move some to another ' +
+        `vrrp_instance${group.source.syncGroups.length > 0 ? ', outside the sync group' : ''}, ` +
+        'because different groups start in parallel',
   });
 }
 

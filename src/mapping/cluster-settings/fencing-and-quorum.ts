@@ -27,7 +27,8 @@ const rule = 'fencing';
 export const fencing: Rule = {
   name: rule,
   sentence:
-    'the fencing devices in kp2pcm.yaml become stonith resources, and --fencing watchdog becomes SBD without a disk; without either, fencing is switched off and kp2pcm warns about it',
+    'the fencing devices in kp2pcm.yaml become stonith resources, and --fencing watchdog becomes SBD ' +
+    'without a disk; without either, fencing is switched off and kp2pcm warns about it',
   translateToPacemaker(context) {
     const { fencing: fencingOption, companion } = context.options;
     const configured = companion?.fencing;
@@ -217,7 +218,12 @@ function createSbdSetupStep({ name, parameters }: FenceDevice): ManualStep {
   const disks = typeof devices === 'string' ? devices : 'DISK';
   return {
     title: `Set up SBD for ${name.value}`,
-    instruction: `The fencing device only writes to the disk. Every node also needs the sbd daemon and a watchdog. On one node, run \`pcs stonith sbd device setup device=${disks}\`. Then, after the \`cluster\` step and before the \`configure\` step, run \`pcs stonith sbd enable device=${disks}\` and \`pcs cluster stop --all && pcs cluster start --all\`. Otherwise fencing fails, and no node takes over from a failed node.`,
+    instruction:
+      'The fencing device only writes to the disk. Every node also needs the sbd daemon and a watchdog. ' +
+      `On one node, run \`pcs stonith sbd device setup device=${disks}\`. ` +
+      'Then, after the `cluster` step and before the `configure` step, run `pcs stonith sbd enable ' +
+      `device=${disks}\` and \`pcs cluster stop --all && pcs cluster start --all\`. ` +
+      'Otherwise fencing fails, and no node takes over from a failed node.',
     when: 'before',
     from: listSourcePositions([name.at]),
   };
@@ -278,7 +284,8 @@ function chooseQuorumPolicy(context: RuleContext): QuorumChoice {
     return { policy: 'ignore', why, fidelity: 'equivalent' };
   }
   const why = hasTwoNodes
-    ? 'two nodes with fencing: the node that fences the other continues (two_node); after both were down, nothing starts until they are in contact (wait_for_all)'
+    ? 'two nodes with fencing: the node that fences the other continues (two_node); after both were down, ' +
+      'nothing starts until they are in contact (wait_for_all)'
     : 'a node that is cut off from the majority stops its VIPs, whereas with Keepalived it took them over';
   return { policy: 'stop', why, fidelity: 'approximate' };
 }

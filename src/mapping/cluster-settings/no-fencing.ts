@@ -37,7 +37,11 @@ export function askForDecisionOnFencing({ options }: RuleContext): ManualStep {
     : 'As with Keepalived, a node that hangs may keep the VIPs while another node takes them over (split brain).';
   return {
     title: 'Decide on fencing',
-    instruction: `Fencing is off. ${risk} The section “Quorum and fencing” of MIGRATION.md lists the choices. You can also add them to the running cluster later, as docs/fencing.md describes. Fencing is required if there is data on shared disks. If you decide against fencing, run kp2pcm with \`--fencing none\`.`,
+    instruction:
+      `Fencing is off. ${risk} The section “Quorum and fencing” of MIGRATION.md lists the choices. ` +
+      'You can also add them to the running cluster later, as docs/fencing.md describes. ' +
+      'Fencing is required if there is data on shared disks. ' +
+      'If you decide against fencing, run kp2pcm with `--fencing none`.',
     when: 'after',
     from: [],
   };

@@ -50,7 +50,10 @@ function warnIfManyVipsMoveSlowly(
   return [
     report(profileFindings.manyAddresses, {
       summary: `the last of the ${addresses.length} VIPs of ${id} is down for about ${formatSeconds(moveMs)} at each planned move`,
-      detail: `Keepalived took ${formatSeconds(keepalivedDowntime.plannedMoveMs)}. Pacemaker stops and starts one IPaddr2 resource after the other. After a node failure, the last VIP is down for up to ${formatSeconds(failoverMs)} instead of ${formatSeconds(keepalivedDowntime.nodeFailureMs)}.`,
+      detail:
+        `Keepalived took ${formatSeconds(keepalivedDowntime.plannedMoveMs)}. Pacemaker stops and starts ` +
+        'one IPaddr2 resource after the other. After a node failure, the last VIP is down for up to ' +
+        `${formatSeconds(failoverMs)} instead of ${formatSeconds(keepalivedDowntime.nodeFailureMs)}.`,
       at: addresses[0]?.address.first.from.directive.span,
       help: 'use --agents fast, which moves all VIPs at once; or list the most important VIPs first',
     }),
@@ -68,7 +71,9 @@ function warnThatIpv6VipsStartSlowly({ groups, options }: RuleContext): Diagnost
     report(profileFindings.slowIpv6, {
       summary: `with resource-agents older than 4.12, each IPv6 VIP adds up to ${formatSeconds(ipv6StartMs)} to every move`,
       detail:
-        'An older IPaddr2 waits for duplicate address detection, which Keepalived skipped. From 4.12 on (Debian 12 and later) an IPv6 VIP moves as fast as an IPv4 VIP. migrate.sh tells you if a node has an older version.',
+        'An older IPaddr2 waits for duplicate address detection, which Keepalived skipped. ' +
+        'From 4.12 on (Debian 12 and later) an IPv6 VIP moves as fast as an IPv4 VIP. ' +
+        'migrate.sh tells you if a node has an older version.',
       at: first.from.directive.span,
       help: 'on older systems use --agents fast',
     }),
@@ -88,7 +93,8 @@ function warnOfEthmonitorCpuLoad({ checks, groups }: RuleContext): Diagnostic[] 
     report(profileFindings.manyLinks, {
       summary: `monitoring ${count} links costs about ${Math.round((count * linkCostMs) / 1000)} s of processor time per minute on each node`,
       detail:
-        'Keepalived needed almost none, because the kernel notified it of link changes. In the standard profile Pacemaker runs ethmonitor for each link every few seconds.',
+        'Keepalived needed almost none, because the kernel notified it of link changes. ' +
+        'In the standard profile Pacemaker runs ethmonitor for each link every few seconds.',
       at: link?.from[0]?.directive.span,
       help: 'use --agents fast, in which the kernel reports link changes too',
     }),

@@ -62,7 +62,9 @@ export const quorumDevice: Rule = {
       manualSteps: [
         {
           title: `Prepare the quorum device ${host}`,
-          instruction: `${host} must run pcsd and corosync-qnetd, and every node needs the package corosync-qdevice. The section “The quorum device” has the commands.`,
+          instruction:
+            `${host} must run pcsd and corosync-qnetd, and every node needs the package corosync-qdevice. ` +
+            'The section “The quorum device” has the commands.',
           when: 'before',
           from: listSourcePositions([at]),
         },

@@ -1,5 +1,4 @@
 import { type Diagnostic, type ReportDetails, report } from '../../../grammar/source/diagnostic.ts';
-import { findNodesWithDuplicateConfig } from '../../cluster/across-nodes.ts';
 import {
   findUnusableSourceAddresses,
   indexVipsByAddress,
@@ -7,6 +6,7 @@ import {
   maxCorosyncLinks,
 } from '../../cluster/cluster-nodes.ts';
 import type { FailoverCluster } from '../../cluster/failover-cluster.ts';
+import { findNodesWithDuplicateConfig } from '../../cluster/mixed-up-files.ts';
 import type { Companion } from '../../companion/companion.ts';
 import { companionFindings } from '../../companion/findings.ts';
 import type { Located } from '../../companion/shape.ts';

@@ -48,7 +48,11 @@ export function enableWatchdogFencing(context: RuleContext, watchdog: WatchdogFe
     manualSteps: [
       {
         title: 'Give every node a watchdog',
-        instruction: `Every node needs the package sbd, and a ${watchdog.device} that no other program uses. A server usually has a watchdog in its chipset or its management controller. For a virtual machine, add one in the hypervisor, such as i6300esb in KVM. The preflight step checks the watchdog without starting it.`,
+        instruction:
+          `Every node needs the package sbd, and a ${watchdog.device} that no other program uses. ` +
+          'A server usually has a watchdog in its chipset or its management controller. ' +
+          'For a virtual machine, add one in the hypervisor, such as i6300esb in KVM. ' +
+          'The preflight step checks the watchdog without starting it.',
         when: 'before',
         from: origin.from,
       },

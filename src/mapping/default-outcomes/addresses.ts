@@ -6,9 +6,13 @@ export const addressOutcomes: readonly OutcomeEntry[] = [
     keywords: { global_defs: ['vrrp_garp_master_delay'], vrrp_instance: ['garp_master_delay'] },
     kind: 'approximate',
     reason:
-      'Keepalived announced its VIPs a second time, this many seconds after it became MASTER. The resource agents announce a VIP only in the first second after it starts (IPaddr2 sends 10 ARP packets).',
+      'Keepalived announced its VIPs a second time, this many seconds after it became MASTER. ' +
+      'The resource agents announce a VIP only in the first second after it starts (IPaddr2 ' +
+      'sends 10 ARP packets).',
     workaround: (names) =>
-      `No action is needed if the neighbours accept the first announcement. If a neighbour misses it, run \`pcs resource update ${names.vipResource} arp_count_refresh=1\` for each VIP resource. The agent then repeats the announcement at each monitor operation.`,
+      'No action is needed if the neighbours accept the first announcement. If a neighbour misses it, ' +
+      `run \`pcs resource update ${names.vipResource} arp_count_refresh=1\` for each VIP resource. ` +
+      'The agent then repeats the announcement at each monitor operation.',
   },
   {
     keywords: { global_defs: ['vrrp_garp_master_repeat'], vrrp_instance: ['garp_master_repeat'] },
@@ -23,9 +27,13 @@ export const addressOutcomes: readonly OutcomeEntry[] = [
     },
     kind: 'approximate',
     reason:
-      'While it was MASTER, Keepalived announced its VIPs at regular intervals, so that the neighbours kept the right MAC address. The resource agent does so at each monitor operation (arp_count_refresh).',
+      'While it was MASTER, Keepalived announced its VIPs at regular intervals, ' +
+      'so that the neighbours kept the right MAC address. ' +
+      'The resource agent does so at each monitor operation (arp_count_refresh).',
     workaround: (names) =>
-      `No action is needed unless you want another interval. In that case, change the monitor interval, for example with \`pcs resource update ${names.vipResource} op monitor interval=60s timeout=20s\`. With a longer interval, Pacemaker also notices a missing VIP later.`,
+      'No action is needed unless you want another interval. In that case, change the monitor interval, ' +
+      `for example with \`pcs resource update ${names.vipResource} op monitor interval=60s ` +
+      'timeout=20s`. With a longer interval, Pacemaker also notices a missing VIP later.',
     otherKinds: ['equivalent'],
   },
   {
@@ -35,15 +43,20 @@ export const addressOutcomes: readonly OutcomeEntry[] = [
     },
     kind: 'not-needed',
     reason:
-      'Keepalived announced its VIPs again when a node with a lower priority also sent adverts. The cluster runs each VIP on only one node, so this is not needed.',
+      'Keepalived announced its VIPs again when a node with a lower priority also sent adverts. ' +
+      'The cluster runs each VIP on only one node, so this is not needed.',
   },
   {
     keywords: { global_defs: ['vrrp_garp_interval', 'vrrp_gna_interval'], topLevel: ['garp_group'] },
     kind: 'approximate',
     reason:
-      'This setting spread announcements over time, for switches that drop bursts. The resource agents wait 200 ms between two announcements of the same VIP (arp_interval). They do not limit the rate across different VIPs.',
+      'This setting spread announcements over time, for switches that drop bursts. ' +
+      'The resource agents wait 200 ms between two announcements of the same VIP (arp_interval). ' +
+      'They do not limit the rate across different VIPs.',
     workaround: (names) =>
-      `No action is needed unless a switch drops announcements. In that case, run \`pcs resource update ${names.vipResource} arp_interval=1000\` for each VIP resource. Each VIP is then announced five times, once a second.`,
+      'No action is needed unless a switch drops announcements. In that case, ' +
+      `run \`pcs resource update ${names.vipResource} arp_interval=1000\` for each VIP resource. ` +
+      'Each VIP is then announced five times, once a second.',
   },
   {
     keywords: { global_defs: ['vrrp_min_garp'] },
@@ -58,7 +71,9 @@ export const addressOutcomes: readonly OutcomeEntry[] = [
     },
     kind: 'not-needed',
     reason:
-      'Keepalived sent regular announcements from its virtual MAC interfaces, so that switches remembered the virtual MAC address. After the migration there is no virtual MAC address, unless you translate with --vmac macvlan.',
+      'Keepalived sent regular announcements from its virtual MAC interfaces, ' +
+      'so that switches remembered the virtual MAC address. ' +
+      'After the migration there is no virtual MAC address, unless you translate with --vmac macvlan.',
     otherKinds: ['approximate'],
   },
   {

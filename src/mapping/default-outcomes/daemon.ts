@@ -12,7 +12,8 @@ export const daemonOutcomes: readonly OutcomeEntry[] = [
     keywords: { topLevel: ['instance'] },
     kind: 'not-needed',
     reason:
-      'This line named one of several Keepalived processes on a host. A host belongs to only one cluster, so you must also translate the files of the other processes.',
+      'This line named one of several Keepalived processes on a host. ' +
+      'A host belongs to only one cluster, so you must also translate the files of the other processes.',
   },
   {
     keywords: { topLevel: ['child_wait_time'] },
@@ -34,7 +35,9 @@ export const daemonOutcomes: readonly OutcomeEntry[] = [
     keywords: { global_defs: ['vrrp_down_timer_adverts'], vrrp_instance: ['down_timer_adverts'] },
     kind: 'approximate',
     reason:
-      'This line set how many adverts could be missed before a BACKUP node took over. Corosync’s token timeout now detects a failed node. kp2pcm derives the token from this number and the advert interval.',
+      'This line set how many adverts could be missed before a BACKUP node took over. ' +
+      'Corosync’s token timeout now detects a failed node. ' +
+      'kp2pcm derives the token from this number and the advert interval.',
     workaround: tokenTimeoutAdvice,
     otherKinds: ['equivalent'],
   },
@@ -60,7 +63,8 @@ export const daemonOutcomes: readonly OutcomeEntry[] = [
     },
     kind: 'not-needed',
     reason:
-      'This line controlled how Keepalived checked the source or the content of VRRP adverts. Corosync authenticates and encrypts every packet between the nodes.',
+      'This line controlled how Keepalived checked the source or the content of VRRP adverts. ' +
+      'Corosync authenticates and encrypts every packet between the nodes.',
   },
   {
     keywords: {
@@ -134,13 +138,15 @@ export const daemonOutcomes: readonly OutcomeEntry[] = [
     },
     kind: 'not-needed',
     reason:
-      'This line configured a file to which Keepalived dumped its state when it received a signal. Programs that read this file must use `pcs status --full` or `crm_mon --output-as=xml` instead.',
+      'This line configured a file to which Keepalived dumped its state when it received a signal. ' +
+      'Programs that read this file must use `pcs status --full` or `crm_mon --output-as=xml` instead.',
   },
   {
     keywords: { global_defs: ['config_save_dir', 'tmp_config_directory'] },
     kind: 'not-needed',
     reason:
-      'This line configured where Keepalived stored copies of its configuration. Pacemaker stores the cluster configuration (the CIB) and its history in /var/lib/pacemaker/cib.',
+      'This line configured where Keepalived stored copies of its configuration. ' +
+      'Pacemaker stores the cluster configuration (the CIB) and its history in /var/lib/pacemaker/cib.',
   },
   {
     keywords: { global_defs: ['reload_check_config', 'reload_time_file', 'reload_repeat', 'reload_file'] },
@@ -152,7 +158,8 @@ export const daemonOutcomes: readonly OutcomeEntry[] = [
     keywords: { global_defs: ['umask'] },
     kind: 'equivalent',
     reason:
-      'Scripts inherited this umask from Keepalived. The kp2pcm agents set it for track scripts, notify scripts and FIFO readers. startup_script and shutdown_script get the umask of pacemaker.service.',
+      'Scripts inherited this umask from Keepalived. The kp2pcm agents set it for track scripts, notify ' +
+      'scripts and FIFO readers. startup_script and shutdown_script get the umask of pacemaker.service.',
   },
   {
     keywords: { global_defs: ['random_seed'] },
@@ -170,7 +177,8 @@ export const daemonOutcomes: readonly OutcomeEntry[] = [
     keywords: { vrrp_instance: ['advert_int'] },
     kind: 'approximate',
     reason:
-      'This line set how quickly the failure of the MASTER was detected. Corosync’s token timeout now detects a failed node. kp2pcm derives the token from advert_int, with a minimum of 400 ms.',
+      'This line set how quickly the failure of the MASTER was detected. Corosync’s token timeout now ' +
+      'detects a failed node. kp2pcm derives the token from advert_int, with a minimum of 400 ms.',
     workaround: tokenTimeoutAdvice,
     otherKinds: ['equivalent'],
   },
@@ -185,7 +193,9 @@ export const daemonOutcomes: readonly OutcomeEntry[] = [
     reason:
       'Keepalived sent its adverts in this VRF. Corosync has no setting for VRFs, so nodes that can reach each other only in the VRF cannot form a cluster.',
     workaround:
-      'Give the nodes addresses outside the VRF for the cluster. Alternatively, run Corosync in the VRF: on every node, run `systemctl edit corosync` and enter the lines [Service], `ExecStart=` and `ExecStart=/usr/sbin/ip vrf exec blue /usr/sbin/corosync -f`.',
+      'Give the nodes addresses outside the VRF for the cluster. Alternatively, run Corosync in the VRF: ' +
+      'on every node, run `systemctl edit corosync` and enter the lines [Service], ' +
+      '`ExecStart=` and `ExecStart=/usr/sbin/ip vrf exec blue /usr/sbin/corosync -f`.',
   },
   {
     keywords: { vrrp_instance: ['mcast_src_ip'] },
@@ -223,6 +233,7 @@ export const daemonOutcomes: readonly OutcomeEntry[] = [
     keywords: { vrrp_instance: ['authentication', 'auth_hmac'] },
     kind: 'not-needed',
     reason:
-      'This block authenticated VRRP adverts. Corosync encrypts and authenticates all its packets with a key that pcs creates, so the old password is not carried over.',
+      'This block authenticated VRRP adverts. Corosync encrypts and authenticates all its packets with a ' +
+      'key that pcs creates, so the old password is not carried over.',
   },
 ];

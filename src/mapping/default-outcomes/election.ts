@@ -6,14 +6,18 @@ export const electionOutcomes: readonly OutcomeEntry[] = [
     keywords: { global_defs: ['vrrp_startup_delay'] },
     kind: 'equivalent',
     reason:
-      'Keepalived waited this long after its start before it joined the election, for example until a switch port or a service was ready. A systemd drop-in delays the start of Pacemaker by the same time.',
+      'Keepalived waited this long after its start before it joined the election, ' +
+      'for example until a switch port or a service was ready. ' +
+      'A systemd drop-in delays the start of Pacemaker by the same time.',
     otherKinds: ['not-needed'],
   },
   {
     keywords: { global_defs: ['vrrp_delay_after_boot'] },
     kind: 'equivalent',
     reason:
-      'Keepalived waited this long after the boot before it joined the election, for example until a switch port or a service was ready. A systemd drop-in delays the start of Pacemaker by the same time.',
+      'Keepalived waited this long after the boot before it joined the election, ' +
+      'for example until a switch port or a service was ready. ' +
+      'A systemd drop-in delays the start of Pacemaker by the same time.',
     otherKinds: ['not-needed'],
   },
   {
@@ -40,21 +44,26 @@ export const electionOutcomes: readonly OutcomeEntry[] = [
     keywords: { vrrp_instance: ['nopreempt'] },
     kind: 'equivalent',
     reason:
-      'A node with a higher priority did not take the VIPs back from a healthy MASTER. In Pacemaker, a high resource-stickiness keeps the resource group on its current node.',
+      'A node with a higher priority did not take the VIPs back from a healthy MASTER. ' +
+      'In Pacemaker, a high resource-stickiness keeps the resource group on its current node.',
     otherKinds: ['approximate', 'manual', 'not-needed'],
   },
   {
     keywords: { vrrp_instance: ['preempt_delay'] },
     kind: 'equivalent',
     reason:
-      'A node with a higher priority waited this long before it took the VIPs back. A cloned agent sets a node attribute during this time, and a location rule gives the waiting node a lower score than all other nodes.',
+      'A node with a higher priority waited this long before it took the VIPs back. ' +
+      'A cloned agent sets a node attribute during this time, ' +
+      'and a location rule gives the waiting node a lower score than all other nodes.',
     otherKinds: ['exact', 'approximate', 'manual', 'not-needed'],
   },
   {
     keywords: { vrrp_instance: ['timer_expired_backup', 'thread_timer_expired'] },
     kind: 'approximate',
     reason:
-      'A MASTER that had been stalled for too long became BACKUP, because another node might have taken over. In the cluster, a node that does not respond within the token timeout loses its membership, which has the same effect.',
+      'A MASTER that had been stalled for too long became BACKUP, because another node might have taken ' +
+      'over. In the cluster, a node that does not respond within the token timeout loses its membership, ' +
+      'which has the same effect.',
     workaround: tokenTimeoutAdvice,
   },
 ];

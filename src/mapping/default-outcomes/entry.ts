@@ -60,4 +60,6 @@ export type OutcomeEntry = CommonFields &
  * advert_int, which Corosync's token timeout replaces.
  */
 export const tokenTimeoutAdvice =
-  'No action is needed unless failover is too slow or starts too early. In that case, set `token` under `cluster` in kp2pcm.yaml and translate again. Use at least 400 ms, or 3000 ms with fencing. Otherwise a node that pauses briefly is considered failed.';
+  'No action is needed unless failover is too slow or starts too early. ' +
+  'In that case, set `token` under `cluster` in kp2pcm.yaml and translate again. Use at least 400 ms, ' +
+  'or 3000 ms with fencing. Otherwise a node that pauses briefly is considered failed.';

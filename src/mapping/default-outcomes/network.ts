@@ -6,9 +6,18 @@ export const networkOutcomes: readonly OutcomeEntry[] = [
     keywords: { topLevel: ['net_namespace'] },
     kind: 'manual',
     reason:
-      'Keepalived ran inside this network namespace. Corosync, Pacemaker and the resource agents run outside it. IPaddr2 does not find the interface there, so the VIPs cannot start on any node. migrate.sh does not find the VIPs either, because its ssh sessions also run outside the namespace.',
+      'Keepalived ran inside this network namespace. Corosync, Pacemaker and the resource agents run ' +
+      'outside it. IPaddr2 does not find the interface there, so the VIPs cannot start on any node. ' +
+      'migrate.sh does not find the VIPs either, because its ssh sessions also run outside the namespace.',
     workaround:
-      'There are three options. (1) Move the interfaces and VIPs out of the namespace before the migration. The scripts then work unchanged. (2) Stop Keepalived and run the whole cluster inside the namespace: on every node, add NetworkNamespacePath=/run/netns/blue in drop-ins for the units corosync, pacemaker and pcsd. Then load the output of `--emit cib`. The agents for VIPs, links and routes find the interfaces there. (3) If the instances have only VIPs, translate with `--addresses single` and add `network_namespace=blue` to each IPaddr2 resource. IPaddr2 must support that parameter on all nodes, as it does in resource-agents 4.12. The agent that monitors links does not support namespaces, so leave out its clones and their location rules.',
+      'There are three options. (1) Move the interfaces and VIPs out of the namespace before the ' +
+      'migration. The scripts then work unchanged. (2) Stop Keepalived and run the whole cluster inside ' +
+      'the namespace: on every node, add NetworkNamespacePath=/run/netns/blue in drop-ins for the ' +
+      'units corosync, pacemaker and pcsd. Then load the output of `--emit cib`. The agents for VIPs, ' +
+      'links and routes find the interfaces there. (3) If the instances have only VIPs, ' +
+      'translate with `--addresses single` and add `network_namespace=blue` to each IPaddr2 resource. ' +
+      'IPaddr2 must support that parameter on all nodes, as it does in resource-agents 4.12. The agent ' +
+      'that monitors links does not support namespaces, so leave out its clones and their location rules.',
   },
   {
     keywords: { topLevel: ['namespace_with_ipsets'] },
@@ -22,7 +31,10 @@ export const networkOutcomes: readonly OutcomeEntry[] = [
     reason:
       'Keepalived kept these static addresses on every node while it ran. They stay after the cutover, but are lost when the host restarts.',
     workaround: (names) =>
-      `Before the host restarts, enable the unit that migrate.sh has installed (\`systemctl enable --now kp2pcm-static-network.service\`), or add the entries to the host's own network configuration (NetworkManager, netplan, systemd-networkd or /etc/network/interfaces). To add an entry manually, run a command such as \`ip address add 192.0.2.7/24 dev ${names.interface}\`.`,
+      'Before the host restarts, enable the unit that migrate.sh has installed (`systemctl enable --now ' +
+      "kp2pcm-static-network.service`), or add the entries to the host's own network configuration " +
+      '(NetworkManager, netplan, systemd-networkd or /etc/network/interfaces). To add an entry manually, ' +
+      `run a command such as \`ip address add 192.0.2.7/24 dev ${names.interface}\`.`,
     otherKinds: ['not-needed'],
   },
   {
@@ -31,7 +43,10 @@ export const networkOutcomes: readonly OutcomeEntry[] = [
     reason:
       'Keepalived kept these routes on every node while it ran. They stay after the cutover, but are lost when the host restarts.',
     workaround:
-      "Before the host restarts, enable the unit that migrate.sh has installed (`systemctl enable --now kp2pcm-static-network.service`), or add the entries to the host's own network configuration (NetworkManager, netplan, systemd-networkd or /etc/network/interfaces). To add an entry manually, run a command such as `ip route add 198.51.100.0/24 via 192.0.2.1`.",
+      'Before the host restarts, enable the unit that migrate.sh has installed (`systemctl enable --now ' +
+      "kp2pcm-static-network.service`), or add the entries to the host's own network configuration " +
+      '(NetworkManager, netplan, systemd-networkd or /etc/network/interfaces). ' +
+      'To add an entry manually, run a command such as `ip route add 198.51.100.0/24 via 192.0.2.1`.',
     otherKinds: ['not-needed'],
   },
   {
@@ -40,7 +55,10 @@ export const networkOutcomes: readonly OutcomeEntry[] = [
     reason:
       'Keepalived kept these policy rules on every node while it ran. They stay after the cutover, but are lost when the host restarts.',
     workaround:
-      "Before the host restarts, enable the unit that migrate.sh has installed (`systemctl enable --now kp2pcm-static-network.service`), or add the entries to the host's own network configuration (NetworkManager, netplan, systemd-networkd or /etc/network/interfaces). To add an entry manually, run a command such as `ip rule add from 192.0.2.7 lookup 100`.",
+      'Before the host restarts, enable the unit that migrate.sh has installed (`systemctl enable --now ' +
+      "kp2pcm-static-network.service`), or add the entries to the host's own network configuration " +
+      '(NetworkManager, netplan, systemd-networkd or /etc/network/interfaces). ' +
+      'To add an entry manually, run a command such as `ip rule add from 192.0.2.7 lookup 100`.',
     otherKinds: ['not-needed'],
   },
   {
@@ -49,36 +67,48 @@ export const networkOutcomes: readonly OutcomeEntry[] = [
     reason:
       'This block named instances that fail when Keepalived cannot keep a static address, route or rule. Pacemaker monitors only its own resources.',
     workaround: (names) =>
-      `Add the static entries to the host’s own network configuration. If the service depends on an entry, make it a cluster resource. For a route, for example, run \`pcs resource create uplink-route ocf:heartbeat:Route destination=198.51.100.0/24 gateway=192.0.2.1 --group ${names.group}\`.`,
+      'Add the static entries to the host’s own network configuration. ' +
+      'If the service depends on an entry, make it a cluster resource. ' +
+      'For a route, for example, run `pcs resource create uplink-route ocf:heartbeat:Route ' +
+      `destination=198.51.100.0/24 gateway=192.0.2.1 --group ${names.group}\`.`,
   },
   {
     keywords: { global_defs: ['dynamic_interfaces'] },
     kind: 'manual',
     reason:
-      'This line let Keepalived start before an interface existed. In the cluster, a VIP cannot start while its interface is missing. Pacemaker tries again after a minute.',
+      'This line let Keepalived start before an interface existed. In the cluster, ' +
+      'a VIP cannot start while its interface is missing. Pacemaker tries again after a minute.',
     workaround:
-      'Make sure that the interface exists before Pacemaker starts. For example, run `systemctl edit pacemaker` and add After= and Wants= for the device unit of the interface.',
+      'Make sure that the interface exists before Pacemaker starts. For example, ' +
+      'run `systemctl edit pacemaker` and add After= and Wants= for the device unit of the interface.',
   },
   {
     keywords: { global_defs: ['default_interface'] },
     kind: 'not-needed',
     reason:
-      'This line set the interface for static addresses that name none. These addresses now belong to the network configuration of the host (see static_ipaddress).',
+      'This line set the interface for static addresses that name none. ' +
+      'These addresses now belong to the network configuration of the host (see static_ipaddress).',
   },
   {
     keywords: { global_defs: ['vrrp_strict'], vrrp_instance: ['strict_mode'] },
     kind: 'approximate',
     reason:
-      'This line made Keepalived follow the VRRP standard: unless the host was the address owner, it did not answer on the VIPs, not even to ping. The agent ocf:kp2pcm:no-accept creates the same firewall rules for the VIPs in resource groups. The host does answer on a VIP that is in no group.',
+      'This line made Keepalived follow the VRRP standard: unless the host was the address owner, ' +
+      'it did not answer on the VIPs, not even to ping. The agent ocf:kp2pcm:no-accept creates the same ' +
+      'firewall rules for the VIPs in resource groups. The host does answer on a VIP that is in no group.',
     workaround: (names) =>
-      `If the nodes must answer on the VIPs, remove this line on all nodes and translate again. \`accept\` does not help with VRRP version 2. If the host must not answer on a VIP that is in no group, add a permanent firewall rule on every node, for example \`nft add rule inet filter input ip daddr ${names.vip} drop\`.`,
+      'If the nodes must answer on the VIPs, remove this line on all nodes and translate again. ' +
+      '`accept` does not help with VRRP version 2. ' +
+      'If the host must not answer on a VIP that is in no group, add a permanent firewall rule on every ' +
+      `node, for example \`nft add rule inet filter input ip daddr ${names.vip} drop\`.`,
     otherKinds: ['equivalent', 'not-needed'],
   },
   {
     keywords: { global_defs: ['vmac_prefix', 'vmac_addr_prefix'] },
     kind: 'not-needed',
     reason:
-      'This line set the names of virtual MAC interfaces. After the migration there are no such interfaces, unless you translate with --vmac macvlan (see use_vmac).',
+      'This line set the names of virtual MAC interfaces. After the migration there are no such ' +
+      'interfaces, unless you translate with --vmac macvlan (see use_vmac).',
     otherKindsByPath: { 'global_defs/vmac_prefix': ['equivalent'] },
   },
   {
@@ -94,7 +124,10 @@ export const networkOutcomes: readonly OutcomeEntry[] = [
     },
     kind: 'not-needed',
     reason:
-      'This line configured the firewall rules that Keepalived created for no_accept, strict mode and virtual MAC addresses. If the cluster needs rules for no_accept or strict mode, the agent ocf:kp2pcm:no-accept creates them in a separate nftables table. The cluster creates no other firewall rules.',
+      'This line configured the firewall rules that Keepalived created for no_accept, ' +
+      'strict mode and virtual MAC addresses. If the cluster needs rules for no_accept or strict mode, ' +
+      'the agent ocf:kp2pcm:no-accept creates them in a separate nftables table. ' +
+      'The cluster creates no other firewall rules.',
   },
   {
     keywords: { global_defs: ['iproute_usr_dir', 'iproute_etc_dir'] },
@@ -112,9 +145,13 @@ export const networkOutcomes: readonly OutcomeEntry[] = [
     keywords: { vrrp_instance: ['use_vmac', 'use_vmac_addr'] },
     kind: 'approximate',
     reason:
-      'In Keepalived, the VIPs had a virtual MAC address that moved with them. Now they have the MAC address of the active node. Neighbours learn the new MAC address by gratuitous ARP, at the cutover and at every failover. A neighbour that ignores the announcement cannot reach the VIPs.',
+      'In Keepalived, the VIPs had a virtual MAC address that moved with them. Now they have the MAC ' +
+      'address of the active node. Neighbours learn the new MAC address by gratuitous ARP, at the ' +
+      'cutover and at every failover. A neighbour that ignores the announcement cannot reach the VIPs.',
     workaround:
-      'To keep the virtual MAC address, give the instance the same use_vmac line in all files and translate with `--vmac macvlan`. Otherwise, before the cutover, remove static ARP entries and port security for the virtual MAC address from hosts and switches.',
+      'To keep the virtual MAC address, give the instance the same use_vmac line in ' +
+      'all files and translate with `--vmac macvlan`. Otherwise, before the cutover, ' +
+      'remove static ARP entries and port security for the virtual MAC address from hosts and switches.',
     otherKindsByPath: { 'vrrp_instance/use_vmac': ['equivalent'] },
   },
   {
@@ -127,15 +164,19 @@ export const networkOutcomes: readonly OutcomeEntry[] = [
     keywords: { vrrp_instance: ['use_ipvlan'] },
     kind: 'approximate',
     reason:
-      'Keepalived put the VIPs on an ipvlan interface, which has the MAC address of its base interface. The VIPs move to the base interface, so neighbours see the same MAC address as before.',
+      'Keepalived put the VIPs on an ipvlan interface, which has the MAC address of its base interface. ' +
+      'The VIPs move to the base interface, so neighbours see the same MAC address as before.',
     workaround:
-      'No action is needed for the neighbours. From the cutover on, firewall rules, sysctls and programs that name the ipvlan interface must name the base interface instead.',
+      'No action is needed for the neighbours. From the cutover on, firewall rules, ' +
+      'sysctls and programs that name the ipvlan interface must name the base interface instead.',
   },
   {
     keywords: { vrrp_instance: ['virtual_routes'] },
     kind: 'equivalent',
     reason:
-      'The MASTER had these routes. Each route becomes a resource in the group and starts after the VIPs. It uses ocf:heartbeat:Route if that agent supports the route and the group has no migrating VIPs. Otherwise it uses ocf:kp2pcm:ip-route.',
+      'The MASTER had these routes. Each route becomes a resource in the group and starts after the ' +
+      'VIPs. It uses ocf:heartbeat:Route if that agent supports the route and the group has no migrating ' +
+      'VIPs. Otherwise it uses ocf:kp2pcm:ip-route.',
     otherKinds: ['exact'],
   },
   {
@@ -149,9 +190,13 @@ export const networkOutcomes: readonly OutcomeEntry[] = [
     keywords: { vrrp_instance: ['promote_secondaries'] },
     kind: 'manual',
     reason:
-      'Keepalived set this sysctl on the interface while it ran. Without it, removing the first address of a subnet also removes all other addresses of that subnet. The agent ocf:kp2pcm:promote-secondaries sets the sysctl only for instances that become resource groups.',
+      'Keepalived set this sysctl on the interface while it ran. Without it, ' +
+      'removing the first address of a subnet also removes all other addresses of that subnet. The agent ' +
+      'ocf:kp2pcm:promote-secondaries sets the sysctl only for instances that become resource groups.',
     workaround: (names) =>
-      `On every node, run these commands with the interface of the instance: \`echo net/ipv4/conf/${names.interface}/promote_secondaries=1 > /etc/sysctl.d/60-addresses.conf\`, then \`sysctl --system\`.`,
+      'On every node, run these commands with the interface of the instance: `echo ' +
+      `net/ipv4/conf/${names.interface}/promote_secondaries=1 > /etc/sysctl.d/60-addresses.conf\`, ` +
+      'then `sysctl --system`.',
     otherKinds: ['equivalent'],
   },
   {
@@ -163,9 +208,13 @@ export const networkOutcomes: readonly OutcomeEntry[] = [
     keywords: { vrrp_instance: ['no_accept'] },
     kind: 'manual',
     reason:
-      'Keepalived used firewall rules to drop packets addressed to the VIPs. The host did not answer on the VIPs, but still forwarded packets. The agent ocf:kp2pcm:no-accept creates the same rules for the VIPs in resource groups. The host answers on a VIP that is in no group.',
+      'Keepalived used firewall rules to drop packets addressed to the VIPs. The host did not answer on ' +
+      'the VIPs, but still forwarded packets. The agent ocf:kp2pcm:no-accept creates the same rules for ' +
+      'the VIPs in resource groups. The host answers on a VIP that is in no group.',
     workaround: (names) =>
-      `If the host must not answer on such a VIP, add a permanent rule for it to the input chain of the firewall on every node, for example \`nft add rule inet filter input ip daddr ${names.vip} drop\` (\`ip6 daddr\` for IPv6).`,
+      'If the host must not answer on such a VIP, add a permanent rule for it to the input chain of the ' +
+      `firewall on every node, for example \`nft add rule inet filter input ip daddr ${names.vip} drop\` ` +
+      '(`ip6 daddr` for IPv6).',
     otherKinds: ['equivalent', 'not-needed'],
   },
 ];

@@ -37,7 +37,9 @@ export const notificationOutcomes: readonly OutcomeEntry[] = [
     reason:
       'Keepalived sent mail at state changes. A Pacemaker alert now sends mail from the node on which a resource group starts or stops.',
     workaround:
-      'No action is needed unless you need mail about the other state changes. In that case, send it from notify_backup and notify_fault of the instance, and translate again. The agent ocf:kp2pcm:notify runs these commands on every node that becomes BACKUP or enters FAULT.',
+      'No action is needed unless you need mail about the other state changes. ' +
+      'In that case, send it from notify_backup and notify_fault of the instance, and translate again. ' +
+      'The agent ocf:kp2pcm:notify runs these commands on every node that becomes BACKUP or enters FAULT.',
     otherKinds: ['not-needed'],
   },
   {
@@ -67,7 +69,8 @@ export const notificationOutcomes: readonly OutcomeEntry[] = [
     keywords: { global_defs: ['fifo_write_vrrp_states_on_reload'] },
     kind: 'not-needed',
     reason:
-      'This line made Keepalived write all states to the FIFO again after a reload. The cluster has no reload, because changes made with pcs take effect immediately.',
+      'This line made Keepalived write all states to the FIFO again after a reload. ' +
+      'The cluster has no reload, because changes made with pcs take effect immediately.',
   },
   {
     keywords: { global_defs: ['startup_script', 'startup_script_timeout'] },
@@ -94,7 +97,10 @@ export const notificationOutcomes: readonly OutcomeEntry[] = [
     reason:
       'Keepalived sent an SNMP trap at state changes. After the migration, no traps are sent until you configure a Pacemaker alert for them.',
     workaround:
-      'On every node, install snmptrap and run `install -m 755 /usr/share/pacemaker/alerts/alert_snmp.sh.sample /var/lib/pacemaker/alert_snmp.sh`. Then, on one node, run `pcs alert create path=/var/lib/pacemaker/alert_snmp.sh id=snmp` and `pcs alert recipient add snmp value=192.0.2.5`.',
+      'On every node, install snmptrap and run `install -m 755 ' +
+      '/usr/share/pacemaker/alerts/alert_snmp.sh.sample /var/lib/pacemaker/alert_snmp.sh`. ' +
+      'Then, on one node, run `pcs alert create path=/var/lib/pacemaker/alert_snmp.sh id=snmp` and `pcs ' +
+      'alert recipient add snmp value=192.0.2.5`.',
   },
   {
     keywords: {
@@ -118,7 +124,8 @@ export const notificationOutcomes: readonly OutcomeEntry[] = [
     reason:
       'Keepalived published its state on D-Bus. Pacemaker has no D-Bus interface, so programs that use it no longer receive signals.',
     workaround:
-      'Change those programs to read `crm_mon --output-as=xml`, or create an alert that notifies them: `pcs alert create path=/usr/local/sbin/state-alert id=state`.',
+      'Change those programs to read `crm_mon --output-as=xml`, or create an alert that notifies them: ' +
+      '`pcs alert create path=/usr/local/sbin/state-alert id=state`.',
   },
   {
     keywords: { global_defs: ['dbus_service_name', 'dbus_no_interface_name'] },
@@ -137,7 +144,8 @@ export const notificationOutcomes: readonly OutcomeEntry[] = [
     reason:
       'Keepalived refused to run a script as root if other users could modify it. The kp2pcm agents do not check this.',
     workaround:
-      'On every node, make sure that only root can write to the scripts and to all directories above them. `namei -l /usr/local/bin/check` shows the owner and mode of each.',
+      'On every node, make sure that only root can write to the scripts and to all directories above ' +
+      'them. `namei -l /usr/local/bin/check` shows the owner and mode of each.',
     otherKinds: ['not-needed'],
   },
   {
@@ -150,9 +158,12 @@ export const notificationOutcomes: readonly OutcomeEntry[] = [
     keywords: { global_defs: ['set_supplementary_groups'] },
     kind: 'manual',
     reason:
-      'This line gave scripts all groups of their user. The kp2pcm agents run a script with its user and only one group. The script therefore cannot read a file that only another group may read.',
+      'This line gave scripts all groups of their user. The kp2pcm agents run a script with its user and ' +
+      'only one group. The script therefore cannot read a file that only another group may read.',
     workaround:
-      'If a script needs another group, name that group after the user in keepalived.conf. Alternatively, run the script as root and call the command with `runuser -u monitor -- /usr/local/bin/check`.',
+      'If a script needs another group, name that group after the user in keepalived.conf. ' +
+      'Alternatively, run the script as root and call the command with `runuser -u monitor -- ' +
+      '/usr/local/bin/check`.',
   },
   {
     keywords: { vrrp_sync_group: ['notify_master'], vrrp_instance: ['notify_master'] },
@@ -194,6 +205,7 @@ export const notificationOutcomes: readonly OutcomeEntry[] = [
     keywords: { vrrp_instance: ['notify_master_rx_lower_pri'] },
     kind: 'not-needed',
     reason:
-      'Keepalived ran this command when a second MASTER with a lower priority appeared. In the cluster, a resource group is active on one node, and there are no adverts.',
+      'Keepalived ran this command when a second MASTER with a lower priority appeared. ' +
+      'In the cluster, a resource group is active on one node, and there are no adverts.',
   },
 ];

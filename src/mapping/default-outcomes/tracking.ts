@@ -9,9 +9,11 @@ export const trackingOutcomes: readonly OutcomeEntry[] = [
     },
     kind: 'approximate',
     reason:
-      'Keepalived polled the network card for its link state, because some drivers do not report it. The cluster uses only the link state that the kernel reports.',
+      'Keepalived polled the network card for its link state, because some drivers do not report it. ' +
+      'The cluster uses only the link state that the kernel reports.',
     workaround: (names) =>
-      `No action is needed if \`ip link show dev ${names.interface}\` shows NO-CARRIER when the cable is unplugged. Otherwise track a vrrp_script that pings a neighbour, and translate again.`,
+      `No action is needed if \`ip link show dev ${names.interface}\` shows NO-CARRIER when the cable is ` +
+      'unplugged. Otherwise track a vrrp_script that pings a neighbour, and translate again.',
   },
   {
     keywords: { topLevel: ['interface_up_down_delays'] },
@@ -19,20 +21,25 @@ export const trackingOutcomes: readonly OutcomeEntry[] = [
     reason:
       'Keepalived ignored a change of the link state until this time had passed. The cluster reacts as soon as it detects the change.',
     workaround: (names) =>
-      `To make a node wait after its link comes up again, set preempt_delay in the instance and translate again. To ignore short outages of a link, track a vrrp_script that reads /sys/class/net/${names.interface}/carrier and has a \`fall\` count.`,
+      'To make a node wait after its link comes up again, ' +
+      'set preempt_delay in the instance and translate again. To ignore short outages of a link, ' +
+      `track a vrrp_script that reads /sys/class/net/${names.interface}/carrier and has a \`fall\` count.`,
   },
   {
     keywords: { vrrp_sync_group: ['track_interface'], vrrp_instance: ['track_interface'] },
     kind: 'equivalent',
     reason:
-      'The link state of this interface decided or influenced which node held the VIPs. A cloned agent stores the link state in a node attribute, and a location rule with the same weight uses that attribute.',
+      'The link state of this interface decided or influenced which node held the VIPs. ' +
+      'A cloned agent stores the link state in a node attribute, ' +
+      'and a location rule with the same weight uses that attribute.',
     otherKinds: ['approximate', 'manual', 'not-needed'],
   },
   {
     keywords: { vrrp_sync_group: ['track_script'], vrrp_instance: ['track_script'] },
     kind: 'equivalent',
     reason:
-      'The result of this vrrp_script decided or influenced which node held the VIPs. The result is now stored in a node attribute, and a location rule with the same weight uses that attribute.',
+      'The result of this vrrp_script decided or influenced which node held the VIPs. The result is now ' +
+      'stored in a node attribute, and a location rule with the same weight uses that attribute.',
     otherKinds: ['exact', 'approximate', 'manual', 'not-needed'],
   },
   {
@@ -43,7 +50,9 @@ export const trackingOutcomes: readonly OutcomeEntry[] = [
     },
     kind: 'equivalent',
     reason:
-      'Keepalived monitored an integer in a file and added value × weight to the priority, or entered FAULT. A cloned agent reads the file and sets a node attribute. A location rule uses the value of that attribute as its score.',
+      'Keepalived monitored an integer in a file and added value × weight to the priority, ' +
+      'or entered FAULT. A cloned agent reads the file and sets a node attribute. ' +
+      'A location rule uses the value of that attribute as its score.',
     otherKinds: ['approximate'],
     otherKindsByPath: { track_file: ['exact', 'not-needed'], vrrp_track_file: ['exact', 'not-needed'] },
   },
@@ -55,16 +64,23 @@ export const trackingOutcomes: readonly OutcomeEntry[] = [
     },
     kind: 'equivalent',
     reason:
-      'Keepalived monitored processes through kernel events. When they exited, it lowered the priority or entered FAULT. A cloned agent counts the processes and sets a node attribute, and a location rule with the same weight uses that attribute.',
+      'Keepalived monitored processes through kernel events. ' +
+      'When they exited, it lowered the priority or entered FAULT. A cloned agent counts the processes ' +
+      'and sets a node attribute, and a location rule with the same weight uses that attribute.',
     otherKinds: ['approximate', 'not-needed'],
   },
   {
     keywords: { vrrp_sync_group: ['track_bfd'], vrrp_instance: ['track_bfd'], topLevel: ['bfd_instance'] },
     kind: 'approximate',
     reason:
-      'Keepalived had a BFD session with a neighbour. When the session failed, Keepalived lowered the priority or entered FAULT within a fraction of a second. Pacemaker has no BFD. A cloned agent pings the neighbour instead, and needs seconds to detect a failure. A location rule with the same weight uses the result.',
+      'Keepalived had a BFD session with a neighbour. When the session failed, Keepalived lowered the ' +
+      'priority or entered FAULT within a fraction of a second. Pacemaker has no BFD. ' +
+      'A cloned agent pings the neighbour instead, and needs seconds to detect a failure. ' +
+      'A location rule with the same weight uses the result.',
     workaround:
-      'No action is needed unless the ping is too slow or not a sufficient test. In that case, run a BFD daemon such as that of FRR, track a vrrp_script that queries it (`vtysh -c "show bfd peers"`), and translate again.',
+      'No action is needed unless the ping is too slow or not a sufficient test. ' +
+      'In that case, run a BFD daemon such as that of FRR, track a vrrp_script that queries it (`vtysh ' +
+      '-c "show bfd peers"`), and translate again.',
     otherKinds: ['exact', 'not-needed'],
     otherKindsByPath: {
       'vrrp_sync_group/track_bfd': ['exact', 'equivalent', 'not-needed'],
@@ -79,7 +95,8 @@ export const trackingOutcomes: readonly OutcomeEntry[] = [
     keywords: { vrrp_sync_group: ['global_tracking', 'sync_group_tracking_weight'] },
     kind: 'equivalent',
     reason:
-      'This line let weighted checks of the member instances change their priority. The location rules for these checks apply to the resource group that contains all members.',
+      'This line let weighted checks of the member instances change their priority. ' +
+      'The location rules for these checks apply to the resource group that contains all members.',
   },
   {
     keywords: { vrrp_instance: ['dont_track_primary'] },
@@ -92,9 +109,13 @@ export const trackingOutcomes: readonly OutcomeEntry[] = [
     keywords: { vrrp_instance: ['track_src_ip'] },
     kind: 'approximate',
     reason:
-      'The instance entered FAULT when the source address of its adverts disappeared. If Corosync uses that address, the node now leaves the cluster, and its VIPs move to another node. If Corosync does not use the address, nothing happens.',
+      'The instance entered FAULT when the source address of its adverts disappeared. ' +
+      'If Corosync uses that address, the node now leaves the cluster, ' +
+      'and its VIPs move to another node. If Corosync does not use the address, nothing happens.',
     workaround:
-      'To let Corosync use the address, list it under `addresses` of the node in kp2pcm.yaml. Alternatively, track a vrrp_script that fails without the address, such as `ping -q -c 1 -w 1 -I 192.0.2.7 192.0.2.7`. Then translate again.',
+      'To let Corosync use the address, list it under `addresses` of the node in kp2pcm.yaml. ' +
+      'Alternatively, track a vrrp_script that fails without the address, ' +
+      'such as `ping -q -c 1 -w 1 -I 192.0.2.7 192.0.2.7`. Then translate again.',
   },
   {
     keywords: { topLevel: ['vrrp_script'] },

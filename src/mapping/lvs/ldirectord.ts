@@ -204,7 +204,9 @@ function explainTranslationOfVirtualServers(
 function chooseWorkaroundForUnsupportedLine({ keywords }: BoundDirective): string {
   const isInHttpCheck = keywords.some((keyword) => keyword === 'HTTP_GET' || keyword === 'SSL_GET');
   return isInHttpCheck && keywords.includes('url')
-    ? 'If that matters, replace this check on all servers of the service with a MISC_CHECK that runs a command such as `curl --fail`. Or translate without `--lvs ldirectord`, so that Keepalived keeps running the health checks.'
+    ? 'If that matters, replace this check on all servers of the service with a MISC_CHECK ' +
+        'that runs a command such as `curl --fail`. ' +
+        'Or translate without `--lvs ldirectord`, so that Keepalived keeps running the health checks.'
     : keepKeepalivedAdvice;
 }
 
@@ -223,8 +225,12 @@ function explainTranslationOfSslBlock({ directives }: NodeConfiguration, usesTls
   return explainLinesInReport(
     lines,
     'manual',
-    'ldirectord sends no client certificate in a check, and does not verify the certificate of the server. A server that requires a client certificate fails the check, and is removed from the service.',
-    'Let such servers answer the checks without a client certificate. Or replace SSL_GET on all servers of the service with a MISC_CHECK that runs `curl --cert`. Or translate without --lvs ldirectord, so that Keepalived keeps checking them.',
+    'ldirectord sends no client certificate in a check, ' +
+      'and does not verify the certificate of the server. ' +
+      'A server that requires a client certificate fails the check, and is removed from the service.',
+    'Let such servers answer the checks without a client certificate. ' +
+      'Or replace SSL_GET on all servers of the service with a MISC_CHECK that runs `curl --cert`. ' +
+      'Or translate without --lvs ldirectord, so that Keepalived keeps checking them.',
   );
 }
 
@@ -240,6 +246,7 @@ function explainUnsupportedLvsSetting(line: BoundDirective): RuleOutcome[] {
     [line],
     'manual',
     'Keepalived set the connection timeouts of IPVS when it started. ldirectord does not set them.',
-    'Set the timeouts on every node at boot, from a systemd unit that runs `ipvsadm --set 900 120 300`. The numbers are the seconds for tcp, tcpfin and udp, and 0 leaves a timeout unchanged.',
+    'Set the timeouts on every node at boot, from a systemd unit that runs `ipvsadm --set 900 120 300`. ' +
+      'The numbers are the seconds for tcp, tcpfin and udp, and 0 leaves a timeout unchanged.',
   );
 }

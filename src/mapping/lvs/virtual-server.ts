@@ -150,7 +150,9 @@ function explainTranslationOfLvsLines(configuration: NodeConfiguration, file: Ch
     ...explainLinesInReport(
       copiedLines.filter(isBlock),
       'equivalent',
-      `This line is copied to ${checkerFilePath}, and Keepalived keeps checking and balancing the service. ha_suspend still works, because the kernel notifies the health checker when the VIP is added or removed.`,
+      `This line is copied to ${checkerFilePath}, ` +
+        'and Keepalived keeps checking and balancing the service. ha_suspend still works, ' +
+        'because the kernel notifies the health checker when the VIP is added or removed.',
     ),
     ...explainLinesInReport(
       copiedLines.filter((bound) => !isBlock(bound)),
@@ -213,7 +215,10 @@ function warnAboutNodesWithoutKeepalivedConf(
     manualSteps: [
       {
         title: `Give kp2pcm the virtual servers of ${names}`,
-        instruction: `${detail} While that node holds the VIPs, their services do not answer. Give kp2pcm the configuration files of all nodes, and translate again. No action is needed if the node has no virtual_server.`,
+        instruction:
+          `${detail} While that node holds the VIPs, their services do not answer. ` +
+          'Give kp2pcm the configuration files of all nodes, and translate again. ' +
+          'No action is needed if the node has no virtual_server.',
         when: 'before',
         from: listSourcePositions([servers]),
       },
@@ -224,7 +229,8 @@ function warnAboutNodesWithoutKeepalivedConf(
 export const syncDaemon: Rule = {
   name: 'sync-daemon',
   sentence:
-    "lvs_sync_daemon stays with Keepalived's health checker, without the instance name; without that checker it becomes a manual step, and without virtual servers it is not needed",
+    "lvs_sync_daemon stays with Keepalived's health checker, without the instance name; " +
+    'without that checker it becomes a manual step, and without virtual servers it is not needed',
   translateToPacemaker({ cluster: { configurations }, options }) {
     const syncDaemons = configurations.flatMap((configuration) => findSyncDaemon(configuration) ?? []);
     if (configurations.every(({ virtualServers }) => virtualServers.length === 0))
@@ -284,7 +290,8 @@ function translateSyncDaemon(
   return requireManualStep(
     `Synchronise IPVS connections of ${configuration.node}`,
     [directive],
-    'Keepalived made the kernel synchronise IPVS connections between the nodes. After the migration they are not synchronised, and open connections through IPVS break at a failover.',
+    'Keepalived made the kernel synchronise IPVS connections between the nodes. After the migration they ' +
+      'are not synchronised, and open connections through IPVS break at a failover.',
     `To synchronise them again, ${describeHowToSetUpIpvsSync([configuration.node], formatIpvsadmCommands(configuration, daemon))}`,
   );
 }

@@ -57,7 +57,9 @@ export function warnOfSystemdUnitsThatNeverFail({ resources }: PlanBody): Diagno
       summary: `on Debian and Ubuntu the unit ${unit} never fails`,
       detail: `This unit only runs /bin/true. The real service is an instance such as ${instance}, and Pacemaker would not notice if it stopped.`,
       at: convertLineAndColumnToRange(resource.origin.from[0]),
-      help: `find the running instance with systemctl list-units '${unit}@*'. Use it in the check, as in systemctl is-active ${instance}, or as the agent in kp2pcm.yaml`,
+      help:
+        `find the running instance with systemctl list-units '${unit}@*'. ` +
+        `Use it in the check, as in systemctl is-active ${instance}, or as the agent in kp2pcm.yaml`,
     });
   });
 }

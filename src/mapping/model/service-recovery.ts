@@ -8,7 +8,11 @@ export const restartPolicy = { 'migration-threshold': '3', 'failure-timeout': '6
 
 /** Describes `restartPolicy` for the report and the messages. */
 export function describeRestartPolicy(service: string): string {
-  return `Pacemaker restarts ${service} at once on the node where it fails. If the restart fails, or at the third failure in a row with less than 60 s between them, Pacemaker gives ${service} up on that node for 60 s.`;
+  return (
+    `Pacemaker restarts ${service} at once on the node where it fails. ` +
+    'If the restart fails, or at the third failure in a row with less than 60 s between them, ' +
+    `Pacemaker gives ${service} up on that node for 60 s.`
+  );
 }
 
 /**

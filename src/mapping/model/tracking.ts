@@ -219,7 +219,8 @@ function listInterfacesTrackedByDefault(group: FailoverGroup): TrackEffect[] {
 }
 
 export const partialExample =
-  'For example, if the check fails on the active node only, Keepalived keeps the VIPs there because the priorities of the other members have not changed, but Pacemaker moves them.';
+  'For example, if the check fails on the active node only, Keepalived keeps the VIPs there because the ' +
+  'priorities of the other members have not changed, but Pacemaker moves them.';
 
 /**
  * Finds the weighted track entries that differ between the instances of a sync group. For example, one instance tracks

@@ -127,7 +127,9 @@ const noAcceptSetting: HostSetting = {
 export const noAccept: Rule = {
   name: noAcceptSetting.name,
   sentence:
-    'no_accept becomes a clone of ocf:kp2pcm:no-accept, which drops packets to the VIPs with the same nftables rules as Keepalived; so does strict mode, unless the instance is the address owner or has accept with VRRP version 3',
+    'no_accept becomes a clone of ocf:kp2pcm:no-accept, ' +
+    'which drops packets to the VIPs with the same nftables rules as Keepalived; so does strict mode, ' +
+    'unless the instance is the address owner or has accept with VRRP version 3',
   translateToPacemaker(context) {
     const { configurations } = context.cluster;
     const clone = buildCloneResourceForHostSetting(noAcceptSetting, context);
@@ -153,7 +155,9 @@ export const noAccept: Rule = {
         ...explainLinesInReport(
           clone?.lines.filter((line) => !strict.has(line)) ?? [],
           'equivalent',
-          `${clone?.id} keeps the same nftables rules on every node that can run the VIPs. On a node without the VIPs, the rules match no packets. The cluster restores the rules if a reload of the firewall removes them.`,
+          `${clone?.id} keeps the same nftables rules on every node that can run the VIPs. ` +
+            'On a node without the VIPs, the rules match no packets. ' +
+            'The cluster restores the rules if a reload of the firewall removes them.',
         ),
       ],
     };
@@ -183,7 +187,8 @@ function recordHowStrictModeWasTranslated(
     return explainLinesInReport(
       [line],
       'not-needed',
-      `${adverts}. No VIP is affected, because each instance in strict mode is the address owner or has accept. The host answered on the VIPs, and it does the same in the cluster.`,
+      `${adverts}. No VIP is affected, because each instance in strict mode is the address owner or has ` +
+        'accept. The host answered on the VIPs, and it does the same in the cluster.',
     );
   const instancesWithGroup = new Set(groups.flatMap(({ source }) => listInstanceConfigsOfAllNodes(source)));
   // In strict mode, Keepalived drops packets that are sent to the VIPs. Report this as translated only if the cluster
@@ -193,7 +198,9 @@ function recordHowStrictModeWasTranslated(
   return explainLinesInReport(
     [line],
     'equivalent',
-    `${adverts}. Unless the host was the address owner, it also did not answer on the VIPs, not even to ping. ${id} drops the same packets with nftables rules on every node that can run the VIPs. If the nodes must answer on the VIPs, remove this line.`,
+    `${adverts}. Unless the host was the address owner, it also did not answer on the VIPs, not even to ` +
+      `ping. ${id} drops the same packets with nftables rules on every node that can run the VIPs. ` +
+      'If the nodes must answer on the VIPs, remove this line.',
   );
 }
 
@@ -254,7 +261,9 @@ export const promoteSecondaries: Rule = {
               );
         const reason = value
           ? `${clone?.id} sets the sysctl of the interface while the cluster runs on the node, as Keepalived did, and resets it when the cluster stops.`
-          : `Keepalived ignored this line, because a virtual interface has this setting anyway. The VIPs move to the base interface. ${clone?.id} sets the sysctl there while the cluster runs on the node, and resets it when the cluster stops.`;
+          : 'Keepalived ignored this line, because a virtual interface has this setting anyway. ' +
+            `The VIPs move to the base interface. ${clone?.id} sets the sysctl there while the cluster ` +
+            'runs on the node, and resets it when the cluster stops.';
         return explainLinesInReport([from], 'equivalent', reason);
       }),
     };

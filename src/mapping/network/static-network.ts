@@ -199,7 +199,8 @@ const networkdDirectory = '/usr/local/share/kp2pcm/networkd';
 export const staticEntries: Rule = {
   name: 'static-entries',
   sentence:
-    'static addresses, routes and rules become a script of `ip` commands with a systemd unit that the administrator enables; kp2pcm also writes the equivalent settings for systemd-networkd',
+    'static addresses, routes and rules become a script of `ip` commands with a systemd unit that the ' +
+    'administrator enables; kp2pcm also writes the equivalent settings for systemd-networkd',
   translateToPacemaker({ cluster }) {
     const nodeEntries = cluster.configurations.flatMap((configuration) => {
       const { node, directives } = configuration;
@@ -217,10 +218,15 @@ export const staticEntries: Rule = {
     const nodes = nodeEntries.map(({ node }) => node).join(', ');
     const stillNeedsUnit = nodeEntries.some(({ networkd }) => networkd.some(({ needsUnit }) => needsUnit));
     const reason =
-      'Keepalived kept the static addresses, routes and rules while it ran. They stay after the cutover, but are lost when the host restarts. migrate.sh installs a script and a systemd unit that restore them.';
-    const instruction = `On ${nodes}, before the host restarts, run \`systemctl daemon-reload\` and \`systemctl enable --now kp2pcm-static-network.service\`. Later, add the entries to the host's own network configuration and disable the unit. The settings for systemd-networkd are in ${networkdDirectory}${
-      stillNeedsUnit ? '. Those files also explain which entries must stay in the unit' : ''
-    }.`;
+      'Keepalived kept the static addresses, routes and rules while it ran. ' +
+      'They stay after the cutover, but are lost when the host restarts. ' +
+      'migrate.sh installs a script and a systemd unit that restore them.';
+    const instruction =
+      `On ${nodes}, before the host restarts, run \`systemctl daemon-reload\` and ` +
+      '`systemctl enable --now kp2pcm-static-network.service`. ' +
+      "Later, add the entries to the host's own network configuration and disable the unit. " +
+      `The settings for systemd-networkd are in ${networkdDirectory}` +
+      `${stillNeedsUnit ? '. Those files also explain which entries must stay in the unit' : ''}.`;
     return {
       files: nodeEntries.flatMap(({ node, script, networkd }): PlanFile[] => [
         {

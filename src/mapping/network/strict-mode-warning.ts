@@ -4,7 +4,13 @@ import type { VrrpInstance } from '../../keepalived/node-configuration.ts';
 
 export const strictModeFindings = defineMessageTypes({
   strictModeDrops: `KP540 warning today: strict mode drops all packets to the VIPs
-    With vrrp_strict or strict_mode, the MASTER does not answer on its VIPs, unless it has priority 255, or accept with VRRP version 3. Many configurations have vrrp_strict only because Keepalived’s sample file has it. Their VIPs often answer anyway, because a reload of the firewall has removed Keepalived’s rules. The cluster keeps such rules loaded at all times, so it would cut off these VIPs. migrate.sh therefore stops if a VIP answers that the plan would silence. If the nodes must answer on the VIPs, remove vrrp_strict and strict_mode. Adding accept does not help with VRRP version 2. If the nodes only route packets, and must not answer, add no_accept to the instance.`,
+    With vrrp_strict or strict_mode, the MASTER does not answer on its VIPs, unless it has priority 255, or accept
+    with VRRP version 3. Many configurations have vrrp_strict only because Keepalived’s sample file has it.
+    Their VIPs often answer anyway, because a reload of the firewall has removed Keepalived’s rules.
+    The cluster keeps such rules loaded at all times, so it would cut off these VIPs.
+    migrate.sh therefore stops if a VIP answers that the plan would silence. If the nodes must answer on the VIPs,
+    remove vrrp_strict and strict_mode. Adding accept does not help with VRRP version 2.
+    If the nodes only route packets, and must not answer, add no_accept to the instance.`,
 });
 
 /**

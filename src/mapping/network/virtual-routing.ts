@@ -301,7 +301,9 @@ export const virtualRoute = createTranslatorForRoutesOrRules<Route>({
   kind: 'route',
   kp2pcmAgent: 'ocf:kp2pcm:ip-route',
   sentence:
-    'a virtual route becomes an ocf:heartbeat:Route resource, or an ocf:kp2pcm:ip-route resource if Route cannot add it; the fast profile always uses ip-route, which moves with the VIPs without downtime',
+    'a virtual route becomes an ocf:heartbeat:Route resource, ' +
+    'or an ocf:kp2pcm:ip-route resource if Route cannot add it; the fast profile always uses ip-route, ' +
+    'which moves with the VIPs without downtime',
   pluralName: 'routes',
   after: 'the VIPs',
   entriesOf: ({ virtualRoutes }) => virtualRoutes,

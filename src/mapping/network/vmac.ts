@@ -117,8 +117,11 @@ function recordHowVirtualMacsWereTranslated({ cluster, groups }: RuleContext): R
     return explainLinesInReport(
       lines,
       'approximate',
-      'Keepalived sent regular announcements from the virtual MAC address, so that switches remembered it. Switches now learn it when a VIP starts, and from every packet that the node sends from it.',
-      `No action is needed unless a switch forgets the MAC address. In that case, run \`pcs resource update ${example?.id} arp_count_refresh=1\`. The agent then announces an IPv4 VIP from the virtual MAC address at each monitor operation.`,
+      'Keepalived sent regular announcements from the virtual MAC address, so that switches remembered ' +
+        'it. Switches now learn it when a VIP starts, and from every packet that the node sends from it.',
+      'No action is needed unless a switch forgets the MAC address. ' +
+        `In that case, run \`pcs resource update ${example?.id} arp_count_refresh=1\`. ` +
+        'The agent then announces an IPv4 VIP from the virtual MAC address at each monitor operation.',
     );
   };
   return [
@@ -128,7 +131,8 @@ function recordHowVirtualMacsWereTranslated({ cluster, groups }: RuleContext): R
           ...explainLinesInReport(
             findLinesByKeyword(directive, 'use_vmac'),
             'equivalent',
-            `${id} creates the interface with the MAC address ${mac} on the active node. The other nodes do not have the interface, whereas Keepalived kept it there for its adverts.`,
+            `${id} creates the interface with the MAC address ${mac} on the active node. ` +
+              'The other nodes do not have the interface, whereas Keepalived kept it there for its adverts.',
           ),
           ...assignRefreshOutcome(findLinesByKeyword(directive, 'garp_extra_if', 'vmac_garp_intvl'), [group]),
         ]),
@@ -176,7 +180,12 @@ function createManualStepsForNewMacAddress(droppedLines: readonly DroppedInterfa
   return [
     {
       title: 'Remove static entries for virtual MAC addresses',
-      instruction: `Remove static ARP entries and port security for the virtual MAC addresses (00:00:5e:00:01 or :02, followed by the virtual router ID) from hosts and switches. From the cutover on, the VIPs have the MAC address of the active node. migrate.sh requires \`--accept-new-mac\`. Keepalived leaves the sysctls arp_ignore and arp_filter of ${[...new Set(baseInterfaces)].join(', ')} at 1, and they keep that value until the next boot.`,
+      instruction:
+        'Remove static ARP entries and port security for the virtual MAC addresses (00:00:5e:00:01 ' +
+        'or :02, followed by the virtual router ID) from hosts and switches. From the cutover on, ' +
+        'the VIPs have the MAC address of the active node. migrate.sh requires `--accept-new-mac`. ' +
+        'Keepalived leaves the sysctls arp_ignore and arp_filter of ' +
+        `${[...new Set(baseInterfaces)].join(', ')} at 1, and they keep that value until the next boot.`,
       when: 'before',
       from: listSourcePositions(droppedLines.map(({ line }) => line)),
     },

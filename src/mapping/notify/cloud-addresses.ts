@@ -65,14 +65,16 @@ const calls: readonly CloudCall[] = [
   {
     call: /\baz network (?:nic|lb|route-table|public-ip)(?: [a-z-]+)* (?:create|update|delete|add|remove)\b/,
     remark:
-      'Alternatively, put the address on an Azure load balancer. `ocf:heartbeat:azure-lb` answers its health probe on the node that runs the group. That agent does not move addresses or routes itself.',
+      'Alternatively, put the address on an Azure load balancer. `ocf:heartbeat:azure-lb` answers its ' +
+      'health probe on the node that runs the group. That agent does not move addresses or routes itself.',
   },
   {
     call: /\baliyun(?:cli)? vpc (?:Create|Delete)RouteEntry\b/i,
     agent: 'aliyun-vpc-move-ip',
     parameters: { address: '', routing_table: '--RouteTableId', interface: '' },
     remark:
-      'The agent also adds the address to the interface as a /32, and fails if that /32 already exists. In `virtual_ipaddress`, give the VIP the prefix length of its network.',
+      'The agent also adds the address to the interface as a /32, and fails if that /32 already exists. ' +
+      'In `virtual_ipaddress`, give the VIP the prefix length of its network.',
   },
   {
     call: /\baliyun(?:cli)? (?:vpc (?:Una|A)ssociate(?:EipAddress|HaVip)|ecs (?:Una|A)ssignPrivateIpAddresses)\b/i,
@@ -82,7 +84,8 @@ const calls: readonly CloudCall[] = [
     agent: 'ocivip',
     parameters: { secondary_private_ip: '--ip-address', cidr_netmask: '' },
     remark:
-      'The agent also adds the address to the interface, and fails if it already exists. `cidr_netmask` must therefore differ from the prefix length in `virtual_ipaddress`.',
+      'The agent also adds the address to the interface, and fails if it already exists. ' +
+      '`cidr_netmask` must therefore differ from the prefix length in `virtual_ipaddress`.',
   },
   {
     call: /\bopenstack (?:floating ip (?:un)?set|server (?:add|remove) floating ip)\b/,
@@ -128,12 +131,20 @@ function suggestAgentInsteadOfCloudCli(
   instanceName: string,
 ): string {
   if (agent === undefined)
-    return 'The package resource-agents has no agent for this call, so the script stays in use. After each failover, check which node has the address in the cloud, or write an agent that monitors it.';
+    return (
+      'The package resource-agents has no agent for this call, so the script stays in use. After each ' +
+      'failover, check which node has the address in the cloud, or write an agent that monitors it.'
+    );
   const values = Object.entries(parameters).map(
     ([name, option]) => `${name}: ${findOptionValue(script, option)}`,
   );
   if (fixed) values.push(fixed);
-  return `Use \`ocf:heartbeat:${agent}\`, which monitors the address in the cloud and retries after a failure. In kp2pcm.yaml, under \`services\`, add \`cloud-address: { follows: ${instanceName}, agent: ocf:heartbeat:${agent}, parameters: { ${values.join(', ')} } }\` with your values. Then remove these lines from the files that kp2pcm reads, and translate again.`;
+  return (
+    `Use \`ocf:heartbeat:${agent}\`, which monitors the address in the cloud and retries after a failure. ` +
+    `In kp2pcm.yaml, under \`services\`, add \`cloud-address: { follows: ${instanceName}, agent: ` +
+    `ocf:heartbeat:${agent}, parameters: { ${values.join(', ')} } }\` with your values. ` +
+    'Then remove these lines from the files that kp2pcm reads, and translate again.'
+  );
 }
 
 /**

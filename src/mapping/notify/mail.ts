@@ -331,7 +331,8 @@ function listInstancesAndGroupsThatSendMail({ instances, syncGroups }: NodeConfi
 }
 
 const recipientWorkaround =
-  'In notification_email, write one address per line and leave out the name. Or use an address of plain ASCII letters that forwards to this one. Then translate again.';
+  'In notification_email, write one address per line and leave out the name. ' +
+  'Or use an address of plain ASCII letters that forwards to this one. Then translate again.';
 
 const noGroup = {
   fate: 'manual',
@@ -375,7 +376,9 @@ function recordHowMailSettingsWereTranslated(
   const mailOutcome = {
     fate: 'approximate',
     reason:
-      'The Pacemaker alert “mail” sends one mail per recipient from the node where the resource group starts (MASTER) or stops (BACKUP, FAULT, Stopping). It sends no mail about BACKUP when a node starts, or about FAULT on a node where the group is not active.',
+      'The Pacemaker alert “mail” sends one mail per recipient from the node where the resource group ' +
+      'starts (MASTER) or stops (BACKUP, FAULT, Stopping). It sends no mail about BACKUP when a node ' +
+      'starts, or about FAULT on a node where the group is not active.',
     wayOut: getMigrationAdviceForKeyword(['vrrp_instance', 'smtp_alert']),
   } as const;
   return [
@@ -419,7 +422,8 @@ function describeHowMailSettingWasTranslated(
     return {
       fate: 'approximate',
       reason:
-        'This setting differs between the nodes, and the alert “mail” cannot identify this node because its name is assumed. The alert uses the setting of another node, or the node name as router_id.',
+        'This setting differs between the nodes, and the alert “mail” cannot identify this node because ' +
+        'its name is assumed. The alert uses the setting of another node, or the node name as router_id.',
       wayOut: 'Give the node name together with its file, as in `lb1=lb1.conf`, and translate again.',
     };
   return {

@@ -173,7 +173,9 @@ function findNotifyDeletedLineWithoutScript({ instance }: NotifyMember): BoundDi
 
 const cloudWorkaround = 'A manual step describes what to do.';
 const vipFailureWorkaround =
-  'No action is needed unless you want a notification when only a VIP fails. In that case, create an alert, which is notified of every failed monitor: `pcs alert create path=/usr/local/sbin/state-alert id=state`.';
+  'No action is needed unless you want a notification when only a VIP fails. ' +
+  'In that case, create an alert, which is notified of every failed monitor: ' +
+  '`pcs alert create path=/usr/local/sbin/state-alert id=state`.';
 
 const eventDescriptions: Record<NotifyScript['event'], string> = {
   master:
@@ -181,7 +183,9 @@ const eventDescriptions: Record<NotifyScript['event'], string> = {
   backup:
     'on the node where the resource group has stopped, after the VIPs are removed, and on a node where the cluster starts',
   fault:
-    'when a location rule bans the node: at once if the resource group was active there, otherwise within five seconds. If only a VIP fails, the node becomes BACKUP, and then this or another node becomes MASTER',
+    'when a location rule bans the node: at once if the resource group was active there, ' +
+    'otherwise within five seconds. ' +
+    'If only a VIP fails, the node becomes BACKUP, and then this or another node becomes MASTER',
   stop: 'when the node leaves the cluster or goes into standby, after the VIPs are removed',
   any: 'at every state change, with the type, name, state and priority as additional arguments',
   deleted:
@@ -207,7 +211,10 @@ function reportNotifyScriptsWithoutResourceGroup(group: FailoverGroup): Contribu
       [...lines, ...instances.map(({ notifiesDeleted }) => notifiesDeleted.from)],
       'manual',
       `Nothing runs this command after the migration. ${detail}`,
-      'If the command does something that must happen on one node at a time (a service, a mount, a route), make that a resource with systemd:NAME or an OCF agent. If it only informs people, make it an alert agent, which runs on every node as hacluster: `pcs alert create path=/usr/local/sbin/state-alert id=state`.',
+      'If the command does something that must happen on one node at a time (a service, a mount, ' +
+        'a route), make that a resource with systemd:NAME or an OCF agent. ' +
+        'If it only informs people, make it an alert agent, which runs on every node as hacluster: ' +
+        '`pcs alert create path=/usr/local/sbin/state-alert id=state`.',
     ),
     diagnostics: [
       report(pacemakerFindings.notifyByHand, {
@@ -279,7 +286,8 @@ function buildNotifyFifoResource(
   const fifoNodes = [...nodesWithoutFile, ...variant.map(({ configuration }) => configuration.node)];
   const reason = hasReader
     ? `The agent ${id} creates the FIFO, keeps it open and starts the script. The notify agents of the instances write to the FIFO.`
-    : `The agent ${id} creates the FIFO and keeps it open. The notify agents of the instances write to it. The configuration names no reader, so the cluster starts none.`;
+    : `The agent ${id} creates the FIFO and keeps it open. The notify agents of the instances write to ` +
+      'it. The configuration names no reader, so the cluster starts none.';
   return {
     ...createCloneLimitedToNodes(
       agent,
@@ -296,7 +304,9 @@ function createManualStepForFifoReader(path: string, lines: readonly BoundDirect
   return {
     title: `Keep the reader of ${path} running`,
     instruction:
-      'The configuration does not name the program that reads this FIFO, so the cluster does not start it. If its unit starts or stops with keepalived.service (Wants, PartOf, BindsTo), remove that dependency and enable the unit on every node.',
+      'The configuration does not name the program that reads this FIFO, ' +
+      'so the cluster does not start it. If its unit starts or stops with keepalived.service (Wants, ' +
+      'PartOf, BindsTo), remove that dependency and enable the unit on every node.',
     when: 'before',
     from: listSourcePositions(lines),
   };

@@ -110,7 +110,10 @@ function warnThatPreemptionSettingsDiffer({ source }: MovingGroup, isFailbackDis
   const at = instances.find(({ preempts }) => !preempts.value)?.preempts.from?.directive.span;
   return {
     example,
-    wayOut: `No action is needed if the group may always ${isFailbackDisabled ? 'stay where it is' : 'fail back to the preferred node'}. Otherwise use nopreempt ${where}, or nowhere, and translate again.`,
+    wayOut:
+      'No action is needed if the group may always ' +
+      `${isFailbackDisabled ? 'stay where it is' : 'fail back to the preferred node'}. ` +
+      `Otherwise use nopreempt ${where}, or nowhere, and translate again.`,
     diagnostic: report(pacemakerFindings.nopreemptOnSomeNodes, { at, ...details }),
   };
 }
@@ -145,11 +148,13 @@ function describeNopreemptMismatchBetweenNodes(
   const [best, example] = sticky
     ? [
         'The node with the highest priority has nopreempt, so in Pacemaker no node takes the VIPs back.',
-        'Example: a node without nopreempt returns with a higher priority than the active node, or gains one through a weight. Keepalived moves the VIPs to that node, but Pacemaker does not.',
+        'Example: a node without nopreempt returns with a higher priority than the active node, ' +
+          'or gains one through a weight. Keepalived moves the VIPs to that node, but Pacemaker does not.',
       ]
     : [
         'The node with the highest priority does not have nopreempt, so in Pacemaker every node takes the VIPs back.',
-        'Example: a node with nopreempt returns with a higher priority than the active node, or gains one through a weight. Keepalived does not move the VIPs, but Pacemaker moves them to that node.',
+        'Example: a node with nopreempt returns with a higher priority than the active node, or gains ' +
+          'one through a weight. Keepalived does not move the VIPs, but Pacemaker moves them to that node.',
       ];
   return {
     example: `Stickiness applies to all nodes, whereas in Keepalived each node has its own setting. ${example}`,
@@ -315,7 +320,11 @@ function listPreemptDelayLimitations(
 function describeManualFailback(group: MovingGroup): string {
   const { id } = group;
   const [best] = computeNodeScores(group).sort((one, other) => other.score - one.score);
-  return `No action is needed if the group may move in these cases. Otherwise set nopreempt and state BACKUP on all nodes, and translate again. You then fail back manually: \`pcs resource move ${id} ${best?.node}\`, then \`pcs resource clear ${id}\`.`;
+  return (
+    'No action is needed if the group may move in these cases. ' +
+    'Otherwise set nopreempt and state BACKUP on all nodes, and translate again. You then fail back ' +
+    `manually: \`pcs resource move ${id} ${best?.node}\`, then \`pcs resource clear ${id}\`.`
+  );
 }
 
 const formatClauseAsSentence = (clause: string) => `${clause[0]?.toUpperCase()}${clause.slice(1)}.`;

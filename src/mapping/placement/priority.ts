@@ -103,7 +103,10 @@ function recordHowPrioritiesWereTranslated(
     const reason = `Location score ${entry?.score} of ${id} on ${node}.${owner}`;
     if (!canLeaveRange)
       return explainLinesInReport([from], entry?.score === entry?.priority ? 'exact' : 'equivalent', reason);
-    const workaround = `No action is needed if the node with the higher score may win. To get the same behaviour as in Keepalived, ${suggestHowToKeepPriorityInRange(getEffectiveTrackEntries(source).effects)}, and translate again.`;
+    const workaround =
+      'No action is needed if the node with the higher score may win. ' +
+      'To get the same behaviour as in Keepalived, ' +
+      `${suggestHowToKeepPriorityInRange(getEffectiveTrackEntries(source).effects)}, and translate again.`;
     return explainLinesInReport([from], 'approximate', `${reason} ${clampReason}`, workaround);
   });
 }
@@ -112,9 +115,12 @@ const samePriority =
   'No action is needed if the group may use that priority. Otherwise give all instances of the sync group the same priority on each node, and translate again.';
 
 const clampExample =
-  'Example: the active node reaches this limit, and then the other node does too. Keepalived leaves the VIPs where they are, but Pacemaker moves them to the node with the higher score.';
+  'Example: the active node reaches this limit, and then the other node does too. ' +
+  'Keepalived leaves the VIPs where they are, but Pacemaker moves them to the node with the higher score.';
 
-const clampReason = `Weights can push the priority outside the range 1 to 254. Keepalived limits it to that range, so nodes can become equal. Pacemaker’s scores have no such limit. ${clampExample}`;
+const clampReason =
+  'Weights can push the priority outside the range 1 to 254. Keepalived limits it to that range, ' +
+  `so nodes can become equal. Pacemaker’s scores have no such limit. ${clampExample}`;
 
 /**
  * Warns about each member of a sync group whose priority on some node differs from that of the first member.
@@ -167,7 +173,10 @@ function reportPriorityOutOfRange({ nodes, source }: MovingGroup): Diagnostic[] 
   return [
     report(pacemakerFindings.clampLost, {
       summary: `weights can take the priority of ${source.name} below 1 or above 254 on more than one node`,
-      detail: `Keepalived limits the priority to that range, so the nodes become equal and neither takes over. Pacemaker’s scores have no such limit, so the node with the higher score takes over. ${clampExample}`,
+      detail:
+        'Keepalived limits the priority to that range, so the nodes become equal and neither takes over. ' +
+        'Pacemaker’s scores have no such limit, so the node with the higher score takes over. ' +
+        `${clampExample}`,
       at: nodesAtLimit[0]?.at,
       help: suggestHowToKeepPriorityInRange(effects),
     }),

@@ -179,7 +179,10 @@ function detectNfsNginxOrApache(
       description: 'runs the NFS server',
       detail:
         'A node can run only one NFS server. If both services run on one node, stopping either of them also stops the server for the clients of the other.',
-      help: 'list all exports of VIPs that move together in one `nfs`. To serve NFS from several nodes at once, run the server on every node, as in docs/companion.md, and give each instance its own file system and exports',
+      help:
+        'list all exports of VIPs that move together in one `nfs`. ' +
+        'To serve NFS from several nodes at once, run the server on every node, as in docs/companion.md, ' +
+        'and give each instance its own file system and exports',
     };
   const isNginx = /^(?:ocf:heartbeat:|unit )nginx$/.test(program);
   if (!isNginx && !/^(?:ocf:heartbeat:apache|unit (?:httpd|apache2))$/.test(program)) return [];
@@ -312,6 +315,9 @@ function reportUnsupportedAgent({ what, parameters }: Service): Diagnostic | [] 
     summary: `${agent} must be promoted, which kp2pcm does not do`,
     detail: 'As a member of a resource group or as a plain clone, it would start but never be promoted.',
     at,
-    help: `create the resource in the cluster before the migration (pcs resource create ${name} ${agent} … promotable). Let the instance follow it with \`follows: ${name}-clone\` under \`instances\`. Services that follow the instance then start after the promotion`,
+    help:
+      `create the resource in the cluster before the migration (pcs resource create ${name} ${agent} … ` +
+      `promotable). Let the instance follow it with \`follows: ${name}-clone\` under \`instances\`. ` +
+      'Services that follow the instance then start after the promotion',
   });
 }

@@ -82,7 +82,9 @@ function reportConflictingColocationScores(
       const other = needed.slice(0, place).find((earlier) => earlier.score !== score);
       if (!other) return [];
       return report(companionFindings.neededTwice, {
-        summary: `${instance.value} needs this service with score ${score}, but ${other.instance.value}, which moves with it, needs it with score ${other.score}`,
+        summary:
+          `${instance.value} needs this service with score ${score}, but ${other.instance.value}, ` +
+          `which moves with it, needs it with score ${other.score}`,
         at: instance.at,
         notes: [{ text: `${other.instance.value} is here`, at: other.instance.at }],
         help: 'list only one of the two instances',

@@ -56,7 +56,9 @@ function explainWhyServiceReplacesCheck(
   return definitions.flatMap((definition) =>
     recordHowCheckBlockWasTranslated(definition, {
       fate: 'approximate',
-      reason: `Pacemaker runs ${unit} ${where}, as the service ${id} of the cluster. It starts, restarts and stops the service, whereas the check only tested whether it was running.`,
+      reason:
+        `Pacemaker runs ${unit} ${where}, as the service ${id} of the cluster. ` +
+        'It starts, restarts and stops the service, whereas the check only tested whether it was running.',
       wayOut: optOutAdvice,
       textsByKeyword: {
         script: `The resource ${id} is the service that this line checked.`,
@@ -74,7 +76,8 @@ function explainWhyServiceReplacesCheck(
 export const coveredCheck: Rule = {
   name: 'covered-check',
   sentence:
-    'a check that only tests a service that the cluster runs as a clone is replaced by a colocation constraint; the score comes from needed-by or, with --manage-services, from the weight',
+    'a check that only tests a service that the cluster runs as a clone is replaced by a colocation ' +
+    'constraint; the score comes from needed-by or, with --manage-services, from the weight',
   translateToPacemaker({ cluster, services: { serviceChecks, replacedCheckKeys } }) {
     const replaced = serviceChecks.filter(({ role }) => role === 'needed-by');
     return [...groupByKey(replaced, buildTrackedObjectKey).values()].map((groups) => ({
@@ -126,19 +129,25 @@ function explainThatColocationReplacesTracking({
   weight,
 }: CheckServiceMatch): RuleOutcome[] {
   const isRequired = score === 'INFINITY';
-  const colocated = `${group.id} is colocated with ${name.value}-clone, with the ${isRequired ? 'score' : 'weight'} ${score}${found ? '' : ', as set in kp2pcm.yaml'}.`;
+  const colocated =
+    `${group.id} is colocated with ${name.value}-clone, with the ${isRequired ? 'score' : 'weight'} ` +
+    `${score}${found ? '' : ', as set in kp2pcm.yaml'}.`;
   const words = buildDirectiveOutcome(
     score === weight && isRequired ? 'equivalent' : 'approximate',
     isRequired ? colocated : `${colocated} ${describeHowVipsFollowService(name.value)}`,
     score === weight
-      ? `No action is needed unless the VIPs should stay on a node without ${name.value}. In that case, ${found ? 'translate without `--manage-services`' : `remove ${group.source.name} from needed-by of ${name.value}, and translate again`}.`
-      : `In keepalived.conf, the check has ${weight === 'INFINITY' ? 'weight 0, which corresponds to the score INFINITY' : `the weight ${weight}`}. To keep that value, write it under needed-by of ${name.value}.`,
+      ? `No action is needed unless the VIPs should stay on a node without ${name.value}. In that case, ` +
+          `${found ? 'translate without `--manage-services`' : `remove ${group.source.name} from needed-by of ${name.value}, and translate again`}.`
+      : 'In keepalived.conf, the check has ' +
+          `${weight === 'INFINITY' ? 'weight 0, which corresponds to the score INFINITY' : `the weight ${weight}`}. ` +
+          `To keep that value, write it under needed-by of ${name.value}.`,
   );
   return effects.flatMap((effect) => recordHowTrackLineWasTranslated(effect, group, words));
 }
 
 const describeHowVipsFollowService = (service: string) =>
-  `If Pacemaker gives ${service} up on the active node, the VIPs move to a node that runs it, whatever the weight, the priorities and nopreempt. If no node runs ${service}, the VIPs stay up.`;
+  `If Pacemaker gives ${service} up on the active node, the VIPs move to a node that runs it, ` +
+  `whatever the weight, the priorities and nopreempt. If no node runs ${service}, the VIPs stay up.`;
 
 function reportThatServiceOutweighsPriorities({ group, service, effects }: CheckServiceMatch): Diagnostic {
   return report(pacemakerFindings.serviceOutweighs, {
@@ -157,10 +166,14 @@ function reportThatSystemdUnitReplacesCheck(
   const isGuess = checkPattern?.kind === 'service' && checkPattern.isGuess;
   return report(isGuess ? pacemakerFindings.unitGuessed : pacemakerFindings.serviceManaged, {
     summary: `${name} becomes the service ${unit}, ${isGuess ? 'whose name is taken from the process' : 'which the cluster starts and stops'}`,
-    detail: `Pacemaker runs systemd:${unit} on ${nodes}, so systemd must no longer start it. ${describeRestartPolicy(unit)}${tracked.map(({ group }) => adviseAgainstStoppingUnitInScripts(group, unit)).join('')}`,
+    detail:
+      `Pacemaker runs systemd:${unit} on ${nodes}, so systemd must no longer start it. ` +
+      `${describeRestartPolicy(unit)}` +
+      `${tracked.map(({ group }) => adviseAgainstStoppingUnitInScripts(group, unit)).join('')}`,
     at: definitions[0]?.directive.span,
     help: isGuess
-      ? `verify the name of the unit with systemctl status ${unit} on ${nodes}, and disable it there. If the name is wrong, make the check test the right unit with systemctl is-active`
+      ? `verify the name of the unit with systemctl status ${unit} on ${nodes}, and disable it there. ` +
+        'If the name is wrong, make the check test the right unit with systemctl is-active'
       : `disable ${unit} in systemd on ${nodes}, without stopping it; make the backup first, as MIGRATION.md describes`,
   });
 }
@@ -172,7 +185,11 @@ function reportThatSystemdUnitReplacesCheck(
 function adviseAgainstStoppingUnitInScripts(group: MovingGroup, unit: string): string {
   const files = listNotifyScriptFiles(group);
   if (files.length === 0) return '';
-  return ` Remove any command in ${files.join(' and ')} that stops or restarts ${unit}. If ${unit} should run on the active node only, make it a service in kp2pcm.yaml with follows: ${group.source.name} instead of a clone.`;
+  return (
+    ` Remove any command in ${files.join(' and ')} that stops or restarts ${unit}. ` +
+    `If ${unit} should run on the active node only, make it a service in kp2pcm.yaml with follows: ` +
+    `${group.source.name} instead of a clone.`
+  );
 }
 
 function reportThatCloneReplacesCheck(
@@ -244,7 +261,9 @@ function explainHowToRunServiceOnAllNodes({
   if (what.kind === 'ganesha')
     return `make the disk of ${name.value} a separate service in kp2pcm.yaml, and give ${name.value} \`agent: systemd:nfs-ganesha\` and \`clone: true\``;
   return what.kind === 'nfs'
-    ? `replace the block services.${name.value}.nfs in kp2pcm.yaml with three services: the disk, the exports and the server. Clients then lose their locks at each failover. Give the server \`agent: systemd:nfs-server\` and \`clone: true\``
+    ? `replace the block services.${name.value}.nfs in kp2pcm.yaml with three services: the disk, ` +
+        'the exports and the server. Clients then lose their locks at each failover. ' +
+        'Give the server `agent: systemd:nfs-server` and `clone: true`'
     : `replace \`follows\` with \`clone: true\` for ${name.value} in kp2pcm.yaml`;
 }
 
@@ -282,10 +301,14 @@ function reportThatServiceResourceReplacesCheck(
   const { name, service, unit, group, effects, definitions, groupHasNotifyScripts } = match;
   const { name: instance } = group.source;
   const id = service.name.value;
-  const failureText = `Pacemaker restarts ${id} when it fails, and moves it to another node if it keeps failing. With Keepalived, the check moved the VIPs at once.`;
+  const failureText =
+    `Pacemaker restarts ${id} when it fails, and moves it to another node if it keeps failing. ` +
+    'With Keepalived, the check moved the VIPs at once.';
   // Advise the user to set migration-threshold with pcs. Setting it in kp2pcm.yaml would not work for all services,
   // because NFS services have no `meta` key in that file.
-  const thresholdAdvice = `No action is needed unless the first failure should move the VIPs. In that case, run \`pcs resource meta ${service.what.kind === 'nfs' ? `${id}-server` : id} migration-threshold=1\`.`;
+  const thresholdAdvice =
+    'No action is needed unless the first failure should move the VIPs. In that case, ' +
+    `run \`pcs resource meta ${service.what.kind === 'nfs' ? `${id}-server` : id} migration-threshold=1\`.`;
   // Work out whether the VIPs go down if no node can run the service. Pacemaker starts the members of a resource group
   // in order, so the VIPs go down only if the service comes before them in the group.
   const { place, what } = service;
@@ -313,7 +336,9 @@ function reportThatServiceResourceReplacesCheck(
     diagnostics: [
       report(pacemakerFindings.checkCovered, {
         summary: `the service ${formatServiceName(service)} replaces ${name}`,
-        detail: `The check is no longer used for ${instance}, because Pacemaker monitors ${id} itself on the node that holds the VIPs. ${failureText} If no node can run ${id}, ${withoutService}.`,
+        detail:
+          `The check is no longer used for ${instance}, because Pacemaker monitors ${id} itself on the ` +
+          `node that holds the VIPs. ${failureText} If no node can run ${id}, ${withoutService}.`,
         at: definitions[0]?.directive.span,
       }),
       ...(groupHasNotifyScripts ? [warnThatServiceFailureIsNotNotified(match)] : []),
@@ -332,10 +357,16 @@ function warnThatTestedServiceRunsOnOneNode(match: CheckServiceMatch): Contribut
   const clone = explainHowToRunServiceOnAllNodes(match).replace(/^./, (first) => first.toUpperCase());
   const entry = buildDirectiveOutcome(
     'approximate',
-    `This becomes location rules of ${group.id}, as for any check. But ${checkText} ${id}, which runs only where ${place} is active${isSameGroup ? '' : `, so ${placementText} there too`}. With Keepalived, ${id} ran on every node.`,
-    `${clone}. List the instances that need it under \`needed-by\`${isSameGroup ? `. Or remove ${name} from ${instance}, because the cluster monitors ${id} itself` : ''}. Then translate again.`,
+    `This becomes location rules of ${group.id}, as for any check. But ${checkText} ${id}, ` +
+      `which runs only where ${place} is active${isSameGroup ? '' : `, so ${placementText} there too`}. ` +
+      `With Keepalived, ${id} ran on every node.`,
+    `${clone}. List the instances that need it under ` +
+      `\`needed-by\`${isSameGroup ? `. Or remove ${name} from ${instance}, because the cluster monitors ${id} itself` : ''}. ` +
+      'Then translate again.',
   );
-  const deadlockText = `The VIPs of ${instance} may only run where ${id} runs, and ${id} only starts where the VIPs are. Neither can therefore move to another node.`;
+  const deadlockText =
+    `The VIPs of ${instance} may only run where ${id} runs, and ${id} only starts where the VIPs are. ` +
+    'Neither can therefore move to another node.';
   const advantageText = 'With this weight, the active node always has an advantage over the others.';
   return {
     outcomes: effects.flatMap((effect) => recordHowTrackLineWasTranslated(effect, group, entry)),

@@ -3,11 +3,22 @@ import { defineMessageTypes } from '../../../grammar/source/diagnostic.ts';
 /** The warnings and notes about what kp2pcm has found in the user's script files, or could not find out. */
 export const scriptFindings = defineMessageTypes({
   scriptUnreadable: `KP570 warning: a script file cannot be read
-    The file is in the copy of the node’s files, but kp2pcm has no permission to read it. The cluster still runs the script. But kp2pcm cannot warn about its commands, such as a mount without fencing or a command that stops Keepalived. Make the copy readable, and translate again.`,
+    The file is in the copy of the node’s files, but kp2pcm has no permission to read it.
+    The cluster still runs the script. But kp2pcm cannot warn about its commands, such as a mount without fencing
+    or a command that stops Keepalived. Make the copy readable, and translate again.`,
   scriptNotUnderstood: `KP571 note: a script is not understood completely
-    kp2pcm follows scripts for sh and bash without running them. It cannot follow another language, a syntax error, a sourced file that it does not have, a command whose name is computed, or a script that is too large. The cluster runs such a script unchanged, and no service replaces it. Warnings about its commands may be missing, so read the script yourself. docs/services.md lists the limits.`,
+    kp2pcm follows scripts for sh and bash without running them. It cannot follow another language, a syntax error,
+    a sourced file that it does not have, a command whose name is computed, or a script that is too large.
+    The cluster runs such a script unchanged, and no service replaces it.
+    Warnings about its commands may be missing, so read the script yourself. docs/services.md lists the limits.`,
   scriptDependsOnKeepalived: `KP572 warning: a script may depend on Keepalived
-    The script reads the pid file, the dump or the log of Keepalived, sends it a signal, or names it in a way that kp2pcm does not understand. After the migration, Keepalived no longer runs, and its files no longer change. A check that takes the state of the node from them may then always fail, or never test anything. Let the script look for the VIP instead, and try that with Keepalived first.`,
+    The script reads the pid file, the dump or the log of Keepalived, sends it a signal, or names it in a way that
+    kp2pcm does not understand. After the migration, Keepalived no longer runs, and its files no longer change.
+    A check that takes the state of the node from them may then always fail, or never test anything.
+    Let the script look for the VIP instead, and try that with Keepalived first.`,
   scriptPromotesDatabase: `KP573 note: a script promotes a database
-    The cluster runs the script as Keepalived did, so each move of the VIPs promotes the database on another node. That includes pcs node standby and check.sh --drill. Nothing demotes the previous primary, unless your scripts do. If the VIPs return to it, there are two primaries with different data. docs/database.md describes how the cluster can promote the database itself.`,
+    The cluster runs the script as Keepalived did, so each move of the VIPs promotes the database on another node.
+    That includes pcs node standby and check.sh --drill. Nothing demotes the previous primary,
+    unless your scripts do. If the VIPs return to it, there are two primaries with different data.
+    docs/database.md describes how the cluster can promote the database itself.`,
 });

@@ -33,7 +33,8 @@ const name = 'notified-service';
 export const notifiedService: Rule = {
   name,
   sentence:
-    'with --manage-services, notify scripts that only start a service in MASTER and stop it in other states are replaced by that service, which joins the resource group after the VIPs',
+    'with --manage-services, notify scripts that only start a service in MASTER and stop it in other ' +
+    'states are replaced by that service, which joins the resource group after the VIPs',
   translateToPacemaker(context) {
     const services = context.services.all.filter(({ found }) => found?.origin.rule === name);
     return [
@@ -58,7 +59,8 @@ function explainThatServiceReplacesNotifyScript({
   if (event !== 'master') return explainLinesInReport([from], 'equivalent', stopped);
   if (stopsInBackup) return explainLinesInReport([from], 'equivalent', started);
   const workaround = service.found
-    ? `remove ${call.unit} from the notify script and make it a service with \`clone: true\` in kp2pcm.yaml. Or translate without \`--manage-services\`, so that the script runs as before.`
+    ? `remove ${call.unit} from the notify script and make it a service with \`clone: true\` in ` +
+      'kp2pcm.yaml. Or translate without `--manage-services`, so that the script runs as before.'
     : `replace \`follows\` with \`clone: true\` for ${service.name.value} in kp2pcm.yaml, remove ${call.unit} from the notify scripts, and translate again.`;
   return explainLinesInReport(
     [from],
@@ -99,8 +101,10 @@ function reportServicesStillStartedByScripts({ groups, services }: RuleContext):
             `on every node, let notify_backup stop ${unit} and do nothing else, and do so in one instance only`,
           ]
         : [
-            `${check} can ban a node, and may depend on ${unit}. As a member of ${group.id}, ${unit} would start only after the VIPs, but the VIPs would wait for ${check} to succeed.`,
-            `remove ${check} from ${group.source.name}, because the cluster would monitor ${unit}. Or make the check test a single unit with systemctl is-active`,
+            `${check} can ban a node, and may depend on ${unit}. As a member of ${group.id}, ` +
+              `${unit} would start only after the VIPs, but the VIPs would wait for ${check} to succeed.`,
+            `remove ${check} from ${group.source.name}, because the cluster would monitor ${unit}. ` +
+              'Or make the check test a single unit with systemctl is-active',
           ];
     const { words, span: at } = script.from.directive;
     return report(pacemakerFindings.notifyStays, {
@@ -146,7 +150,10 @@ function reportNotifyScriptsReplacedByService(
 ): Diagnostic {
   return report(pacemakerFindings.serviceFollows, {
     summary: `the notify scripts of ${group.id} that start and stop ${call.unit} become the service ${name.value}`,
-    detail: `The cluster runs the service together with the VIPs of ${group.id}, so these scripts no longer run. Unlike Keepalived, the cluster restarts the service after a failure, and waits ${found ? 'up to five seconds ' : ''}for it to stop before it moves the VIPs.`,
+    detail:
+      `The cluster runs the service together with the VIPs of ${group.id}, so these scripts ` +
+      'no longer run. Unlike Keepalived, the cluster restarts the service after a failure, ' +
+      `and waits ${found ? 'up to five seconds ' : ''}for it to stop before it moves the VIPs.`,
     at: script.from.directive.span,
     help: `disable ${call.unit} in systemd on ${nodes}, without stopping it on the active node`,
   });
@@ -203,7 +210,12 @@ export const serviceInScript: Rule = {
         group.following && storage.drbd ? ' Remove `drbdadm primary` and `drbdadm secondary` too.' : '';
       const step: ManualStep = {
         title: `Remove ${names.join(', ')} from the notify scripts of ${group.source.name}`,
-        instruction: `Check ${[...new Set(inFiles.map(({ argv }) => getPathOfUserScriptRunByCommand(argv)))].join(', ')} on every node. Remove all commands that start, stop or restart ${names.join(', ')}, or that mount or unmount a disk for it.${drbdAdvice} Pacemaker now does that work, and the rest of each script still runs. Before a rollback, put the commands back.`,
+        instruction:
+          'Check ' +
+          `${[...new Set(inFiles.map(({ argv }) => getPathOfUserScriptRunByCommand(argv)))].join(', ')} ` +
+          `on every node. Remove all commands that start, stop or restart ${names.join(', ')}, ` +
+          `or that mount or unmount a disk for it.${drbdAdvice} Pacemaker now does that work, ` +
+          'and the rest of each script still runs. Before a rollback, put the commands back.',
         when: 'before',
         from: listSourcePositions(inFiles.map(({ from }) => from)),
       };
@@ -425,7 +437,9 @@ function describeScriptThatControlsKeepalived(
   const stop = {
     finding: pacemakerFindings.scriptStopsKeepalived,
     does: `${call?.isCertain ? 'stops' : 'may stop'} Keepalived to give up the VIPs`,
-    effect: `With Pacemaker, stopping Keepalived moves nothing, so this failover of ${names.length > 3 ? 'all instances' : names.join(', ')} would no longer happen.`,
+    effect:
+      'With Pacemaker, stopping Keepalived moves nothing, so this failover of ' +
+      `${names.length > 3 ? 'all instances' : names.join(', ')} would no longer happen.`,
     help: suggestAlternativeToStoppingKeepalived(change, cluster),
   };
   if (call)

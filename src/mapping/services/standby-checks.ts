@@ -149,7 +149,9 @@ function warnAboutIneffectiveCheckWeight(
   });
   return {
     summary: `a failure of ${stopped.unit} never moves ${group.name} away from ${activeNode.node}`,
-    detail: `Today a notify script stops ${stopped.unit} in BACKUP, so ${object.name} fails on all other nodes too. While the check fails on ${activeNode.node}, the priorities are: ${priorities.join(', ')}.`,
+    detail:
+      `Today a notify script stops ${stopped.unit} in BACKUP, so ${object.name} fails on all other nodes ` +
+      `too. While the check fails on ${activeNode.node}, the priorities are: ${priorities.join(', ')}.`,
   };
 }
 
@@ -168,10 +170,13 @@ function warnAboutCheckFailingOnStandby(
       ? `The migration changes neither the notify script nor the check.`
       : `After the migration, the problem remains: the notify script still stops ${unit}, and the check still counts.`,
     'is replaced': `After the migration, the problem is gone: the cluster runs ${unit} together with the VIPs, and does not use the check.`,
-    'has no effect': `After the migration, the notify script still stops ${unit}, and the check still runs. But the check no longer moves the VIPs, even if ${unit} fails on the active node.`,
+    'has no effect':
+      `After the migration, the notify script still stops ${unit}, and the check still runs. ` +
+      `But the check no longer moves the VIPs, even if ${unit} fails on the active node.`,
   }[checkAfterMigration];
   const doubt = isConditional
-    ? `The scripts test or stop ${unit} only under a condition that kp2pcm cannot decide. There is no problem if the check skips its test on a node without the VIPs. Otherwise, this applies: `
+    ? `The scripts test or stop ${unit} only under a condition that kp2pcm cannot decide. There is no ` +
+      'problem if the check skips its test on a node without the VIPs. Otherwise, this applies: '
     : isGuess
       ? 'kp2pcm guesses this dependency from the name and the command of the check. '
       : '';
@@ -196,7 +201,10 @@ function warnAboutCheckFailingOnStandby(
     ],
     help:
       checkAfterMigration !== 'is replaced'
-        ? `${isConditional ? `accept this warning if the check succeeds on a node without the VIPs. Otherwise ` : ''}let ${unit} run on every node, and remove this stop command. Or make it a service in kp2pcm.yaml with \`follows: ${name}\`, remove ${object.name}, and remove the commands that start and stop ${unit} from the scripts`
+        ? `${isConditional ? `accept this warning if the check succeeds on a node without the VIPs. Otherwise ` : ''}let ` +
+          `${unit} run on every node, and remove this stop command. ` +
+          `Or make it a service in kp2pcm.yaml with \`follows: ${name}\`, remove ${object.name}, ` +
+          `and remove the commands that start and stop ${unit} from the scripts`
         : `to fix it before the migration, remove ${object.name} from ${name}, or remove this stop command`,
   });
 }

@@ -23,7 +23,8 @@ export function reportScriptsThatManageDisksOrNfs(context: RuleContext): Contrib
       explainLinesInReport(
         [script.from],
         'equivalent',
-        `The script only manages the storage of ${services.join(' and ')}. The cluster starts this storage before the VIPs of ${group.id} and stops it after them.`,
+        `The script only manages the storage of ${services.join(' and ')}. ` +
+          `The cluster starts this storage before the VIPs of ${group.id} and stops it after them.`,
       ),
     ),
     diagnostics: [
@@ -74,7 +75,10 @@ function reportUnmanagedStorage(group: MovingGroup, context: RuleContext): Diagn
   const isSafe = isFencingEnabled(context);
   const mounts = unmanaged.map(({ device, directory, from, isCertain }) =>
     report(isSafe ? storageFindings.mountInScript : storageFindings.mountWithoutFencing, {
-      summary: `a notify script of ${name} ${isCertain ? 'mounts' : 'may mount'} ${device ?? directory ?? 'a disk that is not known'}${isSafe ? '' : ', and the cluster has no fencing'}`,
+      summary:
+        `a notify script of ${name} ${isCertain ? 'mounts' : 'may mount'} ` +
+        `${device ?? directory ?? 'a disk that is not known'}` +
+        `${isSafe ? '' : ', and the cluster has no fencing'}`,
       detail: isSafe
         ? 'The cluster does not wait for notify scripts, so the next node may mount the disk before this node has unmounted it.'
         : 'If the nodes share this disk and lose contact, both mount it. That destroys the data. Keepalived has the same risk.',

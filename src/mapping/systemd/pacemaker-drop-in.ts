@@ -67,7 +67,9 @@ function buildPacemakerDropIn({ globals }: NodeConfiguration): PlanFile[] {
 }
 
 function recordHowStartupDelayWasTranslated({ globals }: NodeConfiguration): RuleOutcome[] {
-  const reason = `A drop-in for pacemaker.service on this node (${dropInPath}) delays the start of Pacemaker by the same time. During the delay, the node is a member of the cluster but takes no VIP.`;
+  const reason =
+    `A drop-in for pacemaker.service on this node (${dropInPath}) delays the start of Pacemaker by the ` +
+    'same time. During the delay, the node is a member of the cluster but takes no VIP.';
   return [globals.startupDelayMs, globals.delayAfterBootMs].flatMap(({ value, from }) =>
     value > 0
       ? explainLinesInReport([from], 'equivalent', reason)

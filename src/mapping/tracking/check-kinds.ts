@@ -241,7 +241,11 @@ const sessions: CheckKind<BfdInstance> = {
   outcome: ({ id, definition: { session } }) => {
     const approximateOutcome = {
       fate: 'approximate' as const,
-      reason: `Pacemaker has no BFD. ${id} pings the neighbour every second, and its settings make it notice a failure within about 2 to 4 seconds. The BFD session noticed a failure after ${session && computeBfdDetectionTimeMs(session)} ms. The ping does not test whether the neighbour forwards packets.`,
+      reason:
+        `Pacemaker has no BFD. ${id} pings the neighbour every second, ` +
+        'and its settings make it notice a failure within about 2 to 4 seconds. ' +
+        `The BFD session noticed a failure after ${session && computeBfdDetectionTimeMs(session)} ms. ` +
+        'The ping does not test whether the neighbour forwards packets.',
       wayOut: getMigrationAdviceForKeyword(['bfd_instance']),
     };
     const neighbourReason = `${id} pings this address. The neighbour no longer needs a BFD daemon.`;
@@ -293,8 +297,14 @@ const pings: CheckKind<VrrpScript | TrackedProcess> = {
   outcome: ({ id }) => {
     const approximateOutcome = {
       fate: 'approximate' as const,
-      reason: `${id} pings the host every second with three packets, and one answer is enough. Its settings make it notice a failure within about 2 to 4 seconds. interval, timeout, rise and fall are not used.`,
-      wayOut: `No action is needed unless that is too fast. In that case, \`pcs resource update ${id} attempts=5 dampen=5s\` sends more packets and waits longer before a change takes effect. Without \`--manage-services\`, the script itself runs with its own timing.`,
+      reason:
+        `${id} pings the host every second with three packets, and one answer is enough. ` +
+        'Its settings make it notice a failure within about 2 to 4 seconds. ' +
+        'interval, timeout, rise and fall are not used.',
+      wayOut:
+        `No action is needed unless that is too fast. In that case, \`pcs resource update ${id} ` +
+        'attempts=5 dampen=5s` sends more packets and waits longer before a change takes effect. ' +
+        'Without `--manage-services`, the script itself runs with its own timing.',
     };
     return {
       ...approximateOutcome,
@@ -473,7 +483,10 @@ function reportThatPingIsSlowerThanBfd({
   if (!session) return [];
   return report(pacemakerFindings.bfdByPing, {
     summary: `bfd_instance ${name} becomes a ping of ${session.neighbor.text}`,
-    detail: `The BFD session noticed a failure after ${computeBfdDetectionTimeMs(session)} ms. With its settings, the ping notices a failure within about 2 to 4 seconds. It does not test whether the neighbour forwards packets.`,
+    detail:
+      `The BFD session noticed a failure after ${computeBfdDetectionTimeMs(session)} ms. ` +
+      'With its settings, the ping notices a failure within about 2 to 4 seconds. ' +
+      'It does not test whether the neighbour forwards packets.',
     at: directive?.directive.span,
     help: 'if that is too slow, run a BFD daemon such as that of FRR, and track a vrrp_script that queries it',
   });
@@ -512,7 +525,9 @@ export const waitForFirstCheckResults: Rule<PlacementContext> = {
         .slice(0, isSameOnAllNodes ? 1 : undefined)
         .filter((onNode) => onNode.attributes.length > 0);
       const constraints = nodesWithChecks.map(({ node, attributes }): Constraint => {
-        const why = `${isSameOnAllNodes ? 'a node' : node} loses points until its link monitors and checks have reported, so it cannot take the group too early`;
+        const why =
+          `${isSameOnAllNodes ? 'a node' : node} loses points until its link monitors and checks have ` +
+          'reported, so it cannot take the group too early';
         return {
           kind: 'unreported',
           id: `${group.id}-unreported${isSameOnAllNodes ? '' : `-${node}`}`,

@@ -75,9 +75,13 @@ export function recordHowTrackLineWasTranslated(
   outcome: FateInWords,
 ): RuleOutcome[] {
   const { partial } = getEffectiveTrackEntries(source);
-  const reason = `${outcome.reason} This applies to the whole resource group, whereas Keepalived moves a sync group only to a node that wins for every member. ${partialExample}`;
+  const reason =
+    `${outcome.reason} This applies to the whole resource group, ` +
+    `whereas Keepalived moves a sync group only to a node that wins for every member. ${partialExample}`;
   const givenWorkaround = outcome.wayOut === undefined ? '' : `${outcome.wayOut} `;
-  const workaround = `${givenWorkaround}Add the entry to every instance of the sync group, so that Keepalived would move the VIPs too. Or remove the entry if the VIPs should stay. Then translate again.`;
+  const workaround =
+    `${givenWorkaround}Add the entry to every instance of the sync group, so that Keepalived would move ` +
+    'the VIPs too. Or remove the entry if the VIPs should stay. Then translate again.';
   return from.flatMap((line) =>
     recordHowLinesAreTranslated(
       [line],

@@ -11,7 +11,8 @@ import { type CheckKind, createHealthCheckTranslator } from './check-rule.ts';
 const commonLinkSettings: Omit<CheckKind<Definition>, 'agent'> = {
   rule: 'track-interface',
   sentence:
-    'a tracked interface, including the instance’s own, becomes a clone of ocf:heartbeat:ethmonitor and a location rule; in the fast profile, the kernel reports link changes to an agent of kp2pcm instead',
+    'a tracked interface, including the instance’s own, becomes a clone of ocf:heartbeat:ethmonitor and ' +
+    'a location rule; in the fast profile, the kernel reports link changes to an agent of kp2pcm instead',
   kind: 'interface',
   checksIn: ({ checks }) => checks.links,
   definedIn: (_, tracked) => tracked.map((name) => ({ name })),

@@ -45,7 +45,8 @@ function listSlowerEvents(plan: Plan): Point[] {
       death.pacemakerMs > death.keepalivedMs
         ? `failover +${formatSeconds(death.pacemakerMs - death.keepalivedMs)}`
         : 'failover waits for fencing',
-      `When the active node dies, the VIPs are down for up to ${formatSeconds(death.pacemakerMs)}${deviceTime} instead of ${formatSeconds(death.keepalivedMs)}.`,
+      `When the active node dies, the VIPs are down for up to ${formatSeconds(death.pacemakerMs)}` +
+        `${deviceTime} instead of ${formatSeconds(death.keepalivedMs)}.`,
     ),
     ...pointIf(
       stop.movesVips && stop.pacemakerMs >= stop.keepalivedMs + negligibleMs,
@@ -95,7 +96,8 @@ function listDroppedVips(plan: Plan): Point[] {
   return pointIf(
     plan.nodes.some(({ name }) => listVipsDroppedOnNode(plan, name).length > 0),
     'drops packets to VIPs',
-    'The cluster always drops the packets to VIPs with vrrp_strict or no_accept. If such a VIP answers today, the migration would cut off its clients, so preflight stops.',
+    'The cluster always drops the packets to VIPs with vrrp_strict or no_accept. ' +
+      'If such a VIP answers today, the migration would cut off its clients, so preflight stops.',
   );
 }
 
@@ -112,7 +114,10 @@ export function listCostsOfOperation(plan: Plan): Point[] {
     ),
     {
       label: 'more daemons',
-      text: `Corosync, Pacemaker and pcsd are more to learn and to maintain than Keepalived. They use about ${percent} % of a processor core on an idle node, plus the cost of checks. Keepalived used almost nothing.`,
+      text:
+        'Corosync, Pacemaker and pcsd are more to learn and to maintain than Keepalived. ' +
+        `They use about ${percent} % of a processor core on an idle node, plus the cost of checks. ` +
+        'Keepalived used almost nothing.',
     },
     ...pointIf(
       agents.length > 0,

@@ -29,7 +29,8 @@ export function listNewAbilities(plan: Plan): Point[] {
     ...pointIf(
       !isFenced && listProtectionsFromSplitBrain(plan).length > 0,
       'quorum',
-      'If the nodes lose contact, only one side keeps the VIPs. With Keepalived, each side held them (split brain). Without fencing, a node that hangs can still keep them.',
+      'If the nodes lose contact, only one side keeps the VIPs. With Keepalived, ' +
+        'each side held them (split brain). Without fencing, a node that hangs can still keep them.',
     ),
     ...pointIf(
       ids.length > 0,
@@ -60,7 +61,8 @@ export function listSmallGains(plan: Plan): Point[] {
             events.failedWeightedCheck.movesVips &&
               events.failedWeightedCheck.pacemakerMs + 1000 < events.death.keepalivedMs,
             'faster reaction to checks',
-            `After a check with a weight has failed, the VIPs are on the other node up to ${formatSeconds(events.death.keepalivedMs - events.failedWeightedCheck.pacemakerMs)} sooner.`,
+            'After a check with a weight has failed, the VIPs are on the other node up to ' +
+              `${formatSeconds(events.death.keepalivedMs - events.failedWeightedCheck.pacemakerMs)} sooner.`,
           ),
         ]
       : [];

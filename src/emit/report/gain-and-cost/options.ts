@@ -41,7 +41,8 @@ function listOptionsForData(plan: Plan): Point[] {
     ...pointIf(
       cluster.fencing === 'none' && movesData(plan),
       'fencing',
-      `Fencing keeps two nodes from writing to the data at once. Use fencing devices, or \`--fencing watchdog\`${needsDevice ? ' with `--quorum-device HOST`' : ''} (docs/fencing.md).`,
+      'Fencing keeps two nodes from writing to the data at once. Use fencing devices, ' +
+        `or \`--fencing watchdog\`${needsDevice ? ' with `--quorum-device HOST`' : ''} (docs/fencing.md).`,
     ),
     ...pointIf(
       isDisk || dataScripts.length > 0,
@@ -87,6 +88,7 @@ function listOptionsForFasterMoves(plan: Plan): Point[] {
   return pointIf(
     pacemakerMs >= Math.max(keepalivedMs, fast.stop.pacemakerMs) + negligibleMs,
     '--agents fast',
-    `\`--agents fast\` cuts the downtime of a move from ${formatSeconds(pacemakerMs)} to ${formatDowntime(fast.stop.pacemakerMs)}. It uses agents of kp2pcm for the VIPs.`,
+    `\`--agents fast\` cuts the downtime of a move from ${formatSeconds(pacemakerMs)} to ` +
+      `${formatDowntime(fast.stop.pacemakerMs)}. It uses agents of kp2pcm for the VIPs.`,
   );
 }
