@@ -51,8 +51,8 @@ function compareWithPeer(given: InstanceOptions | string, peer: InstanceOptions 
 
 const master = { priority: 150, lines: ['state MASTER'] };
 
-describe('the peer of a plan from one file', () => {
-  it('may differ in priority, state, addresses, names, passwords, comments and layout', () => {
+describe('preflight, for a plan made from one keepalived.conf,', () => {
+  it('accepts a peer that differs in priority, state, unicast addresses, names, passwords, comments and layout', () => {
     const given = `global_defs {\nrouter_id lb1\n}
       vrrp_script chk {\nscript "/bin/check  web"\nweight -60\n}
       vrrp_sync_group G1 {\ngroup {\nVI_1\n}\nnotify /bin/tell\n}
@@ -79,7 +79,7 @@ describe('the peer of a plan from one file', () => {
     expect(compareWithPeer(given, peer)).toEqual([]);
   });
 
-  it('must have the same notify script, whose arguments are not printed', () => {
+  it('reports a peer with another notify script, and does not print the arguments of the script', () => {
     expect(
       compareWithPeer(
         { ...master, lines: ['state MASTER', 'notify_master /etc/notify-lb1.sh'] },
@@ -96,7 +96,7 @@ describe('the peer of a plan from one file', () => {
     ['another VIP', { addresses: ['192.0.2.1/24', '192.0.2.7/24'] }, 'virtual_ipaddress > 192.0.2.7/24'],
     ['strict mode', { before: 'global_defs {\nvrrp_strict\n}\n' }, 'global_defs > vrrp_strict'],
     ['another instance', { before: renderVrrpInstance({ id: 2 }) }, 'VI_2 > interface eth0'],
-  ])('is reported if it has %s', (_, peer, text) => {
+  ])('reports a peer that has %s', (_, peer, text) => {
     expect(compareWithPeer(master, peer).join('\n')).toContain(text);
   });
 
@@ -104,31 +104,31 @@ describe('the peer of a plan from one file', () => {
     ['is higher than that of a BACKUP', { priority: 100 }, { ...master }, '150, but the plan assumes 100'],
     ['is lower than that of a BACKUP', { priority: 150 }, { priority: 100 }, '100, but the plan assumes 150'],
     ['is higher than that of a MASTER', master, { priority: 200 }, '200, but the plan assumes less than 150'],
-  ])('is reported if its priority %s, because the failback would differ', (_, given, peer, text) => {
+  ])('reports a peer whose priority %s, because the failback would differ', (_, given, peer, text) => {
     expect(compareWithPeer(given, peer)).toEqual([`this node has: vrrp_instance VI_1 > priority ${text}`]);
   });
 
   it.each([
     [150, 100],
     [100, 150],
-  ])('may have any priority if nothing fails back: %d and %d', (given, peer) => {
+  ])('accepts any priority of the peer with nopreempt: %d in the file and %d on the peer', (given, peer) => {
     const lines = 'nopreempt';
     expect(compareWithPeer({ priority: given, lines }, { priority: peer, lines })).toEqual([]);
   });
 });
 
-describe('a node whose file was translated', () => {
+describe('preflight, for a node whose keepalived.conf was translated,', () => {
   const pair = renderVrrpPair();
   const { plan } = planNodes(pair, { agents: 'standard' });
 
-  it('is reported if its priority has changed', () => {
+  it('reports a priority that has changed since the translation', () => {
     expect(compareTextWithPlan(plan, 'lb2', pair.lb2.replace('100', '120'))).toEqual([
       'the plan assumes: vrrp_instance VI_1 > priority 100',
       'keepalived.conf:4 has: vrrp_instance VI_1 > priority 120',
     ]);
   });
 
-  it('may use includes, conditions and definitions', () => {
+  it('accepts the same settings written with include, @ conditions and $ definitions', () => {
     const instance = renderVrrpInstance({
       interface: '$NIC',
       lines: '@lb1 priority 150\n@^lb1 priority ${LOW}',
@@ -138,12 +138,12 @@ describe('a node whose file was translated', () => {
       expect(compareTextWithPlan(plan, node, text, { 'conf.d/web.conf': instance })).toEqual([]);
   });
 
-  it('is not compared if its file has a loop or is missing', () => {
+  it('reports the file as unreadable if it has a ~SEQ loop or is missing', () => {
     expect(compareTextWithPlan(plan, 'lb1', `~SEQ(N, 1, 2) $X=1\n${pair.lb1}`)).toEqual(['unreadable']);
     expect(compareFileWithPlan(plan, 'lb1', join(folder, 'missing'))).toEqual(['unreadable']);
   });
 
-  it('has no password in its assumed settings, and still matches them', () => {
+  it('accepts a notify command with a password, although the plan does not store the password', () => {
     const secret = renderVrrpPair({ lines: 'notify_master "/usr/bin/mysql -ps3cret"' });
     const withSecret = planNodes(secret, { agents: 'standard' }).plan;
     expect(JSON.stringify(withSecret.assumedSettings)).not.toContain('s3cret');
@@ -151,7 +151,7 @@ describe('a node whose file was translated', () => {
   });
 });
 
-it('the script and kp2pcm have the same lists of compared keywords', () => {
+it('migrate.sh and kp2pcm agree on which keywords of keepalived.conf preflight compares', () => {
   const source = readFileSync(new URL('../../src/keepalived/assumed-settings.ts', import.meta.url), 'utf8');
   const inProgram = [...source.matchAll(/^ {2}'(.*\|.*)',$/gm)].map(([, words]) => words);
   const inScript = scriptParts['keepalived-settings'].matchAll(/^ +\w+ = (?:keywords "\||")(.*\|.*)"$/gm);
@@ -159,7 +159,7 @@ it('the script and kp2pcm have the same lists of compared keywords', () => {
   expect([...inScript].map(([, words]) => words)).toEqual(inProgram);
 });
 
-it('the files of every fixture match the plan that was made from them', () => {
+it('preflight finds no difference between the keepalived.conf of a fixture and the plan made from it', () => {
   const results = translatedCases.flatMap((fixture) => {
     const { plan } = translate(buildTranslateInputForFixture(fixture));
     return (plan?.nodes ?? []).flatMap(({ name, file = '' }) => {

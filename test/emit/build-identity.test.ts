@@ -22,7 +22,7 @@ test.each([
   expect(computeChecksumOfTemplates(path('templates')) !== thisBuild.scriptCode).toBe(isScriptCode);
 });
 
-test('migrate.sh on standard output and the output directory both record the checksum', async () => {
+test('the checksum of the script code is in migrate.sh on standard output, and in kp2pcm.sha256', async () => {
   write({ 'lb1.conf': buildSampleKeepalivedConf(150) });
   const { version, scriptCode } = thisBuild;
   expect(scriptCode).toMatch(/^[0-9a-f]{12}$/);

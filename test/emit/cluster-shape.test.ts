@@ -5,21 +5,24 @@ import { renderVrrpInstance } from '../vrrp-instance.ts';
 
 it.each([
   [
+    'no instance has nopreempt',
     '',
     '',
     'The new cluster is N-to-1: a and b are active, and c is passive. When a failed node recovers, its resource groups fail back.',
   ],
   [
+    'both instances have nopreempt',
     'nopreempt',
     'nopreempt',
     'The new cluster is N+1: a and b are active, and c is passive. When a failed node recovers, its resource groups do not fail back.',
   ],
   [
+    'one of two instances has nopreempt',
     '',
     'nopreempt',
     'In the new cluster, a and b are active, and c is passive. When a failed node recovers, its resource groups fail back, except for VI_2.',
   ],
-])('the shape says of each group whether it goes back: %j and %j', (first, second, shape) => {
+])('the report says which resource groups fail back if %s', (_, first, second, shape) => {
   const buildNodeConfig = (one: number, two: number) =>
     renderVrrpInstance({ id: 1, priority: one, lines: first }) +
     renderVrrpInstance({ id: 2, priority: two, lines: second });
@@ -35,7 +38,7 @@ it.each([
   ['weight 60', 'b', 'b (priority 100, plus the weights of its checks). It fails over to a (priority 150)'],
   ['weight 20', 'a', 'a (priority 150). It fails over to b (priority 100)'],
   ['weight -60', 'a', 'a (priority 150). It fails over to b (priority 100)'],
-])('with a check of %s on the second node only, the report names %s as active', (weight, active, words) => {
+])('with a check of %s on node b only, the report names node %s as active', (weight, active, words) => {
   const check = `vrrp_script chk {\nscript /bin/true\n${weight}\n}\n`;
   const { plan } = translateNodes({
     a: renderVrrpInstance({ id: 1, priority: 150 }),

@@ -18,8 +18,8 @@ const listCommandLines = (plan: Plan) => plan.commands.map(({ argv }) => argv.jo
 const listClusterSetupCommands = (plan: Plan) =>
   plan.commands.filter(({ step }) => step === 'cluster').map(({ argv }) => argv);
 
-describe('the commands of a plan', () => {
-  it('make the cluster first, then properties, then each group and each agent with its constraints', () => {
+describe('the pcs commands of a plan', () => {
+  it('create the cluster, then set properties, then create each group or clone with its constraints', () => {
     const order = listCommandLines(getSamplePlan('pair')).map((line) =>
       line.split(' ').slice(1, 3).join(' '),
     );
@@ -31,7 +31,7 @@ describe('the commands of a plan', () => {
     ]);
   });
 
-  it('never carry a password', () => {
+  it('pass no password to "pcs host auth"', () => {
     expect(listCommandLines(getSamplePlan('pair'))[0]).toBe(
       'pcs host auth lb1 addr=192.0.2.11 lb2 addr=192.0.2.12 -u hacluster',
     );
@@ -43,7 +43,7 @@ describe('the commands of a plan', () => {
     [400, 2, [400, 400]],
     [1300, 2, [650, 650]],
   ])(
-    'give up a link only after a node if it is the only one, else before: token %i, %i links',
+    'set the knet ping_timeout above the token for one link, and not above it for two (token %i ms, links: %i)',
     (tokenMs, count, timeouts) => {
       const { cluster: settings, ...body } = stripGeneratedPlanFields(getSamplePlan('pair'));
       const nodes = body.nodes.map((node) => ({
@@ -62,20 +62,20 @@ describe('the commands of a plan', () => {
     },
   );
 
-  it('give all nodes of a group their scores on one line', () => {
+  it('set the location scores of a group for all nodes in one command', () => {
     expect(listCommandLines(getSamplePlan('three nodes'))).toContain(
       'pcs constraint location VI_db prefers web-1.example.net=50 web-2.example.net=60 db1=200',
     );
   });
 
-  it('write a rule in words, since pcs 0.11 refuses one string', () => {
+  it('pass a location rule as separate arguments, because pcs 0.11 refuses a single string', () => {
     expect(getSamplePlan('single file').commands.at(-1)?.argv.slice(3)).toEqual([
       ...['VI_1', 'rule', 'id=VI_1-only-node2-rule', 'constraint-id=VI_1-only-node2', 'score=-20'],
       ...['kp_x', 'eq', '1', 'and', '#uname', 'eq', 'node2'],
     ]);
   });
 
-  it('take assumed names, and the name and token of the cluster, from variables of the script', () => {
+  it('take assumed node names, the cluster name and the token from shell variables', () => {
     const words = buildOrderedPcsCommands(getSamplePlan('single file')).flatMap((command) => command.words);
     const variables = words
       .filter((word) => typeof word !== 'string')
@@ -85,7 +85,7 @@ describe('the commands of a plan', () => {
     ]);
   });
 
-  it('are the same words in the plan as in the scripts while every variable has its default', () => {
+  it('are the same in plan.json and in the scripts if every shell variable has its default', () => {
     for (const plan of Object.values(samplePlans)) {
       expect(buildOrderedPcsCommands(plan).map(({ words }) => replaceVariablesWithDefaults(words))).toEqual(
         plan.commands.map(({ argv }) => argv),
@@ -93,7 +93,7 @@ describe('the commands of a plan', () => {
     }
   });
 
-  it('give Corosync as many links as every node has addresses', () => {
+  it('give Corosync as many links as the node with the fewest addresses has', () => {
     const body = stripGeneratedPlanFields(getSamplePlan('pair'));
     const planWithNodeAddresses = (...addresses: string[][]) =>
       finalizeMigrationPlan({
@@ -125,7 +125,7 @@ describe('the id of a plan', () => {
     expect(finalizeMigrationPlan(reversed).planId).toBe(plan.planId);
   });
 
-  it('changes with what a rollback goes by, and with nothing else', () => {
+  it('changes with the resources and node names, which a rollback depends on, but not with the token or constraints', () => {
     const plan = getSamplePlan('pair');
     const body = stripGeneratedPlanFields(plan);
     const getPlanIdAfterChange = (change: Partial<PlanBody>) =>

@@ -16,8 +16,8 @@ function parseToConfigDocumentNode(text: string): ConfigDocument['nodes'][number
 const buildInstanceWithoutVips = (name: string, lines: string) =>
   renderVrrpInstance({ name, lines, addresses: [] });
 
-describe('what is understood of an address', () => {
-  it('has its device resolved and its text in one form', () => {
+describe('in --emit config, a VIP', () => {
+  it('has its device, prefix length and broadcast address filled in, and IPv6 in canonical form', () => {
     const [parsedInstance] = parseToConfigDocumentNode(
       buildInstanceWithoutVips(
         'V',
@@ -55,7 +55,7 @@ describe('what is understood of an address', () => {
     ]);
   });
 
-  it('has no device where a unicast instance has no interface', () => {
+  it('has no device if its unicast instance has no interface', () => {
     const text =
       'vrrp_instance V {\nvirtual_router_id 5\nunicast_src_ip 192.0.2.8\nunicast_peer {\n192.0.2.9\n}\nvirtual_ipaddress {\n192.0.2.1\n}\n}';
     const [parsedInstance] = parseToConfigDocumentNode(text).instances;
@@ -67,7 +67,7 @@ describe('what is understood of an address', () => {
     expect(parsedInstance?.addresses[0]?.device).toBeNull();
   });
 
-  it('is written as the C library spells it', () => {
+  it('has the same IPv6 notation as the C library prints', () => {
     const group = fc.oneof(fc.constant(0), fc.integer({ min: 0, max: 0xffff }));
     fc.assert(
       fc.property(fc.array(group, { minLength: 8, maxLength: 8 }), (groups) => {
@@ -85,8 +85,8 @@ describe('what is understood of an address', () => {
   });
 });
 
-describe('what is understood of an instance', () => {
-  it('is what Keepalived uses, not what is written', () => {
+describe('in --emit config, a VRRP instance', () => {
+  it('has the values that Keepalived uses in place of invalid or ignored ones', () => {
     const [parsedInstance] = parseToConfigDocumentNode(
       buildInstanceWithoutVips('V', 'state MASTER\npriority 999\nadvert_int 1.4\nnopreempt\npreempt_delay 9'),
     ).instances;
@@ -98,7 +98,7 @@ describe('what is understood of an instance', () => {
     });
   });
 
-  it('lacks the weights that an address owner and a member of a sync group lose', () => {
+  it('lacks the weighted checks that Keepalived ignores at priority 255 or in a sync group', () => {
     const script = 'vrrp_script S {\nscript /bin/true\nweight -9\n}\n';
     const tracks = 'track_script {\nS\n}\ntrack_interface {\neth7 weight 5\n}';
     const owner = parseToConfigDocumentNode(script + buildInstanceWithoutVips('V', `priority 255\n${tracks}`))
@@ -137,7 +137,7 @@ describe('what is understood of an instance', () => {
   });
 });
 
-it('a script has its words, its times and its user', () => {
+it('in --emit config, a vrrp_script has its arguments, interval, timeout and user, with defaults filled in', () => {
   const text =
     'global_defs {\nscript_user nobody\n}\nvrrp_script S {\nscript "/bin/a \'b c\'"\ninterval 3\nfall 2\n}\nvrrp_script T {\nscript /bin/t\ntimeout 9\nuser x y\n}';
   expect(parseToConfigDocumentNode(text).scripts).toMatchObject([

@@ -49,12 +49,12 @@ real_server 2001:0db8::0002 443 {
 describe('the virtual servers of --emit config', () => {
   const shown = parseKeepalivedConf(text).value.virtualServers.map(virtualServerToJson);
 
-  it('are plain values: JSON holds all of them', () => {
+  it('survive a round trip through JSON, and contain no source positions', () => {
     expect(JSON.parse(JSON.stringify(shown))).toEqual(shown);
     expect(JSON.stringify(shown)).not.toMatch(/"directive"|"span"|"from"/);
   });
 
-  it('name service, method, scripts and servers in flat words, with units and null for none', () => {
+  it('list their service, forwarding method, scripts and real servers, with times in ms and null for unset values', () => {
     expect(shown[0]).toMatchObject({
       address: null,
       port: null,
@@ -86,11 +86,11 @@ describe('the virtual servers of --emit config', () => {
     });
   });
 
-  it('have their addresses in one form, whatever the notation', () => {
+  it('have their IPv6 addresses in canonical form', () => {
     expect(shown[2]).toMatchObject({ address: '2001:db8::90', realServers: [{ address: '2001:db8::2' }] });
   });
 
-  it('hold each checker as an object of its kind', () => {
+  it('list each checker with its kind and its settings', () => {
     expect(shown[0]?.realServers[0]?.checkers).toMatchObject([
       {
         kind: 'TCP_CHECK',

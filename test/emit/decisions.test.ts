@@ -9,13 +9,13 @@ function listDecisionsInScriptHeader({ plan }: ReturnType<typeof translateNodes>
   return collectValuesForScriptHeader(plan, 'portable').decisions.map((lines) => lines.join(' '));
 }
 
-it('the first page begins with a group that migrate.sh cannot leave where it is', () => {
+it('the first decision in the header of migrate.sh is to choose a quiet time, if an instance has notify scripts but no VIP', () => {
   const scripts = 'notify_master /usr/local/bin/attach\nnotify_backup /usr/local/bin/detach';
   const translation = translateNodes(renderVrrpPair({ lines: scripts, addresses: [] }));
   expect(listDecisionsInScriptHeader(translation)[0]).toContain('Choose a quiet time for VI_1');
 });
 
-it('the first page begins with a node that would balance nothing, as its file is not given', () => {
+it('the first decision in the header of migrate.sh concerns the virtual servers of a peer whose keepalived.conf was not given', () => {
   const server =
     'virtual_server 192.0.2.10 80 {\nlb_algo rr\nlb_kind DR\nprotocol TCP\nreal_server 192.0.2.21 80 {\nTCP_CHECK {\n}\n}\n}\n';
   const translation = translateSingleFile(renderVrrpInstance({ addresses: ['192.0.2.10/24'] }) + server);

@@ -12,19 +12,19 @@ const getScriptHeaderComment = (plan: Plan) => emitMigrateScript(plan).split('\n
 
 const simple = planNodes(renderVrrpPair(), { agents: 'standard' }).plan;
 
-it('the first page lists the steps in the order in which the script runs them', () => {
+it('the header of migrate.sh lists the steps in the order in which the script runs them', () => {
   const listed = getScriptHeaderComment(simple).match(/(?<=^# \d\. )[a-z]+/gm);
   expect(emitMigrateScript(simple)).toContain(`\nall_steps='${listed?.join(' ')}'\n`);
 });
 
-it('the first page says whether agents are installed', () => {
+it('the header of migrate.sh says whether it installs resource agents', () => {
   expect(getScriptHeaderComment(simple)).toContain('Installs no agents');
   expect(getScriptHeaderComment(planNodes(renderVrrpPair(), { agents: 'fast' }).plan)).toContain(
     "Installs kp2pcm's agents",
   );
 });
 
-it('the first page explains the scores that the plan has', () => {
+it('the header of migrate.sh explains how the location scores relate to the priorities', () => {
   const raised = getFixturePlan('start/haproxy-pair');
   expect(emitMigrateScript(raised)).toContain(' prefers lb1=1150 lb2=1100\n');
   expect(getScriptHeaderComment(raised).replaceAll('\n# ', ' ')).toContain(
@@ -33,7 +33,7 @@ it('the first page explains the scores that the plan has', () => {
   expect(getScriptHeaderComment(simple)).toContain('is the priority of that node in keepalived.conf. ');
 });
 
-it('migrate.sh refers to no file of an output directory that it does not write', () => {
+it('migrate.sh does not refer to files that exist only in an output directory, such as MIGRATION.md', () => {
   expect(emitMigrateScript(simple)).not.toMatch(/MIGRATION\.md|plan\.json|bash backup\.sh/);
   expect(getScriptHeaderComment(simple)).not.toMatch(/check\.sh|backup\.sh/);
 });

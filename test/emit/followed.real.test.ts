@@ -11,13 +11,13 @@ afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
 const ready = ['pcs', 'cibadmin', 'crm_simulate'].every(requireTool);
 
-describe.skipIf(!ready)('the addresses of an instance that follows a database', () => {
+describe.skipIf(!ready)('the VIPs of an instance that follows a database', () => {
   const file = join(folder, 'cib.xml');
   const env = { ...process.env, CIB_file: file };
   const runWithCibFile = (program: string, ...words: string[]) =>
     execFileSync(program, words, { encoding: 'utf8', stdio: 'pipe', env });
 
-  it('are where the cluster promotes it, whatever the priorities', () => {
+  it('start on the node where Pacemaker promotes the database, whatever the priorities are', () => {
     const [primary, other] = ['db2', 'db1'];
     writeFileSync(file, runWithCibFile('cibadmin', '--empty'));
     runWithCibFile(

@@ -18,8 +18,8 @@ const haproxyCheck: InstanceOptions = {
 };
 const tenVips = { addresses: Array.from({ length: 10 }, (_, index) => `192.0.2.${index + 10}/24`) };
 
-describe('the gain and cost of a migration', () => {
-  it('begins the report, and says that a plain pair gains almost nothing', () => {
+describe('the section "Gain and cost"', () => {
+  it('comes first in the report, and says that a simple pair gains almost nothing', () => {
     const text = readFirstSection(planPair());
     expect(text).toMatch(/^Gain and cost\n\n\*\*As configured, this pair gains almost nothing/);
     expect(text).toContain('At a failback, the VIPs are down for 0.2 s.');
@@ -33,19 +33,19 @@ describe('the gain and cost of a migration', () => {
     [{ quorumDevice: 'qnetd' }, ['quorum']],
     [{ quorumDevice: 'qnetd', fencing: 'watchdog' }, ['fencing']],
     [{ manageServices: true }, ['managed services']],
-  ])('with %j has the gains %j', (options, gains) => {
+  ])('for the options %j lists the gains %j', (options, gains) => {
     const plan = planPair(haproxyCheck, options);
     expect(summarizeGainAndCost(plan).gains).toEqual(gains);
     expect(readFirstSection(plan).includes('gains almost nothing')).toBe(gains.length === 0);
   });
 
-  it('names no failback as a cost if there is none, or if it has no downtime', () => {
+  it('lists the failback as a cost, except with nopreempt or in the fast profile', () => {
     const hasFailbackCost = (plan: Plan) => summarizeGainAndCost(plan).costs.join().includes('failback');
     const plans = [planPair(), planPair({ lines: 'nopreempt' }), planPair({}, { agents: 'fast' })];
     expect(plans.map(hasFailbackCost)).toEqual([true, false, false]);
   });
 
-  it('names the price of each protection from split brain', () => {
+  it('lists what quorum and fencing cost: the nodes or votes needed, and a slower failover', () => {
     const three = { ...renderVrrpPair(), lb3: renderVrrpInstance({ priority: 50 }) };
     expect(summarizeGainAndCost(planNodes(three).plan).costs).toContain('needs 2 of 3 nodes');
     const watchdog = planPair({}, { quorumDevice: 'qnetd', fencing: 'watchdog' });
@@ -74,11 +74,11 @@ describe('the gain and cost of a migration', () => {
       {},
       ['fencing', 'storage in kp2pcm.yaml'],
     ],
-  ])('suggests at most two options: %s', (_name, instance, options, expected) => {
+  ])('suggests at most two options, which suit %s', (_name, instance, options, expected) => {
     expect(summarizeGainAndCost(planPair(instance, options)).options).toEqual(expected);
   });
 
-  it('says that a notify script which it has not read may need fencing', () => {
+  it('says that a notify script with unknown content may need fencing', () => {
     const hint = 'you gain more from fencing';
     expect(readFirstSection(planPair({ lines: 'notify_master /usr/local/bin/up' }))).toContain(hint);
     expect(readFirstSection(planPair())).not.toContain(hint);
@@ -90,7 +90,7 @@ describe('the gain and cost of a migration', () => {
     expect(summarizeGainAndCost(planPair()).costs).not.toContain('drops packets to VIPs');
   });
 
-  it('says what to decide first', () => {
+  it('names what to do first: give the files of all nodes, set up fencing, or fix an existing problem', () => {
     const readFirstStep = (plan: Plan | undefined) =>
       plan && /^\*\*First\*\* (.*)/m.exec(readFirstSection(plan))?.[1];
     expect(readFirstStep(planPair())).toBeUndefined();
@@ -107,7 +107,7 @@ describe('the gain and cost of a migration', () => {
 describe('kp2pcm survey', () => {
   const { write, kp2pcm } = useTemporaryDirectory();
 
-  it('has the gain and cost in each format', async () => {
+  it('prints the gain and cost of a migration as text, Markdown and JSON', async () => {
     const { lb1, lb2 } = renderVrrpPair();
     write({ 'hosts/lb1.conf': lb1, 'hosts/lb2.conf': lb2 });
     const survey = async (...words: string[]) => (await kp2pcm(['survey', ...words, 'hosts'])).stdout;
@@ -124,7 +124,7 @@ describe('kp2pcm survey', () => {
   });
 });
 
-it('the report does not take a command without a directory for the path of a script', () => {
+it('the report gives an absolute path in its "namei -l" example, even if the track script is a bare command name', () => {
   const before =
     'global_defs {\nenable_script_security\n}\nvrrp_script c {\nscript "killall -0 x"\nuser root\n}\n';
   const text = renderReportText(planPair({ before, lines: 'track_script {\nc\n}' }));

@@ -53,7 +53,7 @@ esac
 /** The numbers of the IPVS netlink commands, from linux/ip_vs.h. */
 const ipvsCommands = { newService: '1', delService: '3', newDest: '5', delDest: '7', newDaemon: '9' };
 
-describe.skipIf(!findInstalledKeepalived())('the real keepalived, told to stop while it balances', () => {
+describe.skipIf(!findInstalledKeepalived())('the real Keepalived with a virtual server', () => {
   const folder = mkdtempSync(join(tmpdir(), 'kp2pcm-services-'));
   afterAll(() => rmSync(folder, { recursive: true, force: true }));
   const resolveTestFilePath = (name: string) => fileURLToPath(new URL(name, import.meta.url));
@@ -103,7 +103,7 @@ describe.skipIf(!findInstalledKeepalived())('the real keepalived, told to stop w
     );
   };
 
-  it('takes its services out of the kernel the usual way', () => {
+  it('removes its IPVS services from the kernel at "systemctl stop"', () => {
     const parts = runKeepalivedStopScenario('usual');
     expect(parts.get('start')).toEqual(
       expect.arrayContaining([ipvsCommands.newService, ipvsCommands.newDest]),
@@ -113,7 +113,7 @@ describe.skipIf(!findInstalledKeepalived())('the real keepalived, told to stop w
     );
   });
 
-  it('leaves them and the address there as migrate.sh ends it, and continues as a checker', () => {
+  it('leaves its IPVS services and its VIP when migrate.sh kills it, and can restart with only its checkers', () => {
     const parts = runKeepalivedStopScenario('migrate');
     expect(parts.get('address before')).toEqual(['1']);
     expect(parts.get('address after')).toEqual(['1']);

@@ -20,7 +20,7 @@ interface Primitive {
   readonly attributes?: Readonly<Record<string, string>>;
 }
 
-describe.skipIf(!ready)('what IPaddr2 does with a link by itself', () => {
+describe.skipIf(!ready)('migrate.sh, with an older IPaddr2 that lacks check_link_status,', () => {
   const machine = new Machine(folder);
 
   /**
@@ -43,7 +43,7 @@ describe.skipIf(!ready)('what IPaddr2 does with a link by itself', () => {
   }
 
   it.each([[['ocf:heartbeat:IPaddr2', 'ocf:kp2pcm:address'], samplePlans['same address elsewhere'] as Plan]])(
-    'is turned off even before the agent knows how, and for its addresses alone: %j',
+    'adds the parameters for newer versions to the IPaddr2 resources only, in a plan with the agents %j',
     (agents, plan) => {
       const before = normaliseCib(machine.buildCibWithPcs(plan).cib).resources as Primitive[];
       expect(before.map(({ agent }) => agent)).toEqual(expect.arrayContaining(agents));

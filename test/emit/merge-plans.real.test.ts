@@ -66,8 +66,8 @@ const listGroupMembers = (cib: string) =>
     return members ? [`${id}: ${members.join(' ')}`] : [];
   });
 
-describe.skipIf(!requireTool('python3'))('the change from one plan to the next', () => {
-  it('gives the configuration of the new plan, whatever the old one was', () => {
+describe.skipIf(!requireTool('python3'))('merge-plans.py, which updates the CIB to a new plan,', () => {
+  it('produces the configuration of the new plan, whatever the old plan was', () => {
     // Test only every fourth fixture, because testing all of them takes about 15 seconds.
     const plans = [...fixturePlans].filter((_, index) => index % 4 === 0);
     for (const [index, [name, plan]] of plans.entries()) {
@@ -78,7 +78,7 @@ describe.skipIf(!requireTool('python3'))('the change from one plan to the next',
     }
   });
 
-  it('starts what is new or changed behind the others, and then puts it into the order of the plan', () => {
+  it('first adds new and changed VIPs at the end of their group, and then restores the order of the plan', () => {
     const { first, cib } = runMergePlansScript(
       planTwoNodeCluster([one, two]),
       planTwoNodeCluster([three, '192.0.2.10/25', two]),
@@ -87,7 +87,7 @@ describe.skipIf(!requireTool('python3'))('the change from one plan to the next',
     expect(listGroupMembers(cib)).toEqual(['VI_1: vip-192.0.2.12 vip-192.0.2.10 vip-192.0.2.11']);
   });
 
-  it('lets Pacemaker forget, and not stop, a VIP or a route that gets another agent', () => {
+  it('replaces a VIP or route that gets another resource agent without stopping it', () => {
     const texts = renderVrrpPair({
       addresses: [one],
       lines: 'virtual_routes {\n198.51.100.0/24 via 192.0.2.254 dev eth0\n}',
@@ -107,7 +107,7 @@ describe.skipIf(!requireTool('python3'))('the change from one plan to the next',
     expect(runMergePlansScript(fast, fast).said).toMatch(/^release$/m);
   });
 
-  it('puts the wrapper around a running service without a stop, also in a clone', () => {
+  it('switches a running service from the heartbeat agent to the kp2pcm wrapper without stopping it, even in a clone', () => {
     const companion = parseKp2pcmYaml(`services:
       data: { follows: VI_1, filesystem: { device: tmpfs, directory: /srv, type: tmpfs } }
       web: { clone: true, nginx: {} }`);
@@ -116,14 +116,14 @@ describe.skipIf(!requireTool('python3'))('the change from one plan to the next',
     expect(runMergePlansScript(earlier, plan).said).toMatch(/^release data web$/m);
   });
 
-  it('holds back the parameters of a running VIP that need no restart', () => {
+  it('defers new parameters of a running VIP, so that Pacemaker does not restart it', () => {
     const { plan } = planNodes(renderVrrpPair({ addresses: [one] }));
     const { said, cib } = runMergePlansScript(plan, addParametersForNewerAgents(plan));
     expect(said).toContain('later vip-192.0.2.10/check_link_status=false vip-192.0.2.10/proto=255 ; VI_1\n');
     expect(normaliseCib(cib)).toEqual(normaliseCib(renderCibXml(plan)));
   });
 
-  it('recognises a group by its addresses, with what people have added to it', () => {
+  it('recognises a renamed group by its VIPs, and keeps the resources and constraints added by hand', () => {
     const added = '<primitive id="own" class="ocf" provider="heartbeat" type="Dummy"/></group>';
     const applyManualChanges = (cib: string) =>
       cib
@@ -139,7 +139,7 @@ describe.skipIf(!requireTool('python3'))('the change from one plan to the next',
     expect(output).toMatch(/^had .*\nrelease\nunits\ngroup VI_WEB 192.0.2.10\n$/);
   });
 
-  it('is the same again if the cluster has it already, whatever names instances have changed', () => {
+  it('changes nothing in a second run, even if instances have swapped their names', () => {
     const planWithNamedInstances = (names: readonly string[], addresses: readonly string[]) => {
       const buildNodeConfig = (priority: number) =>
         names.map((name, index) =>
@@ -161,7 +161,7 @@ describe.skipIf(!requireTool('python3'))('the change from one plan to the next',
     }
   });
 
-  it('keeps what people have added to a group that goes, and takes over an address that they have added', () => {
+  it('keeps a VIP added by hand to a group that leaves the plan, and takes it over if the new plan has its address', () => {
     const buildManualVipXml = (address: string) =>
       `<primitive id="own" class="ocf" provider="heartbeat" type="IPaddr2"><instance_attributes id="own-a"><nvpair id="own-ip" name="ip" value="${address}"/></instance_attributes></primitive></group>`;
     const createCibEditThatAddsVip = (address: string) => (cib: string) =>
@@ -186,7 +186,7 @@ describe.skipIf(!requireTool('python3'))('the change from one plan to the next',
     expect(vipAdopted.cib).toContain('reference="VI_WEB"');
   });
 
-  it('names the constraint of an administrator that goes with its group, and none of its own', () => {
+  it('reports a constraint of the administrator that is removed with its group, but not those of kp2pcm', () => {
     const planWithSecondInstance = (second: string) => {
       const buildNodeConfig = (priority: number) =>
         renderVrrpInstance({ name: 'VI_1', priority, addresses: [one] }) +
@@ -215,7 +215,7 @@ describe.skipIf(!requireTool('python3'))('the change from one plan to the next',
     ['list', 'migrating', 'vips-VI_1'],
     ['migrating', 'single', 'ip-VI_1'],
   ])(
-    'says which resources must not stop, since others have their addresses: %s to %s',
+    'does not stop the old resources when the VIPs change their resource form from %s to %s',
     (from, to, released) => {
       const [before, after] = [from, to].map((form) =>
         planTwoNodeCluster([one, two, three], '', 150, 'VI_1', form),
@@ -228,7 +228,7 @@ describe.skipIf(!requireTool('python3'))('the change from one plan to the next',
     ['migrating', 'ip', 'ip'],
     ['list', 'vips', 'addresses'],
   ])(
-    'keeps the order of a shared list, whatever the plan says, and gives its resource the new name of the group: %s',
+    'keeps the order of VIPs that share one resource, and renames the resource with its group (form: %s)',
     (form, id, name) => {
       const after = planTwoNodeCluster([three, two, one], '', 150, 'VI_WEB', form);
       const { said: output, cib } = runMergePlansScript(
@@ -246,7 +246,7 @@ describe.skipIf(!requireTool('python3'))('the change from one plan to the next',
     },
   );
 
-  it('leaves what people have added, changed or removed, and names what the plan wants otherwise', () => {
+  it('keeps changes made by hand, and reports one that the new plan overwrites', () => {
     const applyManualChanges = (cib: string) =>
       cib
         .replace('</group>', '<primitive id="own" class="ocf" provider="heartbeat" type="Dummy"/></group>')

@@ -17,27 +17,27 @@ function listMissingNotifyScripts(...nodes: readonly string[]): string[] {
   );
 }
 
-it('each node is told which of its own scripts are missing', () => {
+it('the report lists the missing notify scripts for each node separately if the nodes differ', () => {
   expect(listMissingNotifyScripts('master fault', 'master backup stop', 'master backup fault stop')).toEqual([
     'VI_1 on lb1: notify_backup and notify_stop',
     'VI_1 on lb2: notify_fault',
   ]);
 });
 
-it('nodes that lack the same scripts share one piece of advice', () => {
+it('the report lists the missing notify scripts once if all nodes lack the same ones', () => {
   expect(listMissingNotifyScripts('master stop', 'master stop')).toEqual([
     'VI_1: notify_backup and notify_fault',
   ]);
 });
 
-it('a node that undoes nothing is named if another node undoes notify_master', () => {
+it('the report names a node that has only notify_master if another node has all notify scripts', () => {
   expect(listMissingNotifyScripts('master backup fault stop', 'master')).toEqual([
     'VI_1 on lb2: notify_backup, notify_fault and notify_stop',
   ]);
 });
 
 it.each(['master', 'fault', 'master backup fault stop'])(
-  'there is no advice if all nodes have %s',
+  'the report lists no missing notify scripts if every node has scripts for exactly these events: %s',
   (states) => {
     expect(listMissingNotifyScripts(states, states)).toEqual([]);
   },

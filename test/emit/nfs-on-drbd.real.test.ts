@@ -98,7 +98,7 @@ describe.skipIf(!['pcs', 'crm_simulate'].every(requireTool))('an NFS server on D
     expect(listActions(runCrmSimulate('--node-down', 'lb1'))).toEqual(listExpectedStartActions('lb2'));
   });
 
-  it('is predicted to stay at the cutover, although Keepalived’s check needs the server on every node', () => {
+  it('is predicted by migrate.sh to keep running at the cutover, although nfs-server now runs on the standby node too', () => {
     resetCibWithPromotionScores('10000', '10000');
     runCrmSimulate();
     runWithCibFile('crm_simulate', '-x', file, '-O', file, '--op-inject', 'nfs-server_monitor_0@lb2=0');

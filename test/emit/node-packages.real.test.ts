@@ -26,13 +26,13 @@ describe('the packages that --install installs', () => {
     ['ocf:heartbeat:ethmonitor', 'bc'],
     ['ocf:kp2pcm:no-accept', 'nft'],
     ['ocf:kp2pcm:track', 'attrd_updater'],
-  ])('have on Debian the program of %s', (agent, tool) => {
+  ])('on Debian include, for %s, the package that contains %s', (agent, tool) => {
     const path = execFileSync('which', [tool], { encoding: 'utf8' }).trim();
     const [owner = ''] = execFileSync('dpkg', ['-S', path], { encoding: 'utf8' }).split(':');
     expect(listDependenciesForAgent(agent, 'debian')).toContain(owner);
   });
 
-  it('are the agents of resource-agents by its names in Debian and in Ubuntu 24.04, and no others', () => {
+  it('include resource-agents under its names in Debian and Ubuntu 24.04, but not -dev or -paf', () => {
     const pattern =
       listDependenciesForAgent('ocf:heartbeat:IPaddr2', 'debian').find((name) => name.startsWith('^')) ?? '';
     const names = ['', '-base', '-extra', '-dev', '-paf'].map((end) => `resource-agents${end}`);
@@ -45,13 +45,13 @@ describe('the packages that --install installs', () => {
     ['stonith:fence_azure_arm', 'fence-agents-azure-arm'],
     ['stonith:fence_xvm', 'fence-virt'],
     ['ocf:heartbeat:ldirectord', 'ldirectord'],
-  ])('have on Fedora and its relatives, for %s, %s', (agent, name) => {
+  ])('on Fedora and RHEL include, for %s, the package %s', (agent, name) => {
     expect(listDependenciesForAgent(agent, 'fedora')).toContain(name);
     expect(listDependenciesForAgent('ocf:heartbeat:IPaddr2', 'fedora')).not.toContain(name);
   });
 });
 
-it('an agent of kp2pcm is not looked for before it is installed, but what it needs is', () => {
+it('migrate.sh does not require the kp2pcm agents that it installs itself, but requires the programs that they call', () => {
   const listRequiredAgentsAndNft = (agent: string) =>
     listDependenciesForAgent(agent, 'requirements').filter((name) => /^(ocf:|nft)/.test(name));
   expect(listRequiredAgentsAndNft('ocf:kp2pcm:track')).toEqual([]);

@@ -8,7 +8,10 @@ test.each([
   ['another priority', 7],
   // Each VIP also has a start operation, and a rule on its fail count. Its time is part of each row of the downtime table.
   ['a further address, on both nodes', 46],
-])('%s changes no more than %d lines of the scripts and the report', (change, maxChangedLines) => {
-  const lines = [...(measureOutputDiffSizes().get(change)?.values() ?? [Number.NaN])];
-  expect(lines.reduce((sum, count) => sum + count, 0)).toBeLessThanOrEqual(maxChangedLines);
-});
+])(
+  'after an edit of keepalived.conf (%s), at most %d lines of the scripts and the report differ',
+  (change, maxChangedLines) => {
+    const lines = [...(measureOutputDiffSizes().get(change)?.values() ?? [Number.NaN])];
+    expect(lines.reduce((sum, count) => sum + count, 0)).toBeLessThanOrEqual(maxChangedLines);
+  },
+);

@@ -25,8 +25,8 @@ const textOfSpecialCharacters = fc
   .map((cs) => cs.join(''));
 const anyWord = fc.oneof(textWithoutNul, textOfSpecialCharacters, fc.constantFrom(...hostileTexts));
 
-describe.each(['/bin/sh', '/bin/bash'])('quoteWord and %s', (shell) => {
-  it('give back every text unchanged, whatever is in it', () => {
+describe.each(['/bin/sh', '/bin/bash'])('%s, reading the output of quoteWord,', (shell) => {
+  it('gets every text back unchanged', () => {
     fc.assert(
       // Test 500 words with one shell process, because starting the shell takes longer than parsing them all.
       fc.property(fc.array(anyWord, { minLength: 500, maxLength: 500 }), (words) => {
@@ -36,7 +36,7 @@ describe.each(['/bin/sh', '/bin/bash'])('quoteWord and %s', (shell) => {
     );
   });
 
-  it('expand a variable to one word, with its literal ending after it', () => {
+  it('expands a variable and its literal suffix to exactly one word', () => {
     fc.assert(
       fc.property(fc.array(fc.tuple(anyWord, anyWord), { minLength: 50, maxLength: 50 }), (pairs) => {
         const words = pairs.map(([value, suffix], index) => ({ variable: `NODE${index}`, value, suffix }));
@@ -52,7 +52,7 @@ describe.each(['/bin/sh', '/bin/bash'])('quoteWord and %s', (shell) => {
 });
 
 describe('quoteWord', () => {
-  it('leaves what needs no quotes as it is, so that commands read as people type them', () => {
+  it('adds no quotes to a word that needs none', () => {
     for (const word of [
       'ip=192.0.2.50',
       'lb1=150',
@@ -66,7 +66,7 @@ describe('quoteWord', () => {
     expect(quoteWord({ variable: 'NODE2', value: 'node2', suffix: '=100' })).toBe('"$NODE2"=100');
   });
 
-  it('shows a reader no other word than the shell runs', () => {
+  it('escapes an invisible right-to-left override, and the shell still gets the original word', () => {
     const word = "it's \u202ehs.retsam";
     expect(quoteWord(word)).not.toMatch(/\p{Cf}/u);
     expect(parseWordsWithShell('/bin/sh', quoteWord(word))).toEqual([word]);
@@ -77,7 +77,7 @@ describe('quoteWord', () => {
     expect(() => quoteWord({ variable: 'NODE2', value: '', suffix: '\0' })).toThrow(/NUL/);
   });
 
-  it('refuses a name that is not a variable of the scripts', () => {
+  it('refuses an invalid name of a shell variable', () => {
     expect(() => quoteWord({ variable: 'A;B', value: '', suffix: '' })).toThrow(/variable/);
   });
 });

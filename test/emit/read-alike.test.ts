@@ -30,8 +30,11 @@ it.each<[Release, string, boolean]>([
   ['2.2.8', '2.3.0', false],
   ['2.3.4', '2.3.1', false],
   ['2.4.3', '2.4.10', true],
-])('a plan for %s on a node with %s: read alike is %s', (readAs, installed, isAlike) => {
-  const text = runKeepalivedVersionCheck(readAs, installed);
-  if (isAlike) expect(text).toBe('');
-  else expect(text).toContain(`Translate again with --keepalived ${installed},`);
-});
+])(
+  'preflight accepts a plan for Keepalived %s on a node with %s only if both parse the file alike (accepted: %s)',
+  (readAs, installed, isAlike) => {
+    const text = runKeepalivedVersionCheck(readAs, installed);
+    if (isAlike) expect(text).toBe('');
+    else expect(text).toContain(`Translate again with --keepalived ${installed},`);
+  },
+);

@@ -25,7 +25,7 @@ const manuallyAddedXml = `<rsc_order id="own-order"><resource_set id="own-set">
 <acl_permission id="other" kind="write" reference="db"/></acl_role></acls>`;
 
 it.skipIf(!requireTool('cibadmin'))(
-  'a plan goes from the cluster, although somebody has a tag, a permission and an order with it, and only its own moves end',
+  'removing a plan also removes the tags, ACLs, order constraints and manual moves that refer to it, and keeps those of other resources',
   () => {
     const plan = getFixturePlan('start/haproxy-pair');
     const file = join(folder, 'cib.xml');

@@ -9,18 +9,18 @@ const templateData = { ...collectValuesForScriptHeader(plan, 'portable'), versio
 const createRenderCallWith = (change: Partial<Record<keyof typeof templateData, unknown>>) => () =>
   renderTemplate('migrate.sh', { ...templateData, ...change });
 
-describe('a template', () => {
-  it('throws when a comment would become a second line of code', () => {
+describe('rendering the template of migrate.sh', () => {
+  it('throws if the text of a comment contains a line break', () => {
     expect(createRenderCallWith({ sources: 'a.conf\nrm -rf /' })).toThrow(/comment/);
     expect(createRenderCallWith({ failover: 'a\rb' })).toThrow(/comment/);
   });
 
-  it('throws when a word of a command is missing or is not a word', () => {
+  it('throws if a shell argument is missing or is not a string', () => {
     expect(createRenderCallWith({ clusterName: undefined })).toThrow(/word/);
     expect(createRenderCallWith({ clusterName: 7 })).toThrow(/word/);
   });
 
-  it('throws when a file has the line that ends its here-document, or no end of its last line', () => {
+  it('throws if an embedded file contains the delimiter of its here-document, or has no final newline', () => {
     const createRenderCallWithFile = (content: string) =>
       createRenderCallWith({ files: [{ path: '/a', mode: '0644', why: 'a', node: null, content }] });
     expect(createRenderCallWithFile('a\n')).not.toThrow();

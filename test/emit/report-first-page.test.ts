@@ -5,10 +5,10 @@ import { planNodes } from '../memory-tree.ts';
 import { renderVrrpInstance, renderVrrpPair } from '../vrrp-instance.ts';
 import { pair, renderReportText } from './sample-reports.ts';
 
-describe('the first page', () => {
+describe('the first part of the report', () => {
   const renderReportFirstPage = (plan: Plan) => renderReportText(plan).split('## VRRP instances')[0] ?? '';
 
-  test('says that an included file was missing, and nobody claims that the nodes ignored it', () => {
+  test('lists missing include files, and does not claim that Keepalived ignores them too', () => {
     const include = 'include more.conf\ninclude conf.d/*.conf\n';
     const text = renderReportText(planNodes(renderVrrpPair({ before: include })).plan);
     expect(text).toMatch(
@@ -19,7 +19,7 @@ describe('the first page', () => {
     expect(renderReportText(pair)).not.toContain('Incomplete');
   });
 
-  test('names the addresses that a rollback takes away for a moment', () => {
+  test('names the link-local VIP that a rollback briefly interrupts, and no other VIP', () => {
     const addresses = ['192.0.2.5/24', 'fe80::5/64'];
     const { plan } = planNodes({
       lb1:
@@ -36,7 +36,7 @@ describe('the first page', () => {
     ).toEqual(['fe80::5/64']);
   });
 
-  test('names the node with most addresses for the scripts', () => {
+  test('says to run the scripts on the node that holds the most VIPs', () => {
     const single = renderVrrpPair({ priority: 1 });
     const buildInstanceWithTwoVips = (priority: number) =>
       renderVrrpInstance({ id: 2, priority, addresses: ['192.0.2.2/24', '192.0.2.3/24'] });
@@ -56,7 +56,7 @@ describe('the first page', () => {
     for (const name of list.split(', ')) expect(installed).toContain(name);
   });
 
-  test('lists the packages of the plan, and where its secrets are', () => {
+  test('lists the fence agent packages for each distribution, and the files that must hold the passwords', () => {
     const secrets = [
       { placeholder: 'X', resource: 'f', parameter: 'password', kind: 'file', source: '/root/ipmi' },
     ] as const;
@@ -69,7 +69,7 @@ describe('the first page', () => {
     expect(text).toContain('on lb1, write each password or key into the file /root/ipmi.');
   });
 
-  test('says by how much the scores are above the priorities', () => {
+  test('says by how much the location scores exceed the priorities', () => {
     const before = 'vrrp_script c {\nscript /bin/c\nweight -120\n}\n';
     const raised = planNodes(renderVrrpPair({ before, lines: 'track_script {\nc\n}' })).plan;
     expect(renderReportFirstPage(raised)).toContain("The score is Keepalived's priority + 1000.");
@@ -79,10 +79,10 @@ describe('the first page', () => {
   });
 
   test.each([
-    ['', 'lacks notify_fault and notify_stop.'],
-    ['notify_stop /bin/down', 'lacks notify_fault.'],
-    ['notify_stop /bin/down\nnotify_fault /bin/down', undefined],
-  ])('warns of a notify_backup that is not all: with %j', (more, expectedText) => {
+    ['notify_fault and notify_stop', '', 'lacks notify_fault and notify_stop.'],
+    ['only notify_fault', 'notify_stop /bin/down', 'lacks notify_fault.'],
+    ['nothing', 'notify_stop /bin/down\nnotify_fault /bin/down', undefined],
+  ])('lists what is missing beside notify_backup: %s', (_, more, expectedText) => {
     const text = renderReportFirstPage(
       planNodes(renderVrrpPair({ lines: `notify_backup /bin/down\n${more}` })).plan,
     );

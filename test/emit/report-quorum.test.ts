@@ -11,7 +11,7 @@ test.each([
   ['suicide', 3, /Fencing is off here/, /until 2 of the 3/],
   ['demote', 5, /at least 3 of the 5/, /until 3 of the 5/],
 ] as const)(
-  '%s with %i nodes: a partition and the start of a single node are explained',
+  'for no-quorum-policy=%s and %i nodes, the report explains a network partition and the start of a single node',
   (policy, count, partition, singleNodeStart) => {
     const explanation = explainQuorum({ quorumPolicy: policy, fencing: 'none' }, count);
     expect(explanation.partition).toMatch(partition);

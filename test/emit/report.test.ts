@@ -29,15 +29,15 @@ function splitTableRow(row: string): string[] {
   return row.split(/(?<!\\)\|/).slice(1, -1);
 }
 
-describe.each(Object.entries(samplePlans))('the report of %s', (_name, plan) => {
+describe.each(Object.entries(samplePlans))('the report of the sample plan "%s"', (_name, plan) => {
   const text = renderReportText(plan);
   const lines = text.split('\n');
 
-  test('has its sections and no other heading', () => {
+  test('has exactly the expected headings', () => {
     expect(lines.filter((line) => /^ {0,3}#/.test(line))).toEqual(headings);
   });
 
-  test('has tables whose rows have as many cells as their heads', () => {
+  test('has as many cells in each table row as in the header row', () => {
     let head = 0;
     for (const line of lines) {
       if (!line.startsWith('|')) head = 0;
@@ -55,11 +55,11 @@ describe.each(Object.entries(samplePlans))('the report of %s', (_name, plan) => 
     }
   });
 
-  test('shows no character that would steer a terminal', () => {
+  test('contains no control or invisible formatting characters', () => {
     expect(text).not.toMatch(/(?!\n)[\p{Cc}\p{Cf}]/u);
   });
 
-  test('is the same a second time, with single blank lines and one line feed at its end', () => {
+  test('is identical when rendered twice, has no double blank lines, and ends with one newline', () => {
     expect(renderReportText(plan)).toBe(text);
     expect(text).not.toContain('\n\n\n');
     expect(text).toMatch(/[^\n]\n$/);
@@ -72,7 +72,7 @@ describe.each(Object.entries(samplePlans))('the report of %s', (_name, plan) => 
   });
 });
 
-describe('where an instance runs', () => {
+describe('the section "VRRP instances" of the report', () => {
   const [instance] = pair.instances as [PlanInstance];
   const renderReportWithNodes = (nodes: PlanInstance['nodes'], preempts = true) =>
     renderReportText({
@@ -84,20 +84,20 @@ describe('where an instance runs', () => {
     });
   const equal = instance.nodes.map((node) => ({ ...node, priority: 100, score: 100 }));
 
-  test('the highest score, then the others, and whether it returns', () => {
+  test('names the active node, the failover node and whether the instance fails back', () => {
     expect(renderReportText(pair)).toContain(
       '- **VI_1** (VRID 51) runs on lb1 (priority 1150). It fails over to lb2 (priority 1100). It fails back when lb1 recovers.',
     );
   });
 
-  test('equal priorities with nopreempt: on either node, where it stays', () => {
+  test('says that an instance with equal priorities runs on either node and does not fail back', () => {
     expect(renderReportWithNodes(equal, false)).toContain(
       'runs on either node (priority 100). It does not fail back after a failover.',
     );
     expect(renderReportWithNodes(equal)).toContain('It does not move as long as the priorities are equal.');
   });
 
-  test('the priority is that of Keepalived, or not known', () => {
+  test('shows the Keepalived priority instead of the score, or "priority unknown"', () => {
     const nodes = [
       { node: 'lb1', priority: 150, score: 1150 },
       { node: 'lb2', score: 1149 },
@@ -107,14 +107,14 @@ describe('where an instance runs', () => {
     );
   });
 
-  test('a node that may not hold it is never the one', () => {
+  test('names the node on which an instance never runs', () => {
     expect(renderReportText(getSamplePlan('three nodes'))).toMatch(
       /\*\*VI_web\*\* .*\. It never runs on \S+\. It does not fail back/,
     );
   });
 });
 
-test('interfaces that differ are named with their nodes', () => {
+test('the report names the interface of a VIP for each node if the nodes differ', () => {
   const text = renderReportText({
     ...pair,
     instances: pair.instances.map((instance) => ({
@@ -128,25 +128,25 @@ test('interfaces that differ are named with their nodes', () => {
   expect(text).toContain(' on eth0 (lb1), ens3 (lb2)\n');
 });
 
-test('a check says what it runs, how often, and what follows', () => {
+test('the report shows the command and interval of a check, and the effect of its failure', () => {
   expect(renderReportText(pair)).toContain(
     '| chk_haproxy | /usr/bin/killall -0 haproxy | every 2s, fall 2, rise 2 | VI_1: the check chk_haproxy failed: -60 |',
   );
   expect(renderReportText(pair)).toContain('| VI_1: eth0 is down |');
 });
 
-test('an assumed name is listed with its variable', () => {
+test('the report lists an assumed node name with its script variable', () => {
   expect(renderReportText(getSamplePlan('single file'))).toContain('- node2 (script variable `NODE2`)');
   expect(renderReportText(pair)).not.toContain('Names to confirm');
 });
 
-test('a manual step is a check box with its places', () => {
+test('the report shows a manual step as a check box, with the file that it comes from', () => {
   expect(renderReportText(pair)).toContain(
     '- [ ] **Move the notify scripts.** notify_master /etc/keepalived/up.sh is not run any more. (lb1.conf)',
   );
 });
 
-describe('manual directives', () => {
+describe('the follow-up tasks in the report', () => {
   const buildManualOutcome = (line: number, path: string): Fate => ({
     file: 'lb1.conf',
     line,
@@ -158,7 +158,7 @@ describe('manual directives', () => {
     rule: 'r',
   });
 
-  test('one that a manual step covers is not listed twice', () => {
+  test('do not repeat a directive that a manual step already covers', () => {
     const text = renderReportText({
       ...pair,
       fates: [buildManualOutcome(31, 'vrrp_instance VI_1/notify_master')],
@@ -166,7 +166,7 @@ describe('manual directives', () => {
     expect(text).not.toContain('do this manually');
   });
 
-  test('one without a step is a check box of its own', () => {
+  test('have a check box for directives that need manual work but have no manual step', () => {
     const text = renderReportText({
       ...pair,
       fates: [buildManualOutcome(9, 'a'), buildManualOutcome(10, 'b')],
@@ -176,13 +176,13 @@ describe('manual directives', () => {
     );
   });
 
-  test('a plan without manual steps says so', () => {
+  test('say "None." if the plan needs no manual work', () => {
     expect(renderReportText({ ...pair, fates: [], manualSteps: [] })).toContain(
       '## Decisions and follow-up tasks\n\nNone.\n',
     );
   });
 
-  test('many directives with one reason are cut, with a pointer to the rest', () => {
+  test('list six of many directives with the same reason, and refer to plan.json for the rest', () => {
     const fates = Array.from({ length: 20 }, (_, index) =>
       buildManualOutcome(100 + index, `vrrp_instance VI_${index}/x`),
     );
@@ -192,13 +192,13 @@ describe('manual directives', () => {
   });
 });
 
-test('what differs is grouped by its reason, with the workaround, path and places', () => {
+test('the report lists a difference from Keepalived with its reason, workaround, directive and file', () => {
   expect(renderReportText(pair)).toContain(
     '- comes back at once\n  **Workaround:** Do it manually, or live without it.\n  - vrrp_instance VI_1/preempt_delay (lb1.conf)\n',
   );
 });
 
-test('an approximate part of the plan is named with its reason', () => {
+test('the report lists an approximate constraint with its reason', () => {
   const constraints = pair.constraints.map((constraint) => ({
     ...constraint,
     origin: { ...constraint.origin, fidelity: 'approximate' as const, why: 'its file is not known' },
@@ -207,11 +207,11 @@ test('an approximate part of the plan is named with its reason', () => {
   expect(text).toContain('- its file is not known\n  - VI_1 prefers lb1 with 1150 (lb1.conf)\n');
 });
 
-test('it begins with the plan’s id', () => {
+test('the report states the plan ID', () => {
   expect(renderReportText(pair)).toContain(`The plan ID is ${pair.planId}.`);
 });
 
-test('every command of the run section is one that its script knows', () => {
+test('every script, option and step that the report tells the user to run exists', () => {
   const scripts = new Map(
     renderMigrationScripts(pair).map(({ name, text }): [string, string] => [name, text]),
   );
@@ -224,7 +224,7 @@ test('every command of the run section is one that its script knows', () => {
   }
 });
 
-test('a command between backticks stays a code span, and nothing else of Markdown survives', () => {
+test('the report keeps the code spans of a manual step, and escapes all other Markdown and HTML', () => {
   const step = {
     title: 'x',
     instruction: 'run `pcs alert create a*b`, <b>not</b> *this* | [that](u)',
@@ -235,8 +235,8 @@ test('a command between backticks stays a code span, and nothing else of Markdow
   expect(text).toContain('run `pcs alert create a*b`, \\<b\\>not\\</b\\> \\*this\\* \\| \\[that\\](u)');
 });
 
-describe('quorum', () => {
-  test('with three nodes somebody has to accept that a minority has no address, unless it keeps them', () => {
+describe('the report on quorum and fencing', () => {
+  test('warns that all VIPs are down without a majority, but only for three nodes with no-quorum-policy=stop', () => {
     const three = getSamplePlan('three nodes');
     const expectedText = 'If fewer than 2 of the 3 nodes are up, all VIPs are down.';
     expect(renderReportText(three)).toContain(expectedText);
@@ -248,15 +248,15 @@ describe('quorum', () => {
     );
   });
 
-  test('the policy of the plan is the one that is told', () => {
+  test('states the no-quorum-policy of the plan', () => {
     expect(renderReportText(getSamplePlan('three nodes'))).toContain('`no-quorum-policy=stop`');
   });
 
-  test('fencing is never silently off', () => {
+  test('says so if fencing is off', () => {
     expect(renderReportText(pair)).toContain('**Fencing is off**');
   });
 
-  test('only with fencing do nodes that start at once wait 20 s', () => {
+  test('mentions the wait of 20 s at cluster start only if fencing is on', () => {
     const wait = 'no resources start in the first 20 s';
     expect(renderReportText(pair)).not.toContain(wait);
     expect(renderReportText({ ...pair, cluster: { ...pair.cluster, fencing: 'devices' } })).toContain(wait);
@@ -264,7 +264,7 @@ describe('quorum', () => {
 });
 
 describe('plan.json', () => {
-  test('is the plan, with its format first, two spaces of indent and one final line feed', () => {
+  test('contains the plan, with the key "format" first, an indent of two spaces and a final newline', () => {
     const { text, executable } = renderPlanJson(pair);
     expect(text).toMatch(/^\{\n {2}"format": "kp2pcm.plan\/1",\n {2}"planId": "[0-9a-f]{12}",\n/);
     expect(text).toMatch(/\}\n$/);
@@ -274,9 +274,13 @@ describe('plan.json', () => {
 });
 
 test.each([
-  ['', 'The cutover does not interrupt the virtual servers'],
-  ['global_defs {\nlvs_flush\n}\n', 'The cutover interrupts the virtual servers. Because of `lvs_flush`'],
-])('the report says of balanced services what the cutover does to them: %j', (globals, expectedText) => {
+  ['not by default', '', 'The cutover does not interrupt the virtual servers'],
+  [
+    'it does with lvs_flush',
+    'global_defs {\nlvs_flush\n}\n',
+    'The cutover interrupts the virtual servers. Because of `lvs_flush`',
+  ],
+])('the report says whether the cutover interrupts the virtual servers: %s', (_, globals, expectedText) => {
   const server =
     'virtual_server 192.0.2.1 80 {\nprotocol TCP\nlb_algo rr\nlb_kind NAT\nreal_server 192.0.2.9 80 {\n}\n}\n';
   const text = globals + renderVrrpInstance() + server;
@@ -284,7 +288,7 @@ test.each([
   expect(plan && renderReportText(plan)).toContain(expectedText);
 });
 
-test('a command of the configuration is shown with all of its backticks', () => {
+test('the report escapes every backtick in the command of a track script', () => {
   const before = 'vrrp_script chk {\nscript "/bin/chk a`b`c `d e`"\n}\n';
   const row = renderReportText(planNodes(renderVrrpPair({ before, lines: 'track_script {\nchk\n}' })).plan)
     .split('\n')
@@ -293,7 +297,7 @@ test('a command of the configuration is shown with all of its backticks', () => 
   expect(row).not.toMatch(/(?<!\\)`/);
 });
 
-test('what holds for several addresses is told once, and lists them', () => {
+test('the report does not repeat a paragraph that applies to several VIPs', () => {
   const addresses = ['10.0.0.5/24', '10.0.0.6/24', '10.0.0.7/24'];
   const text = renderReportText(planNodes(renderVrrpPair({ lines: 'use_vmac', addresses })).plan);
   const paragraphs = text.split('\n').filter((line) => line.length > 100 && !line.startsWith('|'));
@@ -301,7 +305,7 @@ test('what holds for several addresses is told once, and lists them', () => {
   expect(text.match(/loses its virtual MAC address/g)).toHaveLength(1);
 });
 
-test('a notify script is shown with its arguments, those that Keepalived adds, and what is different', () => {
+test('the report shows a notify script with its own arguments, those that Keepalived adds, and its changed behaviour', () => {
   const buildNodeConfiguration = (name: string) =>
     `vrrp_instance A {\ninterface eth0\nvirtual_router_id 5\nvirtual_ipaddress {\n10.0.0.5/24\n}\nnotify "/bin/up 'two words' @${name}" root\nnotify_fault /bin/down\n}\n`;
   const text = renderReportText(
@@ -314,11 +318,4 @@ test('a notify script is shown with its arguments, those that Keepalived adds, a
   const [notify = '', differences] = text.split('## Notify scripts')[1]?.split('## Differences') ?? [];
   expect(notify).toContain('  - vrrp_instance A/notify_fault (');
   expect(differences).not.toContain('notify_fault');
-});
-
-test('an example of a script is one of this configuration', () => {
-  const before =
-    'global_defs {\nenable_script_security\n}\nvrrp_script c {\nscript /opt/check_web\nuser root\n}\n';
-  const text = renderReportText(planNodes(renderVrrpPair({ before, lines: 'track_script {\nc\n}' })).plan);
-  expect(text).toContain('`namei -l /opt/check_web` shows');
 });

@@ -16,13 +16,13 @@ const renderPlanSpecificSection = (plan: Plan) =>
     '',
   );
 
-it('what is particular to the plan of the sample pair has at most 120 lines', () => {
+it('the plan-specific part of migrate.sh has at most 120 lines for the HAProxy pair', () => {
   expect(countLines(renderPlanSpecificSection(getFixturePlan('start/haproxy-pair')))).toBeLessThanOrEqual(
     120,
   );
 });
 
-it('each further address adds at most nine lines to it, for its resource and the rule on its fail count', () => {
+it('each further VIP adds at most nine lines to the plan-specific part of migrate.sh', () => {
   const countLinesForVipCount = (count: number) => {
     const addresses = Array.from(
       { length: count },
@@ -33,7 +33,7 @@ it('each further address adds at most nine lines to it, for its resource and the
   expect(countLinesForVipCount(30) - countLinesForVipCount(10)).toBeLessThanOrEqual(180);
 });
 
-it('migrate.sh has each part once, although the scripts that it carries share many', () => {
+it('migrate.sh contains each section of code once, although rollback.sh and check.sh inside it share many', () => {
   const headings =
     renderMigrateScript(getFixturePlan('start/haproxy-pair')).match(/^# === [^=]*(?= =)/gm) ?? [];
   expect(headings).toContain('# === rollback');

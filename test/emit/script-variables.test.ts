@@ -42,13 +42,13 @@ const sharedVariables = [...new Set(parts.flatMap(({ reads }) => reads))]
       !(/^(?:nodes|CLUSTER_NAME)$/.test(variable) && owners.join() === 'assumed-names'),
   );
 
-it('a variable that parts of the scripts share is set in one of them alone, except for the hooks', () => {
+it('a global shell variable that several script parts use is set in only one of them, except for "hooks"', () => {
   expect(sharedVariables.filter(({ owners }) => owners.length > 1).map(({ variable }) => variable)).toEqual([
     'hooks',
   ]);
 });
 
-it('the parts share no more variables than they did: a new answer is a key of a table that is there', () => {
+it('the script parts share at most 43 global variables (put a new value into an existing associative array)', () => {
   expect(
     sharedVariables.length,
     sharedVariables.map(({ variable }) => variable).join(' '),

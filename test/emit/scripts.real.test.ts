@@ -38,24 +38,21 @@ function runLinterOnScripts(program: string, ...options: readonly string[]): str
   return stdout + stderr;
 }
 
-describe(`the scripts ${names.join(', ')}`, () => {
+describe('the generated scripts', () => {
   it.skipIf(!requireTool('shellcheck'))('pass ShellCheck', () => {
     expect(runLinterOnScripts('shellcheck', '--format=gcc')).toBe('');
   });
 
-  it.skipIf(!requireTool('shfmt'))('are laid out as shfmt -i 2 -ci lays out', () => {
+  it.skipIf(!requireTool('shfmt'))('are formatted as "shfmt -i 2 -ci" formats them', () => {
     expect(runLinterOnScripts('shfmt', '-i', '2', '-ci', '-d')).toBe('');
   });
 
-  it.skipIf(!requireTool('pyflakes3'))(
-    'have programs in Python without a mistake that pyflakes finds',
-    () => {
-      const files = ['scripts', 'agents/parts'].flatMap((folder) =>
-        readdirSync(new URL(folder, templates)).map((name) => `${folder}/${name}`),
-      );
-      const programs = files.filter((name) => name.endsWith('.py'));
-      expect(programs.length).toBeGreaterThan(3);
-      expect(spawnSync('pyflakes3', programs, { cwd: templates, encoding: 'utf8' }).stdout).toBe('');
-    },
-  );
+  it.skipIf(!requireTool('pyflakes3'))('contain Python programs that pass pyflakes', () => {
+    const files = ['scripts', 'agents/parts'].flatMap((folder) =>
+      readdirSync(new URL(folder, templates)).map((name) => `${folder}/${name}`),
+    );
+    const programs = files.filter((name) => name.endsWith('.py'));
+    expect(programs.length).toBeGreaterThan(3);
+    expect(spawnSync('pyflakes3', programs, { cwd: templates, encoding: 'utf8' }).stdout).toBe('');
+  });
 });

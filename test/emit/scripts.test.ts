@@ -20,7 +20,7 @@ function getScriptText(name: string, script: string): string {
 }
 
 describe('every script', () => {
-  it('is a program that bash can read', () => {
+  it('passes "bash -n", starts with #!/bin/bash and is executable', () => {
     const folder = mkdtempSync(join(tmpdir(), 'kp2pcm-scripts-'));
     try {
       for (const [name, { text }] of scripts) writeFileSync(join(folder, name.replaceAll(/\W/g, '-')), text);
@@ -35,14 +35,14 @@ describe('every script', () => {
     }
   });
 
-  it('does without what bash 4.4 does not have', () => {
+  it('uses none of the listed features that are newer than bash 4.4', () => {
     const newer = /\$\{[^}]*@[UuLKk]\}|wait -[fp]|local -I|EPOCH(?:SECONDS|REALTIME)|BASH_ARGV0|SRANDOM/;
     for (const [name, { text }] of scripts) expect(text, name).not.toMatch(newer);
   });
 });
 
 describe('the scripts of a plan', () => {
-  it('carry its id on a line of its own, by which they know each other', () => {
+  it('all have the same PLAN_ID line', () => {
     for (const [name, { planId }] of Object.entries(samplePlans)) {
       for (const script of ['migrate.sh', 'backup.sh', 'rollback.sh', 'check.sh']) {
         expect(getScriptText(name, script).split('\n')).toContain(`PLAN_ID=${planId}`);
@@ -50,14 +50,14 @@ describe('the scripts of a plan', () => {
     }
   });
 
-  it('say in the head of migrate.sh what is to be decided: fencing, quorum, and what is left to do', () => {
+  it('say in the header of migrate.sh that fencing is off, and leave out the list of differences', () => {
     const text = getScriptText('pair', 'migrate.sh');
     const head = text.slice(0, text.indexOf('\n\n'));
     expect(head).toMatch(/^# - Fencing is off, as with Keepalived/m);
     expect(head).not.toContain('Lines that behave differently');
   });
 
-  it('have the commands of the plan as an administrator would type them, each group and agent with its heading', () => {
+  it('contain the pcs commands as an administrator would type them, with a comment above a group', () => {
     expect(getScriptText('pair', 'migrate.sh')).toContain(
       '\n\n  # the addresses of VI_1 move together\n  pcs resource create VI_1_ip1 ocf:heartbeat:IPaddr2 ip=192.0.2.50 ',
     );
@@ -66,7 +66,7 @@ describe('the scripts of a plan', () => {
     );
   });
 
-  it('hold assumed names in variables, and write them nowhere else', () => {
+  it('contain assumed node names only in the variables NODE1 and NODE2', () => {
     const text = getScriptText('single file', 'migrate.sh');
     expect(text).toMatch(/^NODE1=node1 #/m);
     expect(text).toMatch(/^NODE2=node2 #/m);
@@ -76,7 +76,7 @@ describe('the scripts of a plan', () => {
     ).toEqual([]);
   });
 
-  it('hold the files of the plan as they are', () => {
+  it('embed the files to install unchanged, even with special shell characters', () => {
     const plan = samplePlans['hostile strings'];
     for (const { content } of plan?.files ?? [])
       expect(getScriptText('hostile strings', 'migrate.sh')).toContain(content);

@@ -10,7 +10,7 @@ import { renderVrrpInstance, renderVrrpPair } from '../vrrp-instance.ts';
 
 const renderReportText = (plan: Plan) => renderMigrationReport(plan).text;
 
-test('a plan has one failover time, in the report, in migrate.sh and in a comparison', () => {
+test('the report, migrate.sh and kp2pcm diff state the same failover time', () => {
   const addresses = ['10.0.0.5/24', '10.0.0.6/24', '10.0.0.7/24'];
   const before = planNodes(renderVrrpPair()).plan;
   const { plan } = planNodes(renderVrrpPair({ addresses }), { addresses: 'single' });
@@ -25,7 +25,7 @@ test('a plan has one failover time, in the report, in migrate.sh and in a compar
   );
 });
 
-test('nothing says that addresses are away at a planned move, unless they are', () => {
+test('the report states a downtime for a planned move in the standard profile, and none in the fast profile', () => {
   const getDowntimeOfPlannedMove = (plan: Plan) => {
     const readRow = (start: string) =>
       renderReportText(plan)
@@ -39,7 +39,7 @@ test('nothing says that addresses are away at a planned move, unless they are', 
   expect(getDowntimeOfPlannedMove(planNodes(renderVrrpPair()).plan)).toMatch(/^0\.\d s$/);
 });
 
-test('the later way back needs what the page says, and each step of migrate.sh has a line for the night', () => {
+test('the report lists what to keep for a later rollback, and what to do if migrate.sh stops in each step', () => {
   const text = renderReportText(planNodes(renderVrrpPair()).plan);
   const [later = ''] = /^- \*\*A rollback.*/m.exec(text) ?? [];
   for (const kept of ['keepalived package', '/etc/keepalived', '/var/lib/kp2pcm'])
@@ -51,7 +51,7 @@ test('the later way back needs what the page says, and each step of migrate.sh h
   for (const step of steps.split(' ')) expect(rows).toMatch(new RegExp(`^\\|.*\\b${step}\\b.*\\|`, 'm'));
 });
 
-test('the legend explains the signs that the drawing has, and no others', () => {
+test('the legend of the cluster diagram explains only the symbols that the diagram uses', () => {
   const listLegendSymbols = (plan: Plan) =>
     /^`[*?oX]` marks .*/m.exec(renderReportText(plan))?.[0].match(/`.`/g);
   expect(listLegendSymbols(planNodes(renderVrrpPair()).plan)).toEqual(['`*`']);
@@ -59,7 +59,7 @@ test('the legend explains the signs that the drawing has, and no others', () => 
   expect(listLegendSymbols(planNodes({ lb1: same, lb2: same }).plan)).toEqual(['`?`']);
 });
 
-test('what only scripts of root are exposed to is said where root runs some, with the name of one', () => {
+test('the report warns about the permissions of scripts only if one runs as root, and names that script', () => {
   const buildConfigsWithScriptUser = (user: string) =>
     renderVrrpPair({
       before: `global_defs {\nenable_script_security\n}\nvrrp_script c {\nscript /opt/check\nuser ${user}\n}\n`,

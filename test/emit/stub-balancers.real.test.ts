@@ -29,8 +29,8 @@ const listSystemctlChanges = (world: StubWorld, node: string) =>
 
 const checker = 'keepalived-checker.service';
 
-describe('scripts of nodes that balance, with stubs for their tools', () => {
-  it('show in a dry run that Keepalived continues as a checker once it has stopped, and only where it balances', () => {
+describe('in a cluster with virtual servers,', () => {
+  it('migrate.sh --dry-run starts keepalived-checker.service after Keepalived has stopped, and only on the LVS directors', () => {
     const { world } = simulateNodesOfFixture('lvs/kept-checker');
     const { output } = world.runScript('migrate.sh', ['--dry-run']);
     const lines = output.split('\n').filter((line) => line.startsWith('+'));
@@ -46,7 +46,7 @@ describe('scripts of nodes that balance, with stubs for their tools', () => {
     expect(lines.indexOf(starts[0] ?? '')).toBeGreaterThan(lastStop);
   });
 
-  it('put the file of each node on that node, and the unit where it balances', () => {
+  it('migrate.sh installs keepalived-checker.conf and its systemd unit only on the LVS directors', () => {
     const { world, plan } = simulateNodesOfFixture('lvs/kept-checker');
     const { output } = world.runScript('migrate.sh', ['--dry-run', '--step', 'prepare']);
     const installed = output
@@ -73,17 +73,20 @@ describe('scripts of nodes that balance, with stubs for their tools', () => {
       /^NOT OK {2}keepalived-checker\.service would not start at the next boot of (\S+)$/gm,
     ],
     ['inactive', 'disabled', /^NOT OK {2}keepalived-checker\.service does not run on (\S+), /gm],
-  ])('check the checkers of the nodes that balance: %s and %s', (active, enabled, message) => {
-    const { world } = simulateNodesOfFixture('lvs/kept-checker');
-    world.setKeepalivedUnitState(active, enabled);
-    const { output } = world.callScriptFunctions(
-      'check.sh',
-      'reachable_nodes=("${nodes[@]}")\nverify_real_server_checkers_run',
-    );
-    expect([...output.matchAll(message)].map(([, node]) => node)).toEqual(['dir1', 'dir2']);
-  });
+  ])(
+    'check.sh reports the state of keepalived-checker.service on each LVS director: %s and %s',
+    (active, enabled, message) => {
+      const { world } = simulateNodesOfFixture('lvs/kept-checker');
+      world.setKeepalivedUnitState(active, enabled);
+      const { output } = world.callScriptFunctions(
+        'check.sh',
+        'reachable_nodes=("${nodes[@]}")\nverify_real_server_checkers_run',
+      );
+      expect([...output.matchAll(message)].map(([, node]) => node)).toEqual(['dir1', 'dir2']);
+    },
+  );
 
-  it('take the checkers away before Keepalived comes back, without an end that clears the services', () => {
+  it('rollback.sh kills keepalived-checker.service before it starts Keepalived, so that the IPVS services stay', () => {
     const { world } = simulateNodesOfFixture('lvs/kept-checker');
     world.runScript('rollback.sh', ['--yes']);
     const calls = listSystemctlChanges(world, 'dir1');
@@ -98,7 +101,7 @@ describe('scripts of nodes that balance, with stubs for their tools', () => {
     expect(listSystemctlChanges(world, 'web3').join()).not.toContain(checker);
   });
 
-  it('end ldirectord before Keepalived comes back, and have no unit for it', () => {
+  it('rollback.sh kills ldirectord before it starts Keepalived, and a plan with ldirectord has no keepalived-checker.service', () => {
     const { world } = simulateNodesOfFixture('lvs/ldirectord');
     const { output } = world.runScript('rollback.sh', ['--dry-run']);
     expect(output).toMatch(/node_kill_ldirectord[\s\S]*start keepalived\.service/);

@@ -38,7 +38,7 @@ const killScriptBeforeCommand = (world: ReactingWorld, call: string) =>
     `if [[ "$name $*" == ${call} ]]; then : >"$STUB_WORLD/fault-before"; kill -KILL "$(<"$STUB_WORLD/main")"; exit 1; fi\n`,
   );
 
-describe('a change of the plan', () => {
+describe('an update of a migrated cluster to a new plan', () => {
   beforeAll(() => {
     migratedNodes = new ReactingWorld(buildTwoNodePlan(150));
     const { status, output } = applyPlanChange(migratedNodes);
@@ -48,7 +48,7 @@ describe('a change of the plan', () => {
   });
   afterAll(() => migratedNodes.remove());
 
-  it('is undone by the script that it names, from where that lies, and so is the undoing', () => {
+  it('prints an undo command that restores the previous plan, and that run prints an undo command too', () => {
     const world = copyMigratedNodes();
     const undo = /^To undo the change: KP_WORK_DIR=(\S+) bash \1\/scripts-before\/migrate\.sh$/m;
     const text = world.readFile('scripts/migrate.sh');
@@ -70,7 +70,7 @@ describe('a change of the plan', () => {
     expect(world.readFile('work/scripts-before/migrate.sh')).toBe(text);
   });
 
-  it('is refused where Keepalived would start again on a member, and not on a node that joins', () => {
+  it('is refused if systemd would start Keepalived on a cluster member, but not if that node is only about to join', () => {
     const world = copyMigratedNodes();
     world.writeFile('masked/lb2-keepalived', '');
     world.writeFile('boot/lb2-keepalived', 'yes\n');
@@ -92,7 +92,7 @@ run_preflight_step`,
   });
 
   it.each(["'cibadmin --patch '*", "'crm_simulate --simulate --live-check'"])(
-    'that is interrupted before %s continues, and leaves the way back to the plan before it',
+    'can be run again after it was killed before %s, and keeps the migrate.sh of the previous plan',
     (call) => {
       const world = copyMigratedNodes();
       const before = world.readFile('work/scripts/migrate.sh');
@@ -141,7 +141,7 @@ run_preflight_step`,
     return world;
   }
 
-  it('of a cluster that 0.1.0 has migrated is still one after a stop in the step cluster, and has a way back', () => {
+  it('still recognises a cluster of kp2pcm 0.1.0 after it was killed in the cluster step, and has stored rollback.sh', () => {
     const world = simulateInterruptedUpgrade('0.1.0');
     const { status, output } = world.runScript('migrate.sh', ['--step', 'preflight']);
     expect(output).toMatch(/Pacemaker already holds the VIPs under an earlier plan/);
@@ -149,7 +149,7 @@ run_preflight_step`,
     expect(world.readFile('work/scripts/rollback.sh')).toBe(world.readFile('scripts/rollback.sh'));
   });
 
-  it('of a cluster that 0.2.0 has migrated continues after a stop in the step cluster', () => {
+  it('can be run again on a cluster of kp2pcm 0.2.0 after it was killed in the cluster step', () => {
     const world = simulateInterruptedUpgrade('0.2.0');
     const { status, output } = applyPlanChange(world);
     expect(output).toMatch(/Pacemaker already holds the VIPs under an earlier plan/);
@@ -158,7 +158,7 @@ run_preflight_step`,
   });
 });
 
-describe('an address that a change moves', () => {
+describe('when an update of the plan moves a VIP, migrate.sh', () => {
   const plan = buildTwoNodePlan(150);
   const address = '192.0.2.1/24 dev eth0';
 
@@ -171,7 +171,7 @@ describe('an address that a change moves', () => {
     return world;
   }
 
-  it('stays where it is until Pacemaker may start it elsewhere', () => {
+  it('removes the VIP from the old node only after maintenance mode has ended', () => {
     const world = simulateVipAboutToMove();
     world.writeFile('maintenance-mode', 'true\n');
     const others =
@@ -192,7 +192,7 @@ update_cluster_to_new_plan`,
     expect(removed).toBeGreaterThan(managed ?? 0);
   });
 
-  it('is where Pacemaker runs it, if an interrupted run has left it on the other node too', () => {
+  it('takes the node where Pacemaker runs the VIP as active, if an interrupted run has left it on both nodes', () => {
     const world = simulateVipAboutToMove();
     world.writeFile('addresses', world.formatVipsOnNode('lb1') + world.formatVipsOnNode('lb2'));
     const { output } = world.callScriptFunctions(
@@ -206,7 +206,7 @@ echo "\${active_node[*]}"`,
     expect(output).toBe('lb2\n');
   });
 
-  it('has no failover only as long as Pacemaker remembers its group, whatever else is about to end', () => {
+  it('waits only until Pacemaker has cleared the history of the group, not for a deleted check to stop', () => {
     const world = simulateVipAboutToMove();
     const old = '<resource id="old-check" removed="true">\n<node name="lb1" id="1"/>\n</resource>\n</x>';
     const status = buildHealthyCrmMonXml(plan, 'lb1').replace('</x>', old);
@@ -225,7 +225,7 @@ echo "\${active_node[*]}"`,
     expect(world.listCalls('crm_resource').flatMap(({ words }) => words)).not.toContain('--wait');
   });
 
-  it('is announced by a simulation in which a node that joins is up', () => {
+  it('predicts the move with a crm_simulate in which a joining node is online', () => {
     const world = simulateVipAboutToMove();
     world.callScriptFunctions(
       'migrate.sh',

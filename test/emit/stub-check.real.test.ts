@@ -30,9 +30,9 @@ function simulateMigratedCluster(planOrName: string | Plan): StubWorld {
   return world;
 }
 
-describe('check.sh with stubs for its tools', () => {
+describe('check.sh', () => {
   it.each(['IPv6', 'same address elsewhere', 'active/active'])(
-    'finds nothing wrong where nothing is, and changes nothing: %s',
+    'passes on a healthy cluster, and changes nothing: %s',
     (name) => {
       const world = simulateMigratedCluster(name);
       const { status, output } = world.runScript('check.sh', []);
@@ -47,6 +47,7 @@ describe('check.sh with stubs for its tools', () => {
 
   it.each([
     {
+      name: 'VIP down, node offline, and more',
       addresses: (text: string) => text.replace(/.*\n/, 'lb1 192.0.2.50 lo 32\n'),
       unit: (text: string) => text.replace('=inactive', '=active'),
       status: (text: string) =>
@@ -66,6 +67,7 @@ describe('check.sh with stubs for its tools', () => {
       ],
     },
     {
+      name: 'standby, no quorum, and more',
       unit: (text: string) => text.replace('=disabled', '=enabled'),
       status: (text: string) =>
         `${text
@@ -81,7 +83,7 @@ describe('check.sh with stubs for its tools', () => {
         'Keepalived would start at the next boot of lb2: systemctl disable keepalived.service',
       ],
     },
-  ])('finds each fault, and nothing else: $faults', ({ faults, ...changes }) => {
+  ])('reports exactly the injected faults: $name', ({ name: _, faults, ...changes }) => {
     const world = simulateMigratedCluster('pair');
     for (const [file, change] of Object.entries(changes))
       world.writeFile(file, change(world.readFile(file) ?? ''));
@@ -95,30 +97,33 @@ describe('check.sh with stubs for its tools', () => {
     ['that is gone from one of its interfaces', 'lb1 fe80::50 eth1 64\n', '', /fe80::50%eth1 is down/],
     ['that another node has too', '', 'lb2 fe80::50 eth0 64\n', /fe80::50%eth0 is on more than one node/],
     ['that is gone from lo', 'lb1 192.0.2.51 lo 32\n', '', /192\.0\.2\.51%lo is down/],
-  ])('finds an address that counts on its interface alone, %s', (_, removedLine, more, message) => {
-    const world = simulateMigratedCluster('same address elsewhere');
-    world.writeFile('addresses', (world.readFile('addresses') ?? '').replace(removedLine, '') + more);
-    const { status, output } = world.runScript('check.sh', []);
-    expect(output.match(/NOT OK .* is (?:on|down)/g)).toHaveLength(1);
-    expect(output).toMatch(message);
-    expect(status).toBe(1);
-  });
+  ])(
+    'checks a link-local or loopback VIP per interface, and reports one %s',
+    (_, removedLine, more, message) => {
+      const world = simulateMigratedCluster('same address elsewhere');
+      world.writeFile('addresses', (world.readFile('addresses') ?? '').replace(removedLine, '') + more);
+      const { status, output } = world.runScript('check.sh', []);
+      expect(output.match(/NOT OK .* is (?:on|down)/g)).toHaveLength(1);
+      expect(output).toMatch(message);
+      expect(status).toBe(1);
+    },
+  );
 
   it.each([
     [
-      'where its resource runs',
+      'only on the active node',
       'lb1 /srv/it is\n',
       /^ok .*\/srv\/it is is mounted on lb1\nok .* is mounted on no other node$/m,
       0,
     ],
-    ['nowhere', '', /\/srv\/it is is not mounted on lb1, and VI_1-service runs on lb1/, 1],
+    ['on no node', '', /\/srv\/it is is not mounted on lb1, and VI_1-service runs on lb1/, 1],
     [
-      'elsewhere too',
+      'on two nodes',
       'lb1 /srv/it is\nlb2 /srv/it is\n',
       /is mounted on lb2, where VI_1-service does not run/,
       1,
     ],
-  ])('looks where the disk of a group is mounted: %s', (_, mounts, message, expected) => {
+  ])('checks the mounts of a Filesystem resource that is mounted %s', (_, mounts, message, expected) => {
     const sample = samplePlans['pair'];
     if (!sample) throw new Error('no sample plan');
     const disk: Resource = {
@@ -141,7 +146,7 @@ describe('check.sh with stubs for its tools', () => {
     expect(status).toBe(expected);
   });
 
-  it('names what still holds a group of the plan, and the command that ends it', () => {
+  it('reports each manual move or foreign constraint that pins a group, with the command that removes it', () => {
     const world = simulateMigratedCluster('pair');
     const buildLocationConstraintXml = (id: string, resource: string, score: string, node = 'lb2') =>
       `  <rsc_location id="${id}" rsc="${resource}" node="${node}" score="${score}"/>`;
@@ -181,7 +186,7 @@ describe('check.sh with stubs for its tools', () => {
     expect(output).toContain('2 check(s) failed');
   });
 
-  it('is a plugin whose status tells an address that is away from what cannot be known', () => {
+  it('--brief exits with CRITICAL if a VIP is down, and with UNKNOWN if crm_mon fails or an option is mistyped', () => {
     const world = simulateMigratedCluster('pair');
     world.writeFile('hook', 'if [[ $name == crm_mon ]]; then exit 102; fi\n');
     const runBriefCheck = (...more: readonly string[]) => world.runScript('check.sh', ['--brief', ...more]);
@@ -196,7 +201,7 @@ describe('check.sh with stubs for its tools', () => {
     expect(runBriefCheck()).toMatchObject({ status: 2, output: 'CRITICAL - 192.0.2.50 is down\n' });
   });
 
-  it('finds constraints that a cutover has left', () => {
+  it('reports temporary constraints that the cutover has left behind', () => {
     const { world, plan } = createSimulatedNodes('pair');
     world.setKeepalivedUnitState('inactive', 'disabled');
     world.writeFile('status', buildHealthyCrmMonXml(plan, 'lb1'));
@@ -206,8 +211,8 @@ describe('check.sh with stubs for its tools', () => {
   });
 });
 
-describe('backup.sh with stubs for its tools', () => {
-  it('saves every node with checksums that are right, for root only', () => {
+describe('backup.sh', () => {
+  it('saves the files of every node with correct checksums, readable only by root', () => {
     const { world } = createSimulatedNodes('pair');
     expect(world.runScript('backup.sh', []).status).toBe(0);
     const folder = join(world.folder, 'work/backup');
@@ -219,7 +224,7 @@ describe('backup.sh with stubs for its tools', () => {
     }
   });
 
-  it('saves what links lead to, and is not kept by one that leads nowhere or in a circle', () => {
+  it('saves the targets of symbolic links, and succeeds despite dangling or circular links', () => {
     const { world } = createSimulatedNodes('pair');
     world.editScript('backup.sh', /^ {2}cd \/$/m, '  cd "$STUB_WORLD/root"');
     const keepalived = join(world.folder, 'root/etc/keepalived');
@@ -237,7 +242,7 @@ describe('backup.sh with stubs for its tools', () => {
     expect(world.readFile('work/backup/lb2/links')).toContain('etc/keepalived/old.conf -> /nowhere\n');
   });
 
-  it('does not renew a backup once the cutover has begun', () => {
+  it('does not overwrite the backup once the cutover has begun', () => {
     const { world } = createSimulatedNodes('pair');
     world.runScript('backup.sh', []);
     world.setKeepalivedUnitState('inactive', 'disabled');

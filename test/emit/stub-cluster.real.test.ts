@@ -20,12 +20,12 @@ function createSimulatedNodes(name: string): StubCorosyncCluster {
 const runClusterStep = (world: StubCorosyncCluster) =>
   world.runScript('migrate.sh', ['--step', 'cluster', '--yes']);
 
-describe('migrate.sh takes a cluster for its own', () => {
+describe('rollback.sh --destroy-cluster', () => {
   const rollBackAndDestroyCluster = (world: StubCorosyncCluster) =>
     world.runScript('rollback.sh', ['--yes', '--destroy-cluster']);
   const plannedCluster = { name: 'keepalived', token: 1318, key: 'first' };
 
-  it('not when its own attempt left nothing, and somebody has made one since', () => {
+  it('refuses a cluster that the administrator has created after "pcs cluster setup" failed in migrate.sh', () => {
     const world = createSimulatedNodes('pair');
     world.writeFile('hook', 'if [[ "$name $*" == "pcs cluster setup "* ]]; then exit 1; fi\n');
     const failed = runClusterStep(world);
@@ -42,9 +42,9 @@ describe('migrate.sh takes a cluster for its own', () => {
   });
 
   it.each([
-    ['the one that it began', 1318, 'destroy'],
-    ['another', 3000, 'refuse'],
-  ])('when it was killed in the attempt and finds %s', (_, token, expected) => {
+    ['destroys the cluster that migrate.sh began to create', 1318, 'destroy'],
+    ['refuses a cluster that was found with another token', 3000, 'refuse'],
+  ])('after migrate.sh was killed in "pcs cluster setup", %s', (_, token, expected) => {
     const world = createSimulatedNodes('pair');
     world.writeFile(
       'hook',
@@ -62,7 +62,7 @@ describe('migrate.sh takes a cluster for its own', () => {
     );
   });
 
-  it('not when the one that it made is gone, and there is another of the same name', () => {
+  it('refuses a cluster that has the name of the one that migrate.sh created, but another authkey', () => {
     const world = createSimulatedNodes('pair');
     world.writeFile(
       'hook',
@@ -78,7 +78,7 @@ describe('migrate.sh takes a cluster for its own', () => {
   });
 });
 
-describe('migrate.sh sets in an empty cluster', () => {
+describe('migrate.sh, in a cluster without resources,', () => {
   const configureAndListProperties = (world: StubCorosyncCluster) => {
     const { output } = world.runScript('migrate.sh', ['--step', 'configure', '--yes']);
     expect(output).toMatch(/Done\./);
@@ -86,7 +86,7 @@ describe('migrate.sh sets in an empty cluster', () => {
     return { output, set: set.flatMap(({ words }) => words.slice(4)) };
   };
 
-  it('only the properties that its administrator has not set', () => {
+  it('sets only the properties that the administrator has not set', () => {
     const world = createSimulatedNodes('pair');
     world.writeFile('no-quorum-policy', 'suicide\n');
     const { output, set } = configureAndListProperties(world);
@@ -103,7 +103,7 @@ describe('migrate.sh sets in an empty cluster', () => {
     ['stonith-watchdog-timeout', '10s', ['no-quorum-policy=ignore']],
     // A watchdog timeout of 0 does not mean fencing. `pcs stonith sbd disable` leaves this value behind.
     ['stonith-watchdog-timeout', '0', ['stonith-enabled=false', 'no-quorum-policy=ignore']],
-  ])('no other fencing than it has: %s=%s', (name, value, expected) => {
+  ])('sets stonith-enabled=false only if the cluster has no fencing: %s=%s', (name, value, expected) => {
     const world = createSimulatedNodes('pair');
     world.writeFile(name, `${value}\n`);
     expect(
@@ -115,7 +115,7 @@ describe('migrate.sh sets in an empty cluster', () => {
     expect(world.listCalls('pcs').flatMap(({ words }) => words.slice(4))).toEqual(expected);
   });
 
-  it('all properties of the plan, if it has made the cluster', () => {
+  it('sets all properties of the plan if it has created the cluster', () => {
     const world = createSimulatedNodes('pair');
     expect(runClusterStep(world).status).toBe(0);
     world.writeFile('no-quorum-policy', 'stop\n');
@@ -126,10 +126,10 @@ describe('migrate.sh sets in an empty cluster', () => {
   });
 });
 
-describe('a cluster that does not start at boot', () => {
+describe('if the cluster is not enabled at boot,', () => {
   const disabled = 'UnitFileState=disabled\n';
 
-  it('is named before the cutover, if it was there before', () => {
+  it('migrate.sh warns and continues, in a cluster that it has not created', () => {
     const world = createSimulatedNodes('pair');
     world.writeCorosyncFiles({ name: 'db' });
     world.writeFile('pacemaker.service', disabled);
@@ -141,7 +141,7 @@ describe('a cluster that does not start at boot', () => {
     expect(runClusterStep(world).output).not.toContain('Neither the cluster nor Keepalived');
   });
 
-  it('stops migrate.sh, if that has made it and pcs cannot enable it', () => {
+  it('migrate.sh stops if it has created the cluster and "pcs cluster enable" fails', () => {
     const world = createSimulatedNodes('pair');
     world.writeFile('hook', 'if [[ "$name $*" == "pcs cluster enable "* ]]; then exit 1; fi\n');
     world.writeFile('pacemaker.service', disabled);
@@ -151,9 +151,17 @@ describe('a cluster that does not start at boot', () => {
   });
 
   it.each([
-    ['a failure', true, /^NOT OK {2}neither the cluster nor Keepalived starts when lb2 boots/m],
-    ['a note', false, /^note {4}neither the cluster nor Keepalived starts when lb2 boots/m],
-  ])('is %s to check.sh, as migrate.sh has made it or not', (_, isMade, expected) => {
+    [
+      'a failure for a cluster that migrate.sh has created',
+      true,
+      /^NOT OK {2}neither the cluster nor Keepalived starts when lb2 boots/m,
+    ],
+    [
+      'only a note for any other cluster',
+      false,
+      /^note {4}neither the cluster nor Keepalived starts when lb2 boots/m,
+    ],
+  ])('check.sh reports %s', (_, isMade, expected) => {
     const world = createSimulatedNodes('pair');
     if (isMade) runClusterStep(world);
     world.writeFile('pacemaker.service', disabled);
@@ -161,7 +169,7 @@ describe('a cluster that does not start at boot', () => {
   });
 });
 
-it('names in corosync.conf are told with their remedy, and so is a cloud-init that would forget them', () => {
+it('migrate.sh points out host names in corosync.conf with a remedy, and a cloud-init that rewrites /etc/hosts', () => {
   const world = createSimulatedNodes('pair');
   world.writeCorosyncFiles({ name: 'db' });
   const runAndListNotices = (commands: string) =>
@@ -192,7 +200,7 @@ it('names in corosync.conf are told with their remedy, and so is a cloud-init th
   ).toBeNull();
 });
 
-describe('the token and the links', () => {
+describe('migrate.sh, for the Corosync token and links,', () => {
   const simulateClusterWithToken = (token: number) => {
     const world = createSimulatedNodes('pair');
     world.writeCorosyncFiles({ name: 'db' });
@@ -200,7 +208,7 @@ describe('the token and the links', () => {
     return world;
   };
 
-  it('of a cluster that was there before are compared with those of the plan, and not changed', () => {
+  it('reports a longer token in a cluster that it has not created, and does not change it', () => {
     const world = simulateClusterWithToken(3650);
     const { status, output } = runClusterStep(world);
     expect(output).toMatch(/token is 3650 ms .* takes about 8 s\. To make it about as fast .* token=1318 /);
@@ -209,7 +217,7 @@ describe('the token and the links', () => {
     expect(world.listPcsClusterCommands()).toEqual([]);
   });
 
-  it('of a cluster that migrate.sh has made are set, the timers by a second reload, and names become addresses', () => {
+  it('updates the token and knet timers in a cluster that it has created, and replaces host names with addresses', () => {
     const world = simulateClusterWithToken(1000);
     const file = 'corosync/lb1/corosync.conf';
     const updateCorosyncAndListCommands = () => {
@@ -239,7 +247,7 @@ update_corosync_settings`;
     expect(world.readFile(file)).toMatch(/knet_ping_interval: 200/);
   });
 
-  it('of a new cluster have addresses, also where the plan has names alone and the cluster that of a node', () => {
+  it('resolves the node names to addresses for "pcs cluster setup", even if the cluster is named like a node', () => {
     const world = createSimulatedNodes('pair');
     world.writeFile('hosts', '127.0.1.1 lb1\nfd00::1 lb1\n192.0.2.1 lb1\n192.0.2.2 lb2\n');
     const { output } = world.callScriptFunctions(
@@ -254,7 +262,7 @@ create_cluster`,
   });
 });
 
-describe('a cluster that only some of the nodes belong to', () => {
+describe('migrate.sh, if only some of the nodes are in the existing cluster,', () => {
   const all = samplePlans['three nodes']?.nodes.map(({ name }) => name) ?? [];
   const [first = '', second = '', third = ''] = all;
 
@@ -274,7 +282,7 @@ describe('a cluster that only some of the nodes belong to', () => {
   it.each([
     ['the script runs on a member', [first, second], third, first],
     ['the script runs on the one that is missing', [second, third], first, second],
-  ])('takes in the others, by a member, where %s', (_, members, missing, member) => {
+  ])('runs "pcs cluster node add" on a member when %s', (_, members, missing, member) => {
     const world = simulateClusterWithMissingNode(members);
     rmSync(join(world.folder, 'authorized'));
     world.writeFile('password', 's3cr3t word\n');
@@ -293,7 +301,7 @@ describe('a cluster that only some of the nodes belong to', () => {
     expect(world.listPcsClusterCommands()).toEqual(added);
   });
 
-  it('is as before where pcs cannot add a node, and rollback.sh says nothing of that node', () => {
+  it('fails if pcs cannot add a node, and does not record that node as added', () => {
     const world = simulateClusterWithMissingNode([first, second]);
     world.writeFile('hook', 'if [[ "$name $*" == "pcs cluster node add "* ]]; then exit 1; fi\n');
     const { status, output } = runClusterStep(world);
@@ -302,7 +310,7 @@ describe('a cluster that only some of the nodes belong to', () => {
     expect(world.readFile('work/added-nodes')).toBe('');
   });
 
-  it('gives one that joins an address, and lets no Keepalived start there beside Pacemaker', () => {
+  it('disables Keepalived on a missing node, and then adds the node with its IP address', () => {
     const world = simulateClusterWithMissingNode([first, second]);
     world.callScriptFunctions(
       'migrate.sh',
@@ -316,7 +324,7 @@ describe('a cluster that only some of the nodes belong to', () => {
     expect(disabled).toBeLessThan(calls.indexOf(`${first} cluster node add`));
   });
 
-  it('is not changed without a yes', () => {
+  it('adds no node without confirmation', () => {
     const world = simulateClusterWithMissingNode([first, second]);
     const { status, output } = world.runScript('migrate.sh', ['--step', 'cluster']);
     expect(output).toMatch(`The cluster step adds ${third} to it`);
@@ -324,7 +332,7 @@ describe('a cluster that only some of the nodes belong to', () => {
     expect(world.listPcsClusterCommands()).toEqual([]);
   });
 
-  it('is left alone where another has lost its corosync.conf, or belongs to another cluster', () => {
+  it('stops without a change if a node has lost its corosync.conf or belongs to another cluster', () => {
     const lost = createSimulatedNodes('three nodes');
     lost.writeCorosyncFiles({ name: 'db' }, [first, second]);
     const other = createSimulatedNodes('three nodes');

@@ -22,7 +22,7 @@ function listInstalledAgents(world: StubWorld): string[] {
   return existsSync(path) ? readdirSync(path).sort() : [];
 }
 
-describe('a script that meets the cluster of another plan', () => {
+describe('migrate.sh, on a cluster that runs another plan,', () => {
   let migrated: ReactingWorld;
 
   beforeAll(() => {
@@ -41,7 +41,7 @@ describe('a script that meets the cluster of another plan', () => {
     return world;
   }
 
-  it('names the profile, the name and the token before it asks, and leaves no agents if nobody agrees', () => {
+  it('reports a different profile, cluster name and token before it asks, and leaves no agents behind without confirmation', () => {
     const fast = buildPlanForProfile('fast');
     const world = copyClusterWithNewScripts({
       ...fast,
@@ -60,7 +60,7 @@ describe('a script that meets the cluster of another plan', () => {
     expect(listInstalledAgents(world)).toEqual([]);
   });
 
-  it('says none of that for the same profile, and the earlier check.sh then names the current one', () => {
+  it('reports no conversion within one profile, and the old check.sh then refers to the new one', () => {
     const world = copyClusterWithNewScripts(
       buildPlanForProfile('standard', ['192.0.2.50/24', '192.0.2.73/24']),
     );
@@ -97,22 +97,26 @@ describe('the removal of unused agents', () => {
     ['fast', 'kp2pcm:IPaddr2', ['IPaddr2', 'foreign', 'track', 'watcher.py']],
     ['standard', 'kp2pcm:track', ['foreign', 'track']],
     ['standard', 'heartbeat:IPaddr2', ['foreign']],
-  ])('in the %s profile keeps what a stopped cluster with %s needs', (profile, agent, kept) => {
-    const world = new StubWorld(buildPlanForProfile('standard'));
-    worlds.push(world);
-    for (const [name, text] of Object.entries(installed)) world.writeFile(`${agentDirectory}/${name}`, text);
-    const [provider, type] = agent.split(':');
-    world.writeFile(
-      'stored/cib.xml',
-      `<primitive type="${type}" id="a" provider="${provider}"/><primitive type="route"/>`,
-    );
-    world.writeFile('states/kp2pcm/alive', '');
-    const { status, output } = world.callScriptFunctions(
-      'rollback.sh',
-      `cibadmin() { false; }\nnode_remove_unused_agents ${profile}`,
-    );
-    expect(status, output).toBe(0);
-    expect(listInstalledAgents(world)).toEqual(kept);
-    expect(world.readFile('states/kp2pcm/alive') !== undefined).toBe(kept.includes('track'));
-  });
+  ])(
+    'in the %s profile keeps the files that a stopped cluster with a %s resource needs',
+    (profile, agent, kept) => {
+      const world = new StubWorld(buildPlanForProfile('standard'));
+      worlds.push(world);
+      for (const [name, text] of Object.entries(installed))
+        world.writeFile(`${agentDirectory}/${name}`, text);
+      const [provider, type] = agent.split(':');
+      world.writeFile(
+        'stored/cib.xml',
+        `<primitive type="${type}" id="a" provider="${provider}"/><primitive type="route"/>`,
+      );
+      world.writeFile('states/kp2pcm/alive', '');
+      const { status, output } = world.callScriptFunctions(
+        'rollback.sh',
+        `cibadmin() { false; }\nnode_remove_unused_agents ${profile}`,
+      );
+      expect(status, output).toBe(0);
+      expect(listInstalledAgents(world)).toEqual(kept);
+      expect(world.readFile('states/kp2pcm/alive') !== undefined).toBe(kept.includes('track'));
+    },
+  );
 });

@@ -37,7 +37,7 @@ function simulateDelayedFailback(sleepsBeforeFailback: number): StubCorosyncClus
 }
 
 describe('check.sh --drill with preempt_delay', () => {
-  it('waits for the delay before it says where the group is', () => {
+  it('waits for the delay before it checks the failback', () => {
     const { status, output } = simulateDelayedFailback(3).runScript('check.sh', ['--drill', '--yes']);
     expect(output).toMatch(/gw1 takes GATEWAY back after up to 4 s \(preempt_delay\)/);
     expect(output).toMatch(/ok +GATEWAY went to gw2 and is on gw1, as it should be/);
@@ -46,7 +46,7 @@ describe('check.sh --drill with preempt_delay', () => {
     expect(status).toBe(0);
   });
 
-  it('finds a group that does not come back after it', () => {
+  it('reports a group that has not failed back after the delay', () => {
     const { status, output } = simulateDelayedFailback(99).runScript('check.sh', ['--drill', '--yes']);
     expect(output).toMatch(/NOT OK +GATEWAY went to gw2 and is on gw2, but should be on gw1/);
     expect(status).toBe(1);

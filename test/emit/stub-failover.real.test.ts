@@ -36,13 +36,16 @@ const members = ['VI_1_ip1', 'VI_1_ip2', 'VI_1-service'];
 const buildCrmSimulateOutput = (line: (id: string) => string) =>
   members.map((id) => `  * ${line(id)}\n`).join('');
 
-describe('check.sh asks whether a failover would work', () => {
+describe('check.sh --brief', () => {
   it.each([
     ['moves', buildCrmSimulateOutput((id) => `Move       ${id}     ( lb1 -> lb2 )`)],
     ['starts', buildCrmSimulateOutput((id) => `Start      ${id}     (        lb2 )`)],
-  ])('and is OK if the scheduler %s the group elsewhere', (_, failover) => {
-    expect(runBriefCheck({ failover })).toMatchObject({ status: 0, output: expect.stringMatching(/^OK/) });
-  });
+  ])(
+    'is OK if, in a simulated failure of the active node, Pacemaker %s the group elsewhere',
+    (_, failover) => {
+      expect(runBriefCheck({ failover })).toMatchObject({ status: 0, output: expect.stringMatching(/^OK/) });
+    },
+  );
 
   it.each<[string, Record<string, string>, string]>([
     ['the scheduler does nothing', { failover: '' }, 'if lb1 fails, Pacemaker starts VI_1_ip1 on no other'],
@@ -111,13 +114,13 @@ describe('check.sh asks whether a failover would work', () => {
       },
       "the next move of 192.0.2.50/24 would also delete the node's own address",
     ],
-  ])('and warns if %s', (_, files, text) => {
+  ])('warns that a failover would go wrong if %s', (_, files, text) => {
     const { status, output } = runBriefCheck(files);
     expect(output).toContain(text);
     expect(status).toBe(1);
   });
 
-  it('and is CRITICAL if a node that ssh cannot reach still answers ARP for the VIP', () => {
+  it('is CRITICAL if a node that ssh cannot reach still answers ARP for the VIP', () => {
     const reply = 'Unicast reply from 192.0.2.50 [02:00:00:00:00:02]  0.5ms';
     const hook = `if [[ $name == arping ]]; then echo '${reply}'; fi\n`;
     const { status, output } = runBriefCheck({ unreachable: 'lb2\n', hook });
@@ -126,7 +129,7 @@ describe('check.sh asks whether a failover would work', () => {
     expect(runBriefCheck({ unreachable: 'lb2\n' }).status).toBe(1);
   });
 
-  it('and is CRITICAL if a renamed interface has kept the VIP', () => {
+  it('is CRITICAL if a renamed interface on the standby node has kept the VIP', () => {
     const addresses = 'lb1 192.0.2.50 eth0 24\nlb1 192.0.2.51 eth0 32\nlb2 192.0.2.50 lan0 24\n';
     expect(runBriefCheck({ addresses })).toMatchObject({
       status: 2,
@@ -134,7 +137,7 @@ describe('check.sh asks whether a failover would work', () => {
     });
   });
 
-  it('and advises no command that deletes a VIP of an earlier plan', () => {
+  it('reports a leftover VIP of an earlier plan, but does not advise deleting it', () => {
     const { output } = runBriefCheck({
       'work/places': 'lb1 192.0.2.73 eth0/24\n',
       addresses: 'lb1 192.0.2.50 eth0 24\nlb1 192.0.2.51 eth0 32\nlb1 192.0.2.73 eth0 24\n',
@@ -144,7 +147,7 @@ describe('check.sh asks whether a failover would work', () => {
   });
 });
 
-describe('check.sh and the watcher of the fast profile', () => {
+describe('check.sh in the fast profile', () => {
   const { plan } = planNodes(renderVrrpPair({ addresses: ['192.0.2.50/24'] }), { agents: 'fast' });
   // A heartbeat holds the system uptime. Give the healthy watcher a heartbeat in the future, so that it does not expire
   // on a slow test machine.
@@ -155,7 +158,7 @@ describe('check.sh and the watcher of the fast profile', () => {
     ['hangs', `${process.pid} ${now - 10}\n`, 1],
     ['is dead', `0 ${now + 3600}\n`, 1],
     ['has been stopped', '', 1],
-  ])('tell whether it %s', (_, heartbeat, expected) => {
+  ])('warns unless the watcher process works: the watcher %s', (_, heartbeat, expected) => {
     const { status, output } = runBriefCheck({ heartbeat }, plan);
     expect(output.includes('the watcher is dead or hangs on lb1')).toBe(expected === 1);
     expect(status).toBe(expected);
@@ -170,7 +173,7 @@ it('check.sh expects no failover of a group that the plan bans from all other no
   expect(runBriefCheck({ failover: '\n' }, banned).output).toMatch(/^OK/);
 });
 
-describe('check.sh and a group without a VIP', () => {
+describe('check.sh, for a group without a VIP,', () => {
   const buildInstanceWithoutVip = (priority: number) =>
     `vrrp_instance STORE {\ninterface eth0\nvirtual_router_id 5\npriority ${priority}\nnotify /bin/true\n}\n`;
   const { plan } = planNodes(
@@ -180,10 +183,14 @@ describe('check.sh and a group without a VIP', () => {
   const stopped = buildHealthyCrmMonXml(plan, 'lb1').replace(/>\n<node.*\n<\/resource>/, '/>');
 
   it.each<[string, Record<string, string>, RegExp]>([
-    ['runs', {}, /^OK/],
-    ['is stopped', { status: stopped }, /^CRITICAL - STORE must run on exactly one node, .*: no node/],
-    ['cannot move', { failover: '' }, /^WARNING - no failover: if lb1 fails/],
-  ])('tell whether it %s', (_, files, result) => {
+    ['OK if the group runs', {}, /^OK/],
+    [
+      'CRITICAL if the group is stopped',
+      { status: stopped },
+      /^CRITICAL - STORE must run on exactly one node, .*: no node/,
+    ],
+    ['WARNING if the group cannot fail over', { failover: '' }, /^WARNING - no failover: if lb1 fails/],
+  ])('reports %s', (_, files, result) => {
     expect(runBriefCheck(files, plan).output).toMatch(result);
   });
 });

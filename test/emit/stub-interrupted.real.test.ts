@@ -27,7 +27,7 @@ function simulateNodesOfFixture(fixture: string): StubWorld {
   return world;
 }
 
-it('a migration after a rollback adopts the notify states, although the earlier plan had the same resources', () => {
+it('a migration after a rollback removes the old resources, and records the VRRP states for the notify agent again', () => {
   const world = simulateNodesOfFixture('pairs/notify');
   world.setKeepalivedUnitState('failed', 'disabled');
   world.writeFile('maintenance-mode', 'true\n');
@@ -40,8 +40,8 @@ it('a migration after a rollback adopts the notify states, although the earlier 
   );
 });
 
-describe('a cutover that was interrupted', () => {
-  it('with Keepalived gone continues as it began: the agents are notified of scripts that have run', () => {
+describe('after an interrupted cutover,', () => {
+  it('migrate.sh records the VRRP states for the notify agent, and does not kill a Keepalived that is already dead', () => {
     const world = simulateNodesOfFixture('pairs/notify');
     world.setKeepalivedUnitState('failed', 'disabled');
     world.writeFile('maintenance-mode', 'true\n');
@@ -51,7 +51,7 @@ describe('a cutover that was interrupted', () => {
     expect(output).not.toContain('SIGKILL');
   });
 
-  it('with Keepalived asleep on several nodes wakes none of them in a rollback: the first would take the others for dead', async () => {
+  it('rollback.sh kills a Keepalived that is suspended on several nodes, because the first to resume would become MASTER', async () => {
     const world = simulateNodesOfFixture('pairs/crossed');
     const sleeper = spawn('sleep', ['100']);
     try {

@@ -32,8 +32,8 @@ const sortFirstTwoCommands = ([first = '', second = '', ...more]: readonly strin
   ...more,
 ];
 
-describe('the scripts of a pair, with stand-ins for all that they call', () => {
-  it('call nothing of the part for earlier releases in a first migration and its rollback', () => {
+describe('the scripts, on two simulated nodes,', () => {
+  it('run no compatibility code for earlier releases in a first migration and its rollback', () => {
     const world = new ReactingWorld(getSamplePlan('pair'));
     worlds.push(world);
     const functions = scriptParts['earlier-releases'].match(/^\w+(?=\(\) \{)/gm) ?? [];
@@ -47,7 +47,7 @@ describe('the scripts of a pair, with stand-ins for all that they call', () => {
     expect(world.readFile('legacy-calls')).toBeUndefined();
   });
 
-  it('hand the addresses over and back, each answered for at every moment', () => {
+  it('hand the addresses over to Pacemaker and back to Keepalived with the expected commands, and no VIP is ever down', () => {
     const plan = getSamplePlan('pair');
     const world = new ReactingWorld(plan);
     worlds.push(world);
@@ -108,7 +108,7 @@ describe('the scripts of a pair, with stand-ins for all that they call', () => {
     ]);
   });
 
-  it('show in a dry run each word of the plan as a shell reads it, and change nothing', () => {
+  it('print correctly quoted pcs commands with migrate.sh --dry-run, and change nothing', () => {
     const plan = getSamplePlan('hostile strings');
     const world = new StubCorosyncCluster(plan);
     worlds.push(world);
@@ -120,7 +120,7 @@ describe('the scripts of a pair, with stand-ins for all that they call', () => {
     expect(world.readFile('work/migrate.log')).toBeUndefined();
   });
 
-  it('name each fault, and nothing else', () => {
+  it('report a wrong prefix length and a VIP on two nodes in check.sh, and a pending move as WARNING with --brief', () => {
     const plan = getSamplePlan('pair');
     const world = new StubCorosyncCluster(plan);
     worlds.push(world);

@@ -82,16 +82,46 @@ describe('the preflight for an NFS server', () => {
   });
 
   it.each([
-    ['disk', 'node1 WORLD/data\nnode3 /mnt\n', 'node3: /dev/sdb1 is mounted here (/mnt)', 1],
-    ['disk', '', 'node1: this is the active node, but /dev/sdb1 is not mounted', 1],
-    ['fstab-options', 'defaults\n', 'Add the option noauto', 3],
-    ['server-stopped', '', 'nfs-server.service is not running', 1],
-    ['statd', '', 'rpc.statd is not running', 1],
-    ['exports', `WORLD${liveExport.replace('fsid=1', 'fsid=7')}`, 'Write fsid: 7 for this export', 1],
-    ['exports', `WORLD${liveExport.replace('fsid=1,', '')}`, 'is exported without an fsid', 0],
-    ['exports', `WORLD${liveExport}/srv  <world>(ro)\n`, 'the export /srv * is not in kp2pcm.yaml', 0],
-    ['exports', '', 'is not exported to 192.0.2.0/24 now', 0],
-  ])('reports %s with %j', (file, text, message, problems) => {
+    [
+      'a disk that is also mounted on a standby node',
+      'disk',
+      'node1 WORLD/data\nnode3 /mnt\n',
+      'node3: /dev/sdb1 is mounted here (/mnt)',
+      1,
+    ],
+    [
+      'a disk that is not mounted on the active node',
+      'disk',
+      '',
+      'node1: this is the active node, but /dev/sdb1 is not mounted',
+      1,
+    ],
+    ['an fstab entry without noauto', 'fstab-options', 'defaults\n', 'Add the option noauto', 3],
+    ['a stopped nfs-server.service', 'server-stopped', '', 'nfs-server.service is not running', 1],
+    ['a stopped rpc.statd', 'statd', '', 'rpc.statd is not running', 1],
+    [
+      'an export with another fsid',
+      'exports',
+      `WORLD${liveExport.replace('fsid=1', 'fsid=7')}`,
+      'Write fsid: 7 for this export',
+      1,
+    ],
+    [
+      'an export without an fsid',
+      'exports',
+      `WORLD${liveExport.replace('fsid=1,', '')}`,
+      'is exported without an fsid',
+      0,
+    ],
+    [
+      'an export that kp2pcm.yaml lacks',
+      'exports',
+      `WORLD${liveExport}/srv  <world>(ro)\n`,
+      'the export /srv * is not in kp2pcm.yaml',
+      0,
+    ],
+    ['a planned export that is not active', 'exports', '', 'is not exported to 192.0.2.0/24 now', 0],
+  ])('reports %s', (_, file, text, message, problems) => {
     world.writeFile(file, text.replace('WORLD', world.folder));
     expect(runPreflight()).toEqual({ output: expect.stringContaining(message), status: problems });
   });
@@ -100,7 +130,7 @@ describe('the preflight for an NFS server', () => {
     ['web1', /Write clients: web1\.example\.com in kp2pcm\.yaml/, 3],
     ['web1.example.com', /^(?![\s\S]*NFS client)/, 0],
     ['web2', /the NFS client web2 does not resolve/, 0],
-  ])('compares the client %s with its canonical name', (client, message, problems) => {
+  ])('compares the NFS client %s of an export with its canonical name', (client, message, problems) => {
     const { output, status } = callScriptOnActiveNode(
       'migrate.sh',
       `getent() { [[ $2 == web1* ]] && echo '192.0.2.9 STREAM web1.example.com'; }
@@ -121,7 +151,7 @@ describe('the cutover of an NFS server', () => {
     );
   const scopeFile = 'files/node2/etc/systemd/system/nfs-server.service.d/kp2pcm.conf';
 
-  it('stops the other servers, never the active one, and prepares the notification of clients', () => {
+  it('stops the NFS servers of the standby nodes but not the active one, and prepares the notification of clients', () => {
     expect(runNfsCutover().status).toBe(0);
     expect(world.listCalls('systemctl').filter(({ words }) => words.includes('disable'))).toHaveLength(3);
     expect(listNfsServerUnitChanges()).toEqual(
@@ -159,7 +189,7 @@ describe('the cutover of an NFS server', () => {
       `node1: systemctl ${verb} --job-mode=ignore-dependencies rpc-statd.service nfs-mountd.service nfsdcld.service fsidd.service`,
   );
 
-  it('is followed by a note until the server uses the shared state', () => {
+  it('makes check.sh advise a restart until the server uses the state directory on the shared disk', () => {
     expect(callScriptOnActiveNode('check.sh', 'check_nfs_state').output).toContain(
       'pcs resource restart nfs-server',
     );
@@ -170,15 +200,18 @@ describe('the cutover of an NFS server', () => {
   it.each([
     ['nfsd/cld', /^ok /],
     ['main.sqlite', /^note .* has started without nfsdcld.* pcs resource restart nfs-server/],
-  ])('is checked while nfsdcld has %s open', (file, expected) => {
-    mountSharedNfsState();
-    world.writeFile(file, '');
-    // The shell of the script stands in for nfsdcld.
-    const commands = `exec 7<"$STUB_WORLD/${file}"
+  ])(
+    'makes check.sh advise a restart only if the server has started without nfsdcld (nfsdcld has %s open)',
+    (file, expected) => {
+      mountSharedNfsState();
+      world.writeFile(file, '');
+      // The shell of the script stands in for nfsdcld.
+      const commands = `exec 7<"$STUB_WORLD/${file}"
       echo "MainPID=$$" >"$STUB_WORLD/nfsdcld.service"
       check_nfs_state`;
-    expect(callScriptOnActiveNode('check.sh', commands).output).toMatch(expected);
-  });
+      expect(callScriptOnActiveNode('check.sh', commands).output).toMatch(expected);
+    },
+  );
 
   it('is undone without a restart of the server after the state has moved to the shared disk', () => {
     mountSharedNfsState();
@@ -199,38 +232,44 @@ describe('the cutover of an NFS server', () => {
   it.each([
     ['name="nfs_server_scope"', true],
     ['name="nfs_ip"', false],
-  ])('sets the scope in one way only if the agent has %s', (metadata, hasParameter) => {
-    world.writeFile('ocf/resource.d/heartbeat/nfsserver', metadata);
-    const commands =
-      'OCF_ROOT=$STUB_WORLD/ocf; for_each_pcs_or_cibadmin_command plan queue_plan_command; configure_nfs_nodes';
-    const { output } = callScriptOnActiveNode('migrate.sh', commands);
-    expect(output.includes('nfs_server_scope=nfs-192.0.2.200')).toBe(hasParameter);
-    expect(world.readFile(scopeFile)?.includes('echo nfs-192.0.2.200 >')).toBe(
-      hasParameter ? undefined : true,
-    );
-  });
+  ])(
+    'sets the server scope either by nfs_server_scope or by a systemd drop-in, if the agent declares %s',
+    (metadata, hasParameter) => {
+      world.writeFile('ocf/resource.d/heartbeat/nfsserver', metadata);
+      const commands =
+        'OCF_ROOT=$STUB_WORLD/ocf; for_each_pcs_or_cibadmin_command plan queue_plan_command; configure_nfs_nodes';
+      const { output } = callScriptOnActiveNode('migrate.sh', commands);
+      expect(output.includes('nfs_server_scope=nfs-192.0.2.200')).toBe(hasParameter);
+      expect(world.readFile(scopeFile)?.includes('echo nfs-192.0.2.200 >')).toBe(
+        hasParameter ? undefined : true,
+      );
+    },
+  );
 
-  it.skipIf(!requireTool('crm_resource'))('lets the real agent nfsnotify find itself started', () => {
-    const program = join(world.folder, 'rpc.statd');
-    copyFileSync('/bin/sleep', program);
-    const statd = spawn('bash', ['-c', 'exec "$0" 600', program]);
-    const env = {
-      PATH: process.env['PATH'],
-      OCF_ROOT: '/usr/lib/ocf',
-      OCF_RESOURCE_INSTANCE: 'nfs-notify',
-      HA_RSCTMP: join(world.folder, 'agent-states'),
-    };
-    const runNfsnotifyMonitor = () =>
-      spawnSync('/usr/lib/ocf/resource.d/heartbeat/nfsnotify', ['monitor'], { env }).status;
-    try {
-      world.writeFile('statd', `${statd.pid}\n`);
-      expect(runNfsnotifyMonitor()).toBe(7);
-      runNfsCutover();
-      expect(runNfsnotifyMonitor()).toBe(0);
-    } finally {
-      statd.kill();
-    }
-  });
+  it.skipIf(!requireTool('crm_resource'))(
+    'makes the monitor of the real nfsnotify agent report that it is running',
+    () => {
+      const program = join(world.folder, 'rpc.statd');
+      copyFileSync('/bin/sleep', program);
+      const statd = spawn('bash', ['-c', 'exec "$0" 600', program]);
+      const env = {
+        PATH: process.env['PATH'],
+        OCF_ROOT: '/usr/lib/ocf',
+        OCF_RESOURCE_INSTANCE: 'nfs-notify',
+        HA_RSCTMP: join(world.folder, 'agent-states'),
+      };
+      const runNfsnotifyMonitor = () =>
+        spawnSync('/usr/lib/ocf/resource.d/heartbeat/nfsnotify', ['monitor'], { env }).status;
+      try {
+        world.writeFile('statd', `${statd.pid}\n`);
+        expect(runNfsnotifyMonitor()).toBe(7);
+        runNfsCutover();
+        expect(runNfsnotifyMonitor()).toBe(0);
+      } finally {
+        statd.kill();
+      }
+    },
+  );
 });
 
 describe('the drop-in for nfsdcld', () => {
@@ -252,7 +291,7 @@ describe('the drop-in for nfsdcld', () => {
   it('stops waiting if the daemon exits', () => expect(waitForMockDaemon('exit 1')).toBe('database\n'));
 });
 
-it('check.sh finds the disk at another directory of another node', () => {
+it('check.sh reports the shared disk if a standby node has mounted it, even at another mount point', () => {
   const checkMounts = () => callScriptOnActiveNode('check.sh', 'check_mounts; exit "$problems"');
   expect(checkMounts().status).toBe(0);
   world.writeFile('disk', 'node2 /var/lib/nfs\n');

@@ -32,7 +32,7 @@ const backupOptions = ['--step', 'backup', '--yes'];
 describe('migrate.sh without the other scripts', () => {
   const pair = planNodes(renderVrrpPair(), { agents: 'standard' }).plan;
 
-  it('writes rollback.sh beside itself, and with check.sh to every node, before its first step', () => {
+  it('writes rollback.sh next to itself, and copies rollback.sh and check.sh to every node, before its first step', () => {
     const world = simulateNodesWithOneScript(pair);
     const { status, output } = world.runScript('migrate.sh', backupOptions);
     expect(status, output).toBe(0);
@@ -52,7 +52,7 @@ describe('migrate.sh without the other scripts', () => {
     expect(listScripts(world)).toEqual(['migrate.sh']);
   });
 
-  it('keeps each different rollback.sh under a number, and does not keep its own again', () => {
+  it('renames an existing rollback.sh to a numbered copy only if its content differs', () => {
     const world = simulateNodesWithOneScript(pair);
     for (const text of ['first\n', 'second\n']) {
       world.writeFile('scripts/rollback.sh', text);
@@ -104,7 +104,7 @@ describe('migrate.sh without the other scripts', () => {
     expect(world.listChangingCommands()).toEqual([]);
   });
 
-  it('prints the scripts of every sample plan byte for byte, also where a value looks like a heading', () => {
+  it('reproduces rollback.sh and check.sh byte for byte, even if a value looks like a section heading', () => {
     const lookalike = '\nCLUSTER_NAME=x\n# === run ===\nexit\n# Written by kp2pcm from\n';
     const hostile: Plan = {
       ...pair,
@@ -121,7 +121,7 @@ describe('migrate.sh without the other scripts', () => {
   });
 });
 
-describe('assumed node names', () => {
+describe('migrate.sh, for a plan with assumed node names,', () => {
   const buildKeepalivedConf = (priority: number, lines: readonly string[] = []) =>
     renderVrrpInstance({ priority, lines, addresses: ['192.0.2.50/24'] });
 
@@ -143,7 +143,7 @@ describe('assumed node names', () => {
   const readNodeNamesFromRollback = (world: StubWorld) =>
     world.readFile('work/scripts/rollback.sh')?.match(/(?<=^NODE\d=)\S+/gm);
 
-  it('are the name of this machine and of --peer, in the cluster and in the written scripts', () => {
+  it('uses the names of this machine and of --peer for the cluster and for the scripts that it writes', () => {
     const world = simulateNodesFromOneConfig(buildKeepalivedConf(100));
     const { status, output } = runScriptOnNode(world, 'lb2', 'migrate.sh', [
       ...backupOptions,
@@ -165,14 +165,14 @@ describe('assumed node names', () => {
     expect(runScriptOnNode(world, 'lb1', 'rollback.sh', ['--dry-run']).output).toContain("'lb2 lb1'");
   });
 
-  it('stay the same when the script runs again on the other node', () => {
+  it('keeps the order of the names when it runs again on the other node', () => {
     const world = simulateNodesFromOneConfig(buildKeepalivedConf(150));
     runScriptOnNode(world, 'lb1', 'migrate.sh', [...backupOptions, '--peer', 'lb2']);
     expect(runScriptOnNode(world, 'lb2', 'migrate.sh', [...backupOptions, '--peer', 'lb1']).status).toBe(0);
     expect(readNodeNamesFromRollback(world)).toEqual(['lb1', 'lb2']);
   });
 
-  it('give the priority of the file to the node that has it, wherever the script runs', () => {
+  it('assigns NODE1 to the node that has the priority of the translated file, wherever it runs', () => {
     const world = simulateNodesFromOneConfig(buildKeepalivedConf(150, ['state MASTER']));
     world.writeFile('etc/lb1/keepalived.conf', buildKeepalivedConf(150));
     world.writeFile('etc/lb2/keepalived.conf', buildKeepalivedConf(100));
@@ -181,14 +181,14 @@ describe('assumed node names', () => {
     expect(readNodeNamesFromRollback(world)).toEqual(['lb1', 'lb2']);
   });
 
-  it('follow the unicast addresses, in whatever order the peers are given', () => {
+  it('assigns the names by the unicast addresses, whatever the order of the --peer options is', () => {
     const unicast = ['unicast_src_ip 192.0.2.2', 'unicast_peer {', '192.0.2.3', '192.0.2.1', '}'];
     const world = simulateNodesFromOneConfig(buildKeepalivedConf(100, unicast));
     runScriptOnNode(world, 'lb1', 'migrate.sh', [...backupOptions, '--peer', 'lb3', '--peer', 'lb2']);
     expect(readNodeNamesFromRollback(world)).toEqual(['lb2', 'lb3', 'lb1']);
   });
 
-  it('are used as they are where somebody has edited them', () => {
+  it('uses NODE1 and NODE2 as they are if the administrator has edited them', () => {
     const world = simulateNodesFromOneConfig(buildKeepalivedConf(100));
     world.editScript('migrate.sh', /^NODE1=node1(.*)\nNODE2=node2/m, 'NODE1=lb2$1\nNODE2=lb1');
     expect(runScriptOnNode(world, 'lb1', 'migrate.sh', backupOptions).status).toBe(0);
@@ -201,7 +201,7 @@ describe('assumed node names', () => {
     [['--peer', 'lb2,lb3'], /The plan has 2 nodes, but only these names are known: lb1 lb2 lb3/],
     [['--peer', '192.0.2.2'], /192\.0\.2\.2 is not a host name/],
     [['--peer', 'a;b'], /'a;b' is not a host name/],
-  ])('stop the script before it does anything, with %j', (options, message) => {
+  ])('stops before it does anything if the peers are missing or invalid: %j', (options, message) => {
     const world = simulateNodesFromOneConfig(buildKeepalivedConf(100));
     const { status, output } = runScriptOnNode(world, 'lb1', 'migrate.sh', ['--yes', ...options]);
     expect(status).toBe(1);
@@ -210,7 +210,7 @@ describe('assumed node names', () => {
     expect(existsSync(join(world.folder, 'work'))).toBe(false);
   });
 
-  it('are asked for on a terminal', () => {
+  it('asks for the names of the peers on a terminal', () => {
     const world = simulateNodesFromOneConfig(buildKeepalivedConf(100));
     const program = `import os, pty, sys
 pid, terminal = pty.fork()

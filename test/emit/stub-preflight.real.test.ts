@@ -38,7 +38,7 @@ function addSystemdResources(units: readonly string[]): (plan: Plan) => Partial<
   };
 }
 
-it('preflight stops at a script that restarts Keepalived, with its line, and misses none that it only looks into', () => {
+it('preflight stops at a script that restarts Keepalived and names the line, but ignores a missing script that it would only scan', () => {
   const folder = mkdtempSync(join(tmpdir(), 'kp2pcm-scripts-'));
   try {
     const path = join(folder, 'leave.sh');
@@ -59,7 +59,7 @@ it('preflight stops at a script that restarts Keepalived, with its line, and mis
   }
 });
 
-it('preflight stops where a database that an address follows is promoted on another node', () => {
+it('preflight reports a VIP that is not on the node where its database is promoted, and a pcs that is too old for the plan', () => {
   const world = new StubWorld(getFixturePlan('companion/follows-database'));
   worlds.push(world);
   expect(listPreflightWarnings(world).join()).toMatch(
@@ -88,7 +88,7 @@ it('preflight stops where a database that an address follows is promoted on anot
   );
 });
 
-it('preflight warns where firewalld keeps the cluster out, and not where a zone lets it in', () => {
+it('preflight warns if firewalld blocks the cluster traffic now or after the next boot, but not if a zone allows it', () => {
   const world = simulateNodesWithChangedPlan(() => ({}));
   const runPreflightWithFirewallZones = (zones: string) => {
     world.writeFile('firewall', zones);
@@ -131,7 +131,7 @@ esac\n`,
     );
 });
 
-it('preflight says what explain says of vrf where Corosync gets an address in one, before there is a cluster', () => {
+it('preflight warns of a Corosync address in a VRF, with the same text as kp2pcm explain', () => {
   const { reason: sentences, wayOut: workaround = '' } = getDefaultTranslationOfKeyword([
     'vrrp_instance',
     'vrf',
@@ -160,7 +160,7 @@ it('preflight says what explain says of vrf where Corosync gets an address in on
   expect(listVrfWarnings('bridge')).toEqual([]);
 });
 
-it('preflight names the repository that --install needs, where dnf finds no pcs', () => {
+it('preflight with --install names the repository to enable if dnf finds no pcs', () => {
   const world = simulateNodesWithChangedPlan(() => ({}));
   const repositories = [
     'repo id  repo name',
@@ -175,7 +175,7 @@ main "$@"\n`;
   expect(listPreflightWarnings(world, '--install').map((line) => line.trim())).toContain(found);
 });
 
-it('preflight names each script that a node lacks or may not run', () => {
+it('preflight names each script that is missing on a node, is not executable, or has an unknown user', () => {
   const buildNeededScript = (node: string, path: string, line: number): NeededScript => ({
     node,
     path,
@@ -204,7 +204,7 @@ it('preflight names each script that a node lacks or may not run', () => {
   ]);
 });
 
-it('preflight refuses units whose end the cluster would not notice, or whose name does not last', () => {
+it('preflight refuses to manage a systemd unit that is missing, is an alias, or can never fail', () => {
   const world = simulateNodesWithChangedPlan(
     addSystemdResources(['redis', 'postgresql', 'gone', 'script-like', 'haproxy']),
   );
@@ -229,7 +229,7 @@ it('preflight refuses units whose end the cluster would not notice, or whose nam
   ]);
 });
 
-it('preflight says how to set up ssh, and which release to translate for', () => {
+it('preflight says how to set up ssh to an unreachable node, and which --keepalived release matches the installed one', () => {
   const world = simulateNodesWithChangedPlan(() => ({ release: '2.2.8' }));
   world.writeFile('unreachable', 'lb2\n');
   world.writeFile('keepalived-version', 'Keepalived v2.0.20 (01/01,2020)\n');
@@ -238,7 +238,7 @@ it('preflight says how to set up ssh, and which release to translate for', () =>
   expect(found).toMatch(/lb1: Keepalived 2\.0\.20 reads.*--keepalived 2\.0\.20,/);
 });
 
-it('preflight says before the password that pcs makes no cluster of nodes with different versions', () => {
+it('preflight reports different Corosync versions on the nodes, but ignores the package revision of Pacemaker', () => {
   const world = simulateNodesWithChangedPlan(() => ({}));
   expect(listPreflightWarnings(world).join('\n')).not.toContain('the same versions');
   const stubProgramVersionOnLb2 = (program: string, text: string) =>
@@ -255,7 +255,7 @@ it('preflight says before the password that pcs makes no cluster of nodes with d
   );
 });
 
-it('backup.sh notes which services systemd starts at boot, and rollback.sh enables these again and names the others', () => {
+it('rollback.sh enables the services that were enabled at the first backup, and prints the command for the others', () => {
   const world = simulateNodesWithChangedPlan(addSystemdResources(['haproxy', 'nginx']));
   world.writeFile('enabled-units', 'haproxy.service enabled enabled\n');
   world.writeFile('nginx.service', 'UnitFileState=disabled\n');

@@ -9,11 +9,16 @@ afterEach(() => world.remove());
 const properties = '<nvpair name="stonith-enabled"/>\n<nvpair name="no-quorum-policy"/>\n';
 
 it.each([
-  ['it has set them before', false, '', ''],
-  ['they are left from its own earlier migration', true, properties, ''],
-  ['the administrator has made the cluster', false, properties, 'all'],
-  ['the cluster runs other resources', true, `${properties}<primitive id="other"/>\n`, 'all'],
-])('an update decides whether it may set cluster properties if %s', (_, isOwnCluster, before, kept) => {
+  ['sets the cluster properties if migrate.sh has set them before', false, '', ''],
+  ['sets the cluster properties if they are left from an earlier migration', true, properties, ''],
+  ['keeps the cluster properties if the administrator has created the cluster', false, properties, 'all'],
+  [
+    'keeps the cluster properties if the cluster runs other resources',
+    true,
+    `${properties}<primitive id="other"/>\n`,
+    'all',
+  ],
+])('an update of the plan %s', (_, isOwnCluster, before, kept) => {
   world = new StubWorld(planNodes(renderVrrpPair()).plan);
   world.writeFile('work/new.xml', properties);
   world.writeFile('work/before.xml', before);

@@ -83,7 +83,7 @@ const listDeviceCommands = (world: StubCorosyncCluster) =>
     .listCalls('pcs')
     .flatMap(({ words }) => (words[0] === 'quorum' ? [words[2]] : words[0] === 'host' ? ['auth'] : []));
 
-describe('the cluster step', () => {
+describe('the cluster step of migrate.sh, with a quorum device,', () => {
   it('adds the device with the commands of the plan, and changes nothing in a second run', () => {
     const world = createPair();
     givePassword(world);
@@ -103,7 +103,7 @@ describe('the cluster step', () => {
     expect(`${world.readFile('calls')}${world.readFile('work/migrate.log')}`).not.toContain('right');
   });
 
-  it('takes a device that does not vote out again, and fails', () => {
+  it('removes the device again and fails if the device does not vote', () => {
     const world = createPair();
     world.writeFile('refusing', '');
     const { status, output } = runFunction(world, 'set_up_quorum_device');
@@ -128,7 +128,7 @@ describe('the cluster step', () => {
     expect(world.readFile('corosync/lb1/corosync.conf')).toContain('exec_holds_vip: /bin/sh -c "ip ');
   });
 
-  it('gives the tie to the planned node, whatever its ID is', () => {
+  it('sets tie_breaker to the Corosync node ID of the planned node', () => {
     const world = createPair();
     const text = world.readFile('corosync/lb1/corosync.conf') ?? '';
     world.writeFile('corosync/lb1/corosync.conf', text.replace('name: lb2\n', '$&    nodeid: 7\n'));
@@ -180,7 +180,7 @@ describe('a plan without a quorum device', () => {
   });
 });
 
-describe('the preflight step', () => {
+describe('the preflight step, with a quorum device,', () => {
   const preflight = 'check_quorum_device_host';
 
   it('accepts a prepared device, and changes nothing', () => {
@@ -195,19 +195,31 @@ describe('the preflight step', () => {
 
   it.each([
     [
+      'the port of corosync-qnetd is closed',
       'closed-ports',
       '5403\n',
       'corosync-qnetd on the quorum device witness does not answer on TCP port 5403',
     ],
-    ['closed-ports', '2224\n', 'pcsd on the quorum device witness does not answer on TCP port 2224'],
-    ['local-addresses', 'lb2 192.0.2.9\n', 'lb2: the quorum device witness has the address 192.0.2.9'],
-    ['password', 'wrong\n', 'refuses the password'],
     [
+      'the port of pcsd is closed',
+      'closed-ports',
+      '2224\n',
+      'pcsd on the quorum device witness does not answer on TCP port 2224',
+    ],
+    [
+      'the device is one of the cluster nodes',
+      'local-addresses',
+      'lb2 192.0.2.9\n',
+      'lb2: the quorum device witness has the address 192.0.2.9',
+    ],
+    ['the password is wrong', 'password', 'wrong\n', 'refuses the password'],
+    [
+      'the device serves another cluster of the same name',
       'qnetd-clients',
       '        Client address:\t\t::ffff:198.51.100.7:4711\n',
       'another cluster named lb1-lb2, with the nodes 198.51.100.7',
     ],
-  ])('finds the problem in %s: %j', (file, text, message) => {
+  ])('fails if %s', (_, file, text, message) => {
     const world = createPair();
     givePassword(world);
     world.writeFile(file, text);
@@ -225,7 +237,7 @@ describe('the preflight step', () => {
     });
   });
 
-  it('lets other changes pass while the device of the cluster is down', () => {
+  it('only warns in an update of the plan if the existing device is down', () => {
     const world = createPair();
     addDevice(world, 'witness', 'migrate.sh');
     world.writeFile('closed-ports', '5403\n');
@@ -238,19 +250,26 @@ describe('the preflight step', () => {
 
 describe('check.sh', () => {
   it.each([
-    ['voting', renderMembers('A,V,NMW'), /^ok +the quorum device witness votes\n$/],
+    ['votes', 'voting', renderMembers('A,V,NMW'), /^ok +the quorum device witness votes\n$/],
     [
+      'gives a node no vote (flag NV)',
       'corosync-quorumtool',
       renderMembers('A,NV,NMW'),
       /^NOT OK +the quorum device witness does not vote for lb2\./,
     ],
     [
+      'is not registered on a node (flag NR)',
       'corosync-quorumtool',
       renderMembers('NR'),
       /^NOT OK +the quorum device witness does not vote for lb2\./,
     ],
-    ['no-quorum-policy', 'ignore\n', /NOT OK +the quorum device has no effect/],
-  ])('reports the state of the device (%#)', (file, text, expected) => {
+    [
+      'has no effect with no-quorum-policy=ignore',
+      'no-quorum-policy',
+      'ignore\n',
+      /NOT OK +the quorum device has no effect/,
+    ],
+  ])('reports that the quorum device %s', (_, file, text, expected) => {
     const world = createPair();
     addDevice(world, 'witness', 'migrate.sh');
     world.writeFile(file, text);

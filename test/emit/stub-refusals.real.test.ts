@@ -37,7 +37,7 @@ describe('migrate.sh refuses', () => {
     expect(world.listCalls()).toEqual([]);
   });
 
-  it('while a script of kp2pcm runs on another node', () => {
+  it('to run while a kp2pcm script runs on another node, and so does rollback.sh', () => {
     const world = simulateTwoNodes();
     world.writeFile('locked', '');
     for (const script of ['migrate.sh', 'rollback.sh']) {
@@ -51,7 +51,7 @@ describe('migrate.sh refuses', () => {
     expect(listChangingCalls(world)).toEqual([]);
   });
 
-  it('an address of which Keepalived’s unit knows nothing', () => {
+  it('a node that holds VIPs although keepalived.service does not run there', () => {
     const world = simulateTwoNodes();
     world.setKeepalivedUnitState('inactive', 'disabled');
     const { status, output } = world.runScript('migrate.sh', ['--step', 'preflight']);
@@ -59,7 +59,7 @@ describe('migrate.sh refuses', () => {
     expect(status).toBe(1);
   });
 
-  it('a Keepalived outside of its unit', () => {
+  it('a Keepalived process that runs outside of keepalived.service', () => {
     const world = simulateTwoNodes();
     world.writeFile('keepalived-processes', `${process.pid}\n`);
     const { status, output } = world.runScript('migrate.sh', ['--step', 'preflight']);
@@ -67,7 +67,7 @@ describe('migrate.sh refuses', () => {
     expect(status).toBe(1);
   });
 
-  it('a cutover without a Keepalived anywhere, if none has begun', () => {
+  it('to begin a cutover if Keepalived runs on no node', () => {
     const world = simulateTwoNodes();
     world.writeFile('maintenance-mode', 'true\n');
     world.writeFile('work/backup/SHA256SUMS', 'of nothing\n');
@@ -87,7 +87,7 @@ describe('migrate.sh refuses', () => {
     expect(listChangingCalls(world)).toEqual([]);
   });
 
-  it('to push a configuration of which crm_simulate cannot say what would move', () => {
+  it('to push the configuration if crm_simulate fails to predict what would move', () => {
     const world = simulateTwoNodes();
     world.writeFile('no-simulation', '');
     const { status, output } = world.runScript('migrate.sh', ['--step', 'configure', '--yes']);
@@ -97,7 +97,7 @@ describe('migrate.sh refuses', () => {
 });
 
 describe('migrate.sh after the cutover', () => {
-  it('stops where addresses would move, which stay up, and continues when that is accepted', () => {
+  it('stops with the VIPs up if Pacemaker would move them, and continues with --accept-moves', () => {
     const world = simulateTwoNodes();
     world.setKeepalivedUnitState('inactive', 'disabled');
     world.writeFile('simulation', ' * Move       VI_1_ip1     ( lb2 -> lb1 )\n');
@@ -123,7 +123,7 @@ describe('migrate.sh after the cutover', () => {
 });
 
 describe('migrate.sh in a cluster with more nodes than the plan has', () => {
-  it('keeps all of the plan off them, and leaves the properties alone', () => {
+  it('bans its resources from the other nodes, and keeps the cluster properties', () => {
     const world = simulateTwoNodes();
     world.writeFile('status', buildStatusWithOnlineNodes('lb1', 'lb2', 'db1'));
     const { output } = world.runScript('migrate.sh', ['--step', 'configure', '--yes']);
@@ -141,7 +141,7 @@ describe('migrate.sh in a cluster with more nodes than the plan has', () => {
 });
 
 describe('rollback.sh', () => {
-  it('does not go back without a node that is a member of the cluster', () => {
+  it('refuses --without for an unreachable node that is still a member of the cluster', () => {
     const world = simulateTwoNodes();
     world.writeFile('unreachable', 'lb2\n');
     world.writeFile('status', buildStatusWithOnlineNodes('lb1', 'lb2'));
@@ -151,7 +151,7 @@ describe('rollback.sh', () => {
     expect(listChangingCalls(world)).toEqual([]);
   });
 
-  it('goes back without a node only when told so, lets a cluster of its own continue for it, and remembers the node', () => {
+  it('skips an unreachable node only with --without, records that node, and keeps the cluster running', () => {
     const world = simulateTwoNodes();
     for (const marker of ['made-cluster', 'cutover-begun']) world.writeFile(`work/${marker}`, '');
     world.writeFile('unreachable', 'lb2\n');
@@ -170,7 +170,7 @@ describe('rollback.sh', () => {
     expect(world.runScript('rollback.sh', ['--without', 'lb3']).status).toBe(2);
   });
 
-  it('does not end while an address has a placeholder, also where Keepalived ran already', () => {
+  it('fails if a temporary copy of a VIP stays on lo, even if Keepalived was already running', () => {
     const world = simulateTwoNodes();
     world.writeFile('addresses', 'lb1 192.0.2.50 eth0 24\nlb1 192.0.2.51 eth0 32\nlb1 192.0.2.50 lo 32\n');
     const { status, output } = world.runScript('rollback.sh', ['--yes', '--keep-cluster']);
@@ -184,7 +184,7 @@ describe('rollback.sh', () => {
     expect(status).toBe(1);
   });
 
-  it('leaves no maintenance mode that neither script ends, when a removal was interrupted and the cluster then stopped', () => {
+  it('stops the cluster after an interrupted removal of the plan, and the next migrate.sh finishes the removal', () => {
     const world = simulateTwoNodes();
     world.writeFile('maintenance-mode', 'true\n');
     for (const marker of ['made-cluster', 'pushed', 'holding-still', 'removing-plan'])
@@ -195,7 +195,7 @@ describe('rollback.sh', () => {
     expect(configured.status).toBe(0);
   });
 
-  it('leaves failures of other resources to the cluster, and is not kept by what it has forgotten', () => {
+  it('clears the history of its own resources only, and fails only if Pacemaker lists one of them as orphaned on a cluster node', () => {
     const world = simulateTwoNodes();
     world.writeFile('maintenance-mode', 'true\n');
     world.writeFile('primitives', '<primitive id="VI_1_ip1">\n<primitive id="db">\n');
@@ -222,7 +222,7 @@ describe('rollback.sh', () => {
     }
   });
 
-  it('ends moves by hand before maintenance mode and before it stops the cluster, and names what else stays there', () => {
+  it('clears manual moves before maintenance mode and before it stops the cluster, and names the other constraints added by hand', () => {
     const world = simulateTwoNodes();
     world.writeFile('pacemaker.service', 'ActiveState=active\nUnitFileState=enabled\n');
     world.writeFile('status', buildStatusWithOnlineNodes('lb1', 'lb2'));
@@ -248,7 +248,7 @@ describe('rollback.sh', () => {
     expect(order).toEqual(['"cli-"', 'maintenance-mode --update true', '"cli-"', 'cluster stop --all']);
   });
 
-  it('continues when nobody reads any more what it says', () => {
+  it('runs to the end when its output pipe is closed', () => {
     const world = simulateTwoNodes();
     expect(world.runScriptWithClosedOutput('rollback.sh', ['--yes', '--keep-cluster']).output).toBe('0\n');
     expect(listChangingCalls(world).map(({ node, words }) => [node, ...words].join(' '))).toEqual(

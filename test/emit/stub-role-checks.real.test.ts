@@ -52,7 +52,7 @@ function simulateCluster(plan: Plan, results = usualResults): StubWorld {
 describe('check.sh with role checks', () => {
   const plan = planDatabasePair(roleDeclarations);
 
-  it('accepts their failures, and says what a failover waits for', () => {
+  it('accepts the failures that kp2pcm.yaml allows, and names the check that a failover waits for', () => {
     const { status, output } = simulateCluster(plan).runScript('check.sh', []);
     expect(output).toContain('check-is_primary is failing on db2, as kp2pcm.yaml allows');
     expect(output).toContain('WRITE moves to db2, but only when check-is_primary succeeds there');
@@ -60,28 +60,36 @@ describe('check.sh with role checks', () => {
   });
 
   it.each([
-    [{ primary: '00', replica: '10' }, 'check-is_primary succeeds on db1 db2'],
-    [{ primary: '01', replica: '11' }, 'check-is_replica is not healthy on any node'],
-  ])('reports the results %j', (results, message) => {
+    [
+      'a primary check that succeeds on both nodes',
+      { primary: '00', replica: '10' },
+      'check-is_primary succeeds on db1 db2',
+    ],
+    [
+      'a replica check that fails on both nodes',
+      { primary: '01', replica: '11' },
+      'check-is_replica is not healthy on any node',
+    ],
+  ])('warns of %s', (_, results, message) => {
     const { status, output } = simulateCluster(plan, results).runScript('check.sh', ['--brief']);
     expect(output).toContain(message);
     expect(status).toBe(1);
   });
 
-  it('still reports a failover that another cause prevents', () => {
+  it('still warns if something other than a role check prevents the failover', () => {
     const world = simulateCluster(plan);
     world.writeFile('hook', '');
     expect(world.runScript('check.sh', ['--brief']).output).toMatch(/^WARNING - no failover: if db1 fails/);
   });
 
-  it('does not put the only node that can hold a VIP on standby', () => {
+  it('does not put the only node that can hold a VIP on standby in a --drill', () => {
     const world = simulateCluster(plan);
     const { output } = world.runScript('check.sh', ['--drill', '--yes']);
     expect(output).toContain('db1 is not tested, because a role check keeps WRITE off all other nodes');
     expect(world.listCalls('pcs').map(({ words }) => words.join(' '))).not.toContain('node standby db1');
   });
 
-  it('proposes the declaration if kp2pcm.yaml lacks it', () => {
+  it('warns of a failing check, and proposes its declaration as a role check if kp2pcm.yaml lacks it', () => {
     const { status, output } = simulateCluster(planDatabasePair('')).runScript('check.sh', ['--brief']);
     expect(output).toMatch(/^WARNING - .*check-is_replica is failing on db1.* checks: \{ is_replica: /);
     expect(status).toBe(1);
@@ -92,14 +100,17 @@ describe('rollback.sh', () => {
   const prelude = 'find_this_node; cache_shell_functions_for_nodes; read_cluster_status db1';
 
   it.each([
-    [usualResults, 'db1\ndb2\n'],
-    [{ primary: '10', replica: '01' }, 'db2\ndb1\n'],
-  ])('applies the results %j to find the nodes that Keepalived will elect', (results, expected) => {
-    const commands = `${prelude}; find_preferred_node WRITE; find_preferred_node READ`;
-    expect(
-      simulateCluster(planDatabasePair(''), results).callScriptFunctions('rollback.sh', commands).output,
-    ).toBe(expected);
-  });
+    ['db1 is the primary', usualResults, 'db1\ndb2\n'],
+    ['db2 is the primary', { primary: '10', replica: '01' }, 'db2\ndb1\n'],
+  ])(
+    'uses the results of the checks to find the nodes that Keepalived will elect: %s',
+    (_, results, expected) => {
+      const commands = `${prelude}; find_preferred_node WRITE; find_preferred_node READ`;
+      expect(
+        simulateCluster(planDatabasePair(''), results).callScriptFunctions('rollback.sh', commands).output,
+      ).toBe(expected);
+    },
+  );
 });
 
 describe.skipIf(!requireRoot('preflight runs the checks with chroot'))('migrate.sh', () => {
@@ -117,7 +128,7 @@ describe.skipIf(!requireRoot('preflight runs the checks with chroot'))('migrate.
     return world;
   }
 
-  it('warns in the preflight step of a check that fails on a standby node, and proposes the declaration', () => {
+  it('warns in preflight of a check that fails on a standby node, and proposes to declare it as a role check', () => {
     const { status, output } = simulateFailingCheck('').runScript('migrate.sh', ['--step', 'preflight']);
     expect(output).toMatch(
       /!! db2: check-is_replica fails, .* checks: \{ is_replica: \{ succeeds-on: one-node/,
@@ -125,7 +136,7 @@ describe.skipIf(!requireRoot('preflight runs the checks with chroot'))('migrate.
     expect(status).toBe(0);
   });
 
-  it('compares the results in the preflight step with the declarations', () => {
+  it('compares the results of role checks in preflight with what kp2pcm.yaml declares', () => {
     const { output } = simulateFailingCheck(roleDeclarations).runScript('migrate.sh', [
       '--step',
       'preflight',
@@ -170,15 +181,21 @@ describe('the plain check.sh', () => {
   }
 
   it.each([
-    ['', { primary: '00', replica: '00' }, []],
-    ['', { primary: '00', replica: '01' }, ['check-is_replica is failing on db2']],
-    [roleDeclarations, usualResults, []],
+    ['accepts checks that succeed on all nodes', '', { primary: '00', replica: '00' }, []],
     [
+      'reports a failing check that is not declared as a role check',
+      '',
+      { primary: '00', replica: '01' },
+      ['check-is_replica is failing on db2'],
+    ],
+    ['accepts role checks that each succeed on one node', roleDeclarations, usualResults, []],
+    [
+      'reports role checks that succeed on both nodes or on none',
       roleDeclarations,
       { primary: '00', replica: '11' },
       ['check-is_primary succeeds on db1 db2', 'check-is_replica is not healthy on any node'],
     ],
-  ])('with the settings %j judges the results %j', (yaml, results, problems) => {
+  ])('%s', (_, yaml, results, problems) => {
     expect(listProblems(yaml, results)).toEqual(problems);
   });
 });

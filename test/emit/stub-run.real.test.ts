@@ -47,8 +47,8 @@ const listConfigureCommands = (plan: Plan) =>
 const buildStatusWithAllNodesOnline = (plan: Plan) =>
   `<x>${plan.nodes.map(({ name }) => `\n<node name="${name}" id="1" online="true"/>`).join('')}\n</x>`;
 
-describe('migrate.sh with stubs for its tools', () => {
-  it('hands pcs exactly the words of the plan in the step configure, whatever is in them', () => {
+describe('migrate.sh', () => {
+  it('passes the arguments of the plan to pcs unchanged in the configure step, even with special shell characters', () => {
     const { world, plan } = createSimulatedNodes('hostile strings');
     const { status, output } = world.runScript('migrate.sh', ['--step', 'configure', '--yes']);
     expect(output).toMatch(/Done\./);
@@ -58,7 +58,7 @@ describe('migrate.sh with stubs for its tools', () => {
     expect(existsSync('/tmp/kp2pcm-injected')).toBe(false);
   });
 
-  it('puts in the names that an operator has written at its head, and the new name of the fencing property', () => {
+  it('uses a node name that was edited in the script, and the property fencing-enabled with Pacemaker 3.0.2', () => {
     const { world } = createSimulatedNodes('single file');
     world.editScript('migrate.sh', /^NODE2=.*$/m, "NODE2='lb2.example.net'");
     world.runScript('migrate.sh', ['--step', 'configure', '--yes'], { STUB_PACEMAKER: '3.0.2' });
@@ -72,7 +72,7 @@ describe('migrate.sh with stubs for its tools', () => {
     ]);
   });
 
-  it('pushes a configuration once: run again, it leaves the cluster alone', () => {
+  it('changes nothing when the configure step runs a second time, and notices an edited configuration', () => {
     const { world, plan } = createSimulatedNodes('pair');
     const runConfigureStep = () => world.runScript('migrate.sh', ['--step', 'configure', '--yes']);
     expect(runConfigureStep().status).toBe(0);
@@ -88,7 +88,7 @@ describe('migrate.sh with stubs for its tools', () => {
     expect(runConfigureStep().output).toMatch(/and this plan did not create them/);
   });
 
-  it('leaves the properties of a cluster with other resources alone, and stops at resources of the same name', () => {
+  it('keeps the properties of a cluster that has other resources, and stops if a resource ID is already taken', () => {
     const { world, plan } = createSimulatedNodes('pair');
     world.writeFile('cib', '<primitive id="database"/>\n');
     expect(world.runScript('migrate.sh', ['--step', 'configure', '--yes']).output).toMatch(
@@ -104,7 +104,7 @@ describe('migrate.sh with stubs for its tools', () => {
     expect(listPcsCallsOnCibFile(other)).toEqual([]);
   });
 
-  it('pushes nothing when the cluster would move what runs', () => {
+  it('does not push the configuration if Pacemaker would move a running resource', () => {
     const { world } = createSimulatedNodes('pair');
     world.writeFile('simulation', ' * Move       database     ( lb1 -> lb2 )\n');
     const { status, output } = world.runScript('migrate.sh', ['--step', 'configure', '--yes']);
@@ -113,7 +113,7 @@ describe('migrate.sh with stubs for its tools', () => {
     expect(world.listChangingCommands().filter((call) => call.includes('--replace'))).toEqual([]);
   });
 
-  it('hands pcs the words of the plan in the step cluster, and the password on standard input only', () => {
+  it('runs the planned pcs commands in the cluster step, and passes the password only on standard input', () => {
     const { world, plan } = createSimulatedNodes('pair');
     world.writeFile('password', 's3cr3t word\n');
     world.writeFile('status', buildStatusWithAllNodesOnline(plan));
@@ -131,17 +131,7 @@ describe('migrate.sh with stubs for its tools', () => {
       expect(text).not.toContain('s3cr3t');
   });
 
-  it('shows with --dry-run a way back without a node', () => {
-    const { output } = createSimulatedNodes('pair').world.runScript('rollback.sh', [
-      '--dry-run',
-      '--without',
-      'lb2',
-    ]);
-    expect(output).toMatch(/start keepalived\.service at the same moment on lb1\n/);
-    expect(output).not.toMatch(/lb2/);
-  });
-
-  it.each(Object.keys(samplePlans))('shows with --dry-run what it would do, and does nothing: %s', (name) => {
+  it.each(Object.keys(samplePlans))('--dry-run prints the pcs commands and changes nothing: %s', (name) => {
     const { world, plan } = createSimulatedNodes(name);
     const { status, output } = world.runScript('migrate.sh', ['--dry-run']);
     expect(status).toBe(0);
@@ -155,7 +145,7 @@ describe('migrate.sh with stubs for its tools', () => {
     expect(world.readFile('lock')).toBeUndefined();
   });
 
-  it('shows with --dry-run all steps on a machine that reaches no node', () => {
+  it('--dry-run prints all steps, even on a machine that reaches no node', () => {
     const { world } = createSimulatedNodes('pair');
     world.writeFile('hook', 'if [[ $name == uname ]]; then STUB_NODE=laptop; fi\n');
     world.writeFile('unreachable', 'lb1\nlb2\n');
@@ -164,7 +154,7 @@ describe('migrate.sh with stubs for its tools', () => {
     expect(status).toBe(0);
   });
 
-  it('begins no cutover without the rollback.sh of the same plan', () => {
+  it('refuses the cutover if rollback.sh is missing or belongs to another plan', () => {
     const { world } = createSimulatedNodes('pair');
     world.writeFile('maintenance-mode', 'true\n');
     const runCutoverStep = (...more: string[]) =>
@@ -178,25 +168,7 @@ describe('migrate.sh with stubs for its tools', () => {
     expect(runCutoverStep().output).not.toMatch(/rollback\.sh\. Name it/);
   });
 
-  it('ends in a second rollback the maintenance mode of one that was interrupted after it had removed the plan', () => {
-    const { world } = createSimulatedNodes('pair');
-    const rollBackAndListMaintenanceExits = () => {
-      const listAttributeUpdates = () =>
-        world.listCalls('crm_attribute').filter(({ words }) => words.includes('--update'));
-      const before = listAttributeUpdates().length;
-      expect(world.runScript('rollback.sh', ['--yes', '--keep-cluster']).output).toMatch(/Keepalived holds/);
-      return listAttributeUpdates()
-        .slice(before)
-        .filter(({ words }) => words.includes('false'));
-    };
-    expect(rollBackAndListMaintenanceExits()).toEqual([]);
-    world.writeFile('work/holding-still', '');
-    for (const script of ['migrate.sh', 'rollback.sh']) world.runScript(script, ['--dry-run']);
-    expect(rollBackAndListMaintenanceExits()).toHaveLength(1);
-    expect(world.readFile('work/holding-still')).toBeUndefined();
-  });
-
-  it('takes out first what a rollback left of the plan that was interrupted meanwhile', () => {
+  it('first removes the resources that an interrupted rollback has left, but only in maintenance mode', () => {
     const { world, plan } = createSimulatedNodes('pair');
     world.writeFile('cib', plan.resources.map(({ id }) => `<primitive id="${id}"/>\n`).join(''));
     for (const marker of ['pushed', 'holding-still', 'removing-plan']) world.writeFile(`work/${marker}`, '');
@@ -221,24 +193,24 @@ describe('migrate.sh with stubs for its tools', () => {
   it.each([
     ['a name that does not resolve', 'hosts', '192.0.2.1 lb1\n', [/The name lb2 does not resolve/]],
     [
-      'an address on two nodes, and one that nobody holds',
+      'one VIP on two nodes, and another on none',
       'addresses',
       'lb1 192.0.2.50 eth0 24\nlb2 192.0.2.50 eth0 24\n',
       [/192\.0\.2\.50 is on more than one node: lb1 lb2/, /192\.0\.2\.51 is down/],
     ],
     [
-      'a group in two pieces, one with another prefix than the plan has',
+      'a group that is split between the nodes, and a wrong prefix length',
       'addresses',
       'lb1 192.0.2.50 eth0 32\nlb2 192.0.2.51 eth0 32\n',
       [/VI_1 is split/, /192\.0\.2\.50 is eth0\/32 on lb1, the plan says eth0\/24/],
     ],
     [
-      'the interface of use_vmac',
+      'VIPs on a use_vmac interface that the plan does not expect',
       'addresses',
       'lb1 192.0.2.50 vrrp.51 24\nlb1 192.0.2.51 vrrp.51 32\n',
       [/192\.0\.2\.50 is vrrp\.51\/24 on lb1/],
     ],
-  ])('stops before anything is changed at %s', (_, file, text, messages) => {
+  ])('stops in preflight, without a change, if it finds %s', (_, file, text, messages) => {
     const { world } = createSimulatedNodes('pair');
     world.writeFile(file, text);
     const { status, output } = world.runScript('migrate.sh', ['--yes']);
@@ -248,7 +220,7 @@ describe('migrate.sh with stubs for its tools', () => {
     expect(world.readFile('work/backup/SHA256SUMS')).toBeUndefined();
   });
 
-  it('takes an address that counts on its interface alone for nothing elsewhere, and adopts it', () => {
+  it('looks for a link-local VIP only on its own interface, and ignores the same address on others', () => {
     const { world } = createSimulatedNodes('same address elsewhere');
     const others = ['lb1', 'lb2'].map((node) => `${node} fe80::50 docker0 64\n${node} fe80::50 lo 128\n`);
     world.writeFile('addresses', (world.readFile('addresses') ?? '') + others.join(''));
@@ -265,7 +237,7 @@ describe('migrate.sh with stubs for its tools', () => {
     expect(wrong.output).toMatch(/VI_2: fe80::50%eth1 is eth1\/128 on lb1, the plan says eth1\/64/);
   });
 
-  it('stops at an address that leaves its virtual MAC address, says why, and continues when that is accepted', () => {
+  it('stops if a VIP would lose its virtual MAC address, and continues with --accept-new-mac', () => {
     const { world } = simulateNodesWithVmac();
     const refused = world.runScript('migrate.sh', ['--step', 'preflight']);
     expect(refused.status).toBe(1);
@@ -281,7 +253,7 @@ describe('migrate.sh with stubs for its tools', () => {
     expect(otherPrefix.output).toMatch(/is vrrp\.51\/32 on lb1, the plan says eth0\/24/);
   });
 
-  it('installs what the plan needs, and stops where a node lacks something anyway', () => {
+  it('--install installs the packages of the plan, and stops if a node still lacks an agent', () => {
     const { plan } = createSimulatedNodes('IPv6');
     const [first] = plan.resources.filter((resource) => resource.kind === 'primitive');
     if (!first) throw new Error('no primitive');
@@ -300,7 +272,7 @@ describe('migrate.sh with stubs for its tools', () => {
     expect(status).toBe(1);
   });
 
-  it('lets an address leave its virtual MAC address after Keepalived is dead and before Pacemaker manages it', () => {
+  it('moves a VIP off its use_vmac interface after it has killed Keepalived and before maintenance mode ends', () => {
     const { world } = simulateNodesWithVmac();
     world.writeFile('maintenance-mode', 'true\n');
     const { output } = world.runScript('migrate.sh', ['--step', 'cutover', '--dry-run']);
@@ -314,7 +286,7 @@ describe('migrate.sh with stubs for its tools', () => {
     );
   });
 
-  it('takes the steps with blanks between them too', () => {
+  it('accepts several steps in --step with blanks between them', () => {
     const { output } = createSimulatedNodes('pair').world.runScript('migrate.sh', [
       '--dry-run',
       '--step',
@@ -329,5 +301,35 @@ describe('migrate.sh with stubs for its tools', () => {
     expect(world.runScript('migrate.sh', ['--frobnicate']).status).toBe(2);
     expect(world.runScript('migrate.sh', ['--step']).status).toBe(2);
     expect(world.listCalls()).toEqual([]);
+  });
+});
+
+describe('rollback.sh', () => {
+  it('--dry-run leaves out the node given with --without', () => {
+    const { output } = createSimulatedNodes('pair').world.runScript('rollback.sh', [
+      '--dry-run',
+      '--without',
+      'lb2',
+    ]);
+    expect(output).toMatch(/start keepalived\.service at the same moment on lb1\n/);
+    expect(output).not.toMatch(/lb2/);
+  });
+
+  it('ends the maintenance mode that an interrupted rollback has left on', () => {
+    const { world } = createSimulatedNodes('pair');
+    const rollBackAndListMaintenanceExits = () => {
+      const listAttributeUpdates = () =>
+        world.listCalls('crm_attribute').filter(({ words }) => words.includes('--update'));
+      const before = listAttributeUpdates().length;
+      expect(world.runScript('rollback.sh', ['--yes', '--keep-cluster']).output).toMatch(/Keepalived holds/);
+      return listAttributeUpdates()
+        .slice(before)
+        .filter(({ words }) => words.includes('false'));
+    };
+    expect(rollBackAndListMaintenanceExits()).toEqual([]);
+    world.writeFile('work/holding-still', '');
+    for (const script of ['migrate.sh', 'rollback.sh']) world.runScript(script, ['--dry-run']);
+    expect(rollBackAndListMaintenanceExits()).toHaveLength(1);
+    expect(world.readFile('work/holding-still')).toBeUndefined();
   });
 });

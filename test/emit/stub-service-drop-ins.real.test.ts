@@ -16,7 +16,7 @@ it.each([
   ['rollback.sh', true, 'reachable_nodes=(lb2)\nrun_functions "${hooks[at_end]}"'],
   ['migrate.sh', false, 'left_units=haproxy\nreenable_units_removed_from_plan'],
 ] as const)(
-  '%s removes Pacemaker’s Restart=no from a unit that systemd gets back',
+  '%s removes Pacemaker’s drop-in with Restart=no from a unit that the cluster no longer manages',
   (script, manageServices, call) => {
     world = new StubWorld(planNodes(pair, { agents: 'standard', manageServices }).plan);
     // The stubs redirect /run/systemd/system, and then the path of each drop-in that a script removes.

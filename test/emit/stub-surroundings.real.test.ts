@@ -35,8 +35,8 @@ function buildTwoConfigurations(before: string, lines: readonly string[], addres
 const buildTwoNodePlan = (...parts: Parameters<typeof buildTwoConfigurations>): Plan =>
   planNodes(buildTwoConfigurations(...parts)).plan;
 
-describe("preflight and Keepalived's unit", () => {
-  it('names what the administrator has added to the unit, without the values of variables', () => {
+describe('preflight', () => {
+  it('reports what a drop-in adds to keepalived.service, without the values of its variables', () => {
     const world = registerForCleanup(new StubCorosyncCluster(pair));
     const unit = `# /lib/systemd/system/keepalived.service
 Wants=packaged.service
@@ -62,10 +62,22 @@ ExecStopPost=/usr/local/bin/release --key secret`;
 
   const id = '0123456789ab'.padEnd(64, 'c');
   it.each([
-    [`/system.slice/docker-${id}.scope`, /in the container 0123456789ab .* Move Keepalived to the host/],
-    [`/system.slice/ceph@keepalived.service/libpod-payload-${id}`, /container 0123456789ab .*ceph@keep/],
-    ['/system.slice/vrrp.service', /in vrrp\.service\. .* set KEEPALIVED_UNIT=vrrp\.service/],
-  ])('has one message for a Keepalived in %s', (group, message) => {
+    [
+      'a Docker container',
+      `/system.slice/docker-${id}.scope`,
+      /in the container 0123456789ab .* Move Keepalived to the host/,
+    ],
+    [
+      'a Podman container',
+      `/system.slice/ceph@keepalived.service/libpod-payload-${id}`,
+      /container 0123456789ab .*ceph@keep/,
+    ],
+    [
+      'a systemd unit with another name',
+      '/system.slice/vrrp.service',
+      /in vrrp\.service\. .* set KEEPALIVED_UNIT=vrrp\.service/,
+    ],
+  ])('stops with a single message if Keepalived runs in %s', (_, group, message) => {
     const world = registerForCleanup(new StubCorosyncCluster(pair));
     world.writeFile('process/cgroup', `0::${group}\n`);
     world.writeFile('keepalived-processes', `..${world.folder}/process\n`);
@@ -77,7 +89,7 @@ ExecStopPost=/usr/local/bin/release --key secret`;
   });
 });
 
-describe('preflight and a Corosync without Pacemaker', () => {
+describe('preflight, on a node that has Corosync without Pacemaker,', () => {
   it('stops on a Proxmox VE host', () => {
     const world = registerForCleanup(new StubCorosyncCluster(pair));
     world.writeCorosyncFiles({ name: 'homelab' });
@@ -89,7 +101,7 @@ describe('preflight and a Corosync without Pacemaker', () => {
     expect(status).toBe(1);
   });
 
-  it('stops where Pacemaker has never run with that corosync.conf', () => {
+  it('stops if Pacemaker has never run with the existing corosync.conf', () => {
     const world = registerForCleanup(new ReactingWorld(pair));
     world.writeCorosyncFiles({ name: 'sheepdog' });
     const { status, output } = runPreflight(world);
@@ -98,7 +110,7 @@ describe('preflight and a Corosync without Pacemaker', () => {
   });
 });
 
-describe('preflight runs each check where the VIP depends on it', () => {
+describe('preflight, for a track script that the VIP depends on,', () => {
   function runPreflightWithTrackScript(text: string) {
     const files = registerForCleanup(new StubCorosyncCluster(pair));
     files.writeFile('check', text);
@@ -114,14 +126,24 @@ describe('preflight runs each check where the VIP depends on it', () => {
   }
 
   it.each([
-    ['#!/bin/sh\n[ -n "$STUB_WORLD" ]\n', 1, /exits with status 1 as root, so Pacemaker would stop the VIPs/],
-    ['exit 1\n', 0, /does not begin with #!, so it has never run/],
-    ['#!/bin/sh\r\nexit 1\r\n', 0, /has Windows line endings/],
-  ])('and reports %j', (text, status, message) => {
+    [
+      'stops if the script fails in a clean environment',
+      '#!/bin/sh\n[ -n "$STUB_WORLD" ]\n',
+      1,
+      /exits with status 1 as root, so Pacemaker would stop the VIPs/,
+    ],
+    ['warns if the script has no #! line', 'exit 1\n', 0, /does not begin with #!, so it has never run/],
+    [
+      'warns if the script has Windows line endings',
+      '#!/bin/sh\r\nexit 1\r\n',
+      0,
+      /has Windows line endings/,
+    ],
+  ])('%s', (_, text, status, message) => {
     expect(runPreflightWithTrackScript(text)).toEqual({ status, warnings: [expect.stringMatching(message)] });
   });
 
-  it('and stops at one that tests whether Keepalived runs, with the line', () => {
+  it('stops if the script tests whether Keepalived runs, and names the line', () => {
     expect(runPreflightWithTrackScript('#!/bin/sh\npidof keepalived || true\n')).toEqual({
       status: 1,
       warnings: [
@@ -131,7 +153,7 @@ describe('preflight runs each check where the VIP depends on it', () => {
     });
   });
 
-  it('and says nothing about one that succeeds', () => {
+  it('prints no warning if the script succeeds', () => {
     expect(runPreflightWithTrackScript('#!/bin/sh\n')).toEqual({ status: 0, warnings: [] });
   });
 });
@@ -164,7 +186,7 @@ describe('migrate.sh', () => {
     expect(world.readFile(dropIn)).toBeUndefined();
   });
 
-  it("takes allow-migrate only from the plan's resources if Pacemaker is too old", () => {
+  it('removes allow-migrate from the resources of the plan, and from no others, if Pacemaker is too old', () => {
     const buildKeepalivedConf = (priority: number) =>
       renderVrrpInstance({ name: 'V', priority, addresses: ['192.0.2.50/24'] });
     const world = registerForCleanup(
@@ -184,7 +206,7 @@ describe('migrate.sh', () => {
   it.each([
     ['<parameter name="nodad">', true],
     ['<parameter name="ip">', false],
-  ])('gives IPaddr2 nodad only if it has that parameter: %s', (agent, hasParameter) => {
+  ])('sets nodad=true only if the installed IPaddr2 declares that parameter: %s', (agent, hasParameter) => {
     const world = registerForCleanup(new StubCorosyncCluster(buildTwoNodePlan('', [], '2001:db8::50/64')));
     world.writeFile('ocf/resource.d/heartbeat/IPaddr2', agent);
     world.writeFile('ocf/lib/heartbeat/ocf-directories', 'HA_BIN=/nowhere\n');
@@ -196,12 +218,12 @@ describe('migrate.sh', () => {
   });
 });
 
-describe('a plan with notify scripts', () => {
+describe('for a plan with notify scripts,', () => {
   const plan = buildTwoNodePlan('', ['notify_master /bin/true', 'notify_backup /bin/false']);
   const hideScripts =
     'this_node=lb1; set_reachable_nodes lb1 lb2; collect_node_facts; suppress_notify_scripts_at_start';
 
-  it('has a preflight that stops at a script in the foreground, and names a daemon that survives', () => {
+  it('preflight stops at a long-running process that would die with Keepalived, and names a daemon that would survive', () => {
     const processes = "printf '%s\\n' 'script 10 60 openvpn' 'script 11 0 check.sh' 'daemon 12 60 nginx'";
     const commands = `node_list_keepalived_descendants() { ${processes}; }; node_report_long_running_scripts unit`;
     const { output } = registerForCleanup(new StubCorosyncCluster(plan)).callScriptFunctions(
@@ -217,31 +239,34 @@ describe('a plan with notify scripts', () => {
   it.each([
     ['reloads Keepalived if the VIP has stayed', 'lb1', 'reload'],
     ['restarts Keepalived if the VIP has moved', 'lb2', 'restart'],
-  ])('hides them in included files too, and %s', (_, activeNode, action) => {
-    const world = registerForCleanup(new StubCorosyncCluster(plan));
-    world.setKeepalivedUnitState('inactive', 'disabled');
-    world.writeFile('etc/lb1/keepalived.conf', 'notify_master a\ninclude *.inc\n');
-    world.writeFile('etc/lb1/more.inc', '  @lb1 notify_backup b\nnotify_stop c\n');
-    world.writeFile('moved', world.formatVipsOnNode(activeNode));
-    const commands = `${hideScripts}; cat "$STUB_WORLD"/quiet-lb1/[12]
+  ])(
+    'rollback.sh starts Keepalived without them, even those in included files, and then %s',
+    (_, activeNode, action) => {
+      const world = registerForCleanup(new StubCorosyncCluster(plan));
+      world.setKeepalivedUnitState('inactive', 'disabled');
+      world.writeFile('etc/lb1/keepalived.conf', 'notify_master a\ninclude *.inc\n');
+      world.writeFile('etc/lb1/more.inc', '  @lb1 notify_backup b\nnotify_stop c\n');
+      world.writeFile('moved', world.formatVipsOnNode(activeNode));
+      const commands = `${hideScripts}; cat "$STUB_WORLD"/quiet-lb1/[12]
       cp "$STUB_WORLD/moved" "$STUB_WORLD/addresses"; restore_notify_scripts`;
-    const { output } = world.callScriptFunctions('rollback.sh', commands);
-    expect(output).toContain('\n\ninclude *.inc\n\nnotify_stop c\n');
-    expect(world.listCalls('mount').map(({ node }) => node)).toEqual(['lb1', 'lb1']);
-    expect(world.listCalls('systemctl').map(({ words }) => words.join(' '))).toContain(
-      `${action} keepalived.service`,
-    );
-    expect(world.readFile('quiet-lb1/files')).toBeUndefined();
-  });
+      const { output } = world.callScriptFunctions('rollback.sh', commands);
+      expect(output).toContain('\n\ninclude *.inc\n\nnotify_stop c\n');
+      expect(world.listCalls('mount').map(({ node }) => node)).toEqual(['lb1', 'lb1']);
+      expect(world.listCalls('systemctl').map(({ words }) => words.join(' '))).toContain(
+        `${action} keepalived.service`,
+      );
+      expect(world.readFile('quiet-lb1/files')).toBeUndefined();
+    },
+  );
 
   it.each([
-    ['does not restart Keepalived for a VIP that its files do not name', '()', 'reload'],
+    ['only reloads Keepalived if a VIP is down that keepalived.conf does not mention', '()', 'reload'],
     [
-      'restarts Keepalived if it has not taken a VIP that its files name',
+      'restarts Keepalived if a VIP is down that keepalived.conf mentions',
       '($(list_vips_on_node lb1))',
       'restart',
     ],
-  ])('%s', (_, named, action) => {
+  ])('rollback.sh %s', (_, named, action) => {
     const world = registerForCleanup(new StubCorosyncCluster(plan));
     world.setKeepalivedUnitState('inactive', 'disabled');
     world.writeFile('etc/lb1/keepalived.conf', 'notify_master a\n');
@@ -251,7 +276,7 @@ describe('a plan with notify scripts', () => {
     expect(actions.filter((word) => word === 'reload' || word === 'restart')).toEqual([action]);
   });
 
-  it('hides none of them if one comes from a variable', () => {
+  it('rollback.sh suppresses none of them, and warns, if one comes from a $ definition', () => {
     const world = registerForCleanup(new StubCorosyncCluster(plan));
     world.setKeepalivedUnitState('inactive', 'disabled');
     world.writeFile('etc/lb1/keepalived.conf', '$DOWN=notify_backup b\nnotify_master a\n$DOWN\n');

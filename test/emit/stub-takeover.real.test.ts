@@ -52,7 +52,7 @@ describe.each(['standard', 'fast'] as const)(
       expect(runPreflight(world, '--accept-drops').status).toBe(0);
     });
 
-    it('continues if Keepalived’s rules are loaded', () => {
+    it('continues if Keepalived’s firewall rules already drop packets to the VIP', () => {
       const world = simulateNodes(plan, strictPair);
       world.writeFile('nft-lb1', renderRuleset());
       const { status, output } = runPreflight(world);
@@ -61,30 +61,70 @@ describe.each(['standard', 'fast'] as const)(
   },
 );
 
-describe('the firewall rules of a node', () => {
+describe('migrate.sh, reading the firewall rules of a node,', () => {
   const { plan } = planNodes(strictPair, { agents: 'standard' });
   const filter = (...rules: readonly string[]) =>
     `*filter\n:INPUT ACCEPT [0:0]\n${rules.join('\n')}\nCOMMIT\n`;
   const drop = '-d 192.0.2.1/32 -j DROP';
 
   it.each([
-    ['an emptied chain', 'nft', renderRuleset(''), false],
-    ['another address', 'nft', renderRuleset(undefined, '192.0.2.11'), false],
-    ['a rule of its own', 'nft', renderRuleset('ip daddr 192.0.2.1 counter packets 1 bytes 2 drop'), true],
-    ['one blocked port', 'nft', renderRuleset('ip daddr 192.0.2.1 tcp dport 22 drop'), false],
-    ['an open port', 'nft', renderRuleset('tcp dport 80 accept\n\t\tip daddr @vips drop'), false],
-    ['a rule for forwarded packets', 'nft', renderRuleset().replace('hook input', 'hook forward'), false],
-    ['a rule of iptables', 'iptables-save', filter(`-A INPUT ${drop}`), true],
-    ['a chain of vrrp_iptables', 'iptables-legacy-save', filter('-A INPUT -j KA', `-A KA ${drop}`), true],
-    ['an unused chain', 'iptables-save', filter(`-A KA ${drop}`), false],
+    ['finds the VIP reachable if the nftables chain is empty', 'nft', renderRuleset(''), false],
     [
-      'an open port of iptables',
+      'finds the VIP reachable if nftables drops another address',
+      'nft',
+      renderRuleset(undefined, '192.0.2.11'),
+      false,
+    ],
+    [
+      'finds the VIP blocked by an nftables rule for its address',
+      'nft',
+      renderRuleset('ip daddr 192.0.2.1 counter packets 1 bytes 2 drop'),
+      true,
+    ],
+    [
+      'finds the VIP reachable if nftables drops only one port',
+      'nft',
+      renderRuleset('ip daddr 192.0.2.1 tcp dport 22 drop'),
+      false,
+    ],
+    [
+      'finds the VIP reachable if nftables accepts a port before the drop',
+      'nft',
+      renderRuleset('tcp dport 80 accept\n\t\tip daddr @vips drop'),
+      false,
+    ],
+    [
+      'finds the VIP reachable if nftables drops only forwarded packets',
+      'nft',
+      renderRuleset().replace('hook input', 'hook forward'),
+      false,
+    ],
+    ['finds the VIP blocked by an iptables rule in INPUT', 'iptables-save', filter(`-A INPUT ${drop}`), true],
+    [
+      'finds the VIP blocked by the chain of vrrp_iptables',
+      'iptables-legacy-save',
+      filter('-A INPUT -j KA', `-A KA ${drop}`),
+      true,
+    ],
+    [
+      'finds the VIP reachable if the iptables chain is unused',
+      'iptables-save',
+      filter(`-A KA ${drop}`),
+      false,
+    ],
+    [
+      'finds the VIP reachable if iptables accepts TCP before the drop',
       'iptables-save',
       filter('-A INPUT -p tcp -j ACCEPT', `-A INPUT ${drop}`),
       false,
     ],
-    ['an ipset', 'iptables-save', filter('-A INPUT -m set --match-set keepalived dst -j DROP'), true],
-  ])('with %s silence the VIP or not', (_, program, rules, isDropped) => {
+    [
+      'finds the VIP blocked by an ipset',
+      'iptables-save',
+      filter('-A INPUT -m set --match-set keepalived dst -j DROP'),
+      true,
+    ],
+  ])('%s', (_, program, rules, isDropped) => {
     const world = simulateNodes(plan, {});
     world.writeFile(`${program}-lb1`, rules);
     world.writeFile('ipset-lb1', 'create keepalived hash:ip family inet\nadd keepalived 192.0.2.1\n');
@@ -109,7 +149,7 @@ describe('a pair without vrrp_strict in its plan', () => {
     expect(runPreflight(world, '--accept-differences').status).toBe(0);
   });
 
-  it('loses the rules that Keepalived has left behind when Pacemaker takes over', () => {
+  it('has its VIP removed from Keepalived’s leftover nftables set when Pacemaker takes over', () => {
     const world = simulateNodes(plan, pair);
     world.writeFile('nft-lb2', renderRuleset());
     const commands = 'find_this_node; find_reachable_nodes; run_functions "${hooks[when_managed]}"';
@@ -119,7 +159,7 @@ describe('a pair without vrrp_strict in its plan', () => {
     ]);
   });
 
-  it('is warned before a rollback if Keepalived would drop packets', () => {
+  it('gets a warning from rollback.sh if keepalived.conf now has vrrp_strict, so that Keepalived would drop packets', () => {
     const world = simulateNodes(plan, strictPair);
     world.setKeepalivedUnitState('inactive', 'disabled');
     expect(world.runScript('rollback.sh', []).output).toMatch(
@@ -127,7 +167,7 @@ describe('a pair without vrrp_strict in its plan', () => {
     );
   });
 
-  it('gets advice in preflight if it has a split brain, and can still roll back', () => {
+  it('is told in preflight which Keepalived to stop if it has a split brain, and can still be rolled back', () => {
     const world = simulateNodes(plan, pair);
     world.writeFile('addresses', world.formatVipsOnNode('lb1') + world.formatVipsOnNode('lb2'));
     expect(runPreflight(world).output).toMatch(

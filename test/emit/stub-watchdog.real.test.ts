@@ -51,7 +51,7 @@ afterAll(() => {
 });
 
 describe('migrate.sh with a watchdog', () => {
-  it('leaves sbd running on every node, and failed stops fenced', () => {
+  it('leaves sbd running on every node, and lets Pacemaker fence after a failed stop', () => {
     expect(describeSbd(migrated)).toEqual(onAllNodes(true));
     expect(migrated.readFile('op-defaults')).toBe('');
     expect(migrated.listCalls('sbd')).toEqual([]);
@@ -98,7 +98,7 @@ describe('migrate.sh with a watchdog', () => {
   });
 });
 
-describe('the preflight step', () => {
+describe('the preflight step, with watchdog fencing,', () => {
   const sysfs = 'sys/lb2/class/watchdog/watchdog0';
   const holdWatchdog = (world: ReactingWorld, program: string) => {
     world.writeFile('proc/7/comm', `${program}\n`);
@@ -130,7 +130,7 @@ describe('the preflight step', () => {
   });
 });
 
-describe('a change of a cluster with a watchdog', () => {
+describe('an update of a cluster with watchdog fencing', () => {
   it('is applied without a restart if the watchdog stays the same', () => {
     const world = copy(migrated);
     world.replaceScriptsWithNextPlan(buildPlan({ fencing: 'watchdog' }, nodes, 160));
@@ -159,7 +159,7 @@ describe('a change of a cluster with a watchdog', () => {
     );
   });
 
-  it('leaves a failed stop blocked, because its node would be reset otherwise', () => {
+  it('stops and leaves a resource blocked after a failed stop, because its node would otherwise be reset', () => {
     const world = copy(migrated);
     world.writeFile('op-defaults', '<meta_attributes id="kp-block-failed-stop">\n');
     world.writeFile('simulation', "  * Fence (reboot) lb1 'vip failed there'\n");
@@ -189,7 +189,7 @@ describe('rollback.sh with a watchdog', () => {
     expect(describeSbd(world)).toEqual(onAllNodes(true));
   });
 
-  it('stops no Corosync while Pacemaker fails to stop on one node', () => {
+  it('keeps Corosync running on all nodes if Pacemaker fails to stop on one', () => {
     const world = copy(migrated);
     world.writeFile('hanging', 'lb3\n');
     expect(world.runScript('rollback.sh', ['--yes']).output).toContain('Corosync keeps running');
@@ -215,11 +215,16 @@ describe('rollback.sh with a watchdog', () => {
 });
 
 it.each([
-  ['on/lb2-sbd', '', 'sbd does not run on lb2'],
-  ['boot/lb3-sbd', '', 'sbd is disabled on lb3'],
-  ['stonith-watchdog-timeout', '0\n', 'stonith-watchdog-timeout is not set'],
-  ['op-defaults', '<meta_attributes id="kp-block-failed-stop">\n', 'a failed stop is not fenced'],
-])('check.sh warns after a change of %s', (file, content, text) => {
+  ['sbd is stopped on a node', 'on/lb2-sbd', '', 'sbd does not run on lb2'],
+  ['sbd is disabled on a node', 'boot/lb3-sbd', '', 'sbd is disabled on lb3'],
+  ['stonith-watchdog-timeout is 0', 'stonith-watchdog-timeout', '0\n', 'stonith-watchdog-timeout is not set'],
+  [
+    'a failed stop would not be fenced',
+    'op-defaults',
+    '<meta_attributes id="kp-block-failed-stop">\n',
+    'a failed stop is not fenced',
+  ],
+])('check.sh, with watchdog fencing, warns if %s', (_, file, content, text) => {
   const world = copy(migrated);
   world.writeFile(file, content);
   expect(world.runScript('check.sh', ['--brief'])).toEqual({

@@ -52,7 +52,7 @@ it('check.sh names each check on each node, and reports a weighted check that fa
   expect(status).toBe(1);
 });
 
-it('check.sh is not content with a check that is bad or not known on every node', () => {
+it('check.sh fails if a check is failing on one node and has no result on the other', () => {
   const { lines, status } = runCheckWithEditedStatus((text) =>
     text.replace(attribute, (found) => found.replace('0', '1')).replace(attribute, ''),
   );
@@ -64,7 +64,7 @@ it('check.sh is not content with a check that is bad or not known on every node'
   expect(status).toBe(1);
 });
 
-it('check.sh warns when the addresses have nowhere to go, and counts a check for good whose command is not there', () => {
+it('check.sh fails if a mandatory check leaves no node to fail over to, but only notes a check whose command is missing', () => {
   const bad = runCheckWithEditedStatus(
     (text) => text.replace(attribute, (found) => found.replace('0', '1')),
     planWithMandatoryCheck,

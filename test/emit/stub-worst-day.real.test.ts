@@ -30,8 +30,8 @@ function simulateTwoNodes(manager: 'Keepalived' | 'Pacemaker' = 'Keepalived'): S
 const formatStubCall = (call: { node: string; program: string; words: readonly string[] }) =>
   `${call.node}: ${call.program} ${call.words.join(' ')}`;
 
-describe('a node that fails', () => {
-  it('is noticed, although others take longer', () => {
+describe('when the scripts run commands over ssh,', () => {
+  it('a failure on one node is noticed, even if the other nodes finish later', () => {
     const tried = simulateTwoNodes().callScriptFunctions(
       'rollback.sh',
       `node_try() { if [[ $this_node == lb2 ]]; then return 3; fi; command sleep 0.3; }
@@ -41,7 +41,7 @@ if said=$(on_nodes 'lb1 lb2 lb3 lb4' node_try | sort); then echo lost; else echo
     expect(tried.output).toBe('noticed\n');
   });
 
-  it('does not count as offline because Pacemaker does not answer', () => {
+  it('an unreachable node does not count as offline if Pacemaker gives no status', () => {
     const world = simulateTwoNodes('Pacemaker');
     world.writeFile('unreachable', 'lb2\n');
     world.writeFile('hook', 'if [[ $name == crm_mon ]]; then exit 102; fi\n');
@@ -51,7 +51,7 @@ if said=$(on_nodes 'lb1 lb2 lb3 lb4' node_try | sort); then echo lost; else echo
     expect(world.listChangingCommands()).toEqual([]);
   });
 
-  it('runs nothing of what has not arrived whole', () => {
+  it('a node runs no part of a command that has arrived truncated', () => {
     const world = simulateTwoNodes();
     const cut = 'cut() { head -c -9 | bash --norc -s; }; export -f cut';
     const { output } = world.callScriptFunctions(
@@ -62,7 +62,7 @@ if said=$(on_nodes 'lb1 lb2 lb3 lb4' node_try | sort); then echo lost; else echo
     expect(world.listCalls('ip')).toEqual([]);
   });
 
-  it('is given up in time, whatever connections root shares', () => {
+  it('a dead connection times out, and no shared connection of root is reused', () => {
     // Check the options on the ssh command line, because they override those in any ssh configuration file.
     const { output } = simulateTwoNodes().callScriptFunctions('check.sh', 'echo "$ssh_options"');
     expect(output).toContain(' -o ControlPath=none ');
@@ -70,7 +70,7 @@ if said=$(on_nodes 'lb1 lb2 lb3 lb4' node_try | sort); then echo lost; else echo
   });
 });
 
-it('the cutover lets Keepalived go on if VRRP has moved a group, and then keeps the group there', () => {
+it('the cutover resumes Keepalived if VRRP has just moved a group, and a second run pins the group to its new node', () => {
   const world = simulateTwoNodes();
   world.writeFile('maintenance-mode', 'true\n');
   world.writeFile('work/cutover-begun', '');
@@ -104,8 +104,8 @@ it('the cutover lets Keepalived go on if VRRP has moved a group, and then keeps 
   expect(pins.map(({ words }) => / node='(\w+)'/.exec(words.join(' '))?.[1])).toEqual(['lb1', 'lb2']);
 });
 
-describe('rollback.sh on the worst day', () => {
-  it('starts Keepalived where a group is that moves until maintenance mode is there', () => {
+describe('rollback.sh', () => {
+  it('first starts Keepalived where a group runs now, if the group has moved just before maintenance mode', () => {
     const world = simulateTwoNodes('Pacemaker');
     const moved = 'lb2 192.0.2.50 eth0 24\\nlb2 192.0.2.51 eth0 32\\n';
     world.writeFile(
@@ -129,7 +129,7 @@ describe('rollback.sh on the worst day', () => {
       "There are 1 missing '}'s or extra '{'s\n",
       /complains about its configuration: There are 1 missing/,
     ],
-  ])('takes no address that Keepalived could not have: %s', (_, file, text, message) => {
+  ])('changes nothing if Keepalived could not start because %s', (_, file, text, message) => {
     const world = simulateTwoNodes('Pacemaker');
     world.writeFile(file, text);
     // Run rollback.sh without --yes and without a terminal. It must find the problem before it asks for confirmation.
@@ -141,7 +141,7 @@ describe('rollback.sh on the worst day', () => {
     expect(world.listChangingCommands()).toEqual([]);
   });
 
-  it('does not warn of a VIP that only an earlier plan had', () => {
+  it('does not expect keepalived.conf to mention a VIP that only an earlier plan had', () => {
     const world = simulateTwoNodes();
     world.writeFile('work/places', 'lb1 192.0.2.73 eth0/24\n');
     const { output } = world.runScript('rollback.sh', ['--yes']);
@@ -149,7 +149,7 @@ describe('rollback.sh on the worst day', () => {
     expect(output).toMatch(/configuration does not mention 192\.0\.2\.50 192\.0\.2\.51\. /);
   });
 
-  it('removes nothing where Keepalived runs, however its files write the addresses', () => {
+  it('removes no VIP from a node where Keepalived runs, even if keepalived.conf does not seem to mention it', () => {
     const world = simulateTwoNodes();
     const { status, output } = world.runScript('rollback.sh', ['--yes']);
     expect(output).toMatch(/configuration does not mention 192\.0\.2\.50 192\.0\.2\.51/);
@@ -158,7 +158,7 @@ describe('rollback.sh on the worst day', () => {
     expect(world.listCalls('ip').filter(({ words }) => words.includes('del'))).toEqual([]);
   });
 
-  it('of another plan than the cluster has refuses, and names the script that undoes it', () => {
+  it('refuses a cluster that runs another plan, and names the rollback.sh of that plan', () => {
     const world = simulateTwoNodes('Pacemaker');
     world.writeFile('work/serial', '7\n');
     world.writeFile('work/plan', '0123456789ab\n');
@@ -181,12 +181,12 @@ const backupChecksByRelease = {
   '0.2.0': `if [[ ! -s $1/backup/SHA256SUMS ]]; then echo 'no backup'; elif ! (cd "$1/backup" && sha256sum --check --quiet SHA256SUMS); then exit 1; fi`,
 };
 
-describe.each(Object.entries(backupChecksByRelease))('an archived rollback.sh of %s', (_, check) => {
+describe.each(Object.entries(backupChecksByRelease))('an archived rollback.sh of kp2pcm %s', (_, check) => {
   const old = '0123456789ab';
   const runOldBackupCheck = (world: StubWorld) =>
     spawnSync('bash', ['-c', check, 'rollback.sh', join(world.folder, old)], { encoding: 'utf8' });
 
-  it('stops at its backup once another plan is there, reads what to run instead, and is as before after a rollback', () => {
+  it('stops at its backup check and names the current script after an update, and works again after a rollback', () => {
     const world = simulateTwoNodes();
     world.writeFile(`${old}/backup/lb1/unit`, 'ActiveState=active\n');
     const folder = join(world.folder, old, 'backup');
@@ -207,7 +207,7 @@ describe.each(Object.entries(backupChecksByRelease))('an archived rollback.sh of
   });
 });
 
-describe('a Keepalived that another unit starts', () => {
+describe('a keepalived.service that another systemd unit pulls in', () => {
   it('stops the migration, and is found by check.sh', () => {
     const world = simulateTwoNodes();
     world.writeFile('unit', `${world.readFile('unit')}WantedBy=multi-user.target haproxy.service\n`);
@@ -224,8 +224,8 @@ describe('a Keepalived that another unit starts', () => {
   });
 });
 
-describe('the notes of the nodes', () => {
-  it('are the newest by their number, whatever the clocks of the nodes say', () => {
+describe('when migrate.sh synchronises the state files of the nodes,', () => {
+  it('it finds the newest by their number, not by their modification time', () => {
     const world = simulateTwoNodes();
     world.writeFile('lb2/cluster/serial', '10\n');
     world.writeFile('lb2/cluster/plan', 'newest\n');
@@ -245,7 +245,7 @@ echo "\${newest[node]} \${newest[plan]}"`,
     expect(output).toBe('lb2 newest\n');
   });
 
-  it('stay as they are on a node that does not get the new ones whole', () => {
+  it('a node keeps its old files if the new ones arrive truncated', () => {
     const world = simulateTwoNodes();
     world.writeFile('copies/lb2/backup/unit', 'old\n');
     world.writeFile('new/backup/unit', 'new\n'.repeat(9999));
@@ -260,7 +260,7 @@ node_archive_state_files "$STUB_WORLD/new" backup | head -c 5000 |
   });
 });
 
-it('what a .bashrc says on another node is not taken for an answer', () => {
+it('the scripts ignore what .bashrc prints on another node', () => {
   const { output } = simulateTwoNodes().callScriptFunctions(
     'rollback.sh',
     `greet() { echo 'Welcome to lb2'; stand_in ssh "$@"; }\nthis_node=lb1 KP_SSH=greet\non_node lb2 echo answer`,
@@ -268,7 +268,7 @@ it('what a .bashrc says on another node is not taken for an answer', () => {
   expect(output).toBe('answer\n');
 });
 
-it('where the connection is of a user with sudo, root runs the command and reads its input', () => {
+it('if ssh logs in as a user with sudo, a remote command runs as root and gets its standard input', () => {
   const { output } = simulateTwoNodes().callScriptFunctions(
     'rollback.sh',
     `sudo=$STUB_WORLD/bin/sudo
@@ -280,7 +280,7 @@ exec_on_node_with_stdin <(echo input) lb2 eval 'echo "user $STUB_USER"; cat'`,
   expect(output).toBe('user 0\ninput\n');
 });
 
-it('a configuration that Pacemaker refuses and prints, with the numbers of its lines, is not in the log', () => {
+it('a CIB that Pacemaker refuses and prints reaches neither the output nor the log, because it may hold passwords', () => {
   const world = simulateTwoNodes();
   const { output } = world.callScriptFunctions(
     'migrate.sh',
@@ -292,7 +292,7 @@ run refuse`,
   expect(world.readFile('log')).not.toContain('s3cr3t');
 });
 
-it('the account of the cluster gets a password only where it has none', () => {
+it('migrate.sh sets a password for hacluster, the account of the cluster, only if it has none', () => {
   const { output } = simulateTwoNodes().callScriptFunctions(
     'migrate.sh',
     `chpasswd() { read -r line; echo "$hash $line"; }
@@ -302,7 +302,7 @@ for hash in '$y$j9T$salt$text' '*' '!' '!!'; do node_set_hacluster_password <<<h
   expect(output).toBe('* hacluster:new\n! hacluster:new\n!! hacluster:new\n');
 });
 
-it('a lost terminal does not stop what has been confirmed', () => {
+it('migrate.sh continues after a SIGHUP once the administrator has confirmed', () => {
   const world = simulateTwoNodes();
   world.writeFile(
     'hook',
@@ -319,7 +319,7 @@ it.each([
   ['3.0.2', 'Configuration may need attention', 0],
   ['2.1.5', 'Errors found during check: config not valid', 1],
   ['3.0.2', 'Configuration invalid', 1],
-])('what Pacemaker %s says of a configuration is understood: %s', (_, verifyOutput, expected) => {
+])('migrate.sh tells warnings from errors when crm_verify %s prints "%s"', (_, verifyOutput, expected) => {
   const { output } = simulateTwoNodes().callScriptFunctions(
     'migrate.sh',
     `crm_verify() { printf '%s\\n' 'error: something' '${verifyOutput}'; return 78; }

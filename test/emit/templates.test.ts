@@ -42,23 +42,31 @@ function wrapToThrowOnMissingField<T>(value: T, path = 'view'): T {
 }
 
 describe('the templates of the scripts', () => {
-  it.each(sources)('let no value into a script except through a helper: $name', ({ text }) => {
+  it.each(sources)('insert values only through the helpers sh, comment and verbatim: $name', ({ text }) => {
     expect(
       listTemplateExpressionNames(text).filter((name) => !['sh', 'comment', 'verbatim'].includes(name)),
     ).toEqual([]);
   });
 
-  it.each(Object.entries(samplePlans))('ask for no field that the view lacks: %s', (_, plan) => {
-    const view = { ...collectValuesForScriptHeader(plan, 'portable'), version: '1', parts: ['a'], sum: 'b' };
-    for (const name of scriptNames)
-      expect(renderTemplate(name, wrapToThrowOnMissingField(view))).toBe(renderTemplate(name, view));
-  });
+  it.each(Object.entries(samplePlans))(
+    'read no field that is missing from their data, for the sample plan "%s"',
+    (_, plan) => {
+      const view = {
+        ...collectValuesForScriptHeader(plan, 'portable'),
+        version: '1',
+        parts: ['a'],
+        sum: 'b',
+      };
+      for (const name of scriptNames)
+        expect(renderTemplate(name, wrapToThrowOnMissingField(view))).toBe(renderTemplate(name, view));
+    },
+  );
 });
 
 const sharedCodeMarker = /^# Below this line nothing depends on the plan/m;
 
-describe('the scripts', () => {
-  it('have the same text below the page of the plan wherever they have the same parts', () => {
+describe('the scripts of different plans', () => {
+  it('have identical code below the plan-specific part if they include the same script parts', () => {
     const texts = new Map<string, string>();
     for (const plan of Object.values(samplePlans))
       for (const { name, text } of renderMigrationScripts(plan)) {

@@ -66,13 +66,13 @@ test.each([
   },
 );
 
-test('init takes upgrade and redistribute for no database', async () => {
+test('init does not mistake the words "upgrade" and "redistribute" in a script path for a database', async () => {
   expect(await runOnPair(['init'], trackCommand('/opt/upgrade/redistribute.sh'))).not.toContain(
     'database.md',
   );
 });
 
-test('the example export of init is on the example disk if the mount point is not known', async () => {
+test('init puts its example NFS export below its example mount point if the real one is unknown', async () => {
   const { before, lines } = trackCommand('/usr/bin/systemctl is-active nfs-server');
   const draft = await runOnPair(['init'], {
     before,
@@ -85,16 +85,20 @@ test('the example export of init is on the example disk if the mount point is no
 });
 
 test.each([
-  ['', 'Pacemaker monitors web at least this often.'],
+  ['that applies by default', '', 'Pacemaker monitors web at least this often.'],
   [
+    'that kp2pcm.yaml sets',
     '    operations:\n      monitor: { interval: 30s }\n',
     'Pacemaker monitors web every 30s instead, as set in kp2pcm.yaml.',
   ],
-])('the outcome of a replaced check names the real monitor interval: %j', async (operations, reason) => {
-  write({ 'kp2pcm.yaml': `services:\n  web:\n    agent: systemd:nginx\n    follows: VI_1\n${operations}` });
-  const plan = await runOnPair(['--emit', 'plan'], trackCommand('/usr/bin/systemctl is-active nginx'));
-  expect(plan).toContain(reason);
-});
+])(
+  'the outcome of a check that a service replaces describes the monitor interval %s',
+  async (_, operations, reason) => {
+    write({ 'kp2pcm.yaml': `services:\n  web:\n    agent: systemd:nginx\n    follows: VI_1\n${operations}` });
+    const plan = await runOnPair(['--emit', 'plan'], trackCommand('/usr/bin/systemctl is-active nginx'));
+    expect(plan).toContain(reason);
+  },
+);
 
 test.each([
   ['0.5', 'longer than intended'],
@@ -104,7 +108,7 @@ test.each([
   expect(diagnostics.find(({ summary }) => summary.includes('is rounded'))?.detail).toContain(effect);
 });
 
-test('the manual step for the routes of an instance says that other groups have its VIPs', () => {
+test('the manual step for the routes of an instance says so if all its VIPs are in other resource groups', () => {
   const lines = 'virtual_routes {\n10.0.0.0/8 via 192.0.2.254\n}';
   const text = renderVrrpInstance() + renderVrrpInstance({ id: 2, addresses: ['192.0.2.1/24'], lines });
   expect(
@@ -114,7 +118,7 @@ test('the manual step for the routes of an instance says that other groups have 
   );
 });
 
-test('the first page explains the parameters of the notify agent that keepalived.conf does not have', async () => {
+test('comments in migrate.sh explain "rules=" and "@NODE" in the parameters of the notify agent', async () => {
   const { before, lines } = trackCommand('/usr/bin/c');
   const script = await runOnPair([], { before, lines: [lines, 'notify /usr/bin/note'] });
   const comments = script.replace(/\n *# /g, ' ');

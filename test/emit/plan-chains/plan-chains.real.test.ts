@@ -49,17 +49,17 @@ async function testRandomPlanSequence(seed: number, change?: number, usesPcs = a
   ].join('\n');
 }
 
-describe.skipIf(!ready)('a cluster that is brought to one random plan after the other', () => {
+describe.skipIf(!ready)('a simulated cluster that is updated to a series of random plans', () => {
   const chains = parseSeedSelection(process.env['KP2PCM_CHAINS'] ?? '1');
 
   it.concurrent.each(chains)(
-    'has what migrate.sh has announced, and the last plan: $seed',
+    'changes as migrate.sh has announced, and ends with the last plan (seed $seed)',
     async ({ seed, change }) => {
       expect(await testRandomPlanSequence(seed, change)).toBe('');
     },
   );
 
-  it('has it with pcs itself', async () => {
+  it('changes as migrate.sh has announced if the real pcs builds the CIB', async () => {
     expect(await testRandomPlanSequence(3, 1, true)).toBe('');
   });
 });

@@ -92,8 +92,8 @@ const agentsFromOtherPackages = ['ocf:heartbeat:ldirectord', 'ocf:pacemaker:ping
 const pacemakerFencingParameters =
   /^(?:pcmk_(?:host_(?:list|map|check|argument)|delay_(?:base|max)|action_limit|\w+_(?:action|timeout|retries))|provides|stonith-timeout|priority)$/;
 
-describe.skipIf(!requireTool('crm_resource'))('the metadata of the agent', () => {
-  it.each([...primitives])('has every parameter that plans give it: %s', (agent, all) => {
+describe.skipIf(!requireTool('crm_resource'))('the metadata of a resource agent', () => {
+  it.each([...primitives])('declares every parameter that the plans set: %s', (agent, all) => {
     const metadata = getAgentMetadata(agent);
     // Skip an agent that is not installed. The next test checks which agents may be missing.
     if (!metadata) return;
@@ -111,13 +111,13 @@ describe.skipIf(!requireTool('crm_resource'))('the metadata of the agent', () =>
     ).toEqual([]);
   });
 
-  it('is there for all agents of Debian’s resource-agents and fence-agents', () => {
+  it('can be read for every agent that the plans use from Debian’s resource-agents and fence-agents', () => {
     const missing = [...primitives.keys()].filter((agent) => !getAgentMetadata(agent));
     expect(missing.filter((agent) => !agentsFromOtherPackages.includes(agent))).toEqual([]);
   });
 
   it.each(['Filesystem', 'nfsserver', 'exportfs', 'nginx'])(
-    'advertises the times that it gets: %s',
+    'advertises the same timeouts and intervals as the plan sets: %s',
     (name) => {
       const metadata = getAgentMetadata(`ocf:heartbeat:${name}`);
       if (!metadata) throw new Error(`ocf:heartbeat:${name} is not installed`);

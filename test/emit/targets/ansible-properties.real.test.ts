@@ -16,19 +16,22 @@ interface Variables {
   readonly ha_cluster_cluster_properties: readonly { attrs: { name: string; value: string }[] }[];
 }
 
-describe.skipIf(!requireTool('pcs'))('the role ha_cluster sets properties without --force', () => {
+describe.skipIf(!requireTool('pcs'))('the cluster properties in ha_cluster.yml', () => {
   it.each([
     ['standard', false],
     ['fast', true],
-  ] as const)('and pcs accepts all properties of the %s profile', (agents, hasDelay) => {
-    const text = renderAnsibleVariables(planNodes(renderVrrpPair(), { agents }).plan);
-    const { ha_cluster_cluster_properties: sets } = parseAnsibleVariables(text) as unknown as Variables;
-    const settings = sets.flatMap(({ attrs }) => attrs.map(({ name, value }) => `${name}=${value}`));
-    expect(settings).toContain('stonith-enabled=false');
-    const words = ['-f', join(folder, `${agents}.xml`), 'property', 'set', ...settings];
-    const { status, stderr } = spawnSync('pcs', words, { encoding: 'utf8' });
-    expect({ status, stderr }).toMatchObject({ status: 0 });
-    const head = text.replace(/\n#\s+/g, ' ');
-    expect(head.includes('pcs property set --force transition-delay=100ms')).toBe(hasDelay);
-  });
+  ] as const)(
+    'are accepted by pcs without --force, which the Ansible role does not pass (%s profile)',
+    (agents, hasDelay) => {
+      const text = renderAnsibleVariables(planNodes(renderVrrpPair(), { agents }).plan);
+      const { ha_cluster_cluster_properties: sets } = parseAnsibleVariables(text) as unknown as Variables;
+      const settings = sets.flatMap(({ attrs }) => attrs.map(({ name, value }) => `${name}=${value}`));
+      expect(settings).toContain('stonith-enabled=false');
+      const words = ['-f', join(folder, `${agents}.xml`), 'property', 'set', ...settings];
+      const { status, stderr } = spawnSync('pcs', words, { encoding: 'utf8' });
+      expect({ status, stderr }).toMatchObject({ status: 0 });
+      const head = text.replace(/\n#\s+/g, ' ');
+      expect(head.includes('pcs property set --force transition-delay=100ms')).toBe(hasDelay);
+    },
+  );
 });

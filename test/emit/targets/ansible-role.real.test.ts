@@ -80,7 +80,7 @@ const canRunCrmsh =
   ['crm', 'crm_simulate'].every(requireTool) && requireRoot('crmsh must find the agents of a plan');
 
 describe.skipIf(!canRunCrmsh)('crmsh', () => {
-  it('gets the rules and fencing levels of the plan from the shell commands that the role builds', () => {
+  it('creates the location rules and fencing levels of the plan from the commands that the Ansible role builds', () => {
     const { ha_cluster_constraints_location: locations, ha_cluster_stonith_levels: levels } =
       parseVariablesForShell(renderTarget(rulesPlan, 'ha_cluster.yml'), 'crmsh') as unknown as {
         ha_cluster_constraints_location: {

@@ -35,7 +35,7 @@ const texts = fc.array(
 );
 
 describe.skipIf(!requireTool('python3'))('PyYAML', () => {
-  it('reads every text as it was, whatever is in it', () => {
+  it('reads back unchanged every text that quoteYaml has quoted', () => {
     fc.assert(
       fc.property(texts, (list) => {
         expect(parseWithPyYaml(list.map(quoteYaml))).toEqual(list);
@@ -44,13 +44,13 @@ describe.skipIf(!requireTool('python3'))('PyYAML', () => {
     );
   });
 
-  it('finds everything marked that Jinja would evaluate', () => {
+  it('finds the tag !unsafe on exactly the texts that Jinja would evaluate', () => {
     const list = ['{{ x }}', '{% raw %}', '{# x #}', '{ {x} }', '}}', '%}'];
     const marked = list.map((text) => (/\{[{%#]/.test(text) ? `UNSAFE ${text}` : text));
     expect(parseWithPyYaml(list.map(quoteForAnsible))).toEqual(marked);
   });
 
-  it('reads in ha_cluster.yml what the tests of the variables read there', () => {
+  it('parses ha_cluster.yml to the same values as the YAML parser of the other tests', () => {
     const files = allPlans.map(([, plan]) => renderTarget(plan, 'ha_cluster.yml'));
     expect(parseWithPyYaml(files)).toEqual(files.map(parseAnsibleVariables));
   });

@@ -12,7 +12,7 @@ const validate = new Ajv2020({ allErrors: true, strict: true }).compile(roleVari
 
 describe('ha_cluster.yml', () => {
   it.each(allPlans)(
-    'has the variables that the role documents, and says what the plan says: %s',
+    'uses only documented variables of the Ansible role, and matches the plan: %s',
     (_, completePlan) => {
       const text = renderTarget(completePlan, 'ha_cluster.yml');
       const plan = removeParametersOfNewerAgents(completePlan);

@@ -4,7 +4,7 @@ import { normaliseCib, normalisePlan } from './cib-content.ts';
 import { allPlans, renderTarget } from './written-plans.ts';
 
 describe('cib.xml', () => {
-  it.each(allPlans)('says what the plan says: %s', (_, plan) => {
+  it.each(allPlans)('has the properties, resources and constraints of the plan: %s', (_, plan) => {
     expect(normaliseCib(renderTarget(plan, 'cib.xml'))).toEqual(
       normalisePlan(addParametersForNewerAgents(plan)),
     );
@@ -12,7 +12,7 @@ describe('cib.xml', () => {
 });
 
 describe('configure.crm', () => {
-  it('can hold every plan of the fixtures', () => {
+  it('is generated without an error for every test plan', () => {
     for (const [name, plan] of allPlans)
       expect(() => renderTarget(plan, 'configure.crm'), name).not.toThrow();
   });

@@ -25,7 +25,7 @@ const anyText = fc.oneof(
 );
 
 describe.skipIf(!['crm', 'cibadmin', 'crm_verify'].every(requireTool))('crmsh', () => {
-  it('keeps every value that is written for it, next to every comment', () => {
+  it('loads arbitrary parameter values from configure.crm unchanged, whatever the comments contain', () => {
     const machine = new Machine(folder);
     fc.assert(
       fc.property(

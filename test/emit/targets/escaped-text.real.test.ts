@@ -35,7 +35,10 @@ const textBatch = fc.array(validXmlText, { minLength: 100, maxLength: 100 });
 describe.skipIf(!requireTool('xmllint'))('xmllint', () => {
   const quoteXmlWord = (text: string) => encodeSpacesInXmlAttributeValues(quoteXml(text));
 
-  it.each([quoteXml, quoteXmlWord])('reads every value as it was: %o', (quote) => {
+  it.each([
+    ['quoteXml', quoteXml],
+    ['quoteXml with encoded spaces', quoteXmlWord],
+  ])('reads back unchanged every attribute value from %s', (_, quote) => {
     fc.assert(
       fc.property(textBatch, (texts) => {
         const elements = texts.map((text) => `<b c=${quote(text)}/>`).join('');
@@ -46,7 +49,7 @@ describe.skipIf(!requireTool('xmllint'))('xmllint', () => {
     );
   });
 
-  it('takes every comment, and what follows it is no part of it', () => {
+  it('accepts every comment from toXmlComment, and still finds the element after it', () => {
     fc.assert(
       fc.property(textBatch, (texts) => {
         const elements = texts.map((text) => `${toXmlComment(text)}<b/>`).join('');
@@ -56,7 +59,7 @@ describe.skipIf(!requireTool('xmllint'))('xmllint', () => {
     );
   });
 
-  it('refuses what is refused here', () => {
+  it('rejects the same invalid characters as quoteXml', () => {
     for (const text of ['\0', '\u0001', '\u001b', '\ufffe', '\ud800']) {
       expect(() => quoteXml(text)).toThrow(/control/);
       expect(() => evaluateXpathsWithXmllint(`<a b="&#${text.codePointAt(0)};"/>`, ['/a/@b'])).toThrow();

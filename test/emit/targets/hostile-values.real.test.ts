@@ -44,8 +44,8 @@ function removeResourceOperations({ resources, ...rest }: ClusterContent) {
   return { ...rest, resources: resources.map((resource) => ({ ...(resource as object), operations: [] })) };
 }
 
-describe.skipIf(!hasPrerequisites)('a text of kp2pcm.yaml', () => {
-  it('arrives in the cluster', () => {
+describe.skipIf(!hasPrerequisites)('an arbitrary text in kp2pcm.yaml', () => {
+  it('is unchanged in the CIB that pcs builds, in cib.xml and in ha_cluster.yml', () => {
     const texts = fc.array(anyText.filter(isStoredUnchangedInCib), {
       minLength: Object.keys(yamlValueCases).length,
       maxLength: Object.keys(yamlValueCases).length,
@@ -135,7 +135,7 @@ function splitIntoShellWords(parameter: string | undefined): string[] {
  */
 const unescapeLeadingAtSigns = (words: readonly string[]) => words.map((word) => word.replace(/^@@/, '@'));
 
-describe.skipIf(!hasPrerequisites)('a text of keepalived.conf', () => {
+describe.skipIf(!hasPrerequisites)('an arbitrary text in keepalived.conf', () => {
   // Generate texts that can appear between double quotes in keepalived.conf. Other tests check that kp2pcm parses such
   // texts as Keepalived does.
   const quotableText = anyText.map((text) => text.replace(/["\r\n\0]/g, ''));
@@ -194,7 +194,7 @@ notify "/bin/x ${f} @lb2 ${a}"
 `;
   };
 
-  it('arrives as Keepalived reads it, with whatever carries it', () => {
+  it('reaches the resource parameters as Keepalived parses it, through pcs and through cib.xml', () => {
     fc.assert(
       fc.property(fc.array(quotableText, { minLength: 6, maxLength: 6 }), (texts) => {
         const text = buildConfigurationWithTexts(texts);

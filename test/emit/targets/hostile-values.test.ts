@@ -16,10 +16,10 @@ function getPrimitiveById(plan: Plan, id: string): Primitive {
   return found;
 }
 
-describe('a text of kp2pcm.yaml', () => {
+describe('an arbitrary text in kp2pcm.yaml', () => {
   const names = fc.constantFrom(...Object.keys(yamlValueCases));
 
-  it('is in the plan as it is, or refused with a place', () => {
+  it('is either unchanged in the plan, or refused with KP329 and the name of the file', () => {
     fc.assert(
       fc.property(names, anyText, (name, text) => {
         const place = yamlValueCases[name];
@@ -41,7 +41,7 @@ describe('a text of kp2pcm.yaml', () => {
     );
   });
 
-  it('is refused where it would take another’s secret', () => {
+  it('is refused if it equals the placeholder for the password of another resource', () => {
     const secret = { password: { file: '/root/x' } };
     const collectErrorsForParameter = (fake: string) =>
       translateWithKp2pcmYaml({

@@ -17,7 +17,7 @@ const findCommand = (start: string) =>
 const [addDevice, enableSbd] = [findCommand('pcs quorum device add'), findCommand('pcs stonith sbd enable')];
 
 describe.each(['configure.sh', 'cib.xml', 'configure.crm'] as const)('%s', (name) => {
-  it('gives the commands for the device and for sbd, in this order, before the properties that need them', () => {
+  it('gives the command for the quorum device, then the one for sbd, and then sets stonith-watchdog-timeout', () => {
     const text = renderTarget(plan, name);
     const positions = [
       addDevice.map(quoteText).join(' '),
@@ -29,7 +29,7 @@ describe.each(['configure.sh', 'cib.xml', 'configure.crm'] as const)('%s', (name
     expect(text.search(/stonith-watchdog-timeout(?:=|" value)/)).toBeGreaterThan(Math.max(...positions));
   });
 
-  it('asks only for what the plan has', () => {
+  it('mentions a quorum device or sbd only if the plan has one', () => {
     const withDevice = renderTarget(translateCluster(renderNodes(2), withQuorumDevice).plan, name);
     expect(withDevice).toContain('QUORUM DEVICE FIRST');
     expect(withDevice).not.toContain('sbd');
@@ -37,7 +37,7 @@ describe.each(['configure.sh', 'cib.xml', 'configure.crm'] as const)('%s', (name
   });
 });
 
-it('ha_cluster.yml gives the role the same options as migrate.sh gives to pcs', () => {
+it('ha_cluster.yml has the same options for the quorum device and sbd as the pcs commands of the plan', () => {
   type Pairs = readonly { readonly name: string; readonly value: string }[];
   const variables = parseVariablesForShell(renderTarget(plan, 'ha_cluster.yml'), 'pcs');
   const validate = new Ajv2020({ allErrors: true, strict: true }).compile(roleVariablesSchema);

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { emitTarget } from '../../../src/emit/targets/target.ts';
 import { buildPlanContainingTexts } from './plan-with-texts.ts';
 
-describe('what a target cannot hold', () => {
+describe('a parameter value that an output format cannot represent', () => {
   it.each([
     ['configure.crm', 'a\tb'],
     ['configure.crm', 'ends with \\'],
@@ -10,7 +10,7 @@ describe('what a target cannot hold', () => {
     ['configure.crm', '"déjà"'],
     ['cib.xml', 'bell \u0007'],
     ['ha_cluster.yml', 'bell \u0007'],
-  ] as const)('is refused with its place, and nothing is written: %s, %j', (target, text) => {
+  ] as const)('gives an error that names the parameter, and no output: %s with %j', (target, text) => {
     const { value, diagnostics } = emitTarget(buildPlanContainingTexts(['harmless', text]), target);
     expect(value).toBeUndefined();
     expect(diagnostics.map(({ code, severity, summary }) => ({ code, severity, summary }))).toEqual([

@@ -16,19 +16,19 @@ const folder = mkdtempSync(join(tmpdir(), 'kp2pcm-replay-'));
 const machine = new Machine(folder);
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
-describe.skipIf(!hasPrerequisites)('the configuration of the plan is reached', () => {
+describe.skipIf(!hasPrerequisites)('with the real Pacemaker tools,', () => {
   const plans = selectRepresentativePlans(allPlans);
 
-  it.each(plans)('by the commands, run by pcs on an empty CIB: %s', (_, plan) => {
+  it.each(plans)('the pcs commands build the configuration of the plan in an empty CIB: %s', (_, plan) => {
     expect(normaliseCib(machine.buildCibWithPcs(plan).cib)).toEqual(normalisePlan(plan));
   });
 
   // Only run crm_verify here. cib-xml.test.ts compares the content of cib.xml with every plan, without Pacemaker.
-  it.each(plans)('by cib.xml, which crm_verify accepts: %s', (_, plan) => {
+  it.each(plans)('cib.xml passes crm_verify: %s', (_, plan) => {
     machine.verifyCibText(renderTarget(plan, 'cib.xml'));
   });
 
-  it.each(plans)('by configure.crm, loaded by crmsh: %s', (_, plan) => {
+  it.each(plans)('crmsh builds the configuration of the plan from configure.crm: %s', (_, plan) => {
     expect(normaliseCib(machine.buildCibWithCrmsh(renderTarget(plan, 'configure.crm')))).toEqual(
       normalisePlan(plan),
     );

@@ -11,14 +11,14 @@ const renderTargetAsOneLine = (name: TargetName) =>
   (emitTarget(plan, name).value ?? '').replace(/\n[#\s]*/g, ' ');
 
 it.each(['configure.sh', 'cib.xml', 'configure.crm'] as const)(
-  '%s names the token that it cannot set',
+  '%s states the Corosync token, which it cannot set itself',
   (name) => {
     expect(renderTargetAsOneLine(name)).toContain(`totem token=${plan.cluster.tokenMs} token_coefficient=0`);
   },
 );
 
 it.each(['configure.sh', 'cib.xml', 'configure.crm', 'ha_cluster.yml'] as const)(
-  '%s names a way to get the agents that does not need pcsd',
+  '%s refers to install-files.sh for installing the agents without pcsd',
   (name) => {
     expect(renderTargetAsOneLine(name)).toContain('install-files.sh');
   },
