@@ -1,14 +1,14 @@
 import { expect, test } from 'vitest';
 import { catalogue } from '../../src/diagnostics/catalogue.ts';
 
-test('every code is KP and three digits, and no two findings share one', () => {
+test('every message code is KP plus three digits, and is unique', () => {
   const codes = catalogue.map(({ code }) => code);
   for (const code of codes) expect(code).toMatch(/^KP\d{3}$/);
   expect(new Set(codes).size).toBe(codes.length);
 });
 
 test.each(catalogue.map((finding) => [finding.code, finding] as const))(
-  '%s says what it is in one line and explains itself in sentences',
+  '%s has a valid severity, a one-line title and an explanation in sentences',
   (_code, { title, explanation, severity }) => {
     expect(['error', 'warning', 'note']).toContain(severity);
     expect(title).toMatch(/^\S.*[^.\s]$/);
@@ -16,6 +16,6 @@ test.each(catalogue.map((finding) => [finding.code, finding] as const))(
   },
 );
 
-test('codes of each stage are in the range of the stage', () => {
+test('every message code is between KP000 and KP599', () => {
   for (const { code } of catalogue) expect(code).toMatch(/^KP[0-5]/);
 });

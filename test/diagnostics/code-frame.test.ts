@@ -26,7 +26,7 @@ function getUnderlinedText(lines: readonly string[], span: ReturnType<typeof cre
   return found;
 }
 
-test('the underline stands below the place, with the two lines above it', () => {
+test('a source excerpt underlines the reported text and shows the two lines before it', () => {
   const lines = ['vrrp_script chk {', '    script "/bin/x"', '    weight -20', '}'];
   expect(
     renderExcerptWithUnderline(lines, createSourceSpan(3, 5, 15)).map(
@@ -42,31 +42,34 @@ test.each([
   ['combining marks before it', 'e\u0301a\u0301 priority', 6, 14, 'priority'],
   ['an emoji, two code units, before it', '🙂 priority', 4, 12, 'priority'],
   ['a control character before it', 'a\x1b priority', 4, 12, 'priority'],
-])('the underline stands below the place with %s', (_what, line, column, endColumn, word) => {
-  expect(getUnderlinedText([line], createSourceSpan(1, column, endColumn))).toBe(word);
-});
+])(
+  'the underline is aligned with the reported text if the line has %s',
+  (_what, line, column, endColumn, word) => {
+    expect(getUnderlinedText([line], createSourceSpan(1, column, endColumn))).toBe(word);
+  },
+);
 
-test('a place in a very long line is shown with a part of the line', () => {
+test('the excerpt of a very long line is shortened and still underlines the reported text', () => {
   const line = `${'x'.repeat(5000)} priority ${'y'.repeat(5000)}`;
   const frame = renderExcerptWithUnderline([line], createSourceSpan(1, 5002, 5010));
   expect(getUnderlinedText([line], createSourceSpan(1, 5002, 5010))).toBe('priority');
   for (const { text } of frame) expect(measureDisplayWidth(text)).toBeLessThan(110);
 });
 
-test('a place of several lines is underlined to the end of its first', () => {
+test('a span of several lines is underlined to the end of its first line', () => {
   expect(getUnderlinedText(['  group {', '  }'], createSourceSpan(1, 3, 4, 2))).toBe('group {');
 });
 
-test('a place at the very end of a line still gets a mark', () => {
+test('a position at the end of a line is underlined with one character', () => {
   const frame = renderExcerptWithUnderline(['abc'], createSourceSpan(1, 4, 4));
   expect(frame.at(-1)?.text).toBe('   ~');
 });
 
-test('a place without a length marks the word that starts there', () => {
+test('an empty span underlines the word that starts there', () => {
   expect(getUnderlinedText(['  priority 100'], createSourceSpan(1, 3, 3))).toBe('priority');
 });
 
-test('a line that the source does not have gives no frame', () => {
+test('a line number beyond the end of the file gives no excerpt', () => {
   expect(renderExcerptWithUnderline(['one'], createSourceSpan(2, 1, 2))).toEqual([]);
 });
 

@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { renderHuman, terminalColours } from '../../src/diagnostics/render-human.ts';
 import { createManyDiagnostics, misspelt, plain, sources } from './sample-diagnostics.ts';
 
-test('a diagnostic shows its summary, place, frame, detail, notes, help and suggestion, in this order', () => {
+test('a diagnostic shows its summary, position, excerpt, detail, notes, help and suggestion, in this order', () => {
   expect(renderHuman([misspelt], { sources })).toBe(`warning[KP101]: unknown keyword 'prioritty'
    lb1.conf:3:5
       1 │ vrrp_instance VI_1 {
@@ -24,28 +24,28 @@ test('a diagnostic shows its summary, place, frame, detail, notes, help and sugg
 `);
 });
 
-test('a diagnostic without a place is its summary', () => {
+test('a diagnostic without a position is printed without a file name or excerpt', () => {
   expect(renderHuman([plain])).toBe(
     'error[KP402]: two files for lb1\n\n1 error. For an explanation, run: kp2pcm explain KP402\n',
   );
 });
 
-test('a place in a source that is not at hand is named without a frame', () => {
+test('a diagnostic shows its position without an excerpt if the source text is not available', () => {
   expect(renderHuman([misspelt])).toContain('   lb1.conf:3:5\n   Keepalived');
 });
 
-test('nothing to say is nothing printed', () => {
+test('nothing is printed if there are no diagnostics', () => {
   expect(renderHuman([], { sources })).toBe('');
 });
 
-test('colours change nothing but the colours', () => {
+test('coloured output has the same text as plain output', () => {
   const painted = renderHuman([misspelt, plain], { sources, colours: terminalColours });
   expect(painted).toContain('\x1b[1;33mwarning[KP101]\x1b[0m');
   expect(painted).toContain('\x1b[1;31merror[KP402]\x1b[0m');
   expect(stripVTControlCharacters(painted)).toBe(renderHuman([misspelt, plain], { sources }));
 });
 
-test('without colours no escape sequence is printed, whatever is in the user’s text', () => {
+test('control characters from the configuration are escaped in terminal output', () => {
   const evil = '\x1b]0;owned\x07\x9b2J\u202e';
   const hostile = {
     ...misspelt,
@@ -61,7 +61,7 @@ test('without colours no escape sequence is printed, whatever is in the user’s
   expect(shown).toContain('<U+001B>]0;owned<U+0007>');
 });
 
-test('of many warnings of one kind people see three in full, ten by place, and how many more there are', () => {
+test('of 200 warnings with one code, three are shown in full, ten as one line, and the rest are counted', () => {
   const shown = renderHuman(createManyDiagnostics(200, 'warning'), { sources });
   expect(shown.match(/^warning\[KP105\]: finding/gm)).toHaveLength(3);
   expect(shown).toContain('warning[KP105]: 197 more of this kind\n   lb1.conf:1:1: finding 4\n');
@@ -69,7 +69,7 @@ test('of many warnings of one kind people see three in full, ten by place, and h
   expect(shown).not.toContain('finding 14');
 });
 
-test('every error is told, however many there are', () => {
+test('all of 200 errors with one code are printed', () => {
   const shown = renderHuman(createManyDiagnostics(200, 'error'), { sources });
   for (let number = 1; number <= 200; number++) expect(shown).toContain(`finding ${number}\n`);
 });

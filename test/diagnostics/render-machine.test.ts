@@ -9,7 +9,7 @@ import { createManyDiagnostics, misspelt, plain } from './sample-diagnostics.ts'
 
 const options = { version: '1.2.3', findings: catalogue, pathOf: (file: string) => `ha/${file}` };
 
-test('JSON carries every diagnostic with every field, none merged', () => {
+test('JSON output contains every diagnostic with all its fields, and merges none', () => {
   const document = JSON.parse(renderJson([misspelt, plain, ...createManyDiagnostics(50, 'note')]));
   expect(document.format).toBe('kp2pcm.diagnostics/1');
   expect(document.counts).toEqual({ error: 1, warning: 1, note: 50 });
@@ -18,18 +18,18 @@ test('JSON carries every diagnostic with every field, none merged', () => {
   expect(document.diagnostics[1]).toEqual(plain);
 });
 
-test('JSON without diagnostics is still a document', () => {
+test('JSON output has an empty list if there are no diagnostics', () => {
   expect(JSON.parse(renderJson([])).diagnostics).toEqual([]);
 });
 
-test('a GitHub command names the file as the repository does, with its lines and columns', () => {
+test('a GitHub annotation has the repository path of the file, its lines and its columns', () => {
   expect(renderGithubAnnotations([misspelt], (file) => `ha/${file}`)).toBe(
     "::warning file=ha/lb1.conf,line=3,endLine=3,col=5,endColumn=14,title=KP101%3A unknown keyword 'prioritty'::" +
       "Keepalived ignores the line.%0Ahelp: did you mean 'priority'?\n",
   );
 });
 
-test('a message that GitHub shows in the log alone, after ten of its kind, has its place and code in it', () => {
+test('GitHub annotations after the tenth warning repeat the position and code in their text', () => {
   const lines = renderGithubAnnotations([
     ...createManyDiagnostics(9, 'warning'),
     plain,
@@ -42,7 +42,7 @@ test('a message that GitHub shows in the log alone, after ten of its kind, has i
   );
 });
 
-test('text of the configuration cannot start a GitHub command of its own', () => {
+test('text from the configuration cannot inject a GitHub workflow command', () => {
   const evil = 'x\n::set-output name=a::b\r\n%0A::error::y';
   const hostile = { ...misspelt, summary: evil, detail: evil };
   const lines = renderGithubAnnotations([hostile]).split('\n');
@@ -51,7 +51,7 @@ test('text of the configuration cannot start a GitHub command of its own', () =>
   expect(lines[0]).toContain('%250A%3A%3Aerror');
 });
 
-test('a file name with commas and colons stays one property of a GitHub command', () => {
+test('commas and colons in a file name are escaped in a GitHub annotation', () => {
   const at = { file: 'a,line=9:b.conf', line: 1, column: 1, endLine: 1, endColumn: 2 };
   expect(renderGithubAnnotations([{ ...plain, at }])).toContain('file=a%2Cline=9%3Ab.conf,line=1,');
 });
@@ -79,13 +79,13 @@ test('SARIF has a rule for each code that occurs and a result for each diagnosti
   expect(run.tool.driver.rules[1].shortDescription.text).toBe('two files are given for one node');
 });
 
-test('SARIF names files as URIs', () => {
+test('SARIF percent-encodes file names as URIs', () => {
   const at = { file: 'a b/ü%\ud800.conf', line: 1, column: 1, endLine: 1, endColumn: 2 };
   const { runs } = JSON.parse(renderSarif([{ ...plain, at }], { version: '1', findings: [] }));
   const { uri } = runs[0].results[0].locations[0].physicalLocation.artifactLocation;
   expect(uri).toBe('a%20b/%C3%BC%25%EF%BF%BD.conf');
 });
-test('SARIF has a place for each result, and help for each rule, or GitHub refuses it', () => {
+test('SARIF has a location for each result and help for each rule, as GitHub requires', () => {
   const { at: _nowhere, ...general } = plain;
   const { runs } = JSON.parse(renderSarif([general], { ...options, mainFile: 'lb1.conf' }));
   const [{ physicalLocation }] = runs[0].results[0].locations;

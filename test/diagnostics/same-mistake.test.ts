@@ -11,7 +11,7 @@ function renderDiagnosticsForConfig(lb1: string): string {
   return renderHuman(diagnostics, { sources });
 }
 
-it('what is wrong in the same way in many places is one message with all places', () => {
+it('the same unknown keyword in many instances gives one message that lists the other positions', () => {
   const lb1 = buildManyVrrpInstances('colour blue');
   const places = lb1.split('\n').flatMap((line, index) => (line === 'colour blue' ? index + 1 : []));
   const text = renderDiagnosticsForConfig(lb1);
@@ -22,13 +22,13 @@ it('what is wrong in the same way in many places is one message with all places'
   );
 });
 
-it('one typo in many places is one message', () => {
+it('the same misspelt keyword in many instances gives one message', () => {
   expect(
     renderDiagnosticsForConfig(buildManyVrrpInstances('prioritty 100')).match(/'prioritty'/g),
   ).toHaveLength(1);
 });
 
-it('a message that is folded to one line keeps the right name', () => {
+it('a message that is shortened to one line still names the correct keyword', () => {
   const lines = ['colour blue', 'shape round', 'taste sweet', 'vrrp_version 3'];
   expect(renderDiagnosticsForConfig(renderVrrpInstance({ lines }))).toContain(
     "'vrrp_version' in vrrp_instance; write 'version' here\n",

@@ -97,18 +97,21 @@ const patterns = [
   'conf.d/*/../*.conf',
 ];
 
-describe.skipIf(!requireTool('python3'))('a pattern matches what glob(3) with GLOB_BRACE matches', () => {
-  let expected: string[][] = [];
-  beforeAll(() => {
-    const env = { ...process.env, LC_ALL: 'C.UTF-8' };
-    const output = execFileSync('python3', ['-c', libcGlobProgram, root, ...patterns], {
-      encoding: 'utf8',
-      env,
+describe.skipIf(!requireTool('python3'))(
+  'an include pattern matches the same files as glob(3) with GLOB_BRACE',
+  () => {
+    let expected: string[][] = [];
+    beforeAll(() => {
+      const env = { ...process.env, LC_ALL: 'C.UTF-8' };
+      const output = execFileSync('python3', ['-c', libcGlobProgram, root, ...patterns], {
+        encoding: 'utf8',
+        env,
+      });
+      expected = output.split('\n').map((line) => line.split('\0').filter((path) => path !== ''));
     });
-    expected = output.split('\n').map((line) => line.split('\0').filter((path) => path !== ''));
-  });
 
-  test.each(patterns.map((pattern, index) => [pattern, index] as const))('%s', (pattern, index) => {
-    expect(findMatchingTestFiles(pattern)).toEqual(expected[index]);
-  });
-});
+    test.each(patterns.map((pattern, index) => [pattern, index] as const))('%s', (pattern, index) => {
+      expect(findMatchingTestFiles(pattern)).toEqual(expected[index]);
+    });
+  },
+);

@@ -11,7 +11,7 @@ test.each([
   ['[[:alpha:]].???', ['c.txt']],
   ['[[:constructor:]].conf', []],
   ['\\*.conf', []],
-])('%s matches as glob(3) does', (pattern, expected) => {
+])('the include pattern %s matches the files %j, as in glob(3)', (pattern, expected) => {
   const names = ['b.conf', 'c.txt', '.hidden.conf', 'a.conf'];
   const files = {
     list: () => names,
@@ -21,7 +21,7 @@ test.each([
   expect(findPathsMatchingGlob(pattern, files)).toEqual(expected);
 });
 
-test('a pattern of many stars takes no time', () => {
+test('matching an include pattern with 40 stars finishes without a timeout', () => {
   const pattern = `${'*a'.repeat(40)}b`;
   const names = ['a'.repeat(200)];
   expect(
@@ -29,6 +29,6 @@ test('a pattern of many stars takes no time', () => {
   ).toEqual([]);
 });
 
-test('braces that would grow without bounds are cut off', () => {
+test('brace expansion of an include pattern stops at 1024 results', () => {
   expect(expandBraces('{a,b}'.repeat(200)).length).toBeLessThanOrEqual(1024);
 });

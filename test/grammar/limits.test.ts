@@ -30,19 +30,19 @@ it.each([
     `${generateRepeatedText(20_000, (level) => `$L${level}=$L${level + 1}\n`)}router_id $L0\n`,
     'more than 512 definitions are substituted',
   ],
-])('definitions without a cycle are refused with the limit that they reach: %s', (_, text, limit) => {
+])('a $NAME definition without a cycle gets an error that names the exceeded limit: %s', (_, text, limit) => {
   expect(collectPreprocessorMessages(text)).toEqual([`KP032 the line becomes too large here: ${limit}`]);
 });
 
 it.each([
-  ['beside a harmless definition', '$OK=1\n$LOOP=${OK}${OK}${LOOP}\nrouter_id ${LOOP}\n'],
-  ['in the head of a sequence', '$LOOP=${LOOP}\n~SEQ(i, 1, ${LOOP}) a\n'],
-  ['in a definition of several lines', '$LOOP=\\\na\\\n$LOOP\n$LOOP\n'],
-])('the definition that contains itself is named as the cause: %s', (_, text) => {
+  ['it also uses a valid definition', '$OK=1\n$LOOP=${OK}${OK}${LOOP}\nrouter_id ${LOOP}\n'],
+  ['it is used in the arguments of ~SEQ', '$LOOP=${LOOP}\n~SEQ(i, 1, ${LOOP}) a\n'],
+  ['it has several lines', '$LOOP=\\\na\\\n$LOOP\n$LOOP\n'],
+])('the error names the $NAME definition that refers to itself: %s', (_, text) => {
   expect(collectPreprocessorMessages(text)).toEqual(['KP020 ${LOOP} refers to itself']);
 });
 
-it('files that were included earlier do not raise the limit for nested definitions', () => {
+it('earlier includes do not raise the nesting limit for $NAME definitions', () => {
   const nested = `${generateRepeatedText(600, (level) => `$L${level}=\\\nx\\\n$L${level + 1}\\\nx\n`)}$L600=x\n$L0\n`;
   const messages = collectPreprocessorMessages('include *.inc\n'.concat(nested), {
     ...Object.fromEntries(Array.from({ length: 200 }, (_, index) => [`${index}.inc`, 'a\n'])),
@@ -50,7 +50,7 @@ it('files that were included earlier do not raise the limit for nested definitio
   expect(messages).toEqual([expect.stringContaining('more than 512 definitions and sequences are nested')]);
 });
 
-it('a long chain of includes is not called a loop', () => {
+it('a chain of 40 includes is reported as too deep, not as an include loop', () => {
   const chain = Array.from({ length: 40 }, (_, index) => [`${index}.conf`, `include ${index + 1}.conf\n`]);
   expect(collectPreprocessorMessages('include 0.conf\n', Object.fromEntries(chain))).toEqual([
     'KP032 includes are nested too deeply here: 32 files are open already',

@@ -31,7 +31,7 @@ it('lexer and parser pass Chevrotain’s own validations', () => {
   expect(() => new KeepalivedParser(false)).not.toThrow();
 });
 
-describe('structure', () => {
+describe('the parser builds the expected words and blocks', () => {
   it.each([
     ['a b "c d" { e\nf { g } }\nh', [{ 'a|b|c d': ['e', { f: ['g'] }] }, 'h']],
     ['a\n\n{ }', [{ a: [] }]],
@@ -45,23 +45,23 @@ describe('structure', () => {
     ['state\u00a0BACKUP', ['state\u00a0BACKUP']],
     ['a\tb\fc\vd', ['a|b|c|d']],
     ['naïve 名前', ['naïve|名前']],
-  ])('%j', (text, expected) => {
+  ])('for %j', (text, expected) => {
     expect(simplifySyntaxTree(parseText(text).value.statements)).toEqual(expected);
   });
 });
 
-describe('what is wrong with the structure is said once, at its place', () => {
+describe('an unbalanced brace or quote', () => {
   it.each([
     ['a { b }\n}', 'KP040', 2, 1],
     ['a {\n  b {\n }', 'KP041', 1, 3],
     ['a\n{ { b } }', 'KP042', 2, 3],
     ['a "b\nc', 'KP043', 1, 3],
-  ])('%j is %s', (text, code, line, column) => {
+  ])('in %j is reported once, as %s at line %i, column %i', (text, code, line, column) => {
     const { diagnostics } = parseText(text);
     expect(diagnostics).toMatchObject([{ code, at: { line, column } }]);
   });
 
-  it('and the rest of the file is still read', () => {
+  it('does not stop the parser from reading the rest of the file', () => {
     expect(simplifySyntaxTree(parseText('a { b }\n}\nc { d }').value.statements)).toEqual([
       { a: ['b'] },
       '}',
@@ -70,7 +70,7 @@ describe('what is wrong with the structure is said once, at its place', () => {
   });
 });
 
-it('any text gives a tree and never an exception', () => {
+it('the parser throws no exception on random text', () => {
   const piece = fc.oneof(
     fc.string({ unit: 'binary' }),
     fc.constantFrom('{', '}', '"', '\\', '\n', '#', '$A', '${A}', '@x ', '~SEQ(I,2) ', '$A=', 'include x\n'),
@@ -83,7 +83,7 @@ it('any text gives a tree and never an exception', () => {
   );
 });
 
-it('layout does not matter: comments, blank lines, CRLF, indentation and brace style change nothing', () => {
+it('comments, blank lines, CRLF and indentation do not change the syntax tree', () => {
   const word = fc.stringMatching(/^[a-z][a-z0-9_./:-]{0,8}$/);
   const line = fc.array(word, { minLength: 1, maxLength: 4 }).map((words) => words.join(' '));
   const tree = fc.letrec<{ node: unknown }>((tie) => ({

@@ -20,7 +20,7 @@ function preprocessIntoLines(text: string, configId?: string): string[] {
   return preprocessFiles({ 'keepalived.conf': text }, configId).lines;
 }
 
-describe('comments', () => {
+describe('comment removal', () => {
   it.each([
     ['# all of it', []],
     ['! all of it', []],
@@ -32,15 +32,15 @@ describe('comments', () => {
     ['vrrp_instance a\\#b', ['vrrp_instance a']],
     ['debug 1 # x \\', ['debug 1\\']],
     ['   \t', []],
-  ])('%j is read as %j', (text, expected) => {
+  ])('turns %j into the lines %j', (text, expected) => {
     expect(preprocessIntoLines(text)).toEqual(expected);
   });
 
-  it('keeps an escaped comment sign in global_defs, which is stripped only once', () => {
+  it('keeps an escaped # in global_defs', () => {
     expect(preprocessIntoLines('global_defs {\n router_id a\\#b\n}')).toContain('router_id a#b');
   });
 
-  it('warns about a comment sign that cuts a word, without showing the word', () => {
+  it('warns about a # inside a word, and does not show the word', () => {
     const { diagnostics } = preprocessFiles({
       'keepalived.conf': 'router_id secret#word\nauth_pass secret#word',
     });
@@ -57,7 +57,7 @@ describe('braces', () => {
     'a\n\n# x\n{ b\n} c { }',
     'a { b } c\r\n{\r\n}\r\n',
     '\ta\t{\tb\t}\tc\t{\t}',
-  ])('%j is one reading', (text) => {
+  ])('in %j are split onto lines of their own, whatever the layout', (text) => {
     expect(preprocessIntoLines(text)).toEqual(block);
   });
 
@@ -65,13 +65,13 @@ describe('braces', () => {
     expect(preprocessIntoLines('script "awk {print}"')).toEqual(['script "awk {print}"']);
   });
 
-  it('stop the reader when thousands of them nest, with one error', () => {
+  it('that are nested 10,000 deep cause exactly one error', () => {
     const { codes } = preprocessFiles({ 'keepalived.conf': 'a {\n'.repeat(10_000) });
     expect(codes).toEqual(['KP030']);
   });
 });
 
-describe('definitions', () => {
+describe('variable substitution', () => {
   it.each([
     ['$A=66\npriority $A', ['priority 66']],
     ['$A=66\npriority ${A}', ['priority 66']],
@@ -86,25 +86,25 @@ describe('definitions', () => {
     ['p "a${_HASH}b${_BANG}"', ['p "a#b!"']],
     ['p a${_HASH}b', ['p a']],
     ['$A = 1', ['$A = 1']],
-  ])('%j is read as %j', (text, expected) => {
+  ])('turns %j into the lines %j', (text, expected) => {
     expect(preprocessIntoLines(text)).toEqual(expected);
   });
 
   it.each(['$A=${A}2\np $A', '$A=${B}\n$B=${A}\np ${A}', '$A=${B}${B}\n$B=${A}\np $A'])(
-    '%j ends in an error',
+    'reports the circular definition in %j',
     (text) => {
       expect(preprocessFiles({ 'keepalived.conf': text }).codes).toEqual(['KP020']);
     },
   );
 
-  it('that are named but not substituted are pointed out', () => {
+  it('warns about a variable that is not substituted because a slash follows it', () => {
     const { codes, lines } = preprocessFiles({ 'keepalived.conf': '$IP=10.0.0.1\nv {\n$IP/24\n}' });
     expect(codes).toEqual(['KP021']);
     expect(lines).toContain('$IP/24');
   });
 });
 
-describe('sequences', () => {
+describe('the expansion of ~SEQ and ~LST', () => {
   it.each([
     ['~SEQ(I,3) a${I}', ['a1', 'a2', 'a3']],
     ['~SEQ(I,0) a${I}', ['a1', 'a0']],
@@ -119,7 +119,7 @@ describe('sequences', () => {
     ['~LST(A,1,,3) a${A}', ['a1', 'a', 'a3']],
     ['~SEQ(1,2) a', ['a', 'a']],
     ['~SEQ(I,) a${I}', ['a1', 'a0']],
-  ])('%j is read as %j', (text, expected) => {
+  ])('turns %j into the lines %j', (text, expected) => {
     expect(preprocessIntoLines(text)).toEqual(expected);
   });
 
@@ -131,25 +131,25 @@ describe('sequences', () => {
     '~LST(A) a',
     '~LST(A,b c,d) a',
     '~LST(A,1,{2,3}) a',
-  ])('%j is reported and dropped', (text) => {
+  ])('reports and drops the malformed line %j', (text) => {
     expect(preprocessFiles({ 'keepalived.conf': text })).toMatchObject({ lines: [], codes: ['KP024'] });
   });
 });
 
-describe('conditions', () => {
+describe('a line with an @node condition', () => {
   const text = '@lb1 a 1\n@lb2 b 2\n@^lb1 c 3\n@^lb2 d 4\n@lb1\n@lb1 @lb1 e';
-  it('hold on the node of that name', () => {
+  it('is read only on that node, and with @^node only on the others', () => {
     expect(preprocessIntoLines(text, 'lb1')).toEqual(['a 1', 'd 4', '@lb1 e']);
     expect(preprocessIntoLines(text, 'lb2')).toEqual(['b 2', 'c 3']);
   });
 
-  it('that hold on no node are told to whoever counts directives', () => {
+  it('is recorded as not effective if the condition does not match', () => {
     const { readerLines } = preprocessFiles({ 'keepalived.conf': '@lb3 priority 1' });
     expect(readerLines).toMatchObject([{ kind: 'condition', label: '@lb3', effective: false }]);
   });
 });
 
-describe('includes that are not first on their line', () => {
+describe('an include that is not a plain line of its own', () => {
   const buildFilesWithIncludes = (text: string) => ({
     'keepalived.conf': text,
     'a.conf': 'a1\na2',
@@ -162,32 +162,36 @@ describe('includes that are not first on their line', () => {
     preprocessFiles(buildFilesWithIncludes(text)).lines.join(' ');
 
   it.each([
-    ['behind a brace', 'k { include a.conf\n}', 'k { a1 a2 a1 a2 }'],
-    ['behind a condition', '@lb1 include b.conf', 'b1 b1'],
-    ['behind a definition', '$I=include\n$I b.conf', 'b1 b1'],
-    ['with an include of its own', '@lb1 include nested.conf', 'n { a1 a2 } n { a1 a2 }'],
-    ['in a sequence: the last file first', '~LST(f,a,b) include ${f}.conf\nend', 'b1 a1 a2 b1 a1 a2 end'],
-  ])('are read twice, %s', (_, text, expected) => {
+    ['after a brace', 'k { include a.conf\n}', 'k { a1 a2 a1 a2 }'],
+    ['after an @node condition', '@lb1 include b.conf', 'b1 b1'],
+    ['the word include comes from a variable', '$I=include\n$I b.conf', 'b1 b1'],
+    ['the included file has an include too', '@lb1 include nested.conf', 'n { a1 a2 } n { a1 a2 }'],
+    [
+      'in ~LST, where the last file comes first',
+      '~LST(f,a,b) include ${f}.conf\nend',
+      'b1 a1 a2 b1 a1 a2 end',
+    ],
+  ])('is read twice, as in Keepalived, with a warning: %s', (_, text, expected) => {
     expect(preprocessIntoOneLine(text)).toBe(expected);
     expect(preprocessFiles(buildFilesWithIncludes(text)).codes).toContain('KP014');
   });
 
   it.each([
-    ['one that a definition completes', '$F=b\ninclude ${F}.conf', 'b1'],
-    ['in a block of the parent process', 'global_defs { include b.conf\n}', 'global_defs { b1 }'],
-    ['in a definition of several lines', '$T=\\\ninclude a.conf\\\ninclude b.conf\n$T', 'b1 a1 a2'],
-  ])('are read once: %s', (_, text, expected) => {
+    ['the file name contains a variable', '$F=b\ninclude ${F}.conf', 'b1'],
+    ['after the brace of global_defs', 'global_defs { include b.conf\n}', 'global_defs { b1 }'],
+    ['in a multi-line variable', '$T=\\\ninclude a.conf\\\ninclude b.conf\n$T', 'b1 a1 a2'],
+  ])('is read once, without that warning: %s', (_, text, expected) => {
     expect(preprocessIntoOneLine(text)).toBe(expected);
     expect(preprocessFiles(buildFilesWithIncludes(text)).codes).not.toContain('KP014');
   });
 
-  it('looks the file of a round up from the directory of the file before', () => {
+  it('in ~LST resolves each path relative to the previously included file', () => {
     const { lines, codes } = preprocessFiles(buildFilesWithIncludes('~LST(f,a,b) include sub/${f}.conf'));
     expect(lines).toEqual(['sub a', 'sub a']);
     expect(codes).toEqual(['KP014', 'KP015', 'KP010']);
   });
 
-  it('says once that files of a sequence come in the reverse order, and nothing of a single one', () => {
+  it('in ~LST gets one warning about the reverse order, and none for a single file', () => {
     expect(preprocessFiles(buildFilesWithIncludes('~LST(f,a,b,a,b) include ${f}.conf')).codes).toEqual([
       'KP014',
       'KP015',
@@ -199,7 +203,7 @@ describe('includes that are not first on their line', () => {
     ['2.1.5', 'k { b1 }', []],
     ['2.2.8', 'k { b1 b1 }', ['KP014']],
     ['2.4.0', 'k { b1 }', ['KP014']],
-  ] as const)('keepalived %s reads %s', (release, expected, codes) => {
+  ] as const)('after { is read by Keepalived %s as %j', (release, expected, codes) => {
     const tree = createMemoryTree(buildFilesWithIncludes('k { include b.conf\n}'));
     const outcome = preprocessNodeConfiguration({
       path: 'keepalived.conf',
@@ -220,8 +224,8 @@ describe('includes that are not first on their line', () => {
   });
 });
 
-describe('includes', () => {
-  it('are read in place, relative to the including file, with wildcards, at any depth', () => {
+describe('an included file', () => {
+  it('is inserted in place, with relative paths, wildcards and nested includes', () => {
     const files = {
       'keepalived.conf': 'a {\ninclude conf.d/*.conf\n}',
       'conf.d/1.conf': 'b\ninclude more/x.conf',
@@ -258,7 +262,7 @@ describe('includes', () => {
     ['include {end,none}.conf', []],
     ['includer missing.conf', ['KP010']],
     ['include keepalived.conf', ['KP012']],
-  ])('%j gives %j', (text, codes) => {
+  ])('named by %j causes the messages %j', (text, codes) => {
     const files = {
       'keepalived.conf': text,
       folder: 'directory',
@@ -268,14 +272,14 @@ describe('includes', () => {
     expect(preprocessFiles(files).codes).toEqual(codes);
   });
 
-  it('of two files that include each other end in one error', () => {
+  it('that includes its parent file causes exactly one error', () => {
     const files = { 'keepalived.conf': 'include a.conf', 'a.conf': 'include keepalived.conf' };
     expect(preprocessFiles(files).codes).toEqual(['KP012']);
   });
 });
 
-describe('places', () => {
-  it('lead back to file, line and column through includes, definitions and braces', () => {
+describe('source positions', () => {
+  it('keep the original file, line and column through includes, variables and braces', () => {
     const files = { 'keepalived.conf': '$A=7\nx {\n  include y.conf\n} z', 'y.conf': '  b $A c { d }' };
     const { value } = preprocessNodeConfiguration({
       path: 'keepalived.conf',
@@ -304,13 +308,13 @@ it('a line longer than Keepalived’s buffer continues as a line of its own', ()
   expect(lines).toEqual(['priority 7', 'state MASTER']);
 });
 
-it('a byte order mark sticks to the first word, as in Keepalived', () => {
+it('a byte order mark becomes part of the first word, as in Keepalived, and is reported', () => {
   const { lines, codes } = preprocessFiles({ 'keepalived.conf': '\uFEFFglobal_defs {\n}' });
   expect(lines[0]).toBe('\uFEFFglobal_defs');
   expect(codes).toEqual(['KP003']);
 });
 
-it('a byte that is no UTF-8 is a note in a comment and a warning in a value, where it stands', () => {
+it('a byte that is not UTF-8 is reported at its position, as KP002 in a comment and KP063 in a value', () => {
   const getLatin1MessageAndPosition = (text: string) => {
     const content = { kind: 'text', text, encoding: 'latin1', foreignAt: [text.indexOf('ü')] } as const;
     const files = { read: () => content, match: () => [] };
@@ -321,7 +325,7 @@ it('a byte that is no UTF-8 is a note in a comment and a warning in a value, whe
   expect(getLatin1MessageAndPosition('a\nfür\n')).toEqual(['KP063', 2, 2]);
 });
 
-it('refuses a large file that begins without a keyword before it reads the rest', () => {
+it('a large log file is refused as a configuration, but a long leading comment is accepted', () => {
   const log = 'Dec 21 10:00:00 lb1 Keepalived_vrrp[812]: (VI_1) Entering MASTER STATE\n'.repeat(20_000);
   expect(preprocessFiles({ 'keepalived.conf': log })).toMatchObject({ lines: [], codes: ['KP001'] });
   const commented = `${'# Managed by a program\n'.repeat(60_000)}vrrp_instance VI_1 {\n}\n`;

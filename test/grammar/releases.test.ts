@@ -25,8 +25,8 @@ function preprocessAsRelease(text: string, release: Release): { lines: string[];
   return { lines, codes: diagnostics.map(({ code }) => code) };
 }
 
-describe('a release', () => {
-  it('is named by its series or by itself', () => {
+describe('a Keepalived version', () => {
+  it('can be given as a series (2.2) or in full (2.2.7), and other forms are refused', () => {
     expect(series.map((name) => releaseNamed(name))).toEqual([
       '1.2.19',
       '1.3.9',
@@ -42,26 +42,26 @@ describe('a release', () => {
       expect(releaseNamed(text), text).toBeUndefined();
   });
 
-  it('is compared number by number', () => {
+  it('is compared numerically, so that 2.0.20 is later than 2.0.9', () => {
     expect(isReleaseAtLeast('2.0.20', '2.0.9')).toBe(true);
     expect(isReleaseAtLeast('2.0.9', '2.0.20')).toBe(false);
     expect(isReleaseAtLeast('2.2.7', '2.2.7')).toBe(true);
     expect(isReleaseAtLeast('1.4.5', '2.0.0')).toBe(false);
   });
 
-  it('is asked for by its series where that stands for it or a later one', () => {
+  it('is suggested for --keepalived as a series, unless the series selects an older release', () => {
     expect(suggestKeepalivedVersionFlagValue('2.3.3')).toBe('2.3');
     expect(suggestKeepalivedVersionFlagValue('1.2.24')).toBe('1.2.24');
   });
 
-  it('reads as those do between which nothing has changed', () => {
+  it('belongs to a range of releases that parse a configuration identically', () => {
     expect(findReleasesWithSameParsing('1.2.19')).toEqual({ from: '0.0.0', before: '1.2.20' });
     expect(findReleasesWithSameParsing('2.2.8')).toEqual({ from: '2.2.0', before: '2.3.0' });
     expect(findReleasesWithSameParsing('2.3.3')).toEqual({ from: '2.3.3', before: '2.4.0' });
     expect(findReleasesWithSameParsing('2.4.3')).toEqual({ from: '2.4.0' });
   });
 
-  it('has changed something wherever the sources compare with it', () => {
+  it('that the source code passes to isReleaseAtLeast is listed in changedReleases', () => {
     const compared = ['src', 'grammar'].flatMap((directory) =>
       readdirSync(directory, { recursive: true, encoding: 'utf8' })
         // Skip fatal-problems.ts. Its release checks only decide whether Keepalived rejects a configuration, so they
@@ -161,14 +161,17 @@ function wrapInInstanceBlock(line: string): string[] {
   return ['vrrp_instance V', '{', line, '}'];
 }
 
-describe('the line reader', () => {
-  it.each(rows)('reads as measured (%s) for %s: %s', (_, release, text, lines, codes) => {
-    const result = preprocessAsRelease(text, release);
-    expect(result.lines).toEqual(lines);
-    expect(result.codes).toEqual(codes);
-  });
+describe('the preprocessor', () => {
+  it.each(rows)(
+    'agrees with the evidence (%s) on how Keepalived %s reads %j',
+    (_, release, text, lines, codes) => {
+      const result = preprocessAsRelease(text, release);
+      expect(result.lines).toEqual(lines);
+      expect(result.codes).toEqual(codes);
+    },
+  );
 
-  it('says a form that the release does not read only once', () => {
+  it('reports each syntax that the release does not support only once', () => {
     expect(preprocessAsRelease('$A=1\n$B=2\n@x y\n', '1.2.19').codes).toEqual(['KP036', 'KP036']);
   });
 });

@@ -22,31 +22,31 @@ describe('suggestKeyword', () => {
     ['advert_interval', undefined],
     ['weight', undefined],
     ['', undefined],
-  ])('takes %j in an instance for %j', (word, keyword) => {
+  ])('maps the unknown word %j in a vrrp_instance to the suggestion %j', (word, keyword) => {
     expect(suggestKeyword(word, instance)).toBe(keyword);
   });
 
-  it('knows the names that the manual prints and the parser does not take', () => {
+  it('suggests state_dump_file for state_file_location from the manual page, in global_defs only', () => {
     expect(suggestKeyword('state_file_location', globals)).toBe('state_dump_file');
     expect(suggestKeyword('state_file_location', instance)).toBeUndefined();
   });
 
-  it('does not take a short word for any other short word', () => {
+  it('corrects a short word only if it is very close to a keyword', () => {
     expect(suggestKeyword('cat', lookUpKeyword(rootTable, 'SSL')?.children ?? [])).toBe('ca');
     expect(suggestKeyword('key2', lookUpKeyword(rootTable, 'SSL')?.children ?? [])).toBe('key');
     expect(suggestKeyword('xy', lookUpKeyword(rootTable, 'SSL')?.children ?? [])).toBeUndefined();
   });
 
-  it('offers a current spelling before an old one at the same distance', () => {
+  it('prefers the current keyword to a deprecated spelling that is equally close', () => {
     expect(suggestKeyword('vrrp_rlimit_rtXime', globals)).toBe('vrrp_rlimit_rttime');
   });
 
-  it('is not misled by names that every object has', () => {
+  it('suggests nothing for JavaScript property names such as __proto__', () => {
     expect(suggestKeyword('constructor', globals)).toBeUndefined();
     expect(suggestKeyword('__proto__', globals)).toBeUndefined();
   });
 
-  it('finds every keyword of the language again when two neighbouring letters are swapped', () => {
+  it('has a suggestion for every keyword whose first two letters are swapped', () => {
     for (const { path, spec } of placedKeywords) {
       const swapped = spec.keyword.replace(/^(.)(.)/, '$2$1');
       const table = path
@@ -58,8 +58,8 @@ describe('suggestKeyword', () => {
   });
 });
 
-describe('suggestElsewhere', () => {
-  it('tells the block of a keyword that stands in the wrong one', () => {
+describe('findBlocksThatAcceptKeyword', () => {
+  it('returns the block in which a keyword belongs', () => {
     expect(findBlocksThatAcceptKeyword('advert_int')).toEqual([
       { keyword: 'advert_int', block: 'vrrp_instance' },
     ]);
@@ -69,18 +69,18 @@ describe('suggestElsewhere', () => {
     ]);
   });
 
-  it('tells all blocks of a keyword that several know', () => {
+  it('returns every block if several blocks accept the keyword', () => {
     const blocks = findBlocksThatAcceptKeyword('user').map(({ block }) => block);
     expect(blocks).toEqual(['vrrp_script', 'virtual_server/real_server/MISC_CHECK']);
   });
 
-  it('takes a misspelt word for the nearest keyword of any block', () => {
+  it('returns the closest keyword of any block for a misspelt word', () => {
     expect(findBlocksThatAcceptKeyword('virtual_routerid')).toEqual([
       { keyword: 'virtual_router_id', block: 'vrrp_instance' },
     ]);
   });
 
-  it('says nothing of a word that is near to no keyword', () => {
+  it('returns nothing for a word that resembles no keyword', () => {
     expect(findBlocksThatAcceptKeyword('completely_different')).toEqual([]);
   });
 });

@@ -6,16 +6,16 @@ import { knownPaths, placedKeywords, removedKeywords } from './keyword-paths.ts'
 
 const paths = placedKeywords.map(({ path }) => path.join('/'));
 
-describe('the tables of the language', () => {
-  it('reach every keyword that Keepalived installs, and no other', () => {
+describe('the keyword tables', () => {
+  it('contain exactly the keywords that Keepalived has', () => {
     expect([...paths].sort()).toEqual(knownPaths);
   });
 
-  it('name each keyword once in its block', () => {
+  it('list each keyword only once per block', () => {
     expect(new Set(paths).size).toBe(paths.length);
   });
 
-  it('find every keyword again by looking it up from the top', () => {
+  it('return every keyword when it is looked up by its block path', () => {
     for (const { path, spec } of placedKeywords) {
       const table = path
         .slice(0, -1)
@@ -24,14 +24,14 @@ describe('the tables of the language', () => {
     }
   });
 
-  it('give keywords to blocks alone, and entries to lists alone', () => {
+  it('define child keywords only for blocks, and an entry syntax only for lists', () => {
     for (const { path, spec } of placedKeywords) {
       expect(spec.children !== undefined, path.join('/')).toBe(spec.body === 'block');
       expect(spec.entry !== undefined, path.join('/')).toBe(spec.body === 'entries');
     }
   });
 
-  it('have no cell that a row cannot have, and no word in it that means nothing', () => {
+  it('have only known fields with valid values', () => {
     const facts =
       /^(?:keyword|body|type|args|minArgs|default|limits|range|repeat|since|until|deprecated|aliasOf|notes|meaning|children|entry)$/;
     const invalidKeywords = [...placedKeywords, ...removedKeywords].filter(
@@ -46,7 +46,7 @@ describe('the tables of the language', () => {
     expect(invalidKeywords.map(({ path }) => path.join('/'))).toEqual([]);
   });
 
-  it('lead from every other spelling to a keyword of the same block that is none', () => {
+  it('point each alias to a keyword of the same block that is not an alias', () => {
     const aliases = placedKeywords.filter(({ spec }) => spec.aliasOf !== undefined);
     expect(aliases).toHaveLength(17);
     for (const { path, spec } of aliases) {
@@ -57,21 +57,21 @@ describe('the tables of the language', () => {
     }
   });
 
-  it('say what each keyword means, in one line that ends like a sentence', () => {
+  it('describe each keyword in one short line that ends with a full stop', () => {
     for (const { path, spec } of placedKeywords) expect(spec.meaning, path.join('/')).toMatch(/^.{8,120}\.$/);
   });
 
-  it('know the release of each keyword in a form that can be compared', () => {
+  it('give the first release of each keyword as a valid version number', () => {
     for (const { path, spec } of placedKeywords)
       expect(spec.since, path.join('/')).toMatch(/^(?:<=|>)?\d+\.\d+\.\d+$/);
   });
 
-  it('do not find what is inherited by every object', () => {
+  it('do not treat "constructor" or an empty word as a keyword', () => {
     expect(lookUpKeyword(rootTable, 'constructor')).toBeUndefined();
     expect(lookUpKeyword(rootTable, '')).toBeUndefined();
   });
 
-  it('know the keywords that were removed, for the releases that knew them', () => {
+  it('accept a removed keyword only for the releases that had it', () => {
     const globals = lookUpKeyword(rootTable, 'global_defs')?.children ?? [];
     expect(removedKeywords.map(({ path }) => path.join('/'))).toEqual([
       'global_defs/plugin_dir',
@@ -81,7 +81,7 @@ describe('the tables of the language', () => {
     expect(lookUpKeyword(globals, 'plugin_dir', '1.2.20')).toBeUndefined();
   });
 
-  it('know a keyword from its first release on', () => {
+  it('accept a keyword only from the release that introduced it', () => {
     const instance = lookUpKeyword(rootTable, 'vrrp_instance')?.children ?? [];
     expect(lookUpKeyword(instance, 'vrf', '2.2.4')).toBeUndefined();
     expect(lookUpKeyword(instance, 'vrf', '2.2.5')).toBeDefined();
@@ -93,8 +93,8 @@ describe('the tables of the language', () => {
   });
 });
 
-describe('the shapes of entries', () => {
-  it('give each token one meaning', () => {
+describe('the syntax tables for list entries', () => {
+  it('assign each word to only one option', () => {
     for (const [kind, { tokens }] of Object.entries(entryShapes)) {
       const words = tokens.flatMap((token) => token.words);
       expect(new Set(words).size, kind).toBe(words.length);
@@ -108,15 +108,15 @@ describe('the shapes of entries', () => {
     ['rule', 'lookup', 'table|lookup <NAME|NUM>'],
     ['track', 'weight', 'weight <INT>'],
     ['unicast-peer', 'min_ttl', 'min_ttl 0..255'],
-  ] as const)('of an %s know %s as %s', (kind, word, shape) => {
+  ] as const)('for %s entries define the option %s as %s', (kind, word, shape) => {
     expect(findOptionBySpelling(entryShapes[kind], word)?.shape).toBe(shape);
   });
 
-  it('do not take a value for a token', () => {
+  it('do not mistake an IP address for an option', () => {
     expect(findOptionBySpelling(entryShapes.address, '10.0.0.1')).toBeUndefined();
   });
 
-  it('bound the weight of every kind of track entry', () => {
+  it('have a weight range for every track_* list', () => {
     const tracking = paths.flatMap((path) => path.match(/^vrrp_instance\/(track_(?!src_ip).*)$/)?.[1] ?? []);
     expect(Object.keys(trackWeights).sort()).toEqual([...tracking].sort());
   });

@@ -11,7 +11,7 @@ import { applySuggestion, collectMessages, withSuggestion } from './typical-mist
 const judge = findInstalledKeepalived();
 
 it.skipIf(!judge)(
-  'Keepalived has nothing to say of a text that was corrected as a message proposes',
+  'keepalived --config-test accepts each configuration after the suggested correction is applied',
   async () => {
     if (!judge) return;
     const stage = new KeepalivedSandbox(judge);

@@ -61,7 +61,7 @@ misc_path "/bin/x ${d}"
 
 const texts = fc.array(quotableText, { minLength: 5, maxLength: 5 });
 
-it('the file for the checkers is read as what the whole configuration is, or names the line that it lacks', () => {
+it('virtual servers with special characters parse identically from the generated keepalived-checker.conf', () => {
   let compared = 0;
   fc.assert(
     fc.property(texts, (values) => {
@@ -83,7 +83,7 @@ it('the file for the checkers is read as what the whole configuration is, or nam
  * ldirectord treats # as the start of a comment and each line as one setting (see its function read_config). A value
  * from keepalived.conf must therefore not add a # or a line break to ldirectord.cf.
  */
-it('no text begins a line, a comment or a setting of its own in ldirectord.cf', () => {
+it('special characters in keepalived.conf cannot inject a line, comment or setting into ldirectord.cf', () => {
   const setting = /^(?:virtual=\S+| {4}[a-z0-9]+=[^#]*)$/;
   fc.assert(
     fc.property(texts, (values) => {

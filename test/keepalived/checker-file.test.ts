@@ -17,14 +17,14 @@ function extractLvsConfiguration(text: string, release: Release = '2.2.7') {
   return file;
 }
 
-describe('the configuration for the checkers alone', () => {
-  it('is none without a virtual server that counts', () => {
+describe('the generated keepalived-checker.conf', () => {
+  it('is not created if the only virtual server has no real server', () => {
     expect(
       buildLvsOnlyKeepalivedConf(parseKeepalivedConf(buildVirtualServerBlock('')).value),
     ).toBeUndefined();
   });
 
-  it('has no VRRP, and of global_defs what checkers read', () => {
+  it('omits VRRP instances, and the global_defs lines that only VRRP uses', () => {
     const text = `global_defs {\nrouter_id lb\nvrrp_version 3\n}\n${renderVrrpInstance({ lines: 'authentication {\nauth_pass secret\n}' })}${buildVirtualServerBlock(realServerBlock)}`;
     expect(extractLvsConfiguration(text).text).toBe(
       `global_defs {
@@ -41,21 +41,21 @@ virtual_server 198.51.100.1 80 {
     );
   });
 
-  it('has the files and sessions that checks follow, and no others', () => {
+  it('contains only the track_file blocks that a FILE_CHECK uses', () => {
     const check = 'real_server 198.51.100.2 80 {\nFILE_CHECK {\ntrack_file used\n}\n}';
     const text = `track_file used {\nfile /run/a\n}\ntrack_file other {\nfile /run/b\n}\n${buildVirtualServerBlock(check)}`;
     expect(extractLvsConfiguration(text).text).toContain('track_file used {\n    file /run/a\n}\n');
     expect(extractLvsConfiguration(text).text).not.toContain('other');
   });
 
-  it('has definitions in their places, and neither unknown words nor servers that Keepalived drops', () => {
+  it('has variables substituted, and omits unknown keywords and real servers that Keepalived drops', () => {
     const text = `$TO=198.51.100.3\n${buildVirtualServerBlock(`typo 1\nreal_server $TO 80 {\n}\nreal_server fd00::1 80 {\n}`)}`;
     const { text: written } = extractLvsConfiguration(text);
     expect(written).toContain('real_server 198.51.100.3 80 {');
     expect(written).not.toMatch(/typo|fd00|\$/);
   });
 
-  it('has no password: another file is included in its place', () => {
+  it('includes a separate secret file instead of the SSL password', () => {
     const { text, password } = extractLvsConfiguration(
       `SSL {\npassword geheim\nkey /etc/key\n}\n${buildVirtualServerBlock(realServerBlock)}`,
     );
@@ -66,7 +66,7 @@ virtual_server 198.51.100.1 80 {
     expect(password?.keywords).toEqual(['SSL', 'password']);
   });
 
-  it('has the sync daemon without its instance, whose number is kept', () => {
+  it('has lvs_sync_daemon without the instance name, keeps its sync ID, and omits the line for 1.4.5', () => {
     const buildConfiguration = (words: string) =>
       `global_defs {\nlvs_sync_daemon ${words}\n}\n${renderVrrpInstance({ name: 'V', id: 5 })}${buildVirtualServerBlock(realServerBlock)}`;
     expect(extractLvsConfiguration(buildConfiguration('eth1 V')).text).toContain(
@@ -84,7 +84,7 @@ virtual_server 198.51.100.1 80 {
     );
   });
 
-  it('has what an instance says of the sync daemon as a global line, unless a global one says otherwise', () => {
+  it('turns lvs_sync_daemon_interface into lvs_sync_daemon, unless global_defs already has one', () => {
     const buildConfiguration = (globals: string) =>
       `${globals}${renderVrrpInstance({ id: 5, lines: 'lvs_sync_daemon_interface eth1' })}${buildVirtualServerBlock(realServerBlock)}`;
     expect(extractLvsConfiguration(buildConfiguration('')).text).toMatch(
@@ -98,20 +98,20 @@ virtual_server 198.51.100.1 80 {
     expect(extractLvsConfiguration(buildConfiguration(''), '1.4.5').text).not.toContain('lvs_sync_daemon');
   });
 
-  it('does not grow a line beyond what Keepalived takes', () => {
+  it('does not indent a line that is close to the length limit of Keepalived', () => {
     const path = `/${'a'.repeat(980)}`;
     const check = `real_server 198.51.100.2 80 {\nHTTP_GET {\nurl {\npath ${path}\n}\n}\n}`;
     expect(extractLvsConfiguration(buildVirtualServerBlock(check)).text).toContain(`\npath ${path}\n`);
   });
 
-  it('protects a sign of comments where Keepalived takes the protection away', () => {
+  it('keeps the backslash before a # in global_defs', () => {
     const { text } = extractLvsConfiguration(
       `global_defs {\nrouter_id a\\#b\n}\n${buildVirtualServerBlock(realServerBlock)}`,
     );
     expect(text).toContain('router_id a\\#b\n');
   });
 
-  it('is read as what the whole configuration is, in all fixtures', () => {
+  it('parses to the same virtual servers as the original configuration, in all fixtures', () => {
     const serialiseVirtualServers = (configuration: NodeConfiguration) =>
       configuration.virtualServers.map(virtualServerToJson);
     let compared = 0;

@@ -20,7 +20,7 @@ elif [[ $3 == BACKUP ]]
 then
   systemctl stop \${UNIT}
 else systemctl kill $UNIT; fi`,
-  'an early end': `[ "$3" != MASTER ] || { systemctl start web; exit 0; }
+  'an early exit': `[ "$3" != MASTER ] || { systemctl start web; exit 0; }
 systemctl stop web`,
   'functions, defined in any order': `up() {
   systemctl start web
@@ -30,7 +30,7 @@ function down {
 }
 [ $3 = MASTER ] && up
 test $3 = BACKUP && down web`,
-  'letters of another case, and nested branches': `state=$3
+  'conversion to lower case, and nested branches': `state=$3
 case \${state,,} in
   master|backup) if [ $state = MASTER ]; then systemctl start web; else systemctl stop web; fi;;
   f*) # systemctl stop db
@@ -39,20 +39,25 @@ case \${state,,} in
 esac; systemctl status web`,
 };
 
-it.each(Object.entries(scripts))('a script comes to the commands that bash runs: %s', (_, script) => {
-  const folder = mkdtempSync(join(tmpdir(), 'kp2pcm-lines-'));
-  try {
-    const file = join(folder, 'notify.sh');
-    writeFileSync(file, `systemctl() { echo "systemctl $*"; }\n${script}\n`);
-    for (const state of ['MASTER', 'BACKUP', 'FAULT']) {
-      const words = ['INSTANCE', 'VI_1', state, '100'];
-      const output = execFileSync('bash', ['-c', '. "$0" "$@"; true', file, ...words], { encoding: 'utf8' });
-      const found = readScriptText(script, words).commands.flatMap(({ words: command, isCertain }) =>
-        command[0] === 'systemctl' ? [`${isCertain ? '' : 'may: '}${command.join(' ')}`] : [],
-      );
-      expect([state, ...found]).toEqual([state, ...(output.match(/.+/g) ?? [])]);
+it.each(Object.entries(scripts))(
+  'the script reader finds exactly the systemctl calls that bash runs in each state: %s',
+  (_, script) => {
+    const folder = mkdtempSync(join(tmpdir(), 'kp2pcm-lines-'));
+    try {
+      const file = join(folder, 'notify.sh');
+      writeFileSync(file, `systemctl() { echo "systemctl $*"; }\n${script}\n`);
+      for (const state of ['MASTER', 'BACKUP', 'FAULT']) {
+        const words = ['INSTANCE', 'VI_1', state, '100'];
+        const output = execFileSync('bash', ['-c', '. "$0" "$@"; true', file, ...words], {
+          encoding: 'utf8',
+        });
+        const found = readScriptText(script, words).commands.flatMap(({ words: command, isCertain }) =>
+          command[0] === 'systemctl' ? [`${isCertain ? '' : 'may: '}${command.join(' ')}`] : [],
+        );
+        expect([state, ...found]).toEqual([state, ...(output.match(/.+/g) ?? [])]);
+      }
+    } finally {
+      rmSync(folder, { recursive: true });
     }
-  } finally {
-    rmSync(folder, { recursive: true });
-  }
-});
+  },
+);

@@ -15,7 +15,7 @@ function translateTwoNodes(before: string, tracked: string | undefined, after = 
 const listFaultSummaries = ({ plan }: ReturnType<typeof translateTwoNodes>) =>
   plan.faults?.map(({ summary }) => summary) ?? [];
 
-describe('the report begins with a checker that does not work today', () => {
+describe('the plan’s list of faults in real server checks', () => {
   const unchecked = 'the real server 192.0.2.71 is not checked by this MISC_CHECK';
   it.each([
     ['typographic quotes', buildVirtualServerWithMiscCheck('„/opt/ask 192.0.2.71“'), unchecked],
@@ -31,7 +31,7 @@ describe('the report begins with a checker that does not work today', () => {
       'MISC_CHECK runs only /opt/ask',
     ],
     [
-      'no url',
+      'a missing url',
       buildVirtualServerWithChecker('HTTP_GET {\nconnect_port 80\n}'),
       'this HTTP_GET is ignored: it has no url with a path',
     ],
@@ -41,15 +41,15 @@ describe('the report begins with a checker that does not work today', () => {
       'this TCP_CHEK checks no real server: Keepalived does not know the keyword here',
     ],
     [
-      'a checker outside its real server',
+      'its position outside the real_server block',
       buildVirtualServerWithChecker('weight 1', 'TCP_CHECK {\nconnect_port 80\n}'),
       'this TCP_CHECK checks no real server: Keepalived does not know the keyword here',
     ],
-  ])('%s', (_, text, summary) => {
+  ])('has a real server check that is broken by %s', (_, text, summary) => {
     expect(listFaultSummaries(translateTwoNodes('', undefined, text))).toEqual([summary]);
   });
 
-  it('and not with one that works', () => {
+  it('is empty if the MISC_CHECK is valid', () => {
     expect(
       listFaultSummaries(
         translateTwoNodes('', undefined, buildVirtualServerWithMiscCheck('"/opt/ask 192.0.2.71"')),
@@ -58,7 +58,7 @@ describe('the report begins with a checker that does not work today', () => {
   });
 });
 
-describe('the report begins with a vrrp_script that does not work today', () => {
+describe('the plan’s list of faults in track scripts', () => {
   const workingScript = buildVrrpScriptBlock('"/opt/ask"');
   it.each([
     [
@@ -78,7 +78,7 @@ describe('the report begins with a vrrp_script that does not work today', () => 
     ['a definition after its use', '', 'health', workingScript, 'health is tracked before it is defined'],
     ['a misspelt name', workingScript, 'healht', '', "healht is not defined; probably 'health' is meant"],
     ['a comma after its name', workingScript, 'health,', '', "the comma is part of 'health,'"],
-  ])('%s', (_, before, tracked, after, summary) => {
+  ])('has a vrrp_script that is broken by %s', (_, before, tracked, after, summary) => {
     expect(listFaultSummaries(translateTwoNodes(before, tracked, after))).toEqual([summary]);
   });
 });
@@ -94,7 +94,7 @@ it('a check that Keepalived disables is left out of the plan', () => {
   expect(JSON.stringify(plan.resources)).not.toContain('/opt/ask');
 });
 
-it('a password among the dropped arguments does not reach the plan', () => {
+it('a password in the dropped arguments of an unquoted script does not appear in the plan', () => {
   const translation = translateTwoNodes(
     buildVrrpScriptBlock('/usr/bin/mysqladmin ping --password=hunter2'),
     'health',

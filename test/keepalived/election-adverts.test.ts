@@ -11,7 +11,7 @@ function electMastersStartingFromLb2(lb1: string, lb2: string): (readonly string
 }
 
 // The test in test/nodes/two-daemons.real.test.ts confirms this split brain with two real Keepalived daemons.
-it('a node with VRRP version 2 does not hear one with version 3, so both are master', () => {
+it('a VRRP version 2 node and a version 3 node both become MASTER', () => {
   const lb1 = renderVrrpInstance({ priority: 150 });
   expect(electMastersStartingFromLb2(lb1, renderVrrpInstance({ priority: 100 }))).toEqual([['lb1']]);
   expect(electMastersStartingFromLb2(lb1, renderVrrpInstance({ priority: 100, lines: 'version 3' }))).toEqual(
@@ -19,7 +19,7 @@ it('a node with VRRP version 2 does not hear one with version 3, so both are mas
   );
 });
 
-it('the address owner takes the VIP from a master with the highest other priority', () => {
+it('the address owner (priority 255) preempts a MASTER whose effective priority is 254', () => {
   const before = 'vrrp_script web {\nscript "/opt/ask"\nweight 100\n}\n';
   const owner = renderVrrpInstance({ priority: 255 });
   expect(electMastersStartingFromLb2(owner, renderVrrpInstance({ priority: 254 }))).toEqual([['lb1']]);

@@ -59,7 +59,7 @@ const listPossibleMasters = (
   conditions = usualConditions,
 ) => settle(election, conditions, before).map(({ masters }) => listMasterNodes(election, masters).join());
 
-describe('what a tracked object does', () => {
+describe('the priority adjustment', () => {
   it.each([
     [buildTrackedScript(20), 1, 20],
     [buildTrackedScript(20), 0, 0],
@@ -79,7 +79,7 @@ describe('what a tracked object does', () => {
     [buildTrackedFile(0), 0, 0],
     [buildTrackedFile(0), 1, 'fault'],
     [buildTrackedFile(0, true), 0, 'fault'],
-  ])('%o in state %i: %s', (object, state, expected) => {
+  ])('for %j with the value %i is %s', (object, state, expected) => {
     expect(computePriorityAdjustment(object, state)).toBe(expected);
   });
 });
@@ -95,7 +95,7 @@ describe('the effective priority', () => {
     return computeEffectivePriority(clamps ? {} : { clamps: false }, contender, instance, conditions);
   };
 
-  it('stays between 1 and 254, unless it is asked as it is', () => {
+  it('is limited to the range 1 to 254, unless clamping is turned off', () => {
     expect(
       computeMemberPriority(buildElectionMember(50, { tracked: [buildTrackedScript(-100)] }), true),
     ).toBe(1);
@@ -107,15 +107,15 @@ describe('the effective priority', () => {
     ).toBe(-50);
   });
 
-  it('of an address owner is 255 whatever fails', () => {
+  it('of an address owner stays 255 when a weighted script fails', () => {
     expect(
       computeMemberPriority(buildElectionMember(255, { tracked: [buildTrackedScript(-100)] }), true),
     ).toBe(255);
   });
 });
 
-describe('an election', () => {
-  it('without an active node goes to the highest, and to either of two equal ones', () => {
+describe('a VRRP election', () => {
+  it('without a MASTER elects the highest priority, or either node if priorities are equal', () => {
     expect(
       listPossibleMasters(buildElectionGroup(buildElectionMember(100), buildElectionMember(150))),
     ).toEqual(['n2']);
@@ -124,7 +124,7 @@ describe('an election', () => {
     ).toEqual(['n1', 'n2']);
   });
 
-  it('of equal nodes goes to whichever is first; two masters that meet leave it to the higher address', () => {
+  it('between equal priorities can elect either node, and of two MASTERs keeps the higher IP address', () => {
     const equal = buildElectionGroup(
       buildElectionMember(100, { sourceAddress: 2n }),
       buildElectionMember(100, { sourceAddress: 1n }),
@@ -139,7 +139,7 @@ describe('an election', () => {
     ).toEqual(['n1', 'n2']);
   });
 
-  it('leaves the active node where no better node preempts', () => {
+  it('keeps the current MASTER unless a node with a higher priority preempts', () => {
     expect(
       listPossibleMasters(
         buildElectionGroup(buildElectionMember(150, { preempts: false }), buildElectionMember(100)),
@@ -154,7 +154,7 @@ describe('an election', () => {
     ).toEqual(['n2']);
   });
 
-  it('has several active nodes where nodes do not hear each other', () => {
+  it('ends in split brain if advert_int, virtual_router_id or the VIPs differ', () => {
     expect(
       listPossibleMasters(
         buildElectionGroup(buildElectionMember(150), buildElectionMember(100, { advertIntervalMs: 2000 })),
@@ -172,7 +172,7 @@ describe('an election', () => {
     ).toEqual(['n1,n2']);
   });
 
-  it('of version 3 does not mind other intervals', () => {
+  it('in version 3 has one MASTER even if advert_int differs', () => {
     const slow = buildElectionMember(100, { version: 3, advertIntervalMs: 2000 });
     expect(listPossibleMasters(buildElectionGroup(buildElectionMember(150, { version: 3 }), slow))).toEqual([
       'n1',
@@ -180,8 +180,8 @@ describe('an election', () => {
   });
 });
 
-describe('the timers', () => {
-  it('are those of the protocol: skew in seconds in version 2, in advert intervals in version 3', () => {
+describe('the VRRP timers', () => {
+  it('scale the skew time with advert_int only in version 3, and add it to the master down time', () => {
     expect(computeSkewTimeMs({ version: 2, advertIntervalMs: 2000 }, 128)).toBe(500);
     expect(computeSkewTimeMs({ version: 3, advertIntervalMs: 2000 }, 128)).toBe(1000);
     expect(computeMasterDownTimeMs({ version: 2, advertIntervalMs: 1000, downTimerAdverts: 3 }, 100)).toBe(
@@ -189,7 +189,7 @@ describe('the timers', () => {
     );
   });
 
-  it('bound a failover: a silent death by three adverts, a clean stop by the skew, a return by its delay', () => {
+  it('limit a failover to the master down time, a clean stop to the skew, and add preempt_delay to a failback', () => {
     const pair = buildElectionGroup(
       buildElectionMember(150, { preemptDelayMs: 5000 }),
       buildElectionMember(100),
@@ -201,8 +201,8 @@ describe('the timers', () => {
   });
 });
 
-describe('an event', () => {
-  it('happens only where it changes something', () => {
+describe('a simulated event', () => {
+  it('is possible only if it changes the state of a node or a tracked object', () => {
     const dies: ClusterEvent = { kind: 'dies', node: 'n1' };
     expect(happens(usualConditions, dies)).toBe(true);
     expect(happens(after(usualConditions, dies), dies)).toBe(false);

@@ -8,7 +8,7 @@ function parseInstanceVips(lines: string): string[] {
   return parseInstanceWithLines(lines).instance.addresses.map(({ address }) => address.text);
 }
 
-describe('the family of an instance', () => {
+describe('the address family of an instance', () => {
   it.each([
     [`unicast_src_ip 192.0.2.1\n${ipv6}`, 'ipv4', []],
     [`${ipv6}\nunicast_src_ip 192.0.2.1`, 'ipv6', ['fe80::10']],
@@ -18,19 +18,19 @@ describe('the family of an instance', () => {
     [`${ipv4}\nnative_ipv6`, 'ipv4', ['192.0.2.10']],
     [`virtual_ipaddress_excluded {\nfe80::9\n}\n${ipv4}`, 'ipv4', ['192.0.2.10', 'fe80::9']],
     ['virtual_ipaddress_excluded {\nfe80::9\n}', 'ipv4', ['fe80::9']],
-  ])('of %j is %s, as its first line with a family says', (lines, family, addresses) => {
+  ])('with the lines %j is %s, because the first line with a family decides', (lines, family, addresses) => {
     expect(parseInstanceWithLines(lines).instance.family).toBe(family);
     expect(parseInstanceVips(lines)).toEqual(addresses);
   });
 
-  it('drops peers of the other family', () => {
+  it('causes unicast peers of the other family to be dropped and reported', () => {
     const { instance, codes } = parseInstanceWithLines(`${ipv4}\nunicast_peer {\nfe80::2\n192.0.2.2\n}`);
     expect(instance.unicastPeers.map(({ address }) => address.text)).toEqual(['192.0.2.2']);
     expect(codes).toContain('KP110');
   });
 });
 
-describe('the version of an instance', () => {
+describe('the VRRP version of an instance', () => {
   it.each([
     [`version 2\n${ipv6}`, 2],
     [`${ipv6}\nversion 2`, 3],
@@ -39,12 +39,12 @@ describe('the version of an instance', () => {
     [`version 2\nversion 3\n${ipv4}`, 2],
     [`native_ipv6\nversion 2\n${ipv6}`, 3],
     [`version 4\nversion 3\n${ipv4}`, 3],
-  ])('of %j is %i: the first that is not refused counts', (lines, version) => {
+  ])('with the lines %j is %i', (lines, version) => {
     expect(parseInstanceWithLines(lines).instance.version.value).toBe(version);
   });
 });
 
-describe('the source of adverts', () => {
+describe('the source and peer addresses of adverts', () => {
   it.each([
     ['unicast_src_ip 192.0.2.1\nmcast_src_ip 192.0.2.2', '192.0.2.2'],
     ['mcast_src_ip 192.0.2.2\nunicast_src_ip 192.0.2.1', '192.0.2.1'],
@@ -53,11 +53,11 @@ describe('the source of adverts', () => {
     ['unicast_src_ip 192.0.2.1\nmcast_src_ip fe80::1', undefined],
     ['use_ipvlan 192.0.2.9/24', '192.0.2.9'],
     ['use_ipvlan 192.0.2.9/24\nunicast_src_ip 192.0.2.1', '192.0.2.1'],
-  ])('of %j is %s', (lines, source) => {
+  ])('with the lines %j, the source is %s', (lines, source) => {
     expect(parseInstanceWithLines(`${lines}\n${ipv4}`).instance.sourceAddress.value?.text).toBe(source);
   });
 
-  it('a peer may have a prefix length or a range after it, which do not count', () => {
+  it('a prefix length or range after a unicast peer is ignored, and an invalid peer is dropped', () => {
     const { instance } = parseInstanceWithLines(
       `unicast_peer {\n192.0.2.2/24\n192.0.2.3-9\n192.0.2.300\n}\n${ipv4}`,
     );

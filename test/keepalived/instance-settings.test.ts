@@ -2,8 +2,8 @@ import { describe, expect, it } from 'vitest';
 import { renderVrrpInstance } from '../vrrp-instance.ts';
 import { parseInstanceWithLines, parseKeepalivedConf } from './understand-text.ts';
 
-describe('a virtual interface', () => {
-  it('has a name and the octets of a MAC address', () => {
+describe('the interface settings of an instance', () => {
+  it('use_vmac is read with its interface name and MAC address', () => {
     const { instance } = parseInstanceWithLines('use_vmac virtual51 02:00:5e:01:02');
     expect(instance.virtualInterface).toMatchObject({
       kind: 'vmac',
@@ -14,7 +14,7 @@ describe('a virtual interface', () => {
   });
 
   it.each(['01:00:00:00:00:01', '00:00:5e:00:01:09', '02:00', '02:0:0:0:0:0:0', '02:00:00:00:00:1ff'])(
-    'does without a MAC address that cannot be one, with a message: %s',
+    'use_vmac drops and reports the invalid MAC address %s',
     (mac) => {
       const { instance, codes } = parseInstanceWithLines(`use_vmac ${mac}`);
       expect(instance.virtualInterface).not.toHaveProperty('mac');
@@ -22,7 +22,7 @@ describe('a virtual interface', () => {
     },
   );
 
-  it('is an ipvlan with an address and a mode, or never leaves FAULT', () => {
+  it('use_ipvlan is read with its address and mode, and without an address is reported as stuck in FAULT', () => {
     const { instance, codes } = parseInstanceWithLines('use_ipvlan 192.0.2.9/24 private');
     expect(instance.virtualInterface).toMatchObject({
       kind: 'ipvlan',
@@ -42,21 +42,21 @@ describe('a virtual interface', () => {
     'vrf red',
     'mcast_dst_ip 224.0.0.19\nunicast_peer {\n192.0.2.2\n}',
     'use_vmac\nunicast_peer {\n192.0.2.2\n}',
-  ])('or another setting that others exclude is said to have no effect: %s', (lines) => {
+  ])('a setting is reported as having no effect in %j', (lines) => {
     expect(parseInstanceWithLines(lines).codes).toContain('KP147');
   });
 });
 
 describe('skip_check_adv_addr', () => {
-  it('has a message where it says off, since Keepalived takes any boolean as on', () => {
+  it('off is reported, because Keepalived reads any value as on', () => {
     expect(parseInstanceWithLines('skip_check_adv_addr off').codes).toContain('KP107');
   });
 });
 
-describe('a script of global_defs', () => {
+describe('a startup_script or shutdown_script', () => {
   const parseGlobalDefs = (lines: string) => parseKeepalivedConf(`global_defs {\n${lines}\n}`).value.globals;
 
-  it('runs as its own user, else as the script_user that stands before it', () => {
+  it('runs as its own user, or else as the script_user of an earlier line', () => {
     expect(parseGlobalDefs('startup_script /a own').startupScript?.user).toEqual({ user: 'own' });
     expect(parseGlobalDefs('script_user u g\nstartup_script /a').startupScript?.user).toEqual({
       user: 'u',
@@ -65,7 +65,7 @@ describe('a script of global_defs', () => {
     expect(parseGlobalDefs('startup_script /a\nscript_user u').startupScript).not.toHaveProperty('user');
   });
 
-  it('loses its escapes twice up to 2.3.1 and once from 2.3.2 on, like the command of MISC_CHECK', () => {
+  it('is unescaped twice up to Keepalived 2.3.1 and once from 2.3.2, like misc_path', () => {
     const command = '"/a b\\\\ c"';
     const check = `real_server 192.0.2.2 80 {\nMISC_CHECK {\nmisc_path ${command}\n}\n}`;
     const text = `global_defs {\nstartup_script ${command}\n}\nvirtual_server 192.0.2.1 80 {\n${check}\n}`;
@@ -81,7 +81,7 @@ describe('a script of global_defs', () => {
     }
   });
 
-  it('has ten seconds, or what is said', () => {
+  it('has a timeout of 10 s, unless a valid timeout is configured', () => {
     expect(parseGlobalDefs('shutdown_script "/a b"').shutdownScript).toMatchObject({
       argv: ['/a', 'b'],
       timeoutSeconds: 10,
@@ -95,8 +95,8 @@ describe('a script of global_defs', () => {
   });
 });
 
-describe('a delay of an interface', () => {
-  it('is shortened, with a message, where an instance would take over before it is over', () => {
+describe('a delay in interface_up_down_delays', () => {
+  it('is reported if it is too long for the advert interval of an instance', () => {
     const delays = 'interface_up_down_delays {\neth0 1 5\n}';
     const { codes } = parseKeepalivedConf(`${delays}\n${renderVrrpInstance()}`);
     expect(codes).toContain('KP143');

@@ -9,7 +9,7 @@ test.each([
   ['eth0.100@eth0', 'eth0.100'],
   // The first letter of this interface name is a Cyrillic letter that looks like the Latin e.
   ['еth0', 'eth0'],
-])('an interface named %s is %s', (name, intendedName) => {
+])('the mistyped interface name %s gets the suggestion %s', (name, intendedName) => {
   for (const lines of [
     `interface ${name}\n${address}`,
     `interface eth1\ntrack_interface {\n${name} weight 10\n}\n${address}`,
@@ -22,6 +22,6 @@ test.each([
   }
 });
 
-test.each(['eth0', 'br-lan', 'сеть0', 'сос'])('nothing is said of an interface named %s', (name) => {
+test.each(['eth0', 'br-lan', 'сеть0', 'сос'])('the valid interface name %s causes no message', (name) => {
   expect(parseKeepalivedConf(buildInstanceBlock(`interface ${name}\n${address}`)).codes).toEqual([]);
 });

@@ -117,7 +117,7 @@ const testCases = Object.entries(lines).flatMap(([verbs, some]) =>
   some.map((line) => [line, ...verbs.split('/')] as [string, string, string]),
 );
 
-it.each(testCases)('the translation finds in %s: %s', (line, verbs) => {
+it.each(testCases)('the script line %j is classified by its use of Keepalived as %j', (line, verbs) => {
   const calls = findKeepalivedCalls(readScriptText(`#!/bin/bash\n${line}\n`));
   expect([...new Set(calls.map(({ call }) => call.verb))].join()).toBe(verbs);
   expect(calls.filter(({ at }) => at?.line !== 2)).toEqual([]);
@@ -132,7 +132,7 @@ function searchAsPreflight(file: string): string[] {
   return execFileSync('bash', ['-c', program, 'bash', file], { encoding: 'utf8' }).split('\n').slice(0, -1);
 }
 
-it('preflight finds each of these lines in a file on a node', () => {
+it('preflight classifies each sample script line by its use of Keepalived', () => {
   const file = join(directory, 'check.sh');
   // Start the script with a comment that is not valid UTF-8, to check that the remaining lines are still scanned.
   writeFileSync(file, Buffer.from(`# \xb2\xe2\n${testCases.map(([line]) => line).join('\n')}\n`, 'latin1'));
@@ -163,6 +163,6 @@ it.each([
   ['if bad; then\n  pkill keepalived\nfi\nexit 0', false],
   ['if bad; then pkill keepalived; else exit 1; fi', false],
   ['while bad; do pkill keepalived; worse && exit 1; done', false],
-])('what follows the command says whether the script fails: %j', (text, fails) => {
+])('the script %j is known to exit with a failure after it stops Keepalived: %s', (text, fails) => {
   expect(findKeepalivedCalls(readScriptText(text))).toMatchObject([{ call: { fails } }]);
 });

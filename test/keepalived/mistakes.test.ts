@@ -19,9 +19,9 @@ import {
   withSuggestion,
 } from './typical-mistakes.ts';
 
-describe('a mistake of which it is certain what was meant', () => {
+describe('a mistake with an obvious correction', () => {
   it.each(withSuggestion)(
-    '%s: is said once, at its words, and is gone with the suggestion',
+    'is reported once, at the wrong words, and the suggestion fixes it: %s',
     (_, text, code, words) => {
       // Ignore KP170, which only reports that the mistake also disables a check. dead-checks.test.ts tests KP170.
       const found = collectMessages(text).filter((mistake) => mistake.code !== 'KP170');
@@ -35,7 +35,7 @@ describe('a mistake of which it is certain what was meant', () => {
   );
 });
 
-it('every function that corrects a text has a row above', async () => {
+it('every function that suggests a correction is covered by a case in typical-mistakes.ts', async () => {
   const tracedFunctions = await traceSuggestingFunctions();
   // Look for the caller of suggestKeywordCorrection on the recorded call stacks. The function itself is never on them,
   // because it returns before the diagnostic is reported.
@@ -54,7 +54,7 @@ const buildInstanceWithMergeConflict = (first: string, second: string) =>
 
 const withoutSuggestion: readonly MistakeCase[] = [
   [
-    'a merge that nobody finished',
+    'merge conflict markers',
     buildInstanceWithMergeConflict('priority 100', 'priority 90'),
     'KP050',
     'lines 5 to 9',
@@ -65,12 +65,12 @@ const withoutSuggestion: readonly MistakeCase[] = [
     'KP160',
     'vrrp_instance VI_1',
   ],
-  ['a number sign in a password', buildInstanceWithPassword('auth_pass pa#ss'), 'KP056', '#'],
+  ['a # in a password', buildInstanceWithPassword('auth_pass pa#ss'), 'KP056', '#'],
   ['an exclamation mark in a password', buildInstanceWithPassword('auth_pass pass!'), 'KP056', '!'],
   ['a long password', buildInstanceWithPassword('auth_pass 123456789'), 'KP161', '123456789'],
   ['a space in a password', buildInstanceWithPassword('auth_pass one two'), 'KP161', 'one'],
   ['typographic quotes round a password', buildInstanceWithPassword('auth_pass “abc”'), 'KP161', '“abc”'],
-  ['an identifier out of range', buildInstanceBlock('virtual_router_id 999'), 'KP106', '999'],
+  ['a virtual_router_id out of range', buildInstanceBlock('virtual_router_id 999'), 'KP106', '999'],
   ['an address as interface', buildInstanceBlock('interface 192.0.2.1'), 'KP106', '192.0.2.1'],
   [
     'an address of the other family',
@@ -86,9 +86,14 @@ const withoutSuggestion: readonly MistakeCase[] = [
     'KP163',
     'chk_web',
   ],
-  ['the own interface', buildInstanceBlock('track_interface {\n    eth0\n  }'), 'KP168', 'eth0'],
   [
-    'a group of one',
+    'track_interface names the interface of the instance',
+    buildInstanceBlock('track_interface {\n    eth0\n  }'),
+    'KP168',
+    'eth0',
+  ],
+  [
+    'a sync group with one member',
     `vrrp_sync_group G {\n  group {\n    VI_1\n  }\n}\n${buildInstanceBlock()}`,
     'KP168',
     'vrrp_sync_group G',
@@ -135,22 +140,25 @@ const withoutSuggestion: readonly MistakeCase[] = [
     'KP167',
     '192.0.2.11',
   ],
-  ['parts of a second in version 2', buildInstanceBlock('advert_int 0.5'), 'KP107', '0.5'],
+  ['a fractional advert_int in version 2', buildInstanceBlock('advert_int 0.5'), 'KP107', '0.5'],
 ];
 
-describe('a mistake that needs a person', () => {
-  it.each(withoutSuggestion)('%s: is said once, at its words, with what to do', (_, text, code, words) => {
-    const found = collectMessages(text);
-    expect(found.map((diagnostic) => diagnostic.code)).toEqual([code]);
-    expect(getMarkedText(text, found[0]?.at)).toBe(words);
-    expect(found[0]?.detail).toMatch(/Keepalived/);
-    expect(found[0]?.help).toBeDefined();
-  });
+describe('a mistake without an automatic correction', () => {
+  it.each(withoutSuggestion)(
+    'is reported once, at the wrong words, with advice: %s',
+    (_, text, code, words) => {
+      const found = collectMessages(text);
+      expect(found.map((diagnostic) => diagnostic.code)).toEqual([code]);
+      expect(getMarkedText(text, found[0]?.at)).toBe(words);
+      expect(found[0]?.detail).toMatch(/Keepalived/);
+      expect(found[0]?.help).toBeDefined();
+    },
+  );
 });
 
-describe('every message of these', () => {
+describe('the message about a mistake', () => {
   const rows = [...withSuggestion, ...withoutSuggestion];
-  it.each(rows)('%s: is in all renderings', (_, text, code) => {
+  it.each(rows)('appears in text, JSON and SARIF output: %s', (_, text, code) => {
     const { diagnostics, sources } = translateSingleFile(text);
     expect(renderHuman(diagnostics, { sources })).toContain(`[${code}]: `);
     expect(renderJson(diagnostics)).toContain(`"code": "${code}"`);
@@ -166,7 +174,7 @@ describe('every message of these', () => {
     'auth_pass=hunter2',
     'auth_pass = hunter2',
     'auth_pass hunter2;',
-  ])('shows nothing of a password: %s', (line) => {
+  ])('does not show the password in %s', (line) => {
     const { diagnostics, sources } = translateSingleFile(buildInstanceWithPassword(line));
     const all =
       renderHuman(diagnostics, { sources }) +
@@ -176,27 +184,27 @@ describe('every message of these', () => {
   });
 });
 
-describe('what is no mistake', () => {
+describe('a valid configuration', () => {
   it.each([
     ['single quotes in a script', buildConfigurationWithScript("script '/bin/test -e /tmp/x'")],
-    ['a shell that is called', buildConfigurationWithScript(`script "/bin/sh -c 'ps ax | grep web'"`)],
+    ['a pipe inside sh -c', buildConfigurationWithScript(`script "/bin/sh -c 'ps ax | grep web'"`)],
     [
-      'a shell that opens a port',
+      '/dev/tcp inside bash -c',
       buildConfigurationWithScript(`script "/bin/bash -c '</dev/tcp/127.0.0.1/80'"`),
     ],
     [
-      'a user behind a notify script',
+      'a user name after a notify script',
       `${scriptSecurityGlobals}${buildInstanceBlock('notify_master "/bin/note.sh" root')}`,
     ],
     ['Chinese names with full-width brackets', buildInstanceBlock().replaceAll('VI_1', '实例（一）')],
     ['a sequence of = in a comment', `# =======\n${buildInstanceBlock()}`],
     [
-      'names that differ by their number',
+      'a script name that ends in a number',
       trackScriptDefinition.replace('chk_web', 'chk_1') + buildInstanceWithTrackScript('chk_1'),
     ],
     ['addresses without prefixes', buildInstanceBlock('', '    192.0.2.10\n    192.0.2.11')],
-    ['a comment behind a password', buildInstanceWithPassword('auth_pass abc # for all')],
-  ])('%s: nothing is said', (_, text) => {
+    ['a comment after a password', buildInstanceWithPassword('auth_pass abc # for all')],
+  ])('causes no message: %s', (_, text) => {
     expect(collectMessages(text).map(({ code }) => code)).toEqual([]);
   });
 });
@@ -214,7 +222,7 @@ it.each([
   ['</dev/tcp/127.0.0.1/80', 'opens it with /bin/sh', true],
   ['/usr/bin/test $(id -u) = 0', 'as an argument', true],
 ])(
-  'the command %s: the message and the plan say what Keepalived does',
+  'for the shell syntax in script "%s", the message says "%s", and the check is in the plan: %s',
   (command, expectedDetail, isInPlan) => {
     const check = `vrrp_script chk {\nscript "${command}"\n}\n`;
     const { plan, diagnostics } = translateNodes(
@@ -229,7 +237,7 @@ it.each([
 );
 
 it.each(['', 'FOO=1 /bin/true', '~/note.sh'])(
-  'notify_master "%s" is run neither by Keepalived nor by the plan',
+  'notify_master "%s", which Keepalived cannot run, gets no notify resource',
   (command) => {
     const { plan, diagnostics } = translateSingleFile(buildInstanceBlock(`notify_master "${command}"`));
     expect(diagnostics.map(({ code }) => code)).not.toContain('KP165');
@@ -237,7 +245,7 @@ it.each(['', 'FOO=1 /bin/true', '~/note.sh'])(
   },
 );
 
-it('a line that states what Keepalived does anyway is not warned of, though Keepalived refuses it', () => {
+it('vrrp_garp_interval and vrrp_gna_interval cause no message for 0, but do for an invalid value', () => {
   const buildGlobalDefsWithIntervals = (value: string) =>
     `global_defs {\nvrrp_garp_interval ${value}\nvrrp_gna_interval ${value}\n}\n`;
   const collectCodesForInterval = (value: string) =>
@@ -247,13 +255,13 @@ it('a line that states what Keepalived does anyway is not warned of, though Keep
   expect(collectCodesForInterval('x')).toEqual(['KP107', 'KP107']);
 });
 
-it('an instance without an address is one error, though Keepalived exits and nothing is left to translate', () => {
+it('a version 3 instance whose only VIP is invalid causes exactly one error, KP301', () => {
   const text = renderVrrpInstance({ addresses: ['x.x.x.x/24'], lines: ['version 3'] });
   const errors = translateSingleFile(text).diagnostics.filter(({ severity }) => severity === 'error');
   expect(errors.map(({ code }) => code)).toEqual(['KP301']);
 });
 
-it('ids after @ that no node has are one message with all places', () => {
+it('@node conditions that match no node are reported in one message that suggests --nodes', () => {
   const found = collectMessages(`${buildInstanceBlock()}@lb7 x\n@lb8 y\n@lb7 z\n`).filter(
     ({ code }) => code === 'KP119',
   );
@@ -262,7 +270,7 @@ it('ids after @ that no node has are one message with all places', () => {
   expect(found[0]?.help).toContain('--nodes lb7,lb8');
 });
 
-it('an indentation of no-break spaces is corrected at once, however many words it is', () => {
+it('one suggestion replaces all no-break spaces in the indentation of a line', () => {
   const space = '\u00a0';
   const [found] = collectMessages(buildInstanceBlock(`${space} ${space} ${space}priority 100`)).filter(
     ({ code }) => code === 'KP052',
@@ -270,7 +278,7 @@ it('an indentation of no-break spaces is corrected at once, however many words i
   expect(found?.suggestion?.text).toBe('     priority');
 });
 
-it('a mistake in a check that a missing file may track is reported', () => {
+it('a mistake in an untracked vrrp_script is reported if a missing include file may track it', () => {
   const check = 'vrrp_script chk {\nscript "pidof nginx | grep -q 1"\n}\n';
   const codes = translateSingleFile(`include tracked.conf\n${check}${renderVrrpInstance()}`).diagnostics.map(
     ({ code }) => code,

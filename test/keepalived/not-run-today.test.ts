@@ -45,16 +45,19 @@ it.each<[Release, string, boolean, string[]]>([
   ['2.2.1', 'track_bfd', true, []],
   ['2.2.2', 'track_bfd', false, []],
   ['2.1.5', 'track_process', false, []],
-])('%s and %s in a member of a sync group: it is lost: %s', (release, list, isLost, others) => {
-  expect(collectNotRunDiagnostics(buildSyncGroupWithTracking(list), release)).toEqual([isLost, others]);
-});
+])(
+  'Keepalived %s is reported as not running the %s of a sync group member: %s',
+  (release, list, isLost, others) => {
+    expect(collectNotRunDiagnostics(buildSyncGroupWithTracking(list), release)).toEqual([isLost, others]);
+  },
+);
 
-it('a check that a release loses stays in the translation', () => {
+it('a track_file that Keepalived 2.1.5 fails to run is kept in the parsed instance', () => {
   const [member] = parseKeepalivedConf(buildSyncGroupWithTracking('track_file'), '2.1.5').value.instances;
   expect(member?.trackFiles).toMatchObject([{ name: 'chk', weight: 0 }]);
 });
 
-it('2.1 loses no check that the group tracks too or whose weight counts, and those of an address owner', () => {
+it('Keepalived 2.1.5 is reported as losing the check of an address owner, but not with group tracking', () => {
   const isCheckIgnoredByRelease215 = (text: string) => collectNotRunDiagnostics(text, '2.1.5')[0];
   expect(
     isCheckIgnoredByRelease215(
@@ -89,15 +92,18 @@ it.each<[Release, string, boolean]>([
   ['2.4.3', '192.0.2.8', false],
   ['2.4.3', '2001:db8::8', false],
   ['2.4.3', 'fe80::8', true],
-])('%s and unicast from %s without an interface: it does not run: %s', (release, source, isNotRun) => {
-  const [peer, address] = source.includes(':')
-    ? ['2001:db8::9', 'fe80::5/64']
-    : ['192.0.2.9', '192.0.2.5/24'];
-  const lines = `unicast_src_ip ${source}\nunicast_peer {\n${peer}\n}`;
-  const text = renderVrrpInstance({ lines, addresses: [`${address} dev eth0`] });
-  expect(collectNotRunDiagnostics(text.replace('interface eth0\n', ''), release)[0]).toBe(isNotRun);
-  expect(collectNotRunDiagnostics(text, release)[0]).toBe(false);
-});
+])(
+  'Keepalived %s is reported as not running a unicast instance with source %s and no interface: %s',
+  (release, source, isNotRun) => {
+    const [peer, address] = source.includes(':')
+      ? ['2001:db8::9', 'fe80::5/64']
+      : ['192.0.2.9', '192.0.2.5/24'];
+    const lines = `unicast_src_ip ${source}\nunicast_peer {\n${peer}\n}`;
+    const text = renderVrrpInstance({ lines, addresses: [`${address} dev eth0`] });
+    expect(collectNotRunDiagnostics(text.replace('interface eth0\n', ''), release)[0]).toBe(isNotRun);
+    expect(collectNotRunDiagnostics(text, release)[0]).toBe(false);
+  },
+);
 
 // According to Keepalived's source code, enable_script_security makes keepalived_script the default user from 1.3.6 on.
 // The tests in test/daemon confirm this for 2.2.7 with the real daemon.
@@ -108,21 +114,24 @@ it.each<[Release, string, string | undefined]>([
   ['2.2.8', 'script_user nobody', 'nobody'],
   ['2.2.8', 'notify_fifo /run/fifo', undefined],
   ['2.2.8', 'notify_fifo /run/fifo root', 'keepalived_script'],
-])('%s and script security behind "%s": the user of all scripts is %s', (release, before, user) => {
-  const secure = `global_defs {\n${before}\nenable_script_security\n}\n`;
-  const texts = [
-    script + renderVrrpInstance({ lines: buildTrackingBlock('track_script') }),
-    renderVrrpInstance({ lines: 'notify_master "/usr/bin/note"' }),
-  ];
-  for (const text of texts) {
-    const { value, codes } = parseKeepalivedConf(secure + text, release);
-    const calls = [...value.scripts, ...value.instances.flatMap(({ notifyScripts }) => notifyScripts)];
-    expect(calls.map((call) => call.user?.user)).toEqual([user]);
-    expect(codes.includes('KP158')).toBe(user === 'keepalived_script');
-  }
-});
+])(
+  'in Keepalived %s, enable_script_security after "%s" sets the default script user to %s',
+  (release, before, user) => {
+    const secure = `global_defs {\n${before}\nenable_script_security\n}\n`;
+    const texts = [
+      script + renderVrrpInstance({ lines: buildTrackingBlock('track_script') }),
+      renderVrrpInstance({ lines: 'notify_master "/usr/bin/note"' }),
+    ];
+    for (const text of texts) {
+      const { value, codes } = parseKeepalivedConf(secure + text, release);
+      const calls = [...value.scripts, ...value.instances.flatMap(({ notifyScripts }) => notifyScripts)];
+      expect(calls.map((call) => call.user?.user)).toEqual([user]);
+      expect(codes.includes('KP158')).toBe(user === 'keepalived_script');
+    }
+  },
+);
 
-it('says nothing of the account where each script has a user, or none is run', () => {
+it('there is no warning about the keepalived_script user if each script has a user or is not tracked', () => {
   const secure = 'global_defs {\nenable_script_security\n}\n';
   const scriptRunAsRoot =
     script.replace('}', 'user root\n}') + renderVrrpInstance({ lines: buildTrackingBlock('track_script') });
@@ -130,7 +139,7 @@ it('says nothing of the account where each script has a user, or none is run', (
   expect(collectNotRunDiagnostics(secure + script + renderVrrpInstance(), '2.2.8')[0]).toBe(false);
 });
 
-it('counts the scripts of checkers, which nothing changes', () => {
+it('the warning about the keepalived_script user also counts notify_up and MISC_CHECK scripts', () => {
   const server =
     'virtual_server 192.0.2.1 80 {\nprotocol TCP\nlb_algo rr\nlb_kind DR\nreal_server 192.0.2.2 80 {\nnotify_up /usr/bin/up\nMISC_CHECK {\nmisc_path /usr/bin/chk\n}\n}\n}\n';
   const { diagnostics } = parseKeepalivedConf(`global_defs {\nenable_script_security\n}\n${server}`);

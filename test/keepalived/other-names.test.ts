@@ -21,16 +21,19 @@ it.each<[Release, string, string, string]>([
   ['2.2.8', '', 'track_script chk {\nscript /usr/bin/chk\n}', 'vrrp_script'],
   ['2.2.8', '', 'track_process chk {\nprocess nginx\n}', 'vrrp_track_process'],
   ['2.2.8', 'vrrp_sync_group G', 'bfd_instance {\nchk\n}', 'track_bfd'],
-])('%s in "%s": the message about %j says %s', (release, block, lines, name) => {
-  const { diagnostics } = parseKeepalivedConf(block === '' ? lines : `${block} {\n${lines}\n}`, release);
-  expect(diagnostics.flatMap(({ suggestion }) => suggestion?.text ?? [])).toEqual([name]);
-});
+])(
+  'for Keepalived %s and the block "%s", %j gets the suggested keyword %s',
+  (release, block, lines, name) => {
+    const { diagnostics } = parseKeepalivedConf(block === '' ? lines : `${block} {\n${lines}\n}`, release);
+    expect(diagnostics.flatMap(({ suggestion }) => suggestion?.text ?? [])).toEqual([name]);
+  },
+);
 
 it.each([
   ['priority 9', 'global_defs'],
   ['script /usr/bin/chk', 'global_defs'],
   ['vrrp_script chk {\nscript /usr/bin/chk\n}', 'vrrp_instance A'],
-])('%j has no other name in %s', (lines, block) => {
+])('the misplaced line %j in %s is reported without a suggested keyword', (lines, block) => {
   const { diagnostics } = parseKeepalivedConf(`${block} {\n${lines}\n}`);
   expect(diagnostics.length).toBeGreaterThan(0);
   expect(diagnostics.flatMap(({ suggestion }) => suggestion?.text ?? [])).toEqual([]);
@@ -39,7 +42,7 @@ it.each([
 it.each<[Release, string[]]>([
   ['2.0.20', ['KP150']],
   ['2.1.0', []],
-])('%s: a check whose definition has another name is no second message', (release, codes) => {
+])('a tracked track_file block in Keepalived %s causes only the messages %j', (release, codes) => {
   const tracking = renderVrrpInstance({ lines: 'track_file {\nchk\n}' });
   expect(parseKeepalivedConf(`track_file chk {\nfile /run/chk\n}\n${tracking}`, release).codes).toEqual(
     codes,

@@ -5,7 +5,7 @@ function parseVrrpScriptWithLines(lines: string) {
   return parseKeepalivedConf(`vrrp_script chk {\nscript "/bin/check"\n${lines}\n}`).value.scripts[0];
 }
 
-describe('numbers with rubbish behind them', () => {
+describe('a malformed or out-of-range number', () => {
   it.each([
     ['rise 2x', 'rise', 2],
     ['rise 5\nrise x', 'rise', 1],
@@ -18,22 +18,22 @@ describe('numbers with rubbish behind them', () => {
     ['interval 4\ninterval 5000', 'intervalMs', 4000],
     ['timeout 2s', 'timeoutMs', 2000],
     ['interval 3\ntimeout -1', 'timeoutMs', 3000],
-  ] as const)('in a vrrp_script %j makes %s %i: the digits before it count', (lines, field, value) => {
+  ] as const)('in the vrrp_script lines %j sets %s to %i', (lines, field, value) => {
     expect(parseVrrpScriptWithLines(lines)?.[field]).toBe(value);
   });
 
-  it('spoil an identifier and a priority, whose readers are strict', () => {
+  it('is discarded in priority and virtual_router_id', () => {
     expect(parseInstanceWithLines('priority 150\npriority 200x').instance.priority.value).toBe(100);
     expect(parseInstanceWithLines('virtual_router_id 52x').instance.virtualRouterId.value).toBe(1);
   });
 
-  it('count in down_timer_adverts, of the instance and of global_defs', () => {
+  it('is read up to the first letter in down_timer_adverts and vrrp_down_timer_adverts', () => {
     expect(parseInstanceWithLines('down_timer_adverts 7x').instance.downTimerAdverts.value).toBe(7);
     const globals = 'global_defs {\nvrrp_down_timer_adverts 4x\n}';
     expect(parseInstanceWithLines('', globals).instance.downTimerAdverts.value).toBe(4);
   });
 
-  it('count in the weight of a track entry; one out of range leaves the definition’s', () => {
+  it('in a track_script weight is read up to the first letter, and 255 falls back to the vrrp_script weight', () => {
     const script = 'vrrp_script chk {\nscript "/bin/check"\nweight -300\n}';
     const parseTrackScriptEntry = (entry: string) =>
       parseInstanceWithLines(`track_script {\n${entry}\n}`, script).instance.trackScripts[0];
@@ -43,14 +43,14 @@ describe('numbers with rubbish behind them', () => {
   });
 });
 
-describe('seconds', () => {
+describe('an unusual advert_int', () => {
   it.each([
     ['advert_int 1s', 1000],
     ['advert_int 20000s', 1000],
     ['version 3\nadvert_int 20000s', 20],
     ['version 3\nadvert_int .015', 20],
     ['version 3\nadvert_int 0', 1000],
-  ])('%j: the point moves six places before the rubbish is isolated: %i ms', (lines, milliseconds) => {
+  ])('in %j is read as %i ms, as Keepalived does', (lines, milliseconds) => {
     expect(parseInstanceWithLines(lines).instance.advertIntervalMs.value).toBe(milliseconds);
   });
 });

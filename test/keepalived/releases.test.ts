@@ -22,15 +22,18 @@ const rows = [...instanceCases, ...scriptCases];
  */
 const ignoredCodes = new Set(['KP115', 'KP130', 'KP165', 'KP168']);
 
-describe('a node', () => {
-  it.each(rows)('is understood as measured (%s) for %s: %s', (_, release, text, getValue, value, codes) => {
-    const { value: configuration, diagnostics } = parseAsRelease(text, release);
-    expect(getValue(configuration)).toEqual(value);
-    const actualCodes = diagnostics.map(({ code }) => code).filter((code) => !ignoredCodes.has(code));
-    expect(actualCodes).toEqual(codes);
-  });
+describe('the interpretation for a Keepalived release', () => {
+  it.each(rows)(
+    'agrees with the evidence (%s) on how %s reads %j',
+    (_, release, text, getValue, value, codes) => {
+      const { value: configuration, diagnostics } = parseAsRelease(text, release);
+      expect(getValue(configuration)).toEqual(value);
+      const actualCodes = diagnostics.map(({ code }) => code).filter((code) => !ignoredCodes.has(code));
+      expect(actualCodes).toEqual(codes);
+    },
+  );
 
-  it('is told with which release a keyword would be read', () => {
+  it('suggests --keepalived for a keyword that only another known release accepts', () => {
     const newer = parseAsRelease(buildInstanceBlock('auth_hmac'), '2.2.7').diagnostics[0];
     expect(newer?.summary).toBe(
       "keepalived 2.2.7 does not know 'auth_hmac' in vrrp_instance: it is known since 2.4.0",

@@ -49,7 +49,7 @@ function fits(logged: string, { words }: ScriptCommand): boolean {
   return rest.length === 0 ? logged === known : `${logged}|`.startsWith(known);
 }
 
-it('every command that bash runs is among those that may run, and a certain command does run', {
+it('the script reader predicts every command that bash runs, and bash runs each one predicted as certain', {
   timeout: 1_800_000,
 }, () => {
   const seed = Number(process.env['KP2PCM_SEED'] ?? 1);

@@ -9,7 +9,7 @@ const buildExpectedPingCheck = (host: string, source?: string) => ({
   ...(source && { source }),
 });
 
-describe('a command that looks after something is recognised', () => {
+describe('a track script command', () => {
   it.each([
     [['killall', '-0', 'haproxy'], buildExpectedServiceCheck('haproxy', true)],
     [['/usr/bin/killall', '-q', '-s', '0', 'nginx'], buildExpectedServiceCheck('nginx', true)],
@@ -34,7 +34,7 @@ describe('a command that looks after something is recognised', () => {
       ['ping6', '-c1', '-I', '2001:db8::1', '2001:db8::2'],
       buildExpectedPingCheck('2001:db8::2', '2001:db8::1'),
     ],
-  ])('%j', (argv, expected) => {
+  ])('%j is recognised as a service check or a ping', (argv, expected) => {
     expect(recogniseServiceOrPingCheck({ argv })).toEqual(expected);
   });
 
@@ -65,7 +65,7 @@ describe('a command that looks after something is recognised', () => {
       [['systemctl', 'is-active', text]],
       [['ping', '-c1', text]],
     ]),
-  ])('but not %j, which may do more', (argv) => {
+  ])('%j is not recognised as a simple service check or ping', (argv) => {
     expect(recogniseServiceOrPingCheck({ argv })).toBeUndefined();
   });
 });

@@ -5,7 +5,7 @@ import { parseKeepalivedConf } from './understand-text.ts';
 const script = 'vrrp_script chk {\nscript "/bin/check"\nweight -20\n}';
 
 describe('a sync group', () => {
-  it('has no weights of its own when a member owns its addresses: they become hard conditions', () => {
+  it('sets its tracking weights to 0, with a message, if a member is the address owner', () => {
     const group =
       'vrrp_sync_group G {\ngroup {\nVI_1\nVI_2\n}\ntrack_script {\nchk\n}\ntrack_interface {\neth1 weight 5\n}\n}';
     const parseGroupWithMemberLines = (lines: string) =>
@@ -21,7 +21,7 @@ describe('a sync group', () => {
     expect(parseGroupWithMemberLines('priority 255').codes).toContain('KP107');
   });
 
-  it('ends with its second list of members, which is skipped', () => {
+  it('skips a second group block and all lines after it, with a message', () => {
     const group = 'vrrp_sync_group G {\ngroup {\nVI_1\n}\ngroup {\nVI_2\n}\nnotify_master /bin/lost\n}';
     const { value, codes } = parseKeepalivedConf(
       [group, renderVrrpInstance(), renderVrrpInstance({ id: 2 })].join('\n'),
@@ -31,7 +31,7 @@ describe('a sync group', () => {
     expect(codes).toContain('KP105');
   });
 
-  it('may have an empty list of members before the one that counts', () => {
+  it('uses the second group block if the first one is empty', () => {
     const group = 'vrrp_sync_group G {\ngroup {\n}\ngroup {\nVI_2\n}\n}';
     const { value } = parseKeepalivedConf([group, renderVrrpInstance({ id: 2 })].join('\n'));
     expect(value.syncGroups[0]?.members).toEqual(['VI_2']);

@@ -62,8 +62,8 @@ export type MistakeCase = readonly [string, string, string, string];
 
 export const withSuggestion: readonly MistakeCase[] = [
   ['nopreempt with state MASTER', buildInstanceBlock('state MASTER\nnopreempt'), 'KP109', 'nopreempt'],
-  ['a small state', buildInstanceBlock('state backup'), 'KP107', 'backup'],
-  ['a state of another product', buildInstanceBlock('state SLAVE'), 'KP107', 'SLAVE'],
+  ['a state in lower case', buildInstanceBlock('state backup'), 'KP107', 'backup'],
+  ['state SLAVE', buildInstanceBlock('state SLAVE'), 'KP107', 'SLAVE'],
   [
     'a keyword that has another name in this release',
     buildInstanceBlock('nopreempt\nthread_timer_expired 200'),
@@ -109,7 +109,7 @@ export const withSuggestion: readonly MistakeCase[] = [
     '"/bin/true >/dev/null 2>&1"',
   ],
   [
-    'a device of bash',
+    '/dev/tcp without bash',
     buildConfigurationWithScript('script "</dev/tcp/127.0.0.1/80"'),
     'KP162',
     '"</dev/tcp/127.0.0.1/80"',
@@ -127,7 +127,7 @@ export const withSuggestion: readonly MistakeCase[] = [
     'chk_web, chk_db',
   ],
   [
-    'a weight without its word',
+    'a weight without the keyword weight',
     trackScriptDefinition + buildInstanceWithTrackScript('chk_web 5'),
     'KP116',
     '5',
@@ -155,10 +155,10 @@ export const withSuggestion: readonly MistakeCase[] = [
     '\u0435th0',
   ],
   ['an alias as device', buildInstanceBlock('', '    192.0.2.10/24 dev eth0:1'), 'KP106', 'eth0:1'],
-  ['a semicolon at a number', buildInstanceBlock('priority 100;'), 'KP053', '100;'],
-  ['a semicolon at an identifier', buildInstanceBlock('virtual_router_id 51;'), 'KP106', '51;'],
-  ['a semicolon at an interface', buildInstanceBlock('interface eth0;'), 'KP106', 'eth0;'],
-  ['a semicolon at an address', buildInstanceBlock('', '    192.0.2.10/24;'), 'KP053', '192.0.2.10/24;'],
+  ['a semicolon after a number', buildInstanceBlock('priority 100;'), 'KP053', '100;'],
+  ['a semicolon after virtual_router_id', buildInstanceBlock('virtual_router_id 51;'), 'KP106', '51;'],
+  ['a semicolon after an interface', buildInstanceBlock('interface eth0;'), 'KP106', 'eth0;'],
+  ['a semicolon after an address', buildInstanceBlock('', '    192.0.2.10/24;'), 'KP053', '192.0.2.10/24;'],
   ['a semicolon behind quotes', buildConfigurationWithScript('script "/bin/true";'), 'KP053', ';'],
   ['= between keyword and value', buildInstanceBlock('priority = 100'), 'KP053', '= 100'],
   ['= without spaces', buildInstanceBlock('priority=100'), 'KP053', 'priority=100'],
@@ -196,7 +196,7 @@ export const withSuggestion: readonly MistakeCase[] = [
     '192.0.2.10 netmask 255.255.255.0',
   ],
   [
-    'single quotes at a number',
+    'single quotes around a number',
     `${scriptSecurityGlobals}vrrp_script chk_web {\n  script "/bin/true"\n  weight '5'\n}\n${buildInstanceWithTrackScript('chk_web')}`,
     'KP054',
     "'5'",
@@ -224,13 +224,13 @@ export const withSuggestion: readonly MistakeCase[] = [
     'delay _loop',
   ],
   [
-    'a small auth_type',
+    'an auth_type in lower case',
     buildInstanceBlock('authentication {\n  auth_type pass\n  auth_pass x\n  }'),
     'KP107',
     'pass',
   ],
   [
-    'a state taken for a user',
+    'a state in the position of the user name',
     `${scriptSecurityGlobals}${buildInstanceBlock('notify_master /bin/note.sh master')}`,
     'KP113',
     'master',
@@ -241,7 +241,12 @@ export const withSuggestion: readonly MistakeCase[] = [
     'KP105',
     'vrrp_instance VI 2',
   ],
-  ['a space for _', `${buildInstanceBlock()}${secondInstance.replace('_i', ' i')}`, 'KP101', 'vrrp instance'],
+  [
+    'a space instead of _',
+    `${buildInstanceBlock()}${secondInstance.replace('_i', ' i')}`,
+    'KP101',
+    'vrrp instance',
+  ],
   [
     'no } at the end of a list',
     `${buildInstanceBlock().replace(/ {2}\}\n\}/, '}')}${secondInstance}`,
@@ -254,7 +259,7 @@ export const withSuggestion: readonly MistakeCase[] = [
     'KP041',
     'vrrp_instance VI_1',
   ],
-  ['a } too many', buildInstanceBlock().replace('  virtual_ip', '  }\n  virtual_ip'), 'KP040', '}'],
+  ['an extra }', buildInstanceBlock().replace('  virtual_ip', '  }\n  virtual_ip'), 'KP040', '}'],
   [
     'a misspelt list',
     buildInstanceBlock().replace('_ipa', '_iap') + secondInstance,

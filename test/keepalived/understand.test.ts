@@ -3,7 +3,7 @@ import { parseInstanceWithLines, parseKeepalivedConf } from './understand-text.t
 
 const oneAddress = 'virtual_ipaddress {\n10.0.0.5/24\n}';
 
-describe('priority and state', () => {
+describe('the priority and state of an instance', () => {
   it.each([
     ['', 100],
     ['priority 150', 150],
@@ -14,7 +14,7 @@ describe('priority and state', () => {
     ['state MASTER', 255],
     ['state MASTER\npriority 90', 90],
     ['state BACKUP', 100],
-  ])('%j gives %i', (lines, priority) => {
+  ])('the lines %j give the priority %i', (lines, priority) => {
     expect(parseInstanceWithLines(lines).instance.priority.value).toBe(priority);
   });
 
@@ -22,14 +22,14 @@ describe('priority and state', () => {
     ['state MASTER\nstate BACKUP', 'MASTER', 'vrrp_instance VI_1/state'],
     ['state BACKUP\nstate MASTER', 'MASTER', 'vrrp_instance VI_1/state'],
     ['state master', 'BACKUP', 'vrrp_instance VI_1/state'],
-  ])('%j is %s, and one line is ignored', (lines, state, path) => {
+  ])('the lines %j give the state %s, and one state line is ignored', (lines, state, path) => {
     const { instance, ignored } = parseInstanceWithLines(lines);
     expect(instance.state.value).toBe(state);
     expect(ignored).toEqual([path]);
   });
 });
 
-describe('timers', () => {
+describe('VRRP adverts', () => {
   it.each([
     ['advert_int 0.3', 1000],
     ['advert_int 1.6', 2000],
@@ -37,11 +37,11 @@ describe('timers', () => {
     ['version 3\nadvert_int 60', 40_950],
     ['advert_int 1s', 1000],
     ['advert_int 300', 1000],
-  ])('%j is %i ms', (lines, milliseconds) => {
+  ])('the lines %j give an interval of %i ms', (lines, milliseconds) => {
     expect(parseInstanceWithLines(lines).instance.advertIntervalMs.value).toBe(milliseconds);
   });
 
-  it('an IPv6 instance speaks version 3 whatever vrrp_version says', () => {
+  it('an IPv6 instance uses version 3 despite vrrp_version 2', () => {
     const globals = 'global_defs {\nvrrp_version 2\n}';
     expect(parseInstanceWithLines('virtual_ipaddress {\nfe80::1\n}', globals).instance.version.value).toBe(3);
   });
@@ -54,13 +54,13 @@ describe('preemption', () => {
     ['nopreempt\npreempt', true, []],
     ['state MASTER\npriority 90\nnopreempt', true, ['KP109']],
     ['priority 255\nnopreempt', true, ['KP109']],
-  ])('%j preempts: %s', (lines, preempts, codes) => {
+  ])('is enabled with the lines %j: %s', (lines, preempts, codes) => {
     const read = parseInstanceWithLines(lines);
     expect(read.instance.preempts.value).toBe(preempts);
     expect(read.codes).toEqual(codes);
   });
 
-  it('preempt_delay does not count next to nopreempt or state MASTER', () => {
+  it('preempt_delay has no effect together with nopreempt or state MASTER', () => {
     expect(parseInstanceWithLines('preempt_delay 5').instance.preemptDelayMs.value).toBe(5000);
     expect(parseInstanceWithLines('preempt_delay 5\nnopreempt').instance.preemptDelayMs.value).toBe(0);
     expect(parseInstanceWithLines('preempt_delay 5\nstate MASTER').ignored).toEqual([
@@ -69,7 +69,7 @@ describe('preemption', () => {
   });
 });
 
-describe('scripts', () => {
+describe('a vrrp_script', () => {
   const parseVrrpScriptBlock = (lines: string) => parseKeepalivedConf(`vrrp_script chk {\n${lines}\n}`);
   it.each([
     ['script "/usr/bin/killall -0 haproxy"', ['/usr/bin/killall', '-0', 'haproxy']],
@@ -78,11 +78,11 @@ describe('scripts', () => {
     ['script "/x a\\\\ b"', ['/x', 'a b']],
     ['script "</run/up"', ['test', '-r', '/run/up']],
     ['script "/x $HOME | cat"', ['/x', '$HOME', '|', 'cat']],
-  ])('%j runs %j', (line, argv) => {
+  ])('with %j runs the command %j', (line, argv) => {
     expect(parseVrrpScriptBlock(line).value.scripts[0]?.argv).toEqual(argv);
   });
 
-  it('an unquoted command loses its arguments', () => {
+  it('loses the arguments of an unquoted command, with a message', () => {
     const { value, codes } = parseVrrpScriptBlock('script /usr/bin/killall -0 haproxy');
     expect(value.scripts[0]?.argv).toEqual(['/usr/bin/killall']);
     expect(codes).toContain('KP113');
@@ -98,11 +98,11 @@ describe('scripts', () => {
     ['rise 2\nfall 3', { rise: 2, fall: 3 }],
     ['user nobody nogroup', { user: { user: 'nobody', group: 'nogroup' } }],
     ['user nobody :nogroup', { user: { user: 'nobody', group: 'nogroup' } }],
-  ])('%j', (lines, expected) => {
+  ])('with the lines %j has the settings %j', (lines, expected) => {
     expect(parseVrrpScriptBlock(`script /bin/true\n${lines}`).value.scripts[0]).toMatchObject(expected);
   });
 
-  it('without a command is removed, and whatever tracks it finds nothing', () => {
+  it('without a command is removed, and so is its track_script entry', () => {
     const { value, codes } = parseKeepalivedConf(
       'vrrp_script chk {\ninterval 1\n}\nvrrp_instance VI_1 {\ninterface e\nvirtual_router_id 1\ntrack_script {\nchk\n}\n}',
     );
@@ -111,7 +111,7 @@ describe('scripts', () => {
     expect(codes).toEqual(['KP114', 'KP112']);
   });
 
-  it('must be defined before they are tracked', () => {
+  it('must be defined before the instance that tracks it', () => {
     const tracking =
       'vrrp_instance VI_1 {\ninterface e\nvirtual_router_id 1\ntrack_script {\nchk weight 5\n}\n}\n';
     const script = 'vrrp_script chk {\nscript /bin/true\nweight -3\n}\n';
@@ -122,7 +122,7 @@ describe('scripts', () => {
   });
 });
 
-describe('track entries', () => {
+describe('a tracking list', () => {
   const script =
     'vrrp_script chk {\nscript /bin/true\nweight -20 reverse\n}\nvrrp_script other {\nscript /bin/true\n}';
   const parseTrackScriptEntries = (entries: string) =>
@@ -138,21 +138,21 @@ describe('track entries', () => {
     ['chk reverse', []],
     ['chk weight 1\nchk weight 2', [{ weight: 1 }]],
     ['other\nchk', [{ name: 'other', weight: 0 }, { name: 'chk' }]],
-  ])('%j', (entries, expected) => {
+  ])('track_script { %j } is read as %j', (entries, expected) => {
     const { instance } = parseTrackScriptEntries(entries);
     expect(instance.trackScripts).toHaveLength(expected.length);
     expect(instance.trackScripts).toMatchObject(expected);
   });
 
-  it('naming the own interface is ignored', () => {
+  it('track_interface ignores the interface of the instance itself', () => {
     expect(
       parseInstanceWithLines('track_interface {\neth0\neth1 weight -5\n}').instance.trackInterfaces,
     ).toMatchObject([{ name: 'eth1', weight: -5 }]);
   });
 });
 
-describe('nesting as Keepalived has it', () => {
-  it('the block of an unknown keyword closes the instance around it', () => {
+describe('block nesting follows Keepalived:', () => {
+  it('the closing brace of an unknown block ends the vrrp_instance around it', () => {
     const { value, codes } = parseKeepalivedConf(
       `vrrp_instance VI_1 {\ninterface e\nvirtual_router_id 1\nvirtual_ip {\npriority 7\n}\n${oneAddress}\n}`,
     );
@@ -160,7 +160,7 @@ describe('nesting as Keepalived has it', () => {
     expect(codes).toEqual(['KP102']);
   });
 
-  it('a block among entries is not said to be of an unknown keyword', () => {
+  it('a block inside track_script is reported as misplaced, not as an unknown keyword', () => {
     const { diagnostics } = parseKeepalivedConf(
       'vrrp_instance VI_1 {\ntrack_script {\nvirtual_ipaddress {\n192.0.2.1\n}\n}\n}',
     );
@@ -170,14 +170,14 @@ describe('nesting as Keepalived has it', () => {
     expect(`${found?.summary} ${found?.detail}`).not.toMatch(/unknown|not know/);
   });
 
-  it('a keyword of the top level is known at it, not in it', () => {
+  it('the help for a top-level keyword inside an instance says "at the top level"', () => {
     const { diagnostics } = parseKeepalivedConf('vrrp_instance VI_1 {\nbfd_instance x\n}');
     expect(diagnostics.find(({ code }) => code === 'KP101')?.help).toBe(
       "Keepalived knows 'bfd_instance' at the top level",
     );
   });
 
-  it('at the top level it costs only its own lines', () => {
+  it('an unknown top-level block does not affect the instance after it', () => {
     const { value, codes } = parseKeepalivedConf(
       `nonsense {\na 1\n}\nvrrp_instance VI_1 {\ninterface e\nvirtual_router_id 1\n${oneAddress}\n}`,
     );
@@ -201,7 +201,7 @@ describe('nesting as Keepalived has it', () => {
     },
   );
 
-  it('a second instance of a name is skipped, whatever stands in it', () => {
+  it('a second instance with the same name is skipped and gets one message', () => {
     const text =
       'vrrp_instance VI_1 {\ninterface e\nvirtual_router_id 1\nvirtual_ipaddress {\n10.0.0.5\n}\n}\n';
     const { value, codes } = parseKeepalivedConf(text + text);
@@ -209,12 +209,12 @@ describe('nesting as Keepalived has it', () => {
     expect(codes).toEqual(['KP105']);
   });
 
-  it('two keywords on a line are one', () => {
+  it('a second keyword on the same line is ignored', () => {
     expect(parseInstanceWithLines('state MASTER priority 120').instance.priority.value).toBe(255);
   });
 });
 
-describe('what Keepalived refuses', () => {
+describe('an instance that Keepalived refuses', () => {
   it.each([
     ['vrrp_instance V {\ninterface e\n}', 'vrrp_instance V has no valid virtual_router_id'],
     [
@@ -227,17 +227,17 @@ describe('what Keepalived refuses', () => {
       'vrrp_instance V {\ninterface e\nvirtual_router_id 9\n}\nvrrp_instance W {\ninterface e\nvirtual_router_id 9\n}',
       'vrrp_instance W has the same virtual_router_id and interface as V',
     ],
-  ])('%j', (text, summary) => {
+  ])('%j is reported with "%s"', (text, summary) => {
     expect(parseKeepalivedConf(text).summaries).toContain(summary);
   });
 });
 
-describe('unknown keywords', () => {
+describe('a misspelt keyword', () => {
   it.each([
     ['vrrp_instance V {\ninterface e\nvirtual_router_id 9\nvirtual_ipadress {\n}\n}', 'virtual_ipaddress'],
     ['vrrp_instance V {\ninterface e\nvirtual_router_id 9\npriorty 7\n}', 'priority'],
     ['vrrp_scipt x {\n}', 'vrrp_script'],
-  ])('%j: did you mean %s', (text, intendedKeyword) => {
+  ])('in %j gets the suggestion %s', (text, intendedKeyword) => {
     const { diagnostics } = parseKeepalivedConf(text);
     expect(diagnostics.map(({ suggestion }) => suggestion?.text)).toEqual([intendedKeyword]);
   });

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { parseInstanceWithLines } from './understand-text.ts';
 
-describe('the options of an address', () => {
+describe('virtual_ipaddress:', () => {
   const parseVipEntry = (entry: string) => parseInstanceWithLines(`virtual_ipaddress {\n${entry}\n}`);
   it.each([
     ['10.0.0.5', { prefixLength: 32 }],
@@ -18,7 +18,7 @@ describe('the options of an address', () => {
       '10.0.0.5/24 peer 10.0.0.9 no_track noprefixroute',
       { prefixLength: 32, noTrack: true, noPrefixRoute: true, unusual: ['peer 10.0.0.9'] },
     ],
-  ])('%j', (entry, expected) => {
+  ])('the entry %j is read as %j', (entry, expected) => {
     const { instance } = parseVipEntry(entry);
     expect(instance.addresses).toHaveLength(1);
     expect(instance.addresses[0]).toMatchObject(expected);
@@ -29,27 +29,27 @@ describe('the options of an address', () => {
     ['eth0', 'KP110'],
     ['10.0.0.5 label a-label-of-16-chr', 'KP110'],
     ['fe80::1 brd +', 'KP110'],
-  ])('%j is dropped', (entry, code) => {
+  ])('the invalid entry %j is dropped and reported', (entry, code) => {
     const { instance, codes, ignored } = parseVipEntry(entry);
     expect(instance.addresses).toEqual([]);
     expect(codes).toContain(code);
     expect(ignored).toHaveLength(1);
   });
 
-  it('a second address on a line is an unknown option', () => {
+  it('a second address on the same line is ignored and reported', () => {
     const { instance, codes } = parseVipEntry('10.0.0.5 10.0.0.6');
     expect(instance.addresses.map(({ address }) => address.text)).toEqual(['10.0.0.5']);
     expect(codes).toEqual(['KP116']);
   });
 
-  it('the first address decides the family; the excluded list takes both', () => {
+  it('the first VIP sets the address family, but virtual_ipaddress_excluded accepts both families', () => {
     const lines = 'virtual_ipaddress {\n10.0.0.5\nfe80::1\n}\nvirtual_ipaddress_excluded {\nfe80::2\n}';
     const { instance, codes } = parseInstanceWithLines(lines);
     expect(instance.addresses.map(({ address }) => address.text)).toEqual(['10.0.0.5', 'fe80::2']);
     expect(codes).toEqual(['KP111']);
   });
 
-  it('repeated blocks add up', () => {
+  it('the VIPs of repeated blocks are all kept', () => {
     const { instance } = parseInstanceWithLines(
       'virtual_ipaddress {\n10.0.0.5\n}\nvirtual_ipaddress {\n10.0.0.6\n}',
     );
@@ -57,7 +57,7 @@ describe('the options of an address', () => {
   });
 });
 
-describe('odd values of addresses', () => {
+describe('an unusual virtual_ipaddress entry', () => {
   it.each([
     ['192.0.2.1/24 peer 192.0.2.2', 1],
     ['192.0.2.1/24 brd + peer 192.0.2.2', 2],
@@ -66,10 +66,13 @@ describe('odd values of addresses', () => {
     ['192.0.2.1 peer 192.0.2.2', 0],
     // The peer address is invalid here, so Keepalived ignores it and keeps the prefix length and broadcast address.
     ['192.0.2.1/24 brd + peer 192.0.2.300', 0],
-  ])('say of %s what Keepalived does without next to a peer', (entry, messages) => {
-    const { codes } = parseInstanceWithLines(`virtual_ipaddress {\n${entry}\n}`);
-    expect(codes.filter((code) => code === 'KP137')).toHaveLength(messages);
-  });
+  ])(
+    '%s gets %i messages about a prefix length or broadcast address that the peer overrides',
+    (entry, messages) => {
+      const { codes } = parseInstanceWithLines(`virtual_ipaddress {\n${entry}\n}`);
+      expect(codes.filter((code) => code === 'KP137')).toHaveLength(messages);
+    },
+  );
 
   const parseVipEntry = (entry: string) =>
     parseInstanceWithLines(`virtual_ipaddress {\n${entry}\n}`).instance.addresses[0];
@@ -89,7 +92,7 @@ describe('odd values of addresses', () => {
     ['192.0.2.9 track_group eth1', { prefixLength: 32 }],
     ['fe80::9/64 preferred_lft soon', { preferredLft: '0' }],
     ['fe80::9/64 preferred_lft 10x', { preferredLft: '10' }],
-  ])('%s has %j', (entry, expected) => {
+  ])('%s is read as %j', (entry, expected) => {
     expect(parseVipEntry(entry)).toMatchObject(expected);
   });
 
@@ -97,7 +100,7 @@ describe('odd values of addresses', () => {
     ['192.0.2.9 peer 192.0.2.1 brd +', 'broadcast'],
     ['192.0.2.9 scope nothing', 'scope'],
     ['192.0.2.9 scope 300', 'scope'],
-  ])('%s has no %s', (entry, field) => {
+  ])('%s is kept without its %s', (entry, field) => {
     expect(parseVipEntry(entry)).toBeDefined();
     expect(parseVipEntry(entry)).toHaveProperty(field, undefined);
   });

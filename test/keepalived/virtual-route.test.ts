@@ -9,7 +9,7 @@ const parseVirtualRouteEntry = (entry: string) => {
 };
 
 describe('a virtual route', () => {
-  it('has an address, a gateway and an interface of their types', () => {
+  it('is parsed into destination, gateway, source, device, table and metric', () => {
     const { route } = parseVirtualRouteEntry(
       '198.51.100.0/24 via 192.0.2.1 dev eth1 src 192.0.2.10 table uplink metric 5',
     );
@@ -26,19 +26,19 @@ describe('a virtual route', () => {
     });
   });
 
-  it('to everything has no address', () => {
+  it('to "default" has no destination address and the prefix length 0', () => {
     expect(parseVirtualRouteEntry('default dev eth0').route?.destination).toEqual({
       family: 'ipv4',
       prefixLength: 0,
     });
   });
 
-  it('is said to depend on a name that only the host knows', () => {
+  it('is reported if only the host can resolve its table name', () => {
     expect(parseVirtualRouteEntry('default dev eth0 table uplink').codes).toContain('KP140');
     expect(parseVirtualRouteEntry('default dev eth0 table main').codes).not.toContain('KP140');
   });
 
-  it('is said not to be tracked without an interface, unless that is meant', () => {
+  it('without a device is not tracked, and is reported unless it has no_track', () => {
     const { route, codes } = parseVirtualRouteEntry('198.51.100.0/24 via 192.0.2.1');
     expect(route?.tracked).toBe(false);
     expect(codes).toContain('KP141');
@@ -51,7 +51,7 @@ describe('a virtual route', () => {
     'nonsense dev eth0',
     '198.51.100.0/24 metric 5x',
     'dev eth0',
-  ])('that cannot be used is ignored with a message: %s', (entry) => {
+  ])('that is invalid is ignored and reported: %s', (entry) => {
     const { route, codes, ignored } = parseVirtualRouteEntry(entry);
     expect(route).toBeUndefined();
     expect(codes).toContain('KP110');
@@ -59,17 +59,17 @@ describe('a virtual route', () => {
   });
 
   it.each(['198.51.100.0/24 via', '198.51.100.0/24 mtu lock', 'to', '198.51.100.0/24 nexthop via inet'])(
-    'that ends before a value makes Keepalived exit: %s',
+    'whose last option has no value is reported as fatal: %s',
     (entry) => expect(parseVirtualRouteEntry(entry).codes).toContain('KP104'),
   );
 
-  it('loses the word after a family that stands alone, with a message', () => {
+  it('loses the word after a leading "inet", with a message', () => {
     const { route, codes } = parseVirtualRouteEntry('inet 198.51.100.0/24 198.51.101.0/24 dev eth0');
     expect(route?.destination.address?.text).toBe('198.51.101.0');
     expect(codes).toContain('KP144');
   });
 
-  it('keeps the nexthops before the first that cannot be used, with a message', () => {
+  it('keeps only the nexthops before the first invalid one, with a message', () => {
     const { route, codes } = parseVirtualRouteEntry(
       'default nexthop via 192.0.2.1 nexthop weight 0 nexthop via 192.0.2.3',
     );
@@ -77,7 +77,7 @@ describe('a virtual route', () => {
     expect(codes).toContain('KP143');
   });
 
-  it('of a name that no interface can have makes Keepalived exit', () => {
+  it('with an invalid device name is reported as fatal', () => {
     expect(parseVirtualRouteEntry('default dev eth0:1').codes).toContain('KP106');
   });
 });
@@ -88,7 +88,7 @@ describe('a virtual rule', () => {
     return { rules: instance.virtualRules, ...rest };
   };
 
-  it('has its selectors, its action and the protocol of keepalived', () => {
+  it('is parsed into selectors, action and preference, with the protocol number of Keepalived', () => {
     expect(parseVirtualRuleEntries('from 192.0.2.10 dev eth1 table 100 preference 50').rules).toMatchObject([
       {
         source: { address: { text: '192.0.2.10' }, prefixLength: 32 },
@@ -100,7 +100,7 @@ describe('a virtual rule', () => {
     ]);
   });
 
-  it('without a preference is counted out from 16384 downwards, with a message', () => {
+  it('without a preference gets one from 16384 downwards, with a message', () => {
     const { rules, codes } = parseVirtualRuleEntries('from 192.0.2.10 table 100\nfrom 192.0.2.11 table 100');
     expect(rules.map(({ preference }) => preference)).toEqual([16_384, 16_383]);
     expect(codes.filter((code) => code === 'KP142')).toHaveLength(2);
@@ -111,25 +111,25 @@ describe('a virtual rule', () => {
     'from 192.0.2.10 table 5 blackhole',
     'goto 5 preference 5',
     'from 192.0.2.10 x table 5',
-  ])('that cannot be used is ignored with a message: %s', (entry) => {
+  ])('that is invalid is ignored and reported: %s', (entry) => {
     const { rules, codes, ignored } = parseVirtualRuleEntries(entry);
     expect(rules).toEqual([]);
     expect(codes).toContain('KP110');
     expect(ignored).toEqual([`vrrp_instance VI_1/virtual_rules/${entry}`]);
   });
 
-  it('that ends before a value makes Keepalived exit', () => {
+  it('whose last option has no value is reported as fatal', () => {
     expect(parseVirtualRuleEntries('from 192.0.2.10 table').codes).toContain('KP104');
   });
 
-  it('does without a port that is no range, with a message', () => {
+  it('drops and reports an sport value that is not a range', () => {
     const { rules, codes } = parseVirtualRuleEntries('sport 80 table 100 preference 5');
     expect(rules[0]).not.toHaveProperty('sourcePorts');
     expect(codes).toContain('KP143');
   });
 });
 
-describe('a number as C writes it', () => {
+describe('parseCStyleUnsignedInteger', () => {
   it.each([
     ['100', 100],
     ['0x1F', 31],
@@ -140,10 +140,10 @@ describe('a number as C writes it', () => {
     ['0x', undefined],
     ['5x', undefined],
     ['', undefined],
-  ])('%s is %s', (text, value) => expect(parseCStyleUnsignedInteger(text)).toBe(value));
+  ])('reads %j as %s', (text, value) => expect(parseCStyleUnsignedInteger(text)).toBe(value));
 });
 
-describe('a round trip time', () => {
+describe('the rtt metric of a route', () => {
   it.each([
     ['300ms', 300],
     ['1.5s', 1500],
@@ -156,5 +156,5 @@ describe('a round trip time', () => {
     ['5m', undefined],
     ['1e3', undefined],
     ['-5s', undefined],
-  ])('%s is %s ms', (text, ms) => expect(parseRouteTimeMetricAsMs(text, 8)).toBe(ms));
+  ])('%s is read as %s ms', (text, ms) => expect(parseRouteTimeMetricAsMs(text, 8)).toBe(ms));
 });

@@ -21,14 +21,14 @@ function parseVirtualServerWithLines(lines: string, head = '192.0.2.1 80', befor
 }
 
 describe('a virtual server', () => {
-  it('keeps the name of its persistence engine, cut to what the kernel takes', () => {
+  it('keeps persistence_engine, and truncates it to 15 characters with a message', () => {
     expect(parseVirtualServerWithLines('persistence_engine sip').server.persistenceEngine).toBe('sip');
     const long = parseVirtualServerWithLines('persistence_engine sixteen-letters-1');
     expect(long.server.persistenceEngine).toBe('sixteen-letters');
     expect(long.said).toEqual(['KP107 persistence_engine sixteen-letters-1: longer than 15 characters']);
   });
 
-  it('says where Keepalived fills in what is missing, UDP above all', () => {
+  it('without lb_kind, protocol and lb_algo gets a message about each default', () => {
     const { diagnostics } = parseKeepalivedConf(`virtual_server 192.0.2.1 80 {\n${realServer}\n}`);
     expect(diagnostics.map(({ code, summary }) => `${code} ${summary}`)).toEqual([
       'KP132 virtual_server 192.0.2.1 80 has no lb_kind: Keepalived uses NAT',
@@ -37,14 +37,14 @@ describe('a virtual server', () => {
     ]);
   });
 
-  it('says nothing of a server that is complete and read as it is written', () => {
+  it('that is complete and valid causes no message and has no ignored line', () => {
     expect(parseVirtualServerWithLines('delay_loop 5\nquorum 1\npersistence_timeout 50')).toMatchObject({
       said: [],
       ignored: [],
     });
   });
 
-  it('records each line that does not count, with the reason at hand', () => {
+  it('records and reports the lines that have no effect', () => {
     const { ignored, said } = parseVirtualServerWithLines(
       'sh-port\nops\nhashed\nsorry_server_inhibit\nsorry_server 192.0.2.9 80',
     );
@@ -52,7 +52,7 @@ describe('a virtual server', () => {
     expect(said.map((text) => text.slice(0, 5)).sort()).toEqual(['KP131', 'KP133', 'KP133']);
   });
 
-  it('with a quorum that its servers cannot reach is said to have less', () => {
+  it('with an unreachable quorum gets a lower quorum and hysteresis, with messages', () => {
     const { server, said } = parseVirtualServerWithLines('quorum 3\nhysteresis 2');
     expect(server).toMatchObject({ quorum: 1, hysteresis: 0 });
     expect(said).toEqual([
@@ -61,7 +61,7 @@ describe('a virtual server', () => {
     ]);
   });
 
-  it('leaves out servers of another family, twins, and what has no address, each with a message', () => {
+  it('drops and reports real servers that are duplicates, of the other family or without an IP address', () => {
     const { server, said, ignored } = parseVirtualServerWithLines(
       'real_server fd00::2 80 {\n}\nreal_server 192.0.2.2 80 {\n}\nreal_server web 80 {\nweight 3\n}',
     );
@@ -71,7 +71,7 @@ describe('a virtual server', () => {
     expect(ignored).toContain('real_server web 80/weight');
   });
 
-  it('of a group has the group at hand, wherever that stands in the text', () => {
+  it('resolves its virtual_server_group to the address ranges of the group', () => {
     const { server } = parseVirtualServerWithLines(
       '',
       'group WEB',
@@ -83,14 +83,14 @@ describe('a virtual server', () => {
     });
   });
 
-  it('without a name or number behind group or fwmark is an error: Keepalived crashes', () => {
+  it('with "group" or "fwmark" but no value is reported as crashing Keepalived', () => {
     const collectCodesForServerHeader = (head: string) =>
       parseKeepalivedConf(`virtual_server ${head} {\n${realServer}\n}`).codes;
     expect(collectCodesForServerHeader('group')).toEqual(['KP135']);
     expect(collectCodesForServerHeader('fwmark')).toEqual(['KP135']);
   });
 
-  it('has a port for a server that has none only where NAT or the service gives one', () => {
+  it('passes its port to a real server without one, and port 0 if it uses fwmark', () => {
     const listRealServerPorts = (head: string, kind: string) => {
       const text = `virtual_server ${head} {\nlb_algo rr\nlb_kind ${kind}\nreal_server 192.0.2.2 {\n}\n}`;
       return parseKeepalivedConf(text).value.virtualServers[0]?.realServers.map(({ port }) => port);
@@ -101,7 +101,7 @@ describe('a virtual server', () => {
 });
 
 describe('the SSL block', () => {
-  it('gives no password away', () => {
+  it('records its password as a secret and keeps it out of the SSL settings', () => {
     const { value } = parseKeepalivedConf('SSL {\npassword sesame-open\ncertificate /etc/client.pem\n}');
     expect(JSON.stringify(value.sslClient)).not.toContain('sesame');
     expect(value.secrets).toEqual(['sesame-open']);

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { parseInstanceWithLines } from './understand-text.ts';
 
-describe('the state an instance starts in', () => {
+describe('the initial state of an instance', () => {
   it.each([
     ['', 'BACKUP'],
     ['priority 255', 'MASTER'],
@@ -9,20 +9,20 @@ describe('the state an instance starts in', () => {
     ['state MASTER\nstate SLAVE', 'BACKUP'],
     ['state SLAVE\nstate MASTER', 'MASTER'],
     ['state SLAVE\npriority 255', 'BACKUP'],
-  ])('%j starts as %s', (lines, state) => {
+  ])('with the lines %j is %s', (lines, state) => {
     expect(parseInstanceWithLines(lines).instance.state.value).toBe(state);
   });
 
-  it('BACKUP behind MASTER is reported, in the other order it is not', () => {
+  it('causes a message if state BACKUP follows state MASTER, but not in the other order', () => {
     expect(parseInstanceWithLines('state MASTER\npriority 9\nstate BACKUP').codes).toContain('KP107');
     expect(parseInstanceWithLines('state BACKUP\npriority 9\nstate MASTER').codes).not.toContain('KP107');
   });
 
-  it('a state that is neither leaves the priority at 100, even after MASTER', () => {
+  it('does not raise the priority to 255 if an invalid state follows state MASTER', () => {
     expect(parseInstanceWithLines('state MASTER\nstate SLAVE').instance.priority.value).toBe(100);
   });
 
-  it('a node that authenticates by AH and does not own the addresses starts as BACKUP and keeps nopreempt', () => {
+  it('is BACKUP despite state MASTER with AH authentication, so that nopreempt applies', () => {
     const parseInstanceWithAuthentication = (...authentication: string[]) =>
       parseInstanceWithLines(
         `state MASTER\npriority 120\nnopreempt\nauthentication {\n${authentication.join('\n')}\n}`,
@@ -42,7 +42,7 @@ describe('preempt_delay', () => {
     ['preempt_delay 12\npreempt_delay 2000', 0],
     ['preempt_delay 5m', 0.005],
     ['preempt_delay .25', 250],
-  ])('%j is %d ms', (lines, milliseconds) => {
+  ])('with the lines %j is %d ms', (lines, milliseconds) => {
     expect(parseInstanceWithLines(lines).instance.preemptDelayMs.value).toBe(milliseconds);
   });
 });
@@ -50,7 +50,7 @@ describe('preempt_delay', () => {
 describe('strict mode', () => {
   const strict = 'global_defs {\nvrrp_strict\n}';
 
-  it('ties the state to owning the addresses, knows no delay of preemption and three adverts only', () => {
+  it('starts only the address owner as MASTER, and resets preempt_delay and down_timer_adverts', () => {
     const { instance } = parseInstanceWithLines(
       'state MASTER\npriority 150\nnopreempt\ndown_timer_adverts 4',
       strict,

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { splitCommandIntoWords } from '../../src/keepalived/tracking/vrrp-script.ts';
 import { parseKeepalivedConf } from './understand-text.ts';
 
-describe('the words of a script string', () => {
+describe('splitCommandIntoWords', () => {
   it.each([
     ['\\x22double', ['-ouble']],
     ['\\x0041 \\x4g', ['A', '\x04g']],
@@ -10,25 +10,25 @@ describe('the words of a script string', () => {
     ['c\\c@d \\cA', ['c', '\x01']],
     ['\\1018', ['A8']],
     ['a\u00a0b', ['a\u00a0b']],
-  ])('of %j are %j', (text, words) => {
+  ])('splits %j into %j', (text, words) => {
     expect(splitCommandIntoWords(text)).toEqual(words);
   });
 
-  it('there are none when a backslash ends it', () => {
+  it('fails if the command ends with a backslash', () => {
     expect(splitCommandIntoWords('a\\')).toBeUndefined();
   });
 });
 
-describe('the command of a vrrp_script', () => {
+describe('a vrrp_script', () => {
   const parseScriptArguments = (...lines: string[]) =>
     parseKeepalivedConf(`vrrp_script chk {\n${lines.join('\n')}\n}`).value.scripts[0]?.argv;
 
-  it('is that of the last script line that can be split', () => {
+  it('uses the last script line that has balanced quotes', () => {
     expect(parseScriptArguments('script "/bin/first"', 'script "/bin/it\'s"')).toEqual(['/bin/first']);
     expect(parseScriptArguments('script "/bin/it\'s"', 'script "/bin/second"')).toEqual(['/bin/second']);
   });
 
-  it('opens a file after < only where a path follows in the same word', () => {
+  it('treats "<" as a file test only if the path is in the same word', () => {
     expect(parseScriptArguments('script "</etc/hostname"')).toEqual(['test', '-r', '/etc/hostname']);
     expect(parseScriptArguments('script "\'< /etc/hostname\'"')).toEqual(['test', '-r', '/etc/hostname']);
     expect(parseScriptArguments('script "< /etc/hostname"')).toBeUndefined();

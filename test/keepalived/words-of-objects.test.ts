@@ -27,15 +27,18 @@ const testCases = Object.entries(snippetBuilders).flatMap(([place, text]) =>
   inheritedPropertyNames.map((word): [string, string, string] => [place, word, text(word)]),
 );
 
-describe('a word that objects of the language answer to', () => {
-  it.each(testCases)('is as any other word: as %s, %s', (_place, word, text) => {
-    const other = 'xyz_1';
-    const result = parseKeepalivedConf(`vrrp_instance VI_1 {\n${text}\n}\n`);
-    const resultForOrdinaryWord = parseKeepalivedConf(
-      `vrrp_instance VI_1 {\n${text.replaceAll(word, other)}\n}\n`,
-    );
-    expect(listCodesWithLineNumbers(result)).toEqual(listCodesWithLineNumbers(resultForOrdinaryWord));
-  });
+describe('a JavaScript property name in keepalived.conf', () => {
+  it.each(testCases)(
+    'causes the same messages as any other unknown word: %s, named %s',
+    (_place, word, text) => {
+      const other = 'xyz_1';
+      const result = parseKeepalivedConf(`vrrp_instance VI_1 {\n${text}\n}\n`);
+      const resultForOrdinaryWord = parseKeepalivedConf(
+        `vrrp_instance VI_1 {\n${text.replaceAll(word, other)}\n}\n`,
+      );
+      expect(listCodesWithLineNumbers(result)).toEqual(listCodesWithLineNumbers(resultForOrdinaryWord));
+    },
+  );
 });
 
 function listCodesWithLineNumbers({ diagnostics }: ReturnType<typeof parseKeepalivedConf>): string[] {
