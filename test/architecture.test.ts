@@ -185,8 +185,8 @@ const mayImportTranslationValues = ['src/index.ts', 'cli'];
 /** The areas with general functions. Every source area except `grammar` and `page` may import them. */
 const generalAreas = ['text', 'src/group-by-key.ts'];
 
-describe('the areas of the source', () => {
-  it('import one way only, down the pipeline', () => {
+describe('the source directories', () => {
+  it('import only from the directories that allowedImports lists for them', () => {
     const violations = imports.filter(({ from, to, typeOnly }) => {
       const [own, other] = [getSourceArea(from), getSourceArea(to)];
       if (!to.includes('/') || !/^(?:grammar|src|templates|test)\//.test(to) || own === other) return false;
@@ -198,7 +198,7 @@ describe('the areas of the source', () => {
     expect(violations).toEqual([]);
   });
 
-  it('have no files that import each other, not even for types', () => {
+  it('have no import cycles, not even for types', () => {
     const importsByFile = groupByKey(imports, ({ from }) => from);
     const done = new Set<string>();
     const cycles: string[] = [];
@@ -214,12 +214,12 @@ describe('the areas of the source', () => {
     expect(cycles).toEqual([]);
   });
 
-  it('are all known to the rule above', () => {
+  it('all have an entry in allowedImports', () => {
     const areas = new Set(product.map(({ path }) => getSourceArea(path)));
     expect([...areas].sort()).toEqual(Object.keys(allowedImports).sort());
   });
 
-  it('use few packages, each in its own place', () => {
+  it('import only the listed npm packages', () => {
     const packages = new Set(
       imports
         .filter(({ to }) => !/^(?:grammar|src|templates|fixtures|build)\/|^node:|^child_process$/.test(to))
@@ -241,7 +241,7 @@ describe('the areas of the source', () => {
     ]);
   });
 
-  it('start other programs in two files, which only the command line loads', () => {
+  it('import child_process only in two files of src/cli', () => {
     const starting = imports.filter(({ to, typeOnly }) => !typeOnly && /^(?:node:)?child_process$/.test(to));
     expect(starting.map(({ from }) => from)).toEqual([
       'src/cli/nodes/run-command.ts',
@@ -249,7 +249,7 @@ describe('the areas of the source', () => {
     ]);
   });
 
-  it('are reached by imports that say the file, so that Node finds it unaided', () => {
+  it('import files with their extension, so that Node.js can resolve them without a bundler', () => {
     const relative = imports.filter(({ to }) => /^(?:grammar|src|templates)\//.test(to));
     expect(
       relative.filter(
@@ -311,13 +311,13 @@ describe('the layers of src/mapping', () => {
   });
 });
 
-describe('the core', () => {
-  it('imports no module of Node: it runs in a browser', () => {
+describe('the code outside src/cli and src/page', () => {
+  it('imports no Node.js module, so that it runs in a browser', () => {
     const paths = new Set(core.map(({ path }) => path));
     expect(imports.filter(({ from, to }) => paths.has(from) && to.startsWith('node:'))).toEqual([]);
   });
 
-  it('reads no clock, no environment, no locale and no chance, prints nothing and never exits', () => {
+  it('uses no clock, environment, locale, random numbers, console or process.exit', () => {
     const impure =
       /\b(?:process|console|performance|globalThis)\.\w|\bnew Date\b|\bDate\.|\bMath\.random\b|\.toLocale|\.localeCompare|\bIntl\./;
     const lines = core.flatMap(({ path, text }) =>
@@ -329,7 +329,7 @@ describe('the core', () => {
     expect(lines).toEqual([]);
   });
 
-  it('quotes for the shell in one place', () => {
+  it('has shell quoting only in src/shell/quote-text.ts', () => {
     const quoting = /'\\\\''|\.replace(?:All)?\(\s*(?:\/'\/g?|"'")/;
     const places = product.filter(({ text }) => quoting.test(text)).map(({ path }) => path);
     expect(places).toEqual(['src/shell/quote-text.ts']);
@@ -351,8 +351,8 @@ const longFiles: Readonly<Record<string, string>> = {
   'test/emit/sample-plans.ts': 'data: plans that no configuration gives',
 };
 
-describe('the files', () => {
-  it('have the text that each mistake of npm run mistakes replaces, once', () => {
+describe('the project files', () => {
+  it('contain exactly once each text that npm run mistakes replaces', () => {
     const read = (path: string) => readFileSync(new URL(path, root), 'utf8');
     const mistakes = [...read('test/tools/mistakes.txt').matchAll(/^(\S+) (\S+).*\n- (.*)$/gm)];
     const lost = mistakes.filter(
@@ -362,14 +362,14 @@ describe('the files', () => {
     expect([mistakes.length > 50, lost.map(([all]) => all)]).toEqual([true, []]);
   });
 
-  it('have names that promise something', () => {
+  it('have no vague names such as utils, helpers or common', () => {
     const empty = /(?:^|[-/])(?:utils?|helpers?|common|misc|managers?|types|stuff|shared)(?:[-./]|$)/;
     expect(
       [...product, ...tests, ...templates, ...buildScripts].filter(({ path }) => empty.test(path)),
     ).toEqual([]);
   });
 
-  it('of the build are not in templates, which holds only what is sent to users', () => {
+  it('include no build scripts in templates/', () => {
     const programs = ['.ts', '.mjs'].flatMap((suffix) => readProjectFiles('templates', suffix));
     expect(programs.map(({ path }) => path)).toEqual([
       'templates/agents/index.ts',
@@ -384,7 +384,7 @@ describe('the files', () => {
     ).toEqual([]);
   });
 
-  it('are short, or have a reason that still holds', () => {
+  it('stay within the line limits, except for exactly those in longFiles', () => {
     const agents = readProjectFiles('templates/agents', '');
     const all = [...product, ...tests, ...templates, ...agents.filter(({ path }) => !path.endsWith('.ts'))];
     const long = all

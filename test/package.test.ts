@@ -4,10 +4,10 @@ import { readProjectFiles, root } from './source-files.ts';
 
 const tests = readProjectFiles('test', '.ts');
 
-describe('the package', () => {
+describe('the npm package', () => {
   const read = (path: string) => readFileSync(new URL(path, root), 'utf8');
 
-  it('names exact versions', () => {
+  it('has no runtime dependencies, and pins exact versions of its development dependencies', () => {
     const { devDependencies, dependencies } = JSON.parse(read('package.json'));
     // Expect no runtime dependencies. The build bundles all libraries, so that users download only one package.
     expect(dependencies).toBeUndefined();
@@ -16,11 +16,11 @@ describe('the package', () => {
     );
   });
 
-  it('is installed from wherever npm is told to: its lockfile holds no address', () => {
+  it('has no registry URLs in its lockfile, so that any registry can be used', () => {
     expect(read('package-lock.json')).not.toMatch(/"resolved": *"https?:/);
   });
 
-  it('says of every program that a test requires where to get it, and npm test requires none', () => {
+  it('lists every program that a test requires in test/programs.txt, and only *.real.test.ts files require one', () => {
     const requiring = tests.filter(({ text }) => /^import \{.*\brequireTool\b/m.test(text));
     const requiredTools = requiring.flatMap(({ text }) =>
       [...text.matchAll(/requireTool\(\s*'[^']+'|\[[^\]]*\]\.every\(requireTool\)/g)].flatMap(([call]) =>
@@ -36,7 +36,7 @@ describe('the package', () => {
     expect(requiring.filter(({ path }) => withoutPrograms.test(path)).map(({ path }) => path)).toEqual([]);
   });
 
-  it('has a lockfile that npm ci accepts: with the packages of other platforms too', () => {
+  it('has the optional packages of all platforms in its lockfile, as npm ci requires', () => {
     const { packages } = JSON.parse(read('package-lock.json')) as {
       packages: Record<string, { optionalDependencies?: Record<string, string> }>;
     };

@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import type { FileTree } from '../grammar/source/file-tree.ts';
 import { translate } from '../src/translate.ts';
 
-it('needs no more of a tree than the configurations, also where it throws for anything else', () => {
+it('translate() succeeds with a file tree that throws for every file except keepalived.conf', () => {
   const text = `vrrp_script chk {
     script "/etc/keepalived/chk.sh"
 }

@@ -39,8 +39,8 @@ function runBashScript(script: string, variables: Readonly<Record<string, string
   return { status, stdout, stderr };
 }
 
-describe('what is built', () => {
-  it.each(['program.cjs', 'index.js'])('%s holds no compiler of templates', (name) => {
+describe('the build output', () => {
+  it.each(['program.cjs', 'index.js'])('does not include the Handlebars compiler in %s', (name) => {
     const message = 'Parse error on line ';
     expect(
       readTextFile(join(root, 'node_modules/handlebars/dist/cjs/handlebars/compiler/parser.js')),
@@ -48,31 +48,31 @@ describe('what is built', () => {
     expect(readTextFile(join(dist, name))).not.toContain(message);
   });
 
-  it('holds a library that asks for no module of Node', () => {
+  it('imports no Node.js module in the library index.js', () => {
     const modules = /(?:\bfrom|\bimport|\brequire\s*\(|\bimport\s*\()\s*["'](?:node:|fs|path|process)/g;
     expect(readTextFile(join(dist, 'index.js')).match(modules) ?? []).toEqual([]);
     // Check that the regular expression works: it must match program.cjs, which does import Node.js modules.
     expect(readTextFile(join(dist, 'program.cjs'))).toMatch(modules);
   });
 
-  it('holds a program of ASCII only, since its loader reads a byte as a character', () => {
+  it('has only ASCII in program.cjs, because the loader reads each byte as one character', () => {
     expect(readFileSync(join(dist, 'program.cjs')).findIndex((byte) => byte > 0x7f)).toBe(-1);
   });
 
-  it('names no directory of the machine that built it', () => {
+  it('contains no path of the build machine', () => {
     for (const name of ['kp2pcm.cjs', 'program.cjs', 'index.js']) {
       expect(readTextFile(join(dist, name))).not.toContain(root);
     }
   });
 });
 
-describe('the command as it is published', () => {
-  it('says the version of the package', () => {
+describe('the built kp2pcm command', () => {
+  it('prints the version of package.json for --version', () => {
     const { version } = JSON.parse(readTextFile(join(root, 'package.json')));
     expect(runBuiltKp2pcm('--version')).toEqual({ status: 0, stdout: `${version}\n`, stderr: '' });
   });
 
-  it('knows the signs that are not ASCII: typographic quotes', () => {
+  it('prints non-ASCII characters correctly, as in the warning about typographic quotes', () => {
     const file = join(folder, 'quotes.conf');
     writeFileSync(file, 'vrrp_script check {\n  script “/bin/true”\n}\n');
     expect(runBuiltKp2pcm('check', file).stderr).toContain(
@@ -80,19 +80,19 @@ describe('the command as it is published', () => {
     );
   });
 
-  it('prints what the sources print', async () => {
+  it('prints the same plan and messages as the source code', async () => {
     const source = cases.find(({ name }) => name === 'start/haproxy-pair');
     if (!source) throw new Error('the sample is gone');
     const { stdout, stderr } = await runCliOnFixture(source, '--emit', 'plan');
     expect(runBuiltKp2pcm('--emit', 'plan', ...sample)).toEqual({ status: 0, stdout, stderr });
   });
 
-  it('ends as the command does: with 1 for a difference, with 3 and an empty stdout for nothing to translate', () => {
+  it('exits with 1 if diff finds a difference, and with 3 and no output for a missing file', () => {
     expect(runBuiltKp2pcm('diff', ...sample).status).toBe(1);
     expect(runBuiltKp2pcm('no-such-file.conf')).toMatchObject({ status: 3, stdout: '' });
   });
 
-  it('writes all of a long output into a pipe, and is silent when its reader goes away', () => {
+  it('writes a long output completely into a pipe, and prints no error if the reader closes the pipe early', () => {
     // Use 250 VRRP instances, so that the output is larger than the buffer of a pipe.
     const instances = Array.from({ length: 250 }, (_, index) => renderVrrpInstance({ id: index + 1 }));
     const [FILE, LOG] = [join(folder, 'long.conf'), join(folder, 'errors')];
@@ -112,13 +112,13 @@ describe('the command as it is published', () => {
     expect(JSON.parse(stdout).nodes).toHaveLength(2);
   });
 
-  it('ends with 2 and a reason when its output cannot be written', () => {
+  it('exits with 2 and an error message if stdout cannot be written', () => {
     const { status, stderr } = runBashScript(`"$KP2PCM" ${sample.join(' ')} >/dev/full`);
     expect(stderr).toContain('kp2pcm: cannot write the output: ');
     expect(status).toBe(2);
   });
 
-  it('leaves no half a script when the disk fills up while it is written', () => {
+  it('leaves an empty file instead of a partial script if the disk fills up', () => {
     const script = join(folder, 'half.sh');
     const words = `trap '' XFSZ; ulimit -f 20; "$KP2PCM" ${sample.join(' ')} >"$SCRIPT"`;
     const { status, stderr } = runBashScript(words, { SCRIPT: script });
@@ -133,7 +133,7 @@ describe('the command as it is published', () => {
     expect(runExecutable(link, ['--version']).status).toBe(0);
   });
 
-  it('does the same without its compiled code, and with code that V8 refuses', () => {
+  it('gives the same output if the V8 code cache is corrupt or missing', () => {
     const expected = runBuiltKp2pcm(...sample);
     const cache = join(dist, 'program.cache');
     writeFileSync(cache, 'no code at all');
@@ -143,10 +143,10 @@ describe('the command as it is published', () => {
   });
 });
 
-describe.skipIf(process.platform !== 'linux')('the command on Node', () => {
+describe.skipIf(process.platform !== 'linux')('the built kp2pcm command on other Node.js releases', () => {
   // Test the oldest Node.js version that package.json allows, and the latest release.
   it.each(['18', 'latest'])(
-    '%s prints the same',
+    'prints the same plans on Node.js %s',
     async (release) => {
       const program = `node-linux-${process.arch}`;
       const place = join(folder, release);
@@ -176,12 +176,12 @@ describe('the README', () => {
     (match) => match[1],
   );
 
-  it('has two commands for a fresh clone', () => {
+  it('has two commands for a fresh clone, and the second is npm test', () => {
     expect(commands).toHaveLength(2);
     expect(commands[1]).toBe('npm test');
   });
 
-  it('writes a script that bash can read with the first of them', () => {
+  it('has a first command that writes a migrate.sh with valid bash syntax', () => {
     const target = join(folder, 'migrate.sh');
     const command = (commands[0] ?? '').replace('dist/', `${dist}/`).replace('migrate.sh', target);
     expect(runBashScript(command).status).toBe(0);

@@ -9,7 +9,7 @@ const { write, path, kp2pcm } = useTemporaryDirectory();
 const pair = { 'lb1.conf': buildSampleKeepalivedConf(150), 'lb2.conf': buildSampleKeepalivedConf(100) };
 
 describe('kp2pcm -o', () => {
-  test('writes the bundle, and the same files as --emit prints', async () => {
+  test('writes the same files that --emit prints, with an executable migrate.sh', async () => {
     write(pair);
     const { exitCode, stdout } = await kp2pcm(['-o', 'migration', 'lb1.conf', 'lb2.conf']);
     expect({ exitCode, stdout }).toEqual({ exitCode: 0, stdout: '' });
@@ -23,7 +23,7 @@ describe('kp2pcm -o', () => {
     expect(statSync(path('migration', 'migrate.sh')).mode & 0o111).toBe(0o111);
   });
 
-  test('leaves the old bundle as it is when the configuration has errors', async () => {
+  test('leaves the output directory unchanged if the configuration has errors', async () => {
     write(pair);
     await kp2pcm(['-o', 'migration', 'lb1.conf', 'lb2.conf']);
     const before = readFileSync(path('migration', 'plan.json'), 'utf8');
@@ -33,7 +33,7 @@ describe('kp2pcm -o', () => {
     expect(readFileSync(path('migration', 'plan.json'), 'utf8')).toBe(before);
   });
 
-  test('says so with exit code 2 when a directory is in the way of a file', async () => {
+  test('exits with 2 and KP407 if a directory has the name of a generated file', async () => {
     write({ ...pair, 'migration/check.sh/x': '' });
     const { exitCode, stderr } = await kp2pcm(['-o', 'migration', 'lb1.conf', 'lb2.conf']);
     expect(stderr).toContain("error[KP407]: 'check.sh' in 'migration' was not written by kp2pcm");
@@ -41,7 +41,7 @@ describe('kp2pcm -o', () => {
     expect(readdirSync(path('migration'))).toEqual(['check.sh']);
   });
 
-  test('says so with exit code 2 when the directory cannot be made', async () => {
+  test('exits with 2 and KP406 if the output directory cannot be created', async () => {
     write({ ...pair, file: '' });
     const { exitCode, stderr } = await kp2pcm(['-o', 'file/migration', 'lb1.conf', 'lb2.conf']);
     expect(stderr).toMatch(/error\[KP406\]: 'file\/migration' cannot be written: not a directory\n/);
@@ -52,13 +52,13 @@ describe('kp2pcm -o', () => {
 describe('kp2pcm --check -o', () => {
   const check = () => kp2pcm(['--check', '-o', 'migration', 'lb1.conf', 'lb2.conf']);
 
-  test('is silent with exit code 0 when the bundle is what would be written', async () => {
+  test('exits with 0 and prints nothing if the output directory is up to date', async () => {
     write(pair);
     await kp2pcm(['-o', 'migration', 'lb1.conf', 'lb2.conf']);
     expect(await check()).toMatchObject({ exitCode: 0, stdout: '' });
   });
 
-  test('prints what changes, in meaning first, with exit code 1, and writes nothing', async () => {
+  test('describes a changed priority, shows script diffs only with --texts, exits with 1 and writes nothing', async () => {
     write(pair);
     await kp2pcm(['-o', 'migration', 'lb1.conf', 'lb2.conf']);
     const before = readFileSync(path('migration', 'migrate.sh'), 'utf8');
@@ -83,10 +83,10 @@ describe('kp2pcm --check -o', () => {
   test.each([
     ['an edited script', () => writeFileSync(path('migration', 'migrate.sh'), '#!/bin/bash\n')],
     ['a missing script', () => rmSync(path('migration', 'rollback.sh'))],
-    ['a script without its run bit', () => chmodSync(path('migration', 'check.sh'), 0o644)],
+    ['a script that is not executable', () => chmodSync(path('migration', 'check.sh'), 0o644)],
     ['a broken plan.json', () => writeFileSync(path('migration', 'plan.json'), '{')],
-    ['no directory at all', () => rmSync(path('migration'), { recursive: true })],
-  ])('%s is a difference', async (_what, spoil) => {
+    ['a missing output directory', () => rmSync(path('migration'), { recursive: true })],
+  ])('exits with 1 and prints the difference for %s', async (_what, spoil) => {
     write(pair);
     await kp2pcm(['-o', 'migration', 'lb1.conf', 'lb2.conf']);
     spoil();
@@ -95,7 +95,7 @@ describe('kp2pcm --check -o', () => {
     expect(stdout).not.toBe('');
   });
 
-  test('a directory in place of a file is exit code 2', async () => {
+  test('exits with 2 if a directory has replaced a generated file', async () => {
     write(pair);
     await kp2pcm(['-o', 'migration', 'lb1.conf', 'lb2.conf']);
     rmSync(path('migration', 'check.sh'));
@@ -104,7 +104,7 @@ describe('kp2pcm --check -o', () => {
   });
 });
 
-test('-o names the edited lines of a script, without their values, and writes nothing', async () => {
+test('kp2pcm -o names the edited lines of a script, and replaces the script only with --overwrite', async () => {
   write(pair);
   await kp2pcm(['-o', 'migration', 'lb1.conf', 'lb2.conf']);
   const script = path('migration', 'migrate.sh');
@@ -129,7 +129,7 @@ describe('kp2pcm check', () => {
     expect(stdout.split('\n')).toHaveLength(2);
   });
 
-  test('--strict counts, before and after the command', async () => {
+  test('applies --strict whether it comes before or after the word check', async () => {
     write({ ...pair, 'lb1.conf': buildSampleKeepalivedConf(150, '    use_vmac\n') });
     for (const argv of [
       ['check', '--strict'],
@@ -139,19 +139,22 @@ describe('kp2pcm check', () => {
     }
   });
 
-  test('an error is exit code 3 with nothing on stdout', async () => {
+  test('exits with 3 and an empty stdout if a file is missing', async () => {
     expect(await kp2pcm(['check', 'missing.conf'])).toMatchObject({ exitCode: 3, stdout: '' });
   });
 
-  test.each(['json', 'sarif'])('%s is one document on stderr, also with --strict', async (format) => {
-    write({ ...pair, 'lb1.conf': buildSampleKeepalivedConf(150, '    use_vmac\n    prioritty 9\n') });
-    const { stderr } = await kp2pcm(['check', '--strict', '--diagnostics', format, 'lb1.conf', 'lb2.conf']);
-    expect(JSON.parse(stderr)).toBeTypeOf('object');
-    expect(stderr).toContain('KP411');
-  });
+  test.each(['json', 'sarif'])(
+    'prints one valid document on stderr with --diagnostics %s, also with --strict',
+    async (format) => {
+      write({ ...pair, 'lb1.conf': buildSampleKeepalivedConf(150, '    use_vmac\n    prioritty 9\n') });
+      const { stderr } = await kp2pcm(['check', '--strict', '--diagnostics', format, 'lb1.conf', 'lb2.conf']);
+      expect(JSON.parse(stderr)).toBeTypeOf('object');
+      expect(stderr).toContain('KP411');
+    },
+  );
 
   test.each(['sarif', 'github'])(
-    '%s names files as they lie, seen from the working directory',
+    'prints paths relative to the working directory with --diagnostics %s',
     async (format) => {
       write({
         'ha/lb1.conf': buildSampleKeepalivedConf(150, '    prioritty 9\n'),
@@ -164,20 +167,20 @@ describe('kp2pcm check', () => {
 });
 
 describe('kp2pcm explain', () => {
-  test.each(['KP001', 'kp001', '001'])('%s is found', async (code) => {
+  test.each(['KP001', 'kp001', '001'])('explains KP001 when it is given as %s', async (code) => {
     const { exitCode, stdout } = await kp2pcm(['explain', code]);
     expect(stdout).toMatch(/^error\[KP001\]: the configuration file cannot be read\n\n/);
     expect(exitCode).toBe(0);
   });
 
-  test('every code has its page, and no line is too wide', async () => {
+  test('explains every message code in lines of at most 92 characters', async () => {
     for (const { code } of catalogue) {
       const { stdout } = await kp2pcm(['explain', code]);
       for (const line of stdout.split('\n').slice(1)) expect(line.length).toBeLessThan(93);
     }
   });
 
-  test('a message that also comes for a sync group is explained for one', async () => {
+  test('mentions sync groups for KP304, which is also reported for a sync group', async () => {
     const buildNodeConfiguration = (priority: number) => {
       const second = buildSampleKeepalivedConf(priority)
         .replace('VI_1', 'VI_2')
@@ -190,36 +193,36 @@ describe('kp2pcm explain', () => {
     expect((await kp2pcm(['explain', 'KP304'])).stdout).toContain('sync group');
   });
 
-  test('without a code all are listed', async () => {
+  test('lists all message codes if no code is given', async () => {
     const { stdout } = await kp2pcm(['explain']);
     expect(stdout.trimEnd().split('\n')).toHaveLength(catalogue.length);
   });
 
-  test('a code that differs in one place is suggested', async () => {
+  test('suggests a similar code for a mistyped one', async () => {
     const { stderr } = await kp2pcm(['explain', 'KP40X']);
     expect(stderr).toContain('did you mean KP401');
   });
 });
 
 describe('kp2pcm diff', () => {
-  test('the same twice is exit code 0', async () => {
+  test('exits with 0 if a file is compared with itself', async () => {
     write(pair);
     const { exitCode, stdout } = await kp2pcm(['diff', 'lb1.conf', 'lb1.conf']);
     expect({ exitCode, stdout }).toEqual({ exitCode: 0, stdout: 'No difference.\n' });
   });
 
-  test('two files are compared by what is in them, not by what they are called', async () => {
+  test('finds no difference between files with the same content and different names', async () => {
     write({ 'old.conf': buildSampleKeepalivedConf(150), 'new.conf': buildSampleKeepalivedConf(150) });
     expect(await kp2pcm(['diff', 'old.conf', 'new.conf'])).toMatchObject({ exitCode: 0 });
   });
 
-  test('old and new are no names of nodes', async () => {
+  test('does not take a node name from the file name new.conf', async () => {
     write({ ...pair, 'new.conf': buildSampleKeepalivedConf(160) });
     const { stdout } = await kp2pcm(['diff', 'lb1.conf', 'new.conf']);
     expect(stdout).toContain('160 on lb1 (was 150)');
   });
 
-  test('files that the command line gives to different nodes are no old and new state', async () => {
+  test('refuses two files with different node names, and applies a single node name to both sides', async () => {
     write({ ...pair, 'new.conf': buildSampleKeepalivedConf(160) });
     const { exitCode, stdout, stderr } = await kp2pcm(['diff', 'lb1=lb1.conf', 'lb2=lb2.conf']);
     expect({ exitCode, stdout }).toEqual({ exitCode: 2, stdout: '' });
@@ -257,11 +260,11 @@ describe('kp2pcm diff', () => {
       },
     ],
     [
-      'two lists',
+      'two lists of NODE=FILE',
       ['lb1=old1.conf,lb2=lb2.conf', 'lb1=lb1.conf,lb2=lb2.conf'],
       { 'old1.conf': buildSampleKeepalivedConf(140) },
     ],
-  ])('%s: a changed priority is told by its meaning', async (_what, [before = '', after = ''], files) => {
+  ])('describes a changed priority when it compares %s', async (_what, [before = '', after = ''], files) => {
     write({ ...pair, ...files });
     const { exitCode, stdout, stderr } = await kp2pcm(['diff', before, after]);
     expect(stderr).toBe('');
@@ -269,7 +272,7 @@ describe('kp2pcm diff', () => {
     expect(exitCode).toBe(1);
   });
 
-  test('a bundle is compared with the files that it comes from', async () => {
+  test('compares an output directory with configuration files', async () => {
     write(pair);
     await kp2pcm(['-o', 'migration', 'lb1.conf', 'lb2.conf']);
     expect(await kp2pcm(['diff', 'migration', 'lb1=lb1.conf,lb2=lb2.conf'])).toMatchObject({ exitCode: 0 });
@@ -279,14 +282,14 @@ describe('kp2pcm diff', () => {
     expect(exitCode).toBe(1);
   });
 
-  test('a former version from standard input is compared with the file', async () => {
+  test('compares an old configuration from standard input with a file', async () => {
     write(pair);
     const { stdout } = await kp2pcm(['diff', '-', 'lb1.conf'], { stdin: buildSampleKeepalivedConf(140) });
     expect(stdout).toContain('150 on lb1 (was 140)');
     expect(stdout).not.toContain('<stdin>');
   });
 
-  test('a comment more is no change in meaning', async () => {
+  test('reports that the cluster stays the same if only a comment was added', async () => {
     write({
       'old.conf': buildSampleKeepalivedConf(150),
       'new.conf': `# a remark\n${buildSampleKeepalivedConf(150)}`,
@@ -296,14 +299,14 @@ describe('kp2pcm diff', () => {
     expect(exitCode).toBe(1);
   });
 
-  test('--format markdown is a comment for a pull request', async () => {
+  test('prints a heading and a collapsed list of changed commands with --format markdown', async () => {
     write({ ...pair, 'old.conf': buildSampleKeepalivedConf(140) });
     const { stdout } = await kp2pcm(['diff', '--format', 'markdown', 'old.conf', 'lb1.conf']);
     expect(stdout).toMatch(/^### /);
     expect(stdout).toMatch(/<details><summary>\d+ changed commands/);
   });
 
-  test('a side that cannot be translated is exit code 3, and the messages point into its own file', async () => {
+  test('exits with 3 and points to the error if one side cannot be translated', async () => {
     write({ ...pair, 'old.conf': `${buildSampleKeepalivedConf(150)}}\n` });
     const { exitCode, stdout, stderr } = await kp2pcm(['diff', 'old.conf', 'lb1.conf']);
     expect(stderr).toContain('old.conf:15:1');
@@ -314,11 +317,16 @@ describe('kp2pcm diff', () => {
   test.each([
     ['an empty directory', () => mkdirSync(path('old')), 'KP408'],
     ['a directory with a broken plan.json', () => write({ 'old/plan.json': '{' }), 'KP409'],
-    ['an unfinished merge', () => write({ 'old/plan.json': '<<<<<<< HEAD\n{' }), 'KP409', 'merge conflict'],
+    [
+      'a plan with merge conflict markers',
+      () => write({ 'old/plan.json': '<<<<<<< HEAD\n{' }),
+      'KP409',
+      'merge conflict',
+    ],
     ['a plan in UTF-16', () => write({ 'old/plan.json': '{\0}\0' }), 'KP409', 'saved as UTF-16'],
     ['a plan of another format', () => write({ 'old/plan.json': '{"format":"kp2pcm.plan/99"}' }), 'KP409'],
-    ['half a plan', () => write({ 'old/plan.json': '{"format":"kp2pcm.plan/1"}' }), 'KP409'],
-  ])('%s is exit code 2', async (_what, prepare, code, cause = '') => {
+    ['an incomplete plan', () => write({ 'old/plan.json': '{"format":"kp2pcm.plan/1"}' }), 'KP409'],
+  ])('exits with 2 if the old side is %s', async (_what, prepare, code, cause = '') => {
     write(pair);
     prepare();
     const { exitCode, stderr } = await kp2pcm(['diff', 'old', 'lb1.conf']);
@@ -328,7 +336,7 @@ describe('kp2pcm diff', () => {
   });
 
   test.each(['utf8', 'utf16le'] as const)(
-    'plan.json saved as %s by an editor of Windows is no difference',
+    'finds no difference after plan.json was saved as %s with a BOM and CRLF line endings',
     async (encoding) => {
       write(pair);
       await kp2pcm(['-o', 'old', 'lb1.conf', 'lb2.conf']);
@@ -345,7 +353,7 @@ describe('--keepalived', () => {
     lines + buildSampleKeepalivedConf(priority).replace('priority', 'track_script {\nc\n}\npriority');
   const files = { 'lb1.conf': buildNodeConfiguration(150), 'lb2.conf': buildNodeConfiguration(100) };
 
-  test('reads as the release does that it names, in every command that reads files', async () => {
+  test('selects the release by whose rules translate, check and diff read the configuration', async () => {
     write(files);
     const names = ['lb1.conf', 'lb2.conf'];
     expect((await kp2pcm(['check', ...names])).stderr).toContain('interval 0.5: not a whole number');
@@ -356,7 +364,7 @@ describe('--keepalived', () => {
     }
   });
 
-  test('refuses a release that there is none of', async () => {
+  test('refuses an unknown release and lists the known ones', async () => {
     write(files);
     const { exitCode, stderr } = await kp2pcm(['--keepalived', '2.9', 'lb1.conf', 'lb2.conf']);
     expect(exitCode).toBe(2);

@@ -8,11 +8,11 @@ const files = ['lb1.conf', 'lb2.conf'];
 const yamlWithClusterName = 'cluster:\n  name: from-the-file\n';
 const parseSourcesFromPlan = (stdout: string) => JSON.parse(stdout).sources;
 
-describe('accepted warnings', () => {
+describe('the accepted warnings in kp2pcm.yaml', () => {
   const buildAcceptedWarningsYaml = (...entries: string[]) =>
     `accepted:\n${entries.map((entry) => `  - ${entry}\n`).join('')}`;
 
-  it('become notes with their reason, and --fail-on warning passes', async () => {
+  it('become notes that show the reason, so that --fail-on warning succeeds', async () => {
     write({
       ...pair,
       'kp2pcm.yaml': buildAcceptedWarningsYaml('{ message: KP303, reason: "devices come in spring" }'),
@@ -22,7 +22,7 @@ describe('accepted warnings', () => {
     expect(exitCode).toBe(0);
   });
 
-  it('are only those that the entry is about; one that accepts nothing is named, and no error is accepted', async () => {
+  it('leave a warning in place if they do not match it, and are reported if they match no warning', async () => {
     write({
       ...pair,
       'kp2pcm.yaml': buildAcceptedWarningsYaml(
@@ -39,7 +39,7 @@ describe('accepted warnings', () => {
 });
 
 describe('a kp2pcm.yaml next to the configurations', () => {
-  it('is read, said, and listed among the sources of every generated file', async () => {
+  it('is read, reported in a note, and listed among the sources of the generated files', async () => {
     write({ ...pair, 'kp2pcm.yaml': yamlWithClusterName });
     const plan = await kp2pcm(['--emit', 'plan', ...files]);
     expect(plan.exitCode).toBe(0);
@@ -51,7 +51,7 @@ describe('a kp2pcm.yaml next to the configurations', () => {
     }
   });
 
-  it('is looked for above configurations that lie in directories of their own', async () => {
+  it('is found in the parent directory if each node has its own directory', async () => {
     write({
       'lb1/keepalived.conf': pair['lb1.conf'],
       'lb2/keepalived.conf': pair['lb2.conf'],
@@ -61,7 +61,7 @@ describe('a kp2pcm.yaml next to the configurations', () => {
     expect(parseSourcesFromPlan(stdout)).toContain('kp2pcm.yaml');
   });
 
-  it('is found from wherever kp2pcm is called, and from nowhere else', async () => {
+  it('is found from any working directory, but a kp2pcm.yaml in the working directory is not used', async () => {
     write({
       'ha/lb1.conf': pair['lb1.conf'],
       'ha/lb2.conf': pair['lb2.conf'],
@@ -75,13 +75,13 @@ describe('a kp2pcm.yaml next to the configurations', () => {
     expect((await kp2pcm(['--emit', 'plan', 'ha/lb1.conf', 'ha/lb2.conf'])).stdout).toBe(inside.stdout);
   });
 
-  it('is read from the working directory for standard input, which lies nowhere', async () => {
+  it('is read from the working directory if the configuration comes from standard input', async () => {
     write({ 'kp2pcm.yaml': yamlWithClusterName });
     const { stdout } = await kp2pcm(['--emit', 'plan', '-'], { stdin: buildSampleKeepalivedConf(150) });
     expect(parseSourcesFromPlan(stdout)).toContain('kp2pcm.yaml');
   });
 
-  it('is left alone where --no-companion says so', async () => {
+  it('is not read with --no-companion', async () => {
     write({ ...pair, 'kp2pcm.yaml': 'no: [yaml' });
     const { exitCode, stdout, stderr } = await kp2pcm(['--no-companion', '--emit', 'plan', ...files]);
     expect(exitCode).toBe(0);
@@ -91,7 +91,7 @@ describe('a kp2pcm.yaml next to the configurations', () => {
 });
 
 describe('--companion', () => {
-  it('names another file, in place of the one that lies there', async () => {
+  it('reads the given file instead of the kp2pcm.yaml next to the configurations', async () => {
     write({ ...pair, 'kp2pcm.yaml': 'no: [yaml', 'sub/other.yaml': yamlWithClusterName });
     const { exitCode, stdout, stderr } = await kp2pcm([
       '--companion',
@@ -105,7 +105,7 @@ describe('--companion', () => {
     expect(stderr).not.toContain('KP438');
   });
 
-  it('shows of a file that lies elsewhere the name alone', async () => {
+  it('lists a file outside the directory of the configurations without its path', async () => {
     write({
       'ha/lb1.conf': pair['lb1.conf'],
       'ha/lb2.conf': pair['lb2.conf'],
@@ -121,7 +121,7 @@ describe('--companion', () => {
     ['is a directory', 'folder', 'folder cannot be read: it is a directory'],
     ['is in Latin-1', 'latin.yaml', 'latin.yaml cannot be read: it is not UTF-8'],
     ['is binary', 'binary.yaml', 'binary.yaml cannot be read: it is not a text file'],
-  ])('ends with 3 where the file %s', async (_what, name, message) => {
+  ])('exits with 3 and KP430 if the file %s', async (_what, name, message) => {
     write({ ...pair, 'folder/x': '' });
     const { writeFileSync } = await import('node:fs');
     writeFileSync(path('latin.yaml'), Buffer.from('cluster: {name: \xe4}\n', 'latin1'));
@@ -131,7 +131,7 @@ describe('--companion', () => {
     expect(stderr).toContain(`error[KP430]: ${message}`);
   });
 
-  it('ends with 3 where the file is wrong, and says what is wrong in the configurations too', async () => {
+  it('exits with 3 for an invalid file, and also reports the errors in keepalived.conf', async () => {
     write({
       'lb1.conf': 'vrrp_instance X {\n',
       'lb2.conf': pair['lb2.conf'],
@@ -144,14 +144,14 @@ describe('--companion', () => {
     expect(stderr).toMatch(/lb1\.conf/);
   });
 
-  it('gives machines the path from the working directory', async () => {
+  it('prints the path relative to the working directory with --diagnostics github', async () => {
     write({ 'ha/lb1.conf': pair['lb1.conf'], 'ha/x.yaml': 'cluster: {nmae: web}\n' });
     const { stderr } = await kp2pcm(['--diagnostics', 'github', '--companion', 'ha/x.yaml', 'ha/lb1.conf']);
     expect(stderr).toContain('file=ha/x.yaml,line=1');
   });
 });
 
-it('never shows a password, whatever is wrong with it', async () => {
+it('a fencing password in an invalid kp2pcm.yaml appears in no diagnostics format', async () => {
   const secret = 'hunter2-Pa55';
   write({
     ...pair,
@@ -165,7 +165,7 @@ it('never shows a password, whatever is wrong with it', async () => {
   }
 });
 
-it('is compared on both sides of a diff', async () => {
+it('kp2pcm diff reads the kp2pcm.yaml of each side', async () => {
   write({
     'old/lb1.conf': pair['lb1.conf'],
     'new/lb1.conf': pair['lb1.conf'],
@@ -183,14 +183,14 @@ test.each([
   'kp2pcm.yaml.yaml',
   'kp2pcm.json',
   'kp2pmc.yaml',
-])('%s is named as not read, with the option that reads it', async (name) => {
+])('a warning says that the misnamed file %s is not read, unless --companion names it', async (name) => {
   write({ ...pair, [name]: yamlWithClusterName });
   const { stderr } = await kp2pcm(['check', ...files]);
   expect(stderr).toContain(`warning[KP454]: ${name} is not read`);
   expect((await kp2pcm(['check', '--companion', name, ...files])).stderr).not.toContain('KP454');
 });
 
-test('a kp2pcm.yaml that lies elsewhere is named as not read, with a path that --companion takes', async () => {
+test('a warning names each kp2pcm.yaml in the wrong directory, with a path that --companion accepts', async () => {
   write({
     'ha/lb1/keepalived/keepalived.conf': pair['lb1.conf'],
     'ha/lb2/keepalived/keepalived.conf': pair['lb2.conf'],
@@ -210,12 +210,12 @@ test('a kp2pcm.yaml that lies elsewhere is named as not read, with a path that -
   expect(parseSourcesFromPlan(stdout)).toContain('lb1/kp2pcm.yaml');
 });
 
-test('an empty settings file is said to be empty', async () => {
+test('a note says that kp2pcm.yaml is empty', async () => {
   write({ ...pair, 'kp2pcm.yaml': '' });
   expect((await kp2pcm(['check', ...files])).stderr).toMatch(/KP438.*and is empty/s);
 });
 
-test('a copy next to kp2pcm.yaml, and what is named otherwise, are nothing to speak of', async () => {
+test('a backup copy next to kp2pcm.yaml and files with unrelated names cause no KP454 warning', async () => {
   write({ ...pair, 'kp2pcm.yaml': yamlWithClusterName, 'kp2pcm.yaml.bak': yamlWithClusterName });
   expect((await kp2pcm(['check', ...files])).stderr).not.toContain('KP454');
   write({

@@ -39,25 +39,25 @@ test.each([
   ['missing.conf', { kind: 'missing' }],
   ['a.conf/b.conf', { kind: 'missing' }],
   ['loop.conf', { kind: 'forbidden' }],
-])('%s reads as %j', (path, content) => {
+])('reading %s from the disk returns %j', (path, content) => {
   expect(createTestFileTree().read(path)).toEqual(content);
 });
 
-test('that a copy is executable does not matter: it says nothing of the file on the node', () => {
+test('an executable copy of a configuration is read like any other file', () => {
   expect(createTestFileTree().read('run.conf')).toMatchObject({ kind: 'text' });
   expect(createTestFileTree(['run.conf']).read('run.conf')).toMatchObject({ kind: 'text' });
 });
 
-test('an included pipe without a writer is refused and does not hold the program up', () => {
+test('an included named pipe without a writer is refused instead of blocking', () => {
   expect(createTestFileTree().read('pipe.conf')).toEqual({ kind: 'special' });
 });
 
-test('a named device that never ends is read up to the limit', () => {
+test('/dev/zero as an input file is refused as too large', () => {
   const given = new Map([['zero', { path: '/dev/zero' }]]);
   expect(createDiskFileTree({ root, given }).read('zero')).toEqual({ kind: 'too-large' });
 });
 
-test('a file is read once, so that all nodes see one text', () => {
+test('a file is read only once, so that all nodes get the same text even if it changes', () => {
   const once = createTestFileTree();
   writeFileSync(join(root, 'changing.conf'), 'before');
   const first = once.read('changing.conf');
@@ -65,13 +65,13 @@ test('a file is read once, so that all nodes see one text', () => {
   expect(once.read('changing.conf')).toEqual(first);
 });
 
-test('patterns give paths in the terms of the pattern, relative or absolute', () => {
+test('a relative glob pattern matches relative paths, and an absolute pattern matches absolute paths', () => {
   expect(createTestFileTree().match('conf.d/*.conf')).toEqual(['conf.d/x.conf']);
   expect(createTestFileTree().match(`${root}/conf.d/*.conf`)).toEqual([`${root}/conf.d/x.conf`]);
   expect(createTestFileTree().match('none/*.conf')).toEqual([]);
 });
 
-test('standard input is not read beyond the limit', async () => {
+test('endless standard input is read only up to the size limit', async () => {
   let chunks = 0;
   async function* generateEndlessInput() {
     for (;;) {
@@ -83,7 +83,7 @@ test('standard input is not read beyond the limit', async () => {
   expect(chunks).toBe(33);
 });
 
-test('a character that two chunks of standard input share survives', async () => {
+test('a UTF-8 character that is split between two chunks of standard input is decoded correctly', async () => {
   async function* generateSplitCharacter() {
     yield new Uint8Array([0xc3]);
     yield new Uint8Array([0xbc]);
@@ -102,7 +102,7 @@ async function decodeAsStandardInput(bytes: Buffer) {
   return await readStandardInput(generateSingleChunk());
 }
 
-test('one foreign byte leaves the words that are UTF-8 as they are', async () => {
+test('one Latin-1 byte does not change how the UTF-8 text in the same file is decoded', async () => {
   const bytes = Buffer.concat([Buffer.from('# M'), Buffer.from([0xfc]), Buffer.from('\nprüfe.sh\n')]);
   expect(await decodeAsStandardInput(bytes)).toMatchObject({ text: '# Mü\nprüfe.sh\n', foreignAt: [3] });
 });
@@ -114,9 +114,12 @@ function encodeUtf32(text: string): Buffer {
 const encodeUtf16WithBom = (text: string) => Buffer.from(`\ufeff${text}`, 'utf16le');
 
 test.each([
-  ['as PowerShell writes it', encodeUtf16WithBom('# Привет, 世界 😀\r\nglobal_defs {\r\n}\r\n')],
-  ['with the other order of bytes', encodeUtf16WithBom('# Привет, 世界 😀\nglobal_defs {\n}\n').swap16()],
-])('UTF-16 with its mark is read like any other text: %s', async (_, bytes) => {
+  [
+    'little-endian with CRLF, as PowerShell writes it',
+    encodeUtf16WithBom('# Привет, 世界 😀\r\nglobal_defs {\r\n}\r\n'),
+  ],
+  ['big-endian', encodeUtf16WithBom('# Привет, 世界 😀\nglobal_defs {\n}\n').swap16()],
+])('UTF-16 with a byte order mark is decoded as text: %s', async (_, bytes) => {
   const text = '# Привет, 世界 😀\nglobal_defs {\n}\n';
   expect(await decodeAsStandardInput(bytes)).toEqual({ kind: 'text', text, encoding: 'utf-8' });
 });
@@ -140,6 +143,6 @@ test.each([
   ['UTF-32BE', encodeUtf32('global_defs {\n}\n').swap32()],
   ['old-mac', Buffer.from('global_defs {\r}\r')],
   ['gzip', gzipSync('global_defs {\n}\n')],
-])('%s is known by its bytes', async (form, bytes) => {
+])('input that cannot be read as text is identified as %s (case %#)', async (form, bytes) => {
   expect(await decodeAsStandardInput(bytes)).toEqual({ kind: 'binary', form });
 });

@@ -51,7 +51,7 @@ test('the next run completes the directory of a killed run, but keeps a file tha
   expect((await kp2pcm(['--check', ...translation])).exitCode).toBe(0);
 });
 
-describe.skipIf(!requireRoot('the test changes its user'))('a directory without permission', () => {
+describe.skipIf(!requireRoot('the test changes its user'))('a directory that the user may not read', () => {
   async function runAsAnotherUser(words: readonly string[]) {
     chmodSync(path(), 0o755);
     process.seteuid?.(65_534);
@@ -63,10 +63,10 @@ describe.skipIf(!requireRoot('the test changes its user'))('a directory without 
   }
 
   test.each([
-    ['web3', 0o700],
-    ['web3', 0o744],
-    ['web3/etc', 0o700],
-  ])('is listed by survey as a skipped host: %s with the mode %o', async (directory, mode) => {
+    ['web3', '700'],
+    ['web3', '744'],
+    ['web3/etc', '700'],
+  ])('makes survey skip the host, if %s has the mode %s', async (directory, mode) => {
     for (const [host, text] of Object.entries({ web1: lb1, web2: lb2, web3: lb2 }))
       write({ [`all/${host}/etc/keepalived/keepalived.conf`]: text });
     chmodSync(path('all', directory), mode);

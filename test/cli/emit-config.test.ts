@@ -6,7 +6,7 @@ const { write, kp2pcm } = useTemporaryDirectory();
 const pair = { 'lb1.conf': buildSampleKeepalivedConf(150), 'lb2.conf': buildSampleKeepalivedConf(100) };
 
 describe('kp2pcm --emit config', () => {
-  test('prints each node, and the messages on stderr as usual', async () => {
+  test('prints the messages of each node in the JSON and on stderr, and no password', async () => {
     write({ 'lb1.conf': buildSampleKeepalivedConf(150, '    prioritty 9\n'), 'lb2.conf': pair['lb2.conf'] });
     const { exitCode, stdout, stderr } = await kp2pcm(['--emit', 'config', 'lb1.conf', 'lb2.conf']);
     const { nodes } = JSON.parse(stdout);
@@ -29,21 +29,21 @@ describe('kp2pcm --emit config', () => {
     ]);
   });
 
-  test('takes standard input, and needs no instance', async () => {
+  test('reads standard input, and accepts a configuration without a vrrp_instance', async () => {
     const stdin = 'virtual_server 192.0.2.1 80 {\n  protocol TCP\n}\n';
     const { exitCode, stdout } = await kp2pcm(['--emit', 'config', '-'], { stdin });
     expect(JSON.parse(stdout)).toMatchObject({ format: 'kp2pcm.config/1', nodes: [{ instances: [] }] });
     expect(exitCode).toBe(0);
   });
 
-  test('prints nothing where Keepalived would refuse one of the files', async () => {
+  test('exits with 3 and prints nothing if Keepalived would reject one of the files', async () => {
     write({ 'lb1.conf': 'vrrp_instance V {\n}\n', 'lb2.conf': pair['lb2.conf'] });
     const { exitCode, stdout, stderr } = await kp2pcm(['--emit', 'config', 'lb1.conf', 'lb2.conf']);
     expect(stderr).toContain('error[KP106]');
     expect([exitCode, stdout]).toEqual([3, '']);
   });
 
-  test.each([['--strict'], ['-o', 'folder']])('does not go with %s', async (...words) => {
+  test.each([['--strict'], ['-o', 'folder']])('cannot be used with %s', async (...words) => {
     write(pair);
     const { exitCode, stdout } = await kp2pcm(['--emit', 'config', ...words, 'lb1.conf', 'lb2.conf']);
     expect([exitCode, stdout]).toEqual([2, '']);

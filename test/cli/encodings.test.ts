@@ -11,7 +11,7 @@ const texts = {
   'kp2pcm.yaml': 'cluster:\n  name: shop\n',
 };
 
-test('all files in UTF-16 give what they give in UTF-8', async () => {
+test('configurations, included files and kp2pcm.yaml give the same plan in UTF-16 as in UTF-8', async () => {
   const plans = [];
   for (const encoding of ['utf8', 'utf16le'] as const) {
     for (const [name, text] of Object.entries(texts)) {

@@ -14,8 +14,8 @@ afterAll(() => rmSync(folder, { recursive: true }));
 const canRunInChroot =
   ['chroot', 'ldd'].every(requireTool) && requireRoot('the program runs in a root of its own');
 
-describe.skipIf(!canRunInChroot)('the executable', () => {
-  it('translates and prints the page where there is no Node and no other file, as the package of npm does', () => {
+describe.skipIf(!canRunInChroot)('the standalone executable', () => {
+  it('gives the same script and web page as the npm package, in a chroot without Node.js', () => {
     const [dist, root] = [join(folder, 'dist'), join(folder, 'root')];
     execFileSync(process.execPath, ['build/build.mjs', dist], { cwd: project, stdio: 'pipe' });
     mkdirSync(root);

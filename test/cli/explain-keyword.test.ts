@@ -5,7 +5,7 @@ import { useTemporaryDirectory } from './cli-run.ts';
 const { kp2pcm } = useTemporaryDirectory();
 
 describe('kp2pcm explain with a keyword', () => {
-  test('tells shape, range, default, releases, meaning and what becomes of it', async () => {
+  test('prints the syntax, meaning, range, default, releases and Pacemaker outcome', async () => {
     const { exitCode, stdout } = await kp2pcm(['explain', 'vrrp_instance/priority']);
     expect(stdout).toMatch(/^priority <UINT>\n {2}in vrrp_instance\n\nBase priority\. The highest /);
     expect(stdout).toMatch(/^ {2}Range {5}1\.\.255$/m);
@@ -18,7 +18,7 @@ describe('kp2pcm explain with a keyword', () => {
     expect(exitCode).toBe(0);
   });
 
-  test('shows every block that knows it, and only the one that is named', async () => {
+  test('shows the keyword for every block that has it, or only for the block that is given', async () => {
     const listBlockNames = (text: string) => [...text.matchAll(/^ {2}in (\S+)$/gm)].map((match) => match[1]);
     expect(listBlockNames((await kp2pcm(['explain', 'user'])).stdout)).toEqual([
       'vrrp_script',
@@ -29,7 +29,7 @@ describe('kp2pcm explain with a keyword', () => {
     ]);
   });
 
-  test('names what a block holds, and what a line of a list may hold', async () => {
+  test('lists the keywords of a block, and the options of a list entry', async () => {
     expect((await kp2pcm(['explain', 'vrrp_script'])).stdout).toMatch(/^Contains:\n {2}script interval /m);
     const { stdout } = await kp2pcm(['explain', 'virtual_ipaddress']);
     expect(stdout).toContain(
@@ -38,12 +38,12 @@ describe('kp2pcm explain with a keyword', () => {
     expect((await kp2pcm(['explain', 'track_script'])).stdout).toMatch(/^ {2}Weights {3}-253\.\.253$/m);
   });
 
-  test('explains a word of a list by the lists that know it', async () => {
+  test('explains an address option such as preferred_lft, and names the lists that accept it', async () => {
     const { stdout } = await kp2pcm(['explain', 'preferred_lft']);
     expect(stdout).toMatch(/^preferred_lft <UINT> \| forever\n {2}in a line of static_ipaddress, /);
   });
 
-  test('tells of an old spelling what it is the same as, and of that one its old spelling', async () => {
+  test('names the current keyword for an alias, and the aliases of the current keyword', async () => {
     expect((await kp2pcm(['explain', 'lvs_sched'])).stdout).toMatch(/^ {2}Same as {3}lb_algo$/m);
     expect((await kp2pcm(['explain', 'lb_algo'])).stdout).toMatch(/^ {2}Aliases {3}lvs_sched$/m);
   });
@@ -53,14 +53,14 @@ describe('kp2pcm explain with a keyword', () => {
     ['vrrp_script/wieght', 'vrrp_script/weight'],
     ['vrrp_script/priority', 'vrrp_instance/priority'],
     ['state_file_location', 'global_defs/state_dump_file'],
-  ])('%s is wrong use, and %s is suggested', async (word, suggestion) => {
+  ])('exits with 2 for %s, and suggests %s', async (word, suggestion) => {
     const { exitCode, stdout, stderr } = await kp2pcm(['explain', word]);
     expect(stderr).toContain(`did you mean ${suggestion}?`);
     expect([exitCode, stdout]).toEqual([2, '']);
   });
 
   test.each(['include', 'includem', '~SEQ', '~LST', '$NAME', '@id', '@^lb1'])(
-    '%s is not a keyword, and the help names the page that explains it',
+    'says that %s is not a keyword, and refers to grammar/README.md',
     async (word) => {
       const { exitCode, stdout, stderr } = await kp2pcm(['explain', word]);
       expect(stderr).toMatch(/^error\[KP412\]: .* is not a keyword: [\s\S]*grammar\/README\.md/);
@@ -68,7 +68,7 @@ describe('kp2pcm explain with a keyword', () => {
     },
   );
 
-  test('a word of a list that is written with a dash is suggested, and can be asked for', async () => {
+  test('suggests -nodad for nodad, and explains it if it comes after --', async () => {
     const { exitCode, stderr } = await kp2pcm(['explain', 'nodad']);
     expect(stderr).toContain('did you mean -nodad? kp2pcm explain -- -nodad explains it');
     expect(exitCode).toBe(2);
@@ -76,7 +76,7 @@ describe('kp2pcm explain with a keyword', () => {
   });
 
   test.each(['xyzzy', '', 'constructor', 'priority/', '/'])(
-    '%j is neither code nor keyword',
+    'exits with 2 and KP412 for the unknown word %j',
     async (word) => {
       const { exitCode, stderr } = await kp2pcm(['explain', word]);
       expect(stderr).toMatch(/^error\[KP412\]: .*\n {3}help: /);
@@ -84,7 +84,7 @@ describe('kp2pcm explain with a keyword', () => {
     },
   );
 
-  test('every keyword of the language has its page, and no line is too wide', async () => {
+  test('explains every keyword in lines of at most 92 characters', async () => {
     for (const { path } of listKeywordsWithPaths()) {
       const { exitCode, stdout } = await kp2pcm(['explain', path.join('/')]);
       expect(exitCode, path.join('/')).toBe(0);

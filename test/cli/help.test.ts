@@ -36,7 +36,7 @@ describe.each(commandNames)('the help of %s', (command) => {
   });
 });
 
-describe('a default in the help is the value that applies without the option', () => {
+describe('the default that --help shows is the value that applies without the option:', () => {
   const balancer = `virtual_server 192.0.2.10 80 {
     lb_algo rr
     lb_kind DR
@@ -67,7 +67,7 @@ describe('a default in the help is the value that applies without the option', (
     ['check', '--color', 'always', pair],
     ['diff', '--format', 'json', pair],
     ['survey', '--format', 'json', pair],
-  ])('%s %s', async (command, flag, otherValue, words) => {
+  ])('kp2pcm %s %s', async (command, flag, otherValue, words) => {
     write(files);
     const runWithOptions = (...options: string[]) =>
       kp2pcm([...(command === 'translate' ? [] : [command]), ...options, ...words]);
@@ -79,7 +79,7 @@ describe('a default in the help is the value that applies without the option', (
 
   const readPlan = async (...words: string[]) => JSON.parse((await kp2pcm(['--emit=plan', ...words])).stdout);
 
-  test('--addresses depends on the profile', async () => {
+  test('--addresses, whose default depends on the profile', async () => {
     write(files);
     expect(await readDefaultFromHelp('translate', '--addresses')).toBe(
       'single, or migrating with --agents fast',
@@ -91,7 +91,7 @@ describe('a default in the help is the value that applies without the option', (
     expect(fast).not.toEqual(await readResources('--agents=fast', '--addresses=single'));
   });
 
-  test('--quorum and --cluster-name depend on the nodes', async () => {
+  test('--quorum and --cluster-name, whose defaults depend on the nodes', async () => {
     write(files);
     expect(await readDefaultFromHelp('translate', '--quorum')).toBe(
       'ignore for two nodes without fencing or a quorum device, otherwise stop',

@@ -17,7 +17,7 @@ async function readPlannedPriorities(...words: string[]): Promise<number[]> {
 }
 
 describe('an absolute path in an include', () => {
-  test('is looked for in the tree of the node that includes it', async () => {
+  test('is resolved in the copied directory tree of each node', async () => {
     write({ ...buildNodeFiles('lb1', 150), ...buildNodeFiles('lb2', 100) });
     expect(await readPlannedPriorities('lb1', 'lb2')).toEqual([150, 100]);
     const files = ['lb1', 'lb2'].map((node) => `${node}/etc/keepalived/keepalived.conf`);
@@ -26,14 +26,14 @@ describe('an absolute path in an include', () => {
     expect(exitCode).toBe(0);
   });
 
-  test('is looked for in the tree of an only node, which the directory names', async () => {
+  test('is resolved in the copied tree of a single node, which gets the name of the directory', async () => {
     write(buildNodeFiles('lb1', 150));
     const { exitCode, stdout } = await kp2pcm(['--emit', 'plan', 'lb1']);
     expect(exitCode).toBe(0);
     expect(JSON.parse(stdout).instances[0].nodes[0]).toMatchObject({ node: 'lb1', priority: 150 });
   });
 
-  test('is looked for in a copy of /etc/keepalived that lies in a directory of its node', async () => {
+  test('is resolved in NODE/keepalived, as a copy of /etc/keepalived', async () => {
     for (const [node, priority] of [
       ['lb1', 150],
       ['lb2', 100],
@@ -48,7 +48,7 @@ describe('an absolute path in an include', () => {
     expect([exitCode, stdout]).toEqual([1, expect.not.stringContaining('lb2')]);
   });
 
-  test('is looked for on this machine if there is no tree, which is said and not strict', async () => {
+  test('is read on the local machine if there is no copied tree, with a warning that fails --strict', async () => {
     write({ 'here.conf': buildSampleKeepalivedConf(150), 'lb1.conf': `include ${path('here.conf')}\n` });
     const { exitCode, stderr } = await kp2pcm(['check', '--strict', 'lb1.conf']);
     expect(stderr).toContain('warning[KP060]');
@@ -56,7 +56,7 @@ describe('an absolute path in an include', () => {
   });
 });
 
-test('an included file that is missing is asked for where it is then found, in a tree of its node', async () => {
+test('the help for a missing included file suggests a directory layout in which the file is found', async () => {
   const include = 'include /etc/keepalived/kp2pcm-test/web.conf\n';
   write({ 'lb1.conf': include, 'lb1/etc/keepalived/keepalived.conf': include });
   write({ 'lb1/etc/keepalived/kp2pcm-test/web.conf': buildSampleKeepalivedConf(150) });
@@ -72,7 +72,7 @@ describe('a symbolic link in a copied tree', () => {
   };
   const nodes = ['lb1', 'lb2'] as const;
 
-  test('leads into the tree, if its path is absolute: to a file, a directory, or the configuration itself', async () => {
+  test('is resolved inside the tree if it is absolute, for a file, a directory and keepalived.conf itself', async () => {
     nodes.forEach((node, index) => {
       const etc = `${node}/etc/keepalived`;
       write({
@@ -86,7 +86,7 @@ describe('a symbolic link in a copied tree', () => {
     expect(await readPlannedPriorities('lb1', 'lb2')).toEqual([150, 149]);
   });
 
-  test('to what was not copied is an error, though this machine has a file there', async () => {
+  test('is an error if its target was not copied, even if the target exists on the local machine', async () => {
     write({ 'here/web.conf': buildSampleKeepalivedConf(150) });
     for (const node of nodes) {
       write({ [`trees/${node}/keepalived.conf`]: 'include conf.d/*.conf\n' });
@@ -99,7 +99,7 @@ describe('a symbolic link in a copied tree', () => {
     );
   });
 
-  test('is followed on this machine if there is no tree, which is said', async () => {
+  test('is followed on the local machine, with a warning, if only a single file is given', async () => {
     write({ 'here/web.conf': buildSampleKeepalivedConf(150), 'copies/lb1.conf': 'include web.conf\n' });
     createSymlink('copies/web.conf', path('here/web.conf'));
     const { exitCode, stderr } = await kp2pcm(['check', 'copies/lb1.conf']);
@@ -119,7 +119,7 @@ test.each([
   expect(stderr).toContain(`error[KP062]: the included file web.conf cannot be read: it is ${form}`);
 });
 
-test('an include without a match is a warning, and not strict', async () => {
+test('an include that matches no file gives a warning and fails --strict', async () => {
   write({
     'lb1.conf': `include none/*.conf\n${buildSampleKeepalivedConf(150)}`,
     'lb2.conf': buildSampleKeepalivedConf(100),
@@ -130,7 +130,7 @@ test('an include without a match is a warning, and not strict', async () => {
   expect((await kp2pcm(['check', 'lb1.conf', 'lb2.conf'])).exitCode).toBe(0);
 });
 
-test('a node whose instances stand in files that were not copied has the include named as the cause', async () => {
+test('the error for a node without a vrrp_instance points to an include that matches no file', async () => {
   write({
     'lb1.conf': buildSampleKeepalivedConf(150),
     'lb2.conf': 'global_defs {\n}\ninclude none/*.conf\n',
@@ -142,7 +142,7 @@ test('a node whose instances stand in files that were not copied has the include
   );
 });
 
-test('one included file for several nodes is named with them, and not strict', async () => {
+test('an included file that several nodes share gives a warning and fails --strict', async () => {
   const main = 'include conf.d/*.conf\n';
   write({ 'lb1.conf': main, 'lb2.conf': main, 'conf.d/web.conf': buildSampleKeepalivedConf(150) });
   const { exitCode, stderr } = await kp2pcm(['check', '--strict', 'lb1.conf', 'lb2.conf']);
@@ -150,7 +150,7 @@ test('one included file for several nodes is named with them, and not strict', a
   expect(exitCode).toBe(1);
 });
 
-test('an unknown keyword is not strict', async () => {
+test('an unknown keyword fails --strict', async () => {
   write({
     'lb1.conf': buildSampleKeepalivedConf(150, '    prioritty 9\n'),
     'lb2.conf': buildSampleKeepalivedConf(100),

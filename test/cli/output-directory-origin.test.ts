@@ -15,12 +15,12 @@ function replaceChecksumFileHeader(line: string) {
   writeFileSync(file, readFileSync(file, 'utf8').replace(/^.*\n/, line));
 }
 
-describe('a committed bundle', () => {
+describe('the command line that kp2pcm.sha256 records', () => {
   test.each([
-    ['files alone', names, names],
-    ['names of nodes', ['a=lb1.conf', 'b=lb2.conf'], ['a=lb1.conf', 'b=lb2.conf']],
+    ['the input files', names, names],
+    ['the node names', ['a=lb1.conf', 'b=lb2.conf'], ['a=lb1.conf', 'b=lb2.conf']],
     [
-      'options of the translation, and no others',
+      'only the options that affect the translation',
       [
         '--cluster-name',
         'web',
@@ -33,22 +33,22 @@ describe('a committed bundle', () => {
       ],
       ['--cluster-name=web', '--keepalived=2.3.4', '--no-companion', '--manage-services', ...names],
     ],
-    ['several names for one file', ['--nodes', 'a,b', 'lb1.conf'], ['--nodes=a,b', 'lb1.conf']],
+    ['--nodes', ['--nodes', 'a,b', 'lb1.conf'], ['--nodes=a,b', 'lb1.conf']],
     ['a file whose name looks like an option', ['--', '-x.conf'], ['--', '-x.conf']],
-  ])('remembers %s', async (_what, words, remembered) => {
+  ])('lets --check run without arguments, and includes %s', async (_what, words, remembered) => {
     write({ ...pair, '-x.conf': pair['lb1.conf'] });
     await kp2pcm(['-o', 'migration', ...words]);
     expect(readChecksumFileHeader()).toBe(`# kp2pcm ${version} ${JSON.stringify(remembered)}`);
     expect(await runCheckOnOutputDirectory()).toMatchObject({ exitCode: 0, stdout: '' });
   });
 
-  test('has no absolute paths: on another machine the repository lies elsewhere', async () => {
+  test('has no absolute paths, so that it works in another checkout', async () => {
     write(pair);
     await kp2pcm(['-o', 'migration', path('lb1.conf'), `lb2=${path('lb2.conf')}`]);
     expect(readChecksumFileHeader()).toBe(`# kp2pcm ${version} ["lb1.conf","lb2=lb2.conf"]`);
   });
 
-  test('is compared with other options if they are given', async () => {
+  test('is overridden by the options that are given with --check', async () => {
     write(pair);
     await kp2pcm(['-o', 'migration', '--cluster-name', 'web', ...names]);
     const { stdout } = await kp2pcm(['--check', '-o', 'migration', '--cluster-name', 'shop']);
@@ -56,16 +56,20 @@ describe('a committed bundle', () => {
   });
 
   test.each([
-    ['no such line, as those before it', '', 'does not record the input files'],
-    ['a broken list', `# kp2pcm ${version} ["lb1.conf"\n`, 'it has no list of arguments'],
-    ['an unknown option', `# kp2pcm ${version} ["--foo","lb1.conf"]\n`, "unknown option '--foo'"],
-    ['another command', `# kp2pcm ${version} ["diff","lb1.conf","lb2.conf"]\n`, 'not those of a translation'],
+    ['the line is missing', '', 'does not record the input files'],
+    ['it is not valid JSON', `# kp2pcm ${version} ["lb1.conf"\n`, 'it has no list of arguments'],
+    ['it has an unknown option', `# kp2pcm ${version} ["--foo","lb1.conf"]\n`, "unknown option '--foo'"],
     [
-      'another directory',
+      'it is a diff command',
+      `# kp2pcm ${version} ["diff","lb1.conf","lb2.conf"]\n`,
+      'not those of a translation',
+    ],
+    [
+      'it has the option -o',
       `# kp2pcm ${version} ["-o","x","lb1.conf"]\n`,
       "'--output' is not allowed in that line",
     ],
-  ])('with %s needs the names of the files', async (_what, line, problem) => {
+  ])('is rejected, so that --check needs the input files as arguments: %s', async (_what, line, problem) => {
     write(pair);
     await kp2pcm(['-o', 'migration', ...names]);
     replaceChecksumFileHeader(line);
@@ -76,7 +80,7 @@ describe('a committed bundle', () => {
     expect((await kp2pcm(['--check', '-o', 'migration', ...names])).exitCode).toBe(0);
   });
 
-  test('from a pipe cannot be checked without files', async () => {
+  test('is empty for standard input, so --check without input files fails', async () => {
     write(pair);
     await kp2pcm(['-o', 'migration', '-'], { stdin: buildSampleKeepalivedConf(100) });
     expect(readChecksumFileHeader()).toBe(`# kp2pcm ${version}`);
@@ -84,7 +88,7 @@ describe('a committed bundle', () => {
   });
 });
 
-describe('an option with which a directory was written before, and that is missing now', () => {
+describe('an option that was used for the output directory before, and is omitted now,', () => {
   const check = 'vrrp_script chk_nginx {\nscript "/usr/bin/killall -0 nginx"\ninterval 2\nuser root\n}\n';
   const tracked = 'track_script {\nchk_nginx\n}\n';
   const services = {
@@ -93,7 +97,7 @@ describe('an option with which a directory was written before, and that is missi
   };
   const writeOutputDirectory = (...words: string[]) => kp2pcm(['-o', 'migration', ...words, ...names]);
 
-  test('is named once with its meaning, also if 0.2.0 wrote the directory', async () => {
+  test('gives one KP461 warning that explains the option, also if 0.2.0 wrote the directory', async () => {
     write(services);
     await writeOutputDirectory('--manage-services');
     replaceChecksumFileHeader('# kp2pcm 0.2.0 ["--manage-services","lb1.conf","lb2.conf"]\n');
@@ -111,15 +115,15 @@ describe('an option with which a directory was written before, and that is missi
 
   test.each([
     ['has no effect on this configuration', ['--manage-services', '--lvs', 'ldirectord', '--vmac=macvlan']],
-    ['says what is the default', ['--quorum', 'ignore']],
-    ['is kept anyway', ['--addresses', 'list']],
-  ])('is not named if it %s', async (_what, words) => {
+    ['only set the default value', ['--quorum', 'ignore']],
+    ['is remembered by the output directory', ['--addresses', 'list']],
+  ])('gives no warning if it %s', async (_what, words) => {
     write(pair);
     await writeOutputDirectory(...words);
     expect((await writeOutputDirectory()).stderr).not.toContain('KP461');
   });
 
-  test('is not named if it has another value', async () => {
+  test('gives a warning, but an option that only gets another value gives none', async () => {
     write(pair);
     await writeOutputDirectory('--quorum', 'stop');
     expect((await writeOutputDirectory('--quorum', 'freeze')).stderr).not.toContain('KP461');
@@ -127,15 +131,15 @@ describe('an option with which a directory was written before, and that is missi
   });
 });
 
-describe('why a bundle differs', () => {
+describe('--check explains why an output directory is out of date:', () => {
   test.each<[string, () => void, string]>([
     [
-      'another configuration',
+      'the configuration has changed',
       () => write({ 'lb1.conf': buildSampleKeepalivedConf(160) }),
       "the configuration or an option has changed since 'migration' was written",
     ],
     [
-      'another release',
+      'another kp2pcm release wrote it',
       () => {
         replaceChecksumFileHeader('# kp2pcm 0.1.9 ["lb1.conf","lb2.conf"]\n');
         // Add only a blank line to the configuration. This changes the line numbers in plan.json, but not the cluster.
@@ -144,11 +148,11 @@ describe('why a bundle differs', () => {
       `kp2pcm 0.1.9 wrote 'migration', and this is ${version}: this alone may explain the difference`,
     ],
     [
-      'an edited script',
+      'a script was edited',
       () => writeFileSync(path('migration', 'check.sh'), '#!/bin/bash\n'),
       "edited or missing in 'migration': check.sh",
     ],
-  ])('%s is named', async (_what, change, reason) => {
+  ])('%s', async (_what, change, reason) => {
     write(pair);
     await kp2pcm(['-o', 'migration', ...names]);
     change();
@@ -158,7 +162,7 @@ describe('why a bundle differs', () => {
     expect(exitCode).toBe(1);
   });
 
-  test('the line ends of Windows are named', async () => {
+  test('its files have Windows line endings', async () => {
     write(pair);
     await kp2pcm(['-o', 'migration', ...names]);
     for (const name of readdirSync(path('migration')))
@@ -170,7 +174,7 @@ describe('why a bundle differs', () => {
     expect({ exitCode, stdout }).toEqual({ exitCode: 1, stdout: '' });
   });
 
-  test('another release and another configuration are both named', async () => {
+  test('both the kp2pcm release and the configuration have changed', async () => {
     write(pair);
     await kp2pcm(['-o', 'migration', ...names]);
     replaceChecksumFileHeader('# kp2pcm 0.1.9 ["lb1.conf","lb2.conf"]\n');
@@ -183,7 +187,7 @@ describe('why a bundle differs', () => {
   });
 });
 
-describe('the resources of addresses in a bundle', () => {
+describe('an output directory that is written again', () => {
   const buildConfigurationWithVips = (count: number) => {
     const addresses = Array.from({ length: count }, (_, index) => `192.0.2.${index + 50}/24`);
     return buildSampleKeepalivedConf(150).replace('192.0.2.50/24', addresses.join('\n'));
@@ -196,7 +200,7 @@ describe('the resources of addresses in a bundle', () => {
     return script.match(/(?<=pcs resource create )(?:ip|vips?)-\S+/g);
   };
 
-  test('keep their form, whatever the number of addresses becomes', async () => {
+  test('keeps its kind of VIP resources when the number of VIPs changes, unless --addresses is given', async () => {
     expect(
       await translateAndListVipResources('new', buildConfigurationWithVips(1), '--agents', 'fast'),
     ).toEqual(['ip-VI_1']);
@@ -214,7 +218,7 @@ describe('the resources of addresses in a bundle', () => {
     ).toEqual(['ip-VI_1']);
   });
 
-  test('keep the agent of routes in a group that has no address', async () => {
+  test('keeps ocf:heartbeat:Route for a group that has routes but no VIP', async () => {
     const route = 'virtual_routes {\n198.51.100.0/24 via 192.0.2.254 dev eth0\n}';
     const text = buildSampleKeepalivedConf(150).replace(/virtual_ipaddress \{[^}]*\}/, route);
     await translateAndListVipResources('routes', text, '--addresses', 'single');

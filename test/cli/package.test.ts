@@ -32,11 +32,11 @@ it('the man page and the completions have all options of all commands', () => {
     }
 });
 
-it('the man page has the exit codes in a section of their own, after all options', () => {
+it('the man page lists the exit codes in an EXIT STATUS section after the options', () => {
   expect(renderManPage()).toMatch(/\.SH Cluster\n[\s\S]*\.SH EXIT STATUS\n\.TP\n\\fB0\\fR\nsuccess\n/);
 });
 
-it('bash completes commands, options and their values, and leaves files to itself', () => {
+it('the bash completion offers commands, options and option values, and leaves file names to bash', () => {
   expect(listBashCompletions('ver')).toEqual(['verify']);
   expect(listBashCompletions('lb1.conf', '--emit', 'r')).toEqual(['rollback', 'report']);
   expect(listBashCompletions('diff', '--format', '')).toEqual(['text', 'markdown', 'json']);
@@ -44,7 +44,7 @@ it('bash completes commands, options and their values, and leaves files to itsel
   expect(listBashCompletions('check', 'lb1')).toEqual(['']);
 });
 
-it('the package of npm has every file that its documents link to', () => {
+it('the npm package contains every file that its documents link to', () => {
   const words = ['pack', '--dry-run', '--json', '--ignore-scripts'];
   const [{ files }] = JSON.parse(execFileSync('npm', words, { cwd: root, encoding: 'utf8', stdio: 'pipe' }));
   const paths: string[] = files.map(({ path }: { path: string }) => path);

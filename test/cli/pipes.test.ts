@@ -15,20 +15,20 @@ function runWithNamedPipe(text: string, argv: readonly string[]) {
   return kp2pcm(argv).finally(() => writer.kill());
 }
 
-test('a line that the page would cut is refused, also if it comes through a pipe', async () => {
+test('kp2pcm page refuses a line of more than 2000 characters, also from a named pipe', async () => {
   const long = buildSampleKeepalivedConf(150, `# ${'x'.repeat(2000)}\n`);
   const { exitCode, stderr } = await runWithNamedPipe(long, ['page', 'lb1=pipe']);
   expect(stderr).toContain('error[KP460]: pipe has a line of more than 2000 characters');
   expect(exitCode).toBe(2);
 });
 
-test('both sides of a comparison have the settings that come through a pipe', async () => {
+test('kp2pcm diff applies a kp2pcm.yaml from a named pipe to both sides', async () => {
   write({ 'lb1.conf': buildSampleKeepalivedConf(150) });
   const argv = ['diff', '--companion', 'pipe', 'lb1.conf', 'lb1.conf'];
   expect(await runWithNamedPipe('cluster: { name: web }', argv)).toMatchObject({ exitCode: 0 });
 });
 
-test('the error of an old side that comes through a pipe is about its text', async () => {
+test('kp2pcm diff explains an error in an old configuration that it read from a named pipe', async () => {
   write({ 'lb1.conf': buildSampleKeepalivedConf(150) });
   const { stderr } = await runWithNamedPipe('# vrrp_instance VI_1 {\n', ['diff', 'lb1=pipe', 'lb1=lb1.conf']);
   expect(stderr).toContain('Its vrrp_instance on line 1 is commented out.');

@@ -37,7 +37,7 @@ describe('an output directory that was written with --plain', () => {
     expect((await kp2pcm(['--check', '-o', 'out'])).exitCode).toBe(0);
   });
 
-  it('is not changed by --agents fast, and the message names --no-plain', async () => {
+  it('is not changed by --agents fast, and the error suggests --no-plain', async () => {
     const { exitCode, stderr } = await kp2pcm(['--agents', 'fast', '-o', 'out', ...files]);
     expect([exitCode, stderr, wasGeneratedWithPlainOption()]).toEqual([
       3,
@@ -52,7 +52,7 @@ describe('--plain', () => {
     expect((await kp2pcm(['--plain', ...files])).stdout).toContain("<<'END_OF_ROLLBACK'");
   });
 
-  it('is an option of check too, which then reports a refusal', async () => {
+  it('makes kp2pcm check report a configuration that plain scripts do not support', async () => {
     write({
       'lb1.conf': buildSampleKeepalivedConf(150, 'use_vmac\n'),
       'lb2.conf': buildSampleKeepalivedConf(100, 'use_vmac\n'),
@@ -65,7 +65,7 @@ describe('--plain', () => {
     expect((await kp2pcm(['--plain', '--agents', 'fast', ...files])).exitCode).toBe(2);
   });
 
-  it('changes the profile of a fast directory only together with --agents standard', async () => {
+  it('changes an output directory from the fast profile only together with --agents standard', async () => {
     await kp2pcm(['--agents', 'fast', '-o', 'out', ...files]);
     expect((await kp2pcm(['--plain', '-o', 'out', ...files])).exitCode).toBe(3);
     await kp2pcm(['--plain', '--agents', 'standard', '-o', 'out', ...files]);

@@ -28,7 +28,7 @@ async function generateClusterDirectory(
 }
 
 describe('kp2pcm regenerate', () => {
-  test('writes only what has changed, with the remembered options, and --check agrees', async () => {
+  test('rewrites only the outdated directories, with their recorded options, and --check lists them', async () => {
     await generateClusterDirectory('db', 1, '--cluster-name', 'shop');
     await generateClusterDirectory('web', 2);
     replaceInFile('db/b.conf', 'priority 100', 'priority 200');
@@ -46,7 +46,7 @@ describe('kp2pcm regenerate', () => {
     expect((await kp2pcm(['--check', '-o', 'out'], { cwd: path('db') })).exitCode).toBe(0);
   });
 
-  test('keeps the profile and the cluster name that only plan.json has', async () => {
+  test('keeps the profile and the cluster name if only plan.json records them', async () => {
     await generateClusterDirectory('new/db', 1, '--agents', 'fast', '--cluster-name', 'keepalived');
     replaceInFile('new/db/out/kp2pcm.sha256', /"--agents=fast","--cluster-name=keepalived",/, '');
     expect((await kp2pcm(['regenerate', 'new'])).exitCode).toBe(0);
@@ -58,7 +58,7 @@ describe('kp2pcm regenerate', () => {
     expect((await kp2pcm(['regenerate', 'new'])).stdout).toBe('1 output directory: 1 up to date\n');
   });
 
-  test('continues after a directory that fails, and names the file with its path', async () => {
+  test('continues after a directory that fails, and shows the path of the faulty file', async () => {
     await generateClusterDirectory('db', 1);
     await generateClusterDirectory('edited', 2);
     await generateClusterDirectory('web', 3);
@@ -75,7 +75,7 @@ describe('kp2pcm regenerate', () => {
     expect((await kp2pcm(['regenerate', '--overwrite', 'edited'])).stdout).toContain('1 regenerated');
   });
 
-  test('tells files of the same name apart by their VIPs, and refuses to guess', async () => {
+  test('identifies input files of the same name by their VIPs, and fails if that is ambiguous', async () => {
     await generateClusterDirectory('.', 1);
     await generateClusterDirectory('staging', 2);
     expect((await kp2pcm(['regenerate', '--check'])).stdout).toBe('2 output directories: 2 up to date\n');
@@ -94,14 +94,17 @@ describe('kp2pcm regenerate', () => {
     expect([exitCode, stderr]).toEqual([2, expect.stringContaining(message)]);
   });
 
-  test.each(['regenerate', 'survey'])('a configuration named %s is still translated', async (name) => {
-    write({
-      [name]: buildExampleKeepalivedConf({ priority: 150 }),
-      'b.conf': buildExampleKeepalivedConf({ priority: 100 }),
-    });
-    expect((await kp2pcm(['-o', 'out', name, 'b.conf'])).exitCode).toBe(0);
-    expect((await kp2pcm(['--check', '-o', 'out'])).exitCode).toBe(0);
-  });
+  test.each(['regenerate', 'survey'])(
+    'does not prevent translating a configuration file that is named %s',
+    async (name) => {
+      write({
+        [name]: buildExampleKeepalivedConf({ priority: 150 }),
+        'b.conf': buildExampleKeepalivedConf({ priority: 100 }),
+      });
+      expect((await kp2pcm(['-o', 'out', name, 'b.conf'])).exitCode).toBe(0);
+      expect((await kp2pcm(['--check', '-o', 'out'])).exitCode).toBe(0);
+    },
+  );
 });
 
 describe('kp2pcm diff --recursive', () => {
@@ -154,7 +157,7 @@ describe('the .gitattributes of an output directory', () => {
     expect(readTestFile('db/out/.gitattributes')).toBe(changed);
   });
 
-  test('of the user is not replaced, and none is required', async () => {
+  test('is not replaced if the user created it, and may be missing for --check', async () => {
     write({ 'db/out/.gitattributes': '* -diff\n' });
     await generateClusterDirectory('db', 1);
     expect([readTestFile('db/out/.gitattributes'), existsSync(path('db/out/.gitattributes.old'))]).toEqual([

@@ -13,8 +13,8 @@ beforeEach(() =>
 const printReport = async (...words: string[]) =>
   (await kp2pcm(['--emit', 'report', ...words, ...pair])).stdout;
 
-describe('the choices against split brain', () => {
-  it('are a table in KP303, which says that a quorum device is not fencing', async () => {
+describe('the options for protection against split brain', () => {
+  it('are listed in warning KP303, which says that a quorum device is not fencing', async () => {
     const { stderr } = await kp2pcm(['check', ...pair]);
     expect(stderr).toMatch(
       /CHOICE +SELECT WITH +NEEDS +PROTECTS\n +nothing .*\n +quorum device +--quorum-device HOST .*not fencing\n +watchdog +--fencing watchdog .*\n +fencing device /,
@@ -38,7 +38,7 @@ describe('the choices against split brain', () => {
     [device, ['quorum device'], 'The other node releases its VIPs'],
     [watchdog, ['quorum device', 'watchdog'], 'The other node is reset by its watchdog'],
   ])(
-    'are marked in the report for %j, which also describes a partition',
+    'are marked in the report for the arguments %j, with what happens in a network partition',
     async (words, chosen, partition) => {
       const report = await printReport(...words);
       expect([...report.matchAll(/^\| \*\*(.*)\*\* \(this plan\)/gm)].map(([, name]) => name)).toEqual(
@@ -48,7 +48,7 @@ describe('the choices against split brain', () => {
     },
   );
 
-  it('are no task once the user has decided against fencing', async () => {
+  it('are no longer an open decision in the report once fencing is set to none', async () => {
     expect(await printReport()).toContain('Decide on fencing');
     expect(await printReport('--fencing', 'none')).not.toContain('Decide on fencing');
     write({ 'kp2pcm.yaml': 'fencing: none\n' });
@@ -66,7 +66,7 @@ describe('kp2pcm diff', () => {
     [device, [], 'every partition activates all VIPs (split brain)'],
     [device, watchdog, 'Fencing is now on, with a watchdog'],
     [watchdog, device, 'Fencing is now off, and the watchdog is no longer used'],
-  ])('from %j to %j says: %s', async (before, after, sentence) => {
+  ])('from the options %j to %j prints: %s', async (before, after, sentence) => {
     await kp2pcm(['-o', 'old', ...before, ...pair]);
     await kp2pcm(['-o', 'new', ...after, ...pair]);
     const { stdout, exitCode } = await kp2pcm(['diff', 'old', 'new']);
@@ -80,17 +80,20 @@ describe('kp2pcm survey', () => {
     [[], []],
     [device, ['quorum device']],
     [watchdog, ['quorum device', 'watchdog']],
-  ])('with %j names the protection, and keeps the options in its command', async (words, protection) => {
-    const [cluster] = JSON.parse(
-      (await kp2pcm(['survey', '--format', 'json', ...words, '.'])).stdout,
-    ).clusters;
-    expect(cluster.protection).toEqual(protection);
-    expect(cluster.command.includes('--quorum-device=qnetd')).toBe(words.length > 0);
-  });
+  ])(
+    'with the options %j lists the split brain protection, and keeps the options in the suggested command',
+    async (words, protection) => {
+      const [cluster] = JSON.parse(
+        (await kp2pcm(['survey', '--format', 'json', ...words, '.'])).stdout,
+      ).clusters;
+      expect(cluster.protection).toEqual(protection);
+      expect(cluster.command.includes('--quorum-device=qnetd')).toBe(words.length > 0);
+    },
+  );
 });
 
 describe('kp2pcm init', () => {
-  it('suggests a quorum device and a watchdog that work as it describes them', async () => {
+  it('writes hints for a quorum device and a watchdog that give a valid plan when they are followed', async () => {
     const { stdout } = await kp2pcm(['init', ...pair]);
     expect(stdout.replace(/\n## /g, ' ')).toContain('"fencing: watchdog"');
     write({

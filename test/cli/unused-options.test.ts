@@ -44,12 +44,16 @@ const notifyLines = ['master', 'backup', 'fault', 'stop'].map(
 );
 
 test.each([
-  ['--manage-services', 'a check of a service', trackCommand('/usr/bin/systemctl is-active haproxy')],
-  ['--manage-services', 'a ping', trackCommand('/usr/bin/ping -c 1 192.0.2.254')],
-  ['--manage-services', 'notify scripts', { lines: notifyLines }],
+  [
+    '--manage-services',
+    'a track script that checks a service',
+    trackCommand('/usr/bin/systemctl is-active haproxy'),
+  ],
+  ['--manage-services', 'a track script that runs ping', trackCommand('/usr/bin/ping -c 1 192.0.2.254')],
+  ['--manage-services', 'notify scripts that start and stop a service', { lines: notifyLines }],
   ['--lvs ldirectord', 'a virtual server', { before: virtualServer }],
   ['--vmac macvlan', 'use_vmac', { lines: 'use_vmac' }],
-])('%s is said to have no effect without %s', async (option, _, instance) => {
+])('a note says that %s has no effect, unless the configuration has %s', async (option, _, instance) => {
   expect((await checkPair(option.split(' '))).stderr).toContain(`note[KP581]: ${option} has no effect`);
   const { exitCode, stderr } = await checkPair(option.split(' '), instance);
   expect([exitCode, stderr.includes('KP581')]).toEqual([0, false]);

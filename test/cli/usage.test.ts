@@ -7,15 +7,15 @@ const { write, kp2pcm } = useTemporaryDirectory();
 
 const pair = { 'lb1.conf': buildSampleKeepalivedConf(150), 'lb2.conf': buildSampleKeepalivedConf(100) };
 
-describe('wrong use is exit code 2, one message, and nothing on stdout', () => {
+describe('a usage error exits with 2 and prints one message and nothing on stdout:', () => {
   test.each([
     ['no file', ['--strict']],
     ['an unknown option', ['--frobnicate', 'lb1.conf']],
-    ['an unknown generated file', ['--emit', 'everything', 'lb1.conf']],
+    ['an unknown value of --emit', ['--emit', 'everything', 'lb1.conf']],
     ['an unknown version of pcs', ['--pcs', '0.9', 'lb1.conf']],
-    ['--pcs for what has no commands', ['--pcs', '0.12', '--emit', 'cib', 'lb1.conf']],
+    ['--pcs with --emit cib', ['--pcs', '0.12', '--emit', 'cib', 'lb1.conf']],
     ['an unknown quorum policy', ['--quorum', 'maybe', 'lb1.conf']],
-    ['an unknown fencing', ['--fencing', 'ipmi', 'lb1.conf']],
+    ['an unknown value of --fencing', ['--fencing', 'ipmi', 'lb1.conf']],
     ['a cluster name that pcs refuses', ['--cluster-name', 'a b', 'lb1.conf']],
     ['--check without a directory', ['--check', 'lb1.conf']],
     ['-o with --emit', ['-o', 'dir', '--emit', 'plan', 'lb1.conf']],
@@ -27,7 +27,7 @@ describe('wrong use is exit code 2, one message, and nothing on stdout', () => {
     ['check with -o', ['-o', 'dir', 'check', 'lb1.conf']],
     ['check without files', ['check']],
     ['diff with one side', ['diff', 'lb1.conf']],
-    ['an unknown code', ['explain', 'KP999']],
+    ['explain with an unknown message code', ['explain', 'KP999']],
   ])('%s', async (_what, argv) => {
     write(pair);
     const { exitCode, stdout, stderr } = await kp2pcm(argv);
@@ -36,7 +36,7 @@ describe('wrong use is exit code 2, one message, and nothing on stdout', () => {
     expect(exitCode).toBe(2);
   });
 
-  test('nothing at all gets two examples', async () => {
+  test('no arguments, which prints a short usage with examples', async () => {
     const { exitCode, stdout, stderr } = await kp2pcm([]);
     expect(stderr).toMatch(/^Usage: kp2pcm [\s\S]*> migrate\.sh[\s\S]*--help\n$/);
     expect(stdout).toBe('');
@@ -47,17 +47,21 @@ describe('wrong use is exit code 2, one message, and nothing on stdout', () => {
     ['a misspelt option', ['--ouput', 'x', 'lb1.conf'], 'did you mean --output?'],
     ['a misspelt file', ['lb1.cnof', 'lb2.conf'], 'did you mean lb1.conf?'],
     ['a misspelt command', ['chek', 'lb1.conf'], 'did you mean check?'],
-    ['a directory', ['.'], 'name the files in it: lb1.conf lb2.conf'],
-    ['a place without anything', ['lb1=nowhere/far.conf', 'lb2.conf'], 'there is no directory nowhere'],
+    ['a directory instead of files', ['.'], 'name the files in it: lb1.conf lb2.conf'],
+    [
+      'a file in a directory that does not exist',
+      ['lb1=nowhere/far.conf', 'lb2.conf'],
+      'there is no directory nowhere',
+    ],
     ['an unknown command', ['help', 'everything'], 'kp2pcm --help shows the usage'],
-    ['a missing side', ['diff', 'lb1.conf'], 'kp2pcm diff --help shows the usage'],
-  ])('%s gets a line that helps', async (_what, argv, help) => {
+    ['diff with only one argument', ['diff', 'lb1.conf'], 'kp2pcm diff --help shows the usage'],
+  ])('%s, with one help line', async (_what, argv, help) => {
     write(pair);
     const { stderr } = await kp2pcm(argv);
     expect(stderr.match(/^ {3}help: .*$/gm)).toEqual([expect.stringContaining(help)]);
   });
 
-  test('wrong use is told in the format that was asked for', async () => {
+  test('an unknown option, reported as JSON with --diagnostics json', async () => {
     const { exitCode, stderr } = await kp2pcm(['--diagnostics', 'json', '--frobnicate']);
     expect(exitCode).toBe(2);
     expect(JSON.parse(stderr).diagnostics[0]).toMatchObject({
@@ -78,7 +82,7 @@ describe('--help and --version', () => {
   });
 
   test.each([['--help'], ['-h'], ['help'], ['help', 'diff'], ['check', '--help'], ['diff', '-h']])(
-    '%s %s goes to stdout',
+    'the help is printed on stdout for kp2pcm %s (case %#)',
     async (...argv) => {
       const { exitCode, stdout, stderr } = await kp2pcm(argv);
       expect(stdout).toContain('Usage: kp2pcm');
@@ -87,7 +91,7 @@ describe('--help and --version', () => {
     },
   );
 
-  test('the help fits the width of a screen, and names options, commands and exit codes', async () => {
+  test('the help has lines under 100 characters, and lists options, commands and exit codes', async () => {
     const { stdout } = await kp2pcm(['--help']);
     const lines = stdout.split('\n').slice(0, -1);
     expect(Math.max(...lines.map((line) => line.length))).toBeLessThan(100);
@@ -101,14 +105,14 @@ test.each([
   ['error', 0],
   ['warning', 1],
   ['note', 1],
-])('--fail-on %s ends with %d at a warning', async (severity, expected) => {
+])('--fail-on %s exits with %d if there is a warning', async (severity, expected) => {
   write(pair);
   const run = await kp2pcm(['check', '--fail-on', severity, 'lb1.conf', 'lb2.conf']);
   expect(run.stderr).toMatch(/^1 warning\./m);
   expect(run.exitCode).toBe(expected);
 });
 
-test('-o says what it has written and what to read, to people only', async () => {
+test('-o lists the written files and the next step on stderr, but not with --diagnostics json', async () => {
   write(pair);
   const argv = ['-o', 'migration', 'lb1.conf', 'lb2.conf'];
   const { stdout, stderr } = await kp2pcm(argv);

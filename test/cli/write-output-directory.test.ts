@@ -44,7 +44,7 @@ const readDirectoryContents = (path = folder) =>
 const buildExpectedContents = (mark: string) =>
   Object.fromEntries(buildGeneratedFiles(mark).map(({ name, text }) => [name, text]));
 
-test('the directory holds the generated files and nothing else, scripts with their run bit', () => {
+test('the output directory gets only the generated files, and the scripts are executable', () => {
   expect(writeOutputDirectory(folder, buildGeneratedFiles('new'))).toEqual({ kind: 'written', copies: [] });
   expect(readDirectoryContents()).toEqual(buildExpectedContents('new'));
   for (const { name, executable } of buildGeneratedFiles('new')) {
@@ -52,13 +52,13 @@ test('the directory holds the generated files and nothing else, scripts with the
   }
 });
 
-test('directories are made as needed', () => {
+test('missing parent directories of the output directory are created', () => {
   const deep = join(folder, 'a', 'b');
   expect(writeOutputDirectory(deep, buildGeneratedFiles('new'))).toEqual({ kind: 'written', copies: [] });
   expect(readDirectoryContents(deep)).toEqual(buildExpectedContents('new'));
 });
 
-test('a former bundle is replaced and other files stay', () => {
+test('earlier generated files are replaced, and other files in the directory are kept', () => {
   writeOutputDirectory(folder, buildGeneratedFiles('old'));
   writeFileSync(join(folder, 'notes.txt'), 'mine');
   expect(writeOutputDirectory(folder, buildGeneratedFiles('new'))).toEqual({ kind: 'written', copies: [] });
@@ -66,7 +66,7 @@ test('a former bundle is replaced and other files stay', () => {
 });
 
 test.each([1, 2, 3, 4, 5, 6, 7])(
-  'when the rename number %i fails, the former bundle is complete again',
+  'if rename number %i fails, all earlier generated files are restored',
   (failing) => {
     writeOutputDirectory(folder, buildGeneratedFiles('old'));
     let count = 0;
@@ -82,7 +82,7 @@ test.each([1, 2, 3, 4, 5, 6, 7])(
   },
 );
 
-test('when it fails in a new directory, nothing is left of it', () => {
+test('if writing a new output directory fails, the directories that were created are removed', () => {
   let count = 0;
   const rename: typeof renameSync = (from, to) => {
     if (++count === 3) throw new Error('no');
@@ -94,7 +94,7 @@ test('when it fails in a new directory, nothing is left of it', () => {
   expect(readdirSync(temporaryDirectory)).toEqual([]);
 });
 
-test.each(artefactNames)('a directory in place of %s stops it before anything is written', (name) => {
+test.each(artefactNames)('if %s is a directory, no file in the output directory is changed', (name) => {
   writeOutputDirectory(folder, buildGeneratedFiles('old'));
   rmSync(join(folder, name));
   mkdirSync(join(folder, name));
@@ -104,7 +104,7 @@ test.each(artefactNames)('a directory in place of %s stops it before anything is
     expect(readFileSync(join(folder, other), 'utf8')).toBe(buildExpectedContents('old')[other]);
 });
 
-test("somebody's own backup.sh is not overwritten", () => {
+test('a backup.sh that kp2pcm did not write is not overwritten', () => {
   mkdirSync(folder);
   writeFileSync(join(folder, 'backup.sh'), 'mine');
   expect(writeOutputDirectory(folder, buildGeneratedFiles('new'))).toEqual({
@@ -114,7 +114,7 @@ test("somebody's own backup.sh is not overwritten", () => {
   expect(readDirectoryContents()).toEqual({ 'backup.sh': 'mine' });
 });
 
-test('a plan.json of another program is not taken for a bundle', () => {
+test('a plan.json of another program is not overwritten', () => {
   mkdirSync(folder);
   writeFileSync(join(folder, 'plan.json'), '{"format":"terraform"}');
   expect(writeOutputDirectory(folder, buildGeneratedFiles('new'))).toEqual({
@@ -123,7 +123,7 @@ test('a plan.json of another program is not taken for a bundle', () => {
   });
 });
 
-test('a link in place of a generated file is replaced, and what it points to is not touched', () => {
+test('--overwrite replaces a symbolic link in the output directory, and leaves its target unchanged', () => {
   writeOutputDirectory(folder, buildGeneratedFiles('old'));
   writeFileSync(join(temporaryDirectory, 'elsewhere'), 'mine');
   rmSync(join(folder, 'check.sh'));
@@ -135,7 +135,7 @@ test('a link in place of a generated file is replaced, and what it points to is 
   expect(readFileSync(join(temporaryDirectory, 'elsewhere'), 'utf8')).toBe('mine');
 });
 
-test('a file in place of the directory is a failure with a reason', () => {
+test('writing fails with a reason if the output directory is a regular file', () => {
   writeFileSync(folder, '');
   expect(writeOutputDirectory(folder, buildGeneratedFiles('new'))).toEqual({
     kind: 'failed',
@@ -143,7 +143,7 @@ test('a file in place of the directory is a failure with a reason', () => {
   });
 });
 
-test('the checksums are what sha256sum -c takes', () => {
+test('sha256sum -c accepts kp2pcm.sha256, and detects an edited script', () => {
   writeOutputDirectory(folder, buildGeneratedFiles('new'));
   const verifyChecksums = () =>
     spawnSync('sha256sum', ['--quiet', '-c', checksumsName], { cwd: folder, encoding: 'utf8' });
@@ -152,7 +152,7 @@ test('the checksums are what sha256sum -c takes', () => {
   expect(verifyChecksums().stdout).toMatch(/^migrate\.sh: /);
 });
 
-test('an edited file is replaced only on demand, and a copy stays each time', () => {
+test('an edited file is replaced only with --overwrite, and each edited version is kept as a copy', () => {
   writeOutputDirectory(folder, buildGeneratedFiles('old'));
   writeFileSync(join(folder, 'migrate.sh'), 'mine');
   const before = readDirectoryContents();
@@ -168,7 +168,7 @@ test('an edited file is replaced only on demand, and a copy stays each time', ()
   expect(readDirectoryContents()).toEqual({ ...buildExpectedContents('new'), ...copies });
 });
 
-test('a bundle without checksums is replaced, and copies stay of what differs', () => {
+test('an output directory without kp2pcm.sha256 is rewritten, and files that differ are kept as copies', () => {
   writeOutputDirectory(folder, buildGeneratedFiles('new'));
   rmSync(join(folder, checksumsName));
   writeFileSync(join(folder, 'migrate.sh'), 'mine');
@@ -179,7 +179,7 @@ test('a bundle without checksums is replaced, and copies stay of what differs', 
   expect(readDirectoryContents()).toEqual({ ...buildExpectedContents('new'), 'migrate.sh.old': 'mine' });
 });
 
-test('the line ends of Windows are no edit', () => {
+test('a file whose line endings were changed to CRLF does not count as edited', () => {
   writeOutputDirectory(folder, buildGeneratedFiles('old'));
   writeFileSync(join(folder, 'migrate.sh'), 'old migrate.sh\r\n');
   expect(writeOutputDirectory(folder, buildGeneratedFiles('new'))).toEqual({ kind: 'written', copies: [] });

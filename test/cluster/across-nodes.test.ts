@@ -21,7 +21,7 @@ const trackScriptBlock = 'track_script {\nchk\n}';
  */
 const mismatchCases: readonly (readonly [string, string, string, string, string, string])[] = [
   [
-    'identifiers',
+    'different virtual router IDs',
     formatInstance(buildPriority100Settings()),
     formatInstance(buildPriority90Settings().replace('51', '52')),
     'KP203',
@@ -29,7 +29,7 @@ const mismatchCases: readonly (readonly [string, string, string, string, string,
     'virtual_router_id 52',
   ],
   [
-    'addresses',
+    'different VIPs',
     formatInstance(buildPriority100Settings()),
     formatInstance(buildPriority90Settings().replace('{\n', '{\n192.0.2.11/24\n')),
     'KP204',
@@ -37,7 +37,7 @@ const mismatchCases: readonly (readonly [string, string, string, string, string,
     '192.0.2.10/24',
   ],
   [
-    'priorities that are equal',
+    'equal priorities',
     formatInstance(buildPriority100Settings()),
     formatInstance(buildPriority100Settings()),
     'KP205',
@@ -45,7 +45,7 @@ const mismatchCases: readonly (readonly [string, string, string, string, string,
     'priority 100',
   ],
   [
-    'two masters',
+    'state MASTER on both nodes',
     formatInstance(buildPriority100Settings('state MASTER')),
     formatInstance(buildPriority90Settings('state MASTER')),
     'KP206',
@@ -53,7 +53,7 @@ const mismatchCases: readonly (readonly [string, string, string, string, string,
     'state MASTER',
   ],
   [
-    'a master that is lower',
+    'state MASTER on the lower-priority node',
     formatInstance(buildPriority100Settings('state BACKUP')),
     formatInstance(buildPriority90Settings('state MASTER')),
     'KP207',
@@ -61,7 +61,7 @@ const mismatchCases: readonly (readonly [string, string, string, string, string,
     'priority 100',
   ],
   [
-    'intervals',
+    'different advert_int values',
     formatInstance(buildPriority100Settings('advert_int 1')),
     formatInstance(buildPriority90Settings('advert_int 2')),
     'KP208',
@@ -69,7 +69,7 @@ const mismatchCases: readonly (readonly [string, string, string, string, string,
     'advert_int 2',
   ],
   [
-    'passwords',
+    'different passwords',
     formatInstance(buildPriority100Settings(formatAuthentication('one'))),
     formatInstance(buildPriority90Settings(formatAuthentication('two'))),
     'KP213',
@@ -85,7 +85,7 @@ const mismatchCases: readonly (readonly [string, string, string, string, string,
     'auth_pass two',
   ],
   [
-    'kinds of authentication',
+    'different auth_type values',
     formatInstance(buildPriority100Settings(formatAuthentication('one'))),
     formatInstance(buildPriority90Settings(formatAuthentication('one', 'AH'))),
     'KP213',
@@ -93,7 +93,7 @@ const mismatchCases: readonly (readonly [string, string, string, string, string,
     'auth_pass one',
   ],
   [
-    'versions',
+    'different VRRP versions',
     formatInstance(buildPriority100Settings()),
     formatInstance(buildPriority90Settings('version 3')),
     'KP214',
@@ -109,7 +109,7 @@ const mismatchCases: readonly (readonly [string, string, string, string, string,
     '192.0.2.1',
   ],
   [
-    'peers that do not name each other',
+    'a unicast_peer list that lacks the other node',
     formatInstance(buildPriority100Settings(formatUnicastSettings('192.0.2.1', '192.0.2.9'))),
     formatInstance(buildPriority90Settings(formatUnicastSettings('192.0.2.2', '192.0.2.1'))),
     'KP215',
@@ -117,7 +117,7 @@ const mismatchCases: readonly (readonly [string, string, string, string, string,
     'unicast_src_ip 192.0.2.2',
   ],
   [
-    'scripts that are tracked',
+    'a track script on only one node',
     formatVrrpScript() + formatInstance(buildPriority100Settings(trackScriptBlock)),
     formatVrrpScript() + formatInstance(buildPriority90Settings()),
     'KP216',
@@ -125,7 +125,7 @@ const mismatchCases: readonly (readonly [string, string, string, string, string,
     'vrrp_instance VI_1',
   ],
   [
-    'names',
+    'different instance names',
     formatInstance(buildPriority100Settings(), 'A'),
     formatInstance(buildPriority90Settings(), 'B'),
     'KP217',
@@ -133,7 +133,7 @@ const mismatchCases: readonly (readonly [string, string, string, string, string,
     'B',
   ],
   [
-    'nopreempt, where it does nothing',
+    'nopreempt only on the lower-priority node',
     formatInstance(buildPriority100Settings()),
     formatInstance(buildPriority90Settings('nopreempt')),
     'KP218',
@@ -141,7 +141,7 @@ const mismatchCases: readonly (readonly [string, string, string, string, string,
     'priority 100',
   ],
   [
-    'nopreempt, where all but it have it',
+    'nopreempt only on the higher-priority node',
     formatInstance(buildPriority100Settings('nopreempt')),
     formatInstance(buildPriority90Settings()),
     'KP219',
@@ -149,7 +149,7 @@ const mismatchCases: readonly (readonly [string, string, string, string, string,
     'vrrp_instance VI_1',
   ],
   [
-    'nopreempt, where it counts',
+    'nopreempt on only one node with a weighted track script',
     weightedScript + formatInstance(buildPriority100Settings(`nopreempt\n${trackScriptBlock}`)),
     weightedScript + formatInstance(buildPriority90Settings(trackScriptBlock)),
     'KP304',
@@ -157,7 +157,7 @@ const mismatchCases: readonly (readonly [string, string, string, string, string,
     'vrrp_instance VI_1',
   ],
   [
-    'commands',
+    'different commands of a vrrp_script',
     formatVrrpScript() + formatInstance(buildPriority100Settings(trackScriptBlock)),
     formatVrrpScript('/bin/false') + formatInstance(buildPriority90Settings(trackScriptBlock)),
     'KP311',
@@ -207,7 +207,7 @@ it.each([
     buildPriority90Settings('state MASTER'),
     'Because of nopreempt, lb1 does not take the VIPs back',
   ],
-])('%s tells what Keepalived does: %#', (code, lb1, lb2, words) => {
+])('%s explains which node Keepalived makes MASTER (case %#)', (code, lb1, lb2, words) => {
   const { diagnostics } = translateNodes({
     lb1: weightedScript + formatInstance(lb1),
     lb2: weightedScript + formatInstance(lb2),
@@ -227,15 +227,18 @@ it.each([
     buildPriority100Settings('state MASTER').replace('100', '255'),
     'takes over the VIPs from a node with a lower source address',
   ],
-] as const)('of equal priorities it is said what %s does: %#', (keepalived, lines, words) => {
-  const { diagnostics } = translateNodes(
-    { lb1: formatInstance(lines), lb2: formatInstance(lines) },
-    { keepalived },
-  );
-  expect(diagnostics.find(({ code }) => code === 'KP205')?.detail).toContain(words);
-});
+] as const)(
+  'KP205 explains what Keepalived %s does with equal priorities (case %#)',
+  (keepalived, lines, words) => {
+    const { diagnostics } = translateNodes(
+      { lb1: formatInstance(lines), lb2: formatInstance(lines) },
+      { keepalived },
+    );
+    expect(diagnostics.find(({ code }) => code === 'KP205')?.detail).toContain(words);
+  },
+);
 
-it('nopreempt that state MASTER clears on the lower node is not called missing', () => {
+it('KP219 does not report nopreempt as missing if state MASTER cancels it on the lower-priority node', () => {
   const { diagnostics } = translateNodes({
     lb1: formatInstance(buildPriority100Settings('nopreempt')),
     lb2: formatInstance(buildPriority90Settings('state MASTER\nnopreempt')),
@@ -243,7 +246,7 @@ it('nopreempt that state MASTER clears on the lower node is not called missing',
   expect(diagnostics.map(({ code }) => code)).not.toContain('KP219');
 });
 
-it('a name that differs is said of the node that has it', () => {
+it('KP217 says which node uses which name for the same instance', () => {
   const { diagnostics } = translateNodes({
     lb1: formatInstance(buildPriority100Settings(), 'WAN'),
     lb2: formatInstance(buildPriority90Settings(), 'EXT'),
@@ -251,9 +254,9 @@ it('a name that differs is said of the node that has it', () => {
   expect(diagnostics.find(({ code }) => code === 'KP217')?.summary).toBe('EXT of lb2 is called WAN on lb1');
 });
 
-describe('nodes that do not agree', () => {
+describe('a comparison of the configurations of the nodes', () => {
   it.each(mismatchCases)(
-    'on %s: one message, with both places and what to do',
+    'reports %s in one message that points to both files',
     (_, lb1, lb2, code, here, there) => {
       const { diagnostics, sources } = translateNodes({ lb1, lb2 });
       const found = diagnostics.filter((candidate) => candidate.code === code);
@@ -271,7 +274,7 @@ describe('nodes that do not agree', () => {
     },
   );
 
-  it('on nopreempt on the lowest of three nodes: the others still take the addresses back', () => {
+  it('reports that nopreempt has no effect on the lowest-priority node of three', () => {
     const { diagnostics } = translateNodes({
       lb1: formatInstance(buildPriority100Settings()),
       lb2: formatInstance(buildPriority100Settings()),
@@ -283,22 +286,22 @@ describe('nodes that do not agree', () => {
 
   it.each([
     [
-      'what they write, but in no way that counts',
+      'passwords that differ only after the eighth character',
       buildPriority100Settings(formatAuthentication('12345678a')),
       buildPriority90Settings(formatAuthentication('12345678b')),
     ],
     [
-      'intervals in version 3, where the master’s is learnt',
+      'different advert_int values in VRRPv3, where a BACKUP learns the interval',
       buildPriority100Settings('version 3\nadvert_int 1'),
       buildPriority90Settings('version 3\nadvert_int 2'),
     ],
     [
-      'passwords in version 3, which has none',
+      'different passwords in VRRPv3, which has no authentication',
       buildPriority100Settings(`version 3\n${formatAuthentication('one')}`),
       buildPriority90Settings(`version 3\n${formatAuthentication('two')}`),
     ],
     ['nodes that differ only in priority', buildPriority100Settings(), buildPriority90Settings()],
-  ])('nothing is said of %s', (_, lb1, lb2) => {
+  ])('reports nothing for %s', (_, lb1, lb2) => {
     const codes = translateNodes({ lb1: formatInstance(lb1), lb2: formatInstance(lb2) }).diagnostics.map(
       ({ code }) => code,
     );
@@ -315,7 +318,7 @@ describe('nodes that do not agree', () => {
     expect(summaries).toEqual([expect.stringContaining('lb1 lacks 192.0.2.11, 192.0.2.12')]);
   });
 
-  it('says of an address that one node excludes from its adverts that both become master', () => {
+  it('reports that both nodes become MASTER if only one has a VIP in virtual_ipaddress_excluded', () => {
     const excluding = buildPriority90Settings().replace(
       vip,
       `${vip}\nvirtual_ipaddress_excluded {\n192.0.2.11/24\n}`,

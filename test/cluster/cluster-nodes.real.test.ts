@@ -21,7 +21,7 @@ const rows: readonly (readonly [string, string])[] = [
 ];
 
 it.skipIf(!judge)(
-  'a node that lacks its source address is in FAULT where the message says so',
+  'real Keepalived enters FAULT for a missing source address exactly when KP222 says so',
   async () => {
     if (!judge) return;
     const stage = new KeepalivedSandbox(judge);

@@ -38,18 +38,18 @@ function listAddressDiagnostics(texts: Readonly<Record<string, string>>, keepali
 
 /** Test cases by title. Each has the configurations of the nodes and the summaries of the expected diagnostics. */
 const rows: Readonly<Record<string, readonly [Readonly<Record<string, string>>, readonly string[]]>> = {
-  'the same source on both nodes': [
+  'the same source address on both nodes': [
     { lb1: buildInstanceWithPeers(one, [two]), lb2: buildInstanceWithPeers(one, [two], low) },
     ['10.0.0.1 is the source address of VI_1 on lb1 and lb2'],
   ],
-  'the same source, written in two ways': [
+  'the same IPv6 source address in two spellings': [
     {
       lb1: buildInstanceWithPeers('fd00::1', ['fd00::2']),
       lb2: buildInstanceWithPeers('FD00:0::1', ['fd00::1'], low),
     },
     ['fd00::1 is the source address of VI_1 on lb1 and lb2'],
   ],
-  'the same source on two of three nodes': [
+  'the same source address on two of three nodes': [
     {
       lb1: buildInstanceWithPeers(one, [two, three]),
       lb2: buildInstanceWithPeers(one, [one, three], low),
@@ -57,7 +57,7 @@ const rows: Readonly<Record<string, readonly [Readonly<Record<string, string>>, 
     },
     ['10.0.0.1 is the source address of VI_1 on lb1 and lb2'],
   ],
-  'a source that the other node has in another instance': [
+  'a source address that the other node uses in another instance': [
     {
       lb1: buildInstanceWithPeers(one, [two]) + buildInstanceWithPeers(two, [one], { id: 2 }),
       lb2:
@@ -65,34 +65,34 @@ const rows: Readonly<Record<string, readonly [Readonly<Record<string, string>>, 
     },
     ['10.0.0.2 is the source address of VI_2 on lb1 and VI_1 on lb2'],
   ],
-  'a virtual address as source': [
+  'a VIP that is used as the source address': [
     { lb1: buildInstanceWithPeers('192.0.2.1', [two]), lb2: buildInstanceWithPeers(two, [one], low) },
     ['192.0.2.1 is a virtual address, and the source address of VI_1 on lb1'],
   ],
-  'the same source of multicast': [
+  'the same mcast_src_ip on both nodes': [
     {
       lb1: buildInstanceWithPeers(one, [], mcast),
       lb2: buildInstanceWithPeers(one, [], { ...mcast, ...low }),
     },
     ['10.0.0.1 is the source address of VI_1 on lb1 and lb2'],
   ],
-  'nodes that list only themselves': [
+  'nodes that list only themselves as peers': [
     { lb1: buildInstanceWithPeers(one, [one]), lb2: buildInstanceWithPeers(two, [two], low) },
     [
       'unicast_peer of VI_1 is not complete: lb1 lists itself and lacks 10.0.0.2 of lb2; lb2 lists itself and lacks 10.0.0.1 of lb1',
     ],
   ],
-  'one list of peers that lacks a node, without sources': [
+  'the same single peer on both nodes, without unicast_src_ip': [
     { lb1: buildInstanceWithPeers('', [two]), lb2: buildInstanceWithPeers('', [two], low) },
     [
       'unicast_peer of VI_1 has only 10.0.0.2 on lb1 and lb2: one node lists itself, and another node is in no list',
     ],
   ],
-  'nothing: each node lists all, itself too': [
+  'nothing if each node lists all nodes, including itself': [
     { lb1: buildInstanceWithPeers(one, [one, two]), lb2: buildInstanceWithPeers(two, [one, two], low) },
     [],
   ],
-  'nothing: link-local addresses of two links': [
+  'nothing if two instances use the same link-local addresses': [
     {
       lb1:
         buildInstanceWithPeers('fe80::1', ['fe80::2']) +
@@ -105,14 +105,14 @@ const rows: Readonly<Record<string, readonly [Readonly<Record<string, string>>, 
   ],
 };
 
-describe('of the addresses of adverts', () => {
-  it.each(Object.entries(rows))('one message for an instance: %s', (_, [texts, summaries]) => {
+describe('the check of source addresses and unicast peers', () => {
+  it.each(Object.entries(rows))('reports %s', (_, [texts, summaries]) => {
     // Ignore KP365, because this test is about the addresses of adverts and not about the choice of Corosync links.
     const found = listAddressDiagnostics(texts).filter(({ code }) => code !== 'KP365');
     expect(found.map(({ summary }) => summary)).toEqual(summaries);
   });
 
-  it('it is said what Keepalived does, what Pacemaker will do, and what to do', () => {
+  it('explains in KP222 what Keepalived does, what Pacemaker will do, and how to fix it', () => {
     const texts = { lb1: buildInstanceWithPeers(one, [two]), lb2: buildInstanceWithPeers(one, [two], low) };
     expect(listAddressDiagnostics(texts)).toEqual([
       expect.objectContaining({
@@ -126,14 +126,14 @@ describe('of the addresses of adverts', () => {
     expect(listAddressDiagnostics(texts, '2.0.20')[0]?.detail).toContain('several nodes can be master');
   });
 
-  it('a file that both nodes have is one message too, with the effect', () => {
+  it('reports identical files with unicast_src_ip once, and says that a node stays in FAULT', () => {
     const text = buildInstanceWithPeers(one, [two]);
     const found = listAddressDiagnostics({ lb1: text, lb2: text });
     expect(found.map(({ code }) => code)).toEqual(['KP221']);
     expect(found[0]?.detail).toContain('stays in FAULT');
   });
 
-  it('a node that lists itself is not one more node', () => {
+  it('does not count the own address in unicast_peer as another node', () => {
     const { plan } = translateSingleFile(buildInstanceWithPeers(one, [one, two]));
     expect(plan?.nodes.map(({ addresses }) => addresses)).toEqual([[one], [two]]);
     const own = plan?.fates.filter(({ fate, reason }) => fate === 'not-needed' && /own address/.test(reason));

@@ -28,7 +28,7 @@ const listWeightWarningsForPair = (first: number, second: number, weights: reado
 
 it.each([
   [
-    'a weight that leaves the node above the other',
+    'is given if the priority stays above that of the other node',
     103,
     50,
     [-2],
@@ -36,20 +36,47 @@ it.each([
     ['c0'],
     'a weight below -53, or weight 0',
   ],
-  ['one that leaves it level', 103, 100, [-3], '', ['c0'], 'a weight below -3, or weight 0'],
-  ['one that puts it below', 103, 100, [-4], '', [], ''],
-  ['a positive one', 103, 100, [2], '', ['c0'], 'a weight above 3, or weight 0'],
-  ['any weight, where no node preempts', 103, 100, [-20], 'nopreempt', ['c0'], 'give the check weight 0'],
-  ['two that only together put it below', 130, 100, [-20, -20], '', [], ''],
-  ['one that adds nothing to another', 130, 100, [-2, -60], '', ['c0'], 'a weight below -30'],
-  ['a hard condition', 103, 50, [0], '', [], ''],
-] as const)('a check is said to move nothing: %s', (_, first, second, weights, more, names, help) => {
-  const found = listWeightWarningsForPair(first, second, weights, more);
-  expect(found.map(({ summary }) => summary.split(' ')[1])).toEqual(names);
-  for (const diagnostic of found) expect(diagnostic.help).toContain(help);
-});
+  ['is given if the priorities become equal', 103, 100, [-3], '', ['c0'], 'a weight below -3, or weight 0'],
+  ['is not given if the priority falls below that of the other node', 103, 100, [-4], '', [], ''],
+  [
+    'is given for a positive weight that is too small',
+    103,
+    100,
+    [2],
+    '',
+    ['c0'],
+    'a weight above 3, or weight 0',
+  ],
+  [
+    'is given for any weight if all nodes have nopreempt',
+    103,
+    100,
+    [-20],
+    'nopreempt',
+    ['c0'],
+    'give the check weight 0',
+  ],
+  ['is not given for two weights that cause a failover only together', 130, 100, [-20, -20], '', [], ''],
+  [
+    'is given only for the small weight if the other weight is enough alone',
+    130,
+    100,
+    [-2, -60],
+    '',
+    ['c0'],
+    'a weight below -30',
+  ],
+  ['is not given for weight 0', 103, 50, [0], '', [], ''],
+] as const)(
+  'the warning about a track script that cannot cause a failover (KP390) %s',
+  (_, first, second, weights, more, names, help) => {
+    const found = listWeightWarningsForPair(first, second, weights, more);
+    expect(found.map(({ summary }) => summary.split(' ')[1])).toEqual(names);
+    for (const diagnostic of found) expect(diagnostic.help).toContain(help);
+  },
+);
 
-it('what the message advises is true of the other node too, which need not track the check', () => {
+it('KP390 suggests a weight that causes a failover also if the other node does not track the script', () => {
   const [found] = findIneffectiveWeightWarnings(
     translateNodes({
       lb1: buildNodeConfiguration({ priority: 200, weights: [2] }),
@@ -59,14 +86,14 @@ it('what the message advises is true of the other node too, which need not track
   expect(found?.help).toContain('a weight below -101, or weight 0');
 });
 
-it('weights of an address owner move nothing', () => {
+it('KP390 says that Keepalived ignores weights on a node with priority 255', () => {
   const [found, ...more] = listWeightWarningsForPair(255, 252, [-50]);
   expect(more).toEqual([]);
   expect(found?.detail).toContain('Keepalived ignores weights on a node with priority 255');
   expect(found?.help).toContain('give the check weight 0');
 });
 
-it('a check that moves the addresses in Pacemaker alone is left to the message of that difference', () => {
+it('KP390 is not given if KP304 or KP421 already reports that the weight acts differently in Pacemaker', () => {
   const texts = {
     lb1: buildNodeConfiguration({ priority: 150, weights: [-60], more: 'state MASTER\nnopreempt' }),
     lb2: buildNodeConfiguration({ priority: 100, weights: [-60], more: 'nopreempt' }),
@@ -86,7 +113,7 @@ it('a check that moves the addresses in Pacemaker alone is left to the message o
   expect(codes).not.toContain('KP390');
 });
 
-it('nothing is said of a check where the priority of the peer is not known', () => {
+it('KP390 is not given for a single file, where the priority of the peer is unknown', () => {
   expect(
     findIneffectiveWeightWarnings(
       translateSingleFile(buildNodeConfiguration({ priority: 103, weights: [-2] })),

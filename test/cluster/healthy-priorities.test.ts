@@ -14,13 +14,13 @@ function listPriorityDiagnostics(lb1: string, lb2: string) {
 const listDiagnosticSummaries = (lb1: string, lb2: string) =>
   listPriorityDiagnostics(lb1, lb2).map(({ summary }) => summary);
 
-it('equal priority lines are no tie if the weights of healthy nodes differ', () => {
+it('equal configured priorities are not reported as a tie if positive weights differ', () => {
   expect(listDiagnosticSummaries(buildNodeConfiguration(120, 15), buildNodeConfiguration(120, 10))).toEqual(
     [],
   );
 });
 
-it('a tie stays a tie, with the same summary, if the weights are equal or count only after a failure', () => {
+it('equal priorities are reported as a tie if the weights are equal or negative', () => {
   const tie = ['VI_1 has priority 120 on lb1 and lb2'];
   expect(listDiagnosticSummaries(buildNodeConfiguration(120, 10), buildNodeConfiguration(120, 10))).toEqual(
     tie,
@@ -33,12 +33,12 @@ it('a tie stays a tie, with the same summary, if the weights are equal or count 
 it.each([
   ['the weights close the gap', buildNodeConfiguration(120, 5), buildNodeConfiguration(110, 15), 125],
   [
-    'both sums exceed the highest priority',
+    'the weights raise both to the limit of 254',
     buildNodeConfiguration(250, 20),
     buildNodeConfiguration(240, 20),
     254,
   ],
-])('different priority lines are a tie if %s', (_, lb1, lb2, priority) => {
+])('different configured priorities are reported as a tie if %s', (_, lb1, lb2, priority) => {
   expect(listPriorityDiagnostics(lb1, lb2)).toMatchObject([
     {
       summary: `VI_1 has priority ${priority} on lb1 and lb2`,
@@ -47,7 +47,7 @@ it.each([
   ]);
 });
 
-it('the MASTER is compared with the other nodes by the priority of a healthy node', () => {
+it('the warning about state MASTER on a lower-priority node includes positive weights', () => {
   expect(
     listDiagnosticSummaries(buildNodeConfiguration(100, 30, 'state MASTER'), buildNodeConfiguration(110, 5)),
   ).toEqual([]);
@@ -56,7 +56,7 @@ it('the MASTER is compared with the other nodes by the priority of a healthy nod
   ).toEqual(['VI_1 is MASTER on lb1, but lb2 has the higher priority']);
 });
 
-it('weights of the sync group count for ties and for nopreempt', () => {
+it('the messages about ties and nopreempt include the track script weights of the sync group', () => {
   const group = `vrrp_sync_group G {\ngroup {\nVI_1\nVI_2\n}\n${tracking}\n}\n`;
   const buildSyncGroupConfiguration = (priority: number, weight: number, lines = '') =>
     formatWeightedScript(weight) +

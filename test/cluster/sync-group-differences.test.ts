@@ -10,7 +10,7 @@ const renderInstances = (options: InstanceOptions) =>
 test.each([
   ['lb1', 'lb2'],
   ['lb2', 'lb1'],
-])('a sync group that only %s has is reported, and is not called equivalent', (grouped, other) => {
+])('a sync group that only %s has is reported, and its outcome is approximate', (grouped, other) => {
   const texts = { lb1: renderInstances({ priority: 150 }), lb2: renderInstances({ priority: 100 }) };
   const { diagnostics, plan } = planNodes({
     ...texts,
@@ -22,7 +22,7 @@ test.each([
   expect(plan.fates.find(({ path }) => path.startsWith('vrrp_sync_group'))?.fate).toBe('approximate');
 });
 
-test('a sync group of one instance makes no difference between the nodes', () => {
+test('a sync group with a single instance is not reported if only one node has it', () => {
   const translation = planNodes({
     lb1: renderSyncGroup('VI_1') + renderInstances({ priority: 150 }),
     lb2: renderInstances({ priority: 100 }),
@@ -33,24 +33,30 @@ test('a sync group of one instance makes no difference between the nodes', () =>
 test.each([
   [200, false],
   [55, true],
-])('KP313 counts nodes and not the instances of a sync group: priorities %i and 50', (priority, warns) => {
-  const before = `vrrp_script c {\nscript /usr/bin/c\nweight -60\n}\n${renderSyncGroup('VI_1 VI_2', 'sync_group_tracking_weight\n')}`;
-  const lines = 'track_script {\nc\n}';
-  const translation = planNodes({
-    lb1: before + renderInstances({ priority, lines }),
-    lb2: before + renderInstances({ priority: 50, lines }),
-  });
-  expect(listDiagnosticCodes(translation).includes('KP313')).toBe(warns);
-});
+])(
+  'with priorities %i and 50 in a sync group, the warning that two nodes can both drop to priority 1 (KP313) is given: %s',
+  (priority, warns) => {
+    const before = `vrrp_script c {\nscript /usr/bin/c\nweight -60\n}\n${renderSyncGroup('VI_1 VI_2', 'sync_group_tracking_weight\n')}`;
+    const lines = 'track_script {\nc\n}';
+    const translation = planNodes({
+      lb1: before + renderInstances({ priority, lines }),
+      lb2: before + renderInstances({ priority: 50, lines }),
+    });
+    expect(listDiagnosticCodes(translation).includes('KP313')).toBe(warns);
+  },
+);
 
-test.each(['eth9', 'names0'])('an instance on %s that fits two others equally well joins neither', (link) => {
-  const render = (name: string, host: number, on = link) =>
-    renderVrrpInstance({ name, interface: on, addresses: [`192.0.2.${host}/24`] });
-  const { plan } = planNodes({
-    lb1: render('A', 1, 'eth0') + render('B', 2, 'eth1'),
-    lb2: render('A', 1),
-    lb3: render('B', 2),
-    lb4: render('C', 3),
-  });
-  expect(plan.instances.map(({ group }) => group)).toEqual(['A', 'B', 'C']);
-});
+test.each(['eth9', 'names0'])(
+  'an instance on %s that matches two other instances equally well is merged with neither',
+  (link) => {
+    const render = (name: string, host: number, on = link) =>
+      renderVrrpInstance({ name, interface: on, addresses: [`192.0.2.${host}/24`] });
+    const { plan } = planNodes({
+      lb1: render('A', 1, 'eth0') + render('B', 2, 'eth1'),
+      lb2: render('A', 1),
+      lb3: render('B', 2),
+      lb4: render('C', 3),
+    });
+    expect(plan.instances.map(({ group }) => group)).toEqual(['A', 'B', 'C']);
+  },
+);

@@ -29,13 +29,13 @@ function translateAndListDiagnostics(
   return diagnostics.filter(({ code }) => code !== 'KP303').map(({ code, summary }) => `${code} ${summary}`);
 }
 
-describe('files that belong to other nodes', () => {
+describe('the warning about files that are swapped between two nodes (KP220)', () => {
   const files = {
     'lb1.conf': buildNodeConfiguration({ priority: 150 }),
     'lb2.conf': buildNodeConfiguration({}),
   };
 
-  it('are told by their names', () => {
+  it('is given only if the file names match the other node', () => {
     expect(translateAndListDiagnostics({ lb1: 'lb2.conf', lb2: 'lb1.conf' }, files)).toEqual([
       'KP220 lb2.conf is given for lb1, and lb1.conf is given for lb2',
     ]);
@@ -43,12 +43,12 @@ describe('files that belong to other nodes', () => {
   });
 
   it.each([
-    ['swapped', 'LB2', 'lb1.example.org', 1],
-    ['right', 'lb1', 'lb2', 0],
-    ['a copy of the first', 'lb1', 'lb1', 0],
-    ['a copy of the second', 'lb2', 'lb2', 0],
-    ['of no node', 'LVS_DEVEL', 'LVS_DEVEL', 0],
-  ])('are told by a router_id that is %s', (_, first, second, messages) => {
+    ['given if each router_id names the other node', 'LB2', 'lb1.example.org', 1],
+    ['not given if each router_id names its own node', 'lb1', 'lb2', 0],
+    ['not given if both have router_id lb1', 'lb1', 'lb1', 0],
+    ['not given if both have router_id lb2', 'lb2', 'lb2', 0],
+    ['not given if the router_id names no node', 'LVS_DEVEL', 'LVS_DEVEL', 0],
+  ])('is %s', (_, first, second, messages) => {
     const texts = {
       'lb1.conf': buildNodeConfiguration({ routerId: first, priority: 150 }),
       'lb2.conf': buildNodeConfiguration({ routerId: second }),
@@ -57,35 +57,35 @@ describe('files that belong to other nodes', () => {
   });
 });
 
-describe('one configuration for two nodes', () => {
+describe('the same configuration for two nodes', () => {
   const unicast = buildNodeConfiguration({ rest: 'unicast_src_ip 10.0.0.1\nunicast_peer {\n10.0.0.2\n}' });
 
   it.each([
     [
-      'given twice',
+      'one file is given twice',
       { lb1: 'lb1.conf', lb2: 'lb1.conf' },
       buildNodeConfiguration({}),
       'lb1 and lb2 have the same file: lb1.conf',
     ],
     [
-      'fetched twice from one node',
+      'two identical files contain the same unicast_src_ip',
       { lb1: 'lb1.conf', lb2: 'lb2.conf' },
       unicast,
       'lb1.conf and lb2.conf are identical, including the node’s own address',
     ],
     [
-      'with an address of its own',
+      'one file with unicast_src_ip is given twice',
       { lb1: 'lb1.conf', lb2: 'lb1.conf' },
       unicast,
       'lb1 and lb2 have the same file: lb1.conf',
     ],
-  ])('%s is said once, and nothing that follows from it', (_, nodes, text, summary) => {
+  ])('gives only KP221 if %s', (_, nodes, text, summary) => {
     expect(translateAndListDiagnostics(nodes, { 'lb1.conf': text, 'lb2.conf': text })).toEqual([
       `KP221 ${summary}`,
     ]);
   });
 
-  it('may be intended where no node is preferred', () => {
+  it('is only reported as equal priorities if two identical files contain no node address', () => {
     const texts = { 'lb1.conf': buildNodeConfiguration({}), 'lb2.conf': buildNodeConfiguration({}) };
     expect(translateAndListDiagnostics({ lb1: 'lb1.conf', lb2: 'lb2.conf' }, texts)).toEqual([
       'KP205 VI_1 has priority 100 on lb1 and lb2',
@@ -103,20 +103,24 @@ describe('a node without a vrrp_instance', () => {
   const refusedMessage = 'KP453 lb3.conf has no vrrp_instance, so lb3 could never hold a VIP';
 
   it.each([
-    ['a whole file', formatGlobalDefs('lb3'), acceptedMessage],
-    ['an empty file', '', refusedMessage],
+    ['accepted if its file is otherwise valid', formatGlobalDefs('lb3'), acceptedMessage],
+    ['refused if its file is empty', '', refusedMessage],
     [
-      'a file with an unknown word',
+      'refused if its file has an unknown keyword',
       `${formatGlobalDefs('lb3')}vrrp_instanze VI_1 {\n}\n`,
       "KP453 unknown keyword 'vrrp_instanze'",
     ],
-    ['a file that is cut off', 'global_defs {\nrouter_id lb3\n', refusedMessage],
-    ['a lost include', `${formatGlobalDefs('lb3')}include conf.d/*.conf\n`, refusedMessage],
-  ])('with %s', (_, text, expected) => {
+    ['refused if its file is truncated', 'global_defs {\nrouter_id lb3\n', refusedMessage],
+    [
+      'refused if an include matches no file',
+      `${formatGlobalDefs('lb3')}include conf.d/*.conf\n`,
+      refusedMessage,
+    ],
+  ])('is %s', (_, text, expected) => {
     expect(translateAndListDiagnostics(nodes, { ...pair, 'lb3.conf': text })[0]).toContain(expected);
   });
 
-  it('is refused where no failover would be left', () => {
+  it('is refused if only one node could hold the VIP', () => {
     const texts = { 'lb1.conf': buildNodeConfiguration({}), 'lb2.conf': formatGlobalDefs('lb2') };
     expect(translateAndListDiagnostics({ lb1: 'lb1.conf', lb2: 'lb2.conf' }, texts)[0]).toMatch(/^KP453/);
   });

@@ -41,10 +41,10 @@ const allVips = '192.0.2.50 192.0.2.60 192.0.2.51';
 const formatUnchangedVipsMessage = (addresses = allVips) =>
   `stay where they are, without downtime: ${addresses}`;
 
-describe('what becomes of the addresses', () => {
+describe('kp2pcm diff predicts the effect on the VIPs:', () => {
   test.each<[string, PairSettings, readonly string[]]>([
     [
-      'another prefix length is a short break of this address alone',
+      'a changed prefix length causes a short downtime of that VIP only',
       { web: ['192.0.2.50/25'] },
       [
         '192.0.2.50 on lb1 becomes eth0/25, with a short downtime',
@@ -52,7 +52,7 @@ describe('what becomes of the addresses', () => {
       ],
     ],
     [
-      'another interface, too',
+      'a changed interface causes a short downtime of that VIP only',
       { api: ['192.0.2.60/24', '192.0.2.51/24 dev eth1'] },
       [
         '192.0.2.51 on lb2 becomes eth1/24, with a short downtime',
@@ -60,7 +60,7 @@ describe('what becomes of the addresses', () => {
       ],
     ],
     [
-      'another label starts it again',
+      'a changed label restarts that VIP',
       { web: ['192.0.2.50/24 label eth0:1'] },
       [
         '192.0.2.50 restarts on lb1, with a short downtime: vip-192.0.2.50 gets a new iflabel',
@@ -68,7 +68,7 @@ describe('what becomes of the addresses', () => {
       ],
     ],
     [
-      'an address that changes its instance moves, and the others stay',
+      'a VIP that is assigned to another instance moves, and the others stay',
       { web: ['192.0.2.51/24', '192.0.2.50/24'], api: ['192.0.2.60/24'] },
       [
         '192.0.2.51 moves from lb2 to lb1, with a short downtime: it now belongs to VI_WEB instead of VI_API',
@@ -76,7 +76,7 @@ describe('what becomes of the addresses', () => {
       ],
     ],
     [
-      'one is added and one is removed',
+      'added and removed VIPs are listed with their nodes',
       { web: ['192.0.2.52/24'], api: ['192.0.2.60/24', '192.0.2.61/24', '192.0.2.51/24'] },
       [
         '192.0.2.52 is added on lb1',
@@ -86,12 +86,12 @@ describe('what becomes of the addresses', () => {
       ],
     ],
     [
-      'a priority that leaves the order moves nothing',
+      'no VIP moves if the same node keeps the highest priority',
       { priorities: [120, 100] },
       [formatUnchangedVipsMessage()],
     ],
     [
-      'with another best node the group moves',
+      'the VIP moves if another node gets the highest priority',
       { priorities: [90, 100] },
       [
         '192.0.2.50 moves from lb1 to lb2, with a short downtime: lb2 has the highest score for VI_WEB',
@@ -99,18 +99,18 @@ describe('what becomes of the addresses', () => {
       ],
     ],
     [
-      'with nopreempt it does not',
+      'with nopreempt, no VIP moves if another node gets the highest priority',
       { priorities: [90, 100], more: 'nopreempt' },
       [formatUnchangedVipsMessage()],
     ],
-    ['with equal priorities it does not', { priorities: [100, 100] }, [formatUnchangedVipsMessage()]],
     [
-      'another name of an instance moves nothing',
-      { names: ['VI_1', 'VI_API'] },
+      'no VIP moves if the priorities become equal',
+      { priorities: [100, 100] },
       [formatUnchangedVipsMessage()],
     ],
+    ['no VIP moves if an instance is renamed', { names: ['VI_1', 'VI_API'] }, [formatUnchangedVipsMessage()]],
     [
-      'two that swap their names move nothing',
+      'no VIP moves if two instances swap their names',
       { names: ['VI_API', 'VI_WEB'] },
       [formatUnchangedVipsMessage()],
     ],
@@ -118,7 +118,7 @@ describe('what becomes of the addresses', () => {
     expect(describeVipChanges(planTwoNodeCluster(), planTwoNodeCluster(after))).toEqual(lines);
   });
 
-  test('addresses are handed over between a resource of each and a shared one, which changes only what differs', () => {
+  test('switching to --addresses list causes no downtime, and a change in a list affects only the changed VIP', () => {
     const list = { addresses: 'list' } as const;
     expect(describeVipChanges(planTwoNodeCluster(), planTwoNodeCluster({}, list))).toEqual([
       formatUnchangedVipsMessage(),
@@ -134,7 +134,7 @@ describe('what becomes of the addresses', () => {
     ]);
   });
 
-  test('an address that comes to a second interface is added there', () => {
+  test('adding a VIP to a second interface also restarts it on the first, because its agent changes', () => {
     const options = { agents: 'fast', addresses: 'single' } as const;
     const twice = planTwoNodeCluster({ web: ['192.0.2.50/24', '192.0.2.50/24 dev eth1'] }, options);
     expect(describeVipChanges(planTwoNodeCluster({}, options), twice)).toEqual([
@@ -144,7 +144,7 @@ describe('what becomes of the addresses', () => {
     ]);
   });
 
-  test('a check that raises the score of one node alone can move them', () => {
+  test('the VIP moves if a new track script raises the priority of the other node enough', () => {
     const check = 'vrrp_script chk {\nscript /bin/true\nweight 60\n}\n';
     const planWithTrackingLines = (tracked: string) => {
       const lb1 = renderVrrpInstance({ before: check, priority: 100, lines: tracked });
@@ -155,7 +155,7 @@ describe('what becomes of the addresses', () => {
     ).toEqual(['192.0.2.1 moves from lb2 to lb1, with a short downtime: lb1 has the highest score for VI_1']);
   });
 
-  test('where no node was preferred, none is named from which an address moves', () => {
+  test('the old node of a moving VIP is not named if the priorities were equal', () => {
     const [line] = describeVipChanges(planTwoNodeCluster({ priorities: [100, 100] }), planTwoNodeCluster());
     expect(line).toBe(
       '192.0.2.50 moves to lb1, with a short downtime if it was on another node: lb1 has the highest score for VI_WEB',
@@ -163,7 +163,7 @@ describe('what becomes of the addresses', () => {
   });
 });
 
-test('swapped names of instances are said as such, and not as other priorities', () => {
+test('instances that swap their names are summarized as renamed groups, not as changed priorities', () => {
   const [before, after] = [planTwoNodeCluster(), planTwoNodeCluster({ names: ['VI_API', 'VI_WEB'] })];
   expect(summarizeChanges(before, after, comparePlans(before, after))).toEqual([
     'The group VI_WEB is now called VI_API.',

@@ -52,22 +52,25 @@ function* changeEachLeaf(value: unknown, path: string): Generator<readonly [stri
         yield [leaf, Object.assign(Array.isArray(value) ? [] : {}, value, { [key]: changed })];
 }
 
-it.each(['standard', 'fast'] as const)('a change of any value in a %s plan is reported', (agents) => {
-  const { plan } = planNodes(nodes, { agents, companion });
-  const changes = deployedParts
-    .flatMap((part) =>
-      [...changeEachLeaf(plan[part as keyof Plan], `/${part}`)].map(([path, value]) => ({
-        path,
-        part,
-        value,
-      })),
-    )
-    .filter(({ path }) => path.includes('/attributes/') || !ignoredFieldPaths.test(path));
-  const paths = changes.map(({ path }) => path).join('\n');
-  for (const covered of ['/operations/', '/resource-stickiness', '/attributesOnNodes/', '/recipients/'])
-    expect(paths).toContain(covered);
-  const missed = changes.filter(
-    ({ part, value }) => comparePlans(plan, { ...plan, [part]: value }).length === 0,
-  );
-  expect(missed.map(({ path }) => path)).toEqual([]);
-});
+it.each(['standard', 'fast'] as const)(
+  'comparePlans notices a change of any deployed value in a plan of the %s profile',
+  (agents) => {
+    const { plan } = planNodes(nodes, { agents, companion });
+    const changes = deployedParts
+      .flatMap((part) =>
+        [...changeEachLeaf(plan[part as keyof Plan], `/${part}`)].map(([path, value]) => ({
+          path,
+          part,
+          value,
+        })),
+      )
+      .filter(({ path }) => path.includes('/attributes/') || !ignoredFieldPaths.test(path));
+    const paths = changes.map(({ path }) => path).join('\n');
+    for (const covered of ['/operations/', '/resource-stickiness', '/attributesOnNodes/', '/recipients/'])
+      expect(paths).toContain(covered);
+    const missed = changes.filter(
+      ({ part, value }) => comparePlans(plan, { ...plan, [part]: value }).length === 0,
+    );
+    expect(missed.map(({ path }) => path)).toEqual([]);
+  },
+);

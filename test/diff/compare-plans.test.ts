@@ -24,17 +24,13 @@ const mapPlanConstraints = (change: (constraint: Constraint) => Constraint[]): P
   constraints: plan.constraints.flatMap(change),
 });
 
-test('a plan equals itself', () => {
-  expect(comparePlans(plan, plan)).toEqual([]);
-});
-
-test('moved lines, other reasons and another plan id change nothing in meaning', () => {
+test('comparePlans ignores line numbers, explanations and the plan ID', () => {
   expect(
     comparePlans(plan, { ...changeLineNumbersAndReasons(plan), planId: 'ffffffffffff', sources: ['x.conf'] }),
   ).toEqual([]);
 });
 
-test('another priority is one changed preference, although its id holds the score', () => {
+test('a changed priority is one changed location constraint, although the constraint ID contains the score', () => {
   const after = mapPlanConstraints((constraint) =>
     constraint.kind === 'prefers' && constraint.node === 'lb1'
       ? [{ ...constraint, score: 1160, id: 'location-VI_1-lb1-1160' }]
@@ -50,7 +46,7 @@ test('another priority is one changed preference, although its id holds the scor
   ]);
 });
 
-test('an added address is a new resource and a longer group', () => {
+test('an added VIP is reported as a new resource and a changed list of group members', () => {
   const before = mapPlanResources((resource) => {
     if (resource.id === 'VI_1_ip2') return [];
     return resource.kind === 'group' ? [{ ...resource, members: ['VI_1_ip1'] }] : [resource];
@@ -61,14 +57,14 @@ test('an added address is a new resource and a longer group', () => {
   expect(changes[1]?.fields).toContainEqual({ field: 'ip', after: '192.0.2.51' });
 });
 
-test('what is added one way round is removed the other way round', () => {
+test('comparePlans lists the same resources when the old and the new plan are swapped', () => {
   const without = mapPlanResources((resource) => (resource.kind === 'clone' ? [] : [resource]));
   const listChangeNames = (changes: ReturnType<typeof comparePlans>) => changes.map(({ name }) => name);
   expect(comparePlans(plan, without).every(({ kind }) => kind === 'removed')).toBe(true);
   expect(listChangeNames(comparePlans(plan, without))).toEqual(listChangeNames(comparePlans(without, plan)));
 });
 
-test('two rules on one attribute do not hide each other', () => {
+test('changes to two location rules on the same node attribute are both reported', () => {
   const origin: Origin = { rule: 'r', fidelity: 'exact', why: 'w', from: [] };
   const createRuleConstraint = (score: number, id: string): Constraint => ({
     kind: 'rule',
@@ -90,14 +86,14 @@ test('two rules on one attribute do not hide each other', () => {
 
 test.each([
   ['the quorum policy', { quorumPolicy: 'stop' as const }, 'quorum policy'],
-  ['the token', { tokenMs: 5000 }, 'totem token'],
+  ['the Corosync token timeout', { tokenMs: 5000 }, 'totem token'],
   ['the name of the cluster', { name: 'web' }, 'name'],
-])('%s is a change of the cluster', (_what, part, field) => {
+])('a change of %s is reported as a cluster setting', (_what, part, field) => {
   const [change] = comparePlans(plan, { ...plan, cluster: { ...plan.cluster, ...part } });
   expect(change).toMatchObject({ kind: 'changed', area: 'cluster', fields: [{ field }] });
 });
 
-test('properties, nodes, files and manual steps are compared', () => {
+test('comparePlans reports changes of cluster properties, nodes, files and manual steps', () => {
   const after: Plan = {
     ...plan,
     properties: plan.properties.map((property) => ({ ...property, value: 'other' })),

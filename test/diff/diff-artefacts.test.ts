@@ -13,7 +13,7 @@ test('equal generated files have no diff', () => {
   expect(diffArtefacts([createMigrateScriptFile('a\n')], [createMigrateScriptFile('a\n')])).toEqual([]);
 });
 
-test('a changed line is shown with three lines around it', () => {
+test('a changed line is shown with three lines of context', () => {
   const [diff] = diffArtefacts(
     [createMigrateScriptFile(generateNumberedLines(20))],
     [createMigrateScriptFile(generateNumberedLines(20).replace('line 10\n', 'other\n'))],
@@ -33,12 +33,12 @@ test('a changed line is shown with three lines around it', () => {
 `);
 });
 
-test('a lost run bit is a difference', () => {
+test('a changed executable bit is shown as a mode change', () => {
   const [diff] = diffArtefacts([createMigrateScriptFile('a\n', false)], [createMigrateScriptFile('a\n')]);
   expect(diff?.patch).toBe('old mode 100644\nnew mode 100755\n');
 });
 
-test('an unknown run bit is none', () => {
+test('no mode change is shown if the old file mode is unknown', () => {
   expect(diffArtefacts([{ name: 'migrate.sh', text: 'a\n' }], [createMigrateScriptFile('a\n')])).toEqual([]);
 });
 
@@ -50,7 +50,7 @@ test('new and removed generated files are shown whole', () => {
   ]);
 });
 
-test('texts without a line in common are said to be too different, and are not compared line by line', () => {
+test('files that differ in more than 4000 lines get a summary instead of a line diff', () => {
   const [diff] = diffArtefacts(
     [createMigrateScriptFile(generateNumberedLines(5_000))],
     [createMigrateScriptFile(generateNumberedLines(5_000).replaceAll('line', 'word'))],

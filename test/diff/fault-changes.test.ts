@@ -10,7 +10,7 @@ function generatePlanAndFiles(texts: Readonly<Record<string, string>>) {
   return { plan, artefacts: emitArtefacts(plan) };
 }
 
-it('a change that causes a split brain under Keepalived is not called a change of texts', () => {
+it('kp2pcm diff reports a change that causes or fixes a split brain under Keepalived', () => {
   const { lb1, lb2 } = renderVrrpPair();
   const healthy = generatePlanAndFiles({ lb1, lb2 });
   const split = generatePlanAndFiles({ lb1, lb2: lb2.replace('virtual_router_id 1', 'virtual_router_id 2') });

@@ -43,18 +43,18 @@ The checks stay the same.
 `;
 const patch = '--- a/migrate.sh\n+++ b/migrate.sh\n@@ -1,2 +1,2 @@\n a\n-b\n+c\n';
 
-test('the text has sentences, then the commands, and the differences of files only if they are wanted', () => {
+test('the text format shows the VIP moves, the summary and the commands, and file diffs only with --texts', () => {
   expect(renderText(comparison)).toBe(expectedShortText);
   expect(renderText(comparison, { texts: true })).toBe(`${expectedShortText}\n${patch}`);
 });
 
-test('colours change nothing but the colours', () => {
+test('the coloured diff differs from the plain one only in its colour codes', () => {
   const painted = renderText(comparison, { texts: true }, terminalColours);
   expect(painted).toContain('\x1b[32m+c\x1b[0m');
   expect(stripVTControlCharacters(painted)).toBe(renderText(comparison, { texts: true }, noColours));
 });
 
-test('the markdown is a list of sentences above folded commands', () => {
+test('the Markdown format lists the changes, and collapses the commands and the file diffs', () => {
   const folded = `### What changes in the Pacemaker migration
 
 - Effect on the VIPs:
@@ -78,25 +78,25 @@ test('the markdown is a list of sentences above folded commands', () => {
   );
 });
 
-test('for programs there is everything', () => {
+test('the JSON format contains the whole comparison', () => {
   expect(JSON.parse(renderJson(comparison))).toEqual(comparison);
 });
 
-test('backticks in a generated file do not end its fence', () => {
+test('backticks in a generated file do not close its Markdown code block', () => {
   const diff = diffArtefacts([], [{ name: 'MIGRATION.md', text: '````sh\nx\n````\n' }]);
   const markdown = renderMarkdown({ ...emptyComparison, artefacts: diff }, { texts: true });
   const fences = markdown.split('\n').filter((line) => /^`{5}/.test(line));
   expect(fences).toEqual(['`````diff', '`````']);
 });
 
-test('a name of the configuration is no markup in a comment', () => {
+test('Markdown and HTML characters in a name from the configuration are escaped', () => {
   const summary = ['</details> *x* `y` is a new address of VI_1.'];
   expect(renderMarkdown({ ...comparison, summary })).toContain(
     '- \\</details\\> \\*x\\* \\`y\\` is a new address of VI_1.\n',
   );
 });
 
-test('a comment fits into what GitHub takes, and says what it leaves out', () => {
+test('a very large Markdown diff stays within the size limit of a GitHub comment, and says what is omitted', () => {
   const text = 'a line of some length, to fill the room\n'.repeat(3000);
   const commands = Array.from(
     { length: 3000 },
@@ -128,7 +128,7 @@ test('control characters of a generated file are made visible', () => {
   expect(renderMarkdown(hostile, { texts: true })).toContain('+<U+001B>[2Jgone');
 });
 
-test('the same on both sides is no difference; other texts alone are no change in meaning', () => {
+test('the diff says whether nothing differs, or only comments, explanations and line numbers', () => {
   expect(renderText(emptyComparison)).toBe('No difference.\n');
   expect(
     renderText({ ...emptyComparison, artefacts }),
@@ -137,7 +137,7 @@ Files that differ: migrate.sh (+1 −1). Use --texts to see the changed lines.
 `);
 });
 
-test('edited files and lines without effect are named, whatever else changes', () => {
+test('the diff lists edited files and ignored directives, whether or not the generated files differ', () => {
   const notices = { edited: ['m/migrate.sh'], losses: ['x is ignored: it is of the other family'] };
   const text =
     'These files are missing or were edited: m/migrate.sh.\nx is ignored: it is of the other family\n';

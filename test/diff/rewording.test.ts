@@ -33,15 +33,15 @@ function compareVersions(before: Plan, after: Plan, earlierVersion = '0.2.0') {
   );
 }
 
-describe('between two versions of kp2pcm', () => {
-  it('new wording is no change of the cluster, no new problem and no new approximation', () => {
+describe('in a diff between two versions of kp2pcm,', () => {
+  it('reworded messages are not reported as cluster changes, new problems or new approximations', () => {
     for (const list of [plan.faults, plan.manualSteps, plan.files]) expect(list?.length).toBeGreaterThan(0);
     const { changes, faults, losses, code } = compareVersions(rewordPlan(plan), plan);
     expect({ changes, faults, losses }).toEqual({ changes: [], faults: undefined, losses: undefined });
     expect(code).toEqual([expect.stringContaining(`“${plan.manualSteps[0]?.title}”`)]);
   });
 
-  it('new wording is recognised after the lines have moved', () => {
+  it('reworded messages are also ignored if the line numbers have changed', () => {
     const moved = planNodes({ lb1: `\n\n${texts.lb1}`, lb2: texts.lb2 }, { agents: 'standard' }).plan;
     const { changes, faults } = compareVersions(rewordPlan(plan), moved);
     expect({ changes, faults }).toEqual({ changes: [], faults: undefined });
@@ -61,7 +61,7 @@ describe('between two versions of kp2pcm', () => {
   });
 });
 
-it('within one version, a different text has a cause in the configuration and is reported', () => {
+it('in a diff within one version of kp2pcm, reworded manual steps and problems are reported', () => {
   const { changes, faults } = compareVersions(rewordPlan(plan), plan, '0.3.0');
   expect(changes).toContainEqual(expect.objectContaining({ area: 'manual step' }));
   expect(faults).toHaveLength(2 * (plan.faults?.length ?? 0));

@@ -47,27 +47,31 @@ const sameName =
   'Another version of kp2pcm wrote the new files, although both have the version number 0.2.0.';
 const scriptCode = 'Script code has changed in rollback.sh.';
 
-test('new script code of a build with the same version number is not called a difference of texts', () => {
+test('changed script code is reported as such, even if both builds have the same version number', () => {
   const text = renderText(compareFakeOutputDirectories({}, { code: 'ipvsadm -C' }));
   expect(text).toContain(`${sameName}\n${scriptCode}\nThe plan stays the same.\n`);
   expect(text).not.toContain('Only comments');
 });
 
 test.each<[string, OutputSettings, string[] | undefined]>([
-  ['another priority alone', { priority: 160 }, undefined],
-  ['another priority and new script code', { priority: 160, code: 'ipvsadm -C' }, [sameName, scriptCode]],
-  ['a new comment in the script code', { code: '# Why.\ntrue' }, [sameName]],
-  ['another agent', { agent: 'false' }, ['The code of the agent track has changed.']],
+  ['no changed code if only a priority has changed', { priority: 160 }, undefined],
   [
-    'another release',
+    'changed script code even if a priority has changed too',
+    { priority: 160, code: 'ipvsadm -C' },
+    [sameName, scriptCode],
+  ],
+  ['another build but no changed code if only a script comment is new', { code: '# Why.\ntrue' }, [sameName]],
+  ['the changed code of a resource agent', { agent: 'false' }, ['The code of the agent track has changed.']],
+  [
+    'that another kp2pcm release wrote the new files',
     { build: { version: '0.3.0', scriptCode: 'abc' } },
     ['Another version of kp2pcm wrote the new files: 0.3.0 (script code abc) instead of 0.2.0.'],
   ],
-])('the comparison tells the changed code from the changed plan: %s', (_what, after, sentences) => {
+])('the diff reports %s', (_what, after, sentences) => {
   expect(compareFakeOutputDirectories({}, after).code).toEqual(sentences);
 });
 
-test('the heading of a comment names the cluster and its nodes', () => {
+test('the heading of the Markdown diff names the cluster and its nodes', () => {
   expect(renderMarkdown(compareFakeOutputDirectories({}, { priority: 160 }))).toMatch(
     /^### .* of the cluster web \(lb1, lb2\)\n/,
   );
@@ -77,7 +81,7 @@ test.each([
   ['@octocat is new.', '`@octocat` is new.'],
   ['mail -s @org/team, _@all and `@x`.', 'mail -s `@org/team`, \\_`@all` and \\``@x`\\`.'],
   ['root@example.com gets mail.', 'root@example.com gets mail.'],
-])('a comment has each @name in a code span, where it mentions nobody: %s', (sentence, shown) => {
+])('the Markdown diff does not trigger a GitHub @mention for: %s', (sentence, shown) => {
   const markdown = renderMarkdown({
     ...compareFakeOutputDirectories({}, { priority: 160 }),
     summary: [sentence],

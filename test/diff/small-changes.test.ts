@@ -34,7 +34,7 @@ test('a load balancer keeps the plan ID that an earlier release gave it, until i
   expect(planNodes(changed, { earlierPlan }).plan.planId).toBe(planNodes(changed).plan.planId);
 });
 
-test('a part that a further VIP adds to the scripts is not called changed code, but an edit is', async () => {
+test('the diff reports changed script code for an edited script, but not for functions that a new VIP needs', async () => {
   await writeTree('old');
   await writeTree('new', { addresses: ['192.0.2.1/24', '192.0.2.2/24'] });
   expect((await kp2pcm(['diff', 'old/out', 'new/out'])).stdout).toMatch(
@@ -46,7 +46,7 @@ test('a part that a further VIP adds to the scripts is not called changed code, 
   );
 });
 
-test('the summary of a changed priority does not explain the rule for unreported checks', async () => {
+test('the summary of a changed priority does not mention the -unreported constraints that change with it', async () => {
   const check = { before: 'vrrp_script c {\nscript /usr/bin/c\n}\n', lines: 'track_script {\nc\n}' };
   await writeTree('old', check);
   await writeTree('new', check);
@@ -78,7 +78,7 @@ test.each(['lb#.conf', 'lb#/etc/keepalived/keepalived.conf'])(
   },
 );
 
-test('a file that the nodes include is not taken for a new node', async () => {
+test('regenerate does not mistake an included file for the configuration of a new node', async () => {
   write({
     'vips.conf': renderVrrpInstance(),
     'lb1.conf': 'include vips.conf\n',

@@ -25,7 +25,7 @@ const replaceInBothConfigs = (from: string | RegExp, to: string) => ({
 });
 const second = lb1.slice(lb1.indexOf('vrrp_instance')).replace('VI_WEB', 'VI_2').replace('51', '52');
 
-test('which failures move the addresses elsewhere than before comes first', () => {
+test('if a changed weight changes whether a failing check moves the VIPs, the summary says so first', () => {
   const planWithCheckWeight = (weight: string) =>
     translateToPlan(replaceInBothConfigs('weight -60', `weight ${weight}`));
   const summarizeConfigChange = (before: string, after: string) => {
@@ -42,7 +42,7 @@ test('which failures move the addresses elsewhere than before comes first', () =
   expect(summarizeConfigChange('-60', '-70')).toMatch(/score -70/);
 });
 
-test('an address more is told where the addresses are, also in a shared resource', () => {
+test('the summary does not repeat an added VIP as a changed resource in the fast profile', () => {
   const planWithVipCount = (count: number) => {
     const addresses = Array.from({ length: count }, (_, index) => `198.51.100.${index + 1}/24`);
     return translateToPlan(replaceInBothConfigs(/^.*10\.20\.0\.10.*\n/m, `${addresses.join('\n')}\n`), {
@@ -56,7 +56,7 @@ test('an address more is told where the addresses are, also in a shared resource
   ]);
 });
 
-test('a plan of 0.2.0, whose monitors were the checks, is read with its own agents', () => {
+test('the summary recognises the ethmonitor link check in a plan of 0.2.0', () => {
   const now = translateToPlan({ lb1, lb2 }, { agents: 'fast' });
   const text = JSON.stringify(now)
     .replaceAll('interface-eth0', 'link-eth0')
@@ -76,20 +76,20 @@ test('a plan of 0.2.0, whose monitors were the checks, is read with its own agen
   ]);
 });
 
-describe('the sentences about a change', () => {
+describe('the summary of kp2pcm diff', () => {
   test.each<[string, Readonly<Record<string, string>>, string]>([
     [
-      'another priority',
+      'a changed priority',
       { lb1: lb1.replace('priority 150', 'priority 160'), lb2 },
       'The priority of VI_WEB is now 160 on lb1 (was 150). The group stays active on lb1.',
     ],
     [
-      'another active node',
+      'a change of the active node',
       { lb1: lb1.replace('priority 150', 'priority 90'), lb2 },
       'VI_WEB is now active on lb2. Before the change, it was active on lb1.',
     ],
     [
-      'another preferred node with nopreempt',
+      'a change of the preferred node with nopreempt',
       {
         lb1: lb1.replace('priority 150', 'priority 90\nnopreempt'),
         lb2: lb2.replace('priority 100', 'priority 100\nnopreempt'),
@@ -97,40 +97,40 @@ describe('the sentences about a change', () => {
       'VI_WEB now prefers lb2, but does not fail back to it automatically.',
     ],
     [
-      'another interval of a check',
+      'a changed check interval',
       replaceInBothConfigs('interval 2', 'interval 5'),
       'check-chk_haproxy now runs every 5s, fall 2, rise 2 (was: every 2s, fall 2, rise 2).',
     ],
     [
-      'another weight',
+      'a changed weight',
       replaceInBothConfigs('weight -60', 'weight -70'),
       'check-chk_haproxy now has a different effect: VI_WEB: score -70 where chk_haproxy fails.',
     ],
     [
-      'another time of failover',
+      'a changed failover time',
       replaceInBothConfigs('advert_int 1', 'advert_int 3'),
       'If a node fails, its VIPs are up on another node after about 9.6 s instead of 4.2 s.',
     ],
     [
-      'a further node',
+      'a new node',
       { lb1, lb2, lb3: lb2.replace('priority 100', 'priority 50') },
       'lb3 is a new node of the cluster.',
     ],
     [
-      'a further instance',
+      'a new instance',
       {
         lb1: lb1 + second.replaceAll('.10/', '.77/'),
         lb2: lb2 + second.replaceAll('.10/', '.77/').replace('150', '90'),
       },
       'The group VI_2 is new, and prefers lb1.',
     ],
-  ])('%s is said plainly, in at most ten lines', (_what, texts, sentence) => {
+  ])('describes %s in at most ten lines', (_what, texts, sentence) => {
     const sentences = summarizeConfigChange(texts);
     expect(sentences).toContain(sentence);
     expect(sentences.length).toBeLessThanOrEqual(10);
   });
 
-  test('of one file only its own priority is told, and the peer is said to be assumed', () => {
+  test('gives only the priority of the known node for a single file, and says that the peer is assumed', () => {
     const [before, after] = ['150', '160'].map((priority) =>
       translateToPlan({
         lb1: lb1.replace('priority 150', `priority ${priority}`).replace('MASTER', 'BACKUP'),
@@ -143,7 +143,7 @@ describe('the sentences about a change', () => {
     ]);
   });
 
-  test('a score that only holds before the first report of the checks is explained', () => {
+  test('explains the new scores of the -unreported constraints after a changed weight', () => {
     const keepSentencesAboutReporting = (sentences: readonly string[]) =>
       sentences.filter((sentence) => /reported/.test(sentence));
     expect(
@@ -158,7 +158,7 @@ describe('the sentences about a change', () => {
     ).toEqual([]);
   });
 
-  test('more changes than ten are counted', () => {
+  test('is limited to ten lines, and counts the changes that it omits', () => {
     const checks = Array.from({ length: 20 }, (_, index) => `c${index}`);
     const blocks = checks
       .map((name) => `vrrp_script ${name} {\nscript /bin/${name}\nweight -1\n}\n`)
@@ -172,18 +172,18 @@ describe('the sentences about a change', () => {
     );
   });
 
-  test('an option can change the cluster, too', () => {
+  test('describes a change that comes from --cluster-name', () => {
     expect(summarizeConfigChange({ lb1, lb2 }, { clusterName: 'web' })).toContain(
       'The cluster is now called web instead of lb1-lb2.',
     );
   });
 
-  test('there are none if only a comment is new', () => {
+  test('is empty if only a comment was added', () => {
     expect(summarizeConfigChange({ lb1: `# a comment\n${lb1}`, lb2 })).toEqual([]);
   });
 });
 
-test('the commands that changed are those that an administrator would type', () => {
+test('a changed priority is shown as the old and the new pcs constraint command', () => {
   const after = translateToPlan({ lb1: lb1.replace('priority 150', 'priority 160'), lb2 });
   expect(listChangedCommands(translateToPlan({ lb1, lb2 }), after)).toEqual([
     '- pcs constraint location VI_WEB prefers lb1=1150 lb2=1100',

@@ -117,7 +117,7 @@ const isReady = ['git', 'curl'].every(requireTool);
 const raisePriority = "sed -i 's/priority 100/priority 200/' clusters/db/db2.conf";
 const priorityEffect = 'VI_0 is now active on db2. Before the change, it was active on db1.';
 
-describe.skipIf(!isReady)('the recipes for pull requests', () => {
+describe.skipIf(!isReady)('the CI examples in docs/ci.md:', () => {
   beforeAll(async () => {
     buildNpmPackages();
     for (const [cluster, name] of ['db', 'mail', 'web'].entries()) {
@@ -138,7 +138,7 @@ describe.skipIf(!isReady)('the recipes for pull requests', () => {
   }, 300_000);
   afterAll(() => rmSync(folder, { recursive: true }));
 
-  test('GitHub shows the effect of a forgotten regeneration, and updates its comment after the next push', async () => {
+  test('the GitHub job fails and comments if the output directory is outdated, and updates its comment after the next push', async () => {
     const service = await openPullRequest('github');
     await commitToPullRequest(raisePriority);
     expect(await runGithubJob(service)).toEqual([0, 1, 0, 0, 0]);
@@ -155,7 +155,7 @@ describe.skipIf(!isReady)('the recipes for pull requests', () => {
     expect(kp2pcmComment).not.toMatch(/up to date|out of date|mail|web/);
   });
 
-  test('GitLab names an upgrade as the cause, and works again on the same runner', async () => {
+  test('the GitLab job names a kp2pcm upgrade as the cause of a difference, and can run again on the same runner', async () => {
     const service = await openPullRequest('gitlab');
     await commitToPullRequest('true');
     expect([(await runGitlabJob(service)).status, service.comments.length]).toEqual([0, 1]);
@@ -180,7 +180,7 @@ describe.skipIf(!isReady)('the recipes for pull requests', () => {
       kp2pcm regenerate; ${entry}`);
   });
 
-  test('Git marks plan.json as generated, but not the files that a person reads', async () => {
+  test('Git marks plan.json as generated, but not migrate.sh or MIGRATION.md', async () => {
     const { output } = await runCiScript(
       'cd clusters/db/migration; git check-attr linguist-generated plan.json migrate.sh MIGRATION.md',
     );

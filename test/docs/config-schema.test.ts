@@ -18,18 +18,18 @@ const printed = runs
   .filter(({ exitCode }) => exitCode === 0)
   .map(({ name, stdout }) => ({ name, document: JSON.parse(stdout) }));
 
-it.each(printed)('what is understood of $name has the documented fields and no others', ({ document }) => {
+it.each(printed)('the output of --emit config for $name matches docs/config.schema.json', ({ document }) => {
   validate(document);
   expect(validate.errors ?? []).toEqual([]);
 });
 
-it('every documented field is in the document of some fixture', () => {
+it('every field of docs/config.schema.json occurs in the output for some fixture', () => {
   const seen = new Set<string>();
   for (const { document } of printed) collectUsedFieldPaths(document, schema, seen);
   expect(listSchemaFieldPaths(schema).filter((field) => !seen.has(field))).toEqual([]);
 });
 
-it('nothing is printed of a file that cannot be read, and something of one that only balances load', () => {
+it('--emit config prints nothing for an invalid configuration, but accepts one without a vrrp_instance', () => {
   const refused = runs.filter(({ exitCode }) => exitCode !== 0);
   expect(refused.map(({ stdout }) => stdout).join('')).toBe('');
   const names = printed.map(({ name }) => name);
@@ -39,6 +39,6 @@ it('nothing is printed of a file that cannot be read, and something of one that 
   );
 });
 
-it('the document speaks of the version that the program knows', () => {
+it('docs/config.schema.json has the format version that kp2pcm writes', () => {
   expect(schema.properties.format.const).toBe(configFormat);
 });

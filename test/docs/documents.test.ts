@@ -101,7 +101,7 @@ describe('the railroad diagrams of the grammar', () => {
     await expect(drawing).toMatchFileSnapshot(`${root}grammar/diagrams/${rule}.svg`);
   });
 
-  it('are shown, each of them', () => {
+  it('are all shown in grammar/README.md', () => {
     for (const rule of generateGrammarDiagrams().keys())
       expect(readRepositoryFile('grammar/README.md')).toContain(`![${rule}](diagrams/${rule}.svg)`);
   });
@@ -116,7 +116,7 @@ const documents = [
 ];
 
 describe('the links of the documents', () => {
-  it.each(documents)('%s points only at what is there', (path) => {
+  it.each(documents)('point to existing files and headings in %s', (path) => {
     const links = [...readRepositoryFile(path).matchAll(/\]\(([^)\s]+)\)/g)].map((match) => match[1] ?? '');
     const broken = links.filter((link) => {
       if (/^https?:/.test(link)) return false;
@@ -129,7 +129,7 @@ describe('the links of the documents', () => {
   });
 });
 
-it('an example that adds an address to a group puts it before what reports that the addresses are up', () => {
+it("the manual's example of adding a VIP to a group places it after another VIP, not at the end of the group", () => {
   const commands = documents.flatMap((path) => [
     ...readRepositoryFile(path).matchAll(
       /pcs resource create [^`\n]*:IPaddr2 [^`\n]*--group (\S+) ?([^`\n]*)/g,
@@ -139,29 +139,53 @@ it('an example that adds an address to a group puts it before what reports that 
 });
 
 it.each([
-  ['operation', 'a way to move that leaves nothing', /leaves no constraint[\s\S]{1,30}pcs node standby lb1/],
   [
     'operation',
-    'a move that ends, and holds until then',
+    'how to move a group without leaving a constraint',
+    /leaves no constraint[\s\S]{1,30}pcs node standby lb1/,
+  ],
+  [
+    'operation',
+    'a move with a lifetime, which overrides weighted checks until it expires',
     /--move .*--lifetime=PT1H[\s\S]*During that hour, a check with a weight cannot move the group/,
   ],
-  ['operation', 'what automatic upgrades do', /unattended-upgrades.* restart Corosync on all nodes/],
-  ['operation', 'the file for a new machine', /translated the current plan.* backup .* before the migration/],
-  ['upgrading', 'when the unit is not masked', /does not mask the unit while \S+scripts-before/],
+  [
+    'operation',
+    'that unattended upgrades can restart Corosync on all nodes',
+    /unattended-upgrades.* restart Corosync on all nodes/,
+  ],
+  [
+    'operation',
+    'which keepalived.conf to use for a new machine',
+    /translated the current plan.* backup .* before the migration/,
+  ],
+  ['upgrading', 'when keepalived.service is not masked', /does not mask the unit while \S+scripts-before/],
   [
     'changes',
-    'how links change in a running cluster',
+    'how to change Corosync links in a running cluster',
     /links \| They never change.* `pcs cluster link add` and `pcs cluster link remove`/,
   ],
   [
     'changes',
-    'the constraints that a change removes',
+    'which constraints an update removes',
     /warns about both:[\s\S]*constraints on that resource are removed too.* groups are merged/,
   ],
-  ['database', 'the move of pcs 0.10', /`--master`, and you must run `pcs resource clear /],
-  ['ci', 'what the upload needs in a private repository', /^permissions:\n(?: .*\n)* {2}actions: read$/m],
-  ['ci', 'the filter and the variable that a pull request needs', /`pr:NUMBER`[\s\S]*must not be protected/],
-])('docs/%s.md names %s', (name, _, words) => {
+  [
+    'database',
+    'how to move the promoted instance with pcs 0.10',
+    /`--master`, and you must run `pcs resource clear /,
+  ],
+  [
+    'ci',
+    'the permission that the SARIF upload needs in a private repository',
+    /^permissions:\n(?: .*\n)* {2}actions: read$/m,
+  ],
+  [
+    'ci',
+    'the pr:NUMBER filter, and that the token variable must not be protected',
+    /`pr:NUMBER`[\s\S]*must not be protected/,
+  ],
+])('docs/%s.md explains %s', (name, _, words) => {
   expect(readRepositoryFile(`docs/${name}.md`)).toMatch(words);
 });
 

@@ -48,7 +48,7 @@ async function expectPageToShowOutput(path: string, name: string, output: string
   await expect(filled).toMatchFileSnapshot(`${root}${path}`);
 }
 
-it('the README shows pcs commands that its configuration really becomes', async () => {
+it('the pcs commands in the README are those that kp2pcm generates for its example', async () => {
   const [example = ''] = findCodeBlocks('README.md', 'text');
   const rows = example.split('\n').slice(2);
   const readColumn = (index: number) => rows.map((row) => row.split('|')[index] ?? '').join('\n');

@@ -5,7 +5,7 @@ import { readResults } from '../nodes/prove/results.ts';
 
 const page = new URL('../../docs/measured.md', import.meta.url);
 
-it('docs/measured.md says what npm run cluster:prove has measured', async () => {
+it('docs/measured.md matches the recorded results of npm run cluster:prove', async () => {
   const filled = renderMeasuredPage(readFileSync(page, 'utf8'), readResults());
   await expect(filled).toMatchFileSnapshot('../../docs/measured.md');
 });

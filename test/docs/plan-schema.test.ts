@@ -24,19 +24,19 @@ const plans = [...fixturePlans, ['a database with a watchdog', protectedDatabase
   }),
 );
 
-it.each(plans)('the plan of $name has the documented fields and no others', ({ plan }) => {
+it.each(plans)('the plan of $name matches docs/plan.schema.json', ({ plan }) => {
   validate(plan);
   expect(validate.errors ?? []).toEqual([]);
 });
 
-it('every documented field is in some plan', () => {
+it('every field of docs/plan.schema.json occurs in some test plan', () => {
   const seen = new Set<string>();
   const further = [{ plan: samplePlans['related'] }, { plan: { ...samplePlans['related'], plain: true } }];
   for (const { plan } of [...plans, ...further]) collectUsedFieldPaths(plan, schema, seen);
   expect(listSchemaFieldPaths(schema).filter((field) => !seen.has(field))).toEqual([]);
 });
 
-it('the document speaks of the version and the outcomes that the program knows', () => {
+it('docs/plan.schema.json has the format version and the outcomes that kp2pcm writes', () => {
   expect(schema.properties.format.const).toBe(planFormat);
   expect(schema.$defs.fate.properties.fate.enum).toEqual([...fateKinds]);
 });

@@ -23,20 +23,23 @@ const corrected = [
   { fixture: 'pairs/same-address', code: 'KP393' },
 ];
 
-describe('an `accepted` entry that quotes the whole released first line', () => {
-  it.each([...groupByKey(released, ({ fixture }) => fixture)])('still matches in %s', (name, entries) => {
-    const [fixture] = translatedCases.filter((candidate) => candidate.name === name);
-    const diagnostics = fixture ? translate(buildTranslateInputForFixture(fixture)).diagnostics : [];
-    const unmatched = entries.filter(({ code, about }) => {
-      const at = { file: 'kp2pcm.yaml', line: 1, column: 1, endLine: 1, endColumn: 1 };
-      const entry = { message: { value: code, at }, about, reason: 'reviewed' };
-      return !diagnostics.some((diagnostic) => isAcceptedWarning(diagnostic, [entry]));
-    });
-    expect(unmatched).toMatchObject(corrected.filter((warning) => warning.fixture === name));
-  });
+describe('an `accepted` entry that quotes the first line of a warning from an earlier release', () => {
+  it.each([...groupByKey(released, ({ fixture }) => fixture)])(
+    'still matches that warning in the fixture %s',
+    (name, entries) => {
+      const [fixture] = translatedCases.filter((candidate) => candidate.name === name);
+      const diagnostics = fixture ? translate(buildTranslateInputForFixture(fixture)).diagnostics : [];
+      const unmatched = entries.filter(({ code, about }) => {
+        const at = { file: 'kp2pcm.yaml', line: 1, column: 1, endLine: 1, endColumn: 1 };
+        const entry = { message: { value: code, at }, about, reason: 'reviewed' };
+        return !diagnostics.some((diagnostic) => isAcceptedWarning(diagnostic, [entry]));
+      });
+      expect(unmatched).toMatchObject(corrected.filter((warning) => warning.fixture === name));
+    },
+  );
 });
 
-describe('undoRewording', () => {
+describe('convertWarningToEarlierWording', () => {
   it.each([
     ['a is down, b is down', 'is down', 'is away', 'a is away, b is away'],
     [
@@ -47,7 +50,7 @@ describe('undoRewording', () => {
     ],
     ['VI_1: the VIP $& is down', 'the VIP {vip} is down', '{vip} is away', 'VI_1: $& is away'],
     ['the VIP x is up', 'the VIP {vip} is down', '{vip} is away', 'the VIP x is up'],
-  ])('restores "%s"', (line, now, earlier, expected) => {
+  ])('applies the earlier wording only to the matching parts of "%s"', (line, now, earlier, expected) => {
     expect(convertWarningToEarlierWording(line, { code: 'KP000', now, earlier })).toBe(expected);
   });
 });

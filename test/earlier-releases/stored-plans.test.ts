@@ -11,18 +11,18 @@ const earlierPlan: Plan = JSON.parse(
   JSON.stringify({ ...plan, agents: undefined }).replaceAll('ocf:kp2pcm:vip', 'ocf:kp2pcm:IPaddr2'),
 );
 
-it('a plan without a profile counts as fast', () => {
+it('a stored plan without the agents field has the fast profile', () => {
   expect(profileOf(earlierPlan)).toBe('fast');
 });
 
-it('VIPs with the old agent name keep their address form and their migration operations', () => {
+it('VIPs with the old agent ocf:kp2pcm:IPaddr2 still count as --addresses migrating, and keep migrate_to', () => {
   expect([...addressFormsOf(earlierPlan)]).toEqual([['VI_1', 'migrating']]);
   expect(emitTarget(earlierPlan, 'cib.xml').value).toMatch(
     /provider="kp2pcm" type="IPaddr2"[\s\S]*name="migrate_to"/,
   );
 });
 
-it('missing lists become empty, and existing lists are kept', () => {
+it('lists that a stored plan lacks become empty, and its existing lists are kept', () => {
   expect(fillMissingFieldsWithEmptyLists({ orders: ['kept'] })).toEqual({
     secrets: [],
     colocations: [],

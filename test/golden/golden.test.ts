@@ -8,7 +8,7 @@ import { keepOnlyOrdinaryWords, splitIntoSentences } from './wording.ts';
 const root = join(import.meta.dirname, '../../fixtures');
 const expected = await generateGoldenFiles();
 
-it('there is an expected file for each part, and no other', () => {
+it('no golden file is missing or obsolete', () => {
   const { snapshotState } = expect.getState() as unknown as {
     snapshotState: { snapshotUpdateState: string };
   };
@@ -22,11 +22,11 @@ it('there is an expected file for each part, and no other', () => {
   else for (const path of existingPaths) if (!expected.has(path)) rmSync(join(root, path));
 });
 
-it.each([...expected])('%s is as expected', (path, text) =>
+it.each([...expected])('the output matches the golden file %s', (path, text) =>
   expect(text).toMatchFileSnapshot(join(root, path)),
 );
 
-it('a sentence stands in five expected files at most, so that its change is read', () => {
+it('no sentence occurs in more than five golden files, so that rewording it gives a small diff', () => {
   const files = new Map<string, string[]>();
   for (const [path, text] of expected)
     for (const wording of new Set(
@@ -37,6 +37,6 @@ it('a sentence stands in five expected files at most, so that its change is read
 });
 
 it.each(cases.map(({ name, folder }) => [name, folder]))(
-  '%s says in two lines why it exists',
+  'the fixture %s has a case.md of two lines',
   (_name, folder) => expect(readFileSync(join(folder, 'case.md'), 'utf8')).toMatch(/^[^\n]+\.\n[^\n]+\.\n$/),
 );

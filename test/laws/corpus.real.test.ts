@@ -69,7 +69,7 @@ it.skipIf(corpusFolder === undefined)('KP2PCM_CORPUS names a directory of config
 );
 
 it.each(toNamedTestCases(selectCorpusCases()))(
-  'keeps all laws, and is refused only for a reason: %s',
+  '%s satisfies all invariants, and is refused only for an allowed reason if keepalived -t accepts it',
   (_name, found) => {
     const subject = { ...found, input: markPasswords(found.input) };
     const translation = translate(subject.input);

@@ -11,8 +11,9 @@ import {
 } from './subjects.ts';
 import { omitLocationsFromPlan } from './without-places.ts';
 
-it.each(toNamedTestCases(fixtureSubjects))('keeps all laws: %s', (_name, subject) =>
-  expectAllInvariantsHold(subject, getCachedTranslation(subject)),
+it.each(toNamedTestCases(fixtureSubjects))(
+  'the translation of the fixture %s satisfies all invariants',
+  (_name, subject) => expectAllInvariantsHold(subject, getCachedTranslation(subject)),
 );
 
 /**
@@ -68,9 +69,9 @@ const hasByteOrderMark = ({ input }: Subject) =>
     return content.kind === 'text' && content.text.startsWith('\uFEFF');
   });
 
-describe('other layout, another encoding, and an include of the whole text', () => {
+describe('adding comments and whitespace, changing the encoding and moving the text into an included file', () => {
   it.each(toNamedTestCases(fixtureSubjects.filter((subject) => !hasByteOrderMark(subject))))(
-    'change nothing but places: %s',
+    'changes only the source locations in the plan of %s',
     (_name, subject) => {
       const { plan } = getCachedTranslation(subject);
       const other = translate(

@@ -26,7 +26,7 @@ const configurationBuilders: Readonly<Record<string, (count: number) => string>>
   definitions: (count) =>
     generateRepeatedText(count, (index) => `$D${index}=${index}\n`) +
     buildInstanceBlock(generateRepeatedText(count, (index) => `priority $D${index}\n`)),
-  'rounds of ~SEQ': (count) => `~SEQ(i, 1, ${count}) router_id $i\n`,
+  'iterations of ~SEQ': (count) => `~SEQ(i, 1, ${count}) router_id $i\n`,
   'missing includes': (count) => generateRepeatedText(count, (index) => `include x${index}\n`),
   'a long line': (count) => `x ${'a '.repeat(20 * count)}\n`,
   'one long word': (count) => `x ${'a'.repeat(40 * count)}\n`,
@@ -41,7 +41,7 @@ const configurationBuilders: Readonly<Record<string, (count: number) => string>>
     buildInstanceBlock(`track_script {\n${generateRepeatedText(count, (index) => `c${index}\n`)}}\n`),
   'tracked interfaces of one instance': (count) =>
     buildInstanceBlock(`track_interface {\n${generateRepeatedText(count, (index) => `e${index}\n`)}}\n`),
-  'scripts of one name': (count) =>
+  'scripts with the same name': (count) =>
     generateRepeatedText(count, () => 'vrrp_script c {\nscript "/bin/true"\n}\n'),
   'instances with scripts of their own': (count) =>
     generateRepeatedText(count, (index) => `vrrp_script c${index} {\nscript "/bin/true"\n}\n`) +
@@ -63,23 +63,23 @@ const configurationBuilders: Readonly<Record<string, (count: number) => string>>
     ) + buildInstanceBlock(''),
 };
 
-describe('an expansion without end', () => {
+describe('the preprocessor', () => {
   it.each([
-    ['a definition that doubles itself', '$A=x $B\n$B=$A $A\n$A\n', 'KP020'],
-    ['a sequence within a sequence', '~SEQ(i, 1, 9000) ~SEQ(j, 1, 9000) a\n', 'KP032'],
-    ['a sequence of too many rounds', '~SEQ(i, 1, 5000000) a\n', 'KP032'],
-    ['a sequence of nothing within a sequence', '~SEQ(i, 1, 9000) ~SEQ(j, 1, 9000) # a\n', 'KP032'],
+    ['a recursive definition', '$A=x $B\n$B=$A $A\n$A\n', 'KP020'],
+    ['nested ~SEQ loops with too many iterations', '~SEQ(i, 1, 9000) ~SEQ(j, 1, 9000) a\n', 'KP032'],
+    ['a ~SEQ with too many iterations', '~SEQ(i, 1, 5000000) a\n', 'KP032'],
+    ['nested ~SEQ loops that produce only comments', '~SEQ(i, 1, 9000) ~SEQ(j, 1, 9000) # a\n', 'KP032'],
     [
-      'definitions of several lines that double the one before',
+      'multi-line definitions that grow exponentially',
       `$A0=\\\na\n${generateRepeatedText(40, (index) => `$A${index + 1}=\\\n$A${index}\\\n$A${index}\n`)}$A40\n`,
       'KP032',
     ],
     [
-      'definitions that double the one before',
+      'single-line definitions that grow exponentially',
       `$A0=xxxxxxxx\n${generateRepeatedText(40, (index) => `$A${index + 1}=\${A${index}}\${A${index}}\n`)}$A40\n`,
       'KP032',
     ],
-  ])('ends in an error: %s', (_what, text, code) => {
+  ])('stops with an error at %s', (_what, text, code) => {
     const files = createMemoryTree({ 'lb1.conf': text });
     expect(
       listDiagnosticCodes(preprocessNodeConfiguration({ path: 'lb1.conf', configId: 'lb1', files })),
@@ -87,7 +87,7 @@ describe('an expansion without end', () => {
   });
 });
 
-describe('the work of a translation', async () => {
+describe('the number of steps in a translation', async () => {
   const sources = await importKp2pcmWithStepCounter();
 
   function countTranslationSteps(text: string): number {
@@ -98,7 +98,7 @@ describe('the work of a translation', async () => {
   }
 
   it.each(Object.entries(configurationBuilders))(
-    'grows no faster than the text: %s',
+    'grows linearly with the size of the input: %s',
     (_what, buildConfiguration) => {
       // Translate once as a warm-up, so that one-time initialisation is not counted in the measurements.
       countTranslationSteps(buildConfiguration(4));

@@ -50,16 +50,19 @@ function omitOriginAndSortKeys(entry: unknown): unknown {
 }
 
 describe('the order in which the nodes are given', () => {
-  it.each(multiNodeCases)('decides nothing but the order of listings: %s', (_name, subject) => {
+  it.each(multiNodeCases)('changes only the order of lists in the plan of %s', (_name, subject) => {
     const { plan } = getCachedTranslation(subject);
     const nodes = subject.input.nodes.toReversed();
     const reversed = translate({ ...subject.input, nodes }).plan;
     expect(reversed && normalizePlanOrder(reversed)).toEqual(plan && normalizePlanOrder(plan));
   });
 
-  it.each(Object.keys(contradictoryFixtures))('is spoken of where it decides: %s', (name) => {
-    const subject = fixtureSubjects.find((candidate) => candidate.name === name);
-    const codes = subject ? getCachedTranslation(subject).diagnostics.map(({ code }) => code) : [];
-    expect(codes.some((code) => ['KP212', 'KP217'].includes(code))).toBe(true);
-  });
+  it.each(Object.keys(contradictoryFixtures))(
+    'matters in %s, where a message reports the conflict between the nodes',
+    (name) => {
+      const subject = fixtureSubjects.find((candidate) => candidate.name === name);
+      const codes = subject ? getCachedTranslation(subject).diagnostics.map(({ code }) => code) : [];
+      expect(codes.some((code) => ['KP212', 'KP217'].includes(code))).toBe(true);
+    },
+  );
 });

@@ -37,16 +37,19 @@ const listElectionCandidates = ({ contenders }: ElectionGroup) =>
     .map(toComparableCandidate)
     .map(({ node, priority, preempts, names }) => ({ node, priority, preempts, names }));
 
-describe('the elections of a fixture are what a person reads in its files', () => {
-  it.each(Object.entries(expectedElections))('%s', (fixture, groups) => {
-    const { elections = [] } = translateFixtureByName(fixture);
-    for (const [name, candidates] of Object.entries(groups)) {
-      const election = elections.find((group) => group.name === name);
-      if (!election) throw new Error(`no election ${name}`);
-      const expectedCandidates = candidates.map(({ node, priority, preempts, checks }) => {
-        return { node, priority, preempts, names: [...new Set(formatSortedChecks(checks))] };
-      });
-      expect(listElectionCandidates(election)).toEqual(expectedCandidates);
-    }
-  });
+describe('the priorities, preemption and checks that kp2pcm reads', () => {
+  it.each(Object.entries(expectedElections))(
+    'match the expected values for the fixture %s',
+    (fixture, groups) => {
+      const { elections = [] } = translateFixtureByName(fixture);
+      for (const [name, candidates] of Object.entries(groups)) {
+        const election = elections.find((group) => group.name === name);
+        if (!election) throw new Error(`no election ${name}`);
+        const expectedCandidates = candidates.map(({ node, priority, preempts, checks }) => {
+          return { node, priority, preempts, names: [...new Set(formatSortedChecks(checks))] };
+        });
+        expect(listElectionCandidates(election)).toEqual(expectedCandidates);
+      }
+    },
+  );
 });

@@ -22,8 +22,8 @@ const texts = fixtureSubjects.flatMap(({ input }) =>
   }),
 );
 
-describe('what the printer prints', () => {
-  it('is read back as the same configuration, with any indentation', () => {
+describe('the output of printConfiguration', () => {
+  it('parses back to the same syntax tree, with any indentation', () => {
     fc.assert(
       fc.property(configurations, styles, (ast, style) => {
         expect(parseToComparableAst(printConfiguration(ast, style))).toEqual(toComparableAst(ast));
@@ -32,7 +32,7 @@ describe('what the printer prints', () => {
     );
   });
 
-  it('is read back as what was read of a text with whatever mistakes', () => {
+  it('parses back to the same syntax tree for randomly damaged configurations', () => {
     fc.assert(
       fc.property(fc.constantFrom(...texts), edits, styles, (text, list, style) => {
         const ast = parseConfigText(applyEdits(text, list));

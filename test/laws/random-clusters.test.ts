@@ -55,7 +55,7 @@ function expectSingleResourceGroup(small: SmallCluster, { instances }: Plan): vo
   expect(instances[0]?.addresses).toHaveLength(addresses);
 }
 
-it('the plan of any small cluster is sound, with its priorities, preemption and sync group', () => {
+it('the plan of a random cluster is consistent, and preserves its priorities, nopreempt and sync group', () => {
   fc.assert(
     fc.property(smallClusters, (small) => {
       const plan = planRandomCluster(small);

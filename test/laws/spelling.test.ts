@@ -20,7 +20,7 @@ const hasUnclosedQuote = (line: string) => (line.match(/"/g) ?? []).length % 2 =
  */
 const hasBackslash = (line: string) => line.includes('\\');
 
-describe('layout', () => {
+describe('the parsed configuration stays the same', () => {
   const comment = fc.constantFrom('# a', '! } {', '#', '! auth_pass "x', '# include y', '#\\# \\!');
   const blank = fc.constantFrom('', ' ', '\t', ' \t ', '\r');
   const changes = fc.infiniteStream(
@@ -35,7 +35,7 @@ describe('layout', () => {
     }),
   );
 
-  it('comments, blank lines, indentation, trailing spaces and carriage returns change nothing', () => {
+  it('when comments, blank lines, indentation, trailing spaces and carriage returns are added', () => {
     fc.assert(
       fc.property(printedConfigurations, changes, ({ meaning, lines }, stream) => {
         const reformatted = lines.flatMap((line) => {
@@ -49,7 +49,7 @@ describe('layout', () => {
     );
   });
 
-  it('spaces and line ends before and after a brace change nothing', () => {
+  it('when the whitespace around braces changes', () => {
     const gaps = fc.infiniteStream(fc.constantFrom('', ' ', '\n'));
     fc.assert(
       fc.property(printedConfigurations, gaps, ({ meaning, lines }, stream) => {
@@ -65,7 +65,7 @@ describe('layout', () => {
     );
   });
 
-  it('pieces in other files, cut out at any lines, also within blocks, change nothing', () => {
+  it('when any lines are moved into included files, even from inside a block', () => {
     fc.assert(
       fc.property(printedConfigurations, fc.array(fc.nat(), { maxLength: 6 }), ({ meaning, lines }, cuts) => {
         const places = cuts.map((cut) => cut % (lines.length + 1)).sort((a, b) => a - b);
@@ -91,8 +91,8 @@ describe('layout', () => {
   });
 });
 
-describe('a definition', () => {
-  it('that is used for a word, as $NAME or ${NAME}, is the same as the word', () => {
+describe('a parameter definition', () => {
+  it('that replaces a word, as $NAME or ${NAME}, parses like the word itself', () => {
     fc.assert(
       fc.property(
         printedConfigurations,
@@ -120,7 +120,7 @@ describe('a definition', () => {
     );
   });
 
-  it('of several lines is the same as these lines, braces included', () => {
+  it('of several lines parses like those lines, even if they contain braces', () => {
     fc.assert(
       fc.property(
         printedConfigurations,
@@ -146,7 +146,7 @@ describe('a definition', () => {
   });
 });
 
-describe('a sequence', () => {
+describe('a preprocessor loop', () => {
   const step = fc.integer({ min: -3, max: 3 }).filter((value) => value !== 0);
   const line = fc.constantFrom(
     'priority $i',
@@ -156,7 +156,7 @@ describe('a sequence', () => {
     'x ${i}${i}',
   );
 
-  it('~SEQ is the same as its lines written out', () => {
+  it('with ~SEQ parses like its expanded lines', () => {
     fc.assert(
       fc.property(fc.integer({ min: -20, max: 20 }), step, fc.nat(12), line, (start, by, rounds, text) => {
         const values = Array.from({ length: rounds + 1 }, (_, round) => start + by * round);
@@ -169,7 +169,7 @@ describe('a sequence', () => {
     );
   });
 
-  it('~LST is the same as its lines written out', () => {
+  it('with ~LST parses like its expanded lines', () => {
     const values = fc.array(
       fc.tuple(fc.stringMatching(/^[a-z0-9.]{1,8}$/), fc.stringMatching(/^[a-z0-9.]{1,8}$/)),
       {

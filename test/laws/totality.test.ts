@@ -25,15 +25,15 @@ async function expectPlanOrErrorForBytes(bytes: Uint8Array): Promise<void> {
 
 const languageBytes = fc.constantFrom(...Buffer.from('{}"#!\\$@~\n\n\n  \tai1.'));
 
-describe('any bytes', () => {
-  it('give a plan or an error, and no exception', async () => {
+describe('the translation gives a plan or an error message, and never throws,', () => {
+  it('for random bytes', async () => {
     await fc.assert(
       fc.asyncProperty(fc.uint8Array({ maxLength: 400 }), (bytes) => expectPlanOrErrorForBytes(bytes)),
       { numRuns: 100 },
     );
   });
 
-  it('of those that mean something to the reader do as well', async () => {
+  it('for random sequences of braces, quotes and other special characters of keepalived.conf', async () => {
     const bytes = fc.array(languageBytes, { maxLength: 300 }).map((list) => Uint8Array.from(list));
     await fc.assert(fc.asyncProperty(bytes, expectPlanOrErrorForBytes), { numRuns: 400 });
   });

@@ -54,8 +54,8 @@ sleep 60; weights checked
 describe.skipIf(
   !['linux.uml', 'modprobe', 'ipvsadm', 'keepalived', 'gcc'].every(requireTool) ||
     !requireRoot('a kernel is started'),
-)('the checker in a kernel with IPVS', () => {
-  it('goes on with the services that it finds, and sends no client to a server that was down', () => {
+)('the Keepalived LVS checker, restarted in a kernel with IPVS,', () => {
+  it('keeps the existing real servers, and gives those that were down weight 0 until they are checked', () => {
     writeFileSync(
       join(folder, 'checker.conf'),
       plan.files.find(({ path }) => path.endsWith('checker.conf'))?.content ?? '',

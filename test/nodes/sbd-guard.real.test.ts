@@ -36,23 +36,23 @@ function runGuard({ setWithSysBoot, trigger = 'hidden', hasStatus = true }: Cont
 const refusal = (reason: string) => ({ status: 1, stdout: '', stderr: expect.stringContaining(reason) });
 
 it.each(['hidden', 'absent'] as const)(
-  'the command starts without CAP_SYS_BOOT if sysrq-trigger is %s',
+  'the sbd guard runs its command if CAP_SYS_BOOT is dropped and sysrq-trigger is %s',
   (trigger) => {
     expect(runGuard({ trigger })).toMatchObject({ status: 0, stdout: 'started\n' });
   },
 );
 
-it.each(capabilitySets)('the command is refused if %s contains CAP_SYS_BOOT', (set) => {
+it.each(capabilitySets)('the sbd guard refuses to run its command if %s contains CAP_SYS_BOOT', (set) => {
   expect(runGuard({ setWithSysBoot: set })).toMatchObject(refusal(`${set} contains CAP_SYS_BOOT`));
 });
 
 it.each(['open', 'covered by a file', 'a link without a mount'] as const)(
-  'the command is refused if sysrq-trigger is %s',
+  'the sbd guard refuses to run its command if sysrq-trigger is %s',
   (trigger) => {
     expect(runGuard({ trigger })).toMatchObject(refusal('/dev/null is not mounted over'));
   },
 );
 
-it('the command is refused if the capabilities cannot be read', () => {
+it('the sbd guard refuses to run its command if the capabilities cannot be read', () => {
   expect(runGuard({ hasStatus: false, trigger: 'absent' })).toMatchObject(refusal('cannot be read'));
 });

@@ -30,88 +30,106 @@ const anything = /./;
  * two configurations, the number of nodes that should hold the VIP, and a pattern for Keepalived's log.
  */
 const testCases: readonly (readonly [string, string, string, 'one holds' | 'both hold', RegExp])[] = [
-  ['agree', renderInstance(100), renderInstance(90), 'one holds', anything],
   [
-    'list other addresses',
+    'elect one MASTER if they differ only in priority',
+    renderInstance(100),
+    renderInstance(90),
+    'one holds',
+    anything,
+  ],
+  [
+    'both become MASTER with different VIP lists',
     renderInstance(100),
     renderBackupWithExtraVip(),
     'both hold',
     /unexpected ip number count 2, expected 1/,
   ],
   [
-    'list other addresses, with skip_check_adv_addr',
+    'both become MASTER with different VIP lists, even with skip_check_adv_addr',
     renderInstance(100, 'skip_check_adv_addr'),
     renderBackupWithExtraVip('skip_check_adv_addr'),
     'both hold',
     anything,
   ],
   [
-    'have other intervals in version 2',
+    'both become MASTER with different advert_int values in VRRPv2',
     renderInstance(100),
     renderInstance(90, 'advert_int 2'),
     'both hold',
     /advertisement interval mismatch/,
   ],
   [
-    'have other intervals in version 3',
+    'elect one MASTER with different advert_int values in VRRPv3',
     renderInstance(100, 'version 3'),
     renderInstance(90, 'version 3\nadvert_int 2'),
     'one holds',
     /updated from 2000ms to 1000ms/,
   ],
-  ['have other versions', renderInstance(100), renderInstance(90, 'version 3'), 'both hold', /wrong version/],
   [
-    'have other passwords',
+    'both become MASTER with different VRRP versions',
+    renderInstance(100),
+    renderInstance(90, 'version 3'),
+    'both hold',
+    /wrong version/,
+  ],
+  [
+    'both become MASTER with different passwords',
     renderInstance(100, renderAuthenticationBlock('one')),
     renderInstance(90, renderAuthenticationBlock('two')),
     'both hold',
     /invalid passwd/,
   ],
   [
-    'have long passwords that begin alike',
+    'elect one MASTER if the passwords differ only after the eighth character',
     renderInstance(100, renderAuthenticationBlock('12345678a')),
     renderInstance(90, renderAuthenticationBlock('12345678b')),
     'one holds',
     anything,
   ],
   [
-    'authenticate on one side',
+    'both become MASTER if only one uses authentication',
     renderInstance(100),
     renderInstance(90, renderAuthenticationBlock('two')),
     'both hold',
     /received a 1 auth, expecting 0/,
   ],
   [
-    'use unicast on one side',
+    'both become MASTER if only one uses unicast',
     renderInstance(100),
     renderInstance(90, renderUnicastSettings('192.0.2.2', '192.0.2.1')),
     'both hold',
     anything,
   ],
   [
-    'do not name each other',
+    'both become MASTER if one has a wrong unicast_peer',
     renderInstance(100, renderUnicastSettings('192.0.2.1', '192.0.2.9')),
     renderInstance(90, renderUnicastSettings('192.0.2.2', '192.0.2.1')),
     'both hold',
     anything,
   ],
   [
-    'send from the address of one of them, by multicast',
+    'both become MASTER with the same mcast_src_ip',
     renderInstance(90, 'mcast_src_ip 192.0.2.1'),
     renderInstance(100, 'mcast_src_ip 192.0.2.1'),
     'both hold',
     anything,
   ],
   [
-    'list themselves too',
+    'elect one MASTER if each also lists itself in unicast_peer',
     renderInstance(100, renderUnicastSettings('192.0.2.1', '192.0.2.1\n192.0.2.2')),
     renderInstance(90, renderUnicastSettings('192.0.2.2', '192.0.2.1\n192.0.2.2')),
     'one holds',
     anything,
   ],
-  ['have other identifiers', renderInstance(100), renderInstance(90, '', 52), 'both hold', anything],
   [
-    'exclude another address',
+    'both become MASTER with different virtual router IDs',
+    renderInstance(100),
+    renderInstance(90, '', 52),
+    'both hold',
+    anything,
+  ],
+  [
+    'elect one MASTER if only virtual_ipaddress_excluded differs',
     renderInstance(100),
     renderInstance(90, 'virtual_ipaddress_excluded {\n192.0.2.11/24\n}'),
     'one holds',
@@ -119,7 +137,7 @@ const testCases: readonly (readonly [string, string, string, 'one holds' | 'both
   ],
 ];
 
-describe.skipIf(!findInstalledKeepalived())('two real daemons that', () => {
+describe.skipIf(!findInstalledKeepalived())('two real Keepalived daemons', () => {
   const folder = mkdtempSync(join(tmpdir(), 'kp2pcm-daemons-'));
   const outputs = new Map<string, string>();
   afterAll(() => rmSync(folder, { recursive: true }));

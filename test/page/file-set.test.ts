@@ -21,9 +21,9 @@ function readAsDroppedFiles(folder: string): PageFile[] {
     .map((path) => ({ path, content: decodeText(readFileSync(join(folder, path))) }));
 }
 
-describe('the page makes of the files what the command makes of them', () => {
+describe('the web page produces the same plan as the command line', () => {
   it.each(fixturesWithoutOptions.map((fixture) => [fixture.name, fixture] as const))(
-    '%s',
+    'for the fixture %s',
     async (_, fixture) => {
       const files = addFiles([], readAsDroppedFiles(fixture.folder));
       const { translation } = translateFiles(files, {});
@@ -44,7 +44,7 @@ const createPageFile = (path: string, text: string): PageFile => ({
   content: { kind: 'text', text, encoding: 'utf-8' },
 });
 
-it('takes copies of the nodes’ directories, with their names and includes', () => {
+it('the web page takes node names from copied directory trees, and resolves includes inside them', () => {
   const files = ['lb1', 'lb2'].flatMap((node, index) => [
     createPageFile(`copies/${node}/etc/keepalived/keepalived.conf`, instance),
     createPageFile(
@@ -64,7 +64,7 @@ it('takes copies of the nodes’ directories, with their names and includes', ()
   );
 });
 
-it('keeps apart the files of two nodes that have one name', () => {
+it('the web page treats two files that are both named keepalived.conf as two nodes', () => {
   const text = instance.replace(/.*include.*/, '  virtual_ipaddress {\n    192.0.2.1\n  }');
   const first = addFiles([], [createPageFile('keepalived.conf', text)]);
   const both = addFiles(first, [createPageFile('keepalived.conf', text)]);
@@ -74,7 +74,7 @@ it('keeps apart the files of two nodes that have one name', () => {
   ]);
 });
 
-it('lets the unknown peer of the only file take over as Pacemaker does', () => {
+it('with a single file, the web page simulates a failover to the assumed peer', () => {
   const text = instance.replace(/.*include.*/, '  priority 150\n  virtual_ipaddress {\n    192.0.2.1\n  }');
   const { subject, missing } = translateFiles([createPageFile('lb1.conf', text)], {});
   expect(missing).toEqual(['node2']);

@@ -16,7 +16,7 @@ function listBarLabelsByPhase({ phases: moments, rows: lanes }: Timeline) {
   ]);
 }
 
-it('shows what is up at each moment of the migration and of the way back', () => {
+it('the timelines show who holds the VIPs and what runs in each phase of the migration and the rollback', () => {
   const { subject } = translateFiles(example, {});
   const [start] = subject ? simulate(subject, []) : [];
   if (!subject || !start) throw new Error('the example has no cluster');

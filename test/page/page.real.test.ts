@@ -13,7 +13,7 @@ const ready = requireTool('chromium');
 const sample = new URL('../../fixtures/start/haproxy-pair/', import.meta.url);
 const readSampleFile = (name: string) => readFileSync(new URL(name, sample), 'utf8');
 
-describe.skipIf(!ready)('the page in a browser', () => {
+describe.skipIf(!ready)('the web page in Chromium', () => {
   let browser: PageBrowser;
   beforeAll(async () => {
     browser = await startBrowser();
@@ -43,7 +43,7 @@ describe.skipIf(!ready)('the page in a browser', () => {
     expect({ requests, errors }).toEqual({ requests: [], errors: [] });
   }
 
-  it('shows the cluster of chosen files, follows the text, and leads from a message to its line', async () => {
+  it('loads chosen and dropped files, updates after an edit, and selects the word that a message points to', async () => {
     const open = await browser.open();
     const input = (await open.page.$('input[type=file]')) as ElementHandle<HTMLInputElement>;
     await input.uploadFile(join(browser.folder, 'lb1.conf'));
@@ -70,7 +70,7 @@ describe.skipIf(!ready)('the page in a browser', () => {
     expectNoRequestsOrErrors(open);
   });
 
-  it('moves the addresses when a node, a check or a link fails, also by the keyboard', async () => {
+  it('simulates the failure of a node, a check and a link, by mouse or keyboard', async () => {
     const open = await openExample();
     await open.click('button', 'Fail chk_haproxy on lb1');
     await open.waitForText(
@@ -105,7 +105,7 @@ describe.skipIf(!ready)('the page in a browser', () => {
     expectNoRequestsOrErrors(open);
   });
 
-  it('lets nothing move an address that follows a database', async () => {
+  it('does not predict a failover for a VIP that follows the promoted database', async () => {
     const open = await browser.open();
     const input = (await open.page.$('input[type=file]')) as ElementHandle<HTMLInputElement>;
     const folder = new URL('../../fixtures/companion/follows-database/', import.meta.url);
@@ -153,7 +153,7 @@ describe.skipIf(!ready)('the page in a browser', () => {
     expectNoRequestsOrErrors(open);
   });
 
-  it('gives the files that the command beside them writes', async () => {
+  it('downloads the same files that the displayed kp2pcm command writes', async () => {
     const open = await openExample();
     await open.page.select('select', '2.3.4');
     await open.waitForText('--keepalived=2.3.4');
@@ -174,7 +174,7 @@ describe.skipIf(!ready)('the page in a browser', () => {
     expectNoRequestsOrErrors(open);
   });
 
-  it('says what a change means as kp2pcm diff does, and leaves the configuration above as it is', async () => {
+  it('compares two configurations like kp2pcm diff, without changing the original one', async () => {
     const open = await openExample();
     await open.click('button', 'Compare with another configuration');
     await open.waitForText('No difference.');
@@ -197,7 +197,7 @@ describe.skipIf(!ready)('the page in a browser', () => {
     expectNoRequestsOrErrors(open);
   });
 
-  it('leaves as text what somebody types', async () => {
+  it('shows HTML in a configuration as text', async () => {
     const open = await browser.open();
     const name = '<img/src=x/onerror=alert(1)>';
     await open.type('Text of keepalived.conf', readSampleFile('lb1.conf').replaceAll('VI_WEB', name));
@@ -206,7 +206,7 @@ describe.skipIf(!ready)('the page in a browser', () => {
     expectNoRequestsOrErrors(open);
   });
 
-  it('comes from the command with configurations, but without their passwords', async () => {
+  it('contains the configurations that were given to kp2pcm page, without their passwords', async () => {
     expect(await runKp2pcm('page')).toBe(browser.html);
     const html = await runKp2pcm('page', 'lb1.conf', 'lb2.conf');
     expect(html).toContain('192.0.2.10');
@@ -220,7 +220,7 @@ describe.skipIf(!ready)('the page in a browser', () => {
     expectNoRequestsOrErrors(open);
   });
 
-  it('shows the commands in the syntax of pcs that it was written with', async () => {
+  it('shows the commands for the pcs version that was given to kp2pcm page', async () => {
     const words = ['--pcs', '0.12', 'lb1.conf', 'lb2.conf'];
     const file = join(browser.folder, 'pcs.html');
     writeFileSync(file, await runKp2pcm('page', ...words));
@@ -230,7 +230,7 @@ describe.skipIf(!ready)('the page in a browser', () => {
     await expect.poll(readDisplayedText).toBe(await runKp2pcm('--emit', 'pcs', ...words));
   });
 
-  it('shows the cluster first on a phone, and folds the files', async () => {
+  it('shows the cluster first on a phone screen, with the configuration editor collapsed', async () => {
     const open = await browser.open();
     await open.page.setViewport({ width: 390, height: 844 });
     await open.click('button', 'Show an example');
@@ -248,21 +248,24 @@ describe.skipIf(!ready)('the page in a browser', () => {
   it.each([
     ['light', 1280],
     ['dark', 390],
-  ])('has no barrier that axe finds: %s, %i pixels', async (scheme, width) => {
-    const open = await openExample();
-    await open.page.setViewport({ width, height: 800 });
-    await open.page.emulateMediaFeatures([
-      { name: 'prefers-color-scheme', value: scheme },
-      { name: 'prefers-reduced-motion', value: 'reduce' },
-    ]);
-    await open.click('button', 'Fail chk_haproxy on lb1');
-    await open.click('button', 'Compare with another configuration');
-    await open.waitForText('No difference.');
-    await open.page.$$eval('details', (folded) => {
-      for (const element of folded) element.open = true;
-    });
-    const found = await open.page.evaluate(`${axe.source}; axe.run()`);
-    const { violations } = found as AxeResults;
-    expect(violations.map(({ id, nodes }) => [id, nodes.map(({ html }) => html)])).toEqual([]);
-  });
+  ])(
+    'has no accessibility violations according to axe, in the %s theme at %i pixels',
+    async (scheme, width) => {
+      const open = await openExample();
+      await open.page.setViewport({ width, height: 800 });
+      await open.page.emulateMediaFeatures([
+        { name: 'prefers-color-scheme', value: scheme },
+        { name: 'prefers-reduced-motion', value: 'reduce' },
+      ]);
+      await open.click('button', 'Fail chk_haproxy on lb1');
+      await open.click('button', 'Compare with another configuration');
+      await open.waitForText('No difference.');
+      await open.page.$$eval('details', (folded) => {
+        for (const element of folded) element.open = true;
+      });
+      const found = await open.page.evaluate(`${axe.source}; axe.run()`);
+      const { violations } = found as AxeResults;
+      expect(violations.map(({ id, nodes }) => [id, nodes.map(({ html }) => html)])).toEqual([]);
+    },
+  );
 });

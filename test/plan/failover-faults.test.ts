@@ -17,7 +17,7 @@ const sample = defineMessageTypes({
     It is read as another one.`,
 });
 
-it('one word in a finding makes its messages faults of today, each once, with what comes after', () => {
+it('messages marked "today" are listed once as existing Keepalived problems, with their state after the migration', () => {
   const createSourceLocation = (file: string) => ({ file, line: 3, column: 1, endLine: 3, endColumn: 2 });
   const messageText = { summary: 'chk is dead', detail: 'It moves nothing.', help: 'revive it' };
   const messages = [
@@ -33,7 +33,7 @@ it('one word in a finding makes its messages faults of today, each once, with wh
   ]);
 });
 
-it('a node that can never take over comes before a check that moves nothing', () => {
+it('a node that can never take over is listed before other existing Keepalived problems', () => {
   const { away } = defineMessageTypes({
     away: `KP358 warning today: a node is away
     It never takes over.`,
@@ -48,7 +48,7 @@ it('a node that can never take over comes before a check that moves nothing', ()
   ]);
 });
 
-it('what is wrong with today’s failover is the first task in MIGRATION.md, until somebody accepts it', () => {
+it('an existing Keepalived problem is the first task in MIGRATION.md, unless kp2pcm.yaml accepts it', () => {
   const check = 'vrrp_script chk {\nscript /bin/chk\nweight -5\n}\n';
   const pair = renderVrrpPair({ before: check, lines: 'track_script {\nchk\n}' });
   const getFirstTask = (plan?: Plan) =>
@@ -63,13 +63,13 @@ it('what is wrong with today’s failover is the first task in MIGRATION.md, unt
 const renderAuthenticationBlock = (text: string) => `authentication {\nauth_type PASS\nauth_pass ${text}\n}`;
 
 it.each([
-  ['identifiers', '', 'virtual_router_id 9'],
-  ['addresses', '', 'virtual_ipaddress {\n192.0.2.99/24\n}'],
-  ['intervals', '', 'advert_int 2'],
+  ['virtual router IDs', '', 'virtual_router_id 9'],
+  ['VIP lists', '', 'virtual_ipaddress {\n192.0.2.99/24\n}'],
+  ['advert_int values', '', 'advert_int 2'],
   ['passwords', renderAuthenticationBlock('one'), renderAuthenticationBlock('other')],
-  ['versions', '', 'version 3'],
-  ['transports', '', 'unicast_peer {\n192.0.2.11\n}'],
-])('two masters by different %s come first, before a check that never runs', (_, one, other) => {
+  ['VRRP versions', '', 'version 3'],
+  ['unicast settings', '', 'unicast_peer {\n192.0.2.11\n}'],
+])('a split brain caused by different %s is listed before an unused vrrp_script', (_, one, other) => {
   const before = 'vrrp_script chk {\nscript /bin/chk\n}\n';
   const { plan } = translateNodes({
     lb1: renderVrrpInstance({ before, priority: 150, lines: one }),
@@ -85,8 +85,11 @@ it.each([
   ['track_file drain {\nfile /run/drain\n}\n', 1],
   ['vrrp_scrip chk {\nscript /bin/chk\n}\n', 1],
   ['colour blue\n', 0],
-])('an unknown keyword is a fault of today only if it costs a check: %j', (before, count) => {
-  expect(
-    translateNodes(renderVrrpPair({ before }), { keepalived: '2.0.19' }).plan?.faults ?? [],
-  ).toHaveLength(count);
-});
+])(
+  'an unknown keyword counts as an existing Keepalived problem only if a check is lost with it: %j',
+  (before, count) => {
+    expect(
+      translateNodes(renderVrrpPair({ before }), { keepalived: '2.0.19' }).plan?.faults ?? [],
+    ).toHaveLength(count);
+  },
+);

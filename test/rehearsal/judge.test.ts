@@ -34,7 +34,7 @@ function observe({
 const judge = (kind: ObservedEvent['kind'], more: Partial<ObservedEvent>) =>
   judgeEvent({ kind, title: 'It <happens> | now', isRepair: false, ...more }, plan);
 
-describe('a planned move', () => {
+describe('in a rehearsal where the active node leaves, Pacemaker', () => {
   const keepalived = observe({ downtimeMs: 600, calls: ['a STOP', 'b MASTER'] });
   const calls = ['a STOP', 'b MASTER'];
 
@@ -47,11 +47,11 @@ describe('a planned move', () => {
     ['worse', 'two nodes hold the VIP for a time', { twoOwnersMs: 500, calls }],
     ['worse', 'no MASTER script runs', { calls: ['a STOP'] }],
     ['worse', 'MASTER runs before STOP', { calls: ['b MASTER', 'a STOP'] }],
-  ])('is judged %s if %s', (verdict, _, pacemaker) => {
+  ])('is rated "%s" if %s', (verdict, _, pacemaker) => {
     expect(judge('leave', { keepalived, pacemaker: observe(pacemaker) }).verdict).toBe(verdict);
   });
 
-  it('may lose probes at a failback, where Keepalived loses none, because the report announces that', () => {
+  it('does not fail for a short downtime at failback, because MIGRATION.md announces it', () => {
     const event = judge('leave', {
       isRepair: true,
       keepalived: observe(),
@@ -61,7 +61,7 @@ describe('a planned move', () => {
   });
 });
 
-it('lost contact is judged better if only Keepalived has a split brain', () => {
+it('when the nodes lose contact, Pacemaker is rated "better" if only Keepalived has a split brain', () => {
   const event = judge('contact', {
     keepalived: observe({ after: ['a', 'b'], twoOwnersMs: 5000 }),
     pacemaker: observe({ after: ['a'] }),
@@ -70,11 +70,11 @@ it('lost contact is judged better if only Keepalived has a split brain', () => {
 });
 
 it.each([
-  ['passed', 'nothing is lost', 0, {}],
-  ['failed', 'one probe is lost', 0, { downtimeMs: 10 }],
+  ['passed', 'no ping is lost', 0, {}],
+  ['failed', 'one ping is lost', 0, { downtimeMs: 10 }],
   ['failed', 'a notify script runs although no VIP moves', 0, { calls: ['a MASTER'] }],
   ['failed', 'the script exits with 1', 1, {}],
-])('migrate.sh has %s if %s', (verdict, _, exitCode, observed) => {
+])('a rehearsal rates migrate.sh as "%s" if %s', (verdict, _, exitCode, observed) => {
   const pacemaker = observe({ after: ['a'], ...observed });
   expect(judge('migrate', { script: { exitCode, messages: [] }, pacemaker }).verdict).toBe(verdict);
 });
@@ -92,13 +92,13 @@ describe('the result of a failed rehearsal', () => {
     notRehearsed: ['Your \u001b[2Jscripts.'],
   } as const;
 
-  it('has both systems in its table, and names the event in its last line', () => {
+  it('shows Keepalived and Pacemaker in its table, and names the failed event in its last line', () => {
     const text = renderRehearsalAsText(rehearsal);
     expect(text).toMatch(/Keepalived +a → b +0\.6 s +none +-\n +Pacemaker +a → b +2 s +none +- +WORSE/);
     expect(text).toMatch(/The rehearsal failed: It <happens> \| now\.\n$/);
   });
 
-  it('quotes the text of the configuration for a terminal, a pull request and a page', () => {
+  it('escapes text from the configuration in the terminal, Markdown and HTML formats', () => {
     expect(renderRehearsalAsText(rehearsal)).not.toContain('\u001b');
     expect(renderRehearsalAsMarkdown(rehearsal)).not.toMatch(/<happens>| \| now/);
     expect(renderRehearsalAsHtml(rehearsal)).not.toContain('<happens>');

@@ -37,7 +37,7 @@ describe('the networks of a rehearsal', () => {
     expect(layout?.networks.map(({ interfaces }) => interfaces)).toEqual([['eth0', 'ens3']]);
   });
 
-  it('have a further machine for a quorum device', () => {
+  it('include a third machine if there is a quorum device', () => {
     expect(listMachines(derivePairLayout('', '', { quorumDevice: 'judge' }))).toEqual([
       'lb1',
       'lb2',
@@ -46,7 +46,7 @@ describe('the networks of a rehearsal', () => {
   });
 });
 
-it('a rehearsal fails each check and each further interface, and waits for as long as fall needs', () => {
+it('a rehearsal has a failure event for each check and tracked interface, and waits for interval times fall', () => {
   const layout = derivePairLayout(`${tracking}\ntrack_interface {\n eth1\n}`, check);
   const events = listFailureEvents(layout, eventKinds);
   expect(events.map(({ titles }) => titles[0])).toEqual([
@@ -60,15 +60,15 @@ it('a rehearsal fails each check and each further interface, and waits for as lo
   expect(events[0]?.reactionMs[0]).toBeGreaterThan(6000);
 });
 
-it('a command of the configuration reaches a node only as quoted arguments of a stub', () => {
+it('a rehearsal replaces track and notify scripts with stubs, and quotes their arguments', () => {
   const layout = derivePairLayout(`${tracking}\nnotify_master "/opt/up $(reboot)"`, check);
   const script = layout.nodes.map((node) => writeStandInScript(layout, node))[0];
   expect(script).toMatch(/^add_stub .*act_as_check.* '?\/opt\/check'? '?it'?$/m);
   expect(script).toMatch(/^add_stub .*MASTER.* '?\/opt\/up'? '\$\(reboot\)'$/m);
 });
 
-describe('what cannot be rehearsed', () => {
-  it('is refused by name if the cluster depends on it', () => {
+describe('a feature that cannot be rehearsed', () => {
+  it('makes the rehearsal refuse with KP591 if it is a virtual_server', () => {
     const server = 'virtual_server 10.1.0.2 80 {\n lb_algo rr\n real_server 10.1.0.9 80 {\n }\n}';
     const { layout, diagnostics } = deriveLayoutOfNodes({
       a: writeConfiguration(150, '', server),
@@ -80,7 +80,7 @@ describe('what cannot be rehearsed', () => {
     ]);
   });
 
-  it('is listed in the result otherwise', () => {
+  it('is listed in the result if the rehearsal can run without it, such as use_vmac', () => {
     expect(listWhatIsNotRehearsed(derivePairLayout()).join()).toMatch(/scripts.*firewall.*distribution/);
     expect(listWhatIsNotRehearsed(derivePairLayout('use_vmac')).join()).toContain('virtual MAC address');
   });

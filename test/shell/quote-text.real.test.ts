@@ -32,8 +32,8 @@ const word = fc.oneof(
 // The test needs systemd's shared library. Check for systemd-analyze, because its package installs that library.
 const ready = ['python3', 'systemd-analyze'].every(requireTool);
 
-describe.skipIf(!ready)('systemd’s own library', () => {
-  it('splits a line into the very words, whatever is in them', () => {
+describe.skipIf(!ready)('the command line parser of the installed systemd', () => {
+  it('reads any words that quoteForSystemd has quoted back unchanged', () => {
     fc.assert(
       fc.property(fc.array(fc.array(word, { maxLength: 5 }), { minLength: 20, maxLength: 20 }), (lists) => {
         const lines = lists.map((words) => ['/bin/x', ...words.map(quoteForSystemd)].join(' '));
@@ -43,7 +43,7 @@ describe.skipIf(!ready)('systemd’s own library', () => {
     );
   });
 
-  it('finds the words of startup_script and its user in the drop-in', () => {
+  it('reads the arguments, user and group of startup_script unchanged from the generated drop-in', () => {
     const text = `global_defs {\nstartup_script "/etc/start '50%' '$HOME' ;x 'a b' \\\\ #1" "us er" "gr%p"\n}\n${renderVrrpInstance()}`;
     const { plan } = translateNodes({ lb1: text, lb2: text });
     const [unit] = plan?.files.filter(({ path }) => path.includes('pacemaker.service.d')) ?? [];

@@ -19,7 +19,7 @@ async function runSurvey(...words: string[]): Promise<Survey> {
 const listNames = (items: readonly { name: string }[]) => items.map(({ name }) => name).sort();
 
 test.each(['keepalived.conf', 'keepalived/keepalived.conf', 'etc/keepalived/keepalived.conf'])(
-  'a stray %s does not hide the other hosts',
+  'survey still finds all hosts if the top directory itself contains %s',
   async (stray) => {
     write({ [`all/${stray}`]: renderVrrpInstance({ id: 9 }) });
     writePair('all/web#.conf', 1);
@@ -28,7 +28,7 @@ test.each(['keepalived.conf', 'keepalived/keepalived.conf', 'etc/keepalived/keep
   },
 );
 
-test('a configuration in the directory of a host is listed as skipped, unless it is included or a backup', async () => {
+test('survey lists a second configuration in a host directory as skipped, unless it is included or a backup', async () => {
   const { lb1, lb2 } = renderVrrpPair();
   write({
     'all/lb1/keepalived.conf': 'include /etc/keepalived/conf.d/*.conf\n',
@@ -45,7 +45,7 @@ test('a configuration in the directory of a host is listed as skipped, unless it
   expect((await runSurvey('all/lb1')).clusters).toHaveLength(1);
 });
 
-test('a link to a directory of hosts is listed as skipped', async () => {
+test('survey lists a symbolic link to a directory of hosts as skipped', async () => {
   writePair('all/web#.conf', 1);
   writePair('elsewhere/db#.conf', 2);
   symlinkSync(path('elsewhere'), path('all/more'));
@@ -53,14 +53,14 @@ test('a link to a directory of hosts is listed as skipped', async () => {
 });
 
 test.each(['usr/local/etc/keepalived', 'usr/local/keepalived/etc/keepalived', 'opt/keepalived/etc'])(
-  'a host with its configuration in %s keeps its name',
+  'survey names a host after its directory if its configuration is in %s',
   async (directory) => {
     writePair(`all/db#/${directory}/keepalived.conf`, 1);
     expect((await runSurvey('all')).clusters).toMatchObject([{ name: 'db1-db2', status: 'found' }]);
   },
 );
 
-test('clusters with the same host names get different names, which a shared quorum device needs too', async () => {
+test('survey gives clusters with the same host names different names, and adds --cluster-name for a quorum device', async () => {
   writePair('all/lb#.ams.example.com.conf', 1);
   writePair('all/lb#.fra.example.com.conf', 2);
   writePair('all/a/lb#.conf', 3);
@@ -72,7 +72,7 @@ test('clusters with the same host names get different names, which a shared quor
   expect(first?.command).toContain('--cluster-name=lb1-lb2-ams ');
 });
 
-test('a host is skipped with the mistake that hides its vrrp_instance', async () => {
+test('survey gives the reason when it skips a host whose vrrp_instance is hidden by a byte order mark', async () => {
   writePair('all/web#.conf', 1);
   write({ 'all/db1.conf': `\ufeff${renderVrrpInstance({ id: 2 })}` });
   expect((await runSurvey('all')).skipped[0]?.reason).toMatch(/byte order mark.*\(line 1\)/);

@@ -16,7 +16,7 @@ const hosts = {
 };
 const firstMessage = /^warning\[KP470\]: these 4 hosts look like 2 separate clusters/;
 
-test('the first message gives a command for each cluster, and no other message advises to join them', async () => {
+test('for the files of two separate clusters, KP470 comes first and gives a working command for each cluster', async () => {
   write(hosts);
   const { stderr } = await kp2pcm(['-o', 'out', ...Object.keys(hosts)]);
   expect(stderr).toMatch(firstMessage);
@@ -33,7 +33,7 @@ test('the first message gives a command for each cluster, and no other message a
     });
 });
 
-test('each VIP stays on the hosts that have it today', async () => {
+test('if two separate clusters are translated together, each VIP stays on its own hosts', async () => {
   write(hosts);
   await kp2pcm(['-o', 'out', ...Object.keys(hosts)]);
   const { instances }: Plan = JSON.parse(readFileSync(path('out/plan.json'), 'utf8'));
@@ -46,21 +46,21 @@ test('each VIP stays on the hosts that have it today', async () => {
 
 test.each<[string, Record<string, string>, string[]]>([
   ['kp2pcm.yaml is read', { 'hosts/kp2pcm.yaml': '' }, []],
-  ['a further host is refused', { 'hosts/a.conf': '' }, ['hosts/a.conf']],
-])('the message also comes first if %s', async (_what, files, words) => {
+  ['the file of another host is refused', { 'hosts/a.conf': '' }, ['hosts/a.conf']],
+])('the warning about separate clusters (KP470) also comes first if %s', async (_what, files, words) => {
   write({ ...hosts, ...files });
   expect((await kp2pcm([...words, ...Object.keys(hosts)])).stderr).toMatch(firstMessage);
 });
 
-test.each(['check', 'init'])('kp2pcm %s says it too', async (command) => {
+test.each(['check', 'init'])('kp2pcm %s also warns about separate clusters first', async (command) => {
   write(hosts);
   expect((await kp2pcm([command, ...Object.keys(hosts)])).stderr).toMatch(firstMessage);
 });
 
 test.each([
-  ['one host of each of two clusters', '198.51.100.1', true],
-  ['a pair with a typing error in one VIP', '192.0.2.5', false],
-])('%s gets the message: %s', async (_what, vip, isWarned) => {
+  ['one host of each of two clusters', true, '198.51.100.1'],
+  ['a pair with a typing error in one VIP', false, '192.0.2.5'],
+])('for %s, the warning about separate clusters is given: %s', async (_what, isWarned, vip) => {
   write({ 'a.conf': renderConfigWithVip('192.0.2.50', 150), 'b.conf': renderConfigWithVip(vip, 100) });
   expect((await kp2pcm(['a.conf', 'b.conf'])).stderr.startsWith('warning[KP470]')).toBe(isWarned);
 });

@@ -36,7 +36,7 @@ const listClusters = ({ clusters }: Survey): string[] =>
   clusters.map(({ status, nodes }) => `${status}: ${nodes.map(({ name }) => name).join(' ')}`);
 
 describe('kp2pcm survey', () => {
-  test('finds the clusters, says what each one needs, and prints commands that work', async () => {
+  test('lists each cluster with its VIPs, existing problems and required agents, and a command that works', async () => {
     writeHostConfigs({
       ...createHostPair('db', { vip: '192.0.2.60', more: 'notify_master /usr/local/bin/promote\n' }),
       ...createHostPair('web', { vip: '192.0.2.50' }),
@@ -60,14 +60,18 @@ describe('kp2pcm survey', () => {
   });
 
   test.each<[string, Record<string, Host>, string[]]>([
-    ['a typing error in one VIP', { a: { vip: '192.0.2.50' }, b: { vip: '192.0.2.5' } }, ['found: a b']],
     [
-      'hosts on different networks',
+      'finds a pair despite a typo in one VIP',
+      { a: { vip: '192.0.2.50' }, b: { vip: '192.0.2.5' } },
+      ['found: a b'],
+    ],
+    [
+      'does not pair hosts on different networks',
       { a: { vip: '192.0.2.50' }, b: { vip: '198.51.100.50' } },
       ['no-partner: a', 'no-partner: b'],
     ],
     [
-      'a host that fits two clusters',
+      'leaves a host without a partner if it fits two clusters',
       {
         ...createHostPair('a', { vip: '192.0.2.1' }),
         ...createHostPair('b', { vip: '192.0.2.2' }),
@@ -76,12 +80,12 @@ describe('kp2pcm survey', () => {
       ['found: a1 a2', 'found: b1 b2', 'no-partner: c'],
     ],
     [
-      'four nodes with one preferred node',
+      'finds one cluster of four nodes if only one has the highest priority',
       { ...createHostPair('a', { vip: '192.0.2.1' }), b: { vip: '192.0.2.1' }, c: { vip: '192.0.2.1' } },
       ['found: a1 a2 b c'],
     ],
     [
-      'one VIP with two router ids',
+      'finds two probable clusters if one VIP has two virtual router IDs',
       {
         ...createHostPair('a', { vip: '192.0.2.1' }),
         ...createHostPair('b', { vip: '192.0.2.1', routerId: 7 }),
@@ -89,12 +93,12 @@ describe('kp2pcm survey', () => {
       ['probable: a1 a2', 'probable: b1 b2'],
     ],
     [
-      'two copies of one pair',
+      'reports two copies of the same pair as ambiguous',
       { ...createHostPair('a', { vip: '192.0.2.1' }), ...createHostPair('b', { vip: '192.0.2.1' }) },
       ['ambiguous: a1 a2 b1 b2'],
     ],
     [
-      'two copies of a unicast pair with equal priorities',
+      'reports two copies of a unicast pair with equal priorities as ambiguous',
       Object.fromEntries(
         ['a1', 'a2', 'b1', 'b2'].map((name) => [
           name,
@@ -103,12 +107,12 @@ describe('kp2pcm survey', () => {
       ),
       ['ambiguous: a1 a2 b1 b2'],
     ],
-  ])('groups %s', async (_what, hosts, expected) => {
+  ])('%s', async (_what, hosts, expected) => {
     writeHostConfigs(hosts);
     expect(listClusters(await runSurvey())).toEqual(expected);
   });
 
-  test('says why it cannot tell hosts apart, and gives no command for them', async () => {
+  test('explains why a group of hosts is ambiguous, and prints no command for it', async () => {
     writeHostConfigs({
       ...createHostPair('a', { vip: '192.0.2.1' }),
       ...createHostPair('b', { vip: '192.0.2.1' }),
@@ -118,7 +122,7 @@ describe('kp2pcm survey', () => {
     expect(stdout).not.toContain('kp2pcm -o');
   });
 
-  test('reads flat files and includes, and accounts for every other host', async () => {
+  test('reads single files and directory trees with includes, and lists the hosts that it skips', async () => {
     write({
       'fetched/a.example.com': renderHostConfig({ vip: '192.0.2.1', priority: 150 }),
       'fetched/b/etc/keepalived/keepalived.conf': 'include /etc/keepalived/conf.d/*.conf\n',
@@ -140,7 +144,7 @@ describe('kp2pcm survey', () => {
     expect(stdout).not.toContain('s3cr3t77');
   });
 
-  test('keeps a hostile path inside its cell of the Markdown table, and quotes it for the shell', async () => {
+  test('escapes special characters of a path for the Markdown table and for the shell', async () => {
     write({
       'x|`y $(z)/a.conf': renderHostConfig({ vip: '192.0.2.1' }),
       'x|`y $(z)/b.conf': renderHostConfig({ vip: '192.0.2.1' }),

@@ -33,7 +33,7 @@ const runVerifyCommand = (words: readonly string[] = [], options: Parameters<typ
   });
 
 describe.skipIf(!ready)('kp2pcm verify', () => {
-  it('says in its first line that all agree, takes its progress away, and needs neither pcs nor the units', async () => {
+  it('reports agreement in its first line, clears its progress line, and needs neither pcs nor the managed services', async () => {
     const check = 'vrrp_script web {\nscript "systemctl is-active kp2pcm-no-such-unit"\n}\n';
     const renderConfigWithTrackScript = (priority: number) =>
       check +
@@ -56,7 +56,7 @@ describe.skipIf(!ready)('kp2pcm verify', () => {
     expect(exitCode).toBe(0);
   });
 
-  it('shows the split brain of a pair without protection, and still ends with 0', async () => {
+  it('shows the split brain of an unprotected pair, and still exits with 0', async () => {
     writeTwoNodeConfigs();
     const { exitCode, stdout } = await runVerifyCommand();
     expect(stdout).toContain(
@@ -65,7 +65,7 @@ describe.skipIf(!ready)('kp2pcm verify', () => {
     expect(exitCode).toBe(0);
   });
 
-  it('ends with 1 and tells the shortest sequence and the lines at a difference that nothing announces', async () => {
+  it('exits with 1 for an unannounced difference, and shows the shortest scenario and the configuration lines', async () => {
     writeTwoNodeConfigs();
     // Swap lb1 and lb2 in the CIB that crm_simulate reads, so that each node gets the other node's location scores.
     const swap = 's/node="lb1"/node="other"/; s/node="lb2"/node="lb1"/; s/node="other"/node="lb2"/';
@@ -84,7 +84,7 @@ describe.skipIf(!ready)('kp2pcm verify', () => {
     ['3.0.1', 'stonith-enabled'],
     ['3.0.2', 'fencing-enabled'],
     ['3.0.10', 'fencing-enabled'],
-  ])('gives Pacemaker %s the property of fencing as %s, and no comment', async (version, name) => {
+  ])('gives Pacemaker %s a CIB with the property %s and without XML comments', async (version, name) => {
     writeTwoNodeConfigs();
     const env = installStubPrograms({
       crm_simulate: `echo Pacemaker ${version}`,
@@ -94,7 +94,7 @@ describe.skipIf(!ready)('kp2pcm verify', () => {
     expect(stderr).toContain(`cib.xml: name=\\"${name}\\""`);
   });
 
-  it('ends with 4 and the words of a program that fails', async () => {
+  it('exits with 4 and shows the error output if crm_verify fails', async () => {
     writeTwoNodeConfigs();
     const env = installStubPrograms({ crm_verify: 'echo "not valid" >&2; exit 78' });
     const { exitCode, stdout, stderr } = await runVerifyCommand([], { env });

@@ -8,8 +8,8 @@ function writeTwoNodeConfigs(first: string, second: string): void {
   place.write({ 'lb1.conf': first, 'lb2.conf': second });
 }
 
-describe('kp2pcm verify without its tools', () => {
-  it('says which packages bring them and ends with 4', async () => {
+describe('kp2pcm verify', () => {
+  it('exits with 4 and names the package to install if the Pacemaker tools are missing', async () => {
     writeTwoNodeConfigs(buildSampleKeepalivedConf(150), buildSampleKeepalivedConf(100));
     const { exitCode, stdout, stderr } = await place.kp2pcm([...shortVerifyCommand, 'lb1.conf', 'lb2.conf'], {
       env: { PATH: '/nowhere' },
@@ -20,21 +20,21 @@ describe('kp2pcm verify without its tools', () => {
     expect(exitCode).toBe(4);
   });
 
-  it('ends with 3 where nothing can be translated', async () => {
+  it('exits with 3 if the configuration cannot be translated', async () => {
     writeTwoNodeConfigs('vrrp_script x {\n', 'vrrp_script x {\n');
     const { exitCode, stdout } = await place.kp2pcm([...shortVerifyCommand, 'lb1.conf', 'lb2.conf']);
     expect(stdout).toBe('');
     expect(exitCode).toBe(3);
   });
 
-  it('does not begin where the peers are not known', async () => {
+  it('exits with 2 and KP424 if only the configuration of one node is given', async () => {
     place.write({ 'keepalived.conf': buildSampleKeepalivedConf(150) });
     const { exitCode, stderr } = await place.kp2pcm([...shortVerifyCommand, 'keepalived.conf']);
     expect(stderr).toMatch(/KP424/);
     expect(exitCode).toBe(2);
   });
 
-  it('takes whole numbers only', async () => {
+  it('refuses a value of --scenarios that is not a whole number', async () => {
     const { exitCode, stderr } = await place.kp2pcm(['verify', '--scenarios', 'many', 'a.conf', 'b.conf']);
     expect(stderr).toMatch(/whole number/);
     expect(exitCode).toBe(2);

@@ -29,8 +29,8 @@ const fixtures = fixtureSubjects.flatMap((fixture) => {
   return subject && !hasServices(subject) ? [[fixture.name, subject] as const] : [];
 });
 
-describe('by the scores of the plan the addresses are where Keepalived has them, or a message says why not', () => {
-  it.each(fixtures)('%s', async (_name, subject) => {
+describe('the Pacemaker model places the VIPs as Keepalived does, or a message announces the difference,', () => {
+  it.each(fixtures)('for the fixture %s', async (_name, subject) => {
     expect(describeUnannouncedDifferences(await verifyWithModel(subject, sampleScenarios(subject, 16)))).toBe(
       '',
     );
@@ -39,7 +39,7 @@ describe('by the scores of the plan the addresses are where Keepalived has them,
   it.each([
     ['with moderate weights', moderateClusters],
     ['with any weights', smallClusters],
-  ])('any small cluster %s', async (_name, clusters) => {
+  ])('for random clusters %s', async (_name, clusters) => {
     const property = fc.asyncProperty(clusters, fc.nat(1000), async (small, seed) => {
       const subject = translateRandomCluster(small);
       const { scenarios } = chooseFailureScenarios(subject.elections, { count: 30, seed, changes: 5 });
@@ -98,12 +98,12 @@ const mutations: readonly Mutation[] = [
     },
   },
   {
-    mistake: 'stickiness is forgotten',
+    mistake: 'the stickiness for nopreempt is missing',
     fixture: 'pairs/nopreempt',
     mutate: (plan) => setGroupStickiness(plan, '0'),
   },
   {
-    mistake: 'stickiness is there and should not be',
+    mistake: 'a group has stickiness although it should fail back',
     fixture: 'pairs/active-passive',
     mutate: (plan) => setGroupStickiness(plan, '10000'),
   },
@@ -113,17 +113,17 @@ const mutations: readonly Mutation[] = [
     mutate: (plan) => removeConstraints(plan, isBanRule),
   },
   {
-    mistake: 'negative totals get no offset',
+    mistake: 'the scores lack the offset that keeps them positive',
     fixture: 'tracking/below-zero',
     mutate: (plan) => changeLocationScores(plan, (score) => score % 1000),
   },
   {
-    mistake: 'a node that does not configure the instance may take it',
+    mistake: 'a node without the instance is allowed to run its group',
     fixture: 'nodes/node-outside',
     mutate: (plan) => removeConstraints(plan, ({ kind }) => kind === 'avoids'),
   },
   {
-    mistake: 'a weight counts in the wrong state',
+    mistake: 'a weight applies when the check succeeds instead of when it fails',
     fixture: 'start/haproxy-pair',
     mutate: (plan) => ({
       ...plan,
@@ -134,7 +134,7 @@ const mutations: readonly Mutation[] = [
   },
 ];
 
-describe('a difference that nothing announces is found where', () => {
+describe('verify finds an unannounced difference in a deliberately wrong plan, in which', () => {
   it.each(mutations.map((mutation) => [mutation.mistake, mutation] as const))(
     '%s',
     async (_mistake, { fixture, mutate }) => {

@@ -25,9 +25,9 @@ const clusters = subjects
   });
 
 describe.skipIf(!ready)(
-  'the active node in crm_simulate is the one that Keepalived elects, or a message says why not',
+  'crm_simulate places the VIPs as Keepalived does, or a message announces the difference,',
   () => {
-    it.each(selectCoveringSubjects(clusters))('%s', async (_name, subject) => {
+    it.each(selectCoveringSubjects(clusters))('for the fixture %s', async (_name, subject) => {
       const report = await verifyWithCrmSimulate(subject, sampleScenarios(subject, scenariosEach));
       expect(describeUnannouncedDifferences(report)).toBe('');
       expect(report.compared).toBeGreaterThan(scenariosEach);

@@ -16,7 +16,7 @@ import { toVerificationSubject } from './play.ts';
 const { path } = useTemporaryDirectory();
 
 it.skipIf(!requireTool('crm_simulate'))(
-  'every pair of failed checks needs only a few runs of crm_simulate per instance',
+  'verify simulates all pairs of failed checks with about eight runs of crm_simulate per instance',
   async () => {
     const instances = 6;
     const [a, b] = [150, 100].map((priority) => buildExampleKeepalivedConf({ priority, instances }));

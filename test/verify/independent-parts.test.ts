@@ -26,30 +26,40 @@ it.each([
   ['three nodes that never tie', [150, 120, 100], ['VI_0', 'VI_1', 'VI_2']],
   ['three nodes with equal priorities', [150, 100, 100], ['VI_0 VI_1 VI_2']],
   ['three nodes that tie when a check fails', [200, 160, 100], ['VI_0 VI_1 VI_2']],
-])('groups are simulated separately unless a tie could connect them: %s', (_what, priorities, parts) => {
-  expect(listIndependentGroupSets(planWithPriorities(...priorities))).toEqual(parts);
-});
+])(
+  'verify simulates groups separately unless three nodes can have tied scores: %s',
+  (_what, priorities, parts) => {
+    expect(listIndependentGroupSets(planWithPriorities(...priorities))).toEqual(parts);
+  },
+);
 
 it.each([
-  ['each other', ['VI_0', 'VI_2'], ['VI_1', 'check-chk_1-clone'], ['VI_0 VI_2', 'VI_1']],
-  ['one clone', ['VI_0', 'check-chk_0-clone'], ['VI_1', 'check-chk_0-clone'], ['VI_0', 'VI_1', 'VI_2']],
   [
-    'a chain through a clone',
+    'together if one is colocated with the other',
+    ['VI_0', 'VI_2'],
+    ['VI_1', 'check-chk_1-clone'],
+    ['VI_0 VI_2', 'VI_1'],
+  ],
+  [
+    'separately if each is only colocated with a clone',
+    ['VI_0', 'check-chk_0-clone'],
+    ['VI_1', 'check-chk_0-clone'],
+    ['VI_0', 'VI_1', 'VI_2'],
+  ],
+  [
+    'together if a clone links one to the other',
     ['check-chk_0-clone', 'VI_0'],
     ['VI_1', 'check-chk_0-clone'],
     ['VI_0 VI_1', 'VI_2'],
   ],
-])(
-  'groups that are colocated with %s are split as their dependencies allow',
-  (_what, first, second, parts) => {
-    const plan = planWithPriorities(150, 100);
-    const colocations = [first, second].map(([resource = '', other = '']) => ({
-      id: `${resource}-${other}`,
-      origin: plan.cluster.origins.name,
-      resource,
-      with: other,
-      score: 'INFINITY' as const,
-    }));
-    expect(listIndependentGroupSets({ ...plan, colocations })).toEqual(parts);
-  },
-);
+])('verify simulates colocated groups %s', (_what, first, second, parts) => {
+  const plan = planWithPriorities(150, 100);
+  const colocations = [first, second].map(([resource = '', other = '']) => ({
+    id: `${resource}-${other}`,
+    origin: plan.cluster.origins.name,
+    resource,
+    with: other,
+    score: 'INFINITY' as const,
+  }));
+  expect(listIndependentGroupSets({ ...plan, colocations })).toEqual(parts);
+});

@@ -35,11 +35,11 @@ function translatePairWithHaproxy(options: TranslateOptions, weight = 0): Verifi
 }
 
 describe.skipIf(!['crm_simulate', 'cibadmin'].every(requireTool))(
-  'a service that runs with the addresses',
+  'a tracked haproxy that runs only on the MASTER',
   () => {
     const scenarios = [[{ kind: 'dies', node: 'lb1' }], [createScriptFailureEvent('lb1', 'chk')]] as const;
 
-    it('starts on a cluster where it runs nowhere, and moves with them; in Keepalived no node could take over', async () => {
+    it('lets Pacemaker start the VIPs with --manage-services, where Keepalived starts them on no node (KP354)', async () => {
       const report = await verifyWithCrmSimulate(
         translatePairWithHaproxy({ manageServices: true }),
         scenarios,
@@ -51,7 +51,7 @@ describe.skipIf(!['crm_simulate', 'cibadmin'].every(requireTool))(
       ]);
     });
 
-    it('is missed by its check on every other node, as long as scripts start and stop it', async () => {
+    it('makes its check fail on the BACKUP in both Keepalived and Pacemaker, without --manage-services', async () => {
       const hard = await verifyWithCrmSimulate(translatePairWithHaproxy({}), scenarios);
       expect([hard.neverStarted, hard.differences]).toEqual([['VI_1'], []]);
       const [, failed] = simulate(translatePairWithHaproxy({}, -60), [
@@ -69,7 +69,7 @@ describe.skipIf(!['crm_simulate', 'cibadmin'].every(requireTool))(
 );
 
 describe.skipIf(!['crm_simulate', 'cibadmin'].every(requireTool))(
-  'an instance whose check asks for the service of another one',
+  'an instance that tracks the service of another instance',
   () => {
     const check = 'vrrp_script chk {\nscript "pidof haproxy"\n}\n';
     const notifyLines = 'notify_master "systemctl start haproxy"\nnotify_backup "systemctl stop haproxy"';
@@ -90,7 +90,7 @@ describe.skipIf(!['crm_simulate', 'cibadmin'].every(requireTool))(
     };
 
     it.each([{}, { manageServices: true }])(
-      'is where that one is, in Keepalived too: %j',
+      'runs on the same node in Keepalived and Pacemaker, with the options %j',
       async (options) => {
         expect(
           (await verifyTwoInstanceCluster(notifyLines, options)).differences.map(({ sentence }) => sentence),
@@ -98,7 +98,7 @@ describe.skipIf(!['crm_simulate', 'cibadmin'].every(requireTool))(
       },
     );
 
-    it('goes there only in Pacemaker if kp2pcm.yaml takes the service from the other nodes', async () => {
+    it('moves to that instance only in Pacemaker (KP356) if kp2pcm.yaml makes the service follow it', async () => {
       const companion = parseKp2pcmYaml('services:\n  web: { agent: systemd:haproxy, follows: VI_1 }\n');
       const report = await verifyTwoInstanceCluster('', { companion });
       expect(describeUnannouncedDifferences(report)).toBe('');
@@ -109,17 +109,20 @@ describe.skipIf(!['crm_simulate', 'cibadmin'].every(requireTool))(
   },
 );
 
-describe.skipIf(!['crm_simulate', 'cibadmin'].every(requireTool))('services of the cluster', () => {
-  it.each(['chk_haproxy', 'chk_nginx'])('take the addresses along when they die: %s', async (name) => {
-    const report = await verifyWithCrmSimulate(subject, [
-      [createScriptFailureEvent('lb1', name)],
-      [createScriptFailureEvent('lb1', name), createScriptFailureEvent('lb2', name)],
-      [createScriptFailureEvent('lb2', name), { kind: 'dies', node: 'lb1' }],
-    ]);
-    expect(report.differences.map(({ sentence }) => sentence)).toEqual([]);
-  });
+describe.skipIf(!['crm_simulate', 'cibadmin'].every(requireTool))('with managed services, Pacemaker', () => {
+  it.each(['chk_haproxy', 'chk_nginx'])(
+    'places the VIPs as Keepalived does when the service behind %s fails',
+    async (name) => {
+      const report = await verifyWithCrmSimulate(subject, [
+        [createScriptFailureEvent('lb1', name)],
+        [createScriptFailureEvent('lb1', name), createScriptFailureEvent('lb2', name)],
+        [createScriptFailureEvent('lb2', name), { kind: 'dies', node: 'lb1' }],
+      ]);
+      expect(report.differences.map(({ sentence }) => sentence)).toEqual([]);
+    },
+  );
 
-  it('leave the addresses where Keepalived has them, unless a small weight kept them with a stopped service', async () => {
+  it('differs from Keepalived only by moving the VIPs for a failed service with a small weight (KP575)', async () => {
     const { scenarios } = chooseFailureScenarios(subject.elections, { count: 15, most: 15, seed: 3 });
     const report = await verifyWithCrmSimulate(subject, scenarios);
     expect(report.differences.map(({ codes, sentence }) => `${codes} ${sentence}`)).toEqual([

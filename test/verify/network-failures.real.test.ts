@@ -14,7 +14,7 @@ import {
 } from './protected-clusters.ts';
 
 describe.skipIf(!requireTool('crm_simulate'))(
-  'after a network failure, crm_simulate agrees with the model and the page',
+  'after network failures, crm_simulate places the VIPs as the Pacemaker model and the web page do',
   () => {
     it.each([
       ['a pair without protection', renderNodes(2), {}],

@@ -30,8 +30,8 @@ async function listHolders(...cluster: Parameters<typeof translateCluster>): Pro
   );
 }
 
-describe('the network failures of verify', () => {
-  it('leave a pair without protection in split brain, as with Keepalived', async () => {
+describe('the network failures that verify simulates show that Pacemaker', () => {
+  it('has the same split brain as Keepalived in a pair without fencing or a quorum device', async () => {
     expect(await listHolders(renderNodes(2))).toEqual({
       'the nodes lose contact': 'lb1+lb2 / lb1+lb2',
       'web fails on lb1, the nodes lose contact': 'lb1+lb2 / lb1+lb2',
@@ -42,7 +42,7 @@ describe('the network failures of verify', () => {
     ['a quorum device', withQuorumDevice],
     ['a watchdog', withWatchdog],
   ])(
-    'keep the VIP on the node that serves with %s, and stop it if two votes are lost',
+    'keeps the VIP on one node with %s, and stops it if two of the three votes are lost',
     async (_, options) => {
       expect(await listHolders(renderNodes(2), options)).toEqual({
         'the nodes lose contact': 'lb1+lb2 / lb1',
@@ -56,7 +56,7 @@ describe('the network failures of verify', () => {
     },
   );
 
-  it('let the node with the delay win a fencing race, and move nothing without the device', async () => {
+  it('lets the node with the fencing delay win, and does not fail over if the fencing device is unreachable', async () => {
     expect(await listHolders(renderNodes(2), withFencingDevices(2))).toEqual({
       'the nodes lose contact': 'lb1+lb2 / lb1',
       'web fails on lb1, the nodes lose contact': 'lb1+lb2 / lb1',
@@ -70,7 +70,7 @@ describe('the network failures of verify', () => {
     });
   });
 
-  it('give all VIPs of an active/active pair to the node that has more of them', async () => {
+  it('gives all VIPs of a split active/active pair to the node that holds more of them', async () => {
     expect(await listHolders(activeActivePair, withQuorumDevice)).toMatchObject({
       'the nodes lose contact': 'lb1+lb2 / lb2; lb1+lb2 / lb2',
     });
@@ -80,23 +80,26 @@ describe('the network failures of verify', () => {
     ['stop', 'lb2'],
     ['freeze', 'lb1+lb2'],
     ['ignore', 'lb1+lb2'],
-  ] as const)('follow the quorum policy %s if one of three nodes is cut off', async (quorum, holders) => {
+  ] as const)('follows the quorum policy %s if one of three nodes is cut off', async (quorum, holders) => {
     expect(await listHolders(renderNodes(3), { quorum })).toEqual({
       'lb1 loses contact with the other nodes': `lb1+lb2 / ${holders}`,
     });
   });
 
   it.each([
-    ['no further vote', {}, 'none'],
+    ['no tiebreaker', {}, 'none'],
     ['a quorum device', withQuorumDevice, 'lb1'],
     ['a watchdog', { fencing: 'watchdog' }, 'lb1'],
-  ] as const)('decide between two halves of four nodes with %s', async (_, options, holders) => {
-    expect(await listHolders(renderNodes(4), options)).toMatchObject({
-      'lb1 and lb2 lose contact with the other nodes': `lb1+lb3 / ${holders}`,
-    });
-  });
+  ] as const)(
+    'runs the VIP in at most one half of a split cluster of four nodes with %s',
+    async (_, options, holders) => {
+      expect(await listHolders(renderNodes(4), options)).toMatchObject({
+        'lb1 and lb2 lose contact with the other nodes': `lb1+lb3 / ${holders}`,
+      });
+    },
+  );
 
-  it('are valid JSON of kp2pcm.verify/1, name the reset, and are no differences', async () => {
+  it('has the losing node reset by its watchdog, in a valid kp2pcm.verify/1 report that lists no difference', async () => {
     const networkFailures = await listFailures(translateCluster(renderNodes(2), withWatchdog));
     const report = buildVerificationReport(
       { scenarios: 1, compared: 1, differences: [], leftOut: [], neverStarted: [] },
@@ -116,7 +119,7 @@ describe('the network failures of verify', () => {
   });
 });
 
-describe('the simulation of the browser page', () => {
+describe('the failure simulation of the web page', () => {
   const split = { kind: 'splits', nodes: ['lb1'], losesQuorumDevice: true } as const;
   const listPacemakerHolders = (...simulated: Parameters<typeof simulate>) =>
     simulate(...simulated).map(({ groups }) => groups[0]?.pacemaker.nodes.join('+'));

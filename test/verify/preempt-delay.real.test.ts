@@ -67,8 +67,8 @@ class Cluster {
 
 describe.skipIf(!['crm_simulate', 'cibadmin'].every(requireTool)).each([
   ['on both nodes', delayOnBothNodes],
-  ['on the better node only', delayOnPreferredNode],
-])('preempt_delay %s', (_, translation) => {
+  ['on the preferred node only', delayOnPreferredNode],
+])('with preempt_delay %s, crm_simulate', (_, translation) => {
   let cluster: Cluster;
   beforeEach(() => {
     cluster = new Cluster(translation, { lb1: readyAttributes, lb2: readyAttributes });
@@ -77,46 +77,49 @@ describe.skipIf(!['crm_simulate', 'cibadmin'].every(requireTool)).each([
   });
   afterEach(() => cluster.close());
 
-  it('leaves the group where it is until the better node has waited, then sends it home', () => {
+  it('fails back only after the preferred node has waited for the delay', () => {
     expect(cluster.simulateNodeReturn('lb1', noAttributes)).toBe('lb2');
     expect(cluster.simulateAttributeChange('lb1', waitingAttributes)).toBe('lb2');
     expect(cluster.simulateAttributeChange('lb1', readyAttributes)).toBe('lb1');
   });
 
-  it('lets a node that waits take over at once where no other can', () => {
+  it('fails over to a node that is still waiting if the active node dies', () => {
     expect(cluster.simulateNodeReturn('lb1', waitingAttributes)).toBe('lb2');
     expect(cluster.simulateNodeFailure('lb2')).toBe('lb1');
     expect(cluster.simulateNodeReturn('lb2', noAttributes)).toBe('lb1');
   });
 
-  it('lets a node that waits take over where the link of the other is lost', () => {
+  it('fails over to a node that is still waiting if the active node loses its link', () => {
     expect(cluster.simulateNodeReturn('lb1', waitingAttributes)).toBe('lb2');
     expect(cluster.simulateAttributeChange('lb2', { ...readyAttributes, ethmonitor_eth0: '0' })).toBe('lb1');
   });
 });
 
-describe.skipIf(!['crm_simulate', 'cibadmin'].every(requireTool))('where every node waits', () => {
-  it.each([
-    ['nobody has said anything', noAttributes, noAttributes],
-    ['all have just started', waitingAttributes, waitingAttributes],
-    ['the active node has found its address', readyAttributes, waitingAttributes],
-    ['the active node has, and nobody else has said anything', readyAttributes, noAttributes],
-  ])('the better one keeps the group: %s', (_, lb1, lb2) => {
-    const cluster = new Cluster(delayOnBothNodes, { lb1: noAttributes, lb2: noAttributes });
-    expect(cluster.simulateAndGetActiveNode()).toBe('lb1');
-    cluster.simulateAttributeChange('lb1', lb1);
-    expect(cluster.simulateAttributeChange('lb2', lb2)).toBe('lb1');
-    cluster.close();
-  });
-
-  it('and the lesser one, which holds it and says so, keeps it for the time of the delay', () => {
-    const cluster = new Cluster(delayOnBothNodes, {
-      lb1: { ...noAttributes, ethmonitor_eth0: '0' },
-      lb2: readyAttributes,
+describe.skipIf(!['crm_simulate', 'cibadmin'].every(requireTool))(
+  'with preempt_delay on all nodes, crm_simulate',
+  () => {
+    it.each([
+      ['no node has set its attributes yet', noAttributes, noAttributes],
+      ['all nodes are waiting for the delay', waitingAttributes, waitingAttributes],
+      ['only the standby node is still waiting', readyAttributes, waitingAttributes],
+      ['only the active node has set its attributes', readyAttributes, noAttributes],
+    ])('keeps the group on the preferred node if %s', (_, lb1, lb2) => {
+      const cluster = new Cluster(delayOnBothNodes, { lb1: noAttributes, lb2: noAttributes });
+      expect(cluster.simulateAndGetActiveNode()).toBe('lb1');
+      cluster.simulateAttributeChange('lb1', lb1);
+      expect(cluster.simulateAttributeChange('lb2', lb2)).toBe('lb1');
+      cluster.close();
     });
-    expect(cluster.simulateAndGetActiveNode()).toBe('lb2');
-    expect(cluster.simulateAttributeChange('lb1', waitingAttributes)).toBe('lb2');
-    expect(cluster.simulateAttributeChange('lb1', readyAttributes)).toBe('lb1');
-    cluster.close();
-  });
-});
+
+    it('keeps the group on the lower-priority node until the delay of the preferred node has passed', () => {
+      const cluster = new Cluster(delayOnBothNodes, {
+        lb1: { ...noAttributes, ethmonitor_eth0: '0' },
+        lb2: readyAttributes,
+      });
+      expect(cluster.simulateAndGetActiveNode()).toBe('lb2');
+      expect(cluster.simulateAttributeChange('lb1', waitingAttributes)).toBe('lb2');
+      expect(cluster.simulateAttributeChange('lb1', readyAttributes)).toBe('lb1');
+      cluster.close();
+    });
+  },
+);

@@ -19,7 +19,7 @@ describe('the outcome of preempt_delay', () => {
 
   it.each([
     [
-      'a weight can make the preferred node worse',
+      'a weight can drop the preferred node below the other',
       {
         lb1: renderPreemptDelayConfig(200, tracking, script),
         lb2: renderPreemptDelayConfig(150, tracking, script),
@@ -36,7 +36,7 @@ describe('the outcome of preempt_delay', () => {
       /a third node takes over/,
     ],
     [
-      'the best node has nopreempt',
+      'the preferred node has nopreempt',
       {
         lb1: renderPreemptDelayConfig(200, 'nopreempt'),
         lb2: renderPreemptDelayConfig(150, 'preempt_delay 60'),
@@ -44,7 +44,7 @@ describe('the outcome of preempt_delay', () => {
       },
       /nopreempt/,
     ],
-  ])('is approximate, and is said, where %s', (_, nodes, reason) => {
+  ])('is approximate, with warning KP305, if %s', (_, nodes, reason) => {
     const translation = translateNodes(nodes);
     expect(new Set(listPreemptDelayOutcomes(translation))).toEqual(new Set(['approximate']));
     const warning = translation.diagnostics.find(({ code }) => code === 'KP305');
@@ -52,9 +52,9 @@ describe('the outcome of preempt_delay', () => {
   });
 
   it.each([
-    ['needs', '\n    needed-by: VI_1', 'approximate'],
-    ['does not need', '', 'equivalent'],
-  ])('with a service of the cluster that the group %s', (_, needed, fate) => {
+    ['needs', 'approximate', '\n    needed-by: VI_1'],
+    ['does not need', 'equivalent', ''],
+  ])('for a group that %s a cloned service is %s', (_, fate, needed) => {
     const companion = parseKp2pcmYaml(
       `services:\n  web:\n    agent: systemd:nginx\n    clone: true${needed}\n`,
     );
@@ -68,7 +68,7 @@ describe('the outcome of preempt_delay', () => {
     ).toEqual([fate, fate]);
   });
 
-  it('with nopreempt everywhere has nothing to say, since Keepalived clears it', () => {
+  it('is "ignored" with nopreempt, because Keepalived then clears the delay', () => {
     const nodes = {
       lb1: renderPreemptDelayConfig(200, 'nopreempt\n    preempt_delay 60'),
       lb2: renderPreemptDelayConfig(150, 'nopreempt'),
@@ -79,7 +79,7 @@ describe('the outcome of preempt_delay', () => {
   });
 });
 
-it('preempt_delay ends where Keepalived ends, whatever happens', async () => {
+it('with preempt_delay, the VIPs end up on the same node as with Keepalived in all sampled scenarios', async () => {
   const subject = toVerificationSubject(delayOnBothNodes);
   if (!subject) throw new Error('no elections');
   const { scenarios } = chooseFailureScenarios(subject.elections, { count: 40, most: 60, seed: 3 });

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { createProgressReporter } from '../../src/cli/verify/verify-command.ts';
 
-it('estimates the time left on a terminal once it has seen a tenth, and writes nothing elsewhere', () => {
+it('the progress line of verify appears only on a terminal, and estimates the remaining time after a tenth', () => {
   const captureProgressLines = (isTTY: boolean) => {
     const lines: string[] = [];
     let seconds = 0;

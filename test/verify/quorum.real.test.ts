@@ -21,7 +21,7 @@ const devices = `fencing:
 
 // These tests need few assertions, because verifyWithCrmSimulate always simulates a loss of quorum. It throws if
 // kp2pcm's model of Pacemaker disagrees with crm_simulate.
-describe.skipIf(!ready)('without a majority the model has the groups where crm_simulate has them', () => {
+describe.skipIf(!ready)('without quorum, the Pacemaker model places the groups as crm_simulate does', () => {
   const policies = quorumPolicies.filter((policy) => policy !== 'ignore');
   it.each(
     policies.flatMap(
@@ -31,7 +31,7 @@ describe.skipIf(!ready)('without a majority the model has the groups where crm_s
           [quorum, 'with fencing', devices],
         ] as const,
     ),
-  )('%s, %s', async (quorum, _, yaml) => {
+  )('with the policy %s, %s', async (quorum, _, yaml) => {
     const companion = parseKp2pcmYaml(yaml);
     const subject = toVerificationSubject(translateNodes(texts, { quorum, companion }));
     if (!subject) throw new Error('not translated');

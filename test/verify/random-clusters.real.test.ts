@@ -5,10 +5,12 @@ import { expectNoUnannouncedDifferences } from './random-clusters.ts';
 
 const ready = ['crm_simulate', 'cibadmin'].every(requireTool);
 
-describe.skipIf(!ready)('in any cluster Pacemaker differs from Keepalived only as announced', () => {
+describe.skipIf(!ready)('crm_simulate differs from Keepalived only as a message announces', () => {
   // The seed is fixed. Run `npm run fuzz -- --clusters` to test other random clusters.
   it.each([
     ['with moderate weights', moderateClusters],
     ['with any weights', smallClusters],
-  ])('%s', (_name, clusters) => expectNoUnannouncedDifferences(clusters, { numRuns: 6, seed: 5 }));
+  ])('in random clusters %s', (_name, clusters) =>
+    expectNoUnannouncedDifferences(clusters, { numRuns: 6, seed: 5 }),
+  );
 });

@@ -31,7 +31,7 @@ const linkFails: Scenario = [{ kind: 'fails', node: 'lb2', object: { kind: 'inte
 
 // This was observed with real Keepalived 1.3.9 and 1.4.5. lb2 kept the VIP when a track script on lb1 failed and
 // recovered. lb1 took the VIP back after a restart.
-it('up to 1.4 a node with nopreempt and state MASTER takes the addresses back after a start only', async () => {
+it('up to Keepalived 1.4, a node with nopreempt and state MASTER takes the VIP back after a restart (KP314)', async () => {
   const { report } = await verifyScenarioForRelease(
     renderInstanceWithTrackScript(150, 'state MASTER\nnopreempt'),
     renderInstanceWithTrackScript(100, 'nopreempt'),
@@ -41,7 +41,7 @@ it('up to 1.4 a node with nopreempt and state MASTER takes the addresses back af
 });
 
 // With this configuration, the real Keepalived 1.3.9 on lb2 logged `Changing effective priority from 100 to 160`.
-it('up to 1.4 a weight of the own interface counts next to its link', async () => {
+it("up to Keepalived 1.4, a weight on the instance's own interface applies, and a lost link still causes FAULT", async () => {
   const trackOwnInterface = 'track_interface {\neth0 weight 60\n}';
   const { scores, report } = await verifyScenarioForRelease(
     renderInstanceWithTrackScript(150, ''),
@@ -53,7 +53,7 @@ it('up to 1.4 a weight of the own interface counts next to its link', async () =
 });
 
 // The real Keepalived 1.4.5 applied both weights (-20 and -30), and lowered the priority from 150 to 100.
-it('up to 1.4 the weights of a check that is tracked twice add up', async () => {
+it('up to Keepalived 1.4, the weights of a script that is tracked twice add up', async () => {
   const twice = renderInstanceWithTrackScript(150, '').replace(
     '\nchk\n}',
     '\nchk weight -20\nchk weight -30\n}',
@@ -64,7 +64,7 @@ it('up to 1.4 the weights of a check that is tracked twice add up', async () => 
   expect(report.differences).toEqual([]);
 });
 
-it('from 2.3.3 on nodes with different lists of addresses elect one master', async () => {
+it('from Keepalived 2.3.3 on, nodes with different VIP lists elect one MASTER', async () => {
   const other = renderInstanceWithTrackScript(100, '').replace(
     '192.0.2.10/24',
     '192.0.2.10/24\n192.0.2.11/24',
@@ -91,7 +91,7 @@ it.each([
   ['2.3.3', 'MASTER', 3, ['KP205']],
   ['1.4.5', 'MASTER', 3, ['KP205']],
 ] as const)(
-  'of two address owners in %s with state %s lb1, from .%i, takes the address back: %j',
+  'for two address owners in Keepalived %s with state %s, where lb1 sends from 192.0.2.%i, verify reports %j',
   async (release, state, host, codes) => {
     const renderAddressOwnerConfig = (last: number) =>
       renderInstanceWithTrackScript(255, `state ${state}\nmcast_src_ip 192.0.2.${last}`).replace(

@@ -21,13 +21,13 @@ const buildReportForTwoNodes = async (lb1: string, lb2: string, tested = lb1) =>
 
 const [better, lesser] = [buildSampleKeepalivedConf(150), buildSampleKeepalivedConf(100)];
 
-describe('the report of a verification', () => {
+describe('the report of kp2pcm verify', () => {
   it.each([
     ['agreement', [better, lesser], 0, 0],
     ['an announced difference', [better.replaceAll('192.0.2.50', '192.0.2.51'), lesser], 1, 0],
     ['an unannounced difference', [better, lesser, buildSampleKeepalivedConf(50)], 1, 1],
   ] as const)(
-    'has the documented fields as JSON, and counts right as JUnit: %s',
+    'matches docs/verify.schema.json, and has the right JUnit counts, for %s',
     async (_what, [lb1, lb2, tested], differing, failing) => {
       const report = await buildReportForTwoNodes(lb1, lb2, tested);
       validate(JSON.parse(renderVerification(report, 'json')));
@@ -47,7 +47,7 @@ describe('the report of a verification', () => {
     },
   );
 
-  it('does not call a pair equal whose notify script gives up the addresses by stopping Keepalived', () => {
+  it('announces a notify script that stops Keepalived (KP382), and does not claim equal behaviour', () => {
     const fault = 'notify_fault "systemctl stop keepalived"\n';
     const { diagnostics } = translateNodes({
       lb1: buildSampleKeepalivedConf(150, fault),
@@ -63,7 +63,7 @@ describe('the report of a verification', () => {
     expect(text).toMatch(/announced \(KP382\): notify_fault of VI_1 stops Keepalived[\s\S]*not simulated/);
   });
 
-  it('gives both reasons for which an instance is not compared', () => {
+  it('explains that an instance is not compared if it follows a promotable resource or has no VIPs', () => {
     const result = { scenarios: 1, compared: 1, differences: [], leftOut: ['VI_DB'], neverStarted: [] };
     const report = buildVerificationReport(result, {
       seed: 1,
@@ -73,7 +73,7 @@ describe('the report of a verification', () => {
     expect(renderVerification(report)).toMatch(/^not compared, .*promotable.*no VIPs of their own: VI_DB/m);
   });
 
-  it('names what Keepalived does otherwise today than it was simulated', () => {
+  it('lists mismatched passwords (KP213) as not compared', () => {
     const lb2 = buildSampleKeepalivedConf(100).replace(/auth_pass .*/, 'auth_pass other');
     const { diagnostics } = translateNodes({ lb1: buildSampleKeepalivedConf(150), lb2 });
     const equal = { scenarios: 1, compared: 1, differences: [], leftOut: [], neverStarted: [] };
@@ -87,7 +87,7 @@ describe('the report of a verification', () => {
     expect(renderVerification(report)).toMatch(/^not compared: .*\(KP213\)/m);
   });
 
-  it('does not say that a node without power keeps the addresses, though Pacemaker counts them there until it is fenced', async () => {
+  it('does not show the VIPs on a dead node that Pacemaker has not fenced yet', async () => {
     const companion = parseKp2pcmYaml(
       'fencing:\n  devices:\n    pdu: { agent: fence_apc_snmp, nodes: { n1: 1, n2: 2, n3: 3 }, parameters: { ip: 192.0.2.9 } }\n',
     );
@@ -107,7 +107,7 @@ describe('the report of a verification', () => {
     ]);
   });
 
-  it('names the announcement of a difference, the shortest scenario that shows it, and its lines', async () => {
+  it('gives the message code, the shortest scenario and the configuration lines of an announced difference', async () => {
     const { differences } = await buildReportForTwoNodes(
       better.replaceAll('192.0.2.50', '192.0.2.51'),
       lesser,

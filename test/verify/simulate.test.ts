@@ -27,7 +27,7 @@ function describeSimulatedEvents(fixture: string, events: readonly ClusterEvent[
 const haproxy = { kind: 'script', name: 'chk_haproxy' } as const;
 const eth0 = { kind: 'interface', name: 'eth0' } as const;
 
-test('each event has what both do, in which time, and why', () => {
+test('the simulation says for each event what Keepalived and Pacemaker do, how fast and why', () => {
   const events: readonly ClusterEvent[] = [
     { kind: 'fails', node: 'lb1', object: haproxy },
     { kind: 'dies', node: 'lb2' },
@@ -60,7 +60,7 @@ test('each event has what both do, in which time, and why', () => {
   `);
 });
 
-test('a check that moves nothing says why where it fails, and only there', () => {
+test('the simulation reports a weight that is too small for a failover only if the check fails on the active node', () => {
   const check = 'vrrp_script chk {\nscript /bin/chk\nweight -5\n}\n';
   const subject = toVerificationSubject(
     translateNodes(renderVrrpPair({ before: check, lines: 'track_script {\nchk\n}' })),

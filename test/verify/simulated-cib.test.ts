@@ -4,7 +4,7 @@ import { limitVipsPerGroupForSimulation } from '../../src/verify/simulated-cib.t
 import { planNodes } from '../memory-tree.ts';
 import { renderVrrpPair } from '../vrrp-instance.ts';
 
-it('two addresses of a group stand for all, and want to stay as much', () => {
+it('for crm_simulate, a group of ten VIPs is reduced to two with the same total stickiness', () => {
   const addresses = Array.from({ length: 10 }, (_, index) => `192.0.2.${index + 10}/24`);
   const { plan } = planNodes(renderVrrpPair({ lines: 'nopreempt', addresses }), { addresses: 'single' });
   const whole = renderConfigurationXml(plan).join('\n');

@@ -63,8 +63,8 @@ function getActiveNodeAfterEvents(lines: string, ...events: readonly ClusterEven
     .join(' or ');
 }
 
-describe('an election joined from configurations knows', () => {
-  it('tracked files, with value times weight and FAULT at -254', () => {
+describe('the model of the Keepalived election', () => {
+  it('adds the value of a track_file times its weight to the priority, and enters FAULT at -254', () => {
     expect(getActiveNodeAfterEvents(entries.file)).toBe('n1');
     expect(getActiveNodeAfterEvents(entries.file, createTrackFileWriteEvent(-49))).toBe('n1');
     expect(getActiveNodeAfterEvents(entries.file, createTrackFileWriteEvent(-51))).toBe('n2');
@@ -76,19 +76,19 @@ describe('an election joined from configurations knows', () => {
     ).toBe('');
   });
 
-  it('processes, with the weight of their definition', () => {
+  it('applies the weight of a vrrp_track_process definition', () => {
     expect(getActiveNodeAfterEvents(entries.process)).toBe('n1');
     expect(getActiveNodeAfterEvents(entries.process, webEnds)).toBe('n2');
     expect(getActiveNodeAfterEvents(entries.process, webEnds, { kind: 'dies', node: 'n2' })).toBe('n1');
   });
 
-  it('BFD sessions, also one that Keepalived never opens', () => {
+  it('fails over if a BFD session goes down or can never come up', () => {
     expect(getActiveNodeAfterEvents(entries.bfd)).toBe('n1');
     expect(getActiveNodeAfterEvents(entries.bfd, pathBreaks)).toBe('n2');
     expect(getActiveNodeAfterEvents(entries.broken)).toBe('n2');
   });
 
-  it('what a sync group tracks', () => {
+  it('includes a process that the sync group tracks', () => {
     const group = `vrrp_sync_group G {\n    group {\n        VI_1\n    }\n    ${entries.process}\n}`;
     const [election] = translatePairWithTracking('', group).elections ?? [];
     expect(election?.contenders[0]?.syncGroup?.tracked).toMatchObject([
@@ -97,10 +97,10 @@ describe('an election joined from configurations knows', () => {
   });
 });
 
-describe('the scenarios', () => {
+describe('the failure scenarios of verify', () => {
   const { elections = [] } = translatePairWithTracking(Object.values(entries).slice(0, 3).join('\n    '));
 
-  it('hold events of files, processes and BFD sessions, in words', () => {
+  it('include readable events for tracked files, processes and BFD sessions', () => {
     const told = chooseFailureScenarios(elections, { count: 0, seed: 1 }).scenarios.map(describeScenario);
     expect(told).toEqual(
       expect.arrayContaining([
@@ -111,7 +111,7 @@ describe('the scenarios', () => {
     );
   });
 
-  it('are all pairs without a limit; with one, so many, all single events among them', () => {
+  it('include all pairs of events without a limit, and all single events even with a limit', () => {
     const all = chooseFailureScenarios(elections, { count: 0, seed: 1 });
     const few = chooseFailureScenarios(elections, { count: 40, most: 40, seed: 1 });
     expect(all.pairsLeftOut).toBe(0);
@@ -125,24 +125,27 @@ describe('the scenarios', () => {
   });
 });
 
-describe('the scores of the plan agree with the election', () => {
+describe('the Pacemaker model places the VIPs as Keepalived does', () => {
   it.each([
     ['a file', entries.file],
-    ['a file of weight 0', entries.file.replace('drain', 'drain weight 0')],
-    ['a file of weight 0 that must not say 0', entries.file.replace('drain', 'drain weight 0 reverse')],
-    ['a file that counts the other way', entries.file.replace('drain', 'drain weight 3 reverse')],
+    ['a file with weight 0', entries.file.replace('drain', 'drain weight 0')],
+    ['a file with weight 0 reverse', entries.file.replace('drain', 'drain weight 0 reverse')],
+    ['a file with weight 3 reverse', entries.file.replace('drain', 'drain weight 3 reverse')],
     ['a process', entries.process],
-    ['a process that must not run', entries.process.replace('web', 'web weight 0 reverse')],
+    ['a process with weight 0 reverse', entries.process.replace('web', 'web weight 0 reverse')],
     ['a BFD session', entries.bfd],
     ['a BFD session with a weight', entries.bfd.replace('path', 'path weight -60')],
     ['a BFD session that never comes up', entries.broken],
-    ['such a session with a weight', entries.broken.replace('broken', 'broken weight -60')],
     [
-      'such a session with a weight that counts while it is up',
+      'a BFD session that never comes up, with a negative weight',
+      entries.broken.replace('broken', 'broken weight -60'),
+    ],
+    [
+      'a BFD session that never comes up, with a positive weight',
       entries.broken.replace('broken', 'broken weight 60'),
     ],
-    ['all of them', Object.values(entries).slice(0, 3).join('\n    ')],
-  ])('%s', async (_kind, lines) => {
+    ['a file, a process and a BFD session', Object.values(entries).slice(0, 3).join('\n    ')],
+  ])('if a node tracks %s', async (_kind, lines) => {
     const subject = toVerificationSubject(translatePairWithTracking(lines));
     if (!subject) throw new Error('no plan');
     const { scenarios } = chooseFailureScenarios(subject.elections, { count: 40, most: 60, seed: 1 });
@@ -151,7 +154,7 @@ describe('the scores of the plan agree with the election', () => {
     expect(report.differences.map(({ sentence }) => sentence)).toEqual([]);
   });
 
-  it('also in sync groups, where processes keep their weights and files become hard', async () => {
+  it('if a sync group member tracks a process and a file, with and without sync_group_tracking_weight', async () => {
     const renderSyncGroup = (weights: string) =>
       `vrrp_sync_group G {\n    group {\n        VI_1\n    }\n${weights}    ${entries.bfd}\n}`;
     for (const weights of ['', '    sync_group_tracking_weight\n']) {
@@ -166,18 +169,18 @@ describe('the scores of the plan agree with the election', () => {
   });
 
   it.each([
-    ['an interface of another member', '', 'track_interface {\n eth0 weight 15\n }'],
+    ['the interface of another member', '', 'track_interface {\n eth0 weight 15\n }'],
     [
-      'a script that is hard for a later member',
+      'a script that has weight 0 in a later member',
       'track_script {\n chk weight 0\n }',
       'track_script {\n chk weight 15\n }',
     ],
     [
-      'a script that is hard for an earlier member',
+      'a script that has weight 0 in an earlier member',
       'track_script {\n chk weight 15\n }',
       'track_script {\n chk weight 0\n }',
     ],
-  ])('also where a member of a sync group weighs %s', async (_what, first, second) => {
+  ])('if a sync group member gives a weight to %s', async (_what, first, second) => {
     const renderNodeConfig = (priority: number) =>
       `vrrp_script chk {\n script /bin/true\n}\nvrrp_sync_group G {\n group {\n VI_1\n VI_2\n }\n sync_group_tracking_weight\n}\n` +
       renderVrrpInstance({ id: 1, interface: 'eth0', priority, lines: first }) +
@@ -192,7 +195,7 @@ describe('the scores of the plan agree with the election', () => {
   });
 });
 
-it('objects that one expansion defines on one line are told apart', async () => {
+it('verify tells apart tracked files and scripts that all come from one $PARAMETER on the same line', async () => {
   const renderConfigAsOneMacro = (priority: number, tracking: string) =>
     `$ALL= \\\n${[
       'track_file level_1 {\n file /run/1\n weight 10\n}',
@@ -236,7 +239,7 @@ describe('a node that has just started', () => {
     return (await verifyWithModel(subject, scenarios, plan)).differences.map(({ sentence }) => sentence);
   };
 
-  it('waits for what is tracked there, and for nothing that only another node tracks', () => {
+  it('has a score penalty until its own checks have reported, but not for checks of other nodes', () => {
     const [check, link] = ['kp_check_chk', 'ethmonitor_eth0'];
     expect(listUnreportedNodePenalties(translateTwoNodes(tracking, tracking))).toEqual([
       [undefined, -51, [link, check]],
@@ -250,7 +253,7 @@ describe('a node that has just started', () => {
     ).toEqual([]);
   });
 
-  it('takes the addresses from no other node before its checks have reported; verify sees if it does', async () => {
+  it('does not take the VIPs from another node before its checks have reported, and verify notices if it does', async () => {
     const subject = translateTwoNodes(tracking, tracking);
     expect(await verifyWithChangedConstraints(subject, (constraint) => [constraint])).toEqual([]);
     expect(
@@ -262,7 +265,7 @@ describe('a node that has just started', () => {
     ]);
   });
 
-  it('takes addresses that nobody has without a report, which may never come; verify sees if it does not', async () => {
+  it('starts VIPs that run nowhere without waiting for its checks, and verify notices if it does not', async () => {
     const subject = translateTwoNodes(tracking, tracking);
     expect(
       await verifyWithChangedConstraints(subject, (constraint) => [

@@ -21,12 +21,12 @@ function getEth0TrackingStatus({ plan, elections }: Translation): {
 }
 
 // test/daemon/election/untracked-links.real.test.ts confirms these cases with two real Keepalived daemons.
-describe.each(untrackedLinkCases)('$name', ({ nodes, isTracked }) => {
-  it('is monitored by the plan and tracked by the model only if Keepalived tracks the link', () => {
+describe.each(untrackedLinkCases)('with $name,', ({ nodes, isTracked }) => {
+  it('the plan and the Keepalived model track eth0 only if Keepalived does', () => {
     expect(getEth0TrackingStatus(planNodes(nodes))).toEqual({ plan: isTracked, model: isTracked });
   });
 
-  it('has a dont_track_primary that is exact only if it has an effect', () => {
+  it('dont_track_primary, if present, is "exact" if it has an effect and "ignored" otherwise', () => {
     const { plan, diagnostics } = planNodes(nodes);
     const outcomes = plan.fates.filter(({ path }) => path.endsWith('/dont_track_primary'));
     const expected = nodes.lb1.includes('dont_track_primary') ? [isTracked ? 'ignored' : 'exact'] : [];
@@ -40,10 +40,13 @@ it.each([
   ['1.4.5', false],
   ['2.0.19', true],
   ['2.0.20', false],
-] as const)('with Keepalived %s an address overrides dont_track_primary: %s', (keepalived, isTracked) => {
-  const translation = planNodes(renderVrrpPair({ lines: 'dont_track_primary' }), { keepalived });
-  expect(getEth0TrackingStatus(translation)).toEqual({ plan: isTracked, model: isTracked });
-});
+] as const)(
+  'in Keepalived %s, a VIP on the interface makes dont_track_primary ineffective: %s',
+  (keepalived, isTracked) => {
+    const translation = planNodes(renderVrrpPair({ lines: 'dont_track_primary' }), { keepalived });
+    expect(getEth0TrackingStatus(translation)).toEqual({ plan: isTracked, model: isTracked });
+  },
+);
 
 it('verify notices a plan that monitors a link which Keepalived does not track', async () => {
   const right = planNodes(

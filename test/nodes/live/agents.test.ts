@@ -63,7 +63,7 @@ describe.skipIf(!canRunClusterTests()).each(['standard', 'fast'] as const)(
     }, 900_000);
     afterAll(() => cluster?.destroy());
 
-    it('have a resident process only in the fast profile, as a unit', async () => {
+    it('run a background process only if the profile is fast, as kp2pcm-watcher.service', async () => {
       const state = await runOnLb1('systemctl is-active kp2pcm-watcher.service');
       const programs = await runOnLb1("pgrep -cf 'kp2pcm/(watcher.py|track repeat)'");
       expect([state, programs]).toEqual(agents === 'fast' ? ['active', '1'] : ['inactive', '0']);
@@ -73,7 +73,7 @@ describe.skipIf(!canRunClusterTests()).each(['standard', 'fast'] as const)(
       ['a check recovers', 'touch /root/bad', 'FAULT', 'rm /root/bad'],
       ['standby ends', 'crm_standby --update on', 'STOP', 'crm_standby --update off'],
     ])(
-      'run BACKUP and MASTER without waiting for the VIP to leave when %s',
+      'run the BACKUP and MASTER notify scripts in order and without a long wait when %s',
       async (event, leaveCommand, stateAfterLeaving, returnCommand) => {
         await cluster.run('lb1', leaveCommand);
         await waitForVipOnNode(cluster, address, 'lb2');
@@ -96,7 +96,7 @@ describe.skipIf(!canRunClusterTests()).each(['standard', 'fast'] as const)(
       },
     );
 
-    it('keep a daemon and the result of the check over a restart of Pacemaker in maintenance mode', async () => {
+    it('keep the check result and a daemon of a notify script when Pacemaker restarts in maintenance mode', async () => {
       const daemon = await runOnLb1("pgrep -xf 'sleep 9999'");
       expect(daemon).toMatch(/^\d+$/);
       await cluster.run('lb1', 'crm_attribute --name maintenance-mode --update true');
@@ -110,7 +110,7 @@ describe.skipIf(!canRunClusterTests()).each(['standard', 'fast'] as const)(
       );
     });
 
-    it('send the result again after a crash of the attribute daemon', async () => {
+    it('send the check result again after pacemaker-attrd has crashed', async () => {
       const readRecordedAttrdPid = () =>
         runOnLb1("cut -d ' ' -f 6 /run/resource-agents/track-check-web.state.result");
       const crashedPid = await runOnLb1('pidof pacemaker-attrd');
@@ -128,7 +128,7 @@ describe.skipIf(!canRunClusterTests()).each(['standard', 'fast'] as const)(
     });
 
     it.skipIf(agents === 'standard')(
-      'add a deleted VIP again without a failure, also after the watcher was killed',
+      'restore a deleted VIP without a fail count, even after the watcher was killed',
       async () => {
         await cluster.run('lb1', 'systemctl kill --signal KILL kp2pcm-watcher.service');
         await cluster.run('lb1', `ip address del ${address}/24 dev eth0`);

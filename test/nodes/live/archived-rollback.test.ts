@@ -42,7 +42,7 @@ const buildExpectedPingSummaries = ({ instances }: Setup) =>
     ),
   );
 
-describe.skipIf(!canRunClusterTests())('after changes, a rollback.sh from an archive', () => {
+describe.skipIf(!canRunClusterTests())('after the cluster was updated, an outdated rollback.sh', () => {
   let cluster: LiveCluster;
 
   beforeAll(async () => {
@@ -72,7 +72,7 @@ describe.skipIf(!canRunClusterTests())('after changes, a rollback.sh from an arc
   }
 
   it.each(['0.1.0', '0.2.0'])(
-    'changes nothing and names the right one: %s',
+    'changes nothing and names the current one, in a cluster that kp2pcm %s has migrated',
     async (release) => {
       await startKeepalived(cluster, archivedSetup);
       await cluster.runOnAll('systemctl restart keepalived');

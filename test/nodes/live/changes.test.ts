@@ -49,7 +49,7 @@ const addTrackScript = (instance: Instance): Instance => ({
 const changes: readonly (readonly [string, (others: readonly string[], joining: string) => Setup, RegExp])[] =
   [
     [
-      'an address is added',
+      'a VIP is added',
       (others) => ({ instances: [buildWebInstance(others, twoWebVips), buildApiInstance(others)] }),
       /192\.0\.2\.51 is added on lb1/,
     ],
@@ -67,7 +67,7 @@ const changes: readonly (readonly [string, (others: readonly string[], joining: 
       /stay where they are, without downtime: 192\.0\.2\.50 192\.0\.2\.51 192\.0\.2\.60/,
     ],
     [
-      'an address is removed',
+      'a VIP is removed',
       (others) => ({
         lines,
         instances: [addTrackScript(buildWebInstance(others)), buildApiInstance(others, 200)],
@@ -88,9 +88,9 @@ const changes: readonly (readonly [string, (others: readonly string[], joining: 
   ];
 
 describe.skipIf(!canRunClusterTests()).each([
-  ['a pair', [], 'lb3'],
+  ['two nodes', [], 'lb3'],
   ['three nodes', ['lb3'], 'lb4'],
-])('a cluster that a plan has made: %s', (_, others, joining) => {
+])('a migrated cluster of %s', (_, others, joining) => {
   let cluster: LiveCluster;
   let setup: Setup = { instances: [buildWebInstance(others), buildApiInstance(others)] };
 
@@ -127,7 +127,7 @@ describe.skipIf(!canRunClusterTests()).each([
   });
   afterAll(() => cluster?.destroy());
 
-  it.each(changes)('takes what changes alone: %s', async (title, change, expectedMessage) => {
+  it.each(changes)('is updated without a lost ping when %s', async (title, change, expectedMessage) => {
     const next = change(others, joining);
     const [before, after] = [mapVipsToPreferredNodes(setup), mapVipsToPreferredNodes(next)];
     const keptVips = [...before.keys()].filter((address) => after.has(address));
@@ -146,7 +146,7 @@ describe.skipIf(!canRunClusterTests()).each([
     await waitForVipsOnPreferredNodes(cluster, next);
   });
 
-  it('goes back to Keepalived, and returns with another plan, without a lost probe', async () => {
+  it('is rolled back and migrated again with another plan, without a lost ping', async () => {
     const writeConfigurations = async () => {
       for (const node of cluster.nodes)
         await cluster.writeFile(node, '/etc/keepalived/keepalived.conf', renderKeepalivedConf(setup, node));

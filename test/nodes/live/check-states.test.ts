@@ -49,7 +49,7 @@ const scripts = {
   changed: 'echo "$2 $3" >>/run/notify-calls',
 };
 
-describe.skipIf(!canRunClusterTests())(`the states of checks and instances (${form})`, () => {
+describe.skipIf(!canRunClusterTests())(`in a database pair with role checks (${form}),`, () => {
   let cluster: LiveCluster;
   let callsOfKeepalived: readonly string[][];
 
@@ -161,7 +161,7 @@ describe.skipIf(!canRunClusterTests())(`the states of checks and instances (${fo
     ]);
   });
 
-  it.skipIf(form === 'plain')('preflight proposes to declare the role checks', async () => {
+  it.skipIf(form === 'plain')('preflight suggests succeeds-on for checks that fail on one node', async () => {
     await uploadScripts('');
     const output = requireExitStatus(0, await runScript(cluster, 'lb1', 'migrate.sh', '--step preflight'));
     expect(output).toMatch(
@@ -170,7 +170,7 @@ describe.skipIf(!canRunClusterTests())(`the states of checks and instances (${fo
     expect(output).toMatch(/lb1: check-is_replica fails, /);
   });
 
-  it('a slow run during the cutover takes no VIP down, and the migration calls no notify script', async () => {
+  it('a slow check during the cutover causes no downtime, and the migration calls no notify script', async () => {
     await uploadScripts(roles);
     const afterKeepalived = 'while pidof keepalived; do sleep 0.2; done; touch /run/slow-once';
     await cluster.runOnAll(`systemd-run --quiet sh -c '${afterKeepalived}'`);
@@ -183,7 +183,7 @@ describe.skipIf(!canRunClusterTests())(`the states of checks and instances (${fo
     expect(await takeNotifyCalls()).toEqual([[], []]);
   });
 
-  it('Pacemaker follows a switchover with the same notify calls, and check.sh stays content', async () => {
+  it('Pacemaker follows a switchover with the same notify calls as Keepalived, and check.sh succeeds', async () => {
     requireExitStatus(0, await runGeneratedScript('check.sh', '--brief'));
     expect(await switchOver('lb2', 'lb1')).toEqual(callsOfKeepalived);
     requireExitStatus(0, await runGeneratedScript('check.sh', '--brief'));

@@ -32,7 +32,7 @@ const setup: Setup = {
 
 const agentDirectory = '/usr/lib/ocf/resource.d/kp2pcm';
 
-describe.skipIf(!canRunClusterTests())('a cluster that was made before there were profiles', () => {
+describe.skipIf(!canRunClusterTests())('a cluster from a kp2pcm version without profiles', () => {
   let cluster: LiveCluster;
 
   beforeAll(async () => {
@@ -105,7 +105,7 @@ describe.skipIf(!canRunClusterTests())('a cluster that was made before there wer
     await cluster.run('lb1', 'crm_resource --wait');
   }
 
-  it('gets the new names of the fast profile, and keeps its name', async () => {
+  it('gets the current agent names of the fast profile, and keeps its cluster name', async () => {
     await migrateFromFolder('old');
     await expectInstalledAgents('IPaddr2', 'route', 'track');
     const output = await migrateFromFolder('fast');
@@ -121,7 +121,7 @@ describe.skipIf(!canRunClusterTests())('a cluster that was made before there wer
     await expectInstalledAgents();
   });
 
-  it('is converted to standard and back, and its archived rollback.sh names the right script', async () => {
+  it('is converted to the standard profile and back, and its old rollback.sh names the current one', async () => {
     await migrateFromFolder('old');
     const toStandard = await migrateFromFolder('standard');
     expect(toStandard).toContain('kp2pcm --agents fast');

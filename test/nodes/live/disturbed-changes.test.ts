@@ -51,7 +51,7 @@ const buildSetup = (
   ],
 });
 
-describe.skipIf(!canRunClusterTests())('a change of a cluster that runs', () => {
+describe.skipIf(!canRunClusterTests())('an update of a running cluster', () => {
   let cluster: LiveCluster;
 
   beforeAll(async () => {
@@ -126,14 +126,14 @@ describe.skipIf(!canRunClusterTests())('a change of a cluster that runs', () => 
     expect(status, stdout).toBe(137);
   };
 
-  it('that is killed in the middle is finished by the same script', async () => {
+  it('is completed by running migrate.sh again after it was killed', async () => {
     await expectVipsUnaffected('killed, then the same', [web, api], async () => {
       await killMigrationMidway(buildSetup('192.0.2.51'));
       await applyConfigurationChange(buildSetup('192.0.2.51'));
     });
   });
 
-  it('can be killed, then another one, and an earlier plan puts all of it right', async () => {
+  it('restores an earlier plan after two other updates were killed', async () => {
     await expectVipsUnaffected('two killed, then an earlier plan', [web, api], async () => {
       await killMigrationMidway(buildSetup('192.0.2.52'));
       await killMigrationMidway(buildSetup('192.0.2.53'));
@@ -153,7 +153,7 @@ describe.skipIf(!canRunClusterTests())('a change of a cluster that runs', () => 
     });
   });
 
-  it('leaves a standby that somebody sets in the middle', async () => {
+  it('keeps a standby that an administrator sets while it runs', async () => {
     const next = buildSetup('192.0.2.56');
     await expectVipsUnaffected('a standby during the change', [api], async () => {
       const { stdout } = await runCommandMidMigration(
@@ -166,7 +166,7 @@ describe.skipIf(!canRunClusterTests())('a change of a cluster that runs', () => 
     });
   });
 
-  it('is refused where another one has begun at the same moment on another node', async () => {
+  it('is refused if another update has started at the same time on another node', async () => {
     await expectVipsUnaffected('three changes at once', [web, api], async () => {
       for (const [index, node] of nodes.entries())
         await copyOutputToNode(
@@ -183,7 +183,7 @@ describe.skipIf(!canRunClusterTests())('a change of a cluster that runs', () => 
     });
   });
 
-  it('gives addresses a shared resource, then each its own, and back', async () => {
+  it('switches between --addresses list and single without a lost ping', async () => {
     const next = buildSetup(undefined, { addresses: [`${web}/24`, '192.0.2.57/24', '192.0.2.58/24'] });
     await expectVipsUnaffected('list, single, list', [web, api], async () => {
       for (const addresses of ['list', 'single', 'list'] as const)
@@ -191,7 +191,7 @@ describe.skipIf(!canRunClusterTests())('a change of a cluster that runs', () => 
     });
   });
 
-  it('that is killed between its halves is finished by the same script', async () => {
+  it('with --addresses single is completed by running migrate.sh again after it was killed', async () => {
     const single = { addresses: 'single' } as const;
     await applyConfigurationChange(buildSetup(), single);
     await expectVipsUnaffected('killed between the halves', [web, api], async () => {
@@ -200,7 +200,7 @@ describe.skipIf(!canRunClusterTests())('a change of a cluster that runs', () => 
     });
   });
 
-  it('moves an address to a VLAN', async () => {
+  it('moves a VIP to a VLAN interface', async () => {
     // Use a VXLAN in place of a VLAN, because the kernels of some test machines do not support VLANs.
     await cluster.runOnAll('ip link add vlan7 type vxlan id 7 dev eth0 dstport 4789; ip link set vlan7 up');
     await expectVipsUnaffected('a VLAN in place of an interface', [web], async () => {
@@ -209,7 +209,7 @@ describe.skipIf(!canRunClusterTests())('a change of a cluster that runs', () => 
     });
   });
 
-  it('takes a service over from systemd, and gives it back', async () => {
+  it('takes over a service from systemd with --manage-services, and hands it back without that option', async () => {
     await cluster.runOnAll('systemctl start nginx');
     const lines = ['track_script {', '    chk_nginx', '}'];
     const next: Setup = {

@@ -29,19 +29,22 @@ const getLossCountsOfEvents = (rows: readonly EventRow[], event: RegExp) =>
 const findSplitBrainRows = (rows: readonly EventRow[], moving: RegExp) =>
   rows.filter(({ event, twoOwnersMs }) => twoOwnersMs > (moving.test(event) ? 1000 : 0));
 
-describe.skipIf(!canRunClusterTests())('what happens to a cluster after the migration', () => {
-  it.each(Object.entries(topologies))('%s: the service answers after each event', async (name, { nodes }) => {
-    const rows = await withNewCluster(nodes.length, (cluster) => measureTopology(cluster, name));
-    expect(getLossCountsOfEvents(rows, /\.sh$|the node returns/)).toEqual([0, 0, 0]);
-    expect(findSplitBrainRows(rows, /the node returns/)).toEqual([]);
-  });
+describe.skipIf(!canRunClusterTests())('after the migration,', () => {
+  it.each(Object.entries(topologies))(
+    'the topology %s loses no ping in a failback or while the scripts run, and has no split brain',
+    async (name, { nodes }) => {
+      const rows = await withNewCluster(nodes.length, (cluster) => measureTopology(cluster, name));
+      expect(getLossCountsOfEvents(rows, /\.sh$|the node returns/)).toEqual([0, 0, 0]);
+      expect(findSplitBrainRows(rows, /the node returns/)).toEqual([]);
+    },
+  );
 
   it.each([
     // With a fencing device and two nodes, the faster node fences the other, so either node may end up with the VIP.
     [2, [/^lb1 and lb2$/, /^lb[12]$/]],
     [3, [/^lb2$/, /^lb2$/]],
   ])(
-    '%i nodes that lose contact have the address on one side, unless two have no fencing',
+    'a network partition of %i nodes leaves the VIP on one side, except in a pair without fencing',
     async (count, holders) => {
       const rows = await withNewCluster(count, (cluster) => measureNetworkPartition(cluster));
       const partitionRows = rows.filter(({ event }) => event.includes('loses contact'));
@@ -50,16 +53,16 @@ describe.skipIf(!canRunClusterTests())('what happens to a cluster after the migr
     },
   );
 
-  it('Keepalived’s election says where the addresses are after random events', async () => {
+  it('the VIPs are where Keepalived would have them after random events', async () => {
     expect(await withNewCluster(3, (cluster) => runSoakTest(cluster, (events) => events >= 8))).toEqual([]);
   });
 
-  it('a client of nfs-ganesha loses no file and no lock', async () => {
+  it('a client of nfs-ganesha loses no file and no lock in a failover', async () => {
     const rows = await withNewCluster(2, (cluster) => measureNfsFailover(cluster, 50));
     expect(rows.map(({ lost }) => lost)).toEqual([0]);
   });
 
-  it('nodes are upgraded from Debian 12 to 13 one after the other', async () => {
+  it('a rolling upgrade from Debian 12 to 13 causes no split brain', async () => {
     const rows = await withNewCluster(3, (cluster) => measureRollingUpgrade(cluster));
     expect(findSplitBrainRows(rows, /^lb1 gets/)).toEqual([]);
   });

@@ -21,7 +21,7 @@ const setup: Setup = {
   ],
 };
 
-describe.skipIf(!canRunClusterTests())('a check that fails', () => {
+describe.skipIf(!canRunClusterTests())('a failing track script', () => {
   let cluster: LiveCluster;
 
   /** Waits until the node attribute kp_check_web shows that the track script fails on the given node. */
@@ -40,7 +40,7 @@ describe.skipIf(!canRunClusterTests())('a check that fails', () => {
   });
   afterAll(() => cluster?.destroy());
 
-  it('keeps the addresses off a better node that returns, without a lost probe', async () => {
+  it('prevents a failback to the preferred node when that node returns, and no ping is lost', async () => {
     await cluster.run('lb1', 'touch /root/bad');
     await waitForVipOnNode(cluster, address, 'lb2');
     await cluster.powerOff('lb1');
@@ -52,7 +52,7 @@ describe.skipIf(!canRunClusterTests())('a check that fails', () => {
     expect(pingResults.map(summarizePings)).toEqual([buildNoLossSummary(address, 'lb2')]);
   });
 
-  it('on every node is a fault to check.sh', async () => {
+  it('makes check.sh fail if it fails on every node', async () => {
     await cluster.run('lb2', 'touch /root/bad');
     await waitForCheckFailure('lb2');
     const { status, stdout } = await runScript(cluster, 'lb1', 'check.sh');
@@ -61,7 +61,7 @@ describe.skipIf(!canRunClusterTests())('a check that fails', () => {
     expect(status).not.toBe(0);
   });
 
-  it('lets the better node have them when it is good again', async () => {
+  it('allows the failback to the preferred node once it succeeds again', async () => {
     await cluster.runOnAll('rm /root/bad');
     await waitForVipOnNode(cluster, address, 'lb1');
   });

@@ -21,7 +21,7 @@ const setup: Setup = {
 };
 const companion = readCompanion('instances: { VI_REDIS: { follows: redis-clone } }', 'kp2pcm.yaml').value;
 
-describe.skipIf(!canRunClusterTests())('an address that follows Redis', () => {
+describe.skipIf(!canRunClusterTests())('a VIP that follows the Redis primary', () => {
   let cluster: LiveCluster;
 
   const isRedisPromotedOn = async (node: string) => {
@@ -79,7 +79,7 @@ describe.skipIf(!canRunClusterTests())('an address that follows Redis', () => {
     await promoteRedisOn('lb1');
   });
 
-  it('is with the primary, there and back', async () => {
+  it('stays on the primary through a migration, a switchover, a power cut and a rollback', async () => {
     const migrationPings = await pingDuring(cluster, 'migrate.sh', [address], () =>
       runScriptOrThrow(cluster, 'lb1', 'migrate.sh'),
     );

@@ -11,7 +11,7 @@ const address = '192.0.2.50';
 const agent = '/usr/lib/ocf/resource.d/kp2pcm/vip';
 const standby = 'crm_standby --node lb1 --update on';
 
-describe.skipIf(!canRunClusterTests())('a move that ends half-way', () => {
+describe.skipIf(!canRunClusterTests())('an interrupted move of a VIP in the fast profile', () => {
   let cluster: LiveCluster;
 
   beforeAll(async () => {
@@ -46,7 +46,7 @@ describe.skipIf(!canRunClusterTests())('a move that ends half-way', () => {
     await pause(3000);
   }
 
-  it('is over at once where the new node refuses the address', async () => {
+  it('causes less than 1.5 s of downtime if migrate_from fails on the new node', async () => {
     const restoreAgent = await injectIntoAgentAction('lb2', 'migrate_from', 'exit 1');
     const [pingResult] = await pingDuring(cluster, 'the new node refuses it', [address], async () => {
       await cluster.run('lb1', standby);
@@ -58,7 +58,7 @@ describe.skipIf(!canRunClusterTests())('a move that ends half-way', () => {
     await restoreVipToLb1();
   });
 
-  it('leaves the address on one node where the old one dies meanwhile', async () => {
+  it('leaves the VIP on the new node if the old node dies during the move', async () => {
     const restoreAgent = await injectIntoAgentAction('lb2', 'migrate_from', 'sleep 2');
     const [pingResult] = await pingDuring(cluster, 'the old node dies', [address], async () => {
       await cluster.run('lb1', standby);
@@ -73,7 +73,7 @@ describe.skipIf(!canRunClusterTests())('a move that ends half-way', () => {
     await restoreVipToLb1();
   });
 
-  it('is taken back where it is not wanted any more', async () => {
+  it('returns the VIP to the old node if the standby is cancelled during the move', async () => {
     const restoreAgent = await injectIntoAgentAction('lb2', 'migrate_from', 'sleep 2');
     const [pingResult] = await pingDuring(cluster, 'it is not wanted any more', [address], async () => {
       await cluster.run('lb1', standby);
@@ -87,7 +87,7 @@ describe.skipIf(!canRunClusterTests())('a move that ends half-way', () => {
     await restoreVipToLb1();
   });
 
-  it('leaves the address on one node where the controller is lost meanwhile', async () => {
+  it('leaves the VIP on the new node if pacemaker-controld of the DC is killed during the move', async () => {
     const restoreAgent = await injectIntoAgentAction('lb2', 'migrate_from', 'sleep 2');
     const leader = (await cluster.run('lb1', 'crmadmin --dc_lookup')).trim().split(' ').at(-1) ?? '';
     const [pingResult] = await pingDuring(cluster, 'the controller is lost', [address], async () => {
@@ -102,7 +102,7 @@ describe.skipIf(!canRunClusterTests())('a move that ends half-way', () => {
     await restoreVipToLb1();
   });
 
-  it('leaves only the new node answering where the old one cannot delete the address', async () => {
+  it('leaves only the new node answering if the old node cannot delete the VIP', async () => {
     const ip = '#!/bin/sh\n[ "$1" = -force ] || exec /bin/ip "$@"\ngrep -v "^address del" | /bin/ip "$@"\n';
     await cluster.writeFile('lb1', '/root/refusing/ip', ip, '755');
     const restoreAgent = await injectIntoAgentAction('lb1', 'stop', 'PATH=/root/refusing:$PATH');
@@ -117,7 +117,7 @@ describe.skipIf(!canRunClusterTests())('a move that ends half-way', () => {
     await restoreVipToLb1();
   });
 
-  it('is named by check.sh where the old node cannot give the address up', async () => {
+  it('is reported by check.sh as a VIP on two nodes if the stop fails on the old node', async () => {
     const restoreAgent = await injectIntoAgentAction('lb1', 'stop', 'exit 1');
     const [pingResult] = await pingDuring(cluster, 'the old node keeps it', [address], async () => {
       await cluster.run('lb1', standby);

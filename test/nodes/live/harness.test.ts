@@ -10,7 +10,7 @@ import { canRunClusterTests } from '../harness/require-cluster.ts';
 const clusterName = `harness-${process.pid}`;
 
 it.skipIf(!canRunClusterTests())(
-  'a test cluster is machines of its own, and leaves nothing behind',
+  'each test node runs its own systemd, and a destroyed test cluster leaves nothing on the host',
   async () => {
     expect(listClusterTracesOnHost(clusterName)).toEqual(noTraces);
     const cluster = await LiveCluster.boot(clusterName, ['lb1', 'lb2']);
@@ -25,7 +25,7 @@ it.skipIf(!canRunClusterTests())(
 );
 
 it.skipIf(!canRunClusterTests())(
-  'a process that has waited for the image takes what another has made',
+  'a process that waits for the node image uses the image that another process has built',
   async () => {
     const cache = mkdtempSync('/tmp/kp2pcm-cache-');
     onTestFinished(() => rmSync(cache, { recursive: true }));

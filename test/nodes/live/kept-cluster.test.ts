@@ -21,7 +21,7 @@ const setup: Setup = {
 const otherAddress = '192.0.2.60';
 
 describe.skipIf(!canRunClusterTests())(
-  'on three real machines whose cluster runs an address of its own',
+  'in an existing three-node cluster that already runs another VIP,',
   () => {
     let cluster: LiveCluster;
 
@@ -43,14 +43,14 @@ describe.skipIf(!canRunClusterTests())(
     const bothVips = [address, otherAddress];
     const expectedSummaries = [buildNoLossSummary(address, 'lb1'), buildNoLossSummary(otherAddress, 'lb2')];
 
-    it('migrate.sh adds to it, and neither address feels it', async () => {
+    it('migrate.sh adds its resources, and neither VIP loses a ping', async () => {
       const pingResults = await pingDuring(cluster, 'migrate.sh', bothVips, () =>
         runScriptOrThrow(cluster, 'lb1', 'migrate.sh'),
       );
       expect(pingResults.map(summarizePings)).toEqual(expectedSummaries);
     });
 
-    it('rollback.sh keeps it, with what was there before', async () => {
+    it('rollback.sh keeps the cluster and the other VIP', async () => {
       const pingResults = await pingDuring(cluster, 'rollback.sh', bothVips, () =>
         runScriptOrThrow(cluster, 'lb1', 'rollback.sh'),
       );
@@ -59,7 +59,7 @@ describe.skipIf(!canRunClusterTests())(
       expect((await runScript(cluster, 'lb1', 'rollback.sh', '--destroy-cluster')).status).not.toBe(0);
     });
 
-    it('with a node that cannot be reached nothing is handed over, and the way back is open', async () => {
+    it('the cutover is refused if a node is unreachable, and rollback.sh --without succeeds', async () => {
       const pingResults = await pingDuring(cluster, 'a lost node', bothVips, async () => {
         await runScriptOrThrow(
           cluster,
@@ -88,7 +88,7 @@ describe.skipIf(!canRunClusterTests())(
       expect(await cluster.run('lb3', 'systemctl is-active keepalived')).toBe('active\n');
     });
 
-    it('a cluster that was stopped with the plan in it does not take the addresses from Keepalived when it starts', async () => {
+    it('a rollback while the cluster is stopped keeps Pacemaker from taking the VIP when it starts again', async () => {
       await runScriptOrThrow(cluster, 'lb1', 'migrate.sh');
       await cluster.run('lb1', 'pcs cluster stop --all');
       const { status, stdout } = await runScript(cluster, 'lb1', 'rollback.sh');

@@ -5,16 +5,19 @@ import { isUserModeLinux } from '../harness/test-programs.ts';
 import { measureLoadBalancer } from '../prove/balancer.ts';
 import { measureNetworkTypes } from '../prove/networks.ts';
 
-describe.skipIf(!isUserModeLinux || !canRunClusterTests())('in the kernel of npm run in-kernel', () => {
-  it.each([
-    ['a load balancer loses no connection that Keepalived would keep', measureLoadBalancer],
-    ['addresses on a VLAN, in a VRF, on an ipvlan and behind a router lose no probe', measureNetworkTypes],
-  ])('%s', async (_, prove) => {
-    const cluster = await LiveCluster.boot(`test-${process.pid}`, ['lb1', 'lb2']);
-    try {
-      expect(await prove(cluster)).toEqual([]);
-    } finally {
-      await cluster.destroy();
-    }
-  });
-});
+describe.skipIf(!isUserModeLinux || !canRunClusterTests())(
+  'in a User Mode Linux kernel (npm run in-kernel),',
+  () => {
+    it.each([
+      ['a load balancer loses no connection that Keepalived would keep', measureLoadBalancer],
+      ['VIPs on a VLAN, in a VRF, on an ipvlan and behind a router lose no ping', measureNetworkTypes],
+    ])('%s', async (_, prove) => {
+      const cluster = await LiveCluster.boot(`test-${process.pid}`, ['lb1', 'lb2']);
+      try {
+        expect(await prove(cluster)).toEqual([]);
+      } finally {
+        await cluster.destroy();
+      }
+    });
+  },
+);

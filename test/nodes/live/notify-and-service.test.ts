@@ -113,7 +113,7 @@ describe.skipIf(!canRunClusterTests())('a pair with a notify script and a manage
   });
   afterAll(() => cluster?.destroy());
 
-  it('lets the old node go first under Keepalived, and fails over after a restart by hand', async () => {
+  it('under Keepalived notifies the old node before the new MASTER, and fails over after a manual service restart', async () => {
     // Keepalived does not always get to run its STOP script before systemd ends the processes of its unit.
     const calls = await move('Keepalived, stop', 'systemctl stop keepalived', 'lb2');
     expect([['lb1 STOP', 'lb2 MASTER'], ['lb2 MASTER']]).toContainEqual(calls);
@@ -141,13 +141,16 @@ describe.skipIf(!canRunClusterTests())('a pair with a notify script and a manage
       'crm_standby --delete',
       'STOP',
     ],
-  ])('lets the old node go first at a %s, and at the failback', async (event, leave, comeBack, state) => {
-    expect(await move(`Pacemaker, ${event}`, leave, 'lb2')).toEqual([`lb1 ${state}`, 'lb2 MASTER']);
-    expectFailback(await move('Pacemaker, failback', comeBack, 'lb1'));
-    await cluster.run('lb1', 'crm_attribute -n node-action-limit --delete');
-  });
+  ])(
+    'notifies the old node before the new MASTER after %s, and in the failback',
+    async (event, leave, comeBack, state) => {
+      expect(await move(`Pacemaker, ${event}`, leave, 'lb2')).toEqual([`lb1 ${state}`, 'lb2 MASTER']);
+      expectFailback(await move('Pacemaker, failback', comeBack, 'lb1'));
+      await cluster.run('lb1', 'crm_attribute -n node-action-limit --delete');
+    },
+  );
 
-  it('restarts the service on the active node, and leaves the VIP there', async () => {
+  it('keeps the VIP on the active node when the service is restarted there by hand', async () => {
     const { calls } = await observe('Pacemaker, restart by hand on the active node', async () => {
       await cluster.run('lb1', restartByHand);
       await waitForIdleCluster();
@@ -158,7 +161,7 @@ describe.skipIf(!canRunClusterTests())('a pair with a notify script and a manage
   it.each([
     ['a restart by hand', restartByHand],
     ['a start by hand during Pacemaker’s stop', startDuringPacemakersStop],
-  ])('fails over after %s', async (event, command) => {
+  ])('fails over after the service on the standby node had %s', async (event, command) => {
     expect(await failOverAfter('Pacemaker', event, command)).toEqual(['lb1 FAULT', 'lb2 MASTER']);
   });
 
@@ -170,7 +173,7 @@ describe.skipIf(!canRunClusterTests())('a pair with a notify script and a manage
     expectFailback(await move('Pacemaker, failback', repair, 'lb1'));
   });
 
-  it('is rolled back without a failed request, and systemd restarts the service again', async () => {
+  it('is rolled back without a failed request, and the service gets its Restart=always back', async () => {
     const readRestart = () =>
       Promise.all(nodes.map((node) => cluster.run(node, 'systemctl show --property=Restart haproxy')));
     expect(await readRestart()).toContain('Restart=no\n');

@@ -55,7 +55,7 @@ describe.skipIf(!canRunClusterTests())('kp2pcm keepalived.conf > migrate.sh', ()
     await cluster.writeFile('lb2', '/root/one/migrate.sh', script);
   }
 
-  it('stops with the file of the BACKUP, because the plan would lose the failback', async () => {
+  it('refuses to migrate with the file of the BACKUP, because the plan would lose the failback', async () => {
     await translateFileOf('lb2');
     const { status, stdout } = await cluster.tryRun('lb2', 'bash /root/one/migrate.sh --yes --peer lb1 2>&1');
     expect(status, stdout).toBe(1);
@@ -63,7 +63,7 @@ describe.skipIf(!canRunClusterTests())('kp2pcm keepalived.conf > migrate.sh', ()
     expect(stdout).toContain('Nothing has been changed.');
   });
 
-  it('migrates from the file of the MASTER without an edit, and its rollback.sh works alone', async () => {
+  it('migrates with the file of the MASTER without an edit, and its rollback.sh needs no other file', async () => {
     await translateFileOf('lb1');
     await cluster.writeFile('lb2', '/root/password', 'password\n', '600');
 

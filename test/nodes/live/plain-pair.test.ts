@@ -50,7 +50,7 @@ describe.skipIf(!canRunClusterTests())('a pair with the scripts of --plain', () 
   const runStoredScript = (node: string, name: string) =>
     runPlainScript(cluster, node, `${getStateDirectoryPath(plan)}/${name}`);
 
-  it('is migrated without a lost probe or request', async () => {
+  it('is migrated without a lost ping or a failed request', async () => {
     await expectNoInterruptionDuring(
       cluster,
       'plain migrate.sh',
@@ -61,7 +61,7 @@ describe.skipIf(!canRunClusterTests())('a pair with the scripts of --plain', () 
     expect(await cluster.run('lb1', 'pgrep -cx keepalived || true')).toBe('0\n');
   });
 
-  it('is rolled back from the other node without a lost probe or request', async () => {
+  it('is rolled back from the other node without a lost ping or a failed request', async () => {
     await expectNoInterruptionDuring(
       cluster,
       'plain rollback.sh',

@@ -23,7 +23,7 @@ describe.skipIf(!canRunClusterTests())('the built command kp2pcm rehearse', () =
   });
   afterAll(() => rmSync(folder, { recursive: true }));
 
-  it('migrates, moves and rolls back an active/active pair in the fast profile without a lost probe', async () => {
+  it('migrates, moves and rolls back an active/active pair in the fast profile without a lost ping', async () => {
     const results = join(folder, 'results');
     const { status, stdout, stderr } = await runCommand(
       kp2pcm('rehearse', '--quick', '--agents', 'fast', '--results', results, ...listFiles()),

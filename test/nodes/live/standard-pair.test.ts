@@ -40,7 +40,7 @@ describe.skipIf(!canRunClusterTests())('an active/active pair in the default pro
     );
   }
 
-  it('is migrated without a lost probe, a failed request or a call of the notify script', async () => {
+  it('is migrated without a lost ping, a failed request or a call of the notify script', async () => {
     const readNotifyCalls = () => Promise.all(nodes.map((node) => cluster.run(node, 'cat /root/told')));
     const callsBefore = await readNotifyCalls();
     await expectNoInterruptionDuring(cluster, 'migrate.sh', () =>
@@ -50,7 +50,7 @@ describe.skipIf(!canRunClusterTests())('an active/active pair in the default pro
     expect(await readNotifyCalls()).toEqual(callsBefore);
   });
 
-  it('takes a further address from the next plan, and touches nothing else', async () => {
+  it('gets a new VIP from an updated plan, without interrupting the other VIPs', async () => {
     const instances = setup.instances.map((instance) =>
       instance.name === 'VI_2'
         ? { ...instance, addresses: [...instance.addresses, '192.0.2.61/24'] }
@@ -64,22 +64,19 @@ describe.skipIf(!canRunClusterTests())('an active/active pair in the default pro
   });
 
   it.each([
-    ['its check fails', 'touch /root/bad', 'rm /root/bad'],
-    ['its node goes on standby', 'crm_standby --node lb1 --update on', 'crm_standby --node lb1 --delete'],
-  ])(
-    'moves the web server when %s, and moves it back, never with two owners',
-    async (event, cause, repair) => {
-      const results = await pingDuring(cluster, event, addresses, async () => {
-        await cluster.run('lb1', cause);
-        await waitForWebServerOn('lb2');
-        await cluster.run('lb1', repair);
-        await waitForWebServerOn('lb1');
-        await waitForVipsOnPreferredNodes(cluster, setup);
-        await waitForRoutesAndNotifyCalls(cluster, 'lb1', 'lb2');
-      });
-      expect(results.filter(({ twoOwnersMs }) => twoOwnersMs > 0)).toEqual([]);
-    },
-  );
+    ['a check fails', 'touch /root/bad', 'rm /root/bad'],
+    ['a node goes on standby', 'crm_standby --node lb1 --update on', 'crm_standby --node lb1 --delete'],
+  ])('fails over when %s and fails back, with no VIP ever on two nodes', async (event, cause, repair) => {
+    const results = await pingDuring(cluster, event, addresses, async () => {
+      await cluster.run('lb1', cause);
+      await waitForWebServerOn('lb2');
+      await cluster.run('lb1', repair);
+      await waitForWebServerOn('lb1');
+      await waitForVipsOnPreferredNodes(cluster, setup);
+      await waitForRoutesAndNotifyCalls(cluster, 'lb1', 'lb2');
+    });
+    expect(results.filter(({ twoOwnersMs }) => twoOwnersMs > 0)).toEqual([]);
+  });
 
   it('continues with one node when the other dies, and fails back when it returns', async () => {
     const results = await pingDuring(cluster, 'power cut', addresses, async () => {
@@ -92,7 +89,7 @@ describe.skipIf(!canRunClusterTests())('an active/active pair in the default pro
     await waitForRoutesAndNotifyCalls(cluster, 'lb1', 'lb2');
   });
 
-  it('is rolled back without a lost probe or request, twice if need be', async () => {
+  it('is rolled back without a lost ping or a failed request, and rollback.sh can run a second time', async () => {
     await expectNoInterruptionDuring(cluster, 'rollback.sh', async () => {
       await runScriptOrThrow(cluster, 'lb1', 'rollback.sh');
       await runScriptOrThrow(cluster, 'lb1', 'rollback.sh', '--destroy-cluster');

@@ -36,7 +36,7 @@ const buildSetup = (globals: readonly string[] = [], lines: readonly string[] = 
 });
 const [open, strict] = [buildSetup(), buildSetup(['vrrp_strict'])];
 
-describe.skipIf(!canRunClusterTests())('nodes that differ from what the plan assumes', () => {
+describe.skipIf(!canRunClusterTests())('on nodes that differ from what the plan assumes,', () => {
   const standard: TranslateOptions = { agents: 'standard' };
   let cluster: LiveCluster;
 
@@ -93,7 +93,7 @@ describe.skipIf(!canRunClusterTests())('nodes that differ from what the plan ass
       'cd /proc/sys/net/ipv6; grep . conf/*/{forwarding,accept_ra,proxy_ndp} neigh/eth0/proxy_delay; ip -6 neigh show proxy',
     );
 
-  it('stops at a split brain with advice, and rollback.sh ends without an error', async () => {
+  it('migrate.sh stops with advice if Keepalived has a split brain, and rollback.sh still succeeds', async () => {
     const split = (node: string) =>
       buildSetup([], buildConfigBlock('authentication', 'auth_type PASS', `auth_pass ${node}`));
     await restartKeepalived(split);
@@ -112,7 +112,7 @@ describe.skipIf(!canRunClusterTests())('nodes that differ from what the plan ass
     expect(requireExitStatus(1, await runPlainChecks())).toContain('Keepalived has a split brain');
   });
 
-  it('stops if a VIP answers in spite of vrrp_strict', async () => {
+  it('migrate.sh stops if a VIP answers in spite of vrrp_strict', async () => {
     await restartKeepalived(strict);
     await waitForVipsOnPreferredNodes(cluster, strict);
     await uploadScripts(strict);
@@ -129,7 +129,7 @@ describe.skipIf(!canRunClusterTests())('nodes that differ from what the plan ass
     await cluster.run('lb1', 'nft -f /root/rules');
   });
 
-  it('stops if keepalived.conf has changed since the translation', async () => {
+  it('migrate.sh stops if keepalived.conf has changed since the translation', async () => {
     await uploadPlain(open);
     expect(requireExitStatus(1, await runPlainChecks())).toMatch(
       /^lb2: .*:\d+ has: global_defs > vrrp_strict$/m,
@@ -138,7 +138,7 @@ describe.skipIf(!canRunClusterTests())('nodes that differ from what the plan ass
     expect(requireExitStatus(1, await runPreflight())).toMatch(/:\d+ has: global_defs > vrrp_strict$/m);
   });
 
-  it('removes the rules that Keepalived leaves behind, and sends no mail at the cutover', async () => {
+  it('migrate.sh removes the drop rules that Keepalived leaves behind, and sends no mail at the cutover', async () => {
     await writeConfigurations(open);
     expect(await runScriptOrThrow(cluster, 'lb1', 'migrate.sh')).toContain(
       `lb1 drops all packets to ${vip} now`,
@@ -149,13 +149,13 @@ describe.skipIf(!canRunClusterTests())('nodes that differ from what the plan ass
     await waitUntil('a real start sends mail', 30, async () => (await listMails()).includes('MASTER state'));
   });
 
-  it('refuses a change that adds vrrp_strict', async () => {
+  it('migrate.sh refuses an update that adds vrrp_strict', async () => {
     await uploadScripts(strict);
     expect(requireExitStatus(1, await runScript(cluster, 'lb1', 'migrate.sh'))).toContain('--accept-drops');
     expect(await doesVipAnswer()).toBe(true);
   });
 
-  it('warns before a rollback to a configuration with vrrp_strict', async () => {
+  it('rollback.sh warns if keepalived.conf now has vrrp_strict', async () => {
     await uploadScripts(open);
     await writeConfigurations(strict);
     const unconfirmed = 'KP_WORK_DIR=/var/lib/kp2pcm/live bash /root/migration/rollback.sh 2>&1';
@@ -165,14 +165,14 @@ describe.skipIf(!canRunClusterTests())('nodes that differ from what the plan ass
     await writeConfigurations(open);
   });
 
-  it('answers new IPv6 clients during a rollback, and restores the settings', async () => {
+  it('new IPv6 clients get answers during a rollback, and the IPv6 settings are restored', async () => {
     const settings = await readIpv6Settings();
     const rollBack = () => runScriptOrThrow(cluster, 'lb1', 'rollback.sh', '--destroy-cluster');
     expect(await countPingsLostByNewClients(rollBack)).toBe(0);
     expect(await readIpv6Settings()).toBe(settings);
   });
 
-  it('does the same with the plain scripts, which send no mail either', async () => {
+  it('the plain scripts also send no mail, answer new IPv6 clients during a rollback and restore the settings', async () => {
     const [settings, mails] = [await readIpv6Settings(), await listMails()];
     await uploadPlain(open);
     requireExitStatus(0, await runPlainMigration(cluster));

@@ -27,7 +27,7 @@ const expectedSummaries = [
   ...others.map((address) => buildNoLossSummary(address, 'lb2')),
 ];
 
-describe.skipIf(!canRunClusterTests())('on two real machines that hold an address each', () => {
+describe.skipIf(!canRunClusterTests())('in an active/active pair,', () => {
   let cluster: LiveCluster;
 
   beforeAll(async () => {
@@ -37,14 +37,14 @@ describe.skipIf(!canRunClusterTests())('on two real machines that hold an addres
   });
   afterAll(() => cluster?.destroy());
 
-  it('each address is adopted where it is', async () => {
+  it('migrate.sh takes over each VIP on its current node without a lost ping', async () => {
     const pingResults = await pingDuring(cluster, 'migrate.sh', addresses, () =>
       runScriptOrThrow(cluster, 'lb1', 'migrate.sh'),
     );
     expect(pingResults.map(summarizePings)).toEqual(expectedSummaries);
   });
 
-  it('a node whose cluster is gone costs the other one nothing', async () => {
+  it('migrate.sh stops and keeps the cluster running if one node has lost its corosync.conf', async () => {
     await cluster.run('lb2', 'mv /etc/corosync/corosync.conf /root');
     for (const step of ['preflight', 'cluster']) {
       const { status, stdout } = await runScript(cluster, 'lb1', 'migrate.sh', `--step ${step}`);
@@ -55,25 +55,25 @@ describe.skipIf(!canRunClusterTests())('on two real machines that hold an addres
     expect(await runScriptOrThrow(cluster, 'lb1', 'check.sh')).toContain('All checks passed.');
   });
 
-  it('one that boots alone takes both, as with Keepalived', async () => {
+  it('a node that boots alone takes all VIPs, as with Keepalived', async () => {
     await Promise.all(nodes.map((node) => cluster.powerOff(node)));
     await cluster.powerOn('lb2');
     await waitForVipsOnNodes(cluster, new Map(addresses.map((address) => [address, 'lb2'])));
   });
 
-  it('the other one gets its own back when it returns', async () => {
+  it('the other node gets its VIPs back when it returns', async () => {
     await cluster.powerOn('lb1');
     await waitForVipsOnPreferredNodes(cluster, setup);
   });
 
-  it('rollback.sh gives each back where it is', async () => {
+  it('rollback.sh hands each VIP back to Keepalived on its current node without a lost ping', async () => {
     const pingResults = await pingDuring(cluster, 'rollback.sh', addresses, () =>
       runScriptOrThrow(cluster, 'lb1', 'rollback.sh'),
     );
     expect(pingResults.map(summarizePings)).toEqual(expectedSummaries);
   });
 
-  it('a node that was left out of the rollback takes nothing when it returns', async () => {
+  it('a node that was left out of the rollback takes no VIP when it returns', async () => {
     await runScriptOrThrow(cluster, 'lb1', 'migrate.sh');
     await cluster.powerOff('lb2');
     await waitForVipsOnNodes(cluster, new Map(addresses.map((address) => [address, 'lb1'])));
@@ -102,7 +102,7 @@ describe.skipIf(!canRunClusterTests())('on two real machines that hold an addres
     }
   });
 
-  it('rollback.sh takes the cluster away, and can be run again', async () => {
+  it('rollback.sh --destroy-cluster removes the cluster, and can be run again', async () => {
     for (let times = 0; times < 2; times += 1)
       await runScriptOrThrow(cluster, 'lb1', 'rollback.sh', '--destroy-cluster');
     for (const node of nodes) {

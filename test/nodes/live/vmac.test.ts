@@ -40,7 +40,7 @@ describe.skipIf(!canRunClusterTests()).each(families)('a virtual MAC address for
   const showMacvlansAndVip = (booted: LiveCluster, node: string) =>
     booted.run(node, `ip -o -d link show type macvlan; ip -o addr show to ${address}`);
 
-  it('is kept by --vmac macvlan, through a migration, a move and a rollback', async () => {
+  it('is kept with --vmac macvlan through a migration, a move and a rollback', async () => {
     const booted = await bootClusterWithVmac('macvlan');
     const [migrationPings] = await pingDuring(booted, 'migrate.sh', [address], () =>
       runScriptOrThrow(booted, 'lb1', 'migrate.sh'),
@@ -64,7 +64,7 @@ describe.skipIf(!canRunClusterTests()).each(families)('a virtual MAC address for
     expect(await showMacvlansAndVip(booted, 'lb1')).not.toContain('alias');
   });
 
-  it('is left behind without a loss when that is accepted, and comes back in a rollback', async () => {
+  it('is dropped without a lost ping with --accept-new-mac, and is restored by the rollback', async () => {
     const booted = await bootClusterWithVmac('drop');
     const { status, stdout } = await runScript(booted, 'lb1', 'migrate.sh', '--step preflight');
     expect(status).toBe(1);

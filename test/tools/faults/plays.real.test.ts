@@ -15,7 +15,7 @@ afterAll(() => {
 });
 
 it(
-  'whatever goes wrong at a command, no address is lost or doubled, and a further run comes to a good end',
+  'after a fault injected into migrate.sh or rollback.sh, no VIP is down or on two nodes, and another run succeeds',
   () => {
     // Pick tests evenly from the first command to the last, and rotate through the kinds of fault. `npm run faults`
     // runs all of the tests.

@@ -3,7 +3,7 @@ import { ReactingWorld } from '../../emit/reacting-world.ts';
 import { translateFixtureToPlan } from './all-plays.ts';
 
 /** Each test damages a migrated cluster in a different way, and checks how rollback.sh handles the damage. */
-describe('rollback.sh, in a cluster that is not as it was,', () => {
+describe('rollback.sh in a damaged cluster', () => {
   const world = new ReactingWorld(translateFixtureToPlan('start/haproxy-pair'));
   const [address = ''] = world.vips;
   const worlds = [world];
@@ -20,7 +20,7 @@ describe('rollback.sh, in a cluster that is not as it was,', () => {
     for (const each of worlds) each.remove();
   });
 
-  it('ends a Keepalived that somebody has started beside Pacemaker', () => {
+  it('kills a Keepalived that was started while Pacemaker was running', () => {
     const cluster = copyMigratedCluster();
     // Simulate a Keepalived that runs on lb1 but is in the FAULT state.
     cluster.writeFile('on/lb1-keepalived', 'yes\n');
@@ -32,7 +32,7 @@ describe('rollback.sh, in a cluster that is not as it was,', () => {
     );
   });
 
-  it('stops the other part of a cluster that has split, which would take the addresses back', () => {
+  it('stops Pacemaker in both partitions of a split brain, so that only one node keeps the VIP', () => {
     const cluster = copyMigratedCluster();
     cluster.writeFile('split', '');
     cluster.writeFile('stored/cib.xml', cluster.readFile('primitives') ?? '');
@@ -47,7 +47,7 @@ describe('rollback.sh, in a cluster that is not as it was,', () => {
     expect(cluster.listSystemdUnits('on')).toEqual(['lb1-keepalived', 'lb2-keepalived']);
   });
 
-  it('is not kept by a full disk', () => {
+  it('succeeds although the disk with the state files is full', () => {
     const cluster = copyMigratedCluster();
     cluster.moveStateFilesToSmallDisk();
     cluster.fillStateFileDisk();
@@ -57,7 +57,7 @@ describe('rollback.sh, in a cluster that is not as it was,', () => {
     expect(cluster.listNodesWithVip(address)).toEqual(['lb1']);
   });
 
-  it('gives the addresses to another node if Keepalived cannot start where they are, and says so', () => {
+  it('moves the VIPs to the other node and exits with 1 if Keepalived cannot start on the active node', () => {
     const cluster = copyMigratedCluster();
     cluster.writeFile(
       'fault-before',

@@ -4,7 +4,7 @@ import { generateFuzzInputs, loadSeedInputs } from './inputs.ts';
 
 const seed = Number(process.env['KP2PCM_SEED'] ?? 1);
 
-it(`the first inputs of the fuzzer break no promise: seed ${seed}`, () => {
+it(`the first 75 fuzzer inputs with the seed ${seed} reveal no bug`, () => {
   const inputs = generateFuzzInputs(seed, loadSeedInputs());
   for (let count = 0; count < 75; count++) {
     const input = inputs.next().value;
