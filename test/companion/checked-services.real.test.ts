@@ -26,64 +26,70 @@ const listCheckResourceIds = ({ plan }: ReturnType<typeof translateWithServices>
 const buildClonedServiceYaml = (neededBy: string) =>
   `services:\n  web:\n    agent: systemd:haproxy\n    clone: true\n    needed-by: ${neededBy}\n`;
 
-describe.skipIf(!['crm_simulate', 'cibadmin'].every(requireTool))('a service in place of its checks', () => {
-  it('with which Pacemaker holds the addresses where Keepalived did', async () => {
-    const input = buildTwoNodeInput((priorities) => buildTwoInstanceConfiguration(priorities));
-    const subject = toVerificationSubject(translateWithServices(input, readSuggestedServices(input)));
-    if (!subject) throw new Error('no subject');
-    const { scenarios } = chooseFailureScenarios(subject.elections, { count: 20, most: 40, seed: 3 });
-    expect(scenarios.length).toBeGreaterThan(20);
-    expect(describeUnannouncedDifferences(await verifyWithCrmSimulate(subject, scenarios))).toBe('');
-  });
-
-  it.each([
-    ['[VI_1, VI_2]', ['KP354']],
-    // A running service outweighs the priorities, however small its weight is.
-    ['{ VI_1: 5, VI_2: 100 }', ['KP354', 'KP575']],
-  ])('explains all that is different by its own weights: %s', async (neededBy, expectedCodes) => {
-    const input = buildTwoNodeInput((priorities) => buildTwoInstanceConfiguration(priorities));
-    const subject = toVerificationSubject(translateWithServices(input, buildClonedServiceYaml(neededBy)));
-    if (!subject) throw new Error('no subject');
-    const { scenarios } = chooseFailureScenarios(subject.elections, { count: 20, most: 40, seed: 3 });
-    const report = await verifyWithCrmSimulate(subject, scenarios);
-    expect(describeUnannouncedDifferences(report)).toBe('');
-    expect(new Set(report.differences.flatMap(({ codes }) => codes))).toEqual(new Set(expectedCodes));
-  });
-
-  it.each([
-    // With weight 0, expect a difference when nginx fails on both nodes: Pacemaker then runs the VIPs without nginx.
-    [0, 'without their service'],
-    [-20, 'Keepalived keeps the VIPs on lb1, Pacemaker moves the VIPs to lb2'],
-  ])(
-    'that follows the instance runs on the other node when its holder dies, whatever its check weighs: %i',
-    async (weight, difference) => {
-      const script = `vrrp_script ng {\nscript "pidof nginx"\nweight ${weight}\n}\n`;
-      const input = buildTwoNodeInput(
-        ([priority]) => script + renderVrrpInstance({ priority, lines: formatTrackScript('ng') }),
-      );
-      const translation = translateWithServices(
-        input,
-        'services:\n  web:\n    follows: VI_1\n    nginx: {}\n',
-      );
-      expect(listCheckResourceIds(translation)).toEqual([]);
-      const subject = toVerificationSubject(translation);
+describe.skipIf(!['crm_simulate', 'cibadmin'].every(requireTool))(
+  'in crm_simulate, a service that replaces track scripts',
+  () => {
+    it('as kp2pcm init proposes it causes no unannounced difference from Keepalived', async () => {
+      const input = buildTwoNodeInput((priorities) => buildTwoInstanceConfiguration(priorities));
+      const subject = toVerificationSubject(translateWithServices(input, readSuggestedServices(input)));
       if (!subject) throw new Error('no subject');
-      const createScriptFailureEvent = (node: string) =>
-        ({ kind: 'fails', node, object: { kind: 'script', name: 'ng' } }) as const;
-      const report = await verifyWithCrmSimulate(subject, [
-        [{ kind: 'dies', node: 'lb1' }],
-        [createScriptFailureEvent('lb1')],
-        [createScriptFailureEvent('lb2'), { kind: 'dies', node: 'lb1' }],
-        [createScriptFailureEvent('lb1'), createScriptFailureEvent('lb2')],
-      ]);
-      expect(describeUnannouncedDifferences(report)).toBe('');
-      expect(report.differences.map(({ sentence }) => sentence).join()).toContain(difference);
-    },
-  );
-});
+      const { scenarios } = chooseFailureScenarios(subject.elections, { count: 20, most: 40, seed: 3 });
+      expect(scenarios.length).toBeGreaterThan(20);
+      expect(describeUnannouncedDifferences(await verifyWithCrmSimulate(subject, scenarios))).toBe('');
+    });
+
+    it.each([
+      ['[VI_1, VI_2]', ['KP354']],
+      // A running service outweighs the priorities, however small its weight is.
+      ['{ VI_1: 5, VI_2: 100 }', ['KP354', 'KP575']],
+    ])(
+      'with needed-by %s differs from Keepalived only as the messages %j announce',
+      async (neededBy, expectedCodes) => {
+        const input = buildTwoNodeInput((priorities) => buildTwoInstanceConfiguration(priorities));
+        const subject = toVerificationSubject(translateWithServices(input, buildClonedServiceYaml(neededBy)));
+        if (!subject) throw new Error('no subject');
+        const { scenarios } = chooseFailureScenarios(subject.elections, { count: 20, most: 40, seed: 3 });
+        const report = await verifyWithCrmSimulate(subject, scenarios);
+        expect(describeUnannouncedDifferences(report)).toBe('');
+        expect(new Set(report.differences.flatMap(({ codes }) => codes))).toEqual(new Set(expectedCodes));
+      },
+    );
+
+    it.each([
+      // With weight 0, expect a difference when nginx fails on both nodes: Pacemaker then runs the VIPs without nginx.
+      [0, 'without their service'],
+      [-20, 'Keepalived keeps the VIPs on lb1, Pacemaker moves the VIPs to lb2'],
+    ])(
+      'and follows the instance causes only announced differences from Keepalived, with check weight %i',
+      async (weight, difference) => {
+        const script = `vrrp_script ng {\nscript "pidof nginx"\nweight ${weight}\n}\n`;
+        const input = buildTwoNodeInput(
+          ([priority]) => script + renderVrrpInstance({ priority, lines: formatTrackScript('ng') }),
+        );
+        const translation = translateWithServices(
+          input,
+          'services:\n  web:\n    follows: VI_1\n    nginx: {}\n',
+        );
+        expect(listCheckResourceIds(translation)).toEqual([]);
+        const subject = toVerificationSubject(translation);
+        if (!subject) throw new Error('no subject');
+        const createScriptFailureEvent = (node: string) =>
+          ({ kind: 'fails', node, object: { kind: 'script', name: 'ng' } }) as const;
+        const report = await verifyWithCrmSimulate(subject, [
+          [{ kind: 'dies', node: 'lb1' }],
+          [createScriptFailureEvent('lb1')],
+          [createScriptFailureEvent('lb2'), { kind: 'dies', node: 'lb1' }],
+          [createScriptFailureEvent('lb1'), createScriptFailureEvent('lb2')],
+        ]);
+        expect(describeUnannouncedDifferences(report)).toBe('');
+        expect(report.differences.map(({ sentence }) => sentence).join()).toContain(difference);
+      },
+    );
+  },
+);
 
 describe.skipIf(!requireTool('/usr/lib/ocf/resource.d/heartbeat/IPaddr2'))(
-  'an agent that needs promotion',
+  'an installed resource agent with a promote action',
   () => {
     const listServiceDiagnostics = (lines: string) => {
       const companion = parseKp2pcmYaml(`fencing: none\nservices:\n  one:\n${lines}`);
@@ -94,7 +100,7 @@ describe.skipIf(!requireTool('/usr/lib/ocf/resource.d/heartbeat/IPaddr2'))(
       return translation.diagnostics.filter(({ code }) => code.startsWith('KP44'));
     };
 
-    it('is known by the action promote of its own metadata', () => {
+    it('is refused as a plain clone, unless it can also run without promotion', () => {
       const alone = ['db2', 'mysql', 'pgsql', 'SAPInstance'];
       const promoting = readdirSync(agents).filter(
         (name) =>

@@ -21,8 +21,8 @@ const listServiceDiagnosticCodes = ({ diagnostics }: ReturnType<typeof translate
     .filter((code) => /^KP35|^KP44/.test(code))
     .sort();
 
-describe('init proposes one service for each unit', () => {
-  it('which all instances need by their own weights, and no check counts besides', () => {
+describe('kp2pcm init', () => {
+  it('proposes one clone per checked unit, with the weight of each instance, and the clone replaces the checks', () => {
     const input = buildTwoNodeInput((priorities) => buildTwoInstanceConfiguration(priorities));
     const services = readSuggestedServices(input);
     expect(services).toMatch(
@@ -41,7 +41,7 @@ describe('init proposes one service for each unit', () => {
     expect(listServiceDiagnosticCodes(translation)).toEqual(['KP354', 'KP354']);
   });
 
-  it('and keeps a check that tests more', () => {
+  it('keeps a check that tests more than the service', () => {
     const buildConfigWithCompoundCheck = (priority: number) =>
       `vrrp_script more {\nscript "/bin/sh -c 'pidof nginx && test -e /run/ready'"\nweight 5\n}\n${renderVrrpInstance({ priority, lines: formatTrackScript('more') })}`;
     const input = buildTwoNodeInput(([priority]) => buildConfigWithCompoundCheck(priority));
@@ -51,7 +51,7 @@ describe('init proposes one service for each unit', () => {
     expect(listCheckResourceIds(translateWithServices(input, services))).toEqual(['check-more']);
   });
 
-  it('of which a sync group is named once', () => {
+  it('proposes a service that gets only one colocation for a sync group', () => {
     const buildSyncGroupConfiguration = ([priority]: readonly [number, number]) =>
       `${scripts}vrrp_sync_group G {\ngroup {\nVI_1\nVI_2\n}\n}\n${renderVrrpInstance({ priority, lines: formatTrackScript('ha weight 0') })}${renderVrrpInstance({ id: 2, priority, lines: formatTrackScript('ha weight 0') })}`;
     const input = buildTwoNodeInput(buildSyncGroupConfiguration);
@@ -64,8 +64,8 @@ describe('init proposes one service for each unit', () => {
 const buildClonedServiceYaml = (neededBy: string) =>
   `services:\n  web:\n    agent: systemd:haproxy\n    clone: true\n    needed-by: ${neededBy}\n`;
 
-describe('a service of kp2pcm.yaml', () => {
-  it('leaves the check to an instance that needed-by does not name', () => {
+describe('a service in kp2pcm.yaml', () => {
+  it('does not replace the check of an instance that needed-by omits', () => {
     const input = buildTwoNodeInput((priorities) => buildTwoInstanceConfiguration(priorities));
     const translation = translateWithServices(input, buildClonedServiceYaml('{ VI_1: 20 }'));
     expect(listCheckResourceIds(translation)).toEqual(['check-ha', 'check-ng']);
@@ -74,7 +74,7 @@ describe('a service of kp2pcm.yaml', () => {
     ]);
   });
 
-  it('says where its weight is another than that of the check', () => {
+  it('is reported if its needed-by score differs from the weight of the check', () => {
     const translation = translateWithServices(
       buildTwoNodeInput((priorities) => buildTwoInstanceConfiguration(priorities)),
       buildClonedServiceYaml('[VI_1, VI_2]'),
@@ -90,7 +90,7 @@ describe('a service of kp2pcm.yaml', () => {
   it.each([
     ['{ VI_1: 30, VI_2: INFINITY }', 'service stopped -30'],
     ['[VI_1, VI_2]', 'service stopped -INFINITY'],
-  ])('notifies the scripts with the score of needed-by: %s', (neededBy, rule) => {
+  ])('passes its needed-by score to the rules of the notify agent: %s', (neededBy, rule) => {
     const input = buildTwoNodeInput((priorities) =>
       buildTwoInstanceConfiguration(priorities, 'notify_fault /etc/keepalived/fault.sh'),
     );
@@ -101,7 +101,7 @@ describe('a service of kp2pcm.yaml', () => {
     expect(translation.plan.resources.map(({ id }) => id)).not.toContain('check-ha');
   });
 
-  it('that follows an instance counts in place of its check there, and takes another one along', () => {
+  it('that follows one instance replaces its check, and attracts another instance with the same check', () => {
     const input = buildTwoNodeInput((priorities) => buildTwoInstanceConfiguration(priorities));
     const translation = translateWithServices(
       input,
@@ -118,7 +118,7 @@ describe('a service of kp2pcm.yaml', () => {
     );
   });
 
-  it('that has its name in a check which asks for more is warned of, since no other node could take over', () => {
+  it('that follows an instance gets a warning if a remaining check script is named after it', () => {
     const script = 'vrrp_script chk {\nscript "/etc/keepalived/check_haproxy.sh"\n}\n';
     const input = buildTwoNodeInput(
       ([priority]) => script + renderVrrpInstance({ priority, lines: formatTrackScript('chk') }),
@@ -133,7 +133,7 @@ describe('a service of kp2pcm.yaml', () => {
     );
   });
 
-  it('is refused where two instances wait for each other’s services', () => {
+  it('is refused if two instances wait for each other’s services', () => {
     const text =
       'services:\n  one: { agent: systemd:haproxy, follows: VI_1 }\n  two: { agent: systemd:nginx, follows: VI_2 }\n';
     const buildConfigWithUnweightedChecks = ([priority]: readonly [number, number]) =>
@@ -151,7 +151,7 @@ describe('a service of kp2pcm.yaml', () => {
     ]);
   });
 
-  it('is needed once by instances that move together, and refused where they say it differently', () => {
+  it('gets one colocation for a sync group, and is refused if the members have different scores', () => {
     const buildSyncGroupConfiguration = ([priority]: readonly [number, number]) =>
       `vrrp_sync_group G {\ngroup {\nVI_1\nVI_2\n}\n}\n${renderVrrpInstance({ priority })}${renderVrrpInstance({ id: 2, priority })}`;
     expect(
@@ -178,9 +178,9 @@ describe('a service of kp2pcm.yaml', () => {
 
   it.each([
     ['', ''],
-    [', which an instance needs that has the other one itself', '    needed-by: VI_1\n'],
-    [', which another instance needs', '    needed-by: VI_2\n'],
-  ])('is refused next to another one with the same unit%s', (_, neededBy) => {
+    [' and the same instance needs the clone', '    needed-by: VI_1\n'],
+    [' and another instance needs the clone', '    needed-by: VI_2\n'],
+  ])('is refused if a clone uses the same systemd unit%s', (_, neededBy) => {
     const services = `services:\n  two:\n    agent: systemd:haproxy.service\n    follows: VI_1\n  one:\n    agent: systemd:haproxy\n    clone: true\n${neededBy}`;
     const companion = parseKp2pcmYaml(services);
     const { diagnostics } = translate({
@@ -196,7 +196,7 @@ describe('a service of kp2pcm.yaml', () => {
   });
 });
 
-describe('an agent that could not be run as it stands', () => {
+describe('the agent of a service in kp2pcm.yaml', () => {
   const listServiceDiagnostics = (lines: string) => {
     const companion = parseKp2pcmYaml(`fencing: none\nservices:\n  one:\n${lines}`);
     const translation = translate({
@@ -211,13 +211,13 @@ describe('an agent that could not be run as it stands', () => {
     '    clone: true\n    agent: ocf:heartbeat:galera\n',
     '    follows: VI_1\n    agent: ocf:heartbeat:pgsql\n    parameters: { rep_mode: sync }\n',
     '    clone: true\n    agent: ocf:heartbeat:mysql\n    parameters: { replication_user: rep }\n',
-  ])('is refused where it needs promotion: %j', (lines) => {
+  ])('is refused if it needs a promotable clone: %j', (lines) => {
     expect(listServiceDiagnostics(lines)).toMatchObject([
       { code: 'KP443', severity: 'error', at: { line: 5 } },
     ]);
   });
 
-  it('is refused where a unit is given parameters', () => {
+  it('is refused if it is a systemd unit with parameters', () => {
     const lines = '    follows: VI_1\n    agent: systemd:httpd\n    parameters: { configfile: /etc/x }\n';
     expect(listServiceDiagnostics(lines)).toMatchObject([
       { code: 'KP444', severity: 'error', at: { line: 6 } },
@@ -228,7 +228,7 @@ describe('an agent that could not be run as it stands', () => {
     '    follows: VI_1\n    agent: ocf:heartbeat:pgsql\n    parameters: { rep_mode: none }\n',
     '    follows: VI_1\n    agent: ocf:heartbeat:apache\n    parameters: { configfile: /etc/x }\n',
     '    follows: VI_1\n    agent: systemd:httpd\n',
-  ])('and otherwise taken: %j', (lines) => {
+  ])('is accepted if it needs no promotion and can take its parameters: %j', (lines) => {
     expect(listServiceDiagnostics(lines)).toEqual([]);
   });
 });

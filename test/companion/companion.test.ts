@@ -13,8 +13,8 @@ const listDiagnostics = (text: string) =>
 const buildFencingDeviceYaml = (line: string) =>
   `fencing:\n  devices:\n    d:\n      kind: ipmi\n      nodes: lb1\n      ${line}\n`;
 
-describe('a settings file', () => {
-  it('is read into what the rules ask for', () => {
+describe('kp2pcm.yaml', () => {
+  it('with every supported key is parsed into the expected settings', () => {
     const { value } = readSettings(stringify(settingsWithEveryKey));
     expect(value).toMatchObject({
       cluster: { tokenMs: { value: 1500, at: { line: 3, column: 10 } }, quorum: { value: 'stop' } },
@@ -62,7 +62,7 @@ describe('a settings file', () => {
     });
   });
 
-  it('says `fencing: none` where that is a decision', () => {
+  it('records an explicit `fencing: none` with its position', () => {
     expect(readSettings('fencing: none\n').value?.fencing).toMatchObject({
       kind: 'none',
       at: { line: 1, column: 10 },
@@ -72,25 +72,29 @@ describe('a settings file', () => {
   it.each([
     ['a key that is misspelt', 'clusters:\n  name: web\n', "KP432 unknown key 'clusters' in kp2pcm.yaml"],
     ['a node without addresses', 'nodes:\n  lb1: {}\n', "KP434 nodes.lb1 lacks the required key 'addresses'"],
-    ['a list for keys', 'nodes: [lb1]\n', 'KP433 nodes takes a mapping, not a list'],
-    ['nothing at all', 'services:\n', 'KP433 services takes a mapping, not an empty value'],
+    ['a list instead of a mapping', 'nodes: [lb1]\n', 'KP433 nodes takes a mapping, not a list'],
     [
-      'an odd time',
+      'an empty value instead of a mapping',
+      'services:\n',
+      'KP433 services takes a mapping, not an empty value',
+    ],
+    [
+      'an invalid time',
       buildFencingDeviceYaml('delay: soon'),
       "KP433 fencing.devices.d.delay takes a time such as 10s, 500ms or 2min, not 'soon'",
     ],
     [
-      'a number for a text',
+      'a number instead of a string',
       'cluster:\n  name: 5\n',
       'KP433 cluster.name takes 1 to 32 letters, digits, `_` and `-` (not starting with `-`), but YAML does not read 5 as a string without quotes',
     ],
     [
-      'a name that is no id',
+      'an invalid service name',
       'services:\n  1st: {agent: "systemd:x", clone: true}\n',
       "KP433 '1st' is not a name of letters, digits, `_`, `-` and `.` that starts with a letter or `_`",
     ],
     [
-      'a parameter that pcs would cut',
+      'an = in a parameter name',
       buildFencingDeviceYaml('parameters: {"a=b": c}'),
       "KP433 'a=b' is not a parameter name of letters, digits, `_`, `-` and `.`",
     ],
@@ -100,20 +104,20 @@ describe('a settings file', () => {
       'KP434 fencing.devices.d needs one of kind, agent',
     ],
     [
-      'a service that goes both ways',
+      'both follows and clone',
       'services: {s: {agent: "systemd:x", clone: true, follows: A}}\n',
       'KP434 follows and clone cannot be used together: choose one',
     ],
     [
-      'a key that another one rules out',
+      'both follows and after',
       'services: {s: {agent: "systemd:x", follows: A, after: B}}\n',
       "KP434 'after' cannot be used with 'follows'",
     ],
-  ])('with %s is refused in words', (_what, text, message) => {
+  ])('with %s is refused with one precise message', (_what, text, message) => {
     expect(listDiagnostics(text)).toEqual([message]);
   });
 
-  it('reports every mistake at once', () => {
+  it('with several mistakes gets a message for each one', () => {
     const text = 'cluster:\n  nmae: x\n  token: 1\nfencing: off\nservices: []\n';
     expect(readSettings(text).diagnostics.map(({ code, at }) => `${code} ${at?.line}`)).toEqual([
       ...['KP432 2', 'KP433 3', 'KP433 4', 'KP433 5'],
@@ -123,7 +127,7 @@ describe('a settings file', () => {
 
 const secret = 'hunter2-Pa55';
 
-describe('a secret in a settings file', () => {
+describe('secrets in kp2pcm.yaml:', () => {
   const textsWithSecret = [
     buildFencingDeviceYaml(`parameters: {ip: 10.0.0.1, password: ${secret}}`),
     buildFencingDeviceYaml(`parameters: {ip: 10.0.0.1, password: "${secret}"}`),
@@ -140,13 +144,16 @@ describe('a secret in a settings file', () => {
     `services: {db: {agent: "ocf:heartbeat:mysql", follows: A, parameters: {test_passwd: ${secret}}}}\n`,
   ];
 
-  it.each(textsWithSecret)('is refused and in no message or frame: %j', (text) => {
-    const { value, diagnostics } = readSettings(text);
-    expect(value).toBeUndefined();
-    expect(diagnostics.length).toBeGreaterThan(0);
-    expect(JSON.stringify(diagnostics)).not.toContain(secret);
-    expect(shownCompanion(text).join('\n')).not.toContain(secret);
-  });
+  it.each(textsWithSecret)(
+    'a literal secret is refused, and appears in no message or excerpt: %j',
+    (text) => {
+      const { value, diagnostics } = readSettings(text);
+      expect(value).toBeUndefined();
+      expect(diagnostics.length).toBeGreaterThan(0);
+      expect(JSON.stringify(diagnostics)).not.toContain(secret);
+      expect(shownCompanion(text).join('\n')).not.toContain(secret);
+    },
+  );
 
   it.each([
     buildFencingDeviceYaml(`password: ${secret}\n  bad`),
@@ -154,14 +161,14 @@ describe('a secret in a settings file', () => {
     buildFencingDeviceYaml(`parameters: {password: "${secret}`),
     buildFencingDeviceYaml(`parameters:\n        passwrod: ${secret}`),
     buildFencingDeviceYaml(`parameters:\n        Password: @${secret}`),
-  ])('is in no message or frame of a text that is no settings file: %j', (text) => {
+  ])('a secret in a malformed file appears in no message or excerpt: %j', (text) => {
     const { diagnostics } = readSettings(text);
     expect(diagnostics.length).toBeGreaterThan(0);
     expect(JSON.stringify(diagnostics)).not.toContain(secret);
     expect(shownCompanion(text).join('\n')).not.toContain(secret);
   });
 
-  it('is no secret where a file, a program or a time stands', () => {
+  it('password_script, identity_file and the Corosync token are not treated as secrets', () => {
     const text = [
       buildFencingDeviceYaml(
         'parameters:\n        password_script: /usr/local/sbin/p\n        identity_file: /root/key',
@@ -174,7 +181,7 @@ describe('a secret in a settings file', () => {
     }
   });
 
-  it('is shown as a reference where it is one', () => {
+  it('a reference to a file or an environment variable is accepted and not hidden', () => {
     const text = buildFencingDeviceYaml(
       'parameters:\n        password:\n          file: /root/x\n        passwd: { environment: X }',
     );
@@ -184,18 +191,18 @@ describe('a secret in a settings file', () => {
 });
 
 test.each([
-  ['quotes around a value', 'cluster:\n  name: “web”\n', 2, 'write: name: "web"'],
-  ['a no-break space behind a colon', 'cluster:\n  name:\u00a0web\n', 2, 'write: name: web'],
-  ['a no-break space that indents', 'cluster:\n\u00a0\u00a0name: web\n', 2, 'write: name: web'],
-  ['quotes around a text with a colon', 'cluster:\n  name: “a: b”\n', 2, 'write: name: "a: b"'],
-])('%s of a word processor: the line is named as it should be', (_what, text, line, help) => {
+  ['typographic quotes around a value', 'cluster:\n  name: “web”\n', 2, 'write: name: "web"'],
+  ['a no-break space after a colon', 'cluster:\n  name:\u00a0web\n', 2, 'write: name: web'],
+  ['no-break spaces as indentation', 'cluster:\n\u00a0\u00a0name: web\n', 2, 'write: name: web'],
+  ['typographic quotes around a text with a colon', 'cluster:\n  name: “a: b”\n', 2, 'write: name: "a: b"'],
+])('kp2pcm.yaml with %s is refused, and the help shows the corrected line', (_what, text, line, help) => {
   const { value, diagnostics } = readCompanion(text, 'kp2pcm.yaml');
   expect(value).toBeUndefined();
   expect(diagnostics).toEqual([expect.objectContaining({ code: 'KP455', help })]);
   expect(diagnostics[0]?.at?.line).toBe(line);
 });
 
-test('typographic signs within a text, or in straight quotes, are its own', () => {
+test('a typographic apostrophe inside a word and typographic quotes in a comment are accepted', () => {
   expect(hasTypographicQuoteOrSpace('Müller’s')).toBe(false);
   expect(readCompanion("cluster:\n  name: 'web' # “x”\n", 'kp2pcm.yaml').diagnostics).toEqual([]);
 });

@@ -9,29 +9,32 @@ const cases = translatedCases.filter(({ name }) => !name.startsWith('companion/'
 const uncommentSuggestions = (text: string) => text.replace(/^# /gm, '');
 
 describe('kp2pcm init', () => {
-  it.each(cases)('gives for $name a file that is one, with and without its proposals', (fixture) => {
-    const input = buildTranslateInputForFixture(fixture);
-    const { text = '', diagnostics } = initCompanion(input);
-    expect(diagnostics).toEqual([]);
-    for (const each of [text, uncommentSuggestions(text)])
-      expect(readCompanion(each, 'kp2pcm.yaml').diagnostics).toEqual([]);
-    const companion = readCompanion(uncommentSuggestions(text), 'kp2pcm.yaml').value;
-    const { plan, diagnostics: translationDiagnostics } = translate({
-      ...input,
-      options: { ...(companion && { companion }) },
-    });
-    const names = translationDiagnostics.filter(({ code }) => code === 'KP439' || code === 'KP440');
-    expect(names).toEqual([]);
-    expect(plan?.cluster.fencing ?? 'devices').toBe('devices');
-  });
+  it.each(cases)(
+    'writes a valid kp2pcm.yaml for $name, with its proposals commented out or enabled',
+    (fixture) => {
+      const input = buildTranslateInputForFixture(fixture);
+      const { text = '', diagnostics } = initCompanion(input);
+      expect(diagnostics).toEqual([]);
+      for (const each of [text, uncommentSuggestions(text)])
+        expect(readCompanion(each, 'kp2pcm.yaml').diagnostics).toEqual([]);
+      const companion = readCompanion(uncommentSuggestions(text), 'kp2pcm.yaml').value;
+      const { plan, diagnostics: translationDiagnostics } = translate({
+        ...input,
+        options: { ...(companion && { companion }) },
+      });
+      const names = translationDiagnostics.filter(({ code }) => code === 'KP439' || code === 'KP440');
+      expect(names).toEqual([]);
+      expect(plan?.cluster.fencing ?? 'devices').toBe('devices');
+    },
+  );
 
   it.each([
     ['no proposal is', (text: string) => text],
     [
-      'only those for the cluster are',
+      'only the cluster section is',
       (text: string) => text.replace(/^# cluster:\n(?:# .*\n)+/m, uncommentSuggestions),
     ],
-  ])('changes nothing as long as %s taken up, but where the addresses come from', (_what, edited) => {
+  ])('writes a file that does not change the pcs commands if %s enabled', (_what, edited) => {
     for (const fixture of cases.slice(0, 12)) {
       const input = buildTranslateInputForFixture(fixture);
       const text = edited(initCompanion(input).text ?? '');

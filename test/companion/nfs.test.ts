@@ -68,14 +68,14 @@ case $3 in
 esac
 `;
 
-describe('the translation', () => {
-  it('repeats the warning about a mount without fencing as a task of the report', () => {
+describe('the translation of an NFS server or a mounted disk', () => {
+  it('adds a manual step for a mount without fencing', () => {
     const steps = translate(buildTwoNodeInput([tracked, ...mounting])).plan?.manualSteps ?? [];
     const step = steps.find(({ title }) => title === 'Let the cluster manage the disk');
     expect(step?.instruction).toMatch(/mounts \/dev\/sdb1.*destroys the data/);
   });
 
-  it('names an NFS server, and warns of a mount without fencing', () => {
+  it('reports the NFS server, and warns about a mount without fencing', () => {
     expect(listStorageDiagnosticCodes(buildTwoNodeInput([tracked, ...mounting]))).toEqual(['KP500', 'KP501']);
   });
 
@@ -95,7 +95,7 @@ describe('the translation', () => {
     ]);
   });
 
-  it('warns of a script file that still runs and mounts the disk of the cluster', () => {
+  it('warns if a notify script still runs and mounts a disk that the cluster manages', () => {
     const input = buildTwoNodeInput(['notify /opt/state.sh'], {
       '/opt/state.sh': stateScript.replace('umount', 'fuser -km /srv/nfs; umount'),
     });
@@ -105,14 +105,14 @@ describe('the translation', () => {
   });
 
   it.each(['files:/export /mnt', '-t cifs //files/share /mnt', '--bind /a /b', '-o remount,rw /data'])(
-    'does not take mount %s for a shared disk',
+    'does not treat "mount %s" as a shared disk',
     (words) =>
       expect(listStorageDiagnosticCodes(buildTwoNodeInput([`notify_master "/bin/mount ${words}"`]))).toEqual(
         [],
       ),
   );
 
-  it('gives the usual group with the usual intervals, and wrappers only for Filesystem and exportfs', () => {
+  it('gives the usual NFS group and monitor intervals, with kp2pcm wrappers only for Filesystem and exportfs', () => {
     const { plan, diagnostics } = translateWithSettings(
       buildTwoNodeInput([tracked, ...mounting]),
       fencing + service,
@@ -195,7 +195,7 @@ describe('kp2pcm init', () => {
     expect(readFileSync(new URL('../../docs/nfs.md', import.meta.url), 'utf8')).toContain(settings);
   });
 
-  it('marks the values that only the commands cannot give as examples', () => {
+  it('marks the file system type and the export as examples if the scripts do not reveal them', () => {
     const text = initCompanion(buildTwoNodeInput([tracked, ...mounting])).text ?? '';
     expect(text).toContain('These values are examples: type.');
     expect(text).toContain('The export is an example');
@@ -205,7 +205,7 @@ describe('kp2pcm init', () => {
     ]);
   });
 
-  it('reads a script file with DRBD, and its proposal replaces that script', () => {
+  it('proposes a DRBD-backed NFS service from a notify script, and the service replaces that script', () => {
     const exports = '/srv/nfs/a 10.0.0.0/8(rw) backup(ro)\n/srv/nfs/b *(ro,fsid=1)\n';
     const input = buildTwoNodeInput(['notify /opt/state.sh'], {
       '/opt/state.sh': stateScript,
@@ -232,7 +232,7 @@ describe('kp2pcm init', () => {
   });
 });
 
-it('reads the forms of exports(5)', () => {
+it('parseExports reads quotes, octal escapes, default options, continuation lines and comments', () => {
   const text = '# old\n"/a b" -sync one(rw) \\\n  two # note\n/c\\040d (ro)\n/e\n';
   expect(parseExports(text)).toEqual([
     { directory: '/a b', clients: 'one', options: 'sync,rw' },

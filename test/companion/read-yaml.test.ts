@@ -16,7 +16,7 @@ function toPlainValue(value: YamlValue | undefined): unknown {
 }
 
 describe('a YAML document', () => {
-  it('keeps every scalar as the text that stands there', () => {
+  it('keeps every scalar as its literal text, without type conversion', () => {
     const text = 'a: 4.10\nb: yes\nc: 0x1F\nd: ~\ne:\nf: "5"\ng: 12:30\nh: 010\n';
     expect(toPlainValue(parseYamlText(text).value)).toEqual({
       ...{ a: '4.10', b: 'yes', c: '0x1F', d: '~', e: '', f: '5', g: '12:30', h: '010' },
@@ -24,7 +24,7 @@ describe('a YAML document', () => {
   });
 
   it.each([
-    ['line ends of Windows', 'a: 1\r\nb: [x,\r\n  y]\r\n', { a: '1', b: ['x', 'y'] }],
+    ['Windows line endings', 'a: 1\r\nb: [x,\r\n  y]\r\n', { a: '1', b: ['x', 'y'] }],
     ['a byte order mark', '\uFEFFa: 1\n', { a: '1' }],
     ['JSON', '{"a": {"b": [1, true]}}', { a: { b: ['1', 'true'] } }],
     [
@@ -32,11 +32,11 @@ describe('a YAML document', () => {
       'a: &x {b: 1}\nc: *x\nd: [*x]\n',
       { a: { b: '1' }, c: { b: '1' }, d: [{ b: '1' }] },
     ],
-    ['an anchor that is given again', 'a: &x 1\nb: *x\nc: &x 2\nd: *x\n', { a: '1', b: '1', c: '2', d: '2' }],
+    ['a redefined anchor', 'a: &x 1\nb: *x\nc: &x 2\nd: *x\n', { a: '1', b: '1', c: '2', d: '2' }],
     ['a text over several lines', 'a: |\n  one\n  two\n', { a: 'one\ntwo\n' }],
-    ['a tag that says what is so anyway', 'a: !!str 5\n', { a: '5' }],
+    ['a !!str tag', 'a: !!str 5\n', { a: '5' }],
     [
-      'keys that every object has',
+      'the keys __proto__ and constructor',
       '__proto__: 1\nconstructor: 2\n',
       Object.fromEntries([
         ['__proto__', '1'],
@@ -49,7 +49,7 @@ describe('a YAML document', () => {
   });
 
   it.each(['', '\n', '# nothing\n', '---\n'])(
-    'without content (%j) has no value, and that is no error',
+    'without content (%j) gives empty settings and no error',
     (text) => {
       expect(listErrorCodesAndPositions(text)).toEqual([]);
       expect(readCompanion(text, 'kp2pcm.yaml').value).toEqual({
@@ -63,29 +63,29 @@ describe('a YAML document', () => {
     ['an open bracket', 'a: [1, 2\nb: c\n', ['KP431 1:4']],
     ['an open quote', 'a: "x\n', ['KP431 1:4']],
     ['a colon in a value', 'a: b: c\n', ['KP431 1:4']],
-    ['a value that begins with a sign of YAML', 'a: @x\n', ['KP431 1:4']],
+    ['a value that begins with a reserved character', 'a: @x\n', ['KP431 1:4']],
     ['two mistakes on two lines', 'a: @x\nb: `y`\n', ['KP431 1:4', 'KP431 2:4']],
-    ['a key twice', 'a: 1\nb: 2\na: 3\n', ['KP435 3:1']],
-    ['a key twice in braces', 'a: {b: 1, b: 2}\n', ['KP435 1:11']],
+    ['a duplicate key', 'a: 1\nb: 2\na: 3\n', ['KP435 3:1']],
+    ['a duplicate key in braces', 'a: {b: 1, b: 2}\n', ['KP435 1:11']],
     ['a second document', 'a: 1\n---\nb: 2\n', ['KP436 2:1']],
-    ['a tag', 'a: !secret x\n', ['KP436 1:12']],
+    ['a custom tag', 'a: !secret x\n', ['KP436 1:12']],
     ['a merge key', 'a: &x {b: 1}\nc:\n  <<: *x\n', ['KP436 3:3']],
     ['a key that is a list', '? [a]\n: b\n', ['KP436 1:3']],
-    ['an alias of nothing', 'a: *x\n', ['KP436 1:4']],
-    ['an alias within what it names', 'a: &x [1, *x]\n', ['KP436 1:11']],
-    ['nesting without end', '['.repeat(50_000), ['KP436']],
-    ['nesting in lines', '- '.repeat(50_000), ['KP436']],
+    ['an undefined alias', 'a: *x\n', ['KP436 1:4']],
+    ['a recursive alias', 'a: &x [1, *x]\n', ['KP436 1:11']],
+    ['50,000 nested brackets', '['.repeat(50_000), ['KP436']],
+    ['50,000 nested list items', '- '.repeat(50_000), ['KP436']],
     [
-      'nesting by indentation',
+      '300 levels of indentation',
       Array.from({ length: 300 }, (_, depth) => `${' '.repeat(depth)}k:`).join('\n'),
       ['KP436'],
     ],
-    ['more than a settings file has', `a: ${'x'.repeat(maxCharacters)}`, ['KP430']],
-  ])('with %s is refused at its place', (_what, text, codes) => {
+    ['more characters than the size limit', `a: ${'x'.repeat(maxCharacters)}`, ['KP430']],
+  ])('with %s is refused with $2', (_what, text, codes) => {
     expect(listErrorCodesAndPositions(text)).toEqual(codes);
   });
 
-  it('with aliases of aliases of aliases is refused', () => {
+  it('with exponentially nested aliases is refused', () => {
     const levels = Array.from({ length: 20 }, (_, level) =>
       level === 0 ? 'l0: &l0 [x, x]' : `l${level}: &l${level} [*l${level - 1}, *l${level - 1}]`,
     );
@@ -94,7 +94,7 @@ describe('a YAML document', () => {
     ]);
   });
 
-  it('of any text gives a value or an error, and no exception', () => {
+  it('with random content gives either settings or an error, and never an exception', () => {
     const signs = fc.constantFrom(...'ab:-[]{}"\'|>&*!%@#,?\n\n  \t\r\0\\~<');
     const piece = fc.oneof(
       signs,

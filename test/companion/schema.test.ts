@@ -118,14 +118,14 @@ function applyChange(document: Json, { place, how, key, value }: Change): Json {
   return visit(document);
 }
 
-describe('the schema of kp2pcm.yaml', () => {
-  it('takes a file with every key, and so does kp2pcm', () => {
+describe('the JSON schema of kp2pcm.yaml', () => {
+  it('accepts the sample file with every key, and so does kp2pcm', () => {
     validate(settingsWithEveryKey);
     expect(validate.errors ?? []).toEqual([]);
     expect(readCompanion(stringify(settingsWithEveryKey), 'kp2pcm.yaml').diagnostics).toEqual([]);
   });
 
-  it('has a key for everything that the file with every key says, and no more', () => {
+  it('has no key that the sample file with every key lacks', () => {
     const seen = new Set<string>();
     const document = schema as unknown as Parameters<typeof collectUsedFieldPaths>[1];
     collectUsedFieldPaths(settingsWithEveryKey, document, seen);
@@ -139,7 +139,7 @@ describe('the schema of kp2pcm.yaml', () => {
     ).toEqual([]);
   });
 
-  it('accepts and refuses what kp2pcm accepts and refuses', () => {
+  it('agrees with kp2pcm on which randomly changed files are valid', () => {
     let [acceptedCount, refusedCount] = [0, 0];
     fc.assert(
       fc.property(changes, (list) => {

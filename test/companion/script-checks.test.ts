@@ -36,7 +36,7 @@ const nginxScript = '/etc/keepalived/check_nginx.sh';
 const settingsWithNginxCheck = parseKp2pcmYaml('checks: { chk: { service: nginx.service } }');
 
 describe('a check with a script file', () => {
-  it('stays a check as long as kp2pcm.yaml does not name its service', () => {
+  it('is not replaced by --manage-services unless kp2pcm.yaml names its service', () => {
     const translation = translate(
       buildInputWithTrackScript(nginxScript, undefined, { manageServices: true }),
     );
@@ -64,7 +64,7 @@ describe('a check with a script file', () => {
     expect(plan?.offers).toEqual([{ check: 'check-chk', agent: 'systemd:nginx' }]);
   });
 
-  it('is not reported for starting Keepalived once the cluster does not run it', () => {
+  it('gets no warning about starting Keepalived once a service replaces it', () => {
     const content = 'pidof nginx && systemctl start keepalived\n';
     expect(listDiagnosticCodes(translate(buildInputWithTrackScript(nginxScript, content)))).toContain(
       'KP383',
@@ -75,17 +75,20 @@ describe('a check with a script file', () => {
     ).not.toContain('KP383');
   });
 
-  it('must have the name of a tracked vrrp_script in kp2pcm.yaml', () => {
+  it('is reported as unknown if its name in kp2pcm.yaml matches no tracked vrrp_script', () => {
     const companion = parseKp2pcmYaml('checks: { chk2: { service: nginx } }');
     const { diagnostics } = translate(buildInputWithTrackScript(nginxScript, undefined, { companion }));
     expect(diagnostics.filter(({ code }) => code === 'KP439')).toMatchObject([{ help: 'known names: chk' }]);
   });
 
-  it.each(['keepalived', 'keepalived.service', '-x', 'a b'])('cannot stand for the unit %s', (unit) => {
-    expect(
-      listDiagnosticCodes(readCompanion(`checks: { chk: { service: "${unit}" } }`, 'kp2pcm.yaml')),
-    ).toEqual(['KP433']);
-  });
+  it.each(['keepalived', 'keepalived.service', '-x', 'a b'])(
+    'cannot have %j as its service in kp2pcm.yaml',
+    (unit) => {
+      expect(
+        listDiagnosticCodes(readCompanion(`checks: { chk: { service: "${unit}" } }`, 'kp2pcm.yaml')),
+      ).toEqual(['KP433']);
+    },
+  );
 });
 
 describe('kp2pcm init', () => {

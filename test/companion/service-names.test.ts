@@ -26,7 +26,7 @@ it.each([
   ['pidof postgres', 'agent: "ocf:heartbeat:pgsql"'],
   ['systemctl is-active mariadb', 'agent: "ocf:heartbeat:mysql"'],
   ['service nfs status', 'nfs: { exports: [{ directory: /srv, clients: "*" }] }'],
-])('%s asks for the service that is %s', (script, serviceDefinition) => {
+])('the check "%s" is replaced by a service with %s', (script, serviceDefinition) => {
   const { codes, counts } = translateScriptAndServices(
     script,
     `  s: { follows: VI_1, ${serviceDefinition} }\n`,
@@ -39,15 +39,18 @@ it.each([
   ['check-php-fpm.sh', 'systemd:php-fpm'],
   ['check_MyApp.sh', 'systemd:MyApp'],
   ['check_vm.sh', 'ocf:site:VM'],
-])('%s seems to ask for %s, whose name it has in its own', (script, agent) => {
-  const translation = translateScriptAndServices(
-    `/etc/keepalived/${script}`,
-    `  s: { follows: VI_1, agent: "${agent}" }\n`,
-  );
-  expect(translation.codes).toContain('KP356');
-});
+])(
+  'the script %s gets a warning because its name suggests that it checks the service %s',
+  (script, agent) => {
+    const translation = translateScriptAndServices(
+      `/etc/keepalived/${script}`,
+      `  s: { follows: VI_1, agent: "${agent}" }\n`,
+    );
+    expect(translation.codes).toContain('KP356');
+  },
+);
 
-it('a check means the service of its own instance, where each has one', () => {
+it('if two instances each have an nginx service, each service replaces the check of its own instance', () => {
   const formatNginxService = (number: number) =>
     `  web${number}: { follows: VI_${number}, nginx: { configuration: /etc/nginx/${number}.conf } }\n`;
   expect(

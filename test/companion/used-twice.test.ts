@@ -22,26 +22,26 @@ const formatFilesystemYaml = (device: string, directory: string, type = 'ext4') 
   `filesystem: { device: ${device}, directory: ${directory}, type: ${type} }`;
 const formatNfsExportYaml = (name: string) => `nfs: { exports: [{ directory: /${name}, clients: "*" }] }`;
 
-describe('two services', () => {
+describe('two services in kp2pcm.yaml', () => {
   it.each([
     ['a disk', formatFilesystemYaml('/dev/x', '/a'), formatFilesystemYaml('/dev/x', '/b')],
     ['a directory', formatFilesystemYaml('/dev/x', '/a'), formatFilesystemYaml('/dev/y', '/a/')],
     [
-      'a disk, by whatever agent',
+      'a disk, and one names the Filesystem agent directly',
       formatFilesystemYaml('/dev/x', '/a'),
       'agent: ocf:heartbeat:Filesystem, parameters: { device: /dev/x, directory: /b, fstype: xfs }',
     ],
     ['the NFS server', formatNfsExportYaml('a'), formatNfsExportYaml('b')],
-    ['the NFS server, by its unit', formatNfsExportYaml('a'), 'agent: systemd:nfs-server'],
+    ['the NFS server, and one names its systemd unit', formatNfsExportYaml('a'), 'agent: systemd:nfs-server'],
     ['the configuration of nginx', 'nginx: {}', 'nginx: { configuration: /etc/nginx/nginx.conf }'],
-    ['the configuration of nginx, by its unit', 'agent: systemd:nginx', 'nginx: {}'],
+    ['the configuration of nginx, and one names its systemd unit', 'agent: systemd:nginx', 'nginx: {}'],
     ['the configuration of Apache', 'agent: ocf:heartbeat:apache', 'agent: systemd:httpd'],
     [
       'a volume group',
       'agent: ocf:heartbeat:LVM-activate, parameters: { vgname: v }',
       'agent: ocf:heartbeat:LVM-activate, parameters: { vgname: v }',
     ],
-  ])('of different instances may not both have %s', (_what, one, other) => {
+  ])('that follow different instances are refused if they share %s', (_what, one, other) => {
     const services = `  one: { follows: VI_1, ${one} }\n  two: { follows: VI_2, ${other} }\n`;
     expect(listErrorCodesAndLines(services)).toEqual([['KP450', 4, 3]]);
   });
@@ -49,18 +49,18 @@ describe('two services', () => {
   it.each([
     ['different disks', formatFilesystemYaml('/dev/x', '/a'), formatFilesystemYaml('/dev/y', '/b')],
     [
-      'a share of another server',
+      'the same remote NFS share',
       formatFilesystemYaml('s:/x', '/a', 'nfs4'),
       formatFilesystemYaml('s:/x', '/b', 'nfs4'),
     ],
-    ['an nginx with a configuration each', 'nginx: {}', 'nginx: { configuration: /etc/nginx/b.conf }'],
-  ])('may have %s', (_what, one, other) => {
+    ['nginx with different configuration files', 'nginx: {}', 'nginx: { configuration: /etc/nginx/b.conf }'],
+  ])('that follow different instances are accepted with %s', (_what, one, other) => {
     expect(
       listErrorCodesAndLines(`  one: { follows: VI_1, ${one} }\n  two: { follows: VI_2, ${other} }\n`),
     ).toEqual([]);
   });
 
-  it('that move together may mount one disk in two places, and still not in one', () => {
+  it('in one sync group may mount the same disk on two directories, but not on the same one', () => {
     const buildServicesOnOneDisk = (directory: string) =>
       `  one: { follows: VI_1, ${formatFilesystemYaml('/dev/x', '/a')} }\n  two: { follows: VI_2, ${formatFilesystemYaml('/dev/x', directory)} }\n`;
     expect(listErrorCodesAndLines(buildServicesOnOneDisk('/b'), instancesInSyncGroup)).toEqual([]);
@@ -69,7 +69,7 @@ describe('two services', () => {
     ]);
   });
 
-  it('may export from two nodes at once by one server on every node', () => {
+  it('may export from different nodes if the NFS server is a clone', () => {
     const formatDiskAndExportYaml = (number: number) =>
       `  disk${number}: { follows: VI_${number}, ${formatFilesystemYaml(`/dev/x${number}`, `/srv/${number}`)} }\n` +
       `  export${number}: { follows: VI_${number}, start: before, agent: ocf:heartbeat:exportfs, parameters: { directory: /srv/${number}, clientspec: "*", fsid: ${number} } }\n`;
@@ -80,31 +80,31 @@ describe('two services', () => {
   });
 });
 
-describe('services that start after each other', () => {
+describe('the "after" keys of services in kp2pcm.yaml', () => {
   const formatOrderedServices = (...steps: readonly (readonly [string, string])[]) =>
     steps
       .map(([name, after]) => `  ${name}: { clone: true, agent: "systemd:${name}", after: ${after} }\n`)
       .join('');
 
   it.each([
-    ['itself', formatOrderedServices(['a', 'a']), [['KP451', 3]]],
-    ['a pair', formatOrderedServices(['a', 'b'], ['b', 'a']), [['KP451', 3, 4]]],
+    ['a service that starts after itself', formatOrderedServices(['a', 'a']), [['KP451', 3]]],
+    ['a cycle of two services', formatOrderedServices(['a', 'b'], ['b', 'a']), [['KP451', 3, 4]]],
     [
-      'three, and one that waits for them',
+      'a cycle of three services, and a fourth outside it',
       formatOrderedServices(['x', 'a'], ['a', 'b'], ['b', 'c'], ['c', 'a']),
       [['KP451', 4, 5, 6]],
     ],
     [
-      'no circle',
+      'no cycle',
       `${formatOrderedServices(['a', '[VI_1, b, c]'], ['b', 'c'])}  c: { clone: true, agent: "systemd:c" }\n`,
       [],
     ],
-  ])('are refused with the places of the circle: %s', (_what, services, expected) => {
+  ])('cause an error with the lines of the cycle only if there is one: %s', (_what, services, expected) => {
     expect(listErrorCodesAndLines(services)).toEqual(expected);
   });
 });
 
-describe('exports', () => {
+describe('NFS exports', () => {
   const buildExportsWithFsids = (...fsids: readonly (string | undefined)[]) =>
     fsids.map((value) =>
       value === undefined
@@ -112,7 +112,7 @@ describe('exports', () => {
         : { fsid: { value, at: { file: '', line: 1, column: 1, endLine: 1, endColumn: 1 } } },
     );
 
-  it('are numbered by their places around the numbers that are given', () => {
+  it('without an fsid are numbered by position, and avoid the explicit fsids', () => {
     expect(assignFsidsToNfsExports(buildExportsWithFsids(undefined, '7', undefined))).toEqual([
       '1',
       '7',
@@ -121,7 +121,7 @@ describe('exports', () => {
     expect(assignFsidsToNfsExports(buildExportsWithFsids(undefined, '1'))).toEqual(['10001', '1']);
   });
 
-  it('keep their numbers when another one is added', () => {
+  it('keep their fsids when another export is appended', () => {
     const before = buildExportsWithFsids(undefined, '1', undefined);
     for (const added of [undefined, '5', '2'])
       expect(assignFsidsToNfsExports([...before, ...buildExportsWithFsids(added)]).slice(0, 3)).toEqual(
@@ -129,7 +129,7 @@ describe('exports', () => {
       );
   });
 
-  it('of different directories may not have one fsid', () => {
+  it('of different directories are refused if they have the same fsid', () => {
     const formatExportsWithSameFsid = (second: string) =>
       `  a: { follows: VI_1, nfs: { exports: [ { directory: /x, clients: "10.0.0.1", fsid: 5 }, { directory: ${second}, clients: "10.0.0.2", fsid: "05" } ] } }\n`;
     expect(listErrorCodesAndLines(formatExportsWithSameFsid('/y'))).toEqual([['KP452', 3, 3]]);
@@ -137,11 +137,11 @@ describe('exports', () => {
   });
 });
 
-describe('clients of NFSv3', () => {
+describe('NFSv3 clients', () => {
   const { plan } = translateWithServices(`  share: { follows: VI_1, ${formatNfsExportYaml('a')} }\n`);
   if (!plan) throw new Error('no plan');
 
-  it('are notified of their locks after the addresses have come, and not by the server before', () => {
+  it('get lock notifications from a resource that starts after the VIP, not from the NFS server', () => {
     const group = plan.resources.find(({ id }) => id === 'VI_1');
     expect(group?.kind === 'group' && group.members).toEqual([
       ...['share-server', 'share-export-1', 'vip-192.0.2.1', 'share-notify'],

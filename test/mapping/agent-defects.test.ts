@@ -13,7 +13,7 @@ const planPair = (instance: InstanceOptions, yaml?: string) =>
 const listMembers = (instance: InstanceOptions, prefix: string, yaml?: string) =>
   getResourceLookupTables(planPair(instance, yaml)).primitives.filter(({ id }) => id.startsWith(prefix));
 
-describe('a standard plan', () => {
+describe('a plan in the standard profile', () => {
   it('ignores a failed start of IPaddr2, and moves the group after three failures of its monitor', () => {
     expect(listMembers({}, 'vip-')[0]?.operations).toEqual([
       { name: 'monitor', options: { interval: '10s', timeout: '20s' } },
@@ -52,7 +52,7 @@ describe('a standard plan', () => {
     );
   });
 
-  it('gives neither IPaddr2 nor Route a value twice that pcs requires to be unique', () => {
+  it('uses kp2pcm agents where IPaddr2 or Route would get a value twice that pcs requires to be unique', () => {
     const addresses = ['192.0.2.1/24 dev eth0', '192.0.2.1/24 dev eth1'];
     expect(listMembers({ addresses }, 'vip-').map(({ agent }) => agent)).toEqual([
       'ocf:heartbeat:IPaddr2',
@@ -81,7 +81,7 @@ describe('a standard plan', () => {
     ]);
   });
 
-  it('forces the parameters of newer agents for pcs, and leaves them out for Ansible', () => {
+  it('forces the parameters of newer agents in the pcs commands, and omits them for Ansible', () => {
     const plan = planPair({ addresses: ['2001:db8::10/64'] });
     expect(emitTarget(plan, 'configure.sh').value?.replace(/\\\n */g, '')).toMatch(
       /^pcs resource create vip-.* check_link_status=false proto=255 .*--force$/m,

@@ -5,7 +5,7 @@ import { renderVrrpPair } from '../vrrp-instance.ts';
 it.each([
   ['', 'only in the first second', undefined],
   ['garp_master_refresh 60', 'repeat the announcement', '1'],
-])('of the second announcement the report says what the agents do: %j', (more, words, refresh) => {
+])('the outcome of garp_master_delay with the extra line %j says "%s"', (more, words, refresh) => {
   const { plan } = translateNodes(renderVrrpPair({ lines: ['garp_master_delay 5', more] }));
   const fate = plan?.fates.find(({ path }) => path.endsWith('garp_master_delay'));
   expect(fate?.reason).toContain(words);

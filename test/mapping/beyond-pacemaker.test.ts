@@ -8,7 +8,7 @@ it.each([
   ['weight 150', false],
   ['weight -90', false],
 ])(
-  'a %s that takes both nodes beyond an end of the priorities is said to differ: %s',
+  '%s with priorities 150 and 100 gets the warning that both leave the range 1 to 254: %s',
   (weight, expectsWarning) => {
     const before = `vrrp_script chk {\nscript /bin/chk\n${weight}\n}\n`;
     const { diagnostics } = translateNodes(renderVrrpPair({ lines: 'track_script {\nchk\n}', before }));
@@ -16,7 +16,7 @@ it.each([
   },
 );
 
-it('no weight raises another node above the owner of the address', () => {
+it('the address owner gets a higher score than any other node can reach with weights', () => {
   const before = 'vrrp_script chk {\nscript /bin/chk\nweight 60\n}\n';
   const lb2 = renderVrrpInstance({ before, priority: 250, lines: 'track_script {\nchk\n}' });
   const { plan } = planNodes({ lb1: renderVrrpInstance({ priority: 255 }), lb2 });

@@ -9,7 +9,7 @@ const haproxy = 'vrrp_script hap {\nscript "pidof haproxy"\n}\n';
 const buildConfigTrackingScript = (track: string, more = '', definitions = haproxy) =>
   definitions + renderVrrpInstance({ lines: [`track_script {\n${track}\n}`, more] });
 
-describe('the report offers --manage-services for a check', () => {
+describe('the report and --manage-services agree on whether a resource replaces', () => {
   const useOnBothNodes = (text: string) => ({ lb1: text, lb2: text });
   const startAndStopScripts =
     'notify_master "systemctl start haproxy"\nnotify_backup "systemctl stop haproxy"';
@@ -23,38 +23,38 @@ describe('the report offers --manage-services for a check', () => {
 
   it.each<[string, ReturnType<typeof useOnBothNodes>, TranslateOptions, string[]]>([
     [
-      'that it replaces',
+      'a pidof check (yes)',
       useOnBothNodes(buildConfigTrackingScript('hap')),
       {},
       ['systemd:haproxy would replace check-hap'],
     ],
     [
-      'of a host',
+      'a ping check (yes)',
       useOnBothNodes(buildConfigTrackingScript('gate', '', ping)),
       {},
       ['ocf:pacemaker:ping of 192.0.2.1 would replace check-gate'],
     ],
     [
-      'next to another service',
+      'a check if kp2pcm.yaml has an unrelated service (yes)',
       useOnBothNodes(buildConfigTrackingScript('hap')),
       memcached,
       ['systemd:haproxy would replace check-hap'],
     ],
-    ['but not with reverse', useOnBothNodes(buildConfigTrackingScript('hap weight 5 reverse')), {}, []],
+    ['a check with reverse (no)', useOnBothNodes(buildConfigTrackingScript('hap weight 5 reverse')), {}, []],
     [
-      'but not with a weight for each node',
+      'a check whose weight differs between nodes (no)',
       { lb1: buildConfigTrackingScript('hap weight 5'), lb2: buildConfigTrackingScript('hap weight 9') },
       {},
       [],
     ],
     [
-      'that asks for what notify scripts run',
+      'a check of a service that notify scripts start and stop (yes)',
       useOnBothNodes(buildConfigTrackingScript('hap', startAndStopScripts)),
       {},
       ['systemd:haproxy would replace check-hap'],
     ],
     [
-      'but not of what kp2pcm.yaml runs',
+      'a check of a service that kp2pcm.yaml already has (no)',
       useOnBothNodes(buildConfigTrackingScript('hap')),
       haproxyServiceOptions,
       [],

@@ -33,21 +33,24 @@ it.each([
     'resource-agents has no agent',
   ],
   ['hcloud floating-ip assign vip lb1', undefined, 'resource-agents has no agent'],
-])('%s is warned of, with one step that names the agent', (script, agent, words) => {
-  const { plan, diagnostics } = translateWithNotifyMaster(script);
-  expect(diagnostics.filter(({ code }) => code === 'KP391')).toHaveLength(1);
-  const steps = plan?.manualSteps.filter(({ title }) => title.includes('cloud')) ?? [];
-  expect(steps.map(({ from }) => from.length)).toEqual([2]);
-  expect(steps[0]?.instruction).toContain(words);
-  const suggestedAgent = /agent: ocf:heartbeat:([\w-]+),/.exec(steps[0]?.instruction ?? '')?.[1];
-  expect(suggestedAgent).toBe(agent);
-});
+])(
+  'a notify script that moves a cloud address gets a warning and one manual step with advice: %s',
+  (script, agent, words) => {
+    const { plan, diagnostics } = translateWithNotifyMaster(script);
+    expect(diagnostics.filter(({ code }) => code === 'KP391')).toHaveLength(1);
+    const steps = plan?.manualSteps.filter(({ title }) => title.includes('cloud')) ?? [];
+    expect(steps.map(({ from }) => from.length)).toEqual([2]);
+    expect(steps[0]?.instruction).toContain(words);
+    const suggestedAgent = /agent: ocf:heartbeat:([\w-]+),/.exec(steps[0]?.instruction ?? '')?.[1];
+    expect(suggestedAgent).toBe(agent);
+  },
+);
 
 it.each([
   'aws ec2 describe-addresses --allocation-id eipalloc-1',
   'az network nic ip-config show --name vip',
   'curl https://api.hetzner.cloud/v1/floating_ips/42/actions',
-])('a script that only asks the cloud is none: %s', (script) => {
+])('a notify script that only queries the cloud gets no warning about a cloud address: %s', (script) => {
   const { diagnostics } = translateWithNotifyMaster(script);
   expect(diagnostics.map(({ code }) => code)).not.toContain('KP391');
 });

@@ -20,7 +20,7 @@ it.each([
   'sshpass -p Geheim-1 ssh lb2 true',
   // The pipe causes a second diagnostic, which suggests a corrected line. That line must hide the password too.
   '/usr/bin/redis-cli -a Geheim-1 ping | grep PONG',
-])('a command with a password is said once, and no line that is shown has it: %s', (command) => {
+])('a password in a track script is reported once and is hidden in all messages: %s', (command) => {
   const { diagnostics, sources } = translateWithTrackScript(command);
   const found = diagnostics.filter(({ code }) => code === 'KP385');
   expect(found).toMatchObject([{ at: { file: 'lb1.conf', line: 2 }, notes: [{ at: { file: 'lb2.conf' } }] }]);
@@ -35,6 +35,6 @@ it.each([
   'curl -o /dev/null -w %{http_code} http://127.0.0.1:80/',
   '/usr/bin/clustercheck',
   'nc -z -w 2 127.0.0.1 80',
-])('and one without is not: %s', (command) => {
+])('a track script without a password gets no password warning: %s', (command) => {
   expect(translateWithTrackScript(command).diagnostics.filter(({ code }) => code === 'KP385')).toEqual([]);
 });

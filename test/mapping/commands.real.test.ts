@@ -47,7 +47,7 @@ function runPcsOnCibFile(file: string, command: string): void {
   expect(status, `${command}\n${stderr}`).toBe(0);
 }
 
-describe.skipIf(!ready)('the commands that instructions give', () => {
+describe.skipIf(!ready)('the example commands in the default outcomes of keywords', () => {
   const prepared = join(folder, 'prepared.xml');
   beforeAll(() => {
     writeFileSync(prepared, execFileSync('cibadmin', ['--empty'], { encoding: 'utf8' }));
@@ -58,13 +58,13 @@ describe.skipIf(!ready)('the commands that instructions give', () => {
     runPcsOnCibFile(prepared, 'pcs property set stonith-enabled=false');
   });
 
-  it('are lines that bash can read', () => {
+  it('are valid bash syntax', () => {
     const commands = texts.flatMap(extractBacktickCommands);
     expect(commands.length).toBeGreaterThan(20);
     execFileSync('bash', ['-n', '-c', commands.join('\n')], { stdio: 'pipe' });
   });
 
-  it.each(pcsCommandLists)('change a cluster that has the instance, and leave it valid: %s', (commands) => {
+  it.each(pcsCommandLists)('run with pcs, change the CIB and pass crm_verify: %s', (commands) => {
     const file = join(folder, 'cib.xml');
     copyFileSync(prepared, file);
     for (const command of commands.split('\n')) {

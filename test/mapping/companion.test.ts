@@ -43,8 +43,8 @@ const getPrimitiveById = (plan: ReturnType<typeof translateWithYaml>['plan'], id
   return found;
 };
 
-describe('fencing', () => {
-  it('with a device for each of two nodes lets the better one wait, and keeps quorum', () => {
+describe('fencing and services in kp2pcm.yaml:', () => {
+  it('with one device per node, fencing of the preferred node is delayed and no-quorum-policy is stop', () => {
     const { plan } = translateWithYaml(fencingForBothNodes);
     expect(plan?.cluster).toMatchObject({ fencing: 'devices', quorumPolicy: 'stop' });
     expect(getPrimitiveById(plan, 'f1').attributes).toEqual({
@@ -53,7 +53,7 @@ describe('fencing', () => {
     expect(getPrimitiveById(plan, 'f2').attributes).not.toHaveProperty('pcmk_delay_base');
   });
 
-  it('leaves the delay to the author who says one', () => {
+  it('no default fencing delay is added if a device sets its own delay', () => {
     const { plan } = translateWithYaml({
       fencing: { devices: { f1: buildIpmiDevice('lb1'), f2: buildIpmiDevice('lb2', { delay: '9s' }) } },
     });
@@ -61,7 +61,7 @@ describe('fencing', () => {
     expect(getPrimitiveById(plan, 'f2').attributes['pcmk_delay_base']).toBe('9s');
   });
 
-  it('with one device for both nodes waits for a random time', () => {
+  it('one device for both nodes gets a random delay (pcmk_delay_max)', () => {
     const { plan } = translateWithYaml({
       fencing: { devices: { all: buildIpmiDevice({ lb1: 3, lb2: 'x' }) } },
     });
@@ -75,58 +75,58 @@ describe('fencing', () => {
   it.each([
     ['a node without a device', { fencing: { devices: { f1: buildIpmiDevice('lb1') } } }, ['KP361']],
     [
-      'a device without what it needs',
+      'a device without a required parameter',
       { fencing: { devices: { f: { kind: 'ipmi', nodes: ['lb1', 'lb2'] } } } },
       ['KP362'],
     ],
     [
-      'a node that is not there',
+      'a device for an unknown node',
       { fencing: { devices: { f: buildIpmiDevice(['lb1', 'lb2', 'lb3']) } } },
       ['KP439'],
     ],
     [
-      'a level of no device',
+      'a fencing level with an unknown device',
       { fencing: { ...fencingForBothNodes.fencing, levels: { lb1: ['f3'] } } },
       ['KP439'],
     ],
     [
-      'a device that is called like the instance',
+      'a device with the name of an instance',
       { fencing: { devices: { VI_1: buildIpmiDevice(['lb1', 'lb2']) } } },
       ['KP440'],
     ],
     [
-      'a service that is called like a check',
+      'a service with the name of a link monitor',
       { services: { 'interface-eth0': { agent: 'systemd:x', follows: 'VI_1' } } },
       ['KP440'],
     ],
-    ['data without fencing', disk, ['KP360']],
+    ['a filesystem without fencing', disk, ['KP360']],
+    ['a token of 300 ms with fencing', { ...fencingForBothNodes, cluster: { token: '300ms' } }, ['KP370']],
+    ['a filesystem with an explicit "fencing: none"', { ...disk, fencing: 'none' }, []],
+    ['a filesystem with fencing devices', { ...disk, ...fencingForBothNodes }, []],
+    ['an Azure device without parameters', buildSharedFencingSettings('azure'), []],
     [
-      'a token that a short pause uses up',
-      { ...fencingForBothNodes, cluster: { token: '300ms' } },
-      ['KP370'],
-    ],
-    ['data where going without is a decision', { ...disk, fencing: 'none' }, []],
-    ['data with devices', { ...disk, ...fencingForBothNodes }, []],
-    ['a cloud, whose agent asks the instance itself', buildSharedFencingSettings('azure'), []],
-    [
-      'a policy that lets both parts fence each other',
+      'the quorum policy ignore with fencing',
       { ...fencingForBothNodes, cluster: { quorum: 'ignore' } },
       ['KP363'],
     ],
-    ['a service of no instance', { services: { s: { agent: 'systemd:x', follows: 'VI_2' } } }, ['KP439']],
-  ])('says of %s: %j', (_what, companion, expected) => {
+    [
+      'a service that follows an unknown instance',
+      { services: { s: { agent: 'systemd:x', follows: 'VI_2' } } },
+      ['KP439'],
+    ],
+  ])('%s causes the warnings and errors $2', (_what, companion, expected) => {
     expect(listWarningAndErrorCodes(companion).sort()).toEqual(expected);
   });
 
-  it('is off with --fencing none, whatever the file has', () => {
+  it('--fencing none overrides the fencing devices of the file', () => {
     const { plan } = translateWithYaml({ ...fencingForBothNodes, ...disk }, { fencing: 'none' });
     expect(plan?.cluster).toMatchObject({ fencing: 'none', quorumPolicy: 'ignore' });
     expect(plan?.resources.some(({ id }) => id === 'f1')).toBe(false);
   });
 });
 
-describe('the cluster', () => {
-  it('has name, token, quorum and links as the file says, unless the command line does', () => {
+describe('the cluster settings in kp2pcm.yaml', () => {
+  it('set the name, token, quorum policy and links, and command line options override them', () => {
     const file = {
       cluster: { name: 'web', token: '2s', quorum: 'freeze' },
       nodes: { lb1: { addresses: ['10.0.0.1', '10.1.0.1'] }, lb2: { addresses: ['10.0.0.2', '10.1.0.2'] } },
@@ -145,7 +145,7 @@ describe('the cluster', () => {
   });
 });
 
-it('the Ansible role is told to install the agents of a cloud', () => {
+it('ha_cluster.yml installs the cloud agents for AWS fencing, but not for sbd', () => {
   const renderAnsibleVariables = (kind: string) =>
     emitTarget(translateWithYaml(buildSharedFencingSettings(kind)).plan as Plan, 'ha_cluster.yml').value;
   expect(renderAnsibleVariables('aws')).toContain('ha_cluster_install_cloud_agents: "true"');
@@ -172,7 +172,7 @@ function insertSecretsIntoCib(script: string, cib: string, env: Readonly<Record<
   return readFileSync(join(folder, 'out.xml'), 'utf8');
 }
 
-describe('a secret', () => {
+describe('a fencing password from a file or an environment variable', () => {
   const { plan } = translateWithYaml({
     fencing: {
       devices: {
@@ -184,7 +184,7 @@ describe('a secret', () => {
   if (!plan) throw new Error('no plan');
   const cib = emitTarget(plan, 'cib.xml').value ?? '';
 
-  it('arrives in the configuration as it is, whatever stands in it, and nothing else changes', () => {
+  it('is inserted into the CIB unchanged by migrate.sh, or refused if the CIB cannot store it', () => {
     const texts = fc
       .string({ minLength: 1, unit: fc.constantFrom(...'ab"\'&<>$`\\!*?[]{}%;|#~ \té@:=') })
       .filter((text) => text.trim() !== '');
@@ -214,7 +214,7 @@ describe('a secret', () => {
     expect(getPrimitiveById(plan, 'f1').attributes['password']).toBe('@secret:f1:password@');
   });
 
-  it('is missed before anything is changed', () => {
+  it('is checked in preflight, and migrate.sh fails if it is missing', () => {
     const script = renderScript(plan, 'migrate.sh');
     expect(script).toMatch(/^hooks\[preflight\]\+=' check_secrets'$/m);
     expect(() => insertSecretsIntoCib(script, '', { PATH: process.env['PATH'] ?? '' })).toThrow(

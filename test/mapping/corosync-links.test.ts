@@ -30,7 +30,7 @@ function translateInstances(instances: readonly Instance[], subnetsInYaml: reado
   return { plan, warnings: diagnostics.filter(({ code }) => code === 'KP224').map(({ summary }) => summary) };
 }
 
-it('each interface with known addresses gets a link, and there is no warning', () => {
+it('each VRRP interface with known node addresses gets a Corosync link, without a warning', () => {
   const { plan, warnings } = translateInstances([
     ['eth0', 'unicast'],
     ['eth1', 'unicast'],
@@ -38,7 +38,7 @@ it('each interface with known addresses gets a link, and there is no warning', (
   expect([plan.nodes[0]?.addresses, warnings]).toEqual([['10.0.1.1', '10.0.2.1'], []]);
 });
 
-it('an interface gets a link before another one gets its eighth', () => {
+it('a second interface gets a Corosync link even if the first one could fill all eight', () => {
   const onEth0 = Array.from({ length: 8 }, (): Instance => ['eth0', 'unicast']);
   const { plan, warnings } = translateInstances([...onEth0, ['eth1', 'unicast']]);
   expect(plan.nodes[0]?.addresses).toContain('10.0.9.1');
@@ -49,7 +49,7 @@ it.each<[string, readonly Instance[], readonly number[], string]>([
   ['no address is known', [['eth0'], ['eth1']], [], 'has only one link'],
   ['only one interface has addresses', [['eth0', 'unicast'], ['eth1']], [], 'has no link on eth1'],
   ['kp2pcm.yaml covers only one interface', [['eth0'], ['eth1']], [2], 'has no link on eth0'],
-])('a warning and a manual step ask for the missing link if %s', (_, instances, subnets, lack) => {
+])('a warning and a manual step ask for the missing Corosync link if %s', (_, instances, subnets, lack) => {
   const { plan, warnings } = translateInstances(instances, subnets);
   expect(warnings).toEqual([`VRRP runs on eth0, eth1, but Corosync ${lack}`]);
   expect(plan.manualSteps).toContainEqual(
@@ -64,11 +64,11 @@ it.each<[string, readonly Instance[], readonly number[]]>([
   ['VRRP uses one interface', [['eth0'], ['eth0']], []],
   ['kp2pcm.yaml has an address in each subnet', [['eth0'], ['eth1']], [1, 2]],
   ['kp2pcm.yaml has two links outside the subnets of the VIPs', [['eth0'], ['eth1']], [8, 9]],
-])('there is no warning if %s', (_, instances, subnets) => {
+])('there is no warning about a missing Corosync link if %s', (_, instances, subnets) => {
   expect(translateInstances(instances, subnets).warnings).toEqual([]);
 });
 
-it('the report compares a partition with Keepalived only if each interface has a link', () => {
+it('the report says that a partition behaves as with Keepalived only if each interface has a Corosync link', () => {
   const getReportLineOnPartition = (instances: readonly Instance[]) => {
     const report = emitArtefacts(translateInstances(instances).plan).find(
       ({ name }) => name === 'MIGRATION.md',

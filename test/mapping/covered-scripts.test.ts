@@ -50,9 +50,9 @@ const buildFollowingServiceYaml = (unit: string, name = 'VI_1') =>
   `services:\n  web:\n    agent: "systemd:${unit}"\n    follows: ${name}\n`;
 const clone = 'services:\n  web:\n    agent: "systemd:squid"\n    clone: true\n';
 
-describe('a service of kp2pcm.yaml that follows an instance', () => {
+describe('a service in kp2pcm.yaml that follows an instance', () => {
   it.each([[{}], [{ manageServices: true as const }]])(
-    'takes over the notify scripts from which init proposes it, %j',
+    'replaces the notify scripts from which kp2pcm init proposed it, with the options %j',
     (options) => {
       const input = buildTwoInstanceInput([start, stop, ...faultAndStopScripts]);
       const result = translateWithServices(input, getProposedServicesYaml(input), options);
@@ -64,7 +64,7 @@ describe('a service of kp2pcm.yaml that follows an instance', () => {
     },
   );
 
-  it('says what differs where BACKUP let the service continue', () => {
+  it('makes notify_master approximate if no notify_backup stopped the service', () => {
     const { fates } = translateWithServices(
       buildTwoInstanceInput([start, ...faultAndStopScripts]),
       buildFollowingServiceYaml('squid'),
@@ -76,7 +76,7 @@ describe('a service of kp2pcm.yaml that follows an instance', () => {
     ]);
   });
 
-  it('leaves to the scripts what is about something else, or more', () => {
+  it('does not replace notify scripts that are unknown or control a different service', () => {
     const more = 'notify_fault "/etc/keepalived/fault.sh"';
     const { resources, codes } = translateWithServices(
       buildTwoInstanceInput([start, stop, more]),
@@ -89,7 +89,7 @@ describe('a service of kp2pcm.yaml that follows an instance', () => {
     ).toEqual([]);
   });
 
-  it('has the check of it covered, since nobody is told any more', () => {
+  it('proposed by kp2pcm init is accompanied by a service that replaces the track script', () => {
     const head = 'vrrp_script up {\nscript "killall -0 named"\n}\n';
     const input = buildTwoInstanceInput([start, stop, 'track_script {\nup\n}'], [], head);
     const result = translateWithServices(input, getProposedServicesYaml(input));
@@ -98,45 +98,53 @@ describe('a service of kp2pcm.yaml that follows an instance', () => {
   });
 });
 
-describe('a script that works against the service is named at its line', () => {
+describe('a notify script next to a service in kp2pcm.yaml', () => {
   it.each([
-    ['an instance elsewhere', buildTwoInstanceInput([], [start, stop]), buildFollowingServiceYaml('squid')],
-    ['both instances', buildTwoInstanceInput([start, stop], [start]), buildFollowingServiceYaml('squid')],
     [
-      'the wrong way round',
+      'it belongs to a different instance than the service',
+      buildTwoInstanceInput([], [start, stop]),
+      buildFollowingServiceYaml('squid'),
+    ],
+    [
+      'a second instance starts the service too',
+      buildTwoInstanceInput([start, stop], [start]),
+      buildFollowingServiceYaml('squid'),
+    ],
+    [
+      'it starts the service in BACKUP',
       buildTwoInstanceInput(['notify_backup "systemctl start squid"']),
       buildFollowingServiceYaml('squid'),
     ],
     [
-      'at every change',
+      'it restarts the service at every state change',
       buildTwoInstanceInput(['notify "systemctl restart squid"']),
       buildFollowingServiceYaml('squid'),
     ],
-    ['a clone that is stopped', buildTwoInstanceInput([start, stop]), clone],
-  ])('%s', (_, input, services) => {
+    ['it stops a cloned service', buildTwoInstanceInput([start, stop]), clone],
+  ])('is reported as a conflict and still runs if %s', (_, input, services) => {
     const result = translateWithServices(input, services);
     expect(result.codes).toContain('KP357');
     expect(result.resources.some((id) => id.startsWith('notify-'))).toBe(true);
   });
 
-  it('but not who starts a clone', () => {
+  it('is not reported as a conflict if it only starts a cloned service', () => {
     expect(translateWithServices(buildTwoInstanceInput([start]), clone).codes).toEqual([]);
   });
 });
 
-describe('init says whether a notify script is still run', () => {
+describe('the draft from kp2pcm init', () => {
   const isStillRun = /still\s(?:## )?run/;
   it.each([
     [
-      'that does more',
+      'it does more than start the service',
       buildTwoInstanceInput(['notify_master "/bin/sh -c \'systemctl start squid; logger up\'"']),
     ],
-    ['of several instances', buildTwoInstanceInput([start, stop], [start, stop])],
-  ])('%s', (_, input) => {
+    ['several instances start and stop the service', buildTwoInstanceInput([start, stop], [start, stop])],
+  ])('says that a notify script still runs if %s', (_, input) => {
     expect(generateYamlDraft(input)).toMatch(isStillRun);
   });
 
-  it('and nothing of one that becomes the service', () => {
+  it('does not say that a notify script still runs if the service replaces it', () => {
     expect(generateYamlDraft(buildTwoInstanceInput([start, stop]))).not.toMatch(isStillRun);
   });
 });

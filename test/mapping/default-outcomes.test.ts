@@ -28,13 +28,13 @@ const blocksWithSharedOutcome = [
   'vrrp_track_process',
 ];
 
-describe('defaultOutcomeOf', () => {
+describe('the table of default outcomes', () => {
   it('has an outcome and a reason for every keyword of the language', () => {
     expect(defaultOutcomes).toHaveLength(knownPaths.length);
     for (const { path, reason } of defaultOutcomes) expect(reason, path.join('/')).not.toBe(unknown.reason);
   });
 
-  it('speaks of each keyword by itself, outside the blocks that go one way as a whole', () => {
+  it('gives each keyword its own reason, except in blocks that share one outcome', () => {
     for (const { path, reason } of defaultOutcomes) {
       const parent = path.slice(0, -1);
       if (
@@ -46,16 +46,16 @@ describe('defaultOutcomeOf', () => {
     }
   });
 
-  it('has an entry for nothing that is no keyword', () => {
+  it('has no entry for a keyword that does not exist', () => {
     expect(defaultOutcomePaths.filter((path) => !knownPaths.includes(path))).toEqual([]);
   });
 
-  it('has a workaround wherever something is lost or left to do, and only there', () => {
+  it('has a workaround for exactly the outcomes that need one', () => {
     for (const { path, fate, wayOut } of defaultOutcomes)
       expect(wayOut !== undefined, path.join('/')).toBe(needsWorkaround(fate));
   });
 
-  it('speaks in single lines that end with a full stop and have no gap to be filled in', () => {
+  it('has only one-line texts that end with a full stop and contain no placeholder', () => {
     for (const { path, reason, wayOut } of defaultOutcomes) {
       for (const text of [reason, wayOut ?? reason]) {
         expect(text, path.join('/')).toMatch(/^[A-Z][^\n\t]{20,}[^.]\.$/);
@@ -64,13 +64,13 @@ describe('defaultOutcomeOf', () => {
     }
   });
 
-  it('closes every quotation of a command', () => {
+  it('has balanced backticks in every text', () => {
     for (const { path, reason, wayOut } of defaultOutcomes) {
       expect(`${reason}${wayOut ?? ''}`.split('`').length % 2, path.join('/')).toBe(1);
     }
   });
 
-  it('gives the same outcome to a keyword and to its other spelling', () => {
+  it('gives an alias the same outcomes as its keyword', () => {
     for (const { path, spec, fate } of defaultOutcomes) {
       if (spec.aliasOf === undefined) continue;
       const other = [...path.slice(0, -1), spec.aliasOf];
@@ -81,7 +81,7 @@ describe('defaultOutcomeOf', () => {
     }
   });
 
-  it('lets an entry of a list go the way of the list', () => {
+  it('gives a list entry the outcome of its list', () => {
     expect(getDefaultTranslationOfKeyword(['static_ipaddress', '10.0.0.5/24'])).toEqual(
       getDefaultTranslationOfKeyword(['static_ipaddress']),
     );
@@ -90,7 +90,7 @@ describe('defaultOutcomeOf', () => {
     );
   });
 
-  it('lets a checker go the way of its virtual server', () => {
+  it('gives a health check the outcome of its virtual_server, but ha_suspend its own', () => {
     const url = ['virtual_server', 'real_server', 'HTTP_GET', 'url', 'path'];
     expect(getDefaultTranslationOfKeyword(url)).toEqual(getDefaultTranslationOfKeyword(['virtual_server']));
     expect(getDefaultTranslationOfKeyword(['virtual_server', 'ha_suspend'])).not.toEqual(
@@ -98,7 +98,7 @@ describe('defaultOutcomeOf', () => {
     );
   });
 
-  it('has an answer for words that no object should know', () => {
+  it('treats JavaScript property names such as __proto__ as unknown keywords', () => {
     for (const word of ['constructor', '__proto__', '', 'toString']) {
       expect(getDefaultTranslationOfKeyword([word])).toEqual(unknown);
       expect(getDefaultTranslationOfKeyword(['SSL', word])).toEqual(getDefaultTranslationOfKeyword(['SSL']));
@@ -120,7 +120,7 @@ describe('defaultOutcomeOf', () => {
     [['bfd_instance', 'min_rx'], 'approximate', 'BFD'],
     [['global_defs', 'vrrp_priority'], 'not-needed', 'Corosync'],
     [['global_defs', 'vrrp_garp_master_repeat'], 'equivalent', 'arp_count'],
-  ] as const)('calls %j %s and says why', (path, fate, word) => {
+  ] as const)('gives %j the outcome %s, with a reason that mentions %s', (path, fate, word) => {
     expect(getDefaultTranslationOfKeyword(path).fate).toBe(fate);
     expect(getDefaultTranslationOfKeyword(path).reason).toContain(word);
   });

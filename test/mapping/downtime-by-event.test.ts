@@ -40,7 +40,7 @@ describe('the estimated downtime of each event', () => {
     expect(Math.abs(estimated.pacemakerMs - pacemakerMs)).toBeLessThan(Math.max(300, 0.3 * pacemakerMs));
   });
 
-  it('is none with Keepalived if a check has a weight, and the skew time if it has none', () => {
+  it('is 0 with Keepalived if a weighted check fails, and the skew time if an unweighted check fails', () => {
     expect(estimate(withCheck(-60)).failedWeightedCheck.keepalivedMs).toBe(0);
     expect(estimate(withCheck(0)).failedCheck.keepalivedMs).toBe(609);
   });
@@ -54,7 +54,7 @@ describe('the estimated downtime of each event', () => {
     ['a positive weight', withCheck(60), ['failback', 'failedWeightedCheck']],
     ['a weight that is too small', withCheck(-20), ['failback']],
     ['a weight and nopreempt', withCheck(-60, ['nopreempt']), []],
-  ])('is given only for the events that move VIPs: %s', (_name, instance, further) => {
+  ])('marks only the events that can move VIPs, for an instance with %s', (_name, instance, further) => {
     const events = estimate(instance);
     const moving = downtimeEvents.filter((event) => events[event].movesVips);
     expect(moving).toEqual(['stop', ...further, 'lostLink', 'death', 'splitBrainEnds']);
@@ -91,7 +91,7 @@ describe('the estimated downtime of each event', () => {
     expect(findExtraMs({ lines: ['version 3', 'advert_int 0.2'] })).toBeGreaterThan(1500);
   });
 
-  it('has no split brain to end if the cluster has a quorum device', () => {
+  it('has no VIP move at the end of a split brain if the cluster has a quorum device', () => {
     expect(estimate({}, { quorumDevice: 'qnetd' }).splitBrainEnds.movesVips).toBe(false);
   });
 

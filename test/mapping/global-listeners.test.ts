@@ -11,11 +11,11 @@ function translateWithGlobalDefs(globals: string, ...instances: InstanceOptions[
 const instanceWithoutVips = { id: 2, addresses: [] };
 
 describe.each(['notify_fifo', 'vrrp_notify_fifo'])(
-  '%s hears of an instance without an address',
+  '%s receives the state changes of an instance without VIPs',
   (keyword) => {
     it.each([
-      ['alone', [instanceWithoutVips]],
-      ['beside another instance', [{ id: 1 }, instanceWithoutVips]],
+      ['if it is the only instance', [instanceWithoutVips]],
+      ['if there is also an instance with VIPs', [{ id: 1 }, instanceWithoutVips]],
     ])('%s', (_, instances) => {
       const { plan, diagnostics } = translateWithGlobalDefs(`${keyword} /run/states`, ...instances);
       const writer = getResourceLookupTables(plan).notifiers.find(({ group }) => group === 'VI_2');
@@ -29,17 +29,14 @@ it.each([
   ['enable_traps', 'SNMP traps'],
   ['enable_dbus', 'D-Bus signals'],
   ['smtp_alert true', 'mail'],
-])(
-  'with %s nobody is told that nothing happens when an instance without an address changes',
-  (line, lost) => {
-    const { diagnostics } = translateWithGlobalDefs(line, { id: 1 }, instanceWithoutVips);
-    expect(diagnostics.find(({ code }) => code === 'KP115')?.detail).toContain(
-      `state changes of the instance by ${lost}.`,
-    );
-  },
-);
+])('with %s, the message about an instance without VIPs names the state changes sent by %s', (line, lost) => {
+  const { diagnostics } = translateWithGlobalDefs(line, { id: 1 }, instanceWithoutVips);
+  expect(diagnostics.find(({ code }) => code === 'KP115')?.detail).toContain(
+    `state changes of the instance by ${lost}.`,
+  );
+});
 
-it('an instance whose addresses are in another group is reported as missing from the FIFO', () => {
+it('an instance whose VIP belongs to another group is reported as no longer written to the FIFO', () => {
   const { diagnostics } = translateWithGlobalDefs(
     'notify_fifo /run/states',
     { id: 1 },
@@ -50,7 +47,7 @@ it('an instance whose addresses are in another group is reported as missing from
   );
 });
 
-it('the plan claims to start a reader only for the FIFO that names one', () => {
+it('the plan starts a reader only for a FIFO with a script, and has a manual step for the other FIFO', () => {
   const { plan } = translateWithGlobalDefs(
     'notify_fifo /run/all\nnotify_fifo_script /opt/reader\nvrrp_notify_fifo /run/vrrp',
     { id: 1 },
@@ -67,7 +64,7 @@ it('the plan claims to start a reader only for the FIFO that names one', () => {
   ]);
 });
 
-it('a script for a FIFO that is not configured is not said to run', () => {
+it('vrrp_notify_fifo_script without vrrp_notify_fifo has the outcome not-needed', () => {
   const { plan } = translateWithGlobalDefs('notify_fifo /run/all\nvrrp_notify_fifo_script /opt/reader', {
     id: 1,
   });

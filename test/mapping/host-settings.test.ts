@@ -26,31 +26,35 @@ describe('strict mode', () => {
     ['vrrp_strict', strict + buildInstanceWithTwoVips(''), 'vrrp_strict'],
     ['strict_mode', buildInstanceWithTwoVips('strict_mode on'), 'strict_mode'],
     ['accept in VRRP version 2', strict + buildInstanceWithTwoVips('version 2\naccept'), 'vrrp_strict'],
-    ['no_accept next to it', strict + buildInstanceWithTwoVips('no_accept'), 'vrrp_strict'],
+    ['vrrp_strict together with no_accept', strict + buildInstanceWithTwoVips('no_accept'), 'vrrp_strict'],
     [
-      'another instance that is out of it',
+      'a second instance has strict_mode off',
       strict + buildInstanceWithTwoVips('') + buildInstanceWithTwoVips('strict_mode off', 52),
       'vrrp_strict',
     ],
-  ])('keeps the host from answering: %s', (_, text, word) => {
+  ])('becomes a no-accept resource that drops packets to the VIPs: %s', (_, text, word) => {
     const { attributes, fates } = planTwoNodes(text);
     expect(attributes('no-accept')).toEqual({ addresses: '192.0.2.51 192.0.2.151' });
     expect(fates(word)).toEqual(['equivalent']);
   });
 
   it.each([
-    ['the owner', strict + buildInstanceWithTwoVips('', 51, 255), 'vrrp_strict'],
+    ['vrrp_strict with the address owner', strict + buildInstanceWithTwoVips('', 51, 255), 'vrrp_strict'],
     ['accept in VRRP version 3', strict + buildInstanceWithTwoVips('version 3\naccept'), 'vrrp_strict'],
     ['strict_mode off', strict + buildInstanceWithTwoVips('strict_mode off'), 'strict_mode'],
-    ['no instance that it counts for', strict + buildInstanceWithTwoVips('strict_mode off'), 'vrrp_strict'],
-    ['strict_mode of the owner', buildInstanceWithTwoVips('strict_mode on', 51, 255), 'strict_mode'],
-  ])('leaves nothing to be carried over: %s', (_, text, word) => {
+    [
+      'vrrp_strict if every instance turns it off',
+      strict + buildInstanceWithTwoVips('strict_mode off'),
+      'vrrp_strict',
+    ],
+    ['strict_mode in the address owner', buildInstanceWithTwoVips('strict_mode on', 51, 255), 'strict_mode'],
+  ])('is not-needed and creates no no-accept resource: %s', (_, text, word) => {
     const { attributes, fates } = planTwoNodes(text);
     expect(attributes('no-accept')).toBeUndefined();
     expect(fates(word)).toEqual(['not-needed']);
   });
 
-  it('off does not take back no_accept', () => {
+  it('turned off for an instance does not cancel its no_accept', () => {
     const { attributes, fates } = planTwoNodes(
       strict + buildInstanceWithTwoVips('strict_mode off\nno_accept'),
     );
@@ -59,8 +63,8 @@ describe('strict mode', () => {
   });
 });
 
-describe('promote_secondaries of a virtual interface', () => {
-  it.each(['use_vmac', 'use_ipvlan 192.0.2.9/24'])('counts on the one below: %s', (line) => {
+describe('promote_secondaries on an instance with a virtual interface', () => {
+  it.each(['use_vmac', 'use_ipvlan 192.0.2.9/24'])('is applied to the parent interface: %s', (line) => {
     const { attributes, fates, codes } = planTwoNodes(
       buildInstanceWithTwoVips(`${line}\npromote_secondaries`),
     );
@@ -69,7 +73,7 @@ describe('promote_secondaries of a virtual interface', () => {
     expect(codes).toContain('KP147');
   });
 
-  it('is there anyway where the interface is kept', () => {
+  it('is ignored and gets no resource with --vmac macvlan', () => {
     const { attributes, fates } = planTwoNodes(buildInstanceWithTwoVips('use_vmac\npromote_secondaries'), {
       vmac: 'macvlan',
     });
@@ -78,7 +82,7 @@ describe('promote_secondaries of a virtual interface', () => {
   });
 });
 
-it('says of a label without a text that it has none', () => {
+it('an empty VIP label is left out with a message', () => {
   const text = buildInstanceWithTwoVips('').replace('192.0.2.51/24', '192.0.2.51/24 label ""');
   const { diagnostics } = translateNodes({ lb1: text });
   const found = diagnostics.filter(({ code }) => code === 'KP308').map(({ summary }) => summary);

@@ -36,8 +36,8 @@ function simulateStartParameters(cib: string, online: string): Record<string, st
   return start?.attributes ?? {};
 }
 
-describe.skipIf(!requireTool('crm_simulate'))('an interface that the nodes call by different names', () => {
-  it('is given to IPaddr2 on each node by its own name, and nothing is lost', () => {
+describe.skipIf(!requireTool('crm_simulate'))('an interface with a different name on each node', () => {
+  it('is passed to IPaddr2 under the name of that node, with the outcome exact', () => {
     const { plan } = planNodes({
       lb1: buildConfigWithLabeledVip('eth0', 150, '7'),
       lb2: buildConfigWithLabeledVip('enp1s0f0', 100, '7'),
@@ -59,7 +59,7 @@ describe.skipIf(!requireTool('crm_simulate'))('an interface that the nodes call 
     ]);
   });
 
-  it('decides with its longest name whether the label fits', () => {
+  it('loses the VIP label if the label is too long for one of the names', () => {
     const { plan } = translateNodes({
       lb1: buildConfigWithLabeledVip('eth0', 150, 'service'),
       lb2: buildConfigWithLabeledVip('enp1s0f0', 100, 'service'),

@@ -40,7 +40,7 @@ const filterScriptDiagnostics = (translation: ReturnType<typeof translateWithTra
 const stopKeepalivedCommand = 'pidof nginx || systemctl stop keepalived';
 
 it.each([0, -2])(
-  'a check with weight %i that stops Keepalived keeps the addresses in Pacemaker',
+  'a check with weight %i that stops Keepalived gets a warning that Pacemaker will not fail over',
   (weight) => {
     const translation = translateWithTrackScript({ script: stopKeepalivedCommand, weight });
     const [found, ...others] = filterScriptDiagnostics(translation);
@@ -60,7 +60,7 @@ it.each([0, -2])(
   },
 );
 
-it('one that fails as well moves them: only their return is another, and not with nopreempt', () => {
+it('a check that stops Keepalived and exits 1 gets a warning about failback, except with nopreempt', () => {
   const script = `${stopKeepalivedCommand}; exit 1`;
   expect(filterScriptDiagnostics(translateWithTrackScript({ script }))[0]?.detail).toContain(
     'back when it succeeds again',
@@ -71,7 +71,7 @@ it('one that fails as well moves them: only their return is another, and not wit
   expect(filterScriptDiagnostics(translateWithTrackScript({ script, more: 'nopreempt' }))).toEqual([]);
 });
 
-it('a check of Keepalived itself fails everywhere, and is no service for the cluster', () => {
+it('checks and notify scripts that test or control Keepalived get warnings and become no systemd resource', () => {
   const check =
     'vrrp_script ka {\nscript "/usr/bin/killall -0 keepalived"\n}\nvrrp_track_process kp {\nprocess keepalived\n}\n';
   const tracks = 'track_script {\nka\n}\ntrack_process {\nkp\n}';
@@ -88,7 +88,7 @@ it('a check of Keepalived itself fails everywhere, and is no service for the clu
   expect(JSON.stringify(translation.plan?.resources)).not.toContain('systemd:');
 });
 
-it('a script that starts Keepalived, or only names it, is told apart', () => {
+it('a script that restarts Keepalived gets a warning, but one that only echoes such a command does not', () => {
   expect(
     listDiagnosticCodes({
       diagnostics: filterScriptDiagnostics(
@@ -111,7 +111,7 @@ ${real}
 const buildRealServer = (address: string) =>
   `real_server ${address} 3306 {\nnotify_down /usr/local/bin/leave.sh\nTCP_CHECK {\nconnect_timeout 3\n}\n}`;
 
-it('notify_down of the node’s only server may stop Keepalived, and the preflight looks into its script', () => {
+it('notify_down of the only real server is reported as possibly stopping Keepalived, and preflight scans it', () => {
   const translation = translateWithTrackScript({
     after: (node) => buildVirtualServer(buildRealServer(`10.0.0.1${node}`)),
   });

@@ -9,7 +9,7 @@ const getLateVipWarnings = (count: number, form: AddressForm = 'single') => {
   return diagnostics.filter(({ code }) => code === 'KP366');
 };
 
-it('says that the last of many addresses is up late, and where the list begins', () => {
+it('with 30 single VIP resources, but not with 5, a warning says how late the last VIP comes up', () => {
   expect(getLateVipWarnings(5)).toEqual([]);
   const [found, ...others] = getLateVipWarnings(30);
   expect(others).toEqual([]);

@@ -35,12 +35,12 @@ test.each([
     'notification_email_from',
     'sender',
   ],
-])('with %j, the loss of %s is reported', (globals, keyword, message) => {
+])('with %j, ldirectord makes %s approximate, with a warning', (globals, keyword, message) => {
   const { warnings, findOutcome } = translateMail(globals);
   expect([warnings, findOutcome(keyword)]).toEqual([[expect.stringContaining(message)], 'approximate']);
 });
 
-test('a port that only the alert for the VIPs can use is reported too', () => {
+test('an smtp_server port that ldirectord cannot use is approximate even if the VRRP alert can use it', () => {
   expect(translateMail('smtp_server 192.0.2.25 2525', 'smtp_alert').findOutcome('smtp_server')).toBe(
     'approximate',
   );

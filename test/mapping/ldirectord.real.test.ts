@@ -32,9 +32,9 @@ describe.skipIf(!ready)('the real ldirectord', () => {
   const duplicateServiceConfig = `virtual_server_group G {\n198.51.100.1 80\n198.51.100.1 81\n}\n${buildVirtualServer(buildRealServer(''))}${buildVirtualServer(buildRealServer(''), 'virtual_server group G')}`;
 
   it.each([
-    ['of a fixture', fixture],
-    ['of a service that is in a group too', duplicateServiceConfig],
-  ])('reads the file %s without a complaint', (_, text) => {
+    ['the ldirectord fixture', fixture],
+    ['a virtual service that is also in a virtual_server_group', duplicateServiceConfig],
+  ])('accepts the ldirectord.cf generated from %s', (_, text) => {
     const path = join(folder, 'fixture.cf');
     writeFileSync(path, generateLdirectordFiles(text).text);
     const { status, stdout, stderr } = spawnSync('ldirectord', [path, 'status'], { encoding: 'utf8' });
@@ -43,7 +43,7 @@ describe.skipIf(!ready)('the real ldirectord', () => {
     expect(status).toBe(3);
   });
 
-  it('asks the kernel for the services, and takes up the servers that pass their checks', async () => {
+  it('creates the IPVS services, and activates only the real servers that pass their checks', async () => {
     const check = join(folder, 'check');
     writeFileSync(check, `#!/bin/bash\n[[ $1 == yes ]]\n`);
     chmodSync(check, 0o755);

@@ -33,45 +33,45 @@ function getVirtualSectionLines(text: string): string[] {
 const listUnsupportedKeywords = (text: string) =>
   generateLdirectordFiles(text).losses.map(({ directive }) => directive.directive.words[0].value);
 
-describe('the sections of ldirectord.cf', () => {
+describe('the generated ldirectord.cf', () => {
   it.each([
-    ['a connection', buildRealServer('TCP_CHECK {\n}'), ['checktype=connect']],
+    ['TCP_CHECK', buildRealServer('TCP_CHECK {\n}'), ['checktype=connect']],
     [
-      'another port',
+      'connect_port',
       buildRealServer('TCP_CHECK {\nconnect_port 8080\n}'),
       ['checktype=connect', 'checkport=8080'],
     ],
     [
-      'a page',
+      'HTTP_GET',
       buildRealServer(buildHttpGetCheck('path /a')),
       ['checktype=negotiate', 'service=http', 'request="/a"'],
     ],
-    ['a ping', buildRealServer('PING_CHECK {\n}'), ['checktype=ping', 'checkcount=1']],
-    ['a greeting', buildRealServer('SMTP_CHECK {\n}'), ['checktype=negotiate', 'service=smtp']],
-    ['nothing', buildRealServer(''), ['checktype=on']],
+    ['PING_CHECK', buildRealServer('PING_CHECK {\n}'), ['checktype=ping', 'checkcount=1']],
+    ['SMTP_CHECK', buildRealServer('SMTP_CHECK {\n}'), ['checktype=negotiate', 'service=smtp']],
+    ['a real server without a check', buildRealServer(''), ['checktype=on']],
     [
-      'a body',
+      'a caseless regex',
       buildRealServer(buildHttpGetCheck('path /\nregex ^ok\nregex_options caseless')),
       ['receive="(?i)^ok"'],
     ],
     [
-      'no such body',
+      'regex_no_match',
       buildRealServer(buildHttpGetCheck('path /\nregex bad\nregex_no_match')),
       ['receive="\\A(?![\\s\\S]*(?:bad))"'],
     ],
     [
-      'thresholds',
+      'uthreshold and lthreshold',
       `${buildRealServer('uthreshold 9\nlthreshold 2')}`,
       ['real=198.51.100.2:80 masq 1 l:2 u:9'],
     ],
     ['a sorry server', `sorry_server 127.0.0.1 81\n${buildRealServer('')}`, ['fallback=127.0.0.1:81 masq']],
-    ['quiet servers', `inhibit_on_failure\n${buildRealServer('')}`, ['quiescent=yes']],
-  ])('have %s', (_, lines, expected) => {
+    ['inhibit_on_failure', `inhibit_on_failure\n${buildRealServer('')}`, ['quiescent=yes']],
+  ])('translates %s without loss', (_, lines, expected) => {
     expect(getVirtualSectionLines(buildVirtualServer(lines))).toEqual(expect.arrayContaining(expected));
     expect(listUnsupportedKeywords(buildVirtualServer(lines))).toEqual([]);
   });
 
-  it('count in whole seconds, and the tries of Keepalived as failures in a row', () => {
+  it('rounds times up to whole seconds, and turns retry 3 into failurecount=4', () => {
     const check = 'TCP_CHECK {\nconnect_timeout 2.5\nretry 3\ndelay_loop 1.2\n}';
     expect(getVirtualSectionLines(buildVirtualServer(buildRealServer(check)))).toEqual(
       expect.arrayContaining(['checkinterval=2', 'checktimeout=3', 'failurecount=4']),
@@ -79,24 +79,30 @@ describe('the sections of ldirectord.cf', () => {
   });
 
   it.each([
-    ['of the virtual_server', '', '', '', 'v.example'],
-    ['of the real_server before that', 'virtualhost r.example', '', '', 'r.example'],
-    ['of the check before that', 'virtualhost r.example', 'virtualhost c.example', '', 'c.example'],
+    ['the virtual_server by default', '', '', '', 'v.example'],
+    ['the real_server in preference to the virtual_server', 'virtualhost r.example', '', '', 'r.example'],
     [
-      'of the page before all',
+      'the check in preference to the real_server',
+      'virtualhost r.example',
+      'virtualhost c.example',
+      '',
+      'c.example',
+    ],
+    [
+      'the url in preference to all others',
       'virtualhost r.example',
       'virtualhost c.example',
       'virtualhost u.example',
       'u.example',
     ],
-  ])('send the Host header %s, as Keepalived does', (_, ofServer, ofCheck, ofPage, host) => {
+  ])('takes the Host header from %s, as Keepalived does', (_, ofServer, ofCheck, ofPage, host) => {
     const check = `HTTP_GET {\n${ofCheck}\nurl {\npath /\n${ofPage}\n}\n}`;
     const text = buildVirtualServer(`virtualhost v.example\n${buildRealServer(`${ofServer}\n${check}`)}`);
     expect(getVirtualSectionLines(text)).toContain(`virtualhost="${host}"`);
     expect(listUnsupportedKeywords(text)).toEqual([]);
   });
 
-  it('say where a server has a Host header of its own', () => {
+  it('loses a virtualhost that only one real server has, and records the loss', () => {
     const [plain, own] = [
       buildRealServer(buildHttpGetCheck('path /')),
       `virtualhost r.example\n${buildHttpGetCheck('path /')}`,
@@ -108,7 +114,7 @@ describe('the sections of ldirectord.cf', () => {
     expect(listUnsupportedKeywords(text)).toEqual(['HTTP_GET', 'virtualhost']);
   });
 
-  it('are one for each service of a group, and serve a firewall mark as such', () => {
+  it('has one section for each address of a virtual_server_group, and protocol=fwm for a fwmark', () => {
     const group = 'virtual_server_group G {\n198.51.100.8-10 80\nfwmark 7 inet\n}\n';
     const { text } = generateLdirectordFiles(
       group + buildVirtualServer(buildRealServer(''), 'virtual_server group G'),
@@ -127,8 +133,8 @@ describe('the sections of ldirectord.cf', () => {
       '198.51.100.1 80\n198.51.100.1 81',
       ['198.51.100.1:80', '198.51.100.1:81'],
     ],
-    ['a group with no other', '198.51.100.1 80', ['198.51.100.1:80']],
-  ])('name a service once, also if it is in %s', (_, ranges, services) => {
+    ['a group with only that service', '198.51.100.1 80', ['198.51.100.1:80']],
+  ])('lists a duplicate virtual service only once if it is also in %s', (_, ranges, services) => {
     const group = `virtual_server_group G {\n${ranges}\n}\n`;
     const text =
       buildVirtualServer(buildRealServer('')) +
@@ -146,10 +152,10 @@ describe('the sections of ldirectord.cf', () => {
       'virtual_server 198.51.100.1 80 {\nprotocol SCTP\nlb_algo rr\nlb_kind NAT\nreal_server 198.51.100.2 80 {\n}\n}',
     ],
     [
-      'another family',
+      'a real server of the other address family',
       'virtual_server 198.51.100.1 80 {\nprotocol TCP\nlb_algo rr\nlb_kind TUN\nreal_server fd00::2 80 {\n}\n}',
     ],
-  ])('are refused with %s', (_, text) => {
+  ])('refuses a virtual server with %s', (_, text) => {
     expect(generateLdirectordFiles(text).refused).toHaveLength(1);
   });
 
@@ -159,7 +165,7 @@ describe('the sections of ldirectord.cf', () => {
     ['ha_suspend', 'ha_suspend'],
     ['quorum 2\nweight 2', 'quorum'],
     ['lb_kind TUN type gre', 'lb_kind'],
-  ])('name what they cannot follow: %s', (lines, keyword) => {
+  ])('records a loss for the virtual_server lines %j', (lines, keyword) => {
     expect(
       listUnsupportedKeywords(
         buildVirtualServer(`${lines}\n${buildRealServer('')}\n${buildRealServer('', '198.51.100.3 80')}`),
@@ -177,12 +183,12 @@ describe('the sections of ldirectord.cf', () => {
     ['DNS_CHECK {\ntype SOA\nname example.com\n}', 'DNS_CHECK'],
     ['notify_up /bin/true', 'notify_up'],
     [buildHttpGetCheck('path "/a#b"'), 'path'],
-  ])('name what they cannot follow of a server: %j', (check, keyword) => {
+  ])('records a loss for the real_server lines %j', (check, keyword) => {
     expect(listUnsupportedKeywords(buildVirtualServer(buildRealServer(check)))).toContain(keyword);
   });
 });
 
-describe('the outcomes of lines', () => {
+describe('with --lvs ldirectord,', () => {
   const translateForLdirectord = (text: string) => {
     const vip = renderVrrpInstance({ addresses: ['198.51.100.1/24'] });
     const { plan, diagnostics } = translateNodes({ n1: vip + text, n2: vip + text }, { lvs: 'ldirectord' });
@@ -195,28 +201,31 @@ describe('the outcomes of lines', () => {
   const quorumFile = 'ldirectord-quorum';
 
   it.each([
-    ['a mark', buildVirtualServer(`${commands}\n${buildRealServer('')}`, 'virtual_server fwmark 8'), 0],
+    ['a fwmark', buildVirtualServer(`${commands}\n${buildRealServer('')}`, 'virtual_server fwmark 8'), 0],
     [
-      'a group of marks',
+      'a group with only a fwmark',
       `virtual_server_group G {\nfwmark 7\n}\n${buildVirtualServer(`${commands}\n${buildRealServer('')}`, 'virtual_server group G')}`,
       0,
     ],
     [
-      'a group of both',
+      'a group with an address and a fwmark',
       `virtual_server_group G {\n198.51.100.1 80\nfwmark 7\n}\n${buildVirtualServer(`${commands}\n${buildRealServer('')}`, 'virtual_server group G')}`,
       1,
     ],
-  ])('do not promise commands for %s', (_, text, expectedCount) => {
-    const { plan, fatesBelow } = translateForLdirectord(text);
-    expect(fatesBelow('quorum_up')).toEqual(['approximate']);
-    expect(fatesBelow('quorum_down')).toEqual(['approximate']);
-    const own = plan.files.filter(({ node }) => node === 'n1');
-    const cf = own.find(({ path }) => path.endsWith('.cf'))?.content ?? '';
-    expect(cf.match(/fallbackcommand/g) ?? []).toHaveLength(expectedCount);
-    expect(own.filter(({ path }) => path.endsWith(quorumFile))).toHaveLength(expectedCount);
-  });
+  ])(
+    'quorum_up and quorum_down are approximate for %s, and run only for address services',
+    (_, text, expectedCount) => {
+      const { plan, fatesBelow } = translateForLdirectord(text);
+      expect(fatesBelow('quorum_up')).toEqual(['approximate']);
+      expect(fatesBelow('quorum_down')).toEqual(['approximate']);
+      const own = plan.files.filter(({ node }) => node === 'n1');
+      const cf = own.find(({ path }) => path.endsWith('.cf'))?.content ?? '';
+      expect(cf.match(/fallbackcommand/g) ?? []).toHaveLength(expectedCount);
+      expect(own.filter(({ path }) => path.endsWith(quorumFile))).toHaveLength(expectedCount);
+    },
+  );
 
-  it('are those of the check that is dropped', () => {
+  it('every line is approximate if real servers mix SSL_GET and MISC_CHECK', () => {
     const tls = `SSL_GET {\nurl {\npath /a\ndigest 0123456789abcdef0123456789abcdef\nstatus_code 200\nregex ok\n}\nvirtualhost w.x\nconnect_ip 198.51.100.7\nenable_sni\n}`;
     const misc = 'MISC_CHECK {\nmisc_path /bin/true\nuser nobody\n}';
     const { fatesBelow } = translateForLdirectord(
@@ -226,7 +235,7 @@ describe('the outcomes of lines', () => {
     expect(fatesBelow('MISC_CHECK')).toEqual(['approximate']);
   });
 
-  it('are of the server that had no check next to others that have one, and of no connection that is tried anyway', () => {
+  it('among mixed checks, TCP_CHECK is equivalent, but MISC_CHECK and an unchecked server are approximate', () => {
     const misc = buildRealServer('MISC_CHECK {\nmisc_path /bin/true\n}');
     const { fatesBelow } = translateForLdirectord(
       buildVirtualServer(
@@ -242,7 +251,7 @@ describe('the outcomes of lines', () => {
     expect(fatesBelow('MISC_CHECK')).toEqual(['approximate']);
   });
 
-  it('are manual for the certificate of checks, and not needed where no check has it', () => {
+  it('the SSL block is manual if an SSL_GET uses it, and otherwise not-needed', () => {
     const certificate = 'SSL {\npassword geheim\nca /etc/ca\ncertificate /etc/cert\nkey /etc/key\n}\n';
     const tls = translateForLdirectord(
       certificate + buildVirtualServer(buildRealServer('SSL_GET {\nurl {\npath /\n}\n}')),
@@ -256,7 +265,7 @@ describe('the outcomes of lines', () => {
   });
 });
 
-describe('the scripts for commands', () => {
+describe('the check and quorum scripts generated for ldirectord', () => {
   const folder = mkdtempSync(join(tmpdir(), 'kp2pcm-ldirectord-'));
   afterAll(() => rmSync(folder, { recursive: true, force: true }));
   const [base] = parseKeepalivedConf(
@@ -298,7 +307,7 @@ describe('the scripts for commands', () => {
     { maxLength: 40 },
   );
 
-  it('hand a command its words unchanged, whatever they are', () => {
+  it('pass arbitrary arguments to the command unchanged', () => {
     if (!base) throw new Error('no virtual server');
     fc.assert(
       fc.property(words, (commandArguments) => {
@@ -323,7 +332,7 @@ describe('the scripts for commands', () => {
     );
   });
 
-  it('fail for a server that they do not know, and pass over a service without commands', () => {
+  it('fail for an unknown real server, and succeed even if quorum_up fails', () => {
     if (!base) throw new Error('no virtual server');
     const quorumUp = { argv: ['/bin/false'], from: base.directive };
     const files = buildLdirectordFiles([{ ...base, quorumUp }], []);

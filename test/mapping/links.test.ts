@@ -28,7 +28,7 @@ const secondOfOther = { source: '192.168.0.2', peers: ['192.168.0.1'] };
 const oneToTen = Array.from({ length: 10 }, (_, index) => index + 1);
 
 const pairs: Readonly<Record<string, readonly [string, string, readonly (readonly string[])[], number]>> = {
-  'in another order on the other node': [
+  'the nodes list their instances in a different order': [
     buildUnicastInstance(1, first) + buildUnicastInstance(2, second),
     buildUnicastInstance(2, secondOfOther) + buildUnicastInstance(1, firstOfOther),
     [
@@ -37,7 +37,7 @@ const pairs: Readonly<Record<string, readonly [string, string, readonly (readonl
     ],
     0,
   ],
-  'where one does not say its own, but the other knows it': [
+  'one source address is known only as a peer of the other node': [
     buildUnicastInstance(1, first) + buildUnicastInstance(2, second),
     buildUnicastInstance(2, secondOfOther) + buildUnicastInstance(1, { peers: ['10.0.0.1'] }),
     [
@@ -46,7 +46,7 @@ const pairs: Readonly<Record<string, readonly [string, string, readonly (readonl
     ],
     0,
   ],
-  'of both families': [
+  'one network is IPv4 and the other IPv6': [
     buildUnicastInstance(1, first) + buildUnicastInstance(2, { source: 'fd00::1', peers: ['fd00::2'] }),
     buildUnicastInstance(2, { source: 'fd00::2', peers: ['fd00::1'] }) +
       buildUnicastInstance(1, firstOfOther),
@@ -56,32 +56,32 @@ const pairs: Readonly<Record<string, readonly [string, string, readonly (readonl
     ],
     0,
   ],
-  'of which only one is known of both nodes': [
+  'only one of two networks has addresses for both nodes': [
     buildUnicastInstance(1, first) + buildUnicastInstance(2, { source: '192.168.0.1' }),
     buildUnicastInstance(1, firstOfOther) + buildUnicastInstance(2, {}),
     [['10.0.0.1'], ['10.0.0.2']],
     1,
   ],
-  'that neither node says of itself, but each of the other': [
+  'the nodes have unicast_peer but no unicast_src_ip': [
     buildUnicastInstance(1, { peers: ['10.0.0.2'] }),
     buildUnicastInstance(1, { peers: ['10.0.0.1'] }),
     [['10.0.0.1'], ['10.0.0.2']],
     0,
   ],
-  'that are the same on both nodes': [
+  'both nodes have the same source address (no link)': [
     buildUnicastInstance(1, { source: '10.0.0.1' }),
     buildUnicastInstance(1, { source: '10.0.0.1' }).replace('100', '90'),
     [[], []],
     // Expect no KP365 warning, because a different diagnostic reports that both nodes have the same address.
     0,
   ],
-  'of which one moves': [
+  'one source address is a VIP (no link)': [
     buildUnicastInstance(1, { source: '10.0.0.1' }),
     buildUnicastInstance(1, { source: '203.0.113.1' }),
     [[], []],
     1,
   ],
-  'of ten networks': [
+  'there are ten networks (eight links)': [
     oneToTen.map((id) => buildUnicastInstance(id, { source: `10.0.${id}.1` })).join(''),
     oneToTen.map((id) => buildUnicastInstance(id, { source: `10.0.${id}.2` })).join(''),
     [1, 2].map((node) => oneToTen.slice(0, 8).map((id) => `10.0.${id}.${node}`)),
@@ -98,9 +98,9 @@ function getCorosyncAddresses(texts: Readonly<Record<string, string>>) {
   return translateNodes(texts).plan?.nodes.map(({ addresses }) => addresses);
 }
 
-describe('the addresses of Corosync’s links', () => {
+describe('Corosync link addresses', () => {
   it.each(Object.entries(pairs))(
-    'are of one network each: %s',
+    'are derived from the unicast settings, one link per network, if %s',
     (_, [lb1, lb2, expectedAddresses, warningCount]) => {
       const { nodes, diagnostics } = translateCorosyncLinks(lb1, lb2);
       expect(nodes).toEqual(expectedAddresses);
@@ -108,7 +108,7 @@ describe('the addresses of Corosync’s links', () => {
     },
   );
 
-  it('are never of a node that is gone: a node without an instance gets none of its peers', () => {
+  it('never include a unicast peer that is not one of the nodes', () => {
     const buildInstanceForNode = (id: number, node: number, others: readonly number[]) =>
       buildUnicastInstance(id, {
         source: `10.${id}.0.${node}`,
@@ -121,7 +121,7 @@ describe('the addresses of Corosync’s links', () => {
     expect(getCorosyncAddresses({ n1, n3 })).toEqual([['10.1.0.1'], ['10.1.0.3']]);
   });
 
-  it('are of all nodes or of none: a name next to them may be of the other family', () => {
+  it('are not used at all, with warnings, if no network includes every node', () => {
     const buildIpv6Instance = (own: number, other: number) =>
       buildUnicastInstance(1, { source: `fd00::${own}`, peers: [`fd00::${other}`] });
     const buildIpv4Instance = (own: number, other: number) =>
@@ -137,7 +137,7 @@ describe('the addresses of Corosync’s links', () => {
     expect(plan?.commands.flatMap(({ argv }) => argv).filter((word) => word.startsWith('addr='))).toEqual([]);
   });
 
-  it('go by names where kp2pcm.yaml has those of some nodes only, in each form', () => {
+  it('are left out of the pcs commands and ha_cluster.yml if kp2pcm.yaml gives them for only one node', () => {
     const companion = parseKp2pcmYaml('nodes:\n  lb1:\n    addresses: [10.0.0.1]\n');
     const { plan, diagnostics } = planNodes(
       { lb1: buildUnicastInstance(1, {}), lb2: buildUnicastInstance(1, {}) },
@@ -150,7 +150,7 @@ describe('the addresses of Corosync’s links', () => {
     );
   });
 
-  it('of one file are one for each of its networks', () => {
+  it('are derived for both nodes from a single file, one link per unicast network', () => {
     const { plan } = translateSingleFile(buildUnicastInstance(1, first) + buildUnicastInstance(2, second));
     expect(plan?.nodes.map(({ addresses }) => addresses)).toEqual([
       ['10.0.0.1', '192.168.0.1'],
@@ -183,7 +183,7 @@ describe('the addresses of Corosync’s links', () => {
     ['KP462', 'localhost', '10.0.0.2', 'localhost refers to the local host on every node'],
     ['KP463', '203.0.113.1', '10.0.0.2', '203.0.113.1 is a VIP'],
     ['KP464', '10.7.0.2', '10.0.0.2', '10.7.0.2 is given for lb1, but lb2 sends its adverts from it'],
-  ])('are checked in kp2pcm.yaml: %s, %s and %s', (code, lb1, lb2, summary) => {
+  ])('in kp2pcm.yaml cause %s if lb1 has [%s] and lb2 has [%s]', (code, lb1, lb2, summary) => {
     const companion = parseKp2pcmYaml(
       `nodes:\n  lb1:\n    addresses: [${lb1}]\n  lb2:\n    addresses: [${lb2}]\n`,
     );

@@ -7,7 +7,7 @@ import { requireTool } from '../require-tool.ts';
 import { findElementsByName, parseXml } from '../xml.ts';
 
 it.skipIf(!['pcs', 'cibadmin'].every(requireTool))(
-  'recipients of mail are kept by the tools or not as the reasons say',
+  'pcs stores alert recipients unchanged, except for one with an apostrophe or with & and an umlaut',
   () => {
     const folder = mkdtempSync(join(tmpdir(), 'kp2pcm-recipients-'));
     const file = join(folder, 'cib.xml');
@@ -34,5 +34,4 @@ it.skipIf(!['pcs', 'cibadmin'].every(requireTool))(
     expect(["o'brien@x.com", 'kä&se@x.com'].filter(canPcsStoreRecipient)).toEqual([]);
     rmSync(folder, { recursive: true, force: true });
   },
-  60_000,
 );

@@ -36,9 +36,9 @@ function listMailOutcomes({ fates }: Plan): string[] {
     .map(({ file, path, fate }) => `${file.replace('.conf', '')} ${path.split(/ ?[/>] ?/).at(-1)}: ${fate}`);
 }
 
-describe('recipients of mail', () => {
+describe('a notification_email recipient', () => {
   it.each(["o'brien@x.com", 'müller@x.com', 'a@x.com;b@y', '"Ops <ops@x.com>"'])(
-    'are not said to be kept where the only one, %s, cannot be',
+    'that is unsupported and the only one gives no alert and manual outcomes: %s',
     (address) => {
       const { plan, codes } = translateMailSettings({ to: [address] }, { to: [address] });
       expect(plan.alerts).toEqual([]);
@@ -53,7 +53,7 @@ describe('recipients of mail', () => {
     ['"Ops Team <ops@x.com>"', 'not a single plain address'],
     ['a@x.com,b@x.com', 'not a single plain address'],
     ['käse@x.com', 'not a single plain address'],
-  ])('are left out for what is so: %s', (address, why) => {
+  ])('is left out with the right reason: %s (%s)', (address, why) => {
     const { plan } = translateMailSettings({ to: [address] }, { to: [address] });
     const { diagnostics } = translateNodes({
       n1: buildConfigWithMail({ to: [address] }),
@@ -66,7 +66,7 @@ describe('recipients of mail', () => {
     expect(reasons.join()).toContain(why);
   });
 
-  it('have each an outcome of its own', () => {
+  it('has its own outcome, so that an unsupported one does not drop the others', () => {
     const to = ['ops@x.com', "o'brien@x.com"];
     const { plan, codes } = translateMailSettings({ to }, { to });
     expect(plan.alerts[0]?.recipients.map(({ value }) => value)).toEqual(['ops@x.com']);
@@ -76,14 +76,14 @@ describe('recipients of mail', () => {
     expect(fates.map(({ fate }) => fate)).toEqual([...ofNode, ...ofNode]);
   });
 
-  it('are those of each node', () => {
+  it('gets mail only from the nodes that list it', () => {
     const { plan } = translateMailSettings({ to: ['a@x.com', 'b@x.com'] }, { to: ['b@x.com', 'c@x.com'] });
     expect(plan.alerts[0]?.options['spared']).toBe('n1 c@x.com n2 a@x.com');
   });
 });
 
-describe('what differs between nodes', () => {
-  it('is in the alert under the names of the nodes', () => {
+describe('a mail setting that differs between nodes', () => {
+  it('is stored per node in the options of the alert', () => {
     const { plan, codes } = translateMailSettings(
       { globals: 'notification_email_from ka@lb1.x\nsmtp_helo_name lb1.x\nno_email_faults' },
       { globals: 'notification_email_from ka@lb2.x\nsmtp_server 192.0.2.26 2525' },
@@ -102,12 +102,12 @@ describe('what differs between nodes', () => {
     expect(codes).not.toContain('KP333');
   });
 
-  it('is silence, where a node asks for no mail', () => {
+  it('silences the alert on a node without smtp_alert', () => {
     const { plan } = translateMailSettings({}, { alert: '' });
     expect(plan.alerts[0]?.options['silent']).toBe('n2 INSTANCE VI_1');
   });
 
-  it('is lost on a node without a sure name, and said to be', () => {
+  it('is reported as lost if the node name is only assumed', () => {
     const translation = translateSingleFile(buildConfigWithMail({ globals: 'router_id other' }));
     expect(listDiagnosticCodes(translation)).toContain('KP333');
     const fates = translation.plan?.fates.filter(({ path }) => path.endsWith('router_id'));
@@ -115,7 +115,7 @@ describe('what differs between nodes', () => {
   });
 });
 
-it('sends none about an instance without addresses, and says so', () => {
+it('smtp_alert of an instance without VIPs creates no alert, and is reported as manual', () => {
   const bare = renderVrrpInstance({ id: 2, lines: 'smtp_alert', addresses: [] });
   const { plan, codes } = translateMailSettings(
     { alert: '', globals: `}\n${bare}global_defs {` },
@@ -133,10 +133,13 @@ it.each([
   ['smtp_alert false', 'smtp_alert true', ['ops@x.com'], 'Every instance has smtp_alert off'],
   ['smtp_alert false', '', ['ops@x.com'], 'No instance has smtp_alert'],
   ['smtp_alert', '', [], 'has no recipient'],
-])('is not sent with %s in the instance and "%s" before: %j', (alert, globals, to, reason) => {
-  const { plan } = translateMailSettings({ alert, globals, to }, { alert, globals, to });
-  expect(plan.alerts).toEqual([]);
-  const words = plan.fates.filter(({ path }) => path.includes('notification_email'));
-  expect(words.length).toBeGreaterThan(0);
-  for (const fate of words) expect(fate.reason).toContain(reason);
-});
+])(
+  'no mail alert is created for "%s" in the instance, "%s" in global_defs and the recipients %j',
+  (alert, globals, to, reason) => {
+    const { plan } = translateMailSettings({ alert, globals, to }, { alert, globals, to });
+    expect(plan.alerts).toEqual([]);
+    const words = plan.fates.filter(({ path }) => path.includes('notification_email'));
+    expect(words.length).toBeGreaterThan(0);
+    for (const fate of words) expect(fate.reason).toContain(reason);
+  },
+);

@@ -19,8 +19,8 @@ const listLiveMigratingIds = ({ resources }: Plan) =>
 const listGroupMembers = ({ resources }: Plan) =>
   resources.flatMap((resource) => (resource.kind === 'group' ? [resource.members] : []));
 
-describe('the addresses of an instance', () => {
-  it('are in a group of its name, monitored, and migrate', () => {
+describe('in the fast profile, the VIPs of an instance', () => {
+  it('become one monitored, live-migrating resource in a group named after the instance', () => {
     const { plan } = planFastProfile(renderVrrpPair({ addresses: ['10.0.0.5/24', '10.0.0.6'] }));
     expect(listVipResources(plan)).toMatchObject([
       {
@@ -34,7 +34,7 @@ describe('the addresses of an instance', () => {
     );
   });
 
-  it('share one resource, however many they are, on whatever interface and with a label', () => {
+  it('share one resource, even with different interfaces and labels', () => {
     const many = Array.from({ length: 30 }, (_, index) => `10.0.0.${index + 10}/24`);
     const addresses = ['10.0.0.5/24 label eth0:web', ...many, '10.9.0.1/16 dev eth1'];
     const { plan } = planFastProfile(renderVrrpPair({ addresses }));
@@ -51,7 +51,7 @@ describe('the addresses of an instance', () => {
     );
   });
 
-  it('have a resource of the same agent each where they have other options', () => {
+  it('each get their own ocf:kp2pcm:vip resource if they have special options', () => {
     const entries: Record<string, [fate: string, own: Record<string, string>, left?: string]> = {
       '10.0.0.2/24 scope global noprefixroute': ['exact', { noprefixroute: 'true' }, 'scope'],
       '10.0.0.3/24 scope 253': ['exact', { scope: 'link' }],
@@ -84,7 +84,7 @@ describe('the addresses of an instance', () => {
     expect(plan.files.map(({ path }) => path.split('/').at(-1))).toEqual(['vip', 'track', 'watcher.py']);
   });
 
-  it('share one for each way of announcing them', () => {
+  it('get a separate resource if another member of the sync group has different GARP settings', () => {
     const instances = [1, 2, 3].map((id) =>
       renderVrrpInstance({ id, ...(id === 2 && { lines: 'garp_master_repeat 9' }) }),
     );
@@ -97,7 +97,7 @@ describe('the addresses of an instance', () => {
   });
 });
 
-describe('what migrates', () => {
+describe('live migration (allow-migrate) in the fast profile', () => {
   const routes = ['virtual_routes {', '10.1.0.0/16 via 192.0.2.9 dev eth0', '}'];
   const buildExcludedVipsBlock = (...entries: readonly string[]) => [
     'virtual_ipaddress_excluded {',
@@ -105,7 +105,7 @@ describe('what migrates', () => {
     '}',
   ];
 
-  it('is each address, with the routes behind them', () => {
+  it('is enabled for every VIP and for the routes after them', () => {
     const { plan } = planFastProfile(
       renderVrrpPair({
         lines: [...buildExcludedVipsBlock('fd00::1/64', '10.0.0.3/24 scope link'), ...routes],
@@ -118,7 +118,7 @@ describe('what migrates', () => {
     expect(listLiveMigratingIds(plan)).toEqual(listGroupMembers(plan).flat());
   });
 
-  it('is no address for which the kernel would look on the old node, and nothing behind it', () => {
+  it('is disabled for an IPv6 VIP with duplicate address detection, and for all later group members', () => {
     const lines = [
       ...buildExcludedVipsBlock('10.0.0.3/24 scope link', 'fd00::1/64 -nodad', '10.0.0.4/24 scope link'),
       ...routes,
@@ -130,13 +130,13 @@ describe('what migrates', () => {
     expect(listLiveMigratingIds(plan)).toEqual(['ip-VI_1', 'vip-10.0.0.3']);
   });
 
-  it('is an interface with a virtual MAC address, with the addresses on it', () => {
+  it('is enabled for a macvlan interface and its VIPs', () => {
     const { plan } = planFastProfile(renderVrrpPair({ lines: 'use_vmac' }), { vmac: 'macvlan' });
     expect(listGroupMembers(plan)).toEqual([['vmac-vrrp.1', 'ip-VI_1']]);
     expect(listLiveMigratingIds(plan)).toEqual(['vmac-vrrp.1', 'ip-VI_1']);
   });
 
-  it('is no service, nor what runs behind it', () => {
+  it('is disabled for a service and for all later group members', () => {
     const lines = [
       'notify_master "systemctl start squid"',
       'notify_backup "systemctl stop squid"',
@@ -149,14 +149,14 @@ describe('what migrates', () => {
     expect(listLiveMigratingIds(plan)).toContain('ip-VI_1');
   });
 
-  it('is nothing where the addresses follow a resource of the cluster', () => {
+  it('is disabled if the instance follows another cluster resource', () => {
     const companion = parseKp2pcmYaml('instances:\n  VI_1:\n    follows: db-clone\n');
     const { plan } = planFastProfile(renderVrrpPair({ lines: routes }), { companion });
     expect(listGroupMembers(plan).flat()).toContain('ip-VI_1');
     expect(listLiveMigratingIds(plan)).toEqual([]);
   });
 
-  it.each(['single', 'list'] as const)('is nothing with --addresses %s', (addresses) => {
+  it.each(['single', 'list'] as const)('is disabled with --addresses %s', (addresses) => {
     const { plan } = planFastProfile(renderVrrpPair({ lines: routes }), { addresses });
     expect(plan.resources.find(({ id }) => id === 'route-10.1.0.0-16')).toMatchObject({
       agent: 'ocf:heartbeat:Route',

@@ -57,28 +57,31 @@ function runProbe({ id, agent }: Primitive, parameters: Record<string, string | 
 
 const notRunning = 7;
 
-describe.skipIf(!ready)('where nodes have different interface names, a node without a rule', () => {
-  it.each<[string, InstanceOptions, TranslateOptions]>([
-    ['IPaddr2', { addresses: ['192.0.2.1/24'] }, { agents: 'standard' }],
-    ['IPaddr2 with a link-local address', { addresses: ['fe80::1/64'] }, { agents: 'standard' }],
-    ['a list of VIPs', { addresses: ['192.0.2.1/24', '192.0.2.2/24'] }, { agents: 'fast' }],
-    ['a VIP with a peer', { addresses: ['192.0.2.1 peer 192.0.2.9'] }, { agents: 'standard' }],
-    ['a virtual MAC address', { lines: 'use_vmac' }, { agents: 'standard', vmac: 'macvlan' }],
-  ])('finds the resource stopped: %s', (_, instance, options) => {
-    const lb1 = renderVrrpInstance({ ...instance, interface: 'bond0', priority: 150 });
-    const lb2 = renderVrrpInstance({ ...instance, interface: 'enp2s0' });
-    const { plan } = planNodes({ lb1, lb2, spare: 'global_defs {\nrouter_id spare\n}\n' }, options);
-    const perNodeResources = getResourceLookupTables(plan).primitives.filter(
-      ({ attributesOnNodes }) => attributesOnNodes,
-    );
-    expect(perNodeResources).toHaveLength(1);
-    const [onSpare, onLb2] = [simulateProbeParameters(plan, 'spare'), simulateProbeParameters(plan, 'lb2')];
-    for (const resource of perNodeResources) {
-      const parameters = onSpare.get(resource.id) ?? {};
-      expect(runProbe(resource, parameters)).toBe(notRunning);
-      // Check that lb2 gets its own interface name from its rule, not the default value.
-      expect(Object.values(onLb2.get(resource.id) ?? {})).toContain('enp2s0');
-      if (resource.agent.startsWith('ocf:kp2pcm:')) expect(Object.values(parameters)).toContain('bond0');
-    }
-  });
-});
+describe.skipIf(!ready)(
+  'if interface names differ between nodes, a probe on a node outside the instance',
+  () => {
+    it.each<[string, InstanceOptions, TranslateOptions]>([
+      ['IPaddr2', { addresses: ['192.0.2.1/24'] }, { agents: 'standard' }],
+      ['IPaddr2 with a link-local address', { addresses: ['fe80::1/64'] }, { agents: 'standard' }],
+      ['a list of VIPs', { addresses: ['192.0.2.1/24', '192.0.2.2/24'] }, { agents: 'fast' }],
+      ['a VIP with a peer', { addresses: ['192.0.2.1 peer 192.0.2.9'] }, { agents: 'standard' }],
+      ['a virtual MAC address', { lines: 'use_vmac' }, { agents: 'standard', vmac: 'macvlan' }],
+    ])('returns OCF_NOT_RUNNING for %s', (_, instance, options) => {
+      const lb1 = renderVrrpInstance({ ...instance, interface: 'bond0', priority: 150 });
+      const lb2 = renderVrrpInstance({ ...instance, interface: 'enp2s0' });
+      const { plan } = planNodes({ lb1, lb2, spare: 'global_defs {\nrouter_id spare\n}\n' }, options);
+      const perNodeResources = getResourceLookupTables(plan).primitives.filter(
+        ({ attributesOnNodes }) => attributesOnNodes,
+      );
+      expect(perNodeResources).toHaveLength(1);
+      const [onSpare, onLb2] = [simulateProbeParameters(plan, 'spare'), simulateProbeParameters(plan, 'lb2')];
+      for (const resource of perNodeResources) {
+        const parameters = onSpare.get(resource.id) ?? {};
+        expect(runProbe(resource, parameters)).toBe(notRunning);
+        // Check that lb2 gets its own interface name from its rule, not the default value.
+        expect(Object.values(onLb2.get(resource.id) ?? {})).toContain('enp2s0');
+        if (resource.agent.startsWith('ocf:kp2pcm:')) expect(Object.values(parameters)).toContain('bond0');
+      }
+    });
+  },
+);

@@ -29,27 +29,30 @@ describe.skipIf(!requireTool('crm_simulate')).each(agentProfiles)('the %s profil
   const { plan } = planNodes(pair, { agents });
   const vip = plan.instances[0]?.addresses[0]?.resource;
 
-  it.each(Object.entries(moves))('lets the old node go before notify_master at %s', (_, prepare) => {
-    const cluster = new SimulatedCluster(plan, healthy);
-    const [from, to] = prepare(cluster);
-    const { waitsFor, summary } = cluster.runTransition();
-    const release = `release-VI_1_stop_0 ${from}`;
-    const arrival = `${vip}_${agents === 'fast' ? 'migrate_from' : 'start'}_0 ${to}`;
-    expect(summary).toContain(`${agents === 'fast' ? 'Migrate' : 'Move'} ${vip} ( ${from} -> ${to} )`);
-    expect({
-      releaseWaitsForVip: waitsFor(release, `${vip}_stop_0 ${from}`),
-      masterWaitsForRelease: waitsFor(`master-VI_1_start_0 ${to}`, release),
-      masterWaitsForVip: waitsFor(`master-VI_1_start_0 ${to}`, arrival),
-      vipWaitsForRelease: waitsFor(arrival, release),
-    }).toEqual({
-      releaseWaitsForVip: true,
-      masterWaitsForRelease: true,
-      masterWaitsForVip: true,
-      vipWaitsForRelease: false,
-    });
-  });
+  it.each(Object.entries(moves))(
+    'lets the old node go before notify_master runs on the new one, without delaying the VIP: %s',
+    (_, prepare) => {
+      const cluster = new SimulatedCluster(plan, healthy);
+      const [from, to] = prepare(cluster);
+      const { waitsFor, summary } = cluster.runTransition();
+      const release = `release-VI_1_stop_0 ${from}`;
+      const arrival = `${vip}_${agents === 'fast' ? 'migrate_from' : 'start'}_0 ${to}`;
+      expect(summary).toContain(`${agents === 'fast' ? 'Migrate' : 'Move'} ${vip} ( ${from} -> ${to} )`);
+      expect({
+        releaseWaitsForVip: waitsFor(release, `${vip}_stop_0 ${from}`),
+        masterWaitsForRelease: waitsFor(`master-VI_1_start_0 ${to}`, release),
+        masterWaitsForVip: waitsFor(`master-VI_1_start_0 ${to}`, arrival),
+        vipWaitsForRelease: waitsFor(arrival, release),
+      }).toEqual({
+        releaseWaitsForVip: true,
+        masterWaitsForRelease: true,
+        masterWaitsForVip: true,
+        vipWaitsForRelease: false,
+      });
+    },
+  );
 
-  it('keeps the group running if the resource that waits for the scripts cannot run', () => {
+  it('keeps the group running if its release-VI_1 helper resource is banned from all nodes', () => {
     const ban = '<rsc_location id="ban" rsc="release-VI_1" score="-INFINITY" node="NODE"/>';
     const cluster = new SimulatedCluster(plan, healthy);
     for (const node of ['lb1', 'lb2'])

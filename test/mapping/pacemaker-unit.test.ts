@@ -16,8 +16,8 @@ function generatePacemakerDropIn(globals: string): { readonly lines: string[]; r
   return { lines: file?.content.trimEnd().split('\n') ?? [], fates: fates.map(({ fate }) => fate) };
 }
 
-describe("what pacemaker's unit does at its start", () => {
-  it('waits as long as Keepalived kept out of elections, after the script', () => {
+describe('the systemd drop-in for pacemaker.service', () => {
+  it('runs startup_script and then sleeps for vrrp_startup_delay', () => {
     expect(
       generatePacemakerDropIn(
         ' startup_script "/usr/local/bin/before a"\n startup_script_timeout 5\n vrrp_startup_delay 40.5',
@@ -34,17 +34,17 @@ describe("what pacemaker's unit does at its start", () => {
     });
   });
 
-  it('is one file where all nodes say the same', () => {
+  it('is one shared file if all nodes have the same settings', () => {
     const { plan } = translateNodes(renderVrrpPair({ before: 'global_defs {\nvrrp_startup_delay 5\n}\n' }));
     const files = plan?.files.filter(({ path }) => path.includes('pacemaker.service.d')) ?? [];
     expect(files.map(({ node }) => node)).toEqual([undefined]);
   });
 
-  it('needs nothing where nothing is waited for', () => {
+  it('is not created for vrrp_startup_delay 0', () => {
     expect(generatePacemakerDropIn(' vrrp_startup_delay 0')).toMatchObject({ lines: [] });
   });
 
-  it('counts from the boot where that is meant', () => {
+  it('subtracts the uptime from vrrp_delay_after_boot', () => {
     const folder = mkdtempSync(join(tmpdir(), 'kp2pcm-unit-'));
     const uptime = join(folder, 'uptime');
     writeFileSync(uptime, '100.25 300.10\n');

@@ -25,7 +25,7 @@ describe('the cluster', () => {
     );
   });
 
-  it('has no fencing, and says so', () => {
+  it('has stonith-enabled=false by default, with a message', () => {
     const { plan, diagnostics } = translateNodes({
       lb1: renderVrrpInstance({}),
       lb2: renderVrrpInstance({ priority: 90 }),
@@ -43,7 +43,7 @@ describe('the cluster', () => {
     ['advert_int 10', 10_000, 100, 12_500],
     ['', 1000, 254, 1250],
   ])(
-    'with %j (%i ms) and a backup of priority %i has the token %i: a pause of 2.5 adverts moves nothing, a death takes no longer in the fast profile',
+    'with %j (%i ms) and a BACKUP priority of %i has a %i ms token, which tolerates a pause of 2.5 adverts and fails over no slower than Keepalived in the fast profile',
     (line, advertIntervalMs, priority, tokenMs) => {
       const buildInstanceWithPriority = (own: number) => renderVrrpInstance({ lines: line, priority: own });
       const texts = {

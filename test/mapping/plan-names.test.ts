@@ -6,7 +6,7 @@ const globals =
 const buildInstanceBlock = (name: string, id: number, priority: number) =>
   `vrrp_instance ${name} {\ninterface ens3\nvirtual_router_id ${id}\npriority ${priority}\ngarp_master_delay 10\nvirtual_ipaddress {\n198.51.100.${id}/24\n}\n}\n`;
 
-it('commands of the report name resources and interfaces of the plan', () => {
+it('commands in the outcome texts use the resources and interfaces of the plan, not example names', () => {
   const buildVmacInstance = (priority: number) =>
     buildInstanceBlock('B', 12, priority).replace('{', '{\nuse_vmac\ngarp_extra_if 10');
   const nodes = {
@@ -23,7 +23,7 @@ it('commands of the report name resources and interfaces of the plan', () => {
   expect(texts).not.toMatch(/eth0|192\.0\.2|VI_1/);
 });
 
-it('a service is to be installed only where its group can run', () => {
+it('the manual step to install a service names only the nodes where its group can run', () => {
   const at = { file: 'kp2pcm.yaml', line: 1, column: 1, endLine: 1, endColumn: 2 };
   const addSourceLocation = (value: string) => ({ value, at });
   const { plan } = translateNodes(

@@ -8,7 +8,7 @@ import {
   planTwoNodes,
 } from './plan-queries.ts';
 
-describe('weights', () => {
+describe('tracking:', () => {
   it.each([
     ['weight -60', 'VI_1 -60 if kp_check_chk eq 1'],
     ['weight 20', 'VI_1 20 if kp_check_chk eq 0'],
@@ -16,7 +16,7 @@ describe('weights', () => {
     ['weight -60 reverse', 'VI_1 60 if kp_check_chk eq 1'],
     ['weight 20 reverse', 'VI_1 -20 if kp_check_chk eq 0'],
     ['weight 0 reverse', 'VI_1 -INFINITY if kp_check_chk eq 0'],
-  ])('%s of a script', (weight, expected) => {
+  ])('a script with %s gives a track resource and the location rule "%s"', (weight, expected) => {
     const before = `vrrp_script chk {\nscript "/bin/chk -x 'a b'"\ninterval 2\ntimeout 3\nrise 2\nfall 3\nuser nobody\n${weight}\n}\n`;
     const plan = planTwoNodes({ before, lines: 'track_script {\nchk\n}' });
     expect(formatConstraints(plan.constraints)).toContain(expected);
@@ -40,14 +40,14 @@ describe('weights', () => {
     ['eth1', 'VI_1 -INFINITY if kp_interface_eth1 eq 1'],
     ['eth1 weight -10', 'VI_1 -10 if kp_interface_eth1 eq 1'],
     ['eth1 weight 10', 'VI_1 10 if kp_interface_eth1 eq 0'],
-  ])('of an interface in the fast profile: %s', (entry, expected) => {
+  ])('track_interface "%s" in the fast profile gives the location rule "%s"', (entry, expected) => {
     const plan = planTwoNodes({ lines: `track_interface {\n${entry}\n}` }, { agents: 'fast' });
     expect(formatConstraints(plan.constraints)).toEqual(
       expect.arrayContaining([expected, 'VI_1 -INFINITY if kp_interface_eth0 eq 1']),
     );
   });
 
-  it('on one node only count there only', () => {
+  it('a script that only one node tracks runs and changes the score only there', () => {
     const before = 'vrrp_script chk {\nscript /bin/chk\nweight -5\n}\n';
     const plan = buildPlan({
       lb1: renderVrrpInstance({ priority: 150, before, lines: 'track_script {\nchk\n}' }),
@@ -58,7 +58,7 @@ describe('weights', () => {
     );
   });
 
-  it('of a script that differs between nodes share one attribute', () => {
+  it('a script whose command differs between nodes gives one resource per node, with a shared attribute', () => {
     const buildScriptBlock = (path: string) => `vrrp_script chk {\nscript ${path}\nweight -5\n}\n`;
     const tracked = 'track_script {\nchk\n}';
     const plan = buildPlan({
@@ -82,7 +82,7 @@ describe('weights', () => {
     );
   });
 
-  it('of an address owner do not count', () => {
+  it('a weighted script of the address owner is ignored', () => {
     const before = 'vrrp_script chk {\nscript /bin/chk\nweight -5\n}\n';
     const plan = buildPlan({
       lb1: renderVrrpInstance({ priority: 255, before, lines: 'track_script {\nchk\n}' }),
@@ -92,7 +92,7 @@ describe('weights', () => {
     expect(getOutcomeByPath(plan, 'vrrp_instance VI_1/track_script/chk').fate).toBe('ignored');
   });
 
-  it('dont_track_primary leaves the own interface alone', () => {
+  it('dont_track_primary creates no location rule for the interface of the instance', () => {
     expect(formatConstraints(planTwoNodes({ lines: 'dont_track_primary' }).constraints).join()).not.toContain(
       'kp_interface',
     );

@@ -15,8 +15,8 @@ function getFirstGroupMeta(plan: Plan): Readonly<Record<string, string>> {
   return plan.resources.find(({ kind }) => kind === 'group')?.meta ?? {};
 }
 
-describe('addresses', () => {
-  it('become IPaddr2 with prefix and interface where each is to have a resource', () => {
+describe('VIPs', () => {
+  it('become one IPaddr2 resource each, with prefix length and interface, with --addresses single', () => {
     const plan = planTwoNodes({ addresses: ['10.0.0.5/24', '10.0.0.6'] }, { addresses: 'single' });
     expect(getPrimitiveById(plan, 'vip-10.0.0.5')).toMatchObject({
       agent: 'ocf:heartbeat:IPaddr2',
@@ -37,29 +37,32 @@ describe('addresses', () => {
     ['migrating', 'ip-VI_1', { ip: '192.0.2.1/24', nic: 'eth0' }],
     ['single', 'vip-192.0.2.1', { ip: '192.0.2.1', cidr_netmask: '24' }],
     ['list', 'vips-VI_1', { addresses: '192.0.2.1/24', nic: 'eth0' }],
-  ])('without a common interface name have it by node, and both are watched: %s', (addresses, id, all) => {
-    const other = renderVrrpInstance({ priority: 100, interface: 'ens3' });
-    const plan = buildPlan(
-      { lb1: renderVrrpInstance({ priority: 150 }), lb2: other },
-      { agents: 'fast', addresses },
-    );
-    expect(getPrimitiveById(plan, id)).toMatchObject({
-      attributesOnNodes: [
-        { node: 'lb1', attributes: { nic: 'eth0' } },
-        { node: 'lb2', attributes: { nic: 'ens3' } },
-      ],
-    });
-    expect(getPrimitiveById(plan, id).attributes).toEqual(all);
-    expect(formatConstraints(plan.constraints)).toEqual(
-      expect.arrayContaining([
-        'interface-eth0-clone avoids lb2',
-        'interface-ens3-clone avoids lb1',
-        'VI_1 -INFINITY if kp_interface_eth0 eq 1 on lb1',
-      ]),
-    );
-  });
+  ])(
+    'get a per-node nic parameter and link monitor if interface names differ: --addresses %s',
+    (addresses, id, all) => {
+      const other = renderVrrpInstance({ priority: 100, interface: 'ens3' });
+      const plan = buildPlan(
+        { lb1: renderVrrpInstance({ priority: 150 }), lb2: other },
+        { agents: 'fast', addresses },
+      );
+      expect(getPrimitiveById(plan, id)).toMatchObject({
+        attributesOnNodes: [
+          { node: 'lb1', attributes: { nic: 'eth0' } },
+          { node: 'lb2', attributes: { nic: 'ens3' } },
+        ],
+      });
+      expect(getPrimitiveById(plan, id).attributes).toEqual(all);
+      expect(formatConstraints(plan.constraints)).toEqual(
+        expect.arrayContaining([
+          'interface-eth0-clone avoids lb2',
+          'interface-ens3-clone avoids lb1',
+          'VI_1 -INFINITY if kp_interface_eth0 eq 1 on lb1',
+        ]),
+      );
+    },
+  );
 
-  it('held by two instances go with the first', () => {
+  it('that two instances share get only one resource, with a warning', () => {
     const [one, two] = [1, 2].map((id) => renderVrrpInstance({ id, addresses: ['10.0.0.5/24'] }));
     const { plan, diagnostics } = planNodes({ lb1: `${one}${two}${renderVrrpInstance({ id: 3 })}` });
     expect(listDiagnosticCodes({ diagnostics })).toContain('KP302');
@@ -74,7 +77,7 @@ describe('addresses', () => {
 });
 
 describe('priorities', () => {
-  it('are the scores, and nodes outside the instance are forbidden', () => {
+  it('become location scores, and nodes without the instance are banned', () => {
     const other = renderVrrpInstance({ id: 2, priority: 90 });
     const plan = buildPlan({
       lb1: renderVrrpInstance({ priority: 150 }),
@@ -116,15 +119,18 @@ describe('preemption', () => {
     ['nopreempt', 'nopreempt', '10000', 0],
     ['nopreempt', '', '10000', 0],
     ['', 'nopreempt', '0', 0],
-  ])('%j on the better node and %j on the other', (first, second, stickiness) => {
-    const plan = buildPlan({
-      lb1: renderVrrpInstance({ priority: 150, lines: first }),
-      lb2: renderVrrpInstance({ priority: 100, lines: second }),
-    });
-    expect(getFirstGroupMeta(plan)['resource-stickiness']).toBe(stickiness);
-  });
+  ])(
+    'with %j on the preferred node and %j on the other gives resource-stickiness %s',
+    (first, second, stickiness) => {
+      const plan = buildPlan({
+        lb1: renderVrrpInstance({ priority: 150, lines: first }),
+        lb2: renderVrrpInstance({ priority: 100, lines: second }),
+      });
+      expect(getFirstGroupMeta(plan)['resource-stickiness']).toBe(stickiness);
+    },
+  );
 
-  it('of three nodes with nopreempt on the best only is reported', () => {
+  it('with nopreempt only on the preferred one of three nodes is approximate, with a warning', () => {
     const texts = {
       lb1: renderVrrpInstance({ priority: 150, lines: 'nopreempt' }),
       lb2: renderVrrpInstance({ priority: 100 }),
@@ -135,7 +141,7 @@ describe('preemption', () => {
     expect(plan && getOutcomeByPath(plan, 'vrrp_instance VI_1/nopreempt').fate).toBe('approximate');
   });
 
-  it('stickiness outweighs the weights and stays below INFINITY in large groups', () => {
+  it('with nopreempt and 150 VIPs has a total stickiness above 254 and below INFINITY', () => {
     const addresses = Array.from({ length: 150 }, (_, index) => `10.0.1.${index} scope link`);
     const stickiness = Number(
       getFirstGroupMeta(planTwoNodes({ addresses, lines: 'nopreempt' }))['resource-stickiness'],
@@ -145,11 +151,11 @@ describe('preemption', () => {
   });
 });
 
-describe('sync groups', () => {
+describe('in a sync group,', () => {
   const second = renderVrrpInstance({ id: 2, priority: 100, interface: 'eth1' });
   const buildSyncGroup = (rest = '') => `vrrp_sync_group G {\ngroup {\nVI_1\nVI_2\n}\n${rest}\n}\n`;
   const script = 'vrrp_script chk {\nscript /bin/chk\nweight -5\n}\n';
-  it('are one group with every hard condition on it', () => {
+  it('all VIPs form one resource group, which needs the link of every member', () => {
     const plan = buildPlan({
       lb1: renderVrrpInstance({ priority: 150 }) + second + buildSyncGroup(),
       lb2: renderVrrpInstance({ priority: 100 }) + second + buildSyncGroup(),
@@ -164,14 +170,14 @@ describe('sync groups', () => {
   });
 
   it.each([
-    ['of a member is dropped', 'track_script {\nchk\n}', '', false],
+    ['in a member is dropped', 'track_script {\nchk\n}', '', false],
     [
-      'of a member counts with sync_group_tracking_weight',
+      'in a member applies with sync_group_tracking_weight',
       'track_script {\nchk\n}',
       'sync_group_tracking_weight',
       true,
     ],
-    ['of the group counts', '', 'track_script {\nchk\n}', true],
+    ['in the group itself applies', '', 'track_script {\nchk\n}', true],
   ])('a weight %s', (_, inMember, inGroup, counts) => {
     const buildNodeConfig = (priority: number) =>
       script + buildSyncGroup(inGroup) + renderVrrpInstance({ priority, lines: inMember }) + second;
@@ -180,11 +186,11 @@ describe('sync groups', () => {
   });
 });
 
-describe('a single file', () => {
+describe('with the file of only one node,', () => {
   it.each([
     ['state MASTER\npriority 150', ['VI_1 prefers node1=150', 'VI_1 prefers node2=149']],
     ['state BACKUP\npriority 100', ['VI_1 prefers node1=100', 'VI_1 prefers node2=100']],
-  ])('with %j places the unknown peer by the state', (state, expected) => {
+  ])('%j gives the assumed peer the location scores %j', (state, expected) => {
     const { plan, diagnostics } = translateSingleFile(renderVrrpInstance({ lines: state }));
     expect(formatConstraints(plan?.constraints ?? []).filter((line) => line.includes('prefers'))).toEqual(
       expected,
@@ -194,8 +200,8 @@ describe('a single file', () => {
   });
 });
 
-describe('fates', () => {
-  it('of overridden, unknown and unmapped lines tell what Keepalived and the migration do', () => {
+describe('the outcome of a line', () => {
+  it('is ignored if it is overridden, unknown for an unknown keyword, and approximate for use_vmac', () => {
     const plan = planTwoNodes({
       lines: 'priority 1\nnonsense 3\ngarp_master_delay 7\nuse_vmac',
     });
@@ -210,7 +216,7 @@ describe('fates', () => {
     expect(plan.manualSteps.some(({ instruction }) => instruction.includes('static ARP'))).toBe(true);
   });
 
-  it('of a file that two nodes read are counted once', () => {
+  it('is listed once if two nodes read the same file', () => {
     const text = renderVrrpInstance({
       lines: ['@lb1 priority 150', '@lb2 priority 100', '@lb3 priority 50'],
     });
@@ -231,7 +237,7 @@ describe('fates', () => {
   });
 });
 
-it('two instances whose names differ only in signs get different ids', () => {
+it('instances whose names differ only in punctuation get different group IDs', () => {
   const { plan } = translateNodes({
     lb1:
       renderVrrpInstance({ id: 1, name: '"a b"' }) +

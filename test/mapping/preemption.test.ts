@@ -8,7 +8,7 @@ describe('nopreempt', () => {
     [150, 100, /Pacemaker moves the group back/],
     [100, 150, /Pacemaker does not move them back either/],
   ])(
-    'of one instance of a sync group names the instances, not nodes (%i and %i)',
+    'on one member of a sync group gets a warning that names the instances (priority %i without it, %i with it)',
     (other, nopreemptPriority, example) => {
       const buildSyncGroupConfig = (priorityReduction: number) =>
         'vrrp_sync_group G1 {\ngroup {\nVI_1\nVI_2\n}\n}\n' +
@@ -36,7 +36,7 @@ describe('nopreempt', () => {
     ['nopreempt', 100, 100, false, 'does not fail back after a failover'],
     ['nopreempt', 150, 100, false, 'does not fail back after a failover'],
   ])(
-    '%j with priority %i next to %i is warned of only where it decides',
+    'in %j with priority %i against %i gets a warning: %s',
     (lines, firstPriority, other, expectsWarning, failbackText) => {
       const translation = translateNodes({
         n1: renderVrrpInstance({ priority: firstPriority, lines }),

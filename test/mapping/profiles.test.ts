@@ -52,7 +52,7 @@ describe('the standard profile', () => {
     );
   });
 
-  it('uses our agent only for the VIP that needs it, and the report names the line and the way out', () => {
+  it('uses ocf:kp2pcm:vip only for the VIP that needs it, and the report says how to avoid it', () => {
     const { plan } = planWithStandardProfile({ addresses: ['192.0.2.1/24', '192.0.2.2/32 scope link'] });
     const vips = getResourceLookupTables(plan).primitives.filter(({ id }) => id.startsWith('vip-'));
     expect(vips.map(({ agent }) => agent)).toEqual(['ocf:heartbeat:IPaddr2', 'ocf:kp2pcm:vip']);
@@ -61,7 +61,7 @@ describe('the standard profile', () => {
     );
   });
 
-  it('has a way out in the report for each of our agents in the fixtures', () => {
+  it('has advice in the report on how to avoid each kp2pcm agent, in all fixtures', () => {
     for (const [name, plan] of fixturePlans) {
       const { text } = renderMigrationReport(plan);
       expect(text, name).not.toContain('| Remove the directive. |');
@@ -86,13 +86,13 @@ describe('the choice of the profile', () => {
     ],
     ['a plan of an earlier release', { earlierPlan: planOfEarlierRelease }, 'fast'],
     ['an earlier standard plan', { earlierPlan: planWithStandardProfile().plan }, 'standard'],
-    ['an option against the earlier plan', { agents: 'standard', earlierPlan: fastPlan }, 'standard'],
-    ['the forms of an earlier plan', { former: new Map([['VI_1', 'migrating']]) }, 'fast'],
-  ])('follows from %s', (_name, options, profile) =>
+    ['--agents standard and an earlier fast plan', { agents: 'standard', earlierPlan: fastPlan }, 'standard'],
+    ['migrating VIPs recorded by an earlier plan', { former: new Map([['VI_1', 'migrating']]) }, 'fast'],
+  ])('with %s is $2', (_name, options, profile) =>
     expect(decideWhichResourceAgentsToUse(options)).toBe(profile),
   );
 
-  it('gives a standard plan that becomes fast the VIPs that move without downtime', () => {
+  it('makes the VIPs live-migrate if --agents fast overrides an earlier standard plan', () => {
     const { plan } = planNodes(renderVrrpPair(), {
       agents: 'fast',
       earlierPlan: planWithStandardProfile().plan,
@@ -101,24 +101,27 @@ describe('the choice of the profile', () => {
   });
 });
 
-describe('the table of downtime', () => {
-  it.each([1, 10])('is the same in both profiles, and agrees with each plan: %d VIPs', (count) => {
-    const pair = renderVrrpPair({ addresses: generateVips(count) });
-    const [one, other] = (['standard', 'fast'] as const).map(
-      (agents) => planNodes(pair, { agents }).plan.cluster,
-    );
-    expect(one?.downtime).toEqual(other?.downtime);
-    expect(one?.downtime?.standard.nodeFailureMs).toBe(one?.failoverMs);
-    expect(one?.downtime?.fast).toEqual({ plannedMoveMs: 0, nodeFailureMs: other?.failoverMs });
-    expect(one?.downtime?.keepalived).toEqual({ plannedMoveMs: 609, nodeFailureMs: 3609 });
-  });
+describe('the downtime estimate', () => {
+  it.each([1, 10])(
+    'is the same in both profiles, and matches the failover time of each plan: %d VIPs',
+    (count) => {
+      const pair = renderVrrpPair({ addresses: generateVips(count) });
+      const [one, other] = (['standard', 'fast'] as const).map(
+        (agents) => planNodes(pair, { agents }).plan.cluster,
+      );
+      expect(one?.downtime).toEqual(other?.downtime);
+      expect(one?.downtime?.standard.nodeFailureMs).toBe(one?.failoverMs);
+      expect(one?.downtime?.fast).toEqual({ plannedMoveMs: 0, nodeFailureMs: other?.failoverMs });
+      expect(one?.downtime?.keepalived).toEqual({ plannedMoveMs: 609, nodeFailureMs: 3609 });
+    },
+  );
 
   it.each<[string, string, InstanceOptions]>([
     ['many VIPs', 'KP393', { addresses: generateVips(10) }],
     ['IPv6', 'KP394', { addresses: ['2001:db8::1/64'] }],
     ['many links', 'KP395', { lines: 'track_interface {\neth1\neth2\neth3\n}' }],
   ])(
-    'comes with a warning for %s that has the figure and names the fast profile',
+    'for %s causes the warning %s, with a time and the advice --agents fast, in the standard profile only',
     (_name, code, instance) => {
       const getMatchingWarnings = (agents: 'standard' | 'fast', text: InstanceOptions) =>
         planNodes(renderVrrpPair(text), { agents }).diagnostics.filter((message) => message.code === code);
@@ -134,7 +137,7 @@ describe('the table of downtime', () => {
   );
 });
 
-describe('the token', () => {
+describe('the Corosync token timeout', () => {
   const getTokenTimeoutMs = (instance: InstanceOptions, options: TranslateOptions) =>
     planWithStandardProfile(instance, options).plan.cluster.tokenMs;
   const overrideTokenTimeout = (plan: Plan, tokenMs: number): Plan => ({
@@ -149,7 +152,7 @@ describe('the token', () => {
     expect(getTokenTimeoutMs({}, parseYamlIntoOptions(`${fencing}cluster:\n  token: 1500ms\n`))).toBe(1500);
   });
 
-  it('stays that of the earlier plan until the user changes what it depends on', () => {
+  it('is kept from the earlier plan, unless advert_int, fencing or the token in kp2pcm.yaml changes', () => {
     const fenced = parseYamlIntoOptions(fencing);
     const earlierPlan = overrideTokenTimeout(planWithStandardProfile({}, fenced).plan, 1000);
     expect(getTokenTimeoutMs({}, { ...fenced, earlierPlan })).toBe(1000);
@@ -176,7 +179,7 @@ describe('the name of the cluster', () => {
     expect(buildDefaultClusterName(names.map((name) => ({ name })))).toBe(expected);
   });
 
-  it('stays that of the earlier plan, unless an option changes it or pcs would refuse it', () => {
+  it('is kept from the earlier plan, unless an option changes it or pcs would refuse it', () => {
     const earlierPlan = planWithStandardProfile({}, { clusterName: 'keepalived' }).plan;
     const edited = { ...earlierPlan, cluster: { ...earlierPlan.cluster, name: '--force' } };
     expect(planWithStandardProfile({}, { earlierPlan }).plan.cluster.name).toBe('keepalived');

@@ -39,7 +39,7 @@ describe('the umask of scripts', () => {
     ['umask 027\numask 089', '0027'],
     ['umask 01000', undefined],
     ['umask IWGRP IWOTH', undefined],
-  ])('is for %j: %s', (line, umask) => {
+  ])('with the global_defs lines %j is %s', (line, umask) => {
     expect(listScriptUmasks(line)).toEqual([umask, umask, umask]);
   });
 
@@ -47,7 +47,7 @@ describe('the umask of scripts', () => {
     ['2.0.7', '0000'],
     ['2.0.10', '0022'],
     ['2.0.19', undefined],
-  ] as const)('is by default that of Keepalived %s', (release, umask) => {
+  ] as const)('has the default of Keepalived %s', (release, umask) => {
     expect(listScriptUmasks('', '', { keepalived: release })[0]).toBe(umask);
   });
 

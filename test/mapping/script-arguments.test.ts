@@ -14,7 +14,7 @@ function splitByShell(parameters: readonly string[]): string[] {
   return output.split('\0').slice(0, -1);
 }
 
-it('a shell splits the parameter into the very words, and the parameter is ASCII', () => {
+it('a shell splits a quoted command parameter into the original words, and the parameter is ASCII', () => {
   const word = fc.oneof(
     fc
       .string({ unit: 'binary', minLength: 1, maxLength: 12 })

@@ -71,7 +71,7 @@ describe('a notify script that mounts the disk of a service', () => {
     '. /etc/not-copied',
     '$COMMAND',
     'if true; then',
-  ])('stays, with a warning, if it has: %s', (line) => {
+  ])('still runs, with a warning, if it also contains %s', (line) => {
     const { keepsScript, find } = translateWith(line);
     expect([keepsScript, find('KP381')?.code]).toEqual([true, 'KP381']);
   });
@@ -96,7 +96,7 @@ it.each([
   ['kill -USR1 $(cat /run/keepalived.pid); grep -q MASTER /tmp/keepalived.data', 'KP572'],
   ['journalctl -u keepalived | tail -1 | grep -q MASTER', 'KP572'],
   ['#!/usr/bin/python3\nos.system("systemctl stop keepalived")', 'KP572'],
-])('a check that may depend on Keepalived is found: %s', (text, code) => {
+])('a check script with %j gets the warning %s about its use of Keepalived', (text, code) => {
   const files = {
     'check.sh': text,
     'lib.sh': 'give_up() { pkill keepalived; }',
@@ -119,20 +119,20 @@ it.each([
   ['run-one mount /dev/sdb1 /data', 'may mount /dev/sdb1'],
   ['ip netns exec ha sh -c "mount /dev/sdb1 /data"', 'may mount /dev/sdb1'],
   ['mount -a', 'mounts a disk that is not known'],
-])('a mount gets its warning: %s', (text, phrase) => {
+])('a notify script with %s gets the warning that it %s', (text, phrase) => {
   expect(translatePair(notify, { 'notify.sh': text }).find('KP501')?.summary).toContain(phrase);
 });
 
 const stopInBackup = 'notify_backup "/usr/bin/systemctl stop haproxy"';
 
-it('a check that tests its service only under a condition is not assumed to fail on a standby', () => {
+it('a check that tests its service only conditionally gets a warning that a standby may be unable to take over', () => {
   const files = { 'check.sh': '[ -e /run/is-master ] || exit 0\nkillall -0 haproxy' };
   const { find, elections } = translatePair(`${track}\n${stopInBackup}`, files, check());
   expect(find('KP358')?.summary).toContain('may be unable to take');
   expect(JSON.stringify(elections)).toContain('"isGuess":true');
 });
 
-it('a check that stops Keepalived is not said to be replaced, and gets no warning if it never runs', () => {
+it('a check that stops Keepalived is reported as still running, and gets no warning if Keepalived ignores it', () => {
   const files = { 'check.sh': 'killall -0 haproxy || pkill keepalived' };
   const lines = `${track}\n${stopInBackup}`;
   const text = JSON.stringify(translatePair(lines, files, check()).find('KP358'));
@@ -147,7 +147,7 @@ it.each([
   ['mysql <<END\nSET GLOBAL read_only = OFF;\nEND', 'MySQL or MariaDB', 'docs/database.md'],
   ['CLI="redis-cli -p 6379"; $CLI SLAVEOF NO ONE', 'Redis', 'docs/database.md'],
   ['drbdadm primary r0', 'DRBD', 'docs/nfs.md#drbd-instead-of-a-shared-disk'],
-])('the report and the drill name the promotion in: %s', (text, target, page) => {
+])('the report and the drill warn that %j promotes %s', (text, target, page) => {
   const { plan } = translatePair(notify, { 'notify.sh': text });
   const decision = renderMigrationReport(plan)
     .text.split('\n')
@@ -182,7 +182,7 @@ it.each([
   ['sudo -u postgres touch /tmp/go', 'may promote PostgreSQL'],
   ['rm /srv/db/standby.signal', 'may promote PostgreSQL'],
   ['touch /run/is-master', undefined],
-])('a promotion is reported as certain, as possible or not at all: %s', (text, phrase) => {
+])('the promotion warning for a notify script with %j is: %s', (text, phrase) => {
   const { find } = translatePair(notify, { ...statementFiles, 'notify.sh': text });
   expect(find('KP573')?.summary).toBe(phrase && `notify of VI_1 ${phrase}`);
 });
@@ -199,7 +199,7 @@ it('a check that may test Keepalived is not replaced by a service', () => {
   }
 });
 
-it('a script that is in the copy but cannot be read is named', () => {
+it('a script file that exists but cannot be read is reported with its path', () => {
   expect(translatePair(notify, { 'notify.sh': 'forbidden' }).find('KP570')?.summary).toContain(
     'n1/etc/keepalived/notify.sh',
   );
@@ -209,7 +209,7 @@ it.each([
   ['another device', 'mount /dev/sdc1 /data'],
   ['a network file system', 'mount -t nfs 192.0.2.1:/data /data'],
   ['options that the service lacks', 'mount -o ro,nosuid /dev/sdb1 /data'],
-])('a script stays if it mounts %s on the directory of a service', (_, line) => {
+])('a notify script still runs if it mounts %s on the directory of a service', (_, line) => {
   const { keepsScript } = translatePair(notify, { 'notify.sh': mountAnd(line) }, '', diskService('VI_1'));
   expect(keepsScript).toBe(true);
 });
@@ -235,7 +235,7 @@ it.each([
   ['exportfs -o rw,async 192.0.2.0/24:/data/a', undefined, 'rw', true],
   ['exportfs -o rw 192.0.2.0/24:/data/a', undefined, 'sync', true],
 ])(
-  'a script with %s, with the copy %j of /etc/exports and an export with %s, stays: %s',
+  'a notify script with %s still runs, given /etc/exports %j and the planned export options %s: %s',
   (line, exports, options, stays) => {
     const files = { 'notify.sh': mountAnd(line), ...(exports !== undefined && { '../exports': exports }) };
     expect(translatePair(notify, files, '', nfsService(options)).keepsScript).toBe(stays);
@@ -246,12 +246,12 @@ it.each([
   ['drbdadm primary r0', false],
   ['drbdadm primary r0 r1', true],
   ['drbdadm primary r0; drbdadm primary r1', true],
-])('a group follows one DRBD resource, so a script with %s stays: %s', (line, stays) => {
+])('a notify script with %s still runs if the group follows one DRBD resource: %s', (line, stays) => {
   const yaml = `${diskService('VI_1')}instances:\n  VI_1:\n    follows: drbd-clone\n`;
   expect(translatePair(notify, { 'notify.sh': mountAnd(line) }, '', yaml).keepsScript).toBe(stays);
 });
 
-it('a script stays if a check reads the log that it writes', () => {
+it('a notify script still runs if a check reads the log that it writes', () => {
   const files = {
     'notify.sh': mountAnd('echo $3 >>/var/log/ha.log'),
     'check.sh': 'tail -1 /var/log/ha.log | grep -v FAULT',
@@ -259,7 +259,7 @@ it('a script stays if a check reads the log that it writes', () => {
   expect(translatePair(`${notify}\n${track}`, files, check(), diskService('VI_1')).keepsScript).toBe(true);
 });
 
-it('a script of which only one node has a copy is not said to be replaced', () => {
+it('a notify script is not replaced if its file is available for only one node', () => {
   const files = { '../../../n1/etc/keepalived/notify.sh': mountAnd('') };
   const { keepsScript, find, plan } = translatePair(notify, files, '', diskService('VI_1'));
   expect([keepsScript, find('KP503'), plan.replacedScripts]).toEqual([true, undefined, undefined]);
@@ -272,7 +272,7 @@ it.each([
   ['functions that double their calls', `f0() { /bin/true; }\n${nestedFunctions.join('\n')}\nf40`],
   ['calls of itself', '/etc/keepalived/notify.sh x$1 VI_1 MASTER\n'.repeat(40)],
   ['deep nesting', `${'$('.repeat(2000)}a${')'.repeat(2000)}`],
-])('a script with %s counts as not understood, and stays', (_, line) => {
+])('a notify script with %s is reported as not understood, and still runs', (_, line) => {
   const { keepsScript, find } = translatePair(
     notify,
     { 'notify.sh': mountAnd(line) },
@@ -282,7 +282,7 @@ it.each([
   expect([keepsScript, find('KP571')?.code]).toEqual([true, 'KP571']);
 });
 
-it('init takes a directory from a sourced file, and says when a disk is unknown', () => {
+it('kp2pcm init takes the mount point from a sourced file, and says when the disk is unknown', () => {
   const draft = (text: string) =>
     initCompanion(
       buildPair(notify, { 'notify.sh': `${text}\nsystemctl start nfs-server`, ha: 'DATA=/mnt/d' }),

@@ -34,7 +34,7 @@ const failMonitor = (node: string, times = 1) =>
 const nopreempt = ['state BACKUP', 'nopreempt'];
 const vipMove = expect.stringMatching(/^(?:Move|Migrate) (?:ip|vip)-\S+ \( lb1 -> lb2 \)$/);
 
-describe.skipIf(!['crm_simulate', 'cibadmin'].every(requireTool))('a service that VIPs need', () => {
+describe.skipIf(!['crm_simulate', 'cibadmin'].every(requireTool))('a managed service', () => {
   describe.each(agentProfiles)('in the %s profile', (agents) => {
     const start = (weight: number, lines: readonly string[] = []) =>
       new SimulatedCluster(translatePair({ haproxy: weight }, { lines }, { agents }).plan, {});
@@ -51,16 +51,16 @@ describe.skipIf(!['crm_simulate', 'cibadmin'].every(requireTool))('a service tha
       [0, []],
       [2, []],
       [-2, nopreempt],
-    ])('takes the VIP along at the third failure, with weight %i and %j', (weight, lines) => {
+    ])('causes a VIP failover at its third failure, with weight %i and the lines %j', (weight, lines) => {
       expect(start(weight, lines).runTransition(...failMonitor('lb1', 3)).summary).toContainEqual(vipMove);
     });
 
-    it('leaves the VIP up if it has a weight and runs nowhere', () => {
+    it('with a weight leaves the VIP up if it has failed on all nodes', () => {
       const { summary } = start(2).runTransition(...failMonitor('lb1', 3), ...failMonitor('lb2', 3));
       expect(summary.map((line) => line.replace(/:.*/, ''))).toEqual(['Stop haproxy', 'Stop haproxy']);
     });
 
-    it('does not block a failover after a start by hand has made its stop fail', () => {
+    it('does not block a failover after its stop has failed on the standby node', () => {
       const cluster = start(0);
       cluster.runTransition(...failMonitor('lb2'), '--op-fail', 'haproxy_stop_0@lb2=1');
       cluster.runTransition();
@@ -79,7 +79,7 @@ describe.skipIf(!['crm_simulate', 'cibadmin'].every(requireTool))('a service tha
     expect(waitsFor('web_start_0 lb2', 'web_stop_0 lb1')).toBe(true);
   });
 
-  it('outweighs the stickiness of a group with very many VIPs, without becoming mandatory', () => {
+  it('has a colocation score above the stickiness of a group with 60 VIPs, but below INFINITY', () => {
     const addresses = Array.from({ length: 60 }, (_, index) => `192.0.2.${index + 10}/24`);
     const { plan } = translatePair({ haproxy: 2, nginx: 3 }, { addresses, lines: nopreempt });
     const stickiness =
@@ -96,34 +96,37 @@ describe.skipIf(!['crm_simulate', 'cibadmin'].every(requireTool))('a service tha
     ['nopreempt', { haproxy: -60 }, nopreempt, {}],
     ['two services', { haproxy: -60, nginx: 2 }, [], {}],
     ['a weight in kp2pcm.yaml', { haproxy: 2 }, [], { companion: parseKp2pcmYaml(yaml) }],
-  ])('moves the VIP as the messages and the model say, with %s', async (_, weights, lines, options) => {
-    const translation = translatePair(weights, { lines }, options);
-    const subject = toVerificationSubject(translation);
-    if (!subject) throw new Error('no subject');
-    const { scenarios } = chooseFailureScenarios(subject.elections, { count: 12, most: 12, seed: 3 });
-    const failures = Object.keys(weights).map(
-      (name) => [{ kind: 'fails', node: 'lb1', object: { kind: 'script', name } }] as const,
-    );
-    const report = await verifyWithCrmSimulate(subject, [...failures, ...scenarios]);
-    expect(describeUnannouncedDifferences(report)).toBe('');
-    expect(report.differences.flatMap(({ codes }) => codes)).toContain('KP575');
-    expect(listDiagnosticCodes(translation)).not.toContain('KP390');
-  });
+  ])(
+    'moves the VIP in crm_simulate as Keepalived does, except for announced differences, with %s',
+    async (_, weights, lines, options) => {
+      const translation = translatePair(weights, { lines }, options);
+      const subject = toVerificationSubject(translation);
+      if (!subject) throw new Error('no subject');
+      const { scenarios } = chooseFailureScenarios(subject.elections, { count: 12, most: 12, seed: 3 });
+      const failures = Object.keys(weights).map(
+        (name) => [{ kind: 'fails', node: 'lb1', object: { kind: 'script', name } }] as const,
+      );
+      const report = await verifyWithCrmSimulate(subject, [...failures, ...scenarios]);
+      expect(describeUnannouncedDifferences(report)).toBe('');
+      expect(report.differences.flatMap(({ codes }) => codes)).toContain('KP575');
+      expect(listDiagnosticCodes(translation)).not.toContain('KP390');
+    },
+  );
 });
 
-describe('the stop of a systemd unit', () => {
+describe('the stop operation of a systemd resource', () => {
   const readStop = (service: string) => {
     const companion = parseKp2pcmYaml(`services:\n  web: { agent: systemd:nginx, ${service} }\n`);
     const web = planNodes(renderVrrpPair(), { companion }).plan.resources.find(({ id }) => id === 'web');
     return web?.kind === 'primitive' && web.operations.find(({ name }) => name === 'stop')?.options;
   };
 
-  it('is short and ignored for a clone, unless kp2pcm.yaml sets it', () => {
+  it('has a 5 s timeout and on-fail=ignore for a clone, unless kp2pcm.yaml sets it', () => {
     expect(readStop('clone: true')).toEqual({ timeout: '5s', 'on-fail': 'ignore' });
     expect(readStop('clone: true, operations: { stop: { timeout: 90s } }')).toEqual({ timeout: '90s' });
   });
 
-  it('is repeated until it succeeds for a service of kp2pcm.yaml that runs on one node', () => {
+  it('has a 10 s timeout and on-fail=restart for a service that follows an instance', () => {
     expect(readStop('follows: VI_1')).toEqual({ timeout: '10s', 'on-fail': 'restart' });
   });
 });

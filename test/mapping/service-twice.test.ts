@@ -30,13 +30,16 @@ it.each([
   [disk, "sh -c 'mount /srv/data/; /opt/reindex'", '/srv/data'],
   [disk, "sh -c 'mount /dev/vg/data /mnt'", '/dev/vg/data'],
   [worker, "sh -c 'systemctl start app-worker.service; logger x'", 'app-worker'],
-])('names a notify script that has a word of a service of kp2pcm.yaml: %s %s', (services, script, word) => {
-  const { diagnostics } = translateWithServices('/bin/true', [`notify_master "${script}"`], services);
-  const found = diagnostics.filter(({ code }) => code === 'KP381');
-  expect(found.map(({ summary }) => summary)).toEqual([expect.stringContaining(` names ${word}, `)]);
-});
+])(
+  'a notify script $1 gets a warning because a service in kp2pcm.yaml manages $2',
+  (services, script, word) => {
+    const { diagnostics } = translateWithServices('/bin/true', [`notify_master "${script}"`], services);
+    const found = diagnostics.filter(({ code }) => code === 'KP381');
+    expect(found.map(({ summary }) => summary)).toEqual([expect.stringContaining(` names ${word}, `)]);
+  },
+);
 
-it('leaves scripts in files to a manual look, and commands that have nothing to do with a service alone', () => {
+it('an unavailable notify script file gets a manual step, and an unrelated command gets no conflict warning', () => {
   const { plan, diagnostics } = translateWithServices(
     '/bin/true',
     ['notify_master "/bin/sh /etc/keepalived/up.sh"', 'notify_backup "/usr/bin/logger /srv/data2"'],
@@ -49,7 +52,7 @@ it('leaves scripts in files to a manual look, and commands that have nothing to 
   ]);
 });
 
-it('asks whether notify scripts in files run the service of a check, and says what follows from either', () => {
+it('the warning about a guessed unit and kp2pcm init both ask whether notify scripts start and stop it', () => {
   const lines = ['notify_master /a/start.sh', 'notify_backup /a/stop.sh'];
   const both = /\/a\/start\.sh and \/a\/stop\.sh .*follows: "?VI_1.*clone/;
   const { diagnostics } = translateWithServices('pidof haproxy', lines, '', { manageServices: true });
@@ -65,24 +68,31 @@ it('asks whether notify scripts in files run the service of a check, and says wh
   );
 });
 
-it.each(['postgresql', 'postfix', 'openvpn'])('warns of %s, which may be a unit that never fails', (unit) => {
-  const getDiagnosticCodesForUnit = (name: string) =>
-    translateWithServices(`systemctl is-active ${name}`, [], '', { manageServices: true }).diagnostics.map(
-      ({ code }) => code,
-    );
-  expect(getDiagnosticCodesForUnit(unit)).toContain('KP380');
-  expect(getDiagnosticCodesForUnit(`${unit}@one`)).not.toContain('KP380');
-});
+it.each(['postgresql', 'postfix', 'openvpn'])(
+  'the unit %s gets a warning that Pacemaker may miss its failure, but its @instance does not',
+  (unit) => {
+    const getDiagnosticCodesForUnit = (name: string) =>
+      translateWithServices(`systemctl is-active ${name}`, [], '', { manageServices: true }).diagnostics.map(
+        ({ code }) => code,
+      );
+    expect(getDiagnosticCodesForUnit(unit)).toContain('KP380');
+    expect(getDiagnosticCodesForUnit(`${unit}@one`)).not.toContain('KP380');
+  },
+);
 
 it.each([
-  ['in place of the check', '', '3s'],
-  ['from kp2pcm.yaml', 'services:\n  web:\n    follows: VI_1\n    agent: systemd:nginx\n', '3s'],
+  ['that replaces a check with interval 3', '', '3s'],
   [
-    'with an interval of its own',
+    'from kp2pcm.yaml whose check has interval 3',
+    'services:\n  web:\n    follows: VI_1\n    agent: systemd:nginx\n',
+    '3s',
+  ],
+  [
+    'with its own interval in kp2pcm.yaml',
     'services:\n  web:\n    follows: VI_1\n    agent: systemd:nginx\n    operations: { monitor: { interval: 30s } }\n',
     '30s',
   ],
-])('watches a service as often as its check asked: %s', (_, services, interval) => {
+])('the monitor interval of a service %s is $2', (_, services, interval) => {
   const { plan } = translateWithServices('pidof nginx', [], services, { manageServices: true });
   const monitors = (plan?.resources ?? []).flatMap((resource) =>
     resource.kind === 'primitive' && resource.agent === 'systemd:nginx'
@@ -92,7 +102,7 @@ it.each([
   expect(monitors).toEqual([interval]);
 });
 
-it('names the files that the nodes need, with their users and lines', () => {
+it('the plan lists the script files that each node needs, with their users and source lines', () => {
   const { plan } = translateWithServices('/usr/bin/python3 /a/check.py -v', [
     'notify "/a/tell.sh x" keeper staff',
   ]);

@@ -65,7 +65,7 @@ class Simulation {
 }
 
 describe.skipIf(!['cibadmin', 'crm_simulate'].every(requireTool)).each(agentProfiles)(
-  'the scheduler in the %s profile',
+  'crm_simulate with a managed service in the %s profile',
   (agents) => {
     const vip = agents === 'fast' ? 'ip-VI_1' : 'vip-192.0.2.1';
     const startSimulatedCluster = () => {
@@ -82,7 +82,7 @@ describe.skipIf(!['cibadmin', 'crm_simulate'].every(requireTool)).each(agentProf
         : [`stop on ${from}`, `start on ${to}`]
       ).map((action) => `${vip} ${action}`);
 
-    it('starts the service after the address, and stops it before', () => {
+    it('starts the service after the VIP, and stops it before the VIP moves', () => {
       const simulation = new Simulation(planWithManagedSquid(agents));
       expect(simulation.runTransition()).toEqual([`${vip} start on lb1`, 'squid start on lb1']);
       simulation.markLinkDown('lb1');
@@ -93,7 +93,7 @@ describe.skipIf(!['cibadmin', 'crm_simulate'].every(requireTool)).each(agentProf
       ]);
     });
 
-    it('begins no move before the service has stopped, with a route between them too', () => {
+    it('stops the service before anything moves, also if the group has a route', () => {
       const simulation = new Simulation(
         planWithManagedSquid(agents, 'virtual_routes {\n10.9.0.0/16 dev eth0\n}'),
       );
@@ -109,7 +109,7 @@ describe.skipIf(!['cibadmin', 'crm_simulate'].every(requireTool)).each(agentProf
       ]);
     });
 
-    it('starts it again in its place when it fails, and leaves the address alone', () => {
+    it('restarts a failed service on the same node, and does not touch the VIP', () => {
       expect(startSimulatedCluster().runTransition(...buildSquidFailureOptions(1))).toEqual([
         'squid stop on lb1',
         'squid start on lb1',
@@ -124,7 +124,7 @@ describe.skipIf(!['cibadmin', 'crm_simulate'].every(requireTool)).each(agentProf
       ]);
     });
 
-    it('moves the address although the service cannot be stopped', () => {
+    it('moves the VIP even if the service fails to stop', () => {
       const simulation = startSimulatedCluster();
       simulation.markLinkDown('lb1');
       simulation.runTransition('--op-fail', 'squid_stop_0@lb1=1');
@@ -132,7 +132,7 @@ describe.skipIf(!['cibadmin', 'crm_simulate'].every(requireTool)).each(agentProf
       expect(simulation.findActiveNode(vip)).toBe('lb2');
     });
 
-    it('holds the address where the service cannot be started on any node', () => {
+    it('keeps the VIP up if the service fails to start on every node', () => {
       const simulation = new Simulation(planWithManagedSquid(agents));
       const startFailureOptions = ['lb1', 'lb2'].flatMap((node) => ['--op-fail', `squid_start_0@${node}=1`]);
       for (let round = 0; round < 3; round++) simulation.runTransition(...startFailureOptions);
@@ -140,7 +140,7 @@ describe.skipIf(!['cibadmin', 'crm_simulate'].every(requireTool)).each(agentProf
       expect(simulation.findActiveNode('squid')).toBeUndefined();
     });
 
-    it('leaves the address where it is until the service runs on the node that returns', () => {
+    it('fails the VIP back only after the service has started on the recovered node', () => {
       const simulation = new Simulation(planWithManagedHaproxy(agents));
       simulation.runTransition();
       simulation.runTransition('--node-down', 'lb1');
@@ -154,7 +154,7 @@ describe.skipIf(!['cibadmin', 'crm_simulate'].every(requireTool)).each(agentProf
       ]);
     });
 
-    it('does the same with an address that cannot migrate', () => {
+    it('fails back a VIP that cannot live-migrate only after the service has started on the recovered node', () => {
       const simulation = new Simulation(planWithManagedHaproxy(agents, ['fd00::1/64 -nodad']));
       simulation.runTransition();
       simulation.runTransition('--node-down', 'lb1');

@@ -45,7 +45,7 @@ const listNotifyOutcomes = ({ fates }: Plan) =>
     .filter(({ path }) => path.includes('notify'))
     .map(({ path, fate }) => `${path.replace(/.*\//, '')} ${fate}`);
 
-describe('a call that starts or stops one service is recognised', () => {
+describe('a notify command', () => {
   it.each([
     [['systemctl', 'start', 'squid'], 'start', 'squid'],
     [['/usr/bin/systemctl', '--no-block', 'restart', 'squid.service'], 'start', 'squid'],
@@ -54,7 +54,7 @@ describe('a call that starts or stops one service is recognised', () => {
     [['/usr/sbin/service', 'squid', 'restart'], 'start', 'squid'],
     [['/etc/init.d/squid', 'start'], 'start', 'squid'],
     [['/bin/sh', '-c', 'exec systemctl stop squid >/dev/null 2>&1'], 'stop', 'squid'],
-  ])('%j', (argv, verb, unit) => {
+  ])('%j is recognised as "%s %s"', (argv, verb, unit) => {
     expect(parseSingleServiceAction(argv)).toEqual({ verb, unit });
   });
 
@@ -75,39 +75,42 @@ describe('a call that starts or stops one service is recognised', () => {
     [['/etc/keepalived/master.sh']],
     [[]],
     ...hostileTexts.flatMap((text) => [[['systemctl', 'start', text]], [['service', text, 'start']]]),
-  ])('but not %j', (argv) => {
+  ])('%j is not recognised as the start or stop of a single service', (argv) => {
     expect(parseSingleServiceAction(argv)).toBeUndefined();
   });
 });
 
 describe('with --manage-services', () => {
   it.each([
-    ['backup', [start, stop]],
-    ['backup, fault and the end', [start, stop, fault, end]],
-  ])('twins become a member of the group after the addresses: %s', (_, scripts) => {
-    const plan = planNotifyScripts(scripts);
-    expect(listGroupMembers(plan)).toEqual([['vip-192.0.2.1', 'squid']]);
-    expect(listSystemdAgents(plan)).toEqual(['systemd:squid']);
-    expect(plan.files).toEqual([]);
-    expect(new Set(listNotifyOutcomes(plan).map((fate) => fate.split(' ')[1]))).toEqual(
-      new Set(['equivalent']),
-    );
-    expect(plan.manualSteps.map(({ instruction }) => instruction).join()).toContain(
-      'systemctl disable squid',
-    );
-    expect(listDiagnosticCodes(translateNotifyScripts(scripts))).toContain('KP327');
-  });
+    ['notify_backup', [start, stop]],
+    ['notify_backup, notify_fault and notify_stop', [start, stop, fault, end]],
+  ])(
+    'notify scripts that start and stop a service become a group member after the VIPs: stop in %s',
+    (_, scripts) => {
+      const plan = planNotifyScripts(scripts);
+      expect(listGroupMembers(plan)).toEqual([['vip-192.0.2.1', 'squid']]);
+      expect(listSystemdAgents(plan)).toEqual(['systemd:squid']);
+      expect(plan.files).toEqual([]);
+      expect(new Set(listNotifyOutcomes(plan).map((fate) => fate.split(' ')[1]))).toEqual(
+        new Set(['equivalent']),
+      );
+      expect(plan.manualSteps.map(({ instruction }) => instruction).join()).toContain(
+        'systemctl disable squid',
+      );
+      expect(listDiagnosticCodes(translateNotifyScripts(scripts))).toContain('KP327');
+    },
+  );
 
   it.each([
-    ['the end', [start, end]],
-    ['FAULT', [start, fault]],
-  ])('what BACKUP does not stop is said to differ: %s', (_, scripts) => {
+    ['notify_stop', [start, end]],
+    ['notify_fault', [start, fault]],
+  ])('notify_master is approximate if the service is stopped only in %s', (_, scripts) => {
     const plan = planNotifyScripts(scripts);
     expect(listSystemdAgents(plan)).toEqual(['systemd:squid']);
     expect(listNotifyOutcomes(plan)).toContain('notify_master approximate');
   });
 
-  it('scripts that do something else continue next to it, as members behind it', () => {
+  it('other notify scripts still run, and their resource comes after the service in the group', () => {
     const plan = planNotifyScripts([
       start,
       stop,
@@ -126,13 +129,16 @@ describe('with --manage-services', () => {
   const unconvertibleCases: [string, Scripts[]][] = [
     ['a start without a stop', [[start]]],
     ['a stop without a start', [[stop, fault]]],
-    ['another unit', [[start, 'notify_backup "systemctl stop named"']]],
-    ['more than the command', [['notify_master "/bin/sh -c \'systemctl start squid && x\'"', stop]]],
-    ['twins on one node only', [[start, stop], [start]]],
+    ['a stop of a different unit', [[start, 'notify_backup "systemctl stop named"']]],
+    [
+      'a second command after the start',
+      [['notify_master "/bin/sh -c \'systemctl start squid && x\'"', stop]],
+    ],
+    ['a start and a stop on only one node', [[start, stop], [start]]],
     ['no script on one node', [[start, stop], []]],
     ['a start at FAULT', [[start, stop, 'notify_fault "systemctl restart squid"']]],
     [
-      'two instances',
+      'a second instance with the same scripts',
       [
         [start, stop],
         [start, stop],
@@ -141,19 +147,22 @@ describe('with --manage-services', () => {
     ],
     ['another instance that starts it too', [[start, stop], [start, stop], [start]]],
   ];
-  it.each(unconvertibleCases)('scripts continue with %s', (_, [first = [], second, others]) => {
-    const plan = planNotifyScripts(first, second, others);
-    expect(listSystemdAgents(plan)).toEqual([]);
-    expect(plan.resources.some(({ id }) => id === 'notify-VI_1')).toBe(true);
-    expect(listDiagnosticCodes(translateNotifyScripts(first, second, others))).not.toContain('KP327');
-  });
+  it.each(unconvertibleCases)(
+    'notify scripts do not become a service if there is %s',
+    (_, [first = [], second, others]) => {
+      const plan = planNotifyScripts(first, second, others);
+      expect(listSystemdAgents(plan)).toEqual([]);
+      expect(plan.resources.some(({ id }) => id === 'notify-VI_1')).toBe(true);
+      expect(listDiagnosticCodes(translateNotifyScripts(first, second, others))).not.toContain('KP327');
+    },
+  );
 
-  it('a start that continues is named once', () => {
+  it('a notify script that starts a service but is not replaced gets exactly one warning', () => {
     const codes = listDiagnosticCodes(translateNotifyScripts([start]));
     expect(codes.filter((code) => code === 'KP328')).toEqual(['KP328']);
   });
 
-  it('a check of the same service goes, since a failure of the member moves the group', () => {
+  it('the service that replaces notify scripts also replaces its track script', () => {
     const check = 'vrrp_script chk {\nscript "pidof squid"\nweight 2\n}\n';
     const text = check + renderVrrpInstance({ lines: [start, stop, 'track_script {\nchk\n}'] });
     const { plan, diagnostics } = planNodes({ lb1: text, lb2: text }, { manageServices: true });
@@ -167,7 +176,7 @@ describe('without --manage-services', () => {
   const renderReportWithoutOption = (...[first, second, others]: Parameters<typeof translateNotifyScripts>) =>
     renderMigrationReport(planNotifyScripts(first, second, others, { manageServices: false })).text;
 
-  it('the scripts run as before, and the report offers the service', () => {
+  it('notify scripts do not become a service, but the report offers the replacement', () => {
     expect(
       listSystemdAgents(
         planNotifyScripts([start, stop], [start, stop], undefined, { manageServices: false }),
@@ -179,7 +188,7 @@ describe('without --manage-services', () => {
     expect(renderReportWithoutOption([start, stop], [fault, start])).toContain('systemd:squid');
   });
 
-  it('what would not be done is not offered', () => {
+  it('the report does not offer the option if it would replace nothing', () => {
     expect(renderReportWithoutOption([start])).not.toContain('--manage-services');
     expect(renderReportWithoutOption([start, stop], [start])).not.toContain('--manage-services');
     expect(renderReportWithoutOption([start, stop], [start, stop], [start, stop])).not.toContain(

@@ -60,9 +60,9 @@ const argumentDrivenScript =
   'if [ "$1" = up ]; then\n  service haproxy start\nelse\n  service haproxy stop\nfi\n';
 
 it.each<[string, ScenarioOptions, line: string]>([
-  ['plain commands', { notify: stop }, 'notify_backup'],
+  ['pidof and systemctl stop', { notify: stop }, 'notify_backup'],
   [
-    'a unit, and a signal',
+    'systemctl is-active and killall',
     { check: 'script "systemctl is-active -q haproxy"', notify: 'notify_backup "killall haproxy"' },
     'notify_backup',
   ],
@@ -72,12 +72,12 @@ it.each<[string, ScenarioOptions, line: string]>([
     'notify_backup',
   ],
   [
-    'a process',
+    'vrrp_track_process',
     { check: 'vrrp_track_process chk {\nprocess haproxy\n}', track: 'track_process', notify: stop },
     'notify_backup',
   ],
   [
-    'a script that is told the state',
+    'a generic notify script that branches on the state',
     { notify: 'notify /etc/keepalived/n.sh', scripts: { 'n.sh': stateDrivenScript } },
     'notify',
   ],
@@ -104,21 +104,28 @@ it.each<[string, ScenarioOptions, line: string]>([
     { notify: '', more: `vrrp_sync_group G {\ngroup {\nVI_1\n}\n${stop}\n}\n` },
     'notify_backup',
   ],
-  ['FAULT', { notify: 'notify_fault "systemctl stop haproxy"' }, 'notify_fault'],
-  ['the end of Keepalived', { notify: 'notify_stop "systemctl stop haproxy"' }, 'notify_stop'],
-  ['a check that has only its name', { check: 'script "/opt/check-haproxy"', notify: stop }, 'notify_backup'],
-])('a node that stops the service of its check can never take over: %s', (_, parts, line) => {
-  const translation = translateScenario(parts);
-  const [warning, ...others] = getStandbyCheckWarnings(translation);
-  expect(others).toEqual([]);
-  expect(warning?.summary).toContain('can never take');
-  expect(warning?.detail).toMatch(/Today .* stops haproxy .*FAULT.*After the migration/);
-  const shown = translation.sources.find(({ name }) => name === warning?.at?.file);
-  expect(shown?.lines[(warning?.at?.line ?? 0) - 1]?.split(' ')[0]).toBe(line);
-  expect(warning?.notes.find(({ text }) => text.startsWith('chk '))?.at).toMatchObject({ line: 1 });
-});
+  ['notify_fault', { notify: 'notify_fault "systemctl stop haproxy"' }, 'notify_fault'],
+  ['notify_stop', { notify: 'notify_stop "systemctl stop haproxy"' }, 'notify_stop'],
+  [
+    'a check script whose file name contains the service',
+    { check: 'script "/opt/check-haproxy"', notify: stop },
+    'notify_backup',
+  ],
+])(
+  'a warning says that a node can never take over if its notify script stops the checked service: %s',
+  (_, parts, line) => {
+    const translation = translateScenario(parts);
+    const [warning, ...others] = getStandbyCheckWarnings(translation);
+    expect(others).toEqual([]);
+    expect(warning?.summary).toContain('can never take');
+    expect(warning?.detail).toMatch(/Today .* stops haproxy .*FAULT.*After the migration/);
+    const shown = translation.sources.find(({ name }) => name === warning?.at?.file);
+    expect(shown?.lines[(warning?.at?.line ?? 0) - 1]?.split(' ')[0]).toBe(line);
+    expect(warning?.notes.find(({ text }) => text.startsWith('chk '))?.at).toMatchObject({ line: 1 });
+  },
+);
 
-it('names the command in the file that stops the service', () => {
+it('the warning about a stopped, checked service points to the stop command in the script file', () => {
   const [warning] = getStandbyCheckWarnings(
     translateScenario({ notify: 'notify /etc/keepalived/n.sh', scripts: { 'n.sh': stateDrivenScript } }),
   );
@@ -126,30 +133,30 @@ it('names the command in the file that stops the service', () => {
 });
 
 it.each<[string, ScenarioOptions]>([
-  ['where another service is stopped', { notify: 'notify_backup "systemctl stop nginx"' }],
+  ['it stops a different service', { notify: 'notify_backup "systemctl stop nginx"' }],
   [
-    'where it is restarted',
+    'it starts the service again',
     { notify: `notify_backup "/bin/sh -c 'systemctl stop haproxy; systemctl start haproxy'"` },
   ],
   [
-    'where only a master restarts it',
+    'it stops the service only in MASTER',
     {
       notify: 'notify /etc/keepalived/n.sh',
       scripts: { 'n.sh': '[ "$3" = MASTER ] || exit 0\nsystemctl stop haproxy\n' },
     },
   ],
   [
-    'where the check starts it again',
+    'the check starts the service again',
     { check: `script "/bin/sh -c 'pidof haproxy || systemctl start haproxy'"`, notify: stop },
   ],
-  ['where it starts again in FAULT', { notify: `${stop}\nnotify_fault "systemctl start haproxy"` }],
-  ['where it is told to reload', { notify: 'notify_backup "systemctl kill -s HUP haproxy"' }],
-  ['where the script is not among the files', { notify: 'notify_backup /etc/keepalived/n.sh' }],
-])('nothing is said %s', (_, parts) => {
+  ['notify_fault starts the service again', { notify: `${stop}\nnotify_fault "systemctl start haproxy"` }],
+  ['it only sends SIGHUP', { notify: 'notify_backup "systemctl kill -s HUP haproxy"' }],
+  ['the script file is not available', { notify: 'notify_backup /etc/keepalived/n.sh' }],
+])('there is no warning that a notify script stops the checked service if %s', (_, parts) => {
   expect(getStandbyCheckWarnings(translateScenario(parts))).toEqual([]);
 });
 
-it('with a weight it says by the numbers that a failure moves nothing', () => {
+it('the warning about a stopped service with a weighted check gives the effective priorities', () => {
   const translateWithWeight = (weight: number, priorities: readonly [number, number]) =>
     translateScenario({ check: `script "pidof haproxy"\nweight ${weight}`, notify: stop, priorities });
   const [warning] = getStandbyCheckWarnings(translateWithWeight(-10, [101, 100]));
@@ -165,17 +172,17 @@ const startAndStopScripts = `notify_master "systemctl start haproxy"\n${stop}`;
 const manageServices = true;
 
 it.each<[string, ScenarioOptions]>([
-  ['pidof', { notify: startAndStopScripts }],
-  ['with a weight', { check: 'script "pidof haproxy"\nweight -60', notify: startAndStopScripts }],
+  ['a pidof check', { notify: startAndStopScripts }],
+  ['a check with a weight', { check: 'script "pidof haproxy"\nweight -60', notify: startAndStopScripts }],
   [
-    'in a file',
+    'a check in a script file',
     {
       check: 'script /etc/keepalived/c.sh',
       notify: startAndStopScripts,
       scripts: { 'c.sh': 'pidof haproxy || exit 1\nexit 0\n' },
     },
   ],
-])('--manage-services replaces the check with the scripts: %s', (_, parts) => {
+])('--manage-services replaces both the check and the notify scripts of a service: %s', (_, parts) => {
   const { plan, diagnostics } = translateScenario(parts, { manageServices });
   expect(
     plan?.resources.flatMap((resource) => (resource.kind === 'group' ? resource.members : [])),
@@ -198,7 +205,7 @@ it.each([
   'script "pidof haproxy"\nweight 0 reverse',
   `script "/bin/sh -c 'pidof haproxy && curl -f http://localhost/'"`,
 ])(
-  '--manage-services leaves the scripts, and is not offered, where a check may wait for their service: %s',
+  '--manage-services keeps the notify scripts, and is not offered, if a check may need their service: %j',
   (check) => {
     const translation = translateScenario({ check, notify: startAndStopScripts }, { manageServices });
     expect(listResourceAgents(translation)?.filter((agent) => agent.startsWith('systemd:'))).toEqual([]);
@@ -214,22 +221,19 @@ it.each([
   'script "pidof nginx"',
   'script "ping -c 1 192.0.2.9"',
   'script /opt/unreadable\nweight -60',
-])(
-  '--manage-services replaces the scripts beside a check that cannot wait for their service: %s',
-  (check) => {
-    expect(
-      listResourceAgents(translateScenario({ check, notify: startAndStopScripts }, { manageServices })),
-    ).toContain('systemd:haproxy');
-    expect(renderReportText(translateScenario({ check, notify: startAndStopScripts }))).toContain(
-      'systemd:haproxy in',
-    );
-  },
-);
+])('--manage-services replaces the notify scripts if the check cannot block their service: %j', (check) => {
+  expect(
+    listResourceAgents(translateScenario({ check, notify: startAndStopScripts }, { manageServices })),
+  ).toContain('systemd:haproxy');
+  expect(renderReportText(translateScenario({ check, notify: startAndStopScripts }))).toContain(
+    'systemd:haproxy in',
+  );
+});
 
 it.each([
   ['named', 'bind9'],
   ['dhcpd', 'isc-dhcp-server'],
-])('the process %s is the unit %s, and one resource', (process, unit) => {
+])('a check of the process %s and notify scripts for the unit %s become one resource', (process, unit) => {
   const parts = { check: `script "pidof ${process}"`, notify: buildStartAndStopScripts(unit) };
   expect(getStandbyCheckWarnings(translateScenario(parts))[0]?.summary).toMatch(/take them over$/);
   const agents = listResourceAgents(translateScenario(parts, { manageServices }));
@@ -242,13 +246,13 @@ it.each([
   ['script "nc -z localhost 25"', 'postfix'],
   ['script /usr/bin/pg_isready', 'postgresql'],
   ['script /opt/check_haproxy.sh\nweight -60', 'haproxy'],
-])('a guess reads as a guess in MIGRATION.md: %s', (check, unit) => {
+])('MIGRATION.md marks it as a guess that %j depends on %s', (check, unit) => {
   expect(renderReportText(translateScenario({ check, notify: buildStartAndStopScripts(unit) }))).toContain(
     `, if chk needs ${unit}.** kp2pcm guesses this dependency`,
   );
 });
 
-it('a request to this node that names another server is no guess', () => {
+it('a check of localhost/nginx_status is not assumed to depend on haproxy', () => {
   expect(
     getStandbyCheckWarnings(
       translateScenario({ check: 'script "curl localhost/nginx_status"', notify: stop }),

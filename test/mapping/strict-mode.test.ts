@@ -28,7 +28,7 @@ describe.each(['standard', 'fast'] as const)('vrrp_strict in the %s profile', (a
     expect(listDiagnosticCodes(translatePair(lines)).includes('KP540')).toBe(warns);
   });
 
-  it('is not called a change without downtime', () => {
+  it('is described as blocking or unblocking the VIP when a plan update adds or removes it', () => {
     expect(describeVipChanges(open, translatePair().plan)).toEqual([
       '192.0.2.1 stops answering on lb1, lb2: the cluster drops all packets to it (no_accept or strict mode)',
     ]);
@@ -40,7 +40,7 @@ describe.each(['standard', 'fast'] as const)('vrrp_strict in the %s profile', (a
     ]);
   });
 
-  it('silences only the node that has it', () => {
+  it('on one node is described as blocking the VIP only on that node', () => {
     const texts = { ...renderVrrpPair(), lb2: renderVrrpInstance({ before, priority: 100 }) };
     expect(describeVipChanges(open, planNodes(texts, { agents }).plan)[0]).toContain(
       'stops answering on lb2:',

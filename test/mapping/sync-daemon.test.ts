@@ -23,15 +23,15 @@ function translateSyncDaemonConfig(instance: string, rest: string, options: Tran
   };
 }
 
-describe('the sync daemon of IPVS', () => {
-  it('of an instance continues with the checkers', () => {
+describe('the IPVS sync daemon', () => {
+  it('of an instance moves into keepalived-checker.conf, without a manual step', () => {
     const { fates, steps, checker } = translateSyncDaemonConfig(instanceSyncDaemonLine, balancer);
     expect(fates).toEqual(['equivalent']);
     expect(steps).toEqual([]);
     expect(checker?.content).toContain('lvs_sync_daemon eth1 id 5\n');
   });
 
-  it('without an instance stands there as it was', () => {
+  it('in global_defs is translated exactly, and makes the line in the instance not-needed', () => {
     const global = 'global_defs {\nlvs_sync_daemon eth2 id 7\n}\n';
     expect(translateSyncDaemonConfig('', global + balancer).fates).toEqual(['exact']);
     expect(translateSyncDaemonConfig(instanceSyncDaemonLine, global + balancer).fates).toEqual([
@@ -43,7 +43,7 @@ describe('the sync daemon of IPVS', () => {
   it.each<[string, string, TranslateOptions]>([
     ['for ldirectord', balancer, { lvs: 'ldirectord' }],
     ['before Keepalived 2.1.5', balancer, { keepalived: '1.4.5' }],
-  ])('is a manual step %s, with the words of the file', (_, rest, options) => {
+  ])('becomes a manual step with ipvsadm commands %s', (_, rest, options) => {
     const { fates, steps, codes } = translateSyncDaemonConfig(instanceSyncDaemonLine, rest, options);
     expect(fates).toEqual(['manual']);
     expect(codes).toContain('KP312');
@@ -53,7 +53,7 @@ describe('the sync daemon of IPVS', () => {
     );
   });
 
-  it('is not needed without virtual servers: one note for all nodes, no step', () => {
+  it('is not-needed without virtual servers, with one note and no manual step', () => {
     const { fates, steps, said } = translateSyncDaemonConfig(instanceSyncDaemonLine, '');
     expect(fates).toEqual(['not-needed']);
     expect(steps).toEqual([]);
@@ -64,7 +64,7 @@ describe('the sync daemon of IPVS', () => {
     expect(notes[0]?.detail).toContain('run both the sender and the receiver on n1 and n2');
   });
 
-  it('is a manual step with all its options', () => {
+  it('passes all its options to the ipvsadm command of the manual step', () => {
     const global =
       'global_defs {\nlvs_sync_daemon eth1 inst V id 9 maxlen 1000 port 8849 ttl 3 group 224.0.0.99\n}\n';
     const { steps } = translateSyncDaemonConfig('', global + balancer, { lvs: 'ldirectord' });

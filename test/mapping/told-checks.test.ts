@@ -16,30 +16,33 @@ function planWithTrackedChecks(inInstance: string, globals = '', manageServices 
 const listSystemdAgents = ({ agents }: ReturnType<typeof planWithTrackedChecks>) =>
   agents.flatMap(({ agent }) => (agent.startsWith('systemd:') ? [agent] : []));
 
-describe('with --manage-services a check of which somebody is told', () => {
+describe('with --manage-services, a service check', () => {
   it.each([
     ['a notify script', 'notify_fault /etc/keepalived/fault.sh', ''],
     ['a FIFO', '', 'vrrp_notify_fifo /run/kp'],
-  ])('becomes the service, and the notify agent watches that: %s', (_, inInstance, globals) => {
-    const result = planWithTrackedChecks(inInstance, globals);
-    expect(listSystemdAgents(result)).toEqual(['systemd:nginx', 'systemd:named']);
-    const rules = result.agents.find(({ id }) => id === 'notify-VI_1')?.attributes['rules'];
-    expect(rules).toMatch(
-      / kp_check_gate lt 1 -30 nginx service stopped -INFINITY named service started 20$/,
-    );
-    expect(result.diagnostics.filter(({ code }) => code === 'KP353')).toEqual([]);
-    const orders = result.plan.orders.filter(({ second }) => second === 'notify-VI_1-clone');
-    expect(orders.map(({ first, strength }) => `${first} ${strength}`)).toEqual([
-      'nginx-clone Optional',
-      'named-clone Optional',
-    ]);
-  });
+  ])(
+    'is replaced by the service, and the notify agent monitors that service, if there is %s',
+    (_, inInstance, globals) => {
+      const result = planWithTrackedChecks(inInstance, globals);
+      expect(listSystemdAgents(result)).toEqual(['systemd:nginx', 'systemd:named']);
+      const rules = result.agents.find(({ id }) => id === 'notify-VI_1')?.attributes['rules'];
+      expect(rules).toMatch(
+        / kp_check_gate lt 1 -30 nginx service stopped -INFINITY named service started 20$/,
+      );
+      expect(result.diagnostics.filter(({ code }) => code === 'KP353')).toEqual([]);
+      const orders = result.plan.orders.filter(({ second }) => second === 'notify-VI_1-clone');
+      expect(orders.map(({ first, strength }) => `${first} ${strength}`)).toEqual([
+        'nginx-clone Optional',
+        'named-clone Optional',
+      ]);
+    },
+  );
 
-  it('becomes the service where nobody is', () => {
+  it('is replaced by the service if there is no notify script or FIFO', () => {
     expect(listSystemdAgents(planWithTrackedChecks(''))).toEqual(['systemd:nginx', 'systemd:named']);
   });
 
-  it('becomes the service where the only scripts have become one themselves', () => {
+  it('is replaced by the service if the notify scripts are replaced by a service too', () => {
     const squid = 'notify_master "systemctl start squid"\nnotify_backup "systemctl stop squid"';
     expect(listSystemdAgents(planWithTrackedChecks(squid)).sort()).toEqual([
       'systemd:named',
@@ -50,7 +53,7 @@ describe('with --manage-services a check of which somebody is told', () => {
 });
 
 describe('without --manage-services', () => {
-  it('the plan offers the services beside a notify script', () => {
+  it('the plan offers replacements for the checks even if the instance has a notify script', () => {
     const { plan } = planWithTrackedChecks('notify_fault /etc/keepalived/fault.sh', '', false);
     expect(plan.offers?.map(({ agent }) => agent)).toEqual([
       'systemd:nginx',

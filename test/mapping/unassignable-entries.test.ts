@@ -8,7 +8,7 @@ const listPlannedVips = ({ plan }: ReturnType<typeof planNodes>) =>
 
 describe.each(['standard', 'fast'] as const)('in the %s profile', (agents) => {
   it.each(['0.0.0.0', '0.0.0.0/24', '::', '::1', 'ff02::fb'])(
-    '%s is no VIP, but its link is monitored',
+    'the entry %s does not become a VIP, but its link is monitored',
     (entry) => {
       const translation = planNodes(renderVrrpPair({ lines: buildExcludedVipsBlock(`${entry} dev wan0`) }), {
         agents,
@@ -30,7 +30,7 @@ describe.each(['standard', 'fast'] as const)('in the %s profile', (agents) => {
 });
 
 it.each(['::1 dev lo', 'ff02::fb autojoin', '224.0.0.251'])(
-  '%s, which the kernel adds, stays a VIP',
+  'the entry %s becomes a VIP, because the kernel accepts it',
   (entry) => {
     expect(listPlannedVips(planNodes(renderVrrpPair({ lines: buildExcludedVipsBlock(entry) })))).toHaveLength(
       2,
@@ -38,7 +38,7 @@ it.each(['::1 dev lo', 'ff02::fb autojoin', '224.0.0.251'])(
   },
 );
 
-it('an instance with nothing but 0.0.0.0 becomes a group for its notify script', () => {
+it('an instance with only 0.0.0.0 and a notify script has no VIP, and gets messages about both', () => {
   const translation = planNodes(
     renderVrrpPair({ addresses: ['0.0.0.0'], lines: 'notify_master /opt/promote' }),
   );
@@ -46,7 +46,7 @@ it('an instance with nothing but 0.0.0.0 becomes a group for its notify script',
   expect(listDiagnosticCodes(translation)).toEqual(expect.arrayContaining(['KP171', 'KP347']));
 });
 
-it('0.0.0.0 on one node only still makes the adverts of the nodes differ', () => {
+it('0.0.0.0 on only one node still causes the warning that the nodes list different VIPs', () => {
   const lb1 = renderVrrpInstance({ priority: 150, addresses: ['192.0.2.1/24', '0.0.0.0'] });
   expect(listDiagnosticCodes(translateNodes({ lb1, lb2: renderVrrpInstance() }))).toContain('KP204');
 });

@@ -4,7 +4,7 @@ import type { Plan } from '../../src/plan/plan.ts';
 import { planNodes, translateNodes } from '../memory-tree.ts';
 import { renderVrrpInstance, renderVrrpPair } from '../vrrp-instance.ts';
 
-describe('the options of an address', () => {
+describe('the options of a VIP', () => {
   /** Translates an instance with this one VIP, and returns the parameters of the first primitive resource. */
   const getVipResourceParameters = (address: string, addresses: AddressForm) =>
     planNodes(renderVrrpPair({ addresses: [address] }), { addresses }).plan.resources.flatMap((resource) =>
@@ -19,7 +19,7 @@ describe('the options of an address', () => {
     ['2001:db8::5', { cidr_netmask: '128', preferred_lft: '0' }],
     ['2001:db8::5/64', { cidr_netmask: '64' }],
     ['2001:db8::5/128 preferred_lft forever', { cidr_netmask: '128' }],
-  ])('are those of a resource of its own: %j', (address, attributes) => {
+  ])('in %j become the resource parameters %j with --addresses single', (address, attributes) => {
     const actualAttributes = getVipResourceParameters(address, 'single');
     expect(actualAttributes).toMatchObject(attributes);
     expect('preferred_lft' in actualAttributes).toBe('preferred_lft' in attributes);
@@ -36,20 +36,23 @@ describe('the options of an address', () => {
       '2001:db8::5/128 preferred_lft forever',
       { ip: '2001:db8::5', cidr_netmask: '128', nic: 'eth0', nodad: 'true', preferred_lft: 'forever' },
     ],
-  ])('stand in the list of the resource that migrates, or are parameters of one more: %j', (address, all) => {
+  ])('in %j become the resource parameters %j with --addresses migrating', (address, all) => {
     expect(getVipResourceParameters(address, 'migrating')).toEqual(all);
   });
 
-  it.each(['10.0.0.5/24 label other', '10.0.0.5/24 label twelve-chars'])('%j is approximate', (address) => {
-    const { fates } = planNodes(renderVrrpPair({ addresses: [address] })).plan;
-    expect(fates.find(({ path }) => path === `vrrp_instance VI_1/virtual_ipaddress/${address}`)?.fate).toBe(
-      'approximate',
-    );
-  });
+  it.each(['10.0.0.5/24 label other', '10.0.0.5/24 label twelve-chars'])(
+    'in %j have the outcome approximate, because the label cannot be kept',
+    (address) => {
+      const { fates } = planNodes(renderVrrpPair({ addresses: [address] })).plan;
+      expect(fates.find(({ path }) => path === `vrrp_instance VI_1/virtual_ipaddress/${address}`)?.fate).toBe(
+        'approximate',
+      );
+    },
+  );
 });
 
-describe('addresses', () => {
-  it('that stand twice on a node are not said to differ between nodes', () => {
+describe('a VIP', () => {
+  it('that one node lists twice is reported as a duplicate, not as a difference between nodes', () => {
     const addresses = ['10.0.0.5/24', '10.0.0.5/32 label eth0:x'];
     const { plan, diagnostics } = translateNodes(renderVrrpPair({ addresses }));
     const found = diagnostics.find(({ code }) => code === 'KP212');
@@ -90,7 +93,7 @@ describe('addresses', () => {
       'equivalent',
     ],
   ])(
-    'on two interfaces, or of two networks, are resources of their own, told apart by the interface: %s',
+    'on several interfaces gets one resource per interface with --addresses %s',
     (form, shared, expectedAgents, fate) => {
       const v10 = buildInstanceBlock(
         10,
@@ -129,7 +132,7 @@ describe('addresses', () => {
     },
   );
 
-  it('that two instances of a sync group hold move as before: they move together', () => {
+  it('that two instances of one sync group share is equivalent and gets no warning', () => {
     const twice =
       buildInstanceBlock(10, 'eth0', '10.0.0.7/24') + buildInstanceBlock(20, 'eth0', '10.0.0.7/24');
     const { plan, diagnostics } = translateNodes({
@@ -143,7 +146,7 @@ describe('addresses', () => {
     });
   });
 
-  it('on lo alone make a group like any other', () => {
+  it('on lo gets a resource group even if it is the only VIP', () => {
     const { plan } = translateNodes({ lb1: buildInstanceBlock(10, 'eth0', '10.0.0.7/32 dev lo scope host') });
     expect(summarizePlannedVips(plan)).toEqual([['VI_10', 'vip-10.0.0.7', 'lo', true]]);
     expect(plan?.resources.find(({ id }) => id === 'VI_10')).toMatchObject({ members: ['vip-10.0.0.7'] });
@@ -159,7 +162,7 @@ describe('addresses', () => {
     ['drop', 'single', 'address', 'manual', undefined],
     ['macvlan', 'single', 'address', 'equivalent', 'vrrp.20'],
   ] as const)(
-    'of which one is on an interface of Keepalived: --vmac %s, %s',
+    'that a use_vmac instance also has gets a second resource only with macvlan: --vmac %s, --addresses %s',
     (vmac, form, agent, fate, second) => {
       const v20 = buildInstanceBlock(20, 'eth2', '10.0.0.9/24').replace('{', '{\nuse_vmac');
       const text = buildInstanceBlock(10, 'eth0', '10.0.0.9/24') + v20;
@@ -174,7 +177,7 @@ describe('addresses', () => {
     },
   );
 
-  it('that have resources each go to the kp2pcm agent for IPv6 and for an option that it sets and IPaddr2 does not, and for no other', () => {
+  it('with --addresses single uses ocf:kp2pcm:address only for IPv6 or for options that IPaddr2 cannot set', () => {
     const entries: Record<string, [agent: 'IPaddr2' | 'address', fate: string, own?: object]> = {
       '10.0.0.1/24 home -nodad mngtmpaddr preferred_lft 60': ['IPaddr2', 'exact'],
       '10.0.0.2/24 scope global noprefixroute': ['IPaddr2', 'exact'],
@@ -236,7 +239,7 @@ describe('addresses', () => {
   });
 });
 
-describe.each<AddressForm>(['migrating', 'single'])('the label of an address: %s', (form) => {
+describe.each<AddressForm>(['migrating', 'single'])('the label of a VIP with --addresses %s', (form) => {
   /**
    * Translates one node for each pair of interface name and virtual_ipaddress entry. Returns the VIP's `iflabel`, the
    * outcomes of the entries, and the warnings about dropped labels.
@@ -256,7 +259,7 @@ describe.each<AddressForm>(['migrating', 'single'])('the label of an address: %s
     };
   }
 
-  it('is kept where each node has the one that IPaddr2 makes', () => {
+  it('is kept if it has the form INTERFACE:NAME with the same name on every node', () => {
     const same = translateLabeledVips(
       ['eth0', '192.0.2.1/24 label eth0:web'],
       ['ens3', '192.0.2.1/24 label ens3:web'],
@@ -293,12 +296,15 @@ describe.each<AddressForm>(['migrating', 'single'])('the label of an address: %s
       [lost, kept],
       'label eth0:webserver is left out: IPaddr2 would change it to enp0s31f6:webserver, more than 15 characters',
     ],
-  ])('is left out where IPaddr2 would not know the address by it: %s, %s', (first, second, fates, left) => {
-    const [one, other] = [first, second].map((text) => {
-      const [nic = '', label] = text.split(' ');
-      return [nic, `192.0.2.1/24${label === undefined ? '' : ` label ${label}`}`] as const;
-    });
-    if (!one || !other) throw new Error('two nodes');
-    expect(translateLabeledVips(one, other)).toMatchObject({ iflabel: undefined, fates, left: [left] });
-  });
+  ])(
+    'is left out, with a warning, if the interface and label are "%s" on lb1 and "%s" on lb2',
+    (first, second, fates, left) => {
+      const [one, other] = [first, second].map((text) => {
+        const [nic = '', label] = text.split(' ');
+        return [nic, `192.0.2.1/24${label === undefined ? '' : ` label ${label}`}`] as const;
+      });
+      if (!one || !other) throw new Error('two nodes');
+      expect(translateLabeledVips(one, other)).toMatchObject({ iflabel: undefined, fates, left: [left] });
+    },
+  );
 });

@@ -64,7 +64,7 @@ describe('a plan with fencing by watchdog', () => {
     expect(planThree().plan.planId).not.toBe(planThree({ agents: 'standard' }).plan.planId);
   });
 
-  test('may have a shared disk', () => {
+  test('accepts a Filesystem resource, which is an error without fencing', () => {
     const disk = readYaml(
       'services:\n  data:\n    agent: ocf:heartbeat:Filesystem\n    follows: VI_1\n    parameters: { device: /dev/sdb, directory: /srv, fstype: ext4 }\n',
     );
@@ -91,11 +91,14 @@ describe('fencing by watchdog is refused', () => {
 
 test.each(
   [100, 1300, 3000, 10_000, 999_000].flatMap((token) => [0, 4000, 30_000].map((sync) => [token, sync])),
-)('the timeouts fit each other with a token of %i ms and a sync_timeout of %i ms', (tokenMs, syncMs) => {
-  const { timeoutS, waitS, fencingTimeoutS, startDelayS } = computeWatchdogFencing(tokenMs, syncMs);
-  expect(timeoutS * 1000).toBeGreaterThan(Math.max(4999, syncMs, 2 * tokenMs));
-  expect(waitS).toBeGreaterThanOrEqual(2 * timeoutS);
-  expect(waitS).toBeGreaterThan(syncMs / 1000 + timeoutS + 4);
-  expect(fencingTimeoutS).toBeGreaterThan(1.2 * waitS);
-  expect(startDelayS * 1000).toBeGreaterThanOrEqual(2.2 * tokenMs + syncMs + waitS * 1000);
-});
+)(
+  'the sbd and fencing timeouts leave enough margin for a token of %i ms and a sync_timeout of %i ms',
+  (tokenMs, syncMs) => {
+    const { timeoutS, waitS, fencingTimeoutS, startDelayS } = computeWatchdogFencing(tokenMs, syncMs);
+    expect(timeoutS * 1000).toBeGreaterThan(Math.max(4999, syncMs, 2 * tokenMs));
+    expect(waitS).toBeGreaterThanOrEqual(2 * timeoutS);
+    expect(waitS).toBeGreaterThan(syncMs / 1000 + timeoutS + 4);
+    expect(fencingTimeoutS).toBeGreaterThan(1.2 * waitS);
+    expect(startDelayS * 1000).toBeGreaterThanOrEqual(2.2 * tokenMs + syncMs + waitS * 1000);
+  },
+);

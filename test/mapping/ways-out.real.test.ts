@@ -40,21 +40,24 @@ for (const [name, plan] of fixturePlans) {
   }
 }
 
-describe.skipIf(!ready)('the commands that workarounds give', () => {
-  it('are of several kinds', () => {
+describe.skipIf(!ready)('the pcs commands in the workarounds of the fixtures', () => {
+  it('include more than four different kinds', () => {
     expect(workaroundCommands.size).toBeGreaterThan(4);
   });
 
-  it.each([...workaroundCommands.values()])('change the cluster of $name: $lines.0', ({ plan, lines }) => {
-    const file = join(folder, 'cib.xml');
-    writeFileSync(file, renderCibXml(plan));
-    for (const line of lines) {
-      const before = readFileSync(file, 'utf8');
-      const { status, stderr } = spawnSync('bash', ['-c', line.replace(/^pcs /, `pcs -f '${file}' `)], {
-        encoding: 'utf8',
-      });
-      expect(status, `${line}\n${stderr}`).toBe(0);
-      expect(readFileSync(file, 'utf8'), line).not.toBe(before);
-    }
-  });
+  it.each([...workaroundCommands.values()])(
+    'succeed and change the CIB of $name: $lines.0',
+    ({ plan, lines }) => {
+      const file = join(folder, 'cib.xml');
+      writeFileSync(file, renderCibXml(plan));
+      for (const line of lines) {
+        const before = readFileSync(file, 'utf8');
+        const { status, stderr } = spawnSync('bash', ['-c', line.replace(/^pcs /, `pcs -f '${file}' `)], {
+          encoding: 'utf8',
+        });
+        expect(status, `${line}\n${stderr}`).toBe(0);
+        expect(readFileSync(file, 'utf8'), line).not.toBe(before);
+      }
+    },
+  );
 });
