@@ -191,7 +191,7 @@ const rehearsal: OptionDefinitions = {
   ...defineOutputFormatOption([...diffFormats, 'html']),
   '--results <dir>': 'also write the result in all formats, and the logs of the nodes, to this directory',
   '--keep': 'leave out the rollback, and keep the nodes running',
-  '--enter <node>': 'run the given command, or a shell, on a node that --keep has left running',
+  '--enter <node>': 'run the command after --, or a shell, on a node that --keep has left running',
   '--stop': 'remove the nodes that --keep has left running',
   ...messages,
 };

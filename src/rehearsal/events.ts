@@ -20,12 +20,23 @@ export interface FailureEvent {
   readonly reactionMs: readonly [failure: number, repair: number];
 }
 
+/** Returns a sentence for the result if the user has left out some kinds of failure. */
+export function describeOmittedEvents(kinds: readonly EventKind[]): string[] {
+  const omitted = eventKinds.filter((kind) => !kinds.includes(kind));
+  return omitted.length > 0 ? [`The events that were not selected: ${omitted.join(', ')}.`] : [];
+}
+
 /** Lists the failures of the given kinds that apply to this cluster. */
 export function listFailureEvents(layout: Layout, kinds: readonly EventKind[]): FailureEvent[] {
   const instances = layout.nodes.flatMap(({ configured }) => configured.instances);
   const takeoverMs = Math.max(...instances.map((one) => one.advertIntervalMs * (one.downTimerAdverts + 1)));
   const failbackMs = takeoverMs + Math.max(...instances.map(({ preemptDelayMs }) => preemptDelayMs));
-  const startMs = failbackMs + Math.max(...layout.nodes.map(({ configured }) => configured.startupDelayMs));
+  // A node that starts takes the VIPs back only after its checks have succeeded.
+  const startDelaysMs = layout.nodes.map(
+    ({ configured: { startupDelayMs, scripts } }) =>
+      startupDelayMs + Math.max(0, ...scripts.map(({ intervalMs, rise }) => intervalMs * rise)),
+  );
+  const startMs = failbackMs + Math.max(...startDelaysMs);
   const segment = Math.max(
     0,
     layout.networks.findIndex(({ vips }) => vips.length > 0),

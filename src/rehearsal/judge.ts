@@ -8,7 +8,7 @@ import type { JudgedEvent, NotifyCall, Observation, ObservedEvent, Verdict } fro
 /** One finding about an event. The worst verdict of all findings becomes that of the event. */
 type Finding = readonly [Verdict, reason: string];
 
-const verdictsWorstFirst: readonly Verdict[] = ['failed', 'worse', 'announced', 'better', 'different'];
+const verdictsWorstFirst: readonly Verdict[] = ['failed', 'worse', 'different', 'announced', 'better'];
 
 /** Two times that differ by less than this count as equal. The phase of a VRRP advert alone varies more. */
 const noiseMs = 100;
@@ -45,7 +45,7 @@ function judgeScript({ kind, script, pacemaker }: ObservedEvent, plan: Plan): Fi
   const findings: Finding[] = [];
   if (script?.exitCode) findings.push(['failed', `The script exited with ${script.exitCode}.`]);
   const addresses = plan.instances.flatMap((instance) => instance.addresses);
-  for (const { address, downtimeMs, twoOwnersMs, before } of pacemaker?.vips ?? []) {
+  for (const { address, downtimeMs, twoOwnersMs, before, after } of pacemaker?.vips ?? []) {
     const planned = addresses.find((candidate) => candidate.address === address);
     // MIGRATION.md says that these VIPs are down for a moment: in a rollback, or when they change their MAC address.
     const isAnnounced =
@@ -57,6 +57,8 @@ function judgeScript({ kind, script, pacemaker }: ObservedEvent, plan: Plan): Fi
       ]);
     if (twoOwnersMs > 0 && before.length === 1 && kind === 'migrate')
       findings.push(['failed', `${address} had two owners for ${formatTime(twoOwnersMs)}.`]);
+    if (before.length === 1 && after.length !== 1)
+      findings.push(['failed', `${address} ended on ${after.join(' and ') || 'no node'}.`]);
   }
   const [call] = pacemaker?.notifyCalls ?? [];
   if (call && pacemaker?.vips.every(({ before, after }) => before.join() === after.join()))
@@ -185,9 +187,28 @@ function compareNotifyCalls(
     return [['worse', 'A VIP moved, but no MASTER script ran.']];
   // After a failure, the old node cannot be reached, so only a planned move has an order.
   const isPlanned = kind === 'check' || kind === 'leave' || (isRepair && kind !== 'contact');
-  return isPlanned && isMasterCalledTooEarly(pacemaker)
-    ? [['worse', 'The MASTER script of the new node started before the old node was notified.']]
-    : [];
+  if (!isPlanned) return [];
+  if (isMasterCalledTooEarly(pacemaker))
+    return [['worse', 'The MASTER script of the new node started before the old node was notified.']];
+  if (listMovedVips(keepalived).join() !== listMovedVips(pacemaker).join()) return [];
+  const handovers = listHandoverCalls(pacemaker);
+  return [...listHandoverCalls(keepalived)]
+    .filter((call) => !handovers.has(call))
+    .map((call) => ['worse', `Keepalived notified ${call}, and Pacemaker did not.`]);
+}
+
+const listMovedVips = ({ vips }: Observation): string[] =>
+  vips.flatMap(({ address, before, after }) => (before.join() === after.join() ? [] : address));
+
+/** Describes the notify calls by which a node has taken VIPs or let them go, without the names of the nodes. */
+function listHandoverCalls({ notifyCalls, vips }: Observation): Set<string> {
+  const calls = notifyCalls.filter((call) =>
+    vips.some(({ before, after }) => {
+      const [had, has] = [before.includes(call.node), after.includes(call.node)];
+      return had !== has && has === isMasterCall(call);
+    }),
+  );
+  return new Set(calls.map((call) => `the ${isMasterCall(call) ? 'new' : 'old'} node of ${call.owner}`));
 }
 
 /** Formats a downtime. Times below a tenth of a second are shown in milliseconds, so that they do not look like none. */

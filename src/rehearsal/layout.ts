@@ -152,6 +152,10 @@ export function listWhatIsNotRehearsed({ plan, nodes, networks, units }: Layout)
     instances.some(({ virtualInterface }) => virtualInterface) &&
       'Two owners of a VIP with a virtual MAC address. The client cannot tell such nodes apart.',
     unprobed.length > 0 && `The downtime of ${unprobed.join(', ')}. No client can reach a VIP on lo by ARP.`,
+    instances.some(({ virtualRoutes, virtualRules }) => virtualRoutes.length + virtualRules.length > 0) &&
+      'Traffic through virtual routes and rules. They were set, but only the VIPs were probed.',
+    plan.instances.length > 1 &&
+      'The loss of each node. The node that left, lost its link or died was the one with the first VIP.',
     plan.manualSteps.length > 0 && 'The manual steps of MIGRATION.md.',
   ];
   return sentences.filter((sentence) => sentence !== false);

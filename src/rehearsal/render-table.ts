@@ -73,7 +73,9 @@ export function describeOutcome({ passed, events }: Rehearsal): string {
       .filter(failsRehearsal)
       .map(({ title }) => title)
       .join('; ')}.`;
-  return 'The rehearsal passed. The scripts lost no probe, and Pacemaker is nowhere worse than MIGRATION.md announces.';
+  const hasScriptLostProbes = events.some(({ script, pacemaker }) => script && pacemaker?.downtimeMs);
+  const scripts = hasScriptLostProbes ? 'caused only announced downtime' : 'lost no probe';
+  return `The rehearsal passed. The scripts ${scripts}, and in these events Pacemaker is not worse than MIGRATION.md announces.`;
 }
 
 /** Returns the explanations below the table, by heading: why events failed or differ, and what the scripts reported. */

@@ -46,6 +46,7 @@ describe('in a rehearsal where the active node leaves, Pacemaker', () => {
     ['worse', 'the VIP stays on the node that leaves', { after: ['a'] }],
     ['worse', 'two nodes hold the VIP for a time', { twoOwnersMs: 500, calls }],
     ['worse', 'no MASTER script runs', { calls: ['a STOP'] }],
+    ['worse', 'the old node runs no script', { calls: ['b MASTER'] }],
     ['worse', 'MASTER runs before STOP', { calls: ['b MASTER', 'a STOP'] }],
   ])('is rated "%s" if %s', (verdict, _, pacemaker) => {
     expect(judge('leave', { keepalived, pacemaker: observe(pacemaker) }).verdict).toBe(verdict);
@@ -61,6 +62,11 @@ describe('in a rehearsal where the active node leaves, Pacemaker', () => {
   });
 });
 
+it('a failback that only Pacemaker makes is rated "different", although its downtime is announced', () => {
+  const [keepalived, pacemaker] = [observe({ after: ['a'] }), observe({ downtimeMs: 250 })];
+  expect(judge('leave', { isRepair: true, keepalived, pacemaker }).verdict).toBe('different');
+});
+
 it('when the nodes lose contact, Pacemaker is rated "better" if only Keepalived has a split brain', () => {
   const event = judge('contact', {
     keepalived: observe({ after: ['a', 'b'], twoOwnersMs: 5000 }),
@@ -74,6 +80,7 @@ it.each([
   ['failed', 'one ping is lost', 0, { downtimeMs: 10 }],
   ['failed', 'a notify script runs although no VIP moves', 0, { calls: ['a MASTER'] }],
   ['failed', 'the script exits with 1', 1, {}],
+  ['failed', 'the VIP ends on two nodes', 0, { after: ['a', 'b'] }],
 ])('a rehearsal rates migrate.sh as "%s" if %s', (verdict, _, exitCode, observed) => {
   const pacemaker = observe({ after: ['a'], ...observed });
   expect(judge('migrate', { script: { exitCode, messages: [] }, pacemaker }).verdict).toBe(verdict);

@@ -36,7 +36,8 @@ export const harnessPrograms = {
 export function getCachePath(name: string, text: string): string {
   const hash = createHash('sha256').update(text).digest('hex').slice(0, 12);
   const cache = join(process.env['XDG_CACHE_HOME'] || '/var/cache', 'kp2pcm');
-  mkdirSync(cache, { recursive: true });
+  // The image has setuid programs that get no updates, so other users must not reach it.
+  mkdirSync(cache, { recursive: true, mode: 0o700 });
   return join(cache, `${name}-${hash}`);
 }
 

@@ -42,12 +42,10 @@ async function switchFailure(
       cluster,
       fails ? writePartitionScript(layout, layout.nodes.indexOf(node)) : writeReconnectionScript(layout),
     );
-  return cluster.run(
-    machine,
-    system === 'Keepalived'
-      ? `systemctl --quiet ${fails ? 'stop' : 'start'} keepalived.service`
-      : `pcs node ${fails ? 'standby' : 'unstandby'} ${quoteText(name)}`,
-  );
+  if (system === 'Keepalived')
+    return cluster.run(machine, `systemctl --quiet ${fails ? 'stop' : 'start'} keepalived.service`);
+  // If pcs fails, the new cluster is at fault and not this machine. The VIPs then stay, and the verdict shows that.
+  return cluster.tryRun(machine, `pcs node ${fails ? 'standby' : 'unstandby'} ${quoteText(name)}`);
 }
 
 /** Waits until every node is a member of the cluster again, and Pacemaker has nothing left to do. */
@@ -70,8 +68,11 @@ const longestOutageMs = 75_000;
 const lateNotifyMs = 6000;
 
 /** Under Keepalived, an event is over when the VIPs have moved, or when Keepalived's timers have run out. */
-function waitForKeepalived(reactionMs: number): Patience {
-  return { isDone: hasOneHolderEach, leastMs: reactionMs + 1000, mostMs: reactionMs + 2500 };
+function waitForKeepalived({ plan }: Layout, reactionMs: number): Patience {
+  // Independent instances move at different times, so the first move does not end the event.
+  const earliestEndMs = Date.now() + (plan.instances.length > 1 ? reactionMs : 0);
+  const isDone = (now: Snapshot): boolean => hasOneHolderEach(now) && Date.now() >= earliestEndMs;
+  return { isDone, leastMs: reactionMs + 1000, mostMs: reactionMs + 2500 };
 }
 
 /** Under Pacemaker, an event is over when the same has happened as under Keepalived, or much later. */
@@ -139,7 +140,7 @@ export async function causeAndRepair(
     };
     const patience = like
       ? waitForPacemaker(like, layout, event, isRepair, reactionMs)
-      : waitForKeepalived(reactionMs);
+      : waitForKeepalived(layout, reactionMs);
     observations.push({ node: node.name, ...(await observer.observe(cause, patience)) });
   }
   return observations;

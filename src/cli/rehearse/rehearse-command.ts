@@ -186,7 +186,7 @@ async function saveLogs(
 function describeKeptNodes({ nodes }: Layout): string {
   const first = nodes[0]?.name;
   const commands = alignColumns([
-    [`  kp2pcm rehearse --enter ${first} pcs status`, 'runs a command on a node'],
+    [`  kp2pcm rehearse --enter ${first} -- pcs status --full`, 'runs a command on a node'],
     [`  kp2pcm rehearse --enter ${first}`, 'opens a shell there'],
     ['  kp2pcm rehearse --stop', 'removes the nodes'],
   ]);
@@ -200,12 +200,12 @@ async function enterKeptNode(node: string, command: readonly string[]): Promise<
   const names = await Promise.all(
     machines.map(async (machine) => (await cluster?.tryRun(machine, 'uname -n'))?.stdout.trim()),
   );
-  const machine = node === 'client' ? node : machines[names.indexOf(node)];
+  const machine = machines[names.indexOf(node)];
   if (!cluster || machine === undefined)
     return failWithUsageError(rehearsalFindings.nothingKept, {
       summary: `no rehearsal node '${node}' is running`,
       help: cluster
-        ? `choose one of ${[...names.filter(Boolean), 'client'].join(', ')}`
+        ? `choose one of ${names.filter(Boolean).join(', ')}`
         : 'run kp2pcm rehearse --keep FILES… first',
     });
   const [program = '', ...words] = cluster.buildMachineCommand(

@@ -1,5 +1,10 @@
 import { maskedSecret } from '../../keepalived/secrets.ts';
-import { type EventKind, type FailureEvent, listFailureEvents } from '../../rehearsal/events.ts';
+import {
+  describeOmittedEvents,
+  type EventKind,
+  type FailureEvent,
+  listFailureEvents,
+} from '../../rehearsal/events.ts';
 import { failsRehearsal, judgeEvent } from '../../rehearsal/judge.ts';
 import { type Layout, listWhatIsNotRehearsed } from '../../rehearsal/layout.ts';
 import {
@@ -58,8 +63,9 @@ export async function runRehearsal(cluster: LiveCluster, request: RehearsalReque
       });
   }
   // After a refusal by preflight there is nothing to roll back. After any later failure, the rollback must work too.
-  const hasBackup = (await cluster.tryRun('lb1', 'compgen -G "/var/lib/kp2pcm/*/rollback.sh"')).status === 0;
-  const rollback = hasBackup && !keepsCluster ? [await observeScript(stage, 'rollback.sh', request)] : [];
+  const findRollback = 'find /var/lib/kp2pcm -name rollback.sh | grep -q .';
+  const canRollBack = isMigrated || (await cluster.tryRun('lb1', findRollback)).status === 0;
+  const rollback = canRollBack && !keepsCluster ? [await observeScript(stage, 'rollback.sh', request)] : [];
 
   const judged = [migration, ...check, ...failures, ...rollback].map((event) => judgeEvent(event, plan));
   return {
@@ -71,6 +77,7 @@ export async function runRehearsal(cluster: LiveCluster, request: RehearsalReque
     events: judged,
     notRehearsed: [
       ...listWhatIsNotRehearsed(layout),
+      ...describeOmittedEvents(kinds),
       ...(keepsCluster ? ['The rollback, because the nodes were kept.'] : []),
     ],
   };

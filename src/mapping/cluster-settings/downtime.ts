@@ -31,8 +31,28 @@ export function estimateDowntime(
   const waitsForService = services.some(({ place }) => place.kind === 'follows' && place.start === 'before');
   return {
     plannedMoveMs: Math.max(0, ...groups.map((group) => estimatePlannedMoveMs(group, waitsForService))),
-    nodeFailureMs: estimateFailoverTimeMs(tokenMs, groups) + estimateWaitForLostNodeMs(context, tokenMs),
+    nodeFailureMs: estimateNodeFailureMs(context, groups, tokenMs),
   };
+}
+
+/**
+ * True if the plan makes up for the wait for a quorum device by avoiding the scheduler's pause. With a watchdog, a
+ * failover takes so long that this second does not matter.
+ */
+export function makesUpForQuorumVote(context: RuleContext, tokenMs: number): boolean {
+  return findQuorumDeviceHost(context.options) !== undefined && !chooseWatchdogTimeouts(context, tokenMs);
+}
+
+/** Estimates the time from a node failure until all VIPs of these groups are up again, with all waits. */
+export function estimateNodeFailureMs(
+  context: RuleContext,
+  groups: readonly MovingGroup[],
+  tokenMs: number,
+): number {
+  const mayPause =
+    groups.some(({ profile }) => profile === 'standard') && !makesUpForQuorumVote(context, tokenMs);
+  const waitMs = estimateWaitForLostNodeMs(context, tokenMs) + (mayPause ? schedulerPauseMs : 0);
+  return estimateFailoverTimeMs(tokenMs, groups) + waitMs;
 }
 
 /**
@@ -46,16 +66,14 @@ export function estimateWaitForLostNodeMs(context: RuleContext, tokenMs: number)
   return Math.max(0, Math.round(lagMs)) + quorumVoteMs + watchdogMs;
 }
 
-/** Estimates the time from a node failure until all VIPs of these groups are up on another node. */
+/** Estimates the time from a node failure until all VIPs of these groups are up on another node, if nothing waits. */
 export function estimateFailoverTimeMs(tokenMs: number, groups: readonly MovingGroup[]): number {
   const starts = groups.map((group) => sum(estimateStartAndStopTimes(group).map(({ startMs }) => startMs)));
-  const schedulerDelayMs = groups.some(({ profile }) => profile === 'standard') ? schedulerPauseMs : 0;
   // The failover time is the sum of Corosync's failure detection, Pacemaker's reaction and the start of the VIPs. The
   // measured reaction time (`vipTakeoverMs`) already includes the start of one VIP, so do not count that start twice.
   return Math.round(
     tokenMs * tokenFactor +
       vipTakeoverMs +
-      schedulerDelayMs +
       Math.max(memberTimes.kp2pcmAgent.startMs, ...starts) -
       memberTimes.kp2pcmAgent.startMs,
   );

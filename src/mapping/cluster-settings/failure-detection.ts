@@ -18,7 +18,13 @@ import type { MovingGroup } from '../model/moving-group.ts';
 import { decideWhichResourceAgentsToUse } from '../profile.ts';
 import type { Rule, RuleContext } from '../rule.ts';
 import { isFencingEnabled } from '../rule.ts';
-import { estimateDowntime, estimateFailoverTimeMs, estimateWaitForLostNodeMs } from './downtime.ts';
+import {
+  estimateDowntime,
+  estimateFailoverTimeMs,
+  estimateNodeFailureMs,
+  estimateWaitForLostNodeMs,
+  makesUpForQuorumVote,
+} from './downtime.ts';
 import { warnOfDrawbacksOfStandardAgents } from './profile-warnings.ts';
 
 const name = 'failure-detection';
@@ -31,8 +37,7 @@ export const failureDetection: Rule = {
     const failoverMs = Math.min(...context.groups.map(computeKeepalivedFailoverMs));
     const configuredToken = context.options.companion?.cluster.tokenMs;
     const { tokenMs, reason } = chooseCorosyncTokenTimeout(context, failoverMs);
-    const afterMs =
-      estimateFailoverTimeMs(tokenMs, context.groups) + estimateWaitForLostNodeMs(context, tokenMs);
+    const afterMs = estimateNodeFailureMs(context, context.groups, tokenMs);
     const lines = context.groups
       .flatMap(({ source }) => listInstanceConfigsOfAllNodes(source))
       .map(({ advertIntervalMs, directive }) => advertIntervalMs.from ?? directive);
@@ -51,7 +56,7 @@ export const failureDetection: Rule = {
         downtime: estimateDowntimeOfAllSetups(context, tokenMs),
         origins: { token: describeOriginOfClusterElement(name, fidelity, why, lines) },
       },
-      properties: isFast ? [transitionDelay] : [],
+      properties: isFast || makesUpForQuorumVote(context, tokenMs) ? [transitionDelay] : [],
       outcomes: explainTranslationOfVrrpTimers(context, fidelity, tokenMs),
       diagnostics: [
         ...(failoverMs < shortestMs && !reason ? [warnOfSlowerFailover(failoverMs, afterMs, lines[0])] : []),
@@ -91,7 +96,8 @@ function estimateDowntimeOfAllSetups(
 /**
  * The cluster property transition-delay=100ms, which makes failovers faster. In about half of all failovers, Pacemaker
  * finds CIB updates still pending and sleeps a full second. A short delay lets those updates finish first.
- * pcs accepts this value only with --force, so kp2pcm sets it only if the user asks for speed with `--agents fast`.
+ * pcs accepts this value only with --force, so kp2pcm sets it only if the user asks for speed with `--agents fast`,
+ * or if a quorum device makes each failover longer.
  */
 const transitionDelay: Property = {
   name: 'transition-delay',

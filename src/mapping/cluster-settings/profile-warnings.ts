@@ -5,7 +5,7 @@ import { linkCostMs } from '../../plan/processor-time.ts';
 import type { MovingGroup } from '../model/moving-group.ts';
 import { getEffectiveTrackEntries } from '../model/tracking.ts';
 import type { RuleContext } from '../rule.ts';
-import { estimateFailoverTimeMs, estimatePlannedMoveMs, estimateWaitForLostNodeMs } from './downtime.ts';
+import { estimateNodeFailureMs, estimatePlannedMoveMs } from './downtime.ts';
 import { profileFindings } from './findings.ts';
 
 /** kp2pcm warns if a planned move of the VIPs is slower than with Keepalived by more than this time. */
@@ -30,7 +30,7 @@ export function warnOfDrawbacksOfStandardAgents(
     ...context.groups.flatMap((group) =>
       warnIfManyVipsMoveSlowly(
         group,
-        estimateFailoverTimeMs(tokenMs, [group]) + estimateWaitForLostNodeMs(context, tokenMs),
+        estimateNodeFailureMs(context, [group], tokenMs),
         keepalivedDowntime(group),
       ),
     ),

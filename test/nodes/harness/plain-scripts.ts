@@ -1,5 +1,6 @@
 import type { LiveCluster } from '../../../src/cli/nodes/live-cluster.ts';
 import type { CommandResult } from '../../../src/cli/nodes/run-command.ts';
+import { writeAnsweredPlainMigration } from '../../../src/cli/rehearse/generated-scripts.ts';
 import { emitArtefacts } from '../../../src/emit/artefacts.ts';
 import type { Plan } from '../../../src/plan/plan.ts';
 import { copyOutputToNode, nodeOutputDirectory } from './bundle.ts';
@@ -34,15 +35,7 @@ export async function runPlainMigration(
   await cluster.writeFile('lb1', '/root/kill-before', killBefore ?? '');
   const environment =
     killBefore === undefined ? '' : 'BASH_ENV=/root/killer KILL_BEFORE=$(</root/kill-before)';
-  // Send "yes" only after migrate.sh has asked for it. Otherwise pcs would read it together with the password.
-  const script = `cd ${nodeOutputDirectory}; rm -f /root/ended; : >/root/output
-    type_answers() {
-      echo password
-      until grep -q 'Type yes' /root/output || [[ -e /root/ended ]]; do sleep 0.5; done
-      echo yes
-    }
-    ${environment} bash migrate.sh ${names.join(' ')} < <(type_answers 2>/dev/null) >/root/output 2>&1
-    status=$?; touch /root/ended; cat /root/output; exit $status`;
+  const script = `cd ${nodeOutputDirectory}\n${writeAnsweredPlainMigration(`${environment} bash migrate.sh ${names.join(' ')}`)}`;
   return cluster.tryRun('lb1', script);
 }
 

@@ -63,6 +63,8 @@ mirror='' components=''
 if [[ $ID == debian || $suite == "$VERSION_CODENAME" ]]; then
   read -r mirror components <<<"$(source_of_release | sed -n 1p)"
 fi
+# debootstrap cannot use sources such as mirror+file: and cdrom:.
+if [[ $mirror != http://* && $mirror != https://* ]]; then mirror='' components=''; fi
 mirror=${KP2PCM_MIRROR:-$mirror}
 
 rm -rf --one-file-system "$root"
@@ -80,7 +82,7 @@ chroot "$root" apt-get update -q
 DEBIAN_FRONTEND=noninteractive chroot "$root" \
   apt-get install -q -y --no-install-recommends -o Dpkg::Options::=--force-unsafe-io "${packages[@]}"
 chroot "$root" apt-get clean
-rm -f "$root/usr/sbin/policy-rc.d" "$root/etc/resolv.conf"
+rm -f "$root/usr/sbin/policy-rc.d" "$root/etc/resolv.conf" "$root/etc/apt/apt.conf.d/99proxy"
 
 # What has nothing to do in a node without disks, consoles and seats.
 chroot "$root" systemctl mask getty.target console-getty.service systemd-udevd.service systemd-logind.service \

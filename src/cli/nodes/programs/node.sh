@@ -11,7 +11,7 @@ root=$node/root
 
 mount --make-rprivate /
 mount -t overlay overlay -o "lowerdir=$image,upperdir=$node/upper,workdir=$node/work" "$root"
-hostname "$name"
+chroot "$root" /bin/hostname "$name"
 
 # Make the sysctls read-only, because they belong to the host. Only /proc/sys/net stays writable, because each node has
 # its own network namespace.
