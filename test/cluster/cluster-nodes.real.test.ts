@@ -54,5 +54,4 @@ it.skipIf(!judge)(
       rmSync(folder, { recursive: true });
     }
   },
-  60_000,
 );

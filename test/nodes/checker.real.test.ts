@@ -51,30 +51,40 @@ node_start_lvs_without_failed_servers start second; weights started
 sleep 60; weights checked
 "\${timer[@]}"; weights 'after the timer'`;
 
+/**
+ * The script sleeps by the kernel's own slowed clock, so its result does not depend on the speed of the machine. This
+ * limit only stops a kernel that hangs. The test needs about a minute, and several times as long on one busy core.
+ */
+const timeoutMs = 900_000;
+
 describe.skipIf(
   !['linux.uml', 'modprobe', 'ipvsadm', 'keepalived', 'gcc'].every(requireTool) ||
     !requireRoot('a kernel is started'),
 )('the Keepalived LVS checker, restarted in a kernel with IPVS,', () => {
-  it('keeps the existing real servers, and gives those that were down weight 0 until they are checked', () => {
-    writeFileSync(
-      join(folder, 'checker.conf'),
-      plan.files.find(({ path }) => path.endsWith('checker.conf'))?.content ?? '',
-    );
-    writeFileSync(join(folder, 'script'), script);
-    const { stdout, stderr } = spawnSync(
-      getTestProgramPath('in-kernel.sh'),
-      ['bash', join(folder, 'script')],
-      {
-        encoding: 'utf8',
-        timeout: 240_000,
-        env: { ...process.env, KP2PCM_SLOWER: '20' },
-      },
-    );
-    expect(stdout.split('\n').slice(1, -1), stderr).toEqual([
-      'before: 127.0.0.11:80=3',
-      'started: 127.0.0.11:80=3 127.0.0.13:80=0 198.51.100.12:80=0',
-      'checked: 127.0.0.11:80=3 127.0.0.13:80=0',
-      'after the timer: 127.0.0.11:80=3 127.0.0.13:80=3',
-    ]);
-  });
+  it(
+    'keeps the existing real servers, and gives those that were down weight 0 until they are checked',
+    () => {
+      writeFileSync(
+        join(folder, 'checker.conf'),
+        plan.files.find(({ path }) => path.endsWith('checker.conf'))?.content ?? '',
+      );
+      writeFileSync(join(folder, 'script'), script);
+      const { stdout, stderr } = spawnSync(
+        getTestProgramPath('in-kernel.sh'),
+        ['bash', join(folder, 'script')],
+        {
+          encoding: 'utf8',
+          timeout: timeoutMs,
+          env: { ...process.env, KP2PCM_SLOWER: '20' },
+        },
+      );
+      expect(stdout.split('\n').slice(1, -1), stderr).toEqual([
+        'before: 127.0.0.11:80=3',
+        'started: 127.0.0.11:80=3 127.0.0.13:80=0 198.51.100.12:80=0',
+        'checked: 127.0.0.11:80=3 127.0.0.13:80=0',
+        'after the timer: 127.0.0.11:80=3 127.0.0.13:80=3',
+      ]);
+    },
+    timeoutMs,
+  );
 });

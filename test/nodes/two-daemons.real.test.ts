@@ -143,16 +143,16 @@ describe.skipIf(!findInstalledKeepalived())('two real Keepalived daemons', () =>
   afterAll(() => rmSync(folder, { recursive: true }));
 
   beforeAll(async () => {
-    const runs = testCases.map(async ([name, one, two, expected], index) => {
+    const runs = testCases.map(async ([name, one, two, expected, line], index) => {
       const files = [one, two].map((text, node) => {
         const file = join(folder, `${index}-${node}.conf`);
         writeFileSync(file, text);
         return file;
       });
-      outputs.set(name, await runTwoDaemons(files, activeNodeCounts[expected]));
+      outputs.set(name, await runTwoDaemons(files, activeNodeCounts[expected], line));
     });
     await Promise.all(runs);
-  }, 120_000);
+  }, 300_000);
 
   it.each(testCases)('%s', (name, _one, _two, expected, line) => {
     const output = outputs.get(name) ?? '';
@@ -161,12 +161,12 @@ describe.skipIf(!findInstalledKeepalived())('two real Keepalived daemons', () =>
   });
 });
 
-function runTwoDaemons(files: readonly string[], count: number): Promise<string> {
+function runTwoDaemons(files: readonly string[], count: number, line: RegExp): Promise<string> {
   const namespaceOptions = ['--net', '--mount', '--pid', '--fork', '--mount-proc', '--kill-child'];
   return new Promise((resolve) => {
     execFile(
       'unshare',
-      [...namespaceOptions, 'sh', script, ...files, waitSeconds, String(count)],
+      [...namespaceOptions, 'sh', script, ...files, waitSeconds, String(count), line.source],
       (_error, stdout, stderr) => resolve(stdout + stderr),
     );
   });

@@ -1,7 +1,8 @@
 #!/bin/sh
-# Usage: two-daemons.sh FIRST.conf SECOND.conf SECONDS HOLDERS
-# Runs two Keepalived daemons that are connected by a veth pair. Waits for SECONDS, and then up to a minute more until
-# HOLDERS daemons hold the VIP 192.0.2.10. Prints for each daemon whether it holds the VIP, followed by its log.
+# Usage: two-daemons.sh FIRST.conf SECOND.conf SECONDS HOLDERS PATTERN
+# Runs two Keepalived daemons that are connected by a veth pair. When both have started, they get SECONDS for their
+# election. The script then waits up to a minute more, until HOLDERS daemons hold the VIP 192.0.2.10 and a log matches
+# the regular expression PATTERN. Prints for each daemon whether it holds the VIP, followed by its log.
 # Run this script as PID 1 in new namespaces, so that the daemons and interfaces disappear when it exits.
 set -eu
 mount -t tmpfs none /run
@@ -26,12 +27,22 @@ holds() {
 holders() {
   for node in one two; do if holds "$node"; then echo "$node"; fi; done | wc -l
 }
+both_have_started() {
+  grep -qs 'Entering [A-Z]* STATE' /run/one.log && grep -qs 'Entering [A-Z]* STATE' /run/two.log
+}
+has_expected_result() {
+  [ "$(holders)" -eq "$1" ] && grep -qE "$2" /run/one.log /run/two.log
+}
+wait_until() {
+  tries=0
+  until "$@" || [ "$tries" -ge 60 ]; do
+    sleep 1
+    tries=$((tries + 1))
+  done
+}
+wait_until both_have_started
 sleep "$3"
-tries=0
-while [ "$(holders)" -ne "$4" ] && [ "$tries" -lt 60 ]; do
-  sleep 1
-  tries=$((tries + 1))
-done
+wait_until has_expected_result "$4" "$5"
 for node in one two; do
   if holds "$node"; then echo "$node holds it"; else echo "$node waits"; fi
   cat "/run/$node.log"
