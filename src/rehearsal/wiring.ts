@@ -66,8 +66,13 @@ export function writeSegmentScript(layout: Layout): string {
       ...configureInterface(client, 'eth0', addresses, network.vips),
     ];
   });
+  return ['ip -n monitor address flush dev eth0 scope global', ...segments].join('\n');
+}
+
+/** Returns the script that gives the quorum device its address. The harness runs it before each boot. */
+export function writeDeviceWiringScript(layout: Layout): string {
   const [first] = layout.networks;
-  const device = locateQuorumDevice(layout).flatMap((address) => [
+  const lines = locateQuorumDevice(layout).flatMap((address) => [
     `ip -n ${quorumDeviceMachine} address flush dev eth0 scope global`,
     ...configureInterface(
       quorumDeviceMachine,
@@ -76,7 +81,7 @@ export function writeSegmentScript(layout: Layout): string {
       layout.nodes.flatMap((_, at) => (first ? listNodeAddresses(first, at) : [])),
     ),
   ]);
-  return ['ip -n monitor address flush dev eth0 scope global', ...segments, ...device].join('\n');
+  return lines.join('\n');
 }
 
 /** Returns the script that gives a node its interfaces and addresses. The harness runs it before each boot. */

@@ -3,6 +3,7 @@ import { notifyLog, writeCheckSwitch, writeStandInScript } from '../../rehearsal
 import {
   listMachines,
   quorumDeviceMachine,
+  writeDeviceWiringScript,
   writeHostsFile,
   writeIsolationTest,
   writeNodeWiringScript,
@@ -11,11 +12,17 @@ import {
 import { quoteText } from '../../shell/quote-text.ts';
 import { harnessPrograms } from '../nodes/installed-programs.ts';
 import type { LiveCluster } from '../nodes/live-cluster.ts';
-import { runCommandOrThrow } from '../nodes/run-command.ts';
+import { runCommand } from '../nodes/run-command.ts';
 
 /** Runs a script in the namespace of the bridges, outside of all nodes, and returns its output. */
-export const runOutsideNodes = (cluster: LiveCluster, script: string, input = ''): Promise<string> =>
-  runCommandOrThrow(cluster.buildNamespaceCommand('bash', '-ec', script), input);
+export async function runOutsideNodes(cluster: LiveCluster, script: string, input = ''): Promise<string> {
+  const { status, stdout, stderr } = await runCommand(
+    cluster.buildNamespaceCommand('bash', '-ec', script),
+    input,
+  );
+  if (status !== 0) throw new Error(`a command that builds or controls the nodes has failed\n${stderr}`);
+  return stdout;
+}
 
 /** Runs functions of stand-ins.sh on a node. */
 export const runStandInFunctions = (
@@ -39,6 +46,11 @@ WantedBy=multi-user.target
 export async function bootAndFitNodes(cluster: LiveCluster, layout: Layout): Promise<void> {
   for (const [at, { machine }] of layout.nodes.entries())
     await runOutsideNodes(cluster, `cat >/run/cluster/wiring/${machine}`, writeNodeWiringScript(layout, at));
+  await runOutsideNodes(
+    cluster,
+    `cat >/run/cluster/wiring/${quorumDeviceMachine}`,
+    writeDeviceWiringScript(layout),
+  );
   await runOutsideNodes(
     cluster,
     `${writeSegmentScript(layout)}

@@ -55,8 +55,13 @@ export type ScriptName = 'migrate.sh' | 'check.sh' | 'rollback.sh';
 
 function writeScriptCommand(name: ScriptName, plan: Plan): string {
   const run = `timeout ${timeoutS} bash`;
-  if (!plan.plain)
-    return `${run} ${name} ${{ 'migrate.sh': '--yes --password-file /root/password', 'check.sh': '', 'rollback.sh': '--yes' }[name]} 2>&1`;
+  const devicePassword = plan.cluster.quorumDevice ? ' --device-password-file /root/password' : '';
+  const options = {
+    'migrate.sh': `--yes --password-file /root/password${devicePassword}`,
+    'check.sh': '',
+    'rollback.sh': '--yes',
+  };
+  if (!plan.plain) return `${run} ${name} ${options[name]} 2>&1`;
   if (name === 'migrate.sh') return writeAnsweredPlainMigration(`${run} migrate.sh`);
   return `echo yes | ${run} ${quoteText(`${getStateDirectoryPath(plan)}/${name}`)} 2>&1`;
 }
