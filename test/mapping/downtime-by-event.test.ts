@@ -87,9 +87,8 @@ describe('the estimated downtime of each event', () => {
   it('includes the vote of a quorum device, which can be slower than Corosync', () => {
     const findExtraMs = (instance: InstanceOptions) =>
       estimate(instance, { quorumDevice: 'qnetd' }).death.pacemakerMs - estimate(instance).death.pacemakerMs;
-    // The plan saves as much by avoiding the scheduler's pause.
-    expect(findExtraMs({})).toBe(0);
-    expect(findExtraMs({ lines: ['version 3', 'advert_int 0.2'] })).toBeGreaterThan(500);
+    expect(findExtraMs({})).toBe(1000);
+    expect(findExtraMs({ lines: ['version 3', 'advert_int 0.2'] })).toBeGreaterThan(1500);
   });
 
   it('has no VIP move at the end of a split brain if the cluster has a quorum device', () => {

@@ -36,8 +36,8 @@ export function estimateDowntime(
 }
 
 /**
- * True if the plan makes up for the wait for a quorum device by avoiding the scheduler's pause. With a watchdog, a
- * failover takes so long that this second does not matter.
+ * True if the plan makes up for the wait for a quorum device by avoiding the scheduler's pause after the election of a
+ * controller. With a watchdog, a failover takes so long that this second does not matter.
  */
 export function makesUpForQuorumVote(context: RuleContext, tokenMs: number): boolean {
   return findQuorumDeviceHost(context.options) !== undefined && !chooseWatchdogTimeouts(context, tokenMs);
@@ -49,8 +49,10 @@ export function estimateNodeFailureMs(
   groups: readonly MovingGroup[],
   tokenMs: number,
 ): number {
+  // A controller that survives pauses in spite of transition-delay, because Corosync blocks the CIB until the vote.
   const mayPause =
-    groups.some(({ profile }) => profile === 'standard') && !makesUpForQuorumVote(context, tokenMs);
+    groups.some(({ profile }) => profile === 'standard') ||
+    findQuorumDeviceHost(context.options) !== undefined;
   const waitMs = estimateWaitForLostNodeMs(context, tokenMs) + (mayPause ? schedulerPauseMs : 0);
   return estimateFailoverTimeMs(tokenMs, groups) + waitMs;
 }
