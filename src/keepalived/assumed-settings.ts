@@ -2,7 +2,7 @@ import type { LogicalText } from '../../grammar/reader/logical-text.ts';
 import { compareText } from '../../grammar/source/diagnostic.ts';
 import { maskCommandPasswords } from './secrets.ts';
 
-// templates/scripts/keepalived-settings.sh reads the same settings on the nodes, and must have the same three lists.
+// templates/scripts/keepalived-settings.sh reads the same settings on the nodes, and must have the same four lists.
 const matchFirstWord = (words: readonly string[]) => new RegExp(`^(?:${words.join('|')})(?: |$)`);
 
 /** The top-level blocks whose settings are compared. */
@@ -23,7 +23,11 @@ const comparedKeywords = matchFirstWord([
   'interface|virtual_router_id|state|priority|nopreempt|preempt_delay|dont_track_primary|use_vmac',
   'use_ipvlan|accept|no_accept|strict_mode|vrrp_strict|notify(_master|_backup|_fault|_stop)?',
   'script|script_user|user|interval|timeout|rise|fall|weight|file|process|real_server',
+  '(vrrp_|lvs_)?notify_fifo(_script)?|(vrrp_)?notify_priority_changes',
 ]);
+
+/** The top-level blocks of static entries. All of their lines are compared. */
+const staticBlocks = matchFirstWord(['static_(ipaddress|routes|rules)']);
 
 /**
  * Lists the settings of a node that migrate.sh compares with the file on that node, such as
@@ -51,7 +55,9 @@ function listComparedSettings({ lines }: LogicalText): string[] {
 function isCompared(openBlocks: readonly string[], text: string): boolean {
   const [block = '', list] = openBlocks;
   // A missing brace can put the line of a password into a list.
-  if (openBlocks.length > 2 || !comparedBlocks.test(block) || /auth.?pass/i.test(text)) return false;
+  if (openBlocks.length > 2 || /auth.?pass/i.test(text)) return false;
+  if (staticBlocks.test(block)) return list === undefined;
+  if (!comparedBlocks.test(block)) return false;
   return list === undefined ? comparedKeywords.test(text) : comparedLists.test(list);
 }
 
@@ -64,7 +70,10 @@ function normalizeLine(line: string): string {
     .replace(/[^ -~]+/g, '?');
 }
 
-/** Merges the compared settings of all given nodes. A setting that all of them have is listed once, without a node. */
+/**
+ * Merges the compared settings of all given nodes. A setting that all of them have is listed once, without a node, and
+ * is assumed for the peers too. A static entry always names its node, because the plan installs it only there.
+ */
 export function mergeAssumedSettings(
   readings: readonly { readonly name: string; readonly text: { readonly logical: LogicalText } }[],
 ): { readonly setting: string; readonly node?: string }[] {
@@ -75,7 +84,7 @@ export function mergeAssumedSettings(
   return [...nodesBySetting]
     .sort(([one], [other]) => compareText(one, other))
     .flatMap(([setting, nodes]) =>
-      nodes.length === readings.length
+      nodes.length === readings.length && !staticBlocks.test(setting)
         ? { setting }
         : nodes.sort(compareText).map((node) => ({ setting, node })),
     );

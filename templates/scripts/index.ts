@@ -29,6 +29,7 @@ import findKeepalived from './find-keepalived.sh?raw';
 import followDatabase from './follow-database.sh?raw';
 import giveBackNetwork from './give-back-network.sh?raw';
 import groupsWithoutVip from './groups-without-vip.sh?raw';
+import includedFiles from './included-files.sh?raw';
 import ipAddr2 from './ip-addr2.sh?raw';
 import ipv4Vips from './ipv4-vips.sh?raw';
 import ipv6Vips from './ipv6-vips.sh?raw';
@@ -122,6 +123,7 @@ export const scriptParts = {
   'groups-without-vip': groupsWithoutVip,
   'ipv6-vips': ipv6Vips,
   keepalived,
+  'included-files': includedFiles,
   'keepalived-settings': keepalivedSettings,
   'leave-cluster': leaveCluster,
   'merge-plans': embedPythonInShellFunction('merge_plans', mergePlans),

@@ -16,13 +16,17 @@ node_list_keepalived_settings() { # UNIT
       keywords = "interface|virtual_router_id|state|priority|nopreempt|preempt_delay|dont_track_primary|use_vmac"
       keywords = keywords "|use_ipvlan|accept|no_accept|strict_mode|vrrp_strict|notify(_master|_backup|_fault|_stop)?"
       keywords = keywords "|script|script_user|user|interval|timeout|rise|fall|weight|file|process|real_server"
+      keywords = keywords "|(vrrp_|lvs_)?notify_fifo(_script)?|(vrrp_)?notify_priority_changes"
+      statics = "static_(ipaddress|routes|rules)"
     }
     function begins(text, words) { return text ~ "^(" words ")( |$)" }
     function add(text) {
       gsub(/"/, "", text); gsub(/[ \t]+/, " ", text); gsub(/^ | $/, "", text); gsub(/[^ -~]+/, "?", text)
       if (text == "") return
       last = text
-      if (depth < 1 || depth > 2 || !begins(open[1], blocks) || tolower(text) ~ /auth.?pass/) return
+      if (depth < 1 || depth > 2 || tolower(text) ~ /auth.?pass/) return
+      if (depth == 1 && begins(open[1], statics)) print $1 "\t" open[1] " > " text
+      if (!begins(open[1], blocks)) return
       if (depth == 1 && begins(text, keywords)) print $1 "\t" open[1] " > " text
       if (depth == 2 && begins(open[2], lists)) print $1 "\t" open[1] " > " open[2] " > " text
     }

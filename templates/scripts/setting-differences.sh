@@ -10,7 +10,8 @@ node_list_setting_differences() { # UNIT ASSUMED-SETTINGS
     NF > 0 {
       side[++count] = NF == 1 ? "plan" : "node"; place[count] = $1
       block[count] = substr($NF, 1, index($NF, " > ") - 1); text[count] = substr($NF, index($NF, " > ") + 3)
-      split(text[count], word, " "); keyword[count] = word[1]
+      # A static entry has no keyword, although a rule can begin with the word priority.
+      split(text[count], word, " "); keyword[count] = block[count] ~ /^static_/ ? "" : word[1]
       has[side[count], block[count]]; value[side[count], block[count], word[1]] = word[2]
       if (word[1] ~ /^track_/) tracked[word[3]]
       if (NF == 1) owner[text[count]] = block[count]
@@ -57,8 +58,9 @@ node_list_setting_differences() { # UNIT ASSUMED-SETTINGS
       for (at = 1; at <= count; at++) {
         if (!(at in key) || (side[at] == "plan" ? "node" : "plan", key[at]) in seen) continue
         if (side[at] == "plan") { print "the plan assumes: " block[at] " > " text[at]; continue }
-        if (keyword[at] ~ /^(notify|script$)/ && match(text[at], /^[^ ]+ [^ =]*./) && RLENGTH < length(text[at]))
+        if (keyword[at] ~ /notify|^script$/ && match(text[at], /^[^ ]+ [^ =]*./) && RLENGTH < length(text[at]))
           text[at] = substr(text[at], 1, RLENGTH) "..."
+        if (block[at] ~ /^static_/) text[at] = text[at] " (the plan does not restore it after a reboot)"
         print place[at] " has: " block[at] " > " text[at]
       }
     }'

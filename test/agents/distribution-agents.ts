@@ -66,7 +66,7 @@ export function callScriptOnHost(
   return log + output;
 }
 
-/** Runs the checks of the full and of the plain migrate.sh. Throws unless both stop or both go on. */
+/** Runs the checks of the full and of the plain migrate.sh. Throws unless both stop and warn alike. */
 export function runPreflight(host: RoutingHost, plan: Plan, root = ocfRoot) {
   const output = callScriptOnHost(host, plan, 'check_installed_agents', root);
   const stops = !output.includes('problems: 0');
@@ -74,7 +74,11 @@ export function runPreflight(host: RoutingHost, plan: Plan, root = ocfRoot) {
     ({ commandLines }) =>
       host.run(['bash', '-c', commandLines.join(' ').replaceAll('/usr/lib/ocf', root)]).status !== 0,
   );
-  if (failed.length > 0 !== stops)
+  const warns = output.includes('If clients use this VIP as their gateway');
+  if (
+    failed.some(({ isWarning }) => !isWarning) !== stops ||
+    failed.some(({ isWarning }) => isWarning) !== warns
+  )
     throw new Error(`the scripts disagree: ${output} ${JSON.stringify(failed)}`);
   return { stops, output };
 }

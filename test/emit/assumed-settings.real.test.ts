@@ -91,6 +91,31 @@ describe('preflight, for a plan made from one keepalived.conf,', () => {
     ]);
   });
 
+  it('reports a peer with another FIFO script, and does not print the arguments of the script', () => {
+    const withReader = (script: string) =>
+      `global_defs {\nvrrp_notify_fifo /run/fifo\nvrrp_notify_fifo_script "${script}"\n}\n`;
+    const given = { ...master, before: withReader('/etc/lb1.sh') };
+    expect(compareWithPeer(given, { before: given.before })).toEqual([]);
+    expect(compareWithPeer(given, { before: withReader('/etc/lb2.sh s3cret') })).toEqual([
+      'the plan assumes: global_defs > vrrp_notify_fifo_script /etc/lb1.sh',
+      'keepalived.conf:3 has: global_defs > vrrp_notify_fifo_script /etc/lb2.sh ...',
+    ]);
+  });
+
+  it.each([
+    ['static_ipaddress', '198.51.100.1/24 dev eth1'],
+    ['static_routes', '10.9.0.0/16 via 198.51.100.254 dev eth1'],
+    ['static_rules', 'priority 100 from 10.9.0.0/16 table 7'],
+  ])('reports each entry of %s on the peer, because the plan installs none there', (block, entry) => {
+    const before = `${block} {\n${entry}\n}\n`;
+    const lost = `keepalived.conf:2 has: ${block} > ${entry} (the plan does not restore it after a reboot)`;
+    expect(compareWithPeer(master, { before })).toEqual([lost]);
+    expect(compareWithPeer({ ...master, before }, { before })).toEqual([lost]);
+    expect(compareWithPeer({ ...master, before }, {})).toEqual([]);
+    const text = renderVrrpInstance({ ...master, before });
+    expect(compareTextWithPlan(translateSingleFile(text).plan as Plan, 'node1', text)).toEqual([]);
+  });
+
   it.each([
     ['another interface', { interface: 'ens3' }, 'interface ens3'],
     ['another VIP', { addresses: ['192.0.2.1/24', '192.0.2.7/24'] }, 'virtual_ipaddress > 192.0.2.7/24'],
@@ -153,9 +178,9 @@ describe('preflight, for a node whose keepalived.conf was translated,', () => {
 
 it('migrate.sh and kp2pcm agree on which keywords of keepalived.conf preflight compares', () => {
   const source = readFileSync(new URL('../../src/keepalived/assumed-settings.ts', import.meta.url), 'utf8');
-  const inProgram = [...source.matchAll(/^ {2}'(.*\|.*)',$/gm)].map(([, words]) => words);
+  const inProgram = [...source.matchAll(/(?:^ {2}|\(\[)'(.*\|.*)'(?:,|\]\);)$/gm)].map(([, words]) => words);
   const inScript = scriptParts['keepalived-settings'].matchAll(/^ +\w+ = (?:keywords "\||")(.*\|.*)"$/gm);
-  expect(inProgram).toHaveLength(5);
+  expect(inProgram).toHaveLength(7);
   expect([...inScript].map(([, words]) => words)).toEqual(inProgram);
 });
 

@@ -42,6 +42,20 @@ describe('a plan in the standard profile', () => {
     );
   });
 
+  it.each([
+    ['dont_track_primary', '2s'],
+    ['dont_track_primary\ngarp_master_refresh_repeat 6', '10s'],
+    ['', '10s'],
+  ])('with garp_master_refresh and %j, monitors and announces the VIP every %s', (line, interval) => {
+    const instance = { lines: ['garp_master_refresh 60', line] };
+    expect(listMembers(instance, 'vip-')[0]).toMatchObject({
+      attributes: { arp_count_refresh: expect.any(String) },
+      operations: [{ name: 'monitor', options: { interval } }, { name: 'start' }],
+    });
+    const outcome = planPair(instance).fates.find(({ path }) => path.endsWith('/garp_master_refresh'));
+    expect(outcome?.reason.includes('announced every 2 s')).toBe(interval === '2s');
+  });
+
   it('starts a group after the link monitors of its VIPs', () => {
     expect(planPair({ addresses: ['192.0.2.1/24', '203.0.113.1/24 dev eth1'] }).orders).toMatchObject(
       ['eth0', 'eth1'].map((link) => ({
@@ -81,11 +95,15 @@ describe('a plan in the standard profile', () => {
     ]);
   });
 
-  it('forces the parameters of newer agents in the pcs commands, and omits them for Ansible', () => {
+  it('forces the parameters of newer agents in the pcs commands, and omits them for Ansible and crmsh', () => {
     const plan = planPair({ addresses: ['2001:db8::10/64'] });
     expect(emitTarget(plan, 'configure.sh').value?.replace(/\\\n */g, '')).toMatch(
       /^pcs resource create vip-.* check_link_status=false proto=255 .*--force$/m,
     );
-    expect(emitTarget(plan, 'ha_cluster.yml').value?.replace(/^#.*/gm, '')).not.toContain('nodad');
+    for (const name of ['ha_cluster.yml', 'configure.crm'] as const) {
+      const { value = '' } = emitTarget(plan, name);
+      expect(value.replace(/^#.*/gm, ''), name).not.toContain('nodad');
+      expect(value.replaceAll('\n# ', ' '), name).toContain('Also add nodad=true to vip-2001-db8-10');
+    }
   });
 });

@@ -70,10 +70,10 @@ export function explainForcedParameters(plan: Plan): string[] {
 }
 
 /** Returns the paragraph that names the parameters that are missing from an output for crmsh or Ansible. */
-export function explainOmittedParameters(plan: Plan, omitsNodad: boolean): string[] {
+export function explainOmittedParameters(plan: Plan): string[] {
   const vips = listIpAddr2Vips(plan);
   if (vips.length === 0) return [];
-  const ipv6Vips = vips.flatMap(({ id, attributes }) => (omitsNodad && 'nodad' in attributes ? id : []));
+  const ipv6Vips = vips.flatMap(({ id, attributes }) => ('nodad' in attributes ? id : []));
   const nodad =
     ipv6Vips.length > 0
       ? ` Also add nodad=true to ${ipv6Vips.join(', ')}, or each move takes about 2 s longer.`

@@ -13,6 +13,8 @@ interface AgentCheck {
   readonly node?: string;
   readonly command: string;
   readonly failure: string;
+  /** True if the script only prints the message, and continues. */
+  readonly isWarning?: boolean;
 }
 
 const otherAgents = 'translate with --no-plain --agents fast';
@@ -40,12 +42,13 @@ export function listServiceChecks(plan: Plan) {
 
 function formatChecks({ nodes }: Plan, checks: readonly AgentCheck[]) {
   const formatNodeName = createNodeNameFormatter(nodes);
-  return checks.map(({ node, command, failure }) => ({
+  return checks.map(({ node, command, failure, isWarning = false }) => ({
     node: node === undefined ? null : formatNodeName(node),
     command,
     // ssh joins its arguments with spaces, so a long command can be split at a space.
     commandLines: (command.match(/.{1,90}(?: |$)|\S+ ?/gs) ?? []).map((line) => line.replace(/ $/, '')),
     failure: escapeToSingleLine(failure),
+    isWarning,
   }));
 }
 
@@ -65,11 +68,16 @@ function listChecksOfVip({ attributes, attributesOnNodes }: Primitive): AgentChe
       command: formatMonitorCall('IPaddr2', parameters),
       failure: `IPaddr2 cannot monitor ${ip}. Upgrade resource-agents, or ${otherAgents}.`,
     };
+    const hostFlag = `${nic} forwards IPv6, but IPaddr2 announces ${ip} as a host.`;
+    const isLinkLocal = /^fe[89ab].:/.test(ip);
     const router = {
       command: `! grep -qsvx 0 ${quoteText(`/proc/sys/net/ipv6/conf/${nic}/forwarding`)}`,
-      failure: `${nic} forwards IPv6, but IPaddr2 announces ${ip} as a host. Clients would lose their default route at each move: ${otherAgents}.`,
+      failure: isLinkLocal
+        ? `${hostFlag} Clients would lose their default route at each move: ${otherAgents}.`
+        : `Warning: ${hostFlag} If clients use this VIP as their gateway, ${otherAgents}.`,
+      isWarning: !isLinkLocal,
     };
-    const checks = /^fe[89ab].:/.test(ip) ? [monitor, router] : [monitor];
+    const checks = ip.includes(':') ? [monitor, router] : [monitor];
     return checks.map((check) => ({ ...check, ...(node !== undefined && { node }) }));
   });
 }

@@ -4,10 +4,11 @@ import { listVipsDroppedOnNode } from '../../plan/dropped-vips.ts';
 import type { Plan } from '../../plan/plan.ts';
 import { createNodeNameFormatter } from '../commands/words.ts';
 import { renderAssumedSettingsFunction } from '../scripts/assumed-settings.ts';
+import { hasNotifyScripts } from './handover.ts';
 
 /**
- * Returns the values with which the plain scripts compare the nodes with the plan, and keep IPv6 VIPs reachable in a
- * rollback. The shell functions are the same as in the full scripts.
+ * Returns the values with which the plain scripts compare the nodes with the plan, and with which a rollback keeps IPv6
+ * VIPs reachable and finds included files. The shell functions are the same as in the full scripts.
  */
 export function collectValuesForTakeover(plan: Plan) {
   const formatNodeName = createNodeNameFormatter(plan.nodes);
@@ -23,6 +24,10 @@ export function collectValuesForTakeover(plan: Plan) {
       ...(assumedSettings ? [scriptParts['keepalived-settings'], scriptParts['setting-differences']] : []),
       ...(drops.length > 0 ? [scriptParts['drop-rules']] : []),
     ].join('\n'),
-    neighbourProxyFunctions: hasIpv6Vips ? scriptParts['neighbour-proxy'] : '',
+    usesNeighbourProxy: hasIpv6Vips,
+    rollbackFunctions: [
+      ...(hasIpv6Vips ? [scriptParts['neighbour-proxy']] : []),
+      ...(hasNotifyScripts(plan) ? [scriptParts['included-files']] : []),
+    ].join('\n'),
   };
 }

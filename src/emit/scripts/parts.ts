@@ -132,6 +132,7 @@ const parts: readonly ShellLibraryFile[] = [
     in: scriptsThatRunChecks,
     when: ({ files }) => files.some(({ path }) => path.endsWith('/watcher.py')),
   },
+  { name: 'included-files', in: ['rollback.sh'], when: hasNotifyScripts },
   { name: 'quiet-start', in: ['rollback.sh'], when: hasNotifyScripts },
   {
     name: 'allow-migrate',

@@ -81,7 +81,7 @@ export function renderAnsibleVariables(plan: Plan): string {
       ? ['NOT COMPLETE: the role does not support parameters that differ between nodes. See LEFT OUT below.']
       : []),
     ...plan.properties.filter(needsPcsForceOption).map(explainOmittedClusterProperty),
-    ...explainOmittedParameters(plan, true),
+    ...explainOmittedParameters(plan),
     `Run the play on the nodes of the cluster: ${names}.`,
   ]);
   const variables = Object.entries(buildRoleVariables(removeParametersOfNewerAgents(plan)))

@@ -2,7 +2,7 @@ import { groupByKey } from '../../group-by-key.ts';
 import type { Constraint, FencingLevel, Origin, Plan, Primitive, Resource } from '../../plan/plan.ts';
 import { encodeSpacesInXmlAttributeValues, escapeHyphensForXmlComment } from '../../quote-xml.ts';
 import { quoteText } from '../../shell/quote-text.ts';
-import { explainOmittedParameters } from '../commands/release-parameters.ts';
+import { explainOmittedParameters, removeParametersOfNewerAgents } from '../commands/release-parameters.ts';
 import { formatReasonWithConfigLines } from '../commands/words.ts';
 import {
   formatRuleCondition,
@@ -27,10 +27,11 @@ const usageInstructions = [
 
 /**
  * Renders configure.crm for `crm configure load update`. It contains the same configuration that the plan's pcs
- * commands create.
+ * commands create, except for the parameters that older releases of IPaddr2 lack.
  */
 export function renderCrmshConfiguration(plan: Plan): string {
-  const { properties, resources, constraints, colocations, orders, fencingLevels, alerts } = plan;
+  const { properties, resources, constraints, colocations, orders, fencingLevels, alerts } =
+    removeParametersOfNewerAgents(plan);
   const settings = properties.map(({ name, value }) => `${name}=${quoteForCrmsh(value)}`);
   const addOriginComment = ({ origin }: { readonly origin: Origin }, ...lines: string[]) => [
     formatComment(formatReasonWithConfigLines(origin)),
@@ -62,7 +63,7 @@ export function renderCrmshConfiguration(plan: Plan): string {
     ...explainWhatProtectionNeedsFirst(plan),
     ...usageInstructions,
     explainHowToSetCorosyncTimers(plan),
-    ...explainOmittedParameters(plan, false),
+    ...explainOmittedParameters(plan),
   ]).map(formatComment);
   return `${[head, ...blocks].map((lines) => lines.join('\n')).join('\n\n')}\n`;
 }

@@ -11,7 +11,7 @@ import { listVipsSuitableForIpAddr2 } from './address-agent.ts';
  * The default number of gratuitous ARP packets in Keepalived, IPaddr2 (resource-agents 4.7 to 4.16) and the
  * kp2pcm agent.
  */
-const defaultArpCount = 5;
+export const defaultArpCount = 5;
 
 /** What the report adds about repeated announcements: a sentence on what is not repeated, and the workaround. */
 interface RefreshLimit {

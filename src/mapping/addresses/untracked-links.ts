@@ -1,8 +1,9 @@
 // Makes Pacemaker notice a deleted interface soon, even if no link monitor moves the group for that interface.
 import { groupByKey } from '../../group-by-key.ts';
 import { getResourceLookupTables } from '../../plan/contents.ts';
-import type { PlanBody, Primitive } from '../../plan/plan.ts';
+import type { Fate, PlanBody, Primitive } from '../../plan/plan.ts';
 import { ipAddr2Agent } from './address-agent.ts';
+import { defaultArpCount } from './announcement.ts';
 import { formatFailCountName } from './missing-interface.ts';
 
 /** The group leaves a node after three failed monitors. The second and the third follow the first one at once. */
@@ -25,6 +26,9 @@ export function monitorVipsOnUntrackedLinksOften(plan: PlanBody): PlanBody {
     constraints: plan.constraints.map((rule) =>
       rule.kind === 'rule' ? { ...rule, attribute: failCounts.get(rule.attribute) ?? rule.attribute } : rule,
     ),
+    fates: vips.some(({ attributes }) => 'arp_count_refresh' in attributes)
+      ? plan.fates.map(explainFrequentAnnouncements)
+      : plan.fates,
   };
 }
 
@@ -40,13 +44,31 @@ function findFirstVipsOnUntrackedLinks(plan: PlanBody): Primitive[] {
     const candidates = addresses.flatMap(({ resource, interfaces }) => {
       const vip = primitive(resource);
       const links = Object.values(interfaces).filter((link) => link !== 'lo' && !tracked.includes(link));
-      // With arp_count_refresh, the interval of the monitor is also the interval of the gratuitous ARP.
-      return vip?.agent === ipAddr2Agent && !('arp_count_refresh' in vip.attributes)
+      return vip?.agent === ipAddr2Agent && !canRefreshOutlastStart(vip)
         ? links.map((link) => ({ link, vip }))
         : [];
     });
     return [...groupByKey(candidates, ({ link }) => link).values()].map(([{ vip }]) => vip);
   });
+}
+
+/**
+ * Each monitor sends arp_count_refresh announcements in the background. If that takes longer than the announcements of
+ * a start, the old node can send the last one after a move, because a stop kills only a send_arp that has written a PID
+ * file. Frequent monitors would make that likely.
+ */
+function canRefreshOutlastStart({ attributes }: Primitive): boolean {
+  return Number(attributes['arp_count_refresh'] ?? 0) > Number(attributes['arp_count'] ?? defaultArpCount);
+}
+
+/** Adds the shorter interval to each outcome that says how often the monitor repeats the announcement. */
+function explainFrequentAnnouncements(outcome: Fate): Fate {
+  if (!outcome.path.includes('garp_master_') || !outcome.reason.includes('(arp_count_refresh)'))
+    return outcome;
+  const addition =
+    `On an interface that is not tracked, the first VIP is monitored and announced every ${intervalS} s, ` +
+    'so that Pacemaker soon notices if the interface is deleted. The additional announcements do no harm.';
+  return { ...outcome, reason: `${outcome.reason} ${addition}` };
 }
 
 function shortenInterval(vip: Primitive): Primitive {

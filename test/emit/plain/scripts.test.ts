@@ -120,6 +120,14 @@ describe('--plain', () => {
     expect(getGeneratedFileText(pair, 'migrate.sh')).toContain('pcs cluster setup lb1-lb2 lb1');
   });
 
+  it.each([
+    ['fe80::1/64', /forwarding' \|\|\n {2}stop 'eth0 forwards IPv6/],
+    ['2001:db8::1/64', /forwarding' \|\|\n {2}echo 'Warning: eth0 forwards IPv6/],
+  ])('stops for a link-local VIP on an interface that forwards, and warns otherwise: %s', (vip, lines) => {
+    const { plan } = planNodes(renderVrrpPair({ addresses: [vip] }), plain);
+    expect(getGeneratedFileText(plan, 'migrate.sh')).toMatch(lines);
+  });
+
   it('checks in step 1 that IPaddr2 has the parameter nodad, if an IPv6 VIP needs it', () => {
     const { plan } = planNodes(renderVrrpPair({ addresses: ['2001:db8::1/64'] }), plain);
     expect(

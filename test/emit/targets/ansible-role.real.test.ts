@@ -110,7 +110,8 @@ describe.skipIf(!canRunCrmsh)('crmsh', () => {
     const folder = createFolder();
     const resources = renderTarget({ ...rulesPlan, constraints: [], fencingLevels: [] }, 'configure.crm');
     const cib = new Machine(folder).buildCibWithCrmsh(resources + afterShell);
-    expect(omitSplitConstraints(normaliseCib(cib))).toEqual(omitSplitConstraints(normalisePlan(rulesPlan)));
+    const expected = normalisePlan(removeParametersOfNewerAgents(rulesPlan));
+    expect(omitSplitConstraints(normaliseCib(cib))).toEqual(omitSplitConstraints(expected));
     const [nodes = ''] = /<nodes>.*<\/nodes>/.exec(buildEmptyCib(rulesPlan)) ?? [];
     expectScoresOfPlan(cib.replace('<nodes/>', nodes), folder);
   }, 120_000);
@@ -126,7 +127,7 @@ describe.skipIf(!canRunCrmsh)('crmsh', () => {
         plan.cluster.watchdog ? `${start}    have-watchdog=true \\\n` : start,
       );
       const cib = new Machine(createFolder()).buildCibWithCrmsh(text);
-      expect(normaliseCib(cib)).toEqual(normalisePlan(plan));
+      expect(normaliseCib(cib)).toEqual(normalisePlan(removeParametersOfNewerAgents(plan)));
     },
     120_000,
   );

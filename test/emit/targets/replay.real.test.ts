@@ -2,6 +2,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
+import { removeParametersOfNewerAgents } from '../../../src/emit/commands/release-parameters.ts';
 import { requireRoot, requireTool } from '../../require-tool.ts';
 import { normaliseCib, normalisePlan } from './cib-content.ts';
 import { selectRepresentativePlans } from './covering-plans.ts';
@@ -30,7 +31,7 @@ describe.skipIf(!hasPrerequisites)('with the real Pacemaker tools,', () => {
 
   it.each(plans)('crmsh builds the configuration of the plan from configure.crm: %s', (_, plan) => {
     expect(normaliseCib(machine.buildCibWithCrmsh(renderTarget(plan, 'configure.crm')))).toEqual(
-      normalisePlan(plan),
+      normalisePlan(removeParametersOfNewerAgents(plan)),
     );
   });
 });

@@ -1,5 +1,8 @@
 import { isDeepStrictEqual } from 'node:util';
-import { addParametersForNewerAgents } from '../../../src/emit/commands/release-parameters.ts';
+import {
+  addParametersForNewerAgents,
+  removeParametersOfNewerAgents,
+} from '../../../src/emit/commands/release-parameters.ts';
 import { emitTarget } from '../../../src/emit/targets/target.ts';
 import type { Plan } from '../../../src/plan/plan.ts';
 import { translate } from '../../../src/translate.ts';
@@ -113,7 +116,8 @@ function buildAndCompareCibs(
   for (const subject of subjects) {
     try {
       const cib = walk(subject);
-      const expected = name === 'cib.xml' ? addParametersForNewerAgents(subject.plan) : subject.plan;
+      const plan = name === 'crmsh' ? removeParametersOfNewerAgents(subject.plan) : subject.plan;
+      const expected = name === 'cib.xml' ? addParametersForNewerAgents(plan) : plan;
       if (cib === undefined) refused++;
       else if (!isDeepStrictEqual(normaliseCib(cib), normalisePlan(expected)))
         failures.push(`${subject.name}: another configuration`);
