@@ -1,37 +1,46 @@
+import { availableParallelism } from 'node:os';
 import { configDefaults, defineConfig } from 'vitest/config';
-import { BaseSequencer, type TestSpecification } from 'vitest/node';
 import { createViteTemplatePlugin } from './build/vite-plugin.mjs';
 
 const real = 'test/**/*.real.test.ts';
+/** These tests must keep pace with timers of a few seconds or less in Keepalived and the agents. */
+const timed = [
+  'test/daemon/election/*.real.test.ts',
+  'test/agents/{notify-release,watched-network}.real.test.ts',
+];
 const live = 'test/nodes/live/*.test.ts';
 /** These run with every change: a pair in the default profile, one with the plain scripts, and a rehearsal. */
 const usualLive = 'test/nodes/live/{standard-pair,plain-pair,rehearsal}.test.ts';
 const everythingElse = [...configDefaults.exclude, live];
 
-/** Common settings. Files share their worker, since the import of the sources takes longer than most tests. */
+/**
+ * Common settings. Files share their worker, since the import of the sources takes longer than most tests. The time
+ * limits of all projects only end a test that hangs, so they are far longer than a test takes on one busy core.
+ */
 const common = {
   setupFiles: ['test/setup.ts'],
   pool: 'threads',
   isolate: false,
+  // Node connects standard input to a socket. Without SHLVL, `bash -c` then assumes that sshd has started it, and reads
+  // the user's ~/.bashrc.
+  env: { SHLVL: '1' },
   // By default Vitest leaves one core unused.
   maxWorkers: '100%',
   // Longer than anything takes on a busy machine; by default a poll gives up after a second.
   expect: { poll: { timeout: 30_000, interval: 20 } },
 } as const;
 
-/** Keepalived's elections first: they wait for a minute and a half, while other tests run. */
-class LongestFirst extends BaseSequencer {
-  override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
-    const [first, others] = [true, false].map((wanted) =>
-      files.filter(({ moduleId }) => moduleId.includes('/daemon/election/') === wanted),
-    );
-    return [...(first ?? []), ...(await super.sort(others ?? []))];
-  }
-}
+/** Common settings of the tests with Keepalived, Pacemaker and other programs. A call of pcs takes half a second. */
+const commonForRealPrograms = {
+  ...common,
+  // A program that one thread starts would hold open the script that another one has written and runs (ETXTBSY).
+  pool: 'forks',
+  testTimeout: 900_000,
+  hookTimeout: 900_000,
+} as const;
 
 export default defineConfig({
   test: {
-    sequence: { sequencer: LongestFirst },
     globalSetup: ['test/closing-lines.ts'],
     coverage: { include: ['grammar/**/*.ts', 'src/**/*.ts'] },
     projects: [
@@ -44,25 +53,33 @@ export default defineConfig({
           include: ['test/**/*.test.ts'],
           exclude: [...everythingElse, real],
           globalSetup: ['test/agents/agent-folder.ts'],
-          testTimeout: 60_000,
+          testTimeout: 300_000,
+          hookTimeout: 300_000,
         },
       },
       {
-        // `npm run test:real`: tests with Keepalived, Pacemaker and others. A call of pcs takes half a second.
+        // The first part of `npm run test:real`.
         plugins: [createViteTemplatePlugin()],
         test: {
-          ...common,
+          ...commonForRealPrograms,
           name: 'real',
           include: [real],
-          exclude: everythingElse,
-          // A program that one thread starts would hold open the script that another one has written and runs (ETXTBSY).
-          pool: 'forks',
-          // They mostly wait for the programs.
-          maxWorkers: 3,
+          exclude: [...everythingElse, ...timed],
+          // The tests often wait for the programs, so one more worker than cores keeps the machine busy.
+          maxWorkers: Math.min(3, availableParallelism() + 1),
           sequence: { groupOrder: 1 },
           globalSetup: ['test/agents/agent-folder.ts', 'test/emit/targets/shipped-agents.ts'],
-          testTimeout: 300_000,
-          hookTimeout: 120_000,
+        },
+      },
+      {
+        // The second part of `npm run test:real`. It starts when all other tests have ended, with a core for each file.
+        plugins: [createViteTemplatePlugin()],
+        test: {
+          ...commonForRealPrograms,
+          name: 'real-timed',
+          include: timed,
+          sequence: { groupOrder: 2 },
+          globalSetup: ['test/agents/agent-folder.ts'],
         },
       },
       {
@@ -73,7 +90,7 @@ export default defineConfig({
           name: 'cluster',
           include: [process.env['KP2PCM_ALL'] ? live : usualLive],
           maxWorkers: 1,
-          sequence: { groupOrder: 2 },
+          sequence: { groupOrder: 3 },
           // The first start creates the image.
           testTimeout: 900_000,
           hookTimeout: 900_000,

@@ -90,9 +90,9 @@ const mapResourcesToStatus = (resources: readonly Primitive[], status: number) =
   Object.fromEntries(resources.map(({ id }) => [id, status]));
 
 describe.skipIf(!canUseNetworkNamespaces || !requireTool('keepalived'))(
-  'ocf:kp2pcm:vip next to Keepalived',
+  'ocf:kp2pcm:vip, compared with Keepalived,',
   () => {
-    it('adds what Keepalived adds, of every option, and takes it away again', async () => {
+    it('adds the same addresses for every address option, and removes them at its stop', async () => {
       const configuration = buildKeepalivedConf(
         [...entries, ...rejectedEntries.slice(0, 1)],
         [...excluded, ...rejectedEntries.slice(1)],
@@ -132,9 +132,9 @@ describe.skipIf(!canUseNetworkNamespaces || !requireTool('keepalived'))(
       expect(runActionOnResources(agentHost, 'stop', sampledResources)).toEqual(
         mapResourcesToStatus(sampledResources, success),
       );
-    }, 300_000);
+    });
 
-    it('continues with what a killed daemon leaves', async () => {
+    it('adopts the VIPs that a killed Keepalived has left, without changing them', async () => {
       const configuration = buildKeepalivedConf(entries, excluded);
       const resources = listVipResources(planTwoNodeCluster(configuration));
       const host = await createTestHost();
@@ -152,7 +152,7 @@ describe.skipIf(!canUseNetworkNamespaces || !requireTool('keepalived'))(
       expect(listHostAddresses(host).join('\n')).not.toMatch(
         /192\.0\.2\.1\d|198\.51\.100|2001:db8::1\d|autojoin/,
       );
-    }, 300_000);
+    });
   },
 );
 
@@ -172,8 +172,8 @@ function runWithRollbackFunctions(host: RoutingHost, plan: Plan, command: string
 const buildMoveVipsToLoCommand = (keys: string) =>
   `node_move_vips_to_lo $(node_find_addresses ${keys} | sed -E 's: ([0-9]+)$:/\\1:')`;
 
-describe.skipIf(!canUseNetworkNamespaces)('the scripts and an address with a peer', () => {
-  it('find it with the length of its peer, and take it away', async () => {
+describe.skipIf(!canUseNetworkNamespaces)('rollback.sh with a VIP that has a peer', () => {
+  it('finds the VIP with the prefix length of the peer, and moves it to lo', async () => {
     const plan = planTwoNodeCluster(
       buildKeepalivedConf(['192.0.2.12 peer 192.0.2.112'], ['2001:db8::16 peer 2001:db8::116']),
     );
@@ -193,7 +193,7 @@ describe.skipIf(!canUseNetworkNamespaces)('the scripts and an address with a pee
 });
 
 describe.skipIf(!canUseNetworkNamespaces || !requireTool('keepalived'))(
-  'the scripts and the same address elsewhere',
+  'rollback.sh with the same address on several interfaces',
   () => {
     /** Returns the keys by which rollback.sh identifies the VIPs on a node, such as `192.0.2.11` or `fe80::10%eth0`. */
     function listVipKeysOnNode(plan: Plan, node: string): string[] {
@@ -204,7 +204,7 @@ describe.skipIf(!canUseNetworkNamespaces || !requireTool('keepalived'))(
       return stdout.trimEnd().split('\n');
     }
 
-    it('tell it by its interface, give it no placeholder, and leave that of others alone', async () => {
+    it('identifies the VIP by its interface, adds no copy on lo, and leaves unrelated interfaces alone', async () => {
       const configuration = buildKeepalivedConf(
         ['192.0.2.10/24', '192.0.2.10/32 dev eth1', '192.0.2.11/24', '203.0.113.60/32 dev lo'],
         ['fe80::10/64', 'fe80::10/64 dev eth1', '2001:db8::11/64'],
@@ -266,6 +266,6 @@ describe.skipIf(!canUseNetworkNamespaces || !requireTool('keepalived'))(
       expect(
         addressesAfterRestart.filter((line) => !/ lo (32|128)$/.test(line) || line.includes('%')),
       ).toEqual(held);
-    }, 120_000);
+    });
   },
 );

@@ -4,6 +4,7 @@ import {
   existsSync,
   mkdirSync,
   mkdtempSync,
+  readdirSync,
   readFileSync,
   renameSync,
   rmSync,
@@ -13,7 +14,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { inject } from 'vitest';
 import { type AgentName, agentText } from '../../templates/agents/index.ts';
-import { killWatcherProcessGroup } from './watching-process.ts';
+import { killWatcherProcessGroup, readFileOrEmpty } from './watching-process.ts';
 
 /** The OCF exit statuses that the tests expect from resource agents. */
 export const ocfStatuses = { running: 0, notInstalled: 5, notConfigured: 6, notRunning: 7 } as const;
@@ -83,15 +84,38 @@ export class AgentSandbox {
     return this.runAction('monitor', { CRM_meta_interval: '1000', ...parameters }, shell);
   }
 
+  /** Returns the lines that the test scripts have written so far. */
+  readRecordedLines(): string[] {
+    return readFileSync(this.record, 'utf8').split('\n').slice(0, -1);
+  }
+
+  /** Waits until the test scripts have written at least this many lines, and returns them. Scripts may still run. */
+  waitForFirstLines(count: number): string[] {
+    waitUntil(
+      () => this.readRecordedLines().length >= count,
+      () => `Expected ${count} lines, but the scripts wrote ${JSON.stringify(this.readRecordedLines())}.`,
+    );
+    return this.readRecordedLines();
+  }
+
   /**
-   * Waits up to 10 seconds until the test scripts have written the given number of lines, and returns all their lines.
-   * It waits 300 ms longer than necessary, so that the test also sees unexpected extra lines.
+   * Waits for at least this many lines, and then until all background processes of the agent have exited. So the result
+   * also has any line that the test does not expect.
    */
-  waitForRecordedLines(lines: number): string[] {
-    const read = () => readFileSync(this.record, 'utf8').split('\n').slice(0, -1);
-    for (let tries = 0; tries < 100 && read().length < lines; tries++) sleepSync(100);
-    sleepSync(300);
-    return read();
+  waitForRecordedLines(count: number): string[] {
+    this.waitForFirstLines(count);
+    waitUntil(
+      () => this.listRunningCommands().length === 0,
+      () => `These processes of the agent still run: ${this.listRunningCommands().join(', ')}`,
+    );
+    return this.readRecordedLines();
+  }
+
+  /** Returns the command lines of the agent's processes and scripts. They all inherit the sandbox's PATH. */
+  listRunningCommands(): string[] {
+    return readdirSync('/proc')
+      .filter((pid) => /^\d+$/.test(pid) && readFileOrEmpty(`/proc/${pid}/environ`).includes(this.folder))
+      .map((pid) => readFileOrEmpty(`/proc/${pid}/cmdline`).replaceAll('\0', ' ').trim());
   }
 
   /**
@@ -119,8 +143,13 @@ export class AgentSandbox {
   }
 }
 
-export function sleepSync(milliseconds: number): void {
-  Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, milliseconds);
+/** Blocks until the condition is true. The time limit only ends a test that would otherwise hang. */
+function waitUntil(isDone: () => boolean, describeFailure: () => string): void {
+  const deadline = performance.now() + 60_000;
+  while (!isDone()) {
+    if (performance.now() > deadline) throw new Error(describeFailure());
+    Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 20);
+  }
 }
 
 /** The names of all agents that are shell scripts. The only other installed file is watcher.py. */

@@ -106,11 +106,17 @@ describe.skipIf(!canRun)('preflight', () => {
     ['fe80::1/64', '1', true, /lose their default route.*--agents fast/],
     ['2001:db8::10/64', '1', false, /If clients use this VIP as their gateway/],
     ['fe80::1/64', '0', false, /^problems: 0/],
-  ])('for %s with forwarding=%s, stops: %s', async (address, forwarding, stops, message) => {
-    const host = await createTestHost();
-    host.run(['sh', '-c', `echo ${forwarding} >/proc/sys/net/ipv6/conf/eth0/forwarding`]);
-    expect(runPreflight(host, planPair(address))).toEqual({ stops, output: expect.stringMatching(message) });
-  });
+  ])(
+    'for the VIP %s with forwarding=%s, stops the migration: %s',
+    async (address, forwarding, stops, message) => {
+      const host = await createTestHost();
+      host.run(['sh', '-c', `echo ${forwarding} >/proc/sys/net/ipv6/conf/eth0/forwarding`]);
+      expect(runPreflight(host, planPair(address))).toEqual({
+        stops,
+        output: expect.stringMatching(message),
+      });
+    },
+  );
 
   it.each([
     ['10.0.0.0/8 via 192.0.2.254', '10.0.0.0/8 via 192.0.2.253', true],

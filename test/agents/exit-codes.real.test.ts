@@ -30,7 +30,7 @@ function planServices(services: object, before = '', lines: readonly string[] = 
 const disk = (directory: string) => ({ device: 'tmpfs', directory, type: 'tmpfs' });
 const nfs = (directory: string) => ({ exports: [{ directory, clients: '192.0.2.0/24' }] });
 
-describe.skipIf(!requireTool('crm_simulate'))('after an exit code on the active node', () => {
+describe.skipIf(!requireTool('crm_simulate'))('after a resource fails on the active node,', () => {
   const plan = planServices(
     {
       nfs: { follows: 'VI_1', nfs: { filesystem: disk('/srv'), ...nfs('/srv') } },
@@ -68,18 +68,18 @@ describe.skipIf(!requireTool('crm_simulate'))('after an exit code on the active 
       .started.get('vip-192.0.2.1');
   }
 
-  it.each(oneOfEachAgent)('of %s, a node holds the VIP', (_, resource) => {
+  it.each(oneOfEachAgent)('a node still holds the VIP if the agent is %s', (_, resource) => {
     expect(failures.filter(([action, code]) => !findVipAfter(resource, action, code))).toEqual([]);
   });
 
-  it('6 stops the VIP everywhere, except at the start of IPaddr2', () => {
+  it('exit code 6 stops the VIP everywhere, except at the start of IPaddr2', () => {
     const holders = ['nginx', 'Filesystem', 'exportfs', 'IPaddr2'].map((agent) =>
       findVipAfter(findResource(plan, agent), 'start', notConfigured),
     );
     expect(holders).toEqual([undefined, undefined, undefined, 'lb1']);
   });
 
-  it('no agent that gives 6 for a local cause runs without its wrapper', () => {
+  it('the VIP is safe because the plan wraps every agent that exits with 6 for a local cause', () => {
     const bare = Object.keys(localCausesByAgent).map((name) => `ocf:heartbeat:${name}`);
     expect(primitives.filter(({ agent }) => bare.includes(agent))).toEqual([]);
     expect(primitives.map(({ agent }) => unwrapAgent(agent))).toEqual(expect.arrayContaining(bare));
@@ -106,12 +106,12 @@ const reviewedMessages: Readonly<Record<string, readonly RegExp[]>> = {
   'pacemaker/ping': [/host_list/],
 };
 
-describe.skipIf(!requireTool('ocf-tester'))('the source of an agent', () => {
+describe.skipIf(!requireTool('ocf-tester'))('the source code of the agent', () => {
   const findSource = (name: string) =>
     [ocfRoot, '/usr/lib/ocf'].map((root) => join(root, 'resource.d', name)).find(existsSync);
 
   it.for(Object.entries(reviewedMessages))(
-    '%s gives 6 only for reviewed causes',
+    '%s exits with 6 (not configured) only for reviewed causes',
     ([name, causes], { skip }) => {
       const lines = readFileSync(findSource(name) ?? skip('the agent is not installed'), 'utf8').split('\n');
       const exits = lines.flatMap((line, at) =>
@@ -123,7 +123,7 @@ describe.skipIf(!requireTool('ocf-tester'))('the source of an agent', () => {
   );
 });
 
-describe.skipIf(!canUseNetworkNamespaces || !requireTool('ocf-tester'))('a trouble of one node', () => {
+describe.skipIf(!canUseNetworkNamespaces || !requireTool('ocf-tester'))('a start or monitor failure', () => {
   function writeProgram(host: RoutingHost, name: string, body: string): string {
     const path = join(host.folder, name);
     writeFileSync(path, `#!/bin/sh\n${body}\n`);
@@ -156,7 +156,7 @@ describe.skipIf(!canUseNetworkNamespaces || !requireTool('ocf-tester'))('a troub
     };
   }
 
-  it('stays there if nginx lacks its configuration, and check.sh reports it', async () => {
+  it('affects only its node if nginx lacks its configuration, and check.sh reports it', async () => {
     const host = await createTestHost();
     const nginx = {
       program: writeProgram(host, 'nginx', ':'),
@@ -173,7 +173,7 @@ describe.skipIf(!canUseNetworkNamespaces || !requireTool('ocf-tester'))('a troub
     expect(runChecks(host, plan)).toEqual({ full: 'problems: 0\n', plain: [] });
   });
 
-  it('stays there if the monitor of nginx lacks wget and curl', async () => {
+  it('affects only its node if the monitor of nginx lacks wget and curl', async () => {
     const host = await createTestHost();
     const [configuration, pidFile] = [join(host.folder, 'nginx.conf'), join(host.folder, 'nginx.pid')];
     writeFileSync(configuration, `pid ${pidFile}\n`);
@@ -190,7 +190,7 @@ describe.skipIf(!canUseNetworkNamespaces || !requireTool('ocf-tester'))('a troub
     expect(compareAgents(host, resource, 'monitor', prefix)).toEqual([notConfigured, notInstalled]);
   });
 
-  it('stays there if something is mounted below a file system, and check.sh reports it', async () => {
+  it('affects only its node if something is mounted below a file system, and check.sh reports it', async () => {
     const host = await createTestHost();
     const directory = join(host.folder, 'data');
     mkdirSync(directory);
@@ -207,7 +207,7 @@ describe.skipIf(!canUseNetworkNamespaces || !requireTool('ocf-tester'))('a troub
     });
   });
 
-  it('stays there if an exported directory is missing, and check.sh reports it', async () => {
+  it('affects only its node if an exported directory is missing, and check.sh reports it', async () => {
     const host = await createTestHost();
     writeProgram(host, 'exportfs', ':');
     const prefix = ['env', `PATH=${host.folder}:${process.env['PATH']}`];

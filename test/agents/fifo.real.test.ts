@@ -5,7 +5,8 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { joinAsShellWords } from '../../src/mapping/script-arguments.ts';
 import { hostileTexts } from '../emit/sample-plans.ts';
 import { requireRoot, requireTool } from '../require-tool.ts';
-import { AgentSandbox, getAgentPath, ocfStatuses, sleepSync } from './agent-sandbox.ts';
+import { AgentSandbox, getAgentPath, ocfStatuses } from './agent-sandbox.ts';
+import { isAlive } from './watching-process.ts';
 
 const { notInstalled, notConfigured, notRunning } = ocfStatuses;
 
@@ -22,7 +23,6 @@ afterEach(() => {
 
 const runFifoAgent = (action: string, parameters = {}) =>
   sandbox.runAction(action, { path: fifo, ...parameters });
-const waitForRecordedLines = (lines: number) => sandbox.waitForRecordedLines(lines);
 
 function writeFifoReaderScript(): string {
   const { record } = sandbox;
@@ -35,7 +35,7 @@ function writeFifoReaderScript(): string {
 }
 
 describe('the agent ocf:kp2pcm:fifo', () => {
-  it('makes the FIFO, keeps what is written until a reader comes, and removes it at the end', () => {
+  it('creates the FIFO, keeps written lines until a reader opens it, and removes it at its stop', () => {
     expect(runFifoAgent('monitor').status).toBe(notRunning);
     expect(runFifoAgent('start').status).toBe(0);
     expect(runFifoAgent('start').status).toBe(0);
@@ -44,14 +44,14 @@ describe('the agent ocf:kp2pcm:fifo', () => {
     expect(statSync(fifo).mode & 0o777).toBe(0o600);
     for (const line of ['one', 'two']) appendFileSync(fifo, `${line}\n`);
     const lines = `exec 3<${fifo}; read -r a <&3; read -r b <&3; echo "$a $b"`;
-    expect(execFileSync('/bin/sh', ['-c', lines], { encoding: 'utf8', timeout: 5000 })).toBe('one two\n');
+    expect(execFileSync('/bin/sh', ['-c', lines], { encoding: 'utf8', timeout: 30_000 })).toBe('one two\n');
     expect(runFifoAgent('stop').status).toBe(0);
     expect(existsSync(fifo)).toBe(false);
     expect(runFifoAgent('monitor').status).toBe(notRunning);
     expect(runFifoAgent('stop').status).toBe(0);
   });
 
-  it('starts the reader once, with the path last, and ends it with SIGTERM', () => {
+  it('starts the reader script once, with the path of the FIFO as last argument, and stops it with SIGTERM', () => {
     const script = joinAsShellWords([
       writeFifoReaderScript(),
       ...hostileTexts.filter((text) => !text.includes('\n')),
@@ -60,37 +60,35 @@ describe('the agent ocf:kp2pcm:fifo', () => {
     runFifoAgent('start', { script });
     runFifoAgent('start', { script });
     appendFileSync(fifo, 'INSTANCE "VI_1" MASTER 150\n');
-    const [invocation, line, ...rest] = waitForRecordedLines(2);
+    const [invocation, line] = sandbox.waitForFirstLines(2);
     const words = hostileTexts.filter((text) => !text.includes('\n'));
     expect(invocation).toBe(['root', '/', '0177', ...words, '', fifo, ''].join('|'));
     expect(line).toBe('INSTANCE "VI_1" MASTER 150');
-    expect(rest).toEqual([]);
     runFifoAgent('stop');
-    expect(waitForRecordedLines(3).at(-1)).toBe('TERM');
+    expect(sandbox.waitForRecordedLines(3).slice(2)).toEqual(['TERM']);
   });
 
-  it('continues without a reader that has ended, as Keepalived does', () => {
-    runFifoAgent('start', { script: '/bin/false' });
-    sleepSync(300);
+  it('keeps running after the reader script has exited, as Keepalived does', async () => {
+    const script = sandbox.writeExecutable('failing', `#!/bin/sh\necho $$ >>${sandbox.record}\nexit 1\n`);
+    runFifoAgent('start', { script });
+    const [pid = ''] = sandbox.waitForFirstLines(1);
+    await expect.poll(() => isAlive(pid)).toBe(false);
     expect(runFifoAgent('monitor').status).toBe(0);
     expect(existsSync(fifo)).toBe(true);
   });
 
-  it('kills a reader that ignores SIGTERM', () => {
+  it('kills a reader that ignores SIGTERM', async () => {
     const path = sandbox.writeExecutable(
       'deaf',
       `#!/bin/bash\ntrap '' TERM\necho $$ >>${sandbox.record}\nwhile :; do sleep 0.1; done\n`,
     );
     runFifoAgent('start', { script: path });
-    const [pid] = waitForRecordedLines(1);
+    const [pid = ''] = sandbox.waitForFirstLines(1);
     expect(runFifoAgent('stop').status).toBe(0);
-    sleepSync(200);
-    expect(
-      existsSync(`/proc/${pid}`) && !/State:\s*Z/.test(readFileSync(`/proc/${pid}/status`, 'utf8')),
-    ).toBe(false);
+    await expect.poll(() => isAlive(pid)).toBe(false);
   });
 
-  it('leaves a FIFO alone that was there before, and what is none', () => {
+  it('does not remove a FIFO that it did not create, or a regular file at the same path', () => {
     execFileSync('mkfifo', [fifo]);
     runFifoAgent('start');
     runFifoAgent('stop');
@@ -102,20 +100,27 @@ describe('the agent ocf:kp2pcm:fifo', () => {
     expect(readFileSync(fifo, 'utf8')).toBe('a file');
   });
 
-  it.skipIf(!requireRoot('users change'))('gives FIFO and reader the users that are asked for', () => {
-    runFifoAgent('start', { owner: 'nobody daemon', script: writeFifoReaderScript(), script_user: 'daemon' });
-    const { uid, gid } = statSync(fifo);
-    expect([uid, gid]).toEqual([65534, 1]);
-    expect(waitForRecordedLines(1)[0]).toMatch(/^daemon\|/);
-  });
+  it.skipIf(!requireRoot('users change'))(
+    'gives the FIFO its configured owner, and runs the reader script as its configured user',
+    () => {
+      runFifoAgent('start', {
+        owner: 'nobody daemon',
+        script: writeFifoReaderScript(),
+        script_user: 'daemon',
+      });
+      const { uid, gid } = statSync(fifo);
+      expect([uid, gid]).toEqual([65534, 1]);
+      expect(sandbox.waitForFirstLines(1)[0]).toMatch(/^daemon\|/);
+    },
+  );
 
   it.each([
     ['no path', { path: '' }, notConfigured],
-    ['a path that is not from the root', { path: 'fifo' }, notConfigured],
-    ['a script with an open quote', { script: "'" }, notConfigured],
-    ['a user that is not here', { owner: 'no-such-user' }, notInstalled],
-    ['what it takes', {}, 0],
-  ])('says of %s with the right code what it thinks of it', (_, parameters, expected) => {
+    ['a relative path', { path: 'fifo' }, notConfigured],
+    ['a script with an unclosed quote', { script: "'" }, notConfigured],
+    ['an unknown user', { owner: 'no-such-user' }, notInstalled],
+    ['valid parameters', {}, 0],
+  ])('returns the right exit code from validate-all for %s', (_, parameters, expected) => {
     const { status, log } = runFifoAgent('validate-all', parameters);
     expect(status).toBe(expected);
     expect(log === '').toBe(expected === 0);

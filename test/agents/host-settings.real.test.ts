@@ -11,7 +11,7 @@ import {
 import { ocfStatuses } from './agent-sandbox.ts';
 import type { RoutingHost } from './routing-host.ts';
 
-afterEach(destroyTestHosts, 60_000);
+afterEach(destroyTestHosts);
 
 const node = { CRM_meta_on_node: 'lb1' };
 const master = ['state MASTER', 'priority 200'];
@@ -39,7 +39,7 @@ describe.skipIf(!canUseNetworkNamespaces)('ocf:kp2pcm:promote-secondaries', () =
     for (const name of interfaceNames) setPromoteSecondaries(host, name, '0');
   };
 
-  it('sets the sysctl of its interfaces, and sets back what it has set', async () => {
+  it('turns the sysctl on for its interfaces, and turns it off again at its stop', async () => {
     const host = await createTestHost();
     disablePromoteSecondaries(host);
     expect(runAgent(host, 'monitor')).toBe(ocfStatuses.notRunning);
@@ -53,7 +53,7 @@ describe.skipIf(!canUseNetworkNamespaces)('ocf:kp2pcm:promote-secondaries', () =
     ]);
   });
 
-  it('leaves alone what was on before, and what is for another node', async () => {
+  it('does not change a sysctl that was already on, or an interface that is listed for another node', async () => {
     const host = await createTestHost();
     disablePromoteSecondaries(host);
     setPromoteSecondaries(host, 'eth1', '1');
@@ -64,7 +64,7 @@ describe.skipIf(!canUseNetworkNamespaces)('ocf:kp2pcm:promote-secondaries', () =
     expect(readPromoteSecondaries(host)).toEqual(['0', '1']);
   });
 
-  it('sets it again where an interface has come back', async () => {
+  it('turns the sysctl on again at the next monitor if it has been reset', async () => {
     const host = await createTestHost();
     disablePromoteSecondaries(host);
     runAgent(host, 'start');
@@ -72,13 +72,13 @@ describe.skipIf(!canUseNetworkNamespaces)('ocf:kp2pcm:promote-secondaries', () =
     expect([runAgent(host, 'monitor'), ...readPromoteSecondaries(host)]).toEqual([0, '1', '0']);
   });
 
-  it('refuses words with an open quote, which do not keep it from stopping', async () => {
+  it('refuses to start with an unclosed quote in its interfaces, but can still be stopped', async () => {
     const host = await createTestHost();
     expect(runAgent(host, 'start', { ...node, interfaces: "eth0 '" })).toBe(ocfStatuses.notConfigured);
     expect(runAgent(host, 'stop', { ...node, interfaces: "eth0 '" })).toBe(0);
   });
 
-  it('keeps the other addresses of a subnet when the first one goes', async () => {
+  it('keeps the other addresses of a subnet when the primary address is removed', async () => {
     const host = await createTestHost();
     disablePromoteSecondaries(host);
     const countSurvivingAddresses = () => {
@@ -93,7 +93,7 @@ describe.skipIf(!canUseNetworkNamespaces)('ocf:kp2pcm:promote-secondaries', () =
     expect(countSurvivingAddresses()).toBe(1);
   });
 
-  it.skipIf(!requireTool('keepalived'))('does what Keepalived does while it runs', async () => {
+  it.skipIf(!requireTool('keepalived'))('sets and resets the same sysctls as Keepalived', async () => {
     const host = await createTestHost();
     disablePromoteSecondaries(host);
     await host.startKeepalived(
@@ -123,9 +123,13 @@ describe.skipIf(!canUseNetworkNamespaces || !requireTool('nft') || !requireTool(
       }).status;
     const listNftTables = (host: RoutingHost) => host.run(['nft', 'list', 'tables']).output;
     const targets = ['192.0.2.1', '192.0.2.10', '192.0.2.11', '2001:db8::1', '2001:db8::10', '2001:db8::11'];
-    /** Pings each test address from the host itself, and returns the addresses that reply. */
-    const listPingableAddresses = (host: RoutingHost) =>
-      targets.filter((target) => host.run(['ping', '-q', '-c', '1', '-W', '1', target]).status === 0);
+    /** Pings all addresses at the same time from the host itself, and returns those that reply. */
+    const listPingableAddresses = (host: RoutingHost, addresses: readonly string[] = targets) => {
+      const pingAll =
+        'for address; do ping -q -c 1 -W 1 "$address" >/dev/null && echo "$address" & done; wait';
+      const replies = host.run(['sh', '-c', pingAll, 'sh', ...addresses]).output.split('\n');
+      return addresses.filter((address) => replies.includes(address));
+    };
     const createHostWithVips = async () => {
       const host = await createTestHost();
       for (const number of ['10', '11'])
@@ -148,9 +152,9 @@ describe.skipIf(!canUseNetworkNamespaces || !requireTool('nft') || !requireTool(
       expect(runAgent(host, 'monitor')).toBe(ocfStatuses.notRunning);
       expect(listNftTables(host)).toBe('');
       expect(listPingableAddresses(host)).toEqual(targets);
-    }, 60_000);
+    });
 
-    it('leaves the tables of others alone, and says that it does not run when its own has gone', async () => {
+    it('leaves other nftables tables alone, and reports "not running" after its own table is deleted', async () => {
       const host = await createTestHost();
       host.run(['nft', 'add', 'table', 'inet', 'filter']);
       runAgent(host, 'start');
@@ -162,7 +166,7 @@ describe.skipIf(!canUseNetworkNamespaces || !requireTool('nft') || !requireTool(
       expect(runAgent(host, 'stop')).toBe(0);
     });
 
-    it('takes for an address nothing else', async () => {
+    it('refuses to start with a value that is not an IP address, and creates no table', async () => {
       const host = await createTestHost();
       for (const words of ['192.0.2.10; }', "'192.0.2.10 drop; #'", 'fe80::1%', "'fe80::1%a\"b'", "'", '']) {
         expect([words, runAgent(host, 'start', { addresses: words })]).toEqual([
@@ -173,41 +177,36 @@ describe.skipIf(!canUseNetworkNamespaces || !requireTool('nft') || !requireTool(
       }
     });
 
-    it.skipIf(!requireTool('keepalived'))(
-      'lets through and drops what Keepalived does',
-      async () => {
-        const host = await createHostWithVips();
-        const daemon = await createTestHost();
-        await daemon.startKeepalived(
-          renderVrrpInstance({ id: 10, lines: [...master, 'no_accept'] }) +
-            renderVrrpInstance({ id: 11, lines: [...master, 'accept'] }) +
-            renderVrrpInstance({
-              ...{ id: 6, addresses: ['2001:db8::10/64', 'fe80::10/64'] },
-              lines: [
-                ...[...master, 'no_accept', 'native_ipv6', 'unicast_src_ip 2001:db8::1'],
-                'unicast_peer {\n2001:db8::2\n}',
-              ],
-            }),
-          '(VI_6) Entering MASTER STATE',
-        );
-        daemon.runIpCommands(['address add 2001:db8::11/64 dev eth0 nodad']);
-        runAgent(host, 'start', { addresses: '192.0.2.10 2001:db8::10 fe80::10%eth0' });
-        await expect.poll(() => listPingableAddresses(daemon)).toEqual(others);
-        expect(listPingableAddresses(host)).toEqual(others);
-        const showNftRuleset = (routingHost: RoutingHost) =>
-          routingHost.run(['nft', 'list', 'ruleset']).output;
-        for (const text of [showNftRuleset(daemon), showNftRuleset(host)]) {
-          expect(text).toMatch(/hook input priority filter - 1; policy accept;/);
-          expect(text).toMatch(/nd-neighbor-solicit,\s+nd-neighbor-advert/);
-          // Check that the rule that accepts IPv6 neighbour discovery comes before the rules that drop packets.
-          expect(text).toMatch(/chain in(?:put)? \{[^}]*icmpv6 type (?:[@\w-]+|\{[^}]*\}) accept\s+ip/);
-        }
-      },
-      60_000,
-    );
+    it.skipIf(!requireTool('keepalived'))('accepts and drops the same packets as Keepalived', async () => {
+      const host = await createHostWithVips();
+      const daemon = await createTestHost();
+      await daemon.startKeepalived(
+        renderVrrpInstance({ id: 10, lines: [...master, 'no_accept'] }) +
+          renderVrrpInstance({ id: 11, lines: [...master, 'accept'] }) +
+          renderVrrpInstance({
+            ...{ id: 6, addresses: ['2001:db8::10/64', 'fe80::10/64'] },
+            lines: [
+              ...[...master, 'no_accept', 'native_ipv6', 'unicast_src_ip 2001:db8::1'],
+              'unicast_peer {\n2001:db8::2\n}',
+            ],
+          }),
+        '(VI_6) Entering MASTER STATE',
+      );
+      daemon.runIpCommands(['address add 2001:db8::11/64 dev eth0 nodad']);
+      runAgent(host, 'start', { addresses: '192.0.2.10 2001:db8::10 fe80::10%eth0' });
+      await expect.poll(() => listPingableAddresses(daemon)).toEqual(others);
+      expect(listPingableAddresses(host)).toEqual(others);
+      const showNftRuleset = (routingHost: RoutingHost) => routingHost.run(['nft', 'list', 'ruleset']).output;
+      for (const text of [showNftRuleset(daemon), showNftRuleset(host)]) {
+        expect(text).toMatch(/hook input priority filter - 1; policy accept;/);
+        expect(text).toMatch(/nd-neighbor-solicit,\s+nd-neighbor-advert/);
+        // Check that the rule that accepts IPv6 neighbour discovery comes before the rules that drop packets.
+        expect(text).toMatch(/chain in(?:put)? \{[^}]*icmpv6 type (?:[@\w-]+|\{[^}]*\}) accept\s+ip/);
+      }
+    });
 
     it.skipIf(!requireTool('keepalived'))(
-      'has of strict mode the addresses on which Keepalived does not answer',
+      'blocks the same VIPs as Keepalived does with vrrp_strict',
       async () => {
         const buildInstance = (id: number, priority: number, lines = '') =>
           renderVrrpInstance({ id, priority, lines });
@@ -221,10 +220,9 @@ describe.skipIf(!canUseNetworkNamespaces || !requireTool('nft') || !requireTool(
           buildInstance(15, 150, 'version 3\nno_accept'),
         ].join('');
         const ids = [10, 11, 12, 13, 14, 15];
+        const vips = ids.map((id) => `192.0.2.${id}`);
         const listPingableIds = (routingHost: RoutingHost) =>
-          ids.filter(
-            (id) => routingHost.run(['ping', '-q', '-c', '1', '-W', '1', `192.0.2.${id}`]).status === 0,
-          );
+          listPingableAddresses(routingHost, vips).map((address) => ids[vips.indexOf(address)]);
         const daemon = await createTestHost();
         await daemon.startKeepalived(text, '(VI_15) Entering MASTER STATE');
         const host = await createTestHost();
@@ -236,7 +234,6 @@ describe.skipIf(!canUseNetworkNamespaces || !requireTool('nft') || !requireTool(
         await expect.poll(() => listPingableIds(daemon)).toEqual([11, 12, 13]);
         expect(listPingableIds(host)).toEqual([11, 12, 13]);
       },
-      60_000,
     );
   },
 );

@@ -16,6 +16,7 @@ import {
   sampleVipParameters,
 } from './address-hosts.ts';
 import type { RoutingHost } from './routing-host.ts';
+import { countSleeps, isAlive } from './watching-process.ts';
 
 const success = 0;
 const failed = 1;
@@ -62,19 +63,17 @@ const getEth0MacAddress = (host: RoutingHost) =>
 function findGratuitousArpProcess(host: RoutingHost) {
   const pidFile = join(host.folder, 'state/vip-ip-VI_1.pid');
   if (!existsSync(pidFile)) return undefined;
-  const process = `/proc/${readFileSync(pidFile, 'utf8').trim()}`;
-  // Do not count a zombie as running. A process that has exited stays in /proc until init reaps it.
-  const runs = () => existsSync(process) && !readFileSync(`${process}/stat`, 'utf8').includes(') Z ');
-  return { process, runs };
+  const pid = readFileSync(pidFile, 'utf8').trim();
+  return { pid, runs: () => isAlive(pid) };
 }
 
-describe.skipIf(!canUseNetworkNamespaces)('the announcement of ocf:kp2pcm:vip', () => {
+describe.skipIf(!canUseNetworkNamespaces)('the VIP announcement of ocf:kp2pcm:vip', () => {
   it.each([
     { ip: '192.0.2.10', cidr_netmask: '32', nic: 'eth0', scope: 'link', arp_count: '2' },
     { ip: '192.0.2.10/24%eth0:web', arp_count: '2' },
     { ip: '2001:db8::10', cidr_netmask: '64', nic: 'eth0', home: 'true', nodad: 'true', arp_count: '2' },
     { ip: 'fe80::10', cidr_netmask: '64', nic: 'eth0', nodad: 'true', arp_count: '2' },
-  ])('tells a neighbour that remembers another host: %j', async (parameters) => {
+  ])('corrects the stale MAC address in the neighbour cache of a client: %j', async (parameters) => {
     const host = await createTestHost();
     const { known: readNeighbourEntry } = await createClientWithStaleMac(
       host,
@@ -85,7 +84,7 @@ describe.skipIf(!canUseNetworkNamespaces)('the announcement of ocf:kp2pcm:vip', 
   });
 
   it.each([sampleVipParameters, { ip: '2001:db8::10', cidr_netmask: '64', nic: 'eth0', nodad: 'true' }])(
-    'ends when the address is stopped, and comes again at a monitor if that is asked for: %j',
+    'ends when the VIP stops, and is repeated at a recurring monitor with arp_count_refresh: %j',
     async (address) => {
       const host = await createTestHost();
       const parameters = { ...address, arp_count: '1000', arp_count_refresh: '1000' };
@@ -106,10 +105,10 @@ describe.skipIf(!canUseNetworkNamespaces)('the announcement of ocf:kp2pcm:vip', 
   );
 });
 
-describe.skipIf(!canUseNetworkNamespaces)('the migration of ocf:kp2pcm:vip', () => {
+describe.skipIf(!canUseNetworkNamespaces)('a live migration of ocf:kp2pcm:vip', () => {
   const list = { ip: '192.0.2.10/24 2001:db8:9::1/64%eth1', nic: 'eth0', nodad: 'true' };
 
-  it('announces the addresses on the new node, and once more at its first monitor, when the old one is silent', async () => {
+  it('announces the VIPs on the new node at once, and again at the first recurring monitor', async () => {
     const host = await createTestHost();
     const before = listHostAddresses(host);
     const { known: readNeighbourEntry, mislead: setStaleMac } = await createClientWithStaleMac(
@@ -135,26 +134,27 @@ describe.skipIf(!canUseNetworkNamespaces)('the migration of ocf:kp2pcm:vip', () 
     await expect.poll(readNeighbourEntry).toContain(getEth0MacAddress(host));
     expect(existsSync(migrationMarkerFile)).toBe(false);
 
-    const last = findGratuitousArpProcess(host)?.process;
+    const last = findGratuitousArpProcess(host)?.pid;
     expect(monitor()).toBe(success);
-    expect(findGratuitousArpProcess(host)?.process).toBe(last);
+    expect(findGratuitousArpProcess(host)?.pid).toBe(last);
     expect(runVipAgent(host, 'stop', parameters).status).toBe(success);
     expect(listHostAddresses(host)).toEqual(before);
   });
 
-  it('calls no client to the new node before the last route is there', async () => {
+  it('does not announce the VIPs on the new node until the last route has been added', async () => {
     const host = await createTestHost();
     const { known: readNeighbourEntry } = await createClientWithStaleMac(host, '192.0.2.10');
     runVipAgent(host, 'migrate_from', { ...list, arp_count: '1', arp_after: 'last' });
-    // Wait long enough for a gratuitous ARP to arrive. None should be sent yet, because the agent must wait for the
-    // route.
-    expect(host.run(['sleep', '0.7']).status).toBe(success);
+    // Wait until the announcing process has polled for the route many times. If it did not wait for the route, it would
+    // send its one announcement and exit.
+    const countPolls = () => countSleeps(findGratuitousArpProcess(host)?.pid ?? '');
+    await expect.poll(countPolls).toBeGreaterThan(50);
     expect(readNeighbourEntry()).toContain(wrongMac);
     host.runAgent('ip-route', 'migrate_from', 'last', { destination: '203.0.113.0/24', options: 'dev eth0' });
     await expect.poll(readNeighbourEntry).toContain(getEth0MacAddress(host));
   });
 
-  it('tries again at each monitor what the kernel has refused', async () => {
+  it('adds a VIP at a later monitor if the kernel refused it at first', async () => {
     const host = await createTestHost();
     const setDisableIpv6 = (value: number) =>
       host.run(['sh', '-c', `echo ${value} >/proc/sys/net/ipv6/conf/eth1/disable_ipv6`]);
@@ -167,7 +167,7 @@ describe.skipIf(!canUseNetworkNamespaces)('the migration of ocf:kp2pcm:vip', () 
     expect(listTestVips(host)).toContain('2001:db8:9::1/64');
   });
 
-  it('silences the old node, which keeps the addresses until its stop', async () => {
+  it('stops the announcements of the old node, which keeps the VIPs until its stop', async () => {
     const host = await createTestHost();
     const before = listHostAddresses(host);
     const parameters = { ...list, arp_count: '1000' };
@@ -186,7 +186,7 @@ describe.skipIf(!canUseNetworkNamespaces)('the migration of ocf:kp2pcm:vip', () 
   });
 });
 
-describe.skipIf(!canUseNetworkNamespaces)('an address that ip does not delete', () => {
+describe.skipIf(!canUseNetworkNamespaces)('a VIP that `ip address del` fails to delete', () => {
   /**
    * Runs the stop action of the vip agent with a wrapper around `ip` that rejects some `ip address` subcommands.
    * `rejectedCommands` is a regular expression, such as `del|change`.
@@ -211,7 +211,7 @@ d; }' | ${real} "$@"
   it.each([
     { ip: '198.51.100.1/24 198.51.100.2/24%eth0:web 2001:db8:9::1/64', nic: 'eth0', nodad: 'true' },
     { ip: '198.51.100.1', peer: '198.51.100.9', cidr_netmask: '32', nic: 'eth0' },
-  ])('is removed by the kernel, since another node has it: %j', async (parameters) => {
+  ])('is still removed by the stop of ocf:kp2pcm:vip: %j', async (parameters) => {
     const host = await createTestHost();
     const before = listHostAddresses(host);
     expect(runVipAgent(host, 'start', parameters).status).toBe(success);
@@ -220,7 +220,7 @@ d; }' | ${real} "$@"
     expect(listHostAddresses(host)).toEqual(before);
   });
 
-  it('is a failure of the stop if it stays', async () => {
+  it('makes the stop fail if it cannot be removed in another way', async () => {
     const host = await createTestHost();
     const parameters = { ip: '198.51.100.1/24', nic: 'eth0' };
     runVipAgent(host, 'start', parameters);

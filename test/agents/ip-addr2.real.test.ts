@@ -22,8 +22,8 @@ const notRunning = 7;
 
 afterEach(destroyTestHosts);
 
-describe.skipIf(!canUseNetworkNamespaces)('ocf:kp2pcm:vip with a list', () => {
-  it('has two hundred addresses of both families, and none after its stop', async () => {
+describe.skipIf(!canUseNetworkNamespaces)('ocf:kp2pcm:vip with a list of VIPs', () => {
+  it('adds 200 IPv4 and two IPv6 addresses, and removes all of them at its stop', async () => {
     const host = await createTestHost();
     const before = listHostAddresses(host);
     const numbered = Array.from(
@@ -40,7 +40,7 @@ describe.skipIf(!canUseNetworkNamespaces)('ocf:kp2pcm:vip with a list', () => {
     expect(runVipAgent(host, 'stop', all.join(' ')).status).toBe(0);
   });
 
-  it('takes addresses that are there as they are, and names the missing ones', async () => {
+  it('accepts VIPs that are already configured, and names the missing ones', async () => {
     const host = await createTestHost();
     host.runIpCommands(['address add 198.51.100.1/24 dev eth0', 'address add 198.51.100.2/24 dev eth0']);
     expect(runVipAgent(host, 'monitor', '198.51.100.1/24 198.51.100.2/24').status).toBe(0);
@@ -53,7 +53,7 @@ describe.skipIf(!canUseNetworkNamespaces)('ocf:kp2pcm:vip with a list', () => {
     expect(listTestVips(host)).toEqual(list.split(' '));
   });
 
-  it('is not kept by the state of an earlier list, after which nothing has stopped it', async () => {
+  it('monitors the current list, even if its state file has an earlier list', async () => {
     const host = await createTestHost();
     expect(runVipAgent(host, 'start', '198.51.100.1/24 198.51.100.2/24').status).toBe(0);
     host.runIpCommands(['address del 198.51.100.2/24 dev eth0']);
@@ -61,7 +61,7 @@ describe.skipIf(!canUseNetworkNamespaces)('ocf:kp2pcm:vip with a list', () => {
     expect(runVipAgent(host, 'monitor', '198.51.100.3/24').status).toBe(7);
   });
 
-  it('has some on other interfaces', async () => {
+  it('adds and monitors each VIP on the interface that the list gives for it', async () => {
     const host = await createTestHost();
     const list = '198.51.100.1/24 198.51.101.1/24%eth1';
     expect(runVipAgent(host, 'start', list).status).toBe(0);
@@ -77,7 +77,7 @@ describe.skipIf(!canUseNetworkNamespaces)('ocf:kp2pcm:vip with a list', () => {
     expect(listTestVips(host)).toEqual([]);
   });
 
-  it('takes a changed list without touching the others', async () => {
+  it('adds and removes VIPs at a reload, and keeps the unchanged ones', async () => {
     const host = await createTestHost();
     expect(runVipAgent(host, 'start', '198.51.100.1/24 198.51.100.2/24').status).toBe(0);
     expect(runVipAgent(host, 'reload', '198.51.100.2/24 198.51.100.3/24').status).toBe(0);
@@ -85,7 +85,7 @@ describe.skipIf(!canUseNetworkNamespaces)('ocf:kp2pcm:vip with a list', () => {
   });
 
   it.each(['198.51.100.300/24', '198.51.100.3/33', 'nonsense'])(
-    'keeps the others up when the list gets a mistake: %s',
+    'keeps the valid VIPs up when the invalid entry %s is added',
     async (mistake) => {
       const host = await createTestHost();
       const before = '198.51.100.1/24 198.51.100.2/24';
@@ -101,7 +101,7 @@ describe.skipIf(!canUseNetworkNamespaces)('ocf:kp2pcm:vip with a list', () => {
     },
   );
 
-  it('knows an IPv6 address in any notation', async () => {
+  it('recognises an IPv6 address in any notation', async () => {
     const host = await createTestHost();
     const list = '2001:DB8:9:0::01/64 198.51.100.1/24';
     for (const action of ['start', 'monitor']) expect(runVipAgent(host, action, list).status).toBe(0);
@@ -110,12 +110,12 @@ describe.skipIf(!canUseNetworkNamespaces)('ocf:kp2pcm:vip with a list', () => {
     expect(listTestVips(host)).toEqual([]);
   });
 
-  it('fails where an interface is missing: another node may have it', async () => {
+  it('fails with a generic error if an interface is missing, so that another node can take over', async () => {
     const host = await createTestHost();
     expect(runVipAgent(host, 'start', '198.51.100.1/24 198.51.100.2/24%eth7').status).toBe(1);
   });
 
-  it('gives each the label that stands with it', async () => {
+  it('gives each VIP its label from the list, and changes the label at a reload', async () => {
     const host = await createTestHost();
     const list = '198.51.100.1/24%eth0:web 198.51.100.2/24 198.51.101.1/24%eth1:db';
     const listAddressLabels = () =>
@@ -143,13 +143,13 @@ describe.skipIf(!canUseNetworkNamespaces)('ocf:kp2pcm:vip with a list', () => {
     '198.51.100.1/24%eth0:eleven-long',
     '*/24',
     '',
-  ])('refuses %j', async (list) => {
+  ])('refuses the invalid list %j', async (list) => {
     const host = await createTestHost();
     expect(runVipAgent(host, 'start', list).status).toBe(6);
   });
 });
 
-describe.skipIf(!canUseNetworkNamespaces)('ocf:kp2pcm:vip with options', () => {
+describe.skipIf(!canUseNetworkNamespaces)('ocf:kp2pcm:vip with address options', () => {
   it.each([
     [sampleVipParameters, '198.51.100.10/24'],
     [{ ...sampleVipParameters, broadcast: '198.51.100.255' }, '198.51.100.10/24 scope link'],
@@ -168,24 +168,27 @@ describe.skipIf(!canUseNetworkNamespaces)('ocf:kp2pcm:vip with options', () => {
       '2001:db8::9/128 home preferred_lft 60',
     ],
     [{ ip: '2001:db8::9', nic: 'eth0', peer: '2001:db8::8' }, '2001:db8::9 peer 2001:db8::7/128'],
-  ])('does not take it for running with other options, and adds it again: %j', async (parameters, other) => {
-    const host = await createTestHost();
-    host.runIpCommands([`address add ${other} dev eth0${parameters.ip.includes(':') ? ' nodad' : ''}`]);
-    expect(runVipAgent(host, 'monitor', parameters).status).toBe(notRunning);
-    expect(runVipAgent(host, 'start', parameters)).toMatchObject({
-      status: success,
-      log: expect.stringContaining('with different options'),
-    });
-    expect(runVipAgent(host, 'monitor', parameters).status).toBe(success);
-    expect(runVipAgent(host, 'stop', parameters).status).toBe(success);
-    expect(listHostAddresses(host).join('\n')).not.toMatch(/198\.51\.100|2001:db8::9/);
-  });
+  ])(
+    'reports "not running" if the address exists with other options, and replaces it at its start: %j',
+    async (parameters, other) => {
+      const host = await createTestHost();
+      host.runIpCommands([`address add ${other} dev eth0${parameters.ip.includes(':') ? ' nodad' : ''}`]);
+      expect(runVipAgent(host, 'monitor', parameters).status).toBe(notRunning);
+      expect(runVipAgent(host, 'start', parameters)).toMatchObject({
+        status: success,
+        log: expect.stringContaining('with different options'),
+      });
+      expect(runVipAgent(host, 'monitor', parameters).status).toBe(success);
+      expect(runVipAgent(host, 'stop', parameters).status).toBe(success);
+      expect(listHostAddresses(host).join('\n')).not.toMatch(/198\.51\.100|2001:db8::9/);
+    },
+  );
 
   it.each([
     ['another interface', 'address add 198.51.100.10/24 dev eth1 scope link'],
-    ['another prefix', 'address add 198.51.100.10/25 dev eth0 scope link'],
-    ['lo, as a placeholder', 'address add 198.51.100.10/32 dev lo'],
-  ])('leaves the same address alone on %s', async (_, command) => {
+    ['another prefix length', 'address add 198.51.100.10/25 dev eth0 scope link'],
+    ['the interface lo', 'address add 198.51.100.10/32 dev lo'],
+  ])('leaves an existing copy of the address alone if that has %s', async (_, command) => {
     const host = await createTestHost();
     host.runIpCommands([command]);
     const before = listHostAddresses(host);
@@ -196,7 +199,7 @@ describe.skipIf(!canUseNetworkNamespaces)('ocf:kp2pcm:vip with options', () => {
     expect(listHostAddresses(host)).toEqual(before);
   });
 
-  it('does not take the name of an interface for an option', async () => {
+  it('does not mistake an interface named autojoin for the option autojoin', async () => {
     const host = await createTestHost();
     host.runIpCommands(['link set eth0 down', 'link set eth0 name autojoin', 'link set autojoin up']);
     const parameters = { ...sampleVipParameters, nic: 'autojoin' };
@@ -205,7 +208,7 @@ describe.skipIf(!canUseNetworkNamespaces)('ocf:kp2pcm:vip with options', () => {
     expect(runVipAgent(host, 'stop', parameters).status).toBe(success);
   });
 
-  it('still runs when the time is over for which the address is preferred', async () => {
+  it('still reports "running" after the preferred lifetime of the address has expired', async () => {
     const host = await createTestHost();
     const parameters = {
       ip: '2001:db8::9',
@@ -220,7 +223,7 @@ describe.skipIf(!canUseNetworkNamespaces)('ocf:kp2pcm:vip with options', () => {
     expect(runVipAgent(host, 'monitor', parameters).status).toBe(success);
   });
 
-  it('says what the kernel refuses', async () => {
+  it('fails to start if the kernel refuses the address, and logs the address', async () => {
     const host = await createTestHost();
     const started = runVipAgent(host, 'start', { ...sampleVipParameters, ip: '192.0.2.10' });
     expect(started).toMatchObject({
@@ -232,7 +235,7 @@ describe.skipIf(!canUseNetworkNamespaces)('ocf:kp2pcm:vip with options', () => {
     expect(runVipAgent(host, 'stop', { ...sampleVipParameters, nic: 'none' }).status).toBe(success);
   });
 
-  it('does not start where another host has the address and detection is wanted', async () => {
+  it('fails to start if duplicate address detection finds the VIP on another host', async () => {
     const host = await createTestHost();
     host.runIpCommands(['address add 2001:db8::9/64 dev far0 nodad']);
     const parameters = { ip: '2001:db8::9', cidr_netmask: '64', nic: 'eth0' };
@@ -248,7 +251,7 @@ describe.skipIf(!canUseNetworkNamespaces)('ocf:kp2pcm:vip with options', () => {
     ['2001:db8::9', '64'],
     ['fe80::9', '64'],
     ['fe80::9', '128'],
-  ])('starts at once where another host has %s/%s, as Keepalived does', async (ip, cidr_netmask) => {
+  ])('starts with nodad although another host has %s/%s, as Keepalived does', async (ip, cidr_netmask) => {
     const host = await createTestHost();
     const parameters = { ip, cidr_netmask, nic: 'eth0', nodad: 'true' };
     host.runIpCommands([`address add ${ip}/64 dev far0 nodad`]);
@@ -261,7 +264,7 @@ describe.skipIf(!canUseNetworkNamespaces)('ocf:kp2pcm:vip with options', () => {
     expect(host.run(['ip', '-6', 'addr', 'show', 'dev', 'eth0']).output).not.toContain(`${ip}/`);
   });
 
-  it('refuses what it cannot use, and does not fail to stop', async () => {
+  it('rejects invalid parameters, and can still be stopped with them', async () => {
     const host = await createTestHost();
     const refused = [
       { ip: '' },
@@ -292,7 +295,7 @@ describe.skipIf(!canUseNetworkNamespaces)('ocf:kp2pcm:vip with options', () => {
     }
   });
 
-  it('makes nothing else of a hostile value', async () => {
+  it('never treats a hostile parameter value as a command or as further arguments', async () => {
     const host = await createTestHost();
     const before = listHostAddresses(host);
     for (const parameter of [
@@ -315,10 +318,10 @@ describe.skipIf(!canUseNetworkNamespaces)('ocf:kp2pcm:vip with options', () => {
       }
     expect(listHostAddresses(host)).toEqual(before);
     expect(existsSync('/tmp/kp2pcm-injected')).toBe(false);
-  }, 60_000);
+  });
 });
 
-describe.skipIf(!canUseNetworkNamespaces)('the names that clusters of earlier plans have for it', () => {
+describe.skipIf(!canUseNetworkNamespaces)('the VIP agent under the names that earlier releases used:', () => {
   const names: [AgentName, Parameters, held: string[]][] = [
     ['vip', sampleVipParameters, ['198.51.100.10/24']],
     [
@@ -334,20 +337,23 @@ describe.skipIf(!canUseNetworkNamespaces)('the names that clusters of earlier pl
     ],
   ];
 
-  it.each(names)('%s with its parameters: %j', async (agent, parameters, held) => {
-    const host = await createTestHost();
-    const getActionStatus = (action: string) => host.runAgent(agent, action, 'vip-1', parameters).status;
-    expect([getActionStatus('monitor'), getActionStatus('start'), getActionStatus('monitor')]).toEqual([
-      notRunning,
-      success,
-      success,
-    ]);
-    expect(listTestVips(host)).toEqual(held);
-    expect([getActionStatus('stop'), getActionStatus('monitor')]).toEqual([success, notRunning]);
-    expect(listTestVips(host)).toEqual([]);
-  });
+  it.each(names)(
+    '%s starts, monitors and stops its VIPs with the parameters %j',
+    async (agent, parameters, held) => {
+      const host = await createTestHost();
+      const getActionStatus = (action: string) => host.runAgent(agent, action, 'vip-1', parameters).status;
+      expect([getActionStatus('monitor'), getActionStatus('start'), getActionStatus('monitor')]).toEqual([
+        notRunning,
+        success,
+        success,
+      ]);
+      expect(listTestVips(host)).toEqual(held);
+      expect([getActionStatus('stop'), getActionStatus('monitor')]).toEqual([success, notRunning]);
+      expect(listTestVips(host)).toEqual([]);
+    },
+  );
 
-  it('addresses wants a prefix length with each', async () => {
+  it('the agent "addresses" rejects a VIP without a prefix length', async () => {
     const host = await createTestHost();
     const parameters = { addresses: '198.51.100.1', nic: 'eth0' };
     expect(host.runAgent('addresses', 'start', 'vips-1', parameters).status).toBe(notConfigured);

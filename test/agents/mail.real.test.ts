@@ -75,8 +75,8 @@ async function runMailAlert(
 const listMailSubjects = () =>
   [...readSentMails().matchAll(/^Subject: (.*)$/gm)].map(([, subject]) => subject);
 
-describe('the alert that sends mail', () => {
-  it('hands sendmail the mail that Keepalived sent', async () => {
+describe('the mail alert agent', () => {
+  it('passes to sendmail the same mail that Keepalived would send', async () => {
     await runMailAlert({});
     const text = readSentMails().replace(
       /^Date: \w{3}, \d\d \w{3} \d{4} \d\d:\d\d:\d\d [-+]\d{4}$/m,
@@ -113,7 +113,7 @@ describe('the alert that sends mail', () => {
     },
   );
 
-  it('tells BACKUP, FAULT and Stopping apart', async () => {
+  it('chooses the subject BACKUP, FAULT or Stopping by the reason for the stop', async () => {
     const alertOptions = {
       ...options,
       faults: 'other kp_other eq 1 vip-192.0.2.10 kp_chk eq 1 vip-192.0.2.10 kp_link lt 1',
@@ -133,7 +133,7 @@ describe('the alert that sends mail', () => {
     );
   });
 
-  it('names a sync group, and the node as its router_id does', async () => {
+  it('names the sync group in the subject, and names the node by its router_id', async () => {
     const alertOptions = { watch: "first last GROUP 'a b'", router_ids: "lb2 R2 lb1 'R 1'" };
     await runMailAlert({ rsc: 'first' }, alertOptions);
     await runMailAlert({ rsc: 'last' }, alertOptions);
@@ -147,7 +147,7 @@ describe('the alert that sends mail', () => {
     expect(readSentMails()).toMatch(/^=> All VRRP group instances are now in BACKUP state <=$/m);
   });
 
-  it('has of each setting what its own node says', async () => {
+  it('prefers the settings for its own node to the general ones', async () => {
     const alertOptions = {
       ...options,
       sender_of_nodes: 'lb2 two@x.com lb1 one@x.com',
@@ -163,7 +163,7 @@ describe('the alert that sends mail', () => {
     expect(readSentMails()).toMatch(/^From: one@x.com$/m);
   });
 
-  it('sends nothing for the recipients of another node, nor about what only another tells of', async () => {
+  it('sends no mail if the recipient or the instance is excluded for its node', async () => {
     await runMailAlert({}, { ...options, spared: 'lb1 admin@example.com' });
     await runMailAlert({}, { ...options, silent: 'lb1 INSTANCE VI_1' });
     expect(readSentMails()).toBe('');
@@ -181,12 +181,12 @@ describe('the alert that sends mail', () => {
     ['that failed', { rc: '1' }],
     ['of a node', { kind: 'node' }],
     ['without a recipient', { recipient: '' }],
-  ])('sends nothing at an event %s', async (_, about) => {
+  ])('sends no mail for an event %s', async (_, about) => {
     await runMailAlert(about);
     expect(readSentMails()).toBe('');
   });
 
-  it('speaks SMTP with a server as Keepalived does', async () => {
+  it('sends the same SMTP commands to a server as Keepalived', async () => {
     const receivedLines: string[] = [];
     const server = createServer((socket) => {
       let inData = false;
@@ -233,7 +233,7 @@ describe('the alert that sends mail', () => {
     expect(readSentMails()).toBe('');
   });
 
-  it('says in the log that nobody took the mail, and does not fail', async () => {
+  it('logs a mail that could not be sent, and does not fail', async () => {
     await runMailAlert({}, { ...options, server: '127.0.0.1 1' });
     writeExecutable('sendmail', '#!/bin/sh\nexit 75\n');
     await runMailAlert({});
@@ -242,7 +242,7 @@ describe('the alert that sends mail', () => {
     expect(log[0]).toMatch(/the mail to admin@example\.com could not be sent: \[lb1\] VRRP/);
   });
 
-  it('keeps what a name holds, in one line, and runs none of it', async () => {
+  it('writes a hostile name into the subject as one line, and executes none of it', async () => {
     for (const text of hostileTexts) {
       rmSync(join(folder, 'mails'), { force: true });
       const words = joinAsShellWords(['v', 'v', 'INSTANCE', text]);

@@ -59,12 +59,12 @@ static_rules {
 `;
 const translateToNetworkdFiles = (text: string) => generateNetworkdFiles(parseKeepalivedConf(text).value);
 
-afterEach(destroyTestHosts, 60_000);
+afterEach(destroyTestHosts);
 
 /**
- * Runs systemd-networkd on the test host for 8 seconds, with the drop-in files that kp2pcm generates from the given
- * keepalived.conf. Private mounts hide the network configuration of the real machine. As in a container, there is no
- * udev and /sys is read-only.
+ * Runs systemd-networkd on the test host until it has configured both interfaces, with the drop-in files that kp2pcm
+ * generates from the given keepalived.conf. Private mounts hide the network configuration of the real machine. As in a
+ * container, there is no udev and /sys is read-only.
  */
 function runNetworkd(host: RoutingHost, text: string): void {
   const baseAddressSettings: Readonly<Record<string, string>> = {
@@ -90,7 +90,10 @@ mkdir -p /etc/systemd/network
 mount -t tmpfs none /etc/systemd/network
 cd /etc/systemd/network
 ${copies.join('\n')}
-timeout -s KILL 8 ${networkd} || true`;
+${networkd} &
+trap "kill -KILL $!" EXIT
+cd /run/systemd/netif/links
+timeout 60 sh -c 'until [ "$(grep -sl ^ADMIN_STATE=configured [0-9]* | wc -l)" = 2 ]; do sleep 0.1; done'`;
   const { status, log } = host.run(['unshare', '-m', '/bin/sh', '-c', script]);
   expect(status, log).toBe(0);
   // Check that the log has no warning about a line of the generated files. networkd does not fail on an invalid line,
@@ -108,9 +111,9 @@ const listNormalisedRoutesAndRules = (host: RoutingHost) =>
     .map((line) => line.replace(/ proto (?:static|keepalived|18)(?= |$)/, ''))
     .map((line) => line.replace(/ lookup main (prohibit)$/, ' $1'));
 
-describe('the lines for systemd-networkd', () => {
+describe('the drop-in files for systemd-networkd', () => {
   it.skipIf(!canRunNetworkd)(
-    'make what the script makes',
+    'create the same addresses, routes and rules as the static network script',
     async () => {
       const byScript = await createTestHost();
       const path = join(byScript.folder, 'static');
@@ -130,10 +133,9 @@ describe('the lines for systemd-networkd', () => {
       expect(listSortedAddresses(byNetworkd)).toEqual(listSortedAddresses(byScript));
       expect(listNormalisedRoutesAndRules(byNetworkd)).toEqual(listNormalisedRoutesAndRules(byScript));
     },
-    60_000,
   );
 
-  it('name each word that has none there, and leave the entry to the unit', () => {
+  it('name each option that networkd cannot express, and leave its entry to the systemd unit', () => {
     const [file, ...others] = translateToNetworkdFiles(entriesUnsupportedByNetworkd);
     expect(others).toEqual([]);
     expect(file).toMatchObject({ interface: 'eth0', needsUnit: true });
@@ -154,18 +156,18 @@ describe('the lines for systemd-networkd', () => {
   });
 
   it.each([
-    ['alone', 'static_ipaddress {\n192.0.2.1/24 dev eth0\n}\n', [true]],
+    ['one interface', 'static_ipaddress {\n192.0.2.1/24 dev eth0\n}\n', [true]],
     [
-      'next to another',
+      'two interfaces',
       'static_ipaddress {\n192.0.2.1/24 dev eth0\n192.0.2.2/24 dev eth1\n}\n',
       [false, false],
     ],
     [
-      'next to what they do not say',
+      'a route that networkd cannot express',
       'static_ipaddress {\n192.0.2.1/24 dev eth0\n}\nstatic_routes {\n198.51.100.0/24 via 192.0.2.9\n}\n',
       [false],
     ],
-  ])('take the place of the unit only where they say everything: %s', (_, text, alone) => {
+  ])('advise disabling the systemd unit only if one file has all entries: %s', (_, text, alone) => {
     const files = translateToNetworkdFiles(text);
     expect(files.map(({ content }) => content.includes('leave the unit disabled'))).toEqual(alone);
     expect(

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { AgentSandbox, ocfStatuses } from './agent-sandbox.ts';
 
-it('ocf:kp2pcm:no-accept drops packets to and from its addresses, but for neighbour discovery', () => {
+it('ocf:kp2pcm:no-accept drops packets to and from its addresses, except for neighbour discovery', () => {
   const sandbox = new AgentSandbox('no-accept', { addresses: '192.0.2.10 2001:db8::10 fe80::1%eth0' });
   const rules = join(sandbox.folder, 'rules');
   sandbox.writeExecutable('bin/nft', `#!/bin/sh\ncat >${rules}\n`);

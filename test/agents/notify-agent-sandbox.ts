@@ -26,7 +26,7 @@ export function useNotifyAgentSandbox(): void {
     );
     writeExecutable(
       'bin/ip',
-      `#!/bin/sh\n# -o address show to ADDRESS\nif [ -f "${folder}/addresses/$5" ]; then echo 2: eth0; fi\n`,
+      `#!/bin/sh\n# -o address show to ADDRESS\necho "$5" >>${folder}/queries\nif [ -f "${folder}/addresses/$5" ]; then echo 2: eth0; fi\n`,
     );
     writeExecutable('bin/logger', `#!/bin/sh\necho "$*" >>${folder}/log\n`);
   });
@@ -45,6 +45,14 @@ export function writeLoggerScript(): string {
 }
 
 export const waitForLines = (lines: number) => sandbox.waitForRecordedLines(lines);
+export const readRecordedLines = () => sandbox.readRecordedLines();
+export const listRunningCommands = () => sandbox.listRunningCommands();
+
+/** Returns a shell command that succeeds while a process waits for the running notify scripts of VI_1 to end. */
+export function buildCommandToFindWaitingProcess(): string {
+  const lockFile = join(folder, 'state/kp2pcm-notify/notify-VI_1/turn');
+  return `grep -q -- "-> FLOCK.*:$(stat -c %i ${lockFile}) " /proc/locks`;
+}
 
 type Parameters = Readonly<Record<string, string>>;
 

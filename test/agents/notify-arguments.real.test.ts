@@ -1,5 +1,5 @@
 import { execFileSync, spawnSync } from 'node:child_process';
-import { existsSync, readFileSync } from 'node:fs';
+import { appendFileSync, existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { joinAsShellWords } from '../../src/mapping/script-arguments.ts';
@@ -20,16 +20,16 @@ import {
 
 useNotifyAgentSandbox();
 
-describe('what the agent ocf:kp2pcm:notify passes to scripts and FIFOs', () => {
+describe('the agent ocf:kp2pcm:notify', () => {
   it.each([
-    ['weights that count now', '150', 'kp_a eq 1 -60 kp_b eq 1 -20 kp_unset eq 1 -5', '90'],
-    ['a file whose value is the score', '150', 'kp_file score x x', '157'],
+    ['the weights of matching rules are added', '150', 'kp_a eq 1 -60 kp_b eq 1 -20 kp_unset eq 1 -5', '90'],
+    ['the value of a tracked file is added', '150', 'kp_file score x x', '157'],
     ['no less than 1', '100', 'kp_a eq 1 -254', '1'],
     ['no more than 254', '250', 'kp_file gte 7 200', '254'],
-    ['255 whatever the weights', '255', 'kp_a eq 1 -60', '255'],
-    ['that of this node', '100 @lb1 150 @lb2 50', '', '150'],
-    ['the general one where the node has none', '100 @lb2 50', '', '100'],
-  ])('tells the priority: %s', (_, priority, rules, expected) => {
+    ['255 ignores weights', '255', 'kp_a eq 1 -60', '255'],
+    ['the priority for this node wins', '100 @lb1 150 @lb2 50', '', '150'],
+    ['the general priority is the fallback', '100 @lb2 50', '', '100'],
+  ])('passes the effective priority to the script: %s', (_, priority, rules, expected) => {
     setAttribute('kp_a', '1');
     setAttribute('kp_b', '0');
     setAttribute('kp_file', '7');
@@ -37,7 +37,7 @@ describe('what the agent ocf:kp2pcm:notify passes to scripts and FIFOs', () => {
     expect(waitForLines(1)).toEqual([`INSTANCE VI_1 BACKUP ${expected}`]);
   });
 
-  it('tells of a sync group, which has no priority', () => {
+  it('passes the type GROUP and the priority 0 for a sync group', () => {
     runCloneAction('start', {
       type: 'GROUP',
       name: "'a b'",
@@ -48,7 +48,7 @@ describe('what the agent ocf:kp2pcm:notify passes to scripts and FIFOs', () => {
     expect(waitForLines(1)).toEqual(['GROUP a b BACKUP 0']);
   });
 
-  it('runs what is meant for the node', () => {
+  it('runs the command for its own node, or else the general command', () => {
     const path = writeLoggerScript();
     const commandWithLb2Override = `${path} everywhere @lb2 ${path} lb2`;
     const commandWithLb1Override = `${path} everywhere @lb1 ${path} lb1 @@lb1 @@@x @lb2 ${path} lb2`;
@@ -63,7 +63,7 @@ describe('what the agent ocf:kp2pcm:notify passes to scripts and FIFOs', () => {
   });
 
   it.each(['/bin/sh', '/bin/bash'])(
-    'hands every argument over unchanged, without a shell between: %s',
+    'passes every argument to the script unchanged when it runs in %s',
     (shell) => {
       const path = writeExecutable(
         'arguments',
@@ -89,7 +89,7 @@ describe('what the agent ocf:kp2pcm:notify passes to scripts and FIFOs', () => {
   );
 
   it.skipIf(!requireRoot('scripts change their user'))(
-    'runs each script as its user, with the group only',
+    'runs each script as its configured user and group, without supplementary groups',
     () => {
       const path = writeExecutable('who', `#!/bin/sh\necho "$1 $(id -un) $(id -gn) $(id -Gn)" >>${record}\n`);
       const scripts = {
@@ -106,12 +106,12 @@ describe('what the agent ocf:kp2pcm:notify passes to scripts and FIFOs', () => {
     },
   );
 
-  it('writes into FIFOs the lines that Keepalived writes, in order, and does not wait for a reader', () => {
+  it('writes the same lines to FIFOs as Keepalived, in order, and does not block without a reader', () => {
     const [one, two] = [join(folder, 'one'), join(folder, 'two')];
     execFileSync('mkfifo', [one, two]);
     // Start a reader for the first FIFO only. The second FIFO checks that the agent does not block without a reader.
-    const reader = `exec 3<>${one}; for i in 1 2 3; do IFS= read -r line <&3 && echo "$line" >>${record}; done`;
-    const held = spawnSync('/bin/sh', ['-c', `(${reader}) >/dev/null 2>&1 & sleep 0.3`]);
+    const reader = `for i in 1 2 3; do IFS= read -r line <&3 && echo "$line" >>${record}; done`;
+    const held = spawnSync('/bin/sh', ['-c', `exec 3<>${one}; (${reader}) >/dev/null 2>&1 &`]);
     expect(held.status).toBe(0);
     const parameters = { name: '\'VI "1"\'', priority: '150', fifo: joinAsShellWords([one, two]) };
     runCloneAction('start', parameters);
@@ -125,13 +125,10 @@ describe('what the agent ocf:kp2pcm:notify passes to scripts and FIFOs', () => {
     ]);
   });
 
-  it('tells readers of a FIFO of weights that change, if they are to hear of it', () => {
+  it('writes each change of the priority to the FIFO once if priority_changes is set', () => {
     const fifo = join(folder, 'fifo');
     execFileSync('mkfifo', [fifo]);
-    spawnSync('/bin/sh', [
-      '-c',
-      `(exec 3<>${fifo}; cat <&3 >>${record}) >/dev/null 2>&1 & echo $! >${folder}/cat`,
-    ]);
+    spawnSync('/bin/sh', ['-c', `exec 3<>${fifo}; cat <&3 >>${record} 2>/dev/null & echo $! >${folder}/cat`]);
     const parameters = {
       name: 'VI_1',
       priority: '150',
@@ -145,9 +142,13 @@ describe('what the agent ocf:kp2pcm:notify passes to scripts and FIFOs', () => {
     runGroupMemberAction('start');
     setAttribute('kp_a', '0');
     for (const _ of [1, 2]) runCloneAction('monitor', parameters);
-    expect(waitForLines(4)).toEqual([
+    waitForLines(4);
+    // The reader copies this last line after any further line of the agent.
+    appendFileSync(fifo, 'end\n');
+    expect(waitForLines(5)).toEqual([
       ...['INSTANCE "VI_1" BACKUP 150', 'INSTANCE "VI_1" BACKUP_PRIORITY 90'],
       ...['INSTANCE "VI_1" MASTER 90', 'INSTANCE "VI_1" MASTER_PRIORITY 150'],
+      'end',
     ]);
     process.kill(Number(readFileSync(join(folder, 'cat'), 'utf8')));
   });

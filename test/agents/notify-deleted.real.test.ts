@@ -59,40 +59,40 @@ function startAndStopNotifyClone(deleted: string, lines: number): string[] {
 
 const expectedDeletedLines = ['any INSTANCE VI_1 DELETED 150', 'deleted'];
 
-describe.skipIf(!requireTool('cibadmin'))('the agent ocf:kp2pcm:notify, as its clone stops', () => {
+describe.skipIf(!requireTool('cibadmin'))('when its clone stops, ocf:kp2pcm:notify', () => {
   it.each([
     ['is no longer configured', unrelatedResource],
     [
-      'is disabled, as pcs does before it deletes',
+      'is disabled, as pcs does before it deletes a resource',
       clone.replace('type="notify"/>', `type="notify">${stoppedTargetRole}</primitive>`) + unrelatedResource,
     ],
     ['is disabled as a clone', clone.replace('</clone>', `${stoppedTargetRole}</clone>`)],
-  ])('tells DELETED where the group has been deleted and the clone %s', (_, resources) => {
+  ])('reports DELETED if the group has been deleted and the clone %s', (_, resources) => {
     writeCibWithResources(resources);
     expect(startAndStopNotifyClone('true', expectedDeletedLines.length)).toEqual(expectedDeletedLines);
   });
 
   it.each([
-    ['the group is still there', groupWithNotifyMember],
-    ['both are there, as when parameters change', clone + groupWithNotifyMember],
-    ['only the clone is there', clone],
-  ])('tells nothing where %s', (_, resources) => {
+    ['the group is still configured', groupWithNotifyMember],
+    ['the group and the clone are still configured', clone + groupWithNotifyMember],
+    ['the clone is still configured', clone],
+  ])('does not report DELETED if %s', (_, resources) => {
     writeCibWithResources(resources);
     expect(startAndStopNotifyClone('true', 0)).toEqual([]);
   });
 
-  it('tells nothing where notify_deleted is not asked for on this node', () => {
+  it('does not report DELETED if that is turned on only for another node', () => {
     writeCibWithResources(unrelatedResource);
     expect(startAndStopNotifyClone('@lb2 true', 0)).toEqual([]);
   });
 
-  it('tells nothing where the configuration cannot be asked', () => {
+  it('does not report DELETED if the CIB cannot be queried', () => {
     writeCibWithResources(unrelatedResource);
     writeFileSync(join(sandbox.folder, 'gone'), '');
     expect(startAndStopNotifyClone('true', 0)).toEqual([]);
   });
 
-  it('begins with BACKUP where the instance comes back', () => {
+  it('reports DELETED, and then BACKUP if the clone is started again', () => {
     writeCibWithResources(unrelatedResource);
     startAndStopNotifyClone('true', expectedDeletedLines.length);
     sandbox.runAction('start', { notify: `${sandbox.folder}/script any` });

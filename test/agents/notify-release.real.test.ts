@@ -3,7 +3,9 @@ import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { ocfStatuses } from './agent-sandbox.ts';
 import {
+  buildCommandToFindWaitingProcess,
   folder,
+  readRecordedLines,
   record,
   runCloneAction,
   runGroupMemberAction,
@@ -18,7 +20,6 @@ useNotifyAgentSandbox();
 
 const runReleaseAction = (action: string, release = 'notify-other notify-VI_1') =>
   runNotifyAgent(action, 'release-VI_1', { release });
-const readRecord = () => readFileSync(record, 'utf8').split('\n').slice(0, -1);
 const getVipFile = () => join(folder, 'addresses', '192.0.2.10');
 const enterStandby = () => writeFileSync(join(folder, 'standby'), '');
 
@@ -45,18 +46,20 @@ describe('the resource that waits for the notify scripts of the old node', () =>
     writeExecutable('bin/setsid', `#!/bin/sh\nsleep 1\necho launched >>${record}\nexec "$@"\n`);
     stopGroup();
     expect(runReleaseAction('stop')).toEqual({ status: 0, log: '' });
-    expect(readRecord()).toEqual(['launched']);
+    expect(readRecordedLines()).toEqual(['launched']);
   });
 
   it.each([
     ['STOP', enterStandby],
     ['FAULT', () => setAttribute('kp_chk', '1')],
   ])('lets a short script for %s end first', (state, cause) => {
-    becomeMaster(`sleep 0.3; echo "$3" >>${record}`);
+    // The script goes on only while the stop action waits for it.
+    const canEnd = `${buildCommandToFindWaitingProcess()} || [ ! -e ${record} ]`;
+    becomeMaster(`until ${canEnd}; do sleep 0.02; done; echo "$3" >>${record}`);
     cause();
     stopGroup();
     runReleaseAction('stop');
-    expect(readRecord()).toEqual([state]);
+    expect(readRecordedLines()).toEqual([state]);
   });
 
   it('does not wait for the end of a script that hangs', () => {
@@ -66,7 +69,7 @@ describe('the resource that waits for the notify scripts of the old node', () =>
     expect(runReleaseAction('stop')).toEqual({ status: 0, log: '' });
   });
 
-  it('ends the wait for a VIP that Pacemaker has left up', () => {
+  it('lets the BACKUP script run if Pacemaker has left a VIP up', () => {
     becomeMaster();
     writeExecutable('bin/ip', `#!/bin/sh\necho >>${folder}/polls\necho 2: eth0\n`);
     runGroupMemberAction('stop');

@@ -7,7 +7,7 @@ import { getAgentPath } from './agent-sandbox.ts';
 
 const agent = getAgentPath('notify');
 
-describe('the text of ocf:kp2pcm:notify', () => {
+describe('the agent ocf:kp2pcm:notify', () => {
   it.skipIf(!requireTool('xmllint'))('describes each parameter that it reads, in valid XML', () => {
     const metadata = execFileSync('/bin/sh', [agent, 'meta-data'], { encoding: 'utf8' });
     execFileSync('xmllint', ['--noout', '--nonet', '-'], { input: metadata });

@@ -29,7 +29,7 @@ const runActionOnGroupMember = (action: string) =>
 const buildStateLoggingScript = () => `#!/bin/sh\necho "$3" >>${sandbox.record}\n`;
 
 describe('the scripts of ocf:kp2pcm:notify', () => {
-  it('do not wait for a VIP to leave that has just arrived', () => {
+  it('do not wait for the removal of a VIP when the node becomes MASTER', () => {
     startNotifyClone(buildStateLoggingScript());
     runActionOnGroupMember('start');
     expect([sandbox.waitForRecordedLines(2), existsSync(getSandboxPath('waits'))]).toEqual([
@@ -38,7 +38,7 @@ describe('the scripts of ocf:kp2pcm:notify', () => {
     ]);
   });
 
-  it('stop waiting for a VIP to leave when the group returns', async () => {
+  it('stop waiting for the removal of a VIP when the group returns to the node', async () => {
     startNotifyClone(buildStateLoggingScript());
     runActionOnGroupMember('start');
     sandbox.waitForRecordedLines(2);
@@ -50,12 +50,12 @@ describe('the scripts of ocf:kp2pcm:notify', () => {
     expect(readFileOrEmpty(getSandboxPath('waits')).length).toBeLessThanOrEqual(rounds + 1);
   });
 
-  it('never run MASTER after the group has left again', async () => {
+  it('are not run for MASTER if the group has already left the node again', async () => {
     writeFileSync(getSandboxPath('slow'), '');
     startNotifyClone(
       `${buildStateLoggingScript()}while [ -e ${getSandboxPath('slow')} ]; do sleep 0.05; done\n`,
     );
-    sandbox.waitForRecordedLines(1);
+    sandbox.waitForFirstLines(1);
     runActionOnGroupMember('start');
     runActionOnGroupMember('stop');
     rmSync(getSandboxPath('slow'));
@@ -65,7 +65,7 @@ describe('the scripts of ocf:kp2pcm:notify', () => {
     expect(sandbox.waitForRecordedLines(1)).toEqual(['BACKUP']);
   });
 
-  it('get the umask of their node, no variable of Pacemaker, and no ignored signal', () => {
+  it('get the configured umask, no Pacemaker variables and no ignored signals', () => {
     const text = `#!/bin/sh\n{ umask; env | cut -d= -f1 | sort | xargs; grep SigIgn /proc/$$/status; } >>${sandbox.record}\n`;
     startNotifyClone(text, { umask: '0027 @lb1 0022' });
     expect(sandbox.waitForRecordedLines(3)).toEqual(['0022', 'PATH PWD', 'SigIgn:\t0000000000000000']);

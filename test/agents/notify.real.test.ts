@@ -1,10 +1,13 @@
-import { existsSync, linkSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { linkSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { joinAsShellWords } from '../../src/mapping/script-arguments.ts';
-import { ocfStatuses, sleepSync } from './agent-sandbox.ts';
+import { ocfStatuses } from './agent-sandbox.ts';
 import {
+  buildCommandToFindWaitingProcess,
   folder,
+  listRunningCommands,
+  readRecordedLines,
   record,
   runCloneAction,
   runGroupMemberAction,
@@ -15,6 +18,7 @@ import {
   writeExecutable,
   writeLoggerScript,
 } from './notify-agent-sandbox.ts';
+import { readFileOrEmpty } from './watching-process.ts';
 
 const { notConfigured, notRunning } = ocfStatuses;
 
@@ -56,7 +60,7 @@ const expectStateChanges = (...states: string[]) => {
 };
 
 describe('the agent ocf:kp2pcm:notify', () => {
-  it('runs BACKUP where the clone starts, MASTER where the group comes, BACKUP where it goes', () => {
+  it('runs the BACKUP scripts when the clone starts, MASTER when the group starts, and BACKUP when it stops', () => {
     const scripts = createScriptsForAllStates();
     expect(runCloneAction('start', scripts).status).toBe(0);
     expectStateChanges('BACKUP');
@@ -66,14 +70,14 @@ describe('the agent ocf:kp2pcm:notify', () => {
     expectStateChanges('BACKUP', 'MASTER', 'BACKUP');
   });
 
-  it('runs BACKUP, then MASTER, when the group is there before the clone', () => {
+  it('runs the BACKUP and then the MASTER scripts if the group starts before the clone', () => {
     runGroupMemberAction('start');
     expect(waitForLines(0)).toEqual([]);
     runCloneAction('start', createScriptsForAllStates());
     expectStateChanges('BACKUP', 'MASTER');
   });
 
-  it('never runs the scripts of a state twice', () => {
+  it('does not repeat the scripts of a state when an action is repeated', () => {
     const scripts = createScriptsForAllStates();
     for (const _ of [1, 2]) runCloneAction('start', scripts);
     for (const _ of [1, 2]) expect(runCloneAction('monitor', scripts).status).toBe(0);
@@ -95,7 +99,7 @@ describe('the agent ocf:kp2pcm:notify', () => {
     expect([opened, saved].map((path) => readFileSync(path, 'utf8'))).toEqual(['old\n', 'new\n']);
   });
 
-  it('runs FAULT where a rule forbids the node, with the group there before or not, and BACKUP afterwards', () => {
+  it('runs the FAULT scripts when a location rule bans the node, and BACKUP when the ban ends', () => {
     const scripts = {
       ...createScriptsForAllStates(),
       rules: 'kp_chk eq 1 -INFINITY kp_link_eth0 lt 1 -INFINITY',
@@ -117,7 +121,7 @@ describe('the agent ocf:kp2pcm:notify', () => {
     expectStateChanges('BACKUP', 'FAULT', 'BACKUP', 'MASTER', 'FAULT');
   });
 
-  it('runs STOP, and not BACKUP, where the node leaves the cluster, whichever resource stops first', () => {
+  it('runs the STOP scripts, not BACKUP, when the node shuts down, whichever resource stops first', () => {
     const scripts = createScriptsForAllStates();
     for (const order of ['member', 'clone']) {
       rmSync(join(folder, 'attributes', 'shutdown'), { force: true });
@@ -134,7 +138,7 @@ describe('the agent ocf:kp2pcm:notify', () => {
     }
   });
 
-  it('takes a node on standby for one that leaves', () => {
+  it('runs the STOP scripts when the node goes into standby', () => {
     const scripts = createScriptsForAllStates();
     runCloneAction('start', scripts);
     writeFileSync(join(folder, 'standby'), '');
@@ -142,7 +146,7 @@ describe('the agent ocf:kp2pcm:notify', () => {
     expectStateChanges('BACKUP', 'STOP');
   });
 
-  it('runs nothing when the clone is stopped and started on a node that stays', () => {
+  it('runs no script when only the clone is restarted', () => {
     const scripts = createScriptsForAllStates();
     runCloneAction('start', scripts);
     runGroupMemberAction('start');
@@ -152,7 +156,7 @@ describe('the agent ocf:kp2pcm:notify', () => {
     expectStateChanges('BACKUP', 'MASTER');
   });
 
-  it('continues from the state that Keepalived has left', () => {
+  it('runs no script for the MASTER state that it has adopted from Keepalived', () => {
     const scripts = createScriptsForAllStates();
     expect(runGroupMemberAction('adopt').status).toBe(0);
     // Simulate Pacemaker's probe, which must find the group member already running after `adopt`. The notify clone may
@@ -166,9 +170,11 @@ describe('the agent ocf:kp2pcm:notify', () => {
     expect(runNotifyAgent('adopt', 'notify-VI_1', { name: 'VI_1' }).status).toBe(2);
   });
 
-  it('returns at once, whatever the scripts do, and begins those of the next change when they have ended', () => {
+  it('does not wait for a script in its action, and starts the next scripts when that one has ended', () => {
     const scripts = createScriptsForAllStates();
-    const waiting = `until [ -e ${record}.go ]; do sleep 0.05; done; sleep 1`;
+    // The script ends only after both actions have returned, and when the scripts of MASTER are waiting for it.
+    const canEnd = `[ -e ${record}.go ] && ${buildCommandToFindWaitingProcess()}`;
+    const waiting = `until ${canEnd} || [ ! -e ${record} ]; do sleep 0.05; done`;
     const slow = writeExecutable('slow', `#!/bin/sh\n${waiting}\necho slow >>${record}\n`);
     runCloneAction('start', { ...scripts, notify_backup: slow, notify: '' });
     runGroupMemberAction('start');
@@ -176,16 +182,19 @@ describe('the agent ocf:kp2pcm:notify', () => {
     expect(waitForLines(2)).toEqual(['slow', 'master']);
   });
 
-  it('waits no longer than five seconds for the scripts of the change before', () => {
-    const hanging = writeExecutable('hanging', `#!/bin/sh\necho hanging >>${record}\nsleep 20\n`);
-    runCloneAction('start', { ...createScriptsForAllStates(), notify_backup: hanging, notify: '' });
+  it('waits no longer than five seconds for the scripts of the previous state', async () => {
+    const hang = `while [ -e ${record} ]; do sleep 0.1; done`;
+    const hanging = writeExecutable('hanging', `#!/bin/sh\necho hanging >>${record}\n${hang}\n`);
     const startTime = Date.now();
+    runCloneAction('start', { ...createScriptsForAllStates(), notify_backup: hanging, notify: '' });
+    // Look at the agent's timer instead of the clock, because a slow machine only makes the wait seem longer.
+    await expect.poll(listRunningCommands).toContain('sleep 5');
     runGroupMemberAction('start');
-    expect(waitForLines(2)).toEqual(['hanging', 'master']);
-    expect(Date.now() - startTime).toBeGreaterThan(4000);
+    await expect.poll(readRecordedLines).toEqual(['hanging', 'master']);
+    expect(Date.now() - startTime).toBeGreaterThan(4900);
   });
 
-  it('does not fail when a script fails, is missing, or has a user that is not there', () => {
+  it('does not fail if a script fails, is missing, or has an unknown user', () => {
     const scripts = {
       ...createScriptsForAllStates(),
       notify_backup: '/bin/false',
@@ -194,17 +203,12 @@ describe('the agent ocf:kp2pcm:notify', () => {
     expect(runCloneAction('start', { ...scripts, notify_user: 'no-such-user' }).status).toBe(0);
     expect(runGroupMemberAction('start').status).toBe(0);
     expect(waitForLines(0)).toEqual([]);
-    const log = () => (existsSync(join(folder, 'log')) ? readFileSync(join(folder, 'log'), 'utf8') : '');
-    for (const expectedMessage of [
-      /notify was not run, because this node has no such user or group: no-such-user/,
-      /the script is missing or not executable: .*missing/,
-    ]) {
-      for (let tries = 0; tries < 100 && !expectedMessage.test(log()); tries++) sleepSync(100);
-      expect(log()).toMatch(expectedMessage);
-    }
+    const log = readFileOrEmpty(join(folder, 'log'));
+    expect(log).toMatch(/notify was not run, because this node has no such user or group: no-such-user/);
+    expect(log).toMatch(/the script is missing or not executable: .*missing/);
   });
 
-  it('begins the scripts of BACKUP when the addresses are gone', () => {
+  it('runs the BACKUP scripts only after all VIPs have been removed', async () => {
     const scripts = { ...createScriptsForAllStates(), addresses: '192.0.2.10 2001:db8::10' };
     runCloneAction('start', scripts);
     waitForLines(2);
@@ -214,27 +218,28 @@ describe('the agent ocf:kp2pcm:notify', () => {
     waitForLines(4);
     runGroupMemberAction('stop');
     rmSync(join(folder, 'addresses', '192.0.2.10'));
-    sleepSync(700);
-    expectStateChanges('BACKUP', 'MASTER');
+    const countQueries = () => readFileOrEmpty(join(folder, 'queries')).split('2001:db8::10').length - 1;
+    await expect.poll(countQueries).toBeGreaterThan(3);
+    expect(readRecordedLines()).toHaveLength(4);
     rmSync(join(folder, 'addresses', '2001:db8::10'));
     expectStateChanges('BACKUP', 'MASTER', 'BACKUP');
   });
 
   it.each([
     ['no name', { name: '' }, notConfigured],
-    ['another type', { type: 'SERVER' }, notConfigured],
-    ['a script with an open quote', { notify_master: "/bin/true 'x" }, notConfigured],
-    ['rules with an open quote', { rules: '"' }, notConfigured],
-    ['a clone that is no id', { tell: '../etc' }, notConfigured],
-    ['nothing but the clone', { name: '', tell: 'notify-VI_1' }, 0],
-    ['what it takes', {}, 0],
-  ])('says of %s with the right code what it thinks of it', (_, parameters, expected) => {
+    ['an unknown type', { type: 'SERVER' }, notConfigured],
+    ['a script with an unclosed quote', { notify_master: "/bin/true 'x" }, notConfigured],
+    ['rules with an unclosed quote', { rules: '"' }, notConfigured],
+    ['an invalid clone ID', { tell: '../etc' }, notConfigured],
+    ['only the parameter tell', { name: '', tell: 'notify-VI_1' }, 0],
+    ['valid parameters', {}, 0],
+  ])('returns the right exit code from validate-all for %s', (_, parameters, expected) => {
     const { status, log } = runNotifyAgent('validate-all', 'notify-VI_1', { name: 'VI_1', ...parameters });
     expect(status).toBe(expected);
     expect(log === '').toBe(expected === 0);
   });
 
-  it('can be stopped before it has been started, and when its parameters have been broken meanwhile', () => {
+  it('can be stopped before its first start, and with invalid parameters', () => {
     expect(runGroupMemberAction('stop').status).toBe(0);
     expect(runCloneAction('stop', {}).status).toBe(0);
     runCloneAction('start', createScriptsForAllStates());

@@ -42,11 +42,11 @@ function runWithRollbackFunctions(host: RoutingHost, command: string) {
   expect(host.run(words)).toMatchObject({ status: 0, log: '' });
 }
 
-describe.skipIf(!canUseNetworkNamespaces || !requireTool('ping'))('a placeholder', () => {
+describe.skipIf(!canUseNetworkNamespaces || !requireTool('ping'))('a temporary copy of a VIP on lo', () => {
   it.each([
-    ['where the host has no other address in it', []],
-    ['where the interface has no other address', ['address flush dev eth0']],
-  ])('answers the hosts of its network, %s, and leaves nothing behind', async (_, before) => {
+    ['if the host has no other address in their subnet', []],
+    ['if the interface has no other address', ['address flush dev eth0']],
+  ])('answers clients %s, and its removal restores the earlier network state', async (_, before) => {
     const host = await createTestHost();
     host.runIpCommands(before);
     const client = await createNetworkNamespace();
@@ -84,7 +84,7 @@ describe.skipIf(!canUseNetworkNamespaces || !requireTool('ping'))('a placeholder
     expect(snapshotNetworkState()).toEqual(initialState);
   });
 
-  it('answers a new client where arp_ignore is set, and leaves the others of its network', async () => {
+  it('answers a new client although arp_ignore is set, and the other VIPs of its subnet stay up', async () => {
     const host = await createTestHost();
     const client = await createNetworkNamespace();
     clients.push(client);
@@ -113,7 +113,7 @@ describe.skipIf(!canUseNetworkNamespaces || !requireTool('ping'))('a placeholder
     expect(read()).toBe('1\n0\n');
   });
 
-  it('takes a link-local address from its own interface alone', async () => {
+  it('is not needed for a link-local VIP, which is removed only from its own interface', async () => {
     const host = await createTestHost();
     host.runIpCommands(['address add fe80::5/64 dev eth0 nodad', 'address add fe80::5/64 dev eth1 nodad']);
     runWithRollbackFunctions(host, 'node_remove_address fe80::5 eth0/64');

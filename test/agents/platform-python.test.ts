@@ -6,7 +6,7 @@ import { expect, it } from 'vitest';
 import { agentText } from '../../templates/agents/index.ts';
 import { ocfStatuses } from './agent-sandbox.ts';
 
-it('addresses start on a node without python3, by the Python of its own tools', () => {
+it('the agent "addresses" starts with platform-python on a node that has no python3', () => {
   const folder = mkdtempSync(join(tmpdir(), 'kp2pcm-python-'));
   const writeShellScript = (name: string, text: string) =>
     writeFileSync(join(folder, name), `#!/bin/sh\n${text}\n`, { mode: 0o755 });

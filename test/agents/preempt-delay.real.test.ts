@@ -52,32 +52,35 @@ function simulateElapsedDelay(seconds: number): void {
 }
 
 describe('the agent ocf:kp2pcm:preempt-delay', () => {
-  it.each(['/bin/sh', '/bin/bash'])('waits from its start until the delay has passed: %s', (shell) => {
-    expect(sandbox.runAction('start', {}, shell)).toMatchObject({
-      status: 0,
-      log: expect.stringContaining('delay of 60 s has started'),
-    });
-    sandbox.runRecurringMonitor({}, shell);
-    simulateElapsedDelay(55);
-    expect(sandbox.runRecurringMonitor({}, shell)).toEqual({ status: ocfStatuses.running, log: '' });
-    simulateElapsedDelay(60);
-    expect(sandbox.runRecurringMonitor({}, shell).log).toMatch(/delay is over/);
-    sandbox.runRecurringMonitor({}, shell);
-    expect(sandbox.getAttributeHistory()).toEqual(['1', '1', '1', '0', '0']);
-  });
+  it.each(['/bin/sh', '/bin/bash'])(
+    'sets its attribute to 1 from its start until the delay has passed: %s',
+    (shell) => {
+      expect(sandbox.runAction('start', {}, shell)).toMatchObject({
+        status: 0,
+        log: expect.stringContaining('delay of 60 s has started'),
+      });
+      sandbox.runRecurringMonitor({}, shell);
+      simulateElapsedDelay(55);
+      expect(sandbox.runRecurringMonitor({}, shell)).toEqual({ status: ocfStatuses.running, log: '' });
+      simulateElapsedDelay(60);
+      expect(sandbox.runRecurringMonitor({}, shell).log).toMatch(/delay is over/);
+      sandbox.runRecurringMonitor({}, shell);
+      expect(sandbox.getAttributeHistory()).toEqual(['1', '1', '1', '0', '0']);
+    },
+  );
 
-  it('does not wait without a delay', () => {
+  it('does not wait if the delay is 0', () => {
     sandbox.runAction('start', { delay: '0' });
     expect(sandbox.getAttributeHistory()).toEqual(['0']);
   });
 
-  it.each(['192.0.2.1', '2001:db8::1'])('does not wait where the node holds %s already', (address) => {
+  it.each(['192.0.2.1', '2001:db8::1'])('does not wait if the node already holds the VIP %s', (address) => {
     simulateVipAdded(address);
     sandbox.runAction('start');
     expect(sandbox.getAttributeHistory()).toEqual(['0']);
   });
 
-  it('delay is over when the node gets an address, also after that has gone again', () => {
+  it('ends the delay when the node gets a VIP, and does not restart it when the VIP leaves', () => {
     sandbox.runAction('start');
     simulateVipAdded('192.0.2.1');
     sandbox.runRecurringMonitor();
@@ -86,7 +89,7 @@ describe('the agent ocf:kp2pcm:preempt-delay', () => {
     expect(sandbox.getAttributeHistory()).toEqual(['1', '0', '0']);
   });
 
-  it('begins again while something forbids the node, and again waits for the whole delay', () => {
+  it('restarts the whole delay whenever a failed link or check bans the node', () => {
     setNodeAttribute('kp_link', '1');
     setNodeAttribute('kp_check', '0');
     sandbox.runAction('start');
@@ -103,7 +106,7 @@ describe('the agent ocf:kp2pcm:preempt-delay', () => {
     expect(sandbox.getAttributeHistory()).toEqual(['1', '0', '1', '1', '0', '1']);
   });
 
-  it('also where the node still holds an address, which it is about to lose', () => {
+  it('restarts the delay when a check fails, even if the node still holds a VIP', () => {
     simulateVipAdded('192.0.2.1');
     sandbox.runAction('start');
     setNodeAttribute('kp_check', '1');
@@ -124,7 +127,7 @@ describe('the agent ocf:kp2pcm:preempt-delay', () => {
     expect(sandbox.runAction('stop', { addresses: '; rm', name: '; rm', watch: '*' }).status).toBe(0);
   });
 
-  it('leaves the attribute of a node that holds an address, so that its own restart moves nothing', () => {
+  it('keeps its attribute during its own restart on a node that holds a VIP, so that nothing moves', () => {
     simulateVipAdded('192.0.2.1');
     sandbox.runAction('start');
     sandbox.runAction('stop');
@@ -134,11 +137,11 @@ describe('the agent ocf:kp2pcm:preempt-delay', () => {
 
   it.each([
     ['no name', { name: '' }],
-    ['a delay that is no number', { delay: '6s' }],
-    ['addresses that are none', { addresses: '192.0.2.1/24' }],
-    ['half a comparison', { watch: 'kp_link lt' }],
-    ['a comparison that it does not know', { watch: 'kp_link ne 1' }],
-    ['a limit that is no number', { watch: 'kp_link lt x' }],
+    ['a delay that is not a number', { delay: '6s' }],
+    ['an address with a prefix length', { addresses: '192.0.2.1/24' }],
+    ['a comparison without a value', { watch: 'kp_link lt' }],
+    ['an unknown comparison', { watch: 'kp_link ne 1' }],
+    ['a limit that is not a number', { watch: 'kp_link lt x' }],
   ])('refuses %s', (_, parameters) => {
     const { status, log } = sandbox.runAction('validate-all', parameters);
     expect(status).toBe(ocfStatuses.notConfigured);

@@ -60,9 +60,9 @@ function handRoutesToKeepalived(host: RoutingHost, plan: Plan): void {
 }
 
 describe.skipIf(!canUseNetworkNamespaces || !requireTool('keepalived'))(
-  "routes of Pacemaker's agent in a rollback",
+  'in a rollback, the routes of ocf:heartbeat:Route',
   () => {
-    it('are taken over by Keepalived, which leaves none behind', async () => {
+    it('are taken over by Keepalived, which removes them when it stops', async () => {
       const plan = planTwoNodeCluster();
       const host = await createTestHost();
       const before = host.listRoutesAndRules();
@@ -74,9 +74,9 @@ describe.skipIf(!canUseNetworkNamespaces || !requireTool('keepalived'))(
       expect(host.listRoutesAndRules()).toHaveLength(held.length);
       await host.stopKeepalived();
       expect(host.listRoutesAndRules()).toEqual(before);
-    }, 120_000);
+    });
 
-    it('would be left behind without their mark', async () => {
+    it('would stay after Keepalived stops if rollback.sh did not mark them', async () => {
       const host = await createTestHost();
       const before = host.listRoutesAndRules();
       startRouteResources(host, listRouteResources(planTwoNodeCluster()));
@@ -85,9 +85,9 @@ describe.skipIf(!canUseNetworkNamespaces || !requireTool('keepalived'))(
       await host.stopKeepalived();
       expect(host.listRoutesAndRules()).toEqual(held);
       expect(held).not.toEqual(before);
-    }, 120_000);
+    });
 
-    it("are marked only where they are, and not in place of the host's own", async () => {
+    it('are marked only if they exist, and another route to the same destination stays unchanged', async () => {
       const plan = planTwoNodeCluster();
       const host = await createTestHost();
       host.runIpCommands(['route add 198.51.100.0/24 via 192.0.2.253 dev eth0']);
@@ -99,7 +99,7 @@ describe.skipIf(!canUseNetworkNamespaces || !requireTool('keepalived'))(
 );
 
 it.skipIf(!canUseNetworkNamespaces || !requireTool('keepalived'))(
-  'routes that migrate are taken over by Keepalived in a rollback as they are',
+  'in a rollback, Keepalived takes over the routes of ocf:kp2pcm:ip-route unchanged',
   async () => {
     const host = await createTestHost();
     const before = host.listRoutesAndRules();
@@ -114,5 +114,4 @@ it.skipIf(!canUseNetworkNamespaces || !requireTool('keepalived'))(
     await host.stopKeepalived();
     expect(host.listRoutesAndRules()).toEqual(before);
   },
-  120_000,
 );

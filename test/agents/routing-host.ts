@@ -60,7 +60,8 @@ export class RoutingHost {
       ['-t', `${this.namespaceProcess.pid}`, '-n', ...argv],
       {
         encoding: 'utf8',
-        env: { PATH: process.env['PATH'], HA_RSCTMP: join(this.folder, 'state'), ...environment },
+        // SHLVL keeps `bash -c` from reading the user's ~/.bashrc.
+        env: { PATH: process.env['PATH'], SHLVL: '1', HA_RSCTMP: join(this.folder, 'state'), ...environment },
       },
     );
     return { status, output: stdout, log: stderr };

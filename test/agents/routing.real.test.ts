@@ -89,7 +89,7 @@ const oneRoute = {
 };
 const oneRule = { rule: 'from 192.0.2.7 priority 50 table 100' };
 
-describe.skipIf(!canUseNetworkNamespaces)('the agents ocf:kp2pcm:ip-route and ocf:kp2pcm:rule', () => {
+describe.skipIf(!canUseNetworkNamespaces)('the routing agents:', () => {
   it.each([
     ['ip-route', oneRoute, 'route del 198.51.100.0/24', 'route add 198.51.100.0/24 via 192.0.2.9'],
     [
@@ -99,7 +99,7 @@ describe.skipIf(!canUseNetworkNamespaces)('the agents ocf:kp2pcm:ip-route and oc
       'rule add from 192.0.2.7 iif eth0 priority 50 table 9',
     ],
   ] as const)(
-    '%s notices that what it added is gone, and adds it again',
+    '%s notices that its entry has been deleted, and adds it again',
     (agent, parameters, deletion, other) => {
       const getActionStatus = (action: string) => host.runAgent(agent, action, 'deleted', parameters).status;
       expect(getActionStatus('start')).toBe(success);
@@ -123,7 +123,7 @@ describe.skipIf(!canUseNetworkNamespaces)('the agents ocf:kp2pcm:ip-route and oc
     ['ip-route', oneRoute],
     ['rule', oneRule],
   ] as const)(
-    '%s takes what Keepalived has left as it is, without a moment of absence',
+    '%s adopts the entry that Keepalived has left, without deleting it first',
     (agent, parameters) => {
       const before = host.listRoutesAndRules();
       host.runAgent(agent, 'start', 'left', parameters);
@@ -139,7 +139,7 @@ describe.skipIf(!canUseNetworkNamespaces)('the agents ocf:kp2pcm:ip-route and oc
     },
   );
 
-  it('take no static route of IPv6 for their own', () => {
+  it('ip-route does not adopt or delete a static IPv6 route to the same destination', () => {
     const alike = { destination: '2001:db8:77::/48', family: 'ipv6', options: 'dev eth0 proto 18' };
     host.runIpCommands(['route add 2001:db8:77::/48 dev eth0 proto static']);
     expect(host.runAgent('ip-route', 'start', 'alike', alike).status).toBe(failed);
@@ -147,7 +147,7 @@ describe.skipIf(!canUseNetworkNamespaces)('the agents ocf:kp2pcm:ip-route and oc
     host.runIpCommands(['route del 2001:db8:77::/48 dev eth0 proto static']);
   });
 
-  it('end no migration with a route that the kernel refuses', () => {
+  it('ip-route does not fail a live migration if the kernel refuses the route', () => {
     const refused = { ...oneRoute, options: 'dev missing0' };
     expect(host.runAgent('ip-route', 'start', 'refused', refused).status).toBe(failed);
     expect(host.runAgent('ip-route', 'migrate_from', 'refused', refused).status).toBe(success);
@@ -162,14 +162,14 @@ describe.skipIf(!canUseNetworkNamespaces)('the agents ocf:kp2pcm:ip-route and oc
     ['rule', { ...oneRule, family: '4' }],
     ['rule', { rule: '' }],
     ['rule', { rule: "from 'x" }],
-  ] as const)('%s says what it cannot use: %j', (agent, parameters) => {
+  ] as const)('%s rejects the invalid parameters %j, and can still be stopped', (agent, parameters) => {
     const { status, log } = host.runAgent(agent, 'validate-all', 'invalid', parameters);
     expect(status).toBe(notConfigured);
     expect(log).not.toBe('');
     expect(host.runAgent(agent, 'stop', 'invalid', parameters).status).toBe(success);
   });
 
-  it('hand every word to ip as it is', () => {
+  it('both pass hostile values to ip unchanged', () => {
     writeFileSync(join(host.folder, 'ip'), `#!/bin/sh\nprintf '%s\\0' "$@" >>${host.folder}/words\n`, {
       mode: 0o755,
     });
@@ -206,11 +206,9 @@ describe.skipIf(!canUseNetworkNamespaces)('the agents ocf:kp2pcm:ip-route and oc
 });
 
 describe.skipIf(!canUseNetworkNamespaces || !requireTool('keepalived'))(
-  'the agents next to a daemon that is master',
+  'the agents ocf:kp2pcm:ip-route and ocf:kp2pcm:rule',
   () => {
-    it('put into the kernel what it puts there, of every option and kind, and take it away again', {
-      timeout: 400_000,
-    }, async () => {
+    it('add the same routes and rules as Keepalived for every option, and remove them at their stop', async () => {
       const { virtualRoutes, virtualRules } = parseRoutesAndRules(
         [...routeEntries, ...refusedRoutes],
         ruleEntries,

@@ -71,7 +71,7 @@ function listAddressesExceptVip(): string[] {
   return lines.filter((line) => line !== '' && !line.includes(' 192.0.2.10/24 ')).sort();
 }
 
-describe('the script for static entries', () => {
+describe('the script for static addresses, routes and rules', () => {
   const script = generateStaticNetworkScript(parseKeepalivedConf(configuration).value) ?? '';
 
   it.skipIf(!requireTool('shellcheck') || !requireTool('shfmt'))(
@@ -82,7 +82,7 @@ describe('the script for static entries', () => {
     },
   );
 
-  it.each(hostileTexts.filter((text) => text !== ''))('hands %j to ip as it is', (text) => {
+  it.each(hostileTexts.filter((text) => text !== ''))('passes %j to ip unchanged', (text) => {
     const folder = mkdtempSync(join(tmpdir(), 'kp2pcm-static-'));
     const { value } = parseKeepalivedConf(configuration);
     const [route] = value.staticRoutes;
@@ -105,15 +105,12 @@ describe('the script for static entries', () => {
     rmSync(folder, { recursive: true });
   });
 
-  it('is none where there is nothing static', () => {
+  it('is not generated if the configuration has no static entries', () => {
     expect(generateStaticNetworkScript(parseKeepalivedConf('vrrp_instance VI_1 {\n}').value)).toBeUndefined();
   });
 
   it.skipIf(!canUseNetworkNamespaces || !requireTool('keepalived'))(
-    'adds what Keepalived adds, and takes it away again',
-    {
-      timeout: 120_000,
-    },
+    'adds the same entries as Keepalived, and removes them at its stop',
     async () => {
       const path = join(host.folder, 'static');
       writeFileSync(path, script);

@@ -18,12 +18,12 @@ const parameters: Readonly<Partial<Record<AgentName, readonly string[]>>> = {
 };
 const files = shellAgents.map(getAgentPath);
 
-describe('the texts of the agents', () => {
+describe('the source files of the agents', () => {
   it.skipIf(!requireTool('shellcheck'))('pass ShellCheck', () => {
     execFileSync('shellcheck', ['-x', '-P', 'SCRIPTDIR', ...files], { encoding: 'utf8' });
   });
 
-  it.skipIf(!requireTool('shfmt'))('are laid out as shfmt -i 2 -ci lays out', () => {
+  it.skipIf(!requireTool('shfmt'))('are formatted as `shfmt -i 2 -ci` requires', () => {
     expect(execFileSync('shfmt', ['-i', '2', '-ci', '-d', ...files], { encoding: 'utf8' })).toBe('');
   });
 });
@@ -31,7 +31,7 @@ describe('the texts of the agents', () => {
 describe.each(shellAgents.filter((name): name is AgentName => name !== 'mail'))('ocf:kp2pcm:%s', (name) => {
   const agent = getAgentPath(name);
 
-  it.skipIf(!requireTool('xmllint'))('describes itself in valid XML', () => {
+  it.skipIf(!requireTool('xmllint'))('prints its metadata as valid XML', () => {
     const metadata = execFileSync('/bin/sh', [agent, 'meta-data'], { encoding: 'utf8' });
     execFileSync('xmllint', ['--noout', '--nonet', '-'], { input: metadata });
   });

@@ -7,7 +7,7 @@ import { getAgentPath, shellAgents } from './agent-sandbox.ts';
 describe.each(shellAgents)('the agent %s', (name) => {
   const agent = getAgentPath(name);
 
-  it('is one file with all that its parts have, or a further name of one that is installed with it', () => {
+  it('is a single file with all its parts included, or an alias of such an agent', () => {
     expect(agentText[name]).toMatch(/^#!\/bin\/(?:ba)?sh\n/);
     const [other, ...parts] = agentText[name].match(/^(?:\. |undefined$).*/gm) ?? [];
     expect(parts).toEqual([]);

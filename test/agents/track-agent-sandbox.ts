@@ -34,7 +34,7 @@ export class TrackAgentSandbox extends AgentSandbox {
    */
   installWatcher(): string {
     const idle = shortenDelayInSource(agentText['watcher.py'], 'IDLE_S = 10.0', 'IDLE_S = 0.8');
-    return this.writeExecutable('watcher.py', shortenDelayInSource(idle, '= 60.0, 5.0', '= 0.4, 0.2'));
+    return this.writeExecutable('watcher.py', shortenDelayInSource(idle, '= 60.0, 5.0', '= 0.15, 0.1'));
   }
 
   runResourceAction(action: string, resource: string, parameters: Parameters = {}, shell?: string) {

@@ -31,7 +31,7 @@ describe.skipIf(!requireTool('flock'))('ocf:kp2pcm:track in a cluster of an earl
     await expect.poll(() => readdirSync('/proc').filter(isRepeatProcess)).toEqual([]);
   });
 
-  it('reads a file between the monitors', async () => {
+  it('notices a change of a tracked file between two monitors', async () => {
     const file = join(sandbox.folder, 'drain');
     sandbox.startResource('a', { file });
     sandbox.runResourceAction('monitor', 'a', { file, ...slowMonitor });

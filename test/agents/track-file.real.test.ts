@@ -62,7 +62,7 @@ const contents: readonly (readonly [string, number | undefined])[] = [
 ];
 
 describe.skipIf(!requireTool('flock'))('ocf:kp2pcm:track with a file', () => {
-  it('reads a file as Keepalived does, and keeps the number before one that it cannot use', async () => {
+  it('parses the number as Keepalived does, and keeps the previous value if the number is out of range', async () => {
     const path = (index: number) => `${file}-${index}`;
     for (const index of contents.keys()) {
       writeFileSync(path(index), '33');
@@ -74,7 +74,7 @@ describe.skipIf(!requireTool('flock'))('ocf:kp2pcm:track with a file', () => {
       await sandbox.waitForAttributeValue(`${index}`, computeExpectedAttributeValue(value ?? 33, 1, false));
   });
 
-  it('says what the value does to a priority, by weight and reverse', async () => {
+  it('reports the priority adjustment that follows from the value, the weight and reverse', async () => {
     const kinds = [1, -1, 2, -254, 0].flatMap((weight) =>
       [false, true].map((reverse) => ({ weight, reverse })),
     );
@@ -91,7 +91,7 @@ describe.skipIf(!requireTool('flock'))('ocf:kp2pcm:track with a file', () => {
     }
   });
 
-  it('keeps the number while `check >file` has emptied the file and says nothing yet, as Keepalived does', async () => {
+  it('keeps the previous value while a writer has truncated the file and not yet written, as Keepalived does', async () => {
     writeTrackedFile('5');
     sandbox.startResource('a', { file });
     await sandbox.waitForAttributeHistory('a', ['5']);
@@ -104,7 +104,7 @@ describe.skipIf(!requireTool('flock'))('ocf:kp2pcm:track with a file', () => {
     await sandbox.waitForAttributeHistory('a', ['5', '7', '0']);
   });
 
-  it('takes a file that is not there, or not plain, as 0, and one that comes at its value', async () => {
+  it('reports 0 for a missing file or a directory, and the value once the file exists', async () => {
     sandbox.startResource('a', { file });
     await sandbox.waitForAttributeHistory('a', ['0']);
     writeTrackedFile('5');
@@ -118,7 +118,7 @@ describe.skipIf(!requireTool('flock'))('ocf:kp2pcm:track with a file', () => {
     await sandbox.waitForAttributeHistory('a', ['0', '5', '0', '5', '0']);
   });
 
-  it('tracks nothing while the directory is not there, as Keepalived does, and begins when it comes', async () => {
+  it('ignores the file while its directory is missing, as Keepalived does, and tracks it once that exists', async () => {
     const folder = join(sandbox.folder, 'later');
     file = join(folder, 'drain');
     // Resource `a` checks that a missing directory is not treated as a file that contains 0. With weight 0 and
@@ -138,7 +138,7 @@ describe.skipIf(!requireTool('flock'))('ocf:kp2pcm:track with a file', () => {
     await sandbox.waitForAttributeHistory('b', ['0', '3', '0', '3']);
   });
 
-  it('writes the first value where there is no file, or over it, and into nothing that is not a regular file', () => {
+  it('writes the initial value if the file is missing or may be overwritten, and only to a regular file', () => {
     sandbox.startResource('a', { file, init: '-12' });
     expect(readFileSync(file, 'utf8')).toBe('-12\n');
     writeTrackedFile('5\n');
@@ -156,7 +156,7 @@ describe.skipIf(!requireTool('flock'))('ocf:kp2pcm:track with a file', () => {
     });
   });
 
-  it('keeps what the application has written since the boot, at the cutover and at a restart', () => {
+  it('does not overwrite a value that was written since the boot, at the cutover or at a restart', () => {
     const parameters = { file, weight: '0', init: '1', overwrite: 'true' };
     writeTrackedFile('0\n');
     sandbox.startResource('a', parameters);
@@ -164,7 +164,7 @@ describe.skipIf(!requireTool('flock'))('ocf:kp2pcm:track with a file', () => {
     expect([readFileSync(file, 'utf8'), sandbox.getAttributeHistory('kp_a')]).toEqual(['0\n', ['0', '0']]);
   });
 
-  it('follows no link when it writes', () => {
+  it('does not follow a symbolic link when it writes the initial value', () => {
     const other = join(sandbox.folder, 'other');
     symlinkSync(other, file);
     sandbox.startResource('a', { file, init: '4' });
@@ -172,7 +172,7 @@ describe.skipIf(!requireTool('flock'))('ocf:kp2pcm:track with a file', () => {
     expect(readFileSync(file, 'utf8')).toBe('4\n');
   });
 
-  it.each(['/bin/sh', '/bin/bash'])('finds files of any name: %s', async (shell) => {
+  it.each(['/bin/sh', '/bin/bash'])('tracks files with hostile names when it runs in %s', async (shell) => {
     for (const [index, text] of hostileTexts.entries()) {
       const path = join(sandbox.folder, text.replaceAll('/', '_'));
       sandbox.startResource(`${index}`, { file: joinAsShellWords([path]), init: `${index + 1}` }, shell);

@@ -43,7 +43,7 @@ async function killProcessAndWait(child: ChildProcess | undefined): Promise<void
 }
 
 describe.skipIf(!requireTool('flock'))('ocf:kp2pcm:track with a process', () => {
-  it.each(['gawk', 'mawk'])('compares the kernel’s name, the command, or the arguments: %s', async (awk) => {
+  it.each(['gawk', 'mawk'])('matches a process by its name, command or arguments with %s', async (awk) => {
     if (!requireTool(awk)) return;
     sandbox.writeExecutable('bin/awk', `#!/bin/sh\nexec ${awk} "$@"\n`);
     const script = ['-c', 'read -r; exit'];
@@ -72,18 +72,21 @@ describe.skipIf(!requireTool('flock'))('ocf:kp2pcm:track with a process', () => 
       await sandbox.waitForAttributeHistory(`${index}`, [isFound ? '0' : '1']);
   });
 
-  it.each(['/bin/sh', '/bin/bash'])('finds any words, and notices their end: %s', async (shell) => {
-    for (const [index, text] of hostileTexts.entries()) {
-      await startDummyProcess(`${text}${uniqueProcessName}`, text, '');
-      const argv = [`${text}${uniqueProcessName}`, '-c', 'read -r; exit', text, ''];
-      sandbox.startResource(`${index}`, { process: joinAsShellWords(argv), match: 'exact' }, shell);
-    }
-    for (const index of hostileTexts.keys()) await sandbox.waitForAttributeHistory(`${index}`, ['0']);
-    for (const child of started) await killProcessAndWait(child);
-    for (const index of hostileTexts.keys()) await sandbox.waitForAttributeHistory(`${index}`, ['0', '1']);
-  });
+  it.each(['/bin/sh', '/bin/bash'])(
+    'finds a process with hostile arguments, and notices its exit, when it runs in %s',
+    async (shell) => {
+      for (const [index, text] of hostileTexts.entries()) {
+        await startDummyProcess(`${text}${uniqueProcessName}`, text, '');
+        const argv = [`${text}${uniqueProcessName}`, '-c', 'read -r; exit', text, ''];
+        sandbox.startResource(`${index}`, { process: joinAsShellWords(argv), match: 'exact' }, shell);
+      }
+      for (const index of hostileTexts.keys()) await sandbox.waitForAttributeHistory(`${index}`, ['0']);
+      for (const child of started) await killProcessAndWait(child);
+      for (const index of hostileTexts.keys()) await sandbox.waitForAttributeHistory(`${index}`, ['0', '1']);
+    },
+  );
 
-  it('wants enough to run, and not too many', async () => {
+  it('fails the check if the number of processes is below quorum or above quorum_max', async () => {
     sandbox.startResource('a', {
       process: uniqueProcessName,
       match: 'command',
@@ -112,7 +115,7 @@ describe.skipIf(!requireTool('flock'))('ocf:kp2pcm:track with a process', () => 
     await sandbox.waitForAttributeHistory('a', ['1', '0', '1', '0', '1']);
   });
 
-  it('waits after ends and forks as long as it is told, but not for the first process', async () => {
+  it('applies terminate_delay and fork_delay, but reports the first process at once', async () => {
     const parameters = {
       process: uniqueProcessName,
       match: 'command',
@@ -134,7 +137,7 @@ describe.skipIf(!requireTool('flock'))('ocf:kp2pcm:track with a process', () => 
     expect(sandbox.getAttributeHistory('kp_two')).toEqual(['1']);
   });
 
-  it('forgets a change that does not last', async () => {
+  it('ignores an exit if the process is back before terminate_delay has passed', async () => {
     const child = await startDummyProcess(uniqueProcessName);
     sandbox.startResource('a', { process: uniqueProcessName, match: 'command', terminate_delay: '4' });
     // Track the same process without a delay in resource `b`. Its attribute shows when the agent has noticed each

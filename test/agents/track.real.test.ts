@@ -1,5 +1,5 @@
 import { spawn } from 'node:child_process';
-import { existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { joinAsShellWords } from '../../src/mapping/script-arguments.ts';
@@ -7,7 +7,7 @@ import { hostileTexts } from '../emit/sample-plans.ts';
 import { requireRoot, requireTool } from '../require-tool.ts';
 import { ocfStatuses } from './agent-sandbox.ts';
 import { TrackAgentSandbox } from './track-agent-sandbox.ts';
-import { readFileOrEmpty } from './watching-process.ts';
+import { isAlive } from './watching-process.ts';
 
 let sandbox: TrackAgentSandbox;
 beforeEach(() => {
@@ -17,12 +17,6 @@ afterEach(() => sandbox.close());
 
 const getSandboxPath = (name: string) => join(sandbox.folder, name);
 const getReportedValues = (resource: string) => sandbox.getAttributeHistory(`kp_${resource}`);
-
-/** True if the process exists and is not a zombie. */
-function isAlive(pid: string): boolean {
-  const stat = `/proc/${pid}/stat`;
-  return existsSync(stat) && !/\) [ZX] /.test(readFileSync(stat, 'utf8'));
-}
 
 /**
  * Runs the track script of resource `a` once for each character of `results`. A digit is the script's exit status, and
@@ -52,12 +46,12 @@ describe.skipIf(!requireTool('flock'))('ocf:kp2pcm:track with a command', () => 
     // afterwards do not reach `fall 3`.
     ['011-011', ['0', 'absent', '0']],
     ['0-11', ['0', 'absent', '0']],
-  ])('with rise 2 and fall 3 turns the results %s into %j', (results, values) => {
+  ])('with rise 2 and fall 3 turns the exit codes %s into the attribute values %j', (results, values) => {
     runChecksWithExitCodes(results, { rise: '2', fall: '3' });
     expect(getReportedValues('a')).toEqual(values);
   });
 
-  it('runs the check once for each monitor, without Python, and leaves no process behind', async () => {
+  it('runs the check once for each monitor, without Python, and leaves no process behind', () => {
     sandbox.writeExecutable('bin/python3', `#!/bin/sh\necho python >>${sandbox.record}\nexit 1\n`);
     const parameters = {
       command: sandbox.writeExecutable('check', `#!/bin/sh\necho check >>${sandbox.record}\n`),
@@ -66,13 +60,11 @@ describe.skipIf(!requireTool('flock'))('ocf:kp2pcm:track with a command', () => 
     sandbox.startResource('a', parameters);
     sandbox.monitorAndWaitForCheck('a');
     expect(sandbox.waitForRecordedLines(2)).toEqual(['check', 'check']);
-    const isSandboxProcess = (pid: string) =>
-      readFileOrEmpty(`/proc/${pid}/environ`).includes(sandbox.folder);
-    await expect.poll(() => readdirSync('/proc').filter(isSandboxProcess)).toEqual([]);
+    expect(sandbox.listRunningCommands()).toEqual([]);
   });
 
   it.each(['/bin/sh', '/bin/bash'])(
-    'hands every argument over unchanged, without a shell between: %s',
+    'passes every argument to the script unchanged when it runs in %s',
     async (shell) => {
       const check = sandbox.writeExecutable(
         'check',
@@ -86,7 +78,7 @@ describe.skipIf(!requireTool('flock'))('ocf:kp2pcm:track with a command', () => 
     },
   );
 
-  it('ends a run that takes too long, with all its children, also one that ignores SIGTERM', async () => {
+  it('kills a script and its children after the timeout, even if they ignore SIGTERM', async () => {
     const ignoring = `trap '' TERM; echo $BASHPID >>${sandbox.record}; while :; do sleep 0.1; done`;
     const checks = {
       child: `(${ignoring}) &\necho $$ >>${sandbox.record}\nwait`,
@@ -104,7 +96,7 @@ describe.skipIf(!requireTool('flock'))('ocf:kp2pcm:track with a command', () => 
     await expect.poll(() => pids.filter(isAlive)).toEqual([]);
   });
 
-  it('ends its monitor while a check hangs, starts no second run, and does not hold up other checks', async () => {
+  it('returns from its monitor while a check hangs, starts no second run, and does not delay other checks', async () => {
     const hanging = `#!/bin/sh\necho run >>${sandbox.record}\nwhile [ -e ${getSandboxPath('hang')} ]; do sleep 0.1; done\nexit 1\n`;
     const parameters = { command: sandbox.writeExecutable('hanging', hanging), timeout: '100' };
     writeFileSync(getSandboxPath('hang'), '');
@@ -113,13 +105,14 @@ describe.skipIf(!requireTool('flock'))('ocf:kp2pcm:track with a command', () => 
       sandbox.runResourceAction('monitor', 'slow', { ...parameters, CRM_meta_interval: '1000' }).status,
     ).toBe(0);
     runChecksWithExitCodes('01');
-    expect([getReportedValues('slow'), getReportedValues('a'), sandbox.waitForRecordedLines(1)]).toEqual([
+    expect([getReportedValues('slow'), getReportedValues('a'), sandbox.waitForFirstLines(1)]).toEqual([
       [],
       ['0', '1'],
       ['run'],
     ]);
     rmSync(getSandboxPath('hang'));
     await expect.poll(() => getReportedValues('slow')).toEqual(['1']);
+    expect(sandbox.waitForRecordedLines(1)).toEqual(['run']);
   });
 
   it.each([
@@ -128,12 +121,12 @@ describe.skipIf(!requireTool('flock'))('ocf:kp2pcm:track with a command', () => 
     ['names a missing interpreter', '#!/no/such/shell\nexit 1\n', '0'],
     ['has blanks and an option in its #! line', '#! /bin/sh -e\nexit 1\n', '1'],
     ['calls a missing command', '#!/bin/sh\nno-such-command\n', '1'],
-  ])('counts a script that %s as Keepalived does', (_, text, value) => {
+  ])('gives the same result as Keepalived for a script that %s', (_, text, value) => {
     sandbox.startResource('a', { command: sandbox.writeExecutable('check', text) });
     expect(getReportedValues('a')).toEqual([value]);
   });
 
-  it('gives the script its umask, no variable of its caller and no ignored signal', () => {
+  it('gives the script the configured umask, a clean environment and no ignored signals', () => {
     Object.assign(sandbox.variables, {
       http_proxy: 'http://proxy.invalid',
       LANG: 'C.UTF-8',
@@ -146,17 +139,17 @@ describe.skipIf(!requireTool('flock'))('ocf:kp2pcm:track with a command', () => 
     expect(sandbox.waitForRecordedLines(6)).toEqual(['0177', ...rest, '0022', ...rest]);
   });
 
-  it('leaves a daemon running that the script has started, also after its stop', () => {
+  it('does not kill a daemon that the script has started, even at its stop', () => {
     const text = `#!/bin/sh\n[ -s ${sandbox.record} ] && exit 1\nsleep 60 &\necho $! >${sandbox.record}\n`;
     sandbox.startResource('a', { command: sandbox.writeExecutable('check', text), timeout: '5' });
     sandbox.monitorAndWaitForCheck('a');
     sandbox.runResourceAction('stop', 'a');
-    const [pid = ''] = sandbox.waitForRecordedLines(1);
+    const [pid = ''] = sandbox.waitForFirstLines(1);
     expect([getReportedValues('a').slice(0, 2), isAlive(pid)]).toEqual([['0', '1'], true]);
     process.kill(Number(pid));
   });
 
-  it('finds a command without a slash in PATH, not among the words that the shell knows itself', async () => {
+  it('looks up a command without a slash in PATH, and not among shell builtins or its own functions', async () => {
     sandbox.startResource('a', { command: 'test -e /' });
     sandbox.startResource('b', { command: 'no-such-command-anywhere' });
     sandbox.startResource('c', { command: 'validate' });
@@ -166,7 +159,7 @@ describe.skipIf(!requireTool('flock'))('ocf:kp2pcm:track with a command', () => 
   });
 
   it.skipIf(!requireRoot('the check changes its user'))(
-    'runs the check as the user, with the group only',
+    'runs the check as the configured user and group, without supplementary groups',
     async () => {
       const { record } = sandbox;
       const check = sandbox.writeExecutable(
@@ -197,7 +190,7 @@ describe.skipIf(!requireTool('flock'))('the attribute of ocf:kp2pcm:track', () =
     );
   });
 
-  it('stays over a restart of the resource, and is deleted after its stop once the cluster is idle', async () => {
+  it('survives a restart of the resource, and is deleted after its stop once the cluster is idle', async () => {
     const parameters = { command: '/bin/true' };
     for (const name of ['a', 'b']) sandbox.startResource(name, parameters);
     sandbox.runResourceAction('stop', 'a');
@@ -251,13 +244,18 @@ describe.skipIf(!requireTool('flock'))('the attribute of ocf:kp2pcm:track', () =
   it.each([
     ['1', ['1']],
     ['none', ['1', '1']],
-  ])('is compared with the CIB now and then, which has %s', (stored, values) => {
-    sandbox.writeExecutable('bin/crm_attribute', `#!/bin/sh\necho ${stored}\n`);
-    runChecksWithExitCodes('1');
-    const result = join(sandbox.stateFolder, 'track-a.state.result');
-    writeFileSync(result, readFileSync(result, 'utf8').replace(/\d+\n$/, '0\n'));
-    sandbox.monitorAndWaitForCheck('a');
-    expect(getReportedValues('a')).toEqual(values);
-    expect(readFileSync(getSandboxPath('attributes'), 'utf8').includes('--refresh')).toBe(stored === 'none');
-  });
+  ])(
+    'is compared with the CIB periodically, and sent again only if it differs: the CIB has %s',
+    (stored, values) => {
+      sandbox.writeExecutable('bin/crm_attribute', `#!/bin/sh\necho ${stored}\n`);
+      runChecksWithExitCodes('1');
+      const result = join(sandbox.stateFolder, 'track-a.state.result');
+      writeFileSync(result, readFileSync(result, 'utf8').replace(/\d+\n$/, '0\n'));
+      sandbox.monitorAndWaitForCheck('a');
+      expect(getReportedValues('a')).toEqual(values);
+      expect(readFileSync(getSandboxPath('attributes'), 'utf8').includes('--refresh')).toBe(
+        stored === 'none',
+      );
+    },
+  );
 });

@@ -23,7 +23,7 @@ const sampleParameters = {
 };
 
 describe('the agent ocf:kp2pcm:track', () => {
-  it.each(Object.values(sampleParameters))('takes %j', (parameters) => {
+  it.each(Object.values(sampleParameters))('accepts the parameters %j', (parameters) => {
     expect(sandbox.runAction('validate-all', parameters)).toEqual({ status: 0, log: '' });
   });
 
@@ -31,30 +31,30 @@ describe('the agent ocf:kp2pcm:track', () => {
     ['nothing to track', 'command', { command: '' }, notConfigured],
     ['two things to track', 'command', { file: '/a' }, notConfigured],
     ['no name', 'command', { name: '' }, notConfigured],
-    ['a name that is not one', 'interface', { name: 'a b' }, notConfigured],
-    ['a command with an open quote', 'command', { command: "/bin/true 'x" }, notConfigured],
-    ['a command without a word', 'command', { command: "''" }, notConfigured],
+    ['an invalid attribute name', 'interface', { name: 'a b' }, notConfigured],
+    ['a command with an unclosed quote', 'command', { command: "/bin/true 'x" }, notConfigured],
+    ['an empty command', 'command', { command: "''" }, notConfigured],
     ['rise 0', 'command', { rise: '0' }, notConfigured],
-    ['a fall that is no number', 'command', { fall: 'x' }, notConfigured],
-    ['a timeout that is no number', 'command', { timeout: '1s' }, notConfigured],
-    ['an interval that is no number', 'command', { interval: '1.2.3' }, notConfigured],
+    ['a fall that is not a number', 'command', { fall: 'x' }, notConfigured],
+    ['a timeout that is not a number', 'command', { timeout: '1s' }, notConfigured],
+    ['an interval that is not a number', 'command', { interval: '1.2.3' }, notConfigured],
     ['a umask that is not octal', 'command', { umask: '0999' }, notConfigured],
     ['a user that this node does not have', 'command', { user: 'no-such-user' }, notInstalled],
     ['a group that this node does not have', 'command', { group: 'no-such-group' }, notInstalled],
-    ['a path for an interface', 'interface', { interface: '../lo' }, notConfigured],
-    ['a name that no interface can have', 'interface', { interface: 'sixteen-letters-' }, notConfigured],
+    ['a path as the interface name', 'interface', { interface: '../lo' }, notConfigured],
+    ['an interface name that is too long', 'interface', { interface: 'sixteen-letters-' }, notConfigured],
     ['two words for a file', 'file', { file: '/a /b' }, notConfigured],
-    ['a file with an open quote', 'file', { file: "'/a" }, notConfigured],
-    ['a weight beyond', 'file', { weight: '255' }, notConfigured],
-    ['a weight that is no number', 'file', { weight: 'x' }, notConfigured],
-    ['a reverse that is neither', 'file', { reverse: 'maybe' }, notConfigured],
-    ['a first value that is no number', 'file', { init: 'x' }, notConfigured],
-    ['a process with an open quote', 'process', { process: "'a" }, notConfigured],
-    ['a comparison that it does not know', 'process', { match: 'fuzzy' }, notConfigured],
-    ['a quorum that is no number', 'process', { quorum: '-1' }, notConfigured],
-    ['a highest number that is none', 'process', { quorum_max: 'x' }, notConfigured],
-    ['a delay that is no number', 'process', { fork_delay: '1s' }, notConfigured],
-  ] as const)('refuses %s, and can be stopped with it', (_, kind, invalidParameters, expected) => {
+    ['a file with an unclosed quote', 'file', { file: "'/a" }, notConfigured],
+    ['a weight above 254', 'file', { weight: '255' }, notConfigured],
+    ['a weight that is not a number', 'file', { weight: 'x' }, notConfigured],
+    ['a reverse that is neither true nor false', 'file', { reverse: 'maybe' }, notConfigured],
+    ['an initial value that is not a number', 'file', { init: 'x' }, notConfigured],
+    ['a process with an unclosed quote', 'process', { process: "'a" }, notConfigured],
+    ['an unknown match mode', 'process', { match: 'fuzzy' }, notConfigured],
+    ['a negative quorum', 'process', { quorum: '-1' }, notConfigured],
+    ['a quorum_max that is not a number', 'process', { quorum_max: 'x' }, notConfigured],
+    ['a delay that is not a number', 'process', { fork_delay: '1s' }, notConfigured],
+  ] as const)('rejects %s, and can still be stopped', (_, kind, invalidParameters, expected) => {
     const parameters = { ...sampleParameters[kind], ...invalidParameters };
     const { status, log } = sandbox.runAction('validate-all', parameters);
     expect(status).toBe(expected);
@@ -67,7 +67,7 @@ describe('the agent ocf:kp2pcm:track', () => {
     expect(sandbox.runRecurringMonitor(sampleParameters.interface).status).toBe(notRunning);
   });
 
-  it('lets a node that can never track count as one that does not', () => {
+  it('sets a neutral attribute value and stays stopped if its start fails the validation', () => {
     const impossible = { ...sampleParameters.command, user: 'no-such-user' };
     expect(sandbox.runAction('start', impossible).status).toBe(notInstalled);
     expect(sandbox.runAction('start', { ...sampleParameters.file, weight: 'x' }).status).toBe(notConfigured);
@@ -79,7 +79,7 @@ describe('the agent ocf:kp2pcm:track', () => {
   it.each([
     ['track-file', sampleParameters.file],
     ['track-process', sampleParameters.process],
-  ] as const)('has the name %s in clusters of earlier plans', (agent, parameters) => {
+  ] as const)('also works under its earlier name %s', (agent, parameters) => {
     sandbox.close();
     createSandboxForAgent(agent);
     expect(sandbox.runAction('validate-all', parameters)).toEqual({ status: 0, log: '' });

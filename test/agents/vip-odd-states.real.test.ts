@@ -14,8 +14,8 @@ import { readFileOrEmpty } from './watching-process.ts';
 
 afterEach(destroyTestHosts);
 
-describe.skipIf(!canUseNetworkNamespaces)('ocf:kp2pcm:vip in odd states', () => {
-  it('is stopped, and cannot start, only on a node for which no rule sets its interface', async () => {
+describe.skipIf(!canUseNetworkNamespaces)('ocf:kp2pcm:vip', () => {
+  it('reports "not running", and fails its start with "not installed", on a node without the parameter nic', async () => {
     const host = await createTestHost();
     const getActionStatus = (action: string) => runVipAgent(host, action, { ip: '198.51.100.1/24' }).status;
     const { notRunning, notInstalled, notConfigured } = ocfStatuses;
@@ -45,14 +45,14 @@ describe.skipIf(!canUseNetworkNamespaces)('ocf:kp2pcm:vip in odd states', () => 
     expect(listHostAddresses(host).join()).toContain('192.0.2.1/24');
   });
 
-  it('removes a VIP that it has only found, however the IPv6 address is written', async () => {
+  it('removes a VIP that it did not add itself, in any IPv6 notation', async () => {
     const host = await createTestHost();
     host.runIpCommands(['address add 2001:db8:9::a/64 dev eth0 nodad']);
     expect(runVipAgent(host, 'stop', '2001:DB8:9:0::A/64').status).toBe(0);
     expect(listTestVips(host)).toEqual([]);
   });
 
-  it('sends no Ethernet frames through a tunnel', async () => {
+  it('sends no gratuitous ARP through a tunnel interface', async () => {
     const host = await createTestHost();
     host.runIpCommands([
       'tuntap add dev tun0 mode tun',
@@ -77,7 +77,7 @@ describe.skipIf(!canUseNetworkNamespaces)('ocf:kp2pcm:vip in odd states', () => 
     expect(readFileSync(record, 'utf8')).not.toMatch(/(?:state|promote)\.lock/);
   });
 
-  it('adds a deleted VIP again for the watcher whatever stat prints, as with uutils', async () => {
+  it('restores a deleted VIP for the watcher without relying on the output of stat, which differs in uutils', async () => {
     const host = await createTestHost();
     const parameters = { ip: '198.51.100.1/24', nic: 'eth0', CRM_meta_interval: '10000' };
     writeFileSync(join(host.folder, 'stat'), '#!/bin/sh\necho 1.000000000\n', { mode: 0o755 });

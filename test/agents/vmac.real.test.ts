@@ -118,19 +118,24 @@ function runIpaddr2Agent(host: RoutingHost, action: string, nic: string) {
   });
 }
 
-describe.skipIf(!canRunKeepalived)('ocf:kp2pcm:vmac next to Keepalived', () => {
+describe.skipIf(!canRunKeepalived)('ocf:kp2pcm:vmac, compared with Keepalived,', () => {
   it.each([
     ['an IPv4 instance', 'use_vmac', oneAddress, 'ipv4'],
-    ['one that sends from below', 'use_vmac\nvmac_xmit_base', oneAddress, 'ipv4'],
-    ['a name and five octets', 'use_vmac gateway 02:00:5e:10:00', oneAddress, 'ipv4'],
+    ['an instance with vmac_xmit_base', 'use_vmac\nvmac_xmit_base', oneAddress, 'ipv4'],
+    [
+      'a configured name and a MAC address of five octets',
+      'use_vmac gateway 02:00:5e:10:00',
+      oneAddress,
+      'ipv4',
+    ],
     ['an IPv6 instance', 'use_vmac', 'virtual_ipaddress {\n2001:db8::10/64\n}', 'ipv6'],
     [
-      'both families',
+      'IPv4 and IPv6 VIPs',
       'use_vmac',
       `${oneAddress}\nvirtual_ipaddress_excluded {\n2001:db8::10/64\n}`,
       'ipv4 ipv6',
     ],
-  ])('makes the very interface that Keepalived makes: %s', async (_, use, addresses, families) => {
+  ])('creates an identical interface with identical sysctls for %s', async (_, use, addresses, families) => {
     const configuration = buildKeepalivedConf(use, addresses);
     const parameters = getVmacAgentParameters(configuration, families);
     const name = parameters['interface'] ?? '';
@@ -151,7 +156,7 @@ describe.skipIf(!canRunKeepalived)('ocf:kp2pcm:vmac next to Keepalived', () => {
     expect(agentHost.run(['ip', 'link', 'show', 'dev', name]).status).not.toBe(0);
   });
 
-  it('does not take the interface of a daemon that is BACKUP for running, only that of a master', async () => {
+  it('reports the existing interface as running only once Keepalived is MASTER', async () => {
     const host = await createTestHost();
     const backup = buildKeepalivedConf('use_vmac', oneAddress, 'BACKUP', 100);
     await host.startKeepalived(backup, 'Entering BACKUP STATE');
@@ -166,7 +171,7 @@ describe.skipIf(!canRunKeepalived)('ocf:kp2pcm:vmac next to Keepalived', () => {
 describe.skipIf(!canRunKeepalived)('ocf:kp2pcm:vmac', () => {
   const parameters = { interface: 'vrrp.51', base: 'eth0', mac: '00:00:5E:00:01:33' };
 
-  it('stops, runs and starts whether the interface below is up or not', async () => {
+  it('can be started, monitored and stopped while the base interface is down', async () => {
     const host = await createTestHost();
     expect(runVmacAgent(host, 'start', parameters).status).toBe(success);
     host.runIpCommands(['link set eth0 down']);
@@ -177,7 +182,7 @@ describe.skipIf(!canRunKeepalived)('ocf:kp2pcm:vmac', () => {
     expect(runVmacAgent(host, 'monitor', parameters).status).toBe(success);
   });
 
-  it('is not running where the interface is down, and sets it up again', async () => {
+  it('reports "not running" if its interface is down, and brings it up at its start', async () => {
     const host = await createTestHost();
     runVmacAgent(host, 'start', parameters);
     host.runIpCommands(['link set vrrp.51 down']);
@@ -189,10 +194,10 @@ describe.skipIf(!canRunKeepalived)('ocf:kp2pcm:vmac', () => {
   it.each([
     ['another MAC address', 'link add link eth0 name vrrp.51 type macvlan mode private'],
     [
-      'another interface below',
+      'another base interface',
       'link add link eth1 name vrrp.51 address 00:00:5e:00:01:33 type macvlan mode private',
     ],
-  ])('neither starts with nor runs on an interface of that name with %s', async (_, command) => {
+  ])('refuses to adopt an interface that has the same name but %s', async (_, command) => {
     const host = await createTestHost();
     host.runIpCommands([command, 'link set vrrp.51 up', 'address add 192.0.2.10/24 dev vrrp.51']);
     expect(runVmacAgent(host, 'monitor', parameters).status).toBe(notRunning);
@@ -202,7 +207,7 @@ describe.skipIf(!canRunKeepalived)('ocf:kp2pcm:vmac', () => {
     });
   });
 
-  it('refuses what it cannot use, and does not fail to stop', async () => {
+  it('rejects invalid parameters, and can still be stopped with them', async () => {
     const host = await createTestHost();
     const refused = [
       { mac: '00:00:5e:00:01' },
@@ -219,7 +224,7 @@ describe.skipIf(!canRunKeepalived)('ocf:kp2pcm:vmac', () => {
     }
   });
 
-  it('is stopped, and cannot start, only on a node for which no rule sets its base', async () => {
+  it('reports "not running", and fails its start with "not installed", on a node without the parameter base', async () => {
     const host = await createTestHost();
     const getActionStatus = (action: string) =>
       runVmacAgent(host, action, { ...parameters, base: '' }).status;
@@ -278,7 +283,7 @@ describe.skipIf(!canRunIpaddr2)('the cutover of a virtual MAC address', () => {
   const configuration = buildKeepalivedConf('use_vmac', oneAddress);
   const parameters = getVmacAgentParameters(configuration);
 
-  it('loses no packet when the agent adopts what a killed daemon leaves, and keeps the MAC address', async () => {
+  it('loses no packet and keeps the MAC address when the agent adopts the interface of a killed Keepalived', async () => {
     const host = await createTestHost();
     const client = await createTestClient(host);
     await host.startKeepalived(configuration);
@@ -309,7 +314,7 @@ describe.skipIf(!canRunIpaddr2)('the cutover of a virtual MAC address', () => {
     expect(await again.stop()).toEqual({ lost: 0 });
   });
 
-  it('loses no packet when the addresses leave it, and the client knows the MAC address of the node then', async () => {
+  it('loses no packet when the VIP moves to the base interface, and the client learns the new MAC address', async () => {
     const host = await createTestHost();
     const client = await createTestClient(host);
     await host.startKeepalived(configuration);

@@ -20,6 +20,21 @@ export function killWatcherProcessGroup(stateFolder: string): void {
   if (pid !== undefined) process.kill(-pid, 'SIGKILL');
 }
 
+/** True if the process exists and is not a zombie. An exited process stays in /proc until its parent reaps it. */
+export function isAlive(pid: string): boolean {
+  return /\) [^ZX] /.test(readFileOrEmpty(`/proc/${pid}/stat`));
+}
+
+/** True if the process is waiting for an event or a timer. */
+export function isSleeping(pid: string): boolean {
+  return readFileOrEmpty(`/proc/${pid}/stat`).includes(') S ');
+}
+
+/** Returns how often a process has waited for an event or a timer so far, or 0 if it does not exist. */
+export function countSleeps(pid: string): number {
+  return Number(/^voluntary_ctxt_switches:\s*(\d+)/m.exec(readFileOrEmpty(`/proc/${pid}/status`))?.[1] ?? 0);
+}
+
 export function readFileOrEmpty(path: string): string {
   try {
     return readFileSync(path, 'utf8');

@@ -5,7 +5,7 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { requireTool } from '../require-tool.ts';
 import { ocfStatuses } from './agent-sandbox.ts';
 import { TrackAgentSandbox } from './track-agent-sandbox.ts';
-import { isWatcherProcess } from './watching-process.ts';
+import { isSleeping, isWatcherProcess } from './watching-process.ts';
 
 let sandbox: TrackAgentSandbox;
 beforeEach(() => {
@@ -50,7 +50,7 @@ describe.skipIf(!requireTool('python3'))('the watcher', () => {
     expect(sandbox.watcherPid).not.toBe(second);
   });
 
-  it('is one, whoever calls for it at the same time', async () => {
+  it('starts only once if several agents start it at the same time', async () => {
     sandbox.startResource('a', trackParameters);
     await killWatcher();
     const calls = `for i in 1 2 3 4 5 6 7 8; do /bin/sh ${sandbox.folder}/track watch & done; wait`;
@@ -60,7 +60,7 @@ describe.skipIf(!requireTool('python3'))('the watcher', () => {
     expect([status, listWatcherPids()]).toEqual([0, [sandbox.watcherPid]]);
   });
 
-  it('is not taken for another process that has its number by now', async () => {
+  it('is restarted, and an unrelated process that has reused its PID is left alone', async () => {
     sandbox.startResource('a', trackParameters);
     await killWatcher();
     const other = spawn('sleep', ['60']);
@@ -68,13 +68,13 @@ describe.skipIf(!requireTool('python3'))('the watcher', () => {
       writeFileSync(join(sandbox.stateFolder, 'kp2pcm/heartbeat'), `${other.pid} 0\n`);
       expect(runMonitorAction().status).toBe(ocfStatuses.running);
       expect(sandbox.watcherPid).toBeGreaterThan(0);
-      expect(readFileSync(`/proc/${other.pid}/stat`, 'utf8')).toMatch(/\) S /);
+      await expect.poll(() => isSleeping(`${other.pid}`)).toBe(true);
     } finally {
       other.kill('SIGKILL');
     }
   });
 
-  it('ends when nothing needs it any more, or its folder is taken away', async () => {
+  it('exits when the last resource stops, or when its state directory is deleted', async () => {
     sandbox.startResource('a', trackParameters);
     sandbox.runResourceAction('stop', 'a');
     await expect.poll(listWatcherPids).toEqual([]);
@@ -84,13 +84,13 @@ describe.skipIf(!requireTool('python3'))('the watcher', () => {
     await expect.poll(listWatcherPids).toEqual([]);
   });
 
-  it('is not started where it is not installed, as in the standard profile', () => {
+  it('is not started if watcher.py is not installed, as in the standard profile', () => {
     rmSync(join(sandbox.folder, 'watcher.py'));
     sandbox.startResource('a', trackParameters);
     expect([listWatcherPids(), sandbox.getAttributeHistory('kp_a').length]).toEqual([[], 1]);
   });
 
-  it('ends when its file is removed, and runs the new file after an update', async () => {
+  it('exits when its file is removed, and runs the new file after an update', async () => {
     sandbox.startResource('a', trackParameters);
     const program = join(sandbox.folder, 'watcher.py');
     const marking = `    os.chdir("/")\n    open("${sandbox.record}", "w").write("new\\n")\n`;
@@ -98,13 +98,13 @@ describe.skipIf(!requireTool('python3'))('the watcher', () => {
       'watcher.py',
       readFileSync(program, 'utf8').replace('    os.chdir("/")\n', marking),
     );
-    expect(sandbox.waitForRecordedLines(1)).toEqual(['new']);
+    expect(sandbox.waitForFirstLines(1)).toEqual(['new']);
     await expect.poll(() => sandbox.watcherPid).toBeDefined();
     rmSync(program);
     await expect.poll(listWatcherPids).toEqual([]);
   });
 
-  it('lets the agent send the state of a link again when the attribute daemon has ended', async () => {
+  it('makes the agent send the state of a link again after pacemaker-attrd has exited', async () => {
     const attrd = spawn(sandbox.writeExecutable('pacemaker-attrd', '#!/bin/sh\nread -r _\n'));
     sandbox.writeExecutable('bin/pidof', `#!/bin/sh\necho ${attrd.pid}\n`);
     sandbox.startResource('a', { interface: 'kp2pcm-none' });
@@ -149,31 +149,34 @@ ${isOn && `<node name="${isOn}" id="1"/>`}</resource></group></resources></pacem
   return [...new Set(readFileSync(file('asked'), 'utf8').split('\n').slice(0, -1))].sort();
 }
 
-describe.skipIf(!requireTool('python3'))('what Pacemaker believes of a node', () => {
-  const state = () => join(sandbox.stateFolder, 'vip-vip.state');
-  const refresh = 'crm_resource --refresh --resource vip --node lb1';
+describe.skipIf(!requireTool('python3'))(
+  'if Pacemaker is wrong about whether a VIP runs on the node, the watcher',
+  () => {
+    const state = () => join(sandbox.stateFolder, 'vip-vip.state');
+    const refresh = 'crm_resource --refresh --resource vip --node lb1';
 
-  beforeEach(() => {
-    mkdirSync(sandbox.stateFolder);
-    writeFileSync(state(), '\nOCF_RESOURCE_INSTANCE=vip\nAGENT=/bin/true\n');
-    sandbox.startResource('a', trackParameters);
-  });
+    beforeEach(() => {
+      mkdirSync(sandbox.stateFolder);
+      writeFileSync(state(), '\nOCF_RESOURCE_INSTANCE=vip\nAGENT=/bin/true\n');
+      sandbox.startResource('a', trackParameters);
+    });
 
-  it('is put right when it stays wrong: an address that runs or does not', async () => {
-    expect(await recordWatcherCommands({})).toEqual([]);
-    expect(await recordWatcherCommands({ isOn: 'lb2' })).toEqual([refresh]);
-    expect(await recordWatcherCommands({ isOn: '' })).toEqual([refresh]);
-    rmSync(state());
-    expect(await recordWatcherCommands({ isOn: 'lb2' })).toEqual([]);
-    expect(await recordWatcherCommands({})).toEqual([refresh]);
-  });
+    it('refreshes the resource, and does nothing while Pacemaker is right', async () => {
+      expect(await recordWatcherCommands({})).toEqual([]);
+      expect(await recordWatcherCommands({ isOn: 'lb2' })).toEqual([refresh]);
+      expect(await recordWatcherCommands({ isOn: '' })).toEqual([refresh]);
+      rmSync(state());
+      expect(await recordWatcherCommands({ isOn: 'lb2' })).toEqual([]);
+      expect(await recordWatcherCommands({})).toEqual([refresh]);
+    });
 
-  it('is left alone in maintenance, while a transition runs, and where the address is not managed', async () => {
-    const wrong = { isOn: 'lb2' };
-    expect(await recordWatcherCommands({ ...wrong, maintenance: 'cluster' })).toEqual([]);
-    expect(await recordWatcherCommands({ ...wrong, maintenance: 'node' })).toEqual([]);
-    expect(await recordWatcherCommands({ ...wrong, controllerState: 'S_TRANSITION_ENGINE' })).toEqual([]);
-    expect(await recordWatcherCommands({ ...wrong, isManaged: false })).toEqual([]);
-    expect(await recordWatcherCommands(wrong)).toEqual([refresh]);
-  });
-});
+    it('does nothing in maintenance mode, during a transition, or if the VIP is unmanaged', async () => {
+      const wrong = { isOn: 'lb2' };
+      expect(await recordWatcherCommands({ ...wrong, maintenance: 'cluster' })).toEqual([]);
+      expect(await recordWatcherCommands({ ...wrong, maintenance: 'node' })).toEqual([]);
+      expect(await recordWatcherCommands({ ...wrong, controllerState: 'S_TRANSITION_ENGINE' })).toEqual([]);
+      expect(await recordWatcherCommands({ ...wrong, isManaged: false })).toEqual([]);
+      expect(await recordWatcherCommands(wrong)).toEqual([refresh]);
+    });
+  },
+);

@@ -145,7 +145,8 @@ describe('the JSON schema of kp2pcm.yaml', () => {
       fc.property(changes, (list) => {
         const document = list.reduce(applyChange, settingsWithEveryKey as Json);
         const valid = validate(document);
-        expect(isAcceptedByKp2pcm(stringify(document)), stringify(document)).toBe(valid);
+        const text = stringify(document);
+        expect(isAcceptedByKp2pcm(text), text).toBe(valid);
         if (valid) acceptedCount++;
         else refusedCount++;
       }),

@@ -15,7 +15,7 @@ const files = ['configurations', '../../fixtures/lvs']
   .flatMap((name) => findConfigurationFiles(fileURLToPath(new URL(name, import.meta.url))))
   .filter((file) => /lvs/.test(file) && !file.endsWith('/lvs-defects.conf'));
 
-describe.skipIf(!judge)('the file that is left for the checkers', () => {
+describe.skipIf(!judge)('the generated configuration for the LVS health checker', () => {
   const comparisons: CheckerFileComparison[] = [];
   beforeAll(async () => {
     if (!judge) return;
@@ -30,14 +30,14 @@ describe.skipIf(!judge)('the file that is left for the checkers', () => {
     } finally {
       stage.close();
     }
-  }, 300_000);
+  });
 
-  it('is dumped by the checkers of the real daemon as the whole configuration is', () => {
+  it('gives the same dump in the real Keepalived as the original configuration', () => {
     const different = comparisons.filter(({ differences, unknown }) => unknown || differences.length > 0);
     expect(different).toEqual([]);
   });
 
-  it('was asked for, line by line', () => {
+  it('is compared for more than 10 configurations, with more than 100 lines of dump each', () => {
     expect(comparisons.length).toBeGreaterThan(10);
     for (const { lines } of comparisons) expect(lines).toBeGreaterThan(100);
   });

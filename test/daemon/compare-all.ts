@@ -1,3 +1,4 @@
+import { availableParallelism } from 'node:os';
 import { compareFileWithKeepalived, type FileComparison } from './compare-file.ts';
 import { listConfigIdsToTest } from './configuration-files.ts';
 import { explanations } from './explained.ts';
@@ -14,7 +15,7 @@ export interface Summary {
 /**
  * How many Keepalived daemons run in parallel. This may exceed the number of CPUs, because most time is spent waiting.
  */
-const parallelDaemonCount = 6;
+const parallelDaemonCount = Math.min(6, 3 * availableParallelism());
 
 export async function compareFilesWithKeepalived(
   judge: ReferenceKeepalived,

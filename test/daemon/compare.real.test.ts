@@ -24,17 +24,17 @@ const files = [
 
 const judge = findInstalledKeepalived();
 
-describe.skipIf(!judge)('the real daemon', () => {
+describe.skipIf(!judge)('the comparison with the real Keepalived', () => {
   let summary: Summary;
   beforeAll(async () => {
     if (judge) summary = await compareFilesWithKeepalived(judge, files);
-  }, 300_000);
+  });
 
-  it('reads every configuration of the project as the project does', () => {
+  it('finds no unexplained difference in how kp2pcm reads any test configuration', () => {
     expect(summary.comparisons.map(formatUnexplainedDifferences).filter((text) => text !== '')).toEqual([]);
   });
 
-  it('was asked for the values of instances, not only for its verdicts', () => {
+  it('covers the values of the instances, and not only whether a file is accepted', () => {
     const compared = summary.comparisons.filter(
       ({ instances, verdict }) => instances > 0 && verdict === 'accepted',
     );
@@ -42,7 +42,7 @@ describe.skipIf(!judge)('the real daemon', () => {
     for (const { compared: values, instances } of compared) expect(values).toBeGreaterThan(15 * instances);
   });
 
-  it('was asked for the virtual servers of every configuration that has some', () => {
+  it('covers the virtual servers of every configuration that has some', () => {
     expect(summary.comparisons.filter(({ lacksServers }) => lacksServers)).toEqual([]);
     const withServers = summary.comparisons.filter(({ file }) => file.includes('/lvs-'));
     expect(withServers.length).toBeGreaterThan(7);
@@ -53,7 +53,7 @@ describe.skipIf(!judge)('the real daemon', () => {
   const needed = explanations.filter(
     ({ applies, isRandom: isChance }) => judge && !isChance && applies?.(judge.release) !== false,
   );
-  it.each(needed.map(({ name }) => name))('still differs where this explains it: %s', (name) => {
+  it.each(needed.map(({ name }) => name))('still finds the known difference "%s"', (name) => {
     expect(summary.uses.get(name)).toBeGreaterThan(0);
   });
 });

@@ -105,20 +105,18 @@ function getInstalledKeepalivedVersion(): string {
   return /v(\d+\.\d+\.\d+)/.exec(stdout + stderr)?.[1] ?? '0.0.0';
 }
 
-// Use a long timeout, because these tests start Keepalived once for each keyword. One test takes about a minute, and
-// longer on a busy machine.
-describe.skipIf(!ready)('the installed keepalived', { timeout: 400_000 }, () => {
+describe.skipIf(!ready)('the installed Keepalived', () => {
   const version = ready ? getInstalledKeepalivedVersion() : '0.0.0';
   const known = placedKeywords.filter(({ spec }) => isAvailableInVersion(spec.since, version));
   // Allow `vrrp_ipsets` to be unknown, because Keepalived builds without iptables, such as Debian's, lack it.
   const optional = new Set(['vrrp_ipsets']);
 
-  it('runs, so that the tests below test something', () => {
+  it('runs, and more than 500 keywords apply to its release', () => {
     expect(execFileSync('keepalived', ['--help'], { stdio: 'pipe' })).toBeDefined();
     expect(known.length).toBeGreaterThan(500);
   });
 
-  it('knows every keyword that the tables say it knows, in its block', () => {
+  it('knows every keyword that the keyword tables list for its release, in the listed block', () => {
     const unknown = known.filter(({ path, spec }) => {
       const { output } = runKeepalivedConfigTest(
         wrapLineInParentBlocks(path, formatKeywordWithoutArguments(spec)),
@@ -128,7 +126,7 @@ describe.skipIf(!ready)('the installed keepalived', { timeout: 400_000 }, () => 
     expect(unknown.map(({ path }) => path.join('/'))).toEqual([]);
   });
 
-  it('does not know keywords that are newer than it', () => {
+  it('does not know the keywords that the tables list for later releases', () => {
     const newer = placedKeywords.filter(
       ({ spec }) => !isAvailableInVersion(spec.since, version) && spec.body === 'nothing',
     );
@@ -146,25 +144,28 @@ describe.skipIf(!ready)('the installed keepalived', { timeout: 400_000 }, () => 
 
   // Run this test only with Keepalived 2.2.7. kp2pcm's keyword tables record which missing arguments are fatal in that
   // release, and other releases may differ.
-  it.skipIf(version !== '2.2.7')('exits for a missing word exactly where the tables say so', () => {
-    const differing = known.filter(({ path, spec }) => {
-      const line =
-        spec.keyword === 'bfd_instance'
-          ? 'bfd_instance {\nneighbor_ip 10.0.0.2\n}'
-          : formatKeywordWithoutArguments(spec);
-      const { output, crashed } = runKeepalivedConfigTest(wrapLineInParentBlocks(path, line));
-      const exits = output.includes('is missing a parameter') || crashed;
-      return exits !== spec.minArgs > 0;
-    });
-    expect(differing.map(({ path }) => path.join('/'))).toEqual([]);
-  });
+  it.skipIf(version !== '2.2.7')(
+    'exits on a missing argument for exactly the keywords that need one according to the tables',
+    () => {
+      const differing = known.filter(({ path, spec }) => {
+        const line =
+          spec.keyword === 'bfd_instance'
+            ? 'bfd_instance {\nneighbor_ip 10.0.0.2\n}'
+            : formatKeywordWithoutArguments(spec);
+        const { output, crashed } = runKeepalivedConfigTest(wrapLineInParentBlocks(path, line));
+        const exits = output.includes('is missing a parameter') || crashed;
+        return exits !== spec.minArgs > 0;
+      });
+      expect(differing.map(({ path }) => path.join('/'))).toEqual([]);
+    },
+  );
 
   // Exclude these keywords from the range tests. Keepalived does not check the range of the two regex offsets, and it
   // reports nb_get_retry as deprecated for every value.
   const unbounded = new Set(['regex_min_offset', 'regex_max_offset', 'nb_get_retry']);
 
   // Run the range tests only with Keepalived 2.2.7, because the accepted numbers differ between releases.
-  describe.skipIf(version !== '2.2.7')('asked for numbers', () => {
+  describe.skipIf(version !== '2.2.7')('with a numeric keyword', () => {
     const bounded = known.filter(
       ({ spec }) => (spec.limits ?? /^u?int\b/.test(spec.type)) && !unbounded.has(spec.keyword),
     );
@@ -198,7 +199,7 @@ describe.skipIf(!ready)('the installed keepalived', { timeout: 400_000 }, () => 
       });
     };
 
-    it('takes the least and the greatest that the tables name', () => {
+    it('accepts the minimum and the maximum from the keyword tables', () => {
       expect(bounded.length).toBeGreaterThan(80);
       const least = testNumericKeywords((row) =>
         isZeroTreatedAsOne(row) ? undefined : getAllowedRange(row)[0],
@@ -208,7 +209,7 @@ describe.skipIf(!ready)('the installed keepalived', { timeout: 400_000 }, () => 
       expect(refused.map(({ told: label }) => label)).toEqual([]);
     });
 
-    it('complains of a number beyond them', () => {
+    it('complains about a number below the minimum or above the maximum', () => {
       const below = testNumericKeywords((row) => getAllowedRange(row)[0] - 1);
       const above = testNumericKeywords((row) => {
         const [, high] = getAllowedRange(row);
@@ -219,7 +220,7 @@ describe.skipIf(!ready)('the installed keepalived', { timeout: 400_000 }, () => 
     });
   });
 
-  it('reports a repeat wherever the tables say that the first wins', () => {
+  it('reports a duplicate of each keyword whose first occurrence wins according to the tables', () => {
     const first = known.filter(({ spec }) => spec.repeat === 'first-wins');
     expect(first.length).toBeGreaterThan(40);
     const silent = first.filter(({ path, spec }) => {

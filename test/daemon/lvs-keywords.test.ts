@@ -39,7 +39,7 @@ function listKeywordsUsedInLvsFixtures(): Set<string> {
 }
 
 describe('the configurations that are compared with Keepalived', () => {
-  it('have every keyword of virtual servers and their checkers in a line that counts', () => {
+  it('use every keyword of virtual servers and their checkers in a line that has an effect', () => {
     const counting = listKeywordsUsedInLvsFixtures();
     const expected = placedKeywords
       .filter(({ path, spec }) => roots.includes(path[0] ?? '') && !tooNewKeywords.has(spec.keyword))

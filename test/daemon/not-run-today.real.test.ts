@@ -33,24 +33,32 @@ const noInterface = '(A) Unknown interface!';
 
 const hasAccount = spawnSync('id', ['keepalived_script']).status === 0;
 
-describe.skipIf(!judge)('the installed keepalived', () => {
+describe.skipIf(!judge)('the installed Keepalived', () => {
   // Skip this test if the user keepalived_script exists on this machine. Keepalived would then keep the scripts instead
   // of removing them.
   it.skipIf(hasAccount).each([
     ['script security alone', buildConfigWithTrackScript(secure), true],
     ['no script security', buildConfigWithTrackScript(), false],
     ['a script_user', buildConfigWithTrackScript(secure, 'script_user root'), false],
-    ['a FIFO without a user before', buildConfigWithTrackScript(`notify_fifo ${folder}/fifo`, secure), false],
-    ['a FIFO of a user before', buildConfigWithTrackScript(`notify_fifo ${folder}/fifo root`, secure), true],
-  ])('removes a check, and the message says so: %s', (_, text, isRemoved) => {
+    [
+      'script security after a notify_fifo without a user',
+      buildConfigWithTrackScript(`notify_fifo ${folder}/fifo`, secure),
+      false,
+    ],
+    [
+      'script security after a notify_fifo with a user',
+      buildConfigWithTrackScript(`notify_fifo ${folder}/fifo root`, secure),
+      true,
+    ],
+  ])('removes a track script exactly if kp2pcm reports KP158: %s', (_, text, isRemoved) => {
     expect(runKeepalivedConfigTest(text).includes(noUser)).toBe(isRemoved);
     expect(listDiagnosticCodes(translateSingleFile(text, options)).includes('KP158')).toBe(isRemoved);
   });
 
   it.each([
-    ['with a source', 'unicast_src_ip 192.0.2.8'],
+    ['without an interface', 'unicast_src_ip 192.0.2.8'],
     ['on an interface', 'interface lo0\nunicast_src_ip 192.0.2.8'],
-  ])('refuses a unicast instance %s exactly where the message says so', (_, lines) => {
+  ])('refuses a unicast instance %s exactly if kp2pcm reports KP158', (_, lines) => {
     const text = buildUnicastInstance(lines);
     const codes = listDiagnosticCodes(translateSingleFile(text, options));
     expect(codes.includes('KP158')).toBe(runKeepalivedConfigTest(text).includes(noInterface));

@@ -1,6 +1,8 @@
 import { expect, test } from 'vitest';
 import { measureOutputDiffSizes } from '../tools/quiet-diffs.ts';
 
+const diffSizes = measureOutputDiffSizes();
+
 test.each([
   // A new comment changes one line of the report, because the report cites a line number of keepalived.conf.
   ['a comment', 1],
@@ -11,7 +13,7 @@ test.each([
 ])(
   'after an edit of keepalived.conf (%s), at most %d lines of the scripts and the report differ',
   (change, maxChangedLines) => {
-    const lines = [...(measureOutputDiffSizes().get(change)?.values() ?? [Number.NaN])];
+    const lines = [...(diffSizes.get(change)?.values() ?? [Number.NaN])];
     expect(lines.reduce((sum, count) => sum + count, 0)).toBeLessThanOrEqual(maxChangedLines);
   },
 );

@@ -1,4 +1,5 @@
 import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { createRequire } from 'node:module';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { build } from 'esbuild';
@@ -42,18 +43,20 @@ export async function traceSuggestingFunctions(): Promise<ReadonlySet<string>> {
     entryPoints: [join(import.meta.dirname, 'typical-mistakes.ts')],
     bundle: true,
     write: false,
-    format: 'esm',
+    format: 'cjs',
     target: 'node20',
     plugins: [createEsbuildTemplatePlugin()],
   });
   const head = 'function report(finding, details) {';
   const instrumentedHead = `${head} if (details.suggestion?.text !== undefined) stacks.push(new Error().stack);`;
-  const code = `export const stacks = [];\n${(outputFiles[0]?.text ?? '').replace(head, instrumentedHead)}`;
+  const bundle = (outputFiles[0]?.text ?? '').replace(head, instrumentedHead);
+  const code = `const stacks = [];\n${bundle}\nmodule.exports.stacks = stacks;`;
   const folder = mkdtempSync(join(tmpdir(), 'kp2pcm-corrections-'));
   try {
-    const file = join(folder, 'sources.mjs');
+    const file = join(folder, 'sources.cjs');
     writeFileSync(file, code);
-    const { stacks, withSuggestion, collectMessages } = await import(/* @vite-ignore */ file);
+    // Node loads the bundle at once. With `import`, Vite would first transform it, which takes many seconds.
+    const { stacks, withSuggestion, collectMessages } = createRequire(import.meta.url)(file);
     for (const [, text] of withSuggestion) collectMessages(text);
     const names = [...stacks.join('\n').matchAll(/at (?:\w+\.)*(\w+) \(/g)];
     // Remove trailing digits from the function names, because esbuild appends numbers to make duplicate names unique.

@@ -1,4 +1,5 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { createRequire } from 'node:module';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -26,15 +27,16 @@ export async function importKp2pcmWithStepCounter(): Promise<CountedSources> {
     },
     bundle: true,
     write: false,
-    format: 'esm',
+    format: 'cjs',
     target: 'node20',
     plugins: [createEsbuildTemplatePlugin()],
   });
   const folder = mkdtempSync(join(tmpdir(), 'kp2pcm-counted-'));
   try {
-    const file = join(folder, 'sources.mjs');
+    const file = join(folder, 'sources.cjs');
     writeFileSync(file, insertStepCounters(outputFiles[0]?.text ?? ''));
-    return await import(/* @vite-ignore */ file);
+    // Node loads the bundle at once. With `import`, Vite would first transform it, which takes many seconds.
+    return createRequire(import.meta.url)(file);
   } finally {
     rmSync(folder, { recursive: true });
   }
@@ -55,12 +57,13 @@ function insertStepCounters(code: string): string {
     ts.forEachChild(node, visit);
   };
   visit(ts.createSourceFile('sources.js', code, ts.ScriptTarget.Latest, true));
-  let [instrumentedCode, from] = ['export let countedSteps = 0;', 0];
+  let [instrumentedCode, from] = ['let countedSteps = 0;', 0];
   for (const { at, text } of insertions.sort((a, b) => a.at - b.at)) {
     instrumentedCode += code.slice(from, at) + text;
     from = at;
   }
-  return instrumentedCode + code.slice(from);
+  const exportCounter = "Object.defineProperty(module.exports, 'countedSteps', { get: () => countedSteps });";
+  return instrumentedCode + code.slice(from) + exportCounter;
 }
 
 function getFunctionOrLoopBody(node: ts.Node): ts.ConciseBody | ts.Statement | undefined {

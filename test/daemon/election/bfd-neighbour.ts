@@ -2,6 +2,7 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { mkdirSync, openSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { runIpInNamespace } from './namespace.ts';
+import { bfdTimers, globalDefsBlock } from './story-words.ts';
 
 /**
  * The BFD peer of all test nodes. It is an extra Keepalived daemon in the network namespace that contains the bridge.
@@ -22,12 +23,11 @@ export class BfdNeighbour {
     if (this.daemon) return;
     await runIpInNamespace(this.hub, ['link set lo up', 'address add 192.0.2.254/24 dev br0']);
     mkdirSync(this.folder, { recursive: true });
-    const timers = 'min_rx 100\n  min_tx 100';
     const sessions = nodeNumbers.map(
-      (number) => `bfd_instance n${number} {\n  neighbor_ip 192.0.2.${number}\n  ${timers}\n}\n`,
+      (number) => `bfd_instance n${number} {\n  neighbor_ip 192.0.2.${number}\n  ${bfdTimers}\n}\n`,
     );
     const file = join(this.folder, 'keepalived.conf');
-    writeFileSync(file, sessions.join(''));
+    writeFileSync(file, globalDefsBlock + sessions.join(''));
     const log = openSync(join(this.folder, 'log'), 'a');
     const files = [
       '-p',
@@ -39,6 +39,14 @@ export class BfdNeighbour {
     ];
     const words = ['-t', `${this.hub.pid}`, '-n', 'keepalived', '-n', '-l', '-D', '-P', '-f', file, ...files];
     this.daemon = spawn('nsenter', words, { stdio: ['ignore', log, log] });
+  }
+
+  get isRunning(): boolean {
+    return this.daemon !== undefined;
+  }
+
+  canReachNode(number: number): boolean {
+    return !this.blockedNodes.has(number);
   }
 
   /** Allows or blocks the BFD packets to one node. Blocking them makes that node's BFD session go down. */

@@ -120,6 +120,19 @@ export class NamespaceCluster {
     return this.nodes.filter(({ holder }) => readLocalAddresses(holder).has(address)).map(({ name }) => name);
   }
 
+  /**
+   * True if each running Keepalived has noticed whether its BFD peer is reachable. A session needs seconds to come up,
+   * and until then the node has a lower priority than the model assumes.
+   */
+  areBfdSessionsSettled(): boolean {
+    if (!this.neighbour.isRunning) return true;
+    return this.nodes.every(({ daemon, folder, number }) => {
+      if (!daemon) return true;
+      const reports = readFileSync(join(folder, 'log'), 'utf8').match(/Tracked BFD instance \S+ is \w+/g);
+      return (reports?.at(-1)?.endsWith('UP') ?? false) === this.neighbour.canReachNode(number);
+    });
+  }
+
   /** Returns the last 40 lines of each node's Keepalived log, for use in the message of a failed test. */
   readRecentLogs(): string {
     const readLogTail = (folder: string) =>

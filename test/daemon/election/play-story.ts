@@ -49,10 +49,10 @@ const getInstanceVip = (instance: number) => `203.0.113.${instance + 1}`;
  */
 export async function compareDaemonsWithModel(
   story: ElectionScenario,
+  groups: readonly ElectionGroup[],
   cluster: NamespaceCluster,
   sequence: EventSequence,
 ): Promise<string | undefined> {
-  const groups = buildElectionGroups(story);
   await cluster.reset(listTrackedChecks(groups));
   let conditions: Conditions = { away: new Set(Object.keys(story.nodes)), unusual: new Map() };
   let possibleStates: readonly (readonly Settled[])[] = groups.map(() => [{ masters: [], withinMs: 0 }]);
@@ -81,6 +81,7 @@ export async function compareDaemonsWithModel(
     const readVipPlacement = () => findNodesHoldingVips(groups, story, cluster, now);
     const observation = await waitForStableVipPlacement(
       readVipPlacement,
+      () => cluster.areBfdSessionsSettled(),
       expectedPlacements,
       timersMs + Math.max(0, ...events.map(getDetectionDelayMs)),
     );
@@ -102,7 +103,7 @@ export async function compareDaemonsWithModel(
   return undefined;
 }
 
-function buildElectionGroups({ nodes }: ElectionScenario): readonly ElectionGroup[] {
+export function buildElectionGroups({ nodes }: ElectionScenario): readonly ElectionGroup[] {
   const { elections = [], diagnostics } = translateNodes(nodes);
   if (elections.length === 0) throw new Error(diagnostics.map(({ summary }) => summary).join('; '));
   return elections;
@@ -147,11 +148,11 @@ function predictSplitBrainElection(
 }
 
 /**
- * Returns how long Keepalived may need to notice an event. Changes of track scripts and BFD sessions take some time.
- * All other events need no extra time.
+ * Returns how long Keepalived may need to notice an event. Only a track script needs extra time. For a BFD session, the
+ * test waits until Keepalived has logged the change.
  */
 function getDetectionDelayMs(event: ClusterEvent): number {
-  return 'object' in event && /script|bfd/.test(event.object.kind) ? detectionMs : 0;
+  return 'object' in event && event.object.kind === 'script' ? detectionMs : 0;
 }
 
 function describeEvent(event: ClusterEvent): string {
@@ -196,16 +197,19 @@ interface Observation {
 }
 
 /**
- * Waits until the VIPs are on the expected nodes and stay there, and until Keepalived's timers have expired. After a
- * timeout, returns the actual placement with `agrees: false`.
+ * Waits until the VIPs are on the expected nodes and stay there, and until Keepalived's timers have expired. The timers
+ * count from the moment when `haveTimersStarted` becomes true. After a timeout, returns the actual placement with
+ * `agrees: false`.
  */
 async function waitForStableVipPlacement(
   readPlacement: () => string[],
+  haveTimersStarted: () => boolean,
   expectedPlacements: readonly (readonly string[])[],
   timersMs: number,
 ): Promise<Observation> {
   const began = performance.now();
   let since = began;
+  let timersBegan = began;
   let found = readPlacement();
   const passed = new Set([found.join('|')]);
   for (;;) {
@@ -215,8 +219,10 @@ async function waitForStableVipPlacement(
     if (now.join() !== found.join()) since = performance.now();
     found = now;
     const time = performance.now();
-    const agrees = found.every((holder, place) => expectedPlacements[place]?.includes(holder));
-    if (agrees && time - since >= quietMs && time - began >= timersMs + quietMs)
+    const isReady = haveTimersStarted();
+    if (!isReady) timersBegan = time;
+    const agrees = isReady && found.every((holder, place) => expectedPlacements[place]?.includes(holder));
+    if (agrees && time - since >= quietMs && time - timersBegan >= timersMs + quietMs)
       return { agrees, found, seenPlacements: passed };
     if (!agrees && time - began > electionTimeoutMs) return { agrees: false, found, seenPlacements: passed };
   }

@@ -20,7 +20,7 @@ import { tieScenarios } from './tie-stories.ts';
 import { trackingScenarios } from './tracking-stories.ts';
 
 const plainPair: ElectionScenario = {
-  name: 'the highest priority holds, and takes back what it lost',
+  name: 'the node with the highest priority holds the VIP, and takes it back after a failure',
   nodes: buildConfigsWithPriorities([150, 100], '', ''),
   sequences: [
     [...startBothNodes, createNodeCrashEvent('n1'), createNodeStartEvent('n1')],
@@ -35,7 +35,7 @@ const plainPair: ElectionScenario = {
 };
 
 const threeNodes: ElectionScenario = {
-  name: 'of three nodes the best that is able holds',
+  name: 'the running node with the highest priority of three holds the VIP',
   nodes: buildConfigsWithPriorities([150, 120, 90], '', ''),
   sequences: [
     [
@@ -49,7 +49,7 @@ const threeNodes: ElectionScenario = {
 };
 
 const nopreempt: ElectionScenario = {
-  name: 'nopreempt stays where it is, on the node that has it',
+  name: 'with nopreempt the VIP does not fail back',
   nodes: buildConfigsWithPriorities([150, 100], '', 'nopreempt'),
   sequences: [
     [...startBothNodes, createNodeCrashEvent('n1'), createNodeStartEvent('n1'), createNodeCrashEvent('n2')],
@@ -57,7 +57,7 @@ const nopreempt: ElectionScenario = {
 };
 
 const nopreemptOnOne: ElectionScenario = {
-  name: 'nopreempt of one node does not bind the other',
+  name: 'nopreempt on one node does not stop another node from preempting',
   nodes: {
     n1: `${globalDefsBlock}${buildVrrpInstanceBlock(1, 'priority 150')}`,
     n2: `${globalDefsBlock}${buildVrrpInstanceBlock(1, 'priority 120\n  nopreempt')}`,
@@ -85,7 +85,7 @@ const stateMaster: ElectionScenario = {
 };
 
 const owner: ElectionScenario = {
-  name: 'an address owner is above all, and no weight moves it',
+  name: 'an address owner (priority 255) always wins, and weights do not apply to it',
   nodes: {
     n1: `${globalDefsBlock}${buildVrrpScriptBlock('chk', 'weight -200')}${buildVrrpInstanceBlock(1, 'priority 255\n  track_script {\n    chk\n  }')}`,
     n2: `${globalDefsBlock}${buildVrrpInstanceBlock(1, 'priority 200')}`,
@@ -101,7 +101,7 @@ const owner: ElectionScenario = {
 };
 
 const defaultedOwner: ElectionScenario = {
-  name: 'state MASTER without a priority owns the address',
+  name: 'state MASTER without a priority makes the node the address owner',
   nodes: {
     n1: `${globalDefsBlock}${buildVrrpInstanceBlock(1, 'state MASTER')}`,
     n2: `${globalDefsBlock}${buildVrrpInstanceBlock(1, 'priority 254')}`,
@@ -110,7 +110,7 @@ const defaultedOwner: ElectionScenario = {
 };
 
 const hardScript: ElectionScenario = {
-  name: 'weight 0 is a hard condition: bad everywhere means nowhere',
+  name: 'a failed script of weight 0 causes FAULT, and no node holds the VIP if it fails everywhere',
   nodes: buildConfigsWithPriorities([150, 100], buildVrrpScriptBlock('chk'), 'track_script {\n    chk\n  }'),
   sequences: [
     [
@@ -124,7 +124,7 @@ const hardScript: ElectionScenario = {
 };
 
 const reversed: ElectionScenario = {
-  name: 'reverse turns a weight around, and a hard condition too',
+  name: 'reverse inverts the effect of a script, with a weight and with weight 0',
   nodes: {
     n1: `${globalDefsBlock}${buildVrrpScriptBlock('chk', 'weight -60 reverse')}${buildVrrpInstanceBlock(1, 'priority 150\n  track_script {\n    chk\n  }')}`,
     n2: `${globalDefsBlock}${buildVrrpScriptBlock('chk', 'weight 20 reverse')}${buildVrrpInstanceBlock(1, 'priority 85\n  track_script {\n    chk\n  }')}`,
@@ -141,7 +141,7 @@ const reversed: ElectionScenario = {
 };
 
 const entryWeights: ElectionScenario = {
-  name: 'the weight of an entry goes before that of the definition',
+  name: 'a weight in track_script overrides the weight in vrrp_script',
   nodes: buildConfigsWithPriorities(
     [150, 100],
     buildVrrpScriptBlock('chk', 'weight 0'),
@@ -177,7 +177,7 @@ const severalWeights: ElectionScenario = {
 };
 
 const clamped: ElectionScenario = {
-  name: 'no priority falls below 1: two that meet there do not displace each other',
+  name: 'no priority falls below 1, and two nodes at 1 do not preempt each other',
   nodes: buildConfigsWithPriorities(
     [60, 50],
     buildVrrpScriptBlock('chk', 'weight -100'),
@@ -213,7 +213,7 @@ const clampedAbove: ElectionScenario = {
 };
 
 const nopreemptWithWeight: ElectionScenario = {
-  name: 'with nopreempt a lower priority of the active node moves nothing, a fault does',
+  name: 'with nopreempt a lowered priority does not move the VIP, but a FAULT does',
   nodes: buildConfigsWithPriorities(
     [150, 100],
     buildVrrpScriptBlock('soft', 'weight -60') + buildVrrpScriptBlock('hard'),
@@ -231,7 +231,7 @@ const nopreemptWithWeight: ElectionScenario = {
 };
 
 const interfaces: ElectionScenario = {
-  name: 'a tracked interface counts like a script, hard or with a weight',
+  name: 'a tracked interface that is down lowers the priority, or causes FAULT if it has no weight',
   nodes: {
     n1: `${globalDefsBlock}${buildVrrpInstanceBlock(1, 'priority 150\n  track_interface {\n    eth1 weight -60\n  }')}`,
     n2: `${globalDefsBlock}${buildVrrpInstanceBlock(1, 'priority 120\n  track_interface {\n    eth1\n  }')}`,
@@ -249,7 +249,7 @@ const interfaces: ElectionScenario = {
 };
 
 const activeActivePair: ElectionScenario = {
-  name: 'instances of their own go their own ways',
+  name: 'instances without a sync group fail over independently',
   nodes: {
     n1: `${globalDefsBlock}${buildVrrpInstanceBlock(1, 'priority 150')}${buildVrrpInstanceBlock(2, 'priority 100')}`,
     n2: `${globalDefsBlock}${buildVrrpInstanceBlock(1, 'priority 100')}${buildVrrpInstanceBlock(2, 'priority 150')}`,
@@ -258,13 +258,13 @@ const activeActivePair: ElectionScenario = {
 };
 
 const preemptDelay: ElectionScenario = {
-  name: 'preempt_delay puts off taking back, not taking over',
+  name: 'preempt_delay delays the failback, but not the failover',
   nodes: buildConfigsWithPriorities([150, 100], '', 'preempt_delay 3'),
   sequences: [[...startBothNodes, createNodeCrashEvent('n1'), createNodeStartEvent('n1')]],
 };
 
 const vrrpVersion2: ElectionScenario = {
-  name: 'version 2 has seconds',
+  name: 'failover and failback work with VRRP version 2 and an interval of one second',
   nodes: {
     n1: buildVrrpInstanceBlock(1, 'priority 150', '1'),
     n2: buildVrrpInstanceBlock(1, 'priority 100', '1'),
@@ -273,7 +273,7 @@ const vrrpVersion2: ElectionScenario = {
 };
 
 const mismatchedAdvertIntervals: ElectionScenario = {
-  name: 'nodes that do not hear each other both hold',
+  name: 'two nodes with different advert intervals in version 2 both hold the VIP',
   nodes: {
     n1: buildVrrpInstanceBlock(1, 'priority 150', '1'),
     n2: buildVrrpInstanceBlock(1, 'priority 100', '2'),
@@ -282,7 +282,7 @@ const mismatchedAdvertIntervals: ElectionScenario = {
 };
 
 const otherAddresses: ElectionScenario = {
-  name: 'a node ignores adverts with other addresses than its own',
+  name: 'a node ignores adverts that list other VIPs than its own',
   nodes: {
     n1: `${globalDefsBlock}${buildVrrpInstanceBlock(1, 'priority 150')}`,
     n2: `${globalDefsBlock}${buildVrrpInstanceBlock(1, 'priority 100').replace('dev eth0', 'dev eth0\n    203.0.113.99/32 dev eth0')}`,
@@ -291,7 +291,7 @@ const otherAddresses: ElectionScenario = {
 };
 
 const excludedAddresses: ElectionScenario = {
-  name: 'excluded addresses are not compared',
+  name: 'a difference in virtual_ipaddress_excluded does not cause a split brain',
   nodes: {
     n1: `${globalDefsBlock}${buildVrrpInstanceBlock(1, 'priority 150')}`,
     n2: `${globalDefsBlock}${buildVrrpInstanceBlock(1, 'priority 100\n  virtual_ipaddress_excluded {\n    203.0.113.98/32 dev eth0\n  }')}`,
@@ -300,7 +300,7 @@ const excludedAddresses: ElectionScenario = {
 };
 
 const unknownScript: ElectionScenario = {
-  name: 'an entry for a script that is not defined counts for nothing',
+  name: 'a track_script entry for an undefined script has no effect',
   nodes: buildConfigsWithPriorities([150, 100], '', 'track_script {\n    nowhere\n  }'),
   sequences: [[...startBothNodes, createNodeShutdownEvent('n1')]],
 };

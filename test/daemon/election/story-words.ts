@@ -35,13 +35,19 @@ export const createTrackFileWriteEvent = (node: string, value: number, name = 'a
 
 /**
  * The global_defs block of the election scenarios. VRRP version 3 allows short advert intervals, which keep the tests
- * fast. `vrrp_priority -20` raises Keepalived's CPU priority, so that a busy machine hardly delays it.
+ * fast. The VRRP and BFD processes get the highest CPU priority, so that a busy machine hardly delays them.
  */
 export const globalDefsBlock =
-  'global_defs {\n  vrrp_version 3\n  script_user root\n  vrrp_priority -20\n}\n';
+  'global_defs {\n  vrrp_version 3\n  script_user root\n  vrrp_priority -20\n  bfd_priority -20\n}\n';
+
+/** The timers of both ends of a BFD session. The session goes down after one second without a packet. */
+export const bfdTimers = 'min_rx 100\n  min_tx 100\n  multiplier 10';
+
+/** By default the timeout of a track script is its interval, and a slow machine would make the script fail. */
+export const longScriptTimeout = 'timeout 30';
 
 export const buildVrrpScriptBlock = (name: string, lines = '') =>
-  `vrrp_script ${name} {\n  script "/usr/bin/test -e @DIR@/${name}"\n  interval 1\n  ${lines}\n}\n`;
+  `vrrp_script ${name} {\n  script "/usr/bin/test -e @DIR@/${name}"\n  interval 1\n  ${longScriptTimeout}\n  ${lines}\n}\n`;
 export const buildTrackFileBlock = (name: string, lines = '') =>
   `track_file ${name} {\n  file "@DIR@/${name}"\n  ${lines}\n}\n`;
 

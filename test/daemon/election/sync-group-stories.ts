@@ -34,7 +34,7 @@ function buildSyncGroupConfigurations(
 }
 
 const syncGroupFailover: ElectionScenario = {
-  name: 'the members of a sync group go together',
+  name: 'the members of a sync group fail over together',
   nodes: buildSyncGroupConfigurations([150, 100], [150, 100], {
     before: buildVrrpScriptBlock('hard'),
     one: 'track_script {\n    hard\n  }',
@@ -50,7 +50,7 @@ const syncGroupFailover: ElectionScenario = {
 };
 
 const syncGroupMemberWeight: ElectionScenario = {
-  name: 'the weight of a member of a sync group does not count',
+  name: 'the weight of a script that a member of a sync group tracks has no effect',
   nodes: buildSyncGroupConfigurations([150, 100], [150, 100], {
     before: buildVrrpScriptBlock('soft', 'weight -60'),
     one: 'track_script {\n    soft\n  }',
@@ -59,7 +59,7 @@ const syncGroupMemberWeight: ElectionScenario = {
 };
 
 const syncGroupMemberInterface: ElectionScenario = {
-  name: 'a weighted interface of a member of a sync group counts, whatever Keepalived says of it',
+  name: 'the weight of an interface that a member of a sync group tracks applies, although Keepalived logs that it is ignored',
   nodes: buildSyncGroupConfigurations([150, 100], [150, 100], {
     one: 'track_interface {\n    eth1 weight -60\n  }',
   }),
@@ -74,7 +74,7 @@ const syncGroupMemberInterface: ElectionScenario = {
 };
 
 const groupWeights: ElectionScenario = {
-  name: 'a weight of the sync group itself counts for every member',
+  name: 'the weight of a script that the sync group tracks applies to every member',
   nodes: buildSyncGroupConfigurations([150, 100], [150, 100], {
     before: buildVrrpScriptBlock('soft', 'weight -60'),
     group: 'track_script {\n    soft\n  }',
@@ -90,7 +90,7 @@ const groupWeights: ElectionScenario = {
 };
 
 const groupTrackingWeight: ElectionScenario = {
-  name: 'with sync_group_tracking_weight a weight of one member alone moves nothing',
+  name: 'with sync_group_tracking_weight, a lower priority of only one member does not move the VIPs',
   nodes: buildSyncGroupConfigurations([150, 100], [150, 100], {
     before: buildVrrpScriptBlock('soft', 'weight -60'),
     group: 'sync_group_tracking_weight',
@@ -102,7 +102,7 @@ const groupTrackingWeight: ElectionScenario = {
 };
 
 const syncGroupWithConflictingPriorities: ElectionScenario = {
-  name: 'a sync group takes over only where all of its members want to',
+  name: 'a sync group preempts only if all of its members have the higher priority',
   nodes: buildSyncGroupConfigurations([150, 100], [110, 120]),
   sequences: [[...startBothNodes, createNodeCrashEvent('n1'), createNodeStartEvent('n1')]],
 };

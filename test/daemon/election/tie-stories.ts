@@ -11,13 +11,13 @@ import {
 } from './story-words.ts';
 
 const equalPriorities: ElectionScenario = {
-  name: 'an equal priority displaces nobody',
+  name: 'a node does not preempt a master that has the same priority',
   nodes: buildConfigsWithPriorities([100, 100], '', ''),
   sequences: [[...startBothNodes, createNodeCrashEvent('n1'), createNodeStartEvent('n1')]],
 };
 
 const twoEqualBackups: ElectionScenario = {
-  name: 'of equal nodes one takes over',
+  name: 'exactly one of two backups with equal priorities takes over',
   nodes: buildConfigsWithPriorities([150, 100, 100], '', ''),
   sequences: [[startThreeNodes, createNodeCrashEvent('n1')]],
 };
@@ -35,13 +35,13 @@ const buildEqualPriorityConfigs = (lines: readonly string[]) =>
   );
 
 const tieByAddress: ElectionScenario = {
-  name: 'of two masters of one priority the one with the higher source address stays',
+  name: 'if two masters have equal priorities, the one with the higher source address stays master',
   nodes: buildEqualPriorityConfigs(['mcast_src_ip 192.0.2.1', 'mcast_src_ip 192.0.2.2']),
   sequences: [[...startBothNodes, 'parts', 'heals', createNodeCrashEvent('n2'), createNodeStartEvent('n2')]],
 };
 
 const tieByConfiguredAddress: ElectionScenario = {
-  name: 'the source address that is configured decides, not that of the interface',
+  name: 'mcast_src_ip breaks a tie, and not the address of the interface',
   nodes: buildEqualPriorityConfigs(['mcast_src_ip 192.0.2.201', 'mcast_src_ip 192.0.2.102']),
   sequences: [
     [...startSecondNodeFirst, 'parts', 'heals', createNodeCrashEvent('n1'), createNodeStartEvent('n1')],
@@ -49,13 +49,13 @@ const tieByConfiguredAddress: ElectionScenario = {
 };
 
 const tieAtTheStart: ElectionScenario = {
-  name: 'equal nodes that start together need not leave it to the higher address',
+  name: 'if nodes with equal priorities start together, either may become master',
   nodes: buildEqualPriorityConfigs(['mcast_src_ip 192.0.2.1', 'mcast_src_ip 192.0.2.2']),
   sequences: [[[...startBothNodes], 'parts', 'heals']],
 };
 
 const healedPartition: ElectionScenario = {
-  name: 'after a partition the higher priority stays',
+  name: 'after a split brain, the node with the highest priority stays master',
   nodes: buildConfigsWithPriorities([150, 120, 90], '', 'nopreempt'),
   // Start the node with the highest priority first. If all nodes started together, a busy machine could delay that
   // node, and with nopreempt it would never take over the VIP.

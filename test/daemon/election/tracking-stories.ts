@@ -1,5 +1,6 @@
 import type { ElectionScenario } from './play-story.ts';
 import {
+  bfdTimers,
   buildConfigsWithPriorities,
   buildTrackFileBlock,
   buildVrrpInstanceBlock,
@@ -13,12 +14,13 @@ import {
   createNodeStartEvent,
   createTrackFileWriteEvent,
   globalDefsBlock,
+  longScriptTimeout,
   startBothNodes,
   startThreeNodes,
 } from './story-words.ts';
 
 const weightedFile: ElectionScenario = {
-  name: 'the value of a file times its weight is added',
+  name: 'the value of a tracked file times its weight is added to the priority',
   nodes: buildConfigsWithPriorities(
     [110, 100],
     buildTrackFileBlock('amount', 'weight -1'),
@@ -37,7 +39,7 @@ const weightedFile: ElectionScenario = {
 };
 
 const defaultFile: ElectionScenario = {
-  name: 'without a weight a file counts as it is, and -254 is a fault',
+  name: 'without a weight the value of a tracked file is added to the priority, and -254 causes FAULT',
   nodes: buildConfigsWithPriorities(
     [110, 100],
     buildTrackFileBlock('amount'),
@@ -56,7 +58,7 @@ const defaultFile: ElectionScenario = {
 };
 
 const zeroWeightFile: ElectionScenario = {
-  name: 'a file of weight 0 must hold 0',
+  name: 'a tracked file of weight 0 causes FAULT unless it contains 0',
   nodes: buildConfigsWithPriorities(
     [110, 100],
     buildTrackFileBlock('amount', 'weight 0'),
@@ -82,7 +84,7 @@ const buildTrackProcessBlock = (name: string) => `track_process {\n    ${name}\n
  * Keepalived gets no process events inside a network namespace.
  */
 const deadProcess: ElectionScenario = {
-  name: 'a process that does not run is a fault',
+  name: 'a tracked process that does not run causes FAULT',
   nodes: {
     n1: `${globalDefsBlock}${buildTrackedProcessDefinition('service')}${buildVrrpInstanceBlock(1, `priority 150\n  ${buildTrackProcessBlock('service')}`)}`,
     n2: `${globalDefsBlock}${buildVrrpInstanceBlock(1, 'priority 100')}`,
@@ -98,7 +100,7 @@ const deadProcess: ElectionScenario = {
 };
 
 const weightedProcess: ElectionScenario = {
-  name: 'the negative weight of a process counts while it does not run, a positive one while it does',
+  name: 'a tracked process that does not run subtracts its negative weight, and does not add its positive weight',
   nodes: {
     n1: `${globalDefsBlock}${buildTrackedProcessDefinition('minus', 'weight -60')}${buildVrrpInstanceBlock(1, `priority 150\n  ${buildTrackProcessBlock('minus')}`)}`,
     n2: `${globalDefsBlock}${buildTrackedProcessDefinition('plus', 'weight 20')}${buildVrrpInstanceBlock(1, `priority 100\n  ${buildTrackProcessBlock('plus')}`)}`,
@@ -116,10 +118,10 @@ const weightedProcess: ElectionScenario = {
 };
 
 const buildBfdInstanceBlock = (lines = '') =>
-  `bfd_instance far {\n  neighbor_ip 192.0.2.254\n  min_rx 100\n  min_tx 100\n  ${lines}\n}\n`;
+  `bfd_instance far {\n  neighbor_ip 192.0.2.254\n  ${bfdTimers}\n  ${lines}\n}\n`;
 
 const bfdSessionDown: ElectionScenario = {
-  name: 'a BFD session that is down is a fault',
+  name: 'a BFD session that is down causes FAULT',
   nodes: buildConfigsWithPriorities([150, 100], buildBfdInstanceBlock(), 'track_bfd {\n    far\n  }'),
   sequences: [
     [
@@ -132,7 +134,7 @@ const bfdSessionDown: ElectionScenario = {
 };
 
 const weightedSession: ElectionScenario = {
-  name: 'a BFD session with a weight takes from the priority while it is down',
+  name: 'a BFD session with a negative weight lowers the priority while it is down',
   nodes: buildConfigsWithPriorities(
     [150, 100],
     buildBfdInstanceBlock('weight -60'),
@@ -156,17 +158,17 @@ const restartWithFailingCheck = [
 ];
 
 const returningScript: ElectionScenario = {
-  name: 'a node that returns takes no address before its check is good, however long that takes',
+  name: 'a restarted node does not take the VIP before its slow check has succeeded',
   nodes: buildConfigsWithPriorities(
     [150, 100],
-    `vrrp_script chk {\n  script "/bin/sh -c 'sleep 2; test -e @DIR@/chk'"\n  interval 3\n  timeout 3\n}\n`,
+    `vrrp_script chk {\n  script "/bin/sh -c 'sleep 2; test -e @DIR@/chk'"\n  interval 3\n  ${longScriptTimeout}\n}\n`,
     'track_script {\n    chk\n  }',
   ),
   sequences: [[createNodeStartEvent('n2'), createNodeStartEvent('n1'), ...restartWithFailingCheck]],
 };
 
 const returningWeights: ElectionScenario = {
-  name: 'a node that returns takes no address on the strength of a weight that it is about to lose',
+  name: 'a restarted node does not take the VIP before the weight of its failing check applies',
   nodes: buildConfigsWithPriorities(
     [150, 100],
     buildVrrpScriptBlock('chk', 'weight -60'),
@@ -176,7 +178,7 @@ const returningWeights: ElectionScenario = {
 };
 
 const returningFile: ElectionScenario = {
-  name: 'a node that returns has read its files before it takes an address',
+  name: 'a restarted node reads its tracked files before it takes the VIP',
   nodes: buildConfigsWithPriorities(
     [110, 100],
     buildTrackFileBlock('amount', 'weight -1'),
@@ -194,7 +196,7 @@ const returningFile: ElectionScenario = {
 };
 
 const returningSession: ElectionScenario = {
-  name: 'a node that returns takes no address while its BFD session is down',
+  name: 'a restarted node does not take the VIP while its BFD session is down',
   nodes: buildConfigsWithPriorities([150, 100], buildBfdInstanceBlock(), 'track_bfd {\n    far\n  }'),
   sequences: [
     [
@@ -208,7 +210,7 @@ const returningSession: ElectionScenario = {
 };
 
 const returningLink: ElectionScenario = {
-  name: 'a node that returns without a link takes no address',
+  name: 'a restarted node does not take the VIP while its link is down',
   nodes: buildConfigsWithPriorities([150, 100], '', ''),
   sequences: [
     [
@@ -223,7 +225,7 @@ const returningLink: ElectionScenario = {
 
 /** Returns a vrrp_script block that runs `service haproxy status`, with the stub in the node's directory. */
 const buildHaproxyCheckBlock = (interval: number) =>
-  `vrrp_script haproxy {\n  script "/bin/sh -c 'PATH=@DIR@:/usr/bin:/bin; service haproxy status'"\n  interval ${interval}\n}\n`;
+  `vrrp_script haproxy {\n  script "/bin/sh -c 'PATH=@DIR@:/usr/bin:/bin; service haproxy status'"\n  interval ${interval}\n  ${longScriptTimeout}\n}\n`;
 const buildHaproxyNotifyLine = (event: string, verb: string) =>
   `notify_${event} "/bin/sh -c 'PATH=@DIR@:/usr/bin:/bin; service haproxy ${verb}'"`;
 const trackHaproxyBlock = 'track_script {\n    haproxy\n  }';
@@ -241,21 +243,21 @@ const buildHaproxyOnMasterScenario = (
 };
 
 const stoppedInBackup = buildHaproxyOnMasterScenario(
-  'a backup that stops the service of its check never takes over',
+  'a backup whose notify_backup stops the checked service never takes over',
   2,
   '0.25',
   [[createNodeStartEvent('n1'), createNodeStartEvent('n2'), createNodeCrashEvent('n1')]],
 );
 
 const stoppedAtStart = buildHaproxyOnMasterScenario(
-  'with a quick check no node becomes master at all',
+  'no node becomes master if notify_backup stops the checked service and the check fails before the election',
   1,
   '1',
   [[...startBothNodes, createCheckRecoveryEvent('n1', 'haproxy')]],
 );
 
 const stoppedInFault: ElectionScenario = {
-  name: 'a node that stops the service of its check in FAULT stays there when its link is back',
+  name: 'a node whose notify_fault stops the checked service stays in FAULT after its link returns',
   nodes: buildConfigsWithPriorities(
     [150, 100],
     buildHaproxyCheckBlock(1),

@@ -17,8 +17,7 @@ afterAll(() => rmSync(folder, { recursive: true, force: true }));
 describe.skipIf(!ready)('a real master gives up its VIP only if it tracks the link that fails', () => {
   it.concurrent.for(untrackedLinkCases)('$name', async ({ name, nodes, isTracked }, { expect }) => {
     const cluster = await NamespaceCluster.open(join(folder, name.replaceAll(' ', '-')), nodes);
-    const expectNodesWithVip = () =>
-      expect.poll(() => cluster.listNodesWithAddress('203.0.113.1'), { timeout: 30_000 });
+    const expectNodesWithVip = () => expect.poll(() => cluster.listNodesWithAddress('203.0.113.1'));
     try {
       await cluster.reset([]);
       await cluster.applyEvent(createNodeStartEvent('lb1'));
