@@ -110,11 +110,11 @@ export class ReactingWorld extends StubCorosyncCluster {
   }
 
   /** Returns an independent copy of the simulated nodes in their current state. */
-  copy(): ReactingWorld {
+  copy(): this {
     const folder = mkdtempSync(join(tmpdir(), 'kp2pcm-nodes-'));
     execFileSync('cp', ['-a', '-T', this.folder, folder]);
     rmSync(join(folder, 'main'), { force: true });
-    const world: ReactingWorld = Object.create(ReactingWorld.prototype);
+    const world: this = Object.create(Object.getPrototypeOf(this));
     return Object.assign(world, this, { folder });
   }
 

@@ -5,13 +5,14 @@
 # then answers from the files that the test has written to the directory $STUB_WORLD.
 
 stand_in() { # PROGRAM ARGUMENT...
-  local name=$1 last=${*: -1} address holder interface length device line text
+  local name=$1 last=${*: -1} address holder interface length device line text stub_status=''
   printf '%s\0' "$STUB_NODE" "$name" ${CIB_file:+--on-a-file} "${@:2}" $'\x1e' >>"$STUB_WORLD/calls"
   shift
   # Run the test's hook, if there is one. The hook can change the simulated state, or call `exit` to end a command that
-  # the script started with `run`.
+  # the script started with `run`. If it sets `stub_status`, the stub returns that status and gives no answer of its own.
   # The hooks read $1, so they are not run for iptables-save, which has no arguments.
   if [[ -f $STUB_WORLD/hook && $name != *-save ]]; then . "$STUB_WORLD/hook"; fi
+  if [[ -n $stub_status ]]; then return "$stub_status"; fi
   case $name in
     # The ssh stub may use `exit` and `exec`. It runs in a subshell, so it does not end the calling script.
     ssh)

@@ -63,7 +63,10 @@ describe.skipIf(!['crm_simulate', 'cibadmin'].every(requireTool))('a managed ser
     it('does not block a failover after its stop has failed on the standby node', () => {
       const cluster = start(0);
       cluster.runTransition(...failMonitor('lb2'), '--op-fail', 'haproxy_stop_0@lb2=1');
-      cluster.runTransition();
+      // The move alone proves nothing. Pacemaker also moves the VIP to a node where the service is failed and blocked.
+      expect(cluster.runTransition().summary).toEqual([
+        expect.stringMatching(/^Start haproxy:\d \( lb2 \)$/),
+      ]);
       expect(cluster.setAttributes('lb1', { standby: 'on' }).runTransition().summary).toContainEqual(vipMove);
     });
   });

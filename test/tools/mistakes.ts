@@ -1,10 +1,11 @@
 /**
  * Usage: npm run mistakes [-- WORD…]
- * Runs mutation tests. Applies each deliberate bug from mistakes.txt to a copy of the sources, and prints the tests
- * that detect it. With WORD arguments, only the bugs that mention one of the words are applied.
+ * Runs mutation tests. Applies each deliberate bug from mistakes.txt to a copy of the sources, and prints the first test
+ * that detects it. With WORD arguments, only the bugs that mention one of the words are applied.
  * It needs root and all the programs that programs.txt lists.
  */
-import { spawnSync } from 'node:child_process';
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
 import { cpSync, existsSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -14,63 +15,94 @@ const root = join(import.meta.dirname, '../..');
 /**
  * Matches one entry of mistakes.txt. An entry has four lines:
  * 1. A description of the bug.
- * 2. The source file, the test file that must detect the bug, and optionally part of a test title.
+ * 2. The source file, the test file that must detect the bug, and optionally a pattern for the titles of its tests.
  * 3. `-` followed by the original text.
  * 4. `+` followed by the replacement.
  */
 const entryPattern =
-  /^(?<what>[^#].*)\n(?<file>\S+) (?<test>\S+)(?: (?<name>.*))?\n- (?<from>.*)\n\+ ?(?<to>.*)$/gm;
+  /^(?<what>[^#\n].*)\n(?<file>\S+) (?<test>\S+)(?: (?<name>.*))?\n- (?<from>.*)\n\+ ?(?<to>.*)$/gm;
 
-/**
- * Runs a test file in a copy of the project and returns the names of the failed tests, or undefined if vitest did not
- * run.
- */
-function runTestsAndListFailures(folder: string, test: string, name?: string): string[] | undefined {
+const mistakes = [
+  ...readFileSync(join(import.meta.dirname, 'mistakes.txt'), 'utf8').matchAll(entryPattern),
+].map(({ groups }) => {
+  const { what = '', file = '', test = '', name = '', from = '', to = '' } = groups ?? {};
+  return { what, file, test, name, from, to, project: test.includes('.real.') ? 'real' : 'logic' };
+});
+type Mistake = (typeof mistakes)[number];
+
+interface TestResult {
+  readonly status: string;
+  readonly fullName: string;
+}
+
+/** Runs the tests of a mistake in a copy of the project, until one fails. Returns undefined if vitest did not run. */
+async function runTests(folder: string, { project, test, name }: Mistake): Promise<TestResult[] | undefined> {
   const results = join(folder, 'results.json');
   rmSync(results, { force: true });
-  const words = ['vitest', 'run', '--project', test.includes('.real.') ? 'real' : 'logic', test];
-  const options = ['--reporter=json', `--outputFile=${results}`, ...(name ? ['-t', name] : [])];
-  spawnSync('npx', [...words, ...options], { cwd: folder, stdio: 'ignore' });
+  const words = ['node_modules/vitest/vitest.mjs', 'run', '--project', project, test, '--bail=1'];
+  const output = ['--reporter=json', `--outputFile=${results}`];
+  // Most of a short run is the transformation of the sources. The cache is keyed by their content.
+  const cache = [
+    '--experimental.fsModuleCache',
+    `--experimental.fsModuleCachePath=${join(folder, '.cache')}`,
+  ];
+  const options = [...output, ...cache, ...(name ? [`--testNamePattern=${name}`] : [])];
+  await once(spawn(process.execPath, [...words, ...options], { cwd: folder, stdio: 'ignore' }), 'close');
   if (!existsSync(results)) return undefined;
   const { testResults } = JSON.parse(readFileSync(results, 'utf8')) as {
-    testResults: { status: string; name: string; assertionResults: { status: string; fullName: string }[] }[];
+    testResults: { status: string; message: string; assertionResults: TestResult[] }[];
   };
-  return testResults.flatMap(({ status, assertionResults }) =>
+  return testResults.flatMap(({ status, message, assertionResults }) =>
     status === 'failed' && assertionResults.length === 0
-      ? ['the whole file']
-      : assertionResults.flatMap((result) => (result.status === 'failed' ? [result.fullName] : [])),
+      ? [{ status, fullName: `the whole file: ${message.split('\n')[0]}` }]
+      : assertionResults,
   );
 }
 
-function reportProblem(mistake: string, problem: string): void {
-  process.stdout.write(`${mistake}: ${problem}\n`);
+function reportProblem({ what }: Mistake, problem: string): void {
+  process.stdout.write(`${what}: ${problem}\n`);
   process.exitCode = 1;
 }
 
-const filterWords = process.argv.slice(2);
-const folder = mkdtempSync(join(tmpdir(), 'kp2pcm-mistake-'));
-try {
-  cpSync(root, folder, { recursive: true, filter: (path) => !/\/(?:node_modules|\.git)$/.test(path) });
-  symlinkSync(join(root, 'node_modules'), join(folder, 'node_modules'));
-  for (const { groups } of readFileSync(join(import.meta.dirname, 'mistakes.txt'), 'utf8').matchAll(
-    entryPattern,
-  )) {
-    const { what = '', file = '', test = '', name, from = '', to = '' } = groups ?? {};
-    if (filterWords.length > 0 && !filterWords.some((word) => `${what} ${file} ${test}`.includes(word)))
-      continue;
-    const text = readFileSync(join(folder, file), 'utf8');
-    const [before = '', after, ...more] = text.split(from);
-    if (after === undefined || more.length > 0) {
-      reportProblem(what, `NOT ONCE IN ${file}: ${from}`);
-      continue;
-    }
-    writeFileSync(join(folder, file), before + to + after);
-    const failures = runTestsAndListFailures(folder, test, name);
-    writeFileSync(join(folder, file), text);
-    if (failures === undefined) reportProblem(what, 'NOTHING HAS RUN');
-    else if (failures.length === 0) reportProblem(what, 'NOT NOTICED');
-    else process.stdout.write(`${what}:${failures.map((failure) => `\n  ${failure}`).join('')}\n`);
-  }
-} finally {
-  rmSync(folder, { recursive: true, force: true });
+async function tryMistake(folder: string, mistake: Mistake): Promise<void> {
+  const { what, file, test, name, from, to } = mistake;
+  const path = join(folder, file);
+  const text = existsSync(path) ? readFileSync(path, 'utf8') : '';
+  const [before = '', after, ...more] = text.split(from);
+  if (after === undefined || more.length > 0) return reportProblem(mistake, `NOT ONCE IN ${file}: ${from}`);
+  writeFileSync(path, before + to + after);
+  const results = await runTests(folder, mistake);
+  writeFileSync(path, text);
+  const failure = results?.find(({ status }) => status === 'failed');
+  if (results === undefined) reportProblem(mistake, 'NOTHING HAS RUN');
+  else if (failure) process.stdout.write(`${what}:\n  ${failure.fullName}\n`);
+  else if (results.some(({ status }) => status === 'passed')) reportProblem(mistake, 'NOT NOTICED');
+  else reportProblem(mistake, `NO TEST HAS RUN IN ${test} ${name}`);
 }
+
+/** Tries the mistakes one after another, in a copy of the project. */
+async function tryMistakes(chosen: readonly Mistake[]): Promise<void> {
+  if (chosen.length === 0) return;
+  const folder = mkdtempSync(join(tmpdir(), 'kp2pcm-mistake-'));
+  try {
+    cpSync(root, folder, { recursive: true, filter: (path) => !/\/(?:node_modules|\.git)$/.test(path) });
+    symlinkSync(join(root, 'node_modules'), join(folder, 'node_modules'));
+    for (const mistake of chosen) await tryMistake(folder, mistake);
+  } finally {
+    rmSync(folder, { recursive: true, force: true });
+  }
+}
+
+const filterWords = process.argv.slice(2);
+const selected = mistakes.filter(
+  ({ what, file, test }) =>
+    filterWords.length === 0 || filterWords.some((word) => `${what} ${file} ${test}`.includes(word)),
+);
+if (selected.length === 0) {
+  process.stderr.write(`No entry of mistakes.txt mentions ${filterWords.join(' or ')}.\n`);
+  process.exitCode = 1;
+}
+// The two projects run side by side. Two runs of `real` cannot, because each installs its agents on this machine.
+await Promise.all(
+  ['logic', 'real'].map((wanted) => tryMistakes(selected.filter(({ project }) => project === wanted))),
+);

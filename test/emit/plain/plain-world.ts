@@ -1,0 +1,184 @@
+import { chmodSync, existsSync, mkdirSync, readdirSync, readFileSync, symlinkSync } from 'node:fs';
+import { delimiter, join, relative } from 'node:path';
+import { onTestFinished } from 'vitest';
+import { emitArtefacts } from '../../../src/emit/artefacts.ts';
+import { getStateDirectoryPath } from '../../../src/emit/plain/scripts.ts';
+import type { Plan } from '../../../src/plan/plan.ts';
+import { quoteText } from '../../../src/shell/quote-text.ts';
+import type { ArtefactName, TranslateOptions } from '../../../src/translation.ts';
+import { planNodes } from '../../memory-tree.ts';
+import { ReactingWorld } from '../reacting-world.ts';
+import type { StubRun } from '../stub-world.ts';
+
+const plainRules = readFileSync(new URL('plain-rules.sh', import.meta.url), 'utf8');
+
+/** The root directory of the node on which a command runs. plain-rules.sh explains it. */
+const nodeRoot = '/proc/self/fd/17';
+
+/** The only programs of this machine that the scripts can start. Everything else is a stub or is not found. */
+const realPrograms =
+  `awk bash cat cp cut dirname echo env grep head install ln ls mkdir mktemp mv paste realpath rm sed
+  seq sha256sum sort tar tee touch tr uniq wc xargs`.split(/\s+/);
+
+/** Matches the recorded calls that change a node or the cluster. `pcs -f FILE` changes only that file. */
+const changingCall =
+  /^\S+ (?:systemctl (?!is-|show|cat|list-)|ip (?:-[46] )?\w+ (?:replace|del|flush) |pcs (?!-f|status|cluster cib(?: \w+\.xml)?$)|(?:pkill|sysctl|scp|install|touch|rm|mount|umount|nft|notify) |mkdir .* \/)/;
+
+/** Matches the files that a rollback leaves on the nodes on purpose. */
+const keptFile = /\/var\/lib\/kp2pcm\/\w+\/(?:backup\/.*|nodes|last-cib\.xml|(?:rollback|check)\.sh)$/;
+
+/** Makes the system paths in a plain script point into the directory of the simulated node. */
+function movePathsToNode(script: string): string {
+  return script
+    .replaceAll(/(?<![\w/}*.!])(?=\/(?:etc|run|var|usr|opt|s?bin|sys|proc\/sys)\b)/g, nodeRoot)
+    .replaceAll('tar -C / ', `tar -C ${nodeRoot} `);
+}
+
+/** The simulated election and the vote of the quorum device take no time, so the scripts need to look only once. */
+function shortenWaits(script: string): string {
+  return script.replace(/^election=\d+/m, 'election=1').replace('for _ in {1..30}', 'for _ in 1');
+}
+
+function findProgram(name: string): string {
+  const paths = (process.env['PATH'] ?? '').split(delimiter).map((folder) => join(folder, name));
+  const path = paths.find((candidate) => existsSync(candidate));
+  if (!path) throw new Error(`${name} is not installed`);
+  return path;
+}
+
+/** Simulated nodes on which Keepalived runs, with the scripts that `--plain` writes for them. */
+export class PlainWorld extends ReactingWorld {
+  /** The directory on each node that has the backup, rollback.sh and the progress of the migration. */
+  readonly stateDirectory: string;
+  private readonly filesAtStart: readonly string[];
+
+  /** @param texts maps each node name to the text of its keepalived.conf */
+  constructor(plan: Plan, texts: Readonly<Record<string, string>>, scripts?: readonly ArtefactName[]) {
+    super(plan);
+    this.stateDirectory = getStateDirectoryPath(plan);
+    for (const name of ['bin-real', 'scratch']) mkdirSync(join(this.folder, name), { recursive: true });
+    for (const name of realPrograms) symlinkSync(findProgram(name), join(this.folder, 'bin-real', name));
+    for (const { name, text, executable } of emitArtefacts(plan, scripts))
+      if (executable) this.writeFile(`scripts/${name}`, shortenWaits(movePathsToNode(text)));
+    for (const [node, text] of Object.entries(texts)) this.installNode(node, movePathsToNode(text));
+    this.writeFile('nodes/witness/run/kp2pcm.lock', '');
+    this.writeFile('hosts', `${this.readFile('hosts')}192.0.2.99 witness\n`);
+    this.writeFile(
+      'votes',
+      this.nodeNames.map((node, index) => `  ${index + 1}  1  A,V,NMW ${node}\n`).join(''),
+    );
+    this.writeFile('failover', 'Revised Cluster Status:\n  * vip\t(ocf:heartbeat:IPaddr2):\t Started\n');
+    this.writeFile('maintenance-mode', '');
+    this.writeFile('stand-ins', `${this.readFile('stand-ins')}\nnode_root=${nodeRoot}\n${plainRules}`);
+    this.filesAtStart = this.listFilesOfNodes();
+  }
+
+  /** Translates the configurations with `--plain`, and sets up their nodes. */
+  static create(texts: Readonly<Record<string, string>>, options: TranslateOptions = {}): PlainWorld {
+    return new PlainWorld(planNodes(texts, { ...options, plain: true }).plan, texts);
+  }
+
+  private installNode(node: string, configuration: string): void {
+    this.writeFile(`nodes/${node}/etc/keepalived/keepalived.conf`, configuration);
+    // Debian's packages start this empty cluster.
+    this.writeFile(`nodes/${node}/etc/corosync/corosync.conf`, 'ring0_addr: 127.0.0.1\n');
+    this.writeFile(`nodes/${node}/run/kp2pcm.lock`, '');
+    for (const agent of ['IPaddr2', 'ethmonitor']) {
+      const path = `nodes/${node}/usr/lib/ocf/resource.d/heartbeat/${agent}`;
+      this.writeFile(path, '#!/bin/sh\nexit 7\n');
+      chmodSync(join(this.folder, path), 0o755);
+    }
+  }
+
+  /** Runs a script on a node, and answers its questions with the lines of `typed`. */
+  run(
+    script: string,
+    { node = this.nodeNames[0] ?? '', typed = 'yes', words = [] as string[] } = {},
+  ): StubRun {
+    this.writeFile('calls', '');
+    const { status, output } = this.runScript(script, words, { STUB_NODE: node, TYPED: typed });
+    return { status, output: this.restorePaths(output) };
+  }
+
+  /** Runs a script as `run` does, and throws an error with its output if it fails. */
+  runToEnd(...words: Parameters<PlainWorld['run']>): this {
+    const { status, output } = this.run(...words);
+    if (status !== 0) throw new Error(`${words[0]} exited with ${status}:\n${output}`);
+    return this;
+  }
+
+  /**
+   * Injects a fault: runs shell code just before a call, which is written as `listChanges` prints it. By default, the
+   * call fails. `turn: 2` means the second time that the script makes this call.
+   */
+  injectFault(call: string, { code = 'stub_status=1', turn = 1 } = {}): void {
+    this.writeFile(
+      'fault-before',
+      `call="$STUB_NODE: $name $*" && call=\${call//"$node_root"/}
+if [[ \${call//"$STUB_WORLD/"/} == ${quoteText(call)} ]]; then
+  echo >>"$STUB_WORLD/turns"
+  mapfile -t turns <"$STUB_WORLD/turns"
+  if ((\${#turns[@]} == ${turn})); then ${code}; fi
+fi
+`,
+    );
+  }
+
+  /** Lists all calls of the last run, with the paths as they would be on a real node. */
+  listCallsOfLastRun(): string[] {
+    return this.listCalls().map(({ node, program, words }) =>
+      this.restorePaths(`${node}: ${program} ${words.join(' ')}`),
+    );
+  }
+
+  /** Lists the calls of the last run that change a node or the cluster. */
+  listChanges(): string[] {
+    return this.listCallsOfLastRun().filter((call) => changingCall.test(call));
+  }
+
+  /** Describes which daemon is in charge, and what has gone wrong with the VIPs since the nodes were set up. */
+  describeState() {
+    const listLines = (name: string) => this.readFile(name)?.match(/.+/g) ?? [];
+    return {
+      running: this.listSystemdUnits('on'),
+      enabled: this.listSystemdUnits('boot'),
+      frozen: this.nodeNames.filter((node) => this.readFile(`on/${node}-asleep`)),
+      vips: listLines('addresses').sort(),
+      incidents: [...listLines('lost').slice(0, 1), ...listLines('doubles')],
+    };
+  }
+
+  /** Lists the files that the scripts have added to the nodes, except those that are meant to outlast a rollback. */
+  listLeftoverFiles(): string[] {
+    return this.listFilesOfNodes().filter(
+      (path) => !this.filesAtStart.includes(path) && !keptFile.test(path),
+    );
+  }
+
+  private listFilesOfNodes(): string[] {
+    const nodes = join(this.folder, 'nodes');
+    return readdirSync(nodes, { recursive: true, withFileTypes: true })
+      .filter((entry) => entry.isFile())
+      .map(({ parentPath, name }) => relative(nodes, join(parentPath, name)));
+  }
+
+  private restorePaths(text: string): string {
+    return text.replaceAll(nodeRoot, '').replaceAll(`${this.folder}/`, '');
+  }
+}
+
+/** The result of `describeState` if one daemon runs on all nodes, and no VIP has ever been down or on two nodes. */
+export function describeHealthyState(
+  daemon: 'keepalived' | 'pacemaker',
+  { nodes = ['lb1', 'lb2'], vips = ['lb1 192.0.2.1 eth0 24'] } = {},
+): ReturnType<PlainWorld['describeState']> {
+  const units = nodes.map((node) => `${node}-${daemon}`);
+  return { running: units, enabled: units, frozen: [], vips, incidents: [] };
+}
+
+/** Returns a copy of the nodes, which is removed when the current test ends. */
+export function copyForTest(world: PlainWorld): PlainWorld {
+  const copy = world.copy();
+  onTestFinished(() => copy.remove());
+  return copy;
+}

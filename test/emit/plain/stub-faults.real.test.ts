@@ -1,0 +1,101 @@
+import { afterAll, describe, expect, it } from 'vitest';
+import { renderVrrpPair } from '../../vrrp-instance.ts';
+import { copyForTest, describeHealthyState, PlainWorld } from './plain-world.ts';
+
+// The scripts of a pair with a quorum device have all commands of a pair without one.
+const pair = PlainWorld.create(renderVrrpPair(), { quorumDevice: 'witness' });
+const migrated = pair.copy().runToEnd('migrate.sh');
+const rolledBack = migrated.copy().runToEnd('rollback.sh');
+afterAll(() => {
+  for (const world of [pair, migrated, rolledBack]) world.remove();
+});
+
+/** Matches the commands whose failure does no harm, so that the scripts continue. */
+const optionalCommand = /: (?:systemctl (?:reset-failed|mask)|nft|pkill -CONT) /;
+
+/**
+ * Lists the changing commands of the last run. Without KP2PCM_ALL, a command that runs on both nodes is listed only for
+ * lb2, where its failure leaves the nodes in different states.
+ */
+function listCommandsToFail(world: PlainWorld) {
+  const calls = world.listChanges().filter((call) => !optionalCommand.test(call));
+  const isRepeatedOnLb2 = (call: string) =>
+    calls.some((other) => other !== call && other.replace('lb2:', 'lb1:') === call) &&
+    !call.includes('pkill');
+  return calls
+    .map((call, index) => {
+      const turn = calls.slice(0, index + 1).filter((other) => other === call).length;
+      const title = `${call.replaceAll(world.stateDirectory, 'STATE').slice(0, 100)}${turn > 1 ? ` (call ${turn})` : ''}`;
+      return [title, call, turn] as const;
+    })
+    .filter(([, call]) => process.env['KP2PCM_ALL'] || !isRepeatedOnLb2(call));
+}
+
+/** Runs rollback.sh without a fault, and checks that it restores the state from before the migration. */
+function expectCompleteRollback(world: PlainWorld): void {
+  world.removeInjectedFault();
+  expect(world.runToEnd('rollback.sh').describeState()).toEqual(describeHealthyState('keepalived'));
+  expect(world.listLeftoverFiles()).toEqual([]);
+}
+
+const adviceByStep: Readonly<Record<string, string>> = {
+  2: 'Nothing has been changed.',
+  3: 'Keepalived is still in charge. Run: bash',
+  4: 'Keepalived is still in charge. Run: bash',
+  6: 'Failover may not be possible now. Run: bash',
+};
+
+describe('the plain migrate.sh', () => {
+  const unmanage = 'lb1: pcs -f new.xml resource unmanage VI_1';
+
+  it.each([...listCommandsToFail(migrated), [unmanage, unmanage, 1] as const])(
+    'stops with advice, and rollback.sh undoes it, after a failure of %s',
+    (_, call, turn) => {
+      const world = copyForTest(pair);
+      world.injectFault(call, { turn });
+      const { status, output } = world.run('migrate.sh');
+      const step = output.match(/^\d(?=\. )/gm)?.at(-1) ?? '';
+      expect(output).toContain(`The VIP 192.0.2.1 is on lb1.\n${adviceByStep[step]}`);
+      expect(status).toBe(1);
+      const calls = world.listCallsOfLastRun();
+      expect(calls.filter((later) => !later.includes(': ip -o address show ')).at(-1)).toBe(call);
+      if (step !== '6') expect(world.listSystemdUnits('on').join()).toMatch(/lb1-keepalived.*lb2-keepalived/);
+      expectCompleteRollback(world);
+    },
+  );
+
+  it('stops with advice, and rollback.sh undoes it, if it gets SIGTERM between the two kills', () => {
+    const world = copyForTest(pair);
+    world.injectFault('lb2: pkill -KILL -x keepalived', { code: 'kill -TERM $$' });
+    expect(world.run('migrate.sh')).toEqual({
+      status: 1,
+      output: expect.stringContaining(`${adviceByStep[6]}`),
+    });
+    expectCompleteRollback(world);
+  });
+
+  it('finishes and says so if Keepalived cannot be masked', () => {
+    const world = copyForTest(pair);
+    world.injectFault('lb2: systemctl mask keepalived');
+    expect(world.run('migrate.sh')).toEqual({
+      status: 0,
+      output: expect.stringContaining('is only disabled'),
+    });
+    expect(world.describeState()).toEqual(describeHealthyState('pacemaker'));
+  });
+});
+
+describe('the plain rollback.sh', () => {
+  it.each(listCommandsToFail(rolledBack))(
+    'stops with advice, and a second run finishes, after a failure of %s',
+    (_, call, turn) => {
+      const world = copyForTest(migrated);
+      world.injectFault(call, { turn });
+      expect(world.run('rollback.sh')).toEqual({
+        status: 1,
+        output: expect.stringMatching(/The VIP 192\.0\.2\.1 is on lb1\.\n.* run rollback\.sh again\.\n$/),
+      });
+      expectCompleteRollback(world);
+    },
+  );
+});

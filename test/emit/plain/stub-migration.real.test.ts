@@ -1,0 +1,199 @@
+import { afterAll, describe, expect, it } from 'vitest';
+import type { Plan } from '../../../src/plan/plan.ts';
+import { translateSingleFile } from '../../memory-tree.ts';
+import { renderVrrpInstance, renderVrrpPair } from '../../vrrp-instance.ts';
+import { copyForTest, describeHealthyState, PlainWorld } from './plain-world.ts';
+
+const pair = PlainWorld.create(renderVrrpPair());
+const migrated = pair.copy();
+const migration = migrated.run('migrate.sh');
+const state = pair.stateDirectory;
+const worlds = [pair, migrated];
+afterAll(() => {
+  for (const world of worlds) world.remove();
+});
+
+const onBothNodes = (...commands: readonly string[]) =>
+  ['lb1', 'lb2'].flatMap((node) => commands.map((command) => `${node}: ${command}`));
+const dropIn = '/run/systemd/system/keepalived.service.d/zzzz-kp2pcm.conf';
+
+describe('the plain migrate.sh', () => {
+  it('hands the VIP to Pacemaker without downtime or a split brain', () => {
+    expect(migration.status, migration.output).toBe(0);
+    expect(migrated.describeState()).toEqual(describeHealthyState('pacemaker'));
+  });
+
+  it('freezes and kills Keepalived, last on the MASTER, before Pacemaker manages the VIP', () => {
+    const changes = migrated.listChanges();
+    expect(changes.slice(changes.indexOf('lb1: pcs cluster cib-push new.xml --config') + 1)).toEqual([
+      ...onBothNodes(`install -D -m 644 /dev/stdin ${dropIn}`),
+      ...onBothNodes(
+        `touch ${state}/cutover-begun`,
+        'systemctl disable keepalived',
+        'systemctl daemon-reload',
+      ),
+      'lb2: pkill -STOP -x keepalived',
+      'lb2: pkill -KILL -x keepalived',
+      'lb1: pkill -STOP -x keepalived',
+      'lb1: pkill -KILL -x keepalived',
+      'lb1: pcs resource manage VI_1',
+      ...onBothNodes('systemctl reset-failed keepalived', 'systemctl mask keepalived'),
+      ...onBothNodes(`pcs cluster cib ${state}/new.xml`, `touch ${state}/pushed`),
+      ...onBothNodes('nft delete table ip keepalived', 'nft delete table ip6 keepalived'),
+    ]);
+  });
+
+  it('copies the backup and rollback.sh to every node before it changes the cluster', () => {
+    expect(migrated.listChanges().slice(0, 8)).toEqual([
+      ...onBothNodes(`mkdir -p -m 700 ${state}`),
+      ...['./backup', 'scripts/rollback.sh scripts/check.sh'].flatMap((files) =>
+        ['lb1', 'lb2'].map((node) => `lb1: scp ${files} ${node}:${state}/`),
+      ),
+      ...onBothNodes(`touch ${state}/made-cluster`),
+    ]);
+    expect(migrated.readFile(`nodes/lb2${state}/backup/lb1/keepalived.tar`)).toContain('priority 150');
+  });
+
+  it('kills no Keepalived if the VIP has moved since the first step', () => {
+    const world = copyForTest(pair);
+    world.injectFault('lb2: systemctl disable keepalived', { code: 'in_turn swap_nodes' });
+    expect(world.run('migrate.sh')).toEqual({
+      status: 1,
+      output: expect.stringContaining(
+        'Keepalived has moved a VIP since step 1.\nThe VIP 192.0.2.1 is on lb2.',
+      ),
+    });
+    expect(world.listChanges().join()).not.toContain('pkill');
+  });
+
+  it('causes no split brain if the standby reboots in the middle of the cutover', () => {
+    const world = copyForTest(pair);
+    world.injectFault('lb1: pcs resource manage VI_1', { code: 'in_turn restart_node lb2' });
+    expect(world.runToEnd('migrate.sh').describeState()).toEqual(describeHealthyState('pacemaker'));
+  });
+});
+
+describe('the plain rollback.sh', () => {
+  it('keeps the VIP on lo while Keepalived starts, and destroys the cluster in maintenance mode', () => {
+    const world = copyForTest(migrated).runToEnd('rollback.sh');
+    expect(world.describeState()).toEqual(describeHealthyState('keepalived'));
+    expect(world.listChanges()).toEqual([
+      ...onBothNodes('pcs property set maintenance-mode=true'),
+      ...onBothNodes('pkill -CONT -x keepalived'),
+      ...onBothNodes(`rm -f ${dropIn}`),
+      ...onBothNodes('systemctl unmask keepalived', 'systemctl daemon-reload'),
+      'lb1: ip address replace 192.0.2.1 dev lo',
+      'lb1: ip route replace 192.0.2.0/24 dev eth0 metric 4242 proto 242',
+      'lb1: sysctl -q net.ipv4.conf.all.promote_secondaries=1',
+      'lb1: ip address del 192.0.2.1/24 dev eth0',
+      'lb1: systemctl start --no-block keepalived',
+      ...onBothNodes('systemctl enable --now keepalived'),
+      ...onBothNodes('ip address flush dev lo to 192.0.2.1'),
+      ...onBothNodes('ip -4 route flush proto 242', 'ip -6 route flush proto 242'),
+      ...onBothNodes('pcs cluster destroy'),
+      ...onBothNodes('rm -f /etc/systemd/system/corosync.service.d/kp2pcm.conf'),
+      ...onBothNodes('systemctl daemon-reload', 'rm -rf /run/resource-agents/*'),
+      ...onBothNodes('rm -f pushed new.xml cutover-begun made-cluster'),
+    ]);
+  });
+
+  it('changes nothing in a second run, and leaves the nodes ready for another migration', () => {
+    const world = copyForTest(migrated).runToEnd('rollback.sh');
+    expect(world.listLeftoverFiles()).toEqual([]);
+    expect(world.runToEnd('rollback.sh').listChanges()).toEqual([]);
+    expect(world.runToEnd('migrate.sh').describeState()).toEqual(describeHealthyState('pacemaker'));
+  });
+
+  it('works from its copy on the other node, and starts Keepalived first where the VIP has moved', () => {
+    const world = copyForTest(migrated);
+    world.writeFile('pins', "rsc='VI_1' node='lb2'");
+    world.injectFault('lb2: flock 9', { code: 'in_turn react' });
+    world.runToEnd(`../nodes/lb2${state}/rollback.sh`, { node: 'lb2' });
+    expect(world.readFile('loads')).toMatch(/^lb2 starts .*\nlb1 starts .*\n$/);
+    expect(world.describeState()).toEqual(describeHealthyState('keepalived'));
+  });
+
+  it('keeps the VIP on lo and keeps the cluster if Keepalived does not take the VIP', () => {
+    const world = copyForTest(migrated);
+    world.writeFile('fault', 'if [[ $name == sleep ]]; then in_turn take_away lb1 192.0.2.1 eth0; fi\n');
+    expect(world.run('rollback.sh')).toEqual({
+      status: 1,
+      output: expect.stringContaining('no Keepalived has taken 192.0.2.1.'),
+    });
+    expect(world.describeState()).toMatchObject({ vips: ['lb1 192.0.2.1 lo 32'], incidents: [] });
+    expect(world.listChanges().join()).not.toContain('destroy');
+  });
+
+  it('stops and changes nothing if the answer is not yes', () => {
+    const world = copyForTest(migrated);
+    expect(world.run('rollback.sh', { typed: 'no' }).status).toBe(1);
+    expect(world.listChanges()).toEqual([]);
+  });
+
+  it.each([
+    ['a node is down', 'unreachable', 'lb2\n', 'lb2 is down'],
+    [
+      'the full migrate.sh has taken over',
+      `nodes/lb1${state}/backup/SHA256SUMS`,
+      `${'0'.repeat(64)}  taken-over\n`,
+      'The full migrate.sh has taken over',
+    ],
+  ])('stops and changes nothing if %s', (_, file, text, message) => {
+    const world = copyForTest(migrated);
+    world.writeFile(file, text);
+    expect(world.run('rollback.sh')).toEqual({
+      status: 1,
+      output: expect.stringContaining(message),
+    });
+    expect(world.listChanges()).toEqual([]);
+  });
+});
+
+describe('the plain check.sh', () => {
+  it('accepts a migrated pair, and changes nothing', () => {
+    expect(copyForTest(migrated).runToEnd('check.sh').listChanges()).toEqual([]);
+  });
+
+  it.each([
+    [
+      'a split brain',
+      'addresses',
+      'lb1 192.0.2.1 eth0 24\nlb2 192.0.2.1 eth0 24\n',
+      'is not up exactly once',
+    ],
+    ['a running Keepalived', 'on/lb2-keepalived', 'yes\n', 'lb2 is down, or Keepalived runs there'],
+    ['a Pacemaker that is not enabled', 'boot/lb2-pacemaker', '', 'Pacemaker does not start there at boot'],
+  ])('reports %s as the only problem', (_, file, text, message) => {
+    const world = copyForTest(migrated);
+    world.writeFile(file, text);
+    const { status, output } = world.run('check.sh');
+    expect([status, output.match(/^NOT OK.*/gm)]).toEqual([1, [expect.stringContaining(message)]]);
+  });
+});
+
+it('the plain backup.sh refuses to overwrite the backup after the cutover', () => {
+  const world = copyForTest(migrated);
+  expect(world.run('backup.sh')).toEqual({ status: 1, output: expect.stringContaining('already migrated') });
+  expect(world.listChanges()).toEqual([]);
+});
+
+it('the plain scripts leave each VIP of an active/active pair on its node, in a migration and a rollback', () => {
+  const render = (first: number, second: number) =>
+    renderVrrpInstance({ priority: first }) + renderVrrpInstance({ id: 2, priority: second });
+  const world = PlainWorld.create({ lb1: render(150, 100), lb2: render(100, 150) });
+  worlds.push(world);
+  const vips = ['lb1 192.0.2.1 eth0 24', 'lb2 192.0.2.2 eth0 24'];
+  expect(world.runToEnd('migrate.sh').describeState()).toEqual(describeHealthyState('pacemaker', { vips }));
+  expect(world.runToEnd('rollback.sh').describeState()).toEqual(describeHealthyState('keepalived', { vips }));
+});
+
+it('a plain migrate.sh that was made from one file takes the node names, and writes a working rollback.sh', () => {
+  const node1 = renderVrrpInstance({ priority: 150, lines: 'state MASTER' });
+  const plan = translateSingleFile(node1, { plain: true }).plan as Plan;
+  const world = new PlainWorld(plan, { node1, node2: renderVrrpInstance({ priority: 100 }) }, ['migrate.sh']);
+  worlds.push(world);
+  const expected = { nodes: ['node1', 'node2'], vips: ['node1 192.0.2.1 eth0 24'] };
+  world.runToEnd('migrate.sh', { words: expected.nodes });
+  expect(world.describeState()).toEqual(describeHealthyState('pacemaker', expected));
+  expect(world.runToEnd('rollback.sh').describeState()).toEqual(describeHealthyState('keepalived', expected));
+});

@@ -1,0 +1,71 @@
+import { afterAll, describe, expect, it } from 'vitest';
+import { renderVrrpPair } from '../../vrrp-instance.ts';
+import { copyForTest, describeHealthyState, PlainWorld } from './plain-world.ts';
+
+const pair = PlainWorld.create(renderVrrpPair({ lines: 'notify /etc/keepalived/notify.sh' }));
+const migrated = pair.copy().runToEnd('migrate.sh');
+afterAll(() => {
+  for (const world of [pair, migrated]) world.remove();
+});
+
+describe('with a notify script, the plain migrate.sh', () => {
+  it('tells the notify agent the state of each node before Pacemaker starts the agent', () => {
+    const changes = migrated.listChanges();
+    const last = changes.indexOf('lb1: pkill -KILL -x keepalived');
+    expect(changes.slice(last + 1, last + 4)).toEqual([
+      'lb1: notify adopt MASTER',
+      'lb2: notify adopt BACKUP',
+      expect.stringMatching(/^lb1: pcs resource manage .*notify-VI_1-clone/),
+    ]);
+  });
+
+  it.each([
+    [
+      'starts Keepalived',
+      'nodes/lb2/etc/keepalived/notify.sh',
+      'systemctl restart keepalived\n',
+      'a script starts',
+    ],
+    [
+      'stays in the foreground',
+      'children-of-keepalived-lb2',
+      '  600 /bin/sh notify.sh\n',
+      'foreground on lb2',
+    ],
+  ])('stops and changes nothing if the script %s', (_, file, text, message) => {
+    const world = copyForTest(pair);
+    world.writeFile(file, text);
+    expect(world.run('migrate.sh')).toEqual({ status: 1, output: expect.stringContaining(message) });
+    expect(world.listChanges()).toEqual([]);
+  });
+});
+
+describe('the plain rollback.sh starts the MASTER without its notify script, and then loads the script', () => {
+  function expectQuietRollback(world: PlainWorld): void {
+    expect(world.runToEnd('rollback.sh').describeState()).toEqual(describeHealthyState('keepalived'));
+    expect(world.readFile('loads')?.match(/.+/g)).toEqual([
+      'lb1 starts without notify scripts',
+      'lb1 reloads with notify scripts',
+      'lb2 starts with notify scripts',
+    ]);
+    expect(world.listLeftoverFiles()).toEqual([]);
+  }
+
+  it('if no command fails', () => expectQuietRollback(copyForTest(migrated)));
+
+  it.each([
+    'mount --bind /run/kp2pcm-quiet.conf /etc/keepalived/keepalived.conf',
+    'systemctl start --no-block keepalived',
+    'umount --lazy /etc/keepalived/keepalived.conf',
+    'systemctl reload-or-restart keepalived',
+  ])('in a second run, after a failure of %s', (command) => {
+    const world = copyForTest(migrated);
+    world.injectFault(`lb1: ${command}`);
+    expect(world.run('rollback.sh')).toEqual({
+      status: 1,
+      output: expect.stringContaining('run rollback.sh again'),
+    });
+    world.removeInjectedFault();
+    expectQuietRollback(world);
+  });
+});
