@@ -86,6 +86,15 @@ set_cluster_properties() { # NAME=VALUE...
   if ((${#set[@]} > 0)); then queue_cib_command pcs -f "$NEW_CIB" property set "${force[@]}" "${set[@]}"; fi
 }
 
+# A rollback leaves the cluster properties in place. Only some plans set transition-delay, such as those with a quorum
+# device, so the next plan may not overwrite it.
+remove_transition_delay_of_earlier_plan() {
+  if [[ $keeps_properties == all || -n ${plan["property transition-delay"]:-} ]]; then return 0; fi
+  if is_cluster_created_by_migration && grep -qsF ' name="transition-delay" value="100ms"' "$NEW_CIB"; then
+    queue_cib_command pcs -f "$NEW_CIB" property unset transition-delay
+  fi
+}
+
 # Runs a command that edits a temporary copy of the CIB. A dry run of a first migration only prints the command. A dry
 # run of an update really runs it, because the edited copy is needed to show what would change.
 edit_cib_file() { if [[ $changing == yes ]]; then "$@"; else run "$@"; fi; } # COMMAND...
@@ -162,6 +171,7 @@ inspect_existing_cluster() { # FILE ["LEAVING-NODE... "]
 build_configuration() {
   local node id
   for_each_pcs_or_cibadmin_command plan queue_plan_command
+  remove_transition_delay_of_earlier_plan
   # Ban the new resources from the cluster nodes on which Keepalived did not run.
   for node in $other_nodes; do
     for id in "${planned_ids[@]}"; do

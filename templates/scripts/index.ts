@@ -55,6 +55,7 @@ import preemptDelay from './preempt-delay.sh?raw';
 import preflight from './preflight.sh?raw';
 import quietStart from './quiet-start.sh?raw';
 import quorumDevice from './quorum-device.sh?raw';
+import quorumDeviceLogin from './quorum-device-login.sh?raw';
 import quorumDeviceRemoval from './quorum-device-removal.sh?raw';
 import quorumDeviceSettings from './quorum-device-settings.sh?raw';
 import quorumDeviceSetup from './quorum-device-setup.sh?raw';
@@ -146,6 +147,7 @@ export const scriptParts = {
   preflight,
   'quiet-start': quietStart,
   'quorum-device': quorumDevice,
+  'quorum-device-login': quorumDeviceLogin,
   'quorum-device-removal': quorumDeviceRemoval,
   'quorum-device-settings': quorumDeviceSettings,
   'quorum-device-setup': quorumDeviceSetup,

@@ -113,21 +113,13 @@ describe_missing_device_password() {
   echo "The password of hacluster on the quorum device $device_host is needed. Add --device-password-file FILE."
 }
 
-# Tries the password with the request that `pcs host auth` sends, because that command would change files on the node.
-# Like pcs, it accepts the self-signed certificate of pcsd.
 check_device_login() {
-  local status=0 program='
-import http.client, ssl, sys, urllib.parse
-form = urllib.parse.urlencode({"username": "hacluster", "password": sys.stdin.buffer.readline().rstrip(b"\n")})
-pcsd = http.client.HTTPSConnection(sys.argv[1], 2224, timeout=30, context=ssl._create_unverified_context())
-pcsd.request("POST", "/remote/auth", form, {"Content-Type": "application/x-www-form-urlencoded"})
-answer = pcsd.getresponse()
-sys.exit(0 if answer.status == 200 and answer.read().strip() else 3)'
+  local status=0
   if [[ $dry_run == yes ]]; then return 0; fi
   if ! read_device_password; then
     if is_step_selected cluster; then problem "$(describe_missing_device_password)"; else warn "$(describe_missing_device_password)"; fi
   elif [[ -n $device_password ]]; then
-    printf '%s\n' "$device_password" | python3 -c "$program" "$device_host" 2>/dev/null || status=$?
+    printf '%s\n' "$device_password" | try_device_password "$device_host" || status=$?
     case $status in
       0) say "The quorum device $device_host answers, and accepts the password of hacluster." ;;
       3) problem "The quorum device $device_host refuses the password of hacluster. Set it there: passwd hacluster" ;;

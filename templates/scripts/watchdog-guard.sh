@@ -1,6 +1,6 @@
 # This part is in every migrate.sh, because a plan without a watchdog can also meet a running sbd. sbd starts, stops and
 # reads its settings only together with Corosync. It resets a node that loses quorum, as can happen while nodes or votes
-# change. A running cluster therefore keeps its watchdog, its nodes and its timeouts.
+# change. A running cluster therefore keeps its watchdog, its nodes, its quorum device and its timeouts.
 hooks[preflight]+=' refuse_change_of_watchdog'
 hooks[before_prepare_step]+=' refuse_change_of_watchdog_without_preflight'
 hooks[before_cluster_step]+=' refuse_change_of_watchdog_without_preflight'
@@ -12,7 +12,9 @@ refuse_change_of_watchdog() {
   for node in "${reachable_nodes[@]}"; do
     found=$(on_node "$node" node_print_watchdog_record)
     if [[ $found == "$planned" ]]; then
-      continue
+      if [[ -z $found ]]; then continue; fi
+      text=$(describe_change_of_quorum_device "$node")
+      if [[ -z $text ]]; then continue; fi
     elif [[ -z $planned ]]; then
       text="The cluster is fenced by watchdog, and this plan is not."
     elif [[ -n $found ]]; then
@@ -26,6 +28,15 @@ refuse_change_of_watchdog() {
       "again. The VIPs stay up during both. Keepalived's configuration must have all VIPs that the cluster has now."
     return 0
   done
+}
+
+# Prints a sentence if this plan would add, replace or remove the quorum device in the corosync.conf of the node.
+describe_change_of_quorum_device() { # NODE
+  local host
+  host=$(on_node "$1" node_print_quorum_device_settings | sed -n 's/^host=//p')
+  # A plan without a device leaves a device of the administrator alone.
+  if [[ $host == "${device_host:-}" || -z ${device_host:-} && ! -e $WORK_DIR/quorum-device ]]; then return 0; fi
+  echo "The cluster is fenced by watchdog, and this plan changes its quorum device from ${host:-none} to ${device_host:-none}."
 }
 
 refuse_change_of_watchdog_without_preflight() {

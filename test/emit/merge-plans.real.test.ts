@@ -67,6 +67,13 @@ const listGroupMembers = (cib: string) =>
   });
 
 describe.skipIf(!requireTool('python3'))('merge-plans.py, which updates the CIB to a new plan,', () => {
+  it('adds transition-delay with a quorum device, and removes it with the device', () => {
+    const without = planNodes(renderVrrpPair(), { agents: 'standard' }).plan;
+    const withDevice = planNodes(renderVrrpPair(), { agents: 'standard', quorumDevice: 'witness' }).plan;
+    expect(runMergePlansScript(without, withDevice).cib).toContain('name="transition-delay" value="100ms"');
+    expect(runMergePlansScript(withDevice, without).cib).not.toContain('name="transition-delay"');
+  });
+
   it('produces the configuration of the new plan, whatever the old plan was', () => {
     // Test only every fourth fixture, because testing all of them takes about 15 seconds.
     const plans = [...fixturePlans].filter((_, index) => index % 4 === 0);

@@ -248,6 +248,40 @@ describe('the preflight step, with a quorum device,', () => {
   });
 });
 
+describe('the preflight step, in a cluster with a watchdog,', () => {
+  const preflight = `eval "node_print_watchdog_record() { echo '$(describe_planned_watchdog)'; }"
+    changing=yes; refuse_change_of_watchdog`;
+
+  it.each([
+    ['refuses another quorum device', 'former', 1, /device from former to witness\. .*First roll back/s],
+    ['accepts the same quorum device', 'witness', 0, /^$/],
+  ])('%s', (_, host, status, message) => {
+    const world = createPair({ quorumDevice: 'witness', fencing: 'watchdog' });
+    addDevice(world, host, 'migrate.sh');
+    expect(runFunction(world, preflight)).toEqual({ status, output: expect.stringMatching(message) });
+  });
+});
+
+describe('the property transition-delay that an earlier plan has left in the cluster', () => {
+  const build = `echo '<nvpair id="delay" name="transition-delay" value="100ms"/>' >"$NEW_CIB"
+    run_queued_commands() { :; }; build_configuration`;
+
+  it.each([
+    ['is removed by a plan without a quorum device', {}, true],
+    ['stays if the plan has a quorum device', { quorumDevice: 'witness' }, false],
+  ])('%s', (_, options, isRemoved) => {
+    const { status, output } = runFunction(createPair(options), build);
+    expect([status, output.includes('property unset transition-delay')], output).toEqual([0, isRemoved]);
+  });
+
+  it('stays in a cluster that migrate.sh did not create', () => {
+    const world = createPair({});
+    rmSync(join(world.folder, 'work/made-cluster'));
+    const { status, output } = runFunction(world, build);
+    expect([status, output.includes('transition-delay')], output).toEqual([0, false]);
+  });
+});
+
 describe('check.sh', () => {
   it.each([
     ['votes', 'voting', renderMembers('A,V,NMW'), /^ok +the quorum device witness votes\n$/],

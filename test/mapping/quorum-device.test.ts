@@ -1,7 +1,8 @@
 import { describe, expect, test } from 'vitest';
 import { readCompanion } from '../../src/companion/companion.ts';
+import { describeQuorumDevice } from '../../src/emit/report/quorum-device.ts';
 import type { TranslateOptions } from '../../src/translation.ts';
-import { translateNodes } from '../memory-tree.ts';
+import { planNodes, translateNodes } from '../memory-tree.ts';
 
 const instance = (id: number, priority: number, vips = [`192.0.2.${id}`], more = '') =>
   `vrrp_instance VI_${id} {\n interface eth0\n virtual_router_id ${id}\n priority ${priority}\n ${more}\n virtual_ipaddress {\n${vips.join('\n')}\n }\n}\n`;
@@ -70,6 +71,45 @@ describe('a plan with a quorum device', () => {
     const [command = ''] = Object.values(planDevice({ lb1: many(150), lb2: many(100) })?.heuristics ?? {});
     expect(command).toContain('192.0.2.100 ');
     expect(`            exec_holds_vip: ${command}\n`.length).toBeLessThan(511);
+  });
+});
+
+describe('a quorum device, if the address alone does not identify a VIP,', () => {
+  const planPair = (render: (priority: number) => string) =>
+    planNodes({ lb1: render(100), lb2: render(150) }, { agents: 'standard', quorumDevice: 'witness' }).plan;
+  const onOtherLinks = (priority: number) => instance(10, priority, [`fe80::1/64 dev eth${priority}`]);
+
+  test.each([
+    [['fe80::1/64'], 'fe80::1 dev eth0'],
+    [['192.0.2.10/32 dev lo'], '192.0.2.10 dev lo'],
+    [['192.0.2.10/24 dev eth1', '192.0.2.10/24 dev eth2'], '192.0.2.10 dev eth1'],
+  ])('tests %j together with the interface', (vips, words) => {
+    expect(planPair((priority) => instance(10, priority, vips)).cluster.quorumDevice?.heuristics).toEqual({
+      holds_vip: `/bin/sh -c "ip -brief address show to ${words} | grep -qv -e DOWN || (sleep 0.5; false)"`,
+    });
+  });
+
+  test('tests such VIPs beside ordinary ones, within the line length of corosync.conf', () => {
+    const plan = planPair((priority) =>
+      Array.from({ length: 40 }, (_, id) =>
+        instance(id + 1, priority, id < 2 ? undefined : [`fe80::1/64 dev eth0.${id}`]),
+      ).join(''),
+    );
+    const [command = ''] = Object.values(plan.cluster.quorumDevice?.heuristics ?? {});
+    expect(command).toMatch(/192\.0\.2\.2 .* \|\| echo fe80::1 dev eth0\.2 fe80::1 dev eth0\.3 .* -n 3 ip /);
+    expect(`            exec_holds_vip: ${command}\n`.length).toBeLessThan(511);
+    expect(describeQuorumDevice(plan)?.winner).toMatch(/so they may move: VI_\d\d, .*VI_40\.$/);
+  });
+
+  test.each([
+    ['the nodes name the interface differently', onOtherLinks],
+    ['the interface name needs quoting', (priority: number) => instance(10, priority, ['fe80::1 dev a+b'])],
+    ['there is no VIP', (priority: number) => instance(10, priority, [], 'notify_master /opt/take-over')],
+  ])('votes for the preferred node if %s, and the report says so', (_, render) => {
+    const plan = planPair(render);
+    expect(plan.cluster.quorumDevice?.heuristics).toEqual({});
+    expect(plan.cluster.quorumDevice?.tieBreaker).toBe('lb2');
+    expect(describeQuorumDevice(plan)?.winner).toContain('the side of lb2 always gets the vote');
   });
 });
 

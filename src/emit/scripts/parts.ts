@@ -166,6 +166,7 @@ const parts: readonly ShellLibraryFile[] = [
   { name: 'quorum-device-settings', in: scriptsThatRunChecks },
   { name: 'quorum-device-removal', in: ['migrate.sh'] },
   { name: 'quorum-device', in: scriptsThatRunChecks, when: hasQuorumDevice },
+  { name: 'quorum-device-login', in: ['migrate.sh'], when: hasQuorumDevice },
   { name: 'quorum-device-setup', in: ['migrate.sh'], when: hasQuorumDevice },
   { name: 'fencing', in: ['migrate.sh'], when: ({ cluster }) => cluster.fencing !== 'none' },
   { name: 'watchdog-record', in: ['migrate.sh'] },

@@ -60,9 +60,9 @@ export function renderCrmshConfiguration(plan: Plan): string {
     ...alerts.map((alert) => addOriginComment(alert, embedXmlInCrmshStatement(renderAlertXml(alert)))),
   ];
   const head = renderHeaderComment(plan, [
-    ...explainWhatProtectionNeedsFirst(plan),
+    ...explainWhatProtectionNeedsFirst(plan, 'crmsh'),
     ...usageInstructions,
-    explainHowToSetCorosyncTimers(plan),
+    explainHowToSetCorosyncTimers(plan, 'crmsh'),
     ...explainOmittedParameters(plan),
   ]).map(formatComment);
   return `${[head, ...blocks].map((lines) => lines.join('\n')).join('\n\n')}\n`;

@@ -9,6 +9,9 @@ const fencingLine =
   'FENCING IS OFF: no fencing device is configured, because Keepalived had none. A node that stops ' +
   'responding is considered failed. A VIP that cannot be stopped is not moved to another node.';
 
+/** The tool whose commands a header comment gives. SLES has crmsh and no pcs. */
+export type ClusterShell = 'pcs' | 'crmsh';
+
 /** A text that is wrapped, or a command that stays on one line so that it can be copied. */
 export type HeaderParagraph = string | { readonly command: string };
 

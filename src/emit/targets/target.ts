@@ -51,6 +51,8 @@ function renderConfigureScript(plan: Plan, pcs: PcsDialect = 'portable'): string
       ],
       'Set each variable below to the output of uname -n on that node.',
     ),
+    /** The number of nodes that must have the vote of the quorum device before the script may change anything. */
+    votingNodeCount: plan.cluster.quorumDevice ? `${plan.nodes.length}` : '',
     /** The number of nodes on which sbd must run before the script may change anything. */
     sbdNodeCount: plan.cluster.watchdog ? `${plan.nodes.length}` : '',
     variables: listShellVariablesForNodeNames(plan),

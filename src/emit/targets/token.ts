@@ -1,14 +1,18 @@
 import { formatSeconds } from '../../plan/failover-time.ts';
 import type { Plan } from '../../plan/plan.ts';
+import type { ClusterShell } from './head.ts';
 
 /**
  * Returns instructions for setting Corosync's timers. They are not part of the CIB, so loading a CIB does not set them.
  */
-export function explainHowToSetCorosyncTimers({ cluster: { tokenMs, failoverMs } }: Plan): string {
+export function explainHowToSetCorosyncTimers(
+  { cluster: { tokenMs, failoverMs } }: Plan,
+  shell: ClusterShell = 'pcs',
+): string {
   const timers = `token=${tokenMs} token_coefficient=0`;
   return (
     `COROSYNC: the failover time of ${formatSeconds(failoverMs)} in MIGRATION.md needs ${timers}, ` +
     'which this file does not set. Write both into the totem section of corosync.conf on every node, ' +
-    `or run: pcs cluster config update totem ${timers}`
+    (shell === 'pcs' ? `or run: pcs cluster config update totem ${timers}` : 'and run: crm corosync reload')
   );
 }

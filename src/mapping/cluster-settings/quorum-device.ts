@@ -4,7 +4,7 @@ import { parseIpAddress, toIpAddressKey } from '../../keepalived/words/ip-addres
 import { isNodeName } from '../../node-name.ts';
 import type { TranslateOptions } from '../../translation.ts';
 import { describeOriginOfClusterElement, listSourcePositions } from '../contribution.ts';
-import type { MovingGroup } from '../model/moving-group.ts';
+import type { MovingAddress, MovingGroup } from '../model/moving-group.ts';
 import { computeNodeScores } from '../model/scores.ts';
 import { isFencingEnabled, type Rule, type RuleContext } from '../rule.ts';
 import { quorumDeviceFindings } from './quorum-device-findings.ts';
@@ -47,15 +47,19 @@ export const quorumDevice: Rule = {
     const given = findQuorumDeviceHost(options);
     if (!given) return {};
     const { value: host, at } = given;
-    const why = `when the nodes lose contact, ${host} gives its vote to the side that holds VIPs`;
+    const heuristics = buildHeuristics(groups);
+    const hasHeuristics = Object.keys(heuristics).length > 0;
+    const tieBreaker = chooseTieBreaker(context, hasHeuristics);
+    const winner = hasHeuristics ? 'the side that holds VIPs' : 'the side of the preferred node';
+    const why = `when the nodes lose contact, ${host} gives its vote to ${winner}`;
     return {
       cluster: {
         quorumDevice: {
           host,
           algorithm: 'ffsplit',
           ...quorumDeviceTimers,
-          tieBreaker: chooseTieBreaker(context),
-          heuristics: buildHeuristics(groups),
+          tieBreaker,
+          heuristics,
           origin: describeOriginOfClusterElement(name, 'approximate', why, [at]),
         },
       },
@@ -89,10 +93,13 @@ export const quorumDevice: Rule = {
  * - If healthy nodes share the VIPs, both sides pass. The node with the most VIPs wins, so that the fewest VIPs move.
  * - If one node is preferred for all VIPs, a tie means that no side has a working VIP. The preferred node has then lost
  * its link or failed a check, so the next node wins.
+ * - Without heuristics, every vote is a tie. The preferred node wins, because it normally holds the VIPs.
  */
-function chooseTieBreaker({ groups, cluster }: RuleContext): string {
+function chooseTieBreaker({ groups, cluster }: RuleContext, hasHeuristics: boolean): string {
+  const hasVips = groups.some(({ addresses }) => addresses.length > 0);
   const rankings = groups.map((group) => ({
-    vips: group.addresses.length,
+    // If only the notify scripts move the service, each group counts as one VIP.
+    vips: hasVips ? group.addresses.length : 1,
     nodes: computeNodeScores(group)
       .sort((a, b) => b.score - a.score)
       .map(({ node }) => node),
@@ -105,32 +112,69 @@ function chooseTieBreaker({ groups, cluster }: RuleContext): string {
       }))
       .sort((a, b) => b.vips - a.vips);
   const [busiest, second] = sortByVips(0);
-  const standby = second?.vips === 0 ? sortByVips(1).find(({ vips }) => vips > 0) : undefined;
+  const standby =
+    hasHeuristics && second?.vips === 0 ? sortByVips(1).find(({ vips }) => vips > 0) : undefined;
   return (standby ?? busiest)?.node ?? '';
 }
 
 /** Corosync refuses a line of corosync.conf with more than 511 characters. The rest of the line needs about 130. */
 const maxVipListLength = 360;
 
+/** A second test takes this many characters of the line, apart from its list. */
+const secondTestLength = 70;
+
 /**
- * Builds the command with which a node tells the device that it serves. The command succeeds if the node holds the
- * first VIP of any group on a link that is not down. It asks the kernel, because Pacemaker may not answer while
+ * Builds the command with which a node tells the device that it serves. The command succeeds if the node holds one
+ * chosen VIP of any group on a link that is not down. It asks the kernel, because Pacemaker may not answer while
  * Corosync forms a new membership.
  */
 function buildHeuristics(groups: readonly MovingGroup[]): Record<string, string> {
-  // An address such as fe80::1 can also exist on a standby node, so it does not show which node serves.
-  const vips = groups.flatMap(({ addresses }) => addresses.find(({ byInterface }) => !byInterface) ?? []);
-  const texts = [...new Set(vips.map(({ address }) => address.first.address.text))];
-  const list = texts.filter((_, index) => texts.slice(0, index + 1).join(' ').length <= maxVipListLength);
-  if (list.length === 0) return {};
-  // A real server of LVS has the VIP on lo in every state.
-  const isOnLoopback = vips.some(({ interfaces }) => Object.values(interfaces).includes('lo'));
-  const filter = `grep -qv -e DOWN${isOnLoopback ? '' : " -e '^lo '"}`;
+  const isUnique = ({ byInterface }: MovingAddress) => !byInterface;
+  const unique = keepWhatFits(
+    groups.flatMap(({ addresses }) => addresses.find(isUnique)?.address.first.address.text ?? []),
+    maxVipListLength,
+  );
+  // An address such as fe80::1 can also exist on a standby node, so only its interface shows which node serves.
+  const withInterface = keepWhatFits(
+    groups.flatMap(({ addresses }) =>
+      addresses.some(isUnique) ? [] : addresses.flatMap(formatVipWithInterface).slice(0, 1),
+    ),
+    maxVipListLength - (unique.length > 0 ? unique.join(' ').length + secondTestLength : 0),
+  );
+  const tests = [
+    // A real server of LVS has the VIP on lo in every state.
+    ...buildVipTest(unique, "-e DOWN -e '^lo '"),
+    ...buildVipTest(withInterface, '-e DOWN'),
+  ];
+  if (tests.length === 0) return {};
+  return { holds_vip: `/bin/sh -c "${tests.join(' || ')} || (sleep ${standbyDelayS}; false)"` };
+}
+
+function keepWhatFits(texts: readonly string[], maxLength: number): string[] {
+  const distinct = [...new Set(texts)];
+  return distinct.filter((_, index) => distinct.slice(0, index + 1).join(' ').length <= maxLength);
+}
+
+/**
+ * Returns the words that make `ip address show to` look for a VIP on its own interface. All nodes run the same command,
+ * so the interface must have the same name on all of them. The name must also need no quoting, because the command
+ * passes through corosync.conf, a shell and xargs.
+ */
+function formatVipWithInterface({ address, interfaces }: MovingAddress): string[] {
+  const [link = '', ...others] = new Set(Object.values(interfaces));
+  const isUsable = others.length === 0 && /^\w+(?:[.-]\w+)*$/.test(link);
+  return isUsable ? [`${address.first.address.text} dev ${link}`] : [];
+}
+
+/** Returns a shell pipeline that succeeds if the node has one of the VIPs in a line that matches no excluded pattern. */
+function buildVipTest(vips: readonly string[], excludedPatterns: string): string[] {
+  const [first] = vips;
+  if (first === undefined) return [];
   const show =
-    list.length === 1
-      ? `ip -brief address show to ${list[0]}`
-      : `echo ${list.join(' ')} | xargs -n 1 ip -brief address show to`;
-  return { holds_vip: `/bin/sh -c "${show} | ${filter} || (sleep ${standbyDelayS}; false)"` };
+    vips.length === 1
+      ? `ip -brief address show to ${first}`
+      : `echo ${vips.join(' ')} | xargs -n ${first.split(' ').length} ip -brief address show to`;
+  return [`${show} | grep -qv ${excludedPatterns}`];
 }
 
 function reportUnusableHost(host: string, at: Span | undefined): Diagnostic[] {

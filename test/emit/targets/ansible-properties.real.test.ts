@@ -18,16 +18,17 @@ interface Variables {
 
 describe.skipIf(!requireTool('pcs'))('the cluster properties in ha_cluster.yml', () => {
   it.each([
-    ['standard', false],
-    ['fast', true],
+    ['standard profile', { agents: 'standard' }, false],
+    ['fast profile', { agents: 'fast' }, true],
+    ['quorum device', { agents: 'standard', quorumDevice: 'witness' }, true],
   ] as const)(
-    'are accepted by pcs without --force, which the Ansible role does not pass (%s profile)',
-    (agents, hasDelay) => {
-      const text = renderAnsibleVariables(planNodes(renderVrrpPair(), { agents }).plan);
+    'are accepted by pcs without --force, which the Ansible role does not pass (%s)',
+    (name, options, hasDelay) => {
+      const text = renderAnsibleVariables(planNodes(renderVrrpPair(), options).plan);
       const { ha_cluster_cluster_properties: sets } = parseAnsibleVariables(text) as unknown as Variables;
       const settings = sets.flatMap(({ attrs }) => attrs.map(({ name, value }) => `${name}=${value}`));
       expect(settings).toContain('stonith-enabled=false');
-      const words = ['-f', join(folder, `${agents}.xml`), 'property', 'set', ...settings];
+      const words = ['-f', join(folder, `${name.replace(' ', '-')}.xml`), 'property', 'set', ...settings];
       const { status, stderr } = spawnSync('pcs', words, { encoding: 'utf8' });
       expect({ status, stderr }).toMatchObject({ status: 0 });
       const head = text.replace(/\n#\s+/g, ' ');

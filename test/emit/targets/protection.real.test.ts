@@ -11,10 +11,11 @@ import { renderTarget } from './written-plans.ts';
 const { plan } = translateCluster(renderNodes(2), withWatchdog);
 const script = renderTarget(plan, 'configure.sh');
 
-/** Runs configure.sh with a stub for pcs, which prints its arguments and reports whether sbd runs on lb2. */
-function runScript(runsOnSecondNode: string) {
+/** Runs configure.sh with a stub for pcs, which prints its arguments and reports the state of sbd and the vote on lb2. */
+function runScript(runsOnSecondNode: string, voteFlags = 'A,V,NMW') {
+  const votes = `  1  1  A,V,NMW lb1 (local)\n  2  1  ${voteFlags} lb2\n  0  1  Qdevice`;
   const status = `SBD STATUS\nlb1: YES | YES | YES\nlb2: YES | YES | ${runsOnSecondNode}`;
-  const stubs = `pcs() { if [ "$*" = 'stonith sbd status' ]; then echo '${status}'; else echo "pcs $*"; fi; }; cibadmin() { :; }`;
+  const stubs = `pcs() { if [ "$*" = 'stonith sbd status' ]; then echo '${status}'; elif [ "$*" = 'quorum status' ]; then echo '${votes}'; else echo "pcs $*"; fi; }; cibadmin() { :; }`;
   return spawnSync('bash', ['-ec', `${stubs}\n${script}`], { encoding: 'utf8' });
 }
 
@@ -26,6 +27,17 @@ describe('configure.sh of a plan with a watchdog', () => {
       stderr: expect.stringContaining('sbd does not run on every node'),
     });
   });
+
+  it.each(['A,NV,NMW', 'NR', ''])(
+    'changes nothing if the quorum device has the flags %j for a node',
+    (flags) => {
+      expect(runScript('YES', flags)).toMatchObject({
+        status: 1,
+        stdout: '',
+        stderr: expect.stringContaining('The quorum device does not vote for every node'),
+      });
+    },
+  );
 
   it('sets stonith-watchdog-timeout if sbd runs on every node', () => {
     expect(runScript('YES')).toMatchObject({

@@ -17,13 +17,14 @@ const findCommand = (start: string) =>
 const [addDevice, enableSbd] = [findCommand('pcs quorum device add'), findCommand('pcs stonith sbd enable')];
 
 describe.each(['configure.sh', 'cib.xml', 'configure.crm'] as const)('%s', (name) => {
+  const [deviceStep, sbdStep] =
+    name === 'configure.crm'
+      ? ['crm cluster init qdevice -\\-qnetd-hostname qnetd -y', "crm cluster run 'systemctl enable sbd'"]
+      : [addDevice.map(quoteText).join(' '), enableSbd.map(quoteText).join(' ').replaceAll('--', '-\\-')];
+
   it('gives the command for the quorum device, then the one for sbd, and then sets stonith-watchdog-timeout', () => {
     const text = renderTarget(plan, name);
-    const positions = [
-      addDevice.map(quoteText).join(' '),
-      'PACEMAKER SHUTS',
-      enableSbd.map(quoteText).join(' ').replaceAll('--', '-\\-'),
-    ].map((part) => text.indexOf(part));
+    const positions = [deviceStep, 'PACEMAKER SHUTS', sbdStep].map((part) => text.indexOf(part));
     expect(positions.every((position) => position > 0)).toBe(true);
     expect(positions).toEqual([...positions].sort((a, b) => a - b));
     expect(text.search(/stonith-watchdog-timeout(?:=|" value)/)).toBeGreaterThan(Math.max(...positions));
@@ -35,6 +36,14 @@ describe.each(['configure.sh', 'cib.xml', 'configure.crm'] as const)('%s', (name
     expect(withDevice).not.toContain('sbd');
     expect(renderTarget(translateCluster(renderNodes(2)).plan, name)).not.toContain('QUORUM DEVICE');
   });
+});
+
+it('configure.crm gives the settings of the quorum device and sbd without pcs, which SLES lacks', () => {
+  const text = renderTarget(plan, 'configure.crm');
+  expect(text).not.toMatch(/\bpcs\b/);
+  for (const word of addDevice.filter((one) => /^(?!host=)\w+=/.test(one)))
+    expect(text).toContain(` ${word.replace('=', ': ')}\n`);
+  for (const word of enableSbd.filter((one) => one.startsWith('SBD_'))) expect(text).toContain(` ${word}\n`);
 });
 
 it('ha_cluster.yml has the same options for the quorum device and sbd as the pcs commands of the plan', () => {
