@@ -183,9 +183,14 @@ export type StorageCommand =
       readonly exports: readonly ExportEntry[];
       /** The exports that the command removes, or that it takes from /etc/exports. */
       readonly alsoChanged: readonly ExportEntry[];
+      /** False if the command removes exports, and undefined if it only lists them or flushes the kernel's cache. */
+      readonly activates: boolean | undefined;
     }
-  | { readonly kind: 'drbd'; readonly resource: string }
-  | { readonly kind: 'nfs-server' | 'other' };
+  | { readonly kind: 'drbd'; readonly resource: string; readonly activates: boolean }
+  | { readonly kind: 'nfs-server'; readonly activates: boolean }
+  /** A condition that asks whether a path exists or is mounted. */
+  | { readonly kind: 'test'; readonly target: string }
+  | { readonly kind: 'other' };
 
 /** The arguments of mount(8), or a line of /etc/fstab. */
 export interface MountEntry {

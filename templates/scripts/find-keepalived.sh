@@ -4,11 +4,13 @@
 # A part of the name, another spelling or a similar name counts only on a line that searches or controls something.
 # shellcheck disable=SC2016 # The $ signs are meant for sed.
 node_find_keepalived_in_scripts() { # FILE...
-  local file code word path seen=' ' name='[ /]keepalived(\.service)?($|[ ;&|)<>`])'
+  local file real code word path seen=' ' name='[ /]keepalived(\.service)?($|[ ;&|)<>`])'
   local log='(keepalived[[:alnum:]_-]*\.log|log/keepalived\b)'
   while [ $# -gt 0 ]; do
     file=$1 && shift
-    case $seen in *" $file "*) continue ;; *) seen="$seen$file " ;; esac
+    # Scripts may spell the path of one file in several ways. A pipe has no such path.
+    if [ -f "$file" ]; then real=$(readlink -f -- "$file"); else real=$file; fi
+    case $seen in *" $real "*) continue ;; *) seen="$seen$real " ;; esac
     code=$(LC_ALL=C grep -sIn '' "$file" | LC_ALL=C sed -E 's/:/ /; s/\s+/ /g; s/\b(echo|printf) ([^|]*\| ?(at|(ba)?sh)\b)/: \2/
       s/\b(echo|printf|logger|mailx?) ([^;&|"\x27`#]|"[^"]*"|\x27[^\x27]*\x27)*//g; s/ #.*//; s/\bgrep -\w*v\w* \S+//g') || true
     # A variable with the path of the log or of keepalived.conf stands for that path.
@@ -28,7 +30,8 @@ node_find_keepalived_in_scripts() { # FILE...
       /systemctl ([^;&|]* )?((reload-or-)?(re)?start|enable --now)( [^;&|]*)?'"$name"'/{s/ .*/ starts/p;d}
       s/\bp?kill(all)? (-\S+ )*-(s ?|-signal[ =])?0\b/pidof/g; s/ [^;&]*\bp?kill(all)?\b[^;&]*/ /g
       /\b(pgrep|pidof|pidwait|ps|systemctl [^;&|]*(is-active|status))\b[^;&]*'"$name"'|\/(keepalived|vrrp)\.pid\b/{s/ .*/ tests/p;d}
-      s/ .*/ names/p' | while read -r word path; do echo "$path $file:$word"; done
+      \~/(sys/fs/cgroup|run/systemd/units)/\S*\bkeepalived(@\S*)?\.service\b~{s/ .*/ tests/p;d}
+      s/ .*/ names/p' | while read -r word path; do echo "$path $real:$word"; done
     # A path counts if it is sourced, passed to a shell, or executable. It may be relative to the script's directory.
     for word in $(printf '%s\n' "$code" | LC_ALL=C grep -oE '([ ;&/](\.|source|(ba)?sh) [^/;&|]*)?/[[:alnum:]_./-]+' |
       LC_ALL=C sed -E 's~^.*(\.|source|sh) [^/]*~+~; \~^\+?/((usr/)?s?bin|etc/(rc\.d/)?init\.d|dev|proc|sys)/~d'); do

@@ -106,7 +106,7 @@ node_print_why_host_cannot_be_migrated() { # KEEPALIVED-UNIT " NODES-WITH-AN-EXI
 }
 
 check_nodes() {
-  local node versions links='' naming=problem PCS=${PCS:+$PCS.} oldest_pcs=${oldest_pcs:-0.10.8}
+  local node versions links='' naming=problem PCS=${PCS:+$PCS.} oldest_pcs=${oldest_pcs:-0.10.8} checks_to_try=()
   local lacking='problem & is missing. Install it (on RHEL from HighAvailability), or add --install.'
   if [[ ${option[install]:-} == yes ]]; then lacking='say & is missing. The prepare step installs packages.'; fi
   # If Corosync gets IP addresses, a peer that cannot resolve a node name causes a warning instead of an error.
@@ -123,8 +123,9 @@ check_nodes() {
         "also use an account with passwordless sudo (User in ~/.ssh/config), or another command (KP_SSH)."
     fi
   done
+  if ((${#needed_files[@]} > 0)); then collect_checks_to_try; fi
   query_nodes "${reachable_nodes[*]}" node_run_preflight_checks \
-    "$(declare -p nodes requirements needed_files READ_AS PCS oldest_pcs KEEPALIVED_UNIT naming lacking links)"
+    "$(declare -p nodes requirements needed_files checks_to_try READ_AS PCS oldest_pcs KEEPALIVED_UNIT naming lacking links)"
   print_messages_from_nodes
   # Compare the versions of pcs, Pacemaker and Corosync between the nodes. Like pcs, ignore the package revisions.
   versions=$(sed -nE 's/^[^ ]+ say (pcs [0-9].* Pacemaker [0-9].* Corosync [0-9].*)/\1/p' <<<"$node_output" | sort -u)

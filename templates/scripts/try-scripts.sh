@@ -21,8 +21,8 @@ run_check_scripts_once() {
       read -r _ kind status user <<<"$node_output"
       if [[ $kind == asks-for-keepalived ]]; then
         if would_check_stop_vips "$item" "$node" 1; then kind=problem; else kind=warn; fi
-        "$kind" "$node: the check $id tests whether Keepalived runs. After the cutover it would fail on every node, and" \
-          "Pacemaker would stop the VIPs that need it. Remove that test from the check."
+        "$kind" "$node: the check $id tests whether Keepalived runs${node_output#* asks-for-keepalived}. After the" \
+          "cutover it would fail on every node, and Pacemaker would stop the VIPs that need it. Remove that test from the check."
       elif [[ $kind != status ]]; then
         continue
       elif would_check_stop_vips "$item" "$node" "$((status != 0))"; then
@@ -35,6 +35,20 @@ run_check_scripts_once() {
     done
     surplus=$(describe_surplus_successes "$item" "${succeeding[@]}")
     if [[ -n $surplus ]]; then warn "$surplus."; fi
+  done
+}
+
+# Adds NODE and COMMAND to the array checks_to_try for each track script that run_check_scripts_once will run in this
+# preflight. That function reports the lines of these scripts that test whether Keepalived runs.
+collect_checks_to_try() {
+  local item id node
+  if [[ $changing == yes || -e $WORK_DIR/cutover-begun ]]; then return 0; fi
+  for item in $(list_attributes_set_by_track_scripts); do
+    for node in "${reachable_nodes[@]}"; do
+      id=$(find_check_resource "$item" "$node")
+      if [[ -z $id ]] || ! does_check_matter_on_node "$item" "$node"; then continue; fi
+      checks_to_try+=("$node" "${parameter_of["$id command@$node"]:-${parameter_of["$id command"]:-}}")
+    done
   done
 }
 
@@ -87,16 +101,19 @@ node_report_long_running_scripts() { # UNIT
 }
 
 # Runs a track script, and prints `status EXIT-STATUS USER`. Like Keepalived, it accepts a failure only after FALL runs,
-# but it runs the script at most five times. Prints `asks-for-keepalived` if the script tests whether Keepalived runs.
+# but it runs the script at most five times. If the script tests whether Keepalived runs, it prints
+# `asks-for-keepalived` instead, followed by the places in parentheses if they are in a file.
 node_run_check_script() { # COMMAND USER GROUP TIMEOUT FALL
-  local words file run status user=${2:-root}
+  local words file run status places user=${2:-root}
   # eval is safe here, because kp2pcm has quoted each word of the command.
   eval "words=($1)"
   if [[ -z $2 ]] && id -u keepalived_script &>/dev/null; then user=keepalived_script; fi
   file=$(type -P -- "${words[0]}") || return 0
   if [[ -n $(node_print_why_file_cannot_execute "$file") ]]; then return 0; fi
-  if node_find_keepalived_in_scripts <(echo "${words[*]}") "$file" | grep '^tests ' >/dev/null; then
-    echo asks-for-keepalived
+  places=$(node_list_lines_that_test_keepalived "$1")
+  if [[ -n $places ]]; then
+    places=$(sed '\~^/dev/fd/~d' <<<"$places")
+    echo "asks-for-keepalived${places:+ (${places//$'\n'/, })}"
     return 0
   fi
   for run in 1 2 3 4 5; do
@@ -110,6 +127,16 @@ node_run_check_script() { # COMMAND USER GROUP TIMEOUT FALL
     sleep 1
   done
   echo "status $status $user"
+}
+
+# Prints FILE:LINE for each line with which a track script tests whether Keepalived runs. For the command line itself,
+# FILE is in /dev/fd. Prints nothing for a script that cannot run.
+node_list_lines_that_test_keepalived() { # COMMAND
+  local words file
+  eval "words=($1)"
+  file=$(type -P -- "${words[0]}") || return 0
+  if [[ -n $(node_print_why_file_cannot_execute "$file") ]]; then return 0; fi
+  node_find_keepalived_in_scripts <(echo "${words[*]}") "$file" | sed -n 's/^tests //p'
 }
 
 node_print_why_file_cannot_execute() { # FILE
@@ -129,7 +156,11 @@ node_print_why_file_cannot_execute() { # FILE
 }
 
 node_verify_required_files_are_accessible() {
-  local at
+  local at reported_later=$'\n'
+  for ((at = 0; at < ${#checks_to_try[@]}; at += 2)); do
+    if [[ ${checks_to_try[at]} != "$this_node" ]]; then continue; fi
+    reported_later+=$(node_list_lines_that_test_keepalived "${checks_to_try[at + 1]}")$'\n'
+  done
   for ((at = 0; at < ${#needed_files[@]}; at += 5)); do
     if [[ ${needed_files[at]} == "$this_node" ]]; then node_verify_user_can_run_or_read_file "${needed_files[@]:at+1:4}"; fi
   done | awk '!printed[$0]++' # Several scripts may source the same file.
@@ -159,12 +190,13 @@ node_verify_user_can_run_or_read_file() { # USER GROUP MODE FILE
   fi
 }
 
+# Skips the lines in the caller's variable reported_later, because run_check_scripts_once reports them.
 node_report_lines_that_name_keepalived() { # SCRIPT-FILE
   local verb place
   node_find_keepalived_in_scripts "$1" | while read -r verb place; do
     if [[ $verb == starts ]]; then
       echo "problem $place starts Keepalived, which would run beside Pacemaker. Remove that command."
-    else
+    elif [[ $reported_later != *$'\n'"$place"$'\n'* ]]; then
       echo "warn $place names Keepalived. After the cutover, Keepalived does not run, and stopping it moves no VIP."
     fi
   done

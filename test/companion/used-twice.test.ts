@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { assignFsidsToNfsExports } from '../../src/mapping/services/service-resources.ts';
+import { assignFsidsToNfsExports } from '../../src/mapping/model/export-fsids.ts';
 import { translateNodes } from '../memory-tree.ts';
 import { renderVrrpInstance } from '../vrrp-instance.ts';
 import { parseKp2pcmYaml } from './companion-of.ts';

@@ -143,12 +143,14 @@ describe('preflight, for a track script that the VIP depends on,', () => {
     expect(runPreflightWithTrackScript(text)).toEqual({ status, warnings: [expect.stringMatching(message)] });
   });
 
-  it('stops if the script tests whether Keepalived runs, and names the line', () => {
-    expect(runPreflightWithTrackScript('#!/bin/sh\npidof keepalived || true\n')).toEqual({
+  it('stops if the script tests whether Keepalived runs, and reports each line once', () => {
+    expect(
+      runPreflightWithTrackScript('#!/bin/sh\npidof keepalived || true\ngrep -q keepalived /etc/motd\n'),
+    ).toEqual({
       status: 1,
       warnings: [
-        expect.stringMatching(/:2 names Keepalived/),
-        expect.stringMatching(/tests whether Keepalived runs/),
+        expect.stringMatching(/:3 names Keepalived/),
+        expect.stringMatching(/tests whether Keepalived runs \(\S+\/check:2\)\. After/),
       ],
     });
   });

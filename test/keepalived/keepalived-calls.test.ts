@@ -1,5 +1,5 @@
 import { execFileSync } from 'node:child_process';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, it } from 'vitest';
@@ -60,6 +60,9 @@ const lines = {
     'kill -0 $(pidof keepalived)',
     'kill -0 $(cat /run/keepalived.pid)',
     '[[ -e /run/keepalived.pid ]]',
+    '[ -d /sys/fs/cgroup/system.slice/keepalived.service ]',
+    'grep -q . /sys/fs/cgroup/system.slice/keepalived.service/cgroup.procs',
+    'test -L /run/systemd/units/invocation:keepalived.service',
   ],
   'ask/names': [
     'pgrep -f /etc/keepalived/keepalived.conf',
@@ -154,6 +157,14 @@ it('preflight also searches the files that a script sources or calls, each once'
     `names ${directory}/lib:1`,
     `starts ${directory}/leave:2`,
   ]);
+});
+
+it('preflight reports a file once if a script sources it under several paths', () => {
+  const [main, common] = [join(directory, 'twice.sh'), join(directory, 'common')];
+  writeFileSync(common, 'systemctl stop keepalived\n');
+  symlinkSync(common, join(directory, 'link'));
+  writeFileSync(main, `. ${directory}/./common\n. ${directory}/link\n. ${common}\n`);
+  expect(searchAsPreflight(main)).toEqual([`names ${common}:1`]);
 });
 
 it.each([

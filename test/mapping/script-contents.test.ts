@@ -228,9 +228,8 @@ it.each([
   ['exportfs -ra', plannedExport, 'rw', false],
   ['exportfs -ra', `${plannedExport}/data/b 192.0.2.0/24(rw)\n`, 'rw', true],
   ['exportfs -r', undefined, 'rw', true],
-  ['exportfs -ua', undefined, 'rw', false],
-  ['exportfs -u 192.0.2.0/24:/data/a', undefined, 'rw', false],
-  ['exportfs -u 198.51.100.7:/srv/other', undefined, 'rw', true],
+  ['exportfs -ua; exportfs -a', plannedExport, 'rw', false],
+  ['exportfs -ra', '/data/a 192.0.2.0/24(rw,fsid=7)\n', 'rw', true],
   ['exportfs -o rw,async,fsid=1 192.0.2.0/24:/data/a', undefined, 'async,rw', false],
   ['exportfs -o rw,async 192.0.2.0/24:/data/a', undefined, 'rw', true],
   ['exportfs -o rw 192.0.2.0/24:/data/a', undefined, 'sync', true],
@@ -245,18 +244,115 @@ it.each([
 it.each([
   ['drbdadm primary r0', false],
   ['drbdadm primary r0 r1', true],
+  ['drbdadm primary --force r0', true],
+  ['drbdadm primary other', true],
+  ['drbdadm primary all', true],
+  ['drbdadm secondary r0', true],
   ['drbdadm primary r0; drbdadm primary r1', true],
 ])('a notify script with %s still runs if the group follows one DRBD resource: %s', (line, stays) => {
-  const yaml = `${diskService('VI_1')}instances:\n  VI_1:\n    follows: drbd-clone\n`;
+  const yaml = `${diskService('VI_1')}instances:\n  VI_1:\n    follows: drbd-r0-clone\n`;
   expect(translatePair(notify, { 'notify.sh': mountAnd(line) }, '', yaml).keepsScript).toBe(stays);
 });
 
-it('a notify script still runs if a check reads the log that it writes', () => {
-  const files = {
-    'notify.sh': mountAnd('echo $3 >>/var/log/ha.log'),
-    'check.sh': 'tail -1 /var/log/ha.log | grep -v FAULT',
+describe('a notify script that mounts the disk and starts the server of an nfs service', () => {
+  const isKept = (onMaster: string, otherwise: string, checkText?: string) => {
+    const script = `#!/bin/bash
+case $3 in
+MASTER) mount /dev/sdb1 /data; systemctl start nfs-server\n${onMaster}\n;;
+*) systemctl stop nfs-server; umount /data\n${otherwise}\n;;
+esac\n`;
+    const files = { 'notify.sh': script, 'check.sh': checkText ?? 'pidof haproxy' };
+    return translatePair(`${notify}\n${track}`, files, check(), nfsService('rw')).keepsScript;
   };
-  expect(translatePair(`${notify}\n${track}`, files, check(), diskService('VI_1')).keepsScript).toBe(true);
+
+  it.each([
+    'systemctl --no-block restart nfs-server',
+    'service nfs-kernel-server stop; service nfs-kernel-server start',
+    'umount /data; mount -v -t ext4 /dev/sdb1 /data',
+    'mountpoint -q /data || mount /dev/sdb1 /data',
+    'grep -qs " /data " /proc/mounts || mount /dev/sdb1 /data',
+    'mount | grep -q /dev/sdb1 || mount /dev/sdb1 /data',
+    '[ -z "$(mount | grep /data)" ] && mount /dev/sdb1 /data',
+    '[ -d /data/a ] || logger missing',
+    'if [ $? -ne 0 ]; then logger failed; fi',
+    'exportfs -o rw,fsid=01 192.0.2.0/24:/data/a',
+    'echo MASTER >> /var/log/state.log',
+  ])('is left out if it also runs this in MASTER: %s', (line) => expect(isKept(line, '')).toBe(false));
+
+  it.each([
+    'systemctl --host=root@peer start nfs-server',
+    'systemctl --host=root@peer start data.mount',
+    'systemctl enable --now nfs-server',
+    'docker start nfs',
+    'systemctl stop nfs-server',
+    'umount /data',
+    'exportfs -ua',
+    'umount /data; mountpoint -q /data && mount /dev/sdb1 /data',
+    'until grep -q UpToDate /proc/drbd; do sleep 1; done',
+    'grep -q UpToDate < /proc/drbd',
+    'read state < /run/state || exit',
+    '[ -f /etc/no-nfs ] && exit',
+    '[[ -e /data/no-nfs ]] && exit',
+    '[ "$(hostname)" = n1 ] && exit',
+    '[ -n "$NO_NFS" ] && exit',
+    'case $NO_NFS in yes) exit ;; esac',
+    '(( NO_NFS )) && exit',
+    'mountpoint -q /other || exit',
+    'mount -r /dev/sdb1 /data',
+    'mount --options=ro /dev/sdb1 /data',
+    'mount -o ro -o defaults /dev/sdb1 /data',
+    'mount -t xfs /dev/sdb1 /data',
+    'exportfs -o rw,fsid=7 192.0.2.0/24:/data/a',
+    'exportfs -oasync 192.0.2.0/24:/data/a',
+  ])('still runs if it also runs this in MASTER: %s', (line) => expect(isKept(line, '')).toBe(true));
+
+  it.each(['exportfs -ua', 'exportfs -u 192.0.2.0/24:/data/a', 'exportfs -f', 'umount -lf /data'])(
+    'is left out if it also runs this in the other states: %s',
+    (line) => expect(isKept('', line)).toBe(false),
+  );
+
+  it.each([
+    'mount /dev/sdb1 /data',
+    'systemctl start nfs-server',
+    '[ $3 = FAULT ] && systemctl restart nfs-server',
+    'exportfs -o rw 192.0.2.0/24:/data/a',
+    'exportfs -u 198.51.100.7:/srv/other',
+    'systemctl --host=root@peer stop nfs-server',
+    'killall nfsd',
+    'umount -R /data',
+  ])('still runs if it also runs this in the other states: %s', (line) =>
+    expect(isKept('', line)).toBe(true),
+  );
+
+  it.each([
+    'tail -1 /var/log/state.log | grep -v FAULT',
+    'cd /var/log; tail -1 state.log | grep -q MASTER',
+    'python3 -c "exit(len(open(\'/var/log/state.log\').read()))"',
+    'awk \'BEGIN { getline < "/var/log/state.log" }\'',
+    'grep -q MASTER /var/log/*.log',
+    'grep -rq MASTER /var/log/',
+    'tail -1 "$STATE_LOG"',
+    '. /etc/not-copied',
+    '/opt/not-copied',
+  ])('still runs if it writes a log that this check may read: %s', (text) =>
+    expect(isKept('echo MASTER >> /var/log/state.log', '', text)).toBe(true),
+  );
+
+  it('still runs if it calls logger and a check reads the journal', () => {
+    expect(isKept('logger -t ha MASTER', '', 'journalctl -t ha | grep -q MASTER')).toBe(true);
+  });
+});
+
+it.each([
+  ['$(which mount) /dev/sdb1 /data', true],
+  ['MOUNT=$(command -v mount); $MOUNT /dev/sdb1 /data', true],
+  ['#!/usr/bin/python3\nos.system("mount /dev/sdb1 /data")', true],
+  ['#!/usr/bin/python3\nsubprocess.run(["/bin/mount", device, "/data"])', true],
+  ['#!/usr/bin/python3\nos.system("umount /data")\nprint("cannot mount /data")', false],
+  ['. /etc/not-copied\nmount -t nfs files:/data /data', false],
+])('the script %j, which is not understood, is listed as one that may mount a disk: %s', (text, mounts) => {
+  const { dataScripts = [] } = translatePair(notify, { 'notify.sh': text }).plan;
+  expect(dataScripts).toMatchObject(mounts ? [{ target: 'disk', isCertain: false }] : []);
 });
 
 it('a notify script is not replaced if its file is available for only one node', () => {

@@ -115,7 +115,7 @@ function dispatchNode(node: PipelineNode | AndOr | CompoundList, state: State, c
     case 'ArithmeticCommand': {
       const expansion = new WordExpansion(state, context);
       expansion.runArithmetic(node.expression);
-      return endWith(expansion.state, undefined);
+      return endWith(recordCommand(['test'], expansion.state, context), undefined);
     }
     case 'Coproc':
       recordDoubt(context, 'unsupported', 'it starts a coprocess');
@@ -188,8 +188,8 @@ function runCase({ word, items }: Case, state: State, context: Context): Outcome
       const expansion: WordExpansion = new WordExpansion(unmatched, context);
       const patterns = expansion.expand(pattern, 'pattern');
       const matches = expansion.matchAll(texts, patterns);
-      // A pattern may search the output of a command, as in `case $(ps) in *nginx*)`.
-      if (matches === undefined && subject.inputs.length > 0)
+      // A pattern that cannot be decided is a test. It may search the output of a command, as in `case $(ps) in *nginx*)`.
+      if (matches === undefined)
         expansion.state = recordCommand(['test', ...patterns], expansion.state, {
           ...context,
           inputs: subject.inputs,

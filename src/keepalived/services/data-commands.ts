@@ -67,11 +67,45 @@ function findPromotions({ commands, doubts, files }: ScriptRun, readScript: Read
         : []),
     ];
   });
-  // In a script that is not understood, the text of such a command is enough for a possibility.
-  const lines = doubts.length === 0 ? [] : files.flatMap(({ text }) => text.split('\n'));
-  const code = lines.filter((line) => !line.trimStart().startsWith('#')).map((line) => line.slice(0, 1024));
-  const possible = promotionPatterns.filter(([, pattern]) => code.some((line) => pattern.test(line)));
-  return [...found, ...possible.map(([target]) => ({ target, isCertain: false }))];
+  return doubts.length === 0 ? found : [...found, ...findPromotionsInText(files, commands)];
+}
+
+/**
+ * Matches a call of mount in any language: mount with something like an argument, or a search for its path as in
+ * `$(which mount)`.
+ */
+const mountInText =
+  /(?<![\w.$-])mount(?:\.\w+)?(?: {1,8}["']?(?:[-/$%{]|(?:UUID|LABEL)=)| ?["'] ?[,+])|\b(?:which|command -v|type -[pP])\W{1,3}mount\b|\b(?:zpool import|zfs mount) /;
+
+const messageLine = /^\s*(?:echo|printf?|log\w*|raise|die)\b[^;&|]*$/;
+
+/** In a script that is not understood, the text of a command that mounts or promotes is enough for a possibility. */
+function findPromotionsInText(files: ScriptRun['files'], commands: ScriptRun['commands']): Promotion[] {
+  // A mount that the reader has followed is reported with its details. It may be a network file system, for example.
+  const followedMounts = new Set(
+    commands.flatMap(({ words, at }) =>
+      /^mount\b/.test(getProgramName(words)) ? `${at?.file}:${at?.line}` : [],
+    ),
+  );
+  const lines = files
+    .flatMap(({ name, text }) =>
+      text.split('\n').map((line, index) => ({
+        place: `${name}:${index + 1}`,
+        // A list of arguments, such as ["drbdadm", "primary"], becomes one command line.
+        code: line.slice(0, 1024).replace(/["'], ?["']/g, ' '),
+      })),
+    )
+    .filter(({ code }) => !code.trimStart().startsWith('#'));
+  const targets = promotionPatterns.flatMap(([target, pattern]) =>
+    lines.some(({ code }) => pattern.test(code)) ? [target] : [],
+  );
+  if (
+    lines.some(
+      ({ place, code }) => mountInText.test(code) && !messageLine.test(code) && !followedMounts.has(place),
+    )
+  )
+    targets.push('disk');
+  return targets.map((target) => ({ target, isCertain: false }));
 }
 
 /**

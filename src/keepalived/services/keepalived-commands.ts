@@ -12,6 +12,7 @@ import {
 import {
   daemonName,
   dumpOrInterface,
+  fileOfRunningUnit,
   logFile,
   logMessage,
   mayBeKeepalivedService,
@@ -120,7 +121,7 @@ function listSearchArguments(words: Words): Words {
 function isProcessQuery(words: Words, inputs: readonly Words[]): boolean {
   const program = getProgramName(words);
   if (isMessageCommand(words) || isWrite(words) || program === 'rm') return false;
-  if (words.slice(1).some((word) => pidFile.test(word))) return true;
+  if (words.slice(1).some((word) => pidFile.test(word) || fileOfRunningUnit.test(word))) return true;
   if (/^(?:pidof|pgrep|pidwait|ps)$/.test(program)) return namesDaemon(words) || isMatchedByPattern(words);
   if (program === 'systemctl') return words.includes('show') && namesDaemon(words);
   const patterns = listSearchArguments(words);

@@ -7,6 +7,10 @@ export const daemonName =
 
 export const pidFile = /(?:^|\/)(?:keepalived[\w-]*|vrrp|keepalived\/[\w-]+)\.pid$/;
 
+/** Matches the files that systemd keeps only while the unit runs: its control group and its invocation ID. */
+export const fileOfRunningUnit =
+  /^\/(?:sys\/fs\/cgroup|run\/systemd\/units)\/\S{0,128}\bkeepalived(?:@[\w.…-]{0,64})?\.service(?:\/|$)/;
+
 export const dumpOrInterface =
   /(?:^|\/)keepalived(?:_\w+)?\.(?:data|stats|json)$|^org\.keepalived\.|^KEEPALIVED-MIB/;
 
@@ -58,7 +62,10 @@ export function mayLineReferToKeepalived(line: string): boolean {
   if (
     words.some(
       (word) =>
-        pidFile.test(word) || dumpOrInterface.test(word) || /\/(?:init\.d|s?bin)\/keepalived$/.test(word),
+        pidFile.test(word) ||
+        fileOfRunningUnit.test(word) ||
+        dumpOrInterface.test(word) ||
+        /\/(?:init\.d|s?bin)\/keepalived$/.test(word),
     )
   )
     return true;

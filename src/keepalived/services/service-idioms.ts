@@ -184,15 +184,24 @@ export interface ServiceCall {
  * might do anything else.
  */
 export function parseSingleServiceAction(argv: readonly string[]): ServiceCall | undefined {
+  const [verb, name = '', ...more] = splitOptionsAndOperands(normaliseCommand(argv).slice(1)).operands;
+  const unit = parseServiceUnitName(name);
+  if (!isPlainStartOrStop(argv) || more.length > 0 || unit === undefined) return undefined;
+  return { verb: verb === 'stop' ? 'stop' : 'start', unit };
+}
+
+/**
+ * True if a command only starts, restarts or stops systemd units of this host. Options such as `--host` or `--user`
+ * select other units with the same names.
+ */
+export function isPlainStartOrStop(argv: readonly string[]): boolean {
   const [program, ...rest] = normaliseCommand(argv);
   const { options, operands } = splitOptionsAndOperands(rest);
-  const [verb = '', name = '', ...more] = operands;
-  const isPlain = options.every((option) =>
-    /^(?:-q|--quiet|--no-block|--no-pager|--no-ask-password)$/.test(option),
+  return (
+    program === 'systemctl' &&
+    /^(?:(?:re)?start|stop)$/.test(operands[0] ?? '') &&
+    options.every((option) => /^(?:-q|--quiet|--no-block|--no-pager|--no-ask-password)$/.test(option))
   );
-  const unit = parseServiceUnitName(name);
-  if (program !== 'systemctl' || !isPlain || more.length > 0 || unit === undefined) return undefined;
-  return /^(?:re)?start$/.test(verb) ? { verb: 'start', unit } : verb === 'stop' ? { verb, unit } : undefined;
 }
 
 /**

@@ -14,8 +14,9 @@ import {
   type ReadCommandLine,
   type ScriptRun,
 } from '../scripts/script-run.ts';
-import { isLogging, listLocalCommands, listLogsThatScriptsRead } from './local-commands.ts';
+import { listLocalCommands } from './local-commands.ts';
 import { buildNotifyCommandLine } from './script-calls.ts';
+import { findWhatScriptsRead, isLogging, type ScriptReads } from './script-logs.ts';
 import {
   guessSystemdUnitOfProcess,
   knownServers,
@@ -108,12 +109,12 @@ const localRequest = /\b(?:curl|wget|nc|ncat|dev\/tcp)\b.*(?:\blocalhost\b|\b127
  */
 function listScriptAndProcessChecks(configuration: NodeConfiguration, read: ReadCommandLine) {
   const { scripts, trackProcesses } = configuration;
-  const readLogs = listLogsThatScriptsRead(configuration, read);
+  const reads = findWhatScriptsRead(configuration, read);
   return [
     ...scripts.map((script) => ({
       kind: 'script' as const,
       name: script.name,
-      asksFor: scanScriptForServiceChecks(script, read, readLogs),
+      asksFor: scanScriptForServiceChecks(script, read, reads),
       failsAfterMs: script.intervalMs * script.fall,
     })),
     ...trackProcesses.map((tracked) => ({
@@ -131,7 +132,7 @@ function listScriptAndProcessChecks(configuration: NodeConfiguration, read: Read
 function scanScriptForServiceChecks(
   { name, argv }: VrrpScript,
   read: ReadCommandLine,
-  readLogs: ReadonlySet<string>,
+  reads: ScriptReads,
 ): (unit: string) => CheckAnswer | undefined {
   const run = read(argv);
   const local = listLocalCommands(run);
@@ -166,7 +167,7 @@ function scanScriptForServiceChecks(
         isAlwaysAsked &&
         run.doubts.length === 0 &&
         run.commands.every(
-          ({ words }) => checksUnit(words) || isControlFlow(words) || isLogging(words, readLogs),
+          ({ words }) => checksUnit(words) || isControlFlow(words) || isLogging(words, reads),
         ) &&
         [true, false].every(followsTest);
       return { asks: isOnlyTest ? 'only' : 'also', isAlwaysAsked };

@@ -7,10 +7,16 @@ import {
   type ScriptRun,
   unknownText,
 } from '../scripts/script-run.ts';
-import { isLogging, listLogsThatScriptsRead } from './local-commands.ts';
 import { listNotifyCommandLines } from './script-calls.ts';
-import { listServiceNamesOfResourceAgent, parseServiceStartsAndStops } from './service-idioms.ts';
+import { findWhatScriptsRead, isLogging, type ScriptReads } from './script-logs.ts';
+import {
+  isPlainStartOrStop,
+  listServiceNamesOfResourceAgent,
+  parseServiceStartsAndStops,
+} from './service-idioms.ts';
+import { classifyStorageCondition } from './storage-conditions.ts';
 import { parseExports, parseFstab } from './storage-files.ts';
+import { mayLeaveStorageInOtherRole } from './storage-roles.ts';
 
 export const nfsServerUnits: readonly string[] = listServiceNamesOfResourceAgent('nfsserver');
 
@@ -26,12 +32,16 @@ export function readMountsAndNfsExports(
   };
   const exportsText = readText('/etc/exports');
   const exports = exportsText === undefined ? undefined : parseExports(exportsText);
-  const readLogs = listLogsThatScriptsRead(configuration, read);
+  const reads = findWhatScriptsRead(configuration, read);
   // For a generic `notify` script, the result combines the commands of all VRRP states.
   const scripts = [...configuration.instances, ...configuration.syncGroups].flatMap((owner) =>
     owner.notifyScripts.map((script) => {
-      const runs = new Set(listNotifyCommandLines(script, owner).map((argv) => read(argv)));
-      return [script, [...runs].flatMap((run) => findStorageCommands(run, readLogs, exports))] as const;
+      const commands = listNotifyCommandLines(script, owner).flatMap((argv, index) => {
+        // The first command line of a generic `notify` script is the one for MASTER.
+        const isMaster = script.event === 'master' || (script.event === 'any' && index === 0);
+        return findStorageCommands(read(argv), isMaster, reads, exports);
+      });
+      return [script, commands] as const;
     }),
   );
   return {
@@ -50,37 +60,60 @@ type ExportsFile = readonly ExportEntry[] | undefined;
  */
 function findStorageCommands(
   { commands, doubts }: ScriptRun,
-  readLogs: ReadonlySet<string>,
+  isMaster: boolean,
+  reads: ScriptReads,
   exportsFile: ExportsFile,
 ): StorageCommand[] {
-  const found = commands
-    .filter(({ words, isRemote }) => isRemote || !isLogging(words, readLogs))
-    .flatMap((command) => classifyStorageCommand(command, exportsFile));
-  return [...found, ...(doubts.length > 0 ? [other] : [])];
+  const steps = commands
+    .filter(({ words, isRemote }) => isRemote || !isLogging(words, reads))
+    .flatMap((found) =>
+      classifyStorageCommand(found, exportsFile).map((command) => ({ command, isCertain: found.isCertain })),
+    );
+  const doesMore = doubts.length > 0 || mayLeaveStorageInOtherRole(steps, isMaster);
+  return [...steps.map(({ command }) => command), ...(doesMore ? [other] : [])];
 }
 
 const other: StorageCommand = { kind: 'other' };
 
-/** Matches programs that do not change the system. */
-const readOnlyProgram = /^(?:sleep|true|false|test|\[|sync|mountpoint|findmnt|[ef]?grep|dirname|basename)$/;
+/** Matches the commands that neither change the system nor ask anything about it. `<<` is a here-document. */
+const commandWithoutEffect = /^(?:sleep|true|false|sync|dirname|basename|<<)$/;
 
 /** Matches the commands that mount a disk without mount(8). `zpool import` without an argument only lists pools. */
 const otherMountCommand =
   /^(?:zpool import |zfs mount |systemd-mount (?!--list|-u|--umount)|udisksctl mount )/;
 
 export function classifyStorageCommand(
-  { words, isRemote, isCertain }: ScriptCommand,
+  scriptCommand: ScriptCommand,
   exportsFile?: ExportsFile,
 ): StorageCommand[] {
+  const { words, isRemote, isCertain } = scriptCommand;
   if (isRemote) return [other];
-  const [, file = ''] = words;
-  const readsFile = words[0] === '<' && !file.startsWith('/dev/') && !file.includes(unknownText);
-  if (readOnlyProgram.test(getProgramName(words)) || readsFile || words[0] === '<<') return [];
+  if (commandWithoutEffect.test(getProgramName(words))) return [];
+  const condition = classifyStorageCondition(scriptCommand);
+  if (condition) return condition;
   const found = parseStorageCommand(words, exportsFile).map((command) =>
     command.kind === 'mount' ? { ...command, isCertain } : command,
   );
   // An argument that is known only at run time may name something that no resource replaces.
-  return words.some((word) => word.includes(unknownText)) ? [...found, other] : found;
+  return words.some((word) => word.includes(unknownText)) || hasUnknownOption(words)
+    ? [...found, other]
+    : found;
+}
+
+/**
+ * The options that kp2pcm compares with a resource, or that make no difference to it. Any other option, such as
+ * `mount -r` or `drbdadm primary --force`, asks for something that the resource may not do.
+ */
+const knownOptions: readonly (readonly [program: RegExp, options: RegExp])[] = [
+  [/^mount(?:\.|$)/, /^(?:-[LUlotv]|--types|--options|--verbose)$/],
+  [/^umount$/, /^(?:-[flv]+|--force|--lazy|--verbose)$/],
+  [/^exportfs$/, /^-(?:[afirsuv]+o?|o)$/],
+  [/^drbdadm$/, /^(?:-v|--verbose)$/],
+];
+
+function hasUnknownOption(words: readonly string[]): boolean {
+  const [, options] = knownOptions.find(([program]) => program.test(getProgramName(words))) ?? [];
+  return options !== undefined && words.some((word) => word.startsWith('-') && !options.test(word));
 }
 
 function parseStorageCommand(command: readonly string[], exportsFile: ExportsFile): StorageCommand[] {
@@ -91,7 +124,7 @@ function parseStorageCommand(command: readonly string[], exportsFile: ExportsFil
   if (type !== undefined) return [parseMountCommand(['-t', type, ...words])];
   const operands = words.filter((word) => !word.startsWith('-'));
   if (program === 'systemctl' && operands.some((word) => word.endsWith('.mount')))
-    return parseMountUnitCommand(operands);
+    return [...parseMountUnitCommand(operands), ...(isPlainStartOrStop(command) ? [] : [other])];
   // No service of kp2pcm.yaml replaces these ways to mount a disk.
   if (otherMountCommand.test([program, ...words].join(' '))) return [{ kind: 'mount' }, other];
   if (program === 'umount' && operands.length > 0)
@@ -99,13 +132,17 @@ function parseStorageCommand(command: readonly string[], exportsFile: ExportsFil
   if (program === 'exportfs') return parseExportfs(words, exportsFile);
   const [verb, resource] = operands;
   if (program === 'drbdadm' && resource !== undefined && /^(?:primary|secondary)$/.test(verb ?? ''))
-    return operands.slice(1).map((name) => ({ kind: 'drbd', resource: name }));
+    return operands.slice(1).map((name) => ({ kind: 'drbd', resource: name, activates: verb === 'primary' }));
   const calls = parseServiceStartsAndStops(command);
   // `systemctl start` may also name units that are no services, such as a socket or a target.
   const isComplete = program !== 'systemctl' || calls.length === operands.length - 1;
-  const isNfsServer =
-    calls.length > 0 && isComplete && calls.every(({ unit }) => nfsServerUnits.includes(unit));
-  return [isNfsServer ? { kind: 'nfs-server' } : other];
+  const [call] = calls;
+  if (!call || !isComplete || !calls.every(({ unit }) => nfsServerUnits.includes(unit))) return [other];
+  // A container, or a unit of another host, is not the server that the cluster will run.
+  return [
+    { kind: 'nfs-server', activates: call.verb === 'start' },
+    ...(isPlainStartOrStop(command) ? [] : [other]),
+  ];
 }
 
 /** Parses the operands of a systemctl command that names mount units, such as `start srv-data.mount`. */
@@ -119,22 +156,26 @@ function parseMountUnitCommand([action = '', ...units]: readonly string[]): Stor
   });
 }
 
-/** Splits arguments into operands and options that have a value. Options without a value are dropped. */
+/**
+ * Splits arguments into operands and options that have a value. The values are stored by the letter of their option,
+ * and joined with commas if the option is repeated. Options without a value are dropped.
+ */
 function splitOptionValuesAndOperands(words: readonly string[], optionsWithValue: RegExp) {
   const values = new Map<string, string>();
   const operands: string[] = [];
   for (let index = 0; index < words.length; index++) {
     const word = words[index] ?? '';
-    if (optionsWithValue.test(word)) values.set(word, words[++index] ?? '');
-    else if (!word.startsWith('-')) operands.push(word);
+    if (optionsWithValue.test(word)) {
+      const key = `-${word.startsWith('--') ? word.charAt(2) : word.slice(-1)}`;
+      values.set(key, [values.get(key), words[++index]].filter(Boolean).join(','));
+    } else if (!word.startsWith('-')) operands.push(word);
   }
   return { values, operands };
 }
 
 function parseMountCommand(words: readonly string[]): StorageCommand {
   const { values, operands } = splitOptionValuesAndOperands(words, /^(?:-[toUL]|--types|--options)$/);
-  const type = values.get('-t') ?? values.get('--types');
-  const options = values.get('-o') ?? values.get('--options');
+  const [type, options] = [values.get('-t'), values.get('-o')];
   const tags = [
     values.has('-U') && `UUID=${values.get('-U')}`,
     values.has('-L') && `LABEL=${values.get('-L')}`,
@@ -180,8 +221,14 @@ function parseExportfs(words: readonly string[], exportsFile: ExportsFile): Stor
         kind: 'export',
         exports: [],
         alsoChanged: [...named, ...(fromFile ?? [])].map((entry) => ({ ...entry, options: '' })),
+        activates: false,
       }
-    : { kind: 'export', exports: named, alsoChanged: fromFile ?? [] };
+    : {
+        kind: 'export',
+        exports: named,
+        alsoChanged: fromFile ?? [],
+        activates: named.length > 0 || hasFlag('ar') || undefined,
+      };
   // `exportfs -ua` needs no copy of the file, because the cluster stops the whole server in its place.
   const isComplete = named.length === operands.length && (fromFile !== undefined || hasFlag('u'));
   return isComplete ? [command] : [command, other];

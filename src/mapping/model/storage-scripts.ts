@@ -2,6 +2,7 @@ import type { FailoverCluster } from '../../cluster/failover-cluster.ts';
 import type { MountedFilesystem } from '../../companion/services.ts';
 import { groupByKey } from '../../group-by-key.ts';
 import type { NotifyScript, StorageCommand } from '../../keepalived/node-configuration.ts';
+import { assignFsidsToNfsExports, normaliseFsid } from './export-fsids.ts';
 import { findStorageManagedByScripts, isSamePath } from './found-storage.ts';
 import type { MovingGroup } from './moving-group.ts';
 import type { PlacedService } from './placed-service.ts';
@@ -38,9 +39,7 @@ export function findRedundantMountAndNfsScripts(
     const names = members.map(({ name }) => name.value);
     const { scripts } = findStorageManagedByScripts(group, cluster);
     const isRedundant = ({ commands }: (typeof scripts)[number]) =>
-      commands.length > 0 &&
-      // A group follows one promotable clone, and that promotes one DRBD resource.
-      new Set(commands.flatMap((one) => (one.kind === 'drbd' ? one.resource : []))).size <= 1 &&
+      commands.some(({ kind }) => kind !== 'test') &&
       commands.every((command) => isStorageCommandRedundant(command, group, members));
     // A script is left out on all nodes or on none, so that the nodes behave alike at a failover.
     return [...groupByKey(scripts, ({ owner, script }) => `${owner} ${script.event}`).values()]
@@ -66,18 +65,39 @@ function includesOptions(planned: string, scripted: string | undefined, isWritab
     );
 }
 
+/** True if the options of exportfs name no other fsid than the planned one. Clients identify an export by its fsid. */
+function keepsFsid(planned: string, options: string): boolean {
+  return [...options.matchAll(/(?:^|,)fsid=([^,]*)/g)].every(
+    ([, fsid = '']) => normaliseFsid(fsid === 'root' ? '0' : fsid) === normaliseFsid(planned),
+  );
+}
+
+/**
+ * Returns the DRBD resource that the ID of a promotable clone names, such as r0 for `drbd-r0-clone` or `ms_drbd_r0`.
+ * The administrator creates that clone, so its ID is all that kp2pcm knows about it.
+ */
+function getDrbdResourceOfClone(id: string): string {
+  return id.replace(/-(?:clone|master)$/, '').replace(/^(?:ms[-_])?(?:drbd[-_])?/, '');
+}
+
 function isStorageCommandRedundant(
   command: StorageCommand,
   group: MovingGroup,
   members: readonly PlacedService[],
 ): boolean {
   const disks = members.flatMap((member) => getFilesystemThatServiceMounts(member) ?? []);
+  const planned = members.flatMap(({ what }) => {
+    const exports = what.kind === 'nfs' ? what.nfs.exports : [];
+    const fsids = assignFsidsToNfsExports(exports);
+    return exports.map((entry, index) => ({ ...entry, fsid: fsids[index] ?? '' }));
+  });
   const isManaged = (target: string | undefined) =>
     disks.some(({ device, directory }) => target === device || isSamePath(target, directory));
   switch (command.kind) {
     case 'mount':
       return disks.some(
-        ({ device, directory, options }) =>
+        ({ device, directory, type, options }) =>
+          [undefined, 'auto', type].includes(command.type) &&
           (command.device === undefined || command.device === device) &&
           (command.directory === undefined
             ? command.device !== undefined
@@ -86,21 +106,28 @@ function isStorageCommandRedundant(
       );
     case 'unmount':
       return isManaged(command.target);
+    case 'test':
+      return (
+        isManaged(command.target) || planned.some(({ directory }) => isSamePath(command.target, directory))
+      );
     case 'nfs-server':
       return members.some(({ what }) => what.kind === 'nfs');
     case 'export': {
-      const planned = members.flatMap(({ what }) => (what.kind === 'nfs' ? what.nfs.exports : []));
       const isPlanned = ({ directory, clients, options }: (typeof command.exports)[number]) =>
         planned.some(
           (plannedExport) =>
             plannedExport.clients === clients &&
             isSamePath(plannedExport.directory, directory) &&
+            keepsFsid(plannedExport.fsid, options) &&
             includesOptions(plannedExport.options ?? '', options, false),
         );
       return planned.length > 0 && [...command.exports, ...command.alsoChanged].every(isPlanned);
     }
     case 'drbd':
-      return group.following !== undefined;
+      return (
+        group.following !== undefined &&
+        getDrbdResourceOfClone(group.following.follows.value) === command.resource
+      );
     case 'other':
       return false;
   }
