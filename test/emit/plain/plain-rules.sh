@@ -129,6 +129,7 @@ destroy_cluster_on_node() {
 run_pcs() { # ARGUMENT...
   stub_status=0
   case $* in
+    'host auth witness '*) read -r _ ;;
     'host auth '*) ;;
     'cluster setup '*) set_up_cluster ;;
     'cluster destroy') destroy_cluster_on_node ;;

@@ -51,10 +51,12 @@ export class PlainWorld extends ReactingWorld {
   /** The directory on each node that has the backup, rollback.sh and the progress of the migration. */
   readonly stateDirectory: string;
   private readonly filesAtStart: readonly string[];
+  private readonly hasQuorumDevice: boolean;
 
   /** @param texts maps each node name to the text of its keepalived.conf */
   constructor(plan: Plan, texts: Readonly<Record<string, string>>, scripts?: readonly ArtefactName[]) {
     super(plan);
+    this.hasQuorumDevice = plan.cluster.quorumDevice !== undefined;
     this.stateDirectory = getStateDirectoryPath(plan);
     for (const name of ['bin-real', 'scratch']) mkdirSync(join(this.folder, name), { recursive: true });
     for (const name of realPrograms) symlinkSync(findProgram(name), join(this.folder, 'bin-real', name));
@@ -96,7 +98,8 @@ export class PlainWorld extends ReactingWorld {
     { node = this.nodeNames[0] ?? '', typed = 'yes', words = [] as string[] } = {},
   ): StubRun {
     this.writeFile('calls', '');
-    const { status, output } = this.runScript(script, words, { STUB_NODE: node, TYPED: typed });
+    const password = this.hasQuorumDevice && script === 'migrate.sh' ? 'secret\n' : '';
+    const { status, output } = this.runScript(script, words, { STUB_NODE: node, TYPED: password + typed });
     return { status, output: this.restorePaths(output) };
   }
 
@@ -138,7 +141,7 @@ fi
 
   /** Describes which daemon is in charge, and what has gone wrong with the VIPs since the nodes were set up. */
   describeState() {
-    const listLines = (name: string) => this.readFile(name)?.match(/.+/g) ?? [];
+    const listLines = (name: string): string[] => this.readFile(name)?.match(/.+/g) ?? [];
     return {
       running: this.listSystemdUnits('on'),
       enabled: this.listSystemdUnits('boot'),

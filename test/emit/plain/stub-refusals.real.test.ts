@@ -149,11 +149,10 @@ describe('with a quorum device, the plain migrate.sh', () => {
     expect(world.listCallsOfLastRun().join()).not.toContain('no-quorum-policy');
   });
 
-  it('does not register with a device that serves another cluster of the same name', () => {
+  it('changes nothing if the device serves another cluster of the same name', () => {
     const world = copyForTest(withDevice);
     world.writeFile('qnetd-clients', 'Cluster "lb1-lb2":\n    Node ID 1:\n');
-    expectStopBeforeCutover(world, 'serves another cluster with the same name');
-    expect(world.listChanges().join()).not.toContain('witness');
+    expectRefusalWithoutChanges(world, 'serves another cluster with the same name');
   });
 
   it('warns and continues if the device allows no ssh', () => {

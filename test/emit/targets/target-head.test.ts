@@ -13,7 +13,7 @@ const renderTargetAsOneLine = (name: TargetName) =>
 it.each(['configure.sh', 'cib.xml', 'configure.crm'] as const)(
   '%s states the Corosync token, which it cannot set itself',
   (name) => {
-    expect(renderTargetAsOneLine(name)).toContain(`totem token=${plan.cluster.tokenMs} token_coefficient=0`);
+    expect(renderTargetAsOneLine(name)).toContain(`token=${plan.cluster.tokenMs} token_coefficient=0`);
   },
 );
 

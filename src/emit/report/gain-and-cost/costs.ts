@@ -97,7 +97,7 @@ function listDroppedVips(plan: Plan): Point[] {
     plan.nodes.some(({ name }) => listVipsDroppedOnNode(plan, name).length > 0),
     'drops packets to VIPs',
     'The cluster always drops the packets to VIPs with vrrp_strict or no_accept. ' +
-      'If such a VIP answers today, the migration would cut off its clients, so preflight stops.',
+      'If such a VIP answers today, the migration would cut off its clients, so migrate.sh stops.',
   );
 }
 
