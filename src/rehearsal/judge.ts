@@ -134,9 +134,6 @@ function compareDowntime(
   return [[verdict, `${comparison} MIGRATION.md announces ${formatTime(announcedMs)}.`]];
 }
 
-/** In the fast profile, the new node takes a VIP before the old one releases it. MIGRATION.md announces that overlap. */
-const announcedOverlapMs = 1000;
-
 function compareTwoOwners(
   event: ObservedEvent,
   keepalived: Observation,
@@ -148,12 +145,10 @@ function compareTwoOwners(
   // A split brain that lasts is as long as the observation, so its length says nothing. The placement shows it.
   if (endsWithTwo(keepalived) || endsWithTwo(pacemaker) || after <= before + noiseMs) return [];
   const comparison = `A VIP had two owners for ${formatTime(after)}, and for ${formatTime(before)} with Keepalived.`;
-  const limitMs = endsSplitBrain(event, plan)
-    ? plan.cluster.failoverMs
-    : profileOf(plan) === 'fast'
-      ? announcedOverlapMs
-      : 0;
-  return [[after <= addTolerance(limitMs) && limitMs > 0 ? 'announced' : 'worse', comparison]];
+  // In the fast profile, the new node takes a VIP before the old one releases it. MIGRATION.md announces that overlap
+  // without a figure. If it lasts longer than a failover, it is a split brain.
+  const mayOverlap = endsSplitBrain(event, plan) || profileOf(plan) === 'fast';
+  return [[mayOverlap && after <= addTolerance(plan.cluster.failoverMs) ? 'announced' : 'worse', comparison]];
 }
 
 const isMasterCall = ({ state }: NotifyCall): boolean => state === 'MASTER';

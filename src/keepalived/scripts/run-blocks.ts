@@ -272,7 +272,8 @@ function runFor(node: For | Select, state: State, context: Context): Outcome {
       if (!start) break;
       outcome = !word.includes(unknownWords)
         ? runRound(start, word)
-        : repeat(start, context, (head, rounds) => {
+        : // A list that is not known, such as a glob, decides like a test whether the body runs.
+          repeat(recordCommand(['test'], start, context), context, (head, rounds) => {
             const next = continueAfter(runRound(head, unknownText));
             addOutcome(rounds, endWith(joinStates(head, next), undefined));
             return next;

@@ -44,6 +44,10 @@ export function runBuiltinOrProgram(words: readonly string[], state: State, cont
 const succeed: Builtin = (_, state) => ({ ok: state });
 const onlyPrint: Builtin = (_, state) => endWith(forgetOutput(state), undefined);
 
+/** Asks whether a program exists, which is a test like any other. */
+const lookUpProgram: Builtin = (args, state, context, name) =>
+  onlyPrint(args, recordCommand(['test'], state, context), context, name);
+
 const giveUp: Builtin = (_, state, context, name) => {
   recordDoubt(context, 'unsupported', `it uses ${name} in a way that kp2pcm cannot follow`);
   return endWith(forgetOutput(state), undefined);
@@ -150,18 +154,20 @@ const unset: Builtin = (args, state, context, name) => {
   return { ok: after };
 };
 
-const changeDirectory: Builtin = (args, state, _, name) => {
+const changeDirectory: Builtin = (args, state, context, name) => {
   const [path = '', ...others] = args.filter((word) => !/^(?:--|-[LP])$/.test(word));
   const isPlain = name === 'cd' && path.startsWith('/') && others.length === 0;
-  const ok = setVariable(
-    isPlain ? state : forgetOutput(state),
-    'PWD',
-    isPlain ? createValue(path) : unknownValue,
-  );
   // The directory of the script exists.
   const exists =
     isPlain && getVariable(state, 'BASH_SOURCE').texts.every((file) => file.startsWith(`${path}/`));
-  return { ok, failed: exists ? undefined : state };
+  // Any other directory may be missing, so `cd DIRECTORY || exit` is a test.
+  const tested = exists ? state : recordCommand(['test'], state, context);
+  const ok = setVariable(
+    isPlain ? tested : forgetOutput(tested),
+    'PWD',
+    isPlain ? createValue(path) : unknownValue,
+  );
+  return { ok, failed: exists ? undefined : tested };
 };
 
 const builtins: Readonly<Record<string, Builtin>> = {
@@ -193,7 +199,7 @@ const builtins: Readonly<Record<string, Builtin>> = {
     return {};
   },
   command(args, state, context, name) {
-    if (/^-p?[vV]$/.test(args[0] ?? '')) return onlyPrint(args, state, context, name);
+    if (/^-p?[vV]$/.test(args[0] ?? '')) return lookUpProgram(args, state, context, name);
     const words = /^(?:-p|--)$/.test(args[0] ?? '') ? args.slice(1) : args;
     return words.length === 0 ? { ok: state } : runBuiltinOrProgram(words, state, enter(context));
   },
@@ -239,7 +245,7 @@ const builtins: Readonly<Record<string, Builtin>> = {
   cd: changeDirectory,
   pushd: changeDirectory,
   popd: changeDirectory,
-  type: onlyPrint,
+  type: lookUpProgram,
   umask: onlyPrint,
   ulimit: onlyPrint,
   alias: giveUp,

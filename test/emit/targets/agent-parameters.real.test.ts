@@ -2,6 +2,7 @@ import { execFileSync, spawnSync } from 'node:child_process';
 import { describe, expect, it } from 'vitest';
 import { stringify } from 'yaml';
 import type { Plan, Primitive } from '../../../src/plan/plan.ts';
+import { unwrapAgent } from '../../../src/plan/wrapped-agents.ts';
 import type { AgentName } from '../../../templates/agents/index.ts';
 import { getAgentPath } from '../../agents/agent-sandbox.ts';
 import { parseKp2pcmYaml } from '../../companion/companion-of.ts';
@@ -123,7 +124,8 @@ describe.skipIf(!requireTool('crm_resource'))('the metadata of a resource agent'
       if (!metadata) throw new Error(`ocf:heartbeat:${name} is not installed`);
       const advertised = findElementsByName(metadata, 'action').map(({ attributes }) => attributes);
       const found = planWithAllKinds.resources.find(
-        (resource) => resource.kind === 'primitive' && resource.agent === `ocf:heartbeat:${name}`,
+        (resource) =>
+          resource.kind === 'primitive' && unwrapAgent(resource.agent) === `ocf:heartbeat:${name}`,
       ) as Primitive;
       for (const { name: action, options } of found.operations) {
         const depth = options['OCF_CHECK_LEVEL'] ?? '0';

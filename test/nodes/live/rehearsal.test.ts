@@ -29,7 +29,9 @@ describe.skipIf(!canRunClusterTests())('the built command kp2pcm rehearse', () =
       kp2pcm('rehearse', '--quick', '--agents', 'fast', '--results', results, ...listFiles()),
     );
     expect(status, `${stderr}${stdout}`).toBe(0);
-    expect(stdout).toMatch(/Keepalived +lb1 → lb2, lb2 .*\n +Pacemaker +lb1 → lb2, lb2 +none .*lb2 MASTER/);
+    expect(stdout).toMatch(
+      /Keepalived +lb1 → lb2, lb2 .*\n +Pacemaker +lb1 → lb2, lb2 +none .*lb2 VI_1 MASTER/,
+    );
     const { events }: Rehearsal = JSON.parse(readFileSync(join(results, 'rehearsal.json'), 'utf8'));
     expect(events.map(({ title, pacemaker }) => [title, pacemaker?.downtimeMs])).toEqual([
       ['migrate.sh', 0],
