@@ -53,6 +53,8 @@ export const schedulerPauseMs = 1000;
  */
 export const memberTimes = {
   ipAddr2: { startMs: 100, stopMs: 100 },
+  /** Each further IPaddr2 resource competes for the processor with the announcements of the earlier ones. */
+  furtherIpAddr2: { startMs: 150, stopMs: 130 },
   kp2pcmAgent: { startMs: 100, stopMs: 100 },
   /** An IPv6 VIP with the option `-nodad`. */
   withDuplicateDetection: { startMs: 2000, stopMs: 100 },

@@ -34,11 +34,31 @@ describe('the estimated downtime of each event', () => {
     ['failback', 0, 170],
     ['lostLink', 3500, 3930],
     ['death', 3300, 3820],
-  ] as const)('is within 30 %% or 0.3 s of the measurement: %s', (event, keepalivedMs, pacemakerMs) => {
-    const estimated = estimate()[event];
-    expect(Math.abs(estimated.keepalivedMs - keepalivedMs)).toBeLessThan(Math.max(300, 0.3 * keepalivedMs));
-    expect(Math.abs(estimated.pacemakerMs - pacemakerMs)).toBeLessThan(Math.max(300, 0.3 * pacemakerMs));
-  });
+  ] as const)(
+    'is within 30 percent or 0.3 s of the measurement for the event %s',
+    (event, keepalivedMs, pacemakerMs) => {
+      const estimated = estimate()[event];
+      expect(Math.abs(estimated.keepalivedMs - keepalivedMs)).toBeLessThan(Math.max(300, 0.3 * keepalivedMs));
+      expect(Math.abs(estimated.pacemakerMs - pacemakerMs)).toBeLessThan(Math.max(300, 0.3 * pacemakerMs));
+    },
+  );
+
+  // The times are from "Ten VIPs" in docs/measured.md.
+  it.each([
+    ['stop', 2500],
+    ['failback', 2400],
+    ['failedCheck', 3200],
+    ['lostLink', 5600],
+    ['death', 5000],
+  ] as const)(
+    'is within 30 percent of the measurement with ten VIPs for the event %s',
+    (event, measuredMs) => {
+      const addresses = Array.from({ length: 10 }, (_, index) => `192.0.2.${index + 50}/24`);
+      expect(Math.abs(estimate({ addresses })[event].pacemakerMs - measuredMs)).toBeLessThan(
+        0.3 * measuredMs,
+      );
+    },
+  );
 
   it('is 0 with Keepalived if a weighted check fails, and the skew time if an unweighted check fails', () => {
     expect(estimate(withCheck(-60)).failedWeightedCheck.keepalivedMs).toBe(0);

@@ -14,7 +14,7 @@ it('with 30 single VIP resources, but not with 5, a warning says how late the la
   const [found, ...others] = getLateVipWarnings(30);
   expect(others).toEqual([]);
   expect(found?.summary).toBe(
-    'after a node failure the last of the 30 VIPs of VI_1 is up about 2.9 s after the first',
+    'after a node failure the last of the 30 VIPs of VI_1 is up about 4.4 s after the first',
   );
   expect(found?.at).toMatchObject({ file: 'lb1.conf', line: 6 });
   expect(found?.help).toMatch(/--addresses migrating/);

@@ -15,15 +15,18 @@ virtual_server 192.0.2.1 80 {\nlb_kind DR\nprotocol TCP\nsmtp_alert\nreal_server
   };
 }
 
-test.each(['192.0.2.25', '192.0.2.25 25'])('ldirectord uses the mail server %s', (server) => {
-  const { warnings, findOutcome, file } = translateMail(`smtp_server ${server}`);
-  expect(file).toContain('smtp=192.0.2.25\n');
-  expect([warnings, findOutcome('smtp_server'), findOutcome('smtp_alert')]).toEqual([
-    [],
-    'equivalent',
-    'equivalent',
-  ]);
-});
+test.each(['192.0.2.25', '192.0.2.25 25'])(
+  'ldirectord sends its alerts to the server of "smtp_server %s"',
+  (server) => {
+    const { warnings, findOutcome, file } = translateMail(`smtp_server ${server}`);
+    expect(file).toContain('smtp=192.0.2.25\n');
+    expect([warnings, findOutcome('smtp_server'), findOutcome('smtp_alert')]).toEqual([
+      [],
+      'equivalent',
+      'equivalent',
+    ]);
+  },
+);
 
 test.each([
   ['smtp_server 192.0.2.25 2525', 'smtp_server', 'to port 25'],

@@ -311,7 +311,7 @@ esac\n`;
   ])('still runs if it also runs this in MASTER: %s', (line) => expect(isKept(line, '')).toBe(true));
 
   it.each(['exportfs -ua', 'exportfs -u 192.0.2.0/24:/data/a', 'exportfs -f', 'umount -lf /data'])(
-    'is left out if it also runs this in the other states: %s',
+    'is left out if its BACKUP and FAULT branch also runs: %s',
     (line) => expect(isKept('', line)).toBe(false),
   );
 
@@ -324,7 +324,7 @@ esac\n`;
     'systemctl --host=root@peer stop nfs-server',
     'killall nfsd',
     'umount -R /data',
-  ])('still runs if it also runs this in the other states: %s', (line) =>
+  ])('still runs if its BACKUP and FAULT branch also runs: %s', (line) =>
     expect(isKept('', line)).toBe(true),
   );
 

@@ -1,3 +1,4 @@
+import { schedulerPauseMs } from '../../plan/failover-time.ts';
 import type { FailureEvent } from '../../rehearsal/events.ts';
 import type { Layout, RehearsalNode } from '../../rehearsal/layout.ts';
 import type { Observation } from '../../rehearsal/result.ts';
@@ -107,6 +108,8 @@ function waitForPacemaker(
     isDone,
     leastMs: isRepair && kind !== 'check' ? 0 : reactionMs,
     mostMs: reactionMs + detectionMs + longestOutageMs,
+    // Pacemaker may sleep between two transitions.
+    quietMs: schedulerPauseMs + 500,
   };
 }
 

@@ -30,10 +30,9 @@ export interface Patience {
   readonly leastMs: number;
   /** The observation ends after this time, even if `isDone` is false. */
   readonly mostMs: number;
+  /** The event is over only when neither a VIP has moved nor a notify script has run for this time. */
+  readonly quietMs?: number;
 }
-
-/** An event is over only when neither a VIP has moved nor a notify script has run for this time. */
-const quietMs = 1500;
 
 export const formatPlacement = ({ holders }: Snapshot): string =>
   holders.map((nodes) => nodes.join('+')).join(' ');
@@ -89,7 +88,10 @@ export class Observer {
   }
 
   /** Waits until the state is as `patience` asks and has stopped changing, or until the time is up. */
-  async waitForEnd(before: Snapshot, { isDone, leastMs, mostMs }: Patience): Promise<Snapshot> {
+  async waitForEnd(
+    before: Snapshot,
+    { isDone, leastMs, mostMs, quietMs = 700 }: Patience,
+  ): Promise<Snapshot> {
     const startMs = Date.now();
     let [last, changedMs] = [before, startMs];
     for (;;) {

@@ -169,8 +169,7 @@ async function observeScript(
   const cause = async (): Promise<void> => {
     script = await run();
   };
-  // Keep watching for one election, because a script may leave a state in which a VIP moves a little later.
-  const leastMs = listFailureEvents(layout, ['leave'])[0]?.reactionMs[0] ?? 0;
-  const pacemaker = await observer.observe(cause, { isDone: () => true, leastMs, mostMs: leastMs + 10_000 });
+  // The observation can end with the script, because each script itself waits until the new daemon has settled.
+  const pacemaker = await observer.observe(cause, { isDone: () => true, leastMs: 0, mostMs: 10_000 });
   return { ...row, pacemaker, ...(script && { script }) };
 }

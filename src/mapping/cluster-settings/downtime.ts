@@ -108,12 +108,13 @@ function copyGroupWithOtherResourceAgents(group: MovingGroup, profile: AgentProf
 
 /** Returns the estimated start and stop times of the group's virtual MAC interfaces and VIP resources. */
 function estimateStartAndStopTimes(group: MovingGroup) {
-  const { ipAddr2, kp2pcmAgent, withDuplicateDetection } = memberTimes;
-  const vips = [...groupByKey(group.addresses, ({ id }) => id).values()].map(([vip]) => {
+  const { ipAddr2, furtherIpAddr2, kp2pcmAgent, withDuplicateDetection } = memberTimes;
+  const vips = [...groupByKey(group.addresses, ({ id }) => id).values()].map(([vip], index) => {
     if (vip.isListed) return kp2pcmAgent;
     if (usesDuplicateAddressDetection(vip)) return withDuplicateDetection;
     const { agent } = chooseResourceAgentForVip(vip.address.first, vip.byInterface, group);
-    return agent === ipAddr2Agent ? ipAddr2 : kp2pcmAgent;
+    if (agent !== ipAddr2Agent) return kp2pcmAgent;
+    return index === 0 ? ipAddr2 : furtherIpAddr2;
   });
   return [...group.vmacs.map(() => kp2pcmAgent), ...vips];
 }
