@@ -8,6 +8,11 @@ const timed = [
   'test/daemon/election/*.real.test.ts',
   'test/agents/{notify-release,watched-network}.real.test.ts',
 ];
+/** These tests try one rule on all fixtures or on many random inputs. */
+const sweeps = [
+  'test/{laws,tools/fuzz}/*.test.ts',
+  'test/{companion/draft,page/file-set,verify/compare,earlier-releases/accepted-warnings}.test.ts',
+];
 const live = 'test/nodes/live/*.test.ts';
 /** These run with every change: a pair in the default profile, one with the plain scripts, and a rehearsal. */
 const usualLive = 'test/nodes/live/{standard-pair,plain-pair,rehearsal}.test.ts';
@@ -51,11 +56,16 @@ export default defineConfig({
           ...common,
           name: 'logic',
           include: ['test/**/*.test.ts'],
-          exclude: [...everythingElse, real],
+          exclude: [...everythingElse, real, ...sweeps],
           globalSetup: ['test/agents/agent-folder.ts'],
           testTimeout: 300_000,
           hookTimeout: 300_000,
         },
+      },
+      {
+        // `npm run test:sweeps`: needs no more than `npm test`.
+        plugins: [createViteTemplatePlugin()],
+        test: { ...common, name: 'sweeps', include: sweeps, exclude: [real], testTimeout: 300_000 },
       },
       {
         // The first part of `npm run test:real`.

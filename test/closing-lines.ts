@@ -35,6 +35,7 @@ function describeSkippedTests(vitest: Vitest): string[] {
     const names = readdirSync(folder, { recursive: true, encoding: 'utf8' });
     const files = names.filter((name) => name.endsWith('.real.test.ts')).length;
     return [
+      'Left out: the tests that try all fixtures or many random inputs. `npm run test:sweeps` runs them.',
       `Left out: ${files} files of tests that ask real programs. \`npm run test:real\` runs them.${missingProgramsHint}`,
     ];
   }

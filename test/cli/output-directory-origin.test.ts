@@ -69,7 +69,7 @@ describe('the command line that kp2pcm.sha256 records', () => {
       `# kp2pcm ${version} ["-o","x","lb1.conf"]\n`,
       "'--output' is not allowed in that line",
     ],
-  ])('is rejected, so that --check needs the input files as arguments: %s', async (_what, line, problem) => {
+  ])('cannot be used, so that --check asks for the input files, if %s', async (_what, line, problem) => {
     write(pair);
     await kp2pcm(['-o', 'migration', ...names]);
     replaceChecksumFileHeader(line);

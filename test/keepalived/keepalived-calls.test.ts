@@ -120,7 +120,7 @@ const testCases = Object.entries(lines).flatMap(([verbs, some]) =>
   some.map((line) => [line, ...verbs.split('/')] as [string, string, string]),
 );
 
-it.each(testCases)('the script line %j is classified by its use of Keepalived as %j', (line, verbs) => {
+it.each(testCases)('the script line %j has these effects on Keepalived: [%s]', (line, verbs) => {
   const calls = findKeepalivedCalls(readScriptText(`#!/bin/bash\n${line}\n`));
   expect([...new Set(calls.map(({ call }) => call.verb))].join()).toBe(verbs);
   expect(calls.filter(({ at }) => at?.line !== 2)).toEqual([]);

@@ -39,7 +39,10 @@ interface TestResult {
 async function runTests(folder: string, { project, test, name }: Mistake): Promise<TestResult[] | undefined> {
   const results = join(folder, 'results.json');
   rmSync(results, { force: true });
-  const words = ['node_modules/vitest/vitest.mjs', 'run', '--project', project, test, '--bail=1'];
+  const projects = (project === 'real' ? ['real', 'real-timed'] : ['logic', 'sweeps']).map(
+    (one) => `--project=${one}`,
+  );
+  const words = ['node_modules/vitest/vitest.mjs', 'run', ...projects, test, '--bail=1'];
   const output = ['--reporter=json', `--outputFile=${results}`];
   // Most of a short run is the transformation of the sources. The cache is keyed by their content.
   const cache = [

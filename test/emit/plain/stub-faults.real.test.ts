@@ -49,7 +49,7 @@ describe('the plain migrate.sh', () => {
   const unmanage = 'lb1: pcs -f new.xml resource unmanage VI_1';
 
   it.each([...listCommandsToFail(migrated), [unmanage, unmanage, 1] as const])(
-    'stops with advice, and rollback.sh undoes it, after a failure of %s',
+    'stops with advice and can be rolled back if this command fails on %s',
     (_, call, turn) => {
       const world = copyForTest(pair);
       world.injectFault(call, { turn });
@@ -64,7 +64,7 @@ describe('the plain migrate.sh', () => {
     },
   );
 
-  it('stops with advice, and rollback.sh undoes it, if it gets SIGTERM between the two kills', () => {
+  it('stops with advice and can be rolled back if it gets SIGTERM between the two kills', () => {
     const world = copyForTest(pair);
     world.injectFault('lb2: pkill -KILL -x keepalived', { code: 'kill -TERM $$' });
     expect(world.run('migrate.sh')).toEqual({
