@@ -46,6 +46,9 @@ const configurationBuilders: Readonly<Record<string, (count: number) => string>>
   'instances with scripts of their own': (count) =>
     generateRepeatedText(count, (index) => `vrrp_script c${index} {\nscript "/bin/true"\n}\n`) +
     generateRepeatedText(count, (index) => buildInstanceBlock(`track_script {\nc${index}\n}\n`, index)),
+  'instances that share the check of a service': (count) =>
+    'vrrp_script c {\nscript "/usr/bin/killall -0 haproxy"\n}\n' +
+    generateRepeatedText(count, (index) => buildInstanceBlock('track_script {\nc\n}\n', index)),
   'instances of one sync group': (count) =>
     generateRepeatedText(count, (index) => buildInstanceBlock('', index)) +
     `vrrp_sync_group G {\ngroup {\n${generateRepeatedText(count, (index) => `V${index}\n`)}}\n}\n`,

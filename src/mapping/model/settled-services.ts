@@ -155,6 +155,7 @@ function matchChecksToServices(
   const placeKey = (object: (typeof matches)[number]) =>
     `${buildTrackedObjectKey(object)} ${object.group.id}`;
   const matchesByCheckAndGroup = groupByKey(matches, placeKey);
+  const matchesByGroup = groupByKey(matches, ({ group }) => group.id);
   type Reported = 'member' | 'distant' | 'counted' | 'needed-by';
   const decideCheckRole = ({ runs, isGuess, score }: (typeof matches)[number]): Reported => {
     // The tested service is a member of the resource group, so Pacemaker monitors it and the check is not needed.
@@ -171,8 +172,8 @@ function matchChecksToServices(
       matchesByCheckAndGroup.get(placeKey(object))?.every((other) => rankMatch(other) <= rankMatch(object)),
     )
     .map((object) => {
-      const matchesOfSameService = matches.filter(
-        ({ group, service }) => group === object.group && service === object.service,
+      const matchesOfSameService = (matchesByGroup.get(object.group.id) ?? []).filter(
+        ({ service }) => service === object.service,
       );
       /**
        * The score for colocating the VIPs with the tested service. A score of 20 makes the VIPs prefer nodes where the
