@@ -60,7 +60,12 @@ function judgeScript({ kind, script, pacemaker }: ObservedEvent, plan: Plan): Fi
     if (before.length === 1 && after.length !== 1)
       findings.push(['failed', `${address} ended on ${after.join(' and ') || 'no node'}.`]);
   }
-  const [call] = pacemaker?.notifyCalls ?? [];
+  // MIGRATION.md says that Keepalived notifies a standby node of its state when a rollback starts it there.
+  const isStartOfStandby = (call: NotifyCall): boolean =>
+    kind === 'rollback' &&
+    !isMasterCall(call) &&
+    !pacemaker?.vips.some(({ after }) => after.includes(call.node));
+  const call = pacemaker?.notifyCalls.find((one) => !isStartOfStandby(one));
   if (call && pacemaker?.vips.every(({ before, after }) => before.join() === after.join()))
     findings.push(['failed', `The ${call.state} script ran on ${call.node}, although no VIP moved.`]);
   return findings;

@@ -86,6 +86,14 @@ it.each([
   expect(judge('migrate', { script: { exitCode, messages: [] }, pacemaker }).verdict).toBe(verdict);
 });
 
+it.each([
+  ['passed', 'the standby node', 'b BACKUP'],
+  ['failed', 'the active node', 'a BACKUP'],
+])('a rehearsal rates rollback.sh as "%s" if it runs notify_backup on %s', (verdict, _, call) => {
+  const pacemaker = observe({ after: ['a'], calls: [call] });
+  expect(judge('rollback', { script: { exitCode: 0, messages: [] }, pacemaker }).verdict).toBe(verdict);
+});
+
 describe('the result of a failed rehearsal', () => {
   const rehearsal = {
     format: rehearsalFormat,
