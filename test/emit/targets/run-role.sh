@@ -8,6 +8,13 @@ for directory in /etc/corosync /var/lib/pacemaker/cib /var/log /run; do mount -t
 mkdir /var/log/crmsh
 cp -a /usr/lib/ocf ocf
 mount --bind ocf /usr/lib/ocf
+if [[ $shell == pcs ]]; then
+  # pcs sets stonith-watchdog-timeout only if sbd is enabled and configured, which tasks do that are left out here.
+  mkdir -p /run/systemd/system
+  mount --bind /bin/true /bin/systemctl
+  mount -t tmpfs none /etc/default
+  ln -s "$PWD/sbd" /etc/default/sbd
+fi
 # With tasks_from, Ansible looks for included task files beside the play.
 ln -s "$role/tasks/shell_$shell"/* .
 cat >play.yml <<END
