@@ -5,6 +5,7 @@ import fenceSwitch from './programs/fence_switch?raw';
 import image from './programs/image.sh?raw';
 import inside from './programs/inside.sh?raw';
 import keeper from './programs/keeper.sh?raw';
+import mountCgroups from './programs/mount-cgroups.sh?raw';
 import node from './programs/node.sh?raw';
 import probe from './programs/probe.py?raw';
 import removeCluster from './programs/remove-cluster.sh?raw';
@@ -21,6 +22,7 @@ export const harnessPrograms = {
   'image.sh': image,
   'inside.sh': inside,
   'keeper.sh': keeper,
+  'mount-cgroups.sh': mountCgroups,
   'node.sh': node,
   'probe.py': probe,
   'remove-cluster.sh': removeCluster,

@@ -13,6 +13,7 @@ export interface MissingRequirement {
 const requiredPrograms: Readonly<Record<string, readonly [debian: string, fedora: string]>> = {
   bash: ['bash', 'bash'],
   debootstrap: ['debootstrap debian-archive-keyring', 'debootstrap'],
+  findmnt: ['util-linux', 'util-linux'],
   flock: ['util-linux', 'util-linux'],
   ip: ['iproute2', 'iproute'],
   nft: ['nftables', 'nftables'],
@@ -28,7 +29,8 @@ const requiredPrograms: Readonly<Record<string, readonly [debian: string, fedora
 const kernelFeatures: readonly (readonly [feature: string, command: string, help: string])[] = [
   [
     'cgroups version 2',
-    'mount -t cgroup2 cgroup2 /mnt',
+    // Without a new cgroup namespace, this mount would reset the cgroup options of the whole machine.
+    'unshare --cgroup mount -t cgroup2 cgroup2 /mnt',
     'use Linux 5.3 or later; start a container with --privileged',
   ],
   [

@@ -1,5 +1,6 @@
 import { execFileSync } from 'node:child_process';
 import { readdirSync, readFileSync } from 'node:fs';
+import { getHarnessFilePath } from '../../../src/cli/nodes/installed-programs.ts';
 
 export const noTraces = { files: [], mounts: [], processes: [], groups: [] };
 
@@ -17,13 +18,15 @@ export function listClusterTracesOnHost(clusterName: string) {
   const filterByClusterName = (lines: readonly string[]) =>
     lines.filter((line) => line.includes(clusterName));
   // Mount cgroup v2 on /mnt in a private namespace, because the host's /sys/fs/cgroup may be a different hierarchy.
-  const groups = 'mount -t cgroup2 cgroup2 /mnt && find /mnt -type d';
+  const groups = '"$0" /mnt && find /mnt -type d';
   return {
     files: filterByClusterName([...readdirSync('/run'), ...readdirSync('/tmp')]),
     mounts: filterByClusterName(readFileSync('/proc/self/mounts', 'utf8').split('\n')),
     processes: filterByClusterName(readdirSync('/proc').map(readProcessCommandLine)),
     groups: filterByClusterName(
-      execFileSync('unshare', ['--mount', 'bash', '-c', groups], { encoding: 'utf8' }).split('\n'),
+      execFileSync('unshare', ['--mount', 'bash', '-c', groups, getHarnessFilePath('mount-cgroups.sh')], {
+        encoding: 'utf8',
+      }).split('\n'),
     ),
   };
 }

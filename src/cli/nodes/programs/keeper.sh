@@ -12,7 +12,7 @@ run=/run/cluster
 
 mount -t tmpfs -o mode=755 tmpfs /run
 mkdir -p "$run"/{cgroup,nodes,power,exchange,wiring} /run/netns
-mount -t cgroup2 cgroup2 "$run/cgroup"
+"$here/mount-cgroups.sh" "$run/cgroup"
 printf '%s\n' "$image" >"$run/image"
 printf '%s\n' "$cluster" >"$run/name"
 printf '%s\n' "${nodes[@]}" >"$run/names"

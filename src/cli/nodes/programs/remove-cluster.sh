@@ -6,7 +6,7 @@ set -euo pipefail
 # Mount the cgroups in a namespace of this script, because the host may have them anywhere or nowhere.
 if [[ ${1:-} != --in-own-mounts ]]; then exec unshare --mount "$0" --in-own-mounts "$@"; fi
 file=$2 name=$3
-mount -t cgroup2 cgroup2 /mnt
+"$(dirname "$0")/mount-cgroups.sh" /mnt
 for _ in {1..100}; do
   left=no
   for node in "${@:4}"; do
