@@ -2,6 +2,7 @@ import { createHash } from 'node:crypto';
 import { existsSync, mkdirSync, mkdtempSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import fenceSwitch from './programs/fence_switch?raw';
+import hostMirror from './programs/host-mirror.sh?raw';
 import image from './programs/image.sh?raw';
 import inside from './programs/inside.sh?raw';
 import keeper from './programs/keeper.sh?raw';
@@ -19,6 +20,7 @@ import watchdog from './programs/watchdog.py?raw';
 /** The programs that build and control the nodes. They are part of the bundle, so that the executable has them too. */
 export const harnessPrograms = {
   fence_switch: fenceSwitch,
+  'host-mirror.sh': hostMirror,
   'image.sh': image,
   'inside.sh': inside,
   'keeper.sh': keeper,

@@ -1,3 +1,4 @@
+import { existsSync, realpathSync } from 'node:fs';
 import { quoteText } from '../../shell/quote-text.ts';
 import { getHarnessFilePath } from './installed-programs.ts';
 import {
@@ -31,7 +32,9 @@ export class LiveCluster {
 
   /** Creates a cluster with the default image, and boots all its nodes. */
   static async boot(name: string, nodes: readonly string[]): Promise<LiveCluster> {
-    const cluster = await LiveCluster.create(name, nodes, await ensureNodeImage());
+    const image = await ensureNodeImage();
+    const forTests = existsSync(`${image}.tests`) ? realpathSync(`${image}.tests`) : image;
+    const cluster = await LiveCluster.create(name, nodes, forTests);
     try {
       await Promise.all(nodes.map((node) => cluster.powerOn(node)));
     } catch (error) {

@@ -28,20 +28,23 @@ export async function ensureNodeImage(
   onOutput?: (text: string) => void,
 ): Promise<string> {
   const image = getNodeImagePath(suite);
-  if (existsSync(image)) return image;
+  await buildImageOnce(getHarnessFilePath('image.sh'), image, suite, onOutput);
+  return image;
+}
+
+/** Runs `BUILDER IMAGE SOURCE`, unless the image exists or another process builds it. */
+export async function buildImageOnce(
+  builder: string,
+  image: string,
+  source: string,
+  onOutput?: (text: string) => void,
+): Promise<void> {
+  if (existsSync(image)) return;
   // Check again whether the image exists after getting the lock, because another process may have built it meanwhile.
-  const build = [
-    'bash',
-    '-c',
-    '[[ -e $1 ]] || exec "$0" "$@" 2>&1',
-    getHarnessFilePath('image.sh'),
-    image,
-    suite,
-  ];
+  const build = ['bash', '-c', '[[ -e $1 ]] || exec "$0" "$@" 2>&1', builder, image, source];
   const { status, stdout } = await runCommand(['flock', `${image}.lock`, ...build], '', onOutput);
   if (status !== 0)
     throw new Error(
       `The node image could not be built:\n${stdout.trimEnd().split('\n').slice(-8).join('\n')}`,
     );
-  return image;
 }

@@ -12,7 +12,7 @@ export interface MissingRequirement {
 /** The programs that the host needs, each with its package on Debian and on Fedora. */
 const requiredPrograms: Readonly<Record<string, readonly [debian: string, fedora: string]>> = {
   bash: ['bash', 'bash'],
-  debootstrap: ['debootstrap debian-archive-keyring', 'debootstrap'],
+  debootstrap: ['debootstrap debian-archive-keyring', 'debootstrap debian-keyring'],
   findmnt: ['util-linux', 'util-linux'],
   flock: ['util-linux', 'util-linux'],
   ip: ['iproute2', 'iproute'],

@@ -3,8 +3,8 @@
 // The subcommand `image` builds the root file system that all nodes share. Otherwise the first boot builds it.
 import { spawnSync } from 'node:child_process';
 import { LiveCluster } from '../../../src/cli/nodes/live-cluster.ts';
-import { ensureNodeImage } from '../../../src/cli/nodes/node-image.ts';
 import { findMissingRequirement } from '../../../src/cli/nodes/requirements.ts';
+import { ensureTestImage } from './test-image.ts';
 
 const clusterName = process.env['KP2PCM_CLUSTER'] ?? 'hand';
 
@@ -54,7 +54,7 @@ async function main([subcommand, ...words]: readonly string[]): Promise<number> 
   if (subcommand === 'up') return bootCluster(first);
   if (subcommand === 'exec' && first !== undefined) return runOnMachine(first, rest);
   if (subcommand === 'down') return shutDownCluster();
-  if (subcommand === 'image') return ensureNodeImage().then(() => 0);
+  if (subcommand === 'image') return ensureTestImage().then(() => 0);
   return printUsage();
 }
 

@@ -12,40 +12,11 @@ packages=(
   iproute2 iputils-arping bc cron kmod
   # a third vote, and fencing by watchdog
   corosync-qdevice corosync-qnetd sbd
-  # services that move with the addresses, or run on every node
-  nfs-ganesha nfs-ganesha-vfs nginx haproxy apache2 redis-server wget ldirectord
-  # what the tests ask inside the nodes
+  # what the agent ocf:kp2pcm:nginx runs
+  nginx wget
+  # what the agents, the stand-ins and the rehearsal use inside the nodes
   python3 nftables psmisc procps iputils-ping
 )
-
-# shellcheck source=/dev/null
-. /etc/os-release
-VERSION_CODENAME=${VERSION_CODENAME:-}
-
-# The first source of this release in deb822 or in one-line form: `MIRROR COMPONENTS`.
-source_of_release() {
-  local file
-  for file in /etc/apt/sources.list.d/*.sources; do
-    [[ -e $file ]] || continue
-    awk -v suite="$VERSION_CODENAME" -v RS= '
-      { uri = ""; found = 0; components = ""
-        lines = split($0, line, "\n")
-        for (i = 1; i <= lines; i++) {
-          words = split(line[i], word, /[ \t]+/)
-          if (word[1] == "URIs:") uri = word[2]
-          for (j = 2; j <= words; j++) {
-            if (word[1] == "Suites:" && word[j] == suite) found = 1
-            if (word[1] == "Components:") components = components (j > 2 ? "," : "") word[j]
-          }
-        }
-        if (found && uri != "") { print uri, components; exit } }' "$file"
-  done
-  cat /etc/apt/sources.list /etc/apt/sources.list.d/*.list 2>/dev/null | sed -E 's/\[[^]]*\] *//' |
-    awk -v suite="$VERSION_CODENAME" '
-      $1 == "deb" && $3 == suite {
-        for (i = 4; i <= NF; i++) components = components (i > 4 ? "," : "") $i
-        print $2, components; exit }'
-}
 
 root=$folder.new
 
@@ -59,18 +30,18 @@ if [[ ${KP2PCM_IMAGE_INSIDE:-} != yes ]]; then
 fi
 
 # Use the host's mirror if it has the suite. Otherwise debootstrap uses its default, unless KP2PCM_MIRROR names another.
-mirror='' components=''
-if [[ $ID == debian || $suite == "$VERSION_CODENAME" ]]; then
-  read -r mirror components <<<"$(source_of_release | sed -n 1p)"
-fi
-# debootstrap cannot use sources such as mirror+file: and cdrom:.
-if [[ $mirror != http://* && $mirror != https://* ]]; then mirror='' components=''; fi
+read -r mirror components <<<"$("$(dirname "$0")/host-mirror.sh" "$suite")"
 mirror=${KP2PCM_MIRROR:-$mirror}
 
 rm -rf --one-file-system "$root"
 mkdir -p "$root"
-debootstrap --variant=minbase --components="${components:-main}" \
-  --include=systemd,systemd-sysv,dbus,libpam-systemd,passwd "$suite" "$root" ${mirror:+"$mirror"}
+# Without --force-check-gpg, debootstrap would install unverified packages if the host lacks the keyring of the suite.
+debootstrap --force-check-gpg --variant=minbase --components="${components:-main}" \
+  --include=systemd,systemd-sysv,dbus,libpam-systemd,passwd "$suite" "$root" ${mirror:+"$mirror"} || {
+  echo 'debootstrap has failed. It needs a mirror, which KP2PCM_MIRROR selects, and the keyring of Debian.' >&2
+  echo 'The keyring is in the package debian-archive-keyring (Debian, Ubuntu) or debian-keyring (Fedora, RHEL).' >&2
+  exit 1
+}
 
 printf '#!/bin/sh\nexit 101\n' >"$root/usr/sbin/policy-rc.d"
 chmod +x "$root/usr/sbin/policy-rc.d"
@@ -87,8 +58,7 @@ rm -f "$root/usr/sbin/policy-rc.d" "$root/etc/resolv.conf" "$root/etc/apt/apt.co
 # What has nothing to do in a node without disks, consoles and seats.
 chroot "$root" systemctl mask getty.target console-getty.service systemd-udevd.service systemd-logind.service \
   apt-daily.timer apt-daily-upgrade.timer dpkg-db-backup.timer e2scrub_all.timer fstrim.timer >/dev/null
-chroot "$root" systemctl disable keepalived.service nfs-ganesha.service nginx.service haproxy.service apache2.service \
-  redis-server.service ldirectord.service rpcbind.service rpcbind.socket \
+chroot "$root" systemctl disable keepalived.service nginx.service \
   corosync-qdevice.service corosync-qnetd.service sbd.service >/dev/null 2>&1
 : >"$root/etc/machine-id"
 
