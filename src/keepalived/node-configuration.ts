@@ -7,7 +7,7 @@ import type { VrrpInstance } from './instances/vrrp-instance.ts';
 import type { LvsConfiguration } from './lvs/lvs-configuration.ts';
 import type { RealServer } from './lvs/virtual-server.ts';
 import type { StaticEntries } from './routing/static-entries.ts';
-import type { Doubt } from './scripts/script-run.ts';
+import type { Doubt, Obstacle } from './scripts/script-run.ts';
 import type { BfdInstance, TrackedFile, TrackedProcess } from './tracking/tracked-objects.ts';
 import type { VrrpScript } from './tracking/vrrp-script.ts';
 import type { BoundDirective } from './words/bound-directive.ts';
@@ -144,6 +144,8 @@ export interface StoppedCheck {
    * - `perhaps`: unknown, because the check only mentions the service or connects to the local host.
    */
   readonly asks: ServiceCheckCoverage;
+  /** For `also`, what the check does besides testing the service. */
+  readonly obstacle?: Obstacle | undefined;
   /** False if the check can succeed without testing the service, for example while the node is not MASTER. */
   readonly isAlwaysAsked: boolean;
   /** How many milliseconds Keepalived needs to mark the check as failed after the checked service has stopped. */
@@ -158,6 +160,8 @@ export interface ScriptService {
   readonly script: string;
   readonly file: string;
   readonly unit: string;
+  /** What the script does besides testing the unit. It is absent if the script has no test that kp2pcm recognises. */
+  readonly obstacle?: Obstacle | undefined;
 }
 
 /**
@@ -174,7 +178,12 @@ export interface NodeStorage {
  * A command in a notify script, classified by what it does with mounts, NFS or DRBD. The kind is `other` if kp2pcm does
  * not recognise the command, or if it has no copy of the script file.
  */
-export type StorageCommand =
+export type StorageCommand = StorageAction & {
+  /** The position of the command, if it is in a script file. */
+  readonly at?: Span | undefined;
+};
+
+type StorageAction =
   | ({ readonly kind: 'mount'; readonly isCertain?: boolean } & Partial<MountEntry>)
   | { readonly kind: 'unmount'; readonly target: string }
   | {
@@ -190,7 +199,7 @@ export type StorageCommand =
   | { readonly kind: 'nfs-server'; readonly activates: boolean }
   /** A condition that asks whether a path exists or is mounted. */
   | { readonly kind: 'test'; readonly target: string }
-  | { readonly kind: 'other' };
+  | ({ readonly kind: 'other' } & Partial<Obstacle>);
 
 /** The arguments of mount(8), or a line of /etc/fstab. */
 export interface MountEntry {

@@ -6,6 +6,7 @@ import type {
   Word,
   WordPart,
 } from 'unbash';
+import { isListedEnvironmentVariable, isListedWordPart } from './listed-syntax.ts';
 import { unknownText } from './script-run.ts';
 import {
   assignVariable,
@@ -13,6 +14,7 @@ import {
   enter,
   listCommandsSince,
   recordDoubt,
+  recordUnlistedSyntax,
   settings,
   spendSteps,
 } from './shell-context.ts';
@@ -29,6 +31,7 @@ import {
   combineAlternatives,
   createValue,
   escapePattern,
+  failureStatus,
   isKnown,
   limitTexts,
   matchesPattern,
@@ -53,7 +56,7 @@ type Texts = readonly string[];
 const changingVariable =
   /^(?:_|S?RANDOM|SECONDS|LINENO|REPLY|MAPFILE|OPTARG|OPTIND|OLDPWD|PIPESTATUS|FUNCNAME|EPOCH\w+|BASH(?!_SOURCE)\w*)$/;
 
-const toLiteral = (text: string): string => text.replace(/[\uE000\uE001]/g, unknownText);
+const toLiteral = (text: string): string => text.replace(/[\uE000-\uE002]/g, unknownText);
 
 /** Expands the words of one command. Substitutions run commands and may assign, so `state` changes along the way. */
 export class WordExpansion {
@@ -155,6 +158,8 @@ export class WordExpansion {
   }
 
   private expandPart(part: WordPart, mode: Mode, isQuoted: boolean): Texts {
+    if (!isListedWordPart(part))
+      recordUnlistedSyntax(this.context, 'it has an expansion that may hide a condition');
     switch (part.type) {
       case 'Literal':
         if (mode === 'pattern' && !isQuoted) return [toLiteral(part.text.replaceAll('\\\n', ''))];
@@ -218,6 +223,7 @@ export class WordExpansion {
     const isSimple = others.length === 0 && isKnown(separators);
     return texts.map((text) => {
       if (!isSimple) return unknownWords;
+      if (text === failureStatus && !/\d/.test(separators)) return text;
       return (
         text.replace(/[^\w]/g, (sign) => {
           if (separators.includes(sign)) return /[ \t\n]/.test(sign) ? wordBreak : unknownWords;
@@ -243,15 +249,18 @@ export class WordExpansion {
   private readVariable(name: string): Texts {
     const { args, succeeded } = this.state;
     const knownCount = countKnownPositions(args);
-    if (name === '?') return [succeeded ? '0' : unknownText];
+    if (name === '?')
+      return succeeded === undefined ? ['0', failureStatus] : [succeeded ? '0' : failureStatus];
     if (name === '#') return [knownCount === args.length ? `${args.length}` : unknownText];
     if (/^[1-9]\d*$/.test(name))
       return [
         Number(name) > knownCount && knownCount < args.length ? unknownText : (args[Number(name) - 1] ?? ''),
       ];
-    const { texts, inputs } = changingVariable.test(name) ? unknownValue : getVariable(this.state, name);
-    this.inputs = mergeInputs(this.inputs, inputs);
-    return texts;
+    const value = changingVariable.test(name) ? unknownValue : getVariable(this.state, name);
+    if (value === unknownValue && !isListedEnvironmentVariable(name))
+      recordUnlistedSyntax(this.context, 'it reads a variable that it has not set');
+    this.inputs = mergeInputs(this.inputs, value.inputs);
+    return value.texts;
   }
 
   /** Expands `$NAME`, `$@` or an array. `index` is the text between the brackets. */

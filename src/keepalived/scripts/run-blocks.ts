@@ -13,6 +13,7 @@ import type {
   While,
 } from 'unbash';
 import { WordExpansion } from './expand-words.ts';
+import { isListedNode } from './listed-syntax.ts';
 import { runSimpleCommand, runWithRedirections } from './run-commands.ts';
 import { unknownText } from './script-run.ts';
 import {
@@ -22,6 +23,7 @@ import {
   listCommandsSince,
   recordCommand,
   recordDoubt,
+  recordUnlistedSyntax,
   settings,
   spendSteps,
 } from './shell-context.ts';
@@ -48,6 +50,8 @@ export function runList({ commands }: ParsedScript | CompoundList, start: State,
   for (const { command, background } of commands) {
     if (!state) break;
     const run = (own: State, inner: Context) => runNode(command, own, inner);
+    if (background)
+      recordUnlistedSyntax({ ...context, at: context.locate(command.pos) }, 'it starts a background job');
     outcome = background
       ? { ok: continueAfter(runSubshell(state, context, run)) ?? state }
       : run(state, context);
@@ -58,6 +62,7 @@ export function runList({ commands }: ParsedScript | CompoundList, start: State,
 
 function runNode(node: PipelineNode | AndOr | CompoundList, state: State, outer: Context): Outcome {
   const context = enter(outer, { at: outer.locate(node.pos) });
+  if (!isListedNode(node.type)) recordUnlistedSyntax(context, 'it has a loop or a calculation');
   const outcome = dispatchNode(node, state, context);
   // With `set -e`, a failure may end the shell. The exceptions to that rule differ between shells, so the commands
   // after the failure still may run.
@@ -115,7 +120,7 @@ function dispatchNode(node: PipelineNode | AndOr | CompoundList, state: State, c
     case 'ArithmeticCommand': {
       const expansion = new WordExpansion(state, context);
       expansion.runArithmetic(node.expression);
-      return endWith(recordCommand(['test'], expansion.state, context), undefined);
+      return endWith(expansion.state, undefined);
     }
     case 'Coproc':
       recordDoubt(context, 'unsupported', 'it starts a coprocess');
@@ -270,10 +275,11 @@ function runFor(node: For | Select, state: State, context: Context): Outcome {
     for (const [index, word] of list.entries()) {
       const start = index === 0 ? expansion.state : continueAfter(outcome);
       if (!start) break;
-      outcome = !word.includes(unknownWords)
+      const isOneWord = !word.includes(unknownWords);
+      if (!isOneWord) recordUnlistedSyntax(context, 'it loops over a list that is known only at run time');
+      outcome = isOneWord
         ? runRound(start, word)
-        : // A list that is not known, such as a glob, decides like a test whether the body runs.
-          repeat(recordCommand(['test'], start, context), context, (head, rounds) => {
+        : repeat(start, context, (head, rounds) => {
             const next = continueAfter(runRound(head, unknownText));
             addOutcome(rounds, endWith(joinStates(head, next), undefined));
             return next;

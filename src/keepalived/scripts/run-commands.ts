@@ -1,5 +1,6 @@
 import type { Assignment, Command, CommandNode, CompoundList, Redirection } from 'unbash';
 import { WordExpansion, wordBreak } from './expand-words.ts';
+import { isListedAssignment, isListedExport } from './listed-syntax.ts';
 import { unknownText } from './script-run.ts';
 import { runBuiltinOrProgram } from './shell-builtins.ts';
 import {
@@ -10,6 +11,7 @@ import {
   listCommandsSince,
   recordCommand,
   recordDoubt,
+  recordUnlistedSyntax,
   spendSteps,
 } from './shell-context.ts';
 import {
@@ -50,7 +52,7 @@ export function runSimpleCommand(command: Command, state: State, outer: Context,
   const before = expansion.state;
   for (const assignment of assignments) {
     assign(assignment, expansion, outer);
-    if (name) outer.recording.exported.add(assignment.name);
+    if (name) exportVariable(assignment.name, outer);
   }
   const fed = { ...outer, inputs: mergeInputs(outer.inputs, expansion.inputs) };
   const outcome = runWithRedirections(redirects, expansion.state, fed, (start, context) => {
@@ -81,11 +83,16 @@ export function runSimpleCommand(command: Command, state: State, outer: Context,
   );
 }
 
-function assign(
-  { name, value, append, index }: Assignment,
-  expansion: WordExpansion,
-  context: Context,
-): void {
+const changesEnvironment = 'it changes the environment of its commands';
+
+function exportVariable(name: string, context: Context): void {
+  if (!isListedExport(name)) recordUnlistedSyntax(context, changesEnvironment);
+  context.recording.exported.add(name);
+}
+
+function assign(assignment: Assignment, expansion: WordExpansion, context: Context): void {
+  const { name, value, append, index } = assignment;
+  if (!isListedAssignment(assignment)) recordUnlistedSyntax(context, changesEnvironment);
   if (index) expansion.expand(index, 'text');
   const lists = value.type === 'ArrayValue' ? expansion.expandToLists(value.elements) : undefined;
   const written = value.type === 'Word' ? expansion.expand(value, 'text') : [unknownText];
@@ -148,7 +155,7 @@ function declare({ name, args }: Command, state: State, context: Context): Outco
     after = setVariable(after, variable, joinValues(value, other));
     if (after.numbers.has(`${variable}[]`))
       after = setVariable(after, `${variable}[]`, other === value ? array : unknownValue);
-    if (builtin === 'export' || options.includes('x')) context.recording.exported.add(variable);
+    if (builtin === 'export' || options.includes('x')) exportVariable(variable, context);
     if (!frame && (builtin === 'readonly' || options.includes('r')))
       after = setVariable(after, `readonly ${variable}`, createValue('yes'));
   }

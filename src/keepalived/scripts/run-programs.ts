@@ -1,3 +1,4 @@
+import { areListedShellOptions, isListedWrapper } from './listed-syntax.ts';
 import { maxScriptLength } from './parse-shell.ts';
 import { getProgramName, type ScriptFile } from './script-run.ts';
 import {
@@ -7,6 +8,7 @@ import {
   type Locate,
   recordCommand,
   recordDoubt,
+  recordUnlistedSyntax,
   settings,
   spendSteps,
 } from './shell-context.ts';
@@ -34,6 +36,8 @@ export function runProgram(words: readonly string[], state: State, context: Cont
   }
   const wrapped = findWrappedCommand(words);
   if (wrapped) {
+    if (!isListedWrapper(words))
+      recordUnlistedSyntax(context, `it runs a command through ${getProgramName(words)}`);
     const start = wrapped.acts ? forgetOutput(recordCommand(words, state, context)) : state;
     const inner = enter(context, { isRemote: context.isRemote || wrapped.isRemote === true });
     const outcome =
@@ -115,6 +119,8 @@ export function print(state: State, line: string): State {
 
 type Language = NonNullable<ReturnType<typeof classifyInterpreter>>;
 
+const unusualShellOptions = 'it starts a shell with other options than -e, -u and -x';
+
 /** Runs `bash FILE`, `sh -c CODE`, `python3 FILE` and the like. */
 function runInterpreter(
   words: readonly string[],
@@ -128,6 +134,7 @@ function runInterpreter(
   const [operand, ...args] = words.slice(index);
   if (language !== 'other' && operand !== undefined && options.some((option) => /^-\w*c/.test(option))) {
     if (language !== 'shell') recordDoubt(context, 'language', 'it is not written for sh or bash');
+    if (!areListedShellOptions(options)) recordUnlistedSyntax(context, unusualShellOptions);
     // In `sh -c CODE`, the word after CODE is $0, so the arguments start one word later.
     return runInNewShell(args[0] ?? 'sh', args.slice(1), state, context, (own, shell) =>
       runCodeInString(operand, applyShellOptions(options, own), shell),
@@ -177,6 +184,7 @@ function runScriptFile(
 ): Outcome | undefined {
   if (language !== 'shell') recordDoubt(context, 'language', 'it is not written for sh or bash', file.name);
   if (language === 'other' || !canFollowFile(file, args, context)) return undefined;
+  if (!areListedShellOptions(options)) recordUnlistedSyntax(context, unusualShellOptions);
   return runInNewShell(file.path, args, state, context, (own, shell) =>
     runFileInCurrentShell(file, args, applyShellOptions(options, own), shell),
   );

@@ -2,17 +2,10 @@ import type { ParsedScript } from 'unbash';
 import { isStackOverflow, parseShell } from './parse-shell.ts';
 import { runList } from './run-blocks.ts';
 import { runProgram } from './run-programs.ts';
-import {
-  type Doubt,
-  type ReadCommandLine,
-  type ReadScript,
-  type ScriptCommand,
-  type ScriptRun,
-  unknownText,
-} from './script-run.ts';
+import type { Doubt, ReadCommandLine, ReadScript, ScriptCommand, ScriptRun } from './script-run.ts';
 import { type Context, LimitExceeded, type Recording } from './shell-context.ts';
 import { continueAfter, createStep, type Outcome, type Step } from './shell-state.ts';
-import { unknownWords } from './shell-values.ts';
+import { simplifyUnknownText } from './shell-values.ts';
 
 /**
  * Creates the reader for the check and notify scripts of one node. It follows a script as bash would, but runs nothing.
@@ -54,7 +47,7 @@ function readCommandLine(
 ): ScriptRun {
   const recording: Recording = {
     ...surroundings,
-    ...{ commands: [], doubts: [], functions: [], steps: 0 },
+    ...{ commands: [], doubts: [], unlistedSyntax: [], functions: [], steps: 0 },
     ...{ files: new Map(), trapPositions: new Map(), exported: new Set() },
   };
   const context: Context = {
@@ -83,6 +76,7 @@ function readCommandLine(
   return {
     commands: summariseCommands(recording, outcome),
     doubts: [...new Map(recording.doubts.map((doubt) => [describe(doubt), doubt])).values()],
+    unlistedSyntax: recording.unlistedSyntax,
     files: [...recording.files.values()],
     succeeds: outcome && continueAfter(outcome)?.succeeded,
   };
@@ -96,7 +90,7 @@ function summariseCommands({ commands }: Recording, outcome: Outcome | undefined
   const beforeSuccess = collectSteps(outcome?.ok?.step, ({ previous }) => previous);
   const published = new Map<readonly string[], readonly string[]>();
   const publish = (words: readonly string[]) => {
-    const shown = published.get(words) ?? words.map((word) => word.replaceAll(unknownWords, unknownText));
+    const shown = published.get(words) ?? words.map(simplifyUnknownText);
     published.set(words, shown);
     return shown;
   };
@@ -114,6 +108,7 @@ function summariseCommands({ commands }: Recording, outcome: Outcome | undefined
       isCertain: certain.has(step) || earlier?.isCertain === true,
       isNeededForSuccess: needed.has(step) || earlier?.isNeededForSuccess === true,
       leadsToFailure: end !== undefined && !beforeSuccess.has(step) && earlier?.leadsToFailure !== false,
+      passes: (earlier?.passes ?? 0) + 1,
     });
   }
   return [...distinct.values()];

@@ -22,15 +22,24 @@ export interface ScriptCommand {
   readonly isNeededForSuccess: boolean;
   /** True if the script always exits with an error once it has run this command. */
   readonly leadsToFailure: boolean;
+  /** How often the reader has passed this command, for example in several calls of a function. */
+  readonly passes: number;
 }
 
 /** The reason why a script, or a part of it, is not understood. */
 export interface Doubt {
   readonly kind: 'unreadable' | 'language' | 'syntax' | 'limit' | 'unsupported';
-  /** A clause for messages, such as "it has a syntax error". It never quotes the script, which may contain secrets. */
+  /** A clause for messages, such as "it has a syntax error". It quotes at most a path, because of secrets. */
   readonly reason: string;
   /** The file that the reason is about, if it is not the file of `at`. */
   readonly file?: string | undefined;
+  readonly at?: Span | undefined;
+}
+
+/** Something in a script that no resource covers, so that the cluster must go on running the script. */
+export interface Obstacle {
+  /** A clause for messages, such as "it starts a background job". It never quotes the script. */
+  readonly reason: string;
   readonly at?: Span | undefined;
 }
 
@@ -46,6 +55,8 @@ export interface ScriptRun {
   readonly commands: readonly ScriptCommand[];
   /** The script is understood only if this list is empty. */
   readonly doubts: readonly Doubt[];
+  /** The syntax that the script may use, and that `listed-syntax.ts` does not list. */
+  readonly unlistedSyntax: readonly Obstacle[];
   /** The files that the command line runs or sources, as far as kp2pcm has a copy. */
   readonly files: readonly ScriptFile[];
   /** The exit status: true if it is always 0, false if it never is, and undefined if both are possible. */

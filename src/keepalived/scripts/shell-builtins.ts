@@ -1,5 +1,6 @@
 import { getOwnProperty } from '../../../grammar/source/own-property.ts';
 import { countKnownPositions } from './expand-words.ts';
+import { isListedBuiltin } from './listed-syntax.ts';
 import {
   applyShellOptions,
   canFollowFile,
@@ -16,6 +17,7 @@ import {
   forgetOutput,
   recordCommand,
   recordDoubt,
+  recordUnlistedSyntax,
   settings,
 } from './shell-context.ts';
 import { runCodeInString } from './shell-process.ts';
@@ -30,7 +32,15 @@ import {
   setVariable,
 } from './shell-state.ts';
 import { evaluateTestArguments } from './shell-tests.ts';
-import { createValue, isKnown, joinValues, type Truth, unknownValue, unknownWords } from './shell-values.ts';
+import {
+  createValue,
+  failureStatus,
+  isKnown,
+  joinValues,
+  type Truth,
+  unknownValue,
+  unknownWords,
+} from './shell-values.ts';
 
 type Builtin = (args: readonly string[], state: State, context: Context, name: string) => Outcome;
 
@@ -38,15 +48,17 @@ type Builtin = (args: readonly string[], state: State, context: Context, name: s
 export function runBuiltinOrProgram(words: readonly string[], state: State, context: Context): Outcome {
   const [name = '', ...args] = words;
   const builtin = getOwnProperty(builtins, name);
-  return builtin ? builtin(args, state, context, name) : runProgram(words, state, context);
+  if (!builtin) return runProgram(words, state, context);
+  if (!isListedBuiltin(words))
+    recordUnlistedSyntax(
+      context,
+      builtin === source ? 'it sources a file' : `it uses ${name} in a way that no resource covers`,
+    );
+  return builtin(args, state, context, name);
 }
 
 const succeed: Builtin = (_, state) => ({ ok: state });
 const onlyPrint: Builtin = (_, state) => endWith(forgetOutput(state), undefined);
-
-/** Asks whether a program exists, which is a test like any other. */
-const lookUpProgram: Builtin = (args, state, context, name) =>
-  onlyPrint(args, recordCommand(['test'], state, context), context, name);
 
 const giveUp: Builtin = (_, state, context, name) => {
   recordDoubt(context, 'unsupported', `it uses ${name} in a way that kp2pcm cannot follow`);
@@ -56,6 +68,7 @@ const giveUp: Builtin = (_, state, context, name) => {
 /** Returns whether `exit` or `return` with this argument reports a success. */
 function readStatus([code]: readonly string[], state: State): Truth {
   if (code === undefined) return state.succeeded;
+  if (code === failureStatus) return false;
   return /^\d{1,9}$/.test(code) ? Number(code) % 256 === 0 : undefined;
 }
 
@@ -75,11 +88,26 @@ const test: Builtin = (args, state, context, name) => {
   return endWith(truth === undefined ? recordCommand(['test', ...args], state, context) : state, truth);
 };
 
+/**
+ * Records that the script sources a file that kp2pcm cannot identify. A relative path often means the file beside the
+ * script. That file is added to the files of the run, so that its text is searched like any text that is not understood.
+ */
+function recordUncertainSource(path: string, state: State, context: Context): void {
+  const name = /^[\w./-]{1,200}$/.test(path) ? path : undefined;
+  const isRelative = name !== undefined && !name.startsWith('/');
+  const [script = ''] = getVariable(state, 'BASH_SOURCE').texts;
+  if (isRelative)
+    findFile(script.slice(0, script.lastIndexOf('/') + 1) + name.replace(/^\.\//, ''), state, context);
+  const reason = isRelative
+    ? `it sources ${name} by a relative path, but Keepalived starts scripts in the directory /`
+    : `it sources ${name ? `${name}, which` : 'a file that'} is not among the given files`;
+  recordDoubt(context, 'unsupported', reason);
+}
+
 const source: Builtin = ([path = '', ...args], state, context) => {
   // A name without a slash is searched in PATH first.
   const file = findFile(path, state, context);
-  if (!file || !path.includes('/'))
-    recordDoubt(context, 'unsupported', 'it sources a file that is not among the given files');
+  if (!file || !path.includes('/')) recordUncertainSource(path, state, context);
   if (!file || !canFollowFile(file, args, context))
     return endWith(forgetOutput(recordCommand(['.', path, ...args], state, context)), undefined);
   const returns: Outcome = {};
@@ -154,20 +182,18 @@ const unset: Builtin = (args, state, context, name) => {
   return { ok: after };
 };
 
-const changeDirectory: Builtin = (args, state, context, name) => {
+const changeDirectory: Builtin = (args, state, _, name) => {
   const [path = '', ...others] = args.filter((word) => !/^(?:--|-[LP])$/.test(word));
   const isPlain = name === 'cd' && path.startsWith('/') && others.length === 0;
-  // The directory of the script exists.
+  // The directory of the script exists. Any other directory may be missing.
   const exists =
     isPlain && getVariable(state, 'BASH_SOURCE').texts.every((file) => file.startsWith(`${path}/`));
-  // Any other directory may be missing, so `cd DIRECTORY || exit` is a test.
-  const tested = exists ? state : recordCommand(['test'], state, context);
   const ok = setVariable(
-    isPlain ? tested : forgetOutput(tested),
+    isPlain ? state : forgetOutput(state),
     'PWD',
     isPlain ? createValue(path) : unknownValue,
   );
-  return { ok, failed: exists ? undefined : tested };
+  return { ok, failed: exists ? undefined : state };
 };
 
 const builtins: Readonly<Record<string, Builtin>> = {
@@ -199,7 +225,7 @@ const builtins: Readonly<Record<string, Builtin>> = {
     return {};
   },
   command(args, state, context, name) {
-    if (/^-p?[vV]$/.test(args[0] ?? '')) return lookUpProgram(args, state, context, name);
+    if (/^-p?[vV]$/.test(args[0] ?? '')) return onlyPrint(args, state, context, name);
     const words = /^(?:-p|--)$/.test(args[0] ?? '') ? args.slice(1) : args;
     return words.length === 0 ? { ok: state } : runBuiltinOrProgram(words, state, enter(context));
   },
@@ -245,7 +271,7 @@ const builtins: Readonly<Record<string, Builtin>> = {
   cd: changeDirectory,
   pushd: changeDirectory,
   popd: changeDirectory,
-  type: lookUpProgram,
+  type: onlyPrint,
   umask: onlyPrint,
   ulimit: onlyPrint,
   alias: giveUp,

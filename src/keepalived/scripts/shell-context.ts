@@ -1,6 +1,6 @@
 import type { Function as FunctionDefinition, ParsedScript } from 'unbash';
 import type { Span } from '../../../grammar/source/diagnostic.ts';
-import type { AssumeStatus, Doubt, ReadScript, ScriptFile } from './script-run.ts';
+import type { AssumeStatus, Doubt, Obstacle, ReadScript, ScriptFile } from './script-run.ts';
 import { createStep, getVariable, type Outcome, type State, type Step, setVariable } from './shell-state.ts';
 import { mergeInputs, unknownValue, type Value } from './shell-values.ts';
 
@@ -35,6 +35,7 @@ export interface Recording {
   readonly parse: (code: string) => ParsedScript | undefined;
   readonly commands: RecordedCommand[];
   readonly doubts: Doubt[];
+  readonly unlistedSyntax: Obstacle[];
   readonly files: Map<string, ScriptFile>;
   /** The function definitions. The variable `NAME()` holds the index of the definition of NAME. */
   readonly functions: { readonly definition: FunctionDefinition; readonly locate: Locate }[];
@@ -99,6 +100,11 @@ export function recordDoubt(
   file?: string,
 ): void {
   recording.doubts.push({ kind, reason, file, at });
+}
+
+/** Records syntax that `listed-syntax.ts` does not list. The reader still follows it. */
+export function recordUnlistedSyntax({ recording, at }: Context, reason: string): void {
+  recording.unlistedSyntax.push({ reason, at });
 }
 
 /** Records that a command runs, and returns the state after it. */

@@ -1,6 +1,13 @@
 import type { TestExpression } from 'unbash';
 import type { WordExpansion } from './expand-words.ts';
-import { combineAlternatives, isKnown, negate, type Truth, unknownWords } from './shell-values.ts';
+import {
+  combineAlternatives,
+  failureStatus,
+  isKnown,
+  negate,
+  type Truth,
+  unknownWords,
+} from './shell-values.ts';
 
 /** Evaluates the arguments of `test` or `[`. Only comparisons of known texts and numbers are decided. */
 export function evaluateTestArguments(words: readonly string[]): Truth {
@@ -40,6 +47,9 @@ function evaluateUnary(operator: string, text: string): Truth {
 }
 
 function compare(left: string, operator: string, right: string): Truth {
+  // Every status of a failure compares with 0 as 1 does.
+  if (left === failureStatus && right === '0') return compare('1', operator, right);
+  if (left === '0' && right === failureStatus) return compare(left, operator, '1');
   if (!isKnown(left + right)) return undefined;
   if (operator.endsWith('=')) return (left === right) === (operator !== '!=');
   if (![left, right].every((text) => /^(?:0|-?[1-9]\d{0,14})$/.test(text))) return undefined;
@@ -50,7 +60,7 @@ function compare(left: string, operator: string, right: string): Truth {
 
 /**
  * Evaluates the expression in `[[ ]]`, and runs the substitutions in it.
- * @param operands Collects the operands of tests such as `-e FILE`, and the patterns that are compared with output.
+ * @param operands Collects the operator of each test that cannot be decided, with its file or pattern.
  */
 export function evaluateTestExpression(
   expression: TestExpression,
@@ -66,21 +76,20 @@ export function evaluateTestExpression(
     }
     case 'TestUnary': {
       const texts = expansion.expand(expression.operand, 'text');
-      operands.push(...texts);
-      return combineAlternatives(texts.map((text) => evaluateUnary(expression.operator, text)));
+      const truth = combineAlternatives(texts.map((text) => evaluateUnary(expression.operator, text)));
+      if (truth === undefined) operands.push(expression.operator, ...texts);
+      return truth;
     }
     case 'TestBinary': {
       const { operator } = expression;
       const isPattern = /^(?:!?=|==)$/.test(operator);
       const lefts = expansion.expand(expression.left, 'text');
       const rights = expansion.expand(expression.right, isPattern ? 'pattern' : 'text');
+      const truth = isPattern
+        ? expansion.matchAll(lefts, rights)
+        : combineAlternatives(lefts.flatMap((left) => rights.map((right) => compare(left, operator, right))));
       // A comparison may search the output of a command, as in `[[ $(ps) == *nginx* ]]`.
-      if (expansion.inputs.length > 0) operands.push(...rights);
-      if (!isPattern)
-        return combineAlternatives(
-          lefts.flatMap((left) => rights.map((right) => compare(left, operator, right))),
-        );
-      const truth = expansion.matchAll(lefts, rights);
+      if (truth === undefined) operands.push(operator, ...(expansion.inputs.length > 0 ? rights : []));
       return operator === '!=' ? negate(truth) : truth;
     }
     case 'TestLogical': {

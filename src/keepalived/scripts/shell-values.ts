@@ -6,6 +6,15 @@ import { unknownText } from './script-run.ts';
  */
 export const unknownWords = '⋯';
 
+const failureMark = '\uE002';
+
+/** The value of `$?` after a failure. It is unknown, except that it is one word and not 0. */
+export const failureStatus = unknownText + failureMark;
+
+/** Replaces each kind of unknown text with `unknownText`, which is the only kind outside the shell reader. */
+export const simplifyUnknownText = (text: string): string =>
+  text.replaceAll(unknownWords, unknownText).replaceAll(failureMark, '');
+
 /** The value of a condition. It is undefined if the value is known only when the script runs. */
 export type Truth = boolean | undefined;
 
@@ -62,6 +71,7 @@ const maxComparisons = 4096;
 /** True if a text matches a shell pattern such as `BACK*` or `[Mm]aster`. */
 export function matchesPattern(text: string, pattern: string): Truth {
   if (pattern === '*') return true;
+  if (text === failureStatus && pattern === '0') return false;
   if (!isKnown(text + pattern) || (text.length + 1) * pattern.length > maxComparisons) return undefined;
   const tokens: readonly string[] = pattern.match(/\\.|\[\w+\]|./gs) ?? [];
   // Ranges and classes depend on the locale, and parentheses belong to extended patterns.

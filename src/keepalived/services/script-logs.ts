@@ -88,7 +88,13 @@ export function isLogging(words: readonly string[], reads: ScriptReads): boolean
     case 'hostname':
       return args.every((word) => /^-[fs]$/.test(word));
     case 'logger':
-      return !['journalctl', '/var/log/syslog', '/var/log/messages'].some((name) => reads.names.has(name));
+      return (
+        // Other options read a file, or send the message to another host.
+        args.every(
+          (word) =>
+            !word.startsWith('-') || /^(?:-[is]*(?:[pt].*)?|--(?:tag|priority)(?:=.*)?|--)$/s.test(word),
+        ) && !['journalctl', '/var/log/syslog', '/var/log/messages'].some((name) => reads.names.has(name))
+      );
     default:
       return isMessageCommand(words);
   }

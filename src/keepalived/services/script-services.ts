@@ -1,9 +1,12 @@
 import type { NodeConfiguration, ScriptService, VrrpScript } from '../node-configuration.ts';
 import type { ReadCommandLine } from '../scripts/script-run.ts';
+import { findObstacleInCheck } from './listed-commands.ts';
 import { listLocalCommands } from './local-commands.ts';
 import { getPathOfUserScriptRunByCommand } from './script-files.ts';
+import { findWhatScriptsRead } from './script-logs.ts';
 import {
   guessSystemdUnitOfProcess,
+  isCheckForAnyOfServices,
   knownServers,
   normaliseForWholeWordSearch,
   recogniseServiceOrPingCheck,
@@ -14,10 +17,11 @@ import {
  * report only suggest that unit. The migration uses it only after the user has confirmed it in kp2pcm.yaml.
  */
 export function guessServicesCheckedByScripts(
-  { scripts }: NodeConfiguration,
+  configuration: NodeConfiguration,
   read: ReadCommandLine,
 ): ScriptService[] {
-  return scripts.flatMap((script) => {
+  const reads = findWhatScriptsRead(configuration, read);
+  return configuration.scripts.flatMap((script) => {
     const file = getPathOfUserScriptRunByCommand(script.argv);
     if (file === undefined || recogniseServiceOrPingCheck(script)) return [];
     const checkedUnits = findSystemdUnitsCheckedByScript(script, read);
@@ -25,7 +29,10 @@ export function guessServicesCheckedByScripts(
       checkedUnits.size > 0 ? checkedUnits : guessSystemdUnitsFromScriptName(script, file);
     // Suggest a systemd unit only if the script seems to check exactly one. A script that checks several units cannot
     // be replaced by a single Pacemaker resource.
-    return unit === undefined || others.length > 0 ? [] : [{ script: script.name, file, unit }];
+    if (unit === undefined || others.length > 0) return [];
+    const testsUnit = (argv: readonly string[]) => isCheckForAnyOfServices({ argv }, [unit]);
+    const obstacle = checkedUnits.size > 0 && findObstacleInCheck(script.argv, testsUnit, read, reads);
+    return [{ script: script.name, file, unit, ...(obstacle && { obstacle }) }];
   });
 }
 
@@ -49,7 +56,6 @@ function findSystemdUnitsCheckedByScript({ argv }: VrrpScript, read: ReadCommand
 const usualUnits: ReadonlyMap<string, string> = new Map([
   ['apache', 'apache2'],
   ['nfs', 'nfs-server'],
-  ['nfsd', 'nfs-server'],
   ['nfsserver', 'nfs-server'],
   ['pgsql', 'postgresql'],
   ['ganesha', 'nfs-ganesha'],

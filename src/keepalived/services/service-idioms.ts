@@ -14,6 +14,12 @@ const unitsOfProcesses: ReadonlyMap<string, string> = new Map([
   ['redis-server', 'redis'],
   ['master', 'postfix'],
   ['rpc.nfsd', 'nfs-server'],
+  // nfsd is a kernel thread, which this unit starts.
+  ['nfsd', 'nfs-server'],
+  ['rpc.mountd', 'nfs-mountd'],
+  ['rpc.statd', 'rpc-statd'],
+  ['ganesha.nfsd', 'nfs-ganesha'],
+  ['dockerd', 'docker'],
   ['pg_isready', 'postgresql'],
   ['mysqladmin', 'mysql'],
   ['redis-cli', 'redis'],
@@ -169,6 +175,18 @@ export function isCheckUnrelatedToService(simpleCheck: SimpleCheck | undefined, 
     !simpleCheck.isGuess || [simpleCheck.unit, unit].every((name) => knownServers.includes(name));
   return (
     isSure && !listServiceAliases(simpleCheck.unit).some((name) => listServiceAliases(unit).includes(name))
+  );
+}
+
+/** True if a check only tests whether a service with one of these names is running. */
+export function isCheckForAnyOfServices(
+  check: Parameters<typeof recogniseServiceOrPingCheck>[0],
+  names: readonly string[],
+): boolean {
+  const simpleCheck = recogniseServiceOrPingCheck(check);
+  return (
+    simpleCheck?.kind === 'service' &&
+    listServiceNamesOfResourceAgent(simpleCheck.unit).some((name) => names.includes(name))
   );
 }
 

@@ -8,20 +8,21 @@ import type {
   VrrpScript,
 } from '../node-configuration.ts';
 import {
-  getProgramName,
   isMessageCommand,
   isRedirection,
   type ReadCommandLine,
   type ScriptRun,
 } from '../scripts/script-run.ts';
+import { findObstacleInCheck } from './listed-commands.ts';
 import { listLocalCommands } from './local-commands.ts';
+import { createTestForStandbySuccess } from './role-aware-checks.ts';
 import { buildNotifyCommandLine } from './script-calls.ts';
-import { findWhatScriptsRead, isLogging, type ScriptReads } from './script-logs.ts';
+import { findWhatScriptsRead, type ScriptReads } from './script-logs.ts';
 import {
   guessSystemdUnitOfProcess,
+  isCheckForAnyOfServices,
   knownServers,
   listServiceAliases,
-  listServiceNamesOfResourceAgent,
   normaliseForWholeWordSearch,
   parseServiceStartsAndStops,
   recogniseServiceOrPingCheck,
@@ -40,7 +41,7 @@ export function findChecksThatNotifyScriptsBreak(
 ): StoppedCheck[] {
   const instancesAndGroups = [...configuration.instances, ...configuration.syncGroups];
   const stops = instancesAndGroups.flatMap((owner) =>
-    findServicesStoppedByNotify(owner, read).map((stop) => ({ owner: owner.directive, stop })),
+    findServicesStoppedByNotify(owner, read).map((stop) => ({ owner, stop })),
   );
   if (stops.length === 0) return [];
   const allChecks = listScriptAndProcessChecks(configuration, read);
@@ -51,7 +52,11 @@ export function findChecksThatNotifyScriptsBreak(
       const answer = asksFor(unit);
       return answer ? [{ ...check, ...answer }] : [];
     });
-    return stopsOfUnit.flatMap((unitStop) => checksOfUnit.map((check) => ({ ...check, ...unitStop })));
+    return stopsOfUnit.flatMap(({ owner, stop }) =>
+      checksOfUnit.flatMap(({ succeedsOnStandby, ...check }) =>
+        succeedsOnStandby(owner) ? [] : { ...check, owner: owner.directive, stop },
+      ),
+    );
   });
 }
 
@@ -92,13 +97,7 @@ function findLastStartOrStopPerService(run: ScriptRun) {
   return [...lastCalls.values()];
 }
 
-/** True for a command that only controls the flow of a check script. A test of a file is a condition of its own. */
-function isControlFlow(words: readonly string[]): boolean {
-  const name = getProgramName(words);
-  return name === 'sleep' || (name === 'test' && !words.some((word) => /^-[a-mp-y]$|\//i.test(word)));
-}
-
-type CheckAnswer = Pick<StoppedCheck, 'asks' | 'isAlwaysAsked'>;
+type CheckAnswer = Pick<StoppedCheck, 'asks' | 'isAlwaysAsked' | 'obstacle'>;
 
 /** Matches a request to a server on the local host. */
 const localRequest = /\b(?:curl|wget|nc|ncat|dev\/tcp)\b.*(?:\blocalhost\b|\b127\.0\.|[[ ]::1\b)/;
@@ -115,6 +114,7 @@ function listScriptAndProcessChecks(configuration: NodeConfiguration, read: Read
       kind: 'script' as const,
       name: script.name,
       asksFor: scanScriptForServiceChecks(script, read, reads),
+      succeedsOnStandby: createTestForStandbySuccess(script, configuration, read),
       failsAfterMs: script.intervalMs * script.fall,
     })),
     ...trackProcesses.map((tracked) => ({
@@ -124,6 +124,7 @@ function listScriptAndProcessChecks(configuration: NodeConfiguration, read: Read
         isCheckForAnyOfServices(tracked, listServiceAliases(unit))
           ? { asks: 'only', isAlwaysAsked: true }
           : undefined,
+      succeedsOnStandby: () => false,
       failsAfterMs: tracked.terminateDelayMs,
     })),
   ];
@@ -159,18 +160,8 @@ function scanScriptForServiceChecks(
     if (tests.length > 0) {
       // A check may test the service only under a condition, for example while the node is MASTER.
       const isAlwaysAsked = tests.some(({ isNeededForSuccess }) => isNeededForSuccess);
-      // A service can replace a check that does nothing else, so every command must be understood. The check must not
-      // invert or ignore the result of its test either.
-      const followsTest = (status: boolean) =>
-        read(argv, (words) => (checksUnit(words) ? status : undefined)).succeeds !== !status;
-      const isOnlyTest =
-        isAlwaysAsked &&
-        run.doubts.length === 0 &&
-        run.commands.every(
-          ({ words }) => checksUnit(words) || isControlFlow(words) || isLogging(words, reads),
-        ) &&
-        [true, false].every(followsTest);
-      return { asks: isOnlyTest ? 'only' : 'also', isAlwaysAsked };
+      const obstacle = findObstacleInCheck(argv, checksUnit, read, reads);
+      return { asks: obstacle ? 'also' : 'only', isAlwaysAsked, obstacle };
     }
     // Return 'perhaps' if the check script might test the systemd unit indirectly. That is so if the script mentions
     // the unit's name, or sends a request to localhost, which the unit might answer. Simple checks such as `pidof
@@ -179,15 +170,4 @@ function scanScriptForServiceChecks(
       ? { asks: 'perhaps', isAlwaysAsked: true }
       : undefined;
   };
-}
-
-function isCheckForAnyOfServices(
-  check: Parameters<typeof recogniseServiceOrPingCheck>[0],
-  names: readonly string[],
-): boolean {
-  const simpleCheck = recogniseServiceOrPingCheck(check);
-  return (
-    simpleCheck?.kind === 'service' &&
-    listServiceNamesOfResourceAgent(simpleCheck.unit).some((name) => names.includes(name))
-  );
 }

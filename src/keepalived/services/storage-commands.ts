@@ -7,8 +7,9 @@ import {
   type ScriptRun,
   unknownText,
 } from '../scripts/script-run.ts';
+import { describeUnlistedCommand, isDispensableCommand, listObstaclesInSyntax } from './listed-commands.ts';
 import { listNotifyCommandLines } from './script-calls.ts';
-import { findWhatScriptsRead, isLogging, type ScriptReads } from './script-logs.ts';
+import { findWhatScriptsRead, type ScriptReads } from './script-logs.ts';
 import {
   isPlainStartOrStop,
   listServiceNamesOfResourceAgent,
@@ -16,7 +17,7 @@ import {
 } from './service-idioms.ts';
 import { classifyStorageCondition } from './storage-conditions.ts';
 import { parseExports, parseFstab } from './storage-files.ts';
-import { mayLeaveStorageInOtherRole } from './storage-roles.ts';
+import { findCommandsForOtherRole } from './storage-roles.ts';
 
 export const nfsServerUnits: readonly string[] = listServiceNamesOfResourceAgent('nfsserver');
 
@@ -59,24 +60,50 @@ type ExportsFile = readonly ExportEntry[] | undefined;
  * is not understood, gives the kind `other`. That work would be lost if Pacemaker resources replaced the script.
  */
 function findStorageCommands(
-  { commands, doubts }: ScriptRun,
+  run: ScriptRun,
   isMaster: boolean,
   reads: ScriptReads,
   exportsFile: ExportsFile,
 ): StorageCommand[] {
-  const steps = commands
-    .filter(({ words, isRemote }) => isRemote || !isLogging(words, reads))
+  const pauses = new Set(findShortPauses(run.commands));
+  const steps = run.commands
+    .filter((found) => !pauses.has(found) && !isDispensableCommand(found, reads))
     .flatMap((found) =>
-      classifyStorageCommand(found, exportsFile).map((command) => ({ command, isCertain: found.isCertain })),
+      classifyStorageCommand(found, exportsFile).map((command) => ({
+        command: { ...command, ...(command === other ? describeUnlistedCommand(found) : { at: found.at }) },
+        isCertain: found.isCertain,
+      })),
     );
-  const doesMore = doubts.length > 0 || mayLeaveStorageInOtherRole(steps, isMaster);
-  return [...steps.map(({ command }) => command), ...(doesMore ? [other] : [])];
+  const reason = isMaster
+    ? 'it may leave something stopped in MASTER'
+    : 'it may leave something active on a node that is not MASTER';
+  const obstacles = [
+    ...listObstaclesInSyntax(run),
+    ...findCommandsForOtherRole(steps, isMaster).map(({ at }) => ({ reason, at })),
+  ];
+  return [
+    ...steps.map(({ command }) => command),
+    ...obstacles.map((obstacle) => ({ kind: 'other' as const, ...obstacle })),
+  ];
 }
 
 const other: StorageCommand = { kind: 'other' };
 
-/** Matches the commands that neither change the system nor ask anything about it. `<<` is a here-document. */
-const commandWithoutEffect = /^(?:sleep|true|false|sync|dirname|basename|<<)$/;
+/**
+ * A short pause lets one step finish before the next, which Pacemaker ensures too. A longer one delays the failover on
+ * purpose, for example until the other node has released the disk.
+ */
+const maxPauseSeconds = 5;
+
+/** Returns the `sleep` commands of a run if they are short together, and none otherwise. */
+function findShortPauses(commands: readonly ScriptCommand[]): ScriptCommand[] {
+  const pauses = commands.filter(({ words, isRemote }) => !isRemote && getProgramName(words) === 'sleep');
+  const seconds = pauses.reduce(
+    (sum, { words, passes }) => sum + passes * Number(/^([\d.]+)s?$/.exec(words.slice(1).join(' '))?.[1]),
+    0,
+  );
+  return seconds <= maxPauseSeconds ? pauses : [];
+}
 
 /** Matches the commands that mount a disk without mount(8). `zpool import` without an argument only lists pools. */
 const otherMountCommand =
@@ -88,7 +115,6 @@ export function classifyStorageCommand(
 ): StorageCommand[] {
   const { words, isRemote, isCertain } = scriptCommand;
   if (isRemote) return [other];
-  if (commandWithoutEffect.test(getProgramName(words))) return [];
   const condition = classifyStorageCondition(scriptCommand);
   if (condition) return condition;
   const found = parseStorageCommand(words, exportsFile).map((command) =>
@@ -118,8 +144,7 @@ function hasUnknownOption(words: readonly string[]): boolean {
 
 function parseStorageCommand(command: readonly string[], exportsFile: ExportsFile): StorageCommand[] {
   const [program, words] = [getProgramName(command), command.slice(1)];
-  // Without arguments, mount only lists the mounts.
-  if (program === 'mount') return words.every((word) => word === '-l') ? [] : [parseMountCommand(words)];
+  if (program === 'mount') return [parseMountCommand(words)];
   const [, type] = /^mount\.([\w.-]+)$/.exec(program) ?? [];
   if (type !== undefined) return [parseMountCommand(['-t', type, ...words])];
   const operands = words.filter((word) => !word.startsWith('-'));

@@ -5,50 +5,50 @@ type Words = readonly string[];
 
 const mountTable = /^\/(?:proc\/(?:self\/)?mount(?:s|info)|etc\/mtab)$/;
 
+/** The conditions that ask whether one path exists or is mounted. Each pattern captures that path. */
+const questionsAboutPath: readonly RegExp[] = [
+  /^test (?:! )?-[bde] (\/[\w./@:+-]*)$/,
+  /^(?:mountpoint|findmnt)(?: -[nqr]+)? (\/[\w./@:+-]*)$/,
+];
+
+/** Matches a test of whether a command has printed something, or has counted something. */
+const testOfOutput = new RegExp(`^test (?:(?:-[nz] )?${unknownText}|${unknownText} -(?:eq|ne|gt) 0)$`);
+
 /**
- * Classifies a command that only reads or tests something, and returns undefined for any other command. Pacemaker has
- * no equivalent for a condition such as `[ -f /etc/no-nfs ]`, so only these conditions may be dropped with a script:
- * tests of the mount table, of an exit status, and of the paths that a resource manages. A test of the script's
- * arguments does not arrive here, because the reader of the script has decided it.
+ * Classifies a condition that a replaced notify script may have, and returns undefined for any other command. The
+ * script may ask whether a path exists or is mounted, and the caller requires that a resource manages this path. A test
+ * of the script's arguments or of `$?` does not arrive here, because the reader of the script follows each result.
  */
 export function classifyStorageCondition({ words, inputs }: ScriptCommand): StorageCommand[] | undefined {
-  const program = getProgramName(words);
-  if (!/^(?:test|\[|[ef]?grep|mountpoint|findmnt|<)$/.test(program)) return undefined;
-  const args = words.slice(1).filter((word) => word !== ']');
-  const isAllowed = /^(?:test|\[)$/.test(program)
-    ? isTestOfStorage(args, inputs)
-    : readsOnlyMountTable(words, inputs);
-  if (!isAllowed) return [{ kind: 'other' }];
-  const paths = args.flatMap((word) => (mountTable.test(word) ? [] : (word.match(/\/[^\s$\\|]*/g) ?? [])));
-  return paths.map((target) => ({ kind: 'test', target }));
+  if (printsMountTable(words)) return [];
+  const target = findPathInQuestion(words, inputs);
+  if (target !== undefined) return [{ kind: 'test', target }];
+  // The commands that have printed the output are classified on their own.
+  const questions = inputs.filter((input) => !printsMountTable(input));
+  const tables = inputs.filter(printsMountTable);
+  const testsAnswer =
+    testOfOutput.test(formatCondition(words)) &&
+    questions.length > 0 &&
+    questions.every((input) => findPathInQuestion(input, tables) !== undefined);
+  return testsAnswer ? [] : undefined;
 }
 
-/** Matches `[ $? -ne 0 ]`. The exit status is known only at run time. */
-const testOfExitStatus = new RegExp(`^${unknownText} (?:-eq|-ne|-gt|==?|!=) 0$`);
-
-function isTestOfStorage(args: Words, inputs: readonly Words[]): boolean {
-  if (inputs.length > 0)
-    return (
-      !args.some((word) => /^-[ao]$/.test(word)) &&
-      inputs.every((input) => readsOnlyMountTable(input, inputs))
-    );
-  const text = args.join(' ');
-  // The reader records `[[ -d PATH ]]` without its operator.
-  return testOfExitStatus.test(text) || /^(?:! )?(?:-[bde] )?\/\S*$/.test(text);
+function formatCondition(words: Words): string {
+  return [getProgramName(words), ...words.slice(1)].join(' ').replace(/^(?:test|\[) (.*) \]$/, 'test $1');
 }
 
-/** True if a command takes all of its input from the mount table, itself or through the commands in `inputs`. */
-function readsOnlyMountTable(words: Words, inputs: readonly Words[]): boolean {
-  if (words.some((word) => word.includes(unknownText))) return false;
-  const program = getProgramName(words);
-  const args = words.slice(1);
-  if (program === 'mount') return args.every((word) => word === '-l');
-  if (program === '<') return args.every((word) => mountTable.test(word));
-  if (!/^[ef]?grep$/.test(program)) return /^(?:mountpoint|findmnt)$/.test(program);
-  // An option that is not listed here stays among the operands, so that one of them is no mount table.
-  const [pattern = '-', ...files] = args.filter((word) => !/^(?:-[EFcioqsvwx]+|--quiet)$/.test(word));
-  if (pattern.startsWith('-')) return false;
-  if (files.length > 0) return files.every((file) => mountTable.test(file));
-  const sources = inputs.filter((input) => !/^[ef]?grep$/.test(getProgramName(input)));
-  return sources.length > 0 && sources.every((source) => readsOnlyMountTable(source, []));
+/** Without arguments, mount only lists the mounts. */
+function printsMountTable(words: Words): boolean {
+  return words[0] === '<' ? mountTable.test(words[1] ?? '') : /^mount(?: -l)?$/.test(formatCondition(words));
+}
+
+function findPathInQuestion(words: Words, inputs: readonly Words[]): string | undefined {
+  if (!/^[ef]?grep$/.test(getProgramName(words)))
+    return questionsAboutPath.flatMap((question) => question.exec(formatCondition(words))?.[1] ?? [])[0];
+  const [pattern = '', ...files] = words.slice(1).filter((word) => !/^(?:-[EFcqsw]+|--quiet)$/.test(word));
+  const searchesMountTable =
+    files.length > 0
+      ? files.every((file) => mountTable.test(file))
+      : inputs.length > 0 && inputs.every(printsMountTable);
+  return searchesMountTable ? /^(?:\^| |on )?(\/[\w./@:+-]*) ?$/.exec(pattern)?.[1] : undefined;
 }

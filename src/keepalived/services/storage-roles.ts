@@ -7,18 +7,19 @@ export interface StorageStep {
 }
 
 /**
- * True if a run of a notify script may leave something mounted, exported, started or promoted on a node that is not
- * MASTER, or may leave it stopped on the MASTER. Pacemaker resources would not do that. Such a command is harmless only
- * if the script is certain to reverse it later, as in a stop that is followed by a start.
+ * Returns the commands of a notify script that may leave something mounted, exported, started or promoted on a node that
+ * is not MASTER, or may leave it stopped on the MASTER. Pacemaker resources would not do that. Such a command is harmless
+ * only if the script is certain to reverse it later, as in a stop that is followed by a start.
  */
-export function mayLeaveStorageInOtherRole(steps: readonly StorageStep[], isMaster: boolean): boolean {
+export function findCommandsForOtherRole(steps: readonly StorageStep[], isMaster: boolean): StorageCommand[] {
   const restored = new Set<string>();
+  const found: StorageCommand[] = [];
   for (const { command, isCertain } of [...steps].reverse()) {
     const { activates, names } = describeChange(command);
     if (activates === isMaster && isCertain) for (const name of names) restored.add(name);
-    if (activates === !isMaster && !names.every((name) => restored.has(name))) return true;
+    if (activates === !isMaster && !names.every((name) => restored.has(name))) found.push(command);
   }
-  return false;
+  return found;
 }
 
 /** Returns the direction of a command, and a name for each thing that it changes. */

@@ -31,7 +31,8 @@ import {
   type PlacedService,
 } from './placed-service.ts';
 import { stopThatNeverBlocks } from './service-recovery.ts';
-import { findRedundantMountAndNfsScripts } from './storage-scripts.ts';
+import { listStoppedChecksOfCluster } from './stopped-checks-of-cluster.ts';
+import { judgeMountAndNfsScripts } from './storage-scripts.ts';
 import {
   type Checks,
   chooseSharedOrPerNodeRules,
@@ -512,16 +513,14 @@ export function replaceScriptsWithClusterServices(
   );
   const units = declaredServices.flatMap((service) => service.units);
   const analysedChecks = identifyServicesTestedByChecks(allChecks, input);
-  const stopped = cluster.configurations.flatMap(({ stoppedChecks = [] }) => stoppedChecks);
+  const stopped = listStoppedChecksOfCluster(cluster);
   const waitingFor = (unit: string, group: string) =>
     analysedChecks.find((check) => couldCheckPreventServiceFromStarting(check, unit, group, stopped));
   const notifyServices = idGenerator
     ? replaceNotifyScriptsWithResources(groups, new Set(units), waitingFor, idGenerator)
     : [];
   const notifyCommands = findServiceCommandsInNotifyScripts(groups, [...declaredServices, ...notifyServices]);
-  const storageScripts = findRedundantMountAndNfsScripts(cluster, groups, declaredServices).filter(
-    ({ script }) => !parseSingleServiceAction(script.argv),
-  );
+  const { storageScripts, keptStorageScripts } = judgeMountAndNfsScripts(cluster, groups, declaredServices);
   const replaced = new Set(
     [...notifyCommands.filter(({ isRedundant }) => isRedundant), ...storageScripts].map(
       ({ script }) => script,
@@ -562,6 +561,7 @@ export function replaceScriptsWithClusterServices(
       serviceChecks,
       notifyCommands,
       storageScripts,
+      keptStorageScripts,
       /** The Keepalived checks that --manage-services could not replace with a resource, each with the reason. */
       keptChecks: keptChecks.filter((check) => !replacedCheckKeys.has(buildTrackedObjectKey(check))),
       waitingFor,

@@ -2,6 +2,9 @@ import type { FailoverCluster } from '../../cluster/failover-cluster.ts';
 import type { MountedFilesystem } from '../../companion/services.ts';
 import { groupByKey } from '../../group-by-key.ts';
 import type { NotifyScript, StorageCommand } from '../../keepalived/node-configuration.ts';
+import type { Obstacle } from '../../keepalived/scripts/script-run.ts';
+import { selectFirstObstacle } from '../../keepalived/services/listed-commands.ts';
+import { parseSingleServiceAction } from '../../keepalived/services/service-idioms.ts';
 import { assignFsidsToNfsExports, normaliseFsid } from './export-fsids.ts';
 import { findStorageManagedByScripts, isSamePath } from './found-storage.ts';
 import type { MovingGroup } from './moving-group.ts';
@@ -21,16 +24,23 @@ export function getFilesystemThatServiceMounts({ what }: PlacedService): Mounted
   return what.kind === 'ganesha' ? what.ganesha.filesystem : undefined;
 }
 
+/** A notify script that manages disks or NFS, and still runs because it does more than the resources. */
+export interface KeptStorageScript extends StorageScript {
+  /** The name of the instance or sync group that has the script. */
+  readonly owner: string;
+  readonly obstacle: Obstacle;
+}
+
 /**
- * Finds the notify scripts that only mount disks or control NFS, and that are redundant because kp2pcm.yaml defines an
- * `nfs` or `filesystem` service for the same job. A script that also has any other command is not redundant.
+ * Finds the notify scripts that mount disks or control NFS while kp2pcm.yaml defines an `nfs` or `filesystem` service.
+ * Such a script is replaced only if these services cover each of its commands and conditions.
  */
-export function findRedundantMountAndNfsScripts(
+export function judgeMountAndNfsScripts(
   cluster: FailoverCluster,
   groups: readonly MovingGroup[],
   services: readonly PlacedService[],
-): StorageScript[] {
-  return groups.flatMap((group) => {
+): { storageScripts: StorageScript[]; keptStorageScripts: KeptStorageScript[] } {
+  const judged = groups.flatMap((group) => {
     const members = services.filter(
       (service) =>
         service.home === group && (service.what.kind === 'nfs' || getFilesystemThatServiceMounts(service)),
@@ -38,14 +48,50 @@ export function findRedundantMountAndNfsScripts(
     if (members.length === 0) return [];
     const names = members.map(({ name }) => name.value);
     const { scripts } = findStorageManagedByScripts(group, cluster);
-    const isRedundant = ({ commands }: (typeof scripts)[number]) =>
-      commands.some(({ kind }) => kind !== 'test') &&
-      commands.every((command) => isStorageCommandRedundant(command, group, members));
     // A script is left out on all nodes or on none, so that the nodes behave alike at a failover.
     return [...groupByKey(scripts, ({ owner, script }) => `${owner} ${script.event}`).values()]
-      .filter((copies) => copies.every(isRedundant))
-      .flatMap((copies) => copies.map(({ script }) => ({ script, group, services: names })));
+      .filter((copies) => copies.some(({ commands }) => commands.some(changesStorage)))
+      .map((copies) =>
+        copies.map(({ owner, script, commands }) => ({
+          ...{ owner, script, group, services: names },
+          obstacle: findObstacleInStorageScript(commands, group, members),
+        })),
+      );
   });
+  // A single command such as `systemctl start nfs-server` is judged together with those of other services.
+  const isJudgedHere = ({ script }: StorageScript) => !parseSingleServiceAction(script.argv);
+  return {
+    storageScripts: judged
+      .filter((copies) => copies.every(({ obstacle }) => !obstacle))
+      .flat()
+      .filter(isJudgedHere),
+    keptStorageScripts: judged
+      .flat()
+      .filter(isJudgedHere)
+      .flatMap(({ obstacle, ...script }) => (obstacle ? { ...script, obstacle } : [])),
+  };
+}
+
+const changesStorage = ({ kind }: StorageCommand): boolean => kind !== 'test' && kind !== 'other';
+
+function findObstacleInStorageScript(
+  commands: readonly StorageCommand[],
+  group: MovingGroup,
+  members: readonly PlacedService[],
+): Obstacle | undefined {
+  if (!commands.some(changesStorage))
+    return { reason: 'its file on this node is not among the given files, or manages no storage' };
+  const describe = (command: StorageCommand): string => {
+    if (command.kind === 'other' && command.reason !== undefined) return command.reason;
+    return command.kind === 'test'
+      ? 'it tests a path that no resource manages'
+      : 'it has a command that differs from the resources in kp2pcm.yaml';
+  };
+  return selectFirstObstacle(
+    commands
+      .filter((command) => !isStorageCommandRedundant(command, group, members))
+      .map((command) => ({ reason: describe(command), at: command.at })),
+  );
 }
 
 /** The mount options that have a meaning only in /etc/fstab. */

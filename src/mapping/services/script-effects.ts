@@ -9,6 +9,7 @@ import { fillInMountDetailsFromFstab, isSingleNodeFilesystem } from '../model/fo
 import { isNotifyEventSupported, type MovingGroup } from '../model/moving-group.ts';
 import { listInstancesAndSyncGroup } from '../model/notify-owners.ts';
 import type { RuleContext } from '../rule.ts';
+import { reportObstaclesInScripts } from './kept-scripts.ts';
 import { scriptFindings } from './script-findings.ts';
 
 /** Reports the scripts that are left out of the plan, those that move data, and those that are not understood. */
@@ -19,27 +20,41 @@ export function describeWhatScriptsDo(context: RuleContext): Contribution[] {
   return [
     { replacedScripts: listReplacedScripts(context) },
     ...describeScriptsThatMoveData(context),
-    { diagnostics: [...byScript.values()].map(reportDoubtfulScript) },
+    { diagnostics: [...byScript.values()].map((scripts) => reportDoubtfulScript(scripts, context)) },
+    { diagnostics: reportObstaclesInScripts(context) },
   ];
 }
 
-function reportDoubtfulScript(scripts: readonly [DoubtfulScript, ...DoubtfulScript[]]): Diagnostic {
-  const [{ what, from, doubt }] = scripts;
+function reportDoubtfulScript(
+  scripts: readonly [DoubtfulScript, ...DoubtfulScript[]],
+  { services }: RuleContext,
+): Diagnostic {
+  const [{ what, check, from, doubt }] = scripts;
+  // Only an entry under `checks` can replace a script that is not understood.
+  const isReplaced = check !== undefined && services.replacedCheckKeys.has(`script ${check}`);
+  const replacement = `The cluster does not run ${what}, because kp2pcm.yaml says that it only tests a service.`;
   const files = [...new Set(scripts.flatMap(({ doubt: { file, at } }) => file ?? at?.file ?? []))];
   const at = from.directive.span;
   if (doubt.kind === 'unreadable')
     return report(scriptFindings.scriptUnreadable, {
       summary: `cannot read ${files.join(', ')}: ${doubt.reason}`,
-      detail: `The cluster still runs ${what}, but kp2pcm cannot warn about its commands.`,
+      detail: isReplaced
+        ? `${replacement} kp2pcm cannot confirm that.`
+        : `The cluster still runs ${what}, but kp2pcm cannot warn about its commands.`,
       at,
       help: 'make the copy readable for your account, and translate again',
     });
+  const effect = isReplaced
+    ? replacement
+    : 'No service replaces the script, and warnings about its commands may be missing.';
   return report(scriptFindings.scriptNotUnderstood, {
     summary: `the script of ${what} is not understood completely`,
-    detail: `kp2pcm cannot follow ${files.join(', ')}: ${doubt.reason}. No service replaces the script, and warnings about its commands may be missing.`,
+    detail: `kp2pcm cannot follow ${files.join(', ')}: ${doubt.reason}. ${effect}`,
     at,
     notes: doubt.at && doubt.file === undefined ? [{ text: 'this is the place', at: doubt.at }] : [],
-    help: 'read the script yourself, and look for commands that need Keepalived or that mount a disk',
+    help: isReplaced
+      ? 'read the script yourself, and remove its entry under checks if it does more'
+      : 'read the script yourself, and look for commands that need Keepalived or that mount a disk',
   });
 }
 

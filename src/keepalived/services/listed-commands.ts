@@ -1,0 +1,72 @@
+// A script is replaced only if lists cover everything that it may run. `scripts/listed-syntax.ts` has the list for the
+// syntax. This file has the commands that any script may contain, and the list for checks. `storage-commands.ts` and
+// `storage-conditions.ts` have the lists for notify scripts.
+import { isListedWrapper } from '../scripts/listed-syntax.ts';
+import {
+  getProgramName,
+  isMessageCommand,
+  type Obstacle,
+  type ReadCommandLine,
+  type ScriptCommand,
+  type ScriptRun,
+} from '../scripts/script-run.ts';
+import { isLogging, type ScriptReads } from './script-logs.ts';
+
+/** True for a command that may be dropped with any script, because it has no effect or only logs a message. */
+export function isDispensableCommand({ words, isRemote }: ScriptCommand, reads: ScriptReads): boolean {
+  // `<<` is a here-document. The command that a wrapper runs is judged on its own.
+  const hasNoEffect = /^(?:true|false|sync|dirname|basename|<<)$/.test(getProgramName(words));
+  return !isRemote && (hasNoEffect || isListedWrapper(words) || isLogging(words, reads));
+}
+
+/** Describes a command that is on no list. */
+export function describeUnlistedCommand({ words, at }: ScriptCommand): Obstacle {
+  const isCondition = /^(?:test|\[|[ef]?grep)$/.test(getProgramName(words));
+  return { reason: `it has a ${isCondition ? 'condition' : 'command'} that no resource covers`, at };
+}
+
+/** Returns what keeps a script whatever its commands are: a part that is not understood, or unlisted syntax. */
+export function listObstaclesInSyntax({ doubts, unlistedSyntax }: ScriptRun): Obstacle[] {
+  return [...doubts.map(({ reason, at }) => ({ reason, at })), ...unlistedSyntax];
+}
+
+/** Selects the obstacle to report, which is the first one in the script. */
+export function selectFirstObstacle(obstacles: readonly Obstacle[]): Obstacle | undefined {
+  const getLine = ({ at }: Obstacle) => at?.line ?? 0;
+  return obstacles.reduce<Obstacle | undefined>(
+    (first, next) => (first && getLine(first) <= getLine(next) ? first : next),
+    undefined,
+  );
+}
+
+/**
+ * Returns what keeps a check script, or undefined if the monitor of a service can replace it. The script is followed
+ * twice, once with a running service and once with a stopped one. Both times it may only test that service and log, and
+ * it must exit with the result of the test. A condition that the state of the service does not decide keeps the script.
+ */
+export function findObstacleInCheck(
+  argv: readonly string[],
+  testsService: (words: readonly string[]) => boolean,
+  read: ReadCommandLine,
+  reads: ScriptReads,
+): Obstacle | undefined {
+  const unassumed = read(argv);
+  if (unassumed.doubts.length > 0) return selectFirstObstacle(listObstaclesInSyntax(unassumed));
+  const runs = [true, false].map((isRunning) =>
+    read(argv, (words) => (testsService(words) ? isRunning : isMessageCommand(words) || undefined)),
+  );
+  const isListed = (command: ScriptCommand) =>
+    (!command.isRemote && testsService(command.words)) || isDispensableCommand(command, reads);
+  const unlisted = selectFirstObstacle(
+    runs.flatMap((run) => [
+      ...listObstaclesInSyntax(run),
+      ...run.commands.filter((command) => !isListed(command)).map(describeUnlistedCommand),
+    ]),
+  );
+  const [whileRunning, whileStopped] = runs;
+  if (unlisted || (whileRunning?.succeeds === true && whileStopped?.succeeds === false)) return unlisted;
+  return {
+    reason: 'its exit status may differ from the result of its test',
+    at: unassumed.commands.find(({ words }) => testsService(words))?.at,
+  };
+}

@@ -1,0 +1,80 @@
+import { type Diagnostic, report, type Span } from '../../../grammar/source/diagnostic.ts';
+import { groupByKey } from '../../group-by-key.ts';
+import type { Obstacle } from '../../keepalived/scripts/script-run.ts';
+import { formatFileAndLine } from '../../plan/plan.ts';
+import { listStoppedChecksOfCluster } from '../model/stopped-checks-of-cluster.ts';
+import { getEffectiveTrackEntries } from '../model/tracking.ts';
+import type { RuleContext } from '../rule.ts';
+import { scriptFindings } from './script-findings.ts';
+
+/** A script that does the work of a service, and something else too. */
+interface ObstructedScript {
+  /** A label such as `vrrp_script chk_nginx`. */
+  readonly what: string;
+  readonly service: string;
+  /** The line of keepalived.conf that runs the script. */
+  readonly at: Span;
+  readonly obstacle: Obstacle;
+  /** True if kp2pcm.yaml replaces the script nevertheless. */
+  readonly isReplaced: boolean;
+}
+
+/** Names the line of each script that the resources do not cover. One message covers the copies on all nodes. */
+export function reportObstaclesInScripts(context: RuleContext): Diagnostic[] {
+  const notifyScripts = context.services.keptStorageScripts.map(({ owner, script, services, obstacle }) => ({
+    what: `${script.from.directive.words[0].value} of ${owner}`,
+    service: services.join(' and '),
+    at: script.from.directive.span,
+    obstacle,
+    isReplaced: false,
+  }));
+  const scripts = [...listObstructedChecks(context), ...notifyScripts];
+  return [...groupByKey(scripts, ({ what }) => what).values()].map(([first]) => reportObstacle(first));
+}
+
+/** Lists the checks that test a service which the cluster runs, or which --manage-services could run. */
+function listObstructedChecks({ cluster, groups, options, services }: RuleContext): ObstructedScript[] {
+  const managedUnits = new Set(services.all.flatMap(({ units }) => units));
+  const tracked = new Set(
+    groups.flatMap(({ source }) =>
+      getEffectiveTrackEntries(source).effects.flatMap(({ kind, name }) => (kind === 'script' ? name : [])),
+    ),
+  );
+  const definitions = groupByKey(
+    cluster.configurations.flatMap(({ scripts }) => scripts),
+    ({ name }) => name,
+  );
+  const tests = [
+    ...listStoppedChecksOfCluster(cluster).flatMap(({ kind, name, stop, obstacle }) =>
+      kind === 'script' ? { script: name, unit: stop.unit, obstacle } : [],
+    ),
+    ...cluster.configurations.flatMap(({ scriptServices = [] }) => scriptServices),
+  ];
+  return tests.flatMap(({ script, unit, obstacle }) => {
+    const at = definitions.get(script)?.[0].directive.directive.span;
+    if (!obstacle || !at || !tracked.has(script) || !(options.manageServices || managedUnits.has(unit)))
+      return [];
+    const isReplaced = services.replacedCheckKeys.has(`script ${script}`);
+    return { what: `vrrp_script ${script}`, service: unit, at, obstacle, isReplaced };
+  });
+}
+
+function reportObstacle({ what, service, at, obstacle, isReplaced }: ObstructedScript): Diagnostic {
+  const line = formatFileAndLine(obstacle.at ?? at);
+  const notes = obstacle.at ? [{ text: 'no resource covers this line', at: obstacle.at }] : [];
+  if (isReplaced)
+    return report(scriptFindings.declaredCheckDoesMore, {
+      summary: `kp2pcm.yaml replaces ${what}, although ${line} does more than test ${service}`,
+      detail: `The cluster does not run the script, but ${obstacle.reason}.`,
+      at,
+      notes,
+      help: 'remove the entry under checks in kp2pcm.yaml if that line is still needed',
+    });
+  return report(scriptFindings.scriptIsKept, {
+    summary: `${what} is not replaced by ${service}, because of ${line}`,
+    detail: `The cluster still runs the script: ${obstacle.reason}.`,
+    at,
+    notes,
+    help: 'if the script should be replaced, remove that line on every node and translate again',
+  });
+}
