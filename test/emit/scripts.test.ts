@@ -54,7 +54,10 @@ describe('the scripts of a plan', () => {
     const text = getScriptText('pair', 'migrate.sh');
     const head = text.slice(0, text.indexOf('\n\n'));
     expect(head).toMatch(/^# - Fencing is off, as with Keepalived/m);
-    expect(head).not.toContain('Lines that behave differently');
+    const sentences = head.replaceAll(/\n# */g, ' ');
+    const differences = samplePlans['pair']?.fates.filter(({ fate }) => fate === 'approximate') ?? [];
+    expect(differences).not.toEqual([]);
+    expect(differences.filter(({ reason }) => sentences.includes(reason))).toEqual([]);
   });
 
   it('contain the pcs commands as an administrator would type them, with a comment above a group', () => {

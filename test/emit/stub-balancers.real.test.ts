@@ -96,8 +96,7 @@ describe('in a cluster with virtual servers,', () => {
     );
     expect(calls.indexOf(`kill --signal=SIGKILL ${checker}`)).toBeLessThan(stopIndex);
     expect(stopIndex).toBeGreaterThan(0);
-    const startIndex = calls.indexOf('start keepalived.service');
-    if (startIndex >= 0) expect(stopIndex).toBeLessThan(startIndex);
+    expect(calls.indexOf('start keepalived.service'), calls.join('\n')).toBeGreaterThan(stopIndex);
     expect(listSystemctlChanges(world, 'web3').join()).not.toContain(checker);
   });
 

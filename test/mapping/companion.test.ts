@@ -3,7 +3,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import fc from 'fast-check';
-import { afterAll, describe, expect, it } from 'vitest';
+import { afterAll, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { stringify } from 'yaml';
 import { emitArtefacts } from '../../src/emit/artefacts.ts';
 import { emitTarget } from '../../src/emit/targets/target.ts';
@@ -173,14 +173,15 @@ function insertSecretsIntoCib(script: string, cib: string, env: Readonly<Record<
 }
 
 describe('a fencing password from a file or an environment variable', () => {
-  const { plan } = translateWithYaml({
+  const settings = {
     fencing: {
       devices: {
         f1: buildIpmiDevice('lb1', {}, { password: { file: join(folder, 'pass word') } }),
         f2: buildIpmiDevice('lb2', {}, { passwd: { environment: 'SECOND' } }),
       },
     },
-  });
+  };
+  const { plan } = translateWithYaml(settings);
   if (!plan) throw new Error('no plan');
   const cib = emitTarget(plan, 'cib.xml').value ?? '';
 
@@ -210,7 +211,16 @@ describe('a fencing password from a file or an environment variable', () => {
   });
 
   it('is a placeholder in every generated file', () => {
-    for (const { text } of emitArtefacts(plan)) expect(text).not.toContain('hunter2');
+    writeFileSync(join(folder, 'pass word'), 'hunter2\n');
+    vi.stubEnv('SECOND', 'hunter2');
+    onTestFinished(() => void vi.unstubAllEnvs());
+    const files = emitArtefacts(translateWithYaml(settings).plan ?? plan);
+    for (const { name, text } of files) expect(text, name).not.toContain('hunter2');
+    // The secret is where the plan expects it: migrate.sh finds both copies when it runs.
+    const env = { SECOND: 'hunter2', PATH: process.env['PATH'] ?? '' };
+    expect(insertSecretsIntoCib(renderScript(plan, 'migrate.sh'), cib, env).match(/hunter2/g)).toHaveLength(
+      2,
+    );
     expect(getPrimitiveById(plan, 'f1').attributes['password']).toBe('@secret:f1:password@');
   });
 
