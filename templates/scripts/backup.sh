@@ -14,4 +14,5 @@ main() {
   set_reachable_nodes "${nodes[@]}"
   if [[ $dry_run == no ]]; then find_newest_state_files && fetch_newest_state_files; fi
   run_backup_step
+  if [[ $dry_run == no ]]; then finish "Done."; fi
 }

@@ -61,24 +61,50 @@ test_node_failover() { # NODE
   run_functions "${hooks[place_checks]}"
 }
 
+exit_like_nagios_plugin() { # STATUS TEXT...
+  local names=(OK WARNING CRITICAL UNKNOWN) texts=("${@:2}") IFS=';'
+  echo "${names[$1]} - ${texts[*]//$'\n'/ }"
+  trap - EXIT
+  exit "$1"
+}
+
+# Prints a reason if Pacemaker on this node cannot know what the rest of the cluster runs.
+describe_why_node_is_outside_of_cluster() {
+  if ! try_read_cluster_status "$this_node" 2>/dev/null; then
+    if on_node "$this_node" systemctl is-active --quiet pacemaker.service; then return 0; fi
+    echo "the cluster is not running on $this_node (pcs cluster start)"
+  elif [[ -z ${pacemaker[quorum]:-} && $(read_cluster_property no-quorum-policy) != ignore ]]; then
+    echo "$this_node has no quorum (pcs quorum status)"
+  fi
+}
+
+# A node outside of the cluster can only look for the VIPs on the nodes that answer. Any other node may hold them.
+exit_if_node_is_outside_of_cluster() {
+  local reason
+  if [[ -z $this_node ]]; then return 0; fi
+  reason=$(describe_why_node_is_outside_of_cluster)
+  if [[ -z $reason ]]; then return 0; fi
+  check_vips
+  if ((problems == 0)); then exit_like_nagios_plugin 1 "$reason, but the VIPs are up" "${faults[@]}"; fi
+  if ((${#reachable_nodes[@]} == ${#nodes[@]})); then exit_like_nagios_plugin 2 "${faults[@]}" "$reason"; fi
+  if declare -F does_device_vote_for_other_node >/dev/null && does_device_vote_for_other_node; then
+    exit_like_nagios_plugin 1 "$this_node has lost contact to the other node, which has the vote of the quorum device and should hold the VIPs. Run check.sh there"
+  fi
+  exit_like_nagios_plugin 2 "$reason" "${faults[@]/% is down/ is on no node that answers}"
+}
+
 # Prints a one-line status and exits like a Nagios plugin: CRITICAL (2) if a VIP is down or not where it should be,
 # WARNING (1) for any other problem, and otherwise OK (0).
 print_brief_status() {
   local check problems=0
+  exit_if_node_is_outside_of_cluster
   # The first failure ends the loop, because the later checks need Pacemaker, which may be down.
   for check in ${hooks[place_checks]}; do
     "$check"
-    if ((problems == 0)); then continue; fi
-    echo "CRITICAL - $(IFS=';' && echo "${faults[*]//$'\n'/ }")"
-    trap - EXIT
-    exit 2
+    if ((problems > 0)); then exit_like_nagios_plugin 2 "${faults[@]}"; fi
   done
   patience=0 run_functions "report_track_check_results ${hooks[more_checks]}"
-  if ((${#faults[@]} > 0)); then
-    echo "WARNING - $(IFS=';' && echo "${faults[*]//$'\n'/ }")"
-    trap - EXIT
-    exit 1
-  fi
+  if ((${#faults[@]} > 0)); then exit_like_nagios_plugin 1 "${faults[@]}"; fi
   echo "OK - ${#resources[@]} addresses, ${#nodes[@]} nodes"
 }
 
@@ -89,9 +115,7 @@ exit_if_cluster_plan_differs() {
   message=$(describe_plan_mismatch check.sh)
   if [[ -z $message ]]; then return 0; fi
   if [[ ${option[brief]:-} != yes ]]; then die "$message"; fi
-  echo "UNKNOWN - $message"
-  trap - EXIT
-  exit 3
+  exit_like_nagios_plugin 3 "$message"
 }
 
 main() {
@@ -123,6 +147,5 @@ main() {
     check_no_concurrent_kp2pcm_script
     for node in "${nodes[@]}"; do test_node_failover "$node"; done
   fi
-  if ((problems > 0)); then die "$problems check(s) failed."; fi
-  say "All checks passed."
+  finish "All checks passed."
 }

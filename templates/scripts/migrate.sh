@@ -173,7 +173,7 @@ main() {
     run_functions "${hooks[after_${step}_step]:-}"
     if [[ $step == cutover ]]; then remove_unused_agents "$AGENTS"; fi
   done
-  if [[ $dry_run == yes ]]; then say "This was a dry run: nothing has been changed."; else say "Done."; fi
+  if [[ $dry_run == yes ]]; then say "This was a dry run: nothing has been changed."; else finish "Done."; fi
 }
 
 run_prepare_step() {
@@ -228,7 +228,7 @@ run_check_step() {
     run_functions "${hooks[place_checks]}" # These check where resources run, and work even with a node on standby.
     exit_if_problems_found "The cluster has the new plan, but not all of it is running."
     run_functions "report_track_check_results ${hooks[more_checks]}"
-    if ((problems > 0)); then warn "The change is in place. The failed checks above are not part of it."; fi
+    advice="The change is in place. Fix what the lines with NOT OK report, and run: bash $WORK_DIR/scripts/check.sh"
     # Tell the user that running the previous migrate.sh undoes this update, unless the two scripts are identical.
     if [[ -e $WORK_DIR/undo-untold && -e $WORK_DIR/scripts-before/migrate.sh ]] &&
       ! cmp -s "$WORK_DIR"/scripts{,-before}/migrate.sh; then

@@ -90,6 +90,12 @@ exit_if_problems_found() { # STATE-OF-THE-CLUSTER
   problems=0
 }
 
+# Every script reports its success with this function, so that none does so after a problem or a failed check.
+finish() { # SUCCESS-MESSAGE
+  if ((problems > 0)); then die "$problems check(s) failed."; fi
+  say "$1"
+}
+
 quote_words() { # SHELL-WORD...
   local word words=()
   for word in "$@"; do

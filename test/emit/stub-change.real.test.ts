@@ -48,6 +48,14 @@ describe('an update of a migrated cluster to a new plan', () => {
   });
   afterAll(() => migratedNodes.remove());
 
+  it('does not end with "Done." or exit code 0 after a failed check, although the change is in place', () => {
+    const world = copyMigratedNodes();
+    world.writeFile('boot/lb2-pacemaker', '');
+    const { status, output } = world.runScript('migrate.sh', ['--yes', '--step', 'check']);
+    expect(output).toMatch(/^NOT OK .* when lb2 boots[\s\S]*^!! The change is in place/m);
+    expect([status, output.includes('Done.')]).toEqual([1, false]);
+  });
+
   it('prints an undo command that restores the previous plan, and that run prints an undo command too', () => {
     const world = copyMigratedNodes();
     const undo = /^To undo the change: KP_WORK_DIR=(\S+) bash \1\/scripts-before\/migrate\.sh$/m;
