@@ -1,6 +1,6 @@
-# This part registers the cluster with its quorum device, or moves it to another one. It works in the cluster step,
-# while all nodes are online and so have quorum without the device. The configure step sets no-quorum-policy only
-# afterwards. An interrupted run therefore stops no VIP.
+# This part registers the cluster with its quorum device, moves it to another one, or renews its certificates. It works
+# in the cluster step, while all nodes are online and so have quorum without the device. The configure step sets
+# no-quorum-policy only afterwards. An interrupted run therefore stops no VIP.
 # The device may serve other clusters. It only gets a login token for pcs, and signs the certificate of this cluster.
 needs_programs corosync-qdevice
 needs_debian_packages corosync-qdevice
@@ -30,6 +30,17 @@ is_registered_with_device() {
 # True if the cluster already depends on the device. An outage of the device must then not block other changes.
 is_device_in_use() {
   [[ $changing == yes && $(read_cluster_property no-quorum-policy) != ignore ]] && is_registered_with_device
+}
+
+# True if the device answers, but does not vote for the running cluster. A reinstalled device behaves like that, because
+# it has a new certificate authority.
+may_need_new_certificates() {
+  [[ ${facts["$this_node cluster-runs"]:-} == active && -n $(list_nodes_without_device_vote) ]] &&
+    node_can_connect "$device_host" 5403
+}
+
+read_name_of_cluster() {
+  if [[ -n ${cluster[inside]} ]]; then echo "${facts["${cluster[inside]%% *} cluster"]}"; else echo "$CLUSTER_NAME"; fi
 }
 
 node_check_quorum_device_host() { # HOST SEVERITY-OF-A-CLOSED-PORT PORT...
@@ -66,9 +77,24 @@ check_quorum_device_host() {
   if ! is_registered_with_device; then ports+=(2224:pcsd); fi
   query_nodes "${reachable_nodes[*]}" node_check_quorum_device_host "$device_host" "$severity" "${ports[@]}"
   print_messages_from_nodes
-  if ((problems > before)) || is_registered_with_device; then return 0; fi
-  check_cluster_name_is_free_on_device
-  check_device_login
+  if ((problems > before)); then
+    return 0
+  elif ! is_registered_with_device; then
+    check_cluster_name_is_free_on_device
+    check_release_of_qnetd
+    if is_step_selected cluster; then check_device_login problem; else check_device_login warn; fi
+  elif may_need_new_certificates; then
+    warn "The quorum device $device_host answers, but does not vote. The cluster step restarts corosync-qdevice, and" \
+      "renews the certificates if that does not help."
+    check_device_login warn
+  fi
+}
+
+# This check needs ssh to the device. Without ssh, an old release shows in the cluster step.
+check_release_of_qnetd() {
+  if [[ $(on_node "$device_host" corosync-qnetd -v 2>/dev/null) =~ version\ .(2\.|3\.0\.0[^0-9]) ]]; then
+    problem "$(describe_old_qnetd "$device_host")."
+  fi
 }
 
 node_list_qnetd_clients() { # CLUSTER-NAME
@@ -78,8 +104,8 @@ node_list_qnetd_clients() { # CLUSTER-NAME
 # qnetd tells clusters apart by their names. pcsd does not list them, so this check needs ssh to the device. Without
 # ssh, a conflict shows in the cluster step, because qnetd refuses a second node with the same cluster name and node ID.
 check_cluster_name_is_free_on_device() {
-  local clients others name=$CLUSTER_NAME
-  if [[ -n ${cluster[inside]} ]]; then name=${facts["${cluster[inside]%% *} cluster"]}; fi
+  local clients others name
+  name=$(read_name_of_cluster)
   if ! clients=$(on_node "$device_host" node_list_qnetd_clients "$name" 2>/dev/null); then
     warn "This script cannot list the clusters on $device_host, because it has no ssh access there. Make sure that no" \
       "other cluster there is named $name. Run on $device_host: corosync-qnetd-tool -l"
@@ -113,11 +139,11 @@ describe_missing_device_password() {
   echo "The password of hacluster on the quorum device $device_host is needed. Add --device-password-file FILE."
 }
 
-check_device_login() {
+check_device_login() { # SEVERITY-OF-A-MISSING-PASSWORD
   local status=0
   if [[ $dry_run == yes ]]; then return 0; fi
   if ! read_device_password; then
-    if is_step_selected cluster; then problem "$(describe_missing_device_password)"; else warn "$(describe_missing_device_password)"; fi
+    "$1" "$(describe_missing_device_password)"
   elif [[ -n $device_password ]]; then
     printf '%s\n' "$device_password" | try_device_password "$device_host" || status=$?
     case $status in
@@ -161,7 +187,7 @@ describe_missing_vote() {
 register_with_quorum_device() {
   local former text
   former=$(read_configured_device_host)
-  say "  The cluster gets the quorum device $device_host${former:+, in place of $former}."
+  if [[ $former != "$device_host" ]]; then say "  The cluster gets the quorum device $device_host${former:+, in place of $former}."; fi
   # Log in before the former device is removed, so that a wrong password changes nothing.
   if [[ $dry_run == no ]]; then read_device_password || die "$(describe_missing_device_password)"; fi
   password=$device_password authenticate_nodes "$this_node" "${device_auth_command[@]}"
@@ -169,11 +195,38 @@ register_with_quorum_device() {
   write_state_file quorum-device "$device_host"
   copy_state_files_to_nodes
   run "${device_add_command[@]}" || say "Checking whether the device has been added anyway."
-  if wait_for_device_vote 20; then return 0; fi
-  text=$(describe_missing_vote)
-  # With a device that does not vote, the cluster would lose its quorum as soon as one node fails.
+  if ! wait_for_device_vote 20; then
+    text=$(describe_missing_vote)
+  elif [[ $dry_run == no ]] && is_connected_to_old_qnetd; then
+    text="$(describe_old_qnetd "$device_host")."
+  else
+    return 0
+  fi
+  # With such a device, the cluster would lose its quorum as soon as one node fails.
   if [[ -n $(node_print_quorum_device_settings) ]]; then remove_quorum_device; fi
   die "$text The cluster now runs without a quorum device."
+}
+
+node_restart_corosync_qdevice() {
+  systemctl enable corosync-qdevice.service
+  # The daemon exits if it does not trust the device, and systemd refuses to start a unit that has failed too often.
+  systemctl reset-failed corosync-qdevice.service || true
+  systemctl restart corosync-qdevice.service
+}
+
+# Has the device sign a new certificate for each node. The votes of the cluster do not change, so this also works with sbd.
+renew_device_certificates() {
+  local node
+  say "  The nodes get new certificates from the quorum device $device_host."
+  if ! read_device_password; then warn "$(describe_missing_device_password)" && return 0; fi
+  password=$device_password authenticate_nodes "$this_node" "${device_auth_command[@]}" || return 0
+  for node in "${nodes[@]}"; do
+    # pcs has this command for the Ansible role ha_cluster. An older pcs must remove the device and add it again.
+    if run on_node "$node" pcs quorum device setup_local_qnetd_certs "$device_host" "$(read_name_of_cluster)"; then continue; fi
+    register_with_quorum_device
+    return 0
+  done
+  run on_nodes "${nodes[*]}" node_restart_corosync_qdevice || true
 }
 
 set_up_quorum_device() {
@@ -197,7 +250,11 @@ set_up_quorum_device() {
   if wait_for_device_vote 10; then return 0; fi
   # An interrupted run may have written corosync.conf without reloading it, or without starting the daemons.
   distribute_and_reload_corosync_conf
-  run on_nodes "${nodes[*]}" systemctl enable --now corosync-qdevice.service || true
+  run on_nodes "${nodes[*]}" node_restart_corosync_qdevice || true
   if wait_for_device_vote 10; then return 0; fi
+  if may_need_new_certificates; then
+    renew_device_certificates
+    if wait_for_device_vote 10; then return 0; fi
+  fi
   if is_device_in_use; then warn "$(describe_missing_vote)"; else die "$(describe_missing_vote)"; fi
 }

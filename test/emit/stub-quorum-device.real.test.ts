@@ -20,9 +20,18 @@ const renderMembers = (flags: string) => `Membership information
          0          1            Qdevice
 `;
 
+const statusWithOldQnetd = 'KAP Tie-breaker:\tUnsupported by QNetd\nState:\t\t\tConnected\n';
+
 /** Makes the pcs stub edit corosync.conf as pcs does. The device votes unless the file `refusing` exists. */
 const pcsHook = String.raw`
 case "$name $*" in
+  'pcs quorum device setup_local_qnetd_certs '*)
+    if [[ -e $STUB_WORLD/old-pcs ]]; then exit 1; fi
+    echo "$STUB_NODE $4 $5" >>"$STUB_WORLD/certificates" ;;
+  'systemctl restart corosync-qdevice.service')
+    if [[ -e $STUB_WORLD/certificates ]]; then cp "$STUB_WORLD"/{voting,corosync-quorumtool}; fi ;;
+  'corosync-qdevice-tool '*) answer qdevice-status ;;
+  'corosync-qnetd -v') answer qnetd-version ;;
   'pcs quorum device '*)
     for each in "$STUB_WORLD"/corosync/*; do
       sed -i '/^quorum {/,$d' "$each/corosync.conf"
@@ -49,7 +58,7 @@ function createPair(options: TranslateOptions = { quorumDevice: 'witness' }): St
   const texts = { lb1: renderVrrpInstance({ priority: 150 }), lb2: renderVrrpInstance({ priority: 100 }) };
   const world = new StubCorosyncCluster(planNodes(texts, { agents: 'standard', ...options }).plan);
   worlds.push(world);
-  for (const name of ['corosync-qdevice', 'corosync-qnetd-tool'])
+  for (const name of ['corosync-qdevice', 'corosync-qdevice-tool', 'corosync-qnetd', 'corosync-qnetd-tool'])
     symlinkSync('../program', join(world.folder, 'bin', name));
   world.writeCorosyncFiles({ name: 'lb1-lb2' });
   world.writeFile('hosts', `${world.readFile('hosts')}192.0.2.9 witness\n`);
@@ -128,12 +137,26 @@ describe('the cluster step of migrate.sh, with a quorum device,', () => {
     expect(world.readFile('corosync/lb1/corosync.conf')).toContain('exec_holds_vip: /bin/sh -c "ip ');
   });
 
-  it('sets tie_breaker to the Corosync node ID of the planned node', () => {
+  it.each([
+    [{ lb1: 9, lb2: 10 }, 'highest'],
+    [{ lb1: 2, lb2: 1 }, 'lowest'],
+    [{ lb1: 1, lb2: 7, other: 8 }, '7'],
+  ])('names the planned node lb2 as tie breaker if the node IDs are %j: %s', (ids, value) => {
     const world = createPair();
-    const text = world.readFile('corosync/lb1/corosync.conf') ?? '';
-    world.writeFile('corosync/lb1/corosync.conf', text.replace('name: lb2\n', '$&    nodeid: 7\n'));
-    expect(runFunction(world, 'set_up_quorum_device').status).toBe(0);
-    expect(world.readFile('corosync/lb1/corosync.conf')).toContain('tie_breaker: 7\n');
+    const sections = Object.entries(ids).map(([name, id]) => `node {\nname: ${name}\nnodeid: ${id}\n}\n`);
+    world.writeFile('corosync/lb1/corosync.conf', `nodelist {\n${sections.join('')}}\n`);
+    const { output } = runFunction(world, 'look_up_id_of_tie_breaker; echo "${device_add_command[*]}"');
+    expect(output).toContain(` tie_breaker=${value} `);
+  });
+
+  it('removes the device again and fails if corosync-qnetd is older than 3.0.1', () => {
+    const world = createPair();
+    world.writeFile('qdevice-status', statusWithOldQnetd);
+    expect(runFunction(world, 'set_up_quorum_device')).toEqual({
+      status: 1,
+      output: expect.stringMatching(/witness is older than 3\.0\.1.* now runs without a quorum device/),
+    });
+    expect(listDeviceCommands(world)).toEqual(['add', 'remove']);
   });
 
   it('keeps the device of a cluster that it did not create', () => {
@@ -143,6 +166,47 @@ describe('the cluster step of migrate.sh, with a quorum device,', () => {
     expect(runFunction(world, 'set_up_quorum_device').output).toContain(
       'keeps its own quorum device, theirs',
     );
+    expect(listDeviceCommands(world)).toEqual([]);
+  });
+});
+
+describe('an update of a cluster whose quorum device has been reinstalled', () => {
+  // The stubs answer at once, so the script need not wait for the vote.
+  const asUpdate = `changing=yes; facts[lb1 cluster-runs]=active; detect_existing_cluster() { :; }
+    wait_for_device_vote() { [[ -z $(list_nodes_without_device_vote) ]]; }`;
+
+  function createPairWithoutVote(): StubCorosyncCluster {
+    const world = createPair();
+    runFunction(world, 'set_up_quorum_device');
+    world.writeFile('corosync-quorumtool', renderMembers('NR'));
+    world.writeFile('calls', '');
+    givePassword(world);
+    return world;
+  }
+
+  it('tries the password in preflight, and renews the certificates without removing the device', () => {
+    const world = createPairWithoutVote();
+    const { status, output } = runFunction(
+      world,
+      `${asUpdate}; check_quorum_device_host; set_up_quorum_device; check_quorum_device`,
+    );
+    expect([status, output]).toEqual([0, expect.stringMatching(/accepts the password.*witness votes/s)]);
+    expect(world.readFile('certificates')).toBe('lb1 witness lb1-lb2\nlb2 witness lb1-lb2\n');
+    expect(listDeviceCommands(world)).not.toContain('remove');
+  });
+
+  it('removes the device and adds it again if pcs cannot renew the certificates', () => {
+    const world = createPairWithoutVote();
+    world.writeFile('old-pcs', '');
+    const { status, output } = runFunction(world, `${asUpdate}; set_up_quorum_device; check_quorum_device`);
+    expect(status, output).toBe(0);
+    expect(listDeviceCommands(world).slice(-2)).toEqual(['remove', 'add']);
+  });
+
+  it('leaves the certificates alone while the device is down', () => {
+    const world = createPairWithoutVote();
+    world.writeFile('closed-ports', '5403\n');
+    expect(runFunction(world, `${asUpdate}; set_up_quorum_device`).output).toContain('does not vote');
     expect(listDeviceCommands(world)).toEqual([]);
   });
 });
@@ -186,6 +250,7 @@ describe('the preflight step, with a quorum device,', () => {
   it('accepts a prepared device, and changes nothing', () => {
     const world = createPair();
     givePassword(world);
+    world.writeFile('qnetd-version', "Corosync Qdevice Network Daemon, version '3.0.1'\n");
     expect(runFunction(world, preflight)).toEqual({
       status: 0,
       output: expect.stringContaining('accepts the password'),
@@ -211,6 +276,12 @@ describe('the preflight step, with a quorum device,', () => {
       'local-addresses',
       'lb2 192.0.2.9\n',
       'lb2: the quorum device witness has the address 192.0.2.9',
+    ],
+    [
+      'corosync-qnetd is older than 3.0.1',
+      'qnetd-version',
+      "Corosync Qdevice Network Daemon, version '3.0.0'\n",
+      'is older than 3.0.1',
     ],
     ['the password is wrong', 'password', 'wrong\n', 'refuses the password'],
     [
@@ -298,6 +369,12 @@ describe('check.sh', () => {
       /^NOT OK +the quorum device witness does not vote for lb2\./,
     ],
     [
+      'is older than 3.0.1',
+      'qdevice-status',
+      statusWithOldQnetd,
+      /NOT OK +corosync-qnetd on witness is older/,
+    ],
+    [
       'has no effect with no-quorum-policy=ignore',
       'no-quorum-policy',
       'ignore\n',
@@ -308,5 +385,58 @@ describe('check.sh', () => {
     addDevice(world, 'witness', 'migrate.sh');
     world.writeFile(file, text);
     expect(runFunction(world, 'check_quorum_device', 'check.sh').output).toMatch(expected);
+  });
+});
+
+describe('check.sh --brief, on a node that is not part of a cluster with quorum,', () => {
+  const withoutQuorum = '<node name="lb1" online="true"/>\n';
+  const vipOnLb2 = 'lb2 192.0.2.1 eth0 24\n';
+  const stopped = `${pcsHook}\nif [[ $name == crm_mon || $* == *is-active*pacemaker* ]]; then exit 3; fi\n`;
+  const cutOff = { status: withoutQuorum, unreachable: 'lb2\n', addresses: vipOnLb2 };
+
+  it.each<[string, Record<string, string>, number, RegExp]>([
+    [
+      'warns if the device votes for the other node, which it cannot reach',
+      {
+        ...cutOff,
+        'corosync-quorumtool': renderMembers('A,NV,NMW'),
+        'qdevice-status': 'State:\t\tConnected\n',
+      },
+      1,
+      /^WARNING - lb1 has lost contact to the other node, which has the vote/,
+    ],
+    [
+      'does not say that the VIP is down if it reaches neither the other node nor the device',
+      {
+        ...cutOff,
+        'corosync-quorumtool': renderMembers('NR'),
+        'qdevice-status': 'State:\t\tConnect failed\n',
+      },
+      2,
+      /^CRITICAL - lb1 has no quorum .*192\.0\.2\.1 is on no node that answers\n$/,
+    ],
+    [
+      'warns if it sees the VIP on the other node',
+      { status: withoutQuorum, addresses: vipOnLb2 },
+      1,
+      /^WARNING - lb1 has no quorum .* but the VIPs are up\n$/,
+    ],
+    [
+      'says that the cluster is stopped there',
+      { hook: stopped, addresses: vipOnLb2 },
+      1,
+      /^WARNING - the cluster is not running on lb1 .* but the VIPs are up\n$/,
+    ],
+    [
+      'says that the VIP is down if no node has it',
+      { hook: stopped, addresses: '' },
+      2,
+      /^CRITICAL - 192\.0\.2\.1 is down;the cluster is not running on lb1/,
+    ],
+  ])('%s', (_, files, status, line) => {
+    const world = createPair();
+    addDevice(world, 'witness', 'migrate.sh');
+    for (const [name, text] of Object.entries(files)) world.writeFile(name, text);
+    expect(world.runScript('check.sh', ['--brief'])).toEqual({ status, output: expect.stringMatching(line) });
   });
 });

@@ -33,7 +33,7 @@ describe('a plan with a quorum device', () => {
     );
     expect(plan?.commands.slice(2, 4).map(({ argv }) => argv.join(' '))).toEqual([
       'pcs host auth witness -u hacluster',
-      `pcs quorum device add timeout=1250 sync_timeout=4000 model net host=witness algorithm=ffsplit tie_breaker=2 heuristics mode=sync exec_holds_vip=/bin/sh -c "ip -brief address show to 192.0.2.10 | grep -qv -e DOWN -e '^lo ' || (sleep 0.5; false)"`,
+      `pcs quorum device add timeout=1250 sync_timeout=4000 model net host=witness algorithm=ffsplit tie_breaker=highest heuristics mode=sync exec_holds_vip=/bin/sh -c "ip -brief address show to 192.0.2.10 | grep -qv -e DOWN -e '^lo ' || (sleep 0.5; false)"`,
     ]);
   });
 
@@ -60,6 +60,19 @@ describe('a plan with a quorum device', () => {
       holds_vip: expect.stringContaining('192.0.2.10 192.0.2.20 |'),
     });
   });
+
+  test.each([
+    [[100, 150], 'lowest'],
+    [[150, 100], 'highest'],
+    [[150, 140, 130, 120], '2'],
+  ])(
+    'with the priorities %j has tie_breaker=%s, because pcs cannot remove a node that is named by its ID',
+    (priorities, value) => {
+      const texts = Object.fromEntries(priorities.map((one, index) => [`lb${index + 1}`, instance(10, one)]));
+      const { plan } = translate({ quorumDevice: 'witness' }, texts);
+      expect(plan?.commands.flatMap(({ argv }) => argv)).toContain(`tie_breaker=${value}`);
+    },
+  );
 
   test('lets the standby node win if no node has a working VIP', () => {
     expect(planDevice({ lb1: instance(10, 100), lb2: instance(10, 150) })?.tieBreaker).toBe('lb1');

@@ -5,7 +5,7 @@ type Options = Readonly<Record<string, string>>;
 
 /**
  * Returns the settings of the sections `device`, `net` and `heuristics` in corosync.conf. `heuristics` is empty if the
- * plan has none. The tie breaker is a node ID, and `pcs cluster setup` numbers the nodes from 1 in the order of the plan.
+ * plan has none.
  */
 export function listQuorumDeviceOptions(
   { host, algorithm, timeoutMs, syncTimeoutMs, tieBreaker, heuristics }: QuorumDevice,
@@ -14,9 +14,18 @@ export function listQuorumDeviceOptions(
   const commands = Object.entries(heuristics).map(([name, command]) => [`exec_${name}`, command]);
   return {
     generic: { timeout: `${timeoutMs}`, sync_timeout: `${syncTimeoutMs}` },
-    model: { host, algorithm, tie_breaker: `${nodes.findIndex(({ name }) => name === tieBreaker) + 1}` },
+    model: { host, algorithm, tie_breaker: formatTieBreaker(tieBreaker, nodes) },
     heuristics: commands.length === 0 ? {} : { mode: 'sync', ...Object.fromEntries(commands) },
   };
+}
+
+/**
+ * `pcs cluster setup` numbers the nodes from 1 in the order of the plan. pcs refuses to remove a node whose ID is the tie
+ * breaker, so the ID is used only for a node that is neither the first nor the last.
+ */
+function formatTieBreaker(node: string, nodes: PlanBody['nodes']): string {
+  const id = nodes.findIndex(({ name }) => name === node) + 1;
+  return id === 1 ? 'lowest' : id === nodes.length ? 'highest' : `${id}`;
 }
 
 /** Returns the commands that register the cluster with its quorum device, or none if the plan has no device. */

@@ -23,7 +23,7 @@ fi
 
 # A failed stub must return to its caller, as a failed program does. Without `|| return`, `set -e` would end the script
 # inside the stub.
-for program in "$STUB_WORLD"/bin/* corosync-{qdevice,qnetd-tool,quorumtool} mount umount pkill ps sysctl timeout; do
+for program in "$STUB_WORLD"/bin/* corosync-{qdevice,qdevice-tool,qnetd-tool,quorumtool} mount umount pkill ps sysctl timeout; do
   eval "${program##*/}() { stand_in ${program##*/} \"\$@\" || return; }"
 done
 eval "$node_root/usr/lib/ocf/resource.d/kp2pcm/notify() { stand_in notify \"\$@\" || return; }"
@@ -180,6 +180,7 @@ change_plain_world() { # ARGUMENT...
     'attrd_updater -Q '*) report_link_up_on_all_nodes "$last" ;;
     'ps -o unit= '*) answer "units-of-keepalived-$STUB_NODE" ;;
     'ps -o etimes='*) answer "children-of-keepalived-$STUB_NODE" ;;
+    'corosync-qdevice-tool '*) answer qdevice-status ;;
     'corosync-qnetd-tool '*) answer qnetd-clients ;;
     'timeout '*/tcp/*) if is_listed closed-ports "$STUB_NODE ${last##*/}"; then stub_status=1; fi ;;
     *) change_world "$@" ;;

@@ -149,6 +149,13 @@ describe('with a quorum device, the plain migrate.sh', () => {
     expect(world.listCallsOfLastRun().join()).not.toContain('no-quorum-policy');
   });
 
+  it('does not set the quorum policy if corosync-qnetd is older than 3.0.1', () => {
+    const world = copyForTest(withDevice);
+    world.writeFile('qdevice-status', 'KAP Tie-breaker:\tUnsupported by QNetd\n');
+    expectStopBeforeCutover(world, 'must be 3.0.1 or later');
+    expect(world.listCallsOfLastRun().join()).not.toContain('no-quorum-policy');
+  });
+
   it('changes nothing if the device serves another cluster of the same name', () => {
     const world = copyForTest(withDevice);
     world.writeFile('qnetd-clients', 'Cluster "lb1-lb2":\n    Node ID 1:\n');
