@@ -55,7 +55,7 @@ node_check_watchdog() { # DEVICE TIMEOUT-IN-SECONDS
   name=$(basename "$(readlink -m "$1")")
   if [[ ! -c $1 || $name != watchdog* ]]; then
     echo "problem there is no watchdog $1. Load its driver, such as iTCO_wdt or ipmi_watchdog, or add a watchdog to the" \
-      "virtual machine. The last resort is: modprobe softdog; echo softdog >/etc/modules-load.d/softdog.conf"
+      "virtual machine. The last resort is: modprobe softdog. The cluster step makes sbd load the driver at each start."
     return 0
   fi
   if [[ $name == watchdog ]]; then name=watchdog0; fi # Both names belong to the first watchdog.
@@ -69,9 +69,6 @@ node_check_watchdog() { # DEVICE TIMEOUT-IN-SECONDS
   if [[ $identity == 'Software Watchdog' ]]; then
     echo "warn softdog is only a timer of the kernel. It does not reset a node whose kernel hangs or whose virtual" \
       "machine is paused, and that node may later write to a shared disk. Use a watchdog of the hardware or hypervisor."
-    grep -Rqsx softdog /etc/modules /{etc,usr/lib}/modules-load.d ||
-      echo "warn softdog may not be loaded at boot, and the cluster does not start without it. Run:" \
-        "echo softdog >/etc/modules-load.d/softdog.conf"
   fi
   if [[ $nowayout == 1 ]]; then
     echo "problem the watchdog cannot be stopped (nowayout), so every stop of the cluster would reset this node." \
@@ -113,11 +110,54 @@ node_save_sbd_settings() {
   done
 }
 
+# Prints the kernel module that provides the watchdog, or nothing if the driver is built into the kernel.
+node_print_watchdog_module() { # DEVICE
+  local name class
+  name=$(basename "$(readlink -m "$1")")
+  if [[ $name == watchdog ]]; then name=watchdog0; fi
+  class=/sys/class/watchdog/$name
+  if [[ -e $class/device/driver/module ]]; then
+    basename "$(readlink -f "$class/device/driver/module")"
+    return 0
+  fi
+  # These two drivers have no hardware device in sysfs.
+  for name in ipmi_watchdog softdog; do
+    if [[ -d /sys/module/$name ]]; then echo "$name" && return 0; fi
+  done
+}
+
+# The drop-ins take effect without a restart, so an update of the cluster installs them too.
+install_drop_ins_for_sbd() {
+  local node module
+  for node in "${nodes[@]}"; do
+    module=
+    if is_reachable "$node"; then module=$(on_node "$node" node_print_watchdog_module "$(get_sbd_option watchdog)"); fi
+    install_file "$(node_print_sbd_drop_in_path)" 644 "$node" <<END
+# Set up for $(describe_planned_watchdog)
+# The start of sbd includes SBD_DELAY_START. rollback.sh of kp2pcm removes this file.
+[Service]
+TimeoutStartSec=$(($(get_sbd_option SBD_DELAY_START) + 90))${module:+
+# Ubuntu has the watchdog drivers on a blacklist, which also applies to /etc/modules-load.d.
+ExecStartPre=-/sbin/modprobe $module}
+END
+  done
+  if [[ -z ${device_host:-} ]]; then return 0; fi
+  install_file "$(node_print_qdevice_drop_in_path)" 644 <<'END'
+# At a shutdown, the node needs the vote of the quorum device until Pacemaker has stopped. sbd could reset it otherwise.
+# rollback.sh of kp2pcm removes this file.
+[Unit]
+Before=pacemaker.service
+END
+}
+
 restart_cluster_with_sbd() {
   local delay end
-  if [[ $changing == yes ]] || is_sbd_left_to_administrator; then return 0; fi
+  if is_sbd_left_to_administrator; then return 0; fi
+  if [[ $changing == yes ]] || { [[ $dry_run == no ]] && on_nodes "${nodes[*]}" node_runs_planned_sbd; }; then
+    install_drop_ins_for_sbd
+    return 0
+  fi
   if [[ $dry_run == no ]]; then
-    if on_nodes "${nodes[*]}" node_runs_planned_sbd; then return 0; fi
     require_all_members_reachable
     if [[ -n $(cibadmin --query --scope resources | node_extract_resource_ids) ]] && ! is_in_maintenance_mode; then
       die "sbd needs a restart of the cluster, which would stop the resources that it runs. Remove them first."
@@ -126,13 +166,8 @@ restart_cluster_with_sbd() {
   delay=$(get_sbd_option SBD_DELAY_START)
   say "The cluster restarts with sbd, which waits $delay s at each start. Keepalived is not affected."
   stop_cluster_and_remove_sbd
-  # The drop-in comes first, because it tells rollback.sh that there is something to undo.
-  install_file "$(node_print_sbd_drop_in_path)" 644 <<END
-# Set up for $(describe_planned_watchdog)
-# The start of sbd includes SBD_DELAY_START. rollback.sh of kp2pcm removes this file.
-[Service]
-TimeoutStartSec=$((delay + 90))
-END
+  # The drop-in of sbd comes first, because it tells rollback.sh that there is something to undo.
+  install_drop_ins_for_sbd
   run on_nodes "${nodes[*]}" node_save_sbd_settings
   run "${sbd_command[@]}"
   run pcs cluster start --all || say "Checking whether the cluster starts anyway."

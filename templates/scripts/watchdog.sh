@@ -93,5 +93,8 @@ node_remove_sbd_setup() {
   for file in /etc/{default,sysconfig}/sbd; do
     if [[ -e $file.before-kp2pcm ]]; then mv -f "$file.before-kp2pcm" "$file"; fi
   done
+  node_remove_drop_in "$(node_print_qdevice_drop_in_path)"
   node_remove_drop_in "$(node_print_sbd_drop_in_path)"
 }
+
+node_print_qdevice_drop_in_path() { echo /etc/systemd/system/corosync-qdevice.service.d/kp2pcm.conf; }

@@ -138,6 +138,31 @@ describe('an update of a cluster with watchdog fencing', () => {
     expect(world.readFile('op-defaults')).toBe('');
   });
 
+  it('makes sbd load the driver of each node, because Ubuntu does not do that at boot', () => {
+    const world = copy(migrated);
+    mkdirSync(join(world.folder, 'sys/lb1/module/softdog'), { recursive: true });
+    const driver = join(world.folder, 'sys/lb2/class/watchdog/watchdog0/device/driver');
+    for (const path of [driver, join(world.folder, 'i6300esb')]) mkdirSync(path, { recursive: true });
+    symlinkSync(join(world.folder, 'i6300esb'), join(driver, 'module'));
+    expect(expectSuccess(world, 'migrate.sh', '--step', 'cluster')).not.toContain('systemctl stop');
+    expect(nodes.map((node) => world.readFile(`files/${node}/${dropIn}`)?.match(/^Exec.*/gm))).toEqual([
+      ['ExecStartPre=-/sbin/modprobe softdog'],
+      ['ExecStartPre=-/sbin/modprobe i6300esb'],
+      null,
+    ]);
+  });
+
+  it('makes Pacemaker stop before corosync-qdevice, until the rollback', () => {
+    const world = copy(migrated);
+    const read = () => world.readFile('files/lb2/etc/systemd/system/corosync-qdevice.service.d/kp2pcm.conf');
+    expect(read()).toBeUndefined();
+    const update = 'parse_options; find_this_node; find_reachable_nodes; changing=yes device_host=lb9';
+    world.callScriptFunctions('migrate.sh', `${update}; restart_cluster_with_sbd`);
+    expect(read()).toContain('[Unit]\nBefore=pacemaker.service\n');
+    expectSuccess(world, 'rollback.sh');
+    expect(read()).toBeUndefined();
+  });
+
   it.each([
     ['drops the watchdog', buildPlan({}), []],
     ['drops the watchdog and skips the preflight step', buildPlan({}), ['--step', 'configure']],
@@ -202,6 +227,22 @@ describe('rollback.sh with a watchdog', () => {
     world.writeFile('etc/lb2/default/sbd', 'SBD_WATCHDOG_TIMEOUT=7\n');
     world.writeFile('calls', '');
     expect(world.runScript('rollback.sh', ['--yes']).output).toContain('without SBD_SYNC_RESOURCE_STARTUP');
+    expect(world.listChangingCommands()).toEqual([]);
+  });
+
+  it('changes nothing if the cluster has a member that it cannot stop, which sbd would reset', () => {
+    const world = copy(migrated);
+    world.writeFile(
+      'hook',
+      `if [[ $name == crm_mon ]]; then echo '<node name="lb4" online="true"/>'; fi\n${world.readFile('hook')}`,
+    );
+    world.writeFile('calls', '');
+    expect(world.runScript('rollback.sh', ['--yes'])).toEqual({
+      status: 1,
+      output: expect.stringContaining(
+        'lb4 is in the cluster, but not in this plan, and sbd would reset it when the other nodes stop. Stop it first: pcs cluster stop lb4',
+      ),
+    });
     expect(world.listChangingCommands()).toEqual([]);
   });
 

@@ -102,7 +102,7 @@ function adaptScriptToStubs(script: string): string {
       .replaceAll('/etc/{default,sysconfig}/sbd', '$STUB_WORLD/etc/$STUB_NODE/{default,sysconfig}/sbd')
       .replace('/run/sbd.pid', '$STUB_WORLD/sbd.pid')
       .replace('mktemp -p /run', 'mktemp -p "$STUB_WORLD"')
-      .replace(/^node_check_watchdog\(\) \{[\s\S]*?^\}$/m, (text) =>
+      .replace(/^node_(?:check_watchdog|print_watchdog_module)\(\) \{[\s\S]*?^\}$/gm, (text) =>
         text
           .replace('! -c $1', '! -e $STUB_WORLD/dev/$STUB_NODE/$${1##*/}')
           .replaceAll('/sys/', '$STUB_WORLD/sys/$STUB_NODE/')

@@ -14,7 +14,7 @@ import { quoteXml, toXmlComment } from '../../quote-xml.ts';
 import { escapeToSingleLine } from '../../shell/quote-text.ts';
 import { formatReasonWithConfigLines } from '../commands/words.ts';
 import { renderHeaderComment } from './head.ts';
-import { explainWhatProtectionNeedsFirst } from './protection.ts';
+import { escapeOptionsForXmlComment, explainWhatProtectionNeedsFirst } from './protection.ts';
 import { explainHowToSetCorosyncTimers } from './token.ts';
 
 /**
@@ -121,7 +121,7 @@ const usageInstructions = [
 /** Renders cib.xml, which contains the same configuration that the plan's pcs commands create. */
 export function renderCibXml(plan: Plan): string {
   const head = renderHeaderComment(plan, [
-    ...explainWhatProtectionNeedsFirst(plan),
+    ...escapeOptionsForXmlComment(explainWhatProtectionNeedsFirst(plan)),
     ...usageInstructions,
     explainHowToSetCorosyncTimers(plan),
   ]).map((line) => `     ${line}`);

@@ -14,7 +14,7 @@ import {
   renderPrimitiveXml,
 } from './cib.ts';
 import { renderHeaderComment } from './head.ts';
-import { explainWhatProtectionNeedsFirst } from './protection.ts';
+import { escapeOptionsForXmlComment, explainWhatProtectionNeedsFirst } from './protection.ts';
 import { explainHowToSetCorosyncTimers } from './token.ts';
 
 // The usage instructions that are written into a comment at the top of configure.crm. They must not contain `--`,
@@ -60,7 +60,7 @@ export function renderCrmshConfiguration(plan: Plan): string {
     ...alerts.map((alert) => addOriginComment(alert, embedXmlInCrmshStatement(renderAlertXml(alert)))),
   ];
   const head = renderHeaderComment(plan, [
-    ...explainWhatProtectionNeedsFirst(plan, 'crmsh'),
+    ...escapeOptionsForXmlComment(explainWhatProtectionNeedsFirst(plan, 'crmsh')),
     ...usageInstructions,
     explainHowToSetCorosyncTimers(plan, 'crmsh'),
     ...explainOmittedParameters(plan),

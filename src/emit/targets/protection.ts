@@ -15,14 +15,28 @@ export function explainWhatProtectionNeedsFirst(plan: Plan, shell: ClusterShell 
 }
 
 /**
- * Formats a command for a comment. cib.xml and crmsh store comments as XML, which forbids two hyphens in a row. A
- * backslash separates them, and the shell removes it again.
+ * Adapts the options of the commands to cib.xml and crmsh, which store comments as XML. XML forbids two hyphens in a row
+ * there. A backslash separates them, and the shell removes it again.
  */
+export function escapeOptionsForXmlComment(paragraphs: readonly HeaderParagraph[]): HeaderParagraph[] {
+  return paragraphs.map((paragraph) =>
+    typeof paragraph === 'string'
+      ? paragraph
+      : { command: paragraph.command.replace(/'[^']*'|-(?=-)/g, (text) => (text === '-' ? '-\\' : text)) },
+  );
+}
+
 function formatCommand({ words }: Pick<ScriptCommand, 'words'>): HeaderParagraph {
-  const quoted = words
-    .map(quoteWord)
-    .map((word) => (word.includes("'") ? word : word.replace(/-(?=-)/g, '-\\')));
-  return { command: quoted.join(' ') };
+  return { command: words.map(quoteWord).join(' ') };
+}
+
+const qnetdRelease =
+  'corosync-qnetd must be 3.0.1 or later, because older releases notice a dead node too late.';
+
+function explainTieBreaker(device: QuorumDevice, { nodes }: Plan): string {
+  const value = listQuorumDeviceOptions(device, nodes).model['tie_breaker'];
+  const id = value === 'lowest' || value === 'highest' ? `the ${value} node ID` : `the node ID ${value}`;
+  return `tie_breaker assumes that ${device.tieBreaker} has ${id}`;
 }
 
 function explainHowToAddQuorumDevice(plan: Plan, shell: ClusterShell): HeaderParagraph[] {
@@ -39,8 +53,9 @@ function explainHowToAddQuorumDevice(plan: Plan, shell: ClusterShell): HeaderPar
   return [
     `QUORUM DEVICE FIRST: this file sets no-quorum-policy=${quorumPolicy}, but cannot add the device. ` +
       `Without the device, ${risk}. ${preparation}, and install ` +
-      'corosync-qdevice on every node. Then run these commands on one node, while all nodes are online. ' +
-      `tie_breaker must be the node ID of ${quorumDevice.tieBreaker}, which crm_node -l shows. ` +
+      `corosync-qdevice on every node. ${qnetdRelease} ` +
+      'Then run these commands on one node, while all nodes are online. ' +
+      `${explainTieBreaker(quorumDevice, plan)}, which crm_node -l shows. ` +
       `The last command must show the flag Qdevice and ${plan.nodes.length + 1} total votes.`,
     ...(shell === 'pcs'
       ? [...buildQuorumDeviceCommands(plan).map(formatCommand), { command: 'pcs quorum status' }]
@@ -73,6 +88,35 @@ function listCrmshStepsForQuorumDevice(device: QuorumDevice, { nodes }: Plan): H
   ];
 }
 
+/** Describes the systemd drop-ins that migrate.sh installs for sbd. */
+function explainDropInsForSbd({ cluster: { watchdog, quorumDevice } }: Plan): HeaderParagraph[] {
+  if (!watchdog) return [];
+  const toCommands = (...lines: readonly string[]) => lines.map((command) => ({ command }));
+  return [
+    'On every node, run systemctl edit sbd and enter these lines. Without them, systemd may give up while sbd ' +
+      'waits for SBD_DELAY_START, and Ubuntu loads no watchdog driver at boot. Replace DRIVER with the ' +
+      'kernel module of the watchdog, such as iTCO_wdt.',
+    ...toCommands(
+      '[Service]',
+      `TimeoutStartSec=${watchdog.startDelayS + defaultStartTimeoutS}`,
+      'ExecStartPre=-/sbin/modprobe DRIVER',
+    ),
+    ...(quorumDevice
+      ? [
+          'Also run systemctl edit corosync-qdevice and enter these lines. Without them, the last node may ' +
+            'lose quorum during a shutdown, and be reset.',
+          ...toCommands('[Unit]', 'Before=pacemaker.service'),
+        ]
+      : []),
+  ];
+}
+
+/** `sbd.watchdog_timeout` of the default profile in crmsh's profiles.yml. */
+const shortestTimeoutOfCrmshS = 15;
+
+/** The time that systemd allows for the start of a unit by default. */
+const defaultStartTimeoutS = 90;
+
 function explainHowToStartSbd(plan: Plan, shell: ClusterShell): HeaderParagraph[] {
   const { watchdog, quorumDevice } = plan.cluster;
   if (!watchdog) return [];
@@ -85,7 +129,9 @@ function explainHowToStartSbd(plan: Plan, shell: ClusterShell): HeaderParagraph[
   const names = plan.nodes.map(({ name }) => quoteText(name)).join(' ');
   if (shell === 'pcs')
     return [
-      `${warning} ${explainCommands('YES three times')}`,
+      warning,
+      ...explainDropInsForSbd(plan),
+      explainCommands('YES three times'),
       { command: `pcs cluster stop ${names}` },
       ...buildWatchdogCommands(plan).map(formatCommand),
       { command: `pcs cluster start ${names}` },
@@ -100,6 +146,14 @@ function explainHowToStartSbd(plan: Plan, shell: ClusterShell): HeaderParagraph[
     ...(needsTieBreaker
       ? ['Also add auto_tie_breaker: 1 to the section quorum of corosync.conf on every node.']
       : []),
+    ...explainDropInsForSbd(plan),
+    ...(watchdog.timeoutS < shortestTimeoutOfCrmshS
+      ? [
+          `crm cluster health sbd reports an SBD_WATCHDOG_TIMEOUT below ${shortestTimeoutOfCrmshS} s as an error. ` +
+            'Do not let it change the timeouts, which depend on each other. For longer timeouts, raise the ' +
+            'token in kp2pcm.yaml and translate again.',
+        ]
+      : []),
     explainCommands('active'),
     formatCommand({ words: ['crm', 'cluster', 'stop', '--all'] }),
     { command: "crm cluster run 'systemctl enable sbd'" },
@@ -109,13 +163,15 @@ function explainHowToStartSbd(plan: Plan, shell: ClusterShell): HeaderParagraph[
 }
 
 /** Says what the Ansible role needs for the quorum device and for sbd, which it sets up before the cluster properties. */
-export function explainProtectionForAnsible({ cluster: { quorumDevice, watchdog } }: Plan): string[] {
+export function explainProtectionForAnsible(plan: Plan): HeaderParagraph[] {
+  const { quorumDevice, watchdog } = plan.cluster;
   return [
     quorumDevice &&
       `QUORUM DEVICE FIRST: corosync-qnetd must already run on ${quorumDevice.host}. docs/fencing.md has ` +
-        'the commands. If hacluster has another password there, set ha_cluster_hacluster_qdevice_password. ' +
+        `the commands. ${qnetdRelease} ` +
+        'If hacluster has another password there, set ha_cluster_hacluster_qdevice_password. ' +
         'Do not apply this file to that host. List the nodes in the play in the order below, ' +
-        `because tie_breaker must be the node ID of ${quorumDevice.tieBreaker}.`,
+        `because ${explainTieBreaker(quorumDevice, plan)}.`,
     quorumDevice &&
       'On SLES the role does not set the timeouts, the tie breaker and the heuristics of the device. ' +
         'Write them into corosync.conf yourself. Otherwise the node that holds the VIPs may lose the ' +
@@ -127,5 +183,6 @@ export function explainProtectionForAnsible({ cluster: { quorumDevice, watchdog 
         'because sbd may otherwise reset a node on which Pacemaker stops cleanly. The role restarts the ' +
         'cluster to start sbd, and only then sets stonith-watchdog-timeout. Never keep that property ' +
         'without ha_cluster_sbd_enabled, because Pacemaker shuts down on a node where sbd does not run.',
+    ...explainDropInsForSbd(plan),
   ].filter((paragraph) => paragraph !== undefined);
 }

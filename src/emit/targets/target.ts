@@ -23,9 +23,13 @@ import { renderInstallFilesScript } from './install-files.ts';
 import { explainWhatProtectionNeedsFirst } from './protection.ts';
 import { explainHowToSetCorosyncTimers } from './token.ts';
 
-const usageInstructions = [
-  'Paste these commands into a root shell on one node of an existing cluster, ' +
-    'or run this file there with bash -e. To configure the cluster while Keepalived still holds the VIPs, ' +
+const listUsageInstructions = ({ cluster: { quorumDevice, watchdog } }: Plan) => [
+  (quorumDevice || watchdog
+    ? 'Run this file as root with bash -e, on one node of an existing cluster. Do not paste it into a shell, ' +
+      'because its first tests could then not stop it. '
+    : 'Paste these commands into a root shell on one node of an existing cluster, ' +
+      'or run this file there with bash -e. ') +
+    'To configure the cluster while Keepalived still holds the VIPs, ' +
     'run pcs property set maintenance-mode=true first.',
   'The command pcs property set changes cluster-wide settings, including fencing. Leave it out if the cluster runs other resources.',
 ];
@@ -45,7 +49,7 @@ function renderConfigureScript(plan: Plan, pcs: PcsDialect = 'portable'): string
       { ...plan, secrets: [] },
       [
         ...explainWhatProtectionNeedsFirst(plan),
-        ...usageInstructions,
+        ...listUsageInstructions(plan),
         explainHowToSetCorosyncTimers(plan),
         ...explainForcedParameters(plan),
       ],

@@ -12,10 +12,11 @@ const { plan } = translateCluster(renderNodes(2), withWatchdog);
 const script = renderTarget(plan, 'configure.sh');
 
 /** Runs configure.sh with a stub for pcs, which prints its arguments and reports the state of sbd and the vote on lb2. */
-function runScript(runsOnSecondNode: string, voteFlags = 'A,V,NMW') {
+function runScript(runsOnSecondNode: string, voteFlags = 'A,V,NMW', option = 'Enabled') {
   const votes = `  1  1  A,V,NMW lb1 (local)\n  2  1  ${voteFlags} lb2\n  0  1  Qdevice`;
   const status = `SBD STATUS\nlb1: YES | YES | YES\nlb2: YES | YES | ${runsOnSecondNode}`;
-  const stubs = `pcs() { if [ "$*" = 'stonith sbd status' ]; then echo '${status}'; elif [ "$*" = 'quorum status' ]; then echo '${votes}'; else echo "pcs $*"; fi; }; cibadmin() { :; }`;
+  const stubs = `pcs() { if [ "$*" = 'stonith sbd status' ]; then echo '${status}'; elif [ "$*" = 'quorum status' ]; then echo '${votes}'; else echo "pcs $*"; fi; }; cibadmin() { :; }
+    corosync-qdevice-tool() { echo 'KAP Tie-breaker: ${option}'; }`;
   return spawnSync('bash', ['-ec', `${stubs}\n${script}`], { encoding: 'utf8' });
 }
 
@@ -38,6 +39,14 @@ describe('configure.sh of a plan with a watchdog', () => {
       });
     },
   );
+
+  it('changes nothing if corosync-qnetd is older than 3.0.1', () => {
+    expect(runScript('YES', 'A,V,NMW', 'Unsupported by QNetd')).toMatchObject({
+      status: 1,
+      stdout: '',
+      stderr: expect.stringContaining('older than 3.0.1'),
+    });
+  });
 
   it('sets stonith-watchdog-timeout if sbd runs on every node', () => {
     expect(runScript('YES')).toMatchObject({

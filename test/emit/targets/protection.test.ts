@@ -20,7 +20,13 @@ describe.each(['configure.sh', 'cib.xml', 'configure.crm'] as const)('%s', (name
   const [deviceStep, sbdStep] =
     name === 'configure.crm'
       ? ['crm cluster init qdevice -\\-qnetd-hostname qnetd -y', "crm cluster run 'systemctl enable sbd'"]
-      : [addDevice.map(quoteText).join(' '), enableSbd.map(quoteText).join(' ').replaceAll('--', '-\\-')];
+      : [
+          addDevice.map(quoteText).join(' '),
+          enableSbd
+            .map(quoteText)
+            .join(' ')
+            .replaceAll('--', name === 'cib.xml' ? '-\\-' : '--'),
+        ];
 
   it('gives the command for the quorum device, then the one for sbd, and then sets stonith-watchdog-timeout', () => {
     const text = renderTarget(plan, name);
@@ -36,6 +42,24 @@ describe.each(['configure.sh', 'cib.xml', 'configure.crm'] as const)('%s', (name
     expect(withDevice).not.toContain('sbd');
     expect(renderTarget(translateCluster(renderNodes(2)).plan, name)).not.toContain('QUORUM DEVICE');
   });
+});
+
+it.each(['configure.sh', 'cib.xml', 'configure.crm', 'ha_cluster.yml'] as const)(
+  '%s gives the drop-ins for the start timeout of sbd, its driver and the order at a shutdown',
+  (name) => {
+    const text = renderTarget(plan, name);
+    expect(Number(text.match(/TimeoutStartSec=(\d+)/)?.[1])).toBe(
+      (plan.cluster.watchdog?.startDelayS ?? 0) + 90,
+    );
+    expect(text).toContain(' ExecStartPre=-/sbin/modprobe DRIVER\n');
+    expect(text).toContain(' Before=pacemaker.service\n');
+  },
+);
+
+it('configure.sh invites to paste it only if it has no test that must stop it', () => {
+  const listAdvice = (text: string) => text.replaceAll(/\n# +/g, ' ').match(/(?:not )?paste/gi);
+  expect(listAdvice(renderTarget(plan, 'configure.sh'))).toEqual(['not paste']);
+  expect(listAdvice(renderTarget(translateCluster(renderNodes(2)).plan, 'configure.sh'))).toEqual(['Paste']);
 });
 
 it('configure.crm gives the settings of the quorum device and sbd without pcs, which SLES lacks', () => {
