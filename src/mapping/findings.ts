@@ -110,6 +110,7 @@ export const pacemakerFindings = defineMessageTypes({
     Keepalived only ran the scripts, but Pacemaker also monitors the service and restarts it after a failure.
     Three failures or one failed start move the group.
     During a move, the VIPs wait up to five seconds for the service to stop, and a failed stop does not block them.
+    With fencing, they wait until the service has stopped.
     A service in kp2pcm.yaml that follows the instance also replaces notify scripts, even without the option.
     It replaces the MASTER scripts that only start it, and the scripts for other states that only stop it.
     Such a service uses the operations from kp2pcm.yaml, and a failed stop does block the VIPs.`,

@@ -17,6 +17,7 @@ import { isAgentFile } from '../scripts/page.ts';
 import { buildHealthCheckTableRows } from './checks.ts';
 import { buildClusterDrawingLegend, drawClusterDiagram } from './cluster-drawing.ts';
 import { buildDowntimeSection } from './downtime.ts';
+import { listStopsThatDoNotFence } from './failed-stops.ts';
 import { buildGainAndCostSection } from './gain-and-cost/assessment.ts';
 import { buildSectionAboutChangesOnNodes } from './installed.ts';
 import {
@@ -250,6 +251,7 @@ function buildQuorumAndFencingSection(plan: Plan) {
     protections: listProtectionTableRows(cluster, nodes.length),
     fencingOff: cluster.fencing === 'none',
     watchdog: cluster.watchdog ?? null,
+    stopsThatDoNotFence: listStopsThatDoNotFence(plan),
     devices: getResourceLookupTables(plan).fenceDevices.map(({ id, origin }) => ({ id, why: origin.why })),
     levels: fencingLevels.map(({ node, level, devices }) => ({ node, level, devices: devices.join(', ') })),
     secrets,

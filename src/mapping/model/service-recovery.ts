@@ -36,3 +36,16 @@ export const stopThatNeverBlocks: ServiceOperation = { name: 'stop', timeout: '5
  * because systemd kills a unit that does not stop within its own TimeoutStopSec.
  */
 export const stopThatIsRepeated: ServiceOperation = { name: 'stop', timeout: '10s', onFail: 'restart' };
+
+/**
+ * Returns the operations of a service that runs on only one node at a time. Fencing promises that such a service has
+ * stopped before it starts elsewhere, so a cluster with fencing does not ignore its failed stop.
+ */
+export function adaptStopToFencing(
+  operations: readonly ServiceOperation[],
+  isFenced: boolean,
+): readonly ServiceOperation[] {
+  return operations.map((operation) =>
+    isFenced && operation === stopThatNeverBlocks ? stopThatIsRepeated : operation,
+  );
+}
