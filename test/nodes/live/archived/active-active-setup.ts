@@ -1,0 +1,22 @@
+// The files from which kp2pcm 0.4.0 has generated the scripts in 0.4.0-quorum-device.tar.gz.
+import type { TranslateOptions } from '../../../../src/translation.ts';
+import type { Setup } from '../../harness/keepalived-nodes.ts';
+
+/** Each node holds VIPs. lb2 holds more of them, and is therefore the tie breaker. */
+export const setup: Setup = {
+  instances: [
+    { name: 'ONE', routerId: 51, addresses: ['192.0.2.50/24'], priorities: { lb1: 150, lb2: 100 } },
+    {
+      name: 'TWO',
+      routerId: 52,
+      addresses: ['192.0.2.51/24', '192.0.2.52/24'],
+      priorities: { lb1: 100, lb2: 150 },
+    },
+  ],
+};
+
+/** The options for the scripts in each directory of the archive. */
+export const optionsByDirectory = {
+  device: { quorumDevice: 'lb3' },
+  watchdog: { quorumDevice: 'lb3', fencing: 'watchdog' },
+} as const satisfies Record<string, TranslateOptions>;
