@@ -3,6 +3,7 @@ import { convertLineAndColumnToRange } from '../../mapping/contribution.ts';
 import { pacemakerFindings } from '../../mapping/findings.ts';
 import { getResourceLookupTables } from '../../plan/contents.ts';
 import type { Plan, Primitive } from '../../plan/plan.ts';
+import { unwrapAgent } from '../../plan/wrapped-agents.ts';
 import { hasOnlyValidXmlCharacters } from '../../quote-xml.ts';
 import { escapeToSingleLine } from '../../shell/quote-text.ts';
 import type { PcsDialect, TargetName } from '../../translation.ts';
@@ -121,7 +122,7 @@ function reportOmittedPerNodeParameters({
   origin,
 }: Primitive): Diagnostic[] {
   if (!first) return [];
-  const isAddress = agent === 'ocf:heartbeat:IPaddr2';
+  const isAddress = unwrapAgent(agent) === 'ocf:heartbeat:IPaddr2';
   const consequence = isAddress
     ? 'Without the parameter nic, IPaddr2 uses the interface that has a matching route.'
     : `Without the parameter, ${agent} does not start.`;
