@@ -10,7 +10,8 @@ import type { NodeConfiguration } from './keepalived/node-configuration.ts';
 import { createScriptReader } from './keepalived/scripts/script-reader.ts';
 import type { ReadScript } from './keepalived/scripts/script-run.ts';
 import { commandContainsPassword } from './keepalived/secrets.ts';
-import { findScriptsThatMoveData } from './keepalived/services/data-commands.ts';
+import { findScriptsThatDemote, findScriptsThatMoveData } from './keepalived/services/data-commands.ts';
+import { findDatabases } from './keepalived/services/databases.ts';
 import { findScriptsThatDependOnKeepalived } from './keepalived/services/keepalived-commands.ts';
 import { findDoubtfulScripts, listCalledScripts } from './keepalived/services/script-calls.ts';
 import { guessServicesCheckedByScripts } from './keepalived/services/script-services.ts';
@@ -63,6 +64,8 @@ function readConfigurationOfOneNode(node: NodeInput, files: FileTree, options: T
     actingScripts: findScriptsThatDependOnKeepalived(calledScripts, read),
     doubtfulScripts: findDoubtfulScripts(calledScripts, read),
     dataScripts: findScriptsThatMoveData(calledScripts, read, readScript),
+    demotingScripts: findScriptsThatDemote(calledScripts, read, readScript),
+    databases: findDatabases(value, calledScripts, read),
     stoppedChecks: findChecksThatNotifyScriptsBreak(value, read),
     scriptServices: guessServicesCheckedByScripts(value, read),
     storage: readMountsAndNfsExports(value, read, readScript),

@@ -281,9 +281,9 @@ const mappingLayers: readonly (readonly string[])[] = [
   ['rule.ts', 'ordering.ts'],
   // This layer contains the translation rules, grouped by topic.
   ['addresses', 'placement', 'tracking', 'network', 'notify', 'lvs', 'systemd', 'needed-scripts.ts'],
-  // These two need a higher layer, because they build on other translation rules. `cluster-settings` estimates the
+  // These need a higher layer, because they build on other translation rules. `cluster-settings` estimates the
   // downtime from the agents chosen for the VIPs. `services` replaces track scripts with Pacemaker resources.
-  ['cluster-settings', 'services'],
+  ['cluster-settings', 'services', 'replication'],
   ['rules.ts'],
   ['build-plan.ts'],
 ];

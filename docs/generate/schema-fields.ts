@@ -52,6 +52,7 @@ const headings: Readonly<Record<string, string>> = {
   neededScript: 'A script that a node needs',
   replacedScript: 'A script that the cluster does not run',
   dataScript: 'A script that moves data',
+  database: 'A database',
   manualStep: 'A manual step',
   fault: 'A fault in the current failover',
   fate: 'An outcome',

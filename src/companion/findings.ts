@@ -46,8 +46,9 @@ export const companionFindings = defineMessageTypes({
     and list all of the instances under needed-by.`,
   needsPromotion: `KP443 error: the resource agent needs a promotable clone
     The agent is designed for a promotable clone, which runs on all nodes and is promoted on one.
-    For some agents, this applies only with certain parameters. kp2pcm creates only group members and ordinary
-    clones, which are never promoted. A disk would stay read-only, and a database would stay a replica.`,
+    For some agents, this applies only with certain parameters. A service becomes a group member or an ordinary
+    clone, which is never promoted. A disk would stay read-only, and a database would stay a replica.
+    Put the resource under \`replicated\` instead.`,
   unitHasParameters: `KP444 error: a systemd resource cannot have parameters
     Resources of the classes systemd and service take no parameters.
     Put the settings into the unit file or a drop-in on every node.`,

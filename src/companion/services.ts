@@ -160,7 +160,7 @@ const nginx = defineNamedJsonSchema(
   }),
 );
 
-const operation = defineNamedJsonSchema(
+export const operation = defineNamedJsonSchema(
   'operation',
   'An operation',
   createValidatorForMappingWithFixedKeys({

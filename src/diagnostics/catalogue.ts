@@ -10,6 +10,7 @@ import { quorumDeviceFindings } from '../mapping/cluster-settings/quorum-device-
 import { watchdogFindings } from '../mapping/cluster-settings/watchdog-findings.ts';
 import { pacemakerFindings } from '../mapping/findings.ts';
 import { strictModeFindings } from '../mapping/network/strict-mode-warning.ts';
+import { replicationFindings } from '../mapping/replication/findings.ts';
 import { scriptFindings } from '../mapping/services/script-findings.ts';
 import { storageFindings } from '../mapping/services/storage-findings.ts';
 import { rehearsalFindings } from '../rehearsal/findings.ts';
@@ -119,6 +120,7 @@ const stages = [
   quorumDeviceFindings,
   watchdogFindings,
   storageFindings,
+  replicationFindings,
   strictModeFindings,
   scriptFindings,
   verifyFindings,

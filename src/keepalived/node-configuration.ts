@@ -39,6 +39,9 @@ export interface NodeConfiguration extends StaticEntries, LvsConfiguration {
   readonly doubtfulScripts?: readonly DoubtfulScript[];
   /** The scripts that mount a disk, or promote DRBD or a database. */
   readonly dataScripts?: readonly DataScript[];
+  /** The scripts that make DRBD or a database a replica. */
+  readonly demotingScripts?: readonly DataScript[];
+  readonly databases?: readonly FoundDatabase[];
   readonly stoppedChecks?: readonly StoppedCheck[];
   readonly scriptServices?: readonly ScriptService[];
   readonly storage?: NodeStorage;
@@ -108,6 +111,22 @@ export interface DataScript extends ConfiguredScript {
   readonly at?: Span | undefined;
   /** The arguments of the mount command, if the target is a disk. */
   readonly mount?: Partial<MountEntry>;
+  /** The systemd units that the script starts after it has mounted the disk. */
+  readonly unitsOnDisk?: readonly string[];
+}
+
+/** A database that the checks, notify scripts or virtual servers of a node seem to be about. */
+export interface FoundDatabase {
+  readonly product: Exclude<DataScript['target'], 'disk' | 'DRBD'>;
+  /** The program that chooses the primary, if the scripts name one. */
+  readonly manager?: 'Patroni' | 'repmgr' | 'Sentinel' | 'MHA';
+  /** What the scripts reveal about the installation of PostgreSQL. */
+  readonly postgres?: {
+    readonly debian?: { readonly version: string; readonly cluster: string };
+    readonly bindir?: string | undefined;
+    readonly dataDirectory?: string | undefined;
+  };
+  readonly from: BoundDirective;
 }
 
 /** Describes a service that a notify script stops when the node does not hold the VIPs. */
@@ -196,10 +215,22 @@ type StorageAction =
       readonly activates: boolean | undefined;
     }
   | { readonly kind: 'drbd'; readonly resource: string; readonly activates: boolean }
+  | RoleCommand
+  /** The start or stop of another service than the NFS server. */
+  | { readonly kind: 'unit'; readonly unit: string; readonly activates: boolean }
   | { readonly kind: 'nfs-server'; readonly activates: boolean }
   /** A condition that asks whether a path exists or is mounted. */
   | { readonly kind: 'test'; readonly target: string }
   | ({ readonly kind: 'other' } & Partial<Obstacle>);
+
+/** A command that promotes or demotes a local database. `activates` is undefined if it only asks for the role. */
+export interface RoleCommand {
+  readonly kind: 'role';
+  readonly product: 'PostgreSQL' | 'Redis';
+  /** What identifies the server: a directory of PostgreSQL, or the port of Redis. */
+  readonly server: string;
+  readonly activates: boolean | undefined;
+}
 
 /** The arguments of mount(8), or a line of /etc/fstab. */
 export interface MountEntry {

@@ -38,6 +38,7 @@ import { pickNamesForExampleCommands } from './default-outcomes/index.ts';
 import { pacemakerFindings } from './findings.ts';
 import { type MovingGroup, mapInstancesToResourceGroups } from './model/moving-group.ts';
 import { warnOfSystemdUnitsThatNeverFail } from './model/placed-service.ts';
+import { describeDatabaseForPlan, listDatabases } from './model/replicated-data.ts';
 import { computeNodeScores, translateNopreemptToStickiness } from './model/scores.ts';
 import {
   findChecksReplaceableByAgents,
@@ -47,11 +48,11 @@ import { findScriptFilesRequiredOnNodes } from './needed-scripts.ts';
 import { buildReportEntryForEachDirective, defaultRuleName } from './outcomes.ts';
 import { keepTotalStickinessFinite } from './placement/stickiness-limit.ts';
 import { decideWhichResourceAgentsToUse } from './profile.ts';
+import { linkGroupToPromotableClone } from './replication/followed-resource.ts';
 import type { Rule, RuleContext } from './rule.ts';
 import { firstStageRules, secondStageRules } from './rules.ts';
 import { checkCorosyncLinkAddresses, validateServiceDefinitions } from './services/companion-checks.ts';
 import { validateNamesInKp2pcmYaml } from './services/companion-names.ts';
-import { linkGroupToPromotableClone } from './services/service.ts';
 import { preferNodesWithRunningServices } from './services/service-scores.ts';
 import { collectChecksForTrackedObjects } from './tracking/check-kinds.ts';
 import { listRoleChecks } from './tracking/role-checks.ts';
@@ -200,6 +201,7 @@ function assemblePlan(
   const dataScripts = collectFromTranslationResults(ruleResults, 'dataScripts');
   const scripts = findScriptFilesRequiredOnNodes(context);
   const roleChecks = listRoleChecks(context);
+  const databases = listDatabases(cluster);
   const files = new Set(cluster.configurations.map(({ file }) => file));
   return {
     sources: [...files, ...(options.companion ? [options.companion.file] : [])],
@@ -223,6 +225,7 @@ function assemblePlan(
     ...(scripts.length > 0 && { scripts }),
     ...(replacedScripts.length > 0 && { replacedScripts }),
     ...(dataScripts.length > 0 && { dataScripts }),
+    ...(databases.length > 0 && { databases: databases.map(describeDatabaseForPlan) }),
     files: collectFilesToInstall(ruleResults),
     manualSteps: [
       ...collectFromTranslationResults(ruleResults, 'manualSteps'),

@@ -63,6 +63,7 @@ type PlanLists = Omit<
   | 'cluster'
   | 'instances'
   | 'offers'
+  | 'databases'
   | 'scripts'
   | 'fates'
   | 'plain'

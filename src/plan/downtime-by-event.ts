@@ -158,11 +158,11 @@ export function findLongestFencingDelayMs(plan: Plan): number {
   const delays = getResourceLookupTables(plan).fenceDevices.flatMap(({ attributes }) =>
     [attributes['pcmk_delay_base'], attributes['pcmk_delay_max']].flatMap((text = '') => text.split(/[; ]/)),
   );
-  return Math.max(
-    0,
-    ...delays.map((delay) => {
-      const [, count = '0', unit = ''] = /(?:^|:)(\d{1,9})(ms|m|h)?[a-z]*$/.exec(delay) ?? [];
-      return Number(count) * (msPerUnit[unit] ?? 1000);
-    }),
-  );
+  const toMs = (delay = '') => {
+    const [, count = '0', unit = ''] = /(?:^|:)(\d{1,9})(ms|m|h)?[a-z]*$/.exec(delay) ?? [];
+    return Number(count) * (msPerUnit[unit] ?? 1000);
+  };
+  // Pacemaker adds this delay if the lost node ran the primary.
+  const forPrimary = plan.properties.find(({ name }) => name === 'priority-fencing-delay')?.value;
+  return Math.max(0, ...delays.map(toMs)) + toMs(forPrimary);
 }

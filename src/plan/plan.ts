@@ -145,13 +145,15 @@ export interface Colocation extends PlanElement {
 }
 
 /**
- * Ties a resource group to a promotable clone that the user has created. The group runs on the node where the clone is
- * promoted, and starts after the promotion.
+ * Ties a resource group to a promotable clone. The group runs on the node where the clone is promoted, and starts after
+ * the promotion.
  */
 export interface Followed extends PlanElement {
   readonly group: string;
-  /** The ID of the promotable clone. It must already exist in the cluster, because the plan does not create it. */
+  /** The ID of the promotable clone. If it is not among the plan's resources, it must already exist in the cluster. */
   readonly resource: string;
+  /** The user's scripts that would change the clone's roles beside the cluster. Absent if there are none. */
+  readonly roleScripts?: readonly string[];
 }
 
 /** An ordering constraint: the action of `second` starts after the action of `first` has finished. */
@@ -276,6 +278,14 @@ export interface PlanDataScript {
   readonly target: 'disk' | 'DRBD' | 'PostgreSQL' | 'MySQL or MariaDB' | 'Redis';
   /** False if the script does so only under a condition that kp2pcm cannot decide. */
   readonly isCertain: boolean;
+  readonly from: readonly Place[];
+}
+
+/** A database that the checks, notify scripts or virtual servers seem to be about. */
+export interface PlanDatabase {
+  readonly product: 'PostgreSQL' | 'MySQL or MariaDB' | 'Redis';
+  /** The program that seems to choose the primary. Absent if the scripts name none. */
+  readonly manager?: 'Patroni' | 'repmgr' | 'Sentinel' | 'MHA';
   readonly from: readonly Place[];
 }
 
@@ -609,6 +619,8 @@ export interface Plan {
   readonly replacedScripts?: readonly ReplacedScript[];
   /** The user's scripts that the cluster runs, and that move data. The field is absent if there are none. */
   readonly dataScripts?: readonly PlanDataScript[];
+  /** The databases that seem to be behind the VIPs. The field is absent if there are none. */
+  readonly databases?: readonly PlanDatabase[];
   readonly files: readonly PlanFile[];
   readonly manualSteps: readonly ManualStep[];
   /** The problems of the existing Keepalived setup. The field is absent if there are none. */

@@ -9,8 +9,11 @@ export interface ProtectionChoice {
   readonly protects: string;
 }
 
-/** Lists the choices of a cluster with so many nodes. An odd number of nodes cannot have a quorum device. */
-export function listProtectionChoices(nodeCount: number): ProtectionChoice[] {
+/**
+ * Lists the choices of a cluster with so many nodes. An odd number of nodes cannot have a quorum device.
+ * @param hasReplicatedData If true, the table does not say how to decide against fencing.
+ */
+export function listProtectionChoices(nodeCount: number, hasReplicatedData = false): ProtectionChoice[] {
   const isPair = nodeCount <= 2;
   const quorumDevice: ProtectionChoice = {
     name: 'quorum device',
@@ -21,7 +24,7 @@ export function listProtectionChoices(nodeCount: number): ProtectionChoice[] {
   return [
     {
       name: 'nothing',
-      how: '--fencing none',
+      how: hasReplicatedData ? 'not for replicated data' : '--fencing none',
       needs: 'nothing',
       protects: isPair ? 'nothing' : 'VIPs, if the quorum policy is stop',
     },

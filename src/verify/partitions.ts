@@ -153,6 +153,11 @@ function decideFencingRace(plan: Plan, [first = [], second = []]: readonly (read
   const lead = getDelayMs(first) - getDelayMs(second);
   const nodes = lead >= 0 ? first : second;
   const names = nodes.join(' and ');
+  if (plan.properties.some(({ name }) => name === 'priority-fencing-delay'))
+    return {
+      nodes,
+      reason: `Both sides try to fence each other, and the side with the primary wins. This result assumes that it is ${names}.`,
+    };
   return {
     nodes,
     reason:

@@ -140,6 +140,17 @@ finish_removing_earlier_plan() {
   remove_state_files pushed removing-plan
 }
 
+# True if a CIB has resources. The clones that the groups follow do not count in a cluster that migrate.sh has created.
+has_unrelated_resources() { # FILE
+  local related=
+  if [[ -n ${plan[followed]:-} ]] && is_cluster_created_by_migration; then related=${plan[followed]}; fi
+  awk -F '"' -v related="$related " '
+    /<(clone|master) / { is_related = index(related, " " $2 " ") }
+    /<\/(clone|master)>/ { is_related = 0 }
+    /<(primitive|bundle) / && !is_related { found = 1 }
+    END { exit !found }' "$1"
+}
+
 inspect_existing_cluster() { # FILE ["LEAVING-NODE... "]
   local key
   read_cluster_status "$this_node"
@@ -156,8 +167,8 @@ inspect_existing_cluster() { # FILE ["LEAVING-NODE... "]
       if grep -q " name=\"$key\"" "$WORK_DIR/new.xml" && ! grep -q " name=\"$key\"" "$1"; then keeps_properties=; fi
     done
     # After a rollback and a new migration, the cluster had all these properties before, but from migrate.sh.
-    if [[ -z $other_nodes ]] && is_cluster_created_by_migration && ! grep -qE '<(primitive|bundle) ' "$1"; then keeps_properties=; fi
-  elif grep -qE '<(primitive|bundle) ' "$1"; then
+    if [[ -z $other_nodes ]] && is_cluster_created_by_migration && ! has_unrelated_resources "$1"; then keeps_properties=; fi
+  elif has_unrelated_resources "$1"; then
     say "The cluster runs other resources, so its properties are kept. They are all unmanaged until the cutover."
     keeps_properties=all
   elif [[ -n $other_nodes ]]; then

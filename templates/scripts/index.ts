@@ -26,7 +26,6 @@ import failover from './failover.sh?raw';
 import fatalStarts from './fatal-starts.sh?raw';
 import fencing from './fencing.sh?raw';
 import findKeepalived from './find-keepalived.sh?raw';
-import followDatabase from './follow-database.sh?raw';
 import giveBackNetwork from './give-back-network.sh?raw';
 import groupsWithoutVip from './groups-without-vip.sh?raw';
 import includedFiles from './included-files.sh?raw';
@@ -60,6 +59,14 @@ import quorumDeviceRemoval from './quorum-device-removal.sh?raw';
 import quorumDeviceSettings from './quorum-device-settings.sh?raw';
 import quorumDeviceSetup from './quorum-device-setup.sh?raw';
 import removePlan from './remove-plan.sh?raw';
+import replication from './replication.sh?raw';
+import replicationCheck from './replication-check.sh?raw';
+import replicationCutover from './replication-cutover.sh?raw';
+import replicationDrbd from './replication-drbd.sh?raw';
+import replicationPgsqlms from './replication-pgsqlms.sh?raw';
+import replicationPreflight from './replication-preflight.sh?raw';
+import replicationRedis from './replication-redis.sh?raw';
+import replicationRollback from './replication-rollback.sh?raw';
 import rollback from './rollback.sh?raw';
 import rollbackDropRules from './rollback-drop-rules.sh?raw';
 import routeAgent from './route-agent.sh?raw';
@@ -114,7 +121,6 @@ export const scriptParts = {
   'failing-checks': failingChecks,
   failover,
   fencing,
-  'follow-database': followDatabase,
   'give-back-network': giveBackNetwork,
   'agent-preflight': agentPreflight,
   'ip-addr2': ipAddr2,
@@ -152,6 +158,14 @@ export const scriptParts = {
   'quorum-device-settings': quorumDeviceSettings,
   'quorum-device-setup': quorumDeviceSetup,
   'remove-plan': removePlan,
+  replication,
+  'replication-check': replicationCheck,
+  'replication-cutover': replicationCutover,
+  'replication-drbd': replicationDrbd,
+  'replication-pgsqlms': replicationPgsqlms,
+  'replication-preflight': replicationPreflight,
+  'replication-redis': replicationRedis,
+  'replication-rollback': replicationRollback,
   rollback,
   'rollback-drop-rules': rollbackDropRules,
   routes,

@@ -200,7 +200,7 @@ verify_rollback() {
   exit_if_problems_found "Check Keepalived: journalctl -u $KEEPALIVED_UNIT"
   remove_state_files places all-places
   finish_rollback_and_print_advice
-  say "Keepalived holds the VIPs${absent:+, except ${absent% }}${split:+, but has ${split% } on several nodes}."
+  finish "Keepalived holds the VIPs${absent:+, except ${absent% }}${split:+, but has ${split% } on several nodes}."
 }
 
 main() {
@@ -229,6 +229,7 @@ main() {
     check_keepalived_can_take_vips
     warn_if_keepalived_will_drop_packets
     record_existing_split_brain
+    run_functions "${hooks[rollback_checks]:-}"
     confirm "Keepalived will take the VIPs back, and this script will $cluster_choice the cluster."
     trap 'if (($? != 0)); then warn "Fix the cause and run rollback.sh again. It continues from here."; fi' EXIT
   fi

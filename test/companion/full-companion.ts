@@ -24,7 +24,21 @@ export const settingsWithEveryKey = {
     levels: { lb1: ['ipmi-lb1', ['pdu-a', 'pdu-b']], lb2: [['pdu-a', 'pdu-b']] },
   },
   checks: { chk_nginx: { service: 'nginx' }, is_primary: { 'succeeds-on': 'one-node' } },
-  instances: { VI_PG: { follows: 'pg-clone' } },
+  replicated: {
+    pg: {
+      agent: 'ocf:heartbeat:pgsqlms',
+      parameters: { pgdata: '/srv/pg' },
+      operations: {
+        'monitor-primary': { interval: '10s' },
+        'monitor-replica': { interval: '11s' },
+        ...Object.fromEntries(
+          ['start', 'stop', 'promote', 'demote', 'notify'].map((name) => [name, { timeout: 90 }]),
+        ),
+      },
+      meta: { 'migration-threshold': 2 },
+    },
+  },
+  instances: { VI_PG: { follows: 'pg-clone', 'replaced-scripts': ['notify_master'] } },
   accepted: [{ message: 'KP390', about: 'check_disk', reason: 'only for the log' }],
   services: {
     web: {

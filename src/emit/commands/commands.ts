@@ -12,6 +12,7 @@ import {
   planFormat,
   type Resource,
 } from '../../plan/plan.ts';
+import { listColocationsAndOrders } from '../../plan/replication.ts';
 import { quoteXml } from '../../quote-xml.ts';
 import type { PcsDialect } from '../../translation.ts';
 import {
@@ -19,7 +20,7 @@ import {
   getScoreOptionOfConstraint,
   renderPerNodeParametersXml,
 } from '../targets/cib.ts';
-import { buildConstraintsToFollowPromotedNode } from './follow-promoted.ts';
+import { buildColocationAndOrderArguments } from './colocations-and-orders.ts';
 import { needsPcsForceOption } from './forced-property.ts';
 import { buildQuorumDeviceCommands } from './quorum-device.ts';
 import { buildWatchdogCommands } from './watchdog.ts';
@@ -110,23 +111,11 @@ export function buildOrderedPcsCommands(plan: PlanBody, pcs: PcsDialect = 'porta
     ...plan.fencingLevels.map(({ node, level, devices, origin }) =>
       buildPcsCommand(['stonith', 'level', 'add', `${level}`, formatNodeName(node), ...devices], origin),
     ),
-    ...addHeadingToFirstCommand([
-      ...plan.colocations.map(({ id, resource, with: other, score, origin }) => {
-        const words = ['colocation', 'add', resource, 'with', other, `score=${score}`, `id=${id}`];
-        return buildPcsCommand(['constraint', ...words], origin);
-      }),
-      ...plan.orders.map((order) => {
-        const { id, first, second, action, secondAction = action, strength, symmetrical, origin } = order;
-        const options = [`kind=${strength}`, ...(symmetrical ? [] : ['symmetrical=false']), `id=${id}`];
-        const words = ['order', action, first, 'then', secondAction, second, ...options];
-        return buildPcsCommand(['constraint', ...words], origin);
-      }),
-      ...(plan.followed ?? []).flatMap((followed) =>
-        buildConstraintsToFollowPromotedNode(followed, plan).map((words) =>
-          buildPcsCommand(words, followed.origin),
-        ),
+    ...addHeadingToFirstCommand(
+      buildColocationAndOrderArguments(listColocationsAndOrders(plan, plan.followed ?? [])).map(
+        ({ words, origin }) => buildPcsCommand(words, origin),
       ),
-    ]),
+    ),
     ...plan.alerts.flatMap(({ id, path, options, recipients, origin }) =>
       addHeadingToFirstCommand([
         buildPcsCommand(
@@ -313,6 +302,8 @@ function buildResourceCreateCommand(
     ...operations.flatMap(({ name, options }) => ['op', name, ...formatNameValueArguments(options)]),
     ...formatOptionalClause('meta', meta),
     ...(isCloned ? ['clone'] : []),
+    // The plan has all operations of a promotable resource. pcs would add others from the metadata of some agents.
+    ...(operations.some(({ name }) => name === 'promote') ? ['--no-default-ops'] : []),
   ];
   return buildPcsCommand(words, origin);
 }

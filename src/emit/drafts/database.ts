@@ -1,39 +1,120 @@
 import type { FailoverCluster } from '../../cluster/failover-cluster.ts';
-import type { NodeConfiguration } from '../../keepalived/node-configuration.ts';
+import type { FoundDatabase } from '../../keepalived/node-configuration.ts';
+import { findStorageManagedByScripts } from '../../mapping/model/found-storage.ts';
+import type { MovingGroup } from '../../mapping/model/moving-group.ts';
+import {
+  getKeywordOfScript,
+  listDatabases,
+  listNotifyScriptsOfGroup,
+} from '../../mapping/model/replicated-data.ts';
+import { quoteYaml } from '../escaped-text.ts';
 
-/** The words that reveal a database in the name of a check, a process, a script file or a program. */
-const databasePatterns = {
-  PostgreSQL: /postgres|pgsql|patroni|repmgr|(?<![a-z])(?:pg|psql)(?![a-z])/i,
-  'MySQL or MariaDB': /mysql|mariadb/i,
-  Redis: /(?<![a-z])(?:redis|valkey)(?![a-z])/i,
-};
-
-/** Returns a remark for the draft of kp2pcm.yaml about each database that the scripts promote, or seem to be about. */
-export function describeDatabases({ configurations }: FailoverCluster): string[] {
-  const promoted = new Set<string>(
-    configurations.flatMap(({ dataScripts = [] }) => dataScripts.map(({ target }) => target)),
-  );
-  const words = configurations.flatMap(listWordsOfChecksAndScripts);
-  return Object.entries(databasePatterns).flatMap(([database, pattern]) => {
-    if (promoted.has(database))
-      return (
-        `Your scripts may promote ${database}. The cluster can promote the database instead, ` +
-        'and let the VIPs follow it. docs/database.md describes the key "instances" for that.'
-      );
-    return words.some((word) => pattern.test(word))
-      ? `Your checks or scripts seem to be about ${database}. ` +
-          'If the database has a primary and a standby, the cluster can promote it, ' +
-          'and let the VIPs follow the primary. docs/database.md describes the key "instances" for that.'
-      : [];
-  });
+/** A replicated resource that `kp2pcm init` proposes, and the instance whose scripts promote it. */
+export interface ReplicationProposal {
+  readonly name: string;
+  readonly instance: string;
+  readonly remarks: readonly string[];
+  readonly agent: string;
+  readonly parameters: Readonly<Record<string, string>>;
 }
 
-function listWordsOfChecksAndScripts(configuration: NodeConfiguration): string[] {
-  const { scripts, trackProcesses, instances, syncGroups, scriptServices = [] } = configuration;
-  const owners = [...instances, ...syncGroups];
-  return [
-    ...[...scripts, ...trackProcesses].flatMap(({ name, argv }) => [name, ...argv]),
-    ...owners.flatMap(({ name, notifyScripts }) => [name, ...notifyScripts.flatMap(({ argv }) => argv)]),
-    ...scriptServices.map(({ unit }) => unit),
-  ];
+/** Proposes a replicated resource for a group whose notify scripts promote DRBD, PostgreSQL or Redis. */
+export function proposeReplicatedResource(
+  group: MovingGroup,
+  cluster: FailoverCluster,
+): ReplicationProposal[] {
+  const ofGroup = listNotifyScriptsOfGroup(group);
+  const roleScripts = cluster.configurations
+    .flatMap(({ dataScripts = [], demotingScripts = [] }) => [...dataScripts, ...demotingScripts])
+    .flatMap(({ notify, target }) => (notify && ofGroup.includes(notify) ? [{ notify, target }] : []));
+  const found = chooseAgent(group, cluster, new Set(roleScripts.map(({ target }) => target)));
+  if (!found) return [];
+  const keywords = [...new Set(roleScripts.map(({ notify }) => getKeywordOfScript(notify)))];
+  const replacement =
+    `A script of ${group.source.name} that only changes the role is no longer run. If kp2pcm warns about one (KP600), ` +
+    `and nothing else in it is needed, add this to the instance below: replaced-scripts: [${keywords.join(', ')}]`;
+  const remarks = [...found.remarks, ...(keywords.length > 0 ? [replacement] : [])];
+  return [{ ...found, remarks, instance: group.source.name }];
+}
+
+function chooseAgent(
+  group: MovingGroup,
+  cluster: FailoverCluster,
+  targets: ReadonlySet<string>,
+): Omit<ReplicationProposal, 'instance'> | undefined {
+  const { drbd, disks } = findStorageManagedByScripts(group, cluster);
+  if (targets.has('DRBD') || disks.some(({ device }) => device?.startsWith('/dev/drbd'))) {
+    const isNamed = drbd !== undefined && /^(?!all$)[\w-]{1,40}$/.test(drbd);
+    return {
+      name: isNamed ? `drbd-${drbd}` : 'drbd',
+      remarks: isNamed ? [] : ['The name r0 is an example. drbdadm sh-resources shows the real one.'],
+      agent: 'ocf:linbit:drbd',
+      parameters: { drbd_resource: isNamed ? drbd : 'r0' },
+    };
+  }
+  const databases = listDatabases(cluster);
+  const isOurs = (product: FoundDatabase['product']): boolean =>
+    targets.has(product) && !databases.some((found) => found.product === product && found.manager);
+  if (isOurs('PostgreSQL')) return proposePostgres(databases.find(({ postgres }) => postgres)?.postgres);
+  if (!isOurs('Redis')) return undefined;
+  const remarks = ['The path of redis.conf is an example.'];
+  return {
+    name: 'redis',
+    remarks,
+    agent: 'ocf:heartbeat:redis',
+    parameters: { config: '/etc/redis/redis.conf' },
+  };
+}
+
+function proposePostgres(paths: FoundDatabase['postgres']): Omit<ReplicationProposal, 'instance'> {
+  const { debian, bindir = '/usr/bin', dataDirectory } = paths ?? {};
+  const settings = debian && `/etc/postgresql/${debian.version}/${debian.cluster}`;
+  return {
+    name: 'pg',
+    remarks: ['Compare these paths with the output of: ps -o args -C postgres'],
+    agent: 'ocf:heartbeat:pgsqlms',
+    parameters:
+      debian && settings
+        ? {
+            bindir: `/usr/lib/postgresql/${debian.version}/bin`,
+            pgdata: settings,
+            datadir: `/var/lib/postgresql/${debian.version}/${debian.cluster}`,
+            start_opts: `-c config_file=${settings}/postgresql.conf`,
+          }
+        : { bindir, pgdata: dataDirectory ?? '/var/lib/pgsql/data' },
+  };
+}
+
+export function draftReplicatedResourceYaml(
+  name: string,
+  { agent, parameters }: ReplicationProposal,
+): string[] {
+  const values = Object.entries(parameters).map(([key, value]) => `      ${key}: ${quoteYaml(value)}`);
+  return [`  ${name}:`, `    agent: ${quoteYaml(agent)}`, '    parameters:', ...values];
+}
+
+/** Returns a remark about each database for which the draft proposes no replicated resource. */
+export function describeOtherDatabases(cluster: FailoverCluster): string[] {
+  const promoted = new Set<string>(
+    cluster.configurations.flatMap(({ dataScripts = [] }) =>
+      dataScripts.flatMap(({ target, notify }) => (notify ? [target] : [])),
+    ),
+  );
+  return listDatabases(cluster).flatMap(({ product, manager }) => {
+    if (manager)
+      return (
+        `${manager} seems to choose the primary of ${product}. Leave that to ${manager}, because Pacemaker would be ` +
+        'a second manager. If a check asks for the role, declare it with "succeeds-on: one-node" under "checks".'
+      );
+    if (product === 'MySQL or MariaDB')
+      return (
+        `Your checks or scripts seem to be about ${product}. kp2pcm proposes no manager for it. ` +
+        'With fencing, the cluster keeps the VIPs, and so the writers, on one node. See docs/database.md.'
+      );
+    return promoted.has(product)
+      ? []
+      : `Your checks or scripts seem to be about ${product}, but kp2pcm has found no script that promotes it. ` +
+          'If it has a primary and a replica, and no other program chooses the primary, ' +
+          'docs/database.md describes the key "replicated".';
+  });
 }

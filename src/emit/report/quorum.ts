@@ -23,9 +23,9 @@ export function explainQuorum(
 }
 
 /** Returns the rows of the table that lists the choices against split brain, and marks those of this plan. */
-export function listProtectionTableRows(cluster: QuorumSettings, nodeCount: number) {
+export function listProtectionTableRows(cluster: QuorumSettings, nodeCount: number, isReplicated: boolean) {
   const chosen = listChosenProtections(cluster);
-  return listProtectionChoices(nodeCount).map((choice) => ({
+  return listProtectionChoices(nodeCount, isReplicated).map((choice) => ({
     ...choice,
     how: choice.how.startsWith('--') ? `\`${choice.how}\`` : choice.how,
     isChosen: chosen.includes(choice.name),

@@ -244,11 +244,12 @@ function listDecisionsForAdministrator(plan: Plan) {
 }
 
 function buildQuorumAndFencingSection(plan: Plan) {
-  const { cluster, nodes, fencingLevels, secrets } = plan;
+  const { cluster, nodes, fencingLevels, secrets, followed = [], dataScripts = [] } = plan;
+  const isReplicated = followed.length > 0 || dataScripts.some(({ target }) => target !== 'disk');
   return {
     quorumPolicy: cluster.quorumPolicy,
     quorum: explainQuorum(cluster, nodes.length),
-    protections: listProtectionTableRows(cluster, nodes.length),
+    protections: listProtectionTableRows(cluster, nodes.length, isReplicated),
     fencingOff: cluster.fencing === 'none',
     watchdog: cluster.watchdog ?? null,
     stopsThatDoNotFence: listStopsThatDoNotFence(plan),

@@ -1,4 +1,4 @@
-import type { Plan, PlanDataScript } from '../../plan/plan.ts';
+import type { Plan, PlanDatabase, PlanDataScript } from '../../plan/plan.ts';
 import { escapeToSingleLine } from '../../shell/quote-text.ts';
 import { formatSourceFileNames } from './outcomes.ts';
 
@@ -19,8 +19,17 @@ function findPageOfManual(target: PlanDataScript['target']) {
   return { file, anchor: target === 'DRBD' ? 'drbd-instead-of-a-shared-disk' : null };
 }
 
+function adviseOnPromotion(target: PlanDataScript['target'], databases: readonly PlanDatabase[]): string {
+  const manager = databases.find(({ product }) => product === target)?.manager;
+  if (manager)
+    return `Let only ${manager} choose the primary, and let the VIPs follow it with a check of the role.`;
+  return target === 'MySQL or MariaDB'
+    ? 'kp2pcm has no tested way to let the cluster promote this database. Fencing at least stops the old primary.'
+    : 'Decide whether the cluster should promote the database instead.';
+}
+
 /** Returns one decision for each script that mounts a disk, or promotes DRBD or a database. */
-export function listDecisionsAboutData({ dataScripts = [], plain }: Plan) {
+export function listDecisionsAboutData({ dataScripts = [], databases = [], plain }: Plan) {
   const moves = `That applies to each move of the VIPs, including ${plain ? '' : '`check.sh --drill` and '}\`pcs node standby\`.`;
   const unchecked = 'The cluster does not wait for the script and does not check its result';
   return dataScripts.map((dataScript) => {
@@ -32,7 +41,7 @@ export function listDecisionsAboutData({ dataScripts = [], plain }: Plan) {
           ? `${unchecked}, so the two copies can diverge. Decide whether the cluster should promote DRBD instead.`
           : 'A promotion cannot be undone by moving the VIPs back: ' +
             'there are then two primaries with different data, unless your scripts demote one. ' +
-            'Decide whether the cluster should promote the database instead.';
+            adviseOnPromotion(target, databases);
     return {
       title: `Data is at stake: ${describeDataScript(dataScript)}`,
       instruction: `${moves} ${risk}`,

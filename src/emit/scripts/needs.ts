@@ -5,6 +5,7 @@ import type { AttributeRule, Plan } from '../../plan/plan.ts';
 import { unwrapAgent } from '../../plan/wrapped-agents.ts';
 import { type CommandWord, createNodeNameFormatter } from '../commands/words.ts';
 import { listDrillWarnings } from '../report/scripts.ts';
+import { listReplicationDeclarations } from './replication-needs.ts';
 
 /**
  * The programs that a resource agent needs, and the extra packages that provide them on Debian and on Fedora or RHEL.
@@ -34,6 +35,8 @@ const requirements: Readonly<Record<string, Requirement>> = {
     debian: 'psmisc nfs-common',
     fedora: 'psmisc nfs-utils',
   },
+  'ocf:heartbeat:pgsqlms': { programs: [], debian: 'resource-agents-paf', fedora: 'resource-agents-paf' },
+  'ocf:linbit:drbd': { programs: ['drbdadm'], debian: 'drbd-utils', fedora: 'drbd-pacemaker' },
   'ocf:pacemaker:ping': { programs: ['ping'], debian: 'iputils-ping' },
   'stonith:fence_xvm': { programs: ['fence_xvm'], debian: 'fence-virt', fedora: 'fence-virt' },
 };
@@ -184,6 +187,7 @@ export function listRequirementsAsShellCommands(plan: Plan): CommandWord[][] {
     ...listAgentRequirements(primitives.map(({ agent }) => agent)),
     ...listChecksThatAffectPlacement(plan),
     ...listRoleCheckDeclarations(plan),
+    ...listReplicationDeclarations(plan, formatNodeName),
     ...listFailbackDelays(plan),
     ...listDrillWarnings(plan).map((text) => ['warn_before_drill', text]),
     ...(unitsReplacingChecks.length > 0

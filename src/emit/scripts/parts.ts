@@ -2,6 +2,7 @@ import type { PartName } from '../../../templates/scripts/index.ts';
 import { toCurrentAgentName } from '../../earlier-releases/agent-names.ts';
 import { getResourceLookupTables } from '../../plan/contents.ts';
 import type { Plan } from '../../plan/plan.ts';
+import { findAgentOfFollowedClone, type ReplicationAgent } from '../../plan/replication.ts';
 
 export const scriptNames = ['migrate.sh', 'backup.sh', 'rollback.sh', 'check.sh'] as const;
 export type ScriptName = (typeof scriptNames)[number];
@@ -34,7 +35,7 @@ const hasUserScripts = ({ scripts = [], fates }: Plan) =>
  * scripts that the migration simply drops do not count.
  */
 const hasNotifyScripts = (plan: Plan) =>
-  plan.fates.some(({ rule }) => rule === 'covered-script') ||
+  plan.fates.some(({ rule }) => rule === 'covered-script' || rule === 'followed resource') ||
   getResourceLookupTables(plan).primitives.some(
     ({ agent, origin }) => agent === 'ocf:kp2pcm:notify' || origin.rule === 'notified-service',
   );
@@ -54,6 +55,14 @@ const usesKp2pcmVipAgent = (plan: Plan) =>
 const hasQuorumDevice = ({ cluster }: Plan) => cluster.quorumDevice !== undefined;
 const hasAssumedSettings = ({ assumedSettings = [] }: Plan) => assumedSettings.length > 0;
 const hasWatchdog = ({ cluster }: Plan) => cluster.watchdog !== undefined;
+
+const followsPrimary = ({ followed = [] }: Plan): boolean => followed.length > 0;
+
+/** Returns a function that tells whether a group follows this agent, or a clone whose agent the plan does not know. */
+const mayFollowAgent =
+  (agent: ReplicationAgent) =>
+  (plan: Plan): boolean =>
+    (plan.followed ?? []).some((followed) => (findAgentOfFollowedClone(plan, followed) ?? agent) === agent);
 
 const hasNfsServer = createAgentUsagePredicate(/^ocf:heartbeat:nfsserver$/);
 
@@ -191,7 +200,18 @@ const parts: readonly ShellLibraryFile[] = [
   { name: 'nfs-preflight', in: ['migrate.sh'], when: hasNfsServer },
   { name: 'nfs-cutover', in: ['migrate.sh'], when: hasNfsServer },
   { name: 'nfs-rollback', in: ['rollback.sh'], when: hasNfsServer },
-  { name: 'follow-database', in: scriptsThatChangeCluster, when: ({ followed = [] }) => followed.length > 0 },
+  { name: 'replication', in: scriptsThatInspectCluster, when: followsPrimary },
+  { name: 'replication-drbd', in: scriptsThatInspectCluster, when: mayFollowAgent('ocf:linbit:drbd') },
+  {
+    name: 'replication-pgsqlms',
+    in: scriptsThatInspectCluster,
+    when: mayFollowAgent('ocf:heartbeat:pgsqlms'),
+  },
+  { name: 'replication-redis', in: scriptsThatInspectCluster, when: mayFollowAgent('ocf:heartbeat:redis') },
+  { name: 'replication-check', in: scriptsThatRunChecks, when: followsPrimary },
+  { name: 'replication-preflight', in: ['migrate.sh'], when: followsPrimary },
+  { name: 'replication-cutover', in: ['migrate.sh'], when: followsPrimary },
+  { name: 'replication-rollback', in: ['rollback.sh'], when: followsPrimary },
   { name: 'mounts', in: scriptsThatRunChecks, when: (plan) => getResourceLookupTables(plan).hasMounts },
   {
     name: 'adopt-checks',

@@ -1,6 +1,7 @@
 import { getResourceLookupTables } from '../../plan/contents.ts';
 import { computeKnetLinkTimers } from '../../plan/failover-time.ts';
 import type { Constraint, Origin, Plan, Primitive, Property } from '../../plan/plan.ts';
+import { listColocationsAndOrders } from '../../plan/replication.ts';
 import { listSbdOptions } from '../../plan/watchdog.ts';
 import { countCorosyncLinks } from '../commands/commands.ts';
 import { needsPcsForceOption } from '../commands/forced-property.ts';
@@ -105,7 +106,8 @@ function explainOmittedClusterProperty({ name, value, origin }: Property): strin
 const cloudAgent = /^stonith:fence_(?:aws|azure_arm|gce)$/;
 
 function buildRoleVariables(plan: Plan): AnsibleMapping {
-  const { cluster, properties, constraints, colocations, orders, fencingLevels, alerts } = plan;
+  const { cluster, properties, constraints, fencingLevels, alerts } = plan;
+  const { colocations, orders } = listColocationsAndOrders(plan);
   const { primitives, groups, clones } = getResourceLookupTables(plan);
   const accepted = properties.filter((property) => !needsPcsForceOption(property));
   const linkCount = Math.max(1, countCorosyncLinks(plan.nodes));
@@ -143,10 +145,10 @@ function buildRoleVariables(plan: Plan): AnsibleMapping {
       }),
     ),
     constraints_location: constraints.map(convertLocationConstraintForAnsible),
-    constraints_colocation: colocations.map(({ id, resource, with: leader, score, origin }) =>
+    constraints_colocation: colocations.map(({ id, resource, with: leader, withRole, score, origin }) =>
       addYamlCommentCitingKeepalivedConf(origin, {
         resource_follower: { id: resource },
-        resource_leader: { id: leader },
+        resource_leader: { id: leader, ...(withRole && { role: withRole.toLowerCase() }) },
         id,
         options: toNameValuePairs({ score: `${score}` }),
       }),

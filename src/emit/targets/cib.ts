@@ -10,6 +10,7 @@ import type {
   Primitive,
   Resource,
 } from '../../plan/plan.ts';
+import { listColocationsAndOrders } from '../../plan/replication.ts';
 import { quoteXml, toXmlComment } from '../../quote-xml.ts';
 import { escapeToSingleLine } from '../../shell/quote-text.ts';
 import { formatReasonWithConfigLines } from '../commands/words.ts';
@@ -100,6 +101,9 @@ export function listOperationsWithDefaults({ agent, operations }: Primitive): Op
  */
 const schema = 'pacemaker-3.0';
 
+/** The first schema that has the role name Promoted. It needs Pacemaker 2.1. */
+const schemaWithRoles = 'pacemaker-3.7';
+
 /**
  * The value of the crm_feature_set attribute in cib.xml. Without this attribute, `pcs -f cib.xml resource …` fails.
  * Pacemaker refuses to change a CIB whose feature set is newer than its own, so the old value of Pacemaker 2.0.0 is
@@ -132,7 +136,7 @@ export function renderCibXml(plan: Plan): string {
   return [
     '<?xml version="1.0" encoding="utf-8"?>',
     toXmlComment(head.join('\n').trim()),
-    `<cib crm_feature_set="${featureSet}" validate-with="${schema}" epoch="1" num_updates="0" admin_epoch="0">`,
+    `<cib crm_feature_set="${featureSet}" validate-with="${plan.followed ? schemaWithRoles : schema}" epoch="1" num_updates="0" admin_epoch="0">`,
     ...indentLines([...renderConfigurationXml(plan), ...renderXmlElement('status', {}, states)]),
     '</cib>',
     '',
@@ -298,11 +302,18 @@ function renderRuleXml(constraint: AttributeRule): string[] {
   );
 }
 
-function renderColocationsAndOrdersXml({ colocations, orders }: Plan): string[] {
+function renderColocationsAndOrdersXml(plan: Plan): string[] {
+  const { colocations, orders } = listColocationsAndOrders(plan);
   return [
-    ...colocations.flatMap(({ id, resource, with: other, score, origin }) => [
+    ...colocations.flatMap(({ id, resource, with: other, withRole, score, origin }) => [
       renderOriginAsXmlComment(origin),
-      ...renderXmlElement('rsc_colocation', { id, rsc: resource, 'with-rsc': other, score: `${score}` }),
+      ...renderXmlElement('rsc_colocation', {
+        id,
+        rsc: resource,
+        'with-rsc': other,
+        ...(withRole && { 'with-rsc-role': withRole }),
+        score: `${score}`,
+      }),
     ]),
     ...orders.flatMap((order) => {
       const { id, first, second, action, secondAction = action, strength, symmetrical, origin } = order;

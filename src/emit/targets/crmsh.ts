@@ -1,5 +1,6 @@
 import { groupByKey } from '../../group-by-key.ts';
 import type { Constraint, FencingLevel, Origin, Plan, Primitive, Resource } from '../../plan/plan.ts';
+import { listColocationsAndOrders } from '../../plan/replication.ts';
 import { encodeSpacesInXmlAttributeValues, escapeHyphensForXmlComment } from '../../quote-xml.ts';
 import { quoteText } from '../../shell/quote-text.ts';
 import { explainOmittedParameters, removeParametersOfNewerAgents } from '../commands/release-parameters.ts';
@@ -30,8 +31,8 @@ const usageInstructions = [
  * commands create, except for the parameters that older releases of IPaddr2 lack.
  */
 export function renderCrmshConfiguration(plan: Plan): string {
-  const { properties, resources, constraints, colocations, orders, fencingLevels, alerts } =
-    removeParametersOfNewerAgents(plan);
+  const { properties, resources, constraints, fencingLevels, alerts } = removeParametersOfNewerAgents(plan);
+  const { colocations, orders } = listColocationsAndOrders(plan);
   const settings = properties.map(({ name, value }) => `${name}=${quoteForCrmsh(value)}`);
   const addOriginComment = ({ origin }: { readonly origin: Origin }, ...lines: string[]) => [
     formatComment(formatReasonWithConfigLines(origin)),
@@ -44,7 +45,7 @@ export function renderCrmshConfiguration(plan: Plan): string {
     ...colocations.map((colocation) =>
       addOriginComment(
         colocation,
-        `colocation ${colocation.id} ${colocation.score}: ${colocation.resource} ${colocation.with}`,
+        `colocation ${colocation.id} ${colocation.score}: ${colocation.resource} ${colocation.with}${colocation.withRole ? `:${colocation.withRole}` : ''}`,
       ),
     ),
     ...orders.map((order) => {

@@ -10,9 +10,10 @@ import {
   unknownText,
 } from '../scripts/script-run.ts';
 import type { CalledScript } from './script-calls.ts';
+import { parseServiceStartsAndStops } from './service-idioms.ts';
 import { classifyStorageCommand } from './storage-commands.ts';
 
-type Promotion = Pick<DataScript, 'target' | 'isCertain' | 'at' | 'mount'>;
+type Promotion = Pick<DataScript, 'target' | 'isCertain' | 'at' | 'mount' | 'unitsOnDisk'>;
 
 /** Finds the scripts that mount a file system, or promote DRBD or a database. */
 export function findScriptsThatMoveData(
@@ -31,6 +32,32 @@ export function findScriptsThatMoveData(
     return promotions.map((promotion) => ({ ...script, ...promotion }));
   });
 }
+
+/** Finds the scripts that make DRBD or a database a replica, or that stop or start a database server. */
+export function findScriptsThatDemote(
+  scripts: readonly CalledScript[],
+  read: ReadCommandLine,
+  readScript: ReadScript,
+): DataScript[] {
+  return scripts.flatMap(({ commandLines, ...script }) =>
+    [...new Set(commandLines.map((argv) => read(argv)))]
+      .flatMap(({ commands }) => commands)
+      .flatMap((command) => {
+        const text = describeCommand(command, readScript);
+        const { isCertain, at } = command;
+        return demotionPatterns.flatMap(([target, pattern]) =>
+          pattern.test(text) ? [{ ...script, target, isCertain, at }] : [],
+        );
+      }),
+  );
+}
+
+const demotionPatterns: readonly (readonly [DataScript['target'], RegExp])[] = [
+  ['DRBD', /\bdrbd(?:adm|setup)\b.{0,80}\s(?:secondary|down|disconnect|invalidate)\b/],
+  ['PostgreSQL', /\bpg_ctl(?:cluster)?\b.{0,200}\s(?:stop|start|restart)\b|\bpg_(?:rewind|basebackup)\b/],
+  ['MySQL or MariaDB', /\bread_only ?= ?['"]?(?:1|on|true)\b|\bchange (?:master|replication source) to\b/i],
+  ['Redis', /\b(?:slaveof|replicaof) (?!no one\b)\S/i],
+];
 
 /** The commands and statements that make a standby copy writable. Each pattern is applied to one command. */
 const promotionPatterns: readonly (readonly [DataScript['target'], RegExp])[] = [
@@ -52,15 +79,28 @@ const [replicationStop, replicationStart] = [
   /\bstart[ -](?:all )?(?:slave|replica)s?\b/i,
 ];
 
+/** The limit keeps the work linear in the length of a script. */
+const maxUnitsOnDisk = 20;
+
 function findPromotions({ commands, doubts, files }: ScriptRun, readScript: ReadScript): Promotion[] {
   const described = commands.map((command) => ({ command, text: describeCommand(command, readScript) }));
   const resumesReplication = described.some(({ text }) => replicationStart.test(text));
-  const found = described.flatMap(({ command, text }): Promotion[] => {
+  const starts = commands
+    .flatMap(({ words, isRemote }, index) =>
+      parseServiceStartsAndStops(isRemote ? [] : words).flatMap(({ verb, unit }) =>
+        verb === 'start' ? [{ index, unit }] : [],
+      ),
+    )
+    .slice(0, maxUnitsOnDisk);
+  const found = described.flatMap(({ command, text }, index): Promotion[] => {
     const { at, isCertain } = command;
     const mounts = classifyStorageCommand(command).filter((storage) => storage.kind === 'mount');
     const targets = promotionPatterns.flatMap(([target, pattern]) => (pattern.test(text) ? [target] : []));
     return [
-      ...mounts.map((mount) => ({ target: 'disk' as const, isCertain, at, mount })),
+      ...mounts.map((mount) => {
+        const unitsOnDisk = starts.flatMap((start) => (start.index > index ? start.unit : []));
+        return { target: 'disk' as const, isCertain, at, mount, unitsOnDisk };
+      }),
       ...targets.map((target) => ({ target, isCertain, at })),
       ...(replicationStop.test(text) && !resumesReplication
         ? [{ target: 'MySQL or MariaDB' as const, isCertain: false, at }]

@@ -8,6 +8,7 @@ import {
   unknownText,
 } from '../scripts/script-run.ts';
 import { describeUnlistedCommand, isDispensableCommand, listObstaclesInSyntax } from './listed-commands.ts';
+import { parseRoleCommand } from './role-commands.ts';
 import { listNotifyCommandLines } from './script-calls.ts';
 import { findWhatScriptsRead, type ScriptReads } from './script-logs.ts';
 import {
@@ -115,6 +116,8 @@ export function classifyStorageCommand(
 ): StorageCommand[] {
   const { words, isRemote, isCertain } = scriptCommand;
   if (isRemote) return [other];
+  const role = parseRoleCommand(words);
+  if (role) return [role];
   const condition = classifyStorageCondition(scriptCommand);
   if (condition) return condition;
   const found = parseStorageCommand(words, exportsFile).map((command) =>
@@ -161,11 +164,15 @@ function parseStorageCommand(command: readonly string[], exportsFile: ExportsFil
   const calls = parseServiceStartsAndStops(command);
   // `systemctl start` may also name units that are no services, such as a socket or a target.
   const isComplete = program !== 'systemctl' || calls.length === operands.length - 1;
-  const [call] = calls;
-  if (!call || !isComplete || !calls.every(({ unit }) => nfsServerUnits.includes(unit))) return [other];
+  if (calls.length === 0 || !isComplete) return [other];
   // A container, or a unit of another host, is not the server that the cluster will run.
   return [
-    { kind: 'nfs-server', activates: call.verb === 'start' },
+    ...calls.map(({ unit, verb }): StorageCommand => {
+      const activates = verb === 'start';
+      return nfsServerUnits.includes(unit)
+        ? { kind: 'nfs-server', activates }
+        : { kind: 'unit', unit, activates };
+    }),
     ...(isPlainStartOrStop(command) ? [] : [other]),
   ];
 }

@@ -37,6 +37,10 @@ function describeChange(command: StorageCommand): { activates: boolean | undefin
     }
     case 'drbd':
       return { activates: command.activates, names: [`drbd ${command.resource}`] };
+    case 'role':
+      return { activates: command.activates, names: [`${command.product} ${command.server}`] };
+    case 'unit':
+      return { activates: command.activates, names: [`unit ${command.unit}`] };
     case 'nfs-server':
       return { activates: command.activates, names: ['nfs-server'] };
     case 'test':

@@ -13,10 +13,12 @@ import {
 } from '../contribution.ts';
 import { pacemakerFindings } from '../findings.ts';
 import { canSplitBrainCorruptData } from '../model/placed-service.ts';
+import { hasReplicatedData } from '../model/replicated-data.ts';
 import { computeNodeScores } from '../model/scores.ts';
 import type { Rule, RuleContext } from '../rule.ts';
 import { chooseFencingMode, isFencingEnabled } from '../rule.ts';
 import { chooseTokenMs } from './failure-detection.ts';
+import { doesPrimaryWinFencingRace, favourPrimaryInFencingRace } from './fencing-race.ts';
 import { askForDecisionOnFencing, warnOfMissingFencing } from './no-fencing.ts';
 import { findQuorumDeviceHost } from './quorum-device.ts';
 import { reportOverriddenSetting } from './transport.ts';
@@ -37,10 +39,11 @@ export const fencing: Rule = {
     if (!configured || configured.kind === 'none') return disableFencing(context, configured?.at);
     if (configured.kind === 'devices' && fencingOption !== 'none') {
       const why = 'a device from kp2pcm.yaml fences an unresponsive node before its VIPs move';
-      return {
-        ...buildStonithEnabledProperty('devices', why, configured.at),
-        ...buildStonithResources(context, configured),
-      };
+      return [
+        buildStonithEnabledProperty('devices', why, configured.at),
+        buildStonithResources(context, configured),
+        favourPrimaryInFencingRace(context, configured.devices),
+      ];
     }
     const summary = `--fencing none overrides the ${configured.kind === 'devices' ? 'fencing devices' : 'watchdog'} in kp2pcm.yaml`;
     const overruled = report(companionFindings.overruled, { summary, at: configured.at });
@@ -83,18 +86,26 @@ function disableFencing(context: RuleContext, settingAt: Span | undefined): Cont
     // A user who has explicitly turned fencing off gets neither a warning nor a task about it.
     ...(!isExplicit && {
       manualSteps: [askForDecisionOnFencing(context)],
-      diagnostics: [warnOfMissingFencing(context), ...servicesAtRisk.map(reportSharedStorageWithoutFencing)],
+      diagnostics: [
+        warnOfMissingFencing(context),
+        ...servicesAtRisk.map((service) => reportSharedStorageWithoutFencing(service, context)),
+      ],
     }),
   };
 }
 
-function reportSharedStorageWithoutFencing({ name: { value, at } }: Service): Diagnostic {
+function reportSharedStorageWithoutFencing(
+  { name: { value, at } }: Service,
+  context: RuleContext,
+): Diagnostic {
   return report(pacemakerFindings.dataWithoutFencing, {
     summary: `${value} holds data, and the cluster has no fencing`,
     detail:
       'A node that hangs and then resumes may write to a disk that another node has mounted in the meantime. That destroys the data.',
     at,
-    help: 'add fencing devices, or accept the risk with fencing: none in this file or --fencing none',
+    help: hasReplicatedData(context)
+      ? 'add fencing devices, or write fencing: watchdog'
+      : 'add fencing devices, or accept the risk with fencing: none in this file or --fencing none',
   });
 }
 
@@ -135,7 +146,7 @@ function buildStonithResources(
           summary: `kp2pcm.yaml has no fencing device for ${name}`,
           detail: `With fencing on, no other node takes over from ${name} if it stops responding.`,
           at,
-          help: `add ${name} to the nodes of a device, or write fencing: none`,
+          help: `add ${name} to the nodes of a device${hasReplicatedData(context) ? '' : ', or write fencing: none'}`,
         }),
       ),
     ],
@@ -150,8 +161,13 @@ function buildStonithResources(
 function chooseFencingDelay(
   { nodes }: FenceDevice,
   devices: readonly FenceDevice[],
-  { cluster, groups: [first] }: RuleContext,
+  context: RuleContext,
 ): 'pcmk_delay_base' | 'pcmk_delay_max' | undefined {
+  const {
+    cluster,
+    groups: [first],
+  } = context;
+  if (doesPrimaryWinFencingRace(context)) return undefined;
   if (cluster.nodes.length !== 2 || devices.some(({ delay }) => delay !== undefined)) return undefined;
   // A device that can fence both nodes gets a random delay.
   if (nodes.length > 1) return 'pcmk_delay_max';

@@ -5,34 +5,37 @@ import type { ManualStep } from '../../plan/plan.ts';
 import { listProtectionChoices } from '../../plan/protection.ts';
 import { alignColumns } from '../../text/table.ts';
 import { pacemakerFindings } from '../findings.ts';
+import { hasReplicatedData } from '../model/replicated-data.ts';
 import type { RuleContext } from '../rule.ts';
 import { findQuorumDeviceHost } from './quorum-device.ts';
 
-export function warnOfMissingFencing({ options, cluster }: RuleContext): Diagnostic {
+export function warnOfMissingFencing(context: RuleContext): Diagnostic {
+  const { options, cluster } = context;
+  const isReplicated = hasReplicatedData(context);
   const hasDevice = findQuorumDeviceHost(options) !== undefined;
   const risk = hasDevice
     ? 'The quorum device protects the VIPs when the nodes lose contact. It does not stop a node that hangs.'
     : 'Keepalived had no fencing either. An isolated node may still hold the VIPs after another node has taken them over (split brain).';
-  const rows = listProtectionChoices(cluster.nodes.length).map(({ name, how, needs, protects }) => [
-    name,
-    how,
-    needs,
-    protects,
-  ]);
+  const rows = listProtectionChoices(cluster.nodes.length, isReplicated).map(
+    ({ name, how, needs, protects }) => [name, how, needs, protects],
+  );
+  const helpWithoutReplicas = hasDevice
+    ? 'add fencing if there is data on shared disks; otherwise add --fencing none, which keeps the quorum device'
+    : 'choose one (see docs/fencing.md); data on shared disks needs a watchdog or a fencing device';
   return report(pacemakerFindings.fencingOff, {
     summary: 'the cluster is set up without fencing',
     detail: [
       risk,
       ...alignColumns([['CHOICE', 'SELECT WITH', 'NEEDS', 'PROTECTS'], ...rows]).map((line) => `  ${line}`),
     ].join('\n'),
-    help: hasDevice
-      ? 'add fencing if there is data on shared disks; otherwise add --fencing none, which keeps the quorum device'
-      : 'choose one (see docs/fencing.md); data on shared disks needs a watchdog or a fencing device',
+    help: isReplicated
+      ? 'choose a watchdog or a fencing device (see docs/fencing.md); without one, two nodes can promote their copies of the data'
+      : helpWithoutReplicas,
   });
 }
 
-export function askForDecisionOnFencing({ options }: RuleContext): ManualStep {
-  const risk = findQuorumDeviceHost(options)
+export function askForDecisionOnFencing(context: RuleContext): ManualStep {
+  const risk = findQuorumDeviceHost(context.options)
     ? 'The quorum device protects the VIPs when the nodes lose contact, but it does not stop a node that hangs.'
     : 'As with Keepalived, a node that hangs may keep the VIPs while another node takes them over (split brain).';
   return {
@@ -40,8 +43,9 @@ export function askForDecisionOnFencing({ options }: RuleContext): ManualStep {
     instruction:
       `Fencing is off. ${risk} The section “Quorum and fencing” of MIGRATION.md lists the choices. ` +
       'You can also add them to the running cluster later, as docs/fencing.md describes. ' +
-      'Fencing is required if there is data on shared disks. ' +
-      'If you decide against fencing, run kp2pcm with `--fencing none`.',
+      (hasReplicatedData(context)
+        ? 'Replicated data needs fencing. Without it, two nodes can promote their copies, and the writes of one are lost.'
+        : 'Fencing is required if there is data on shared disks. If you decide against fencing, run kp2pcm with `--fencing none`.'),
     when: 'after',
     from: [],
   };

@@ -8,6 +8,7 @@ import {
   listInstanceConfigsWithNodeNames,
 } from '../../cluster/failover-cluster.ts';
 import type { FollowingInstance } from '../../companion/companion.ts';
+import type { ReplicatedResource } from '../../companion/replicated.ts';
 import {
   getVirtualInterfaceOfEachInstance,
   isOnVirtualInterface,
@@ -25,6 +26,9 @@ import type { ElementIds } from '../../plan/element-ids.ts';
 import type { AgentProfile } from '../../plan/plan.ts';
 import type { TranslateOptions } from '../../translation.ts';
 import { decideWhetherVipsShareOneResource, decideWhichResourceAgentsToUse } from '../profile.ts';
+
+/** The promotable clone that a group follows. `replicated` is absent if the user creates that clone. */
+export type FollowedClone = FollowingInstance & { readonly replicated?: ReplicatedResource };
 
 /**
  * A vrrp_instance or vrrp_sync_group that becomes a Pacemaker resource group. It usually has VIPs, but may have only
@@ -49,7 +53,7 @@ export interface MovingGroup {
   /**
    * Present if kp2pcm.yaml says that the group must run where a promotable resource, such as a database, is promoted.
    */
-  readonly following?: FollowingInstance;
+  readonly following?: FollowedClone;
 }
 
 interface DuplicateVip {

@@ -16,10 +16,12 @@ import { computeWeightRange, getEffectiveTrackEntries } from './tracking.ts';
  * Decides whether a resource group must stay on its current node instead of failing back, as with Keepalived's
  * nopreempt.
  */
-export function translateNopreemptToStickiness({ source }: MovingGroup): {
+export function translateNopreemptToStickiness({ source, following }: MovingGroup): {
   readonly sticky: boolean;
   readonly exact: boolean;
 } {
+  // The stickiness of the group also holds the primary, whose promotion score may be lower than that of a replica.
+  if (following) return { sticky: true, exact: true };
   const members = listInstanceConfigsWithNodeNames(source);
   const highest = Math.max(...members.map(({ configured }) => configured.priority.value));
   const preemptors = findInstancesAbleToPreempt(source);

@@ -30,6 +30,7 @@ import {
   linkServiceToResourceGroups,
   type PlacedService,
 } from './placed-service.ts';
+import { listScriptsReplacedByUser } from './replicated-data.ts';
 import { stopThatNeverBlocks } from './service-recovery.ts';
 import { listStoppedChecksOfCluster } from './stopped-checks-of-cluster.ts';
 import { judgeMountAndNfsScripts } from './storage-scripts.ts';
@@ -522,9 +523,9 @@ export function replaceScriptsWithClusterServices(
   const notifyCommands = findServiceCommandsInNotifyScripts(groups, [...declaredServices, ...notifyServices]);
   const { storageScripts, keptStorageScripts } = judgeMountAndNfsScripts(cluster, groups, declaredServices);
   const replaced = new Set(
-    [...notifyCommands.filter(({ isRedundant }) => isRedundant), ...storageScripts].map(
-      ({ script }) => script,
-    ),
+    [...notifyCommands.filter(({ isRedundant }) => isRedundant), ...storageScripts]
+      .map(({ script }) => script)
+      .concat(groups.flatMap(listScriptsReplacedByUser)),
   );
   const notifiedGroupIds = new Set(
     findVrrpBlocksWithNotifications(cluster, groups, replaced).map(({ group }) => group.id),

@@ -5,9 +5,10 @@ import type { NotifyScript, StorageCommand } from '../../keepalived/node-configu
 import type { Obstacle } from '../../keepalived/scripts/script-run.ts';
 import { selectFirstObstacle } from '../../keepalived/services/listed-commands.ts';
 import { parseSingleServiceAction } from '../../keepalived/services/service-idioms.ts';
+import { findReplicationProduct } from '../../plan/replication.ts';
 import { assignFsidsToNfsExports, normaliseFsid } from './export-fsids.ts';
 import { findStorageManagedByScripts, isSamePath } from './found-storage.ts';
-import type { MovingGroup } from './moving-group.ts';
+import type { FollowedClone, MovingGroup } from './moving-group.ts';
 import type { PlacedService } from './placed-service.ts';
 
 /** A notify script that only manages disks or NFS. It no longer runs, because Pacemaker resources now do that work. */
@@ -32,8 +33,9 @@ export interface KeptStorageScript extends StorageScript {
 }
 
 /**
- * Finds the notify scripts that mount disks or control NFS while kp2pcm.yaml defines an `nfs` or `filesystem` service.
- * Such a script is replaced only if these services cover each of its commands and conditions.
+ * Finds the notify scripts that mount disks or control NFS while kp2pcm.yaml defines an `nfs` or `filesystem` service,
+ * or that promote or demote a replicated resource. Such a script is replaced only if the group's resources cover
+ * each of its commands and conditions.
  */
 export function judgeMountAndNfsScripts(
   cluster: FailoverCluster,
@@ -41,12 +43,12 @@ export function judgeMountAndNfsScripts(
   services: readonly PlacedService[],
 ): { storageScripts: StorageScript[]; keptStorageScripts: KeptStorageScript[] } {
   const judged = groups.flatMap((group) => {
-    const members = services.filter(
-      (service) =>
-        service.home === group && (service.what.kind === 'nfs' || getFilesystemThatServiceMounts(service)),
+    const members = services.filter(({ home }) => home === group);
+    const storage = members.filter(
+      (service) => service.what.kind === 'nfs' || getFilesystemThatServiceMounts(service),
     );
-    if (members.length === 0) return [];
-    const names = members.map(({ name }) => name.value);
+    const names = [group.following?.replicated ?? [], storage].flat().map(({ name }) => name.value);
+    if (names.length === 0) return [];
     const { scripts } = findStorageManagedByScripts(group, cluster);
     // A script is left out on all nodes or on none, so that the nodes behave alike at a failover.
     return [...groupByKey(scripts, ({ owner, script }) => `${owner} ${script.event}`).values()]
@@ -72,7 +74,7 @@ export function judgeMountAndNfsScripts(
   };
 }
 
-const changesStorage = ({ kind }: StorageCommand): boolean => kind !== 'test' && kind !== 'other';
+const changesStorage = ({ kind }: StorageCommand): boolean => !['test', 'unit', 'other'].includes(kind);
 
 function findObstacleInStorageScript(
   commands: readonly StorageCommand[],
@@ -83,6 +85,8 @@ function findObstacleInStorageScript(
     return { reason: 'its file on this node is not among the given files, or manages no storage' };
   const describe = (command: StorageCommand): string => {
     if (command.kind === 'other' && command.reason !== undefined) return command.reason;
+    if (command.kind === 'unit')
+      return `it starts or stops ${command.unit}, which is not a service of the instance`;
     return command.kind === 'test'
       ? 'it tests a path that no resource manages'
       : 'it has a command that differs from the resources in kp2pcm.yaml';
@@ -124,6 +128,27 @@ function keepsFsid(planned: string, options: string): boolean {
  */
 function getDrbdResourceOfClone(id: string): string {
   return id.replace(/-(?:clone|master)$/, '').replace(/^(?:ms[-_])?(?:drbd[-_])?/, '');
+}
+
+function changesRoleOfClone(
+  command: Extract<StorageCommand, { kind: 'drbd' | 'role' }>,
+  { follows, replicated }: FollowedClone,
+): boolean {
+  if (!replicated)
+    return command.kind === 'drbd' && getDrbdResourceOfClone(follows.value) === command.resource;
+  const getParameter = (wanted: string, otherwise?: string): string | undefined => {
+    const value = replicated.parameters.find(({ name }) => name === wanted)?.value ?? otherwise;
+    return typeof value === 'string' ? value : undefined;
+  };
+  const product = findReplicationProduct(replicated.agent.value);
+  if (command.kind === 'drbd')
+    return product === 'DRBD' && getParameter('drbd_resource') === command.resource;
+  if (command.product !== product) return false;
+  return product === 'Redis'
+    ? getParameter('port', '6379') === command.server
+    : [getParameter('pgdata', '/var/lib/pgsql/data'), getParameter('datadir')].some((directory) =>
+        isSamePath(directory, command.server),
+      );
 }
 
 function isStorageCommandRedundant(
@@ -170,10 +195,10 @@ function isStorageCommandRedundant(
       return planned.length > 0 && [...command.exports, ...command.alsoChanged].every(isPlanned);
     }
     case 'drbd':
-      return (
-        group.following !== undefined &&
-        getDrbdResourceOfClone(group.following.follows.value) === command.resource
-      );
+    case 'role':
+      return group.following !== undefined && changesRoleOfClone(command, group.following);
+    case 'unit':
+      return members.some(({ units }) => units.includes(command.unit));
     case 'other':
       return false;
   }

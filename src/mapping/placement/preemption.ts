@@ -41,6 +41,8 @@ export const preemption: Rule = {
       return {
         groupMeta: [{ group: group.id, meta: { 'resource-stickiness': String(stickiness) } }],
         outcomes: listInstanceConfigsOfAllNodes(group.source).flatMap((configured) => {
+          if (group.following && configured.preempts.value)
+            return explainLinesInReport([configured.preempts.from], 'approximate', effect, moveByHand);
           const words = instancesAtStart.has(configured) ? [...reason, startupDifference] : reason;
           const kind = words.length === 1 ? 'equivalent' : 'approximate';
           return explainLinesInReport(
@@ -61,6 +63,9 @@ export const preemption: Rule = {
 
 const startupDifference =
   'Up to Keepalived 1.4, a node that starts with state MASTER takes the VIPs immediately, even with nopreempt. In Pacemaker, the VIPs stay where they are.';
+
+const moveByHand =
+  'A failback would move the primary. If you want that, move it yourself, as docs/database.md describes.';
 
 const failbackWorkaround =
   'No action is needed if the VIPs may stay there. Otherwise remove nopreempt on every node, and translate again.';

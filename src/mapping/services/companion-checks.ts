@@ -310,14 +310,12 @@ function reportUnsupportedAgent({ what, parameters }: Service): Diagnostic | [] 
     !parameters.some((parameter) => doesParameterEnableDatabaseReplication(agent, parameter))
   )
     return [];
-  const name = agent.replace(/^.*:/, '');
   return report(companionFindings.needsPromotion, {
-    summary: `${agent} must be promoted, which kp2pcm does not do`,
+    summary: `${agent} must be promoted, and a service never is`,
     detail: 'As a member of a resource group or as a plain clone, it would start but never be promoted.',
     at,
     help:
-      `create the resource in the cluster before the migration (pcs resource create ${name} ${agent} … ` +
-      `promotable). Let the instance follow it with \`follows: ${name}-clone\` under \`instances\`. ` +
+      `move it from \`services\` to \`replicated\`, and let the instance follow it under \`instances\`. ` +
       'Services that follow the instance then start after the promotion',
   });
 }

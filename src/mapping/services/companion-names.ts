@@ -55,7 +55,11 @@ export function validateNamesInKp2pcmYaml(
         ...reportConflictingColocationScores(place.neededBy, groups),
       ];
     }),
-    ...reportResourceIdCollisions([...devices, ...services], groups, plan.resources),
+    ...reportResourceIdCollisions(
+      [...devices, ...services, ...(companion.replicated ?? [])],
+      groups,
+      plan.resources,
+    ),
   ];
 }
 

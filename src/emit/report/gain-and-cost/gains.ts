@@ -40,7 +40,7 @@ export function listNewAbilities(plan: Plan): Point[] {
     ...pointIf(
       followed.length > 0,
       'VIP follows the primary',
-      'The VIPs follow the promoted database, so they cannot end up on a replica.',
+      'The VIPs follow the primary copy of the data, so they cannot end up on a replica.',
     ),
   ];
 }
@@ -50,7 +50,8 @@ export function listSmallGains(plan: Plan): Point[] {
   const events = estimateDowntimeByEvent(plan);
   const stop = events?.stop;
   const speeds =
-    events && stop?.movesVips
+    // The estimates leave out the time that a promotion takes.
+    events && stop?.movesVips && !plan.followed
       ? [
           ...pointIf(
             stop.pacemakerMs + negligibleMs <= stop.keepalivedMs,

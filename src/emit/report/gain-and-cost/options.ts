@@ -33,7 +33,14 @@ export function movesData(plan: Plan): boolean {
 }
 
 function listOptionsForData(plan: Plan): Point[] {
-  const { cluster, nodes, dataScripts = [] } = plan;
+  const { cluster, nodes, dataScripts = [], databases = [], followed = [] } = plan;
+  const hasOwnManager = (target: string): boolean =>
+    databases.some(({ product, manager }) => product === target && manager !== undefined);
+  const couldPromote =
+    followed.length === 0 &&
+    dataScripts.some(
+      ({ target }) => (target === 'PostgreSQL' || target === 'Redis') && !hasOwnManager(target),
+    );
   const needsDevice = nodes.length <= 2 && !cluster.quorumDevice;
   const isDisk =
     hasUnmanagedNfsServer(plan) || dataScripts.some(({ target }) => target === 'disk' || target === 'DRBD');
@@ -45,7 +52,7 @@ function listOptionsForData(plan: Plan): Point[] {
         `or \`--fencing watchdog\`${needsDevice ? ' with `--quorum-device HOST`' : ''} (docs/fencing.md).`,
     ),
     ...pointIf(
-      isDisk || dataScripts.length > 0,
+      isDisk || couldPromote,
       isDisk ? 'storage in kp2pcm.yaml' : 'a promotable database',
       isDisk
         ? 'With the storage in kp2pcm.yaml, Pacemaker moves it in a safe order and checks each step, which your scripts cannot do (docs/nfs.md).'

@@ -1,0 +1,70 @@
+import type { FoundDatabase, NodeConfiguration } from '../node-configuration.ts';
+import { isMessageCommand, type ReadCommandLine } from '../scripts/script-run.ts';
+import type { CalledScript } from './script-calls.ts';
+
+type Product = FoundDatabase['product'];
+
+/** The words that reveal a database in the name of a check, a process, a script file or a program, and its port. */
+const products: readonly (readonly [Product, RegExp, number])[] = [
+  ['PostgreSQL', /postgres|pgsql|(?<![a-z])(?:pg|psql)(?![a-z])/i, 5432],
+  ['MySQL or MariaDB', /mysql|mariadb/i, 3306],
+  ['Redis', /(?<![a-z])(?:redis|valkey)(?![a-z])/i, 6379],
+];
+
+/** The programs that choose the primary themselves. Patroni answers on port 8008, and Sentinel on port 26379. */
+const managers: readonly (readonly [Product, NonNullable<FoundDatabase['manager']>, RegExp])[] = [
+  ['PostgreSQL', 'Patroni', /patroni|:8008\/(?:primary|master|leader|read-write|replica|read-only)\b/i],
+  ['PostgreSQL', 'repmgr', /repmgr/i],
+  ['Redis', 'Sentinel', /redis-sentinel|\bsentinel (?:get-master|masters?\b|failover)|\b26379\b/i],
+  ['MySQL or MariaDB', 'MHA', /masterha_|mha4mysql/i],
+];
+
+/** Finds the databases that the checks, notify scripts and virtual servers of a node seem to be about. */
+export function findDatabases(
+  { instances, syncGroups, virtualServers }: NodeConfiguration,
+  scripts: readonly CalledScript[],
+  read: ReadCommandLine,
+): FoundDatabase[] {
+  const mentions = [
+    ...scripts.map((script) => ({ from: script.from, text: describeScript(script, read) })),
+    ...[...instances, ...syncGroups].map(({ name, directive }) => ({ from: directive, text: name })),
+  ];
+  return products.flatMap(([product, pattern, port]): FoundDatabase[] => {
+    const [managed] = managers.flatMap(([ofProduct, manager, sign]) => {
+      const mention = ofProduct === product ? mentions.find(({ text }) => sign.test(text)) : undefined;
+      return mention ? [{ product, manager, from: mention.from }] : [];
+    });
+    if (managed) return [managed];
+    const named = mentions.filter(({ text }) => pattern.test(text));
+    const balanced = virtualServers.find(
+      ({ service }) => service.kind === 'address' && service.port === port,
+    );
+    const from = named[0]?.from ?? balanced?.directive;
+    if (!from) return [];
+    const postgres = product === 'PostgreSQL' && findPostgresPaths(named.map(({ text }) => text).join('\n'));
+    return [{ product, from, ...(postgres && { postgres }) }];
+  });
+}
+
+/** Returns the name and the commands of a script. Of a script that is not understood, it also returns the code. */
+function describeScript({ check = '', commandLines }: CalledScript, read: ReadCommandLine): string {
+  const runs = new Set(commandLines.map((argv) => read(argv)));
+  const lines = [...runs].flatMap(({ commands, doubts, files }) => [
+    ...commands.flatMap(({ words }) => (isMessageCommand(words) ? [] : words.join(' '))),
+    ...(doubts.length > 0 ? files.map(({ text }) => text.replace(/^[ \t]*#.*/gm, '')) : []),
+  ]);
+  return [check, ...commandLines.map((argv) => argv.join(' ')), ...new Set(lines)].join('\n');
+}
+
+/** Derives the installation of PostgreSQL from the commands of the scripts, in the layout of Debian or of RHEL. */
+function findPostgresPaths(text: string): NonNullable<FoundDatabase['postgres']> {
+  const [, version, cluster] =
+    /(?:pg_ctlcluster |postgresql@|\/(?:var\/lib|etc)\/postgresql\/)(\d{1,2})[ /-](\w{1,40})/.exec(text) ??
+    /\/usr\/lib\/postgresql\/(\d{1,2})\//.exec(text) ??
+    [];
+  return {
+    ...(version !== undefined && { debian: { version, cluster: cluster ?? 'main' } }),
+    bindir: /(\/usr\/pgsql-\d{1,2}\/bin)\//.exec(text)?.[1],
+    dataDirectory: /\bpg_ctl\b.{0,80}? (?:-D ?|--pgdata[= ])(\/[\w./-]{1,200})/.exec(text)?.[1],
+  };
+}

@@ -1,0 +1,50 @@
+import type { FailoverCluster } from '../../cluster/failover-cluster.ts';
+import { groupByKey } from '../../group-by-key.ts';
+import type { FoundDatabase, NotifyScript } from '../../keepalived/node-configuration.ts';
+import type { PlanDatabase } from '../../plan/plan.ts';
+import { listSourcePositions } from '../contribution.ts';
+import { isNotifyEventSupported, type MovingGroup } from './moving-group.ts';
+import { listInstancesAndSyncGroup } from './notify-owners.ts';
+
+/** True if the VIPs follow a primary, or if a script promotes DRBD or a database. */
+export function hasReplicatedData({
+  cluster,
+  groups,
+}: {
+  readonly cluster: FailoverCluster;
+  readonly groups: readonly MovingGroup[];
+}): boolean {
+  return (
+    groups.some(({ following }) => following) ||
+    cluster.configurations.some(({ dataScripts = [] }) => dataScripts.some(({ target }) => target !== 'disk'))
+  );
+}
+
+/** Returns each database that the nodes name, once. A node that names its manager is preferred. */
+export function listDatabases({ configurations }: FailoverCluster): FoundDatabase[] {
+  const all = configurations.flatMap(({ databases = [] }) => databases);
+  return [...groupByKey(all, ({ product }) => product).values()].map(
+    (same) => same.find(({ manager }) => manager) ?? same[0],
+  );
+}
+
+export function describeDatabaseForPlan({ product, manager, from }: FoundDatabase): PlanDatabase {
+  return { product, ...(manager && { manager }), from: listSourcePositions([from]) };
+}
+
+export function listNotifyScriptsOfGroup(group: MovingGroup): NotifyScript[] {
+  return listInstancesAndSyncGroup(group).flatMap(({ members }) =>
+    members.flatMap(({ configured }) => configured.scripts.filter(isNotifyEventSupported)),
+  );
+}
+
+export function getKeywordOfScript({ from }: NotifyScript): string {
+  return from.directive.words[0].value;
+}
+
+/** Returns the notify scripts of a group that kp2pcm.yaml lists under `replaced-scripts`. */
+export function listScriptsReplacedByUser(group: MovingGroup): NotifyScript[] {
+  const keywords: readonly string[] = group.following?.['replaced-scripts'] ?? [];
+  if (keywords.length === 0) return [];
+  return listNotifyScriptsOfGroup(group).filter((script) => keywords.includes(getKeywordOfScript(script)));
+}

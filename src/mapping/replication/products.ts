@@ -1,0 +1,107 @@
+// This file has what kp2pcm knows about the agents for DRBD, PostgreSQL and Redis. All agents share one translation.
+
+import type { PlanFile } from '../../plan/plan.ts';
+import type { ReplicationProduct } from '../../plan/replication.ts';
+import { quoteForSystemd, quoteText } from '../../shell/quote-text.ts';
+
+type Values = Readonly<Record<string, string>>;
+
+export interface ReplicationProfile {
+  /** The timeouts that the agent's metadata advises, in seconds. */
+  readonly timeoutsS: Readonly<
+    Record<'monitor' | 'start' | 'stop' | 'promote' | 'demote' | 'notify', number>
+  >;
+  /** The parameters and the meta attributes that the resource gets unless kp2pcm.yaml sets them. */
+  readonly parameters?: Values;
+  readonly meta?: Values;
+  /** What the administrator must set up before the migration. */
+  readonly preparation: string;
+  /** What the death of the primary or a network cut does to acknowledged writes, and how a node rejoins. */
+  readonly risk: string;
+  readonly buildFiles?: (id: string, parameters: Values) => PlanFile[];
+}
+
+/**
+ * With this, the first failure moves the primary away. A restart in place would promote a server that has lost what it
+ * had only in memory, and the replicas would then copy that state.
+ */
+const neverRestartedInPlace: Values = { 'migration-threshold': '1' };
+
+const asynchronousLoss =
+  'If the primary dies, the writes that have not reached a replica are lost, although they were acknowledged. ' +
+  'If the network is cut, the primary goes on acknowledging writes. They are all lost if that node is fenced.';
+
+export const replicationProfiles: Readonly<Record<ReplicationProduct, ReplicationProfile>> = {
+  DRBD: {
+    timeoutsS: { monitor: 20, start: 240, stop: 100, promote: 90, demote: 90, notify: 90 },
+    preparation:
+      'Shortly before the migration, give the DRBD resource the fencing policy `resource-and-stonith` with the ' +
+      'handlers crm-fence-peer and crm-unfence-peer, and disable drbd.service without stopping it.',
+    risk:
+      'With protocol C and the fencing policy, the death of the Primary or a network cut loses no write that was ' +
+      'flushed to the disk. Protocols A and B are asynchronous, and lose the last writes. ' +
+      'A node that was fenced rejoins by itself, as Secondary.',
+  },
+  PostgreSQL: {
+    timeoutsS: { monitor: 20, start: 60, stop: 60, promote: 30, demote: 120, notify: 60 },
+    preparation:
+      'On every node, also on the primary, `primary_conninfo` must have `application_name=` with the name of that ' +
+      'node. systemd must not start PostgreSQL at boot. Neither change needs a restart.',
+    risk:
+      `PostgreSQL replicates asynchronously, unless you have set \`synchronous_standby_names\`. ${asynchronousLoss} ` +
+      'A node whose primary has crashed stays out of the cluster until you have rebuilt it as a standby.',
+    buildFiles: buildGuardAgainstCrashedPrimary,
+  },
+  Redis: {
+    timeoutsS: { monitor: 60, start: 120, stop: 120, promote: 120, demote: 120, notify: 90 },
+    // After all nodes were down, the agent then promotes only the last primary. It also no longer gives a replica a
+    // higher promotion score than the primary.
+    parameters: { wait_last_known_master: 'true' },
+    meta: neverRestartedInPlace,
+    preparation:
+      'The agent reaches Redis only through a Unix socket. If redis.conf has no `unixsocket`, add it, which needs ' +
+      'one restart of each server. systemd must not start Redis at boot.',
+    risk:
+      `Redis replicates asynchronously. ${asynchronousLoss} ` +
+      'A node that was fenced rejoins by itself as a replica, and its own data is then replaced.',
+  },
+};
+
+export const profileOfOtherAgents: ReplicationProfile = {
+  timeoutsS: { monitor: 60, start: 120, stop: 120, promote: 120, demote: 120, notify: 90 },
+  meta: neverRestartedInPlace,
+  preparation:
+    'kp2pcm does not know this agent, so none of the following is checked. The replication must be healthy. ' +
+    'Nothing but the cluster may start the servers or change their roles. The agent must recognise servers that it ' +
+    'has not started, and must not promote a former primary that has crashed.',
+  risk: `Find out whether the replication is asynchronous. In that case: ${asynchronousLoss}`,
+};
+
+/**
+ * Returns drop-ins that keep a node out of the cluster while its data directory is that of a crashed primary. pgsqlms
+ * cannot stop such a server, so Pacemaker would fence the node after every boot. Corosync stays down too: if all nodes
+ * have crashed, a pair then waits for the newest data instead of promoting the standby.
+ */
+function buildGuardAgainstCrashedPrimary(id: string, parameters: Values): PlanFile[] {
+  const { bindir = '/usr/bin', pgdata = '/var/lib/pgsql/data', datadir = pgdata } = parameters;
+  const { pghost = '/var/run/postgresql', pgport = '5432' } = parameters;
+  const command = (...words: readonly string[]): string => words.map(quoteText).join(' ');
+  const mayJoin = [
+    command(`${bindir}/pg_isready`, '-q', '-h', pghost, '-p', pgport),
+    // A copy that pg_basebackup has just made still has the state of the running primary.
+    command('test', '-e', `${datadir}/backup_label`),
+    `! LC_ALL=C ${command(`${bindir}/pg_controldata`, datadir)} | grep -qE 'state: +(in production|shutting down|in crash recovery)'`,
+    `{ ${command('echo', `${id} has crashed as primary. Rebuild it as a standby, then run: pcs cluster start`)}; exit 1; }`,
+  ].join(' || ');
+  const lines = [
+    '# Pacemaker would fence this node again and again while it has the data of a crashed PostgreSQL primary.',
+    '[Service]',
+    `ExecCondition=/bin/sh -c ${quoteForSystemd(mayJoin)}`,
+  ];
+  return ['corosync', 'pacemaker'].map((unit) => ({
+    path: `/etc/systemd/system/${unit}.service.d/kp2pcm-crashed-${id}.conf`,
+    mode: '0644',
+    content: `${lines.join('\n')}\n`,
+    why: `keeps ${unit} from starting on a node where ${id} has crashed as primary`,
+  }));
+}

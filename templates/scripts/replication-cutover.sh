@@ -1,0 +1,51 @@
+# Hands each followed clone to Pacemaker, which adopts the running servers in their current roles. Until Keepalived has
+# stopped, maintenance mode keeps the clone unmanaged.
+hooks[before_handover]+=' probe_followed_clones'
+# This runs after the handover, to keep the time without failover short. The groups are still pinned to their nodes.
+hooks[when_managed]+=' take_servers_from_systemd'
+
+# Keepalived may have changed the roles since the configure step, so Pacemaker probes the servers again. A probe also
+# sets the promotion scores, without which Pacemaker would demote the primary.
+probe_followed_clones() {
+  local clone node promoted
+  for clone in ${plan[followed]}; do
+    if ! is_clone_in_plan "$clone"; then
+      run cibadmin --delete-all --force --xpath "//resources/*[@id='$clone']//meta_attributes/nvpair[@name='is-managed']"
+    fi
+    run crm_resource --refresh --resource "$clone"
+    if [[ $dry_run == yes ]]; then continue; fi
+    for _ in {1..30}; do
+      wait_until_idle
+      promoted=$(list_promoted_nodes "$clone" "$this_node")
+      if [[ -n $promoted ]]; then break; fi
+      sleep 1
+    done
+    # After an interrupted cutover, Pacemaker must take over in any state, because nothing else fails over.
+    for node in "${nodes[@]}"; do
+      if runs_keepalived "$node"; then check_primary_is_beside_vips "$clone" "$promoted" && break; fi
+    done
+  done
+  exit_if_problems_found "Keepalived has not been touched. pcs status --full shows what the agent has found."
+}
+
+take_servers_from_systemd() {
+  local clone node unit state
+  if [[ $dry_run == yes ]]; then
+    say "+ keep systemd from restarting or stopping the servers of${plan[followed]}"
+    return 0
+  fi
+  for clone in ${plan[followed]}; do
+    inspect_copies "$clone" "$this_node"
+    while read -r node unit _ state; do
+      if [[ $state == active && $unit != drbd* ]]; then run on_node "$node" node_keep_systemd_from_managing "$unit"; fi
+    done < <(list_findings_about_copies unit)
+  done
+}
+
+# The server keeps running in the unit that has started it. When the agent stops it and starts a new one, systemd must
+# not restart the old one, stop the new one, or remove the directory of its socket. The drop-in lasts until the next boot.
+node_keep_systemd_from_managing() { # UNIT
+  printf '%s\n' '[Unit]' 'Before=pacemaker.service' '[Service]' 'Restart=no' 'ExecStop=' 'RuntimeDirectoryPreserve=yes' |
+    install -D -m 644 /dev/stdin "/run/systemd/system/$1.d/zzzz-kp2pcm.conf"
+  systemctl daemon-reload
+}

@@ -1,0 +1,91 @@
+# Releases each followed clone before Keepalived starts. The servers keep running in their current roles.
+hooks[more_usage]+=' print_replication_usage'
+hooks[rollback_checks]+=' refuse_moves_to_replicas'
+hooks[before_return]+=' announce_moves_to_replicas release_followed_clones'
+
+print_replication_usage() {
+  echo '  --accept-moves      continue even if Keepalived will move VIPs away from the primary'
+}
+
+# Prints a sentence for each group that Keepalived would put on a replica. Keepalived knows nothing about the roles, and
+# its notify scripts would promote that replica beside the primary.
+list_moves_to_replicas() {
+  local clone group holder node priority
+  for clone in ${plan[followed]}; do
+    for group in ${plan["followers $clone"]}; do
+      if [[ -z ${plan["members $group"]:-} ]]; then continue; fi
+      holder=$(find_node_with_vips_of_group "$group")
+      if [[ $holder != +([! ]) ]]; then
+        if [[ -n $own_resources ]]; then
+          echo "$group is on ${holder:-no node}, so Keepalived will choose a node without knowing which copy of $clone is the newest."
+        fi
+        continue
+      fi
+      priority=${plan["priority $group $holder"]:-unknown}
+      for node in "${reachable_nodes[@]}"; do
+        if [[ $node == "$holder" || ${plan["preempts $group $node"]:-} != preempt ]] || runs_keepalived "$node"; then continue; fi
+        # With equal priorities, the node that is MASTER first stays MASTER.
+        if [[ $priority${plan["priority $group $node"]} != *unknown* ]] && ((${plan["priority $group $node"]} <= priority)); then continue; fi
+        echo "Keepalived may move $group from $holder, which has the primary of $clone, to the replica on $node, because" \
+          "of that node's priority. Move the primary there first: pcs resource move $clone $node --promoted"
+      done
+    done
+  done
+}
+
+refuse_moves_to_replicas() {
+  local text
+  if [[ ${option["accept-moves"]:-} == yes ]]; then return 0; fi
+  while read -r text; do problem "$text"; done < <(list_moves_to_replicas)
+  exit_if_problems_found "Nothing has been changed. To roll back anyway, which can lose writes, add --accept-moves."
+}
+
+# This also covers a failover between the check above and the start of maintenance mode.
+announce_moves_to_replicas() {
+  local text
+  while read -r text; do warn "$text"; done < <(list_moves_to_replicas)
+}
+
+release_followed_clones() {
+  local clone node text settings
+  for clone in ${plan[followed]}; do
+    # The cluster may leave maintenance mode after the rollback. The plan's own clone is gone by then.
+    if [[ -n $control_node && -n $own_resources ]] && ! is_clone_in_plan "$clone"; then
+      run on_node "$control_node" crm_resource --resource "$clone" --meta --set-parameter is-managed --parameter-value false ||
+        die "$clone could not be released, so Keepalived has not been started."
+      warn "Pacemaker no longer manages $clone. Let it do so only with fencing, and if Keepalived's scripts do not" \
+        "change its role: pcs resource manage $clone"
+    fi
+    if [[ $dry_run == yes ]]; then
+      say "+ give the servers of $clone back to systemd"
+      continue
+    fi
+    inspect_copies "$clone" "${control_node:-$this_node}"
+    while read -r node text; do
+      warn "$node has no current copy of $clone, and Keepalived may still fail over to it: $text"
+    done < <(list_findings_about_copies behind)
+    give_servers_back_to_systemd
+    mapfile -t settings < <(describe_clone "$clone" "${control_node:-$this_node}")
+    if [[ ${settings[0]:-} == agent=ocf:linbit:drbd ]]; then
+      query_nodes "$(list_nodes_with_copy "$clone")" node_with_settings node_release_drbd "${settings[@]}"
+      print_messages_from_nodes
+    fi
+  done
+}
+
+# Reads the output of inspect_copies.
+give_servers_back_to_systemd() {
+  local node unit boot state remedy
+  while read -r node unit boot state; do
+    run on_node "$node" node_restore_systemd_auto_restart "$unit"
+    remedy="run: systemctl enable $unit"
+    if [[ $unit == postgresql@* ]]; then remedy='write auto into start.conf, and run: systemctl daemon-reload'; fi
+    if [[ $boot == disabled ]]; then
+      warn "$node: nothing starts $unit at boot. If systemd did so before the migration, $remedy"
+    fi
+    if [[ $state != active && $unit != drbd* && " $(list_nodes_with_role stopped) " != *" $node "* ]]; then
+      warn "$node: Pacemaker has started the server, so systemd shows $unit as $state, and so does a check that asks" \
+        "systemd. At a time of your choice, stop the server with its own tools and run: systemctl start $unit"
+    fi
+  done < <(list_findings_about_copies unit)
+}

@@ -1,0 +1,113 @@
+# This part handles the promotable clones that groups follow, such as DRBD or a database. plan[followed] lists them.
+# For some agents, another part has a function that inspects the copy of the data on a node.
+plan[followed]=''
+# pcs 0.10.10 is the first release that accepts the role name Promoted.
+oldest_pcs=0.10.10
+
+declare_followed_resource() { # GROUP CLONE
+  if [[ -z ${plan["followers $2"]:-} ]]; then plan[followed]+=" $2"; fi
+  plan["followers $2"]+="$1 "
+}
+declare_keepalived_priority() { plan["priority $1 $2"]=$3 plan["preempts $1 $2"]=$4; } # GROUP NODE PRIORITY [no]preempt
+declare_role_script() { plan["role-scripts $1"]+=$2$'\n'; }                            # CLONE SCRIPT
+
+is_clone_in_plan() { [[ " ${planned_ids[*]} " == *" $1 "* ]]; } # CLONE
+
+find_node_with_vips_of_group() { # GROUP
+  local vips=${plan["members $1"]:-none}
+  echo "${holders[${vips%% *}]:-${placeholders[${vips%% *}]:-}}"
+}
+
+# Prints the reachable nodes on which a follower of the clone may run.
+list_nodes_with_copy() { # CLONE
+  local node group
+  for node in "${reachable_nodes[@]}"; do
+    for group in ${plan["followers $1"]}; do
+      if [[ -z ${plan["avoids $group $node"]:-} ]]; then printf '%s ' "$node" && break; fi
+    done
+  done
+}
+
+# Prints the nodes on which Pacemaker has found or made a primary. Galera, for example, has several.
+list_promoted_nodes() { # CLONE CLUSTER-NODE
+  on_node "$2" crm_resource --locate --resource "$1" 2>/dev/null |
+    sed -nE 's/.* on: ([^ ]+) (Promoted|Master).*/\1/p' | xargs || true
+}
+
+# Prints `agent=AGENT`, each parameter as `NAME=VALUE`, and each meta attribute as `meta:NAME=VALUE`. The cluster's
+# definition counts, because the administrator may have created or edited it. Without one, the plan's is printed.
+describe_clone() { # CLONE CLUSTER-NODE
+  local id=${1%-clone} key
+  if on_node "$2" node_describe_clone "$1" 2>/dev/null | grep . || ! is_clone_in_plan "$1"; then return 0; fi
+  echo "agent=${plan["agent $id"]}"
+  for key in "${!parameter_of[@]}"; do
+    if [[ $key == "$id "* ]]; then echo "${key#"$id "}=${parameter_of[$key]}"; fi
+  done
+}
+
+node_describe_clone() { # CLONE
+  cibadmin --query --xpath "//resources/*[@id='$1']" | awk '
+    function value(name) { split($0, part, " " name "=\""); sub(/".*/, "", part[2]); return part[2] }
+    /<primitive / { print "agent=" value("class") ":" value("provider") ":" value("type") }
+    /<meta_attributes / { prefix = "meta:" }
+    /<instance_attributes / { prefix = "" }
+    /<nvpair / { print prefix value("name") "=" value("value") }'
+}
+
+# Inspects the data of a clone on each node, and leaves these lines in node_output. For an unknown agent it has none.
+#   NODE role primary|replica|stopped
+#   NODE behind TEXT          why a replica does not follow the primary
+#   NODE problem|warn TEXT    what would go wrong when Pacemaker manages this copy, and the remedy
+#   NODE unit NAME STATE...   a systemd unit that runs or could run the server, with its UnitFileState and ActiveState
+inspect_copies() { # CLONE CLUSTER-NODE
+  local settings
+  mapfile -t settings < <(describe_clone "$1" "$2")
+  query_nodes "$(list_nodes_with_copy "$1")" node_with_settings node_inspect_copy "${settings[@]}"
+}
+
+# Runs a function that reads the output of describe_clone from the associative array `setting`.
+node_with_settings() { # FUNCTION NAME=VALUE...
+  local pair
+  local -A setting=()
+  for pair in "${@:2}"; do setting[${pair%%=*}]=${pair#*=}; done
+  cd /
+  "$1"
+}
+
+node_inspect_copy() {
+  local agent=${setting[agent]:-}
+  if [[ $agent != ocf:@(linbit:drbd|heartbeat:pgsqlms|heartbeat:redis) ]]; then return 0; fi
+  if declare -F "node_inspect_${agent##*:}" >/dev/null; then "node_inspect_${agent##*:}"; fi
+}
+
+# Prints `NODE TEXT` for each line of inspect_copies that is of this kind.
+list_findings_about_copies() { # KIND
+  sed -n "s/^\([^ ]*\) $1 /\1 /p" <<<"$node_output"
+}
+
+list_nodes_with_role() { # primary|replica|stopped
+  list_findings_about_copies role | sed -n "s/ $1\$//p" | xargs
+}
+
+# Describes the unit that has started a process, and these other units. Reports those that start at boot, because such
+# a server would come back as primary beside the one that the cluster has promoted in the meantime.
+node_inspect_units() { # PID-OR-NOTHING UNIT...
+  local unit state remedy
+  for unit in $({ ps -o unit= -p "${1:-0}" 2>/dev/null || true; } | xargs printf '%s\n' "${@:2}" | sort -u); do
+    if [[ $unit != *.service || $unit == @(pacemaker|keepalived|ssh|sshd|user@*).service ]]; then continue; fi
+    state=$(systemctl show --property=UnitFileState --value "$unit")
+    # Skip a unit that does not exist, and an alias such as Debian's redis.service.
+    if [[ -z $state || $(systemctl show --property=Id --value "$unit") != "$unit" ]]; then continue; fi
+    echo "unit $unit $state $(systemctl show --property=ActiveState --value "$unit")"
+    remedy="Run: systemctl disable $unit (without --now)"
+    if [[ $unit == postgresql@* ]]; then remedy='Write manual into start.conf beside postgresql.conf, and run: systemctl daemon-reload'; fi
+    if [[ $state == enabled* ]]; then echo "problem systemd starts $unit at boot, but only the cluster may start it. $remedy"; fi
+  done
+}
+
+node_report_other_manager() { # PRODUCT PATTERN-OF-PROCESS
+  local found
+  found=$(pgrep --list-full --full --ns $$ --nslist net "$2" | awk 'NR == 1 { print $1 }') || return 0
+  echo "problem another program chooses the primary of $1 here (process $found, $(ps -o comm= -p "$found")). Two" \
+    "managers lose writes. Stop and disable it, or remove follows from kp2pcm.yaml and let a check ask it for the role."
+}

@@ -1,0 +1,242 @@
+import { describe, expect, it } from 'vitest';
+import { readCompanion } from '../../src/companion/companion.ts';
+import { emitArtefacts } from '../../src/emit/artefacts.ts';
+import { getResourceLookupTables } from '../../src/plan/contents.ts';
+import { findLongestFencingDelayMs } from '../../src/plan/downtime-by-event.ts';
+import type { Translation } from '../../src/translation.ts';
+import { useTemporaryDirectory } from '../cli/cli-run.ts';
+import { parseKp2pcmYaml } from '../companion/companion-of.ts';
+import { listDiagnosticCodes, translateNodes } from '../memory-tree.ts';
+import { renderVrrpInstance } from '../vrrp-instance.ts';
+import { translateScriptPair } from './script-pair.ts';
+
+const fencing = 'fencing: { devices: { hv: { kind: xvm, nodes: [n1, n2] } } }\n';
+const follow = (resource: string, more = '') =>
+  `replicated: { db: { ${resource} } }\ninstances: { VI_1: { follows: db${more} } }\n`;
+const redis = 'agent: "ocf:heartbeat:redis"';
+const postgres =
+  'agent: "ocf:heartbeat:pgsqlms", parameters: { pgdata: /etc/postgresql/15/main, datadir: /srv/pg }';
+const drbd = 'agent: "ocf:linbit:drbd", parameters: { drbd_resource: r0 }';
+
+function translateYaml(yaml: string) {
+  const texts = ['n1', 'n2'].map((node, index) => [node, renderVrrpInstance({ priority: 150 - 10 * index })]);
+  return translateNodes(Object.fromEntries(texts), { companion: parseKp2pcmYaml(yaml) });
+}
+
+function getPlan({ plan, diagnostics }: Translation) {
+  if (!plan) throw new Error(JSON.stringify(diagnostics));
+  return plan;
+}
+
+const findResource = (result: Translation, id: string) =>
+  getResourceLookupTables(getPlan(result)).byId.get(id);
+
+describe('a replicated resource', () => {
+  it('becomes a promotable clone with notifications and a monitor for each role', () => {
+    const result = translateYaml(fencing + follow(`${redis}, operations: { promote: { timeout: 5min } }`));
+    expect(findResource(result, 'db-clone')?.meta).toMatchObject({ promotable: 'true', notify: 'true' });
+    expect(getResourceLookupTables(getPlan(result)).primitive('db')?.operations).toEqual(
+      expect.arrayContaining([
+        { name: 'monitor', options: { interval: '5s', role: 'Promoted', timeout: '60s' } },
+        { name: 'monitor', options: { interval: '6s', role: 'Unpromoted', timeout: '60s' } },
+        { name: 'promote', options: { timeout: '5min' } },
+      ]),
+    );
+    expect(getPlan(result).manualSteps.map(({ title }) => title)).not.toContain(
+      'Create db-clone in the cluster',
+    );
+  });
+
+  it('runs only on the nodes of its instances', () => {
+    const texts = {
+      n1: renderVrrpInstance({}),
+      n2: renderVrrpInstance({}),
+      n3: renderVrrpInstance({ name: 'OTHER', id: 9, addresses: ['192.0.2.99/24'] }),
+    };
+    const result = translateNodes(texts, {
+      companion: parseKp2pcmYaml(`fencing: watchdog\n${follow(drbd)}`),
+    });
+    expect(findResource(result, 'db-clone')?.meta['clone-max']).toBe('2');
+    expect(getPlan(result).constraints).toContainEqual(
+      expect.objectContaining({ kind: 'avoids', resource: 'db-clone', node: 'n3' }),
+    );
+  });
+
+  it.each([
+    ['KP601', `${fencing}replicated: { db: { ${redis} } }`],
+    ['KP603', fencing + follow(`${redis}, operations: { monitor-replica: { interval: 5000ms } }`)],
+    ['KP605', follow(redis)],
+    ['KP440', `${fencing + follow(redis)}services: { db: { follows: VI_1, agent: "systemd:web" } }`],
+  ])('is refused with %s', (code, yaml) => {
+    expect(translateYaml(yaml).diagnostics).toContainEqual(
+      expect.objectContaining({ code, severity: 'error' }),
+    );
+  });
+
+  it('refuses a password in its parameters', () => {
+    const { diagnostics } = readCompanion(
+      follow('agent: "ocf:heartbeat:mysql", parameters: { replication_passwd: x }'),
+      'y',
+    );
+    expect(listDiagnosticCodes({ diagnostics })).toEqual(['KP437']);
+  });
+
+  it('with an unknown agent gets a warning, and the report says that nothing is checked', () => {
+    const result = translateYaml(fencing + follow('agent: "ocf:pacemaker:Stateful"'));
+    expect(listDiagnosticCodes(result)).toContain('KP602');
+    const report = emitArtefacts(getPlan(result)).find(({ name }) => name === 'MIGRATION.md')?.text;
+    expect(report).toContain('The replication of db is not checked');
+  });
+});
+
+describe('the fencing race of a pair', () => {
+  const findDelay = (result: Translation) =>
+    getPlan(result).properties.find(({ name }) => name === 'priority-fencing-delay')?.value;
+
+  it('is won by the node of the primary, and by no fixed node', () => {
+    const devices = 'fencing: { devices: { a: { kind: xvm, nodes: n1 }, b: { kind: xvm, nodes: n2 } } }\n';
+    const result = translateYaml(devices + follow(drbd));
+    expect(findDelay(result)).toBe('10s');
+    expect(findResource(result, 'VI_1')?.meta['priority']).toBe('1');
+    expect(JSON.stringify(getPlan(result).resources)).not.toContain('pcmk_delay');
+    expect(findLongestFencingDelayMs(getPlan(result))).toBe(10_000);
+  });
+
+  it('is won by the primary in spite of a delay of a device', () => {
+    const devices =
+      'fencing: { devices: { a: { kind: xvm, nodes: n1, delay: 15s }, b: { kind: xvm, nodes: n2 } } }\n';
+    expect(findDelay(translateYaml(devices + follow(drbd)))).toBe('25s');
+  });
+
+  it('is won by the primary of a clone that the user has created', () => {
+    expect(findDelay(translateYaml(`${fencing}instances: { VI_1: { follows: own-clone } }`))).toBe('10s');
+  });
+});
+
+describe('a notify script that changes the role', () => {
+  const translateScript = (resource: string, script: string, more = '', services = '') =>
+    translateScriptPair({
+      lines: ['notify_master /etc/keepalived/main.sh'],
+      files: { 'main.sh': `#!/bin/sh\n${script}\n` },
+      yaml: fencing + follow(resource, more) + services,
+    });
+  const diskAndService = `services:
+  disk: { follows: VI_1, filesystem: { device: /dev/drbd0, directory: /srv, type: ext4 } }
+  sql: { follows: VI_1, agent: "systemd:mariadb" }`;
+
+  it.each([
+    [redis, 'redis-cli -h 127.0.0.1 -p 6379 SLAVEOF NO ONE', ''],
+    [postgres, 'su - postgres -c "/usr/lib/postgresql/15/bin/pg_ctl -D /srv/pg promote"', ''],
+    [postgres, '[ -f /srv/pg/standby.signal ] && pg_ctlcluster 15 main promote', ''],
+    [drbd, 'drbdadm primary r0', ''],
+    [drbd, 'drbdadm primary r0; mount /dev/drbd0 /srv; systemctl start mariadb', diskAndService],
+  ])('is replaced by %s if it runs: %s', (resource, script, services) => {
+    const { isReplaced, find } = translateScript(resource, script, '', services);
+    expect({ isReplaced, warning: find('KP600') }).toEqual({ isReplaced: true, warning: undefined });
+  });
+
+  it.each([
+    [redis, 'redis-cli -p 6380 replicaof no one'],
+    [redis, 'redis-cli replicaof no one; /opt/tell-everybody'],
+    [redis, 'redis-cli replicaof 192.0.2.2 6379'],
+    [postgres, 'pg_ctlcluster 15 other promote'],
+    [postgres, 'psql -c "select pg_promote()"'],
+    [drbd, 'drbdadm primary --force r0'],
+    [drbd, 'drbdadm primary r0; systemctl start mariadb'],
+  ])('beside %s gets a warning and stops preflight if it runs: %s', (resource, script) => {
+    const { isReplaced, find, plan } = translateScript(resource, script);
+    expect(isReplaced).toBe(false);
+    expect(find('KP600')?.notes?.[0]?.at).toMatchObject({ file: 'n1/etc/keepalived/main.sh', line: 2 });
+    expect(emitArtefacts(plan)[0]?.text).toContain("declare_role_script db-clone 'notify_master of VI_1'");
+  });
+
+  it('is left out if kp2pcm.yaml lists it under replaced-scripts', () => {
+    const { plan, find } = translateScript(
+      redis,
+      'redis-cli replicaof no one; /opt/other',
+      ', replaced-scripts: [notify_master]',
+    );
+    expect(find('KP600')).toBeUndefined();
+    expect(plan.replacedScripts).toMatchObject([{ script: 'notify_master of VI_1', by: ['db-clone'] }]);
+    expect(JSON.stringify(plan.resources)).not.toContain('main.sh');
+  });
+
+  it('gets a warning beside a clone that the user has created', () => {
+    const { find } = translateScriptPair({
+      lines: ['notify_backup "/usr/bin/redis-cli replicaof 192.0.2.2 6379"'],
+      files: {},
+      yaml: `${fencing}instances: { VI_1: { follows: own-clone } }`,
+    });
+    expect(find('KP600')?.summary).toContain('own-clone');
+  });
+});
+
+describe('the advice', () => {
+  const workplace = useTemporaryDirectory();
+
+  async function runOnScripts(command: string[], master: string, check = '/bin/true') {
+    const lines = ['track_script {', 'chk', '}', 'notify_master /etc/keepalived/master.sh'];
+    for (const node of ['n1', 'n2'])
+      workplace.write({
+        [`${node}/etc/keepalived/keepalived.conf`]: `vrrp_script chk {\nscript "${check}"\n}\n${renderVrrpInstance({ lines })}`,
+        [`${node}/etc/keepalived/master.sh`]: `#!/bin/sh\n${master}\n`,
+      });
+    const { stdout, stderr } = await workplace.kp2pcm([...command, 'n1', 'n2']);
+    return stdout + stderr;
+  }
+  const enableSuggestions = (draft: string) =>
+    parseKp2pcmYaml(draft.replace(/^(?!#).*$/gm, '').replace(/^# /gm, ''));
+
+  it.each([[['init']], [['--emit', 'report']], [['--quorum-device', 'q.example.com', '--emit', 'report']]])(
+    'of kp2pcm %s never suggests going without fencing for replicated data',
+    async (command) => {
+      expect(await runOnScripts(command, 'logger up')).toMatch(/fencing:? none/);
+      expect(await runOnScripts(command, 'pg_ctlcluster 15 main promote')).not.toMatch(/fencing:? none/);
+    },
+  );
+
+  it('of init has DRBD, its disk and the service on the disk', async () => {
+    const draft = await runOnScripts(
+      ['init'],
+      'drbdadm primary r1; mount /dev/drbd1 /srv; systemctl start mariadb',
+    );
+    const { replicated, instances, services } = enableSuggestions(draft);
+    expect(replicated).toMatchObject([{ name: { value: 'drbd-r1' }, parameters: [{ value: 'r1' }] }]);
+    expect(instances).toMatchObject([{ follows: { value: 'drbd-r1' } }]);
+    expect(services.map(({ name, place }) => [name.value, place.kind])).toEqual([
+      ['disk', 'follows'],
+      ['mariadb', 'follows'],
+    ]);
+  });
+
+  it('of init has the paths of PostgreSQL that the script names', async () => {
+    const { replicated } = enableSuggestions(await runOnScripts(['init'], 'pg_ctlcluster 16 shop promote'));
+    expect(replicated?.[0]?.parameters).toContainEqual(
+      expect.objectContaining({ name: 'datadir', value: '/var/lib/postgresql/16/shop' }),
+    );
+  });
+
+  it.each([
+    ['Patroni', 'logger up', '/usr/bin/curl -sf http://localhost:8008/primary'],
+    ['repmgr', 'su postgres -c "repmgr standby promote"', '/usr/bin/pg_isready'],
+    ['Sentinel', 'redis-cli replicaof no one', '/usr/bin/redis-cli -p 26379 ping'],
+    ['MySQL', 'logger up', '/usr/bin/mysqladmin ping'],
+  ])('proposes no second manager beside %s', async (name, master, check) => {
+    const draft = await runOnScripts(['init'], master, check);
+    expect(draft).toContain(name);
+    expect(draft).not.toContain('replicated');
+    expect(await runOnScripts(['--emit', 'report'], master, check)).not.toMatch(
+      /(?:should|Pacemaker) promotes? the database/,
+    );
+  });
+
+  it('warns if kp2pcm.yaml adds a second manager', () => {
+    const { find } = translateScriptPair({
+      blocks: 'vrrp_script chk {\nscript "/usr/bin/pgrep patroni"\n}\n',
+      lines: ['track_script {\nchk\n}'],
+      files: {},
+      yaml: fencing + follow(postgres),
+    });
+    expect(find('KP604')?.summary).toContain('Patroni');
+  });
+});
