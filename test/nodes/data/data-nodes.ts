@@ -1,0 +1,84 @@
+import { readFileSync } from 'node:fs';
+import { dirname } from 'node:path';
+import { getHarnessFilePath } from '../../../src/cli/nodes/installed-programs.ts';
+import { LiveCluster } from '../../../src/cli/nodes/live-cluster.ts';
+import { type CommandResult, runCommandOrThrow } from '../../../src/cli/nodes/run-command.ts';
+import { ensureTestImage } from '../harness/test-image.ts';
+
+export const nodeNames = ['db1', 'db2'] as const;
+export type NodeName = (typeof nodeNames)[number];
+export const peerOf = (node: NodeName): NodeName => (node === 'db1' ? 'db2' : 'db1');
+export const vip = '192.0.2.50';
+
+/** The two nodes of a pair with data. They are either namespaces, or user-mode kernels. */
+export interface DataNodes {
+  /** Owns the network, with the machines `client` and `monitor`. */
+  readonly network: LiveCluster;
+  tryRun(node: NodeName, script: string, input?: string): Promise<CommandResult>;
+  powerOn(node: NodeName): Promise<void>;
+  powerOff(node: NodeName): Promise<void>;
+  isOn(node: NodeName): Promise<boolean>;
+}
+
+export async function run(nodes: DataNodes, node: NodeName, script: string, input = ''): Promise<string> {
+  const { status, stdout, stderr } = await nodes.tryRun(node, `set -eo pipefail\n${script}`, input);
+  if (status !== 0) throw new Error(`${node}: ${script}\nended with ${status}:\n${stdout}${stderr}`);
+  return stdout;
+}
+
+export async function writeFile(
+  nodes: DataNodes,
+  node: NodeName,
+  path: string,
+  text: string,
+  mode = 644,
+): Promise<void> {
+  await run(
+    nodes,
+    node,
+    `mkdir -p ${dirname(path)}; cat >${path}; chmod ${mode} ${path}; sync ${path}`,
+    text,
+  );
+}
+
+export async function runOnBoth(nodes: DataNodes, script: string): Promise<string[]> {
+  return Promise.all(nodeNames.map((node) => run(nodes, node, script)));
+}
+
+export async function succeeds(nodes: DataNodes, node: NodeName, script: string): Promise<boolean> {
+  return (await nodes.tryRun(node, script)).status === 0;
+}
+
+export const runInNetwork = (network: LiveCluster, script: string): Promise<string> =>
+  runCommandOrThrow(network.buildNamespaceCommand('bash', '-ec', script));
+
+/** Boots two nodes in namespaces. Their power switch stands in for the fence agent of the manual's examples. */
+export async function bootNamespaceNodes(name: string): Promise<DataNodes> {
+  const network = await LiveCluster.create(name, nodeNames, await ensureTestImage());
+  await Promise.all(nodeNames.map((node) => network.powerOn(node)));
+  const agent = readFileSync(getHarnessFilePath('fence_switch'), 'utf8');
+  for (const node of nodeNames) await network.writeFile(node, '/usr/sbin/fence_xvm', agent, '755');
+  return {
+    network,
+    tryRun: (node, script, input) => network.tryRun(node, script, input),
+    powerOn: (node) => network.powerOn(node),
+    powerOff: (node) => network.powerOff(node),
+    isOn: async (node) => (await runInNetwork(network, `cat /run/cluster/power/${node}`)).trim() === 'on',
+  };
+}
+
+/** Splits the network while all links stay up. db1 keeps the machine `client`, and db2 keeps `monitor`. */
+export async function cutNetwork({ network }: DataNodes): Promise<void> {
+  await runInNetwork(
+    network,
+    'ip link add other up type bridge; for port in db2 monitor; do ip link set "port-$port" master other; done',
+  );
+}
+
+export async function healNetwork({ network }: DataNodes): Promise<void> {
+  await runInNetwork(
+    network,
+    `for port in db2 monitor; do ip link set "port-$port" master segment; done; ip link del other
+    for machine in client monitor; do ip -n "$machine" neigh flush all; done`,
+  );
+}

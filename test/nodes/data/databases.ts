@@ -1,0 +1,114 @@
+import assert from 'node:assert/strict';
+import {
+  bootNamespaceNodes,
+  type DataNodes,
+  type NodeName,
+  nodeNames,
+  peerOf,
+  run,
+  runOnBoth,
+} from './data-nodes.ts';
+import { readManualBlock } from './manual.ts';
+import type { Product } from './product.ts';
+
+const readBlock = (heading: string, index = 0): string =>
+  readManualBlock('database.md', heading, 'sh', index);
+const query = (statement: string): string => `cd /; runuser -u postgres -- psql -qXAt -c "${statement}"`;
+
+async function rebuildStandby(nodes: DataNodes, node: NodeName): Promise<void> {
+  await run(
+    nodes,
+    node,
+    `systemctl stop postgresql@15-main; cd /var/lib/postgresql/15; rm -r main
+    runuser -u postgres -- pg_basebackup -h ${peerOf(node)} -D main -R -c fast --no-sync
+    systemctl start postgresql@15-main`,
+  );
+}
+
+export const postgresql: Product = {
+  fixture: 'postgresql',
+  yaml: readManualBlock('database.md', 'PostgreSQL', 'yaml'),
+  moveCommand: readBlock('Move the primary'),
+  pace: { protocol: 'postgresql', timeoutS: 2, pauseS: 0.05 },
+  slowness: 1,
+  bootNodes: bootNamespaceNodes,
+  async install(nodes) {
+    await runOnBoth(
+      nodes,
+      `cd /etc/postgresql/15/main
+      printf '%s\\n' "listen_addresses = '*'" "wal_keep_size = '256MB'" >conf.d/replication.conf
+      printf 'host %s all 192.0.2.0/24 trust\\n' all replication >>pg_hba.conf
+      systemctl enable postgresql 2>&1`,
+    );
+    await run(nodes, 'db1', `systemctl start postgresql@15-main; ${query('create table records (n int)')}`);
+    await rebuildStandby(nodes, 'db2');
+  },
+  async resetReplication(nodes, primary) {
+    const promote =
+      'if [[ -e /var/lib/postgresql/15/main/standby.signal ]]; then pg_ctlcluster 15 main promote; fi';
+    await run(nodes, primary, `systemctl start postgresql@15-main; ${promote}`);
+    await rebuildStandby(nodes, peerOf(primary));
+  },
+  async prepare(nodes) {
+    for (const node of nodeNames)
+      await run(nodes, node, readBlock('Prepare PostgreSQL').replace('peer=db2', `peer=${peerOf(node)}`));
+  },
+  traps: [
+    /db1: the agent needs application_name=db1/,
+    /db2: systemd starts postgresql@15-main.service at boot/,
+  ],
+  keepalivedMove: 'systemctl stop postgresql@15-main',
+  listRecords: query('select * from records'),
+  identifyServer: query('select pg_postmaster_start_time()'),
+  isPrimary: `${query('select pg_is_in_recovery()')} | grep -qx f`,
+  isFollowing: `${query('select status from pg_stat_wal_receiver')} | grep -qx streaming`,
+  async rejoinAfterCrash(nodes, node) {
+    // The start of both units has been tried, because the node has finished booting.
+    const { stdout } = await nodes.tryRun(node, 'systemctl is-active corosync pacemaker postgresql@15-main');
+    assert.equal(stdout, 'inactive\n'.repeat(3));
+    assert.match(await run(nodes, node, 'journalctl -b -u pacemaker'), /pg has crashed as primary/);
+    await run(nodes, node, readBlock('Rejoin after a crash of the PostgreSQL primary'));
+  },
+  processCrash: {
+    script: 'pkill -KILL -x postgres',
+    mayRecoverInPlace: true,
+    cleanup: 'pcs resource cleanup',
+  },
+};
+
+export const redis: Product = {
+  fixture: 'redis',
+  yaml: readManualBlock('database.md', 'Redis', 'yaml'),
+  moveCommand: readBlock('Move the primary').replace('pg-clone', 'redis-clone'),
+  pace: { protocol: 'redis', timeoutS: 2, pauseS: 0.05 },
+  slowness: 1,
+  bootNodes: bootNamespaceNodes,
+  async install(nodes) {
+    await runOnBoth(
+      nodes,
+      `sed -i 's/^bind .*/bind 0.0.0.0/; s/^protected-mode .*/protected-mode no/' /etc/redis/redis.conf
+      echo 'repl-diskless-sync-delay 0' >>/etc/redis/redis.conf
+      systemctl enable --now redis-server 2>&1
+      ${readBlock('Prepare Redis')}`,
+    );
+    await this.resetReplication(nodes, 'db1');
+  },
+  async resetReplication(nodes, primary) {
+    await run(nodes, primary, 'redis-cli replicaof no one');
+    await run(nodes, peerOf(primary), `redis-cli replicaof ${primary} 6379`);
+  },
+  async prepare(nodes) {
+    await runOnBoth(nodes, readBlock('Prepare Redis', 1));
+  },
+  traps: [/db1: systemd starts redis-server.service at boot/],
+  keepalivedMove: 'systemctl restart keepalived',
+  listRecords: 'redis-cli lrange records 0 -1',
+  identifyServer: 'redis-cli info server | grep run_id',
+  isPrimary: 'redis-cli role | grep -x master',
+  isFollowing: 'redis-cli info replication | grep master_link_status:up',
+  processCrash: {
+    script: 'pkill -KILL -x redis-server',
+    mayRecoverInPlace: false,
+    cleanup: readBlock('Rejoin after a failure of Redis'),
+  },
+};

@@ -1,0 +1,46 @@
+import { pause } from '../../../src/cli/nodes/live-cluster.ts';
+import { cutNetwork, healNetwork, type NodeName, peerOf, run } from './data-nodes.ts';
+import { type DataPair, holdsVip } from './data-pair.ts';
+
+/** How long the network stays cut under Keepalived. Under Pacemaker, the cut ends when a node has been fenced. */
+const cutMs = 20_000;
+
+/**
+ * Measures the events under Keepalived and its notify scripts. It expects nothing of them. Several events leave two
+ * primaries, so the replication is set up again in between. In the end, db1 is the primary.
+ */
+export async function playEventsUnderKeepalived(pair: DataPair): Promise<void> {
+  const { nodes, product } = pair;
+  const waitForPromotion = (node: NodeName) => pair.waitOn(node, `${holdsVip} && ${product.isPrimary}`);
+  const reset = async (primary: NodeName): Promise<void> => {
+    for (const node of [peerOf(primary), primary]) await run(nodes, node, 'systemctl stop keepalived');
+    await product.resetReplication(nodes, primary);
+    await pair.startKeepalived(primary);
+    await pair.forgetLostWrites(primary);
+  };
+  const cut = (primary: NodeName) =>
+    pair.measure(`Keepalived: cut, primary on ${primary}`, async () => {
+      await cutNetwork(nodes);
+      await Promise.all([waitForPromotion(peerOf(primary)), pause(cutMs)]);
+      await healNetwork(nodes);
+    });
+
+  await pair.measure('Keepalived: planned move', async () => {
+    await run(nodes, 'db1', product.keepalivedMove);
+    await waitForPromotion('db2');
+  });
+  await reset('db2');
+  await cut('db2');
+  await reset('db1');
+  await cut('db1');
+  await reset('db1');
+  await pair.measure('Keepalived: death of the primary', async () => {
+    await nodes.powerOff('db1');
+    await waitForPromotion('db2');
+  });
+  await pair.measure('Keepalived: its return', async () => {
+    await nodes.powerOn('db1');
+    await pair.waitOn('db1', 'journalctl -b -u keepalived | grep "Entering BACKUP"');
+  });
+  await reset('db1');
+}

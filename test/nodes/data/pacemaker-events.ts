@@ -1,0 +1,183 @@
+import assert from 'node:assert/strict';
+import { cutNetwork, healNetwork, type NodeName, peerOf, run, runOnBoth } from './data-nodes.ts';
+import { type DataPair, holdsVip, type Outcome } from './data-pair.ts';
+
+const directory = '/root/migration';
+const migrateCommand = 'migrate.sh --yes --password-file password';
+
+function expectNoLoss({ event, acknowledged, lost }: Outcome): void {
+  assert.ok(acknowledged > 0, `${event}: no write was acknowledged`);
+  assert.equal(lost, 0, `${event}: acknowledged writes were lost`);
+}
+
+/** Runs a script while the clients write. No write may fail, and no server may restart. */
+async function runWithoutInterruption(pair: DataPair, event: string, command: string): Promise<string> {
+  const [primary = 'db1'] = await pair.findHolders();
+  const servers = await runOnBoth(pair.nodes, pair.product.identifyServer);
+  let output = '';
+  const outcome = await pair.measure(event, async () => {
+    const { status, stdout } = await pair.runScript(directory, command);
+    assert.equal(status, 0, stdout);
+    output = stdout;
+  });
+  expectNoLoss(outcome);
+  assert.equal(outcome.failed, 0, `${event}: writes have failed`);
+  assert.deepEqual(await runOnBoth(pair.nodes, pair.product.identifyServer), servers);
+  await pair.expectHealthyPair(primary);
+  return output;
+}
+
+/** Shows that preflight finds what the manual's preparation fixes. */
+export async function refuseUnpreparedPair(pair: DataPair): Promise<void> {
+  await pair.installScripts(directory);
+  const { status, stdout } = await pair.runScript(directory, `${migrateCommand} --step preflight`);
+  for (const trap of pair.product.traps) assert.match(stdout, trap);
+  assert.equal(status, 1);
+}
+
+export async function migrate(pair: DataPair): Promise<void> {
+  await pair.installScripts(directory);
+  await pair.product.prepare(pair.nodes);
+  await pair.expectHealthyPair('db1');
+  const output = await runWithoutInterruption(pair, 'Pacemaker: migration', migrateCommand);
+  assert.match(output, /^ok +the replica of \S+ on db2 follows the primary$/m);
+}
+
+/** Waits until the cluster is idle, and would promote the replica if the primary died. */
+async function waitUntilProtected(pair: DataPair, primary: NodeName): Promise<void> {
+  await pair.expectHealthyPair(primary);
+  await pair.waitOn(
+    primary,
+    `! crm_simulate -SL | grep ' action: ' && crm_simulate -SL --node-fail ${primary} | grep '[*] Promote '`,
+  );
+  assert.deepEqual(await pair.findHolders(), [primary]);
+}
+
+const waitForPromotion = (pair: DataPair, node: NodeName): Promise<void> =>
+  pair.waitOn(node, `${holdsVip} && ${pair.product.isPrimary}`, 120);
+
+export async function movePrimary(pair: DataPair, to: NodeName): Promise<void> {
+  await waitUntilProtected(pair, peerOf(to));
+  expectNoLoss(
+    await pair.measure('Pacemaker: planned move', async () => {
+      await run(pair.nodes, 'db1', pair.product.moveCommand);
+      await waitForPromotion(pair, to);
+    }),
+  );
+  await waitUntilProtected(pair, to);
+}
+
+/** The primary must win the fencing race, and the fenced replica must rejoin by itself. */
+export async function cutWithPrimaryOn(pair: DataPair, primary: NodeName): Promise<void> {
+  const { nodes } = pair;
+  const replica = peerOf(primary);
+  expectNoLoss(
+    await pair.measure(`Pacemaker: cut, primary on ${primary}`, async () => {
+      await cutNetwork(nodes);
+      await pair.waitUntil(
+        'a node is fenced',
+        90,
+        async () => !(await nodes.isOn('db1')) || !(await nodes.isOn('db2')),
+      );
+      await healNetwork(nodes);
+    }),
+  );
+  assert.ok(await nodes.isOn(primary), 'the primary has lost the fencing race');
+  expectNoLoss(
+    await pair.measure('Pacemaker: return of the replica', async () => {
+      await nodes.powerOn(replica);
+      await waitUntilProtected(pair, primary);
+    }),
+  );
+}
+
+/** @returns the outcome of the death, in which asynchronous replication may lose the last writes. */
+export async function killAndRejoinPrimary(pair: DataPair, primary: NodeName): Promise<Outcome> {
+  const { nodes, product } = pair;
+  const death = await pair.measure('Pacemaker: death of the primary', async () => {
+    await nodes.powerOff(primary);
+    await waitForPromotion(pair, peerOf(primary));
+  });
+  const back = await pair.measure('Pacemaker: its return', async () => {
+    await nodes.powerOn(primary);
+    await product.rejoinAfterCrash?.(nodes, primary);
+    await waitUntilProtected(pair, peerOf(primary));
+  });
+  expectNoLoss(back);
+  assert.equal(back.failed, 0, 'the return of a node has interrupted the service');
+  return death;
+}
+
+/** Kills the server process on the primary, and returns the node that has the primary afterwards. */
+export async function crashServerProcess(pair: DataPair, primary: NodeName): Promise<NodeName> {
+  const { nodes, product } = pair;
+  const { processCrash } = product;
+  if (!processCrash) return primary;
+  await pair.measure('Pacemaker: crash of the server process', async () => {
+    await run(nodes, primary, processCrash.script);
+    await pair.waitForWrites();
+    await pair.waitOn(peerOf(primary), "! crm_simulate -SL | grep ' action: '");
+  });
+  const [next = primary] = await pair.findHolders();
+  if (!processCrash.mayRecoverInPlace) assert.notEqual(next, primary);
+  if (!(await nodes.isOn(primary))) {
+    await nodes.powerOn(primary);
+    await product.rejoinAfterCrash?.(nodes, primary);
+  } else await run(nodes, primary, processCrash.cleanup);
+  await waitUntilProtected(pair, next);
+  return next;
+}
+
+/** With the primary on db2, a Keepalived without nopreempt would move the VIP to the replica. */
+export async function refuseRollbackToReplica(pair: DataPair): Promise<void> {
+  await pair.installScripts('/root/preempt', (text) => text.replace('nopreempt', ''));
+  const { status, stdout } = await pair.runScript('/root/preempt', 'rollback.sh --yes');
+  assert.match(
+    stdout,
+    /Keepalived may move \S+ from db2, which has the primary of \S+, to the replica on db1/,
+  );
+  assert.equal(status, 1);
+}
+
+export async function rollBack(pair: DataPair): Promise<void> {
+  await runWithoutInterruption(pair, 'Pacemaker: rollback', 'rollback.sh --yes');
+  const states = await runOnBoth(pair.nodes, 'systemctl is-active keepalived pacemaker || true');
+  assert.deepEqual(states, Array(2).fill('active\ninactive\n'));
+  await pair.product.afterRollback?.(pair.nodes);
+}
+
+/** Plays all events after the migration. The primary is on db2 at the rollback, where Keepalived would not put it. */
+export async function playEventsUnderPacemaker(pair: DataPair): Promise<void> {
+  await migrate(pair);
+  await cutWithPrimaryOn(pair, 'db1');
+  // db1 has the higher priority, so its return shows that nothing fails back.
+  const death = await killAndRejoinPrimary(pair, 'db1');
+  if (pair.product.pace.protocol === 'nfs') expectNoLoss(death);
+  await cutWithPrimaryOn(pair, 'db2');
+  await movePrimary(pair, 'db1');
+  if ((await crashServerProcess(pair, 'db1')) === 'db1') await movePrimary(pair, 'db2');
+  await rollBack(pair);
+}
+
+/** Migrates Redis with a clone that is not in kp2pcm.yaml. The cluster outlives the rollback, and must leave it alone. */
+export async function followOwnClone(pair: DataPair): Promise<void> {
+  const { nodes, product } = pair;
+  const yaml = product.yaml
+    .replace(/^replicated:\n(?: .*\n)+/m, '')
+    .replace('follows: redis', 'follows: redis-clone\n    replaced-scripts: [notify_master, notify_backup]');
+  await pair.installScripts(directory, undefined, yaml);
+  await product.prepare(nodes);
+  const created = await pair.runScript(directory, `${migrateCommand} --step prepare,cluster`);
+  assert.equal(created.status, 0, created.stdout);
+  await run(
+    nodes,
+    'db1',
+    `pcs resource create redis ocf:heartbeat:redis op monitor interval=5s role=Promoted op monitor interval=6s \\
+      promotable notify=true is-managed=false`,
+  );
+  await runWithoutInterruption(pair, 'Own clone: migration', migrateCommand);
+  assert.match(await run(nodes, 'db1', 'crm_attribute --name priority-fencing-delay --query'), /value=10s/);
+  await movePrimary(pair, 'db2');
+  await runWithoutInterruption(pair, 'Own clone: rollback', 'rollback.sh --yes');
+  assert.match(await run(nodes, 'db1', 'crm_mon -1'), /redis-clone .*unmanaged/);
+}

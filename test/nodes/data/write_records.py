@@ -1,0 +1,140 @@
+"""Usage: write_records.py postgresql|redis|nfs ADDRESS FIRST-NUMBER TIMEOUT PAUSE
+
+Writes numbered records to a server until its standard input is closed. It prints `NUMBER ok` for each record that the
+server has acknowledged, and `NUMBER failed` for each other one. It never repeats a record, and reconnects after a failure.
+"""
+
+import itertools
+import select
+import socket
+import struct
+import sys
+from typing import Callable, Dict, Optional, Tuple
+
+Write = Callable[[int], None]
+PRIVILEGED_PORTS = itertools.cycle(range(600, 1000))
+
+
+def receive(connection: socket.socket, length: int) -> bytes:
+    data = b""
+    while len(data) < length:
+        part = connection.recv(length - len(data))
+        if not part:
+            raise OSError("the server has closed the connection")
+        data += part
+    return data
+
+
+def connect_to_redis(address: str, timeout: float) -> Write:
+    connection = socket.create_connection((address, 6379), timeout)
+
+    def write(number: int) -> None:
+        connection.sendall(b"RPUSH records %d\r\n" % number)
+        if not connection.recv(1024).startswith(b":"):
+            raise OSError("refused")
+
+    return write
+
+
+def connect_to_postgresql(address: str, timeout: float) -> Write:
+    connection = socket.create_connection((address, 5432), timeout)
+
+    def wait_until_ready() -> None:
+        while True:
+            kind, length = struct.unpack("!cI", receive(connection, 5))
+            receive(connection, length - 4)
+            if kind == b"E":
+                raise OSError("refused")
+            if kind == b"Z":
+                return
+
+    def write(number: int) -> None:
+        statement = b"insert into records values (%d)\0" % number
+        connection.sendall(struct.pack("!cI", b"Q", len(statement) + 4) + statement)
+        wait_until_ready()
+
+    login = b"user\0postgres\0\0"
+    connection.sendall(struct.pack("!IHH", len(login) + 8, 3, 0) + login)
+    wait_until_ready()
+    return write
+
+
+def pack_bytes(data: bytes) -> bytes:
+    return struct.pack("!I", len(data)) + data + b"\0" * (-len(data) % 4)
+
+
+def connect_to_rpc(address: str, port: int, timeout: float) -> socket.socket:
+    connection = socket.socket()
+    connection.setsockopt(socket.SOL_SOCKET, socket.SO_LINGER, struct.pack("ii", 1, 0))
+    connection.settimeout(timeout)
+    # An NFS server accepts only clients on a privileged port.
+    connection.bind(("", next(PRIVILEGED_PORTS)))
+    connection.connect((address, port))
+    return connection
+
+
+def call(connection: socket.socket, procedure: Tuple[int, int, int], arguments: bytes) -> bytes:
+    """Calls (program, version, procedure) as root, and returns the result (RFC 5531)."""
+    credentials = struct.pack("!I", 1) + pack_bytes(bytes(20)) + bytes(8)
+    message = struct.pack("!6I", 1, 0, 2, *procedure) + credentials + arguments
+    connection.sendall(struct.pack("!I", 0x80000000 | len(message)) + message)
+    reply = receive(connection, struct.unpack("!I", receive(connection, 4))[0] & 0x7FFFFFFF)
+    if reply[8:24] != bytes(16):
+        raise OSError("the call was not accepted")
+    return reply[24:]
+
+
+def read_file_handle(result: bytes) -> bytes:
+    status, length = struct.unpack("!II", result[:8].ljust(8, b"\0"))
+    if status != 0:
+        raise OSError("NFS error %d" % status)
+    return pack_bytes(result[8 : 8 + length])
+
+
+class NfsClient:
+    """Writes each record to its own place in one file, with NFS 3 (RFC 1813). Like a mount, it keeps the file handle."""
+
+    def __init__(self) -> None:
+        self.handle: Optional[bytes] = None
+
+    def connect(self, address: str, timeout: float) -> Write:
+        connection = connect_to_rpc(address, 2049, timeout)
+        if self.handle is None:
+            mapper = connect_to_rpc(address, 111, timeout)
+            (port,) = struct.unpack("!I", call(mapper, (100000, 2, 3), struct.pack("!4I", 100005, 3, 6, 0)))
+            mounted = call(connect_to_rpc(address, port, timeout), (100005, 3, 1), pack_bytes(b"/data/share"))
+            lookup = read_file_handle(mounted) + pack_bytes(b"records")
+            self.handle = read_file_handle(call(connection, (100003, 3, 3), lookup))
+        handle = self.handle
+
+        def write(number: int) -> None:
+            record = b"%7d\n" % number
+            file_sync = 2
+            arguments = handle + struct.pack("!QII", number * len(record), len(record), file_sync) + pack_bytes(record)
+            if call(connection, (100003, 3, 7), arguments)[:4] != bytes(4):
+                raise OSError("refused")
+
+        return write
+
+
+def main() -> None:
+    protocols: Dict[str, Callable[[str, float], Write]] = {
+        "postgresql": connect_to_postgresql,
+        "redis": connect_to_redis,
+        "nfs": NfsClient().connect,
+    }
+    protocol, address, first, timeout, pause = sys.argv[1:]
+    write: Optional[Write] = None
+    for number in itertools.count(int(first)):
+        try:
+            write = write or protocols[protocol](address, float(timeout))
+            write(number)
+            print(number, "ok", flush=True)
+        except OSError:
+            write = None
+            print(number, "failed", flush=True)
+        if select.select([sys.stdin], [], [], float(pause))[0]:
+            return
+
+
+main()

@@ -1,0 +1,64 @@
+import { spawn } from 'node:child_process';
+import { createInterface } from 'node:readline';
+import { fileURLToPath } from 'node:url';
+import { type LiveCluster, waitUntil } from '../../../src/cli/nodes/live-cluster.ts';
+import { vip } from './data-nodes.ts';
+
+export interface Write {
+  readonly machine: string;
+  readonly number: number;
+  readonly isAcknowledged: boolean;
+  readonly timeMs: number;
+}
+
+/** How the clients write. A write fails if it takes longer than the timeout. */
+export interface WritePace {
+  readonly protocol: 'postgresql' | 'redis' | 'nfs';
+  readonly timeoutS: number;
+  readonly pauseS: number;
+}
+
+const machines = ['client', 'monitor'];
+const program = fileURLToPath(new URL('write_records.py', import.meta.url));
+
+/** Two clients that write numbered records through the VIP. In a network cut, there is one on each side. */
+export class Writers {
+  readonly writes: Write[] = [];
+  readonly #processes;
+
+  constructor(network: LiveCluster, { protocol, timeoutS, pauseS }: WritePace) {
+    this.#processes = machines.map((machine, index) => {
+      const options = [protocol, vip, `${index * 200_000 + 1}`, `${timeoutS}`, `${pauseS}`];
+      const [command = '', ...words] = network.buildMachineCommand(machine, 'python3', program, ...options);
+      const child = spawn(command, words, { stdio: ['pipe', 'pipe', 'inherit'] });
+      createInterface({ input: child.stdout }).on('line', (line) => {
+        const [number, result] = line.split(' ');
+        this.writes.push({
+          machine,
+          number: Number(number),
+          isAcknowledged: result === 'ok',
+          timeMs: Date.now(),
+        });
+      });
+      return child;
+    });
+  }
+
+  /** Waits until the next five writes in a row of each client have been acknowledged. */
+  async waitForSuccess(seconds: number): Promise<void> {
+    const from = this.writes.length;
+    await waitUntil('both clients can write', seconds, async () =>
+      machines.every((name) => {
+        const last = this.writes
+          .slice(from)
+          .filter(({ machine }) => machine === name)
+          .slice(-5);
+        return last.length === 5 && last.every(({ isAcknowledged }) => isAcknowledged);
+      }),
+    );
+  }
+
+  stop(): void {
+    for (const child of this.#processes) child.stdin.end();
+  }
+}
