@@ -245,7 +245,8 @@ set_up_quorum_device() {
   write_state_file quorum-device "$device_host"
   if ! has_planned_device_settings; then
     mapfile -d '' update < <(print_device_update_command)
-    run "${update[@]}"
+    # pcs also fails if it has written the settings, but corosync-qdevice does not start. That is repaired below.
+    run "${update[@]}" || has_planned_device_settings || die "pcs failed to update the quorum device. See above."
   fi
   if wait_for_device_vote 10; then return 0; fi
   # An interrupted run may have written corosync.conf without reloading it, or without starting the daemons.

@@ -67,9 +67,9 @@ describe.skipIf(!canRunClusterTests())('a newly migrated pair with a quorum devi
     const [migrate] = readCommandsOfManual('fencing.md', 'Reinstall or replace the device');
     await nodes.expectNoFailedRequest('reinstalled device', async () => {
       await nodes.reinstallDevice();
-      const { status, stdout } = await nodes.run(`${migrate} --yes`);
+      const { status, stdout } = await nodes.run(`${migrate} --yes --step check`);
       expect(stdout).toMatch(
-        /Add --device-password-file[\s\S]*^NOT OK +the quorum device lb3 does not vote/m,
+        /^NOT OK +the quorum device lb3 does not vote/m,
       );
       expect([status, /^Done/m.test(stdout)], stdout).toEqual([1, false]);
       const output = await nodes.runOrFail(`${migrate} --yes ${passwordOptions}`);

@@ -29,7 +29,8 @@ describe.skipIf(!canRunClusterTests())('a pair of kp2pcm 0.4.0 with a watchdog a
   it('is updated and gets the certificates of a reinstalled device, without a failed request or a reset', async () => {
     await nodes.expectNoFailedRequest('update with a reinstalled device', async () => {
       await nodes.reinstallDevice();
-      await nodes.runOrFail(`bash /root/new/migrate.sh --yes ${passwordOptions}`);
+      const output = await nodes.runOrFail(`bash /root/new/migrate.sh --yes ${passwordOptions}`);
+      expect(output).toContain('setup_local_qnetd_certs');
     });
     expect(await readResets()).toBe('');
   });
