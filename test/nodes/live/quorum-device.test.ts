@@ -68,9 +68,7 @@ describe.skipIf(!canRunClusterTests())('a newly migrated pair with a quorum devi
     await nodes.expectNoFailedRequest('reinstalled device', async () => {
       await nodes.reinstallDevice();
       const { status, stdout } = await nodes.run(`${migrate} --yes --step check`);
-      expect(stdout).toMatch(
-        /^NOT OK +the quorum device lb3 does not vote/m,
-      );
+      expect(stdout).toMatch(/^NOT OK +the quorum device lb3 does not vote/m);
       expect([status, /^Done/m.test(stdout)], stdout).toEqual([1, false]);
       const output = await nodes.runOrFail(`${migrate} --yes ${passwordOptions}`);
       expect(output).toContain('setup_local_qnetd_certs');
