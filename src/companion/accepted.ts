@@ -1,6 +1,6 @@
 import { type Diagnostic, report } from '../../grammar/source/diagnostic.ts';
 import { maskEstimatedTimes } from '../earlier-releases/warning-lines/estimated-times.ts';
-import { restoreEarlierWarningText } from '../earlier-releases/warning-lines/index.ts';
+import { listWordingsOfWarning } from '../earlier-releases/warning-lines/index.ts';
 import type { AcceptedMessage } from './companion.ts';
 import { companionFindings } from './findings.ts';
 
@@ -37,7 +37,7 @@ function isWarningAcceptedByYamlEntry(
   { code, severity, summary }: Diagnostic,
 ): boolean {
   if (severity !== 'warning' || code !== message.value) return false;
-  return [summary, restoreEarlierWarningText(code, summary)].some(
+  return listWordingsOfWarning(code, summary).some(
     (text) =>
       text.includes(about) || maskEstimatedTimes(code, text).includes(maskEstimatedTimes(code, about)),
   );

@@ -7,13 +7,16 @@ import { translate } from '../../src/index.ts';
 import { buildTranslateInputForFixture, translatedCases } from '../fixtures.ts';
 
 // Each line of released-warnings.txt has a fixture name, a warning code, and the warning's first line in a released
-// version. Never regenerate that file, because the test needs the old wording.
+// version. Each release has a section with the wordings that no section above it has. Never regenerate that file,
+// because the test needs the old wording.
 const text = readFileSync(new URL('released-warnings.txt', import.meta.url), 'utf8');
-const released = [...text.matchAll(/^(\S+) (\S+) (.*)$/gm)].map(([, fixture = '', code = '', line = '']) => ({
-  fixture,
-  code,
-  about: JSON.parse(line) as string,
-}));
+const released = [...text.matchAll(/^(\S+) (KP\d+) (.*)$/gm)].map(
+  ([, fixture = '', code = '', line = '']) => ({
+    fixture,
+    code,
+    about: JSON.parse(line) as string,
+  }),
+);
 
 /** The warnings that a fixture no longer gets, because the cluster does not have the problem. */
 const corrected = [

@@ -1,27 +1,32 @@
 // This file recreates the text that a warning had in earlier kp2pcm releases. Users accept a warning by quoting it in
 // kp2pcm.yaml, so kp2pcm looks for the quote in both the current and the old text.
 import { clusterRewordings } from './cluster.ts';
+import { firstReleaseRewordings } from './first-release.ts';
 import { mappingRewordings } from './mapping.ts';
+import { splitMergedWarning } from './merged-warnings.ts';
 import { outputRewordings } from './output.ts';
 import { readingRewordings } from './reading.ts';
 import { convertWarningToEarlierWording } from './rewording.ts';
 import { serviceRewordings } from './service.ts';
 import { storageRewordings } from './storage.ts';
 
+const rewordings = [
+  readingRewordings,
+  clusterRewordings,
+  mappingRewordings,
+  serviceRewordings,
+  storageRewordings,
+  outputRewordings,
+  firstReleaseRewordings,
+].flat();
+
 /**
- * Returns the first line of a warning as earlier releases printed it. If several phrases of the line have changed, they
- * are replaced in the order in which the tables list them.
+ * Returns the first line of a warning as this release prints it, and as each earlier release may have printed it. The
+ * phrases of one line have changed in different releases, so each phrase may have either wording.
  */
-export function restoreEarlierWarningText(code: string, summary: string): string {
-  return [
-    readingRewordings,
-    clusterRewordings,
-    mappingRewordings,
-    serviceRewordings,
-    storageRewordings,
-    outputRewordings,
-  ]
-    .flat()
-    .filter((rewording) => rewording.code === code)
-    .reduce(convertWarningToEarlierWording, summary);
+export function listWordingsOfWarning(code: string, summary: string): string[] {
+  const wordings = new Set([summary]);
+  for (const rewording of rewordings.filter((candidate) => candidate.code === code))
+    for (const wording of [...wordings]) wordings.add(convertWarningToEarlierWording(wording, rewording));
+  return [...wordings, ...splitMergedWarning(code, summary)];
 }

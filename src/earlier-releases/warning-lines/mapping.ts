@@ -6,6 +6,7 @@ import type { Rewording } from './rewording.ts';
  */
 export const mappingRewordings: readonly Rewording[] = [
   { code: 'KP115', now: ' has no VIP', earlier: ' has no address' },
+  { code: 'KP115', now: ' has a VIP', earlier: ' has an address' },
   { code: 'KP171', now: ' is not a VIP: ', earlier: ' is no VIP: ' },
   { code: 'KP306', now: ' has a different priority from ', earlier: ' has another priority than ' },
   { code: 'KP313', now: 'weights can take the priority of ', earlier: 'weights can take ' },

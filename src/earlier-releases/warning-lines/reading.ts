@@ -19,6 +19,11 @@ export const readingRewordings: readonly Rewording[] = [
   { code: 'KP107', now: ' has no effect without a regex', earlier: ' without a regex' },
   { code: 'KP107', now: 'is rounded to {seconds} in VRRP', earlier: 'is {seconds} in VRRP' },
   {
+    code: 'KP117',
+    now: 'a failure of {check} does not move {group}',
+    earlier: '{check} is ignored: the instance is a member of a sync group',
+  },
+  {
     code: 'KP131',
     now: ', and gets its setting: inhibit_on_failure is on',
     earlier: ': it is inhibited, like that one',

@@ -6,7 +6,7 @@ export interface Rewording {
    * text. A placeholder at the start or end of the phrase matches everything up to that end of the line.
    */
   readonly now: string;
-  /** The wording in earlier releases. It has the same `{name}` placeholders as the current wording, in any order. */
+  /** The wording in earlier releases. It may use the `{name}` placeholders of the current wording, in any order. */
   readonly earlier: string;
 }
 

@@ -37,6 +37,13 @@ export const serviceRewordings: readonly Rewording[] = [
     now: ' tests {service} on every node, but that service runs',
     earlier: ' asks on every node for {service}, which runs',
   },
+  ...Object.entries({
+    nfsd: 'nfs-server',
+    'rpc.mountd': 'nfs-mountd',
+    'rpc.statd': 'rpc-statd',
+    'ganesha.nfsd': 'nfs-ganesha',
+    dockerd: 'docker',
+  }).map(([process, unit]) => ({ code: 'KP352', now: ` service ${unit},`, earlier: ` service ${process},` })),
   { code: 'KP358', now: ' may be unable to take ', earlier: ' can never take ' },
   { code: 'KP358', now: ' may never move ', earlier: ' never moves ' },
   { code: 'KP382', now: ' may stop Keepalived', earlier: ' stops Keepalived' },
