@@ -64,6 +64,14 @@ export const attributePrefixes = {
   bfd: 'kp_bfd',
 } as const;
 
+/**
+ * Returns the name of a check as the ID of its resource has it, such as `chk-db` for the vrrp_script `chk:db`. The
+ * scripts know only this name when they propose `succeeds-on`, so kp2pcm.yaml accepts it too.
+ */
+export function getCheckNameInResourceId(id: string): string {
+  return id.replace(/^\w+-/, '');
+}
+
 /** Builds a node attribute name from letters, digits and `_` only, so that no version of pcs needs it quoted. */
 export function toNodeAttributeName(prefix: string, name: string): string {
   return `${prefix}_${name.replace(/[^A-Za-z0-9_]+/g, '_')}`;

@@ -1,4 +1,5 @@
 import { getResourceLookupTables } from '../../plan/contents.ts';
+import { getCheckNameInResourceId } from '../../plan/element-ids.ts';
 import type { Plan, Primitive } from '../../plan/plan.ts';
 import { escapeToSingleLine, quoteText } from '../../shell/quote-text.ts';
 import { createNodeNameFormatter } from '../commands/words.ts';
@@ -19,7 +20,7 @@ export function listChecksForPlainScripts(plan: Plan) {
     const canBeRole = first.agent.startsWith('ocf:kp2pcm:track');
     const advice =
       ' If that is by design, translate again with this in kp2pcm.yaml: checks: ' +
-      `{ ${first.id.replace(/^\w+-/, '')}: { succeeds-on: one-node } } (or some-nodes)`;
+      `{ ${getCheckNameInResourceId(first.id)}: { succeeds-on: one-node } } (or some-nodes)`;
     return {
       id: first.id,
       attribute,

@@ -5,6 +5,7 @@ import { companionFindings } from '../../companion/findings.ts';
 import type { NeededBy } from '../../companion/services.ts';
 import type { Located } from '../../companion/shape.ts';
 import { groupByKey } from '../../group-by-key.ts';
+import { getCheckNameInResourceId } from '../../plan/element-ids.ts';
 import type { PlanBody, Resource } from '../../plan/plan.ts';
 import type { MovingGroup } from '../model/moving-group.ts';
 import { findResourceGroupsNeedingService } from '../model/named-groups.ts';
@@ -33,6 +34,15 @@ export function validateNamesInKp2pcmYaml(
     'tracked check',
     listTrackedNames('script', 'file', 'process'),
   );
+  const namesInIds = new Set(
+    plan.resources.flatMap((resource) =>
+      resource.kind === 'primitive' &&
+      /^(?:check|file|process)-/.test(resource.id) &&
+      resource.agent.startsWith('ocf:kp2pcm:track')
+        ? getCheckNameInResourceId(resource.id)
+        : [],
+    ),
+  );
   const deviceNames = devices.map(({ name }) => name.value);
   return [
     ...[
@@ -42,7 +52,11 @@ export function validateNamesInKp2pcmYaml(
     ].flatMap(createNameValidator('node', nodes)),
     ...(companion.instances ?? []).map(({ name }) => name).flatMap(createNameValidator('instance', names)),
     ...(companion.checks ?? []).flatMap(({ name, service }) =>
-      service === undefined ? validateCheckName(name) : validateScriptName(name),
+      service !== undefined
+        ? validateScriptName(name)
+        : namesInIds.has(name.value)
+          ? []
+          : validateCheckName(name),
     ),
     ...levels
       .flatMap((entry) => entry.levels.flat())

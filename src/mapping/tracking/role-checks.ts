@@ -1,3 +1,4 @@
+import { getCheckNameInResourceId } from '../../plan/element-ids.ts';
 import type { RoleCheck } from '../../plan/plan.ts';
 import type { MovingGroup } from '../model/moving-group.ts';
 import { getEffectiveTrackEntries } from '../model/tracking.ts';
@@ -8,8 +9,16 @@ export function listRoleChecks({ checks, options }: RuleContext): RoleCheck[] {
   const declared = new Map(
     options.companion?.checks?.map((entry) => [entry.name.value, entry['succeeds-on']]),
   );
-  return [...checks.scripts, ...checks.files, ...checks.processes].flatMap(({ name, variants: [first] }) => {
-    const succeedsOn = declared.get(name);
+  const all = [...checks.scripts, ...checks.files, ...checks.processes];
+  const names = new Set(all.map(({ name }) => name));
+  return all.flatMap(({ name, variants }) => {
+    const [first] = variants;
+    const aliases = variants
+      .map(({ id }) => getCheckNameInResourceId(id))
+      .filter((alias) => !names.has(alias));
+    const succeedsOn = [name, ...aliases]
+      .map((key) => declared.get(key))
+      .find((value) => value !== undefined);
     return first && succeedsOn ? [{ name, attribute: first.attribute, succeedsOn }] : [];
   });
 }
