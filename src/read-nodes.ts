@@ -13,7 +13,11 @@ import { commandContainsPassword } from './keepalived/secrets.ts';
 import { findScriptsThatDemote, findScriptsThatMoveData } from './keepalived/services/data-commands.ts';
 import { findDatabases } from './keepalived/services/databases.ts';
 import { findScriptsThatDependOnKeepalived } from './keepalived/services/keepalived-commands.ts';
-import { findDoubtfulScripts, listCalledScripts } from './keepalived/services/script-calls.ts';
+import {
+  areAllNotifyFilesGiven,
+  findDoubtfulScripts,
+  listCalledScripts,
+} from './keepalived/services/script-calls.ts';
 import { guessServicesCheckedByScripts } from './keepalived/services/script-services.ts';
 import { findChecksThatNotifyScriptsBreak } from './keepalived/services/stopped-checks.ts';
 import { readMountsAndNfsExports } from './keepalived/services/storage-commands.ts';
@@ -68,6 +72,7 @@ function readConfigurationOfOneNode(node: NodeInput, files: FileTree, options: T
     databases: findDatabases(value, calledScripts, read),
     stoppedChecks: findChecksThatNotifyScriptsBreak(value, read),
     scriptServices: guessServicesCheckedByScripts(value, read),
+    hasAllNotifyFiles: areAllNotifyFilesGiven(calledScripts, read, readScript),
     storage: readMountsAndNfsExports(value, read, readScript),
   };
   const diagnostics = [
@@ -120,7 +125,8 @@ function createReaderOfCopiedFiles({ path, absoluteIncludes }: NodeInput, files:
     const content = tryReadFile(files, name);
     if (!content || content.link !== undefined) return undefined;
     if (content.kind === 'text') return { name, text: content.text };
-    return content.kind === 'forbidden' ? { name } : undefined;
+    if (content.kind === 'link-loop') return { name, problem: 'it is a loop of symbolic links' };
+    return content.kind === 'forbidden' ? { name, problem: 'permission denied' } : undefined;
   };
 }
 

@@ -23,6 +23,7 @@ const reasons: Record<Unreadable, string> = {
   missing: 'does not exist',
   directory: 'is a directory',
   forbidden: 'is not readable',
+  'link-loop': 'is a loop of symbolic links',
   special: 'is not a regular file, which Keepalived refuses',
   executable: 'is executable, which Keepalived refuses',
   binary: 'is not text: it contains NUL bytes',
@@ -47,6 +48,7 @@ function suggestFixForUnreadableFile({ kind, form, link }: UnreadableFile): stri
     return 'copy the files, not the links (scp -r, rsync -aL); remove a link that is also broken on the node';
   if (form) return describeBinaryFormat(form).remedy;
   if (kind === 'forbidden') return 'make it readable for kp2pcm (chmod, or a copy), and translate again';
+  if (kind === 'link-loop') return 'replace the link with a copy of the file';
   return kind === 'binary' || kind === 'too-large' ? 'replace it with an intact copy' : undefined;
 }
 

@@ -3,6 +3,7 @@ export type Unreadable =
   | 'missing'
   | 'directory'
   | 'forbidden'
+  | 'link-loop'
   | 'special'
   | 'executable'
   | 'binary'

@@ -152,7 +152,7 @@ export function createDiskFileTree(options: DiskFileTreeOptions): FileTree {
             return readdirSync(path);
           } catch (error) {
             const reason = classifyReadError(error, path);
-            if (link === undefined && reason.kind !== 'forbidden') return [];
+            if (link === undefined && reason.kind !== 'forbidden' && reason.kind !== 'link-loop') return [];
             // Add the unreadable directory itself to the glob matches, so that the user gets an error about it.
             // Otherwise the directory would seem to be empty.
             contents.set(directory, { ...reason, ...(link !== undefined && { link }) });
@@ -222,6 +222,7 @@ export async function readStandardInput(stdin: AsyncIterable<Uint8Array>): Promi
 function classifyReadError(error: unknown, path: string): FileContent {
   const code = error instanceof Error && 'code' in error ? error.code : undefined;
   if (code === 'ENOENT' || code === 'ENOTDIR' || code === 'ENAMETOOLONG') return { kind: 'missing' };
+  if (code === 'ELOOP') return { kind: 'link-loop' };
   if (code === 'EISDIR') return { kind: 'directory' };
   const stats = statIfExists(path);
   return { kind: 'forbidden', ...(stats && { mode: (stats.mode & 0o777).toString(8).padStart(3, '0') }) };

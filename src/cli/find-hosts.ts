@@ -163,5 +163,5 @@ function findKeepalivedConfigFiles(directory: string, names: readonly string[]):
 function mayDefineVrrpInstance(path: string): boolean {
   const content = readFileContent(path, 'included');
   if (content.kind === 'text') return /^[ \t\ufeff]*vrrp_instance\s/m.test(content.text);
-  return content.kind === 'forbidden' || content.kind === 'directory';
+  return ['forbidden', 'link-loop', 'directory'].includes(content.kind);
 }

@@ -309,6 +309,7 @@ const reasons: Readonly<Record<Unreadable, string>> = {
   missing: 'it does not exist',
   directory: 'it is a directory',
   forbidden: 'permission is denied',
+  'link-loop': 'it is a loop of symbolic links',
   special: 'it is not a regular file',
   executable: 'it is a program',
   binary: 'it is not a text file',

@@ -37,6 +37,8 @@ export interface NodeConfiguration extends StaticEntries, LvsConfiguration {
   readonly actingScripts?: readonly ScriptTouchingKeepalived[];
   /** The scripts that kp2pcm has a copy of, but does not understand completely. */
   readonly doubtfulScripts?: readonly DoubtfulScript[];
+  /** True if kp2pcm was given every script file that the notify scripts run. Undefined if there are no notify scripts. */
+  readonly hasAllNotifyFiles?: boolean | undefined;
   /** The scripts that mount a disk, or promote DRBD or a database. */
   readonly dataScripts?: readonly DataScript[];
   /** The scripts that make DRBD or a database a replica. */

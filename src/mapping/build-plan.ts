@@ -200,6 +200,7 @@ function assemblePlan(
   const replacedScripts = collectFromTranslationResults(ruleResults, 'replacedScripts');
   const dataScripts = collectFromTranslationResults(ruleResults, 'dataScripts');
   const scripts = findScriptFilesRequiredOnNodes(context);
+  const notifyFiles = cluster.configurations.map(({ hasAllNotifyFiles }) => hasAllNotifyFiles);
   const roleChecks = listRoleChecks(context);
   const databases = listDatabases(cluster);
   const files = new Set(cluster.configurations.map(({ file }) => file));
@@ -223,6 +224,7 @@ function assemblePlan(
     ...(roleChecks.length > 0 && { roleChecks }),
     secrets: collectFromTranslationResults(ruleResults, 'secrets'),
     ...(scripts.length > 0 && { scripts }),
+    ...(notifyFiles.includes(true) && !notifyFiles.includes(false) && { hasAllNotifyFiles: true as const }),
     ...(replacedScripts.length > 0 && { replacedScripts }),
     ...(dataScripts.length > 0 && { dataScripts }),
     ...(databases.length > 0 && { databases: databases.map(describeDatabaseForPlan) }),
@@ -236,10 +238,9 @@ function assemblePlan(
 }
 
 /** Collects one field, such as `resources`, from the results of all translation rules into a single list. */
-function collectFromTranslationResults<Name extends Exclude<keyof Contribution, 'cluster'>>(
-  ruleResults: readonly Contribution[],
-  fieldName: Name,
-) {
+function collectFromTranslationResults<
+  Name extends Exclude<keyof Contribution, 'cluster' | 'hasAllNotifyFiles'>,
+>(ruleResults: readonly Contribution[], fieldName: Name) {
   return ruleResults.flatMap(
     (part): readonly NonNullable<Contribution[Name]>[number][] => part[fieldName] ?? [],
   );

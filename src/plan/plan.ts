@@ -615,6 +615,8 @@ export interface Plan {
    * applies to all nodes. Absent in plans of kp2pcm 0.3.0 and earlier.
    */
   readonly assumedSettings?: readonly { readonly setting: string; readonly node?: string }[];
+  /** True if there are notify scripts, and kp2pcm was given every script file that they run. Absent otherwise. */
+  readonly hasAllNotifyFiles?: true;
   /** The user's scripts that the cluster does not run. The field is absent if there are none. */
   readonly replacedScripts?: readonly ReplacedScript[];
   /** The user's scripts that the cluster runs, and that move data. The field is absent if there are none. */

@@ -38,7 +38,7 @@ test.each([
   ['conf.d', { kind: 'directory' }],
   ['missing.conf', { kind: 'missing' }],
   ['a.conf/b.conf', { kind: 'missing' }],
-  ['loop.conf', { kind: 'forbidden' }],
+  ['loop.conf', { kind: 'link-loop' }],
 ])('reading %s from the disk returns %j', (path, content) => {
   expect(createTestFileTree().read(path)).toEqual(content);
 });

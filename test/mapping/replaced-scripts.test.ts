@@ -30,6 +30,8 @@ const unlistedLines = [
   '(( RANDOM % 2 )) && exit 1',
   'command -v certbot || exit 1',
   'read -r answer || exit 1',
+  'hostname -f || exit 1',
+  'sync /srv/www || exit 1',
   'sleep 60',
   'logger -n loghost changed',
   'logger --server=loghost changed',

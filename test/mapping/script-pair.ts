@@ -18,8 +18,8 @@ interface ScriptPair {
   readonly manageServices?: boolean;
 }
 
-/** Translates the nodes n1 and n2 together with copies of their script files. */
-export function translateScriptPair(pair: ScriptPair) {
+/** Builds the nodes n1 and n2 together with copies of their script files. */
+export function buildScriptPair(pair: ScriptPair) {
   const { lines, blocks = '', files, filesOfSecondNode = files, yaml, manageServices = false } = pair;
   const nodes = ['n1', 'n2'].map((name) => ({
     ...{ name, named: true, path: `${name}/etc/keepalived/keepalived.conf` },
@@ -32,11 +32,11 @@ export function translateScriptPair(pair: ScriptPair) {
     }).map(([name, text]) => [`n${index + 1}${posix.resolve('/etc/keepalived', name)}`, text]),
   );
   const options = { manageServices, ...(yaml && { companion: parseKp2pcmYaml(yaml) }) };
-  const { plan, diagnostics } = translate({
-    nodes,
-    files: createMemoryTree(Object.fromEntries(entries)),
-    options,
-  });
+  return { nodes, files: createMemoryTree(Object.fromEntries(entries)), options };
+}
+
+export function translateScriptPair(pair: ScriptPair) {
+  const { plan, diagnostics } = translate(buildScriptPair(pair));
   if (!plan) throw new Error(JSON.stringify(diagnostics));
   return {
     plan,

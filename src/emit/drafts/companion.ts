@@ -118,10 +118,11 @@ function findServiceTestedByCheck(check: VrrpScript | TrackedProcess, guess: Scr
   return [
     {
       unit: guessSystemdUnitOfProcess(unit),
-      isWhole: onlyTestedUnit !== undefined,
+      isWhole: onlyTestedUnit !== undefined && !guess?.obstacle,
       text,
       from: check.directive,
-      guess,
+      // An entry under `checks` is proposed only for a script that is not known to do more.
+      guess: guess?.obstacle ? undefined : guess,
     },
   ];
 }

@@ -167,7 +167,7 @@ export function findFile(written: string, state: State, context: Context): Found
     context.recording.files.set(file.name, file);
     return { ...file, path };
   }
-  recordDoubt(context, 'unreadable', 'permission denied', file.name);
+  recordDoubt(context, 'unreadable', file.problem, file.name);
   return undefined;
 }
 

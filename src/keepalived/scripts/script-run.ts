@@ -65,9 +65,11 @@ export interface ScriptRun {
 
 /**
  * Reads a file from the copy of a node's files that the user gave to kp2pcm. Returns undefined if the file was not
- * copied, or is a compiled program. A file that kp2pcm has no permission to read is returned without a text.
+ * copied, or is a compiled program. For a file that cannot be read, it returns the problem instead of a text.
  */
-export type ReadScript = (path: string) => ScriptFile | { readonly name: string } | undefined;
+export type ReadScript = (
+  path: string,
+) => ScriptFile | { readonly name: string; readonly problem: string } | undefined;
 
 /** Says whether a program with these words succeeds. Undefined means that it may also fail. */
 export type AssumeStatus = (words: readonly string[]) => boolean | undefined;

@@ -15,7 +15,9 @@ import { isLogging, type ScriptReads } from './script-logs.ts';
 /** True for a command that may be dropped with any script, because it has no effect or only logs a message. */
 export function isDispensableCommand({ words, isRemote }: ScriptCommand, reads: ScriptReads): boolean {
   // `<<` is a here-document. The command that a wrapper runs is judged on its own.
-  const hasNoEffect = /^(?:true|false|sync|dirname|basename|<<)$/.test(getProgramName(words));
+  const program = getProgramName(words);
+  const hasNoEffect =
+    program === 'sync' ? words.length === 1 : /^(?:true|false|dirname|basename|<<)$/.test(program);
   return !isRemote && (hasNoEffect || isListedWrapper(words) || isLogging(words, reads));
 }
 

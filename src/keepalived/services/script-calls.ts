@@ -7,9 +7,9 @@ import type {
   SyncGroup,
   VrrpInstance,
 } from '../node-configuration.ts';
-import { type ReadCommandLine, unknownText } from '../scripts/script-run.ts';
+import { type ReadCommandLine, type ReadScript, unknownText } from '../scripts/script-run.ts';
 import type { BoundDirective } from '../words/bound-directive.ts';
-import { listVirtualServerScripts } from './script-files.ts';
+import { getPathOfUserScriptRunByCommand, isCallOfScript, listVirtualServerScripts } from './script-files.ts';
 
 /**
  * Returns the command line with which Keepalived calls a notify script in a state. A generic `notify` script gets extra
@@ -95,6 +95,25 @@ export function findDoubtfulScripts(
     const doubt = doubts.find(({ kind }) => kind === 'unreadable') ?? doubts[0];
     return doubt ? [{ ...script, doubt }] : [];
   });
+}
+
+/** True if each file that a notify script runs or sources was given. Undefined if there are no notify scripts. */
+export function areAllNotifyFilesGiven(
+  scripts: readonly CalledScript[],
+  read: ReadCommandLine,
+  readScript: ReadScript,
+): boolean | undefined {
+  const commandLines = scripts.flatMap(({ notify, commandLines }) => (notify ? commandLines : []));
+  if (commandLines.length === 0) return undefined;
+  // The reader lists a script as a command only if it could not follow it, as with a script in another language.
+  return [...new Set(commandLines.map((argv) => read(argv)))].every(({ commands }) =>
+    commands.every(({ words, isRemote }) => {
+      const isSourced = words[0] === '.';
+      if (isRemote || !(isSourced || isCallOfScript(words))) return true;
+      const path = isSourced ? words[1] : getPathOfUserScriptRunByCommand(words);
+      return path?.startsWith('/') === true && 'text' in (readScript(path) ?? {});
+    }),
+  );
 }
 
 /**

@@ -52,6 +52,16 @@ export function getPathOfUserScriptRunByCommand([program = '', script = '']: rea
   return program.startsWith('/') && !/^\/(?:usr\/)?s?bin\/[^/]+$/.test(program) ? program : undefined;
 }
 
+/** True for a command that runs a script of the user. An init script does not count, because its meaning is known. */
+export function isCallOfScript(words: readonly string[]): boolean {
+  const [program = ''] = words;
+  return (
+    classifyInterpreter(program) !== undefined ||
+    /^\.\.?\/|\.sh$/.test(program) ||
+    (getPathOfUserScriptRunByCommand(words) !== undefined && !program.includes('/init.d/'))
+  );
+}
+
 /**
  * Returns the notify and quorum scripts of a virtual server. Keepalived still runs them after the migration, unless
  * ldirectord replaces it.

@@ -5,10 +5,9 @@ import {
   type ReadCommandLine,
   unknownText,
 } from '../scripts/script-run.ts';
-import { classifyInterpreter } from '../scripts/wrapper-programs.ts';
 import { listWrittenFiles } from './local-commands.ts';
 import { listCalledScripts } from './script-calls.ts';
-import { getPathOfUserScriptRunByCommand } from './script-files.ts';
+import { isCallOfScript } from './script-files.ts';
 
 /** What the check and notify scripts of a node may read. */
 export interface ScriptReads {
@@ -40,19 +39,17 @@ const splitIntoPaths = (word: string): string[] => word.match(/[\w.@+/-]+/g) ?? 
 
 const getFileName = (path: string): string => path.slice(path.lastIndexOf('/') + 1);
 
+/** A script is listed as a command only if kp2pcm could not follow it, so it may read any file. */
 function mayReadUnnamedFile(words: readonly string[]): boolean {
   const [program = '', ...args] = words;
-  // A script is listed as a command only if kp2pcm could not follow it. The meaning of an init script is known.
-  const isUnreadScript =
-    classifyInterpreter(program) !== undefined ||
-    /^\.\.?\/|\.sh$/.test(program) ||
-    (getPathOfUserScriptRunByCommand(words) !== undefined && !program.includes('/init.d/'));
   const takesNoFile =
     /^(?:sleep|kill|<<)$/.test(getProgramName(words)) ||
     (program === 'test' &&
       args.length <= 3 &&
       args.some((word) => /^(?:!?=|==|-[nz]|-eq|-ne|-[lg][te])$/.test(word)));
-  return isUnreadScript || (!takesNoFile && args.some((word) => word === '.' || word.includes(unknownText)));
+  return (
+    isCallOfScript(words) || (!takesNoFile && args.some((word) => word === '.' || word.includes(unknownText)))
+  );
 }
 
 /** True if a script may read a file below /var/log, by its name or through one of its directories. */
@@ -82,11 +79,14 @@ export function isLogging(words: readonly string[], reads: ScriptReads): boolean
     case '>>':
     case 'tee':
       return args.every((word) => word === '-a' || isLog(word));
-    // With other arguments, these programs set the clock or the host name.
+    // With other arguments, date sets the clock.
     case 'date':
       return args.every((word) => /^(?:\+|-[uR]$|-I|--iso-8601|--rfc-)/.test(word));
+    // `hostname -f` and `printf %d` can fail, so a script can use them as conditions.
     case 'hostname':
-      return args.every((word) => /^-[fs]$/.test(word));
+      return args.every((word) => word === '-s');
+    case 'printf':
+      return !(args[0] ?? '').replace(/%(?:%|-?\d{0,3}s)/g, '').includes('%');
     case 'logger':
       return (
         // Other options read a file, or send the message to another host.

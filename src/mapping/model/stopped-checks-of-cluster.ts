@@ -1,5 +1,6 @@
 import type { FailoverCluster } from '../../cluster/failover-cluster.ts';
 import type { StoppedCheck } from '../../keepalived/node-configuration.ts';
+import { isCheckForAnyOfServices, listServiceAliases } from '../../keepalived/services/service-idioms.ts';
 
 /**
  * Lists the checks of all nodes that test a service which a notify script stops. A check is replaced on all nodes or on
@@ -8,22 +9,25 @@ import type { StoppedCheck } from '../../keepalived/node-configuration.ts';
 export function listStoppedChecksOfCluster({ configurations }: FailoverCluster): StoppedCheck[] {
   const nodes = configurations.map(({ node, scripts, trackProcesses, stoppedChecks = [] }) => ({
     node,
-    defined: new Set([
-      ...scripts.map(({ name }) => `script ${name}`),
-      ...trackProcesses.map(({ name }) => `process ${name}`),
-    ]),
+    definitions: {
+      script: new Map(scripts.map((script) => [script.name, script])),
+      process: new Map(trackProcesses.map((tracked) => [tracked.name, tracked])),
+    },
     recognised: new Set(stoppedChecks.filter(({ asks }) => asks !== 'perhaps').map(formatCheckAndUnit)),
   }));
   return configurations
     .flatMap(({ stoppedChecks = [] }) => stoppedChecks)
     .map((check): StoppedCheck => {
-      const differing = nodes.find(
-        ({ defined, recognised }) =>
-          defined.has(`${check.kind} ${check.name}`) && !recognised.has(formatCheckAndUnit(check)),
-      );
-      if (check.asks !== 'only' || !differing) return check;
-      const reason = `on ${differing.node}, it does something else or is not among the given files`;
-      return { ...check, asks: 'also', obstacle: { reason } };
+      if (check.asks !== 'only') return check;
+      const { unit } = check.stop;
+      for (const { node, definitions, recognised } of nodes) {
+        const definition = definitions[check.kind].get(check.name);
+        if (!definition || recognised.has(formatCheckAndUnit(check))) continue;
+        if (isCheckForAnyOfServices(definition, listServiceAliases(unit))) continue;
+        const reason = `on ${node}, its file is not among the given files, or is not known to test only ${unit}`;
+        return { ...check, asks: 'also', obstacle: { reason, at: definition.directive.directive.span } };
+      }
+      return check;
     });
 }
 

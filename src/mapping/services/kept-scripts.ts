@@ -61,7 +61,7 @@ function listObstructedChecks({ cluster, groups, options, services }: RuleContex
 
 function reportObstacle({ what, service, at, obstacle, isReplaced }: ObstructedScript): Diagnostic {
   const line = formatFileAndLine(obstacle.at ?? at);
-  const notes = obstacle.at ? [{ text: 'no resource covers this line', at: obstacle.at }] : [];
+  const notes = obstacle.at ? [{ text: 'this is the line', at: obstacle.at }] : [];
   if (isReplaced)
     return report(scriptFindings.declaredCheckDoesMore, {
       summary: `kp2pcm.yaml replaces ${what}, although ${line} does more than test ${service}`,
@@ -75,6 +75,6 @@ function reportObstacle({ what, service, at, obstacle, isReplaced }: ObstructedS
     detail: `The cluster still runs the script: ${obstacle.reason}.`,
     at,
     notes,
-    help: 'if the script should be replaced, remove that line on every node and translate again',
+    help: 'to replace the script, reduce it on every node to what docs/services.md lists, and translate again',
   });
 }

@@ -42,7 +42,7 @@ function reportDoubtfulScript(
         ? `${replacement} kp2pcm cannot confirm that.`
         : `The cluster still runs ${what}, but kp2pcm cannot warn about its commands.`,
       at,
-      help: 'make the copy readable for your account, and translate again',
+      help: 'replace the copy with a file that your account can read, and translate again',
     });
   const effect = isReplaced
     ? replacement

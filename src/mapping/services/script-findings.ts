@@ -3,7 +3,7 @@ import { defineMessageTypes } from '../../../grammar/source/diagnostic.ts';
 /** The warnings and notes about what kp2pcm has found in the user's script files, or could not find out. */
 export const scriptFindings = defineMessageTypes({
   scriptUnreadable: `KP570 warning: a script file cannot be read
-    The file is in the copy of the node’s files, but kp2pcm has no permission to read it.
+    The file is in the copy of the node’s files, but kp2pcm has no permission to read it, or it is a loop of symbolic links.
     The cluster still runs the script. But kp2pcm cannot warn about its commands, such as a mount without fencing
     or a command that stops Keepalived. Make the copy readable, and translate again.`,
   scriptNotUnderstood: `KP571 note: a script is not understood completely

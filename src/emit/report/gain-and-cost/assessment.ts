@@ -38,6 +38,7 @@ export function buildGainAndCostSection(plan: Plan) {
       plan.cluster.fencing === 'none' &&
       !movesData(plan) &&
       getResourceLookupTables(plan).notifiers.length > 0,
+    hasAllNotifyFiles: plan.hasAllNotifyFiles === true,
     hasUnknownNodes: plan.nodes.some(({ file }) => file === undefined),
     faultCount: (plan.faults ?? []).length,
     hasOneFault: plan.faults?.length === 1,
