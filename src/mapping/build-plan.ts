@@ -20,6 +20,7 @@ import type {
   Resource,
 } from '../plan/plan.ts';
 import type { TranslateOptions } from '../translation.ts';
+import { prepareMembersForFailures } from './addresses/failing-members.ts';
 import { setAllowMigrateOnGroupMembers } from './addresses/migration.ts';
 import { linkBeforeVip } from './addresses/missing-interface.ts';
 import { monitorVipsOnUntrackedLinksOften } from './addresses/untracked-links.ts';
@@ -147,7 +148,9 @@ export function buildPlan(
     ...applyTranslationRules(secondStageRules, { ...context, constraints }),
   ];
   const value = preferNodesWithRunningServices(
-    monitorVipsOnUntrackedLinksOften(assemblePlan(context, ruleResults, readerLines.flat(), offers)),
+    prepareMembersForFailures(
+      monitorVipsOnUntrackedLinksOften(assemblePlan(context, ruleResults, readerLines.flat(), offers)),
+    ),
   );
   return {
     value,

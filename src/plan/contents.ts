@@ -168,7 +168,7 @@ export function addressFormsOf(plan: Plan): ReadonlyMap<string, AddressForm> {
   const byId = new Map(
     getResourceLookupTables(plan).primitives.map(({ id, agent }) => [
       id,
-      addressFormByAgent[toCurrentAgentName(agent)],
+      addressFormByAgent[unwrapAgent(toCurrentAgentName(agent))],
     ]),
   );
   return new Map(

@@ -9,8 +9,19 @@ export const localCausesByAgent = {
   exportfs: 'lacks the exported directory',
 } as const;
 
+/** For the distribution's agents of VIPs and routes, the wrapper that retries them in place (templates/agents/retry). */
+export const retryWrappers: ReadonlyMap<string, string> = new Map([
+  ['ocf:heartbeat:IPaddr2', 'ocf:kp2pcm:retry-IPaddr2'],
+  ['ocf:heartbeat:Route', 'ocf:kp2pcm:retry-Route'],
+]);
+
+export function isRetryWrapper(agent: string): boolean {
+  return agent.startsWith('ocf:kp2pcm:retry-');
+}
+
 /** Returns the distribution's agent that does the work, such as ocf:heartbeat:nginx for ocf:kp2pcm:nginx. */
 export function unwrapAgent(agent: string): string {
+  if (isRetryWrapper(agent)) return agent.replace('kp2pcm:retry-', 'heartbeat:');
   const name = agent.replace(/^ocf:kp2pcm:/, '');
   return name !== agent && Object.hasOwn(localCausesByAgent, name) ? `ocf:heartbeat:${name}` : agent;
 }

@@ -77,7 +77,8 @@ export function limitVipsPerGroupForSimulation(
 ): { readonly cib: string; readonly plan: Plan } {
   const { constraints, colocations, orders } = plan;
   const constrainedIds = new Set([
-    ...constraints.map(({ resource }) => resource),
+    // No start fails in a simulation, so the rule that each IPaddr2 resource has for that case never applies.
+    ...constraints.flatMap(({ resource, origin }) => (origin.rule === 'failed-vip' ? [] : resource)),
     ...colocations.flatMap(({ resource, with: other }) => [resource, other]),
     ...orders.flatMap(({ first, second }) => [first, second]),
   ]);
@@ -104,11 +105,15 @@ export function limitVipsPerGroupForSimulation(
     .replace(/<primitive [^>]*?\bid="([^"]*)"[^>]*?(?:\/>|>[\s\S]*?<\/primitive>)/g, (element, id) =>
       surplus.has(id) ? '' : element,
     )
+    .replace(/<rsc_location [^>]*?\brsc="([^"]*)"[^>]*?(?:\/>|>[\s\S]*?<\/rsc_location>)/g, (element, id) =>
+      surplus.has(id) ? '' : element,
+    )
     .replace(/<nvpair [^>]*?\bid="([^"]*)"[^>]*>/g, (pair, id) => {
       const score = stickinessByNvpairId.get(id);
       return score === undefined ? pair : pair.replace(/ value="[^"]*"/, ` value="${score}"`);
     });
-  return { cib: smaller, plan: { ...plan, resources } };
+  const kept = constraints.filter(({ resource }) => !surplus.has(resource));
+  return { cib: smaller, plan: { ...plan, resources, constraints: kept } };
 }
 
 /**

@@ -19,11 +19,13 @@ import nodeAttribute from './parts/node-attribute.sh?raw';
 import nodeWordLists from './parts/node-word-lists.sh?raw';
 import notifyRelease from './parts/notify-release.sh?raw';
 import ocfAgent from './parts/ocf-agent.sh?raw';
+import retryInPlace from './parts/retry-in-place.sh?raw';
 import routingEntry from './parts/routing-entry.sh?raw';
 import watcherClient from './parts/watcher-client.sh?raw';
 import wordLists from './parts/word-lists.sh?raw';
 import preemptDelay from './preempt-delay?raw';
 import promoteSecondaries from './promote-secondaries?raw';
+import retry from './retry?raw';
 import rule from './rule?raw';
 import track from './track?raw';
 import vip from './vip?raw';
@@ -37,6 +39,7 @@ const sharedShellFiles: Readonly<Record<string, string>> = {
   'check-kinds': checkKinds,
   'check-result': checkResult,
   'child-process': childProcess,
+  'retry-in-place': retryInPlace,
   'routing-entry': routingEntry,
   'node-attribute': nodeAttribute,
   'notify-release': notifyRelease,
@@ -107,6 +110,8 @@ export const agentText = {
   'preempt-delay': inlineSourcedFiles(preemptDelay),
   'promote-secondaries': inlineSourcedFiles(promoteSecondaries),
   'ip-route': inlineSourcedFiles(ipRoute),
+  'retry-IPaddr2': inlineSourcedFiles(retry),
+  'retry-Route': inlineSourcedFiles(retry),
   rule: inlineSourcedFiles(rule),
   track: inlineSourcedFiles(track),
   'track-file': createWrapperForAgent('track'),

@@ -11,7 +11,7 @@ check_agents_of_running_cluster() { if [[ $changing == yes ]]; then check_instal
 # Runs a function on the nodes that may run a resource, and prints its messages. The function gets OCF_ROOT before the
 # other arguments. A problem is only a warning if the cluster already has the resource, because the update adds no risk.
 check_resource_on_nodes() { # RESOURCE NODE-FUNCTION ARGUMENT...
-  local node node_output allowed='' xpath="//primitive[@id='$1'][@provider='heartbeat']"
+  local node node_output allowed='' xpath="//primitive[@id='$1'][@provider='heartbeat' or starts-with(@type,'retry-')]"
   for node in "${reachable_nodes[@]}"; do
     if [[ -z ${plan["avoids ${plan["group $1"]:-$1-clone} $node"]:-} ]]; then allowed+="$node "; fi
   done

@@ -1,5 +1,5 @@
 hooks[place_checks]='check_vips check_resource_groups'
-hooks[more_checks]='check_cluster check_services_enabled_at_boot check_fencing'
+hooks[more_checks]='check_cluster report_marked_nodes check_services_enabled_at_boot check_fencing'
 
 quiet=no # With yes, passed checks are not printed.
 faults=()
@@ -151,6 +151,23 @@ check_cluster() {
   moves=$(list_pending_moves --live-check)
   run_check_and_print_ok_or_failure "nothing is about to move" "Pacemaker is about to do this:"$'\n'"$moves" test -z "$moves"
   run_check_and_print_ok_or_failure "crm_verify accepts the configuration" "crm_verify -LV complains" is_cib_valid --live-check
+}
+
+# Reports the VIPs and routes that cannot start on a node. Pacemaker shows no failure for them, as their agents retry.
+report_marked_nodes() {
+  local node id cause
+  for node in "${reachable_nodes[@]}"; do
+    if [[ " ${!pacemaker[*]}" != *" attribute $node kp_incomplete_"* ]]; then continue; fi
+    while IFS=: read -r id cause; do
+      if [[ -n ${plan["avoids ${plan["group $id"]:-} $node"]:-} ]]; then continue; fi
+      report_failed_check "$id cannot start on $node: $cause. If this message outlasts the repair, run:" \
+        "pcs resource refresh $id node=$node"
+    done < <(on_node "$node" node_list_marks)
+  done
+}
+
+node_list_marks() { # Prints RESOURCE:CAUSE.
+  grep -sH . /run/resource-agents/kp2pcm-retry/kp_incomplete_*/* | cut -d / -f 6- || true
 }
 
 warn_of_hostnames_in_corosync_conf() {

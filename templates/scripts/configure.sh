@@ -18,15 +18,21 @@ queue_plan_command() { # PROGRAM WORD...
     queue_cib_command env CIB_file="$NEW_CIB" "$@"
   elif [[ "$2 $3" == 'property set' ]]; then
     set_cluster_properties "${@:4}"
-  elif [[ "$dry_run $changing $2 $3 ${5:-}" == 'yes yes resource create ocf:kp2pcm:'* ]]; then
-    # Use --force, because kp2pcm's resource agents may not be installed in a dry run, and pcs rejects a missing agent.
-    queue_cib_command pcs --force -f "$NEW_CIB" "${@:2}"
-  elif [[ ${5:-} == ocf:heartbeat:IPaddr2 && " $* " == *' nodad=true '* ]]; then
-    queue_ipv6_vip_creation "$NEW_CIB" "${@:2}"
+  elif [[ ${5:-} == ocf:@(heartbeat:|kp2pcm:retry-)IPaddr2 ]]; then
+    queue_ipaddr2_creation "$NEW_CIB" "${@:2}"
   elif [[ ${5:-} == ocf:heartbeat:nfsserver ]]; then
     queue_nfs_server_creation "$NEW_CIB" "${@:2}"
   else
-    queue_cib_command pcs -f "$NEW_CIB" "${@:2}"
+    queue_pcs_command "$NEW_CIB" "${@:2}"
+  fi
+}
+
+queue_pcs_command() { # CIB-FILE PCS-ARGUMENT...
+  if [[ "$dry_run $changing $2 $3 ${5:-}" == 'yes yes resource create ocf:kp2pcm:'* ]]; then
+    # Use --force, because kp2pcm's resource agents may not be installed in a dry run, and pcs rejects a missing agent.
+    queue_cib_command pcs --force -f "$@"
+  else
+    queue_cib_command pcs -f "$@"
   fi
 }
 

@@ -1,28 +1,55 @@
 # This part adapts the VIPs of ocf:heartbeat:IPaddr2 to all releases of that agent.
 hooks[agent_checks]+=' check_ipaddr2'
 
-# Every VIP gets these parameters, so that a later upgrade of resource-agents changes nothing. Older agents ignore them.
+# plan() gives every VIP these parameters, so that a later upgrade of resource-agents changes nothing. Older agents
+# ignore them.
 # - From 4.17 on, IPaddr2 would fail a VIP whose link is down. Only the link checks of the plan may move a VIP.
 # - 4.16.0 fails if two routes cover a VIP. It considers only routes of the protocol `proto`, and 255 is unassigned.
-parameters_for_newer_ipaddr2=(check_link_status=false proto=255)
+parameters_for_newer_ipaddr2=(check_link_status proto)
 
-# Edits the CIB file directly, because pcs refuses a parameter that the installed agent does not declare.
-add_parameters_for_newer_ipaddr2() { # CIB-FILE
-  local ids parameter pairs='' begin='<instance_attributes '
-  for parameter in "${parameters_for_newer_ipaddr2[@]}"; do
-    pairs+="<nvpair id=\"\\1-instance_attributes-${parameter%=*}\" name=\"${parameter%=*}\" value=\"${parameter#*=}\"\\/>"
+list_parameters_for_newer_ipaddr2() { # RESOURCE
+  local name
+  for name in "${parameters_for_newer_ipaddr2[@]}"; do
+    if [[ -n ${parameter_of["$1 $name"]:-} ]]; then echo "$name=${parameter_of["$1 $name"]}"; fi
   done
-  ids=$(IFS='|' && printf '%s' "${resources[*]%%/*}")
-  edit_cib_file sed -i -E "/( provider=\"heartbeat\"| type=\"IPaddr2\"){2}/,/$begin/s/${begin}id=\"(${ids//./\\.})-.*\">/&$pairs/" "$1"
+}
+
+# Leaves those parameters out of the command, because pcs refuses a parameter that the installed agent does not declare.
+# --force would also let pcs accept a VIP that another resource of the cluster already has.
+queue_ipaddr2_creation() { # CIB-FILE PCS-ARGUMENT...
+  local word words=()
+  for word in "${@:2}"; do
+    if [[ " ${parameters_for_newer_ipaddr2[*]} " == *" ${word%%=*} "* && $word == *=* && " ${resources[*]} " == *" $4 "* ]]; then continue; fi
+    if [[ $word != nodad=true ]] || does_ipaddr2_have_nodad "$4"; then words+=("$word"); fi
+  done
+  queue_pcs_command "$1" "${words[@]}"
+}
+
+# Adds the parameters that queue_ipaddr2_creation has left out, by editing the CIB file.
+add_parameters_for_newer_ipaddr2() { # CIB-FILE
+  local id parameter pairs
+  local -A ids_with=()
+  for id in "${resources[@]}"; do
+    if [[ ${plan["agent $id"]:-} != ocf:heartbeat:IPaddr2 ]]; then continue; fi
+    pairs=
+    for parameter in $(list_parameters_for_newer_ipaddr2 "$id"); do
+      pairs+="<nvpair id=\"\\1-instance_attributes-${parameter%=*}\" name=\"${parameter%=*}\" value=\"${parameter#*=}\"\\/>"
+    done
+    if [[ -n $pairs ]]; then ids_with[$pairs]+="|${id//./\\.}"; fi
+  done
+  for pairs in "${!ids_with[@]}"; do
+    edit_cib_file sed -i -E "s/<instance_attributes id=\"(${ids_with[$pairs]#|})-instance_attributes\">/&$pairs/" "$1"
+  done
 }
 
 check_ipaddr2() {
-  local id node places
+  local id node places parameters
   for id in "${resources[@]}"; do
     if [[ ${plan["agent $id"]:-} != ocf:heartbeat:IPaddr2 ]]; then continue; fi
     places=' '
     for node in "${nodes[@]}"; do places+="$node/${plan["place $id $node"]} "; done
-    check_resource_on_nodes "$id" node_check_ipaddr2 "${parameter_of["$id ip"]}" "$places" "${parameters_for_newer_ipaddr2[@]}"
+    mapfile -t parameters < <(list_parameters_for_newer_ipaddr2 "$id")
+    check_resource_on_nodes "$id" node_check_ipaddr2 "${parameter_of["$id ip"]}" "$places" "${parameters[@]}"
   done
 }
 

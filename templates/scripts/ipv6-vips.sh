@@ -16,15 +16,10 @@ node_warn_if_ipv6_vips_cannot_be_announced() { # OCF-ROOT
     "half a minute to find the new node. Install that program, or translate again with --agents fast."
 }
 
-# Queues the pcs command that creates an IPv6 VIP. Drops `nodad` if IPaddr2 lacks it (resource-agents before 4.12).
-queue_ipv6_vip_creation() { # CIB-FILE PCS-ARGUMENT...
-  local word words=() agent=${OCF_ROOT:-/usr/lib/ocf}/resource.d/heartbeat/IPaddr2
-  for word in "${@:2}"; do
-    if [[ $word == nodad=true && -e $agent ]] && ! grep -q 'name="nodad"' "$agent"; then
-      warn "The installed IPaddr2 has no parameter nodad, so each move of $4 takes about 2 s longer."
-    else
-      words+=("$word")
-    fi
-  done
-  queue_cib_command pcs -f "$1" "${words[@]}"
+# Fails with a warning if IPaddr2 lacks the parameter `nodad` (resource-agents before 4.12).
+does_ipaddr2_have_nodad() { # RESOURCE
+  local agent=${OCF_ROOT:-/usr/lib/ocf}/resource.d/heartbeat/IPaddr2
+  if [[ ! -e $agent ]] || grep -q 'name="nodad"' "$agent"; then return 0; fi
+  warn "The installed IPaddr2 has no parameter nodad, so each move of $1 takes about 2 s longer."
+  return 1
 }

@@ -26,6 +26,7 @@ PASSING = ("have-watchdog", "dc-version", "cluster-infrastructure", "cluster-nam
            "maintenance-mode")
 # Parameters of IPaddr2 that do not alter the address, so that a change needs no restart.
 HARMLESS = "check_link_status", "proto", "lvs_ipv6_addrlabel", "arp_count_refresh"
+IPADDR2 = "IPaddr2", "retry-IPaddr2"
 # The agents of the distribution that a plan may run through a wrapper of the same name.
 WRAPPED = "nginx", "Filesystem", "exportfs"
 
@@ -36,7 +37,7 @@ def say(element, text):
 
 def held(resource):
     """The addresses that a resource has."""
-    if resource.get("type") not in ("IPaddr2", "vip", "address", "addresses"):
+    if resource.get("type") not in (*IPADDR2, "vip", "address", "addresses"):
         return set()
     values = [pair.get("value") for pair in resource.iter("nvpair") if pair.get("name") in ("ip", "addresses")]
     return {word.split("/")[0] for value in values for word in value.split()}
@@ -187,7 +188,7 @@ def groups(configuration):
 def hold_back_harmless_parameters(old, new, live):
     """Takes them out of both plans for each VIP that keeps running, and returns the changes. A change by hand stays."""
     def find_vips(configuration):
-        return {one.get("id"): one for one in configuration.findall(".//group/primitive[@type='IPaddr2']")}
+        return {one.get("id"): one for one in configuration.findall(".//group/primitive") if one.get("type") in IPADDR2}
 
     def read_values(vip):
         return {pair.get("name"): pair.get("value") for pair in vip.findall("instance_attributes/nvpair")}
@@ -205,11 +206,25 @@ def hold_back_harmless_parameters(old, new, live):
     return changes
 
 
+def find_start_dependencies(configuration):
+    """Pairs of resources. Pacemaker restarts the second one whenever it starts the first one."""
+    return {(one.get("first"), one.get("then")) for one in configuration.iter("rsc_order")
+            if one.get("kind") != "Optional" and one.get("first-action", "start") == "start"}
+
+
+def warn_of_restarts(configuration):
+    """Every group is started in place when a resource is released."""
+    for group in configuration.iter("group"):
+        names = {one.get("id") for one in group.iter()}
+        later = sorted({then for first, then in find_start_dependencies(configuration) if first in names} - names)
+        if later and any(map(held, group)):
+            say(group, "is started in place, which restarts the resources that are ordered after it: " + " ".join(later))
+
+
 def print_held_back_changes(changes, configuration):
     """The whole group is started in place, because crm_resource erases the history of all its members."""
     words, started = [], []
-    dependencies = {one.get("first") for one in configuration.iter("rsc_order")
-                    if one.get("kind") != "Optional" and one.get("first-action", "start") == "start"}
+    dependencies = {first for first, _ in find_start_dependencies(configuration)}
     for group in configuration.iter("group"):
         names = [one.get("id") for one in group.findall("primitive")]
         own = [change for change in changes if change[0] in names]
@@ -255,6 +270,8 @@ def main(live, first, following, *plans):
                 or one.get("id") + "_last_0" in found and planned.keys() & held(one)
                 or one.get("id") not in left and (one.get("class") == "systemd" or one.get("type") == "notify")]
     units = {one.get("type") for one in released if one.get("class") == "systemd"}
+    if released:
+        warn_of_restarts(configuration)
     print("release", *(one.get("id") for one in released))
     print("units", *sorted(units - {one.get("type") for one in configuration.iter("primitive")}))
     place = {address: names.get(group, group) for address, (group, _) in was.items()}

@@ -57,7 +57,8 @@ parse_pcs_command_into_plan() { # PROGRAM WORD...
       ;;
     'resource create' | 'stonith create')
       planned_ids+=("$id")
-      plan["agent $id"]=$5
+      # The scripts treat a wrapper such as retry-IPaddr2 like the agent that it runs.
+      plan["agent $id"]=${5/kp2pcm:retry-/heartbeat:}
       if [[ $2 == stonith ]]; then plan["agent $id"]=stonith:$5; fi
       for word in "${@:6}"; do
         case $word in op | meta) break ;; esac

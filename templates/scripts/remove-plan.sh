@@ -72,7 +72,9 @@ remove_plan() { # NODE-THAT-EDITS-THE-CIB
 node_remove_agent_state_files() { # RESOURCE-OR-PATTERN...
   local id
   # shellcheck disable=SC2086 # the ID may be a glob pattern
-  for id in "$@"; do rm -f /run/resource-agents/{vip,IPaddr2,address,addresses,ip-route,route}-$id.state; done
+  for id in "$@"; do
+    rm -f /run/resource-agents/{vip,IPaddr2,address,addresses,ip-route,route}-$id.state /run/resource-agents/kp2pcm-retry/$id.failing
+  done
 }
 
 remove_unused_agents() { # [PROFILE]

@@ -24,7 +24,7 @@ hand_routes_to_ip_route_agent() {
   local id name value
   for id in "${planned_ids[@]}"; do
     if [[ ${plan["agent $id"]:-} != ocf:kp2pcm:ip-route ]]; then continue; fi
-    if ! cibadmin --query --xpath "//primitive[@id='$id'][@type='Route']" 2>/dev/null | grep -q primitive; then continue; fi
+    if ! cibadmin --query --xpath "//primitive[@id='$id'][@type='Route' or @type='retry-Route']" 2>/dev/null | grep -q primitive; then continue; fi
     for name in destination family device gateway source table; do
       value=$(crm_resource --resource "$id" --get-parameter "$name" 2>/dev/null) || value=
       record_resource_parameter "earlier-$id" "$name" "$value"

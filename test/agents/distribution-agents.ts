@@ -5,6 +5,7 @@ import { addParametersForNewerAgents } from '../../src/emit/commands/release-par
 import { listAgentChecks } from '../../src/emit/plain/agent-checks.ts';
 import { getResourceLookupTables } from '../../src/plan/contents.ts';
 import type { Plan, Primitive } from '../../src/plan/plan.ts';
+import { unwrapAgent } from '../../src/plan/wrapped-agents.ts';
 import type { AgentName } from '../../templates/agents/index.ts';
 import { getAgentPath } from './agent-sandbox.ts';
 import type { RoutingHost } from './routing-host.ts';
@@ -16,7 +17,7 @@ export const ocfRoot = process.env['OCF_ROOT'] ?? '/usr/lib/ocf';
 /** Returns the plan's first resource of an agent, with the parameters that it has in the cluster. */
 export function findResource(plan: Plan, agent: string): Primitive {
   const { primitives } = getResourceLookupTables(addParametersForNewerAgents(plan));
-  const resource = primitives.find((one) => one.agent.endsWith(`:${agent}`));
+  const resource = primitives.find((one) => unwrapAgent(one.agent).endsWith(`:${agent}`));
   if (!resource) throw new Error(`the plan has no ${agent}`);
   return resource;
 }

@@ -76,7 +76,7 @@ describe.skipIf(!requireTool('crm_simulate'))('after a resource fails on the act
     const holders = ['nginx', 'Filesystem', 'exportfs', 'IPaddr2'].map((agent) =>
       findVipAfter(findResource(plan, agent), 'start', notConfigured),
     );
-    expect(holders).toEqual([undefined, undefined, undefined, 'lb1']);
+    expect(holders).toEqual([undefined, undefined, undefined, 'lb2']);
   });
 
   it('the VIP is safe because the plan wraps every agent that exits with 6 for a local cause', () => {

@@ -30,7 +30,7 @@ function planTwoNodeCluster(addresses: AddressForm = 'single'): Plan {
   return planNodes(texts, { addresses }).plan;
 }
 
-const listRouteResources = ({ resources }: Plan, agentName = 'ocf:heartbeat:Route') =>
+const listRouteResources = ({ resources }: Plan, agentName = 'ocf:kp2pcm:retry-Route') =>
   resources.flatMap((resource): Primitive[] =>
     resource.kind === 'primitive' && resource.agent === agentName ? [resource] : [],
   );

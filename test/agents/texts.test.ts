@@ -18,7 +18,7 @@ describe.each(shellAgents)('the agent %s', (name) => {
   });
 
   // A wrapper prints the metadata of the distribution's agent.
-  it.skipIf(name === 'mail' || name in localCausesByAgent)(
+  it.skipIf(name === 'mail' || name in localCausesByAgent || name.startsWith('retry-'))(
     'describes each parameter that it reads, and has a help text',
     () => {
       const getActionOutput = (action: string) =>

@@ -218,13 +218,13 @@ describe('an output directory that is written again', () => {
     ).toEqual(['ip-VI_1']);
   });
 
-  test('keeps ocf:heartbeat:Route for a group that has routes but no VIP', async () => {
+  test('keeps the agent Route for a group that has routes but no VIP', async () => {
     const route = 'virtual_routes {\n198.51.100.0/24 via 192.0.2.254 dev eth0\n}';
     const text = buildSampleKeepalivedConf(150).replace(/virtual_ipaddress \{[^}]*\}/, route);
     await translateAndListVipResources('routes', text, '--addresses', 'single');
     await translateAndListVipResources('routes', text);
     expect(readFileSync(path('routes', 'migrate.sh'), 'utf8')).toMatch(
-      /resource create \S+ ocf:heartbeat:Route/,
+      /resource create \S+ ocf:kp2pcm:retry-Route/,
     );
   });
 });

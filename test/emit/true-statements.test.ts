@@ -34,8 +34,9 @@ test('the stickiness of all VIPs and routes of a group adds up to less than INFI
   );
   const [group] = getResourceLookupTables(plan).groups;
   const total = Number(group?.meta['resource-stickiness']) * (group?.members.length ?? 0);
-  expect(total).toBeGreaterThan(900_000);
-  expect(total).toBeLessThanOrEqual(990_000);
+  // The total must also stay below the 100000 points of a node on which all routes can start.
+  expect(total).toBeGreaterThan(80_000);
+  expect(total).toBeLessThanOrEqual(90_000);
 });
 
 test('the report has a task for an NFS server that the plan does not move', async () => {

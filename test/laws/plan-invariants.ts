@@ -59,7 +59,7 @@ function expectUnambiguousVips({ instances, nodes, resources }: Plan): void {
     for (const { address, resource, byInterface } of other ? [heldAddress, other] : []) {
       expect(byInterface, address).toBe(true);
       expect(resources.find(({ id }) => id === resource)).toMatchObject({
-        agent: expect.stringMatching(/^ocf:(?:heartbeat:IPaddr2|kp2pcm:(?:vip|address))$/),
+        agent: expect.stringMatching(/^ocf:(?:heartbeat:IPaddr2|kp2pcm:(?:retry-IPaddr2|vip|address))$/),
       });
     }
   }
@@ -114,7 +114,11 @@ function expectValidReferences(plan: Plan): void {
     }),
   ];
   for (const id of referencedIds) expect(kindById.get(id), id).toMatch(/^(?:group|clone)$/);
-  for (const { resource } of constraints) expect(kindById.get(resource)).toMatch(/^(?:group|clone)$/);
+  // The rule for a failed start bans only its VIP.
+  for (const { resource, origin } of constraints)
+    expect(kindById.get(resource)).toMatch(
+      origin.rule === 'failed-vip' ? /^primitive$/ : /^(?:group|clone)$/,
+    );
   for (const node of constraints.flatMap((constraint) => constraint.node ?? []))
     expect(nodeNames).toContain(node);
   const groups = resources.filter(({ kind }) => kind === 'group').map(({ id }) => id);

@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { renderMigrationScripts } from '../../src/emit/scripts/scripts.ts';
 import { emitTarget } from '../../src/emit/targets/target.ts';
 import { getResourceLookupTables } from '../../src/plan/contents.ts';
 import { parseKp2pcmYaml } from '../companion/companion-of.ts';
@@ -14,18 +15,18 @@ const listMembers = (instance: InstanceOptions, prefix: string, yaml?: string) =
   getResourceLookupTables(planPair(instance, yaml)).primitives.filter(({ id }) => id.startsWith(prefix));
 
 describe('a plan in the standard profile', () => {
-  it('ignores a failed start of IPaddr2, and moves the group after three failures of its monitor', () => {
+  it('ignores a failed start of IPaddr2, and bans that VIP from the node without naming an interval', () => {
     expect(listMembers({}, 'vip-')[0]?.operations).toEqual([
       { name: 'monitor', options: { interval: '10s', timeout: '20s' } },
       { name: 'start', options: { timeout: '20s', 'on-fail': 'ignore' } },
     ]);
     expect(planPair({}).constraints).toContainEqual(
       expect.objectContaining({
-        resource: 'VI_1',
+        resource: 'vip-192.0.2.1',
         score: '-INFINITY',
-        attribute: 'fail-count-vip-192.0.2.1#monitor_10000',
+        attribute: 'last-failure-vip-192.0.2.1#start_0',
         operation: 'gte',
-        value: '3',
+        value: '1',
       }),
     );
   });
@@ -37,9 +38,26 @@ describe('a plan in the standard profile', () => {
       ({ operations }) => operations[0]?.options['interval'],
     );
     expect(intervals).toEqual(['2s', '10s', '10s', '10s']);
-    expect(planPair(instance).constraints).toContainEqual(
-      expect.objectContaining({ attribute: 'fail-count-vip-192.0.2.1#monitor_2000' }),
-    );
+  });
+
+  it('wraps exactly the VIPs and routes that can fail on a node which Keepalived would use', () => {
+    const excluded = ['2001:db8::1/64', '203.0.113.1/24 dev eth1 no_track', '198.51.100.1/24 dev eth2'];
+    const routes = ['10.0.0.0/8 via 192.0.2.254'];
+    const lines = ['virtual_ipaddress_excluded {', ...excluded, '}', 'virtual_routes {', ...routes, '}'];
+    const wrapped = listMembers({ lines }, '').filter(({ agent }) => agent.includes(':retry-'));
+    expect(wrapped.map(({ id }) => id)).toEqual(['vip-2001-db8-1', 'vip-203.0.113.1', 'route-10.0.0.0-8']);
+    const listRules = (instance: InstanceOptions) =>
+      planPair(instance).constraints.filter(({ origin }) => origin.rule === 'incomplete-group');
+    expect(listRules({ lines })).toMatchObject([
+      { kind: 'score-attribute', attribute: 'kp_incomplete_vi_1' },
+    ]);
+    expect(listRules({})).toEqual([]);
+  });
+
+  it('shows the parameters for newer agents on the first page of migrate.sh', () => {
+    const [{ text = '' } = {}] = renderMigrationScripts(planPair({}), ['migrate.sh']);
+    const [commands = ''] = /^plan\(\) \{$[\s\S]*?^\}$/m.exec(text) ?? [];
+    expect(commands.replace(/\\\n */g, '')).toMatch(/create vip-.* check_link_status=false proto=255 /);
   });
 
   it.each([
@@ -50,7 +68,7 @@ describe('a plan in the standard profile', () => {
     const instance = { lines: ['garp_master_refresh 60', line] };
     expect(listMembers(instance, 'vip-')[0]).toMatchObject({
       attributes: { arp_count_refresh: expect.any(String) },
-      operations: [{ name: 'monitor', options: { interval } }, { name: 'start' }],
+      operations: { 0: { name: 'monitor', options: { interval } } },
     });
     const outcome = planPair(instance).fates.find(({ path }) => path.endsWith('/garp_master_refresh'));
     expect(outcome?.reason.includes('announced every 2 s')).toBe(interval === '2s');
@@ -79,7 +97,7 @@ describe('a plan in the standard profile', () => {
     ];
     expect(
       listMembers({ lines: ['virtual_routes {', ...routes, '}'] }, 'route-').map(({ agent }) => agent),
-    ).toEqual(['ocf:kp2pcm:ip-route', 'ocf:kp2pcm:ip-route', 'ocf:heartbeat:Route']);
+    ).toEqual(['ocf:kp2pcm:ip-route', 'ocf:kp2pcm:ip-route', 'ocf:kp2pcm:retry-Route']);
   });
 
   it('gives exportfs an IPv6 client in brackets', () => {

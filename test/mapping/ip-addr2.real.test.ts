@@ -36,8 +36,8 @@ const buildNodeConfig = (priority: number) =>
     lines: ['state MASTER', 'virtual_ipaddress_excluded {', ...entries.slice(1), '}'],
   });
 const { plan } = planNodes({ lb1: buildNodeConfig(255), lb2: buildNodeConfig(100) }, { agents: 'standard' });
-const vips = getResourceLookupTables(addParametersForNewerAgents(plan)).primitives.filter(
-  ({ agent }) => agent === 'ocf:heartbeat:IPaddr2',
+const vips = getResourceLookupTables(addParametersForNewerAgents(plan)).primitives.filter(({ agent }) =>
+  agent.endsWith('IPaddr2'),
 );
 
 /** Runs an IPaddr2 action for every VIP. Returns one message for each VIP whose exit status is not `status`. */

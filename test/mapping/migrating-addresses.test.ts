@@ -159,7 +159,7 @@ describe('live migration (allow-migrate) in the fast profile', () => {
   it.each(['single', 'list'] as const)('is disabled with --addresses %s', (addresses) => {
     const { plan } = planFastProfile(renderVrrpPair({ lines: routes }), { addresses });
     expect(plan.resources.find(({ id }) => id === 'route-10.1.0.0-16')).toMatchObject({
-      agent: 'ocf:heartbeat:Route',
+      agent: 'ocf:kp2pcm:retry-Route',
     });
     expect(listLiveMigratingIds(plan)).toEqual([]);
   });

@@ -80,7 +80,7 @@ describe.skipIf(!ready)(
         expect(runProbe(resource, parameters)).toBe(notRunning);
         // Check that lb2 gets its own interface name from its rule, not the default value.
         expect(Object.values(onLb2.get(resource.id) ?? {})).toContain('enp2s0');
-        if (resource.agent.startsWith('ocf:kp2pcm:')) expect(Object.values(parameters)).toContain('bond0');
+        if (!resource.agent.endsWith('IPaddr2')) expect(Object.values(parameters)).toContain('bond0');
       }
     });
   },

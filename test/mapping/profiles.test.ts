@@ -27,7 +27,14 @@ function parseYamlIntoOptions(text: string): TranslateOptions {
 const fencing = 'fencing:\n  devices:\n    power:\n      agent: fence_dummy\n      nodes: [lb1, lb2]\n';
 
 describe('the standard profile', () => {
-  it('installs nothing for ordinary VIPs, routes and tracked links', () => {
+  it('installs nothing for IPv4 VIPs and tracked links', () => {
+    const { plan } = planWithStandardProfile({ lines: ['track_interface {\neth1 weight -20\n}'] });
+    expect(listPlanAgents(plan)).toEqual(['ocf:heartbeat:IPaddr2', 'ocf:heartbeat:ethmonitor']);
+    expect(plan.files).toEqual([]);
+    expect(renderMigrationReport(plan).text).toContain('No kp2pcm resource agent is installed.');
+  });
+
+  it('installs only the wrappers of IPaddr2 and Route for IPv6 VIPs and routes', () => {
     const { plan } = planWithStandardProfile({
       lines: [
         'virtual_ipaddress_excluded {\n2001:db8::1/64\nfe80::1/64\n}',
@@ -37,11 +44,11 @@ describe('the standard profile', () => {
     });
     expect(listPlanAgents(plan)).toEqual([
       'ocf:heartbeat:IPaddr2',
-      'ocf:heartbeat:Route',
+      'ocf:kp2pcm:retry-IPaddr2',
+      'ocf:kp2pcm:retry-Route',
       'ocf:heartbeat:ethmonitor',
     ]);
-    expect(plan.files).toEqual([]);
-    expect(renderMigrationReport(plan).text).toContain('No kp2pcm resource agent is installed.');
+    expect(plan.files.map(({ path }) => path.split('/').at(-1))).toEqual(['retry-IPaddr2', 'retry-Route']);
   });
 
   it('needs no --force for any fixture', () => {

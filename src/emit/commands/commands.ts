@@ -148,14 +148,15 @@ function addHeadingToFirstCommand(
  * constraint is listed under the ID of the health check.
  */
 function groupConstraintsByResource(plan: PlanBody): ReadonlyMap<string, Constraint[]> {
-  const { outermost, setting, clones } = getResourceLookupTables(plan);
+  const { outermost, setting, clones, groups } = getResourceLookupTables(plan);
+  const groupOf = new Map(groups.flatMap(({ id, members }) => members.map((member) => [member, id])));
   const creationOrder = new Map(outermost.map(({ id }, index) => [id, index]));
   return groupByKey(plan.constraints, (constraint) => {
     const agent = 'attribute' in constraint ? setting.get(constraint.attribute)?.at(-1)?.id : undefined;
     const checkResourceId = clones.find(({ of }) => of === agent)?.id ?? agent ?? constraint.resource;
     return (creationOrder.get(checkResourceId) ?? -1) > (creationOrder.get(constraint.resource) ?? 0)
       ? checkResourceId
-      : constraint.resource;
+      : (groupOf.get(constraint.resource) ?? constraint.resource);
   });
 }
 
@@ -346,8 +347,9 @@ function buildLocationConstraintCommands(
       return [buildLocationCommand(resource, ['avoids', formatNodeName(constraint.node)], origin)];
     // Put an explaining comment above the pcs command if the constraint keeps the VIPs off a node whose checks have no
     // result yet. A reader of the generated script could not guess that purpose from the command.
-    // The same applies to a rule on a fail count.
-    const needsHeading = constraint.kind === 'unreported' || origin.rule === 'failed-vip';
+    // The same applies to the rules for members that cannot start.
+    const needsHeading =
+      constraint.kind === 'unreported' || ['failed-vip', 'incomplete-group'].includes(origin.rule);
     const heading = needsHeading && { heading: origin.why };
     if (constraint.kind !== 'prefers')
       return [

@@ -2,13 +2,14 @@
 // crmsh and the Ansible role refuse a parameter that the installed agent does not declare.
 import { getResourceLookupTables } from '../../plan/contents.ts';
 import type { Plan, Primitive } from '../../plan/plan.ts';
+import { unwrapAgent } from '../../plan/wrapped-agents.ts';
 import type { PcsDialect } from '../../translation.ts';
 import { buildOrderedPcsCommands } from './commands.ts';
 import type { ScriptCommand } from './words.ts';
 
 /**
  * The parameters that every VIP of IPaddr2 gets, whichever release is installed, so that a later upgrade changes
- * nothing. templates/scripts/ip-addr2.sh has the same values for migrate.sh.
+ * nothing. migrate.sh shows them in its pcs commands, and templates/scripts/ip-addr2.sh gets them past pcs.
  * - `check_link_status`: from 4.17 on, IPaddr2 fails a VIP whose link is down, even if nothing tracks that link.
  * - `proto`: 4.16.0 fails if two routes cover the VIP. It considers only routes of this protocol, and 255 is unassigned.
  *   The agent needs no route, because the plan gives it the interface and the prefix length.
@@ -25,7 +26,7 @@ const purpose =
 export function listIpAddr2Vips(plan: Plan): Primitive[] {
   const { addresses, primitives } = getResourceLookupTables(plan);
   const ids = new Set(addresses.map(({ resource }) => resource));
-  return primitives.filter(({ id, agent }) => agent === 'ocf:heartbeat:IPaddr2' && ids.has(id));
+  return primitives.filter(({ id, agent }) => unwrapAgent(agent) === 'ocf:heartbeat:IPaddr2' && ids.has(id));
 }
 
 function changeVipParameters(

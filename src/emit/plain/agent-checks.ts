@@ -22,7 +22,7 @@ const otherAgents = 'translate with --no-plain --agents fast';
 /** Lists the same checks as templates/scripts/ip-addr2.sh and route-agent.sh make in the full migrate.sh. */
 export function listAgentChecks(plan: Plan) {
   const routes = getResourceLookupTables(plan).primitives.filter(
-    ({ agent, origin }) => agent === 'ocf:heartbeat:Route' && origin.rule === 'virtual-route',
+    ({ agent, origin }) => unwrapAgent(agent) === 'ocf:heartbeat:Route' && origin.rule === 'virtual-route',
   );
   return formatChecks(plan, [
     ...listIpAddr2Vips(plan).flatMap(listChecksOfVip),

@@ -1,6 +1,7 @@
 import { getAgentInstallPath } from '../../../templates/agents/index.ts';
 import { getResourceLookupTables, listPrimitivesInGroupOrClone } from '../../plan/contents.ts';
 import type { Plan, Primitive } from '../../plan/plan.ts';
+import { isRetryWrapper, unwrapAgent } from '../../plan/wrapped-agents.ts';
 import { escapeToSingleLine, quoteText } from '../../shell/quote-text.ts';
 import { createNodeNameFormatter } from '../commands/words.ts';
 import { isAgentFile } from '../scripts/page.ts';
@@ -104,7 +105,7 @@ export function hasNotifyScripts(plan: Plan): boolean {
 export function listCommandsToGiveRoutesToKeepalived(plan: Plan): string[] {
   const keywords = { device: 'dev', gateway: 'via', source: 'src', table: 'table' };
   return getResourceLookupTables(plan)
-    .primitives.filter(({ agent }) => agent === 'ocf:heartbeat:Route')
+    .primitives.filter(({ agent }) => unwrapAgent(agent) === 'ocf:heartbeat:Route')
     .map(({ attributes }) => {
       const ip = attributes['family'] === 'ip6' ? 'ip -6' : 'ip';
       const details = Object.entries(keywords).flatMap(([parameter, keyword]) => {
@@ -144,7 +145,14 @@ export function listCleanupCommands(plan: Plan): string[] {
     getCorosyncDropInPath(plan),
   ]);
   paths.delete('');
-  return [...filters, ...[...paths].map((path) => formatShellCommand('rm', '-f', path))];
+  const canRetry = getResourceLookupTables(plan).primitives.some(
+    ({ agent }) => isRetryWrapper(agent) || /^ocf:kp2pcm:(?:ip-route|rule)$/.test(agent),
+  );
+  return [
+    ...filters,
+    ...[...paths].map((path) => formatShellCommand('rm', '-f', path)),
+    ...(canRetry ? ['rm -rf /run/resource-agents/kp2pcm-retry'] : []),
+  ];
 }
 
 /**

@@ -4,7 +4,7 @@ import { checkerUnit } from '../../mapping/checker-unit.ts';
 import { getResourceLookupTables, profileOf } from '../../plan/contents.ts';
 import { computeKnetLinkTimers } from '../../plan/failover-time.ts';
 import { type CheckOffer, formatFileAndLine, type Plan, type Primitive } from '../../plan/plan.ts';
-import { localCausesByAgent, unwrapAgent } from '../../plan/wrapped-agents.ts';
+import { isRetryWrapper, localCausesByAgent, unwrapAgent } from '../../plan/wrapped-agents.ts';
 import { joinWithAnd } from '../../text/phrases.ts';
 import { countCorosyncLinks } from '../commands/commands.ts';
 
@@ -80,6 +80,14 @@ function explainWhyCustomAgentIsNeeded(
     return {
       does: `runs ${unwrapAgent(agent)}, and keeps it from stopping the VIPs on all nodes if one node ${cause}`,
       without: `Define the service in kp2pcm.yaml with \`agent: ${unwrapAgent(agent)}\`, and accept that risk.`,
+    };
+  if (isRetryWrapper(agent))
+    return {
+      does: `runs ${unwrapAgent(agent)}, and keeps the rest of the group up if that agent fails`,
+      without:
+        origin.rule === 'virtual-route'
+          ? 'Move the route to the network configuration of the nodes.'
+          : 'Only an IPv4 VIP on a tracked interface does not need it.',
     };
   const fastUse = profileOf(plan) === 'fast' ? getOwnProperty(fastAgentDescriptions, origin.rule) : undefined;
   if (fastUse) return { does: fastUse, without: 'Run kp2pcm with `--agents standard`.' };

@@ -6,6 +6,7 @@ import { escapeToSingleLine, quoteText } from '../../shell/quote-text.ts';
 import { wrapText } from '../../text/wrap-text.ts';
 import type { PcsDialect } from '../../translation.ts';
 import { buildOrderedPcsCommands } from '../commands/commands.ts';
+import { addParametersForNewerAgents } from '../commands/release-parameters.ts';
 import {
   createNodeNameFormatter,
   type ScriptCommand,
@@ -25,7 +26,7 @@ const width = 112;
 export function collectValuesForScriptHeader(plan: Plan, pcs: PcsDialect) {
   const { nodes, cluster, files, instances, planId } = plan;
   const toNodeArgument = createNodeNameFormatter(nodes);
-  const commands = buildOrderedPcsCommands(plan, pcs);
+  const commands = buildOrderedPcsCommands(addParametersForNewerAgents(plan), pcs);
   const needs = listRequirementsAsShellCommands(plan);
   const takeoverMs = Math.max(0, ...instances.map(({ failoverMs }) => failoverMs));
   return {

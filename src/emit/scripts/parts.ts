@@ -3,6 +3,7 @@ import { toCurrentAgentName } from '../../earlier-releases/agent-names.ts';
 import { getResourceLookupTables } from '../../plan/contents.ts';
 import type { Plan } from '../../plan/plan.ts';
 import { findAgentOfFollowedClone, type ReplicationAgent } from '../../plan/replication.ts';
+import { isRetryWrapper, unwrapAgent } from '../../plan/wrapped-agents.ts';
 
 export const scriptNames = ['migrate.sh', 'backup.sh', 'rollback.sh', 'check.sh'] as const;
 export type ScriptName = (typeof scriptNames)[number];
@@ -23,7 +24,9 @@ const scriptsThatRunChecks: readonly ScriptName[] = ['migrate.sh', 'check.sh'];
 
 /** Returns a function that tells whether a plan uses a resource agent whose name matches the pattern. */
 const createAgentUsagePredicate = (agentNamePattern: RegExp) => (plan: Plan) =>
-  getResourceLookupTables(plan).primitives.some(({ agent }) => agentNamePattern.test(agent));
+  getResourceLookupTables(plan).primitives.some(({ agent }) =>
+    agentNamePattern.test(isRetryWrapper(agent) ? unwrapAgent(agent) : agent),
+  );
 
 /** True if Keepalived runs any user script, even one that the migration replaces or drops. */
 const hasUserScripts = ({ scripts = [], fates }: Plan) =>

@@ -33,7 +33,7 @@ const name = 'instance';
  * A resource group moves to another node after three failed monitor operations. Failures expire after a minute, because
  * Keepalived does not remember failures either.
  */
-export const failureMetaAttributes = { 'migration-threshold': '3', 'failure-timeout': '60s' };
+const failureMetaAttributes = { 'migration-threshold': '3', 'failure-timeout': '60s' };
 
 export const instance: Rule = {
   name,

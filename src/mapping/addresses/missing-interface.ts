@@ -1,62 +1,10 @@
-// Keeps an interface that is missing on one node from stopping a VIP on all nodes.
+// Keeps a group from starting on a node that lacks a tracked interface.
 import { groupByKey } from '../../group-by-key.ts';
-import type { Constraint, Operation, Order } from '../../plan/plan.ts';
+import type { Order } from '../../plan/plan.ts';
 import { describeOriginOfClusterElement } from '../contribution.ts';
 import type { MovingGroup } from '../model/moving-group.ts';
 import { createOptionalOrderConstraint } from '../ordering.ts';
 import type { PlacementContext, Rule } from '../rule.ts';
-import { findVipsWithTakenAddress, listVipsSuitableForIpAddr2 } from './address-agent.ts';
-import { failureMetaAttributes } from './instance.ts';
-
-/**
- * The start operation of IPaddr2. Up to resource-agents 4.16, the start returns "not configured" if the interface is
- * missing, and Pacemaker then bans the group from every node. Only on-fail=ignore prevents that ban. The failure is not
- * lost: the monitor runs right after the start and finds no VIP, and the rule `failedVip` then moves the group.
- */
-export const ipAddr2StartOperation: Operation = {
-  name: 'start',
-  options: { timeout: '20s', 'on-fail': 'ignore' },
-};
-
-/**
- * Pacemaker does not apply migration-threshold to a resource whose last start was an ignored failure (observed with
- * 2.1.5), and would restart the VIP on the same node without end. This rule reads the same fail count instead, which
- * expires with the group's failure-timeout.
- */
-export const failedVip: Rule<PlacementContext> = {
-  name: 'failed-vip',
-  sentence:
-    'a resource group leaves a node on which the monitor of an IPaddr2 resource has failed three times',
-  translateToPacemaker({ groups }) {
-    const taken = findVipsWithTakenAddress(groups);
-    const constraints = groups.flatMap((group) =>
-      listVipsSuitableForIpAddr2([group]).flatMap((vip) =>
-        taken.has(vip) ? [] : banAfterFailures(group.id, vip.id),
-      ),
-    );
-    return { constraints };
-  },
-};
-
-/** Pacemaker names a fail count after the operation and its interval in milliseconds. */
-export function formatFailCountName(vip: string, intervalS = 10): string {
-  return `fail-count-${vip}#monitor_${intervalS * 1000}`;
-}
-
-function banAfterFailures(group: string, vip: string): Constraint {
-  const value = failureMetaAttributes['migration-threshold'];
-  const why = `${group} leaves a node after ${value} failures of ${vip}; on-fail=ignore keeps a failed start from stopping it on all nodes`;
-  return {
-    kind: 'rule',
-    id: `${vip}-failed`,
-    resource: group,
-    score: '-INFINITY',
-    attribute: formatFailCountName(vip),
-    operation: 'gte',
-    value,
-    origin: describeOriginOfClusterElement(failedVip.name, 'equivalent', why, []),
-  };
-}
 
 const name = 'link-before-vip';
 
@@ -64,23 +12,37 @@ export const linkBeforeVip: Rule<PlacementContext> = {
   name,
   sentence:
     'a resource group starts after the link monitors of its VIPs, so that it does not try a node that lacks an interface',
-  translateToPacemaker({ groups, checks, constraints }) {
-    const monitors = groupByKey(checks.links, (link) => link.name);
-    const bans = new Set(
-      constraints.flatMap((rule) =>
-        rule.kind === 'rule' && rule.score === '-INFINITY' ? `${rule.resource} ${rule.attribute}` : [],
+  translateToPacemaker(context) {
+    const linksByGroup = findLinksThatBanGroups(context);
+    const orders = context.groups.flatMap((group) =>
+      listInterfacesOfVips(group).flatMap((link) =>
+        (linksByGroup.get(group.id)?.get(link) ?? []).map(({ monitor }) =>
+          startGroupAfterLinkMonitor(group.id, `${monitor}-clone`, link),
+        ),
       ),
-    );
-    const orders = groups.flatMap((group) =>
-      listInterfacesOfVips(group)
-        .flatMap((link) => monitors.get(link) ?? [])
-        .flatMap(({ variants }) => variants)
-        .filter(({ attribute }) => bans.has(`${group.id} ${attribute}`))
-        .map(({ id, definition }) => startGroupAfterLinkMonitor(group.id, `${id}-clone`, definition.name)),
     );
     return { orders };
   },
 };
+
+/** For each group, maps the interfaces whose failure bans it from a node to the monitors of these interfaces. */
+export function findLinksThatBanGroups({ checks, constraints }: PlacementContext) {
+  const monitors = groupByKey(
+    checks.links.flatMap(({ name: link, variants }) =>
+      variants.map(({ id, attribute }) => ({ link, monitor: id, attribute })),
+    ),
+    ({ attribute }) => attribute,
+  );
+  const bans = constraints.flatMap((rule) =>
+    rule.kind === 'rule' && rule.score === '-INFINITY' ? rule : [],
+  );
+  return new Map(
+    [...groupByKey(bans, ({ resource }) => resource)].map(([group, rules]) => {
+      const found = new Set(rules.flatMap(({ attribute }) => monitors.get(attribute) ?? []));
+      return [group, groupByKey([...found], ({ link }) => link)];
+    }),
+  );
+}
 
 function listInterfacesOfVips({ addresses, vmacs }: MovingGroup): string[] {
   const byNode = [...addresses.map(({ interfaces }) => interfaces), ...vmacs.map(({ bases }) => bases)];

@@ -4,9 +4,8 @@ import { getResourceLookupTables } from '../../plan/contents.ts';
 import type { Fate, PlanBody, Primitive } from '../../plan/plan.ts';
 import { ipAddr2Agent } from './address-agent.ts';
 import { defaultArpCount } from './announcement.ts';
-import { formatFailCountName } from './missing-interface.ts';
 
-/** The group leaves a node after three failed monitors. The second and the third follow the first one at once. */
+/** The first monitor after the deletion marks the node, and the group then leaves it. */
 const intervalS = 2;
 
 /**
@@ -17,15 +16,9 @@ export function monitorVipsOnUntrackedLinksOften(plan: PlanBody): PlanBody {
   const vips = findFirstVipsOnUntrackedLinks(plan);
   if (vips.length === 0) return plan;
   const resources = new Map(vips.map((vip) => [vip.id, shortenInterval(vip)]));
-  const failCounts = new Map(
-    vips.map(({ id }) => [formatFailCountName(id), formatFailCountName(id, intervalS)]),
-  );
   return {
     ...plan,
     resources: plan.resources.map((resource) => resources.get(resource.id) ?? resource),
-    constraints: plan.constraints.map((rule) =>
-      rule.kind === 'rule' ? { ...rule, attribute: failCounts.get(rule.attribute) ?? rule.attribute } : rule,
-    ),
     fates: vips.some(({ attributes }) => 'arp_count_refresh' in attributes)
       ? plan.fates.map(explainFrequentAnnouncements)
       : plan.fates,

@@ -31,7 +31,6 @@ import {
   ipAddr2Agent,
 } from './address-agent.ts';
 import { buildGratuitousArpParameters } from './announcement.ts';
-import { ipAddr2StartOperation } from './missing-interface.ts';
 
 /**
  * Returns sentences for the report about VIP options, such as -nodad, that have the same effect after the migration.
@@ -282,8 +281,7 @@ function createAddressResource(
     ...(findInterfaceNameSharedByAllNodes(vip) === undefined && { attributesOnNodes: nics }),
     origin,
   });
-  const start = agent === ipAddr2Agent ? [ipAddr2StartOperation] : [];
-  return addDefaultParameters({ ...resource, operations: [...resource.operations, ...start] });
+  return addDefaultParameters(resource);
 }
 
 /**

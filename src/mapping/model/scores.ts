@@ -119,8 +119,8 @@ export type NodeScore = ReturnType<typeof computeNodeScores>[number];
 
 /** Converts the VRRP priorities of a resource group to location scores. Usually, priority 100 becomes score 100. */
 export function computeNodeScores(group: MovingGroup) {
-  const { bases, lowest, waiting, unreported } = computeBaseScores(group);
-  const lowestTotal = lowest + waiting + unreported;
+  const { bases, lowest, lowestIfIncomplete, waiting, unreported } = computeBaseScores(group);
+  const lowestTotal = Math.min(lowest + unreported, lowestIfIncomplete) + waiting;
   // Raise all location scores by a multiple of 1000 if a node's total score could fall below 0. Pacemaker never runs
   // the VIPs on a node with a negative total, even if it is the last node. In Keepalived, such a node could still be
   // MASTER.
@@ -181,6 +181,11 @@ export function computeBaseScores(group: MovingGroup) {
   return {
     bases,
     lowest,
+    /** The lowest score of a node on which a VIP or route cannot start, which ranks one point below all preferences. */
+    lowestIfIncomplete:
+      Math.min(...ranges.map(({ base }) => base)) -
+      1 +
+      Math.min(...ranges.map((range) => range.lowest - range.base)),
     /**
      * The score penalty for a node that is waiting for preempt_delay, or 0 if no node has a delay.
      * The penalty is not -INFINITY, so the node can still take over if all other nodes fail.

@@ -412,7 +412,7 @@ function buildRouteOrPolicyRuleResources<Entry extends Route | RoutingRule>(
       const reasons = [
         `${resource.id} adds the ${kind} on the active node, after ${after}.`,
         tracked
-          ? `If the ${kind} is deleted, the cluster adds it again without a failover.`
+          ? `If the ${kind} is deleted, the cluster adds it again without a failover or a restart.`
           : `As before, nothing happens if the ${kind} is deleted.`,
         ...(isEverywhere
           ? []

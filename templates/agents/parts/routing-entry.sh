@@ -92,7 +92,7 @@ can_adopt_existing_route_or_rule() { # WORD ...
   esac
 }
 
-# Fails because a route or rule could not be added. The VIPs stay up, because the resource has `on-fail=ignore`.
+# Fails because a route or rule could not be added. The VIPs stay up, and retry-in-place.sh tries again.
 exit_with_route_or_rule_error() {
   # Record the route or rule as absent, so that later monitor actions do not report it as a failure.
   save_resource_state absent
@@ -106,6 +106,12 @@ remove_route_or_rule() { # WORD ...
     if is_route_or_rule_in_kernel; then fail "could not remove $entry_name: $problem"; fi
   fi
   rm -f "$state_file"
+}
+
+run_agent() (main "$@")
+
+is_complete() {
+  ! is_route_or_rule_skipped || ! is_this_node_in_nodes_parameter
 }
 
 start() { call_with_split_arguments add_route_or_rule "$ip_arguments"; }

@@ -58,7 +58,7 @@ describe('the plain scripts', () => {
       const { stdout } = spawnSync('bash', ['-euc', `${recorders}\n${section}`], { env, encoding: 'utf8' });
       const planned = plan.commands.flatMap(({ step, argv }) => {
         if (step !== 'configure') return [];
-        if (argv[4] !== 'ocf:heartbeat:IPaddr2') return argv;
+        if (!argv[4]?.endsWith('IPaddr2')) return argv;
         const end = argv.indexOf('op');
         return [...argv.slice(0, end), 'check_link_status=false', 'proto=255', ...argv.slice(end), '--force'];
       });

@@ -56,7 +56,7 @@ def parameters(resource, node):
 
 def addresses(resource, node):
     own = parameters(resource, node)
-    if resource.get("type") not in ("IPaddr2", "vip", "address", "addresses"):
+    if resource.get("type") not in ("IPaddr2", "retry-IPaddr2", "vip", "address", "addresses"):
         return []
     found = []
     for entry in own.get("addresses", own.get("ip")).split():

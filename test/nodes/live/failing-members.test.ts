@@ -1,0 +1,210 @@
+import { readFileSync } from 'node:fs';
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { LiveCluster, pause, waitUntil } from '../../../src/cli/nodes/live-cluster.ts';
+import type { AgentProfile } from '../../../src/plan/plan.ts';
+import { parseKp2pcmYaml } from '../../companion/companion-of.ts';
+import { copyOutputToNode, generateOutputFiles, runScriptInDirectory } from '../harness/bundle.ts';
+import { startKeepalived, waitForVipOnNode, waitForVipsOnNodes } from '../harness/keepalived-nodes.ts';
+import { canRunClusterTests } from '../harness/require-cluster.ts';
+import { countHttpRequestsDuring, installWebServer } from '../harness/web-servers.ts';
+import { printLine } from '../prove/watch.ts';
+import { setup, yaml } from './archived/setup-with-failing-members.ts';
+
+const nodes = ['lb1', 'lb2'];
+const [dual, routed, untracked, second] = ['192.0.2.50', '192.0.2.60', '192.0.2.70', '192.0.2.80'];
+const [ipv6Vip, secondIpv6Vip, vipOnEth1] = ['2001:db8:77::50', '2001:db8:78::80', '198.51.100.70'];
+/** The service of the group ROUTED listens on port 81. Another web server listens on port 80 of every node. */
+const ports = new Map([dual, routed, untracked, second].map((vip) => [vip, vip === routed ? 81 : 80]));
+const nothingLost = Object.fromEntries([...ports.keys()].map((vip) => [vip, 0]));
+/** Three times the failure-timeout, after which Pacemaker itself would retry a failed resource. */
+const threeMinutesMs = 180_000;
+
+const webUnit = `[Service]
+ExecStartPre=/bin/sh -c 'echo start >>/root/web.log'
+ExecStart=/usr/sbin/nginx -c /etc/nginx/port-81.conf -g 'daemon off;'
+`;
+const setIpv6 = (link: string, isOn: boolean) =>
+  `echo ${isOn ? 0 : 1} >/proc/sys/net/ipv6/conf/${link}/disable_ipv6`;
+const changeGatewayNetwork = (verb: 'add' | 'del') =>
+  `ip address ${verb} "100.64.0.1$(uname -n | tr -dc 0-9)/24" dev eth0`;
+const addLink = (name: string) =>
+  `ip link add ${name} up type veth peer name far-${name}; ip link set far-${name} up`;
+/** These commands break and repair the members of DUAL and ROUTED, which the tests do on all nodes. */
+const breakEth0 = `${setIpv6('eth0', false)}; ${changeGatewayNetwork('del')}`;
+const repairEth0 = `${setIpv6('eth0', true)}; ${changeGatewayNetwork('add')}`;
+
+let cluster: LiveCluster;
+
+async function bootWithKeepalived(name: string): Promise<void> {
+  cluster = await LiveCluster.boot(`${name}-${process.pid}`, nodes);
+  const { start } = await installWebServer(cluster, 80);
+  await installWebServer(cluster, 81);
+  for (const node of nodes) {
+    await cluster.writeFile(node, '/etc/systemd/system/web.service', webUnit);
+    await cluster.writeFile(node, '/root/notify', '#!/bin/sh\necho "$2 $3" >>/root/notified\n', '755');
+  }
+  await cluster.runOnAll(
+    `touch /root/web.log; systemctl daemon-reload; ${start} 2>/dev/null; ${addLink('eth1')}; ${addLink('eth2')}
+    ${changeGatewayNetwork('add')}`,
+  );
+  await cluster.run('lb1', 'systemctl start web');
+  await startKeepalived(cluster, setup);
+  await waitForAllVipsOn('lb1');
+}
+
+const waitForAllVipsOn = (node: string) =>
+  waitForVipsOnNodes(
+    cluster,
+    new Map([...ports.keys(), ipv6Vip, secondIpv6Vip, vipOnEth1].map((vip) => [vip, node])),
+  );
+
+async function runScript(folder: string, script: 'migrate.sh' | 'rollback.sh'): Promise<void> {
+  const { status, stdout } = await runScriptInDirectory(cluster, 'lb1', folder, script);
+  expect(status, stdout).toBe(0);
+}
+
+async function migrate(agents: AgentProfile): Promise<void> {
+  const files = generateOutputFiles(setup, nodes, { agents, companion: parseKp2pcmYaml(yaml) });
+  await copyOutputToNode(cluster, 'lb1', files, '/root/new');
+  await runScript('/root/new', 'migrate.sh');
+}
+
+const runChecks = () => cluster.tryRun('lb1', 'bash /root/new/check.sh 2>&1');
+
+/** Returns the number of failed HTTP requests for each IPv4 VIP on eth0. */
+async function countFailedRequests(label: string, run: () => Promise<unknown>) {
+  const failed: Record<string, number> = {};
+  const countAround =
+    (inner: () => Promise<unknown>, [vip, port]: readonly [string, number]) =>
+    async () => {
+      const [counts] = await countHttpRequestsDuring(cluster, vip, [port], inner);
+      printLine(`${label}: ${vip}: ${counts?.failed} of ${counts?.sent} requests failed`);
+      failed[vip] = counts?.failed ?? Number.NaN;
+    };
+  await [...ports].reduce(countAround, run)();
+  return failed;
+}
+
+/** Returns what a restart or a move would change: the notify calls, and the starts of the service. */
+const readLogs = () =>
+  Promise.all(nodes.map((node) => cluster.run(node, 'cat /root/notified /root/web.log')));
+
+async function waitUntilGroupsHaveMovedTo(node: string, ...vips: readonly string[]): Promise<void> {
+  await waitForVipsOnNodes(cluster, new Map(vips.map((vip) => [vip, node])));
+  await cluster.run('lb1', 'crm_resource --wait');
+  await waitUntil('the notify scripts have run', 30, async () => {
+    const lines = (await cluster.run(node, 'cat /root/notified')).trim().split('\n');
+    const lastStates = new Map(lines.map((line) => line.split(' ') as [string, string]));
+    return [...lastStates.values()].every((state) => state === 'MASTER');
+  });
+}
+
+async function expectNoInterruption(label: string, run: () => Promise<unknown>): Promise<void> {
+  const logs = await readLogs();
+  expect.soft(await countFailedRequests(label, run)).toEqual(nothingLost);
+  expect(await readLogs()).toEqual(logs);
+}
+
+const waitForRouteOn = (node: string) =>
+  waitUntil(
+    `${node} has the route`,
+    30,
+    async () => (await cluster.run(node, 'ip route show 203.0.113.0/24')) !== '',
+  );
+
+describe.skipIf(!canRunClusterTests()).each(['standard', 'fast'] as const)(
+  'members that cannot start in the %s profile',
+  (profile) => {
+    beforeAll(() => bootWithKeepalived(profile));
+    afterAll(() => cluster?.destroy());
+
+    it.runIf(profile === 'standard')('are left out by Keepalived, which keeps the other VIPs', async () => {
+      await cluster.run('lb2', 'systemctl start web');
+      await countFailedRequests('Keepalived', async () => {
+        await cluster.runOnAll(breakEth0);
+        await cluster.run('lb1', setIpv6('eth2', false));
+        await pause(15_000);
+      });
+      for (const vip of ports.keys()) expect(await cluster.findNodesWithAddress(vip)).toEqual(['lb1']);
+      await cluster.run('lb2', 'systemctl stop web');
+      await cluster.runOnAll(`${repairEth0}; ${setIpv6('eth2', true)}; systemctl restart keepalived`);
+      await waitForAllVipsOn('lb1');
+    });
+
+    it.runIf(profile === 'standard')(
+      'get their wrappers in a 0.4.0 cluster without an interruption',
+      async () => {
+        const archive = readFileSync(new URL('archived/0.4.0.tar.gz', import.meta.url), 'base64');
+        const unpack =
+          'mkdir -p /root/old; base64 -d | tar -C /root/old -xz; echo password >/root/old/password';
+        await cluster.run('lb1', unpack, archive);
+        await runScript('/root/old', 'migrate.sh');
+        await cluster.run('lb1', 'timeout 900 ip -o monitor address route >/root/changes 2>&1 &');
+        await expectNoInterruption('update', () => migrate(profile));
+        expect(await cluster.run('lb1', 'cat /root/changes')).not.toMatch(/^Deleted/m);
+        const cib = await cluster.run('lb1', 'cibadmin --query --scope configuration');
+        expect(cib.match(/type="retry-\w+"/g)).toHaveLength(4);
+        expect(cib).not.toContain('fail-count');
+      },
+    );
+
+    it.runIf(profile === 'fast')('are migrated', () => migrate(profile));
+
+    it('restart nothing if a route or an IPv6 VIP is only deleted', () =>
+      expectNoInterruption('a deleted route and VIP', async () => {
+        await cluster.run('lb1', `ip route del 203.0.113.0/24; ip address del ${ipv6Vip}/64 dev eth0`);
+        await waitForRouteOn('lb1');
+        await waitForVipOnNode(cluster, ipv6Vip, 'lb1');
+      }));
+
+    it('move their groups once, also after an interval and a score were changed with pcs', async () => {
+      const edited = profile === 'standard' ? 'vip-2001-db8-78-80' : 'ip-SECOND';
+      await cluster.run(
+        'lb1',
+        `pcs resource update ${edited} op monitor interval=5s timeout=20s
+        pcs constraint location ROUTED prefers lb1=5250; crm_resource --wait`,
+      );
+      await countFailedRequests('the first move', async () => {
+        const beganAtMs = Date.now();
+        await cluster.run('lb1', 'ip link del eth1');
+        await waitForVipOnNode(cluster, vipOnEth1, 'lb2');
+        printLine(`an untracked interface is deleted: lb2 has the VIP after ${Date.now() - beganAtMs} ms`);
+        await cluster.runOnAll(breakEth0);
+        await cluster.run('lb1', setIpv6('eth2', false));
+        await waitUntilGroupsHaveMovedTo('lb2', ...ports.keys(), secondIpv6Vip, vipOnEth1);
+      });
+      await expectNoInterruption('three minutes after the move', () => pause(threeMinutesMs));
+      const { stdout } = await runChecks();
+      expect(stdout).toMatch(/^NOT OK .* cannot start on lb1: IPv6 is disabled on eth2/m);
+      expect(stdout).toMatch(/^NOT OK .* cannot start on lb2: the gateway 100.64.0.1 /m);
+    });
+
+    it('start in place when the active node is repaired', () =>
+      expectNoInterruption('the repair', async () => {
+        await cluster.run('lb2', repairEth0);
+        await waitForAllVipsOn('lb2');
+        await waitForRouteOn('lb2');
+      }));
+
+    it('let their groups fail back when the preferred node is repaired, unless they have nopreempt', async () => {
+      await cluster.run('lb1', `${repairEth0}; ${setIpv6('eth2', true)}; ${addLink('eth1')}`);
+      await waitUntilGroupsHaveMovedTo('lb1', dual, ipv6Vip, routed, second, secondIpv6Vip);
+      expect(await cluster.findNodesWithAddress(untracked)).toEqual(['lb2']);
+      const { status, stdout } = await runChecks();
+      expect(status, stdout).toBe(0);
+    });
+
+    it.runIf(profile === 'standard')('include an IPv4 VIP, whatever its monitor interval', async () => {
+      const refuse = `#!/bin/sh\ncase "$*" in *' add ${routed}'*) exit 2 ;; esac\nexec /usr/bin/ip "$@"\n`;
+      await cluster.run('lb1', `pcs resource update vip-${routed} op monitor interval=5s timeout=20s`);
+      await cluster.writeFile('lb1', '/usr/local/sbin/ip', refuse, '755');
+      await cluster.run('lb1', `ip address del ${routed}/24 dev eth0`);
+      await waitForVipOnNode(cluster, routed, 'lb2');
+      // The ban expires with the failure-timeout of the group.
+      await cluster.run('lb1', 'rm /usr/local/sbin/ip');
+      await waitUntil('the VIP has returned', 120, async () =>
+        (await cluster.findNodesWithAddress(routed)).includes('lb1'),
+      );
+    });
+  },
+);
