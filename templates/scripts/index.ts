@@ -46,10 +46,12 @@ import nfsRollback from './nfs-rollback.sh?raw';
 import nodeParameters from './node-parameters.sh?raw';
 import nodeState from './node-state.sh?raw';
 import nodes from './nodes.sh?raw';
+import notifyDrift from './notify-drift.sh?raw';
 import pacemaker from './pacemaker.sh?raw';
 import packages from './packages.sh?raw';
 import placeholders from './placeholders.sh?raw';
 import plan from './plan.sh?raw';
+import planDrift from './plan-drift.sh?raw';
 import preemptDelay from './preempt-delay.sh?raw';
 import preflight from './preflight.sh?raw';
 import quietStart from './quiet-start.sh?raw';
@@ -149,6 +151,8 @@ export const scriptParts = {
   pacemaker,
   placeholders,
   plan,
+  'plan-drift': planDrift,
+  'notify-drift': notifyDrift,
   'preempt-delay': preemptDelay,
   preflight,
   'quiet-start': quietStart,
