@@ -95,6 +95,7 @@ const allowedImports: Readonly<Record<string, readonly string[]>> = {
   ],
   // `rehearsal` derives the nodes, stubs and events of `kp2pcm rehearse`, and judges what was observed. `cli` runs them.
   rehearsal: [
+    'verify',
     'diff',
     'emit',
     'plan',

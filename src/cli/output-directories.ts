@@ -88,10 +88,12 @@ export function formatRelativePath(from: string, path: string): string {
  * Reconstructs the kp2pcm command that wrote an output directory.
  * The input files and options are read from kp2pcm.sha256. The command's working directory is not recorded there, so
  * this function searches for a directory that has all the input files.
+ * @param isAsGood If several directories have the files, the first one whose plan passes this test is taken.
  */
 export async function findCommandThatWroteOutputDirectory(
   directory: string,
   session: Session,
+  isAsGood?: (plan: Plan) => boolean,
 ): Promise<Session | CommandResult> {
   const displayPath = formatRelativePath(session.io.cwd, directory);
   const help = `write it again with its files: kp2pcm -o ${quoteText(displayPath)} lb1.conf lb2.conf`;
@@ -122,6 +124,10 @@ export async function findCommandThatWroteOutputDirectory(
       detail: 'kp2pcm searched the working directory and the directories above the output directory.',
       help,
     });
+  for (const candidate of isAsGood && candidates.length > 1 ? candidates : []) {
+    const translated = await translateFiles(loadPreviousPlanIntoSession(candidate, directory));
+    if (!('exitCode' in translated) && isAsGood?.(translated.plan)) return candidate;
+  }
   const [chosen, ...others] =
     candidates.length > 1 ? await guessWhichCommandsWroteOutputDirectory(candidates, directory) : candidates;
   if (chosen && others.length === 0) return chosen;

@@ -3,8 +3,8 @@ import { type Release, releaseNamed, series } from '../../grammar/source/release
 import { quorumPolicies } from '../companion/choices.ts';
 import { isClusterName } from '../plan/cluster-name.ts';
 import { addressForms, doVipsShareOneResource } from '../plan/contents.ts';
+import { type EventCause, eventCauses } from '../plan/failover-events.ts';
 import { agentProfiles } from '../plan/plan.ts';
-import { type EventKind, eventKinds } from '../rehearsal/events.ts';
 import {
   lvsKeepers,
   pcsDialects,
@@ -48,7 +48,7 @@ export interface Options
   readonly recursive?: boolean;
   readonly scenarios?: number;
   readonly seed?: number;
-  readonly events?: readonly EventKind[];
+  readonly events?: readonly EventCause[];
   readonly quick?: boolean;
   readonly debian?: '12' | '13';
   readonly results?: string;
@@ -181,7 +181,7 @@ const scenarios: OptionDefinitions = {
 const rehearsal: OptionDefinitions = {
   '--quick': 'rehearse only the migration, one planned move with its failback, and the rollback',
   '--events <a,b,...>': [
-    `the failures to cause: any of ${eventKinds.join(', ')}, or none (default: all)`,
+    `the failures to cause: any of ${eventCauses.join(', ')}, or none (default: all)`,
     parseEventKinds,
   ],
   '--debian <release>': [
@@ -343,11 +343,11 @@ function parseNodeNames(list: string, previous: unknown = []): unknown {
 }
 
 /** Parses the value of --events, such as `leave,death`. */
-function parseEventKinds(list: string): EventKind[] {
+function parseEventKinds(list: string): EventCause[] {
   const words = list === 'none' ? [] : list.split(',').map((word) => word.trim());
-  if (words.some((word) => !eventKinds.some((kind) => kind === word)))
-    rejectOptionValue(`Allowed choices are ${eventKinds.join(', ')}, separated by commas, or none.`);
-  return eventKinds.filter((kind) => words.includes(kind));
+  if (words.some((word) => !eventCauses.some((kind) => kind === word)))
+    rejectOptionValue(`Allowed choices are ${eventCauses.join(', ')}, separated by commas, or none.`);
+  return eventCauses.filter((kind) => words.includes(kind));
 }
 
 /** Parses the value of --keepalived into an exact Keepalived release, such as 2.1.5 for `2.1`. */

@@ -1,82 +1,95 @@
-import { getResourceLookupTables, profileOf } from './contents.ts';
+import { getResourceLookupTables, listPrimitivesInGroupOrClone, profileOf } from './contents.ts';
+import { estimateTimeToDetectFailureOrRecovery, parseDurationMs } from './detection-time.ts';
+import {
+  type FailoverEventName,
+  failoverEventNames,
+  failoverEvents,
+  type GroupFigures,
+  type GroupTraits,
+  type TimePair,
+} from './failover-events.ts';
 import {
   getKnetLinkTimeoutMs,
+  getUnitPollDelayMs,
+  keepalivedStartMs,
   linkPollIntervalMs,
-  schedulerPauseMs,
+  macChangeMs,
+  memberTimes,
+  plannedTakeoverMs,
   vipTakeoverMs,
 } from './failover-time.ts';
-import type { AgentProfile, AttributeRule, DowntimeBySetup, Plan, PlanInstance } from './plan.ts';
+import type { AgentProfile, AttributeRule, DowntimeBySetup, Plan, PlanInstance, Primitive } from './plan.ts';
 import { listProtectionsFromSplitBrain } from './protection.ts';
 
-/**
- * The events that move VIPs. Each failure hits the active node.
- * - `stop`: Keepalived is stopped, or the node goes into standby or shuts down.
- * - `failback`: the preferred node has recovered, and takes its VIPs back.
- * - `failedCheck`: a check without a weight fails, which means FAULT in Keepalived.
- * - `failedWeightedCheck`: a check with a weight fails, and another node gets the higher priority.
- * - `lostLink`: the interface of the VIPs loses its link.
- * - `death`: the node loses power or crashes.
- * - `splitBrainEnds`: nodes that both hold the VIPs regain contact.
- */
-export const downtimeEvents = [
-  'stop',
-  'failback',
-  'failedCheck',
-  'failedWeightedCheck',
-  'lostLink',
-  'death',
-  'splitBrainEnds',
-] as const;
-export type DowntimeEvent = (typeof downtimeEvents)[number];
-
-/** The longest time in which a VIP does not answer because of one event, before and after the migration. */
+/** The longest times that one event costs, before and after the migration. */
 export interface EventDowntime {
   /** False if the event moves no VIP in this cluster, such as a failback with nopreempt. */
   readonly movesVips: boolean;
+  /** The time in which a VIP does not answer. */
   readonly keepalivedMs: number;
   readonly pacemakerMs: number;
+  /** The time in which requests to the service fail. It includes the downtime of the VIP. */
+  readonly keepalivedRequestsMs: number;
+  readonly pacemakerRequestsMs: number;
 }
 
 /**
- * Estimates the downtime of the VIPs in each event. The figures include the wait for a watchdog and the delay of a
- * fencing device. They do not include the time that the device itself needs, nor that of services which start before
- * the VIPs. Returns undefined for a plan that was written before kp2pcm 0.3.0.
+ * Estimates the downtime of the VIPs and of their services in each event. The figures include the wait for a watchdog
+ * and the delay of a fencing device. They do not include the time that the device itself needs, nor the time that a
+ * service itself needs to start. Returns undefined for a plan that was written before kp2pcm 0.3.0.
+ * @param instances The groups to consider. By default, each figure is for the slowest of all groups.
  */
 export function estimateDowntimeByEvent(
   plan: Plan,
   profile: AgentProfile = profileOf(plan),
-): Readonly<Record<DowntimeEvent, EventDowntime>> | undefined {
+  instances: readonly PlanInstance[] = plan.instances,
+): Readonly<Record<FailoverEventName, EventDowntime>> | undefined {
   const { downtime } = plan.cluster;
   if (!downtime) return undefined;
   const figuresByGroup = new Map(downtime.groups?.map((figures) => [figures.group, figures]));
   const fencingDelayMs = findLongestFencingDelayMs(plan);
-  const groups = plan.instances.map((instance) => ({
-    events: listEventsThatMoveGroup(plan, instance),
-    times: estimateTimesOfGroup(
-      plan,
-      figuresByGroup.get(instance.group) ?? downtime,
-      profile,
-      fencingDelayMs,
-    ),
-  }));
-  const estimate = (event: DowntimeEvent): EventDowntime => {
-    const moved = groups.filter(({ events }) => events[event]);
-    const times = (moved.length > 0 ? moved : groups).map((group) => group.times[event]);
+  const clonedServices = mapGroupsToColocatedServices(plan);
+  const groups = instances.map((instance) => {
+    const parts = listPartsOfGroup(plan, instance, clonedServices.get(instance.group) ?? []);
+    const stored = figuresByGroup.get(instance.group) ?? downtime;
+    return {
+      traits: describeTraitsOfGroup(plan, instance, parts),
+      figures: {
+        ...estimateVipTimes(plan, stored, profile, fencingDelayMs),
+        ...estimateServiceTimes(plan, parts, profile),
+      },
+    };
+  });
+  const estimate = (name: FailoverEventName): EventDowntime => {
+    const { movesGroup, estimateDowntime, estimateDelay, isOrderly, isRepair } = failoverEvents[name];
+    const moved = groups.filter(({ traits }) => movesGroup(traits));
+    const times = (moved.length > 0 ? moved : groups).map(({ figures }) => {
+      const [down, delay] = [estimateDowntime(figures), estimateDelay?.(figures) ?? [0, 0]];
+      // Nothing stops on a node that is lost.
+      const servicesMs = figures.services.startMs + (isOrderly || isRepair ? figures.services.stopMs : 0);
+      return { down, requests: [down[0] + delay[0], down[1] + delay[1] + servicesMs] as const };
+    });
+    const findLongest = (kind: 'down' | 'requests', system: 0 | 1): number =>
+      times.reduce((longest, time) => Math.max(longest, time[kind][system]), 0);
     return {
       movesVips: moved.length > 0,
-      keepalivedMs: Math.max(0, ...times.map(([keepalivedMs]) => keepalivedMs)),
-      pacemakerMs: Math.max(0, ...times.map(([, pacemakerMs]) => pacemakerMs)),
+      keepalivedMs: findLongest('down', 0),
+      pacemakerMs: findLongest('down', 1),
+      keepalivedRequestsMs: findLongest('requests', 0),
+      pacemakerRequestsMs: findLongest('requests', 1),
     };
   };
-  return {
-    stop: estimate('stop'),
-    failback: estimate('failback'),
-    failedCheck: estimate('failedCheck'),
-    failedWeightedCheck: estimate('failedWeightedCheck'),
-    lostLink: estimate('lostLink'),
-    death: estimate('death'),
-    splitBrainEnds: estimate('splitBrainEnds'),
-  };
+  const entries = failoverEventNames.map((name) => [name, estimate(name)]);
+  return Object.fromEntries(entries) as Record<FailoverEventName, EventDowntime>;
+}
+
+/** Returns how long a VIP may be down during migrate.sh and rollback.sh. For most VIPs, both times are 0. */
+export function estimateDowntimeOfScripts(
+  { failoverMs }: PlanInstance,
+  { leaves, byInterface }: PlanInstance['addresses'][number],
+): { readonly migrate: number; readonly rollback: number } {
+  const migrate = leaves === undefined ? 0 : macChangeMs;
+  return { migrate, rollback: byInterface ? failoverMs + keepalivedStartMs : migrate };
 }
 
 /** True if Corosync has a further link, so that a node stays in the cluster when one of its interfaces fails. */
@@ -84,12 +97,65 @@ export function hasRedundantCorosyncLinks({ nodes }: Pick<Plan, 'nodes'>): boole
   return nodes.every(({ addresses }) => addresses.length > 1);
 }
 
-function estimateTimesOfGroup(
+/** True if some node can lose the link of one VIP, and still be reached at another VIP. */
+export function hasVipsOnSeveralInterfaces(plan: Plan): boolean {
+  const { addresses } = getResourceLookupTables(plan);
+  return plan.nodes.some(
+    ({ name }) => new Set(addresses.flatMap(({ interfaces }) => interfaces[name] ?? [])).size > 1,
+  );
+}
+
+/** Maps each resource group to the services outside of it without which it cannot run, such as a clone of haproxy. */
+export function mapGroupsToColocatedServices(plan: Plan): ReadonlyMap<string, readonly Primitive[]> {
+  const services = new Set(getResourceLookupTables(plan).services);
+  const found = new Map<string, Primitive[]>();
+  for (const { resource, with: other, score } of plan.colocations) {
+    if (score !== 'INFINITY' && (typeof score !== 'number' || score <= 0)) continue;
+    const needed = listPrimitivesInGroupOrClone(plan, other).filter((member) => services.has(member));
+    found.set(resource, [...(found.get(resource) ?? []), ...needed]);
+  }
+  return found;
+}
+
+type CheckRule = Exclude<AttributeRule, { kind: 'unreported' }>;
+
+interface GroupParts {
+  /** The rules about the interfaces of the VIPs, and about all other checks. */
+  readonly linkRules: readonly CheckRule[];
+  readonly checkRules: readonly CheckRule[];
+  /** The services that move with the VIPs, and those that run on every node. */
+  readonly ownServices: readonly Primitive[];
+  readonly colocatedServices: readonly Primitive[];
+}
+
+function listPartsOfGroup(
+  plan: Plan,
+  { group, addresses }: PlanInstance,
+  colocatedServices: readonly Primitive[],
+): GroupParts {
+  const { locations, setting, services } = getResourceLookupTables(plan);
+  const interfaces = new Set(addresses.flatMap((address) => Object.values(address.interfaces)));
+  const isAboutLinkOfVips = ({ attribute }: CheckRule): boolean =>
+    (setting.get(attribute) ?? []).some(({ attributes }) => interfaces.has(attributes['interface'] ?? ''));
+  const rules = (locations.get(group) ?? []).flatMap((rule) =>
+    (rule.kind === 'rule' || rule.kind === 'score-attribute') && /^(?:track|ping)-/.test(rule.origin.rule)
+      ? rule
+      : [],
+  );
+  return {
+    linkRules: rules.filter(isAboutLinkOfVips),
+    checkRules: rules.filter((rule) => !isAboutLinkOfVips(rule)),
+    ownServices: listPrimitivesInGroupOrClone(plan, group).filter((member) => services.includes(member)),
+    colocatedServices,
+  };
+}
+
+function estimateVipTimes(
   plan: Plan,
   figures: DowntimeBySetup,
   profile: AgentProfile,
   fencingDelayMs: number,
-): Record<DowntimeEvent, readonly [keepalivedMs: number, pacemakerMs: number]> {
+): Omit<GroupFigures, 'services' | 'detection'> {
   const { keepalived, [profile]: pacemaker } = figures;
   const moveMs = pacemaker.plannedMoveMs;
   const deathMs = pacemaker.nodeFailureMs + fencingDelayMs;
@@ -98,54 +164,80 @@ function estimateTimesOfGroup(
     getKnetLinkTimeoutMs(plan.cluster.tokenMs, 2) + vipTakeoverMs,
     profile === 'standard' ? linkPollIntervalMs : 0,
   );
+  const lostLinkMs = hasRedundantCorosyncLinks(plan) ? linkDetectionMs + moveMs : deathMs;
+  return { keepalived, moveMs, deathMs, lostLinkMs };
+}
+
+function estimateServiceTimes(
+  plan: Plan,
+  { checkRules, ownServices, colocatedServices }: GroupParts,
+  profile: AgentProfile,
+): Pick<GroupFigures, 'services' | 'detection'> {
+  const { setting } = getResourceLookupTables(plan);
+  const findLongest = (pairs: readonly TimePair[]): TimePair => [
+    Math.max(0, ...pairs.map(([keepalivedMs]) => keepalivedMs)),
+    Math.max(0, ...pairs.map(([, pacemakerMs]) => pacemakerMs)),
+  ];
+  const estimateChecks = (hasWeight: boolean): TimePair =>
+    findLongest(
+      checkRules
+        .filter((rule) => getWeightOfRule(rule).length > 0 === hasWeight)
+        .flatMap(({ attribute }) => setting.get(attribute) ?? [])
+        .map((check) => estimateDetectionOfCheck(check, profile)),
+    );
+  const sumOwnServices = (action: 'start' | 'stop'): number =>
+    ownServices.reduce((sum, service) => sum + estimateActionMs(service, action), 0);
+  // Pacemaker stops a failed service, tries to start it, and stops it again before it moves the VIPs.
+  const recoveries = [...ownServices, ...colocatedServices].map((service): TimePair => {
+    const restartMs = 2 * estimateActionMs(service, 'stop') + estimateActionMs(service, 'start');
+    return [0, estimateTimeToDetectFailureOrRecovery(service)(true) + restartMs + plannedTakeoverMs];
+  });
   return {
-    // A MASTER that stops or enters FAULT removes its VIPs, and the BACKUP adds them after its skew time.
-    stop: [keepalived.plannedMoveMs, moveMs],
-    failedCheck: [keepalived.plannedMoveMs, moveMs],
-    // A MASTER that is preempted keeps its VIPs until the new MASTER has added them.
-    failback: [0, moveMs],
-    failedWeightedCheck: [0, moveMs],
-    // A MASTER without a link cannot send its last advert, so the BACKUP waits as long as for a dead node.
-    lostLink: [
-      keepalived.nodeFailureMs,
-      hasRedundantCorosyncLinks(plan) ? linkDetectionMs + moveMs : deathMs,
-    ],
-    death: [keepalived.nodeFailureMs, deathMs],
-    // One MASTER steps down. Pacemaker stops the VIPs on both nodes, and then starts them on one, in either profile.
-    splitBrainEnds: [0, Math.max(moveMs, vipTakeoverMs) + schedulerPauseMs],
+    services: { stopMs: sumOwnServices('stop'), startMs: sumOwnServices('start') },
+    detection: {
+      check: estimateChecks(false),
+      weightedCheck: estimateChecks(true),
+      service: findLongest(recoveries),
+    },
   };
 }
 
-function listEventsThatMoveGroup(plan: Plan, instance: PlanInstance): Record<DowntimeEvent, boolean> {
-  const { locations, setting } = getResourceLookupTables(plan);
-  const { group, nodes, addresses, preempts } = instance;
-  const interfaces = new Set(addresses.flatMap((address) => Object.values(address.interfaces)));
-  const isAboutLinkOfVips = ({ attribute }: { readonly attribute: string }): boolean =>
-    (setting.get(attribute) ?? []).some(({ attributes }) => interfaces.has(attributes['interface'] ?? ''));
-  const rules = (locations.get(group) ?? []).flatMap((rule) =>
-    (rule.kind === 'rule' || rule.kind === 'score-attribute') && /^(?:track|ping)-/.test(rule.origin.rule)
-      ? rule
-      : [],
-  );
-  const checks = rules.filter((rule) => !isAboutLinkOfVips(rule));
-  const weights = checks.flatMap(getWeightOfRule);
+/** Keepalived polls only scripts. The kernel tells it about links, files and processes at once. */
+function estimateDetectionOfCheck(check: Primitive, profile: AgentProfile): TimePair {
+  if ('interface' in check.attributes)
+    return [0, (profile === 'standard' ? linkPollIntervalMs : 0) + plannedTakeoverMs];
+  const pollMs = estimateTimeToDetectFailureOrRecovery(check)(true);
+  const isScript = 'command' in check.attributes || check.agent === 'ocf:pacemaker:ping';
+  return [isScript ? pollMs : 0, pollMs + plannedTakeoverMs];
+}
+
+/** Returns the time until Pacemaker knows that a service has started or stopped, if the service itself needs none. */
+function estimateActionMs({ agent, operations }: Primitive, action: 'start' | 'stop'): number {
+  if (!agent.startsWith('systemd:')) return memberTimes.kp2pcmAgent[`${action}Ms`];
+  const timeout = operations.find(({ name }) => name === action)?.options['timeout'] ?? '20s';
+  return getUnitPollDelayMs(parseDurationMs(timeout)) + memberTimes.unit[`${action}Ms`];
+}
+
+function describeTraitsOfGroup(plan: Plan, instance: PlanInstance, parts: GroupParts): GroupTraits {
+  const { group, nodes, preempts } = instance;
+  const weights = parts.checkRules.flatMap(getWeightOfRule);
   const [best = 0, second = 0] = nodes.map(({ score }) => score).sort((a, b) => b - a);
   const isFollower = plan.followed?.some((followed) => followed.group === group) ?? false;
   const canMove = nodes.length > 1;
   const canPreempt = canMove && preempts && !isFollower;
   return {
-    stop: canMove,
-    failback: canPreempt && best > second,
-    failedCheck: canMove && weights.length < checks.length,
-    failedWeightedCheck: canPreempt && weights.reduce((sum, weight) => sum + weight, 0) > best - second,
-    lostLink: canMove && (!hasRedundantCorosyncLinks(plan) || checks.length < rules.length),
-    death: canMove,
-    splitBrainEnds: canMove && listProtectionsFromSplitBrain(plan).length === 0,
+    canMove,
+    failsBack: canPreempt && best > second,
+    hasCheck: weights.length < parts.checkRules.length,
+    hasEffectiveWeights: canPreempt && weights.reduce((sum, weight) => sum + weight, 0) > best - second,
+    needsService: parts.ownServices.length + parts.colocatedServices.length > 0,
+    noticesLostLink: !hasRedundantCorosyncLinks(plan) || parts.linkRules.length > 0,
+    isProtectedFromSplitBrain: listProtectionsFromSplitBrain(plan).length > 0,
   };
 }
 
 /** Returns by how much a rule can change a score, or nothing if the rule bans the node. A file can hold any weight. */
-function getWeightOfRule(rule: Exclude<AttributeRule, { kind: 'unreported' }>): number[] {
+function getWeightOfRule(rule: CheckRule): number[] {
   if (rule.kind === 'score-attribute') return [Infinity];
   return rule.score === '-INFINITY' ? [] : [Math.abs(rule.score)];
 }

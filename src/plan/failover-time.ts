@@ -56,9 +56,31 @@ export const memberTimes = {
   /** Each further IPaddr2 resource competes for the processor with the announcements of the earlier ones. */
   furtherIpAddr2: { startMs: 150, stopMs: 130 },
   kp2pcmAgent: { startMs: 100, stopMs: 100 },
+  /** A systemd unit, without the delay of `getUnitPollDelayMs`. Pacemaker reloads systemd for each action. */
+  unit: { startMs: 200, stopMs: 200 },
   /** An IPv6 VIP with the option `-nodad`. */
   withDuplicateDetection: { startMs: 2000, stopMs: 100 },
 } as const;
+
+/**
+ * Pacemaker asks systemd for the result of a start or stop after a tenth of the timeout, and at most after two seconds
+ * (action_complete in Pacemaker's execd_commands.c).
+ */
+export function getUnitPollDelayMs(timeoutMs: number): number {
+  return Math.min(2000, timeoutMs / 10);
+}
+
+/** The longest time from the start of the VIPs until notify_master runs on their node. */
+export const notifyDelayMs = 500;
+
+/** In a move without downtime, the longest time in which both nodes have the VIPs. It includes a `schedulerPauseMs`. */
+export const migrationOverlapMs = 2000;
+
+/** The longest downtime of a VIP that migrate.sh or rollback.sh moves between a macvlan or ipvlan and its base. */
+export const macChangeMs = 1000;
+
+/** The time that rollback.sh needs to release a VIP and to start Keepalived, before Keepalived's own timers run. */
+export const keepalivedStartMs = 2000;
 
 /**
  * The monitor interval of ethmonitor. Each run costs about 0.1 s of CPU time. At this interval, a VIP still moves

@@ -18,6 +18,7 @@ import {
 } from '../keepalived/election.ts';
 import { listServiceNamesOfResourceAgent } from '../keepalived/services/service-idioms.ts';
 import { getResourceLookupTables, listPrimitivesInGroupOrClone, servicesOf } from './contents.ts';
+import { estimateTimeToDetectFailureOrRecovery, parseDurationMs } from './detection-time.ts';
 import { attributePrefixes, toNodeAttributeName } from './element-ids.ts';
 import type {
   Attributes,
@@ -125,25 +126,6 @@ function computeAttributesOfHealthyNodes(plan: Plan): ReadonlyMap<string, Attrib
   return byNode;
 }
 
-function estimateTimeToDetectFailureOrRecovery({
-  agent,
-  attributes,
-  operations,
-}: Primitive): WatchedAttribute['noticedWithinMs'] {
-  // ocf:kp2pcm:track needs no polling for an interface, because kp2pcm-watcher.service reports link changes at once.
-  const isWatched = agent === 'ocf:kp2pcm:track' && attributes['interface'] !== undefined;
-  const monitor = operations.find(({ name }) => name === 'monitor')?.options['interval'];
-  const everyMs = parseDurationMs((isWatched ? '0' : (attributes['interval'] ?? monitor)) ?? '0');
-  const {
-    fall = '1',
-    rise = '1',
-    repeat_count: repeatCount = '1',
-    repeat_interval: pause = '0',
-  } = attributes;
-  const repeatMs = (Number(repeatCount) - 1) * Number(pause) * 1000;
-  return (isFailure) => everyMs * Number(isFailure ? fall : rise) + repeatMs;
-}
-
 /** A failure timestamp in the year 2100, so that no failure-timeout expires during a simulation. */
 const neverExpires = '4102444800';
 
@@ -174,16 +156,6 @@ function listFailCountAttributes(
     { ...commonFields, attribute: `fail-count-${operation}`, writes },
     { ...commonFields, attribute: `last-failure-${operation}`, writes: () => neverExpires },
   ];
-}
-
-/** Converts a Pacemaker duration to milliseconds. A number without a unit means seconds. */
-function parseDurationMs(time: string): number {
-  const [, number = '', unit = 's'] = /^(\d+)([a-z]+)?$/.exec(time) ?? [];
-  const scale: Readonly<Record<string, number>> = {
-    ...{ us: 0.001, ms: 1, s: 1000, sec: 1000 },
-    ...{ m: 60_000, min: 60_000, h: 3_600_000, hr: 3_600_000 },
-  };
-  return Math.floor(Number(number) * (scale[unit] ?? 1000));
 }
 
 function findKeepalivedCheckForResource(

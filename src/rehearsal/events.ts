@@ -1,19 +1,19 @@
+import { groupByKey } from '../group-by-key.ts';
+import { type EventCause, eventCauses } from '../plan/failover-events.ts';
 import type { Layout } from './layout.ts';
 import type { Check } from './stand-ins.ts';
 
-/** The kinds of failure that a rehearsal can cause, in the order in which it causes them. */
-export const eventKinds = ['check', 'leave', 'link', 'death', 'contact'] as const;
-export type EventKind = (typeof eventKinds)[number];
-
 /** A failure that is caused on the active node, and then repaired. */
 export interface FailureEvent {
-  readonly kind: EventKind;
+  readonly kind: EventCause;
   /** The titles of the failure and of its repair. */
   readonly titles: readonly [failure: string, repair: string];
   /** The failure hits the node that holds this VIP. */
   readonly vip: string;
   /** For the kind `check`: the script or file that fails. */
   readonly check?: Check;
+  /** For the kind `check`: the VIPs whose service stops answering on the node. */
+  readonly servedVips?: readonly string[];
   /** For a link that goes down: the number of its segment. */
   readonly segment?: number;
   /** The longest time that Keepalived needs to react to the failure, and to the repair. */
@@ -21,13 +21,13 @@ export interface FailureEvent {
 }
 
 /** Returns a sentence for the result if the user has left out some kinds of failure. */
-export function describeOmittedEvents(kinds: readonly EventKind[]): string[] {
-  const omitted = eventKinds.filter((kind) => !kinds.includes(kind));
+export function describeOmittedEvents(kinds: readonly EventCause[]): string[] {
+  const omitted = eventCauses.filter((kind) => !kinds.includes(kind));
   return omitted.length > 0 ? [`The events that were not selected: ${omitted.join(', ')}.`] : [];
 }
 
 /** Lists the failures of the given kinds that apply to this cluster. */
-export function listFailureEvents(layout: Layout, kinds: readonly EventKind[]): FailureEvent[] {
+export function listFailureEvents(layout: Layout, kinds: readonly EventCause[]): FailureEvent[] {
   const instances = layout.nodes.flatMap(({ configured }) => configured.instances);
   const takeoverMs = Math.max(...instances.map((one) => one.advertIntervalMs * (one.downTimerAdverts + 1)));
   const failbackMs = takeoverMs + Math.max(...instances.map(({ preemptDelayMs }) => preemptDelayMs));
@@ -42,35 +42,29 @@ export function listFailureEvents(layout: Layout, kinds: readonly EventKind[]): 
     layout.networks.findIndex(({ vips }) => vips.length > 0),
   );
   const vip = layout.networks[segment]?.vips[0] ?? '';
-  const events: FailureEvent[] = [
-    ...listCheckEvents(layout, vip, takeoverMs, failbackMs),
-    {
-      kind: 'leave',
-      titles: ['The active node leaves', 'It returns'],
-      vip,
-      reactionMs: [takeoverMs, startMs],
-    },
-    {
-      kind: 'link',
-      titles: ['The active node loses its link', 'The link returns'],
-      vip,
-      segment,
-      reactionMs: [takeoverMs, failbackMs],
-    },
-    {
-      kind: 'death',
-      titles: ['The active node dies', 'It boots again'],
-      vip,
-      reactionMs: [takeoverMs, startMs],
-    },
-    {
-      kind: 'contact',
-      titles: ['The nodes lose contact', 'They regain contact'],
-      vip,
-      reactionMs: [takeoverMs, takeoverMs],
-    },
-  ];
-  return events.filter(({ kind }) => kinds.includes(kind));
+  const events: Record<EventCause, readonly Omit<FailureEvent, 'kind'>[]> = {
+    check: listCheckEvents(layout, vip, takeoverMs, failbackMs),
+    leave: [{ titles: ['The active node leaves', 'It returns'], vip, reactionMs: [takeoverMs, startMs] }],
+    link: [
+      {
+        titles: ['The active node loses its link', 'The link returns'],
+        vip,
+        segment,
+        reactionMs: [takeoverMs, failbackMs],
+      },
+    ],
+    death: [{ titles: ['The active node dies', 'It boots again'], vip, reactionMs: [takeoverMs, startMs] }],
+    contact: [
+      {
+        titles: ['The nodes lose contact', 'They regain contact'],
+        vip,
+        reactionMs: [takeoverMs, takeoverMs],
+      },
+    ],
+  };
+  return eventCauses
+    .filter((kind) => kinds.includes(kind))
+    .flatMap((kind) => events[kind].map((event) => ({ kind, ...event })));
 }
 
 /** Lists one event for each script, file and further interface that an instance or its sync group tracks. */
@@ -86,7 +80,8 @@ function listCheckEvents(
       const probed = instance.addresses.find(({ address }) =>
         networks.some(({ vips }) => vips.includes(address)),
       );
-      const common = { kind: 'check', vip: probed?.address ?? defaultVip } as const;
+      const servedVips = instance.addresses.flatMap(({ address }) => address ?? []);
+      const common = { kind: 'check', vip: probed?.address ?? defaultVip, servedVips } as const;
       const listNames = (list: 'trackScripts' | 'trackFiles' | 'trackInterfaces') =>
         owners.flatMap((owner) => owner[list].map(({ name }) => name));
       const describe = (kind: Check['kind'], name: string, fallMs = 0, riseMs = 0): FailureEvent => ({
@@ -113,7 +108,8 @@ function listCheckEvents(
     }),
   );
   const identify = ({ check, segment }: FailureEvent): string => JSON.stringify([check, segment]);
-  return events.filter(
-    (event, at) => events.findIndex((other) => identify(other) === identify(event)) === at,
-  );
+  return [...groupByKey(events, identify).values()].map((same) => ({
+    ...same[0],
+    servedVips: [...new Set(same.flatMap(({ servedVips = [] }) => servedVips))],
+  }));
 }

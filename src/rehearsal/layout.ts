@@ -2,19 +2,25 @@ import { type Diagnostic, report } from '../../grammar/source/diagnostic.ts';
 import { buildConfigDocument } from '../emit/config-document.ts';
 import type { NodeConfiguration } from '../keepalived/node-configuration.ts';
 import { getResourceLookupTables } from '../plan/contents.ts';
+import type { VerificationSubject } from '../plan/pacemaker-state.ts';
 import type { Plan } from '../plan/plan.ts';
+import { unwrapAgent } from '../plan/wrapped-agents.ts';
 import { readNodeConfigurations } from '../read-nodes.ts';
 import type { TranslateInput } from '../translation.ts';
 import { rehearsalFindings } from './findings.ts';
 import { type ConfiguredNode, deriveNetworks, type Network } from './networks.ts';
+import { listProbedVips, type ProbedVip } from './probed-vips.ts';
+import { deriveStandInUnits, type StandInUnit } from './services.ts';
 
 /** The machines of a rehearsal, as derived from the configurations and the plan. */
 export interface Layout {
   readonly plan: Plan;
   readonly nodes: readonly RehearsalNode[];
   readonly networks: readonly Network[];
-  /** The systemd units that Pacemaker will run. A process that only sleeps stands in for each of them. */
-  readonly units: readonly string[];
+  readonly vips: readonly ProbedVip[];
+  readonly units: readonly StandInUnit[];
+  /** The translation, for the differences from Keepalived that it has announced. */
+  readonly subject: VerificationSubject;
 }
 
 export interface RehearsalNode {
@@ -36,8 +42,9 @@ const maxVipCount = 64;
 /** Derives the machines for a rehearsal. There is no layout if the cluster cannot be rehearsed. */
 export function deriveLayout(
   input: TranslateInput,
-  plan: Plan,
+  subject: VerificationSubject,
 ): { readonly layout?: Layout; readonly diagnostics: readonly Diagnostic[] } {
+  const { plan } = subject;
   const { readings } = readNodeConfigurations(input);
   const nodes = plan.nodes.flatMap(({ name, file }, at): RehearsalNode[] => {
     const reading = readings.find((candidate) => candidate.name === name);
@@ -58,10 +65,10 @@ export function deriveLayout(
     nodes.map(({ configured }) => configured),
     plan,
   );
-  const units = getResourceLookupTables(plan).primitives.flatMap(({ agent }) =>
-    agent.startsWith('systemd:') ? agent.replace(/^systemd:|\.service$/g, '') : [],
-  );
-  return { layout: { plan, nodes, networks, units: [...new Set(units)] }, diagnostics };
+  const configurations = nodes.map(({ configuration }) => configuration);
+  const units = deriveStandInUnits(plan, configurations);
+  const vips = listProbedVips(plan, networks, configurations, units);
+  return { layout: { plan, nodes, networks, vips, units, subject }, diagnostics };
 }
 
 const mainFile = '/etc/keepalived/keepalived.conf';
@@ -78,38 +85,41 @@ function locateIncludedFile(mainPath: string, path: string): string {
 
 /** Matches the agents that need only a network, or for which the nodes get a stand-in. */
 const rehearsableAgent =
-  /^(?:ocf:kp2pcm:|systemd:|stonith:|ocf:heartbeat:(?:IPaddr2|Route|ethmonitor)$|ocf:pacemaker:attribute$)/;
+  /^(?:ocf:kp2pcm:|systemd:|stonith:|ocf:heartbeat:(?:IPaddr2|Route|ethmonitor|nginx)$|ocf:pacemaker:attribute$)/;
 
 function listObstacles(plan: Plan, nodes: readonly RehearsalNode[]): { summary: string; help: string }[] {
-  const { primitives, addresses } = getResourceLookupTables(plan);
+  const { primitives, addresses, clones } = getResourceLookupTables(plan);
   const missing = plan.nodes
     .map(({ name }) => name)
     .filter((name) => !nodes.some((node) => node.name === name));
-  const agents = [...new Set(primitives.map(({ agent }) => agent))].filter(
+  const agents = [...new Set(primitives.map(({ agent }) => unwrapAgent(agent)))].filter(
     (agent) => !rehearsableAgent.test(agent),
   );
-  const hasVirtualServers = nodes.some(({ configured }) => configured.virtualServers.length > 0);
+  const hasPromotableClone = clones.some(({ meta }) => meta['promotable'] === 'true');
+  const isDatabase =
+    (plan.followed ?? []).length > 0 ||
+    agents.some((agent) => /:(?:pgsql|mysql|mariadb|galera|redis)/.test(agent));
+  const hasData =
+    isDatabase ||
+    hasPromotableClone ||
+    agents.some((agent) => /:(?:Filesystem|nfsserver|exportfs|drbd)$/.test(agent));
   const obstacles = [
     missing.length > 0 && {
       summary: `the configuration of ${missing.join(', ')} is missing`,
       help: 'give the files of all nodes: kp2pcm rehearse lb1=lb1.conf lb2=lb2.conf',
     },
-    hasVirtualServers && {
-      summary: 'virtual_server cannot be rehearsed, because it needs IPVS and the real servers',
-      help: 'to rehearse the VIPs alone, give copies of the files without the virtual_server blocks',
-    },
     plan.fates.some(({ path }) => path === 'net_namespace') && {
       summary: 'net_namespace cannot be rehearsed, because the nodes have no further network namespaces',
       help: 'give copies of the files without that line',
     },
-    !hasVirtualServers &&
+    !hasData &&
       agents.length > 0 && {
-        summary: `${agents.join(', ')} cannot be rehearsed, because the nodes have none of your disks, programs or hosts`,
+        summary: `${agents.join(', ')} cannot be rehearsed, because the nodes have none of your programs or hosts`,
         help: 'to rehearse the VIPs alone, use --no-companion and leave out --manage-services',
       },
-    (plan.followed ?? []).length > 0 && {
-      summary: 'a VIP that follows a database cannot be rehearsed, because the nodes have no database',
-      help: 'to rehearse the VIPs alone, use --no-companion',
+    hasData && {
+      summary: `a cluster with ${isDatabase ? 'a database' : 'a disk'} cannot be rehearsed, because the nodes have none of your data`,
+      help: `docs/${isDatabase ? 'database' : 'nfs'}.md says what was tested for such clusters; to rehearse the VIPs alone, use --no-companion`,
     },
     plan.nodes.length > maxNodeCount && {
       summary: `a rehearsal has at most ${maxNodeCount} nodes, and this cluster has ${plan.nodes.length}`,
@@ -136,9 +146,10 @@ export function listWhatIsNotRehearsed({ plan, nodes, networks, units }: Layout)
     .filter((name) => /\.\d|^(?:bond|team|vlan|br)/.test(name ?? ''));
   const sentences = [
     'Your real scripts. Stubs stood in for the check and notify scripts, and they return at once.',
-    'Your firewall, switches and routers. The nodes and the client shared a Linux bridge, and only pings and ARP were sent.',
+    'Your firewall, switches and routers. The nodes and the client shared a Linux bridge, and only pings, ARP and requests to a stand-in were sent.',
     "Your distribution, and its releases of Keepalived, Pacemaker and the resource agents. The nodes shared this machine's kernel.",
-    units.length > 0 && `The real ${units.join(', ')}. A sleeping process stood in for each service.`,
+    units.length > 0 &&
+      `The real ${units.map(({ name }) => name).join(', ')}. A sleeping process stood in for each service.`,
     plan.cluster.fencing === 'devices' && 'Your fencing devices. A simulated power switch stood in for them.',
     plan.cluster.fencing === 'watchdog' && 'Your watchdog. A simulated one stood in for it.',
     stacked.length > 0 &&
@@ -153,7 +164,7 @@ export function listWhatIsNotRehearsed({ plan, nodes, networks, units }: Layout)
       'Two owners of a VIP with a virtual MAC address. The client cannot tell such nodes apart.',
     unprobed.length > 0 && `The downtime of ${unprobed.join(', ')}. No client can reach a VIP on lo by ARP.`,
     instances.some(({ virtualRoutes, virtualRules }) => virtualRoutes.length + virtualRules.length > 0) &&
-      'Traffic through virtual routes and rules. They were set, but only the VIPs were probed.',
+      'Traffic through virtual routes and rules. The routes were only looked up on the nodes, and the rules were not checked.',
     plan.instances.length > 1 &&
       'The loss of each node. The node that left, lost its link or died was the one with the first VIP.',
     plan.manualSteps.length > 0 && 'The manual steps of MIGRATION.md.',

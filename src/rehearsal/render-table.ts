@@ -1,14 +1,17 @@
 import { escapeForPullRequestComment } from '../diff/comment-text.ts';
 import { escapeToSingleLine } from '../shell/quote-text.ts';
 import { alignColumns } from '../text/table.ts';
-import { failsRehearsal, formatTime } from './judge.ts';
-import type { JudgedEvent, Observation, Rehearsal } from './result.ts';
+import { failsRehearsal } from './judge.ts';
+import { stillFailsRequests } from './judge-vip.ts';
+import { formatTime, type JudgedEvent, type Observation, type Rehearsal } from './result.ts';
+import { explainScriptMessage } from './script-output.ts';
 
 export const tableHead = [
   'Event',
   'With',
   'VIPs',
-  'Downtime',
+  'Failed requests',
+  'VIP down',
   'Two owners',
   'Notify calls',
   'Verdict',
@@ -41,6 +44,9 @@ export function listRowsOfEvent(event: JudgedEvent, { events }: Rehearsal): stri
           [
             system,
             describePlacement(observation),
+            observation.vips.some(stillFailsRequests)
+              ? 'lasting'
+              : formatTime(observation.failedRequestsMs ?? observation.downtimeMs),
             formatTime(observation.downtimeMs),
             observation.vips.some(({ after }) => after.length > 1)
               ? 'lasting'
@@ -53,7 +59,7 @@ export function listRowsOfEvent(event: JudgedEvent, { events }: Rehearsal): stri
     ...describe('Keepalived', event.keepalived),
     ...describe(event.script ? '' : 'Pacemaker', event.pacemaker),
   ];
-  const rows = observed.length > 0 ? observed : [['', '', '', '', '']];
+  const rows = observed.length > 0 ? observed : [['', '', '', '', '', '']];
   const verdict = failsRehearsal(event) ? event.verdict.toUpperCase() : event.verdict;
   return rows.map((cells, at) => [
     at === 0 ? event.title : '',
@@ -62,12 +68,16 @@ export function listRowsOfEvent(event: JudgedEvent, { events }: Rehearsal): stri
   ]);
 }
 
-export function describeSetup({ nodes, software, planId }: Rehearsal): string {
+export function describeSetup({ nodes, software, planId, editedFiles }: Rehearsal): string {
   const releases = Object.entries(software).map((entry) => entry.join(' '));
-  return `Rehearsal of plan ${planId} on ${nodes.join(', ')}, with ${releases.join(', ')}.`;
+  const edits = editedFiles
+    ? ` These files were edited after kp2pcm wrote them: ${editedFiles.join(', ')}.`
+    : '';
+  return `Rehearsal of plan ${planId} on ${nodes.join(', ')}${releases.length > 0 ? `, with ${releases.join(', ')}` : ''}.${edits}`;
 }
 
-export function describeOutcome({ passed, events }: Rehearsal): string {
+export function describeOutcome({ passed, events, isInterrupted }: Rehearsal): string {
+  if (isInterrupted) return 'The rehearsal was interrupted, so this result is not complete.';
   if (!passed)
     return `The rehearsal failed: ${events
       .filter(failsRehearsal)
@@ -85,13 +95,20 @@ export function listExplanations({
 }: Rehearsal): [heading: string, items: readonly string[]][] {
   const explain = (chosen: readonly JudgedEvent[]) =>
     chosen.flatMap(({ title, reasons }) => (reasons.length > 0 ? `${title}: ${reasons.join(' ')}` : []));
+  const listMessages = (hasFailed: boolean): string[] =>
+    events.flatMap(({ title, script }) =>
+      script && (script.exitCode !== 0) === hasFailed
+        ? script.messages.map((line) => `${title}: ${explainScriptMessage(line)}`)
+        : [],
+    );
   const sections: [string, readonly string[]][] = [
-    ['Why the rehearsal failed', explain(events.filter(failsRehearsal))],
-    ['Other differences', explain(events.filter(({ verdict }) => verdict === 'different'))],
     [
-      'Messages of the scripts',
-      events.flatMap(({ title, script }) => (script?.messages ?? []).map((line) => `${title}: ${line}`)),
+      'Why the rehearsal failed',
+      events.flatMap(({ title, problems = [] }) => problems.map((text) => `${title}: ${text}`)),
     ],
+    ['Other differences', explain(events.filter(({ verdict }) => verdict === 'different'))],
+    ['Messages of the scripts that failed', listMessages(true)],
+    ['Warnings, which did not stop the scripts', listMessages(false)],
     ['Not rehearsed', notRehearsed],
   ];
   return sections.filter(([, items]) => items.length > 0);

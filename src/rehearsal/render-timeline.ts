@@ -9,10 +9,20 @@ import {
   listRowsOfEvent,
   tableHead,
 } from './render-table.ts';
-import { isDown, type JudgedEvent, type Observation, type Rehearsal, type VipHistory } from './result.ts';
+import {
+  failsRequests,
+  isDown,
+  type JudgedEvent,
+  type Observation,
+  type ProbePhase,
+  type Rehearsal,
+  type Verdict,
+  type VipHistory,
+} from './result.ts';
 
 /** Quotes a text as the value of an attribute. Without the outer quotes, the result is also safe between tags. */
-const quote = (text: string): string => quoteXml(escapeToSingleLine(text));
+const quote = (text: string): string =>
+  quoteXml(escapeToSingleLine(text).replace(/[\ufffe\uffff]/g, '\ufffd'));
 const tag = (name: string, text: string): string =>
   `<${name}>${quote(text).slice(1, -1)}</${name.split(' ')[0]}>`;
 
@@ -30,7 +40,23 @@ h3 { margin: 1.4rem 0 .3rem; font-size: 1rem }
 .axis span { overflow: visible; color: #525b6b; border-left: 1px solid #c9ced8 }
 .key span { padding: .1rem .5rem; margin-right: .4rem }
 .node0 { background: #bcd7f5 } .node1 { background: #c5e8c8 } .node2 { background: #ddd0f2 }
-.down { background: #b3181d; color: #fff; z-index: 1 } .two { background: #f5b942 }`;
+.down { background: #b3181d; color: #fff; z-index: 1 } .two { background: #f5b942 } .unserved { background: #f3b4b6 }
+dt { float: left; width: 8rem; font-weight: 600 } dd { margin-left: 8rem }`;
+
+const meaningOfVerdicts: Readonly<Record<Verdict, string>> = {
+  passed: 'The script succeeded, and interrupted nothing.',
+  same: 'Pacemaker is as good as Keepalived.',
+  better: 'Pacemaker is better than Keepalived.',
+  different: 'The VIPs ended on another node, as announced or because either node is right.',
+  announced: 'Pacemaker is worse, but within a limit that MIGRATION.md states.',
+  worse: 'Pacemaker is worse, and MIGRATION.md does not announce it. The rehearsal fails.',
+  failed: 'A script failed, or it interrupted a VIP or its service. The rehearsal fails.',
+  'not compared': 'The event was caused only under Keepalived.',
+};
+
+const nodeColourCount = 3;
+/** A label needs about this share of the time axis for each character. In a narrower phase, only the tooltip has it. */
+const axisSharePerCharacter = 0.014;
 
 /** Renders the result as a page without scripts or external files: the table, and a timeline for each event. */
 export function renderRehearsalAsHtml(rehearsal: Rehearsal): string {
@@ -52,15 +78,29 @@ export function renderRehearsalAsHtml(rehearsal: Rehearsal): string {
     `<table><thead><tr>${tableHead.map((cell) => tag('th', cell)).join('')}</tr></thead>`,
     ...bodies,
     '</table>',
+    tag('h2', 'Verdicts'),
+    `<dl>${Object.entries(meaningOfVerdicts)
+      .map(([verdict, meaning]) => tag('dt', verdict) + tag('dd', meaning))
+      .join('')}</dl>`,
     ...listExplanations(rehearsal).map(
       ([heading, items]) => `${tag('h2', heading)}<ul>${items.map((item) => tag('li', item)).join('')}</ul>`,
     ),
     tag('h2', 'Timeline'),
-    '<p class="key"><span class="node0">answered by one node</span><span class="two">two owners</span><span class="down">down</span></p>',
+    renderKey(rehearsal.nodes),
     ...rehearsal.events.flatMap((event) => renderTimeline(event, rehearsal.nodes)),
     '</main></body></html>',
   ];
   return `${lines.join('\n')}\n`;
+}
+
+function renderKey(nodes: readonly string[]): string {
+  const entries = [
+    ...nodes.map((node, at) => tag(`span class="node${at % nodeColourCount}"`, `answered by ${node}`)),
+    tag('span class="two"', 'two owners'),
+    tag('span class="unserved"', 'the VIP is up, but requests fail'),
+    tag('span class="down"', 'the VIP is down'),
+  ];
+  return `<p class="key">${entries.join(' ')}</p>`;
 }
 
 /** Both systems of an event share one time axis, which begins when the event was caused. */
@@ -68,14 +108,14 @@ function renderTimeline(event: JudgedEvent, nodes: readonly string[]): string[] 
   const { title, keepalived, pacemaker, script, reasons } = event;
   const totalMs = Math.max(keepalived?.durationMs ?? 0, pacemaker?.durationMs ?? 0);
   if (totalMs === 0) return [];
-  const toPercent = (timeMs: number): string => `${((100 * Math.max(0, timeMs)) / totalMs).toFixed(2)}%`;
+  const toPercent = (timeMs: number): string => formatShare(timeMs, totalMs);
   const renderLanes = (system: string, observation: Observation | undefined): string[] => [
     ...(observation?.vips ?? []).map((vip, at) =>
       renderLane(
         at === 0 ? system : '',
         vip.address,
         '',
-        renderPhases(vip, observation?.durationMs ?? 0, nodes, toPercent),
+        renderPhases(vip, observation?.durationMs ?? 0, nodes, totalMs),
       ),
     ),
     ...(observation?.notifyCalls ?? []).map(({ atMs, node, owner, state }) =>
@@ -89,7 +129,7 @@ function renderTimeline(event: JudgedEvent, nodes: readonly string[]): string[] 
     tag(`span style="left:${toPercent(at * stepMs)}"`, formatSeconds(at * stepMs)),
   );
   return [
-    tag(failsRehearsal(event) ? 'h3 class="failed"' : 'h3', title),
+    tag(failsRehearsal(event) ? 'h3 class="failed"' : 'h3', `${title}: ${event.verdict}`),
     ...(reasons.length > 0 ? [tag('p', reasons.join(' '))] : []),
     ...renderLanes('Keepalived', keepalived),
     ...renderLanes(script ? '' : 'Pacemaker', pacemaker),
@@ -100,21 +140,34 @@ function renderTimeline(event: JudgedEvent, nodes: readonly string[]): string[] 
 const renderLane = (system: string, subject: string, kind: string, spans: readonly string[]): string =>
   `<div class="lane">${tag('b', system)}${tag('span', subject)}<div class="bar ${kind}">${spans.join('')}</div></div>`;
 
+const formatShare = (timeMs: number, totalMs: number): string =>
+  `${((100 * Math.max(0, timeMs)) / totalMs).toFixed(2)}%`;
+
+function classifyPhase(
+  phase: ProbePhase,
+  isPinged: boolean,
+  nodes: readonly string[],
+): [kind: string, label: string] {
+  const holders = phase.holders.join(' + ');
+  if (isDown(phase, isPinged)) return ['down', 'down'];
+  if (phase.holders.length > 1) return ['two', holders];
+  if (failsRequests(phase, isPinged)) return ['unserved', `${holders} fails`];
+  return [`node${Math.max(0, nodes.indexOf(holders)) % nodeColourCount}`, holders];
+}
+
 function renderPhases(
   { phases, isPinged }: VipHistory,
   durationMs: number,
   nodes: readonly string[],
-  toPercent: (timeMs: number) => string,
+  totalMs: number,
 ): string[] {
-  return phases.map((phase, at) => {
+  return phases.flatMap((phase, at) => {
     const [startMs, endMs] = [Math.max(0, phase.atMs), phases[at + 1]?.atMs ?? durationMs];
-    const label = isDown(phase, isPinged) ? 'down' : phase.holders.join(' + ');
-    const node = Math.max(0, nodes.indexOf(phase.holders[0] ?? '')) % 3;
-    const kind = isDown(phase, isPinged) ? 'down' : phase.holders.length > 1 ? 'two' : `node${node}`;
+    if (endMs <= startMs) return [];
+    const [kind, label] = classifyPhase(phase, isPinged, nodes);
     const hint = quote(`${label}: ${formatSeconds(startMs)} to ${formatSeconds(endMs)}`);
-    return tag(
-      `span class="${kind}" style="left:${toPercent(startMs)};width:${toPercent(endMs - startMs)}" title=${hint}`,
-      label,
-    );
+    const position = `left:${formatShare(startMs, totalMs)};width:${formatShare(endMs - startMs, totalMs)}`;
+    const fits = (endMs - startMs) / totalMs >= (label.length + 1) * axisSharePerCharacter;
+    return tag(`span class="${kind}" style="${position}" title=${hint}`, fits ? label : '');
   });
 }

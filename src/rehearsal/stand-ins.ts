@@ -1,13 +1,41 @@
+import { computePriorityAdjustment } from '../keepalived/election.ts';
+import type { NodeConfiguration } from '../keepalived/node-configuration.ts';
 import { getResourceLookupTables } from '../plan/contents.ts';
-import type { Plan } from '../plan/plan.ts';
+import { formatFileAndLine, type Plan } from '../plan/plan.ts';
 import { quoteText } from '../shell/quote-text.ts';
 import type { Layout, RehearsalNode } from './layout.ts';
 import type { ConfiguredNode } from './networks.ts';
+import { findReplacementOfScript, listUnitCalls, listUnitsThatReplaceScript } from './services.ts';
 
 // The scripts of this file run on a node. They use the functions of stand-ins.sh, which explains how a stub works.
 
 /** The file into which the stubs of all nodes write their notify calls, in order. All nodes share /exchange. */
 export const notifyLog = '/exchange/notify.log';
+
+/** While a file with this name and `-PORT` exists, the service of the VIP with that port does not answer on the node. */
+export const nameServiceMarkers = (machine: string): string => `/exchange/unserved-${machine}`;
+
+/**
+ * Returns the file into which the stub of a check writes the exit status of each run, and the status that means a
+ * failure. Returns undefined if Keepalived does not run the check on this node.
+ */
+export function findCheckLog({ name, configured }: RehearsalNode, check: string) {
+  const script = configured.scripts.find((candidate) => candidate.name === check);
+  const isTracked = [...configured.instances, ...configured.syncGroups].some(({ trackScripts }) =>
+    trackScripts.some((entry) => entry.name === check),
+  );
+  // Keepalived runs in /, and does not find a relative path.
+  if (!script || !isTracked || /^[^/]+\//.test(script.argv[0] ?? '')) return undefined;
+  const path = `/exchange/checks/${name}-${findStubNumber(configured, script.argv)}`;
+  return { path, failingStatus: failsBySucceeding(script) ? 0 : 1 };
+}
+
+/** A script with `weight 0 reverse` causes a fault when it succeeds. */
+const failsBySucceeding = ({ weight, reverse }: ConfiguredNode['scripts'][number]): boolean =>
+  weight === 0 && reverse;
+
+/** This file exists on a node while the stand-in of the unit runs. */
+export const nameUnitMarker = (unit: string): string => `/run/rehearsal/${unit}/running`;
 
 /** Something that Keepalived tracks, and that a rehearsal can break. Interfaces are broken at their port instead. */
 export interface Check {
@@ -20,9 +48,10 @@ const callFunction = (name: string, ...words: readonly (string | number)[]): str
 
 /** Returns the script that installs a node's accounts, stubs and stand-in processes. It runs at every boot. */
 export function writeStandInScript(
-  { plan, units }: Layout,
-  { configured, configuration }: RehearsalNode,
+  layout: Layout,
+  { name, machine, configured, configuration }: RehearsalNode,
 ): string {
+  const { plan, units, vips } = layout;
   const fifos = [configured.notifyFifo, configured.vrrpNotifyFifo].filter((fifo) => fifo !== null);
   const owners = [...configured.instances, ...configured.syncGroups];
   const { startupScript, shutdownScript, scriptUser } = configuration.globals;
@@ -39,19 +68,26 @@ export function writeStandInScript(
     ...configured.scripts.map(({ argv }) =>
       callFunction('add_stub', callFunction('act_as_check', findStubNumber(configured, argv)), 0, ...argv),
     ),
-    ...writeNotifyStubs(configured, units),
+    ...writeNotifyStubs(layout, configuration),
     ...fifos.flatMap(({ script }) =>
       script ? [callFunction('add_stub', 'act_as_fifo_reader "$@"', 1, ...script.argv)] : [],
     ),
     ...otherCommands.map((argv) => callFunction('add_stub', 'exit 0', 0, ...argv)),
+    // A script behind an interpreter never runs, because the stub has replaced the interpreter. But it must exist.
+    ...(plan.scripts ?? [])
+      .filter(({ node, path }) => node === name && path.startsWith('/'))
+      .map(({ path }) => callFunction('add_placeholder', path)),
     ...configured.trackFiles.map(({ path, initial }) =>
       callFunction('add_track_file', path, initial?.value ?? 0),
     ),
     ...configured.trackProcesses.map(({ argv, quorum }, at) =>
       callFunction('add_process', at, Math.min(quorum, 100), ...argv),
     ),
-    ...units.map((unit) =>
-      callFunction('add_unit', unit, runsOnEveryNode(plan, unit) ? 'enabled' : 'disabled'),
+    ...units.map((unit) => callFunction('add_unit', unit.name, unit.isEnabled ? 'enabled' : 'disabled')),
+    callFunction(
+      'add_service',
+      nameServiceMarkers(machine),
+      ...vips.map((vip) => [vip.port, ...vip.units.map(nameUnitMarker)].join(':')),
     ),
     ...writeFenceAgents(plan),
   ];
@@ -62,41 +98,36 @@ export function writeStandInScript(
 const findStubNumber = ({ scripts }: ConfiguredNode, argv: readonly string[]): number =>
   scripts.findIndex((script) => script.argv.join('\0') === argv.join('\0'));
 
-function runsOnEveryNode(plan: Plan, unit: string): boolean {
-  const { primitives } = getResourceLookupTables(plan);
-  const ids = primitives
-    .filter(({ agent }) => agent.replace(/\.service$/, '') === `systemd:${unit}`)
-    .map(({ id }) => id);
-  return plan.resources.some((resource) => resource.kind === 'clone' && ids.includes(resource.of));
-}
-
 /** A command that serves several states or instances gets one stub, which logs all of them, such as BACKUP/FAULT. */
-function writeNotifyStubs({ instances, syncGroups }: ConfiguredNode, units: readonly string[]): string[] {
+function writeNotifyStubs({ plan, units }: Layout, { instances, syncGroups }: NodeConfiguration): string[] {
   const scripts = [...instances, ...syncGroups].flatMap(({ name, notifyScripts }) =>
-    notifyScripts.map(({ event, argv }) => ({ name, event, argv })),
+    notifyScripts.map((script) => ({ name, script })),
   );
-  const stubs = scripts.map(({ event, argv }) => {
+  const stubs = scripts.map(({ name, script }) => {
+    const { event, argv } = script;
+    const fate = findReplacementOfScript(plan, script) ? 'replaced' : 'kept';
     // Keepalived appends four arguments to the command of `notify`: the type, the name, the state and the priority.
-    if (event === 'any') return callFunction('add_stub', 'act_as_general_notify_script "$@"', 4, ...argv);
+    if (event === 'any') {
+      const unitList = listUnitsThatReplaceScript(plan, name, script).join(' ');
+      const action = callFunction('act_as_general_notify_script', fate, unitList);
+      return callFunction('add_stub', `${action} "$@"`, 4, ...argv);
+    }
     const alike = scripts.filter(
-      (other) => other.event !== 'any' && other.argv.join('\0') === argv.join('\0'),
+      (other) => other.script.event !== 'any' && other.script.argv.join('\0') === argv.join('\0'),
     );
-    const [owner, state] = [
-      alike.map(({ name }) => name),
-      alike.map((other) => other.event.toUpperCase()),
+    const [owner = '', state = ''] = [
+      alike.map((other) => other.name),
+      alike.map((other) => other.script.event.toUpperCase()),
     ].map((words) => [...new Set(words)].join('/'));
-    // If Pacemaker will replace a command such as `systemctl start nginx`, the stand-in must also run under Keepalived.
-    const unit = units.find((name) =>
-      argv.some((word) => word.replace(/^\/etc\/init\.d\/|\.service$/g, '') === name),
+    const calls = listUnitCalls(plan, name, script)
+      .filter((call) => units.some((unit) => unit.name === call.unit))
+      .flatMap(({ verb, unit }) => [verb, unit]);
+    return callFunction(
+      'add_stub',
+      callFunction('act_as_notify_script', owner, state, fate, ...calls),
+      0,
+      ...argv,
     );
-    const verb = argv.find((word) => /^(?:start|stop|restart)$/.test(word));
-    const action = callFunction(
-      'act_as_notify_script',
-      owner ?? '',
-      state ?? '',
-      ...(unit && verb ? [verb, unit] : []),
-    );
-    return callFunction('add_stub', action, 0, ...argv);
   });
   return [...new Set(stubs)];
 }
@@ -114,38 +145,58 @@ function writeFenceAgents(plan: Plan): string[] {
   });
 }
 
+/** Returns the value that a tracked file has at the start, and the one that lowers the node's priority most. */
+export function chooseFileValues({ trackFiles, instances, syncGroups }: ConfiguredNode, name: string) {
+  const file = trackFiles.find((tracked) => tracked.name === name);
+  if (!file) return undefined;
+  // The entry of an instance can have another weight than the file itself.
+  const { weight, reverse } =
+    [...instances, ...syncGroups].flatMap((owner) => owner.trackFiles).find((entry) => entry.name === name) ??
+    file;
+  const rate = (value: number): number => {
+    const adjustment = computePriorityAdjustment({ kind: 'file', weight, reverse }, value);
+    return adjustment === 'fault' ? -255 : adjustment;
+  };
+  const [failing = 0] = [254, -254, 0].sort((one, other) => rate(one) - rate(other));
+  return { path: file.path, healthy: file.initial?.value ?? 0, failing };
+}
+
 /** Returns the commands that make a check fail or succeed on a node. They are empty if the node lacks the check. */
 export function writeCheckSwitch(
-  layout: Layout,
   { configured }: RehearsalNode,
   { kind, name }: Check,
   fails: boolean,
 ): string {
   const state = fails ? 'failing' : 'healthy';
   if (kind === 'file') {
-    const file = configured.trackFiles.find((tracked) => tracked.name === name);
-    const healthy = file?.initial?.value ?? 0;
-    // With a positive weight, a negative number lowers the priority. With weight 0, any number but 0 is a fault.
-    const failing = healthy !== 0 ? 0 : file && file.weight > 0 !== file.reverse ? -254 : 254;
-    return file ? callFunction('switch_file', file.path, fails ? failing : healthy) : '';
+    const values = chooseFileValues(configured, name);
+    return values ? callFunction('switch_file', values.path, values[state]) : '';
   }
   const script = configured.scripts.find((tracked) => tracked.name === name);
   if (!script) return '';
-  // A script with `weight 0 reverse` causes a fault when it succeeds.
-  const exitState = script.weight === 0 && script.reverse ? (fails ? 'healthy' : 'failing') : state;
-  const number = findStubNumber(configured, script.argv);
-  return callFunction(
-    'switch_script',
-    exitState,
-    number,
-    ...findUnitInCommand(layout, [...script.argv, name]),
-  );
+  const exitState = failsBySucceeding(script) ? (fails ? 'healthy' : 'failing') : state;
+  return callFunction('switch_script', exitState, findStubNumber(configured, script.argv));
 }
 
-/** Returns the unit that a check is about, if Pacemaker runs it. The unit must then fail together with the check. */
-function findUnitInCommand({ units }: Layout, words: readonly string[]): string[] {
-  return units.filter((unit) => words.some((word) => word.includes(unit))).slice(0, 1);
+/** Returns the unit of Pacemaker that a check is about, and whether its resource has replaced the check. */
+export function findUnitOfCheck(
+  { plan, units }: Layout,
+  { configuration }: RehearsalNode,
+  { kind, name }: Check,
+) {
+  const script = configuration.scripts.find((tracked) => kind === 'script' && tracked.name === name);
+  if (!script) return undefined;
+  const line = formatFileAndLine(script.directive.directive.span);
+  const replacement = plan.replacedScripts?.find(({ from }) => from.map(formatFileAndLine).includes(line));
+  const agents = replacement?.by.flatMap((id) => getResourceLookupTables(plan).primitive(id)?.agent ?? []);
+  const words = agents ?? [...script.argv, name];
+  const unit = units.find((one) => one.isManaged && words.some((word) => word.includes(one.name)));
+  return { unit: unit?.name, isReplaced: replacement !== undefined };
 }
+
+/** Returns the command that makes a unit of Pacemaker crash and fail to start, or that repairs it. */
+export const writeUnitSwitch = (unit: string, fails: boolean): string =>
+  callFunction('switch_unit', fails ? 'failing' : 'healthy', unit);
 
 /**
  * Returns the commands that make each check with `fall` above 1 fail once, right after migrate.sh has killed

@@ -170,6 +170,14 @@ export function writePartitionScript({ nodes }: Layout, separated: number): stri
   return lines.join('\n');
 }
 
+/** Returns a script that succeeds if the separated node cannot reach the next node. */
+export function writeSeparationTest({ nodes, networks: [first] }: Layout, separated: number): string {
+  const [address] = first ? listNodeAddresses(first, (separated + 1) % nodes.length) : [];
+  // Every machine refuses a connection to port 1 at once, so only a separation leads to the timeout.
+  const connect = `timeout 0.2 bash -c ${quoteText(`: </dev/tcp/${address}/1`)}`;
+  return `! ip netns exec ${nodes[separated]?.machine} env LC_ALL=C ${connect} 2>&1 | grep -q refused`;
+}
+
 export function writeReconnectionScript({ nodes }: Layout): string {
   return nodes.map(({ machine }) => `ip netns exec ${machine} nft delete table inet partition`).join('\n');
 }

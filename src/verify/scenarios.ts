@@ -8,6 +8,7 @@ import {
   type TrackedObject,
   usualConditions,
 } from '../keepalived/election.ts';
+import { simulatedCauses } from './simulated-events.ts';
 
 /** A sequence of events. The cluster reaches a stable state after each event. */
 export type Scenario = readonly ClusterEvent[];
@@ -62,9 +63,7 @@ export function chooseFailureScenarios(groups: readonly ElectionGroup[], options
 export function changesOf(groups: readonly ElectionGroup[]): Change[] {
   const contenders = groups.flatMap((group) => group.contenders);
   const nodes = [...new Set(contenders.map(({ node }) => node))];
-  const deaths = nodes.map(
-    (node): Change => ({ breaks: { kind: 'dies', node }, heals: { kind: 'returns', node } }),
-  );
+  const deaths = nodes.map((node): Change => simulatedCauses.death(node));
   const failures = contenders.flatMap((contender) =>
     contender.members
       .flatMap((member) => listChecksWithEffectiveWeights(contender, member))
@@ -97,20 +96,17 @@ function listFailuresOfTrackedObject(
 ): Change[] {
   if (isNeverUp) return [];
   const object = { kind, name };
-  if (kind !== 'file')
-    return [{ breaks: { kind: 'fails', node, object }, heals: { kind: 'recovers', node, object } }];
+  if (kind !== 'file') return [simulatedCauses[kind === 'interface' ? 'link' : 'check'](node, { object })];
   // Test a track_file with four values: 1, a typical value (20), a value large enough to cause FAULT, and a negative
   // value (-20).
   const values = [...new Set([1, 20, weight === 0 ? 1 : Math.ceil(254 / Math.abs(weight))])];
-  return [...values, -20].map((value) => ({
-    breaks: { kind: 'writes', node, object, value },
-    heals: { kind: 'writes', node, object, value: 0 },
-  }));
+  return [...values, -20].map((value) => simulatedCauses.check(node, { object, value }));
 }
 
 function listSingleFailureScenarios(changes: readonly Change[]): Scenario[] {
   return changes.flatMap(({ breaks, heals }) => {
-    const leaves: Scenario[] = breaks.kind === 'dies' ? [[{ kind: 'leaves', node: breaks.node }, heals]] : [];
+    const leaves: Scenario[] =
+      breaks.kind === 'dies' ? [[simulatedCauses.leave(breaks.node).breaks, heals]] : [];
     return [[breaks, heals], ...leaves];
   });
 }

@@ -12,6 +12,7 @@ import {
   type Settled,
   settle,
 } from '../keepalived/election.ts';
+import { estimateDowntimeByEvent } from '../plan/downtime-by-event.ts';
 import { formatSeconds, plannedTakeoverMs } from '../plan/failover-time.ts';
 import type { VerificationSubject } from '../plan/pacemaker-state.ts';
 import {
@@ -35,6 +36,7 @@ import {
   workingNetwork,
 } from './partitions.ts';
 import { describeEvent, describeVipMove, describeVipsAfterNetworkFailure } from './report.ts';
+import { findFailoverEvent } from './simulated-events.ts';
 import { electMastersOnBothSides } from './split-election.ts';
 
 /**
@@ -187,7 +189,7 @@ function simulateGroup(
       listFormerHolders(id, before),
       holders,
       new Map([...describeLocationScores(plan, now.scores.get(id)), ...describeNodesThatAreOut(partitions)]),
-      { isSplit, reactionTime: event && describePacemakerReactionTime(event, plan, watched) },
+      { isSplit, reactionTime: event && describePacemakerReactionTime(event, plan, id, watched) },
     ),
     ...(!agrees && { announcedBy: restriction === undefined ? (group.differs ?? []) : [restriction] }),
   };
@@ -337,6 +339,7 @@ function describeKeepalivedReactionTime(
 function describePacemakerReactionTime(
   event: ClusterEvent,
   plan: Plan,
+  group: string,
   watched: readonly WatchedAttribute[],
 ): string {
   if (event.kind === 'returns') return ' when its checks have reported';
@@ -346,7 +349,11 @@ function describePacemakerReactionTime(
       : ' when it has started the service again';
   // Show Pacemaker's failover time as "in about N s", because it is only a typical value. Keepalived's time is an upper
   // limit, and is therefore shown as "within N s".
+  const instances = plan.instances.filter((instance) => instance.group === group);
+  const estimate = estimateDowntimeByEvent(plan, undefined, instances)?.[findFailoverEvent(event)];
   const usualMs =
-    event.kind === 'dies' ? plan.cluster.failoverMs : getDetectionTimeMs(event, watched) + plannedTakeoverMs;
+    event.kind === 'dies'
+      ? (estimate?.pacemakerMs ?? plan.cluster.failoverMs)
+      : getDetectionTimeMs(event, watched) + Math.max(plannedTakeoverMs, estimate?.pacemakerMs ?? 0);
   return ` in about ${formatSeconds(usualMs)}`;
 }

@@ -2,9 +2,13 @@ import { describe, expect, it } from 'vitest';
 import { turnAcceptedWarningsIntoNotes } from '../../src/companion/accepted.ts';
 import { readCompanion } from '../../src/companion/companion.ts';
 import { renderMigrationReport } from '../../src/emit/report/report.ts';
-import { downtimeEvents, estimateDowntimeByEvent } from '../../src/plan/downtime-by-event.ts';
+import { estimateDowntimeByEvent } from '../../src/plan/downtime-by-event.ts';
+import { failoverEventNames } from '../../src/plan/failover-events.ts';
+import { formatSeconds } from '../../src/plan/failover-time.ts';
 import type { TranslateOptions } from '../../src/translation.ts';
-import { planNodes } from '../memory-tree.ts';
+import { simulate } from '../../src/verify/simulate.ts';
+import { planNodes, translateNodes } from '../memory-tree.ts';
+import { toVerificationSubject } from '../verify/play.ts';
 import { type InstanceOptions, renderVrrpInstance, renderVrrpPair } from '../vrrp-instance.ts';
 
 const generateVips = (count: number) =>
@@ -76,7 +80,7 @@ describe('the estimated downtime of each event', () => {
     ['a weight and nopreempt', withCheck(-60, ['nopreempt']), []],
   ])('marks only the events that can move VIPs, for an instance with %s', (_name, instance, further) => {
     const events = estimate(instance);
-    const moving = downtimeEvents.filter((event) => events[event].movesVips);
+    const moving = failoverEventNames.filter((event) => events[event].movesVips);
     expect(moving).toEqual(['stop', ...further, 'lostLink', 'death', 'splitBrainEnds']);
   });
 
@@ -120,6 +124,33 @@ describe('the estimated downtime of each event', () => {
       'nodes:\n  lb1:\n    addresses: [10.0.0.1, 10.1.0.1]\n  lb2:\n    addresses: [10.0.0.2, 10.1.0.2]\n';
     const { lostLink, death } = estimate({ lines: 'advert_int 3' }, withYaml(links));
     expect(lostLink.pacemakerMs).toBeLessThan(death.pacemakerMs / 2);
+  });
+
+  it('includes the time until a check is noticed in the time of failed requests', () => {
+    expect(estimate(withCheck(-60)).failedWeightedCheck).toMatchObject({
+      keepalivedRequestsMs: 4609,
+      pacemakerRequestsMs: 1700,
+    });
+    const { text } = renderMigrationReport(planNodes(renderVrrpPair(withCheck(-60))).plan);
+    expect(text).toContain('| A check with a weight fails | 4.6 s | 1.7 s |');
+  });
+
+  it('includes the stop and start of a service that moves with the VIPs in the time of failed requests', () => {
+    const lines = [
+      'notify_master "/usr/bin/systemctl start nginx"',
+      'notify_backup "/usr/bin/systemctl stop nginx"',
+    ];
+    const { failback } = estimate({ lines }, { manageServices: true });
+    expect(failback.pacemakerMs).toBe(estimate().failback.pacemakerMs);
+    expect(failback.pacemakerRequestsMs).toBeGreaterThan(failback.pacemakerMs + 1000);
+  });
+
+  it('is the one that the browser page shows for a move of many VIPs', () => {
+    const subject = toVerificationSubject(translateNodes(renderVrrpPair({ addresses: generateVips(20) })));
+    const moveMs = estimate({ addresses: generateVips(20) }).stop.pacemakerMs;
+    const sentence =
+      subject && simulate(subject, [{ kind: 'leaves', node: 'lb1' }])[1]?.groups[0]?.pacemaker.sentence;
+    expect(sentence).toContain(`in about ${formatSeconds(moveMs)}`);
   });
 
   it('is printed in the report beside the time of Keepalived', () => {

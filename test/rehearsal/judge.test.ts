@@ -2,7 +2,8 @@ import { describe, expect, it } from 'vitest';
 import { failsRehearsal, judgeEvent } from '../../src/rehearsal/judge.ts';
 import { renderRehearsalAsMarkdown, renderRehearsalAsText } from '../../src/rehearsal/render-table.ts';
 import { renderRehearsalAsHtml } from '../../src/rehearsal/render-timeline.ts';
-import { type Observation, type ObservedEvent, rehearsalFormat } from '../../src/rehearsal/result.ts';
+import { isDown, type Observation, type ObservedEvent, rehearsalFormat } from '../../src/rehearsal/result.ts';
+import { explainScriptMessage, shortenLine, summariseScriptRun } from '../../src/rehearsal/script-output.ts';
 import { derivePairLayout } from './sample-layout.ts';
 
 const { plan } = derivePairLayout();
@@ -62,11 +63,6 @@ describe('in a rehearsal where the active node leaves, Pacemaker', () => {
   });
 });
 
-it('a failback that only Pacemaker makes is rated "different", although its downtime is announced', () => {
-  const [keepalived, pacemaker] = [observe({ after: ['a'] }), observe({ downtimeMs: 250 })];
-  expect(judge('leave', { isRepair: true, keepalived, pacemaker }).verdict).toBe('different');
-});
-
 it('when the nodes lose contact, Pacemaker is rated "better" if only Keepalived has a split brain', () => {
   const event = judge('contact', {
     keepalived: observe({ after: ['a', 'b'], twoOwnersMs: 5000 }),
@@ -104,13 +100,30 @@ describe('the result of a failed rehearsal', () => {
     events: [
       judge('leave', { keepalived: observe({ downtimeMs: 600 }), pacemaker: observe({ downtimeMs: 2000 }) }),
     ],
-    notRehearsed: ['Your \u001b[2Jscripts.'],
+    notRehearsed: ['Your \u001b[2Jscripts.\0\uffff'],
+    editedFiles: ['migrate.sh'],
   } as const;
 
   it('shows Keepalived and Pacemaker in its table, and names the failed event in its last line', () => {
     const text = renderRehearsalAsText(rehearsal);
-    expect(text).toMatch(/Keepalived +a → b +0\.6 s +none +-\n +Pacemaker +a → b +2 s +none +- +WORSE/);
+    expect(text).toMatch(
+      /Keepalived +a → b +0\.6 s +0\.6 s +none +-\n +Pacemaker +a → b +2 s +2 s +none +- +WORSE/,
+    );
     expect(text).toMatch(/The rehearsal failed: It <happens> \| now\.\n$/);
+  });
+
+  it('says that a script was edited', () => {
+    expect(renderRehearsalAsText(rehearsal)).toMatch(/^Rehearsal of .* edited .*: migrate\.sh\.$/m);
+  });
+
+  it('explains its verdicts and colours in HTML, and has no label in a phase that is too narrow for one', () => {
+    const html = renderRehearsalAsHtml(rehearsal);
+    expect(html).toContain('<dt>announced</dt>');
+    expect(html).toContain('<span class="node1">answered by b</span>');
+    expect([...html.matchAll(/class="down" style[^>]*>(\w*)</g)].map(([, label]) => label)).toEqual([
+      '',
+      'down',
+    ]);
   });
 
   it('escapes text from the configuration in the terminal, Markdown and HTML formats', () => {
@@ -124,5 +137,37 @@ describe('the result of a failed rehearsal', () => {
       ...renderRehearsalAsHtml(rehearsal).matchAll(/class="down" style="left:0.00%;width:([\d.]+)%/g),
     ];
     expect(widths.map(([, width]) => width)).toEqual(['6.00', '20.00']);
+  });
+});
+
+it('a VIP that answers ARP but no ping is down, unless it never answers pings', () => {
+  const phase = { atMs: 0, holders: ['a'], answersPing: false };
+  expect([isDown(phase, true), isDown(phase, false)]).toEqual([true, false]);
+});
+
+describe('the output of a script', () => {
+  it('gives the first reason why the rehearsal has failed', () => {
+    const script = summariseScriptRun(
+      1,
+      'Warning: slow\n!! lb2: /opt/check is missing\nNothing was changed.\n',
+    );
+    expect(judge('migrate', { script }).problems).toEqual([
+      'lb2: /opt/check is missing. The script exited with 1.',
+    ]);
+  });
+
+  it.each([
+    ["Warning: invalid resource options: 'check_link_status', 'proto', allowed options are: 'arp_bg'", true],
+    [
+      "Warning: '100ms' is not a valid transition-delay value, use time interval (e.g. 1, 2s, 3m, 4h, ...)",
+      true,
+    ],
+    ["Warning: invalid resource options: 'nick', 'proto', allowed options are: 'arp_bg'", false],
+  ])('is called harmless only if it is an expected warning of pcs: %s', (line, isHarmless) => {
+    expect(explainScriptMessage(line).includes('does no harm')).toBe(isHarmless);
+  });
+
+  it('is cut between two words in the progress', () => {
+    expect(shortenLine('Cut over to Pacemaker', 14)).toBe('Cut over to …');
   });
 });

@@ -1,9 +1,15 @@
 import { describe, expect, it } from 'vitest';
-import { eventKinds, listFailureEvents } from '../../src/rehearsal/events.ts';
-import { listWhatIsNotRehearsed } from '../../src/rehearsal/layout.ts';
-import { writeStandInScript } from '../../src/rehearsal/stand-ins.ts';
+import { eventCauses } from '../../src/plan/failover-events.ts';
+import type { Resource } from '../../src/plan/plan.ts';
+import { findAnnouncedHolders } from '../../src/rehearsal/announced-holders.ts';
+import { listFailureEvents } from '../../src/rehearsal/events.ts';
+import { deriveLayout, listWhatIsNotRehearsed } from '../../src/rehearsal/layout.ts';
+import { parseRoutes } from '../../src/rehearsal/probed-vips.ts';
+import { findUnitOfCheck, writeCheckSwitch, writeStandInScript } from '../../src/rehearsal/stand-ins.ts';
 import { listMachines } from '../../src/rehearsal/wiring.ts';
-import { deriveLayoutOfNodes, derivePairLayout, writeConfiguration } from './sample-layout.ts';
+import { removeVirtualServers } from '../../src/rehearsal/without-virtual-servers.ts';
+import { translate } from '../../src/translate.ts';
+import { createInput, deriveLayoutOfNodes, derivePairLayout, writeConfiguration } from './sample-layout.ts';
 
 const check = 'vrrp_script chk {\n script "/opt/check it"\n interval 2\n fall 3\n}';
 const tracking = 'track_script {\n chk\n}';
@@ -48,7 +54,7 @@ describe('the networks of a rehearsal', () => {
 
 it('a rehearsal has a failure event for each check and tracked interface, and waits for interval times fall', () => {
   const layout = derivePairLayout(`${tracking}\ntrack_interface {\n eth1\n}`, check);
-  const events = listFailureEvents(layout, eventKinds);
+  const events = listFailureEvents(layout, eventCauses);
   expect(events.map(({ titles }) => titles[0])).toEqual([
     'chk fails',
     'eth1 goes down',
@@ -67,17 +73,118 @@ it('a rehearsal replaces track and notify scripts with stubs, and quotes their a
   expect(script).toMatch(/^add_stub .*MASTER.* '?\/opt\/up'? '\$\(reboot\)'$/m);
 });
 
+it('a script behind an interpreter exists on the nodes', () => {
+  const layout = derivePairLayout(
+    tracking,
+    'vrrp_script chk {\n script "/bin/bash /etc/keepalived/chk.sh"\n}',
+  );
+  expect(layout.nodes.map((node) => writeStandInScript(layout, node))[0]).toContain(
+    'add_placeholder /etc/keepalived/chk.sh',
+  );
+});
+
+it.each([
+  ['weight 0', '', 254],
+  ['weight 1', '', -254],
+  ['weight -1', '', 254],
+  ['weight 1 reverse', '', 254],
+  ['weight 1', 'weight -1', 254],
+  ['weight -1\n init_file 5', '', 254],
+])(
+  'a tracked file with "%s" and the entry "%s" fails with a value that lowers the priority',
+  (own, entry, value) => {
+    const { nodes } = derivePairLayout(
+      `track_file {\n f ${entry}\n}`,
+      `track_file f {\n file /run/f\n ${own}\n}`,
+    );
+    expect(nodes.map((node) => writeCheckSwitch(node, { kind: 'file', name: 'f' }, true))[0]).toBe(
+      `switch_file /run/f ${value}`,
+    );
+  },
+);
+
+describe('the service of a VIP', () => {
+  const nginx =
+    'notify_master "/usr/bin/systemctl start nginx"\nnotify_backup "/usr/bin/systemctl stop nginx"';
+
+  it.each([
+    [false, 'kept'],
+    [true, 'replaced'],
+  ])('follows a unit that a notify script starts, with --manage-services %s', (manageServices, fate) => {
+    const layout = derivePairLayout(nginx, '', { manageServices });
+    expect(layout.units).toEqual([
+      { name: 'nginx', isManaged: manageServices, isEnabled: false, groups: ['VI_1'] },
+    ]);
+    const [script] = layout.nodes.map((node) => writeStandInScript(layout, node));
+    expect(script).toContain(`act_as_notify_script VI_1 MASTER ${fate} start nginx`);
+    expect(script).toMatch(/^add_service .*61000:\/run\/rehearsal\/nginx\/running/m);
+  });
+
+  it('follows a unit that replaces a check, and the unit fails in its place', () => {
+    const haproxy = 'vrrp_script chk {\n script "/usr/bin/killall -0 haproxy"\n}';
+    const layout = derivePairLayout(tracking, haproxy, { manageServices: true });
+    expect(layout.vips).toMatchObject([{ units: ['haproxy'] }]);
+    expect(
+      layout.nodes.map((node) => findUnitOfCheck(layout, node, { kind: 'script', name: 'chk' }))[0],
+    ).toEqual({
+      unit: 'haproxy',
+      isReplaced: true,
+    });
+  });
+
+  it('does not follow a unit that the node itself needs', () => {
+    expect(derivePairLayout('notify_master "/usr/bin/systemctl restart ssh"').units).toEqual([]);
+  });
+});
+
+it('the virtual routes of a VIP are named as those that ip prints', () => {
+  const { vips } = derivePairLayout(
+    'virtual_routes {\n 0.0.0.0/0 via 10.1.0.1\n 10.9.0.1/32 dev eth0 table 7\n}',
+  );
+  expect(vips[0]?.routes).toEqual(parseRoutes('[{"dst":"default"},{"dst":"10.9.0.1","table":"7"}]', 'ipv4'));
+});
+
+it('the holder after a loss of contact is an announced difference only if the pair has a quorum device', () => {
+  const findHolders = (options: Parameters<typeof derivePairLayout>[2]) => {
+    const layout = derivePairLayout('', '', options);
+    return findAnnouncedHolders(
+      layout,
+      listFailureEvents(layout, ['contact']).map((event) => ({ event, node: 'a' })),
+    );
+  };
+  expect(findHolders({})).toEqual([[], []]);
+  expect(findHolders({ quorumDevice: 'judge' })).toMatchObject([
+    [{ address: '10.1.0.2', holders: ['a'] }],
+    [],
+  ]);
+});
+
 describe('a feature that cannot be rehearsed', () => {
-  it('makes the rehearsal refuse with KP591 if it is a virtual_server', () => {
-    const server = 'virtual_server 10.1.0.2 80 {\n lb_algo rr\n real_server 10.1.0.9 80 {\n }\n}';
-    const { layout, diagnostics } = deriveLayoutOfNodes({
+  it('is left out if it is a virtual_server, and all other lines keep their numbers', () => {
+    const server =
+      'global_defs {\n lvs_flush\n}\nvirtual_server 10.1.0.2 80 {\n lb_algo rr\n real_server 10.1.0.9 80 {\n }\n}';
+    const input = createInput({
       a: writeConfiguration(150, '', server),
       b: writeConfiguration(100, '', server),
     });
-    expect(layout).toBeUndefined();
-    expect(diagnostics).toMatchObject([
-      { code: 'KP591', summary: expect.stringContaining('virtual_server') },
-    ]);
+    const reduced = removeVirtualServers(input);
+    expect(reduced?.files.read('a.conf')).toMatchObject({
+      text: writeConfiguration(150, '', 'global_defs {\n\n}\n\n\n\n\n'),
+    });
+    expect(reduced && translate(reduced).plan).not.toHaveProperty('balancers');
+    expect(removeVirtualServers(createInput({ a: writeConfiguration(150) }))).toBeUndefined();
+  });
+
+  it('makes the rehearsal refuse with KP591 and name the page of the manual if it is a database', () => {
+    const { plan, subject } = derivePairLayout();
+    const [{ origin }] = plan.resources as [Resource];
+    const followed = [{ id: 'db', origin, group: 'VI_1', resource: 'db-clone' }];
+    const input = createInput({ a: writeConfiguration(150), b: writeConfiguration(100) });
+    expect(deriveLayout(input, { ...subject, plan: { ...plan, followed } })).toEqual({
+      diagnostics: [
+        expect.objectContaining({ code: 'KP591', help: expect.stringContaining('docs/database.md') }),
+      ],
+    });
   });
 
   it('is listed in the result if the rehearsal can run without it, such as use_vmac', () => {

@@ -7,17 +7,21 @@ import { createMemoryTree } from '../memory-tree.ts';
 export const writeConfiguration = (priority: number, lines = '', before = '') =>
   `${before}\nvrrp_instance VI_1 {\n interface eth0\n virtual_router_id 51\n priority ${priority}\n virtual_ipaddress {\n 10.1.0.2/24\n }\n${lines}\n}\n`;
 
-export function deriveLayoutOfNodes(texts: Record<string, string>, options: TranslateOptions = {}) {
-  const input = {
+export function createInput(texts: Record<string, string>, options: TranslateOptions = {}) {
+  return {
     nodes: Object.keys(texts).map((name) => ({ name, path: `${name}.conf`, named: true })),
     files: createMemoryTree(
       Object.fromEntries(Object.entries(texts).map(([name, text]) => [`${name}.conf`, text])),
     ),
     options,
   };
-  const { plan, diagnostics } = translate(input);
+}
+
+export function deriveLayoutOfNodes(texts: Record<string, string>, options: TranslateOptions = {}) {
+  const input = createInput(texts, options);
+  const { plan, elections = [], diagnostics } = translate(input);
   if (!plan) throw new Error(`no plan: ${JSON.stringify(diagnostics)}`);
-  return deriveLayout(input, plan);
+  return deriveLayout(input, { plan, elections, diagnostics });
 }
 
 /** Returns the layout of the pair `a` and `b`, which differ only in their priorities. */

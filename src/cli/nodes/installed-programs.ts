@@ -12,6 +12,7 @@ import probe from './programs/probe.py?raw';
 import removeCluster from './programs/remove-cluster.sh?raw';
 import sbd from './programs/sbd.sh?raw';
 import sbdGuard from './programs/sbd-guard.sh?raw';
+import service from './programs/service.py?raw';
 import standIns from './programs/stand-ins.sh?raw';
 import stubActions from './programs/stub-actions.sh?raw';
 import supervisor from './programs/supervisor.sh?raw';
@@ -30,6 +31,7 @@ export const harnessPrograms = {
   'remove-cluster.sh': removeCluster,
   'sbd.sh': sbd,
   'sbd-guard.sh': sbdGuard,
+  'service.py': service,
   'stand-ins.sh': standIns,
   'stub-actions.sh': stubActions,
   'supervisor.sh': supervisor,

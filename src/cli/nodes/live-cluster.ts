@@ -90,11 +90,13 @@ export class LiveCluster {
   }
 
   /** Runs a shell script on a node, and returns its standard output. Throws if a command in the script fails. */
-  run(node: string, script: string, input = ''): Promise<string> {
-    return runCommandOrThrow(
-      this.buildMachineCommand(node, 'bash', '-c', `set -euo pipefail\n${script}`),
-      input,
-    );
+  async run(node: string, script: string, input = ''): Promise<string> {
+    const { status, stdout, stderr } = await this.tryRun(node, `set -euo pipefail\n${script}`, input);
+    if (status !== 0)
+      throw new Error(
+        `a command on the node ${node} has failed\n${script}\nended with ${status}\n${stderr}${stdout}`,
+      );
+    return stdout;
   }
 
   /** Runs a shell script on all nodes in parallel. Throws if it fails on any node. */

@@ -1,53 +1,12 @@
 import { schedulerPauseMs } from '../../plan/failover-time.ts';
+import type { Situation } from '../../rehearsal/announced-limits.ts';
 import type { FailureEvent } from '../../rehearsal/events.ts';
-import type { Layout, RehearsalNode } from '../../rehearsal/layout.ts';
+import { haveAllPartsFollowed } from '../../rehearsal/judge.ts';
+import type { Layout } from '../../rehearsal/layout.ts';
 import type { Observation } from '../../rehearsal/result.ts';
-import { writeCheckSwitch } from '../../rehearsal/stand-ins.ts';
-import { namePort, writePartitionScript, writeReconnectionScript } from '../../rehearsal/wiring.ts';
-import { quoteText } from '../../shell/quote-text.ts';
-import { getHarnessFilePath } from '../nodes/installed-programs.ts';
-import { type LiveCluster, waitUntil } from '../nodes/live-cluster.ts';
-import { runOutsideNodes, runStandInFunctions } from './fitted-nodes.ts';
-import type { Observer, Patience, Snapshot } from './observer.ts';
-
-/** The running machines of a rehearsal. */
-export interface Stage {
-  readonly cluster: LiveCluster;
-  readonly layout: Layout;
-  readonly observer: Observer;
-}
-
-export type System = 'Keepalived' | 'Pacemaker';
-
-/** Causes one failure on the active node, or repairs it. */
-async function switchFailure(
-  { cluster, layout }: Stage,
-  system: System,
-  { kind, check, segment }: FailureEvent,
-  node: RehearsalNode,
-  fails: boolean,
-): Promise<unknown> {
-  const { machine, name } = node;
-  if (check) return runStandInFunctions(cluster, node, writeCheckSwitch(layout, node, check, fails));
-  if (segment !== undefined)
-    return runOutsideNodes(
-      cluster,
-      `ip link set ${namePort(segment, machine)} ${fails ? 'down' : 'up'} 2>/dev/null || true`,
-    );
-  if (kind === 'death')
-    return (
-      fails && runOutsideNodes(cluster, `${quoteText(getHarnessFilePath('inside.sh'))} power-off ${machine}`)
-    );
-  if (kind === 'contact')
-    return runOutsideNodes(
-      cluster,
-      fails ? writePartitionScript(layout, layout.nodes.indexOf(node)) : writeReconnectionScript(layout),
-    );
-  if (system === 'Keepalived')
-    return cluster.run(machine, `systemctl --quiet ${fails ? 'stop' : 'start'} keepalived.service`);
-  // If pcs fails, the new cluster is at fault and not this machine. The VIPs then stay, and the verdict shows that.
-  return cluster.tryRun(machine, `pcs node ${fails ? 'standby' : 'unstandby'} ${quoteText(name)}`);
-}
+import { waitUntil } from '../nodes/live-cluster.ts';
+import { type Stage, switchesByCause } from './failure-switches.ts';
+import type { Patience, Snapshot } from './observer.ts';
 
 /** Waits until every node is a member of the cluster again, and Pacemaker has nothing left to do. */
 async function waitUntilPacemakerIsIdle({ cluster, layout }: Stage): Promise<void> {
@@ -78,12 +37,13 @@ function waitForKeepalived({ plan }: Layout, reactionMs: number): Patience {
 
 /** Under Pacemaker, an event is over when the same has happened as under Keepalived, or much later. */
 function waitForPacemaker(
+  { observer }: Stage,
+  situation: Situation,
   expected: Observation,
-  { plan }: Layout,
-  { kind }: FailureEvent,
-  isRepair: boolean,
+  node: string,
   reactionMs: number,
 ): Patience {
+  const { plan, cause: kind, isRepair } = situation;
   const hasMoved = (before: readonly string[], after: readonly string[]) => before.join() !== after.join();
   const mustMove = expected.vips.map(
     ({ before, after }) => before.length === 1 && after.length === 1 && hasMoved(before, after),
@@ -101,8 +61,10 @@ function waitForPacemaker(
         (!mustMove[at] || hasHadTime || hasMoved(before.holders[at] ?? [], nodes))
       );
     });
-    const hasAllCalls = now.calls.length - before.calls.length >= expected.notifyCalls.length;
-    return isPlaced && waitedMs > detectionMs && (hasAllCalls || waitedMs > reactionMs + lateNotifyMs);
+    const isComplete =
+      haveAllPartsFollowed(situation, expected, { node, ...observer.describeEndState(before, now) }) ||
+      waitedMs > reactionMs + plan.cluster.failoverMs + lateNotifyMs;
+    return isPlaced && waitedMs > detectionMs && isComplete;
   };
   return {
     isDone,
@@ -128,23 +90,27 @@ export async function causeAndRepair(
   const [holder] = observer.findHolders(await observer.takeSnapshot(), event.vip);
   const node = layout.nodes.find(({ name }) => name === holder) ?? layout.nodes[0];
   if (!node) return [];
+  const failure = switchesByCause[event.kind]({ ...stage, system, event, node });
+  const repair = async (): Promise<void> => {
+    await failure.repair();
+    // A node may also have been fenced.
+    await Promise.all((await observer.takeSnapshot()).poweredOff.map((machine) => cluster.powerOn(machine)));
+    if (expected) await waitUntilPacemakerIsIdle(stage);
+  };
   const observations: Observation[] = [];
   for (const [step, title] of event.titles.entries()) {
     announce(`${system}: ${title}`);
     const [isRepair, reactionMs, like] = [step === 1, event.reactionMs[step] ?? 0, expected?.[step]];
-    const cause = async (): Promise<void> => {
-      await switchFailure(stage, system, event, node, !isRepair);
-      if (!isRepair) return;
-      // A node may also have been fenced.
-      await Promise.all(
-        (await observer.takeSnapshot()).poweredOff.map((machine) => cluster.powerOn(machine)),
-      );
-      if (expected) await waitUntilPacemakerIsIdle(stage);
-    };
-    const patience = like
-      ? waitForPacemaker(like, layout, event, isRepair, reactionMs)
-      : waitForKeepalived(layout, reactionMs);
-    observations.push({ node: node.name, ...(await observer.observe(cause, patience)) });
+    const situation = { plan: layout.plan, cause: event.kind, isRepair };
+    const createPatience = (): Patience =>
+      like
+        ? waitForPacemaker(stage, situation, like, node.name, reactionMs)
+        : waitForKeepalived(layout, reactionMs);
+    if (isRepair) await failure.prepareRepair?.();
+    const observation = await observer.observe(isRepair ? { run: repair } : failure, createPatience);
+    observations.push({ node: node.name, ...observation });
+    if (!isRepair && !(await failure.hasTakenEffect()))
+      throw new Error(`the event "${title}" had no effect on ${node.name} under ${system}`);
   }
   return observations;
 }

@@ -55,6 +55,7 @@ export async function bootAndFitNodes(cluster: LiveCluster, layout: Layout): Pro
     cluster,
     `${writeSegmentScript(layout)}
     install -m 666 /dev/null /run/cluster${notifyLog}
+    mkdir -m 777 /run/cluster/exchange/checks
     mkdir /run/cluster/power/hosts
     ${layout.nodes.map(({ name, machine }) => `echo ${machine} >/run/cluster/power/hosts/${quoteText(name)}`).join('\n')}`,
   );
@@ -77,6 +78,7 @@ async function fitNode(cluster: LiveCluster, layout: Layout, node: RehearsalNode
     '/etc/systemd/system/rehearsal-stand-ins.service': standInUnit,
     '/opt/rehearsal/stand-ins.sh': harnessPrograms['stand-ins.sh'],
     '/opt/rehearsal/stub-actions.sh': harnessPrograms['stub-actions.sh'],
+    '/opt/rehearsal/service.py': harnessPrograms['service.py'],
     '/opt/rehearsal/fence_switch': harnessPrograms.fence_switch,
     '/opt/rehearsal/install': `. /opt/rehearsal/stand-ins.sh\n${writeStandInScript(layout, node)}\n`,
   };
@@ -93,7 +95,7 @@ async function fitNode(cluster: LiveCluster, layout: Layout, node: RehearsalNode
     /opt/rehearsal/bash -e /opt/rehearsal/install`,
   );
   const switches = node.configured.scripts.map(({ name: check }) =>
-    writeCheckSwitch(layout, node, { kind: 'script', name: check }, false),
+    writeCheckSwitch(node, { kind: 'script', name: check }, false),
   );
   await runStandInFunctions(cluster, node, switches.join('\n'));
 }

@@ -1,6 +1,7 @@
 import { getStateDirectoryPath } from '../../emit/plain/scripts.ts';
 import type { Plan } from '../../plan/plan.ts';
 import type { ScriptRun } from '../../rehearsal/result.ts';
+import { summariseScriptRun } from '../../rehearsal/script-output.ts';
 import { quoteText } from '../../shell/quote-text.ts';
 import type { LiveCluster } from '../nodes/live-cluster.ts';
 import { runCommand } from '../nodes/run-command.ts';
@@ -82,8 +83,5 @@ export async function runGeneratedScript(
     '',
     onOutput,
   );
-  const lines = stdout.split('\n').filter((line) => line.trim() !== '');
-  const notable = lines.filter((line) => /^(?:!! |\s*(?:NOT OK|warning|problem|error)\b)/i.test(line));
-  const messages = status === 0 ? notable : [...notable, ...lines.slice(-2)];
-  return { exitCode: status, messages: [...new Set(messages.map((line) => line.replace('!! ', '').trim()))] };
+  return summariseScriptRun(status, stdout);
 }

@@ -1,22 +1,27 @@
 import { accessSync, constants, existsSync, mkdirSync, writeFileSync } from 'node:fs';
-import { join, resolve } from 'node:path';
+import { basename, join, resolve } from 'node:path';
 import { report } from '../../../grammar/source/diagnostic.ts';
 import { commandLineFindings } from '../../diagnostics/catalogue.ts';
+import { comparePlans } from '../../diff/compare-plans.ts';
 import { emitArtefacts } from '../../emit/artefacts.ts';
-import { eventKinds } from '../../rehearsal/events.ts';
+import { eventCauses } from '../../plan/failover-events.ts';
+import type { Plan } from '../../plan/plan.ts';
 import { rehearsalFindings } from '../../rehearsal/findings.ts';
 import { deriveLayout, type Layout } from '../../rehearsal/layout.ts';
 import { renderRehearsalAsMarkdown, renderRehearsalAsText } from '../../rehearsal/render-table.ts';
 import { renderRehearsalAsHtml } from '../../rehearsal/render-timeline.ts';
 import type { Rehearsal } from '../../rehearsal/result.ts';
 import { listMachines } from '../../rehearsal/wiring.ts';
+import { removeVirtualServers } from '../../rehearsal/without-virtual-servers.ts';
 import {
   escapeInvisibleCharacters,
   escapeToSingleLine,
   formatTerminalSafeJson,
 } from '../../shell/quote-text.ts';
 import { alignColumns } from '../../text/table.ts';
-import { LiveCluster } from '../nodes/live-cluster.ts';
+import { translate } from '../../translate.ts';
+import { catchTerminatingSignal } from '../defer-signals.ts';
+import { LiveCluster, pause } from '../nodes/live-cluster.ts';
 import { chooseDefaultSuite, debianSuites, ensureNodeImage, getNodeImagePath } from '../nodes/node-image.ts';
 import { findMissingRequirement } from '../nodes/requirements.ts';
 import { spawnSync } from '../nodes/run-command.ts';
@@ -25,7 +30,13 @@ import { loadPreviousPlanIntoSession, readOutputDirectoryOrReportError } from '.
 import { type CommandResult, exitCodes, failWithUsageError, type Session } from '../session.ts';
 import { translateFiles } from '../translate-files.ts';
 import { hasKp2pcmPlanFile } from '../write-output-directory.ts';
-import { maskSecretsOf, type RehearsalRequest, runRehearsal } from './run-rehearsal.ts';
+import {
+  concludeRehearsal,
+  createFindings,
+  maskSecretsOf,
+  type RehearsalRequest,
+  runRehearsal,
+} from './run-rehearsal.ts';
 
 /** For each value of --format, the file that --results writes and the function that renders it. */
 const formats = {
@@ -77,7 +88,7 @@ export async function runRehearseCommand(session: Session): Promise<CommandResul
 const describeError = (error: unknown): string =>
   error instanceof Error ? error.message.trimEnd() : String(error);
 
-type Subject = Pick<RehearsalRequest, 'layout' | 'files'>;
+type Subject = Pick<RehearsalRequest, 'layout' | 'files' | 'editedFiles' | 'lacksVirtualServers'>;
 
 /** Translates the given files. For an output directory, it takes the scripts as they are there, with any edits. */
 async function loadLayoutAndScripts(session: Session): Promise<Subject | CommandResult> {
@@ -88,16 +99,44 @@ async function loadLayoutAndScripts(session: Session): Promise<Subject | Command
       ? readOutputDirectoryOrReportError(word, session)
       : undefined;
   if (stored && 'exitCode' in stored) return stored;
-  const restored = stored ? await findCommandThatWroteOutputDirectory(directory, session) : session;
+  // Several directories can have files with the recorded names. Any that give the stored plan are the right ones.
+  const givesStoredPlan = (plan: Plan): boolean =>
+    stored?.plan !== undefined && comparePlans(stored.plan, plan).length === 0;
+  const restored = stored
+    ? await findCommandThatWroteOutputDirectory(directory, session, givesStoredPlan)
+    : session;
   if ('exitCode' in restored) return restored;
   const translated = await translateFiles(
     stored ? loadPreviousPlanIntoSession(restored, directory) : restored,
   );
   if ('exitCode' in translated) return translated;
-  const plan = stored?.plan ?? translated.plan;
-  const { layout, diagnostics } = deriveLayout(translated.input, plan);
+  const editedFiles = (stored?.edited ?? []).map((path) => basename(path));
+  const reduced = removeVirtualServers(translated.input);
+  if (reduced && editedFiles.some((name) => name.endsWith('.sh'))) {
+    const details = {
+      summary: 'edited scripts cannot be rehearsed if the cluster has a virtual_server',
+      help: 'give the configuration files: their scripts are rehearsed without the virtual servers',
+    };
+    return {
+      exitCode: exitCodes.notTranslatable,
+      diagnostics: [report(rehearsalFindings.cannotBeRehearsed, details)],
+    };
+  }
+  const {
+    plan,
+    elections = [],
+    diagnostics: messages,
+  } = reduced ? translate(reduced) : { ...translated, plan: stored?.plan ?? translated.plan };
+  if (!plan)
+    return { exitCode: exitCodes.notTranslatable, diagnostics: messages, sources: translated.sources };
+  const { layout, diagnostics } = deriveLayout(reduced ?? translated.input, {
+    plan,
+    elections,
+    diagnostics: messages,
+  });
   if (!layout) return { exitCode: exitCodes.notTranslatable, diagnostics };
-  return { layout, files: stored?.artefacts ?? emitArtefacts(plan, undefined, session.options.pcs) };
+  const files = stored && !reduced ? stored.artefacts : emitArtefacts(plan, undefined, restored.options.pcs);
+  return { layout, files, editedFiles, lacksVirtualServers: reduced !== undefined };
 }
 
 /** Returns a function that prints a step with the time since the start. Programs that parse the messages get none. */
@@ -141,19 +180,28 @@ async function rehearseAndReport(
   const name = keep ? keptClusterName : `rehearsal-${process.pid}`;
   const cluster = await LiveCluster.create(name, listMachines(subject.layout), image);
   const logs = new Map<string, string>();
+  const request: RehearsalRequest = {
+    ...subject,
+    kinds: events ?? (quick ? ['leave'] : eventCauses),
+    keepsCluster: keep,
+    announce,
+    log: (script, text) => logs.set(`${script}.log`, (logs.get(`${script}.log`) ?? '') + text),
+  };
+  const found = createFindings();
+  const signals = directory === undefined ? undefined : catchTerminatingSignal();
   let isKept = false;
   try {
-    const rehearsal = await runRehearsal(cluster, {
-      ...subject,
-      kinds: events ?? (quick ? ['leave'] : eventKinds),
-      keepsCluster: keep,
-      announce,
-      log: (script, text) => logs.set(`${script}.log`, (logs.get(`${script}.log`) ?? '') + text),
+    const run = runRehearsal(cluster, request, found).catch(async (error: unknown) => {
+      // Ctrl-C also ends the commands on the nodes, and their errors may arrive before the signal.
+      await pause(100);
+      throw error;
     });
+    const signal = await Promise.race([run, ...(signals ? [signals.caught] : [])]);
+    const rehearsal = concludeRehearsal(request, found, signal !== undefined);
     if (directory !== undefined)
       for (const [file, render] of Object.values(formats))
         writeFileSync(join(directory, file), render(rehearsal));
-    isKept = keep;
+    isKept = keep && signal === undefined;
     return {
       exitCode: rehearsal.passed ? exitCodes.done : exitCodes.different,
       output: formats[format as keyof typeof formats][1](rehearsal),
@@ -162,6 +210,7 @@ async function rehearseAndReport(
   } finally {
     if (directory !== undefined) await saveLogs(cluster, subject.layout, logs, directory);
     await (isKept ? cluster.keepRunning() : cluster.destroy());
+    signals?.release();
   }
 }
 

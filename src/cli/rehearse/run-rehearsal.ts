@@ -1,10 +1,7 @@
 import { maskedSecret } from '../../keepalived/secrets.ts';
-import {
-  describeOmittedEvents,
-  type EventKind,
-  type FailureEvent,
-  listFailureEvents,
-} from '../../rehearsal/events.ts';
+import type { EventCause } from '../../plan/failover-events.ts';
+import { type CausedFailure, findAnnouncedHolders } from '../../rehearsal/announced-holders.ts';
+import { describeOmittedEvents, type FailureEvent, listFailureEvents } from '../../rehearsal/events.ts';
 import { failsRehearsal, judgeEvent } from '../../rehearsal/judge.ts';
 import { type Layout, listWhatIsNotRehearsed } from '../../rehearsal/layout.ts';
 import {
@@ -12,11 +9,12 @@ import {
   type ObservedEvent,
   type Rehearsal,
   rehearsalFormat,
-  type ScriptRun,
 } from '../../rehearsal/result.ts';
-import { writeCheckSwitch, writeSingleFailureAtCutover } from '../../rehearsal/stand-ins.ts';
-import type { LiveCluster } from '../nodes/live-cluster.ts';
-import { causeAndRepair, type Stage } from './failures.ts';
+import { shortenLine } from '../../rehearsal/script-output.ts';
+import { findUnitOfCheck, writeCheckSwitch, writeSingleFailureAtCutover } from '../../rehearsal/stand-ins.ts';
+import { type LiveCluster, pause } from '../nodes/live-cluster.ts';
+import type { Stage } from './failure-switches.ts';
+import { causeAndRepair } from './failures.ts';
 import { bootAndFitNodes, readSoftwareReleases, runStandInFunctions } from './fitted-nodes.ts';
 import { copyScriptsToNode, runGeneratedScript, type ScriptName } from './generated-scripts.ts';
 import { formatPlacement, Observer, type Snapshot } from './observer.ts';
@@ -24,7 +22,10 @@ import { formatPlacement, Observer, type Snapshot } from './observer.ts';
 export interface RehearsalRequest {
   readonly layout: Layout;
   readonly files: readonly { readonly name: string; readonly text: string }[];
-  readonly kinds: readonly EventKind[];
+  readonly editedFiles: readonly string[];
+  /** True if the cluster has virtual servers, which the layout and the files leave out. */
+  readonly lacksVirtualServers: boolean;
+  readonly kinds: readonly EventCause[];
   /** If true, the rehearsal ends before the rollback, so that the user can look at the Pacemaker cluster. */
   readonly keepsCluster: boolean;
   /** Is called at the start of each step, with a line for the user. */
@@ -33,73 +34,134 @@ export interface RehearsalRequest {
   readonly log: (script: ScriptName, text: string) => void;
 }
 
+/** What a rehearsal has found so far. It fills this in as it goes, so that an interrupted one has a result too. */
+export interface Findings {
+  software: Record<string, string>;
+  unservedVips: readonly string[];
+  migration: ObservedEvent[];
+  readonly failures: ObservedEvent[];
+  rollback: ObservedEvent[];
+}
+
+export const createFindings = (): Findings => ({
+  software: {},
+  unservedVips: [],
+  migration: [],
+  failures: [],
+  rollback: [],
+});
+
 /** Runs a whole rehearsal on a cluster whose machines are still powered off. */
-export async function runRehearsal(cluster: LiveCluster, request: RehearsalRequest): Promise<Rehearsal> {
-  const { layout, files, kinds, keepsCluster, announce } = request;
-  const { plan } = layout;
+export async function runRehearsal(
+  cluster: LiveCluster,
+  given: RehearsalRequest,
+  found: Findings,
+): Promise<void> {
+  const { layout, files, kinds, keepsCluster } = given;
+  const events = listFailureEvents(layout, kinds);
+  // The steps are the boot, Keepalived's start, each failure and repair under both systems, and the scripts.
+  const stepCount = 2 + 4 * events.length + (keepsCluster ? 2 : 3);
+  let step = 0;
+  const announceDetail = (text: string): void => given.announce(`[${step}/${stepCount}] ${text}`);
+  const announce = (text: string): void => {
+    step += 1;
+    announceDetail(text);
+  };
   announce(`Booting ${layout.nodes.map(({ name }) => name).join(', ')}`);
   await bootAndFitNodes(cluster, layout);
-  await copyScriptsToNode(cluster, files, plan);
   const stage = { cluster, layout, observer: new Observer(cluster, layout) };
-  const events = listFailureEvents(layout, kinds);
-  const underKeepalived = await observeKeepalived(stage, events, announce);
+  announce('Keepalived: starting');
+  const [first, software] = await Promise.all([
+    startFirstElection(stage),
+    readSoftwareReleases(cluster),
+    copyScriptsToNode(cluster, files, layout.plan),
+  ]);
+  Object.assign(found, { software, unservedVips: stage.observer.unservedVips });
+  const underKeepalived: Observation[][] = [];
+  for (const event of events) {
+    const observations = await causeAndRepair(stage, event, undefined, announce);
+    underKeepalived.push(observations);
+    found.failures.push(...listRows(event, observations));
+  }
+  // With nopreempt, the VIPs have not come back. Start again, so that both systems meet the failures in the same state.
+  if (formatPlacement(await stage.observer.takeSnapshot()) !== formatPlacement(first))
+    await startKeepalived(stage);
 
-  for (const node of layout.nodes)
-    await runStandInFunctions(cluster, node, writeSingleFailureAtCutover(node));
-  const migration = await observeScript(stage, 'migrate.sh', request);
-  const isMigrated = migration.script?.exitCode === 0;
-  const check = isMigrated ? [await observeScript(stage, 'check.sh', request)] : [];
-  const failures: ObservedEvent[] = [];
-  for (const [at, event] of events.entries()) {
-    const keepalived = underKeepalived[at] ?? [];
-    const pacemaker = isMigrated ? await causeAndRepair(stage, event, keepalived, announce) : [];
-    for (const [step, title] of event.titles.entries())
-      failures.push({
-        kind: event.kind,
-        title,
-        isRepair: step === 1,
-        ...(keepalived[step] && { keepalived: keepalived[step] }),
-        ...(pacemaker[step] && { pacemaker: pacemaker[step] }),
-      });
+  const scripts = { ...given, announce, announceDetail };
+  await Promise.all(
+    layout.nodes.map((node) => runStandInFunctions(cluster, node, writeSingleFailureAtCutover(node))),
+  );
+  found.migration = await observeScripts(stage, ['migrate.sh', 'check.sh'], scripts);
+  const isMigrated = found.migration[0]?.script?.exitCode === 0;
+  const caused: CausedFailure[] = [];
+  for (const [at, event] of isMigrated ? events.entries() : []) {
+    const pacemaker = await causeAndRepair(stage, event, underKeepalived[at] ?? [], announce);
+    caused.push({ event, node: pacemaker[0]?.node ?? '' });
+    const rows = listRows(event, underKeepalived[at] ?? [], pacemaker, findAnnouncedHolders(layout, caused));
+    const node = layout.nodes.find(({ name }) => name === pacemaker[0]?.node);
+    const failedUnit = node && event.check && findUnitOfCheck(layout, node, event.check)?.unit;
+    const completeRows = rows.map((row) => ({ ...row, ...(failedUnit && { failedUnit }) }));
+    found.failures.splice(rows.length * at, rows.length, ...completeRows);
   }
   // After a refusal by preflight there is nothing to roll back. After any later failure, the rollback must work too.
   const findRollback = 'find /var/lib/kp2pcm -name rollback.sh | grep -q .';
   const canRollBack = isMigrated || (await cluster.tryRun('lb1', findRollback)).status === 0;
-  const rollback = canRollBack && !keepsCluster ? [await observeScript(stage, 'rollback.sh', request)] : [];
+  if (canRollBack && !keepsCluster) found.rollback = await observeScripts(stage, ['rollback.sh'], scripts);
+}
 
-  const judged = [migration, ...check, ...failures, ...rollback].map((event) => judgeEvent(event, plan));
+const listRows = (
+  { kind, titles }: FailureEvent,
+  keepalived: readonly Observation[],
+  pacemaker: readonly Observation[] = [],
+  announced: readonly NonNullable<ObservedEvent['announcedHolders']>[] = [],
+): ObservedEvent[] =>
+  titles.map((title, step) => ({
+    kind,
+    title,
+    isRepair: step === 1,
+    ...(keepalived[step] && { keepalived: keepalived[step] }),
+    ...(pacemaker[step] && { pacemaker: pacemaker[step] }),
+    ...(announced[step]?.length && { announcedHolders: announced[step] }),
+  }));
+
+/** Judges the findings, and returns the result. */
+export function concludeRehearsal(
+  request: RehearsalRequest,
+  found: Findings,
+  isInterrupted: boolean,
+): Rehearsal {
+  const { layout, kinds, keepsCluster, editedFiles, lacksVirtualServers } = request;
+  const { software, unservedVips, migration, failures, rollback } = found;
+  const events = [...migration, ...failures, ...rollback].map((event) => judgeEvent(event, layout.plan));
+  const omissions = [
+    lacksVirtualServers &&
+      'The virtual servers, because they need IPVS and the real servers. The files were translated and run without them.',
+    ...listWhatIsNotRehearsed(layout),
+    unservedVips.length > 0 &&
+      `Requests to ${unservedVips.join(', ')}, which answered none even under Keepalived, as with vrrp_strict. They count as failed while no healthy node holds the VIP.`,
+    ...describeOmittedEvents(kinds),
+    keepsCluster && 'The rollback, because the nodes were kept.',
+  ];
   return {
     format: rehearsalFormat,
-    passed: !judged.some(failsRehearsal),
-    planId: plan.planId,
+    passed: !isInterrupted && !events.some(failsRehearsal),
+    planId: layout.plan.planId,
     nodes: layout.nodes.map(({ name }) => name),
-    software: await readSoftwareReleases(cluster),
-    events: judged,
-    notRehearsed: [
-      ...listWhatIsNotRehearsed(layout),
-      ...describeOmittedEvents(kinds),
-      ...(keepsCluster ? ['The rollback, because the nodes were kept.'] : []),
-    ],
+    software,
+    events,
+    notRehearsed: omissions.filter((sentence) => sentence !== false),
+    ...(editedFiles.length > 0 && { editedFiles }),
+    ...(isInterrupted && { isInterrupted }),
   };
 }
 
-/** Starts Keepalived, and causes each failure. Afterwards the VIPs are where they were at the start. */
-async function observeKeepalived(
-  stage: Stage,
-  events: readonly FailureEvent[],
-  announce: (step: string) => void,
-): Promise<Observation[][]> {
-  announce('Keepalived: starting');
+/** Starts Keepalived for the first time, and returns where it has put the VIPs. */
+async function startFirstElection(stage: Stage): Promise<Snapshot> {
   await failChecksThatFailByDesign(stage);
   const first = await startKeepalived(stage);
   if (first.holders.every((nodes) => nodes.length === 0)) throw new Error(await explainMissingVips(stage));
-  await stage.observer.learnWhichVipsAnswerPings();
-  const observations: Observation[][] = [];
-  for (const event of events) observations.push(await causeAndRepair(stage, event, undefined, announce));
-  // With nopreempt, the VIPs have not come back. Start again, so that both systems meet the failures in the same state.
-  if (formatPlacement(await stage.observer.takeSnapshot()) !== formatPlacement(first))
-    await startKeepalived(stage);
-  return observations;
+  await stage.observer.learnWhichVipsAnswer();
+  return first;
 }
 
 /** A check that kp2pcm.yaml declares with `succeeds-on` succeeds on one node. Such checks take turns in the choice of that node. */
@@ -108,9 +170,9 @@ async function failChecksThatFailByDesign({ cluster, layout }: Stage): Promise<v
   for (const [at, node] of layout.nodes.entries()) {
     const failing = roleChecks.filter((_, index) => index % layout.nodes.length !== at);
     const switches = failing.flatMap(({ name }) =>
-      (['script', 'file'] as const).map((kind) => writeCheckSwitch(layout, node, { kind, name }, true)),
+      (['script', 'file'] as const).map((kind) => writeCheckSwitch(node, { kind, name }, true)),
     );
-    await runStandInFunctions(cluster, node, switches.join('\n'));
+    if (switches.length > 0) await runStandInFunctions(cluster, node, switches.join('\n'));
   }
 }
 
@@ -152,24 +214,36 @@ const scriptKinds = {
   'rollback.sh': 'rollback',
 } as const;
 
-async function observeScript(
+/**
+ * Runs scripts one after the other, until one fails. The client watches until a takeover time has passed since the end
+ * of the first, because a Keepalived that has missed an advert acts only then. The whole observation counts for the first.
+ */
+async function observeScripts(
   { cluster, layout, observer }: Stage,
-  name: ScriptName,
-  { announce, log }: RehearsalRequest,
-): Promise<ObservedEvent> {
-  announce(name);
-  const showStep = (text: string): void => {
-    log(name, text);
-    for (const [, step] of text.matchAll(/^(?:== |\d\. )(.{1,60})/gm)) announce(`${name}: ${step}`);
+  names: readonly ScriptName[],
+  { announce, announceDetail, log }: RehearsalRequest & { readonly announceDetail: (text: string) => void },
+): Promise<ObservedEvent[]> {
+  const rows: ObservedEvent[] = [];
+  const run = async (): Promise<void> => {
+    let watch: Promise<void> | undefined;
+    for (const name of names) {
+      announce(name);
+      const script = await runGeneratedScript(cluster, name, layout.plan, (text) => {
+        log(name, text);
+        for (const [, step = ''] of text.matchAll(/^(?:== |\d\. )(.+)/gm))
+          announceDetail(`${name}: ${shortenLine(step, 70)}`);
+      });
+      rows.push({ kind: scriptKinds[name], title: name, isRepair: false, script });
+      if (script.exitCode !== 0) break;
+      watch ??= pause(Math.max(...layout.plan.instances.map(({ failoverMs }) => failoverMs)));
+    }
+    await watch;
   };
-  const row = { kind: scriptKinds[name], title: name, isRepair: false };
-  const run = () => runGeneratedScript(cluster, name, layout.plan, showStep);
-  if (name === 'check.sh') return { ...row, script: await run() };
-  let script: ScriptRun | undefined;
-  const cause = async (): Promise<void> => {
-    script = await run();
-  };
-  // The observation can end with the script, because each script itself waits until the new daemon has settled.
-  const pacemaker = await observer.observe(cause, { isDone: () => true, leastMs: 0, mostMs: 10_000 });
-  return { ...row, pacemaker, ...(script && { script }) };
+  const pacemaker = await observer.observe({ run }, () => ({
+    isDone: () => true,
+    leastMs: 0,
+    mostMs: 10_000,
+    quietMs: 300,
+  }));
+  return rows.map((row, at) => (at === 0 ? { ...row, pacemaker } : row));
 }

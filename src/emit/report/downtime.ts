@@ -1,24 +1,21 @@
 import { getResourceLookupTables, listPrimitivesInGroupOrClone, profileOf } from '../../plan/contents.ts';
 import {
-  type DowntimeEvent,
-  downtimeEvents,
   estimateDowntimeByEvent,
+  estimateDowntimeOfScripts,
   findLongestFencingDelayMs,
   hasRedundantCorosyncLinks,
+  hasVipsOnSeveralInterfaces,
 } from '../../plan/downtime-by-event.ts';
-import { formatSeconds, toleratedTokenTimeouts } from '../../plan/failover-time.ts';
+import { failoverEventNames, failoverEvents } from '../../plan/failover-events.ts';
+import {
+  formatSeconds,
+  linkPollIntervalMs,
+  migrationOverlapMs,
+  notifyDelayMs,
+  toleratedTokenTimeouts,
+} from '../../plan/failover-time.ts';
 import { agentProfiles, type Plan } from '../../plan/plan.ts';
 import { joinWithAnd } from '../../text/phrases.ts';
-
-const eventTitles: Readonly<Record<DowntimeEvent, string>> = {
-  stop: 'The active node stops (standby, reboot)',
-  failback: 'Failback to the preferred node',
-  failedCheck: 'A check without a weight fails',
-  failedWeightedCheck: 'A check with a weight fails',
-  lostLink: 'The active node loses its link',
-  death: 'The active node dies',
-  splitBrainEnds: 'The nodes regain contact after a split brain',
-};
 
 /** Formats a downtime so that a very short one does not look like none. */
 export function formatDowntime(timeMs: number): string {
@@ -31,26 +28,35 @@ export function formatDowntime(timeMs: number): string {
  */
 export function buildDowntimeSection(plan: Plan) {
   const { tokenMs, failoverMs, fencing } = plan.cluster;
-  const { primitives, migrating } = getResourceLookupTables(plan);
+  const { primitives, migrating, notifiers } = getResourceLookupTables(plan);
   const [standard, fast] = agentProfiles.map((profile) => estimateDowntimeByEvent(plan, profile));
-  const rows = downtimeEvents.flatMap((event) => {
-    if (!standard?.[event].movesVips || !fast) return [];
-    const timesMs = [standard[event].keepalivedMs, standard[event].pacemakerMs, fast[event].pacemakerMs];
-    const limit = ['death', 'lostLink', 'splitBrainEnds'].includes(event) ? 'up to ' : '';
+  const rows = failoverEventNames.flatMap((name) => {
+    if (!standard?.[name].movesVips || !fast) return [];
+    const { title, isOrderly, isNewInPacemaker } = failoverEvents[name];
+    const format = (timeMs: number) => (timeMs > 0 && !isOrderly ? 'up to ' : '') + formatDowntime(timeMs);
+    const keepalived = isNewInPacemaker ? '–' : format(standard[name].keepalivedMs);
     return {
-      event: eventTitles[event],
-      times: timesMs.map((timeMs) => (timeMs > 0 ? limit : '') + formatDowntime(timeMs)),
+      event: title,
+      times: [keepalived, format(standard[name].pacemakerMs), format(fast[name].pacemakerMs)],
     };
   });
   const fencingDelayMs = findLongestFencingDelayMs(plan);
   const preemptionWaitMs = standard?.failedWeightedCheck.movesVips ? standard.death.keepalivedMs : 0;
   return {
     rows,
+    requestRows: listEventsWithFailedRequests(plan),
+    scriptDowntimes: describeDowntimeOfScripts(plan),
+    notifyDelay: notifiers.length > 0 ? formatSeconds(notifyDelayMs) : '',
+    overlap: formatSeconds(migrationOverlapMs),
     profiles: agentProfiles.map((name) => ({ name, isThisPlan: name === profileOf(plan) })),
     fencingDelay: fencingDelayMs > 0 ? formatSeconds(fencingDelayMs) : '',
     preemptionWait: preemptionWaitMs > 0 ? formatSeconds(preemptionWaitMs) : '',
     canSplit: standard?.splitBrainEnds.movesVips ?? false,
     hasOneLink: rows.length > 0 && !hasRedundantCorosyncLinks(plan),
+    linkPoll:
+      standard?.splitBrainEnds.movesVips && hasVipsOnSeveralInterfaces(plan)
+        ? formatSeconds(linkPollIntervalMs)
+        : '',
     nodeFailure: formatSeconds(failoverMs),
     pause: formatSeconds(Math.floor((tokenMs * toleratedTokenTimeouts) / 100) * 100),
     isFenced: fencing !== 'none',
@@ -58,6 +64,37 @@ export function buildDowntimeSection(plan: Plan) {
     migrates: migrating.size > 0,
     hasVirtualMac: primitives.some(({ agent }) => agent === 'ocf:kp2pcm:vmac'),
   };
+}
+
+/** Lists the events in which requests to the service fail for longer than the VIPs are down. */
+function listEventsWithFailedRequests(plan: Plan) {
+  const estimates = estimateDowntimeByEvent(plan);
+  return failoverEventNames.flatMap((name) => {
+    const estimate = estimates?.[name];
+    if (!estimate?.movesVips || estimate.pacemakerRequestsMs === estimate.pacemakerMs) return [];
+    const { title, isNewInPacemaker } = failoverEvents[name];
+    return {
+      event: title,
+      keepalived: isNewInPacemaker ? '–' : formatDowntime(estimate.keepalivedRequestsMs),
+      pacemaker: formatDowntime(estimate.pacemakerRequestsMs),
+    };
+  });
+}
+
+/** Lists the scripts that can interrupt a VIP, each with these VIPs and the longest of their downtimes. */
+function describeDowntimeOfScripts({ instances }: Plan) {
+  const vips = instances.flatMap((instance) =>
+    instance.addresses.map((vip) => ({ address: vip.address, ...estimateDowntimeOfScripts(instance, vip) })),
+  );
+  return (['migrate', 'rollback'] as const).flatMap((script) => {
+    const interrupted = vips.filter((vip) => vip[script] > 0);
+    if (interrupted.length === 0) return [];
+    return {
+      script: `${script}.sh`,
+      vips: joinWithAnd([...new Set(interrupted.map(({ address }) => address))]),
+      time: formatSeconds(interrupted.reduce((longest, vip) => Math.max(longest, vip[script]), 0)),
+    };
+  });
 }
 
 /**

@@ -32,25 +32,33 @@ describe.skipIf(!canRunClusterTests())('the built command kp2pcm rehearse', () =
     expect(stdout).toMatch(
       /Keepalived +lb1 → lb2, lb2 .*\n +Pacemaker +lb1 → lb2, lb2 +none .*lb2 VI_1 MASTER/,
     );
-    const { events }: Rehearsal = JSON.parse(readFileSync(join(results, 'rehearsal.json'), 'utf8'));
-    expect(events.map(({ title, pacemaker }) => [title, pacemaker?.downtimeMs])).toEqual([
-      ['migrate.sh', 0],
-      ['check.sh', undefined],
-      ['The active node leaves', 0],
-      ['It returns', 0],
-      ['rollback.sh', 0],
+    const { events, notRehearsed }: Rehearsal = JSON.parse(
+      readFileSync(join(results, 'rehearsal.json'), 'utf8'),
+    );
+    expect(
+      events.map(({ title, pacemaker }) => [title, pacemaker?.downtimeMs, pacemaker?.failedRequestsMs]),
+    ).toEqual([
+      ['migrate.sh', 0, 0],
+      ['check.sh', undefined, undefined],
+      ['The active node leaves', 0, 0],
+      ['It returns', 0, 0],
+      ['rollback.sh', 0, 0],
     ]);
     // Keepalived loses probes when it is stopped. That shows that the client can see a loss.
     expect(events[2]?.keepalived?.downtimeMs).toBeGreaterThan(300);
+    expect(events[2]?.keepalived?.failedRequestsMs).toBeGreaterThan(300);
+    expect(notRehearsed.join()).not.toContain('answered none');
   });
 
   it.each(['SIGINT', 'SIGKILL'] as const)('leaves nothing on the host after %s', async (signal) => {
-    const [program = '', ...words] = kp2pcm('rehearse', ...listFiles());
+    const [program = '', ...words] = kp2pcm('rehearse', '--results', join(folder, signal), ...listFiles());
     const child = spawn(program, words, { stdio: 'ignore' });
     const listTraces = () => listClusterTracesOnHost(`rehearsal-${child.pid}`);
     await expect.poll(() => listTraces().groups.length, { interval: 300 }).toBeGreaterThan(nodes.length);
     child.kill(signal);
     await once(child, 'exit');
     await expect.poll(listTraces, { interval: 300 }).toEqual(noTraces);
+    if (signal === 'SIGINT')
+      expect(readFileSync(join(folder, signal, 'rehearsal.txt'), 'utf8')).toContain('was interrupted');
   });
 });

@@ -1,8 +1,9 @@
-"""probe.py CLIENT ADDRESS...: probes addresses of the test cluster every 10 ms until its standard input ends, and prints what it
+"""probe.py CLIENT ADDRESS[@PORT]...: probes addresses of the test cluster every 10 ms until its standard input ends, and prints what it
 saw as JSON, one object per address. Runs in the cluster's namespaces (see keeper.sh), as root.
 
 From the client: an ICMP echo through the client's own neighbour cache, as any client's packet goes; the node that answered
 is the source MAC address of the answer. A probe is lost if it is never answered.
+With a PORT, the client also asks the service there for a TCP connection. The request succeeds if it is accepted.
 From the monitor, at the same pace: an ARP request, or a neighbour solicitation, that every holder answers. Two MAC
 addresses that answer one request are two owners. Nobody's cache changes by it: the sender is 0.0.0.0, or the monitor.
 
@@ -25,6 +26,10 @@ LINGER_S = 0.5
 CLONE_NEWNET = 0x40000000
 SOL_PACKET, PACKET_STATISTICS = 263, 6
 SO_TIMESTAMPNS = 35
+IPV6_CHECKSUM = 7
+SYN, SYN_ACK = 0x02, 0x12
+# The sequence numbers of requests start here, so that a late answer to an earlier probe is not taken for ours.
+FIRST_REQUEST = int(time.time() * 1000) % 2048 << 20
 
 
 def enter(name):
@@ -60,7 +65,8 @@ class Target:
     """One address, and what became of its probes."""
 
     def __init__(self, text, index):
-        self.text, self.index = text, index
+        text, _, port = text.partition("@")
+        self.text, self.index, self.port, self.served = text, index, int(port or 0), set()
         self.ip = ipaddress.ip_address(text)
         self.packed = self.ip.packed
         self.sent, self.answered, self.errors = {}, {}, 0
@@ -71,6 +77,15 @@ class Target:
         if self.ip.version == 6:
             return struct.pack("!BBH", 128, 0, 0) + body
         return struct.pack("!BBH", 8, 0, checksum(b"\x08\0\0\0" + body)) + body
+
+    def request(self, sequence):
+        """Returns a SYN segment. The client's kernel resets the connection, because it has no socket for it."""
+        port = 10000 + sequence % 20000
+        segment = struct.pack("!HHIIBBHHH", port, self.port, FIRST_REQUEST + sequence, 0, 5 << 4, SYN, 1024, 0, 0)
+        if self.ip.version == 6:
+            return segment
+        pseudo = self.source + self.packed + struct.pack("!HH", socket.IPPROTO_TCP, len(segment))
+        return segment[:16] + struct.pack("!H", checksum(pseudo + segment)) + segment[18:]
 
     def question(self, own_mac, own_v6):
         if self.ip.version == 4:
@@ -92,7 +107,20 @@ senders = {
     4: socket.socket(socket.AF_INET, socket.SOCK_RAW, socket.IPPROTO_ICMP),
     6: socket.socket(socket.AF_INET6, socket.SOCK_RAW, socket.IPPROTO_ICMPV6),
 }
-for sender in senders.values():
+requesters = {
+    version: socket.socket(family, socket.SOCK_RAW, socket.IPPROTO_TCP)
+    for version, family in ((4, socket.AF_INET), (6, socket.AF_INET6))
+    if any(target.port for target in targets)
+}
+for target in targets:
+    if target.port and target.ip.version == 6:
+        requesters[6].setsockopt(socket.IPPROTO_IPV6, IPV6_CHECKSUM, 16)
+    elif target.port:
+        # The checksum of a request covers the source address, which the routes of the client decide.
+        with socket.socket(socket.AF_INET, socket.SOCK_DGRAM) as route:
+            failure = route.connect_ex((target.text, target.port))
+            target.source = bytes(4) if failure else socket.inet_aton(route.getsockname()[0])
+for sender in (*senders.values(), *requesters.values()):
     sender.setblocking(False)
     sender.setsockopt(socket.SOL_SOCKET, socket.SO_RCVBUF, 1024)  # answers are read below
 echoes = [listen(0x0800), listen(0x86DD)]
@@ -119,6 +147,10 @@ def take_echo(frame, at):
     else:
         start, protocol, source, wanted = 54, frame[20], frame[22:38], (58, 129)
     target = by_address.get(source)
+    if target is not None and protocol == socket.IPPROTO_TCP:
+        port, _, _, acknowledged, _, flags = struct.unpack("!HHIIBB", frame[start : start + 14])
+        if port == target.port and flags == SYN_ACK:
+            target.served.add(acknowledged - 1 - FIRST_REQUEST)
     if target is None or (protocol, frame[start]) != wanted:
         return
     ident, _, sequence, index = struct.unpack("!HHIH", frame[start + 4 : start + 14])
@@ -169,6 +201,8 @@ def send_round(sequence):
         target.sent[sequence] = time.time()
         try:
             senders[target.ip.version].sendto(target.echo(sequence), (target.text, 0))
+            if target.port:
+                requesters[target.ip.version].sendto(target.request(sequence), (target.text, 0))
         except OSError:
             target.errors += 1
         target.rounds.append((time.time(), set()))
@@ -187,10 +221,12 @@ def runs_of(sequences):
 
 
 def list_phases(target, ms):
-    """Returns one entry for each time that the holders of the address change, or that pings begin or cease to be lost."""
+    """Returns one entry for each time that the holders of the address change, or that probes begin or cease to be lost."""
     phases = []
     for sequence, (at, nodes) in enumerate(target.rounds):
         state = {"holders": sorted(nodes), "answersPing": sequence in target.answered}
+        if target.port:
+            state["answersRequest"] = sequence in target.served
         if not phases or any(phases[-1][key] != value for key, value in state.items()):
             phases.append({"atMs": ms(at), **state})
     return phases

@@ -52,6 +52,12 @@ replace_program_with_stub() { # FILE FILE-OF-RULES
   if [[ $1 == /root/* ]]; then chmod a+x /root; fi
 }
 
+add_placeholder() { # PATH
+  if [[ -e $1 || $1 =~ ^/+(proc|sys|dev|exchange|power)/ ]]; then return 0; fi
+  install -D -m 755 <(echo '#!/bin/sh') "$1"
+  if [[ $1 == /root/* ]]; then chmod a+x /root; fi
+}
+
 add_track_file() { # PATH VALUE
   if [[ $1 == /* && ! -e $1 ]]; then mkdir -p -- "${1%/*}/" && echo "$2" >"$1"; fi
 }
@@ -73,11 +79,18 @@ add_unit() { # UNIT enabled|disabled
   write_unit "$1" "$base/units/$1 infinity" "$2"
 }
 
+# Starts service.py, which answers the requests of the client. It must not lag behind the units on a busy machine.
+add_service() { # ARGUMENT...
+  write_unit rehearsal-service "nice -n -19 python3 -I -S $base/service.py $*" enabled
+}
+
+# systemd removes the runtime directory when the unit ends, so the file `running` in it shows the state of the unit.
 write_unit() { # UNIT COMMAND enabled|disabled
   local file=/etc/systemd/system/$1.service
   if [[ -e $file ]]; then return 0; fi
   printf '%s\n' '[Unit]' 'StartLimitIntervalSec=0' '[Service]' "ExecStartPre=$base/bash -c '! test -e $state/failing-unit-$1'" \
-    "ExecStart=$2" '[Install]' 'WantedBy=multi-user.target' >"$file"
+    "ExecStart=$2" "RuntimeDirectory=rehearsal/$1" "ExecStartPost=$base/bash -c ': >/run/rehearsal/$1/running'" \
+    '[Install]' 'WantedBy=multi-user.target' >"$file"
   systemctl daemon-reload
   if [[ $3 == enabled ]]; then systemctl --quiet enable --now "$1.service"; fi
 }
@@ -88,9 +101,8 @@ add_fence_agent() { # AGENT PARAMETER...
   chmod 755 "/usr/sbin/$1"
 }
 
-switch_script() { # failing|healthy NUMBER [UNIT]
+switch_script() { # failing|healthy NUMBER
   if [[ $1 == failing ]]; then touch "$state/failing-script-$2"; else rm -f "$state/failing-script-$2"; fi
-  if (($# == 3)); then switch_unit "$1" "$3"; fi
 }
 
 switch_file() { # PATH VALUE
@@ -104,11 +116,7 @@ switch_unit() { # failing|healthy UNIT
     systemctl kill --signal=KILL "$2.service" 2>/dev/null || true
   else
     rm -f "$state/failing-unit-$2"
-    if systemctl is-active --quiet pacemaker.service; then
-      crm_resource --cleanup --node "$HOSTNAME" >/dev/null
-    elif systemctl is-enabled --quiet "$2.service"; then
-      systemctl --quiet start "$2.service"
-    fi
+    crm_resource --cleanup --node "$HOSTNAME" >/dev/null || true
   fi
 }
 

@@ -6,18 +6,29 @@ state=/var/lib/rehearsal
 
 act_as_check() { # NUMBER
   if [[ -s $state/fail-once-$1 ]]; then : >"$state/fail-once-$1" && exit 1; fi
-  if [[ -e $state/failing-script-$1 ]]; then exit 1; fi
+  local status=0 log=/exchange/checks/$HOSTNAME-$1
+  if [[ -e $state/failing-script-$1 ]]; then status=1; fi
+  # Two accounts may run the same command.
+  umask 0
+  echo "$status" >>"$log"
+  exit "$status"
+}
+
+act_as_notify_script() { # INSTANCE STATE kept|replaced [VERB UNIT]...
+  printf '%s\t%s\t%s\t%s\t%s\n' "${EPOCHREALTIME/[.,]/}" "$HOSTNAME" "$1" "$2" "$3" >>/exchange/notify.log
+  shift 3
+  while (($# > 0)); do
+    systemctl --quiet --no-block "$1" "$2.service"
+    shift 2
+  done
   exit 0
 }
 
-act_as_notify_script() { # INSTANCE STATE [VERB UNIT]
-  printf '%s\t%s\t%s\t%s\n' "${EPOCHREALTIME/[.,]/}" "$HOSTNAME" "$1" "$2" >>/exchange/notify.log
-  if (($# == 4)); then systemctl --quiet --no-block "$3" "$4.service"; fi
-  exit 0
-}
-
-act_as_general_notify_script() { # ARGUMENT... TYPE INSTANCE STATE PRIORITY
-  act_as_notify_script "${@: -3:2}"
+act_as_general_notify_script() { # kept|replaced UNITS ARGUMENT... TYPE INSTANCE STATE PRIORITY
+  local unit verb=stop calls=()
+  if [[ ${*: -2:1} == MASTER ]]; then verb=start; fi
+  for unit in $2; do calls+=("$verb" "$unit"); done
+  act_as_notify_script "${@: -3:2}" "$1" "${calls[@]}"
 }
 
 act_as_fifo_reader() { # ARGUMENT... FIFO

@@ -1,0 +1,150 @@
+import type { EventCause } from '../../plan/failover-events.ts';
+import type { FailureEvent } from '../../rehearsal/events.ts';
+import type { Layout, RehearsalNode } from '../../rehearsal/layout.ts';
+import {
+  findCheckLog,
+  findUnitOfCheck,
+  nameServiceMarkers,
+  writeCheckSwitch,
+  writeUnitSwitch,
+} from '../../rehearsal/stand-ins.ts';
+import {
+  namePort,
+  writePartitionScript,
+  writeReconnectionScript,
+  writeSeparationTest,
+} from '../../rehearsal/wiring.ts';
+import { quoteText } from '../../shell/quote-text.ts';
+import { getHarnessFilePath } from '../nodes/installed-programs.ts';
+import type { LiveCluster } from '../nodes/live-cluster.ts';
+import { runOutsideNodes, runStandInFunctions } from './fitted-nodes.ts';
+import type { Cause, Observer } from './observer.ts';
+
+/** The running machines of a rehearsal. */
+export interface Stage {
+  readonly cluster: LiveCluster;
+  readonly layout: Layout;
+  readonly observer: Observer;
+}
+
+/** A failure that is about to be caused on a node. */
+interface Target extends Stage {
+  readonly system: 'Keepalived' | 'Pacemaker';
+  readonly event: FailureEvent;
+  readonly node: RehearsalNode;
+}
+
+interface FailureSwitch extends Cause {
+  /** Confirms the failure while it lasts. Two systems that both did nothing would otherwise be rated the same. */
+  readonly hasTakenEffect: () => Promise<boolean>;
+  /** Runs before the observation of the repair begins. */
+  readonly prepareRepair?: () => Promise<unknown>;
+  readonly repair: () => Promise<unknown>;
+}
+
+const succeeds = (cluster: LiveCluster, script: string): Promise<boolean> =>
+  runOutsideNodes(cluster, script).then(
+    () => true,
+    () => false,
+  );
+
+function switchLink({ cluster, event, node }: Target): FailureSwitch {
+  const port = namePort(event.segment ?? 0, node.machine);
+  // A node that lacks a tracked interface has no port for it.
+  const set = (state: string) => runOutsideNodes(cluster, `ip link set ${port} ${state} 2>/dev/null || true`);
+  return {
+    run: () => set('down'),
+    hasTakenEffect: () => succeeds(cluster, `[[ -z $(ip link show ${port} up 2>/dev/null) ]]`),
+    repair: () => set('up'),
+  };
+}
+
+/** Makes a script, file or further interface fail, and with it the service of the VIPs that track it. */
+function switchCheck(target: Target): FailureSwitch {
+  const { cluster, layout, event, node } = target;
+  const { check, servedVips = [] } = event;
+  const markers = layout.vips
+    .filter(({ address }) => servedVips.includes(address))
+    .map(({ port }) => `/run/cluster${nameServiceMarkers(node.machine)}-${port}`);
+  const tracked = check ? switchScriptOrFile(target, check) : switchLink(target);
+  return {
+    ...tracked,
+    breaks: { node: node.name, vips: servedVips },
+    run: () =>
+      Promise.all([runOutsideNodes(cluster, markers.map((file) => `: >${file}`).join('\n')), tracked.run()]),
+    prepareRepair: () => runOutsideNodes(cluster, `rm -f ${markers.join(' ')}; sleep 0.05`),
+  };
+}
+
+function switchScriptOrFile(
+  { cluster, layout, system, event, node }: Target,
+  check: NonNullable<FailureEvent['check']>,
+): FailureSwitch {
+  const managed = system === 'Pacemaker' ? findUnitOfCheck(layout, node, check) : undefined;
+  const set = (fails: boolean) => {
+    const unitSwitch = managed?.unit === undefined ? '' : writeUnitSwitch(managed.unit, fails);
+    return runStandInFunctions(cluster, node, `${writeCheckSwitch(node, check, fails)}\n${unitSwitch}`);
+  };
+  const log = check.kind === 'script' && !managed?.isReplaced ? findCheckLog(node, check.name) : undefined;
+  const switches = { run: () => set(true), repair: () => set(false) };
+  // The command that writes a file or kills a unit fails by itself if it cannot do so.
+  if (log === undefined) return { ...switches, hasTakenEffect: async () => true };
+  const file = quoteText(`/run/cluster${log.path}`);
+  const waitS = Math.ceil(event.reactionMs[0] / 1000) + 15;
+  return {
+    ...switches,
+    // Fail right after a run of the check. Both systems then need their longest time, and chance decides nothing.
+    awaitMoment: () =>
+      runOutsideNodes(
+        cluster,
+        `rm -f ${file}; until [[ -s ${file} ]] || ((SECONDS > ${waitS})); do sleep 0.02; done`,
+      ),
+    // If the cluster does not run the check, it is at fault and not the rehearsal. The verdict then shows that.
+    hasTakenEffect: async () =>
+      system === 'Pacemaker' || succeeds(cluster, `[[ $(tail -n 1 ${file}) == ${log.failingStatus} ]]`),
+  };
+}
+
+function switchMembership({ cluster, system, node: { machine, name } }: Target): FailureSwitch {
+  if (system === 'Keepalived')
+    return {
+      run: () => cluster.run(machine, 'systemctl --quiet stop keepalived.service'),
+      hasTakenEffect: async () =>
+        (await cluster.tryRun(machine, 'systemctl is-active keepalived.service')).status !== 0,
+      repair: () => cluster.run(machine, 'systemctl --quiet start keepalived.service'),
+    };
+  // If pcs fails, the new cluster is at fault and not this machine. The VIPs then stay, and the verdict shows that.
+  return {
+    run: () => cluster.tryRun(machine, `pcs node standby ${quoteText(name)}`),
+    hasTakenEffect: async () => true,
+    repair: () => cluster.tryRun(machine, `pcs node unstandby ${quoteText(name)}`),
+  };
+}
+
+function switchPower({ cluster, node: { machine } }: Target): FailureSwitch {
+  return {
+    run: () => runOutsideNodes(cluster, `${quoteText(getHarnessFilePath('inside.sh'))} power-off ${machine}`),
+    hasTakenEffect: async () => (await cluster.tryRun(machine, 'true')).status !== 0,
+    // Every repair boots the nodes that are off.
+    repair: async () => {},
+  };
+}
+
+function switchContact({ cluster, layout, node }: Target): FailureSwitch {
+  const at = layout.nodes.indexOf(node);
+  return {
+    run: () => runOutsideNodes(cluster, writePartitionScript(layout, at)),
+    hasTakenEffect: async () =>
+      layout.nodes.length === 1 || succeeds(cluster, writeSeparationTest(layout, at)),
+    repair: () => runOutsideNodes(cluster, writeReconnectionScript(layout)),
+  };
+}
+
+/** For each cause in the table of events, the function that causes, confirms and repairs it on a node. */
+export const switchesByCause: Readonly<Record<EventCause, (target: Target) => FailureSwitch>> = {
+  check: switchCheck,
+  leave: switchMembership,
+  link: switchLink,
+  death: switchPower,
+  contact: switchContact,
+};

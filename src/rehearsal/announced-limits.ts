@@ -1,0 +1,79 @@
+// This file has the limits that MIGRATION.md states. Each function reads the same figure as the report.
+
+import { getResourceLookupTables, listPrimitivesInGroupOrClone } from '../plan/contents.ts';
+import { estimateDowntimeByEvent } from '../plan/downtime-by-event.ts';
+import { type EventCause, failoverEvents, listEventsOfCause } from '../plan/failover-events.ts';
+import { migrationOverlapMs, notifyDelayMs } from '../plan/failover-time.ts';
+import type { Plan } from '../plan/plan.ts';
+import { listProtectionsFromSplitBrain } from '../plan/protection.ts';
+import { findGroupOfVip } from './probed-vips.ts';
+
+/** A failure or its repair, in the cluster of a plan. */
+export interface Situation {
+  readonly plan: Plan;
+  readonly cause: EventCause;
+  readonly isRepair: boolean;
+  /** True if a unit of Pacemaker has failed, which takes longer than a failed check. */
+  readonly hasUnitFailed?: boolean;
+}
+
+/** The estimates of MIGRATION.md may be exceeded by 30 % or by 0.3 s. What it does not announce has no tolerance. */
+export const isWithinLimit = (timeMs: number, limitMs: number): boolean =>
+  limitMs > 0 && timeMs <= limitMs + Math.max(300, 0.3 * limitMs);
+
+/** The time that Pacemaker and the simulated power switch need to fence a node. MIGRATION.md says to add it. */
+const fencingMs = 2000;
+
+export const isProtected = (plan: Plan): boolean => listProtectionsFromSplitBrain(plan).length > 0;
+
+export const endsSplitBrain = ({ plan, cause, isRepair }: Situation): boolean =>
+  !isProtected(plan) && listEventsOfCause(cause, isRepair).includes('splitBrainEnds');
+
+/** True if the old node takes part in the move. */
+export const isOrderlyMove = (situation: Situation): boolean =>
+  !(situation.cause === 'contact' && endsSplitBrain(situation)) &&
+  listEventsOfCause(situation.cause, situation.isRepair).some((name) => failoverEvents[name].isOrderly);
+
+export const mayEndOnAnyNode = ({ cause, isRepair }: Situation): boolean =>
+  listEventsOfCause(cause, isRepair).every((name) => failoverEvents[name].promisedHolder === 'one-node');
+
+/** Returns how long a VIP may be down, and how long its requests may fail. A VIP that stays must lose nothing. */
+export function findAnnouncedTimes(
+  situation: Situation,
+  address: string,
+  hasMoved: boolean,
+): { readonly downtimeMs: number; readonly requestsMs: number } {
+  const { plan, cause, isRepair } = situation;
+  const estimates = estimateDowntimeByEvent(plan);
+  const names = listEventsOfCause(cause, isRepair).filter(
+    (name) =>
+      (estimates?.[name].movesVips ?? true) &&
+      (name !== 'failedService' || situation.hasUnitFailed) &&
+      (hasMoved || (name === 'splitBrainEnds' && cause === 'contact')),
+  );
+  if (names.length === 0) return { downtimeMs: 0, requestsMs: 0 };
+  // The report of a plan before kp2pcm 0.3.0 has only one figure.
+  const findLongest = (key: 'pacemakerMs' | 'pacemakerRequestsMs'): number =>
+    Math.max(...names.map((name) => estimates?.[name][key] ?? plan.cluster.failoverMs));
+  const { services, notifiers } = getResourceLookupTables(plan);
+  const group = findGroupOfVip(plan, address)?.group ?? '';
+  const [firstMember] = listPrimitivesInGroupOrClone(plan, group);
+  const awaitsService = firstMember !== undefined && services.includes(firstMember);
+  const deviceMs = plan.cluster.fencing === 'devices' && !isOrderlyMove(situation) ? fencingMs : 0;
+  const notifyMs = notifiers.some((notifier) => notifier.group === group) ? notifyDelayMs : 0;
+  return {
+    downtimeMs: findLongest(awaitsService ? 'pacemakerRequestsMs' : 'pacemakerMs') + deviceMs,
+    requestsMs: findLongest('pacemakerRequestsMs') + deviceMs + notifyMs,
+  };
+}
+
+/** Returns how long a VIP may have two owners. */
+export function findAnnouncedOverlapMs(situation: Situation, address: string): number {
+  const { plan } = situation;
+  const { addresses, migrating } = getResourceLookupTables(plan);
+  const migrates = addresses.some((vip) => vip.address === address && migrating.has(vip.resource));
+  return Math.max(
+    endsSplitBrain(situation) ? plan.cluster.failoverMs : 0,
+    migrates && isOrderlyMove(situation) ? migrationOverlapMs : 0,
+  );
+}
