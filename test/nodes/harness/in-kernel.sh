@@ -28,7 +28,8 @@ run_in_kernel() { # SLOWER COMMANDS
 #!/bin/bash
 $(export -p)
 export KP2PCM_KERNEL=user-mode MODPROBE_OPTIONS='-d $work'
-mount -t proc proc /proc; mount -t sysfs sys /sys; mount -t cgroup2 cgroup2 /sys/fs/cgroup; mount -t tmpfs tmpfs /run
+mount -t proc proc /proc; mount -t sysfs sys /sys; mount -t tmpfs tmpfs /run
+mount -t cgroup2 -o nsdelegate,memory_recursiveprot cgroup2 /sys/fs/cgroup
 mount -t devtmpfs dev /dev; mkdir /dev/{pts,shm}; mount -t devpts devpts /dev/pts; ln -s /proc/self/fd /dev/fd
 echo '$work/modprobe' >/proc/sys/kernel/modprobe
 # The kernel handles packets first: behind other programs on the one processor they would wait, and then be lost.

@@ -1,4 +1,4 @@
-import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
+import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { LiveCluster } from '../../../src/cli/nodes/live-cluster.ts';
@@ -8,6 +8,14 @@ import { listClusterTracesOnHost, noTraces } from '../harness/host-traces.ts';
 import { canRunClusterTests } from '../harness/require-cluster.ts';
 
 const clusterName = `harness-${process.pid}`;
+/** The options of cgroup2 apply to the whole machine. They are read before anything here mounts it. */
+const cgroupMounts = listCgroupMounts();
+
+function listCgroupMounts(): string[] {
+  return readFileSync('/proc/self/mounts', 'utf8')
+    .split('\n')
+    .filter((line) => line.includes(' cgroup2 '));
+}
 
 it.skipIf(!canRunClusterTests())(
   'each test node runs its own systemd, and a destroyed test cluster leaves nothing on the host',
@@ -21,6 +29,7 @@ it.skipIf(!canRunClusterTests())(
     );
     await cluster.destroy();
     expect(listClusterTracesOnHost(clusterName)).toEqual(noTraces);
+    expect(listCgroupMounts()).toEqual(cgroupMounts);
   },
 );
 
