@@ -3,7 +3,6 @@ import { LiveCluster } from '../../../src/cli/nodes/live-cluster.ts';
 import { canRunClusterTests } from '../harness/require-cluster.ts';
 import type { EventRow } from '../prove/event-row.ts';
 import { measureNfsFailover } from '../prove/nfs.ts';
-import { measureNetworkPartition } from '../prove/partition.ts';
 import { measureTopology, topologies } from '../prove/shapes.ts';
 import { runSoakTest } from '../prove/soak.ts';
 import { measureRollingUpgrade } from '../prove/upgrade.ts';
@@ -36,20 +35,6 @@ describe.skipIf(!canRunClusterTests())('after the migration,', () => {
       const rows = await withNewCluster(nodes.length, (cluster) => measureTopology(cluster, name));
       expect(getLossCountsOfEvents(rows, /\.sh$|the node returns/)).toEqual([0, 0, 0]);
       expect(findSplitBrainRows(rows, /the node returns/)).toEqual([]);
-    },
-  );
-
-  it.each([
-    // With a fencing device and two nodes, the faster node fences the other, so either node may end up with the VIP.
-    [2, [/^lb1 and lb2$/, /^lb[12]$/]],
-    [3, [/^lb2$/, /^lb2$/]],
-  ])(
-    'a network partition of %i nodes leaves the VIP on one side, except in a pair without fencing',
-    async (count, holders) => {
-      const rows = await withNewCluster(count, (cluster) => measureNetworkPartition(cluster));
-      const partitionRows = rows.filter(({ event }) => event.includes('loses contact'));
-      const actualHolders = partitionRows.map(({ event }) => /is on (.*)$/.exec(event)?.[1]);
-      expect(actualHolders).toEqual(holders.map((holder) => expect.stringMatching(holder)));
     },
   );
 

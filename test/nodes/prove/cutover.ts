@@ -1,5 +1,4 @@
 import type { LiveCluster } from '../../../src/cli/nodes/live-cluster.ts';
-import { copyOutputToNode, generateOutputFiles, runScriptOrThrow } from '../harness/bundle.ts';
 import { makeEmptyCluster } from '../harness/empty-cluster.ts';
 import {
   getHighestPriorityNode,
@@ -9,43 +8,8 @@ import {
   waitForVipsOnPreferredNodes,
 } from '../harness/keepalived-nodes.ts';
 import { EventLog, type RowReporter } from './event-row.ts';
-import { migrationScenarios, threeNodes } from './setups.ts';
-import { type Observation, printLine, probeVipsDuring } from './watch.ts';
-
-/** Measures the downtime of migrate.sh and rollback.sh for several Keepalived configurations, `rounds` times each. */
-export async function measureMigrationAndRollback(
-  cluster: LiveCluster,
-  report: RowReporter,
-  { rounds, every }: { readonly rounds: number; readonly every: number },
-): Promise<void> {
-  for (const [name, setup] of migrationScenarios.filter((_, index) => index % every === 0)) {
-    printLine(`== ${name}`);
-    await startKeepalived(cluster, setup);
-    await copyOutputToNode(cluster, 'lb1', generateOutputFiles(setup, threeNodes));
-    const migrationRuns: Observation[] = [];
-    const rollbackRuns: Observation[] = [];
-    const addresses = listSetupVips(setup);
-    for (let round = 1; round <= rounds; round += 1) {
-      migrationRuns.push(
-        await probeVipsDuring(cluster, 'migrate.sh', addresses, () =>
-          runScriptOrThrow(cluster, 'lb1', 'migrate.sh'),
-        ),
-      );
-      await runScriptOrThrow(cluster, 'lb1', 'check.sh');
-      const rollbackOption = round < rounds ? '--keep-cluster' : '--destroy-cluster';
-      rollbackRuns.push(
-        await probeVipsDuring(cluster, 'rollback.sh', addresses, () =>
-          runScriptOrThrow(cluster, 'lb1', 'rollback.sh', rollbackOption),
-        ),
-      );
-      await waitForVipsOnPreferredNodes(cluster, setup);
-    }
-    const log = new EventLog(cluster, name, report);
-    await log.addPingResults('migrate.sh', ...migrationRuns);
-    await log.addPingResults('rollback.sh', ...rollbackRuns);
-    await cluster.runOnAll('systemctl disable --now keepalived.service 2>/dev/null; rm -rf /var/lib/kp2pcm');
-  }
-}
+import { buildOneInstanceSetup } from './setups.ts';
+import { type Observation, probeVipsDuring } from './watch.ts';
 
 /**
  * Measures the downtime of manual migrations and a manual rollback without kp2pcm, for comparison. It uses one IPv4
@@ -56,7 +20,7 @@ export async function measureManualMigrations(
   report: RowReporter,
   { rounds }: { readonly rounds: number },
 ): Promise<void> {
-  const [[name, setup] = ['', { instances: [] }]] = migrationScenarios;
+  const [name, setup] = ['one instance, IPv4 /24', buildOneInstanceSetup('192.0.2.50/24')];
   const addresses = listSetupVips(setup);
   const log = new EventLog(cluster, name, report);
   const stopFirstRuns: Observation[] = [];

@@ -1,9 +1,9 @@
 // Usage: npm run cluster:prove -- [--rounds N] [--every N] [--only PATTERN] [PART…]
 // Measures the generated scripts on test clusters, as root on Linux. The results of a part go to its table in
-// docs/measured.md, or are printed if it has none.
+// docs/measured.md, or are printed if it has none. What `kp2pcm rehearse` can measure has no part here.
 // - PART names a group of measurements. Without PART, all groups run, which takes hours.
 // - --rounds is the number of repetitions of each measurement. For `soak`, it is the duration in minutes.
-// - --every N runs only every Nth configuration of `cutover`, and every Nth trial of `faults`.
+// - --every N runs only every Nth trial of `faults`.
 // - --only selects events of `moves` and `reactions`, and scenarios of `profiles`. The other result rows are kept.
 // - The variable KP2PCM_SEED selects different random events for `soak`, and a different order for `month`.
 import { readFileSync, writeFileSync } from 'node:fs';
@@ -13,7 +13,7 @@ import { findMissingRequirement } from '../../../src/cli/nodes/requirements.ts';
 import { agentProfiles } from '../../../src/plan/plan.ts';
 import { isUserModeLinux } from '../harness/test-programs.ts';
 import { measureLoadBalancer } from './balancer.ts';
-import { measureManualMigrations, measureMigrationAndRollback } from './cutover.ts';
+import { measureManualMigrations } from './cutover.ts';
 import type { EventRow, MeasurementOptions, RowReporter } from './event-row.ts';
 import { measureDefaultPacemakerFailover } from './failover.ts';
 import { measureRecoveryFromKills } from './faults.ts';
@@ -25,12 +25,10 @@ import { measureVipMoves } from './moves.ts';
 import { measureNetworkTypes } from './networks.ts';
 import { measureNfsFailover } from './nfs.ts';
 import { measureTimeWithoutFailover } from './no-failover.ts';
-import { measureNetworkPartition } from './partition.ts';
 import { plainParts } from './plain.ts';
 import { compareAgentProfiles, profileScenarios } from './profiles.ts';
 import { measureQuorumDevice } from './quorum-device.ts';
 import { measureFailureReactions } from './reactions.ts';
-import { measureHttpLossDuringMoves } from './requests.ts';
 import { saveResults } from './results.ts';
 import { measureWebServerDowntime } from './services.ts';
 import { measureTopology, topologies } from './shapes.ts';
@@ -49,7 +47,6 @@ type Trial = readonly [
 ];
 
 const parts: Readonly<Record<string, readonly Trial[]>> = {
-  cutover: [[3, measureMigrationAndRollback]],
   profiles: Object.keys(profileScenarios).map((name) => [
     2,
     async (cluster, report, amount) =>
@@ -73,12 +70,7 @@ const parts: Readonly<Record<string, readonly Trial[]>> = {
   ]),
   'timers-of-two': [[2, measureDowntimeByAdvertInterval]],
   'timers-of-three': [[3, measureDowntimeByAdvertInterval]],
-  requests: [[2, measureHttpLossDuringMoves]],
   services: [[2, measureWebServerDowntime]],
-  partition: [
-    [2, measureNetworkPartition],
-    [3, measureNetworkPartition],
-  ],
   'quorum-device': [[3, measureQuorumDevice]],
   faults: [[3, measureRecoveryFromKills]],
   watchdog: (['pair', 'three nodes'] as const).map((shape) => [
@@ -101,7 +93,7 @@ const parts: Readonly<Record<string, readonly Trial[]>> = {
 };
 
 /**
- * Runs one named group of measurements, such as `cutover`. Saves each result row at once, so that an interrupted run
+ * Runs one named group of measurements, such as `profiles`. Saves each result row at once, so that an interrupted run
  * loses no results.
  */
 async function runMeasurementGroup(name: string, amount: MeasurementOptions): Promise<void> {

@@ -4,12 +4,9 @@ import { type Instance, type Setup, startKeepalived } from '../harness/keepalive
 import { EventLog, type MeasurementOptions, type RowReporter } from './event-row.ts';
 import {
   buildTimedActionOnLb1,
-  checkFails,
   checkLines,
-  linkFails,
   measureEventsRepeatedly,
   type PairEvent,
-  standby,
   trackedLinkScript,
   trackingLines,
 } from './pair-events.ts';
@@ -86,7 +83,7 @@ export async function measureVipMoves(
   const measureEvents = (side: string, events: readonly PairEvent[]) =>
     measureEventsRepeatedly(
       cluster,
-      [checkFails, linkFails, rebootEvent, ...events],
+      [rebootEvent, ...events],
       amount,
       instances.map(({ name, probed }) => ({
         probed,
@@ -100,7 +97,6 @@ export async function measureVipMoves(
   await runScriptOrThrow(cluster, 'lb1', 'migrate.sh');
   await measureEvents('migrated', [
     buildServiceStopEvent('pacemaker'),
-    standby,
     buildManualMoveEvent('`crm_resource --move`', 'sleep 1;'),
     buildManualMoveEvent('three moves within a tenth of a second', ''),
   ]);

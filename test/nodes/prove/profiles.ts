@@ -1,5 +1,6 @@
 import { type LiveCluster, pause } from '../../../src/cli/nodes/live-cluster.ts';
 import { readCompanion } from '../../../src/companion/companion.ts';
+import type { FailoverEventName } from '../../../src/plan/failover-events.ts';
 import { agentProfiles } from '../../../src/plan/plan.ts';
 import type { TranslateOptions } from '../../../src/translation.ts';
 import { copyOutputToNode, generateOutputFiles, runScriptOrThrow } from '../harness/bundle.ts';
@@ -21,8 +22,7 @@ interface Scenario {
   readonly setup: Setup;
   readonly options?: TranslateOptions;
   readonly prepare?: (cluster: LiveCluster) => Promise<void>;
-  readonly events: readonly PairEvent[];
-  readonly measuresDeath?: true;
+  readonly events: readonly MeasuredEvent[];
   readonly measuresIdle?: true;
 }
 
@@ -54,6 +54,40 @@ const cablePulled: PairEvent = {
   },
 };
 
+/** Measures one event, under Keepalived or after the migration. */
+type EventMeasurement = (run: {
+  cluster: LiveCluster;
+  log: EventLog;
+  probed: readonly string[];
+  amount: MeasurementOptions;
+  isMigrated: boolean;
+}) => Promise<void>;
+
+const measureWithFailback =
+  (event: PairEvent, eventOfKeepalived = event): EventMeasurement =>
+  ({ cluster, log, probed, amount, isMigrated }) =>
+    measureEventsRepeatedly(cluster, [isMigrated ? event : eventOfKeepalived], { ...amount, only: /./ }, [
+      { probed, log },
+    ]);
+
+/** For each event in the table of events, how this part measures it, or what else does. */
+const measurements = {
+  stop: measureWithFailback(plannedMove, plannedMoveOfKeepalived),
+  failback: 'each of the other events',
+  failedCheck: measureWithFailback(checkFails),
+  failedWeightedCheck: 'kp2pcm rehearse',
+  failedService: 'kp2pcm rehearse',
+  lostLink: measureWithFailback(cablePulled),
+  death: async ({ cluster, log, amount }) =>
+    log.addPingResults('the active node dies', ...(await measureActiveNodePowerCuts(cluster, amount.rounds))),
+  lostContact: 'the part quorum-device',
+  splitBrainEnds: 'the part quorum-device',
+} satisfies Record<FailoverEventName, EventMeasurement | string>;
+
+type MeasuredEvent = {
+  [Name in FailoverEventName]: (typeof measurements)[Name] extends string ? never : Name;
+}[FailoverEventName];
+
 const corosyncOnEth1 =
   'nodes:\n  lb1:\n    addresses: [198.51.100.1]\n  lb2:\n    addresses: [198.51.100.2]\n';
 const { value: companion } = readCompanion(corosyncOnEth1, 'kp2pcm.yaml');
@@ -62,8 +96,7 @@ const links = ['near1', 'near2', 'near3', 'near4'];
 export const profileScenarios: Readonly<Record<string, Scenario>> = {
   'one IPv4 VIP': {
     setup: buildTwoNodeSetup(['192.0.2.50/24']),
-    events: [plannedMove, cablePulled],
-    measuresDeath: true,
+    events: ['stop', 'lostLink', 'death'],
     measuresIdle: true,
   },
   'a check; Corosync on another cable': {
@@ -75,13 +108,12 @@ export const profileScenarios: Readonly<Record<string, Scenario>> = {
     prepare: (cluster) =>
       cluster.runNetworkScript(`ip link add corosync up type bridge
         plug corosync lb1 eth1 198.51.100.1/24; plug corosync lb2 eth1 198.51.100.2/24`),
-    events: [checkFails, cablePulled],
+    events: ['failedCheck', 'lostLink'],
   },
   'ten IPv4 VIPs': {
     // The last of these VIPs must be 192.0.2.50, because the power-cut measurement pings that address.
     setup: buildTwoNodeSetup(Array.from({ length: 10 }, (_, index) => `192.0.2.${41 + index}/24`)),
-    events: [plannedMove],
-    measuresDeath: true,
+    events: ['stop', 'death'],
   },
   'one IPv6 VIP, five links': {
     setup: buildTwoNodeSetup(['2001:db8:77::50/64'], buildConfigBlock('track_interface', ...links)),
@@ -91,7 +123,7 @@ export const profileScenarios: Readonly<Record<string, Scenario>> = {
           .map((link) => `ip link add ${link} up type veth peer name far-${link}; ip link set far-${link} up`)
           .join('\n'),
       ),
-    events: [plannedMove],
+    events: ['stop'],
     measuresIdle: true,
   },
 };
@@ -106,28 +138,22 @@ export async function compareAgentProfiles(
   report: RowReporter,
   amount: MeasurementOptions,
 ) {
-  const { setup, options, prepare, events, measuresDeath, measuresIdle } = profileScenarios[name] as Scenario;
+  const { setup, options, prepare, events, measuresIdle } = profileScenarios[name] as Scenario;
   const probed = listSetupVips(setup);
   const createEventLog = (side: string) =>
     new EventLog(cluster, side, (row) => report({ ...row, event: `${name}: ${row.event}` }));
-  const measureScenario = async (log: EventLog, eventsToRun: readonly PairEvent[], units: string) => {
-    await measureEventsRepeatedly(cluster, eventsToRun, { ...amount, only: /./ }, [{ probed, log }]);
+  const measureScenario = async (log: EventLog, isMigrated: boolean, units: string) => {
     if (measuresIdle) await log.addIdleCpuTime('idle', await measureIdleCpuTime(cluster, units));
-    if (measuresDeath)
-      await log.addPingResults(
-        'the active node dies',
-        ...(await measureActiveNodePowerCuts(cluster, amount.rounds)),
-      );
+    for (const event of events) await measurements[event]({ cluster, log, probed, amount, isMigrated });
   };
   await prepare?.(cluster);
   await startKeepalived(cluster, setup);
-  const keepalivedEvents = events.map((event) => (event === plannedMove ? plannedMoveOfKeepalived : event));
-  await measureScenario(createEventLog('Keepalived'), keepalivedEvents, 'keepalived');
+  await measureScenario(createEventLog('Keepalived'), false, 'keepalived');
   for (const agents of agentProfiles) {
     const log = createEventLog(agents);
     await copyOutputToNode(cluster, 'lb1', generateOutputFiles(setup, cluster.nodes, { ...options, agents }));
     await log.measureEvent('migrate.sh', probed, () => runScriptOrThrow(cluster, 'lb1', 'migrate.sh'));
-    await measureScenario(log, events, 'pacemaker corosync pcsd');
+    await measureScenario(log, true, 'pacemaker corosync pcsd');
     await log.measureEvent('rollback.sh', probed, () =>
       runScriptOrThrow(cluster, 'lb1', 'rollback.sh', '--destroy-cluster'),
     );

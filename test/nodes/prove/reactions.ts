@@ -7,16 +7,13 @@ import {
   waitForVipOnNode,
 } from '../harness/keepalived-nodes.ts';
 import { EventLog, type MeasurementOptions, type RowReporter } from './event-row.ts';
-import { measureActiveNodePowerCuts } from './failover.ts';
 import {
   buildFreezeEvent,
   buildTimedActionOnLb1,
-  checkFails,
   checkLines,
   linkFails,
   measureEventsRepeatedly,
   type PairEvent,
-  standby,
   trackedLinkScript,
   trackingLines,
 } from './pair-events.ts';
@@ -67,14 +64,6 @@ const buildTrackingSetup = (hasProcess: boolean): Setup => ({
 const flappingScript = '#!/bin/sh\n[ ! -e /run/flap ] || rmdir /run/flapped || ! mkdir /run/flapped\n';
 
 const commonEvents: readonly PairEvent[] = [
-  checkFails,
-  { ...linkFails, omitsFailbackRow: true },
-  {
-    event: 'a tracked file changes',
-    leave: buildTimedActionOnLb1('echo 1 >/run/ready'),
-    comeBack: buildTimedActionOnLb1('echo 0 >/run/ready'),
-    omitsFailbackRow: true,
-  },
   {
     event: 'a tracked link fails while a check of the other node flaps',
     leave: async (cluster) => {
@@ -90,17 +79,6 @@ const commonEvents: readonly PairEvent[] = [
   },
   { event: 'somebody deletes a VIP', leave: buildTimedActionOnLb1(`ip address del ${address}/24 dev eth0`) },
   buildFreezeEvent(2500),
-  {
-    event: 'the cable that carries the VIPs and VRRP is pulled',
-    leave: async (cluster) => {
-      await cluster.setLinkState('lb1', 'down');
-      await pause(3000);
-    },
-    comeBack: async (cluster) => {
-      await cluster.setLinkState('lb1', 'up');
-      await pause(3000);
-    },
-  },
 ];
 
 /**
@@ -115,7 +93,7 @@ const processEnds: PairEvent = {
 };
 
 /**
- * Measures the reaction to failures such as a failing track script or a pulled cable. It runs first with Keepalived,
+ * Measures the reaction to failures that a rehearsal does not cause, such as a deleted VIP. It runs first with Keepalived,
  * and then on the same machines after the migration.
  */
 export async function measureFailureReactions(
@@ -125,10 +103,8 @@ export async function measureFailureReactions(
 ): Promise<void> {
   const measureEvents = async (side: string, events: readonly PairEvent[]) => {
     const log = new EventLog(cluster, side, report);
-    const [death, start] = ['the node dies', 'both nodes are switched on at once'];
+    const start = 'both nodes are switched on at once';
     await measureEventsRepeatedly(cluster, events, amount, [{ probed, log }]);
-    if (amount.only.test(death))
-      await log.addPingResults(death, ...(await measureActiveNodePowerCuts(cluster, amount.rounds)));
     if (amount.only.test(start))
       await log.addPingResults(start, ...(await measureSimultaneousBoot(cluster, amount.rounds)));
   };
@@ -142,7 +118,7 @@ export async function measureFailureReactions(
     generateOutputFiles(buildTrackingSetup(true), cluster.nodes, { agents: 'fast' }),
   );
   await runScriptOrThrow(cluster, 'lb1', 'migrate.sh');
-  await measureEvents('migrated', [...commonEvents, processEnds, standby]);
+  await measureEvents('migrated', [...commonEvents, processEnds]);
 }
 
 /**

@@ -2,7 +2,6 @@ import type { LiveCluster } from '../../../src/cli/nodes/live-cluster.ts';
 import { copyOutputToNode, generateOutputFiles, runScriptOrThrow } from '../harness/bundle.ts';
 import { type Setup, startKeepalived } from '../harness/keepalived-nodes.ts';
 import { EventLog, type MeasurementOptions, type RowReporter } from './event-row.ts';
-import { measureActiveNodePowerCuts } from './failover.ts';
 import { installFenceAgent } from './fencing.ts';
 import { buildFreezeEvent, measureEventsRepeatedly } from './pair-events.ts';
 import { buildOneInstanceSetup } from './setups.ts';
@@ -18,8 +17,8 @@ const createSetupWithAdvertInterval = (advertS: number): Setup => ({
 });
 
 /**
- * Measures VIP downtime for several values of advert_int, when the active node freezes for 2.5 advert intervals and
- * when it loses power. Each value is measured with Keepalived, with Pacemaker, and with Pacemaker plus fencing. Only
+ * Measures VIP downtime for several values of advert_int, when the active node freezes for 2.5 advert intervals.
+ * Each value is measured with Keepalived, with Pacemaker, and with Pacemaker plus fencing. Only
  * the first run of migrate.sh is a migration. The later runs change the timers of the running cluster.
  */
 export async function measureDowntimeByAdvertInterval(
@@ -27,7 +26,7 @@ export async function measureDowntimeByAdvertInterval(
   report: RowReporter,
   amount: MeasurementOptions,
 ): Promise<void> {
-  const measureFreezeAndPowerLoss = async (side: string, advertS: number) => {
+  const measureFreeze = async (side: string, advertS: number) => {
     const log = new EventLog(
       cluster,
       `${side}; ${cluster.nodes.length} nodes, advert_int ${advertS}`,
@@ -36,15 +35,11 @@ export async function measureDowntimeByAdvertInterval(
     await measureEventsRepeatedly(cluster, [buildFreezeEvent(advertS * 2500)], amount, [
       { probed: [address], log },
     ]);
-    await log.addPingResults(
-      'the node dies',
-      ...(await measureActiveNodePowerCuts(cluster, amount.rounds, advertS * 3000 + 1000)),
-    );
   };
   for (const advertS of advertIntervalsS) {
     await cluster.runOnAll('systemctl stop keepalived');
     await startKeepalived(cluster, createSetupWithAdvertInterval(advertS));
-    await measureFreezeAndPowerLoss('Keepalived', advertS);
+    await measureFreeze('Keepalived', advertS);
   }
   for (const side of ['migrated', 'fencing'])
     for (const advertS of advertIntervalsS) {
@@ -55,6 +50,6 @@ export async function measureDowntimeByAdvertInterval(
         generateOutputFiles(createSetupWithAdvertInterval(advertS), cluster.nodes, options),
       );
       await runScriptOrThrow(cluster, 'lb1', 'migrate.sh');
-      await measureFreezeAndPowerLoss(side, advertS);
+      await measureFreeze(side, advertS);
     }
 }
