@@ -1,9 +1,13 @@
 // This file has the limits that MIGRATION.md states. Each function reads the same figure as the report.
 
 import { getResourceLookupTables, listPrimitivesInGroupOrClone } from '../plan/contents.ts';
-import { estimateDowntimeByEvent } from '../plan/downtime-by-event.ts';
+import {
+  estimateDowntimeByEvent,
+  hasRedundantCorosyncLinks,
+  hasVipsOnSeveralInterfaces,
+} from '../plan/downtime-by-event.ts';
 import { type EventCause, failoverEvents, listEventsOfCause } from '../plan/failover-events.ts';
-import { migrationOverlapMs, notifyDelayMs } from '../plan/failover-time.ts';
+import { linkPollIntervalMs, migrationOverlapMs, notifyDelayMs } from '../plan/failover-time.ts';
 import type { Plan } from '../plan/plan.ts';
 import { listProtectionsFromSplitBrain } from '../plan/protection.ts';
 import { findGroupOfVip } from './probed-vips.ts';
@@ -69,11 +73,13 @@ export function findAnnouncedTimes(
 
 /** Returns how long a VIP may have two owners. */
 export function findAnnouncedOverlapMs(situation: Situation, address: string): number {
-  const { plan } = situation;
+  const { plan, cause, isRepair } = situation;
   const { addresses, migrating } = getResourceLookupTables(plan);
   const migrates = addresses.some((vip) => vip.address === address && migrating.has(vip.resource));
+  const isCutOff = cause === 'link' && !isRepair && !isProtected(plan) && !hasRedundantCorosyncLinks(plan);
   return Math.max(
     endsSplitBrain(situation) ? plan.cluster.failoverMs : 0,
     migrates && isOrderlyMove(situation) ? migrationOverlapMs : 0,
+    isCutOff && hasVipsOnSeveralInterfaces(plan) ? linkPollIntervalMs : 0,
   );
 }
