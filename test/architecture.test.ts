@@ -120,10 +120,12 @@ const allowedImports: Readonly<Record<string, readonly string[]>> = {
     'plan',
     'grammar',
     'src/read-nodes.ts',
+    'src/shown-source.ts',
   ],
   'src/node-name.ts': [],
   'src/unused-options.ts': ['diagnostics', 'plan', 'shell', 'grammar'],
   'src/translate-given.ts': [
+    'plan',
     'survey',
     'cluster',
     'keepalived',
