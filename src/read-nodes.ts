@@ -10,7 +10,11 @@ import type { NodeConfiguration } from './keepalived/node-configuration.ts';
 import { createScriptReader } from './keepalived/scripts/script-reader.ts';
 import type { ReadScript } from './keepalived/scripts/script-run.ts';
 import { commandContainsPassword } from './keepalived/secrets.ts';
-import { findScriptsThatDemote, findScriptsThatMoveData } from './keepalived/services/data-commands.ts';
+import {
+  findChecksOfServerUnits,
+  findScriptsThatDemote,
+  findScriptsThatMoveData,
+} from './keepalived/services/data-commands.ts';
 import { findDatabases } from './keepalived/services/databases.ts';
 import { findScriptsThatDependOnKeepalived } from './keepalived/services/keepalived-commands.ts';
 import {
@@ -69,6 +73,7 @@ function readConfigurationOfOneNode(node: NodeInput, files: FileTree, options: T
     doubtfulScripts: findDoubtfulScripts(calledScripts, read),
     dataScripts: findScriptsThatMoveData(calledScripts, read, readScript),
     demotingScripts: findScriptsThatDemote(calledScripts, read, readScript),
+    serverUnitChecks: findChecksOfServerUnits(calledScripts, read),
     databases: findDatabases(value, calledScripts, read),
     stoppedChecks: findChecksThatNotifyScriptsBreak(value, read),
     scriptServices: guessServicesCheckedByScripts(value, read),

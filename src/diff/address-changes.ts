@@ -10,6 +10,7 @@ import { findPreferredNode } from '../plan/placement-model.ts';
 import type { Plan, PlanAddress, PlanInstance, Primitive } from '../plan/plan.ts';
 import { unwrapAgent } from '../plan/wrapped-agents.ts';
 import { escapeToSingleLine } from '../shell/quote-text.ts';
+import { listGroupsWithRestartedPrimary } from './replication-changes.ts';
 
 /**
  * Returns a copy of the old plan in which each resource group has its name from the new plan. The user may have renamed
@@ -80,6 +81,7 @@ export function describeVipChanges(earlier: Plan, after: Plan): string[] {
     }),
   );
   const [droppedBefore, droppedAfter] = [indexDroppedVips(before), indexDroppedVips(after)];
+  const interrupted = new Set(listGroupsWithRestartedPrimary(before, after));
   const unchangedVips: string[] = [];
   const changed = newVips.flatMap((member) => {
     const [oldVip, node] = [oldVipByNewVip.get(member.address), nodes.get(member.instance)];
@@ -92,6 +94,8 @@ export function describeVipChanges(earlier: Plan, after: Plan): string[] {
     );
     if (silenced.length > 0)
       return `${formatVipName(member)} stops answering on ${silenced.join(', ')}: the cluster drops all packets to it (no_accept or strict mode)`;
+    if (interrupted.has(member.instance.group))
+      return `${formatVipName(member)} is down while the primary restarts`;
     const change =
       describeVipChange(oldVip, member, node) ??
       (oldNodes.length > 0 && newNodes.length === 0

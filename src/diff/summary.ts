@@ -12,6 +12,7 @@ import { joinWithAnd } from '../text/phrases.ts';
 import { alignGroupNamesForComparison, mapOldToNewResourceGroupNames } from './address-changes.ts';
 import type { PlanChange } from './compare-plans.ts';
 import { describeChangedProtection } from './protection-changes.ts';
+import { describeChangedReplication } from './replication-changes.ts';
 
 /** Where a resource group moves when its active node fails, or when a check fails on that node. */
 interface Failover {
@@ -135,6 +136,7 @@ export function summarizeChanges(before: Plan, after: Plan, changes: readonly Pl
   const [oldTime, time] = [before, after].map(({ cluster }) => formatSeconds(cluster.failoverMs));
   const failover = `If a node fails, its VIPs are up on another node after about ${time}`;
   const changed = [
+    ...describeChangedReplication(before, after),
     ...describeChangedFailovers(renamedOldPlan, after),
     ...describeChangedNodes(before, after),
     ...describeRenamedResourceGroups(before, after),

@@ -43,6 +43,8 @@ export interface NodeConfiguration extends StaticEntries, LvsConfiguration {
   readonly dataScripts?: readonly DataScript[];
   /** The scripts that make DRBD or a database a replica. */
   readonly demotingScripts?: readonly DataScript[];
+  /** The checks that ask systemd about the unit of DRBD or a database. */
+  readonly serverUnitChecks?: readonly DataScript[];
   readonly databases?: readonly FoundDatabase[];
   readonly stoppedChecks?: readonly StoppedCheck[];
   readonly scriptServices?: readonly ScriptService[];

@@ -39,7 +39,7 @@ import { pickNamesForExampleCommands } from './default-outcomes/index.ts';
 import { pacemakerFindings } from './findings.ts';
 import { type MovingGroup, mapInstancesToResourceGroups } from './model/moving-group.ts';
 import { warnOfSystemdUnitsThatNeverFail } from './model/placed-service.ts';
-import { describeDatabaseForPlan, listDatabases } from './model/replicated-data.ts';
+import { describeDatabaseForPlan, isUnitOfFollowedServer, listDatabases } from './model/replicated-data.ts';
 import { computeNodeScores, translateNopreemptToStickiness } from './model/scores.ts';
 import {
   findChecksReplaceableByAgents,
@@ -131,7 +131,11 @@ export function buildPlan(
     surroundings,
     manageServices ? ids : undefined,
   );
-  const offers = manageServices ? [] : findChecksReplaceableByAgents(allChecks, surroundings);
+  const offers = manageServices
+    ? []
+    : findChecksReplaceableByAgents(allChecks, surroundings).filter(
+        ({ agent }) => !isUnitOfFollowedServer(agent, groups),
+      );
   const context: RuleContext = {
     cluster,
     options,

@@ -14,15 +14,22 @@ list_vips_on_node() { # NODE
   done
 }
 
+# Prints a group that is not on its preferred node. A group that follows a primary prefers none.
+find_displaced_group() {
+  local group node
+  for group in "${moving_groups[@]}"; do
+    node=${holders[${plan["members $group"]%% *}]:-}
+    if [[ -z $node || -n ${plan["follows $group"]:-} ]]; then continue; fi
+    if [[ $node != "$(find_preferred_node "$group")" ]]; then echo "$group" && return 0; fi
+  done
+}
+
 suppress_notify_scripts_at_start() {
-  local node group active=() displaced=''
+  local node active=() displaced
   for node in "${reachable_nodes[@]}"; do
     if [[ -n $(list_vips_on_node "$node") ]]; then active+=("$node"); fi
   done
-  for group in "${moving_groups[@]}"; do
-    node=${holders[${plan["members $group"]%% *}]:-}
-    if [[ -n $node && $node != "$(find_preferred_node "$group")" ]]; then displaced=$group; fi
-  done
+  displaced=$(find_displaced_group)
   # Leave the notify scripts on if Keepalived is likely to move a VIP right after it starts. Without notify scripts,
   # services such as haproxy would not follow the VIP to its new node.
   if ((${#active[@]} > 1)) && [[ -n $displaced ]]; then

@@ -23,6 +23,11 @@ node_inspect_pgsqlms() {
   if [[ $recovery == t && $(node_query_postgres 'select status from pg_stat_wal_receiver') != streaming ]]; then
     echo "behind the standby does not stream from the primary. Its log says why. If it has diverged, rebuild it as" \
       "docs/database.md describes."
+  else
+    # The ID of the database cluster, and the timeline, which changes at each promotion.
+    node_query_postgres "select 'history ' || system_identifier || '-' || case when pg_is_in_recovery()
+      then (select upper(lpad(to_hex(received_tli), 8, '0')) from pg_stat_wal_receiver)
+      else left(pg_walfile_name(pg_current_wal_lsn()), 8) end from pg_control_system()" || true
   fi
   node_check_postgres_settings "$pgdata" "$datadir"
 }

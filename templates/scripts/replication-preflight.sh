@@ -47,7 +47,7 @@ check_clone_of_user() { # CLONE SETTINGS
 # Reports the scripts that the cluster runs although they change the role of the data. The translation may not have
 # had their files, so the nodes search them too.
 check_role_scripts() {
-  local clone script node index report=problem files=()
+  local clone script node index report=problem files=() agents=''
   local remedy='List it under replaced-scripts in kp2pcm.yaml or remove the command, and translate again.'
   remedy+=' If it is about other data, add --accept-role-scripts.'
   if [[ $changing == yes || ${option["accept-role-scripts"]:-} == yes ]]; then report=warn; fi
@@ -56,6 +56,7 @@ check_role_scripts() {
       if [[ -n $script ]]; then "$report" "$script changes the role of $clone beside the cluster. $remedy"; fi
     done <<<"${plan["role-scripts $clone"]:-}"
     if [[ -n ${plan["role-scripts $clone"]:-} ]]; then return 0; fi
+    agents+=$(describe_clone "$clone" "$(find_cluster_member)" | sed -n 's/^agent=/ /p')
   done
   for node in "${reachable_nodes[@]}"; do
     files=()
@@ -64,15 +65,20 @@ check_role_scripts() {
     done
     if ((${#files[@]} == 0)); then continue; fi
     while read -r script; do
-      "$report" "$node: $script promotes or demotes data beside the cluster. $remedy"
-    done < <(on_node "$node" node_find_role_commands "${files[@]}")
+      "$report" "$node: $script promotes or demotes the data, or uses the systemd unit of its server. $remedy"
+    done < <(on_node "$node" node_find_role_commands "$agents" "${files[@]}")
   done
 }
 
-# Prints `FILE:LINE` for the first command of each file that changes the role of DRBD, PostgreSQL or Redis.
-node_find_role_commands() { # FILE...
-  local commands='drbd(adm|setup) .*\b(primary|secondary)\b|pg_ctl(cluster)?\b.* promote|pg_promote|standby promote'
-  grep -sIHnim 1 -E "^[^#]*($commands|\b(slaveof|replicaof) )" -- "$@" | cut -d : -f 1,2 | sort -u || true
+# Prints `FILE:LINE` for the first command of each file that changes the role of DRBD, PostgreSQL or Redis, or that
+# treats a database as a systemd unit. It looks only for the products of the given agents.
+node_find_role_commands() { # "AGENT..." FILE...
+  local commands='no-such-command' unit='(systemctl|service) ([^;&|]* )?'
+  if [[ $1 == *drbd* ]]; then commands+='|drbd(adm|setup)( +(-|/dev/)[^ ]*)* +(primary|secondary)\b'; fi
+  if [[ $1 == *pgsqlms* ]]; then commands+="|pg_ctl(cluster)?\b.* promote|pg_promote|standby promote|${unit}postgres"; fi
+  if [[ $1 == *redis* ]]; then commands+="|\b(slaveof|replicaof) [^|]+ [^|]|${unit}redis(-server)?(\.service)?( |\$)"; fi
+  shift
+  grep -sIHnim 1 -E "^[^#]*($commands)" -- "$@" | cut -d : -f 1,2 | sort -u || true
 }
 
 # An update goes on in spite of these findings, because it may be the way to fix them.

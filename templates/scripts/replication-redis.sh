@@ -22,6 +22,8 @@ node_inspect_redis() {
   if [[ $info == *role:slave* && $info != *master_link_status:up* ]]; then
     echo "behind the replica has no link to $(sed -n 's/^master_host://p' <<<"$info"). The log of Redis says why." \
       "If that is not the primary, run: redis-cli replicaof PRIMARY ${setting[port]:-6379}"
+  else
+    sed -n 's/^master_replid:/history /p' <<<"$info"
   fi
   if [[ $(cat "$pid_file" 2>/dev/null) != "$pid" ]]; then
     echo "problem $pid_file does not have the process ID of Redis, so the agent would start a second server. Set the" \

@@ -10,7 +10,7 @@ print_replication_usage() {
 # Prints a sentence for each group that Keepalived would put on a replica. Keepalived knows nothing about the roles, and
 # its notify scripts would promote that replica beside the primary.
 list_moves_to_replicas() {
-  local clone group holder node priority
+  local clone group holder displaced
   for clone in ${plan[followed]}; do
     for group in ${plan["followers $clone"]}; do
       if [[ -z ${plan["members $group"]:-} ]]; then continue; fi
@@ -21,16 +21,36 @@ list_moves_to_replicas() {
         fi
         continue
       fi
-      priority=${plan["priority $group $holder"]:-unknown}
-      for node in "${reachable_nodes[@]}"; do
-        if [[ $node == "$holder" || ${plan["preempts $group $node"]:-} != preempt ]] || runs_keepalived "$node"; then continue; fi
-        # With equal priorities, the node that is MASTER first stays MASTER.
-        if [[ $priority${plan["priority $group $node"]} != *unknown* ]] && ((${plan["priority $group $node"]} <= priority)); then continue; fi
-        echo "Keepalived may move $group from $holder, which has the primary of $clone, to the replica on $node, because" \
-          "of that node's priority. Move the primary there first: pcs resource move $clone $node --promoted"
-      done
+      describe_failback_to_replica "$clone" "$group" "$holder"
+      # If another group moves when Keepalived starts, quiet-start.sh lets the notify scripts run.
+      if declare -F find_displaced_group >/dev/null && ! runs_keepalived "$holder"; then
+        displaced=$(find_displaced_group)
+        if [[ -n $displaced ]]; then
+          echo "$displaced is not on its preferred node, so Keepalived may run notify_backup on $holder, which has the" \
+            "primary of $clone. Move it first: pcs resource move $displaced $(find_preferred_node "$displaced")"
+        fi
+      fi
     done
   done
+}
+
+describe_failback_to_replica() { # CLONE GROUP NODE-WITH-THE-PRIMARY
+  local node own other
+  own=$(calculate_keepalived_priority "$2" "$3")
+  for node in "${reachable_nodes[@]}"; do
+    if [[ $node == "$3" || ${plan["preempts $2 $node"]:-} != preempt ]] || runs_keepalived "$node"; then continue; fi
+    other=$(calculate_keepalived_priority "$2" "$node")
+    # With equal priorities, the node that is MASTER first stays MASTER.
+    if [[ -n $own && -n $other ]] && ((other <= own)); then continue; fi
+    echo "Keepalived may move $2 from $3, which has the primary of $1, to the replica on $node, because of that node's" \
+      "priority. If check.sh says that the replica follows, move the primary there first: pcs resource move $1 --promoted"
+  done
+}
+
+# Prints the priority including the weights of the checks, or nothing if the translation did not have the node's file.
+calculate_keepalived_priority() { # GROUP NODE
+  local priority=${plan["priority $1 $2"]:-unknown}
+  if [[ $priority != unknown ]]; then echo $((priority + $(calculate_score "$1" "$2") - ${plan["score $1 $2"]})); fi
 }
 
 refuse_moves_to_replicas() {
@@ -84,8 +104,8 @@ give_servers_back_to_systemd() {
       warn "$node: nothing starts $unit at boot. If systemd did so before the migration, $remedy"
     fi
     if [[ $state != active && $unit != drbd* && " $(list_nodes_with_role stopped) " != *" $node "* ]]; then
-      warn "$node: Pacemaker has started the server, so systemd shows $unit as $state, and so does a check that asks" \
-        "systemd. At a time of your choice, stop the server with its own tools and run: systemctl start $unit"
+      warn "$node: Pacemaker has started the server, so systemd shows $unit as $state." \
+        "At a time of your choice, stop the server with its own tools and run: systemctl start $unit"
     fi
   done < <(list_findings_about_copies unit)
 }

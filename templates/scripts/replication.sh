@@ -6,7 +6,7 @@ oldest_pcs=0.10.10
 
 declare_followed_resource() { # GROUP CLONE
   if [[ -z ${plan["followers $2"]:-} ]]; then plan[followed]+=" $2"; fi
-  plan["followers $2"]+="$1 "
+  plan["followers $2"]+="$1 " plan["follows $1"]=$2
 }
 declare_keepalived_priority() { plan["priority $1 $2"]=$3 plan["preempts $1 $2"]=$4; } # GROUP NODE PRIORITY [no]preempt
 declare_role_script() { plan["role-scripts $1"]+=$2$'\n'; }                            # CLONE SCRIPT
@@ -57,12 +57,17 @@ node_describe_clone() { # CLONE
 # Inspects the data of a clone on each node, and leaves these lines in node_output. For an unknown agent it has none.
 #   NODE role primary|replica|stopped
 #   NODE behind TEXT          why a replica does not follow the primary
+#   NODE history ID           the same on a primary and on each replica that follows it
 #   NODE problem|warn TEXT    what would go wrong when Pacemaker manages this copy, and the remedy
 #   NODE unit NAME STATE...   a systemd unit that runs or could run the server, with its UnitFileState and ActiveState
 inspect_copies() { # CLONE CLUSTER-NODE
   local settings
   mapfile -t settings < <(describe_clone "$1" "$2")
   query_nodes "$(list_nodes_with_copy "$1")" node_with_settings node_inspect_copy "${settings[@]}"
+  # A replica can have a healthy link to another server than this primary.
+  node_output=$(awk 'NF { print } $2 == "role" && $3 == "primary" { primary = $1 } $2 == "history" { history[$1] = $3 }
+    END { for (node in history) if (primary != "" && history[node] != history[primary])
+      print node, "behind this copy does not come from the primary on " primary ". Make it a replica of that server." }' <<<"$node_output")
 }
 
 # Runs a function that reads the output of describe_clone from the associative array `setting`.

@@ -68,7 +68,7 @@ roles=(master slave) fake_link=up fake_pid=77 answer=PONG
 parameter_of["redis rundir"]=${folder} parameter_of["redis client_bin"]=client
 parameter_of["redis config"]=${folder}/redis.conf
 : >${folder}/redis.conf
-client() { if [[ $1 == -h ]]; then echo "$answer"; else printf '%s\\r\\n' "process_id:$fake_pid" "role:$(on "\${roles[@]}")" "master_link_status:$fake_link"; fi; }
+client() { if [[ $1 == -h ]]; then echo "$answer"; else printf '%s\\r\\n' "process_id:$fake_pid" "role:$(on "\${roles[@]}")" "master_link_status:$fake_link" "master_replid:$(on a "\${source:-a}")"; fi; }
 `;
 
 const servers: Record<string, string> = { 'drbd-nfs': drbd, postgresql: postgres, redis };
@@ -104,6 +104,7 @@ describe('preflight', () => {
     ['redis', 'fake_link=down', /db2: the replica has no link/],
     ['redis', 'client() { return 1; }', /add 'unixsocket .*redis.sock'/],
     ['redis', 'fake_pid=78', /would start a second server/],
+    ['redis', 'source=b', /db2: this copy does not come from the primary on db1/],
     ['redis', 'answer=DENIED', /does not answer on db1:6379/],
     ['redis', `echo 'requirepass hunter2' >${folder}/redis.conf`, /requirepass but no masterauth/],
   ])('stops for %s with %s, and names the remedy', (fixture, change, message) => {
@@ -125,6 +126,12 @@ describe('preflight', () => {
     expect(runFunctions('redis', 'migrate.sh', `option[accept-role-scripts]=yes; ${code}`)).toContain(
       'problems: 0',
     );
+  });
+
+  it('takes a check that only reads the role of DRBD for harmless', () => {
+    writeFileSync(join(folder, 'role.sh'), 'drbdadm status r0 | grep -qE "Primary|Secondary"\n');
+    const code = `needs_file on db2 to run ${folder}/role.sh; check_role_scripts`;
+    expect(runFunctions('drbd-nfs', 'migrate.sh', code)).toBe('problems: 0\n');
   });
 
   it('stops for a script that the translation has warned about', () => {

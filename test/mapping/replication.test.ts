@@ -1,8 +1,13 @@
 import { describe, expect, it } from 'vitest';
 import { readCompanion } from '../../src/companion/companion.ts';
+import {
+  describeChangedReplication,
+  listGroupsWithRestartedPrimary,
+} from '../../src/diff/replication-changes.ts';
 import { emitArtefacts } from '../../src/emit/artefacts.ts';
 import { getResourceLookupTables } from '../../src/plan/contents.ts';
 import { findLongestFencingDelayMs } from '../../src/plan/downtime-by-event.ts';
+import type { Plan } from '../../src/plan/plan.ts';
 import type { Translation } from '../../src/translation.ts';
 import { useTemporaryDirectory } from '../cli/cli-run.ts';
 import { parseKp2pcmYaml } from '../companion/companion-of.ts';
@@ -140,6 +145,7 @@ describe('a notify script that changes the role', () => {
     [redis, 'redis-cli replicaof no one; /opt/tell-everybody'],
     [redis, 'redis-cli replicaof 192.0.2.2 6379'],
     [postgres, 'pg_ctlcluster 15 other promote'],
+    [postgres, 'systemctl restart postgresql'],
     [postgres, 'psql -c "select pg_promote()"'],
     [drbd, 'drbdadm primary --force r0'],
     [drbd, 'drbdadm primary r0; systemctl start mariadb'],
@@ -169,6 +175,37 @@ describe('a notify script that changes the role', () => {
     });
     expect(find('KP600')?.summary).toContain('own-clone');
   });
+});
+
+describe('the systemd unit of a replicated server', () => {
+  const translateCheck = (command: string, manageServices = false, services = '') => {
+    const text = `vrrp_script chk {\nscript "${command}"\n}\n${renderVrrpInstance({ lines: ['track_script {', 'chk', '}'] })}`;
+    const companion = parseKp2pcmYaml(fencing + follow(redis) + services);
+    return translateNodes({ n1: text, n2: text }, { companion, manageServices });
+  };
+
+  it.each([
+    ['/usr/bin/systemctl is-active --quiet redis-server', false, ''],
+    ['/usr/bin/pidof redis-server', true, ''],
+    ['/bin/true', false, 'services: { cache: { clone: true, agent: "systemd:redis-server" } }'],
+  ])('is refused: %s, --manage-services %s, %s', (command, manageServices, services) => {
+    const { plan, diagnostics } = translateCheck(command, manageServices, services);
+    const errors = diagnostics.filter(({ severity }) => severity === 'error').map(({ code }) => code);
+    expect({ plan, errors }).toEqual({ plan: undefined, errors: ['KP607'] });
+  });
+
+  it('is not offered for --manage-services', () => {
+    expect(getPlan(translateCheck('/usr/bin/pidof redis-server')).offers).toBeUndefined();
+  });
+});
+
+it('kp2pcm diff says that other parameters restart the primary', () => {
+  const [before, after] = ['6379', '6380'].map((port) =>
+    getPlan(translateYaml(fencing + follow(`${redis}, parameters: { port: ${port} }`))),
+  ) as [Plan, Plan];
+  expect(describeChangedReplication(before, after)).toEqual([expect.stringContaining('restart the primary')]);
+  expect(listGroupsWithRestartedPrimary(before, after)).toEqual(['VI_1']);
+  expect(describeChangedReplication(before, before)).toEqual([]);
 });
 
 describe('the advice', () => {
@@ -207,6 +244,19 @@ describe('the advice', () => {
       ['disk', 'follows'],
       ['mariadb', 'follows'],
     ]);
+  });
+
+  it('of init has no service for the unit of the replicated server, and no resource for a server on a shared disk', async () => {
+    const draft = await runOnScripts(
+      ['init'],
+      'redis-cli -p 6380 replicaof no one',
+      '/usr/bin/pidof redis-server',
+    );
+    expect(draft).toMatch(/port: "6380"/);
+    expect(draft).not.toContain('systemd:redis');
+    expect(await runOnScripts(['init'], 'mount /dev/sdb1 /srv; pg_ctlcluster 15 main start')).not.toContain(
+      'pgsqlms',
+    );
   });
 
   it('of init has the paths of PostgreSQL that the script names', async () => {

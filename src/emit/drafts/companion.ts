@@ -3,6 +3,7 @@ import { groupByKey } from '../../group-by-key.ts';
 import type { ScriptService, VrrpScript } from '../../keepalived/node-configuration.ts';
 import { findInCommandLine } from '../../keepalived/services/local-commands.ts';
 import { findSystemdUnitCheckedByCommand } from '../../keepalived/services/script-services.ts';
+import { findProductOfUnit } from '../../keepalived/services/server-units.ts';
 import {
   guessSystemdUnitOfProcess,
   parseSingleServiceAction,
@@ -29,6 +30,7 @@ import { getEffectiveTrackEntries, type TrackEffect } from '../../mapping/model/
 import { guessRoleChecks } from '../../mapping/tracking/role-checks.ts';
 import { ElementIds } from '../../plan/element-ids.ts';
 import { type ClusterSettings, formatFileAndLine } from '../../plan/plan.ts';
+import { findReplicationProduct } from '../../plan/replication.ts';
 import { escapeToSingleLine } from '../../shell/quote-text.ts';
 import { wrapText } from '../../text/wrap-text.ts';
 import { quoteYaml } from '../escaped-text.ts';
@@ -36,6 +38,7 @@ import {
   describeOtherDatabases,
   draftReplicatedResourceYaml,
   proposeReplicatedResource,
+  type ReplicationProposal,
 } from './database.ts';
 import { proposeDiskAndNfsServices } from './storage.ts';
 
@@ -177,7 +180,13 @@ export function draftKp2pcmYaml(cluster: FailoverCluster, settings?: ClusterSett
   const groups = mapInstancesToResourceGroups(cluster, new ElementIds(), {}).filter(
     ({ addresses }) => addresses.length > 0,
   );
-  const usesByUnit = findServicesUsedByScripts(cluster, groups);
+  const proposals = groups.flatMap((group) => proposeReplicatedResource(group, cluster));
+  // The agent of a replicated resource runs the server, so its unit must not become a service too.
+  const usesByUnit = new Map(
+    [...findServicesUsedByScripts(cluster, groups)].filter(([unit]) =>
+      proposals.every(({ agent }) => findReplicationProduct(agent) !== findProductOfUnit(unit)),
+    ),
+  );
   const storage = groups.map((group) => ({
     instance: group.source.name,
     found: findStorageManagedByScripts(group, cluster),
@@ -206,7 +215,7 @@ export function draftKp2pcmYaml(cluster: FailoverCluster, settings?: ClusterSett
     draftFencingSection(cluster, hasReplicatedData({ cluster, groups })),
     renderSuggestedChecksAsYaml(usesByUnit, groups),
     draftServicesSection(cluster, usesByUnit, storage, usedNames),
-    draftReplicationSection(cluster, groups, usedNames),
+    draftReplicationSection(proposals, usedNames),
     formatExplanatoryYamlComment(...describeOtherDatabases(cluster)),
   ].filter((lines) => lines.length > 0);
   return `${sections.map((lines) => lines.join('\n')).join('\n\n')}\n`;
@@ -377,11 +386,9 @@ interface GroupStorage {
 }
 
 function draftReplicationSection(
-  cluster: FailoverCluster,
-  groups: readonly MovingGroup[],
+  proposals: readonly ReplicationProposal[],
   usedNames: Set<string>,
 ): string[] {
-  const proposals = groups.flatMap((group) => proposeReplicatedResource(group, cluster));
   if (proposals.length === 0) return [];
   // Instances whose scripts promote the same data follow one resource.
   const resources = [

@@ -26,10 +26,15 @@ export function proposeReplicatedResource(
   const ofGroup = listNotifyScriptsOfGroup(group);
   const roleScripts = cluster.configurations
     .flatMap(({ dataScripts = [], demotingScripts = [] }) => [...dataScripts, ...demotingScripts])
-    .flatMap(({ notify, target }) => (notify && ofGroup.includes(notify) ? [{ notify, target }] : []));
-  const found = chooseAgent(group, cluster, new Set(roleScripts.map(({ target }) => target)));
+    .flatMap(({ notify, target }) =>
+      notify && ofGroup.includes(notify) && target !== 'disk' ? [notify] : [],
+    );
+  const promoted = cluster.configurations
+    .flatMap(({ dataScripts = [] }) => dataScripts)
+    .flatMap(({ notify, target }) => (notify && ofGroup.includes(notify) ? target : []));
+  const found = chooseAgent(group, cluster, new Set(promoted));
   if (!found) return [];
-  const keywords = [...new Set(roleScripts.map(({ notify }) => getKeywordOfScript(notify)))];
+  const keywords = [...new Set(roleScripts.map(getKeywordOfScript))];
   const replacement =
     `A script of ${group.source.name} that only changes the role is no longer run. If kp2pcm warns about one (KP600), ` +
     `and nothing else in it is needed, add this to the instance below: replaced-scripts: [${keywords.join(', ')}]`;
@@ -42,12 +47,23 @@ function chooseAgent(
   cluster: FailoverCluster,
   targets: ReadonlySet<string>,
 ): Omit<ReplicationProposal, 'instance'> | undefined {
-  const { drbd, disks } = findStorageManagedByScripts(group, cluster);
+  const { drbd, disks, scripts } = findStorageManagedByScripts(group, cluster);
+  const commands = scripts.flatMap((script) => script.commands);
   if (targets.has('DRBD') || disks.some(({ device }) => device?.startsWith('/dev/drbd'))) {
+    const names = new Set(commands.flatMap((command) => (command.kind === 'drbd' ? command.resource : [])));
+    const others = [...names].filter((name) => name !== drbd);
     const isNamed = drbd !== undefined && /^(?!all$)[\w-]{1,40}$/.test(drbd);
     return {
       name: isNamed ? `drbd-${drbd}` : 'drbd',
-      remarks: isNamed ? [] : ['The name r0 is an example. drbdadm sh-resources shows the real one.'],
+      remarks: [
+        ...(isNamed ? [] : ['The name r0 is an example. drbdadm sh-resources shows the real one.']),
+        ...(others.length > 0
+          ? [
+              `WARNING: the scripts also promote ${others.join(', ')}, and an instance can follow only one resource. ` +
+                'Make the disks volumes of one DRBD resource first. Otherwise nothing would promote the others.',
+            ]
+          : []),
+      ],
       agent: 'ocf:linbit:drbd',
       parameters: { drbd_resource: isNamed ? drbd : 'r0' },
     };
@@ -58,11 +74,14 @@ function chooseAgent(
   if (isOurs('PostgreSQL')) return proposePostgres(databases.find(({ postgres }) => postgres)?.postgres);
   if (!isOurs('Redis')) return undefined;
   const remarks = ['The path of redis.conf is an example.'];
+  const [port = '6379'] = commands.flatMap((command) =>
+    command.kind === 'role' && command.product === 'Redis' ? command.server : [],
+  );
   return {
     name: 'redis',
     remarks,
     agent: 'ocf:heartbeat:redis',
-    parameters: { config: '/etc/redis/redis.conf' },
+    parameters: { config: '/etc/redis/redis.conf', ...(port !== '6379' && { port }) },
   };
 }
 

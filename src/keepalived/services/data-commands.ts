@@ -10,6 +10,7 @@ import {
   unknownText,
 } from '../scripts/script-run.ts';
 import type { CalledScript } from './script-calls.ts';
+import { findCommandAboutServerUnit } from './server-units.ts';
 import { parseServiceStartsAndStops } from './service-idioms.ts';
 import { classifyStorageCommand } from './storage-commands.ts';
 
@@ -45,10 +46,24 @@ export function findScriptsThatDemote(
       .flatMap((command) => {
         const text = describeCommand(command, readScript);
         const { isCertain, at } = command;
-        return demotionPatterns.flatMap(([target, pattern]) =>
-          pattern.test(text) ? [{ ...script, target, isCertain, at }] : [],
-        );
+        const unit = findCommandAboutServerUnit(command.words);
+        return [
+          ...demotionPatterns.flatMap(([target, pattern]) => (pattern.test(text) ? target : [])),
+          ...(unit && !unit.onlyAsks ? [unit.target] : []),
+        ].map((target) => ({ ...script, target, isCertain, at }));
       }),
+  );
+}
+
+export function findChecksOfServerUnits(
+  scripts: readonly CalledScript[],
+  read: ReadCommandLine,
+): DataScript[] {
+  return scripts.flatMap(({ commandLines: [argv = []], ...script }) =>
+    (script.check === undefined ? [] : read(argv).commands).flatMap(({ words, isRemote, isCertain, at }) => {
+      const unit = isRemote ? undefined : findCommandAboutServerUnit(words);
+      return unit?.onlyAsks ? [{ ...script, target: unit.target, isCertain, at }] : [];
+    }),
   );
 }
 

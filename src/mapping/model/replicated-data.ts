@@ -1,7 +1,9 @@
 import type { FailoverCluster } from '../../cluster/failover-cluster.ts';
 import { groupByKey } from '../../group-by-key.ts';
 import type { FoundDatabase, NotifyScript } from '../../keepalived/node-configuration.ts';
+import { findProductOfUnit } from '../../keepalived/services/server-units.ts';
 import type { PlanDatabase } from '../../plan/plan.ts';
+import { findReplicationProduct } from '../../plan/replication.ts';
 import { listSourcePositions } from '../contribution.ts';
 import { isNotifyEventSupported, type MovingGroup } from './moving-group.ts';
 import { listInstancesAndSyncGroup } from './notify-owners.ts';
@@ -30,6 +32,18 @@ export function listDatabases({ configurations }: FailoverCluster): FoundDatabas
 
 export function describeDatabaseForPlan({ product, manager, from }: FoundDatabase): PlanDatabase {
   return { product, ...(manager && { manager }), from: listSourcePositions([from]) };
+}
+
+/** True if an agent such as `systemd:redis` would run a server that a followed clone may run already. */
+export function isUnitOfFollowedServer(agent: string, groups: readonly MovingGroup[]): boolean {
+  const product = findProductOfUnit(agent.replace(/^systemd:/, ''));
+  return (
+    product !== undefined &&
+    groups.some(
+      ({ following }) =>
+        following && (findReplicationProduct(following.replicated?.agent.value) ?? product) === product,
+    )
+  );
 }
 
 export function listNotifyScriptsOfGroup(group: MovingGroup): NotifyScript[] {

@@ -23,6 +23,13 @@ export const replicationFindings = defineMessageTypes({
   replicatedWithoutFencing: `KP605 error: a replicated resource needs fencing
     Without fencing, nodes that lose contact each promote their own copy. Both accept writes,
     and the writes of one side are lost. Add fencing devices to kp2pcm.yaml, or use a watchdog (docs/fencing.md).`,
+  serverAsUnit: `KP607 error: a check or a service treats a replicated server as a systemd unit
+    The agent starts and stops the server without systemd. A check such as \`systemctl is-active postgresql\` then fails
+    on a healthy node, and keeps the VIPs off it. Let the check ask the server, for example with pg_isready.
+    A service with the server’s unit would be a second manager. Remove it, and do not use --manage-services for it.`,
+  mayUseServerAsUnit: `KP608 warning: a check or a service may treat a followed database as a systemd unit
+    kp2pcm does not know the agent of a clone that you create yourself. If that clone runs the server of this unit,
+    the problems of KP607 apply: the check fails on a healthy node, or the service is a second manager.`,
   scriptsLeftOut: `KP606 note: kp2pcm.yaml replaces notify scripts with a replicated resource
     The scripts are listed under \`replaced-scripts\`. The cluster does not run them, whatever else they do.
     Leave them on the nodes and in keepalived.conf, because a rollback needs them.`,

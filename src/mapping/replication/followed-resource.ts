@@ -9,6 +9,7 @@ import { findResourceGroupByVrrpName } from '../model/named-groups.ts';
 import { isFencingEnabled, type Rule, type RuleContext } from '../rule.ts';
 import { replicationFindings } from './findings.ts';
 import { findScriptsThatChangeRole, reportScriptsReplacedByUser } from './role-scripts.ts';
+import { reportUsesOfServerUnit } from './server-units.ts';
 
 const rule = 'followed resource';
 
@@ -80,6 +81,7 @@ function followPrimary(group: MovingGroup, following: FollowedClone, context: Ru
       moved,
       ...(hasFencing ? [] : [unfenced]),
       ...diagnostics,
+      ...reportUsesOfServerUnit(following, context),
       ...warnOfSecondManager(following, context),
     ],
   };

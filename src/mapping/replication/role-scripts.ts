@@ -31,6 +31,8 @@ export function findScriptsThatChangeRole(
   const found = cluster.configurations
     .flatMap(({ dataScripts = [], demotingScripts = [] }) => [...dataScripts, ...demotingScripts])
     .filter(({ target }) => target !== 'disk' && (product ?? target) === target)
+    // Under DRBD, a database is an ordinary service.
+    .filter(({ target }) => target === 'DRBD' || replicated !== undefined || !/drbd/i.test(follows.value))
     .filter(stillRuns);
   const scripts = [...groupByKey(found, ({ what }) => what).values()].map(
     (same) => same.find(({ isCertain }) => isCertain) ?? same[0],
