@@ -3,7 +3,7 @@
 # Describes the migration plan. For example, plan[agent ID] is the agent of a resource, and plan[members GROUP] lists
 # the VIPs of a resource group. plan[place VIP NODE] is the VIP's interface and prefix length, such as eth0/24.
 declare -A plan=([watched]='' [properties]='' [other_ids]='' [debian]='' [fedora]='' [checked_units]=''
-  [notified_units]='' [balancers]='' [balanced_by]='')
+  [followed]='' [notified_units]='' [balancers]='' [balanced_by]='')
 # parameter_of["vip1 nic"] is the parameter nic of the resource vip1. The key "vip1 nic@lb1" gives its value on lb1.
 # leaving["vip1"] is `vmac` or `ipvlan` if the cutover moves vip1 from such a virtual interface to one like eth0.
 declare -A parameter_of=() leaving=()
@@ -36,6 +36,13 @@ declare_health_check() { # ATTRIBUTE-OR-SERVICE RESOURCE BAD-VALUE GROUP...
 
 # Records that a check fails on some nodes by design.
 declare_role_check() { plan["succeeds-on $1"]=$2; } # ATTRIBUTE one-node|some-nodes
+
+declare_followed_resource() { # GROUP CLONE
+  if [[ -z ${plan["followers $2"]:-} ]]; then plan[followed]+=" $2"; fi
+  plan["followers $2"]+="$1 " plan["follows $1"]=$2
+}
+declare_keepalived_priority() { plan["priority $1 $2"]=$3 plan["preempts $1 $2"]=$4; } # GROUP NODE PRIORITY [no]preempt
+declare_role_script() { plan["role-scripts $1"]+=$2$'\n'; }                            # CLONE SCRIPT
 
 for_each_pcs_or_cibadmin_command() { # FUNCTION-WITH-THE-COMMANDS CALLBACK
   eval "pcs() { $2 pcs \"\$@\"; }; cibadmin() { $2 cibadmin \"\$@\"; }"

@@ -213,7 +213,7 @@ describe('kp2pcm init', () => {
     });
     const proposals = readSuggestedSettings(input);
     expect(parseKp2pcmYaml(proposals)).toMatchObject({
-      instances: [{ follows: { value: 'drbd-r0-clone' } }],
+      instances: [{ follows: { value: 'drbd-r0' } }],
       services: [
         {
           what: {
