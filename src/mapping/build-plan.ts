@@ -131,11 +131,8 @@ export function buildPlan(
     surroundings,
     manageServices ? ids : undefined,
   );
-  const offers = manageServices
-    ? []
-    : findChecksReplaceableByAgents(allChecks, surroundings).filter(
-        ({ agent }) => !isUnitOfFollowedServer(agent, groups),
-      );
+  const replaceable = manageServices ? [] : findChecksReplaceableByAgents(allChecks, surroundings);
+  const offers = replaceable.filter(({ agent }) => !isUnitOfFollowedServer(agent, groups));
   const context: RuleContext = {
     cluster,
     options,

@@ -106,7 +106,9 @@ node_print_why_host_cannot_be_migrated() { # KEEPALIVED-UNIT " NODES-WITH-AN-EXI
 }
 
 check_nodes() {
-  local node versions links='' naming=problem PCS=${PCS:+$PCS.} oldest_pcs=${oldest_pcs:-0.10.8} checks_to_try=()
+  local node versions links='' naming=problem PCS=${PCS:+$PCS.} oldest_pcs=0.10.8 checks_to_try=()
+  # pcs 0.10.10 is the first release that accepts the role name Promoted.
+  if [[ -n ${plan[followed]} ]]; then oldest_pcs=0.10.10; fi
   local lacking='problem & is missing. Install it (on RHEL from HighAvailability), or add --install.'
   if [[ ${option[install]:-} == yes ]]; then lacking='say & is missing. The prepare step installs packages.'; fi
   # If Corosync gets IP addresses, a peer that cannot resolve a node name causes a warning instead of an error.

@@ -1,7 +1,5 @@
 # This part handles the promotable clones that groups follow, such as DRBD or a database. plan[followed] lists them.
 # For some agents, another part has a function that inspects the copy of the data on a node.
-# pcs 0.10.10 is the first release that accepts the role name Promoted.
-oldest_pcs=0.10.10
 
 is_clone_in_plan() { [[ " ${planned_ids[*]} " == *" $1 "* ]]; } # CLONE
 
@@ -57,9 +55,9 @@ inspect_copies() { # CLONE CLUSTER-NODE
   mapfile -t settings < <(describe_clone "$1" "$2")
   query_nodes "$(list_nodes_with_copy "$1")" node_with_settings node_inspect_copy "${settings[@]}"
   # A replica can have a healthy link to another server than this primary.
-  node_output=$(awk 'NF { print } $2 == "role" && $3 == "primary" { primary = $1 } $2 == "history" { history[$1] = $3 }
+  filter_node_output awk 'NF { print } $2 == "role" && $3 == "primary" { primary = $1 } $2 == "history" { history[$1] = $3 }
     END { for (node in history) if (primary != "" && history[node] != history[primary])
-      print node, "behind this copy does not come from the primary on " primary ". Make it a replica of that server." }' <<<"$node_output")
+      print node, "behind this copy does not come from the primary on " primary ". Make it a replica of that server." }'
 }
 
 # Runs a function that reads the output of describe_clone from the associative array `setting`.

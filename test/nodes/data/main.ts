@@ -1,4 +1,4 @@
-// Usage, as root: npm run prove:data -- redis|postgresql|drbd [--without-keepalived] [--keep]
+// Usage, as root: npm run prove:data -- redis|postgresql|drbd [--without-keepalived|--only-keepalived] [--keep]
 // Migrates an example of the manual while two clients write, and prints the failed and lost writes of each event.
 import { DataPair } from './data-pair.ts';
 import { postgresql, redis } from './databases.ts';
@@ -21,8 +21,10 @@ pair.onOutcome = ({ event, acknowledged, failed, lost, pauseS }) => {
 try {
   await pair.setUp();
   if (!options.includes('--without-keepalived')) await playEventsUnderKeepalived(pair);
-  await refuseUnpreparedPair(pair);
-  await playEventsUnderPacemaker(pair);
+  if (!options.includes('--only-keepalived')) {
+    await refuseUnpreparedPair(pair);
+    await playEventsUnderPacemaker(pair);
+  }
 } catch (error) {
   if (!options.includes('--keep')) throw error;
   // The nodes stay up for `npm run cluster:exec`.
