@@ -6,7 +6,7 @@ import { escapeToSingleLine, quoteText } from '../../shell/quote-text.ts';
 import { wrapText } from '../../text/wrap-text.ts';
 import type { PcsDialect } from '../../translation.ts';
 import { buildOrderedPcsCommands } from '../commands/commands.ts';
-import { addParametersForNewerAgents } from '../commands/release-parameters.ts';
+import { addParametersForNewerAgents, listIpAddr2Vips } from '../commands/release-parameters.ts';
 import {
   createNodeNameFormatter,
   type ScriptCommand,
@@ -51,6 +51,7 @@ export function collectValuesForScriptHeader(plan: Plan, pcs: PcsDialect) {
       commands.filter(({ step, subject }) => step === 'cluster' && !subject),
     ),
     deviceCommands: formatCommandsForScript(commands.filter(({ subject }) => subject === 'quorum-device')),
+    hasIpAddr2: listIpAddr2Vips(plan).length > 0,
     planCommands: formatCommandsForScript(commands.filter(({ step }) => step === 'configure')),
     assumedSettings: renderAssumedSettingsFunction(plan),
     watchdogCommands: formatCommandsForScript(commands.filter(({ subject }) => subject === 'watchdog')),
