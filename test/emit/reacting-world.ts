@@ -59,11 +59,7 @@ export class ReactingWorld extends StubCorosyncCluster {
     this.writeFile('groups-without-vip', others.map(({ id }) => `${id}\n`).join(''));
     this.writeFile('addresses', '');
     this.writeFile('asleep/status', 'State:\tT (stopped)\n');
-    // Set the node attributes to values that mean that every health check succeeds.
-    const values = listChecksThatAffectPlacement(plan).map(
-      ([, name, , bad]) => `<attribute name="${name}" value="${bad === '0' ? 1 : 0}"/>\n`,
-    );
-    this.writeFile('attributes', values.join(''));
+    this.addResultsOfHealthyChecks(plan);
     const answers = `${this.folder}-answers`;
     mkdirSync(answers);
     const settings = `ALL_NODES='${nodes.join(' ')}'\nanswers='${answers}'\n`;
@@ -74,9 +70,19 @@ export class ReactingWorld extends StubCorosyncCluster {
     this.writeFile('calls', '');
   }
 
+  /** Gives each health check of the plan that has no result yet a node attribute that means success. */
+  private addResultsOfHealthyChecks(plan: Plan): void {
+    const known = this.readFile('attributes') ?? '';
+    const values = listChecksThatAffectPlacement(plan)
+      .filter(([, name]) => !known.includes(`name="${name}"`))
+      .map(([, name, , bad]) => `<attribute name="${name}" value="${bad === '0' ? 1 : 0}"/>\n`);
+    this.writeFile('attributes', known + values.join(''));
+  }
+
   /** Replaces the scripts with those of another plan for the same nodes. */
   replaceScriptsWithNextPlan(next: Plan): void {
     this.writeGeneratedScripts(next);
+    this.addResultsOfHealthyChecks(next);
     this.writeFile('planned-next', formatPlannedVips(next));
     this.writeFile('planned-cib', renderCibXml(next));
   }
