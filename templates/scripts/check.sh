@@ -84,10 +84,10 @@ exit_if_node_is_outside_of_cluster() {
   if [[ -z $this_node ]]; then return 0; fi
   reason=$(describe_why_node_is_outside_of_cluster)
   if [[ -z $reason ]]; then return 0; fi
-  check_vips
+  run_functions "${hooks[place_checks]%%check_resource_groups*}" # The later checks ask Pacemaker.
   if ((problems == 0)); then exit_like_nagios_plugin 1 "$reason, but the VIPs are up" "${faults[@]}"; fi
   if ((${#reachable_nodes[@]} == ${#nodes[@]})); then exit_like_nagios_plugin 2 "${faults[@]}" "$reason"; fi
-  if declare -F does_device_vote_for_other_node >/dev/null && does_device_vote_for_other_node; then
+  if ((${#holders[@]} == 0)) && declare -F does_device_vote_for_other_node >/dev/null && does_device_vote_for_other_node; then
     exit_like_nagios_plugin 1 "$this_node has lost contact to the other node, which has the vote of the quorum device and should hold the VIPs. Run check.sh there"
   fi
   exit_like_nagios_plugin 2 "$reason" "${faults[@]/% is down/ is on no node that answers}"

@@ -1,80 +1,14 @@
-import { rmSync, symlinkSync } from 'node:fs';
+import { rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterEach, describe, expect, it } from 'vitest';
-import type { TranslateOptions } from '../../src/translation.ts';
-import { planNodes } from '../memory-tree.ts';
-import { renderVrrpInstance } from '../vrrp-instance.ts';
-import { StubCorosyncCluster } from './corosync-world.ts';
-
-const worlds: StubCorosyncCluster[] = [];
-afterEach(() => {
-  for (const world of worlds.splice(0)) world.remove();
-});
-
-/** The end of the output of `corosync-quorumtool -s` in Corosync 3.1.7, with the given flags for lb2. */
-const renderMembers = (flags: string) => `Membership information
-----------------------
-    Nodeid      Votes    Qdevice Name
-         1          1    A,V,NMW lb1 (local)
-         2          1    ${flags} lb2
-         0          1            Qdevice
-`;
-
-const statusWithOldQnetd = 'KAP Tie-breaker:\tUnsupported by QNetd\nState:\t\t\tConnected\n';
-
-/** Makes the pcs stub edit corosync.conf as pcs does. The device votes unless the file `refusing` exists. */
-const pcsHook = String.raw`
-case "$name $*" in
-  'pcs quorum device setup_local_qnetd_certs '*)
-    if [[ -e $STUB_WORLD/old-pcs ]]; then exit 1; fi
-    echo "$STUB_NODE $4 $5" >>"$STUB_WORLD/certificates" ;;
-  'systemctl restart corosync-qdevice.service')
-    if [[ -e $STUB_WORLD/certificates ]]; then cp "$STUB_WORLD"/{voting,corosync-quorumtool}; fi ;;
-  'corosync-qdevice-tool '*) answer qdevice-status ;;
-  'corosync-qnetd -v') answer qnetd-version ;;
-  'pcs quorum device '*)
-    for each in "$STUB_WORLD"/corosync/*; do
-      sed -i '/^quorum {/,$d' "$each/corosync.conf"
-      rm -rf "$each/qdevice" "$STUB_WORLD/corosync-quorumtool"
-      if [[ $3 == remove ]]; then continue; fi
-      mkdir -p "$each/qdevice/net/nssdb" && : >"$each/qdevice/net/nssdb/pwdfile.txt"
-      { printf 'quorum {\n  device {\n    net {\n' && printf '      %s\n' "$@" | sed -n 's/=/: /p' &&
-        printf '    }\n  }\n}\n'; } >>"$each/corosync.conf"
-    done
-    if [[ $3 != remove && ! -e $STUB_WORLD/refusing ]]; then cp "$STUB_WORLD"/{voting,corosync-quorumtool}; fi ;;
-  'corosync-qnetd-tool '*) answer qnetd-clients ;;
-  'ip -o route get '*) if is_listed local-addresses "$STUB_NODE $last"; then echo "local $last"; fi ;;
-esac
-`;
+import { describe, expect, it } from 'vitest';
+import type { StubCorosyncCluster } from './corosync-world.ts';
+import { addDevice, createPair, renderMembers, statusWithOldQnetd } from './quorum-device-world.ts';
 
 /** Stubs whose exit status depends on files of the test. A hook cannot set the exit status of a stub. */
 const failingStubs = `
 timeout() { ! is_listed closed-ports "\${*: -1}"; }
 python3() { if [[ $(cat) != right ]]; then return 3; fi; }
 systemctl() { if [[ $* == *sbd.service ]]; then [[ -e $STUB_WORLD/sbd ]]; else stand_in systemctl "$@"; fi; }`;
-
-/** Returns a running pair that migrate.sh has created, with the scripts of a plan that has these options. */
-function createPair(options: TranslateOptions = { quorumDevice: 'witness' }): StubCorosyncCluster {
-  const texts = { lb1: renderVrrpInstance({ priority: 150 }), lb2: renderVrrpInstance({ priority: 100 }) };
-  const world = new StubCorosyncCluster(planNodes(texts, { agents: 'standard', ...options }).plan);
-  worlds.push(world);
-  for (const name of ['corosync-qdevice', 'corosync-qdevice-tool', 'corosync-qnetd', 'corosync-qnetd-tool'])
-    symlinkSync('../program', join(world.folder, 'bin', name));
-  world.writeCorosyncFiles({ name: 'lb1-lb2' });
-  world.writeFile('hosts', `${world.readFile('hosts')}192.0.2.9 witness\n`);
-  world.writeFile('work/made-cluster', '');
-  world.writeFile('voting', renderMembers('A,V,NMW'));
-  world.writeFile('hook', pcsHook);
-  world.writeFile('password', 'right\n');
-  return world;
-}
-
-/** Gives the pair a quorum device, and forgets the calls that this has taken. */
-function addDevice(world: StubCorosyncCluster, host: string, addedBy: 'migrate.sh' | 'hand'): void {
-  world.callScriptFunctions('check.sh', `pcs quorum device add model net host=${host}`);
-  if (addedBy === 'migrate.sh') world.writeFile('work/quorum-device', `${host}\n`);
-  world.writeFile('calls', '');
-}
 
 const runFunction = (world: StubCorosyncCluster, commands: string, script = 'migrate.sh') =>
   world.callScriptFunctions(
@@ -385,58 +319,5 @@ describe('check.sh', () => {
     addDevice(world, 'witness', 'migrate.sh');
     world.writeFile(file, text);
     expect(runFunction(world, 'check_quorum_device', 'check.sh').output).toMatch(expected);
-  });
-});
-
-describe('check.sh --brief, on a node that is not part of a cluster with quorum,', () => {
-  const withoutQuorum = '<node name="lb1" online="true"/>\n';
-  const vipOnLb2 = 'lb2 192.0.2.1 eth0 24\n';
-  const stopped = `${pcsHook}\nif [[ $name == crm_mon || $* == *is-active*pacemaker* ]]; then exit 3; fi\n`;
-  const cutOff = { status: withoutQuorum, unreachable: 'lb2\n', addresses: vipOnLb2 };
-
-  it.each<[string, Record<string, string>, number, RegExp]>([
-    [
-      'warns if the device votes for the other node, which it cannot reach',
-      {
-        ...cutOff,
-        'corosync-quorumtool': renderMembers('A,NV,NMW'),
-        'qdevice-status': 'State:\t\tConnected\n',
-      },
-      1,
-      /^WARNING - lb1 has lost contact to the other node, which has the vote/,
-    ],
-    [
-      'does not say that the VIP is down if it reaches neither the other node nor the device',
-      {
-        ...cutOff,
-        'corosync-quorumtool': renderMembers('NR'),
-        'qdevice-status': 'State:\t\tConnect failed\n',
-      },
-      2,
-      /^CRITICAL - lb1 has no quorum .*192\.0\.2\.1 is on no node that answers\n$/,
-    ],
-    [
-      'warns if it sees the VIP on the other node',
-      { status: withoutQuorum, addresses: vipOnLb2 },
-      1,
-      /^WARNING - lb1 has no quorum .* but the VIPs are up\n$/,
-    ],
-    [
-      'says that the cluster is stopped there',
-      { hook: stopped, addresses: vipOnLb2 },
-      1,
-      /^WARNING - the cluster is not running on lb1 .* but the VIPs are up\n$/,
-    ],
-    [
-      'says that the VIP is down if no node has it',
-      { hook: stopped, addresses: '' },
-      2,
-      /^CRITICAL - 192\.0\.2\.1 is down;the cluster is not running on lb1/,
-    ],
-  ])('%s', (_, files, status, line) => {
-    const world = createPair();
-    addDevice(world, 'witness', 'migrate.sh');
-    for (const [name, text] of Object.entries(files)) world.writeFile(name, text);
-    expect(world.runScript('check.sh', ['--brief'])).toEqual({ status, output: expect.stringMatching(line) });
   });
 });
