@@ -1,7 +1,7 @@
 """Usage: write_records.py postgresql|redis|nfs ADDRESS FIRST-NUMBER TIMEOUT PAUSE
 
 Writes numbered records to a server until its standard input is closed. It prints `NUMBER ok` for each record that the
-server has acknowledged, and `NUMBER failed` for each other one. It never repeats a record, and reconnects after a failure.
+server has acknowledged, and `NUMBER failed` for each other one. It never repeats a failed record, and reconnects.
 """
 
 import itertools
@@ -20,7 +20,7 @@ def receive(connection: socket.socket, length: int) -> bytes:
     while len(data) < length:
         part = connection.recv(length - len(data))
         if not part:
-            raise OSError("the server has closed the connection")
+            raise ConnectionResetError("the server has closed the connection")
         data += part
     return data
 
@@ -108,10 +108,18 @@ class NfsClient:
         handle = self.handle
 
         def write(number: int) -> None:
+            nonlocal connection
             record = b"%7d\n" % number
             file_sync = 2
             arguments = handle + struct.pack("!QII", number * len(record), len(record), file_sync) + pack_bytes(record)
-            if call(connection, (100003, 3, 7), arguments)[:4] != bytes(4):
+            try:
+                result = call(connection, (100003, 3, 7), arguments)
+            except ConnectionError:
+                # nfsd closes its connections to an address whenever that address is removed from an interface. The
+                # kernel's client then reconnects and repeats the call, without an error for the application.
+                connection = connect_to_rpc(address, 2049, timeout)
+                result = call(connection, (100003, 3, 7), arguments)
+            if result[:4] != bytes(4):
                 raise OSError("refused")
 
         return write
