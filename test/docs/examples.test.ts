@@ -125,7 +125,8 @@ it.each(['companion', 'database', 'fencing', 'services'])(
   },
 );
 
-it('the README links to every page of the manual', () => {
-  const pages = readdirSync(`${root}docs`).filter((name) => name.endsWith('.md'));
-  expect(pages.filter((name) => !readRepositoryFile('README.md').includes(`](docs/${name})`))).toEqual([]);
+it('the README links to the index, and the index to every page of the manual', () => {
+  expect(readRepositoryFile('README.md')).toContain('](docs/README.md)');
+  const pages = readdirSync(`${root}docs`).filter((name) => name.endsWith('.md') && name !== 'README.md');
+  expect(pages.filter((name) => !readRepositoryFile('docs/README.md').includes(`](${name})`))).toEqual([]);
 });
