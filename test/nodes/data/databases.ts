@@ -13,7 +13,7 @@ import type { Product } from './product.ts';
 
 const readBlock = (heading: string, index = 0): string =>
   readManualBlock('database.md', heading, 'sh', index);
-const query = (statement: string): string => `cd /; runuser -u postgres -- psql -qXAt -c "${statement}"`;
+const query = (statement: string): string => `env -C / runuser -u postgres -- psql -qXAt -c "${statement}"`;
 
 async function rebuildStandby(nodes: DataNodes, node: NodeName): Promise<void> {
   await run(

@@ -65,7 +65,8 @@ export const nfsOnDrbd: Product = {
     await runOnBoth(nodes, `${readBlock('Prepare DRBD', 'sh')}sync`);
   },
   traps: [/db1: DRBD has no fencing policy of its own/, /db2: systemd starts drbd.service at boot/],
-  keepalivedMove: 'systemctl stop keepalived',
+  // A Keepalived that only stops leaves the disk in use on these slow nodes, and the other node cannot become Primary.
+  keepalivedMove: '/etc/keepalived/release.sh; systemctl restart keepalived',
   listRecords: "tr -d '\\0' </data/share/records",
   identifyServer: 'pgrep -x nfsd || true; pgrep drbd_w_r0',
   isPrimary: 'grep ro:Primary/ /proc/drbd',
