@@ -16,13 +16,13 @@ import {
 } from '../../rehearsal/wiring.ts';
 import { quoteText } from '../../shell/quote-text.ts';
 import { getHarnessFilePath } from '../nodes/installed-programs.ts';
-import type { LiveCluster } from '../nodes/live-cluster.ts';
+import type { NodeCluster } from '../nodes/node-cluster.ts';
 import { runOutsideNodes, runStandInFunctions } from './fitted-nodes.ts';
 import type { Cause, Observer } from './observer.ts';
 
 /** The running machines of a rehearsal. */
 export interface Stage {
-  readonly cluster: LiveCluster;
+  readonly cluster: NodeCluster;
   readonly layout: Layout;
   readonly observer: Observer;
 }
@@ -42,7 +42,7 @@ interface FailureSwitch extends Cause {
   readonly repair: () => Promise<unknown>;
 }
 
-const succeeds = (cluster: LiveCluster, script: string): Promise<boolean> =>
+const succeeds = (cluster: NodeCluster, script: string): Promise<boolean> =>
   runOutsideNodes(cluster, script).then(
     () => true,
     () => false,

@@ -4,7 +4,7 @@ import type { FailureEvent } from '../../rehearsal/events.ts';
 import { haveAllPartsFollowed } from '../../rehearsal/judge.ts';
 import type { Layout } from '../../rehearsal/layout.ts';
 import type { Observation } from '../../rehearsal/result.ts';
-import { waitUntil } from '../nodes/live-cluster.ts';
+import { waitUntil } from '../nodes/node-cluster.ts';
 import { type Stage, switchesByCause } from './failure-switches.ts';
 import type { Patience, Snapshot } from './observer.ts';
 

@@ -11,11 +11,11 @@ import {
 } from '../../rehearsal/wiring.ts';
 import { quoteText } from '../../shell/quote-text.ts';
 import { harnessPrograms } from '../nodes/installed-programs.ts';
-import type { LiveCluster } from '../nodes/live-cluster.ts';
+import type { NodeCluster } from '../nodes/node-cluster.ts';
 import { runCommand } from '../nodes/run-command.ts';
 
 /** Runs a script in the namespace of the bridges, outside of all nodes, and returns its output. */
-export async function runOutsideNodes(cluster: LiveCluster, script: string, input = ''): Promise<string> {
+export async function runOutsideNodes(cluster: NodeCluster, script: string, input = ''): Promise<string> {
   const { status, stdout, stderr } = await runCommand(
     cluster.buildNamespaceCommand('bash', '-ec', script),
     input,
@@ -26,7 +26,7 @@ export async function runOutsideNodes(cluster: LiveCluster, script: string, inpu
 
 /** Runs functions of stand-ins.sh on a node. */
 export const runStandInFunctions = (
-  cluster: LiveCluster,
+  cluster: NodeCluster,
   { machine }: RehearsalNode,
   script: string,
 ): Promise<string> => cluster.run(machine, `. /opt/rehearsal/stand-ins.sh\n${script}`);
@@ -43,7 +43,7 @@ WantedBy=multi-user.target
 `;
 
 /** Boots the machines of a layout with their interfaces, stubs and configuration files. Keepalived is not started. */
-export async function bootAndFitNodes(cluster: LiveCluster, layout: Layout): Promise<void> {
+export async function bootAndFitNodes(cluster: NodeCluster, layout: Layout): Promise<void> {
   for (const [at, { machine }] of layout.nodes.entries())
     await runOutsideNodes(cluster, `cat >/run/cluster/wiring/${machine}`, writeNodeWiringScript(layout, at));
   await runOutsideNodes(
@@ -70,7 +70,7 @@ export async function bootAndFitNodes(cluster: LiveCluster, layout: Layout): Pro
   ]);
 }
 
-async function fitNode(cluster: LiveCluster, layout: Layout, node: RehearsalNode): Promise<void> {
+async function fitNode(cluster: NodeCluster, layout: Layout, node: RehearsalNode): Promise<void> {
   const { machine, name, files } = node;
   const ownFiles = {
     '/etc/hosts': writeHostsFile(layout),
@@ -101,7 +101,7 @@ async function fitNode(cluster: LiveCluster, layout: Layout, node: RehearsalNode
 }
 
 /** Prepares the third machine as docs/fencing.md tells the administrator to. */
-async function prepareQuorumDevice(cluster: LiveCluster, layout: Layout): Promise<void> {
+async function prepareQuorumDevice(cluster: NodeCluster, layout: Layout): Promise<void> {
   await cluster.writeFile(quorumDeviceMachine, '/etc/hosts', writeHostsFile(layout));
   await cluster.run(
     quorumDeviceMachine,
@@ -110,7 +110,7 @@ async function prepareQuorumDevice(cluster: LiveCluster, layout: Layout): Promis
 }
 
 /** Returns the releases of Debian, Keepalived and Pacemaker on the nodes. */
-export async function readSoftwareReleases(cluster: LiveCluster): Promise<Record<string, string>> {
+export async function readSoftwareReleases(cluster: NodeCluster): Promise<Record<string, string>> {
   const query = "dpkg-query --show --showformat='${source:Upstream-Version}\\n' keepalived pacemaker";
   const [Debian = '', Keepalived = '', Pacemaker = ''] = (
     await cluster.run('lb1', `cut -d . -f 1 /etc/debian_version; ${query}`)

@@ -3,7 +3,7 @@ import type { Plan } from '../../plan/plan.ts';
 import type { ScriptRun } from '../../rehearsal/result.ts';
 import { summariseScriptRun } from '../../rehearsal/script-output.ts';
 import { quoteText } from '../../shell/quote-text.ts';
-import type { LiveCluster } from '../nodes/live-cluster.ts';
+import type { NodeCluster } from '../nodes/node-cluster.ts';
 import { runCommand } from '../nodes/run-command.ts';
 
 const directory = '/root/migration';
@@ -12,7 +12,7 @@ const timeoutS = 900;
 
 /** Copies the generated files to the first node, with the password of hacluster and placeholders for other secrets. */
 export async function copyScriptsToNode(
-  cluster: LiveCluster,
+  cluster: NodeCluster,
   files: readonly { readonly name: string; readonly text: string }[],
   { secrets }: Plan,
 ): Promise<void> {
@@ -69,7 +69,7 @@ function writeScriptCommand(name: ScriptName, plan: Plan): string {
 
 /** Runs a generated script on the first node. `onOutput` gets its output as it arrives. */
 export async function runGeneratedScript(
-  cluster: LiveCluster,
+  cluster: NodeCluster,
   name: ScriptName,
   plan: Plan,
   onOutput: (text: string) => void,

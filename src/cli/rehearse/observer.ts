@@ -14,7 +14,7 @@ import {
 import { nameUnitMarker, notifyLog } from '../../rehearsal/stand-ins.ts';
 import { nameClient } from '../../rehearsal/wiring.ts';
 import { quoteText } from '../../shell/quote-text.ts';
-import { type LiveCluster, pause } from '../nodes/live-cluster.ts';
+import { type NodeCluster, pause } from '../nodes/node-cluster.ts';
 import type { ProbeResult } from '../nodes/probe.ts';
 import { runOutsideNodes } from './fitted-nodes.ts';
 
@@ -58,14 +58,14 @@ const summarise = (now: Snapshot): string => JSON.stringify([now.holders, now.ca
 
 /** Watches the VIPs from the clients, and the notify calls on the nodes. */
 export class Observer {
-  readonly #cluster: LiveCluster;
+  readonly #cluster: NodeCluster;
   readonly #layout: Layout;
   readonly #vips: readonly ProbedVip[];
   /** The VIPs that answered pings under Keepalived, and those that answered requests. */
   readonly #pinged = new Set<ProbedVip>();
   readonly #served = new Set<ProbedVip>();
 
-  constructor(cluster: LiveCluster, layout: Layout) {
+  constructor(cluster: NodeCluster, layout: Layout) {
     this.#cluster = cluster;
     this.#layout = layout;
     this.#vips = layout.vips;

@@ -21,7 +21,7 @@ import {
 import { alignColumns } from '../../text/table.ts';
 import { translate } from '../../translate.ts';
 import { catchTerminatingSignal } from '../defer-signals.ts';
-import { LiveCluster, pause } from '../nodes/live-cluster.ts';
+import { NodeCluster, pause } from '../nodes/node-cluster.ts';
 import { chooseDefaultSuite, debianSuites, ensureNodeImage, getNodeImagePath } from '../nodes/node-image.ts';
 import { findMissingRequirement } from '../nodes/requirements.ts';
 import { spawnSync } from '../nodes/run-command.ts';
@@ -59,7 +59,7 @@ export async function runRehearseCommand(session: Session): Promise<CommandResul
     };
   const { stop, enter, results } = session.options;
   if (stop) {
-    await LiveCluster.find(keptClusterName)?.destroy();
+    await NodeCluster.find(keptClusterName)?.destroy();
     return { exitCode: exitCodes.done };
   }
   if (enter !== undefined) return enterKeptNode(enter, session.words);
@@ -178,7 +178,7 @@ async function rehearseAndReport(
   const announce = createProgressPrinter(session);
   const image = await buildImageIfMissing(debian ? debianSuites[debian] : chooseDefaultSuite(), announce);
   const name = keep ? keptClusterName : `rehearsal-${process.pid}`;
-  const cluster = await LiveCluster.create(name, listMachines(subject.layout), image);
+  const cluster = await NodeCluster.create(name, listMachines(subject.layout), image);
   const logs = new Map<string, string>();
   const request: RehearsalRequest = {
     ...subject,
@@ -216,7 +216,7 @@ async function rehearseAndReport(
 
 /** Writes the output of the scripts, and the journal and Pacemaker's log of each node. */
 async function saveLogs(
-  cluster: LiveCluster,
+  cluster: NodeCluster,
   layout: Layout,
   logs: Map<string, string>,
   directory: string,
@@ -244,7 +244,7 @@ function describeKeptNodes({ nodes }: Layout): string {
 
 /** Runs a command, or a login shell, on a node that --keep has left running. */
 async function enterKeptNode(node: string, command: readonly string[]): Promise<CommandResult> {
-  const cluster = LiveCluster.find(keptClusterName);
+  const cluster = NodeCluster.find(keptClusterName);
   const machines = cluster?.nodes ?? [];
   const names = await Promise.all(
     machines.map(async (machine) => (await cluster?.tryRun(machine, 'uname -n'))?.stdout.trim()),

@@ -12,7 +12,7 @@ import {
 } from '../../rehearsal/result.ts';
 import { shortenLine } from '../../rehearsal/script-output.ts';
 import { findUnitOfCheck, writeCheckSwitch, writeSingleFailureAtCutover } from '../../rehearsal/stand-ins.ts';
-import { type LiveCluster, pause } from '../nodes/live-cluster.ts';
+import { type NodeCluster, pause } from '../nodes/node-cluster.ts';
 import type { Stage } from './failure-switches.ts';
 import { causeAndRepair } from './failures.ts';
 import { bootAndFitNodes, readSoftwareReleases, runStandInFunctions } from './fitted-nodes.ts';
@@ -53,7 +53,7 @@ export const createFindings = (): Findings => ({
 
 /** Runs a whole rehearsal on a cluster whose machines are still powered off. */
 export async function runRehearsal(
-  cluster: LiveCluster,
+  cluster: NodeCluster,
   given: RehearsalRequest,
   found: Findings,
 ): Promise<void> {

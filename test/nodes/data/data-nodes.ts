@@ -1,8 +1,8 @@
 import { readFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { getHarnessFilePath } from '../../../src/cli/nodes/installed-programs.ts';
-import { LiveCluster } from '../../../src/cli/nodes/live-cluster.ts';
 import { type CommandResult, runCommandOrThrow } from '../../../src/cli/nodes/run-command.ts';
+import { LiveCluster } from '../harness/live-cluster.ts';
 import { ensureTestImage } from '../harness/test-image.ts';
 
 export const nodeNames = ['db1', 'db2'] as const;

@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
-import { waitUntil } from '../../../src/cli/nodes/live-cluster.ts';
 import type { CommandResult } from '../../../src/cli/nodes/run-command.ts';
 import { emitArtefacts } from '../../../src/emit/artefacts.ts';
 import { translate } from '../../../src/translate.ts';
 import { parseKp2pcmYaml } from '../../companion/companion-of.ts';
 import { createMemoryTree } from '../../memory-tree.ts';
+import { waitUntil } from '../harness/live-cluster.ts';
 import {
   type DataNodes,
   type NodeName,

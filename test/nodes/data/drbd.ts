@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { waitUntil } from '../../../src/cli/nodes/live-cluster.ts';
+import { waitUntil } from '../harness/live-cluster.ts';
 import {
   type DataNodes,
   nodeNames,

@@ -1,4 +1,4 @@
-import { pause } from '../../../src/cli/nodes/live-cluster.ts';
+import { pause } from '../harness/live-cluster.ts';
 import { cutNetwork, healNetwork, type NodeName, peerOf, run } from './data-nodes.ts';
 import { type DataPair, holdsVip } from './data-pair.ts';
 

@@ -1,8 +1,8 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { getCachePath } from '../../../src/cli/nodes/installed-programs.ts';
-import { LiveCluster, pause, waitUntil } from '../../../src/cli/nodes/live-cluster.ts';
 import { runCommand, runCommandOrThrow } from '../../../src/cli/nodes/run-command.ts';
+import { LiveCluster, pause, waitUntil } from '../harness/live-cluster.ts';
 import { ensureTestImage } from '../harness/test-image.ts';
 import { type DataNodes, type NodeName, nodeNames, runInNetwork } from './data-nodes.ts';
 

@@ -1,7 +1,7 @@
 import { spawn } from 'node:child_process';
 import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
-import { type LiveCluster, waitUntil } from '../../../src/cli/nodes/live-cluster.ts';
+import { type LiveCluster, waitUntil } from '../harness/live-cluster.ts';
 import { vip } from './data-nodes.ts';
 
 export interface Write {

@@ -1,9 +1,9 @@
-import type { LiveCluster } from '../../../src/cli/nodes/live-cluster.ts';
 import type { CommandResult } from '../../../src/cli/nodes/run-command.ts';
 import { emitArtefacts } from '../../../src/emit/artefacts.ts';
 import type { Artefact, TranslateOptions } from '../../../src/translation.ts';
 import { planNodes } from '../../memory-tree.ts';
 import { renderKeepalivedConf, type Setups } from './keepalived-nodes.ts';
+import type { LiveCluster } from './live-cluster.ts';
 
 /** The directory on a test node into which the tests copy kp2pcm's output files, such as migrate.sh. */
 export const nodeOutputDirectory = '/root/migration';

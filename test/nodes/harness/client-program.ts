@@ -1,6 +1,6 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import type { LiveCluster } from '../../../src/cli/nodes/live-cluster.ts';
+import type { LiveCluster } from './live-cluster.ts';
 import { getTestProgramPath } from './test-programs.ts';
 
 /**

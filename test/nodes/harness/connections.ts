@@ -1,6 +1,6 @@
 import { spawn } from 'node:child_process';
-import type { LiveCluster } from '../../../src/cli/nodes/live-cluster.ts';
 import { runWithClientProgram } from './client-program.ts';
+import type { LiveCluster } from './live-cluster.ts';
 import { getTestProgramPath } from './test-programs.ts';
 
 /** Statistics about the client's TCP connections to one load-balanced address, as reported by connections.py. */

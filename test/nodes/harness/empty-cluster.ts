@@ -1,4 +1,4 @@
-import type { LiveCluster } from '../../../src/cli/nodes/live-cluster.ts';
+import type { LiveCluster } from './live-cluster.ts';
 
 /** Replaces any Pacemaker cluster on the test nodes with a new one that has no resources and no fencing. */
 export async function makeEmptyCluster(cluster: LiveCluster, totem = ''): Promise<void> {

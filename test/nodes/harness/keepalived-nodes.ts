@@ -1,5 +1,5 @@
-import { type LiveCluster, waitUntil } from '../../../src/cli/nodes/live-cluster.ts';
 import { renderVrrpInstance } from '../../vrrp-instance.ts';
+import { type LiveCluster, waitUntil } from './live-cluster.ts';
 
 /** Describes a vrrp_instance on all nodes of a live test cluster. */
 export interface Instance {

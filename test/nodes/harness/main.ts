@@ -2,8 +2,8 @@
 // [COMMAND…]` and `npm run cluster:down`.
 // The subcommand `image` builds the root file system that all nodes share. Otherwise the first boot builds it.
 import { spawnSync } from 'node:child_process';
-import { LiveCluster } from '../../../src/cli/nodes/live-cluster.ts';
 import { findMissingRequirement } from '../../../src/cli/nodes/requirements.ts';
+import { LiveCluster } from './live-cluster.ts';
 import { ensureTestImage } from './test-image.ts';
 
 const clusterName = process.env['KP2PCM_CLUSTER'] ?? 'hand';

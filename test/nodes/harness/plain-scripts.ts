@@ -1,9 +1,9 @@
-import type { LiveCluster } from '../../../src/cli/nodes/live-cluster.ts';
 import type { CommandResult } from '../../../src/cli/nodes/run-command.ts';
 import { writeAnsweredPlainMigration } from '../../../src/cli/rehearse/generated-scripts.ts';
 import { emitArtefacts } from '../../../src/emit/artefacts.ts';
 import type { Plan } from '../../../src/plan/plan.ts';
 import { copyOutputToNode, nodeOutputDirectory } from './bundle.ts';
+import type { LiveCluster } from './live-cluster.ts';
 
 /**
  * Copies the output of `kp2pcm --plain` to the node lb1. The form 'directory' copies all output files, and 'one file'

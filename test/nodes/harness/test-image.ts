@@ -1,4 +1,4 @@
-import { readFileSync, rmSync, symlinkSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { getCachePath } from '../../../src/cli/nodes/installed-programs.ts';
 import { buildImageOnce, chooseDefaultSuite, ensureNodeImage } from '../../../src/cli/nodes/node-image.ts';
 import { getTestProgramPath } from './test-programs.ts';
@@ -8,8 +8,5 @@ export async function ensureTestImage(suite = chooseDefaultSuite()): Promise<str
   const [base, builder] = [await ensureNodeImage(suite), getTestProgramPath('test-image.sh')];
   const image = getCachePath(`test-image-${suite}`, `${base}\n${readFileSync(builder, 'utf8')}`);
   await buildImageOnce(builder, image, base);
-  // LiveCluster.boot finds the image by this link.
-  rmSync(`${base}.tests`, { force: true });
-  symlinkSync(image, `${base}.tests`);
   return image;
 }

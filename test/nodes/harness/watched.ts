@@ -1,5 +1,5 @@
-import type { LiveCluster } from '../../../src/cli/nodes/live-cluster.ts';
 import { formatProbeResult, type ProbeResult } from '../../../src/cli/nodes/probe.ts';
+import type { LiveCluster } from './live-cluster.ts';
 
 /**
  * Runs an action while a client pings the given IP addresses every 10 ms. Prints and returns the result for each

@@ -1,5 +1,5 @@
-import type { LiveCluster } from '../../../src/cli/nodes/live-cluster.ts';
 import { runWithClientProgram } from './client-program.ts';
+import type { LiveCluster } from './live-cluster.ts';
 
 /** The result of the HTTP requests that http-client.py sent to one port. */
 export interface RequestCounts {

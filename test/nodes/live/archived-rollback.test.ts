@@ -1,6 +1,5 @@
 import { readFileSync } from 'node:fs';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { LiveCluster } from '../../../src/cli/nodes/live-cluster.ts';
 import { copyOutputToNode, generateOutputFiles, runScriptInDirectory } from '../harness/bundle.ts';
 import {
   getHighestPriorityNode,
@@ -10,6 +9,7 @@ import {
   startKeepalived,
   waitForVipsOnPreferredNodes,
 } from '../harness/keepalived-nodes.ts';
+import { LiveCluster } from '../harness/live-cluster.ts';
 import { canRunClusterTests } from '../harness/require-cluster.ts';
 import { buildNoLossSummary, pingDuring, summarizePings } from '../harness/watched.ts';
 

@@ -1,5 +1,4 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { LiveCluster } from '../../../src/cli/nodes/live-cluster.ts';
 import type { TranslateOptions } from '../../../src/translation.ts';
 import { copyOutputToNode, generateOutputFiles, nodeOutputDirectory } from '../harness/bundle.ts';
 import {
@@ -11,6 +10,7 @@ import {
   startKeepalived,
   waitForVipsOnPreferredNodes,
 } from '../harness/keepalived-nodes.ts';
+import { LiveCluster } from '../harness/live-cluster.ts';
 import { canRunClusterTests } from '../harness/require-cluster.ts';
 import { buildNoLossSummary, pingDuring, summarizePings } from '../harness/watched.ts';
 

@@ -1,7 +1,6 @@
 // One pair goes through the same events with Keepalived and with Pacemaker: a slow run of a check, and a switchover of
 // a database. KP2PCM_FORM=fast or KP2PCM_FORM=plain selects other scripts than those of the default profile.
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { LiveCluster, waitUntil } from '../../../src/cli/nodes/live-cluster.ts';
 import { emitArtefacts } from '../../../src/emit/artefacts.ts';
 import { parseKp2pcmYaml } from '../../companion/companion-of.ts';
 import { planNodes } from '../../memory-tree.ts';
@@ -12,6 +11,7 @@ import {
   type Setup,
   waitForVipsOnNodes,
 } from '../harness/keepalived-nodes.ts';
+import { LiveCluster, waitUntil } from '../harness/live-cluster.ts';
 import { requireExitStatus, runPlainMigration, runPlainScript } from '../harness/plain-scripts.ts';
 import { canRunClusterTests } from '../harness/require-cluster.ts';
 import { buildNoLossSummary, pingDuring, summarizePings } from '../harness/watched.ts';

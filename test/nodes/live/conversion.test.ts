@@ -1,6 +1,5 @@
 import { readFileSync } from 'node:fs';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { LiveCluster, waitUntil } from '../../../src/cli/nodes/live-cluster.ts';
 import type { AgentProfile } from '../../../src/plan/plan.ts';
 import { copyOutputToNode, generateOutputFiles, runScriptInDirectory } from '../harness/bundle.ts';
 import {
@@ -10,6 +9,7 @@ import {
   startKeepalived,
   waitForVipOnNode,
 } from '../harness/keepalived-nodes.ts';
+import { LiveCluster, waitUntil } from '../harness/live-cluster.ts';
 import { canRunClusterTests } from '../harness/require-cluster.ts';
 import { buildNoLossSummary, pingDuring, summarizePings } from '../harness/watched.ts';
 

@@ -1,10 +1,10 @@
 // An active/active pair with the quorum device lb3.
 import { readFileSync } from 'node:fs';
 import { expect } from 'vitest';
-import { LiveCluster, waitUntil } from '../../../src/cli/nodes/live-cluster.ts';
 import type { CommandResult } from '../../../src/cli/nodes/run-command.ts';
 import { copyOutputToNode, generateOutputFiles } from '../harness/bundle.ts';
 import { startKeepalived, waitForVipsOnPreferredNodes } from '../harness/keepalived-nodes.ts';
+import { LiveCluster, waitUntil } from '../harness/live-cluster.ts';
 import { countHttpRequestsDuring, installWebServer } from '../harness/web-servers.ts';
 import { printLine } from '../prove/watch.ts';
 import { optionsByDirectory, setup } from './archived/active-active-setup.ts';

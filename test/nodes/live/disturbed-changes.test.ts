@@ -1,6 +1,5 @@
 import { readFileSync } from 'node:fs';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { LiveCluster } from '../../../src/cli/nodes/live-cluster.ts';
 import type { CommandResult } from '../../../src/cli/nodes/run-command.ts';
 import type { TranslateOptions } from '../../../src/translation.ts';
 import {
@@ -17,6 +16,7 @@ import {
   startKeepalived,
   waitForVipsOnPreferredNodes,
 } from '../harness/keepalived-nodes.ts';
+import { LiveCluster } from '../harness/live-cluster.ts';
 import { canRunClusterTests } from '../harness/require-cluster.ts';
 import { getTestProgramPath } from '../harness/test-programs.ts';
 import { buildNoLossSummary, pingDuring, summarizePings } from '../harness/watched.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { LiveCluster } from '../../../src/cli/nodes/live-cluster.ts';
+import { LiveCluster } from '../harness/live-cluster.ts';
 import { canRunClusterTests } from '../harness/require-cluster.ts';
 import type { EventRow } from '../prove/event-row.ts';
 import { measureNfsFailover } from '../prove/nfs.ts';

@@ -1,10 +1,10 @@
 import { readFileSync } from 'node:fs';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { LiveCluster, pause, waitUntil } from '../../../src/cli/nodes/live-cluster.ts';
 import type { AgentProfile } from '../../../src/plan/plan.ts';
 import { parseKp2pcmYaml } from '../../companion/companion-of.ts';
 import { copyOutputToNode, generateOutputFiles, runScriptInDirectory } from '../harness/bundle.ts';
 import { startKeepalived, waitForVipOnNode, waitForVipsOnNodes } from '../harness/keepalived-nodes.ts';
+import { LiveCluster, pause, waitUntil } from '../harness/live-cluster.ts';
 import { canRunClusterTests } from '../harness/require-cluster.ts';
 import { countHttpRequestsDuring, installWebServer } from '../harness/web-servers.ts';
 import { printLine } from '../prove/watch.ts';

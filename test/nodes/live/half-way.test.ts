@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { LiveCluster, pause } from '../../../src/cli/nodes/live-cluster.ts';
 import { copyOutputToNode, generateOutputFiles, runScriptOrThrow } from '../harness/bundle.ts';
 import { startKeepalived, waitForVipOnNode } from '../harness/keepalived-nodes.ts';
+import { LiveCluster, pause } from '../harness/live-cluster.ts';
 import { canRunClusterTests } from '../harness/require-cluster.ts';
 import { pingDuring } from '../harness/watched.ts';
 import { buildOneInstanceSetup } from '../prove/setups.ts';

@@ -1,10 +1,10 @@
 import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it, onTestFinished, vi } from 'vitest';
-import { LiveCluster } from '../../../src/cli/nodes/live-cluster.ts';
 import { ensureNodeImage } from '../../../src/cli/nodes/node-image.ts';
 import { runCommandOrThrow } from '../../../src/cli/nodes/run-command.ts';
 import { listClusterTracesOnHost, noTraces } from '../harness/host-traces.ts';
+import { LiveCluster } from '../harness/live-cluster.ts';
 import { canRunClusterTests } from '../harness/require-cluster.ts';
 
 const clusterName = `harness-${process.pid}`;

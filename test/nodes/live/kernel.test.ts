@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { LiveCluster } from '../../../src/cli/nodes/live-cluster.ts';
+import { LiveCluster } from '../harness/live-cluster.ts';
 import { canRunClusterTests } from '../harness/require-cluster.ts';
 import { isUserModeLinux } from '../harness/test-programs.ts';
 import { measureLoadBalancer } from '../prove/balancer.ts';

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { expect, it, onTestFinished } from 'vitest';
 import { getHarnessFilePath } from '../../../src/cli/nodes/installed-programs.ts';
-import { LiveCluster } from '../../../src/cli/nodes/live-cluster.ts';
+import { LiveCluster } from '../harness/live-cluster.ts';
 import { canRunClusterTests } from '../harness/require-cluster.ts';
 
 // This test only reads capabilities and mounts. It does not start sbd.

@@ -1,5 +1,4 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { LiveCluster, waitUntil } from '../../../src/cli/nodes/live-cluster.ts';
 import { copyOutputToNode, generateOutputFiles, runScriptOrThrow } from '../harness/bundle.ts';
 import {
   buildConfigBlock,
@@ -7,6 +6,7 @@ import {
   startKeepalived,
   waitForVipOnNode,
 } from '../harness/keepalived-nodes.ts';
+import { LiveCluster, waitUntil } from '../harness/live-cluster.ts';
 import { canRunClusterTests } from '../harness/require-cluster.ts';
 import { countHttpRequestsDuring } from '../harness/web-servers.ts';
 import { haproxySetupScript } from '../prove/shapes.ts';

@@ -1,5 +1,4 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { LiveCluster } from '../../../src/cli/nodes/live-cluster.ts';
 import { useTemporaryDirectory } from '../../cli/cli-run.ts';
 import {
   listSetupVips,
@@ -7,6 +6,7 @@ import {
   type Setup,
   startKeepalived,
 } from '../harness/keepalived-nodes.ts';
+import { LiveCluster } from '../harness/live-cluster.ts';
 import { canRunClusterTests } from '../harness/require-cluster.ts';
 import { buildNoLossSummary, pingDuring, summarizePings } from '../harness/watched.ts';
 

@@ -1,5 +1,4 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { LiveCluster } from '../../../src/cli/nodes/live-cluster.ts';
 import { getStateDirectoryPath } from '../../../src/emit/plain/scripts.ts';
 import { planNodes } from '../../memory-tree.ts';
 import {
@@ -8,6 +7,7 @@ import {
   type Setup,
   startKeepalived,
 } from '../harness/keepalived-nodes.ts';
+import { LiveCluster } from '../harness/live-cluster.ts';
 import {
   requireExitStatus,
   runPlainMigration,

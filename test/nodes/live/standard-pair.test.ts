@@ -1,11 +1,11 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { LiveCluster, waitUntil } from '../../../src/cli/nodes/live-cluster.ts';
 import { copyOutputToNode, generateOutputFiles, runScript, runScriptOrThrow } from '../harness/bundle.ts';
 import {
   waitForVipOnNode,
   waitForVipsOnNodes,
   waitForVipsOnPreferredNodes,
 } from '../harness/keepalived-nodes.ts';
+import { LiveCluster, waitUntil } from '../harness/live-cluster.ts';
 import { canRunClusterTests } from '../harness/require-cluster.ts';
 import { pingDuring } from '../harness/watched.ts';
 import {

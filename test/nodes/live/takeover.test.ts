@@ -1,5 +1,4 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { LiveCluster, waitUntil } from '../../../src/cli/nodes/live-cluster.ts';
 import type { TranslateOptions } from '../../../src/translation.ts';
 import { planNodes } from '../../memory-tree.ts';
 import { copyOutputToNode, generateOutputFiles, runScript, runScriptOrThrow } from '../harness/bundle.ts';
@@ -10,6 +9,7 @@ import {
   type Setups,
   waitForVipsOnPreferredNodes,
 } from '../harness/keepalived-nodes.ts';
+import { LiveCluster, waitUntil } from '../harness/live-cluster.ts';
 import {
   requireExitStatus,
   runPlainMigration,

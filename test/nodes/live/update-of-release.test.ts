@@ -1,9 +1,9 @@
 import { readFileSync } from 'node:fs';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { LiveCluster, waitUntil } from '../../../src/cli/nodes/live-cluster.ts';
 import { parseKp2pcmYaml } from '../../companion/companion-of.ts';
 import { copyOutputToNode, generateOutputFiles, runScriptInDirectory } from '../harness/bundle.ts';
 import { listSetupVips, startKeepalived, waitForVipOnNode } from '../harness/keepalived-nodes.ts';
+import { LiveCluster, waitUntil } from '../harness/live-cluster.ts';
 import { canRunClusterTests } from '../harness/require-cluster.ts';
 import { buildNoLossSummary, pingDuring, summarizePings } from '../harness/watched.ts';
 import { printLine } from '../prove/watch.ts';

@@ -1,8 +1,8 @@
 import { afterEach, describe, expect, it } from 'vitest';
-import { LiveCluster } from '../../../src/cli/nodes/live-cluster.ts';
 import type { VmacKeeping } from '../../../src/translation.ts';
 import { copyOutputToNode, generateOutputFiles, runScript, runScriptOrThrow } from '../harness/bundle.ts';
 import { type Setup, startKeepalived, waitForVipOnNode } from '../harness/keepalived-nodes.ts';
+import { LiveCluster } from '../harness/live-cluster.ts';
 import { canRunClusterTests } from '../harness/require-cluster.ts';
 import { pingDuring } from '../harness/watched.ts';
 

@@ -1,11 +1,11 @@
 import { expect } from 'vitest';
-import { type LiveCluster, waitUntil } from '../../../src/cli/nodes/live-cluster.ts';
 import {
   buildConfigBlock,
   getHighestPriorityNode,
   type Setup,
   startKeepalived,
 } from '../harness/keepalived-nodes.ts';
+import { type LiveCluster, waitUntil } from '../harness/live-cluster.ts';
 import { buildNoLossSummary, pingDuring, summarizePings } from '../harness/watched.ts';
 import { countHttpRequestsDuring, installWebServer } from '../harness/web-servers.ts';
 

@@ -3,10 +3,10 @@ import { existsSync, mkdirSync, readFileSync, renameSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { getHarnessFilePath } from '../../../src/cli/nodes/installed-programs.ts';
-import { type LiveCluster, waitUntil } from '../../../src/cli/nodes/live-cluster.ts';
 import { ensureNodeImage } from '../../../src/cli/nodes/node-image.ts';
 import { runCommandOrThrow } from '../../../src/cli/nodes/run-command.ts';
 import { waitForVipOnNode } from '../harness/keepalived-nodes.ts';
+import { type LiveCluster, waitUntil } from '../harness/live-cluster.ts';
 import { startLineProcess } from './line-process.ts';
 
 export const vip = '192.0.2.200';

@@ -1,9 +1,9 @@
 // Migrates the kernel's NFS server while clients write files. It runs in the user-mode kernel of in-kernel.sh.
 import { readdirSync, readFileSync } from 'node:fs';
 import { getHarnessFilePath } from '../../../src/cli/nodes/installed-programs.ts';
-import { LiveCluster, pause, waitUntil } from '../../../src/cli/nodes/live-cluster.ts';
 import { runCommandOrThrow } from '../../../src/cli/nodes/run-command.ts';
 import { waitForVipOnNode } from '../harness/keepalived-nodes.ts';
+import { LiveCluster, pause, waitUntil } from '../harness/live-cluster.ts';
 import { printLine } from '../prove/watch.ts';
 import { installServers, startServers, vip, watchMounts } from './example-cluster.ts';
 import { clientNode, type NfsClient, startClient, tableHead } from './nfs-client.ts';

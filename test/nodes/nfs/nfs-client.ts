@@ -1,6 +1,6 @@
 // A client of the kernel's NFS server that writes files and holds a lock.
 import { readFileSync } from 'node:fs';
-import type { LiveCluster } from '../../../src/cli/nodes/live-cluster.ts';
+import type { LiveCluster } from '../harness/live-cluster.ts';
 import { printLine } from '../prove/watch.ts';
 import { exported, locateProgram, vip } from './example-cluster.ts';
 import { startLineProcess } from './line-process.ts';

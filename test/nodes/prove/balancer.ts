@@ -1,4 +1,3 @@
-import { type LiveCluster, pause } from '../../../src/cli/nodes/live-cluster.ts';
 import type { TranslateOptions } from '../../../src/translation.ts';
 import { copyOutputToNode, generateOutputFiles, runScriptOrThrow } from '../harness/bundle.ts';
 import {
@@ -12,6 +11,7 @@ import {
   startKeepalived,
   waitForVipOnNode,
 } from '../harness/keepalived-nodes.ts';
+import { type LiveCluster, pause } from '../harness/live-cluster.ts';
 import { EventLog, type RowReporter } from './event-row.ts';
 import { printLine } from './watch.ts';
 

@@ -1,4 +1,3 @@
-import type { LiveCluster } from '../../../src/cli/nodes/live-cluster.ts';
 import { makeEmptyCluster } from '../harness/empty-cluster.ts';
 import {
   getHighestPriorityNode,
@@ -7,6 +6,7 @@ import {
   startKeepalived,
   waitForVipsOnPreferredNodes,
 } from '../harness/keepalived-nodes.ts';
+import type { LiveCluster } from '../harness/live-cluster.ts';
 import { EventLog, type RowReporter } from './event-row.ts';
 import { buildOneInstanceSetup } from './setups.ts';
 import { type Observation, probeVipsDuring } from './watch.ts';

@@ -1,4 +1,4 @@
-import type { LiveCluster } from '../../../src/cli/nodes/live-cluster.ts';
+import type { LiveCluster } from '../harness/live-cluster.ts';
 import { type Observation, probeVipsDuring } from './watch.ts';
 
 /**

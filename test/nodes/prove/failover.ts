@@ -1,6 +1,6 @@
-import { type LiveCluster, pause } from '../../../src/cli/nodes/live-cluster.ts';
 import { makeEmptyCluster } from '../harness/empty-cluster.ts';
 import { waitForVipOnNode } from '../harness/keepalived-nodes.ts';
+import { type LiveCluster, pause } from '../harness/live-cluster.ts';
 import { EventLog, type MeasurementOptions, type RowReporter } from './event-row.ts';
 import { type Observation, probeVipsDuring } from './watch.ts';
 

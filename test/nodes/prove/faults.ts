@@ -1,10 +1,10 @@
 import { readFileSync } from 'node:fs';
-import type { LiveCluster } from '../../../src/cli/nodes/live-cluster.ts';
 import { formatProbeResult } from '../../../src/cli/nodes/probe.ts';
 import type { CommandResult } from '../../../src/cli/nodes/run-command.ts';
 import { copyOutputToNode, generateOutputFiles, nodeOutputDirectory, workFolder } from '../harness/bundle.ts';
 import { makeEmptyCluster } from '../harness/empty-cluster.ts';
 import { startKeepalived, waitForVipOnNode } from '../harness/keepalived-nodes.ts';
+import type { LiveCluster } from '../harness/live-cluster.ts';
 import { getTestProgramPath } from '../harness/test-programs.ts';
 import { EventLog, type RowReporter } from './event-row.ts';
 import { buildOneInstanceSetup, threeNodes } from './setups.ts';

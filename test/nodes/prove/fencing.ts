@@ -1,8 +1,8 @@
 import { readFileSync } from 'node:fs';
 import { getHarnessFilePath } from '../../../src/cli/nodes/installed-programs.ts';
-import type { LiveCluster } from '../../../src/cli/nodes/live-cluster.ts';
 import { readCompanion } from '../../../src/companion/companion.ts';
 import type { TranslateOptions } from '../../../src/translation.ts';
+import type { LiveCluster } from '../harness/live-cluster.ts';
 
 /**
  * Installs a fence agent that really powers off test nodes. Returns the translation options that make kp2pcm use it.

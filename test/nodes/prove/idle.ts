@@ -1,6 +1,6 @@
-import { type LiveCluster, pause } from '../../../src/cli/nodes/live-cluster.ts';
 import { copyOutputToNode, generateOutputFiles, runScriptOrThrow } from '../harness/bundle.ts';
 import { buildConfigBlock, type Setup, startKeepalived } from '../harness/keepalived-nodes.ts';
+import { type LiveCluster, pause } from '../harness/live-cluster.ts';
 import { EventLog, type RowReporter } from './event-row.ts';
 import { haproxySetupScript } from './shapes.ts';
 

@@ -8,9 +8,9 @@
 // - The variable KP2PCM_SEED selects different random events for `soak`, and a different order for `month`.
 import { readFileSync, writeFileSync } from 'node:fs';
 import { parseArgs } from 'node:util';
-import { LiveCluster } from '../../../src/cli/nodes/live-cluster.ts';
 import { findMissingRequirement } from '../../../src/cli/nodes/requirements.ts';
 import { agentProfiles } from '../../../src/plan/plan.ts';
+import { LiveCluster } from '../harness/live-cluster.ts';
 import { isUserModeLinux } from '../harness/test-programs.ts';
 import { measureLoadBalancer } from './balancer.ts';
 import { measureManualMigrations } from './cutover.ts';

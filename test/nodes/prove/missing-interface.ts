@@ -1,6 +1,5 @@
 // Measures what a missing interface costs, first with Keepalived and then with Pacemaker on the same nodes.
 
-import { type LiveCluster, pause, waitUntil } from '../../../src/cli/nodes/live-cluster.ts';
 import type { AgentProfile } from '../../../src/plan/plan.ts';
 import { copyOutputToNode, generateOutputFiles, runScriptOrThrow } from '../harness/bundle.ts';
 import {
@@ -9,6 +8,7 @@ import {
   startKeepalived,
   waitForVipOnNode,
 } from '../harness/keepalived-nodes.ts';
+import { type LiveCluster, pause, waitUntil } from '../harness/live-cluster.ts';
 import { EventLog, type RowReporter } from './event-row.ts';
 import { probeEachVipDuring } from './watch.ts';
 

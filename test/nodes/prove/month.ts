@@ -1,7 +1,6 @@
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import type { LiveCluster } from '../../../src/cli/nodes/live-cluster.ts';
 import { runCommandOrThrow } from '../../../src/cli/nodes/run-command.ts';
 import {
   copyOutputToNode,
@@ -15,6 +14,7 @@ import {
   startKeepalived,
   waitForVipsOnNodes,
 } from '../harness/keepalived-nodes.ts';
+import type { LiveCluster } from '../harness/live-cluster.ts';
 import { EventLog, type RowReporter } from './event-row.ts';
 import { createSeededRandom, toShuffled } from './random-numbers.ts';
 import { combineProbeResults, type Observation, printLine, probeEachVipDuring } from './watch.ts';

@@ -1,6 +1,6 @@
-import { type LiveCluster, pause } from '../../../src/cli/nodes/live-cluster.ts';
 import { copyOutputToNode, generateOutputFiles, runScriptOrThrow } from '../harness/bundle.ts';
 import { type Instance, type Setup, startKeepalived } from '../harness/keepalived-nodes.ts';
+import { type LiveCluster, pause } from '../harness/live-cluster.ts';
 import { EventLog, type MeasurementOptions, type RowReporter } from './event-row.ts';
 import {
   buildTimedActionOnLb1,

@@ -1,9 +1,9 @@
 import { spawn } from 'node:child_process';
-import type { LiveCluster } from '../../../src/cli/nodes/live-cluster.ts';
 import { runCommand } from '../../../src/cli/nodes/run-command.ts';
 import { readCompanion } from '../../../src/companion/companion.ts';
 import { copyOutputToNode, generateOutputFiles, runScriptOrThrow } from '../harness/bundle.ts';
 import { type Setup, startKeepalived, waitForVipOnNode } from '../harness/keepalived-nodes.ts';
+import type { LiveCluster } from '../harness/live-cluster.ts';
 import { getTestProgramPath } from '../harness/test-programs.ts';
 import { EventLog, type EventRow, type RowReporter } from './event-row.ts';
 import { printLine } from './watch.ts';

@@ -1,4 +1,3 @@
-import type { LiveCluster } from '../../../src/cli/nodes/live-cluster.ts';
 import {
   copyOutputToNode,
   generateOutputFiles,
@@ -7,6 +6,7 @@ import {
   workFolder,
 } from '../harness/bundle.ts';
 import { type Instance, listSetupVips, type Setup, startKeepalived } from '../harness/keepalived-nodes.ts';
+import type { LiveCluster } from '../harness/live-cluster.ts';
 import { EventLog, type RowReporter } from './event-row.ts';
 import { type Observation, printLine, probeVipsDuring } from './watch.ts';
 

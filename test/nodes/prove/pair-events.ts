@@ -1,6 +1,6 @@
-import { type LiveCluster, pause } from '../../../src/cli/nodes/live-cluster.ts';
 import type { ProbeResult } from '../../../src/cli/nodes/probe.ts';
 import { waitForVipsOnNodes } from '../harness/keepalived-nodes.ts';
+import { type LiveCluster, pause } from '../harness/live-cluster.ts';
 import type { EventLog, MeasurementOptions } from './event-row.ts';
 import { combineProbeResults, type Observation, probeEachVipDuring } from './watch.ts';
 

@@ -1,4 +1,3 @@
-import type { LiveCluster } from '../../../src/cli/nodes/live-cluster.ts';
 import { getStateDirectoryPath } from '../../../src/emit/plain/scripts.ts';
 import type { Plan } from '../../../src/plan/plan.ts';
 import type { TranslateOptions } from '../../../src/translation.ts';
@@ -19,6 +18,7 @@ import {
   waitForVipOnNode,
   waitForVipsOnPreferredNodes,
 } from '../harness/keepalived-nodes.ts';
+import type { LiveCluster } from '../harness/live-cluster.ts';
 import {
   requireExitStatus,
   runPlainMigration,

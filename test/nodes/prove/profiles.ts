@@ -1,10 +1,10 @@
-import { type LiveCluster, pause } from '../../../src/cli/nodes/live-cluster.ts';
 import { readCompanion } from '../../../src/companion/companion.ts';
 import type { FailoverEventName } from '../../../src/plan/failover-events.ts';
 import { agentProfiles } from '../../../src/plan/plan.ts';
 import type { TranslateOptions } from '../../../src/translation.ts';
 import { copyOutputToNode, generateOutputFiles, runScriptOrThrow } from '../harness/bundle.ts';
 import { buildConfigBlock, listSetupVips, type Setup, startKeepalived } from '../harness/keepalived-nodes.ts';
+import { type LiveCluster, pause } from '../harness/live-cluster.ts';
 import { EventLog, type MeasurementOptions, type RowReporter } from './event-row.ts';
 import { measureActiveNodePowerCuts } from './failover.ts';
 import { measureIdleCpuTime } from './idle.ts';

@@ -1,7 +1,7 @@
-import { type LiveCluster, pause, waitUntil } from '../../../src/cli/nodes/live-cluster.ts';
 import type { TranslateOptions } from '../../../src/translation.ts';
 import { copyOutputToNode, generateOutputFiles, runScript, runScriptOrThrow } from '../harness/bundle.ts';
 import { type Setup, startKeepalived, waitForVipOnNode } from '../harness/keepalived-nodes.ts';
+import { type LiveCluster, pause, waitUntil } from '../harness/live-cluster.ts';
 import { countHttpRequestsDuring, installWebServer } from '../harness/web-servers.ts';
 import type { EventRow, MeasurementOptions, RowReporter } from './event-row.ts';
 import { checkLines } from './pair-events.ts';

@@ -1,4 +1,3 @@
-import { type LiveCluster, pause } from '../../../src/cli/nodes/live-cluster.ts';
 import { copyOutputToNode, generateOutputFiles, runScriptOrThrow } from '../harness/bundle.ts';
 import {
   buildConfigBlock,
@@ -6,6 +5,7 @@ import {
   startKeepalived,
   waitForVipOnNode,
 } from '../harness/keepalived-nodes.ts';
+import { type LiveCluster, pause } from '../harness/live-cluster.ts';
 import { EventLog, type MeasurementOptions, type RowReporter } from './event-row.ts';
 import {
   buildFreezeEvent,

@@ -1,4 +1,3 @@
-import { type LiveCluster, waitUntil } from '../../../src/cli/nodes/live-cluster.ts';
 import { readCompanion } from '../../../src/companion/companion.ts';
 import { copyOutputToNode, generateOutputFiles, runScriptOrThrow } from '../harness/bundle.ts';
 import {
@@ -8,6 +7,7 @@ import {
   startKeepalived,
   waitForVipsOnPreferredNodes,
 } from '../harness/keepalived-nodes.ts';
+import { type LiveCluster, waitUntil } from '../harness/live-cluster.ts';
 import { EventLog, type EventRow, type RowReporter } from './event-row.ts';
 
 /** A cluster topology to test, such as active/passive or N+1, with a web server behind the VIPs. */

@@ -1,4 +1,3 @@
-import type { LiveCluster } from '../../../src/cli/nodes/live-cluster.ts';
 import {
   after,
   type ClusterEvent,
@@ -12,6 +11,7 @@ import { translateNodes } from '../../memory-tree.ts';
 import { toVerificationSubject } from '../../verify/play.ts';
 import { copyOutputToNode, generateOutputFiles, runScriptOrThrow } from '../harness/bundle.ts';
 import { renderKeepalivedConf, type Setup, startKeepalived } from '../harness/keepalived-nodes.ts';
+import type { LiveCluster } from '../harness/live-cluster.ts';
 import { EventLog, type RowReporter } from './event-row.ts';
 import { createSeededRandom } from './random-numbers.ts';
 import { printLine, probeVipsDuring } from './watch.ts';

@@ -1,6 +1,6 @@
-import type { LiveCluster } from '../../../src/cli/nodes/live-cluster.ts';
 import { copyOutputToNode, generateOutputFiles, runScriptOrThrow } from '../harness/bundle.ts';
 import { startKeepalived, waitForVipOnNode } from '../harness/keepalived-nodes.ts';
+import type { LiveCluster } from '../harness/live-cluster.ts';
 import { EventLog, type EventRow, type RowReporter } from './event-row.ts';
 import { buildOneInstanceSetup } from './setups.ts';
 

@@ -1,5 +1,5 @@
-import type { LiveCluster } from '../../../src/cli/nodes/live-cluster.ts';
 import { formatProbeResult, type ProbeResult } from '../../../src/cli/nodes/probe.ts';
+import type { LiveCluster } from '../harness/live-cluster.ts';
 
 /**
  * The result of probing VIPs during one test run. Packet counts are totals, and durations are those of the worst VIP.

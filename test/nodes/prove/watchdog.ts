@@ -1,9 +1,9 @@
 import { getHarnessFilePath } from '../../../src/cli/nodes/installed-programs.ts';
-import { type LiveCluster, pause, waitUntil } from '../../../src/cli/nodes/live-cluster.ts';
 import { runCommandOrThrow } from '../../../src/cli/nodes/run-command.ts';
 import type { TranslateOptions } from '../../../src/translation.ts';
 import { copyOutputToNode, generateOutputFiles, runScript, runScriptOrThrow } from '../harness/bundle.ts';
 import { startKeepalived, waitForVipOnNode } from '../harness/keepalived-nodes.ts';
+import { type LiveCluster, pause, waitUntil } from '../harness/live-cluster.ts';
 import { countHttpRequestsDuring, installWebServer } from '../harness/web-servers.ts';
 import { EventLog, type MeasurementOptions, type RowReporter } from './event-row.ts';
 import { buildOneInstanceSetup } from './setups.ts';
