@@ -80,6 +80,31 @@ describe('a check of a service that notify scripts start and stop', () => {
     expect(find('KP576')?.summary).toMatch(keptByLine(2));
   });
 
+  it.each(['pidof nginx &>/dev/null', 'pidof nginx; [[ $? == 0 ]]'])(
+    'is replaced only under bash: %s',
+    (text) => {
+      const { isReplaced, find } = translateNginxCheck({ 'main.sh': `#!/bin/sh\n${text}\n` });
+      expect([translateCheck(text).isReplaced, isReplaced]).toEqual([true, false]);
+      expect(find('KP576')?.summary).toMatch(keptByLine(2));
+    },
+  );
+
+  it('is kept if it names a program that the unit may not start', () => {
+    const isReplaced = (path: string) => translateCheck(`pidof ${path}`).isReplaced;
+    expect(['/usr/sbin/nginx', '/opt/edge/sbin/nginx'].map(isReplaced)).toEqual([true, false]);
+  });
+
+  it('is kept if pgrep finds the script itself', () => {
+    const isReplaced = (command: string) =>
+      translateScriptPair({
+        lines: [trackCheck, 'notify_master "systemctl start nginx"', 'notify_backup "systemctl stop nginx"'],
+        blocks: checkBlock.replace('main.sh', 'nginx-main.sh'),
+        files: { 'nginx-main.sh': `#!/bin/bash\n${command}\n` },
+        manageServices: true,
+      }).isReplaced;
+    expect(['pgrep -x nginx', 'pgrep nginx'].map(isReplaced)).toEqual([true, false]);
+  });
+
   it.each([
     ['always fails', { 'main.sh': 'exit 1' }],
     ['only names the service', { 'main.sh': 'test -S /run/nginx.sock' }],

@@ -13,6 +13,9 @@ export function isListedNode(type: string): boolean {
   );
 }
 
+/** Describes `&>` and `[[` in a script for sh. dash takes the first for a background job, and fails on the second. */
+export const syntaxOfBashOnly = 'it has syntax of bash, but is run by sh';
+
 /** True for text, patterns, variables and command substitutions. What is unknown in them stays visible in the word. */
 export function isListedWordPart(part: WordPart): boolean {
   if (part.type !== 'ParameterExpansion')

@@ -13,7 +13,7 @@ import type {
   While,
 } from 'unbash';
 import { WordExpansion } from './expand-words.ts';
-import { isListedNode } from './listed-syntax.ts';
+import { isListedNode, syntaxOfBashOnly } from './listed-syntax.ts';
 import { runSimpleCommand, runWithRedirections } from './run-commands.ts';
 import { unknownText } from './script-run.ts';
 import {
@@ -63,6 +63,7 @@ export function runList({ commands }: ParsedScript | CompoundList, start: State,
 function runNode(node: PipelineNode | AndOr | CompoundList, state: State, outer: Context): Outcome {
   const context = enter(outer, { at: outer.locate(node.pos) });
   if (!isListedNode(node.type)) recordUnlistedSyntax(context, 'it has a loop or a calculation');
+  if (node.type === 'TestCommand' && !context.isBash) recordUnlistedSyntax(context, syntaxOfBashOnly);
   const outcome = dispatchNode(node, state, context);
   // With `set -e`, a failure may end the shell. The exceptions to that rule differ between shells, so the commands
   // after the failure still may run.

@@ -1,6 +1,6 @@
 import type { Assignment, Command, CommandNode, CompoundList, Redirection } from 'unbash';
 import { WordExpansion, wordBreak } from './expand-words.ts';
-import { isListedAssignment, isListedExport } from './listed-syntax.ts';
+import { isListedAssignment, isListedExport, syntaxOfBashOnly } from './listed-syntax.ts';
 import { unknownText } from './script-run.ts';
 import { runBuiltinOrProgram } from './shell-builtins.ts';
 import {
@@ -250,6 +250,8 @@ export function runWithRedirections(
   let { inputs } = context;
   let mayFail = false;
   for (const redirection of redirections) {
+    if (/^(?:&>|<<<)/.test(redirection.operator) && !context.isBash)
+      recordUnlistedSyntax(context, syntaxOfBashOnly);
     const first = context.recording.commands.length;
     const { sign, texts } = expandRedirection(redirection, expansion, context);
     const fed = { ...context, inputs: expansion.inputs };

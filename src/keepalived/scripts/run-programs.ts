@@ -42,7 +42,9 @@ export function runProgram(words: readonly string[], state: State, context: Cont
     const inner = enter(context, { isRemote: context.isRemote || wrapped.isRemote === true });
     const outcome =
       'code' in wrapped
-        ? runInNewShell('sh', [], start, inner, (own, shell) => runCodeInString(wrapped.code, own, shell))
+        ? runInNewShell('sh', [], start, withShell('sh', inner), (own, shell) =>
+            runCodeInString(wrapped.code, own, shell),
+          )
         : runProgram(wrapped.words, start, inner);
     // A wrapper has a status of its own. `timeout` can fail, and `setsid -f` succeeds whatever the command does.
     const mayHideFailure = wrapped.acts || getProgramName(words) === 'setsid';
@@ -50,7 +52,7 @@ export function runProgram(words: readonly string[], state: State, context: Cont
     return mayHideFailure ? endWith(end, undefined) : { ok: outcome.ok, failed: end };
   }
   const language = classifyInterpreter(program);
-  if (language) return runInterpreter(words, language, state, context);
+  if (language) return runInterpreter(words, language, state, withShell(program, context));
   // `service` and init scripts are shell scripts, but their meaning is known without reading them.
   const isServiceCommand =
     getProgramName(words) === 'service' || /^\/etc\/(?:rc\.d\/)?init\.d\//.test(program);
@@ -64,9 +66,13 @@ export function runProgram(words: readonly string[], state: State, context: Cont
     [options],
     args,
     state,
-    context,
+    withShell(interpreter, context),
   );
   return outcome ?? runUnreadProgram(words, state, context);
+}
+
+function withShell(interpreter: string, context: Context): Context {
+  return { ...context, isBash: getProgramName([interpreter]) === 'bash' };
 }
 
 /**

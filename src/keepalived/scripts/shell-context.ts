@@ -68,6 +68,8 @@ export interface Context {
   /** The commands whose output reaches the current command. */
   readonly inputs: Value['inputs'];
   readonly isRemote: boolean;
+  /** True if the current shell is known to be bash. `sh` may be dash, which reads some syntax differently. */
+  readonly isBash?: boolean;
   /** The functions and files that are running, each with its arguments. */
   readonly calls: readonly string[];
   readonly depth: number;

@@ -41,6 +41,21 @@ export function selectFirstObstacle(obstacles: readonly Obstacle[]): Obstacle | 
   );
 }
 
+/** True for `pgrep nginx` in check_nginx.sh. Without -x, it finds the script itself, and so it always succeeds. */
+function findsOwnScript({ words, at }: ScriptCommand): boolean {
+  if (
+    !/^p(?:grep|kill)$/.test(getProgramName(words)) ||
+    words.some((word) => /^-[a-z]*x|^--exact$/.test(word))
+  )
+    return false;
+  // The kernel shortens the name of a process to 15 characters.
+  const processName = at?.file.split('/').at(-1)?.slice(0, 15) ?? '';
+  return (
+    !processName.endsWith('.conf') &&
+    words.slice(1).some((word) => /^[A-Za-z]/.test(word) && processName.includes(word))
+  );
+}
+
 /**
  * Returns what keeps a check script, or undefined if the monitor of a service can replace it. The script is followed
  * twice, once with a running service and once with a stopped one. Both times it may only test that service and log, and
@@ -58,7 +73,8 @@ export function findObstacleInCheck(
     read(argv, (words) => (testsService(words) ? isRunning : isMessageCommand(words) || undefined)),
   );
   const isListed = (command: ScriptCommand) =>
-    (!command.isRemote && testsService(command.words)) || isDispensableCommand(command, reads);
+    (!command.isRemote && testsService(command.words) && !findsOwnScript(command)) ||
+    isDispensableCommand(command, reads);
   const unlisted = selectFirstObstacle(
     runs.flatMap((run) => [
       ...listObstaclesInSyntax(run),

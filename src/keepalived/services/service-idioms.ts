@@ -149,10 +149,10 @@ export function recogniseServiceOrPingCheck(
   check: Pick<VrrpScript, 'argv'> | TrackedProcess,
 ): SimpleCheck | undefined {
   // A vrrp_track_process is a simple service check only if it means "at least one such process is running". That is the
-  // case with quorum 1 and no quorum_max.
+  // case with quorum 1, no quorum_max, and no arguments that select one of several instances.
   if ('quorum' in check)
     return check.quorum === 1 && check.quorumMax === undefined
-      ? recogniseProcessCheck(check.argv.slice(0, 1))
+      ? recogniseProcessCheck(check.argv)
       : undefined;
   const [program = '', ...rest] = normaliseCommand(check.argv);
   const form = getOwnProperty(checkSyntaxByProgram, program);
@@ -290,10 +290,11 @@ function parseServiceUnitName(text: string): string | undefined {
 
 /**
  * Takes the process names that are passed to pidof, pgrep, pkill or killall, and guesses which systemd unit the command
- * checks. Returns undefined if there are several names, because they would belong to several units.
+ * checks. Returns undefined if there are several names, because they would belong to several units. A program
+ * outside the directories of the system need not be the one that the unit starts.
  */
 function recogniseProcessCheck([path = '', ...more]: readonly string[]): SimpleCheck | undefined {
-  const name = path.replace(/^\/(?:\S*\/)?/, '');
+  const name = path.replace(/^(?:\/usr(?:\/local)?)?\/s?bin\//, '');
   if (more.length > 0 || !/^[A-Za-z][\w.+@-]*$/.test(name) || mayMatchKeepalivedProcess(name))
     return undefined;
   return { kind: 'service', unit: guessSystemdUnitOfProcess(name), isGuess: true };

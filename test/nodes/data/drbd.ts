@@ -55,7 +55,7 @@ export const nfsOnDrbd: Product = {
     );
   },
   async resetReplication(nodes, primary) {
-    await runOnBoth(nodes, '/etc/keepalived/release.sh; drbdadm disconnect r0');
+    await runOnBoth(nodes, '/etc/keepalived/release.sh; drbdadm disconnect r0 || true');
     await run(nodes, peerOf(primary), 'drbdadm invalidate r0; drbdadm connect --discard-my-data r0');
     await run(nodes, primary, 'drbdadm connect r0');
     await waitForSync(nodes);
