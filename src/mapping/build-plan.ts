@@ -33,6 +33,7 @@ import {
   convertLineAndColumnToRange,
   listAgentFilesForResources,
   memberPlaces,
+  removeDuplicateFiles,
   reportManualStep,
 } from './contribution.ts';
 import { pickNamesForExampleCommands } from './default-outcomes/index.ts';
@@ -269,7 +270,7 @@ function collectFilesToInstall(ruleResults: readonly Contribution[]): PlanFile[]
     ...listAgentFilesForResources(resources),
     ...ruleFiles,
   ]);
-  return [...new Map(files.map((file) => [`${file.node}:${file.path}`, file])).values()];
+  return removeDuplicateFiles(files);
 }
 
 function reportThatNoInstanceHasVips(cluster: FailoverCluster): Diagnostic {

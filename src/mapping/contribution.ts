@@ -311,6 +311,10 @@ export function listAgentFilesForResources(resources: readonly Resource[]): Plan
   );
 }
 
+export function removeDuplicateFiles(files: readonly PlanFile[]): PlanFile[] {
+  return [...new Map(files.map((file) => [`${file.node}:${file.path}`, file])).values()];
+}
+
 /**
  * Returns the files to install for an agent such as `ocf:kp2pcm:vip`. The distribution's agents need none.
  */

@@ -4,7 +4,11 @@ import { listInstanceConfigsOfAllNodes } from '../../cluster/failover-cluster.ts
 import { getResourceLookupTables } from '../../plan/contents.ts';
 import type { Constraint, Group, Operation, PlanBody, Resource } from '../../plan/plan.ts';
 import { retryWrappers } from '../../plan/wrapped-agents.ts';
-import { describeOriginOfClusterElement } from '../contribution.ts';
+import {
+  describeOriginOfClusterElement,
+  listAgentFilesForResources,
+  removeDuplicateFiles,
+} from '../contribution.ts';
 import type { MovingAddress, MovingGroup } from '../model/moving-group.ts';
 import { translateNopreemptToStickiness } from '../model/scores.ts';
 import type { PlacementContext, Rule } from '../rule.ts';
@@ -126,7 +130,8 @@ export function prepareMembersForFailures(plan: PlanBody): PlanBody {
       ? { ...resource, agent: retryWrappers.get(resource.agent) ?? resource.agent }
       : resource;
   });
-  return { ...plan, resources };
+  const files = [...plan.files, ...listAgentFilesForResources(resources)];
+  return { ...plan, resources, files: removeDuplicateFiles(files) };
 }
 
 function limitStickiness(group: Group): Group {
