@@ -60,7 +60,7 @@ interface Variables {
   readonly ha_cluster_constraints_colocation?: readonly {
     readonly id: string;
     readonly resource_follower: { readonly id: string };
-    readonly resource_leader: { readonly id: string };
+    readonly resource_leader: { readonly id: string; readonly role?: string };
     readonly options: readonly NameValuePair[];
   }[];
   readonly ha_cluster_constraints_order?: readonly {
@@ -143,6 +143,7 @@ function readRelationsFromVariables(variables: Variables) {
         id: entry.id,
         resource: entry.resource_follower.id,
         with: entry.resource_leader.id,
+        ...(entry.resource_leader.role && { withRole: entry.resource_leader.role }),
         score: convertPairsToRecord(entry.options)['score'],
       })),
     ),

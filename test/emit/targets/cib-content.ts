@@ -1,6 +1,7 @@
 import { expect } from 'vitest';
 import { listOperationsWithDefaults } from '../../../src/emit/targets/cib.ts';
 import type { Constraint, Plan, Resource } from '../../../src/plan/plan.ts';
+import { listColocationsAndOrders } from '../../../src/plan/replication.ts';
 import { findElementsByName, parseXml, readNvpairs, type XmlElement } from '../../xml.ts';
 
 /**
@@ -29,10 +30,18 @@ export function normalisePlan(plan: Plan): ClusterContent {
     properties: Object.fromEntries(plan.properties.map(({ name, value }) => [name, value])),
     resources: plan.resources.map(normalisePlanResource).sort(compareById),
     constraints: plan.constraints.map(normalisePlanConstraint).sort(compareById),
-    colocations: plan.colocations
-      .map(({ id, resource, with: other, score }) => ({ id, resource, with: other, score: `${score}` }))
+    colocations: listColocationsAndOrders(plan)
+      .colocations.map(({ id, resource, with: other, withRole, score }) => ({
+        id,
+        resource,
+        with: other,
+        ...(withRole && { withRole: withRole.toLowerCase() }),
+        score: `${score}`,
+      }))
       .sort(compareById),
-    orders: plan.orders.map(({ origin: _, ...order }) => order).sort(compareById),
+    orders: listColocationsAndOrders(plan)
+      .orders.map(({ origin: _, ...order }) => order)
+      .sort(compareById),
     fencingLevels: plan.fencingLevels
       .map(({ node, level, devices }) => ({ node, level: `${level}`, devices: devices.join(',') }))
       .sort(compareByNodeAndLevel),
@@ -110,7 +119,13 @@ function readRelationsFromCib(
     findElementsByName(cib, name).map(({ attributes }) => attributes);
   return {
     colocations: listAttributesOfElements('rsc_colocation')
-      .map(({ id = '', rsc, score, 'with-rsc': other }) => ({ id, resource: rsc, with: other, score }))
+      .map(({ id = '', rsc, score, 'with-rsc': other, 'with-rsc-role': role }) => ({
+        id,
+        resource: rsc,
+        with: other,
+        ...(role && { withRole: role.toLowerCase() }),
+        score,
+      }))
       .sort(compareById),
     orders: listAttributesOfElements('rsc_order').map(normaliseOrderConstraint).sort(compareById),
     fencingLevels: listAttributesOfElements('fencing-level')

@@ -107,7 +107,7 @@ export const roleVariablesSchema = buildObjectSchema(
     ha_cluster_constraints_colocation: buildArraySchema(
       buildObjectSchema({
         resource_follower: buildObjectSchema({ id: stringSchema }),
-        resource_leader: buildObjectSchema({ id: stringSchema }),
+        resource_leader: buildObjectSchema({ id: stringSchema, role: { const: 'promoted' } }, ['id']),
         id: stringSchema,
         options: nameValuePairsSchema,
       }),
