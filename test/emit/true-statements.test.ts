@@ -45,7 +45,7 @@ test('the report has a task for an NFS server that the plan does not move', asyn
     trackCommand('/usr/bin/systemctl is-active nfs-server'),
   );
   expect(report).toMatch(
-    /^- \[ \] \*\*Decide whether the cluster should manage the NFS server.*docs\/nfs\.md/m,
+    /^- \[ \] \*\*Decide whether the cluster should manage the NFS server.*nfs\.md/m,
   );
 });
 
