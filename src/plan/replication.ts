@@ -3,7 +3,7 @@ import type { Colocation, Followed, Order, PlanBody } from './plan.ts';
 import { unwrapAgent } from './wrapped-agents.ts';
 
 /** The promotable agents whose replication migrate.sh and check.sh can inspect, and the product that each one runs. */
-export const replicationProducts = {
+const replicationProducts = {
   'ocf:linbit:drbd': 'DRBD',
   'ocf:heartbeat:pgsqlms': 'PostgreSQL',
   'ocf:heartbeat:redis': 'Redis',

@@ -68,7 +68,7 @@ export async function movePrimary(pair: DataPair, to: NodeName): Promise<void> {
 }
 
 /** The primary must win the fencing race, and the fenced replica must rejoin by itself. */
-export async function cutWithPrimaryOn(pair: DataPair, primary: NodeName): Promise<void> {
+async function cutWithPrimaryOn(pair: DataPair, primary: NodeName): Promise<void> {
   const { nodes } = pair;
   const replica = peerOf(primary);
   expectNoLoss(
@@ -92,7 +92,7 @@ export async function cutWithPrimaryOn(pair: DataPair, primary: NodeName): Promi
 }
 
 /** @returns the outcome of the death, in which asynchronous replication may lose the last writes. */
-export async function killAndRejoinPrimary(pair: DataPair, primary: NodeName): Promise<Outcome> {
+async function killAndRejoinPrimary(pair: DataPair, primary: NodeName): Promise<Outcome> {
   const { nodes, product } = pair;
   const death = await pair.measure('Pacemaker: death of the primary', async () => {
     await nodes.powerOff(primary);
@@ -109,7 +109,7 @@ export async function killAndRejoinPrimary(pair: DataPair, primary: NodeName): P
 }
 
 /** Kills the server process on the primary, and returns the node that has the primary afterwards. */
-export async function crashServerProcess(pair: DataPair, primary: NodeName): Promise<NodeName> {
+async function crashServerProcess(pair: DataPair, primary: NodeName): Promise<NodeName> {
   const { nodes, product } = pair;
   const { processCrash } = product;
   if (!processCrash) return primary;
