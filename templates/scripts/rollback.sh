@@ -243,6 +243,6 @@ main() {
   remove_plan_or_shut_down_cluster
   run_functions "${hooks[at_end]}"
   remove_state_files cutover-begun
-  remove_unused_agents
+  remove_unused_agents ''
   if [[ $dry_run == no ]]; then verify_rollback; else say "This was a dry run: nothing has been changed."; fi
 }
