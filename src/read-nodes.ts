@@ -17,6 +17,7 @@ import {
 } from './keepalived/services/data-commands.ts';
 import { findDatabases } from './keepalived/services/databases.ts';
 import { findScriptsThatDependOnKeepalived } from './keepalived/services/keepalived-commands.ts';
+import { findOtherStorage } from './keepalived/services/other-storage.ts';
 import {
   areAllNotifyFilesGiven,
   findDoubtfulScripts,
@@ -75,6 +76,7 @@ function readConfigurationOfOneNode(node: NodeInput, files: FileTree, options: T
     demotingScripts: findScriptsThatDemote(calledScripts, read, readScript),
     serverUnitChecks: findChecksOfServerUnits(calledScripts, read),
     databases: findDatabases(value, calledScripts, read),
+    otherStorage: findOtherStorage(calledScripts, read),
     stoppedChecks: findChecksThatNotifyScriptsBreak(value, read),
     scriptServices: guessServicesCheckedByScripts(value, read),
     hasAllNotifyFiles: areAllNotifyFilesGiven(calledScripts, read, readScript),

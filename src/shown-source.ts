@@ -1,11 +1,7 @@
 import type { NodeText } from '../grammar/reader/read-node.ts';
 import type { NodeConfiguration } from './keepalived/node-configuration.ts';
-import { maskCommandPasswords, maskedSecret } from './keepalived/secrets.ts';
+import { maskedSecret, maskPasswordsInLine, splitCommandAtSpacesAndQuotes } from './keepalived/secrets.ts';
 import type { ShownSource } from './translation.ts';
-
-/** Matches a password keyword and the value after it. Common misspellings of the keyword match too. */
-const secretLine =
-  /((?:^|[\s{])(?:auth[_-]?pass\w*|\w*passw(?:or)?d\w*|key\s+\d+)[\s=]+)(?:"[^"]*"?|[^\s{}]+)/gi;
 
 /**
  * The maximum length of a configuration line that is quoted in a message. Longer lines are cut, because searching a
@@ -22,22 +18,29 @@ export function maskPasswordsInSources(
   configurations: readonly NodeConfiguration[],
 ): ShownSource[] {
   const sources = new Map(texts.flatMap(({ sources: read }) => [...read]));
-  const secrets = configurations.flatMap((configuration) => configuration.secrets);
-  const mask = createSecretMasker(new Set(secrets.filter((secret) => secret.length >= shortestSecret)));
+  const mask = createSecretMasker(configurations);
   return [...sources].map(([name, text]) => ({
     name,
-    lines: text
-      .split(/\r?\n/)
-      .map((line) => line.slice(0, shownCharacters).replace(secretLine, `$1${maskedSecret}`))
-      .map((line) => mask(maskCommandPasswords(line))),
+    lines: text.split(/\r?\n/).map((line) => mask(maskPasswordsInLine(line.slice(0, shownCharacters)))),
   }));
+}
+
+/** Returns the words of the commands that contain a password of the configurations, such as that of auth_pass. */
+export function findWordsWithPasswords(
+  commands: readonly string[],
+  configurations: readonly NodeConfiguration[],
+): string[] {
+  const mask = createSecretMasker(configurations);
+  return [...new Set(commands.flatMap(splitCommandAtSpacesAndQuotes))].filter((word) => mask(word) !== word);
 }
 
 /**
  * Returns a function that masks every occurrence of the secrets in a line. The secrets are indexed by their first
  * characters, because comparing thousands of lines with thousands of passwords would take minutes.
  */
-function createSecretMasker(secrets: ReadonlySet<string>): (line: string) => string {
+function createSecretMasker(configurations: readonly NodeConfiguration[]): (line: string) => string {
+  const all = configurations.flatMap((configuration) => configuration.secrets);
+  const secrets = new Set(all.filter((secret) => secret.length >= shortestSecret));
   const lengths = new Map<string, Set<number>>();
   for (const secret of secrets) {
     const head = secret.slice(0, shortestSecret);

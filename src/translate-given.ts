@@ -12,6 +12,7 @@ import { commandLineFindings } from './diagnostics/catalogue.ts';
 import { keepalivedFindings } from './keepalived/findings.ts';
 import { mistakeFindings } from './keepalived/mistakes/findings.ts';
 import { isNodeName } from './node-name.ts';
+import { addWarningsToPlan } from './plan/warnings.ts';
 import { quoteText } from './shell/quote-text.ts';
 import {
   isWarningAboutMixedClusters,
@@ -64,6 +65,7 @@ export function translateGiven(
   );
   return {
     ...translation,
+    ...(translation.plan && { plan: addWarningsToPlan(translation.plan, read.diagnostics) }),
     diagnostics: prioritiseWarningAboutMixedClusters(sortDiagnostics([...reported, ...read.diagnostics])),
     sources,
   };
@@ -77,7 +79,11 @@ function addMessagesAboutUnusedOptions(
   const { plan, diagnostics } = translation;
   if (!plan) return translation;
   const unused = [...warnOfIgnoredBystanders(plan, bystanders), ...reportOptionsWithoutEffect(plan, options)];
-  return { ...translation, diagnostics: [...diagnostics, ...unused] };
+  return {
+    ...translation,
+    plan: addWarningsToPlan(plan, unused, options.companion?.accepted),
+    diagnostics: [...diagnostics, ...unused],
+  };
 }
 
 /**

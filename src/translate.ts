@@ -10,14 +10,18 @@ import { reportFeaturesUnsupportedInPlainMode } from './emit/plain/refusals.ts';
 import { mergeAssumedSettings } from './keepalived/assumed-settings.ts';
 import type { ElectionGroup } from './keepalived/election.ts';
 import { keepalivedFindings } from './keepalived/findings.ts';
+import type { NodeConfiguration } from './keepalived/node-configuration.ts';
 import { rootCauseCodes } from './keepalived/words/one-mistake-one-message.ts';
 import { buildPlan } from './mapping/build-plan.ts';
 import { pacemakerFindings } from './mapping/findings.ts';
 import { findIneffectiveNopreemptLines } from './mapping/model/scores.ts';
 import { reportChecksThatFailOnStandby } from './mapping/services/standby-checks.ts';
+import { getResourceLookupTables } from './plan/contents.ts';
 import { listExistingKeepalivedProblems, mergeDuplicateKeepalivedProblems } from './plan/failover-faults.ts';
-import { formatFileAndLine } from './plan/plan.ts';
+import { formatFileAndLine, type Plan } from './plan/plan.ts';
+import { addWarningsToPlan } from './plan/warnings.ts';
 import { readNodeConfigurations, sortAndDeduplicateDiagnostics } from './read-nodes.ts';
+import { findWordsWithPasswords } from './shown-source.ts';
 import { warnIfHostsFormSeveralClusters } from './survey/several-clusters.ts';
 import type { TranslateInput, Translation } from './translation.ts';
 import { adjustVrrpSimulationToMatchPacemaker } from './verify/deviations.ts';
@@ -65,17 +69,13 @@ export function translate(input: TranslateInput): Translation {
       ...reportChecksThatNeverCauseFailover(cluster.value, elections, toPacemakerElection),
       ...reportChecksThatFailOnStandby(elections, toPacemakerElection, plan),
     ];
-    const messages = [
-      ...clusterWarnings,
-      ...mergeDuplicateKeepalivedProblems(sortAndDeduplicateDiagnostics(all)),
-    ];
-    // MIGRATION.md lists the problems of the existing Keepalived setup. Leave out those that the user has accepted in
-    // kp2pcm.yaml.
-    const faults = listExistingKeepalivedProblems(
-      messages.filter((diagnostic) => !isAcceptedWarning(diagnostic, options.companion?.accepted)),
-    );
-    const finalPlan = faults.length > 0 ? { ...plan, faults } : plan;
-    return { plan: finalPlan, elections, diagnostics: messages, sources };
+    const messages = mergeDuplicateKeepalivedProblems(sortAndDeduplicateDiagnostics(all));
+    return {
+      plan: addFindingsToPlan(plan, messages, input, configurations),
+      elections,
+      diagnostics: [...clusterWarnings, ...messages],
+      sources,
+    };
   }
   // The translation has failed. Drop the warnings about the cluster and its migration plan, because no plan will be
   // written.
@@ -87,6 +87,35 @@ export function translate(input: TranslateInput): Translation {
     ],
     sources,
   };
+}
+
+/** Adds what MIGRATION.md needs beside the cluster: the existing problems, the warnings, and the words to mask. */
+function addFindingsToPlan(
+  plan: Plan,
+  messages: readonly Diagnostic[],
+  { nodes, options }: TranslateInput,
+  configurations: readonly NodeConfiguration[],
+): Plan {
+  const accepted = options.companion?.accepted;
+  const faults = listExistingKeepalivedProblems(
+    messages.filter((diagnostic) => !isAcceptedWarning(diagnostic, accepted)),
+  );
+  // On the terminal, this warning names the files as they were typed. The plan must not depend on the working directory.
+  const clusterWarnings = warnIfHostsFormSeveralClusters(
+    nodes.map(({ givenAs: _, ...node }) => node),
+    configurations,
+  );
+  const commands = getResourceLookupTables(plan).primitives.flatMap(({ agent, attributes }) =>
+    Object.entries(attributes).flatMap(([name, value]) =>
+      agent.startsWith('ocf:kp2pcm:') && /^(?:command|notify(?:_[a-z]+)?)$/.test(name) ? value : [],
+    ),
+  );
+  const maskedWords = findWordsWithPasswords(commands, configurations);
+  return addWarningsToPlan(
+    { ...plan, ...(faults.length > 0 && { faults }), ...(maskedWords.length > 0 && { maskedWords }) },
+    [...clusterWarnings, ...messages],
+    accepted,
+  );
 }
 
 /** The result of reading each node's keepalived.conf without translating it to Pacemaker. */

@@ -7,6 +7,7 @@ import { emitArtefacts } from '../emit/artefacts.ts';
 import { thisBuild } from '../emit/build-identity.ts';
 import { emitConfig } from '../emit/config-document.ts';
 import { renderGitAttributes } from '../emit/git-attributes.ts';
+import { formatVerdictAndNextStep } from '../emit/report/gain-and-cost/verdict.ts';
 import {
   countDirectivesByOutcome,
   formatDirectiveCounts,
@@ -153,13 +154,16 @@ function printOneGeneratedFile(
   plan: Plan,
   { options: { emit = 'migrate.sh', pcs } }: Session,
 ): CommandResult {
+  const reportName =
+    emit === 'MIGRATION.md' ? 'the report' : 'the report (add --emit report, or -o DIRECTORY)';
+  const remark = formatVerdictAndNextStep(plan, reportName);
   const target = targetNames.find((name) => name === emit);
   if (target) {
     const { value, diagnostics } = emitTarget(plan, target, pcs);
-    return { ...toCommandResult(value), diagnostics };
+    return { ...toCommandResult(value), diagnostics, ...(value !== undefined && { remark }) };
   }
   const wanted = artefactNames.filter((name) => name === emit);
-  return toCommandResult(emitArtefacts(plan, wanted, pcs)[0]?.text);
+  return { ...toCommandResult(emitArtefacts(plan, wanted, pcs)[0]?.text), remark };
 }
 
 /** For `-o DIR`: writes all generated files, or none of them. */
@@ -179,7 +183,8 @@ async function replaceOutputDirectory(plan: Plan, session: TranslationRequest): 
   switch (result.kind) {
     case 'written': {
       const names = artefacts.map(({ name }) => name).join(', ');
-      const remark = `Written to ${output}: ${names}\n${formatDirectiveCounts(plan)}\nNext: read ${join(output, 'MIGRATION.md')}\n`;
+      const verdict = formatVerdictAndNextStep(plan, join(output, 'MIGRATION.md'));
+      const remark = `Written to ${output}: ${names}\n${formatDirectiveCounts(plan)}\n${verdict}`;
       return {
         exitCode: exitCodes.done,
         diagnostics: [...result.copies.map(reportBackupOfReplacedFile), ...droppedOptionWarnings],

@@ -2,6 +2,7 @@ import { basename, dirname, join, posix, relative, resolve, sep } from 'node:pat
 import { findSimilarName } from '../../grammar/directives/index.ts';
 import { hasErrors } from '../../grammar/source/diagnostic.ts';
 import type { Plan } from '../plan/plan.ts';
+import { addWarningsToPlan } from '../plan/warnings.ts';
 import { quoteText } from '../shell/quote-text.ts';
 import { translateGiven } from '../translate-given.ts';
 import type { TranslateInput, Translation } from '../translation.ts';
@@ -111,12 +112,14 @@ export async function translateFiles(request: TranslationRequest): Promise<Trans
   const { input, root, configurations } = inputFiles;
   const { cwd } = request.io;
   const { companion: companionOption, bystander } = request.options;
-  const ignoredYamlWarnings =
-    companionOption === undefined ? reportMisnamedOrMisplacedYaml(configurations, root, cwd) : [];
+  const warnOfIgnoredYaml = (seenFrom: string) =>
+    companionOption === undefined ? reportMisnamedOrMisplacedYaml(configurations, root, seenFrom) : [];
   const read = await readKp2pcmYaml(request, root);
   const translation = translateGiven(input, { read, bystander });
-  const { plan, elections = [], sources } = translation;
-  const diagnostics = [...translation.diagnostics, ...ignoredYamlWarnings];
+  const { elections = [], sources } = translation;
+  // The plan must not depend on the working directory, so it names an ignored file as seen from the input files.
+  const plan = translation.plan && addWarningsToPlan(translation.plan, warnOfIgnoredYaml(root));
+  const diagnostics = [...translation.diagnostics, ...warnOfIgnoredYaml(cwd)];
   const pathOf = (file: string) =>
     file === read?.name ? toRelativePath(cwd, read.path) : inputFiles.pathOf(file);
   return plan

@@ -4,6 +4,7 @@ import check from '../../templates/check.sh.hbs';
 import configure from '../../templates/configure.sh.hbs';
 import installFiles from '../../templates/install-files.sh.hbs';
 import report from '../../templates/MIGRATION.md.hbs';
+import manualPages from '../../templates/manual-pages.md.hbs';
 import migrate from '../../templates/migrate.sh.hbs';
 import plainBackup from '../../templates/plain/backup.sh.hbs';
 import plainCheck from '../../templates/plain/check.sh.hbs';
@@ -26,7 +27,8 @@ export type TemplateName =
   | `plain/${'migrate' | 'backup' | 'rollback' | 'check'}.sh`
   | 'configure.sh'
   | 'install-files.sh'
-  | 'MIGRATION.md';
+  | 'MIGRATION.md'
+  | 'manual-pages.md';
 
 const templates: Readonly<Record<TemplateName, CompiledTemplate>> = {
   'migrate.sh': migrate,
@@ -40,6 +42,7 @@ const templates: Readonly<Record<TemplateName, CompiledTemplate>> = {
   'configure.sh': configure,
   'install-files.sh': installFiles,
   'MIGRATION.md': report,
+  'manual-pages.md': manualPages,
 };
 
 /**

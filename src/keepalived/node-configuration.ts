@@ -46,6 +46,7 @@ export interface NodeConfiguration extends StaticEntries, LvsConfiguration {
   /** The checks that ask systemd about the unit of DRBD or a database. */
   readonly serverUnitChecks?: readonly DataScript[];
   readonly databases?: readonly FoundDatabase[];
+  readonly otherStorage?: readonly FoundStorage[];
   readonly stoppedChecks?: readonly StoppedCheck[];
   readonly scriptServices?: readonly ScriptService[];
   readonly storage?: NodeStorage;
@@ -117,6 +118,11 @@ export interface DataScript extends ConfiguredScript {
   readonly mount?: Partial<MountEntry>;
   /** The systemd units that the script starts after it has mounted the disk. */
   readonly unitsOnDisk?: readonly string[];
+}
+
+/** Storage that a script seems to be about, apart from mounts, DRBD and databases. */
+export interface FoundStorage extends Pick<ConfiguredScript, 'what' | 'from'> {
+  readonly kind: 'LVM' | 'iSCSI' | 'file synchronisation';
 }
 
 /** A database that the checks, notify scripts or virtual servers of a node seem to be about. */

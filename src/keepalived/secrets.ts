@@ -89,3 +89,23 @@ export function maskCommandPasswords(line: string): string {
 export function commandContainsPassword(text: string): boolean {
   return maskCommandPasswords(text) !== text;
 }
+
+/** Matches a password keyword and the value after it. Common misspellings of the keyword match too. */
+const secretLine =
+  /((?:^|[\s{])(?:auth[_-]?pass\w*|\w*passw(?:or)?d\w*|key\s+\d+)[\s=]+)(?:"[^"]*"?|[^\s{}]+)/gi;
+
+/** Masks the passwords in a line of a configuration or in a command. The terminal and MIGRATION.md both use this. */
+export function maskPasswordsInLine(line: string): string {
+  return maskCommandPasswords(line.replace(secretLine, `$1${maskedSecret}`));
+}
+
+const commandWord = /[^\s'"]+/g;
+
+export function splitCommandAtSpacesAndQuotes(command: string): string[] {
+  return command.match(commandWord) ?? [];
+}
+
+/** Masks the given words in a command. They are words as `splitCommandAtSpacesAndQuotes` returns them. */
+export function maskWordsInCommand(command: string, words: ReadonlySet<string>): string {
+  return command.replace(commandWord, (word) => (words.has(word) ? maskedSecret : word));
+}

@@ -40,7 +40,12 @@ import { pickNamesForExampleCommands } from './default-outcomes/index.ts';
 import { pacemakerFindings } from './findings.ts';
 import { type MovingGroup, mapInstancesToResourceGroups } from './model/moving-group.ts';
 import { warnOfSystemdUnitsThatNeverFail } from './model/placed-service.ts';
-import { describeDatabaseForPlan, isUnitOfFollowedServer, listDatabases } from './model/replicated-data.ts';
+import {
+  describeDatabaseForPlan,
+  isUnitOfFollowedServer,
+  listDatabases,
+  listOtherStorage,
+} from './model/replicated-data.ts';
 import { computeNodeScores, translateNopreemptToStickiness } from './model/scores.ts';
 import {
   findChecksReplaceableByAgents,
@@ -208,6 +213,7 @@ function assemblePlan(
   const notifyFiles = cluster.configurations.map(({ hasAllNotifyFiles }) => hasAllNotifyFiles);
   const roleChecks = listRoleChecks(context);
   const databases = listDatabases(cluster);
+  const otherStorage = listOtherStorage(cluster);
   const files = new Set(cluster.configurations.map(({ file }) => file));
   return {
     sources: [...files, ...(options.companion ? [options.companion.file] : [])],
@@ -233,6 +239,7 @@ function assemblePlan(
     ...(replacedScripts.length > 0 && { replacedScripts }),
     ...(dataScripts.length > 0 && { dataScripts }),
     ...(databases.length > 0 && { databases: databases.map(describeDatabaseForPlan) }),
+    ...(otherStorage.length > 0 && { otherStorage }),
     files: collectFilesToInstall(ruleResults),
     manualSteps: [
       ...collectFromTranslationResults(ruleResults, 'manualSteps'),

@@ -253,7 +253,7 @@ export const pacemakerFindings = defineMessageTypes({
     Keepalived had the same risk. To prevent it, add fencing devices to kp2pcm.yaml.`,
   passwordInCommand: `KP385 warning: a command contains a password
     The command needs its password, so the password appears wherever the command does.
-    It is in the scripts, plan.json and MIGRATION.md, and anyone with access to their repository can read it there.
+    It is in the scripts and plan.json, and anyone with access to their repository can read it there.
     It is also in the cluster configuration, which the group haclient can read.
     Move the password, or the whole command, into a file on the nodes that only the script’s user can read.`,
   scriptAsksForKeepalived: `KP386 warning: a check tests whether Keepalived is running

@@ -27,7 +27,7 @@ export function mergeDuplicateKeepalivedProblems(diagnostics: readonly Diagnosti
  * - 1: a node that can never take over.
  * - 2: any other problem, such as a check that has no effect.
  */
-const rankDiagnosticBySeverity = ({ code }: Diagnostic) =>
+export const rankDiagnosticBySeverity = ({ code }: Pick<Diagnostic, 'code'>) =>
   /^KP2(?:03|04|08|13|14|15)$/.test(code) ? 0 : /^KP(?:146|158|222|223|358)$/.test(code) ? 1 : 2;
 
 /** Extracts the problems of the existing Keepalived setup from the messages, with the most severe problem first. */
@@ -38,11 +38,17 @@ export function listExistingKeepalivedProblems(diagnostics: readonly Diagnostic[
   return mergeDuplicateKeepalivedProblems(found)
     .sort((one, other) => rankDiagnosticBySeverity(one) - rankDiagnosticBySeverity(other))
     .map(({ summary, detail = '', help, at, notes }) => ({
-      // Turn a question in the message into a statement, because MIGRATION.md lists problems as statements. For
-      // example, "did you mean chk_web?" becomes "probably chk_web is meant".
-      summary: summary.replace(/; did you mean (.*)\?$/, '; probably $1 is meant'),
+      summary: turnQuestionIntoStatement(summary),
       detail,
       ...(help !== undefined && { help }),
       from: [at, ...notes.map((note) => note.at)].flatMap((place) => (place ? toSourcePosition(place) : [])),
     }));
+}
+
+/**
+ * Turns a question in the first line of a message into a statement, because MIGRATION.md lists problems as statements.
+ * For example, "did you mean chk_web?" becomes "probably chk_web is meant".
+ */
+export function turnQuestionIntoStatement(summary: string): string {
+  return summary.replace(/; did you mean (.*)\?$/, '; probably $1 is meant');
 }

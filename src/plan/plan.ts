@@ -289,6 +289,14 @@ export interface PlanDatabase {
   readonly from: readonly Place[];
 }
 
+/** Storage that a check or notify script seems to be about, and for which kp2pcm knows no mount or promotion. */
+export interface PlanStorage {
+  readonly kind: 'LVM' | 'iSCSI' | 'file synchronisation';
+  /** The directive that runs the script, such as `notify_master of VI_1`. */
+  readonly script: string;
+  readonly from: readonly Place[];
+}
+
 /** A file that must be installed on the nodes before the cluster is configured. */
 export interface PlanFile {
   /** The node on which the file is installed. Without this field, the file is installed on all nodes. */
@@ -308,6 +316,23 @@ export interface FailoverFault {
   readonly detail: string;
   /** Advice on how to fix the problem. It is absent if the user cannot fix it. */
   readonly help?: string;
+  readonly from: readonly Place[];
+}
+
+/** A warning of the translation, as MIGRATION.md lists it. Equal warnings about several lines are one entry. */
+export interface PlanWarning {
+  readonly code: string;
+  /** The first line of the message, without an initial capital or a final full stop. */
+  readonly summary: string;
+  readonly detail?: string;
+  /** What the user can do about the warning. */
+  readonly help?: string;
+  /** Further facts, such as the line of a script that causes the warning. */
+  readonly notes?: readonly { readonly text: string; readonly from: readonly Place[] }[];
+  /** True if the problem already affects failover under Keepalived. */
+  readonly isExisting?: true;
+  /** The reason with which kp2pcm.yaml accepts the warning. */
+  readonly accepted?: string;
   readonly from: readonly Place[];
 }
 
@@ -623,10 +648,19 @@ export interface Plan {
   readonly dataScripts?: readonly PlanDataScript[];
   /** The databases that seem to be behind the VIPs. The field is absent if there are none. */
   readonly databases?: readonly PlanDatabase[];
+  /** Other storage that seems to be behind the VIPs. The field is absent if there is none. */
+  readonly otherStorage?: readonly PlanStorage[];
   readonly files: readonly PlanFile[];
   readonly manualSteps: readonly ManualStep[];
   /** The problems of the existing Keepalived setup. The field is absent if there are none. */
   readonly faults?: readonly FailoverFault[];
+  /** The warnings of the translation. Absent if there are none, and in plans of kp2pcm 0.4.0 and earlier. */
+  readonly warnings?: readonly PlanWarning[];
+  /**
+   * The words in the commands of checks and notify scripts that MIGRATION.md masks, because they contain a password of
+   * keepalived.conf. Absent if there are none.
+   */
+  readonly maskedWords?: readonly string[];
   readonly fates: readonly Fate[];
   readonly commands: readonly Command[];
 }

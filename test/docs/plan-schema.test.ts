@@ -2,6 +2,7 @@ import { readFileSync } from 'node:fs';
 import { Ajv2020 } from 'ajv/dist/2020.js';
 import { expect, it } from 'vitest';
 import { fateKinds, planFormat } from '../../src/plan/plan.ts';
+import { parseKp2pcmYaml } from '../companion/companion-of.ts';
 import { samplePlans } from '../emit/sample-plans.ts';
 import { planNodes } from '../memory-tree.ts';
 import { renderVrrpPair } from '../vrrp-instance.ts';
@@ -16,13 +17,22 @@ const protectedDatabase = planNodes(renderVrrpPair({ lines: 'notify_master "/usr
   fencing: 'watchdog',
 }).plan;
 
-/** The plans of all fixtures after a round trip through JSON, as a program that reads plan.json would see them. */
-const plans = [...fixturePlans, ['a database with a watchdog', protectedDatabase] as const].map(
-  ([name, plan]) => ({
-    name,
-    plan: JSON.parse(JSON.stringify(plan)),
+const syncedFiles = planNodes(
+  renderVrrpPair({
+    lines: ['notify_master "/usr/sbin/csync2 -x Hx71pq"', 'authentication {\nauth_pass Hx71pq\n}'],
   }),
-);
+  { companion: parseKp2pcmYaml('accepted: [{message: KP303, reason: a test bed}]') },
+).plan;
+
+/** The plans of all fixtures after a round trip through JSON, as a program that reads plan.json would see them. */
+const plans = [
+  ...fixturePlans,
+  ['a database with a watchdog', protectedDatabase] as const,
+  ['copied files', syncedFiles] as const,
+].map(([name, plan]) => ({
+  name,
+  plan: JSON.parse(JSON.stringify(plan)),
+}));
 
 it.each(plans)('the plan of $name matches docs/plan.schema.json', ({ plan }) => {
   validate(plan);

@@ -14,7 +14,7 @@ describe('the first part of the report', () => {
     expect(text).toMatch(
       /Incomplete: these included files were missing[^#]*- include more\.conf \(lb1\.conf, lb2\.conf\)\n- include conf\.d/,
     );
-    expect(text.match(/include more/g)).toHaveLength(1);
+    expect(text.match(/- include more/g)).toHaveLength(1);
     expect(text).not.toContain('Keepalived ignores them too');
     expect(renderReportText(pair)).not.toContain('Incomplete');
   });

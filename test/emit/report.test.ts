@@ -22,6 +22,7 @@ const headings = [
   '## Differences from Keepalived',
   '## Quorum and fencing',
   '## Outcomes of the directives',
+  '## Pages of the manual',
 ];
 
 /** Splits a row of a Markdown table into cells. A bar that is escaped with a backslash does not end a cell. */
@@ -34,7 +35,8 @@ describe.each(Object.entries(samplePlans))('the report of the sample plan "%s"',
   const lines = text.split('\n');
 
   test('has exactly the expected headings', () => {
-    expect(lines.filter((line) => /^ {0,3}#/.test(line))).toEqual(headings);
+    const optional = ['### Warnings', '### Other decisions'];
+    expect(lines.filter((line) => /^ {0,3}#/.test(line) && !optional.includes(line))).toEqual(headings);
   });
 
   test('has as many cells in each table row as in the header row', () => {

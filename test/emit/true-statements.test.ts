@@ -44,9 +44,7 @@ test('the report has a task for an NFS server that the plan does not move', asyn
     ['--emit', 'report'],
     trackCommand('/usr/bin/systemctl is-active nfs-server'),
   );
-  expect(report).toMatch(
-    /^- \[ \] \*\*Decide whether the cluster should manage the NFS server.*nfs\.md/m,
-  );
+  expect(report).toMatch(/^- \[ \] \*\*Decide whether the cluster should manage the NFS server.*nfs\.md/m);
 });
 
 test('the report has no task about fencing after --fencing none', async () => {

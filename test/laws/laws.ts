@@ -25,8 +25,8 @@ const laws: Readonly<Record<string, (translation: TranslationUnderTest) => void>
   'there is a plan, or an error that says why not': ({ plan, diagnostics }) =>
     expect(plan === undefined).toBe(hasErrors(diagnostics)),
   'the plan is sound': ({ plan }) => plan && expectSoundPlan(plan),
-  'the plan names only places that exist': ({ plan, sources }) =>
-    expect(plan ? findInvalidSourceLocations(plan, sources) : []).toEqual([]),
+  'the plan names only places that exist': ({ plan, sources, input }) =>
+    expect(plan ? findInvalidSourceLocations(plan, sources, input) : []).toEqual([]),
   'the plan is the same after a way through JSON': ({ plan }) =>
     plan && expect(JSON.parse(JSON.stringify(plan))).toEqual(plan),
   'each directive has one outcome': ({ input, plan }) =>
@@ -91,13 +91,19 @@ function findSourceLocations(value: unknown): Place[] {
   return isPlace ? [value as Place, ...nestedLocations] : nestedLocations;
 }
 
-function findInvalidSourceLocations(plan: Plan, sources: Translation['sources']): Place[] {
+function findInvalidSourceLocations(
+  plan: Plan,
+  sources: Translation['sources'],
+  { files }: Subject['input'],
+): Place[] {
   const lines = new Map(sources.map((source) => [source.name, source.lines]));
   return findSourceLocations(plan).filter(({ file, line, column }) => {
     // For kp2pcm.yaml, check only that line and column are positive. The translation receives the parsed settings of
     // that file, so its text is not available here.
     if (file === kp2pcmYamlName) return line < 1 || column < 1;
-    const text = lines.get(file)?.[line - 1];
+    // A warning can also name a line of a script file, and such files are not among the sources.
+    const script = lines.has(file) ? undefined : files.read(file);
+    const text = (script?.kind === 'text' ? script.text.split('\n') : lines.get(file))?.[line - 1];
     // Accept any column in a line with a masked password, because the original line may be longer than the masked one.
     return text === undefined || column < 1 || (column > text.length + 1 && !text.includes('********'));
   });

@@ -3,10 +3,11 @@ import type { Plan } from '../../src/plan/plan.ts';
 /**
  * Returns a copy of a plan without the parts that change when configuration lines move: source locations, file names
  * and the plan ID. The outcomes become a sorted list of strings. Outcomes of `include` lines are dropped, so that a
- * configuration gives the same result after it is split into several files.
+ * configuration gives the same result after it is split into several files. The warnings are dropped too, because some
+ * of them are about the files and the layout themselves.
  */
 export function omitLocationsFromPlan(plan: Plan): unknown {
-  const { planId: _id, sources: _sources, fates, nodes, ...rest } = plan;
+  const { planId: _id, sources: _sources, warnings: _warnings, fates, nodes, ...rest } = plan;
   const sortedOutcomes = fates
     .filter(({ path }) => !path.startsWith('include'))
     .map(({ path, fate, reason, rule }) => stripSourceLocations(`${path} ${fate} ${reason} ${rule}`))

@@ -143,18 +143,17 @@ it('a check that stops Keepalived is reported as still running, and gets no warn
 });
 
 it.each([
-  ['su - postgres -c "/usr/pgsql-15/bin/pg_ctl promote -D /srv/pg"', 'PostgreSQL', 'docs/database.md'],
-  ['mysql <<END\nSET GLOBAL read_only = OFF;\nEND', 'MySQL or MariaDB', 'docs/database.md'],
-  ['CLI="redis-cli -p 6379"; $CLI SLAVEOF NO ONE', 'Redis', 'docs/database.md'],
-  ['drbdadm primary r0', 'DRBD', 'docs/nfs.md#drbd-instead-of-a-shared-disk'],
+  ['su - postgres -c "/usr/pgsql-15/bin/pg_ctl promote -D /srv/pg"', 'PostgreSQL', 'database.md'],
+  ['mysql <<END\nSET GLOBAL read_only = OFF;\nEND', 'MySQL or MariaDB', 'database.md'],
+  ['CLI="redis-cli -p 6379"; $CLI SLAVEOF NO ONE', 'Redis', 'database.md'],
+  ['drbdadm primary r0', 'DRBD', 'nfs.md'],
 ])('the report and the drill warn that %j promotes %s', (text, target, page) => {
   const { plan } = translatePair(notify, { 'notify.sh': text });
   const decision = renderMigrationReport(plan)
     .text.split('\n')
-    .find((line) => line.includes(`promotes ${target}`));
-  expect(decision).toContain(`(/usr/share/doc/kp2pcm/${page})`);
-  const [file = '', anchor = ''] = page.split('#');
-  expect(readFileSync(file, 'utf8').toLowerCase()).toContain(`# ${anchor.replaceAll('-', ' ')}`);
+    .find((line) => line.includes(`Data is at stake: notify of VI_1 promotes ${target}`));
+  expect(decision).toContain(`[${page}](#pages-of-the-manual)`);
+  expect(readFileSync(`docs/${page}`, 'utf8')).toContain(target.replace(/ .*/, ''));
   expect(listRequirementsAsShellCommands(plan)).toContainEqual([
     'warn_before_drill',
     `A real promotion will happen: notify of VI_1 promotes ${target}.`,

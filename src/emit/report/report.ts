@@ -1,5 +1,6 @@
 import { groupByKey } from '../../group-by-key.ts';
 import { checkerSecretFile } from '../../keepalived/lvs/checker-file.ts';
+import { maskPasswordsInLine, maskWordsInCommand } from '../../keepalived/secrets.ts';
 import { checkerFilePath, checkerUnit } from '../../mapping/checker-unit.ts';
 import { ldirectordFilePath } from '../../mapping/lvs/ldirectord.ts';
 import { isCustomScriptRunAsRoot } from '../../mapping/needed-scripts.ts';
@@ -19,6 +20,8 @@ import { buildClusterDrawingLegend, drawClusterDiagram } from './cluster-drawing
 import { buildDowntimeSection } from './downtime.ts';
 import { listStopsThatDoNotFence } from './failed-stops.ts';
 import { buildGainAndCostSection } from './gain-and-cost/assessment.ts';
+import { hasDataBeyondFencing } from './gain-and-cost/risks.ts';
+import { describeWhatStopsWithoutQuorum } from './gain-and-cost/situation.ts';
 import { buildSectionAboutChangesOnNodes } from './installed.ts';
 import {
   buildVrrpInstancesSection,
@@ -26,6 +29,7 @@ import {
   describeScoreFormula,
   listVipsDownDuringRollback,
 } from './instances.ts';
+import { linkReferences, listCitedPages } from './links.ts';
 import {
   buildExampleNotifyCommand,
   buildNotifyScriptTableRows,
@@ -43,7 +47,8 @@ import {
 import { describeMajorityRequirement, explainQuorum, listProtectionTableRows } from './quorum.ts';
 import { describeQuorumDevice } from './quorum-device.ts';
 import { listDecisionsAboutData, listReplacedScripts } from './scripts.ts';
-import { listServicesThatCouldReplaceNotifyScripts } from './service-offers.ts';
+import { describeQuorumCostOfOffers, listServicesThatCouldReplaceNotifyScripts } from './service-offers.ts';
+import { buildWarningSections, removeWarningsFromSteps } from './warnings.ts';
 
 /** Returns the data for the "Load balancing" section of the report, or null if no node has virtual servers. */
 function buildLoadBalancingSection({ balancers = [], fates, instances }: Plan) {
@@ -121,9 +126,13 @@ function chooseNodeToRunMigrationOn(plan: Plan): string {
 
 /** Renders MIGRATION.md, the report that an administrator reviews before running the scripts. */
 export function renderMigrationReport(plan: Plan): Artefact {
-  const text = renderTemplate(
-    'MIGRATION.md',
-    rewriteAllStringsInReportData(createReplacerForExampleScriptPath(plan), buildReportTemplateData(plan)),
+  const data = rewriteAllStringsInReportData(
+    createReplacerForExampleScriptPath(plan),
+    buildReportTemplateData(plan),
+  );
+  const body = renderTemplate('MIGRATION.md', data);
+  const text = linkReferences(
+    `${body}\n${renderTemplate('manual-pages.md', { pages: listCitedPages(body) })}`,
   );
   // Collapse the extra blank lines that empty sections of MIGRATION.md leave behind. This cannot damage text quoted
   // from keepalived.conf, because the line feeds in such text are already escaped.
@@ -138,7 +147,12 @@ export function renderPlanJson(plan: Plan): Artefact {
 /** Builds the data for MIGRATION.md.hbs and its partials. Every field is always present, even if it is empty. */
 function buildReportTemplateData(plan: Plan) {
   const { cluster, nodes, fates, files } = plan;
-  const notifyScripts = buildNotifyScriptTableRows(plan);
+  const maskedWords = new Set(plan.maskedWords);
+  const mask = (command: string): string => maskWordsInCommand(maskPasswordsInLine(command), maskedWords);
+  const notifyScripts = buildNotifyScriptTableRows(plan).map((row) => ({
+    ...row,
+    command: mask(row.command),
+  }));
   const drawing = drawClusterDiagram(plan);
   const belongsInNotifySection = (directive: Fate) =>
     notifyScripts.length > 0 && isNotifyScriptDirective(directive);
@@ -173,10 +187,10 @@ function buildReportTemplateData(plan: Plan) {
     plain: buildReportDataForPlainMode(plan),
     ...listDecisionsForAdministrator(plan),
     instances: buildVrrpInstancesSection(plan),
-    checks: buildHealthCheckTableRows(plan),
+    checks: buildHealthCheckTableRows(plan).map((row) => ({ ...row, what: mask(row.what) })),
     notifyScripts,
     replacedScripts: listReplacedScripts(plan),
-    exampleCall: buildExampleNotifyCommand(plan),
+    exampleCall: mask(buildExampleNotifyCommand(plan)),
     notifyDiffers: groupDirectivesByReason(fates.filter(belongsInNotifySection), 'approximate'),
     balancing: buildLoadBalancingSection(plan),
     differs,
@@ -195,15 +209,13 @@ function buildReportTemplateData(plan: Plan) {
 
 /** Collects the decisions and manual tasks that the report lists for the administrator. */
 function listDecisionsForAdministrator(plan: Plan) {
+  const steps = removeWarningsFromSteps(plan);
   const listManualSteps = (when: ManualStep['when']) =>
-    plan.manualSteps
+    steps
       .filter((step) => step.when === when)
       .map(({ title, instruction, from }) => ({ title, instruction, places: formatSourceFileNames(from) }));
   const manual = groupDirectivesByReason(findManualWorkWithoutInstructions(plan), 'manual');
-  const stepsAfter = [
-    ...listDecisionsAboutData(plan),
-    ...listManualSteps('after').map((step) => ({ ...step, page: null })),
-  ];
+  const stepsAfter = [...listDecisionsAboutData(plan), ...listManualSteps('after')];
   /**
    * Suggestions to use --manage-services. Each one pairs a check or notify script with the Pacemaker resource that
    * could replace it, such as systemd:haproxy.
@@ -220,36 +232,39 @@ function listDecisionsForAdministrator(plan: Plan) {
   ];
   const minority = describeMajorityRequirement(plan.cluster, plan.nodes.length);
   const unstopped = findNodesMissingNotifyScripts(plan);
-  const faults = (plan.faults ?? []).map(({ summary, detail, help = '', from }) => ({
-    summary,
-    detail,
-    help: help.replace(/^did you mean (.*)\?$/, 'check whether you meant $1'),
-    places: formatSourceFileNames(from),
-  }));
-  const isNone =
-    minority === '' &&
-    faults.length + manual.length + stepsAfter.length + offers.length + unstopped.length === 0;
+  const { warnings, acceptedWarnings } = buildWarningSections(plan);
+  const hasDecisions =
+    minority !== '' || manual.length + stepsAfter.length + offers.length + unstopped.length > 0;
   return {
     stepsBefore: listManualSteps('before'),
-    /** Problems that the existing Keepalived setup already has. */
-    faults,
+    warnings,
+    acceptedWarnings,
+    stopsWithoutQuorum: describeWhatStopsWithoutQuorum(plan),
+    quorumCostOfOffers: describeQuorumCostOfOffers(plan),
+    hasDecisions,
     minority,
     managesUnits: plan.resources.some((one) => one.kind === 'primitive' && one.agent.startsWith('systemd:')),
     unstopped,
     manual,
     stepsAfter,
     offers,
-    nothingToDecide: isNone,
+    nothingToDecide: !hasDecisions && warnings.length === 0,
   };
 }
 
 function buildQuorumAndFencingSection(plan: Plan) {
   const { cluster, nodes, fencingLevels, secrets, followed = [], dataScripts = [] } = plan;
+  const isBeyondFencing = hasDataBeyondFencing(plan);
   const isReplicated = followed.length > 0 || dataScripts.some(({ target }) => target !== 'disk');
   return {
     quorumPolicy: cluster.quorumPolicy,
     quorum: explainQuorum(cluster, nodes.length),
-    protections: listProtectionTableRows(cluster, nodes.length, isReplicated),
+    protections: listProtectionTableRows(cluster, nodes.length, isReplicated).map((row) => ({
+      ...row,
+      protects: isBeyondFencing
+        ? row.protects.replace(' and data', ', and only the data that the cluster itself moves')
+        : row.protects,
+    })),
     fencingOff: cluster.fencing === 'none',
     watchdog: cluster.watchdog ?? null,
     stopsThatDoNotFence: listStopsThatDoNotFence(plan),

@@ -1,5 +1,8 @@
+import { groupByKey } from '../../group-by-key.ts';
 import type { Plan, PlanDatabase, PlanDataScript } from '../../plan/plan.ts';
 import { escapeToSingleLine } from '../../shell/quote-text.ts';
+import { joinWithAnd } from '../../text/phrases.ts';
+import { isManagedByCluster } from './gain-and-cost/situation.ts';
 import { formatSourceFileNames } from './outcomes.ts';
 
 /** Returns the rows of the report's table of scripts that the cluster does not run. */
@@ -13,10 +16,21 @@ function describeDataScript({ script, target, isCertain }: PlanDataScript): stri
   return `${script} ${isCertain ? `${verb}s` : `may ${verb}`} ${target === 'disk' ? 'a disk' : target}`;
 }
 
-/** Returns the place in the manual that describes how the cluster can manage the data itself. */
-function findPageOfManual(target: PlanDataScript['target']) {
-  const file = target === 'disk' || target === 'DRBD' ? 'docs/nfs.md' : 'docs/database.md';
-  return { file, anchor: target === 'DRBD' ? 'drbd-instead-of-a-shared-disk' : null };
+type ScriptsOfOneTarget = readonly [PlanDataScript, ...PlanDataScript[]];
+
+/** Groups the scripts that move the same kind of data. Those that certainly do so come first. */
+export function groupDataScriptsByTarget({ dataScripts = [] }: Plan): ScriptsOfOneTarget[] {
+  const sorted = [...dataScripts].sort((one, other) => Number(other.isCertain) - Number(one.isCertain));
+  return [...groupByKey(sorted, ({ target }) => target).values()];
+}
+
+/** Returns one clause for several scripts, such as "notify_master of VI_1 mounts a disk, and so may notify of VI_2". */
+export function describeDataScripts([first, ...others]: ScriptsOfOneTarget): string {
+  if (others.length === 0) return describeDataScript(first);
+  const names =
+    others.length > 3 ? `${others.length} other scripts` : joinWithAnd(others.map(({ script }) => script));
+  const verb = others.every(({ isCertain }) => isCertain) ? (others.length > 1 ? 'do' : 'does') : 'may';
+  return `${describeDataScript(first)}, and so ${verb} ${names}`;
 }
 
 function adviseOnPromotion(target: PlanDataScript['target'], databases: readonly PlanDatabase[]): string {
@@ -28,27 +42,33 @@ function adviseOnPromotion(target: PlanDataScript['target'], databases: readonly
     : 'Decide whether the cluster should promote the database instead.';
 }
 
-/** Returns one decision for each script that mounts a disk, or promotes DRBD or a database. */
-export function listDecisionsAboutData({ dataScripts = [], databases = [], plain }: Plan) {
-  const moves = `That applies to each move of the VIPs, including ${plain ? '' : '`check.sh --drill` and '}\`pcs node standby\`.`;
+function adviseOnDataScripts(target: PlanDataScript['target'], plan: Plan): string {
+  if (isManagedByCluster(plan, target))
+    return (
+      `With kp2pcm.yaml, the cluster itself ${target === 'disk' ? 'mounts the disk' : `promotes ${target}`}. ` +
+      'Remove these commands from the scripts' +
+      (target === 'disk' ? '.' : ', or list the scripts under `replaced-scripts`.')
+    );
   const unchecked = 'The cluster does not wait for the script and does not check its result';
-  return dataScripts.map((dataScript) => {
-    const { target, from } = dataScript;
-    const risk =
-      target === 'disk'
-        ? `${unchecked}, so two nodes can have the disk mounted. Decide whether the cluster should mount the disk instead.`
-        : target === 'DRBD'
-          ? `${unchecked}, so the two copies can diverge. Decide whether the cluster should promote DRBD instead.`
-          : 'A promotion cannot be undone by moving the VIPs back: ' +
-            'there are then two primaries with different data, unless your scripts demote one. ' +
-            adviseOnPromotion(target, databases);
-    return {
-      title: `Data is at stake: ${describeDataScript(dataScript)}`,
-      instruction: `${moves} ${risk}`,
-      page: findPageOfManual(target),
-      places: formatSourceFileNames(from),
-    };
-  });
+  if (target === 'disk')
+    return `${unchecked}, so two nodes can have the disk mounted. Decide whether the cluster should mount the disk instead. See docs/nfs.md.`;
+  if (target === 'DRBD')
+    return `${unchecked}, so the two copies can diverge. Decide whether the cluster should promote DRBD instead. See docs/nfs.md.`;
+  return (
+    'A promotion cannot be undone by moving the VIPs back: ' +
+    'there are then two primaries with different data, unless your scripts demote one. ' +
+    `${adviseOnPromotion(target, plan.databases ?? [])} See docs/database.md.`
+  );
+}
+
+/** Returns one decision for each kind of data that scripts move: a disk, DRBD or a database. */
+export function listDecisionsAboutData(plan: Plan) {
+  const moves = `That applies to each move of the VIPs, including ${plan.plain ? '' : '`check.sh --drill` and '}\`pcs node standby\`.`;
+  return groupDataScriptsByTarget(plan).map((scripts) => ({
+    title: `Data is at stake: ${describeDataScripts(scripts)}`,
+    instruction: `${moves} ${adviseOnDataScripts(scripts[0].target, plan)}`,
+    places: formatSourceFileNames(scripts.flatMap(({ from }) => from)),
+  }));
 }
 
 /** Returns the sentences that `check.sh --drill` prints before it asks. */

@@ -2,6 +2,8 @@ import { listServiceNamesOfResourceAgent } from '../../keepalived/services/servi
 import { findServicesControlledByNotifyScripts } from '../../mapping/model/settled-services.ts';
 import { getResourceLookupTables } from '../../plan/contents.ts';
 import type { Plan } from '../../plan/plan.ts';
+import { joinWithAnd } from '../../text/phrases.ts';
+import { shortenListOfServices, stopsWithoutQuorum } from './gain-and-cost/situation.ts';
 import { listNotifyCommands } from './notify.ts';
 
 /**
@@ -33,4 +35,16 @@ export function listServicesThatCouldReplaceNotifyScripts(plan: Plan) {
     ({ unit, group, scripts: [first] }) =>
       first && !groupsWithRequiredCheck.includes(group) ? [{ id: first.id, group, unit }] : [],
   );
+}
+
+/**
+ * Returns a sentence about the services that --manage-services would stop on a node without quorum, or '' if there are
+ * none. They run on every node today. A watchdog resets such a node anyway.
+ */
+export function describeQuorumCostOfOffers(plan: Plan): string {
+  const units = (plan.offers ?? []).flatMap(({ agent, host }) =>
+    host === undefined ? agent.replace(/.*:/, '') : [],
+  );
+  if (units.length === 0 || !stopsWithoutQuorum(plan) || plan.cluster.fencing === 'watchdog') return '';
+  return `Pacemaker then also stops ${joinWithAnd(shortenListOfServices(units))} on a node without quorum. With Keepalived, that never happened.`;
 }

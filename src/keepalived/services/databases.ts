@@ -47,7 +47,7 @@ export function findDatabases(
 }
 
 /** Returns the name and the commands of a script. Of a script that is not understood, it also returns the code. */
-function describeScript({ check = '', commandLines }: CalledScript, read: ReadCommandLine): string {
+export function describeScript({ check = '', commandLines }: CalledScript, read: ReadCommandLine): string {
   const runs = new Set(commandLines.map((argv) => read(argv)));
   const lines = [...runs].flatMap(({ commands, doubts, files }) => [
     ...commands.flatMap(({ words }) => (isMessageCommand(words) ? [] : words.join(' '))),

@@ -42,7 +42,7 @@ export function askForDecisionOnFencing(context: RuleContext): ManualStep {
     title: 'Decide on fencing',
     instruction:
       `Fencing is off. ${risk} The section “Quorum and fencing” of MIGRATION.md lists the choices. ` +
-      'You can also add them to the running cluster later, as docs/fencing.md describes. ' +
+      'All but the watchdog can be added to the running cluster later, as docs/fencing.md describes. ' +
       (hasReplicatedData(context)
         ? 'Replicated data needs fencing. Without it, two nodes can promote their copies, and the writes of one are lost.'
         : 'Fencing is required if there is data on shared disks. If you decide against fencing, run kp2pcm with `--fencing none`.'),

@@ -2,7 +2,7 @@ import type { FailoverCluster } from '../../cluster/failover-cluster.ts';
 import { groupByKey } from '../../group-by-key.ts';
 import type { FoundDatabase, NotifyScript } from '../../keepalived/node-configuration.ts';
 import { findProductOfUnit } from '../../keepalived/services/server-units.ts';
-import type { PlanDatabase } from '../../plan/plan.ts';
+import type { PlanDatabase, PlanStorage } from '../../plan/plan.ts';
 import { findReplicationProduct } from '../../plan/replication.ts';
 import { listSourcePositions } from '../contribution.ts';
 import { isNotifyEventSupported, type MovingGroup } from './moving-group.ts';
@@ -44,6 +44,16 @@ export function isUnitOfFollowedServer(agent: string, groups: readonly MovingGro
         following && (findReplicationProduct(following.replicated?.agent.value) ?? product) === product,
     )
   );
+}
+
+/** Returns each kind of storage once for each script that names it. */
+export function listOtherStorage({ configurations }: FailoverCluster): PlanStorage[] {
+  const all = configurations.flatMap(({ otherStorage = [] }) => otherStorage);
+  return [...groupByKey(all, ({ kind, what }) => `${kind} ${what}`).values()].map((same) => ({
+    kind: same[0].kind,
+    script: same[0].what,
+    from: listSourcePositions(same.map(({ from }) => from)),
+  }));
 }
 
 export function listNotifyScriptsOfGroup(group: MovingGroup): NotifyScript[] {

@@ -2,8 +2,11 @@ import { getResourceLookupTables } from '../../../plan/contents.ts';
 import type { Plan } from '../../../plan/plan.ts';
 import { listCostsOfOperation, listLossesOfAvailability } from './costs.ts';
 import { listNewAbilities, listSmallGains } from './gains.ts';
-import { listBestOptions, movesData } from './options.ts';
+import { listBestOptions } from './options.ts';
 import type { Point } from './point.ts';
+import { isAboutData, listRisks } from './risks.ts';
+import { findCheckOfPrimary, hasUnreadNotifyScripts, movesData } from './situation.ts';
+import { chooseFirstStep, judgeRisks, listOpenRisks } from './verdict.ts';
 
 /** The gain and cost of one migration in a few words. */
 export interface GainAndCost {
@@ -29,19 +32,35 @@ export function buildGainAndCostSection(plan: Plan) {
   const listTexts = (points: readonly Point[]) => points.map(({ text }) => text);
   const abilities = listNewAbilities(plan);
   const options = listBestOptions(plan);
+  const risks = listRisks(plan);
+  const openRisks = listOpenRisks(plan);
+  const checkOfPrimary = findCheckOfPrimary(plan);
   return {
     subject: plan.nodes.length === 2 ? 'pair' : 'cluster',
+    verdict: capitalize(judgeRisks(openRisks) ?? ''),
+    risks: risks.map(({ kind, text, code = '', isAccepted = false }) => ({
+      title: capitalize(kind),
+      text,
+      code,
+      isAccepted,
+    })),
     gainsLittle: abilities.length === 0,
-    risksData: plan.cluster.fencing === 'none' && movesData(plan),
+    // Advice to stay with Keepalived would be wrong where the data is at risk with Keepalived too.
+    mayStay: !openRisks.some(isAboutData),
+    movesAsKeepalived: risks.length === 0,
+    hasDeviations: (plan.warnings ?? []).some(
+      ({ code, isExisting }) => !isExisting && deviationCodes.test(code),
+    ),
+    checkOfPrimary: checkOfPrimary ?? '',
     // The files of notify scripts may not have been given, and such scripts often mount a disk or promote a database.
     mayMoveData:
-      plan.cluster.fencing === 'none' &&
       !movesData(plan) &&
-      getResourceLookupTables(plan).notifiers.length > 0,
+      !risks.some(isAboutData) &&
+      getResourceLookupTables(plan).notifiers.length > 0 &&
+      (plan.cluster.fencing === 'none' || hasUnreadNotifyScripts(plan)),
+    isFenced: plan.cluster.fencing !== 'none',
     hasAllNotifyFiles: plan.hasAllNotifyFiles === true,
-    hasUnknownNodes: plan.nodes.some(({ file }) => file === undefined),
-    faultCount: (plan.faults ?? []).length,
-    hasOneFault: plan.faults?.length === 1,
+    firstStep: chooseFirstStep(plan) ?? '',
     abilities: listTexts(abilities),
     smallGains: listTexts(listSmallGains(plan)),
     losses: listTexts(listLossesOfAvailability(plan)),
@@ -50,3 +69,8 @@ export function buildGainAndCostSection(plan: Plan) {
     hasTwoOptions: options.length > 1,
   };
 }
+
+/** The warnings of the mapping to Pacemaker and about sync groups, except KP303, which is no change from Keepalived. */
+const deviationCodes = /^KP(?:224|3(?!03|85)\d\d|42[01])$/;
+
+const capitalize = (text: string): string => text.charAt(0).toUpperCase() + text.slice(1);

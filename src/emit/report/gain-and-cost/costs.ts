@@ -4,16 +4,23 @@ import { listVipsDroppedOnNode } from '../../../plan/dropped-vips.ts';
 import { formatSeconds, linkPollIntervalMs } from '../../../plan/failover-time.ts';
 import type { Plan } from '../../../plan/plan.ts';
 import { countPolledLinks, estimateIdleProcessorTimeMs } from '../../../plan/processor-time.ts';
+import { findWarnings } from '../../../plan/warnings.ts';
 import { joinWithAnd } from '../../../text/phrases.ts';
 import { formatDowntime } from '../downtime.ts';
 import { countNodesNeededForQuorum } from '../quorum.ts';
 import { negligibleMs, type Point, pointIf } from './point.ts';
+import { describeWhatStopsWithoutQuorum, findCheckOfPrimary } from './situation.ts';
 
 /** Lists the events in which this cluster is slower than Keepalived, or in which it is down although Keepalived was not. */
 export function listLossesOfAvailability(plan: Plan): Point[] {
   return [
     ...listSlowerEvents(plan),
     ...listPolledLinks(plan),
+    ...pointIf(
+      findWarnings(plan, 'KP394').length > 0,
+      'slow IPv6 moves',
+      'With an old resource-agents package, each IPv6 VIP adds seconds to every move (KP394).',
+    ),
     ...listNewOutages(plan),
     ...listDroppedVips(plan),
   ];
@@ -32,11 +39,14 @@ function listPolledLinks(plan: Plan): Point[] {
 function listSlowerEvents(plan: Plan): Point[] {
   const events = estimateDowntimeByEvent(plan);
   if (!events) return [];
-  const { stop, failback, failedWeightedCheck, death, splitBrainEnds } = events;
+  const { stop, failback, failedWeightedCheck, death, lostLink, splitBrainEnds } = events;
+  // VIPs that a check keeps on the primary do not fail back, and are never active on two nodes.
+  const isFree = !findCheckOfPrimary(plan);
+  const isLinkLikeDeath = lostLink.movesVips && lostLink.pacemakerMs === death.pacemakerMs;
   const preemptions = [
     { ...failback, name: 'a failback' },
     { ...failedWeightedCheck, name: 'a failed check with a weight' },
-  ].filter(({ movesVips, pacemakerMs }) => movesVips && pacemakerMs > 0);
+  ].filter(({ movesVips, pacemakerMs }) => isFree && movesVips && pacemakerMs > 0);
   const preemption = formatDowntime(Math.max(0, ...preemptions.map(({ pacemakerMs }) => pacemakerMs)));
   const deviceTime = plan.cluster.fencing === 'devices' ? ' plus the time of the fencing device,' : '';
   return [
@@ -46,7 +56,13 @@ function listSlowerEvents(plan: Plan): Point[] {
         ? `failover +${formatSeconds(death.pacemakerMs - death.keepalivedMs)}`
         : 'failover waits for fencing',
       `When the active node dies, the VIPs are down for up to ${formatSeconds(death.pacemakerMs)}` +
-        `${deviceTime} instead of ${formatSeconds(death.keepalivedMs)}.`,
+        `${deviceTime} instead of ${formatSeconds(death.keepalivedMs)}.` +
+        (isLinkLikeDeath ? ' The same applies when it loses its link.' : ''),
+    ),
+    ...pointIf(
+      lostLink.movesVips && !isLinkLikeDeath && lostLink.pacemakerMs >= lostLink.keepalivedMs + negligibleMs,
+      `lost link +${formatSeconds(lostLink.pacemakerMs - lostLink.keepalivedMs)}`,
+      `When the active node loses its link, the VIPs are down for up to ${formatSeconds(lostLink.pacemakerMs)} instead of ${formatSeconds(lostLink.keepalivedMs)}.`,
     ),
     ...pointIf(
       stop.movesVips && stop.pacemakerMs >= stop.keepalivedMs + negligibleMs,
@@ -59,29 +75,30 @@ function listSlowerEvents(plan: Plan): Point[] {
       `At ${preemptions.map(({ name }) => name).join(' or ')}, the VIPs are down for ${preemption}. With Keepalived, they stayed up.`,
     ),
     ...pointIf(
-      splitBrainEnds.movesVips,
+      isFree && splitBrainEnds.movesVips,
       `end of split brain +${formatSeconds(splitBrainEnds.pacemakerMs)}`,
       `The end of a split brain now causes a downtime of up to ${formatSeconds(splitBrainEnds.pacemakerMs)}.`,
     ),
   ];
 }
 
-function listNewOutages({ cluster, nodes }: Plan): Point[] {
+function listNewOutages(plan: Plan): Point[] {
+  const { cluster, nodes } = plan;
   const { quorumPolicy, quorumDevice, fencing } = cluster;
+  const hasServices = getResourceLookupTables(plan).services.length > 0 || plan.followed !== undefined;
   const needsQuorum = quorumPolicy !== 'ignore';
   const votes = nodes.length + (quorumDevice ? 1 : 0);
   const needed = `${countNodesNeededForQuorum(votes)} of ${votes} ${quorumDevice ? 'votes' : 'nodes'}`;
-  const reset = fencing === 'watchdog' ? ' A node without quorum is reset.' : '';
   return [
     ...pointIf(
       needsQuorum && votes > 2,
       `needs ${needed}`,
-      `The cluster needs ${needed}${quorumDevice ? ', counting the quorum device' : ''}. With Keepalived, one node was enough.${reset}`,
+      `The cluster needs ${needed}${quorumDevice ? ', counting the quorum device' : ''}. With Keepalived, one node was enough. ${describeWhatStopsWithoutQuorum(plan)}`.trimEnd(),
     ),
     ...pointIf(
       needsQuorum && votes === 2,
       'needs both nodes to start',
-      'After an outage of both nodes, the VIPs stay down until both are up.',
+      `After an outage of both nodes, the VIPs ${hasServices ? 'and the services of the cluster ' : ''}stay down until both are up.`,
     ),
     ...pointIf(
       fencing === 'devices',

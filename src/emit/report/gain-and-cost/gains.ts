@@ -3,9 +3,12 @@ import { estimateDowntimeByEvent } from '../../../plan/downtime-by-event.ts';
 import { formatSeconds } from '../../../plan/failover-time.ts';
 import type { Plan } from '../../../plan/plan.ts';
 import { listProtectionsFromSplitBrain } from '../../../plan/protection.ts';
+import { findWarnings } from '../../../plan/warnings.ts';
 import { joinWithAnd } from '../../../text/phrases.ts';
 import { formatDowntime } from '../downtime.ts';
 import { negligibleMs, type Point, pointIf } from './point.ts';
+import { hasDataBeyondFencing } from './risks.ts';
+import { findCheckOfPrimary } from './situation.ts';
 
 const maxNamedServices = 4;
 
@@ -17,6 +20,8 @@ export function listNewAbilities(plan: Plan): Point[] {
   const ids = services.map(({ id }) => id);
   const names =
     ids.length > maxNamedServices ? `${ids.length} services and other resources` : joinWithAnd(ids);
+  const hasOneOwner = findCheckOfPrimary(plan) !== undefined;
+  const fencing = 'node that hangs or loses contact is fenced before another node takes over.';
   const order = hasMounts
     ? ' It unmounts a disk on the old node before it mounts the disk on the new one.'
     : '';
@@ -24,10 +29,12 @@ export function listNewAbilities(plan: Plan): Point[] {
     ...pointIf(
       isFenced,
       'fencing',
-      'No split brain: a node that hangs or loses contact is fenced before another node takes over.',
+      isFenced && hasDataBeyondFencing(plan)
+        ? `A ${fencing} That protects the VIPs, but it does not remove the risk to the data above.`
+        : `${hasOneOwner ? 'A' : 'No split brain: a'} ${fencing}`,
     ),
     ...pointIf(
-      !isFenced && listProtectionsFromSplitBrain(plan).length > 0,
+      !isFenced && !hasOneOwner && listProtectionsFromSplitBrain(plan).length > 0,
       'quorum',
       'If the nodes lose contact, only one side keeps the VIPs. With Keepalived, ' +
         'each side held them (split brain). Without fencing, a node that hangs can still keep them.',
@@ -38,7 +45,7 @@ export function listNewAbilities(plan: Plan): Point[] {
       `Pacemaker starts and monitors ${names}, and recovers from a failure without your scripts.${order}`,
     ),
     ...pointIf(
-      followed.length > 0,
+      followed.length > 0 && followed.every(({ roleScripts }) => !roleScripts),
       'VIP follows the primary',
       'The VIPs follow the primary copy of the data, so they cannot end up on a replica.',
     ),
@@ -50,8 +57,12 @@ export function listSmallGains(plan: Plan): Point[] {
   const events = estimateDowntimeByEvent(plan);
   const stop = events?.stop;
   const speeds =
-    // The estimates leave out the time that a promotion takes.
-    events && stop?.movesVips && !plan.followed
+    // The estimates leave out the time that a promotion takes, and the slow start of IPv6 VIPs with an old IPaddr2.
+    events &&
+    stop?.movesVips &&
+    !plan.followed &&
+    !findCheckOfPrimary(plan) &&
+    findWarnings(plan, 'KP394').length === 0
       ? [
           ...pointIf(
             stop.pacemakerMs + negligibleMs <= stop.keepalivedMs,

@@ -1,35 +1,29 @@
-import { getResourceLookupTables, hasUnmanagedNfsServer, profileOf } from '../../../plan/contents.ts';
+import { hasUnmanagedNfsServer, profileOf } from '../../../plan/contents.ts';
 import { estimateDowntimeByEvent } from '../../../plan/downtime-by-event.ts';
 import { formatSeconds } from '../../../plan/failover-time.ts';
 import type { Plan } from '../../../plan/plan.ts';
 import { listProtectionsFromSplitBrain } from '../../../plan/protection.ts';
 import { formatDowntime } from '../downtime.ts';
-import { listServicesThatCouldReplaceNotifyScripts } from '../service-offers.ts';
+import { describeQuorumCostOfOffers, listServicesThatCouldReplaceNotifyScripts } from '../service-offers.ts';
 import { negligibleMs, type Point, pointIf } from './point.ts';
+import { findCheckOfPrimary, isManagedByCluster, needsFencingForData } from './situation.ts';
 
 /** Returns the one or two options that would gain most for this cluster. */
 export function listBestOptions(plan: Plan): Point[] {
   const offerCount = (plan.offers ?? []).length + listServicesThatCouldReplaceNotifyScripts(plan).length;
+  // A database with a manager of its own needs no second one. A service that would stop without quorum, and does not
+  // today, is no clear gain. Both are still offered among the decisions, with this cost.
+  const isClearGain = !plan.databases?.some(({ manager }) => manager) && !describeQuorumCostOfOffers(plan);
   return [
     ...listOptionsForData(plan),
     ...listOptionsAgainstSplitBrain(plan),
     ...listOptionsForFasterMoves(plan),
     ...pointIf(
-      offerCount > 0,
+      offerCount > 0 && isClearGain,
       '--manage-services',
       '`--manage-services` lets Pacemaker run the services that your scripts check or start, and restart them when they fail.',
     ),
   ].slice(0, 2);
-}
-
-/** True if the cluster or the user's scripts mount a disk, promote a replica or run an NFS server. */
-export function movesData(plan: Plan): boolean {
-  const { dataScripts = [], followed = [] } = plan;
-  return (
-    dataScripts.length + followed.length > 0 ||
-    getResourceLookupTables(plan).hasMounts ||
-    hasUnmanagedNfsServer(plan)
-  );
 }
 
 function listOptionsForData(plan: Plan): Point[] {
@@ -43,10 +37,13 @@ function listOptionsForData(plan: Plan): Point[] {
     );
   const needsDevice = nodes.length <= 2 && !cluster.quorumDevice;
   const isDisk =
-    hasUnmanagedNfsServer(plan) || dataScripts.some(({ target }) => target === 'disk' || target === 'DRBD');
+    hasUnmanagedNfsServer(plan) ||
+    dataScripts.some(
+      ({ target }) => (target === 'disk' || target === 'DRBD') && !isManagedByCluster(plan, target),
+    );
   return [
     ...pointIf(
-      cluster.fencing === 'none' && movesData(plan),
+      cluster.fencing === 'none' && needsFencingForData(plan),
       'fencing',
       'Fencing keeps two nodes from writing to the data at once. Use fencing devices, ' +
         `or \`--fencing watchdog\`${needsDevice ? ' with `--quorum-device HOST`' : ''} (docs/fencing.md).`,
@@ -63,8 +60,8 @@ function listOptionsForData(plan: Plan): Point[] {
 
 function listOptionsAgainstSplitBrain(plan: Plan): Point[] {
   const { cluster, nodes } = plan;
-  if (movesData(plan)) return [];
-  const isUnprotected = listProtectionsFromSplitBrain(plan).length === 0;
+  if (needsFencingForData(plan)) return [];
+  const isUnprotected = listProtectionsFromSplitBrain(plan).length === 0 && !findCheckOfPrimary(plan);
   return [
     ...pointIf(
       isUnprotected && nodes.length === 2,

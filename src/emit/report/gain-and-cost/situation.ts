@@ -1,0 +1,112 @@
+// This file has the facts about a cluster from which the risks, gains, costs and options are derived. They all ask
+// here, so that they cannot contradict each other.
+
+import { getResourceLookupTables, hasUnmanagedNfsServer } from '../../../plan/contents.ts';
+import { estimateDowntimeByEvent } from '../../../plan/downtime-by-event.ts';
+import type { Plan, PlanDatabase, PlanDataScript } from '../../../plan/plan.ts';
+import { findWarnings } from '../../../plan/warnings.ts';
+import { joinWithAnd } from '../../../text/phrases.ts';
+
+/** True if the cluster or the user's scripts move a disk, promote a replica, or run a server for storage. */
+export function movesData(plan: Plan): boolean {
+  const { dataScripts = [], followed = [], otherStorage = [] } = plan;
+  return (
+    dataScripts.length + followed.length + otherStorage.length > 0 ||
+    getResourceLookupTables(plan).hasMounts ||
+    hasUnmanagedNfsServer(plan)
+  );
+}
+
+/** True if two active nodes can damage data, unless the cluster has fencing. */
+export function needsFencingForData(plan: Plan): boolean {
+  return movesData(plan) || listDatabasesWithoutPromoter(plan).length > 0;
+}
+
+/** Lists the databases for which no manager, no known script and no resource of the cluster chooses the primary. */
+export function listDatabasesWithoutPromoter(plan: Plan): PlanDatabase[] {
+  const { databases = [], dataScripts = [], followed = [] } = plan;
+  if (followed.length > 0 || getResourceLookupTables(plan).hasMounts || findCheckOfPrimary(plan)) return [];
+  return databases.filter(
+    ({ product, manager }) => !manager && !dataScripts.some(({ target }) => target === product),
+  );
+}
+
+/** True if kp2pcm.yaml already lets the cluster do what a script does to this kind of data. */
+export function isManagedByCluster(plan: Plan, target: PlanDataScript['target']): boolean {
+  if (target !== 'disk') return (plan.followed ?? []).length > 0;
+  // These warnings name the disks that only a script mounts.
+  return getResourceLookupTables(plan).hasMounts && findWarnings(plan, 'KP501', 'KP502').length === 0;
+}
+
+/** True if the cluster runs notify scripts of which kp2pcm has not seen every file. */
+export function hasUnreadNotifyScripts(plan: Plan): boolean {
+  return getResourceLookupTables(plan).notifiers.length > 0 && plan.hasAllNotifyFiles !== true;
+}
+
+/** True if a node that has recovered takes the VIPs back. */
+export function failsBack(plan: Plan): boolean {
+  return (estimateDowntimeByEvent(plan)?.failback.movesVips ?? false) && !findCheckOfPrimary(plan);
+}
+
+/**
+ * Returns a description of the check that keeps the VIPs on one node even in a partition, or undefined if some group
+ * has none. Such a check has no weight, and succeeds on only one node: kp2pcm.yaml says so, or it asks Patroni for its
+ * leader. A script that promotes would make the check succeed on each side.
+ */
+export function findCheckOfPrimary(plan: Plan): string | undefined {
+  const { instances, roleChecks = [], databases = [], dataScripts = [] } = plan;
+  if (dataScripts.length > 0 || instances.length === 0) return undefined;
+  const { primitives, locations } = getResourceLookupTables(plan);
+  const patroni = databases.find(({ manager }) => manager === 'Patroni');
+  const attributes = new Set([
+    ...roleChecks.flatMap(({ attribute, succeedsOn }) => (succeedsOn === 'one-node' ? attribute : [])),
+    ...primitives.flatMap(({ attributes: { command = '', name = '' } }) =>
+      patroni && leaderEndpoint.test(command) ? name : [],
+    ),
+  ]);
+  const isBound = instances.every(({ group }) =>
+    locations
+      .get(group)
+      ?.some((rule) => rule.kind === 'rule' && rule.score === '-INFINITY' && attributes.has(rule.attribute)),
+  );
+  if (!isBound) return undefined;
+  const manager = databases.find((database) => database.manager)?.manager;
+  return manager
+    ? `the check for the primary that ${manager} has chosen`
+    : 'a check that succeeds on only one node';
+}
+
+/** curl fails at Patroni's answer for a replica only with -f or --fail. */
+const leaderEndpoint = /^(?=.*\s(?:-[A-Za-z]*f|--fail\b)).*:8008\/(?:primary|master|leader|read-write)\b/;
+
+/** True if a node can lose quorum while it runs, and then stops its resources. */
+export function stopsWithoutQuorum({ cluster, nodes }: Plan): boolean {
+  const votes = nodes.length + (cluster.quorumDevice ? 1 : 0);
+  return votes > 2 && !['ignore', 'freeze'].includes(cluster.quorumPolicy);
+}
+
+/** Returns a sentence about what a node stops when it loses quorum, or '' if it stops nothing. */
+export function describeWhatStopsWithoutQuorum(plan: Plan): string {
+  if (!stopsWithoutQuorum(plan)) return '';
+  if (plan.cluster.fencing === 'watchdog')
+    return 'A node without quorum is reset. That stops every service on it, even if the cluster does not manage the service.';
+  const { services, notifiers } = getResourceLookupTables(plan);
+  const names = [
+    ...services.map(({ id }) => id),
+    ...(plan.followed ?? []).map(({ resource }) => resource),
+    ...(plan.balancers?.[0]?.keeper === 'ldirectord' ? ['ldirectord'] : []),
+  ];
+  const stopped = joinWithAnd(['its VIPs', ...shortenListOfServices(names)]);
+  const scripts =
+    notifiers.length > 0 ? ' It also runs the notify scripts of a failover, which may stop services.' : '';
+  return `A node without quorum stops ${stopped}.${scripts}`;
+}
+
+const maxNamedServices = 4;
+
+/** Returns the names without duplicates. Of a long list, it returns the first names and the number of the others. */
+export function shortenListOfServices(names: readonly string[]): string[] {
+  const unique = [...new Set(names)];
+  if (unique.length <= maxNamedServices + 1) return unique;
+  return [...unique.slice(0, maxNamedServices), `${unique.length - maxNamedServices} other resources`];
+}

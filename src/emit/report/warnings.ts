@@ -1,0 +1,114 @@
+import { groupByKey } from '../../group-by-key.ts';
+import { rankDiagnosticBySeverity, turnQuestionIntoStatement } from '../../plan/failover-faults.ts';
+import {
+  formatFileAndLine,
+  type ManualStep,
+  type Place,
+  type Plan,
+  type PlanWarning,
+} from '../../plan/plan.ts';
+import { listRisks } from './gain-and-cost/risks.ts';
+
+const fencingCode = 'KP303';
+const isStepAboutFencing = ({ title }: ManualStep): boolean => title === 'Decide on fencing';
+
+/** Returns the warnings of a plan. A plan of kp2pcm 0.4.0 or earlier has only the existing problems, without codes. */
+function listWarnings({ warnings, faults = [] }: Plan): readonly PlanWarning[] {
+  return warnings ?? faults.map((fault) => ({ ...fault, code: '', isExisting: true }));
+}
+
+/** Returns the data for the sections "Warnings" and "Accepted warnings" of MIGRATION.md. */
+export function buildWarningSections(plan: Plan) {
+  const formatPlaces = createPlaceFormatter(plan);
+  const graveCodes = new Set(listRisks(plan).map(({ code }) => code));
+  const rank = (warning: PlanWarning): number =>
+    graveCodes.has(warning.code) ? -1 : warning.isExisting ? rankDiagnosticBySeverity(warning) : 3;
+  const all = [...listWarnings(plan)].sort((one, other) => rank(one) - rank(other));
+  const describe = ({ code, summary, from, notes = [], isExisting }: PlanWarning) => ({
+    label: isExisting ? 'Existing problem' : 'Warning',
+    summary: turnQuestionIntoStatement(summary),
+    reference: [code, formatPlaces(from)].filter((part) => part !== '').join(', '),
+    notes: notes.map((note) => ({ text: note.text, places: formatPlaces(note.from) })),
+  });
+  const open = all.filter(({ accepted }) => accepted === undefined);
+  // A configuration often repeats a mistake in every block. The explanation then stands only at the first one.
+  const alike = groupByKey(open, ({ code, detail, help }) => JSON.stringify([code, detail, help]));
+  return {
+    warnings: [...alike.values()].flatMap((same) =>
+      same.map((warning, index) => ({
+        ...describe(warning),
+        explanation:
+          index === 0 ? explainWarning(warning, plan) : 'The explanation and the fix are as above.',
+      })),
+    ),
+    acceptedWarnings: all.flatMap((warning) =>
+      warning.accepted === undefined ? [] : { ...describe(warning), reason: warning.accepted },
+    ),
+  };
+}
+
+function explainWarning({ code, detail = '', help }: PlanWarning, { manualSteps }: Plan): string {
+  // On the terminal, the warning about fencing has a table of the choices. The report has a section for them.
+  const step = code === fencingCode ? manualSteps.find(isStepAboutFencing) : undefined;
+  if (step) return `${step.title}. ${step.instruction}`;
+  const remedy =
+    help?.replace(/^did you mean (.*)\?$/, 'check whether you meant $1') ?? suggestGeneralRemedy(code);
+  return `${detail} Fix: ${remedy.replace(/\.$/, '')}.`.trimStart();
+}
+
+/** The codes below KP200 are about lines that Keepalived reads differently from how they were probably meant. */
+function suggestGeneralRemedy(code: string): string {
+  return code < 'KP200'
+    ? 'correct the line, or remove it if you do not need it'
+    : 'change the configuration, or list the warning under `accepted` in kp2pcm.yaml if you can live with it';
+}
+
+/**
+ * Returns the manual steps without the text that the list of warnings already has. A step that only restates an open
+ * warning refers to it, and the decision on fencing is part of its warning.
+ */
+export function removeWarningsFromSteps(plan: Plan): ManualStep[] {
+  const warnings = listWarnings(plan);
+  const hasFencingWarning = warnings.some(({ code }) => code === fencingCode);
+  const open = warnings.filter(({ accepted, detail }) => accepted === undefined && detail !== undefined);
+  const byPlace = groupByKey(
+    open.flatMap((warning) => warning.from.map((place) => ({ place, warning }))),
+    ({ place }) => formatFileAndLine(place),
+  );
+  return plan.manualSteps.flatMap((step) => {
+    if (hasFencingWarning && isStepAboutFencing(step)) return [];
+    const candidates = step.from.flatMap((place) => byPlace.get(formatFileAndLine(place)) ?? []);
+    const restated = candidates.find(({ warning }) => restatesWarning(step, warning))?.warning;
+    return restated ? { ...step, instruction: `See ${restated.code} under “Warnings”.` } : step;
+  });
+}
+
+function restatesWarning({ instruction }: ManualStep, { detail = '', help = '' }: PlanWarning): boolean {
+  return instruction === detail || (instruction.includes(detail) && instruction.includes(help.slice(1)));
+}
+
+/** The maximum number of directives or lines that one warning names. plan.json has all of them. */
+const maxListedPlaces = 6;
+
+/**
+ * Returns a function that formats places as `vrrp_script chk/fail in lb1.conf, lb2.conf`. A place gets a line number
+ * only if it is no directive, so that adding a comment to keepalived.conf does not change the report.
+ */
+function createPlaceFormatter({ fates }: Plan): (places: readonly Place[]) => string {
+  const directivesByLine = groupByKey(fates, formatFileAndLine);
+  const findPath = (place: Place): string | undefined => {
+    const onLine = directivesByLine.get(formatFileAndLine(place));
+    return (onLine?.findLast(({ column }) => column <= place.column) ?? onLine?.[0])?.path;
+  };
+  return (places) => {
+    const texts = [...groupByKey(places, findPath)].flatMap(([path, same]) =>
+      path === undefined
+        ? [...new Set(same.map(formatFileAndLine))]
+        : `${path} in ${[...new Set(same.map(({ file }) => file))].join(', ')}`,
+    );
+    const more = texts.length - maxListedPlaces;
+    return [...texts.slice(0, maxListedPlaces), ...(more > 0 ? [`${more} more in plan.json`] : [])].join(
+      '; ',
+    );
+  };
+}

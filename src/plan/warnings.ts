@@ -1,0 +1,65 @@
+import type { Diagnostic, Note, Span } from '../../grammar/source/diagnostic.ts';
+import { isAcceptedWarning } from '../companion/accepted.ts';
+import type { AcceptedMessage } from '../companion/companion.ts';
+import { groupByKey } from '../group-by-key.ts';
+import { type Place, type Plan, type PlanWarning, toSourcePosition } from './plan.ts';
+
+/**
+ * Returns the plan with the warnings among the messages appended to its own. The plan must hold them, because
+ * MIGRATION.md is written from the plan alone.
+ */
+export function addWarningsToPlan(
+  plan: Plan,
+  diagnostics: readonly Diagnostic[],
+  accepted: readonly AcceptedMessage[] = [],
+): Plan {
+  const warnings = diagnostics.filter(({ severity, isOfToday }) => severity === 'warning' || isOfToday);
+  if (warnings.length === 0) return plan;
+  const alike = groupByKey(warnings, (warning) =>
+    JSON.stringify([warning.code, warning.summary, warning.detail, describeRemedy(warning)]),
+  );
+  const added = [...alike.values()].map((same) => mergeEqualWarnings(same, accepted));
+  return { ...plan, warnings: [...(plan.warnings ?? []), ...added] };
+}
+
+function mergeEqualWarnings(
+  same: readonly [Diagnostic, ...Diagnostic[]],
+  entries: readonly AcceptedMessage[],
+): PlanWarning {
+  const [first] = same;
+  const { code, summary, detail, isOfToday } = first;
+  const help = describeRemedy(first);
+  const accepted = entries.find((entry) => isAcceptedWarning(first, [entry]))?.reason;
+  const allNotes = same.flatMap(({ notes }) => notes);
+  const facts = allNotes.filter((note) => !namesOnlyAnotherPlace(note));
+  const notes = [...groupByKey(facts, ({ text }) => text)].map(([text, equal]) => ({
+    text,
+    from: listPlaces(equal),
+  }));
+  return {
+    code,
+    summary,
+    ...(detail !== undefined && { detail }),
+    ...(help !== undefined && { help }),
+    ...(notes.length > 0 && { notes }),
+    ...(isOfToday && { isExisting: true }),
+    ...(accepted !== undefined && { accepted }),
+    from: listPlaces([...same, ...allNotes.filter(namesOnlyAnotherPlace)]),
+  };
+}
+
+const namesOnlyAnotherPlace = ({ text }: Note): boolean => /^the same (?:applies )?here$/.test(text);
+
+function listPlaces(items: readonly { readonly at?: Span }[]): Place[] {
+  return items.flatMap(({ at }) => (at ? toSourcePosition(at) : []));
+}
+
+function describeRemedy({ help, suggestion }: Diagnostic): string | undefined {
+  const correction = suggestion?.text.trim() ?? '';
+  return help ?? (correction === '' ? undefined : `write ${correction}`);
+}
+
+/** Returns the warnings with one of the codes, whether they are accepted or not. */
+export function findWarnings({ warnings = [] }: Plan, ...codes: readonly string[]): PlanWarning[] {
+  return warnings.filter(({ code }) => codes.includes(code));
+}

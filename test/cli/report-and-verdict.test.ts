@@ -1,0 +1,98 @@
+import { describe, expect, it } from 'vitest';
+import { type InstanceOptions, renderVrrpPair } from '../vrrp-instance.ts';
+import { useTemporaryDirectory } from './cli-run.ts';
+
+const { write, kp2pcm } = useTemporaryDirectory();
+
+function translatePair(instance: InstanceOptions, ...words: string[]) {
+  const { lb1, lb2 } = renderVrrpPair(instance);
+  write({ 'lb1.conf': lb1, 'lb2.conf': lb2 });
+  return kp2pcm([...words, 'lb1.conf', 'lb2.conf']);
+}
+
+const readReport = async (instance: InstanceOptions, ...words: string[]): Promise<string> =>
+  (await translatePair(instance, '--emit', 'report', ...words)).stdout;
+const trackScript = (lines: string, instanceLines = ''): InstanceOptions => ({
+  before: `vrrp_script chk {\n${lines}\n}\n`,
+  lines: `track_script {\nchk\n}\n${instanceLines}`,
+});
+
+describe('the warnings in the report', () => {
+  it('name a typo once for both nodes, with its code, its place and the correction', async () => {
+    const report = await readReport(trackScript('script /opt/alive\nfail 2'));
+    expect(report.match(/.*KP101.*/g)).toEqual([
+      "- [ ] **Warning: unknown keyword 'fail' in vrrp_script.** Keepalived logs the line and ignores it. Fix: check whether you meant 'fall'. (KP101, vrrp_script chk/fail in lb1.conf, lb2.conf)",
+    ]);
+  });
+
+  it('include the slow move of IPv6 VIPs, which is a cost too', async () => {
+    const report = await readReport({ addresses: ['2001:db8::5/64'] });
+    expect(report).toMatch(/More downtime.*IPv6[\s\S]*Warning: .*\(KP394, /);
+  });
+
+  it('include those about the options and about a kp2pcm.yaml that is not read', async () => {
+    write({ 'kp2pcm.yml': 'fencing: none\n' });
+    expect(await readReport({}, '--bystander', 'lb2')).toMatch(
+      /\(KP580[\s\S]*kp2pcm\.yml is not read.*\(KP454/,
+    );
+  });
+
+  it('are listed with the reason if they are accepted, and then ask for no decision', async () => {
+    write({ 'kp2pcm.yaml': 'accepted:\n  - {message: KP303, reason: only a test bed}\n' });
+    const report = await readReport({});
+    expect(report).toContain('the cluster is set up without fencing.** Reason: only a test bed (KP303)');
+    expect(report).not.toContain('Decide on fencing');
+  });
+
+  it('are not repeated by the task that follows from them', async () => {
+    const report = await readReport({ lines: 'notify_fault "/bin/systemctl stop keepalived"' });
+    expect(report.match(/would no longer happen/g)).toHaveLength(1);
+    expect(report).toContain('does.** See KP382 under [“Warnings”](#warnings).');
+  });
+});
+
+it.each([
+  ['an argument of a known program', 'script "/usr/bin/clustercheck monitor Hx71pq 0"', ''],
+  ['a word after a keyword', 'script "/opt/alive db_password Hx71pq"', ''],
+  [
+    'the VRRP password',
+    'script "/opt/alive Hx71pq"',
+    'authentication {\nauth_type PASS\nauth_pass Hx71pq\n}',
+  ],
+  ['in a notify script', 'script /opt/alive', 'notify "/opt/tell --token Hx71pq"'],
+])('the report masks a password that is %s', async (_name, script, lines) => {
+  const report = await readReport(trackScript(script, lines));
+  expect(report).not.toContain('Hx71pq');
+  expect(report).toMatch(/(?:\\?\*){8}/);
+});
+
+describe('standard error', () => {
+  const lostFailover = { lines: 'notify_fault "/bin/systemctl stop keepalived"' };
+
+  it.each([
+    [[], 'the report (add --emit report, or -o DIRECTORY)'],
+    [['--emit', 'pcs'], 'the report (add --emit report, or -o DIRECTORY)'],
+    [['-o', 'out'], 'out/MIGRATION.md'],
+  ])('ends with the verdict and the next step for the options %j', async (words, report) => {
+    const { stderr, stdout } = await translatePair(lostFailover, ...words);
+    expect(stderr.split('\n').slice(-3)).toEqual([
+      'Verdict: do not migrate yet: a failover is lost.',
+      `Next: read ${report}, and then resolve the warning KP382`,
+      '',
+    ]);
+    expect(stdout).not.toContain('Verdict');
+  });
+
+  it('has the verdict even if there is no message', async () => {
+    const { stderr } = await translatePair({}, '--fencing', 'none');
+    expect(stderr).toMatch(
+      /^Verdict: as configured, the migration gains almost nothing\.\nNext: read the report .*\n$/,
+    );
+  });
+
+  it.each(['json', 'sarif', 'github'])('has no verdict with --diagnostics %s', async (format) => {
+    const { stderr } = await translatePair(lostFailover, '--diagnostics', format);
+    expect(stderr).toContain('KP382');
+    expect(stderr).not.toContain('Verdict');
+  });
+});

@@ -1,0 +1,209 @@
+import { describe, expect, it } from 'vitest';
+import type { Plan } from '../../src/plan/plan.ts';
+import { parseKp2pcmYaml } from '../companion/companion-of.ts';
+import { checkBlock, type Files, trackCheck, translateScriptPair } from '../mapping/script-pair.ts';
+import { planNodes } from '../memory-tree.ts';
+import { type InstanceOptions, renderVrrpInstance, renderVrrpPair } from '../vrrp-instance.ts';
+import { renderReportText } from './sample-reports.ts';
+
+const readSection = (plan: Plan, index: number): string => renderReportText(plan).split('\n## ')[index] ?? '';
+const readOpening = (plan: Plan): string => readSection(plan, 1);
+const readVerdict = (plan: Plan): string => readOpening(plan).split('\n')[2] ?? '';
+const listDecisions = (plan: Plan): string[] => readSection(plan, 2).match(/^- \[ \].*/gm) ?? [];
+
+const watchdog = 'cluster: {quorum-device: qnetd}\nfencing: watchdog\n';
+const planWithScripts = (lines: readonly string[], files: Files = {}, yaml?: string, blocks = ''): Plan =>
+  translateScriptPair({ lines, files, yaml, blocks }).plan;
+const renderThreeNodes = (instance: InstanceOptions) => ({
+  ...renderVrrpPair(instance),
+  lb3: renderVrrpInstance({ ...instance, priority: 50 }),
+});
+const trackCommand = (command: string, weight = 0): InstanceOptions => ({
+  before: `vrrp_script chk {\nscript "${command}"\nweight ${weight}\n}\n`,
+  lines: trackCheck,
+});
+
+describe('a script that stops Keepalived', () => {
+  const planCheck = (code: string, yaml?: string, blocks = checkBlock): Plan =>
+    planWithScripts([trackCheck], { 'main.sh': `#!/bin/sh\n${code}\n` }, yaml, blocks);
+  const stopsAndSucceeds = 'curl -sf http://localhost/ || systemctl stop keepalived';
+  const stopsAndFails = 'curl -sf http://localhost/ || { systemctl stop keepalived; exit 1; }';
+
+  it.each([undefined, watchdog])('opens the report as a lost failover, with the settings %j', (yaml) => {
+    const plan = planCheck(stopsAndSucceeds, yaml);
+    expect(readVerdict(plan)).toBe('**Do not migrate yet: a failover is lost.**');
+    expect(readOpening(plan)).not.toContain('as Keepalived does');
+    expect(listDecisions(plan)[0]).toContain('(KP382, ');
+  });
+
+  it('is no lost failover if the check fails too, but its weight may be too small', () => {
+    expect(readVerdict(planCheck(stopsAndFails))).toContain('the VIPs move differently');
+    const weighted = checkBlock.replace('}', 'weight -10\n}');
+    expect(readVerdict(planCheck(stopsAndFails, undefined, weighted))).toContain('a failover may be lost');
+  });
+
+  it('stays in the opening after it is accepted, but no longer decides the verdict', () => {
+    const plan = planCheck(
+      stopsAndSucceeds,
+      'accepted:\n  - {message: KP382, reason: monitoring pages us}\n',
+    );
+    expect(readOpening(plan)).toMatch(/A failover is lost.*You have accepted this risk/);
+    expect(readOpening(plan)).not.toMatch(/Do not migrate|as Keepalived does/);
+  });
+});
+
+describe('data that scripts move', () => {
+  const roleScript = `#!/bin/sh
+[ -e /etc/keepalived/site.sh ] && . /etc/keepalived/site.sh
+case $1 in
+  take) mount /dev/vdb /srv/files ;;
+  give) umount /srv/files ;;
+esac
+`;
+  const roleLines = ['master take', 'backup give', 'fault give', 'stop give'].map((words) =>
+    words.replace(/(\w+) (\w+)/, 'notify_$1 "/etc/keepalived/role.sh $2"'),
+  );
+
+  it('is one decision, however many lines call the script', () => {
+    const plan = planWithScripts(roleLines, { 'role.sh': roleScript });
+    expect(plan.dataScripts?.length).toBeGreaterThan(2);
+    expect(listDecisions(plan).filter((line) => line.includes('Data is at stake'))).toHaveLength(1);
+  });
+
+  it.each<[string, string[], string, string]>([
+    ['a mount', ['notify_master "/bin/mount /dev/vdb /srv/files"'], '', 'mounts a disk'],
+    [
+      'a database with notify scripts that were not given',
+      [trackCheck, 'notify_master /opt/take-over'],
+      'vrrp_script chk {\nscript /opt/pg_alive\n}\n',
+      'PostgreSQL',
+    ],
+    [
+      'an NFS server with notify scripts that were not given',
+      [trackCheck, 'notify_master /opt/take-over'],
+      'vrrp_script chk {\nscript "/usr/bin/pidof nfsd"\n}\n',
+      'NFS server',
+    ],
+  ])('stays first with a watchdog, which does not cover %s', (_name, lines, blocks, subject) => {
+    const plan = planWithScripts(lines, {}, watchdog, blocks);
+    expect(readVerdict(plan)).toMatch(/data (?:is|may be) at risk/);
+    expect(readOpening(plan)).toMatch(
+      new RegExp(`${subject}.*Fencing does not prevent that.*fail back by themselves`),
+    );
+    expect(renderReportText(plan)).not.toMatch(/No split brain|VIPs and data/);
+  });
+
+  it('is not said to fail back with nopreempt', () => {
+    const plan = planWithScripts(['nopreempt', 'notify_master "/bin/mount /dev/vdb /srv/files"']);
+    expect(readOpening(plan)).toContain('Data is at risk');
+    expect(readOpening(plan)).not.toContain('fail back');
+  });
+
+  it.each([
+    ['vgchange -ay vg0; systemctl start tgt', 'activate LVM volumes and check or control an iSCSI target'],
+    ['systemctl start lsyncd', 'copying of files'],
+    ['csync2 -x', 'copying of files'],
+  ])('includes a script that runs %s', (code, words) => {
+    const plan = planWithScripts(['notify_master /etc/keepalived/up.sh'], {
+      'up.sh': `#!/bin/sh\n${code}\n`,
+    });
+    expect(readVerdict(plan)).toMatch(/data (?:is|may be) at risk/);
+    expect(readOpening(plan)).toContain(words);
+  });
+
+  it('does not include a script that only names such a program in a message', () => {
+    const plan = planWithScripts(['notify_master /etc/keepalived/up.sh'], {
+      'up.sh': '#!/bin/sh\necho no lsyncd here\n',
+    });
+    expect(readOpening(plan)).not.toContain('at risk');
+  });
+
+  const storage = `${watchdog}services:
+  files:
+    follows: VI_1
+    filesystem: {device: /dev/vdb, directory: /srv/files, type: xfs}
+`;
+  const planMount = (device: string, directory: string): Plan =>
+    planWithScripts(
+      ['notify_master /etc/keepalived/up.sh'],
+      { 'up.sh': `#!/bin/sh\nmount ${device} ${directory}\n/opt/warm-cache\n` },
+      storage,
+    );
+
+  it('is not recommended for kp2pcm.yaml if it is there already, but a second disk is', () => {
+    const advice = /With the storage in kp2pcm.yaml|Decide whether the cluster should mount/;
+    const report = renderReportText(planMount('/dev/vdb', '/srv/files'));
+    expect(report).not.toMatch(advice);
+    expect(report).toContain('the scripts work against it');
+    expect(renderReportText(planMount('/dev/vdc', '/srv/more'))).toMatch(advice);
+  });
+
+  it('is no risk if the cluster moves it and has fencing', () => {
+    const opening = readOpening(planWithScripts([], {}, storage));
+    expect(opening).toContain('No split brain');
+    expect(opening).not.toContain('at risk');
+  });
+});
+
+describe('a database that no script promotes', () => {
+  const leader = 'curl -sf http://127.0.0.1:8008/leader';
+
+  it('is at risk in a split brain, so the report recommends fencing and not Keepalived', () => {
+    const files = renderVrrpPair({ ...trackCommand('mysqladmin ping'), lines: [trackCheck, 'nopreempt'] });
+    const opening = readOpening(planNodes(files).plan);
+    expect(opening).toMatch(/data may be at risk[\s\S]*MySQL[\s\S]*Fencing keeps two nodes/);
+    expect(opening).not.toContain('Stay with Keepalived');
+    const fenced = planNodes(files, { quorumDevice: 'qnetd', fencing: 'watchdog' }).plan;
+    expect(readOpening(fenced)).not.toContain('at risk');
+  });
+
+  it.each([
+    ['asks Patroni for its leader', leader, ''],
+    ['is declared to succeed on one node', '/opt/is-writer', 'checks: {chk: {succeeds-on: one-node}}'],
+  ])('already has a protection from split brain if its check %s', (_name, command, yaml) => {
+    const options = yaml === '' ? {} : { companion: parseKp2pcmYaml(yaml) };
+    const opening = readOpening(planNodes(renderThreeNodes(trackCommand(command)), options).plan);
+    expect(opening).toContain('You already have a protection from split brain');
+    expect(opening).not.toMatch(/only one side keeps|failback|at risk/);
+  });
+
+  it.each([
+    ['has a weight', trackCommand(leader, 60)],
+    ['succeeds on a replica too', trackCommand('curl -s http://127.0.0.1:8008/leader')],
+  ])('has no such protection if the check %s', (_name, instance) => {
+    expect(readOpening(planNodes(renderThreeNodes(instance)).plan)).toContain('only one side keeps the VIPs');
+  });
+});
+
+describe('the costs', () => {
+  const apiServers = renderThreeNodes(trackCommand('killall -0 kube-apiserver'));
+
+  it('name the services that stop without quorum', () => {
+    const { plan } = planNodes(apiServers, { manageServices: true });
+    expect(readOpening(plan)).toMatch(/A node without quorum stops its VIPs and \S*kube-apiserver/);
+  });
+
+  it('keep --manage-services from being recommended if it would stop a service without quorum', () => {
+    const { plan } = planNodes(apiServers);
+    expect(readOpening(plan)).not.toContain('--manage-services');
+    expect(listDecisions(plan).join()).toContain('also stops kube-apiserver on a node without quorum');
+  });
+
+  it('include a lost link that takes longer than with Keepalived', () => {
+    const yaml =
+      'nodes:\n  lb1: {addresses: [192.0.2.11, 198.51.100.11]}\n  lb2: {addresses: [192.0.2.12, 198.51.100.12]}\n';
+    const files = renderVrrpPair({ lines: ['version 3', 'advert_int 0.6'] });
+    expect(readOpening(planNodes(files, { companion: parseKp2pcmYaml(yaml) }).plan)).toMatch(
+      /loses its link, the VIPs are down for up to 3\.\d s instead of 2\.2 s/,
+    );
+    expect(readOpening(planNodes(files).plan)).toContain('The same applies when it loses its link.');
+  });
+});
+
+it('no report says that the watchdog can be added to the running cluster', () => {
+  const sentences = renderReportText(planNodes(renderVrrpPair()).plan).match(/[^.]*running cluster/g);
+  expect(sentences?.map((sentence) => sentence.trim())).toEqual([
+    'All but the watchdog can be added to the running cluster',
+    'You can add a quorum device or a fencing device to the running cluster',
+  ]);
+});

@@ -1,0 +1,66 @@
+import { expect, it } from 'vitest';
+import type { Diagnostic } from '../../grammar/source/diagnostic.ts';
+import { escapeMarkdownIncludingBackticks } from '../../src/emit/render.ts';
+import { renderMigrationReport } from '../../src/emit/report/report.ts';
+import { turnQuestionIntoStatement } from '../../src/plan/failover-faults.ts';
+import { escapeToSingleLine } from '../../src/shell/quote-text.ts';
+import { translateGiven } from '../../src/translate-given.ts';
+import { markPasswords, secret, subjects, toNamedTestCases, transformFileTexts } from './subjects.ts';
+
+const commandPassword = 'Zk3Pw9';
+
+/** Gives each quoted command a password in an option, and the file's VRRP password as a further argument. */
+function addPasswordsToCommands(text: string): string {
+  const vrrpPassword = new RegExp(`\\bauth_pass[ \\t]+(${secret}\\w*)\\s`).exec(text)?.[1] ?? '';
+  return text.replace(
+    /^([ \t]*(?:script|misc_path|notify\w*|quorum_up|quorum_down)[ \t]+"[^"\n]+)"/gm,
+    `$1 ${vrrpPassword} --password=${commandPassword}"`,
+  );
+}
+
+function listEntriesAbout({ code, summary }: Diagnostic, report: string): string[] {
+  const title = escapeMarkdownIncludingBackticks(escapeToSingleLine(turnQuestionIntoStatement(summary)));
+  return report.split('\n').filter((line) => line.includes(`: ${title}.**`) && line.includes(`(${code}`));
+}
+
+it.each(toNamedTestCases(subjects))(
+  'the report of %s has every warning once with its place and remedy, and only links that work',
+  (_name, { input }) => {
+    const { plan, diagnostics } = translateGiven(input);
+    if (!plan) return expect(diagnostics.map(({ severity }) => severity)).toContain('error');
+    const report = renderMigrationReport(plan).text;
+    for (const warning of diagnostics.filter(({ severity }) => severity === 'warning')) {
+      const entries = listEntriesAbout(warning, report);
+      const about = `${warning.code}: ${warning.summary}`;
+      expect(entries, about).not.toEqual([]);
+      // Two warnings can have the same first line and differ in the rest.
+      const texts = diagnostics
+        .filter(({ code, summary }) => code === warning.code && summary === warning.summary)
+        .map(({ detail, help, suggestion }) => `${detail} ${help ?? suggestion?.text}`);
+      expect(entries.length, about).toBeLessThanOrEqual(new Set(texts).size);
+      for (const entry of entries)
+        expect(entry).toMatch(/ Fix: | Reason: |fix are as above|Decide on fencing/);
+      const file = warning.at && escapeMarkdownIncludingBackticks(escapeToSingleLine(warning.at.file));
+      if (file)
+        expect(
+          entries.some((entry) => entry.includes(file) || entry.includes('more in plan.json')),
+          about,
+        ).toBe(true);
+    }
+    const anchors = [...report.matchAll(/^#+ (.+)/gm)].map(
+      ([, heading = '']) => `#${heading.toLowerCase().replaceAll(',', '').replaceAll(' ', '-')}`,
+    );
+    const targets = [...report.matchAll(/(?<!\\)\]\(([^)]*)\)/g)].map(([, target = '']) => target);
+    expect(targets.filter((target) => !anchors.includes(target))).toEqual([]);
+    expect(report.match(/.{0,40}(?:\bdocs\/\w+\.md|MIGRATION\.md)/g)).toBeNull();
+  },
+);
+
+it.each(toNamedTestCases(subjects))(
+  'the report of %s shows no password, not even in a command',
+  (_name, { input }) => {
+    const { plan } = translateGiven(transformFileTexts(markPasswords(input), addPasswordsToCommands));
+    const lines = plan ? renderMigrationReport(plan).text.split('\n') : [];
+    expect(lines.filter((line) => line.includes(secret) || line.includes(commandPassword))).toEqual([]);
+  },
+);
