@@ -2,6 +2,7 @@ import { expect, it } from 'vitest';
 import type { Diagnostic } from '../../grammar/source/diagnostic.ts';
 import { escapeMarkdownIncludingBackticks } from '../../src/emit/render.ts';
 import { renderMigrationReport } from '../../src/emit/report/report.ts';
+import { groupByKey } from '../../src/group-by-key.ts';
 import { turnQuestionIntoStatement } from '../../src/plan/failover-faults.ts';
 import { escapeToSingleLine } from '../../src/shell/quote-text.ts';
 import { translateGiven } from '../../src/translate-given.ts';
@@ -18,10 +19,17 @@ function addPasswordsToCommands(text: string): string {
   );
 }
 
-function listEntriesAbout({ code, summary }: Diagnostic, report: string): string[] {
+function listEntriesAbout(
+  { code, summary }: Diagnostic,
+  linesByTitle: ReadonlyMap<string, readonly string[]>,
+): string[] {
   const title = escapeMarkdownIncludingBackticks(escapeToSingleLine(turnQuestionIntoStatement(summary)));
-  return report.split('\n').filter((line) => line.includes(`: ${title}.**`) && line.includes(`(${code}`));
+  return (linesByTitle.get(title) ?? []).filter((line) => line.includes(`(${code}`));
 }
+
+/** Some configurations have thousands of warnings, so the report is not searched again for each of them. */
+const indexLinesByTitle = (report: string) =>
+  groupByKey(report.split('\n'), (line) => /^- (?:\[.\] )?\*\*[^:]*: (.*?)\.\*\*/.exec(line)?.[1] ?? '');
 
 it.each(toNamedTestCases(subjects))(
   'the report of %s has every warning once with its place and remedy, and only links that work',
@@ -29,14 +37,16 @@ it.each(toNamedTestCases(subjects))(
     const { plan, diagnostics } = translateGiven(input);
     if (!plan) return expect(diagnostics.map(({ severity }) => severity)).toContain('error');
     const report = renderMigrationReport(plan).text;
+    const linesByTitle = indexLinesByTitle(report);
+    const byFirstLine = groupByKey(diagnostics, ({ code, summary }) => `${code}: ${summary}`);
     for (const warning of diagnostics.filter(({ severity }) => severity === 'warning')) {
-      const entries = listEntriesAbout(warning, report);
+      const entries = listEntriesAbout(warning, linesByTitle);
       const about = `${warning.code}: ${warning.summary}`;
       expect(entries, about).not.toEqual([]);
       // Two warnings can have the same first line and differ in the rest.
-      const texts = diagnostics
-        .filter(({ code, summary }) => code === warning.code && summary === warning.summary)
-        .map(({ detail, help, suggestion }) => `${detail} ${help ?? suggestion?.text}`);
+      const texts = (byFirstLine.get(about) ?? []).map(
+        ({ detail, help, suggestion }) => `${detail} ${help ?? suggestion?.text}`,
+      );
       expect(entries.length, about).toBeLessThanOrEqual(new Set(texts).size);
       for (const entry of entries)
         expect(entry).toMatch(/ Fix: | Reason: |fix are as above|Decide on fencing/);

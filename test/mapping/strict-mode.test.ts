@@ -16,7 +16,9 @@ describe.each(['standard', 'fast'] as const)('vrrp_strict in the %s profile', (a
       { severity: 'warning', summary: 'vrrp_strict drops all packets to the VIPs of VI_1', at: { line: 2 } },
     ]);
     const report = emitArtefacts(plan, ['MIGRATION.md'])[0]?.text;
-    expect(report).toMatch(/## Decisions.*\n\n- \[ \] .*vrrp_strict drops all packets.* remove vrrp_strict/);
+    expect(report).toMatch(
+      /## Decisions.*\n\n### Warnings\n\n.*\n\n- \[ \] .*vrrp_strict drops all packets.* remove vrrp_strict/,
+    );
     // The keyword accept has no effect in strict mode with VRRP version 2, so the decision must not advise it.
     const decision = report?.match(/^- \[ \] .*vrrp_strict drops.*/m)?.[0];
     expect(decision?.match(/\badd\W+\w*accept/gi)).toEqual(['add no_accept']);
