@@ -13,7 +13,7 @@ import {
 } from './situation.ts';
 
 /** What is at stake, with the gravest kind first. */
-export const riskKinds = [
+const riskKinds = [
   'a failover is lost',
   'data is at risk',
   'the VIPs can go down',
