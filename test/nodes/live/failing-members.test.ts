@@ -30,7 +30,8 @@ const changeGatewayNetwork = (verb: 'add' | 'del') =>
 const addLink = (name: string) =>
   `ip link add ${name} up type veth peer name far-${name}; ip link set far-${name} up`;
 /** These commands break and repair the members of DUAL and ROUTED, which the tests do on all nodes. */
-const breakEth0 = `${setIpv6('eth0', false)}; ${changeGatewayNetwork('del')}`;
+// The kernel keeps an existing route when its gateway becomes unreachable, so the route is deleted too.
+const breakEth0 = `${setIpv6('eth0', false)}; ${changeGatewayNetwork('del')}; ip route flush 203.0.113.0/24`;
 const repairEth0 = `${setIpv6('eth0', true)}; ${changeGatewayNetwork('add')}`;
 
 let cluster: LiveCluster;
