@@ -27,6 +27,8 @@ const endsWithLineContinuation = (line: string) => /\\\s*(?:[#!].*)?$/.test(line
  * carriage returns, comments and empty lines.
  */
 function addCommentsAndWhitespace(text: string): string {
+  // In a shell script, these changes do alter the meaning.
+  if (text.startsWith('#!/')) return text;
   const lines = text.split('\n');
   return lines
     .map((line, index) => {

@@ -155,8 +155,14 @@ function expectOneGroupForEachRelease({ resources, colocations, orders }: Plan):
   return releases;
 }
 
+/**
+ * Leaves out the rule for a member that cannot start. It is meant to outweigh the stickiness, and its agent calculates
+ * a score that keeps the total from becoming negative. test/agents/retry-in-place.real.test.ts checks that score.
+ */
 const filterConstraintsByResource = (constraints: readonly Constraint[], resource: string) =>
-  constraints.filter((constraint) => constraint.resource === resource);
+  constraints.filter(
+    (constraint) => constraint.resource === resource && constraint.origin.rule !== 'incomplete-group',
+  );
 
 /**
  * Checks that each resource group has exactly one priority-based location constraint per node: a preference or a ban.
