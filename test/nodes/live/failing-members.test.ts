@@ -65,7 +65,10 @@ async function runScript(folder: string, script: 'migrate.sh' | 'rollback.sh'): 
 }
 
 async function migrate(agents: AgentProfile): Promise<void> {
-  const files = generateOutputFiles(setup, nodes, { agents, companion: parseKp2pcmYaml(yaml) });
+  // In the fast profile, systemd keeps the service. pcs refuses the order that it would need behind a migrating route.
+  if (agents === 'fast') await cluster.run('lb2', 'systemctl start web');
+  const services = agents === 'standard' && { companion: parseKp2pcmYaml(yaml) };
+  const files = generateOutputFiles(setup, nodes, { agents, ...services });
   await copyOutputToNode(cluster, 'lb1', files, '/root/new');
   await runScript('/root/new', 'migrate.sh');
 }
