@@ -1,6 +1,13 @@
 import type { NodeText } from '../grammar/reader/read-node.ts';
+import type { Diagnostic } from '../grammar/source/diagnostic.ts';
 import type { NodeConfiguration } from './keepalived/node-configuration.ts';
-import { maskedSecret, maskPasswordsInLine, splitCommandAtSpacesAndQuotes } from './keepalived/secrets.ts';
+import {
+  maskCommandPasswords,
+  maskedSecret,
+  maskPasswordsInLine,
+  maskWordsInCommand,
+  splitCommandAtSpacesAndQuotes,
+} from './keepalived/secrets.ts';
 import type { ShownSource } from './translation.ts';
 
 /**
@@ -32,6 +39,21 @@ export function findWordsWithPasswords(
 ): string[] {
   const mask = createSecretMasker(configurations);
   return [...new Set(commands.flatMap(splitCommandAtSpacesAndQuotes))].filter((word) => mask(word) !== word);
+}
+
+/** Masks the passwords in the first line of the messages that can quote a command: KP107 and KP162. */
+export function maskCommandsInMessages(
+  diagnostics: readonly Diagnostic[],
+  configurations: readonly NodeConfiguration[],
+): Diagnostic[] {
+  const secrets = new Set(
+    configurations.flatMap((one) => one.secrets).filter(({ length }) => length >= shortestSecret),
+  );
+  return diagnostics.map((diagnostic) =>
+    /^KP(?:107|162)$/.test(diagnostic.code)
+      ? { ...diagnostic, summary: maskWordsInCommand(maskCommandPasswords(diagnostic.summary), secrets) }
+      : diagnostic,
+  );
 }
 
 /**

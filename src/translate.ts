@@ -21,7 +21,7 @@ import { listExistingKeepalivedProblems, mergeDuplicateKeepalivedProblems } from
 import { formatFileAndLine, type Plan } from './plan/plan.ts';
 import { addWarningsToPlan } from './plan/warnings.ts';
 import { readNodeConfigurations, sortAndDeduplicateDiagnostics } from './read-nodes.ts';
-import { findWordsWithPasswords } from './shown-source.ts';
+import { findWordsWithPasswords, maskCommandsInMessages } from './shown-source.ts';
 import { warnIfHostsFormSeveralClusters } from './survey/several-clusters.ts';
 import type { TranslateInput, Translation } from './translation.ts';
 import { adjustVrrpSimulationToMatchPacemaker } from './verify/deviations.ts';
@@ -69,7 +69,10 @@ export function translate(input: TranslateInput): Translation {
       ...reportChecksThatNeverCauseFailover(cluster.value, elections, toPacemakerElection),
       ...reportChecksThatFailOnStandby(elections, toPacemakerElection, plan),
     ];
-    const messages = mergeDuplicateKeepalivedProblems(sortAndDeduplicateDiagnostics(all));
+    const messages = maskCommandsInMessages(
+      mergeDuplicateKeepalivedProblems(sortAndDeduplicateDiagnostics(all)),
+      configurations,
+    );
     return {
       plan: addFindingsToPlan(plan, messages, input, configurations),
       elections,
