@@ -6,7 +6,15 @@ import { groupByKey } from '../../src/group-by-key.ts';
 import { turnQuestionIntoStatement } from '../../src/plan/failover-faults.ts';
 import { escapeToSingleLine } from '../../src/shell/quote-text.ts';
 import { translateGiven } from '../../src/translate-given.ts';
-import { markPasswords, secret, subjects, toNamedTestCases, transformFileTexts } from './subjects.ts';
+import {
+  fixtureSubjects,
+  markPasswords,
+  type Subject,
+  secret,
+  subjects,
+  toNamedTestCases,
+  transformFileTexts,
+} from './subjects.ts';
 
 const commandPassword = 'Zk3Pw9';
 
@@ -31,7 +39,19 @@ function listEntriesAbout(
 const indexLinesByTitle = (report: string) =>
   groupByKey(report.split('\n'), (line) => /^- (?:\[.\] )?\*\*[^:]*: (.*?)\.\*\*/.exec(line)?.[1] ?? '');
 
-it.each(toNamedTestCases(subjects))(
+/** `~SEQ` makes thousands of VIPs from a few lines, and their translation takes many seconds. */
+const usesSequences = ({ input: { nodes, files } }: Subject) =>
+  nodes
+    .map(({ path }) => files.read(path))
+    .some((file) => file.kind === 'text' && file.text.includes('~SEQ'));
+
+const testCases = toNamedTestCases(
+  subjects.filter(
+    (subject) => process.env['KP2PCM_ALL'] || fixtureSubjects.includes(subject) || !usesSequences(subject),
+  ),
+);
+
+it.each(testCases)(
   'the report of %s has every warning once with its place and remedy, and only links that work',
   (_name, { input }) => {
     const { plan, diagnostics } = translateGiven(input);
@@ -66,11 +86,8 @@ it.each(toNamedTestCases(subjects))(
   },
 );
 
-it.each(toNamedTestCases(subjects))(
-  'the report of %s shows no password, not even in a command',
-  (_name, { input }) => {
-    const { plan } = translateGiven(transformFileTexts(markPasswords(input), addPasswordsToCommands));
-    const lines = plan ? renderMigrationReport(plan).text.split('\n') : [];
-    expect(lines.filter((line) => line.includes(secret) || line.includes(commandPassword))).toEqual([]);
-  },
-);
+it.each(testCases)('the report of %s shows no password, not even in a command', (_name, { input }) => {
+  const { plan } = translateGiven(transformFileTexts(markPasswords(input), addPasswordsToCommands));
+  const lines = plan ? renderMigrationReport(plan).text.split('\n') : [];
+  expect(lines.filter((line) => line.includes(secret) || line.includes(commandPassword))).toEqual([]);
+});
