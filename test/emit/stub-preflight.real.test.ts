@@ -62,22 +62,31 @@ it('preflight stops at a script that restarts Keepalived and names the line, but
 it('preflight reports a VIP that is not on the node where its database is promoted, and a pcs that is too old for the plan', () => {
   const world = new StubWorld(getFixturePlan('companion/follows-database'));
   worlds.push(world);
+  expect(listPreflightWarnings(world).join()).toMatch(/The cluster has no resource redis-clone/);
+  // For an agent that kp2pcm does not know, preflight asks Pacemaker for the roles.
+  const clone = `<primitive id="redis" class="ocf" provider="pacemaker" type="Stateful"/>
+    <meta_attributes id="meta">
+    <nvpair id="unmanaged" name="is-managed" value="false"/>`;
+  const reportRoles = (roles: string) =>
+    world.writeFile(
+      'hook',
+      `if [[ "$name $*" == cibadmin*redis-clone* ]]; then echo '${clone}'; exit; fi
+      if [[ "$name $1" == 'crm_resource --locate' ]]; then echo '${roles}'; fi\n`,
+    );
+  reportRoles('');
   expect(listPreflightWarnings(world).join()).toMatch(
     /VI_REDIS follows redis-clone, which is not promoted on any node/,
   );
   const located =
     'resource redis-clone is running on: db2 Promoted\nresource redis-clone is running on: db1 ';
-  world.writeFile('hook', `if [[ "$name $1" == 'crm_resource --locate' ]]; then echo '${located}'; fi\n`);
+  reportRoles(located);
   expect(listPreflightWarnings(world).join()).toMatch(
-    /VI_REDIS is on db1, but redis-clone is promoted on db2.* --master, and then pcs resource clear redis-clone/,
+    /VI_REDIS is on db1, but redis-clone is promoted on db2.* switch the primary over to db1/,
   );
   world.writeFile('addresses', world.formatVipsOnNode('db2'));
   expect(listPreflightWarnings(world).join()).not.toMatch(/redis-clone/);
   // Now report the database as promoted on both nodes, as Galera is. The VIP may then be on either node.
-  world.writeFile(
-    'hook',
-    `if [[ "$name $1" == 'crm_resource --locate' ]]; then echo '${located}Promoted'; fi\n`,
-  );
+  reportRoles(`${located}Promoted`);
   for (const node of ['db1', 'db2']) {
     world.writeFile('addresses', world.formatVipsOnNode(node));
     expect(listPreflightWarnings(world).join()).not.toMatch(/redis-clone/);
