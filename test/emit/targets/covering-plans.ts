@@ -51,6 +51,8 @@ function mergeSingleResourcePlans(singles: readonly NamedPlan[]): NamedPlan[] {
       taken: new Set(),
     };
     if (!compatiblePlan) mergedPlans.push(target);
+    // A monitor with a role exists only in plans that follow a clone. Their cib.xml has a newer schema.
+    if (plan.followed) target.plan = { ...target.plan, followed: plan.followed };
     target.plan = replacePlanResources(target.plan, [...target.plan.resources, ...plan.resources]);
     target.from.add(name);
     for (const word of idsAndAgents) target.taken.add(word);
