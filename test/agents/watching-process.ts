@@ -14,6 +14,11 @@ export function isWatcherProcess(pid: string, stateFolder: string): boolean {
   return readFileOrEmpty(`/proc/${pid}/cmdline`).includes(`watcher.py\0run\0${stateFolder}\0`);
 }
 
+/** Tells a watcher from a child that it has just forked, which has the same command line until it runs its program. */
+export function isSessionLeader(pid: string): boolean {
+  return /\) \S \d+ \d+ (\d+) /.exec(readFileOrEmpty(`/proc/${pid}/stat`))?.[1] === pid;
+}
+
 /** Kills the watcher.py process and its child processes. */
 export function killWatcherProcessGroup(stateFolder: string): void {
   const pid = findWatcherPid(stateFolder);

@@ -5,7 +5,7 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { requireTool } from '../require-tool.ts';
 import { ocfStatuses } from './agent-sandbox.ts';
 import { TrackAgentSandbox } from './track-agent-sandbox.ts';
-import { isSleeping, isWatcherProcess } from './watching-process.ts';
+import { isSessionLeader, isSleeping, isWatcherProcess } from './watching-process.ts';
 
 let sandbox: TrackAgentSandbox;
 beforeEach(() => {
@@ -21,7 +21,7 @@ const runMonitorAction = () =>
 /** Returns the PIDs of all watcher.py processes of this test, including any that the heartbeat file no longer names. */
 function listWatcherPids(): number[] {
   return readdirSync('/proc')
-    .filter((pid) => isWatcherProcess(pid, sandbox.stateFolder))
+    .filter((pid) => isWatcherProcess(pid, sandbox.stateFolder) && isSessionLeader(pid))
     .map(Number);
 }
 
@@ -80,7 +80,8 @@ describe.skipIf(!requireTool('python3'))('the watcher', () => {
     await expect.poll(listWatcherPids).toEqual([]);
     sandbox.startResource('a', trackParameters);
     expect(listWatcherPids()).toHaveLength(1);
-    rmSync(sandbox.stateFolder, { recursive: true });
+    // An agent that the watcher has started may still create a file while the directory is deleted.
+    rmSync(sandbox.stateFolder, { recursive: true, maxRetries: 5 });
     await expect.poll(listWatcherPids).toEqual([]);
   });
 
