@@ -4,7 +4,7 @@ import { type Blocks, renderMarkdownTable } from './marked-blocks.ts';
 import { type DocumentSchema, generateSchemaFieldTables } from './schema-fields.ts';
 
 /**
- * Returns the generated sections of docs/companion.md: the tables of kp2pcm.yaml keys, and the table of fencing device
+ * Returns the generated sections of docs/reference/companion.md: the tables of kp2pcm.yaml keys, and the table of fencing device
  * kinds.
  */
 export function generateYamlReferenceSections(): Blocks {

@@ -22,7 +22,7 @@ import {
 import { type Blocks, renderMarkdownTable } from './marked-blocks.ts';
 
 /**
- * Returns the generated sections of docs/keywords.md. Each block of keepalived.conf gets a table of its keywords. Each
+ * Returns the generated sections of docs/reference/keywords.md. Each block of keepalived.conf gets a table of its keywords. Each
  * kind of list entry, such as an address or a route, gets a table of its options.
  */
 export function generateKeywordSections(): Blocks {
@@ -77,7 +77,7 @@ function describeAlias({ aliasOf, deprecated, meaning }: DirectiveSpec): string 
 
 /**
  * Returns a remark that says whether Keepalived uses the first or the last occurrence of a repeated keyword. The remark
- * is empty if the keyword follows the general rule, which is explained at the top of docs/keywords.md.
+ * is empty if the keyword follows the general rule, which is explained at the top of docs/reference/keywords.md.
  */
 function describeRepetition({ body, repeat }: DirectiveSpec): string {
   if (repeat === (body === 'nothing' ? 'last-wins' : 'adds-up')) return '';
@@ -146,7 +146,7 @@ function renderOutcomeCell(path: readonly string[]): string {
 }
 
 /**
- * Returns the text of a keyword's footnote in docs/keywords.md. It explains the default result of translating the
+ * Returns the text of a keyword's footnote in docs/reference/keywords.md. It explains the default result of translating the
  * keyword, and gives a workaround if there is one.
  */
 function getFootnoteText(path: readonly string[]): string {
@@ -167,7 +167,7 @@ function getFootnoteName(note: string): string {
   return keywordsByFootnote.get(note)?.[0]?.join('/') ?? '';
 }
 
-/** Returns the table of footnotes in docs/keywords.md. */
+/** Returns the table of footnotes in docs/reference/keywords.md. */
 function renderFootnoteTable(): string {
   return renderMarkdownTable(
     ['Note', 'Reason'],

@@ -1,6 +1,6 @@
 import type { Finding } from '../../grammar/source/diagnostic.ts';
 
-/** Returns the generated part of docs/messages.md, with a heading and an explanation for each message code. */
+/** Returns the generated part of docs/reference/messages.md, with a heading and an explanation for each message code. */
 export function renderMessageList(catalogue: readonly Finding[]): string {
   return catalogue
     .map(

@@ -2,7 +2,7 @@ import type { Plan } from '../../src/plan/plan.ts';
 import { renderJsonCodeBlock } from './marked-blocks.ts';
 
 /**
- * Returns the JSON example for docs/plan-format.md. To keep it short, it shows only four lists of the plan, and only
+ * Returns the JSON example for docs/reference/plan-format.md. To keep it short, it shows only four lists of the plan, and only
  * the first element of each list.
  */
 export function renderPlanExample({ format, planId, resources, constraints, fates, commands }: Plan): string {

@@ -5,7 +5,7 @@ import { extractKeywordsFromPath } from './keywords-of.ts';
 import { type Blocks, renderMarkdownTable } from './marked-blocks.ts';
 
 /**
- * Returns the table of translation rules for docs/rules.md. Each row describes one rule and lists the Pacemaker
+ * Returns the table of translation rules for docs/reference/rules.md. Each row describes one rule and lists the Pacemaker
  * elements that the rule created in the given plans.
  */
 export function generateRulesSection(plans: readonly Plan[]): Blocks {

@@ -1,6 +1,6 @@
 import { defineMessageTypes } from '../../grammar/source/diagnostic.ts';
 
-/** The messages about kp2pcm.yaml. docs/companion.md describes the file. */
+/** The messages about kp2pcm.yaml. docs/reference/companion.md describes the file. */
 export const companionFindings = defineMessageTypes({
   unreadable: `KP430 error: kp2pcm.yaml cannot be read
     kp2pcm cannot read the file given with --companion, or the kp2pcm.yaml next to the configuration files.
@@ -12,7 +12,7 @@ export const companionFindings = defineMessageTypes({
     A value needs quotes if it contains \`: \` or \` #\`, or if it begins with a character that is special in YAML.`,
   unknownKey: `KP432 error: kp2pcm.yaml contains an unknown key
     An unknown key is an error, because the setting would otherwise be ignored silently.
-    docs/companion.md and the JSON Schema list the valid keys.`,
+    docs/reference/companion.md and the JSON Schema list the valid keys.`,
   wrongValue: `KP433 error: a value in kp2pcm.yaml has the wrong type or format
     The key needs a different type of value (a string, a list or a mapping), or a string in a different format.
     Where a string is expected, put numbers and \`true\` in quotes, because YAML does not treat them as strings.

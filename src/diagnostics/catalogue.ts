@@ -56,7 +56,7 @@ export const commandLineFindings = defineMessageTypes({
   unknownKeyword: `KP412 error: there is no keyword with this name
     kp2pcm explain accepts a message code or a keyword of keepalived.conf.
     If a keyword occurs in several blocks, you can name the block too: vrrp_instance/priority.
-    Keywords are case-sensitive. docs/keywords.md lists all keywords.`,
+    Keywords are case-sensitive. docs/reference/keywords.md lists all keywords.`,
   notStrict: `KP411 warning: the translation is not exact
     With --strict, kp2pcm exits with 1 in three cases. First, the outcome of a directive is approximate,
     manual or unknown. Second, Keepalived ignores a value or does not use it as written, for example because it is

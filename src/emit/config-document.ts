@@ -389,7 +389,7 @@ function notifyScriptToJson(script: NotifyScript) {
 export const configFormat = 'kp2pcm.config/1';
 
 /**
- * The parsed configuration of every node, as docs/config-format.md describes it. Every field is always present, and
+ * The parsed configuration of every node, as docs/reference/config-format.md describes it. Every field is always present, and
  * null means that it is not set.
  */
 export interface ConfigDocument {

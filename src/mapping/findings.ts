@@ -16,7 +16,7 @@ export const pacemakerFindings = defineMessageTypes({
     It is not fencing, because it does not stop a node that hangs. A watchdog (--fencing watchdog) resets
     such a node, and in a pair it needs a quorum device too. A fencing device in kp2pcm.yaml needs IPMI,
     a hypervisor or a cloud API. A service that has data on shared disks requires a watchdog or a fencing device.
-    If you decide against fencing, --fencing none turns this warning off. See docs/fencing.md.`,
+    If you decide against fencing, --fencing none turns this warning off. See docs/guide/fencing.md.`,
   nopreemptOnSomeNodes: `KP304 warning: nopreempt on some nodes only
     In Keepalived, each node decides for each instance whether it takes the VIPs back.
     In Pacemaker, stickiness belongs to the resource group and applies to all nodes.
@@ -282,7 +282,7 @@ export const pacemakerFindings = defineMessageTypes({
     With fencing on, Pacemaker waits until a lost node has been fenced. If no device can fence that node,
     Pacemaker waits forever. The resources of the node then stay down, whereas Keepalived would have failed over.`,
   deviceLacksParameter: `KP362 error: a fencing device lacks a parameter
-    The fence agent for this kind of device does not work without the parameter. docs/companion.md lists the
+    The fence agent for this kind of device does not work without the parameter. docs/reference/companion.md lists the
     required parameters of each kind. \`pcs stonith describe\` shows all parameters of an agent.`,
   ignoredWithFencing: `KP363 warning: no-quorum-policy=ignore together with fencing
     When the nodes lose contact, each partition fences the other, even without quorum.

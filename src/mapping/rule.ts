@@ -33,7 +33,7 @@ export interface PlacementContext extends RuleContext {
 /** One step of the translation, which turns a Keepalived feature into a part of the plan. */
 export interface Rule<Context extends RuleContext = RuleContext> {
   readonly name: string;
-  /** A summary of the rule in the form "X becomes Y". This text is copied into docs/rules.md. */
+  /** A summary of the rule in the form "X becomes Y". This text is copied into docs/reference/rules.md. */
   readonly sentence: string;
   /** Returns the resources, constraints and messages that this mapping rule adds to the migration plan. */
   readonly translateToPacemaker: (context: Context) => Contribution | readonly Contribution[];

@@ -19,7 +19,7 @@ export function toSourcePosition({ file, line, column }: Place): Place {
  * Keepalived's behaviour.
  */
 export interface Origin {
-  /** The name of the mapping rule that created the resource, constraint or property, as listed in docs/rules.md. */
+  /** The name of the mapping rule that created the resource, constraint or property, as listed in docs/reference/rules.md. */
   readonly rule: string;
   readonly fidelity: 'exact' | 'equivalent' | 'approximate';
   /** A one-line explanation of why the resource, constraint or property exists. */
@@ -387,7 +387,7 @@ export type Fate = Place &
      */
     readonly path: string;
     /**
-     * The name under which docs/rules.md describes how this line of keepalived.conf is translated, such as
+     * The name under which docs/reference/rules.md describes how this line of keepalived.conf is translated, such as
      * `track-script`.
      */
     readonly rule: string;

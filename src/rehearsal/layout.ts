@@ -119,7 +119,7 @@ function listObstacles(plan: Plan, nodes: readonly RehearsalNode[]): { summary: 
       },
     hasData && {
       summary: `a cluster with ${isDatabase ? 'a database' : 'a disk'} cannot be rehearsed, because the nodes have none of your data`,
-      help: `docs/${isDatabase ? 'database' : 'nfs'}.md says what was tested for such clusters; to rehearse the VIPs alone, use --no-companion`,
+      help: `docs/guide/${isDatabase ? 'database' : 'nfs'}.md says what was tested for such clusters; to rehearse the VIPs alone, use --no-companion`,
     },
     plan.nodes.length > maxNodeCount && {
       summary: `a rehearsal has at most ${maxNodeCount} nodes, and this cluster has ${plan.nodes.length}`,

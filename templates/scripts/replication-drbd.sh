@@ -24,7 +24,7 @@ node_check_drbd_settings() { # RESOURCE DRBDADM...
   if [[ ! $active =~ [[:space:]]quorum[[:space:]]+(majority|all) ]] &&
     ! [[ $active =~ fencing[[:space:]]+resource-and-stonith && $written =~ fence-peer[[:space:]][^\;]*crm-fence-peer && $written == *crm-unfence-peer* ]]; then
     echo "problem DRBD has no fencing policy of its own, so it loses acknowledged writes when the network is cut. Give" \
-      "$1 the policy 'fencing resource-and-stonith' and the handlers crm-fence-peer and crm-unfence-peer (docs/nfs.md" \
+      "$1 the policy 'fencing resource-and-stonith' and the handlers crm-fence-peer and crm-unfence-peer (docs/guide/nfs.md" \
       "has the lines), and run: drbdadm adjust $1"
   fi
   if [[ $active =~ protocol[[:space:]]+([AB]) ]]; then

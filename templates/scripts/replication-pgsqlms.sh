@@ -13,7 +13,7 @@ node_inspect_pgsqlms() {
     echo 'role stopped'
     if [[ $("${setting[bindir]:-/usr/bin}/pg_controldata" "$datadir" 2>/dev/null) == *'in production'* ]]; then
       echo "behind PostgreSQL has crashed as primary. Do not start it if another node has been promoted since. Rebuild it" \
-        "as a standby, as docs/database.md describes."
+        "as a standby, as docs/guide/database.md describes."
     else
       echo "behind PostgreSQL does not answer. Check that it runs, and the parameters bindir, pghost and pgport."
     fi
@@ -22,7 +22,7 @@ node_inspect_pgsqlms() {
   if [[ $recovery == f ]]; then echo 'role primary'; else echo 'role replica'; fi
   if [[ $recovery == t && $(node_query_postgres 'select status from pg_stat_wal_receiver') != streaming ]]; then
     echo "behind the standby does not stream from the primary. Its log says why. If it has diverged, rebuild it as" \
-      "docs/database.md describes."
+      "docs/guide/database.md describes."
   else
     # The ID of the database cluster, and the timeline, which changes at each promotion.
     node_query_postgres "select 'history ' || system_identifier || '-' || case when pg_is_in_recovery()
@@ -58,7 +58,7 @@ node_check_postgres_settings() { # PGDATA DATADIR
   fi
   if [[ " ${connection//[\'$'\n']/ } " != *" application_name=$this_node "* ]]; then
     echo "problem the agent needs application_name=$this_node in primary_conninfo, also on the primary. Set it without" \
-      "quotes in this node's configuration, and reload PostgreSQL. docs/database.md has the commands."
+      "quotes in this node's configuration, and reload PostgreSQL. docs/guide/database.md has the commands."
   elif grep -qs '^primary_conninfo' "$2/postgresql.auto.conf"; then
     echo "warn primary_conninfo is in postgresql.auto.conf, which pg_basebackup copies to a rebuilt standby. That node" \
       "would then have the wrong application_name. Move the setting into postgresql.conf."

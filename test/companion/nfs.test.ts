@@ -182,7 +182,7 @@ describe('kp2pcm init', () => {
     expect(runInitWithExportOptions('rw,fsid=7')).not.toContain('is new.');
   });
 
-  it('proposes the services of the example in docs/nfs.md', () => {
+  it('proposes the services of the example in docs/guide/nfs.md', () => {
     const fixture = cases.find(({ name }) => name === 'companion/nfs-three-nodes');
     if (!fixture) throw new Error('no fixture');
     const input = buildTranslateInputForFixture(fixture);
@@ -192,7 +192,7 @@ describe('kp2pcm init', () => {
         JSON.stringify(what, (key, value) => (key === 'at' ? undefined : value)),
       );
     expect(serializeServices(readSuggestedSettings(input))).toEqual(serializeServices(settings));
-    expect(readFileSync(new URL('../../docs/nfs.md', import.meta.url), 'utf8')).toContain(settings);
+    expect(readFileSync(new URL('../../docs/guide/nfs.md', import.meta.url), 'utf8')).toContain(settings);
   });
 
   it('marks the file system type and the export as examples if the scripts do not reveal them', () => {

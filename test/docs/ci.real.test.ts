@@ -10,13 +10,13 @@ import { buildExampleKeepalivedConf } from '../example-clusters.ts';
 import { requireTool } from '../require-tool.ts';
 import { type MockCommentApi, mockApiToken, startMockCommentApi } from './comment-service.ts';
 
-// These tests run the CI examples of docs/ci.md unchanged, with the real npm, git and curl. The test repository holds
+// These tests run the CI examples of docs/guide/ci.md unchanged, with the real npm, git and curl. The test repository holds
 // three clusters. Only the API for pull request comments is mocked.
 
 const root = fileURLToPath(new URL('../../', import.meta.url));
 const folder = mkdtempSync(join(tmpdir(), 'kp2pcm-ci-'));
 const work = join(folder, 'work');
-const recipes = [...readFileSync(`${root}docs/ci.md`, 'utf8').matchAll(/^```yaml\n([\s\S]*?)^```$/gm)];
+const recipes = [...readFileSync(`${root}docs/guide/ci.md`, 'utf8').matchAll(/^```yaml\n([\s\S]*?)^```$/gm)];
 const [github, gitlab, preCommit] = recipes.map(([, text = '']) => parse(text));
 const otherChecksum = 'aaaaaaaaaaaa';
 
@@ -117,7 +117,7 @@ const isReady = ['git', 'curl'].every(requireTool);
 const raisePriority = "sed -i 's/priority 100/priority 200/' clusters/db/db2.conf";
 const priorityEffect = 'VI_0 is now active on db2. Before the change, it was active on db1.';
 
-describe.skipIf(!isReady)('the CI examples in docs/ci.md:', () => {
+describe.skipIf(!isReady)('the CI examples in docs/guide/ci.md:', () => {
   beforeAll(async () => {
     buildNpmPackages();
     for (const [cluster, name] of ['db', 'mail', 'web'].entries()) {

@@ -61,19 +61,19 @@ async function renderExampleConfigJson() {
 const blockGeneratorsByPage: Readonly<Record<string, () => Blocks | Promise<Blocks>>> = {
   'grammar/README.md': () => generateGrammarSections(shownConfiguration, shownLine),
   'CONTRIBUTING.md': () => ({ 'quiet-diffs': renderDiffSizeTable() }),
-  'docs/companion.md': generateYamlReferenceSections,
-  'docs/config-format.md': async () => ({
+  'docs/reference/companion.md': generateYamlReferenceSections,
+  'docs/reference/config-format.md': async () => ({
     ...generateSchemaFieldTables(JSON.parse(readRepositoryFile('docs/config.schema.json'))),
     example: await renderExampleConfigJson(),
   }),
-  'docs/keywords.md': generateKeywordSections,
-  'docs/messages.md': () => ({ messages: renderMessageList(catalogue) }),
-  'docs/plan-format.md': () => ({
+  'docs/reference/keywords.md': generateKeywordSections,
+  'docs/reference/messages.md': () => ({ messages: renderMessageList(catalogue) }),
+  'docs/reference/plan-format.md': () => ({
     ...generateSchemaFieldTables(JSON.parse(readRepositoryFile('docs/plan.schema.json'))),
     example: renderPlanExample(getFixturePlan('start/haproxy-pair')),
   }),
-  'docs/rules.md': () => generateRulesSection([...fixturePlans.values()]),
-  'docs/usage.md': async () => ({ help: await renderHelpAsCodeBlock() }),
+  'docs/reference/rules.md': () => generateRulesSection([...fixturePlans.values()]),
+  'docs/reference/usage.md': async () => ({ help: await renderHelpAsCodeBlock() }),
 };
 
 describe('the generated parts of the documents', () => {
@@ -83,7 +83,7 @@ describe('the generated parts of the documents', () => {
   });
 });
 
-it('the help names each option of a translation, also those that only docs/usage.md explains', async () => {
+it('the help names each option of a translation, also those that only docs/reference/usage.md explains', async () => {
   const help = await renderHelpAsCodeBlock();
   const flags = Object.values(commandDefinitions.translate.options).flatMap((rows) => Object.keys(rows));
   const names = flags.map((flag) => /--[\w-]+/.exec(flag)?.[0] ?? flag);
@@ -109,7 +109,7 @@ describe('the railroad diagrams of the grammar', () => {
 
 const documents = [
   ...readdirSync(root).filter((name) => name.endsWith('.md')),
-  ...readdirSync(`${root}docs`)
+  ...readdirSync(`${root}docs`, { recursive: true, encoding: 'utf8' })
     .filter((name) => name.endsWith('.md'))
     .map((name) => `docs/${name}`),
   'grammar/README.md',
@@ -185,8 +185,8 @@ it.each([
     'the pr:NUMBER filter, and that the token variable must not be protected',
     /`pr:NUMBER`[\s\S]*must not be protected/,
   ],
-])('docs/%s.md explains %s', (name, _, words) => {
-  expect(readRepositoryFile(`docs/${name}.md`)).toMatch(words);
+])('docs/guide/%s.md explains %s', (name, _, words) => {
+  expect(readRepositoryFile(`docs/guide/${name}.md`)).toMatch(words);
 });
 
 /** Returns the link anchors that GitHub generates for the headings of a Markdown document. */

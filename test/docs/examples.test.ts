@@ -37,8 +37,8 @@ function writeMasterAndBackupConfigs(master: string): void {
   });
 }
 
-const [firstPair = ''] = findCodeBlocks('docs/migration.md', 'text');
-const [haproxyPair = ''] = findCodeBlocks('docs/services.md', 'text');
+const [firstPair = ''] = findCodeBlocks('docs/guide/migration.md', 'text');
+const [haproxyPair = ''] = findCodeBlocks('docs/guide/services.md', 'text');
 const translation = ['-o', 'migration/', 'lb1=lb1.conf', 'lb2=lb2.conf'];
 
 async function expectPageToShowOutput(path: string, name: string, output: string): Promise<void> {
@@ -74,20 +74,20 @@ it('the README shows real lines of the plain migrate.sh', async () => {
   for (const part of parts) expect(stdout).toContain(part);
 });
 
-it('docs/migration.md shows the real output of the translation', async () => {
+it('docs/guide/migration.md shows the real output of the translation', async () => {
   writeMasterAndBackupConfigs(firstPair);
   const { stdout, stderr } = await workplace.kp2pcm(translation);
-  await expectPageToShowOutput('docs/migration.md', 'translation', stdout + stderr);
+  await expectPageToShowOutput('docs/guide/migration.md', 'translation', stdout + stderr);
 });
 
-it('docs/changes.md shows the real output of diff', async () => {
+it('docs/guide/changes.md shows the real output of diff', async () => {
   writeMasterAndBackupConfigs(firstPair);
   await workplace.kp2pcm(translation);
   writeMasterAndBackupConfigs(
     firstPair.replace(/ +192\.0\.2\.10\/24\n/, (line) => line + line.replace('.10', '.11')),
   );
   const { stdout } = await workplace.kp2pcm(['diff', 'migration/', 'lb1=lb1.conf,lb2=lb2.conf']);
-  await expectPageToShowOutput('docs/changes.md', 'diff', stdout);
+  await expectPageToShowOutput('docs/guide/changes.md', 'diff', stdout);
 });
 
 it.each([
@@ -98,14 +98,14 @@ it.each([
   ['profiles', firstPair],
   ['plain', firstPair],
   ['upgrading', firstPair],
-])('the kp2pcm commands of docs/%s.md succeed', async (page, configuration) => {
+])('the kp2pcm commands of docs/guide/%s.md succeed', async (page, configuration) => {
   writeMasterAndBackupConfigs(configuration);
   if (page === 'fencing')
-    workplace.write({ 'kp2pcm.yaml': findCodeBlocks('docs/fencing.md', 'yaml').join('') });
+    workplace.write({ 'kp2pcm.yaml': findCodeBlocks('docs/guide/fencing.md', 'yaml').join('') });
   await workplace.kp2pcm(translation);
   // Collect the kp2pcm commands that the page shows. Skip `verify`, which needs Pacemaker's tools. Also skip commands
   // with an absolute path, because that file exists only on a cluster node.
-  const commands = findCodeBlocks(`docs/${page}.md`, 'sh', 'console')
+  const commands = findCodeBlocks(`docs/guide/${page}.md`, 'sh', 'console')
     .flatMap((block) => [...block.matchAll(/^(?:\$ )?kp2pcm ([^>#\n]+)/gm)])
     .map(([, words = '']) => words.trim())
     .filter((command) => !/^(?:verify|\/)/.test(command));
@@ -116,7 +116,7 @@ it.each([
   }
 });
 
-it.each(['companion', 'database', 'fencing', 'services'])(
+it.each(['reference/companion', 'guide/database', 'guide/fencing', 'guide/services'])(
   'each kp2pcm.yaml in docs/%s.md is valid',
   (page) => {
     const files = findCodeBlocks(`docs/${page}.md`, 'yaml');
@@ -127,6 +127,8 @@ it.each(['companion', 'database', 'fencing', 'services'])(
 
 it('the README links to the index, and the index to every page of the manual', () => {
   expect(readRepositoryFile('README.md')).toContain('](docs/README.md)');
-  const pages = readdirSync(`${root}docs`).filter((name) => name.endsWith('.md') && name !== 'README.md');
+  const pages = ['guide', 'reference', 'design'].flatMap((folder) =>
+    readdirSync(`${root}docs/${folder}`).map((name) => `${folder}/${name}`),
+  );
   expect(pages.filter((name) => !readRepositoryFile('docs/README.md').includes(`](${name})`))).toEqual([]);
 });

@@ -60,7 +60,7 @@ test.each([
   'init points to the manual for databases, and proposes no web server, for %s',
   async (command, database) => {
     const draft = (await runOnPair(['init'], trackCommand(command))).replaceAll('\n## ', ' ');
-    expect(draft).toMatch(new RegExp(`${database}.*docs/database.md`));
+    expect(draft).toMatch(new RegExp(`${database}.*docs/guide/database.md`));
     expect(draft).not.toContain('nginx');
   },
 );

@@ -82,7 +82,7 @@ it.each(testCases)(
     );
     const targets = [...report.matchAll(/(?<!\\)\]\(([^)]*)\)/g)].map(([, target = '']) => target);
     expect(targets.filter((target) => !anchors.includes(target))).toEqual([]);
-    expect(report.match(/.{0,40}(?:\bdocs\/\w+\.md|MIGRATION\.md)/g)).toBeNull();
+    expect(report.match(/.{0,40}(?:\bdocs\/[\w/-]+\.md|MIGRATION\.md)/g)).toBeNull();
   },
 );
 

@@ -32,7 +32,7 @@ const withCheck = (weight: number, lines: string[] = []): InstanceOptions => ({
 });
 
 describe('the estimated downtime of each event', () => {
-  // The times are from "The two profiles" in docs/measured.md.
+  // The times are from "The two profiles" in docs/reference/measured.md.
   it.each([
     ['stop', 620, 180],
     ['failback', 0, 170],
@@ -47,7 +47,7 @@ describe('the estimated downtime of each event', () => {
     },
   );
 
-  // The times are from "Ten VIPs" in docs/measured.md.
+  // The times are from "Ten VIPs" in docs/reference/measured.md.
   it.each([
     ['stop', 2500],
     ['failback', 2400],

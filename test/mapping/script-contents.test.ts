@@ -153,7 +153,7 @@ it.each([
     .text.split('\n')
     .find((line) => line.includes(`Data is at stake: notify of VI_1 promotes ${target}`));
   expect(decision).toContain(`[${page}](#pages-of-the-manual)`);
-  expect(readFileSync(`docs/${page}`, 'utf8')).toContain(target.replace(/ .*/, ''));
+  expect(readFileSync(`docs/guide/${page}`, 'utf8')).toContain(target.replace(/ .*/, ''));
   expect(listRequirementsAsShellCommands(plan)).toContainEqual([
     'warn_before_drill',
     `A real promotion will happen: notify of VI_1 promotes ${target}.`,

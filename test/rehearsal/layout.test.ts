@@ -182,7 +182,7 @@ describe('a feature that cannot be rehearsed', () => {
     const input = createInput({ a: writeConfiguration(150), b: writeConfiguration(100) });
     expect(deriveLayout(input, { ...subject, plan: { ...plan, followed } })).toEqual({
       diagnostics: [
-        expect.objectContaining({ code: 'KP591', help: expect.stringContaining('docs/database.md') }),
+        expect.objectContaining({ code: 'KP591', help: expect.stringContaining('docs/guide/database.md') }),
       ],
     });
   });

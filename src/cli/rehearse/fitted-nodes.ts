@@ -100,7 +100,7 @@ async function fitNode(cluster: NodeCluster, layout: Layout, node: RehearsalNode
   await runStandInFunctions(cluster, node, switches.join('\n'));
 }
 
-/** Prepares the third machine as docs/fencing.md tells the administrator to. */
+/** Prepares the third machine as docs/guide/fencing.md tells the administrator to. */
 async function prepareQuorumDevice(cluster: NodeCluster, layout: Layout): Promise<void> {
   await cluster.writeFile(quorumDeviceMachine, '/etc/hosts', writeHostsFile(layout));
   await cluster.run(

@@ -128,12 +128,12 @@ export function describeOtherDatabases(cluster: FailoverCluster): string[] {
     if (product === 'MySQL or MariaDB')
       return (
         `Your checks or scripts seem to be about ${product}. kp2pcm proposes no manager for it. ` +
-        'With fencing, the cluster keeps the VIPs, and so the writers, on one node. See docs/database.md.'
+        'With fencing, the cluster keeps the VIPs, and so the writers, on one node. See docs/guide/database.md.'
       );
     return promoted.has(product)
       ? []
       : `Your checks or scripts seem to be about ${product}, but kp2pcm has found no script that promotes it. ` +
           'If it has a primary and a replica, and no other program chooses the primary, ' +
-          'docs/database.md describes the key "replicated".';
+          'docs/guide/database.md describes the key "replicated".';
   });
 }

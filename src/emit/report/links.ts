@@ -14,7 +14,8 @@ const pageSummaries: Readonly<Record<string, string>> = {
   'companion.md': 'The settings of kp2pcm.yaml. `kp2pcm init` prints a draft with comments for your cluster.',
 };
 
-const pageOfManual = /(?<![\w/.-])docs\/([a-z-]+\.md)\b/g;
+/** The texts of a plan that an earlier release stored name a page without its folder. */
+const pageOfManual = /(?<![\w/.-])docs\/(?:guide\/|reference\/|design\/)?([a-z-]+\.md)\b/g;
 
 /** Returns the pages of the manual that a text cites, with a summary of each. */
 export function listCitedPages(text: string): { readonly name: string; readonly summary: string }[] {

@@ -51,13 +51,13 @@ function adviseOnDataScripts(target: PlanDataScript['target'], plan: Plan): stri
     );
   const unchecked = 'The cluster does not wait for the script and does not check its result';
   if (target === 'disk')
-    return `${unchecked}, so two nodes can have the disk mounted. Decide whether the cluster should mount the disk instead. See docs/nfs.md.`;
+    return `${unchecked}, so two nodes can have the disk mounted. Decide whether the cluster should mount the disk instead. See docs/guide/nfs.md.`;
   if (target === 'DRBD')
-    return `${unchecked}, so the two copies can diverge. Decide whether the cluster should promote DRBD instead. See docs/nfs.md.`;
+    return `${unchecked}, so the two copies can diverge. Decide whether the cluster should promote DRBD instead. See docs/guide/nfs.md.`;
   return (
     'A promotion cannot be undone by moving the VIPs back: ' +
     'there are then two primaries with different data, unless your scripts demote one. ' +
-    `${adviseOnPromotion(target, plan.databases ?? [])} See docs/database.md.`
+    `${adviseOnPromotion(target, plan.databases ?? [])} See docs/guide/database.md.`
   );
 }
 

@@ -48,7 +48,7 @@ function explainHowToAddQuorumDevice(plan: Plan, shell: ClusterShell): HeaderPar
       : 'all VIPs stop if the cluster splits into halves';
   const preparation =
     shell === 'pcs'
-      ? `Prepare ${quorumDevice.host} as docs/fencing.md describes`
+      ? `Prepare ${quorumDevice.host} as docs/guide/fencing.md describes`
       : `Install corosync-qnetd on ${quorumDevice.host}, let root log in there with ssh`;
   return [
     `QUORUM DEVICE FIRST: this file sets no-quorum-policy=${quorumPolicy}, but cannot add the device. ` +
@@ -167,7 +167,7 @@ export function explainProtectionForAnsible(plan: Plan): HeaderParagraph[] {
   const { quorumDevice, watchdog } = plan.cluster;
   return [
     quorumDevice &&
-      `QUORUM DEVICE FIRST: corosync-qnetd must already run on ${quorumDevice.host}. docs/fencing.md has ` +
+      `QUORUM DEVICE FIRST: corosync-qnetd must already run on ${quorumDevice.host}. docs/guide/fencing.md has ` +
         `the commands. ${qnetdRelease} ` +
         'If hacluster has another password there, set ha_cluster_hacluster_qdevice_password. ' +
         'Do not apply this file to that host. List the nodes in the play in the order below, ' +

@@ -1,5 +1,5 @@
 // Keeps a VIP or route that cannot start from harming the other members of its group, or other nodes.
-// docs/mapping.md explains the design, and templates/agents/parts/retry-in-place.sh has the agents' side of it.
+// docs/reference/mapping.md explains the design, and templates/agents/parts/retry-in-place.sh has the agents' side of it.
 import { listInstanceConfigsOfAllNodes } from '../../cluster/failover-cluster.ts';
 import { getResourceLookupTables } from '../../plan/contents.ts';
 import type { Constraint, Group, Operation, PlanBody, Resource } from '../../plan/plan.ts';

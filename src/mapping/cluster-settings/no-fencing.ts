@@ -21,7 +21,7 @@ export function warnOfMissingFencing(context: RuleContext): Diagnostic {
   );
   const helpWithoutReplicas = hasDevice
     ? 'add fencing if there is data on shared disks; otherwise add --fencing none, which keeps the quorum device'
-    : 'choose one (see docs/fencing.md); data on shared disks needs a watchdog or a fencing device';
+    : 'choose one (see docs/guide/fencing.md); data on shared disks needs a watchdog or a fencing device';
   return report(pacemakerFindings.fencingOff, {
     summary: 'the cluster is set up without fencing',
     detail: [
@@ -29,7 +29,7 @@ export function warnOfMissingFencing(context: RuleContext): Diagnostic {
       ...alignColumns([['CHOICE', 'SELECT WITH', 'NEEDS', 'PROTECTS'], ...rows]).map((line) => `  ${line}`),
     ].join('\n'),
     help: isReplicated
-      ? 'choose a watchdog or a fencing device (see docs/fencing.md); without one, two nodes can promote their copies of the data'
+      ? 'choose a watchdog or a fencing device (see docs/guide/fencing.md); without one, two nodes can promote their copies of the data'
       : helpWithoutReplicas,
   });
 }
@@ -42,7 +42,7 @@ export function askForDecisionOnFencing(context: RuleContext): ManualStep {
     title: 'Decide on fencing',
     instruction:
       `Fencing is off. ${risk} The section “Quorum and fencing” of MIGRATION.md lists the choices. ` +
-      'All but the watchdog can be added to the running cluster later, as docs/fencing.md describes. ' +
+      'All but the watchdog can be added to the running cluster later, as docs/guide/fencing.md describes. ' +
       (hasReplicatedData(context)
         ? 'Replicated data needs fencing. Without it, two nodes can promote their copies, and the writes of one are lost.'
         : 'Fencing is required if there is data on shared disks. If you decide against fencing, run kp2pcm with `--fencing none`.'),

@@ -65,7 +65,7 @@ const startupDifference =
   'Up to Keepalived 1.4, a node that starts with state MASTER takes the VIPs immediately, even with nopreempt. In Pacemaker, the VIPs stay where they are.';
 
 const moveByHand =
-  'A failback would move the primary. If you want that, move it yourself, as docs/database.md describes.';
+  'A failback would move the primary. If you want that, move it yourself, as docs/guide/database.md describes.';
 
 const failbackWorkaround =
   'No action is needed if the VIPs may stay there. Otherwise remove nopreempt on every node, and translate again.';

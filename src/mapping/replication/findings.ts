@@ -7,7 +7,7 @@ export const replicationFindings = defineMessageTypes({
     The two then undo each other’s work, which can leave two primaries or replace new data with an old copy.
     Preflight therefore stops. If the cluster does everything that the script is needed for, list its keyword under
     \`replaced-scripts\` of the instance in kp2pcm.yaml. The script then stays in keepalived.conf for a rollback.
-    Otherwise remove the commands from the script. See docs/database.md.`,
+    Otherwise remove the commands from the script. See docs/guide/database.md.`,
   notFollowed: `KP601 error: no instance follows a replicated resource
     The cutover adopts the primary on the node that holds the VIPs of an instance, and the rollback gives both back
     together. So at least one instance must name the resource with \`follows\` under \`instances\` in kp2pcm.yaml.`,
@@ -19,10 +19,10 @@ export const replicationFindings = defineMessageTypes({
     Pacemaker identifies an operation by its name and its interval. It would run only one of the two monitors.`,
   secondManager: `KP604 warning: another program already chooses the primary
     The scripts name Patroni, repmgr, Redis Sentinel or MHA, and kp2pcm.yaml lets Pacemaker promote the same database.
-    Two managers promote different nodes, and writes are lost. Keep only one of them. See docs/database.md.`,
+    Two managers promote different nodes, and writes are lost. Keep only one of them. See docs/guide/database.md.`,
   replicatedWithoutFencing: `KP605 error: a replicated resource needs fencing
     Without fencing, nodes that lose contact each promote their own copy. Both accept writes,
-    and the writes of one side are lost. Add fencing devices to kp2pcm.yaml, or use a watchdog (docs/fencing.md).`,
+    and the writes of one side are lost. Add fencing devices to kp2pcm.yaml, or use a watchdog (docs/guide/fencing.md).`,
   serverAsUnit: `KP607 error: a check or a service treats a replicated server as a systemd unit
     The agent starts and stops the server without systemd. A check such as \`systemctl is-active postgresql\` then fails
     on a healthy node, and keeps the VIPs off it. Let the check ask the server, for example with pg_isready.

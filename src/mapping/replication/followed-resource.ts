@@ -108,7 +108,7 @@ function listStepsForResourceOfUser(
         'Asynchronous replication loses the last acknowledged writes if the primary dies, and all writes of the losing ' +
         `side if the network is cut. After a failure, the VIPs stay down until ${resource} has been promoted. ` +
         'The scripts check the replication only if the agent is ocf:linbit:drbd, ocf:heartbeat:pgsqlms or ' +
-        'ocf:heartbeat:redis. For another agent, nothing of this is checked. See docs/database.md.',
+        'ocf:heartbeat:redis. For another agent, nothing of this is checked. See docs/guide/database.md.',
       when: 'after',
       from,
     },

@@ -91,7 +91,7 @@ function buildGuardAgainstCrashedPrimary(id: string, parameters: Values): PlanFi
     // A copy that pg_basebackup has just made still has the state of the running primary.
     command('test', '-e', `${datadir}/backup_label`),
     `! LC_ALL=C ${command(`${bindir}/pg_controldata`, datadir)} | grep -qE 'state: +(in production|shutting down|in crash recovery)'`,
-    `{ ${command('echo', `${id} has crashed as primary. If another node was promoted since, rebuild this one as a standby. See docs/database.md of kp2pcm.`)}; exit 1; }`,
+    `{ ${command('echo', `${id} has crashed as primary. If another node was promoted since, rebuild this one as a standby. See docs/guide/database.md of kp2pcm.`)}; exit 1; }`,
   ].join(' || ');
   const lines = [
     '# Pacemaker would fence this node again and again while it has the data of a crashed PostgreSQL primary.',

@@ -90,7 +90,7 @@ function listManualSteps(
   { from }: Origin,
 ): ManualStep[] {
   const product = findReplicationProduct(agent.value);
-  const page = product === 'DRBD' ? 'docs/nfs.md' : 'docs/database.md';
+  const page = product === 'DRBD' ? 'docs/guide/nfs.md' : 'docs/guide/database.md';
   const adoption = product
     ? `Leave the servers running. Preflight checks all this, and ${page} has the commands.`
     : 'Leave the servers running, with the primary on the node that holds the VIPs.';
@@ -141,7 +141,7 @@ function reportMissingProtection({ name, agent }: ReplicatedResource, context: R
     summary: `${name.value} is replicated, and the cluster has no fencing`,
     detail: 'If the nodes lose contact, each side promotes its copy, and the writes of one side are lost.',
     at: name.at,
-    help: 'add fencing devices to this file, or write fencing: watchdog (docs/fencing.md)',
+    help: 'add fencing devices to this file, or write fencing: watchdog (docs/guide/fencing.md)',
   });
   const unchecked = report(replicationFindings.agentNotChecked, {
     summary: `kp2pcm does not check the replication of ${agent.value}`,

@@ -181,7 +181,7 @@ function detectNfsNginxOrApache(
         'A node can run only one NFS server. If both services run on one node, stopping either of them also stops the server for the clients of the other.',
       help:
         'list all exports of VIPs that move together in one `nfs`. ' +
-        'To serve NFS from several nodes at once, run the server on every node, as in docs/companion.md, ' +
+        'To serve NFS from several nodes at once, run the server on every node, as in docs/reference/companion.md, ' +
         'and give each instance its own file system and exports',
     };
   const isNginx = /^(?:ocf:heartbeat:|unit )nginx$/.test(program);

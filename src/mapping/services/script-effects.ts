@@ -78,7 +78,7 @@ function describeScriptsThatMoveData({ cluster: { configurations }, services }: 
       detail: 'The cluster still runs the script. A standby or a drill is a real failover for it.',
       at: from.directive.span,
       notes: at ? [{ text: 'this command does it', at }] : [],
-      help: 'read docs/database.md before you move the VIPs',
+      help: 'read docs/guide/database.md before you move the VIPs',
     });
     return { dataScripts, diagnostics: [note] };
   });

@@ -10,7 +10,7 @@ export const scriptFindings = defineMessageTypes({
     kp2pcm follows scripts for sh and bash without running them. It cannot follow another language, a syntax error,
     a sourced file that it does not have, a command whose name is computed, or a script that is too large.
     The cluster runs such a script unchanged, unless kp2pcm.yaml names a service that replaces it.
-    Warnings about its commands may be missing, so read the script yourself. docs/services.md lists the limits.`,
+    Warnings about its commands may be missing, so read the script yourself. docs/guide/services.md lists the limits.`,
   scriptDependsOnKeepalived: `KP572 warning: a script may depend on Keepalived
     The script reads the pid file, the dump or the log of Keepalived, sends it a signal, or names it in a way that
     kp2pcm does not understand. After the migration, Keepalived no longer runs, and its files no longer change.
@@ -20,11 +20,11 @@ export const scriptFindings = defineMessageTypes({
     The cluster runs the script as Keepalived did, so each move of the VIPs promotes the database on another node.
     That includes pcs node standby and check.sh --drill. Nothing demotes the previous primary,
     unless your scripts do. If the VIPs return to it, there are two primaries with different data.
-    docs/database.md describes how the cluster can promote the database itself.`,
+    docs/guide/database.md describes how the cluster can promote the database itself.`,
   scriptIsKept: `KP576 note: a line of a script keeps it from being replaced
     Resources replace a check or notify script only if they cover all of its conditions and commands.
     The message names the first line that they do not cover. The cluster runs the whole script, as Keepalived did.
-    docs/services.md lists what a replaced script may contain.`,
+    docs/guide/services.md lists what a replaced script may contain.`,
   declaredCheckDoesMore: `KP577 note: kp2pcm.yaml replaces a check that does more than test its service
     An entry under checks says that the script only tests whether a service runs, so the cluster does not run it.
     But the script has a condition or a command that the monitor of the service does not cover.

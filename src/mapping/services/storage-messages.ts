@@ -45,7 +45,7 @@ function convertStorageMessageToManualStep({ code, summary, detail, help, at }: 
     };
   return {
     title: 'Let the cluster manage the disk',
-    instruction: `Warning: ${summary}. ${detail} Fix: ${help}. See docs/nfs.md.`,
+    instruction: `Warning: ${summary}. ${detail} Fix: ${help}. See docs/guide/nfs.md.`,
     when: 'before',
     from,
   };
@@ -92,7 +92,7 @@ function reportUnmanagedStorage(group: MovingGroup, context: RuleContext): Diagn
     summary: `the scripts of ${name} check or control an NFS server`,
     detail: 'This plan does not move the exports and the locks of the clients with the VIPs.',
     at: nfsLine.directive.span,
-    help: 'add a service with `nfs` to kp2pcm.yaml; kp2pcm init proposes it, and docs/nfs.md describes the migration',
+    help: 'add a service with `nfs` to kp2pcm.yaml; kp2pcm init proposes it, and docs/guide/nfs.md describes the migration',
   });
   return [server, ...mounts];
 }

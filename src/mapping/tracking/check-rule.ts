@@ -222,7 +222,7 @@ function describeWeightAsLocationRule(
  * agent stores the object's state in a node attribute, and location rules apply the object's weight.
  */
 export interface CheckKind<One extends Definition = Definition> {
-  /** The name under which docs/rules.md lists the translation of this kind of check, such as `track-script`. */
+  /** The name under which docs/reference/rules.md lists the translation of this kind of check, such as `track-script`. */
   readonly rule: string;
   readonly sentence: string;
   readonly kind: TrackedKind;

@@ -17,7 +17,7 @@ const port = 8080;
 
 /** Returns the commands in the code blocks of a section of the manual. */
 export function readCommandsOfManual(page: string, heading: string): string[] {
-  const text = readFileSync(new URL(`../../../docs/${page}`, import.meta.url), 'utf8');
+  const text = readFileSync(new URL(`../../../docs/guide/${page}`, import.meta.url), 'utf8');
   const section = text.split(/^#{2,} /m).find((part) => part.startsWith(`${heading}\n`)) ?? '';
   const commands = [...section.matchAll(/```sh\n([\s\S]*?)```/g)].map(([, block = '']) => block.trim());
   if (commands.length === 0) throw new Error(`${page} has no commands under "${heading}"`);

@@ -1,4 +1,4 @@
-// Test nodes that run the example of docs/nfs.md with Keepalived.
+// Test nodes that run the example of docs/guide/nfs.md with Keepalived.
 import { existsSync, mkdirSync, readFileSync, renameSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';

@@ -4,7 +4,7 @@ import { parseKp2pcmYaml } from '../../companion/companion-of.ts';
 import { planNodes } from '../../memory-tree.ts';
 import { readExample } from './example-cluster.ts';
 
-/** Translates the example of docs/nfs.md, with the power switch of the test nodes as its fencing device. */
+/** Translates the example of docs/guide/nfs.md, with the power switch of the test nodes as its fencing device. */
 export function translateExample(servers: readonly string[]): readonly Artefact[] {
   const settings = readExample('kp2pcm.yaml')
     .replace('kind: xvm', 'agent: fence_switch')

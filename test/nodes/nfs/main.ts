@@ -1,5 +1,5 @@
 // npm run prove:nfs -- [--nodes 2|3] [--files N] [--files-v3 N] [--skip-drill] [--skip-death]: migrates
-// the example of docs/nfs.md in a user-mode kernel while clients of NFS 4.2 and NFS 3 write files.
+// the example of docs/guide/nfs.md in a user-mode kernel while clients of NFS 4.2 and NFS 3 write files.
 // A version with 0 files has no client. Run it as root.
 import { spawnSync } from 'node:child_process';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';

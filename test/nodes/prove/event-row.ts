@@ -2,7 +2,7 @@ import type { LiveCluster } from '../harness/live-cluster.ts';
 import { type Observation, probeVipsDuring } from './watch.ts';
 
 /**
- * One result row for docs/measured.md. It shows how an event, such as a failover, affected the VIPs in one or more
+ * One result row for docs/reference/measured.md. It shows how an event, such as a failover, affected the VIPs in one or more
  * runs.
  */
 export interface EventRow {
@@ -24,7 +24,7 @@ export interface EventRow {
   readonly broken?: number;
   /** The CPU time that Keepalived or the cluster daemons used on an idle node in one minute. */
   readonly processorMs?: number;
-  /** A result in text form, such as the order of notify calls. The table in docs/measured.md shows it unchanged. */
+  /** A result in text form, such as the order of notify calls. The table in docs/reference/measured.md shows it unchanged. */
   readonly finding?: string;
 }
 

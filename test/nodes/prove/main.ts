@@ -1,6 +1,6 @@
 // Usage: npm run cluster:prove -- [--rounds N] [--every N] [--only PATTERN] [PART…]
 // Measures the generated scripts on test clusters, as root on Linux. The results of a part go to its table in
-// docs/measured.md, or are printed if it has none. What `kp2pcm rehearse` can measure has no part here.
+// docs/reference/measured.md, or are printed if it has none. What `kp2pcm rehearse` can measure has no part here.
 // - PART names a group of measurements. Without PART, all groups run, which takes hours.
 // - --rounds is the number of repetitions of each measurement. For `soak`, it is the duration in minutes.
 // - --every N runs only every Nth trial of `faults`.
@@ -38,7 +38,7 @@ import { measureRollingUpgrade } from './upgrade.ts';
 import { printLine } from './watch.ts';
 import { measureWatchdogFencing } from './watchdog.ts';
 
-const page = new URL('../../../docs/measured.md', import.meta.url);
+const page = new URL('../../../docs/reference/measured.md', import.meta.url);
 
 /** One measurement: the number of nodes to boot, and the function to run on that new test cluster. */
 type Trial = readonly [

@@ -112,7 +112,7 @@ const events: readonly EverydayEvent[] = [
   { what: 'it is replaced by a new machine', awayMs: maxFailoverMs, happen: replaceMachine },
 ];
 
-/** Replaces a node with a new machine of the same name, as docs/operation.md describes. */
+/** Replaces a node with a new machine of the same name, as docs/guide/operation.md describes. */
 async function replaceMachine(cluster: LiveCluster, node: string, other: string): Promise<void> {
   await cluster.powerOff(node);
   await sleepSeconds(8);

@@ -4,7 +4,7 @@ import type { EventRow } from './event-row.ts';
 /** The latest result rows of `npm run cluster:prove`, keyed by the name of the measurement, such as `profiles`. */
 export type Results = Readonly<Record<string, readonly EventRow[]>>;
 
-/** The committed JSON file with all results. The tables in docs/measured.md are generated from it. */
+/** The committed JSON file with all results. The tables in docs/reference/measured.md are generated from it. */
 const file = new URL('measured.json', import.meta.url);
 
 export function readResults(): Results {

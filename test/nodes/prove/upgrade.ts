@@ -8,7 +8,7 @@ const address = '192.0.2.50';
 const setup = buildOneInstanceSetup(`${address}/24`);
 
 /**
- * Upgrades a migrated cluster from Debian 12 to Debian 13, one node at a time, as docs/migration.md describes. Measures
+ * Upgrades a migrated cluster from Debian 12 to Debian 13, one node at a time, as docs/guide/migration.md describes. Measures
  * the downtime of the VIP during each upgrade and during a final rollback.
  */
 export async function measureRollingUpgrade(

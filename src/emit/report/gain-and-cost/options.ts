@@ -46,14 +46,14 @@ function listOptionsForData(plan: Plan): Point[] {
       cluster.fencing === 'none' && needsFencingForData(plan),
       'fencing',
       'Fencing keeps two nodes from writing to the data at once. Use fencing devices, ' +
-        `or \`--fencing watchdog\`${needsDevice ? ' with `--quorum-device HOST`' : ''} (docs/fencing.md).`,
+        `or \`--fencing watchdog\`${needsDevice ? ' with `--quorum-device HOST`' : ''} (docs/guide/fencing.md).`,
     ),
     ...pointIf(
       isDisk || couldPromote,
       isDisk ? 'storage in kp2pcm.yaml' : 'a promotable database',
       isDisk
-        ? 'With the storage in kp2pcm.yaml, Pacemaker moves it in a safe order and checks each step, which your scripts cannot do (docs/nfs.md).'
-        : 'If Pacemaker promotes the database, it also demotes the old primary, and the VIPs follow the new one (docs/database.md).',
+        ? 'With the storage in kp2pcm.yaml, Pacemaker moves it in a safe order and checks each step, which your scripts cannot do (docs/guide/nfs.md).'
+        : 'If Pacemaker promotes the database, it also demotes the old primary, and the VIPs follow the new one (docs/guide/database.md).',
     ),
   ];
 }
