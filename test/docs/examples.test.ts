@@ -77,7 +77,9 @@ it('the README shows real lines of the plain migrate.sh', async () => {
 it('docs/guide/migration.md shows the real output of the translation', async () => {
   writeMasterAndBackupConfigs(firstPair);
   const { stdout, stderr } = await workplace.kp2pcm(translation);
-  await expectPageToShowOutput('docs/guide/migration.md', 'translation', stdout + stderr);
+  // The manual has the table of protections only once, in fencing.md.
+  const shortened = (stdout + stderr).replace(/(?:^ {5}\S.*\n)+/m, '     …\n');
+  await expectPageToShowOutput('docs/guide/migration.md', 'translation', shortened);
 });
 
 it('docs/guide/changes.md shows the real output of diff', async () => {
@@ -116,7 +118,7 @@ it.each([
   }
 });
 
-it.each(['reference/companion', 'guide/database', 'guide/fencing', 'guide/services'])(
+it.each(['reference/companion', 'guide/database', 'guide/fencing', 'guide/profiles', 'guide/services'])(
   'each kp2pcm.yaml in docs/%s.md is valid',
   (page) => {
     const files = findCodeBlocks(`docs/${page}.md`, 'yaml');
@@ -131,4 +133,10 @@ it('the README links to the index, and the index to every page of the manual', (
     readdirSync(`${root}docs/${folder}`).map((name) => `${folder}/${name}`),
   );
   expect(pages.filter((name) => !readRepositoryFile('docs/README.md').includes(`](${name})`))).toEqual([]);
+});
+
+it('the README links only a few pages of the manual', () => {
+  const pages = new Set(readRepositoryFile('README.md').match(/\]\(docs\/\w+\/[\w-]+\.md/g));
+  expect(pages).toContain('](docs/guide/migration.md');
+  expect(pages.size).toBeLessThanOrEqual(8);
 });

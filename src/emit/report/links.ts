@@ -11,6 +11,8 @@ const pageSummaries: Readonly<Record<string, string>> = {
     'Moving a disk, DRBD and an NFS server with the VIPs. You declare them in kp2pcm.yaml, for which `kp2pcm init` prints a draft. The cluster then unmounts on the old node before it mounts on the new one. This needs fencing. In short: `kp2pcm explain KP502`.',
   'database.md':
     'Letting the VIPs follow the primary of a database. Either its own manager chooses the primary and a check follows it, or you declare the database under `replicated` in kp2pcm.yaml. The cluster then demotes the old primary before it promotes the new one. This needs fencing. In short: `kp2pcm explain KP573`.',
+  'data.md':
+    'The resources for an NFS server and for replicated data, what preflight checks for them, and what migrate.sh and rollback.sh change on the nodes.',
   'companion.md': 'The settings of kp2pcm.yaml. `kp2pcm init` prints a draft with comments for your cluster.',
 };
 

@@ -75,6 +75,6 @@ function reportObstacle({ what, service, at, obstacle, isReplaced }: ObstructedS
     detail: `The cluster still runs the script: ${obstacle.reason}.`,
     at,
     notes,
-    help: 'to replace the script, reduce it on every node to what docs/guide/services.md lists, and translate again',
+    help: 'to replace the script, reduce it on every node to what docs/reference/script-analysis.md lists, and translate again',
   });
 }

@@ -10,7 +10,7 @@ export const scriptFindings = defineMessageTypes({
     kp2pcm follows scripts for sh and bash without running them. It cannot follow another language, a syntax error,
     a sourced file that it does not have, a command whose name is computed, or a script that is too large.
     The cluster runs such a script unchanged, unless kp2pcm.yaml names a service that replaces it.
-    Warnings about its commands may be missing, so read the script yourself. docs/guide/services.md lists the limits.`,
+    Warnings about its commands may be missing, so read the script yourself. docs/reference/script-analysis.md lists the limits.`,
   scriptDependsOnKeepalived: `KP572 warning: a script may depend on Keepalived
     The script reads the pid file, the dump or the log of Keepalived, sends it a signal, or names it in a way that
     kp2pcm does not understand. After the migration, Keepalived no longer runs, and its files no longer change.
@@ -24,7 +24,7 @@ export const scriptFindings = defineMessageTypes({
   scriptIsKept: `KP576 note: a line of a script keeps it from being replaced
     Resources replace a check or notify script only if they cover all of its conditions and commands.
     The message names the first line that they do not cover. The cluster runs the whole script, as Keepalived did.
-    docs/guide/services.md lists what a replaced script may contain.`,
+    docs/reference/script-analysis.md lists what a replaced script may contain.`,
   declaredCheckDoesMore: `KP577 note: kp2pcm.yaml replaces a check that does more than test its service
     An entry under checks says that the script only tests whether a service runs, so the cluster does not run it.
     But the script has a condition or a command that the monitor of the service does not cover.
