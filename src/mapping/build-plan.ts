@@ -193,7 +193,7 @@ function assemblePlan(
   replaceableChecks: readonly CheckOffer[],
 ): PlanBody {
   const { cluster, options, groups } = context;
-  const { resources, orders } = setAllowMigrateOnGroupMembers(assembleFinalResourceList(ruleResults), groups);
+  const resources = setAllowMigrateOnGroupMembers(assembleFinalResourceList(ruleResults), groups);
   const instances = groups.map(summariseResourceGroupForPlan);
   const outcomesByRule = ruleResults.flatMap(({ outcomes = [], rule }) =>
     outcomes.map((outcome) => ({ ...outcome, rule })),
@@ -226,7 +226,7 @@ function assemblePlan(
     resources,
     constraints: makeRuleIdsUnique(collectFromTranslationResults(ruleResults, 'constraints'), resources),
     colocations: collectFromTranslationResults(ruleResults, 'colocations'),
-    orders: [...collectFromTranslationResults(ruleResults, 'orders'), ...orders],
+    orders: collectFromTranslationResults(ruleResults, 'orders'),
     ...(followed.length > 0 && { followed }),
     fencingLevels: collectFromTranslationResults(ruleResults, 'fencingLevels'),
     alerts: collectFromTranslationResults(ruleResults, 'alerts'),

@@ -99,7 +99,7 @@ function expectValidReferences(plan: Plan): void {
   expect([...members].sort()).toEqual([...primitives].sort());
   for (const resource of resources) if (resource.kind === 'group') expect(resource.members).not.toEqual([]);
   // Check that constraints refer only to groups and clones, with one exception for live migration. An order constraint
-  // may name the first member of a group, and may make that member wait until another member has stopped.
+  // may name the first member of a group. pcs refuses an order between two members of one group.
   const firstMembers = resources.flatMap((resource) =>
     resource.kind === 'group' ? resource.members.slice(0, 1) : [],
   );
@@ -107,10 +107,9 @@ function expectValidReferences(plan: Plan): void {
     ...colocations.flatMap(({ resource, with: other }) =>
       releases.includes(resource) ? [] : [resource, other],
     ),
-    ...orders.flatMap(({ first, second, action }) => {
+    ...orders.flatMap(({ first, second }) => {
       if (releases.includes(first) || releases.includes(second)) return [];
-      if (!firstMembers.includes(second)) return [first, second];
-      return action === 'stop' && members.includes(first) ? [] : [first];
+      return firstMembers.includes(second) ? [first] : [first, second];
     }),
   ];
   for (const id of referencedIds) expect(kindById.get(id), id).toMatch(/^(?:group|clone)$/);

@@ -118,7 +118,7 @@ describe('live migration (allow-migrate) in the fast profile', () => {
     expect(listLiveMigratingIds(plan)).toEqual(listGroupMembers(plan).flat());
   });
 
-  it('is disabled for an IPv6 VIP with duplicate address detection, and for all later group members', () => {
+  it('is disabled for an IPv6 VIP with duplicate address detection, and for all but the first group member', () => {
     const lines = [
       ...buildExcludedVipsBlock('10.0.0.3/24 scope link', 'fd00::1/64 -nodad', '10.0.0.4/24 scope link'),
       ...routes,
@@ -127,7 +127,7 @@ describe('live migration (allow-migrate) in the fast profile', () => {
     expect(listGroupMembers(plan)).toEqual([
       ['ip-VI_1', 'vip-10.0.0.3', 'vip-fd00-1', 'vip-10.0.0.4', 'route-10.1.0.0-16'],
     ]);
-    expect(listLiveMigratingIds(plan)).toEqual(['ip-VI_1', 'vip-10.0.0.3']);
+    expect(listLiveMigratingIds(plan)).toEqual(['ip-VI_1']);
   });
 
   it('is enabled for a macvlan interface and its VIPs', () => {
@@ -136,7 +136,7 @@ describe('live migration (allow-migrate) in the fast profile', () => {
     expect(listLiveMigratingIds(plan)).toEqual(['vmac-vrrp.1', 'ip-VI_1']);
   });
 
-  it('is disabled for a service and for all later group members', () => {
+  it('is disabled for all but the first member of a group with a service', () => {
     const lines = [
       'notify_master "systemctl start squid"',
       'notify_backup "systemctl stop squid"',
@@ -145,8 +145,19 @@ describe('live migration (allow-migrate) in the fast profile', () => {
     const { plan } = planFastProfile(renderVrrpPair({ lines }), { manageServices: true });
     const [members = []] = listGroupMembers(plan);
     expect(members).toContain('squid');
-    expect(listLiveMigratingIds(plan)).toEqual(members.slice(0, members.indexOf('squid')));
-    expect(listLiveMigratingIds(plan)).toContain('ip-VI_1');
+    expect(listLiveMigratingIds(plan)).toEqual(['ip-VI_1']);
+    expect(plan.cluster.downtime?.fast.plannedMoveMs).toBe(0);
+  });
+
+  it('is not promised for a second VIP resource in a group with a service', () => {
+    const lines = [
+      'notify_master "systemctl start squid"',
+      'notify_backup "systemctl stop squid"',
+      ...buildExcludedVipsBlock('10.0.0.3/24 scope link'),
+    ];
+    const { plan } = planFastProfile(renderVrrpPair({ lines }), { manageServices: true });
+    expect(listLiveMigratingIds(plan)).toEqual(['ip-VI_1']);
+    expect(plan.cluster.downtime?.fast.plannedMoveMs).toBeGreaterThan(0);
   });
 
   it('is disabled if the instance follows another cluster resource', () => {

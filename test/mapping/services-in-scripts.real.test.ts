@@ -6,8 +6,10 @@ import { afterAll, describe, expect, it } from 'vitest';
 import { renderConfigurationXml } from '../../src/emit/targets/cib.ts';
 import { type AgentProfile, agentProfiles, type Plan } from '../../src/plan/plan.ts';
 import { setNodeAttributes, setOnlineNodes } from '../../src/verify/simulated-cib.ts';
+import { normaliseCib, normalisePlan } from '../emit/targets/cib-content.ts';
+import { Machine } from '../emit/targets/machine.ts';
 import { planNodes } from '../memory-tree.ts';
-import { requireTool } from '../require-tool.ts';
+import { requireRoot, requireTool } from '../require-tool.ts';
 import { renderVrrpPair } from '../vrrp-instance.ts';
 
 /** Returns a plan with a VIP and a squid resource. The resource replaces notify scripts that start and stop squid. */
@@ -103,11 +105,23 @@ describe.skipIf(!['cibadmin', 'crm_simulate'].every(requireTool)).each(agentProf
         'squid start on lb1',
       ]);
       simulation.markLinkDown('lb1');
-      expect(simulation.runTransition().slice(0, 2)).toEqual([
+      expect(simulation.runTransition()).toEqual([
         'squid stop on lb1',
-        agents === 'fast' ? 'ip-VI_1 migrate_to on lb1' : expect.stringMatching(/^route-.* stop on lb1$/),
+        'route-10.9.0.0-16 stop on lb1',
+        ...listVipMoveActions('lb1', 'lb2'),
+        'route-10.9.0.0-16 start on lb2',
+        'squid start on lb2',
       ]);
     });
+
+    it.runIf(agents === 'fast' && requireTool('pcs') && requireRoot('pcs must find the agents'))(
+      'has only constraints that pcs accepts, also if the group has a route',
+      () => {
+        const plan = planWithManagedSquid(agents, 'virtual_routes {\n10.9.0.0/16 dev eth0\n}');
+        const machine = new Machine(folder);
+        expect(normaliseCib(machine.buildCibWithPcs(plan).cib)).toEqual(normalisePlan(plan));
+      },
+    );
 
     it('restarts a failed service on the same node, and does not touch the VIP', () => {
       expect(startSimulatedCluster().runTransition(...buildSquidFailureOptions(1))).toEqual([

@@ -1,5 +1,5 @@
 import { ableToMigrate, migratingAgent } from '../../plan/contents.ts';
-import type { Order, Primitive, Resource } from '../../plan/plan.ts';
+import type { Primitive, Resource } from '../../plan/plan.ts';
 import type { MovingGroup } from '../model/moving-group.ts';
 
 /**
@@ -9,10 +9,9 @@ import type { MovingGroup } from '../model/moving-group.ts';
 export function setAllowMigrateOnGroupMembers(
   resources: readonly Resource[],
   groups: readonly MovingGroup[],
-): { readonly resources: Resource[]; readonly orders: Order[] } {
+): Resource[] {
   const byId = new Map(resources.map((resource) => [resource.id, resource]));
   const updatedMembers = new Map<Resource, Resource>();
-  const orders: Order[] = [];
   // Only resource groups that are translated with the option `--addresses migrating` get allow-migrate.
   for (const { id, form, following } of groups) {
     const group = byId.get(id);
@@ -21,10 +20,7 @@ export function setAllowMigrateOnGroupMembers(
     const members = group.members
       .map((member) => byId.get(member))
       .filter((one) => one?.kind === 'primitive');
-    // Find the first resource in the group that does not support Pacemaker's migrate_to/migrate_from, such as nginx.
-    // Only the resources before it get allow-migrate. The later ones depend on it, so they must stop when it stops.
-    const firstNonMigrating = members.find((member) => !canResourceUseAllowMigrate(member));
-    const migrating = firstNonMigrating ? members.slice(0, members.indexOf(firstNonMigrating)) : members;
+    const migrating = selectMigratingMembers(members);
     // The new node sends gratuitous ARP for the VIPs only after the group's last route or policy rule has been added.
     // Otherwise clients would reach the node before it has the routes to answer them.
     const lastRoute = migrating.findLast(({ agent }) => /:(?:ip-route|rule)$/.test(agent));
@@ -37,11 +33,22 @@ export function setAllowMigrateOnGroupMembers(
         meta: { ...member.meta, 'allow-migrate': 'true' },
       });
     }
-    const [first, second] = migrating;
-    if (first && second && firstNonMigrating && firstNonMigrating.agent !== 'ocf:kp2pcm:notify')
-      orders.push(buildConstraintToStopServiceFirst(first, firstNonMigrating));
   }
-  return { resources: resources.map((resource) => updatedMembers.get(resource) ?? resource), orders };
+  return resources.map((resource) => updatedMembers.get(resource) ?? resource);
+}
+
+/**
+ * Selects the members that get allow-migrate. A member that does not support migrate_to/migrate_from, such as nginx,
+ * must stop before the VIPs move, and so must all members after it.
+ *
+ * Pacemaker lets only the neighbouring member wait for that stop. An earlier VIP would be on both nodes for as long as
+ * the service takes to stop, or forever if the stop fails. pcs refuses an order constraint within a group, so only the
+ * first member migrates in such a group. The notify resource is an exception, because it stops at once and never fails.
+ */
+function selectMigratingMembers(members: readonly Primitive[]): readonly Primitive[] {
+  const count = members.findIndex((member) => !canResourceUseAllowMigrate(member));
+  if (count < 0) return members;
+  return members.slice(0, members[count]?.agent === 'ocf:kp2pcm:notify' ? count : Math.min(count, 1));
 }
 
 function canResourceUseAllowMigrate({ agent, attributes }: Primitive): boolean {
@@ -49,25 +56,4 @@ function canResourceUseAllowMigrate({ agent, attributes }: Primitive): boolean {
   // adds the VIP before the old node removes it, so the detection would reject the VIP as a duplicate.
   const usesDad = /(?:^| )[^ /]*:/.test(attributes['ip'] ?? '') && attributes['nodad'] === undefined;
   return ableToMigrate.test(agent) && !usesDad;
-}
-
-/**
- * Creates an order constraint: first stop the group's service, such as nginx, and only then move the VIPs. Pacemaker's
- * migrate_to/migrate_from adds a VIP on the new node before it removes the VIP from the old node. Without the
- * constraint, some VIPs would be on both nodes for as long as the service takes to stop, or forever if the stop fails.
- */
-function buildConstraintToStopServiceFirst(firstVip: Primitive, service: Primitive): Order {
-  return {
-    id: `${firstVip.id}-leaves-after-${service.id}`,
-    // Stop the service, such as nginx, on the old node before the group's first VIP moves away. The other VIPs wait
-    // too, because Pacemaker moves them in order.
-    first: service.id,
-    second: firstVip.id,
-    action: 'stop',
-    // Make the constraint optional, so that it applies only when both the service and the VIPs are about to stop or
-    // move. A mandatory constraint would stop the VIPs at every restart of the service.
-    strength: 'Optional',
-    symmetrical: false,
-    origin: { ...firstVip.origin, why: `${firstVip.id} migrates only after ${service.id} has stopped` },
-  };
 }

@@ -29,8 +29,13 @@ export function estimateDowntime(
   const groups = chosenGroups.map((group) => copyGroupWithOtherResourceAgents(group, profile));
   const services = context.options.companion?.services ?? [];
   const waitsForService = services.some(({ place }) => place.kind === 'follows' && place.start === 'before');
+  // In a group with a service, only the first member moves without downtime.
+  const stopsSomeVip = (group: MovingGroup): boolean =>
+    waitsForService ||
+    (context.services.all.some(({ home }) => home?.id === group.id) &&
+      estimateStartAndStopTimes(group).length > 1);
   return {
-    plannedMoveMs: Math.max(0, ...groups.map((group) => estimatePlannedMoveMs(group, waitsForService))),
+    plannedMoveMs: Math.max(0, ...groups.map((group) => estimatePlannedMoveMs(group, stopsSomeVip(group)))),
     nodeFailureMs: estimateNodeFailureMs(context, groups, tokenMs),
   };
 }
@@ -85,11 +90,11 @@ export function estimateFailoverTimeMs(tokenMs: number, groups: readonly MovingG
  * Estimates the downtime of a planned move. Pacemaker stops the members of a group in reverse order and then
  * starts them in order, so the last VIP is down for the whole time.
  */
-export function estimatePlannedMoveMs(group: MovingGroup, waitsForService = false): number {
+export function estimatePlannedMoveMs(group: MovingGroup, stopsForService = false): number {
   const migrates =
     group.form === 'migrating' &&
     !group.following &&
-    !waitsForService &&
+    !stopsForService &&
     !group.addresses.some(usesDuplicateAddressDetection);
   return migrates ? 0 : sum(estimateStartAndStopTimes(group).map(({ startMs, stopMs }) => startMs + stopMs));
 }
