@@ -1,5 +1,6 @@
 import { createTwoFilesPatch, diffArrays, FILE_HEADERS_ONLY } from 'diff';
 import { listQuorumDeviceOptions } from '../emit/commands/quorum-device.ts';
+import { estimateFailoverWithFencingDelayMs } from '../plan/downtime-by-event.ts';
 import type { Constraint, Plan, Resource } from '../plan/plan.ts';
 import { listSbdOptions } from '../plan/watchdog.ts';
 import { escapeToSingleLine, quoteText } from '../shell/quote-text.ts';
@@ -97,7 +98,8 @@ function listProtectionElements({ cluster: { quorumDevice, watchdog }, nodes }: 
  * are easy to compare. The result is grouped by category, in the order in which `kp2pcm diff` prints the categories.
  */
 function listComparableElementsOfPlan(plan: Plan) {
-  const { name, tokenMs, failoverMs, quorumPolicy, fencing } = plan.cluster;
+  const { name, tokenMs, quorumPolicy, fencing } = plan.cluster;
+  const failoverMs = estimateFailoverWithFencingDelayMs(plan);
   const times = { 'totem token': `${tokenMs} ms`, 'expected failover': `${failoverMs} ms` };
   return {
     node: plan.nodes.map(({ name: node, addresses, variable = '' }) =>

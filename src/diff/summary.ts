@@ -3,6 +3,7 @@ import { buildHealthCheckTableRows } from '../emit/report/checks.ts';
 import { explainQuorum } from '../emit/report/quorum.ts';
 import type { ClusterEvent, TrackedObject } from '../keepalived/election.ts';
 import { getResourceLookupTables } from '../plan/contents.ts';
+import { estimateFailoverWithFencingDelayMs } from '../plan/downtime-by-event.ts';
 import { attributePrefixes } from '../plan/element-ids.ts';
 import { formatSeconds } from '../plan/failover-time.ts';
 import { findPreferredNode, PlacementModel } from '../plan/placement-model.ts';
@@ -133,7 +134,9 @@ export function summarizeChanges(before: Plan, after: Plan, changes: readonly Pl
   const renamedOldPlan = alignGroupNamesForComparison(before, after);
   const groupChanges = describeChangedResourceGroups(renamedOldPlan, after);
   const checks = describeChangedChecks(renamedOldPlan, after);
-  const [oldTime, time] = [before, after].map(({ cluster }) => formatSeconds(cluster.failoverMs));
+  const [oldTime, time] = [before, after].map((plan) =>
+    formatSeconds(estimateFailoverWithFencingDelayMs(plan)),
+  );
   const failover = `If a node fails, its VIPs are up on another node after about ${time}`;
   const changed = [
     ...describeChangedReplication(before, after),

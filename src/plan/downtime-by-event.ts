@@ -244,6 +244,11 @@ function getWeightOfRule(rule: CheckRule): number[] {
 
 const msPerUnit: Readonly<Record<string, number>> = { ms: 1, m: 60_000, h: 3_600_000 };
 
+/** Returns the downtime after a node failure as the table in MIGRATION.md has it, which includes the fencing delay. */
+export function estimateFailoverWithFencingDelayMs(plan: Plan): number {
+  return plan.cluster.failoverMs + findLongestFencingDelayMs(plan);
+}
+
 /** Returns the longest time for which Pacemaker waits before it uses a fencing device. */
 export function findLongestFencingDelayMs(plan: Plan): number {
   // pcmk_delay_base can also be a list with one delay for each node, such as "lb1:5s;lb2:0".

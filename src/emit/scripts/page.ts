@@ -1,5 +1,6 @@
 import { agentText } from '../../../templates/agents/index.ts';
 import { profileOf } from '../../plan/contents.ts';
+import { estimateFailoverWithFencingDelayMs } from '../../plan/downtime-by-event.ts';
 import { formatSeconds } from '../../plan/failover-time.ts';
 import type { Plan, PlanFile } from '../../plan/plan.ts';
 import { escapeToSingleLine, quoteText } from '../../shell/quote-text.ts';
@@ -43,7 +44,7 @@ export function collectValuesForScriptHeader(plan: Plan, pcs: PcsDialect) {
     profile: profileOf(plan),
     clusterName: cluster.name,
     tokenMs: `${cluster.tokenMs}`,
-    failover: formatSeconds(cluster.failoverMs),
+    failover: formatSeconds(estimateFailoverWithFencingDelayMs(plan)),
     takeoverS: `${Math.ceil(takeoverMs / 1000)}`,
     /** The pcs version whose syntax the commands use, or null if the commands work with all supported versions. */
     pcs: pcs === 'portable' ? null : pcs,

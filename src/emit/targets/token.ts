@@ -1,3 +1,4 @@
+import { estimateFailoverWithFencingDelayMs } from '../../plan/downtime-by-event.ts';
 import { formatSeconds } from '../../plan/failover-time.ts';
 import type { Plan } from '../../plan/plan.ts';
 import type { ClusterShell } from './head.ts';
@@ -5,11 +6,9 @@ import type { ClusterShell } from './head.ts';
 /**
  * Returns instructions for setting Corosync's timers. They are not part of the CIB, so loading a CIB does not set them.
  */
-export function explainHowToSetCorosyncTimers(
-  { cluster: { tokenMs, failoverMs } }: Plan,
-  shell: ClusterShell = 'pcs',
-): string {
-  const timers = `token=${tokenMs} token_coefficient=0`;
+export function explainHowToSetCorosyncTimers(plan: Plan, shell: ClusterShell = 'pcs'): string {
+  const failoverMs = estimateFailoverWithFencingDelayMs(plan);
+  const timers = `token=${plan.cluster.tokenMs} token_coefficient=0`;
   return (
     `COROSYNC: the failover time of ${formatSeconds(failoverMs)} in MIGRATION.md needs ${timers}, ` +
     'which this file does not set. Write both into the totem section of corosync.conf on every node, ' +
