@@ -59,6 +59,8 @@ check_resource_groups() {
         report_failed_check "$group: Pacemaker does not run $resource on ${holding:-any node}"
       fi
     done
+    # A VIP that is down, or on several nodes, does not tell where the other members belong.
+    if [[ $holding != +([! ]) ]]; then continue; fi
     best=$(find_preferred_node "$group")
     place="which has the highest score"
     if [[ $holding != "$best" ]]; then

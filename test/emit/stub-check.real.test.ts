@@ -93,6 +93,14 @@ describe('check.sh', () => {
     expect(status).toBe(1);
   });
 
+  it('calls no member apart from its group while the VIPs are down', () => {
+    const world = simulateMigratedCluster('pair');
+    world.writeFile('addresses', '');
+    const { output } = world.runScript('check.sh', []);
+    expect(output).toContain('192.0.2.50 is down');
+    expect(output).not.toMatch(/apart from its group|runs on ,/);
+  });
+
   it.each([
     ['that is gone from one of its interfaces', 'lb1 fe80::50 eth1 64\n', '', /fe80::50%eth1 is down/],
     ['that another node has too', '', 'lb2 fe80::50 eth0 64\n', /fe80::50%eth0 is on more than one node/],
