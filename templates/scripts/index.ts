@@ -10,6 +10,7 @@ import balancers from './balancers.sh?raw';
 import bannedNodes from './banned-nodes.sh?raw';
 import change from './change.sh?raw';
 import check from './check.sh?raw';
+import checkDrift from './check-drift.sh?raw';
 import checklist from './checklist.sh?raw';
 import cluster from './cluster.sh?raw';
 import compareDropRules from './compare-drop-rules.sh?raw';
@@ -75,6 +76,7 @@ import routeAgent from './route-agent.sh?raw';
 import routes from './routes.sh?raw';
 import run from './run.sh?raw';
 import runCommands from './run-commands.py?raw';
+import scoreDrift from './score-drift.sh?raw';
 import scores from './scores.sh?raw';
 import secrets from './secrets.sh?raw';
 import services from './services.sh?raw';
@@ -152,6 +154,8 @@ export const scriptParts = {
   placeholders,
   plan,
   'plan-drift': planDrift,
+  'score-drift': scoreDrift,
+  'check-drift': checkDrift,
   'notify-drift': notifyDrift,
   'preempt-delay': preemptDelay,
   preflight,

@@ -125,7 +125,9 @@ const parts: readonly ShellLibraryFile[] = [
   { name: 'backup', in: ['backup.sh'] },
   { name: 'rollback', in: ['rollback.sh'] },
   { name: 'check', in: ['check.sh'] },
+  { name: 'check-drift', in: ['check.sh'] },
   { name: 'plan-drift', in: ['check.sh'] },
+  { name: 'score-drift', in: ['check.sh'] },
   { name: 'notify-drift', in: ['check.sh'], when: createAgentUsagePredicate(/^ocf:kp2pcm:notify$/) },
   {
     name: 'node-parameters',
