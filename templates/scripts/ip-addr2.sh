@@ -53,11 +53,13 @@ check_ipaddr2() {
   done
 }
 
-node_check_ipaddr2() { # OCF-ROOT VIP " NODE/INTERFACE/PREFIX-LENGTH... " NAME=VALUE...
-  local reason interface length place=${3#*" $this_node/"}
+# PLACE is INTERFACE/PREFIX-LENGTH, or a list such as " lb1/eth0/24 lb2/eth1/24 ".
+node_check_ipaddr2() { # OCF-ROOT VIP PLACE NAME=VALUE...
+  local reason interface length place=${3#*" ${this_node:-}/"}
   IFS=/ read -r interface length <<<"${place%% *}"
   # The interval makes this a recurring monitor. A probe would hide the error, and answer "not running".
-  if ! reason=$(node_call_agent_monitor "$1" IPaddr2 "ip=$2" "nic=$interface" "cidr_netmask=$length" CRM_meta_interval=10000 "${@:4}"); then
+  if ! reason=$(node_call_agent_monitor "$1" IPaddr2 "ip=$2" "nic=$interface" "cidr_netmask=$length" \
+    CRM_meta_interval=10000 "${@:4}"); then
     echo "problem the installed IPaddr2 cannot monitor $2 ($reason), and its stop may leave the VIP up." \
       "Upgrade resource-agents, or translate again with --agents fast."
   fi

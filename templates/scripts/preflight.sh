@@ -37,12 +37,7 @@ node_run_preflight_checks() { # VARIABLES
   [[ $(systemctl show --property=LoadState "$KEEPALIVED_UNIT") == LoadState=@(loaded|masked)* ]] ||
     echo "problem the unit $KEEPALIVED_UNIT does not exist."
   node_report_unit_overrides "$KEEPALIVED_UNIT"
-  for name in "${nodes[@]}"; do
-    case $(getent hosts "$name" || true) in
-      '') echo "$naming the name $name does not resolve on this node." ;;
-      127.* | ::1*) echo "$naming $name resolves to a loopback address, which Corosync cannot use. Fix /etc/hosts." ;;
-    esac
-  done
+  node_check_host "$naming" "${nodes[@]}"
   for name in $links; do
     if [[ $(ip -d addr show to "${name#addr=}") =~ \ master\ ([^ ]+).*\ vrf_slave\  ]]; then
       echo "warn ${name#addr=} is in the VRF ${BASH_REMATCH[1]}. Corosync has no setting for VRFs, so nodes that can" \
@@ -52,6 +47,17 @@ node_run_preflight_checks() { # VARIABLES
     fi
   done
   if ((${#needed_files[@]} > 0)); then node_verify_required_files_are_accessible; fi
+}
+
+# Has the checks of a node that every plan needs. The migrate.sh of --plain runs this function too.
+node_check_host() { # SEVERITY-OF-A-BAD-NAME NODE...
+  local name
+  for name in "${@:2}"; do
+    case $(getent hosts "$name" || true) in
+      '') echo "$1 the name $name does not resolve on this node." ;;
+      127.* | ::1*) echo "$1 $name resolves to a loopback address, which Corosync cannot use. Fix /etc/hosts." ;;
+    esac
+  done
 }
 
 # Warns of local settings in Keepalived's systemd unit that do not apply under Pacemaker. Secret values are not shown.

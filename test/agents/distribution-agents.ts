@@ -2,7 +2,9 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { addParametersForNewerAgents } from '../../src/emit/commands/release-parameters.ts';
-import { listAgentChecks } from '../../src/emit/plain/agent-checks.ts';
+import { replaceVariablesWithDefaults } from '../../src/emit/commands/words.ts';
+import { listAgentChecks } from '../../src/emit/plain/node-checks.ts';
+import { copyShellFunctions } from '../../src/emit/plain/shared-functions.ts';
 import { getResourceLookupTables } from '../../src/plan/contents.ts';
 import type { Plan, Primitive } from '../../src/plan/plan.ts';
 import { unwrapAgent } from '../../src/plan/wrapped-agents.ts';
@@ -67,19 +69,28 @@ export function callScriptOnHost(
   return log + output;
 }
 
+/** Runs one check of the plain scripts with only the functions that these scripts contain, and returns its findings. */
+export function runPlainCheck(
+  host: RoutingHost,
+  { call }: ReturnType<typeof listAgentChecks>[number],
+  root = ocfRoot,
+): string {
+  const words = replaceVariablesWithDefaults(call).map((word) => (word === '/usr/lib/ocf' ? root : word));
+  const script = `set -o pipefail\n${copyShellFunctions([call[0]])}"$@"`;
+  const { status, output, log } = host.run(['bash', '-c', script, 'bash', ...words]);
+  if (status !== 0) throw new Error(`${words.join(' ')} ended with ${status}: ${output}${log}`);
+  return output;
+}
+
 /** Runs the checks of the full and of the plain migrate.sh. Throws unless both stop and warn alike. */
 export function runPreflight(host: RoutingHost, plan: Plan, root = ocfRoot) {
   const output = callScriptOnHost(host, plan, 'check_installed_agents', root);
   const stops = !output.includes('problems: 0');
-  const failed = listAgentChecks(plan).filter(
-    ({ commandLines }) =>
-      host.run(['bash', '-c', commandLines.join(' ').replaceAll('/usr/lib/ocf', root)]).status !== 0,
-  );
+  const plain = listAgentChecks(plan)
+    .map((check) => runPlainCheck(host, check, root))
+    .join('\n');
   const warns = output.includes('If clients use this VIP as their gateway');
-  if (
-    failed.some(({ isWarning }) => !isWarning) !== stops ||
-    failed.some(({ isWarning }) => isWarning) !== warns
-  )
-    throw new Error(`the scripts disagree: ${output} ${JSON.stringify(failed)}`);
+  if (/^problem /m.test(plain) !== stops || /^warn /m.test(plain) !== warns)
+    throw new Error(`the scripts disagree: ${output} ${plain}`);
   return { stops, output };
 }

@@ -5,7 +5,7 @@
 import { chmodSync, existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeAll, describe, expect, it } from 'vitest';
-import { listServiceChecks } from '../../src/emit/plain/agent-checks.ts';
+import { listServiceChecks } from '../../src/emit/plain/node-checks.ts';
 import { getResourceLookupTables } from '../../src/plan/contents.ts';
 import type { Plan, Primitive } from '../../src/plan/plan.ts';
 import { localCausesByAgent, unwrapAgent } from '../../src/plan/wrapped-agents.ts';
@@ -15,7 +15,13 @@ import { planNodes } from '../memory-tree.ts';
 import { requireTool } from '../require-tool.ts';
 import { renderVrrpPair } from '../vrrp-instance.ts';
 import { canUseNetworkNamespaces, createTestHost, destroyTestHosts } from './address-hosts.ts';
-import { callScriptOnHost, findResource, ocfRoot, runDistributionAgent } from './distribution-agents.ts';
+import {
+  callScriptOnHost,
+  findResource,
+  ocfRoot,
+  runDistributionAgent,
+  runPlainCheck,
+} from './distribution-agents.ts';
 import type { RoutingHost } from './routing-host.ts';
 
 afterEach(destroyTestHosts);
@@ -150,9 +156,7 @@ describe.skipIf(!canUseNetworkNamespaces || !requireTool('ocf-tester'))('a start
     }) as RoutingHost;
     return {
       full: callScriptOnHost(prefixed, plan, 'check_causes_of_fatal_starts', ocfRoot, 'check.sh'),
-      plain: listServiceChecks(plan).flatMap(({ command, failure }) =>
-        prefixed.run(['bash', '-c', command]).status === 0 ? [] : failure,
-      ),
+      plain: listServiceChecks(plan, 'yes').flatMap((check) => runPlainCheck(prefixed, check) || []),
     };
   }
 
@@ -167,7 +171,7 @@ describe.skipIf(!canUseNetworkNamespaces || !requireTool('ocf-tester'))('a start
     expect(compareAgents(host, findResource(plan, 'nginx'), 'stop')).toEqual([success, success]);
     expect(runChecks(host, plan)).toEqual({
       full: expect.stringMatching(/nginx\.conf does not exist.* web cannot start on that node/),
-      plain: [expect.stringContaining('That node cannot start web.')],
+      plain: [expect.stringContaining('nginx.conf does not exist.')],
     });
     writeFileSync(nginx.configuration, '');
     expect(runChecks(host, plan)).toEqual({ full: 'problems: 0\n', plain: [] });
@@ -203,7 +207,7 @@ describe.skipIf(!canUseNetworkNamespaces || !requireTool('ocf-tester'))('a start
     expect(startWith(directory, `${directory}/below`)).toEqual([notConfigured, success]);
     expect(runChecks(host, plan, withMounts(`${directory}/below`))).toEqual({
       full: expect.stringContaining(`${directory}/below is mounted below`),
-      plain: [expect.stringContaining('has a mount below')],
+      plain: [expect.stringContaining('is mounted below')],
     });
   });
 

@@ -1,16 +1,18 @@
 import { spawnSync } from 'node:child_process';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
-import { renderMigrationScripts } from '../../src/emit/scripts/scripts.ts';
+import { emitArtefacts } from '../../src/emit/artefacts.ts';
 import { emitTarget } from '../../src/emit/targets/target.ts';
 import type { Plan } from '../../src/plan/plan.ts';
+import { setNodeAttributes, setOnlineNodes } from '../../src/verify/simulated-cib.ts';
 import { planNodes } from '../memory-tree.ts';
 import { requireRoot, requireTool } from '../require-tool.ts';
-import { renderVrrpInstance } from '../vrrp-instance.ts';
+import { renderVrrpInstance, renderVrrpPair } from '../vrrp-instance.ts';
 
-const ready = ['pcs', 'cibadmin'].every(requireTool) && requireRoot('pcs must find the agents');
+const ready =
+  ['pcs', 'cibadmin', 'crm_simulate'].every(requireTool) && requireRoot('pcs must find the agents');
 const folder = mkdtempSync(join(tmpdir(), 'kp2pcm-drift-'));
 const cib = join(folder, 'cib.xml');
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -29,7 +31,9 @@ const render = (priority: number) =>
       'notify /opt/tell',
     ],
   })}`;
-const { plan } = planNodes({ lb1: render(150), lb2: render(100) });
+const texts = { lb1: render(150), lb2: render(100) };
+const { plan } = planNodes(texts);
+const plainPlan = planNodes(texts, { plain: true }).plan;
 
 /** Runs shell commands in which pcs and cibadmin work on the CIB file. */
 function runOnCib(commands: string): string {
@@ -44,20 +48,127 @@ function runOnCib(commands: string): string {
 const runPcs = (commands: string) => runOnCib(`set -e; pcs() { command pcs -f ${cib} "$@"; }\n${commands}`);
 const loadPlan = (loaded: Plan) => writeFileSync(cib, emitTarget(loaded, 'cib.xml').value ?? '');
 
-function listComplaints(checked = plan): string[] {
-  const text = renderMigrationScripts(checked, ['check.sh'])[0]?.text ?? '';
-  const output = runOnCib(text.replace(/\nmain "\$@"\n$/, '\nread_plan\ncheck_changes_by_hand\n'));
-  expect(output).toMatch(/^(?:ok|NOT OK) /m);
-  return output.split('\n').filter((line) => line !== '' && !line.startsWith('ok '));
+/** Runs the part of check.sh that compares the cluster with the plan, and then `more`. Returns the lines of output. */
+function runComparison(checked: Plan, more = ''): string[] {
+  const text = emitArtefacts(checked).find(({ name }) => name === 'check.sh')?.text ?? '';
+  const script = checked.plain
+    ? text
+        .replace(
+          /^\[\[ -e \$state.*\nmapfile .*/m,
+          `nodes=(${checked.nodes.map(({ name }) => name).join(' ')})`,
+        )
+        .replace(/^echo "1\..*/ms, 'report_differences_from_plan\n((status)) || echo ok\n')
+    : text.replace(/\nmain "\$@"\n$/, '\nread_plan\ncheck_changes_by_hand\n');
+  const output = runOnCib(script + more);
+  expect(output).toMatch(/^(?:ok|NOT OK)\b/m);
+  return output.split('\n');
 }
+
+const listComplaints = (checked = plan): string[] =>
+  runComparison(checked).filter((line) => line !== '' && !line.startsWith('ok'));
+
+const getRepairCommand = (complaint: string): string => complaint.replace(/^.*?\b[Rr]un: /, '');
+
+const retryAgentPart = new URL('../../templates/agents/parts/retry-in-place.sh', import.meta.url);
+
+/** Each failure returns the attributes that the agents then set on the active node. */
+const failures = {
+  'failed check': () => ({ kp_check_web: '1' }),
+  'failed route': (node: string) => {
+    const value = runOnCib(`OCF_RESOURCE_INSTANCE=route-10.9.0.0-16 OCF_RESKEY_CRM_meta_on_node=${node}
+      ${readFileSync(retryAgentPart, 'utf8')}
+      read_rule_of_group && printf %s "$mark_value"`);
+    return { kp_incomplete_vi_1: value };
+  },
+  'lost link': () => {
+    const nic = runOnCib('crm_resource --resource vip-192.0.2.5 --get-parameter nic').trim();
+    return { [`ethmonitor_${nic}`]: '0' };
+  },
+} satisfies Record<string, (node: string) => Record<string, string>>;
+
+/** Starts the cluster of the CIB file in crm_simulate, and tells whether a failure moves the VIP to the other node. */
+function doesFailOver(failure: keyof typeof failures): boolean {
+  const file = join(folder, 'simulated.xml');
+  const findHolder = (text: string): string | undefined => {
+    writeFileSync(file, text);
+    const output = runOnCib(`crm_simulate --xml-file ${file} --save-output ${file} --simulate`);
+    return /^Revised.*?\* vip-192\.0\.2\.5\t[^\n]*Started (\w+)/ms.exec(output)?.[1];
+  };
+  const healthy = { ethmonitor_eth0: '1', kp_check_web: '0' };
+  const online = new Map(['lb1', 'lb2'].map((node) => [node, healthy]));
+  const active = findHolder(setOnlineNodes(readFileSync(cib, 'utf8'), online)) ?? 'no node';
+  const attributes = { ...healthy, ...failures[failure](active) };
+  return (
+    findHolder(setNodeAttributes(readFileSync(file, 'utf8'), active, attributes)) ===
+    { lb1: 'lb2', lb2: 'lb1' }[active]
+  );
+}
+
+/** The cases that every run tries come first. */
+const harmfulEdits = [
+  ['pcs resource meta vip-192.0.2.5 resource-stickiness=1', 'failed route', /with a stickiness/],
+  ['pcs constraint location VI_1 prefers lb1', 'failed check', /INFINITY for lb1 outweighs/],
+  ['pcs constraint delete location-VI_1-lb2-1100', 'failed route', /preference of VI_1 for lb2 is missing/],
+  ['pcs resource update vip-192.0.2.5 nic=eth1', 'lost link', /has nic=eth1 instead of eth0/],
+  ['pcs constraint location VI_1 prefers lb2=0', 'failed route', /on lb2/],
+  ['pcs constraint location VI_1 prefers lb1', 'failed route', /INFINITY for lb1 outweighs/],
+  [
+    'pcs resource meta route-10.9.0.0-16 resource-stickiness=INFINITY',
+    'failed check',
+    /VI_1-check-web no longer/,
+  ],
+  ['pcs constraint location vip-192.0.2.5 prefers lb1=5', 'failed route', /with the score 1155 on lb1/],
+  ['pcs constraint location route-10.9.0.0-16 prefers lb1', 'failed check', /INFINITY for lb1/],
+] as const;
 
 describe.skipIf(!ready)('check.sh', () => {
   it('accepts other intervals and timeouts', () => {
     loadPlan(plan);
     runPcs(`pcs resource update vip-192.0.2.5 op monitor interval=5s timeout=30s
       pcs resource update route-10.9.0.0-16 op monitor interval=3s timeout=30s`);
-    expect(listComplaints()).toEqual([]);
+    expect([listComplaints(), listComplaints(plainPlan)]).toEqual([[], []]);
   });
+
+  it('accepts other finite scores and another address, and looks for the VIP at that address', () => {
+    const pair = planNodes(renderVrrpPair({ addresses: ['2001:db8::5/64'] })).plan;
+    loadPlan(pair);
+    runPcs(`pcs constraint location VI_1 prefers lb1=7 lb2=5000
+      crm_resource --resource vip-2001-db8-5 --set-parameter ip --parameter-value 2001:db8::9`);
+    expect(runComparison(pair, 'echo "${vip_keys[*]}"')).toEqual([
+      expect.stringMatching(/^note .* has the address 2001:db8::9, but rollback.sh knows only 2001:db8::5/),
+      expect.stringMatching(/^ok /),
+      '2001:db8::9',
+      '',
+    ]);
+  });
+
+  it('notices a preference of 0 in a group without weights', () => {
+    const pair = planNodes(renderVrrpPair({ addresses: ['2001:db8::5/64'] })).plan;
+    loadPlan(pair);
+    runPcs('pcs constraint location VI_1 prefers lb2=0');
+    expect(listComplaints(pair)).toEqual([expect.stringContaining('with the score 0 on lb2')]);
+  });
+
+  it('notices another interface in the address list of the fast profile', () => {
+    const fast = planNodes(renderVrrpPair({ addresses: ['192.0.2.5/24'] }), { agents: 'fast' }).plan;
+    loadPlan(fast);
+    runOnCib('crm_resource --resource ip-VI_1 --set-parameter ip --parameter-value 192.0.2.5/24%eth1');
+    expect(listComplaints(fast)).toEqual([expect.stringMatching(/another interface.* ip=192.0.2.5\/24$/)]);
+  });
+
+  it.each(process.env['KP2PCM_ALL'] ? harmfulEdits : harmfulEdits.slice(0, 4))(
+    'notices that `%s` disables the failover after a %s, and its command restores it',
+    (edit, failure, complaint) => {
+      loadPlan(plan);
+      runPcs(edit);
+      expect(doesFailOver(failure)).toBe(false);
+      const [first = ''] = listComplaints();
+      expect(first).toMatch(complaint);
+      expect(listComplaints(plainPlan)[0]).toBe(first.replace('NOT OK  ', 'NOT OK: '));
+      runPcs(getRepairCommand(first));
+      expect([listComplaints(), doesFailOver(failure)]).toEqual([[], true]);
+    },
+  );
 
   it.each([
     ['pcs resource delete route-10.9.0.0-16', /route-10.9.0.0-16 of the plan is missing from VI_1/],
@@ -67,7 +178,10 @@ describe.skipIf(!ready)('check.sh', () => {
       'pcs resource update vip-192.0.2.5 op start timeout=30s',
       /start of vip-192.0.2.5 has lost on-fail=ignore/,
     ],
-    ['pcs resource update vip-192.0.2.5 ip=192.0.2.9', /has the address 192.0.2.9/],
+    [
+      'pcs resource update vip-192.0.2.5 ip=192.0.2.9',
+      /has the address 192.0.2.9, but the old address is still in: notify-VI_1:addresses/,
+    ],
     ['pcs constraint location VI_1 prefers lb1=1200', /VI_1-check-web no longer moves it/],
     ['pcs constraint location VI_1 prefers lb1=50 lb2=10', /lb2 can fall below zero/],
     ['pcs resource meta VI_1 resource-stickiness=1', /cannot start no longer moves it/],
@@ -84,13 +198,18 @@ describe.skipIf(!ready)('check.sh', () => {
     runPcs(edit);
     const [first = ''] = listComplaints();
     expect(first).toMatch(complaint);
-    runPcs(first.replace(/^.*?\b[Rr]un: /, ''));
+    expect(listComplaints(plainPlan)[0]).toBe(first.replace('NOT OK  ', 'NOT OK: '));
+    runPcs(getRepairCommand(first));
     expect(listComplaints()).toEqual([]);
   });
 
   it.runIf(process.env['KP2PCM_ALL'])('has no complaint about any fixture as it was migrated', async () => {
     const { fixturePlans } = await import('../docs/fixture-plans.ts');
-    for (const [name, fixturePlan] of fixturePlans) {
+    const { plainPlans } = await import('./plain/plain-plans.ts');
+    for (const [name, fixturePlan] of [
+      ...fixturePlans,
+      ...plainPlans.map((one) => [one.name, one.plan] as const),
+    ]) {
       loadPlan(fixturePlan);
       expect.soft(listComplaints(fixturePlan), name).toEqual([]);
     }

@@ -4,14 +4,13 @@ import type { Plan } from '../../plan/plan.ts';
 import { escapeToSingleLine } from '../../shell/quote-text.ts';
 import type { Artefact, ArtefactName, PcsDialect } from '../../translation.ts';
 import { formatVersionWithChecksum, thisBuild } from '../build-identity.ts';
-import { countCorosyncLinks } from '../commands/commands.ts';
 import { assignShellVariablesToSecrets } from '../commands/secret-variables.ts';
 import { createNodeNameFormatter, triggersShellCheckWarning } from '../commands/words.ts';
 import { renderTemplate } from '../render.ts';
 import { listAgentRequirements } from '../scripts/needs.ts';
-import { listAgentChecks, listServiceChecks } from './agent-checks.ts';
 import { listChecksForPlainScripts } from './checks.ts';
 import { formatPcsCommandsWithComments, wrapShellArguments } from './commands.ts';
+import { collectValuesForDrift } from './drift.ts';
 import {
   describeServicesUnmanagedAfterRollback,
   formatShellCommand,
@@ -23,6 +22,7 @@ import {
   listManagedSystemdUnits,
   listResourcesToStartAtCutover,
 } from './handover.ts';
+import { collectPreflightChecks, collectServiceChecks } from './node-checks.ts';
 import { collectValuesForTakeover } from './takeover.ts';
 
 type ScriptName = Extract<ArtefactName, `${string}.sh`>;
@@ -74,13 +74,13 @@ function buildDataForScriptTemplates(plan: Plan, pcs: PcsDialect) {
     variables,
     hasAssumedNames: variables.length > 0,
     nodes: nodes.map(({ name }) => formatNodeName(name)),
-    usesNames: countCorosyncLinks(nodes) === 0,
     vipLines: wrapShellArguments([...vips], 'vips=('.length),
     electionS: `${estimateElectionSeconds(plan)}`,
     programLines: wrapShellArguments(listRequiredPrograms(plan), 'on_all type '.length),
     needsNodad: getResourceLookupTables(plan).primitives.some(({ attributes }) => 'nodad' in attributes),
-    agentChecks: listAgentChecks(plan),
-    serviceChecks: listServiceChecks(plan),
+    preflight: collectPreflightChecks(plan),
+    serviceChecks: collectServiceChecks(plan),
+    drift: collectValuesForDrift(plan, pcs),
     ...commands,
     hasLiteralSigns:
       units.length > 0 ||

@@ -172,7 +172,7 @@ change_plain_world() { # ARGUMENT...
     'ip address del '*) act_as ip addr del "$3" dev "$5" ;;
     'ip address flush dev '*) take_away "$STUB_NODE" "$last" "$4" ;;
     'ip route show '*) echo '192.0.2.0/24 scope link' ;;
-    'ip route get '*) if is_listed local-addresses "$STUB_NODE $last"; then echo "local $last"; fi ;;
+    'ip -o route get '*) if is_listed local-addresses "$STUB_NODE $last"; then echo "local $last"; fi ;;
     # A hard link is the same file under two names, as a bind mount is.
     'mount --bind '*) mv "$3" "$3.hidden" && ln "$2" "$3" ;;
     'umount '*) mv "$last.hidden" "$last" || stub_status=1 ;;

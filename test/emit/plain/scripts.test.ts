@@ -121,11 +121,14 @@ describe('--plain', () => {
   });
 
   it.each([
-    ['fe80::1/64', /forwarding' \|\|\n {2}stop 'eth0 forwards IPv6/],
-    ['2001:db8::1/64', /forwarding' \|\|\n {2}echo 'Warning: eth0 forwards IPv6/],
-  ])('stops for a link-local VIP on an interface that forwards, and warns otherwise: %s', (vip, lines) => {
-    const { plan } = planNodes(renderVrrpPair({ addresses: [vip] }), plain);
-    expect(getGeneratedFileText(plan, 'migrate.sh')).toMatch(lines);
+    ['migrate.sh', ['node_check_host', 'node_check_ipaddr2', 'node_call_agent_monitor']],
+    ['check.sh', ['record_planned_command', 'report_missing_resources']],
+  ] as const)('has the same checks in %s as the full scripts', (name, functions) => {
+    const full = getGeneratedFileText(planNodes(renderVrrpPair()).plan, name);
+    for (const defined of functions) {
+      const [text = 'not defined'] = new RegExp(`^${defined}\\(\\).*?^\\}$`, 'ms').exec(full) ?? [];
+      expect(getGeneratedFileText(pair, name)).toContain(text);
+    }
   });
 
   it('checks in step 1 that IPaddr2 has the parameter nodad, if an IPv6 VIP needs it', () => {

@@ -83,19 +83,19 @@ describe('the plain migrate.sh stops in step 1 and changes nothing', () => {
       'the quorum device is one of the nodes',
       'local-addresses',
       'lb2 192.0.2.99\n',
-      'witness is the node lb2',
+      'lb2: the quorum device witness has the address 192.0.2.99, which is on this node',
     ],
     [
       'pcsd on the quorum device does not answer',
       'closed-ports',
       'lb2 2224\n',
-      'lb2 cannot reach TCP port 2224',
+      'lb2: pcsd on the quorum device witness does not answer on TCP port 2224',
     ],
     [
       'qnetd on the quorum device does not answer',
       'closed-ports',
       'lb1 5403\n',
-      'lb1 cannot reach TCP port 5403',
+      'lb1: corosync-qnetd on the quorum device witness does not answer on TCP port 5403',
     ],
   ])('if %s', (_, file, text, message) => {
     const world = copyForTest(withDevice);

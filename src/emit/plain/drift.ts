@@ -1,0 +1,38 @@
+// Lets the plain check.sh compare the cluster with the plan, with the same shell code as the full check.sh.
+import { scriptParts } from '../../../templates/scripts/index.ts';
+import { getResourceLookupTables } from '../../plan/contents.ts';
+import type { Plan } from '../../plan/plan.ts';
+import type { PcsDialect } from '../../translation.ts';
+import { buildOrderedPcsCommands } from '../commands/commands.ts';
+import { addParametersForNewerAgents } from '../commands/release-parameters.ts';
+import { wrapShellArguments } from './commands.ts';
+import { copyShellFunctions } from './shared-functions.ts';
+
+export function collectValuesForDrift(plan: Plan, pcs: PcsDialect) {
+  const hasNotifyAgent = getResourceLookupTables(plan).notifiers.length > 0;
+  return {
+    functions: [
+      copyShellFunctions(['quote_words']),
+      scriptParts['plan-drift'],
+      ...(hasScoresThatMoveGroups(plan) ? [scriptParts['score-drift']] : []),
+      ...(hasNotifyAgent ? [scriptParts['notify-drift']] : []),
+    ].join('\n'),
+    commands: buildOrderedPcsCommands(addParametersForNewerAgents(plan), pcs)
+      .filter(({ step, words: [, noun] }) => step === 'configure' && noun !== 'property' && noun !== 'alert')
+      .map(({ words }) => ({ comments: [], lines: wrapShellArguments(['expect', ...words]) })),
+    /** The commands name a node by a variable if kp2pcm had to guess its name. */
+    nodeVariables: plan.nodes.flatMap(({ variable }, index) =>
+      variable === undefined ? [] : { variable, index: `${index}` },
+    ),
+  };
+}
+
+/** True if a finite score can move a group. No preference and no stickiness can outweigh a ban. */
+function hasScoresThatMoveGroups({ constraints, colocations }: Plan): boolean {
+  return (
+    colocations.some(({ score }) => typeof score === 'number') ||
+    constraints.some(
+      (rule) => rule.kind === 'score-attribute' || (rule.kind === 'rule' && typeof rule.score === 'number'),
+    )
+  );
+}

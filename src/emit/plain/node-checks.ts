@@ -1,0 +1,123 @@
+// Selects the `node_…` checks of the full scripts that the plain scripts run, and gives them their arguments.
+
+import { getResourceLookupTables, listPrimitivesInGroupOrClone } from '../../plan/contents.ts';
+import type { Plan, Primitive } from '../../plan/plan.ts';
+import { unwrapAgent } from '../../plan/wrapped-agents.ts';
+import { escapeToSingleLine } from '../../shell/quote-text.ts';
+import { countCorosyncLinks } from '../commands/commands.ts';
+import { listIpAddr2Vips, parametersForNewerIpAddr2 } from '../commands/release-parameters.ts';
+import { type CommandWord, createNodeNameFormatter } from '../commands/words.ts';
+import { wrapShellArguments } from './commands.ts';
+import { copyShellFunctions } from './shared-functions.ts';
+
+/** The call of a function that prints its findings. Without `node`, it runs on every node. */
+interface NodeCheck {
+  readonly node?: string;
+  readonly call: readonly [name: `node_${string}`, ...words: CommandWord[]];
+  /** What the script says after the findings, unless they are only warnings. */
+  readonly failure: string;
+}
+
+const ocfRoot = '/usr/lib/ocf';
+
+/** Returns the checks in step 1 of migrate.sh. */
+export function collectPreflightChecks(plan: Plan) {
+  return formatChecks(plan, [...listHostChecks(plan), ...listAgentChecks(plan), ...listServiceChecks(plan)]);
+}
+
+/** Returns the checks of check.sh: nothing on a node may keep a service from starting there. */
+export function collectServiceChecks(plan: Plan) {
+  return formatChecks(plan, listServiceChecks(plan, 'yes'));
+}
+
+function formatChecks({ nodes }: Plan, checks: readonly NodeCheck[]) {
+  const formatNodeName = createNodeNameFormatter(nodes);
+  return {
+    functions: copyShellFunctions(checks.map(({ call: [name] }) => name)),
+    calls: checks.map(({ node, call, failure }) => ({
+      lines: wrapShellArguments([
+        ...(node === undefined ? ['check_all'] : ['check_on', formatNodeName(node)]),
+        ...call,
+      ]),
+      failure: escapeToSingleLine(failure),
+    })),
+  };
+}
+
+function listHostChecks({ nodes, cluster: { quorumDevice } }: Plan): NodeCheck[] {
+  const formatNodeName = createNodeNameFormatter(nodes);
+  const naming = countCorosyncLinks(nodes) === 0 ? 'problem' : 'warn';
+  const host: NodeCheck = {
+    call: ['node_check_host', naming, ...nodes.map(({ name }) => formatNodeName(name))],
+    failure: 'a node cannot join a cluster. See above.',
+  };
+  if (!quorumDevice) return [host];
+  const device: NodeCheck = {
+    call: ['node_check_quorum_device_host', quorumDevice.host, 'problem', '2224:pcsd', '5403:corosync-qnetd'],
+    failure: 'a node cannot use the quorum device. See above.',
+  };
+  return [host, device];
+}
+
+/** Lists the checks that ask the distribution's agents whether they can run the VIPs and routes. */
+export function listAgentChecks(plan: Plan): NodeCheck[] {
+  const routes = getResourceLookupTables(plan).primitives.filter(
+    ({ agent, origin }) => unwrapAgent(agent) === 'ocf:heartbeat:Route' && origin.rule === 'virtual-route',
+  );
+  return [...listIpAddr2Vips(plan).flatMap(listChecksOfVip), ...routes.map(buildCheckOfRoute)];
+}
+
+function listChecksOfVip({ attributes, attributesOnNodes }: Primitive): NodeCheck[] {
+  const { ip = '', cidr_netmask = '' } = attributes;
+  const parameters = Object.entries(parametersForNewerIpAddr2).map(([name, value]) => `${name}=${value}`);
+  return (attributesOnNodes ?? [{ node: undefined, attributes }]).map(
+    ({ node, attributes: { nic = '' } }) => ({
+      ...(node !== undefined && { node }),
+      call: ['node_check_ipaddr2', ocfRoot, ip, `${nic}/${cidr_netmask}`, ...parameters],
+      failure: `IPaddr2 cannot run ${ip}. See above.`,
+    }),
+  );
+}
+
+/** Keepalived marks its own routes with protocol 18. */
+function buildCheckOfRoute({
+  attributes: { family = '', destination = '', table = '' },
+}: Primitive): NodeCheck {
+  return {
+    call: ['node_check_route_agent', ocfRoot, '18|keepalived', family, destination, table],
+    failure: `the agent Route cannot run the route to ${destination}. See above.`,
+  };
+}
+
+/** The plain scripts migrate no NFS server, so they need no check of exported directories. */
+export function listServiceChecks(plan: Plan, isManaged: 'yes' | 'no' = 'no'): NodeCheck[] {
+  const { services, locations, outermost } = getResourceLookupTables(plan);
+  return services.flatMap((service) => {
+    const agent = unwrapAgent(service.agent);
+    const call = selectCheckOfService({ ...service, agent }, isManaged);
+    if (!call) return [];
+    const failure =
+      agent === service.agent
+        ? `a start of ${service.id} on the node above would stop it and its VIPs on all nodes.`
+        : `the node above cannot start ${service.id}.`;
+    const parent = outermost.find(({ id }) =>
+      listPrimitivesInGroupOrClone(plan, id).some((member) => member === service),
+    );
+    const banned = (locations.get(parent?.id ?? '') ?? []).filter(({ kind }) => kind === 'avoids');
+    if (banned.length === 0) return [{ call, failure }];
+    const allowed = plan.nodes.filter(({ name }) => banned.every(({ node }) => node !== name));
+    return allowed.map(({ name }) => ({ call, failure, node: name }));
+  });
+}
+
+function selectCheckOfService(
+  { agent, attributes }: Primitive,
+  isManaged: string,
+): NodeCheck['call'] | undefined {
+  const { httpd = 'nginx', configfile = '', status10url = '', directory = '' } = attributes;
+  if (agent === 'ocf:heartbeat:nginx')
+    return ['node_find_missing_nginx_files', httpd, configfile, status10url];
+  if (agent === 'ocf:heartbeat:Filesystem')
+    return ['node_find_mount_below', directory.replace(/\/$/, ''), isManaged];
+  return undefined;
+}
