@@ -72,5 +72,11 @@ chmod -R go= "$root/root/.ssh"
 awk '{ print "*", $1, $2 }' "$root"/etc/ssh/ssh_host_*_key.pub >"$root/etc/ssh/ssh_known_hosts"
 chroot "$root" systemctl enable ssh.service >/dev/null 2>&1
 
+# All nodes share the processors of one host, so spare them two costs that show nothing about a migration. The default
+# key exchange of SSH takes longer than most commands of the scripts. And for a unit that also has an init script, each
+# `systemctl enable` or `disable` reloads systemd three times.
+echo 'KexAlgorithms curve25519-sha256' >"$root/etc/ssh/ssh_config.d/kp2pcm.conf"
+rm -f "$root"/etc/{init.d/,rc?.d/[SK]??}{corosync*,pacemaker,pcsd*,sbd}
+
 umount "$root/proc"
 mv "$root" "$folder"

@@ -122,6 +122,6 @@ switch_unit() { # failing|healthy UNIT
 
 fail_once_after_keepalived() { # NUMBER
   install -m 666 /dev/null "$state/fail-once-$1"
-  systemd-run --quiet --collect "$base/bash" -c "while pgrep -x -r D,R,S keepalived >/dev/null; do sleep 0.2; done
+  systemd-run --quiet --collect --description="Fail check $1 once" "$base/bash" -c "while pgrep -x -r D,R,S keepalived >/dev/null; do sleep 0.2; done
     echo >$state/fail-once-$1"
 }
