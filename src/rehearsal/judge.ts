@@ -25,12 +25,19 @@ export function judgeEvent(event: ObservedEvent, plan: Plan): JudgedEvent {
   const findings = listFindings(event, plan);
   if (!findings) return { ...event, verdict: 'not compared', reasons: [] };
   const sorted = verdictsWorstFirst.flatMap((verdict) => findings.filter(([found]) => found === verdict));
+  const verdict = sorted[0]?.[0] ?? (event.script ? 'passed' : 'same');
   return {
     ...event,
-    verdict: sorted[0]?.[0] ?? (event.script ? 'passed' : 'same'),
+    verdict: verdict === 'better' && failsRequestsLonger(event) ? 'same' : verdict,
     reasons: sorted.map(([, reason]) => reason),
-    problems: sorted.flatMap(([verdict, reason]) => (failsRehearsal({ verdict }) ? reason : [])),
+    problems: sorted.flatMap(([found, reason]) => (failsRehearsal({ verdict: found }) ? reason : [])),
   };
+}
+
+/** The table shows the VIP that has lost most. A gain for another VIP does not make such an event better. */
+function failsRequestsLonger({ keepalived, pacemaker }: ObservedEvent): boolean {
+  if (keepalived?.vips.some(({ after }) => after.length !== 1)) return false;
+  return (pacemaker?.failedRequestsMs ?? 0) > (keepalived?.failedRequestsMs ?? 0) + noiseMs;
 }
 
 export const failsRehearsal = ({ verdict }: Pick<JudgedEvent, 'verdict'>): boolean =>

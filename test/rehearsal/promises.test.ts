@@ -94,6 +94,14 @@ describe('the time of failed requests', () => {
     );
   });
 
+  it('is not better if the VIP that loses most is slower, although another one is faster', () => {
+    const keepalived = makeUp([{ downtimeMs: 3400 }, { ...second, downtimeMs: 3400 }]);
+    const judge = (downtimeMs: number) =>
+      fail(twoInstances, 'death', keepalived, makeUp([{ downtimeMs }, { ...second, downtimeMs: 1000 }]));
+    expect(judge(3400)).toMatch(/^better/);
+    expect(judge(4100)).toMatch(/^same/);
+  });
+
   it('makes Pacemaker worse if the VIP stays on a failed service, although it is down for less time', () => {
     const keepalived = makeUp({ downtimeMs: 600, failedRequestsMs: 2600 });
     const pacemaker = makeUp({ downtimeMs: 200, failedRequestsMs: 10_000 });
