@@ -26,7 +26,12 @@ const cases: Readonly<Record<string, Case>> = {
   'a service that notify scripts start': { options: '--quick', lines: nginxLines },
   'the fast profile': { options: '--agents fast', lines: checkLines, owners: 2 },
   'a list of addresses': { options: '--addresses list --quick' },
-  'plain scripts': { options: '--plain --quick' },
+  'plain scripts for three nodes, fencing and a service': {
+    options: '--plain --manage-services --quick',
+    lines: checkLines,
+    priorities: [150, 100, 50],
+    yaml: fenceYaml.replace('lb2', 'lb2, lb3'),
+  },
   'a virtual MAC address that is dropped': { options: '--quick', lines: 'use_vmac' },
   'a virtual MAC address that is kept': { options: '--vmac macvlan --quick', lines: 'use_vmac' },
   'a quorum device': { options: '--quorum-device qnetd --events death,contact', owners: 1 },

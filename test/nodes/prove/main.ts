@@ -4,7 +4,7 @@
 // - PART names a group of measurements. Without PART, all groups run, which takes hours.
 // - --rounds is the number of repetitions of each measurement. For `soak`, it is the duration in minutes.
 // - --every N runs only every Nth trial of `faults`.
-// - --only selects events of `moves` and `reactions`, and scenarios of `profiles`. The other result rows are kept.
+// - --only selects events of `moves` and `reactions`, and the profile of `missing-interface`. The other result rows are kept.
 // - The variable KP2PCM_SEED selects different random events for `soak`, and a different order for `month`.
 import { readFileSync, writeFileSync } from 'node:fs';
 import { parseArgs } from 'node:util';
@@ -26,7 +26,7 @@ import { measureNetworkTypes } from './networks.ts';
 import { measureNfsFailover } from './nfs.ts';
 import { measureTimeWithoutFailover } from './no-failover.ts';
 import { plainParts } from './plain.ts';
-import { compareAgentProfiles, profileScenarios } from './profiles.ts';
+import { compareAgentProfiles } from './profiles.ts';
 import { measureQuorumDevice } from './quorum-device.ts';
 import { measureFailureReactions } from './reactions.ts';
 import { saveResults } from './results.ts';
@@ -47,11 +47,7 @@ type Trial = readonly [
 ];
 
 const parts: Readonly<Record<string, readonly Trial[]>> = {
-  profiles: Object.keys(profileScenarios).map((name) => [
-    2,
-    async (cluster, report, amount) =>
-      amount.only.test(name) && compareAgentProfiles(cluster, name, report, amount),
-  ]),
+  profiles: [[2, compareAgentProfiles]],
   'no-failover': [[2, measureTimeWithoutFailover]],
   'other-ways': [[3, measureManualMigrations]],
   shapes: Object.entries(topologies).map(([name, { nodes }]) => [

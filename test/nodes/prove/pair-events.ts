@@ -24,12 +24,6 @@ export const buildTimedActionOnLb1 =
   async (cluster) =>
     Number(await cluster.run('lb1', `date +%s%3N; { ${command}\n} >/dev/null`));
 
-export const checkFails: PairEvent = {
-  event: 'a check fails',
-  leave: buildTimedActionOnLb1('touch /run/bad'),
-  comeBack: buildTimedActionOnLb1('rm /run/bad'),
-};
-
 export const linkFails: PairEvent = {
   event: 'a tracked link fails',
   leave: buildTimedActionOnLb1('ip link set far0 down'),
@@ -52,7 +46,7 @@ export const buildFreezeEvent = (timeMs: number): PairEvent => ({
   ),
 });
 
-/** The vrrp_script block of keepalived.conf for the event `checkFails`. The script fails while /run/bad exists. */
+/** A vrrp_script block of keepalived.conf. The script fails while /run/bad exists. */
 export const checkLines = [
   'vrrp_script chk_service {',
   '    script "/usr/bin/test ! -e /run/bad"',
@@ -62,7 +56,7 @@ export const checkLines = [
   '    user root',
   '}',
 ];
-/** The lines that make a vrrp_instance react to the events `checkFails` and `linkFails`. */
+/** The lines that make a vrrp_instance react to that script, and to the event `linkFails`. */
 export const trackingLines = [
   'track_script {',
   '    chk_service',

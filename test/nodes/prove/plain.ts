@@ -9,7 +9,6 @@ import {
   runScriptInDirectory,
 } from '../harness/bundle.ts';
 import {
-  buildConfigBlock,
   type Instance,
   listSetupVips,
   renderKeepalivedConf,
@@ -27,8 +26,6 @@ import {
 } from '../harness/plain-scripts.ts';
 import { countHttpRequestsDuring, installWebServer } from '../harness/web-servers.ts';
 import { EventLog, type RowReporter } from './event-row.ts';
-import { installFenceAgent } from './fencing.ts';
-import { haproxySetupScript } from './shapes.ts';
 import { printLine } from './watch.ts';
 
 const vip = '192.0.2.50';
@@ -99,9 +96,9 @@ class PlainTrial {
   }
 }
 
-function buildPlainPlan(cluster: LiveCluster, setup: Setup, options: TranslateOptions = {}): Plan {
+function buildPlainPlan(cluster: LiveCluster, setup: Setup): Plan {
   const texts = Object.fromEntries(cluster.nodes.map((node) => [node, renderKeepalivedConf(setup, node)]));
-  return planNodes(texts, { ...options, ...plainOptions }).plan;
+  return planNodes(texts, plainOptions).plan;
 }
 
 async function saveUnitAndStartKeepalived(cluster: LiveCluster, setup: Setup): Promise<void> {
@@ -200,73 +197,11 @@ const buildKillMeasurement =
   };
 
 /**
- * Measures the `--plain` scripts on an active/active cluster with fencing. One VIP is an IPv6 address, and another is
- * in a network where the nodes have no other address.
- */
-async function measurePlainActiveActive(cluster: LiveCluster, report: RowReporter): Promise<void> {
-  const priorities = { lb1: 100, lb2: 150 };
-  const setup: Setup = {
-    instances: [
-      instance,
-      { name: 'VI_2', routerId: 52, addresses: ['2001:db8:77::50/64'], priorities },
-      { name: 'VI_3', routerId: 53, addresses: ['198.51.100.50/24'], priorities },
-    ],
-  };
-  await startWebServers(cluster);
-  await saveUnitAndStartKeepalived(cluster, setup);
-  const plan = buildPlainPlan(cluster, setup, await installFenceAgent(cluster));
-  await migrateAndRollBack(
-    new PlainTrial(cluster, 'active/active, IPv4 and IPv6, fencing', setup, plan, report),
-  );
-}
-
-/** Measures the `--plain` scripts on three nodes with a track script. Notify scripts start and stop the web server. */
-async function measurePlainThreeNodes(cluster: LiveCluster, report: RowReporter): Promise<void> {
-  const { start, stop } = await installWebServer(cluster, 80);
-  const notify = [`notify_master "${start}"`, `notify_backup "${stop}"`, `notify_stop "${stop}"`];
-  const setup: Setup = {
-    lines: buildConfigBlock('vrrp_script chk_ssh', 'script "/usr/bin/test -e /run/sshd"', 'interval 5'),
-    instances: [{ ...instance, lines: [...notify, ...buildConfigBlock('track_script', 'chk_ssh')] }],
-  };
-  await saveUnitAndStartKeepalived(cluster, setup);
-  const name = 'three nodes, a check, a daemon started by notify_master';
-  await migrateAndRollBack(new PlainTrial(cluster, name, setup, buildPlainPlan(cluster, setup), report));
-}
-
-/**
- * Measures the `--plain` scripts with `--manage-services`, which turns a track script for haproxy into a clone
- * resource.
- */
-async function measurePlainManagedService(cluster: LiveCluster, report: RowReporter): Promise<void> {
-  const setup: Setup = {
-    lines: buildConfigBlock('vrrp_script chk_haproxy', 'script "/usr/bin/killall -0 haproxy"', 'interval 2'),
-    instances: [{ ...instance, lines: buildConfigBlock('track_script', 'chk_haproxy') }],
-  };
-  await cluster.runOnAll(`${haproxySetupScript}\nsystemctl enable haproxy 2>/dev/null`);
-  await saveUnitAndStartKeepalived(cluster, setup);
-  const plan = buildPlainPlan(cluster, setup, { manageServices: true });
-  await migrateAndRollBack(
-    new PlainTrial(cluster, 'a pair with haproxy, --manage-services', setup, plan, report),
-  );
-  await cluster.runOnAll('systemctl is-enabled haproxy');
-}
-
-async function migrateAndRollBack(trial: PlainTrial): Promise<void> {
-  await uploadPlainScripts(trial.cluster, trial.plan, 'directory');
-  await trial.measureEvent('migrate.sh', () => trial.migrate());
-  await trial.runStoredScript('lb1', 'check.sh', 0);
-  await trial.measureEvent('rollback.sh', () => trial.rollBack('lb2'));
-}
-
-/**
  * The measurements of the `--plain` scripts for `npm run cluster:prove`, by name. Each entry gives the number of nodes
  * and the function to run.
  */
 export const plainParts = {
   'plain-pair': [[2, measurePlainTwoNodes]],
-  'plain-active-active': [[2, measurePlainActiveActive]],
-  'plain-three-nodes': [[3, measurePlainThreeNodes]],
-  'plain-service': [[2, measurePlainManagedService]],
   'plain-kills-before-cutover': [[2, buildKillMeasurement(beforeCutover)]],
   'plain-kills-in-cutover': [[2, buildKillMeasurement(inCutover)]],
 } as const;
