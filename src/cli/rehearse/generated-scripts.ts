@@ -1,4 +1,5 @@
 import { getStateDirectoryPath } from '../../emit/plain/scripts.ts';
+import { checksumsName } from '../../emit/scripts/scripts.ts';
 import type { Plan } from '../../plan/plan.ts';
 import type { ScriptRun } from '../../rehearsal/result.ts';
 import { summariseScriptRun } from '../../rehearsal/script-output.ts';
@@ -18,6 +19,8 @@ export async function copyScriptsToNode(
 ): Promise<void> {
   await Promise.all([
     ...files.map(({ name, text }) => cluster.writeFile('lb1', `${directory}/${name}`, text)),
+    // Only in an output directory, which this file marks, does migrate.sh keep a rollback.sh that was edited.
+    cluster.writeFile('lb1', `${directory}/${checksumsName}`, ''),
     cluster.writeFile('lb1', '/root/password', 'password\n', '600'),
     ...secrets
       .filter(({ kind }) => kind === 'file')

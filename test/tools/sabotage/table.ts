@@ -84,15 +84,6 @@ export const rounds: readonly Round[] = [
         event: 'migrate.sh',
         reason: /^192\.0\.2\.12 was down/,
       },
-      {
-        what: 'rollback.sh puts a VIP on both nodes for a second',
-        script: 'rollback.sh',
-        edit: afterwards(
-          "ssh -n lb2 'ip address add 192.0.2.12/32 dev eth0; sleep 1; ip address del 192.0.2.12/32 dev eth0'",
-        ),
-        event: 'rollback.sh',
-        reason: /^192\.0\.2\.12 had two owners/,
-      },
     ],
   },
   {
@@ -158,7 +149,18 @@ export const rounds: readonly Round[] = [
     instances: [''],
     options: ['--quorum-device', 'qnetd'],
     events: 'contact',
-    sabotages: [{ what: 'a pair ignores its quorum device', ...ignoreQuorum }],
+    sabotages: [
+      { what: 'a pair ignores its quorum device', ...ignoreQuorum },
+      {
+        what: 'rollback.sh puts a VIP on both nodes for a second',
+        script: 'rollback.sh',
+        edit: afterwards(
+          "ssh -n lb2 'ip address add 192.0.2.11/32 dev eth0; sleep 1; ip address del 192.0.2.11/32 dev eth0'",
+        ),
+        event: 'rollback.sh',
+        reason: /^192\.0\.2\.11 had two owners/,
+      },
+    ],
   },
   {
     name: 'three-nodes',
