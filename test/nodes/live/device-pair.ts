@@ -109,6 +109,18 @@ export class DevicePair {
     await expect.poll(readStatus, { timeout: 120_000, interval: 1000 }).toMatch(pattern);
   }
 
+  /** Waits for quorum, and runs the command of the manual that ends no-quorum-policy=ignore. check.sh must ask for it. */
+  async restoreQuorumPolicy(command: string): Promise<void> {
+    await waitUntil(
+      'lb1 has quorum',
+      120,
+      async () => (await this.run('corosync-quorumtool -s')).status === 0,
+    );
+    expect((await this.run(`bash ${installedScripts}/check.sh`)).stdout).toContain(command);
+    await this.runOrFail(command);
+    await this.waitUntilHealthy();
+  }
+
   async waitUntilHealthy(): Promise<void> {
     await this.waitForBriefStatus('lb1', /^OK /);
     await waitForVipsOnPreferredNodes(this.cluster, setup);

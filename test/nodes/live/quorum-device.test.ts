@@ -103,7 +103,7 @@ describe.skipIf(!canRunClusterTests())('a newly migrated pair with a quorum devi
 
   it('runs on one node without the device after the command of the manual, until the others are back', async () => {
     const { cluster } = nodes;
-    const [command] = readCommandsOfManual('fencing.md', 'Run the last node without the device');
+    const [command, restore] = readCommandsOfManual('fencing.md', 'Run the last node without the device');
     await Promise.all([cluster.powerOff('lb2'), cluster.powerOff('lb3')]);
     await nodes.waitForBriefStatus('lb1', /^CRITICAL - lb1 has no quorum.* is on no node that answers/m);
     await nodes.runOrFail(command ?? '');
@@ -111,7 +111,7 @@ describe.skipIf(!canRunClusterTests())('a newly migrated pair with a quorum devi
     const bootOthers = async () => {
       await cluster.powerOn('lb3');
       await cluster.powerOn('lb2');
-      await nodes.waitUntilHealthy();
+      await nodes.restoreQuorumPolicy(restore ?? '');
     };
     await nodes.expectNoFailedRequest('return of the others', bootOthers, [vipOfLb1]);
     expect(await nodes.runOrFail('corosync-quorumtool -s')).toMatch(

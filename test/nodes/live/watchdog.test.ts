@@ -48,7 +48,7 @@ describe.skipIf(!canRunClusterTests())('a pair of kp2pcm 0.4.0 with a watchdog a
 
   it('starts the VIPs on one node without the device after the command of the manual', async () => {
     const { cluster } = nodes;
-    const [command] = readCommandsOfManual('fencing.md', 'Run the last node without the device');
+    const [command, restore] = readCommandsOfManual('fencing.md', 'Run the last node without the device');
     await Promise.all([cluster.powerOff('lb2'), cluster.powerOff('lb3')]);
     await nodes.runOrFail('pcs cluster start');
     await nodes.waitForBriefStatus('lb1', /^CRITICAL - lb1 has no quorum/m);
@@ -58,7 +58,7 @@ describe.skipIf(!canRunClusterTests())('a pair of kp2pcm 0.4.0 with a watchdog a
     await cluster.powerOn('lb3');
     await cluster.powerOn('lb2');
     await nodes.startWebServer('lb2');
-    await nodes.waitUntilHealthy();
+    await nodes.restoreQuorumPolicy(restore ?? '');
     expect(await readResets()).toBe('');
   });
 
