@@ -8,6 +8,7 @@ const directory = useTemporaryDirectory();
 interface Case {
   readonly options: string;
   readonly lines?: string;
+  /** A node with 0 has no instance. */
   readonly priorities?: readonly number[];
   readonly yaml?: string;
   /** The number of nodes that hold the VIP while the nodes have no contact. */
@@ -25,7 +26,7 @@ const cases: Readonly<Record<string, Case>> = {
   'a service that replaces notify scripts': { options: '--manage-services --quick', lines: nginxLines },
   'a service that notify scripts start': { options: '--quick', lines: nginxLines },
   'the fast profile': { options: '--agents fast', lines: checkLines, owners: 2 },
-  'a list of addresses': { options: '--addresses list --quick' },
+  'a list of addresses': { options: '--addresses list --cluster-name edge --pcs 0.11 --quick' },
   'plain scripts for three nodes, fencing and a service': {
     options: '--plain --manage-services --quick',
     lines: checkLines,
@@ -37,7 +38,13 @@ const cases: Readonly<Record<string, Case>> = {
   'a quorum device': { options: '--quorum-device qnetd --events death,contact', owners: 1 },
   'a watchdog': { options: '--quorum-device qnetd --fencing watchdog --events contact', owners: 1 },
   'a fencing device': { options: '--events contact', yaml: fenceYaml, owners: 1 },
-  'three nodes': { options: '--events contact', priorities: [150, 100, 50], owners: 1 },
+  'a bystander': { options: '--bystander lb3 --events contact', priorities: [150, 100, 0], owners: 1 },
+  'fenced nodes that freeze without quorum': {
+    options: '--quorum freeze --events contact',
+    priorities: [150, 100, 50],
+    yaml: fenceYaml.replace('lb2', 'lb2, lb3'),
+    owners: 1,
+  },
   'three nodes that ignore quorum': {
     options: '--quorum ignore --events contact',
     priorities: [150, 100, 50],
@@ -46,7 +53,9 @@ const cases: Readonly<Record<string, Case>> = {
 };
 
 const writeConfiguration = (priority: number, lines = ''): string =>
-  `global_defs {\nscript_user root\n}
+  priority === 0
+    ? 'global_defs {\n}\n'
+    : `global_defs {\nscript_user root\n}
 ${lines.includes('chk_haproxy') ? 'vrrp_script chk_haproxy {\nscript "/usr/bin/killall -0 haproxy"\ninterval 2\n}' : ''}
 vrrp_instance VI_1 {\ninterface eth0\nvirtual_router_id 51\npriority ${priority}
 virtual_ipaddress {\n192.0.2.10/24\n}\n${lines}\n}\n`;
