@@ -193,6 +193,7 @@ function markChecksOfStoppedServices(
         isOwn: isOwn(check),
         isGuess,
         ...(isConditional && { isConditional }),
+        ...(check.dependsOnShell && { dependsOnShell: true }),
         isNoticedFirst,
         by,
       },

@@ -117,6 +117,8 @@ export interface StoppedService {
   readonly isGuess: boolean;
   /** True if the check tests the service, but the test or the stop depends on a condition that kp2pcm cannot decide. */
   readonly isConditional?: boolean;
+  /** True if that condition is whether sh is bash. */
+  readonly dependsOnShell?: boolean;
   /**
    * True if this check fails before a newly started node can become master. For example, Keepalived starts as BACKUP,
    * notify_backup stops haproxy, and chk_haproxy fails while the node is still waiting for adverts.

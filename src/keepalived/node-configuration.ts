@@ -130,6 +130,8 @@ export interface FoundDatabase {
   readonly product: Exclude<DataScript['target'], 'disk' | 'DRBD'>;
   /** The program that chooses the primary, if the scripts name one. */
   readonly manager?: 'Patroni' | 'repmgr' | 'Sentinel' | 'MHA';
+  /** True if the scripts name Galera, in which every server accepts writes. */
+  readonly isGalera?: true;
   /** What the scripts reveal about the installation of PostgreSQL. */
   readonly postgres?: {
     readonly debian?: { readonly version: string; readonly cluster: string };
@@ -177,6 +179,8 @@ export interface StoppedCheck {
   readonly obstacle?: Obstacle | undefined;
   /** False if the check can succeed without testing the service, for example while the node is not MASTER. */
   readonly isAlwaysAsked: boolean;
+  /** True if sh runs the check, although it has syntax that only bash reads as it was meant. */
+  readonly dependsOnShell?: boolean;
   /** How many milliseconds Keepalived needs to mark the check as failed after the checked service has stopped. */
   readonly failsAfterMs: number;
 }
@@ -230,7 +234,7 @@ type StorageAction =
   | { readonly kind: 'unit'; readonly unit: string; readonly activates: boolean }
   | { readonly kind: 'nfs-server'; readonly activates: boolean }
   /** A condition that asks whether a path exists or is mounted. */
-  | { readonly kind: 'test'; readonly target: string }
+  | { readonly kind: 'test'; readonly target: string; readonly asksForMount: boolean }
   | ({ readonly kind: 'other' } & Partial<Obstacle>);
 
 /** A command that promotes or demotes a local database. `activates` is undefined if it only asks for the role. */

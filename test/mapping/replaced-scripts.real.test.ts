@@ -128,7 +128,9 @@ it('a notify script that is replaced only does what the resource does, and does 
     ])
       for (const isMounted of [true, false]) {
         const effects = new Set(runEverywhere(text, state, isMounted).map((run) => run.effects));
-        expect([[''], [action]]).toContainEqual([...effects]);
+        // A script may skip its step only if there is nothing to do.
+        const isDone = isMounted === (state === 'MASTER');
+        expect([[action], ...(isDone ? [['']] : [])]).toContainEqual([...effects]);
       }
   });
   fc.assert(property, options);

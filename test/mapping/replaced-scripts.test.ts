@@ -155,6 +155,62 @@ describe('a notify script that mounts the disk of a service', () => {
     expect(find('KP576')?.summary).toMatch(keptByLine(3));
   });
 
+  const [mount, unmount] = ['mount /dev/sdb1 /data', 'umount /data'];
+  const translateRoles = (master: string, backup: string) =>
+    translateMountScript({
+      'main.sh': `#!/bin/bash\nif [ "$3" = MASTER ]; then\n${master}\nelse\n${backup}\nfi\n`,
+    });
+
+  // The first condition holds on the node that takes over, and the second one does not.
+  it.each([
+    ['[ -e /dev/sdb1 ]', '[ ! -e /dev/sdb1 ]'],
+    ['[[ -d /data ]]', '[[ ! -d /data ]]'],
+    ['test -b /dev/sdb1', 'test -b /data'],
+    ['! mountpoint -q /data', 'mountpoint -q /data'],
+    ['! mount | grep -q /dev/sdb1', 'mount | grep -q /dev/sdb1'],
+    ['[[ -z $(findmnt -n /data) ]]', '[[ -n $(findmnt -n /data) ]]'],
+    ['[ "$(grep -c /data /proc/mounts)" -eq 0 ]', '[ "$(grep -c /data /proc/mounts)" -ne 0 ]'],
+    ['[ -z "$(grep /data /proc/mounts)" ]', '[ -z "$(grep -c /data /proc/mounts)" ]'],
+  ])('is replaced if it mounts after %s, and kept if it mounts after %s', (holds, fails) => {
+    expect(translateRoles(`${holds} && ${mount}`, unmount).isReplaced).toBe(true);
+    const { isReplaced, find } = translateRoles(`${fails} && ${mount}`, unmount);
+    expect(isReplaced).toBe(false);
+    expect(find('KP576')?.summary).toMatch(keptByLine(3));
+  });
+
+  it('is kept if it unmounts only a disk that is not mounted', () => {
+    expect(translateRoles(mount, `mountpoint -q /data && ${unmount}`).isReplaced).toBe(true);
+    expect(translateRoles(mount, `mountpoint -q /data || ${unmount}`).find('KP576')?.summary).toMatch(
+      keptByLine(5),
+    );
+  });
+
+  it('is judged by the mounts at the time of each condition', () => {
+    const isReplaced = (condition: string) =>
+      translateScriptPair({
+        lines: ['notify_master /etc/keepalived/main.sh'],
+        files: {
+          'main.sh': `#!/bin/sh\n${condition.replace('MOUNT', mount)} && systemctl start nfs-server\n`,
+        },
+        yaml: `fencing: none
+services:
+  nfs:
+    follows: VI_1
+    nfs:
+      filesystem: { device: /dev/sdb1, directory: /data, type: ext4 }
+      exports: [{ directory: /data/home, clients: 192.0.2.0/24, options: rw, fsid: 1 }]
+`,
+      }).isReplaced;
+    const replaced = ['MOUNT; mountpoint -q /data', 'MOUNT; [ -d /data/home ]', 'MOUNT'];
+    const kept = [
+      'MOUNT; ! mountpoint -q /data',
+      '[ -d /data/home ] && MOUNT',
+      'MOUNT; ! mountpoint /data/home',
+      '! MOUNT',
+    ];
+    expect([...replaced, ...kept].filter(isReplaced)).toEqual(replaced);
+  });
+
   it('is kept on both nodes because of a line in the copy of the second node', () => {
     const { isReplaced, find } = translateMountScript(
       { 'main.sh': buildScript('') },
@@ -221,6 +277,36 @@ it.each([
     files: { 'main.sh': text.replace('VIP', '192.0.2.77') },
   });
   expect(find('KP358') !== undefined).toBe(isReported);
+});
+
+it('KP358 is not certain about a check that dash would run in the background', () => {
+  const findWarning = (shell: string) =>
+    translateScriptPair({
+      lines: [trackCheck, 'notify_backup "systemctl stop haproxy"'],
+      blocks: checkBlock,
+      files: { 'main.sh': `#!/bin/${shell}\npidof haproxy &>/dev/null\n` },
+    }).find('KP358');
+  expect(findWarning('bash')?.summary).toContain('can never take');
+  expect(findWarning('sh')?.summary).toContain('may be unable to take');
+  expect(findWarning('sh')?.detail).toContain('Where sh is dash');
+});
+
+it.each([
+  ['process haproxy', true],
+  ['process haproxy -f /etc/haproxy/edge.cfg\nparam_match initial', false],
+  ['process haproxy\nquorum 2', false],
+])('a vrrp_track_process with %j becomes the monitor of the service: %s', (lines, isReplaced) => {
+  const { plan } = translateScriptPair({
+    lines: ['track_process {\nproxy\n}'],
+    blocks: `vrrp_track_process proxy {\n${lines}\n}\n`,
+    files: {},
+    manageServices: true,
+  });
+  const agents = plan.resources.flatMap((resource) => (resource.kind === 'primitive' ? resource.agent : []));
+  expect([agents.includes('systemd:haproxy'), agents.includes('ocf:kp2pcm:track-process')]).toEqual([
+    isReplaced,
+    !isReplaced,
+  ]);
 });
 
 it.each(['. roles.sh', 'source ./roles.sh'])(

@@ -145,6 +145,7 @@ describe('a notify script that changes the role', () => {
     [redis, 'redis-cli replicaof no one; /opt/tell-everybody'],
     [redis, 'redis-cli replicaof 192.0.2.2 6379'],
     [postgres, 'pg_ctlcluster 15 other promote'],
+    [postgres, '[ ! -f /srv/pg/standby.signal ] && pg_ctlcluster 15 main promote'],
     [postgres, 'systemctl restart postgresql'],
     [postgres, 'psql -c "select pg_promote()"'],
     [drbd, 'drbdadm primary --force r0'],

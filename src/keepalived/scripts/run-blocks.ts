@@ -113,7 +113,12 @@ function dispatchNode(node: PipelineNode | AndOr | CompoundList, state: State, c
     case 'TestCommand': {
       const expansion = new WordExpansion(state, context);
       const operands: string[] = [];
-      const truth = evaluateTestExpression(node.expression, expansion, operands);
+      const truth = evaluateTestExpression(
+        node.expression,
+        expansion,
+        operands,
+        context.recording.assumeTest,
+      );
       if (truth !== undefined) return endWith(expansion.state, truth);
       const fed = { ...context, inputs: mergeInputs(context.inputs, expansion.inputs) };
       return endWith(recordCommand(['test', ...operands], expansion.state, fed), undefined);

@@ -101,7 +101,7 @@ function runUnreadProgram(words: readonly string[], state: State, context: Conte
   const after = recordCommand(words, state, context);
   const printed = predictOutput(words, state);
   if (printed !== undefined) return { ok: print(after, printed) };
-  return endWith(forgetOutput(after), context.recording.assumeStatus?.(words));
+  return endWith(forgetOutput(after), context.recording.assumeStatus?.(words, context.inputs));
 }
 
 /** Returns the output of the commands with which a script finds its own directory. */

@@ -25,8 +25,8 @@ export function createScriptReader(readFile: ReadScript): ReadCommandLine {
   };
   // Many instances may call one script, each in several states. A script that was too much work once is not tried again.
   const abandoned = new Map<string, ScriptRun>();
-  return (argv, assumeStatus) => {
-    if (assumeStatus) return readCommandLine(argv, { readScript, parse, assumeStatus });
+  return (argv, assumeStatus, assumeTest) => {
+    if (assumeStatus) return readCommandLine(argv, { readScript, parse, assumeStatus, assumeTest });
     const key = JSON.stringify(argv);
     const file = argv.find((word) => word.startsWith('/') && abandoned.has(word));
     const known = runs.get(key) ?? abandoned.get(file ?? '');
@@ -43,7 +43,7 @@ const tooMuchWork = 'following it is too much work';
 
 function readCommandLine(
   argv: readonly string[],
-  surroundings: Pick<Recording, 'readScript' | 'parse' | 'assumeStatus'>,
+  surroundings: Pick<Recording, 'readScript' | 'parse' | 'assumeStatus' | 'assumeTest'>,
 ): ScriptRun {
   const recording: Recording = {
     ...surroundings,

@@ -71,11 +71,19 @@ export type ReadScript = (
   path: string,
 ) => ScriptFile | { readonly name: string; readonly problem: string } | undefined;
 
-/** Says whether a program with these words succeeds. Undefined means that it may also fail. */
-export type AssumeStatus = (words: readonly string[]) => boolean | undefined;
+/** Says whether a command with these words and inputs succeeds. Undefined means that it may also fail. */
+export type AssumeStatus = (words: readonly string[], inputs: ScriptCommand['inputs']) => boolean | undefined;
 
-/** Returns what a command line does, as Keepalived runs it: with these words, and without a shell. */
-export type ReadCommandLine = (argv: readonly string[], assumeStatus?: AssumeStatus) => ScriptRun;
+/**
+ * Returns what a command line does, as Keepalived runs it: with these words, and without a shell.
+ * @param assumeStatus Decides the results of programs.
+ * @param assumeTest Decides the shell's own tests of files and of unknown texts. Their words start with `test`.
+ */
+export type ReadCommandLine = (
+  argv: readonly string[],
+  assumeStatus?: AssumeStatus,
+  assumeTest?: AssumeStatus,
+) => ScriptRun;
 
 /** Returns the name of a program without a directory of the system, such as `mount` for /bin/mount. */
 export function getProgramName([program = '']: readonly string[]): string {

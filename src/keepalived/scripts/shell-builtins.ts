@@ -84,8 +84,10 @@ const leaveLoop: Builtin = (args, state, context, name) => {
 const test: Builtin = (args, state, context, name) => {
   const isClosed = name === 'test' || args.at(-1) === ']';
   const truth = isClosed ? evaluateTestArguments(name === '[' ? args.slice(0, -1) : args) : undefined;
+  if (truth !== undefined) return endWith(state, truth);
   // A test that cannot be decided may look at a file, such as the pid file of Keepalived.
-  return endWith(truth === undefined ? recordCommand(['test', ...args], state, context) : state, truth);
+  const words = ['test', ...args];
+  return endWith(recordCommand(words, state, context), context.recording.assumeTest?.(words, context.inputs));
 };
 
 /**

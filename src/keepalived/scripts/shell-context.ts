@@ -31,6 +31,7 @@ export interface RecordedCommand {
 export interface Recording {
   readonly readScript: ReadScript;
   readonly assumeStatus: AssumeStatus | undefined;
+  readonly assumeTest?: AssumeStatus | undefined;
   /** Parses code, or returns the result from an earlier call. */
   readonly parse: (code: string) => ParsedScript | undefined;
   readonly commands: RecordedCommand[];

@@ -1,5 +1,6 @@
 import type { TestExpression } from 'unbash';
 import type { WordExpansion } from './expand-words.ts';
+import type { AssumeStatus } from './script-run.ts';
 import {
   combineAlternatives,
   failureStatus,
@@ -66,17 +67,24 @@ export function evaluateTestExpression(
   expression: TestExpression,
   expansion: WordExpansion,
   operands: string[],
+  assumeTest?: AssumeStatus,
 ): Truth {
   switch (expression.type) {
     case 'TestGroup':
-      return evaluateTestExpression(expression.expression, expansion, operands);
+      return evaluateTestExpression(expression.expression, expansion, operands, assumeTest);
     case 'TestNot': {
-      const truth = evaluateTestExpression(expression.operand, expansion, operands);
+      const truth = evaluateTestExpression(expression.operand, expansion, operands, assumeTest);
       return expression.negations.length % 2 === 1 ? negate(truth) : truth;
     }
     case 'TestUnary': {
       const texts = expansion.expand(expression.operand, 'text');
-      const truth = combineAlternatives(texts.map((text) => evaluateUnary(expression.operator, text)));
+      const truth = combineAlternatives(
+        texts.map(
+          (text) =>
+            evaluateUnary(expression.operator, text) ??
+            assumeTest?.(['test', expression.operator, text], expansion.inputs),
+        ),
+      );
       if (truth === undefined) operands.push(expression.operator, ...texts);
       return truth;
     }
@@ -96,7 +104,7 @@ export function evaluateTestExpression(
       const decisive = expression.operator === '||';
       let isOpen = false;
       for (const operand of expression.operands) {
-        const evaluate = () => evaluateTestExpression(operand, expansion, operands);
+        const evaluate = () => evaluateTestExpression(operand, expansion, operands, assumeTest);
         const truth: Truth = isOpen ? expansion.runPerhaps(evaluate) : evaluate();
         if (truth === decisive) return decisive;
         isOpen ||= truth === undefined;

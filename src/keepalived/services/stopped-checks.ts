@@ -7,6 +7,7 @@ import type {
   VrrpInstance,
   VrrpScript,
 } from '../node-configuration.ts';
+import { syntaxOfBashOnly } from '../scripts/listed-syntax.ts';
 import {
   isMessageCommand,
   isRedirection,
@@ -97,7 +98,7 @@ function findLastStartOrStopPerService(run: ScriptRun) {
   return [...lastCalls.values()];
 }
 
-type CheckAnswer = Pick<StoppedCheck, 'asks' | 'isAlwaysAsked' | 'obstacle'>;
+type CheckAnswer = Pick<StoppedCheck, 'asks' | 'isAlwaysAsked' | 'obstacle' | 'dependsOnShell'>;
 
 /** Matches a request to a server on the local host. */
 const localRequest = /\b(?:curl|wget|nc|ncat|dev\/tcp)\b.*(?:\blocalhost\b|\b127\.0\.|[[ ]::1\b)/;
@@ -159,9 +160,11 @@ function scanScriptForServiceChecks(
     const tests = local.filter(({ words }) => checksUnit(words));
     if (tests.length > 0) {
       // A check may test the service only under a condition, for example while the node is MASTER.
-      const isAlwaysAsked = tests.some(({ isNeededForSuccess }) => isNeededForSuccess);
+      // Where sh is dash, `pidof nginx &>/dev/null` is a background job, and the check succeeds whatever it finds.
+      const dependsOnShell = run.unlistedSyntax.some(({ reason }) => reason === syntaxOfBashOnly);
+      const isAlwaysAsked = !dependsOnShell && tests.some(({ isNeededForSuccess }) => isNeededForSuccess);
       const obstacle = findObstacleInCheck(argv, checksUnit, read, reads);
-      return { asks: obstacle ? 'also' : 'only', isAlwaysAsked, obstacle };
+      return { asks: obstacle ? 'also' : 'only', isAlwaysAsked, obstacle, dependsOnShell };
     }
     // Return 'perhaps' if the check script might test the systemd unit indirectly. That is so if the script mentions
     // the unit's name, or sends a request to localhost, which the unit might answer. Simple checks such as `pidof

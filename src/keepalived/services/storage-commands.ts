@@ -17,6 +17,7 @@ import {
   parseServiceStartsAndStops,
 } from './service-idioms.ts';
 import { classifyStorageCondition } from './storage-conditions.ts';
+import { findObstacleInNormalFailover } from './storage-failover.ts';
 import { parseExports, parseFstab } from './storage-files.ts';
 import { findCommandsForOtherRole } from './storage-roles.ts';
 
@@ -35,13 +36,18 @@ export function readMountsAndNfsExports(
   const exportsText = readText('/etc/exports');
   const exports = exportsText === undefined ? undefined : parseExports(exportsText);
   const reads = findWhatScriptsRead(configuration, read);
+  const classify = ({ words, inputs }: Pick<ScriptCommand, 'words' | 'inputs'>) =>
+    classifyStorageCommand({ words, inputs, isRemote: false, isCertain: false }, exports);
   // For a generic `notify` script, the result combines the commands of all VRRP states.
   const scripts = [...configuration.instances, ...configuration.syncGroups].flatMap((owner) =>
     owner.notifyScripts.map((script) => {
       const commands = listNotifyCommandLines(script, owner).flatMap((argv, index) => {
         // The first command line of a generic `notify` script is the one for MASTER.
         const isMaster = script.event === 'master' || (script.event === 'any' && index === 0);
-        return findStorageCommands(read(argv), isMaster, reads, exports);
+        const found = findStorageCommands(read(argv), isMaster, reads, exports);
+        const mayBeReplaced = found.length > 0 && found.every(({ kind }) => kind !== 'other');
+        const obstacle = mayBeReplaced && findObstacleInNormalFailover(argv, isMaster, read, classify);
+        return obstacle ? [...found, { kind: 'other' as const, ...obstacle }] : found;
       });
       return [script, commands] as const;
     }),
@@ -111,7 +117,7 @@ const otherMountCommand =
   /^(?:zpool import |zfs mount |systemd-mount (?!--list|-u|--umount)|udisksctl mount )/;
 
 export function classifyStorageCommand(
-  scriptCommand: ScriptCommand,
+  scriptCommand: Pick<ScriptCommand, 'words' | 'inputs' | 'isRemote' | 'isCertain'>,
   exportsFile?: ExportsFile,
 ): StorageCommand[] {
   const { words, isRemote, isCertain } = scriptCommand;

@@ -1,14 +1,25 @@
 import type { StorageCommand } from '../node-configuration.ts';
 import { getProgramName, type ScriptCommand, unknownText } from '../scripts/script-run.ts';
+import { unknownWords } from '../scripts/shell-values.ts';
 
 type Words = readonly string[];
 
 const mountTable = /^\/(?:proc\/(?:self\/)?mount(?:s|info)|etc\/mtab)$/;
 
-/** The conditions that ask whether one path exists or is mounted. Each pattern captures that path. */
-const questionsAboutPath: readonly RegExp[] = [
-  /^test (?:! )?-[bde] (\/[\w./@:+-]*)$/,
-  /^(?:mountpoint|findmnt)(?: -[nqr]+)? (\/[\w./@:+-]*)$/,
+/** A condition that asks whether one path exists or is mounted. `mount` is true of the device of a mount too. */
+export interface PathQuestion {
+  readonly target: string;
+  readonly asks: 'existence' | 'block device' | 'directory' | 'mount' | 'mount point';
+  readonly isNegated: boolean;
+}
+
+/** Each pattern captures a `!` and the path. */
+const questionsAboutPath: readonly (readonly [PathQuestion['asks'], RegExp])[] = [
+  ['existence', /^test (! )?-e (\/[\w./@:+-]*)$/],
+  ['block device', /^test (! )?-b (\/[\w./@:+-]*)$/],
+  ['directory', /^test (! )?-d (\/[\w./@:+-]*)$/],
+  ['mount point', /^mountpoint(?: -[nqr]+)? ()(\/[\w./@:+-]*)$/],
+  ['mount', /^findmnt(?: -[nqr]+)? ()(\/[\w./@:+-]*)$/],
 ];
 
 /** Matches a test of whether a command has printed something, or has counted something. */
@@ -19,18 +30,45 @@ const testOfOutput = new RegExp(`^test (?:(?:-[nz] )?${unknownText}|${unknownTex
  * script may ask whether a path exists or is mounted, and the caller requires that a resource manages this path. A test
  * of the script's arguments or of `$?` does not arrive here, because the reader of the script follows each result.
  */
-export function classifyStorageCondition({ words, inputs }: ScriptCommand): StorageCommand[] | undefined {
+export function classifyStorageCondition({
+  words,
+  inputs,
+}: Pick<ScriptCommand, 'words' | 'inputs'>): StorageCommand[] | undefined {
   if (printsMountTable(words)) return [];
-  const target = findPathInQuestion(words, inputs);
-  if (target !== undefined) return [{ kind: 'test', target }];
+  const question = parsePathQuestion(words, inputs);
+  if (question)
+    return [{ kind: 'test', target: question.target, asksForMount: question.asks.startsWith('mount') }];
   // The commands that have printed the output are classified on their own.
   const questions = inputs.filter((input) => !printsMountTable(input));
   const tables = inputs.filter(printsMountTable);
   const testsAnswer =
     testOfOutput.test(formatCondition(words)) &&
     questions.length > 0 &&
-    questions.every((input) => findPathInQuestion(input, tables) !== undefined);
+    questions.every((input) => parsePathQuestion(input, tables) !== undefined);
   return testsAnswer ? [] : undefined;
+}
+
+/**
+ * Returns the result of a test such as `[ "$(grep -c PATH /proc/mounts)" -gt 0 ]`, given the result of the question in
+ * it. Returns undefined if the output does not show that result, as with `grep -q` or a lack of quotes.
+ */
+export function evaluateTestOfOutput(
+  words: Words,
+  inputs: readonly Words[],
+  getAnswer: (question: Words) => boolean | undefined,
+): boolean | undefined {
+  const [question, ...others] = inputs.filter((input) => !printsMountTable(input));
+  if (!question || others.length > 0) return undefined;
+  const hasOption = (option: RegExp): boolean => question.some((word) => option.test(word));
+  const condition = formatCondition(words);
+  const isCount = condition.endsWith(' 0');
+  const showsAnswer =
+    (isCount || !condition.includes(unknownWords)) &&
+    getProgramName(question) !== 'mountpoint' &&
+    !hasOption(/^-\w*q|^--quiet$/) &&
+    hasOption(/^-\w*c/) === isCount;
+  const answer = showsAnswer ? getAnswer(question) : undefined;
+  return answer === undefined ? undefined : answer !== / -z | -eq 0$/.test(condition);
 }
 
 function formatCondition(words: Words): string {
@@ -42,13 +80,17 @@ function printsMountTable(words: Words): boolean {
   return words[0] === '<' ? mountTable.test(words[1] ?? '') : /^mount(?: -l)?$/.test(formatCondition(words));
 }
 
-function findPathInQuestion(words: Words, inputs: readonly Words[]): string | undefined {
+export function parsePathQuestion(words: Words, inputs: readonly Words[]): PathQuestion | undefined {
   if (!/^[ef]?grep$/.test(getProgramName(words)))
-    return questionsAboutPath.flatMap((question) => question.exec(formatCondition(words))?.[1] ?? [])[0];
+    return questionsAboutPath.flatMap(([asks, pattern]) => {
+      const [, negation, target] = pattern.exec(formatCondition(words)) ?? [];
+      return target === undefined ? [] : { target, asks, isNegated: Boolean(negation) };
+    })[0];
   const [pattern = '', ...files] = words.slice(1).filter((word) => !/^(?:-[EFcqsw]+|--quiet)$/.test(word));
   const searchesMountTable =
     files.length > 0
       ? files.every((file) => mountTable.test(file))
       : inputs.length > 0 && inputs.every(printsMountTable);
-  return searchesMountTable ? /^(?:\^| |on )?(\/[\w./@:+-]*) ?$/.exec(pattern)?.[1] : undefined;
+  const [, target] = /^(?:\^| |on )?(\/[\w./@:+-]*) ?$/.exec(pattern) ?? [];
+  return searchesMountTable && target !== undefined ? { target, asks: 'mount', isNegated: false } : undefined;
 }

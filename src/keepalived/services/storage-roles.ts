@@ -23,7 +23,7 @@ export function findCommandsForOtherRole(steps: readonly StorageStep[], isMaster
 }
 
 /** Returns the direction of a command, and a name for each thing that it changes. */
-function describeChange(command: StorageCommand): { activates: boolean | undefined; names: string[] } {
+export function describeChange(command: StorageCommand): { activates: boolean | undefined; names: string[] } {
   const nameDisk = (path = '') => `disk ${path.replace(/\/$/, '')}`;
   switch (command.kind) {
     case 'mount':

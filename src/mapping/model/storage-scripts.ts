@@ -178,8 +178,10 @@ function isStorageCommandRedundant(
     case 'unmount':
       return isManaged(command.target);
     case 'test':
+      // An export that is only a directory on a disk is never mounted itself.
       return (
-        isManaged(command.target) || planned.some(({ directory }) => isSamePath(command.target, directory))
+        isManaged(command.target) ||
+        (!command.asksForMount && planned.some(({ directory }) => isSamePath(command.target, directory)))
       );
     case 'nfs-server':
       return members.some(({ what }) => what.kind === 'nfs');
