@@ -77,7 +77,9 @@ export const keepalivedFindings = defineMessageTypes({
     Since 2.3.0, Keepalived does not follow symbolic links in the path of a script that runs as root.
     For example, if /bin is a link to usr/bin, Keepalived disables the script /bin/true,
     and the check has no effect. kp2pcm translates the script as if it ran.
-    If the log of Keepalived contains \`Wrong file type found in script path\`, the check has had no effect so far.`,
+    If the log of Keepalived contains \`Wrong file type found in script path\`, the check has had no effect so far.
+    Keepalived 2.2.7 runs the target of a link under the target’s name. On Debian and Ubuntu, /usr/bin/pg_isready
+    and /usr/bin/psql are links to pg_wrapper, which then does not ask the server. On other systems, accept the warning.`,
   initFail: `KP152 warning: init_fail delays the start
     Up to 1.4, a vrrp_script with init_fail counts as failed until it has succeeded as many times as rise
     specifies. Since 2.0, init_fail has no effect. In both cases, the translated check needs only one success.`,

@@ -275,6 +275,7 @@ export function readVrrpScript(block: BoundDirective, defaultUser: ScriptUser | 
       help: `write /usr${command}, if the file is there`,
     });
   }
+  warnOfPostgresWrapper(name, scriptLine, command, log);
   return {
     name,
     directive: block,
@@ -300,6 +301,20 @@ export function readVrrpScript(block: BoundDirective, defaultUser: ScriptUser | 
      */
     user: log.readLastSetting(block, 'user', defaultUser, readScriptUserAndGroup).value,
   };
+}
+
+/** Debian's clients of PostgreSQL are links to pg_wrapper, which chooses the program by the name that it is called by. */
+function warnOfPostgresWrapper(name: string, line: BoundDirective, command: string, log: ReadingLog): void {
+  const [, program] = /^\/usr\/bin\/(pg_isready|psql)$/.exec(command) ?? [];
+  if (!program || !isReleaseAtLeast(log.release, '2.2.0') || isReleaseAtLeast(log.release, '2.3.0')) return;
+  log.reportProblemOnLine(line, keepalivedFindings.symlinkedScript, {
+    summary: `vrrp_script ${name} may not run ${program}: on Debian and Ubuntu, ${command} is a symbolic link`,
+    detail:
+      'Keepalived 2.2.7 resolves the link and runs pg_wrapper, which does not ask the server. ' +
+      'Depending on the arguments, the check always fails, or never fails, as with -q.',
+    after: `After the migration the check runs ${program}.`,
+    help: `on these systems, write /usr/lib/postgresql/VERSION/bin/${program}`,
+  });
 }
 
 const readRiseOrFallCount = (line: BoundDirective) => readIntegerArgumentIgnoringSuffix(line, 1);
