@@ -18,6 +18,7 @@ import { findIneffectiveNopreemptLines } from './mapping/model/scores.ts';
 import { reportChecksThatFailOnStandby } from './mapping/services/standby-checks.ts';
 import { getResourceLookupTables } from './plan/contents.ts';
 import { listExistingKeepalivedProblems, mergeDuplicateKeepalivedProblems } from './plan/failover-faults.ts';
+import { listInexactParts } from './plan/inexact-translation.ts';
 import { formatFileAndLine, type Plan } from './plan/plan.ts';
 import { addWarningsToPlan } from './plan/warnings.ts';
 import { readNodeConfigurations, sortAndDeduplicateDiagnostics } from './read-nodes.ts';
@@ -114,8 +115,14 @@ function addFindingsToPlan(
     ),
   );
   const maskedWords = findWordsWithPasswords(commands, configurations);
+  const inexact = listInexactParts(plan, messages);
   return addWarningsToPlan(
-    { ...plan, ...(faults.length > 0 && { faults }), ...(maskedWords.length > 0 && { maskedWords }) },
+    {
+      ...plan,
+      ...(faults.length > 0 && { faults }),
+      ...(inexact.length > 0 && { inexact }),
+      ...(maskedWords.length > 0 && { maskedWords }),
+    },
     [...clusterWarnings, ...messages],
     accepted,
   );

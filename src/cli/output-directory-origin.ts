@@ -12,7 +12,7 @@ import { quoteText } from '../shell/quote-text.ts';
 import { detectBadEncodingOrMergeConflict, readNormalizedText } from './disk-file-tree.ts';
 import { tryReadOrUndefined } from './if-readable.ts';
 import { shellPipe, splitNodeArgument } from './inputs.ts';
-import { getOptionHelp, type Options, parseArguments } from './parse-arguments.ts';
+import { type Options, parseArguments } from './parse-arguments.ts';
 import { type CommandResult, failWithUsageError, type Session } from './session.ts';
 import { type TranslationRequest, translateFiles } from './translate-files.ts';
 import { findFilesFailingChecksum } from './write-output-directory.ts';
@@ -155,17 +155,17 @@ function parseRecordedArguments(
 }
 
 /**
- * Warns about each option that was used for the previous output directory but is not given this time. An option is
- * reported only if leaving it out changes the migration plan.
+ * Returns each option that was used for the previous output directory but is not given this time, such as
+ * `--quorum=stop`. An option counts only if leaving it out changes the migration plan.
  */
-export async function reportOptionsDroppedSinceLastRun(
+export async function findOptionsDroppedSinceLastRun(
   plan: Plan,
   directory: string,
   session: TranslationRequest,
-) {
+): Promise<string[]> {
   const found = parseRecordedArguments(readHeaderOfChecksumFile(directory).given ?? '');
   if ('problem' in found) return [];
-  const messages: Diagnostic[] = [];
+  const flags: string[] = [];
   for (const [name, value] of Object.entries(found.options)) {
     if (session.options[name as keyof Options] !== undefined) continue;
     const translationWithOption = await translateFiles({
@@ -175,15 +175,9 @@ export async function reportOptionsDroppedSinceLastRun(
     if ('exitCode' in translationWithOption || comparePlans(translationWithOption.plan, plan).length === 0)
       continue;
     const [flag = ''] = formatCommandLineArguments([], { [name]: value }, session.io.cwd);
-    messages.push(
-      report(commandLineFindings.optionLeftOut, {
-        summary: `'${session.options.output}' was last written with ${flag}, but this time without it`,
-        detail: `This changes the plan. The meaning of the option: ${getOptionHelp(flag.replace(/=.*/s, ''))}.`,
-        help: `to keep the option, write the directory again with ${quoteText(flag)}`,
-      }),
-    );
+    flags.push(flag);
   }
-  return messages;
+  return flags;
 }
 
 /**

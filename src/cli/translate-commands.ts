@@ -1,5 +1,4 @@
 import { join, resolve } from 'node:path';
-import { doubtfulIncludes } from '../../grammar/reader/findings.ts';
 import { type Diagnostic, report } from '../../grammar/source/diagnostic.ts';
 import { commandLineFindings } from '../diagnostics/catalogue.ts';
 import type { ComparedArtefact } from '../diff/compare-plans.ts';
@@ -8,22 +7,18 @@ import { thisBuild } from '../emit/build-identity.ts';
 import { emitConfig } from '../emit/config-document.ts';
 import { renderGitAttributes } from '../emit/git-attributes.ts';
 import { formatVerdictAndNextStep } from '../emit/report/gain-and-cost/verdict.ts';
-import {
-  countDirectivesByOutcome,
-  formatDirectiveCounts,
-  groupDirectivesByReason,
-} from '../emit/report/outcomes.ts';
+import { formatDirectiveCounts, groupDirectivesByReason } from '../emit/report/outcomes.ts';
 import { computeSha256 } from '../emit/scripts/scripts.ts';
 import { emitTarget } from '../emit/targets/target.ts';
-import { isIgnoredOrMisreadByKeepalived } from '../keepalived/not-as-written.ts';
 import type { Plan } from '../plan/plan.ts';
 import { describeNodes, initCompanion } from '../translate.ts';
 import { type Artefact, artefactNames, targetNames } from '../translation.ts';
 import { renderOutputComparison } from './diff-command.ts';
+import { addDroppedOptionsToPlan, reportDroppedOption } from './dropped-options.ts';
 import {
+  findOptionsDroppedSinceLastRun,
   getCliArgumentsForRegeneration,
   loadCliArgumentsFromOutputDirectory,
-  reportOptionsDroppedSinceLastRun,
   reportWhyOutputIsOutdated,
 } from './output-directory-origin.ts';
 import {
@@ -112,7 +107,7 @@ async function translateFilesThenPrintOrWriteResult(
   const result = await printOrWritePlan(plan, session);
   const { strict } = session.options;
   const strictModeWarnings =
-    strict && result.exitCode === exitCodes.done ? reportInexactTranslation(plan, diagnostics) : [];
+    strict && result.exitCode === exitCodes.done ? reportInexactTranslation(plan) : [];
   return {
     ...result,
     ...(strictModeWarnings.length > 0 && { exitCode: exitCodes.different }),
@@ -126,24 +121,11 @@ async function translateFilesThenPrintOrWriteResult(
  * Returns a list with one message for `--strict`, which says how many directives were not translated exactly. Returns
  * an empty list if the translation is exact.
  */
-function reportInexactTranslation(plan: Plan, diagnostics: readonly Diagnostic[]): Diagnostic[] {
-  const countsByOutcome = countDirectivesByOutcome(plan);
-  const counts = [
-    [countsByOutcome.get('approximate') ?? 0, 'approximate'],
-    [countsByOutcome.get('manual') ?? 0, 'to be done manually'],
-    [countsByOutcome.get('unknown') ?? 0, 'unknown'],
-    [diagnostics.filter(isIgnoredOrMisreadByKeepalived).length, 'not used as written'],
-    [
-      diagnostics.filter(({ code }) => doubtfulIncludes.has(code)).length,
-      'with included files that are missing or uncertain',
-    ],
-  ] as const;
-  const countTexts = counts.filter(([count]) => count > 0).map((words) => words.join(' '));
-  if (countTexts.length === 0) return [];
-  const summary = `the translation is not exact: ${countTexts.join(', ')}`;
+function reportInexactTranslation({ inexact }: Plan): Diagnostic[] {
+  if (inexact === undefined) return [];
   return [
     report(commandLineFindings.notStrict, {
-      summary,
+      summary: `the translation is not exact: ${inexact.join(', ')}`,
       help: 'see the other messages and MIGRATION.md (--emit report) for details',
     }),
   ];
@@ -171,8 +153,8 @@ async function replaceOutputDirectory(plan: Plan, session: TranslationRequest): 
   const { options, io } = session;
   const { output = '', overwrite, pcs } = options;
   const directory = resolve(io.cwd, output);
-  const artefacts = emitArtefacts(plan, undefined, pcs);
-  const droppedOptionWarnings = await reportOptionsDroppedSinceLastRun(plan, directory, session);
+  const droppedOptions = await findOptionsDroppedSinceLastRun(plan, directory, session);
+  const artefacts = emitArtefacts(addDroppedOptionsToPlan(plan, droppedOptions), undefined, pcs);
   const write = () =>
     writeOutputDirectory(directory, artefacts, {
       overwrite,
@@ -187,7 +169,10 @@ async function replaceOutputDirectory(plan: Plan, session: TranslationRequest): 
       const remark = `Written to ${output}: ${names}\n${formatDirectiveCounts(plan)}\n${verdict}`;
       return {
         exitCode: exitCodes.done,
-        diagnostics: [...result.copies.map(reportBackupOfReplacedFile), ...droppedOptionWarnings],
+        diagnostics: [
+          ...result.copies.map(reportBackupOfReplacedFile),
+          ...droppedOptions.map((flag) => reportDroppedOption(flag, output)),
+        ],
         remark,
       };
     }

@@ -7,6 +7,7 @@ import { quoteText } from '../shell/quote-text.ts';
 import { translateGiven } from '../translate-given.ts';
 import type { TranslateInput, Translation } from '../translation.ts';
 import { type CommandLineFile, createDiskFileTree, listDirectory, statIfExists } from './disk-file-tree.ts';
+import { keepWarningsAboutDroppedOptions } from './dropped-options.ts';
 import { parseFileArgumentsIntoNodes, readKp2pcmYaml, reportMisnamedOrMisplacedYaml } from './inputs.ts';
 import { commandNames, omitDefaultSeries } from './parse-arguments.ts';
 import { type CommandResult, exitCodes, type Session } from './session.ts';
@@ -118,7 +119,12 @@ export async function translateFiles(request: TranslationRequest): Promise<Trans
   const translation = translateGiven(input, { read, bystander });
   const { elections = [], sources } = translation;
   // The plan must not depend on the working directory, so it names an ignored file as seen from the input files.
-  const plan = translation.plan && addWarningsToPlan(translation.plan, warnOfIgnoredYaml(root));
+  const plan =
+    translation.plan &&
+    keepWarningsAboutDroppedOptions(
+      addWarningsToPlan(translation.plan, warnOfIgnoredYaml(root)),
+      request.earlierPlan,
+    );
   const diagnostics = [...translation.diagnostics, ...warnOfIgnoredYaml(cwd)];
   const pathOf = (file: string) =>
     file === read?.name ? toRelativePath(cwd, read.path) : inputFiles.pathOf(file);

@@ -286,6 +286,8 @@ export interface PlanDatabase {
   readonly product: 'PostgreSQL' | 'MySQL or MariaDB' | 'Redis';
   /** The program that seems to choose the primary. Absent if the scripts name none. */
   readonly manager?: 'Patroni' | 'repmgr' | 'Sentinel' | 'MHA';
+  /** True if the servers seem to form a Galera cluster, which has a quorum of its own and no single primary. */
+  readonly isGalera?: true;
   readonly from: readonly Place[];
 }
 
@@ -656,6 +658,8 @@ export interface Plan {
   readonly faults?: readonly FailoverFault[];
   /** The warnings of the translation. Absent if there are none, and in plans of kp2pcm 0.4.0 and earlier. */
   readonly warnings?: readonly PlanWarning[];
+  /** What `--strict` objects to, such as `2 approximate` and `1 unknown`. Absent if the translation is exact. */
+  readonly inexact?: readonly string[];
   /**
    * The words in the commands of checks and notify scripts that MIGRATION.md masks, because they contain a password of
    * keepalived.conf. Absent if there are none.

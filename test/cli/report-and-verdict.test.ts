@@ -1,8 +1,9 @@
+import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { type InstanceOptions, renderVrrpPair } from '../vrrp-instance.ts';
 import { useTemporaryDirectory } from './cli-run.ts';
 
-const { write, kp2pcm } = useTemporaryDirectory();
+const { write, kp2pcm, path } = useTemporaryDirectory();
 
 function translatePair(instance: InstanceOptions, ...words: string[]) {
   const { lb1, lb2 } = renderVrrpPair(instance);
@@ -23,6 +24,37 @@ describe('the warnings in the report', () => {
     expect(report.match(/.*KP101.*/g)).toEqual([
       "- [ ] **Warning: unknown keyword 'fail' in vrrp_script.** Keepalived logs the line and ignores it. Fix: check whether you meant 'fall'. (KP101, vrrp_script chk/fail in lb1.conf, lb2.conf)",
     ]);
+  });
+
+  it('give a line number only if the block has the keyword on several lines', async () => {
+    const report = await readReport(trackScript('script /opt/alive\nfail 2\nfail 3'));
+    expect(report).toContain(
+      '(KP101, vrrp_script chk/fail in lb1.conf:3, lb1.conf:4, lb2.conf:3, lb2.conf:4)',
+    );
+    expect(report).toContain('| vrrp_script chk in lb1.conf, lb2.conf |');
+  });
+
+  it('include that of --strict, and the report is the same without the option', async () => {
+    const instance = trackScript('script /opt/alive\nfail 2');
+    const { stdout, stderr } = await translatePair(instance, '--emit', 'report', '--strict');
+    expect(stderr).toContain('warning[KP411]: the translation is not exact: 2 unknown\n');
+    expect(stdout).toMatch(/The translation is not exact: 2 unknown\..* KP411/);
+    expect(await readReport(instance)).toBe(stdout);
+    expect(await readReport({})).not.toContain('KP411');
+  });
+
+  it('include an option that was dropped, until the plan changes again', async () => {
+    const writeReport = async (instance: InstanceOptions, ...words: string[]): Promise<string> => {
+      await translatePair(instance, '-o', 'out', ...words);
+      return readFileSync(path('out', 'MIGRATION.md'), 'utf8');
+    };
+    await writeReport({}, '--quorum', 'stop');
+    const report = await writeReport({});
+    expect(report).toMatch(/written with --quorum=stop, but this plan without it.* Fix: .*\(KP461\)/);
+    expect((await kp2pcm(['--check', '-o', 'out'])).exitCode).toBe(0);
+    expect((await kp2pcm(['regenerate'])).stdout).toContain('1 up to date');
+    expect(await writeReport({})).toBe(report);
+    expect(await writeReport({ lines: 'nopreempt' })).not.toContain('KP461');
   });
 
   it('include the slow move of IPv6 VIPs, which is a cost too', async () => {

@@ -24,11 +24,14 @@ const syncedFiles = planNodes(
   { companion: parseKp2pcmYaml('accepted: [{message: KP303, reason: a test bed}]') },
 ).plan;
 
+const galera = planNodes(renderVrrpPair({ lines: 'notify_fault /opt/galera-alarm' })).plan;
+
 /** The plans of all fixtures after a round trip through JSON, as a program that reads plan.json would see them. */
 const plans = [
   ...fixturePlans,
   ['a database with a watchdog', protectedDatabase] as const,
   ['copied files', syncedFiles] as const,
+  ['Galera', galera] as const,
 ].map(([name, plan]) => ({
   name,
   plan: JSON.parse(JSON.stringify(plan)),

@@ -4,8 +4,7 @@ import { measureOutputDiffSizes } from '../tools/quiet-diffs.ts';
 const diffSizes = measureOutputDiffSizes();
 
 test.each([
-  // A new comment changes one line of the report, because the report cites a line number of keepalived.conf.
-  ['a comment', 1],
+  ['a comment', 0],
   // One of these lines is the priority that migrate.sh expects in keepalived.conf on the node.
   ['another priority', 7],
   // Each VIP also has a start operation, and a rule for a failed start. Its time is part of each row of the tables of

@@ -52,6 +52,15 @@ describe('a script that stops Keepalived', () => {
   });
 });
 
+it('a failover that does not work with Keepalived opens the report, unless the migration fixes it', () => {
+  const lines = [trackCheck, 'notify_master "systemctl start nginx"', 'notify_backup "systemctl stop nginx"'];
+  const pair = { lines, blocks: checkBlock, files: { 'main.sh': 'pidof nginx' } };
+  expect(readVerdict(translateScriptPair(pair).plan)).toBe(
+    '**Check before you migrate: a failover does not work today.**',
+  );
+  expect(readOpening(translateScriptPair({ ...pair, manageServices: true }).plan)).not.toContain('not work');
+});
+
 describe('data that scripts move', () => {
   const roleScript = `#!/bin/sh
 [ -e /etc/keepalived/site.sh ] && . /etc/keepalived/site.sh
@@ -167,12 +176,65 @@ describe('a database that no script promotes', () => {
     expect(opening).not.toMatch(/only one side keeps|failback|at risk/);
   });
 
+  it('has no failback in any section if a check follows its primary', () => {
+    const failback = /Failback to|groups fail back|It fails back/g;
+    const listFailbacks = (command: string) =>
+      renderReportText(planNodes(renderThreeNodes(trackCommand(command))).plan).match(failback);
+    expect(listFailbacks(leader)).toBeNull();
+    expect(listFailbacks('curl -sf http://127.0.0.1/')).toHaveLength(3);
+  });
+
   it.each([
     ['has a weight', trackCommand(leader, 60)],
     ['succeeds on a replica too', trackCommand('curl -s http://127.0.0.1:8008/leader')],
   ])('has no such protection if the check %s', (_name, instance) => {
     expect(readOpening(planNodes(renderThreeNodes(instance)).plan)).toContain('only one side keeps the VIPs');
   });
+});
+
+describe('a Galera cluster', () => {
+  const planGalera = (instance: InstanceOptions, options = {}): Plan =>
+    planNodes(renderThreeNodes(instance), options).plan;
+  const clustercheck = trackCommand('/usr/bin/clustercheck');
+
+  it('is data, but is not said to diverge in a split brain', () => {
+    const plan = planGalera(clustercheck);
+    expect(readVerdict(plan)).toContain('data may be at risk');
+    expect(readOpening(plan)).toMatch(/Galera cluster.*transactions that conflict then fail/);
+    expect(readOpening(plan)).toContain('only if the Galera servers still reached each other');
+    expect(readOpening(plan)).not.toMatch(/copies (?:then )?diverge|data is old|not recognised/);
+  });
+
+  it('is no risk with fencing and a check of its state', () => {
+    expect(readOpening(planGalera(clustercheck, { fencing: 'watchdog' }))).not.toContain('at risk');
+  });
+
+  it.each<[string, InstanceOptions, string]>([
+    ['its check has a weight', trackCommand('/usr/bin/clustercheck', 10), 'that is not in sync'],
+    [
+      'a notify script was not given',
+      { ...clustercheck, lines: [trackCheck, 'notify /opt/changed'] },
+      'no notify script bootstraps Galera',
+    ],
+  ])('is a risk even with fencing if %s', (_name, instance, step) => {
+    expect(readOpening(planGalera(instance, { fencing: 'watchdog' }))).toMatch(
+      new RegExp(`data may be at risk[^]*\\*\\*First\\*\\* make sure .*${step}`),
+    );
+  });
+});
+
+it('DRBD is not called a database', () => {
+  const yaml = `${watchdog}instances: {VI_1: {follows: drbd-r0-clone}}\n`;
+  const report = renderReportText(planWithScripts([], {}, yaml));
+  expect(report).toContain('The VIPs follow the primary copy of the data');
+  expect(report).not.toContain('promoted database');
+});
+
+it('the report says why the scores are not the priorities', () => {
+  const renderLayout = (weight: number) =>
+    readSection(planNodes(renderVrrpPair(trackCommand('/opt/alive', weight))).plan, 3);
+  expect(renderLayout(-60)).toMatch(/priority \+ 1000\. The addition keeps/);
+  expect(renderLayout(0)).not.toContain('addition');
 });
 
 describe('the costs', () => {

@@ -7,7 +7,15 @@ import type { Plan } from '../../src/plan/plan.ts';
  * of them are about the files and the layout themselves.
  */
 export function omitLocationsFromPlan(plan: Plan): unknown {
-  const { planId: _id, sources: _sources, warnings: _warnings, fates, nodes, ...rest } = plan;
+  const {
+    planId: _id,
+    sources: _sources,
+    warnings: _warnings,
+    inexact: _inexact,
+    fates,
+    nodes,
+    ...rest
+  } = plan;
   const sortedOutcomes = fates
     .filter(({ path }) => !path.startsWith('include'))
     .map(({ path, fate, reason, rule }) => stripSourceLocations(`${path} ${fate} ${reason} ${rule}`))

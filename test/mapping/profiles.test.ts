@@ -64,7 +64,7 @@ describe('the standard profile', () => {
     const vips = getResourceLookupTables(plan).primitives.filter(({ id }) => id.startsWith('vip-'));
     expect(vips.map(({ agent }) => agent)).toEqual(['ocf:heartbeat:IPaddr2', 'ocf:kp2pcm:vip']);
     expect(renderMigrationReport(plan).text).toMatch(
-      /^\| ocf:kp2pcm:vip .*192\.0\.2\.2\/32.* \(lb1\.conf:7\).* Remove .*`scope`/m,
+      /^\| ocf:kp2pcm:vip .*192\.0\.2\.2\/32.* in lb1\.conf\b.* Remove .*`scope`/m,
     );
   });
 
@@ -73,7 +73,7 @@ describe('the standard profile', () => {
       const { text } = renderMigrationReport(plan);
       expect(text, name).not.toContain('| Remove the directive. |');
       for (const agent of listPlanAgents(plan).filter((one) => one.startsWith('ocf:kp2pcm:')))
-        expect(text, name).toMatch(new RegExp(`^\\| ${agent} .*:\\d+\\b.* \\| .+\\. \\|$`, 'm'));
+        expect(text, name).toMatch(new RegExp(`^\\| ${agent} .* in \\S.* \\| .+\\. \\|$`, 'm'));
     }
   });
 });

@@ -20,7 +20,7 @@ const editBothNodes = (edit: (text: string) => string): Configurations => ({
 const sshCheck = 'vrrp_script chk_ssh {\n    script "/usr/bin/killall -0 sshd"\n    weight -10\n}\n\n';
 
 const changes: Readonly<Record<string, Configurations>> = {
-  'a comment': { lb1: lb1.replace('vrrp_instance', '# for the web shop\n$&'), lb2 },
+  'a comment': { lb1: `# for the web shop\n${lb1}`, lb2 },
   'another priority': { lb1: lb1.replace('priority 150', 'priority 140'), lb2 },
   'a further address, on both nodes': editBothNodes((text) =>
     text.replace(/^.*10\.20\.0\.10.*\n/m, '$&        192.0.2.11/24 dev eth0\n'),

@@ -119,7 +119,12 @@ export function describeOtherDatabases(cluster: FailoverCluster): string[] {
       dataScripts.flatMap(({ target, notify }) => (notify ? [target] : [])),
     ),
   );
-  return listDatabases(cluster).flatMap(({ product, manager }) => {
+  return listDatabases(cluster).flatMap(({ product, manager, isGalera }) => {
+    if (isGalera)
+      return (
+        'Your checks or scripts seem to be about Galera. Leave its servers to systemd, because Pacemaker cannot ' +
+        'bootstrap Galera through their unit. Keep the check of its state. See docs/guide/database.md.'
+      );
     if (manager)
       return (
         `${manager} seems to choose the primary of ${product}. Leave that to ${manager}, because Pacemaker would be ` +

@@ -1,6 +1,5 @@
 import { getResourceLookupTables, listPrimitivesInGroupOrClone, profileOf } from '../../plan/contents.ts';
 import {
-  estimateDowntimeByEvent,
   estimateDowntimeOfScripts,
   findLongestFencingDelayMs,
   hasRedundantCorosyncLinks,
@@ -16,6 +15,7 @@ import {
 } from '../../plan/failover-time.ts';
 import { agentProfiles, type Plan } from '../../plan/plan.ts';
 import { joinWithAnd } from '../../text/phrases.ts';
+import { estimatePossibleEvents } from './gain-and-cost/situation.ts';
 
 /** Formats a downtime so that a very short one does not look like none. */
 export function formatDowntime(timeMs: number): string {
@@ -29,7 +29,7 @@ export function formatDowntime(timeMs: number): string {
 export function buildDowntimeSection(plan: Plan) {
   const { tokenMs, failoverMs, fencing } = plan.cluster;
   const { primitives, migrating, notifiers } = getResourceLookupTables(plan);
-  const [standard, fast] = agentProfiles.map((profile) => estimateDowntimeByEvent(plan, profile));
+  const [standard, fast] = agentProfiles.map((profile) => estimatePossibleEvents(plan, profile));
   const rows = failoverEventNames.flatMap((name) => {
     if (!standard?.[name].movesVips || !fast) return [];
     const { title, isOrderly, isNewInPacemaker } = failoverEvents[name];
@@ -68,7 +68,7 @@ export function buildDowntimeSection(plan: Plan) {
 
 /** Lists the events in which requests to the service fail for longer than the VIPs are down. */
 function listEventsWithFailedRequests(plan: Plan) {
-  const estimates = estimateDowntimeByEvent(plan);
+  const estimates = estimatePossibleEvents(plan);
   return failoverEventNames.flatMap((name) => {
     const estimate = estimates?.[name];
     if (!estimate?.movesVips || estimate.pacemakerRequestsMs === estimate.pacemakerMs) return [];

@@ -3,10 +3,10 @@ import { groupByKey } from '../../group-by-key.ts';
 import { checkerUnit } from '../../mapping/checker-unit.ts';
 import { getResourceLookupTables, profileOf } from '../../plan/contents.ts';
 import { computeKnetLinkTimers } from '../../plan/failover-time.ts';
-import { type CheckOffer, formatFileAndLine, type Plan, type Primitive } from '../../plan/plan.ts';
+import type { CheckOffer, Plan, Primitive } from '../../plan/plan.ts';
 import { isRetryWrapper, localCausesByAgent, unwrapAgent } from '../../plan/wrapped-agents.ts';
-import { joinWithAnd } from '../../text/phrases.ts';
 import { countCorosyncLinks } from '../commands/commands.ts';
+import { createPlaceFormatter } from './places.ts';
 
 /**
  * For each Keepalived feature that may need one of kp2pcm's own resource agents: what the agent does, and how the user
@@ -98,7 +98,7 @@ function explainWhyCustomAgentIsNeeded(
 /** Lists the kp2pcm resource agents that the plan uses, each with the configuration lines that need it. */
 function listUsedKp2pcmAgents(plan: Plan) {
   const offers = new Map(plan.offers?.map((offer) => [offer.check, offer]));
-  const paths = new Map(plan.fates.map((directive) => [formatFileAndLine(directive), directive.path]));
+  const formatPlaces = createPlaceFormatter(plan);
   const uses = getResourceLookupTables(plan)
     .primitives.filter(({ agent }) => agent.startsWith('ocf:kp2pcm:'))
     .map((resource) => ({
@@ -115,11 +115,8 @@ function listUsedKp2pcmAgents(plan: Plan) {
     // For each resource agent that kp2pcm installs, MIGRATION.md cites the keepalived.conf lines that make the agent
     // necessary. Some resources exist only to support a notify FIFO (vrrp_notify_fifo) and have no lines recorded. For
     // those resources, cite the lines that configure the FIFO.
-    const places = (sourceLines.length > 0 ? sourceLines : fifoLines).map(formatFileAndLine);
-    // Cite each directive only once in MIGRATION.md, although it usually appears in the keepalived.conf of every node.
-    const directives = groupByKey(places, (place) => paths.get(place) ?? place);
-    const lines = [...directives].map(([path, [first]]) => (path === first ? first : `${path} (${first})`));
-    return { agent: resource.agent, does, without, lines: joinWithAnd(lines) };
+    const lines = formatPlaces(sourceLines.length > 0 ? sourceLines : fifoLines);
+    return { agent: resource.agent, does, without, lines };
   });
 }
 

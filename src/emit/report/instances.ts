@@ -3,6 +3,7 @@ import { getResourceLookupTables } from '../../plan/contents.ts';
 import { findPreferredNode, findPreferredNodes, rankHealthyNodes } from '../../plan/placement-model.ts';
 import type { Plan, PlanAddress, PlanInstance, PlanInstanceNode } from '../../plan/plan.ts';
 import { joinWithAnd } from '../../text/phrases.ts';
+import { findCheckOfPrimary } from './gain-and-cost/situation.ts';
 
 /**
  * Returns the data for the "VRRP instances" section of the report: where each instance or sync group runs, and its
@@ -11,12 +12,15 @@ import { joinWithAnd } from '../../text/phrases.ts';
 export function buildVrrpInstancesSection(plan: Plan) {
   const { instances, followed = [] } = plan;
   const resources = new Map(followed.map(({ group, resource }) => [group, resource]));
+  const checkOfPrimary = findCheckOfPrimary(plan);
   return instances.map((instance) => ({
     group: instance.group,
     keepalived: describeInstanceNamesAndVrids(instance),
     placement: resources.has(instance.group)
       ? `the node where ${resources.get(instance.group)} is promoted`
-      : describeActiveAndStandbyNodes(plan, instance),
+      : checkOfPrimary
+        ? `the node that passes ${checkOfPrimary}. It does not fail back by priority`
+        : describeActiveAndStandbyNodes(plan, instance),
     addresses: instance.addresses.map((vip) => ({
       address: `${vip.address}/${vip.prefixLength}`,
       interfaces: describeInterfaces(vip),
@@ -130,6 +134,9 @@ export function listVipsDownDuringRollback(plan: Plan): string {
  */
 export function describeClusterLayout(plan: Plan): string {
   const { nodes, instances } = plan;
+  const checkOfPrimary = findCheckOfPrimary(plan);
+  if (checkOfPrimary)
+    return `The active node is the one that passes ${checkOfPrimary}, whatever the scores below are. The VIPs do not fail back when a node recovers.`;
   const preferredNodes = instances.map((instance) => findPreferredNode(plan, instance));
   // If two nodes have equal scores, the active node cannot be predicted.
   if (preferredNodes.includes(undefined) || instances.some((instance) => instance.nodes.length < 2))

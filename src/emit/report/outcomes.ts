@@ -13,7 +13,7 @@ import {
 import { formatCount } from '../../text/phrases.ts';
 
 /** Counts the directives per translation outcome, such as exact or manual. Outcomes that do not occur are omitted. */
-export function countDirectivesByOutcome({ fates }: Pick<Plan, 'fates'>): ReadonlyMap<FateKind, number> {
+function countDirectivesByOutcome({ fates }: Pick<Plan, 'fates'>): ReadonlyMap<FateKind, number> {
   const counts = fateKinds.map((kind) => [kind, fates.filter(({ fate }) => fate === kind).length] as const);
   return new Map(counts.filter(([, count]) => count > 0));
 }

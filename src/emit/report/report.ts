@@ -154,6 +154,7 @@ function buildReportTemplateData(plan: Plan) {
     command: mask(row.command),
   }));
   const drawing = drawClusterDiagram(plan);
+  const scores = describeScoreFormula(plan);
   const belongsInNotifySection = (directive: Fate) =>
     notifyScripts.length > 0 && isNotifyScriptDirective(directive);
   const withoutScripts = fates.filter((directive) => !belongsInNotifySection(directive));
@@ -179,7 +180,8 @@ function buildReportTemplateData(plan: Plan) {
     shape: describeClusterLayout(plan),
     drawing,
     signs: buildClusterDrawingLegend(drawing),
-    scores: describeScoreFormula(plan),
+    scores,
+    hasScoreOffset: scores.includes(' + '),
     silent: listVipsDownDuringRollback(plan),
     gainAndCost: buildGainAndCostSection(plan),
     downtime: buildDowntimeSection(plan),
@@ -199,6 +201,7 @@ function buildReportTemplateData(plan: Plan) {
     unknown: groupDirectivesByReason(others, 'unknown'),
     ignored: groupDirectivesByReason(others, 'ignored'),
     fates: formatDirectiveCounts(plan),
+    inexact: plan.inexact?.join(', ') ?? '',
     ...buildQuorumAndFencingSection(plan),
     quorumDevice: describeQuorumDevice(plan),
     files: files

@@ -1,13 +1,8 @@
 import { groupByKey } from '../../group-by-key.ts';
 import { rankDiagnosticBySeverity, turnQuestionIntoStatement } from '../../plan/failover-faults.ts';
-import {
-  formatFileAndLine,
-  type ManualStep,
-  type Place,
-  type Plan,
-  type PlanWarning,
-} from '../../plan/plan.ts';
+import { formatFileAndLine, type ManualStep, type Plan, type PlanWarning } from '../../plan/plan.ts';
 import { listRisks } from './gain-and-cost/risks.ts';
+import { createPlaceFormatter } from './places.ts';
 
 const fencingCode = 'KP303';
 const isStepAboutFencing = ({ title }: ManualStep): boolean => title === 'Decide on fencing';
@@ -85,30 +80,4 @@ export function removeWarningsFromSteps(plan: Plan): ManualStep[] {
 
 function restatesWarning({ instruction }: ManualStep, { detail = '', help = '' }: PlanWarning): boolean {
   return instruction === detail || (instruction.includes(detail) && instruction.includes(help.slice(1)));
-}
-
-/** The maximum number of directives or lines that one warning names. plan.json has all of them. */
-const maxListedPlaces = 6;
-
-/**
- * Returns a function that formats places as `vrrp_script chk/fail in lb1.conf, lb2.conf`. A place gets a line number
- * only if it is no directive, so that adding a comment to keepalived.conf does not change the report.
- */
-function createPlaceFormatter({ fates }: Plan): (places: readonly Place[]) => string {
-  const directivesByLine = groupByKey(fates, formatFileAndLine);
-  const findPath = (place: Place): string | undefined => {
-    const onLine = directivesByLine.get(formatFileAndLine(place));
-    return (onLine?.findLast(({ column }) => column <= place.column) ?? onLine?.[0])?.path;
-  };
-  return (places) => {
-    const texts = [...groupByKey(places, findPath)].flatMap(([path, same]) =>
-      path === undefined
-        ? [...new Set(same.map(formatFileAndLine))]
-        : `${path} in ${[...new Set(same.map(({ file }) => file))].join(', ')}`,
-    );
-    const more = texts.length - maxListedPlaces;
-    return [...texts.slice(0, maxListedPlaces), ...(more > 0 ? [`${more} more in plan.json`] : [])].join(
-      '; ',
-    );
-  };
 }

@@ -19,6 +19,9 @@ const managers: readonly (readonly [Product, NonNullable<FoundDatabase['manager'
   ['MySQL or MariaDB', 'MHA', /masterha_|mha4mysql/i],
 ];
 
+/** The words that reveal Galera or Percona XtraDB Cluster. clustercheck is their usual health check. */
+const galera = /galera|wsrep|clustercheck|xtradb[-_ ]?cluster|(?<![a-z])(?:pxc|garbd)(?![a-z])/i;
+
 /** Finds the databases that the checks, notify scripts and virtual servers of a node seem to be about. */
 export function findDatabases(
   { instances, syncGroups, virtualServers }: NodeConfiguration,
@@ -35,6 +38,8 @@ export function findDatabases(
       return mention ? [{ product, manager, from: mention.from }] : [];
     });
     if (managed) return [managed];
+    const ofGalera = product === 'MySQL or MariaDB' && mentions.find(({ text }) => galera.test(text));
+    if (ofGalera) return [{ product, isGalera: true, from: ofGalera.from }];
     const named = mentions.filter(({ text }) => pattern.test(text));
     const balanced = virtualServers.find(
       ({ service }) => service.kind === 'address' && service.port === port,

@@ -22,16 +22,21 @@ export function hasReplicatedData({
   );
 }
 
-/** Returns each database that the nodes name, once. A node that names its manager is preferred. */
+/** Returns each database that the nodes name, once. A node that names its manager or Galera is preferred. */
 export function listDatabases({ configurations }: FailoverCluster): FoundDatabase[] {
   const all = configurations.flatMap(({ databases = [] }) => databases);
   return [...groupByKey(all, ({ product }) => product).values()].map(
-    (same) => same.find(({ manager }) => manager) ?? same[0],
+    (same) => same.find(({ manager, isGalera }) => manager ?? isGalera) ?? same[0],
   );
 }
 
-export function describeDatabaseForPlan({ product, manager, from }: FoundDatabase): PlanDatabase {
-  return { product, ...(manager && { manager }), from: listSourcePositions([from]) };
+export function describeDatabaseForPlan({ product, manager, isGalera, from }: FoundDatabase): PlanDatabase {
+  return {
+    product,
+    ...(manager && { manager }),
+    ...(isGalera && { isGalera }),
+    from: listSourcePositions([from]),
+  };
 }
 
 /** True if an agent such as `systemd:redis` would run a server that a followed clone may run already. */

@@ -1,5 +1,4 @@
 import { getResourceLookupTables, listOwnAgents } from '../../../plan/contents.ts';
-import { estimateDowntimeByEvent } from '../../../plan/downtime-by-event.ts';
 import { listVipsDroppedOnNode } from '../../../plan/dropped-vips.ts';
 import { formatSeconds, linkPollIntervalMs } from '../../../plan/failover-time.ts';
 import type { Plan } from '../../../plan/plan.ts';
@@ -9,7 +8,7 @@ import { joinWithAnd } from '../../../text/phrases.ts';
 import { formatDowntime } from '../downtime.ts';
 import { countNodesNeededForQuorum } from '../quorum.ts';
 import { negligibleMs, type Point, pointIf } from './point.ts';
-import { describeWhatStopsWithoutQuorum, findCheckOfPrimary } from './situation.ts';
+import { describeWhatStopsWithoutQuorum, estimatePossibleEvents } from './situation.ts';
 
 /** Lists the events in which this cluster is slower than Keepalived, or in which it is down although Keepalived was not. */
 export function listLossesOfAvailability(plan: Plan): Point[] {
@@ -37,16 +36,14 @@ function listPolledLinks(plan: Plan): Point[] {
 }
 
 function listSlowerEvents(plan: Plan): Point[] {
-  const events = estimateDowntimeByEvent(plan);
+  const events = estimatePossibleEvents(plan);
   if (!events) return [];
   const { stop, failback, failedWeightedCheck, death, lostLink, splitBrainEnds } = events;
-  // VIPs that a check keeps on the primary do not fail back, and are never active on two nodes.
-  const isFree = !findCheckOfPrimary(plan);
   const isLinkLikeDeath = lostLink.movesVips && lostLink.pacemakerMs === death.pacemakerMs;
   const preemptions = [
     { ...failback, name: 'a failback' },
     { ...failedWeightedCheck, name: 'a failed check with a weight' },
-  ].filter(({ movesVips, pacemakerMs }) => isFree && movesVips && pacemakerMs > 0);
+  ].filter(({ movesVips, pacemakerMs }) => movesVips && pacemakerMs > 0);
   const preemption = formatDowntime(Math.max(0, ...preemptions.map(({ pacemakerMs }) => pacemakerMs)));
   const deviceTime = plan.cluster.fencing === 'devices' ? ' plus the time of the fencing device,' : '';
   return [
@@ -75,7 +72,7 @@ function listSlowerEvents(plan: Plan): Point[] {
       `At ${preemptions.map(({ name }) => name).join(' or ')}, the VIPs are down for ${preemption}. With Keepalived, they stayed up.`,
     ),
     ...pointIf(
-      isFree && splitBrainEnds.movesVips,
+      splitBrainEnds.movesVips,
       `end of split brain +${formatSeconds(splitBrainEnds.pacemakerMs)}`,
       `The end of a split brain now causes a downtime of up to ${formatSeconds(splitBrainEnds.pacemakerMs)}.`,
     ),

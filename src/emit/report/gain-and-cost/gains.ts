@@ -8,7 +8,7 @@ import { joinWithAnd } from '../../../text/phrases.ts';
 import { formatDowntime } from '../downtime.ts';
 import { negligibleMs, type Point, pointIf } from './point.ts';
 import { hasDataBeyondFencing } from './risks.ts';
-import { findCheckOfPrimary } from './situation.ts';
+import { findCheckOfPrimary, hasCheckOfGalera } from './situation.ts';
 
 const maxNamedServices = 4;
 
@@ -21,6 +21,9 @@ export function listNewAbilities(plan: Plan): Point[] {
   const names =
     ids.length > maxNamedServices ? `${ids.length} services and other resources` : joinWithAnd(ids);
   const hasOneOwner = findCheckOfPrimary(plan) !== undefined;
+  const unlessGalera = hasCheckOfGalera(plan)
+    ? ', but only if the Galera servers still reached each other'
+    : '';
   const fencing = 'node that hangs or loses contact is fenced before another node takes over.';
   const order = hasMounts
     ? ' It unmounts a disk on the old node before it mounts the disk on the new one.'
@@ -37,7 +40,7 @@ export function listNewAbilities(plan: Plan): Point[] {
       !isFenced && !hasOneOwner && listProtectionsFromSplitBrain(plan).length > 0,
       'quorum',
       'If the nodes lose contact, only one side keeps the VIPs. With Keepalived, ' +
-        'each side held them (split brain). Without fencing, a node that hangs can still keep them.',
+        `each side held them (split brain)${unlessGalera}. Without fencing, a node that hangs can still keep them.`,
     ),
     ...pointIf(
       ids.length > 0,

@@ -13,7 +13,9 @@ export function listBestOptions(plan: Plan): Point[] {
   const offerCount = (plan.offers ?? []).length + listServicesThatCouldReplaceNotifyScripts(plan).length;
   // A database with a manager of its own needs no second one. A service that would stop without quorum, and does not
   // today, is no clear gain. Both are still offered among the decisions, with this cost.
-  const isClearGain = !plan.databases?.some(({ manager }) => manager) && !describeQuorumCostOfOffers(plan);
+  const isClearGain =
+    !plan.databases?.some(({ manager, isGalera }) => manager ?? isGalera) &&
+    !describeQuorumCostOfOffers(plan);
   return [
     ...listOptionsForData(plan),
     ...listOptionsAgainstSplitBrain(plan),

@@ -6,6 +6,7 @@ import { joinWithAnd } from '../../../text/phrases.ts';
 import { describeDataScripts, groupDataScriptsByTarget } from '../scripts.ts';
 import {
   failsBack,
+  hasCheckOfGalera,
   hasUnreadNotifyScripts,
   isManagedByCluster,
   listDatabasesWithoutPromoter,
@@ -17,6 +18,7 @@ const riskKinds = [
   'a failover is lost',
   'data is at risk',
   'the VIPs can go down',
+  'a failover does not work today',
   'a failover may be lost',
   'data may be at risk',
   'the VIPs move differently',
@@ -28,8 +30,10 @@ export interface Risk {
   readonly text: string;
   /** The code of the warning that has the place and the remedy. */
   readonly code?: string;
+  /** What the user should do first, if it is not the usual step for this kind of risk. */
+  readonly firstStep?: string;
   /** True if the migration causes the risk. Keepalived has the other risks too. */
-  readonly isNew?: true;
+  readonly isNew?: boolean;
   /** True if kp2pcm.yaml accepts all warnings behind the risk. */
   readonly isAccepted?: boolean;
 }
@@ -68,6 +72,12 @@ const graveWarnings: readonly (readonly [
     'KP380',
     'a failover may be lost',
     'Pacemaker may monitor a unit that stays active when the service has failed.',
+  ],
+  [
+    'KP358',
+    'a failover does not work today',
+    'A notify script stops a service that a check tests, so that check fails on the standby nodes. The migration does not fix that.',
+    /^Today.* the problem remains/s,
   ],
   ['KP356', 'a failover may be lost', 'A check succeeds only on the node that already runs its service.'],
   [
@@ -115,6 +125,7 @@ export function listRisks(plan: Plan): Risk[] {
     ...listRisksOfUnfencedResources(plan),
     ...listRisksOfOtherStorage(plan),
     ...listRisksOfDatabases(plan),
+    ...listRisksOfGalera(plan),
   ];
   return risks.sort((one, other) => riskKinds.indexOf(one.kind) - riskKinds.indexOf(other.kind));
 }
@@ -134,7 +145,7 @@ function listRisksFromWarnings(plan: Plan): Risk[] {
   return graveWarnings.flatMap(([code, kind, text, pattern]) => {
     const warnings = findWarnings(plan, code).filter(({ detail = '' }) => pattern?.test(detail) ?? true);
     return warnings.length > 0
-      ? [{ kind, text, code, isNew: true, isAccepted: areAllAccepted(warnings) }]
+      ? [{ kind, text, code, isNew: !kind.endsWith('today'), isAccepted: areAllAccepted(warnings) }]
       : [];
   });
 }
@@ -211,7 +222,9 @@ function listRisksOfOtherStorage(plan: Plan): Risk[] {
 }
 
 function listRisksOfDatabases(plan: Plan): Risk[] {
-  const products = listDatabasesWithoutPromoter(plan).map(({ product }) => product);
+  const products = listDatabasesWithoutPromoter(plan).flatMap(({ product, isGalera }) =>
+    isGalera ? [] : product,
+  );
   if (products.length === 0 || (movesData(plan) && !plan.otherStorage)) return [];
   const subject = `The VIPs seem to lead to a database (${products.join(', ')}).`;
   if (hasUnreadNotifyScripts(plan))
@@ -235,6 +248,34 @@ function listRisksOfDatabases(plan: Plan): Risk[] {
       text: `${subject} kp2pcm found nothing that promotes it. If several servers accept writes, only the VIPs keep the clients on one of them.${dangers}`,
     },
   ];
+}
+
+/** Galera has a quorum of its own, so its risks are not those of two independent primaries. */
+function listRisksOfGalera(plan: Plan): Risk[] {
+  if (!listDatabasesWithoutPromoter(plan).some(({ isGalera }) => isGalera)) return [];
+  const dangers = [
+    {
+      applies: !hasCheckOfGalera(plan),
+      text: 'Unless a check without a weight asks for the state of Galera, the VIPs can stay on a server that refuses queries or has old data. kp2pcm has not recognised such a check.',
+      firstStep: 'make sure that a check keeps the VIPs off a Galera server that is not in sync',
+    },
+    {
+      applies: hasUnreadNotifyScripts(plan),
+      text: 'kp2pcm was not given all your notify scripts. If one of them bootstraps Galera, it can create a second cluster with different data.',
+      firstStep: 'make sure that no notify script bootstraps Galera',
+    },
+    {
+      applies: plan.cluster.fencing === 'none',
+      text: 'Without fencing, the VIPs can be active on two servers, and transactions that conflict then fail.',
+      firstStep: 'decide on fencing to keep the writers on one server',
+    },
+  ].filter(({ applies }) => applies);
+  const [gravest] = dangers;
+  if (!gravest) return [];
+  const text =
+    'The VIPs seem to lead to a Galera cluster (MySQL or MariaDB). Galera has a quorum of its own, which keeps its ' +
+    `copies from diverging. ${dangers.map((danger) => danger.text).join(' ')} The same applies with Keepalived.`;
+  return [{ kind: 'data may be at risk', text, firstStep: gravest.firstStep }];
 }
 
 /** True if some data is at risk even with fencing, whether or not the cluster has it. */

@@ -3,7 +3,7 @@
 
 import { getResourceLookupTables, hasUnmanagedNfsServer } from '../../../plan/contents.ts';
 import { estimateDowntimeByEvent } from '../../../plan/downtime-by-event.ts';
-import type { Plan, PlanDatabase, PlanDataScript } from '../../../plan/plan.ts';
+import type { AgentProfile, Plan, PlanDatabase, PlanDataScript } from '../../../plan/plan.ts';
 import { findWarnings } from '../../../plan/warnings.ts';
 import { joinWithAnd } from '../../../text/phrases.ts';
 
@@ -45,7 +45,25 @@ export function hasUnreadNotifyScripts(plan: Plan): boolean {
 
 /** True if a node that has recovered takes the VIPs back. */
 export function failsBack(plan: Plan): boolean {
-  return (estimateDowntimeByEvent(plan)?.failback.movesVips ?? false) && !findCheckOfPrimary(plan);
+  return estimatePossibleEvents(plan)?.failback.movesVips ?? false;
+}
+
+/**
+ * Estimates the downtime in each event. VIPs that a check keeps on the primary do not move for a better score, and are
+ * never active on two nodes.
+ */
+export function estimatePossibleEvents(
+  plan: Plan,
+  profile?: AgentProfile,
+): ReturnType<typeof estimateDowntimeByEvent> {
+  const events = estimateDowntimeByEvent(plan, profile);
+  if (!events || !findCheckOfPrimary(plan)) return events;
+  return {
+    ...events,
+    failback: { ...events.failback, movesVips: false },
+    failedWeightedCheck: { ...events.failedWeightedCheck, movesVips: false },
+    splitBrainEnds: { ...events.splitBrainEnds, movesVips: false },
+  };
 }
 
 /**
@@ -54,26 +72,44 @@ export function failsBack(plan: Plan): boolean {
  * leader. A script that promotes would make the check succeed on each side.
  */
 export function findCheckOfPrimary(plan: Plan): string | undefined {
-  const { instances, roleChecks = [], databases = [], dataScripts = [] } = plan;
-  if (dataScripts.length > 0 || instances.length === 0) return undefined;
-  const { primitives, locations } = getResourceLookupTables(plan);
-  const patroni = databases.find(({ manager }) => manager === 'Patroni');
-  const attributes = new Set([
+  const { roleChecks = [], databases = [], dataScripts = [] } = plan;
+  if (dataScripts.length > 0) return undefined;
+  const hasPatroni = databases.some(({ manager }) => manager === 'Patroni');
+  const attributes = [
     ...roleChecks.flatMap(({ attribute, succeedsOn }) => (succeedsOn === 'one-node' ? attribute : [])),
-    ...primitives.flatMap(({ attributes: { command = '', name = '' } }) =>
-      patroni && leaderEndpoint.test(command) ? name : [],
-    ),
-  ]);
-  const isBound = instances.every(({ group }) =>
-    locations
-      .get(group)
-      ?.some((rule) => rule.kind === 'rule' && rule.score === '-INFINITY' && attributes.has(rule.attribute)),
-  );
-  if (!isBound) return undefined;
+    ...(hasPatroni ? listAttributesOfChecks(plan, leaderEndpoint) : []),
+  ];
+  if (!doAllGroupsRequireCheck(plan, attributes)) return undefined;
   const manager = databases.find((database) => database.manager)?.manager;
   return manager
     ? `the check for the primary that ${manager} has chosen`
     : 'a check that succeeds on only one node';
+}
+
+/** True if a check without a weight keeps the VIPs off a Galera server that is not in sync with its majority. */
+export function hasCheckOfGalera(plan: Plan): boolean {
+  return doAllGroupsRequireCheck(plan, listAttributesOfChecks(plan, /clustercheck|wsrep_|galera/i));
+}
+
+/** Returns the node attributes of the checks whose command matches a pattern. */
+function listAttributesOfChecks(plan: Plan, pattern: RegExp): string[] {
+  return getResourceLookupTables(plan).primitives.flatMap(({ attributes: { command = '', name = '' } }) =>
+    pattern.test(command) ? name : [],
+  );
+}
+
+/** True if each group is banned from the nodes on which one of these checks fails. */
+function doAllGroupsRequireCheck(plan: Plan, attributes: readonly string[]): boolean {
+  const { locations } = getResourceLookupTables(plan);
+  const wanted = new Set(attributes);
+  return (
+    plan.instances.length > 0 &&
+    plan.instances.every(({ group }) =>
+      locations
+        .get(group)
+        ?.some((rule) => rule.kind === 'rule' && rule.score === '-INFINITY' && wanted.has(rule.attribute)),
+    )
+  );
 }
 
 /** curl fails at Patroni's answer for a replica only with -f or --fail. */

@@ -30,6 +30,7 @@ export function chooseFirstStep(plan: Plan): string | undefined {
   if (plan.fates.some(isMissingInclude)) return 'run kp2pcm with the included files that were missing';
   const [gravest] = risks;
   if (gravest?.code) return `resolve the warning ${gravest.code}`;
+  if (gravest?.firstStep) return gravest.firstStep;
   if (gravest && isAboutData(gravest))
     return plan.cluster.fencing === 'none'
       ? 'decide on fencing to protect the data'

@@ -1,0 +1,39 @@
+// MIGRATION.md is reviewed as a diff. If its places were line numbers, one new comment in keepalived.conf would change
+// every warning, and hide a new warning among them. So a place is the path of a directive. It gets a line number only
+// if the path does not lead to exactly one line.
+
+import { groupByKey } from '../../group-by-key.ts';
+import { formatFileAndLine, type Place, type Plan } from '../../plan/plan.ts';
+
+/** The maximum number of directives or lines that one text names. plan.json has all of them. */
+const maxListedPlaces = 6;
+
+/** Returns a function that formats places as `vrrp_script chk/fail in lb1.conf, lb2.conf`. */
+export function createPlaceFormatter({ fates }: Plan): (places: readonly Place[]) => string {
+  const directivesByLine = groupByKey(fates, formatFileAndLine);
+  const findPath = (place: Place): string | undefined => {
+    const onLine = directivesByLine.get(formatFileAndLine(place));
+    return (onLine?.findLast(({ column }) => column <= place.column) ?? onLine?.[0])?.path;
+  };
+  const getKey = (file: string, path: string): string => JSON.stringify([file, path]);
+  const repeatedPaths = new Set(
+    [...groupByKey(fates, ({ file, path }) => getKey(file, path))].flatMap(([key, same]) =>
+      same.some(({ line }) => line !== same[0].line) ? key : [],
+    ),
+  );
+  return (places) => {
+    const texts = [...groupByKey(places, findPath)].flatMap(([path, same]) => {
+      if (path === undefined) return [...new Set(same.map(formatFileAndLine))];
+      const files = same.map((place) =>
+        repeatedPaths.has(getKey(place.file, path)) ? formatFileAndLine(place) : place.file,
+      );
+      return `${path} in ${shorten([...new Set(files)]).join(', ')}`;
+    });
+    return shorten(texts).join('; ');
+  };
+}
+
+function shorten(texts: readonly string[]): string[] {
+  const more = texts.length - maxListedPlaces;
+  return [...texts.slice(0, maxListedPlaces), ...(more > 0 ? [`${more} more in plan.json`] : [])];
+}
