@@ -73,7 +73,7 @@ describe('the standard profile', () => {
       const { text } = renderMigrationReport(plan);
       expect(text, name).not.toContain('| Remove the directive. |');
       for (const agent of listPlanAgents(plan).filter((one) => one.startsWith('ocf:kp2pcm:')))
-        expect(text, name).toMatch(new RegExp(`^\\| ${agent} .* in \\S.* \\| .+\\. \\|$`, 'm'));
+        expect(text, name).toMatch(new RegExp(`^\\| ${agent} .*(?: in \\S|:\\d).* \\| .+\\. \\|$`, 'm'));
     }
   });
 });

@@ -2,7 +2,12 @@
 // `[ -b DISK ] && mount` does what a resource does, and `[ ! -b DISK ] && mount` never mounts. So the script is followed
 // once more through a normal failover, in which the disks exist and each step succeeds.
 import type { StorageCommand } from '../node-configuration.ts';
-import type { Obstacle, ReadCommandLine, ScriptCommand } from '../scripts/script-run.ts';
+import {
+  getProgramName,
+  type Obstacle,
+  type ReadCommandLine,
+  type ScriptCommand,
+} from '../scripts/script-run.ts';
 import { parseRoleCommand } from './role-commands.ts';
 import { evaluateTestOfOutput, type PathQuestion, parsePathQuestion } from './storage-conditions.ts';
 import { describeChange } from './storage-roles.ts';
@@ -64,12 +69,13 @@ class NodeInFailover {
 
   /** Applies a program to the mounts, and returns whether it succeeds. */
   run(words: Words, inputs: readonly Words[], commands: readonly StorageCommand[]): boolean | undefined {
-    if (commands.some(isQuestion)) return this.answer(words, inputs);
+    const program = getProgramName(words);
+    if (commands.some(isQuestion) || /^(?:test|\[)$/.test(program)) return this.answer(words, inputs);
+    if (program === 'false') return false;
     const results = commands.map((command) => {
       const { activates } = describeChange(command);
       if (command.kind === 'role') this.isPrimary = activates === true;
-      if (command.kind !== 'mount' && command.kind !== 'unmount')
-        return activates === undefined ? undefined : true;
+      if (command.kind !== 'mount' && command.kind !== 'unmount') return true;
       const paths = listMountedPaths(command);
       const before = this.isMounted(paths.at(-1) ?? '');
       for (const path of paths) this.mounts.set(path, activates === true);
@@ -77,7 +83,7 @@ class NodeInFailover {
       if (paths.every(isDevice)) this.uncertainKinds.add('directory');
       return before === undefined ? undefined : before !== activates;
     });
-    return results.length === 0 || results.includes(undefined) ? undefined : !results.includes(false);
+    return results.includes(undefined) ? undefined : !results.includes(false);
   }
 
   /** Returns the result of a condition. */
