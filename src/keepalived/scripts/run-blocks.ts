@@ -74,8 +74,11 @@ function runNode(node: PipelineNode | AndOr | CompoundList, state: State, outer:
     hasOwnStatus &&
     !context.isCondition &&
     getVariable(failed, settings.exitOnError) !== unknownValue
-  )
+  ) {
     addOutcome(context.exits, { failed });
+    // A caller that decides the tests asks which commands are sure to run.
+    if (context.recording.assumeTest) return { ok: outcome.ok };
+  }
   return outcome;
 }
 
