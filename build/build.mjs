@@ -96,11 +96,11 @@ async function writeV8CodeCache() {
   const outfile = join(folder, 'write-code-cache.cjs');
   await build({ ...commonJsBuildOptions, entryPoints: ['src/cli/write-code-cache.ts'], outfile });
   const samples = [
-    'start/haproxy-pair/lb1.conf',
+    'start/haproxy-pair/lb1.conf,start/haproxy-pair/lb2.conf',
     'single/backup-unicast/keepalived.conf',
     'tracking/scripts/s1.conf',
   ];
-  execFileSync(process.execPath, [outfile, ...samples.map((name) => join(root, 'fixtures', name))]);
+  execFileSync(process.execPath, [outfile, ...samples], { cwd: join(root, 'fixtures') });
   rmSync(outfile);
 }
 
