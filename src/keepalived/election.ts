@@ -115,10 +115,8 @@ export interface StoppedService {
   readonly isOwn: boolean;
   /** True if the check only mentions this service's name, or if `isConditional` is set. The failure is then not sure. */
   readonly isGuess: boolean;
-  /** True if the check tests the service, but the test or the stop depends on a condition that kp2pcm cannot decide. */
-  readonly isConditional?: boolean;
-  /** True if that condition is whether sh is bash. */
-  readonly dependsOnShell?: boolean;
+  /** Set if the check tests the service, but the test or the stop depends on a condition that kp2pcm cannot decide. */
+  readonly isConditional?: boolean | 'on whether sh is bash';
   /**
    * True if this check fails before a newly started node can become master. For example, Keepalived starts as BACKUP,
    * notify_backup stops haproxy, and chk_haproxy fails while the node is still waiting for adverts.

@@ -34,6 +34,7 @@ describe('a script that stops Keepalived', () => {
     expect(readVerdict(plan)).toBe('**Do not migrate yet: a failover is lost.**');
     expect(readOpening(plan)).not.toContain('as Keepalived does');
     expect(listDecisions(plan)[0]).toContain('(KP382, ');
+    expect(renderReportText(plan)).not.toContain('No directive behaves differently');
   });
 
   it('is no lost failover if the check fails too, but its weight may be too small', () => {
@@ -57,6 +58,9 @@ it('a failover that does not work with Keepalived opens the report, unless the m
   const pair = { lines, blocks: checkBlock, files: { 'main.sh': 'pidof nginx' } };
   expect(readVerdict(translateScriptPair(pair).plan)).toBe(
     '**Check before you migrate: a failover does not work today.**',
+  );
+  expect(renderReportText(translateScriptPair(pair).plan)).toMatch(
+    /It fails over to n2.*does not work as intended/,
   );
   expect(readOpening(translateScriptPair({ ...pair, manageServices: true }).plan)).not.toContain('not work');
 });
@@ -147,6 +151,23 @@ esac
     expect(renderReportText(planMount('/dev/vdc', '/srv/more'))).toMatch(advice);
   });
 
+  it('is taken out of the scripts last, and put back before a rollback', () => {
+    const report = renderReportText(planMount('/dev/vdb', '/srv/files'));
+    expect(report).toMatch(
+      /Remove files from .*a failover of Keepalived moves the VIPs without files.*\n\n## /,
+    );
+    expect(report).toContain('you can always run rollback.sh. First put back the commands');
+    expect(report).not.toContain('To add the watchdog later');
+  });
+
+  it('is not promised to be safe with fencing, and has a task before the migration', () => {
+    const plan = planWithScripts(['notify_master "/bin/mount /dev/vdb /srv/files"']);
+    expect(readOpening(plan)).toMatch(
+      /Fencing prevents a split brain, although[\s\S]*needs more than fencing/,
+    );
+    expect(renderReportText(plan)).toContain('- [ ] **Data:** make sure that only one node');
+  });
+
   it('is no risk if the cluster moves it and has fencing', () => {
     const opening = readOpening(planWithScripts([], {}, storage));
     expect(opening).toContain('No split brain');
@@ -160,7 +181,9 @@ describe('a database that no script promotes', () => {
   it('is at risk in a split brain, so the report recommends fencing and not Keepalived', () => {
     const files = renderVrrpPair({ ...trackCommand('mysqladmin ping'), lines: [trackCheck, 'nopreempt'] });
     const opening = readOpening(planNodes(files).plan);
-    expect(opening).toMatch(/data may be at risk[\s\S]*MySQL[\s\S]*Fencing keeps two nodes/);
+    expect(opening).toMatch(
+      /data may be at risk[\s\S]*MySQL.*infers that from vrrp_script chk[\s\S]*Fencing keeps the VIPs/,
+    );
     expect(opening).not.toContain('Stay with Keepalived');
     const fenced = planNodes(files, { quorumDevice: 'qnetd', fencing: 'watchdog' }).plan;
     expect(readOpening(fenced)).not.toContain('at risk');
@@ -223,11 +246,19 @@ describe('a Galera cluster', () => {
   });
 });
 
+it('the opening names equal priorities, and a network without a link of Corosync', () => {
+  const [lb1, lb2] = [renderVrrpInstance(), renderVrrpInstance()];
+  expect(readOpening(planNodes({ lb1, lb2 }).plan)).toContain('as Keepalived does, except as');
+  const second = renderVrrpInstance({ id: 2 }).replace('eth0', 'eth1');
+  expect(readOpening(planNodes({ lb1: lb1 + second, lb2: lb2 + second }).plan)).toContain('See KP224');
+});
+
 it('DRBD is not called a database', () => {
   const yaml = `${watchdog}instances: {VI_1: {follows: drbd-r0-clone}}\n`;
   const report = renderReportText(planWithScripts([], {}, yaml));
   expect(report).toContain('The VIPs follow the primary copy of the data');
   expect(report).not.toContain('promoted database');
+  expect(report).toContain('This plan needs drbd-r0-clone, but does not create it');
 });
 
 it('the report says why the scores are not the priorities', () => {

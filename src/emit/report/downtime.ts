@@ -84,13 +84,18 @@ function listEventsWithFailedRequests(plan: Plan) {
 /** Lists the scripts that can interrupt a VIP, each with these VIPs and the longest of their downtimes. */
 function describeDowntimeOfScripts({ instances }: Plan) {
   const vips = instances.flatMap((instance) =>
-    instance.addresses.map((vip) => ({ address: vip.address, ...estimateDowntimeOfScripts(instance, vip) })),
+    instance.addresses.map((vip) => ({
+      address: vip.address,
+      changesMac: vip.leaves !== undefined,
+      ...estimateDowntimeOfScripts(instance, vip),
+    })),
   );
   return (['migrate', 'rollback'] as const).flatMap((script) => {
     const interrupted = vips.filter((vip) => vip[script] > 0);
     if (interrupted.length === 0) return [];
     return {
       script: `${script}.sh`,
+      changesMac: interrupted.some(({ changesMac }) => changesMac),
       vips: joinWithAnd([...new Set(interrupted.map(({ address }) => address))]),
       time: formatSeconds(interrupted.reduce((longest, vip) => Math.max(longest, vip[script]), 0)),
     };

@@ -2,8 +2,9 @@ import { groupByKey } from '../../group-by-key.ts';
 import { getResourceLookupTables } from '../../plan/contents.ts';
 import { findPreferredNode, findPreferredNodes, rankHealthyNodes } from '../../plan/placement-model.ts';
 import type { Plan, PlanAddress, PlanInstance, PlanInstanceNode } from '../../plan/plan.ts';
+import { findWarnings } from '../../plan/warnings.ts';
 import { joinWithAnd } from '../../text/phrases.ts';
-import { findCheckOfPrimary } from './gain-and-cost/situation.ts';
+import { findCheckOfPrimary, remainingProblem } from './gain-and-cost/situation.ts';
 
 /**
  * Returns the data for the "VRRP instances" section of the report: where each instance or sync group runs, and its
@@ -54,7 +55,18 @@ function describeActiveAndStandbyNodes(plan: Plan, instance: PlanInstance): stri
       : []),
     ...(excludedNodes.length > 0 ? [`It never runs on ${joinWithAnd(excludedNodes)}`] : []),
     ...describeFailback(instance, preferredNodes),
+    ...(hasBrokenFailover(plan, instance)
+      ? ['But a failover does not work as intended, as KP358 under “Warnings” explains']
+      : []),
   ].join('. ');
+}
+
+function hasBrokenFailover(plan: Plan, { syncGroup, instances }: PlanInstance): boolean {
+  return findWarnings(plan, 'KP358').some(
+    ({ summary, detail = '' }) =>
+      remainingProblem.test(detail) &&
+      [syncGroup, ...instances].some((name) => name && `${summary} `.includes(` ${name} `)),
+  );
 }
 
 function formatPriority(member: PlanInstanceNode | undefined): string {

@@ -35,7 +35,7 @@ export function linkReferences(report: string): string {
         start === undefined ? 'this report' : `${start}This report`,
       )
       .replace(pageOfManual, '[$1](#pages-of-the-manual)')
-      .replace(/“([\w ,]+)”/g, (quoted, heading: string) =>
+      .replace(/“([\w ,-]+)”/g, (quoted, heading: string) =>
         headings.has(heading)
           ? `[${quoted}](#${heading.toLowerCase().replaceAll(',', '').replaceAll(' ', '-')})`
           : quoted,

@@ -44,6 +44,7 @@ import {
   isMissingInclude,
   listInexactTranslations,
 } from './outcomes.ts';
+import { arrangePreparation } from './preparation.ts';
 import { describeMajorityRequirement, explainQuorum, listProtectionTableRows } from './quorum.ts';
 import { describeQuorumDevice } from './quorum-device.ts';
 import { listDecisionsAboutData, listReplacedScripts } from './scripts.ts';
@@ -155,12 +156,8 @@ function buildReportTemplateData(plan: Plan) {
   }));
   const drawing = drawClusterDiagram(plan);
   const scores = describeScoreFormula(plan);
-  const belongsInNotifySection = (directive: Fate) =>
-    notifyScripts.length > 0 && isNotifyScriptDirective(directive);
-  const withoutScripts = fates.filter((directive) => !belongsInNotifySection(directive));
-  const differs = groupDirectivesByReason(withoutScripts, 'approximate');
-  const approximations = listInexactTranslations(plan);
   const others = fates.filter((directive) => !isMissingInclude(directive));
+  const gainAndCost = buildGainAndCostSection(plan);
   return {
     planId: plan.planId,
     sources: plan.sources.join(', '),
@@ -183,7 +180,7 @@ function buildReportTemplateData(plan: Plan) {
     scores,
     hasScoreOffset: scores.includes(' + '),
     silent: listVipsDownDuringRollback(plan),
-    gainAndCost: buildGainAndCostSection(plan),
+    gainAndCost,
     downtime: buildDowntimeSection(plan),
     installed: buildSectionAboutChangesOnNodes(plan),
     plain: buildReportDataForPlainMode(plan),
@@ -193,11 +190,8 @@ function buildReportTemplateData(plan: Plan) {
     notifyScripts,
     replacedScripts: listReplacedScripts(plan),
     exampleCall: mask(buildExampleNotifyCommand(plan)),
-    notifyDiffers: groupDirectivesByReason(fates.filter(belongsInNotifySection), 'approximate'),
     balancing: buildLoadBalancingSection(plan),
-    differs,
-    approximations,
-    hasDifferences: differs.length + approximations.length > 0,
+    ...listDifferences(plan, notifyScripts.length > 0, gainAndCost.hasDeviations),
     unknown: groupDirectivesByReason(others, 'unknown'),
     ignored: groupDirectivesByReason(others, 'ignored'),
     fates: formatDirectiveCounts(plan),
@@ -205,20 +199,47 @@ function buildReportTemplateData(plan: Plan) {
     ...buildQuorumAndFencingSection(plan),
     quorumDevice: describeQuorumDevice(plan),
     files: files
-      .filter((file) => !isAgentFile(file))
+      .filter((file) => !isAgentFile(file) || plan.alerts.some(({ path }) => path === file.path))
       .map(({ path, mode, why, node = '' }) => ({ path, mode, why, node })),
+  };
+}
+
+/** Collects what behaves differently. The differences of notify scripts stand in the section about these scripts. */
+function listDifferences(plan: Plan, hasNotifySection: boolean, hasDeviations: boolean) {
+  const { fates } = plan;
+  const belongsInNotifySection = (directive: Fate) => hasNotifySection && isNotifyScriptDirective(directive);
+  const withoutScripts = fates.filter((directive) => !belongsInNotifySection(directive));
+  const differs = groupDirectivesByReason(withoutScripts, 'approximate');
+  const notifyDiffers = groupDirectivesByReason(fates.filter(belongsInNotifySection), 'approximate');
+  const approximations = listInexactTranslations(plan);
+  return {
+    differs,
+    notifyDiffers,
+    approximations,
+    hasDifferences: differs.length + approximations.length > 0,
+    otherDifferences: joinWithAnd([
+      ...(hasDeviations || fates.some(({ fate }) => fate === 'manual')
+        ? ['“Decisions and follow-up tasks”']
+        : []),
+      ...(notifyDiffers.length > 0 ? ['“Notify scripts”'] : []),
+    ]),
   };
 }
 
 /** Collects the decisions and manual tasks that the report lists for the administrator. */
 function listDecisionsForAdministrator(plan: Plan) {
   const steps = removeWarningsFromSteps(plan);
-  const listManualSteps = (when: ManualStep['when']) =>
-    steps
-      .filter((step) => step.when === when)
-      .map(({ title, instruction, from }) => ({ title, instruction, places: formatSourceFileNames(from) }));
+  const { steps: stepsBefore, ...preparation } = arrangePreparation(steps);
+  const describeStep = ({ title, instruction, from }: ManualStep) => ({
+    title,
+    instruction,
+    places: formatSourceFileNames(from),
+  });
   const manual = groupDirectivesByReason(findManualWorkWithoutInstructions(plan), 'manual');
-  const stepsAfter = [...listDecisionsAboutData(plan), ...listManualSteps('after')];
+  const stepsAfter = [
+    ...listDecisionsAboutData(plan),
+    ...steps.filter(({ when }) => when === 'after').map(describeStep),
+  ];
   /**
    * Suggestions to use --manage-services. Each one pairs a check or notify script with the Pacemaker resource that
    * could replace it, such as systemd:haproxy.
@@ -239,7 +260,8 @@ function listDecisionsForAdministrator(plan: Plan) {
   const hasDecisions =
     minority !== '' || manual.length + stepsAfter.length + offers.length + unstopped.length > 0;
   return {
-    stepsBefore: listManualSteps('before'),
+    stepsBefore: stepsBefore.map(describeStep),
+    ...preparation,
     warnings,
     acceptedWarnings,
     stopsWithoutQuorum: describeWhatStopsWithoutQuorum(plan),

@@ -27,8 +27,7 @@ export function groupDataScriptsByTarget({ dataScripts = [] }: Plan): ScriptsOfO
 /** Returns one clause for several scripts, such as "notify_master of VI_1 mounts a disk, and so may notify of VI_2". */
 export function describeDataScripts([first, ...others]: ScriptsOfOneTarget): string {
   if (others.length === 0) return describeDataScript(first);
-  const names =
-    others.length > 3 ? `${others.length} other scripts` : joinWithAnd(others.map(({ script }) => script));
+  const names = joinWithAnd(others.map(({ script }) => script));
   const verb = others.every(({ isCertain }) => isCertain) ? (others.length > 1 ? 'do' : 'does') : 'may';
   return `${describeDataScript(first)}, and so ${verb} ${names}`;
 }
@@ -46,7 +45,7 @@ function adviseOnDataScripts(target: PlanDataScript['target'], plan: Plan): stri
   if (isManagedByCluster(plan, target))
     return (
       `With kp2pcm.yaml, the cluster itself ${target === 'disk' ? 'mounts the disk' : `promotes ${target}`}. ` +
-      'Remove these commands from the scripts' +
+      'Just before migrate.sh, remove these commands from the scripts' +
       (target === 'disk' ? '.' : ', or list the scripts under `replaced-scripts`.')
     );
   const unchecked = 'The cluster does not wait for the script and does not check its result';

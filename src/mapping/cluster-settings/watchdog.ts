@@ -31,7 +31,7 @@ export function enableWatchdogFencing(context: RuleContext, watchdog: WatchdogFe
         // pcs 0.11 accepts this property only as a number of seconds without a unit.
         name: 'stonith-watchdog-timeout',
         value: `${watchdog.waitS}`,
-        origin: explain('after this many seconds, a lost node has certainly been reset'),
+        origin: explain(`after ${watchdog.waitS} seconds, a lost node has certainly been reset`),
       },
       {
         name: 'stonith-timeout',

@@ -130,7 +130,7 @@ function recordHowNotifyScriptsWereTranslated(
       const { event, from } = script;
       const isCloud = findCloudCliCall(script, companion) !== undefined;
       const kind = isCloud || event === 'fault' ? 'approximate' : 'equivalent';
-      const reason = `${id} runs this script ${eventDescriptions[event]}.${isCloud ? ` ${cloudScriptRisk}` : ''}`;
+      const reason = `${id} runs ${event === 'any' ? 'notify' : `notify_${event}`} ${eventDescriptions[event]}.${isCloud ? ` ${cloudScriptRisk}` : ''}`;
       return explainLinesInReport([from], kind, reason, isCloud ? cloudWorkaround : vipFailureWorkaround);
     }),
     ...explainLinesInReport(
@@ -183,7 +183,7 @@ const eventDescriptions: Record<NotifyScript['event'], string> = {
   backup:
     'on the node where the resource group has stopped, after the VIPs are removed, and on a node where the cluster starts',
   fault:
-    'when a location rule bans the node: at once if the resource group was active there, ' +
+    'when a failed check or link, or another location rule, bans the node: at once if the resource group was active there, ' +
     'otherwise within five seconds. ' +
     'If only a VIP fails, the node becomes BACKUP, and then this or another node becomes MASTER',
   stop: 'when the node leaves the cluster or goes into standby, after the VIPs are removed',

@@ -215,7 +215,8 @@ export const serviceInScript: Rule = {
           `${[...new Set(inFiles.map(({ argv }) => getPathOfUserScriptRunByCommand(argv)))].join(', ')} ` +
           `on every node. Remove all commands that start, stop or restart ${names.join(', ')}, ` +
           `or that mount or unmount a disk for it.${drbdAdvice} Pacemaker now does that work, ` +
-          'and the rest of each script still runs. Before a rollback, put the commands back.',
+          'and the rest of each script still runs. Do this last, just before migrate.sh. From then until the cutover, ' +
+          `a failover of Keepalived moves the VIPs without ${names.join(', ')}. Before a rollback, put the commands back.`,
         when: 'before',
         from: listSourcePositions(inFiles.map(({ from }) => from)),
       };

@@ -174,15 +174,16 @@ function warnAboutCheckFailingOnStandby(
       `After the migration, the notify script still stops ${unit}, and the check still runs. ` +
       `But the check no longer moves the VIPs, even if ${unit} fails on the active node.`,
   }[checkAfterMigration];
-  const doubt = stopped.dependsOnShell
-    ? `${object.name} has syntax of bash, such as &>, but sh runs it. Where sh is dash, as on Debian and Ubuntu, its ` +
-      `result may not depend on ${unit} at all. Start the script with #!/bin/bash. Under bash, this applies: `
-    : isConditional
-      ? `The scripts test or stop ${unit} only under a condition that kp2pcm cannot decide. There is no ` +
-        'problem if the check skips its test on a node without the VIPs. Otherwise, this applies: '
-      : isGuess
-        ? 'kp2pcm guesses this dependency from the name and the command of the check. '
-        : '';
+  const doubt =
+    isConditional === 'on whether sh is bash'
+      ? `${object.name} has syntax of bash, such as &>, but sh runs it. Where sh is dash, as on Debian and Ubuntu, its ` +
+        `result may not depend on ${unit} at all. Start the script with #!/bin/bash. Under bash, this applies: `
+      : isConditional
+        ? `The scripts test or stop ${unit} only under a condition that kp2pcm cannot decide. There is no ` +
+          'problem if the check skips its test on a node without the VIPs. Otherwise, this applies: '
+        : isGuess
+          ? 'kp2pcm guesses this dependency from the name and the command of the check. '
+          : '';
   const possible = summary
     .replace(' can never take ', ' may be unable to take ')
     .replace(' never moves ', ' may never move ');

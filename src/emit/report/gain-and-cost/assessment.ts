@@ -6,7 +6,7 @@ import { listBestOptions } from './options.ts';
 import type { Point } from './point.ts';
 import { isAboutData, listRisks } from './risks.ts';
 import { findCheckOfPrimary, hasUnreadNotifyScripts, movesData } from './situation.ts';
-import { chooseFirstStep, judgeRisks, listOpenRisks } from './verdict.ts';
+import { chooseFirstStep, chooseStepForData, judgeRisks, listOpenRisks } from './verdict.ts';
 
 /** The gain and cost of one migration in a few words. */
 export interface GainAndCost {
@@ -61,6 +61,12 @@ export function buildGainAndCostSection(plan: Plan) {
     isFenced: plan.cluster.fencing !== 'none',
     hasAllNotifyFiles: plan.hasAllNotifyFiles === true,
     firstStep: chooseFirstStep(plan) ?? '',
+    // A risk with a code already has its task among the warnings.
+    stepForData:
+      chooseStepForData(
+        plan,
+        openRisks.find((risk) => isAboutData(risk) && !risk.code),
+      ) ?? '',
     abilities: listTexts(abilities),
     smallGains: listTexts(listSmallGains(plan)),
     losses: listTexts(listLossesOfAvailability(plan)),
@@ -70,7 +76,7 @@ export function buildGainAndCostSection(plan: Plan) {
   };
 }
 
-/** The warnings of the mapping to Pacemaker and about sync groups, except KP303, which is no change from Keepalived. */
-const deviationCodes = /^KP(?:224|3(?!03|85)\d\d|42[01])$/;
+/** The warnings of the mapping to Pacemaker and about equal priorities and Corosync's links, except KP303, which is no change from Keepalived. */
+const deviationCodes = /^KP(?:205|224|3(?!03|85)\d\d|42[01])$/;
 
 const capitalize = (text: string): string => text.charAt(0).toUpperCase() + text.slice(1);

@@ -6,7 +6,8 @@ import { listProtectionsFromSplitBrain } from '../../../plan/protection.ts';
 import { formatDowntime } from '../downtime.ts';
 import { describeQuorumCostOfOffers, listServicesThatCouldReplaceNotifyScripts } from '../service-offers.ts';
 import { negligibleMs, type Point, pointIf } from './point.ts';
-import { findCheckOfPrimary, isManagedByCluster, needsFencingForData } from './situation.ts';
+import { hasDataBeyondFencing } from './risks.ts';
+import { findCheckOfPrimary, isManagedByCluster, movesData, needsFencingForData } from './situation.ts';
 
 /** Returns the one or two options that would gain most for this cluster. */
 export function listBestOptions(plan: Plan): Point[] {
@@ -47,7 +48,7 @@ function listOptionsForData(plan: Plan): Point[] {
     ...pointIf(
       cluster.fencing === 'none' && needsFencingForData(plan),
       'fencing',
-      'Fencing keeps two nodes from writing to the data at once. Use fencing devices, ' +
+      `${describeGainOfFencing(plan)} Use fencing devices, ` +
         `or \`--fencing watchdog\`${needsDevice ? ' with `--quorum-device HOST`' : ''} (docs/guide/fencing.md).`,
     ),
     ...pointIf(
@@ -58,6 +59,14 @@ function listOptionsForData(plan: Plan): Point[] {
         : 'If Pacemaker promotes the database, it also demotes the old primary, and the VIPs follow the new one (docs/guide/database.md).',
     ),
   ];
+}
+
+function describeGainOfFencing(plan: Plan): string {
+  if (hasDataBeyondFencing(plan))
+    return 'Fencing prevents a split brain, although it does not remove the other risks to the data above.';
+  return movesData(plan)
+    ? 'Fencing keeps two nodes from writing to the data at once.'
+    : 'Fencing keeps the VIPs, and so the clients that write, on one node.';
 }
 
 function listOptionsAgainstSplitBrain(plan: Plan): Point[] {

@@ -3,6 +3,7 @@ import type { Plan, PlanStorage, PlanWarning } from '../../../plan/plan.ts';
 import { listProtectionsFromSplitBrain } from '../../../plan/protection.ts';
 import { findWarnings } from '../../../plan/warnings.ts';
 import { joinWithAnd } from '../../../text/phrases.ts';
+import { createPlaceFormatter } from '../places.ts';
 import { describeDataScripts, groupDataScriptsByTarget } from '../scripts.ts';
 import {
   failsBack,
@@ -11,6 +12,7 @@ import {
   isManagedByCluster,
   listDatabasesWithoutPromoter,
   movesData,
+  remainingProblem,
 } from './situation.ts';
 
 /** What is at stake, with the gravest kind first. */
@@ -64,6 +66,11 @@ const graveWarnings: readonly (readonly [
     /moves them back/,
   ],
   [
+    'KP224',
+    'the VIPs move differently',
+    'Corosync does not have a link on each network of VRRP. A failure of its network then affects the VIPs on the other networks too.',
+  ],
+  [
     'KP384',
     'a failover may be lost',
     'A notify_down script probably gives up the VIPs by stopping Keepalived. With Pacemaker that moves nothing.',
@@ -77,7 +84,7 @@ const graveWarnings: readonly (readonly [
     'KP358',
     'a failover does not work today',
     'A notify script stops a service that a check tests, so that check fails on the standby nodes. The migration does not fix that.',
-    /^Today.* the problem remains/s,
+    remainingProblem,
   ],
   ['KP356', 'a failover may be lost', 'A check succeeds only on the node that already runs its service.'],
   [
@@ -221,17 +228,19 @@ function listRisksOfOtherStorage(plan: Plan): Risk[] {
   ];
 }
 
+const howToGiveScripts =
+  'To give them, pass a directory for each node that has its files under their full paths, such as lb1/etc/keepalived.';
+
 function listRisksOfDatabases(plan: Plan): Risk[] {
-  const products = listDatabasesWithoutPromoter(plan).flatMap(({ product, isGalera }) =>
-    isGalera ? [] : product,
-  );
+  const databases = listDatabasesWithoutPromoter(plan).filter(({ isGalera }) => !isGalera);
+  const products = databases.map(({ product }) => product);
   if (products.length === 0 || (movesData(plan) && !plan.otherStorage)) return [];
-  const subject = `The VIPs seem to lead to a database (${products.join(', ')}).`;
+  const subject = `The VIPs seem to lead to a database (${products.join(', ')}). kp2pcm infers that from ${createPlaceFormatter(plan)(databases.flatMap(({ from }) => from))}.`;
   if (hasUnreadNotifyScripts(plan))
     return [
       {
         kind: 'data may be at risk',
-        text: `${subject} Your notify scripts may promote it, but kp2pcm was not given all their files. ${explainRiskOfUnawaitedScripts(plan)}`,
+        text: `${subject} Your notify scripts may promote it, but kp2pcm was not given all their files. ${howToGiveScripts} ${explainRiskOfUnawaitedScripts(plan)}`,
       },
     ];
   const splitBrain =
@@ -261,7 +270,7 @@ function listRisksOfGalera(plan: Plan): Risk[] {
     },
     {
       applies: hasUnreadNotifyScripts(plan),
-      text: 'kp2pcm was not given all your notify scripts. If one of them bootstraps Galera, it can create a second cluster with different data.',
+      text: `kp2pcm was not given all your notify scripts. ${howToGiveScripts} If one of them bootstraps Galera, it can create a second cluster with different data.`,
       firstStep: 'make sure that no notify script bootstraps Galera',
     },
     {

@@ -2,7 +2,7 @@ import type { Plan } from '../../../plan/plan.ts';
 import { joinWithAnd } from '../../../text/phrases.ts';
 import { isMissingInclude } from '../outcomes.ts';
 import { listNewAbilities } from './gains.ts';
-import { isAboutData, listRisks, type Risk } from './risks.ts';
+import { hasDataBeyondFencing, listRisks, type Risk } from './risks.ts';
 
 /** Lists the risks that the user has not accepted in kp2pcm.yaml. */
 export function listOpenRisks(plan: Plan): Risk[] {
@@ -30,13 +30,25 @@ export function chooseFirstStep(plan: Plan): string | undefined {
   if (plan.fates.some(isMissingInclude)) return 'run kp2pcm with the included files that were missing';
   const [gravest] = risks;
   if (gravest?.code) return `resolve the warning ${gravest.code}`;
-  if (gravest?.firstStep) return gravest.firstStep;
-  if (gravest && isAboutData(gravest))
-    return plan.cluster.fencing === 'none'
-      ? 'decide on fencing to protect the data'
-      : 'make sure that only one node at a time can write to the data';
+  if (gravest) return chooseStepForData(plan, gravest);
   if (faultCount === 0) return undefined;
-  return `look at ${faultCount === 1 ? 'the existing problem' : `the ${faultCount} existing problems`}, which you can fix without a migration`;
+  const codes = new Set(
+    plan.warnings?.flatMap(({ code, isExisting, accepted }) =>
+      isExisting && accepted === undefined ? code : [],
+    ),
+  );
+  const problems = faultCount === 1 ? 'the existing problem' : `the ${faultCount} existing problems`;
+  return `look at ${problems}${codes.size > 0 ? ` (${joinWithAnd([...codes])})` : ''}, which you can fix without a migration`;
+}
+
+/** Returns what the user should do about a risk to data that has no warning of its own. */
+export function chooseStepForData(plan: Plan, risk: Risk | undefined): string | undefined {
+  if (!risk || risk.firstStep) return risk?.firstStep;
+  const oneWriter = 'make sure that only one node at a time can write to the data';
+  if (plan.cluster.fencing !== 'none') return oneWriter;
+  return hasDataBeyondFencing(plan)
+    ? `${oneWriter}, which needs more than fencing`
+    : 'decide on fencing to protect the data';
 }
 
 /**
