@@ -133,6 +133,10 @@ function listObstacles(plan: Plan, nodes: readonly RehearsalNode[]): { summary: 
   return obstacles.filter((obstacle) => obstacle !== false);
 }
 
+/** True if a VIP leaves its virtual MAC address at the cutover, to which the user of migrate.sh must agree. */
+export const changesMacAddress = ({ instances }: Plan): boolean =>
+  instances.some(({ addresses }) => addresses.some(({ leaves }) => leaves));
+
 /** Lists what a rehearsal of this cluster does not show, as sentences for its result. */
 export function listWhatIsNotRehearsed({ plan, nodes, networks, units }: Layout): string[] {
   const configured = nodes.map((node) => node.configured);
@@ -162,6 +166,8 @@ export function listWhatIsNotRehearsed({ plan, nodes, networks, units }: Layout)
       'The lines in the notify FIFO. They were read, but not compared.',
     instances.some(({ virtualInterface }) => virtualInterface) &&
       'Two owners of a VIP with a virtual MAC address. The client cannot tell such nodes apart.',
+    changesMacAddress(plan) &&
+      'Clients that ignore gratuitous ARP. The VIPs got another MAC address, and migrate.sh ran with --accept-new-mac.',
     unprobed.length > 0 && `The downtime of ${unprobed.join(', ')}. No client can reach a VIP on lo by ARP.`,
     instances.some(({ virtualRoutes, virtualRules }) => virtualRoutes.length + virtualRules.length > 0) &&
       'Traffic through virtual routes and rules. The routes were only looked up on the nodes, and the rules were not checked.',

@@ -1,6 +1,7 @@
 import { getStateDirectoryPath } from '../../emit/plain/scripts.ts';
 import { checksumsName } from '../../emit/scripts/scripts.ts';
 import type { Plan } from '../../plan/plan.ts';
+import { changesMacAddress } from '../../rehearsal/layout.ts';
 import type { ScriptRun } from '../../rehearsal/result.ts';
 import { summariseScriptRun } from '../../rehearsal/script-output.ts';
 import { quoteText } from '../../shell/quote-text.ts';
@@ -60,8 +61,9 @@ export type ScriptName = 'migrate.sh' | 'check.sh' | 'rollback.sh';
 function writeScriptCommand(name: ScriptName, plan: Plan): string {
   const run = `timeout ${timeoutS} bash`;
   const devicePassword = plan.cluster.quorumDevice ? ' --device-password-file /root/password' : '';
+  const newMac = changesMacAddress(plan) ? ' --accept-new-mac' : '';
   const options = {
-    'migrate.sh': `--yes --password-file /root/password${devicePassword}`,
+    'migrate.sh': `--yes --password-file /root/password${devicePassword}${newMac}`,
     'check.sh': '',
     'rollback.sh': '--yes',
   };
