@@ -7,7 +7,12 @@ import {
   hasVipsOnSeveralInterfaces,
 } from '../plan/downtime-by-event.ts';
 import { type EventCause, failoverEvents, listEventsOfCause } from '../plan/failover-events.ts';
-import { linkPollIntervalMs, migrationOverlapMs, notifyDelayMs } from '../plan/failover-time.ts';
+import {
+  linkPollIntervalMs,
+  migrationOverlapMs,
+  notifyDelayMs,
+  plannedTakeoverMs,
+} from '../plan/failover-time.ts';
 import type { Plan } from '../plan/plan.ts';
 import { listProtectionsFromSplitBrain } from '../plan/protection.ts';
 import { findGroupOfVip } from './probed-vips.ts';
@@ -19,6 +24,8 @@ export interface Situation {
   readonly isRepair: boolean;
   /** True if a unit of Pacemaker has failed, which takes longer than a failed check. */
   readonly hasUnitFailed?: boolean;
+  /** If a check script fails: the time that Keepalived needs to notice that. */
+  readonly detectionMs?: number | undefined;
 }
 
 /** The estimates of MIGRATION.md may be exceeded by 30 % or by 0.3 s. What it does not announce has no tolerance. */
@@ -37,6 +44,10 @@ export const endsSplitBrain = ({ plan, cause, isRepair }: Situation): boolean =>
 export const isOrderlyMove = (situation: Situation): boolean =>
   !(situation.cause === 'contact' && endsSplitBrain(situation)) &&
   listEventsOfCause(situation.cause, situation.isRepair).some((name) => failoverEvents[name].isOrderly);
+
+/** True if the node on which the failure is caused must stop its VIPs, because the other nodes outnumber it. */
+export const losesMajority = ({ plan, cause, isRepair }: Situation): boolean =>
+  cause === 'contact' && !isRepair && listProtectionsFromSplitBrain(plan).includes('majority');
 
 export const mayEndOnAnyNode = ({ cause, isRepair }: Situation): boolean =>
   listEventsOfCause(cause, isRepair).every((name) => failoverEvents[name].promisedHolder === 'one-node');
@@ -69,6 +80,14 @@ export function findAnnouncedTimes(
     downtimeMs: findLongest(awaitsService ? 'pacemakerRequestsMs' : 'pacemakerMs') + deviceMs,
     requestsMs: findLongest('pacemakerRequestsMs') + deviceMs + notifyMs,
   };
+}
+
+/** Returns how long requests may fail after a script has failed: its own detection time, and then a planned move. */
+export function findLimitOfFailedScript(situation: Situation, address: string): number | undefined {
+  const { plan, isRepair, hasUnitFailed, detectionMs } = situation;
+  if (detectionMs === undefined || isRepair || hasUnitFailed) return undefined;
+  const move = findAnnouncedTimes({ plan, cause: 'leave', isRepair }, address, true);
+  return detectionMs + plannedTakeoverMs + move.requestsMs;
 }
 
 /** Returns how long a VIP may have two owners. */

@@ -1,7 +1,7 @@
 import { groupByKey } from '../group-by-key.ts';
 import { type EventCause, eventCauses } from '../plan/failover-events.ts';
 import type { Layout } from './layout.ts';
-import type { Check } from './stand-ins.ts';
+import { type Check, findCheckLog } from './stand-ins.ts';
 
 /** A failure that is caused on the active node, and then repaired. */
 export interface FailureEvent {
@@ -14,6 +14,10 @@ export interface FailureEvent {
   readonly check?: Check;
   /** For the kind `check`: the VIPs whose service stops answering on the node. */
   readonly servedVips?: readonly string[];
+  /** For the kind `check`: the nodes that track it. If the VIP is on another node, the failure hits the first of these. */
+  readonly nodes?: readonly string[];
+  /** For a script: the time that Keepalived needs to notice its failure. */
+  readonly detectionMs?: number;
   /** For a link that goes down: the number of its segment. */
   readonly segment?: number;
   /** The longest time that Keepalived needs to react to the failure, and to the repair. */
@@ -74,25 +78,32 @@ function listCheckEvents(
   takeoverMs: number,
   failbackMs: number,
 ): FailureEvent[] {
-  const events = nodes.flatMap(({ configured }, at) =>
-    configured.instances.flatMap((instance) => {
+  const events = nodes.flatMap((node, at) =>
+    node.configured.instances.flatMap((instance) => {
+      const { configured } = node;
       const owners = [instance, ...configured.syncGroups.filter(({ name }) => name === instance.syncGroup)];
       const probed = instance.addresses.find(({ address }) =>
         networks.some(({ vips }) => vips.includes(address)),
       );
       const servedVips = instance.addresses.flatMap(({ address }) => address ?? []);
-      const common = { kind: 'check', vip: probed?.address ?? defaultVip, servedVips } as const;
+      const common = {
+        kind: 'check',
+        vip: probed?.address ?? defaultVip,
+        servedVips,
+        nodes: [node.name],
+      } as const;
       const listNames = (list: 'trackScripts' | 'trackFiles' | 'trackInterfaces') =>
         owners.flatMap((owner) => owner[list].map(({ name }) => name));
       const describe = (kind: Check['kind'], name: string, fallMs = 0, riseMs = 0): FailureEvent => ({
         ...common,
         titles: [`${name} fails`, `${name} recovers`],
         check: { kind, name },
+        ...(fallMs > 0 && { detectionMs: fallMs }),
         reactionMs: [fallMs + takeoverMs, riseMs + failbackMs],
       });
       return [
         ...configured.scripts
-          .filter(({ name }) => listNames('trackScripts').includes(name))
+          .filter(({ name }) => listNames('trackScripts').includes(name) && findCheckLog(node, name))
           .map(({ name, intervalMs, fall, rise }) =>
             describe('script', name, intervalMs * fall, intervalMs * rise),
           ),
@@ -110,6 +121,8 @@ function listCheckEvents(
   const identify = ({ check, segment }: FailureEvent): string => JSON.stringify([check, segment]);
   return [...groupByKey(events, identify).values()].map((same) => ({
     ...same[0],
+    nodes: [...new Set(same.flatMap((event) => event.nodes ?? []))],
+    ...(same[0].detectionMs && { detectionMs: Math.max(...same.map(({ detectionMs = 0 }) => detectionMs)) }),
     servedVips: [...new Set(same.flatMap(({ servedVips = [] }) => servedVips))],
   }));
 }

@@ -1,4 +1,6 @@
 import { groupByKey } from '../group-by-key.ts';
+import { getResourceLookupTables } from '../plan/contents.ts';
+import type { Plan, PlanInstance } from '../plan/plan.ts';
 import { endsSplitBrain, isOrderlyMove, type Situation } from './announced-limits.ts';
 import type { EndState, Finding, NotifyCall, VipState } from './result.ts';
 import { findGroupOfOwner } from './services.ts';
@@ -39,6 +41,7 @@ export function compareNotifyStates(
       found: select(found),
       expected: select(expected),
       hasMasterScript: expected.some((call) => call.owner === owner && isMasterCall(call)),
+      alwaysHasMasterScript: groups.some((group) => hasMasterScriptOnAllNodes(situation.plan, group)),
       isShared: owner.includes('/'),
       mayRestart: endsSplitBrain(situation),
       wentSameWay:
@@ -47,6 +50,14 @@ export function compareNotifyStates(
     });
     return problem === undefined ? [] : [['worse', `${owner} on ${node} ${problem}.`]];
   });
+}
+
+/** The agent of a sync group has the scripts of several instances, so it does not show whose script is missing. */
+function hasMasterScriptOnAllNodes(plan: Plan, { group, syncGroup }: PlanInstance): boolean {
+  const agent = getResourceLookupTables(plan).notifiers.find((notifier) => notifier.group === group)?.agent;
+  return (
+    syncGroup === undefined && Boolean(agent?.attributes['notify_master'] || agent?.attributes['notify'])
+  );
 }
 
 const describeWays = (vips: readonly VipState[]): string =>
@@ -58,7 +69,9 @@ interface CallsOnNode {
   readonly vips: readonly VipState[];
   readonly found: readonly NotifyCall[];
   readonly expected: readonly NotifyCall[];
+  /** True if Keepalived has run a MASTER script in this event, and if the plan has one for every node. */
   readonly hasMasterScript: boolean;
+  readonly alwaysHasMasterScript: boolean;
   /** True if several instances have the same command. Their calls are then mixed, and have no order. */
   readonly isShared: boolean;
   readonly mayRestart: boolean;
@@ -71,16 +84,16 @@ function describeWrongState(calls: CallsOnNode): string | undefined {
   const [last, wanted] = [found.at(-1), expected.at(-1)];
   const holds = vips.length === 0 || vips.some(({ after }) => after.includes(node));
   const hasGained = vips.some(({ before, after }) => after.includes(node) && !before.includes(node));
-  const isMaster = isShared
-    ? found.some(isMasterCall)
-    : last !== undefined && listStates(last).includes('MASTER');
+  const endsAsMaster = last !== undefined && listStates(last).includes('MASTER');
+  const isMaster =
+    isShared && !vips.every(({ after }) => after.includes(node)) ? found.some(isMasterCall) : endsAsMaster;
   if (last && isMasterCall(last) && !holds) return 'was notified of MASTER, but does not hold its VIPs';
   if (hasGained && calls.hasMasterScript && !isMaster)
     return `holds its VIPs, but ${last ? `was last notified of ${last.state}` : 'no MASTER script ran'}`;
   // On its way to MASTER, a node may pass through other states than under Keepalived.
   if (!calls.wentSameWay || hasGained) return undefined;
   if (!wanted)
-    return last && !(calls.mayRestart && holds)
+    return last && !(calls.mayRestart && holds && (isMaster || !calls.alwaysHasMasterScript))
       ? `was notified of ${last.state}, and with Keepalived of nothing`
       : undefined;
   if ((isShared ? found : found.slice(-1)).some((call) => haveCommonState(call, wanted))) return undefined;

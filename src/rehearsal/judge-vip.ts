@@ -1,8 +1,10 @@
 import {
   findAnnouncedOverlapMs,
   findAnnouncedTimes,
+  findLimitOfFailedScript,
   isProtected,
   isWithinLimit,
+  losesMajority,
   mayEndOnAnyNode,
   type Situation,
 } from './announced-limits.ts';
@@ -31,7 +33,7 @@ export interface VipComparison<Vip = VipHistory> {
 export function judgeVip(comparison: VipComparison): Finding[] {
   const holder = compareHolders(comparison);
   // A VIP that is down or on a failed service as announced has a time that is as long as the observation.
-  const hasAnnouncedHolder = holder.some(([verdict]) => verdict === 'different');
+  const hasAnnouncedHolder = holder.length > 0 && endsAsAnnounced(comparison);
   return [
     ...holder,
     ...compareRoutesAndUnits(comparison),
@@ -40,6 +42,9 @@ export function judgeVip(comparison: VipComparison): Finding[] {
     ...compareMoves(comparison),
   ];
 }
+
+const endsAsAnnounced = ({ announced, pacemaker }: VipComparison): boolean =>
+  announced?.holders.join() === pacemaker.after.join();
 
 const nameNodes = (nodes: readonly string[]): string => nodes.join(' and ') || 'no node';
 
@@ -50,12 +55,14 @@ function compareHolders(comparison: VipComparison): Finding[] {
   const ending = `${address} ended on ${nameNodes(after)}`;
   if (after.length > 1 && isProtected(situation.plan))
     return [['worse', `${ending}, although the plan has a protection from split brain.`]];
+  if (after.includes(failed.pacemaker) && losesMajority(situation))
+    return [['worse', `${address} stayed on ${failed.pacemaker}, which has lost the majority.`]];
   if (after.join() === expected.join()) return [];
   if (after.length > Math.max(1, expected.length)) return [['worse', `${ending}.`]];
   if (after.length > 1) return [];
   const difference = `${ending}, and with Keepalived on ${nameNodes(expected)}.`;
   if (after.length === 1 && expected.length !== 1) return [['better', difference]];
-  if (announced?.holders.join() === after.join())
+  if (announced && endsAsAnnounced(comparison))
     return [['different', `${difference} That is announced by ${announced.by.join(' and ')}.`]];
   if (after.length === 0) return [['worse', `${ending}.`]];
   const [stayed, stayedWithKeepalived] = [
@@ -135,6 +142,13 @@ function compareTimes(
     (vip) => vip.failedRequestsMs ?? vip.downtimeMs,
   );
   const requests = compare(`Requests to ${address} failed`, timeMs, keepalivedMs, limits.requestsMs);
+  // MIGRATION.md has the time of the slowest check, which must not hide a delay of a faster one.
+  const ownLimitMs = findLimitOfFailedScript(situation, address) ?? limits.requestsMs;
+  const [[verdict, reason] = []] = requests;
+  if (verdict === 'announced' && !isWithinLimit(timeMs, ownLimitMs))
+    return [
+      ['worse', `${reason} That is for the slowest check, and makes ${formatTime(ownLimitMs)} for this one.`],
+    ];
   return requests.some(([verdict]) => verdict === 'worse') ? requests : [...requests, ...excessiveDowntime];
 }
 
@@ -159,7 +173,7 @@ function compareTwoOwners({ situation, keepalived, pacemaker }: VipComparison): 
 }
 
 /** Lists the nodes that were the only holder of a VIP, in their order. */
-function listSuccessiveHolders({ phases }: VipHistory): string[] {
+export function listSuccessiveHolders({ phases }: VipHistory): string[] {
   const holders = phases.flatMap(({ holders: nodes }) => (nodes.length === 1 ? nodes : []));
   return holders.filter((node, at) => node !== holders[at - 1]);
 }
@@ -168,10 +182,11 @@ function listSuccessiveHolders({ phases }: VipHistory): string[] {
 function compareMoves({ situation, keepalived, pacemaker }: VipComparison): Finding[] {
   const { address, before, after } = pacemaker;
   const holders = listSuccessiveHolders(pacemaker);
+  const isSplit = situation.cause === 'contact' || before.length > 1;
   const neededCount = Math.max(
-    before.join() === after.join() ? 1 : 2,
+    isSplit ? 3 : before.join() === after.join() ? 1 : 2,
     listSuccessiveHolders(keepalived).length,
   );
-  if (situation.cause === 'contact' || before.length > 1 || holders.length <= neededCount) return [];
+  if (holders.length <= neededCount) return [];
   return [['worse', `${address} moved back and forth: ${holders.join(', ')}.`]];
 }

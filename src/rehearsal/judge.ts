@@ -2,7 +2,7 @@ import { estimateDowntimeOfScripts } from '../plan/downtime-by-event.ts';
 import type { Plan } from '../plan/plan.ts';
 import { isWithinLimit, type Situation } from './announced-limits.ts';
 import { checkOrderOfCalls, compareNotifyStates, isMasterCall } from './judge-notify-calls.ts';
-import { compareRoutesAndUnits, judgeVip, type VipComparison } from './judge-vip.ts';
+import { compareRoutesAndUnits, judgeVip, listSuccessiveHolders, type VipComparison } from './judge-vip.ts';
 import { findGroupOfVip } from './probed-vips.ts';
 import {
   type EndState,
@@ -44,10 +44,11 @@ export const failsRehearsal = ({ verdict }: Pick<JudgedEvent, 'verdict'>): boole
   verdict === 'worse' || verdict === 'failed';
 
 function listFindings(event: ObservedEvent, plan: Plan): Finding[] | undefined {
-  const { kind, isRepair, keepalived, pacemaker, announcedHolders } = event;
+  const { kind, isRepair, keepalived, pacemaker, announcedHolders, detectionMs } = event;
   if (kind === 'migrate' || kind === 'check-script' || kind === 'rollback') return judgeScript(event, plan);
   if (!keepalived || !pacemaker) return undefined;
-  const situation = { plan, cause: kind, isRepair, hasUnitFailed: event.failedUnit !== undefined };
+  const hasUnitFailed = event.failedUnit !== undefined;
+  const situation = { plan, cause: kind, isRepair, hasUnitFailed, detectionMs };
   return [
     ...pairVips(situation, keepalived, pacemaker).flatMap((comparison) =>
       judgeVip({
@@ -89,18 +90,28 @@ function judgeScript({ kind, script, pacemaker }: ObservedEvent, plan: Plan): Fi
     const problem = script.problem === undefined ? '' : `${script.problem.replace(/\.?$/, '.')} `;
     findings.unshift(['failed', `${problem}The script exited with ${script.exitCode}.`]);
   }
-  // MIGRATION.md says that Keepalived notifies a standby node of its state when a rollback starts it there.
-  const isStartOfStandby = (call: NotifyCall): boolean => {
+  const holdsOwnVip = (call: NotifyCall): boolean => {
     const own = plan.instances.find(({ instances, syncGroup }) =>
       [...instances, syncGroup].includes(call.owner),
     );
-    const holds = ({ address, after }: VipHistory): boolean =>
-      after.includes(call.node) && (!own || findGroupOfVip(plan, address) === own);
-    return kind === 'rollback' && !isMasterCall(call) && !vips.some(holds);
+    return vips.some(
+      ({ address, after }) => after.includes(call.node) && (!own || findGroupOfVip(plan, address) === own),
+    );
   };
-  const call = pacemaker?.notifyCalls.find((one) => !isStartOfStandby(one));
+  // MIGRATION.md says that Keepalived notifies a standby node of its state when a rollback starts it there.
+  const isStartOfStandby = (call: NotifyCall): boolean =>
+    kind === 'rollback' && !isMasterCall(call) && !holdsOwnVip(call);
+  const calls = pacemaker?.notifyCalls ?? [];
+  const call = calls.find((one) => !isStartOfStandby(one));
   if (call && vips.every(({ before, after }) => before.join() === after.join()))
     findings.push(['failed', `The ${call.state} script ran on ${call.node}, although no VIP moved.`]);
+  else
+    for (const last of new Map(calls.map((one) => [`${one.node} ${one.owner}`, one])).values())
+      if (isMasterCall(last) && !holdsOwnVip(last))
+        findings.push([
+          'failed',
+          `${last.owner} on ${last.node} was notified of MASTER, but does not hold its VIPs.`,
+        ]);
   return findings;
 }
 
@@ -116,6 +127,11 @@ function judgeVipInScript(vip: VipHistory, script: 'migrate' | 'rollback', plan:
   const findings: Finding[] = [];
   if (before.length === 1 && after.length !== 1)
     findings.push(['failed', `${address} ended on ${after.join(' and ') || 'no node'}.`]);
+  // A VIP of use_vmac changes its MAC address, by which the client tells the nodes apart.
+  const holders = planned?.leaves ? [] : listSuccessiveHolders(vip);
+  // Keepalived may elect another node in a rollback.
+  if (before.length === 1 && holders.length > (script === 'rollback' ? 2 : 1))
+    findings.push(['failed', `${address} moved: ${holders.join(', ')}.`]);
   if (downtimeMs > 0) findings.push(judgeTime(`${address} was down`, downtimeMs, limitMs));
   if (failedRequestsMs > (downtimeMs > 0 ? downtimeMs + noiseMs : 0))
     findings.push(judgeTime(`Requests to ${address} failed`, failedRequestsMs, limitMs));

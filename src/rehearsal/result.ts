@@ -92,6 +92,8 @@ export interface ObservedEvent {
   readonly script?: ScriptRun;
   /** The unit of Pacemaker that has failed together with a check, or in its place. */
   readonly failedUnit?: string;
+  /** For a check script: its interval multiplied by `fall`. */
+  readonly detectionMs?: number;
   readonly announcedHolders?: readonly AnnouncedHolder[];
 }
 

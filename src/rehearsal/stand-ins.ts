@@ -189,7 +189,8 @@ export function findUnitOfCheck(
   const line = formatFileAndLine(script.directive.directive.span);
   const replacement = plan.replacedScripts?.find(({ from }) => from.map(formatFileAndLine).includes(line));
   const agents = replacement?.by.flatMap((id) => getResourceLookupTables(plan).primitive(id)?.agent ?? []);
-  const words = agents ?? [...script.argv, name];
+  // A directory such as /etc/haproxy says nothing about what a script checks.
+  const words = agents ?? [...script.argv.map((word) => word.replace(/\S*\//g, '')), name];
   const unit = units.find((one) => one.isManaged && words.some((word) => word.includes(one.name)));
   return { unit: unit?.name, isReplaced: replacement !== undefined };
 }

@@ -30,16 +30,26 @@ export const simulatedCauses = {
 >;
 
 /**
- * The row of the table that has the downtime of each simulated event. All checks share one row, because Pacemaker moves
- * a group in the same way for each. So does a link, because the simulation assumes that Corosync does not use it.
+ * For each row of the table, the simulated events whose downtime it has. All checks share one row, because Pacemaker
+ * moves a group in the same way for each. So does a link, because the simulation assumes that Corosync does not use it.
+ * The simulation gives no downtime for a lost contact.
  */
-const rowsByKind: Readonly<Record<ClusterEvent['kind'], FailoverEventName>> = {
-  dies: 'death',
-  leaves: 'stop',
-  returns: 'failback',
-  recovers: 'failback',
-  fails: 'failedCheck',
-  writes: 'failedCheck',
-};
+const kindsByRow = {
+  stop: ['leaves'],
+  failback: ['returns', 'recovers'],
+  failedCheck: ['fails', 'writes'],
+  failedWeightedCheck: [],
+  failedService: [],
+  lostLink: [],
+  death: ['dies'],
+  lostContact: [],
+  splitBrainEnds: [],
+} as const satisfies Record<FailoverEventName, readonly ClusterEvent['kind'][]>;
+
+type KindWithRow = (typeof kindsByRow)[FailoverEventName][number];
+
+const rowsByKind = Object.fromEntries(
+  Object.entries(kindsByRow).flatMap(([row, kinds]) => kinds.map((kind) => [kind, row])),
+) as Record<KindWithRow, FailoverEventName>;
 
 export const findFailoverEvent = ({ kind }: ClusterEvent): FailoverEventName => rowsByKind[kind];

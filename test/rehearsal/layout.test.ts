@@ -120,6 +120,14 @@ describe('the service of a VIP', () => {
     expect(script).toMatch(/^add_service .*61000:\/run\/rehearsal\/nginx\/running/m);
   });
 
+  it('keeps its unit if a check fails that only lies in a directory of the same name', () => {
+    const checks = `vrrp_script web {\n script "pidof haproxy"\n}\nvrrp_script chk {\n script /etc/haproxy/disk.sh\n}`;
+    const layout = derivePairLayout('track_script {\n chk\n web\n}', checks, { manageServices: true });
+    const findUnit = (name: string) =>
+      layout.nodes.map((node) => findUnitOfCheck(layout, node, { kind: 'script', name })?.unit)[0];
+    expect([findUnit('web'), findUnit('chk')]).toEqual(['haproxy', undefined]);
+  });
+
   it('follows a unit that replaces a check, and the unit fails in its place', () => {
     const haproxy = 'vrrp_script chk {\n script "/usr/bin/killall -0 haproxy"\n}';
     const layout = derivePairLayout(tracking, haproxy, { manageServices: true });

@@ -138,6 +138,26 @@ describe('the time of failed requests', () => {
     );
   });
 
+  it('fails an event if the VIP never serves again, even on a node that is as good as the other', () => {
+    expect(
+      fail(planNodes([150, 100, 100]), 'leave', makeUp(), makeUp({ after: ['c'], failsAtEnd: true })),
+    ).toMatch(/^worse: .* still failed at the end/);
+  });
+
+  it('has the limit of the check that has failed, and not that of the slowest', () => {
+    const checks =
+      'vrrp_script chk {\n script /opt/chk\n interval 2\n}\nvrrp_script slow {\n script /opt/slow\n interval 30\n}';
+    const { plan } = derivePairLayout('track_script {\n chk\n slow\n}', checks);
+    const judge = (failedRequestsMs: number) =>
+      judgeInWords(plan, 'check', {
+        detectionMs: 2000,
+        keepalived: makeUp({ failedRequestsMs: 2600 }),
+        pacemaker: makeUp({ failedRequestsMs }),
+      });
+    expect(judge(3400)).toMatch(/^announced:/);
+    expect(judge(10_000)).toMatch(/^worse: .* announces 30.7 s. .* makes 2.7 s for this one/);
+  });
+
   it('fails a script, even if no ping is lost', () => {
     expect(runScript(pair, 'migrate', { failedRequestsMs: 10 })).toMatch(/^failed: Requests/);
   });
@@ -182,6 +202,21 @@ describe('the holder of a VIP', () => {
     expect(fail(pair, 'leave', makeUp(), makeUp({ via: ['b', 'a'] }))).toMatch(
       /^worse: .* back and forth: a, b, a, b/,
     );
+  });
+
+  it('must not bounce when the nodes lose contact, and must belong to the majority', () => {
+    const split = makeUp({ after: ['a', 'b'] });
+    expect(fail(withDevice, 'contact', split, makeUp({ via: ['b', 'a'] }))).toMatch(
+      /^worse: .* back and forth/,
+    );
+    expect(fail(three, 'contact', split, makeUp({ after: ['a'] }))).toMatch(/^worse: .* lost the majority/);
+    expect(fail(three, 'contact', split, makeUp())).toMatch(/^better/);
+  });
+
+  it('must not change in migrate.sh, and only once in rollback.sh', () => {
+    expect(runScript(pair, 'migrate', { after: ['b'] })).toMatch(/^failed: .* moved: a, b/);
+    expect(runScript(pair, 'rollback', { after: ['b'] })).toBe('passed:');
+    expect(runScript(pair, 'rollback', { via: ['b'] })).toMatch(/^failed: .* moved: a, b, a/);
   });
 
   it('must have the routes that the MASTER of Keepalived has, and no other node may keep them', () => {
@@ -243,6 +278,28 @@ describe('the notify states fail an event', () => {
     expect(fail(twoInstances, 'death', keepalived, pacemaker)).toBe(
       'worse: VI_2 on b holds its VIPs, but no MASTER script ran.',
     );
+  });
+
+  it('if the holder ends in BACKUP after a split brain', () => {
+    const rejoin = (...calls: string[]) =>
+      makeUp({ before: ['a', 'b'], after: ['a'] }, ['b BACKUP', ...calls]);
+    const { plan } = derivePairLayout('notify_master /opt/master\nnotify_backup /opt/backup');
+    expect(repair(plan, 'contact', rejoin(), rejoin('a BACKUP'))).toMatch(
+      /^worse: VI_1 on a was notified of BACKUP/,
+    );
+    expect(repair(plan, 'contact', rejoin(), rejoin('a BACKUP', 'a MASTER'))).toBe('same:');
+  });
+
+  it('if a command of two instances ends in BACKUP on the holder of both', () => {
+    const move = (last: string) => makeUp([{}, second], ['b MASTER VI_1/VI_2', `b ${last} VI_1/VI_2`]);
+    expect(fail(twoInstances, 'death', move('MASTER'), move('BACKUP'))).toMatch(
+      /^worse: .* last notified of BACKUP/,
+    );
+  });
+
+  it('if a rollback moves the VIP, and MASTER runs on the other node', () => {
+    const event = { script: { exitCode: 0, messages: [] }, pacemaker: makeUp({}, ['a MASTER']) };
+    expect(judgeInWords(pair, 'rollback', event)).toMatch(/^failed: VI_1 on a was notified of MASTER/);
   });
 
   it('but not if a resource has replaced the script', () => {

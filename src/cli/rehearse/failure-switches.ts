@@ -5,6 +5,7 @@ import {
   findCheckLog,
   findUnitOfCheck,
   nameServiceMarkers,
+  nameUnitMarker,
   writeCheckSwitch,
   writeUnitSwitch,
 } from '../../rehearsal/stand-ins.ts';
@@ -50,11 +51,10 @@ const succeeds = (cluster: NodeCluster, script: string): Promise<boolean> =>
 
 function switchLink({ cluster, event, node }: Target): FailureSwitch {
   const port = namePort(event.segment ?? 0, node.machine);
-  // A node that lacks a tracked interface has no port for it.
-  const set = (state: string) => runOutsideNodes(cluster, `ip link set ${port} ${state} 2>/dev/null || true`);
+  const set = (state: string) => runOutsideNodes(cluster, `ip link set ${port} ${state}`);
   return {
     run: () => set('down'),
-    hasTakenEffect: () => succeeds(cluster, `[[ -z $(ip link show ${port} up 2>/dev/null) ]]`),
+    hasTakenEffect: () => succeeds(cluster, `ip link show ${port} && [[ -z $(ip link show ${port} up) ]]`),
     repair: () => set('up'),
   };
 }
@@ -87,8 +87,11 @@ function switchScriptOrFile(
   };
   const log = check.kind === 'script' && !managed?.isReplaced ? findCheckLog(node, check.name) : undefined;
   const switches = { run: () => set(true), repair: () => set(false) };
-  // The command that writes a file or kills a unit fails by itself if it cannot do so.
-  if (log === undefined) return { ...switches, hasTakenEffect: async () => true };
+  const isUnitDown = async (): Promise<boolean> =>
+    managed?.unit === undefined ||
+    (await cluster.tryRun(node.machine, `test -e ${quoteText(nameUnitMarker(managed.unit))}`)).status !== 0;
+  // The command that writes a tracked file fails by itself if it cannot do so.
+  if (log === undefined) return { ...switches, hasTakenEffect: isUnitDown };
   const file = quoteText(`/run/cluster${log.path}`);
   const waitS = Math.ceil(event.reactionMs[0] / 1000) + 15;
   return {
@@ -100,8 +103,10 @@ function switchScriptOrFile(
         `rm -f ${file}; until [[ -s ${file} ]] || ((SECONDS > ${waitS})); do sleep 0.02; done`,
       ),
     // If the cluster does not run the check, it is at fault and not the rehearsal. The verdict then shows that.
-    hasTakenEffect: async () =>
-      system === 'Pacemaker' || succeeds(cluster, `[[ $(tail -n 1 ${file}) == ${log.failingStatus} ]]`),
+    hasTakenEffect: () =>
+      system === 'Pacemaker'
+        ? isUnitDown()
+        : succeeds(cluster, `[[ $(tail -n 1 ${file}) == ${log.failingStatus} ]]`),
   };
 }
 

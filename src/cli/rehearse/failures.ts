@@ -88,7 +88,8 @@ export async function causeAndRepair(
   const { cluster, layout, observer } = stage;
   const system = expected ? 'Pacemaker' : 'Keepalived';
   const [holder] = observer.findHolders(await observer.takeSnapshot(), event.vip);
-  const node = layout.nodes.find(({ name }) => name === holder) ?? layout.nodes[0];
+  const candidates = layout.nodes.filter(({ name }) => event.nodes?.includes(name) ?? true);
+  const node = candidates.find(({ name }) => name === holder) ?? candidates[0];
   if (!node) return [];
   const failure = switchesByCause[event.kind]({ ...stage, system, event, node });
   const repair = async (): Promise<void> => {

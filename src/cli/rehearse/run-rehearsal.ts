@@ -3,7 +3,7 @@ import type { EventCause } from '../../plan/failover-events.ts';
 import { type CausedFailure, findAnnouncedHolders } from '../../rehearsal/announced-holders.ts';
 import { describeOmittedEvents, type FailureEvent, listFailureEvents } from '../../rehearsal/events.ts';
 import { failsRehearsal, judgeEvent } from '../../rehearsal/judge.ts';
-import { type Layout, listWhatIsNotRehearsed } from '../../rehearsal/layout.ts';
+import { type Layout, listWhatIsNotRehearsed, type RehearsalNode } from '../../rehearsal/layout.ts';
 import {
   type Observation,
   type ObservedEvent,
@@ -85,7 +85,7 @@ export async function runRehearsal(
   }
   // With nopreempt, the VIPs have not come back. Start again, so that both systems meet the failures in the same state.
   if (formatPlacement(await stage.observer.takeSnapshot()) !== formatPlacement(first))
-    await startKeepalived(stage);
+    await repeatElection(stage, first);
 
   const scripts = { ...given, announce, announceDetail };
   await Promise.all(
@@ -110,7 +110,7 @@ export async function runRehearsal(
 }
 
 const listRows = (
-  { kind, titles }: FailureEvent,
+  { kind, titles, detectionMs }: FailureEvent,
   keepalived: readonly Observation[],
   pacemaker: readonly Observation[] = [],
   announced: readonly NonNullable<ObservedEvent['announcedHolders']>[] = [],
@@ -119,6 +119,7 @@ const listRows = (
     kind,
     title,
     isRepair: step === 1,
+    ...(detectionMs && { detectionMs }),
     ...(keepalived[step] && { keepalived: keepalived[step] }),
     ...(pacemaker[step] && { pacemaker: pacemaker[step] }),
     ...(announced[step]?.length && { announcedHolders: announced[step] }),
@@ -158,7 +159,7 @@ export function concludeRehearsal(
 /** Starts Keepalived for the first time, and returns where it has put the VIPs. */
 async function startFirstElection(stage: Stage): Promise<Snapshot> {
   await failChecksThatFailByDesign(stage);
-  const first = await startKeepalived(stage);
+  const first = await startKeepalived(stage, stage.layout.nodes);
   if (first.holders.every((nodes) => nodes.length === 0)) throw new Error(await explainMissingVips(stage));
   await stage.observer.learnWhichVipsAnswer();
   return first;
@@ -176,13 +177,24 @@ async function failChecksThatFailByDesign({ cluster, layout }: Stage): Promise<v
   }
 }
 
-/** Starts or restarts Keepalived on all nodes at once, and waits for the election. */
-async function startKeepalived({ cluster, layout, observer }: Stage): Promise<Snapshot> {
-  const runOnNodes = (script: string) =>
-    Promise.all(layout.nodes.map(({ machine }) => cluster.tryRun(machine, script)));
-  await runOnNodes('systemctl --quiet stop keepalived.service');
+const runOnNodes = ({ cluster }: Stage, nodes: readonly RehearsalNode[], script: string): Promise<unknown> =>
+  Promise.all(nodes.map(({ machine }) => cluster.tryRun(machine, script)));
+
+/** Restarts Keepalived. The nodes that have won the first election start first, because equal nodes win by chance. */
+async function repeatElection(stage: Stage, first: Snapshot): Promise<void> {
+  const { nodes } = stage.layout;
+  await runOnNodes(stage, nodes, 'systemctl --quiet stop keepalived.service');
+  for (const hasWon of [true, false]) {
+    const starting = nodes.filter(({ name }) => first.holders.flat().includes(name) === hasWon);
+    if (starting.length > 0) await startKeepalived(stage, starting);
+  }
+}
+
+/** Starts Keepalived on some nodes at once, and waits for the election. */
+async function startKeepalived(stage: Stage, nodes: readonly RehearsalNode[]): Promise<Snapshot> {
+  const { layout, observer } = stage;
   const before = await observer.takeSnapshot();
-  await runOnNodes('systemctl --quiet enable --now keepalived.service');
+  await runOnNodes(stage, nodes, 'systemctl --quiet enable --now keepalived.service');
   const electionMs = Math.max(
     ...listFailureEvents(layout, ['check', 'leave']).map(({ reactionMs }) => reactionMs[1]),
   );
