@@ -59,9 +59,20 @@ export function listChosenProtections({
 
 /** Lists what keeps two nodes from holding a VIP when they lose contact. The list is empty if nothing does. */
 export function listProtectionsFromSplitBrain({ cluster, nodes }: Pick<Plan, 'cluster' | 'nodes'>): string[] {
-  const stopsMinority = nodes.length > 2 && !['ignore', 'freeze'].includes(cluster.quorumPolicy);
   return [
-    ...(stopsMinority ? ['majority'] : []),
+    ...(nodes.length > 2 && stopsWithoutQuorum(cluster) ? ['majority'] : []),
     ...listChosenProtections(cluster).filter((name) => name !== 'nothing'),
   ];
+}
+
+const stopsWithoutQuorum = ({ quorumPolicy }: Pick<ClusterSettings, 'quorumPolicy'>): boolean =>
+  !['ignore', 'freeze'].includes(quorumPolicy);
+
+/** True if a node without quorum stops its VIPs by itself, and no fencing makes the other nodes wait for that. */
+export function reliesOnQuorumAlone(
+  cluster: Pick<ClusterSettings, 'quorumPolicy' | 'quorumDevice' | 'fencing'>,
+  nodeCount: number,
+): boolean {
+  const hasThirdVote = nodeCount > 2 || cluster.quorumDevice !== undefined;
+  return cluster.fencing === 'none' && hasThirdVote && stopsWithoutQuorum(cluster);
 }

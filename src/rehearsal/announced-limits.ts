@@ -12,9 +12,10 @@ import {
   migrationOverlapMs,
   notifyDelayMs,
   plannedTakeoverMs,
+  schedulerPauseMs,
 } from '../plan/failover-time.ts';
 import type { Plan } from '../plan/plan.ts';
-import { listProtectionsFromSplitBrain } from '../plan/protection.ts';
+import { listProtectionsFromSplitBrain, reliesOnQuorumAlone } from '../plan/protection.ts';
 import { findGroupOfVip } from './probed-vips.ts';
 
 /** A failure or its repair, in the cluster of a plan. */
@@ -96,7 +97,12 @@ export function findAnnouncedOverlapMs(situation: Situation, address: string): n
   const { addresses, migrating } = getResourceLookupTables(plan);
   const migrates = addresses.some((vip) => vip.address === address && migrating.has(vip.resource));
   const isCutOff = cause === 'link' && !isRepair && !isProtected(plan) && !hasRedundantCorosyncLinks(plan);
+  const losesQuorum =
+    !isRepair &&
+    (cause === 'contact' || cause === 'link') &&
+    reliesOnQuorumAlone(plan.cluster, plan.nodes.length);
   return Math.max(
+    losesQuorum ? schedulerPauseMs + (estimateDowntimeByEvent(plan)?.stop.pacemakerMs ?? 0) : 0,
     endsSplitBrain(situation) ? plan.cluster.failoverMs : 0,
     migrates && isOrderlyMove(situation) ? migrationOverlapMs : 0,
     isCutOff && hasVipsOnSeveralInterfaces(plan) ? linkPollIntervalMs : 0,

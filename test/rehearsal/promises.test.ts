@@ -57,6 +57,14 @@ describe('two owners of a VIP', () => {
     );
   });
 
+  it('are announced for the moment in which a node without quorum stops, unless it is fenced', () => {
+    const judge = (plan: Plan, twoOwnersMs: number) => fail(plan, 'contact', split, makeUp({ twoOwnersMs }));
+    expect(judge(three, 900)).toMatch(/^announced: .* announces 1.2 s/);
+    expect(judge(three, 2000)).toMatch(/^worse: .* two owners for 2 s/);
+    const fenced: Plan = { ...three, cluster: { ...three.cluster, fencing: 'devices' } };
+    expect(judge(fenced, 900)).toMatch(/^worse: .* although the plan has a protection/);
+  });
+
   it('are the same as with Keepalived in a pair without a protection', () => {
     expect(fail(pair, 'contact', split, split)).toBe('same:');
   });

@@ -1,5 +1,6 @@
+import { formatSeconds, schedulerPauseMs } from '../../plan/failover-time.ts';
 import type { ClusterSettings } from '../../plan/plan.ts';
-import { listChosenProtections, listProtectionChoices } from '../../plan/protection.ts';
+import { listChosenProtections, listProtectionChoices, reliesOnQuorumAlone } from '../../plan/protection.ts';
 
 type QuorumSettings = Pick<ClusterSettings, 'quorumPolicy' | 'fencing' | 'quorumDevice'>;
 
@@ -19,7 +20,14 @@ export function explainQuorum(
       : explainNoQuorumPolicy(cluster, nodeCount, isLinked ? ', as with Keepalived' : '');
   const difference =
     ' Unlike with Keepalived, a failure of Corosync’s network affects all VIPs, even if the other networks that VRRP used still work.';
-  return { partition: partition + (isLinked ? '' : difference), singleNodeStart };
+  const overlap =
+    ' Without fencing, the other nodes do not wait for a node that has lost quorum. If clients still reach it, its VIPs ' +
+    `can be active on two nodes for ${formatSeconds(schedulerPauseMs)} plus the downtime of a planned move.`;
+  return {
+    partition:
+      partition + (reliesOnQuorumAlone(cluster, nodeCount) ? overlap : '') + (isLinked ? '' : difference),
+    singleNodeStart,
+  };
 }
 
 /** Returns the rows of the table that lists the choices against split brain, and marks those of this plan. */
