@@ -210,6 +210,9 @@ describe.skipIf(!ready)('check.sh', () => {
       ...fixturePlans,
       ...plainPlans.map((one) => [one.name, one.plan] as const),
     ]) {
+      // cib.xml has no constraints on a clone that the user has created.
+      const { followed = [], resources } = fixturePlan;
+      if (followed.some(({ resource }) => resources.every(({ id }) => id !== resource))) continue;
       loadPlan(fixturePlan);
       expect.soft(listComplaints(fixturePlan), name).toEqual([]);
     }
