@@ -6,7 +6,7 @@ import type { PcsDialect } from '../../translation.ts';
 import { buildOrderedPcsCommands } from '../commands/commands.ts';
 import { addParametersForNewerAgents } from '../commands/release-parameters.ts';
 import { wrapShellArguments } from './commands.ts';
-import { copyShellFunctions } from './shared-functions.ts';
+import { copyShellFunctions } from './copied-functions.ts';
 
 export function collectValuesForDrift(plan: Plan, pcs: PcsDialect) {
   const hasNotifyAgent = getResourceLookupTables(plan).notifiers.length > 0;

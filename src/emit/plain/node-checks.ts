@@ -8,7 +8,7 @@ import { countCorosyncLinks } from '../commands/commands.ts';
 import { listIpAddr2Vips, parametersForNewerIpAddr2 } from '../commands/release-parameters.ts';
 import { type CommandWord, createNodeNameFormatter } from '../commands/words.ts';
 import { wrapShellArguments } from './commands.ts';
-import { copyShellFunctions } from './shared-functions.ts';
+import { copyShellFunctions } from './copied-functions.ts';
 
 /** The call of a function that prints its findings. Without `node`, it runs on every node. */
 interface NodeCheck {
