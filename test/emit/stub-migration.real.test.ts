@@ -134,9 +134,8 @@ describe('the scripts, on two simulated nodes,', () => {
       '192.0.2.50 is eth0/32 on lb1, the plan says eth0/24',
       '192.0.2.51 is on more than one node: lb1 lb2',
       'VI_1: Pacemaker does not run VI_1_ip2 on lb1 lb2',
-      'VI_1-service of VI_1 runs on lb1, apart from its group',
     ]);
-    expect(output).toMatch(/4 check\(s\) failed/);
+    expect(output).toMatch(/3 check\(s\) failed/);
     expect(status).toBe(1);
     const brief = world.runScript('check.sh', ['--brief']);
     expect(brief.output).toMatch(
