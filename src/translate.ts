@@ -16,7 +16,7 @@ import { buildPlan } from './mapping/build-plan.ts';
 import { pacemakerFindings } from './mapping/findings.ts';
 import { findIneffectiveNopreemptLines } from './mapping/model/scores.ts';
 import { reportChecksThatFailOnStandby } from './mapping/services/standby-checks.ts';
-import { getResourceLookupTables } from './plan/contents.ts';
+import { getResourceLookupTables, isCommandParameter } from './plan/contents.ts';
 import { listExistingKeepalivedProblems, mergeDuplicateKeepalivedProblems } from './plan/failover-faults.ts';
 import { listInexactParts } from './plan/inexact-translation.ts';
 import { formatFileAndLine, type Plan } from './plan/plan.ts';
@@ -111,7 +111,7 @@ function addFindingsToPlan(
   );
   const commands = getResourceLookupTables(plan).primitives.flatMap(({ agent, attributes }) =>
     Object.entries(attributes).flatMap(([name, value]) =>
-      agent.startsWith('ocf:kp2pcm:') && /^(?:command|notify(?:_[a-z]+)?)$/.test(name) ? value : [],
+      agent.startsWith('ocf:kp2pcm:') && isCommandParameter(name) ? value : [],
     ),
   );
   const maskedWords = findWordsWithPasswords(commands, configurations);

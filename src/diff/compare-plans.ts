@@ -1,5 +1,6 @@
 import { createTwoFilesPatch, diffArrays, FILE_HEADERS_ONLY } from 'diff';
 import { listQuorumDeviceOptions } from '../emit/commands/quorum-device.ts';
+import { createPcsArgumentMasker } from '../emit/masked-commands.ts';
 import { estimateFailoverWithFencingDelayMs } from '../plan/downtime-by-event.ts';
 import type { Constraint, Plan, Resource } from '../plan/plan.ts';
 import { listSbdOptions } from '../plan/watchdog.ts';
@@ -221,17 +222,21 @@ function dropEmptyValues(record: Readonly<Record<string, string>>): Record<strin
  */
 const maxCommandDifferences = 2000;
 
-/** Returns the shell commands that only one of two plans has, prefixed with `- ` or `+ `. */
+/** Returns the shell commands that only one of two plans has, prefixed with `- ` or `+ `. Passwords are masked. */
 export function listChangedCommands(before: Plan, after: Plan): string[] {
   const [oldCommands, newCommands] = [before, after].map(({ commands }) =>
-    commands.map(({ argv }) => escapeToSingleLine(argv.map(quoteText).join(' '))),
+    commands.map(({ argv }) => JSON.stringify(argv)),
   ) as [string[], string[]];
   const parts = diffArrays(oldCommands, newCommands, { maxEditLength: maxCommandDifferences }) ?? [
     { value: oldCommands, removed: true, added: false },
     { value: newCommands, removed: false, added: true },
   ];
+  const [maskOld, maskNew] = [createPcsArgumentMasker(before), createPcsArgumentMasker(after)];
   return parts.flatMap(({ value, removed, added }) =>
-    removed || added ? value.map((command) => `${removed ? '-' : '+'} ${command}`) : [],
+    (removed || added ? value : []).map((command) => {
+      const argv = (JSON.parse(command) as string[]).map(removed ? maskOld : maskNew);
+      return `${removed ? '-' : '+'} ${escapeToSingleLine(argv.map(quoteText).join(' '))}`;
+    }),
   );
 }
 

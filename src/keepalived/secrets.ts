@@ -47,20 +47,30 @@ function maskPasswordsInDirective(
   return { ...directive, words: masked as [Word, ...Word[]], text };
 }
 
-/**
- * Matches the password itself in a command line, with or without quotes. A word that starts like a variable, a path or
- * an option (`$`, `/`, `-`) is not taken for a password.
- */
-const passwordValuePattern = String.raw`(?!["']?[-/$<{@*])(?:"[^"]+"|'[^']+'|[^\s"']+)`;
+/** Matches the start of a variable or of a placeholder in a template, which only stands for a password. */
+const placeholderPattern = '[$<{]';
+
+/** Matches the start of an option, a path, curl's `@FILE` or a wildcard. After most options, these are no password. */
+const otherArgumentPattern = String.raw`[-/]|@[-/.]|\*(?![^\s"'])`;
+
+/** Matches the rest of a word that began with a single quote, as in `'-pa b'`. The code after `sh -c` is no such word. */
+const restOfQuotedWordPattern = String.raw`(?<=(?<!\s-[a-z]*c)\s'[^\s']*)[^']+(?=')`;
+
+/** Matches a word with quoted and escaped parts. A quote before a space ends a text around the word. */
+const wordPattern = String.raw`"[^"]+"|(?:\\"[^"]*\\"|'[^'\s][^']*'|\\[^"]|[^\s"'])+|'[^']+'`;
 
 const passwordNamePattern = 'pass(?:w(?:or)?d|phrase)?|pwd|secret|token|api[-_]?key';
 
-const buildPasswordPattern = (before: string, flags = 'gi') =>
-  new RegExp(`(${before})${passwordValuePattern}`, flags);
+/** @param exceptions Matches the start of the values that are not taken for a password. */
+const buildPasswordPattern = (
+  before: string,
+  flags = 'gi',
+  exceptions = `${placeholderPattern}|${otherArgumentPattern}`,
+) => new RegExp(`(${before})(?!["']?(?:${exceptions}))(?:${restOfQuotedWordPattern}|${wordPattern})`, flags);
 
 /** Builds a pattern for an option that takes a password only in certain programs, such as -p in mysql. */
-const buildPasswordOptionPattern = (programs: string, letter: string) =>
-  buildPasswordPattern(String.raw`\b(?:${programs})\S*\s(?:[^|;&]*?\s)?-${letter}`, 'g');
+const buildPasswordOptionPattern = (programs: string, letter: string, exceptions?: string) =>
+  buildPasswordPattern(String.raw`\b(?:${programs})\S*\s(?:[^|;&]*?\s)?'?-${letter}`, 'g', exceptions);
 
 /** The patterns that find passwords in a command. The first group of each is the text before the password. */
 const passwordPatterns = [
@@ -69,8 +79,11 @@ const passwordPatterns = [
   buildPasswordPattern(String.raw`[\s"'](?:pass|pwd|secret|token)\s+`),
   buildPasswordPattern(String.raw`\b(?:authorization:\s*\w+|x-[\w-]*(?:token|key):)\s+`),
   /(:\/\/[^\s/:@]*:)[^\s/@]+(?=@)/g,
+  // If the password in a URL has an @ of its own, the host follows the last one.
+  /(:\/\/[^\s/:@]*:)[^\s/@]*@[^\s/"']*(?=@)/g,
   buildPasswordOptionPattern('curl|wget', String.raw`(?:u|-(?:proxy-)?user)[\s=]*["']?[^\s:"']+:`),
-  buildPasswordOptionPattern('mysql|maria', 'p'),
+  // The password follows -p without a space, so it cannot be mistaken for another argument.
+  buildPasswordOptionPattern('mysql|maria', 'p', placeholderPattern),
   buildPasswordOptionPattern('redis-cli|valkey-cli|keydb-cli', String.raw`a\s+`),
   // Galera's clustercheck takes the user as its first argument and the password as its second.
   buildPasswordPattern(String.raw`\bclustercheck\s+[^\s"'-]\S*\s+`),
@@ -82,7 +95,7 @@ const passwordPatterns = [
 export function maskCommandPasswords(line: string): string {
   // Return early if the line has no option, assignment or word that could introduce a password. This is true of most
   // lines, and it saves running the slower regular expressions.
-  if (!/\s-|[=:]|["\s](?:pass|pwd|secret|token)\s|clustercheck\s/i.test(line)) return line;
+  if (!/[\s']-|[=:]|["\s](?:pass|pwd|secret|token)\s|clustercheck\s/i.test(line)) return line;
   return passwordPatterns.reduce((text, pattern) => text.replace(pattern, `$1${maskedSecret}`), line);
 }
 
@@ -97,6 +110,35 @@ const secretLine =
 /** Masks the passwords in a line of a configuration or in a command. The terminal and MIGRATION.md both use this. */
 export function maskPasswordsInLine(line: string): string {
   return maskCommandPasswords(line.replace(secretLine, `$1${maskedSecret}`));
+}
+
+/** The characters that end a password in a line, or make it look like a variable. In an argument they are plain text. */
+const syntaxCharacter = /[\s"'\\|;&$<{}]/g;
+
+/**
+ * Masks the passwords in a command that is split into its arguments. A password reaches to the end of its argument,
+ * whatever characters it has. The result has one word for each argument.
+ */
+export function maskPasswordsInArguments(argv: readonly string[]): string[] {
+  const isShellCode = (word: string, index: number) =>
+    /^-[a-z]*c$/.test(argv[index - 1] ?? '') && /^[^-].*\s/s.test(word);
+  // Each replacement has the length of the original, so that a position in the line is also one in the argument.
+  const plainWords = argv.map((word, index) =>
+    isShellCode(word, index) ? '_' : word.replace(syntaxCharacter, '~') || '_',
+  );
+  const maskedPlainWords = maskPasswordsInLine(plainWords.join(' ')).split(' ');
+  return argv.map((word, index) => {
+    const masked = maskedPlainWords[index] ?? maskedSecret;
+    const shown = masked === plainWords[index] ? word : copyMaskToWord(masked, word);
+    // An argument can be a line of its own, such as shell code or an HTTP header.
+    return /\s/.test(shown) ? maskPasswordsInLine(shown) : shown;
+  });
+}
+
+/** Masks the part of a word that lies between the first and the last asterisks of its masked copy. */
+function copyMaskToWord(masked: string, word: string): string {
+  const endLength = masked.length - masked.lastIndexOf(maskedSecret) - maskedSecret.length;
+  return word.slice(0, masked.indexOf(maskedSecret)) + maskedSecret + word.slice(word.length - endLength);
 }
 
 const commandWord = /[^\s'"]+/g;

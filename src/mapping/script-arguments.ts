@@ -28,6 +28,20 @@ function escapeShellWordAsAscii(word: string): string {
   return `"$(printf ${quoteText(format.join(''))})${'$NEWLINE'.repeat(word.length - text.length)}"`;
 }
 
+/** Matches each word of a text that `joinAsShellWords` has written, with its quotes. */
+export const shellWord = /(?:'[^']*'|"[^"]*"|\\.|[^\s'"\\])+/g;
+
+/** Returns the text of a word that `joinAsShellWords` has quoted. */
+export function readShellWord(quoted: string): string {
+  const printed = /^"\$\(printf '?([^']*)'?\)((?:\$NEWLINE)*)"$/.exec(quoted);
+  if (!printed) return quoted.replace(/'([^']*)'|"([^"]*)"|\\(.)/g, '$1$2$3');
+  const [, format = '', newlines = ''] = printed;
+  const bytes = (format.match(/\\[0-7]{3}|./g) ?? []).map((part) =>
+    part.length > 1 ? Number.parseInt(part.slice(1), 8) : part.charCodeAt(0),
+  );
+  return new TextDecoder().decode(Uint8Array.from(bytes)) + newlines.replaceAll('$NEWLINE', '\n');
+}
+
 /**
  * Encodes the script arguments of all nodes as one resource parameter. The most common arguments come first. Each node
  * that differs follows as `@NODE` with its own arguments, as in `--port 80 @lb2 --port 8080`.

@@ -187,3 +187,6 @@ export const unmanagedNfsServerTitle = 'Decide whether the cluster should manage
 export function hasUnmanagedNfsServer({ manualSteps }: Pick<Plan, 'manualSteps'>): boolean {
   return manualSteps.some(({ title }) => title === unmanagedNfsServerTitle);
 }
+
+/** True if a parameter of an agent of kp2pcm holds the command of a check or of a notify script. */
+export const isCommandParameter = (name: string): boolean => /^(?:command|notify(?:_[a-z]+)?)$/.test(name);

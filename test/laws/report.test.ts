@@ -18,12 +18,23 @@ import {
 
 const commandPassword = 'Zk3Pw9';
 
-/** Gives each quoted command a password in an option, and the file's VRRP password as a further argument. */
+/** The plan quotes each of these arguments in another way, or they begin like something that is no password. */
+const passwordArguments = [
+  `--password=${commandPassword}`,
+  `'--token=a ${commandPassword}'`,
+  `--secret 'a ${commandPassword}'`,
+  `--pass=ü${commandPassword}`,
+  `--api-key=@${commandPassword}`,
+  `mysql -pa;${commandPassword}`,
+  `mysql -p*${commandPassword}`,
+].join(' ');
+
+/** Gives each quoted command passwords in options, and the file's VRRP password as a further argument. */
 function addPasswordsToCommands(text: string): string {
   const vrrpPassword = new RegExp(`\\bauth_pass[ \\t]+(${secret}\\w*)\\s`).exec(text)?.[1] ?? '';
   return text.replace(
     /^([ \t]*(?:script|misc_path|notify\w*|quorum_up|quorum_down)[ \t]+"[^"\n]+)"/gm,
-    `$1 ${vrrpPassword} --password=${commandPassword}"`,
+    `$1 ${vrrpPassword} ${passwordArguments}"`,
   );
 }
 

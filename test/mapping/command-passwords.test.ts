@@ -1,4 +1,8 @@
 import { expect, it } from 'vitest';
+import { compareBundles } from '../../src/diff/compare-output-directories.ts';
+import { renderText } from '../../src/diff/render.ts';
+import { renderMigrationReport } from '../../src/emit/report/report.ts';
+import type { Plan } from '../../src/plan/plan.ts';
 import { translateNodes } from '../memory-tree.ts';
 import { renderVrrpPair } from '../vrrp-instance.ts';
 
@@ -6,6 +10,16 @@ const translateWithTrackScript = (command: string) =>
   translateNodes(
     renderVrrpPair({ lines: 'track_script {\nc\n}', before: `vrrp_script c {\nscript "${command}"\n}\n` }),
   );
+
+function planTrackScript(command: string): Plan {
+  const { plan } = translateWithTrackScript(command);
+  if (!plan) throw new Error(`no plan for ${command}`);
+  return plan;
+}
+
+const renderDiff = (before: Plan, after: Plan): string =>
+  renderText(compareBundles({ plan: before, artefacts: [] }, { plan: after, artefacts: [] }));
+const withoutPassword = planTrackScript('/opt/alive');
 
 it.each([
   '/usr/bin/redis-cli -h 127.0.0.1 -a Geheim-1 ping',
@@ -18,13 +32,43 @@ it.each([
   "/opt/check.py --rabbitmq-user='logs' --rabbitmq-pass='Geheim-1'",
   '/usr/bin/clustercheck monitor Geheim-1 0',
   'sshpass -p Geheim-1 ssh lb2 true',
+  'mysqladmin -p@Geheim ping',
+  'mysqladmin -p*Geheim ping',
+  'mysqladmin -p/Geheim ping',
+  'mysqladmin -pa;Geheim ping',
+  'mysqladmin -püGeheim ping',
+  "mysqladmin -p'a Geheim' ping",
+  "mysqladmin '-pa Geheim' ping",
+  "mysqladmin -pa'b Geheim'Geheim ping",
+  "mysqladmin --password='a Geheim' ping",
+  'redis-cli -a @Geheim ping',
+  "env 'PGPASSWORD=a Geheim' psql",
+  "curl -u 'admin:a Geheim' http://127.0.0.1/",
+  'curl http://admin:a@Geheim@127.0.0.1/',
+  "/bin/sh -c 'mysqladmin -pGeheim ping | grep alive'",
   // The pipe causes a second diagnostic, which suggests a corrected line. That line must hide the password too.
   '/usr/bin/redis-cli -a Geheim-1 ping | grep PONG',
-])('a password in a track script is reported once and is hidden in all messages: %s', (command) => {
+])('a password in a track script is reported once and is hidden in messages, report and diff: %s', (command) => {
   const { diagnostics, sources } = translateWithTrackScript(command);
   const found = diagnostics.filter(({ code }) => code === 'KP385');
   expect(found).toMatchObject([{ at: { file: 'lb1.conf', line: 2 }, notes: [{ at: { file: 'lb2.conf' } }] }]);
   expect(JSON.stringify([diagnostics, sources])).not.toContain('Geheim');
+  const plan = planTrackScript(command);
+  expect(renderMigrationReport(plan).text).not.toContain('Geheim');
+  expect(renderDiff(withoutPassword, plan) + renderDiff(plan, withoutPassword)).not.toContain('Geheim');
+});
+
+it.each([
+  ["mysqladmin -p'a Geheim' ping", 'mysqladmin -p******** ping'],
+  ["mysqladmin -p'$Geheim' ping", 'mysqladmin -p******** ping'],
+  ["/bin/sh -c 'PGPASSWORD=Geheim psql -l'", "/bin/sh -c 'PGPASSWORD=******** psql -l'"],
+])('the rest of the command %s stays readable', (command, shown) => {
+  expect(renderDiff(withoutPassword, planTrackScript(command))).toContain(`now checks ${shown} `);
+});
+
+it('diff reports a change of the password alone', () => {
+  const text = renderDiff(planTrackScript('mysqladmin -pGeheim1'), planTrackScript('mysqladmin -pGeheim2'));
+  expect(text).toMatch(/has another password[^]*\n- pcs .*-p\*{8}.*\n\+ pcs .*-p\*{8}/);
 });
 
 it.each([
@@ -34,6 +78,7 @@ it.each([
   '/opt/check --password-file /root/password --passive yes',
   'curl -o /dev/null -w %{http_code} http://127.0.0.1:80/',
   '/usr/bin/clustercheck',
+  'curl --data-urlencode token=@/root/token http://127.0.0.1/',
   'nc -z -w 2 127.0.0.1 80',
 ])('a track script without a password gets no password warning: %s', (command) => {
   expect(translateWithTrackScript(command).diagnostics.filter(({ code }) => code === 'KP385')).toEqual([]);

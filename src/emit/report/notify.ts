@@ -1,4 +1,5 @@
 import { groupByKey } from '../../group-by-key.ts';
+import { shellWord } from '../../mapping/script-arguments.ts';
 import { getResourceLookupTables } from '../../plan/contents.ts';
 import type { Fate, Plan, Primitive } from '../../plan/plan.ts';
 
@@ -144,7 +145,7 @@ function parseNotifyCommand(node: string, event: string, { attributes }: Primiti
  * node. Quotes are not removed, so the words can be joined into a shell command again.
  */
 function getNotifyAgentSettingForNode(text = '', node = ''): string[] {
-  return selectParameterValueForNode(text.match(/(?:'[^']*'|"[^"]*"|\\.|[^\s'"\\])+/g) ?? [], node);
+  return selectParameterValueForNode(text.match(shellWord) ?? [], node);
 }
 
 /**

@@ -1,6 +1,5 @@
 import { groupByKey } from '../../group-by-key.ts';
 import { checkerSecretFile } from '../../keepalived/lvs/checker-file.ts';
-import { maskPasswordsInLine, maskWordsInCommand } from '../../keepalived/secrets.ts';
 import { checkerFilePath, checkerUnit } from '../../mapping/checker-unit.ts';
 import { ldirectordFilePath } from '../../mapping/lvs/ldirectord.ts';
 import { isCustomScriptRunAsRoot } from '../../mapping/needed-scripts.ts';
@@ -11,6 +10,7 @@ import type { Fate, ManualStep, Plan } from '../../plan/plan.ts';
 import { escapeToSingleLine, formatTerminalSafeJson } from '../../shell/quote-text.ts';
 import { joinWithAnd } from '../../text/phrases.ts';
 import type { Artefact } from '../../translation.ts';
+import { createCommandMasker } from '../masked-commands.ts';
 import { buildReportDataForPlainMode } from '../plain/report.ts';
 import { renderTemplate } from '../render.ts';
 import { listAgentRequirements } from '../scripts/needs.ts';
@@ -148,8 +148,7 @@ export function renderPlanJson(plan: Plan): Artefact {
 /** Builds the data for MIGRATION.md.hbs and its partials. Every field is always present, even if it is empty. */
 function buildReportTemplateData(plan: Plan) {
   const { cluster, nodes, fates, files } = plan;
-  const maskedWords = new Set(plan.maskedWords);
-  const mask = (command: string): string => maskWordsInCommand(maskPasswordsInLine(command), maskedWords);
+  const mask = createCommandMasker(plan);
   const notifyScripts = buildNotifyScriptTableRows(plan).map((row) => ({
     ...row,
     command: mask(row.command),
