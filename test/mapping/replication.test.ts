@@ -8,12 +8,13 @@ import { emitArtefacts } from '../../src/emit/artefacts.ts';
 import { getResourceLookupTables } from '../../src/plan/contents.ts';
 import { findLongestFencingDelayMs } from '../../src/plan/downtime-by-event.ts';
 import type { Plan } from '../../src/plan/plan.ts';
+import { translate } from '../../src/translate.ts';
 import type { Translation } from '../../src/translation.ts';
 import { useTemporaryDirectory } from '../cli/cli-run.ts';
 import { parseKp2pcmYaml } from '../companion/companion-of.ts';
 import { listDiagnosticCodes, translateNodes } from '../memory-tree.ts';
 import { renderVrrpInstance } from '../vrrp-instance.ts';
-import { translateScriptPair } from './script-pair.ts';
+import { buildScriptPair, translateScriptPair } from './script-pair.ts';
 
 const fencing = 'fencing: { devices: { hv: { kind: xvm, nodes: [n1, n2] } } }\n';
 const follow = (resource: string, more = '') =>
@@ -166,6 +167,25 @@ describe('a notify script that changes the role', () => {
     expect(find('KP600')).toBeUndefined();
     expect(plan.replacedScripts).toMatchObject([{ script: 'notify_master of VI_1', by: ['db-clone'] }]);
     expect(JSON.stringify(plan.resources)).not.toContain('main.sh');
+  });
+
+  it.each([
+    ['kp2pcm would replace it anyway', 'drbdadm secondary r0'],
+    ['it does more than the resources', 'drbdadm secondary r0; /opt/other'],
+    ['a service covers it', 'systemctl stop nginx'],
+    ['it would work against a service', 'systemctl stop haproxy'],
+  ])('is left out once, and not said to run, if it is under replaced-scripts and %s', (_name, code) => {
+    const services =
+      'services: { web: { follows: VI_1, agent: "systemd:nginx" }, lb: { clone: true, agent: "systemd:haproxy" } }';
+    const { plan, diagnostics } = translate(
+      buildScriptPair({
+        lines: [`notify_backup "${code.startsWith('systemctl') ? code : '/etc/keepalived/main.sh'}"`],
+        files: { 'main.sh': `#!/bin/sh\n${code}\n` },
+        yaml: fencing + follow(drbd, ', replaced-scripts: [notify_backup]') + services,
+      }),
+    );
+    expect(plan?.replacedScripts).toHaveLength(1);
+    expect(JSON.stringify(diagnostics)).not.toContain('still runs');
   });
 
   it('gets a warning beside a clone that the user has created', () => {

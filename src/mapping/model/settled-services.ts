@@ -30,7 +30,7 @@ import {
   linkServiceToResourceGroups,
   type PlacedService,
 } from './placed-service.ts';
-import { listScriptsReplacedByUser } from './replicated-data.ts';
+import { settleNotifyScripts } from './replaced-notify-scripts.ts';
 import { stopThatNeverBlocks } from './service-recovery.ts';
 import { listStoppedChecksOfCluster } from './stopped-checks-of-cluster.ts';
 import { judgeMountAndNfsScripts } from './storage-scripts.ts';
@@ -521,12 +521,8 @@ export function replaceScriptsWithClusterServices(
     ? replaceNotifyScriptsWithResources(groups, new Set(units), waitingFor, idGenerator)
     : [];
   const notifyCommands = findServiceCommandsInNotifyScripts(groups, [...declaredServices, ...notifyServices]);
-  const { storageScripts, keptStorageScripts } = judgeMountAndNfsScripts(cluster, groups, declaredServices);
-  const replaced = new Set(
-    [...notifyCommands.filter(({ isRedundant }) => isRedundant), ...storageScripts]
-      .map(({ script }) => script)
-      .concat(groups.flatMap(listScriptsReplacedByUser)),
-  );
+  const storageScripts = judgeMountAndNfsScripts(cluster, groups, declaredServices);
+  const { replaced, ...notifyScripts } = settleNotifyScripts(groups, notifyCommands, storageScripts);
   const notifiedGroupIds = new Set(
     findVrrpBlocksWithNotifications(cluster, groups, replaced).map(({ group }) => group.id),
   );
@@ -560,9 +556,7 @@ export function replaceScriptsWithClusterServices(
       /** The services in kp2pcm.yaml, and the services that --manage-services has found. */
       all: [...declaredServices, ...notifyServices, ...[...clones.values()].map(({ service }) => service)],
       serviceChecks,
-      notifyCommands,
-      storageScripts,
-      keptStorageScripts,
+      ...notifyScripts,
       /** The Keepalived checks that --manage-services could not replace with a resource, each with the reason. */
       keptChecks: keptChecks.filter((check) => !replacedCheckKeys.has(buildTrackedObjectKey(check))),
       waitingFor,

@@ -21,7 +21,7 @@ export const followedResource: Rule = {
       group.following
         ? [
             followPrimary(group, group.following, context),
-            reportScriptsReplacedByUser(group, group.following),
+            reportScriptsReplacedByUser(group, group.following, context),
           ]
         : [],
     ),

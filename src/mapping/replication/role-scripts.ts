@@ -6,11 +6,7 @@ import type { DataScript } from '../../keepalived/node-configuration.ts';
 import { findReplicationProduct } from '../../plan/replication.ts';
 import { type Contribution, explainLinesInReport, listSourcePositions } from '../contribution.ts';
 import { type FollowedClone, isNotifyEventSupported, type MovingGroup } from '../model/moving-group.ts';
-import {
-  getKeywordOfScript,
-  listNotifyScriptsOfGroup,
-  listScriptsReplacedByUser,
-} from '../model/replicated-data.ts';
+import { getKeywordOfScript, listNotifyScriptsOfGroup } from '../model/replicated-data.ts';
 import type { RuleContext } from '../rule.ts';
 import { replicationFindings } from './findings.ts';
 
@@ -54,12 +50,13 @@ export function findScriptsThatChangeRole(
   };
 }
 
-/** Records the notify scripts that kp2pcm.yaml lists under `replaced-scripts`. */
+/** Records the notify scripts under `replaced-scripts`. Those that kp2pcm replaces anyway have their outcome already. */
 export function reportScriptsReplacedByUser(
   group: MovingGroup,
   { follows, name }: FollowedClone,
+  { services }: RuleContext,
 ): Contribution {
-  const scripts = listScriptsReplacedByUser(group);
+  const scripts = listNotifyScriptsOfGroup(group).filter((script) => services.replacedByUser.has(script));
   const byKeyword = groupByKey(scripts, getKeywordOfScript);
   if (scripts.length === 0) return {};
   return {

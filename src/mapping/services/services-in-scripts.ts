@@ -84,9 +84,8 @@ function reportServicesStillStartedByScripts({ groups, services }: RuleContext):
   );
   return [...groupByKey(starting, ({ unit }) => unit)].flatMap(([unit, [{ script, group }]]) => {
     if (
-      services.notifyCommands.some(
-        (call) => call.script === script && (call.isRedundant || call.conflictsWithPacemaker),
-      )
+      services.replaced.has(script) ||
+      services.notifyCommands.some((call) => call.script === script && call.conflictsWithPacemaker)
     )
       return [];
     const check = services.waitingFor(unit, group.id)?.name;
