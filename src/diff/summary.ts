@@ -1,7 +1,7 @@
 import { getOwnProperty } from '../../grammar/source/own-property.ts';
 import { createCommandMasker } from '../emit/masked-commands.ts';
 import { buildHealthCheckTableRows } from '../emit/report/checks.ts';
-import { explainQuorum } from '../emit/report/quorum.ts';
+import { explainQuorumOfPlan } from '../emit/report/quorum.ts';
 import type { ClusterEvent, TrackedObject } from '../keepalived/election.ts';
 import { getResourceLookupTables } from '../plan/contents.ts';
 import { estimateFailoverWithFencingDelayMs } from '../plan/downtime-by-event.ts';
@@ -353,7 +353,7 @@ function explainChangedPenaltyScore(before: Plan, after: Plan): string[] {
 
 function describeChangedSettings(before: Plan, after: Plan): string[] {
   const [oldSettings, newSettings] = [before.cluster, after.cluster];
-  const describePartition = ({ cluster, nodes }: Plan) => explainQuorum(cluster, nodes.length).partition;
+  const describePartition = (plan: Plan) => explainQuorumOfPlan(plan).partition;
   return [
     ...(oldSettings.name === newSettings.name
       ? []

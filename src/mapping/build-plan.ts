@@ -86,9 +86,10 @@ function warnOfPasswordsInCommands(configurations: readonly NodeConfiguration[])
   );
   if (!first) return [];
   const { words, span } = first.directive;
+  const keyword = words[0].value;
   return [
     report(pacemakerFindings.passwordInCommand, {
-      summary: `the command of ${words[0].value} contains a password`,
+      summary: `the command of ${keyword === 'script' ? 'a vrrp_script' : keyword} contains a password`,
       detail:
         'The password is in the generated files, where anyone with access to their repository can read ' +
         'it. It is also in the cluster configuration, which the group haclient can read.',

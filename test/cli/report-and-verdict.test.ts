@@ -26,6 +26,16 @@ describe('the warnings in the report', () => {
     ]);
   });
 
+  it('name all places, however many there are', async () => {
+    const names = [...'abcdefgh'];
+    const before = names
+      .map((name) => `vrrp_script ${name} {\nscript "/opt/${name} --token x"\n}\n`)
+      .join('');
+    const report = await readReport({ before, lines: ['track_script {', ...names, '}'] });
+    expect(report).toContain('vrrp_script h/script in lb1.conf');
+    expect(report).not.toContain('more in plan.json');
+  });
+
   it('give a line number only if the block has the keyword on several lines', async () => {
     const report = await readReport(trackScript('script /opt/alive\nfail 2\nfail 3'));
     expect(report).toContain(

@@ -2,7 +2,7 @@ import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
 import { readProjectFiles, root } from '../source-files.ts';
 
-/** The pages that the messages, scripts and reports of releases 0.1.0 to 0.4.0 name as docs/NAME, and their folders. */
+/** The pages that the messages, scripts, reports and schemas of releases 0.1.0 to 0.4.0 name, and their folders. */
 const foldersOfReleasedPages = {
   'companion.md': 'reference',
   'database.md': 'guide',
@@ -10,6 +10,7 @@ const foldersOfReleasedPages = {
   'fencing.md': 'guide',
   'keywords.md': 'reference',
   'nfs.md': 'guide',
+  'rules.md': 'reference',
   'services.md': 'guide',
   'usage.md': 'reference',
 };

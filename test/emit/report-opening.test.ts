@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { Plan } from '../../src/plan/plan.ts';
+import type { TranslateOptions } from '../../src/translation.ts';
 import { parseKp2pcmYaml } from '../companion/companion-of.ts';
 import { checkBlock, type Files, trackCheck, translateScriptPair } from '../mapping/script-pair.ts';
 import { planNodes } from '../memory-tree.ts';
@@ -166,6 +167,7 @@ esac
       /Fencing prevents a split brain, although[\s\S]*needs more than fencing/,
     );
     expect(renderReportText(plan)).toContain('- [ ] **Data:** make sure that only one node');
+    expect(renderReportText(plan)).not.toContain('Do not add shared disks');
   });
 
   it('is no risk if the cluster moves it and has fencing', () => {
@@ -199,6 +201,38 @@ describe('a database that no script promotes', () => {
     expect(opening).not.toMatch(/only one side keeps|failback|at risk/);
   });
 
+  it.each<[number, TranslateOptions]>([
+    [3, {}],
+    [3, { quorum: 'ignore' }],
+    [3, { fencing: 'watchdog' }],
+    [2, {}],
+    [2, { quorumDevice: 'qnetd' }],
+  ])(
+    'has no split brain in any section if a check follows its primary, with %i nodes and %j',
+    (count, options) => {
+      const files = (count === 2 ? renderVrrpPair : renderThreeNodes)(trackCommand(leader));
+      const [partition] = /Network partition.*/.exec(renderReportText(planNodes(files, options).plan)) ?? [];
+      expect(partition).toMatch(/As with Keepalived, .*the primary that Patroni has chosen/);
+      expect(partition).not.toMatch(/held the VIPs|all VIPs \(split/);
+    },
+  );
+
+  it.each<[string, TranslateOptions]>([
+    ['an option', { fencing: 'none' }],
+    [
+      'an accepted warning',
+      { companion: parseKp2pcmYaml('accepted: [{message: KP303, reason: no device}]') },
+    ],
+  ])('does not ask for a decision on fencing that %s has made', (_name, options) => {
+    for (const command of ['mysqladmin ping', '/usr/bin/clustercheck']) {
+      const files = renderVrrpPair({ ...trackCommand(command), lines: [trackCheck, 'nopreempt'] });
+      expect(readOpening(planNodes(files).plan)).toContain('**First** decide on fencing');
+      const report = renderReportText(planNodes(files, options).plan);
+      expect(report).toMatch(/data may be at risk[\s\S]*\*\*First\*\* make sure/);
+      expect(report).not.toMatch(/decide on fencing/i);
+    }
+  });
+
   it('has no failback in any section if a check follows its primary', () => {
     const failback = /Failback to|groups fail back|It fails back/g;
     const listFailbacks = (command: string) =>
@@ -224,7 +258,9 @@ describe('a Galera cluster', () => {
     const plan = planGalera(clustercheck);
     expect(readVerdict(plan)).toContain('data may be at risk');
     expect(readOpening(plan)).toMatch(/Galera cluster.*transactions that conflict then fail/);
-    expect(readOpening(plan)).toContain('only if the Galera servers still reached each other');
+    expect(renderReportText(plan).match(/only if the Galera servers still reached each other/g)).toHaveLength(
+      2,
+    );
     expect(readOpening(plan)).not.toMatch(/copies (?:then )?diverge|data is old|not recognised/);
   });
 

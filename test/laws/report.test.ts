@@ -84,7 +84,7 @@ it.each(testCases)(
       const file = warning.at && escapeMarkdownIncludingBackticks(escapeToSingleLine(warning.at.file));
       if (file)
         expect(
-          entries.some((entry) => entry.includes(file) || entry.includes('more in plan.json')),
+          entries.some((entry) => entry.includes(file)),
           about,
         ).toBe(true);
     }

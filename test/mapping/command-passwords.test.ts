@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest';
 import { compareBundles } from '../../src/diff/compare-output-directories.ts';
 import { renderText } from '../../src/diff/render.ts';
+import { listWordingsOfWarning } from '../../src/earlier-releases/warning-lines/index.ts';
 import { renderMigrationReport } from '../../src/emit/report/report.ts';
 import type { Plan } from '../../src/plan/plan.ts';
 import { translateNodes } from '../memory-tree.ts';
@@ -48,15 +49,20 @@ it.each([
   "/bin/sh -c 'mysqladmin -pGeheim ping | grep alive'",
   // The pipe causes a second diagnostic, which suggests a corrected line. That line must hide the password too.
   '/usr/bin/redis-cli -a Geheim-1 ping | grep PONG',
-])('a password in a track script is reported once and is hidden in messages, report and diff: %s', (command) => {
-  const { diagnostics, sources } = translateWithTrackScript(command);
-  const found = diagnostics.filter(({ code }) => code === 'KP385');
-  expect(found).toMatchObject([{ at: { file: 'lb1.conf', line: 2 }, notes: [{ at: { file: 'lb2.conf' } }] }]);
-  expect(JSON.stringify([diagnostics, sources])).not.toContain('Geheim');
-  const plan = planTrackScript(command);
-  expect(renderMigrationReport(plan).text).not.toContain('Geheim');
-  expect(renderDiff(withoutPassword, plan) + renderDiff(plan, withoutPassword)).not.toContain('Geheim');
-});
+])(
+  'a password in a track script is reported once and is hidden in messages, report and diff: %s',
+  (command) => {
+    const { diagnostics, sources } = translateWithTrackScript(command);
+    const found = diagnostics.filter(({ code }) => code === 'KP385');
+    expect(found).toMatchObject([
+      { at: { file: 'lb1.conf', line: 2 }, notes: [{ at: { file: 'lb2.conf' } }] },
+    ]);
+    expect(JSON.stringify([diagnostics, sources])).not.toContain('Geheim');
+    const plan = planTrackScript(command);
+    expect(renderMigrationReport(plan).text).not.toContain('Geheim');
+    expect(renderDiff(withoutPassword, plan) + renderDiff(plan, withoutPassword)).not.toContain('Geheim');
+  },
+);
 
 it.each([
   ["mysqladmin -p'a Geheim' ping", 'mysqladmin -p******** ping'],
@@ -66,9 +72,21 @@ it.each([
   expect(renderDiff(withoutPassword, planTrackScript(command))).toContain(`now checks ${shown} `);
 });
 
+it('the warning names the vrrp_script, and its earlier first line is still accepted', () => {
+  const { summary = '' } =
+    translateWithTrackScript('mysqladmin -pGeheim').diagnostics.find(({ code }) => code === 'KP385') ?? {};
+  expect(summary).toBe('the command of a vrrp_script contains a password');
+  expect(listWordingsOfWarning('KP385', summary)).toEqual(
+    expect.arrayContaining([
+      'the command of script contains a password',
+      'the command of script has a password',
+    ]),
+  );
+});
+
 it('diff reports a change of the password alone', () => {
   const text = renderDiff(planTrackScript('mysqladmin -pGeheim1'), planTrackScript('mysqladmin -pGeheim2'));
-  expect(text).toMatch(/has another password[^]*\n- pcs .*-p\*{8}.*\n\+ pcs .*-p\*{8}/);
+  expect(text).toMatch(/has another password[\s\S]*\n- pcs .*-p\*{8}.*\n\+ pcs .*-p\*{8}/);
 });
 
 it.each([

@@ -15,7 +15,7 @@ import {
 } from '../../plan/failover-time.ts';
 import { agentProfiles, type Plan } from '../../plan/plan.ts';
 import { joinWithAnd } from '../../text/phrases.ts';
-import { estimatePossibleEvents } from './gain-and-cost/situation.ts';
+import { canLostLinkCauseLastingSplitBrain, estimatePossibleEvents } from './gain-and-cost/situation.ts';
 
 /** Formats a downtime so that a very short one does not look like none. */
 export function formatDowntime(timeMs: number): string {
@@ -57,6 +57,7 @@ export function buildDowntimeSection(plan: Plan) {
       standard?.splitBrainEnds.movesVips && hasVipsOnSeveralInterfaces(plan)
         ? formatSeconds(linkPollIntervalMs)
         : '',
+    hasLastingSplitBrain: canLostLinkCauseLastingSplitBrain(plan),
     nodeFailure: formatSeconds(failoverMs),
     pause: formatSeconds(Math.floor((tokenMs * toleratedTokenTimeouts) / 100) * 100),
     isFenced: fencing !== 'none',

@@ -5,10 +5,10 @@
 import { groupByKey } from '../../group-by-key.ts';
 import { formatFileAndLine, type Place, type Plan } from '../../plan/plan.ts';
 
-/** The maximum number of directives or lines that one text names. plan.json has all of them. */
-const maxListedPlaces = 6;
-
-/** Returns a function that formats places as `vrrp_script chk/fail in lb1.conf, lb2.conf`. */
+/**
+ * Returns a function that formats places as `vrrp_script chk/fail in lb1.conf, lb2.conf`. It leaves none out, because a
+ * reviewer may have only the report.
+ */
 export function createPlaceFormatter({ fates }: Plan): (places: readonly Place[]) => string {
   const directivesByLine = groupByKey(fates, formatFileAndLine);
   const findPath = (place: Place): string | undefined => {
@@ -27,13 +27,8 @@ export function createPlaceFormatter({ fates }: Plan): (places: readonly Place[]
       const files = same.map((place) =>
         repeatedPaths.has(getKey(place.file, path)) ? formatFileAndLine(place) : place.file,
       );
-      return `${path} in ${shorten([...new Set(files)]).join(', ')}`;
+      return `${path} in ${[...new Set(files)].join(', ')}`;
     });
-    return shorten(texts).join('; ');
+    return texts.join('; ');
   };
-}
-
-function shorten(texts: readonly string[]): string[] {
-  const more = texts.length - maxListedPlaces;
-  return [...texts.slice(0, maxListedPlaces), ...(more > 0 ? [`${more} more in plan.json`] : [])];
 }

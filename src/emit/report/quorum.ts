@@ -1,8 +1,49 @@
 import { formatSeconds, schedulerPauseMs } from '../../plan/failover-time.ts';
-import type { ClusterSettings } from '../../plan/plan.ts';
+import type { ClusterSettings, Plan } from '../../plan/plan.ts';
 import { listChosenProtections, listProtectionChoices, reliesOnQuorumAlone } from '../../plan/protection.ts';
+import { findCheckOfPrimary, hasCheckOfGalera } from './gain-and-cost/situation.ts';
 
 type QuorumSettings = Pick<ClusterSettings, 'quorumPolicy' | 'fencing' | 'quorumDevice'>;
+
+/** The checks that keep the VIPs off some nodes in a partition. They do so with Keepalived and with Pacemaker. */
+interface PartitionChecks {
+  readonly checkOfPrimary?: string | undefined;
+  readonly hasGaleraCheck?: boolean;
+}
+
+/** The texts about a partition that depend on more than the quorum settings. */
+interface PartitionTexts {
+  /** The sentence about the nodes that held the VIPs with Keepalived. */
+  readonly withKeepalived: string;
+  /** Returns the sentence about partitions that may all run resources. */
+  readonly describeSplit: (splitBrain: string) => string;
+}
+
+export function explainQuorumOfPlan(plan: Plan) {
+  const checks = { checkOfPrimary: findCheckOfPrimary(plan), hasGaleraCheck: hasCheckOfGalera(plan) };
+  return explainQuorum(plan.cluster, plan.nodes.length, checks);
+}
+
+function choosePartitionTexts(
+  nodeCount: number,
+  isLinked: boolean,
+  { checkOfPrimary, hasGaleraCheck }: PartitionChecks,
+): PartitionTexts {
+  if (checkOfPrimary)
+    return {
+      withKeepalived: `As with Keepalived, the VIPs run only on the node that passes ${checkOfPrimary}.`,
+      describeSplit: () =>
+        `Quorum does not prevent a split brain here. As with Keepalived, ${checkOfPrimary} keeps the VIPs on one node.`,
+    };
+  const holders =
+    nodeCount === 2 ? 'both nodes held the VIPs' : 'every partition held the VIPs, even a single node';
+  const unlessGalera = hasGaleraCheck ? ', but only if the Galera servers still reached each other' : '';
+  const ifGalera = hasGaleraCheck ? ' That happens only if the Galera servers still reach each other.' : '';
+  return {
+    withKeepalived: `With Keepalived, ${holders}${unlessGalera}.`,
+    describeSplit: (splitBrain) => `${splitBrain}${isLinked ? ', as with Keepalived' : ''}.${ifGalera}`,
+  };
+}
 
 /**
  * Explains what the quorum policy does in a network partition and when a single node starts. The sources are
@@ -11,13 +52,15 @@ type QuorumSettings = Pick<ClusterSettings, 'quorumPolicy' | 'fencing' | 'quorum
 export function explainQuorum(
   cluster: QuorumSettings & Pick<ClusterSettings, 'unlinkedInterfaces'>,
   nodeCount: number,
+  checks: PartitionChecks = {},
 ) {
   const isLinked = cluster.unlinkedInterfaces === undefined;
+  const texts = choosePartitionTexts(nodeCount, isLinked, checks);
   const { partition, singleNodeStart } = cluster.quorumDevice
-    ? explainVoteOfQuorumDevice(cluster, nodeCount)
+    ? explainVoteOfQuorumDevice(cluster, nodeCount, texts)
     : cluster.fencing === 'watchdog'
-      ? explainWatchdogWithoutDevice(nodeCount)
-      : explainNoQuorumPolicy(cluster, nodeCount, isLinked ? ', as with Keepalived' : '');
+      ? explainWatchdogWithoutDevice(nodeCount, texts)
+      : explainNoQuorumPolicy(cluster, nodeCount, texts);
   const difference =
     ' Unlike with Keepalived, a failure of Corosync’s network affects all VIPs, even if the other networks that VRRP used still work.';
   const overlap =
@@ -40,7 +83,11 @@ export function listProtectionTableRows(cluster: QuorumSettings, nodeCount: numb
   }));
 }
 
-function explainVoteOfQuorumDevice({ fencing }: QuorumSettings, nodeCount: number) {
+function explainVoteOfQuorumDevice(
+  { fencing }: QuorumSettings,
+  nodeCount: number,
+  { withKeepalived }: PartitionTexts,
+) {
   const loser = { none: 'releases its VIPs', watchdog: 'is reset by its watchdog', devices: 'is fenced' }[
     fencing
   ];
@@ -48,7 +95,7 @@ function explainVoteOfQuorumDevice({ fencing }: QuorumSettings, nodeCount: numbe
     return {
       partition:
         'If the nodes lose contact, the node that gets the vote of the quorum device holds the VIPs. ' +
-        `The other node ${loser}. With Keepalived, both nodes held the VIPs.`,
+        `The other node ${loser}. ${withKeepalived}`,
       singleNodeStart:
         'A node that starts alone activates the VIPs if it reaches the quorum device. With Keepalived, it needed no other machine.',
     };
@@ -57,7 +104,7 @@ function explainVoteOfQuorumDevice({ fencing }: QuorumSettings, nodeCount: numbe
     partition:
       `If the nodes lose contact, the partition with at least ${majority} of the ${nodeCount} nodes holds ` +
       `the VIPs. The quorum device decides between two equal halves. Each other node ${loser}. ` +
-      'With Keepalived, every partition held the VIPs, even a single node.',
+      withKeepalived,
     singleNodeStart:
       `No resource starts until ${majority} of the ${nodeCount} nodes are up, ` +
       `or ${majority - 1} nodes and the quorum device. With Keepalived, one node was enough.`,
@@ -65,7 +112,7 @@ function explainVoteOfQuorumDevice({ fencing }: QuorumSettings, nodeCount: numbe
 }
 
 /** With sbd and an even number of nodes, pcs turns on auto_tie_breaker, which favours the lowest node ID. */
-function explainWatchdogWithoutDevice(nodeCount: number) {
+function explainWatchdogWithoutDevice(nodeCount: number, { withKeepalived }: PartitionTexts) {
   const majority = countNodesNeededForQuorum(nodeCount);
   const isEven = nodeCount % 2 === 0;
   const halves = isEven
@@ -75,7 +122,7 @@ function explainWatchdogWithoutDevice(nodeCount: number) {
     partition:
       `If the nodes lose contact, the partition with at least ${majority} of the ${nodeCount} nodes ` +
       `holds the VIPs.${halves} Each other node is reset by its watchdog. ` +
-      'With Keepalived, every partition held the VIPs, even a single node.',
+      withKeepalived,
     singleNodeStart:
       'A node that starts alone has no quorum, and waits for the others. With Keepalived, one node was enough.',
   };
@@ -88,7 +135,7 @@ function explainWatchdogWithoutDevice(nodeCount: number) {
 function explainNoQuorumPolicy(
   { quorumPolicy, fencing }: Pick<ClusterSettings, 'quorumPolicy' | 'fencing'>,
   nodeCount: number,
-  splitBrainSuffix: string,
+  texts: PartitionTexts,
 ) {
   if (quorumPolicy === 'ignore')
     return {
@@ -96,12 +143,12 @@ function explainNoQuorumPolicy(
         fencing === 'devices'
           ? 'If the nodes lose contact, every partition tries to fence the others, even a single node. ' +
             'The fastest partition holds the VIPs. If they are equally fast, all nodes may be fenced.'
-          : 'If the nodes lose contact, every partition activates all VIPs (split ' +
-            `brain)${splitBrainSuffix}. When contact is restored, each VIP stays on only one node.`,
+          : `${texts.describeSplit('If the nodes lose contact, every partition activates all VIPs (split brain)')} ` +
+            'When contact is restored, each VIP stays on only one node.',
       singleNodeStart: 'A node that starts alone activates the VIPs, as with Keepalived.',
     };
   const majority = countNodesNeededForQuorum(nodeCount);
-  const stop = describeStopOnQuorumLoss(nodeCount, fencing, splitBrainSuffix);
+  const stop = describeStopOnQuorumLoss(nodeCount, fencing, texts);
   const partitions = {
     stop,
     freeze:
@@ -154,20 +201,20 @@ export const countNodesNeededForQuorum = (nodeCount: number) => Math.floor(nodeC
 function describeStopOnQuorumLoss(
   nodeCount: number,
   fencing: ClusterSettings['fencing'],
-  splitBrainSuffix: string,
+  { withKeepalived, describeSplit }: PartitionTexts,
 ): string {
   const majority = countNodesNeededForQuorum(nodeCount);
   if (nodeCount === 2)
     return fencing === 'devices'
       ? 'If the nodes lose contact, both keep quorum (two_node), and each tries to fence the other. ' +
           'The node that fences first keeps running and holds the VIPs. ' +
-          'A delay on a fencing device decides this race. With Keepalived, both nodes held the VIPs.'
-      : `If the nodes lose contact, both keep quorum (two_node). Without fencing, both activate all VIPs (split brain)${splitBrainSuffix}.`;
+          `A delay on a fencing device decides this race. ${withKeepalived}`
+      : `If the nodes lose contact, both keep quorum (two_node). ${describeSplit('Without fencing, both activate all VIPs (split brain)')}`;
   const halves =
     nodeCount % 2 === 0 ? ' If the cluster splits into two equal halves, all VIPs are down.' : '';
   return (
     `If the nodes lose contact, the partition with at least ${majority} of the ${nodeCount} ` +
     'nodes holds the VIPs. A smaller partition releases them. ' +
-    `With Keepalived, every partition held the VIPs, even a single node.${halves}`
+    `${withKeepalived}${halves}`
   );
 }

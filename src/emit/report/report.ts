@@ -21,7 +21,7 @@ import { buildDowntimeSection } from './downtime.ts';
 import { listStopsThatDoNotFence } from './failed-stops.ts';
 import { buildGainAndCostSection } from './gain-and-cost/assessment.ts';
 import { hasDataBeyondFencing } from './gain-and-cost/risks.ts';
-import { describeWhatStopsWithoutQuorum } from './gain-and-cost/situation.ts';
+import { describeWhatStopsWithoutQuorum, movesData } from './gain-and-cost/situation.ts';
 import { buildSectionAboutChangesOnNodes } from './installed.ts';
 import {
   buildVrrpInstancesSection,
@@ -45,7 +45,7 @@ import {
   listInexactTranslations,
 } from './outcomes.ts';
 import { arrangePreparation } from './preparation.ts';
-import { describeMajorityRequirement, explainQuorum, listProtectionTableRows } from './quorum.ts';
+import { describeMajorityRequirement, explainQuorumOfPlan, listProtectionTableRows } from './quorum.ts';
 import { describeQuorumDevice } from './quorum-device.ts';
 import { listDecisionsAboutData, listReplacedScripts } from './scripts.ts';
 import { describeQuorumCostOfOffers, listServicesThatCouldReplaceNotifyScripts } from './service-offers.ts';
@@ -282,7 +282,7 @@ function buildQuorumAndFencingSection(plan: Plan) {
   const isReplicated = followed.length > 0 || dataScripts.some(({ target }) => target !== 'disk');
   return {
     quorumPolicy: cluster.quorumPolicy,
-    quorum: explainQuorum(cluster, nodes.length),
+    quorum: explainQuorumOfPlan(plan),
     protections: listProtectionTableRows(cluster, nodes.length, isReplicated).map((row) => ({
       ...row,
       protects: isBeyondFencing
@@ -290,6 +290,7 @@ function buildQuorumAndFencingSection(plan: Plan) {
         : row.protects,
     })),
     fencingOff: cluster.fencing === 'none',
+    movesData: movesData(plan),
     watchdog: cluster.watchdog ?? null,
     stopsThatDoNotFence: listStopsThatDoNotFence(plan),
     devices: getResourceLookupTables(plan).fenceDevices.map(({ id, origin }) => ({ id, why: origin.why })),

@@ -6,8 +6,10 @@ import { joinWithAnd } from '../../../text/phrases.ts';
 import { createPlaceFormatter } from '../places.ts';
 import { describeDataScripts, groupDataScriptsByTarget } from '../scripts.ts';
 import {
+  canLostLinkCauseLastingSplitBrain,
   failsBack,
   hasCheckOfGalera,
+  hasDeclinedFencing,
   hasUnreadNotifyScripts,
   isManagedByCluster,
   listDatabasesWithoutPromoter,
@@ -20,6 +22,7 @@ const riskKinds = [
   'a failover is lost',
   'data is at risk',
   'the VIPs can go down',
+  'a lost link can cause a split brain',
   'a failover does not work today',
   'a failover may be lost',
   'data may be at risk',
@@ -64,11 +67,6 @@ const graveWarnings: readonly (readonly [
     'the VIPs move differently',
     'A check stops Keepalived, which kept the VIPs off that node until somebody started it again. With Pacemaker they fail back as soon as the check succeeds.',
     /moves them back/,
-  ],
-  [
-    'KP224',
-    'the VIPs move differently',
-    'Corosync does not have a link on each network of VRRP. A failure of its network then affects the VIPs on the other networks too.',
   ],
   [
     'KP384',
@@ -128,6 +126,7 @@ const graveWarnings: readonly (readonly [
 export function listRisks(plan: Plan): Risk[] {
   const risks = [
     ...listRisksFromWarnings(plan),
+    ...listRisksOfMissingLinks(plan),
     ...listRisksOfDataScripts(plan),
     ...listRisksOfUnfencedResources(plan),
     ...listRisksOfOtherStorage(plan),
@@ -135,6 +134,23 @@ export function listRisks(plan: Plan): Risk[] {
     ...listRisksOfGalera(plan),
   ];
   return risks.sort((one, other) => riskKinds.indexOf(one.kind) - riskKinds.indexOf(other.kind));
+}
+
+function listRisksOfMissingLinks(plan: Plan): Risk[] {
+  const warnings = findWarnings(plan, 'KP224');
+  if (warnings.length === 0) return [];
+  const risk: Risk = canLostLinkCauseLastingSplitBrain(plan)
+    ? {
+        kind: 'a lost link can cause a split brain',
+        text:
+          'Corosync has only one link. If the active node loses it, the VIPs of a group that does not need this link ' +
+          'stay there, and another node starts them too. That lasts until the link is back. With Keepalived, these VIPs stayed on one node.',
+      }
+    : {
+        kind: 'the VIPs move differently',
+        text: 'Corosync does not have a link on each network of VRRP. A failure of its network then affects the VIPs on the other networks too.',
+      };
+  return [{ ...risk, code: 'KP224', isNew: true, isAccepted: areAllAccepted(warnings) }];
 }
 
 function listRisksOfUnfencedResources(plan: Plan): Risk[] {
@@ -276,7 +292,9 @@ function listRisksOfGalera(plan: Plan): Risk[] {
     {
       applies: plan.cluster.fencing === 'none',
       text: 'Without fencing, the VIPs can be active on two servers, and transactions that conflict then fail.',
-      firstStep: 'decide on fencing to keep the writers on one server',
+      firstStep: hasDeclinedFencing(plan)
+        ? 'make sure that your clients repeat a transaction that fails'
+        : 'decide on fencing to keep the writers on one server',
     },
   ].filter(({ applies }) => applies);
   const [gravest] = dangers;

@@ -2,8 +2,15 @@
 // here, so that they cannot contradict each other.
 
 import { getResourceLookupTables, hasUnmanagedNfsServer } from '../../../plan/contents.ts';
-import { estimateDowntimeByEvent } from '../../../plan/downtime-by-event.ts';
-import type { AgentProfile, Plan, PlanDatabase, PlanDataScript } from '../../../plan/plan.ts';
+import { estimateDowntimeByEvent, hasRedundantCorosyncLinks } from '../../../plan/downtime-by-event.ts';
+import type {
+  AgentProfile,
+  ManualStep,
+  Plan,
+  PlanDatabase,
+  PlanDataScript,
+  PlanInstance,
+} from '../../../plan/plan.ts';
 import { findWarnings } from '../../../plan/warnings.ts';
 import { joinWithAnd } from '../../../text/phrases.ts';
 
@@ -85,6 +92,63 @@ export function findCheckOfPrimary(plan: Plan): string | undefined {
     ? `the check for the primary that ${manager} has chosen`
     : 'a check that succeeds on only one node';
 }
+
+/**
+ * True if a node that loses Corosync's only link can keep VIPs on another interface, while the other nodes start them
+ * too. Keepalived had no split brain then, because VRRP also ran on the other interface. A group that tracks the lost
+ * link without a weight leaves the node instead.
+ */
+export function canLostLinkCauseLastingSplitBrain(plan: Plan): boolean {
+  const { cluster, instances, nodes } = plan;
+  if (!cluster.unlinkedInterfaces || hasRedundantCorosyncLinks(plan)) return false;
+  if (!estimatePossibleEvents(plan)?.splitBrainEnds.movesVips) return false;
+  const { addresses } = getResourceLookupTables(plan);
+  const unlinked = new Set(cluster.unlinkedInterfaces);
+  const linked = addresses.filter(
+    ({ interfaces }) => !Object.values(interfaces).some((name) => unlinked.has(name)),
+  );
+  return nodes.some(({ name: node }) => {
+    // If Corosync finds the nodes by name, it may use any of the interfaces.
+    const candidates = new Set(
+      (linked.length > 0 ? linked : addresses).flatMap(({ interfaces }) => interfaces[node] ?? []),
+    );
+    return instances.some((instance) => outlastsLossOfAnyLink(plan, instance, node, candidates));
+  });
+}
+
+/** True if a group that can fail over stays reachable on a node after the loss of one of the given links. */
+function outlastsLossOfAnyLink(
+  plan: Plan,
+  { group, addresses, nodes }: PlanInstance,
+  node: string,
+  links: ReadonlySet<string>,
+): boolean {
+  const { locations, setting } = getResourceLookupTables(plan);
+  const needed = new Set(
+    (locations.get(group) ?? [])
+      .flatMap((rule) =>
+        rule.kind === 'rule' && rule.score === '-INFINITY' && (rule.node ?? node) === node
+          ? (setting.get(rule.attribute) ?? [])
+          : [],
+      )
+      .map(({ attributes }) => attributes['interface']),
+  );
+  const own = addresses.flatMap(({ interfaces }) => interfaces[node] ?? []);
+  return (
+    nodes.length > 1 && [...links].some((link) => !needed.has(link) && own.some((name) => name !== link))
+  );
+}
+
+/** True if the cluster has no fencing, and the user has selected that or has accepted the warning about it. */
+export function hasDeclinedFencing(plan: Plan): boolean {
+  return (
+    plan.cluster.fencing === 'none' &&
+    (!plan.manualSteps.some(isStepAboutFencing) ||
+      findWarnings(plan, 'KP303').some(({ accepted }) => accepted !== undefined))
+  );
+}
+
+export const isStepAboutFencing = ({ title }: ManualStep): boolean => title === 'Decide on fencing';
 
 /** True if a check without a weight keeps the VIPs off a Galera server that is not in sync with its majority. */
 export function hasCheckOfGalera(plan: Plan): boolean {

@@ -3,6 +3,7 @@ import { joinWithAnd } from '../../../text/phrases.ts';
 import { isMissingInclude } from '../outcomes.ts';
 import { listNewAbilities } from './gains.ts';
 import { hasDataBeyondFencing, listRisks, type Risk } from './risks.ts';
+import { hasDeclinedFencing } from './situation.ts';
 
 /** Lists the risks that the user has not accepted in kp2pcm.yaml. */
 export function listOpenRisks(plan: Plan): Risk[] {
@@ -46,8 +47,9 @@ export function chooseStepForData(plan: Plan, risk: Risk | undefined): string | 
   if (!risk || risk.firstStep) return risk?.firstStep;
   const oneWriter = 'make sure that only one node at a time can write to the data';
   if (plan.cluster.fencing !== 'none') return oneWriter;
-  return hasDataBeyondFencing(plan)
-    ? `${oneWriter}, which needs more than fencing`
+  if (hasDataBeyondFencing(plan)) return `${oneWriter}, which needs more than fencing`;
+  return hasDeclinedFencing(plan)
+    ? `${oneWriter}, because you have decided against fencing`
     : 'decide on fencing to protect the data';
 }
 
