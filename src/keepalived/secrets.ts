@@ -70,7 +70,7 @@ const buildPasswordPattern = (
 
 /** Builds a pattern for an option that takes a password only in certain programs, such as -p in mysql. */
 const buildPasswordOptionPattern = (programs: string, letter: string, exceptions?: string) =>
-  buildPasswordPattern(String.raw`\b(?:${programs})\S*\s(?:[^|;&]*?\s)?'?-${letter}`, 'g', exceptions);
+  buildPasswordPattern(String.raw`\b(?:${programs})\S*\s(?:[^|;&]*?\s)??'?-${letter}`, 'g', exceptions);
 
 /** The patterns that find passwords in a command. The first group of each is the text before the password. */
 const passwordPatterns = [

@@ -33,6 +33,7 @@ it.each([
   "/opt/check.py --rabbitmq-user='logs' --rabbitmq-pass='Geheim-1'",
   '/usr/bin/clustercheck monitor Geheim-1 0',
   'sshpass -p Geheim-1 ssh lb2 true',
+  'sshpass -p Geheim-1 ssh -p 2222 lb2 true',
   'mysqladmin -p@Geheim ping',
   'mysqladmin -p*Geheim ping',
   'mysqladmin -p/Geheim ping',
