@@ -6,12 +6,12 @@ import { groupByKey } from '../../src/group-by-key.ts';
 import { turnQuestionIntoStatement } from '../../src/plan/failover-faults.ts';
 import { escapeToSingleLine } from '../../src/shell/quote-text.ts';
 import { translateGiven } from '../../src/translate-given.ts';
+import { corpusCases } from '../corpus.ts';
 import {
   fixtureSubjects,
   markPasswords,
   type Subject,
   secret,
-  subjects,
   toNamedTestCases,
   transformFileTexts,
 } from './subjects.ts';
@@ -50,24 +50,31 @@ function listEntriesAbout(
 const indexLinesByTitle = (report: string) =>
   groupByKey(report.split('\n'), (line) => /^- (?:\[.\] )?\*\*[^:]*: (.*?)\.\*\*/.exec(line)?.[1] ?? '');
 
-/** `~SEQ` makes thousands of VIPs from a few lines, and their translation takes many seconds. */
-const usesSequences = ({ input: { nodes, files } }: Subject) =>
+/** `~SEQ` makes thousands of VIPs from a few lines. Their translation takes many seconds, as does that of a huge file. */
+const isSlow = ({ input: { nodes, files } }: Subject) =>
   nodes
     .map(({ path }) => files.read(path))
-    .some((file) => file.kind === 'text' && file.text.includes('~SEQ'));
+    .some((file) => file.kind === 'text' && (file.text.includes('~SEQ') || file.text.length > 20_000));
 
-const testCases = toNamedTestCases(
-  subjects.filter(
-    (subject) => process.env['KP2PCM_ALL'] || fixtureSubjects.includes(subject) || !usesSequences(subject),
-  ),
-);
+/** The corpus has some files twice: for one node, and for the two nodes that their `@id` lines name. */
+const filesWithPair = new Set(corpusCases.flatMap(({ name, files }) => (name.includes(' @') ? files : [])));
+
+const testCases = toNamedTestCases([
+  ...fixtureSubjects,
+  ...corpusCases.filter((one) => process.env['KP2PCM_ALL'] || !(isSlow(one) || filesWithPair.has(one.name))),
+]);
 
 it.each(testCases)(
-  'the report of %s has every warning once with its place and remedy, and only links that work',
+  'the report of %s has every warning once with its place and remedy, only links that work, and no password',
   (_name, { input }) => {
-    const { plan, diagnostics } = translateGiven(input);
+    const { plan, diagnostics } = translateGiven(
+      transformFileTexts(markPasswords(input), addPasswordsToCommands),
+    );
     if (!plan) return expect(diagnostics.map(({ severity }) => severity)).toContain('error');
     const report = renderMigrationReport(plan).text;
+    expect(
+      report.split('\n').filter((line) => line.includes(secret) || line.includes(commandPassword)),
+    ).toEqual([]);
     const linesByTitle = indexLinesByTitle(report);
     const byFirstLine = groupByKey(diagnostics, ({ code, summary }) => `${code}: ${summary}`);
     for (const warning of diagnostics.filter(({ severity }) => severity === 'warning')) {
@@ -96,9 +103,3 @@ it.each(testCases)(
     expect(report.match(/.{0,40}(?:\bdocs\/[\w/-]+\.md|MIGRATION\.md)/g)).toBeNull();
   },
 );
-
-it.each(testCases)('the report of %s shows no password, not even in a command', (_name, { input }) => {
-  const { plan } = translateGiven(transformFileTexts(markPasswords(input), addPasswordsToCommands));
-  const lines = plan ? renderMigrationReport(plan).text.split('\n') : [];
-  expect(lines.filter((line) => line.includes(secret) || line.includes(commandPassword))).toEqual([]);
-});
