@@ -2,6 +2,7 @@ import type { NodeText } from '../grammar/reader/read-node.ts';
 import type { Diagnostic } from '../grammar/source/diagnostic.ts';
 import type { NodeConfiguration } from './keepalived/node-configuration.ts';
 import {
+  listVariablesUsedAsPasswords,
   maskCommandPasswords,
   maskedSecret,
   maskPasswordsInLine,
@@ -26,9 +27,18 @@ export function maskPasswordsInSources(
 ): ShownSource[] {
   const sources = new Map(texts.flatMap(({ sources: read }) => [...read]));
   const mask = createSecretMasker(configurations);
-  return [...sources].map(([name, text]) => ({
+  const files = [...sources].map(([name, text]) => ({
     name,
-    lines: text.split(/\r?\n/).map((line) => mask(maskPasswordsInLine(line.slice(0, shownCharacters)))),
+    lines: text.split(/\r?\n/).map((line) => line.slice(0, shownCharacters)),
+  }));
+  const variables = new Set(files.flatMap(({ lines }) => lines.flatMap(listVariablesUsedAsPasswords)));
+  const maskDefinition = (line: string): string =>
+    line.replace(/^(\s*(?:@\S+\s+)?\$(\w+)\s*=\s*)\S.*/, (whole, start: string, variable: string) =>
+      variables.has(variable) ? start + maskedSecret : whole,
+    );
+  return files.map(({ name, lines }) => ({
+    name,
+    lines: lines.map((line) => mask(maskPasswordsInLine(maskDefinition(line)))),
   }));
 }
 

@@ -35,7 +35,9 @@ function quoteMaskedWord(word: string): string {
 export function createPcsArgumentMasker(plan: Pick<Plan, 'maskedWords'>): (argument: string) => string {
   const maskCommand = createCommandMasker(plan);
   return (argument) =>
-    argument.replace(/^(\w+)=(.*)$/s, (whole, name: string, value: string) =>
-      isCommandParameter(name) ? `${name}=${maskCommand(value)}` : whole,
-    );
+    argument.replace(/^(\w+)=(.*)$/s, (whole, name: string, value: string) => {
+      // If a notify command has no quotes, Keepalived takes its first two arguments for a user and a group.
+      if (/(?:^|_)user$/.test(name) && /(?:^|[\s'])-/.test(value)) return `${name}=${maskedSecret}`;
+      return isCommandParameter(name) ? `${name}=${maskCommand(value)}` : whole;
+    });
 }

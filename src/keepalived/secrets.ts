@@ -112,6 +112,15 @@ export function maskPasswordsInLine(line: string): string {
   return maskCommandPasswords(line.replace(secretLine, `$1${maskedSecret}`));
 }
 
+/** Returns the names of the variables that a line uses as the password of a command, such as PW in `mysql -p${PW}`. */
+export function listVariablesUsedAsPasswords(line: string): string[] {
+  if (!line.includes('$')) return [];
+  const marked = line.replace(/\$\{(\w+)\}|\$(\w+)/g, '~$1$2~');
+  const listMarks = (text: string) => [...text.matchAll(/~(\w+)~/g)].map(([, name = '']) => name);
+  const shown = new Set(listMarks(maskCommandPasswords(marked)));
+  return listMarks(marked).filter((name) => !shown.has(name));
+}
+
 /** The characters that end a password in a line, or make it look like a variable. In an argument they are plain text. */
 const syntaxCharacter = /[\s"'\\|;&$<{}]/g;
 

@@ -4,7 +4,7 @@ import { renderText } from '../../src/diff/render.ts';
 import { listWordingsOfWarning } from '../../src/earlier-releases/warning-lines/index.ts';
 import { renderMigrationReport } from '../../src/emit/report/report.ts';
 import type { Plan } from '../../src/plan/plan.ts';
-import { translateNodes } from '../memory-tree.ts';
+import { planNodes, translateNodes } from '../memory-tree.ts';
 import { renderVrrpPair } from '../vrrp-instance.ts';
 
 const translateWithTrackScript = (command: string) =>
@@ -83,6 +83,18 @@ it('the warning names the vrrp_script, and its earlier first line is still accep
       'the command of script has a password',
     ]),
   );
+});
+
+it('a variable that holds the password of a command is hidden in its definition, and no other variable is', () => {
+  const before = '$PW=Geheim\n$HOST=db1\nvrrp_script c {\nscript "mysqladmin -h $HOST -p$PW ping"\n}\n';
+  const { sources } = translateNodes(renderVrrpPair({ lines: 'track_script {\nc\n}', before }));
+  expect(sources[0]?.lines.slice(0, 2)).toEqual(['$PW=********', '$HOST=db1']);
+});
+
+it('diff hides a password that Keepalived takes for a group, because the command has no quotes', () => {
+  const { plan } = planNodes(renderVrrpPair({ lines: 'notify_master /usr/bin/mysql -uroot -pGeheim' }));
+  expect(JSON.stringify(plan)).toContain('Geheim');
+  expect(renderDiff(withoutPassword, plan)).not.toContain('Geheim');
 });
 
 it('diff reports a change of the password alone', () => {
