@@ -7,7 +7,7 @@ import type { VrrpInstance } from './instances/vrrp-instance.ts';
 import type { LvsConfiguration } from './lvs/lvs-configuration.ts';
 import type { RealServer } from './lvs/virtual-server.ts';
 import type { StaticEntries } from './routing/static-entries.ts';
-import type { Doubt, Obstacle } from './scripts/script-run.ts';
+import type { Doubt, Obstacle, ScriptFile } from './scripts/script-run.ts';
 import type { BfdInstance, TrackedFile, TrackedProcess } from './tracking/tracked-objects.ts';
 import type { VrrpScript } from './tracking/vrrp-script.ts';
 import type { BoundDirective } from './words/bound-directive.ts';
@@ -175,7 +175,7 @@ export interface StoppedCheck {
    * - `perhaps`: unknown, because the check only mentions the service or connects to the local host.
    */
   readonly asks: ServiceCheckCoverage;
-  /** For `also`, what the check does besides testing the service. */
+  /** For `also`, what the check does besides testing the service. For `perhaps`, what it does instead. */
   readonly obstacle?: Obstacle | undefined;
   /** False if the check can succeed without testing the service, for example while the node is not MASTER. */
   readonly isAlwaysAsked: boolean;
@@ -203,6 +203,8 @@ export interface ScriptService {
  */
 export interface NodeStorage {
   readonly commands: ReadonlyMap<NotifyScript, readonly StorageCommand[]>;
+  /** The files that each notify script runs or sources, as far as kp2pcm has a copy. */
+  readonly files: ReadonlyMap<NotifyScript, readonly ScriptFile[]>;
   readonly fstab: readonly MountEntry[];
   readonly exports: readonly ExportEntry[];
 }

@@ -8,6 +8,7 @@ import {
 } from './script-pair.ts';
 
 const settings = { 'site.env': 'DRAIN=no\n' };
+const log = 'date >>/var/log/ha.log';
 const keptByLine = (line: number) => new RegExp(`because of n1/etc/keepalived/main\\.sh:${line}$`);
 
 /** Lines that keep any script. */
@@ -40,6 +41,14 @@ const unlistedLines = [
   'PATH=/opt/tools:$PATH',
   'export SYSTEMD_OFFLINE=1',
   'ssh n2 true',
+  'su - app -c true || exit 1',
+  'su - postgres -c true',
+  'su root -c true || exit 1',
+  'sudo true || exit 1',
+  'timeout 2 sync || exit 1',
+  'date >>/var/log/ha.log || exit 1',
+  'set -e; echo changed >>/var/log/ha.log',
+  'echo changed | tee -a /var/log/ha.log || exit 1',
 ];
 
 describe('a check of a service that notify scripts start and stop', () => {
@@ -74,10 +83,20 @@ describe('a check of a service that notify scripts start and stop', () => {
     'systemctl is-active nginx; [ $? -ne 3 ]',
     'pidof nginx || { sleep 1; pidof nginx; }',
     'until pidof nginx; do :; done',
+    'if [ $(ps -C nginx --no-header | wc -l) -eq 0 ]; then exit 1; fi',
+    'ps -ef | grep -v grep | grep -q nginx',
   ])('is kept if its result is not just that of the test: %s', (text) => {
     const { isReplaced, find } = translateCheck(text);
     expect(isReplaced).toBe(false);
     expect(find('KP576')?.summary).toMatch(keptByLine(2));
+  });
+
+  it.each([
+    [`${log}\n${log} || exit 1\n${log}\npidof nginx`, 3],
+    [`failed=0; ${log} || failed=1\npidof nginx || exit 1\n${log}\n[ $failed = 0 ]`, 2],
+    [`${log}\npidof nginx || exit 1\n${log}`, 4],
+  ])('is kept because of the one write to a log that decides its result: %j', (text, line) => {
+    expect(translateCheck(text).find('KP576')?.summary).toMatch(keptByLine(line));
   });
 
   it.each(['pidof nginx &>/dev/null', 'pidof nginx; [[ $? == 0 ]]'])(
@@ -124,6 +143,7 @@ describe('a notify script that mounts the disk of a service', () => {
   it.each([
     'set -euo pipefail',
     'sleep 2',
+    'date >>/var/log/ha.log; echo changed | tee -a /var/log/ha.log',
     'priority=$4; logger -t ha "$HOSTNAME is MASTER with priority $priority"',
     '[[ -b /dev/sdb1 ]] || exit 1',
     'findmnt -n /data >/dev/null && exit 0',
@@ -148,6 +168,10 @@ describe('a notify script that mounts the disk of a service', () => {
     'for try in 1 2 3; do sleep 2; done',
     'while true; do mount /dev/sdb1 /data; sleep 1; done &',
     'nohup mount /dev/sdb1 /data',
+    'sudo -u nobody mount /dev/sdb1 /data',
+    'su postgres -c "mount /dev/sdb1 /data"',
+    'runuser -u nobody -- mount /dev/sdb1 /data',
+    'found=$(findmnt /data) || exit',
     'mount -o sync /dev/sdb1 /data',
   ])('is kept, and the message names the line, if it first runs: %s', (line) => {
     const { isReplaced, find } = translateWith(line);
@@ -185,6 +209,15 @@ describe('a notify script that mounts the disk of a service', () => {
     );
   });
 
+  it('is kept because of the one write to a log that decides whether it mounts', () => {
+    const { find } = translateRoles(`${log}\n${log} && ${mount}\n${log}`, unmount);
+    expect(find('KP576')?.summary).toMatch(keptByLine(4));
+  });
+
+  it('is kept if only a failure of sudo would let it unmount', () => {
+    expect(translateRoles(mount, `sudo mountpoint -q /data || ${unmount}`).isReplaced).toBe(false);
+  });
+
   it('is judged by the mounts at the time of each condition', () => {
     const isReplaced = (condition: string) =>
       translateScriptPair({
@@ -201,7 +234,14 @@ services:
       exports: [{ directory: /data/home, clients: 192.0.2.0/24, options: rw, fsid: 1 }]
 `,
       }).isReplaced;
-    const replaced = ['MOUNT; mountpoint -q /data', 'MOUNT; [ -d /data/home ]', 'MOUNT'];
+    const replaced = [
+      'MOUNT; mountpoint -q /data',
+      'MOUNT; [ -d /data/home ]',
+      'MOUNT',
+      'sudo MOUNT',
+      'su - root -c "MOUNT"',
+      'timeout 30 MOUNT >>/var/log/ha.log',
+    ];
     const kept = [
       'MOUNT; ! mountpoint -q /data',
       '[ -d /data/home ] && MOUNT',
@@ -219,6 +259,20 @@ services:
     expect(isReplaced).toBe(false);
     expect(find('KP576')?.summary).toContain('n2/etc/keepalived/main.sh:3');
   });
+
+  it('is kept because of the line that switches it off on the second node', () => {
+    const build = (node: string, value: number) => ({
+      'main.sh': `#!/bin/sh\n# For ${node}\nENABLED=${value}\n[ $ENABLED = 1 ] || exit\n${buildScript('')}`,
+    });
+    const note = translateMountScript(build('n1', 1), build('n2', 0)).find('KP576');
+    expect(note?.summary).toContain('n2/etc/keepalived/main.sh:3');
+    expect(note?.detail).toContain('on n2, kp2pcm finds none of the storage commands that it runs on n1');
+  });
+
+  it('is kept if the file of the second node was not given', () => {
+    const note = translateMountScript({ 'main.sh': buildScript('') }, {}).find('KP576');
+    expect(note?.detail).toMatch(/on n2, its file is not among the given files\.$/);
+  });
 });
 
 describe('a check whose service kp2pcm.yaml names', () => {
@@ -233,6 +287,15 @@ describe('a check whose service kp2pcm.yaml names', () => {
     expect([isReplaced, find('KP576')]).toEqual([true, undefined]);
     expect(find('KP577')?.summary).toContain('main.sh:2');
     expect(translateDeclared('pidof nginx').find('KP577')).toBeUndefined();
+  });
+
+  it('gets no note about a test that kp2pcm does not recognise', () => {
+    const { isReplaced, find } = translateScriptPair({
+      lines: [trackCheck, 'notify_master "systemctl start nginx"', 'notify_backup "systemctl stop nginx"'],
+      ...{ blocks: checkBlock, files: { 'main.sh': 'ps -C nginx' } },
+      ...{ yaml: 'checks: { chk: { service: nginx } }', manageServices: true },
+    });
+    expect([isReplaced, find('KP576'), find('KP577')]).toEqual([true, undefined, undefined]);
   });
 
   it.each([

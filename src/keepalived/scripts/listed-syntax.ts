@@ -75,9 +75,19 @@ export function areListedShellOptions(options: readonly string[]): boolean {
   return options.every((option) => /^(?:-[ceux]+)?$/.test(option.trim()));
 }
 
-/** True for a program that runs one command, on this host, and only changes its user or limits its duration. */
+/** Captures the user, in one of three groups, and the command. */
+const wrapperCall =
+  /^(?:sudo(?: -n)?(?: -u (\S+))?|(?:su|runuser)(?: -l?)? (\S+) -c|runuser -u (\S+) --|timeout \d+s?) ([\w/][^ =]*(?: .*)?)$/s;
+
+/**
+ * True for a program that runs one command, on this host, and only limits its duration or runs it as the same user as a
+ * resource would. That user is root, or postgres for the control programs of PostgreSQL. Another user may lack the
+ * permission for the command, or may not exist on every node.
+ */
 export function isListedWrapper(words: readonly string[]): boolean {
-  return /^(?:sudo(?: -n)?(?: -u \w[\w-]*)? [\w/][^ =]*(?: |$)|(?:su|runuser)(?: -l?)? \w[\w-]* -c |runuser -u \w[\w-]* -- |timeout \d+s? [\w/])/.test(
-    [getProgramName(words), ...words.slice(1)].join(' '),
-  );
+  const [, ofSudo, ofSu, ofRunuser, command] =
+    wrapperCall.exec([getProgramName(words), ...words.slice(1)].join(' ')) ?? [];
+  if (command === undefined) return false;
+  const user = ofSudo ?? ofSu ?? ofRunuser ?? 'root';
+  return user === 'root' || (user === 'postgres' && /^[\w./-]*\bpg_ctl(?:cluster)? [\w./ -]+$/.test(command));
 }

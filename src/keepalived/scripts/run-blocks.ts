@@ -21,6 +21,7 @@ import {
   type Context,
   enter,
   listCommandsSince,
+  mayFailSince,
   recordCommand,
   recordDoubt,
   recordUnlistedSyntax,
@@ -166,14 +167,15 @@ function runPipeline({ prefixes, commands }: Pipeline, state: State, outer: Cont
   if (only && others.length === 0) outcome = runNode(only, state, context);
   else {
     const first = context.recording.commands.length;
-    // Only a caller that decides the tests has decided every command of the pipeline.
-    let mayFail = context.recording.assumeTest === undefined;
+    let mayFail = false;
     for (const command of commands) {
       const inputs = mergeInputs(context.inputs, listCommandsSince(context, first));
       const start = { ...(continueAfter(outcome) ?? state), succeeded: state.succeeded };
       outcome = runSubshell(start, { ...context, inputs }, (own, inner) => runNode(command, own, inner));
       mayFail ||= outcome.failed !== undefined;
     }
+    // Only a caller that decides the tests has decided every command of the pipeline.
+    mayFail ||= context.recording.assumeTest === undefined && mayFailSince(context, first);
     // With `set -o pipefail`, any command can make the pipeline fail.
     if (mayFail) outcome = { ok: outcome.ok, failed: continueAfter(outcome) ?? state };
   }

@@ -9,6 +9,7 @@ import {
   enter,
   forgetOutput,
   listCommandsSince,
+  mayFailSince,
   recordCommand,
   recordDoubt,
   recordUnlistedSyntax,
@@ -44,6 +45,7 @@ export function runSimpleCommand(command: Command, state: State, outer: Context,
   const { name, args, redirects } = command;
   if (name && /^(?:local|declare|typeset|export|readonly)$/.test(name.text) && assignments.length === 0)
     return runWithRedirections(redirects, state, outer, (start, context) => declare(command, start, context));
+  const first = outer.recording.commands.length;
   const expansion = new WordExpansion(state, outer);
   const words = [...(name ? [name] : []), ...args].filter((item) => item.type === 'Word');
   if (args.some(({ type }) => type === 'Assignment'))
@@ -59,7 +61,11 @@ export function runSimpleCommand(command: Command, state: State, outer: Context,
     const all: Outcome = {};
     for (const list of lists) {
       if (list.length > 0) addOutcome(all, runFunctionOrCommand(list, start, context, runBody));
-      else addOutcome(all, endWith(start, expansion.hasRunCommands ? undefined : true));
+      else
+        addOutcome(
+          all,
+          endWith(start, expansion.hasRunCommands && mayFailSince(context, first) ? undefined : true),
+        );
     }
     return all;
   });
@@ -67,8 +73,8 @@ export function runSimpleCommand(command: Command, state: State, outer: Context,
   // An assignment in front of a command lasts only for that command. Functions and special built-ins are an exception
   // in some shells, so both values are possible after them.
   const mayLast = lists.some(
-    ([first = ':']) =>
-      state.numbers.has(`${first}()`) || /^(?:[:.]|source|eval|exec|set|shift|trap|unset)$/.test(first),
+    ([program = ':']) =>
+      state.numbers.has(`${program}()`) || /^(?:[:.]|source|eval|exec|set|shift|trap|unset)$/.test(program),
   );
   return mapOutcome(outcome, (end) =>
     assignments.reduce((restored, { name: variable }) => {
@@ -267,8 +273,9 @@ export function runWithRedirections(
       : operator.startsWith('<'),
   );
   const start = keepsOutput ? expansion.state : forgetOutput(expansion.state);
+  const firstCommand = context.recording.commands.length;
   const outcome = run(start, { ...context, inputs });
-  if (!mayFail) return outcome;
+  if (!mayFail || !mayFailSince(context, firstCommand)) return outcome;
   // If a file cannot be opened, the command fails without running. It still counts as certain, because otherwise
   // every command that writes to a log would be doubtful.
   const step = continueAfter(outcome)?.step;

@@ -6,6 +6,7 @@ import {
   enter,
   forgetOutput,
   type Locate,
+  mayFailSince,
   recordCommand,
   recordDoubt,
   recordUnlistedSyntax,
@@ -37,7 +38,11 @@ export function runProgram(words: readonly string[], state: State, context: Cont
   const wrapped = findWrappedCommand(words);
   if (wrapped) {
     if (!isListedWrapper(words))
-      recordUnlistedSyntax(context, `it runs a command through ${getProgramName(words)}`);
+      recordUnlistedSyntax(
+        context,
+        `it runs a command through ${getProgramName(words)} in a way that no resource covers`,
+      );
+    const first = context.recording.commands.length;
     const start = wrapped.acts ? forgetOutput(recordCommand(words, state, context)) : state;
     const inner = enter(context, { isRemote: context.isRemote || wrapped.isRemote === true });
     const outcome =
@@ -46,6 +51,7 @@ export function runProgram(words: readonly string[], state: State, context: Cont
             runCodeInString(wrapped.code, own, shell),
           )
         : runProgram(wrapped.words, start, inner);
+    if (!mayFailSince(context, first)) return outcome;
     // A wrapper has a status of its own. `timeout` can fail, and `setsid -f` succeeds whatever the command does.
     const mayHideFailure = wrapped.acts || getProgramName(words) === 'setsid';
     const end = continueAfter(outcome) ?? start;
@@ -98,10 +104,12 @@ function runCommandsThatProgramMayStart(words: readonly string[], state: State, 
 
 /** Records a program whose code is not read. It may succeed or fail. */
 function runUnreadProgram(words: readonly string[], state: State, context: Context): Outcome {
+  const first = context.recording.commands.length;
   const after = recordCommand(words, state, context);
   const printed = predictOutput(words, state);
   if (printed !== undefined) return { ok: print(after, printed) };
-  return endWith(forgetOutput(after), context.recording.assumeStatus?.(words, context.inputs));
+  const assumed = context.recording.assumeStatus?.(words, context.inputs);
+  return endWith(forgetOutput(after), assumed ?? (mayFailSince(context, first) ? undefined : true));
 }
 
 /** Returns the output of the commands with which a script finds its own directory. */

@@ -25,8 +25,9 @@ export function createScriptReader(readFile: ReadScript): ReadCommandLine {
   };
   // Many instances may call one script, each in several states. A script that was too much work once is not tried again.
   const abandoned = new Map<string, ScriptRun>();
-  return (argv, assumeStatus, assumeTest) => {
-    if (assumeStatus) return readCommandLine(argv, { readScript, parse, assumeStatus, assumeTest });
+  return (argv, assumeStatus, assumeTest, assumeFailure) => {
+    if (assumeStatus)
+      return readCommandLine(argv, { readScript, parse, assumeStatus, assumeTest, assumeFailure });
     const key = JSON.stringify(argv);
     const file = argv.find((word) => word.startsWith('/') && abandoned.has(word));
     const known = runs.get(key) ?? abandoned.get(file ?? '');
@@ -43,7 +44,7 @@ const tooMuchWork = 'following it is too much work';
 
 function readCommandLine(
   argv: readonly string[],
-  surroundings: Pick<Recording, 'readScript' | 'parse' | 'assumeStatus' | 'assumeTest'>,
+  surroundings: Pick<Recording, 'readScript' | 'parse' | 'assumeStatus' | 'assumeTest' | 'assumeFailure'>,
 ): ScriptRun {
   const recording: Recording = {
     ...surroundings,

@@ -75,14 +75,22 @@ export type ReadScript = (
 export type AssumeStatus = (words: readonly string[], inputs: ScriptCommand['inputs']) => boolean | undefined;
 
 /**
+ * Says whether something may fail whose result nothing else decides: a program, a wrapper, a redirection to a file, a
+ * pipeline, or the assignment of a command's output. It gets the words of the commands that belong to it.
+ */
+export type AssumeFailure = (at: Span | undefined, commands: readonly (readonly string[])[]) => boolean;
+
+/**
  * Returns what a command line does, as Keepalived runs it: with these words, and without a shell.
  * @param assumeStatus Decides the results of programs.
  * @param assumeTest Decides the shell's own tests of files and of unknown texts. Their words start with `test`.
+ * @param assumeFailure Rules out some of the remaining failures. Without it, all of them are possible.
  */
 export type ReadCommandLine = (
   argv: readonly string[],
   assumeStatus?: AssumeStatus,
   assumeTest?: AssumeStatus,
+  assumeFailure?: AssumeFailure,
 ) => ScriptRun;
 
 /** Returns the name of a program without a directory of the system, such as `mount` for /bin/mount. */

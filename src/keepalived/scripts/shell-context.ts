@@ -1,6 +1,6 @@
 import type { Function as FunctionDefinition, ParsedScript } from 'unbash';
 import type { Span } from '../../../grammar/source/diagnostic.ts';
-import type { AssumeStatus, Doubt, Obstacle, ReadScript, ScriptFile } from './script-run.ts';
+import type { AssumeFailure, AssumeStatus, Doubt, Obstacle, ReadScript, ScriptFile } from './script-run.ts';
 import { createStep, getVariable, type Outcome, type State, type Step, setVariable } from './shell-state.ts';
 import { mergeInputs, unknownValue, type Value } from './shell-values.ts';
 
@@ -32,6 +32,7 @@ export interface Recording {
   readonly readScript: ReadScript;
   readonly assumeStatus: AssumeStatus | undefined;
   readonly assumeTest?: AssumeStatus | undefined;
+  readonly assumeFailure?: AssumeFailure | undefined;
   /** Parses code, or returns the result from an earlier call. */
   readonly parse: (code: string) => ParsedScript | undefined;
   readonly commands: RecordedCommand[];
@@ -116,6 +117,12 @@ export function recordCommand(words: readonly string[], state: State, context: C
   const step = createStep(state.step);
   recording.commands.push({ words, at, inputs, isRemote, step });
   return { ...state, step };
+}
+
+/** True unless the caller rules out a failure of the current command, whose records start at this index. */
+export function mayFailSince({ recording, at }: Context, index: number): boolean {
+  const listWords = () => recording.commands.slice(index).map(({ words }) => words);
+  return recording.assumeFailure?.(at, listWords()) ?? true;
 }
 
 /** Returns the words of the commands that were recorded from an index on, and of the commands that they read. */

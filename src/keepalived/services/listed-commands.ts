@@ -3,6 +3,7 @@
 // `storage-conditions.ts` have the lists for notify scripts.
 import { isListedWrapper } from '../scripts/listed-syntax.ts';
 import {
+  type AssumeFailure,
   getProgramName,
   isMessageCommand,
   type Obstacle,
@@ -10,6 +11,7 @@ import {
   type ScriptCommand,
   type ScriptRun,
 } from '../scripts/script-run.ts';
+import { findObstacleWithFailures } from './decisive-failures.ts';
 import { isLogging, type ScriptReads } from './script-logs.ts';
 
 /** True for a command that may be dropped with any script, because it has no effect or only logs a message. */
@@ -69,9 +71,14 @@ export function findObstacleInCheck(
 ): Obstacle | undefined {
   const unassumed = read(argv);
   if (unassumed.doubts.length > 0) return selectFirstObstacle(listObstaclesInSyntax(unassumed));
-  const runs = [true, false].map((isRunning) =>
-    read(argv, (words) => (testsService(words) ? isRunning : isMessageCommand(words) || undefined)),
-  );
+  const follow = (isRunning: boolean, assumeFailure?: AssumeFailure): ScriptRun =>
+    read(
+      argv,
+      (words) => (testsService(words) ? isRunning : isMessageCommand(words) || undefined),
+      undefined,
+      assumeFailure,
+    );
+  const runs = [follow(true), follow(false)];
   const isListed = (command: ScriptCommand) =>
     (!command.isRemote && testsService(command.words) && !findsOwnScript(command)) ||
     isDispensableCommand(command, reads);
@@ -81,10 +88,14 @@ export function findObstacleInCheck(
       ...run.commands.filter((command) => !isListed(command)).map(describeUnlistedCommand),
     ]),
   );
-  const [whileRunning, whileStopped] = runs;
-  if (unlisted || (whileRunning?.succeeds === true && whileStopped?.succeeds === false)) return unlisted;
-  return {
+  const hasResultOfTest = ([whileRunning, whileStopped]: readonly ScriptRun[]): boolean =>
+    whileRunning?.succeeds === true && whileStopped?.succeeds === false;
+  if (unlisted || hasResultOfTest(runs)) return unlisted;
+  const otherResult = {
     reason: 'its exit status may differ from the result of its test',
     at: unassumed.commands.find(({ words }) => testsService(words))?.at,
   };
+  return findObstacleWithFailures((assumeFailure) =>
+    hasResultOfTest([follow(true, assumeFailure), follow(false, assumeFailure)]) ? undefined : otherResult,
+  );
 }

@@ -169,8 +169,10 @@ function scanScriptForServiceChecks(
     // Return 'perhaps' if the check script might test the systemd unit indirectly. That is so if the script mentions
     // the unit's name, or sends a request to localhost, which the unit might answer. Simple checks such as `pidof
     // other` or a ping are excluded, because they clearly test something else.
-    return !recogniseServiceOrPingCheck({ argv }) && (queriesUnknownLocalServer || names.some(isNamed))
-      ? { asks: 'perhaps', isAlwaysAsked: true }
-      : undefined;
+    if (recogniseServiceOrPingCheck({ argv }) || !(queriesUnknownLocalServer || names.some(isNamed)))
+      return undefined;
+    // For such a guess, only a line of a script file is worth a message.
+    const obstacle = run.files.length > 0 ? findObstacleInCheck(argv, checksUnit, read, reads) : undefined;
+    return { asks: 'perhaps', isAlwaysAsked: true, ...(obstacle?.at && { obstacle }) };
   };
 }

@@ -49,11 +49,13 @@ export function readMountsAndNfsExports(
         const obstacle = mayBeReplaced && findObstacleInNormalFailover(argv, isMaster, read, classify);
         return obstacle ? [...found, { kind: 'other' as const, ...obstacle }] : found;
       });
-      return [script, commands] as const;
+      const files = new Set(listNotifyCommandLines(script, owner).flatMap((argv) => read(argv).files));
+      return { script, commands, files: [...files] };
     }),
   );
   return {
-    commands: new Map(scripts),
+    commands: new Map(scripts.map(({ script, commands }) => [script, commands])),
+    files: new Map(scripts.map(({ script, files }) => [script, files])),
     fstab: parseFstab(readText('/etc/fstab') ?? ''),
     exports: exports ?? [],
   };

@@ -1,13 +1,17 @@
 // A notify script may ask whether a path exists or is mounted. What matters is the direction of the question:
 // `[ -b DISK ] && mount` does what a resource does, and `[ ! -b DISK ] && mount` never mounts. So the script is followed
-// once more through a normal failover, in which the disks exist and each step succeeds.
+// once more through a normal failover, in which the disks exist and each step succeeds. It must then be certain to take
+// every step, whatever becomes of its other commands.
 import type { StorageCommand } from '../node-configuration.ts';
 import {
+  type AssumeFailure,
   getProgramName,
   type Obstacle,
   type ReadCommandLine,
   type ScriptCommand,
 } from '../scripts/script-run.ts';
+import { findObstacleWithFailures } from './decisive-failures.ts';
+import { listWrittenFiles } from './local-commands.ts';
 import { parseRoleCommand } from './role-commands.ts';
 import { evaluateTestOfOutput, type PathQuestion, parsePathQuestion } from './storage-conditions.ts';
 import { describeChange } from './storage-roles.ts';
@@ -25,12 +29,34 @@ export function findObstacleInNormalFailover(
   read: ReadCommandLine,
   classify: Classify,
 ): Obstacle | undefined {
+  const isStep = (words: Words): boolean =>
+    classify({ words, inputs: [] }).some((command) => describeChange(command).activates !== undefined);
+  // If the wrapper or the log of a step fails, that step has failed. The start of a resource can fail too.
+  return findObstacleWithFailures((assumeFailure) =>
+    followFailover(
+      argv,
+      isMaster,
+      read,
+      classify,
+      (at, commands) => !commands.some(isStep) && assumeFailure(at, commands),
+    ),
+  );
+}
+
+function followFailover(
+  argv: Words,
+  isMaster: boolean,
+  read: ReadCommandLine,
+  classify: Classify,
+  assumeFailure: AssumeFailure,
+): Obstacle | undefined {
   const { commands } = read(argv);
   const node = new NodeInFailover(isMaster, commands.flatMap(classify));
   const normal = read(
     argv,
     (words, inputs) => node.run(words, inputs, classify({ words, inputs })),
     (words, inputs) => node.answer(words, inputs),
+    assumeFailure,
   );
   const isCondition = (command: ScriptCommand) => classify(command).some(isQuestion);
   const at = commands.find(isCondition)?.at;
@@ -40,7 +66,7 @@ export function findObstacleInNormalFailover(
     classify(command)
       .map(describeChange)
       .flatMap(({ activates, names }) => (activates === isMaster ? names : []));
-  const taken = new Set(normal.commands.flatMap(listChanges));
+  const taken = new Set(normal.commands.filter(({ isCertain }) => isCertain).flatMap(listChanges));
   const skipped = commands.find((command) => listChanges(command).some((name) => !taken.has(name)));
   return skipped && { reason: 'it skips a step in a normal failover', at: at ?? skipped.at };
 }
@@ -72,6 +98,7 @@ class NodeInFailover {
     const program = getProgramName(words);
     if (commands.some(isQuestion) || /^(?:test|\[)$/.test(program)) return this.answer(words, inputs);
     if (program === 'false') return false;
+    if (listWrittenFiles(words).length > 0) return undefined;
     const results = commands.map((command) => {
       const { activates } = describeChange(command);
       if (command.kind === 'role') this.isPrimary = activates === true;

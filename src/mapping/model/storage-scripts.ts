@@ -6,6 +6,7 @@ import type { Obstacle } from '../../keepalived/scripts/script-run.ts';
 import { selectFirstObstacle } from '../../keepalived/services/listed-commands.ts';
 import { parseSingleServiceAction } from '../../keepalived/services/service-idioms.ts';
 import { findReplicationProduct } from '../../plan/replication.ts';
+import { describeCopyWithoutStorage } from './differing-copies.ts';
 import { assignFsidsToNfsExports, normaliseFsid } from './export-fsids.ts';
 import { findStorageManagedByScripts, isSamePath } from './found-storage.ts';
 import type { FollowedClone, MovingGroup } from './moving-group.ts';
@@ -51,14 +52,18 @@ export function judgeMountAndNfsScripts(
     if (names.length === 0) return [];
     const { scripts } = findStorageManagedByScripts(group, cluster);
     // A script is left out on all nodes or on none, so that the nodes behave alike at a failover.
-    return [...groupByKey(scripts, ({ owner, script }) => `${owner} ${script.event}`).values()]
-      .filter((copies) => copies.some(({ commands }) => commands.some(changesStorage)))
-      .map((copies) =>
-        copies.map(({ owner, script, commands }) => ({
+    return [...groupByKey(scripts, ({ owner, script }) => `${owner} ${script.event}`).values()].map(
+      (copies) => {
+        const active = copies.find(({ commands }) => commands.some(changesStorage));
+        if (!active) return [];
+        return copies.map(({ owner, script, commands }) => ({
           ...{ owner, script, group, services: names },
-          obstacle: findObstacleInStorageScript(commands, group, members),
-        })),
-      );
+          obstacle: commands.some(changesStorage)
+            ? findObstacleInStorageScript(commands, group, members)
+            : describeCopyWithoutStorage(script, active.script, cluster),
+        }));
+      },
+    );
   });
   // A single command such as `systemctl start nfs-server` is judged together with those of other services.
   const isJudgedHere = ({ script }: StorageScript) => !parseSingleServiceAction(script.argv);
@@ -81,8 +86,6 @@ function findObstacleInStorageScript(
   group: MovingGroup,
   members: readonly PlacedService[],
 ): Obstacle | undefined {
-  if (!commands.some(changesStorage))
-    return { reason: 'its file on this node is not among the given files, or manages no storage' };
   const describe = (command: StorageCommand): string => {
     if (command.kind === 'other' && command.reason !== undefined) return command.reason;
     if (command.kind === 'unit')

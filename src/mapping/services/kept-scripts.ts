@@ -45,9 +45,11 @@ function listObstructedChecks({ cluster, groups, options, services }: RuleContex
     ({ name }) => name,
   );
   const tests = [
-    ...listStoppedChecksOfCluster(cluster).flatMap(({ kind, name, stop, obstacle }) =>
-      kind === 'script' ? { script: name, unit: stop.unit, obstacle } : [],
-    ),
+    ...listStoppedChecksOfCluster(cluster).flatMap(({ kind, name, stop, asks, obstacle }) => {
+      // A line that kp2pcm does not recognise, such as `ps -C nginx`, may be the very test that kp2pcm.yaml means.
+      const isConfirmed = asks === 'perhaps' && services.replacedCheckKeys.has(`script ${name}`);
+      return kind === 'script' && !isConfirmed ? { script: name, unit: stop.unit, obstacle } : [];
+    }),
     ...cluster.configurations.flatMap(({ scriptServices = [] }) => scriptServices),
   ];
   return tests.flatMap(({ script, unit, obstacle }) => {
