@@ -48,6 +48,7 @@ import nodeParameters from './node-parameters.sh?raw';
 import nodeState from './node-state.sh?raw';
 import nodes from './nodes.sh?raw';
 import notifyDrift from './notify-drift.sh?raw';
+import operationDrift from './operation-drift.sh?raw';
 import pacemaker from './pacemaker.sh?raw';
 import packages from './packages.sh?raw';
 import placeholders from './placeholders.sh?raw';
@@ -154,6 +155,7 @@ export const scriptParts = {
   placeholders,
   plan,
   'plan-drift': planDrift,
+  'operation-drift': operationDrift,
   'score-drift': scoreDrift,
   'check-drift': checkDrift,
   'notify-drift': notifyDrift,

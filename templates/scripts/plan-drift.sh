@@ -15,8 +15,9 @@ report_differences_from_plan() {
   local check
   if [[ -z ${live[configuration]:-} ]]; then return 0; fi
   # A script has the last two functions only if its plan needs them.
-  for check in report_missing_resources report_missing_constraints report_missing_preferences report_changed_vips \
-    report_changed_interfaces report_lost_on_fail report_scores_that_prevent_failover report_outdated_notify_agents; do
+  for check in report_missing_resources report_changed_constraints report_missing_preferences report_changed_vips \
+    report_changed_interfaces report_changed_monitors report_lost_on_fail \
+    report_scores_that_prevent_failover report_outdated_notify_agents; do
     if declare -F "$check" >/dev/null; then "$check"; fi
   done
 }
@@ -24,6 +25,7 @@ report_differences_from_plan() {
 print_live_value() { printf '%s\n' "${live[$1]:-${2:-}}"; } # KEY [DEFAULT]
 
 # Prints KEY, a tab and VALUE. A location rule is one word: ID|SCORE|ATTRIBUTE|OPERATION|VALUE|ONLY-NODE.
+# A monitor is one word too: ID|ROLE|CHECK-LEVEL|INTERVAL|ENABLED.
 print_live_configuration() {
   cibadmin --query --scope configuration 2>/dev/null | awk -v OFS='\t' '
     function value(name) { split($0, part, " " name "=\""); sub(/".*/, "", part[2]); return part[2] }
@@ -34,10 +36,13 @@ print_live_configuration() {
     /<crm_config/ { print "configuration", "yes" }
     /<(primitive|group|clone|rsc_location|rsc_colocation|rsc_order) / { print "exists " value("id"), "yes" }
     /<(primitive|group|clone) / { id = value("id") }
+    /<(primitive|group) / { print "parent " id, group != "" ? group : clone }
+    /<clone / { clone = id }
     /<group / { group = id }
     /<primitive / && group != "" { print "members " group, id }
-    /<\/primitive>/ { id = group }
-    /<\/group>|<\/clone>|<\/resources>/ { id = group = "" }
+    /<\/primitive>/ { id = group != "" ? group : clone }
+    /<\/group>/ { id = clone; group = "" }
+    /<\/clone>|<\/resources>/ { id = group = clone = "" }
     /<rsc_defaults/ { id = "defaults" }
     /<\/rsc_defaults>/ { id = "" }
     /<nvpair / && id != "" { print "value " id " " value("name"), unescape(value("value")) }
@@ -45,23 +50,25 @@ print_live_configuration() {
       print "interval " id " " value("name"), value("interval")
       print "timeout " id " " value("name"), value("timeout")
       print "on-fail " id " " value("name"), value("on-fail")
+      monitor = value("name") == "monitor" ? value("id") "|" value("role") : ""
+      level = value("OCF_CHECK_LEVEL"); schedule = value("interval") "|" value("enabled")
     }
+    /<nvpair / && value("name") == "OCF_CHECK_LEVEL" { level = value("value") }
+    /<op .*\/>|<\/op>/ && monitor != "" { print "monitors " id, monitor "|" level + 0 "|" schedule }
     /<rsc_colocation / { print "score " value("id"), value("score") }
     /<rsc_location / {
-      constraint = value("id"); resource = value("rsc"); condition = node = ""; count = 0
+      constraint = value("id"); resource = value("rsc"); condition = node = ""; count = rules = 0
       score = value("score"); sub(/^[+]/, "", score); sub(/INFINITY/, 1000000, score)
       if (score ~ /^-?[0-9]+$/ && constraint !~ /^cli-ban-/) {
         print "prefers " resource " " value("node"), score
         print "preferences " resource, constraint
       }
     }
-    /<rule / && count == 0 { score = value("score") }
+    /<rule / && constraint != "" && rules++ == 0 { score = value("score"); print "score " constraint, score }
     /<expression / && value("attribute") == "#uname" && value("operation") == "eq" { node = value("value"); next }
     /<(date_)?expression / { count++; condition = value("attribute") "|" value("operation") "|" value("value") }
-    /<\/rsc_location>/ && count == 1 {
-      print "score " constraint, score
-      print "rules " resource, constraint "|" score "|" condition "|" node
-    }' || true
+    /<\/rsc_location>/ && count == 1 { print "rules " resource, constraint "|" score "|" condition "|" node }
+    /<rsc_location .*\/>|<\/rsc_location>/ { constraint = "" }' || true
 }
 
 record_planned_command() { # PROGRAM WORD...
@@ -79,14 +86,17 @@ record_planned_command() { # PROGRAM WORD...
       planned["create $id"]+="; $command" planned["on nodes $id"]+="; $command"
       if [[ $* =~ \ name=\"nic\"\ value=\"([^\"]*) ]]; then planned["others $id nic"]+=" ${BASH_REMATCH[1]}"; fi
       ;;
-    'resource clone') planned["create $id"]+="; $command" ;;
+    'resource clone')
+      planned["create $id"]+="; $command"
+      record_planned_options "$id-clone" "${@:5}"
+      ;;
     'resource group')
       planned["members $5"]=${*:6} planned[groups]+=" $5"
       for word in "${@:6}"; do planned["group $word"]=$5; done
       ;;
     'resource meta')
       planned["meta $id"]=$command
-      if [[ $* =~ \ resource-stickiness=([0-9]+) ]]; then planned["stickiness $id"]=${BASH_REMATCH[1]}; fi
+      record_planned_options "$id" meta "${@:5}"
       ;;
     constraint\ *)
       if [[ $5 == prefers ]]; then
@@ -98,21 +108,26 @@ record_planned_command() { # PROGRAM WORD...
       planned[constraints]+=" $word" planned["create $word"]=$command
       if [[ $3 == colocation ]]; then id=$5; fi
       # A weight is a finite score that a check or a service decides.
-      if [[ $* != *' not_defined '* && $* =~ \ score=-?([0-9]+)\  ]]; then
+      if [[ $* != *' not_defined '* && $* =~ \ score=(-?[0-9]+)\  ]]; then
         planned["weights $id"]+=" $word:${BASH_REMATCH[1]}"
       fi
+      if [[ $* != *' or '* && $* =~ \#uname\ eq\ ([^ ]+) ]]; then planned["only on $word"]=${BASH_REMATCH[1]}; fi
+      if [[ $* =~ \ score=(-?INFINITY)\  ]]; then planned["mandatory $word"]=${BASH_REMATCH[1]}; fi
       if [[ $* == *' '@(score-attribute=|with Promoted )* ]]; then planned["variable score $id"]=yes; fi
       ;;
   esac
 }
 
+# The key "monitors RESOURCE" has the options of each monitor on a line of their own.
 record_planned_options() { # RESOURCE WORD...
   local word operation=
   for word in "${@:2}"; do
+    if [[ $operation:$word == monitor:*=* ]]; then planned["monitors $1"]+=" $word"; fi
     case $operation:$word in
       *:op) operation=next ;;
-      next:*) operation=$word ;;
-      *:meta) break ;;
+      next:monitor) operation=$word planned["monitors $1"]+=$'\n' ;;
+      next:* | *:meta) operation=$word ;;
+      meta:*=*) planned["meta $1 ${word%%=*}"]=${word#*=} ;;
       :*=*) planned["value $1 ${word%%=*}"]=${word#*=} ;;
       *:on-fail=*) planned["on-fail $1"]+=" $operation:$word" ;;
     esac
@@ -141,11 +156,16 @@ print_position_in_group() { # MEMBER GROUP
   done
 }
 
-report_missing_constraints() {
-  local id
+# The part score-drift judges the finite scores of the plan.
+report_changed_constraints() {
+  local id wanted has
   for id in ${planned[constraints]:-}; do
+    wanted=${planned["mandatory $id"]:-} has=${live["score $id"]:-}
     if [[ -z ${live["exists $id"]:-} ]]; then
       report_failed_check "the constraint $id of the plan is missing. Run: ${planned["create $id"]}"
+    elif [[ -n $wanted && ${has#+} != @("$wanted"|"${wanted/INFINITY/1000000}") ]]; then
+      report_failed_check "the constraint $id has the score ${has:-0} instead of $wanted, so it is no longer" \
+        "mandatory. Run: pcs constraint delete $id; ${planned["create $id"]}"
     fi
   done
 }
@@ -218,19 +238,3 @@ report_changed_interfaces() {
 }
 
 print_sorted_words() { tr -s ' ' '\n' <<<"${1# }" | sort; } # "WORD..."
-
-# `pcs resource update ID op ...` replaces all options of the operation, including those that it does not name.
-report_lost_on_fail() {
-  local id entry key
-  for id in ${planned[resources]}; do
-    for entry in ${live["exists $id"]:+${planned["on-fail $id"]:-}}; do
-      key="$id ${entry%:*}"
-      if [[ -n ${live["on-fail $key"]:-} ]]; then continue; fi
-      # The monitor of a route or policy rule does not need it, because the agent then restores them in place.
-      if [[ ${entry%:*}${planned["agent $id"]} == monitor*[:-]@(Route|ip-route|rule) ]]; then continue; fi
-      report_failed_check "the operation ${entry%:*} of $id has lost ${entry#*:}, so its failure could stop or" \
-        "block the VIPs. Run: pcs resource update $id op ${entry%:*} interval=${live["interval $key"]:-0s}" \
-        "timeout=${live["timeout $key"]:-20s} ${entry#*:}"
-    done
-  done
-}

@@ -24,16 +24,37 @@ print_live_stickiness() { # GROUP
   local id value sum=0 inherited=${live["value $1 resource-stickiness"]:-${live["value defaults resource-stickiness"]:-0}}
   for id in ${live["members $1"]:-}; do
     value=${live["value $id resource-stickiness"]:-$inherited}
-    value=${value/INFINITY/1000000}
-    if [[ $value =~ ^[+]?([0-9]+)$ ]]; then sum=$((sum + 10#${BASH_REMATCH[1]})); fi
+    if [[ $value != 0 ]]; then sum=$((sum + $(print_score_as_number "$value"))); fi
   done
   echo "$sum"
+}
+
+# kp2pcm.yaml can give a service a stickiness of its own.
+print_planned_stickiness() { # GROUP
+  local id value sum=0
+  for id in ${planned["members $1"]}; do
+    value=${planned["meta $id resource-stickiness"]:-${planned["meta $1 resource-stickiness"]:-0}}
+    if [[ $value != 0 ]]; then sum=$((sum + $(print_score_as_number "$value"))); fi
+  done
+  echo "$sum"
+}
+
+print_score_as_number() { # SCORE
+  if [[ ${1/INFINITY/1000000} =~ ^[+]?(-?)([0-9]+)$ ]]; then echo "${BASH_REMATCH[1]}$((10#${BASH_REMATCH[2]}))"; else echo 0; fi
+}
+
+# Prints what is left of a weight of the plan. The result is negative if its sign was changed. A missing constraint has
+# its own message, and counts as unchanged here.
+print_live_weight() { # CONSTRAINT:PLANNED-SCORE
+  local score=${1#*:}
+  if [[ -n ${live["exists ${1%:*}"]:-} ]]; then score=$(print_score_as_number "${live["score ${1%:*}"]:-}"); fi
+  echo $((${1#*:} < 0 ? -score : score))
 }
 
 # True if the agents lower a node to one point below the lowest preference of the group when a member cannot start
 # there. That single point moves the group only if it has no stickiness, and if all preferences are above 0.
 is_moved_by_marks() { # GROUP
-  [[ ${live["rules $1"]:-} == *'||kp_incomplete_'* && ${planned["stickiness $1"]:-0} == 0 ]]
+  [[ ${live["rules $1"]:-} == *'||kp_incomplete_'* && $(print_planned_stickiness "$1") == 0 ]]
 }
 
 list_harmful_preferences() { # GROUP
@@ -54,7 +75,7 @@ list_harmful_preferences() { # GROUP
 }
 
 list_outweighed_constraints() { # GROUP
-  local node entry score members stickiness planned_lead live_lead planned_scores=() live_scores=()
+  local node rank stickiness planned_stickiness planned_scores=() live_scores=()
   for node in "${nodes[@]}"; do
     if [[ -z ${planned["score $1 $node"]:-} ]]; then continue; fi
     if [[ -z ${live["prefers $1 $node"]:-} ]]; then return 0; fi
@@ -64,39 +85,68 @@ list_outweighed_constraints() { # GROUP
   if is_moved_by_marks "$1" && ((stickiness > 0)); then
     echo "with a stickiness, a VIP or route that cannot start no longer moves it"
   fi
-  read -ra members <<<"${planned["members $1"]}"
-  planned_lead=$(($(print_lead "${planned_scores[@]}") + ${planned["stickiness $1"]:-0} * ${#members[@]}))
-  live_lead=$(($(print_lead "${live_scores[@]}") + stickiness))
+  planned_stickiness=$(print_planned_stickiness "$1")
+  mapfile -t planned_scores < <(printf '%s\n' "${planned_scores[@]}" | sort -rn)
+  mapfile -t live_scores < <(printf '%s\n' "${live_scores[@]}" | sort -rn)
+  # A failover has to overcome the lead of the active node over the next one, also while better nodes are down.
+  for ((rank = 1; rank < ${#planned_scores[@]}; rank++)); do
+    for node in "${nodes[@]}"; do
+      list_weights_on_node "$1" "$node" | find_outweighed_constraints \
+        $((planned_scores[rank - 1] - planned_scores[rank] + planned_stickiness)) \
+        $((live_scores[rank - 1] - live_scores[rank] + stickiness))
+    done
+  done | sort -u
+}
+
+# Prints a line for each weight: its constraint, its size in the plan, and its size in the cluster.
+list_weights_on_node() { # GROUP NODE
+  local entry weight
   for entry in ${planned["weights $1"]:-}; do
-    score=${live["score ${entry%:*}"]:-}
-    if [[ $score =~ ^-?[0-9]+$ ]] && ((${entry#*:} > planned_lead && ${score#-} <= live_lead)); then
-      echo "the constraint ${entry%:*} no longer moves it"
-    fi
+    weight=${entry#*:}
+    if [[ ${planned["only on ${entry%:*}"]:-$2} == "$2" ]]; then echo "${entry%:*} ${weight#-} $(print_live_weight "$entry")"; fi
   done
+}
+
+# Several checks may fail together. Of all sets of weights that exceed the lead in the plan, this function finds the set
+# that is now the lightest. For each planned sum, `least` has the smallest live sum and `names` has its constraints.
+find_outweighed_constraints() { # PLANNED-LEAD LIVE-LEAD
+  awk -v planned_lead="$1" -v live_lead="$2" '
+    BEGIN { least[0] = 0; enough = planned_lead + 1 }
+    {
+      for (sum in least) { before[sum] = least[sum]; named[sum] = names[sum] }
+      for (sum in before) {
+        total = sum + $2 < enough ? sum + $2 : enough
+        if (sum + 0 == enough || (total in least && least[total] <= before[sum] + $3)) continue
+        least[total] = before[sum] + $3; names[total] = named[sum] (named[sum] == "" ? "" : " and ") $1
+      }
+    }
+    END {
+      if (enough < 1 || !(enough in least) || least[enough] > live_lead + 0) exit
+      if (names[enough] ~ / /) print "the constraints " names[enough] " together no longer move it"
+      else print "the constraint " names[enough] " no longer moves it"
+    }'
 }
 
 # Prints the commands that restore the preferences, the stickiness and the weights of the plan.
 print_score_repair() { # GROUP
-  local id entry score repair=${planned["prefers $1"]} stickiness=${planned["stickiness $1"]:-0}
+  local id entry weight repair=${planned["prefers $1"]} stickiness=${planned["meta $1 resource-stickiness"]:-0}
   if [[ ${live["value $1 resource-stickiness"]:-} != "$stickiness" ]]; then
     repair+="; pcs resource meta $1 resource-stickiness=$stickiness"
   fi
   for id in ${live["members $1"]:-}; do
-    if [[ -n ${live["value $id resource-stickiness"]:-} ]]; then repair+="; pcs resource meta $id resource-stickiness="; fi
+    stickiness=${planned["meta $id resource-stickiness"]:-}
+    if [[ ${live["value $id resource-stickiness"]:-} != "$stickiness" ]]; then
+      repair+="; $(quote_words pcs resource meta "$id" "resource-stickiness=$stickiness")"
+    fi
     if [[ -n ${live["preferences $id"]:-} ]]; then repair+="; pcs constraint delete ${live["preferences $id"]}"; fi
   done
   for entry in ${planned["weights $1"]:-}; do
-    id=${entry%:*} score=${live["score ${entry%:*}"]:-}
-    if [[ $score =~ ^-?[0-9]+$ ]] && ((${score#-} < ${entry#*:})); then
+    id=${entry%:*} weight=${entry#*:}
+    if (($(print_live_weight "$entry") < ${weight#-})); then
       repair+="; pcs constraint delete $id; ${planned["create $id"]}"
     fi
   done
   echo "$repair"
-}
-
-# Prints the distance between the two highest of these scores.
-print_lead() { # SCORE...
-  printf '%s\n' "$@" | sort -rn | awk 'NR == 1 { best = $1 } NR == 2 { lead = best - $1 } END { print lead + 0 }'
 }
 
 # Leaves out the penalty for checks without a result, which lasts only for seconds.

@@ -7,6 +7,7 @@ import { emitArtefacts } from '../../src/emit/artefacts.ts';
 import { emitTarget } from '../../src/emit/targets/target.ts';
 import type { Plan } from '../../src/plan/plan.ts';
 import { setNodeAttributes, setOnlineNodes } from '../../src/verify/simulated-cib.ts';
+import { parseKp2pcmYaml } from '../companion/companion-of.ts';
 import { planNodes } from '../memory-tree.ts';
 import { requireRoot, requireTool } from '../require-tool.ts';
 import { renderVrrpInstance, renderVrrpPair } from '../vrrp-instance.ts';
@@ -201,6 +202,83 @@ describe.skipIf(!ready)('check.sh', () => {
     expect(listComplaints(plainPlan)[0]).toBe(first.replace('NOT OK  ', 'NOT OK: '));
     runPcs(getRepairCommand(first));
     expect(listComplaints()).toEqual([]);
+  });
+
+  describe('of a pair with a service and several checks', () => {
+    const checks = { a: -30, b: -30, c: 0 };
+    const renderNode = (priority: number) =>
+      Object.entries(checks)
+        .map(([name, weight]) => `vrrp_script ${name} {\nscript /opt/${name}\nweight ${weight}\n}\n`)
+        .join('') +
+      renderVrrpInstance({
+        priority,
+        addresses: ['192.0.2.5/24', '192.0.2.6/24'],
+        lines: ['track_script {\na\nb\nc\n}', 'virtual_routes {\n10.9.0.0/16 via 192.0.2.254\n}'],
+      });
+    const planService = (settings = '') =>
+      planNodes(
+        { lb1: renderNode(150), lb2: renderNode(100) },
+        {
+          companion: parseKp2pcmYaml(
+            `fencing: none\nservices: { web: { follows: VI_1, agent: "systemd:haproxy"${settings} } }`,
+          ),
+        },
+      ).plan;
+    const pair = planService();
+    const setAttributes = (element: string, id: string, attributes: string) =>
+      `cibadmin --modify --xml-text '<${element} id="${id}" ${attributes}/>'`;
+    const setScore = (id: string, score: number) => setAttributes('rule', `${id}-rule`, `score="${score}"`);
+    const setMonitor = (id: string, attributes: string) => setAttributes('op', id, attributes);
+
+    const edits = [
+      [
+        setAttributes('rsc_location', 'location-VI_1-lb1-1150', 'score="1170"'),
+        /VI_1-check-a and VI_1-check-b together no longer move it/,
+      ],
+      [setScore('VI_1-check-c', -20), /VI_1-check-c has the score -20 instead of -INFINITY/],
+      [setMonitor('interface-eth0-monitor-interval-3s', 'interval="0s"'), /a monitor of interface-eth0 is/],
+      [setMonitor('check-c-monitor-interval-1s', 'enabled="false"'), /a monitor of check-c is/],
+      [
+        setMonitor('web-monitor-interval-10s', 'interval="90s"'),
+        /web is monitored every 90s, but .* after 60s.*=180s$/,
+      ],
+      [setScore('VI_1-check-a', -20), /together no longer move it/],
+      [setScore('VI_1-check-a', 30), /together no longer move it/],
+      [setMonitor('web-monitor-interval-10s', 'interval="PT1M"'), /web is monitored every PT1M/],
+      ['pcs resource meta VI_1 failure-timeout=10', /web is monitored every 10s, but .* after 10,/],
+      ['pcs resource op remove web monitor', /a monitor of web is/],
+    ] as const;
+
+    it.each(edits.slice(0, 5))('notices `%s`', (edit, complaint) => {
+      loadPlan(pair);
+      runPcs(edit);
+      expect(listComplaints(pair)).toEqual([expect.stringMatching(complaint)]);
+    });
+
+    it.runIf(process.env['KP2PCM_ALL']).each(edits)('has a command that repairs `%s`', (edit, complaint) => {
+      loadPlan(pair);
+      runPcs(edit);
+      const [first = ''] = listComplaints(pair);
+      expect(first).toMatch(complaint);
+      runPcs(getRepairCommand(first));
+      expect(listComplaints(pair)).toEqual([]);
+    });
+
+    it('accepts a lead that two checks still overcome, and intervals that keep the failover', () => {
+      loadPlan(pair);
+      runPcs(`${setAttributes('rsc_location', 'location-VI_1-lb1-1150', 'score="1159"')}
+        ${setMonitor('web-monitor-interval-10s', 'interval="45s"')}
+        ${setMonitor('vip-192.0.2.5-monitor-interval-10s', 'interval="2min"')}`);
+      expect(listComplaints(pair)).toEqual([]);
+    });
+
+    it('accepts the interval and the stickiness that kp2pcm.yaml asks for', () => {
+      const asked = planService(
+        ', meta: { resource-stickiness: 20 }, operations: { monitor: { interval: 90s } }',
+      );
+      loadPlan(asked);
+      expect(listComplaints(asked)).toEqual([]);
+    });
   });
 
   it.runIf(process.env['KP2PCM_ALL'])('has no complaint about any fixture as it was migrated', async () => {

@@ -14,6 +14,7 @@ export function collectValuesForDrift(plan: Plan, pcs: PcsDialect) {
     functions: [
       copyShellFunctions(['quote_words']),
       scriptParts['plan-drift'],
+      scriptParts['operation-drift'],
       ...(hasScoresThatMoveGroups(plan) ? [scriptParts['score-drift']] : []),
       ...(hasNotifyAgent ? [scriptParts['notify-drift']] : []),
     ].join('\n'),

@@ -127,6 +127,7 @@ const parts: readonly ShellLibraryFile[] = [
   { name: 'check', in: ['check.sh'] },
   { name: 'check-drift', in: ['check.sh'] },
   { name: 'plan-drift', in: ['check.sh'] },
+  { name: 'operation-drift', in: ['check.sh'] },
   { name: 'score-drift', in: ['check.sh'] },
   { name: 'notify-drift', in: ['check.sh'], when: createAgentUsagePredicate(/^ocf:kp2pcm:notify$/) },
   {
