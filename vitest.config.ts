@@ -14,8 +14,8 @@ const sweeps = [
   'test/{companion/draft,page/file-set,verify/compare,earlier-releases/accepted-warnings}.test.ts',
 ];
 const live = 'test/nodes/live/*.test.ts';
-/** These run with every change: a pair in the default profile, one with the plain scripts, a rehearsal and Redis. */
-const usualLive = 'test/nodes/live/{standard-pair,plain-pair,rehearsal,replicated-data}.test.ts';
+/** These run with every change: a pair in the default profile, a rehearsal and Redis. */
+const usualLive = 'test/nodes/live/{standard-pair,rehearsal,replicated-data}.test.ts';
 const everythingElse = [...configDefaults.exclude, live];
 
 /**

@@ -59,7 +59,11 @@ describe.skipIf(!ready)('a simulated cluster that is updated to a series of rand
     },
   );
 
-  it('changes as migrate.sh has announced if the real pcs builds the CIB', async () => {
-    expect(await testRandomPlanSequence(3, 1, true)).toBe('');
-  });
+  // By default, test/nodes/live/standard-pair.test.ts is the one that changes a plan with the real pcs.
+  it.runIf(process.env['KP2PCM_ALL'])(
+    'changes as migrate.sh has announced if the real pcs builds the CIB',
+    async () => {
+      expect(await testRandomPlanSequence(3, 1, true)).toBe('');
+    },
+  );
 });

@@ -4,7 +4,7 @@ import { faults, formatFaultTestTitle, runFaultTest } from './play.ts';
 
 /** The timeout is long, because the scripts run many times slower on a busy machine. */
 const timeoutMs = 900_000;
-const count = 2 * faults.length;
+const count = (process.env['KP2PCM_ALL'] ? 2 : 1) * faults.length;
 
 let suite: FaultTestSuite = { plays: [], worlds: [] };
 beforeAll(() => {
