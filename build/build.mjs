@@ -35,7 +35,7 @@ const program = await build({
   // The bundled code is wrapped in a function, so that src/cli/load-program.ts can pass `require` and `module` to it.
   banner: { js: '(function (require, module, exports) {' },
   footer: { js: '})' },
-  plugins: [createEsbuildTemplatePlugin(), createLazyShellParserPlugin()],
+  plugins: [createEsbuildTemplatePlugin(), createLazyModulePlugin()],
   // Turn each import() into a call of require(). The program runs from V8's code cache, where import() does not work.
   supported: { 'dynamic-import': false },
   // The Commander library imports child_process only to start external subcommands. kp2pcm has no such subcommands,
@@ -57,18 +57,25 @@ chmodSync(join(folder, 'kp2pcm.cjs'), 0o755);
 await writeV8CodeCache();
 
 /**
- * Makes the command initialise the shell parser at its first use, so that a translation without shell code does not pay
- * for it. esbuild initialises a module when it is required, and not at start-up as for an import.
+ * Makes the command load some modules at the first call of one of their functions, so that a translation that does not
+ * need them does not pay for them. esbuild initialises a module when it is required, and not at start-up as for an
+ * import. An import() of one of our commands would do that too, but esbuild then wraps every module that the command
+ * uses in a function, which V8 must parse twice.
  * @returns {import('esbuild').Plugin}
  */
-function createLazyShellParserPlugin() {
-  const namespace = 'lazy-shell-parser';
+function createLazyModulePlugin() {
+  const namespace = 'lazy-module';
+  const functionsByModule = { unbash: ['parse'], child_process: ['spawn', 'spawnSync'] };
   return {
     name: namespace,
     setup({ onResolve, onLoad }) {
-      onResolve({ filter: /^unbash$/, namespace: 'file' }, () => ({ path: 'parse', namespace }));
-      onLoad({ filter: /^/, namespace }, () => ({
-        contents: "export const parse = (code) => require('unbash').parse(code);",
+      onResolve({ filter: /^(?:unbash|child_process)$/, namespace: 'file' }, ({ path, kind }) =>
+        kind === 'import-statement' ? { path, namespace } : undefined,
+      );
+      onLoad({ filter: /^/, namespace }, ({ path }) => ({
+        contents: functionsByModule[path]
+          .map((name) => `export const ${name} = (...args) => require('${path}').${name}(...args);`)
+          .join('\n'),
         resolveDir: root,
       }));
     },

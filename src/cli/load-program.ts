@@ -23,6 +23,8 @@ export function loadBundledProgram(directory: string): {
   // Turn off V8's incremental garbage collection. It would start just before a typical run ends and cost 5% of the
   // time.
   setFlagsFromString('--no-incremental-marking');
+  // Turn off the baseline compiler too. In a short run, most functions that it compiles are hardly called again.
+  setFlagsFromString('--no-sparkplug');
   const filename = join(directory, programName);
   // The bundled program is pure ASCII, and Latin-1 is the fastest way to decode it.
   const source = readFileSync(filename, 'latin1');

@@ -14,6 +14,7 @@ import { findKeepalivedConf } from './inputs.ts';
 import { runPageCommand } from './page-command.ts';
 import { examples, type Presentation, parseArguments, severities } from './parse-arguments.ts';
 import { runRegenerateCommand } from './regenerate-command.ts';
+import { runRehearseCommand } from './rehearse/rehearse-command.ts';
 import {
   type CliIo,
   type CommandResult,
@@ -34,9 +35,7 @@ const commands = {
   survey: runSurveyCommand,
   init: runInitCommand,
   verify: runVerifyCommand,
-  // Only this command loads the code that builds nodes.
-  rehearse: async (session: Session) =>
-    (await import('./rehearse/rehearse-command.ts')).runRehearseCommand(session),
+  rehearse: runRehearseCommand,
   explain: runExplainCommand,
   page: runPageCommand,
 };
