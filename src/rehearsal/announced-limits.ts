@@ -2,6 +2,7 @@
 
 import { getResourceLookupTables, listPrimitivesInGroupOrClone } from '../plan/contents.ts';
 import {
+  canReturningLinkCauseSplitBrain,
   estimateDowntimeByEvent,
   hasRedundantCorosyncLinks,
   hasVipsOnSeveralInterfaces,
@@ -17,6 +18,7 @@ import {
 import type { Plan } from '../plan/plan.ts';
 import { listProtectionsFromSplitBrain, reliesOnQuorumAlone } from '../plan/protection.ts';
 import { findGroupOfVip } from './probed-vips.ts';
+import type { VipHistory } from './result.ts';
 
 /** A failure or its repair, in the cluster of a plan. */
 export interface Situation {
@@ -53,7 +55,17 @@ export const losesMajority = ({ plan, cause, isRepair }: Situation): boolean =>
 export const mayEndOnAnyNode = ({ cause, isRepair }: Situation): boolean =>
   listEventsOfCause(cause, isRepair).every((name) => failoverEvents[name].promisedHolder === 'one-node');
 
-/** Returns how long a VIP may be down, and how long its requests may fail. A VIP that stays must lose nothing. */
+/** True if a node has started a VIP when its link returned, before it had joined the other nodes. */
+export const hasStartedBeforeJoining = (situation: Situation, { twoOwnersMs }: VipHistory): boolean =>
+  situation.cause === 'link' &&
+  situation.isRepair &&
+  twoOwnersMs > 0 &&
+  canReturningLinkCauseSplitBrain(situation.plan);
+
+/**
+ * Returns how long a VIP may be down, and how long its requests may fail. A VIP that stays must lose nothing.
+ * @param hasMoved True if the VIP has changed its node, or if a second node has had it in between.
+ */
 export function findAnnouncedTimes(
   situation: Situation,
   address: string,

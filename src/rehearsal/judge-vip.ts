@@ -2,6 +2,7 @@ import {
   findAnnouncedOverlapMs,
   findAnnouncedTimes,
   findLimitOfFailedScript,
+  hasStartedBeforeJoining,
   isProtected,
   isWithinLimit,
   losesMajority,
@@ -115,7 +116,8 @@ function compareTimes(
   hasAnnouncedHolder: boolean,
 ): Finding[] {
   const { address, before, after } = pacemaker;
-  const limits = findAnnouncedTimes(situation, address, before.join() !== after.join());
+  const hasMoved = before.join() !== after.join() || hasStartedBeforeJoining(situation, pacemaker);
+  const limits = findAnnouncedTimes(situation, address, hasMoved);
   const compare = (subject: string, timeMs: number, keepalivedMs: number, limitMs: number): Finding[] => {
     const comparison = `${subject} for ${formatTime(timeMs)}, and with Keepalived for ${formatTime(keepalivedMs)}.`;
     if (timeMs < keepalivedMs - findMarginMs(keepalivedMs)) return [['better', comparison]];
@@ -182,7 +184,8 @@ export function listSuccessiveHolders({ phases }: VipHistory): string[] {
 function compareMoves({ situation, keepalived, pacemaker }: VipComparison): Finding[] {
   const { address, before, after } = pacemaker;
   const holders = listSuccessiveHolders(pacemaker);
-  const isSplit = situation.cause === 'contact' || before.length > 1;
+  const isSplit =
+    situation.cause === 'contact' || before.length > 1 || hasStartedBeforeJoining(situation, pacemaker);
   const neededCount = Math.max(
     isSplit ? 3 : before.join() === after.join() ? 1 : 2,
     listSuccessiveHolders(keepalived).length,

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { Plan } from '../../src/plan/plan.ts';
 import type { Observation, ObservedEvent } from '../../src/rehearsal/result.ts';
-import { judgeInWords, makeUp } from './made-up-observations.ts';
+import { judgeInWords, type MadeUpVip, makeUp } from './made-up-observations.ts';
 import { deriveLayoutOfNodes, derivePairLayout, writeConfiguration } from './sample-layout.ts';
 
 function planNodes(priorities: readonly number[], before: (priority: number) => string = () => ''): Plan {
@@ -210,6 +210,17 @@ describe('the holder of a VIP', () => {
     expect(fail(pair, 'leave', makeUp(), makeUp({ via: ['b', 'a'] }))).toMatch(
       /^worse: .* back and forth: a, b, a, b/,
     );
+  });
+
+  it('may restart after a node with a returning link has started it, as the report announces', () => {
+    const stays = { before: ['b'], after: ['b'] };
+    const restart = { ...stays, via: ['a'], downtimeMs: 340 };
+    const judge = (plan: Plan, vip: MadeUpVip) => repair(plan, 'link', makeUp(stays), makeUp(vip));
+    expect(judge(pair, { ...restart, twoOwnersMs: 600 })).toMatch(/^announced: .* announces 1.3 s/);
+    expect(judge(pair, { ...restart, twoOwnersMs: 600, downtimeMs: 5000 })).toMatch(/^worse: .* for 5 s/);
+    expect(judge(pair, restart)).toMatch(/^worse: .* announces none.* back and forth/);
+    for (const plan of [fast, withDevice])
+      expect(judge(plan, { ...restart, twoOwnersMs: 600 })).toMatch(/^worse: .* back and forth/);
   });
 
   it('must not bounce when the nodes lose contact, and must belong to the majority', () => {
