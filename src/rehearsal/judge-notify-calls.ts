@@ -44,6 +44,7 @@ export function compareNotifyStates(
       alwaysHasMasterScript: groups.some((group) => hasMasterScriptOnAllNodes(situation.plan, group)),
       isShared: owner.includes('/'),
       mayRestart: endsSplitBrain(situation),
+      wasStopped: situation.cause === 'leave' && !situation.isRepair && node === keepalived.node,
       wentSameWay:
         keepalived.node === pacemaker.node &&
         describeWays(vips) === describeWays(keepalived.vips.filter(isOwn)),
@@ -75,6 +76,8 @@ interface CallsOnNode {
   /** True if several instances have the same command. Their calls are then mixed, and have no order. */
   readonly isShared: boolean;
   readonly mayRestart: boolean;
+  /** True if the event has stopped Keepalived on this node. */
+  readonly wasStopped: boolean;
   /** True if the VIPs began and ended on the same nodes in both series. Only then must the calls be the same. */
   readonly wentSameWay: boolean;
 }
@@ -92,6 +95,8 @@ function describeWrongState(calls: CallsOnNode): string | undefined {
     return `holds its VIPs, but ${last ? `was last notified of ${last.state}` : 'no MASTER script ran'}`;
   // On its way to MASTER, a node may pass through other states than under Keepalived.
   if (!calls.wentSameWay || hasGained) return undefined;
+  // Keepalived starts its STOP script as it exits, so systemd may kill the script before it has done anything.
+  if (!wanted && calls.wasStopped && last && listStates(last).includes('STOP')) return undefined;
   if (!wanted)
     return last && !(calls.mayRestart && holds && (isMaster || !calls.alwaysHasMasterScript))
       ? `was notified of ${last.state}, and with Keepalived of nothing`

@@ -321,6 +321,14 @@ describe('the notify states fail an event', () => {
     expect(judgeInWords(pair, 'rollback', event)).toMatch(/^failed: VI_1 on a was notified of MASTER/);
   });
 
+  it("but not if Keepalived's STOP script was killed together with the daemon", () => {
+    const judge = (kind: 'leave' | 'link', call: string) =>
+      fail(pair, kind, makeUp({}, ['b MASTER']), makeUp({}, [call, 'b MASTER']));
+    expect(judge('leave', 'a FAULT/STOP')).toBe('same:');
+    expect(judge('leave', 'a FAULT')).toMatch(/^worse: .* with Keepalived of nothing/);
+    expect(judge('link', 'a STOP')).toMatch(/^worse: .* with Keepalived of nothing/);
+  });
+
   it('but not if a resource has replaced the script', () => {
     const { notifyCalls, ...keepalived } = makeUp({}, ['a STOP', 'b MASTER']);
     const replaced = notifyCalls.map((call) => ({ ...call, isReplaced: true as const }));
