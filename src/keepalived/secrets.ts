@@ -61,6 +61,14 @@ const wordPattern = String.raw`"[^"]+"|(?:\\"[^"]*\\"|'[^'\s][^']*'|\\[^"]|[^\s"
 
 const passwordNamePattern = 'pass(?:w(?:or)?d|phrase)?|pwd|secret|token|api[-_]?key';
 
+/** One way to give a password to a command. */
+interface PasswordForm {
+  /** A short pattern that matches in every line in which `pattern` does. */
+  readonly sign: string;
+  /** Finds the password. The first group is the text before it. */
+  readonly pattern: RegExp;
+}
+
 /** @param exceptions Matches the start of the values that are not taken for a password. */
 const buildPasswordPattern = (
   before: string,
@@ -68,35 +76,52 @@ const buildPasswordPattern = (
   exceptions = `${placeholderPattern}|${otherArgumentPattern}`,
 ) => new RegExp(`(${before})(?!["']?(?:${exceptions}))(?:${restOfQuotedWordPattern}|${wordPattern})`, flags);
 
-/** Builds a pattern for an option that takes a password only in certain programs, such as -p in mysql. */
-const buildPasswordOptionPattern = (programs: string, letter: string, exceptions?: string) =>
-  buildPasswordPattern(String.raw`\b(?:${programs})\S*\s(?:[^|;&]*?\s)??'?-${letter}`, 'g', exceptions);
+/** Describes a password that follows one of some names. `start` and `end` match the text around the name. */
+const afterName = (start: string, names: string, end: string): PasswordForm => ({
+  sign: names,
+  pattern: buildPasswordPattern(`${start}(?:${names})${end}`),
+});
 
-/** The patterns that find passwords in a command. The first group of each is the text before the password. */
-const passwordPatterns = [
-  buildPasswordPattern(String.raw`(?:^|[\s"'])--?[\w-]*(?:${passwordNamePattern})(?:=|\s+)`),
-  buildPasswordPattern(String.raw`\b\w*(?:${passwordNamePattern}|rediscli_auth)=`),
-  buildPasswordPattern(String.raw`[\s"'](?:pass|pwd|secret|token)\s+`),
-  buildPasswordPattern(String.raw`\b(?:authorization:\s*\w+|x-[\w-]*(?:token|key):)\s+`),
-  /(:\/\/[^\s/:@]*:)[^\s/@]+(?=@)/g,
+/** Describes an option that takes a password only in certain programs, such as -p in mysql. */
+const afterOption = (programs: string, letter: string, exceptions?: string): PasswordForm => ({
+  sign: programs,
+  pattern: buildPasswordPattern(
+    String.raw`\b(?:${programs})\S*\s(?:[^|;&]*?\s)??'?-${letter}`,
+    'g',
+    exceptions,
+  ),
+});
+
+const passwordForms: readonly PasswordForm[] = [
+  afterName(String.raw`(?:^|[\s"'])--?[\w-]*`, passwordNamePattern, String.raw`(?:=|\s+)`),
+  afterName(String.raw`\b\w*`, `${passwordNamePattern}|rediscli_auth`, '='),
+  afterName(String.raw`[\s"']`, 'pass|pwd|secret|token', String.raw`\s+`),
+  afterName(String.raw`\b`, String.raw`authorization:\s*\w+|x-[\w-]*(?:token|key):`, String.raw`\s+`),
+  { sign: '@', pattern: /(:\/\/[^\s/:@]*:)[^\s/@]+(?=@)/g },
   // If the password in a URL has an @ of its own, the host follows the last one.
-  /(:\/\/[^\s/:@]*:)[^\s/@]*@[^\s/"']*(?=@)/g,
-  buildPasswordOptionPattern('curl|wget', String.raw`(?:u|-(?:proxy-)?user)[\s=]*["']?[^\s:"']+:`),
+  { sign: '@', pattern: /(:\/\/[^\s/:@]*:)[^\s/@]*@[^\s/"']*(?=@)/g },
+  // A command can have several of these options, and each pattern finds one password in a command.
+  afterOption('curl|wget', String.raw`(?:u|-user)[\s=]*["']?[^\s:"']+:`),
+  afterOption('curl', String.raw`U[\s=]*["']?[^\s:"']+:`),
+  afterOption('curl|wget', String.raw`-proxy-user[\s=]*["']?[^\s:"']+:`),
   // The password follows -p without a space, so it cannot be mistaken for another argument.
-  buildPasswordOptionPattern('mysql|maria', 'p', placeholderPattern),
-  buildPasswordOptionPattern('redis-cli|valkey-cli|keydb-cli', String.raw`a\s+`),
+  afterOption('mysql|maria', 'p', placeholderPattern),
+  afterOption('redis-cli|valkey-cli|keydb-cli', String.raw`a\s+`),
   // Galera's clustercheck takes the user as its first argument and the password as its second.
-  buildPasswordPattern(String.raw`\bclustercheck\s+[^\s"'-]\S*\s+`),
-  buildPasswordOptionPattern('sshpass|mongo|rabbitmqadmin|cqlsh', String.raw`p\s*`),
-  buildPasswordOptionPattern('ldap', String.raw`w\s*`),
+  afterName(String.raw`\b`, 'clustercheck', String.raw`\s+[^\s"'-]\S*\s+`),
+  afterOption('sshpass|mongo|rabbitmqadmin|cqlsh', String.raw`p\s*`),
+  afterOption('ldap', String.raw`w\s*`),
 ];
+
+const anyPasswordSign = new RegExp(passwordForms.map(({ sign }) => sign).join('|'), 'i');
 
 /** Masks the passwords in a command line, as far as they can be recognised from options and variable names. */
 export function maskCommandPasswords(line: string): string {
   // Return early if the line has no option, assignment or word that could introduce a password. This is true of most
-  // lines, and it saves running the slower regular expressions.
+  // lines, and it saves compiling and running the slower regular expressions.
   if (!/[\s']-|[=:]|["\s](?:pass|pwd|secret|token)\s|clustercheck\s/i.test(line)) return line;
-  return passwordPatterns.reduce((text, pattern) => text.replace(pattern, `$1${maskedSecret}`), line);
+  if (!anyPasswordSign.test(line)) return line;
+  return passwordForms.reduce((text, { pattern }) => text.replace(pattern, `$1${maskedSecret}`), line);
 }
 
 export function commandContainsPassword(text: string): boolean {

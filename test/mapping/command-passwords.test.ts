@@ -46,6 +46,8 @@ it.each([
   'redis-cli -a @Geheim ping',
   "env 'PGPASSWORD=a Geheim' psql",
   "curl -u 'admin:a Geheim' http://127.0.0.1/",
+  'curl -u admin:Geheim --proxy-user squid:Geheim http://127.0.0.1/',
+  'curl -U squid:Geheim --user admin:Geheim http://127.0.0.1/',
   'curl http://admin:a@Geheim@127.0.0.1/',
   "/bin/sh -c 'mysqladmin -pGeheim ping | grep alive'",
   // The pipe causes a second diagnostic, which suggests a corrected line. That line must hide the password too.
