@@ -442,7 +442,9 @@ export function parseArguments(
     subcommandsAddedLater.includes(name) && argv.includes(name) && isFile(name);
   for (const name of commandNames.filter((one) => !isShadowed(one))) {
     const command = name === 'translate' ? program : program.command(name);
-    addArgumentsAndOptionsToCommand(command, name);
+    addArgumentsToCommand(command, name);
+    // Defining options takes time, and only those of a subcommand that the command line names can matter.
+    if (command === program || argv.includes(name)) addOptionsToCommand(command, name);
     command.action(() => {
       const words = command.processedArgs.flat().filter((word) => word !== undefined);
       invocation = { command: name, words, options: command.optsWithGlobals<Options>() };
@@ -479,10 +481,13 @@ function describeParseError({ code, message }: CommanderError, argv: readonly st
   return message.replace(/^error: /, '').replace(/\.$/, '');
 }
 
-function addArgumentsAndOptionsToCommand(command: Command, name: Invocation['command']): void {
+function addArgumentsToCommand(command: Command, name: Invocation['command']): void {
   const { does, takes } = commandDefinitions[name];
   command.description(does);
   for (const [argument, meaning] of Object.entries(takes)) command.argument(argument, meaning);
+}
+
+function addOptionsToCommand(command: Command, name: Invocation['command']): void {
   for (const { heading, flags, meaning, takes: value } of listCommandOptions(name)) {
     const option = new Option(flags, meaning);
     if (typeof value === 'function') option.argParser(value);
