@@ -7,6 +7,7 @@ import { fileURLToPath } from 'node:url';
 import { build } from 'esbuild';
 import { buildPage } from './build-page.mjs';
 import { createEsbuildTemplatePlugin } from './esbuild-plugin.mjs';
+import { createLexerTablePlugin } from './lexer-table-plugin.mjs';
 import { collectBundledLicences } from './package/licences.mjs';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
@@ -35,7 +36,7 @@ const program = await build({
   // The bundled code is wrapped in a function, so that src/cli/load-program.ts can pass `require` and `module` to it.
   banner: { js: '(function (require, module, exports) {' },
   footer: { js: '})' },
-  plugins: [createEsbuildTemplatePlugin(), createLazyModulePlugin()],
+  plugins: [createEsbuildTemplatePlugin(), createLazyModulePlugin(), createLexerTablePlugin()],
   // Turn each import() into a call of require(). The program runs from V8's code cache, where import() does not work.
   supported: { 'dynamic-import': false },
   // The Commander library imports child_process only to start external subcommands. kp2pcm has no such subcommands,

@@ -1,9 +1,9 @@
 import { readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
-import { setFlagsFromString } from 'node:v8';
 import { Script } from 'node:vm';
 import { tryReadOrUndefined } from './if-readable.ts';
+import { tuneV8ForShortRuns } from './tune-v8.ts';
 
 /** The exports of src/cli/program.ts. */
 type Program = typeof import('./program.ts');
@@ -20,11 +20,7 @@ export function loadBundledProgram(directory: string): {
   readonly program: Program;
   readonly script: Script;
 } {
-  // Turn off V8's incremental garbage collection. It would start just before a typical run ends and cost 5% of the
-  // time.
-  setFlagsFromString('--no-incremental-marking');
-  // Turn off the baseline compiler too. In a short run, most functions that it compiles are hardly called again.
-  setFlagsFromString('--no-sparkplug');
+  tuneV8ForShortRuns();
   const filename = join(directory, programName);
   // The bundled program is pure ASCII, and Latin-1 is the fastest way to decode it.
   const source = readFileSync(filename, 'latin1');

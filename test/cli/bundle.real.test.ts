@@ -80,6 +80,15 @@ describe('the built kp2pcm command', () => {
     );
   });
 
+  it('reads words that begin with any character, although the build has changed the lexer', () => {
+    const words = ['ÿ', 'Ā', 'Ж', '网络', '😀', 'ｚ'].map((start) => `${start}x`);
+    const file = join(folder, 'words.conf');
+    writeFileSync(file, words.map((word) => `vrrp_script ${word} {\n  script /bin/true\n}\n`).join(''));
+    const { status, stdout } = runBuiltKp2pcm('--emit', 'config', file);
+    expect(status).toBe(0);
+    expect(words.filter((word) => !stdout.includes(word))).toEqual([]);
+  });
+
   it('prints the same plan and messages as the source code', async () => {
     const source = cases.find(({ name }) => name === 'start/haproxy-pair');
     if (!source) throw new Error('the sample is gone');
@@ -161,10 +170,11 @@ describe.skipIf(process.platform !== 'linux')('the built kp2pcm command on other
       );
       expect(topics.size).toBeGreaterThan(9);
       for (const topic of topics.values()) {
-        const { stdout } = await runCliOnFixture(topic, '--emit', 'plan');
+        // Standard error would also show a V8 flag that this release does not know.
+        const { stdout, stderr } = await runCliOnFixture(topic, '--emit', 'plan');
         const words = [join(dist, 'kp2pcm.cjs'), '--emit', 'plan', ...topic.arguments];
         const run = spawnSync(node, words, { cwd: topic.folder, encoding: 'utf8', env, maxBuffer: 2 ** 26 });
-        expect({ name: topic.name, stdout: run.stdout }).toEqual({ name: topic.name, stdout });
+        expect([topic.name, run.stdout, run.stderr]).toEqual([topic.name, stdout, stderr]);
       }
     },
     120_000,
