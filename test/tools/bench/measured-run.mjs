@@ -13,12 +13,14 @@ const { NODE_EXTRA_CA_CERTS: _certificates, NODE_OPTIONS: _options, ...env } = p
  * Runs Node once and measures how long it takes.
  *
  * @param {readonly string[]} words the command-line arguments for `node`
+ * @param {number} [timeout] the milliseconds after which the run is ended, and counts as failed
  * @returns {number} the elapsed time in milliseconds
  */
-export function measureElapsedTime(words) {
+export function measureElapsedTime(words, timeout) {
   const start = process.hrtime.bigint();
   const { status, stderr } = spawnSync(process.execPath, words, {
     env,
+    timeout,
     stdio: ['ignore', 'ignore', 'pipe'],
     encoding: 'utf8',
   });
@@ -31,11 +33,13 @@ export function measureElapsedTime(words) {
  * Runs Node once and returns its CPU time and its peak memory use.
  *
  * @param {readonly string[]} words the command-line arguments for `node`
+ * @param {number} [timeout] as for measureElapsedTime
  * @returns {{ milliseconds: number, mebibytes: number }}
  */
-export function measureCpuAndMemory(words) {
+export function measureCpuAndMemory(words, timeout) {
   const { status, stderr, output } = spawnSync(process.execPath, ['--require', usedResources, ...words], {
     env,
+    timeout,
     stdio: ['ignore', 'ignore', 'pipe', 'pipe'],
     encoding: 'utf8',
   });

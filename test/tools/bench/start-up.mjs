@@ -39,10 +39,19 @@ const rows = [
   ),
 ].map((row) => ({ ...row, times: [], cpuTimes: [] }));
 
-/** Each run writes a new output directory, because a build does not accept the directory of a later release. */
-function measureFromScratch(measure, words) {
+/**
+ * Each run writes a new output directory, because a build does not accept the directory of a later release. A run that
+ * fails is reported and repeated once, because 0.3.0 and 0.4.0 can hang at exit (see src/cli/tune-v8.ts).
+ */
+function measureFromScratch(measure, words, mayRepeat = true) {
   rmSync(output, { recursive: true, force: true });
-  return measure(words);
+  try {
+    return measure(words, 10_000);
+  } catch (error) {
+    if (!mayRepeat) throw error;
+    console.warn(`Repeating a run: ${error.message.split('\n')[0]}`);
+    return measureFromScratch(measure, words, false);
+  }
 }
 
 const warmUp = 3;
