@@ -5,6 +5,7 @@ hooks[preflight]+=' report_causes_of_fatal_starts'
 hooks[more_checks]+=' check_causes_of_fatal_starts'
 
 # An update goes on in spite of a cause, because it may be the way to remove it.
+# shellcheck disable=SC2154 # only migrate.sh sets `changing`, and only migrate.sh calls this function
 report_causes_of_fatal_starts() {
   local text
   while read -r text; do

@@ -55,6 +55,7 @@ inspect_copies() { # CLONE CLUSTER-NODE
   mapfile -t settings < <(describe_clone "$1" "$2")
   query_nodes "$(list_nodes_with_copy "$1")" node_with_settings node_inspect_copy "${settings[@]}"
   # A replica can have a healthy link to another server than this primary.
+  # shellcheck disable=SC2016 # it is awk
   filter_node_output awk 'NF { print } $2 == "role" && $3 == "primary" { primary = $1 } $2 == "history" { history[$1] = $3 }
     END { for (node in history) if (primary != "" && history[node] != history[primary])
       print node, "behind this copy does not come from the primary on " primary ". Make it a replica of that server." }'
