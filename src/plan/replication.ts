@@ -87,7 +87,9 @@ export function buildConstraintsToFollowPrimary(
           buildOrder('order-back', stop, demote)
         : // Demote the database before stopping the VIP, because a standby may need the VIP to receive the last writes.
           // The PostgreSQL agent pgsqlms refuses to promote a standby that lacks data.
-          buildOrder('order-back', demote, stop),
+          // The order is optional, so it holds whenever both actions are due. A mandatory one would block the stop of
+          // the VIP for ever if the transition is interrupted after the demotion, as in `pcs cluster stop --all`.
+          { ...buildOrder('order-back', demote, stop), strength: 'Optional' },
     ],
   };
 }
