@@ -203,7 +203,8 @@ function convertConstraintToDiffFields(constraint: Constraint): ComparedElement 
       score,
       checks: constraint.attributes.join(', '),
     });
-  const name = `${resource} scored by ${constraint.attribute}${there}`;
+  const subject = kind === 'rule' && constraint.role ? `the promotion of ${resource}` : resource;
+  const name = `${subject} scored by ${constraint.attribute}${there}`;
   if (kind === 'score-attribute') return createPlanElementForDiff(name, { score });
   return createPlanElementForDiff(name, { score, when: `${constraint.operation} ${constraint.value}` });
 }

@@ -100,6 +100,8 @@ export interface LocationBan extends LocationElement {
  */
 export interface LocationRule extends RuleElement {
   readonly kind: 'rule';
+  /** If set, the rule decides only where a promotable clone is promoted, and not where it runs. */
+  readonly role?: 'Promoted';
   readonly score: number | '-INFINITY';
   readonly attribute: string;
   readonly operation: 'eq' | 'lt' | 'ne' | 'gte';

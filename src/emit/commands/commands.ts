@@ -17,6 +17,7 @@ import { quoteXml } from '../../quote-xml.ts';
 import type { PcsDialect } from '../../translation.ts';
 import {
   buildRuleCondition,
+  getRoleOptionOfConstraint,
   getScoreOptionOfConstraint,
   renderPerNodeParametersXml,
 } from '../targets/cib.ts';
@@ -384,7 +385,7 @@ function buildLocationRuleArguments(
     'rule',
     `id=${rule.id}-rule`,
     `constraint-id=${rule.id}`,
-    ...formatNameValueArguments(getScoreOptionOfConstraint(rule)),
+    ...formatNameValueArguments({ ...getRoleOptionOfConstraint(rule), ...getScoreOptionOfConstraint(rule) }),
   ];
   const condition = buildRuleCondition(rule);
   if (rule.node === undefined) return [...head, ...(pcs === '0.12' ? [condition.join(' ')] : condition)];

@@ -16,7 +16,7 @@ import {
   needsSeveralRulesInCrmsh,
   ValueByShell,
 } from './ansible-crmsh.ts';
-import { getScoreOptionOfConstraint, listOperationsWithDefaults } from './cib.ts';
+import { getRoleOptionOfConstraint, getScoreOptionOfConstraint, listOperationsWithDefaults } from './cib.ts';
 import { renderHeaderComment } from './head.ts';
 import { explainProtectionForAnsible } from './protection.ts';
 
@@ -266,8 +266,9 @@ function convertPrimitiveForAnsible(resource: Primitive): AnsibleMapping {
 
 function convertLocationConstraintForAnsible(constraint: Constraint): AnsibleMapping {
   const { id, resource, kind, node, origin } = constraint;
+  const { role } = getRoleOptionOfConstraint(constraint);
   return addYamlCommentCitingKeepalivedConf(origin, {
-    resource: { id: resource },
+    resource: { id: resource, ...(role && { role: role.toLowerCase() }) },
     id,
     ...(kind === 'prefers' || kind === 'avoids'
       ? { node, options: toNameValuePairs(getScoreOptionOfConstraint(constraint)) }

@@ -27,6 +27,11 @@ export function getScoreOptionOfConstraint(constraint: Constraint): Readonly<Rec
   return { score: constraint.kind === 'avoids' ? '-INFINITY' : `${constraint.score}` };
 }
 
+/** Returns the option `role` of a location constraint, or no option if the constraint applies to all roles. */
+export function getRoleOptionOfConstraint(constraint: Constraint): { readonly role?: 'Promoted' } {
+  return constraint.kind === 'rule' && constraint.role ? { role: constraint.role } : {};
+}
+
 /**
  * Returns the comparisons of a location rule, which are joined by "or". A comparison without a value tests whether the
  * attribute is defined.
@@ -292,7 +297,12 @@ function renderRuleXml(constraint: AttributeRule): string[] {
   const booleanOperator = node === undefined && comparisons.length > 1 ? 'or' : 'and';
   return renderXmlElement(
     'rule',
-    { id: rule, 'boolean-op': booleanOperator, ...getScoreOptionOfConstraint(constraint) },
+    {
+      id: rule,
+      'boolean-op': booleanOperator,
+      ...getRoleOptionOfConstraint(constraint),
+      ...getScoreOptionOfConstraint(constraint),
+    },
     [
       ...(isNested
         ? renderXmlElement('rule', { id: inner, 'boolean-op': 'or', score: '0' }, expressions)

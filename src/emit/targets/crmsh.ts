@@ -7,6 +7,7 @@ import { explainOmittedParameters, removeParametersOfNewerAgents } from '../comm
 import { formatReasonWithConfigLines } from '../commands/words.ts';
 import {
   formatRuleCondition,
+  getRoleOptionOfConstraint,
   getScoreOptionOfConstraint,
   joinIntoOneLine,
   listOperationsWithDefaults,
@@ -102,7 +103,8 @@ function renderLocationConstraint(constraint: Constraint): string {
   // crmsh has no syntax for the condition "(A or B) and #uname eq NODE", so such a location rule is written as XML.
   if (kind === 'unreported' && node !== undefined && constraint.attributes.length > 1)
     return embedXmlInCrmshStatement(renderLocationXml(constraint));
-  return `location ${id} ${resource} rule $id=${id}-rule ${score}: ${formatRuleCondition(constraint)}`;
+  const { role } = getRoleOptionOfConstraint(constraint);
+  return `location ${id} ${resource} rule $id=${id}-rule${role ? ` $role=${role}` : ''} ${score}: ${formatRuleCondition(constraint)}`;
 }
 
 /** Returns a crmsh `xml` statement, which embeds raw XML for elements that crmsh has no syntax for. */

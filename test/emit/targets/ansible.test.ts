@@ -52,7 +52,7 @@ interface Variables {
   }[];
   readonly ha_cluster_constraints_location?: readonly {
     readonly id: string;
-    readonly resource: { readonly id: string };
+    readonly resource: { readonly id: string; readonly role?: string };
     readonly node?: string;
     readonly rule?: string;
     readonly options: readonly NameValuePair[];
@@ -121,6 +121,7 @@ function readClusterFromVariables(parsedYaml: Record<string, never>) {
       ...rest,
       ...(rest.rule && { rule: rest.rule.trimStart() }),
       resource: resource.id,
+      ...(resource.role && { role: resource.role }),
       ...getConstraintScore(convertPairsToRecord(options)),
     })),
     ...readRelationsFromVariables(variables),
@@ -221,8 +222,14 @@ function buildExpectedRoleConfiguration(plan: Plan) {
         const condition = node !== undefined && constraint.attributes.length > 1 ? `( ${either} )` : either;
         return { id, resource, rule: [condition, ...nodeCondition].join(' '), score };
       }
-      const { attribute, operation, value } = constraint;
-      return { id, resource, rule: [attribute, operation, value, ...nodeCondition].join(' '), score };
+      const { attribute, operation, value, role } = constraint;
+      return {
+        id,
+        resource,
+        ...(role && { role: role.toLowerCase() }),
+        rule: [attribute, operation, value, ...nodeCondition].join(' '),
+        score,
+      };
     }),
     colocations: sortByContent(colocations),
     orders: sortByContent(orders),

@@ -75,9 +75,9 @@ function normalisePlanConstraint(constraint: Constraint) {
     const expressions = [{ attribute, operation: 'defined' }, ...nodeExpressions];
     return { id, resource, scoreAttribute: attribute, all: 'and', expressions };
   }
-  const { operation, value, score } = constraint;
+  const { operation, value, score, role } = constraint;
   const expressions = [{ attribute, operation, value }, ...nodeExpressions];
-  return { id, resource, score: `${score}`, all: 'and', expressions };
+  return { id, resource, ...(role && { role }), score: `${score}`, all: 'and', expressions };
 }
 
 /** Returns the normalised cluster configuration that a CIB contains. */
@@ -220,7 +220,8 @@ function readLocationConstraints(cib: XmlElement) {
       const all = rule.attributes['boolean-op'] ?? 'and';
       const { score: number, 'score-attribute': scoreAttribute } = rule.attributes;
       const scored = scoreAttribute === undefined ? { score: number } : { scoreAttribute };
-      return { id: getElementId(element), resource, ...scored, all, expressions };
+      const role = rule.attributes['role'] ?? element.attributes['role'];
+      return { id: getElementId(element), resource, ...(role && { role }), ...scored, all, expressions };
     })
     .sort(compareById);
 }

@@ -97,7 +97,7 @@ export const roleVariablesSchema = buildObjectSchema(
           options: nameValuePairsSchema,
         }),
         buildObjectSchema({
-          resource: buildObjectSchema({ id: stringSchema }),
+          resource: buildObjectSchema({ id: stringSchema, role: { const: 'promoted' } }, ['id']),
           rule: stringSchema,
           id: stringSchema,
           options: nameValuePairsSchema,
