@@ -1,6 +1,8 @@
 import { metaAttributes, parameters } from './parameters.ts';
 import { operation } from './services.ts';
 import {
+  createEnumValidator,
+  createIntegerValidator,
   createStringValidator,
   createValidatorForMappingWithFixedKeys,
   createValidatorForObjectsKeyedByName,
@@ -50,6 +52,16 @@ const resource = createValidatorForMappingWithFixedKeys({
       'Any other promotable agent is accepted, but its replication is not checked.',
   ),
   parameters: defineOptionalYamlListKey(parameters, "The agent's parameters."),
+  'max-lag': defineOptionalYamlKey(
+    createIntegerValidator(10, 3600),
+    'For PostgreSQL and Redis: the seconds of acknowledged writes that a failover may lose, 15 by default. ' +
+      'A replica that lags further is not promoted.',
+  ),
+  prefer: defineOptionalYamlKey(
+    createEnumValidator(['data', 'availability']),
+    'For PostgreSQL and Redis: what happens if no current copy can be promoted. With `data`, the default, the cluster ' +
+      'waits for you. With `availability`, it promotes an old copy, and loses all writes that this copy lacks.',
+  ),
   operations: defineOptionalYamlKey(
     wrapValidatorToRecordSourcePosition(operations),
     'Intervals and timeouts of the operations.',

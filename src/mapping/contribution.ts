@@ -280,6 +280,7 @@ const agentDescriptions: Readonly<Record<AgentName, string>> = {
   'preempt-delay': 'agent that marks a node while it waits for preempt_delay',
   'promote-secondaries': 'agent that sets the sysctl promote_secondaries',
   'ip-route': 'agent that adds routes with all options',
+  'replica-guard': 'agent that records which copies of a database are current',
   'retry-IPaddr2': 'wrapper that retries ocf:heartbeat:IPaddr2 without stopping the rest of its group',
   'retry-Route': 'wrapper that retries ocf:heartbeat:Route without stopping the rest of its group',
   rule: 'agent that adds policy rules',

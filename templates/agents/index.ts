@@ -14,6 +14,7 @@ import asShown from './parts/as-shown.py?raw';
 import checkKinds from './parts/check-kinds.sh?raw';
 import checkResult from './parts/check-result.sh?raw';
 import childProcess from './parts/child-process.sh?raw';
+import databaseServer from './parts/database-server.sh?raw';
 import locationRule from './parts/location-rule.sh?raw';
 import nodeAttribute from './parts/node-attribute.sh?raw';
 import nodeWordLists from './parts/node-word-lists.sh?raw';
@@ -25,6 +26,7 @@ import watcherClient from './parts/watcher-client.sh?raw';
 import wordLists from './parts/word-lists.sh?raw';
 import preemptDelay from './preempt-delay?raw';
 import promoteSecondaries from './promote-secondaries?raw';
+import replicaGuard from './replica-guard?raw';
 import retry from './retry?raw';
 import rule from './rule?raw';
 import track from './track?raw';
@@ -39,6 +41,7 @@ const sharedShellFiles: Readonly<Record<string, string>> = {
   'check-kinds': checkKinds,
   'check-result': checkResult,
   'child-process': childProcess,
+  'database-server': databaseServer,
   'retry-in-place': retryInPlace,
   'routing-entry': routingEntry,
   'node-attribute': nodeAttribute,
@@ -110,6 +113,7 @@ export const agentText = {
   'preempt-delay': inlineSourcedFiles(preemptDelay),
   'promote-secondaries': inlineSourcedFiles(promoteSecondaries),
   'ip-route': inlineSourcedFiles(ipRoute),
+  'replica-guard': inlineSourcedFiles(replicaGuard),
   'retry-IPaddr2': inlineSourcedFiles(retry),
   'retry-Route': inlineSourcedFiles(retry),
   rule: inlineSourcedFiles(rule),

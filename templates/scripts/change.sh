@@ -122,6 +122,7 @@ merge_plan_into_live_cib() {
 report_vip_changes() {
   local resource id now later why cost stay='' actions node value joining=()
   for node in ${cluster[missing]}; do joining+=(--node-up "$node"); done
+  run_functions "${hooks[before_update_simulation]:-}"
   actions=$(crm_simulate --simulate --xml-file "$scratch/first.xml" "${joining[@]}" --save-output "$scratch/after.xml")
   # Make crm_simulate assume that all health checks pass on joining nodes, which have not reported any results yet.
   for node in ${cluster[missing]}; do
@@ -177,6 +178,7 @@ update_cluster_to_new_plan() {
   if declare -F initialize_notify_agent_states >/dev/null; then initialize_notify_agent_states; fi
   if [[ -n $taken_over ]] || is_in_maintenance_mode; then start_maintenance_mode; fi
   if declare -F hand_routes_to_ip_route_agent >/dev/null; then hand_routes_to_ip_route_agent; fi
+  run_functions "${hooks[before_update]:-}"
   apply_cib_patch first
   if is_in_maintenance_mode; then
     # shellcheck disable=SC2086 # one word for each ID

@@ -18,6 +18,8 @@ import compareSettings from './compare-settings.sh?raw';
 import configure from './configure.sh?raw';
 import corosyncRestart from './corosync-restart.sh?raw';
 import createBackup from './create-backup.sh?raw';
+import currentCopy from './current-copy.sh?raw';
+import currentCopyAdoption from './current-copy-adoption.sh?raw';
 import cutover from './cutover.sh?raw';
 import daemons from './daemons.sh?raw';
 import dropRules from './drop-rules.sh?raw';
@@ -119,6 +121,8 @@ export const scriptParts = {
   'compare-settings': compareSettings,
   configure,
   'corosync-restart': corosyncRestart,
+  'current-copy': currentCopy,
+  'current-copy-adoption': currentCopyAdoption,
   cutover,
   daemons,
   'drop-rules': dropRules,

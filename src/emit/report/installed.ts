@@ -57,6 +57,10 @@ const agentUses: Readonly<Record<string, readonly [does: string, without: string
     'delays the failback',
     'Remove `preempt_delay`, or use `nopreempt` and move the VIPs back manually.',
   ],
+  'replicated resource': [
+    'keeps an old copy of the database from being promoted',
+    'Keep it. The agent of the database would promote a replica that has stopped following the primary.',
+  ],
   vmac: ['creates an interface with a virtual MAC address', 'Run kp2pcm without `--vmac macvlan`.'],
 };
 

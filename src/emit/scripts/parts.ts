@@ -67,6 +67,7 @@ const mayFollowAgent =
   (plan: Plan): boolean =>
     (plan.followed ?? []).some((followed) => (findAgentOfFollowedClone(plan, followed) ?? agent) === agent);
 
+const hasReplicaGuard = createAgentUsagePredicate(/^ocf:kp2pcm:replica-guard$/);
 const hasNfsServer = createAgentUsagePredicate(/^ocf:heartbeat:nfsserver$/);
 
 /**
@@ -219,6 +220,8 @@ const parts: readonly ShellLibraryFile[] = [
   { name: 'replication-check', in: scriptsThatRunChecks, when: followsPrimary },
   { name: 'replication-preflight', in: ['migrate.sh'], when: followsPrimary },
   { name: 'replication-cutover', in: ['migrate.sh'], when: followsPrimary },
+  { name: 'current-copy', in: scriptsThatRunChecks, when: hasReplicaGuard },
+  { name: 'current-copy-adoption', in: ['migrate.sh'], when: hasReplicaGuard },
   { name: 'replication-rollback', in: ['rollback.sh'], when: followsPrimary },
   { name: 'mounts', in: scriptsThatRunChecks, when: (plan) => getResourceLookupTables(plan).hasMounts },
   {

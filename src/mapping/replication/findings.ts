@@ -30,6 +30,9 @@ export const replicationFindings = defineMessageTypes({
   mayUseServerAsUnit: `KP608 warning: a check or a service may treat a followed database as a systemd unit
     kp2pcm does not know the agent of a clone that you create yourself. If that clone runs the server of this unit,
     the problems of KP607 apply: the check fails on a healthy node, or the service is a second manager.`,
+  settingNeedsGuard: `KP610 error: max-lag and prefer apply only to PostgreSQL and Redis
+    For these two, kp2pcm adds a clone that knows which copies are current. DRBD and other agents decide by themselves
+    which copy may be promoted. DRBD never promotes an outdated disk unless you force it.`,
   scriptsLeftOut: `KP606 note: kp2pcm.yaml replaces notify scripts with a replicated resource
     The scripts are listed under \`replaced-scripts\`. The cluster does not run them, whatever else they do.
     Leave them on the nodes and in keepalived.conf, because a rollback needs them.`,

@@ -7,13 +7,15 @@ import { quoteForSystemd, quoteText } from '../../shell/quote-text.ts';
 type Values = Readonly<Record<string, string>>;
 
 export interface ReplicationProfile {
-  /** The timeouts that the agent's metadata advises, in seconds. */
+  /** The timeouts in seconds. They are those that the agent's metadata advises, unless a comment says otherwise. */
   readonly timeoutsS: Readonly<
     Record<'monitor' | 'start' | 'stop' | 'promote' | 'demote' | 'notify', number>
   >;
   /** The parameters and the meta attributes that the resource gets unless kp2pcm.yaml sets them. */
   readonly parameters?: Values;
   readonly meta?: Values;
+  /** True if the agent would promote an old copy, and ocf:kp2pcm:replica-guard must prevent that. */
+  readonly needsGuard?: true;
   /** What the administrator must set up before the migration. */
   readonly preparation: string;
   /** What the death of the primary or a network cut does to acknowledged writes, and how a node rejoins. */
@@ -27,10 +29,6 @@ export interface ReplicationProfile {
  */
 const neverRestartedInPlace: Values = { 'migration-threshold': '1' };
 
-const asynchronousLoss =
-  'If the primary dies, the writes that have not reached a replica are lost, although they were acknowledged. ' +
-  'If the network is cut, the primary goes on acknowledging writes. They are all lost if that node is fenced.';
-
 export const replicationProfiles: Readonly<Record<ReplicationProduct, ReplicationProfile>> = {
   DRBD: {
     timeoutsS: { monitor: 20, start: 240, stop: 100, promote: 90, demote: 90, notify: 90 },
@@ -40,20 +38,25 @@ export const replicationProfiles: Readonly<Record<ReplicationProduct, Replicatio
     risk:
       'With protocol C and the fencing policy, the death of the Primary or a network cut loses no write that was ' +
       'flushed to the disk. Protocols A and B are asynchronous, and lose the last writes. ' +
+      'A Secondary that was disconnected is not promoted until it has caught up. ' +
       'A node that was fenced rejoins by itself, as Secondary.',
   },
   PostgreSQL: {
     timeoutsS: { monitor: 20, start: 60, stop: 60, promote: 30, demote: 120, notify: 60 },
+    needsGuard: true,
     preparation:
       'On every node, also on the primary, `primary_conninfo` must have `application_name=` with the name of that ' +
       'node. systemd must not start PostgreSQL at boot. Neither change needs a restart.',
     risk:
-      `PostgreSQL replicates asynchronously, unless you have set \`synchronous_standby_names\`. ${asynchronousLoss} ` +
+      'PostgreSQL replicates asynchronously, unless you have set `synchronous_standby_names`. ' +
       'A node whose primary has crashed stays out of the cluster until you have rebuilt it as a standby.',
     buildFiles: buildGuardAgainstCrashedPrimary,
   },
   Redis: {
-    timeoutsS: { monitor: 60, start: 120, stop: 120, promote: 120, demote: 120, notify: 90 },
+    // After a promotion, the notify action waits until the replica has synchronised, and the VIP waits for that action.
+    // With the advised 90 s, broken replication would keep the VIP down for that long. Pacemaker ignores the timeout.
+    timeoutsS: { monitor: 60, start: 120, stop: 120, promote: 120, demote: 120, notify: 15 },
+    needsGuard: true,
     // After all nodes were down, the agent then promotes only the last primary. It also no longer gives a replica a
     // higher promotion score than the primary.
     parameters: { wait_last_known_master: 'true' },
@@ -62,7 +65,7 @@ export const replicationProfiles: Readonly<Record<ReplicationProduct, Replicatio
       'The agent reaches Redis only through a Unix socket. If redis.conf has no `unixsocket`, add it, which needs ' +
       'one restart of each server. systemd must not start Redis at boot.',
     risk:
-      `Redis replicates asynchronously. ${asynchronousLoss} ` +
+      'Redis replicates asynchronously. ' +
       'A node that was fenced rejoins by itself as a replica, and its own data is then replaced.',
   },
 };
@@ -74,7 +77,10 @@ export const profileOfOtherAgents: ReplicationProfile = {
     'kp2pcm does not know this agent, so none of the following is checked. The replication must be healthy. ' +
     'Nothing but the cluster may start the servers or change their roles. The agent must recognise servers that it ' +
     'has not started, and must not promote a former primary that has crashed.',
-  risk: `Find out whether the replication is asynchronous. In that case: ${asynchronousLoss}`,
+  risk:
+    'Find out whether the replication is asynchronous. In that case: If the primary dies, the writes that have not ' +
+    'reached a replica are lost, although they were acknowledged. If the network is cut, the primary goes on ' +
+    'acknowledging writes. They are all lost if that node is fenced. Only the agent can keep an old copy from being promoted.',
 };
 
 /**

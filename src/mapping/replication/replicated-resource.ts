@@ -13,6 +13,7 @@ import {
 } from '../contribution.ts';
 import type { MovingGroup } from '../model/moving-group.ts';
 import { isFencingEnabled, type Rule, type RuleContext } from '../rule.ts';
+import { describeLimitOfLoss, promoteOnlyCurrentCopy, reportSettingsOfGuard } from './current-copy.ts';
 import { replicationFindings } from './findings.ts';
 import { profileOfOtherAgents, type ReplicationProfile, replicationProfiles } from './products.ts';
 
@@ -23,10 +24,10 @@ export const replicatedResource: Rule = {
   sentence:
     'a replicated resource in kp2pcm.yaml becomes a promotable clone, which adopts the running primary at the cutover',
   translateToPacemaker: (context) =>
-    (context.options.companion?.replicated ?? []).map((resource) => translateResource(resource, context)),
+    (context.options.companion?.replicated ?? []).flatMap((resource) => translateResource(resource, context)),
 };
 
-function translateResource(resource: ReplicatedResource, context: RuleContext): Contribution {
+function translateResource(resource: ReplicatedResource, context: RuleContext): Contribution[] {
   const { value: id, at } = resource.name;
   const product = findReplicationProduct(resource.agent.value);
   const profile = product ? replicationProfiles[product] : profileOfOtherAgents;
@@ -51,7 +52,7 @@ function translateResource(resource: ReplicatedResource, context: RuleContext): 
     ...replaceSecretsWithPlaceholders(id, resource.meta).attributes,
   };
   const clone = { ...createClone(primitive), meta };
-  return {
+  const servers: Contribution = {
     resources: [primitive, clone],
     constraints: banFromOtherNodes(clone.id, nodes, context.cluster, (node) => ({
       ...origin,
@@ -63,8 +64,10 @@ function translateResource(resource: ReplicatedResource, context: RuleContext): 
     diagnostics: [
       ...reportMistakes(resource, followers, primitive.operations),
       ...reportMissingProtection(resource, context),
+      ...(profile.needsGuard ? [] : reportSettingsOfGuard(resource)),
     ],
   };
+  return profile.needsGuard ? [servers, promoteOnlyCurrentCopy(resource, nodes, origin, context)] : [servers];
 }
 
 function buildOperations({ operations }: ReplicatedResource, { timeoutsS }: ReplicationProfile): Operation[] {
@@ -85,11 +88,13 @@ function buildOperations({ operations }: ReplicatedResource, { timeoutsS }: Repl
 }
 
 function listManualSteps(
-  { name: { value: id }, agent }: ReplicatedResource,
-  { preparation, risk }: ReplicationProfile,
+  resource: ReplicatedResource,
+  { preparation, risk, needsGuard }: ReplicationProfile,
   { from }: Origin,
 ): ManualStep[] {
-  const product = findReplicationProduct(agent.value);
+  const id = resource.name.value;
+  const product = findReplicationProduct(resource.agent.value);
+  const limit = needsGuard ? `${describeLimitOfLoss(resource)} ` : '';
   const page = product === 'DRBD' ? 'docs/guide/nfs.md' : 'docs/guide/database.md';
   const adoption = product
     ? `Leave the servers running. Preflight checks all this, and ${page} has the commands.`
@@ -103,7 +108,7 @@ function listManualSteps(
     },
     {
       title: product ? `Know what ${id} loses in a failure` : `The replication of ${id} is not checked`,
-      instruction: `${risk} The primary never fails back by itself. See ${page}.`,
+      instruction: `${limit}${risk} The primary never fails back by itself. See ${page}.`,
       when: 'after',
       from,
     },

@@ -1,0 +1,51 @@
+# Marks the running primary of each database as current before the rule for the Promoted role takes effect. Otherwise
+# Pacemaker would demote it. From then on, ocf:kp2pcm:replica-guard keeps the marks up to date.
+hooks[before_handover]+=' mark_adopted_primaries'
+hooks[before_update]+=' mark_adopted_primaries'
+hooks[before_update_simulation]+=' mark_primaries_in_simulation'
+
+# An update leaves the marks of a running guard alone.
+list_databases_to_mark() {
+  local database
+  for database in $(list_guarded_databases); do
+    if [[ $changing == no ]] || ! cibadmin --query --xpath \
+      "//primitive[@type='replica-guard']//nvpair[@name='resource'][@value='$database']" &>/dev/null; then
+      echo "$database"
+    fi
+  done
+}
+
+mark_adopted_primaries() {
+  local database primary node state
+  for database in $(list_databases_to_mark); do
+    say "+ mark the running primary of $database as its current copy"
+    if [[ $dry_run == yes ]]; then continue; fi
+    primary=$(list_promoted_nodes "$database-clone" "$this_node")
+    for node in $(list_nodes_with_copy "$database-clone"); do
+      state=old
+      if [[ $node == "$primary" ]]; then state=current; fi
+      on_node "$node" node_reset_mark_of_copy "$database" "$state"
+    done
+  done
+}
+
+# The files may be left from an earlier migration. Pacemaker writes the attribute to the CIB with a short delay.
+node_reset_mark_of_copy() { # DATABASE current|old
+  rm -f "/var/lib/kp2pcm/$1".{last-promotion,unsaved}
+  attrd_updater --name "$1-copy" --update "$2"
+  for _ in {1..50}; do
+    if [[ $(crm_attribute --node "$this_node" --name "$1-copy" --lifetime reboot --query --quiet 2>/dev/null) == "$2" ]]; then return 0; fi
+    sleep 0.2
+  done
+  echo "Pacemaker has not recorded the node attribute $1-copy of $this_node. Run the script again." >&2
+  return 1
+}
+
+mark_primaries_in_simulation() {
+  local database node
+  for database in $(list_databases_to_mark); do
+    for node in $(list_promoted_nodes "$database-clone" "$this_node"); do
+      CIB_file=$scratch/first.xml crm_attribute --node "$node" --name "$database-copy" --update current --lifetime reboot
+    done
+  done
+}

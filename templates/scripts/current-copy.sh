@@ -1,0 +1,63 @@
+# Reads what ocf:kp2pcm:replica-guard has found: which copies of a database are current, and so may be promoted.
+# The reason for a waiting cluster comes first, because check.sh --brief stops at the first failure.
+hooks[place_checks]=" explain_missing_primaries ${hooks[place_checks]}"
+hooks[more_checks]+=' check_replicas_are_current'
+
+list_guarded_databases() {
+  local id
+  for id in "${planned_ids[@]}"; do
+    if [[ ${plan["agent $id"]:-} == ocf:kp2pcm:replica-guard ]]; then echo "${parameter_of["$id resource"]}"; fi
+  done
+}
+
+# Prints `NODE VALUE` for each node that has the attribute.
+list_values_of_node_attribute() { # ATTRIBUTE
+  attrd_updater --query --all --name "$1" 2>/dev/null | sed -nE 's/.* host="([^"]*)" value="([^"]+)".*/\1 \2/p' | sort || true
+}
+
+# Prints the nodes that have reported to the other guards, and whose copy is current or is not.
+list_guarded_copies() { # DATABASE current|old
+  local node state marks
+  marks=$(list_values_of_node_attribute "$1-copy")
+  while read -r node _; do
+    state=old
+    if grep -qxF "$node current" <<<"$marks"; then state=current; fi
+    if [[ $state == "$2" ]]; then echo "$node"; fi
+  done < <(list_values_of_node_attribute "$1-last-promotion") | xargs
+}
+
+explain_missing_primaries() {
+  local database old current last reason
+  for database in $(list_guarded_databases); do
+    old=$(list_guarded_copies "$database" old)
+    if [[ -z $old || -n $(list_promoted_nodes "$database-clone" "$this_node") ]]; then continue; fi
+    current=$(list_guarded_copies "$database" current)
+    last=$(list_values_of_node_attribute "$database-last-promotion" | sort -nk 2,2 | awk 'END { print $3 }')
+    if [[ -n $current ]]; then
+      reason="The copy on $current is current, but is not promoted. Look for a failed check, a ban or standby in pcs status --full."
+    elif [[ $last == */unsaved ]]; then
+      reason="The last primary, on ${last%/*}, has stopped without saving its data. Compare the copies, and choose the best one."
+    elif [[ $last == - ]]; then
+      reason='No node has seen a primary yet. Compare the copies, and choose the best one.'
+    elif [[ " $old " == *" $last "* ]]; then
+      reason="$last was the last known primary, but an absent node may have been promoted since. Start the cluster and the server on all nodes."
+    else
+      reason="$last was the last known primary, and has the newest data. Bring it back into the cluster, and do not rebuild it."
+    fi
+    last=${last%/*}
+    if [[ " $old " != *" $last "* ]]; then last=${old%% *}; fi
+    report_failed_check "$database has no primary, and the cluster waits, because the copy on ${old// / and } is not known to be current. $reason To promote $last anyway and lose the writes that it lacks, run: attrd_updater --node $last --name $database-copy --update accepted"
+  done
+}
+
+# A replica that has just connected needs two monitors of the guard to become current.
+check_replicas_are_current() {
+  local database old end=$((SECONDS + ${patience:-20}))
+  for database in $(list_guarded_databases); do
+    if [[ -z $(list_promoted_nodes "$database-clone" "$this_node") ]]; then continue; fi
+    while old=$(list_guarded_copies "$database" old) && [[ -n $old ]] && ((SECONDS < end)); do sleep 1; done
+    run_check_and_print_ok_or_failure "each copy of $database in the cluster is current" \
+      "$database cannot fail over to $old, because that copy is not current. Repair the replication. On the primary's node, journalctl -t kp2pcm says since when" \
+      test -z "$old"
+  done
+}
