@@ -31,6 +31,7 @@ interface Failover {
 
 const trackedKindByAgent: Readonly<Record<string, TrackedObject['kind']>> = {
   'ocf:kp2pcm:track': 'script',
+  'ocf:kp2pcm:track-script': 'script',
   'ocf:kp2pcm:track-process': 'process',
   'ocf:pacemaker:ping': 'bfd',
 };

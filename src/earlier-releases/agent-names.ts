@@ -8,3 +8,11 @@ const renamedAgents: ReadonlyMap<string, string> = new Map([
 export function toCurrentAgentName(agent: string): string {
   return renamedAgents.get(agent) ?? agent;
 }
+
+/**
+ * Returns the name with which an agent counts towards the plan ID. Up to 0.5.0, `track` ran the track scripts. A rollback
+ * treats both agents alike, so a plan keeps its ID, and the rollback.sh of either release works with either agent.
+ */
+export function toAgentNameInPlanId(agent: string): string {
+  return agent === 'ocf:kp2pcm:track-script' ? 'ocf:kp2pcm:track' : agent;
+}

@@ -65,6 +65,7 @@ const toCheckSucceededFlag: AttributeEncoder = (checkResult) => (checkResult ===
 
 const encodersByAgent: Readonly<Record<string, AttributeEncoder>> = {
   'ocf:kp2pcm:track': toCheckFailedFlag,
+  'ocf:kp2pcm:track-script': toCheckFailedFlag,
   'ocf:kp2pcm:track-process': toCheckFailedFlag,
   'ocf:heartbeat:ethmonitor': toCheckSucceededFlag,
   'ocf:pacemaker:ping': toCheckSucceededFlag,

@@ -11,8 +11,11 @@ import notify from './notify?raw';
 import announce from './parts/announce.py?raw';
 import announcement from './parts/announcement.sh?raw';
 import asShown from './parts/as-shown.py?raw';
+import backgroundScript from './parts/background-script.sh?raw';
+import checkActions from './parts/check-actions.sh?raw';
 import checkKinds from './parts/check-kinds.sh?raw';
 import checkResult from './parts/check-result.sh?raw';
+import checkScript from './parts/check-script.sh?raw';
 import childProcess from './parts/child-process.sh?raw';
 import databaseServer from './parts/database-server.sh?raw';
 import locationRule from './parts/location-rule.sh?raw';
@@ -20,6 +23,7 @@ import nodeAttribute from './parts/node-attribute.sh?raw';
 import nodeWordLists from './parts/node-word-lists.sh?raw';
 import notifyRelease from './parts/notify-release.sh?raw';
 import ocfAgent from './parts/ocf-agent.sh?raw';
+import ocfBasics from './parts/ocf-basics.sh?raw';
 import retryInPlace from './parts/retry-in-place.sh?raw';
 import routingEntry from './parts/routing-entry.sh?raw';
 import watcherClient from './parts/watcher-client.sh?raw';
@@ -30,6 +34,7 @@ import replicaGuard from './replica-guard?raw';
 import retry from './retry?raw';
 import rule from './rule?raw';
 import track from './track?raw';
+import trackScript from './track-script?raw';
 import vip from './vip?raw';
 import vmac from './vmac?raw';
 import watcher from './watcher.py?raw';
@@ -38,6 +43,9 @@ import watcher from './watcher.py?raw';
 const sharedShellFiles: Readonly<Record<string, string>> = {
   announcement,
   'location-rule': locationRule,
+  'background-script': backgroundScript,
+  'check-actions': checkActions,
+  'check-script': checkScript,
   'check-kinds': checkKinds,
   'check-result': checkResult,
   'child-process': childProcess,
@@ -47,6 +55,7 @@ const sharedShellFiles: Readonly<Record<string, string>> = {
   'node-attribute': nodeAttribute,
   'notify-release': notifyRelease,
   'ocf-agent': ocfAgent,
+  'ocf-basics': ocfBasics,
   'node-word-lists': nodeWordLists,
   'watcher-client': watcherClient,
   'word-lists': wordLists,
@@ -71,7 +80,7 @@ const embeddedPythonPrograms: Readonly<Record<string, string>> = { announce, 'as
  */
 function inlineSourcedFiles(text: string): string {
   return text
-    .replace(/^\. parts\/(.+)\.sh\n\n?/gm, (_, name) => `${sharedShellFiles[name]}\n`)
+    .replace(/^\. parts\/(.+)\.sh\n\n?/gm, (_, name) => inlineSourcedFiles(`${sharedShellFiles[name]}\n`))
     .replace(/^\. earlier-releases\/(.+)\.sh\n\n?/gm, (_, name) => `${compatibilityShellFiles[name]}\n`)
     .replace(
       /\$\(cat parts\/(.+)\.py\)/g,
@@ -120,6 +129,7 @@ export const agentText = {
   track: inlineSourcedFiles(track),
   'track-file': createWrapperForAgent('track'),
   'track-process': createWrapperForAgent('track'),
+  'track-script': inlineSourcedFiles(trackScript),
   vmac: inlineSourcedFiles(vmac),
   'watcher.py': watcher,
 } as const;

@@ -179,6 +179,7 @@ update_cluster_to_new_plan() {
   if [[ -n $taken_over ]] || is_in_maintenance_mode; then start_maintenance_mode; fi
   if declare -F hand_routes_to_ip_route_agent >/dev/null; then hand_routes_to_ip_route_agent; fi
   run_functions "${hooks[before_update]:-}"
+  if declare -F hand_check_results_to_new_agent >/dev/null; then hand_check_results_to_new_agent; fi
   apply_cib_patch first
   if is_in_maintenance_mode; then
     # shellcheck disable=SC2086 # one word for each ID

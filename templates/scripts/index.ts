@@ -23,6 +23,7 @@ import currentCopyAdoption from './current-copy-adoption.sh?raw';
 import cutover from './cutover.sh?raw';
 import daemons from './daemons.sh?raw';
 import dropRules from './drop-rules.sh?raw';
+import earlierCheckAgent from './earlier-check-agent.sh?raw';
 import earlierReleases from './earlier-releases.sh?raw';
 import failingChecks from './failing-checks.sh?raw';
 import failover from './failover.sh?raw';
@@ -126,6 +127,7 @@ export const scriptParts = {
   cutover,
   daemons,
   'drop-rules': dropRules,
+  'earlier-check-agent': earlierCheckAgent,
   'earlier-releases': earlierReleases,
   'failing-checks': failingChecks,
   failover,

@@ -65,7 +65,7 @@ list_attributes_set_by_track_scripts() {
   local item id
   for item in ${plan[watched]}; do
     id=${plan["tracker $item"]}
-    if [[ ${plan["agent $id"]:-} == ocf:kp2pcm:track && -n ${parameter_of["$id command"]:-} ]]; then echo "$item"; fi
+    if [[ ${plan["agent $id"]:-} == ocf:kp2pcm:track* && -n ${parameter_of["$id command"]:-} ]]; then echo "$item"; fi
   done
 }
 

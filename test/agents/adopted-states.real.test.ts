@@ -13,10 +13,10 @@ import {
 } from './notify-agent-sandbox.ts';
 import { TrackAgentSandbox } from './track-agent-sandbox.ts';
 
-describe.skipIf(!requireTool('flock'))('ocf:kp2pcm:track after the action adopt', () => {
+describe.skipIf(!requireTool('flock'))('ocf:kp2pcm:track-script after the action adopt', () => {
   let sandbox: TrackAgentSandbox;
   beforeEach(() => {
-    sandbox = new TrackAgentSandbox();
+    sandbox = new TrackAgentSandbox('track-script');
   });
   afterEach(() => sandbox.close());
 

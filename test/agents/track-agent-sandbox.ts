@@ -1,11 +1,12 @@
 import { spawnSync } from 'node:child_process';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import { expect } from 'vitest';
 import { agentText } from '../../templates/agents/index.ts';
 import { AgentSandbox } from './agent-sandbox.ts';
 import { findWatcherPid } from './watching-process.ts';
 
 type Parameters = Readonly<Record<string, string>>;
+type TrackAgent = 'track' | 'track-script';
 
 function shortenDelayInSource(text: string, original: string, replacement: string): string {
   if (!text.includes(original)) throw new Error(`the program lacks ${original}`);
@@ -13,19 +14,24 @@ function shortenDelayInSource(text: string, original: string, replacement: strin
 }
 
 /**
- * Runs resources of the agent ocf:kp2pcm:track in a temporary directory, with shortened delays. Each resource sets a
- * node attribute named after it. For example, resource `a` sets `kp_a`.
+ * Runs resources of the agent `track` or `track-script` in a temporary directory, with shortened delays. Each resource
+ * sets a node attribute named after it. For example, resource `a` sets `kp_a`.
  */
 export class TrackAgentSandbox extends AgentSandbox {
   readonly stateFolder = join(this.folder, 'state');
   private readonly started = new Map<string, { parameters: Parameters; shell: string | undefined }>();
 
-  constructor() {
-    super('track', { user: 'root', CRM_meta_on_node: 'lb1' });
+  constructor(agent: TrackAgent = 'track') {
+    super(agent, { user: 'root', CRM_meta_on_node: 'lb1' });
     // Replace these tools with stubs that fail, so that the agent never sees a real cluster on this machine.
     for (const name of ['crm_attribute', 'crm_mon', 'crmadmin', 'crm_resource', 'pidof'])
       this.writeExecutable(`bin/${name}`, '#!/bin/sh\nexit 1\n');
-    this.agent = this.writeExecutable('track', shortenDelayInSource(agentText.track, '  sleep 10\n', ''));
+    this.useAgent(agent);
+  }
+
+  /** Runs all further actions with this agent, as Pacemaker does after the agent of a resource has changed. */
+  useAgent(agent: TrackAgent): void {
+    this.agent = this.writeExecutable(agent, shortenDelayInSource(agentText[agent], '  sleep 10\n', ''));
   }
 
   /**
@@ -68,7 +74,12 @@ export class TrackAgentSandbox extends AgentSandbox {
    * before the check has finished.
    */
   private waitForCheck(resource: string): void {
-    spawnSync('flock', ['-w', '20', join(this.stateFolder, `track-${resource}.state.lock`), 'true']);
+    spawnSync('flock', [
+      '-w',
+      '20',
+      join(this.stateFolder, `${basename(this.agent)}-${resource}.state.lock`),
+      'true',
+    ]);
   }
 
   /** Repeats the monitor action until the history of the resource's node attribute is exactly `values`. */

@@ -11,7 +11,7 @@ import { isAlive } from './watching-process.ts';
 
 let sandbox: TrackAgentSandbox;
 beforeEach(() => {
-  sandbox = new TrackAgentSandbox();
+  sandbox = new TrackAgentSandbox('track-script');
 });
 afterEach(() => sandbox.close());
 
@@ -31,7 +31,7 @@ function runChecksWithExitCodes(results: string, parameters: Readonly<Record<str
   }
 }
 
-describe.skipIf(!requireTool('flock'))('ocf:kp2pcm:track with a command', () => {
+describe.skipIf(!requireTool('flock'))('ocf:kp2pcm:track-script', () => {
   it.each([
     ['0', ['0']],
     ['1', ['1']],
@@ -180,7 +180,7 @@ describe.skipIf(!requireTool('flock'))('ocf:kp2pcm:track with a command', () => 
   );
 });
 
-describe.skipIf(!requireTool('flock'))('the attribute of ocf:kp2pcm:track', () => {
+describe.skipIf(!requireTool('flock'))('the attribute of ocf:kp2pcm:track-script', () => {
   // Simulate a busy cluster: the crm_resource stub blocks until the test deletes the file `transition`.
   beforeEach(() => {
     writeFileSync(getSandboxPath('transition'), '');
@@ -249,7 +249,7 @@ describe.skipIf(!requireTool('flock'))('the attribute of ocf:kp2pcm:track', () =
     (stored, values) => {
       sandbox.writeExecutable('bin/crm_attribute', `#!/bin/sh\necho ${stored}\n`);
       runChecksWithExitCodes('1');
-      const result = join(sandbox.stateFolder, 'track-a.state.result');
+      const result = join(sandbox.stateFolder, 'track-script-a.state.result');
       writeFileSync(result, readFileSync(result, 'utf8').replace(/\d+\n$/, '0\n'));
       sandbox.monitorAndWaitForCheck('a');
       expect(getReportedValues('a')).toEqual(values);

@@ -68,7 +68,7 @@ describe('the report and --manage-services agree on whether a resource replaces'
     const managed = planNodes(texts, { ...options, manageServices: true }).plan;
     const checks = managed.resources.filter(({ id }) => /^check-(?:hap|gate)$/.test(id));
     const keepsTrackScript = checks.some(
-      (check) => check.kind === 'primitive' && check.agent === 'ocf:kp2pcm:track',
+      (check) => check.kind === 'primitive' && check.agent === 'ocf:kp2pcm:track-script',
     );
     expect(keepsTrackScript).toBe(offers.length === 0);
     expect(renderMigrationReport(managed).text).not.toContain('would replace check-');

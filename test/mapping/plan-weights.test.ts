@@ -21,7 +21,7 @@ describe('tracking:', () => {
     const plan = planTwoNodes({ before, lines: 'track_script {\nchk\n}' });
     expect(formatConstraints(plan.constraints)).toContain(expected);
     expect(getPrimitiveById(plan, 'check-chk')).toMatchObject({
-      agent: 'ocf:kp2pcm:track',
+      agent: 'ocf:kp2pcm:track-script',
       attributes: {
         command: "/bin/chk -x 'a b'",
         name: 'kp_check_chk',
@@ -33,7 +33,7 @@ describe('tracking:', () => {
       operations: [{ name: 'monitor', options: { interval: '2s', timeout: '20s' } }],
       meta: { 'failure-timeout': '60s' },
     });
-    expect(plan.files.map(({ path }) => path.split('/').at(-1))).toEqual(['track']);
+    expect(plan.files.map(({ path }) => path.split('/').at(-1))).toEqual(['track-script']);
   });
 
   it.each([

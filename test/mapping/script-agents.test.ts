@@ -63,8 +63,8 @@ describe('the umask of scripts', () => {
 });
 
 it.each([
-  ['standard', ['vip', 'track']],
-  ['fast', ['vip', 'track', 'watcher.py']],
+  ['standard', ['vip', 'track-script']],
+  ['fast', ['vip', 'track-script', 'track', 'watcher.py']],
 ] as const)('a %s plan with a check and a VIP with a scope installs %j', (agents, names) => {
   const before = 'vrrp_script chk {\nscript /bin/chk\n}\n';
   const pair = renderVrrpPair({

@@ -1,3 +1,4 @@
+import { toAgentNameInPlanId } from '../../earlier-releases/agent-names.ts';
 import { groupByKey } from '../../group-by-key.ts';
 import { getResourceLookupTables, listPrimitivesInGroupOrClone } from '../../plan/contents.ts';
 import { computeKnetLinkTimers } from '../../plan/failover-time.ts';
@@ -35,7 +36,8 @@ import {
 
 /** Computes the plan ID as a hash of what a rollback depends on: the nodes, resources, VIPs and load balancers. */
 function computePlanId({ nodes, resources, instances, balancers, cluster }: PlanBody): string {
-  const kindOf = (resource: Resource) => (resource.kind === 'primitive' ? resource.agent : resource.kind);
+  const kindOf = (resource: Resource) =>
+    resource.kind === 'primitive' ? toAgentNameInPlanId(resource.agent) : resource.kind;
   return computeShortHash(
     JSON.stringify([
       nodes.map(({ name }) => name),

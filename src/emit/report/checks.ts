@@ -8,8 +8,9 @@ import type { Plan, Primitive } from '../../plan/plan.ts';
  * gets the parameters of the resource, and its result appears in MIGRATION.md.
  */
 const checkDescribersByAgent: Readonly<Record<string, (attributes: Primitive['attributes']) => string>> = {
-  'ocf:kp2pcm:track': ({ interface: link, command = '', user }) =>
-    link === undefined ? `${command}${user === undefined ? '' : ` (as ${user})`}` : `link of ${link}`,
+  'ocf:kp2pcm:track': ({ interface: link, ...script }) =>
+    link === undefined ? describeTrackScript(script) : `link of ${link}`,
+  'ocf:kp2pcm:track-script': describeTrackScript,
   'ocf:heartbeat:ethmonitor': ({ interface: link = '' }) => `link of ${link}`,
   'ocf:kp2pcm:preempt-delay': ({ delay = '0' }) =>
     delay === '0'
@@ -24,6 +25,10 @@ const checkDescribersByAgent: Readonly<Record<string, (attributes: Primitive['at
     ].join(', '),
   'ocf:pacemaker:ping': ({ host_list: hosts = '' }) => `ping of ${hosts}`,
 };
+
+function describeTrackScript({ command = '', user }: Primitive['attributes']): string {
+  return `${command}${user === undefined ? '' : ` (as ${user})`}`;
+}
 
 /**
  * Returns one table row for each health check of the plan. A health check is a resource that sets a node attribute, and

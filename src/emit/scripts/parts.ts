@@ -229,6 +229,11 @@ const parts: readonly ShellLibraryFile[] = [
     in: ['migrate.sh'],
     when: createAgentUsagePredicate(/^ocf:(?:kp2pcm:track|heartbeat:ethmonitor)/),
   },
+  {
+    name: 'earlier-check-agent',
+    in: ['migrate.sh'],
+    when: createAgentUsagePredicate(/^ocf:kp2pcm:track-script$/),
+  },
   { name: 'adopt-states', in: ['migrate.sh'], when: createAgentUsagePredicate(/^ocf:kp2pcm:notify$/) },
   {
     name: 'virtual-interfaces',

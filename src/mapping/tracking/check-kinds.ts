@@ -63,7 +63,7 @@ const scripts: CheckKind<VrrpScript & { readonly umask?: string | undefined }> =
   checksIn: ({ checks }) => checks.scripts,
   definedIn: (node) => node.scripts.map((script) => ({ ...script, umask: formatUmask(node) })),
   agent: ({ name, argv, intervalMs, timeoutMs, rise, fall, user, umask }, attribute) => ({
-    agent: 'ocf:kp2pcm:track',
+    agent: 'ocf:kp2pcm:track-script',
     attributes: {
       command: joinAsShellWords(argv),
       name: attribute,

@@ -1,56 +1,13 @@
-# This file implements the four kinds of health check of the track agent: script, interface, file and process.
+# This file implements the checks that run no script: those of an interface, a file and processes.
 
-# Runs a track script once, and sets the check's result according to Keepalived's rise and fall counts.
-run_track_command_check() {
-  run_file=$state_file.run
-  status=137 problem=
-  if ! is_previous_script_run_stuck; then call_with_split_arguments run_command "$command"; fi
-  case $problem in
-    missing)
-      streak=0
-      set_check_result absent "the script is missing or not executable: $command"
-      ;;
-    unrunnable)
-      if [ "$value" != 0 ]; then
-        log_to_syslog "the script has no valid #! line and counts as a success, as in Keepalived: $command"
-      fi
-      apply_rise_and_fall 0 'the script cannot be run'
-      ;;
-    *) apply_rise_and_fall "$((status != 0))" "${problem:-the script exited with status $status}" ;;
-  esac
-}
-
-# Runs a track script once. Sets `status` to its exit status, and `problem` to the reason if it could not run or timed
-# out. A script that times out gets SIGTERM, and SIGKILL two seconds later.
-run_command() { # COMMAND ARGUMENT ...
+# Changes the check's result only after the new result has lasted for SECONDS. The very first result counts at once.
+set_check_result_after_delay() { # SECONDS VALUE REASON
   read_uptime_in_hundredths
-  started_at=$now
-  (exec_script check "timeout -k 2 ${OCF_RESKEY_timeout:-10}" "$@") 3>"$run_file" 9>&-
-  status=$?
-  read -r process_group problem <"$run_file"
-  case $status in 124 | 137) ;; *) return ;; esac
-  read_uptime_in_hundredths
-  if [ "$((now - started_at + 1))" -lt "$(seconds_to_hundredths "${OCF_RESKEY_timeout:-10}")" ]; then return; fi
-  # Kill the script's whole process group, because a child process may have ignored SIGTERM.
-  kill -s KILL -- "-$process_group"
-  problem='the script timed out'
-  echo "$process_group killed" >"$run_file"
-}
-
-# True if the previous run of the track script has survived SIGKILL, for example because it waits for a frozen file
-# system. The script is then not started again, because more stuck processes would pile up.
-is_previous_script_run_stuck() {
-  read -r process_group last_run <"$run_file" && [ "$last_run" = killed ] &&
-    grep -qs ") D [0-9]* $process_group " /proc/[0-9]*/stat
-}
-
-# The very first result counts at once, regardless of rise and fall, as in Keepalived. After a cutover, the adopted
-# result is the first one.
-apply_rise_and_fall() { # 0|1 REASON
-  if [ "$1" = 0 ]; then needed=${OCF_RESKEY_rise:-1}; else needed=${OCF_RESKEY_fall:-1}; fi
-  if [ "$1" = "$memory" ]; then streak=0; else streak=$((streak + 1)); fi
-  if [ "$memory" = - ] || [ "$streak" -ge "$needed" ]; then memory=$1 streak=0; fi
-  set_check_result "$memory" "$2"
+  if [ "$value" != - ] && [ "$value" != "$2" ]; then
+    if [ "$deadline" = - ]; then deadline=$((now + $(seconds_to_hundredths "$1"))); fi
+    if [ "$now" -lt "$deadline" ]; then return; fi
+  fi
+  set_check_result "$2" "$3"
 }
 
 run_track_interface_check() {

@@ -1,4 +1,4 @@
-# This file runs a health check of the track agent, saves the result in a file, and sends it to Pacemaker.
+# This file runs a health check, saves the result in a file, and sends it to Pacemaker.
 #
 # Between two runs, a health check keeps its state in a one-line file with these fields (- means empty):
 #   value        the check's current result, which is published as a node attribute
@@ -89,14 +89,4 @@ resend_attribute_if_lost() {
 set_check_result() { # VALUE REASON
   if [ "$1" != "$value" ] && [ "$value:$1" != -:0 ]; then log_to_syslog "$name is $1: $2"; fi
   value=$1 deadline=-
-}
-
-# Changes the check's result only after the new result has lasted for SECONDS. The very first result counts at once.
-set_check_result_after_delay() { # SECONDS VALUE REASON
-  read_uptime_in_hundredths
-  if [ "$value" != - ] && [ "$value" != "$2" ]; then
-    if [ "$deadline" = - ]; then deadline=$((now + $(seconds_to_hundredths "$1"))); fi
-    if [ "$now" -lt "$deadline" ]; then return; fi
-  fi
-  set_check_result "$2" "$3"
 }

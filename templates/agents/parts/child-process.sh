@@ -86,17 +86,3 @@ exec_script() { # check|background WRAPPER COMMAND ARGUMENT ...
   # shellcheck disable=SC2086 # word splitting is intended
   exec env ${signal_option:-} -i PATH="$PATH" ${LANG:+LANG="$LANG"} $wrapper /bin/sh -c "$launcher" "$purpose" "$@"
 }
-
-# Replaces this process with a notify script or a FIFO reader script, whose exit status is ignored.
-exec_background_script() { # COMMAND ARGUMENT ...
-  signal_option=$(print_option_to_reset_signals)
-  exec_script background setsid "$@" 3>/dev/null
-}
-
-# Waits until the command fails. The command is run at most `tries` times, every `pause_s` seconds (default 0.1).
-wait_while_command_succeeds() { # COMMAND ARGUMENT ...
-  while [ "$tries" -gt 0 ] && "$@"; do
-    sleep "${pause_s:-0.1}"
-    tries=$((tries - 1))
-  done
-}

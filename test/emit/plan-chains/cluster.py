@@ -87,7 +87,7 @@ def report(root):
     states = {state.get("uname"): state for state in root.iter("node_state")}
     for check in root.findall("configuration/resources/clone/primitive"):
         attribute = parameters(check, None).get("name")
-        if check.get("type") != "track":
+        if check.get("type") not in ("track", "track-script"):
             continue
         for node, state in states.items():
             pairs = state.find("transient_attributes/instance_attributes")

@@ -1,0 +1,87 @@
+# This part starts, adopts and stops a check. The agent sets `kind` to the kind of its check.
+
+monitor_ms=${OCF_RESKEY_CRM_meta_interval:-0}
+expiry_file=$state_folder/kp2pcm-expires-$name
+# If an update is undone, the agent `track` of the earlier release continues from the result in this file.
+result_for_undo=$state_folder/track-$id.state.adopted
+
+usage() {
+  print_usage 'Runs a check and stores the result in a node attribute' \
+    "OCF_RESKEY_command='/etc/keepalived/check.sh 80' OCF_RESKEY_name=check $agent validate-all"
+  printf '\n%s\n' 'The action adopt runs the check before the resource starts. The next start continues from that result.'
+}
+
+start_check() { # INTERFACE|''
+  adopted_result=$(cat "$state_file.adopted" 2>/dev/null)
+  rm -f "$expiry_file" "$result_for_undo" "$state_file".*
+  # Do not reorder the first three fields, because kp2pcm's watcher daemon reads them by position.
+  save_resource_state "$name" "$kind" "${1:--}" "${run_uid:-0}" "${run_gid:-0}" "$(print_option_to_reset_signals)"
+  if [ "$kind" = command ] && [ -n "$adopted_result" ]; then
+    # Continue from the adopted result. The script does not run here, because the first monitor follows at once, and two
+    # runs in the same moment would count twice towards `fall`.
+    echo "$adopted_result" >"$state_file.result"
+  else
+    run_check 2
+  fi
+}
+
+# Reads the state file. Fails if the file is missing, belongs to another check, or was written by an earlier release.
+load_track_state_file() {
+  read -r started_name started_kind _ run_uid run_gid signal_option 2>/dev/null <"$state_file" &&
+    [ "$started_name $started_kind" = "$name $kind" ]
+}
+
+# Writes the check's result to the node attribute again, because a restarted Pacemaker has lost it. In maintenance mode,
+# the probe is the only chance to do so, because recurring monitors do not run.
+resend_result_in_probe() {
+  if load_track_state_file; then run_check 2 resend; fi
+}
+
+# Runs the check before the resource has started, sets the node attribute, and prints its value. migrate.sh calls this
+# while Keepalived still runs. The next start continues from this result, so that `rise` and `fall` apply to the first
+# run after the cutover. A script counts as failed only if `fall` runs in a row fail, or five if `fall` is larger.
+adopt_current_result() {
+  action=adopt
+  validate
+  mkdir -p "$state_folder"
+  rm -f "$expiry_file" "$state_file.adopted"
+  signal_option=$(print_option_to_reset_signals)
+  exec 9>>"$state_file.lock"
+  flock -w 10 9
+  for attempt in 1 2 3 4 5; do
+    rm -f "$state_file.result"
+    run_check_and_save_result '' >/dev/null 2>&1
+    if [ "$kind:$value" != command:1 ] || [ "$attempt" -ge "${OCF_RESKEY_fall:-1}" ]; then break; fi
+    sleep 1
+  done
+  if [ "$value" = - ] || [ "$reported" != "$value" ]; then fail "the attribute $name could not be set"; fi
+  cp "$state_file.result" "$state_file.adopted"
+  echo "$value"
+}
+
+# Stops the health check, but keeps its last result in a node attribute for at least ten more seconds. Location rules
+# read that attribute, so deleting it at once could move the VIPs whenever this resource is restarted.
+stop_check() {
+  mv -f "$state_file.result" "$result_for_undo" 2>/dev/null
+  rm -f "$state_file" "$state_file".*
+  # A stop must succeed even with invalid parameters, because a failed stop would block the node.
+  if ! is_valid_attribute_name "$name"; then return 0; fi
+  echo "$$" >"$expiry_file"
+  run_in_background delete_attribute_after_delay
+}
+
+delete_attribute_after_delay() {
+  sleep 10
+  crm_resource --wait --timeout 60s
+  if [ "$(cat "$expiry_file")" != "$$" ]; then return; fi
+  rm -f "$expiry_file" "$result_for_undo"
+  # Keep the node attribute if another track resource on this node now uses the same attribute name.
+  if ! grep -qs "^$name " "$state_folder"/track*.state; then delete_node_attribute; fi
+}
+
+# Resets the node attribute to a neutral value when the parameters are invalid, so that a broken check moves no VIP.
+give_up_check() { # NEUTRAL-VALUE
+  is_valid_attribute_name "$name" || return 0
+  rm -f "$expiry_file" "$result_for_undo" "$state_file" "$state_file".*
+  set_node_attribute "$1"
+}
