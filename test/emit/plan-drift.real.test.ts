@@ -58,7 +58,7 @@ function runComparison(checked: Plan, more = ''): string[] {
           /^\[\[ -e \$state.*\nmapfile .*/m,
           `nodes=(${checked.nodes.map(({ name }) => name).join(' ')})`,
         )
-        .replace(/^echo "1\..*/ms, 'report_differences_from_plan\n((status)) || echo ok\n')
+        .replace(/^echo "1\..*?^exit "\$status"\n/ms, 'report_differences_from_plan\n((status)) || echo ok\n')
     : text.replace(/\nmain "\$@"\n$/, '\nread_plan\ncheck_changes_by_hand\n');
   const output = runOnCib(script + more);
   expect(output).toMatch(/^(?:ok|NOT OK)\b/m);

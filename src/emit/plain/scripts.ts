@@ -112,11 +112,8 @@ function buildDataForScriptTemplates(plan: Plan, pcs: PcsDialect) {
     files: plan.files.map(({ node, why, ...file }) => ({
       ...file,
       why: escapeToSingleLine(why),
-      /**
-       * Selects the node on which to install the file. The value '3' means the node whose name is in the shell argument
-       * $3. An empty value means every node.
-       */
-      nodeArgument: node === undefined ? '' : `${nodes.findIndex(({ name }) => name === node) + 2}`,
+      /** The only node that gets the file, or null if every node gets it. */
+      node: node === undefined ? null : formatNodeName(node),
     })),
   };
 }
@@ -172,7 +169,7 @@ function describeSearchForKeepalived(plan: Plan) {
   );
   if (paths.length === 0) return null;
   const checkCommands = getResourceLookupTables(plan).primitives.flatMap(({ agent, attributes }) =>
-    agent === 'ocf:kp2pcm:track' ? (attributes['command'] ?? []) : [],
+    agent.startsWith('ocf:kp2pcm:track') ? (attributes['command'] ?? []) : [],
   );
   const checks = paths.filter((path) => checkCommands.some((command) => command.includes(path)));
   return {

@@ -29,10 +29,9 @@ describe.each([
   });
 
   it('write the same rollback.sh from standard output, before the first step', () => {
-    const [before = ''] = emitStandaloneMigrateScript(plan).split(
-      'echo "1. Check the nodes"\nexec 9>>/run/kp2pcm.lock && flock 9 # Only',
-    );
-    expect(before).toContain(
+    const script = emitStandaloneMigrateScript(plan);
+    expect(script).toMatch(/^print_rollback_script \| install .*\/rollback\.sh"\n\necho "1\. /m);
+    expect(script).toContain(
       `<<'END_OF_ROLLBACK'\n${getGeneratedFileText(plan, 'rollback.sh')}END_OF_ROLLBACK\n`,
     );
   });
@@ -47,13 +46,30 @@ describe('the plain scripts of every fixture', () => {
 
   it('have a comment for each pcs command', () => {
     const uncommented = plainPlans.flatMap(({ plan }) => {
-      const lines = splitIntoLines(getGeneratedFileText(plan, 'migrate.sh').split('\nexit # ')[0] ?? '');
+      const lines = splitIntoLines(
+        getGeneratedFileText(plan, 'migrate.sh').split('\n# === Appendix')[0] ?? '',
+      );
       const isCommented = (index: number) =>
         lines[index]?.includes(' # ') || lines[index - 1]?.startsWith('# ');
       return lines.filter((line, index) => line.startsWith('pcs ') && !isCommented(index));
     });
     expect(uncommented).toEqual([]);
   });
+
+  it.each(['migrate.sh', 'check.sh', 'rollback.sh'] as const)(
+    'begin with the steps in %s, and have the functions in appendices',
+    (name) => {
+      for (const { plan } of plainPlans) {
+        const [steps = '', ...appendices] = (emitArtefacts(plan, [name])[0]?.text ?? '').split(
+          '\n# === Appendix ',
+        );
+        expect(steps).toMatch(/^echo "1\. .*^echo "5\. .*^\} # The steps end here\.\n$/ms);
+        expect(steps.match(/^\w+(?=\(\) \{(?: #.*)?$)/gm)).toEqual(['run_steps']);
+        const announced = steps.split('\nset -euo')[0]?.match(/(?<=[Aa]ppendix )[A-D]\b/g) ?? [];
+        expect(appendices.flatMap((text) => /^[A-D](?=: )/.exec(text) ?? [])).toEqual(announced);
+      }
+    },
+  );
 
   it('contain no Python and redefine no command', () => {
     const pattern = /^import |python3? -|^(?:pcs|ssh|systemctl|ip|cibadmin)\(\)/m;

@@ -23,6 +23,7 @@ export async function uploadPlainScripts(cluster: LiveCluster, plan: Plan, form:
  * the text in KILL_BEFORE.
  */
 const killHook = `unset BASH_ENV
+set -o functrace # The steps are in a function.
 trap 'if [[ $BASH_COMMAND == "$KILL_BEFORE"* ]]; then kill -KILL $$; fi' DEBUG
 `;
 
