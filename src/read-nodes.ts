@@ -3,7 +3,7 @@ import { doubtfulIncludes, missingIncludes, readerFindings } from '../grammar/re
 import { mapRemotePathToLocalCopy } from '../grammar/reader/paths.ts';
 import { type NodeText, preprocessNodeConfiguration } from '../grammar/reader/read-node.ts';
 import { type Diagnostic, findingsPerStage, report, sortDiagnostics } from '../grammar/source/diagnostic.ts';
-import type { FileTree } from '../grammar/source/file-tree.ts';
+import type { FileContent, FileTree } from '../grammar/source/file-tree.ts';
 import { defaultRelease } from '../grammar/source/release.ts';
 import { detectTemplateOrPastedText } from './keepalived/mistakes/foreign-text.ts';
 import type { NodeConfiguration } from './keepalived/node-configuration.ts';
@@ -26,6 +26,7 @@ import {
 import { guessServicesCheckedByScripts } from './keepalived/services/script-services.ts';
 import { findChecksThatNotifyScriptsBreak } from './keepalived/services/stopped-checks.ts';
 import { readMountsAndNfsExports } from './keepalived/services/storage-commands.ts';
+import { findUnreadScripts } from './keepalived/services/unread-scripts.ts';
 import { interpretKeepalivedConf } from './keepalived/understand.ts';
 import {
   mergeRedundantMessages,
@@ -80,6 +81,7 @@ function readConfigurationOfOneNode(node: NodeInput, files: FileTree, options: T
     stoppedChecks: findChecksThatNotifyScriptsBreak(value, read),
     scriptServices: guessServicesCheckedByScripts(value, read),
     hasAllNotifyFiles: areAllNotifyFilesGiven(calledScripts, read, readScript),
+    unreadScripts: findUnreadScripts(calledScripts, read, (script) => isScriptGiven(node, files, script)),
     storage: readMountsAndNfsExports(value, read, readScript),
   };
   const diagnostics = [
@@ -125,16 +127,32 @@ export function readNodeConfigurations({ nodes, files, options }: TranslateInput
  * Scripts that are installed on the machine running kp2pcm are never read, because they may differ from those on the
  * node.
  */
-function createReaderOfCopiedFiles({ path, absoluteIncludes }: NodeInput, files: FileTree): ReadScript {
+function createReaderOfCopiedFiles(node: NodeInput, files: FileTree): ReadScript {
   return (script) => {
-    if (absoluteIncludes === 'this-machine') return undefined;
-    const name = absoluteIncludes === 'own-tree' ? mapRemotePathToLocalCopy(path, script) : script;
-    const content = tryReadFile(files, name);
-    if (!content || content.link !== undefined) return undefined;
+    const copy = readCopiedFile(node, files, script);
+    if (!copy) return undefined;
+    const { name, content } = copy;
     if (content.kind === 'text') return { name, text: content.text };
     if (content.kind === 'link-loop') return { name, problem: 'it is a loop of symbolic links' };
     return content.kind === 'forbidden' ? { name, problem: 'permission denied' } : undefined;
   };
+}
+
+function readCopiedFile(
+  { path, absoluteIncludes }: NodeInput,
+  files: FileTree,
+  pathOnNode: string,
+): { readonly name: string; readonly content: FileContent } | undefined {
+  if (absoluteIncludes === 'this-machine') return undefined;
+  const name = absoluteIncludes === 'own-tree' ? mapRemotePathToLocalCopy(path, pathOnNode) : pathOnNode;
+  const content = tryReadFile(files, name);
+  return content && content.link === undefined ? { name, content } : undefined;
+}
+
+/** True if kp2pcm has the text of a script, or knows that the file is a compiled program. */
+function isScriptGiven(node: NodeInput, files: FileTree, script: string): boolean {
+  const kind = readCopiedFile(node, files, script)?.content.kind;
+  return kind === 'text' || kind === 'binary';
 }
 
 /**

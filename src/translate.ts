@@ -3,10 +3,13 @@ import { type Diagnostic, hasErrors } from '../grammar/source/diagnostic.ts';
 import { buildVrrpElectionModels, reportChecksThatNeverCauseFailover } from './cluster/election-groups.ts';
 import { mergeNodeConfigurations } from './cluster/join.ts';
 import { isAcceptedWarning } from './companion/accepted.ts';
+import type { AcceptedMessage } from './companion/companion.ts';
 import { finalizeMigrationPlan } from './emit/commands/commands.ts';
 import { buildConfigDocument, type ConfigDocument } from './emit/config-document.ts';
 import { draftKp2pcmYaml } from './emit/drafts/companion.ts';
 import { reportFeaturesUnsupportedInPlainMode } from './emit/plain/refusals.ts';
+import { warnOfRisks } from './emit/report/gain-and-cost/risk-messages.ts';
+import { listRisks } from './emit/report/gain-and-cost/risks.ts';
 import { mergeAssumedSettings } from './keepalived/assumed-settings.ts';
 import type { ElectionGroup } from './keepalived/election.ts';
 import { keepalivedFindings } from './keepalived/findings.ts';
@@ -74,12 +77,9 @@ export function translate(input: TranslateInput): Translation {
       mergeDuplicateKeepalivedProblems(sortAndDeduplicateDiagnostics(all)),
       configurations,
     );
-    return {
-      plan: addFindingsToPlan(plan, messages, input, configurations),
-      elections,
-      diagnostics: [...clusterWarnings, ...messages],
-      sources,
-    };
+    const reviewed = addFindingsToPlan(plan, messages, input, configurations);
+    const result = addAcceptedRisks(reviewed, [...clusterWarnings, ...messages], options.companion?.accepted);
+    return { ...result, elections, sources };
   }
   // The translation has failed. Drop the warnings about the cluster and its migration plan, because no plan will be
   // written.
@@ -91,6 +91,20 @@ export function translate(input: TranslateInput): Translation {
     ],
     sources,
   };
+}
+
+/**
+ * Adds a warning for each risk to data that kp2pcm.yaml accepts by its own code. The other risks get none, because a
+ * command that passes `--fail-on warning` in earlier releases must still pass.
+ */
+function addAcceptedRisks(
+  plan: Plan,
+  diagnostics: readonly Diagnostic[],
+  accepted: readonly AcceptedMessage[] | undefined,
+): Pick<Translation, 'plan' | 'diagnostics'> {
+  if (!accepted) return { plan, diagnostics };
+  const risks = warnOfRisks(listRisks(plan)).filter((risk) => isAcceptedWarning(risk, accepted));
+  return { plan: addWarningsToPlan(plan, risks, accepted), diagnostics: [...diagnostics, ...risks] };
 }
 
 /** Adds what MIGRATION.md needs beside the cluster: the existing problems, the warnings, and the words to mask. */

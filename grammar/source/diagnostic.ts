@@ -86,6 +86,18 @@ export interface Note {
   readonly at?: Span;
 }
 
+/**
+ * What the migration does in the case of one warning, if its code covers several cases. The verdict depends on it.
+ * - A script stops Keepalived (KP382): `failover-is-lost`, `only-weight-counts` or `vips-fail-back`.
+ * - A check fails on the standby nodes (KP358): `problem-remains` if that is certain, or else `problem-may-end`.
+ */
+export type WarningEffect =
+  | 'failover-is-lost'
+  | 'only-weight-counts'
+  | 'vips-fail-back'
+  | 'problem-remains'
+  | 'problem-may-end';
+
 /** A message from any stage of the program. `src/diagnostics` formats it for users. */
 export interface Diagnostic {
   readonly code: string;
@@ -104,6 +116,7 @@ export interface Diagnostic {
   readonly isOfToday?: true;
   /** True if the user does not have to act on the message. `kp2pcm FILES…` hides such messages on the terminal. */
   readonly isMinor?: true;
+  readonly effect?: WarningEffect;
 }
 
 /** A result together with the messages that arose while computing it. The value is present even after errors. */
@@ -122,6 +135,7 @@ export interface ReportDetails {
    */
   readonly after?: string | undefined;
   readonly isMinor?: boolean;
+  readonly effect?: WarningEffect | undefined;
   readonly at?: Span | undefined;
   readonly notes?: readonly Note[] | undefined;
   readonly help?: string | undefined;
@@ -149,6 +163,7 @@ export function report(finding: Finding, details: ReportDetails): Diagnostic {
     ...(suggestion?.text !== undefined && { suggestion: { at: suggestion.at, text: suggestion.text } }),
     ...(isOfToday && { isOfToday: true }),
     ...(details.isMinor && { isMinor: true }),
+    ...(details.effect && { effect: details.effect }),
   };
 }
 

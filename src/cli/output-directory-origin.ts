@@ -25,6 +25,7 @@ export const unrecordedOptions: ReadonlySet<string> = new Set<keyof Options>([
   'emit',
   'strict',
   'failOn',
+  'failOnRisk',
   'texts',
   'diagnostics',
   'color',

@@ -40,6 +40,7 @@ export interface Options
   readonly bystander?: readonly string[];
   readonly companion?: string | false;
   readonly strict?: boolean;
+  readonly failOnRisk?: boolean;
   readonly failOn?: (typeof severities)[number];
   readonly diagnostics?: (typeof diagnosticsFormats)[number];
   readonly color?: (typeof colorModes)[number];
@@ -163,8 +164,14 @@ const messages: OptionDefinitions = {
   '--color <when>': [`when to use colours: ${joinChoicesWithOr(colorModes)} (default: auto)`, colorModes],
 };
 
+const failOnRisk: OptionDefinitions = {
+  '--fail-on-risk':
+    'exit with 1 on "do not migrate yet" or a risk to data, unless kp2pcm.yaml accepts the risk',
+};
+
 const strict: OptionDefinitions = {
   '--strict': 'exit with 1 if the outcome of a directive is approximate, manual or unknown',
+  ...failOnRisk,
   ...messages,
 };
 
@@ -261,6 +268,7 @@ export const commandDefinitions = {
       'Options:': {
         '--check': 'write nothing, and exit with 1 if a directory is out of date',
         '--overwrite': 'also replace files that you have edited, and keep a copy of each',
+        ...failOnRisk,
         ...messages,
       },
     },
@@ -527,8 +535,8 @@ function findOptionConflict({ command, words, options }: Invocation): string | u
     return 'no configuration file is given; for example: kp2pcm lb1=lb1.conf lb2=lb2.conf > migrate.sh';
   if (command !== 'diff' && nodes && (words.length > 1 || words[0]?.includes('=')))
     return "'--nodes' reads one file for several nodes: give exactly one FILE, without NODE=";
-  if (strict && emit === 'config')
-    return "'--strict' checks a translation, but '--emit config' does not translate";
+  if ((strict || options.failOnRisk) && emit === 'config')
+    return `'${strict ? '--strict' : '--fail-on-risk'}' checks a translation, but '--emit config' does not translate`;
   return undefined;
 }
 
@@ -563,7 +571,7 @@ Examples:
 ${examples}
 Exit codes:
   0   success
-  1   a difference was found, a rehearsal failed, or --strict or --fail-on failed the command
+  1   a difference was found, a rehearsal failed, or --strict, --fail-on or --fail-on-risk failed
   2   the command line is not valid, or the output cannot be written
   3   the configuration cannot be translated
   4   something that verify or rehearse needs is missing or has failed

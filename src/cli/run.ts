@@ -4,6 +4,7 @@ import type { FileContent } from '../../grammar/source/file-tree.ts';
 import { catalogue, commandLineFindings } from '../diagnostics/catalogue.ts';
 import { renderGithubAnnotations, renderJson, renderSarif } from '../diagnostics/render-for-programs.ts';
 import { noColours, renderHuman, terminalColours } from '../diagnostics/render-human.ts';
+import { riskFindings } from '../diagnostics/risk-findings.ts';
 import { escapeInvisibleCharacters } from '../shell/quote-text.ts';
 import { version } from '../version.ts';
 import { runDiff } from './diff-command.ts';
@@ -77,9 +78,11 @@ export async function runCli(argv: readonly string[], io: CliIo): Promise<number
     if (remark !== undefined && presentation.diagnostics === 'human') io.stderr.write(remark);
     if (output && !io.stdout.isTTY) io.stdout.write(output);
     const { failOn } = parsed.kind === 'run' ? parsed.invocation.options : {};
-    const hasFailingMessage =
-      failOn !== undefined &&
-      diagnostics.some((diagnostic) => isAtLeastAsSevere(diagnostic.severity, failOn));
+    const hasFailingMessage = diagnostics.some(
+      ({ code, severity }) =>
+        code === riskFindings.riskNotAccepted.code ||
+        (failOn !== undefined && isAtLeastAsSevere(severity, failOn)),
+    );
     return exitCode === exitCodes.done && hasFailingMessage ? exitCodes.different : exitCode;
   } catch (error) {
     // Bad input produces diagnostics and never an exception, so any exception is a bug in kp2pcm.

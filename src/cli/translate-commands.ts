@@ -6,6 +6,7 @@ import { emitArtefacts } from '../emit/artefacts.ts';
 import { thisBuild } from '../emit/build-identity.ts';
 import { emitConfig } from '../emit/config-document.ts';
 import { renderGitAttributes } from '../emit/git-attributes.ts';
+import { reportUnacceptedRisks } from '../emit/report/gain-and-cost/risk-messages.ts';
 import { formatVerdictAndNextStep } from '../emit/report/gain-and-cost/verdict.ts';
 import { formatDirectiveCounts, groupDirectivesByReason } from '../emit/report/outcomes.ts';
 import { computeSha256 } from '../emit/scripts/scripts.ts';
@@ -105,13 +106,14 @@ async function translateFilesThenPrintOrWriteResult(
   if ('exitCode' in translated) return translated;
   const { plan, diagnostics, sources, pathOf } = translated;
   const result = await printOrWritePlan(plan, session);
-  const { strict } = session.options;
+  const { strict, failOnRisk } = session.options;
   const strictModeWarnings =
     strict && result.exitCode === exitCodes.done ? reportInexactTranslation(plan) : [];
+  const risks = failOnRisk ? reportUnacceptedRisks(plan) : [];
   return {
     ...result,
     ...(strictModeWarnings.length > 0 && { exitCode: exitCodes.different }),
-    diagnostics: [...diagnostics, ...(result.diagnostics ?? []), ...strictModeWarnings],
+    diagnostics: [...diagnostics, ...(result.diagnostics ?? []), ...strictModeWarnings, ...risks],
     sources,
     pathOf,
   };

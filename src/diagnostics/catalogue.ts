@@ -15,6 +15,7 @@ import { scriptFindings } from '../mapping/services/script-findings.ts';
 import { storageFindings } from '../mapping/services/storage-findings.ts';
 import { rehearsalFindings } from '../rehearsal/findings.ts';
 import { verifyFindings } from '../verify/findings.ts';
+import { riskFindings } from './risk-findings.ts';
 import { unusedInputFindings } from './unused-input-findings.ts';
 
 /**
@@ -126,6 +127,7 @@ const stages = [
   verifyFindings,
   rehearsalFindings,
   commandLineFindings,
+  riskFindings,
   unusedInputFindings,
   retiredFindings,
 ];

@@ -39,6 +39,8 @@ export interface NodeConfiguration extends StaticEntries, LvsConfiguration {
   readonly doubtfulScripts?: readonly DoubtfulScript[];
   /** True if kp2pcm was given every script file that the notify scripts run. Undefined if there are no notify scripts. */
   readonly hasAllNotifyFiles?: boolean | undefined;
+  /** The paths of the script files that the node runs or sources, and that kp2pcm was not given. */
+  readonly unreadScripts?: readonly string[];
   /** The scripts that mount a disk, or promote DRBD or a database. */
   readonly dataScripts?: readonly DataScript[];
   /** The scripts that make DRBD or a database a replica. */

@@ -237,6 +237,7 @@ function assemblePlan(
     secrets: collectFromTranslationResults(ruleResults, 'secrets'),
     ...(scripts.length > 0 && { scripts }),
     ...(notifyFiles.includes(true) && !notifyFiles.includes(false) && { hasAllNotifyFiles: true as const }),
+    unreadScripts: [...new Set(cluster.configurations.flatMap(({ unreadScripts = [] }) => unreadScripts))],
     ...(replacedScripts.length > 0 && { replacedScripts }),
     ...(dataScripts.length > 0 && { dataScripts }),
     ...(databases.length > 0 && { databases: databases.map(describeDatabaseForPlan) }),

@@ -1,4 +1,4 @@
-import type { Span } from '../../grammar/source/diagnostic.ts';
+import type { Span, WarningEffect } from '../../grammar/source/diagnostic.ts';
 import type { Release } from '../../grammar/source/release.ts';
 
 /** A location in an input file, as plan.json stores it. */
@@ -167,7 +167,7 @@ export interface Order extends PlanElement {
    * then performs the same action, unless `secondAction` names a different one.
    */
   readonly action: 'start' | 'stop';
-  readonly secondAction?: 'start' | 'stop';
+  readonly secondAction?: 'start' | 'stop' | 'demote';
   /**
    * The `kind` of the ordering constraint in Pacemaker. An Optional constraint applies only if Pacemaker schedules both
    * actions at the same time.
@@ -335,6 +335,7 @@ export interface PlanWarning {
   readonly notes?: readonly { readonly text: string; readonly from: readonly Place[] }[];
   /** True if the problem already affects failover under Keepalived. */
   readonly isExisting?: true;
+  readonly effect?: WarningEffect;
   /** The reason with which kp2pcm.yaml accepts the warning. */
   readonly accepted?: string;
   readonly from: readonly Place[];
@@ -646,6 +647,8 @@ export interface Plan {
   readonly assumedSettings?: readonly { readonly setting: string; readonly node?: string }[];
   /** True if there are notify scripts, and kp2pcm was given every script file that they run. Absent otherwise. */
   readonly hasAllNotifyFiles?: true;
+  /** The paths of the script files that kp2pcm was not given. Absent only in plans of kp2pcm 0.5.0 and earlier. */
+  readonly unreadScripts?: readonly string[];
   /** The user's scripts that the cluster does not run. The field is absent if there are none. */
   readonly replacedScripts?: readonly ReplacedScript[];
   /** The user's scripts that the cluster runs, and that move data. The field is absent if there are none. */

@@ -1,6 +1,10 @@
 import type { Diagnostic, Note, Span } from '../../grammar/source/diagnostic.ts';
 import { isAcceptedWarning } from '../companion/accepted.ts';
 import type { AcceptedMessage } from '../companion/companion.ts';
+import {
+  addEffectToStoredWarning,
+  recoverWarningsOfStoredPlan,
+} from '../earlier-releases/stored-warnings.ts';
 import { groupByKey } from '../group-by-key.ts';
 import { type Place, type Plan, type PlanWarning, toSourcePosition } from './plan.ts';
 
@@ -27,7 +31,7 @@ function mergeEqualWarnings(
   entries: readonly AcceptedMessage[],
 ): PlanWarning {
   const [first] = same;
-  const { code, summary, detail, isOfToday } = first;
+  const { code, summary, detail, isOfToday, effect } = first;
   const help = describeRemedy(first);
   const accepted = entries.find((entry) => isAcceptedWarning(first, [entry]))?.reason;
   const allNotes = same.flatMap(({ notes }) => notes);
@@ -43,6 +47,7 @@ function mergeEqualWarnings(
     ...(help !== undefined && { help }),
     ...(notes.length > 0 && { notes }),
     ...(isOfToday && { isExisting: true }),
+    ...(effect && { effect }),
     ...(accepted !== undefined && { accepted }),
     from: listPlaces([...same, ...allNotes.filter(namesOnlyAnotherPlace)]),
   };
@@ -60,6 +65,7 @@ function describeRemedy({ help, suggestion }: Diagnostic): string | undefined {
 }
 
 /** Returns the warnings with one of the codes, whether they are accepted or not. */
-export function findWarnings({ warnings = [] }: Plan, ...codes: readonly string[]): PlanWarning[] {
-  return warnings.filter(({ code }) => codes.includes(code));
+export function findWarnings(plan: Plan, ...codes: readonly string[]): PlanWarning[] {
+  const warnings: readonly PlanWarning[] = plan.warnings ?? recoverWarningsOfStoredPlan(plan);
+  return warnings.filter(({ code }) => codes.includes(code)).map(addEffectToStoredWarning);
 }

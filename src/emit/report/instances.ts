@@ -4,7 +4,7 @@ import { findPreferredNode, findPreferredNodes, rankHealthyNodes } from '../../p
 import type { Plan, PlanAddress, PlanInstance, PlanInstanceNode } from '../../plan/plan.ts';
 import { findWarnings } from '../../plan/warnings.ts';
 import { joinWithAnd } from '../../text/phrases.ts';
-import { findCheckOfPrimary, remainingProblem } from './gain-and-cost/situation.ts';
+import { findCheckOfPrimary } from './gain-and-cost/situation.ts';
 
 /**
  * Returns the data for the "VRRP instances" section of the report: where each instance or sync group runs, and its
@@ -63,8 +63,8 @@ function describeActiveAndStandbyNodes(plan: Plan, instance: PlanInstance): stri
 
 function hasBrokenFailover(plan: Plan, { syncGroup, instances }: PlanInstance): boolean {
   return findWarnings(plan, 'KP358').some(
-    ({ summary, detail = '' }) =>
-      remainingProblem.test(detail) &&
+    ({ summary, effect }) =>
+      effect === 'problem-remains' &&
       [syncGroup, ...instances].some((name) => name && `${summary} `.includes(` ${name} `)),
   );
 }

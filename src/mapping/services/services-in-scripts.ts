@@ -1,4 +1,9 @@
-import { type Diagnostic, type Finding, report } from '../../../grammar/source/diagnostic.ts';
+import {
+  type Diagnostic,
+  type Finding,
+  report,
+  type WarningEffect,
+} from '../../../grammar/source/diagnostic.ts';
 import type { FailoverCluster } from '../../cluster/failover-cluster.ts';
 import { groupByKey } from '../../group-by-key.ts';
 import type {
@@ -318,7 +323,8 @@ interface ScriptWarning {
   readonly finding: Finding;
   /** What the user's script does, such as "starts Keepalived". kp2pcm uses this text in the warning's headline. */
   readonly does: string;
-  readonly effect: string;
+  readonly detail: string;
+  readonly effect?: WarningEffect | undefined;
   readonly help: string;
 }
 
@@ -329,10 +335,11 @@ function reportScriptsThatControlKeepalived(
   ],
 ): Contribution {
   const [{ what, from, said }] = scripts;
-  const { finding, does, effect, help } = said;
+  const { finding, does, detail, effect, help } = said;
   const diagnostic: Diagnostic = report(finding, {
     summary: `${what} ${does}`,
-    detail: effect,
+    detail,
+    effect,
     at: from.directive.span,
     notes: scripts.flatMap((script, index) => [
       ...(index > 0 ? [{ text: 'the same applies here', at: script.from.directive.span }] : []),
@@ -352,7 +359,7 @@ function reportScriptsThatControlKeepalived(
   const files = [...new Set(scripts.flatMap(({ at }) => at?.file ?? []))];
   const step: ManualStep = {
     title: `Change what ${what} does`,
-    instruction: `This script ${does}${files.length > 0 ? ` (${files.join(', ')})` : ''}. ${effect} ${help[0]?.toUpperCase()}${help.slice(1)}.`,
+    instruction: `This script ${does}${files.length > 0 ? ` (${files.join(', ')})` : ''}. ${detail} ${help[0]?.toUpperCase()}${help.slice(1)}.`,
     when: 'before',
     from: listSourcePositions(scripts.map((script) => script.from)),
   };
@@ -382,14 +389,14 @@ const nopreemptAdvice =
 const startWarning: ScriptWarning = {
   finding: pacemakerFindings.scriptStartsKeepalived,
   does: 'starts Keepalived',
-  effect: 'After the migration Keepalived would run beside Pacemaker, and both would manage the VIPs.',
+  detail: 'After the migration Keepalived would run beside Pacemaker, and both would manage the VIPs.',
   help: 'remove the command from the script before the cutover. The preflight of migrate.sh fails while it is there',
 };
 
 const statusQueryWarning: ScriptWarning = {
   finding: pacemakerFindings.scriptAsksForKeepalived,
   does: 'fails on every node as soon as Keepalived is stopped',
-  effect:
+  detail:
     'The check tests whether Keepalived is running. With weight 0, no node can hold the VIPs once it fails.',
   help: 'remove the check before the migration. It never caused a failover, because a stopped Keepalived runs no checks',
 };
@@ -403,7 +410,7 @@ function describeDependencyOnKeepalived(verb: 'ask' | 'read' | 'name'): ScriptWa
   return {
     finding: scriptFindings.scriptDependsOnKeepalived,
     does: 'may depend on Keepalived',
-    effect: `${reason} After the migration, the script still runs, but Keepalived does not.`,
+    detail: `${reason} After the migration, the script still runs, but Keepalived does not.`,
     help: 'make the script work without Keepalived. To find out whether the node is MASTER, look for the VIP with ip address',
   };
 }
@@ -434,10 +441,11 @@ function describeScriptThatControlsKeepalived(
     : check === undefined
       ? 'test the same condition in a vrrp_script that fails with exit 1'
       : 'let the script fail with exit 1 instead';
-  const stop = {
+  const stop: ScriptWarning = {
+    effect: 'failover-is-lost',
     finding: pacemakerFindings.scriptStopsKeepalived,
     does: `${call?.isCertain ? 'stops' : 'may stop'} Keepalived to give up the VIPs`,
-    effect:
+    detail:
       'With Pacemaker, stopping Keepalived moves nothing, so this failover of ' +
       `${names.length > 3 ? 'all instances' : names.join(', ')} would no longer happen.`,
     help: suggestAlternativeToStoppingKeepalived(change, cluster),
@@ -450,7 +458,8 @@ function describeScriptThatControlsKeepalived(
   return {
     ...stop,
     finding: pacemakerFindings.serverMayStopKeepalived,
-    effect: `The only real server is the node’s own, and its script is not among the given files. ${stop.effect}`,
+    effect: undefined,
+    detail: `The only real server is the node’s own, and its script is not among the given files. ${stop.detail}`,
   };
 }
 
@@ -472,7 +481,8 @@ function warnThatTrackScriptStopsKeepalived(
   if (weight !== undefined)
     return {
       ...defaultWarning,
-      effect: `With Pacemaker, only the failure of the check counts, with weight ${weight}.`,
+      effect: 'only-weight-counts',
+      detail: `With Pacemaker, only the failure of the check counts, with weight ${weight}.`,
     };
   // A track script that stops Keepalived also prevents failback, because the node no longer takes part in VRRP.
   // Pacemaker does move the VIPs back when the script succeeds again, which needs a warning. If all instances have
@@ -480,7 +490,8 @@ function warnThatTrackScriptStopsKeepalived(
   if (instances.every(({ preempts }) => !preempts.value)) return undefined;
   return {
     ...defaultWarning,
-    effect: 'Pacemaker moves the VIPs because the check fails, and moves them back when it succeeds again.',
+    effect: 'vips-fail-back',
+    detail: 'Pacemaker moves the VIPs because the check fails, and moves them back when it succeeds again.',
     help: `${nopreemptAdvice[0]?.toLowerCase()}${nopreemptAdvice.slice(1)}`,
   };
 }

@@ -191,6 +191,8 @@ function warnAboutCheckFailingOnStandby(
     summary: isConditional ? possible : isGuess ? `${summary}, if ${object.name} needs ${unit}` : summary,
     detail: doubt + detail,
     after: migrated,
+    effect:
+      checkAfterMigration === 'remains' && !isConditional && !isGuess ? 'problem-remains' : 'problem-may-end',
     at: by[0],
     notes: [
       ...by.slice(1).map((at) => ({ text: `this command stops ${unit}`, at })),

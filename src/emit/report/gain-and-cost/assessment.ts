@@ -4,6 +4,7 @@ import { listCostsOfOperation, listLossesOfAvailability } from './costs.ts';
 import { listNewAbilities, listSmallGains } from './gains.ts';
 import { listBestOptions } from './options.ts';
 import type { Point } from './point.ts';
+import { riskKinds } from './risk-kinds.ts';
 import { isAboutData, listRisks } from './risks.ts';
 import { findCheckOfPrimary, hasUnreadNotifyScripts, movesData } from './situation.ts';
 import { chooseFirstStep, chooseStepForData, judgeRisks, listOpenRisks } from './verdict.ts';
@@ -37,12 +38,12 @@ export function buildGainAndCostSection(plan: Plan) {
   const checkOfPrimary = findCheckOfPrimary(plan);
   return {
     subject: plan.nodes.length === 2 ? 'pair' : 'cluster',
-    verdict: capitalize(judgeRisks(openRisks) ?? ''),
-    risks: risks.map(({ kind, text, code = '', isAccepted = false }) => ({
-      title: capitalize(kind),
+    verdict: capitalize(judgeRisks(openRisks)?.text ?? ''),
+    risks: risks.map(({ kind, text, code = '', accepted }) => ({
+      title: capitalize(riskKinds[kind].phrase),
       text,
       code,
-      isAccepted,
+      isAccepted: accepted !== undefined,
     })),
     gainsLittle: abilities.length === 0,
     // Advice to stay with Keepalived would be wrong where the data is at risk with Keepalived too.

@@ -1,3 +1,5 @@
+import type { Finding } from '../../../../grammar/source/diagnostic.ts';
+import { riskFindings } from '../../../diagnostics/risk-findings.ts';
 import { getResourceLookupTables, hasUnmanagedNfsServer } from '../../../plan/contents.ts';
 import type { Plan, PlanStorage, PlanWarning } from '../../../plan/plan.ts';
 import { listProtectionsFromSplitBrain } from '../../../plan/protection.ts';
@@ -5,6 +7,8 @@ import { findWarnings } from '../../../plan/warnings.ts';
 import { joinWithAnd } from '../../../text/phrases.ts';
 import { createPlaceFormatter } from '../places.ts';
 import { describeDataScripts, groupDataScriptsByTarget } from '../scripts.ts';
+import { graveWarnings } from './grave-warnings.ts';
+import { type RiskKind, riskKinds } from './risk-kinds.ts';
 import {
   canLostLinkCauseLastingSplitBrain,
   failsBack,
@@ -14,113 +18,23 @@ import {
   isManagedByCluster,
   listDatabasesWithoutPromoter,
   movesData,
-  remainingProblem,
 } from './situation.ts';
-
-/** What is at stake, with the gravest kind first. */
-const riskKinds = [
-  'a failover is lost',
-  'data is at risk',
-  'the VIPs can go down',
-  'a lost link can cause a split brain',
-  'a failover does not work today',
-  'a failover may be lost',
-  'data may be at risk',
-  'the VIPs move differently',
-] as const;
 
 /** Something that a reviewer must know before any gain. */
 export interface Risk {
-  readonly kind: (typeof riskKinds)[number];
+  readonly kind: RiskKind;
   readonly text: string;
   /** The code of the warning that has the place and the remedy. */
   readonly code?: string;
+  /** The message by which the user accepts a risk that has no warning. */
+  readonly finding?: Finding;
   /** What the user should do first, if it is not the usual step for this kind of risk. */
   readonly firstStep?: string;
   /** True if the migration causes the risk. Keepalived has the other risks too. */
   readonly isNew?: boolean;
-  /** True if kp2pcm.yaml accepts all warnings behind the risk. */
-  readonly isAccepted?: boolean;
+  /** The user's reasons, if kp2pcm.yaml accepts all warnings behind the risk. */
+  readonly accepted?: string | undefined;
 }
-
-/** The warnings that belong in the opening. If a code has several effects, the pattern selects one by its detail. */
-const graveWarnings: readonly (readonly [
-  code: string,
-  kind: Risk['kind'],
-  text: string,
-  pattern?: RegExp,
-])[] = [
-  [
-    'KP382',
-    'a failover is lost',
-    'A script gives up the VIPs by stopping Keepalived. With Pacemaker that moves nothing, so the VIPs stay on a node whose service has failed.',
-    /would no longer happen/,
-  ],
-  [
-    'KP382',
-    'a failover may be lost',
-    'A check gives up the VIPs by stopping Keepalived. With Pacemaker only its weight counts, which may be too small to move the VIPs.',
-    /with weight/,
-  ],
-  [
-    'KP382',
-    'the VIPs move differently',
-    'A check stops Keepalived, which kept the VIPs off that node until somebody started it again. With Pacemaker they fail back as soon as the check succeeds.',
-    /moves them back/,
-  ],
-  [
-    'KP384',
-    'a failover may be lost',
-    'A notify_down script probably gives up the VIPs by stopping Keepalived. With Pacemaker that moves nothing.',
-  ],
-  [
-    'KP380',
-    'a failover may be lost',
-    'Pacemaker may monitor a unit that stays active when the service has failed.',
-  ],
-  [
-    'KP358',
-    'a failover does not work today',
-    'A notify script stops a service that a check tests, so that check fails on the standby nodes. The migration does not fix that.',
-    remainingProblem,
-  ],
-  ['KP356', 'a failover may be lost', 'A check succeeds only on the node that already runs its service.'],
-  [
-    'KP572',
-    'a failover may be lost',
-    'A script may need Keepalived, which no longer runs after the migration.',
-  ],
-  [
-    'KP310',
-    'a failover may be lost',
-    'The cluster does not run some notify scripts, so their part of a failover is missing.',
-  ],
-  [
-    'KP386',
-    'the VIPs can go down',
-    'A check tests whether Keepalived is running, so it can fail on all nodes after the cutover.',
-  ],
-  [
-    'KP383',
-    'the VIPs can go down',
-    'A script can start Keepalived beside Pacemaker. Both then add and remove the VIPs.',
-  ],
-  [
-    'KP600',
-    'data is at risk',
-    'A script changes the role of data that the cluster promotes too. That can leave two primaries.',
-  ],
-  [
-    'KP604',
-    'data is at risk',
-    'Pacemaker and another program both choose the primary. They can choose different nodes.',
-  ],
-  [
-    'KP602',
-    'data may be at risk',
-    'The scripts cannot check the replication of a resource that the cluster promotes.',
-  ],
-];
 
 /** Lists the risks of a migration, with the gravest first. */
 export function listRisks(plan: Plan): Risk[] {
@@ -133,7 +47,14 @@ export function listRisks(plan: Plan): Risk[] {
     ...listRisksOfDatabases(plan),
     ...listRisksOfGalera(plan),
   ];
-  return risks.sort((one, other) => riskKinds.indexOf(one.kind) - riskKinds.indexOf(other.kind));
+  const order = Object.keys(riskKinds);
+  return risks
+    .map((risk) =>
+      risk.finding
+        ? { ...risk, accepted: joinReasons(findWarnings(plan, risk.finding.code)) ?? risk.accepted }
+        : risk,
+    )
+    .sort((one, other) => order.indexOf(one.kind) - order.indexOf(other.kind));
 }
 
 function listRisksOfMissingLinks(plan: Plan): Risk[] {
@@ -141,16 +62,16 @@ function listRisksOfMissingLinks(plan: Plan): Risk[] {
   if (warnings.length === 0) return [];
   const risk: Risk = canLostLinkCauseLastingSplitBrain(plan)
     ? {
-        kind: 'a lost link can cause a split brain',
+        kind: 'split-brain',
         text:
           'Corosync has only one link. If the active node loses it, the VIPs of a group that does not need this link ' +
           'stay there, and another node starts them too. That lasts until the link is back. With Keepalived, these VIPs stayed on one node.',
       }
     : {
-        kind: 'the VIPs move differently',
+        kind: 'vips-move-differently',
         text: 'Corosync does not have a link on each network of VRRP. A failure of its network then affects the VIPs on the other networks too.',
       };
-  return [{ ...risk, code: 'KP224', isNew: true, isAccepted: areAllAccepted(warnings) }];
+  return [{ ...risk, code: 'KP224', isNew: true, accepted: joinReasons(warnings) }];
 }
 
 function listRisksOfUnfencedResources(plan: Plan): Risk[] {
@@ -158,18 +79,26 @@ function listRisksOfUnfencedResources(plan: Plan): Risk[] {
   if (!isMoved || plan.cluster.fencing !== 'none') return [];
   const text =
     'The cluster moves data between nodes without fencing. In a split brain two nodes write to it, as with Keepalived.';
-  return [{ kind: 'data is at risk', text, isAccepted: areAllAccepted(findWarnings(plan, 'KP388')) }];
+  return [
+    {
+      kind: 'data-at-risk',
+      text,
+      finding: riskFindings.unfencedData,
+      accepted: joinReasons(findWarnings(plan, 'KP388')),
+    },
+  ];
 }
 
-const areAllAccepted = (warnings: readonly PlanWarning[]): boolean =>
-  warnings.length > 0 && warnings.every(({ accepted }) => accepted !== undefined);
+/** Returns the reasons with which the warnings are accepted, or undefined unless all of them are. */
+function joinReasons(warnings: readonly PlanWarning[]): string | undefined {
+  const reasons = new Set(warnings.map(({ accepted }) => accepted));
+  return reasons.size === 0 || reasons.has(undefined) ? undefined : [...reasons].join(' ');
+}
 
 function listRisksFromWarnings(plan: Plan): Risk[] {
-  return graveWarnings.flatMap(([code, kind, text, pattern]) => {
-    const warnings = findWarnings(plan, code).filter(({ detail = '' }) => pattern?.test(detail) ?? true);
-    return warnings.length > 0
-      ? [{ kind, text, code, isNew: !kind.endsWith('today'), isAccepted: areAllAccepted(warnings) }]
-      : [];
+  return graveWarnings.flatMap(({ effect, ...risk }) => {
+    const warnings = findWarnings(plan, risk.code).filter((warning) => !effect || warning.effect === effect);
+    return warnings.length > 0 ? { ...risk, accepted: joinReasons(warnings) } : [];
   });
 }
 
@@ -196,23 +125,26 @@ function listRisksOfDataScripts(plan: Plan): Risk[] {
   const risks: Risk[] = [];
   if (unmanaged.length > 0)
     risks.push({
-      kind: 'data is at risk',
+      kind: 'data-at-risk',
       text: `${unmanaged.join(' ')} ${explainRiskOfUnawaitedScripts(plan)}`,
-      isAccepted:
-        groups.every(([{ target }]) => target === 'disk') &&
-        areAllAccepted(findWarnings(plan, 'KP501', 'KP502')),
+      finding: riskFindings.scriptsMoveData,
+      accepted: groups.every(([{ target }]) => target === 'disk')
+        ? joinReasons(findWarnings(plan, 'KP501', 'KP502'))
+        : undefined,
     });
   else if (hasUnmanagedNfsServer(plan))
     risks.push({
-      kind: 'data may be at risk',
+      kind: 'data-maybe-at-risk',
+      finding: riskFindings.unmanagedNfsServer,
       text:
         'The VIPs belong to an NFS server, but the cluster does not move its storage or the locks of its clients. ' +
         `Your scripts may move the storage. ${explainRiskOfUnawaitedScripts(plan)}`,
     });
   if (managed.length > 0)
     risks.push({
-      kind: 'data is at risk',
+      kind: 'data-at-risk',
       isNew: true,
+      finding: riskFindings.scriptsAgainstCluster,
       text: `${managed.join(' ')} The cluster does the same, so the scripts work against it. Fencing does not prevent that.`,
     });
   return risks;
@@ -238,14 +170,12 @@ function listRisksOfOtherStorage(plan: Plan): Risk[] {
   const isCertain = stillRun.some(({ kind }) => kind === 'LVM');
   return [
     {
-      kind: isCertain ? 'data is at risk' : 'data may be at risk',
+      kind: isCertain ? 'data-at-risk' : 'data-maybe-at-risk',
+      finding: riskFindings.otherStorage,
       text: `Your scripts ${actions}. ${reason}`,
     },
   ];
 }
-
-const howToGiveScripts =
-  'To give them, pass a directory for each node that has its files under their full paths, such as lb1/etc/keepalived.';
 
 function listRisksOfDatabases(plan: Plan): Risk[] {
   const databases = listDatabasesWithoutPromoter(plan).filter(({ isGalera }) => !isGalera);
@@ -255,8 +185,9 @@ function listRisksOfDatabases(plan: Plan): Risk[] {
   if (hasUnreadNotifyScripts(plan))
     return [
       {
-        kind: 'data may be at risk',
-        text: `${subject} Your notify scripts may promote it, but kp2pcm was not given all their files. ${howToGiveScripts} ${explainRiskOfUnawaitedScripts(plan)}`,
+        kind: 'data-maybe-at-risk',
+        finding: riskFindings.unmanagedDatabase,
+        text: `${subject} Your notify scripts may promote it, but kp2pcm was not given all their files. ${explainRiskOfUnawaitedScripts(plan)} See docs/guide/database.md.`,
       },
     ];
   const splitBrain =
@@ -269,8 +200,9 @@ function listRisksOfDatabases(plan: Plan): Risk[] {
   if (dangers === '') return [];
   return [
     {
-      kind: 'data may be at risk',
-      text: `${subject} kp2pcm found nothing that promotes it. If several servers accept writes, only the VIPs keep the clients on one of them.${dangers}`,
+      kind: 'data-maybe-at-risk',
+      finding: riskFindings.unmanagedDatabase,
+      text: `${subject} kp2pcm found nothing that promotes it. If several servers accept writes, only the VIPs keep the clients on one of them.${dangers} See docs/guide/database.md.`,
     },
   ];
 }
@@ -286,7 +218,7 @@ function listRisksOfGalera(plan: Plan): Risk[] {
     },
     {
       applies: hasUnreadNotifyScripts(plan),
-      text: `kp2pcm was not given all your notify scripts. ${howToGiveScripts} If one of them bootstraps Galera, it can create a second cluster with different data.`,
+      text: `kp2pcm was not given all your notify scripts. If one of them bootstraps Galera, it can create a second cluster with different data.`,
       firstStep: 'make sure that no notify script bootstraps Galera',
     },
     {
@@ -302,7 +234,7 @@ function listRisksOfGalera(plan: Plan): Risk[] {
   const text =
     'The VIPs seem to lead to a Galera cluster (MySQL or MariaDB). Galera has a quorum of its own, which keeps its ' +
     `copies from diverging. ${dangers.map((danger) => danger.text).join(' ')} The same applies with Keepalived.`;
-  return [{ kind: 'data may be at risk', text, firstStep: gravest.firstStep }];
+  return [{ kind: 'data-maybe-at-risk', text, finding: riskFindings.galera, firstStep: gravest.firstStep }];
 }
 
 /** True if some data is at risk even with fencing, whether or not the cluster has it. */
@@ -311,6 +243,16 @@ export function hasDataBeyondFencing(plan: Plan): boolean {
   return listRisks({ ...plan, cluster: { ...plan.cluster, fencing } }).some(isAboutData);
 }
 
-export function isAboutData({ kind }: Risk): boolean {
-  return kind.startsWith('data');
+export function isAboutData({ kind }: Pick<Risk, 'kind'>): boolean {
+  return riskKinds[kind].stake === 'data';
+}
+
+/** True if the migration certainly makes something worse. */
+export function forbidsMigration({ kind, isNew = false }: Risk): boolean {
+  return isNew && riskKinds[kind].harm === 'certain';
+}
+
+/** Returns the code with which the user accepts a risk in kp2pcm.yaml. */
+export function getCodeOfRisk({ code, finding }: Risk): string {
+  return code ?? finding?.code ?? '';
 }

@@ -210,6 +210,3 @@ export function shortenListOfServices(names: readonly string[]): string[] {
   if (unique.length <= maxNamedServices + 1) return unique;
   return [...unique.slice(0, maxNamedServices), `${unique.length - maxNamedServices} other resources`];
 }
-
-/** Matches the detail of a KP358 that is no guess, and that the migration does not fix. */
-export const remainingProblem = /^Today.* the problem remains/s;

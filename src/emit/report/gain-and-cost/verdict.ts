@@ -2,24 +2,79 @@ import type { Plan } from '../../../plan/plan.ts';
 import { joinWithAnd } from '../../../text/phrases.ts';
 import { isMissingInclude } from '../outcomes.ts';
 import { listNewAbilities } from './gains.ts';
-import { hasDataBeyondFencing, listRisks, type Risk } from './risks.ts';
+import { type RiskKind, riskKinds } from './risk-kinds.ts';
+import { forbidsMigration, getCodeOfRisk, hasDataBeyondFencing, listRisks, type Risk } from './risks.ts';
 import { hasDeclinedFencing } from './situation.ts';
+import { explainProvisionalVerdict } from './unseen-input.ts';
+
+/** The name of each level of a verdict, with the gravest first. */
+export const verdictLevels = {
+  'do-not-migrate-yet': 'do not migrate yet',
+  'check-first': 'check before you migrate',
+  'little-gain': 'gains almost nothing',
+  'worth-it': 'worth it',
+} as const;
+
+/** Says whether a cluster should be migrated. */
+export interface Verdict {
+  readonly level: keyof typeof verdictLevels;
+  /** The verdict in words, without an initial capital or a final full stop. */
+  readonly text: string;
+  /** Says what kp2pcm has not read. Absent if the verdict is not provisional. */
+  readonly provisional?: string;
+  /** The risks, with the gravest first. One that has the user's reason in `accepted` does not decide the level. */
+  readonly risks: readonly {
+    readonly kind: RiskKind;
+    readonly code: string;
+    readonly text: string;
+    readonly accepted?: string;
+  }[];
+}
+
+/** Returns the verdict on a plan, which an earlier release may have stored. */
+export function judgePlan(plan: Plan): Verdict {
+  const risks = listRisks(plan);
+  const provisional = explainProvisionalVerdict(plan);
+  return {
+    ...(judgeRisks(risks.filter(isOpen)) ?? judgeGains(plan)),
+    ...(provisional !== undefined && { provisional }),
+    risks: risks.map((risk) => ({
+      kind: risk.kind,
+      code: getCodeOfRisk(risk),
+      text: risk.text,
+      ...(risk.accepted !== undefined && { accepted: risk.accepted }),
+    })),
+  };
+}
+
+/** Returns a verdict in a few words for a table, such as "worth it (provisional)". */
+export function abbreviateVerdict({ level, provisional }: Verdict): string {
+  return `${verdictLevels[level]}${provisional === undefined ? '' : ' (provisional)'}`;
+}
+
+const isOpen = ({ accepted }: Risk): boolean => accepted === undefined;
 
 /** Lists the risks that the user has not accepted in kp2pcm.yaml. */
 export function listOpenRisks(plan: Plan): Risk[] {
-  return listRisks(plan).filter(({ isAccepted }) => !isAccepted);
+  return listRisks(plan).filter(isOpen);
 }
 
 /** Returns the verdict on a migration with open risks, such as "do not migrate yet: a failover is lost". */
-export function judgeRisks(risks: readonly Risk[]): string | undefined {
-  const kinds = new Set<string>(risks.map(({ kind }) => kind));
-  if (kinds.size === 0) return undefined;
+export function judgeRisks(risks: readonly Risk[]): Pick<Verdict, 'level' | 'text'> | undefined {
+  const kinds = [...new Set(risks.map(({ kind }) => riskKinds[kind]))];
+  if (kinds.length === 0) return undefined;
   // "Data may be at risk" adds nothing to "data is at risk".
-  const stakes = [...kinds].filter(
-    (kind) => !kind.includes(' may be ') || !kinds.has(kind.replace(' may be ', ' is ')),
-  );
-  const isWorse = risks.some(({ kind, isNew }) => isNew && !/ may be |differently/.test(kind));
-  return `${isWorse ? 'do not migrate yet' : 'check before you migrate'}: ${joinWithAnd(stakes)}`;
+  const certain = new Set(kinds.filter(({ harm }) => harm === 'certain').map(({ stake }): string => stake));
+  const named = kinds.filter(({ harm, stake }) => harm === 'certain' || !certain.has(stake));
+  const level = risks.some(forbidsMigration) ? 'do-not-migrate-yet' : 'check-first';
+  return { level, text: `${verdictLevels[level]}: ${joinWithAnd(named.map(({ phrase }) => phrase))}` };
+}
+
+function judgeGains(plan: Plan): Pick<Verdict, 'level' | 'text'> {
+  const gains = listNewAbilities(plan).map(({ label }) => label);
+  return gains.length > 0
+    ? { level: 'worth-it', text: `the migration is worth it if you need what it adds: ${gains.join(', ')}` }
+    : { level: 'little-gain', text: 'as configured, the migration gains almost nothing' };
 }
 
 /** Returns the first thing that the user should do, without an initial capital or a final full stop. */
@@ -54,17 +109,19 @@ export function chooseStepForData(plan: Plan, risk: Risk | undefined): string | 
 }
 
 /**
- * Returns the lines with which a translation ends on the terminal. They contain no text of the configuration.
+ * Returns the lines with which a translation ends on the terminal.
  * @param report Where the user finds MIGRATION.md.
  */
 export function formatVerdictAndNextStep(plan: Plan, report: string): string {
-  const gains = listNewAbilities(plan).map(({ label }) => label);
-  const verdict =
-    judgeRisks(listOpenRisks(plan)) ??
-    (gains.length > 0
-      ? `the migration is worth it if you need what it adds: ${gains.join(', ')}`
-      : 'as configured, the migration gains almost nothing');
   const firstStep = chooseFirstStep(plan);
   const next = firstStep === undefined ? '' : `, and then ${firstStep}`;
-  return `Verdict: ${verdict}.\nNext: read ${report}${next}\n`;
+  return `${listLinesOfVerdict(judgePlan(plan)).join('\n')}\nNext: read ${report}${next}\n`;
+}
+
+/** Returns one line with the verdict, and a second one if it is provisional. */
+export function listLinesOfVerdict({ text, provisional }: Verdict): string[] {
+  return [
+    `Verdict: ${text}.`,
+    ...(provisional === undefined ? [] : [`This verdict is provisional. ${provisional}`]),
+  ];
 }

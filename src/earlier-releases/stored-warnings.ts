@@ -1,0 +1,53 @@
+// The plans of earlier releases have only sentences where today's plans have the fields that decide the verdict. The
+// patterns in this file match those released sentences, so they do not change when a message is reworded.
+
+import type { WarningEffect } from '../../grammar/source/diagnostic.ts';
+
+interface StoredWarning {
+  readonly code: string;
+  readonly summary: string;
+  readonly detail?: string;
+  readonly effect?: WarningEffect;
+}
+
+/** Returns a warning with its `effect`, which kp2pcm 0.5.0 did not store. */
+export function addEffectToStoredWarning<Warning extends StoredWarning>(warning: Warning): Warning {
+  const effect = warning.effect ?? readEffect(warning);
+  return effect ? { ...warning, effect } : warning;
+}
+
+function readEffect({ code, detail = '' }: StoredWarning): WarningEffect | undefined {
+  if (code === 'KP358') return remainingProblem.test(detail) ? 'problem-remains' : 'problem-may-end';
+  if (code !== 'KP382') return undefined;
+  if (detail.includes('counts, with weight')) return 'only-weight-counts';
+  return detail.includes('because the check fails') ? 'vips-fail-back' : 'failover-is-lost';
+}
+
+const remainingProblem = /^Today.* the problem remains/s;
+
+/** The first pattern that matches the instruction of a step "Change what SCRIPT does" gives its warning. */
+const codesOfSteps: readonly (readonly [code: string, pattern: RegExp])[] = [
+  ['KP384', /its script is not among the given files/],
+  ['KP382', /stops? Keepalived to give up/],
+  ['KP383', /starts? Keepalived/],
+  ['KP386', /as soon as Keepalived is stopped/],
+  ['KP572', /may depend on Keepalived/],
+];
+
+/** Finds the warnings about scripts in a plan of kp2pcm 0.4.0 or earlier, which has no list of warnings. */
+export function recoverWarningsOfStoredPlan<From>({
+  manualSteps,
+  faults = [],
+}: {
+  readonly manualSteps: readonly { title: string; instruction: string; from: From }[];
+  readonly faults?: readonly { summary: string; detail: string; from: From }[];
+}): (StoredWarning & { readonly from: From })[] {
+  const ofSteps = manualSteps
+    .filter(({ title }) => title.startsWith('Change what '))
+    .flatMap(({ title, instruction, from }) => {
+      const [code] = codesOfSteps.find(([, pattern]) => pattern.test(instruction)) ?? [];
+      return code === undefined ? [] : { code, summary: title, detail: instruction, from };
+    });
+  const ofFaults = faults.filter(({ detail }) => remainingProblem.test(detail));
+  return [...ofSteps, ...ofFaults.map((fault) => ({ ...fault, code: 'KP358' }))];
+}

@@ -1,0 +1,104 @@
+import type { WarningEffect } from '../../../../grammar/source/diagnostic.ts';
+import type { RiskKind } from './risk-kinds.ts';
+
+interface GraveWarning {
+  readonly code: string;
+  /** If the code covers several cases, the row applies only to the warnings with this effect. */
+  readonly effect?: WarningEffect;
+  readonly kind: RiskKind;
+  /** True if the migration causes the risk, and false if Keepalived has it too. */
+  readonly isNew: boolean;
+  readonly text: string;
+}
+
+/** The warnings that decide the verdict. */
+export const graveWarnings: readonly GraveWarning[] = [
+  {
+    code: 'KP382',
+    effect: 'failover-is-lost',
+    kind: 'failover-lost',
+    isNew: true,
+    text: 'A script gives up the VIPs by stopping Keepalived. With Pacemaker that moves nothing, so the VIPs stay on a node whose service has failed.',
+  },
+  {
+    code: 'KP382',
+    effect: 'only-weight-counts',
+    kind: 'failover-maybe-lost',
+    isNew: true,
+    text: 'A check gives up the VIPs by stopping Keepalived. With Pacemaker only its weight counts, which may be too small to move the VIPs.',
+  },
+  {
+    code: 'KP382',
+    effect: 'vips-fail-back',
+    kind: 'vips-move-differently',
+    isNew: true,
+    text: 'A check stops Keepalived, which kept the VIPs off that node until somebody started it again. With Pacemaker they fail back as soon as the check succeeds.',
+  },
+  {
+    code: 'KP384',
+    kind: 'failover-maybe-lost',
+    isNew: true,
+    text: 'A notify_down script probably gives up the VIPs by stopping Keepalived. With Pacemaker that moves nothing.',
+  },
+  {
+    code: 'KP380',
+    kind: 'failover-maybe-lost',
+    isNew: true,
+    text: 'Pacemaker may monitor a unit that stays active when the service has failed.',
+  },
+  {
+    code: 'KP358',
+    effect: 'problem-remains',
+    kind: 'failover-broken-today',
+    isNew: false,
+    text: 'A notify script stops a service that a check tests, so that check fails on the standby nodes. The migration does not fix that.',
+  },
+  {
+    code: 'KP356',
+    kind: 'failover-maybe-lost',
+    isNew: true,
+    text: 'A check succeeds only on the node that already runs its service.',
+  },
+  {
+    code: 'KP572',
+    kind: 'failover-maybe-lost',
+    isNew: true,
+    text: 'A script may need Keepalived, which no longer runs after the migration.',
+  },
+  {
+    code: 'KP310',
+    kind: 'failover-maybe-lost',
+    isNew: true,
+    text: 'The cluster does not run some notify scripts, so their part of a failover is missing.',
+  },
+  {
+    code: 'KP386',
+    kind: 'vips-down',
+    isNew: true,
+    text: 'A check tests whether Keepalived is running, so it can fail on all nodes after the cutover.',
+  },
+  {
+    code: 'KP383',
+    kind: 'vips-down',
+    isNew: true,
+    text: 'A script can start Keepalived beside Pacemaker. Both then add and remove the VIPs.',
+  },
+  {
+    code: 'KP600',
+    kind: 'data-at-risk',
+    isNew: true,
+    text: 'A script changes the role of data that the cluster promotes too. That can leave two primaries.',
+  },
+  {
+    code: 'KP604',
+    kind: 'data-at-risk',
+    isNew: true,
+    text: 'Pacemaker and another program both choose the primary. They can choose different nodes.',
+  },
+  {
+    code: 'KP602',
+    kind: 'data-maybe-at-risk',
+    isNew: true,
+    text: 'The scripts cannot check the replication of a resource that the cluster promotes.',
+  },
+];

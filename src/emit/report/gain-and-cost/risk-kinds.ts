@@ -1,0 +1,25 @@
+interface KindOfRisk {
+  /** What is at stake. If a loss is certain, the verdict leaves out a possible loss of the same thing. */
+  readonly stake: 'failover' | 'data' | 'vips' | 'one-owner' | 'existing-failover' | 'placement';
+  /** A `certain` harm gives "do not migrate yet" if the migration causes it. */
+  readonly harm: 'certain' | 'possible';
+  readonly phrase: string;
+}
+
+/** The kinds of risk, with the gravest first. */
+export const riskKinds = {
+  'failover-lost': { stake: 'failover', harm: 'certain', phrase: 'a failover is lost' },
+  'data-at-risk': { stake: 'data', harm: 'certain', phrase: 'data is at risk' },
+  'vips-down': { stake: 'vips', harm: 'certain', phrase: 'the VIPs can go down' },
+  'split-brain': { stake: 'one-owner', harm: 'certain', phrase: 'a lost link can cause a split brain' },
+  'failover-broken-today': {
+    stake: 'existing-failover',
+    harm: 'certain',
+    phrase: 'a failover does not work today',
+  },
+  'failover-maybe-lost': { stake: 'failover', harm: 'possible', phrase: 'a failover may be lost' },
+  'data-maybe-at-risk': { stake: 'data', harm: 'possible', phrase: 'data may be at risk' },
+  'vips-move-differently': { stake: 'placement', harm: 'possible', phrase: 'the VIPs move differently' },
+} as const satisfies Record<string, KindOfRisk>;
+
+export type RiskKind = keyof typeof riskKinds;

@@ -1,0 +1,30 @@
+import type { Plan } from '../../../plan/plan.ts';
+import { escapeToSingleLine } from '../../../shell/quote-text.ts';
+import { joinWithAnd } from '../../../text/phrases.ts';
+import { createCommandMasker } from '../../masked-commands.ts';
+import { isMissingInclude } from '../outcomes.ts';
+
+const maxNamedScripts = 10;
+
+/** Returns the sentences that say why a verdict is provisional, or undefined if kp2pcm has seen all its input. */
+export function explainProvisionalVerdict(plan: Plan): string | undefined {
+  if (lacksFactsForVerdict(plan))
+    return 'An earlier release wrote this plan, and did not record which scripts it had read. Run kp2pcm regenerate.';
+  const paths = plan.unreadScripts ?? [];
+  const assumed = plan.nodes.filter(({ file }) => file === undefined).map(({ name }) => name);
+  const unseen = [
+    ...paths.slice(0, maxNamedScripts).map(createCommandMasker(plan)),
+    ...(paths.length > maxNamedScripts ? ['the other unreadScripts of plan.json'] : []),
+    ...(plan.fates.some(isMissingInclude) ? ['some included files'] : []),
+    ...(assumed.length > 0 ? [`the configuration of ${assumed.join(', ')}`] : []),
+  ];
+  if (unseen.length === 0) return undefined;
+  return escapeToSingleLine(
+    `kp2pcm has not read ${joinWithAnd(unseen)}. Fetch the files with kp2pcm collect HOST…, and translate its directories.`,
+  );
+}
+
+/** Plans of kp2pcm 0.1.0 have neither `agents` nor `scripts`, so nothing shows that they run no script. */
+function lacksFactsForVerdict({ unreadScripts, scripts, agents }: Plan): boolean {
+  return unreadScripts === undefined && (scripts !== undefined || agents === undefined);
+}
