@@ -1,9 +1,8 @@
-import { readFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { getHarnessFilePath } from '../../../src/cli/nodes/installed-programs.ts';
 import { type CommandResult, runCommandOrThrow } from '../../../src/cli/nodes/run-command.ts';
 import { LiveCluster } from '../harness/live-cluster.ts';
-import { ensureTestImage } from '../harness/test-image.ts';
 
 export const nodeNames = ['db1', 'db2'] as const;
 export type NodeName = (typeof nodeNames)[number];
@@ -17,6 +16,8 @@ export interface DataNodes {
   tryRun(node: NodeName, script: string, input?: string): Promise<CommandResult>;
   powerOn(node: NodeName): Promise<void>;
   powerOff(node: NodeName): Promise<void>;
+  /** Shuts a node down in order, and leaves it off. */
+  shutDown(node: NodeName): Promise<void>;
   isOn(node: NodeName): Promise<boolean>;
 }
 
@@ -52,17 +53,43 @@ export async function succeeds(nodes: DataNodes, node: NodeName, script: string)
 export const runInNetwork = (network: LiveCluster, script: string): Promise<string> =>
   runCommandOrThrow(network.buildNamespaceCommand('bash', '-ec', script));
 
+/** Waits until the first process of a node has ended. The file is gone if the node has been fenced. */
+export async function waitForExit(network: LiveCluster, pidFile: string): Promise<void> {
+  await runInNetwork(
+    network,
+    `while pid=$(cat ${pidFile}) && grep -qs '^State:.[^Z]' "/proc/$pid/status"; do
+      if ((SECONDS > 400)); then echo 'The shutdown hangs.'; exit 1; fi
+      sleep 0.5
+    done`,
+  );
+}
+
 /** Boots two nodes in namespaces. Their power switch stands in for the fence agent of the manual's examples. */
-export async function bootNamespaceNodes(name: string): Promise<DataNodes> {
-  const network = await LiveCluster.create(name, nodeNames, await ensureTestImage());
-  await Promise.all(nodeNames.map((node) => network.powerOn(node)));
+export async function bootNamespaceNodes(name: string, others: readonly string[] = []): Promise<DataNodes> {
+  const network = await LiveCluster.boot(name, [...nodeNames, ...others]);
   const agent = readFileSync(getHarnessFilePath('fence_switch'), 'utf8');
   for (const node of nodeNames) await network.writeFile(node, '/usr/sbin/fence_xvm', agent, '755');
+  return controlNamespaceNodes(network);
+}
+
+/** Returns the nodes that an earlier run has left up. */
+export function findNamespaceNodes(name: string): DataNodes {
+  const network = LiveCluster.find(name);
+  if (!network) throw new Error(`The cluster ${name} is not up`);
+  return controlNamespaceNodes(network);
+}
+
+function controlNamespaceNodes(network: LiveCluster): DataNodes {
   return {
     network,
     tryRun: (node, script, input) => network.tryRun(node, script, input),
     powerOn: (node) => network.powerOn(node),
     powerOff: (node) => network.powerOff(node),
+    async shutDown(node) {
+      await network.tryRun(node, 'systemctl poweroff --no-block');
+      await waitForExit(network, `/run/cluster/nodes/${node}/pid`);
+      await network.powerOff(node);
+    },
     isOn: async (node) => (await runInNetwork(network, `cat /run/cluster/power/${node}`)).trim() === 'on',
   };
 }
@@ -81,4 +108,31 @@ export async function healNetwork({ network }: DataNodes): Promise<void> {
     `for port in db2 monitor; do ip link set "port-$port" master segment; done; ip link del other
     for machine in client monitor; do ip -n "$machine" neigh flush all; done`,
   );
+}
+
+/** Drops the packets of one TCP port between the two nodes. The bridge does that, so it outlasts their reboots. */
+export async function blockReplication({ network }: DataNodes, port: number): Promise<void> {
+  const rule = 'add rule bridge replication forward iifname "port-db*" oifname "port-db*" tcp';
+  await runInNetwork(
+    network,
+    `nft 'add table bridge replication; add chain bridge replication forward { type filter hook forward priority 0; }
+      ${rule} sport ${port} drop; ${rule} dport ${port} drop'`,
+  );
+}
+
+export async function unblockReplication({ network }: DataNodes): Promise<void> {
+  await runInNetwork(network, "nft 'add table bridge replication; delete table bridge replication'");
+}
+
+/** Saves the state and the logs of each node that is on. */
+export async function saveLogs(nodes: DataNodes, directory: string): Promise<void> {
+  const commands = {
+    status: 'timeout 20 crm_mon -1rfA',
+    'cib.xml': 'timeout 20 cibadmin --query',
+    journal: 'journalctl --merge -o short-precise',
+    server: 'cat /var/log/{redis,postgresql}/*.log',
+  };
+  for (const node of nodeNames)
+    for (const [name, command] of Object.entries(commands))
+      writeFileSync(`${directory}/${node}.${name}`, (await nodes.tryRun(node, command)).stdout);
 }

@@ -2,10 +2,6 @@ import assert from 'node:assert/strict';
 import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import type { CommandResult } from '../../../src/cli/nodes/run-command.ts';
-import { emitArtefacts } from '../../../src/emit/artefacts.ts';
-import { translate } from '../../../src/translate.ts';
-import { parseKp2pcmYaml } from '../../companion/companion-of.ts';
-import { createMemoryTree } from '../../memory-tree.ts';
 import { waitUntil } from '../harness/live-cluster.ts';
 import {
   type DataNodes,
@@ -18,20 +14,18 @@ import {
   vip,
   writeFile,
 } from './data-nodes.ts';
+import { otherRelease } from './manual.ts';
 import type { Product } from './product.ts';
-import { type Write, Writers } from './writers.ts';
+import { generateScripts, generateScriptsOfRelease } from './scripts.ts';
+import { countWrites, type WriteCounts } from './write-counts.ts';
+import { Writers } from './writers.ts';
 
-/** What an event has cost the two clients. */
-export interface Outcome {
+export interface Outcome extends WriteCounts {
   readonly event: string;
-  readonly acknowledged: number;
-  /** The writes that were refused or timed out. */
-  readonly failed: number;
-  /** The writes that were acknowledged, and that the node with the VIP lacks after the event. */
-  readonly lost: number;
-  /** The longest time in which no client could write. */
-  readonly pauseS: number;
 }
+
+/** The check in keepalived.conf fails on a node that has this file. */
+export const checkFailureFile = '/var/tmp/check-fails';
 
 /** A pair with replicated data, to which two clients write all the time. */
 export class DataPair {
@@ -41,6 +35,8 @@ export class DataPair {
   onOutcome = (_outcome: Outcome): void => undefined;
   #writers: Writers | undefined;
   #lost = new Set<number>();
+  /** The first write and the start time of the next outcome. */
+  #next = { from: 0, beganMs: 0 };
 
   constructor(product: Product, nodes: DataNodes) {
     this.product = product;
@@ -55,9 +51,23 @@ export class DataPair {
       await writeFile(this.nodes, node as NodeName, `/${rest.join('/')}`, text, mode);
     }
     await runOnBoth(this.nodes, 'systemctl enable keepalived 2>&1; sync -f /etc');
+    // Keep the journal of earlier boots for saveLogs.
+    await runOnBoth(this.nodes, 'mkdir -p /var/log/journal; journalctl --flush');
     await this.startKeepalived('db1');
     this.#writers = new Writers(this.nodes.network, this.product.pace);
     await this.waitForWrites();
+  }
+
+  /** Lets the clients write to a pair that an earlier run has set up. Their numbers are higher than that run's. */
+  async resume(): Promise<void> {
+    const [holder] = await this.findHolders();
+    assert.ok(holder, 'no node holds the VIP');
+    const last = [...(await this.#readRecords(holder))].reduce((one, other) => Math.max(one, other));
+    this.#writers = new Writers(this.nodes.network, this.product.pace, (index) => [
+      vip,
+      last + (index + 1) * 200_000,
+    ]);
+    this.#next = { from: 0, beganMs: Date.now() };
   }
 
   async destroy(): Promise<void> {
@@ -72,28 +82,27 @@ export class DataPair {
     const paths = readdirSync(root, { recursive: true, encoding: 'utf8' }).filter(
       (path) => path.startsWith('db') && statSync(root + path).isFile(),
     );
-    return Object.fromEntries(paths.map((path) => [path, readFileSync(root + path, 'utf8')]));
+    const files = Object.fromEntries(paths.map((path) => [path, readFileSync(root + path, 'utf8')]));
+    for (const node of nodeNames) {
+      const path = `${node}/etc/keepalived/keepalived.conf`;
+      const text = files[path] ?? '';
+      const [, check] = /^ +script "(.*)"$/m.exec(text) ?? [];
+      if (!check) continue;
+      files[path] = text.replace(check, '/etc/keepalived/alive.sh');
+      files[`${node}/etc/keepalived/alive.sh`] = `#!/bin/sh\n[ ! -e ${checkFailureFile} ] && exec ${check}\n`;
+    }
+    return files;
   }
 
   /** Translates the fixture with the manual's kp2pcm.yaml, and copies the scripts to a directory on db1. */
   async installScripts(
     directory: string,
-    edit = (text: string) => text,
-    yaml = this.product.yaml,
+    { edit = (text: string) => text, yaml = this.product.yaml, release = otherRelease } = {},
   ): Promise<void> {
-    const files = Object.entries(this.#readFixture()).map(([path, text]) => [path, edit(text)]);
-    const { plan, diagnostics } = translate({
-      nodes: nodeNames.map((name) => ({
-        name,
-        named: true,
-        path: `${name}/etc/keepalived/keepalived.conf`,
-        absoluteIncludes: 'own-tree',
-      })),
-      files: createMemoryTree(Object.fromEntries(files)),
-      options: { companion: parseKp2pcmYaml(yaml) },
-    });
-    assert.ok(plan, JSON.stringify(diagnostics));
-    const scripts = emitArtefacts(plan).filter(({ name }) => name.endsWith('.sh'));
+    const files = Object.fromEntries(
+      Object.entries(this.#readFixture()).map(([path, text]) => [path, edit(text)]),
+    );
+    const scripts = release ? generateScriptsOfRelease(release, files, yaml) : generateScripts(files, yaml);
     for (const { name, text } of [...scripts, { name: 'password', text: 'password\n' }])
       await writeFile(this.nodes, 'db1', `${directory}/${name}`, text, 600);
   }
@@ -112,8 +121,8 @@ export class DataPair {
     );
   }
 
-  async waitForWrites(): Promise<void> {
-    await this.#writers?.waitForSuccess(120 * this.product.slowness);
+  async waitForWrites(seconds = 120): Promise<void> {
+    await this.#writers?.waitForSuccess(seconds * this.product.slowness);
   }
 
   async startKeepalived(primary: NodeName): Promise<void> {
@@ -123,9 +132,14 @@ export class DataPair {
     await this.waitOn(peerOf(primary), this.product.isFollowing);
   }
 
-  async findHolders(): Promise<NodeName[]> {
+  findHolders(): Promise<NodeName[]> {
+    return this.findNodes(holdsVip);
+  }
+
+  /** Returns the nodes on which a script succeeds. */
+  async findNodes(script: string): Promise<NodeName[]> {
     const holds = await Promise.all(
-      nodeNames.map(async (node) => (await this.nodes.isOn(node)) && succeeds(this.nodes, node, holdsVip)),
+      nodeNames.map(async (node) => (await this.nodes.isOn(node)) && succeeds(this.nodes, node, script)),
     );
     return nodeNames.filter((_, index) => holds[index]);
   }
@@ -138,22 +152,30 @@ export class DataPair {
    * Causes an event, and counts the writes until both clients can write again.
    */
   async measure(event: string, cause: () => Promise<unknown>): Promise<Outcome> {
-    const all = this.#writers?.writes ?? [];
-    const [from, beganMs] = [all.length, Date.now()];
+    this.#next = { from: this.#writers?.writes.length ?? 0, beganMs: Date.now() };
     await cause();
     await this.waitUntil('one node holds the VIP', 60, async () => (await this.findHolders()).length === 1);
     await this.waitForWrites();
-    const until = all.length;
     const [holder = 'db1'] = await this.findHolders();
-    const records = await this.#readRecords(holder);
+    return this.recordOutcome(event, holder);
+  }
+
+  /** Counts the writes since the last outcome. Without a primary, a loss shows only in a later outcome. */
+  async recordOutcome(event: string, primary: NodeName | undefined): Promise<Outcome> {
+    const all = this.#writers?.writes ?? [];
+    const { from, beganMs } = this.#next;
+    const until = all.length;
+    this.#next = { from: until, beganMs: Date.now() };
+    const records = primary && (await this.#readRecords(primary));
     // An event can also lose writes that were acknowledged before it began.
     const lost = all
       .slice(0, until)
       .filter(
-        ({ number, isAcknowledged }) => isAcknowledged && !records.has(number) && !this.#lost.has(number),
+        ({ number, isAcknowledged }) =>
+          isAcknowledged && records && !records.has(number) && !this.#lost.has(number),
       );
     for (const { number } of lost) this.#lost.add(number);
-    const outcome = { event, ...countWrites(all.slice(from, until), beganMs), lost: lost.length };
+    const outcome = { event, ...countWrites(all.slice(from, until), lost, beganMs) };
     this.outcomes.push(outcome);
     this.onOutcome(outcome);
     return outcome;
@@ -189,12 +211,9 @@ export class DataPair {
 
 export const holdsVip = `ip -o addr show dev eth0 | grep -F ' ${vip}/'`;
 
-function countWrites(writes: readonly Write[], beganMs: number): Omit<Outcome, 'event' | 'lost'> {
-  const times = [beganMs, ...writes.flatMap(({ isAcknowledged, timeMs }) => (isAcknowledged ? timeMs : []))];
-  const longestMs = times.reduce(
-    (longest, time, index) => Math.max(longest, time - (times[index - 1] ?? time)),
-    0,
+/** Turns the timeout of a wait into `false`. */
+export const succeedsInTime = (wait: Promise<void>): Promise<boolean> =>
+  wait.then(
+    () => true,
+    () => false,
   );
-  const acknowledged = times.length - 1;
-  return { acknowledged, failed: writes.length - acknowledged, pauseS: Math.round(longestMs / 100) / 10 };
-}

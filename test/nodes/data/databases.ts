@@ -29,6 +29,12 @@ export const postgresql: Product = {
   fixture: 'postgresql',
   yaml: readManualBlock('database.md', 'PostgreSQL', 'yaml'),
   moveCommand: readBlock('Move the primary'),
+  clone: 'pg-clone',
+  unit: 'postgresql@15-main',
+  replicationPort: 5432,
+  closeReplication: "pkill -f '^postgres: .*wal(sender|receiver)'",
+  rejoinReplica: readBlock('Rejoin after a crash of the PostgreSQL primary'),
+  startCrashedPrimary: 'pg_ctlcluster --skip-systemctl-redirect 15 main start; pcs cluster start',
   pace: { protocol: 'postgresql', timeoutS: 2, pauseS: 0.05 },
   slowness: 1,
   bootNodes: bootNamespaceNodes,
@@ -80,6 +86,11 @@ export const redis: Product = {
   fixture: 'redis',
   yaml: readManualBlock('database.md', 'Redis', 'yaml'),
   moveCommand: readBlock('Move the primary').replace('pg-clone', 'redis-clone'),
+  clone: 'redis-clone',
+  unit: 'redis-server',
+  replicationPort: 6379,
+  closeReplication: 'redis-cli client kill type master; redis-cli client kill type replica',
+  rejoinReplica: readBlock('Rejoin after a failure of Redis'),
   pace: { protocol: 'redis', timeoutS: 2, pauseS: 0.05 },
   slowness: 1,
   bootNodes: bootNamespaceNodes,
@@ -87,7 +98,7 @@ export const redis: Product = {
     await runOnBoth(
       nodes,
       `sed -i 's/^bind .*/bind 0.0.0.0/; s/^protected-mode .*/protected-mode no/' /etc/redis/redis.conf
-      echo 'repl-diskless-sync-delay 0' >>/etc/redis/redis.conf
+      printf '%s\\n' 'repl-diskless-sync-delay 0' 'appendonly yes' >>/etc/redis/redis.conf
       systemctl enable --now redis-server 2>&1
       ${readBlock('Prepare Redis')}`,
     );
@@ -112,3 +123,22 @@ export const redis: Product = {
     cleanup: readBlock('Rejoin after a failure of Redis'),
   },
 };
+
+/** Replaces the fencing devices of the manual's example with a watchdog, and a quorum device on a third node. */
+export function withWatchdog(product: Product): Product {
+  return {
+    ...product,
+    yaml: product.yaml.replace(
+      /^fencing:\n(?: .*\n)+/m,
+      'fencing: watchdog\ncluster: { quorum-device: qnetd }\n',
+    ),
+    async bootNodes(name) {
+      const nodes = await bootNamespaceNodes(name, ['qnetd']);
+      await nodes.network.run(
+        'qnetd',
+        'systemctl disable --now pacemaker corosync; systemctl enable --now pcsd corosync-qnetd',
+      );
+      return nodes;
+    },
+  };
+}

@@ -37,6 +37,11 @@ export const nfsOnDrbd: Product = {
   // Corosync would declare a busy user-mode kernel dead within the usual token timeout.
   yaml: `cluster: { token: 10s }\n${readBlock('DRBD instead of a shared disk', 'yaml')}`,
   moveCommand: readBlock('Move DRBD', 'sh'),
+  clone: 'drbd-r0-clone',
+  unit: 'drbd',
+  replicationPort: 7788,
+  // DRBD closes a silent connection by itself.
+  closeReplication: 'while grep -q cs:Connected /proc/drbd; do sleep 1; done',
   pace: { protocol: 'nfs', timeoutS: 10, pauseS: 0.5 },
   slowness: 5,
   bootNodes: bootUserModeNodes,

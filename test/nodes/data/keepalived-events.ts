@@ -1,6 +1,15 @@
 import { pause } from '../harness/live-cluster.ts';
-import { cutNetwork, healNetwork, type NodeName, peerOf, run } from './data-nodes.ts';
+import {
+  blockReplication,
+  cutNetwork,
+  healNetwork,
+  type NodeName,
+  peerOf,
+  run,
+  unblockReplication,
+} from './data-nodes.ts';
 import { type DataPair, holdsVip } from './data-pair.ts';
+import { ageingMs } from './sequence-events.ts';
 
 /** How long the network stays cut under Keepalived. Under Pacemaker, the cut ends when a node has been fenced. */
 const cutMs = 20_000;
@@ -42,5 +51,14 @@ export async function playEventsUnderKeepalived(pair: DataPair): Promise<void> {
     await nodes.powerOn('db1');
     await pair.waitOn('db1', 'journalctl -b -u keepalived | grep "Entering BACKUP"');
   });
+  await reset('db1');
+  await pair.measure('Keepalived: stalled replication, and a reboot of the primary', async () => {
+    await blockReplication(nodes, product.replicationPort);
+    await pause(ageingMs);
+    await nodes.shutDown('db1');
+    await waitForPromotion('db2');
+  });
+  await unblockReplication(nodes);
+  await nodes.powerOn('db1');
   await reset('db1');
 }

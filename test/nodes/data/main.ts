@@ -1,36 +1,93 @@
-// Usage, as root: npm run prove:data -- redis|postgresql|drbd [--without-keepalived|--only-keepalived] [--keep]
+// Usage, as root: npm run prove:data -- redis|postgresql|drbd [OPTION…]
 // Migrates an example of the manual while two clients write, and prints the failed and lost writes of each event.
+//   --without-keepalived, --only-keepalived   Plays one half of the usual list of events.
+//   --seed N [--count 40]   Plays a random sequence instead.
+//   --events A,B,…          Plays these events instead. sequence-events.ts describes them.
+//   --watchdog              Plays the sequence with a watchdog and a quorum device, and without fencing devices.
+//   --keep                  Leaves the nodes up after a failure.
+//   --resume                Repairs those nodes and plays the sequence there. One of them must hold the VIP.
+// KP2PCM_RELEASE=CHECKOUT uses the built command and the manual of another release.
+import { mkdtempSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { parseArgs } from 'node:util';
+import { findNamespaceNodes, saveLogs } from './data-nodes.ts';
 import { DataPair } from './data-pair.ts';
-import { postgresql, redis } from './databases.ts';
+import { postgresql, redis, withWatchdog } from './databases.ts';
 import { nfsOnDrbd } from './drbd.ts';
 import { playEventsUnderKeepalived } from './keepalived-events.ts';
-import { playEventsUnderPacemaker, refuseUnpreparedPair } from './pacemaker-events.ts';
+import { migrate, playEventsUnderPacemaker, refuseUnpreparedPair } from './pacemaker-events.ts';
+import { playSequence } from './play-sequence.ts';
 import type { Product } from './product.ts';
+import { type EventName, generateSequence, parseSequence } from './sequence.ts';
+import { describeCounts } from './write-counts.ts';
+
+const { values: options, positionals } = parseArgs({
+  allowPositionals: true,
+  options: {
+    'without-keepalived': { type: 'boolean' },
+    'only-keepalived': { type: 'boolean' },
+    seed: { type: 'string' },
+    count: { type: 'string', default: '40' },
+    events: { type: 'string' },
+    watchdog: { type: 'boolean' },
+    resume: { type: 'boolean' },
+    keep: { type: 'boolean' },
+  },
+});
+
+function chooseSequence(): EventName[] | undefined {
+  const { events, seed, count } = options;
+  if (events !== undefined) return parseSequence(events);
+  if (seed === undefined) return undefined;
+  if (![seed, count].every((text) => /^[1-9]\d{0,8}$/.test(text)))
+    throw new Error('--seed and --count take a number from 1 to 999999999');
+  return generateSequence(Number(seed), Number(count));
+}
 
 const products: Readonly<Record<string, Product>> = { redis, postgresql, drbd: nfsOnDrbd };
-const [name = '', ...options] = process.argv.slice(2);
-const product = products[name];
-if (!product) throw new Error(`Name one of: ${Object.keys(products).join(', ')}`);
+const named = products[positionals[0] ?? ''];
+if (!named) throw new Error(`Name one of: ${Object.keys(products).join(', ')}`);
+const sequence = chooseSequence();
+if (named === nfsOnDrbd && (options.watchdog || options.resume || options.seed))
+  throw new Error('--watchdog, --resume and --seed need redis or postgresql');
+if ((options.watchdog || options.resume) && !sequence)
+  throw new Error('--watchdog and --resume need --seed or --events');
+const product = options.watchdog ? withWatchdog(named) : named;
 
-const pair = new DataPair(product, await product.bootNodes(process.env['KP2PCM_CLUSTER'] ?? 'data'));
-const beganMs = Date.now();
-pair.onOutcome = ({ event, acknowledged, failed, lost, pauseS }) => {
-  const counts = `${acknowledged} acknowledged, ${failed} failed, ${lost} lost, longest pause ${pauseS} s`;
-  process.stdout.write(`${Math.round((Date.now() - beganMs) / 1000)} s  ${event}: ${counts}\n`);
-};
+// The time of day helps to find an event in the logs of the nodes.
+const log = (text: string) => process.stdout.write(`${new Date().toISOString().slice(11, 19)}  ${text}\n`);
+if (sequence) log(`--events ${sequence.join(',')}`);
+const cluster = process.env['KP2PCM_CLUSTER'] ?? 'data';
+const pair = new DataPair(
+  product,
+  options.resume ? findNamespaceNodes(cluster) : await product.bootNodes(cluster),
+);
+pair.onOutcome = (outcome) => log(`${outcome.event}: ${describeCounts(outcome)}`);
 try {
-  await pair.setUp();
-  if (!options.includes('--without-keepalived')) await playEventsUnderKeepalived(pair);
-  if (!options.includes('--only-keepalived')) {
-    await refuseUnpreparedPair(pair);
-    await playEventsUnderPacemaker(pair);
+  await (options.resume ? pair.resume() : pair.setUp());
+  if (sequence) {
+    await (options.resume ? playSequence(pair, ['repair']) : migrate(pair));
+    await playSequence(pair, sequence);
+    log(`Passed: ${sequence.filter((event) => event !== 'repair').length} events`);
+  } else {
+    if (!options['without-keepalived']) await playEventsUnderKeepalived(pair);
+    if (!options['only-keepalived']) {
+      await refuseUnpreparedPair(pair);
+      await playEventsUnderPacemaker(pair);
+    }
   }
 } catch (error) {
-  if (!options.includes('--keep')) throw error;
-  // The nodes stay up for `npm run cluster:exec`.
-  console.error(error);
-  await pair.nodes.network.keepRunning();
-  process.exit(1);
+  log(`FAILED: ${error instanceof Error ? error.stack : error}`);
+  process.exitCode = 1;
+  const directory = mkdtempSync(join(tmpdir(), `kp2pcm-${cluster}-`));
+  await saveLogs(pair.nodes, directory);
+  log(`The logs of the nodes are in ${directory}.`);
+  if (options.keep) {
+    log(`The nodes stay up. With KP2PCM_CLUSTER=${cluster}, use npm run cluster:exec and cluster:down.`);
+    await pair.nodes.network.keepRunning();
+    process.exit();
+  }
 } finally {
   await pair.destroy();
 }

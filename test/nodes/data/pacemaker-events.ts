@@ -4,6 +4,12 @@ import { type DataPair, holdsVip, type Outcome } from './data-pair.ts';
 
 const directory = '/root/migration';
 const migrateCommand = 'migrate.sh --yes --password-file password';
+export const checkCommand = 'bash /var/lib/kp2pcm/cluster/scripts/check.sh';
+
+const buildMigrateCommand = ({ product }: DataPair): string =>
+  product.yaml.includes('quorum-device')
+    ? `${migrateCommand} --device-password-file password`
+    : migrateCommand;
 
 function expectNoLoss({ event, acknowledged, lost }: Outcome): void {
   assert.ok(acknowledged > 0, `${event}: no write was acknowledged`);
@@ -39,12 +45,19 @@ export async function migrate(pair: DataPair): Promise<void> {
   await pair.installScripts(directory);
   await pair.product.prepare(pair.nodes);
   await pair.expectHealthyPair('db1');
-  const output = await runWithoutInterruption(pair, 'Pacemaker: migration', migrateCommand);
+  const output = await runWithoutInterruption(pair, 'Pacemaker: migration', buildMigrateCommand(pair));
   assert.match(output, /^ok +the replica of \S+ on db2 follows the primary$/m);
 }
 
+/** Runs migrate.sh of these sources on the cluster, which another release may have made. */
+export async function updateCluster(pair: DataPair): Promise<void> {
+  await pair.installScripts('/root/update', { release: '' });
+  const { status, stdout } = await pair.runScript('/root/update', buildMigrateCommand(pair));
+  assert.equal(status, 0, stdout);
+}
+
 /** Waits until the cluster is idle, and would promote the replica if the primary died. */
-async function waitUntilProtected(pair: DataPair, primary: NodeName): Promise<void> {
+export async function waitUntilProtected(pair: DataPair, primary: NodeName): Promise<void> {
   await pair.expectHealthyPair(primary);
   await pair.waitOn(
     primary,
@@ -130,7 +143,7 @@ async function crashServerProcess(pair: DataPair, primary: NodeName): Promise<No
 
 /** With the primary on db2, a Keepalived without nopreempt would move the VIP to the replica. */
 export async function refuseRollbackToReplica(pair: DataPair): Promise<void> {
-  await pair.installScripts('/root/preempt', (text) => text.replace('nopreempt', ''));
+  await pair.installScripts('/root/preempt', { edit: (text) => text.replace('nopreempt', '') });
   const { status, stdout } = await pair.runScript('/root/preempt', 'rollback.sh --yes');
   assert.match(
     stdout,
@@ -165,7 +178,7 @@ export async function followOwnClone(pair: DataPair): Promise<void> {
   const yaml = product.yaml
     .replace(/^replicated:\n(?: .*\n)+/m, '')
     .replace('follows: redis', 'follows: redis-clone\n    replaced-scripts: [notify_master, notify_backup]');
-  await pair.installScripts(directory, undefined, yaml);
+  await pair.installScripts(directory, { yaml });
   await product.prepare(nodes);
   const created = await pair.runScript(directory, `${migrateCommand} --step prepare,cluster`);
   assert.equal(created.status, 0, created.stdout);

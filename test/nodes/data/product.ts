@@ -8,6 +8,16 @@ export interface Product {
   /** The settings and commands of the manual. */
   readonly yaml: string;
   readonly moveCommand: string;
+  readonly clone: string;
+  /** The systemd unit that ran the server before the migration. */
+  readonly unit: string;
+  readonly replicationPort: number;
+  /** Closes this node's end of the connection between the servers. */
+  readonly closeReplication: string;
+  /** The manual's commands for a replica that does not follow by itself. */
+  readonly rejoinReplica?: string;
+  /** The manual's commands for a crashed primary that stays out of the cluster, although no other node has taken over. */
+  readonly startCrashedPrimary?: string;
   readonly pace: WritePace;
   /** Multiplies all time limits, for nodes that are slow. */
   readonly slowness: number;

@@ -4,7 +4,7 @@ import { getCachePath } from '../../../src/cli/nodes/installed-programs.ts';
 import { runCommand, runCommandOrThrow } from '../../../src/cli/nodes/run-command.ts';
 import { LiveCluster, pause, waitUntil } from '../harness/live-cluster.ts';
 import { ensureTestImage } from '../harness/test-image.ts';
-import { type DataNodes, type NodeName, nodeNames, runInNetwork } from './data-nodes.ts';
+import { type DataNodes, type NodeName, nodeNames, runInNetwork, waitForExit } from './data-nodes.ts';
 
 const locate = (name: string): string => fileURLToPath(new URL(name, import.meta.url));
 
@@ -57,12 +57,20 @@ export async function bootUserModeNodes(name: string): Promise<DataNodes> {
       );
     });
   };
+  const powerOff = async (node: NodeName): Promise<void> => {
+    await runInNetwork(network, `${power} off ${diskDirectory} ${node}`);
+  };
   await Promise.all(nodeNames.map(powerOn));
   return {
     network,
     tryRun,
     powerOn,
-    powerOff: async (node) => void (await runInNetwork(network, `${power} off ${diskDirectory} ${node}`)),
+    powerOff,
+    async shutDown(node) {
+      await tryRun(node, 'systemctl poweroff --no-block');
+      await waitForExit(network, `/run/${node}.kernel`);
+      await powerOff(node);
+    },
     isOn: async (node) =>
       (await runInNetwork(network, `cat ${diskDirectory}/power/${node}`)).trim() !== 'off',
   };

@@ -2,6 +2,7 @@
 
 Writes numbered records to a server until its standard input is closed. It prints `NUMBER ok` for each record that the
 server has acknowledged, and `NUMBER failed` for each other one. It never repeats a failed record, and reconnects.
+With 0 as the first number, it only probes a database, with a write that changes nothing and that a replica refuses.
 """
 
 import itertools
@@ -29,7 +30,7 @@ def connect_to_redis(address: str, timeout: float) -> Write:
     connection = socket.create_connection((address, 6379), timeout)
 
     def write(number: int) -> None:
-        connection.sendall(b"RPUSH records %d\r\n" % number)
+        connection.sendall(b"RPUSH records %d\r\n" % number if number else b"DEL nothing\r\n")
         if not connection.recv(1024).startswith(b":"):
             raise OSError("refused")
 
@@ -49,7 +50,7 @@ def connect_to_postgresql(address: str, timeout: float) -> Write:
                 return
 
     def write(number: int) -> None:
-        statement = b"insert into records values (%d)\0" % number
+        statement = b"insert into records values (%d)\0" % number if number else b"delete from records where false\0"
         connection.sendall(struct.pack("!cI", b"Q", len(statement) + 4) + statement)
         wait_until_ready()
 
@@ -133,7 +134,7 @@ def main() -> None:
     }
     protocol, address, first, timeout, pause = sys.argv[1:]
     write: Optional[Write] = None
-    for number in itertools.count(int(first)):
+    for number in itertools.repeat(0) if first == "0" else itertools.count(int(first)):
         try:
             write = write or protocols[protocol](address, float(timeout))
             write(number)

@@ -3,13 +3,7 @@ import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
 import { type LiveCluster, waitUntil } from '../harness/live-cluster.ts';
 import { vip } from './data-nodes.ts';
-
-export interface Write {
-  readonly machine: string;
-  readonly number: number;
-  readonly isAcknowledged: boolean;
-  readonly timeMs: number;
-}
+import type { Write } from './write-counts.ts';
 
 /** How the clients write. A write fails if it takes longer than the timeout. */
 export interface WritePace {
@@ -26,9 +20,18 @@ export class Writers {
   readonly writes: Write[] = [];
   readonly #processes;
 
-  constructor(network: LiveCluster, { protocol, timeoutS, pauseS }: WritePace) {
+  /** Lets each client try whether the server on its side is writable, without the VIP and without changing any data. */
+  static probeNodes(network: LiveCluster, pace: WritePace): Writers {
+    return new Writers(network, { ...pace, pauseS: 0.5 }, (index) => [`192.0.2.${index + 1}`, 0]);
+  }
+
+  constructor(
+    network: LiveCluster,
+    { protocol, timeoutS, pauseS }: WritePace,
+    chooseTarget = (index: number): [address: string, firstNumber: number] => [vip, index * 200_000 + 1],
+  ) {
     this.#processes = machines.map((machine, index) => {
-      const options = [protocol, vip, `${index * 200_000 + 1}`, `${timeoutS}`, `${pauseS}`];
+      const options = [protocol, ...chooseTarget(index), timeoutS, pauseS].map(String);
       const [command = '', ...words] = network.buildMachineCommand(machine, 'python3', program, ...options);
       const child = spawn(command, words, { stdio: ['pipe', 'pipe', 'inherit'] });
       createInterface({ input: child.stdout }).on('line', (line) => {

@@ -1,5 +1,5 @@
 import { getHarnessFilePath } from '../../../src/cli/nodes/installed-programs.ts';
-import { startClusterProcess } from '../../../src/cli/nodes/keeper-process.ts';
+import { findClusterProcess, startClusterProcess } from '../../../src/cli/nodes/keeper-process.ts';
 import { NodeCluster, pause } from '../../../src/cli/nodes/node-cluster.ts';
 import type { Probe } from '../../../src/cli/nodes/probe.ts';
 import { runCommandOrThrow } from '../../../src/cli/nodes/run-command.ts';
@@ -11,6 +11,11 @@ export { pause, waitUntil } from '../../../src/cli/nodes/node-cluster.ts';
 export class LiveCluster extends NodeCluster {
   static override async create(name: string, nodes: readonly string[], image: string): Promise<LiveCluster> {
     return new LiveCluster(await startClusterProcess(name, nodes, image));
+  }
+
+  static override find(name: string): LiveCluster | undefined {
+    const keeper = findClusterProcess(name);
+    return keeper && new LiveCluster(keeper);
   }
 
   /** Creates a cluster with the test image, and boots all its nodes. */

@@ -1,0 +1,65 @@
+import assert from 'node:assert/strict';
+import { waitForRest } from './cluster-rest.ts';
+import {
+  type NodeName,
+  nodeNames,
+  peerOf,
+  run,
+  runOnBoth,
+  succeeds,
+  unblockReplication,
+} from './data-nodes.ts';
+import { checkFailureFile, type DataPair, succeedsInTime } from './data-pair.ts';
+import { checkCommand, waitUntilProtected } from './pacemaker-events.ts';
+
+/** Brings back a primary, and returns the steps of the manual that were needed. */
+async function restorePrimary(pair: DataPair, last: NodeName): Promise<string[]> {
+  const { nodes, product } = pair;
+  const steps: string[] = [];
+  if ((await pair.findHolders()).length > 0) return steps;
+  if (product.startCrashedPrimary && !(await succeeds(nodes, last, 'systemctl is-active pacemaker'))) {
+    await run(nodes, last, product.startCrashedPrimary);
+    steps.push(`started the crashed primary on ${last}`);
+    await waitForRest(pair);
+  }
+  if (await succeedsInTime(pair.waitForWrites(40))) return steps;
+  const { stdout } = await nodes.tryRun(last, checkCommand);
+  const [accept] = /attrd_updater .*--update accepted/.exec(stdout) ?? [];
+  assert.ok(accept, `there is no primary, and check.sh has no command for that:\n${stdout}`);
+  await run(nodes, last, accept.replace('NODE', last));
+  await pair.waitForWrites();
+  return [...steps, accept];
+}
+
+/**
+ * Ends all faults, and follows the manual until the pair works and has the same data on both nodes.
+ * @returns the steps that were needed.
+ */
+export async function repairPair(pair: DataPair, lastPrimary: NodeName): Promise<string> {
+  const { nodes, product } = pair;
+  await unblockReplication(nodes);
+  await Promise.all(nodeNames.map(async (node) => (await nodes.isOn(node)) || nodes.powerOn(node)));
+  await runOnBoth(nodes, `rm -f ${checkFailureFile}`);
+  await waitForRest(pair);
+  const steps = await restorePrimary(pair, lastPrimary);
+  const [primary = lastPrimary] = await pair.findHolders();
+  const replica = peerOf(primary);
+  // TCP repeats a lost packet at growing intervals, so a stalled connection takes some time to recover.
+  const isFollowing =
+    (await succeeds(nodes, replica, 'systemctl is-active pacemaker')) &&
+    (await succeedsInTime(pair.waitOn(replica, product.isFollowing, 45)));
+  if (!isFollowing && product.rejoinReplica) {
+    await run(nodes, replica, product.rejoinReplica);
+    steps.push(`made ${replica} rejoin`);
+    await waitForRest(pair);
+  }
+  if (await succeeds(nodes, primary, "crm_mon -1 | grep 'Failed Resource Actions'")) {
+    await run(nodes, primary, 'pcs resource cleanup');
+    steps.push('pcs resource cleanup');
+    await waitForRest(pair);
+  }
+  await waitUntilProtected(pair, primary);
+  const { status, stdout } = await nodes.tryRun(primary, `${checkCommand} --brief`);
+  assert.ok(status <= 1, `check.sh finds the repaired pair broken:\n${stdout}`);
+  return [...steps, ...(status === 0 ? [] : [stdout.trim()])].join('; ');
+}
