@@ -17,6 +17,7 @@ import { catalogue } from '../../src/diagnostics/catalogue.ts';
 import { cases, runCliOnFixture } from '../fixtures.ts';
 import { renderDiffSizeTable } from '../tools/quiet-diffs.ts';
 import { fixturePlans, getFixturePlan } from './fixture-plans.ts';
+import { renderPlainSizeTable } from './plain-sizes.ts';
 
 const root = fileURLToPath(new URL('../../', import.meta.url));
 const readRepositoryFile = (path: string) => readFileSync(`${root}${path}`, 'utf8');
@@ -61,6 +62,7 @@ async function renderExampleConfigJson() {
 const blockGeneratorsByPage: Readonly<Record<string, () => Blocks | Promise<Blocks>>> = {
   'grammar/README.md': () => generateGrammarSections(shownConfiguration, shownLine),
   'CONTRIBUTING.md': () => ({ 'quiet-diffs': renderDiffSizeTable() }),
+  'docs/guide/plain.md': () => ({ sizes: renderPlainSizeTable() }),
   'docs/reference/companion.md': generateYamlReferenceSections,
   'docs/reference/config-format.md': async () => ({
     ...generateSchemaFieldTables(JSON.parse(readRepositoryFile('docs/config.schema.json'))),
