@@ -1,0 +1,183 @@
+// The cluster and the servers are stubs here, so that each decision can be tested. `prove:data` uses the real ones.
+
+import { mkdirSync, readFileSync, rmSync, utimesSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { AgentSandbox } from './agent-sandbox.ts';
+import { readFileOrEmpty } from './watching-process.ts';
+
+let sandbox: AgentSandbox;
+const pathOf = (name: string) => join(sandbox.folder, name);
+const write = (name: string, text: string) => writeFileSync(pathOf(name), `${text}\n`);
+const markOf = (node: string) => readFileOrEmpty(pathOf(`db-copy/${node}`)).trim();
+const monitor = (parameters = {}) =>
+  expect(sandbox.runRecurringMonitor(parameters)).toEqual({ status: 0, log: '' });
+
+/** Like Pacemaker 2.1.5, this stub answers only for the local node if the environment names that node. */
+const attrdUpdater = `node=db1
+while [ $# -gt 0 ]; do case $1 in --node) node=$2;; --name) name=$2;; --update) value=$2;; esac; shift; done
+if [ -n "\${value:-}" ]; then echo "$value" >"$name/$node"; exit; fi
+for file in "$name"/\${OCF_RESKEY_CRM_meta_on_node:-*}; do
+  read -r value <"$file" && echo "name=\\"$name\\" host=\\"\${file#*/}\\" value=\\"$value\\""
+done`;
+
+beforeEach(() => {
+  sandbox = new AgentSandbox('replica-guard', { resource: 'db', CRM_meta_on_node: 'db1' });
+  sandbox.variables['KP_RECORD_DIR'] = pathOf('disk');
+  for (const attribute of ['db-copy', 'db-last-promotion']) mkdirSync(pathOf(attribute));
+  const stubs = {
+    attrd_updater: attrdUpdater,
+    cibadmin: `echo '<primitive id="db" type="redis"><nvpair name="client_bin"/></primitive>'`,
+    crm_resource: 'if [ "$1" = --locate ]; then cat located; else echo client; fi',
+    crm_attribute: 'echo "$4=$6" >>record',
+    client: 'cat info',
+    readlink: 'pwd',
+    ip: ':',
+    logger: ':',
+    sync: ':',
+  };
+  for (const [name, text] of Object.entries(stubs))
+    sandbox.writeExecutable(`bin/${name}`, `#!/bin/sh\ncd ${sandbox.folder}\n${text}\n`);
+  write('located', '');
+  sandbox.runAction('start');
+});
+afterEach(() => sandbox.close());
+
+function setServer(role: 'master' | 'slave', { position = 100, received = -1, aof = 1 } = {}) {
+  const replica = `slave0:ip=192.0.2.2,port=6379,state=online,offset=${received},lag=0`;
+  const lines = [`process_id:${process.pid}`, 'run_id:a', 'tcp_port:6379', 'loading:0', `aof_enabled:${aof}`];
+  lines.push(`role:${role}`, ...(received < 0 ? [] : [replica]), `master_repl_offset:${position}`);
+  write('info', lines.join('\r\n'));
+}
+
+function becomePrimary(aof = 1) {
+  write('db-copy/db1', 'current');
+  write('db-last-promotion/db2', '0 - 192.0.2.2');
+  write('located', 'resource db is running on: db1 Promoted');
+  setServer('master', { received: 100, aof });
+  monitor();
+  expect(markOf('db2')).toBe('current');
+}
+
+/** Makes the times in a state file of the agent older. */
+function letTimePass(seconds: number, file = 'positions') {
+  const path = pathOf(`state/replica-guard-agent.state.${file}`);
+  const text = readFileSync(path, 'utf8').replace(/^\d+/gm, (time) => `${Number(time) - seconds}`);
+  writeFileSync(path, text);
+}
+
+/** Ten times the default, so that the time which a busy machine needs for a monitor does not count. */
+const slow = { max_lag: '150' };
+
+function monitorAfter(seconds: number, position: number, received: number) {
+  letTimePass(seconds);
+  setServer('master', { position, received });
+  monitor(slow);
+  return markOf('db2');
+}
+
+function bootAlone() {
+  for (const folder of ['state', 'db-copy', 'db-last-promotion']) {
+    rmSync(pathOf(folder), { recursive: true });
+    mkdirSync(pathOf(folder));
+  }
+  write('located', '');
+  setServer('slave');
+  sandbox.runAction('start');
+  monitor();
+}
+
+describe('the guard on the primary', () => {
+  beforeEach(() => becomePrimary());
+
+  it('marks a stalled replica as old within the limit, and as current only when it has caught up', () => {
+    expect(monitorAfter(60, 200, 100)).toBe('current');
+    expect(monitorAfter(86, 300, 100)).toBe('old');
+    expect(monitorAfter(3, 400, 250)).toBe('old');
+    expect(monitorAfter(3, 500, 450)).toBe('current');
+  });
+
+  it('takes neither an idle nor a busy database for a stalled one', () => {
+    expect(monitorAfter(200, 100, 100)).toBe('current');
+    for (const step of [1, 2, 3, 4]) expect(monitorAfter(60, step * 1e12, step * 1e12 - 1e9)).toBe('current');
+  });
+
+  it('marks a disconnected replica as old at once, also when it is stopped', () => {
+    setServer('master');
+    sandbox.runAction('stop');
+    expect([markOf('db1'), markOf('db2')]).toEqual(['current', 'old']);
+  });
+
+  it('leaves the replica current while the primary does not answer', () => {
+    letTimePass(200);
+    write('info', '');
+    monitor();
+    expect(markOf('db2')).toBe('current');
+  });
+});
+
+describe('the guard after a boot', () => {
+  it('lets the last primary be promoted only when the other node has reported', () => {
+    becomePrimary();
+    bootAlone();
+    expect(markOf('db1')).toBe('');
+    write('db-last-promotion/db2', '0 -');
+    monitor();
+    expect(markOf('db1')).toBe('current');
+  });
+
+  it('does not trust a former primary if another node was promoted later, even if it still runs as a primary', () => {
+    becomePrimary();
+    bootAlone();
+    write('db-last-promotion/db2', '99999999999 db2');
+    monitor();
+    setServer('master');
+    sandbox.runAction('monitor');
+    expect(markOf('db1')).toBe('');
+  });
+
+  it('does not take a Redis that has just started for the primary', () => {
+    for (const node of ['db1', 'db2']) write(`db-copy/${node}`, 'current');
+    write('located', 'resource db is running on: db2 Promoted');
+    setServer('master');
+    monitor();
+    expect(markOf('db2')).toBe('current');
+  });
+
+  it.each([
+    { event: 'an orderly stop with a snapshot', stops: true, ageS: 0, mark: 'current' },
+    { event: 'an orderly stop without a snapshot', stops: true, ageS: 600, mark: 'old' },
+    { event: 'a power loss', stops: false, ageS: 0, mark: 'old' },
+  ])('finds a Redis without an append-only file $mark after $event', ({ stops, ageS, mark }) => {
+    becomePrimary(0);
+    if (stops) sandbox.runAction('stop');
+    write('dump.rdb', '');
+    utimesSync(pathOf('dump.rdb'), 0, Date.now() / 1000 - ageS);
+    bootAlone();
+    write('db-last-promotion/db2', '0 -');
+    monitor();
+    expect(markOf('db1')).toBe(mark);
+  });
+
+  it('lets an old copy be promoted when the administrator accepts it, unless a primary runs', () => {
+    bootAlone();
+    write('db-copy/db1', 'accepted');
+    write('located', 'resource db is running on: db2 Promoted');
+    monitor();
+    expect(markOf('db1')).not.toBe('current');
+    write('db-copy/db1', 'accepted');
+    write('located', '');
+    monitor();
+    expect([markOf('db1'), ...sandbox.readRecordedLines()]).toEqual(['current', 'master-db=1000']);
+  });
+
+  it('accepts an old copy by itself only with prefer=availability', () => {
+    bootAlone();
+    monitor({ prefer: 'availability' });
+    letTimePass(5, 'waiting');
+    monitor();
+    expect(markOf('db1')).toBe('');
+    monitor({ prefer: 'availability' });
+    expect(markOf('db1')).toBe('current');
+  });
+});
