@@ -8,7 +8,7 @@ export const linkCostMs = 1300;
  * The CPU time per minute of an idle node with one VIP and one monitored link. To measure it, run
  * `npm run cluster:prove -- profiles`.
  */
-const idleCostMs: Readonly<Record<AgentProfile, number>> = { standard: 3500, fast: 1700 };
+const idleCostMs: Readonly<Record<AgentProfile, number>> = { standard: 3000, fast: 1700 };
 
 /** Returns the highest number of links that ethmonitor polls on one node. */
 export function countPolledLinks(plan: Plan): number {
