@@ -145,7 +145,9 @@ main() {
   if [[ ${option[drill]:-} == yes ]]; then
     if ((problems > 0)); then die "The failover test does not run while a check fails."; fi
     check_no_concurrent_kp2pcm_script
+    run_functions "${hooks[before_drill]:-}"
     for node in "${nodes[@]}"; do test_node_failover "$node"; done
+    run_functions "${hooks[after_drill]:-}"
   fi
   finish "All checks passed."
 }

@@ -43,6 +43,12 @@ node_print_unit_of_process() { # PID
     grep -m 1 -vxE '(pacemaker|keepalived|sshd?)\.service' || true
 }
 
+# Prints the Unix sockets on which a process listens, and then its TCP sockets as ADDRESS:PORT, with the lowest port first.
+node_list_sockets() { # PID
+  ss -lnptx | awk -v pid="pid=$1," 'index($0, pid) { port = $5; sub(/.*:/, "", port); print port + 0, $5 }' |
+    LC_ALL=C sort -n | cut -d ' ' -f 2 || true
+}
+
 # Reads the process and postmaster.pid, so the server need not accept a connection. Prints nothing for a child process.
 node_describe_postgres() { # PID
   local lock=() words=() program pgdata word config='' options='' omitted=''
@@ -84,7 +90,7 @@ node_describe_postgres() { # PID
 node_describe_redis() { # PID
   local program title bin client user unit sockets answer port config product=Redis
   program=$(readlink "/proc/$1/exe") && title=$(tr '\0' ' ' <"/proc/$1/cmdline") || return 0
-  sockets=$(ss -lnptx | awk -v pid="pid=$1," 'index($0, pid) { print $5 }' | LC_ALL=C sort) || true
+  sockets=$(node_list_sockets "$1")
   if [[ $title == *@(\[|--)sentinel* || ${title%% *} == @(redis|valkey)-@(rdb|aof)-* ]]; then return 0; fi
   if [[ ${program##*/} == valkey* ]]; then product=Valkey; fi
   # Debian's redis-server is a link to redis-check-rdb, and the name decides what the program does.
@@ -93,7 +99,7 @@ node_describe_redis() { # PID
   client=${bin%-server}-cli
   if [[ ! -x $client ]]; then client=$(command -v "${product,}-cli") || true; fi
   user=$(node_print_user_of_process "$1") unit=$(node_print_unit_of_process "$1")
-  port=$(sed -n 's/^[^/].*://p' <<<"$sockets" | sort -n | sed -n 1p)
+  port=$(sed -n 's/^[^/].*://p' <<<"$sockets" | sed -n 1p)
   if [[ -n $unit ]]; then title+=$(systemctl show --property=ExecStart "$unit" | sed -n 's/.*argv\[\]=\([^;]*\).*/\1/p'); fi
   answer=$(node_list_redis_configs "$1" "$port" "${bin%/*}" "$title" | node_ask_redis "$user" "$client" "${sockets%%$'\n'*}")
   config=$(sed -n 's/^config_file://p' <<<"$answer")
@@ -127,8 +133,9 @@ node_ask_redis() { # USER CLIENT SOCKET|ADDRESS:PORT
   for file in "${files[@]}" /dev/null; do
     password=$(node_read_redis_setting "$file" requirepass runuser -u "$1" --)
     answer=$(
-      if [[ -n $password ]]; then export REDISCLI_AUTH=$password; fi
-      timeout 5 runuser -u "$1" -- "$2" "${address[@]}" <<<$'info server\nconfig get pidfile' 2>/dev/null | tr -d '\r'
+      unset REDISCLI_AUTH
+      if [[ -n $password ]]; then local -x REDISCLI_AUTH=$password; fi
+      timeout 10 runuser -u "$1" -- "$2" "${address[@]}" <<<$'info\nconfig get pidfile' 2>/dev/null | tr -d '\r'
     ) || true
     if [[ $answer == *process_id:* ]]; then echo "$answer" && return 0; fi
   done

@@ -22,6 +22,7 @@ import currentCopy from './current-copy.sh?raw';
 import currentCopyAdoption from './current-copy-adoption.sh?raw';
 import cutover from './cutover.sh?raw';
 import daemons from './daemons.sh?raw';
+import discoverServers from './discover-servers.sh?raw';
 import dropRules from './drop-rules.sh?raw';
 import earlierCheckAgent from './earlier-check-agent.sh?raw';
 import earlierReleases from './earlier-releases.sh?raw';
@@ -70,6 +71,8 @@ import replication from './replication.sh?raw';
 import replicationCheck from './replication-check.sh?raw';
 import replicationCutover from './replication-cutover.sh?raw';
 import replicationDrbd from './replication-drbd.sh?raw';
+import replicationDrill from './replication-drill.sh?raw';
+import replicationParameters from './replication-parameters.sh?raw';
 import replicationPgsqlms from './replication-pgsqlms.sh?raw';
 import replicationPreflight from './replication-preflight.sh?raw';
 import replicationRedis from './replication-redis.sh?raw';
@@ -126,6 +129,7 @@ export const scriptParts = {
   'current-copy-adoption': currentCopyAdoption,
   cutover,
   daemons,
+  'discover-servers': discoverServers,
   'drop-rules': dropRules,
   'earlier-check-agent': earlierCheckAgent,
   'earlier-releases': earlierReleases,
@@ -178,6 +182,8 @@ export const scriptParts = {
   'replication-check': replicationCheck,
   'replication-cutover': replicationCutover,
   'replication-drbd': replicationDrbd,
+  'replication-drill': replicationDrill,
+  'replication-parameters': replicationParameters,
   'replication-pgsqlms': replicationPgsqlms,
   'replication-preflight': replicationPreflight,
   'replication-redis': replicationRedis,

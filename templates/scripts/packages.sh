@@ -18,6 +18,8 @@ node_install_packages() { # "DEBIAN-PACKAGE..." "FEDORA-PACKAGE..."
   if command -v apt-get >/dev/null; then
     DEBIAN_FRONTEND=noninteractive apt-get -q -y --no-upgrade install $1
   else
+    # ELRepo has DRBD's agent in drbd9x-utils, and no package drbd-pacemaker.
+    if [[ -z $(node_list_missing_programs ocf:linbit:drbd) ]]; then set -- "$1" "${2/drbd-pacemaker/}"; fi
     { rpm -q $2 || true; } | sed -n 's/^package \(.*\) is not installed$/\1/p' | xargs -r dnf -q -y install
   fi
 }

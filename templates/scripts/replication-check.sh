@@ -1,6 +1,6 @@
 # Checks that each followed clone has its primary beside the VIPs, and that the replicas follow it.
-hooks[place_checks]+=' check_primaries wait_for_replicas_during_drill'
-hooks[more_checks]+=' check_replicas'
+hooks[place_checks]+=' check_primaries'
+hooks[more_checks]+=' check_replicas remind_of_drill'
 
 check_primaries() {
   local clone group promoted holder
@@ -28,9 +28,17 @@ check_replicas() {
       continue
     fi
     primaries=$(list_nodes_with_role primary)
-    if [[ $primaries == *' '* ]]; then report_failed_check "$clone has a primary on each of $primaries"; fi
+    if [[ $primaries == *' '* ]]; then
+      text="$clone has a primary on each of $primaries. Stop the server on the node without the VIP, and keep its data"
+      if [[ ${option[brief]:-} == yes ]]; then exit_like_nagios_plugin 2 "$text"; fi
+      report_failed_check "$text"
+    fi
     while read -r node text; do
-      report_failed_check "$clone on $node has no current copy of the data: $text"
+      if [[ " $(list_nodes_with_role unknown) " == *" $node "* ]]; then
+        report_failed_check "$clone on $node: $text"
+      else
+        report_failed_check "$clone on $node has no current copy of the data: $text"
+      fi
     done < <(list_findings_about_copies behind)
     while read -r node text; do report_failed_check "$clone on $node: $text"; done < <(list_findings_about_copies problem)
     while read -r node text; do say "note    $clone on $node: $text"; done < <(list_findings_about_copies warn)
@@ -49,17 +57,8 @@ wait_for_replicas() { # CLONE SECONDS
   done
 }
 
-# The drill puts the next node on standby as soon as the previous one is back. That node must have all data by then,
-# and the agent must have given it a promotion score.
-wait_for_replicas_during_drill() {
-  local clone primary
-  if [[ ${option[drill]:-} != yes || -n ${on_standby:-} ]]; then return 0; fi
-  for clone in ${plan[followed]}; do
-    wait_for_replicas "$clone" 120 || die "A replica of $clone does not follow the primary, so the failover test stops."
-    primary=$(list_promoted_nodes "$clone" "$this_node")
-    for _ in {1..60}; do
-      if [[ $primary != +([! ]) || $(crm_simulate --simulate --live-check --node-fail "$primary" 2>&1) == *'* Promote '* ]]; then break; fi
-      sleep 1
-    done
-  done
+remind_of_drill() {
+  if [[ ${option[drill]:-} == yes || -e $WORK_DIR/drill-passed ]]; then return 0; fi
+  say "note    no drill has shown yet that the cluster can start the servers of${plan[followed]}. In a maintenance" \
+    "window, run: bash $WORK_DIR/scripts/check.sh --drill"
 }

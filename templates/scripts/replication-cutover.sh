@@ -8,6 +8,8 @@ hooks[when_managed]+=' take_servers_from_systemd'
 # sets the promotion scores, without which Pacemaker would demote the primary.
 probe_followed_clones() {
   local clone node promoted
+  # The drill of an earlier migration says nothing about this one.
+  if [[ $dry_run == no ]]; then on_nodes "${reachable_nodes[*]}" rm -f "$WORK_DIR/drill-passed"; fi
   for clone in ${plan[followed]}; do
     if ! is_clone_in_plan "$clone"; then
       run cibadmin --delete-all --force --xpath "//resources/*[@id='$clone']//meta_attributes/nvpair[@name='is-managed']"
@@ -29,23 +31,30 @@ probe_followed_clones() {
 }
 
 take_servers_from_systemd() {
-  local clone node unit state
+  local clone node unit
   if [[ $dry_run == yes ]]; then
-    say "+ keep systemd from restarting or stopping the servers of${plan[followed]}"
+    say "+ keep systemd from starting or stopping the servers of${plan[followed]}"
     return 0
   fi
   for clone in ${plan[followed]}; do
     inspect_copies "$clone" "$this_node"
-    while read -r node unit _ state; do
-      if [[ $state == active && $unit != drbd* ]]; then run on_node "$node" node_keep_systemd_from_managing "$unit"; fi
+    while read -r node unit _; do
+      if [[ $unit != drbd* ]]; then run on_node "$node" node_keep_systemd_from_managing "$unit" "$clone" "$WORK_DIR"; fi
     done < <(list_findings_about_copies unit)
   done
 }
 
-# The server keeps running in the unit that has started it. When the agent stops it and starts a new one, systemd must
-# not restart the old one, stop the new one, or remove the directory of its socket. The drop-in lasts until the next boot.
-node_keep_systemd_from_managing() { # UNIT
-  printf '%s\n' '[Unit]' 'Before=pacemaker.service' '[Service]' 'Restart=no' 'ExecStop=' 'RuntimeDirectoryPreserve=yes' |
-    install -D -m 644 /dev/stdin "/run/systemd/system/$1.d/zzzz-kp2pcm.conf"
+# An upgrade of the package stops or restarts the unit. That must neither stop the server nor start a second one. Masking
+# would not prevent the stop, and is impossible for a unit in /etc.
+node_keep_systemd_from_managing() { # UNIT CLONE WORK-DIRECTORY
+  # The adopted server stays in its unit until the agent stops it, so this drop-in is needed only until the next boot.
+  # systemd must leave the process, its pid file and the directory of its socket alone.
+  if systemctl is-active --quiet "$1"; then
+    printf '%s\n' '[Unit]' 'Before=pacemaker.service' '[Service]' 'Restart=no' 'ExecStop=' 'ExecStopPost=' 'KillMode=none' \
+      'PIDFile=' 'RuntimeDirectoryPreserve=yes' | install -D -m 644 /dev/stdin "/run/systemd/system/$1.d/zzzz-kp2pcm.conf"
+  fi
+  # Every rollback.sh removes this state file, so the unit also works again after one that does not know the drop-in.
+  printf '%s\n' "# Pacemaker runs this server as $2. Use pcs to start, stop or restart it." '[Unit]' \
+    "AssertPathExists=!$3/cutover-begun" | install -D -m 644 /dev/stdin "/etc/systemd/system/$1.d/kp2pcm-server.conf"
   systemctl daemon-reload
 }

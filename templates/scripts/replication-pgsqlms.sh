@@ -1,66 +1,173 @@
 # Inspects a PostgreSQL server on a node, with the parameters of the agent pgsqlms. inspect_copies describes the output.
 node_inspect_pgsqlms() {
-  local pgdata=${setting[pgdata]:-/var/lib/pgsql/data} datadir units=() recovery
-  datadir=${setting[datadir]:-$pgdata}
-  if [[ $pgdata =~ ^/etc/postgresql/([0-9.]+)/([A-Za-z0-9_]+)/?$ ]]; then
+  local units=() pid recovery
+  node_set_defaults bindir /usr/bin pgdata /var/lib/pgsql/data pgport 5432 system_user postgres
+  node_set_defaults datadir "${setting[pgdata]}"
+  if [[ ${setting[pgdata]} =~ ^/etc/postgresql/([0-9.]+)/([A-Za-z0-9_]+)/?$ ]]; then
     units=("postgresql@${BASH_REMATCH[1]}-${BASH_REMATCH[2]}.service")
-  elif [[ $pgdata =~ ^/var/lib/pgsql/(([0-9]+)/)?data/?$ ]]; then
+  elif [[ ${setting[pgdata]} =~ ^/var/lib/pgsql/(([0-9]+)/)?data/?$ ]]; then
     units=("postgresql${BASH_REMATCH[2]:+-}${BASH_REMATCH[2]}.service")
   fi
-  node_inspect_units "$(head -n 1 "$datadir/postmaster.pid" 2>/dev/null || true)" "${units[@]}"
+  pid=$(head -n 1 "${setting[datadir]}/postmaster.pid" 2>/dev/null) || true
+  if [[ ! /proc/$pid/cwd -ef ${setting[datadir]} ]]; then
+    pid=$(node_find_server 'postgres|postmaster' node_describe_postgres "pgport ${setting[pgport]}" "pgdata ${setting[pgdata]}")
+  fi
+  node_inspect_units "$pid" '/(postgres |postmaster |pg_ctl\b.* start)' "${setting[pgdata]}" "${units[@]}"
   node_report_other_manager PostgreSQL '^([^ ]*python[^ ]* )?([^ ]*/)?(patroni|repmgrd|pg_autoctl)( |$)'
+  if [[ -z $pid ]]; then node_explain_absent_postgres && return 0; fi
+  node_read_description node_describe_postgres "$pid"
+  node_check_postgres_parameters
   if ! recovery=$(node_query_postgres 'select pg_is_in_recovery()'); then
-    echo 'role stopped'
-    if [[ $("${setting[bindir]:-/usr/bin}/pg_controldata" "$datadir" 2>/dev/null) == *'in production'* ]]; then
-      echo "behind PostgreSQL has crashed as primary. Do not start it if another node has been promoted since. Rebuild it" \
-        "as a standby, as docs/guide/database.md describes."
-    else
-      echo "behind PostgreSQL does not answer. Check that it runs, and the parameters bindir, pghost and pgport."
-    fi
+    echo 'role unknown'
+    echo "behind PostgreSQL runs as process $pid, but does not answer, so its state is unknown. It may be starting." \
+      "The agent must be able to log in without a password. To see the reason, try: $(node_print_psql_command 'select 1')"
     return 0
   fi
   if [[ $recovery == f ]]; then echo 'role primary'; else echo 'role replica'; fi
-  if [[ $recovery == t && $(node_query_postgres 'select status from pg_stat_wal_receiver') != streaming ]]; then
-    echo "behind the standby does not stream from the primary. Its log says why. If it has diverged, rebuild it as" \
-      "docs/guide/database.md describes."
+  if [[ $(node_query_postgres 'show is_superuser') == off ]]; then
+    echo "problem the agent logs in as ${setting[system_user]}, and that role must be a superuser of PostgreSQL."
+    return 0
+  elif [[ $recovery == t && $(node_query_postgres 'select status from pg_stat_wal_receiver') != streaming ]]; then
+    echo "behind the standby does not stream from the primary. Check the network, pg_hba.conf and primary_conninfo. If" \
+      "it was a primary before, or lacks WAL that the primary has removed, see \"Rejoin\" in docs/guide/database.md."
   else
     # The ID of the database cluster, and the timeline, which changes at each promotion.
     node_query_postgres "select 'history ' || system_identifier || '-' || case when pg_is_in_recovery()
       then (select upper(lpad(to_hex(received_tli), 8, '0')) from pg_stat_wal_receiver)
       else left(pg_walfile_name(pg_current_wal_lsn()), 8) end from pg_control_system()" || true
   fi
-  node_check_postgres_settings "$pgdata" "$datadir"
+  node_check_postgres_settings
+}
+
+# pg_controldata shows "in production" for a running primary and for a fresh copy too. It means a crash only here, where
+# no process uses the directory.
+node_explain_absent_postgres() {
+  echo 'role stopped'
+  if [[ ! -e ${setting[datadir]}/backup_label &&
+    $("${setting[bindir]}/pg_controldata" "${setting[datadir]}" 2>/dev/null) == *'in production'* ]]; then
+    echo "behind no process uses ${setting[datadir]}, and PostgreSQL has crashed as primary there. Do not start it if" \
+      "another node has been promoted since. Otherwise it has the newest data. See \"Rejoin\" in docs/guide/database.md."
+  else
+    echo "behind no PostgreSQL runs in ${setting[datadir]} or on port ${setting[pgport]}. If yours runs elsewhere," \
+      "kp2pcm collect and kp2pcm init find its parameters."
+  fi
 }
 
 node_query_postgres() { # STATEMENT
-  timeout 20 runuser -u "${setting[system_user]:-postgres}" -- "${setting[bindir]:-/usr/bin}/psql" -qXAt \
-    --host "${setting[pghost]:-/var/run/postgresql}" --port "${setting[pgport]:-5432}" -c "$1" postgres 2>/dev/null
+  timeout 20 runuser -u "${setting[system_user]}" -- "${setting[bindir]}/psql" -qwXAt \
+    --host "${setting[pghost]}" --port "${setting[pgport]}" -c "$1" postgres 2>/dev/null </dev/null
 }
 
-# The agent refuses every action if one of these settings is wrong. primary_conninfo is never printed, because it may
-# contain a password.
-node_check_postgres_settings() { # PGDATA DATADIR
-  local actual connection
-  actual=$(node_query_postgres 'show data_directory')
-  if [[ ! $actual -ef $2 || ! -e $1/postgresql.conf ]]; then
-    echo "problem the server has its data in $actual and reads $(node_query_postgres 'show config_file'). Set datadir" \
-      "to the first directory and pgdata to the second in kp2pcm.yaml, and translate again."
-    return 0
+node_print_psql_command() { # STATEMENT...
+  printf 'runuser -u %q -- %q -XAt -h %q -p %q -d postgres' "${setting[system_user]}" "${setting[bindir]}/psql" \
+    "${setting[pghost]}" "${setting[pgport]}"
+  printf ' -c "%s"' "$@"
+}
+
+node_check_postgres_parameters() {
+  local names=(datadir pgport system_user) host program missing='' word
+  if [[ ! ${setting[bindir]}/postgres -ef ${actual[bindir]:-}/postgres ]]; then names+=(bindir); fi
+  if [[ ! ${setting[pgdata]} -ef ${actual[datadir]:-} || ${setting[start_opts]:-} != *config[_-]file=* ]]; then names+=(pgdata); fi
+  # The plan may have more options than the process, and may spell them in another way.
+  while read -r word; do
+    if [[ $word == -? || $word == config[_-]file="${setting[pgdata]%/}/postgresql.conf" ]]; then continue; fi
+    if [[ $(tr -d "\\\\'\"" <<<"${setting[start_opts]:-} ") != *"$word "* ]]; then names+=(start_opts) && break; fi
+  done < <(xargs -r printf '%s\n' <<<"${actual[start_opts]:-}")
+  node_compare_parameters "${names[@]}"
+  # A server can have several sockets. The default of pghost is /tmp, unless the distribution has patched the agent.
+  host=$(sed -n 's/^my .pghost_default *= "\(.*\)";/\1/p' /usr/lib/ocf/resource.d/heartbeat/pgsqlms 2>/dev/null) || true
+  node_set_defaults pghost "${host:-/var/run/postgresql}"
+  if [[ ! ${setting[pghost]} -ef ${actual[pghost]:-} ]] && ! node_query_postgres 'select 1' >/dev/null; then
+    node_compare_parameters pghost
   fi
+  for program in pg_ctl psql pg_controldata pg_isready pg_waldump; do
+    if [[ ! -x ${setting[bindir]}/$program && ! -x ${setting[bindir]}/${program/wal/xlog} ]]; then missing+=" $program"; fi
+  done
+  if [[ -n $missing ]]; then
+    echo "problem the agent needs$missing in ${setting[bindir]}. On RHEL, pg_waldump is in the package postgresql-contrib."
+  fi
+  node_report_omitted_options "${setting[start_opts]:-}"
+}
+
+# The agent refuses every action if the timeline, the template or the name is wrong.
+node_check_postgres_settings() {
+  local name file value connection template=${setting[recovery_template]:-${setting[pgdata]}/recovery.conf.pcmk} restart=''
+  local -A value_of=() file_of=()
+  while IFS='|' read -r name file value; do value_of[$name]=$value file_of[$name]=$file; done < <(node_query_postgres \
+    "select name, sourcefile, setting from pg_settings where name ~ '^(primary_|wal_keep|hot_standby$)|_(director(y|ies)|timeline)$'
+      or name in ('server_version_num', 'config_file', 'restore_command', 'max_slot_wal_keep_size')")
+  if ((${#value_of[@]} == 0)); then echo 'behind PostgreSQL has stopped answering, so its state is unknown.' && return 0; fi
+  if ((value_of[server_version_num] < 130000)); then restart=' A standby before PostgreSQL 13 needs a restart afterwards.'; fi
+  if [[ ${value_of[hot_standby]} != on ]]; then echo "problem the agent could not monitor a standby. Set hot_standby = on."; fi
   # Before version 12, the agent takes these settings from a template.
-  if (($(node_query_postgres 'show server_version_num') < 120000)); then
-    connection=$(cat "${setting[recovery_template]:-$1/recovery.conf.pcmk}" 2>/dev/null || true)
+  if ((value_of[server_version_num] < 120000)); then
+    connection=$(grep -sv '^\s*#' "$template" | tr "'\n" '  ') || true
+    if [[ $connection != *" application_name=$this_node "* || $connection == *primary_slot_name* ]]; then
+      echo "problem the agent needs application_name=$this_node in primary_conninfo of $template, and no primary_slot_name."
+    fi
   else
-    connection=$(node_query_postgres 'show primary_conninfo')
-    if [[ $(node_query_postgres 'show recovery_target_timeline') != latest ]]; then
+    if [[ ${value_of[recovery_target_timeline]} != latest ]]; then
       echo "problem the standby could not follow a new primary. Set recovery_target_timeline = 'latest'."
     fi
+    if [[ -e $template ]]; then echo "problem the agent refuses $template since PostgreSQL 12. Move that file away."; fi
+    node_check_primary_conninfo "$restart"
   fi
-  if [[ " ${connection//[\'$'\n']/ } " != *" application_name=$this_node "* ]]; then
-    echo "problem the agent needs application_name=$this_node in primary_conninfo, also on the primary. Set it without" \
-      "quotes in this node's configuration, and reload PostgreSQL. docs/guide/database.md has the commands."
-  elif grep -qs '^primary_conninfo' "$2/postgresql.auto.conf"; then
-    echo "warn primary_conninfo is in postgresql.auto.conf, which pg_basebackup copies to a rebuilt standby. That node" \
-      "would then have the wrong application_name. Move the setting into postgresql.conf."
+  node_check_replication_slots "$restart"
+  # The unit or pg_ctlcluster may create these directories, and the agent uses neither.
+  for file in ${value_of[unix_socket_directories]//[,\"]/ } ${value_of[stats_temp_directory]:-}; do
+    value=$(node_print_tmpfiles_command "$file" "${setting[system_user]}")
+    if [[ -n $value ]]; then echo "problem PostgreSQL needs $file, which nothing would create after a boot. Run: $value"; fi
+  done
+}
+
+# primary_conninfo is never printed, because it may contain a password. The remedy keeps the options that it has.
+node_check_primary_conninfo() { # SENTENCE-ABOUT-RESTART
+  local datadir file=${value_of[config_file]%/*}/peer.conf added="application_name=$this_node" finding user peer
+  datadir=$(realpath "${setting[datadir]}")
+  if [[ " ${value_of[primary_conninfo]} " != *" $added "* ]]; then
+    finding="problem the agent needs $added in primary_conninfo, also on the primary."
+  elif [[ $(realpath -m "${file_of[primary_conninfo]:-/}") == "$datadir"/* ]]; then
+    finding="warn primary_conninfo is in ${file_of[primary_conninfo]}, which pg_basebackup copies to a rebuilt standby."
+    finding+=" That node would then have the wrong application_name. Move the setting out of the data directory."
+  else
+    return 0
   fi
+  if [[ $(realpath -m "$file") == "$datadir"/* ]]; then file=${setting[datadir]%/}.peer.conf; fi
+  if [[ -z ${value_of[primary_conninfo]} ]]; then
+    user=$(node_query_postgres 'select min(usename::text) from pg_stat_replication' | grep -xE '[A-Za-z0-9_.-]+') || true
+    peer=$(xargs -n 1 <<<"${setting[sources]:-PRIMARY}" | grep -m 1 -vxF "$this_node") || true
+    added="host=$peer port=${setting[pgport]} user=${user:-${setting[system_user]}} $added"
+    finding+=" If the replication needs a password, put it into ~${setting[system_user]}/.pgpass."
+  fi
+  printf '%s Run: old=%s && %s | install -m 600 -o %q /dev/stdin %q && echo "include %s" >>%q && %s\n' "$finding$1" \
+    "\$($(node_print_psql_command 'show primary_conninfo'))" \
+    "sed -E \"s/application_name=('[^']*'|\\S*)//; s/['\\\\]/&&/g; s/.*/primary_conninfo = '& $added'/\" <<<\"\$old\"" \
+    "${setting[system_user]}" "$file" "'$(printf %q "$file")'" "${value_of[config_file]}" \
+    "$(node_print_psql_command 'alter system reset primary_conninfo' 'select pg_reload_conf()')"
+}
+
+# A slot exists on one server only, and the agent neither creates nor drops slots when the primary moves.
+node_check_replication_slots() { # SENTENCE-ABOUT-RESTART
+  local name kind is_used keep="wal_keep_size = '1GB'"
+  if [[ -n ${value_of[wal_keep_segments]:-} ]]; then keep='wal_keep_segments = 64'; fi
+  if [[ ${value_of[${keep%% *}]} == 0 && -z ${value_of[restore_command]:-} ]]; then
+    echo "warn this server keeps no WAL for a standby without a slot, which may then not catch up after a reboot. Choose" \
+      "a size that covers the writes of that time. Run: $(node_print_psql_command "alter system set $keep" 'select pg_reload_conf()')"
+  fi
+  if [[ -n ${value_of[primary_slot_name]:-} ]]; then
+    echo "problem the agent does not move the replication slot ${value_of[primary_slot_name]}, so a standby would not find" \
+      "it on a new primary. Use ${keep%% *} on all nodes instead, and drop the slot afterwards.$1" \
+      "Run: $(node_print_psql_command "alter system set primary_slot_name = ''" 'select pg_reload_conf()')"
+  fi
+  while IFS='|' read -r name kind is_used; do
+    if [[ "$kind $is_used ${value_of[max_slot_wal_keep_size]:--1}" == 'physical f -1' ]]; then
+      echo "problem nothing reads the replication slot $name, which keeps all WAL until the disk is full. If a program" \
+        "still needs it, start that or set max_slot_wal_keep_size. Otherwise drop it." \
+        "Run: $(node_print_psql_command "select pg_drop_replication_slot('$name')")"
+    else
+      echo "warn the $kind replication slot $name does not move with the primary. After a move, its reader needs a new" \
+        "slot, and this one keeps WAL until you drop it."
+    fi
+  done < <(node_query_postgres "select slot_name, slot_type, active from pg_replication_slots slot
+    where restart_lsn is not null and to_json(slot)->>'temporary' is distinct from 'true' order by 1")
 }

@@ -55,7 +55,6 @@ check_role_scripts() {
     while read -r script; do
       if [[ -n $script ]]; then "$report" "$script changes the role of $clone beside the cluster. $remedy"; fi
     done <<<"${plan["role-scripts $clone"]:-}"
-    if [[ -n ${plan["role-scripts $clone"]:-} ]]; then return 0; fi
     agents+=$(describe_clone "$clone" "$(find_cluster_member)" | sed -n 's/^agent=/ /p')
   done
   for node in "${reachable_nodes[@]}"; do
@@ -64,19 +63,29 @@ check_role_scripts() {
       if [[ ${needed_files[index]} == "$node" && ${needed_files[index + 3]} != look ]]; then files+=("${needed_files[index + 4]}"); fi
     done
     if ((${#files[@]} == 0)); then continue; fi
-    while read -r script; do
+    query_nodes "$node" node_find_role_commands "$agents" "${files[@]}"
+    while read -r _ script; do
+      if [[ -z $script ]]; then continue; fi
       "$report" "$node: $script promotes or demotes the data, or uses the systemd unit of its server. $remedy"
-    done < <(on_node "$node" node_find_role_commands "$agents" "${files[@]}")
+    done <<<"$node_output"
   done
 }
 
 # Prints `FILE:LINE` for the first command of each file that changes the role of DRBD, PostgreSQL or Redis, or that
 # treats a database as a systemd unit. It looks only for the products of the given agents.
+# src/keepalived/services/data-commands.ts has the same commands for the translation.
 node_find_role_commands() { # "AGENT..." FILE...
-  local commands='no-such-command' unit='(systemctl|service) ([^;&|]* )?'
-  if [[ $1 == *drbd* ]]; then commands+='|drbd(adm|setup)( +(-|/dev/)[^ ]*)* +(primary|secondary)\b'; fi
-  if [[ $1 == *pgsqlms* ]]; then commands+="|pg_ctl(cluster)?\b.* promote|pg_promote|standby promote|${unit}postgres"; fi
-  if [[ $1 == *redis* ]]; then commands+="|\b(slaveof|replicaof) [^|]+ [^|]|${unit}redis(-server)?(\.service)?( |\$)"; fi
+  local commands='no-such-command' unit='((systemctl|service) ([^;&|]* )?|/init\.d/)' words='\b[^;&|#]*\s'
+  # A check may compare the output of drbdadm with "Primary", so the end of a command substitution ends the search.
+  if [[ $1 == *drbd* ]]; then commands+='|drbd(adm|setup)\b[^;&|#)`]*\s(primary|secondary|down|disconnect|invalidate)\b'; fi
+  if [[ $1 == *pgsqlms* ]]; then
+    commands+="|pg_ctl(cluster)?$words(promote|stop|start|restart)\b|pg_(promote|rewind|basebackup)|pcp_promote_node"
+    commands+="|standby (promote|switchover)|patronictl$words(failover|switchover)|${unit}postgres"
+  fi
+  if [[ $1 == *redis* ]]; then
+    commands+="|\b(slaveof|replicaof) [^|]+ [^|]|\b(cluster|sentinel) failover"
+    commands+="|$unit(redis|valkey)(-server)?(@\S+|[_-][0-9]+)?(\.service)?([ ;]|\$)"
+  fi
   shift
   grep -sIHnim 1 -E "^[^#]*($commands)" -- "$@" | cut -d : -f 1,2 | sort -u || true
 }
@@ -100,7 +109,8 @@ check_copies_before_cutover() {
   for clone in ${plan[followed]}; do
     report_findings_about_copies "$clone" problem
     if [[ -n $node_output ]]; then
-      if [[ -z $(list_nodes_with_role stopped) ]]; then check_primary_is_beside_vips "$clone" "$(list_nodes_with_role primary)" only; fi
+      if [[ -n $(list_nodes_with_role stopped)$(list_nodes_with_role unknown) ]]; then continue; fi
+      check_primary_is_beside_vips "$clone" "$(list_nodes_with_role primary)" only
     elif is_clone_in_plan "$clone"; then
       warn "kp2pcm does not know the agent of $clone, so its replication is not checked."
     else

@@ -1,41 +1,136 @@
-# Inspects a Redis server on a node, with the parameters of the agent redis. inspect_copies describes the output.
+# Inspects a Redis or Valkey server on a node, with the parameters of the agent redis. inspect_copies describes the output.
 node_inspect_redis() {
-  local config=${setting[config]:-/etc/redis/redis.conf} directory=${setting[rundir]:-/var/run/redis} socket pid info units=()
-  local client=${setting[client_bin]:-/usr/bin/redis-cli} pid_file password
-  if [[ -z ${setting[config]:-} && -f /etc/redis.conf ]]; then config=/etc/redis.conf; fi
-  socket=$directory/${setting[socket_name]:-redis.sock} pid_file=$directory/${setting[pidfile_name]:-redis-server.pid}
-  # The agent reads the password in the same way.
-  password=$(sed -n 's/^\s*requirepass\s*//p' "$config" 2>/dev/null | tail -n 1) || true
-  if [[ -n $password ]]; then export REDISCLI_AUTH=$password; fi
-  info=$(timeout 20 "$client" -s "$socket" info 2>/dev/null | tr -d '\r') || true
+  local pid info units=() password is_reached=yes
+  if [[ -f /etc/redis.conf ]]; then node_set_defaults config /etc/redis.conf; fi
+  node_set_defaults config /etc/redis/redis.conf bin /usr/bin/redis-server client_bin /usr/bin/redis-cli user redis \
+    port 6379 rundir /var/run/redis socket_name redis.sock pidfile_name redis-server.pid
+  password=$(node_read_password_like_redis_agent)
+  if [[ -n $password ]]; then local -x REDISCLI_AUTH=$password; fi
+  info=$(timeout 20 "${setting[client_bin]}" -s "${setting[rundir]}/${setting[socket_name]}" info 2>/dev/null | tr -d '\r') || true
   pid=$(sed -n 's/^process_id://p' <<<"$info")
-  if [[ $config == @(/etc/redis/redis.conf|/etc/redis.conf) ]]; then units=(redis-server.service redis.service); fi
-  node_inspect_units "$pid" "${units[@]}"
-  node_report_other_manager Redis '^[^ ]*redis-(sentinel|server .*(\[|--)sentinel)'
+  if [[ -z $pid ]]; then
+    is_reached=no
+    pid=$(node_find_server '(redis|valkey)-server' node_describe_redis "config ${setting[config]}" "port ${setting[port]}")
+  fi
+  if [[ ${setting[config]} =~ ^/etc/(redis/|valkey/)?(redis|valkey)(-([A-Za-z0-9_]+))?\.conf$ ]]; then
+    units=("${BASH_REMATCH[2]}"{-server,}"${BASH_REMATCH[4]:+@}${BASH_REMATCH[4]}.service")
+  fi
+  node_inspect_units "$pid" '/(redis|valkey)-server ' "${setting[config]}" "${units[@]}"
+  node_report_other_manager Redis '^[^ ]*(redis|valkey)-(sentinel|server .*(\[|--)sentinel)'
   if [[ -z $pid ]]; then
     echo 'role stopped'
-    echo "behind Redis does not answer on $socket, which is the only way that the agent uses. If Redis runs, add" \
-      "'unixsocket $socket' to $config, and restart it. A password must be in that file, without quotes."
+    echo "behind no Redis runs with ${setting[config]} or on port ${setting[port]}. If yours runs elsewhere, kp2pcm" \
+      "collect and kp2pcm init find its parameters. After a failure, see \"Rejoin\" in docs/guide/database.md."
+    return 0
+  fi
+  node_read_description node_describe_redis "$pid"
+  node_check_redis_parameters
+  node_check_redis_rundir "$pid" "$is_reached"
+  # A server that the agent cannot reach may still take writes, so its role counts.
+  if [[ $is_reached == no ]]; then
+    info=$(node_ask_redis "${setting[user]}" "${setting[client_bin]}" "$(node_list_sockets "$pid" | tail -n 1)" <<<"${setting[config]}")
+  fi
+  if [[ $info != *role:* ]]; then
+    echo 'role unknown'
+    echo "behind Redis runs as process $pid, but does not answer with the password of ${setting[config]}, so its state is unknown."
     return 0
   fi
   if [[ $info == *role:master* ]]; then echo 'role primary'; else echo 'role replica'; fi
   if [[ $info == *role:slave* && $info != *master_link_status:up* ]]; then
     echo "behind the replica has no link to $(sed -n 's/^master_host://p' <<<"$info"). The log of Redis says why." \
-      "If that is not the primary, run: redis-cli replicaof PRIMARY ${setting[port]:-6379}"
+      "If another node has the primary and the newest data, run: $(node_print_redis_command) replicaof PRIMARY ${setting[port]}"
   else
     sed -n 's/^master_replid:/history /p' <<<"$info"
   fi
-  if [[ $(cat "$pid_file" 2>/dev/null) != "$pid" ]]; then
-    echo "problem $pid_file does not have the process ID of Redis, so the agent would start a second server. Set the" \
-      "parameters rundir and pidfile_name in kp2pcm.yaml to the pidfile of $config."
+  # The remedies for the configuration need the password as the agent reads it.
+  if [[ $(node_read_password_like_redis_agent) == "$(node_read_redis_setting "${setting[config]}" requirepass)" ]]; then
+    node_check_redis_config "$info"
+  else
+    echo "problem the agent cannot read the password. Write requirepass into ${setting[config]} itself, without quotes."
+  fi
+}
+
+node_read_password_like_redis_agent() {
+  sed -n 's/^\s*requirepass\s*//p' "${setting[config]}" 2>/dev/null | tail -n 1 || true
+}
+
+node_print_redis_command() {
+  if [[ -n $(node_read_password_like_redis_agent) ]]; then
+    printf "REDISCLI_AUTH=\$(sed -n 's/^requirepass *//p' %q | tail -n 1) " "${setting[config]}"
+  fi
+  printf '%q -h %q -p %q' "${setting[client_bin]}" "$this_node" "${setting[port]}"
+}
+
+# The agent tests its programs and its user only when it starts a server.
+node_check_redis_parameters() {
+  local name names=(bin user port)
+  if [[ -z ${actual[unconfirmed]:-} ]]; then names+=(config); fi
+  if ! command -v "${setting[client_bin]}" >/dev/null; then names+=(client_bin); fi
+  node_compare_parameters "${names[@]}"
+  for name in bin client_bin; do
+    if command -v "${setting[$name]}" >/dev/null; then continue; fi
+    echo "problem the agent's $name, ${setting[$name]}, is not a program. Install it, or set that parameter in kp2pcm.yaml."
+  done
+  if ! runuser -u "${setting[user]}" -- test -r "${setting[config]}" 2>/dev/null; then
+    echo "problem the agent starts Redis as ${setting[user]} with ${setting[config]}. That user must be able to read the file."
+  fi
+  node_report_omitted_options "$(node_print_redis_config "${setting[config]}" 4 | sed 's/ .*/=/')"
+}
+
+node_check_redis_rundir() { # PID yes|no (whether the server has answered on the agent's socket)
+  local directory=${setting[rundir]} lines=() create
+  local socket=$directory/${setting[socket_name]} pid_file=$directory/${setting[pidfile_name]}
+  if node_is_shared_directory "$directory" "${setting[user]}"; then
+    echo "problem the agent would give all of its rundir, $directory, to the user ${setting[user]}. Set rundir in" \
+      "kp2pcm.yaml to a directory that only Redis uses, such as ${actual[rundir]:-/run/redis}, and translate again."
+    return 0
+  fi
+  if [[ $2 == no && ! -S $socket ]]; then lines+=("unixsocket $socket"); fi
+  if [[ $(cat "$pid_file" 2>/dev/null) != "$1" ]]; then lines+=("pidfile $pid_file"); fi
+  if ((${#lines[@]} == 0)); then
+    if [[ $2 == no ]]; then echo "problem ${setting[client_bin]} gets no answer on $socket, which is the only way that the agent uses."; fi
+  elif [[ -S ${actual[rundir]:-}/${actual[socket_name]:-} && $(cat "${actual[rundir]}/${actual[pidfile_name]}" 2>/dev/null) == "$1" ]]; then
+    node_compare_parameters rundir socket_name pidfile_name
+  elif [[ $'\n'$(node_list_sockets "$1") == *$'\n'?(/var)"${socket#/var}"* && ! -S $socket ]]; then
+    echo "problem Redis runs as process $1, but $socket has been deleted, so the cluster cannot see or stop it. If" \
+      "another node has the primary, stop it with kill $1, and see \"Rejoin\" in docs/guide/database.md."
+  else
+    create=$(node_print_tmpfiles_command "$directory" "${setting[user]}")
+    if [[ -d $directory ]]; then create=''; fi
+    echo "problem the agent finds Redis only through $socket and $pid_file, and would start a second server. Add them" \
+      "to the configuration, and to a PIDFile= of the unit. Redis then needs one restart, as docs/guide/database.md" \
+      "describes. Run: ${create:+$create && }printf '%s\\n' '' ${lines[*]@Q} >>${setting[config]@Q}"
+  fi
+}
+
+# A server that the agent starts has only what is in the file, and its working directory is rundir.
+node_check_redis_config() { # OUTPUT-OF-INFO
+  local config=${setting[config]} password directory line append
+  password=$(node_read_password_like_redis_agent) directory=$(node_read_redis_setting "$config" dir)
+  if [[ -n $password ]]; then local -x REDISCLI_AUTH=$password; fi
+  if [[ -n ${actual[directory]:-} ]] && [[ $directory != /* || ! $directory -ef ${actual[directory]} ]]; then
+    line="dir \"${actual[directory]}\""
+    echo "problem the agent would start Redis without its data, because $config does not name their directory." \
+      "Run: echo ${line@Q} >>${config@Q}"
+  fi
+  if [[ $(node_read_redis_setting "$config" port | grep . || echo 6379) != "${setting[port]}" ]]; then
+    echo "problem the agent would start Redis on another port. Run: echo port ${setting[port]} >>${config@Q}"
   fi
   # After a move, the agent makes the replicas connect to the name of the new primary's node.
-  if [[ $(timeout 20 "$client" -h "$this_node" -p "${setting[port]:-6379}" ping 2>&1) != PONG ]]; then
-    echo "problem Redis does not answer on $this_node:${setting[port]:-6379}, so no replica could follow this node." \
+  if [[ $(timeout 20 "${setting[client_bin]}" -h "$this_node" -p "${setting[port]}" ping 2>&1) != @(PONG|*LOADING*|*MASTERDOWN*) ]]; then
+    echo "problem Redis does not answer on $this_node:${setting[port]}, so no replica could follow this node." \
       "Check bind, port and protected-mode in $config."
   fi
-  if [[ -n $password ]] && ! grep -qE '^\s*masterauth\s' "$config"; then
-    echo "problem $config has requirepass but no masterauth, so this server could not become a replica. Add it there," \
-      "and set it with CONFIG SET too."
+  if [[ -n $password && -z $(node_read_redis_setting "$config" masterauth)$(node_read_redis_setting "$config" primaryauth) ]]; then
+    echo "problem $config has requirepass but no masterauth, so this server could not become a replica." \
+      "Run: sed -i '/^requirepass/{p;s/requirepass/masterauth/}' ${config@Q} &&" \
+      "sed -n 's/^masterauth/config set &/p' ${config@Q} | $(node_print_redis_command)"
+  fi
+  # The running server comes first. One that starts with appendonly and has no such file yet starts empty.
+  append=$(node_read_redis_setting "$config" appendonly)
+  if [[ $1 != *aof_enabled:1* && $1 != *master_sync_in_progress:1* || $append != yes ]]; then
+    echo "warn if all nodes lose power, Redis loses the writes since its last snapshot, by default up to an hour. With" \
+      "appendonly, it loses about a second. Run: $(node_print_redis_command) config set appendonly yes | grep OK &&" \
+      "echo appendonly yes >>${config@Q}"
   fi
 }

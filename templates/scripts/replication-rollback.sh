@@ -82,7 +82,7 @@ release_followed_clones() {
     fi
     inspect_copies "$clone" "${control_node:-$this_node}"
     while read -r node text; do
-      warn "$node has no current copy of $clone, and Keepalived may still fail over to it: $text"
+      warn "$node may have no current copy of $clone, and Keepalived may still fail over to it: $text"
     done < <(list_findings_about_copies behind)
     give_servers_back_to_systemd
     mapfile -t settings < <(describe_clone "$clone" "${control_node:-$this_node}")
@@ -97,15 +97,24 @@ release_followed_clones() {
 give_servers_back_to_systemd() {
   local node unit boot state remedy
   while read -r node unit boot state; do
-    run on_node "$node" node_restore_systemd_auto_restart "$unit"
+    run on_node "$node" node_let_systemd_manage "$unit"
     remedy="run: systemctl enable $unit"
     if [[ $unit == postgresql@* ]]; then remedy='write auto into start.conf, and run: systemctl daemon-reload'; fi
     if [[ $boot == disabled ]]; then
       warn "$node: nothing starts $unit at boot. If systemd did so before the migration, $remedy"
     fi
     if [[ $state != active && $unit != drbd* && " $(list_nodes_with_role stopped) " != *" $node "* ]]; then
-      warn "$node: Pacemaker has started the server, so systemd shows $unit as $state." \
+      warn "$node: the server runs outside of its unit, so systemd shows $unit as $state." \
         "At a time of your choice, stop the server with its own tools and run: systemctl start $unit"
     fi
   done < <(list_findings_about_copies unit)
+}
+
+node_let_systemd_manage() { # UNIT
+  if [[ -e /etc/systemd/system/$1.d/kp2pcm-server.conf ]]; then
+    rm "/etc/systemd/system/$1.d/kp2pcm-server.conf"
+    rmdir --ignore-fail-on-non-empty "/etc/systemd/system/$1.d"
+    systemctl daemon-reload
+  fi
+  node_restore_systemd_auto_restart "$1"
 }

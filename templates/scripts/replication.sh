@@ -45,20 +45,25 @@ node_describe_clone() { # CLONE
 }
 
 # Inspects the data of a clone on each node, and leaves these lines in node_output. For an unknown agent it has none.
-#   NODE role primary|replica|stopped
+#   NODE role primary|replica|stopped|unknown    the last is a server that runs, but cannot be asked
 #   NODE behind TEXT          why a replica does not follow the primary
 #   NODE history ID           the same on a primary and on each replica that follows it
 #   NODE problem|warn TEXT    what would go wrong when Pacemaker manages this copy, and the remedy
 #   NODE unit NAME STATE...   a systemd unit that runs or could run the server, with its UnitFileState and ActiveState
 inspect_copies() { # CLONE CLUSTER-NODE
-  local settings
+  local settings sources=${nodes[*]} group member
   mapfile -t settings < <(describe_clone "$1" "$2")
+  # A replica finds its primary on the other node of a pair. With more nodes, it needs the VIP.
+  read -r group _ <<<"${plan["followers $1"]}"
+  read -r member _ <<<"${plan["members $group"]:-none}"
+  if ((${#nodes[@]} > 2)); then sources=${parameter_of["$member ip"]:-}; fi
+  settings+=("clone=$1" "sources=$sources")
   query_nodes "$(list_nodes_with_copy "$1")" node_with_settings node_inspect_copy "${settings[@]}"
   # A replica can have a healthy link to another server than this primary.
   # shellcheck disable=SC2016 # it is awk
-  filter_node_output awk 'NF { print } $2 == "role" && $3 == "primary" { primary = $1 } $2 == "history" { history[$1] = $3 }
-    END { for (node in history) if (primary != "" && history[node] != history[primary])
-      print node, "behind this copy does not come from the primary on " primary ". Make it a replica of that server." }'
+  filter_node_output awk 'NF { print } $2 == "role" && $3 == "primary" { primary = $1; primaries++ } $2 == "history" { history[$1] = $3 }
+    END { if (primaries == 1 && primary in history) for (node in history) if (history[node] != history[primary])
+      print node, "behind this copy does not come from the primary on " primary ". Find out which server it follows." }'
 }
 
 # Runs a function that reads the output of describe_clone from the associative array `setting`.
@@ -72,6 +77,8 @@ node_with_settings() { # FUNCTION NAME=VALUE...
 
 node_inspect_copy() {
   local agent=${setting[agent]:-}
+  # shellcheck disable=SC2034 # only the inspection of a database uses it
+  local -A actual=()
   if [[ $agent != ocf:@(linbit:drbd|heartbeat:pgsqlms|heartbeat:redis) ]]; then return 0; fi
   if declare -F "node_inspect_${agent##*:}" >/dev/null; then "node_inspect_${agent##*:}"; fi
 }
@@ -81,23 +88,24 @@ list_findings_about_copies() { # KIND
   sed -n "s/^\([^ ]*\) $1 /\1 /p" <<<"$node_output"
 }
 
-list_nodes_with_role() { # primary|replica|stopped
+list_nodes_with_role() { # primary|replica|stopped|unknown
   list_findings_about_copies role | sed -n "s/ $1\$//p" | xargs
 }
 
-# Describes the unit that has started a process, and these other units. Reports those that start at boot, because such
-# a server would come back as primary beside the one that the cluster has promoted in the meantime.
-node_inspect_units() { # PID-OR-NOTHING UNIT...
+# Describes the units that could start a server. Reports those that start at boot, because such a server would come back
+# as primary beside the one that the cluster has promoted in the meantime.
+node_describe_units() { # UNIT...
   local unit state remedy
-  for unit in $({ ps -o unit= -p "${1:-0}" 2>/dev/null || true; } | xargs printf '%s\n' "${@:2}" | sort -u); do
-    if [[ $unit != *.service || $unit == @(pacemaker|keepalived|ssh|sshd|user@*).service ]]; then continue; fi
+  for unit in $(printf '%s\n' "$@" | sort -u); do
     state=$(systemctl show --property=UnitFileState --value "$unit")
     # Skip a unit that does not exist, and an alias such as Debian's redis.service.
     if [[ -z $state || $(systemctl show --property=Id --value "$unit") != "$unit" ]]; then continue; fi
     echo "unit $unit $state $(systemctl show --property=ActiveState --value "$unit")"
-    remedy="Run: systemctl disable $unit (without --now)"
-    if [[ $unit == postgresql@* ]]; then remedy='Write manual into start.conf beside postgresql.conf, and run: systemctl daemon-reload'; fi
-    if [[ $state == enabled* ]]; then echo "problem systemd starts $unit at boot, but only the cluster may start it. $remedy"; fi
+    remedy="systemctl disable $unit"
+    if [[ $state == enabled-runtime && $unit =~ ^postgresql@([0-9.]+)-([A-Za-z0-9_-]+)\.service$ ]]; then
+      remedy="echo manual >/etc/postgresql/${BASH_REMATCH[1]}/${BASH_REMATCH[2]}/start.conf && systemctl daemon-reload"
+    fi
+    if [[ $state == enabled* ]]; then echo "problem systemd starts $unit at boot, but only the cluster may start it. Run: $remedy"; fi
   done
 }
 

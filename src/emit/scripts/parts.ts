@@ -68,6 +68,9 @@ const mayFollowAgent =
     (plan.followed ?? []).some((followed) => (findAgentOfFollowedClone(plan, followed) ?? agent) === agent);
 
 const hasReplicaGuard = createAgentUsagePredicate(/^ocf:kp2pcm:replica-guard$/);
+const mayFollowDatabase = (plan: Plan): boolean =>
+  mayFollowAgent('ocf:heartbeat:pgsqlms')(plan) || mayFollowAgent('ocf:heartbeat:redis')(plan);
+
 const hasNfsServer = createAgentUsagePredicate(/^ocf:heartbeat:nfsserver$/);
 
 /**
@@ -210,6 +213,8 @@ const parts: readonly ShellLibraryFile[] = [
   { name: 'nfs-cutover', in: ['migrate.sh'], when: hasNfsServer },
   { name: 'nfs-rollback', in: ['rollback.sh'], when: hasNfsServer },
   { name: 'replication', in: scriptsThatInspectCluster, when: followsPrimary },
+  { name: 'discover-servers', in: scriptsThatInspectCluster, when: mayFollowDatabase },
+  { name: 'replication-parameters', in: scriptsThatInspectCluster, when: mayFollowDatabase },
   { name: 'replication-drbd', in: scriptsThatInspectCluster, when: mayFollowAgent('ocf:linbit:drbd') },
   {
     name: 'replication-pgsqlms',
@@ -218,6 +223,7 @@ const parts: readonly ShellLibraryFile[] = [
   },
   { name: 'replication-redis', in: scriptsThatInspectCluster, when: mayFollowAgent('ocf:heartbeat:redis') },
   { name: 'replication-check', in: scriptsThatRunChecks, when: followsPrimary },
+  { name: 'replication-drill', in: ['check.sh'], when: followsPrimary },
   { name: 'replication-preflight', in: ['migrate.sh'], when: followsPrimary },
   { name: 'replication-cutover', in: ['migrate.sh'], when: followsPrimary },
   { name: 'current-copy', in: scriptsThatRunChecks, when: hasReplicaGuard },
