@@ -35,6 +35,8 @@ const sharedVariables = [...new Set(parts.flatMap(({ reads }) => reads))]
   }))
   // Skip the variables that no script part sets. They belong to the plan-specific top of the script, to bash or to awk.
   .filter(({ owners }) => owners.length > 0)
+  // Skip two local arrays of functions in replication.sh, which the functions that they call fill in.
+  .filter(({ variable }) => !/^(?:setting|actual)$/.test(variable))
   // Skip `nodes` and `CLUSTER_NAME`, which the plan-specific top of the script defines. The script part assumed-names
   // only replaces their values with the real names.
   .filter(
