@@ -44,7 +44,7 @@ node_inspect_redis() {
   fi
   # The remedies for the configuration need the password as the agent reads it.
   if [[ $(node_read_password_like_redis_agent) == "$(node_read_redis_setting "${setting[config]}" requirepass)" ]]; then
-    node_check_redis_config "$info"
+    node_check_redis_config "$info" "$is_reached"
   else
     echo "problem the agent cannot read the password. Write requirepass into ${setting[config]} itself, without quotes."
   fi
@@ -104,7 +104,7 @@ node_check_redis_rundir() { # PID yes|no (whether the server has answered on the
 }
 
 # A server that the agent starts has only what is in the file, and its working directory is rundir.
-node_check_redis_config() { # OUTPUT-OF-INFO
+node_check_redis_config() { # OUTPUT-OF-INFO yes|no (whether the server has answered on the agent's socket)
   local config=${setting[config]} password directory line append
   password=$(node_read_password_like_redis_agent) directory=$(node_read_redis_setting "$config" dir)
   if [[ -n $password ]]; then local -x REDISCLI_AUTH=$password; fi
@@ -125,6 +125,11 @@ node_check_redis_config() { # OUTPUT-OF-INFO
     echo "problem $config has requirepass but no masterauth, so this server could not become a replica." \
       "Run: sed -i '/^requirepass/{p;s/requirepass/masterauth/}' ${config@Q} &&" \
       "sed -n 's/^masterauth/config set &/p' ${config@Q} | $(node_print_redis_command)"
+  fi
+  # A replica that still has to be restarted for its socket needs the line until then.
+  if [[ $2 == yes ]] && grep -qsiE '^\s*(replica|slave)of\s' "$config"; then
+    echo "warn with replicaof in $config, a starting server can copy an older one before the agent sets its role." \
+      "Run: sed -i -E '/^\\s*(replica|slave)of\\s/Id' ${config@Q}"
   fi
   # The running server comes first. One that starts with appendonly and has no such file yet starts empty.
   append=$(node_read_redis_setting "$config" appendonly)

@@ -34,7 +34,8 @@ export const replicationProfiles: Readonly<Record<ReplicationProduct, Replicatio
     timeoutsS: { monitor: 20, start: 240, stop: 100, promote: 90, demote: 90, notify: 90 },
     preparation:
       'Shortly before the migration, give the DRBD resource the fencing policy `resource-and-stonith` with the ' +
-      'handlers crm-fence-peer and crm-unfence-peer, and disable drbd.service without stopping it.',
+      'handlers crm-fence-peer and crm-unfence-peer, and disable drbd.service without stopping it. ' +
+      'The handlers need Pacemaker, so from then until the cutover DRBD suspends all writes if a node fails.',
     risk:
       'With protocol C and the fencing policy, the death of the Primary or a network cut loses no write that was ' +
       'flushed to the disk. Protocols A and B are asynchronous, and lose the last writes. ' +
