@@ -76,6 +76,7 @@ export class DataPair {
   }
 
   #readFixture(): Record<string, string> {
+    if (this.product.files) return this.product.files;
     const root = fileURLToPath(
       new URL(`../../../fixtures/replicated/${this.product.fixture}/`, import.meta.url),
     );

@@ -5,6 +5,8 @@ import type { WritePace } from './writers.ts';
 export interface Product {
   /** The directory in fixtures/replicated with the Keepalived files of both nodes. */
   readonly fixture: string;
+  /** Replaces the files of the fixture. Each path begins with the name of a node. */
+  readonly files?: Readonly<Record<string, string>>;
   /** The settings and commands of the manual. */
   readonly yaml: string;
   readonly moveCommand: string;

@@ -1,4 +1,4 @@
-"""Usage: write_records.py postgresql|redis|nfs ADDRESS FIRST-NUMBER TIMEOUT PAUSE
+"""Usage: write_records.py postgresql|redis|nfs ADDRESS FIRST-NUMBER TIMEOUT PAUSE [PORT [PASSWORD]]
 
 Writes numbered records to a server until its standard input is closed. It prints `NUMBER ok` for each record that the
 server has acknowledged, and `NUMBER failed` for each other one. It never repeats a failed record, and reconnects.
@@ -26,8 +26,11 @@ def receive(connection: socket.socket, length: int) -> bytes:
     return data
 
 
-def connect_to_redis(address: str, timeout: float) -> Write:
-    connection = socket.create_connection((address, 6379), timeout)
+def connect_to_redis(address: str, timeout: float, port: str = "6379", password: str = "") -> Write:
+    connection = socket.create_connection((address, int(port)), timeout)
+    if password:
+        connection.sendall(b"AUTH %s\r\n" % password.encode())
+        connection.recv(1024)
 
     def write(number: int) -> None:
         connection.sendall(b"RPUSH records %d\r\n" % number if number else b"DEL nothing\r\n")
@@ -37,8 +40,8 @@ def connect_to_redis(address: str, timeout: float) -> Write:
     return write
 
 
-def connect_to_postgresql(address: str, timeout: float) -> Write:
-    connection = socket.create_connection((address, 5432), timeout)
+def connect_to_postgresql(address: str, timeout: float, port: str = "5432") -> Write:
+    connection = socket.create_connection((address, int(port)), timeout)
 
     def wait_until_ready() -> None:
         while True:
@@ -127,16 +130,16 @@ class NfsClient:
 
 
 def main() -> None:
-    protocols: Dict[str, Callable[[str, float], Write]] = {
+    protocols: Dict[str, Callable[..., Write]] = {
         "postgresql": connect_to_postgresql,
         "redis": connect_to_redis,
         "nfs": NfsClient().connect,
     }
-    protocol, address, first, timeout, pause = sys.argv[1:]
+    protocol, address, first, timeout, pause, *login = sys.argv[1:]
     write: Optional[Write] = None
     for number in itertools.repeat(0) if first == "0" else itertools.count(int(first)):
         try:
-            write = write or protocols[protocol](address, float(timeout))
+            write = write or protocols[protocol](address, float(timeout), *login)
             write(number)
             print(number, "ok", flush=True)
         except OSError:

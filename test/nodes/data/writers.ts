@@ -10,6 +10,8 @@ export interface WritePace {
   readonly protocol: 'postgresql' | 'redis' | 'nfs';
   readonly timeoutS: number;
   readonly pauseS: number;
+  /** For a database on another port. Only Redis takes a password. */
+  readonly login?: readonly [port?: number, password?: string];
 }
 
 const machines = ['client', 'monitor'];
@@ -27,11 +29,11 @@ export class Writers {
 
   constructor(
     network: LiveCluster,
-    { protocol, timeoutS, pauseS }: WritePace,
+    { protocol, timeoutS, pauseS, login = [] }: WritePace,
     chooseTarget = (index: number): [address: string, firstNumber: number] => [vip, index * 200_000 + 1],
   ) {
     this.#processes = machines.map((machine, index) => {
-      const options = [protocol, ...chooseTarget(index), timeoutS, pauseS].map(String);
+      const options = [protocol, ...chooseTarget(index), timeoutS, pauseS, ...login].map(String);
       const [command = '', ...words] = network.buildMachineCommand(machine, 'python3', program, ...options);
       const child = spawn(command, words, { stdio: ['pipe', 'pipe', 'inherit'] });
       createInterface({ input: child.stdout }).on('line', (line) => {
