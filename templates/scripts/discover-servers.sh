@@ -132,11 +132,9 @@ node_ask_redis() { # USER CLIENT SOCKET|ADDRESS:PORT
   if [[ $3 != /* ]]; then address=(-h "${host//[][]/}" -p "${3##*:}"); fi
   for file in "${files[@]}" /dev/null; do
     password=$(node_read_redis_setting "$file" requirepass runuser -u "$1" --)
-    answer=$(
-      unset REDISCLI_AUTH
-      if [[ -n $password ]]; then local -x REDISCLI_AUTH=$password; fi
-      timeout 10 runuser -u "$1" -- "$2" "${address[@]}" <<<$'info\nconfig get pidfile' 2>/dev/null | tr -d '\r'
-    ) || true
+    unset REDISCLI_AUTH
+    if [[ -n $password ]]; then export REDISCLI_AUTH=$password; fi
+    answer=$(timeout 10 runuser -u "$1" -- "$2" "${address[@]}" <<<$'info\nconfig get pidfile' 2>/dev/null | tr -d '\r') || true
     if [[ $answer == *process_id:* ]]; then echo "$answer" && return 0; fi
   done
   echo "config_file:${files[0]:-}"

@@ -97,6 +97,7 @@ node_check_redis_rundir() { # PID yes|no (whether the server has answered on the
   else
     create=$(node_print_tmpfiles_command "$directory" "${setting[user]}")
     if [[ -d $directory ]]; then create=''; fi
+    # shellcheck disable=SC2028 # the backslash is part of the printed command
     echo "problem the agent finds Redis only through $socket and $pid_file, and would start a second server. Add them" \
       "to the configuration, and to a PIDFile= of the unit. Redis then needs one restart, as docs/guide/database.md" \
       "describes. Run: ${create:+$create && }printf '%s\\n' '' ${lines[*]@Q} >>${setting[config]@Q}"

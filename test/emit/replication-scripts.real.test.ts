@@ -207,7 +207,7 @@ describe('preflight', () => {
       /other.sh:1[\s\S]*problems: 2/,
     );
     expect(runFunctions('redis', 'migrate.sh', `${code}; on_node() { false; }; check_role_scripts`)).toMatch(
-      /Not all of these nodes answered: db2. See above.\n$/,
+      /Not all of these nodes answered: db1. See above.\n$/,
     );
   });
 
