@@ -27,14 +27,18 @@ list_guarded_copies() { # DATABASE current|old
 }
 
 explain_missing_primaries() {
-  local database old current last reason
+  local database old current last reason first
   for database in $(list_guarded_databases); do
     old=$(list_guarded_copies "$database" old)
     if [[ -z $old || -n $(list_promoted_nodes "$database-clone" "$this_node") ]]; then continue; fi
     current=$(list_guarded_copies "$database" current)
     last=$(list_values_of_node_attribute "$database-last-promotion" | sort -nk 2,2 | awk 'END { print $3 }')
+    first=''
     if [[ -n $current ]]; then
+      # Redis would overwrite a current copy that still runs, and pgsqlms would refuse to promote an older one beside it.
+      first="pcs node standby $current --wait && "
       reason="The copy on $current is current, but is not promoted. Look for a failed check, a ban or standby in pcs status --full."
+      reason+=" If its promotion has failed, put $old on standby, run pcs resource cleanup, and end the standby."
     elif [[ $last == */unsaved ]]; then
       reason="The last primary, on ${last%/*}, has stopped without saving its data. Compare the copies, and choose the best one."
     elif [[ $last == - ]]; then
@@ -44,9 +48,9 @@ explain_missing_primaries() {
     else
       reason="$last was the last known primary, and has the newest data. Bring it back into the cluster, and do not rebuild it."
     fi
-    last=${last%/*}
-    if [[ " $old " != *" $last "* ]]; then last=${old%% *}; fi
-    report_failed_check "$database has no primary, and the cluster waits, because the copy on ${old// / and } is not known to be current. $reason To promote $last anyway and lose the writes that it lacks, run: attrd_updater --node $last --name $database-copy --update accepted"
+    # Of several old copies, only the administrator can choose one.
+    if [[ " $old " != *" $last "* ]]; then last=${old/* */NODE}; fi
+    report_failed_check "$database has no primary, and the cluster waits, because the copy on ${old// / and } is not known to be current. $reason To promote $last anyway and lose the writes that it lacks, run: ${first}attrd_updater --node $last --name $database-copy --update accepted"
   done
 }
 

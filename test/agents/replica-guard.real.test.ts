@@ -108,6 +108,13 @@ describe('the guard on the primary', () => {
     expect([markOf('db1'), markOf('db2')]).toEqual(['current', 'old']);
   });
 
+  it('waits at its stop until a replica that has just stalled is old', () => {
+    letTimePass(3);
+    setServer('master', { position: 200, received: 100 });
+    sandbox.runAction('stop', { max_lag: '10' });
+    expect(markOf('db2')).toBe('old');
+  });
+
   it('leaves the replica current while the primary does not answer', () => {
     letTimePass(200);
     write('info', '');

@@ -45,6 +45,8 @@ export const replicationProfiles: Readonly<Record<ReplicationProduct, Replicatio
   PostgreSQL: {
     timeoutsS: { monitor: 20, start: 60, stop: 60, promote: 30, demote: 120, notify: 60 },
     needsGuard: true,
+    // pgsqlms cancels a move by failing the promotion. Pacemaker does not promote that node until the failure expires.
+    meta: { 'failure-timeout': '60s' },
     preparation:
       'On every node, also on the primary, `primary_conninfo` must have `application_name=` with the name of that ' +
       'node. The standby must not use a replication slot, and systemd must not start PostgreSQL at boot. ' +

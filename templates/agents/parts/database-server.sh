@@ -1,5 +1,5 @@
 # This part asks the local PostgreSQL or Redis server of the cluster resource `resource` about its replication. It
-# reaches the server in the same way as that resource's agent, and changes nothing in it.
+# reaches the server in the same way as that resource's agent, and changes none of its data.
 
 newline='
 '
@@ -53,7 +53,10 @@ ask_server() {
   while IFS= read -r value; do set -- "$@" "$value"; done <"$state_file.parameters"
   product=${1:-}
   case $product in
-    pgsqlms) answer=$(ask_postgres "$2" "$3" "$4" "$5") lifetime_of_score=forever ;;
+    pgsqlms)
+      bindir=$2 pghost=$3 pgport=$4 system_user=$5
+      answer=$(ask_postgres) lifetime_of_score=forever
+      ;;
     redis) answer=$(ask_redis "$2" "$3/$4" "$5") lifetime_of_score=reboot ;;
   esac
   if [ -z "$answer" ]; then
@@ -68,19 +71,29 @@ END
 }
 
 # A standby that has diverged can report more than it was sent, so only the smaller position counts.
-ask_postgres() { # BINDIR "HOST,..." PORT USER
-  query="select case when pg_is_in_recovery() then 'replica' else concat('primary ',
+ask_postgres() {
+  query_postgres "select case when pg_is_in_recovery() then 'replica' else concat('primary ',
     extract(epoch from pg_postmaster_start_time()), ' ', pg_wal_lsn_diff(pg_current_wal_flush_lsn(), '0/0'),
     (select string_agg(concat(chr(10), application_name, ' ', pg_wal_lsn_diff(least(flush_lsn, sent_lsn), '0/0')), '')
       from pg_stat_replication where state = 'streaming' and flush_lsn is not null)) end"
-  # Before PostgreSQL 10, these functions and columns had other names, and psql took only one host.
-  if [ -e "$1/pg_xlogdump" ]; then
-    query=$(echo "$query" | sed 's/wal_flush_/wal_/; s/_wal_/_xlog_/g; s/_lsn/_location/g')
-    set -- "$1" "${2%%,*}" "$3" "$4"
+}
+
+# Before a promotion, pgsqlms compares the positions of all standbys. A demoted primary reports only the start of its
+# WAL segment. An old standby within the same segment would seem newer, and pgsqlms would refuse the current copy.
+begin_new_wal_segment() {
+  query_postgres 'select pg_switch_wal()' >/dev/null
+}
+
+query_postgres() { # STATEMENT
+  query=$1
+  # Before PostgreSQL 10, the functions and columns had other names, and psql took only one host.
+  if [ -e "$bindir/pg_xlogdump" ]; then
+    query=$(echo "$query" | sed 's/wal_flush_/wal_/; s/_wal/_xlog/g; s/_lsn/_location/g')
+    pghost=${pghost%%,*}
   fi
   # Unlike su and runuser, setpriv does not log a session each time.
-  cd / && timeout 5 setpriv --reuid "$4" --regid "$(id -g "$4")" --init-groups env -u HOME \
-    "$1/psql" -qXAtw --host "$2" --port "$3" -c "$query" postgres 2>/dev/null
+  cd / && timeout 5 setpriv --reuid "$system_user" --regid "$(id -g "$system_user")" --init-groups env -u HOME \
+    "$bindir/psql" -qXAtw --host "$pghost" --port "$pgport" -c "$query" postgres 2>/dev/null
 }
 
 ask_redis() { # CLIENT SOCKET CONFIGURATION-FILE
