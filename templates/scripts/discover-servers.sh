@@ -51,7 +51,7 @@ node_list_sockets() { # PID
 
 # Reads the process and postmaster.pid, so the server need not accept a connection. Prints nothing for a child process.
 node_describe_postgres() { # PID
-  local lock=() words=() program pgdata word config='' options='' omitted=''
+  local lock=() words=() program pgdata word config='' start_opts='' omitted=''
   mapfile -t -n 6 lock 2>/dev/null <"/proc/$1/cwd/postmaster.pid" || return 0
   if [[ ${lock[0]:-} != "$1" || ${#lock[@]} -lt 6 ]] || ! program=$(readlink "/proc/$1/exe"); then return 0; fi
   pgdata=$(tr '\0' '\n' <"/proc/$1/environ" | sed -n 's/^PGDATA=//p')
@@ -63,23 +63,23 @@ node_describe_postgres() { # PID
       -c*conninfo*=* | -c*command*=* | -c*pass*=* | -c*.*=*) word=${word%%=*} && omitted+=" ${word#-c}" && continue ;;
     esac
     if [[ $word != -* ]]; then continue; fi
-    options+=" ${word:0:2}" word=${word:2}
+    start_opts+=" ${word:0:2}" word=${word:2}
     if [[ $word == *[!A-Za-z0-9_=:,./-]* ]]; then printf -v word %q "$word"; fi
-    options+=${word:+ $word}
+    start_opts+=${word:+ $word}
   done
   if [[ $pgdata != /* || $pgdata -ef ${lock[1]} ]]; then pgdata=${lock[1]}; fi
   # On Debian, the agent's pgdata is the directory of the configuration, which names that of the data.
   if [[ $config == /*/postgresql.conf ]] && grep -qs '^\s*data_directory' "$config"; then pgdata=${config%/*}; fi
   config=${config:-$pgdata/postgresql.conf}
   # The agent does not have the environment of the unit.
-  if [[ ${lock[3]} != 5432 && $options != *' -'@(p |c port=)* ]] && grep -qzx "PGPORT=${lock[3]}" "/proc/$1/environ" &&
-    ! grep -qs '^\s*port\b' "$config"; then options+=" -p ${lock[3]}"; fi
+  if [[ ${lock[3]} != 5432 && $start_opts != *' -'@(p |c port=)* ]] && grep -qzx "PGPORT=${lock[3]}" "/proc/$1/environ" &&
+    ! grep -qs '^\s*port\b' "$config"; then start_opts+=" -p ${lock[3]}"; fi
   if [[ ${lock[5]} == @(\*|0.0.0.0|::) ]]; then lock[5]=localhost; fi
   echo 'server PostgreSQL ocf:heartbeat:pgsqlms'
   node_print_values parameter bindir "${program%/*}" pgdata "$pgdata"
   if [[ $pgdata != "${lock[1]}" ]]; then node_print_values parameter datadir "${lock[1]}"; fi
   node_print_values parameter pghost "${lock[4]:-${lock[5]}}" pgport "${lock[3]}" \
-    system_user "$(node_print_user_of_process "$1")" start_opts "${options# }"
+    system_user "$(node_print_user_of_process "$1")" start_opts "${start_opts# }"
   # The omitted options are those whose value may contain a password.
   node_print_values fact unit "$(node_print_unit_of_process "$1")" config "$config" omitted-options "${omitted# }" \
     version "$(grep -sxE '[0-9.]+' "${lock[1]}/PG_VERSION")"
