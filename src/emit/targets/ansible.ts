@@ -17,7 +17,7 @@ import {
   ValueByShell,
 } from './ansible-crmsh.ts';
 import { getRoleOptionOfConstraint, getScoreOptionOfConstraint, listOperationsWithDefaults } from './cib.ts';
-import { renderHeaderComment } from './head.ts';
+import { needsPaf, renderHeaderComment } from './head.ts';
 import { explainProtectionForAnsible } from './protection.ts';
 
 const usageInstructions = [
@@ -116,6 +116,7 @@ function buildRoleVariables(plan: Plan): AnsibleMapping {
     cluster_name: cluster.name,
     // Make the Ansible role install the cloud fence agents if the plan uses one. The role omits them by default.
     ...(primitives.some(({ agent }) => cloudAgent.test(agent)) && { install_cloud_agents: 'true' }),
+    ...(needsPaf(plan) && { extra_packages: ['resource-agents-paf'] }),
     node_options: listCorosyncAddressesPerNode(plan),
     transport: {
       type: 'knet',

@@ -1,3 +1,4 @@
+import { getResourceLookupTables } from '../../plan/contents.ts';
 import type { Plan } from '../../plan/plan.ts';
 import { buildConstraintsToFollowPrimary, findAgentOfFollowedClone } from '../../plan/replication.ts';
 import { escapeToSingleLine } from '../../shell/quote-text.ts';
@@ -15,6 +16,10 @@ export type ClusterShell = 'pcs' | 'crmsh';
 
 /** A text that is wrapped, or a command that stays on one line so that it can be copied. */
 export type HeaderParagraph = string | { readonly command: string };
+
+/** True if the plan has the agent of PostgreSQL Automatic Failover, which is not part of resource-agents. */
+export const needsPaf = (plan: Plan): boolean =>
+  getResourceLookupTables(plan).primitives.some(({ agent }) => agent === 'ocf:heartbeat:pgsqlms');
 
 /** Returns the lines of the header comment for the output of `--emit pcs`, `cib`, `crmsh` and `ansible`. */
 export function renderHeaderComment(
@@ -47,6 +52,7 @@ export function renderHeaderComment(
     plan.followed !== undefined &&
       'DATA: only migrate.sh checks the replication, and adopts the running primary without a restart. While ' +
         'Keepalived runs, the cluster must be in maintenance mode. Otherwise both would promote.',
+    needsPaf(plan) && 'PACKAGES: every node needs resource-agents-paf, which has the agent pgsqlms.',
     constraintCommands.length > 0 &&
       'The VIPs follow a resource that is not part of this plan. If this file does not contain the ' +
         `constraints for that, run these commands afterwards: ${constraintCommands.join('; ')}.`,

@@ -26,6 +26,7 @@ export const roleVariablesSchema = buildObjectSchema(
   {
     ha_cluster_cluster_name: stringSchema,
     ha_cluster_install_cloud_agents: stringSchema,
+    ha_cluster_extra_packages: buildArraySchema(stringSchema),
     ha_cluster_node_options: buildArraySchema(
       buildObjectSchema(
         {
