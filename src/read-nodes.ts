@@ -1,12 +1,14 @@
 import { parse } from '../grammar/parse.ts';
 import { doubtfulIncludes, missingIncludes, readerFindings } from '../grammar/reader/findings.ts';
-import { mapRemotePathToLocalCopy } from '../grammar/reader/paths.ts';
+import { mapRemotePathToLocalCopy, resolvePath } from '../grammar/reader/paths.ts';
 import { type NodeText, preprocessNodeConfiguration } from '../grammar/reader/read-node.ts';
 import { type Diagnostic, findingsPerStage, report, sortDiagnostics } from '../grammar/source/diagnostic.ts';
 import type { FileContent, FileTree } from '../grammar/source/file-tree.ts';
+import type { Release } from '../grammar/source/release.ts';
 import { defaultRelease } from '../grammar/source/release.ts';
 import { detectTemplateOrPastedText } from './keepalived/mistakes/foreign-text.ts';
 import type { NodeConfiguration } from './keepalived/node-configuration.ts';
+import { chooseReleaseOfNode, isNameOfNode, type NodeFacts, readNodeFacts } from './keepalived/node-facts.ts';
 import { createScriptReader } from './keepalived/scripts/script-reader.ts';
 import type { ReadScript } from './keepalived/scripts/script-run.ts';
 import { commandContainsPassword } from './keepalived/secrets.ts';
@@ -16,6 +18,7 @@ import {
   findScriptsThatMoveData,
 } from './keepalived/services/data-commands.ts';
 import { findDatabases } from './keepalived/services/databases.ts';
+import { findScriptsThatFence } from './keepalived/services/fencing-commands.ts';
 import { findScriptsThatDependOnKeepalived } from './keepalived/services/keepalived-commands.ts';
 import { findOtherStorage } from './keepalived/services/other-storage.ts';
 import {
@@ -35,19 +38,44 @@ import {
 import { maskPasswordsInSources } from './shown-source.ts';
 import type { NodeInput, TranslateInput } from './translation.ts';
 
+interface NodeWithFacts {
+  readonly node: NodeInput;
+  readonly facts: NodeFacts | undefined;
+  /** The id for the `@id` lines of keepalived.conf. */
+  readonly configId: string;
+  /** The release from the options, or else from the facts. */
+  readonly knownRelease: Release | undefined;
+  readonly errors: readonly Diagnostic[];
+}
+
+function readFactsOfNodes({ nodes, files, options }: TranslateInput): NodeWithFacts[] {
+  const all = nodes.map((node) => ({ node, ...readNodeFacts(createReaderOfCopiedFiles(node, files)) }));
+  return all.map(({ node, value, diagnostics: errors }) => {
+    // With --nodes, or in a copied directory, several nodes have the facts of one. Only the release applies to the others.
+    const isShared = all.some((other) => other.node !== node && other.value?.name === value?.name);
+    const facts = value && (!isShared || isNameOfNode(node.name, value)) ? value : undefined;
+    const collected = value && !options.ignoreReleaseInFacts ? chooseReleaseOfNode(value) : undefined;
+    const configId = facts?.keepalived.configId ?? facts?.name ?? node.name;
+    return { node, facts, configId, knownRelease: options.keepalived ?? collected, errors };
+  });
+}
+
 /**
  * Reads and parses the Keepalived configuration of one node. The result has no `configuration` field if no file could
  * be read, or if the text is not a real keepalived.conf but, for example, an Ansible template.
  */
-function readConfigurationOfOneNode(node: NodeInput, files: FileTree, options: TranslateInput['options']) {
-  const release = options.keepalived ?? defaultRelease;
+function readConfigurationOfOneNode(
+  { node, facts, configId, knownRelease, errors }: NodeWithFacts,
+  files: FileTree,
+) {
+  const release = knownRelease ?? defaultRelease;
   const { name, path, named, absoluteIncludes } = node;
   const includes = absoluteIncludes && { absoluteIncludes };
-  const reading = preprocessNodeConfiguration({ path, configId: name, files, release, ...includes });
+  const reading = preprocessNodeConfiguration({ path, configId, files, release, ...includes });
   const { value: text } = reading;
   // Store the messages about reading the files separately from the messages about parsing them. Callers check this list
   // for read errors, which mean that part of the configuration is missing.
-  const unread = limitWarningsAndNotes(reading.diagnostics);
+  const unread = limitWarningsAndNotes([...errors, ...reading.diagnostics]);
   // None of the node's files could be read.
   if (text.sources.size === 0) return { name, path, text, unread, diagnostics: [] };
   const hasMessage = (codes: ReadonlySet<string>) => reading.diagnostics.some(({ code }) => codes.has(code));
@@ -63,11 +91,12 @@ function readConfigurationOfOneNode(node: NodeInput, files: FileTree, options: T
     ast.value,
     name,
     file,
-    options.keepalived,
+    knownRelease,
     hasMessage(missingIncludes),
   );
   const readScript = createReaderOfCopiedFiles(node, files);
   const read = createScriptReader(readScript);
+  const nothingToRead = new Set(facts && [...facts.programs, ...facts.missing]);
   const calledScripts = listCalledScripts(value);
   const configuration: NodeConfiguration = {
     ...value,
@@ -76,12 +105,18 @@ function readConfigurationOfOneNode(node: NodeInput, files: FileTree, options: T
     dataScripts: findScriptsThatMoveData(calledScripts, read, readScript),
     demotingScripts: findScriptsThatDemote(calledScripts, read, readScript),
     serverUnitChecks: findChecksOfServerUnits(calledScripts, read),
+    fencingScripts: findScriptsThatFence(calledScripts, read),
+    facts,
     databases: findDatabases(value, calledScripts, read),
     otherStorage: findOtherStorage(calledScripts, read),
     stoppedChecks: findChecksThatNotifyScriptsBreak(value, read),
     scriptServices: guessServicesCheckedByScripts(value, read),
     hasAllNotifyFiles: areAllNotifyFilesGiven(calledScripts, read, readScript),
-    unreadScripts: findUnreadScripts(calledScripts, read, (script) => isScriptGiven(node, files, script)),
+    unreadScripts: findUnreadScripts(
+      calledScripts,
+      read,
+      (script) => nothingToRead.has(resolvePath('/', script)) || isScriptGiven(node, files, script),
+    ),
     storage: readMountsAndNfsExports(value, read, readScript),
   };
   const diagnostics = [
@@ -93,7 +128,8 @@ function readConfigurationOfOneNode(node: NodeInput, files: FileTree, options: T
 
 /** Reads and parses the files of each node, and returns each node's configuration with the messages about it. */
 export function readNodeConfigurations({ nodes, files, options }: TranslateInput) {
-  const nodeResults = nodes.map((node) => readConfigurationOfOneNode(node, files, options));
+  const withFacts = readFactsOfNodes({ nodes, files, options });
+  const nodeResults = withFacts.map((node) => readConfigurationOfOneNode(node, files));
   const sharedIncludeWarning = warnIfNodesIncludeSameFile(nodeResults);
   const readings = nodeResults.map((reading, index) =>
     index === 0 ? { ...reading, unread: [reading.unread, sharedIncludeWarning].flat() } : reading,
@@ -111,7 +147,7 @@ export function readNodeConfigurations({ nodes, files, options }: TranslateInput
       ...unread,
       ...readings.flatMap(({ diagnostics }) => diagnostics),
       ...warnOfConditionsThatMatchNoNode(
-        nodes.map(({ name }) => name),
+        withFacts.map(({ configId }) => configId),
         readerLines.flat(),
       ),
     ],
@@ -189,7 +225,7 @@ function warnIfNodesIncludeSameFile(nodes: readonly PreprocessedNode[]): Diagnos
     summary: `one copy of ${first.file} is used for ${first.names}${others}`,
     detail: 'If this file differs between the nodes, kp2pcm has read only one of its versions.',
     notes: shared.slice(1, 10).map(({ file, names }) => ({ text: `${file} is used for ${names}` })),
-    help: 'give each node its own directory: copy /etc/keepalived of each node to DIR/etc/keepalived, and pass NODE=DIR',
+    help: 'give each node its own directory, as kp2pcm collect HOST... writes it',
   });
 }
 

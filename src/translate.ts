@@ -18,6 +18,7 @@ import { rootCauseCodes } from './keepalived/words/one-mistake-one-message.ts';
 import { buildPlan } from './mapping/build-plan.ts';
 import { pacemakerFindings } from './mapping/findings.ts';
 import { findIneffectiveNopreemptLines } from './mapping/model/scores.ts';
+import { addParametersFromFacts } from './mapping/replication/collected-parameters.ts';
 import { reportChecksThatFailOnStandby } from './mapping/services/standby-checks.ts';
 import { getResourceLookupTables, isCommandParameter } from './plan/contents.ts';
 import { listExistingKeepalivedProblems, mergeDuplicateKeepalivedProblems } from './plan/failover-faults.ts';
@@ -45,9 +46,10 @@ export function translate(input: TranslateInput): Translation {
   // Check whether the hosts look like several separate clusters. That warning is listed first, because such a mistake
   // causes most other messages.
   const clusterWarnings = warnIfHostsFormSeveralClusters(nodes, configurations);
-  const planned = buildPlan(cluster.value, readerLines, options);
+  const completed = addParametersFromFacts(options, cluster.value);
+  const planned = buildPlan(cluster.value, readerLines, completed.value);
   const body = planned.value && { ...planned.value, assumedSettings: mergeAssumedSettings(readings) };
-  const planMessages = [...cluster.diagnostics, ...planned.diagnostics];
+  const planMessages = [...cluster.diagnostics, ...completed.diagnostics, ...planned.diagnostics];
   if (body && !hasErrors([...diagnostics, ...planMessages])) {
     const elections = buildVrrpElectionModels(cluster.value);
     const idleNopreemptLines = findIneffectiveNopreemptLines(cluster.value);

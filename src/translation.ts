@@ -39,8 +39,10 @@ export const pcsDialects = ['portable', '0.10', '0.11', '0.12'] as const;
 export type PcsDialect = (typeof pcsDialects)[number];
 
 export interface TranslateOptions {
-  /** The Keepalived release on the nodes. The default is 2.2. */
+  /** The Keepalived release on the nodes. The default is the release in each node's facts, or else 2.2. */
   readonly keepalived?: Release;
+  /** If true, the default is 2.2 even for a node with facts. `--keepalived 2.2` sets this, as it names no exact release. */
+  readonly ignoreReleaseInFacts?: boolean;
   /** Overrides the quorum policy that follows from the number of nodes. */
   readonly quorum?: QuorumPolicy;
   /** The host name or IP address of a machine that runs corosync-qnetd. It gives the cluster a further vote. */

@@ -1,6 +1,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { groupByKey } from '../src/group-by-key.ts';
+import { allowedImports } from './allowed-imports.ts';
 import { listImports, readProjectFiles, root } from './source-files.ts';
 
 const product = [
@@ -28,155 +29,6 @@ function getSourceArea(path: string): string {
   if (top !== 'src') return top;
   return rest.length > 0 ? second : `src/${second}`;
 }
-
-/** For each source area (a directory or a single file), lists the other areas that it may import from. */
-const allowedImports: Readonly<Record<string, readonly string[]>> = {
-  grammar: [],
-  shell: [],
-  text: [],
-  'src/group-by-key.ts': [],
-  keepalived: ['grammar', 'shell'],
-  cluster: ['keepalived', 'grammar', 'src/node-name.ts'],
-  'earlier-releases': ['grammar'],
-  companion: ['earlier-releases', 'grammar'],
-  // `plan` imports `keepalived`, because its placement model follows the checks of Keepalived's election.
-  plan: ['earlier-releases', 'companion', 'keepalived', 'grammar'],
-  // `mapping` imports `templates`, because it copies the source code of resource agents into the plan.
-  mapping: [
-    'plan',
-    'cluster',
-    'companion',
-    'keepalived',
-    'grammar',
-    'shell',
-    'templates',
-    'src/node-name.ts',
-  ],
-  // `diagnostics` imports many areas, because its catalogue collects the messages that each of them defines.
-  diagnostics: [
-    'earlier-releases',
-    'shell',
-    'rehearsal',
-    'verify',
-    'mapping',
-    'cluster',
-    'companion',
-    'keepalived',
-    'grammar',
-  ],
-  // `verify` compares Keepalived's MASTER election with the placement in a plan. It does not start Pacemaker's
-  // scheduler itself. `cli` does that.
-  verify: ['shell', 'plan', 'keepalived', 'grammar', 'src/quote-xml.ts'],
-  emit: [
-    'earlier-releases',
-    'plan',
-    'mapping',
-    'cluster',
-    'keepalived',
-    'diagnostics',
-    'shell',
-    'grammar',
-    'templates',
-    'src/quote-xml.ts',
-    'src/version.ts',
-  ],
-  diff: ['earlier-releases', 'emit', 'keepalived', 'shell', 'plan', 'diagnostics', 'grammar'],
-  // `survey` finds out which of many hosts form a cluster, and prints a table of those clusters.
-  survey: [
-    'diff',
-    'emit',
-    'diagnostics',
-    'plan',
-    'cluster',
-    'keepalived',
-    'shell',
-    'grammar',
-    'src/read-nodes.ts',
-  ],
-  // `rehearsal` derives the nodes, stubs and events of `kp2pcm rehearse`, and judges what was observed. `cli` runs them.
-  rehearsal: [
-    'verify',
-    'diff',
-    'emit',
-    'plan',
-    'keepalived',
-    'shell',
-    'grammar',
-    'src/quote-xml.ts',
-    'src/read-nodes.ts',
-  ],
-  'src/quote-xml.ts': [],
-  'src/shown-source.ts': ['keepalived', 'grammar'],
-  'src/translation.ts': ['plan', 'companion', 'keepalived', 'grammar'],
-  'src/read-nodes.ts': ['keepalived', 'grammar', 'src/shown-source.ts'],
-  'src/translate.ts': [
-    'survey',
-    'emit',
-    'mapping',
-    'verify',
-    'cluster',
-    'companion',
-    'keepalived',
-    'plan',
-    'grammar',
-    'src/read-nodes.ts',
-    'src/shown-source.ts',
-  ],
-  'src/node-name.ts': [],
-  'src/unused-options.ts': ['diagnostics', 'plan', 'shell', 'grammar'],
-  'src/translate-given.ts': [
-    'plan',
-    'survey',
-    'cluster',
-    'keepalived',
-    'diagnostics',
-    'companion',
-    'shell',
-    'grammar',
-    'src/node-name.ts',
-    'src/translate.ts',
-    'src/unused-options.ts',
-  ],
-  'src/index.ts': [
-    'emit',
-    'verify',
-    'keepalived',
-    'shell',
-    'diff',
-    'diagnostics',
-    'plan',
-    'companion',
-    'grammar',
-    'src/node-name.ts',
-    'src/translate.ts',
-    'src/translate-given.ts',
-    'src/version.ts',
-  ],
-  'src/version.ts': [],
-  // The web page may import only the public API, like any other user of the library.
-  page: ['src/index.ts'],
-  cli: [
-    'earlier-releases',
-    'rehearsal',
-    'cluster',
-    'survey',
-    'emit',
-    'diff',
-    'verify',
-    'diagnostics',
-    'plan',
-    'companion',
-    'keepalived',
-    'shell',
-    'grammar',
-    'page',
-    'src/node-name.ts',
-    'src/shown-source.ts',
-    'src/translate.ts',
-    'src/translate-given.ts',
-    'src/version.ts',
-  ],
-};
 
 /**
  * The file that defines the input and result types of a translation. Every source area except `grammar` may import
@@ -256,7 +108,8 @@ describe('the source directories', () => {
     const relative = imports.filter(({ to }) => /^(?:grammar|src|templates)\//.test(to));
     expect(
       relative.filter(
-        ({ to }) => !/\.(?:tsx?|hbs|json|checksum|conf\?raw)$|^src\/cli\/nodes\/programs\/.*\?raw$/.test(to),
+        ({ to }) =>
+          !/\.(?:tsx?|hbs|json|checksum|(?:conf|sh)\?raw)$|^src\/cli\/nodes\/programs\/.*\?raw$/.test(to),
       ),
     ).toEqual([]);
   });

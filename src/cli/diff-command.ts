@@ -8,7 +8,7 @@ import { thisBuild } from '../emit/build-identity.ts';
 import { assumedNodeName, nodeNameOfFile } from '../node-name.ts';
 import type { NodeInput } from '../translation.ts';
 import { listDirectory, statIfExists } from './disk-file-tree.ts';
-import { findKeepalivedConf, parseFileArgumentsIntoNodes } from './inputs.ts';
+import { findCollectedNodeName, findKeepalivedConf, parseFileArgumentsIntoNodes } from './inputs.ts';
 import { readOutputDirectoryOrReportError } from './read-output-directory.ts';
 import { type CommandResult, exitCodes, failWithUsageError, type Session } from './session.ts';
 import { type TranslationRequest, translateFiles } from './translate-files.ts';
@@ -114,7 +114,10 @@ function findFilesToCompare(word: string, cwd: string): DiffSide {
   const found = directories.length > 0 ? directories : names.filter(isConfiguration);
   if (found.length === 0)
     return { word, files: [], problem: 'is not an output directory and contains no configuration' };
-  const nodeOf = (name: string) => (directories.length > 0 ? name : name.replace(/\.conf$/, ''));
+  const nodeOf = (name: string) =>
+    directories.length > 0
+      ? (findCollectedNodeName(findKeepalivedConf(join(path, name)) ?? '') ?? name)
+      : name.replace(/\.conf$/, '');
   return { word, files: found.map((name) => `${nodeOf(name)}=${join(path, name)}`) };
 }
 

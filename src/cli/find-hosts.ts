@@ -11,7 +11,7 @@ import {
   resolveRealPath,
   statIfExists,
 } from './disk-file-tree.ts';
-import { findKeepalivedConf, splitNodeArgument } from './inputs.ts';
+import { findCollectedNodeName, findKeepalivedConf, splitNodeArgument } from './inputs.ts';
 
 export interface FoundHost extends HostFile {
   /** Present if the host is not read, but listed as skipped. */
@@ -54,7 +54,12 @@ export function findHosts(words: readonly string[], cwd: string): FoundHost[] {
 }
 
 function deriveHostNameFromPath(absolutePath: string): string {
-  return nodeNameOfFile(absolutePath) ?? nodeNameOfDirectory(absolutePath) ?? assumedNodeName;
+  return (
+    nodeNameOfFile(absolutePath) ??
+    findCollectedNodeName(absolutePath) ??
+    nodeNameOfDirectory(absolutePath) ??
+    assumedNodeName
+  );
 }
 
 function findHostsInDirectory(directory: string, search: Search): FoundHost[] {

@@ -5,6 +5,7 @@ import { type Diagnostic, type Reported, report } from '../../grammar/source/dia
 import { describeBinaryFormat, type FileContent, type Unreadable } from '../../grammar/source/file-tree.ts';
 import { companionFindings } from '../companion/findings.ts';
 import { commandLineFindings } from '../diagnostics/catalogue.ts';
+import { factsFileName, isNameOfNode, parseNodeFacts } from '../keepalived/node-facts.ts';
 import { assumedNodeName, isNodeName, nodeNameOfDirectory, nodeNameOfFile } from '../node-name.ts';
 import { quoteText } from '../shell/quote-text.ts';
 import { checkNodeNames } from '../translate-given.ts';
@@ -13,6 +14,7 @@ import {
   createSymlinkResolver,
   findRootOfCopiedNodeFiles,
   listDirectory,
+  readFileContent,
   statIfExists,
 } from './disk-file-tree.ts';
 import type { Session } from './session.ts';
@@ -63,7 +65,7 @@ interface FileArgument {
 export const shellPipe = /^\/(?:dev\/fd\/\d+|dev\/stdin|proc\/(?:self|\d+)\/fd\/\d+)$/;
 
 /**
- * Resolves the file arguments into nodes, node names and the common directory of the files. No file content is read.
+ * Resolves the file arguments into nodes, node names and the common directory of the files. No configuration is read.
  */
 export function parseFileArgumentsIntoNodes(request: InputRequest): Reported<Inputs> {
   const { words, cwd } = request;
@@ -107,7 +109,19 @@ export function parseFileArgumentsIntoNodes(request: InputRequest): Reported<Inp
 }
 
 function deriveNodeName({ name, place = '' }: FileArgument): string | undefined {
-  return name ?? nodeNameOfFile(place) ?? nodeNameOfDirectory(place);
+  return name ?? nodeNameOfFile(place) ?? findCollectedNodeName(place) ?? nodeNameOfDirectory(place);
+}
+
+/**
+ * `kp2pcm collect` names a directory after the host, which may be an address or an alias of ssh. In that case, this
+ * returns the node's own name from the facts that belong to a keepalived.conf.
+ */
+export function findCollectedNodeName(configuration: string): string | undefined {
+  if (!configuration.endsWith('/etc/keepalived/keepalived.conf')) return undefined;
+  const content = readFileContent(join(configuration, '../../..', factsFileName), 'included');
+  const facts = content.kind === 'text' && parseNodeFacts(content.text);
+  const directory = nodeNameOfDirectory(configuration) ?? '';
+  return typeof facts === 'object' && !isNameOfNode(directory, facts) ? facts.name : undefined;
 }
 
 /**
@@ -296,7 +310,7 @@ function resemblesKp2pcmYaml(name: string): boolean {
   const [, stem = ''] = /^([a-z\d]+)[^.]*(?:\.(?:ya?ml|json|txt))+(?:\.\w+)?~?$/i.exec(name) ?? [];
   // Remove all digits first, so that kp3pcm.yaml is recognised as a typo of kp2pcm.yaml. `findSimilarName` alone would
   // miss it, because it assumes that names such as eth0 and eth1 differ on purpose.
-  return findSimilarName(stem.replace(/\d/g, ''), ['kppcm']) !== undefined;
+  return name !== factsFileName && findSimilarName(stem.replace(/\d/g, ''), ['kppcm']) !== undefined;
 }
 
 /** Returns a short, relative name for a file, so that the generated files contain no absolute path of this machine. */

@@ -1,7 +1,10 @@
+import { mapRemotePathToLocalCopy } from '../../grammar/reader/paths.ts';
 import type { FileTree } from '../../grammar/source/file-tree.ts';
 import { commandLineFindings } from '../diagnostics/catalogue.ts';
+import { factsFileName } from '../keepalived/node-facts.ts';
 import type { EmbeddedPageData } from '../page/translated.ts';
 import { shownCharacters } from '../shown-source.ts';
+import type { TranslateInput } from '../translation.ts';
 import { unrecordedOptions } from './output-directory-origin.ts';
 import { omitDefaultSeries } from './parse-arguments.ts';
 import {
@@ -49,11 +52,20 @@ export async function runPageCommand(session: Session): Promise<CommandResult> {
       ([name]) => !unrecordedOptions.has(name) && !/^(?:nodes|companion)$/.test(name),
     ),
   );
-  const json = JSON.stringify({ files, options });
+  const json = JSON.stringify({ files: [...files, ...listFactsFiles(input)], options });
   const insertionMarker = 'id="given">';
   // Escape `<`, because it could close the script element that contains the JSON.
   const pageWithData = page.replace(insertionMarker, () => insertionMarker + json.replaceAll('<', '\\u003c'));
   return { exitCode: exitCodes.done, output: pageWithData, diagnostics, sources, pathOf };
+}
+
+/** Returns the facts of the nodes, so that the page has the same release, links and parameters. They have no secrets. */
+function listFactsFiles({ nodes, files }: TranslateInput): EmbeddedPageData['files'] {
+  return nodes
+    .filter(({ path }) => path.endsWith('/etc/keepalived/keepalived.conf'))
+    .map(({ path }) => mapRemotePathToLocalCopy(path, `/${factsFileName}`))
+    .map((path) => ({ path, content: files.read(path) }))
+    .filter(({ content }) => content.kind === 'text' && content.link === undefined);
 }
 
 /**

@@ -23,8 +23,8 @@ const colorModes = ['auto', 'always', 'never'] as const;
 export const severities = ['error', 'warning', 'note'] as const;
 
 /**
- * `--keepalived 2.2` names no exact release, so the translation is the same as without the option. The value is kept
- * nevertheless, because it overrides the release that an output directory has recorded.
+ * `--keepalived 2.2` names no exact release, so the translation uses the default. The value is kept
+ * nevertheless, because it overrides the release that an output directory has recorded, and that in the facts.
  */
 const defaultSeries = '2.2';
 
@@ -95,7 +95,7 @@ const output: OptionDefinitions = {
 
 const parsingOptions: OptionDefinitions = {
   '--keepalived <release>': [
-    `the Keepalived release on the nodes: a series from ${series[0]} to ${series.at(-1)}, or an exact release such as 2.2.7 (default: 2.2)`,
+    `the Keepalived release on the nodes: a series from ${series[0]} to ${series.at(-1)}, or an exact release such as 2.2.7 (default: the collected release, or else 2.2)`,
     parseKeepalivedRelease,
   ],
   '--nodes <a,b,...>': ['the names of the nodes that share one file with @id lines', parseNodeNames],
@@ -229,7 +229,7 @@ function pickOptionDefinitionsByName(rows: OptionDefinitions, names: readonly st
  * The subcommands that were added to kp2pcm later. A file of the same name takes precedence over them, for backward
  * compatibility: if a file named "survey" exists, `kp2pcm survey` still translates that file.
  */
-const subcommandsAddedLater: readonly string[] = ['regenerate', 'survey', 'rehearse'];
+const subcommandsAddedLater: readonly string[] = ['regenerate', 'survey', 'rehearse', 'collect'];
 
 /** The definition of each command: its description, its arguments, and its options under their help headings. */
 export const commandDefinitions = {
@@ -237,6 +237,21 @@ export const commandDefinitions = {
     does: 'Translate the keepalived.conf of each node into a migration to Pacemaker, with scripts for the backup, the migration, the check and the rollback.',
     takes: { '[files...]': 'one keepalived.conf per node: FILE, NODE=FILE, or - for standard input' },
     options: { 'Output:': { ...output, ...strict }, ...commonOptionGroups },
+  },
+  collect: {
+    does: 'copy the files and facts of each host with ssh, into the directory HOST',
+    takes: {
+      '<hosts...>':
+        'HOST or USER@HOST: root, or an account with passwordless sudo; the variable KP_SSH replaces the command ssh',
+    },
+    options: {
+      'Options:': {
+        '-o, --output <dir>':
+          'write the directories of the hosts into this directory (default: the working directory)',
+        '--overwrite': 'also replace files that you have edited, and keep a copy of each',
+        ...messages,
+      },
+    },
   },
   check: {
     does: 'print the messages and count the directives by outcome; write no files',
@@ -516,6 +531,7 @@ function findOptionConflict({ command, words, options }: Invocation): string | u
     return "'--stop' takes no files or command";
   if (options.stop || options.enter !== undefined) return undefined;
   if (output === '') return "the directory name after '-o' is empty";
+  if (command === 'collect') return findUnsupportedOption(command, options);
   if (command !== 'translate' && (output !== undefined || emit !== undefined || check || overwrite))
     return `'-o', '--emit', '--overwrite' and '--check' cannot be used with '${command}'`;
   if (check && output === undefined) return "'--check' needs '-o DIR', the directory to check";
@@ -541,7 +557,7 @@ function findOptionConflict({ command, words, options }: Invocation): string | u
 }
 
 /**
- * Returns an error text if `regenerate`, `survey` or `diff --recursive` is given an option that it does not support.
+ * Returns an error text if `collect`, `regenerate`, `survey` or `diff --recursive` is given an option that it does not support.
  * The Commander library does not catch such an option if it comes before the subcommand, as in `kp2pcm --plain survey`.
  */
 function findUnsupportedOption(command: Invocation['command'], options: Options): string | undefined {
@@ -574,5 +590,5 @@ Exit codes:
   1   a difference was found, a rehearsal failed, or --strict, --fail-on or --fail-on-risk failed
   2   the command line is not valid, or the output cannot be written
   3   the configuration cannot be translated
-  4   something that verify or rehearse needs is missing or has failed
+  4   something that collect, verify or rehearse needs is missing or has failed
   70  a bug in kp2pcm`;

@@ -7,6 +7,7 @@ import { noColours, renderHuman, terminalColours } from '../diagnostics/render-h
 import { riskFindings } from '../diagnostics/risk-findings.ts';
 import { escapeInvisibleCharacters } from '../shell/quote-text.ts';
 import { version } from '../version.ts';
+import { runCollectCommand } from './collect/collect-command.ts';
 import { runDiff } from './diff-command.ts';
 import { runRecursiveDiff } from './diff-trees-command.ts';
 import { readFileContent, readStandardInput, statIfExists } from './disk-file-tree.ts';
@@ -30,6 +31,7 @@ import { runVerifyCommand } from './verify/verify-command.ts';
 
 const commands = {
   translate: runTranslateCommand,
+  collect: runCollectCommand,
   check: runCheckCommand,
   diff: (session: Session) => (session.options.recursive ? runRecursiveDiff(session) : runDiff(session)),
   regenerate: runRegenerateCommand,

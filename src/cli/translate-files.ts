@@ -71,7 +71,11 @@ export async function openInputFiles(request: TranslationRequest): Promise<Opene
     input: {
       nodes: nodes.map((node) => ({ ...node, path: applyAlias(node.path), givenAs: pathOf(node.path) })),
       files: createDiskFileTree({ root, directories, trees, given }),
-      options: { ...options, ...(earlierPlan && { earlierPlan }) },
+      options: {
+        ...options,
+        ...(givenOptions.keepalived && { ignoreReleaseInFacts: true }),
+        ...(earlierPlan && { earlierPlan }),
+      },
     },
     root,
     configurations: [...files.values()].filter((path) => path !== undefined),

@@ -236,7 +236,7 @@ function moveStagedFilesIntoPlace(
  * Returns only the description in a system error message. For example, `EACCES: permission denied, open '/x'` becomes
  * `permission denied`.
  */
-function describeSystemError(error: unknown): string {
+export function describeSystemError(error: unknown): string {
   const message = error instanceof Error ? error.message : String(error);
   return /^[A-Z]+: ([^,]+), /.exec(message)?.[1] ?? message;
 }

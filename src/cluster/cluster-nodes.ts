@@ -5,6 +5,7 @@ import { ownerPriority } from '../keepalived/instances/vrrp-instance.ts';
 import type { NodeConfiguration, VirtualAddress, VrrpInstance } from '../keepalived/node-configuration.ts';
 import { type IpAddress, isLinkLocal, toIpAddressKey } from '../keepalived/words/ip-address.ts';
 import type { NodeInput } from '../translation.ts';
+import { listLinksFromFacts } from './collected-links.ts';
 import type { ClusterNode, FailoverInstance, Member } from './failover-cluster.ts';
 import { clusterFindings } from './findings.ts';
 
@@ -17,10 +18,11 @@ export function buildClusterNodes(
   const names = inputs.map(({ name }) => name);
   const vips = indexVipsByAddress(instances);
   const isFixed = (address?: IpAddress) => !address || !vips.has(toIpAddressKey(address));
-  const links = chooseCorosyncLinks(
-    listCorosyncLinksBestFirst(instances, names).filter((row) => row.every(isFixed)),
-    names.length,
+  const configuredLinks = listCorosyncLinksBestFirst(instances, names).filter((row) => row.every(isFixed));
+  const collectedLinks = listLinksFromFacts(instances, configurations, configuredLinks).filter((row) =>
+    row.every(isFixed),
   );
+  const links = chooseCorosyncLinks([...configuredLinks, ...collectedLinks], names.length);
   const configuredNodes = inputs.map(({ name, named, path }, index): ClusterNode => {
     const file = configurations.find(({ node }) => node === name)?.file ?? path;
     return { name, named, addresses: links[index] ?? [], file };

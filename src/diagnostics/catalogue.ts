@@ -1,16 +1,20 @@
 import { parserFindings, readerFindings } from '../../grammar/reader/findings.ts';
 import { compareText, defineMessageTypes, type Finding } from '../../grammar/source/diagnostic.ts';
 import { clusterFindings } from '../cluster/findings.ts';
+import { collectFindings } from '../collect/findings.ts';
 import { companionFindings } from '../companion/findings.ts';
 import { retiredFindings } from '../earlier-releases/findings.ts';
 import { keepalivedFindings } from '../keepalived/findings.ts';
 import { mistakeFindings } from '../keepalived/mistakes/findings.ts';
+import { factsFindings } from '../keepalived/node-facts.ts';
+import { fencingScriptFindings } from '../mapping/cluster-settings/fencing-scripts.ts';
 import { profileFindings } from '../mapping/cluster-settings/findings.ts';
 import { quorumDeviceFindings } from '../mapping/cluster-settings/quorum-device-findings.ts';
 import { watchdogFindings } from '../mapping/cluster-settings/watchdog-findings.ts';
 import { pacemakerFindings } from '../mapping/findings.ts';
 import { strictModeFindings } from '../mapping/network/strict-mode-warning.ts';
 import { replicationFindings } from '../mapping/replication/findings.ts';
+import { serverFindings } from '../mapping/replication/server-findings.ts';
 import { scriptFindings } from '../mapping/services/script-findings.ts';
 import { storageFindings } from '../mapping/services/storage-findings.ts';
 import { rehearsalFindings } from '../rehearsal/findings.ts';
@@ -122,6 +126,10 @@ const stages = [
   watchdogFindings,
   storageFindings,
   replicationFindings,
+  serverFindings,
+  fencingScriptFindings,
+  factsFindings,
+  collectFindings,
   strictModeFindings,
   scriptFindings,
   verifyFindings,

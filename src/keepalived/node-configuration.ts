@@ -6,6 +6,7 @@ import type { SyncGroup } from './instances/sync-group.ts';
 import type { VrrpInstance } from './instances/vrrp-instance.ts';
 import type { LvsConfiguration } from './lvs/lvs-configuration.ts';
 import type { RealServer } from './lvs/virtual-server.ts';
+import type { NodeFacts } from './node-facts.ts';
 import type { StaticEntries } from './routing/static-entries.ts';
 import type { Doubt, Obstacle, ScriptFile } from './scripts/script-run.ts';
 import type { BfdInstance, TrackedFile, TrackedProcess } from './tracking/tracked-objects.ts';
@@ -47,6 +48,9 @@ export interface NodeConfiguration extends StaticEntries, LvsConfiguration {
   readonly demotingScripts?: readonly DataScript[];
   /** The checks that ask systemd about the unit of DRBD or a database. */
   readonly serverUnitChecks?: readonly DataScript[];
+  readonly fencingScripts?: readonly FencingScript[];
+  /** What the node has told `kp2pcm collect`. */
+  readonly facts?: NodeFacts | undefined;
   readonly databases?: readonly FoundDatabase[];
   readonly otherStorage?: readonly FoundStorage[];
   readonly stoppedChecks?: readonly StoppedCheck[];
@@ -116,10 +120,18 @@ export interface DataScript extends ConfiguredScript {
   /** True if the script does so every time, in at least one VRRP state. */
   readonly isCertain: boolean;
   readonly at?: Span | undefined;
+  /** The command that promotes, if it is known. It may contain a password. */
+  readonly words?: readonly string[];
   /** The arguments of the mount command, if the target is a disk. */
   readonly mount?: Partial<MountEntry>;
   /** The systemd units that the script starts after it has mounted the disk. */
   readonly unitsOnDisk?: readonly string[];
+}
+
+/** A script that powers off or resets another machine. */
+export interface FencingScript extends ConfiguredScript {
+  readonly program: string;
+  readonly at?: Span | undefined;
 }
 
 /** Storage that a script seems to be about, apart from mounts, DRBD and databases. */
@@ -134,6 +146,8 @@ export interface FoundDatabase {
   readonly manager?: 'Patroni' | 'repmgr' | 'Sentinel' | 'MHA';
   /** True if the scripts name Galera, in which every server accepts writes. */
   readonly isGalera?: true;
+  /** True if the scripts name Valkey, which has the same agent as Redis. */
+  readonly isValkey?: true;
   /** What the scripts reveal about the installation of PostgreSQL. */
   readonly postgres?: {
     readonly debian?: { readonly version: string; readonly cluster: string };

@@ -109,7 +109,8 @@ const passwordForms: readonly PasswordForm[] = [
   afterOption('redis-cli|valkey-cli|keydb-cli', String.raw`a\s+`),
   // Galera's clustercheck takes the user as its first argument and the password as its second.
   afterName(String.raw`\b`, 'clustercheck', String.raw`\s+[^\s"'-]\S*\s+`),
-  afterOption('sshpass|mongo|rabbitmqadmin|cqlsh', String.raw`p\s*`),
+  afterOption('sshpass|fence_|mongo|rabbitmqadmin|cqlsh', String.raw`p\s*`),
+  afterOption('ipmitool', String.raw`P\s*`),
   afterOption('ldap', String.raw`w\s*`),
 ];
 

@@ -1,6 +1,6 @@
 import type { ReaderLine } from '../../grammar/reader/logical-text.ts';
 import { type Diagnostic, type Reported, report } from '../../grammar/source/diagnostic.ts';
-import { defaultRelease } from '../../grammar/source/release.ts';
+import { isReleaseAtLeast } from '../../grammar/source/release.ts';
 import type { FailoverCluster } from '../cluster/failover-cluster.ts';
 import type { Companion } from '../companion/companion.ts';
 import { groupByKey } from '../group-by-key.ts';
@@ -218,7 +218,10 @@ function assemblePlan(
   const files = new Set(cluster.configurations.map(({ file }) => file));
   return {
     sources: [...files, ...(options.companion ? [options.companion.file] : [])],
-    release: options.keepalived ?? defaultRelease,
+    // The facts may give the nodes different releases. The plan names the oldest one.
+    release: cluster.configurations
+      .map(({ release }) => release)
+      .reduce((one, other) => (isReleaseAtLeast(one, other) ? other : one)),
     agents: decideWhichResourceAgentsToUse(options),
     nodes: buildPlanNodes(cluster, options),
     cluster: mergeClusterSettings(ruleResults),

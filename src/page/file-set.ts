@@ -149,7 +149,11 @@ export function findMainConfigFiles(files: readonly PageFile[]): readonly PageFi
     toFileTree(files),
     files.map(({ path }) => path),
   );
-  const mains = files.filter((file) => !isYamlFile(file) && !included.has(file.path));
+  // A directory from `kp2pcm collect` is one node, whatever scripts and other files it has.
+  const collected = files.flatMap(({ path }) => /^(|.*\/)kp2pcm-facts\.json$/.exec(path)?.[1] ?? []);
+  const isPartOfNode = ({ path }: PageFile): boolean =>
+    collected.some((top) => path.startsWith(top) && path !== `${top}etc/keepalived/keepalived.conf`);
+  const mains = files.filter((file) => !isYamlFile(file) && !included.has(file.path) && !isPartOfNode(file));
   const filled = mains.filter((file) => !isEmptyFile(file));
   return filled.length > 0 ? filled : mains;
 }

@@ -64,6 +64,7 @@ export function deriveLayout(
   const networks = deriveNetworks(
     nodes.map(({ configured }) => configured),
     plan,
+    nodes.map(({ configuration }) => configuration.facts?.addresses ?? []),
   );
   const configurations = nodes.map(({ configuration }) => configuration);
   const units = deriveStandInUnits(plan, configurations);

@@ -1,4 +1,5 @@
 import type { ConfigDocument } from '../emit/config-document.ts';
+import type { FixedAddress } from '../keepalived/node-facts.ts';
 import {
   type Family,
   formatIpAddress,
@@ -31,9 +32,22 @@ export interface Subnet {
   readonly clientAddress: string;
 }
 
-/** Derives the segments that the configurations need. The first one carries the adverts of the first instance. */
-export function deriveNetworks(nodes: readonly ConfiguredNode[], plan: Plan): Network[] {
-  return matchInterfacesAcrossNodes(nodes).map((interfaces, index) => {
+/**
+ * Derives the segments that the configurations need. The first one carries the adverts of the first instance.
+ * @param collected The addresses in the facts of each node.
+ */
+export function deriveNetworks(
+  nodes: readonly ConfiguredNode[],
+  plan: Plan,
+  collected: readonly (readonly FixedAddress[])[],
+): Network[] {
+  const segments = matchInterfacesAcrossNodes(nodes);
+  // The address of a Corosync link is on the first segment, unless the facts show it on another one.
+  const findSegment = (link: string, at: number): number => {
+    const fact = collected[at]?.find(({ address }) => address === link);
+    return Math.max(0, fact ? segments.findIndex((names) => names[at] === fact.interface) : 0);
+  };
+  return segments.map((interfaces, index) => {
     const entries = nodes.map((node, at) => listEntriesOnInterface(node, interfaces[at]));
     const vips = unique(entries.flatMap((entry) => entry.vips.map(({ address }) => address)));
     const peers = unique(entries.flatMap((entry) => entry.peers));
@@ -42,7 +56,8 @@ export function deriveNetworks(nodes: readonly ConfiguredNode[], plan: Plan): Ne
     const known = entries.map((entry, at) => {
       const namedByOthers = peers.filter((peer) => !entry.peers.includes(peer) && !sources.includes(peer));
       const own = entry.sources.length > 0 ? entry.sources : namedByOthers.slice(0, 1);
-      return unique([...own, ...(index === 0 ? listUnplacedLinkAddresses(nodes, plan, at) : [])]);
+      const links = listUnplacedLinkAddresses(nodes, plan, at);
+      return unique([...own, ...links.filter((link) => findSegment(link, at) === index)]);
     });
     const neighbours = unique([...peers, ...known.flat(), ...entries.flatMap((entry) => entry.gateways)]);
     const prefixes = entries.flatMap((entry) => entry.vips);

@@ -72,7 +72,12 @@ export async function bootAndFitNodes(cluster: NodeCluster, layout: Layout): Pro
 
 async function fitNode(cluster: NodeCluster, layout: Layout, node: RehearsalNode): Promise<void> {
   const { machine, name, files } = node;
+  const { facts } = node.configuration;
+  const configId = facts?.keepalived.configId ?? facts?.name ?? name;
   const ownFiles = {
+    ...(configId !== name && {
+      '/etc/default/keepalived': `DAEMON_ARGS=${quoteText(`--config-id=${configId}`)}\n`,
+    }),
     '/etc/hosts': writeHostsFile(layout),
     '/etc/hostname': `${name}\n`,
     '/etc/systemd/system/rehearsal-stand-ins.service': standInUnit,

@@ -19,6 +19,7 @@ import {
   listDatabases,
   listNotifyScriptsOfGroup,
 } from '../../mapping/model/replicated-data.ts';
+import { listRunningServers } from '../../mapping/model/running-servers.ts';
 import {
   buildTrackedObjectKey,
   convertWeightsToColocationScore,
@@ -36,8 +37,9 @@ import { wrapText } from '../../text/wrap-text.ts';
 import { quoteYaml } from '../escaped-text.ts';
 import {
   describeOtherDatabases,
+  describeOtherServers,
   draftReplicatedResourceYaml,
-  proposeReplicatedResource,
+  proposeReplicatedResources,
   type ReplicationProposal,
 } from './database.ts';
 import { proposeDiskAndNfsServices } from './storage.ts';
@@ -180,11 +182,15 @@ export function draftKp2pcmYaml(cluster: FailoverCluster, settings?: ClusterSett
   const groups = mapInstancesToResourceGroups(cluster, new ElementIds(), {}).filter(
     ({ addresses }) => addresses.length > 0,
   );
-  const proposals = groups.flatMap((group) => proposeReplicatedResource(group, cluster));
+  const running = listRunningServers(cluster);
+  const proposals = groups.flatMap((group) => proposeReplicatedResources(group, cluster, running));
   // The agent of a replicated resource runs the server, so its unit must not become a service too.
   const usesByUnit = new Map(
     [...findServicesUsedByScripts(cluster, groups)].filter(([unit]) =>
-      proposals.every(({ agent }) => findReplicationProduct(agent) !== findProductOfUnit(unit)),
+      proposals.every(
+        (one) =>
+          findReplicationProduct(one.agent) !== findProductOfUnit(unit) && !one.running?.units.includes(unit),
+      ),
     ),
   );
   const storage = groups.map((group) => ({
@@ -216,7 +222,10 @@ export function draftKp2pcmYaml(cluster: FailoverCluster, settings?: ClusterSett
     renderSuggestedChecksAsYaml(usesByUnit, groups),
     draftServicesSection(cluster, usesByUnit, storage, usedNames),
     draftReplicationSection(proposals, usedNames),
-    formatExplanatoryYamlComment(...describeOtherDatabases(cluster)),
+    formatExplanatoryYamlComment(
+      ...describeOtherDatabases(cluster),
+      ...describeOtherServers(running, proposals),
+    ),
   ].filter((lines) => lines.length > 0);
   return `${sections.map((lines) => lines.join('\n')).join('\n\n')}\n`;
 }
@@ -235,10 +244,10 @@ function draftNodesSection({ nodes }: FailoverCluster): string[] {
   // commented-out example, and Corosync finds the nodes by their host names.
   const isKnown = nodes.every(({ addresses }) => addresses.length > 0);
   const head = isKnown
-    ? 'The addresses that Corosync uses. These are the addresses from which the nodes send their VRRP ' +
-      'advertisements. For a second Corosync link, add a second address to each node.'
+    ? 'The addresses that Corosync uses. These are the fixed addresses of the nodes on the networks ' +
+      'of VRRP. For a second Corosync link, add a second address to each node.'
     : 'The addresses of the nodes are unknown, so Corosync resolves the node names. ' +
-      'To set the addresses yourself, list one address per Corosync link for each node:';
+      'kp2pcm collect asks the nodes for them. To set them yourself, list one address per Corosync link for each node in place of these examples:';
   const lines = nodes.flatMap(({ name, addresses }, index) => {
     const shown = isKnown ? addresses : [`192.0.2.${index + 1}`];
     return [`  ${quoteYaml(name)}:`, `    addresses: [${shown.map(quoteYaml).join(', ')}]`];
@@ -276,7 +285,7 @@ function draftFencingSection({ nodes }: FailoverCluster, isReplicated: boolean):
   ]);
   return [
     ...formatExplanatoryYamlComment(
-      'Fencing devices, which isolate a node that stops responding. Keepalived has no fencing, ' +
+      'Fencing devices, which isolate a node that stops responding. Keepalived itself has no fencing, ' +
         `but fencing is required if the nodes ${isReplicated ? 'replicate data' : 'share disks'}. ` +
         'The other kinds of device are xvm, virsh, vmware, aws, azure, gce, sbd.' +
         (isReplicated ? '' : ' If you decide against fencing, write "fencing: none".'),
@@ -391,9 +400,10 @@ function draftReplicationSection(
 ): string[] {
   if (proposals.length === 0) return [];
   // Instances whose scripts promote the same data follow one resource.
-  const resources = [
-    ...groupByKey(proposals, ({ agent, parameters }) => JSON.stringify([agent, parameters])).values(),
-  ].map((same) => ({ name: reserveUniqueServiceName(same[0].name, usedNames), same }));
+  const resources = [...groupByKey(proposals, ({ key }) => key).values()].map((same) => ({
+    name: reserveUniqueServiceName(same[0].name, usedNames),
+    same,
+  }));
   return [
     ...formatExplanatoryYamlComment(
       'Data that your notify scripts promote. If you enable these lines, the cluster adopts the running primary, ' +
@@ -408,7 +418,9 @@ function draftReplicationSection(
     ...commentOutYamlLines([
       'instances:',
       ...resources.flatMap(({ name, same }) =>
-        same.flatMap(({ instance }) => [`  ${quoteYaml(instance)}:`, `    follows: ${name}`]),
+        same.flatMap(({ instance }) =>
+          instance === undefined ? [] : [`  ${quoteYaml(instance)}:`, `    follows: ${name}`],
+        ),
       ),
     ]),
   ];

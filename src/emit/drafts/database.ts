@@ -1,115 +1,121 @@
 import type { FailoverCluster } from '../../cluster/failover-cluster.ts';
-import type { FoundDatabase } from '../../keepalived/node-configuration.ts';
 import { findStorageManagedByScripts } from '../../mapping/model/found-storage.ts';
 import type { MovingGroup } from '../../mapping/model/moving-group.ts';
+import { listPromotedServers, type PromotedServer } from '../../mapping/model/promoted-servers.ts';
 import {
   getKeywordOfScript,
   listDatabases,
   listNotifyScriptsOfGroup,
 } from '../../mapping/model/replicated-data.ts';
+import { type ClusterServer, describeServer, listIdentifiers } from '../../mapping/model/running-servers.ts';
 import { quoteYaml } from '../escaped-text.ts';
+import {
+  type DraftedServer,
+  draftRunningServer,
+  guessDrbdResource,
+  guessServer,
+} from './server-parameters.ts';
 
 /** A replicated resource that `kp2pcm init` proposes, and the instance whose scripts promote it. */
-export interface ReplicationProposal {
-  readonly name: string;
-  readonly instance: string;
-  readonly remarks: readonly string[];
-  readonly agent: string;
-  readonly parameters: Readonly<Record<string, string>>;
+export interface ReplicationProposal extends DraftedServer, Pick<PromotedServer, 'key' | 'running'> {
+  /** Absent if the instance follows another resource. */
+  readonly instance?: string;
 }
 
-/** Proposes a replicated resource for a group whose notify scripts promote DRBD, PostgreSQL or Redis. */
-export function proposeReplicatedResource(
+/** Proposes a replicated resource for each server of DRBD, PostgreSQL or Redis that the notify scripts of a group promote. */
+export function proposeReplicatedResources(
   group: MovingGroup,
   cluster: FailoverCluster,
+  running: readonly ClusterServer[],
 ): ReplicationProposal[] {
+  const { name: instance } = group.source;
+  const managed = new Set<string>(
+    listDatabases(cluster).flatMap(({ product, manager }) => (manager ? product : [])),
+  );
+  const promoted = listPromotedServers(group, cluster, running);
+  const [first, ...others] = promoted
+    .filter(({ script }) => !managed.has(script.target))
+    .flatMap((server) => {
+      const drafted = server.running
+        ? draftRunningServer(server.running, cluster)
+        : guessServer(server, cluster);
+      return drafted ? [{ ...server, ...drafted }] : [];
+    })
+    // The instance follows DRBD, because it cannot mount its disk anywhere else.
+    .sort((one, other) => Number(other.script.target === 'DRBD') - Number(one.script.target === 'DRBD'));
+  const { drbd, disks } = findStorageManagedByScripts(group, cluster);
+  if (first?.script.target !== 'DRBD' && disks.some(({ device }) => device?.startsWith('/dev/drbd'))) {
+    // DRBD 9 promotes a resource when it is mounted, so no command needs to name it.
+    const [only, ...more] = running.filter(({ product }) => product === 'DRBD');
+    const drafted =
+      only && more.length === 0
+        ? { ...draftRunningServer(only, cluster), running: only }
+        : guessDrbdResource(drbd);
+    return [{ ...drafted, key: `DRBD ${drbd ?? instance}`, instance }];
+  }
+  if (!first) return [];
+  const advice = promoted.length === 1 ? adviseOnReplacedScripts(group, cluster) : [];
+  return [
+    { ...first, remarks: [...first.remarks, ...advice], instance },
+    ...others.map((other) => ({
+      ...other,
+      remarks: [warnOfFurtherServer(instance, other), ...other.remarks],
+    })),
+  ];
+}
+
+function adviseOnReplacedScripts(group: MovingGroup, { configurations }: FailoverCluster): string[] {
   const ofGroup = listNotifyScriptsOfGroup(group);
-  const roleScripts = cluster.configurations
+  const keywords = configurations
     .flatMap(({ dataScripts = [], demotingScripts = [] }) => [...dataScripts, ...demotingScripts])
     .flatMap(({ notify, target }) =>
-      notify && ofGroup.includes(notify) && target !== 'disk' ? [notify] : [],
+      notify && ofGroup.includes(notify) && target !== 'disk' ? getKeywordOfScript(notify) : [],
     );
-  const promoted = cluster.configurations
-    .flatMap(({ dataScripts = [] }) => dataScripts)
-    .flatMap(({ notify, target }) => (notify && ofGroup.includes(notify) ? target : []));
-  const found = chooseAgent(group, cluster, new Set(promoted));
-  if (!found) return [];
-  const keywords = [...new Set(roleScripts.map(getKeywordOfScript))];
-  const replacement =
+  return [
     `A script of ${group.source.name} that only changes the role is no longer run. If kp2pcm warns about one (KP600), ` +
-    `and nothing else in it is needed, add this to the instance below: replaced-scripts: [${keywords.join(', ')}]`;
-  const remarks = [...found.remarks, ...(keywords.length > 0 ? [replacement] : [])];
-  return [{ ...found, remarks, instance: group.source.name }];
+      `and nothing else in it is needed, add this to the instance below: replaced-scripts: [${[...new Set(keywords)].join(', ')}]`,
+  ];
 }
 
-function chooseAgent(
-  group: MovingGroup,
-  cluster: FailoverCluster,
-  targets: ReadonlySet<string>,
-): Omit<ReplicationProposal, 'instance'> | undefined {
-  const { drbd, disks, scripts } = findStorageManagedByScripts(group, cluster);
-  const commands = scripts.flatMap((script) => script.commands);
-  if (targets.has('DRBD') || disks.some(({ device }) => device?.startsWith('/dev/drbd'))) {
-    const names = new Set(commands.flatMap((command) => (command.kind === 'drbd' ? command.resource : [])));
-    const others = [...names].filter((name) => name !== drbd);
-    const isNamed = drbd !== undefined && /^(?!all$)[\w-]{1,40}$/.test(drbd);
-    return {
-      name: isNamed ? `drbd-${drbd}` : 'drbd',
-      remarks: [
-        ...(isNamed ? [] : ['The name r0 is an example. drbdadm sh-resources shows the real one.']),
-        ...(others.length > 0
-          ? [
-              `WARNING: the scripts also promote ${others.join(', ')}, and an instance can follow only one resource. ` +
-                'Make the disks volumes of one DRBD resource first. Otherwise nothing would promote the others.',
-            ]
-          : []),
-      ],
-      agent: 'ocf:linbit:drbd',
-      parameters: { drbd_resource: isNamed ? drbd : 'r0' },
-    };
-  }
-  const databases = listDatabases(cluster);
-  const isOurs = (product: FoundDatabase['product']): boolean =>
-    targets.has(product) && !databases.some((found) => found.product === product && found.manager);
-  if (isOurs('PostgreSQL')) return proposePostgres(databases.find(({ postgres }) => postgres)?.postgres);
-  if (!isOurs('Redis')) return undefined;
-  const remarks = ['The path of redis.conf is an example.'];
-  const [port = '6379'] = commands.flatMap((command) =>
-    command.kind === 'role' && command.product === 'Redis' ? command.server : [],
+function warnOfFurtherServer(
+  instance: string,
+  { script: { target }, identifier, isUncertain }: PromotedServer,
+): string {
+  return (
+    `WARNING: the scripts of ${instance} ${isUncertain ? 'may ' : ''}also promote ${describeServer(target, identifier)}, ` +
+    'and an instance can follow only one resource. ' +
+    (target === 'DRBD'
+      ? 'Make the disks volumes of one DRBD resource first. '
+      : 'Give this server a vrrp_instance with a VIP of its own first, and let that instance follow it. ') +
+    'Otherwise nothing would promote it.' +
+    (isUncertain
+      ? ' If the scripts promote only one of these, keep that resource, and let the instance follow it.'
+      : '')
   );
-  return {
-    name: 'redis',
-    remarks,
-    agent: 'ocf:heartbeat:redis',
-    parameters: { config: '/etc/redis/redis.conf', ...(port !== '6379' && { port }) },
-  };
-}
-
-function proposePostgres(paths: FoundDatabase['postgres']): Omit<ReplicationProposal, 'instance'> {
-  const { debian, bindir = '/usr/bin', dataDirectory } = paths ?? {};
-  const settings = debian && `/etc/postgresql/${debian.version}/${debian.cluster}`;
-  return {
-    name: 'pg',
-    remarks: ['Compare these paths with the output of: ps -o args -C postgres'],
-    agent: 'ocf:heartbeat:pgsqlms',
-    parameters:
-      debian && settings
-        ? {
-            bindir: `/usr/lib/postgresql/${debian.version}/bin`,
-            pgdata: settings,
-            datadir: `/var/lib/postgresql/${debian.version}/${debian.cluster}`,
-            start_opts: `-c config_file=${settings}/postgresql.conf`,
-          }
-        : { bindir, pgdata: dataDirectory ?? '/var/lib/pgsql/data' },
-  };
 }
 
 export function draftReplicatedResourceYaml(
   name: string,
-  { agent, parameters }: ReplicationProposal,
+  { agent, parameters, guessed }: ReplicationProposal,
 ): string[] {
-  const values = Object.entries(parameters).map(([key, value]) => `      ${key}: ${quoteYaml(value)}`);
+  const values = Object.entries(parameters).map(
+    ([key, value]) => `      ${key}: ${quoteYaml(value)}${guessed.includes(key) ? '  # guessed' : ''}`,
+  );
   return [`  ${name}:`, `    agent: ${quoteYaml(agent)}`, '    parameters:', ...values];
+}
+
+/** Returns a remark about each running server for which the draft proposes no replicated resource. */
+export function describeOtherServers(
+  running: readonly ClusterServer[],
+  proposals: readonly ReplicationProposal[],
+): string[] {
+  return running
+    .filter((server) => proposals.every((proposal) => proposal.running !== server))
+    .map(
+      ({ product, parameters, nodes }) =>
+        `No resource is proposed for ${describeServer(product, listIdentifiers(product, parameters)[0])}, which runs on ` +
+        `${nodes.join(', ')}. If you add one under "replicated", it gets its parameters from the facts.`,
+    );
 }
 
 /** Returns a remark about each database for which the draft proposes no replicated resource. */

@@ -91,7 +91,7 @@ function runCommandsThatProgramMayStart(words: readonly string[], state: State, 
     recordDoubt(context, 'unsupported', 'it runs code that is known only at run time');
   const isScript = (path: string) => {
     if (!isKnown(path) || context.isRemote) return false;
-    const file = context.recording.readScript(path);
+    const file = context.recording.readScript(path, true);
     return file !== undefined && (!('text' in file) || file.text.startsWith('#!') || path.endsWith('.sh'));
   };
   // These directories are in the PATH of Keepalived, and have the scripts of the administrator.

@@ -13,9 +13,10 @@ import { simplifyUnknownText } from './shell-values.ts';
  */
 export function createScriptReader(readFile: ReadScript): ReadCommandLine {
   const files = new Map<string, ReturnType<ReadScript>>();
-  const readScript: ReadScript = (path) => {
-    if (!files.has(path)) files.set(path, readFile(path));
-    return files.get(path);
+  const readScript: ReadScript = (path, isGuess) => {
+    const key = isGuess ? `?${path}` : path;
+    if (!files.has(key)) files.set(key, readFile(path, isGuess));
+    return files.get(key);
   };
   const runs = new Map<string, ScriptRun>();
   const parsed = new Map<string, ParsedScript | undefined>();
@@ -35,7 +36,8 @@ export function createScriptReader(readFile: ReadScript): ReadCommandLine {
     const run = readCommandLine(argv, { readScript, parse, assumeStatus });
     runs.set(key, run);
     if (run.doubts.some(({ reason }) => reason === tooMuchWork))
-      for (const word of argv) if (word.startsWith('/') && readScript(word)) abandoned.set(word, run);
+      for (const word of argv)
+        if (word.startsWith('/') && (files.get(word) ?? readScript(word, true))) abandoned.set(word, run);
     return run;
   };
 }

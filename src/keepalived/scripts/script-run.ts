@@ -66,9 +66,11 @@ export interface ScriptRun {
 /**
  * Reads a file from the copy of a node's files that the user gave to kp2pcm. Returns undefined if the file was not
  * copied, or is a compiled program. For a file that cannot be read, it returns the problem instead of a text.
+ * @param isGuess True if the path is only an argument, whose file matters only if it is a script.
  */
 export type ReadScript = (
   path: string,
+  isGuess?: boolean,
 ) => ScriptFile | { readonly name: string; readonly problem: string } | undefined;
 
 /** Says whether a command with these words and inputs succeeds. Undefined means that it may also fail. */

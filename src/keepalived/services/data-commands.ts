@@ -14,7 +14,7 @@ import { findCommandAboutServerUnit } from './server-units.ts';
 import { parseServiceStartsAndStops } from './service-idioms.ts';
 import { classifyStorageCommand } from './storage-commands.ts';
 
-type Promotion = Pick<DataScript, 'target' | 'isCertain' | 'at' | 'mount' | 'unitsOnDisk'>;
+type Promotion = Pick<DataScript, 'target' | 'isCertain' | 'at' | 'words' | 'mount' | 'unitsOnDisk'>;
 
 /** Finds the scripts that mount a file system, or promote DRBD or a database. */
 export function findScriptsThatMoveData(
@@ -116,7 +116,7 @@ function findPromotions({ commands, doubts, files }: ScriptRun, readScript: Read
         const unitsOnDisk = starts.flatMap((start) => (start.index > index ? start.unit : []));
         return { target: 'disk' as const, isCertain, at, mount, unitsOnDisk };
       }),
-      ...targets.map((target) => ({ target, isCertain, at })),
+      ...targets.map((target) => ({ target, isCertain, at, words: command.words })),
       ...(replicationStop.test(text) && !resumesReplication
         ? [{ target: 'MySQL or MariaDB' as const, isCertain: false, at }]
         : []),

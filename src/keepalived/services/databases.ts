@@ -15,7 +15,7 @@ const products: readonly (readonly [Product, RegExp, number])[] = [
 const managers: readonly (readonly [Product, NonNullable<FoundDatabase['manager']>, RegExp])[] = [
   ['PostgreSQL', 'Patroni', /patroni|:8008\/(?:primary|master|leader|read-write|replica|read-only)\b/i],
   ['PostgreSQL', 'repmgr', /repmgr/i],
-  ['Redis', 'Sentinel', /redis-sentinel|\bsentinel (?:get-master|masters?\b|failover)|\b26379\b/i],
+  ['Redis', 'Sentinel', /(?:redis|valkey)-sentinel|\bsentinel (?:get-master|masters?\b|failover)|\b26379\b/i],
   ['MySQL or MariaDB', 'MHA', /masterha_|mha4mysql/i],
 ];
 
@@ -47,7 +47,8 @@ export function findDatabases(
     const from = named[0]?.from ?? balanced?.directive;
     if (!from) return [];
     const postgres = product === 'PostgreSQL' && findPostgresPaths(named.map(({ text }) => text).join('\n'));
-    return [{ product, from, ...(postgres && { postgres }) }];
+    const isValkey = product === 'Redis' && named.some(({ text }) => /valkey/i.test(text));
+    return [{ product, from, ...(postgres && { postgres }), ...(isValkey && { isValkey }) }];
   });
 }
 
@@ -62,7 +63,7 @@ export function describeScript({ check = '', commandLines }: CalledScript, read:
 }
 
 /** Derives the installation of PostgreSQL from the commands of the scripts, in the layout of Debian or of RHEL. */
-function findPostgresPaths(text: string): NonNullable<FoundDatabase['postgres']> {
+export function findPostgresPaths(text: string): NonNullable<FoundDatabase['postgres']> {
   const [, version, cluster] =
     /(?:pg_ctlcluster |postgresql@|\/(?:var\/lib|etc)\/postgresql\/)(\d{1,2})[ /-](\w{1,40})/.exec(text) ??
     /\/usr\/lib\/postgresql\/(\d{1,2})\//.exec(text) ??

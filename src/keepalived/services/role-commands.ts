@@ -18,7 +18,7 @@ const roleCommands: readonly (readonly [RegExp, (parts: RegExpExecArray) => Role
     ([, directory = '']) => onPostgres(directory, undefined),
   ],
   [
-    /^redis-cli (?:-h (?:127\.0\.0\.1|localhost) )?(?:-p (\d+) )?(?:slaveof|replicaof) (?:(no one)|[\w.:-]+ \d+)$/i,
+    /^(?:redis|valkey)-cli (?:-h (?:127\.0\.0\.1|localhost) )?(?:-p (\d+) )?(?:slaveof|replicaof) (?:(no one)|[\w.:-]+ \d+)$/i,
     ([, port = '6379', noOne]) => ({
       kind: 'role',
       product: 'Redis',

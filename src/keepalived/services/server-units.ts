@@ -3,7 +3,7 @@ import type { DataScript } from '../node-configuration.ts';
 /** The systemd units of the servers that a promotable agent starts by itself, without systemd. */
 const serverUnits: readonly (readonly [DataScript['target'], RegExp])[] = [
   ['PostgreSQL', /^postgres(?:ql)?(?:[@-][\w.-]*)?$/],
-  ['Redis', /^redis(?:-server)?$/],
+  ['Redis', /^(?:redis|valkey)(?:-server)?$/],
   ['DRBD', /^drbd$/],
 ];
 

@@ -24,6 +24,7 @@ import {
 import { keepalivedFindings } from '../findings.ts';
 import type { BoundDirective } from './bound-directive.ts';
 import { findErrorInLvsServerAddress } from './ip-address.ts';
+import { adviseOnUnknownBlock, describeBlockPath } from './misplaced-blocks.ts';
 
 /** A block of keepalived.conf, such as a vrrp_instance, that Keepalived's parser has entered and not yet left. */
 interface OpenBlock {
@@ -198,7 +199,7 @@ function reportStrayBraceInInterfaceList(block: Block, path: string): Diagnostic
  * a list entry. Keepalived ignores that {, and takes the } as the end of the surrounding block.
  */
 function reportBlockThatEndsTooEarly(
-  { path, body }: OpenBlock,
+  { path, body, keywords }: OpenBlock,
   lineBeforeBrace: Directive,
   block: Block | undefined,
 ): Diagnostic {
@@ -216,7 +217,7 @@ function reportBlockThatEndsTooEarly(
     ...(block?.close && { notes: [{ text: `${path} ends here for Keepalived`, at: block.close }] }),
     help: isList
       ? `close ${path} before '${word}', or write the entry on one line without a block`
-      : 'correct the keyword, or remove the block',
+      : adviseOnUnknownBlock(word, keywords),
   });
 }
 
@@ -289,10 +290,6 @@ function reportUnknownKeyword(unknown: UnknownWord): Diagnostic {
   });
 }
 
-function describeBlockPath(block: string): string {
-  return block === '' ? 'at the top level' : `in ${block}`;
-}
-
 /**
  * Returns an extra sentence for the warning about a keyword that Keepalived ignores: "After the migration the check is
  * missing too." Only keywords that define or track a check, such as vrrp_script and track_script, get this sentence.
@@ -316,12 +313,13 @@ function suggestKeywordCorrection({
     const detail = explainThatKeepalivedIgnoresKeyword(keywords, release);
     return { detail, help: `write '${name}' here`, suggestion: { at: span, text: name } };
   }
-  const similarKeyword = suggestKeyword(value, table, release);
-  if (similarKeyword !== undefined)
-    return { help: `did you mean '${similarKeyword}'?`, suggestion: { at: span, text: similarKeyword } };
-  const blocks = findBlocksThatAcceptKeyword(value, release)
-    .slice(0, 3)
-    .map(({ keyword, block }) => `'${keyword}' ${describeBlockPath(block)}`);
+  const places = findBlocksThatAcceptKeyword(value, release).slice(0, 3);
+  // A known keyword with a block is misplaced. It is no misspelling of a keyword that takes no block.
+  const similar = suggestKeyword(value, table, release);
+  const isMisplaced = directive.block !== undefined && places[0]?.keyword === value;
+  if (similar !== undefined && !(isMisplaced && lookUpKeyword(table, similar)?.body === 'nothing'))
+    return { help: `did you mean '${similar}'?`, suggestion: { at: span, text: similar } };
+  const blocks = places.map(({ keyword, block }) => `'${keyword}' ${describeBlockPath(block)}`);
   return blocks.length > 0 ? { help: `Keepalived knows ${blocks.join(', ')}` } : {};
 }
 

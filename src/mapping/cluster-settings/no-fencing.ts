@@ -13,9 +13,12 @@ export function warnOfMissingFencing(context: RuleContext): Diagnostic {
   const { options, cluster } = context;
   const isReplicated = hasReplicatedData(context);
   const hasDevice = findQuorumDeviceHost(options) !== undefined;
+  const today = cluster.configurations.some(({ fencingScripts = [] }) => fencingScripts.length > 0)
+    ? 'A script fences today, but Pacemaker does not wait for it.'
+    : 'Keepalived had no fencing either.';
   const risk = hasDevice
     ? 'The quorum device protects the VIPs when the nodes lose contact. It does not stop a node that hangs.'
-    : 'Keepalived had no fencing either. An isolated node may still hold the VIPs after another node has taken them over (split brain).';
+    : `${today} An isolated node may still hold the VIPs after another node has taken them over (split brain).`;
   const rows = listProtectionChoices(cluster.nodes.length, isReplicated).map(
     ({ name, how, needs, protects }) => [name, how, needs, protects],
   );

@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { copyOutputToNode, generateOutputFiles, runScript, runScriptOrThrow } from '../harness/bundle.ts';
+import { runScript, runScriptOrThrow } from '../harness/bundle.ts';
 import {
   waitForVipOnNode,
   waitForVipsOnNodes,
@@ -8,6 +8,7 @@ import {
 import { LiveCluster, waitUntil } from '../harness/live-cluster.ts';
 import { canRunClusterTests } from '../harness/require-cluster.ts';
 import { pingDuring } from '../harness/watched.ts';
+import { Workstation } from '../harness/workstation.ts';
 import {
   addresses,
   expectKeepalivedToRunAgain,
@@ -21,13 +22,19 @@ import {
 
 describe.skipIf(!canRunClusterTests())('an active/active pair in the default profile', () => {
   let cluster: LiveCluster;
+  let workstation: Workstation;
 
   beforeAll(async () => {
     cluster = await LiveCluster.boot(`test-${process.pid}`, nodes);
     await startWebPair(cluster);
-    await copyOutputToNode(cluster, 'lb1', generateOutputFiles(setup, nodes));
+    workstation = new Workstation(cluster);
+    await workstation.kp2pcm('collect', ...nodes);
+    await workstation.translateAndCopyTo('lb1');
   });
-  afterAll(() => cluster?.destroy());
+  afterAll(() => {
+    workstation?.remove();
+    return cluster?.destroy();
+  });
 
   /** Waits until the web VIP is on this node only, and the web server there answers the client. */
   async function waitForWebServerOn(node: string): Promise<void> {
@@ -40,6 +47,17 @@ describe.skipIf(!canRunClusterTests())('an active/active pair in the default pro
     );
   }
 
+  it('is collected with its script and its facts, and a second run changes nothing', async () => {
+    expect(workstation.read('lb2/usr/local/bin/tell.sh')).toBe(
+      await cluster.run('lb2', 'cat /usr/local/bin/tell.sh'),
+    );
+    const plan = JSON.parse(workstation.read('migration/plan.json'));
+    expect(plan.nodes).toMatchObject([{ addresses: ['192.0.2.1'] }, { addresses: ['192.0.2.2'] }]);
+    expect(await cluster.run('lb1', 'keepalived --version 2>&1')).toContain(`v${plan.release} `);
+    const { stderr } = await workstation.kp2pcm('collect', ...nodes);
+    expect(stderr).toMatch(/^lb1\/: 4 files unchanged.*\nlb2\/: 4 files unchanged/);
+  });
+
   it('is migrated without a lost ping, a failed request or a call of the notify script', async () => {
     const readNotifyCalls = () => Promise.all(nodes.map((node) => cluster.run(node, 'cat /root/told')));
     const callsBefore = await readNotifyCalls();
@@ -51,12 +69,12 @@ describe.skipIf(!canRunClusterTests())('an active/active pair in the default pro
   });
 
   it('gets a new VIP from an updated plan, without interrupting the other VIPs', async () => {
-    const instances = setup.instances.map((instance) =>
-      instance.name === 'VI_2'
-        ? { ...instance, addresses: [...instance.addresses, '192.0.2.61/24'] }
-        : instance,
-    );
-    await copyOutputToNode(cluster, 'lb1', generateOutputFiles({ ...setup, instances }, nodes));
+    for (const path of nodes.map((node) => `${node}/etc/keepalived/keepalived.conf`))
+      workstation.write(
+        path,
+        workstation.read(path).replace('192.0.2.60/24 dev eth0', '$&\n192.0.2.61/24 dev eth0'),
+      );
+    await workstation.translateAndCopyTo('lb1');
     await expectNoInterruptionDuring(cluster, 'the next migrate.sh', async () => {
       expect(await runScriptOrThrow(cluster, 'lb1', 'migrate.sh')).toContain('192.0.2.61 is added on lb2');
     });

@@ -35,7 +35,7 @@ export const setup: Setup = {
       addresses: ['192.0.2.50/24', '192.0.2.51/32', '100.64.0.50/24'],
       priorities: { lb1: 150, lb2: 100 },
       lines: [
-        'notify /root/tell.sh',
+        'notify /usr/local/bin/tell.sh',
         ...buildConfigBlock('track_script', 'chk_web'),
         'virtual_ipaddress_excluded {',
         '    192.0.2.52/32 dev eth0 scope link',
@@ -52,7 +52,7 @@ export const setup: Setup = {
       routerId: 52,
       addresses: ['192.0.2.60/24'],
       priorities: { lb1: 100, lb2: 150 },
-      lines: ['notify /root/tell.sh'],
+      lines: ['notify /usr/local/bin/tell.sh'],
     },
     // Keep the priorities far apart. Otherwise the node that starts first in a rollback could briefly become MASTER.
     { name: 'VI_6', routerId: 53, addresses: ['2001:db8:77::60/64'], priorities: { lb1: 100, lb2: 150 } },
@@ -77,7 +77,7 @@ const expectedSummaries = [
 ];
 export const addresses = expectedSummaries.map(({ address }) => address);
 
-/** Starts the pair under Keepalived, and waits until the web server runs on lb1. */
+/** Starts the pair under Keepalived, with its check in an included file, and waits until the web server runs on lb1. */
 export async function startWebPair(cluster: LiveCluster): Promise<void> {
   const { start, stop } = await installWebServer(cluster, 80);
   // Build a notify script that logs each call. It also runs nginx without systemd while the node is MASTER of VI_1.
@@ -86,7 +86,8 @@ case "$2 $3" in 'VI_1 MASTER') ${start} ;; VI_1*) ${stop} ;; esac
 echo "$2 $3" >>/root/told
 `;
   for (const node of nodes) {
-    await cluster.writeFile(node, '/root/tell.sh', script, '755');
+    await cluster.writeFile(node, '/usr/local/bin/tell.sh', script, '755');
+    await cluster.writeFile(node, '/etc/keepalived/conf.d/check.conf', `${setup.lines?.join('\n')}\n`);
     // Add Restart=always to Keepalived's systemd unit, as `systemctl edit` would. When migrate.sh kills Keepalived,
     // it must prevent systemd from restarting it.
     const dropIn = '/etc/systemd/system/keepalived.service.d/override.conf';
@@ -100,7 +101,7 @@ echo "$2 $3" >>/root/told
     await cluster.run(node, 'systemctl daemon-reload');
   }
   await cluster.run('client', 'ip route add 100.64.0.0/24 dev eth0');
-  await startKeepalived(cluster, setup);
+  await startKeepalived(cluster, { ...setup, lines: ['include conf.d/*.conf'] });
   await waitForRoutesAndNotifyCalls(cluster, 'lb1', 'lb2');
 }
 

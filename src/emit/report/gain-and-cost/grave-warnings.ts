@@ -90,6 +90,30 @@ export const graveWarnings: readonly GraveWarning[] = [
     text: 'A script changes the role of data that the cluster promotes too. That can leave two primaries.',
   },
   {
+    code: 'KP634',
+    kind: 'failover-lost',
+    isNew: true,
+    text: 'Nothing would promote a server that a script promotes today. It stays a replica after a failover.',
+  },
+  {
+    code: 'KP635',
+    kind: 'failover-maybe-lost',
+    isNew: true,
+    text: 'The VIPs of an instance follow another server than the one that its script promotes today.',
+  },
+  {
+    code: 'KP636',
+    kind: 'vips-down',
+    isNew: true,
+    text: 'A script powers off another machine. Under Pacemaker, each move can cut the power of a healthy node, also in the drill.',
+  },
+  {
+    code: 'KP637',
+    kind: 'data-at-risk',
+    isNew: true,
+    text: 'A script fences the other node today. The cluster does not run it, and has no fencing of its own.',
+  },
+  {
     code: 'KP604',
     kind: 'data-at-risk',
     isNew: true,

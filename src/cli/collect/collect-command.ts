@@ -1,0 +1,111 @@
+import { join, resolve } from 'node:path';
+import { type Diagnostic, type Reported, report } from '../../../grammar/source/diagnostic.ts';
+import { type CollectedNode, collectNode } from '../../collect/collect-node.ts';
+import { collectFindings } from '../../collect/findings.ts';
+import { listFilesWithSecrets } from '../../collect/secret-files.ts';
+import { commandLineFindings } from '../../diagnostics/catalogue.ts';
+import { escapeToSingleLine, quoteText } from '../../shell/quote-text.ts';
+import { formatCount } from '../../text/phrases.ts';
+import { type CliIo, type CommandResult, exitCodes, failWithUsageError, type Session } from '../session.ts';
+import { writeNodeDirectory } from './node-directory.ts';
+import { ConnectionError, openRemoteShell } from './remote-shell.ts';
+
+/** Matches `[USER@]HOST`. Neither part can be an option of ssh, and the host is safe as the name of a directory. */
+const destinationPattern = /^(?:\w[\w.@-]*@)?[A-Za-z0-9][\w.:-]*$/;
+
+/** Runs `kp2pcm collect HOST…`. The command line names each directory, so that no node can choose where it is written. */
+export async function runCollectCommand(session: Session): Promise<CommandResult> {
+  const {
+    words,
+    options: { output = '.' },
+  } = session;
+  const getDirectory = (destination: string): string => join(output, destination.replace(/.*@/, ''), '/');
+  const directories = words.map(getDirectory);
+  const invalid = words.find((word) => !destinationPattern.test(word) || /^[^:]*:[^:]*$/.test(word));
+  if (invalid !== undefined)
+    return failWithUsageError(commandLineFindings.wrongUse, {
+      summary: `'${invalid}' is not a host`,
+      help: 'write HOST or USER@HOST; set a port or a key in ~/.ssh/config, or with KP_SSH="ssh -p 2222"',
+    });
+  const repeated = words.find((word, index) => directories.indexOf(getDirectory(word)) < index);
+  if (repeated !== undefined)
+    return failWithUsageError(commandLineFindings.wrongUse, {
+      summary: `the host '${repeated}' is given twice`,
+    });
+  const results: CommandResult[] = [];
+  // The hosts are asked one after the other, because ssh may prompt for a password.
+  for (const destination of words) {
+    const { value: node, diagnostics } = await askHost(destination, session.io);
+    const store = (): CommandResult =>
+      node ? storeNode(node, getDirectory(destination), session) : { exitCode: exitCodes.toolMissing };
+    const result = await (session.io.withoutInterruption?.(store) ?? store());
+    results.push({ ...result, diagnostics: [...diagnostics, ...(result.diagnostics ?? [])] });
+  }
+  const exitCode = Math.max(...results.map((result) => result.exitCode));
+  const given = directories.map(quoteText).join(' ');
+  const next = `To draft kp2pcm.yaml: kp2pcm init ${given}\nTo translate: kp2pcm -o migration/ ${given}\n`;
+  return {
+    exitCode,
+    diagnostics: results.flatMap(({ diagnostics = [] }) => diagnostics),
+    remark: results.map(({ remark = '' }) => remark).join('') + (exitCode === exitCodes.done ? next : ''),
+  };
+}
+
+async function askHost(destination: string, io: CliIo): Promise<Reported<CollectedNode | undefined>> {
+  const { ask, close } = openRemoteShell(destination, io);
+  try {
+    return await collectNode(destination, ask);
+  } catch (error) {
+    if (!(error instanceof ConnectionError)) throw error;
+    const failure = report(collectFindings.unreachable, {
+      summary: `${destination} cannot be asked: ${error.message}`,
+      detail: escapeToSingleLine(error.output.replace(/\s+/g, ' ')) || undefined,
+      help: /\bsudo\b/.test(error.output)
+        ? 'log in as root, or with an account that may use sudo without a password: USER@HOST'
+        : `check that this command works: ssh ${destination} bash --version`,
+    });
+    return { value: undefined, diagnostics: [failure] };
+  } finally {
+    close();
+  }
+}
+
+function storeNode(node: CollectedNode, directory: string, { io, options }: Session): CommandResult {
+  const result = writeNodeDirectory(resolve(io.cwd, directory), node, options.overwrite ?? false);
+  if (result.kind === 'failed')
+    return failWithUsageError(commandLineFindings.notWritten, {
+      summary: `'${directory}' cannot be written: ${result.reason}`,
+      help: 'choose another place with -o DIR',
+    });
+  if (result.kind === 'edited')
+    return failWithUsageError(collectFindings.editedCopy, {
+      summary: `${directory} has files that were edited, or that kp2pcm collect did not write`,
+      detail: 'Nothing was written for this node.',
+      notes: result.paths.map((path) => ({ text: directory + path })),
+      help: 'choose another place with -o DIR, or use --overwrite, which keeps a copy of these files',
+    });
+  const { name, distribution, keepalived, servers } = node.facts;
+  const found = [
+    name,
+    distribution,
+    keepalived.release && `Keepalived ${keepalived.release}`,
+    ...servers.map(({ product }) => product),
+  ];
+  const state = `${formatCount(node.files.size, 'file')} ${result.kind}`;
+  const backup =
+    result.backup === undefined ? '' : `Your edited files are now in ${directory}${result.backup}/\n`;
+  return {
+    exitCode: exitCodes.done,
+    diagnostics: reportSecrets(node, directory),
+    remark: `${escapeToSingleLine(`${directory}: ${state} (${found.filter(Boolean).join(', ')})`)}\n${backup}`,
+  };
+}
+
+function reportSecrets({ files }: CollectedNode, directory: string): Diagnostic[] {
+  const paths = listFilesWithSecrets(files).map((path) => directory + path);
+  if (paths.length === 0) return [];
+  const summary = `there is a password or another secret in ${paths.join(', ')}`;
+  return [
+    report(collectFindings.copiedSecret, { summary, help: 'remove it before you commit or share the copy' }),
+  ];
+}

@@ -1,0 +1,182 @@
+import { resolvePath } from '../../grammar/reader/paths.ts';
+import { compareText, type Diagnostic, type Reported, report } from '../../grammar/source/diagnostic.ts';
+import discoverServers from '../../templates/scripts/discover-servers.sh?raw';
+import type { NodeConfiguration } from '../keepalived/node-configuration.ts';
+import {
+  chooseReleaseOfNode,
+  factsFileName,
+  findInvalidFact,
+  type NodeFacts,
+} from '../keepalived/node-facts.ts';
+import { parseIpAddress } from '../keepalived/words/ip-address.ts';
+import { formatTerminalSafeJson, quoteText } from '../shell/quote-text.ts';
+import {
+  collectLimits,
+  type FileAnswer,
+  parseFactLines,
+  parseFileAnswer,
+  privateKeyPattern,
+} from './answers.ts';
+import { collectFindings } from './findings.ts';
+import { type FileRequest, visitNeededFiles } from './needed-files.ts';
+import nodeFunctions from './node-functions.sh?raw';
+
+/** Runs code in a root shell on the node, and returns the lines that it prints. All calls use the same shell. */
+export type AskNode = (code: string) => Promise<readonly string[]>;
+
+/** The content of a node's directory. All paths are relative to it, and stay inside it. */
+export interface CollectedNode {
+  readonly facts: NodeFacts;
+  readonly files: ReadonlyMap<string, Uint8Array>;
+  /** The directories that includes name. For `includem`, an empty directory differs from a missing one. */
+  readonly directories: readonly string[];
+}
+
+type AnsweredRequest = FileRequest & { readonly answer: FileAnswer | 'reserved' };
+
+const usualConfiguration = '/etc/keepalived/keepalived.conf';
+
+/** Asks a node for its facts, and for all files that a translation reads. */
+export async function collectNode(host: string, ask: AskNode): Promise<Reported<CollectedNode | undefined>> {
+  const refuse = (problem: string, help?: string): Reported<undefined> => ({
+    value: undefined,
+    diagnostics: [report(collectFindings.unusableAnswer, { summary: `${host}: ${problem}`, help })],
+  });
+  const copyYourself = 'copy the files of this node yourself: docs/reference/collect.md shows the layout';
+  const { facts, doubts } = parseFactLines(
+    await ask(`${discoverServers}\n${nodeFunctions}\nnode_print_facts`),
+  );
+  const invalid = findInvalidFact(facts);
+  if (invalid !== undefined) return refuse(`the fact '${invalid}' is missing or not valid`, copyYourself);
+  const fetched = await fetchNeededFiles(facts, ask);
+  if (typeof fetched === 'string') return refuse(fetched, copyYourself);
+  const { answered, configuration } = fetched;
+  const main = facts.keepalived.configuration;
+  const mainAnswer = answered.find(({ path }) => path === main)?.answer ?? 'missing';
+  if (typeof mainAnswer === 'string')
+    return refuse(
+      `${main} ${reasons[mainAnswer]}`,
+      'check that Keepalived runs on this host, and not in a container',
+    );
+  const isUsualFileNeeded = answered.some(({ kind, path }) => kind === 'file' && path === usualConfiguration);
+  if (main !== usualConfiguration && (isUsualFileNeeded || /[*?[{$#!"]/.test(main)))
+    return refuse(`${usualConfiguration} cannot stand for ${main} in the copy`, copyYourself);
+  return {
+    value: assembleDirectory(omitManagedAddresses(facts, configuration), answered),
+    diagnostics: [
+      ...[...doubts, ...describeUnknownRelease(facts)].map((doubt) =>
+        report(collectFindings.uncertainFacts, { summary: `${host}: ${doubt}` }),
+      ),
+      ...answered.flatMap((request) => warnOfFileNotCopied(host, request)),
+    ],
+  };
+}
+
+/**
+ * True if a copy may be written at this path below the node's directory. Git and kp2pcm would take some names for their
+ * own settings, and a node must not be able to supply those.
+ */
+function isAllowedPath(path: string): boolean {
+  const reserved =
+    /[\\\p{C}]|\/\.git(?:\/|$|attributes|ignore|modules)|^\/\.|\/kp2pcm[^/]*\.(?:json|ya?ml|sha256)(?:\/|$)/iu;
+  return path.length <= 1000 && path === resolvePath('/', path) && !reserved.test(path);
+}
+
+/** Asks for files until the readers miss none. Returns the problem as a clause if that fails. */
+async function fetchNeededFiles(
+  facts: NodeFacts,
+  ask: AskNode,
+): Promise<
+  { readonly answered: readonly AnsweredRequest[]; readonly configuration: NodeConfiguration } | string
+> {
+  const answers = new Map<string, FileAnswer>();
+  for (let round = 0; round < collectLimits.rounds; round++) {
+    // Only the last round decides what is kept. An earlier one may lack a definition, and so ask for a wrong path.
+    const requests = new Map<string, FileRequest>();
+    const configuration = visitNeededFiles(facts, (request) => {
+      const key = `${request.kind} ${request.path}`;
+      requests.set(key, request);
+      return answers.get(key);
+    });
+    if (new Set([...answers.keys(), ...requests.keys()]).size > collectLimits.requests)
+      return `the configuration names more than ${collectLimits.requests} files`;
+    const open = [...requests].filter(([key, { path }]) => !answers.has(key) && isAllowedPath(path));
+    if (open.length === 0) {
+      const answered = [...requests].map(
+        ([key, request]): AnsweredRequest => ({ ...request, answer: answers.get(key) ?? 'reserved' }),
+      );
+      return { configuration, answered: answered.sort((one, other) => compareText(one.path, other.path)) };
+    }
+    const lines = await ask(open.map(([, request]) => formatRequest(request)).join('\n'));
+    for (const [index, [key, { path }]] of open.entries()) {
+      const answer = lines.length === open.length ? parseFileAnswer(lines[index] ?? '') : undefined;
+      if (answer === undefined) return `the answer for ${path} is not valid`;
+      answers.set(key, answer);
+    }
+  }
+  return 'the includes or scripts are nested too deeply';
+}
+
+function formatRequest({ kind, path }: FileRequest): string {
+  const words =
+    kind === 'names'
+      ? ['node_send_names', path]
+      : ['node_send_file', path, kind, `${collectLimits.fileBytes}`, privateKeyPattern];
+  return words.map(quoteText).join(' ');
+}
+
+function omitManagedAddresses(
+  facts: NodeFacts,
+  { instances, staticAddresses }: NodeConfiguration,
+): NodeFacts {
+  const entries = [...instances.flatMap(({ addresses }) => addresses), ...staticAddresses];
+  const managed = new Set<bigint | undefined>(entries.map(({ address }) => address.value));
+  return {
+    ...facts,
+    addresses: facts.addresses.filter(({ address }) => !managed.has(parseIpAddress(address)?.value)),
+  };
+}
+
+function assembleDirectory(known: NodeFacts, answered: readonly AnsweredRequest[]): CollectedNode {
+  const listPaths = (wanted: FileAnswer): string[] =>
+    answered.flatMap(({ kind, path, answer }) => (kind === 'file' && answer === wanted ? path : []));
+  const facts = { ...known, programs: listPaths('program'), missing: listPaths('missing') };
+  const files = new Map<string, Uint8Array>();
+  for (const { kind, path, answer } of answered)
+    if (kind !== 'names' && answer instanceof Uint8Array) files.set(path.slice(1), answer);
+  const encoder = new TextEncoder();
+  const main = facts.keepalived.configuration;
+  // The real file stays at its own path, so that its relative includes and ${_PWD} keep their meaning.
+  const pointer = `# Written by kp2pcm collect. Keepalived on this node reads the following file.\ninclude ${main}\n`;
+  if (main !== usualConfiguration) files.set(usualConfiguration.slice(1), encoder.encode(pointer));
+  files.set(factsFileName, encoder.encode(`${formatTerminalSafeJson(facts).trimEnd()}\n`));
+  return { facts, files, directories: listPaths('directory').map((path) => path.slice(1)) };
+}
+
+const reasons: Readonly<Record<Extract<AnsweredRequest['answer'], string>, string>> = {
+  missing: 'does not exist',
+  directory: 'is a directory',
+  special: 'is not a readable, regular file',
+  program: 'is not a text file',
+  'no-script': 'is not a script',
+  'too-large': `is larger than ${collectLimits.fileBytes / 1024 / 1024} MiB`,
+  'private-key': 'contains a private key',
+  reserved: 'has a name that is not allowed in the copy',
+};
+
+function warnOfFileNotCopied(host: string, { kind, path, answer }: AnsweredRequest): Diagnostic | [] {
+  if (typeof answer !== 'string' || answer === 'program' || answer === 'directory') return [];
+  if (kind !== 'file' && answer !== 'private-key' && answer !== 'too-large') return [];
+  return report(collectFindings.notCopied, {
+    summary: `${host}: ${path} was not copied, because it ${reasons[answer]}`,
+  });
+}
+
+function describeUnknownRelease(facts: NodeFacts): string[] {
+  const [{ release }, chosen] = [facts.keepalived, chooseReleaseOfNode(facts)];
+  if (release === undefined)
+    return ['the release of Keepalived was not found, so name it with --keepalived when you translate'];
+  return release === chosen
+    ? []
+    : [`kp2pcm does not know Keepalived ${release}, and reads the files as ${chosen} does`];
+}

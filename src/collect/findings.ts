@@ -1,0 +1,22 @@
+import { defineMessageTypes } from '../../grammar/source/diagnostic.ts';
+
+/** The messages of `kp2pcm collect`. */
+export const collectFindings = defineMessageTypes({
+  unreachable: `KP626 error: a host cannot be asked
+    kp2pcm collect runs \`ssh HOST bash\`. The account must be root, or may use sudo without a password.
+    The directory of this host was not written. Set KP_SSH to use another command or other options than those of ssh.`,
+  unusableAnswer: `KP627 error: the answer of a host cannot be used
+    The host has no readable Keepalived configuration, or its answer is not valid or exceeds a limit.
+    The directory of this host was not written. docs/reference/collect.md states the limits.`,
+  editedCopy: `KP628 error: a copy of a node’s file was edited
+    The file differs from the one on the node, and kp2pcm collect did not write it like this. So the directory of the
+    node is left as it is. With --overwrite, kp2pcm replaces the file and keeps a copy.`,
+  notCopied: `KP629 warning: a file of a node was not copied
+    The configuration or a script names this file, but it is missing, is too large or contains a private key.
+    A translation does not see what the file does. You can put a copy without the key at its path in the node’s directory.`,
+  copiedSecret: `KP630 note: copied files contain secrets
+    The copies are exact, so they have the passwords of the originals. Only your account can read them.
+    Remove the secrets before you commit or share the files. kp2pcm recognises only the usual forms of a password.`,
+  uncertainFacts: `KP631 warning: a node could not tell everything
+    kp2pcm collect asks the running processes for their files and settings. The message says what it has assumed instead.`,
+});

@@ -1,0 +1,96 @@
+// The readers of a translation decide which files are collected. They run on what a node has sent so far, and each
+// file that they miss is requested in the next round. So there is no second parser that could disagree with them.
+
+import { parse } from '../../grammar/parse.ts';
+import { findPathsMatchingGlob } from '../../grammar/reader/glob.ts';
+import { resolvePath } from '../../grammar/reader/paths.ts';
+import { preprocessNodeConfiguration } from '../../grammar/reader/read-node.ts';
+import { decodeText, type FileContent, type FileTree } from '../../grammar/source/file-tree.ts';
+import { defaultRelease } from '../../grammar/source/release.ts';
+import type { NodeConfiguration } from '../keepalived/node-configuration.ts';
+import { chooseReleaseOfNode, type NodeFacts } from '../keepalived/node-facts.ts';
+import { createScriptReader } from '../keepalived/scripts/script-reader.ts';
+import type { ReadScript } from '../keepalived/scripts/script-run.ts';
+import { findScriptsThatMoveData } from '../keepalived/services/data-commands.ts';
+import { describeScript } from '../keepalived/services/databases.ts';
+import { listCalledScripts } from '../keepalived/services/script-calls.ts';
+import { interpretKeepalivedConf } from '../keepalived/understand.ts';
+import { walkDirectiveTree } from '../keepalived/words/bound-directive.ts';
+import type { FileAnswer } from './answers.ts';
+
+export interface FileRequest {
+  /**
+   * - `file`: a file that is included, run or sourced.
+   * - `optional`: a file that need not exist.
+   * - `script`: an argument of some program. It is sent only if it is a script, because it may be a file with a password.
+   * - `names`: the names in a directory, one on each line.
+   */
+  readonly kind: 'file' | 'optional' | 'script' | 'names';
+  readonly path: string;
+}
+
+/** Returns the answer to a request, or undefined if the node has not been asked yet. */
+export type LookUp = (request: FileRequest) => FileAnswer | undefined;
+
+/** Reads a node's configuration and scripts as a translation does, and so calls `lookUp` for each file that it needs. */
+export function visitNeededFiles(facts: NodeFacts, lookUp: LookUp): NodeConfiguration {
+  const { configuration: path, configId = facts.name } = facts.keepalived;
+  const release = chooseReleaseOfNode(facts) ?? defaultRelease;
+  const text = preprocessNodeConfiguration({ path, configId, release, files: createRemoteFileTree(lookUp) });
+  const { value } = interpretKeepalivedConf(parse(text.value.logical).value, facts.name, path, release);
+  visitScripts(value, lookUp);
+  return value;
+}
+
+function toFileContent(answer: FileAnswer | undefined): FileContent {
+  if (answer instanceof Uint8Array) return decodeText(answer);
+  return { kind: answer === 'directory' ? 'directory' : 'missing' };
+}
+
+function createRemoteFileTree(lookUp: LookUp): FileTree {
+  const listNames = (path: string): string[] | undefined => {
+    const content = toFileContent(lookUp({ kind: 'names', path }));
+    return content.kind === 'text'
+      ? content.text.split('\n').filter((name) => /^(?!\.\.?$)[^/]+$/.test(name))
+      : undefined;
+  };
+  return {
+    read: (path) => toFileContent(lookUp({ kind: 'file', path })),
+    match: (pattern) =>
+      findPathsMatchingGlob(pattern, {
+        list: (path) => listNames(path) ?? [],
+        exists: (path) => (lookUp({ kind: 'optional', path }) ?? 'missing') !== 'missing',
+        isDirectory: (path) => listNames(path) !== undefined,
+      }),
+  };
+}
+
+/** The keywords of commands that `listCalledScripts` may leave out, such as a vrrp_script that nothing tracks. */
+const otherCommandKeyword = /^(?:script|misc_path|(?:startup|shutdown|\w*notify_fifo)_script)$/;
+
+function visitScripts(configuration: NodeConfiguration, lookUp: LookUp): void {
+  const readScript: ReadScript = (written, isGuess) => {
+    const path = resolvePath('/', written);
+    const content = toFileContent(lookUp({ kind: isGuess ? 'script' : 'file', path }));
+    return content.kind === 'text' ? { name: path, text: content.text } : undefined;
+  };
+  const read = createScriptReader(readScript);
+  const called = listCalledScripts(configuration);
+  const others = [...walkDirectiveTree(configuration.directives)].flatMap(({ directive: { words } }) =>
+    otherCommandKeyword.test(words[0].value) && words[1] ? [words[1].value.trim().split(/\s+/)] : [],
+  );
+  for (const argv of [...called.flatMap(({ commandLines }) => commandLines), ...others]) {
+    read(argv);
+    // Keepalived searches PATH for a program without a directory.
+    if (/^\w[\w.-]*$/.test(argv[0] ?? ''))
+      for (const path of [`/usr/local/sbin/${argv[0]}`, `/usr/local/bin/${argv[0]}`])
+        if (readScript(path, true)) read([path, ...argv.slice(1)]);
+  }
+  // This also reads the files with statements that a script passes to a database client.
+  const mountsDisk = findScriptsThatMoveData(called, read, readScript).some(
+    ({ target }) => target === 'disk',
+  );
+  if (mountsDisk) lookUp({ kind: 'optional', path: '/etc/fstab' });
+  if (mountsDisk || called.some((script) => /nfs|exportfs/i.test(describeScript(script, read))))
+    lookUp({ kind: 'optional', path: '/etc/exports' });
+}

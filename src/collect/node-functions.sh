@@ -1,0 +1,112 @@
+# shellcheck shell=bash
+# `kp2pcm collect` runs these functions on a node. They only read. answers.ts parses their output.
+
+node_print_facts() {
+  local device address
+  echo "name $(uname -n)"
+  # shellcheck disable=SC1091 # The file is on the node.
+  (. /etc/os-release && echo "distribution ${ID:-} ${VERSION_ID:-}") 2>/dev/null
+  ip -o address show scope global | grep -vwE 'temporary|deprecated|dadfailed' |
+    while read -r _ device _ address _; do echo "address $device $address"; done
+  node_print_keepalived_facts
+  node_discover_servers
+}
+
+# Prints the ids of Keepalived's main processes, with that of keepalived.service first. It leaves out containers, the
+# health checker that a migration installs, and processes of other users, whose programs root must not run.
+node_list_keepalived_daemons() {
+  local main process parent
+  main=$(systemctl show --property=MainPID keepalived.service 2>/dev/null | tr -dc 0-9)
+  if [[ /proc/${main:-0}/exe -ef $(command -v keepalived) ]]; then echo "$main"; else main=; fi
+  grep -lsx keepalived /proc/[0-9]*/comm | cut -d / -f 3 | sort -n | while read -r process; do
+    if [[ $process == "$main" || ! /proc/$process/ns/pid -ef /proc/self/ns/pid ]]; then continue; fi
+    if ! grep -qsE '^Uid:\s+0\s+0\s' "/proc/$process/status"; then continue; fi
+    parent=$(sed -n 's/^PPid:\s*//p' "/proc/$process/status")
+    if [[ /proc/$parent/exe -ef /proc/$process/exe ]] || grep -qs '/kp2pcm[^/]*\.service$' "/proc/$process/cgroup"; then continue; fi
+    echo "$process"
+  done
+}
+
+# Prints the value of an option of Keepalived, whose arguments are on standard input, one on each line.
+node_read_keepalived_option() { # LETTER LONG-NAME
+  local word value='' pattern="^(-[PCBlDVIRndxXGa]*$1|--$2=?)(.*)"
+  while IFS= read -r word; do
+    if [[ ! $word =~ $pattern ]]; then continue; fi
+    value=${BASH_REMATCH[2]}
+    if [[ -z $value ]]; then IFS= read -r value; fi
+  done
+  printf '%s\n' "$value"
+}
+
+node_print_keepalived_facts() {
+  local daemons process program=keepalived arguments file
+  daemons=$(node_list_keepalived_daemons)
+  process=${daemons%%$'\n'*}
+  if [[ -n $process ]]; then
+    # This is the running program, even if an update has replaced its file.
+    program=/proc/$process/exe
+    arguments=$(tr '\0' '\n' <"/proc/$process/cmdline")
+  else
+    arguments=$({
+      systemctl show --property=ExecStart keepalived.service
+      sed -nE 's/^\w+=//p' /etc/{default,sysconfig}/keepalived
+    } 2>/dev/null | tr -s "\"' " '\n')
+  fi
+  file=$(printf '%s\n' "$arguments" | node_read_keepalived_option f use-file)
+  if [[ -z $file ]]; then file=$(node_find_default_configuration "$program"); fi
+  # A daemon leaves the directory in which it was started, but its environment still names that directory.
+  if [[ $file != /* ]]; then file=$(tr '\0' '\n' <"/proc/${process:-0}/environ" | sed -n 's/^PWD=//p')/$file; fi
+  echo "configuration $(realpath -sm -- "$file")"
+  echo "config-id $(printf '%s\n' "$arguments" | node_read_keepalived_option i config-id)"
+  "$program" --version 2>&1 | sed -nE '1s/^Keepalived v([0-9]+\.[0-9]+\.[0-9]+).*/release \1/p'
+  if [[ -z $process ]]; then
+    echo "doubt Keepalived is not running, so $file is assumed to be its configuration"
+  elif [[ $daemons != "$process" ]]; then
+    echo "doubt several Keepalived daemons are running, and only the one with $file was collected"
+  fi
+}
+
+# The default depends on how Keepalived was built. Newer releases name it in their help, with a second choice.
+node_find_default_configuration() { # PROGRAM
+  local file
+  for file in $("$1" --help 2>&1 | grep -A 2 -e --use-file | grep -oE "/[^ ']+\.conf") \
+    {,/usr/local}/etc/keepalived/keepalived.conf; do
+    if [[ -e $file ]]; then echo "$file" && return; fi
+  done
+  echo /etc/keepalived/keepalived.conf
+}
+
+# Programs such as pg_ctlcluster are scripts too. kp2pcm knows them by their names, and must not read their code.
+node_is_system_program() { # FILE
+  local real
+  if [[ ! $1 =~ ^(/usr)?/s?bin/[^/]+$ || $1 == *.sh ]]; then return 1; fi
+  real=$(readlink -f -- "$1")
+  { dpkg-query -S "$real" || dpkg-query -S "${real#/usr}" || rpm -qf "$real"; } >/dev/null 2>&1
+}
+
+# Prints one line: `data` and the content in Base64, or the reason why the file stays on the node.
+node_send_file() { # FILE KIND MAX-BYTES PRIVATE-KEY-PATTERN
+  if [[ ! -e $1 ]]; then
+    echo missing
+  elif [[ -d $1 ]]; then
+    echo directory
+  elif [[ ! -f $1 || ! -r $1 || $(readlink -f -- "$1") =~ ^/(proc|sys)/ ]]; then
+    echo special
+  elif [[ $2 == script && $1 != *.sh && $(head -c 2 "$1" | tr -d '\0') != '#!' ]]; then
+    echo no-script
+  elif (($(head -c 4096 "$1" | tr -dc '\0' | wc -c) > 0)) || node_is_system_program "$1"; then
+    echo program
+  elif (($(stat -Lc %s "$1") > $3)); then
+    echo too-large
+  elif grep -qE "$4" "$1"; then
+    echo private-key
+  else
+    # After a read error, the line is not valid Base64.
+    echo "data $(base64 -w 0 "$1" || echo '!')"
+  fi
+}
+
+node_send_names() { # DIRECTORY
+  # shellcheck disable=SC2012 # find may not be installed, and kp2pcm copies no file with a line break in its name.
+  if [[ -d $1 ]]; then echo "data $(ls -A --literal "$1/" | base64 -w 0)"; else echo missing; fi
+}

@@ -1,0 +1,175 @@
+// This file defines kp2pcm-facts.json, which `kp2pcm collect` writes into the directory of a node.
+
+import { defineMessageTypes, type Reported, report } from '../../grammar/source/diagnostic.ts';
+import { isReleaseAtLeast, type Release, releaseNamed, series } from '../../grammar/source/release.ts';
+import type { ReadScript } from './scripts/script-run.ts';
+import { commandContainsPassword } from './secrets.ts';
+import { getAddressBitLength, parseIpAddress } from './words/ip-address.ts';
+
+export const factsFileName = 'kp2pcm-facts.json';
+export const factsFormat = 'kp2pcm-facts/1';
+
+/** What a node has said about itself. Nothing in it changes with a failover. */
+export interface NodeFacts {
+  readonly format: typeof factsFormat;
+  /** The output of `uname -n`. */
+  readonly name: string;
+  /** ID and VERSION_ID of os-release(5), such as `debian 12`. */
+  readonly distribution?: string | undefined;
+  readonly keepalived: {
+    readonly release?: Release | undefined;
+    /** The path of the main configuration file on the node. */
+    readonly configuration: string;
+    /** The id for `@id` lines, if it is not the name of the node. */
+    readonly configId?: string | undefined;
+  };
+  readonly addresses: readonly FixedAddress[];
+  readonly servers: readonly RunningServer[];
+  /** The files that the scripts run, and that were not copied because they are compiled or belong to the system. */
+  readonly programs: readonly string[];
+  /** The files that the configuration or the scripts name, and that the node does not have. */
+  readonly missing: readonly string[];
+}
+
+/** A global address that Keepalived does not manage. */
+export interface FixedAddress {
+  readonly interface: string;
+  readonly address: string;
+  readonly prefixLength: number;
+}
+
+export interface RunningServer {
+  readonly product: string;
+  readonly agent: string;
+  /** The values with which the agent runs this server. */
+  readonly parameters: Readonly<Record<string, string>>;
+  readonly unit?: string | undefined;
+  /** The parameters that are guessed, because the server has not answered. */
+  readonly unconfirmed?: readonly string[] | undefined;
+}
+
+export const factsFindings = defineMessageTypes({
+  invalidFacts: `KP625 error: the facts of a node cannot be read
+    kp2pcm collect writes kp2pcm-facts.json into the directory of each node. The file is damaged, or a later version of
+    kp2pcm wrote it. Collect again, or delete the file to translate without facts.`,
+});
+
+/** Returns the path of the first value that is not valid, such as `.servers[0].agent`, or undefined if all are. */
+type FindInvalid = (value: unknown) => string | undefined;
+
+const isRecord = (value: unknown): value is Readonly<Record<string, unknown>> =>
+  typeof value === 'object' && value !== null && !Array.isArray(value);
+
+function expectText(pattern: RegExp): FindInvalid {
+  return (value) => (typeof value === 'string' && pattern.test(value) ? undefined : '');
+}
+
+function allowAbsence(findInvalid: FindInvalid): FindInvalid {
+  return (value) => (value === undefined ? undefined : findInvalid(value));
+}
+
+const prependStep = (step: string, path: string | undefined): string[] =>
+  path === undefined ? [] : [step + path];
+
+const maxListLength = 5000;
+
+function expectList(findInvalid: FindInvalid): FindInvalid {
+  return (value) =>
+    Array.isArray(value) && value.length <= maxListLength
+      ? value.flatMap((item, index) => prependStep(`[${index}]`, findInvalid(item)))[0]
+      : '';
+}
+
+/** Other keys are ignored, so that a later version can add some without a new format. */
+function expectKeys(keys: Readonly<Record<string, FindInvalid>>): FindInvalid {
+  return (value) =>
+    isRecord(value)
+      ? Object.entries(keys).flatMap(([key, findInvalid]) =>
+          prependStep(`.${key}`, findInvalid(value[key])),
+        )[0]
+      : '';
+}
+
+export function isFixedAddress(value: unknown): value is FixedAddress {
+  if (!isRecord(value)) return false;
+  const { interface: name, address, prefixLength } = value;
+  const parsed = typeof address === 'string' ? parseIpAddress(address) : undefined;
+  if (!parsed || typeof name !== 'string' || typeof prefixLength !== 'number') return false;
+  return (
+    Number.isInteger(prefixLength) && prefixLength >= 0 && prefixLength <= getAddressBitLength(parsed.family)
+  );
+}
+
+/** True for a parameter that the facts may have: one short line without a password. */
+export function isPublicParameter(name: string, value: unknown): boolean {
+  return (
+    /^[a-z]\w{0,40}$/.test(name) &&
+    typeof value === 'string' &&
+    /^\P{C}{0,1000}$/u.test(value) &&
+    !commandContainsPassword(`${name}=${value}`)
+  );
+}
+
+export function findInvalidFact(facts: unknown): string | undefined {
+  const line = expectText(/^\P{C}{1,1000}$/u);
+  const parameters: FindInvalid = (value) =>
+    isRecord(value) && Object.entries(value).every((entry) => isPublicParameter(...entry)) ? undefined : '';
+  return expectKeys({
+    name: expectText(/^[A-Za-z0-9][\w.-]{0,254}$/),
+    distribution: allowAbsence(line),
+    keepalived: expectKeys({
+      release: allowAbsence(expectText(/^\d{1,3}\.\d{1,3}\.\d{1,3}$/)),
+      configuration: line,
+      configId: allowAbsence(expectText(/^[!-~]{1,255}$/)),
+    }),
+    addresses: expectList((value) => (isFixedAddress(value) ? undefined : '')),
+    servers: expectList(
+      expectKeys({
+        product: line,
+        agent: line,
+        parameters,
+        unit: allowAbsence(line),
+        unconfirmed: allowAbsence(expectList(line)),
+      }),
+    ),
+    programs: expectList(line),
+    missing: expectList(line),
+  })(facts)?.slice(1);
+}
+
+/** Parses the text of a facts file. Returns the problem as a clause if the file is not valid. */
+export function parseNodeFacts(text: string): NodeFacts | string {
+  let facts: unknown;
+  try {
+    facts = JSON.parse(text.replace(/^\ufeff/, ''));
+  } catch {
+    return 'it is not valid JSON';
+  }
+  if (!isRecord(facts) || facts['format'] !== factsFormat) return `its format is not ${factsFormat}`;
+  const invalid = findInvalidFact(facts);
+  return invalid === undefined ? (facts as unknown as NodeFacts) : `${invalid} is missing or not valid`;
+}
+
+/** Reads the facts at the top of a node's directory. There need not be any. */
+export function readNodeFacts(readFile: ReadScript): Reported<NodeFacts | undefined> {
+  const file = readFile(`/${factsFileName}`);
+  const facts = file && ('text' in file ? parseNodeFacts(file.text) : file.problem);
+  if (typeof facts !== 'string') return { value: facts, diagnostics: [] };
+  const error = report(factsFindings.invalidFacts, {
+    summary: `${file?.name} cannot be read: ${facts}`,
+    help: 'run kp2pcm collect --overwrite for this node, or delete the file',
+  });
+  return { value: undefined, diagnostics: [error] };
+}
+
+/** Returns the release by whose rules a node's files are read: its own, or else the nearest one that kp2pcm knows. */
+export function chooseReleaseOfNode({ keepalived: { release } }: NodeFacts): Release | undefined {
+  if (release === undefined) return undefined;
+  const known = series.flatMap((name) => releaseNamed(name) ?? []);
+  return releaseNamed(release) ?? known.findLast((last) => isReleaseAtLeast(release, last)) ?? known[0];
+}
+
+/** True if a name is that of the node, with or without its domain. */
+export function isNameOfNode(name: string, facts: NodeFacts): boolean {
+  return `${name}.`.startsWith(`${facts.name}.`) || facts.name.startsWith(`${name}.`);
+}

@@ -1,0 +1,160 @@
+import { existsSync, readdirSync, readFileSync, statSync, symlinkSync } from 'node:fs';
+import { describe, expect, it } from 'vitest';
+import { requireRoot, requireTool } from '../require-tool.ts';
+import { buildSampleKeepalivedConf, useTemporaryDirectory } from './cli-run.ts';
+
+const workplace = useTemporaryDirectory();
+
+/** Stands in for ssh. The host is a set of namespaces, with the read-only files below hosts/HOST and no other network. */
+const mockSsh = `#!/bin/bash
+host=\${1#*@}; shift
+[[ -d hosts/$host ]] || { echo "ssh: connect to host $host port 22: No route to host" >&2; exit 255; }
+exec unshare --mount --uts --net --pid --fork --kill-child --mount-proc bash -c '
+  for directory in /etc/keepalived /usr/local; do mkdir -p "hosts/$0$directory"; mount -r --bind "hosts/$0$directory" $directory || exit; done
+  mount -t tmpfs none /run || exit
+  hostname "$0"; ip link add eth0 type veth; ip address add "192.0.2.\${0: -1}/24" dev eth0
+  echo "Welcome to $0"
+  [[ ! -e hosts/$0/login ]] || . "hosts/$0/login"
+  "$@"' "$host" "$@"
+`;
+
+function writeHost(host: string, files: Readonly<Record<string, string>>): void {
+  workplace.write(
+    Object.fromEntries(Object.entries(files).map(([path, text]) => [`hosts/${host}/${path}`, text])),
+  );
+}
+
+function collect(...words: readonly string[]): ReturnType<typeof workplace.kp2pcm> {
+  workplace.write({ 'hosts/ssh': mockSsh });
+  return workplace.kp2pcm(['collect', ...words], {
+    env: { KP_SSH: 'bash hosts/ssh', PATH: '/usr/sbin:/usr/bin:/sbin:/bin' },
+  });
+}
+
+function readDirectory(directory: string): Record<string, string> {
+  const names = readdirSync(workplace.path(directory), { recursive: true, encoding: 'utf8' }).sort();
+  const files = names.filter((name) => statSync(workplace.path(directory, name)).isFile());
+  return Object.fromEntries(
+    files.map((name) => [name, readFileSync(workplace.path(directory, name), 'utf8')]),
+  );
+}
+
+const main = 'etc/keepalived/keepalived.conf';
+const ownFiles = ['kp2pcm-collected.sha256', 'kp2pcm-facts.json'];
+const withScript = buildSampleKeepalivedConf(100, 'notify_master /usr/local/bin/up\n');
+
+describe.skipIf(!requireRoot('namespaces') || !['unshare', 'ip', 'keepalived'].every(requireTool))(
+  'kp2pcm collect',
+  () => {
+    it('copies what a translation reads and nothing else, and names the files with secrets', async () => {
+      writeHost('lb1', {
+        [main]: '$DIR=conf.d\ninclude ${DIR}/{a,b}*.conf\n@lb2 include other.conf\n',
+        'etc/keepalived/conf.d/a 1.conf': withScript,
+        'etc/keepalived/other.conf': '',
+        'usr/local/lib/up': `#!/bin/sh
+. "$(dirname "$0")/../etc/env"; . $LIB/more; . $LIB/key; . $LIB/gone
+/usr/bin/zgrep x y; /usr/local/bin/tool --password-file /usr/local/etc/password /usr/local/etc/password
+mysql -p$X </usr/local/etc/up.sql`,
+        'usr/local/bin/tool': '\x7fELF\0',
+        'usr/local/etc/env': 'LIB=/usr/local/lib\nX=hunter2\n',
+        'usr/local/etc/password': 'hunter2\n',
+        'usr/local/etc/up.sql': 'SET GLOBAL read_only=0;\n',
+        'usr/local/lib/more': ':\n',
+        'usr/local/lib/key': 'K="-----BEGIN OPENSSH PRIVATE KEY-----"\n',
+      });
+      symlinkSync('/usr/local/lib/up', workplace.path('hosts/lb1/usr/local/bin/up'));
+      const { exitCode, stderr } = await collect('root@lb1');
+      expect(exitCode, stderr).toBe(0);
+      const copy = readDirectory('lb1');
+      expect(Object.keys(copy)).toEqual([
+        'etc/keepalived/conf.d/a 1.conf',
+        main,
+        ...ownFiles,
+        'usr/local/bin/up',
+        'usr/local/etc/env',
+        'usr/local/etc/up.sql',
+        'usr/local/lib/more',
+      ]);
+      expect(stderr).toContain('secret in lb1/etc/keepalived/conf.d/a 1.conf, lb1/usr/local/etc/env\n');
+      expect(stderr).toContain('/usr/local/lib/key was not copied, because it contains a private key');
+      expect(stderr).toContain('/usr/local/lib/gone was not copied, because it does not exist');
+      expect(stderr).not.toMatch(/hunter2|s3cr3t/);
+      expect(statSync(workplace.path('lb1')).mode & 0o777).toBe(0o700);
+      expect(JSON.parse(copy['kp2pcm-facts.json'] ?? '')).toMatchObject({
+        name: 'lb1',
+        addresses: [{ interface: 'eth0', address: '192.0.2.1', prefixLength: 24 }],
+        programs: ['/usr/bin/zgrep', '/usr/local/bin/tool'],
+      });
+      // The bytes stay the same even after a failover to this node.
+      writeHost('lb1', { login: 'ip address add 192.0.2.50/24 dev eth0' });
+      await collect('-o', 'again', 'lb1');
+      expect(readDirectory('again/lb1')).toEqual(copy);
+    });
+
+    it('takes the file and the config id from the running daemon, and the name from the node', async () => {
+      writeHost('alias1', {
+        [main]: 'unused',
+        'usr/local/ha/main.conf': '@left include vrrp.conf\n',
+        'usr/local/ha/vrrp.conf': buildSampleKeepalivedConf(100),
+        login:
+          'hostname web1; cd /usr/local; keepalived -nPf ha/main.conf --config-id=left >/dev/null 2>&1 &\nuntil [[ -s /run/vrrp.pid ]]; do sleep 0.02; done',
+      });
+      expect((await collect('alias1')).stderr).not.toContain('warning');
+      const { stdout } = await workplace.kp2pcm(['alias1/']);
+      expect(stdout).toContain('ip=192.0.2.50');
+      expect(stdout).toContain('web1');
+    });
+
+    it('writes no directory for a host that is unreachable, breaks off, sends too much or has no configuration', async () => {
+      writeHost('lb1', { [main]: withScript });
+      writeHost('lb3', { [main]: withScript, login: 'base64() { kill -9 $$; }; export -f base64' });
+      writeHost('lb4', { login: 'exec yes' });
+      writeHost('lb5', { login: '' });
+      const { exitCode, stderr } = await collect('lb2', 'lb3', 'lb4', 'lb5', 'lb1');
+      expect(exitCode).toBe(4);
+      expect(stderr).toMatch(/lb2 cannot be asked.*\n.*No route to host/);
+      expect(stderr).toContain('lb3 cannot be asked');
+      expect(stderr).toContain('lb4 cannot be asked: it has sent more than 32 MiB');
+      expect(stderr).toContain(`lb5: /${main} does not exist`);
+      expect(readdirSync(workplace.path()).sort()).toEqual(['hosts', 'lb1']);
+    });
+
+    it('follows changes of the node, but replaces an edited copy only with --overwrite', async () => {
+      writeHost('lb1', { [main]: withScript, 'usr/local/bin/up': '#!/bin/sh\n' });
+      await collect('lb1');
+      workplace.write({ 'lb1/etc/notes': 'mine' });
+      writeHost('lb1', { [main]: buildSampleKeepalivedConf(90) });
+      expect((await collect('lb1')).exitCode).toBe(0);
+      const updated = readDirectory('lb1');
+      expect(Object.keys(updated)).toEqual([main, 'etc/notes', ...ownFiles]);
+      workplace.write({ [`lb1/${main}`]: 'edited' });
+      expect(await collect('lb1')).toMatchObject({
+        exitCode: 2,
+        stderr: expect.stringContaining(`lb1/${main}`),
+      });
+      expect(readDirectory('lb1')).toEqual({ ...updated, [main]: 'edited' });
+      await collect('--overwrite', 'lb1');
+      expect(readDirectory('lb1')).toEqual({ ...updated, [`.edited/${main}`]: 'edited' });
+    });
+
+    it('does not write through a symbolic link, or into a directory of something else', async () => {
+      for (const host of ['lb1', 'lb2'])
+        writeHost(host, { [main]: withScript, 'usr/local/bin/up': '#!/bin/sh\n' });
+      workplace.write({ [`lb1/${main}`]: withScript, 'lb2/other': '' });
+      symlinkSync('../lb2', workplace.path('lb1/usr'));
+      expect((await collect('--overwrite', 'lb1', 'lb2')).stderr).toContain("'lb2/' cannot be written");
+      expect(existsSync(workplace.path('lb1/usr/local/bin/up'))).toBe(true);
+      expect(readDirectory('lb2')).toEqual({ other: '' });
+    });
+
+    it.each([['--', '-v'], ['../lb1'], ['lb1:22'], ['lb1', 'root@lb1']])(
+      'refuses the hosts %s %s',
+      async (...words) => {
+        expect(await collect(...words)).toMatchObject({
+          exitCode: 2,
+          stderr: expect.stringContaining('KP401'),
+        });
+      },
+    );
+  },
+);
