@@ -3,6 +3,7 @@ import { listQuorumDeviceOptions } from '../emit/commands/quorum-device.ts';
 import { createPcsArgumentMasker } from '../emit/masked-commands.ts';
 import { estimateFailoverWithFencingDelayMs } from '../plan/downtime-by-event.ts';
 import type { Constraint, Plan, Resource } from '../plan/plan.ts';
+import { primaryMoveRule } from '../plan/replication.ts';
 import { listSbdOptions } from '../plan/watchdog.ts';
 import { escapeToSingleLine, quoteText } from '../shell/quote-text.ts';
 
@@ -203,7 +204,12 @@ function convertConstraintToDiffFields(constraint: Constraint): ComparedElement 
       score,
       checks: constraint.attributes.join(', '),
     });
-  const subject = kind === 'rule' && constraint.role ? `the promotion of ${resource}` : resource;
+  const subject =
+    kind === 'rule' && constraint.role
+      ? `the promotion of ${resource}`
+      : constraint.origin.rule === primaryMoveRule
+        ? `the primary of ${resource}`
+        : resource;
   const name = `${subject} scored by ${constraint.attribute}${there}`;
   if (kind === 'score-attribute') return createPlanElementForDiff(name, { score });
   return createPlanElementForDiff(name, { score, when: `${constraint.operation} ${constraint.value}` });

@@ -56,6 +56,7 @@ import { buildReportEntryForEachDirective, defaultRuleName } from './outcomes.ts
 import { keepTotalStickinessFinite } from './placement/stickiness-limit.ts';
 import { decideWhichResourceAgentsToUse } from './profile.ts';
 import { linkGroupToPromotableClone } from './replication/followed-resource.ts';
+import { movePrimariesAfterFailures } from './replication/moving-primary.ts';
 import type { Rule, RuleContext } from './rule.ts';
 import { firstStageRules, secondStageRules } from './rules.ts';
 import { checkCorosyncLinkAddresses, validateServiceDefinitions } from './services/companion-checks.ts';
@@ -155,14 +156,16 @@ export function buildPlan(
     ...firstStage,
     ...applyTranslationRules(secondStageRules, { ...context, constraints }),
   ];
-  const value = preferNodesWithRunningServices(
+  const placed = preferNodesWithRunningServices(
     prepareMembersForFailures(
       monitorVipsOnUntrackedLinksOften(assemblePlan(context, ruleResults, readerLines.flat(), offers)),
     ),
   );
+  const { value, diagnostics } = movePrimariesAfterFailures(placed, cluster);
   return {
     value,
     diagnostics: [
+      ...diagnostics,
       ...collectFromTranslationResults(ruleResults, 'diagnostics'),
       ...(companion ? validateKp2pcmYaml(companion, context, value) : []),
       ...warnOfPasswordsInCommands(cluster.configurations),

@@ -246,7 +246,8 @@ export const pacemakerFindings = defineMessageTypes({
     This is configured under \`instances\` in kp2pcm.yaml. The VIPs run on the node where the cluster has promoted
     the resource, such as the primary of a database. The priorities in keepalived.conf no longer decide.
     A failed link, or a failed check without a weight, still keeps the VIPs off a node.
-    \`kp2pcm verify\` cannot simulate this, because the plan does not describe how the resource behaves.`,
+    A failed service, or a check whose weight causes a failover in Keepalived, moves the primary and the VIPs to a
+    current replica. Nothing fails back by itself.`,
   followsWithoutFencing: `KP388 warning: two primaries are possible
     Without fencing, each partition of a split cluster promotes its own copy of the database.
     Both copies accept writes, and the writes of one side are lost when the nodes are in contact again.

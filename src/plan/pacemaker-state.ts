@@ -38,6 +38,8 @@ export interface SchedulerOptions {
 
 /** A simulation of Pacemaker's scheduler, which computes each cluster state from the previous one. */
 export interface Scheduler {
+  /** True if the scheduler promotes clones, and so can place a group that follows a primary. */
+  readonly canPromote?: true;
   /** Returns the initial state, in which all nodes are up and all checks succeed. */
   start(): PacemakerState | Promise<PacemakerState>;
   next(

@@ -28,7 +28,7 @@ import type {
   SchedulerOptions,
   VerificationSubject,
 } from './pacemaker-state.ts';
-import type { Constraint, Group, Place, Plan, PlanInstance, Primitive } from './plan.ts';
+import type { Constraint, Group, Place, Plan, PlanBody, PlanInstance, Primitive } from './plan.ts';
 
 /** A node attribute that stores the state of a check, such as a track script or a tracked interface. */
 export interface WatchedAttribute {
@@ -83,7 +83,7 @@ const encodersByAgent: Readonly<Record<string, AttributeEncoder>> = {
  * check whose state it stores, such as a track script or a tracked interface.
  */
 export function listNodeAttributesSetByChecks(
-  plan: Plan,
+  plan: PlanBody,
   groups: readonly ElectionGroup[],
 ): WatchedAttribute[] {
   const objects = groups.flatMap(({ contenders }) => contenders.flatMap(listTrackedObjects));
@@ -136,7 +136,7 @@ const neverExpires = '4102444800';
  */
 function listFailCountAttributes(
   service: Primitive,
-  plan: Plan,
+  plan: PlanBody,
   trackedObjects: readonly TrackedObject[],
 ): WatchedAttribute[] {
   const object = findKeepalivedCheckForResource(service, trackedObjects);
@@ -192,7 +192,7 @@ function isSameSourcePosition(span: Span, place: Place): boolean {
   return span.file === place.file && span.line === place.line && span.column === place.column;
 }
 
-function listNodesAllowedToRunClone({ id }: Primitive, plan: Plan): string[] {
+function listNodesAllowedToRunClone({ id }: Primitive, plan: PlanBody): string[] {
   const locations = getResourceLookupTables(plan).locations.get(`${id}-clone`) ?? [];
   const banned = locations.filter(({ kind }) => kind === 'avoids').map(({ node }) => node);
   return plan.nodes.map(({ name }) => name).filter((name) => !banned.includes(name));
@@ -221,7 +221,7 @@ export function computeNodeAttributes(
 /** Finds the resource group in the migration plan that replaces a VRRP instance or sync group. */
 export function findResourceGroupForElection(
   { contenders }: ElectionGroup,
-  { instances }: Plan,
+  { instances }: PlanBody,
 ): PlanInstance | undefined {
   const names = new Set(contenders.flatMap(({ members }) => members.map((member) => member.instance)));
   return instances.find((instance) => instance.instances.some((name) => names.has(name)));
@@ -613,7 +613,7 @@ function computeConstraintScore(node: string, attributes: Attributes, constraint
   const value = attributes[constraint.attribute];
   if (value === undefined) return 0;
   if (constraint.kind === 'score-attribute') return parseScore(value);
-  const difference = Number(value) - Number(constraint.value);
+  const difference = Number(value.replace('INFINITY', 'Infinity')) - Number(constraint.value);
   const holds = { lt: difference < 0, eq: difference === 0, ne: difference !== 0, gte: difference >= 0 }[
     constraint.operation
   ];

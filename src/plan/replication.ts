@@ -23,6 +23,9 @@ export function findAgentOfFollowedClone(plan: PlanBody, { resource }: Followed)
   return clone?.kind === 'clone' ? primitive(clone.of)?.agent : undefined;
 }
 
+/** The `origin.rule` of the location rules with which a failed check or service moves a primary. */
+export const primaryMoveRule = 'followed resource';
+
 /** A colocation constraint that may refer to the promoted instance of a clone. */
 export interface RoleColocation extends Colocation {
   readonly withRole?: 'Promoted';
@@ -78,6 +81,16 @@ export function buildConstraintsToFollowPrimary(
   const isDisk =
     hasFilesystemResource(group, plan) ||
     findReplicationProduct(findAgentOfFollowedClone(plan, { id, group, resource, origin })) === 'DRBD';
+  // A failure of a service expires, and its node then looks healthy until the next start has failed. The primary must
+  // not move in that time. A service that starts after another resource is left out, because that could form a cycle.
+  const afterServices = plan.colocations
+    .filter((one) => one.resource === group && !plan.orders.some(({ second }) => second === one.with))
+    .map(
+      (one): RoleOrder => ({
+        ...buildOrder(`after-${one.with}`, ['start', one.with], demote),
+        strength: 'Optional',
+      }),
+    );
   return {
     colocations: [{ id, resource: group, with: resource, withRole: 'Promoted', score: 'INFINITY', origin }],
     orders: [
@@ -90,6 +103,7 @@ export function buildConstraintsToFollowPrimary(
           // The order is optional, so it holds whenever both actions are due. A mandatory one would block the stop of
           // the VIP for ever if the transition is interrupted after the demotion, as in `pcs cluster stop --all`.
           { ...buildOrder('order-back', demote, stop), strength: 'Optional' },
+      ...afterServices,
     ],
   };
 }

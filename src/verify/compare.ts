@@ -12,6 +12,7 @@ import type { PacemakerState, Placement, Scheduler, VerificationSubject } from '
 import { findResourceGroupForElection } from '../plan/placement-model.ts';
 import type { Plan } from '../plan/plan.ts';
 import { type Deviation, listReportedBehaviourDifferences } from './deviations.ts';
+import { listDeviationsOfFollower } from './followed-primary.ts';
 import { dropEventsThatCannotHappen, listSubsets, type Scenario } from './scenarios.ts';
 
 /**
@@ -124,6 +125,7 @@ export class GroupHistory {
   private readonly seen: Observation[] = [];
   private explanation: readonly Deviation[] = [];
   private possibleStates: readonly ElectionState[] = [{ masters: [] }];
+  private promisedStates: readonly ElectionState[] = [{ masters: [] }];
 
   constructor(group: ComparedGroup) {
     this.group = group;
@@ -155,8 +157,19 @@ export class GroupHistory {
     placement: Placement,
     early?: Placement,
   ): Divergence | undefined {
+    if (this.group.deviations.some(({ isUndecided }) => isUndecided?.(conditions))) {
+      this.isComparable = false;
+      return undefined;
+    }
     const { before } = this;
-    const index = this.seen.push({ conditions, placement, ...(early && { start: { before, early } }) }) - 1;
+    // No copy is promoted before its agents have reported, so the VIPs of a primary stay down until then.
+    const awaitsPromotion = this.hasPromises && before.length === 0 && early?.nodes.length === 0;
+    const index =
+      this.seen.push({
+        conditions,
+        placement,
+        ...(early && !awaitsPromotion && { start: { before, early } }),
+      }) - 1;
     const election = adjustElectionToMatchPacemaker(this.group, this.explanation);
     const { possible, agreeing, isEarly } = this.comparePlacementWithVrrpElection(
       index,
@@ -164,6 +177,11 @@ export class GroupHistory {
       election,
       this.explanation,
     );
+    if (!this.keepsPromises(index)) {
+      this.isComparable = false;
+      const expected = listPossibleMasterNodes(election, possible);
+      return { expected, found: placement, isEarly, before, announcedBy: undefined };
+    }
     if (possible.length === 0) this.isComparable = false;
     else if (agreeing.length > 0) this.possibleStates = agreeing;
     else {
@@ -173,6 +191,24 @@ export class GroupHistory {
       return { expected, found: (isEarly && early) || placement, isEarly, before, announcedBy };
     }
     return undefined;
+  }
+
+  private get hasPromises(): boolean {
+    return this.group.deviations.some(({ isPromise }) => isPromise);
+  }
+
+  /** False if Pacemaker breaks a promise of the translation, even by doing the same as Keepalived. */
+  private keepsPromises(index: number): boolean {
+    const { deviations } = this.group;
+    if (!this.hasPromises) return true;
+    const election = adjustElectionToMatchPacemaker(this.group, deviations);
+    this.promisedStates = this.comparePlacementWithVrrpElection(
+      index,
+      this.promisedStates,
+      election,
+      deviations,
+    ).agreeing;
+    return this.promisedStates.length > 0;
   }
 
   /**
@@ -326,7 +362,7 @@ export interface Verification {
   /**
    * The names of the VRRP instances that `verify` did not compare with Pacemaker. There are two possible reasons:
    * - The VIPs of the instance are already in the resource group of another instance.
-   * - The instance follows a promotable clone, such as a database, which `verify` cannot simulate.
+   * - The instance follows a promotable clone, and the scheduler is the model, which promotes nothing.
    */
   readonly leftOut: readonly string[];
   /** Groups that Pacemaker cannot start on any node, even if nothing has failed. */
@@ -347,14 +383,17 @@ export class Comparison {
     this.subject = subject;
     this.scheduler = scheduler;
     const { plan, elections } = subject;
-    const following = new Set(plan.followed?.map(({ group }) => group));
+    const unplaced = new Set(plan.followed?.flatMap((one) => (scheduler.canPromote ? [] : one.group)));
     this.groups = plan.instances.flatMap((instance) => {
       const election = elections.find((group) => findResourceGroupForElection(group, plan) === instance);
-      if (!election || following.has(instance.group)) return [];
+      if (!election || unplaced.has(instance.group)) return [];
       return {
         election,
         id: instance.group,
-        deviations: listReportedBehaviourDifferences(election, instance, subject),
+        deviations: [
+          ...listReportedBehaviourDifferences(election, instance, subject),
+          ...listDeviationsOfFollower(instance.group, subject),
+        ],
       };
     });
   }

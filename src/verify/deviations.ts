@@ -1,6 +1,7 @@
 import type { Diagnostic } from '../../grammar/source/diagnostic.ts';
 import { groupByKey } from '../group-by-key.ts';
 import {
+  type Conditions,
   type Contender,
   copyGroupWithModifiedChecks,
   type ElectionGroup,
@@ -38,6 +39,10 @@ export interface Deviation {
    * about it.
    */
   readonly allowsVipsWithoutService: boolean;
+  /** True if Pacemaker must differ in this way. Doing the same as Keepalived, such as a failback, is then a failure. */
+  readonly isPromise?: true;
+  /** True if the message promises no particular result under these conditions. */
+  readonly isUndecided?: (conditions: Conditions) => boolean;
   /** The lines of keepalived.conf that cause this difference between Keepalived and Pacemaker. */
   readonly lines: readonly Place[];
   /**

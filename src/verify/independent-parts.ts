@@ -8,6 +8,8 @@ import type { Group, Plan } from '../plan/plan.ts';
  * @returns One plan per part, or the whole plan if it cannot be split.
  */
 export function splitIntoIndependentParts(plan: Plan): Plan[] {
+  // A followed clone ties its groups together.
+  if (plan.followed) return [plan];
   const { groups } = getResourceLookupTables(plan);
   // Ignore equal scores in a two-node cluster. A resource group either stays on its node or fails over to the only
   // other node, so Pacemaker has no tie to break.

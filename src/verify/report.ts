@@ -139,12 +139,9 @@ function listUnsimulatedDifferences(
 ): ReportedDifference[] {
   const reportedLines = new Set(simulatedDifferences.flatMap(({ lines }) => lines.map(formatFileAndLine)));
   return diagnostics.flatMap(({ code, summary, at }): ReportedDifference[] => {
-    if (!['KP382', 'KP384', 'KP387'].includes(code) || !at || reportedLines.has(formatFileAndLine(at)))
+    if (!['KP382', 'KP384', 'KP615'].includes(code) || !at || reportedLines.has(formatFileAndLine(at)))
       return [];
-    // KP387 says that the VIPs follow a promotable clone, such as a database. `verify` cannot simulate that clone,
-    // because the user creates it outside the migration plan.
-    const sentence =
-      code === 'KP387' ? summary : `${summary}: with Pacemaker, the VIPs stay on the active node`;
+    const sentence = `${summary}: with Pacemaker, the VIPs stay on the active node`;
     const emptyFields = { group: '', events: [], keepalived: [], pacemaker: [], scenarios: 0, fates: [] };
     return [
       { ...emptyFields, announced: true, codes: [code], sentence, lines: listDistinctSourceLines([at]) },
@@ -218,8 +215,7 @@ function renderReportAsText(report: VerificationReport): string {
     `${formatCount(scenarios, 'scenario')}, ${formatCount(compared, 'state')} compared: ${verdict} (Pacemaker ${tools.Pacemaker})`,
     pairsLeftOut > 0 &&
       `not simulated: ${formatCount(pairsLeftOut, 'sequence')} of two events; --scenarios ${scenarios + pairsLeftOut} simulates all`,
-    leftOut.length > 0 &&
-      `not compared, because they follow a promotable resource, or have no VIPs of their own: ${leftOut.join(', ')}`,
+    leftOut.length > 0 && `not compared, because they have no VIPs of their own: ${leftOut.join(', ')}`,
     report.notCompared &&
       'not compared: configuration that Keepalived skips today, and adverts that do not arrive ' +
         `(${report.notCompared.join(', ')}): see the warnings of kp2pcm check`,

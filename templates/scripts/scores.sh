@@ -9,6 +9,8 @@ declare -A rules_of=()
 record_location_rule() { # GROUP "ARGUMENT..."
   local on_node='( and #uname eq ([^ ]+))?$'
   local comparison=" score=([^ ]+) ([^ ]+) (eq|ne|lt) ([^ ]+)$on_node" number=" score-attribute=([^ ]+) defined [^ ]+$on_node"
+  # The penalty that moves a primary is no part of Keepalived's priority.
+  if [[ $2 == *'-moves-primary score='* ]]; then return 0; fi
   if [[ $2 =~ $comparison ]]; then
     store_rule "$1" "${BASH_REMATCH[@]:1:4}" "${BASH_REMATCH[6]:-}"
   elif [[ $2 =~ $number ]]; then

@@ -244,6 +244,8 @@ function expectValidStickiness(plan: Plan): void {
       constraint.kind === 'prefers' ? [constraint.score] : [],
     );
     const weights = groupConstraints.flatMap((constraint) => {
+      // The penalty that moves a primary is meant to outweigh the stickiness.
+      if (constraint.id.endsWith('-moves-primary')) return [];
       if (constraint.kind === 'score-attribute') return [getMaxTrackFileEffect(constraint, plan)];
       if (constraint.kind === 'unreported') return [Math.abs(constraint.score)];
       return constraint.kind === 'rule' && constraint.score !== '-INFINITY'

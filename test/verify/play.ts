@@ -13,6 +13,7 @@ import { PlacementModel } from '../../src/plan/placement-model.ts';
 import type { Plan } from '../../src/plan/plan.ts';
 import type { Translation } from '../../src/translation.ts';
 import { Comparison, formatResourceGroupPlacement } from '../../src/verify/compare.ts';
+import { addStandInsForClonesOfUser } from '../../src/verify/followed-primary.ts';
 import {
   buildVerificationReport,
   renderVerification,
@@ -29,7 +30,7 @@ export function toVerificationSubject({
   diagnostics,
 }: Translation): VerificationSubject | undefined {
   if (!plan || !elections || plan.nodes.some(({ file }) => file === undefined)) return undefined;
-  return { plan, elections, diagnostics };
+  return { plan: addStandInsForClonesOfUser(plan), elections, diagnostics };
 }
 
 /** Translates a randomly generated cluster for verification. */
@@ -54,11 +55,16 @@ export function sampleScenarios({ elections }: VerificationSubject, count: numbe
 
 /** A scheduler that runs crm_simulate and kp2pcm's model of Pacemaker side by side, and records where they disagree. */
 class ComparedScheduler implements Scheduler {
+  readonly canPromote = true;
   readonly differences: string[] = [];
   private readonly real: Scheduler;
   private readonly model: PlacementModel;
 
-  constructor(real: Scheduler, model: PlacementModel) {
+  /** The model cannot place the groups that follow a primary. */
+  private readonly followers: readonly string[];
+
+  constructor(real: Scheduler, model: PlacementModel, { followed = [] }: Plan) {
+    this.followers = followed.map(({ group }) => group);
     this.real = real;
     this.model = model;
   }
@@ -78,6 +84,7 @@ class ComparedScheduler implements Scheduler {
   private compareStates(stepLabel: string, real: PacemakerState, modelled: PacemakerState): PacemakerState {
     const [predicted, expected] = [modelled, real].map(({ placements, early = new Map() }) =>
       [...placements, ...early]
+        .filter(([id]) => !this.followers.includes(id))
         .map(([id, placement]) => `${id}: ${formatResourceGroupPlacement(placement)}`)
         .join(', '),
     );
@@ -98,7 +105,7 @@ export function verifyWithCrmSimulate(
   tested: Plan = subject.plan,
 ): Promise<VerificationReport> {
   return useCrmSimulate(subject, tested, async (real) => {
-    const scheduler = new ComparedScheduler(real, new PlacementModel(subject, tested));
+    const scheduler = new ComparedScheduler(real, new PlacementModel(subject, tested), tested);
     const report = await runWithScheduler(scheduler, subject, scenarios);
     if (scheduler.differences.length > 0) throw new Error(scheduler.differences.slice(0, 3).join('\n'));
     return report;

@@ -63,14 +63,14 @@ describe('the report of kp2pcm verify', () => {
     expect(text).toMatch(/announced \(KP382\): notify_fault of VI_1 stops Keepalived[\s\S]*not simulated/);
   });
 
-  it('explains that an instance is not compared if it follows a promotable resource or has no VIPs', () => {
+  it('explains that an instance is not compared if it has no VIPs', () => {
     const result = { scenarios: 1, compared: 1, differences: [], leftOut: ['VI_DB'], neverStarted: [] };
     const report = buildVerificationReport(result, {
       seed: 1,
       pairsLeftOut: 0,
       tools: { Pacemaker: '2.1.5' },
     });
-    expect(renderVerification(report)).toMatch(/^not compared, .*promotable.*no VIPs of their own: VI_DB/m);
+    expect(renderVerification(report)).toMatch(/^not compared, .*no VIPs of their own: VI_DB/m);
   });
 
   it('lists mismatched passwords (KP213) as not compared', () => {

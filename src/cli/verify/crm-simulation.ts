@@ -16,6 +16,7 @@ import {
   type WatchedAttribute,
 } from '../../plan/placement-model.ts';
 import type { Plan } from '../../plan/plan.ts';
+import { listAttributesOfCopies } from '../../plan/simulated-copies.ts';
 import { formatResourceGroupPlacement, parseWhereResourceGroupsRun } from '../../verify/compare.ts';
 import { splitIntoIndependentParts } from '../../verify/independent-parts.ts';
 import {
@@ -122,6 +123,7 @@ export function adaptCibToPacemakerVersion(version: string, cib: string): string
  * To save time, results are cached. Resource groups that do not affect each other are simulated separately.
  */
 export class CrmSimulation implements Scheduler {
+  readonly canPromote = true;
   private readonly workspace: { readonly run: RunProgram; readonly directory: string };
   private readonly reducedCluster: ReturnType<typeof limitVipsPerGroupForSimulation>;
   private readonly watched: readonly WatchedAttribute[];
@@ -137,7 +139,7 @@ export class CrmSimulation implements Scheduler {
   constructor(cib: string, { plan, elections }: VerificationSubject, workspace: CrmSimulation['workspace']) {
     this.workspace = workspace;
     this.reducedCluster = limitVipsPerGroupForSimulation(cib, plan);
-    this.watched = listNodeAttributesSetByChecks(plan, elections);
+    this.watched = [...listNodeAttributesSetByChecks(plan, elections), ...listAttributesOfCopies(plan)];
     this.runningServices = new RunningServices({ plan, elections });
   }
 

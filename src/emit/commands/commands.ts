@@ -13,7 +13,7 @@ import {
   planFormat,
   type Resource,
 } from '../../plan/plan.ts';
-import { listColocationsAndOrders } from '../../plan/replication.ts';
+import { listColocationsAndOrders, primaryMoveRule } from '../../plan/replication.ts';
 import { quoteXml } from '../../quote-xml.ts';
 import type { PcsDialect } from '../../translation.ts';
 import {
@@ -350,9 +350,10 @@ function buildLocationConstraintCommands(
       return [buildLocationCommand(resource, ['avoids', formatNodeName(constraint.node)], origin)];
     // Put an explaining comment above the pcs command if the constraint keeps the VIPs off a node whose checks have no
     // result yet. A reader of the generated script could not guess that purpose from the command.
-    // The same applies to the rules for members that cannot start.
+    // The same applies to the rules for members that cannot start, and to those that move a primary.
     const needsHeading =
-      constraint.kind === 'unreported' || ['failed-vip', 'incomplete-group'].includes(origin.rule);
+      constraint.kind === 'unreported' ||
+      ['failed-vip', 'incomplete-group', primaryMoveRule].includes(origin.rule);
     const heading = needsHeading && { heading: origin.why };
     if (constraint.kind !== 'prefers')
       return [

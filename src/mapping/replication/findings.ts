@@ -8,6 +8,10 @@ export const replicationFindings = defineMessageTypes({
     Preflight therefore stops. If the cluster does everything that the script is needed for, list its keyword under
     \`replaced-scripts\` of the instance in kp2pcm.yaml. The script then stays in keepalived.conf for a rollback.
     Otherwise remove the commands from the script. See docs/guide/database.md.`,
+  weightMovesNoPrimary: `KP615 warning: a weight no longer causes a failover
+    The VIPs follow a primary. A check whose weight alone causes a failover in Keepalived moves both to a current
+    replica. That does not apply to weights that suffice only together, to the number in a tracked file, or to a resource
+    whose replication kp2pcm does not know. With weight 0, a failure always takes the VIPs off the node.`,
   notFollowed: `KP601 error: no instance follows a replicated resource
     The cutover adopts the primary on the node that holds the VIPs of an instance, and the rollback gives both back
     together. So at least one instance must name the resource with \`follows\` under \`instances\` in kp2pcm.yaml.`,

@@ -35,6 +35,12 @@ export const graveWarnings: readonly GraveWarning[] = [
     text: 'A check stops Keepalived, which kept the VIPs off that node until somebody started it again. With Pacemaker they fail back as soon as the check succeeds.',
   },
   {
+    code: 'KP615',
+    kind: 'failover-lost',
+    isNew: true,
+    text: 'A weight that causes a failover today moves neither the primary nor its VIPs.',
+  },
+  {
     code: 'KP384',
     kind: 'failover-maybe-lost',
     isNew: true,
