@@ -1,6 +1,7 @@
 import earlierNotify from './earlier-releases/notify.sh?raw';
 import oldWatcher from './earlier-releases/old-watcher.sh?raw';
 import earlierTrack from './earlier-releases/track.sh?raw';
+import earlierTrackScript from './earlier-releases/track-script.sh?raw';
 import earlierVip from './earlier-releases/vip.sh?raw';
 import fifo from './fifo?raw';
 import ipRoute from './ip-route?raw';
@@ -69,6 +70,7 @@ const compatibilityShellFiles: Readonly<Record<string, string>> = {
   notify: earlierNotify,
   'old-watcher': oldWatcher,
   track: earlierTrack,
+  'track-script': earlierTrackScript,
   vip: earlierVip,
 };
 

@@ -7,26 +7,34 @@ hand_check_results_to_new_agent() {
   for id in "${planned_ids[@]}"; do
     if [[ ${plan["agent $id"]:-} != ocf:kp2pcm:track-script ]]; then continue; fi
     if ! cibadmin --query --xpath "//primitive[@id='$id'][@type='track']" &>/dev/null; then continue; fi
-    log_description_and_run "hand the result of $id to its new agent" \
-      on_nodes "${nodes[*]}" node_hand_check_result_to_new_agent /run/resource-agents "$id" "${parameter_of["$id name"]}"
+    log_description_and_run "hand the result of $id to its new agent" on_nodes "${nodes[*]}" \
+      node_hand_check_result_to_new_agent /run/resource-agents "$id" "${parameter_of["$id name"]}" \
+      /usr/lib/ocf/resource.d/kp2pcm/track
   done
 }
 
-node_hand_check_result_to_new_agent() { # STATE-DIRECTORY RESOURCE ATTRIBUTE
-  local old=$1/track-$2.state adopted=$1/track-script-$2.state.adopted value
-  rm -f "$adopted"
-  if [[ -e $old.result ]] && grep -qs "^$3 " "$old"; then
+node_hand_check_result_to_new_agent() { # STATE-DIRECTORY RESOURCE ATTRIBUTE OLD-AGENT
+  local old=$1/track-$2.state adopted=$1/track-script-$2.state.adopted
+  rm -f "$adopted" "$old".script.* # An undo to a release before 0.3.0 can leave the state of the new agent behind.
+  if [[ -e $old.result ]]; then
     # A hard link follows every further run of the old agent, and outlasts its stop.
-    ln "$old.result" "$adopted"
+    if grep -qs "^$3 " "$old"; then ln "$old.result" "$adopted"; fi
   elif [[ -e $old || -e $1/kp2pcm/track/$2 ]]; then
-    # Before 0.3.0, the agent had no such file.
-    value=$(attrd_updater --query --name "$3" --node "$(crm_node --name)" | sed -n 's/.* value="\([01]\)".*/\1/p') || true
-    if [[ -n $value ]]; then echo "$value $value 0 - - - 0" >"$adopted"; fi
+    # Before 0.3.0, the agent had no such file, so the result comes from the attribute.
+    attrd_updater --query --name "$3" --node "$(crm_node --name)" 2>/dev/null |
+      sed -n 's/.* value="\([01]\)".*/\1 \1 0 - - - 0/p' >"$adopted" || true
+    node_keep_old_agent_from_deleting_attribute "$1" "$2" "$4"
   fi
-  # The daemon watch.py of early builds would delete the attribute some seconds after the stop. An empty file tells it
-  # to drop the check and to leave the attribute alone.
-  if [[ -s $1/kp2pcm/track/$2 ]]; then
-    : >"$1/kp2pcm/track/$2"
-    if read -r value _ <"$1/kp2pcm/alive" && grep -qsF "$1/kp2pcm/watch.py" "/proc/$value/cmdline"; then kill -s HUP "$value"; fi
-  fi
+}
+
+# Before 0.3.0, a stop deleted the attribute at once or ten seconds later, even if another agent had set it by then.
+node_keep_old_agent_from_deleting_attribute() { # STATE-DIRECTORY RESOURCE OLD-AGENT
+  local pid short_stop="case \$1:\${OCF_RESOURCE_INSTANCE%%:*} in stop:$2) exec rm -f $1/track-$2.state ;; esac"
+  if grep -q kp2pcm-expires "$3"; then return 0; fi
+  # The update removes this agent afterwards, and an undo installs it anew.
+  grep -qxF "$short_stop" "$3" || sed -i "1a $short_stop" "$3"
+  # Some builds ran the checks in the daemon watch.py. An empty file tells it to drop a check and to keep the attribute.
+  if [[ ! -s $1/kp2pcm/track/$2 ]]; then return 0; fi
+  : >"$1/kp2pcm/track/$2"
+  if read -r pid _ <"$1/kp2pcm/alive" && grep -qsF "$1/kp2pcm/watch.py" "/proc/$pid/cmdline"; then kill -s HUP "$pid"; fi
 }

@@ -43,6 +43,11 @@ export class TrackAgentSandbox extends AgentSandbox {
     return this.writeExecutable('watcher.py', shortenDelayInSource(idle, '= 60.0, 5.0', '= 0.15, 0.1'));
   }
 
+  getStateFile(resource: string): string {
+    const suffix = basename(this.agent) === 'track-script' ? '.script.state' : '';
+    return join(this.stateFolder, `track-${resource}.state${suffix}`);
+  }
+
   runResourceAction(action: string, resource: string, parameters: Parameters = {}, shell?: string) {
     return this.runAction(action, { name: `kp_${resource}`, ...parameters }, shell, resource);
   }
@@ -74,12 +79,7 @@ export class TrackAgentSandbox extends AgentSandbox {
    * before the check has finished.
    */
   private waitForCheck(resource: string): void {
-    spawnSync('flock', [
-      '-w',
-      '20',
-      join(this.stateFolder, `${basename(this.agent)}-${resource}.state.lock`),
-      'true',
-    ]);
+    spawnSync('flock', ['-w', '20', `${this.getStateFile(resource)}.lock`, 'true']);
   }
 
   /** Repeats the monitor action until the history of the resource's node attribute is exactly `values`. */

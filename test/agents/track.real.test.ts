@@ -249,7 +249,7 @@ describe.skipIf(!requireTool('flock'))('the attribute of ocf:kp2pcm:track-script
     (stored, values) => {
       sandbox.writeExecutable('bin/crm_attribute', `#!/bin/sh\necho ${stored}\n`);
       runChecksWithExitCodes('1');
-      const result = join(sandbox.stateFolder, 'track-script-a.state.result');
+      const result = `${sandbox.getStateFile('a')}.result`;
       writeFileSync(result, readFileSync(result, 'utf8').replace(/\d+\n$/, '0\n'));
       sandbox.monitorAndWaitForCheck('a');
       expect(getReportedValues('a')).toEqual(values);

@@ -56,10 +56,19 @@ describe('the agent ocf:kp2pcm:track', () => {
     ['a delay that is not a number', 'process', { fork_delay: '1s' }, notConfigured],
   ] as const)('rejects %s, and can still be stopped', (_, kind, invalidParameters, expected) => {
     const parameters = { ...sampleParameters[kind], ...invalidParameters };
-    const { status, log } = sandbox.runAction('validate-all', parameters);
-    expect(status).toBe(expected);
-    expect(log).toMatch(/^ocf-exit-reason:./);
-    expect(sandbox.runAction('stop', parameters).status).toBe(0);
+    const agents: AgentName[] =
+      kind === 'command' && !('file' in invalidParameters || 'interval' in invalidParameters)
+        ? ['track', 'track-script']
+        : ['track'];
+    for (const agent of agents) {
+      sandbox.close();
+      createSandboxForAgent(agent);
+      expect(sandbox.runAction('validate-all', parameters), agent).toEqual({
+        status: expected,
+        log: expect.stringMatching(/^ocf-exit-reason:./),
+      });
+      expect(sandbox.runAction('stop', parameters).status).toBe(0);
+    }
   });
 
   it('is not running before its start', () => {

@@ -2,6 +2,7 @@
 
 monitor_ms=${OCF_RESKEY_CRM_meta_interval:-0}
 expiry_file=$state_folder/kp2pcm-expires-$name
+adopted_file=$state_folder/$agent-$id.state.adopted
 # If an update is undone, the agent `track` of the earlier release continues from the result in this file.
 result_for_undo=$state_folder/track-$id.state.adopted
 
@@ -12,8 +13,8 @@ usage() {
 }
 
 start_check() { # INTERFACE|''
-  adopted_result=$(cat "$state_file.adopted" 2>/dev/null)
-  rm -f "$expiry_file" "$result_for_undo" "$state_file".*
+  adopted_result=$(cat "$adopted_file" 2>/dev/null)
+  rm -f "$expiry_file" "$adopted_file" "$state_file".*
   # Do not reorder the first three fields, because kp2pcm's watcher daemon reads them by position.
   save_resource_state "$name" "$kind" "${1:--}" "${run_uid:-0}" "${run_gid:-0}" "$(print_option_to_reset_signals)"
   if [ "$kind" = command ] && [ -n "$adopted_result" ]; then
@@ -44,26 +45,25 @@ adopt_current_result() {
   action=adopt
   validate
   mkdir -p "$state_folder"
-  rm -f "$expiry_file" "$state_file.adopted"
+  rm -f "$expiry_file" "$adopted_file"
   signal_option=$(print_option_to_reset_signals)
   exec 9>>"$state_file.lock"
   flock -w 10 9
   for attempt in 1 2 3 4 5; do
-    rm -f "$state_file.result"
+    : >"$state_file.result"
     run_check_and_save_result '' >/dev/null 2>&1
     if [ "$kind:$value" != command:1 ] || [ "$attempt" -ge "${OCF_RESKEY_fall:-1}" ]; then break; fi
     sleep 1
   done
   if [ "$value" = - ] || [ "$reported" != "$value" ]; then fail "the attribute $name could not be set"; fi
-  cp "$state_file.result" "$state_file.adopted"
+  cp "$state_file.result" "$adopted_file"
   echo "$value"
 }
 
 # Stops the health check, but keeps its last result in a node attribute for at least ten more seconds. Location rules
 # read that attribute, so deleting it at once could move the VIPs whenever this resource is restarted.
 stop_check() {
-  mv -f "$state_file.result" "$result_for_undo" 2>/dev/null
-  rm -f "$state_file" "$state_file".*
+  rm -f "$adopted_file" "$state_file" "$state_file".*
   # A stop must succeed even with invalid parameters, because a failed stop would block the node.
   if ! is_valid_attribute_name "$name"; then return 0; fi
   echo "$$" >"$expiry_file"
@@ -82,6 +82,6 @@ delete_attribute_after_delay() {
 # Resets the node attribute to a neutral value when the parameters are invalid, so that a broken check moves no VIP.
 give_up_check() { # NEUTRAL-VALUE
   is_valid_attribute_name "$name" || return 0
-  rm -f "$expiry_file" "$result_for_undo" "$state_file" "$state_file".*
+  rm -f "$expiry_file" "$adopted_file" "$result_for_undo" "$state_file" "$state_file".*
   set_node_attribute "$1"
 }

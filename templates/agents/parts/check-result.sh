@@ -1,4 +1,4 @@
-# This file runs a health check, saves the result in a file, and sends it to Pacemaker.
+# This part runs a health check, saves the result in a file, and sends it to Pacemaker.
 #
 # Between two runs, a health check keeps its state in a one-line file with these fields (- means empty):
 #   value        the check's current result, which is published as a node attribute

@@ -1,4 +1,4 @@
-# This file splits resource parameters that hold shell-quoted words, such as `/bin/check 'two words'`, into arguments.
+# This part splits resource parameters that hold shell-quoted words, such as `/bin/check 'two words'`, into arguments.
 
 # A parameter can contain `$NEWLINE` in place of a line feed, because Pacemaker does not preserve real line feeds.
 # shellcheck disable=SC2034 # used by eval

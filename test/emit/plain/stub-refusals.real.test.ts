@@ -28,6 +28,12 @@ function expectStopBeforeCutover(world: PlainWorld, message: string, typed = 'ye
   expect([status, world.listChanges().filter((call) => call.includes('keepalived'))]).toEqual([1, []]);
 }
 
+it('the plain migrate.sh refuses to start beside a rollback.sh that is cut off', () => {
+  const world = copyForTest(pair);
+  world.writeFile('scripts/rollback.sh', world.readFile('scripts/rollback.sh')?.split('echo "4.')[0] ?? '');
+  expectRefusalWithoutChanges(world, 'rollback.sh is incomplete');
+});
+
 describe('the plain migrate.sh stops in step 1 and changes nothing', () => {
   it.each([
     ['ssh cannot reach a node', 'unreachable', 'lb2\n', 'That failed for lb2.'],

@@ -112,7 +112,7 @@ describe.skipIf(!canRunClusterTests()).each(['standard', 'fast'] as const)(
 
     it('send the check result again after pacemaker-attrd has crashed', async () => {
       const readRecordedAttrdPid = () =>
-        runOnLb1("cut -d ' ' -f 6 /run/resource-agents/track-script-check-web.state.result");
+        runOnLb1("cut -d ' ' -f 6 /run/resource-agents/track-check-web.state.script.state.result");
       const crashedPid = await runOnLb1('pidof pacemaker-attrd');
       await cluster.run('lb1', `kill -9 ${crashedPid}`);
       await waitUntil('the new daemon has the result', 40, async () => {
