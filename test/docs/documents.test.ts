@@ -142,53 +142,57 @@ it("the manual's example of adding a VIP to a group places it after another VIP,
 
 it.each([
   [
-    'operation',
+    'guide/operation',
     'how to move a group without leaving a constraint',
     /leaves no constraint[\s\S]{1,30}pcs node standby lb1/,
   ],
   [
-    'operation',
+    'guide/operation',
     'a move with a lifetime, which overrides weighted checks until it expires',
     /--move .*--lifetime=PT1H[\s\S]*During that hour, a check with a weight cannot move the group/,
   ],
   [
-    'operation',
+    'guide/operation',
     'that unattended upgrades can restart Corosync on all nodes',
     /unattended-upgrades.* restart Corosync on all nodes/,
   ],
   [
-    'operation',
+    'guide/operation',
     'which keepalived.conf to use for a new machine',
     /translated the current plan.* backup .* before the migration/,
   ],
-  ['upgrading', 'when keepalived.service is not masked', /does not mask the unit while \S+scripts-before/],
   [
-    'changes',
+    'guide/upgrading',
+    'when keepalived.service is not masked',
+    /does not mask the unit while \S+scripts-before/,
+  ],
+  [
+    'reference/scripts',
     'how to change Corosync links in a running cluster',
     /links \| They never change.* `pcs cluster link add` and `pcs cluster link remove`/,
   ],
   [
-    'changes',
+    'guide/changes',
     'which constraints an update removes',
     /warns about both:[\s\S]*constraints on that resource are removed too.* groups are merged/,
   ],
   [
-    'database',
+    'guide/database',
     'how to move the promoted instance with pcs 0.10',
     /`--master`, and you must run `pcs resource clear /,
   ],
   [
-    'ci',
+    'guide/ci',
     'the permission that the SARIF upload needs in a private repository',
     /^permissions:\n(?: .*\n)* {2}actions: read$/m,
   ],
   [
-    'ci',
+    'guide/ci',
     'the pr:NUMBER filter, and that the token variable must not be protected',
     /`pr:NUMBER`[\s\S]*must not be protected/,
   ],
-])('docs/guide/%s.md explains %s', (name, _, words) => {
-  expect(readRepositoryFile(`docs/guide/${name}.md`)).toMatch(words);
+])('docs/%s.md explains %s', (name, _, words) => {
+  expect(readRepositoryFile(`docs/${name}.md`)).toMatch(words);
 });
 
 /** Returns the link anchors that GitHub generates for the headings of a Markdown document. */
