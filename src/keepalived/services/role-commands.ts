@@ -34,7 +34,10 @@ function onPostgres(directory: string, activates: boolean | undefined): RoleComm
 
 export function parseRoleCommand([path = '', ...words]: readonly string[]): RoleCommand | undefined {
   const program = path.replace(/^\/(?:usr\/(?:local\/|lib\/postgresql\/[\d.]+\/|pgsql-[\d.]+\/)?)?bin\//, '');
-  const text = [program, ...words].join(' ');
+  // A password does not change what a command of Redis does.
+  const isLogin = (word: string, index: number): boolean =>
+    program.endsWith('-cli') && (word === '-a' || words[index - 1] === '-a' || word === '--no-auth-warning');
+  const text = [program, ...words.filter((word, index) => !isLogin(word, index))].join(' ');
   return roleCommands.flatMap(([pattern, build]) => {
     const parts = pattern.exec(text);
     return parts ? [build(parts)] : [];
