@@ -231,7 +231,7 @@ function reportFatalIncludeProblem(keyword: string, summary: string, at: Span): 
 }
 
 const copyAllFilesAdvice =
-  "copy the node's whole /etc/keepalived to NODE/etc/keepalived, " +
+  "run kp2pcm collect HOST..., or copy the node's whole /etc/keepalived to NODE/etc/keepalived, " +
   'copy other included files to their paths below NODE, and give the directories: kp2pcm lb1/ lb2/';
 
 function reportIncludeOutsideInputFiles(pattern: string, at: Span | undefined, link?: string): Diagnostic {

@@ -39,7 +39,7 @@ function writeMasterAndBackupConfigs(master: string): void {
 
 const [firstPair = ''] = findCodeBlocks('docs/guide/migration.md', 'text');
 const [haproxyPair = ''] = findCodeBlocks('docs/guide/services.md', 'text');
-const translation = ['-o', 'migration/', 'lb1=lb1.conf', 'lb2=lb2.conf'];
+const translation = ['-o', 'migration/', 'lb1/', 'lb2/'];
 
 async function expectPageToShowOutput(path: string, name: string, output: string): Promise<void> {
   const filled = fillMarkedBlocks(readRepositoryFile(path), {
@@ -88,7 +88,7 @@ it('docs/guide/changes.md shows the real output of diff', async () => {
   writeMasterAndBackupConfigs(
     firstPair.replace(/ +192\.0\.2\.10\/24\n/, (line) => line + line.replace('.10', '.11')),
   );
-  const { stdout } = await workplace.kp2pcm(['diff', 'migration/', 'lb1=lb1.conf,lb2=lb2.conf']);
+  const { stdout } = await workplace.kp2pcm(['diff', 'migration/', 'lb1/,lb2/']);
   await expectPageToShowOutput('docs/guide/changes.md', 'diff', stdout);
 });
 
