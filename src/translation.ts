@@ -116,6 +116,9 @@ export interface TranslateInput {
   readonly options: TranslateOptions;
 }
 
+/** The first page of migrate.sh, which reviewers read. The plain scripts have no such file. */
+export const planPageName = 'migrate-plan.txt';
+
 export const artefactNames = [
   'migrate.sh',
   'backup.sh',
@@ -123,6 +126,7 @@ export const artefactNames = [
   'check.sh',
   'MIGRATION.md',
   'plan.json',
+  planPageName,
 ] as const;
 export type ArtefactName = (typeof artefactNames)[number];
 

@@ -6,9 +6,11 @@ import { comparePlans } from '../diff/compare-plans.ts';
 import { haveDifferentKeepalivedConfigs } from '../diff/configuration-changes.ts';
 import { isSameKp2pcmBuild } from '../diff/script-changes.ts';
 import { type BuildIdentity, formatVersionWithChecksum, thisBuild } from '../emit/build-identity.ts';
+import { isFirstPageOf } from '../emit/scripts/plan-page.ts';
 import { checksumsName } from '../emit/scripts/scripts.ts';
 import type { Plan } from '../plan/plan.ts';
 import { quoteText } from '../shell/quote-text.ts';
+import { planPageName } from '../translation.ts';
 import { detectBadEncodingOrMergeConflict, readNormalizedText } from './disk-file-tree.ts';
 import { tryReadOrUndefined } from './if-readable.ts';
 import { shellPipe, splitNodeArgument } from './inputs.ts';
@@ -199,6 +201,14 @@ export function reportWhyOutputIsOutdated(
   const editedFiles = findFilesFailingChecksum(directory).join(', ');
   if (editedFiles !== '')
     addReason(`edited or missing in '${output}': ${editedFiles}`, 'restore the file, or use --overwrite');
+  const [script, page] = ['migrate.sh', planPageName].map((name) =>
+    tryReadOrUndefined(() => readNormalizedText(join(directory, name))),
+  );
+  if (script !== undefined && page !== undefined && !isFirstPageOf(script, page))
+    addReason(
+      `${planPageName} in '${output}' is not the first page of migrate.sh`,
+      'restore the edited file, or use --overwrite',
+    );
   const changed = `the configuration or an option has changed since '${output}' was written`;
   if (isSameKp2pcmBuild(build, thisBuild)) {
     if (editedFiles === '' || (storedPlan && comparePlans(storedPlan, plan).length > 0)) addReason(changed);

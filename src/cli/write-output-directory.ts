@@ -21,7 +21,7 @@ import { mayHaveBeenEditedByHand } from '../earlier-releases/directories-without
 import { gitAttributesName, isUnmodifiedGitAttributes } from '../emit/git-attributes.ts';
 import { checksumsFile, checksumsName, computeSha256 } from '../emit/scripts/scripts.ts';
 import { planFormat } from '../plan/plan.ts';
-import { type Artefact, type ArtefactName, artefactNames } from '../translation.ts';
+import { type Artefact, type ArtefactName, artefactNames, planPageName } from '../translation.ts';
 import { tryReadOrUndefined } from './if-readable.ts';
 
 /**
@@ -69,7 +69,10 @@ export function writeOutputDirectory(
   try {
     firstCreatedDirectory = makeDirectory(directory);
     const abandoned = findAbandonedStagingDirectories(directory);
-    const otherFiles = artefacts.filter(({ name }) => !isFromKilledRun(directory, name, abandoned));
+    const obsolete = findObsoleteFiles(directory, artefacts);
+    const otherFiles = [...artefacts, ...obsolete].filter(
+      ({ name }) => !isFromKilledRun(directory, name, abandoned),
+    );
     const foreignFileName = findFileNotWrittenByKp2pcm(directory, otherFiles);
     if (foreignFileName !== undefined) return { kind: 'foreign', name: foreignFileName };
     const edited = findEditedFiles(directory, otherFiles);
@@ -84,7 +87,7 @@ export function writeOutputDirectory(
       files.push({ name: gitAttributesName, text: gitAttributes, executable: false });
     for (const file of files) writeFileToTemporaryDirectory(staging, file);
     const copies = new Map(edited.map(({ name }) => [findUnusedBackupName(directory, name), name]));
-    moveStagedFilesIntoPlace(directory, staging, files, copies, rename);
+    moveStagedFilesIntoPlace(directory, staging, files, obsolete, copies, rename);
     firstCreatedDirectory = undefined;
     for (const path of abandoned) tryReadOrUndefined(() => rmSync(path, { recursive: true }));
     return { kind: 'written', copies: [...copies.keys()] };
@@ -96,6 +99,13 @@ export function writeOutputDirectory(
     if (staging !== undefined) rmSync(staging, { recursive: true, force: true });
     if (firstCreatedDirectory !== undefined) removeEmptyDirectories(directory, firstCreatedDirectory);
   }
+}
+
+/** After a change to the plain scripts, the first page of the former migrate.sh would mislead a reviewer. */
+function findObsoleteFiles(directory: string, artefacts: readonly Artefact[]): Artefact[] {
+  const isObsolete =
+    artefacts.every(({ name }) => name !== planPageName) && lstatIfExists(join(directory, planPageName));
+  return isObsolete ? [{ name: planPageName, text: '', executable: false }] : [];
 }
 
 const stagingPrefix = '.kp2pcm-';
@@ -201,6 +211,7 @@ function moveStagedFilesIntoPlace(
   directory: string,
   staging: string,
   files: readonly NewFile[],
+  obsolete: readonly NewFile[],
   backups: ReadonlyMap<string, string>,
   rename: typeof renameSync,
 ): void {
@@ -209,6 +220,10 @@ function moveStagedFilesIntoPlace(
     for (const [copy, name] of backups) {
       existedBefore.set(copy, false);
       backUpFileByHardLinkOrCopy(join(directory, name), join(directory, copy));
+    }
+    for (const { name } of obsolete) {
+      rename(join(directory, name), join(staging, `former-${name}`));
+      existedBefore.set(name, true);
     }
     for (const { name } of files) {
       existedBefore.set(

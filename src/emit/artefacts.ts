@@ -1,8 +1,9 @@
 import type { Plan } from '../plan/plan.ts';
-import type { Artefact, ArtefactName, PcsDialect } from '../translation.ts';
+import { type Artefact, type ArtefactName, type PcsDialect, planPageName } from '../translation.ts';
 import { renderSimplifiedMigrationScripts } from './plain/scripts.ts';
 import { renderMigrationReport, renderPlanJson } from './report/report.ts';
 import { scriptNames } from './scripts/parts.ts';
+import { renderPlanPage } from './scripts/plan-page.ts';
 import { renderMigrationScripts } from './scripts/scripts.ts';
 
 /**
@@ -18,5 +19,6 @@ export function emitArtefacts(plan: Plan, names?: readonly ArtefactName[], pcs?:
     ...(scripts.length > 0 ? emit(plan, scripts, pcs) : []),
     ...(wanted('MIGRATION.md') ? [renderMigrationReport(plan)] : []),
     ...(wanted('plan.json') ? [renderPlanJson(plan)] : []),
+    ...(wanted(planPageName) && !plan.plain ? [renderPlanPage(plan, pcs)] : []),
   ];
 }

@@ -1,3 +1,5 @@
+import { planPageName } from '../translation.ts';
+
 export const gitAttributesName = '.gitattributes';
 
 const head = `# Written by kp2pcm. If you change this file, kp2pcm leaves it alone.
@@ -9,11 +11,18 @@ const head = `# Written by kp2pcm. If you change this file, kp2pcm leaves it alo
  * wildcard, because the user may keep other files in the directory.
  */
 export function renderGitAttributes(isPlain: boolean): string {
-  // Mark backup.sh, rollback.sh and check.sh as generated, so that GitHub and GitLab collapse their long diffs.
-  // Reviewers see the same changes in migrate.sh. With `--plain`, these scripts are short and are therefore not marked.
-  const otherScripts = ['backup.sh', 'rollback.sh', 'check.sh'];
-  const reviewed = ['MIGRATION.md', 'migrate.sh', ...(isPlain ? otherScripts : [])];
-  const generated = [...(isPlain ? [] : otherScripts), 'plan.json', 'kp2pcm.sha256'];
+  // Reviewers read the first page of migrate.sh in a file of its own. The plain scripts are meant to be read in full.
+  return isPlain
+    ? renderForReviewedScripts(scripts)
+    : `${renderForReviewedScripts([])}/${planPageName} text eol=lf linguist-language=Shell gitlab-language=shell\n`;
+}
+
+const scripts = ['migrate.sh', 'backup.sh', 'rollback.sh', 'check.sh'];
+
+/** Marks the other scripts as generated, so that GitHub and GitLab collapse their long diffs. */
+function renderForReviewedScripts(reviewedScripts: readonly string[]): string {
+  const reviewed = ['MIGRATION.md', ...reviewedScripts];
+  const generated = [...scripts.filter((name) => !reviewed.includes(name)), 'plan.json', 'kp2pcm.sha256'];
   return [
     head,
     ...reviewed.map((name) => `/${name} text eol=lf\n`),
@@ -23,5 +32,10 @@ export function renderGitAttributes(isPlain: boolean): string {
 
 /** True if kp2pcm wrote this .gitattributes and nobody has changed it. */
 export function isUnmodifiedGitAttributes(text: string): boolean {
-  return [true, false].some((isPlain) => renderGitAttributes(isPlain) === text);
+  // Releases 0.3.0 to 0.5.0 left migrate.sh expanded.
+  return [
+    renderGitAttributes(true),
+    renderGitAttributes(false),
+    renderForReviewedScripts(['migrate.sh']),
+  ].includes(text);
 }
