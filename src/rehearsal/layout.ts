@@ -1,10 +1,9 @@
 import { type Diagnostic, report } from '../../grammar/source/diagnostic.ts';
 import { buildConfigDocument } from '../emit/config-document.ts';
 import type { NodeConfiguration } from '../keepalived/node-configuration.ts';
-import { getResourceLookupTables } from '../plan/contents.ts';
 import type { VerificationSubject } from '../plan/pacemaker-state.ts';
 import type { Plan } from '../plan/plan.ts';
-import { unwrapAgent } from '../plan/wrapped-agents.ts';
+import { listRehearsalObstacles } from '../plan/rehearsal-obstacles.ts';
 import { readNodeConfigurations } from '../read-nodes.ts';
 import type { TranslateInput } from '../translation.ts';
 import { rehearsalFindings } from './findings.ts';
@@ -34,11 +33,6 @@ export interface RehearsalNode {
   readonly files: ReadonlyMap<string, string>;
 }
 
-/** The harness numbers its nodes with one digit, and each node takes about 200 MB of memory. */
-const maxNodeCount = 9;
-/** The client sends a ping and an ARP request to each VIP every 10 ms. With more VIPs, it loses packets itself. */
-const maxVipCount = 64;
-
 /** Derives the machines for a rehearsal. There is no layout if the cluster cannot be rehearsed. */
 export function deriveLayout(
   input: TranslateInput,
@@ -57,7 +51,11 @@ export function deriveLayout(
     ]);
     return [{ name, machine: `lb${at + 1}`, configured, configuration, files: new Map(files) }];
   });
-  const diagnostics = listObstacles(plan, nodes).map((details) =>
+  // A stored plan can name a node whose file is no longer given.
+  const planNodes = plan.nodes.map((node) =>
+    nodes.some(({ name }) => name === node.name) ? node : { name: node.name, addresses: [] },
+  );
+  const diagnostics = listRehearsalObstacles({ ...plan, nodes: planNodes }).map((details) =>
     report(rehearsalFindings.cannotBeRehearsed, details),
   );
   if (diagnostics.length > 0) return { diagnostics };
@@ -82,56 +80,6 @@ function locateIncludedFile(mainPath: string, path: string): string {
   const common = differsAt < 0 ? directory.length : differsAt;
   const start = ['etc', 'keepalived'].slice(0, Math.max(0, 2 - (directory.length - common)));
   return `/${[...start, ...parts.slice(common)].join('/')}`;
-}
-
-/** Matches the agents that need only a network, or for which the nodes get a stand-in. */
-const rehearsableAgent =
-  /^(?:ocf:kp2pcm:|systemd:|stonith:|ocf:heartbeat:(?:IPaddr2|Route|ethmonitor|nginx)$|ocf:pacemaker:attribute$)/;
-
-function listObstacles(plan: Plan, nodes: readonly RehearsalNode[]): { summary: string; help: string }[] {
-  const { primitives, addresses, clones } = getResourceLookupTables(plan);
-  const missing = plan.nodes
-    .map(({ name }) => name)
-    .filter((name) => !nodes.some((node) => node.name === name));
-  const agents = [...new Set(primitives.map(({ agent }) => unwrapAgent(agent)))].filter(
-    (agent) => !rehearsableAgent.test(agent),
-  );
-  const hasPromotableClone = clones.some(({ meta }) => meta['promotable'] === 'true');
-  const isDatabase =
-    (plan.followed ?? []).length > 0 ||
-    agents.some((agent) => /:(?:pgsql|mysql|mariadb|galera|redis)/.test(agent));
-  const hasData =
-    isDatabase ||
-    hasPromotableClone ||
-    agents.some((agent) => /:(?:Filesystem|nfsserver|exportfs|drbd)$/.test(agent));
-  const obstacles = [
-    missing.length > 0 && {
-      summary: `the configuration of ${missing.join(', ')} is missing`,
-      help: 'give the files of all nodes: kp2pcm rehearse lb1=lb1.conf lb2=lb2.conf',
-    },
-    plan.fates.some(({ path }) => path === 'net_namespace') && {
-      summary: 'net_namespace cannot be rehearsed, because the nodes have no further network namespaces',
-      help: 'give copies of the files without that line',
-    },
-    !hasData &&
-      agents.length > 0 && {
-        summary: `${agents.join(', ')} cannot be rehearsed, because the nodes have none of your programs or hosts`,
-        help: 'to rehearse the VIPs alone, use --no-companion and leave out --manage-services',
-      },
-    hasData && {
-      summary: `a cluster with ${isDatabase ? 'a database' : 'a disk'} cannot be rehearsed, because the nodes have none of your data`,
-      help: `docs/guide/${isDatabase ? 'database' : 'nfs'}.md says what was tested for such clusters; to rehearse the VIPs alone, use --no-companion`,
-    },
-    plan.nodes.length > maxNodeCount && {
-      summary: `a rehearsal has at most ${maxNodeCount} nodes, and this cluster has ${plan.nodes.length}`,
-      help: 'give the files of fewer nodes',
-    },
-    (addresses.length === 0 || addresses.length > maxVipCount) && {
-      summary: `a rehearsal probes 1 to ${maxVipCount} VIPs, and this cluster has ${addresses.length}`,
-      help: 'give copies of the files with a number of VIPs in that range',
-    },
-  ];
-  return obstacles.filter((obstacle) => obstacle !== false);
 }
 
 /** True if a VIP leaves its virtual MAC address at the cutover, to which the user of migrate.sh must agree. */

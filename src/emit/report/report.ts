@@ -7,6 +7,7 @@ import { buildDefaultClusterName } from '../../plan/cluster-name.ts';
 import { getResourceLookupTables } from '../../plan/contents.ts';
 import { findPreferredNode } from '../../plan/placement-model.ts';
 import type { Fate, ManualStep, Plan } from '../../plan/plan.ts';
+import { listRehearsalObstacles } from '../../plan/rehearsal-obstacles.ts';
 import { escapeToSingleLine, formatTerminalSafeJson } from '../../shell/quote-text.ts';
 import { joinWithAnd } from '../../text/phrases.ts';
 import type { Artefact } from '../../translation.ts';
@@ -91,7 +92,7 @@ function describeRequiredPackages(plan: Plan): string {
   ];
   const others = listExtraPackages('needs_fedora_packages').filter((name) => !debian.includes(name));
   const onRhel = others.length > 0 ? `; RHEL uses ${others.join(', ')}` : '';
-  return `${debian.join(', ')} (these are Debian's names; Ubuntu 24.04 uses resource-agents-base and resource-agents-extra${onRhel})`;
+  return `${debian.join(', ')} (these are Debian's names; Ubuntu 24.04 uses resource-agents-base and resource-agents-extra${onRhel}; only Debian was tested)`;
 }
 
 /** Describes how Corosync reaches each node: by a known IP address or by the node name. */
@@ -165,6 +166,7 @@ function buildReportTemplateData(plan: Plan) {
     missingIncludes: [...groupByKey(fates.filter(isMissingInclude), ({ path }) => path)].map(
       ([path, places]) => ({ path, places: formatSourceFileNames(places) }),
     ),
+    rehearsalObstacle: listRehearsalObstacles(plan)[0]?.summary ?? '',
     packages: describeRequiredPackages(plan),
     reach: describeCorosyncAddresses(nodes),
     runsOn: chooseNodeToRunMigrationOn(plan),

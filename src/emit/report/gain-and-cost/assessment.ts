@@ -7,6 +7,7 @@ import type { Point } from './point.ts';
 import { riskKinds } from './risk-kinds.ts';
 import { isAboutData, listRisks } from './risks.ts';
 import { findCheckOfPrimary, hasUnreadNotifyScripts, movesData } from './situation.ts';
+import { explainProvisionalVerdict } from './unseen-input.ts';
 import { chooseFirstStep, chooseStepForData, judgeRisks, listOpenRisks } from './verdict.ts';
 
 /** The gain and cost of one migration in a few words. */
@@ -28,7 +29,7 @@ export function summarizeGainAndCost(plan: Plan): GainAndCost {
   };
 }
 
-/** Returns the data for the section "Gain and cost" of MIGRATION.md. */
+/** Returns the data for the sections "Verdict" and "Gain and cost" of MIGRATION.md. */
 export function buildGainAndCostSection(plan: Plan) {
   const listTexts = (points: readonly Point[]) => points.map(({ text }) => text);
   const abilities = listNewAbilities(plan);
@@ -39,10 +40,12 @@ export function buildGainAndCostSection(plan: Plan) {
   return {
     subject: plan.nodes.length === 2 ? 'pair' : 'cluster',
     verdict: capitalize(judgeRisks(openRisks)?.text ?? ''),
-    risks: risks.map(({ kind, text, code = '', accepted }) => ({
+    provisional: explainProvisionalVerdict(plan) ?? '',
+    risks: risks.map(({ kind, text, code = '', finding, accepted }) => ({
       title: capitalize(riskKinds[kind].phrase),
       text,
       code,
+      ownCode: finding?.code ?? '',
       isAccepted: accepted !== undefined,
     })),
     gainsLittle: abilities.length === 0,
