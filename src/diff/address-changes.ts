@@ -6,7 +6,7 @@ import {
   migratingAgent,
 } from '../plan/contents.ts';
 import { listVipsDroppedOnNode } from '../plan/dropped-vips.ts';
-import { findPreferredNode } from '../plan/placement-model.ts';
+import { findPreferredNode, findPreferredNodes } from '../plan/placement-model.ts';
 import type { Plan, PlanAddress, PlanInstance, Primitive } from '../plan/plan.ts';
 import { unwrapAgent } from '../plan/wrapped-agents.ts';
 import { escapeToSingleLine } from '../shell/quote-text.ts';
@@ -64,12 +64,28 @@ interface VipInPlan {
   readonly address: PlanAddress;
 }
 
+/** What happens to a VIP when a new plan is applied. */
+interface VipChange {
+  readonly text: string;
+  /** A few words such as "192.0.2.10 restarts". Absent if the VIP keeps answering. */
+  readonly interruption?: string;
+}
+
 /**
  * Describes what happens to each VIP when migrate.sh applies the new plan to a healthy cluster. The result has one line
  * for each VIP that changes, and a last line that lists the unchanged VIPs. The wording is the same as in the output of
  * migrate.sh.
  */
 export function describeVipChanges(earlier: Plan, after: Plan): string[] {
+  return listVipChanges(earlier, after).map(({ text }) => escapeToSingleLine(text));
+}
+
+/** Says in a few words for each VIP that goes down why it does. */
+export function listInterruptedVips(earlier: Plan, after: Plan): string[] {
+  return listVipChanges(earlier, after).flatMap(({ interruption }) => interruption ?? []);
+}
+
+function listVipChanges(earlier: Plan, after: Plan): VipChange[] {
   const before = alignGroupNamesForComparison(earlier, after);
   const [oldVips, newVips] = [listVips(before), listVips(after)];
   const oldVipByNewVip = matchNewVipsToOldVips(newVips, oldVips);
@@ -77,15 +93,16 @@ export function describeVipChanges(earlier: Plan, after: Plan): string[] {
   const nodes = new Map(
     after.instances.map((instance) => {
       const oldGroupVips = instance.addresses.flatMap((address) => oldVipByNewVip.get(address) ?? []);
-      return [instance, findPreferredNode(after, instance, findNodeWithMostVips(instance, oldGroupVips))];
+      return [instance, predictActiveNode(after, instance, oldGroupVips)];
     }),
   );
   const [droppedBefore, droppedAfter] = [indexDroppedVips(before), indexDroppedVips(after)];
   const interrupted = new Set(listGroupsWithRestartedPrimary(before, after));
   const unchangedVips: string[] = [];
-  const changed = newVips.flatMap((member) => {
+  const changed = newVips.flatMap((member): VipChange | [] => {
+    const vip = formatVipName(member);
     const [oldVip, node] = [oldVipByNewVip.get(member.address), nodes.get(member.instance)];
-    if (!oldVip) return `${formatVipName(member)} is added${node === undefined ? '' : ` on ${node}`}`;
+    if (!oldVip) return { text: `${vip} is added${node === undefined ? '' : ` on ${node}`}` };
     const { address } = member.address;
     const [oldNodes, newNodes] = [droppedBefore.get(address) ?? [], droppedAfter.get(address) ?? []];
     // A node that joins does not count if the VIP was already silent on other nodes.
@@ -93,26 +110,45 @@ export function describeVipChanges(earlier: Plan, after: Plan): string[] {
       (name) => !oldNodes.includes(name) && (oldNodes.length === 0 || name in oldVip.address.interfaces),
     );
     if (silenced.length > 0)
-      return `${formatVipName(member)} stops answering on ${silenced.join(', ')}: the cluster drops all packets to it (no_accept or strict mode)`;
+      return {
+        text: `${vip} stops answering on ${silenced.join(', ')}: the cluster drops all packets to it (no_accept or strict mode)`,
+        interruption: `${vip} stops answering`,
+      };
     if (interrupted.has(member.instance.group))
-      return `${formatVipName(member)} is down while the primary restarts`;
+      return { text: `${vip} is down while the primary restarts`, interruption: `${vip} goes down` };
     const change =
       describeVipChange(oldVip, member, node) ??
       (oldNodes.length > 0 && newNodes.length === 0
-        ? `${formatVipName(member)} begins to answer: the cluster no longer drops packets to it`
+        ? { text: `${vip} begins to answer: the cluster no longer drops packets to it` }
         : undefined);
-    if (change === undefined) unchangedVips.push(formatVipName(member));
+    if (change === undefined) unchangedVips.push(vip);
     return change ?? [];
   });
   const removed = oldVips
     .filter(({ address }) => !keptVips.has(address))
     .map((member) => {
       const node = findPreferredNode(before, member.instance);
-      return `${formatVipName(member)} is removed${node === undefined ? '' : ` from ${node}`}`;
+      const interruption = `${formatVipName(member)} is removed`;
+      return { text: `${interruption}${node === undefined ? '' : ` from ${node}`}`, interruption };
     });
   const unchangedLines =
     unchangedVips.length === 0 ? [] : [`stay where they are, without downtime: ${unchangedVips.join(' ')}`];
-  return [...changed, ...removed, ...unchangedLines].map(escapeToSingleLine);
+  return [...changed, ...removed, ...unchangedLines.map((text) => ({ text }))];
+}
+
+/** Returns the node that runs a group after the change, or undefined if that depends on where it runs now. */
+function predictActiveNode(
+  after: Plan,
+  instance: PlanInstance,
+  oldVips: readonly VipInPlan[],
+): string | undefined {
+  const active = findNodeWithMostVips(instance, oldVips);
+  if (active !== undefined) return findPreferredNode(after, instance, active);
+  // With equal scores, any of the nodes may be active. A group that does not fail back stays on each of them.
+  const candidates = new Set(oldVips.flatMap((vip) => findPreferredNodes(vip.plan, vip.instance)));
+  const stays =
+    candidates.size > 0 && [...candidates].every((node) => findPreferredNode(after, instance, node) === node);
+  return stays ? undefined : findPreferredNode(after, instance);
 }
 
 /** Maps each VIP to the nodes that drop all packets to it. */
@@ -183,7 +219,7 @@ function describeVipChange(
   oldVip: VipInPlan,
   newVip: VipInPlan,
   newNode: string | undefined,
-): string | undefined {
+): VipChange | undefined {
   const name = formatVipName(newVip);
   const node = findPreferredNode(oldVip.plan, oldVip.instance);
   const { group } = newVip.instance;
@@ -195,18 +231,22 @@ function describeVipChange(
     const why = groupChange || nodeRemoval || `${newNode} has the highest score for ${group}`;
     const isMigrating = getResourceLookupTables(newVip.plan).migrating.has(newVip.address.resource);
     const downtime = isMigrating ? 'without downtime' : 'with a short downtime';
-    return node === undefined
-      ? `${name} moves to ${newNode}, ${downtime}${isMigrating ? '' : ' if it was on another node'}: ${why}`
-      : `${name} moves from ${node} to ${newNode ?? 'another node'}, ${downtime}: ${why}`;
+    const text =
+      node === undefined
+        ? `${name} moves to ${newNode}, ${downtime}${isMigrating ? '' : ' if it was on another node'}: ${why}`
+        : `${name} moves from ${node} to ${newNode ?? 'another node'}, ${downtime}: ${why}`;
+    return { text, ...(!isMigrating && { interruption: `${name} moves` }) };
   }
   const on = node === undefined ? '' : ` on ${node}`;
   const groupChangeSuffix = groupChange && `; ${groupChange}`;
+  const interruption = `${name} restarts`;
   const place = formatInterfaceAndPrefix(newVip, node);
   if (formatInterfaceAndPrefix(oldVip, node) !== place)
-    return `${name}${on} becomes ${place}, with a short downtime${groupChangeSuffix}`;
+    return { text: `${name}${on} becomes ${place}, with a short downtime${groupChangeSuffix}`, interruption };
   const why = explainVipRestart(oldVip, newVip, node);
-  if (why !== undefined) return `${name} restarts${on}, with a short downtime: ${why}${groupChangeSuffix}`;
-  return (groupChangeSuffix && `${name} stays${on}, without downtime${groupChangeSuffix}`) || undefined;
+  if (why !== undefined)
+    return { text: `${name} restarts${on}, with a short downtime: ${why}${groupChangeSuffix}`, interruption };
+  return groupChange ? { text: `${name} stays${on}, without downtime${groupChangeSuffix}` } : undefined;
 }
 
 function formatInterfaceAndPrefix({ address: { interfaces, prefixLength } }: VipInPlan, node = ''): string {
@@ -265,7 +305,7 @@ function isChangedInPlace(name: string, { agent, ip = '' }: Primitive['attribute
   );
 }
 
-function getResourceParametersOnNode(
+export function getResourceParametersOnNode(
   plan: Plan,
   id: string,
   node?: string,

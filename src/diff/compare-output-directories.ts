@@ -1,11 +1,14 @@
+import { judgePlan } from '../emit/report/gain-and-cost/verdict.ts';
 import type { Plan } from '../plan/plan.ts';
 import { describeVipChanges } from './address-changes.ts';
 import { comparePlans, diffArtefacts, listChangedCommands } from './compare-plans.ts';
 import { describeNewAndFixedConfigProblems } from './fault-changes.ts';
+import { listInterruptions } from './interruptions.ts';
 import type { ComparedCluster, Comparison } from './render.ts';
 import { reportChangedManualSteps, rewordOldPlanMessagesToMatchNewPlan } from './rewording.ts';
 import { describeCodeChanges, isSameKp2pcmBuild, type WrittenFiles } from './script-changes.ts';
 import { describeNewInexactTranslations, summarizeChanges } from './summary.ts';
+import { describeVerdictChanges } from './verdict-changes.ts';
 
 /** One of the two migrations that `kp2pcm diff` compares: its generated files and, if available, its plan. */
 export interface Compared extends WrittenFiles {
@@ -26,9 +29,12 @@ export function compareBundles(before: Compared, after: Compared): Comparison {
     ...(artefacts.length > 0 ? describeCodeChanges(before, after, planComparison?.changes ?? []) : []),
     ...(before.plan && rewordedOldPlan ? reportChangedManualSteps(before.plan, rewordedOldPlan) : []),
   ];
+  const verdictChanges = before.plan && after.plan ? describeVerdictChanges(before.plan, after.plan) : [];
   const plan = after.plan ?? before.plan;
   return {
     ...(plan && { cluster: getClusterNameAndNodes(plan) }),
+    ...(after.plan && { verdict: judgePlan(after.plan) }),
+    ...(verdictChanges.length > 0 && { verdictChanges }),
     summary: [],
     commands: [],
     ...planComparison,
@@ -46,11 +52,13 @@ function describePlanChanges(before: Plan, after: Plan) {
   const changes = comparePlans(before, after);
   const losses = describeNewInexactTranslations(before, after);
   const faults = describeNewAndFixedConfigProblems(before, after);
+  const interruptions = changes.length > 0 ? listInterruptions(before, after) : [];
   return {
     summary: summarizeChanges(before, after, changes),
     moves: describeVipChanges(before, after),
     commands: listChangedCommands(before, after),
     changes,
+    ...(interruptions.length > 0 && { interruptions }),
     ...(losses.length > 0 && { losses }),
     ...(faults.length > 0 && { faults }),
   };

@@ -1,5 +1,6 @@
 import { createTwoFilesPatch, diffArrays, FILE_HEADERS_ONLY } from 'diff';
 import { listQuorumDeviceOptions } from '../emit/commands/quorum-device.ts';
+import { listStoredCommandsAsInScript } from '../emit/commands/release-parameters.ts';
 import { createPcsArgumentMasker } from '../emit/masked-commands.ts';
 import { estimateFailoverWithFencingDelayMs } from '../plan/downtime-by-event.ts';
 import type { Constraint, Plan, Resource } from '../plan/plan.ts';
@@ -231,8 +232,8 @@ const maxCommandDifferences = 2000;
 
 /** Returns the shell commands that only one of two plans has, prefixed with `- ` or `+ `. Passwords are masked. */
 export function listChangedCommands(before: Plan, after: Plan): string[] {
-  const [oldCommands, newCommands] = [before, after].map(({ commands }) =>
-    commands.map(({ argv }) => JSON.stringify(argv)),
+  const [oldCommands, newCommands] = [before, after].map((plan) =>
+    listStoredCommandsAsInScript(plan).map((argv) => JSON.stringify(argv)),
   ) as [string[], string[]];
   const parts = diffArrays(oldCommands, newCommands, { maxEditLength: maxCommandDifferences }) ?? [
     { value: oldCommands, removed: true, added: false },

@@ -1,9 +1,12 @@
+import { judgePlan } from '../emit/report/gain-and-cost/verdict.ts';
 import { getResourceLookupTables } from '../plan/contents.ts';
 import type { Plan } from '../plan/plan.ts';
 import { escapeToSingleLine } from '../shell/quote-text.ts';
 import { joinWithAnd } from '../text/phrases.ts';
 import { type Compared, compareBundles, getClusterNameAndNodes } from './compare-output-directories.ts';
+import { listChangedCommands } from './compare-plans.ts';
 import type { Comparison } from './render.ts';
+import { describeAcceptedWarnings } from './verdict-changes.ts';
 
 /**
  * The old and the new version of one kp2pcm output directory, which `kp2pcm diff --recursive` compares. `before` is
@@ -55,10 +58,8 @@ export function compareOldAndNewOutputDirectory(pair: DirectoryPair): ClusterCom
   }
   const after = regenerated ? { ...regenerated.files, edited: stored.edited ?? [] } : stored;
   const state = problem !== undefined ? 'cannot-regenerate' : regenerated ? 'out-of-date' : 'up-to-date';
-  const comparison = before
-    ? compareBundles(before, after)
-    : describeAddedOrRemovedDirectory(after, describeNewCluster(after));
-  const { artefacts, changes = [] } = comparison;
+  const comparison = before ? compareBundles(before, after) : describeNewCluster(after);
+  const { artefacts, changes = [], verdict } = comparison;
   if (before && state === 'up-to-date' && artefacts.length + changes.length + newHosts.length === 0)
     return undefined;
   const hostNotices = newHosts.map(
@@ -72,6 +73,13 @@ export function compareOldAndNewOutputDirectory(pair: DirectoryPair): ClusterCom
     kind: before ? 'changed' : 'added',
     state,
     ...comparison,
+    ...(verdict &&
+      problem !== undefined && {
+        verdict: {
+          ...verdict,
+          provisional: 'It is that of the stored plan, not of the changed configuration.',
+        },
+      }),
     notices,
     ...(newHosts.length > 0 && { unrecordedFiles: newHosts.map(({ path }) => path) }),
   };
@@ -99,9 +107,16 @@ function describeAddedOrRemovedDirectory(side: Compared | undefined, summary: re
   };
 }
 
-function describeNewCluster({ plan }: Compared): string[] {
+function describeNewCluster(side: Compared): Comparison {
+  const { plan } = side;
   const first = 'The output directory is new. Read its MIGRATION.md.';
-  return plan ? [first, ...summarizeVipsAndManualSteps(plan)] : [first];
+  if (!plan) return describeAddedOrRemovedDirectory(side, [first]);
+  return {
+    ...describeAddedOrRemovedDirectory(side, [first, ...summarizeVipsAndManualSteps(plan)]),
+    verdict: judgePlan(plan),
+    verdictChanges: describeAcceptedWarnings(plan),
+    commands: listChangedCommands({ ...plan, commands: [] }, plan),
+  };
 }
 
 function summarizeVipsAndManualSteps(plan: Plan): string[] {

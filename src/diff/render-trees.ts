@@ -1,9 +1,24 @@
 import type { Colours } from '../diagnostics/render-human.ts';
+import {
+  abbreviateVerdict,
+  listLinesOfVerdict,
+  verdictLevels,
+} from '../emit/report/gain-and-cost/verdict.ts';
+import { groupByKey } from '../group-by-key.ts';
 import { escapeToSingleLine } from '../shell/quote-text.ts';
 import { formatCount } from '../text/phrases.ts';
 import { escapeForPullRequestComment, maxCommentLength, takeLinesThatFit } from './comment-text.ts';
 import type { ClusterComparison, TreeComparison } from './compare-trees.ts';
-import { formatClusterNameWithNodes, type RenderOptions, renderMarkdownBody, renderText } from './render.ts';
+import {
+  formatClusterNameWithNodes,
+  maxVerdictLength,
+  type RenderOptions,
+  renderBoldParagraph,
+  renderInterruptions,
+  renderMarkdownBody,
+  renderText,
+  renderVerdict,
+} from './render.ts';
 
 /** An invisible marker at the start of the pull request comment. A CI job uses it to find its earlier comment. */
 const commentMarker = '<!-- kp2pcm -->';
@@ -20,20 +35,23 @@ export function renderRecursiveDiffAsText(
   options: RenderOptions,
   colours: Colours,
 ): string {
-  const sections = trees.clusters.map(
-    (cluster) =>
-      `${colours.bold(escapeToSingleLine(formatClusterHeading(cluster)))}\n${renderText(cluster, options, colours)}`,
+  const sections = trees.clusters.map((cluster) =>
+    [
+      colours.bold(escapeToSingleLine(formatClusterHeading(cluster))),
+      ...(cluster.verdict ? listLinesOfVerdict(cluster.verdict) : []),
+      renderText(cluster, options, colours),
+    ].join('\n'),
   );
   return [`${describeHowManyClustersChanged(trees)}\n`, ...sections].join('\n');
 }
 
 /**
  * Renders the result of `kp2pcm diff --recursive`, which compares many clusters, as one pull request comment. The
- * comment has a summary, a table, and a section for each changed cluster.
+ * comment has the verdict, a summary, a table, and a section for each changed cluster.
  */
 export function renderRecursiveDiffAsMarkdown(trees: TreeComparison, options: RenderOptions): string {
-  const head = `${commentMarker}\n### What changes in the Pacemaker migration\n\n${describeHowManyClustersChanged(trees)}\n`;
-  const parts = [head, ...(trees.clusters.length > 1 ? [renderTableOfChangedClusters(trees.clusters)] : [])];
+  const areSeveral = trees.clusters.length > 1;
+  const parts = [renderOpening(trees), ...(areSeveral ? [renderTableOfChangedClusters(trees.clusters)] : [])];
   let room = maxCommentLength - parts.join('\n').length;
   const shown = trees.clusters.slice(0, Math.floor(room / minSectionLength));
   for (const [index, cluster] of shown.entries()) {
@@ -41,7 +59,8 @@ export function renderRecursiveDiffAsMarkdown(trees: TreeComparison, options: Re
     // Give each remaining cluster an equal share of the characters that are left in the pull request comment. If one
     // cluster needs less than its share, the following clusters get more.
     const share = room / (shown.length - index) - heading.length;
-    const section = heading + renderMarkdownBody(cluster, options, share);
+    const verdict = areSeveral ? renderVerdict(cluster.verdict, share / 3) : '';
+    const section = heading + verdict + renderMarkdownBody(cluster, options, share - verdict.length);
     parts.push(section);
     room -= section.length + 1;
   }
@@ -49,6 +68,34 @@ export function renderRecursiveDiffAsMarkdown(trees: TreeComparison, options: Re
   if (omitted > 0)
     parts.push(`${omitted} more clusters do not fit into a comment; see \`kp2pcm diff --recursive\`.\n`);
   return parts.join('\n');
+}
+
+function renderOpening(trees: TreeComparison): string {
+  const { clusters } = trees;
+  const areSeveral = clusters.length > 1;
+  const interruptions = clusters.flatMap(({ interruptions: own = [], directory }) =>
+    areSeveral && own.length > 0 ? `in ${directory}, ${own.join(', ')}` : own,
+  );
+  const paragraphs = [
+    areSeveral ? renderVerdictsByLevel(clusters) : renderVerdict(clusters[0]?.verdict, maxVerdictLength),
+    `### What changes in the Pacemaker migration\n\n${describeHowManyClustersChanged(trees)}\n\n`,
+    renderInterruptions(interruptions),
+  ];
+  return `${commentMarker}\n${paragraphs.join('').trimEnd()}\n`;
+}
+
+/** Renders one line for each kind of verdict, with the gravest first. */
+function renderVerdictsByLevel(clusters: readonly ClusterComparison[]): string {
+  const sorted = Object.keys(verdictLevels).flatMap((level) =>
+    clusters.flatMap(({ verdict, directory }) => (verdict?.level === level ? { verdict, directory } : [])),
+  );
+  return [...groupByKey(sorted, ({ verdict }) => abbreviateVerdict(verdict))]
+    .map(([verdict, same]) => {
+      const subject =
+        same.length > 3 ? `${same.length} clusters` : same.map(({ directory }) => directory).join(', ');
+      return renderBoldParagraph(`Verdict: ${verdict}, for ${subject}.`);
+    })
+    .join('');
 }
 
 function formatClusterHeading({ cluster, directory }: ClusterComparison): string {
@@ -73,19 +120,30 @@ function renderTableOfChangedClusters(clusters: readonly ClusterComparison[]): s
       comparison.cluster?.name ?? '',
       comparison.directory,
       listKindsOfChange(comparison).join(', '),
+      comparison.verdict ? abbreviateVerdict(comparison.verdict) : '',
     ];
     return `| ${cells.map((cell) => escapeForPullRequestComment(escapeToSingleLine(cell))).join(' | ')} |`;
   });
   const shown = takeLinesThatFit(rows, maxTableLength);
-  const more = shown.length < rows.length ? [`| and ${rows.length - shown.length} more | | |`] : [];
-  return `${['| Cluster | Directory | What changes |', '|---|---|---|', ...shown, ...more].join('\n')}\n`;
+  const more = shown.length < rows.length ? [`| and ${rows.length - shown.length} more | | | |`] : [];
+  return `${['| Cluster | Directory | What changes | Verdict |', '|---|---|---|---|', ...shown, ...more].join('\n')}\n`;
 }
 
 function listKindsOfChange(comparison: ClusterComparison): string[] {
-  const { kind, state, changes = [], code = [], edited = [], artefacts } = comparison;
+  const {
+    kind,
+    state,
+    changes = [],
+    code = [],
+    edited = [],
+    artefacts,
+    interruptions,
+    verdictChanges,
+  } = comparison;
   const areas = [
     ...(kind === 'added' ? ['new'] : kind === 'removed' ? ['removed'] : []),
-    ...(changes.length > 0 ? ['the plan'] : []),
+    ...(changes.length > 0 ? [interruptions ? 'the plan (with a restart or downtime)' : 'the plan'] : []),
+    ...(kind === 'changed' && verdictChanges ? ['the verdict or accepted warnings'] : []),
     ...(code.length > 0 ? ['script code or version of kp2pcm'] : []),
     ...(edited.length > 0 ? ['edited files'] : []),
   ];

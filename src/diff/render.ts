@@ -1,4 +1,5 @@
 import { type Colours, noColours } from '../diagnostics/render-human.ts';
+import type { Verdict } from '../emit/report/gain-and-cost/verdict.ts';
 import {
   escapeInvisibleCharacters,
   escapeToSingleLine,
@@ -6,6 +7,7 @@ import {
 } from '../shell/quote-text.ts';
 import { escapeForPullRequestComment, maxCommentLength, takeLinesThatFit } from './comment-text.ts';
 import type { ArtefactDiff, PlanChange } from './compare-plans.ts';
+import { explainVerdict } from './verdict-changes.ts';
 
 export interface ComparedCluster {
   readonly name: string;
@@ -16,6 +18,12 @@ export interface ComparedCluster {
 export interface Comparison {
   /** The name and the nodes of the cluster. Absent if neither the old nor the new version has a plan. */
   readonly cluster?: ComparedCluster;
+  /** The verdict on the new version. Absent if that version has no plan. */
+  readonly verdict?: Verdict;
+  /** Sentences about a changed verdict, and about warnings that kp2pcm.yaml did not accept before. */
+  readonly verdictChanges?: readonly string[];
+  /** What restarts, stops or goes down when the change is applied, such as "web restarts". Absent if nothing does. */
+  readonly interruptions?: readonly string[];
   /** Warnings that `kp2pcm diff` prints first, for example that the output directory is out of date. */
   readonly notices?: readonly string[];
   /** Sentences that describe what changes for the cluster. */
@@ -53,11 +61,22 @@ export interface RenderOptions {
  * the summary names the generated files that differ.
  */
 function listSummarySentences(
-  { summary, changes, artefacts, edited = [], losses = [], faults = [], code = [], notices = [] }: Comparison,
+  {
+    summary,
+    changes,
+    artefacts,
+    edited = [],
+    losses = [],
+    faults = [],
+    code = [],
+    notices = [],
+    verdictChanges = [],
+  }: Comparison,
   { texts }: RenderOptions,
 ): readonly string[] {
   const warnings = [
     ...(edited.length > 0 ? [`These files are missing or were edited: ${edited.join(', ')}.`] : []),
+    ...verdictChanges,
     ...losses,
     ...faults,
   ];
@@ -69,7 +88,7 @@ function listSummarySentences(
     ...code,
     ...warnings,
     changes
-      ? edited.length + code.length + faults.length > 0
+      ? edited.length + code.length + faults.length + verdictChanges.length > 0
         ? 'The plan stays the same.'
         : 'The cluster stays the same. Only comments, explanations or line numbers differ.'
       : 'The changes for the cluster are not known, because there is no earlier plan.json to compare with.',
@@ -136,12 +155,35 @@ export function formatClusterNameWithNodes({ name, nodes }: ComparedCluster): st
 
 /** Renders a comparison as a comment for a pull request. */
 export function renderMarkdown(comparison: Comparison, options: RenderOptions = {}): string {
-  const { cluster } = comparison;
+  const { cluster, verdict, artefacts, changes = [], interruptions = [] } = comparison;
   const name =
     cluster &&
     escapeForPullRequestComment(truncateSentence(escapeToSingleLine(formatClusterNameWithNodes(cluster))));
   const heading = `### What changes in the Pacemaker migration${name ? ` of the cluster ${name}` : ''}\n\n`;
-  return heading + renderMarkdownBody(comparison, options, maxCommentLength - heading.length);
+  const shown = artefacts.length + changes.length > 0 ? verdict : undefined;
+  const head = renderVerdict(shown, maxVerdictLength) + heading + renderInterruptions(interruptions);
+  return head + renderMarkdownBody(comparison, options, maxCommentLength - head.length);
+}
+
+export const maxVerdictLength = 6000;
+
+/** Renders a verdict as a paragraph of a comment, with as many of its reasons as fit into this number of characters. */
+export function renderVerdict(verdict: Verdict | undefined, characters: number): string {
+  if (!verdict) return '';
+  const label = verdict.provisional === undefined ? 'Verdict' : 'Verdict (provisional)';
+  const line = renderBoldParagraph(`${label}: ${verdict.text}.`);
+  const reasons = keepFirstItems(explainVerdict(verdict).map(toItem), characters - line.length);
+  return reasons.length > 0 ? `${line}${reasons.join('\n')}\n\n` : line;
+}
+
+export function renderInterruptions(interruptions: readonly string[]): string {
+  return interruptions.length > 0
+    ? renderBoldParagraph(`Applying this causes downtime: ${interruptions.join('; ')}.`)
+    : '';
+}
+
+export function renderBoldParagraph(sentence: string): string {
+  return `**${escapeForPullRequestComment(truncateSentence(escapeToSingleLine(sentence)))}**\n\n`;
 }
 
 /**
@@ -161,9 +203,12 @@ export function renderMarkdownBody(
   );
   const more =
     shownCommands.length < commands.length ? [`and ${commands.length - shownCommands.length} more`] : [];
+  // Only a new cluster has commands without a comparison of two plans.
+  const isNew = comparison.changes === undefined;
   const list = renderCollapsedBlock(
-    `${commands.length} changed commands`,
+    `${commands.length} ${isNew ? 'commands create the cluster' : 'changed commands'}`,
     `${[...shownCommands, ...more].join('\n')}\n`,
+    isNew,
   );
   const parts = [items, ...(commands.length > 0 ? [list] : [])];
   let room = characters - parts.join('').length;
@@ -179,13 +224,6 @@ export function renderMarkdownBody(
 }
 
 function renderSummaryBulletList(comparison: Comparison, options: RenderOptions, characters: number): string {
-  const toItem = (sentence: string): string => `- ${escapeForPullRequestComment(truncateSentence(sentence))}`;
-  const keepFirstItems = (items: readonly string[], room: number, indent = ''): readonly string[] => {
-    const shown = takeLinesThatFit(items, room);
-    return shown.length < items.length
-      ? [...shown, `${indent}- and ${items.length - shown.length} more`]
-      : shown;
-  };
   const notices = keepFirstItems((comparison.notices ?? []).map(toItem), characters);
   const addresses = describeEffectOnVips(comparison).map((line) => `  ${toItem(line)}`);
   const head = [
@@ -201,14 +239,25 @@ function renderSummaryBulletList(comparison: Comparison, options: RenderOptions,
   return `${[...head, ...sentences].join('\n')}\n`;
 }
 
+function toItem(sentence: string): string {
+  return `- ${escapeForPullRequestComment(truncateSentence(sentence))}`;
+}
+
+function keepFirstItems(items: readonly string[], room: number, indent = ''): readonly string[] {
+  const shown = takeLinesThatFit(items, room);
+  return shown.length < items.length
+    ? [...shown, `${indent}- and ${items.length - shown.length} more`]
+    : shown;
+}
+
 function truncateSentence(sentence: string): string {
   return sentence.length > maxSentenceLength ? `${sentence.slice(0, maxSentenceLength)}…` : sentence;
 }
 
-function renderCollapsedBlock(title: string, text: string): string {
+function renderCollapsedBlock(title: string, text: string, isOpen = false): string {
   const visible = escapeInvisibleCharacters(text);
   // The code fence is longer than any run of backticks in the text, so that the text cannot close it.
   const longestRun = Math.max(2, ...(visible.match(/`+/g) ?? []).map((run) => run.length));
   const fence = '`'.repeat(longestRun + 1);
-  return `<details><summary>${title}</summary>\n\n${fence}diff\n${visible}${fence}\n\n</details>\n`;
+  return `<details${isOpen ? ' open' : ''}><summary>${title}</summary>\n\n${fence}diff\n${visible}${fence}\n\n</details>\n`;
 }

@@ -14,6 +14,7 @@ import { joinWithAnd } from '../text/phrases.ts';
 import { alignGroupNamesForComparison, mapOldToNewResourceGroupNames } from './address-changes.ts';
 import type { PlanChange } from './compare-plans.ts';
 import { describeChangedProtection } from './protection-changes.ts';
+import { describeChangedRealServers } from './real-server-changes.ts';
 import { describeChangedReplication } from './replication-changes.ts';
 
 /** Where a resource group moves when its active node fails, or when a check fails on that node. */
@@ -147,6 +148,7 @@ export function summarizeChanges(before: Plan, after: Plan, changes: readonly Pl
     ...describeRenamedResourceGroups(before, after),
     ...groupChanges,
     ...checks,
+    ...describeChangedRealServers(before, after),
     ...(oldTime === time ? [] : [`${failover} instead of ${oldTime}.`]),
     ...describeChangedSettings(before, after),
     ...describeResourceAndFileChanges(before, after, changes),

@@ -6,6 +6,7 @@ import { example } from './example.ts';
 import { MigrationView } from './migration-view.tsx';
 import { ConfigComparisonSection, GeneratedFilesView } from './result-view.tsx';
 import { type EmbeddedPageData, translateFiles, useTranslation } from './translated.ts';
+import { VerdictView } from './verdict-view.tsx';
 
 export function App({ initialData }: { readonly initialData: EmbeddedPageData }) {
   const [files, setFiles] = useState(initialData.files);
@@ -29,6 +30,7 @@ export function App({ initialData }: { readonly initialData: EmbeddedPageData })
       <main>
         {subject && (
           <div class={isOld ? 'old' : ''}>
+            <VerdictView plan={subject.plan} />
             <ClusterView subject={subject} isOld={isOld} missing={current.missing} />
             <MigrationView subject={subject} />
           </div>

@@ -1,5 +1,6 @@
 import { escapeForPullRequestComment } from '../diff/comment-text.ts';
 import { escapeMarkdownIncludingBackticks } from '../emit/render.ts';
+import { abbreviateVerdict, listLinesOfVerdict } from '../emit/report/gain-and-cost/verdict.ts';
 import { escapeToSingleLine, formatTerminalSafeJson } from '../shell/quote-text.ts';
 import { formatCount, joinWithAnd } from '../text/phrases.ts';
 import { alignColumns } from '../text/table.ts';
@@ -36,6 +37,15 @@ function listClusterNotesAndErrors({ note, errors }: SurveyedCluster): string[] 
   return [...(note === undefined ? [] : [note]), ...errors.map((error) => `Cannot be translated: ${error}`)];
 }
 
+function describeVerdict({ verdict }: SurveyedCluster): string[] | undefined {
+  return (
+    verdict && [
+      verdict.text,
+      ...(verdict.provisional === undefined ? [] : [`Provisional: ${verdict.provisional}`]),
+    ]
+  );
+}
+
 function describeGainAndCost({ gainAndCost }: SurveyedCluster): string[] | undefined {
   if (!gainAndCost) return undefined;
   const { gains, costs } = gainAndCost;
@@ -59,6 +69,7 @@ function renderAsText(survey: Survey): string {
     items.length > 3 ? `${items.slice(0, 2).join(' ')} and ${items.length - 2} more` : items.join(' ') || '-';
   const rows = survey.clusters.map((cluster) => [
     formatClusterLabel(cluster),
+    cluster.verdict ? abbreviateVerdict(cluster.verdict) : '?',
     abbreviate(cluster.nodes.map(({ name }) => name)),
     abbreviate(cluster.vips),
     `${cluster.wrongToday?.length ?? '?'}`,
@@ -69,6 +80,7 @@ function renderAsText(survey: Survey): string {
   ]);
   const heads = [
     'CLUSTER',
+    'VERDICT',
     'NODES',
     'VIPS',
     'PROBLEMS',
@@ -90,9 +102,10 @@ function renderAsText(survey: Survey): string {
 }
 
 function listClusterDetails(cluster: SurveyedCluster): string[] {
-  const { wrongToday = [], manualSteps = [], command, nodes } = cluster;
+  const { wrongToday = [], manualSteps = [], command, nodes, verdict } = cluster;
   const lines = [
     ...listClusterNotesAndErrors(cluster),
+    ...(verdict ? listLinesOfVerdict(verdict) : []),
     ...describeBestOptions(cluster),
     ...wrongToday.map((fault) => `Existing problem: ${fault}`),
     ...manualSteps.map((step) => `Manual step: ${step}`),
@@ -107,6 +120,7 @@ function renderAsMarkdown(survey: Survey): string {
     lines ? lines.map(quote).join('<br>') || 'none' : '?';
   const rows = survey.clusters.map((cluster) => [
     toCell([formatClusterLabel(cluster), ...listClusterNotesAndErrors(cluster)]),
+    toCell(describeVerdict(cluster)),
     toCell(cluster.nodes.map(({ name }) => name)),
     quote(joinWithAnd(cluster.vips)) || 'none',
     toCell(cluster.wrongToday),
@@ -120,6 +134,7 @@ function renderAsMarkdown(survey: Survey): string {
   ]);
   const heads = [
     'Cluster',
+    'Verdict',
     'Nodes',
     'VIPs',
     'Existing problems',

@@ -1,6 +1,7 @@
 import { hasErrors } from '../../grammar/source/diagnostic.ts';
 import { groupHostsIntoClusters } from '../cluster/host-groups.ts';
 import { type GainAndCost, summarizeGainAndCost } from '../emit/report/gain-and-cost/assessment.ts';
+import { judgePlan, type Verdict } from '../emit/report/gain-and-cost/verdict.ts';
 import type { NodeConfiguration } from '../keepalived/node-configuration.ts';
 import { toIpAddressKey } from '../keepalived/words/ip-address.ts';
 import { buildDefaultClusterName } from '../plan/cluster-name.ts';
@@ -42,7 +43,7 @@ export interface SurveyedCluster extends Pick<HostGroup, 'status' | 'note'> {
   /** The errors that prevent the translation of the cluster. */
   readonly errors: readonly string[];
   /**
-   * The problems that kp2pcm found in the existing Keepalived setup. This field and the next four are absent if the
+   * The problems that kp2pcm found in the existing Keepalived setup. This field and the next five are absent if the
    * cluster was not translated.
    */
   readonly wrongToday?: readonly string[];
@@ -51,6 +52,7 @@ export interface SurveyedCluster extends Pick<HostGroup, 'status' | 'note'> {
   /** What protects the migrated cluster from split brain, such as `quorum device`. Empty if nothing does. */
   readonly protection?: readonly string[];
   readonly gainAndCost?: GainAndCost;
+  readonly verdict?: Verdict;
   /**
    * The kp2pcm command with which the user can translate this cluster. Absent if it is unclear which of the hosts form
    * a cluster.
@@ -126,12 +128,13 @@ export function summarizeHostGroupAsCluster(
 
 function summarizePlan(
   plan: Plan,
-): Pick<SurveyedCluster, 'wrongToday' | 'manualSteps' | 'agents' | 'protection' | 'gainAndCost'> {
+): Pick<SurveyedCluster, 'wrongToday' | 'manualSteps' | 'agents' | 'protection' | 'gainAndCost' | 'verdict'> {
   return {
     wrongToday: (plan.faults ?? []).map(({ summary }) => summary),
     manualSteps: plan.manualSteps.map(({ title }) => title.replace(/\.$/, '')),
     agents: listOwnAgents(plan),
     protection: listProtectionsFromSplitBrain(plan),
     gainAndCost: summarizeGainAndCost(plan),
+    verdict: judgePlan(plan),
   };
 }

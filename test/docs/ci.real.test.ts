@@ -17,7 +17,7 @@ const root = fileURLToPath(new URL('../../', import.meta.url));
 const folder = mkdtempSync(join(tmpdir(), 'kp2pcm-ci-'));
 const work = join(folder, 'work');
 const recipes = [...readFileSync(`${root}docs/guide/ci.md`, 'utf8').matchAll(/^```yaml\n([\s\S]*?)^```$/gm)];
-const [github, gitlab, preCommit] = recipes.map(([, text = '']) => parse(text));
+const [acceptance, github, gitlab, preCommit] = recipes.map(([, text = '']) => parse(text));
 const otherChecksum = 'aaaaaaaaaaaa';
 
 interface Run {
@@ -122,6 +122,7 @@ describe.skipIf(!isReady)('the CI examples in docs/guide/ci.md:', () => {
     buildNpmPackages();
     for (const [cluster, name] of ['db', 'mail', 'web'].entries()) {
       mkdirSync(join(work, 'clusters', name), { recursive: true });
+      writeFileSync(join(work, 'clusters', name, 'kp2pcm.yaml'), JSON.stringify(acceptance));
       for (const [index, priority] of [150, 100].entries())
         writeFileSync(
           join(work, 'clusters', name, `${name}${index + 1}.conf`),
@@ -132,8 +133,8 @@ describe.skipIf(!isReady)('the CI examples in docs/guide/ci.md:', () => {
     // examples must work with both kinds of relative path.
     await runAsPullRequestAuthor(`git init -q -b main; git config user.email a@example.org; git config user.name a
       mkdir tools; cp ../current.tgz tools/kp2pcm.tgz
-      kp2pcm --fencing none -o clusters/web/migration clusters/web/*.conf
-      for name in db mail; do (cd clusters/$name; kp2pcm --fencing none -o migration ./*.conf); done
+      kp2pcm -o clusters/web/migration clusters/web/*.conf
+      for name in db mail; do (cd clusters/$name; kp2pcm -o migration ./*.conf); done
       git add -A; git commit -qm start`);
   }, 300_000);
   afterAll(() => rmSync(folder, { recursive: true }));
@@ -173,6 +174,20 @@ describe.skipIf(!isReady)('the CI examples in docs/guide/ci.md:', () => {
     expect(kp2pcmComment.match(/Script code has changed in .*rollback\.sh/g)).toHaveLength(3);
   });
 
+  test('both jobs fail on a shared disk without fencing, although it has no warning', async () => {
+    const service = await openPullRequest('gitlab');
+    await commitToPullRequest(`cd clusters/db
+      echo 'services: {data: {follows: VI_0, filesystem: {device: /dev/sdb, directory: /srv, type: ext4}}}' > kp2pcm.yaml
+      kp2pcm --fencing none --fail-on warning -o migration ./*.conf`);
+    expect(await runGitlabJob(service)).toMatchObject({
+      status: 1,
+      output: expect.stringContaining('KP656'),
+    });
+    expect(service.comments[1]?.body).toContain('**Verdict: check before you migrate: data is at risk.**');
+    const { run } = github.jobs.migration.steps.find(({ name = '' }) => name.startsWith('Check'));
+    await runAsPullRequestAuthor(`status=0; ${run} || status=$?; [ $status = 1 ]`);
+  });
+
   test('the pre-commit hook fails until the directory is regenerated', async () => {
     const [{ entry }] = preCommit.repos[0].hooks;
     await runAsPullRequestAuthor(`git checkout -q -f -B change main; ${raisePriority}
@@ -180,9 +195,9 @@ describe.skipIf(!isReady)('the CI examples in docs/guide/ci.md:', () => {
       kp2pcm regenerate; ${entry}`);
   });
 
-  test('Git marks plan.json as generated, but not migrate.sh or MIGRATION.md', async () => {
+  test('Git marks migrate.sh as generated, but not migrate-plan.txt or MIGRATION.md', async () => {
     const { output } = await runCiScript(
-      'cd clusters/db/migration; git check-attr linguist-generated plan.json migrate.sh MIGRATION.md',
+      'cd clusters/db/migration; git check-attr linguist-generated migrate.sh migrate-plan.txt MIGRATION.md',
     );
     expect(output.match(/\w+$/gm)).toEqual(['set', 'unspecified', 'unspecified']);
   });

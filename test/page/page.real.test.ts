@@ -43,6 +43,23 @@ describe.skipIf(!ready)('the web page in Chromium', () => {
     expect({ requests, errors }).toEqual({ requests: [], errors: [] });
   }
 
+  it('shows the verdict without scrolling, and breaks no "Pacemaker" in the timeline', async () => {
+    const { page } = await openExample();
+    for (const width of [1100, 1400, 1920]) {
+      await page.setViewport({ width, height: 700 });
+      const verdict = await page.$('::-p-text(Verdict:)');
+      expect(await verdict?.isIntersectingViewport()).toBe(true);
+      const lineCounts = await page.$$eval('.bar.pacemaker', (bars) =>
+        bars.map((bar) => {
+          const range = document.createRange();
+          range.selectNodeContents(bar);
+          return range.getClientRects().length;
+        }),
+      );
+      expect(lineCounts).toEqual([1, 1]);
+    }
+  });
+
   it('loads chosen and dropped files, updates after an edit, and selects the word that a message points to', async () => {
     const open = await browser.open();
     const input = (await open.page.$('input[type=file]')) as ElementHandle<HTMLInputElement>;

@@ -16,9 +16,8 @@ import type { ScriptCommand } from './words.ts';
  */
 export const parametersForNewerIpAddr2 = { check_link_status: 'false', proto: '255' } as const;
 
-const parameterText = Object.entries(parametersForNewerIpAddr2)
-  .map(([name, value]) => `${name}=${value}`)
-  .join(' and ');
+const parameterWords = Object.entries(parametersForNewerIpAddr2).map(([name, value]) => `${name}=${value}`);
+const parameterText = parameterWords.join(' and ');
 const purpose =
   'Without them, newer releases of IPaddr2 stop a VIP whose link is down although nothing tracks that link, or fail if two routes cover the VIP.';
 
@@ -42,6 +41,16 @@ function changeVipParameters(
 /** Returns the plan for an output that does not depend on what the installed agent declares. */
 export function addParametersForNewerAgents(plan: Plan): Plan {
   return changeVipParameters(plan, (parameters) => ({ ...parameters, ...parametersForNewerIpAddr2 }));
+}
+
+/** Returns the words of the commands that a plan stores, with the parameters that migrate.sh gives each VIP. */
+export function listStoredCommandsAsInScript(plan: Plan): (readonly string[])[] {
+  const vips = new Set(listIpAddr2Vips(plan).map(({ id }) => `pcs resource create ${id}`));
+  return plan.commands.map(({ argv }) => {
+    if (!vips.has(argv.slice(0, 4).join(' '))) return argv;
+    const end = argv.includes('op') ? argv.indexOf('op') : argv.length;
+    return [...argv.slice(0, end), ...parameterWords, ...argv.slice(end)];
+  });
 }
 
 /** Returns the plan for an output that must work with every release, but cannot force a parameter. */

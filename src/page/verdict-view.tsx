@@ -1,0 +1,21 @@
+import type { JSX } from 'preact';
+import { useMemo } from 'preact/hooks';
+import { judgePlan, type Plan } from '../index.ts';
+
+/** Shows whether the cluster should be migrated, and the risks behind that verdict. */
+export function VerdictView({ plan }: { readonly plan: Plan }): JSX.Element {
+  const { level, text, provisional, risks } = useMemo(() => judgePlan(plan), [plan]);
+  return (
+    <section class={`migration-verdict ${level}`} aria-label="Verdict">
+      <p>
+        <strong>Verdict: {text}.</strong>
+      </p>
+      {provisional !== undefined && <p>This verdict is provisional. {provisional}</p>}
+      {risks.map((risk) => (
+        <p key={risk.text}>
+          {risk.accepted === undefined ? 'Risk' : 'Accepted risk'} ({risk.code}): {risk.text}
+        </p>
+      ))}
+    </section>
+  );
+}

@@ -1,0 +1,205 @@
+import { cpSync, existsSync, readFileSync, rmSync } from 'node:fs';
+import { describe, expect, it } from 'vitest';
+import { type InstanceOptions, renderVrrpPair } from '../vrrp-instance.ts';
+import { buildSampleKeepalivedConf, useTemporaryDirectory } from './cli-run.ts';
+
+const { write, kp2pcm, path } = useTemporaryDirectory();
+
+const read = (name: string): string => readFileSync(path(name), 'utf8');
+const translate = (...options: string[]) =>
+  kp2pcm([...options, '-o', 'out', 'lb1', 'lb2'], { cwd: path('new') });
+const check = (...options: string[]) => kp2pcm(['regenerate', '--check', ...options, 'new']);
+const merge = (): void => cpSync(path('new'), path('old'), { recursive: true });
+const readComment = async (): Promise<string> =>
+  (await kp2pcm(['diff', '-r', '--format', 'markdown', 'old', 'new'])).stdout;
+const trackScript = (command: string): InstanceOptions => ({
+  before: `vrrp_script chk {\nscript "${command}"\n}\n`,
+  lines: 'track_script {\nchk\n}',
+});
+const stoppingScript = { 'opt/chk.sh': 'pidof nginx || systemctl stop keepalived\n' };
+
+function writePair(instance: InstanceOptions = {}, files: Readonly<Record<string, string>> = {}): void {
+  write({ 'old/.keep': '' });
+  for (const [node, text] of Object.entries(renderVrrpPair(instance)))
+    for (const [name, content] of Object.entries({ 'etc/keepalived/keepalived.conf': text, ...files }))
+      write({ [`new/${node}/${name}`]: content });
+}
+
+describe('a provisional verdict', () => {
+  it('names the unread script in every output, and fails no command', async () => {
+    writePair(trackScript('/opt/chk.sh'));
+    const { exitCode, stderr } = await translate(
+      '--fencing',
+      'none',
+      '--fail-on',
+      'warning',
+      '--fail-on-risk',
+    );
+    expect(exitCode).toBe(0);
+    const opening = read('new/out/MIGRATION.md').split('\n## ')[1];
+    for (const text of [stderr, opening, await readComment(), (await kp2pcm(['survey', 'new'])).stdout])
+      expect(text).toMatch(/is provisional.* not read \/opt\/chk\.sh\. .*kp2pcm collect HOST…/);
+  });
+
+  it.each([
+    ['/opt/chk.sh', { 'opt/chk.sh': '. /opt/lib\n/opt/other\n' }, ['/opt/lib', '/opt/other']],
+    ['/bin/bash -e /opt/chk', {}, ['/opt/chk']],
+    ['/usr/bin/timeout 2 /usr/bin/chk.sh --password x', {}, ['/usr/bin/chk.sh']],
+    ['chk.sh', {}, ['chk.sh']],
+    ['chk.sh', { 'usr/local/bin/chk.sh': 'true\n' }, []],
+    ['/usr/bin/killall -0 haproxy', {}, []],
+    ["/usr/bin/python3 -c 'login(1)'", {}, []],
+    ['/usr/bin/ssh other /opt/chk.sh', {}, []],
+    ['/opt/chk', { 'opt/chk': '\x7fELF\0\0\0\0' }, []],
+  ])('of the check %s with the files %j lacks %j', async (command, files, unread) => {
+    writePair(trackScript(command), files);
+    const { stdout, stderr } = await kp2pcm(['--emit', 'plan', 'new/lb1', 'new/lb2']);
+    expect(JSON.parse(stdout).unreadScripts).toEqual(unread);
+    expect(stderr.includes('provisional')).toBe(unread.length > 0);
+  });
+});
+
+describe('--fail-on-risk', () => {
+  const accept = (code: string): string => `accepted: [{message: ${code}, reason: Only a test.}]\n`;
+
+  it('fails on "do not migrate yet" until the warning is accepted, which the comment shows', async () => {
+    writePair(trackScript('/opt/chk.sh'), stoppingScript);
+    expect((await translate()).exitCode).toBe(0);
+    expect(await check('--fail-on-risk')).toMatchObject({
+      exitCode: 1,
+      stdout: '1 output directory: 1 up to date\n',
+      stderr: expect.stringContaining('new/out: do not migrate yet: a failover is lost (KP382)'),
+    });
+    merge();
+    write({ 'new/kp2pcm.yaml': accept('KP382') });
+    expect((await translate('--fail-on-risk')).exitCode).toBe(0);
+    expect(await readComment()).toMatch(
+      /changes from “do not migrate yet.*\n.*accepts KP382.*Reason: Only a test\./,
+    );
+  });
+
+  it('fails on a shared disk with --fencing none until exactly that risk is accepted', async () => {
+    writePair();
+    const disk =
+      'services:\n  data:\n    follows: VI_1\n    filesystem: {device: /dev/sdb, directory: /srv, type: ext4}\n';
+    for (const [accepted, exitCode] of [
+      ['', 1],
+      [accept('KP657'), 1],
+      [accept('KP656'), 0],
+    ] as const) {
+      write({ 'new/kp2pcm.yaml': disk + accepted });
+      expect(await translate('--fencing', 'none', '--fail-on', 'warning')).toMatchObject({ exitCode: 0 });
+      expect((await check('--fail-on', 'warning', '--fail-on-risk')).exitCode).toBe(exitCode);
+    }
+    expect(read('new/out/MIGRATION.md')).toContain('Reason: Only a test. (KP656)');
+  });
+});
+
+describe('migrate-plan.txt', () => {
+  it('is the first page of migrate.sh without the version, and --check fails if the two differ', async () => {
+    writePair();
+    await translate();
+    const [script, page] = [read('new/out/migrate.sh'), read('new/out/migrate-plan.txt')];
+    expect(page).toBe(script.split('\n# Below this line')[0]);
+    expect(page).not.toContain('script code');
+    expect((await check()).exitCode).toBe(0);
+    write({ 'new/out/migrate.sh': script.replace('nic=eth0', 'nic=eth1') });
+    expect(await check()).toMatchObject({
+      exitCode: 1,
+      stderr: expect.stringContaining('is not the first page of migrate.sh'),
+    });
+  });
+
+  it('is added to a directory of 0.5.0, whose migrate.sh is then collapsed', async () => {
+    writePair();
+    await translate();
+    const attributes = read('new/out/.gitattributes');
+    expect(attributes.match(/^\/\S+(?= (?!.*generated))/gm)).toEqual(['/MIGRATION.md', '/migrate-plan.txt']);
+    rmSync(path('new/out/migrate-plan.txt'));
+    write({
+      'new/out/.gitattributes': attributes
+        .replace(/.*migrate-plan.*\n/, '')
+        .replace(/(migrate.sh text eol=lf).*/, '$1'),
+      'new/out/kp2pcm.sha256': read('new/out/kp2pcm.sha256').replace(/.*migrate-plan.*\n/, ''),
+    });
+    await kp2pcm(['regenerate', 'new']);
+    expect(read('new/out/.gitattributes')).toBe(attributes);
+    expect((await check()).exitCode).toBe(0);
+  });
+
+  it('is removed by --plain, unless it was edited', async () => {
+    writePair();
+    await translate();
+    const page = read('new/out/migrate-plan.txt');
+    write({ 'new/out/migrate-plan.txt': `${page}# a remark\n` });
+    expect((await translate('--plain')).stderr).toContain("'migrate-plan.txt' in 'out' was edited");
+    write({ 'new/out/migrate-plan.txt': page });
+    await translate('--plain');
+    expect(existsSync(path('new/out/migrate-plan.txt'))).toBe(false);
+    expect((await check()).exitCode).toBe(0);
+  });
+});
+
+describe('the comment', () => {
+  it('on a new cluster begins with the verdict, and shows the commands as migrate.sh has them', async () => {
+    writePair(trackScript('/opt/chk.sh'), stoppingScript);
+    await translate();
+    const comment = await readComment();
+    expect(comment).toMatch(/^<!-- kp2pcm -->\n\*\*Verdict: do not migrate yet: a failover is lost\.\*\*/);
+    const [command] =
+      /pcs resource create vip.*/.exec(read('new/out/migrate-plan.txt').replace(/\\\n +/g, '')) ?? [];
+    expect(comment.split('<details open>')[1]).toContain(`+ ${command}\n`);
+  });
+
+  it('says in its summary that a service restarts, but not if nothing does', async () => {
+    const readSummary = async (state: string, interval: number): Promise<string | undefined> => {
+      merge();
+      writePair({ lines: `advert_int ${interval}` });
+      write({
+        'new/kp2pcm.yaml': `services:\n  app: {follows: VI_1, agent: 'ocf:heartbeat:Dummy', parameters: {state: ${state}}}\n`,
+      });
+      expect(await translate()).toMatchObject({ exitCode: 0 });
+      return (await readComment()).split('####')[0];
+    };
+    writePair();
+    await readSummary('/run/a', 1);
+    expect(await readSummary('/run/b', 1)).toContain('**Applying this causes downtime: app restarts.**');
+    expect(await readSummary('/run/b', 2)).not.toContain('downtime');
+  });
+
+  it('names a replaced real server', async () => {
+    const balanceTo = (server: string): void =>
+      writePair({
+        before: `virtual_server 192.0.2.10 80 {\nlb_kind DR\nprotocol TCP\nreal_server ${server} 80 {\n}\n}\n`,
+      });
+    balanceTo('192.0.2.21');
+    await translate();
+    merge();
+    balanceTo('192.0.2.22');
+    expect(await readComment()).toMatch(
+      /80 loses real_server 192.0.2.21 80 .* and gets real_server 192.0.2.22 80/,
+    );
+  });
+
+  it.each([
+    ['nopreempt\n', 'stay where they are, without downtime: 192.0.2.50'],
+    ['', '192.0.2.50 moves to lb2'],
+  ])('on raising one of two equal priorities with %j says: %s', async (line, effect) => {
+    const [low, high] = [buildSampleKeepalivedConf(100, line), buildSampleKeepalivedConf(110, line)];
+    write({ 'old/lb1.conf': low, 'old/lb2.conf': low, 'new/lb1.conf': low, 'new/lb2.conf': high });
+    expect((await kp2pcm(['diff', 'old', 'new'])).stdout).toContain(effect);
+  });
+});
+
+it.each(['--no-plain', '--plain'])(
+  'with %s, the report opens with the verdict, and its steps with the rehearsal',
+  async (form) => {
+    writePair();
+    await translate(form);
+    const report = read('new/out/MIGRATION.md');
+    expect(report).toMatch(/^# .*\n\n## Verdict\n\n\*\*As configured/);
+    expect(report).toMatch(
+      /## Before the migration\n\n- \[ \] \*\*Rehearsal:.*kp2pcm rehearse.*kp2pcm verify/,
+    );
+  },
+);
