@@ -120,8 +120,7 @@ function buildRules(
           ...rule,
           id: `${rule.id}-moves-primary`,
           score: -penalty,
-          operation: 'eq',
-          value: getValueThatMeansCheckFailed(rule),
+          ...buildConditionForFailure(rule),
           origin: describeMove(rule.origin, `${check.name} ${check.reverse ? 'succeeds' : 'fails'}`),
         }),
       ),
@@ -146,6 +145,13 @@ function buildRules(
       ),
     );
   return [...forChecks, ...forServices];
+}
+
+/** pcs refuses two rules of one resource with the same condition, so this one uses another operator than the weight. */
+function buildConditionForFailure(weight: LocationRule): Pick<LocationRule, 'operation' | 'value'> {
+  const value = getValueThatMeansCheckFailed(weight);
+  if (weight.operation !== 'eq') return { operation: 'eq', value };
+  return { operation: value === '0' ? 'lt' : 'gte', value: '1' };
 }
 
 function describeMove({ from }: Origin, event: string): Origin {
