@@ -19,13 +19,15 @@ import {
   vipTakeoverMs,
 } from './failover-time.ts';
 import type { AgentProfile, AttributeRule, DowntimeBySetup, Plan, PlanInstance, Primitive } from './plan.ts';
+import { findPromotionTime } from './promotion-time.ts';
 import { listProtectionsFromSplitBrain } from './protection.ts';
+import { primaryMoveRule } from './replication.ts';
 
 /** The longest times that one event costs, before and after the migration. */
 export interface EventDowntime {
   /** False if the event moves no VIP in this cluster, such as a failback with nopreempt. */
   readonly movesVips: boolean;
-  /** The time in which a VIP does not answer. */
+  /** The time in which a VIP does not answer, or in which the database that it follows takes no writes. */
   readonly keepalivedMs: number;
   readonly pacemakerMs: number;
   /** The time in which requests to the service fail. It includes the downtime of the VIP. */
@@ -55,7 +57,7 @@ export function estimateDowntimeByEvent(
     return {
       traits: describeTraitsOfGroup(plan, instance, parts),
       figures: {
-        ...estimateVipTimes(plan, stored, profile, fencingDelayMs),
+        ...estimateVipTimes(plan, stored, profile, fencingDelayMs, instance.group),
         ...estimateServiceTimes(plan, parts, profile),
       },
     };
@@ -168,10 +170,12 @@ function estimateVipTimes(
   figures: DowntimeBySetup,
   profile: AgentProfile,
   fencingDelayMs: number,
+  group: string,
 ): Omit<GroupFigures, 'services' | 'detection'> {
   const { keepalived, [profile]: pacemaker } = figures;
-  const moveMs = pacemaker.plannedMoveMs;
-  const deathMs = pacemaker.nodeFailureMs + fencingDelayMs;
+  const { orderlyMs = 0, afterFencingMs = 0 } = findPromotionTime(plan, group) ?? {};
+  const moveMs = pacemaker.plannedMoveMs + orderlyMs;
+  const deathMs = pacemaker.nodeFailureMs + fencingDelayMs + afterFencingMs;
   // While the agent detects the lost link, Corosync switches to its other link.
   const linkDetectionMs = Math.max(
     getKnetLinkTimeoutMs(plan.cluster.tokenMs, 2) + vipTakeoverMs,
@@ -238,11 +242,17 @@ function describeTraitsOfGroup(plan: Plan, instance: PlanInstance, parts: GroupP
   const isFollower = plan.followed?.some((followed) => followed.group === group) ?? false;
   const canMove = nodes.length > 1;
   const canPreempt = canMove && preempts && !isFollower;
+  const { locations, setting } = getResourceLookupTables(plan);
+  const doesWeightMovePrimary = (locations.get(group) ?? []).some(
+    (rule) => rule.kind === 'rule' && rule.origin.rule === primaryMoveRule && setting.has(rule.attribute),
+  );
   return {
     canMove,
     failsBack: canPreempt && best > second,
     hasCheck: weights.length < parts.checkRules.length,
-    hasEffectiveWeights: canPreempt && weights.reduce((sum, weight) => sum + weight, 0) > best - second,
+    hasEffectiveWeights:
+      doesWeightMovePrimary ||
+      (canPreempt && weights.reduce((sum, weight) => sum + weight, 0) > best - second),
     needsService: parts.ownServices.length + parts.colocatedServices.length > 0,
     noticesLostLink: !hasRedundantCorosyncLinks(plan) || parts.linkRules.length > 0,
     isProtectedFromSplitBrain: listProtectionsFromSplitBrain(plan).length > 0,
@@ -257,9 +267,12 @@ function getWeightOfRule(rule: CheckRule): number[] {
 
 const msPerUnit: Readonly<Record<string, number>> = { ms: 1, m: 60_000, h: 3_600_000 };
 
-/** Returns the downtime after a node failure as the table in MIGRATION.md has it, which includes the fencing delay. */
+/** Returns the downtime after a node failure as the table in MIGRATION.md has it, with fencing delay and promotion. */
 export function estimateFailoverWithFencingDelayMs(plan: Plan): number {
-  return plan.cluster.failoverMs + findLongestFencingDelayMs(plan);
+  const promotionsMs = (plan.followed ?? []).map(
+    ({ group }) => findPromotionTime(plan, group)?.afterFencingMs ?? 0,
+  );
+  return plan.cluster.failoverMs + findLongestFencingDelayMs(plan) + Math.max(0, ...promotionsMs);
 }
 
 /** Returns the longest time for which Pacemaker waits before it uses a fencing device. */

@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { emitArtefacts } from '../../src/emit/artefacts.ts';
 import { listColocationsAndOrders } from '../../src/plan/replication.ts';
 import { type FollowingCluster, translateFollowingCluster } from '../verify/following-clusters.ts';
 
@@ -25,6 +26,16 @@ describe('a weight of an instance that follows a primary', () => {
   });
 });
 
+describe('the rule that moves a primary', () => {
+  it('has another condition than the rule of the weight, because pcs refuses a duplicate', () => {
+    const { plan } = translateFollowingCluster({ weights: { a: -30 } });
+    expect(plan.constraints.filter(({ id }) => id.startsWith('VI_1-check-a'))).toMatchObject([
+      { operation: 'eq', value: '1', score: -30 },
+      { operation: 'gte', value: '1', score: -27_000 },
+    ]);
+  });
+});
+
 describe('the demotion of a database', () => {
   it('waits for a starting service, and cannot block the stop of the VIPs', () => {
     const { plan } = translateFollowingCluster({
@@ -36,5 +47,19 @@ describe('the demotion of a database', () => {
       { second: 'VI_1', strength: 'Optional' },
     ]);
     expect(orders).toContainEqual(expect.objectContaining({ first: 'pool-clone', secondAction: 'demote' }));
+  });
+});
+
+describe('the report of a database', () => {
+  it('has the time without writes, and the same time for a failover as migrate.sh', () => {
+    const files = emitArtefacts(translateFollowingCluster({ weights: { a: -30 } }).plan);
+    const [report = '', script] = ['MIGRATION.md', 'migrate.sh'].map(
+      (name) => files.find((file) => file.name === name)?.text,
+    );
+    expect(report).toContain('the figures are the time without writes');
+    expect(report).toMatch(/^\| A check with a weight fails \| none \| 1\d\.\d s /m);
+    const [, death] = /^\| The active node dies \|[^|]*\| up to (\S+ s) /m.exec(report) ?? [];
+    expect(script).toContain(` ${death}`);
+    expect(report).not.toContain('up on another node after');
   });
 });

@@ -15,6 +15,7 @@ import {
   toleratedTokenTimeouts,
 } from '../../plan/failover-time.ts';
 import { agentProfiles, type Plan } from '../../plan/plan.ts';
+import { findPromotionTime } from '../../plan/promotion-time.ts';
 import { joinWithAnd } from '../../text/phrases.ts';
 import { canLostLinkCauseLastingSplitBrain, estimatePossibleEvents } from './gain-and-cost/situation.ts';
 
@@ -64,6 +65,7 @@ export function buildDowntimeSection(plan: Plan) {
     nodeFailure: formatSeconds(failoverMs),
     pause: formatSeconds(Math.floor((tokenMs * toleratedTokenTimeouts) / 100) * 100),
     isFenced: fencing !== 'none',
+    databases: joinWithAnd(listFollowedClones(plan, true)),
     awaited: joinWithAnd(listResourcesStartedBeforeVips(plan)),
     migrates: migrating.size > 0,
     hasVirtualMac: primitives.some(({ agent }) => agent === 'ocf:kp2pcm:vmac'),
@@ -107,8 +109,8 @@ function describeDowntimeOfScripts({ instances }: Plan) {
 }
 
 /**
- * Lists the resources that a VIP must wait for: services that start before it in its group, and databases that must be
- * promoted first.
+ * Lists the resources that a VIP must wait for: services that start before it in its group, and clones whose time for
+ * a promotion is not known.
  */
 function listResourcesStartedBeforeVips(plan: Plan): string[] {
   const { services } = getResourceLookupTables(plan);
@@ -117,7 +119,12 @@ function listResourcesStartedBeforeVips(plan: Plan): string[] {
     const first = members.findIndex(({ id }) => id === addresses[0]?.resource);
     return members.slice(0, Math.max(0, first)).filter((member) => services.includes(member));
   });
-  return [
-    ...new Set([...(plan.followed ?? []).map(({ resource }) => resource), ...before.map(({ id }) => id)]),
-  ];
+  return [...new Set([...listFollowedClones(plan, false), ...before.map(({ id }) => id)])];
+}
+
+function listFollowedClones(plan: Plan, isTimeKnown: boolean): string[] {
+  const followed = (plan.followed ?? []).filter(
+    ({ group }) => (findPromotionTime(plan, group) !== undefined) === isTimeKnown,
+  );
+  return [...new Set(followed.map(({ resource }) => resource))];
 }

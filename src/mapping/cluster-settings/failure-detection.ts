@@ -45,9 +45,13 @@ export const failureDetection: Rule = {
     const isSlower = failoverMs < shortestMs + estimateWaitForLostNodeMs(context, tokenMs);
     const fidelity = isSlower ? 'approximate' : 'equivalent';
     const reasonPrefix = reason ? `${reason}; ` : '';
+    // With replicated data, the fencing delay and the promotion take longer than the detection.
+    const effect = context.groups.some(({ following }) => following)
+      ? 'the token decides how soon the cluster begins to fence that node'
+      : `with this token they are up on another node after about ${formatSeconds(afterMs)}`;
     const why =
       `${reasonPrefix}Keepalived took up to ${formatSeconds(failoverMs)} to take over the VIPs of a ` +
-      `failed node; with this token they are up on another node after about ${formatSeconds(afterMs)}`;
+      `failed node; ${effect}`;
     const isFast = decideWhichResourceAgentsToUse(context.options) === 'fast';
     return {
       cluster: {
