@@ -56,7 +56,6 @@ preview_plan_update() {
   if is_cluster_created_by_migration; then dry_run=yes update_corosync_settings; fi
   dry_run=yes run_functions "${hooks[preview]}"
   warn_if_agents_option_changed
-  say "Effect on the VIPs:"
   report_vip_changes
   exit_if_problems_found "The cluster has not been changed."
 }
@@ -120,7 +119,7 @@ merge_plan_into_live_cib() {
 
 # Prints how the update will affect each VIP, according to crm_simulate. Reports a problem if a VIP would go down.
 report_vip_changes() {
-  local resource id now later why cost stay='' actions node value joining=()
+  local resource id now later why cost stay='' actions node value group joining=()
   for node in ${cluster[missing]}; do joining+=(--node-up "$node"); done
   run_functions "${hooks[before_update_simulation]:-}"
   actions=$(crm_simulate --simulate --xml-file "$scratch/first.xml" "${joining[@]}" --save-output "$scratch/after.xml")
@@ -135,8 +134,10 @@ report_vip_changes() {
   actions+=$(crm_simulate --simulate --xml-file "$scratch/after.xml" --save-output "$scratch/after.xml")
   CIB_file=$scratch/after.xml try_read_cluster_status "$this_node"
   read_drop_rules
+  if declare -F report_interrupted_primaries >/dev/null; then report_interrupted_primaries "$actions"; fi
+  say "Effect on the VIPs:"
   for resource in "${resources[@]}" "${former_vips[@]}"; do
-    id=${resource%%/*}
+    id=${resource%%/*} group=${plan["group $resource"]:-}
     now=${holders[$resource]:-}
     later=${pacemaker["runs $id"]:-}
     why=$(sed -nE "s/^ *\* [A-Z][a-z]+ +$id .*( due to .*)/\1/p" <<<"$actions")
@@ -154,6 +155,8 @@ report_vip_changes() {
       cost=', with a short downtime'
       if grep -qE "action: +$id +migrate_from on $later\$" <<<"$actions"; then cost=', without downtime'; fi
       say "  ${plan["address $resource"]} moves from $now to $later$cost$why"
+    elif declare -F does_update_interrupt_primary >/dev/null && does_update_interrupt_primary "${plan["follows $group"]:-}" "$actions"; then
+      say "  ${plan["address $resource"]} takes no writes while the primary restarts"
     elif [[ -n $(list_vip_interface_mismatches "$resource" "$now") ]]; then
       say "  ${plan["address $resource"]} on $now becomes ${plan["place $resource $now"]}, with a short downtime"
     elif [[ -z $taken_over ]] && grep -qE "action: +$id +stop on $now\$" <<<"$actions"; then

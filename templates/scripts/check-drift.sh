@@ -22,5 +22,6 @@ check_changes_by_hand() {
   if [[ -z ${live[configuration]:-} ]]; then return 0; fi
   for_each_pcs_or_cibadmin_command plan record_planned_command
   report_differences_from_plan
+  if declare -F report_weakened_protections >/dev/null; then report_weakened_protections; fi
   if ((problems == before)); then report_passed_check "the cluster has all resources and constraints of the plan"; fi
 }

@@ -60,6 +60,7 @@ import plan from './plan.sh?raw';
 import planDrift from './plan-drift.sh?raw';
 import preemptDelay from './preempt-delay.sh?raw';
 import preflight from './preflight.sh?raw';
+import protectionDrift from './protection-drift.sh?raw';
 import quietStart from './quiet-start.sh?raw';
 import quorumDevice from './quorum-device.sh?raw';
 import quorumDeviceLogin from './quorum-device-login.sh?raw';
@@ -76,6 +77,7 @@ import replicationParameters from './replication-parameters.sh?raw';
 import replicationPgsqlms from './replication-pgsqlms.sh?raw';
 import replicationPreflight from './replication-preflight.sh?raw';
 import replicationRedis from './replication-redis.sh?raw';
+import replicationRestart from './replication-restart.sh?raw';
 import replicationRollback from './replication-rollback.sh?raw';
 import rollback from './rollback.sh?raw';
 import rollbackDropRules from './rollback-drop-rules.sh?raw';
@@ -168,6 +170,7 @@ export const scriptParts = {
   'operation-drift': operationDrift,
   'score-drift': scoreDrift,
   'check-drift': checkDrift,
+  'protection-drift': protectionDrift,
   'notify-drift': notifyDrift,
   'preempt-delay': preemptDelay,
   preflight,
@@ -187,6 +190,7 @@ export const scriptParts = {
   'replication-pgsqlms': replicationPgsqlms,
   'replication-preflight': replicationPreflight,
   'replication-redis': replicationRedis,
+  'replication-restart': replicationRestart,
   'replication-rollback': replicationRollback,
   rollback,
   'rollback-drop-rules': rollbackDropRules,

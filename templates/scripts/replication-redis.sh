@@ -134,6 +134,10 @@ node_check_redis_config() { # OUTPUT-OF-INFO yes|no (whether the server has answ
   fi
   # The running server comes first. One that starts with appendonly and has no such file yet starts empty.
   append=$(node_read_redis_setting "$config" appendonly)
+  if [[ $1 != *aof_enabled:1* || $append != yes ]] && [[ $append == yes || $1 != *rdb_last_bgsave_status:ok* ||
+    $(timeout 20 "${setting[client_bin]}" -s "${setting[rundir]}/${setting[socket_name]}" config get save 2>&1) != save?[0-9]* ]]; then
+    echo "volatile Redis would not find its data after a restart. Turn on appendonly, in the server and in $config."
+  fi
   if [[ $1 != *aof_enabled:1* && $1 != *master_sync_in_progress:1* || $append != yes ]]; then
     echo "warn if all nodes lose power, Redis loses the writes since its last snapshot, by default up to an hour. With" \
       "appendonly, it loses about a second. Run: $(node_print_redis_command) config set appendonly yes | grep OK &&" \

@@ -47,12 +47,13 @@ node_describe_clone() { # CLONE
 # Inspects the data of a clone on each node, and leaves these lines in node_output. For an unknown agent it has none.
 #   NODE role primary|replica|stopped|unknown    the last is a server that runs, but cannot be asked
 #   NODE behind TEXT          why a replica does not follow the primary
+#   NODE volatile TEXT        why a restart of the server would lose its data, and the remedy
 #   NODE history ID           the same on a primary and on each replica that follows it
 #   NODE problem|warn TEXT    what would go wrong when Pacemaker manages this copy, and the remedy
 #   NODE unit NAME STATE...   a systemd unit that runs or could run the server, with its UnitFileState and ActiveState
-inspect_copies() { # CLONE CLUSTER-NODE
+inspect_copies() { # CLONE CLUSTER-NODE [NAME=VALUE..., in place of the output of describe_clone]
   local settings sources=${nodes[*]} group member
-  mapfile -t settings < <(describe_clone "$1" "$2")
+  if (($# > 2)); then settings=("${@:3}"); else mapfile -t settings < <(describe_clone "$1" "$2"); fi
   # A replica finds its primary on the other node of a pair. With more nodes, it needs the VIP.
   read -r group _ <<<"${plan["followers $1"]}"
   read -r member _ <<<"${plan["members $group"]:-none}"

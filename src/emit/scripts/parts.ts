@@ -133,6 +133,7 @@ const parts: readonly ShellLibraryFile[] = [
   { name: 'plan-drift', in: ['check.sh'] },
   { name: 'operation-drift', in: ['check.sh'] },
   { name: 'score-drift', in: ['check.sh'] },
+  { name: 'protection-drift', in: ['check.sh'], when: followsPrimary },
   { name: 'notify-drift', in: ['check.sh'], when: createAgentUsagePredicate(/^ocf:kp2pcm:notify$/) },
   {
     name: 'node-parameters',
@@ -225,6 +226,7 @@ const parts: readonly ShellLibraryFile[] = [
   { name: 'replication-check', in: scriptsThatRunChecks, when: followsPrimary },
   { name: 'replication-drill', in: ['check.sh'], when: followsPrimary },
   { name: 'replication-preflight', in: ['migrate.sh'], when: followsPrimary },
+  { name: 'replication-restart', in: ['migrate.sh'], when: followsPrimary },
   { name: 'replication-cutover', in: ['migrate.sh'], when: followsPrimary },
   { name: 'current-copy', in: scriptsThatRunChecks, when: hasReplicaGuard },
   { name: 'current-copy-adoption', in: ['migrate.sh'], when: hasReplicaGuard },

@@ -1,0 +1,144 @@
+# The other drift parts accept each change that leaves the failover working. With replicated data, nobody can tell that
+# from a single value. So this part compares everything that decides about a promotion with the plan.
+
+# These meta attributes take a resource out of service or allow a second primary. They count even if the plan omits them.
+PROTECTING_DEFAULTS='target-role=Started is-managed=true maintenance=false requires=fencing promoted-max=1 master-max=1'
+
+report_weakened_protections() { for_each_pcs_or_cibadmin_command plan compare_command_with_cluster; }
+
+# True for a followed clone, for its guard, and for the primitives of both.
+is_data_resource() { # RESOURCE
+  local id=${1%-clone}
+  [[ -n ${plan["followers $1"]:-}${plan["followers $1-clone"]:-} || ${plan["agent $id"]:-} == *:replica-guard ]]
+}
+
+# The part plan-drift reports what is missing altogether. While this function runs, cibadmin is a shell function.
+compare_command_with_cluster() { # PROGRAM WORD...
+  local word id=${4:-}
+  case "$2 $3" in
+    'property set')
+      for word in "${@:4}"; do
+        if [[ $word == @(priority-fencing-delay|no-quorum-policy)=* ]]; then compare_property "$word"; fi
+      done
+      ;;
+    'resource create')
+      if [[ -z ${live["exists $id"]:-} ]]; then return 0; fi
+      if is_data_resource "$id"; then
+        for word in "${@:6}"; do
+          if [[ $word != *=* ]]; then break; fi
+          if [[ $word != *=@secret:* ]]; then compare_value "$id" "$word" "${live["value $id ${word%%=*}"]:-}" resource update "$id"; fi
+        done
+        if [[ $5 == *:replica-guard ]]; then compare_interval "$id" && compare_nodes_of_guard "$id"; fi
+      elif [[ ${planned[*]} == *"fail-count-$id#monitor_"* ]]; then
+        # The rule that moves the primary away from this service contains both values.
+        compare_interval "$id"
+        compare_meta "$id" "migration-threshold=$(print_planned_meta "$id" migration-threshold)"
+      fi
+      ;;
+    'resource clone')
+      if [[ -z ${live["exists $id"]:-} ]] || ! is_data_resource "$id"; then return 0; fi
+      for word in "${@:6}"; do compare_meta "$id" "$word"; done
+      for word in $PROTECTING_DEFAULTS; do
+        if [[ $* != *" ${word%=*}="* && -n $(print_live_meta "$id" "${word%=*}") ]]; then compare_meta "$id" "$word"; fi
+      done
+      ;;
+    'resource meta')
+      if [[ -z ${plan["follows $id"]:-} || -z ${live["exists $id"]:-} ]]; then return 0; fi
+      for word in "${@:5}"; do
+        if [[ $word == @(priority|resource-stickiness)=* ]]; then compare_meta "$id" "$word"; fi
+      done
+      ;;
+    constraint\ *)
+      for word in "${@:4}"; do
+        if [[ $word == *-moves-primary ]] || is_data_resource "$word"; then compare_constraint "${@:3}" && break; fi
+      done
+      ;;
+  esac
+}
+
+report_weakened_protection() { # DIFFERENCE REPAIR
+  report_failed_check "$1. The plan needs that to protect the replicated data and its failover." \
+    "If the change is intended, apply a plan that has it. Otherwise run: $2"
+}
+
+compare_value() { # OWNER NAME=PLANNED-VALUE LIVE-VALUE PCS-ARGUMENT...
+  if [[ $3 == "${2#*=}" ]]; then return 0; fi
+  report_weakened_protection "$1 no longer has $2" "$(quote_words pcs "${@:4}" "$2")"
+}
+
+# A cluster that existed before the migration has kept its own properties. new.xml shows what migrate.sh has left.
+compare_property() { # NAME=VALUE
+  if [[ -s $WORK_DIR/new.xml ]] && ! grep -qF " name=\"${1%=*}\" value=\"${1#*=}\"" "$WORK_DIR/new.xml"; then return 0; fi
+  compare_value 'the cluster' "$1" "$(crm_attribute --name "${1%=*}" --query --quiet 2>/dev/null)" property set
+}
+
+# A primitive and its clone can both have a meta attribute. Pacemaker reads some from the one, and some from the other.
+compare_meta() { # RESOURCE NAME=VALUE
+  local name=${2%%=*} parent=${live["parent $1"]:-} id owners=
+  for id in "$1" $parent; do owners+=${live["value $id $name"]:+ $id}; done
+  for id in ${owners:-${parent:-$1}}; do
+    compare_value "$id" "$2" "$(print_live_meta "$id" "$name")" resource meta "$id"
+  done
+}
+
+# The part operation-drift reports a monitor that no longer runs.
+compare_interval() { # RESOURCE
+  local options interval wanted
+  if [[ -n ${lost_monitors[$1]:-} || ! ${planned["monitors $1"]:-} =~ \ interval=([[:alnum:]]+) ]]; then return 0; fi
+  wanted=${BASH_REMATCH[1]}
+  for interval in ${live["interval $1 monitor"]:-}; do
+    if [[ $(print_seconds "$interval") == "$(print_seconds "$wanted")" ]]; then return 0; fi
+  done
+  read -ra options <<<"${planned["monitors $1"]#$'\n'}"
+  report_weakened_protection "$1 is no longer monitored every $wanted" \
+    "$(quote_words pcs resource update "$1" op monitor "${options[@]}")"
+}
+
+# Without a guard beside the primary, a replica stays marked as current for ever.
+compare_nodes_of_guard() { # GUARD
+  local id node copies=${parameter_of["$1 copies"]} condition="@rsc='$1' or @rsc='$1-clone'" on_copy=''
+  for node in "${nodes[@]}"; do
+    if [[ -z ${plan["avoids $1-clone $node"]:-} ]]; then on_copy+=" or @node='$node'"; fi
+  done
+  for id in $(command cibadmin --query --xpath "//rsc_location[$condition][rule$on_copy]" 2>/dev/null |
+    sed -nE 's/.*<rsc_location( .*)? id="([^"]*)".*/\2/p'); do
+    report_weakened_protection "with the constraint $id, $1 may no longer run beside each copy" "pcs constraint delete $id"
+  done
+  if (($(print_score_as_number "${live["value $1-clone clone-max"]:-$copies}") < copies)); then compare_meta "$1" "clone-max=$copies"; fi
+}
+
+compare_constraint() { # KIND ARGUMENT...
+  local id wanted has lost added
+  if [[ ! $* =~ \ constraint-id=([^ ]+) && ! $* =~ \ id=([^ ]+) ]]; then return 0; fi
+  id=${BASH_REMATCH[1]}
+  if [[ -z ${live["exists $id"]:-} ]]; then return 0; fi
+  wanted=$(list_planned_attributes "$@" | normalise_attributes "$1")
+  has=$(command cibadmin --query --xpath "//constraints/*[@id='$id']" | grep -oE '[a-z_-]+="[^"]*"' | tr -d '"' | normalise_attributes "$1")
+  if [[ $has == "$wanted" ]]; then return 0; fi
+  lost=$(comm -23 <(echo "$wanted") <(echo "$has") | paste -sd ' ')
+  added=$(comm -13 <(echo "$wanted") <(echo "$has") | paste -sd ' ')
+  report_weakened_protection "the constraint $id no longer has its planned form${lost:+, and lacks $lost}${added:+, and has $added}" \
+    "pcs constraint delete $id; ${planned["create $id"]}"
+}
+
+# Prints the XML attributes that pcs makes of a constraint. Each comparison of such a rule has three words.
+list_planned_attributes() { # KIND ARGUMENT...
+  local all word words=()
+  read -ra all <<<"${*:2}"
+  for word in "${all[@]}"; do
+    case $word in *=*) echo "$word" ;; add | and | rule | then | with) ;; *) words+=("$word") ;; esac
+  done
+  case $1 in
+    order) printf 'first-action=%s\nfirst=%s\nthen-action=%s\nthen=%s\n' "${words[@]}" ;;
+    colocation) printf 'rsc=%s\nwith-rsc-role=%s\nwith-rsc=%s\n' "${words[@]}" ;;
+    location) echo "rsc=${words[0]}" && printf 'attribute=%s\noperation=%s\nvalue=%s\n' "${words[@]:1}" ;;
+  esac
+}
+
+# Leaves out IDs and defaults, which differ between the releases of pcs, and the scores that the other parts judge.
+normalise_attributes() { # KIND
+  local judged='|score'
+  if [[ $1 == order ]]; then judged=''; fi
+  sed -E "/^(id|constraint-id$judged)=/d; s/role=(master|promoted)\$/role=Promoted/I
+    /^(kind=Mandatory|symmetrical=true|boolean-op=and|rsc-role=Started)\$/d" | sort
+}

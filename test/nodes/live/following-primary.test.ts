@@ -1,0 +1,89 @@
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { type NodeName, nodeNames, peerOf, run, runOnBoth, writeFile } from '../data/data-nodes.ts';
+import { checkFailureFile, DataPair, holdsVip } from '../data/data-pair.ts';
+import { redis } from '../data/databases.ts';
+import { checkCommand, waitUntilProtected } from '../data/pacemaker-events.ts';
+import { describeCounts } from '../data/write-counts.ts';
+import { canRunClusterTests } from '../harness/require-cluster.ts';
+
+const yaml = `${redis.yaml}\nservices: { pool: { agent: "systemd:pool", clone: true, needed-by: { VI_REDIS: INFINITY } } }\n`;
+const unit = '[Service]\nExecStartPre=/usr/bin/test ! -e /run/pool-fails\nExecStart=/bin/sleep infinity\n';
+const addWeight = (text: string): string =>
+  text.replace(/ *nopreempt\n/, '').replace('fall 2\n', 'fall 2\n    weight -60\n');
+
+describe.runIf(process.env['KP2PCM_ALL'] && canRunClusterTests())(
+  'Redis with a weighted check and a needed service',
+  { timeout: 900_000 },
+  () => {
+    let pair: DataPair;
+    afterAll(() => pair?.destroy());
+
+    async function applyPlan(parameter = '') {
+      await pair.installScripts('/root/plan', {
+        edit: addWeight,
+        yaml: yaml.replace('parameters:', `$&\n      ${parameter}`),
+      });
+      return pair.runScript('/root/plan', 'migrate.sh --yes --password-file password');
+    }
+
+    async function expectMove(event: string, from: NodeName, failure: string, repair: string): Promise<void> {
+      await waitUntilProtected(pair, from);
+      const { lost } = await pair.measure(event, async () => {
+        await run(pair.nodes, from, failure);
+        await pair.waitOn(peerOf(from), `${holdsVip} && ${redis.isPrimary}`, 120);
+      });
+      expect(lost).toBe(0);
+      await run(pair.nodes, from, repair);
+      await pair.waitOn('db1', checkCommand, 240);
+      await waitUntilProtected(pair, peerOf(from));
+    }
+
+    beforeAll(async () => {
+      pair = new DataPair(redis, await redis.bootNodes(`follow-${process.pid}`));
+      pair.onOutcome = (outcome) => process.stdout.write(`${outcome.event}: ${describeCounts(outcome)}\n`);
+      await pair.setUp();
+      for (const node of nodeNames) {
+        const path = '/etc/keepalived/keepalived.conf';
+        await writeFile(pair.nodes, node, path, addWeight(await run(pair.nodes, node, `cat ${path}`)), 644);
+        await writeFile(pair.nodes, node, '/etc/systemd/system/pool.service', unit, 644);
+      }
+      await runOnBoth(
+        pair.nodes,
+        'systemctl daemon-reload; systemctl start pool; systemctl reload keepalived',
+      );
+      await redis.prepare(pair.nodes);
+      const { status, stdout } = await applyPlan();
+      expect(status, stdout).toBe(0);
+    }, 900_000);
+
+    it('moves the primary with the VIP when the check fails, and does not fail back', () =>
+      expectMove('weighted check', 'db1', `touch ${checkFailureFile}`, `rm ${checkFailureFile}`));
+
+    it('moves both when the service cannot start, and does not fail back', () =>
+      expectMove(
+        'service',
+        'db2',
+        'touch /run/pool-fails; systemctl kill pool',
+        'rm /run/pool-fails; pcs resource cleanup pool',
+      ));
+
+    it('refuses a later plan whose restart would empty the servers', async () => {
+      await runOnBoth(pair.nodes, "redis-cli config set appendonly no save ''");
+      const { status, stdout } = await applyPlan('port: 6379');
+      await runOnBoth(pair.nodes, 'redis-cli config set appendonly yes');
+      expect(stdout).toContain('Redis would not find its data after a restart');
+      expect(status).toBe(1);
+    });
+
+    it('announces the restart for a changed parameter, and loses no write in it', async () => {
+      const { lost } = await pair.measure('changed parameter', async () => {
+        const { status, stdout } = await applyPlan('port: 6379');
+        expect(status, stdout).toBe(0);
+        expect(stdout).toMatch(/restarts the primary.*Effect on the VIPs:.*takes no writes/s);
+        expect(stdout).not.toContain('without downtime');
+      });
+      expect(lost).toBe(0);
+      await waitUntilProtected(pair, 'db1');
+    });
+  },
+);
