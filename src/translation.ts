@@ -116,9 +116,7 @@ export interface TranslateInput {
   readonly options: TranslateOptions;
 }
 
-/** The first page of migrate.sh, which reviewers read. The plain scripts have no such file. */
-export const planPageName = 'migrate-plan.txt';
-
+/** The files that every output directory has. */
 export const artefactNames = [
   'migrate.sh',
   'backup.sh',
@@ -126,9 +124,8 @@ export const artefactNames = [
   'check.sh',
   'MIGRATION.md',
   'plan.json',
-  planPageName,
 ] as const;
-export type ArtefactName = (typeof artefactNames)[number];
+export type ArtefactName = (typeof artefactNames)[number] | 'migrate-plan.txt';
 
 /**
  * The export formats of a migration plan, for tools such as crmsh and Ansible. `--emit` prints them, but they are not

@@ -4,6 +4,7 @@ import { commandLineFindings } from '../diagnostics/catalogue.ts';
 import type { Compared } from '../diff/compare-output-directories.ts';
 import type { ComparedArtefact } from '../diff/compare-plans.ts';
 import { fillMissingFieldsWithEmptyLists } from '../earlier-releases/stored-plans.ts';
+import { planPageName } from '../emit/scripts/plan-page.ts';
 import { type Plan, planFormat } from '../plan/plan.ts';
 import { artefactNames } from '../translation.ts';
 import { detectBadEncodingOrMergeConflict, readNormalizedText } from './disk-file-tree.ts';
@@ -51,7 +52,7 @@ interface OutputDirectory extends Compared {
  * read.
  */
 export function readOutputDirectory(directory: string): OutputDirectory {
-  const artefacts = artefactNames.flatMap((name): ComparedArtefact[] => {
+  const artefacts = [...artefactNames, planPageName].flatMap((name): ComparedArtefact[] => {
     const path = join(directory, name);
     const stats = statSync(path, { throwIfNoEntry: false });
     if (!stats) return [];

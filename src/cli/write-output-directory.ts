@@ -19,9 +19,10 @@ import {
 import { dirname, join } from 'node:path';
 import { mayHaveBeenEditedByHand } from '../earlier-releases/directories-without-checksums.ts';
 import { gitAttributesName, isUnmodifiedGitAttributes } from '../emit/git-attributes.ts';
+import { planPageName } from '../emit/scripts/plan-page.ts';
 import { checksumsFile, checksumsName, computeSha256 } from '../emit/scripts/scripts.ts';
 import { planFormat } from '../plan/plan.ts';
-import { type Artefact, type ArtefactName, artefactNames, planPageName } from '../translation.ts';
+import { type Artefact, type ArtefactName, artefactNames } from '../translation.ts';
 import { tryReadOrUndefined } from './if-readable.ts';
 
 /**
@@ -112,7 +113,7 @@ const stagingPrefix = '.kp2pcm-';
 
 /** Returns the temporary subdirectories that killed runs have left in an output directory. */
 function findAbandonedStagingDirectories(directory: string): string[] {
-  const stagedNames: readonly string[] = [...artefactNames, checksumsName, gitAttributesName];
+  const stagedNames: readonly string[] = [...artefactNames, planPageName, checksumsName, gitAttributesName];
   const hasOnlyStagedFiles = (path: string) =>
     tryReadOrUndefined(() => readdirSync(path))?.every((name) =>
       stagedNames.includes(name.replace(/^former-/, '')),

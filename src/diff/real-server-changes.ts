@@ -5,8 +5,8 @@ import { joinWithAnd } from '../text/phrases.ts';
 interface RealServer {
   readonly virtual: string;
   readonly real: string;
-  /** The configuration files that have this real server. */
-  readonly files: readonly string[];
+  /** The nodes that have this real server, or the included or shared files that do. */
+  readonly sources: readonly string[];
 }
 
 /** Returns one sentence for each virtual server that gains or loses real servers. */
@@ -26,25 +26,29 @@ function listAdditions(
   other: ReadonlyMap<string, RealServer>,
   verb: string,
 ): { virtual: string; clause: string }[] {
-  return [...other].flatMap(([path, { virtual, real, files }]) => {
+  return [...other].flatMap(([path, { virtual, real, sources }]) => {
     const known = base.get(path)?.files ?? [];
-    // Files that were only renamed are no change.
-    if (files.length <= known.length) return [];
+    // Nodes or files that were only renamed are no change.
+    if (sources.length <= known.length) return [];
     return {
       virtual,
-      clause: `${verb} ${real} (${files.filter((file) => !known.includes(file)).join(', ')})`,
+      clause: `${verb} ${real} (${sources.filter((source) => !known.includes(source)).join(', ')})`,
     };
   });
 }
 
-function indexRealServers({ fates }: Plan): Map<string, RealServer> {
+function indexRealServers({ fates, nodes }: Plan): Map<string, RealServer> {
+  const nameSource = (file: string): string => {
+    const [node, ...others] = nodes.filter((candidate) => candidate.file === file);
+    return node && others.length === 0 ? node.name : file;
+  };
   const lines = fates.filter(
     ({ path, fate }) => fate !== 'ignored' && /^virtual_server [^/]+\/real_server [^/]+$/.test(path),
   );
   return new Map(
     [...groupByKey(lines, ({ path }) => path)].map(([path, same]) => {
       const [virtual = '', real = ''] = path.split('/');
-      return [path, { virtual, real, files: [...new Set(same.map(({ file }) => file))] }];
+      return [path, { virtual, real, sources: [...new Set(same.map(({ file }) => nameSource(file)))] }];
     }),
   );
 }

@@ -1,9 +1,9 @@
 import type { Plan } from '../plan/plan.ts';
-import { type Artefact, type ArtefactName, type PcsDialect, planPageName } from '../translation.ts';
+import type { Artefact, ArtefactName, PcsDialect } from '../translation.ts';
 import { renderSimplifiedMigrationScripts } from './plain/scripts.ts';
 import { renderMigrationReport, renderPlanJson } from './report/report.ts';
 import { scriptNames } from './scripts/parts.ts';
-import { renderPlanPage } from './scripts/plan-page.ts';
+import { planPageName, renderPlanPage } from './scripts/plan-page.ts';
 import { renderMigrationScripts } from './scripts/scripts.ts';
 
 /**

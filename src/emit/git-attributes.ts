@@ -1,4 +1,4 @@
-import { planPageName } from '../translation.ts';
+import { planPageName } from './scripts/plan-page.ts';
 
 export const gitAttributesName = '.gitattributes';
 

@@ -14,7 +14,7 @@ describe('kp2pcm -o', () => {
     const { exitCode, stdout } = await kp2pcm(['-o', 'migration', 'lb1.conf', 'lb2.conf']);
     expect({ exitCode, stdout }).toEqual({ exitCode: 0, stdout: '' });
     expect(readdirSync(path('migration')).sort()).toEqual(
-      [...artefactNames, 'kp2pcm.sha256', '.gitattributes'].sort(),
+      [...artefactNames, 'migrate-plan.txt', 'kp2pcm.sha256', '.gitattributes'].sort(),
     );
     for (const name of artefactNames) {
       const printed = await kp2pcm(['--emit', name, 'lb1.conf', 'lb2.conf']);
@@ -302,7 +302,7 @@ describe('kp2pcm diff', () => {
   test('prints a heading and a collapsed list of changed commands with --format markdown', async () => {
     write({ ...pair, 'old.conf': buildSampleKeepalivedConf(140) });
     const { stdout } = await kp2pcm(['diff', '--format', 'markdown', 'old.conf', 'lb1.conf']);
-    expect(stdout).toMatch(/^### /);
+    expect(stdout).toMatch(/^\*\*Verdict.*\n### /s);
     expect(stdout).toMatch(/<details><summary>\d+ changed commands/);
   });
 

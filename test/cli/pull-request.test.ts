@@ -1,4 +1,5 @@
 import { cpSync, existsSync, readFileSync, rmSync } from 'node:fs';
+import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
 import { type InstanceOptions, renderVrrpPair } from '../vrrp-instance.ts';
 import { buildSampleKeepalivedConf, useTemporaryDirectory } from './cli-run.ts';
@@ -165,6 +166,17 @@ describe('the comment', () => {
     await readSummary('/run/a', 1);
     expect(await readSummary('/run/b', 1)).toContain('**Applying this causes downtime: app restarts.**');
     expect(await readSummary('/run/b', 2)).not.toContain('downtime');
+  });
+
+  it('says in its summary that a database restarts, whose report asks for a trial on virtual machines', async () => {
+    cpSync(fileURLToPath(new URL('../../fixtures/replicated/postgresql', import.meta.url)), path('new'), {
+      recursive: true,
+    });
+    await kp2pcm(['-o', 'out', 'db1', 'db2'], { cwd: path('new') });
+    expect(read('new/out/MIGRATION.md')).toMatch(/\*\*Trial:.* on virtual machines/);
+    merge();
+    write({ 'new/kp2pcm.yaml': read('new/kp2pcm.yaml').replace('start_opts:', '$& -c work_mem=8MB') });
+    expect((await readComment()).split('####')[0]).toContain('causes downtime: pg-clone restarts;');
   });
 
   it('names a replaced real server', async () => {

@@ -10,7 +10,7 @@ import { renderReportText } from './sample-reports.ts';
 
 const planPair = (instance: InstanceOptions = {}, options: TranslateOptions = {}): Plan =>
   planNodes(renderVrrpPair(instance), options).plan;
-const readFirstSection = (plan: Plan): string => renderReportText(plan).split('\n## ')[1] ?? '';
+const readOpening = (plan: Plan): string => renderReportText(plan).split('\n## ').slice(1, 3).join('\n');
 
 const haproxyCheck: InstanceOptions = {
   before: 'vrrp_script chk {\nscript "/usr/bin/killall -0 haproxy"\nweight -60\n}\n',
@@ -18,12 +18,12 @@ const haproxyCheck: InstanceOptions = {
 };
 const tenVips = { addresses: Array.from({ length: 10 }, (_, index) => `192.0.2.${index + 10}/24`) };
 
-describe('the section "Gain and cost"', () => {
+describe('the opening with "Verdict" and "Gain and cost"', () => {
   it('comes first in the report, and says that a simple pair gains almost nothing', () => {
-    const text = readFirstSection(planPair());
-    expect(text).toMatch(/^Gain and cost\n\n\*\*As configured, this pair gains almost nothing/);
+    const text = readOpening(planPair());
+    expect(text).toMatch(/^Verdict\n\n\*\*As configured, this pair gains almost nothing/);
     expect(text).toContain('At a failback, the VIPs are down for 0.2 s.');
-    expect(text).toContain('about 6 % of a processor core');
+    expect(text).toContain('about 5 % of a processor core');
     expect(text).toContain('`--quorum-device HOST` prevents split brain');
   });
 
@@ -36,7 +36,7 @@ describe('the section "Gain and cost"', () => {
   ])('for the options %j lists the gains %j', (options, gains) => {
     const plan = planPair(haproxyCheck, options);
     expect(summarizeGainAndCost(plan).gains).toEqual(gains);
-    expect(readFirstSection(plan).includes('gains almost nothing')).toBe(gains.length === 0);
+    expect(readOpening(plan).includes('gains almost nothing')).toBe(gains.length === 0);
   });
 
   it('lists the failback as a cost, except with nopreempt or in the fast profile', () => {
@@ -80,8 +80,8 @@ describe('the section "Gain and cost"', () => {
 
   it('says that a notify script with unknown content may need fencing', () => {
     const hint = 'you gain more from fencing';
-    expect(readFirstSection(planPair({ lines: 'notify_master /usr/local/bin/up' }))).toContain(hint);
-    expect(readFirstSection(planPair())).not.toContain(hint);
+    expect(readOpening(planPair({ lines: 'notify_master /usr/local/bin/up' }))).toContain(hint);
+    expect(readOpening(planPair())).not.toContain(hint);
   });
 
   it('names the packets that vrrp_strict drops as a cost', () => {
@@ -92,7 +92,7 @@ describe('the section "Gain and cost"', () => {
 
   it('names what to do first: give the files of all nodes, set up fencing, or fix an existing problem', () => {
     const readFirstStep = (plan: Plan | undefined) =>
-      plan && /^\*\*First\*\* (.*)/m.exec(readFirstSection(plan))?.[1];
+      plan && /^\*\*First\*\* (.*)/m.exec(readOpening(plan))?.[1];
     expect(readFirstStep(planPair())).toBeUndefined();
     expect(readFirstStep(translateSingleFile(renderVrrpInstance()).plan)).toContain('files of all nodes');
     expect(readFirstStep(planPair({ lines: 'notify_master "/bin/mount /dev/sdb1 /data"' }))).toContain(

@@ -64,7 +64,7 @@ describe('the first part of the report', () => {
     const fence = { ...device, id: 'f', agent: 'stonith:fence_ipmilan' } as Plan['resources'][number];
     const text = renderReportFirstPage({ ...pair, secrets, resources: [...pair.resources, fence] });
     expect(text).toContain(
-      "iputils-arping, bc, fence-agents (these are Debian's names; Ubuntu 24.04 uses resource-agents-base and resource-agents-extra; RHEL uses iputils, fence-agents-all)",
+      "iputils-arping, bc, fence-agents (these are Debian's names; Ubuntu 24.04 uses resource-agents-base and resource-agents-extra; RHEL uses iputils, fence-agents-all; only Debian was tested)",
     );
     expect(text).toContain('on lb1, write each password or key into the file /root/ipmi.');
   });

@@ -8,9 +8,9 @@ import { type InstanceOptions, renderVrrpInstance, renderVrrpPair } from '../vrr
 import { renderReportText } from './sample-reports.ts';
 
 const readSection = (plan: Plan, index: number): string => renderReportText(plan).split('\n## ')[index] ?? '';
-const readOpening = (plan: Plan): string => readSection(plan, 1);
+const readOpening = (plan: Plan): string => readSection(plan, 1) + readSection(plan, 2);
 const readVerdict = (plan: Plan): string => readOpening(plan).split('\n')[2] ?? '';
-const listDecisions = (plan: Plan): string[] => readSection(plan, 2).match(/^- \[ \].*/gm) ?? [];
+const listDecisions = (plan: Plan): string[] => readSection(plan, 3).match(/^- \[ \].*/gm) ?? [];
 
 const watchdog = 'cluster: {quorum-device: qnetd}\nfencing: watchdog\n';
 const planWithScripts = (lines: readonly string[], files: Files = {}, yaml?: string, blocks = ''): Plan =>
@@ -157,7 +157,7 @@ esac
     expect(report).toMatch(
       /Remove files from .*a failover of Keepalived moves the VIPs without files.*\n\n## /,
     );
-    expect(report).toContain('you can always run rollback.sh. First put back the commands');
+    expect(report).toContain('could not take over safely. First put back the commands');
     expect(report).not.toContain('To add the watchdog later');
   });
 
@@ -299,7 +299,7 @@ it('DRBD is not called a database', () => {
 
 it('the report says why the scores are not the priorities', () => {
   const renderLayout = (weight: number) =>
-    readSection(planNodes(renderVrrpPair(trackCommand('/opt/alive', weight))).plan, 3);
+    readSection(planNodes(renderVrrpPair(trackCommand('/opt/alive', weight))).plan, 4);
   expect(renderLayout(-60)).toMatch(/priority \+ 1000\. The addition keeps/);
   expect(renderLayout(0)).not.toContain('addition');
 });

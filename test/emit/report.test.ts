@@ -9,6 +9,7 @@ import { getSamplePlan, pair, renderReportText } from './sample-reports.ts';
 
 const headings = [
   '# From Keepalived to Pacemaker',
+  '## Verdict',
   '## Gain and cost',
   '## Decisions and follow-up tasks',
   '## Cluster layout',

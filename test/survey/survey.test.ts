@@ -151,7 +151,7 @@ describe('kp2pcm survey', () => {
     });
     const { stdout } = await kp2pcm(['survey', '--format', 'markdown', '.']);
     const rows = stdout.split('\n').filter((line) => line.startsWith('|'));
-    expect(rows.map((row) => row.split(/(?<!\\)\|/).length)).toEqual([11, 11, 11]);
+    expect(rows.map((row) => row.split(/(?<!\\)\|/).length)).toEqual([12, 12, 12]);
     expect(stdout).toContain("'a=x\\|\\`y \\$(z)/a.conf'");
   });
 

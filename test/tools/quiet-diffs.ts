@@ -32,7 +32,10 @@ const changes: Readonly<Record<string, Configurations>> = {
 };
 
 const generateOutputFiles = (configurations: Configurations) => {
-  const artefacts = emitArtefacts(planNodes(configurations).plan).filter(({ name }) => name !== 'plan.json');
+  // migrate-plan.txt repeats the lines of migrate.sh.
+  const artefacts = emitArtefacts(planNodes(configurations).plan).filter(
+    ({ name }) => name !== 'plan.json' && name !== 'migrate-plan.txt',
+  );
   return new Map(artefacts.map(({ name, text }) => [name, text]));
 };
 

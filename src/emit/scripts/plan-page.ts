@@ -1,7 +1,10 @@
 import type { Plan } from '../../plan/plan.ts';
-import { type Artefact, type PcsDialect, planPageName } from '../../translation.ts';
+import type { Artefact, PcsDialect } from '../../translation.ts';
 import { renderTemplate } from '../render.ts';
 import { collectValuesForScriptHeader } from './page.ts';
+
+/** The first page of migrate.sh, which reviewers read. The plain scripts have no such file. */
+export const planPageName = 'migrate-plan.txt';
 
 const startOfFixedCode = '\n# Below this line';
 

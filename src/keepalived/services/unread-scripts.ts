@@ -1,5 +1,5 @@
 import type { ReadCommandLine, ScriptCommand } from '../scripts/script-run.ts';
-import { classifyInterpreter, guessWrappedCommand } from '../scripts/wrapper-programs.ts';
+import { classifyInterpreter, findWrappedCommand, guessWrappedCommand } from '../scripts/wrapper-programs.ts';
 import type { CalledScript } from './script-calls.ts';
 import { isCallOfScript } from './script-files.ts';
 
@@ -28,7 +28,8 @@ export function findUnreadScripts(
 /** The reader lists a script as a command only if it could not follow it. */
 function findScriptFile({ words, isRemote }: ScriptCommand): string | [] {
   const [program = '', ...args] = words;
-  if (isRemote) return [];
+  // The command behind a known wrapper, such as ssh, is listed by itself.
+  if (isRemote || findWrappedCommand(words)) return [];
   if (program === '.') return args[0] || [];
   if (classifyInterpreter(program)) {
     // The operand may also be code, as in `python3 -c CODE`, which can contain a password.
