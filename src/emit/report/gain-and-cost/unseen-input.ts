@@ -9,7 +9,7 @@ const maxNamedScripts = 10;
 /** Returns the sentences that say why a verdict is provisional, or undefined if kp2pcm has seen all its input. */
 export function explainProvisionalVerdict(plan: Plan): string | undefined {
   if (lacksFactsForVerdict(plan))
-    return 'An earlier release wrote this plan, and did not record which scripts it had read. Run kp2pcm regenerate.';
+    return 'An earlier release wrote this plan, and did not record all that the verdict needs. Run kp2pcm regenerate.';
   const paths = plan.unreadScripts ?? [];
   const assumed = plan.nodes.filter(({ file }) => file === undefined).map(({ name }) => name);
   const unseen = [
@@ -24,7 +24,7 @@ export function explainProvisionalVerdict(plan: Plan): string | undefined {
   );
 }
 
-/** Plans of kp2pcm 0.1.0 have neither `agents` nor `scripts`, so nothing shows that they run no script. */
-function lacksFactsForVerdict({ unreadScripts, scripts, agents }: Plan): boolean {
-  return unreadScripts === undefined && (scripts !== undefined || agents === undefined);
+/** kp2pcm 0.5.0 did not record which scripts it had read, and earlier releases did not record their warnings. */
+function lacksFactsForVerdict({ unreadScripts, scripts, warnings }: Plan): boolean {
+  return unreadScripts === undefined && (scripts !== undefined || warnings === undefined);
 }
