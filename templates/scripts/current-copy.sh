@@ -26,8 +26,16 @@ list_guarded_copies() { # DATABASE current|old
   done < <(list_values_of_node_attribute "$1-last-promotion") | xargs
 }
 
+list_nodes_with_stopped_server() { # DATABASE "NODE..."
+  local node running
+  running=$(crm_resource --locate --resource "$1" 2>/dev/null | xargs) || true
+  for node in $2; do
+    if [[ "$running " != *" on: $node "* ]]; then echo "$node"; fi
+  done | xargs
+}
+
 explain_missing_primaries() {
-  local database old current last reason first
+  local database old current last reason first stopped
   for database in $(list_guarded_databases); do
     old=$(list_guarded_copies "$database" old)
     if [[ -z $old || -n $(list_promoted_nodes "$database-clone" "$this_node") ]]; then continue; fi
@@ -39,6 +47,7 @@ explain_missing_primaries() {
       first="pcs node standby $current --wait && "
       reason="The copy on $current is current, but is not promoted. Look for a failed check, a ban or standby in pcs status --full."
       reason+=" If its promotion has failed, put $old on standby, run pcs resource cleanup, and end the standby."
+      reason+=" The following command leaves $current on standby, so that you can save its data."
     elif [[ $last == */unsaved ]]; then
       reason="The last primary, on ${last%/*}, has stopped without saving its data. Compare the copies, and choose the best one."
     elif [[ $last == - ]]; then
@@ -47,6 +56,10 @@ explain_missing_primaries() {
       reason="$last was the last known primary, but an absent node may have been promoted since. Start the cluster and the server on all nodes."
     else
       reason="$last was the last known primary, and has the newest data. Bring it back into the cluster, and do not rebuild it."
+    fi
+    stopped=$(list_nodes_with_stopped_server "$database" "$current $old")
+    if [[ -n $stopped ]]; then
+      reason="The server is stopped on $stopped. Start it first, as 'Rejoin' in docs/guide/database.md describes, and keep its data. $reason"
     fi
     # Of several old copies, only the administrator can choose one.
     if [[ " $old " != *" $last "* ]]; then last=${old/* */NODE}; fi

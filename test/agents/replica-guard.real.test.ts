@@ -1,6 +1,6 @@
 // The cluster and the servers are stubs here, so that each decision can be tested. `prove:data` uses the real ones.
 
-import { mkdirSync, readFileSync, rmSync, utimesSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readFileSync, renameSync, rmSync, utimesSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { AgentSandbox } from './agent-sandbox.ts';
@@ -35,6 +35,7 @@ beforeEach(() => {
     ip: ':',
     logger: ':',
     sync: ':',
+    sleep: '[ ! -e later ] || mv later info',
   };
   for (const [name, text] of Object.entries(stubs))
     sandbox.writeExecutable(`bin/${name}`, `#!/bin/sh\ncd ${sandbox.folder}\n${text}\n`);
@@ -100,6 +101,13 @@ describe('the guard on the primary', () => {
   it('takes neither an idle nor a busy database for a stalled one', () => {
     expect(monitorAfter(200, 100, 100)).toBe('current');
     for (const step of [1, 2, 3, 4]) expect(monitorAfter(60, step * 1e12, step * 1e12 - 1e9)).toBe('current');
+  });
+
+  it('gives a busy replica the time to confirm after a pause of the monitors', () => {
+    setServer('master', { position: 300, received: 299 });
+    renameSync(pathOf('info'), pathOf('later'));
+    expect(monitorAfter(200, 200, 199)).toBe('current');
+    expect(monitorAfter(200, 400, 299)).toBe('old');
   });
 
   it('marks a disconnected replica as old at once, also when it is stopped', () => {
@@ -176,6 +184,22 @@ describe('the guard after a boot', () => {
     write('located', '');
     monitor();
     expect([markOf('db1'), ...sandbox.readRecordedLines()]).toEqual(['current', 'master-db=1000']);
+  });
+
+  it('drops an acceptance that cannot take effect now', () => {
+    write('info', '');
+    write('db-copy/db1', 'accepted');
+    monitor();
+    expect(markOf('db1')).toBe('old');
+  });
+
+  it('lets the last primary start first, even with prefer=availability', () => {
+    bootAlone();
+    write('db-last-promotion/db2', '7 db2');
+    monitor({ prefer: 'availability' });
+    letTimePass(40, 'waiting');
+    monitor({ prefer: 'availability' });
+    expect(markOf('db1')).toBe('');
   });
 
   it('accepts an old copy by itself only with prefer=availability', () => {

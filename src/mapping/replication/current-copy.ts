@@ -29,7 +29,11 @@ export function promoteOnlyCurrentCopy(
     agent: 'ocf:kp2pcm:replica-guard',
     attributes: { resource: id, copies: `${nodes.length}`, max_lag: `${maxLagS}`, prefer },
     // The guard only watches, so its failure must neither stop the database nor fence the node.
-    operations: buildOperationsThatIgnoreFailures('3s'),
+    // One operation can wait twice for a slow server.
+    operations: buildOperationsThatIgnoreFailures('3s').map((operation) => ({
+      ...operation,
+      options: { ...operation.options, timeout: '60s' },
+    })),
     origin: {
       ...origin,
       why: `sets ${attribute} to current on the primary, and on each replica that lacks less than ${maxLagS} s of writes`,
@@ -79,8 +83,9 @@ export function describeLimitOfLoss({
       : `Only a current copy is promoted, so a failover loses at most ${maxLagS} s of acknowledged writes. If no copy ` +
         'is current, the database stays down, and check.sh prints the command that accepts the loss.';
   return (
-    `${limit} An orderly move with healthy replication loses nothing. The limit has two exceptions: a primary that ` +
-    'is cut off also loses what it acknowledges until it is fenced, and replicas are not watched in maintenance mode.'
+    `${limit} An orderly move with healthy replication loses nothing. The limit has three exceptions. A primary that ` +
+    'is cut off also loses what it acknowledges until it is fenced. A primary that is slow to answer delays the check ' +
+    'of its replicas. Nothing checks them in maintenance mode.'
   );
 }
 

@@ -91,8 +91,8 @@ query_postgres() { # STATEMENT
     query=$(echo "$query" | sed 's/wal_flush_/wal_/; s/_wal/_xlog/g; s/_lsn/_location/g')
     pghost=${pghost%%,*}
   fi
-  # Unlike su and runuser, setpriv does not log a session each time.
-  cd / && timeout 5 setpriv --reuid "$system_user" --regid "$(id -g "$system_user")" --init-groups env -u HOME \
+  # Unlike su and runuser, setpriv does not log a session each time. The timeout is that of the monitor of pgsqlms.
+  cd / && timeout 20 setpriv --reuid "$system_user" --regid "$(id -g "$system_user")" --init-groups env -u HOME \
     "$bindir/psql" -qXAtw --host "$pghost" --port "$pgport" -c "$query" postgres 2>/dev/null
 }
 
