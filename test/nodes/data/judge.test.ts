@@ -11,6 +11,7 @@ const moved = {
   lost: 0,
   lostS: 0,
   twoPrimariesS: 0,
+  isRedis: true,
 } as const;
 const waiting = { primaries: [], holders: [], hasPrimaryMoved: false, canWrite: false };
 type Case = [earlier: EventName[], event: EventName, seen: Partial<Observation>];
@@ -20,6 +21,7 @@ const judge = (...[earlier, event, seen]: Case) =>
 describe('the judge of a sequence', () => {
   it.each<Case>([
     [[], 'move', {}],
+    [[], 'reboot-replica', { twoPrimariesS: 1 }],
     [[], 'kill-primary', { lost: 2, lostS: 0.1 }],
     [['short-stall'], 'move', { lost: 570, lostS: 15 }],
     [['stall'], 'reboot-primary', waiting],
@@ -35,6 +37,8 @@ describe('the judge of a sequence', () => {
     [['stall', 'repair'], 'move', { lost: 1 }, 'an orderly event'],
     [['fail-check'], 'stop-cluster', { lost: 1 }, 'an orderly event'],
     [[], 'restart-primary', { primaries: ['db1', 'db2'] }, 'both servers are writable'],
+    [[], 'reboot-replica', { twoPrimariesS: 1, isRedis: false }, 'were writable for 1 s'],
+    [['replica-off'], 'boot-replica', { lost: 1, hasPrimaryMoved: false }, 'has not moved, but lacks'],
     [[], 'cut', { twoPrimariesS: 4 }, 'were writable for 4 s'],
     [[], 'move', { holders: ['db1'] }, 'the VIP is on a node without'],
     [['move'], 'kill-primary', { hasPrimaryMoved: false }, 'has not taken over'],

@@ -19,6 +19,7 @@ export interface Observation {
   readonly lostS: number;
   /** The longest time during the event in which both servers were writable. */
   readonly twoPrimariesS: number;
+  readonly isRedis: boolean;
 }
 
 /** Returns the events since the last `repair`. */
@@ -42,10 +43,15 @@ export function judgeEvent(seen: Observation, round: readonly EventName[]): stri
   const mustMove = isFailover(event) && !round.some(lastsUntilRepair);
   const rules: [isBroken: boolean, text: string][] = [
     [primaries.length > 1, 'both servers are writable'],
-    [seen.twoPrimariesS > startAsPrimaryS, `both servers were writable for ${seen.twoPrimariesS} s`],
+    [
+      seen.twoPrimariesS > (seen.isRedis ? startAsPrimaryS : 0),
+      `both servers were writable for ${seen.twoPrimariesS} s`,
+    ],
     [holders.some((node) => !primaries.includes(node)), 'the VIP is on a node without the primary'],
     [lostS > lossLimitS, `${lost} writes of ${lostS} s are lost, and the limit is ${lossLimitS} s`],
     [lost > 0 && !mayLose, `an orderly event with healthy replication has lost ${lost} writes`],
+    // This also finds writes that have reached a second server through the VIP.
+    [lost > 0 && !seen.hasPrimaryMoved, `the primary has not moved, but lacks ${lost} writes`],
     [!seen.canWrite && mustStayWritable(event, round), 'the clients cannot write'],
     [mustMove && !seen.hasPrimaryMoved, 'the current replica has not taken over'],
   ];

@@ -1,6 +1,16 @@
 import assert from 'node:assert/strict';
-import { cutNetwork, healNetwork, type NodeName, peerOf, run, runOnBoth } from './data-nodes.ts';
+import {
+  blockReplication,
+  cutNetwork,
+  healNetwork,
+  type NodeName,
+  peerOf,
+  run,
+  runOnBoth,
+  unblockReplication,
+} from './data-nodes.ts';
 import { type DataPair, holdsVip, type Outcome } from './data-pair.ts';
+import { lossLimitS } from './judge.ts';
 
 const directory = '/root/migration';
 const migrateCommand = 'migrate.sh --yes --password-file password';
@@ -78,6 +88,32 @@ export async function movePrimary(pair: DataPair, to: NodeName): Promise<void> {
     }),
   );
   await waitUntilProtected(pair, to);
+}
+
+/** Breaks the replication and bans the primary. The cluster must wait, and promote the same node again afterwards. */
+export async function refuseOldReplica(pair: DataPair, primary: NodeName): Promise<void> {
+  const { nodes, product } = pair;
+  await waitUntilProtected(pair, primary);
+  expectNoLoss(
+    await pair.measure('Pacemaker: ban of the primary beside an old replica', async () => {
+      await blockReplication(nodes, product.replicationPort);
+      await runOnBoth(nodes, product.closeReplication);
+      await pair.waitOn(
+        primary,
+        `! crm_simulate -SL --node-fail ${primary} | grep '[*] Promote '`,
+        lossLimitS,
+      );
+      await run(
+        nodes,
+        primary,
+        `crm_resource --ban --promoted -r ${product.clone} -N ${primary}; crm_resource --wait`,
+      );
+      assert.deepEqual(await pair.findNodes(product.isPrimary), []);
+      await unblockReplication(nodes);
+      await run(nodes, primary, `crm_resource --clear -r ${product.clone}`);
+      await waitForPromotion(pair, primary);
+    }),
+  );
 }
 
 /** The primary must win the fencing race, and the fenced replica must rejoin by itself. */

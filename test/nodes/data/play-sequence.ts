@@ -41,7 +41,17 @@ export async function playSequence(pair: DataPair, events: readonly EventName[])
         next,
       );
       const hasPrimaryMoved = next !== undefined && next !== primary;
-      const seen = { ...counts, event, primaries, holders, canWrite, twoPrimariesS, hasPrimaryMoved };
+      const isRedis = product.pace.protocol === 'redis';
+      const seen = {
+        ...counts,
+        isRedis,
+        event,
+        primaries,
+        holders,
+        canWrite,
+        twoPrimariesS,
+        hasPrimaryMoved,
+      };
       const broken = judgeEvent(seen, round);
       assert.ok(broken.length === 0, `${[...round, event].join(',')}: ${broken.join('; ')}`);
       primary = next ?? primary;

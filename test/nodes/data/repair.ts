@@ -24,9 +24,9 @@ async function restorePrimary(pair: DataPair, last: NodeName): Promise<string[]>
   }
   if (await succeedsInTime(pair.waitForWrites(40))) return steps;
   const { stdout } = await nodes.tryRun(last, checkCommand);
-  const [accept] = /attrd_updater .*--update accepted/.exec(stdout) ?? [];
+  const [, accept] = /run: (.*--update accepted.*)/.exec(stdout) ?? [];
   assert.ok(accept, `there is no primary, and check.sh has no command for that:\n${stdout}`);
-  await run(nodes, last, accept.replace('NODE', last));
+  await run(nodes, last, accept);
   await pair.waitForWrites();
   return [...steps, accept];
 }

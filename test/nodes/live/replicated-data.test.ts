@@ -6,6 +6,7 @@ import {
   migrate,
   movePrimary,
   playEventsUnderPacemaker,
+  refuseOldReplica,
   refuseRollbackToReplica,
   refuseUnpreparedPair,
   rollBack,
@@ -27,13 +28,20 @@ describe.skipIf(!canRunClusterTests())(
       return pair;
     }
 
-    it('loses no write of Redis in the migration, a planned move and the rollback', async () => {
+    it('loses no write of Redis in the migration, beside an old replica, in a move and in the rollback', async () => {
       const started = await setUp(redis);
+      await refuseUnpreparedPair(started);
       await migrate(started);
+      await refuseOldReplica(started, 'db1');
       await movePrimary(started, 'db2');
       await refuseRollbackToReplica(started);
       await rollBack(started);
-      expect(started.outcomes).toMatchObject([{ failed: 0, lost: 0 }, { lost: 0 }, { failed: 0, lost: 0 }]);
+      expect(started.outcomes).toMatchObject([
+        { failed: 0, lost: 0 },
+        { lost: 0 },
+        { lost: 0 },
+        { failed: 0, lost: 0 },
+      ]);
     });
 
     describe.runIf(process.env['KP2PCM_ALL'])('with KP2PCM_ALL', () => {
