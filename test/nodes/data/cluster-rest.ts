@@ -15,7 +15,7 @@ const readState = `case $(systemctl is-active pacemaker) in
 export async function waitForRest(pair: DataPair): Promise<void> {
   let busyAtMs = Date.now();
   await pair.waitUntil('the cluster comes to rest', 300, async () => {
-    await pause(1000 * pair.product.slowness);
+    await pause(1500 * pair.product.slowness);
     const results = await Promise.all(nodeNames.map((node) => pair.nodes.tryRun(node, readState)));
     const states = results.map(({ stdout }) => stdout.trim()).filter(Boolean);
     if (states.some((state) => state !== `${states.length}`)) busyAtMs = Date.now();

@@ -51,8 +51,6 @@ export class DataPair {
       await writeFile(this.nodes, node as NodeName, `/${rest.join('/')}`, text, mode);
     }
     await runOnBoth(this.nodes, 'systemctl enable keepalived 2>&1; sync -f /etc');
-    // Keep the journal of earlier boots for saveLogs.
-    await runOnBoth(this.nodes, 'mkdir -p /var/log/journal; journalctl --flush');
     await this.startKeepalived('db1');
     this.#writers = new Writers(this.nodes.network, this.product.pace);
     await this.waitForWrites();

@@ -3,7 +3,7 @@ import { waitForRest } from './cluster-rest.ts';
 import type { NodeName } from './data-nodes.ts';
 import { type DataPair, succeedsInTime } from './data-pair.ts';
 import { findRound, judgeEvent, mustStayWritable } from './judge.ts';
-import { waitUntilProtected } from './pacemaker-events.ts';
+import { checkCommand, waitUntilProtected } from './pacemaker-events.ts';
 import { type EventName, lastsUntilRepair } from './sequence.ts';
 import { causes } from './sequence-events.ts';
 import { measureOverlap } from './write-counts.ts';
@@ -56,6 +56,8 @@ export async function playSequence(pair: DataPair, events: readonly EventName[])
       assert.ok(broken.length === 0, `${[...round, event].join(',')}: ${broken.join('; ')}`);
       primary = next ?? primary;
     }
+    const { status, stdout } = await nodes.tryRun(primary, `${checkCommand} --brief`);
+    assert.equal(status, 0, `check.sh complains about the repaired pair:\n${stdout}`);
   } finally {
     probes?.stop();
   }

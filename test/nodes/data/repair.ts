@@ -46,7 +46,7 @@ export async function repairPair(pair: DataPair, lastPrimary: NodeName): Promise
   const replica = peerOf(primary);
   // TCP repeats a lost packet at growing intervals, so a stalled connection takes some time to recover.
   const isFollowing =
-    (await succeeds(nodes, replica, 'systemctl is-active pacemaker')) &&
+    (await succeeds(nodes, replica, `systemctl is-active pacemaker && ${product.identifyServer}`)) &&
     (await succeedsInTime(pair.waitOn(replica, product.isFollowing, 45)));
   if (!isFollowing && product.rejoinReplica) {
     await run(nodes, replica, product.rejoinReplica);
@@ -59,7 +59,5 @@ export async function repairPair(pair: DataPair, lastPrimary: NodeName): Promise
     await waitForRest(pair);
   }
   await waitUntilProtected(pair, primary);
-  const { status, stdout } = await nodes.tryRun(primary, `${checkCommand} --brief`);
-  assert.ok(status <= 1, `check.sh finds the repaired pair broken:\n${stdout}`);
-  return [...steps, ...(status === 0 ? [] : [stdout.trim()])].join('; ');
+  return steps.join('; ');
 }
