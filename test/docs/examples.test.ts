@@ -1,9 +1,10 @@
-import { readdirSync, readFileSync } from 'node:fs';
+import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { expect, it } from 'vitest';
 import { fillMarkedBlocks } from '../../docs/generate/marked-blocks.ts';
 import { readCompanion } from '../../src/companion/companion.ts';
 import { useTemporaryDirectory } from '../cli/cli-run.ts';
+import { renderDowntimeTable, renderSizeTable } from './readme-tables.ts';
 
 // These tests run the examples of the manual with the configurations that the pages show.
 
@@ -65,6 +66,21 @@ it('the pcs commands in the README are those that kp2pcm generates for its examp
   expect(splitCommands(stdout)).toEqual(expect.arrayContaining(shown));
 });
 
+it('the README has the real sizes of the files, and the recorded downtimes', async () => {
+  for (const node of ['lb1', 'lb2']) {
+    const text = readRepositoryFile(`fixtures/start/haproxy-pair/${node}.conf`);
+    workplace.write({ [`${node}/etc/keepalived/keepalived.conf`]: text });
+  }
+  expect(readRepositoryFile('README.md')).toContain(`kp2pcm ${translation.join(' ')}\n`);
+  await workplace.kp2pcm(translation);
+  await workplace.kp2pcm(['--plain', '-o', 'plain/', 'lb1/', 'lb2/']);
+  const filled = fillMarkedBlocks(readRepositoryFile('README.md'), {
+    sizes: renderSizeTable((path) => readFileSync(workplace.path(path), 'utf8')),
+    downtime: renderDowntimeTable(),
+  });
+  await expect(filled).toMatchFileSnapshot(`${root}README.md`);
+});
+
 it('the README shows real lines of the plain migrate.sh', async () => {
   writeMasterAndBackupConfigs(firstPair);
   const { stdout } = await workplace.kp2pcm(['--plain', 'lb1.conf', 'lb2.conf']);
@@ -72,6 +88,18 @@ it('the README shows real lines of the plain migrate.sh', async () => {
   const parts = excerpt.split('…\n');
   expect(parts).toHaveLength(2);
   for (const part of parts) expect(stdout).toContain(part);
+});
+
+it('docs/reference/scripts.md gives the size of an audit to within a tenth', () => {
+  const lineCount = ['templates/scripts', 'templates/agents']
+    .flatMap((folder) =>
+      readdirSync(`${root}${folder}`, { recursive: true }).map((name) => `${folder}/${name}`),
+    )
+    .filter((path) => statSync(`${root}${path}`).isFile())
+    .reduce((sum, path) => sum + readRepositoryFile(path).split('\n').length - 1, 0);
+  const [, thousands] =
+    /They have about (\d+),000 lines/.exec(readRepositoryFile('docs/reference/scripts.md')) ?? [];
+  expect(Math.abs(Number(thousands) * 1000 - lineCount)).toBeLessThan(lineCount / 10);
 });
 
 it('docs/guide/migration.md shows the real output of the translation', async () => {
@@ -93,21 +121,22 @@ it('docs/guide/changes.md shows the real output of diff', async () => {
 });
 
 it.each([
-  ['migration', firstPair],
-  ['services', haproxyPair],
-  ['fencing', firstPair],
-  ['changes', firstPair],
-  ['profiles', firstPair],
-  ['plain', firstPair],
-  ['upgrading', firstPair],
-])('the kp2pcm commands of docs/guide/%s.md succeed', async (page, configuration) => {
+  ['guide/migration', firstPair],
+  ['guide/services', haproxyPair],
+  ['guide/fencing', firstPair],
+  ['guide/changes', firstPair],
+  ['guide/profiles', firstPair],
+  ['guide/plain', firstPair],
+  ['guide/upgrading', firstPair],
+  ['reference/earlier-releases', firstPair],
+])('the kp2pcm commands of docs/%s.md succeed', async (page, configuration) => {
   writeMasterAndBackupConfigs(configuration);
-  if (page === 'fencing')
+  if (page === 'guide/fencing')
     workplace.write({ 'kp2pcm.yaml': findCodeBlocks('docs/guide/fencing.md', 'yaml').join('') });
   await workplace.kp2pcm(translation);
   // Collect the kp2pcm commands that the page shows. Skip `collect`, which needs nodes, and `verify`, which needs
   // Pacemaker's tools. Also skip commands with an absolute path, because that file exists only on a cluster node.
-  const commands = findCodeBlocks(`docs/guide/${page}.md`, 'sh', 'console')
+  const commands = findCodeBlocks(`docs/${page}.md`, 'sh', 'console')
     .flatMap((block) => [...block.matchAll(/^(?:\$ )?kp2pcm ([^>#\n]+)/gm)])
     .map(([, words = '']) => words.trim())
     .filter((command) => !/^(?:collect|verify|\/)/.test(command));

@@ -1,0 +1,76 @@
+import { renderMarkdownTable } from '../../docs/generate/marked-blocks.ts';
+import { readResults } from '../nodes/prove/results.ts';
+
+/** Keeps two digits, so that a small change of a script rarely changes the README. */
+const formatRounded = (value: number): string =>
+  value.toLocaleString('en-US', { maximumSignificantDigits: 2 });
+
+/** Returns the table of file sizes. `readOutput` reads from the output directories `migration` and `plain`. */
+export function renderSizeTable(readOutput: (path: string) => string): string {
+  const renderRow = (label: string, path: string, contents: string): string[] => {
+    const text = readOutput(path);
+    const sizes = [text.split('\n').length - 1, Buffer.byteLength(text) / 1000];
+    return [label, ...sizes.map(formatRounded), contents];
+  };
+  return renderMarkdownTable(
+    ['File', 'Lines', 'KB', 'Contents'],
+    [
+      renderRow(
+        '**MIGRATION.md**',
+        'migration/MIGRATION.md',
+        'The verdict, the risks, the downtime and the steps',
+      ),
+      renderRow(
+        '**migrate-plan.txt**',
+        'migration/migrate-plan.txt',
+        'The first page of migrate.sh, with the pcs commands',
+      ),
+      renderRow(
+        'migrate.sh',
+        'migration/migrate.sh',
+        'That page, and fixed code that you audit once for each release',
+      ),
+      renderRow(
+        'migrate.sh with `--plain`',
+        'plain/migrate.sh',
+        'An alternative for teams that read every line',
+      ),
+    ],
+  );
+}
+
+const eventPatterns: Readonly<Record<string, RegExp>> = {
+  'migrate.sh': /^migrate\.sh$/,
+  'A planned move': /^planned move$/,
+  'The active node loses its link': /^cable pulled$/,
+  'The active node dies': /^the active node dies$/,
+  'A failback': /: failback$/,
+  'rollback.sh': /^rollback\.sh$/,
+};
+
+/** Returns the downtimes of all recorded runs of an event, in both measurements that have a default pair. */
+function listDowntimesMs(pattern: RegExp, clusters: readonly string[]): number[] {
+  const results = readResults();
+  return ['profiles', 'quorum-device']
+    .flatMap((part) => results[part] ?? [])
+    .filter(({ cluster, event }) => clusters.includes(cluster) && pattern.test(event))
+    .flatMap(({ gapsMs }) => gapsMs);
+}
+
+function formatRange(timesMs: readonly number[]): string {
+  if (timesMs.length === 0) return '–';
+  if (timesMs.every((ms) => ms === 0)) return 'none';
+  const ends = [Math.min(...timesMs), Math.max(...timesMs)].map((ms) => (ms / 1000).toFixed(1));
+  return `${[...new Set(ends)].join(' to ')} s`;
+}
+
+/** Returns the table of downtimes. It shows the range of all runs, because either system can win a single run. */
+export function renderDowntimeTable(): string {
+  const rows = Object.entries(eventPatterns).map(([label, pattern]) => {
+    const keepalived = listDowntimesMs(pattern, ['Keepalived']);
+    const pacemaker = listDowntimesMs(pattern, ['standard', 'no device']);
+    if (pacemaker.length === 0) throw new Error(`measured.json has no run of "${label}"`);
+    return [label, formatRange(keepalived), formatRange(pacemaker), String(pacemaker.length)];
+  });
+  return renderMarkdownTable(['Event', 'Keepalived', 'Pacemaker', 'Runs'], rows);
+}
