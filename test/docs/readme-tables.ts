@@ -41,7 +41,7 @@ export function renderSizeTable(readOutput: (path: string) => string): string {
 
 const eventPatterns: Readonly<Record<string, RegExp>> = {
   'migrate.sh': /^migrate\.sh$/,
-  'A planned move': /^planned move$/,
+  'The active node is taken out of service': /^planned move$/,
   'The active node loses its link': /^cable pulled$/,
   'The active node dies': /^the active node dies$/,
   'A failback': /: failback$/,

@@ -26,7 +26,8 @@ export const replicationFindings = defineMessageTypes({
     Two managers promote different nodes, and writes are lost. Keep only one of them. See docs/guide/database.md.`,
   replicatedWithoutFencing: `KP605 error: a replicated resource needs fencing
     Without fencing, nodes that lose contact each promote their own copy. Both accept writes,
-    and the writes of one side are lost. Add fencing devices to kp2pcm.yaml, or use a watchdog (docs/guide/fencing.md).`,
+    and the writes of one side are lost. Add fencing devices to kp2pcm.yaml, or use a watchdog (docs/guide/fencing.md).
+    --fencing none turns this error off, and accepts that loss.`,
   serverAsUnit: `KP607 error: a check or a service treats a replicated server as a systemd unit
     The agent starts and stops the server without systemd. A check such as \`systemctl is-active postgresql\` then fails
     on a healthy node, and keeps the VIPs off it. Let the check ask the server, for example with pg_isready.
