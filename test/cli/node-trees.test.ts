@@ -138,7 +138,7 @@ test('the error for a node without a vrrp_instance points to an include that mat
   const { exitCode, stderr } = await kp2pcm(['lb1.conf', 'lb2.conf']);
   expect(exitCode).toBe(3);
   expect(stderr).toMatch(
-    /KP453.*note: no file matches none\/\*\.conf\n +lb2\.conf:3:1.*help: copy the node's whole/s,
+    /KP453.*note: no file matches none\/\*\.conf\n +lb2\.conf:3:1.*help: run kp2pcm collect/s,
   );
 });
 
