@@ -60,6 +60,20 @@ function readFactsOfNodes({ nodes, files, options }: TranslateInput): NodeWithFa
   });
 }
 
+/** Collected files are untrusted. With enough `..`, an include could bring a file of this machine into the report. */
+function confineToNodeDirectory(files: FileTree, mainPath: string): FileTree {
+  const top = mapRemotePathToLocalCopy(mainPath, '/');
+  // Both paths may begin with `..`, so they are compared below a directory that is deep enough for either.
+  const isInside = (path: string): boolean => {
+    const base = '/\0'.repeat(`${top}/${path}`.split('/').length);
+    return top === '/' || `${resolvePath(base, path)}/`.startsWith(`${resolvePath(base, top)}/`);
+  };
+  return {
+    read: (path) => (isInside(path) ? files.read(path) : { kind: 'missing' }),
+    match: (pattern) => files.match(pattern).filter(isInside),
+  };
+}
+
 /**
  * Reads and parses the Keepalived configuration of one node. The result has no `configuration` field if no file could
  * be read, or if the text is not a real keepalived.conf but, for example, an Ansible template.
@@ -71,7 +85,8 @@ function readConfigurationOfOneNode(
   const release = knownRelease ?? defaultRelease;
   const { name, path, named, absoluteIncludes } = node;
   const includes = absoluteIncludes && { absoluteIncludes };
-  const reading = preprocessNodeConfiguration({ path, configId, files, release, ...includes });
+  const includable = facts && absoluteIncludes === 'own-tree' ? confineToNodeDirectory(files, path) : files;
+  const reading = preprocessNodeConfiguration({ path, configId, files: includable, release, ...includes });
   const { value: text } = reading;
   // Store the messages about reading the files separately from the messages about parsing them. Callers check this list
   // for read errors, which mean that part of the configuration is missing.
@@ -104,7 +119,7 @@ function readConfigurationOfOneNode(
     doubtfulScripts: findDoubtfulScripts(calledScripts, read),
     dataScripts: findScriptsThatMoveData(calledScripts, read, readScript),
     demotingScripts: findScriptsThatDemote(calledScripts, read, readScript),
-    serverUnitChecks: findChecksOfServerUnits(calledScripts, read),
+    serverUnitChecks: findChecksOfServerUnits(calledScripts, read, facts?.servers ?? []),
     fencingScripts: findScriptsThatFence(calledScripts, read),
     facts,
     databases: findDatabases(value, calledScripts, read),

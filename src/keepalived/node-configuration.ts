@@ -122,6 +122,8 @@ export interface DataScript extends ConfiguredScript {
   readonly at?: Span | undefined;
   /** The command that promotes, if it is known. It may contain a password. */
   readonly words?: readonly string[];
+  /** The unit that a check asks about, if the facts show a server in it. */
+  readonly unit?: string;
   /** The arguments of the mount command, if the target is a disk. */
   readonly mount?: Partial<MountEntry>;
   /** The systemd units that the script starts after it has mounted the disk. */

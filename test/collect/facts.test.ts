@@ -1,4 +1,4 @@
-import { renameSync } from 'node:fs';
+import { appendFileSync, renameSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import type { NodeFacts } from '../../src/keepalived/node-facts.ts';
 import { useTemporaryDirectory } from '../cli/cli-run.ts';
@@ -87,6 +87,15 @@ describe('the facts of the nodes', () => {
     const { plan, messages } = await translatePair(workplace, buildRedisYaml(parameters));
     expect(messages).toContain(message);
     expect(plan?.resources.find(({ id }) => id === 'r')).not.toHaveProperty('attributes.bin');
+  });
+
+  it.each([[pair], [['db1/']]])('keep the includes of %j inside the directory of the node', async (given) => {
+    writePair(workplace, [':'], () => ({}));
+    workplace.write({ mine: 'outer_word', 'db1/its': 'inner_word' });
+    const includes = '\ninclude ../../its\ninclude ../../../mine\ninclude ../../{..,a}/m*\n';
+    appendFileSync(workplace.path('db1/etc/keepalived/keepalived.conf'), includes);
+    const { stdout } = await workplace.kp2pcm(['check', ...given]);
+    expect(stdout.match(/\w+_word/g)).toEqual(['inner_word']);
   });
 
   it('keep a compiled program from counting as an unread script', async () => {

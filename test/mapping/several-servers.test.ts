@@ -1,3 +1,4 @@
+import { appendFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { useTemporaryDirectory } from '../cli/cli-run.ts';
 import {
@@ -9,6 +10,7 @@ import {
   translatePair,
   writePair,
 } from '../collect/collected-pair.ts';
+import { renderVrrpInstance } from '../vrrp-instance.ts';
 
 const workplace = useTemporaryDirectory();
 const promoteRedis = (options: string): string => `redis-cli ${options} replicaof no one\n`;
@@ -66,8 +68,24 @@ describe('a script under replaced-scripts', () => {
   });
 });
 
-it('refuses the unit of Valkey beside the agent', async () => {
-  writePair(workplace, [':']);
-  const yaml = `${buildRedisYaml('')}services: { v: { agent: "systemd:valkey", clone: true } }`;
-  expect((await translatePair(workplace, yaml)).messages).toContain('KP607');
+it.each([
+  ['valkey', true],
+  ['store-7001', true],
+  ['store-7002', false],
+])('a check of the unit %s is refused beside the agent for port 7001: %s', async (unit, isRefused) => {
+  const servers = ['7001', '7002'].map((port) => ({ ...buildRedis(port), unit: `store-${port}.service` }));
+  writePair(workplace, [':'], () => ({ servers }));
+  const check = `\nvrrp_script up {\nscript "/bin/systemctl is-active ${unit}"\n}\n`;
+  const tracker = renderVrrpInstance({
+    id: 9,
+    name: 'V9',
+    interface: 'eth0',
+    priority: 100,
+    addresses: ['10.0.0.9/24'],
+    lines: ['track_script {', 'up', '}'],
+  });
+  for (const node of pair)
+    appendFileSync(workplace.path(node, 'etc/keepalived/keepalived.conf'), check + tracker);
+  const { messages } = await translatePair(workplace, buildRedisYaml('port: 7001'));
+  expect(messages.includes('KP607')).toBe(isRefused);
 });

@@ -1,4 +1,5 @@
 import type { DataScript } from '../node-configuration.ts';
+import type { RunningServer } from '../node-facts.ts';
 import {
   getProgramName,
   isMessageCommand,
@@ -10,7 +11,7 @@ import {
   unknownText,
 } from '../scripts/script-run.ts';
 import type { CalledScript } from './script-calls.ts';
-import { findCommandAboutServerUnit } from './server-units.ts';
+import { findCheckOfCollectedUnit, findCommandAboutServerUnit } from './server-units.ts';
 import { parseServiceStartsAndStops } from './service-idioms.ts';
 import { classifyStorageCommand } from './storage-commands.ts';
 
@@ -58,10 +59,14 @@ export function findScriptsThatDemote(
 export function findChecksOfServerUnits(
   scripts: readonly CalledScript[],
   read: ReadCommandLine,
+  servers: readonly RunningServer[],
 ): DataScript[] {
   return scripts.flatMap(({ commandLines: [argv = []], ...script }) =>
     (script.check === undefined ? [] : read(argv).commands).flatMap(({ words, isRemote, isCertain, at }) => {
-      const unit = isRemote ? undefined : findCommandAboutServerUnit(words);
+      if (isRemote) return [];
+      const collected = findCheckOfCollectedUnit(words, servers);
+      if (collected) return [{ ...script, ...collected, isCertain, at }];
+      const unit = findCommandAboutServerUnit(words);
       return unit?.onlyAsks ? [{ ...script, target: unit.target, isCertain, at }] : [];
     }),
   );

@@ -5,6 +5,7 @@ import { groupByKey } from '../../group-by-key.ts';
 import { findProductOfUnit } from '../../keepalived/services/server-units.ts';
 import { findReplicationProduct } from '../../plan/replication.ts';
 import type { FollowedClone } from '../model/moving-group.ts';
+import { findServersOfResource, listRunningServers } from '../model/running-servers.ts';
 import type { RuleContext } from '../rule.ts';
 import { replicationFindings } from './findings.ts';
 
@@ -25,8 +26,11 @@ export function reportUsesOfServerUnit(
   const finding = replicated ? replicationFindings.serverAsUnit : replicationFindings.mayUseServerAsUnit;
   const isServer = (target: string | undefined): boolean =>
     target !== undefined && (product ?? target) === target;
+  const running = replicated ? findServersOfResource(replicated, listRunningServers(cluster)) : [];
+  const ownUnits = running.flatMap(({ units }) => units);
   const checks = cluster.configurations
     .flatMap(({ serverUnitChecks = [] }) => serverUnitChecks)
+    .filter(({ unit }) => unit === undefined || running.length === 0 || ownUnits.includes(unit))
     .filter(({ target, check }) => isServer(target) && !services.replacedCheckKeys.has(`script ${check}`));
   return [
     ...[...groupByKey(checks, ({ what }) => what).values()].map(([{ what, target, from, at }]) =>
@@ -40,7 +44,9 @@ export function reportUsesOfServerUnit(
       }),
     ),
     ...services.all
-      .filter(({ units }) => units.some((unit) => isServer(findProductOfUnit(unit))))
+      .filter(({ units }) =>
+        units.some((unit) => ownUnits.includes(unit) || isServer(findProductOfUnit(unit))),
+      )
       .map(({ name, found }) =>
         report(finding, {
           summary: `the service ${name.value} would run the same server as ${follows.value}`,
