@@ -95,7 +95,7 @@ const output: OptionDefinitions = {
 
 const parsingOptions: OptionDefinitions = {
   '--keepalived <release>': [
-    `the Keepalived release on the nodes: a series from ${series[0]} to ${series.at(-1)}, or an exact release such as 2.2.7 (default: the collected release, or else 2.2)`,
+    `the Keepalived release on the nodes: a series from ${series[0]} to ${series.at(-1)}, or an exact release such as 2.2.7; not needed after collect (default: 2.2)`,
     parseKeepalivedRelease,
   ],
   '--nodes <a,b,...>': ['the names of the nodes that share one file with @id lines', parseNodeNames],

@@ -18,7 +18,7 @@ import {
   privateKeyPattern,
 } from './answers.ts';
 import { collectFindings } from './findings.ts';
-import { type FileRequest, visitNeededFiles } from './needed-files.ts';
+import { type FileRequest, type VisitedNode, visitNeededFiles } from './needed-files.ts';
 import nodeFunctions from './node-functions.sh?raw';
 
 /** Runs code in a root shell on the node, and returns the lines that it prints. All calls use the same shell. */
@@ -50,7 +50,7 @@ export async function collectNode(host: string, ask: AskNode): Promise<Reported<
   if (invalid !== undefined) return refuse(`the fact '${invalid}' is missing or not valid`, copyYourself);
   const fetched = await fetchNeededFiles(facts, ask);
   if (typeof fetched === 'string') return refuse(fetched, copyYourself);
-  const { answered, configuration } = fetched;
+  const { answered, configuration, unknownCalls } = fetched;
   const main = facts.keepalived.configuration;
   const mainAnswer = answered.find(({ path }) => path === main)?.answer ?? 'missing';
   if (typeof mainAnswer === 'string')
@@ -68,6 +68,12 @@ export async function collectNode(host: string, ask: AskNode): Promise<Reported<
         report(collectFindings.uncertainFacts, { summary: `${host}: ${doubt}` }),
       ),
       ...answered.flatMap((request) => warnOfFileNotCopied(host, request)),
+      ...unknownCalls.map((place) =>
+        report(collectFindings.notCopied, {
+          summary: `${host}: what ${place} runs or sources was not copied, because its path is known only at run time`,
+          help: 'read those files yourself, or let the script name each one with its full path',
+        }),
+      ),
     ],
   };
 }
@@ -86,14 +92,12 @@ function isAllowedPath(path: string): boolean {
 async function fetchNeededFiles(
   facts: NodeFacts,
   ask: AskNode,
-): Promise<
-  { readonly answered: readonly AnsweredRequest[]; readonly configuration: NodeConfiguration } | string
-> {
+): Promise<(VisitedNode & { readonly answered: readonly AnsweredRequest[] }) | string> {
   const answers = new Map<string, FileAnswer>();
   for (let round = 0; round < collectLimits.rounds; round++) {
     // Only the last round decides what is kept. An earlier one may lack a definition, and so ask for a wrong path.
     const requests = new Map<string, FileRequest>();
-    const configuration = visitNeededFiles(facts, (request) => {
+    const visited = visitNeededFiles(facts, (request) => {
       const key = `${request.kind} ${request.path}`;
       requests.set(key, request);
       return answers.get(key);
@@ -105,7 +109,7 @@ async function fetchNeededFiles(
       const answered = [...requests].map(
         ([key, request]): AnsweredRequest => ({ ...request, answer: answers.get(key) ?? 'reserved' }),
       );
-      return { configuration, answered: answered.sort((one, other) => compareText(one.path, other.path)) };
+      return { ...visited, answered: answered.sort((one, other) => compareText(one.path, other.path)) };
     }
     const lines = await ask(open.map(([, request]) => formatRequest(request)).join('\n'));
     for (const [index, [key, { path }]] of open.entries()) {

@@ -13,7 +13,8 @@ export const collectFindings = defineMessageTypes({
     node is left as it is. With --overwrite, kp2pcm replaces the file and keeps a copy.`,
   notCopied: `KP629 warning: a file of a node was not copied
     The configuration or a script names this file, but it is missing, is too large or contains a private key.
-    A translation does not see what the file does. You can put a copy without the key at its path in the node’s directory.`,
+    Or a script computes its path, for example with a wildcard. A translation does not see what the file does.
+    If the file has a key, you can put a copy without the key at its path in the node’s directory.`,
   copiedSecret: `KP630 note: copied files contain secrets
     The copies are exact, so they have the passwords of the originals. Only your account can read them.
     Remove the secrets before you commit or share the files. kp2pcm recognises only the usual forms of a password.`,

@@ -10,7 +10,8 @@ import { defaultRelease } from '../../grammar/source/release.ts';
 import type { NodeConfiguration } from '../keepalived/node-configuration.ts';
 import { chooseReleaseOfNode, type NodeFacts } from '../keepalived/node-facts.ts';
 import { createScriptReader } from '../keepalived/scripts/script-reader.ts';
-import type { ReadScript } from '../keepalived/scripts/script-run.ts';
+import { type ReadScript, type ScriptCommand, unknownText } from '../keepalived/scripts/script-run.ts';
+import { classifyInterpreter } from '../keepalived/scripts/wrapper-programs.ts';
 import { findScriptsThatMoveData } from '../keepalived/services/data-commands.ts';
 import { describeScript } from '../keepalived/services/databases.ts';
 import { listCalledScripts } from '../keepalived/services/script-calls.ts';
@@ -32,14 +33,27 @@ export interface FileRequest {
 /** Returns the answer to a request, or undefined if the node has not been asked yet. */
 export type LookUp = (request: FileRequest) => FileAnswer | undefined;
 
+export interface VisitedNode {
+  readonly configuration: NodeConfiguration;
+  /** The places, as FILE:LINE, at which a script runs or sources a file whose path is known only at run time. */
+  readonly unknownCalls: readonly string[];
+}
+
 /** Reads a node's configuration and scripts as a translation does, and so calls `lookUp` for each file that it needs. */
-export function visitNeededFiles(facts: NodeFacts, lookUp: LookUp): NodeConfiguration {
+export function visitNeededFiles(facts: NodeFacts, lookUp: LookUp): VisitedNode {
   const { configuration: path, configId = facts.name } = facts.keepalived;
   const release = chooseReleaseOfNode(facts) ?? defaultRelease;
   const text = preprocessNodeConfiguration({ path, configId, release, files: createRemoteFileTree(lookUp) });
   const { value } = interpretKeepalivedConf(parse(text.value.logical).value, facts.name, path, release);
-  visitScripts(value, lookUp);
-  return value;
+  const unknownCalls = visitScripts(value, lookUp)
+    .filter(callsUnknownFile)
+    .flatMap(({ at }) => (at ? `${at.file}:${at.line}` : []));
+  return { configuration: value, unknownCalls: [...new Set(unknownCalls)] };
+}
+
+function callsUnknownFile({ words: [program = '', operand = ''], isRemote }: ScriptCommand): boolean {
+  const path = program === '.' || classifyInterpreter(program) ? operand : program;
+  return !isRemote && (path.includes(unknownText) || /(?:^|\/)run-parts$/.test(program));
 }
 
 function toFileContent(answer: FileAnswer | undefined): FileContent {
@@ -68,7 +82,8 @@ function createRemoteFileTree(lookUp: LookUp): FileTree {
 /** The keywords of commands that `listCalledScripts` may leave out, such as a vrrp_script that nothing tracks. */
 const otherCommandKeyword = /^(?:script|misc_path|(?:startup|shutdown|\w*notify_fifo)_script)$/;
 
-function visitScripts(configuration: NodeConfiguration, lookUp: LookUp): void {
+/** Returns the commands of the scripts that Keepalived runs. */
+function visitScripts(configuration: NodeConfiguration, lookUp: LookUp): ScriptCommand[] {
   const readScript: ReadScript = (written, isGuess) => {
     const path = resolvePath('/', written);
     const content = toFileContent(lookUp({ kind: isGuess ? 'script' : 'file', path }));
@@ -93,4 +108,5 @@ function visitScripts(configuration: NodeConfiguration, lookUp: LookUp): void {
   if (mountsDisk) lookUp({ kind: 'optional', path: '/etc/fstab' });
   if (mountsDisk || called.some((script) => /nfs|exportfs/i.test(describeScript(script, read))))
     lookUp({ kind: 'optional', path: '/etc/exports' });
+  return called.flatMap(({ commandLines }) => commandLines).flatMap((argv) => read(argv).commands);
 }

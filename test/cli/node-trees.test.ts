@@ -61,7 +61,7 @@ test('the help for a missing included file suggests a directory layout in which 
   write({ 'lb1.conf': include, 'lb1/etc/keepalived/keepalived.conf': include });
   write({ 'lb1/etc/keepalived/kp2pcm-test/web.conf': buildSampleKeepalivedConf(150) });
   const { stderr } = await kp2pcm(['check', 'lb1.conf']);
-  expect(stderr).toMatch(/KP010.*help: copy .* NODE\/etc\/keepalived.* kp2pcm lb1\/ lb2\/\n/s);
+  expect(stderr).toMatch(/KP010.*help: run kp2pcm collect .* NODE\/etc\/keepalived.* kp2pcm lb1\/ lb2\/\n/s);
   expect((await kp2pcm(['check', 'lb1/'])).stderr).not.toContain('KP010');
 });
 

@@ -76,3 +76,13 @@ it.each([
   );
   expect([...(value?.files.keys() ?? [])].filter((path) => /fstab|exports/.test(path))).toEqual(wanted);
 });
+
+it.each(['for part in /hooks/*; do . $part; done', '"$(cat /hook)" start', 'run-parts /hooks'])(
+  'warns that it cannot follow %s',
+  async (command) => {
+    const { diagnostics } = await collectFrom(buildSampleKeepalivedConf(100, 'notify /up.sh\n'), (path) =>
+      path === '/up.sh' ? command : '',
+    );
+    expect(diagnostics).toMatchObject([{ code: 'KP629', summary: expect.stringContaining('/up.sh:1') }]);
+  },
+);
