@@ -9,13 +9,13 @@ const workplace = useTemporaryDirectory();
 const mockSsh = `#!/bin/bash
 host=\${1#*@}; shift
 [[ -d hosts/$host ]] || { echo "ssh: connect to host $host port 22: No route to host" >&2; exit 255; }
-exec unshare --mount --uts --net --pid --fork --kill-child --mount-proc bash -c '
+exec unshare --mount --uts --net --pid --fork --kill-child --mount-proc bash --norc -c '
   for directory in /etc/keepalived /usr/local; do mkdir -p "hosts/$0$directory"; mount -r --bind "hosts/$0$directory" $directory || exit; done
   mount -t tmpfs none /run || exit
   hostname "$0"; ip link add eth0 type veth; ip address add "192.0.2.\${0: -1}/24" dev eth0
   echo "Welcome to $0"
   [[ ! -e hosts/$0/login ]] || . "hosts/$0/login"
-  "$@"' "$host" "$@"
+  "$@"; exit' "$host" "$@"
 `;
 
 function writeHost(host: string, files: Readonly<Record<string, string>>): void {

@@ -53,7 +53,7 @@ describe('the facts of the nodes', () => {
   it('name a node whose directory is named after its address', async () => {
     writePair(workplace, [':'], () => ({}));
     renameSync(workplace.path('db2'), workplace.path('10.0.0.2'));
-    expect((await workplace.kp2pcm(['-o', 'out', 'db1', '10.0.0.2'])).stderr).not.toContain(
+    expect((await workplace.kp2pcm(['-o', 'out', '10.0.0.2', 'db1'])).stderr).not.toContain(
       'kp2pcm-facts.json',
     );
     expect((await workplace.kp2pcm(['diff', 'out', '.'])).exitCode).toBe(0);
@@ -63,6 +63,7 @@ describe('the facts of the nodes', () => {
   it('give a draft without guesses, which translates without a message about the servers', async () => {
     writePair(workplace, [promote], () => ({ servers: [buildRedis('7001')] }));
     const draft = await draftReplication(workplace);
+    expect(draft).toContain('has found these values on db1, db2.\n');
     expect(draft).toContain('bin: "/opt/redis-server"\n      config: "/opt/7001.conf"\n      port: "7001"\n');
     const { plan, messages } = await translatePair(workplace, fencingYaml + draft);
     expect([plan?.followed?.length, /KP63/.test(messages)]).toEqual([1, false]);
@@ -77,7 +78,7 @@ describe('the facts of the nodes', () => {
   });
 
   it.each([
-    ['', 'KP633 r fits several'],
+    ['user: redis', 'KP633 r fits several'],
     ['port: 7003', 'KP633 r fits none'],
     ['port: 7001', 'KP633 bin of r differs'],
   ])('are not guessed from for the parameters { %s }', async (parameters, message) => {

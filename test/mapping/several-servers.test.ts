@@ -46,13 +46,13 @@ describe('a script under replaced-scripts', () => {
   const both = [buildRedis('7001'), buildRedis('7002')];
   it.each([
     [promoteRedis('-p 7002'), undefined, 'promotes the Redis server on port 7002'],
-    [promoteRedis('-a pw -p 7002'), undefined, 'may promote a Redis server'],
-    [promoteRedis('-a pw -p 7002'), both, 'promotes the Redis server on port 7002'],
+    [promoteRedis('--tls -p 7002'), undefined, 'may promote a Redis server'],
+    [promoteRedis('--tls -p 7002'), both, 'promotes the Redis server on port 7002'],
     [promoteRedis('-p "$(cat /port)"'), both, 'may promote the Redis server on port 7002'],
     ['pg_ctl -D /srv/pg promote', undefined, 'promotes the PostgreSQL server in /srv/pg'],
     ['drbdadm primary r1', undefined, 'promotes the DRBD resource r1'],
   ])('gets a warning if it also runs %s', async (command, servers, warning) => {
-    writePair(workplace, [promoteRedis('-a pw -p 7001') + command], servers && (() => ({ servers })));
+    writePair(workplace, [promoteRedis('--tls -p 7001') + command], servers && (() => ({ servers })));
     const { messages } = await translatePair(workplace, buildRedisYaml('port: 7001'));
     expect(messages.match(/^KP634 [^,]*/gm)).toEqual([`KP634 notify_master of V1 ${warning}`]);
     expect((await workplace.kp2pcm(pair)).stderr).toContain('do not migrate yet');
@@ -60,7 +60,7 @@ describe('a script under replaced-scripts', () => {
 
   it.each([
     ['-p "$(cat /port)"', undefined],
-    ['-a pw -p 7001', both],
+    ['--tls -p 7001', both],
   ])('gets no warning if it promotes only the followed server: %s', async (options, servers) => {
     writePair(workplace, [promoteRedis(options)], servers && (() => ({ servers })));
     const { messages } = await translatePair(workplace, buildRedisYaml('port: 7001'));

@@ -61,14 +61,15 @@ export function listRunningServers({ configurations }: FailoverCluster): Cluster
   const repeated = new Set(['DRBD', ...onOneNode.flatMap(([, second]) => second?.product ?? [])]);
   // Two servers of one node can share a port, if they listen on different addresses.
   const counts = new Map<string, number>();
-  const joined = groupByKey(all, ({ node, product, parameters }) => {
+  const keyed = all.map((server) => {
+    const { node, product, parameters } = server;
     const identifier = parameters['pgport'] ?? listIdentifiers(product, parameters)[0];
     const key = repeated.has(product) ? `${product} ${identifier}` : product;
     const count = (counts.get(`${node} ${key}`) ?? 0) + 1;
     counts.set(`${node} ${key}`, count);
-    return `${key} ${count}`;
+    return { ...server, key: `${key} ${count}` };
   });
-  return [...joined.values()].map((copies): ClusterServer => {
+  return [...groupByKey(keyed, ({ key }) => key).values()].map((copies): ClusterServer => {
     const [{ product, agent, parameters: first }] = copies;
     const parameters: AgentParameters = Object.assign(
       { ...first },
