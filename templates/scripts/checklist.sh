@@ -244,7 +244,7 @@ check_fencing() {
   elif plan_has_fencing; then
     report_failed_check "fencing is disabled, but the plan enables it"
   else
-    say "FENCING IS OFF, as it was with Keepalived. A node that stops responding is assumed to be down, and a VIP" \
+    say "FENCING IS OFF. A node that stops responding is assumed to be down, and a VIP" \
       "that cannot be stopped does not move."
   fi
 }

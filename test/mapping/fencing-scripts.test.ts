@@ -25,11 +25,13 @@ it('the report names the command, and nothing denies that there is fencing today
   const { stdout, stderr } = await workplace.kp2pcm(['--emit=report', ...pair]);
   expect(stdout).toContain('can power off another machine with ipmitool');
   expect(stderr).toContain('do not migrate yet');
-  expect(stdout + stderr).not.toMatch(/had no fencing|hunter2/);
+  expect(stdout + stderr).not.toMatch(/no fencing either|Fencing is off.{0,20}Keepalived|hunter2/);
 });
 
 it('a replaced script gets a warning only if the cluster has no fencing of its own', async () => {
   writePair(workplace, [powerOff]);
-  expect((await translatePair(workplace, buildRedisYaml(''))).messages).not.toMatch(/KP63[67]/);
-  expect((await translatePair(workplace, buildRedisYaml(''), '--fencing=none')).messages).toContain('KP637');
+  expect((await translatePair(workplace, buildRedisYaml('port: 7001'))).messages).not.toMatch(/KP63[67]/);
+  expect((await translatePair(workplace, buildRedisYaml('port: 7001'), '--fencing=none')).messages).toContain(
+    'KP637',
+  );
 });

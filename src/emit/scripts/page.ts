@@ -174,7 +174,7 @@ function listNotesForAdministrator(plan: Plan): string[] {
   return [
     ...(preparationSteps.length > 0 ? [`To do before the migration: ${preparationSteps.join('; ')}.`] : []),
     cluster.fencing === 'none'
-      ? 'Fencing is off, as with Keepalived. A node that hangs may keep VIPs that another node has taken over.'
+      ? 'Fencing is off. A node that hangs may keep VIPs that another node has taken over.'
       : 'Fencing is on: a node that stops responding is fenced before its VIPs start on another node.',
     explainQuorum(cluster, nodes.length).partition,
   ];

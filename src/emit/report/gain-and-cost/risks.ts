@@ -104,9 +104,13 @@ function listRisksFromWarnings(plan: Plan): Risk[] {
 
 /** Returns the sentences that say why a script which moves data is not safe in this cluster. */
 function explainRiskOfUnawaitedScripts(plan: Plan): string {
+  const unfenced =
+    findWarnings(plan, 'KP636').length > 0
+      ? 'Only the fencing in your script protects the data from a split brain.'
+      : 'There is no fencing either, so a split brain can destroy data. Keepalived has the same risks.';
   const fencing =
     plan.cluster.fencing === 'none'
-      ? 'There is no fencing either, so a split brain can destroy data. Keepalived has the same risks.'
+      ? unfenced
       : 'Fencing does not prevent that, because it acts only on a node that has failed.';
   return `The cluster does not wait for a script and does not check its result, so two nodes can write at once. ${fencing}${describeFailback(plan)}`;
 }
