@@ -214,7 +214,6 @@ function assemblePlan(
   const replacedScripts = collectFromTranslationResults(ruleResults, 'replacedScripts');
   const dataScripts = collectFromTranslationResults(ruleResults, 'dataScripts');
   const scripts = findScriptFilesRequiredOnNodes(context);
-  const notifyFiles = cluster.configurations.map(({ hasAllNotifyFiles }) => hasAllNotifyFiles);
   const roleChecks = listRoleChecks(context);
   const databases = listDatabases(cluster);
   const otherStorage = listOtherStorage(cluster);
@@ -242,8 +241,7 @@ function assemblePlan(
     ...(roleChecks.length > 0 && { roleChecks }),
     secrets: collectFromTranslationResults(ruleResults, 'secrets'),
     ...(scripts.length > 0 && { scripts }),
-    ...(notifyFiles.includes(true) && !notifyFiles.includes(false) && { hasAllNotifyFiles: true as const }),
-    unreadScripts: [...new Set(cluster.configurations.flatMap(({ unreadScripts = [] }) => unreadScripts))],
+    ...describeGivenFiles(cluster),
     ...(replacedScripts.length > 0 && { replacedScripts }),
     ...(dataScripts.length > 0 && { dataScripts }),
     ...(databases.length > 0 && { databases: databases.map(describeDatabaseForPlan) }),
@@ -254,6 +252,18 @@ function assemblePlan(
       ...createManualStepsForUntranslatedLines(outcomes),
     ],
     fates: outcomes,
+  };
+}
+
+/** Records which of the nodes' files kp2pcm has seen, because the verdict depends on that. */
+function describeGivenFiles({
+  configurations,
+}: FailoverCluster): Pick<PlanBody, 'hasAllNotifyFiles' | 'unreadScripts' | 'isCollected'> {
+  const notifyFiles = configurations.map(({ hasAllNotifyFiles }) => hasAllNotifyFiles);
+  return {
+    ...(notifyFiles.includes(true) && !notifyFiles.includes(false) && { hasAllNotifyFiles: true }),
+    unreadScripts: [...new Set(configurations.flatMap(({ unreadScripts = [] }) => unreadScripts))],
+    ...(configurations.every(({ facts }) => facts) && { isCollected: true }),
   };
 }
 

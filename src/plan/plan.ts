@@ -649,6 +649,8 @@ export interface Plan {
   readonly hasAllNotifyFiles?: true;
   /** The paths of the script files that kp2pcm was not given. Absent only in plans of kp2pcm 0.5.0 and earlier. */
   readonly unreadScripts?: readonly string[];
+  /** True if the files of all given nodes come from `kp2pcm collect`. */
+  readonly isCollected?: true;
   /** The user's scripts that the cluster does not run. The field is absent if there are none. */
   readonly replacedScripts?: readonly ReplacedScript[];
   /** The user's scripts that the cluster runs, and that move data. The field is absent if there are none. */

@@ -46,6 +46,12 @@ describe('a provisional verdict', () => {
     ['/opt/chk.sh', { 'opt/chk.sh': '. /opt/lib\n/opt/other\n' }, ['/opt/lib', '/opt/other']],
     ['/bin/bash -e /opt/chk', {}, ['/opt/chk']],
     ['/usr/bin/timeout 2 /usr/bin/chk.sh --password x', {}, ['/usr/bin/chk.sh']],
+    [
+      '/opt/chk.sh',
+      { 'opt/chk.sh': '. "$LIB"\n' },
+      ['lb1', 'lb2'].map((node) => `a file that ${node}/opt/chk.sh:1 names at run time`),
+    ],
+    ['/usr/lib/postgresql/15/bin/pg_isready', {}, []],
     ['chk.sh', {}, ['chk.sh']],
     ['chk.sh', { 'usr/local/bin/chk.sh': 'true\n' }, []],
     ['/usr/bin/killall -0 haproxy', {}, []],

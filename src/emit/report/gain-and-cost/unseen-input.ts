@@ -19,9 +19,11 @@ export function explainProvisionalVerdict(plan: Plan): string | undefined {
     ...(assumed.length > 0 ? [`the configuration of ${assumed.join(', ')}`] : []),
   ];
   if (unseen.length === 0) return undefined;
-  return escapeToSingleLine(
-    `kp2pcm has not read ${joinWithAnd(unseen)}. Fetch the files with kp2pcm collect HOST…, and translate its directories.`,
-  );
+  const remedy =
+    plan.isCollected && assumed.length === 0
+      ? 'The collected directories lack these files, so review them yourself.'
+      : 'Fetch the files with kp2pcm collect HOST…, and translate its directories.';
+  return escapeToSingleLine(`kp2pcm has not read ${joinWithAnd(unseen)}. ${remedy}`);
 }
 
 /** kp2pcm 0.5.0 did not record which scripts it had read, and earlier releases did not record their warnings. */
