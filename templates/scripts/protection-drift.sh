@@ -84,7 +84,7 @@ compare_meta() { # RESOURCE NAME=VALUE
 # The part operation-drift reports a monitor that no longer runs.
 compare_interval() { # RESOURCE
   local options interval wanted
-  if [[ -n ${lost_monitors[$1]:-} || ! ${planned["monitors $1"]:-} =~ \ interval=([[:alnum:]]+) ]]; then return 0; fi
+  if [[ ${live["interval $1 monitor"]:-} != *[1-9]* || ! ${planned["monitors $1"]:-} =~ \ interval=([[:alnum:]]+) ]]; then return 0; fi
   wanted=${BASH_REMATCH[1]}
   for interval in ${live["interval $1 monitor"]:-}; do
     if [[ $(print_seconds "$interval") == "$(print_seconds "$wanted")" ]]; then return 0; fi
