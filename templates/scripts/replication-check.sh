@@ -58,7 +58,7 @@ wait_for_replicas() { # CLONE SECONDS
 }
 
 remind_of_drill() {
-  if [[ ${option[drill]:-} == yes || -e $WORK_DIR/drill-passed ]]; then return 0; fi
+  if [[ ${option[drill]:-} == yes || $(cat "$WORK_DIR/drill-passed" 2>/dev/null) == "${nodes[*]}" ]]; then return 0; fi
   say "note    no drill has shown yet that the cluster can start the servers of${plan[followed]}. In a maintenance" \
     "window, run: bash $WORK_DIR/scripts/check.sh --drill"
 }

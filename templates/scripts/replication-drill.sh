@@ -74,5 +74,8 @@ wait_until_replica_can_be_promoted() { # CLONE NODE-WITH-THE-PRIMARY
 }
 
 record_passed_drill() {
-  if ((problems == 0)); then on_nodes "${reachable_nodes[*]}" touch "$WORK_DIR/drill-passed"; fi
+  if ((problems == 0)); then on_nodes "${reachable_nodes[*]}" node_record_drilled_nodes "$WORK_DIR" "${nodes[*]}"; fi
 }
+
+# A node that is added later has not been tested, so check.sh compares this list with the plan.
+node_record_drilled_nodes() { echo "$2" >"$1/drill-passed"; } # WORK-DIRECTORY "NODE..."

@@ -48,6 +48,12 @@ node_report_omitted_options() { # TEXT-WITH-THE-OPTIONS-THAT-THE-AGENT-SETS
   done
 }
 
+# The empty first line is for a file that does not end in a newline.
+node_print_append_command() { # FILE LINE...
+  local lines=("${@:2}")
+  printf '%s %s >>%q' "printf '%s\\n' ''" "${lines[*]@Q}" "$1"
+}
+
 # Prints the command that lets systemd create a directory at each boot, unless it does so or the directory is on a disk.
 node_print_tmpfiles_command() { # DIRECTORY USER
   local directory=${1%/} file line

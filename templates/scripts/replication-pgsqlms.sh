@@ -139,10 +139,10 @@ node_check_primary_conninfo() { # SENTENCE-ABOUT-RESTART
     added="host=$peer port=${setting[pgport]} user=${user:-${setting[system_user]}} $added"
     finding+=" If the replication needs a password, put it into ~${setting[system_user]}/.pgpass."
   fi
-  printf '%s Run: old=%s && %s | install -m 600 -o %q /dev/stdin %q && echo "include %s" >>%q && %s\n' "$finding$1" \
+  printf '%s Run: old=%s && %s | install -m 600 -o %q /dev/stdin %q && %s && %s\n' "$finding$1" \
     "\$($(node_print_psql_command 'show primary_conninfo'))" \
     "sed -E \"s/application_name=('[^']*'|\\S*)//; s/['\\\\]/&&/g; s/.*/primary_conninfo = '& $added'/\" <<<\"\$old\"" \
-    "${setting[system_user]}" "$file" "'$(printf %q "$file")'" "${value_of[config_file]}" \
+    "${setting[system_user]}" "$file" "$(node_print_append_command "${value_of[config_file]}" "include '$file'")" \
     "$(node_print_psql_command 'alter system reset primary_conninfo' 'select pg_reload_conf()')"
 }
 

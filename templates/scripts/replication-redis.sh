@@ -41,12 +41,22 @@ node_inspect_redis() {
       "If another node has the primary and the newest data, run: $(node_print_redis_command) replicaof PRIMARY ${setting[port]}"
   else
     sed -n 's/^master_replid:/history /p' <<<"$info"
+    node_describe_redis_addresses "$info"
   fi
   # The remedies for the configuration need the password as the agent reads it.
   if [[ $(node_read_password_like_redis_agent) == "$(node_read_redis_setting "${setting[config]}" requirepass)" ]]; then
     node_check_redis_config "$info" "$is_reached"
   else
     echo "problem the agent cannot read the password. Write requirepass into ${setting[config]} itself, without quotes."
+  fi
+}
+
+# ocf:kp2pcm:replica-guard recognises a replica in the primary's list by its node's name or address, and by its port.
+node_describe_redis_addresses() { # OUTPUT-OF-INFO
+  if [[ $1 == *role:master* ]]; then
+    sed -nE 's/^slave[0-9]+:ip=([^,]+),port=([0-9]+),.*/lists \1:\2/p' <<<"$1"
+  else
+    { echo "$this_node" && ip -o address show scope global | awk '{ print $4 }'; } | sed "s,/.*,,; s/.*/known-as &:${setting[port]}/"
   fi
 }
 
@@ -97,10 +107,9 @@ node_check_redis_rundir() { # PID yes|no (whether the server has answered on the
   else
     create=$(node_print_tmpfiles_command "$directory" "${setting[user]}")
     if [[ -d $directory ]]; then create=''; fi
-    # shellcheck disable=SC2028 # the backslash is part of the printed command
     echo "problem the agent finds Redis only through $socket and $pid_file, and would start a second server. Add them" \
       "to the configuration, and to a PIDFile= of the unit. Redis then needs one restart, as docs/guide/database.md" \
-      "describes. Run: ${create:+$create && }printf '%s\\n' '' ${lines[*]@Q} >>${setting[config]@Q}"
+      "describes. Run: ${create:+$create && }$(node_print_append_command "${setting[config]}" "${lines[@]}")"
   fi
 }
 
@@ -112,10 +121,10 @@ node_check_redis_config() { # OUTPUT-OF-INFO yes|no (whether the server has answ
   if [[ -n ${actual[directory]:-} ]] && [[ $directory != /* || ! $directory -ef ${actual[directory]} ]]; then
     line="dir \"${actual[directory]}\""
     echo "problem the agent would start Redis without its data, because $config does not name their directory." \
-      "Run: echo ${line@Q} >>${config@Q}"
+      "Run: $(node_print_append_command "$config" "$line")"
   fi
   if [[ $(node_read_redis_setting "$config" port | grep . || echo 6379) != "${setting[port]}" ]]; then
-    echo "problem the agent would start Redis on another port. Run: echo port ${setting[port]} >>${config@Q}"
+    echo "problem the agent would start Redis on another port. Run: $(node_print_append_command "$config" "port ${setting[port]}")"
   fi
   # After a move, the agent makes the replicas connect to the name of the new primary's node.
   if [[ $(timeout 20 "${setting[client_bin]}" -h "$this_node" -p "${setting[port]}" ping 2>&1) != @(PONG|*LOADING*|*MASTERDOWN*) ]]; then
@@ -139,8 +148,12 @@ node_check_redis_config() { # OUTPUT-OF-INFO yes|no (whether the server has answ
     echo "volatile Redis would not find its data after a restart. Turn on appendonly, in the server and in $config."
   fi
   if [[ $1 != *aof_enabled:1* && $1 != *master_sync_in_progress:1* || $append != yes ]]; then
-    echo "warn if all nodes lose power, Redis loses the writes since its last snapshot, by default up to an hour. With" \
-      "appendonly, it loses about a second. Run: $(node_print_redis_command) config set appendonly yes | grep OK &&" \
-      "echo appendonly yes >>${config@Q}"
+    line='if all nodes lose power, Redis loses the writes since its last snapshot, by default up to an hour.'
+    if [[ $(node_print_redis_config "$config" 4 | grep -i '^save ' | tail -n 1) == *@(\"\"|\'\')* ]]; then
+      line='Redis saves nothing, so it loses all data when all servers stop, also with pcs cluster stop --all.'
+    fi
+    echo "warn $line" \
+      "With appendonly, it loses about a second. Run: $(node_print_redis_command) config set appendonly yes | grep OK &&" \
+      "$(node_print_append_command "$config" 'appendonly yes')"
   fi
 }

@@ -49,6 +49,7 @@ node_describe_clone() { # CLONE
 #   NODE behind TEXT          why a replica does not follow the primary
 #   NODE volatile TEXT        why a restart of the server would lose its data, and the remedy
 #   NODE history ID           the same on a primary and on each replica that follows it
+#   NODE lists|known-as PLACE the address and port of a replica as a Redis primary sees them, and those that it may see
 #   NODE problem|warn TEXT    what would go wrong when Pacemaker manages this copy, and the remedy
 #   NODE unit NAME STATE...   a systemd unit that runs or could run the server, with its UnitFileState and ActiveState
 inspect_copies() { # CLONE CLUSTER-NODE [NAME=VALUE..., in place of the output of describe_clone]
@@ -65,6 +66,11 @@ inspect_copies() { # CLONE CLUSTER-NODE [NAME=VALUE..., in place of the output o
   filter_node_output awk 'NF { print } $2 == "role" && $3 == "primary" { primary = $1; primaries++ } $2 == "history" { history[$1] = $3 }
     END { if (primaries == 1 && primary in history) for (node in history) if (history[node] != history[primary])
       print node, "behind this copy does not come from the primary on " primary ". Find out which server it follows." }'
+  # shellcheck disable=SC2016 # it is awk
+  filter_node_output awk 'NF { print } $2 == "lists" { listed[$3]; all = all " " $3 } $2 == "known-as" { owner[$3] = $1; replicas[$1] }
+    END { for (place in listed) if (place in owner) delete replicas[owner[place]]
+      if (all != "") for (node in replicas) print node, "problem the primary lists its replicas as" all ", so the cluster " \
+        "cannot tell whether this one is current. Set replica-announce-ip to an address of this node, without another port." }'
 }
 
 # Runs a function that reads the output of describe_clone from the associative array `setting`.

@@ -101,7 +101,7 @@ node_list_sockets() { printf '%s\\n' \${fake_socket:-} 0.0.0.0:6379; }
 client() {
   if [[ $* == *ping ]]; then echo "$fake_answer"; elif [[ $1 != "\${refused:-}" ]]; then
     printf '%s\\r\\n' "process_id:$fake_pid" "role:$(on "\${roles[@]}")" "master_link_status:$fake_link" \\
-      "master_replid:$(on a "\${source:-a}")" "aof_enabled:\${aof:-1}"
+      "master_replid:$(on a "\${source:-a}")" "slave0:ip=\${announced:-db2},port=6379,state=online" "aof_enabled:\${aof:-1}"
   fi
 }
 `;
@@ -166,6 +166,7 @@ describe('preflight', () => {
     ['drbd-nfs', 'use_handlers 9.15', /too old for Pacemaker 2.1.5/],
     ['drbd-nfs', 'module=9', /DRBD 9 needs the handlers/],
     ['redis', 'fake_pid=78', /would start a second server/],
+    ['redis', 'announced=gateway', /db2: the primary lists its replicas as gateway:6379/],
     ['redis', 'source=b', /db2: this copy does not come from the primary on db1/],
     ['redis', 'fake_answer=DENIED', /does not answer on db1:6379/],
     ['redis', 'configure "requirepass hunter2"', /requirepass but no masterauth/],
@@ -177,6 +178,7 @@ describe('preflight', () => {
   });
 
   it.each([
+    ['redis', `aof=0; configure 'save ""'`, /Redis saves nothing/],
     ['redis', 'aof=0', /if all nodes lose power/],
     ['postgresql', 'slot="backup|physical|t"', /slot backup does not move/],
     ['postgresql', 'show[wal_keep_size]=0', /keeps no WAL/],
@@ -264,6 +266,7 @@ describe('check.sh', () => {
       runFunctions('redis', 'check.sh', `${code}; run_functions "\${hooks[after_drill]}"; remind_of_drill`);
     expect(remind('problems=1')).toContain('no drill has shown yet');
     expect(remind('problems=0')).toBe('problems: 0\n');
+    expect(remind('problems=1 nodes+=(db3)')).toContain('no drill has shown yet');
   });
 
   it.each([
