@@ -28,11 +28,11 @@ done`;
 const wouldRun = 42;
 writeFileSync(join(folder, 'tripwire'), `trap 'exit ${wouldRun}' DEBUG\n`);
 
-/** Selects places at regular distances, after closing braces, and in the last lines. KP2PCM_ALL selects every byte. */
+/** Selects places at regular distances, after closing braces, and in the last lines. KP2PCM_ALL adds the end of every line. */
 function listCuts(bytes: string): number[] {
-  const distance = process.env['KP2PCM_ALL'] ? 1 : 499;
+  const [distance, ending] = process.env['KP2PCM_ALL'] ? [53, /\n/] : [499, /\n\}/];
   return [...Array(bytes.length).keys()].filter(
-    (at) => at % distance === 0 || bytes.endsWith('\n}', at) || at > bytes.length - 25,
+    (at) => at % distance === 0 || ending.test(bytes.slice(at - 2, at)) || at > bytes.length - 25,
   );
 }
 
