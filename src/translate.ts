@@ -8,7 +8,7 @@ import { finalizeMigrationPlan } from './emit/commands/commands.ts';
 import { buildConfigDocument, type ConfigDocument } from './emit/config-document.ts';
 import { draftKp2pcmYaml } from './emit/drafts/companion.ts';
 import { reportFeaturesUnsupportedInPlainMode } from './emit/plain/refusals.ts';
-import { warnOfRisks } from './emit/report/gain-and-cost/risk-messages.ts';
+import { warnOfRisks, warnOfUnreadScripts } from './emit/report/gain-and-cost/risk-messages.ts';
 import { listRisks } from './emit/report/gain-and-cost/risks.ts';
 import { mergeAssumedSettings } from './keepalived/assumed-settings.ts';
 import type { ElectionGroup } from './keepalived/election.ts';
@@ -96,7 +96,7 @@ export function translate(input: TranslateInput): Translation {
 }
 
 /**
- * Adds a warning for each risk to data that kp2pcm.yaml accepts by its own code. The other risks get none, because a
+ * Adds a warning for each risk to data and each unread script that kp2pcm.yaml accepts. The others get none, because a
  * command that passes `--fail-on warning` in earlier releases must still pass.
  */
 function addAcceptedRisks(
@@ -105,7 +105,9 @@ function addAcceptedRisks(
   accepted: readonly AcceptedMessage[] | undefined,
 ): Pick<Translation, 'plan' | 'diagnostics'> {
   if (!accepted) return { plan, diagnostics };
-  const risks = warnOfRisks(listRisks(plan)).filter((risk) => isAcceptedWarning(risk, accepted));
+  const risks = [...warnOfRisks(listRisks(plan)), ...warnOfUnreadScripts(plan)].filter((risk) =>
+    isAcceptedWarning(risk, accepted),
+  );
   return { plan: addWarningsToPlan(plan, risks, accepted), diagnostics: [...diagnostics, ...risks] };
 }
 

@@ -166,7 +166,7 @@ const messages: OptionDefinitions = {
 
 const failOnRisk: OptionDefinitions = {
   '--fail-on-risk':
-    'exit with 1 on "do not migrate yet" or a risk to data, unless kp2pcm.yaml accepts the risk',
+    'exit with 1 on "do not migrate yet", a risk to data or an unread script, unless kp2pcm.yaml accepts it',
 };
 
 const strict: OptionDefinitions = {

@@ -5,7 +5,8 @@ const onlyWithOption = 'The report lists this risk. It is a warning only with --
 /** The messages of `--fail-on-risk`. Each risk to data has a code of its own, so that accepting one accepts no other. */
 export const riskFindings = defineMessageTypes({
   riskNotAccepted: `KP655 error: a risk of the migration has not been accepted
-    With --fail-on-risk, kp2pcm exits with 1 if the verdict is "do not migrate yet", or if data is or may be at risk.
+    With --fail-on-risk, kp2pcm exits with 1 if the verdict is "do not migrate yet", if data is or may be at risk, or if
+    a script was not read.
     The output is written anyway. Remove the cause, or list each code that the message names under \`accepted\` in
     kp2pcm.yaml, with your reason.`,
   unfencedData: `KP656 warning: the cluster moves data without fencing
@@ -28,4 +29,7 @@ export const riskFindings = defineMessageTypes({
   galera: `KP662 warning: the VIPs can lead to the wrong server of a Galera cluster
     A check without a weight must keep the VIPs off a server that is not in sync, and no notify script may bootstrap
     Galera. Without fencing, clients can write to two servers. ${onlyWithOption}`,
+  unreadScript: `KP663 warning: the verdict does not cover a script that was not read
+    The script may stop Keepalived or move data, which would change the verdict. Fetch it with kp2pcm collect, or review
+    it yourself and accept this message. ${onlyWithOption}`,
 });

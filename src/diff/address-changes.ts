@@ -65,10 +65,12 @@ interface VipInPlan {
 }
 
 /** What happens to a VIP when a new plan is applied. */
-interface VipChange {
+export interface VipChange {
   readonly text: string;
   /** A few words such as "192.0.2.10 restarts". Absent if the VIP keeps answering. */
   readonly interruption?: string;
+  /** What happens to the group of the VIP. With `from`, only the members from that resource on are affected. */
+  readonly ofGroup?: { readonly group: string; readonly verb: 'moves' | 'restarts'; readonly from?: string };
 }
 
 /**
@@ -80,12 +82,7 @@ export function describeVipChanges(earlier: Plan, after: Plan): string[] {
   return listVipChanges(earlier, after).map(({ text }) => escapeToSingleLine(text));
 }
 
-/** Says in a few words for each VIP that goes down why it does. */
-export function listInterruptedVips(earlier: Plan, after: Plan): string[] {
-  return listVipChanges(earlier, after).flatMap(({ interruption }) => interruption ?? []);
-}
-
-function listVipChanges(earlier: Plan, after: Plan): VipChange[] {
+export function listVipChanges(earlier: Plan, after: Plan): VipChange[] {
   const before = alignGroupNamesForComparison(earlier, after);
   const [oldVips, newVips] = [listVips(before), listVips(after)];
   const oldVipByNewVip = matchNewVipsToOldVips(newVips, oldVips);
@@ -115,7 +112,11 @@ function listVipChanges(earlier: Plan, after: Plan): VipChange[] {
         interruption: `${vip} stops answering`,
       };
     if (interrupted.has(member.instance.group))
-      return { text: `${vip} is down while the primary restarts`, interruption: `${vip} goes down` };
+      return {
+        text: `${vip} is down while the primary restarts`,
+        interruption: `${vip} goes down`,
+        ofGroup: { group: member.instance.group, verb: 'restarts' },
+      };
     const change =
       describeVipChange(oldVip, member, node) ??
       (oldNodes.length > 0 && newNodes.length === 0
@@ -235,17 +236,24 @@ function describeVipChange(
       node === undefined
         ? `${name} moves to ${newNode}, ${downtime}${isMigrating ? '' : ' if it was on another node'}: ${why}`
         : `${name} moves from ${node} to ${newNode ?? 'another node'}, ${downtime}: ${why}`;
-    return { text, ...(!isMigrating && { interruption: `${name} moves` }) };
+    return {
+      text,
+      ofGroup: { group, verb: 'moves' },
+      ...(!isMigrating && { interruption: `${name} moves` }),
+    };
   }
   const on = node === undefined ? '' : ` on ${node}`;
   const groupChangeSuffix = groupChange && `; ${groupChange}`;
-  const interruption = `${name} restarts`;
+  const restart = {
+    interruption: `${name} restarts`,
+    ofGroup: { group, verb: 'restarts', from: newVip.address.resource },
+  } as const;
   const place = formatInterfaceAndPrefix(newVip, node);
   if (formatInterfaceAndPrefix(oldVip, node) !== place)
-    return { text: `${name}${on} becomes ${place}, with a short downtime${groupChangeSuffix}`, interruption };
+    return { text: `${name}${on} becomes ${place}, with a short downtime${groupChangeSuffix}`, ...restart };
   const why = explainVipRestart(oldVip, newVip, node);
   if (why !== undefined)
-    return { text: `${name} restarts${on}, with a short downtime: ${why}${groupChangeSuffix}`, interruption };
+    return { text: `${name} restarts${on}, with a short downtime: ${why}${groupChangeSuffix}`, ...restart };
   return groupChange ? { text: `${name} stays${on}, without downtime${groupChangeSuffix}` } : undefined;
 }
 

@@ -1,4 +1,6 @@
+import { hasDeclinedFencing } from '../emit/report/gain-and-cost/situation.ts';
 import { judgePlan } from '../emit/report/gain-and-cost/verdict.ts';
+import { isStepAboutFencing } from '../emit/report/warnings.ts';
 import { getResourceLookupTables } from '../plan/contents.ts';
 import type { Plan } from '../plan/plan.ts';
 import { escapeToSingleLine } from '../shell/quote-text.ts';
@@ -122,7 +124,9 @@ function describeNewCluster(side: Compared): Comparison {
 function summarizeVipsAndManualSteps(plan: Plan): string[] {
   const vips = [...new Set(getResourceLookupTables(plan).addresses.map(({ address }) => address))];
   const faults = (plan.faults ?? []).map(({ summary }) => `Existing problem: ${summary}.`);
-  const steps = plan.manualSteps.map(({ title }) => title.replace(/\.$/, ''));
+  const steps = plan.manualSteps
+    .filter((step) => !(isStepAboutFencing(step) && hasDeclinedFencing(plan)))
+    .map(({ title }) => title.replace(/\.$/, ''));
   return [
     ...(vips.length > 0
       ? [`The cluster has the VIP${vips.length > 1 ? 's' : ''} ${joinWithAnd(vips)}.`]

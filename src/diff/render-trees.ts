@@ -11,6 +11,7 @@ import { escapeForPullRequestComment, maxCommentLength, takeLinesThatFit } from 
 import type { ClusterComparison, TreeComparison } from './compare-trees.ts';
 import {
   formatClusterNameWithNodes,
+  formatVerdict,
   maxVerdictLength,
   type RenderOptions,
   renderBoldParagraph,
@@ -23,6 +24,8 @@ import {
 /** An invisible marker at the start of the pull request comment. A CI job uses it to find its earlier comment. */
 const commentMarker = '<!-- kp2pcm -->';
 const maxTableLength = 20_000;
+/** The table has the verdicts of the remaining clusters. */
+const maxVerdictLines = 8;
 /**
  * The minimum number of characters for one cluster in the pull request comment. A shorter section would show little
  * more than its heading.
@@ -89,11 +92,12 @@ function renderVerdictsByLevel(clusters: readonly ClusterComparison[]): string {
   const sorted = Object.keys(verdictLevels).flatMap((level) =>
     clusters.flatMap(({ verdict, directory }) => (verdict?.level === level ? { verdict, directory } : [])),
   );
-  return [...groupByKey(sorted, ({ verdict }) => abbreviateVerdict(verdict))]
+  return [...groupByKey(sorted, ({ verdict }) => formatVerdict(verdict))]
+    .slice(0, maxVerdictLines)
     .map(([verdict, same]) => {
       const subject =
         same.length > 3 ? `${same.length} clusters` : same.map(({ directory }) => directory).join(', ');
-      return renderBoldParagraph(`Verdict: ${verdict}, for ${subject}.`);
+      return renderBoldParagraph(`${verdict} (${subject}).`);
     })
     .join('');
 }

@@ -81,6 +81,7 @@ function listSummarySentences(
     ...faults,
   ];
   if (summary.length > 0 || (changes && changes.length > 0)) return [...code, ...summary, ...warnings];
+  if (artefacts.length === 0 && notices.length > 0 && edited.length > 0) return warnings;
   if (artefacts.length === 0)
     return [notices.length > 0 ? 'The files stay the same.' : 'No difference.', ...warnings];
   const sizes = artefacts.map((diff) => `${diff.name} (${formatDiffSize(diff)})`).join(', ');
@@ -170,10 +171,13 @@ export const maxVerdictLength = 6000;
 /** Renders a verdict as a paragraph of a comment, with as many of its reasons as fit into this number of characters. */
 export function renderVerdict(verdict: Verdict | undefined, characters: number): string {
   if (!verdict) return '';
-  const label = verdict.provisional === undefined ? 'Verdict' : 'Verdict (provisional)';
-  const line = renderBoldParagraph(`${label}: ${verdict.text}.`);
+  const line = renderBoldParagraph(`${formatVerdict(verdict)}.`);
   const reasons = keepFirstItems(explainVerdict(verdict).map(toItem), characters - line.length);
   return reasons.length > 0 ? `${line}${reasons.join('\n')}\n\n` : line;
+}
+
+export function formatVerdict({ text, provisional }: Verdict): string {
+  return `Verdict${provisional === undefined ? '' : ' (provisional)'}: ${text}`;
 }
 
 export function renderInterruptions(interruptions: readonly string[]): string {

@@ -34,7 +34,7 @@ const codesOfSteps: readonly (readonly [code: string, pattern: RegExp])[] = [
   ['KP572', /may depend on Keepalived/],
 ];
 
-/** Finds the warnings about scripts in a plan of kp2pcm 0.4.0 or earlier, which has no list of warnings. */
+/** Finds the warnings about scripts and fencing in a plan of kp2pcm 0.4.0 or earlier, which has no list of warnings. */
 export function recoverWarningsOfStoredPlan<From>({
   manualSteps,
   faults = [],
@@ -49,5 +49,8 @@ export function recoverWarningsOfStoredPlan<From>({
       return code === undefined ? [] : { code, summary: title, detail: instruction, from };
     });
   const ofFaults = faults.filter(({ detail }) => remainingProblem.test(detail));
-  return [...ofSteps, ...ofFaults.map((fault) => ({ ...fault, code: 'KP358' }))];
+  const ofFencing = manualSteps.flatMap(({ title, from }) =>
+    title === 'Decide on fencing' ? { code: 'KP303', summary: title, from } : [],
+  );
+  return [...ofSteps, ...ofFencing, ...ofFaults.map((fault) => ({ ...fault, code: 'KP358' }))];
 }

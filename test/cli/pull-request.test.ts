@@ -27,15 +27,9 @@ function writePair(instance: InstanceOptions = {}, files: Readonly<Record<string
 }
 
 describe('a provisional verdict', () => {
-  it('names the unread script in every output, and fails no command', async () => {
+  it('names the unread script in every output, and passes --fail-on warning', async () => {
     writePair(trackScript('/opt/chk.sh'));
-    const { exitCode, stderr } = await translate(
-      '--fencing',
-      'none',
-      '--fail-on',
-      'warning',
-      '--fail-on-risk',
-    );
+    const { exitCode, stderr } = await translate('--fencing', 'none', '--fail-on', 'warning');
     expect(exitCode).toBe(0);
     const opening = read('new/out/MIGRATION.md').split('\n## ')[1];
     for (const text of [stderr, opening, await readComment(), (await kp2pcm(['survey', 'new'])).stdout])
@@ -52,6 +46,7 @@ describe('a provisional verdict', () => {
       ['lb1', 'lb2'].map((node) => `a file that ${node}/opt/chk.sh:1 names at run time`),
     ],
     ['/usr/lib/postgresql/15/bin/pg_isready', {}, []],
+    ['/usr/bin/check_haproxy', {}, ['/usr/bin/check_haproxy']],
     ['chk.sh', {}, ['chk.sh']],
     ['chk.sh', { 'usr/local/bin/chk.sh': 'true\n' }, []],
     ['/usr/bin/killall -0 haproxy', {}, []],
@@ -83,6 +78,17 @@ describe('--fail-on-risk', () => {
     expect(await readComment()).toMatch(
       /changes from “do not migrate yet.*\n.*accepts KP382.*Reason: Only a test\./,
     );
+  });
+
+  it('fails on an unread script until that script is accepted', async () => {
+    writePair(trackScript('/opt/chk.sh'));
+    for (const [script, exitCode] of [
+      ['other.sh', 1],
+      ['chk.sh', 0],
+    ] as const) {
+      write({ 'new/kp2pcm.yaml': accept(`KP663, about: ${script}`) });
+      expect((await translate('--fail-on-risk')).exitCode).toBe(exitCode);
+    }
   });
 
   it('fails on a shared disk with --fencing none until exactly that risk is accepted', async () => {
@@ -183,6 +189,19 @@ describe('the comment', () => {
     merge();
     write({ 'new/kp2pcm.yaml': read('new/kp2pcm.yaml').replace('start_opts:', '$& -c work_mem=8MB') });
     expect((await readComment()).split('####')[0]).toContain('causes downtime: pg-clone restarts;');
+  });
+
+  it.each([
+    ['/24', '/25', 'app restarts'],
+    ['priority 150', 'priority 50', 'app moves'],
+  ])('names a service behind a VIP when %s becomes %s', async (old, text, effect) => {
+    writePair();
+    write({ 'new/kp2pcm.yaml': "services: {app: {follows: VI_1, agent: 'ocf:heartbeat:Dummy'}}\n" });
+    await translate();
+    merge();
+    for (const file of ['lb1', 'lb2'].map((node) => `new/${node}/etc/keepalived/keepalived.conf`))
+      write({ [file]: read(file).replace(old, text) });
+    expect(await readComment()).toContain(`causes downtime: ${effect};`);
   });
 
   it('names a replaced real server', async () => {

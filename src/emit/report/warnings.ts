@@ -2,10 +2,11 @@ import { groupByKey } from '../../group-by-key.ts';
 import { rankDiagnosticBySeverity, turnQuestionIntoStatement } from '../../plan/failover-faults.ts';
 import { formatFileAndLine, type ManualStep, type Plan, type PlanWarning } from '../../plan/plan.ts';
 import { listRisks } from './gain-and-cost/risks.ts';
-import { isStepAboutFencing } from './gain-and-cost/situation.ts';
 import { createPlaceFormatter } from './places.ts';
 
 const fencingCode = 'KP303';
+
+export const isStepAboutFencing = ({ title }: ManualStep): boolean => title === 'Decide on fencing';
 
 /** Returns the warnings of a plan. A plan of kp2pcm 0.4.0 or earlier has only the existing problems, without codes. */
 function listWarnings({ warnings, faults = [] }: Plan): readonly PlanWarning[] {

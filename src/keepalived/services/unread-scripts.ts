@@ -33,6 +33,9 @@ export function findUnreadScripts(
 const compiledProgram =
   /\/s?bin\/(?:pg_isready|pg_ctl|pg_controldata|pg_rewind|pg_basebackup|psql|repmgr|(?:redis|valkey)-(?:cli|server)|mysql|mysqladmin|nginx|haproxy|curl|kubectl)$/;
 
+/** In the directories of the system, only the name tells a script of the user from a program of a package. */
+const typicalScriptName = /^\/(?:usr\/)?s?bin\/(?:(?:check|chk|notify)[_-].*|.*(?:check|\.py|\.pl))$/;
+
 /** The reader lists a script as a command only if it could not follow it. */
 function findScriptFile({ words, isRemote }: ScriptCommand): string | undefined {
   const [program = '', ...args] = words;
@@ -44,7 +47,7 @@ function findScriptFile({ words, isRemote }: ScriptCommand): string | undefined 
     const operand = args.find((word) => !word.startsWith('-')) ?? '';
     return /^[.…]*\/|^[\w./-]+\.(?:sh|py|pl|rb|php|js)$/.test(operand) ? operand : undefined;
   }
-  if (isCallOfScript(words)) return program;
+  if (isCallOfScript(words) || typicalScriptName.test(program)) return program;
   const [wrapped] = guessWrappedCommand(words, (path) => path.endsWith('.sh')) ?? [];
   return wrapped?.endsWith('.sh') ? wrapped : undefined;
 }

@@ -1,7 +1,9 @@
 import { type Diagnostic, report } from '../../../../grammar/source/diagnostic.ts';
 import { riskFindings } from '../../../diagnostics/risk-findings.ts';
 import type { Plan } from '../../../plan/plan.ts';
+import { findWarnings } from '../../../plan/warnings.ts';
 import { joinWithAnd } from '../../../text/phrases.ts';
+import { createCommandMasker } from '../../masked-commands.ts';
 import { forbidsMigration, getCodeOfRisk, isAboutData, type Risk } from './risks.ts';
 import { judgeRisks, listOpenRisks } from './verdict.ts';
 
@@ -12,17 +14,26 @@ export function warnOfRisks(risks: readonly Risk[]): Diagnostic[] {
   );
 }
 
+export function warnOfUnreadScripts(plan: Plan): Diagnostic[] {
+  return (plan.unreadScripts ?? [])
+    .map(createCommandMasker(plan))
+    .map((path) => report(riskFindings.unreadScript, { summary: `kp2pcm has not read ${path}` }));
+}
+
 /** Returns the messages with which `--fail-on-risk` fails. The list is empty if the plan passes. */
 export function reportUnacceptedRisks(plan: Plan): Diagnostic[] {
   const risks = listOpenRisks(plan).filter((risk) => forbidsMigration(risk) || isAboutData(risk));
-  const verdict = judgeRisks(risks);
-  if (!verdict) return [];
-  const codes = [...new Set(risks.map(getCodeOfRisk))];
+  // The plan has a warning about an unread script only if kp2pcm.yaml accepts it.
+  const accepted = new Set(findWarnings(plan, riskFindings.unreadScript.code).map(({ summary }) => summary));
+  const unread = warnOfUnreadScripts(plan).filter(({ summary }) => !accepted.has(summary));
+  const codes = [...new Set([...risks.map(getCodeOfRisk), ...unread.map(({ code }) => code)])];
+  if (codes.length === 0) return [];
   const entries = codes.map((code) => `{message: ${code}, reason: WHY}`);
   return [
     ...warnOfRisks(risks),
+    ...unread,
     report(riskFindings.riskNotAccepted, {
-      summary: `${verdict.text} (${joinWithAnd(codes)})`,
+      summary: `${judgeRisks(risks)?.text ?? 'the verdict is provisional'} (${joinWithAnd(codes)})`,
       help: `remove the cause, or accept the risk with your reason in kp2pcm.yaml: accepted: [${entries.join(', ')}]`,
     }),
   ];

@@ -3,14 +3,7 @@
 
 import { getResourceLookupTables, hasUnmanagedNfsServer } from '../../../plan/contents.ts';
 import { estimateDowntimeByEvent, hasRedundantCorosyncLinks } from '../../../plan/downtime-by-event.ts';
-import type {
-  AgentProfile,
-  ManualStep,
-  Plan,
-  PlanDatabase,
-  PlanDataScript,
-  PlanInstance,
-} from '../../../plan/plan.ts';
+import type { AgentProfile, Plan, PlanDatabase, PlanDataScript, PlanInstance } from '../../../plan/plan.ts';
 import { findWarnings } from '../../../plan/warnings.ts';
 import { joinWithAnd } from '../../../text/phrases.ts';
 
@@ -143,12 +136,9 @@ function outlastsLossOfAnyLink(
 export function hasDeclinedFencing(plan: Plan): boolean {
   return (
     plan.cluster.fencing === 'none' &&
-    (!plan.manualSteps.some(isStepAboutFencing) ||
-      findWarnings(plan, 'KP303').some(({ accepted }) => accepted !== undefined))
+    findWarnings(plan, 'KP303').every(({ accepted }) => accepted !== undefined)
   );
 }
-
-export const isStepAboutFencing = ({ title }: ManualStep): boolean => title === 'Decide on fencing';
 
 /** True if a check without a weight keeps the VIPs off a Galera server that is not in sync with its majority. */
 export function hasCheckOfGalera(plan: Plan): boolean {
