@@ -8,7 +8,13 @@ import type { Release } from '../grammar/source/release.ts';
 import { defaultRelease } from '../grammar/source/release.ts';
 import { detectTemplateOrPastedText } from './keepalived/mistakes/foreign-text.ts';
 import type { NodeConfiguration } from './keepalived/node-configuration.ts';
-import { chooseReleaseOfNode, isNameOfNode, type NodeFacts, readNodeFacts } from './keepalived/node-facts.ts';
+import {
+  chooseReleaseOfNode,
+  factsFileName,
+  isNameOfNode,
+  type NodeFacts,
+  readNodeFacts,
+} from './keepalived/node-facts.ts';
 import { createScriptReader } from './keepalived/scripts/script-reader.ts';
 import type { ReadScript } from './keepalived/scripts/script-run.ts';
 import { commandContainsPassword } from './keepalived/secrets.ts';
@@ -49,7 +55,10 @@ interface NodeWithFacts {
 }
 
 function readFactsOfNodes({ nodes, files, options }: TranslateInput): NodeWithFacts[] {
-  const all = nodes.map((node) => ({ node, ...readNodeFacts(createReaderOfCopiedFiles(node, files)) }));
+  const all = nodes.map((node) => ({
+    node,
+    ...readNodeFacts(readCopiedFile(node, files, `/${factsFileName}`)),
+  }));
   return all.map(({ node, value, diagnostics: errors }) => {
     // With --nodes, or in a copied directory, several nodes have the facts of one. Only the release applies to the others.
     const isShared = all.some((other) => other.node !== node && other.value?.name === value?.name);

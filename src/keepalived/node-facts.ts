@@ -1,8 +1,8 @@
 // This file defines kp2pcm-facts.json, which `kp2pcm collect` writes into the directory of a node.
 
 import { defineMessageTypes, type Reported, report } from '../../grammar/source/diagnostic.ts';
+import type { FileContent } from '../../grammar/source/file-tree.ts';
 import { isReleaseAtLeast, type Release, releaseNamed, series } from '../../grammar/source/release.ts';
-import type { ReadScript } from './scripts/script-run.ts';
 import { commandContainsPassword } from './secrets.ts';
 import { getAddressBitLength, parseIpAddress } from './words/ip-address.ts';
 
@@ -151,12 +151,15 @@ export function parseNodeFacts(text: string): NodeFacts | string {
 }
 
 /** Reads the facts at the top of a node's directory. There need not be any. */
-export function readNodeFacts(readFile: ReadScript): Reported<NodeFacts | undefined> {
-  const file = readFile(`/${factsFileName}`);
-  const facts = file && ('text' in file ? parseNodeFacts(file.text) : file.problem);
+export function readNodeFacts(
+  file: { readonly name: string; readonly content: FileContent } | undefined,
+): Reported<NodeFacts | undefined> {
+  if (!file || file.content.kind === 'missing') return { value: undefined, diagnostics: [] };
+  const facts =
+    file.content.kind === 'text' ? parseNodeFacts(file.content.text) : 'it is not a readable text file';
   if (typeof facts !== 'string') return { value: facts, diagnostics: [] };
   const error = report(factsFindings.invalidFacts, {
-    summary: `${file?.name} cannot be read: ${facts}`,
+    summary: `${file.name} cannot be read: ${facts}`,
     help: 'run kp2pcm collect --overwrite for this node, or delete the file',
   });
   return { value: undefined, diagnostics: [error] };

@@ -109,13 +109,14 @@ describe('the facts of the nodes', () => {
   });
 
   it.each([
+    ['\0\0\0\0', 'it is not a readable text file'],
     ['{', 'it is not valid JSON'],
     ['{"format": "kp2pcm-facts/2"}', 'its format is not kp2pcm-facts/1'],
     [
       '{"format": "kp2pcm-facts/1", "name": "db1", "keepalived": {"release": 2}}',
       'keepalived.release is missing or not valid',
     ],
-  ])('are refused if the file is %s', async (text, problem) => {
+  ])('are refused if the file is %j', async (text, problem) => {
     writePair(workplace, [':']);
     workplace.write({ 'db1/kp2pcm-facts.json': text });
     const { plan, messages } = await translatePair(workplace);
