@@ -126,7 +126,10 @@ describe.skipIf(!isReady)('the CI examples in docs/guide/ci.md:', () => {
       for (const [index, priority] of [150, 100].entries())
         writeFileSync(
           join(work, 'clusters', name, `${name}${index + 1}.conf`),
-          buildExampleKeepalivedConf({ cluster, priority }),
+          buildExampleKeepalivedConf({ cluster, priority }).replace(
+            '/usr/local/bin/check-0.sh',
+            '/bin/pidof app',
+          ),
         );
     }
     // Run kp2pcm from the repository root for one cluster, and from the cluster's directory for the other two. The CI

@@ -164,7 +164,7 @@ esac
   it('is not promised to be safe with fencing, and has a task before the migration', () => {
     const plan = planWithScripts(['notify_master "/bin/mount /dev/vdb /srv/files"']);
     expect(readOpening(plan)).toMatch(
-      /Fencing prevents a split brain, although[\s\S]*needs more than fencing/,
+      /needs more than fencing[\s\S]*Fencing prevents a split brain, although/,
     );
     expect(renderReportText(plan)).toContain('- [ ] **Data:** make sure that only one node');
     expect(renderReportText(plan)).not.toContain('Do not add shared disks');
