@@ -54,10 +54,18 @@ interface NodeWithFacts {
   readonly errors: readonly Diagnostic[];
 }
 
+/** A program that uses the library may answer every path with its one configuration. That is no damaged facts file. */
+function findFactsFile(node: NodeInput, files: FileTree): ReturnType<typeof readCopiedFile> {
+  const file = readCopiedFile(node, files, `/${factsFileName}`);
+  if (file?.content.kind !== 'text') return file;
+  const main = files.read(node.path);
+  return main.kind === 'text' && main.text === file.content.text ? undefined : file;
+}
+
 function readFactsOfNodes({ nodes, files, options }: TranslateInput): NodeWithFacts[] {
   const all = nodes.map((node) => ({
     node,
-    ...readNodeFacts(readCopiedFile(node, files, `/${factsFileName}`)),
+    ...readNodeFacts(findFactsFile(node, files)),
   }));
   return all.map(({ node, value, diagnostics: errors }) => {
     // With --nodes, or in a copied directory, several nodes have the facts of one. Only the release applies to the others.
