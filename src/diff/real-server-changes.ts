@@ -27,7 +27,7 @@ function listAdditions(
   verb: string,
 ): { virtual: string; clause: string }[] {
   return [...other].flatMap(([path, { virtual, real, sources }]) => {
-    const known = base.get(path)?.files ?? [];
+    const known = base.get(path)?.sources ?? [];
     // Nodes or files that were only renamed are no change.
     if (sources.length <= known.length) return [];
     return {

@@ -67,6 +67,7 @@ type PlanLists = Omit<
   | 'scripts'
   | 'fates'
   | 'plain'
+  | 'isCollected'
 >;
 
 /** The resources, constraints, outcomes and messages that one translation rule adds to the migration plan. */
