@@ -28,6 +28,8 @@ export const settingsWithEveryKey = {
     pg: {
       agent: 'ocf:heartbeat:pgsqlms',
       parameters: { pgdata: '/srv/pg' },
+      'max-lag': 30,
+      prefer: 'availability',
       operations: {
         'monitor-primary': { interval: '10s' },
         'monitor-replica': { interval: '11s' },

@@ -44,7 +44,10 @@ it.each(plans)('the plan of $name matches docs/plan.schema.json', ({ plan }) => 
 
 it('every field of docs/plan.schema.json occurs in some test plan', () => {
   const seen = new Set<string>();
-  const further = [{ plan: samplePlans['related'] }, { plan: { ...samplePlans['related'], plain: true } }];
+  const further = [
+    { plan: samplePlans['related'] },
+    { plan: { ...samplePlans['related'], plain: true, isCollected: true } },
+  ];
   for (const { plan } of [...plans, ...further]) collectUsedFieldPaths(plan, schema, seen);
   expect(listSchemaFieldPaths(schema).filter((field) => !seen.has(field))).toEqual([]);
 });

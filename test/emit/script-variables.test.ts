@@ -8,7 +8,8 @@ const findVariableNames = (text: string, pattern: RegExp) =>
 const singleCommandAssignment = /(?<=\s)(?<!\blocal .*)(?:\w+=[^\s;('"]* )+(?=[a-z_]+(?:[\s;]|$))/g;
 const assignment = /(?<=^|\s)([A-Za-z_]\w*)(?:\[.*?\])?\+?=/gm;
 const input = /\b(?:read(?: -\w+(?: "[^"]*")?)+|mapfile -t|for(?= \w+ in )) ((?:(?!in )[\w'[\]]+ ?)+)/g;
-const expansion = /(?:\$\{?[!#]?|\(\()([A-Za-z_]\w*)/g;
+/** An escaped dollar sign is text for another script. */
+const expansion = /(?:(?<!\\)\$\{?[!#]?|\(\()([A-Za-z_]\w*)/g;
 
 /** Lists the global shell variables that a script part sets and reads. Local variables are left out. */
 function listGlobalVariables(part: string) {
