@@ -53,6 +53,14 @@ describe('a replicated resource', () => {
     );
   });
 
+  it('passes max-lag and prefer to its guard, and says what that can lose', () => {
+    const result = translateYaml(fencing + follow(`${postgres}, max-lag: 40, prefer: availability`));
+    expect(findResource(result, 'db-guard')).toMatchObject({
+      attributes: { resource: 'db', copies: '2', max_lag: '40', prefer: 'availability' },
+    });
+    expect(JSON.stringify(getPlan(result).manualSteps)).toMatch(/at most 40 s.*the loss has no limit/);
+  });
+
   it('runs only on the nodes of its instances', () => {
     const texts = {
       n1: renderVrrpInstance({}),
@@ -72,6 +80,7 @@ describe('a replicated resource', () => {
     ['KP601', `${fencing}replicated: { db: { ${redis} } }`],
     ['KP603', fencing + follow(`${redis}, operations: { monitor-replica: { interval: 5000ms } }`)],
     ['KP605', follow(redis)],
+    ['KP610', fencing + follow(`${drbd}, prefer: availability`)],
     ['KP440', `${fencing + follow(redis)}services: { db: { follows: VI_1, agent: "systemd:web" } }`],
   ])('is refused with %s', (code, yaml) => {
     expect(translateYaml(yaml).diagnostics).toContainEqual(
