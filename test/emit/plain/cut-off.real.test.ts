@@ -52,7 +52,9 @@ it.each(['migrate.sh', 'check.sh', 'rollback.sh', 'backup.sh'] as const)(
     });
     const statuses = stdout.trimEnd().split('\n').map(Number);
     const endOfOpeningComment = bytes.search(/^[^#]/m);
-    expect(cuts.filter((at, index) => statuses[index] !== (at <= endOfOpeningComment ? 0 : 2))).toEqual([]);
+    // bash exits with 2 after a syntax error, but with 1 if the file ends inside the parentheses of an array.
+    const listExpectedStatuses = (at: number) => (at <= endOfOpeningComment ? [0] : [1, 2]);
+    expect(cuts.filter((at, index) => !listExpectedStatuses(at).includes(statuses[index] ?? -1))).toEqual([]);
     expect(statuses.at(-1)).toBe(wouldRun);
   },
 );
