@@ -16,12 +16,13 @@ const pair = renderVrrpPair({
 });
 const { plan } = planNodes(pair, { plain: true });
 
-/** Runs the first N bytes of the file `whole` for each N on standard input, and prints the exit statuses. */
+/** Runs the first N bytes of the file `whole` for each N on standard input, and prints how each run ended. */
 const runPrefixes = `IFS= read -rd '' text <whole
 while read -r length; do
   printf %s "\${text:0:length}" >cut
-  BASH_ENV=./tripwire /bin/bash ./cut </dev/null 2>/dev/null
-  echo $?
+  BASH_ENV=./tripwire /bin/bash ./cut </dev/null 2>errors
+  status=$?
+  if [[ -s errors ]]; then echo $status error; else echo $status silent; fi
 done`;
 
 /** The script exits with this status just before its first command, so no command ever runs on this machine. */
@@ -50,11 +51,11 @@ it.each(['migrate.sh', 'check.sh', 'rollback.sh', 'backup.sh'] as const)(
       input: `${[...cuts, bytes.length].join('\n')}\n`,
       encoding: 'utf8',
     });
-    const statuses = stdout.trimEnd().split('\n').map(Number);
+    const outcomes = stdout.trimEnd().split('\n');
     const endOfOpeningComment = bytes.search(/^[^#]/m);
-    // bash exits with 2 after a syntax error, but with 1 if the file ends inside the parentheses of an array.
-    const listExpectedStatuses = (at: number) => (at <= endOfOpeningComment ? [0] : [1, 2]);
-    expect(cuts.filter((at, index) => !listExpectedStatuses(at).includes(statuses[index] ?? -1))).toEqual([]);
-    expect(statuses.at(-1)).toBe(wouldRun);
+    // After a syntax error, bash 5.2 exits with 2, but with 1 inside an array, and with 0 at some places inside [[ ]].
+    const getExpectedOutcome = (at: number) => (at <= endOfOpeningComment ? /^0 silent$/ : /^[012] error$/);
+    expect(cuts.filter((at, index) => !getExpectedOutcome(at).test(outcomes[index] ?? ''))).toEqual([]);
+    expect(outcomes.at(-1)).toBe(`${wouldRun} silent`);
   },
 );
