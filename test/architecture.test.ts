@@ -139,7 +139,9 @@ const mappingLayers: readonly (readonly string[])[] = [
   ['addresses', 'placement', 'tracking', 'network', 'notify', 'lvs', 'systemd', 'needed-scripts.ts'],
   // These need a higher layer, because they build on other translation rules. `cluster-settings` estimates the
   // downtime from the agents chosen for the VIPs. `services` replaces track scripts with Pacemaker resources.
-  ['cluster-settings', 'services', 'replication'],
+  ['cluster-settings', 'services'],
+  // A replicated resource takes part in the fencing race that `cluster-settings` sets up.
+  ['replication'],
   ['rules.ts'],
   ['build-plan.ts'],
 ];

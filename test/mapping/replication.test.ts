@@ -53,6 +53,10 @@ describe('a replicated resource', () => {
     );
   });
 
+  it('counts in the fencing race by itself, because a failed check can stop its VIPs', () => {
+    expect(findResource(translateYaml(fencing + follow(redis)), 'db-clone')?.meta['priority']).toBe('1');
+  });
+
   it('passes max-lag and prefer to its guard, and says what that can lose', () => {
     const result = translateYaml(fencing + follow(`${postgres}, max-lag: 40, prefer: availability`));
     expect(findResource(result, 'db-guard')).toMatchObject({

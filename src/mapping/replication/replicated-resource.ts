@@ -4,6 +4,7 @@ import { convertTimeToMs } from '../../companion/shape.ts';
 import { replaceSecretsWithPlaceholders } from '../../plan/contents.ts';
 import type { ManualStep, Operation, Origin } from '../../plan/plan.ts';
 import { findReplicationProduct } from '../../plan/replication.ts';
+import { doesPrimaryWinFencingRace } from '../cluster-settings/fencing-race.ts';
 import {
   banFromOtherNodes,
   type Contribution,
@@ -43,11 +44,15 @@ function translateResource(resource: ReplicatedResource, context: RuleContext): 
     operations: buildOperations(resource, profile),
     origin,
   });
+  const decidesFencingRace =
+    doesPrimaryWinFencingRace(context) && context.groups.find(({ following }) => following) === followers[0];
   const meta = {
     promotable: 'true',
     // The agents tell a replica about a new primary in their notify action.
     notify: 'true',
     ...(nodes.length < context.cluster.nodes.length && { 'clone-max': `${nodes.length}` }),
+    // The group has a priority too, but a failed check can stop it. Pacemaker counts one more for the primary.
+    ...(decidesFencingRace && { priority: '1' }),
     ...profile.meta,
     ...replaceSecretsWithPlaceholders(id, resource.meta).attributes,
   };
