@@ -2,7 +2,7 @@
 
 import type { PlanFile } from '../../plan/plan.ts';
 import type { ReplicationProduct } from '../../plan/replication.ts';
-import { quoteForSystemd, quoteText } from '../../shell/quote-text.ts';
+import { buildFilesForCrashedPostgres } from './crashed-postgres.ts';
 
 type Values = Readonly<Record<string, string>>;
 
@@ -54,7 +54,7 @@ export const replicationProfiles: Readonly<Record<ReplicationProduct, Replicatio
     risk:
       'PostgreSQL replicates asynchronously, unless you have set `synchronous_standby_names`. ' +
       'A node whose primary has crashed stays out of the cluster until you have rebuilt it as a standby.',
-    buildFiles: buildGuardAgainstCrashedPrimary,
+    buildFiles: buildFilesForCrashedPostgres,
   },
   Redis: {
     // After a promotion, the notify action waits until the replica has synchronised, and the VIP waits for that action.
@@ -87,43 +87,3 @@ export const profileOfOtherAgents: ReplicationProfile = {
     'reached a replica are lost, although they were acknowledged. If the network is cut, the primary goes on ' +
     'acknowledging writes. They are all lost if that node is fenced. Only the agent can keep an old copy from being promoted.',
 };
-
-/**
- * Returns drop-ins that keep a node out of the cluster while its data directory is that of a crashed primary. pgsqlms
- * cannot stop such a server, so Pacemaker would fence the node after every boot. Corosync stays down too: if all nodes
- * have crashed, a pair then waits for the newest data instead of promoting the standby. So do sbd and the client of
- * the quorum device, which would otherwise delay the boot by waiting for Corosync.
- */
-function buildGuardAgainstCrashedPrimary(id: string, parameters: Values): PlanFile[] {
-  const { bindir = '/usr/bin', pgdata = '/var/lib/pgsql/data', datadir = pgdata } = parameters;
-  const command = (...words: readonly string[]): string => words.map(quoteText).join(' ');
-  const mayJoin = [
-    // A server that runs has not crashed, even if it does not answer.
-    `test "/proc/$(${command('head', '-n', '1', `${datadir}/postmaster.pid`)} 2>/dev/null)/cwd" -ef ${quoteText(datadir)}`,
-    // A copy that pg_basebackup has just made still has the state of the running primary.
-    command('test', '-e', `${datadir}/backup_label`),
-    `! LC_ALL=C ${command(`${bindir}/pg_controldata`, datadir)} | grep -qE 'state: +(in production|shutting down|in crash recovery)'`,
-    `{ ${command('echo', `${id} has crashed as primary. If another node was promoted since, rebuild this one as a standby. See docs/guide/database.md of kp2pcm.`)}; exit 1; }`,
-  ].join(' || ');
-  // The name of a node is either its host name, or resolves to one of its addresses.
-  const hasOwnName = [
-    command('test', '!', '-e', `${datadir}/backup_label`),
-    `! name=$(${command(`${bindir}/postgres`, '-C', 'primary_conninfo', '-D', pgdata)} | grep -oP '(?<=application_name=)[[:alnum:]_.-]+')`,
-    'test "$name" = "$(uname -n)"',
-    `ip -o route get "$(getent ahosts "$name" | sed 's/ .*//; q')" | grep -q ^local`,
-    `{ ${command('echo', `The new copy of ${id} has the application_name of another node. Correct primary_conninfo, and run pcs cluster start.`)}; exit 1; }`,
-  ].join(' || ');
-  const lines = [
-    '# Pacemaker would fence this node again and again while it has the data of a crashed PostgreSQL primary.',
-    '[Service]',
-    `ExecCondition=/bin/sh -c ${quoteForSystemd(mayJoin)}`,
-    '# With the name of the node from which it was copied, the agent could neither start nor stop a rebuilt standby.',
-    `ExecCondition=/bin/sh -c ${quoteForSystemd(hasOwnName)}`,
-  ];
-  return ['corosync', 'corosync-qdevice', 'pacemaker', 'sbd'].map((unit) => ({
-    path: `/etc/systemd/system/${unit}.service.d/kp2pcm-crashed-${id}.conf`,
-    mode: '0644',
-    content: `${lines.join('\n')}\n`,
-    why: `keeps ${unit} from starting on a node where ${id} has crashed as primary`,
-  }));
-}
