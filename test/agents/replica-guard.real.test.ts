@@ -141,6 +141,19 @@ describe('the guard after a boot', () => {
     expect(markOf('db1')).toBe('current');
   });
 
+  it('finds a replica current that has received everything from the demoted primary', () => {
+    becomePrimary();
+    bootAlone();
+    write('db-last-promotion/db2', '0 - 192.0.2.2');
+    monitor();
+    const marks = [99, 100].map((received) => {
+      setServer('slave', { received });
+      monitor();
+      return markOf('db2');
+    });
+    expect(marks).toEqual(['', 'current']);
+  });
+
   it('does not trust a former primary if another node was promoted later, even if it still runs as a primary', () => {
     becomePrimary();
     bootAlone();

@@ -42,7 +42,7 @@ cache_parameters_of_server() {
   esac >"$state_file.parameters"
 }
 
-# Sets `role` to primary, replica or unknown. For a primary, it also sets:
+# Sets `role` to primary, replica or unknown. If the server answers, it also sets:
 #   run_id     a word that changes when the server restarts
 #   position   the number of bytes that the server has written to its replication stream
 #   replicas   a line `NAME-OR-ADDRESS POSITION` for each connected replica, with the position that it has confirmed
@@ -72,10 +72,11 @@ END
 
 # A standby that has diverged can report more than it was sent, so only the smaller position counts.
 ask_postgres() {
-  query_postgres "select case when pg_is_in_recovery() then 'replica' else concat('primary ',
-    extract(epoch from pg_postmaster_start_time()), ' ', pg_wal_lsn_diff(pg_current_wal_flush_lsn(), '0/0'),
+  query_postgres "select concat(case when pg_is_in_recovery() then 'replica ' else 'primary ' end,
+    extract(epoch from pg_postmaster_start_time()), ' ',
+    pg_wal_lsn_diff(case when pg_is_in_recovery() then pg_last_wal_replay_lsn() else pg_current_wal_flush_lsn() end, '0/0'),
     (select string_agg(concat(chr(10), application_name, ' ', pg_wal_lsn_diff(least(flush_lsn, sent_lsn), '0/0')), '')
-      from pg_stat_replication where state = 'streaming' and flush_lsn is not null)) end"
+      from pg_stat_replication where state = 'streaming' and flush_lsn is not null))"
 }
 
 # Before a promotion, pgsqlms compares the positions of all standbys. A demoted primary reports only the start of its
