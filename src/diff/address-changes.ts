@@ -299,7 +299,7 @@ function explainVipRestart(
       const changed = Object.keys({ ...oldParameters, ...newParameters }).filter(
         (name) => oldParameters[name] !== newParameters[name] && !isChangedInPlace(name, newParameters),
       );
-      return changed.length === 0 ? undefined : `${id} gets a new ${changed.join(', ')}`;
+      return changed.length === 0 ? undefined : `${id} changes its ${changed.join(', ')}`;
     })
     .find((why) => why !== undefined);
 }

@@ -63,7 +63,7 @@ describe('kp2pcm diff predicts the effect on the VIPs:', () => {
       'a changed label restarts that VIP',
       { web: ['192.0.2.50/24 label eth0:1'] },
       [
-        '192.0.2.50 restarts on lb1, with a short downtime: vip-192.0.2.50 gets a new iflabel',
+        '192.0.2.50 restarts on lb1, with a short downtime: vip-192.0.2.50 changes its iflabel',
         formatUnchangedVipsMessage('192.0.2.60 192.0.2.51'),
       ],
     ],
@@ -138,7 +138,7 @@ describe('kp2pcm diff predicts the effect on the VIPs:', () => {
     const options = { agents: 'fast', addresses: 'single' } as const;
     const twice = planTwoNodeCluster({ web: ['192.0.2.50/24', '192.0.2.50/24 dev eth1'] }, options);
     expect(describeVipChanges(planTwoNodeCluster({}, options), twice)).toEqual([
-      '192.0.2.50%eth0 restarts on lb1, with a short downtime: vip-192.0.2.50 gets a new agent',
+      '192.0.2.50%eth0 restarts on lb1, with a short downtime: vip-192.0.2.50 changes its agent',
       '192.0.2.50%eth1 is added on lb1',
       formatUnchangedVipsMessage('192.0.2.60 192.0.2.51'),
     ]);
