@@ -122,6 +122,8 @@ describe('kp2pcm diff --recursive', () => {
     const text = await runMarkdownDiff();
     expect(text).toContain(`4 of 5 clusters have changes. 2 output directories are not up to date.
 
+**Applying this causes downtime: in forgotten/out, 10.0.1.100 moves.**
+
 | Cluster | Directory | What changes | Verdict |
 |---|---|---|---|
 | a-b | added/out | new | gains almost nothing (provisional) |
