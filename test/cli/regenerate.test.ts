@@ -128,7 +128,7 @@ describe('kp2pcm diff --recursive', () => {
 |---|---|---|---|
 | a-b | added/out | new | gains almost nothing (provisional) |
 | a-b | broken/out | cannot be regenerated | gains almost nothing (provisional) |
-| a-b | forgotten/out | the plan, not regenerated | gains almost nothing (provisional) |
+| a-b | forgotten/out | the plan (with a restart or downtime), not regenerated | gains almost nothing (provisional) |
 | a-b | gone/out | removed |  |
 `);
     expect(text).toContain('The cluster has the VIP 10.0.9.100.');
