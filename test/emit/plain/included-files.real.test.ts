@@ -19,7 +19,7 @@ function runQuietStart(line: string, includedText: string): string {
   writeFileSync(join(folder, 'other.conf'), includedText);
   rmSync(join(folder, 'kp2pcm-quiet.conf'), { force: true });
   const sections = [
-    /^run_function\(\).*?(?=^echo "1\.)/ms,
+    /^run_function\(\).*?(?=^run_steps "\$@")/ms,
     /^keeps_notify=.*?(?=^read -r answer)/ms,
     /^conf=.*?^done$/ms,
   ].map((pattern) => pattern.exec(rollback)?.[0]);
