@@ -1,5 +1,5 @@
 import { dirname, resolve } from 'node:path';
-import { generateChecksumModule, generateRawTextModule, generateTemplateModule } from './precompile.mjs';
+import { generateRawTextModule, generatorsByExtension } from './precompile.mjs';
 
 /**
  * Returns the esbuild plugin that lets the sources import Handlebars templates. The plugin also supports Vite's syntax
@@ -9,15 +9,12 @@ export function createEsbuildTemplatePlugin() {
   return {
     name: 'kp2pcm-templates',
     setup(build) {
-      build.onLoad({ filter: /\.hbs$/, namespace: 'file' }, ({ path }) => ({
-        contents: generateTemplateModule(path),
-        loader: 'js',
-        resolveDir: dirname(path),
-      }));
-      build.onLoad({ filter: /\.checksum$/ }, ({ path }) => ({
-        contents: generateChecksumModule(path),
-        loader: 'js',
-      }));
+      for (const [extension, generateModule] of Object.entries(generatorsByExtension))
+        build.onLoad({ filter: new RegExp(`\\${extension}$`), namespace: 'file' }, ({ path }) => ({
+          contents: generateModule(path),
+          loader: 'js',
+          resolveDir: dirname(path),
+        }));
       build.onResolve({ filter: /\?raw$/ }, ({ path, resolveDir }) => ({
         path: resolve(resolveDir, path.slice(0, -'?raw'.length)),
         namespace: 'raw-text',

@@ -14,6 +14,12 @@ declare module '*.checksum' {
   export default checksum;
 }
 
+/** Importing a .directory file gives the parts in templates/scripts. build/precompile.mjs reads them. */
+declare module '*.directory' {
+  const files: readonly { readonly name: string; readonly extension: string; readonly text: string }[];
+  export default files;
+}
+
 declare module '*/precompile.mjs' {
   export function computeChecksumOfTemplates(directory: string): string;
 }

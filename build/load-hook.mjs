@@ -1,11 +1,9 @@
 import { extname } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { generateChecksumModule, generateRawTextModule, generateTemplateModule } from './precompile.mjs';
-
-const generatorsByExtension = { '.hbs': generateTemplateModule, '.checksum': generateChecksumModule };
+import { generateRawTextModule, generatorsByExtension } from './precompile.mjs';
 
 /**
- * Turns a Handlebars template, a .checksum file or a `FILE?raw` import into an ES module, so that Node can import it.
+ * Turns a file that precompile.mjs knows, or a `FILE?raw` import into an ES module, so that Node can import it.
  * This function is a module hook of Node. register.mjs installs it, and Node then calls it for every import.
  */
 export async function load(url, context, nextLoad) {

@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import { readdirSync, readFileSync, statSync } from 'node:fs';
-import { basename, dirname, join, sep } from 'node:path';
+import { basename, dirname, join, parse, sep } from 'node:path';
 import Handlebars from 'handlebars';
 
 /** The only helpers that templates may call besides Handlebars' own blocks; src/emit/render.ts defines them. */
@@ -30,7 +30,7 @@ export function generateRawTextModule(path) {
  * Compiles a Handlebars template into the source code of an ES module. The module exports `{ main, partials }`, where
  * `main` is the compiled template and `partials` holds the templates that it includes.
  */
-export function generateTemplateModule(path) {
+function generateTemplateModule(path) {
   const ast = Handlebars.parse(readFileSync(path, 'utf8'), { srcName: basename(path) });
   const partials = listIncludedPartials(ast);
   const folder = basename(dirname(path)) === 'partials' ? './' : './partials/';
@@ -44,15 +44,24 @@ export function generateTemplateModule(path) {
 const ignoredFilePattern = /(?:^|\/)(?:\.|__pycache__\/)|(?:~|\.orig|\.rej)$/;
 
 /**
+ * Returns the sorted relative paths of all files below a directory.
+ * @param {string} directory
+ * @returns {string[]}
+ */
+function listFiles(directory) {
+  return readdirSync(directory, { recursive: true, encoding: 'utf8' })
+    .map((name) => name.split(sep).join('/'))
+    .filter((name) => !ignoredFilePattern.test(name) && statSync(join(directory, name)).isFile())
+    .sort();
+}
+
+/**
  * Returns a checksum of twelve hexadecimal digits over the names and contents of all files in templates/.
  * @param {string} directory
  * @returns {string}
  */
 export function computeChecksumOfTemplates(directory) {
-  const names = readdirSync(directory, { recursive: true, encoding: 'utf8' })
-    .map((name) => name.split(sep).join('/'))
-    .filter((name) => !ignoredFilePattern.test(name) && statSync(join(directory, name)).isFile())
-    .sort();
+  const names = listFiles(directory);
   const hash = createHash('sha256');
   for (const name of names) hash.update(JSON.stringify([name, readFileSync(join(directory, name), 'utf8')]));
   return hash.digest('hex').slice(0, 12);
@@ -63,9 +72,35 @@ export function computeChecksumOfTemplates(directory) {
  * The build puts this module in place of the imported file script-code.checksum. So the checksum is computed once at
  * build time, and not each time kp2pcm runs.
  */
-export function generateChecksumModule(path) {
+function generateChecksumModule(path) {
   return `export default ${JSON.stringify(computeChecksumOfTemplates(join(dirname(path), '../templates')))};\n`;
 }
+
+/**
+ * Returns the ES module that stands for the imported file script-parts.directory.
+ * @param {string} path
+ * @returns {string}
+ */
+function generateScriptPartsModule(path) {
+  const directory = join(dirname(path), '../templates/scripts');
+  const parts = new Map();
+  for (const file of listFiles(directory).filter((name) => /\.(?:sh|py)$/.test(name))) {
+    const { name, ext: extension } = parse(file);
+    if (parts.has(name)) throw new Error(`two files in templates/scripts have the name ${name}`);
+    parts.set(name, { name, extension, text: readFileSync(join(directory, file), 'utf8') });
+  }
+  return `export default ${JSON.stringify([...parts.values()])};\n`;
+}
+
+/**
+ * For each kind of imported file, the function that turns it into an ES module.
+ * @type {Record<string, (path: string) => string>}
+ */
+export const generatorsByExtension = {
+  '.hbs': generateTemplateModule,
+  '.checksum': generateChecksumModule,
+  '.directory': generateScriptPartsModule,
+};
 
 /** Returns the sorted names of the partials that a template includes, without duplicates. */
 function listIncludedPartials(ast) {

@@ -1,18 +1,18 @@
-import { generateChecksumModule, generateTemplateModule } from './precompile.mjs';
+import { extname } from 'node:path';
+import { generatorsByExtension } from './precompile.mjs';
 
 /** Returns the Vite plugin that lets tests import Handlebars templates. Vite supports `FILE?raw` without a plugin. */
 export function createViteTemplatePlugin() {
   return {
     name: 'kp2pcm-templates',
     enforce: 'pre',
-    // Turn off Vitest's disk cache for imports of .checksum files. Such an import gives the checksum of templates/, so
+    // Turn off Vitest's disk cache for imports of .checksum and .directory files. They stand for other files, so
     // a cached value would be wrong after a template is edited.
     configureVitest({ experimental_defineCacheKeyGenerator: defineCacheKey }) {
-      defineCacheKey(({ id }) => (id.endsWith('.checksum') ? false : undefined));
+      defineCacheKey(({ id }) => (/\.(?:checksum|directory)$/.test(id) ? false : undefined));
     },
     load(id) {
-      if (id.endsWith('.checksum')) return generateChecksumModule(id);
-      return id.endsWith('.hbs') ? generateTemplateModule(id) : undefined;
+      return generatorsByExtension[extname(id)]?.(id);
     },
   };
 }

@@ -1,6 +1,6 @@
 import { resolvePath } from '../../grammar/reader/paths.ts';
 import { compareText, type Diagnostic, type Reported, report } from '../../grammar/source/diagnostic.ts';
-import discoverServers from '../../templates/scripts/discover-servers.sh?raw';
+import discoverServers from '../../templates/scripts/replication/discover-servers.sh?raw';
 import type { NodeConfiguration } from '../keepalived/node-configuration.ts';
 import {
   chooseReleaseOfNode,

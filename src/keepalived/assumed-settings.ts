@@ -2,7 +2,7 @@ import type { LogicalText } from '../../grammar/reader/logical-text.ts';
 import { compareText } from '../../grammar/source/diagnostic.ts';
 import { maskCommandPasswords } from './secrets.ts';
 
-// templates/scripts/keepalived-settings.sh reads the same settings on the nodes, and must have the same four lists.
+// templates/scripts/keepalived/keepalived-settings.sh reads the same settings on the nodes, and must have the same four lists.
 const matchFirstWord = (words: readonly string[]) => new RegExp(`^(?:${words.join('|')})(?: |$)`);
 
 /** The top-level blocks whose settings are compared. */

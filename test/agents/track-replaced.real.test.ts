@@ -2,7 +2,7 @@ import { execFileSync } from 'node:child_process';
 import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { scriptParts } from '../../templates/scripts/index.ts';
+import { getScriptPart } from '../../templates/scripts/index.ts';
 import { requireTool } from '../require-tool.ts';
 import { TrackAgentSandbox } from './track-agent-sandbox.ts';
 
@@ -33,7 +33,7 @@ const monitor = (runs: number): string =>
 
 /** Does on the node what migrate.sh does before it changes the agent. Pacemaker has the value 1 for the attribute. */
 function handOverResult(): void {
-  const code = `${scriptParts['earlier-check-agent']}
+  const code = `${getScriptPart('earlier-check-agent')}
     crm_node() { echo lb1; }; attrd_updater() { echo 'name="kp_a" host="lb1" value="1"'; }
     node_hand_check_result_to_new_agent "$@"`;
   execFileSync('bash', [

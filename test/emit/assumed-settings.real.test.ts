@@ -6,7 +6,7 @@ import { afterAll, describe, expect, it } from 'vitest';
 import { renderAssumedSettingsFunction } from '../../src/emit/scripts/assumed-settings.ts';
 import type { Plan } from '../../src/plan/plan.ts';
 import { translate } from '../../src/translate.ts';
-import { scriptParts } from '../../templates/scripts/index.ts';
+import { getScriptPart } from '../../templates/scripts/index.ts';
 import { buildTranslateInputForFixture, translatedCases } from '../fixtures.ts';
 import { planNodes, translateSingleFile } from '../memory-tree.ts';
 import { type InstanceOptions, renderVrrpInstance, renderVrrpPair } from '../vrrp-instance.ts';
@@ -20,8 +20,8 @@ function compareFileWithPlan(plan: Plan, node: string, file: string): string[] {
     ${plan.nodes.map(({ name, variable }) => (variable ? `${variable}=${name}` : '')).join('\n')}
     systemctl() { :; }
     uname() { echo ${node}.example.com; }
-    ${scriptParts['keepalived-settings'].replace('{file:-/etc/keepalived/keepalived.conf}', '{FILE}')}
-    ${scriptParts['setting-differences']}
+    ${getScriptPart('keepalived-settings').replace('{file:-/etc/keepalived/keepalived.conf}', '{FILE}')}
+    ${getScriptPart('setting-differences')}
     ${renderAssumedSettingsFunction(plan)}
     node_list_setting_differences keepalived "$(print_assumed_settings ${node})"`;
   const env = { ...process.env, FILE: file, LC_ALL: 'C' };
@@ -179,7 +179,7 @@ describe('preflight, for a node whose keepalived.conf was translated,', () => {
 it('migrate.sh and kp2pcm agree on which keywords of keepalived.conf preflight compares', () => {
   const source = readFileSync(new URL('../../src/keepalived/assumed-settings.ts', import.meta.url), 'utf8');
   const inProgram = [...source.matchAll(/(?:^ {2}|\(\[)'(.*\|.*)'(?:,|\]\);)$/gm)].map(([, words]) => words);
-  const inScript = scriptParts['keepalived-settings'].matchAll(/^ +\w+ = (?:keywords "\||")(.*\|.*)"$/gm);
+  const inScript = getScriptPart('keepalived-settings').matchAll(/^ +\w+ = (?:keywords "\||")(.*\|.*)"$/gm);
   expect(inProgram).toHaveLength(7);
   expect([...inScript].map(([, words]) => words)).toEqual(inProgram);
 });

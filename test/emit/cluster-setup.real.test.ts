@@ -85,7 +85,7 @@ describe.skipIf(!requireTool('pcs'))('with the real pcs,', () => {
       // corosync.conf.
       const [text = ''] =
         /^node_write_corosync_link_settings\(\) \{[\s\S]*?^\}$/m.exec(
-          readFileSync('templates/scripts/cluster.sh', 'utf8'),
+          readFileSync('templates/scripts/cluster/cluster.sh', 'utf8'),
         ) ?? [];
       const functionUnderTest = text.replace('file=/etc/corosync/corosync.conf', 'file=$FILE');
       expect(functionUnderTest).not.toMatch(/\/etc\//);

@@ -24,7 +24,7 @@ const writeTemporaryFile = (name: string, text: string): string => {
   return file;
 };
 
-const program = fileURLToPath(new URL('../../templates/scripts/merge-plans.py', import.meta.url));
+const program = fileURLToPath(new URL('../../templates/scripts/migrate/merge-plans.py', import.meta.url));
 
 /**
  * Runs merge-plans.py to update a cluster from the plan `before` to the plan `after`. `live` can edit the cluster's CIB

@@ -9,8 +9,8 @@ import { requireTool } from '../require-tool.ts';
  */
 function listDependenciesForAgent(agent: string, list: 'requirements' | 'debian' | 'fedora'): string[] {
   const program = `set -euo pipefail
-    . templates/scripts/plan.sh
-    . templates/scripts/packages.sh
+    . templates/scripts/plan/plan.sh
+    . templates/scripts/migrate/packages.sh
     "$@"
     echo "\${${list === 'requirements' ? 'requirements[*]' : `plan[${list}]`}}"`;
   const calls = listAgentRequirements([agent]);

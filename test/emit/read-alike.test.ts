@@ -13,7 +13,7 @@ function runKeepalivedVersionCheck(plannedRelease: Release, installed: string): 
     node_list_missing_programs() { :; }; command() { false; }; systemctl() { echo LoadState=loaded; }; pgrep() { :; }
     firewall-cmd() { false; }
     keepalived() { echo 'Keepalived v${installed} (01/01,2024)'; }
-    . templates/scripts/preflight.sh
+    . templates/scripts/migrate/preflight.sh
     requirements=() nodes=() needed_files=() lacking='' naming='' links='' KEEPALIVED_UNIT=keepalived.service
     READ_AS=(${plannedRelease} ${from} ${before})
     node_run_preflight_checks :`;

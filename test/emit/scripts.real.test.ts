@@ -49,7 +49,7 @@ describe('the generated scripts', () => {
 
   it.skipIf(!requireTool('pyflakes3'))('contain Python programs that pass pyflakes', () => {
     const files = ['scripts', 'agents/parts'].flatMap((folder) =>
-      readdirSync(new URL(folder, templates)).map((name) => `${folder}/${name}`),
+      readdirSync(new URL(folder, templates), { recursive: true }).map((name) => `${folder}/${name}`),
     );
     const programs = files.filter((name) => name.endsWith('.py'));
     expect(programs.length).toBeGreaterThan(3);

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { renderAnsibleVariables } from '../../src/emit/targets/ansible.ts';
 import { replicationProfiles } from '../../src/mapping/replication/products.ts';
-import { scriptParts } from '../../templates/scripts/index.ts';
+import { getScriptPart } from '../../templates/scripts/index.ts';
 import { getFixturePlan } from '../docs/fixture-plans.ts';
 import { translateScriptPair } from '../mapping/script-pair.ts';
 
@@ -20,7 +20,7 @@ afterEach(() => rmSync(folder, { recursive: true }));
 const write = (name: string, text: string): void => writeFileSync(join(folder, name), text, { mode: 0o755 });
 
 function runShell(code: string): string {
-  const parts = `declare -A hooks\n${scriptParts['discover-servers']}\n${scriptParts['replication-preflight']}`;
+  const parts = `declare -A hooks\n${getScriptPart('discover-servers')}\n${getScriptPart('replication-preflight')}`;
   const { stdout, stderr } = spawnSync('bash', ['-euo', 'pipefail', '-c', `${parts}\n${code}`], {
     cwd: folder,
     encoding: 'utf8',

@@ -1,6 +1,6 @@
 import { afterEach, describe, expect, it } from 'vitest';
 import type { Plan } from '../../src/plan/plan.ts';
-import { scriptParts } from '../../templates/scripts/index.ts';
+import { getScriptPart } from '../../templates/scripts/index.ts';
 import { StubCorosyncCluster } from './corosync-world.ts';
 import { buildHealthyCrmMonXml } from './healthy-status.ts';
 import { ReactingWorld } from './reacting-world.ts';
@@ -36,7 +36,7 @@ describe('the scripts, on two simulated nodes,', () => {
   it('run no compatibility code for earlier releases in a first migration and its rollback', () => {
     const world = new ReactingWorld(getSamplePlan('pair'));
     worlds.push(world);
-    const functions = scriptParts['earlier-releases'].match(/^\w+(?=\(\) \{)/gm) ?? [];
+    const functions = getScriptPart('earlier-releases').match(/^\w+(?=\(\) \{)/gm) ?? [];
     expect(functions).toContain('node_disable_old_rollback_script');
     for (const script of ['migrate.sh', 'rollback.sh']) {
       const starts = new RegExp(`^(${functions.join('|')})\\(\\) \\{`, 'gm');

@@ -131,7 +131,7 @@ afterAll(() => rmSync(directory, { recursive: true }));
 
 function searchAsPreflight(file: string): string[] {
   const program =
-    'set -euo pipefail; . templates/scripts/find-keepalived.sh; node_find_keepalived_in_scripts "$1"';
+    'set -euo pipefail; . templates/scripts/user-scripts/find-keepalived.sh; node_find_keepalived_in_scripts "$1"';
   return execFileSync('bash', ['-c', program, 'bash', file], { encoding: 'utf8' }).split('\n').slice(0, -1);
 }
 

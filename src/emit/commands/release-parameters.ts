@@ -9,7 +9,7 @@ import type { ScriptCommand } from './words.ts';
 
 /**
  * The parameters that every VIP of IPaddr2 gets, whichever release is installed, so that a later upgrade changes
- * nothing. migrate.sh shows them in its pcs commands, and templates/scripts/ip-addr2.sh gets them past pcs.
+ * nothing. migrate.sh shows them in its pcs commands, and templates/scripts/network/ip-addr2.sh gets them past pcs.
  * - `check_link_status`: from 4.17 on, IPaddr2 fails a VIP whose link is down, even if nothing tracks that link.
  * - `proto`: 4.16.0 fails if two routes cover the VIP. It considers only routes of this protocol, and 255 is unassigned.
  *   The agent needs no route, because the plan gives it the interface and the prefix length.

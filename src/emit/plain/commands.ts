@@ -1,4 +1,4 @@
-import { scriptParts } from '../../../templates/scripts/index.ts';
+import { getScriptPart } from '../../../templates/scripts/index.ts';
 import { buildDefaultClusterName } from '../../plan/cluster-name.ts';
 import { getResourceLookupTables } from '../../plan/contents.ts';
 import type { Place, Plan } from '../../plan/plan.ts';
@@ -54,7 +54,7 @@ export function formatPcsCommandsWithComments(plan: Plan, pcs: PcsDialect) {
       ? { variable: 'CLUSTER_NAME', value: plan.cluster.name, suffix: '' }
       : plan.cluster.name,
     quorumDevice: plan.cluster.quorumDevice?.host ?? null,
-    deviceLoginCode: scriptParts['quorum-device-login'],
+    deviceLoginCode: getScriptPart('quorum-device-login'),
     // The first command is the login. The template has its own line for it, which passes on the password from step 1.
     deviceCommands: layOutStep('cluster', (words) => words, 'quorum-device').slice(1),
     forceComment: explainForcedParameters(plan).flatMap((text) => wrapText(text, lineWidth - '# '.length)),

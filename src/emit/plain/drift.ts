@@ -1,5 +1,5 @@
 // Lets the plain check.sh compare the cluster with the plan, with the same shell code as the full check.sh.
-import { scriptParts } from '../../../templates/scripts/index.ts';
+import { getScriptPart } from '../../../templates/scripts/index.ts';
 import { getResourceLookupTables } from '../../plan/contents.ts';
 import type { Plan } from '../../plan/plan.ts';
 import type { PcsDialect } from '../../translation.ts';
@@ -13,10 +13,10 @@ export function collectValuesForDrift(plan: Plan, pcs: PcsDialect) {
   return {
     functions: [
       copyShellFunctions(['quote_words']),
-      scriptParts['plan-drift'],
-      scriptParts['operation-drift'],
-      ...(hasScoresThatMoveGroups(plan) ? [scriptParts['score-drift']] : []),
-      ...(hasNotifyAgent ? [scriptParts['notify-drift']] : []),
+      getScriptPart('plan-drift'),
+      getScriptPart('operation-drift'),
+      ...(hasScoresThatMoveGroups(plan) ? [getScriptPart('score-drift')] : []),
+      ...(hasNotifyAgent ? [getScriptPart('notify-drift')] : []),
     ].join('\n'),
     commands: buildOrderedPcsCommands(addParametersForNewerAgents(plan), pcs)
       .filter(({ step, words: [, noun] }) => step === 'configure' && noun !== 'property' && noun !== 'alert')

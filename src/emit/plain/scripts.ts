@@ -1,4 +1,4 @@
-import { scriptParts } from '../../../templates/scripts/index.ts';
+import { getScriptPart } from '../../../templates/scripts/index.ts';
 import { getResourceLookupTables } from '../../plan/contents.ts';
 import type { Plan } from '../../plan/plan.ts';
 import { escapeToSingleLine } from '../../shell/quote-text.ts';
@@ -173,7 +173,7 @@ function describeSearchForKeepalived(plan: Plan) {
   );
   const checks = paths.filter((path) => checkCommands.some((command) => command.includes(path)));
   return {
-    code: scriptParts['find-keepalived'],
+    code: getScriptPart('find-keepalived'),
     files: formatShellCommand(...paths),
     checks: formatShellCommand(...checks),
   };

@@ -1,4 +1,4 @@
-import { scriptParts } from '../../../templates/scripts/index.ts';
+import { getScriptPart } from '../../../templates/scripts/index.ts';
 import { getResourceLookupTables } from '../../plan/contents.ts';
 import { listVipsDroppedOnNode } from '../../plan/dropped-vips.ts';
 import type { Plan } from '../../plan/plan.ts';
@@ -21,13 +21,15 @@ export function collectValuesForTakeover(plan: Plan) {
     assumedSettings,
     drops,
     comparisonFunctions: [
-      ...(assumedSettings ? [scriptParts['keepalived-settings'], scriptParts['setting-differences']] : []),
-      ...(drops.length > 0 ? [scriptParts['drop-rules']] : []),
+      ...(assumedSettings
+        ? [getScriptPart('keepalived-settings'), getScriptPart('setting-differences')]
+        : []),
+      ...(drops.length > 0 ? [getScriptPart('drop-rules')] : []),
     ].join('\n'),
     usesNeighbourProxy: hasIpv6Vips,
     rollbackFunctions: [
-      ...(hasIpv6Vips ? [scriptParts['neighbour-proxy']] : []),
-      ...(hasNotifyScripts(plan) ? [scriptParts['included-files']] : []),
+      ...(hasIpv6Vips ? [getScriptPart('neighbour-proxy')] : []),
+      ...(hasNotifyScripts(plan) ? [getScriptPart('included-files')] : []),
     ].join('\n'),
   };
 }

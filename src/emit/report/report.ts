@@ -76,7 +76,7 @@ function describeSecretSources({ secrets }: Plan): string {
 
 /**
  * Returns a text for MIGRATION.md that lists the packages that the nodes need. It gives the Debian package names, and
- * mentions the names that differ on Ubuntu and RHEL. templates/scripts/packages.sh installs these packages.
+ * mentions the names that differ on Ubuntu and RHEL. templates/scripts/migrate/packages.sh installs these packages.
  */
 function describeRequiredPackages(plan: Plan): string {
   const requirements = listAgentRequirements(

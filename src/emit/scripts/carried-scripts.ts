@@ -1,4 +1,4 @@
-import { type PartName, scriptParts } from '../../../templates/scripts/index.ts';
+import { getScriptPart, type PartName } from '../../../templates/scripts/index.ts';
 import type { ScriptName } from './parts.ts';
 
 /** A generated shell script, such as rollback.sh. It has a header with values from the plan, then fixed code. */
@@ -20,7 +20,7 @@ const lineWidth = 119;
 export const lastLines = 'cache_shell_functions_for_nodes\nmain "$@"\n';
 
 /**
- * Puts a `# === title ===` heading above a section of a generated script. templates/scripts/write-scripts.sh finds the
+ * Puts a `# === title ===` heading above a section of a generated script. templates/scripts/migrate/write-scripts.sh finds the
  * sections by these headings.
  */
 export function formatScriptSection(title: string, text: string): string {
@@ -28,7 +28,7 @@ export function formatScriptSection(title: string, text: string): string {
 }
 
 export function renderTemplateAsScriptSection(name: PartName): string {
-  return formatScriptSection(name, scriptParts[name]);
+  return formatScriptSection(name, getScriptPart(name));
 }
 
 /**

@@ -61,7 +61,7 @@ function lookUpRequirementsOfAgent(agent: string): Requirement {
 
 /**
  * Returns the shell commands that tell a generated script which programs and packages the given resource agents need,
- * such as `needs_programs arping bc`. These shell functions are defined in templates/scripts/plan.sh.
+ * such as `needs_programs arping bc`. These shell functions are defined in templates/scripts/plan/plan.sh.
  */
 export function listAgentRequirements(agents: readonly string[]): string[][] {
   const all = [...new Set(agents.map(unwrapAgent))].sort().map(lookUpRequirementsOfAgent);
@@ -79,7 +79,7 @@ export function listAgentRequirements(agents: readonly string[]): string[][] {
 
 /**
  * Returns one `declare_health_check` shell command for each health check or cloned service that affects where a
- * resource group runs. That shell function is defined in templates/scripts/plan.sh.
+ * resource group runs. That shell function is defined in templates/scripts/plan/plan.sh.
  */
 export function listChecksThatAffectPlacement(plan: Plan): string[][] {
   const { setting, clones } = getResourceLookupTables(plan);
@@ -133,7 +133,7 @@ function listFailbackDelays(plan: Plan): string[][] {
 /**
  * Returns the shell commands at the top of a generated script that declare what this migration needs, such as
  * `needs_file …` and `needs_secret …`. They cover files, packages, secrets, health checks and similar facts.
- * These shell functions are defined in templates/scripts/plan.sh.
+ * These shell functions are defined in templates/scripts/plan/plan.sh.
  */
 export function listRequirementsAsShellCommands(plan: Plan): CommandWord[][] {
   const { release, scripts = [], secrets, balancers = [], nodes } = plan;

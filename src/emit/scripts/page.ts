@@ -118,7 +118,7 @@ export function listShellVariablesForNodeNames({ nodes }: Plan) {
 /**
  * Returns one hint for each node whose name kp2pcm had to guess. A hint has the shell variable for the node's name and,
  * if known, the node's IP address or VRRP priority. A generated script uses the hints to find the real name of each
- * node (see templates/scripts/assumed-names.sh).
+ * node (see templates/scripts/base/assumed-names.sh).
  */
 function listHintsForGuessedNodeNames({ nodes, instances }: Plan): string[] {
   const [first] = instances;

@@ -3,7 +3,7 @@ import type { CommandWord, NodeNameFormatter } from '../commands/words.ts';
 
 /**
  * Returns the shell commands that describe the clones that groups follow. The rollback also needs Keepalived's
- * priorities, which the scores of such a group do not show. templates/scripts/replication.sh defines the functions.
+ * priorities, which the scores of such a group do not show. templates/scripts/replication/replication.sh defines the functions.
  */
 export function listReplicationDeclarations(
   { followed = [], instances }: Plan,

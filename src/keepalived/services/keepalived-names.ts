@@ -1,4 +1,4 @@
-// The ways in which a script can refer to Keepalived. templates/scripts/find-keepalived.sh searches the scripts on the
+// The ways in which a script can refer to Keepalived. templates/scripts/user-scripts/find-keepalived.sh searches the scripts on the
 // nodes for the same ones, and test/keepalived/keepalived-calls.test.ts gives both the same lines.
 
 /** Matches Keepalived as a unit, a process or a pattern for grep, such as `keepalived@vip` or `[k]eepalived`. */

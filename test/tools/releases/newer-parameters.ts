@@ -1,5 +1,5 @@
 // Older releases of resource-agents lack some parameters, and pcs refuses a parameter that the agent does not have.
-// migrate.sh omits them on such a system (templates/scripts/ipv6-vips.sh and nfs-cutover.sh), so the replay does too.
+// migrate.sh omits them on such a system (templates/scripts/network/ipv6-vips.sh and nfs-cutover.sh), so the replay does too.
 import type { Plan } from '../../../src/plan/plan.ts';
 import type { Machine } from '../../emit/targets/machine.ts';
 
