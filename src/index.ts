@@ -12,6 +12,7 @@ export type {
 export type { BinaryForm, FileContent, FileTree, Unreadable } from '../grammar/source/file-tree.ts';
 export { decodeText } from '../grammar/source/file-tree.ts';
 export { type Release, releaseNamed, series } from '../grammar/source/release.ts';
+export { assumedNodeName, isNodeName, nodeNameOfDirectory, nodeNameOfFile } from './cluster/node-name.ts';
 export { type QuorumPolicy, quorumPolicies } from './companion/choices.ts';
 export type {
   AcceptedMessage,
@@ -71,23 +72,7 @@ export {
   settle,
   usualConditions,
 } from './keepalived/election.ts';
-export { assumedNodeName, isNodeName, nodeNameOfDirectory, nodeNameOfFile } from './node-name.ts';
-export { type AddressForm, addressFormsOf, profileOf, servicesOf } from './plan/contents.ts';
-export type { VerificationSubject } from './plan/pacemaker-state.ts';
-export { type ModelledState, PlacementModel } from './plan/placement-model.ts';
-export type * from './plan/plan.ts';
-// Earlier releases exported the types of four functions under the names after `as` below. TypeScript code that uses
-// kp2pcm as a library may still refer to those names, so keep exporting them as aliases.
-export type {
-  buildDirectiveOutcome as fateInWords,
-  formatFileAndLine as lineOf,
-  needsWorkaround as isLoss,
-  toSourcePosition as placeOf,
-} from './plan/plan.ts';
-export { fateKinds, planFormat } from './plan/plan.ts';
-export { quoteText } from './shell/quote-text.ts';
-export { type Description, type Draft, describeNodes, initCompanion, translate } from './translate.ts';
-export { type ReadSettings, translateGiven } from './translate-given.ts';
+export { type ReadSettings, translateGiven } from './pipeline/check-and-translate.ts';
 export {
   type Artefact,
   type ArtefactName,
@@ -102,7 +87,28 @@ export {
   type TranslateOptions,
   type Translation,
   targetNames,
-} from './translation.ts';
+} from './pipeline/input-and-result.ts';
+export {
+  type Description,
+  type Draft,
+  describeNodes,
+  initCompanion,
+  translate,
+} from './pipeline/run-stages.ts';
+export { type AddressForm, addressFormsOf, profileOf, servicesOf } from './plan/contents.ts';
+export type { VerificationSubject } from './plan/pacemaker-state.ts';
+export { type ModelledState, PlacementModel } from './plan/placement-model.ts';
+export type * from './plan/plan.ts';
+// Earlier releases exported the types of four functions under the names after `as` below. TypeScript code that uses
+// kp2pcm as a library may still refer to those names, so keep exporting them as aliases.
+export type {
+  buildDirectiveOutcome as fateInWords,
+  formatFileAndLine as lineOf,
+  needsWorkaround as isLoss,
+  toSourcePosition as placeOf,
+} from './plan/plan.ts';
+export { fateKinds, planFormat } from './plan/plan.ts';
+export { quoteText } from './shell/quote-text.ts';
 export { listDeviceKinds, type Network, type NetworkEvent } from './verify/partitions.ts';
 export { type Change, changesOf } from './verify/scenarios.ts';
 export { isScore, type SimulatedGroup, type SimulatedStep, simulate } from './verify/simulate.ts';

@@ -1,6 +1,6 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
-import { groupByKey } from '../src/group-by-key.ts';
+import { groupByKey } from '../src/collections/group-by-key.ts';
 import { allowedImports } from './allowed-imports.ts';
 import { listImports, readProjectFiles, root } from './source-files.ts';
 
@@ -34,18 +34,18 @@ function getSourceArea(path: string): string {
  * The file that defines the input and result types of a translation. Every source area except `grammar` may import
  * these types.
  */
-const translationTypesFile = 'src/translation.ts';
+const translationTypesFile = 'src/pipeline/input-and-result.ts';
 const mayImportTranslationValues = ['src/index.ts', 'cli'];
 
 /** The areas with general functions. Every source area except `grammar` and `page` may import them. */
-const generalAreas = ['text', 'src/group-by-key.ts'];
+const generalAreas = ['text', 'collections'];
 
 describe('the source directories', () => {
   it('import only from the directories that allowedImports lists for them', () => {
     const violations = imports.filter(({ from, to, typeOnly }) => {
       const [own, other] = [getSourceArea(from), getSourceArea(to)];
       if (!to.includes('/') || !/^(?:grammar|src|templates|test)\//.test(to) || own === other) return false;
-      if (other === translationTypesFile && own !== 'grammar')
+      if (to === translationTypesFile && own !== 'grammar')
         return !typeOnly && !mayImportTranslationValues.includes(own);
       if (generalAreas.includes(other)) return own === 'grammar' || own === 'page';
       return !(allowedImports[own] ?? []).includes(other);

@@ -1,7 +1,7 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { createDiskFileTree } from '../src/cli/disk-file-tree.ts';
-import type { TranslateInput } from '../src/translation.ts';
+import type { TranslateInput } from '../src/pipeline/input-and-result.ts';
 
 /**
  * A test case from the corpus, an optional collection of Keepalived configurations outside this repository.

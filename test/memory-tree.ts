@@ -1,8 +1,8 @@
 import { memoryFileTree } from '../grammar/reader/memory-file-tree.ts';
 import type { FileContent, FileTree } from '../grammar/source/file-tree.ts';
+import type { TranslateOptions, Translation } from '../src/pipeline/input-and-result.ts';
+import { translate } from '../src/pipeline/run-stages.ts';
 import type { Plan } from '../src/plan/plan.ts';
-import { translate } from '../src/translate.ts';
-import type { TranslateOptions, Translation } from '../src/translation.ts';
 
 /**
  * Creates an in-memory file tree from paths and file texts. To simulate a file that cannot be read, pass its kind

@@ -14,7 +14,7 @@ import {
   rootTable,
 } from '../../grammar/directives/index.ts';
 import type { DirectiveSpec, DirectiveTable, EntryKind } from '../../grammar/directives/spec.ts';
-import { groupByKey } from '../../src/group-by-key.ts';
+import { groupByKey } from '../../src/collections/group-by-key.ts';
 import {
   getDefaultTranslationOfKeyword,
   listPossibleOutcomesForKeyword,

@@ -1,12 +1,12 @@
 import { join, posix, resolve } from 'node:path';
 import { report } from '../../grammar/source/diagnostic.ts';
+import { assumedNodeName, nodeNameOfFile } from '../cluster/node-name.ts';
 import { commandLineFindings } from '../diagnostics/catalogue.ts';
 import { type Compared, compareBundles } from '../diff/compare-output-directories.ts';
 import { renderJson, renderMarkdown, renderText } from '../diff/render.ts';
 import { emitArtefacts } from '../emit/artefacts.ts';
 import { thisBuild } from '../emit/build-identity.ts';
-import { assumedNodeName, nodeNameOfFile } from '../node-name.ts';
-import type { NodeInput } from '../translation.ts';
+import type { NodeInput } from '../pipeline/input-and-result.ts';
 import { listDirectory, statIfExists } from './disk-file-tree.ts';
 import { findCollectedNodeName, findKeepalivedConf, parseFileArgumentsIntoNodes } from './inputs.ts';
 import { readOutputDirectoryOrReportError } from './read-output-directory.ts';

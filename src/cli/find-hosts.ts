@@ -1,6 +1,6 @@
 import { basename, dirname, join, relative, resolve, sep } from 'node:path';
-import { groupByKey } from '../group-by-key.ts';
-import { assumedNodeName, nodeNameOfDirectory, nodeNameOfFile } from '../node-name.ts';
+import { assumedNodeName, nodeNameOfDirectory, nodeNameOfFile } from '../cluster/node-name.ts';
+import { groupByKey } from '../collections/group-by-key.ts';
 import type { HostFile } from '../survey/translation-command.ts';
 import {
   isInsideDirectory,

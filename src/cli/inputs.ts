@@ -3,13 +3,13 @@ import { findSimilarName } from '../../grammar/directives/index.ts';
 import type { AbsoluteIncludes } from '../../grammar/reader/includes.ts';
 import { type Diagnostic, type Reported, report } from '../../grammar/source/diagnostic.ts';
 import { describeBinaryFormat, type FileContent, type Unreadable } from '../../grammar/source/file-tree.ts';
+import { assumedNodeName, isNodeName, nodeNameOfDirectory, nodeNameOfFile } from '../cluster/node-name.ts';
 import { companionFindings } from '../companion/findings.ts';
 import { commandLineFindings } from '../diagnostics/catalogue.ts';
 import { factsFileName, isNameOfNode, parseNodeFacts } from '../keepalived/node-facts.ts';
-import { assumedNodeName, isNodeName, nodeNameOfDirectory, nodeNameOfFile } from '../node-name.ts';
+import { checkNodeNames } from '../pipeline/check-and-translate.ts';
+import type { NodeInput } from '../pipeline/input-and-result.ts';
 import { quoteText } from '../shell/quote-text.ts';
-import { checkNodeNames } from '../translate-given.ts';
-import type { NodeInput } from '../translation.ts';
 import {
   createSymlinkResolver,
   findRootOfCopiedNodeFiles,

@@ -2,9 +2,9 @@ import { mapRemotePathToLocalCopy } from '../../grammar/reader/paths.ts';
 import type { FileTree } from '../../grammar/source/file-tree.ts';
 import { commandLineFindings } from '../diagnostics/catalogue.ts';
 import { factsFileName } from '../keepalived/node-facts.ts';
+import { shownCharacters } from '../keepalived/shown-source.ts';
 import type { EmbeddedPageData } from '../page/translated.ts';
-import { shownCharacters } from '../shown-source.ts';
-import type { TranslateInput } from '../translation.ts';
+import type { TranslateInput } from '../pipeline/input-and-result.ts';
 import { unrecordedOptions } from './output-directory-origin.ts';
 import { omitDefaultSeries } from './parse-arguments.ts';
 import {

@@ -1,10 +1,6 @@
 import { Command, CommanderError, InvalidArgumentError, Option } from 'commander';
 import { type Release, releaseNamed, series } from '../../grammar/source/release.ts';
 import { quorumPolicies } from '../companion/choices.ts';
-import { isClusterName } from '../plan/cluster-name.ts';
-import { addressForms, doVipsShareOneResource } from '../plan/contents.ts';
-import { type EventCause, eventCauses } from '../plan/failover-events.ts';
-import { agentProfiles } from '../plan/plan.ts';
 import {
   lvsKeepers,
   pcsDialects,
@@ -12,7 +8,11 @@ import {
   targetNames,
   targets,
   vmacKeepings,
-} from '../translation.ts';
+} from '../pipeline/input-and-result.ts';
+import { isClusterName } from '../plan/cluster-name.ts';
+import { addressForms, doVipsShareOneResource } from '../plan/contents.ts';
+import { type EventCause, eventCauses } from '../plan/failover-events.ts';
+import { agentProfiles } from '../plan/plan.ts';
 import { verifyFormats } from '../verify/report.ts';
 import { version } from '../version.ts';
 

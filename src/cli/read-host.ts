@@ -1,9 +1,9 @@
 import { resolve } from 'node:path';
 import type { FileTree } from '../../grammar/source/file-tree.ts';
+import { translateGiven } from '../pipeline/check-and-translate.ts';
+import type { TranslateInput } from '../pipeline/input-and-result.ts';
 import { readHostConfiguration, type SkippedHost, type SurveyedHost } from '../survey/survey.ts';
 import { formatHostArgument, type HostFile } from '../survey/translation-command.ts';
-import { translateGiven } from '../translate-given.ts';
-import type { TranslateInput } from '../translation.ts';
 import { resolveRealPath } from './disk-file-tree.ts';
 import type { Session } from './session.ts';
 import { openInputFiles } from './translate-files.ts';

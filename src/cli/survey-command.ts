@@ -1,5 +1,6 @@
 import { join, resolve } from 'node:path';
 import { commandLineFindings } from '../diagnostics/catalogue.ts';
+import type { Translation } from '../pipeline/input-and-result.ts';
 import { buildDefaultClusterName } from '../plan/cluster-name.ts';
 import { assignDistinctClusterNames } from '../survey/cluster-names.ts';
 import { renderSurvey } from '../survey/render-survey.ts';
@@ -15,7 +16,6 @@ import {
   formatHostArgument,
   type HostFile,
 } from '../survey/translation-command.ts';
-import type { Translation } from '../translation.ts';
 import { resolveRealPath, statIfExists } from './disk-file-tree.ts';
 import { type FoundHost, findHosts } from './find-hosts.ts';
 import { findKeepalivedConf, kp2pcmYamlName, parseFileArgumentsIntoNodes } from './inputs.ts';

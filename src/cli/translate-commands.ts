@@ -11,9 +11,9 @@ import { formatVerdictAndNextStep } from '../emit/report/gain-and-cost/verdict.t
 import { formatDirectiveCounts, groupDirectivesByReason } from '../emit/report/outcomes.ts';
 import { computeSha256 } from '../emit/scripts/scripts.ts';
 import { emitTarget } from '../emit/targets/target.ts';
+import { type Artefact, artefactNames, targetNames } from '../pipeline/input-and-result.ts';
+import { describeNodes, initCompanion } from '../pipeline/run-stages.ts';
 import type { Plan } from '../plan/plan.ts';
-import { describeNodes, initCompanion } from '../translate.ts';
-import { type Artefact, artefactNames, targetNames } from '../translation.ts';
 import { renderOutputComparison } from './diff-command.ts';
 import { addDroppedOptionsToPlan, reportDroppedOption } from './dropped-options.ts';
 import {

@@ -1,11 +1,11 @@
 import { basename, dirname, join, posix, relative, resolve, sep } from 'node:path';
 import { findSimilarName } from '../../grammar/directives/index.ts';
 import { hasErrors } from '../../grammar/source/diagnostic.ts';
+import { translateGiven } from '../pipeline/check-and-translate.ts';
+import type { TranslateInput, Translation } from '../pipeline/input-and-result.ts';
 import type { Plan } from '../plan/plan.ts';
 import { addWarningsToPlan } from '../plan/warnings.ts';
 import { quoteText } from '../shell/quote-text.ts';
-import { translateGiven } from '../translate-given.ts';
-import type { TranslateInput, Translation } from '../translation.ts';
 import { type CommandLineFile, createDiskFileTree, listDirectory, statIfExists } from './disk-file-tree.ts';
 import { keepWarningsAboutDroppedOptions } from './dropped-options.ts';
 import { parseFileArgumentsIntoNodes, readKp2pcmYaml, reportMisnamedOrMisplacedYaml } from './inputs.ts';

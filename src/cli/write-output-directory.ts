@@ -21,8 +21,8 @@ import { mayHaveBeenEditedByHand } from '../earlier-releases/directories-without
 import { gitAttributesName, isUnmodifiedGitAttributes } from '../emit/git-attributes.ts';
 import { planPageName } from '../emit/scripts/plan-page.ts';
 import { checksumsFile, checksumsName, computeSha256 } from '../emit/scripts/scripts.ts';
+import { type Artefact, type ArtefactName, artefactNames } from '../pipeline/input-and-result.ts';
 import { planFormat } from '../plan/plan.ts';
-import { type Artefact, type ArtefactName, artefactNames } from '../translation.ts';
 import { tryReadOrUndefined } from './if-readable.ts';
 
 /**

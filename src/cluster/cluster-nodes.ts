@@ -1,10 +1,10 @@
 import { type Diagnostic, type Reported, report } from '../../grammar/source/diagnostic.ts';
 import { isReleaseAtLeast, type Release } from '../../grammar/source/release.ts';
-import { groupByKey } from '../group-by-key.ts';
+import { groupByKey } from '../collections/group-by-key.ts';
 import { ownerPriority } from '../keepalived/instances/vrrp-instance.ts';
 import type { NodeConfiguration, VirtualAddress, VrrpInstance } from '../keepalived/node-configuration.ts';
 import { type IpAddress, isLinkLocal, toIpAddressKey } from '../keepalived/words/ip-address.ts';
-import type { NodeInput } from '../translation.ts';
+import type { NodeInput } from '../pipeline/input-and-result.ts';
 import { listLinksFromFacts } from './collected-links.ts';
 import type { ClusterNode, FailoverInstance, Member } from './failover-cluster.ts';
 import { clusterFindings } from './findings.ts';

@@ -1,4 +1,4 @@
-import { groupByKey } from '../group-by-key.ts';
+import { groupByKey } from '../collections/group-by-key.ts';
 import type { NodeConfiguration } from '../keepalived/node-configuration.ts';
 import { getAddressBitLength, type IpAddress, parseIpAddress } from '../keepalived/words/ip-address.ts';
 import type { FailoverInstance } from './failover-cluster.ts';

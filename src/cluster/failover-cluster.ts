@@ -1,4 +1,4 @@
-import { groupByKey } from '../group-by-key.ts';
+import { groupByKey } from '../collections/group-by-key.ts';
 import type {
   NodeConfiguration,
   SyncGroup,

@@ -1,10 +1,10 @@
 import { compareText, type Diagnostic, type Reported, report } from '../../grammar/source/diagnostic.ts';
-import { groupByKey } from '../group-by-key.ts';
+import { groupByKey } from '../collections/group-by-key.ts';
 import { isAddressRejectedByKernel } from '../keepalived/instances/virtual-address.ts';
 import { reportScriptsTrackedNowhere } from '../keepalived/mistakes/scripts.ts';
 import type { NodeConfiguration, VirtualAddress, VrrpInstance } from '../keepalived/node-configuration.ts';
 import { toIpAddressKey } from '../keepalived/words/ip-address.ts';
-import type { NodeInput } from '../translation.ts';
+import type { NodeInput } from '../pipeline/input-and-result.ts';
 import { checkConsistencyAcrossNodes } from './across-nodes.ts';
 import { buildClusterNodes } from './cluster-nodes.ts';
 import {

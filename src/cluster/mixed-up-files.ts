@@ -5,10 +5,10 @@ import {
   getKeywordArgument,
   walkDirectiveTree,
 } from '../keepalived/words/bound-directive.ts';
-import { nodeNameOfDirectory, nodeNameOfFile } from '../node-name.ts';
 import { describeEffectOfSharedSourceAddress } from './cluster-nodes.ts';
 import type { FailoverCluster } from './failover-cluster.ts';
 import { clusterFindings } from './findings.ts';
+import { nodeNameOfDirectory, nodeNameOfFile } from './node-name.ts';
 
 /**
  * Reports configuration files that were probably given for the wrong node: swapped files, or one file for two nodes.

@@ -1,5 +1,5 @@
 import { type Diagnostic, report } from '../../grammar/source/diagnostic.ts';
-import { groupByKey } from '../group-by-key.ts';
+import { groupByKey } from '../collections/group-by-key.ts';
 import type { NodeConfiguration, VrrpInstance } from '../keepalived/node-configuration.ts';
 import type { BoundDirective } from '../keepalived/words/bound-directive.ts';
 import { isLinkLocal, toIpAddressKey } from '../keepalived/words/ip-address.ts';

@@ -14,7 +14,7 @@ import {
   type YAMLError,
 } from 'yaml';
 import { type Diagnostic, type Reported, report, type Span } from '../../grammar/source/diagnostic.ts';
-import { groupByKey } from '../group-by-key.ts';
+import { groupByKey } from '../collections/group-by-key.ts';
 import { companionFindings } from './findings.ts';
 import type { YamlEntry, YamlValue } from './shape.ts';
 import { shownCompanion } from './shown-companion.ts';

@@ -1,9 +1,9 @@
 import type { Diagnostic, Severity, Span } from '../../grammar/source/diagnostic.ts';
-import { groupByKey } from '../group-by-key.ts';
+import { groupByKey } from '../collections/group-by-key.ts';
+import type { ShownSource } from '../pipeline/input-and-result.ts';
 import { escapeInvisibleCharacters, escapeToSingleLine } from '../shell/quote-text.ts';
 import { measureCharacterWidth, measureDisplayWidth } from '../text/display-width.ts';
 import { formatCount } from '../text/phrases.ts';
-import type { ShownSource } from '../translation.ts';
 import { countMessagesBySeverity } from './render-for-programs.ts';
 
 /** Tabs are expanded to spaces at this interval, so that the underline lines up with the source text. */

@@ -1,10 +1,10 @@
+import { groupByKey } from '../collections/group-by-key.ts';
 import type { Colours } from '../diagnostics/render-human.ts';
 import {
   abbreviateVerdict,
   listLinesOfVerdict,
   verdictLevels,
 } from '../emit/report/gain-and-cost/verdict.ts';
-import { groupByKey } from '../group-by-key.ts';
 import { escapeToSingleLine } from '../shell/quote-text.ts';
 import { formatCount } from '../text/phrases.ts';
 import { escapeForPullRequestComment, maxCommentLength, takeLinesThatFit } from './comment-text.ts';

@@ -1,7 +1,7 @@
 // A newer kp2pcm may reword a manual step, or a problem that it has found in keepalived.conf. This file keeps `kp2pcm
 // diff` from reporting the new wording as a change to the cluster. Such texts have no IDs in plan.json, so an old and a
 // new text count as the same if they refer to the same directives.
-import { groupByKey } from '../group-by-key.ts';
+import { groupByKey } from '../collections/group-by-key.ts';
 import { formatFileAndLine, type Place, type Plan } from '../plan/plan.ts';
 import { escapeToSingleLine } from '../shell/quote-text.ts';
 import { joinWithAnd } from '../text/phrases.ts';

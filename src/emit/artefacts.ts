@@ -1,5 +1,5 @@
+import type { Artefact, ArtefactName, PcsDialect } from '../pipeline/input-and-result.ts';
 import type { Plan } from '../plan/plan.ts';
-import type { Artefact, ArtefactName, PcsDialect } from '../translation.ts';
 import { renderSimplifiedMigrationScripts } from './plain/scripts.ts';
 import { renderMigrationReport, renderPlanJson } from './report/report.ts';
 import { scriptNames } from './scripts/parts.ts';

@@ -20,7 +20,7 @@ import {
   suggestKeyword,
 } from '../../grammar/directives/index.ts';
 import type { DirectiveSpec, DirectiveTable } from '../../grammar/directives/spec.ts';
-import { groupByKey } from '../group-by-key.ts';
+import { groupByKey } from '../collections/group-by-key.ts';
 import {
   getDefaultTranslationOfKeyword,
   listPossibleOutcomesForKeyword,

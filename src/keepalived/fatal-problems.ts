@@ -7,7 +7,7 @@ import {
 import { findSimilarName, lookUpKeyword, rootTable } from '../../grammar/directives/index.ts';
 import { type Diagnostic, report, type Span } from '../../grammar/source/diagnostic.ts';
 import { isReleaseAtLeast, type Release } from '../../grammar/source/release.ts';
-import { groupByKey } from '../group-by-key.ts';
+import { groupByKey } from '../collections/group-by-key.ts';
 import { keepalivedFindings } from './findings.ts';
 import type { GlobalDefinitions, VrrpInstance } from './node-configuration.ts';
 import {

@@ -2,11 +2,12 @@ import type { ReaderLine } from '../../grammar/reader/logical-text.ts';
 import { type Diagnostic, type Reported, report } from '../../grammar/source/diagnostic.ts';
 import { isReleaseAtLeast } from '../../grammar/source/release.ts';
 import type { FailoverCluster } from '../cluster/failover-cluster.ts';
+import { groupByKey } from '../collections/group-by-key.ts';
 import type { Companion } from '../companion/companion.ts';
-import { groupByKey } from '../group-by-key.ts';
 import type { NodeConfiguration } from '../keepalived/node-configuration.ts';
 import { commandContainsPassword } from '../keepalived/secrets.ts';
 import { walkDirectiveTree } from '../keepalived/words/bound-directive.ts';
+import type { TranslateOptions } from '../pipeline/input-and-result.ts';
 import { ElementIds, makeRuleIdsUnique } from '../plan/element-ids.ts';
 import type {
   CheckOffer,
@@ -19,7 +20,6 @@ import type {
   PlanNode,
   Resource,
 } from '../plan/plan.ts';
-import type { TranslateOptions } from '../translation.ts';
 import { prepareMembersForFailures } from './addresses/failing-members.ts';
 import { setAllowMigrateOnGroupMembers } from './addresses/migration.ts';
 import { linkBeforeVip } from './addresses/missing-interface.ts';

@@ -1,5 +1,5 @@
 import type { MemberOf } from '../cluster/failover-cluster.ts';
-import { groupByKey } from '../group-by-key.ts';
+import { groupByKey } from '../collections/group-by-key.ts';
 import { quoteText } from '../shell/quote-text.ts';
 
 /**

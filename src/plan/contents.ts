@@ -1,7 +1,7 @@
+import { groupByKey } from '../collections/group-by-key.ts';
 import type { Parameter } from '../companion/parameters.ts';
 import { toCurrentAgentName } from '../earlier-releases/agent-names.ts';
 import { agentsOptionOfOldPlans } from '../earlier-releases/stored-plans.ts';
-import { groupByKey } from '../group-by-key.ts';
 import type { AgentProfile, Plan, PlanBody, PlanSecret, Primitive } from './plan.ts';
 import { unwrapAgent } from './wrapped-agents.ts';
 

@@ -1,5 +1,5 @@
 import type { Diagnostic } from '../../grammar/source/diagnostic.ts';
-import { groupByKey } from '../group-by-key.ts';
+import { groupByKey } from '../collections/group-by-key.ts';
 import { type FailoverFault, toSourcePosition } from './plan.ts';
 
 /**

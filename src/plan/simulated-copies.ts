@@ -1,4 +1,4 @@
-import { groupByKey } from '../group-by-key.ts';
+import { groupByKey } from '../collections/group-by-key.ts';
 import type { ObjectName } from '../keepalived/election.ts';
 import { getResourceLookupTables } from './contents.ts';
 import type { WatchedAttribute } from './placement-model.ts';

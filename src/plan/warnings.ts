@@ -1,11 +1,11 @@
 import type { Diagnostic, Note, Span } from '../../grammar/source/diagnostic.ts';
+import { groupByKey } from '../collections/group-by-key.ts';
 import { isAcceptedWarning } from '../companion/accepted.ts';
 import type { AcceptedMessage } from '../companion/companion.ts';
 import {
   addEffectToStoredWarning,
   recoverWarningsOfStoredPlan,
 } from '../earlier-releases/stored-warnings.ts';
-import { groupByKey } from '../group-by-key.ts';
 import { type Place, type Plan, type PlanWarning, toSourcePosition } from './plan.ts';
 
 /**

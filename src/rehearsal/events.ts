@@ -1,4 +1,4 @@
-import { groupByKey } from '../group-by-key.ts';
+import { groupByKey } from '../collections/group-by-key.ts';
 import { type EventCause, eventCauses } from '../plan/failover-events.ts';
 import type { Layout } from './layout.ts';
 import { type Check, findCheckLog } from './stand-ins.ts';

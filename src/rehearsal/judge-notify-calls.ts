@@ -1,4 +1,4 @@
-import { groupByKey } from '../group-by-key.ts';
+import { groupByKey } from '../collections/group-by-key.ts';
 import { getResourceLookupTables } from '../plan/contents.ts';
 import type { Plan, PlanInstance } from '../plan/plan.ts';
 import { endsSplitBrain, isOrderlyMove, type Situation } from './announced-limits.ts';

@@ -1,11 +1,11 @@
 import { type Diagnostic, report } from '../../grammar/source/diagnostic.ts';
 import { buildConfigDocument } from '../emit/config-document.ts';
 import type { NodeConfiguration } from '../keepalived/node-configuration.ts';
+import { readNodeConfigurations } from '../keepalived/read-nodes.ts';
+import type { TranslateInput } from '../pipeline/input-and-result.ts';
 import type { VerificationSubject } from '../plan/pacemaker-state.ts';
 import type { Plan } from '../plan/plan.ts';
 import { listRehearsalObstacles } from '../plan/rehearsal-obstacles.ts';
-import { readNodeConfigurations } from '../read-nodes.ts';
-import type { TranslateInput } from '../translation.ts';
 import { rehearsalFindings } from './findings.ts';
 import { type ConfiguredNode, deriveNetworks, type Network } from './networks.ts';
 import { listProbedVips, type ProbedVip } from './probed-vips.ts';

@@ -1,6 +1,6 @@
 import { formatSeconds } from '../plan/failover-time.ts';
-import { quoteXml } from '../quote-xml.ts';
 import { escapeToSingleLine } from '../shell/quote-text.ts';
+import { quoteXml } from '../text/quote-xml.ts';
 import { failsRehearsal } from './judge.ts';
 import {
   describeOutcome,

@@ -1,7 +1,7 @@
 import type { Span } from '../../grammar/source/diagnostic.ts';
+import { readNodeConfigurations } from '../keepalived/read-nodes.ts';
 import type { BoundDirective } from '../keepalived/words/bound-directive.ts';
-import { readNodeConfigurations } from '../read-nodes.ts';
-import type { TranslateInput } from '../translation.ts';
+import type { TranslateInput } from '../pipeline/input-and-result.ts';
 
 /** Matches the keywords that make Keepalived or the cluster use IPVS. */
 const lvsKeyword = /^(?:virtual_server(?:_group)?|lvs_(?:timeouts|flush\w*|sync_daemon\w*|notify_fifo\w*))$/;

@@ -1,5 +1,5 @@
 import { formatUnicastAddressesAsSortedString, listVipsThatIdentifyCluster } from '../cluster/host-groups.ts';
-import { groupByKey } from '../group-by-key.ts';
+import { groupByKey } from '../collections/group-by-key.ts';
 import type { NodeConfiguration, VrrpInstance } from '../keepalived/node-configuration.ts';
 import { toIpAddressKey } from '../keepalived/words/ip-address.ts';
 

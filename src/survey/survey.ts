@@ -3,13 +3,13 @@ import { groupHostsIntoClusters } from '../cluster/host-groups.ts';
 import { type GainAndCost, summarizeGainAndCost } from '../emit/report/gain-and-cost/assessment.ts';
 import { judgePlan, type Verdict } from '../emit/report/gain-and-cost/verdict.ts';
 import type { NodeConfiguration } from '../keepalived/node-configuration.ts';
+import { readNodeConfigurations } from '../keepalived/read-nodes.ts';
 import { toIpAddressKey } from '../keepalived/words/ip-address.ts';
+import type { TranslateInput, Translation } from '../pipeline/input-and-result.ts';
 import { buildDefaultClusterName } from '../plan/cluster-name.ts';
 import { listOwnAgents } from '../plan/contents.ts';
 import type { Plan } from '../plan/plan.ts';
 import { listProtectionsFromSplitBrain } from '../plan/protection.ts';
-import { readNodeConfigurations } from '../read-nodes.ts';
-import type { TranslateInput, Translation } from '../translation.ts';
 import { explainWhyHostsMayBeSeveralClusters, splitHostsByVrrpSettings } from './ambiguous-hosts.ts';
 import type { HostFile } from './translation-command.ts';
 

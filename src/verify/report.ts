@@ -1,10 +1,10 @@
 import type { Diagnostic } from '../../grammar/source/diagnostic.ts';
-import { groupByKey } from '../group-by-key.ts';
+import { groupByKey } from '../collections/group-by-key.ts';
 import type { ClusterEvent } from '../keepalived/election.ts';
 import { type Fate, formatFileAndLine, type Place } from '../plan/plan.ts';
-import { hasOnlyValidXmlCharacters, quoteXml } from '../quote-xml.ts';
 import { formatTerminalSafeJson } from '../shell/quote-text.ts';
 import { formatCount } from '../text/phrases.ts';
+import { hasOnlyValidXmlCharacters, quoteXml } from '../text/quote-xml.ts';
 import type { Difference, Verification } from './compare.ts';
 import { listConfigLinesAffectingElection, listDistinctSourceLines } from './deviations.ts';
 import type { Scenario } from './scenarios.ts';

@@ -1,6 +1,6 @@
 import type { Attributes } from '../plan/pacemaker-state.ts';
 import type { Plan } from '../plan/plan.ts';
-import { quoteXml } from '../quote-xml.ts';
+import { quoteXml } from '../text/quote-xml.ts';
 
 /** Returns a CIB in which all nodes are online with the given attributes, and no resource is running yet. */
 export function setOnlineNodes(cib: string, attributes: ReadonlyMap<string, Attributes>): string {

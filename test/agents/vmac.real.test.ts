@@ -3,8 +3,8 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, describe, expect, it } from 'vitest';
 import { getVirtualInterfaceOfEachInstance } from '../../src/keepalived/instances/interfaces.ts';
+import { translate } from '../../src/pipeline/run-stages.ts';
 import type { Plan } from '../../src/plan/plan.ts';
-import { translate } from '../../src/translate.ts';
 import {
   closeNamespace,
   createNetworkNamespace,

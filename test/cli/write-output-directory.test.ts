@@ -15,8 +15,8 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { writeOutputDirectory } from '../../src/cli/write-output-directory.ts';
 import { checksumsName } from '../../src/emit/scripts/scripts.ts';
+import { type Artefact, artefactNames } from '../../src/pipeline/input-and-result.ts';
 import { planFormat } from '../../src/plan/plan.ts';
-import { type Artefact, artefactNames } from '../../src/translation.ts';
 
 let temporaryDirectory = '';
 let folder = '';

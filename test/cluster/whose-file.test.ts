@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { translateGiven } from '../../src/translate-given.ts';
+import { translateGiven } from '../../src/pipeline/check-and-translate.ts';
 import { createMemoryTree } from '../memory-tree.ts';
 import { renderVrrpInstance } from '../vrrp-instance.ts';
 

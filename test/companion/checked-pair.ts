@@ -1,4 +1,4 @@
-import { initCompanion, translate } from '../../src/translate.ts';
+import { initCompanion, translate } from '../../src/pipeline/run-stages.ts';
 import { createMemoryTree } from '../memory-tree.ts';
 import { renderVrrpInstance } from '../vrrp-instance.ts';
 import { parseKp2pcmYaml } from './companion-of.ts';

@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { translate } from '../../src/translate.ts';
+import { translate } from '../../src/pipeline/run-stages.ts';
 import { chooseFailureScenarios } from '../../src/verify/scenarios.ts';
 import { requireTool } from '../require-tool.ts';
 import {

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { translate } from '../../src/translate.ts';
+import { translate } from '../../src/pipeline/run-stages.ts';
 import { renderVrrpInstance } from '../vrrp-instance.ts';
 import {
   buildTwoInstanceConfiguration,

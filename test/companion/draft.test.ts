@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { readCompanion } from '../../src/companion/companion.ts';
-import { initCompanion, translate } from '../../src/translate.ts';
+import { initCompanion, translate } from '../../src/pipeline/run-stages.ts';
 import { buildTranslateInputForFixture, translatedCases } from '../fixtures.ts';
 
 const cases = translatedCases.filter(({ name }) => !name.startsWith('companion/'));

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { readCompanion } from '../../src/companion/companion.ts';
 import { emitArtefacts } from '../../src/emit/artefacts.ts';
-import { initCompanion } from '../../src/translate.ts';
+import { initCompanion } from '../../src/pipeline/run-stages.ts';
 import { createMemoryTree, listDiagnosticCodes, planNodes, translateNodes } from '../memory-tree.ts';
 import { parseKp2pcmYaml } from './companion-of.ts';
 import { buildDatabasePair, planDatabasePair, roleDeclarations } from './database-pair.ts';

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { readCompanion } from '../../src/companion/companion.ts';
-import { initCompanion, translate } from '../../src/translate.ts';
-import type { TranslateInput, TranslateOptions, Translation } from '../../src/translation.ts';
+import type { TranslateInput, TranslateOptions, Translation } from '../../src/pipeline/input-and-result.ts';
+import { initCompanion, translate } from '../../src/pipeline/run-stages.ts';
 import { createMemoryTree, listDiagnosticCodes } from '../memory-tree.ts';
 import { renderVrrpInstance } from '../vrrp-instance.ts';
 import { parseKp2pcmYaml } from './companion-of.ts';

@@ -1,5 +1,5 @@
 import type { Diagnostic } from '../../grammar/source/diagnostic.ts';
-import type { ShownSource } from '../../src/translation.ts';
+import type { ShownSource } from '../../src/pipeline/input-and-result.ts';
 
 export const sources: readonly ShownSource[] = [
   {

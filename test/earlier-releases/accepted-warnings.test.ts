@@ -1,8 +1,8 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
+import { groupByKey } from '../../src/collections/group-by-key.ts';
 import { isAcceptedWarning } from '../../src/companion/accepted.ts';
 import { convertWarningToEarlierWording } from '../../src/earlier-releases/warning-lines/rewording.ts';
-import { groupByKey } from '../../src/group-by-key.ts';
 import { translate } from '../../src/index.ts';
 import { buildTranslateInputForFixture, translatedCases } from '../fixtures.ts';
 

@@ -12,9 +12,9 @@ import {
 } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join, relative } from 'node:path';
+import { groupByKey } from '../../src/collections/group-by-key.ts';
 import { listAgentRequirements, listChecksThatAffectPlacement } from '../../src/emit/scripts/needs.ts';
 import { renderCibXml } from '../../src/emit/targets/cib.ts';
-import { groupByKey } from '../../src/group-by-key.ts';
 import { formatIpAddress, parseIpAddress } from '../../src/keepalived/words/ip-address.ts';
 import { getResourceLookupTables } from '../../src/plan/contents.ts';
 import type { Plan } from '../../src/plan/plan.ts';

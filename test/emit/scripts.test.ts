@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { renderMigrationScripts } from '../../src/emit/scripts/scripts.ts';
-import type { Artefact } from '../../src/translation.ts';
+import type { Artefact } from '../../src/pipeline/input-and-result.ts';
 import { samplePlans } from './sample-plans.ts';
 
 const scripts: ReadonlyMap<string, Artefact> = new Map(

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { afterEach, describe, expect, it } from 'vitest';
+import { translate } from '../../src/pipeline/run-stages.ts';
 import type { Plan } from '../../src/plan/plan.ts';
-import { translate } from '../../src/translate.ts';
 import { buildTranslateInputForFixture, cases } from '../fixtures.ts';
 import { StubWorld } from './stub-world.ts';
 

@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, describe, expect, it } from 'vitest';
-import { translate } from '../../src/translate.ts';
+import { translate } from '../../src/pipeline/run-stages.ts';
 import { buildTranslateInputForFixture, cases } from '../fixtures.ts';
 import { StubWorld } from './stub-world.ts';
 

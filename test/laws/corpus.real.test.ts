@@ -1,7 +1,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { translate } from '../../src/translate.ts';
+import { translate } from '../../src/pipeline/run-stages.ts';
 import { type CorpusCase, corpusCases, corpusFolder } from '../corpus.ts';
 import { selectInputsCoveringAllFeatures } from '../cover.ts';
 import { expectAllInvariantsHold } from './laws.ts';

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { translate } from '../../src/translate.ts';
-import type { TranslateInput } from '../../src/translation.ts';
+import type { TranslateInput } from '../../src/pipeline/input-and-result.ts';
+import { translate } from '../../src/pipeline/run-stages.ts';
 import { expectAllInvariantsHold } from './laws.ts';
 import {
   fixtureSubjects,

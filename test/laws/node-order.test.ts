@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
+import { translate } from '../../src/pipeline/run-stages.ts';
 import type { Plan } from '../../src/plan/plan.ts';
-import { translate } from '../../src/translate.ts';
 import { fixtureSubjects, getCachedTranslation, toNamedTestCases } from './subjects.ts';
 
 /**

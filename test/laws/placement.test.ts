@@ -4,7 +4,7 @@ import {
   type ElectionGroup,
   listChecksWithEffectiveWeights,
 } from '../../src/keepalived/election.ts';
-import type { Translation } from '../../src/translation.ts';
+import type { Translation } from '../../src/pipeline/input-and-result.ts';
 import { type ExpectedCandidate, type ExpectedCheck, expectedElections } from './placement-stories.ts';
 import { fixtureSubjects, getCachedTranslation } from './subjects.ts';
 

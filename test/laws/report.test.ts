@@ -1,11 +1,11 @@
 import { expect, it } from 'vitest';
 import type { Diagnostic } from '../../grammar/source/diagnostic.ts';
+import { groupByKey } from '../../src/collections/group-by-key.ts';
 import { escapeMarkdownIncludingBackticks } from '../../src/emit/render.ts';
 import { renderMigrationReport } from '../../src/emit/report/report.ts';
-import { groupByKey } from '../../src/group-by-key.ts';
+import { translateGiven } from '../../src/pipeline/check-and-translate.ts';
 import { turnQuestionIntoStatement } from '../../src/plan/failover-faults.ts';
 import { escapeToSingleLine } from '../../src/shell/quote-text.ts';
-import { translateGiven } from '../../src/translate-given.ts';
 import { corpusCases } from '../corpus.ts';
 import {
   fixtureSubjects,

@@ -1,6 +1,6 @@
 import type { FileContent, FileTree } from '../../grammar/source/file-tree.ts';
-import { translate } from '../../src/translate.ts';
-import type { TranslateInput, Translation } from '../../src/translation.ts';
+import type { TranslateInput, Translation } from '../../src/pipeline/input-and-result.ts';
+import { translate } from '../../src/pipeline/run-stages.ts';
 import { corpusCases } from '../corpus.ts';
 import { buildTranslateInputForFixture, translatedCases } from '../fixtures.ts';
 

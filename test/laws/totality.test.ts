@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { createDiskFileTree, readStandardInput } from '../../src/cli/disk-file-tree.ts';
 import { emitArtefacts } from '../../src/emit/artefacts.ts';
-import { translate } from '../../src/translate.ts';
+import { translate } from '../../src/pipeline/run-stages.ts';
 
 /**
  * Translates arbitrary bytes as if they came from standard input. Checks that the result is either a plan that can be

@@ -1,8 +1,8 @@
 import type { Statement } from '../../grammar/ast/nodes.ts';
 import { parse } from '../../grammar/parse.ts';
 import { preprocessNodeConfiguration } from '../../grammar/reader/read-node.ts';
+import type { TranslateInput } from '../../src/pipeline/input-and-result.ts';
 import type { Plan } from '../../src/plan/plan.ts';
-import type { TranslateInput } from '../../src/translation.ts';
 
 interface Place {
   readonly file: string;

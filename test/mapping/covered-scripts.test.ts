@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { initCompanion, translate } from '../../src/translate.ts';
+import { initCompanion, translate } from '../../src/pipeline/run-stages.ts';
 import { parseKp2pcmYaml } from '../companion/companion-of.ts';
 import { createMemoryTree } from '../memory-tree.ts';
 import { renderVrrpInstance } from '../vrrp-instance.ts';

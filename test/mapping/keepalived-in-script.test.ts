@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { translate } from '../../src/translate.ts';
+import { translate } from '../../src/pipeline/run-stages.ts';
 import { simulate } from '../../src/verify/simulate.ts';
 import { createMemoryTree, listDiagnosticCodes, translateNodes } from '../memory-tree.ts';
 import { toVerificationSubject } from '../verify/play.ts';

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { translate } from '../../src/translate.ts';
+import { translate } from '../../src/pipeline/run-stages.ts';
 import { buildTranslateInputForFixture, translatedCases } from '../fixtures.ts';
 
 // This test guards against a cycle of order constraints. If the VIP and the clone wait for each other, Pacemaker 2.1.5

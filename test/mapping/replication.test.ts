@@ -5,11 +5,11 @@ import {
   listGroupsWithRestartedPrimary,
 } from '../../src/diff/replication-changes.ts';
 import { emitArtefacts } from '../../src/emit/artefacts.ts';
+import type { Translation } from '../../src/pipeline/input-and-result.ts';
+import { translate } from '../../src/pipeline/run-stages.ts';
 import { getResourceLookupTables } from '../../src/plan/contents.ts';
 import { findLongestFencingDelayMs } from '../../src/plan/downtime-by-event.ts';
 import type { Plan } from '../../src/plan/plan.ts';
-import { translate } from '../../src/translate.ts';
-import type { Translation } from '../../src/translation.ts';
 import { useTemporaryDirectory } from '../cli/cli-run.ts';
 import { parseKp2pcmYaml } from '../companion/companion-of.ts';
 import { listDiagnosticCodes, translateNodes } from '../memory-tree.ts';

@@ -3,7 +3,7 @@ import { posix } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { renderMigrationReport } from '../../src/emit/report/report.ts';
 import { listRequirementsAsShellCommands } from '../../src/emit/scripts/needs.ts';
-import { initCompanion, translate } from '../../src/translate.ts';
+import { initCompanion, translate } from '../../src/pipeline/run-stages.ts';
 import { parseKp2pcmYaml } from '../companion/companion-of.ts';
 import { createMemoryTree } from '../memory-tree.ts';
 import { renderVrrpInstance } from '../vrrp-instance.ts';

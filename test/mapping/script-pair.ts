@@ -1,5 +1,5 @@
 import { posix } from 'node:path';
-import { translate } from '../../src/translate.ts';
+import { translate } from '../../src/pipeline/run-stages.ts';
 import { parseKp2pcmYaml } from '../companion/companion-of.ts';
 import { createMemoryTree } from '../memory-tree.ts';
 import { renderVrrpInstance } from '../vrrp-instance.ts';

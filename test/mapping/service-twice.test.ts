@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { initCompanion } from '../../src/translate.ts';
-import type { TranslateOptions } from '../../src/translation.ts';
+import type { TranslateOptions } from '../../src/pipeline/input-and-result.ts';
+import { initCompanion } from '../../src/pipeline/run-stages.ts';
 import { parseKp2pcmYaml } from '../companion/companion-of.ts';
 import { createMemoryTree, translateNodes } from '../memory-tree.ts';
 import { renderVrrpInstance } from '../vrrp-instance.ts';

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { renderMigrationReport } from '../../src/emit/report/report.ts';
-import { translate } from '../../src/translate.ts';
-import type { TranslateOptions } from '../../src/translation.ts';
+import type { TranslateOptions } from '../../src/pipeline/input-and-result.ts';
+import { translate } from '../../src/pipeline/run-stages.ts';
 import { createMemoryTree, listDiagnosticCodes } from '../memory-tree.ts';
 import { renderVrrpInstance } from '../vrrp-instance.ts';
 

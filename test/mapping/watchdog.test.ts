@@ -2,8 +2,8 @@ import { describe, expect, test } from 'vitest';
 import { readCompanion } from '../../src/companion/companion.ts';
 import { emitArtefacts } from '../../src/emit/artefacts.ts';
 import { reportFeaturesUnsupportedInPlainMode } from '../../src/emit/plain/refusals.ts';
+import type { TranslateOptions } from '../../src/pipeline/input-and-result.ts';
 import { computeWatchdogFencing } from '../../src/plan/watchdog.ts';
-import type { TranslateOptions } from '../../src/translation.ts';
 import { planNodes, translateNodes } from '../memory-tree.ts';
 import { renderVrrpInstance } from '../vrrp-instance.ts';
 

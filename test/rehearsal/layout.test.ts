@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { translate } from '../../src/pipeline/run-stages.ts';
 import { eventCauses } from '../../src/plan/failover-events.ts';
 import type { Resource } from '../../src/plan/plan.ts';
 import { findAnnouncedHolders } from '../../src/rehearsal/announced-holders.ts';
@@ -8,7 +9,6 @@ import { parseRoutes } from '../../src/rehearsal/probed-vips.ts';
 import { findUnitOfCheck, writeCheckSwitch, writeStandInScript } from '../../src/rehearsal/stand-ins.ts';
 import { listMachines } from '../../src/rehearsal/wiring.ts';
 import { removeVirtualServers } from '../../src/rehearsal/without-virtual-servers.ts';
-import { translate } from '../../src/translate.ts';
 import { createInput, deriveLayoutOfNodes, derivePairLayout, writeConfiguration } from './sample-layout.ts';
 
 const check = 'vrrp_script chk {\n script "/opt/check it"\n interval 2\n fall 3\n}';

@@ -1,6 +1,6 @@
+import type { TranslateOptions } from '../../src/pipeline/input-and-result.ts';
+import { translate } from '../../src/pipeline/run-stages.ts';
 import { deriveLayout } from '../../src/rehearsal/layout.ts';
-import { translate } from '../../src/translate.ts';
-import type { TranslateOptions } from '../../src/translation.ts';
 import { createMemoryTree } from '../memory-tree.ts';
 
 /** Returns a keepalived.conf with one instance. `lines` go into the instance, and `before` in front of it. */

@@ -3,9 +3,9 @@
 // counts are grouped by the source_class that the corpus's manifest.json gives to each file.
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { groupByKey } from '../../src/collections/group-by-key.ts';
 import { emitArtefacts } from '../../src/emit/artefacts.ts';
-import { groupByKey } from '../../src/group-by-key.ts';
-import { translate } from '../../src/translate.ts';
+import { translate } from '../../src/pipeline/run-stages.ts';
 import { corpusCases, corpusFolder } from '../corpus.ts';
 
 interface Manifest {

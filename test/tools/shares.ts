@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { translate } from '../../src/pipeline/run-stages.ts';
 import { type Fate, fateKinds } from '../../src/plan/plan.ts';
-import { translate } from '../../src/translate.ts';
 import { type CorpusCase, corpusCases, corpusFolder } from '../corpus.ts';
 
 /**

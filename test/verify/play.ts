@@ -8,10 +8,10 @@ import {
   createExternalProgramRunner,
 } from '../../src/cli/verify/crm-simulation.ts';
 import { renderCibXml } from '../../src/emit/targets/cib.ts';
+import type { Translation } from '../../src/pipeline/input-and-result.ts';
 import type { PacemakerState, Scheduler, VerificationSubject } from '../../src/plan/pacemaker-state.ts';
 import { PlacementModel } from '../../src/plan/placement-model.ts';
 import type { Plan } from '../../src/plan/plan.ts';
-import type { Translation } from '../../src/translation.ts';
 import { Comparison, formatResourceGroupPlacement } from '../../src/verify/compare.ts';
 import { addStandInsForClonesOfUser } from '../../src/verify/followed-primary.ts';
 import {

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
+import type { Translation } from '../../src/pipeline/input-and-result.ts';
 import { PlacementModel } from '../../src/plan/placement-model.ts';
-import type { Translation } from '../../src/translation.ts';
 import { Comparison } from '../../src/verify/compare.ts';
 import { chooseFailureScenarios } from '../../src/verify/scenarios.ts';
 import { planNodes } from '../memory-tree.ts';

@@ -4,6 +4,7 @@ import { report } from '../../../grammar/source/diagnostic.ts';
 import { commandLineFindings } from '../../diagnostics/catalogue.ts';
 import { comparePlans } from '../../diff/compare-plans.ts';
 import { emitArtefacts } from '../../emit/artefacts.ts';
+import { translate } from '../../pipeline/run-stages.ts';
 import { eventCauses } from '../../plan/failover-events.ts';
 import type { Plan } from '../../plan/plan.ts';
 import { rehearsalFindings } from '../../rehearsal/findings.ts';
@@ -19,7 +20,6 @@ import {
   formatTerminalSafeJson,
 } from '../../shell/quote-text.ts';
 import { alignColumns } from '../../text/table.ts';
-import { translate } from '../../translate.ts';
 import { catchTerminatingSignal } from '../defer-signals.ts';
 import { NodeCluster, pause } from '../nodes/node-cluster.ts';
 import { chooseDefaultSuite, debianSuites, ensureNodeImage, getNodeImagePath } from '../nodes/node-image.ts';

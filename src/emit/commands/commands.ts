@@ -1,5 +1,6 @@
+import { groupByKey } from '../../collections/group-by-key.ts';
 import { toAgentNameInPlanId } from '../../earlier-releases/agent-names.ts';
-import { groupByKey } from '../../group-by-key.ts';
+import type { PcsDialect } from '../../pipeline/input-and-result.ts';
 import { getResourceLookupTables, listPrimitivesInGroupOrClone } from '../../plan/contents.ts';
 import { computeKnetLinkTimers } from '../../plan/failover-time.ts';
 import {
@@ -14,8 +15,7 @@ import {
   type Resource,
 } from '../../plan/plan.ts';
 import { listColocationsAndOrders, primaryMoveRule } from '../../plan/replication.ts';
-import { quoteXml } from '../../quote-xml.ts';
-import type { PcsDialect } from '../../translation.ts';
+import { quoteXml } from '../../text/quote-xml.ts';
 import {
   buildRuleCondition,
   getRoleOptionOfConstraint,

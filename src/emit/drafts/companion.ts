@@ -1,5 +1,5 @@
 import type { FailoverCluster, FailoverGroup } from '../../cluster/failover-cluster.ts';
-import { groupByKey } from '../../group-by-key.ts';
+import { groupByKey } from '../../collections/group-by-key.ts';
 import type { ScriptService, VrrpScript } from '../../keepalived/node-configuration.ts';
 import { findInCommandLine } from '../../keepalived/services/local-commands.ts';
 import { findSystemdUnitCheckedByCommand } from '../../keepalived/services/script-services.ts';

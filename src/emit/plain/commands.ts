@@ -1,10 +1,10 @@
 import { getScriptPart } from '../../../templates/scripts/index.ts';
+import type { PcsDialect } from '../../pipeline/input-and-result.ts';
 import { buildDefaultClusterName } from '../../plan/cluster-name.ts';
 import { getResourceLookupTables } from '../../plan/contents.ts';
 import type { Place, Plan } from '../../plan/plan.ts';
 import { escapeToSingleLine } from '../../shell/quote-text.ts';
 import { wrapText } from '../../text/wrap-text.ts';
-import type { PcsDialect } from '../../translation.ts';
 import {
   buildPcsCommandsForAnyAgentRelease,
   explainForcedParameters,

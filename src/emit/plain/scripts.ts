@@ -1,8 +1,8 @@
 import { getScriptPart } from '../../../templates/scripts/index.ts';
+import type { Artefact, ArtefactName, PcsDialect } from '../../pipeline/input-and-result.ts';
 import { getResourceLookupTables } from '../../plan/contents.ts';
 import type { Plan } from '../../plan/plan.ts';
 import { escapeToSingleLine } from '../../shell/quote-text.ts';
-import type { Artefact, ArtefactName, PcsDialect } from '../../translation.ts';
 import { formatVersionWithChecksum, thisBuild } from '../build-identity.ts';
 import { assignShellVariablesToSecrets } from '../commands/secret-variables.ts';
 import { createNodeNameFormatter, triggersShellCheckWarning } from '../commands/words.ts';

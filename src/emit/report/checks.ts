@@ -1,6 +1,6 @@
 import { getOwnProperty } from '../../../grammar/source/own-property.ts';
+import { groupByKey } from '../../collections/group-by-key.ts';
 import { didAgentUseWatcherDaemonInOldReleases } from '../../earlier-releases/stored-plans.ts';
-import { groupByKey } from '../../group-by-key.ts';
 import type { Plan, Primitive } from '../../plan/plan.ts';
 
 /**

@@ -1,4 +1,4 @@
-import { groupByKey } from '../../group-by-key.ts';
+import { groupByKey } from '../../collections/group-by-key.ts';
 import { getResourceLookupTables, listPrimitivesInGroupOrClone } from '../../plan/contents.ts';
 import { findPreferredNodes } from '../../plan/placement-model.ts';
 import type { Plan, PlanInstance, Primitive } from '../../plan/plan.ts';

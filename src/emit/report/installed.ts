@@ -1,5 +1,5 @@
 import { getOwnProperty } from '../../../grammar/source/own-property.ts';
-import { groupByKey } from '../../group-by-key.ts';
+import { groupByKey } from '../../collections/group-by-key.ts';
 import { checkerUnit } from '../../mapping/checker-unit.ts';
 import { getResourceLookupTables, profileOf } from '../../plan/contents.ts';
 import { computeKnetLinkTimers } from '../../plan/failover-time.ts';

@@ -1,4 +1,4 @@
-import { groupByKey } from '../../group-by-key.ts';
+import { groupByKey } from '../../collections/group-by-key.ts';
 import { getResourceLookupTables } from '../../plan/contents.ts';
 import { findPreferredNode, findPreferredNodes, rankHealthyNodes } from '../../plan/placement-model.ts';
 import type { Plan, PlanAddress, PlanInstance, PlanInstanceNode } from '../../plan/plan.ts';

@@ -1,4 +1,4 @@
-import { groupByKey } from '../../group-by-key.ts';
+import { groupByKey } from '../../collections/group-by-key.ts';
 import { shellWord } from '../../mapping/script-arguments.ts';
 import { getResourceLookupTables } from '../../plan/contents.ts';
 import type { Fate, Plan, Primitive } from '../../plan/plan.ts';

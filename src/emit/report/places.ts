@@ -2,7 +2,7 @@
 // every warning, and hide a new warning among them. So a place is the path of a directive. It gets a line number only
 // if the path does not lead to exactly one line.
 
-import { groupByKey } from '../../group-by-key.ts';
+import { groupByKey } from '../../collections/group-by-key.ts';
 import { formatFileAndLine, type Place, type Plan } from '../../plan/plan.ts';
 
 /**

@@ -1,8 +1,9 @@
-import { groupByKey } from '../../group-by-key.ts';
+import { groupByKey } from '../../collections/group-by-key.ts';
 import { checkerSecretFile } from '../../keepalived/lvs/checker-file.ts';
 import { checkerFilePath, checkerUnit } from '../../mapping/checker-unit.ts';
 import { ldirectordFilePath } from '../../mapping/lvs/ldirectord.ts';
 import { isCustomScriptRunAsRoot } from '../../mapping/needed-scripts.ts';
+import type { Artefact } from '../../pipeline/input-and-result.ts';
 import { buildDefaultClusterName } from '../../plan/cluster-name.ts';
 import { getResourceLookupTables } from '../../plan/contents.ts';
 import { findPreferredNode } from '../../plan/placement-model.ts';
@@ -10,7 +11,6 @@ import type { Fate, ManualStep, Plan } from '../../plan/plan.ts';
 import { listRehearsalObstacles } from '../../plan/rehearsal-obstacles.ts';
 import { escapeToSingleLine, formatTerminalSafeJson } from '../../shell/quote-text.ts';
 import { joinWithAnd } from '../../text/phrases.ts';
-import type { Artefact } from '../../translation.ts';
 import { createCommandMasker } from '../masked-commands.ts';
 import { buildReportDataForPlainMode } from '../plain/report.ts';
 import { renderTemplate } from '../render.ts';

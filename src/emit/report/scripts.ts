@@ -1,4 +1,4 @@
-import { groupByKey } from '../../group-by-key.ts';
+import { groupByKey } from '../../collections/group-by-key.ts';
 import type { Plan, PlanDatabase, PlanDataScript } from '../../plan/plan.ts';
 import { escapeToSingleLine } from '../../shell/quote-text.ts';
 import { joinWithAnd } from '../../text/phrases.ts';

@@ -1,4 +1,4 @@
-import { groupByKey } from '../../group-by-key.ts';
+import { groupByKey } from '../../collections/group-by-key.ts';
 import { rankDiagnosticBySeverity, turnQuestionIntoStatement } from '../../plan/failover-faults.ts';
 import { formatFileAndLine, type ManualStep, type Plan, type PlanWarning } from '../../plan/plan.ts';
 import { listRisks } from './gain-and-cost/risks.ts';

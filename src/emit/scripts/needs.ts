@@ -1,5 +1,5 @@
 import { findReleasesWithSameParsing } from '../../../grammar/source/release.ts';
-import { groupByKey } from '../../group-by-key.ts';
+import { groupByKey } from '../../collections/group-by-key.ts';
 import { getResourceLookupTables } from '../../plan/contents.ts';
 import { getValueThatMeansCheckFailed } from '../../plan/failed-check-value.ts';
 import type { Plan } from '../../plan/plan.ts';

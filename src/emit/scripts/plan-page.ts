@@ -1,5 +1,5 @@
+import type { Artefact, PcsDialect } from '../../pipeline/input-and-result.ts';
 import type { Plan } from '../../plan/plan.ts';
-import type { Artefact, PcsDialect } from '../../translation.ts';
 import { renderTemplate } from '../render.ts';
 import { collectValuesForScriptHeader } from './page.ts';
 

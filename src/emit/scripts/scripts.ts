@@ -1,10 +1,10 @@
 import { sha256 } from '@noble/hashes/sha2.js';
 import { bytesToHex, utf8ToBytes } from '@noble/hashes/utils.js';
 import type { PartName } from '../../../templates/scripts/index.ts';
+import type { Artefact, PcsDialect } from '../../pipeline/input-and-result.ts';
 import type { Plan, PlanFile } from '../../plan/plan.ts';
 import { formatTerminalSafeJson } from '../../shell/quote-text.ts';
 import { wrapText } from '../../text/wrap-text.ts';
-import type { Artefact, PcsDialect } from '../../translation.ts';
 import { formatVersionWithChecksum, thisBuild } from '../build-identity.ts';
 import { renderTemplate } from '../render.ts';
 import {

@@ -11,8 +11,8 @@ import type {
   Resource,
 } from '../../plan/plan.ts';
 import { listColocationsAndOrders } from '../../plan/replication.ts';
-import { quoteXml, toXmlComment } from '../../quote-xml.ts';
 import { escapeToSingleLine } from '../../shell/quote-text.ts';
+import { quoteXml, toXmlComment } from '../../text/quote-xml.ts';
 import { formatReasonWithConfigLines } from '../commands/words.ts';
 import { renderHeaderComment } from './head.ts';
 import { escapeOptionsForXmlComment, explainWhatProtectionNeedsFirst } from './protection.ts';

@@ -1,8 +1,8 @@
-import { groupByKey } from '../../group-by-key.ts';
+import { groupByKey } from '../../collections/group-by-key.ts';
 import type { Constraint, FencingLevel, Origin, Plan, Primitive, Resource } from '../../plan/plan.ts';
 import { listColocationsAndOrders } from '../../plan/replication.ts';
-import { encodeSpacesInXmlAttributeValues, escapeHyphensForXmlComment } from '../../quote-xml.ts';
 import { quoteText } from '../../shell/quote-text.ts';
+import { encodeSpacesInXmlAttributeValues, escapeHyphensForXmlComment } from '../../text/quote-xml.ts';
 import { explainOmittedParameters, removeParametersOfNewerAgents } from '../commands/release-parameters.ts';
 import { formatReasonWithConfigLines } from '../commands/words.ts';
 import {

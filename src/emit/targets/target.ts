@@ -1,12 +1,12 @@
 import { type Diagnostic, type Reported, report } from '../../../grammar/source/diagnostic.ts';
 import { convertLineAndColumnToRange } from '../../mapping/contribution.ts';
 import { pacemakerFindings } from '../../mapping/findings.ts';
+import type { PcsDialect, TargetName } from '../../pipeline/input-and-result.ts';
 import { getResourceLookupTables } from '../../plan/contents.ts';
 import type { Plan, Primitive } from '../../plan/plan.ts';
 import { unwrapAgent } from '../../plan/wrapped-agents.ts';
-import { hasOnlyValidXmlCharacters } from '../../quote-xml.ts';
 import { escapeToSingleLine } from '../../shell/quote-text.ts';
-import type { PcsDialect, TargetName } from '../../translation.ts';
+import { hasOnlyValidXmlCharacters } from '../../text/quote-xml.ts';
 import {
   addParametersForNewerAgents,
   buildPcsCommandsForAnyAgentRelease,

@@ -1,7 +1,7 @@
 import type { Directive, Word } from '../../../grammar/ast/nodes.ts';
 import type { DirectiveSpec } from '../../../grammar/directives/spec.ts';
 import { joinSpans, type Span } from '../../../grammar/source/diagnostic.ts';
-import { groupByKey } from '../../group-by-key.ts';
+import { groupByKey } from '../../collections/group-by-key.ts';
 
 /**
  * Marks a line of keepalived.conf as unknown to Keepalived or ignored by it, and gives the reason. A line that

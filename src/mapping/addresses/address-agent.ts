@@ -1,4 +1,4 @@
-import { groupByKey } from '../../group-by-key.ts';
+import { groupByKey } from '../../collections/group-by-key.ts';
 import type { VirtualAddress } from '../../keepalived/node-configuration.ts';
 import { formatIpAddress, isMulticast, toIpAddressKey } from '../../keepalived/words/ip-address.ts';
 import { migratingAgent } from '../../plan/contents.ts';

@@ -1,5 +1,5 @@
 // Keeps a group from starting on a node that lacks a tracked interface.
-import { groupByKey } from '../../group-by-key.ts';
+import { groupByKey } from '../../collections/group-by-key.ts';
 import type { Order } from '../../plan/plan.ts';
 import { describeOriginOfClusterElement } from '../contribution.ts';
 import type { MovingGroup } from '../model/moving-group.ts';

@@ -1,5 +1,5 @@
 // Makes Pacemaker notice a deleted interface soon, even if no link monitor moves the group for that interface.
-import { groupByKey } from '../../group-by-key.ts';
+import { groupByKey } from '../../collections/group-by-key.ts';
 import { getResourceLookupTables } from '../../plan/contents.ts';
 import type { Fate, PlanBody, Primitive } from '../../plan/plan.ts';
 import { ipAddr2Agent } from './address-agent.ts';

@@ -1,7 +1,7 @@
 import { type Diagnostic, report } from '../../../grammar/source/diagnostic.ts';
 import { getOwnProperty } from '../../../grammar/source/own-property.ts';
 import { listInstanceConfigsOfAllNodes } from '../../cluster/failover-cluster.ts';
-import { groupByKey } from '../../group-by-key.ts';
+import { groupByKey } from '../../collections/group-by-key.ts';
 import { getIpv6PreferredLifetime } from '../../keepalived/instances/virtual-address.ts';
 import type { VirtualAddress } from '../../keepalived/node-configuration.ts';
 import { findLinesByKeyword } from '../../keepalived/words/bound-directive.ts';

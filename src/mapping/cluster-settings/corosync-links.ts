@@ -1,7 +1,7 @@
 import { report } from '../../../grammar/source/diagnostic.ts';
 import { listInstanceConfigsWithNodeNames, type Member } from '../../cluster/failover-cluster.ts';
 import { clusterFindings } from '../../cluster/findings.ts';
-import { groupByKey } from '../../group-by-key.ts';
+import { groupByKey } from '../../collections/group-by-key.ts';
 import type { VrrpInstance } from '../../keepalived/node-configuration.ts';
 import {
   getAddressBitLength,

@@ -1,8 +1,8 @@
 import { type Diagnostic, report, type Span } from '../../../grammar/source/diagnostic.ts';
 import { indexVipsByAddress } from '../../cluster/cluster-nodes.ts';
+import { isNodeName } from '../../cluster/node-name.ts';
 import { parseIpAddress, toIpAddressKey } from '../../keepalived/words/ip-address.ts';
-import { isNodeName } from '../../node-name.ts';
-import type { TranslateOptions } from '../../translation.ts';
+import type { TranslateOptions } from '../../pipeline/input-and-result.ts';
 import { describeOriginOfClusterElement, listSourcePositions } from '../contribution.ts';
 import type { MovingAddress, MovingGroup } from '../model/moving-group.ts';
 import { computeNodeScores } from '../model/scores.ts';

@@ -1,5 +1,5 @@
 import { report } from '../../../grammar/source/diagnostic.ts';
-import { groupByKey } from '../../group-by-key.ts';
+import { groupByKey } from '../../collections/group-by-key.ts';
 import {
   buildLvsOnlyKeepalivedConf,
   type CheckerFile,
@@ -14,8 +14,8 @@ import {
   findLinesByKeyword,
   walkDirectiveTree,
 } from '../../keepalived/words/bound-directive.ts';
+import type { TranslateOptions } from '../../pipeline/input-and-result.ts';
 import { quoteText } from '../../shell/quote-text.ts';
-import type { TranslateOptions } from '../../translation.ts';
 import { checkerFilePath, checkerUnit, checkerUnitPath, checkerUnitText } from '../checker-unit.ts';
 import {
   type Contribution,

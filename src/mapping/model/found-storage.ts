@@ -1,5 +1,5 @@
 import type { FailoverCluster } from '../../cluster/failover-cluster.ts';
-import { groupByKey } from '../../group-by-key.ts';
+import { groupByKey } from '../../collections/group-by-key.ts';
 import type { MountEntry, NodeStorage } from '../../keepalived/node-configuration.ts';
 import { findSystemdUnitCheckedByCommand } from '../../keepalived/services/script-services.ts';
 import { nfsServerUnits } from '../../keepalived/services/storage-commands.ts';

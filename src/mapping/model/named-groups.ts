@@ -1,5 +1,5 @@
+import { groupByKey } from '../../collections/group-by-key.ts';
 import type { NeededBy } from '../../companion/services.ts';
-import { groupByKey } from '../../group-by-key.ts';
 import type { MovingGroup } from './moving-group.ts';
 
 /** Finds the resource group that contains the instance or sync group with this name. */

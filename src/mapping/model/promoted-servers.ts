@@ -1,5 +1,5 @@
 import type { FailoverCluster } from '../../cluster/failover-cluster.ts';
-import { groupByKey } from '../../group-by-key.ts';
+import { groupByKey } from '../../collections/group-by-key.ts';
 import type { DataScript } from '../../keepalived/node-configuration.ts';
 import { parseRoleCommand } from '../../keepalived/services/role-commands.ts';
 import { classifyStorageCommand } from '../../keepalived/services/storage-commands.ts';

@@ -1,5 +1,5 @@
 import type { FailoverCluster } from '../../cluster/failover-cluster.ts';
-import { groupByKey } from '../../group-by-key.ts';
+import { groupByKey } from '../../collections/group-by-key.ts';
 import type { FoundDatabase, NotifyScript } from '../../keepalived/node-configuration.ts';
 import { findProductOfUnit } from '../../keepalived/services/server-units.ts';
 import type { PlanDatabase, PlanStorage } from '../../plan/plan.ts';

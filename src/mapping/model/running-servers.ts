@@ -1,8 +1,8 @@
 // A server is identified by its port, its directory or its name, because a node may run several of one product.
 
 import type { FailoverCluster } from '../../cluster/failover-cluster.ts';
+import { groupByKey } from '../../collections/group-by-key.ts';
 import type { ReplicatedResource } from '../../companion/replicated.ts';
-import { groupByKey } from '../../group-by-key.ts';
 import { findReplicationProduct, type ReplicationProduct } from '../../plan/replication.ts';
 
 export type AgentParameters = Readonly<Record<string, string>>;

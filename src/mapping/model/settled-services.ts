@@ -1,8 +1,8 @@
 import type { Span } from '../../../grammar/source/diagnostic.ts';
 import type { FailoverCluster } from '../../cluster/failover-cluster.ts';
+import { groupByKey } from '../../collections/group-by-key.ts';
 import type { Companion } from '../../companion/companion.ts';
 import type { NeededBy } from '../../companion/services.ts';
-import { groupByKey } from '../../group-by-key.ts';
 import type {
   NotifyScript,
   ServiceCheckCoverage,

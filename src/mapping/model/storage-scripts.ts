@@ -1,6 +1,6 @@
 import type { FailoverCluster } from '../../cluster/failover-cluster.ts';
+import { groupByKey } from '../../collections/group-by-key.ts';
 import type { MountedFilesystem } from '../../companion/services.ts';
-import { groupByKey } from '../../group-by-key.ts';
 import type { NotifyScript, StorageCommand } from '../../keepalived/node-configuration.ts';
 import type { Obstacle } from '../../keepalived/scripts/script-run.ts';
 import { selectFirstObstacle } from '../../keepalived/services/listed-commands.ts';

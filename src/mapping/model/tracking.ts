@@ -1,5 +1,5 @@
 import { type FailoverGroup, listInstanceConfigsWithNodeNames } from '../../cluster/failover-cluster.ts';
-import { groupByKey } from '../../group-by-key.ts';
+import { groupByKey } from '../../collections/group-by-key.ts';
 import type { TrackedKind } from '../../keepalived/election.ts';
 import { listImplicitlyTrackedInterfaces } from '../../keepalived/instances/interfaces.ts';
 import { ownerPriority } from '../../keepalived/instances/vrrp-instance.ts';

@@ -1,5 +1,5 @@
 import { type Diagnostic, defineMessageTypes, report } from '../../../grammar/source/diagnostic.ts';
-import { groupByKey } from '../../group-by-key.ts';
+import { groupByKey } from '../../collections/group-by-key.ts';
 import type { VrrpInstance } from '../../keepalived/node-configuration.ts';
 
 export const strictModeFindings = defineMessageTypes({

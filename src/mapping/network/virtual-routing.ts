@@ -2,7 +2,7 @@ import {
   listInstanceConfigsOfAllNodes,
   listInstanceConfigsWithNodeNames,
 } from '../../cluster/failover-cluster.ts';
-import { groupByKey } from '../../group-by-key.ts';
+import { groupByKey } from '../../collections/group-by-key.ts';
 import type { VrrpInstance } from '../../keepalived/node-configuration.ts';
 import { keepalivedRouteProtocol } from '../../keepalived/routing/route.ts';
 import type {

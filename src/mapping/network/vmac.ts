@@ -1,6 +1,6 @@
 import { report } from '../../../grammar/source/diagnostic.ts';
 import { listInstanceConfigsOfAllNodes } from '../../cluster/failover-cluster.ts';
-import { groupByKey } from '../../group-by-key.ts';
+import { groupByKey } from '../../collections/group-by-key.ts';
 import { type BoundDirective, findLinesByKeyword } from '../../keepalived/words/bound-directive.ts';
 import type { ManualStep, Primitive } from '../../plan/plan.ts';
 import {

@@ -1,6 +1,6 @@
 import { report } from '../../../grammar/source/diagnostic.ts';
+import { groupByKey } from '../../collections/group-by-key.ts';
 import type { Companion } from '../../companion/companion.ts';
-import { groupByKey } from '../../group-by-key.ts';
 import type { NotifyScript } from '../../keepalived/node-configuration.ts';
 import { type Contribution, listSourcePositions } from '../contribution.ts';
 import { pacemakerFindings } from '../findings.ts';

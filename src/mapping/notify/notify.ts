@@ -1,7 +1,7 @@
 import { report } from '../../../grammar/source/diagnostic.ts';
 import { type FailoverGroup, listInstanceConfigsOfAllNodes } from '../../cluster/failover-cluster.ts';
+import { groupByKey } from '../../collections/group-by-key.ts';
 import type { Companion } from '../../companion/companion.ts';
-import { groupByKey } from '../../group-by-key.ts';
 import type { NodeConfiguration, NotifyScript } from '../../keepalived/node-configuration.ts';
 import { type BoundDirective, findLinesByKeyword } from '../../keepalived/words/bound-directive.ts';
 import type { ManualStep } from '../../plan/plan.ts';

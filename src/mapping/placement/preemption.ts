@@ -1,6 +1,6 @@
 import { compareText, type Diagnostic, report } from '../../../grammar/source/diagnostic.ts';
 import { listInstanceConfigsOfAllNodes, type MemberOf } from '../../cluster/failover-cluster.ts';
-import { groupByKey } from '../../group-by-key.ts';
+import { groupByKey } from '../../collections/group-by-key.ts';
 import type { VrrpInstance } from '../../keepalived/node-configuration.ts';
 import type { Constraint } from '../../plan/plan.ts';
 import {

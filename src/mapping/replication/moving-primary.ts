@@ -9,7 +9,7 @@
 import { type Diagnostic, type Reported, report } from '../../../grammar/source/diagnostic.ts';
 import { buildVrrpElectionModels } from '../../cluster/election-groups.ts';
 import type { FailoverCluster } from '../../cluster/failover-cluster.ts';
-import { groupByKey } from '../../group-by-key.ts';
+import { groupByKey } from '../../collections/group-by-key.ts';
 import { findDecidingWeights } from '../../keepalived/deciding-weights.ts';
 import type { ElectionGroup, TrackedObject } from '../../keepalived/election.ts';
 import { getResourceLookupTables, listPrimitivesInGroupOrClone } from '../../plan/contents.ts';

@@ -1,7 +1,7 @@
 // This file is about the user's scripts that promote or demote data which the cluster manages.
 
 import { type Diagnostic, report } from '../../../grammar/source/diagnostic.ts';
-import { groupByKey } from '../../group-by-key.ts';
+import { groupByKey } from '../../collections/group-by-key.ts';
 import type { DataScript } from '../../keepalived/node-configuration.ts';
 import { findReplicationProduct } from '../../plan/replication.ts';
 import { type Contribution, explainLinesInReport, listSourcePositions } from '../contribution.ts';

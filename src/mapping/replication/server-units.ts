@@ -1,7 +1,7 @@
 // A promotable agent starts its server without systemd. This file finds what would still treat the server as a unit.
 
 import { type Diagnostic, report } from '../../../grammar/source/diagnostic.ts';
-import { groupByKey } from '../../group-by-key.ts';
+import { groupByKey } from '../../collections/group-by-key.ts';
 import { findProductOfUnit } from '../../keepalived/services/server-units.ts';
 import { findReplicationProduct } from '../../plan/replication.ts';
 import type { FollowedClone } from '../model/moving-group.ts';

@@ -1,10 +1,10 @@
 import { findSimilarName } from '../../../grammar/directives/index.ts';
 import { type Diagnostic, report } from '../../../grammar/source/diagnostic.ts';
+import { groupByKey } from '../../collections/group-by-key.ts';
 import type { Companion } from '../../companion/companion.ts';
 import { companionFindings } from '../../companion/findings.ts';
 import type { NeededBy } from '../../companion/services.ts';
 import type { Located } from '../../companion/shape.ts';
-import { groupByKey } from '../../group-by-key.ts';
 import { getCheckNameInResourceId } from '../../plan/element-ids.ts';
 import type { PlanBody, Resource } from '../../plan/plan.ts';
 import type { MovingGroup } from '../model/moving-group.ts';

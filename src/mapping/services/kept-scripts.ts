@@ -1,5 +1,5 @@
 import { type Diagnostic, report, type Span } from '../../../grammar/source/diagnostic.ts';
-import { groupByKey } from '../../group-by-key.ts';
+import { groupByKey } from '../../collections/group-by-key.ts';
 import type { Obstacle } from '../../keepalived/scripts/script-run.ts';
 import { formatFileAndLine } from '../../plan/plan.ts';
 import { listStoppedChecksOfCluster } from '../model/stopped-checks-of-cluster.ts';

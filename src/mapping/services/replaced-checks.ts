@@ -1,6 +1,6 @@
 import { type Diagnostic, report } from '../../../grammar/source/diagnostic.ts';
+import { groupByKey } from '../../collections/group-by-key.ts';
 import { companionFindings } from '../../companion/findings.ts';
-import { groupByKey } from '../../group-by-key.ts';
 import type { BoundDirective } from '../../keepalived/words/bound-directive.ts';
 import { buildDirectiveOutcome, type FateInWords } from '../../plan/plan.ts';
 import { type Contribution, formatInterval, formatNodeNames, type RuleOutcome } from '../contribution.ts';

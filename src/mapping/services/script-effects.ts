@@ -1,5 +1,5 @@
 import { type Diagnostic, report } from '../../../grammar/source/diagnostic.ts';
-import { groupByKey } from '../../group-by-key.ts';
+import { groupByKey } from '../../collections/group-by-key.ts';
 import type { ConfiguredScript, DoubtfulScript, NotifyScript } from '../../keepalived/node-configuration.ts';
 import { getPathOfUserScriptRunByCommand } from '../../keepalived/services/script-files.ts';
 import type { BoundDirective } from '../../keepalived/words/bound-directive.ts';

@@ -5,7 +5,7 @@ import {
   type WarningEffect,
 } from '../../../grammar/source/diagnostic.ts';
 import type { FailoverCluster } from '../../cluster/failover-cluster.ts';
-import { groupByKey } from '../../group-by-key.ts';
+import { groupByKey } from '../../collections/group-by-key.ts';
 import type {
   NodeConfiguration,
   NotifyScript,

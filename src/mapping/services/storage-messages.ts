@@ -1,5 +1,5 @@
 import { type Diagnostic, report } from '../../../grammar/source/diagnostic.ts';
-import { groupByKey } from '../../group-by-key.ts';
+import { groupByKey } from '../../collections/group-by-key.ts';
 import { unmanagedNfsServerTitle } from '../../plan/contents.ts';
 import type { ManualStep } from '../../plan/plan.ts';
 import { type Contribution, explainLinesInReport, listSourcePositions } from '../contribution.ts';

@@ -1,6 +1,6 @@
 import { compareText, type Diagnostic, report } from '../../../grammar/source/diagnostic.ts';
 import type { FailoverCluster } from '../../cluster/failover-cluster.ts';
-import { groupByKey } from '../../group-by-key.ts';
+import { groupByKey } from '../../collections/group-by-key.ts';
 import type { VrrpScript } from '../../keepalived/node-configuration.ts';
 import { recogniseServiceOrPingCheck } from '../../keepalived/services/service-idioms.ts';
 import type {

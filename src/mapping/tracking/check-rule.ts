@@ -1,7 +1,7 @@
 import { type Diagnostic, report } from '../../../grammar/source/diagnostic.ts';
 import { getOwnProperty } from '../../../grammar/source/own-property.ts';
 import { type FailoverCluster, listInstanceConfigsOfAllNodes } from '../../cluster/failover-cluster.ts';
-import { groupByKey } from '../../group-by-key.ts';
+import { groupByKey } from '../../collections/group-by-key.ts';
 import type { TrackedKind } from '../../keepalived/election.ts';
 import type { NodeConfiguration } from '../../keepalived/node-configuration.ts';
 import { type BoundDirective, findLinesByKeyword } from '../../keepalived/words/bound-directive.ts';

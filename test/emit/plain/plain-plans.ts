@@ -1,5 +1,5 @@
+import { translate } from '../../../src/pipeline/run-stages.ts';
 import type { Plan } from '../../../src/plan/plan.ts';
-import { translate } from '../../../src/translate.ts';
 import { buildTranslateInputForFixture, translatedCases } from '../../fixtures.ts';
 
 /** The result of translating every fixture with --plain. */

@@ -6,7 +6,7 @@ import {
   hasOnlyValidXmlCharacters,
   quoteXml,
   toXmlComment,
-} from '../../../src/quote-xml.ts';
+} from '../../../src/text/quote-xml.ts';
 import { requireTool } from '../../require-tool.ts';
 import { hostileTexts } from '../sample-plans.ts';
 

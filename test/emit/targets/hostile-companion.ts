@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { stringify } from 'yaml';
 import { readCompanion } from '../../../src/companion/companion.ts';
-import type { Translation } from '../../../src/translation.ts';
+import type { Translation } from '../../../src/pipeline/input-and-result.ts';
 import { translateNodes } from '../../memory-tree.ts';
 import { renderVrrpPair } from '../../vrrp-instance.ts';
 import { hostileTexts } from '../sample-plans.ts';

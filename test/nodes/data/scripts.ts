@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { dirname, join, resolve } from 'node:path';
 import { spawnSync } from '../../../src/cli/nodes/run-command.ts';
 import { emitArtefacts } from '../../../src/emit/artefacts.ts';
-import { translate } from '../../../src/translate.ts';
+import { translate } from '../../../src/pipeline/run-stages.ts';
 import { parseKp2pcmYaml } from '../../companion/companion-of.ts';
 import { createMemoryTree } from '../../memory-tree.ts';
 import { nodeNames } from './data-nodes.ts';

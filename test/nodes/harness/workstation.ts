@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { Readable } from 'node:stream';
 import { runCli } from '../../../src/cli/run.ts';
 import type { TextSink } from '../../../src/cli/session.ts';
-import { artefactNames } from '../../../src/translation.ts';
+import { artefactNames } from '../../../src/pipeline/input-and-result.ts';
 import { copyOutputToNode } from './bundle.ts';
 import type { LiveCluster } from './live-cluster.ts';
 

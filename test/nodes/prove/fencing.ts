@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { getHarnessFilePath } from '../../../src/cli/nodes/installed-programs.ts';
 import { readCompanion } from '../../../src/companion/companion.ts';
-import type { TranslateOptions } from '../../../src/translation.ts';
+import type { TranslateOptions } from '../../../src/pipeline/input-and-result.ts';
 import type { LiveCluster } from '../harness/live-cluster.ts';
 
 /**

@@ -1,5 +1,5 @@
 import { fillMarkedBlocks, renderMarkdownTable } from '../../../docs/generate/marked-blocks.ts';
-import { groupByKey } from '../../../src/group-by-key.ts';
+import { groupByKey } from '../../../src/collections/group-by-key.ts';
 import type { EventRow } from './event-row.ts';
 import type { Results } from './results.ts';
 

@@ -1,6 +1,6 @@
 import { preprocessNodeConfiguration } from '../../../grammar/reader/read-node.ts';
-import { translate } from '../../../src/translate.ts';
-import type { TranslateInput } from '../../../src/translation.ts';
+import type { TranslateInput } from '../../../src/pipeline/input-and-result.ts';
+import { translate } from '../../../src/pipeline/run-stages.ts';
 import { renderAllUserVisibleOutput } from '../../laws/everything-said.ts';
 import { findOutcomeMismatches, noOutcomeMismatches } from '../../laws/written-directives.ts';
 import { createMemoryTree } from '../../memory-tree.ts';

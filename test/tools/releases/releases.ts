@@ -1,4 +1,4 @@
-import type { PcsDialect } from '../../../src/translation.ts';
+import type { PcsDialect } from '../../../src/pipeline/input-and-result.ts';
 
 export interface Release {
   readonly name: string;

@@ -1,25 +1,25 @@
-import { missingIncludes, parserFindings, readerFindings } from '../grammar/reader/findings.ts';
+import { missingIncludes, parserFindings, readerFindings } from '../../grammar/reader/findings.ts';
 import {
   collectMessageCodes,
   type Diagnostic,
   report,
   sortDiagnostics,
-} from '../grammar/source/diagnostic.ts';
-import { clusterFindings } from './cluster/findings.ts';
-import { turnAcceptedWarningsIntoNotes } from './companion/accepted.ts';
-import type { Companion } from './companion/companion.ts';
-import { commandLineFindings } from './diagnostics/catalogue.ts';
-import { keepalivedFindings } from './keepalived/findings.ts';
-import { mistakeFindings } from './keepalived/mistakes/findings.ts';
-import { isNodeName } from './node-name.ts';
-import { addWarningsToPlan } from './plan/warnings.ts';
-import { quoteText } from './shell/quote-text.ts';
+} from '../../grammar/source/diagnostic.ts';
+import { clusterFindings } from '../cluster/findings.ts';
+import { isNodeName } from '../cluster/node-name.ts';
+import { turnAcceptedWarningsIntoNotes } from '../companion/accepted.ts';
+import type { Companion } from '../companion/companion.ts';
+import { commandLineFindings } from '../diagnostics/catalogue.ts';
+import { keepalivedFindings } from '../keepalived/findings.ts';
+import { mistakeFindings } from '../keepalived/mistakes/findings.ts';
+import { addWarningsToPlan } from '../plan/warnings.ts';
+import { quoteText } from '../shell/quote-text.ts';
 import {
   isWarningAboutMixedClusters,
   prioritiseWarningAboutMixedClusters,
-} from './survey/several-clusters.ts';
-import { translate } from './translate.ts';
-import type { NodeInput, ShownSource, TranslateInput, Translation } from './translation.ts';
+} from '../survey/several-clusters.ts';
+import type { NodeInput, ShownSource, TranslateInput, Translation } from './input-and-result.ts';
+import { translate } from './run-stages.ts';
 import { reportOptionsWithoutEffect, warnOfIgnoredBystanders } from './unused-options.ts';
 
 /** The result of reading kp2pcm.yaml. */

@@ -1,48 +1,46 @@
-import { parse } from '../grammar/parse.ts';
-import { doubtfulIncludes, missingIncludes, readerFindings } from '../grammar/reader/findings.ts';
-import { mapRemotePathToLocalCopy, resolvePath } from '../grammar/reader/paths.ts';
-import { type NodeText, preprocessNodeConfiguration } from '../grammar/reader/read-node.ts';
-import { type Diagnostic, findingsPerStage, report, sortDiagnostics } from '../grammar/source/diagnostic.ts';
-import type { FileContent, FileTree } from '../grammar/source/file-tree.ts';
-import type { Release } from '../grammar/source/release.ts';
-import { defaultRelease } from '../grammar/source/release.ts';
-import { detectTemplateOrPastedText } from './keepalived/mistakes/foreign-text.ts';
-import type { NodeConfiguration } from './keepalived/node-configuration.ts';
+import { parse } from '../../grammar/parse.ts';
+import { doubtfulIncludes, missingIncludes, readerFindings } from '../../grammar/reader/findings.ts';
+import { mapRemotePathToLocalCopy, resolvePath } from '../../grammar/reader/paths.ts';
+import { type NodeText, preprocessNodeConfiguration } from '../../grammar/reader/read-node.ts';
+import {
+  type Diagnostic,
+  findingsPerStage,
+  report,
+  sortDiagnostics,
+} from '../../grammar/source/diagnostic.ts';
+import type { FileContent, FileTree } from '../../grammar/source/file-tree.ts';
+import type { Release } from '../../grammar/source/release.ts';
+import { defaultRelease } from '../../grammar/source/release.ts';
+import type { NodeInput, TranslateInput } from '../pipeline/input-and-result.ts';
+import { detectTemplateOrPastedText } from './mistakes/foreign-text.ts';
+import type { NodeConfiguration } from './node-configuration.ts';
 import {
   chooseReleaseOfNode,
   factsFileName,
   isNameOfNode,
   type NodeFacts,
   readNodeFacts,
-} from './keepalived/node-facts.ts';
-import { createScriptReader } from './keepalived/scripts/script-reader.ts';
-import type { ReadScript } from './keepalived/scripts/script-run.ts';
-import { commandContainsPassword } from './keepalived/secrets.ts';
+} from './node-facts.ts';
+import { createScriptReader } from './scripts/script-reader.ts';
+import type { ReadScript } from './scripts/script-run.ts';
+import { commandContainsPassword } from './secrets.ts';
 import {
   findChecksOfServerUnits,
   findScriptsThatDemote,
   findScriptsThatMoveData,
-} from './keepalived/services/data-commands.ts';
-import { findDatabases } from './keepalived/services/databases.ts';
-import { findScriptsThatFence } from './keepalived/services/fencing-commands.ts';
-import { findScriptsThatDependOnKeepalived } from './keepalived/services/keepalived-commands.ts';
-import { findOtherStorage } from './keepalived/services/other-storage.ts';
-import {
-  areAllNotifyFilesGiven,
-  findDoubtfulScripts,
-  listCalledScripts,
-} from './keepalived/services/script-calls.ts';
-import { guessServicesCheckedByScripts } from './keepalived/services/script-services.ts';
-import { findChecksThatNotifyScriptsBreak } from './keepalived/services/stopped-checks.ts';
-import { readMountsAndNfsExports } from './keepalived/services/storage-commands.ts';
-import { findUnreadScripts } from './keepalived/services/unread-scripts.ts';
-import { interpretKeepalivedConf } from './keepalived/understand.ts';
-import {
-  mergeRedundantMessages,
-  warnOfConditionsThatMatchNoNode,
-} from './keepalived/words/one-mistake-one-message.ts';
+} from './services/data-commands.ts';
+import { findDatabases } from './services/databases.ts';
+import { findScriptsThatFence } from './services/fencing-commands.ts';
+import { findScriptsThatDependOnKeepalived } from './services/keepalived-commands.ts';
+import { findOtherStorage } from './services/other-storage.ts';
+import { areAllNotifyFilesGiven, findDoubtfulScripts, listCalledScripts } from './services/script-calls.ts';
+import { guessServicesCheckedByScripts } from './services/script-services.ts';
+import { findChecksThatNotifyScriptsBreak } from './services/stopped-checks.ts';
+import { readMountsAndNfsExports } from './services/storage-commands.ts';
+import { findUnreadScripts } from './services/unread-scripts.ts';
 import { maskPasswordsInSources } from './shown-source.ts';
-import type { NodeInput, TranslateInput } from './translation.ts';
+import { interpretKeepalivedConf } from './understand.ts';
+import { mergeRedundantMessages, warnOfConditionsThatMatchNoNode } from './words/one-mistake-one-message.ts';
 
 interface NodeWithFacts {
   readonly node: NodeInput;

@@ -1,6 +1,7 @@
-import type { NodeText } from '../grammar/reader/read-node.ts';
-import type { Diagnostic } from '../grammar/source/diagnostic.ts';
-import type { NodeConfiguration } from './keepalived/node-configuration.ts';
+import type { NodeText } from '../../grammar/reader/read-node.ts';
+import type { Diagnostic } from '../../grammar/source/diagnostic.ts';
+import type { ShownSource } from '../pipeline/input-and-result.ts';
+import type { NodeConfiguration } from './node-configuration.ts';
 import {
   listVariablesUsedAsPasswords,
   maskCommandPasswords,
@@ -8,8 +9,7 @@ import {
   maskPasswordsInLine,
   maskWordsInCommand,
   splitCommandAtSpacesAndQuotes,
-} from './keepalived/secrets.ts';
-import type { ShownSource } from './translation.ts';
+} from './secrets.ts';
 
 /**
  * The maximum length of a configuration line that is quoted in a message. Longer lines are cut, because searching a

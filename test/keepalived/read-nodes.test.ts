@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import type { FileTree } from '../grammar/source/file-tree.ts';
-import { translate } from '../src/translate.ts';
+import type { FileTree } from '../../grammar/source/file-tree.ts';
+import { translate } from '../../src/pipeline/run-stages.ts';
 
 it('translate() succeeds with a file tree that throws for every file except keepalived.conf', () => {
   const text = `vrrp_script chk {

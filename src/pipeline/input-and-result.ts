@@ -1,12 +1,12 @@
-import type { AbsoluteIncludes } from '../grammar/reader/includes.ts';
-import type { Diagnostic } from '../grammar/source/diagnostic.ts';
-import type { FileTree } from '../grammar/source/file-tree.ts';
-import type { Release } from '../grammar/source/release.ts';
-import type { QuorumPolicy } from './companion/choices.ts';
-import type { Companion } from './companion/companion.ts';
-import type { ElectionGroup } from './keepalived/election.ts';
-import type { AddressForm } from './plan/contents.ts';
-import type { AgentProfile, Plan } from './plan/plan.ts';
+import type { AbsoluteIncludes } from '../../grammar/reader/includes.ts';
+import type { Diagnostic } from '../../grammar/source/diagnostic.ts';
+import type { FileTree } from '../../grammar/source/file-tree.ts';
+import type { Release } from '../../grammar/source/release.ts';
+import type { QuorumPolicy } from '../companion/choices.ts';
+import type { Companion } from '../companion/companion.ts';
+import type { ElectionGroup } from '../keepalived/election.ts';
+import type { AddressForm } from '../plan/contents.ts';
+import type { AgentProfile, Plan } from '../plan/plan.ts';
 
 /** A node of the cluster and the file that configures it. */
 export interface NodeInput {
