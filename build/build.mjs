@@ -7,7 +7,6 @@ import { fileURLToPath } from 'node:url';
 import { build } from 'esbuild';
 import { buildPage } from './build-page.mjs';
 import { createEsbuildTemplatePlugin } from './esbuild-plugin.mjs';
-import { createLexerTablePlugin } from './lexer-table-plugin.mjs';
 import { collectBundledLicences } from './package/licences.mjs';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
@@ -36,15 +35,9 @@ const program = await build({
   // The bundled code is wrapped in a function, so that src/cli/load-program.ts can pass `require` and `module` to it.
   banner: { js: '(function (require, module, exports) {' },
   footer: { js: '})' },
-  plugins: [createEsbuildTemplatePlugin(), createLazyModulePlugin(), createLexerTablePlugin()],
   // Turn each import() into a call of require(). The program runs from V8's code cache, where import() does not work.
   supported: { 'dynamic-import': false },
-  // The Commander library imports child_process only to start external subcommands. kp2pcm has no such subcommands,
-  // so an empty module replaces child_process and saves 4 ms at start-up.
-  alias: {
-    'node:child_process': './src/cli/no-child-process.ts',
-    '@noble/hashes/sha2.js': './src/cli/node-sha256.ts',
-  },
+  alias: { '@noble/hashes/sha2.js': './src/cli/node-sha256.ts' },
 });
 escapeNonAsciiCharacters(join(folder, 'program.cjs'));
 await build({
@@ -56,32 +49,6 @@ await build({
 });
 chmodSync(join(folder, 'kp2pcm.cjs'), 0o755);
 await writeV8CodeCache();
-
-/**
- * Makes the command load some modules at the first call of one of their functions, so that a translation that does not
- * need them does not pay for them. esbuild initialises a module when it is required, and not at start-up as for an
- * import. An import() of one of our commands would do that too, but esbuild then wraps every module that the command
- * uses in a function, which V8 must parse twice.
- * @returns {import('esbuild').Plugin}
- */
-function createLazyModulePlugin() {
-  const namespace = 'lazy-module';
-  const functionsByModule = { unbash: ['parse'], child_process: ['spawn', 'spawnSync'] };
-  return {
-    name: namespace,
-    setup({ onResolve, onLoad }) {
-      onResolve({ filter: /^(?:unbash|child_process)$/, namespace: 'file' }, ({ path, kind }) =>
-        kind === 'import-statement' ? { path, namespace } : undefined,
-      );
-      onLoad({ filter: /^/, namespace }, ({ path }) => ({
-        contents: functionsByModule[path]
-          .map((name) => `export const ${name} = (...args) => require('${path}').${name}(...args);`)
-          .join('\n'),
-        resolveDir: root,
-      }));
-    },
-  };
-}
 
 /**
  * Escapes the non-ASCII characters that esbuild leaves in the regular expressions of a bundle. The bundle must be pure

@@ -77,7 +77,7 @@ describe('the source directories', () => {
   it('import only the listed npm packages', () => {
     const packages = new Set(
       imports
-        .filter(({ to }) => !/^(?:grammar|src|templates|fixtures|build)\/|^node:|^child_process$/.test(to))
+        .filter(({ to }) => !/^(?:grammar|src|templates|fixtures|build)\/|^node:/.test(to))
         .map(({ from, to }) => `${getSourceArea(from)}: ${to}`),
     );
     expect([...packages].sort()).toEqual([
@@ -97,7 +97,7 @@ describe('the source directories', () => {
   });
 
   it('import child_process only in two files of src/cli', () => {
-    const starting = imports.filter(({ to, typeOnly }) => !typeOnly && /^(?:node:)?child_process$/.test(to));
+    const starting = imports.filter(({ to, typeOnly }) => !typeOnly && to === 'node:child_process');
     expect(starting.map(({ from }) => from)).toEqual([
       'src/cli/nodes/run-command.ts',
       'src/cli/verify/crm-simulation.ts',

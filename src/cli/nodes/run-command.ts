@@ -1,5 +1,4 @@
-// biome-ignore lint/style/useNodejsImportProtocol: the build replaces node:child_process with an empty module
-import { spawn, spawnSync } from 'child_process';
+import { spawn, spawnSync } from 'node:child_process';
 
 export { spawn, spawnSync };
 

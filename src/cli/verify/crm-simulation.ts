@@ -1,4 +1,4 @@
-import type { ExecFileException } from 'node:child_process';
+import { type ExecFileException, execFile } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type ClusterEvent, type Conditions, usualConditions } from '../../keepalived/election.ts';
@@ -50,18 +50,10 @@ function buildEnvForPacemakerTools(env: Environment): Environment {
   return { ...env, LC_ALL: 'C', PATH: [...path, ...sbinDirectories].join(':') };
 }
 
-/**
- * Loads child_process on demand, because only `verify` needs it. The name has no `node:` prefix, so the build does not
- * replace the module.
- */
-// biome-ignore lint/style/useNodejsImportProtocol: the build replaces node:child_process with an empty module
-const importChildProcessModule = () => import('child_process');
-
 /** Returns a function that runs external programs with the given environment. */
 export function createExternalProgramRunner(env: Environment): RunProgram {
   const environment = buildEnvForPacemakerTools(env);
   return async (program, words) => {
-    const { execFile } = await importChildProcessModule();
     return new Promise((resolve, reject) => {
       const handleExit = (error: ExecFileException | null, stdout: string, stderr: string) => {
         if (!error) return resolve(stdout);
