@@ -30,15 +30,22 @@ ip link set segment up
 # the tests' timings. `nice` is not enough: each daemon has its own session, and with kernel.sched_autogroup_enabled the
 # kernel shares CPU time between sessions. So this sets the priority of each session's autogroup.
 prefer_daemons() {
-  local pid nice
+  local process name session
+  local -A looks=()
   while sleep 0.5; do
-    # Select only session leaders. This skips a keepalived command that a script runs in the script's session.
-    for pid in $(ps -A -o pid=,sid=,comm= | awk '$1 == $2 && $3 ~ /^(corosync|pacemaker|keepalived|sbd)/ { print $1 }'); do
-      # Ignore errors, because the process may have exited since ps listed it.
-      {
-        read -r _ _ nice <"/proc/$pid/autogroup"
-        if [[ $nice != -19 ]]; then echo -19 >"/proc/$pid/autogroup"; fi
-      } 2>/dev/null || true
+    for process in /proc/[0-9]*; do
+      # A daemon has its name and its session within seconds. Reading all processes for ever would be costly.
+      if ((${looks[$process]:-0} >= 20)); then continue; fi
+      looks[$process]=$((${looks[$process]:-0} + 1))
+      # Select only session leaders. This skips a keepalived command that a script runs in the script's session.
+      # Ignore errors, because the process may have exited.
+      read -r _ name _ _ _ session _ <"$process/stat" || continue
+      if [[ $process == "/proc/$session" && $name == \(@(corosync|pacemaker|keepalived|sbd)* ]]; then
+        echo -19 >"$process/autogroup" || true
+      fi
+    done 2>/dev/null
+    for process in "${!looks[@]}"; do
+      if [[ ! -d $process ]]; then unset 'looks[$process]'; fi
     done
   done
 }
