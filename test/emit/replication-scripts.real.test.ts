@@ -113,7 +113,7 @@ describe('preflight', () => {
     runFunctions(
       fixture,
       'migrate.sh',
-      `${servers[fixture]}\n${change}\nrun_functions "$(grep -o check_copies_before_cutover <<<"\${hooks[before_stop]}")"`,
+      `${servers[fixture]}\n${change}\n$(list_hook_functions before_stop | grep -o check_copies_before_cutover)`,
     );
 
   it.each(Object.keys(servers))('accepts the healthy pair of %s', (fixture) => {
@@ -263,7 +263,7 @@ describe('check.sh', () => {
 
   it('reminds of the drill until one has passed', () => {
     const remind = (code: string) =>
-      runFunctions('redis', 'check.sh', `${code}; run_functions "\${hooks[after_drill]}"; remind_of_drill`);
+      runFunctions('redis', 'check.sh', `${code}; run_hook after_drill; remind_of_drill`);
     expect(remind('problems=1')).toContain('no drill has shown yet');
     expect(remind('problems=0')).toBe('problems: 0\n');
     expect(remind('problems=1 nodes+=(db3)')).toContain('no drill has shown yet');
@@ -295,7 +295,7 @@ describe('check.sh', () => {
       const output = runFunctions(
         'redis',
         'check.sh',
-        `${redis}\n${cluster}\n${change}\nrun_functions "\${hooks[before_drill]}"`,
+        `${redis}\n${cluster}\n${change}\nrun_hook before_drill`,
       );
       expect(output).toMatch(message);
       expect(output.includes('problems:')).toBe(change === '');

@@ -45,10 +45,10 @@ const sharedVariables = [...new Set(parts.flatMap(({ reads }) => reads))]
       !(/^(?:nodes|CLUSTER_NAME)$/.test(variable) && owners.join() === 'assumed-names'),
   );
 
-it('a global shell variable that several script parts use is set in only one of them, except for "hooks"', () => {
-  expect(sharedVariables.filter(({ owners }) => owners.length > 1).map(({ variable }) => variable)).toEqual([
-    'hooks',
-  ]);
+it('a global shell variable that several script parts use is set in only one of them', () => {
+  expect(sharedVariables.filter(({ owners }) => owners.length > 1).map(({ variable }) => variable)).toEqual(
+    [],
+  );
 });
 
 it('the script parts share at most 45 global variables (put a new value into an existing associative array)', () => {

@@ -20,7 +20,7 @@ afterEach(() => rmSync(folder, { recursive: true }));
 const write = (name: string, text: string): void => writeFileSync(join(folder, name), text, { mode: 0o755 });
 
 function runShell(code: string): string {
-  const parts = `declare -A hooks\n${getScriptPart('discover-servers')}\n${getScriptPart('replication-preflight')}`;
+  const parts = `${getScriptPart('hooks')}\n${getScriptPart('discover-servers')}\n${getScriptPart('replication-preflight')}`;
   const { stdout, stderr } = spawnSync('bash', ['-euo', 'pipefail', '-c', `${parts}\n${code}`], {
     cwd: folder,
     encoding: 'utf8',

@@ -13,7 +13,7 @@ let world: StubWorld;
 afterEach(() => world.remove());
 
 it.each([
-  ['rollback.sh', true, 'reachable_nodes=(lb2)\nrun_functions "${hooks[at_end]}"'],
+  ['rollback.sh', true, 'reachable_nodes=(lb2)\nrun_hook at_end'],
   ['migrate.sh', false, 'left_units=haproxy\nreenable_units_removed_from_plan'],
 ] as const)(
   '%s removes Pacemaker’s drop-in with Restart=no from a unit that the cluster no longer manages',

@@ -226,7 +226,7 @@ describe('a fencing password from a file or an environment variable', () => {
 
   it('is checked in preflight, and migrate.sh fails if it is missing', () => {
     const script = renderScript(plan, 'migrate.sh');
-    expect(script).toMatch(/^hooks\[preflight\]\+=' check_secrets'$/m);
+    expect(script).toMatch(/^add_hook preflight check_secrets$/m);
     expect(() => insertSecretsIntoCib(script, '', { PATH: process.env['PATH'] ?? '' })).toThrow(
       / is missing or empty/,
     );

@@ -1,4 +1,3 @@
-import { getScriptPart } from '../../../templates/scripts/index.ts';
 import type { PcsDialect } from '../../pipeline/input-and-result.ts';
 import { buildDefaultClusterName } from '../../plan/cluster-name.ts';
 import { getResourceLookupTables } from '../../plan/contents.ts';
@@ -17,6 +16,7 @@ import {
   type ScriptCommand,
 } from '../commands/words.ts';
 import { formatFileNamesAndLineNumbers } from '../report/outcomes.ts';
+import { copyScriptPart } from './copied-functions.ts';
 
 const lineWidth = 120;
 
@@ -54,7 +54,7 @@ export function formatPcsCommandsWithComments(plan: Plan, pcs: PcsDialect) {
       ? { variable: 'CLUSTER_NAME', value: plan.cluster.name, suffix: '' }
       : plan.cluster.name,
     quorumDevice: plan.cluster.quorumDevice?.host ?? null,
-    deviceLoginCode: getScriptPart('quorum-device-login'),
+    deviceLoginCode: copyScriptPart('quorum-device-login'),
     // The first command is the login. The template has its own line for it, which passes on the password from step 1.
     deviceCommands: layOutStep('cluster', (words) => words, 'quorum-device').slice(1),
     forceComment: explainForcedParameters(plan).flatMap((text) => wrapText(text, lineWidth - '# '.length)),

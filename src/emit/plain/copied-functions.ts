@@ -1,5 +1,5 @@
-// Copies single shell functions from the parts of the full scripts, so that the plain scripts run the same code.
-import { scriptParts } from '../../../templates/scripts/index.ts';
+// Copies parts and single shell functions from the full scripts, so that the plain scripts run the same code.
+import { getScriptPart, type PartName, scriptParts } from '../../../templates/scripts/index.ts';
 
 /** Returns the definition of a shell function, with the comment above it. */
 function findShellFunction(name: string): string {
@@ -20,4 +20,11 @@ export function copyShellFunctions(names: readonly string[]): string {
       needed.add(called);
     return text;
   }).join('\n');
+}
+
+/** Returns a part without its calls of add_hook. The plain scripts have no hooks, and call the functions by name. */
+export function copyScriptPart(name: PartName): string {
+  return getScriptPart(name)
+    .replace(/^add_hook .*\n/gm, '')
+    .trimStart();
 }

@@ -1,22 +1,25 @@
 // Lets the plain check.sh compare the cluster with the plan, with the same shell code as the full check.sh.
-import { getScriptPart } from '../../../templates/scripts/index.ts';
+
 import type { PcsDialect } from '../../pipeline/input-and-result.ts';
 import { getResourceLookupTables } from '../../plan/contents.ts';
 import type { Plan } from '../../plan/plan.ts';
 import { buildOrderedPcsCommands } from '../commands/commands.ts';
 import { addParametersForNewerAgents } from '../commands/release-parameters.ts';
 import { wrapShellArguments } from './commands.ts';
-import { copyShellFunctions } from './copied-functions.ts';
+import { copyScriptPart, copyShellFunctions } from './copied-functions.ts';
 
 export function collectValuesForDrift(plan: Plan, pcs: PcsDialect) {
   const hasNotifyAgent = getResourceLookupTables(plan).notifiers.length > 0;
+  const hasScores = hasScoresThatMoveGroups(plan);
   return {
+    hasScores,
+    hasNotifyAgent,
     functions: [
       copyShellFunctions(['quote_words']),
-      getScriptPart('plan-drift'),
-      getScriptPart('operation-drift'),
-      ...(hasScoresThatMoveGroups(plan) ? [getScriptPart('score-drift')] : []),
-      ...(hasNotifyAgent ? [getScriptPart('notify-drift')] : []),
+      copyScriptPart('plan-drift'),
+      copyScriptPart('operation-drift'),
+      ...(hasScores ? [copyScriptPart('score-drift')] : []),
+      ...(hasNotifyAgent ? [copyScriptPart('notify-drift')] : []),
     ].join('\n'),
     commands: buildOrderedPcsCommands(addParametersForNewerAgents(plan), pcs)
       .filter(({ step, words: [, noun] }) => step === 'configure' && noun !== 'property' && noun !== 'alert')

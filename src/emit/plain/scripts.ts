@@ -1,4 +1,3 @@
-import { getScriptPart } from '../../../templates/scripts/index.ts';
 import type { Artefact, ArtefactName, PcsDialect } from '../../pipeline/input-and-result.ts';
 import { getResourceLookupTables } from '../../plan/contents.ts';
 import type { Plan } from '../../plan/plan.ts';
@@ -10,6 +9,7 @@ import { renderTemplate } from '../render.ts';
 import { listAgentRequirements } from '../scripts/needs.ts';
 import { listChecksForPlainScripts } from './checks.ts';
 import { formatPcsCommandsWithComments, wrapShellArguments } from './commands.ts';
+import { copyScriptPart } from './copied-functions.ts';
 import { collectValuesForDrift } from './drift.ts';
 import {
   describeServicesUnmanagedAfterRollback,
@@ -173,7 +173,7 @@ function describeSearchForKeepalived(plan: Plan) {
   );
   const checks = paths.filter((path) => checkCommands.some((command) => command.includes(path)));
   return {
-    code: getScriptPart('find-keepalived'),
+    code: copyScriptPart('find-keepalived'),
     files: formatShellCommand(...paths),
     checks: formatShellCommand(...checks),
   };

@@ -1,9 +1,9 @@
-import { getScriptPart } from '../../../templates/scripts/index.ts';
 import { getResourceLookupTables } from '../../plan/contents.ts';
 import { listVipsDroppedOnNode } from '../../plan/dropped-vips.ts';
 import type { Plan } from '../../plan/plan.ts';
 import { createNodeNameFormatter } from '../commands/words.ts';
 import { renderAssumedSettingsFunction } from '../scripts/assumed-settings.ts';
+import { copyScriptPart } from './copied-functions.ts';
 import { hasNotifyScripts } from './handover.ts';
 
 /**
@@ -22,14 +22,14 @@ export function collectValuesForTakeover(plan: Plan) {
     drops,
     comparisonFunctions: [
       ...(assumedSettings
-        ? [getScriptPart('keepalived-settings'), getScriptPart('setting-differences')]
+        ? [copyScriptPart('keepalived-settings'), copyScriptPart('setting-differences')]
         : []),
-      ...(drops.length > 0 ? [getScriptPart('drop-rules')] : []),
+      ...(drops.length > 0 ? [copyScriptPart('drop-rules')] : []),
     ].join('\n'),
     usesNeighbourProxy: hasIpv6Vips,
     rollbackFunctions: [
-      ...(hasIpv6Vips ? [getScriptPart('neighbour-proxy')] : []),
-      ...(hasNotifyScripts(plan) ? [getScriptPart('included-files')] : []),
+      ...(hasIpv6Vips ? [copyScriptPart('neighbour-proxy')] : []),
+      ...(hasNotifyScripts(plan) ? [copyScriptPart('included-files')] : []),
     ].join('\n'),
   };
 }

@@ -4,6 +4,7 @@ import { getResourceLookupTables } from '../../plan/contents.ts';
 import type { Plan } from '../../plan/plan.ts';
 import { findAgentOfFollowedClone, type ReplicationAgent } from '../../plan/replication.ts';
 import { isRetryWrapper, unwrapAgent } from '../../plan/wrapped-agents.ts';
+import { isAgentFile } from './page.ts';
 
 export const scriptNames = ['migrate.sh', 'backup.sh', 'rollback.sh', 'check.sh'] as const;
 export type ScriptName = (typeof scriptNames)[number];
@@ -75,11 +76,11 @@ const hasNfsServer = createAgentUsagePredicate(/^ocf:heartbeat:nfsserver$/);
 
 /**
  * The shell library files in templates/scripts, in the order in which they are joined into a generated script.
- * The order matters, because some files append function names to a shared shell variable (a hook). Such a file must
- * come after the file that initialises the variable.
+ * The order matters, because the functions of a hook run in the order in which the files have added them.
  */
 const parts: readonly ShellLibraryFile[] = [
   { name: 'run', in: allScripts },
+  { name: 'hooks', in: allScripts },
   { name: 'nodes', in: allScripts },
   { name: 'state-files', in: allScripts },
   { name: 'earlier-releases', in: allScripts },
@@ -121,6 +122,8 @@ const parts: readonly ShellLibraryFile[] = [
   { name: 'configure', in: ['migrate.sh'] },
   { name: 'merge-plans', in: ['migrate.sh'] },
   { name: 'run-commands', in: ['migrate.sh'], when: shouldBatchPcsCommands },
+  { name: 'batch-commands', in: ['migrate.sh'], when: shouldBatchPcsCommands },
+  { name: 'plan-files', in: ['migrate.sh'], when: ({ files }) => !files.every(isAgentFile) },
   { name: 'change', in: ['migrate.sh'] },
   { name: 'cutover', in: ['migrate.sh'] },
   { name: 'leave-cluster', in: ['rollback.sh'] },

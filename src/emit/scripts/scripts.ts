@@ -125,7 +125,7 @@ function renderInstallAgentsFunction(agents: readonly PlanFile[]): string {
   const files = agents.map(
     ({ path, mode, content }) => `  install_file ${path} ${mode} <<'${end}'\n${content}${end}\n`,
   );
-  return `install_agents() {\n${files.join('')}}\n`;
+  return `add_hook install_files install_agents\n\ninstall_agents() {\n${files.join('')}}\n`;
 }
 
 const checksumCache = new Map<string, string>();

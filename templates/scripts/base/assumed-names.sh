@@ -1,7 +1,9 @@
 # This part replaces placeholder node names, such as node2, with the real host names.
 # ASSUMED lists the variables that hold a placeholder. An entry may also identify the node: `NODE2 address 192.0.2.2`.
-hooks[more_usage]+=' print_help_for_peer_name_option'
-hooks[after_options]+=' replace_assumed_node_names'
+add_hook more_usage print_help_for_peer_name_option
+add_hook after_options replace_assumed_node_names
+add_hook record_plan record_node_names
+add_hook filter_script fill_in_real_node_names
 
 # A copy of the node names, taken before placeholders such as node2 are replaced with real host names.
 names_as_written="${nodes[*]} ${ASSUMED[*]}"

@@ -37,7 +37,7 @@ is_reachable() { # NODE
 cache_shell_functions_for_nodes() {
   local names
   mapfile -t names < <(compgen -A function node_)
-  node_functions=$(declare -f "${names[@]}")
+  node_functions=$(declare -f "${names[@]}" && print_hooks_for_nodes)
 }
 
 # Runs a command on a node. The command is sent on standard input, which avoids login shell quoting and hides it in ps.

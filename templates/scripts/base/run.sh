@@ -43,10 +43,10 @@ parse_options() {
     shift
   done
   dry_run=${option["dry-run"]:-no}
-  run_functions "${hooks[after_options]}"
+  run_hook after_options
 }
 
-print_usage() { run_functions "usage ${hooks[more_usage]}"; }
+print_usage() { usage && run_hook more_usage; }
 
 validate_option() { # OPTION "WORD..."
   local word words=${option[$1]:-}
@@ -115,17 +115,6 @@ log_description_and_run() { # DESCRIPTION COMMAND...
   if [[ $dry_run == yes ]]; then return 0; fi
   # Run the command, and remove XML lines from its output. A tool that rejects a CIB prints it, including passwords.
   "${@:2}" 2>&1 </dev/null | sed -uE '/^ *([0-9]+ +)?</d' | { tee -a "$log_file" || true; }
-}
-
-# Maps each hook name to a list of functions. Optional parts of the script add their functions to these lists.
-# For example, the functions in hooks[after_stop] are called right after Keepalived has been stopped.
-declare -A hooks=([preflight]='' [cluster_ready]='' [before_stop]='' [after_stop]='' [when_managed]=''
-  [simulate_options]='' [place_checks]='' [more_checks]='' [before_return]='' [holders_started]='' [after_return]=''
-  [before_handover]='' [at_end]='' [more_usage]='' [after_options]='')
-
-run_functions() { # "FUNCTION..."
-  local each
-  for each in $1; do "$each"; done
 }
 
 confirm() { # QUESTION

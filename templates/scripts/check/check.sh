@@ -38,7 +38,7 @@ test_node_failover() { # NODE
   trap '' PIPE
   run pcs node standby "$1"
   wait_until_idle
-  run_functions "${hooks[place_checks]}"
+  check_placement
   for group in "${moving_groups[@]}"; do
     if [[ $running != *" ${plan["members $group"]%%[ /]*} "* ]]; then continue; fi
     place=${holders[${plan["members $group"]%% *}]:-no node}
@@ -58,7 +58,7 @@ test_node_failover() { # NODE
     run_check_and_print_ok_or_failure "$text, as it should be" "$text, but should be on $wanted" test "$place" = "$wanted"
   done
   wait_until_idle
-  run_functions "${hooks[place_checks]}"
+  check_placement
 }
 
 exit_like_nagios_plugin() { # STATUS TEXT...
@@ -84,10 +84,11 @@ exit_if_node_is_outside_of_cluster() {
   if [[ -z $this_node ]]; then return 0; fi
   reason=$(describe_why_node_is_outside_of_cluster)
   if [[ -z $reason ]]; then return 0; fi
-  run_functions "${hooks[place_checks]%%check_resource_groups*}" # The later checks ask Pacemaker.
+  run_hook before_vip_checks
+  run_hook vip_checks # The later checks ask Pacemaker.
   if ((problems == 0)); then exit_like_nagios_plugin 1 "$reason, but the VIPs are up" "${faults[@]}"; fi
   if ((${#reachable_nodes[@]} == ${#nodes[@]})); then exit_like_nagios_plugin 2 "${faults[@]}" "$reason"; fi
-  if ((${#holders[@]} == 0)) && declare -F does_device_vote_for_other_node >/dev/null && does_device_vote_for_other_node; then
+  if ((${#holders[@]} == 0)) && run_hook_or_default is_outvoted false; then
     exit_like_nagios_plugin 1 "$this_node has lost contact to the other node, which has the vote of the quorum device and should hold the VIPs. Run check.sh there"
   fi
   exit_like_nagios_plugin 2 "$reason" "${faults[@]/% is down/ is on no node that answers}"
@@ -99,11 +100,11 @@ print_brief_status() {
   local check problems=0
   exit_if_node_is_outside_of_cluster
   # The first failure ends the loop, because the later checks need Pacemaker, which may be down.
-  for check in ${hooks[place_checks]}; do
+  for check in $(list_hook_functions before_vip_checks vip_checks place_checks); do
     "$check"
     if ((problems > 0)); then exit_like_nagios_plugin 2 "${faults[@]}"; fi
   done
-  patience=0 run_functions "report_track_check_results ${hooks[more_checks]}"
+  patience=0 check_health
   if ((${#faults[@]} > 0)); then exit_like_nagios_plugin 1 "${faults[@]}"; fi
   echo "OK - ${#resources[@]} addresses, ${#nodes[@]} nodes"
 }
@@ -141,13 +142,14 @@ main() {
     print_brief_status
     return 0
   fi
-  run_functions "${hooks[place_checks]} report_track_check_results ${hooks[more_checks]}"
+  check_placement
+  check_health
   if [[ ${option[drill]:-} == yes ]]; then
     if ((problems > 0)); then die "The failover test does not run while a check fails."; fi
     check_no_concurrent_kp2pcm_script
-    run_functions "${hooks[before_drill]:-}"
+    run_hook before_drill
     for node in "${nodes[@]}"; do test_node_failover "$node"; done
-    run_functions "${hooks[after_drill]:-}"
+    run_hook after_drill
   fi
   finish "All checks passed."
 }

@@ -1,8 +1,20 @@
-hooks[place_checks]='check_vips check_resource_groups'
-hooks[more_checks]='check_cluster report_marked_nodes check_services_enabled_at_boot check_fencing'
+add_hook vip_checks check_vips
+add_hook place_checks check_resource_groups
+add_hook more_checks check_cluster report_marked_nodes check_services_enabled_at_boot check_fencing
 
 quiet=no # With yes, passed checks are not printed.
 faults=()
+
+check_placement() {
+  run_hook before_vip_checks
+  run_hook vip_checks
+  run_hook place_checks
+}
+
+check_health() {
+  report_track_check_results
+  run_hook more_checks
+}
 
 report_passed_check() {
   if [[ $quiet == no ]]; then say "ok      $*"; fi

@@ -1,14 +1,14 @@
-hooks[more_checks]+=' check_failover check_node_health'
+add_hook more_checks check_failover check_node_health
 
 # Simulates the failure of each active node with crm_simulate, and checks that its groups would start on another node.
 check_failover() {
   local node group parts resource actions target
   for node in "${nodes[@]}"; do
     actions=$(crm_simulate --simulate --live-check --node-fail "$node" 2>&1 || true)
-    for group in "${moving_groups[@]}" $(declare -F list_groups_without_vip >/dev/null && list_groups_without_vip); do
+    for group in "${moving_groups[@]}" $(run_hook more_groups); do
       parts=${pacemaker["parts $group"]:-$group}
       if [[ ${pacemaker["runs ${parts%% *}"]:-} != "$node" ]]; then continue; fi
-      if declare -F report_if_group_has_one_allowed_node >/dev/null && report_if_group_has_one_allowed_node "$group" "$node"; then continue; fi
+      if run_hook_or_default excuse_failover false "$group" "$node"; then continue; fi
       read -r resource target < <(find_failover_target "$node" "$parts" "$actions")
       if [[ -z $target ]] && report_failover_that_waits_for_checks "$group" "$node" "$parts"; then continue; fi
       run_check_and_print_ok_or_failure "if $node fails, $group moves to $target" \
@@ -66,8 +66,8 @@ node_find_disk_and_link_faults() { # "VIP INTERFACE"...
       echo "there is no interface $interface for the VIPs"
     elif [[ $link == *' state '@(DOWN|LOWERLAYERDOWN)' '* ]]; then
       echo "the link of $interface is down, so a VIP would be unreachable there"
-    elif declare -F node_warn_if_removing_vip_deletes_host_ip >/dev/null; then
-      node_warn_if_removing_vip_deletes_host_ip "$interface" "${@% *}"
+    else
+      run_hook interface_checks "$interface" "${@% *}"
     fi
   done
 }

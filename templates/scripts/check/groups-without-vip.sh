@@ -1,5 +1,6 @@
 # This part checks resource groups that have no VIP. For example, a VRRP instance may exist only to run notify scripts.
-hooks[place_checks]+=' check_groups_without_vip'
+add_hook place_checks check_groups_without_vip
+add_hook more_groups list_groups_without_vip
 
 list_groups_without_vip() {
   local id group

@@ -1,6 +1,6 @@
 # This file checks that kp2pcm's watcher daemon is alive. With `--agents fast`, that daemon reacts to lost links and
 # deleted VIPs. Pacemaker's status cannot be trusted here, because it shows a dead daemon only after the next monitor.
-hooks[more_checks]+=' check_watcher_daemon_on_each_node'
+add_hook more_checks check_watcher_daemon_on_each_node
 
 check_watcher_daemon_on_each_node() {
   local node

@@ -187,7 +187,7 @@ run_cluster_step() {
     partial) add_missing_nodes ;;
     foreign) die "Nothing has been changed." ;;
   esac
-  if [[ "$dry_run $changing" == 'yes no' ]]; then run_functions "${hooks[preview]}"; fi
+  if [[ "$dry_run $changing" == 'yes no' ]]; then run_hook preview; fi
   if [[ $dry_run == yes ]]; then return 0; fi
   collect_node_facts
   if [[ -e $WORK_DIR/making-cluster ]] && is_cluster_created_by_migration; then
@@ -209,7 +209,8 @@ run_cluster_step() {
     crm_attribute --type crm_config --name dc-deadtime --delete >/dev/null 2>&1 || true
   fi
   update_corosync_settings
-  run_functions "${hooks[cluster_ready]}"
+  run_hook cluster_started
+  run_hook cluster_ready
   for node in "${nodes[@]}"; do
     if [[ ${facts["$node cluster-boot"]} == enabled ]]; then
       continue

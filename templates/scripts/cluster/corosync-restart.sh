@@ -1,8 +1,8 @@
 # If Corosync crashes in a cluster without fencing, that node keeps its VIPs and another node starts them too. Debian
 # does not restart Corosync by default, so this systemd drop-in does. rollback.sh removes the drop-in.
 COROSYNC_DROP_IN=/etc/systemd/system/corosync.service.d/kp2pcm.conf
-hooks[cluster_ready]+=' enable_corosync_auto_restart'
-hooks[at_end]+=' disable_corosync_auto_restart'
+add_hook cluster_ready enable_corosync_auto_restart
+add_hook at_end disable_corosync_auto_restart
 
 enable_corosync_auto_restart() {
   if plan_has_fencing || ! is_cluster_created_by_migration || on_nodes "${nodes[*]}" test -e "$COROSYNC_DROP_IN"; then return 0; fi

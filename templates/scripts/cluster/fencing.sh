@@ -1,3 +1,5 @@
+add_hook check_cib require_fencing
+
 # Exits with an error if the plan has fencing devices, but fencing is disabled in the given CIB file.
 require_fencing() { # CIB-FILE
   local name

@@ -1,6 +1,6 @@
 # This part runs the checks of the part plan-drift in the full check.sh.
-hooks[plan_parsed]+=' adopt_changed_addresses'
-hooks[more_checks]+=' check_changes_by_hand'
+add_hook plan_parsed adopt_changed_addresses
+add_hook more_checks check_changes_by_hand
 
 report_note() { say "note    $*"; }
 
@@ -21,7 +21,7 @@ check_changes_by_hand() {
   local before=$problems
   if [[ -z ${live[configuration]:-} ]]; then return 0; fi
   for_each_pcs_or_cibadmin_command plan record_planned_command
-  report_differences_from_plan
-  if declare -F report_weakened_protections >/dev/null; then report_weakened_protections; fi
+  # shellcheck disable=SC2046 # one word for each function
+  report_differences_from_plan $(list_hook_functions drift_checks)
   if ((problems == before)); then report_passed_check "the cluster has all resources and constraints of the plan"; fi
 }

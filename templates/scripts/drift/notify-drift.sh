@@ -1,5 +1,6 @@
 # The notify agent has copies of the location rules, priorities and VIPs of its group. This part notices if a change with
 # pcs has left them behind.
+add_hook drift_checks report_outdated_notify_agents
 
 report_outdated_notify_agents() {
   local member id group

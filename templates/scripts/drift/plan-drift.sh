@@ -11,14 +11,13 @@ read_live_configuration() {
 }
 
 # Call read_live_configuration first, and record_planned_command for each command of the plan.
-report_differences_from_plan() {
+# shellcheck disable=SC2120 # a simple plan has no further checks
+report_differences_from_plan() { # FURTHER-CHECK...
   local check
   if [[ -z ${live[configuration]:-} ]]; then return 0; fi
-  # A script has the last two functions only if its plan needs them.
   for check in report_missing_resources report_changed_constraints report_missing_preferences report_changed_vips \
-    report_changed_interfaces report_changed_monitors report_lost_on_fail \
-    report_scores_that_prevent_failover report_outdated_notify_agents; do
-    if declare -F "$check" >/dev/null; then "$check"; fi
+    report_changed_interfaces report_changed_monitors report_lost_on_fail "$@"; do
+    "$check"
   done
 }
 

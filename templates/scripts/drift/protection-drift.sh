@@ -1,5 +1,6 @@
 # The other drift parts accept each change that leaves the failover working. With replicated data, nobody can tell that
 # from a single value. So this part compares everything that decides about a promotion with the plan.
+add_hook drift_checks report_weakened_protections
 
 # These meta attributes take a resource out of service or allow a second primary. They count even if the plan omits them.
 PROTECTING_DEFAULTS='target-role=Started is-managed=true maintenance=false requires=fencing promoted-max=1 master-max=1'

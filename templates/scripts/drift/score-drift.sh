@@ -1,4 +1,5 @@
 # This part notices scores and stickiness that keep a group from moving. It uses the arrays of the part plan-drift.
+add_hook drift_checks report_scores_that_prevent_failover
 
 report_scores_that_prevent_failover() {
   local group effects

@@ -1,6 +1,6 @@
 # This part compares keepalived.conf on each node with what the plan assumes. A file may have changed since the
 # translation. And a plan that was made from one file assumes that the other nodes have the same settings.
-hooks[preflight]+=' compare_settings_with_plan'
+add_hook preflight compare_settings_with_plan
 
 compare_settings_with_plan() {
   local node settings text remedy files=''

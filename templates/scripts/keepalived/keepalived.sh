@@ -51,7 +51,7 @@ node_kill_keepalived() { # UNIT any|asleep (asleep: only if suspended by SIGSTOP
 }
 
 node_send_signal_to_systemd_unit() { # SIGNAL UNIT
-  if [[ $1 == SIGKILL ]] && declare -F node_move_daemons_out_of_cgroup >/dev/null; then node_move_daemons_out_of_cgroup "$2" resume || true; fi
+  if [[ $1 == SIGKILL ]]; then run_hook before_kill "$2"; fi
   if systemctl is-active --quiet "$2"; then systemctl kill --signal="$1" "$2"; fi
 }
 

@@ -1,10 +1,9 @@
 # Asks the distribution's agents whether they can run the plan, because vendors backport both defects and fixes.
 # A first migration asks again just before the cutover, because --install may have installed the agents since preflight.
-hooks[agent_checks]=
-hooks[preflight]+=' check_agents_of_running_cluster'
-hooks[before_stop]+=' check_installed_agents'
+add_hook preflight check_agents_of_running_cluster
+add_hook before_stop check_installed_agents
 
-check_installed_agents() { run_functions "${hooks[agent_checks]}"; }
+check_installed_agents() { run_hook agent_checks; }
 
 check_agents_of_running_cluster() { if [[ $changing == yes ]]; then check_installed_agents; fi; }
 

@@ -54,7 +54,7 @@ preview_plan_update() {
       sed -n 's/^[-+] /&/p'
   fi
   if is_cluster_created_by_migration; then dry_run=yes update_corosync_settings; fi
-  dry_run=yes run_functions "${hooks[preview]}"
+  dry_run=yes run_hook preview
   warn_if_agents_option_changed
   report_vip_changes
   exit_if_problems_found "The cluster has not been changed."
@@ -109,7 +109,7 @@ merge_plan_into_live_cib() {
     esac
   done <"$scratch/merge-output"
   for file in "$scratch"/{first,next}.xml; do
-    if declare -F insert_secrets >/dev/null; then insert_secrets "$file" "$file"; fi
+    run_hook add_secrets "$file" "$file"
     die_unless_cib_is_valid "$file" "Pacemaker refuses the changed configuration. The cluster has not been changed."
   done
   # Pin each resource group to its current node. Otherwise the first node to pass a newly added health check would
@@ -121,7 +121,7 @@ merge_plan_into_live_cib() {
 report_vip_changes() {
   local resource id now later why cost stay='' actions node value group joining=()
   for node in ${cluster[missing]}; do joining+=(--node-up "$node"); done
-  run_functions "${hooks[before_update_simulation]:-}"
+  run_hook before_update_simulation
   actions=$(crm_simulate --simulate --xml-file "$scratch/first.xml" "${joining[@]}" --save-output "$scratch/after.xml")
   # Make crm_simulate assume that all health checks pass on joining nodes, which have not reported any results yet.
   for node in ${cluster[missing]}; do
@@ -134,7 +134,7 @@ report_vip_changes() {
   actions+=$(crm_simulate --simulate --xml-file "$scratch/after.xml" --save-output "$scratch/after.xml")
   CIB_file=$scratch/after.xml try_read_cluster_status "$this_node"
   read_drop_rules
-  if declare -F report_interrupted_primaries >/dev/null; then report_interrupted_primaries "$actions"; fi
+  run_hook after_update_simulation "$actions"
   say "Effect on the VIPs:"
   for resource in "${resources[@]}" "${former_vips[@]}"; do
     id=${resource%%/*} group=${plan["group $resource"]:-}
@@ -155,7 +155,7 @@ report_vip_changes() {
       cost=', with a short downtime'
       if grep -qE "action: +$id +migrate_from on $later\$" <<<"$actions"; then cost=', without downtime'; fi
       say "  ${plan["address $resource"]} moves from $now to $later$cost$why"
-    elif declare -F does_update_interrupt_primary >/dev/null && does_update_interrupt_primary "${plan["follows $group"]:-}" "$actions"; then
+    elif run_hook_or_default interrupts_primary false "${plan["follows $group"]:-}" "$actions"; then
       say "  ${plan["address $resource"]} takes no writes while the primary restarts"
     elif [[ -n $(list_vip_interface_mismatches "$resource" "$now") ]]; then
       say "  ${plan["address $resource"]} on $now becomes ${plan["place $resource $now"]}, with a short downtime"
@@ -178,11 +178,9 @@ update_cluster_to_new_plan() {
   cp "$scratch/planned.xml" "$WORK_DIR/planned.new"
   mv "$WORK_DIR/planned.new" "$WORK_DIR/planned.xml"
   copy_state_files_to_nodes
-  if declare -F initialize_notify_agent_states >/dev/null; then initialize_notify_agent_states; fi
+  run_hook update_recorded
   if [[ -n $taken_over ]] || is_in_maintenance_mode; then start_maintenance_mode; fi
-  if declare -F hand_routes_to_ip_route_agent >/dev/null; then hand_routes_to_ip_route_agent; fi
-  run_functions "${hooks[before_update]:-}"
-  if declare -F hand_check_results_to_new_agent >/dev/null; then hand_check_results_to_new_agent; fi
+  run_hook before_update
   apply_cib_patch first
   if is_in_maintenance_mode; then
     # shellcheck disable=SC2086 # one word for each ID
@@ -195,7 +193,7 @@ update_cluster_to_new_plan() {
   fi
   remove_vips_from_wrong_nodes_or_nics
   apply_cib_patch next
-  if declare -F change_parameters_of_running_vips >/dev/null; then change_parameters_of_running_vips; fi
+  run_hook after_update
   remove_cutover_constraints
   for node in $leaving_nodes; do
     run pcs cluster node remove "$node"

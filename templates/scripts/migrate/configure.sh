@@ -52,12 +52,7 @@ run_commands_sequentially() { # NUMBER-OF-WORDS PROGRAM WORD...
 # Runs the queued pcs commands. Harmless warnings, such as those about deprecated rule syntax, are hidden.
 run_queued_commands() {
   if [[ $dry_run == yes && $changing == no ]]; then return 0; fi
-  # Use the faster function run_commands if it exists. It is part of migrate.sh only if there are many pcs commands.
-  if declare -F run_commands >/dev/null; then
-    printf '%s\0' "${queued[@]}" | run_commands "$(type -P pcs)"
-  else
-    run_commands_sequentially "${queued[@]}"
-  fi 2>&1 |
+  run_hook_or_default run_queue run_commands_sequentially "${queued[@]}" 2>&1 |
     { grep -vE 'node existence|^Warning: Agent|multiple arguments' || true; } | { tee -a "$log_file" || true; }
 }
 
@@ -120,7 +115,7 @@ compute_plan_checksum() {
 
 check_new_configuration() { # PREVIOUS-CONFIGURATION
   local moves
-  if declare -F require_fencing >/dev/null; then require_fencing "$NEW_CIB"; fi
+  run_hook check_cib "$NEW_CIB"
   die_unless_cib_is_valid "$NEW_CIB" "Pacemaker refuses the configuration in $NEW_CIB. The cluster has not been changed."
   moves=$(list_pending_moves --xml-file "$NEW_CIB")
   if [[ -n $moves ]]; then die "The cluster has not been changed. With $NEW_CIB it would do this:"$'\n'"$moves"; fi
@@ -197,8 +192,7 @@ build_configuration() {
     done
   done
   run_queued_commands
-  if declare -F add_parameters_for_newer_ipaddr2 >/dev/null; then add_parameters_for_newer_ipaddr2 "$NEW_CIB"; fi
-  if declare -F disable_unsafe_live_migration >/dev/null; then disable_unsafe_live_migration "$NEW_CIB"; fi
+  run_hook edit_cib "$NEW_CIB"
 }
 
 run_configure_step() {
@@ -224,9 +218,9 @@ run_configure_step() {
   run env CIB_file="$NEW_CIB" crm_attribute --type crm_config --name maintenance-mode --update true
   build_configuration
   if [[ $dry_run == no ]]; then check_new_configuration "$before"; fi
-  if [[ $dry_run == no ]] && declare -F insert_secrets >/dev/null; then
+  if [[ $dry_run == no ]] && ((${#secrets[@]} > 0)); then
     pushed=$WORK_DIR/secret.xml
-    insert_secrets "$NEW_CIB" "$pushed"
+    run_hook add_secrets "$NEW_CIB" "$pushed"
   fi
   run cibadmin --replace --scope configuration --xml-file "$pushed"
   remove_state_files holding-still secret.xml

@@ -31,7 +31,7 @@ run_cutover_step() {
       "rollback.sh."
   else
     say "Pacemaker already manages the VIPs."
-    run_functions "${hooks[when_managed]}"
+    run_hook when_managed
   fi
   finish_cutover
 }
@@ -40,10 +40,10 @@ hand_vips_to_pacemaker() { # "NODE-WITH-KEEPALIVED..."
   local group
   say "The VIPs are on $(printf '%s\n' "${active_node[@]}" | sort -u | xargs). Keepalived runs on: ${1:-no node}"
   if [[ -n $1 && $dry_run == no ]]; then
-    run_functions "${hooks[before_stop]}" # The preflight step runs these checks too.
+    run_hook before_stop # The preflight step runs these checks too.
     exit_if_problems_found "Keepalived has not been touched."
   fi
-  run_functions "${hooks[before_handover]}"
+  run_hook before_handover
   if [[ -n $1 && $dry_run == no ]]; then
     abort_on_predicted_resource_moves "Keepalived has not been touched. Move the VIPs to their preferred nodes first" \
       "(is a check failing?), or allow the moves with --accept-moves."
@@ -58,7 +58,7 @@ hand_vips_to_pacemaker() { # "NODE-WITH-KEEPALIVED..."
   for group in "${moving_groups[@]}"; do run crm_resource --refresh --resource "$group"; done
   wait_until_idle
   if [[ -n $1 ]]; then
-    if declare -F move_daemons_out_of_keepalived_cgroup >/dev/null; then move_daemons_out_of_keepalived_cgroup; fi
+    run_hook groups_pinned
     # Disable Keepalived before killing it, because a reboot would otherwise start it beside Pacemaker.
     run on_nodes "${nodes[*]}" systemctl disable "$KEEPALIVED_UNIT"
     run on_nodes "${nodes[*]}" node_disable_systemd_auto_restart "$KEEPALIVED_UNIT"
@@ -70,10 +70,10 @@ hand_vips_to_pacemaker() { # "NODE-WITH-KEEPALIVED..."
       *) die "Keepalived has not stopped on all nodes, and will soon take the other nodes' VIPs. Run rollback.sh." ;;
     esac
   fi
-  run_functions "${hooks[after_stop]}"
+  run_hook after_stop
   end_maintenance_mode
   run on_nodes "${nodes[*]}" node_kill_keepalived "$KEEPALIVED_UNIT" asleep
-  run_functions "${hooks[when_managed]}"
+  run_hook when_managed
 }
 
 pin_resource_groups_to_active_node() { # GROUP...
@@ -119,12 +119,12 @@ abort_on_predicted_resource_moves() { # ERROR-MESSAGE...
   # Maintenance mode keeps the results of the checks (kp_* attributes) from updating. So simulate only with the results
   # that this run has just collected.
   if is_in_maintenance_mode; then
-    if declare -F list_adopted_checks >/dev/null; then current=$(list_adopted_checks); fi
+    current=$(run_hook current_checks)
     CIB_file=$copy cibadmin --delete-all --force --xpath \
       "//transient_attributes//nvpair[starts-with(@name,'kp_')][not(contains(' $current ',concat(' ',@name,' ')))]"
   fi
   CIB_file=$copy crm_attribute --type crm_config --name maintenance-mode --update false
-  mapfile -t found < <(run_functions "${hooks[simulate_options]}")
+  mapfile -t found < <(run_hook simulate_options)
   moves=$(list_pending_moves --xml-file "$copy" "${found[@]}")
   if ((${#found[@]} > 0)); then moves=$(grep -v '^ *\* Restart ' <<<"$moves" || true); fi
   if [[ -z $moves ]]; then return 0; fi

@@ -86,7 +86,7 @@ copy_plan_scripts_to_nodes() {
   rm -rf "$WORK_DIR/scripts"
   mv "$coming" "$WORK_DIR/scripts"
   write_state_file plan "$PLAN_ID"
-  if declare -F record_node_names >/dev/null; then record_node_names; fi
+  run_hook record_plan
   sort -u <(print_planned_vips) <(print_vips_of_earlier_plans) >"$WORK_DIR/places.new"
   mv "$WORK_DIR/places.new" "$WORK_DIR/all-places"
   # Leave the VIP list that older kp2pcm releases read (the file named `places`) empty. If it listed a newly added VIP,
@@ -168,9 +168,9 @@ main() {
       fi
     fi
     say "== $step"
-    run_functions "${hooks[before_${step}_step]:-}"
+    run_hook "before_${step}_step"
     "run_${step}_step"
-    run_functions "${hooks[after_${step}_step]:-}"
+    run_hook "after_${step}_step"
     if [[ $step == cutover ]]; then remove_unused_agents "$AGENTS"; fi
   done
   if [[ $dry_run == yes ]]; then say "This was a dry run: nothing has been changed."; else finish "Done."; fi
@@ -189,8 +189,7 @@ run_prepare_step() {
     done
   fi
   run on_nodes "${nodes[*]}" systemctl enable --now pcsd.service
-  if declare -F install_agents >/dev/null; then install_agents; fi
-  if declare -F install_plan_files >/dev/null; then install_plan_files; fi
+  run_hook install_files
 }
 
 # Sets the password of hacluster if the account has none, as after the installation of the packages.
@@ -221,13 +220,14 @@ run_check_step() {
   if [[ $dry_run == yes ]]; then
     say "+ check the VIPs and the cluster"
   elif [[ $changing == no ]]; then
-    run_functions "${hooks[place_checks]} report_track_check_results ${hooks[more_checks]}"
+    check_placement
+    check_health
     exit_if_problems_found "Pacemaker holds the VIPs."
     if [[ -e $WORK_DIR/scripts/check.sh ]]; then say "To check again, on any node: bash $WORK_DIR/scripts/check.sh"; fi
   else
-    run_functions "${hooks[place_checks]}" # These check where resources run, and work even with a node on standby.
+    check_placement # This works even with a node on standby.
     exit_if_problems_found "The cluster has the new plan, but not all of it is running."
-    run_functions "report_track_check_results ${hooks[more_checks]}"
+    check_health
     advice="The change is in place. Fix what the lines with NOT OK report, and run: bash $WORK_DIR/scripts/check.sh"
     # Tell the user that running the previous migrate.sh undoes this update, unless the two scripts are identical.
     if [[ -e $WORK_DIR/undo-untold && -e $WORK_DIR/scripts-before/migrate.sh ]] &&

@@ -185,7 +185,7 @@ run_preflight_step() {
   exit_if_problems_found "Nothing has been changed."
   check_nodes
   check_rollback_script
-  run_functions "${hooks[preflight]}"
+  run_hook preflight
   exit_if_problems_found "Nothing has been changed."
   if [[ ${cluster[state]} == foreign ]]; then problem "${cluster[text]}"; else say "${cluster[text]}"; fi
   # Corosync fails if a host name in corosync.conf does not resolve. Warn only if migrate.sh cannot fix that itself.
@@ -211,7 +211,7 @@ run_preflight_step() {
     return 0
   fi
   find_active_nodes
-  if [[ ! -e $WORK_DIR/cutover-begun ]]; then run_functions "${hooks[before_stop]}"; fi
+  if [[ ! -e $WORK_DIR/cutover-begun ]]; then run_hook before_stop; fi
   for resource in "${!placeholders[@]}"; do
     # Report a VIP that the user has put on lo, as LVS real servers need, because the cutover would delete it there.
     if [[ ! -e $WORK_DIR/pushed ]]; then

@@ -19,7 +19,8 @@ is_storable_in_cib() { # TEXT
   [[ $1 != *[[:cntrl:]]* && $rest != *['&<"']* ]]
 }
 
-hooks[preflight]+=' check_secrets'
+add_hook preflight check_secrets
+add_hook add_secrets insert_secrets
 
 check_secrets() {
   local at text where

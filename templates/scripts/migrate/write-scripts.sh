@@ -22,16 +22,17 @@ print_script_sections() { # NAME...
 
 was_file_generated_for_this_migration() { [[ -f $1 ]] && grep -qsxF "PLAN_ID=$PLAN_ID" "$1"; } # FILE
 
+filter_script() { run_hook_or_default filter_script cat; }
+
 # Puts migrate.sh, check.sh and rollback.sh into $scratch/scripts, from where they are later copied to the nodes.
 copy_scripts_to_temp_directory() {
-  local here fill=cat
+  local here
   here=$(dirname -- "$0")
-  if declare -F fill_in_real_node_names >/dev/null; then fill=fill_in_real_node_names; fi
   mkdir "$scratch/scripts"
   rollback_script=${option[rollback]:-$here/rollback.sh}
   if was_file_generated_for_this_migration "$0"; then
-    "$fill" <"$0" >"$scratch/scripts/migrate.sh"
-    print_check_script | "$fill" >"$scratch/scripts/check.sh"
+    filter_script <"$0" >"$scratch/scripts/migrate.sh"
+    print_check_script | filter_script >"$scratch/scripts/check.sh"
     # Generate rollback.sh, unless kp2pcm already wrote one beside this script, which the user may have edited.
     if [[ -z ${option[rollback]:-} ]] &&
       ! { [[ -e $here/kp2pcm.sha256 ]] && was_file_generated_for_this_migration "$rollback_script"; }; then
@@ -39,8 +40,8 @@ copy_scripts_to_temp_directory() {
       print_rollback_script >"$rollback_script"
     fi
   fi
-  if was_file_generated_for_this_migration "$rollback_script"; then "$fill" <"$rollback_script" >"$scratch/scripts/rollback.sh"; fi
-  if was_file_generated_for_this_migration "$here/backup.sh"; then "$fill" <"$here/backup.sh" >"$scratch/scripts/backup.sh"; fi
+  if was_file_generated_for_this_migration "$rollback_script"; then filter_script <"$rollback_script" >"$scratch/scripts/rollback.sh"; fi
+  if was_file_generated_for_this_migration "$here/backup.sh"; then filter_script <"$here/backup.sh" >"$scratch/scripts/backup.sh"; fi
 }
 
 check_rollback_script() {

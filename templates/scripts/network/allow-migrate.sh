@@ -1,3 +1,5 @@
+add_hook edit_cib disable_unsafe_live_migration
+
 # Removes allow-migrate from kp2pcm's resources in a CIB file if any node's Pacemaker has bugs in migrate_to and
 # migrate_from. One such node is enough, because any node can be elected to schedule the moves for the whole cluster.
 disable_unsafe_live_migration() { # FILE

@@ -1,9 +1,9 @@
 # This part compares the plan with the firewall rules that are loaded now. With no_accept or strict mode, Keepalived
 # drops all packets to a VIP. But a reload of the firewall removes Keepalived's rules, and the VIP then answers. The
 # resource no-accept would cut such a VIP off.
-hooks[before_stop]+=' compare_drop_rules_with_plan'
-hooks[preflight]+=' compare_drop_rules_before_update'
-hooks[when_managed]+=' remove_unplanned_drop_rules'
+add_hook before_stop compare_drop_rules_with_plan
+add_hook preflight compare_drop_rules_before_update
+add_hook when_managed remove_unplanned_drop_rules
 
 # Has the key "NODE ADDRESS" if the node's firewall drops all packets to that address now.
 declare -A dropped_now=()

@@ -1,5 +1,7 @@
 # This part adapts the VIPs of ocf:heartbeat:IPaddr2 to all releases of that agent.
-hooks[agent_checks]+=' check_ipaddr2'
+add_hook agent_checks check_ipaddr2
+add_hook edit_cib add_parameters_for_newer_ipaddr2
+add_hook after_update change_parameters_of_running_vips
 
 # plan() gives every VIP these parameters, so that a later upgrade of resource-agents changes nothing. Older agents
 # ignore them.

@@ -1,4 +1,5 @@
-hooks[place_checks]=${hooks[place_checks]/check_resource_groups/check_vips_on_unreachable_nodes check_resource_groups}
+add_hook vip_checks check_vips_on_unreachable_nodes
+add_hook interface_checks node_warn_if_removing_vip_deletes_host_ip
 
 # Sends an ARP probe for each group's first VIP, to find out whether a node that ssh cannot reach holds that VIP too.
 check_vips_on_unreachable_nodes() {

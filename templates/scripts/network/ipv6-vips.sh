@@ -1,5 +1,5 @@
 # This part handles IPv6 VIPs of ocf:heartbeat:IPaddr2, whose features depend on the release of resource-agents.
-hooks[preflight]+=' check_ipv6_announcements'
+add_hook preflight check_ipv6_announcements
 
 check_ipv6_announcements() {
   query_nodes "${reachable_nodes[*]}" node_warn_if_ipv6_vips_cannot_be_announced "${OCF_ROOT:-/usr/lib/ocf}"

@@ -1,5 +1,5 @@
 # Checks that ocf:heartbeat:Route can add the virtual routes. These checks are read-only.
-hooks[agent_checks]+=' check_route_agent'
+add_hook agent_checks check_route_agent
 
 check_route_agent() {
   local id name values own='18|keepalived'

@@ -1,5 +1,6 @@
 # By default, Keepalived and kp2pcm's ip-route resources mark routes with `proto 18`, and remove only those. Routes
 # added by ocf:heartbeat:Route lack that mark. This file adds it before Keepalived or ip-route takes such a route over.
+add_hook before_update hand_routes_to_ip_route_agent
 
 set_keepalived_route_protocol() { # RESOURCE
   local pair words=(-4 "${parameter_of["$1 destination"]}")

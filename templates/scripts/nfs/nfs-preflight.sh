@@ -1,5 +1,5 @@
 # Checks that Pacemaker can take over the NFS server while it runs. These checks are read-only.
-hooks[preflight]+=' check_nfs_server'
+add_hook preflight check_nfs_server
 
 check_nfs_server() {
   local id active directory exports=()

@@ -1,5 +1,5 @@
-hooks[before_return]+=' move_nfs_state_to_local_disk return_nfs_server_to_systemd'
-hooks[at_end]+=' warn_if_nfs_state_on_shared_disk'
+add_hook before_return move_nfs_state_to_local_disk return_nfs_server_to_systemd
+add_hook at_end warn_if_nfs_state_on_shared_disk
 
 return_nfs_server_to_systemd() {
   local active

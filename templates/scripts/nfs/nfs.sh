@@ -49,7 +49,7 @@ node_is_nfsdcld_unused() {
   [[ $pid == [1-9]* && -z $(find "/proc/$pid/fd" -lname '*/nfsd/cld') ]]
 }
 
-hooks[more_checks]+=' check_nfs_state'
+add_hook more_checks check_nfs_state
 
 check_nfs_state() {
   local active cause

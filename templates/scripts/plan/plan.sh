@@ -53,7 +53,7 @@ for_each_pcs_or_cibadmin_command() { # FUNCTION-WITH-THE-COMMANDS CALLBACK
 read_plan() {
   declare_needs
   for_each_pcs_or_cibadmin_command plan parse_pcs_command_into_plan
-  run_functions "${hooks[plan_parsed]:-}"
+  run_hook plan_parsed
   build_vip_lookup_tables
 }
 

@@ -1,8 +1,8 @@
 # This part removes a quorum device that an earlier plan has added. The state file quorum-device marks such a device. A
 # device that the administrator has added stays. The removal follows the configure step, so that the cluster already has
 # the quorum policy of the new plan when it loses the vote.
-hooks[preview]+=' remove_unplanned_quorum_device'
-hooks[after_configure_step]+=' remove_unplanned_quorum_device_unless_dry_run'
+add_hook preview remove_unplanned_quorum_device
+add_hook after_configure_step remove_unplanned_quorum_device_unless_dry_run
 
 # Prints the settings of the cluster's present quorum device as NAME=VALUE, or nothing.
 read_configured_device_settings() {
@@ -16,7 +16,7 @@ remove_unplanned_quorum_device_unless_dry_run() { if [[ $dry_run == no ]]; then 
 
 remove_unplanned_quorum_device() {
   local host
-  if declare -F quorum_device >/dev/null || [[ ! -e $WORK_DIR/quorum-device ]]; then return 0; fi
+  if [[ -n ${device_host:-} || ! -e $WORK_DIR/quorum-device ]]; then return 0; fi
   host=$(read_configured_device_host)
   if [[ -z $host ]]; then
     # An interrupted removal may have changed corosync.conf on only one node, or not have reloaded it.

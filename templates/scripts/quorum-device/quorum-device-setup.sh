@@ -5,11 +5,10 @@
 needs_programs corosync-qdevice
 needs_debian_packages corosync-qdevice
 needs_fedora_packages corosync-qdevice
-hooks[more_usage]+=' print_quorum_device_usage'
-hooks[preflight]+=' check_quorum_device_host'
-hooks[preview]+=' set_up_quorum_device'
-# The device comes first, because other settings of the cluster may depend on its vote.
-hooks[cluster_ready]=" set_up_quorum_device${hooks[cluster_ready]}"
+add_hook more_usage print_quorum_device_usage
+add_hook preflight check_quorum_device_host
+add_hook preview set_up_quorum_device
+add_hook cluster_started set_up_quorum_device
 device_password=
 
 print_quorum_device_usage() {

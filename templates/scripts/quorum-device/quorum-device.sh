@@ -1,7 +1,8 @@
 # This part reads the quorum device from quorum_device() on the first page, and checks that the device votes.
 device_host='' device_auth_command=() device_add_command=()
-hooks[after_options]+=' read_planned_quorum_device'
-hooks[more_checks]+=' check_quorum_device'
+add_hook after_options read_planned_quorum_device
+add_hook more_checks check_quorum_device
+add_hook is_outvoted does_device_vote_for_other_node
 
 read_planned_quorum_device() { for_each_pcs_or_cibadmin_command quorum_device parse_quorum_device_command; }
 

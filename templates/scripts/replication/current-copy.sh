@@ -1,7 +1,6 @@
 # Reads what ocf:kp2pcm:replica-guard has found: which copies of a database are current, and so may be promoted.
-# The reason for a waiting cluster comes first, because check.sh --brief stops at the first failure.
-hooks[place_checks]=" explain_missing_primaries ${hooks[place_checks]}"
-hooks[more_checks]+=' check_replicas_are_current'
+add_hook before_vip_checks explain_missing_primaries
+add_hook more_checks check_replicas_are_current
 
 list_guarded_databases() {
   local id

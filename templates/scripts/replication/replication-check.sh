@@ -1,6 +1,6 @@
 # Checks that each followed clone has its primary beside the VIPs, and that the replicas follow it.
-hooks[place_checks]+=' check_primaries'
-hooks[more_checks]+=' check_replicas remind_of_drill'
+add_hook place_checks check_primaries
+add_hook more_checks check_replicas remind_of_drill
 
 check_primaries() {
   local clone group promoted holder

@@ -1,8 +1,8 @@
 # Hands each followed clone to Pacemaker, which adopts the running servers in their current roles. Until Keepalived has
 # stopped, maintenance mode keeps the clone unmanaged.
-hooks[before_handover]+=' probe_followed_clones'
+add_hook before_handover probe_followed_clones
 # This runs after the handover, to keep the time without failover short. The groups are still pinned to their nodes.
-hooks[when_managed]+=' take_servers_from_systemd'
+add_hook when_managed take_servers_from_systemd
 
 # Keepalived may have changed the roles since the configure step, so Pacemaker probes the servers again. A probe also
 # sets the promotion scores, without which Pacemaker would demote the primary.

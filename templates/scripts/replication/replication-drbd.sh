@@ -1,3 +1,5 @@
+add_hook inspect_drbd node_inspect_drbd
+
 # Inspects a DRBD resource on a node. inspect_copies describes the output.
 node_inspect_drbd() {
   local name=${setting[drbd_resource]:-} drbdadm=(drbdadm -c "${setting[drbdconf]:-/etc/drbd.conf}") role link disks

@@ -1,8 +1,8 @@
 # The cutover has adopted running servers, so the drill may be the first time that the agent starts one. It therefore
 # restarts the replicas before it touches a primary.
-hooks[place_checks]+=' wait_for_replicas_during_drill'
-hooks[before_drill]+=' restart_replicas'
-hooks[after_drill]+=' record_passed_drill'
+add_hook place_checks wait_for_replicas_during_drill
+add_hook before_drill restart_replicas
+add_hook after_drill record_passed_drill
 
 stopped_replica=()
 

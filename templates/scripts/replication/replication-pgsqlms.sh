@@ -1,3 +1,5 @@
+add_hook inspect_pgsqlms node_inspect_pgsqlms
+
 # Inspects a PostgreSQL server on a node, with the parameters of the agent pgsqlms. inspect_copies describes the output.
 node_inspect_pgsqlms() {
   local units=() pid recovery

@@ -1,7 +1,7 @@
 # Checks that Pacemaker can adopt the running primary of each followed clone. These checks are read-only.
-hooks[more_usage]+=' print_replication_usage'
-hooks[preflight]+=' check_clones_exist check_role_scripts check_copies_before_update'
-hooks[before_stop]+=' check_copies_before_cutover'
+add_hook more_usage print_replication_usage
+add_hook preflight check_clones_exist check_role_scripts check_copies_before_update
+add_hook before_stop check_copies_before_cutover
 
 print_replication_usage() {
   echo '  --accept-role-scripts   continue even if a script that the cluster runs seems to promote or demote the data'

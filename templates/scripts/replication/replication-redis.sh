@@ -1,3 +1,5 @@
+add_hook inspect_redis node_inspect_redis
+
 # Inspects a Redis or Valkey server on a node, with the parameters of the agent redis. inspect_copies describes the output.
 node_inspect_redis() {
   local pid info units=() password is_reached=yes

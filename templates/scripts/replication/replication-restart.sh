@@ -1,6 +1,8 @@
 # A later plan with other parameters restarts all servers of a replicated resource at once. This part says so before
 # anything changes, and refuses a restart after which the data would be gone or the servers would stay down.
-hooks[more_usage]+=' print_restart_usage'
+add_hook more_usage print_restart_usage
+add_hook after_update_simulation report_interrupted_primaries
+add_hook interrupts_primary does_update_interrupt_primary
 
 print_restart_usage() {
   echo '  --accept-unsafe-restart  apply a later plan even if its restart of a database can lose data, or may fail'

@@ -1,7 +1,7 @@
 # Releases each followed clone before Keepalived starts. The servers keep running in their current roles.
-hooks[more_usage]+=' print_replication_usage'
-hooks[rollback_checks]+=' refuse_moves_to_replicas'
-hooks[before_return]+=' announce_moves_to_replicas release_followed_clones'
+add_hook more_usage print_replication_usage
+add_hook rollback_checks refuse_moves_to_replicas
+add_hook before_return announce_moves_to_replicas release_followed_clones
 
 print_replication_usage() {
   echo '  --accept-moves      continue even if Keepalived will move VIPs away from the primary'
@@ -23,8 +23,8 @@ list_moves_to_replicas() {
       fi
       describe_failback_to_replica "$clone" "$group" "$holder"
       # If another group moves when Keepalived starts, quiet-start.sh lets the notify scripts run.
-      if declare -F find_displaced_group >/dev/null && ! runs_keepalived "$holder"; then
-        displaced=$(find_displaced_group)
+      if ! runs_keepalived "$holder"; then
+        displaced=$(run_hook displaced_group)
         if [[ -n $displaced ]]; then
           echo "$displaced is not on its preferred node, so Keepalived may run notify_backup on $holder, which has the" \
             "primary of $clone. Move it first: pcs resource move $displaced $(find_preferred_node "$displaced")"

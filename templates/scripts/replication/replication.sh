@@ -87,7 +87,7 @@ node_inspect_copy() {
   # shellcheck disable=SC2034 # only the inspection of a database uses it
   local -A actual=()
   if [[ $agent != ocf:@(linbit:drbd|heartbeat:pgsqlms|heartbeat:redis) ]]; then return 0; fi
-  if declare -F "node_inspect_${agent##*:}" >/dev/null; then "node_inspect_${agent##*:}"; fi
+  run_hook "inspect_${agent##*:}"
 }
 
 # Prints `NODE TEXT` for each line of inspect_copies that is of this kind.

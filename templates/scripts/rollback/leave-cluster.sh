@@ -169,7 +169,7 @@ remove_plan_or_shut_down_cluster() {
       # Stop the cluster. pcs fails if a node is unreachable, so fall back to systemctl on the reachable nodes.
       if [[ -n $control_node ]]; then
         delete_manual_move_constraints
-        run_functions "${hooks[before_cluster_stop]:-}"
+        run_hook before_cluster_stop
         run on_node "$control_node" pcs cluster stop --all ||
           run on_nodes "${reachable_nodes[*]}" systemctl stop pacemaker.service corosync.service
       fi
@@ -180,7 +180,7 @@ remove_plan_or_shut_down_cluster() {
       say "The cluster is stopped${own_resources:+, in maintenance mode}. To migrate again, run migrate.sh."
       ;;
     destroy)
-      run_functions "${hooks[before_cluster_stop]:-}"
+      run_hook before_cluster_stop
       run on_nodes "${reachable_nodes[*]}" pcs cluster destroy
       remove_state_files made-cluster making-cluster plan pushed removing-plan holding-still
       say "The cluster has been destroyed."

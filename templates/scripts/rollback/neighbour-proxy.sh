@@ -1,3 +1,5 @@
+add_hook ipv6_placeholder node_answer_neighbour_solicitations
+
 # Makes the node answer neighbour solicitations for an IPv6 VIP that a rollback moves to lo. Unlike with ARP, Linux
 # answers only for the addresses of the interface itself, and for proxy entries. The commands that undo each change are
 # saved in /run/kp2pcm.undo.

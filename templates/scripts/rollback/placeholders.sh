@@ -18,9 +18,9 @@ node_move_vips_to_lo() { # VIP INTERFACE/LENGTH...
     if [[ $address == *:* ]]; then length=128; fi
     echo "# $address" >>/run/kp2pcm.undo
     if [[ -z $(ip -o addr show dev lo to "$address") ]]; then ip addr add "$address/$length" dev lo; fi
-    if [[ $address == *:* ]] && declare -F node_answer_neighbour_solicitations >/dev/null; then
+    if [[ $address == *:* ]]; then
       for interface in $(node_find_addresses "$address" | awk '$2 != "lo" { print $2 }'); do
-        node_answer_neighbour_solicitations "$address" "$interface"
+        run_hook ipv6_placeholder "$address" "$interface"
       done
     fi
   done

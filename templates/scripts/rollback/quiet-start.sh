@@ -1,8 +1,9 @@
 # This part turns the notify scripts off while a rollback starts Keepalived on an active node. Without it, Keepalived
 # would run notify_backup, and notify_master only seconds later, so services would be down in between.
 # Keepalived gets a configuration without notify lines first, and reloads the real one once it holds the VIPs.
-hooks[before_return]+=' suppress_notify_scripts_at_start'
-hooks[holders_started]+=' restore_notify_scripts'
+add_hook before_return suppress_notify_scripts_at_start
+add_hook holders_started restore_notify_scripts
+add_hook displaced_group find_displaced_group
 
 # held_before[NODE] lists the VIPs that the node held when the rollback turned its notify scripts off.
 declare -A held_before=()

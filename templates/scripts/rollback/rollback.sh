@@ -150,7 +150,7 @@ return_vips_to_keepalived() {
   wait_for_keepalived_vips "${up[@]}" ||
     warn "Keepalived runs, but has not taken ${missing_vips% } on exactly one node. Is it in FAULT? Starting it on the" \
       "other nodes now."
-  run_functions "${hooks[holders_started]}" # At this point, Keepalived has been started on the active nodes.
+  run_hook holders_started # At this point, Keepalived has been started on the active nodes.
   for node in "${reachable_nodes[@]}"; do
     if has_unit_property_in_backup "$node" ActiveState=active; then run on_node "$node" "${start[@]}" "$KEEPALIVED_UNIT" || true; fi
     if has_unit_property_in_backup "$node" UnitFileState=enabled; then run on_node "$node" systemctl enable "$KEEPALIVED_UNIT" || true; fi
@@ -229,19 +229,19 @@ main() {
     check_keepalived_can_take_vips
     warn_if_keepalived_will_drop_packets
     record_existing_split_brain
-    run_functions "${hooks[rollback_checks]:-}"
+    run_hook rollback_checks
     confirm "Keepalived will take the VIPs back, and this script will $cluster_choice the cluster."
     trap 'if (($? != 0)); then warn "Fix the cause and run rollback.sh again. It continues from here."; fi' EXIT
   fi
-  run_functions "${hooks[before_maintenance]:-}"
+  run_hook before_maintenance
   enter_maintenance_for_rollback
   # Query the nodes again, because VIPs may have moved before maintenance mode began.
   if [[ $dry_run == no ]]; then collect_node_facts; fi
-  run_functions "${hooks[before_return]}"
+  run_hook before_return
   return_vips_to_keepalived
-  run_functions "${hooks[after_return]}"
+  run_hook after_return
   remove_plan_or_shut_down_cluster
-  run_functions "${hooks[at_end]}"
+  run_hook at_end
   remove_state_files cutover-begun
   remove_unused_agents ''
   if [[ $dry_run == no ]]; then verify_rollback; else say "This was a dry run: nothing has been changed."; fi

@@ -4,7 +4,7 @@
 CHECKER_UNIT=keepalived-checker.service
 
 # Start the LVS health checker only after the cutover: its systemd unit conflicts with keepalived.service and stops it.
-hooks[when_managed]+=' start_real_server_checkers'
+add_hook when_managed start_real_server_checkers
 
 start_real_server_checkers() {
   local node
@@ -59,7 +59,7 @@ node_restore_real_server_weights() { # LINES-OF-IPVSADM
 }
 
 # Checks that keepalived-checker.service runs. Without it, a failed real server would keep getting connections.
-hooks[more_checks]+=' verify_real_server_checkers_run'
+add_hook more_checks verify_real_server_checkers_run
 
 verify_real_server_checkers_run() {
   local node state
@@ -75,7 +75,7 @@ verify_real_server_checkers_run() {
   done
 }
 
-hooks[before_return]+=' stop_real_server_checks'
+add_hook before_return stop_real_server_checks
 
 stop_real_server_checks() {
   local node

@@ -1,8 +1,8 @@
 # The agents nginx, Filesystem and exportfs answer "not configured" for some causes that concern only one node. Pacemaker
 # then stops the resource and its VIPs on all nodes, unless a wrapper of kp2pcm runs the agent. Even with the wrapper,
 # that node cannot take over. This part looks for these causes on every node.
-hooks[preflight]+=' report_causes_of_fatal_starts'
-hooks[more_checks]+=' check_causes_of_fatal_starts'
+add_hook preflight report_causes_of_fatal_starts
+add_hook more_checks check_causes_of_fatal_starts
 
 # An update goes on in spite of a cause, because it may be the way to remove it.
 # shellcheck disable=SC2154 # only migrate.sh sets `changing`, and only migrate.sh calls this function

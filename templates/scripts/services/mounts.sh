@@ -1,5 +1,5 @@
 # Checks that each disk is mounted on the node where its Filesystem resource runs, and on no other node.
-hooks[place_checks]+=' check_mounts'
+add_hook place_checks check_mounts
 
 check_mounts() {
   local id node directory active others

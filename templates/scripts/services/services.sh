@@ -12,7 +12,7 @@ list_systemd_units_run_by_cluster() { # NODE
   done
 }
 
-hooks[preflight]+=' check_systemd_units_are_ready'
+add_hook preflight check_systemd_units_are_ready
 
 check_systemd_units_are_ready() {
   local node key unit more node_output
@@ -92,7 +92,7 @@ node_resolve_unit_alias() { # NAME
   { grep -lsE "^Alias=(.* )?${1//./\\.}( |$)" {/etc,/usr/lib,/lib}/systemd/system/*.service || true; } | sed 's#.*/##;q'
 }
 
-hooks[at_end]+=' remove_pacemaker_drop_ins_of_services reenable_systemd_units'
+add_hook at_end remove_pacemaker_drop_ins_of_services reenable_systemd_units
 
 remove_pacemaker_drop_ins_of_services() {
   local node

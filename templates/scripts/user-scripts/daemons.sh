@@ -1,3 +1,6 @@
+add_hook groups_pinned move_daemons_out_of_keepalived_cgroup
+add_hook before_kill node_save_daemons_from_kill
+
 # Moves daemons that Keepalived's scripts have started (such as haproxy) out of Keepalived's cgroup. They would
 # otherwise die in the cutover, which kills every process in that cgroup.
 move_daemons_out_of_keepalived_cgroup() {
@@ -45,3 +48,5 @@ node_move_daemons_out_of_cgroup() { # UNIT [resume, to also send SIGCONT to the 
   echo "systemd does not move the processes ${pids[*]} out of $1. Is D-Bus running?" >&2
   return 1
 }
+
+node_save_daemons_from_kill() { node_move_daemons_out_of_cgroup "$1" resume || true; } # UNIT

@@ -1,6 +1,7 @@
 # Up to kp2pcm 0.5.0, the agent `track` ran the track scripts. Pacemaker restarts a check that gets the agent
 # `track-script`, and the first run after a start counts at once. One failed run, or one successful run of a failing
 # check, could then move the VIPs. So this part lets the new agent continue from the result of the old one.
+add_hook before_update hand_check_results_to_new_agent
 
 hand_check_results_to_new_agent() {
   local id

@@ -1,5 +1,5 @@
 # This part checks fencing by watchdog. The cluster cannot notice by itself that a node would not be reset.
-hooks[more_checks]+=' check_watchdog_fencing'
+add_hook more_checks check_watchdog_fencing
 
 # Prints how long Pacemaker waits for the reset of a lost node, or nothing if it does not rely on the watchdog.
 read_watchdog_wait() {

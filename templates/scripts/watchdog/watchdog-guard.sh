@@ -1,14 +1,14 @@
 # This part is in every migrate.sh, because a plan without a watchdog can also meet a running sbd. sbd starts, stops and
 # reads its settings only together with Corosync. It resets a node that loses quorum, as can happen while nodes or votes
 # change. A running cluster therefore keeps its watchdog, its nodes, its quorum device and its timeouts.
-hooks[preflight]+=' refuse_change_of_watchdog'
-hooks[before_prepare_step]+=' refuse_change_of_watchdog_without_preflight'
-hooks[before_cluster_step]+=' refuse_change_of_watchdog_without_preflight'
-hooks[before_configure_step]+=' refuse_change_of_watchdog_without_preflight'
+add_hook preflight refuse_change_of_watchdog
+add_hook before_prepare_step refuse_change_of_watchdog_without_preflight
+add_hook before_cluster_step refuse_change_of_watchdog_without_preflight
+add_hook before_configure_step refuse_change_of_watchdog_without_preflight
 
 refuse_change_of_watchdog() {
-  local node found text planned=
-  if declare -F describe_planned_watchdog >/dev/null; then planned=$(describe_planned_watchdog); fi
+  local node found text planned
+  planned=$(run_hook describe_watchdog)
   for node in "${reachable_nodes[@]}"; do
     found=$(on_node "$node" node_print_watchdog_record)
     if [[ $found == "$planned" ]]; then

@@ -1,7 +1,7 @@
 # This part stops a cluster that is fenced by watchdog, and switches sbd off. A cluster that is kept also keeps sbd.
-hooks[before_maintenance]+=' prepare_watchdog_for_rollback'
-hooks[before_cluster_stop]+=' stop_pacemaker_on_all_nodes'
-hooks[at_end]+=' finish_watchdog_rollback'
+add_hook before_maintenance prepare_watchdog_for_rollback
+add_hook before_cluster_stop stop_pacemaker_on_all_nodes
+add_hook at_end finish_watchdog_rollback
 
 prepare_watchdog_for_rollback() {
   local node

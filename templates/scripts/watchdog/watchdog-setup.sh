@@ -6,14 +6,15 @@ needs_programs sbd
 needs_debian_packages sbd
 needs_fedora_packages sbd
 sbd_command=()
-hooks[after_options]+=' read_planned_watchdog'
-hooks[preflight]+=' check_watchdogs'
-hooks[before_cluster_step]+=' check_watchdogs_without_preflight disable_unconfigured_sbd'
-hooks[after_cluster_step]+=' restart_cluster_with_sbd'
-hooks[before_configure_step]+=' require_running_sbd block_failed_stops'
-hooks[after_configure_step]+=' restore_watchdog_wait unblock_failed_stops_after_change'
-hooks[before_cutover_step]+=' require_running_sbd block_failed_stops'
-hooks[after_cutover_step]+=' unblock_failed_stops_or_exit'
+add_hook after_options read_planned_watchdog
+add_hook preflight check_watchdogs
+add_hook before_cluster_step check_watchdogs_without_preflight disable_unconfigured_sbd
+add_hook after_cluster_step restart_cluster_with_sbd
+add_hook before_configure_step require_running_sbd block_failed_stops
+add_hook after_configure_step restore_watchdog_wait unblock_failed_stops_after_change
+add_hook before_cutover_step require_running_sbd block_failed_stops
+add_hook after_cutover_step unblock_failed_stops_or_exit
+add_hook describe_watchdog describe_planned_watchdog
 
 read_planned_watchdog() { for_each_pcs_or_cibadmin_command watchdog record_sbd_command; }
 record_sbd_command() { sbd_command=("$@"); }                                 # PROGRAM WORD...

@@ -1,0 +1,106 @@
+# A part that only some plans need connects to the others through these hooks. It names its functions with add_hook, and
+# they run in the order of the parts. The comment at each hook says when.
+declare -A hooks=(
+  # All scripts
+  [after_options]='' # The command line has been read, and the plan has not.
+  [more_usage]=''    # --help has printed the common options.
+  [plan_parsed]=''   # The plan has been read, and its VIPs are about to be listed.
+  [before_kill]=''   # On a node, just before a unit gets SIGKILL. Gets the unit.
+
+  # The checks of migrate.sh and check.sh, in their order
+  [before_vip_checks]='' # Explains why VIPs are down. check.sh --brief stops at the first failure.
+  [vip_checks]=''        # Looks for the VIPs. It also runs on a node that is outside of the cluster.
+  [place_checks]=''      # Checks where the resources run. It also runs while a node is on standby.
+  [more_checks]=''       # Checks everything else. check.sh --brief reports a failure as a warning.
+  [more_groups]=''       # A failover is simulated. Prints further groups that must move.
+  [excuse_failover]=''   # At the same time. Gets a group and its node, and succeeds if the group need not move.
+  [interface_checks]=''  # On a node, for each interface that is up. Gets it and the VIPs, and prints faults.
+
+  # check.sh
+  [drift_checks]='' # The resources and constraints have been compared with the plan.
+  [is_outvoted]=''  # --brief has found no VIP. Succeeds if an unreachable node should have them.
+  [before_drill]='' # All checks have passed, and the first node is about to go on standby.
+  [after_drill]=''  # The last node is back from standby.
+
+  # migrate.sh
+  [filter_script]=''     # A script is copied for the nodes. Filters its text.
+  [preflight]=''         # The preflight step of a migration or an update.
+  [describe_watchdog]='' # Before any change. Prints the watchdog that the plan needs.
+  [agent_checks]=''      # Preflight, and again before the cutover. Asks the installed agents.
+  [preview]=''           # A dry run or an update shows what it will change.
+  [record_plan]=''       # The state files of a new plan are written.
+  [install_files]=''     # The end of the prepare step.
+  [cluster_started]=''   # All nodes are online in the cluster step. Votes are added here.
+  [cluster_ready]=''     # Right after that, for settings that may depend on the votes.
+  [run_queue]=''         # Runs the queued pcs commands, which it gets as run_commands_sequentially does.
+  [edit_cib]=''          # The pcs commands have run on a copy of the CIB. Gets that file.
+  [check_cib]=''         # Before a first migration loads that file. Gets the file.
+  [add_secrets]=''       # Just before a CIB file is loaded. Gets the input and the output file.
+
+  # The cutover of migrate.sh, in its order
+  [before_stop]=''      # The last checks while Keepalived runs. Preflight runs them too.
+  [before_handover]=''  # Those checks have passed. Also runs if an earlier run has killed Keepalived.
+  [current_checks]=''   # The cutover is simulated. Prints the node attributes whose values count.
+  [simulate_options]='' # At the same time. Prints options of crm_simulate, one on each line.
+  [groups_pinned]=''    # Keepalived is about to be disabled and killed.
+  [after_stop]=''       # Keepalived is dead, and the cluster is still in maintenance mode.
+  [when_managed]=''     # Pacemaker manages the VIPs. Each later run of the step repeats it.
+
+  # An update by migrate.sh, in its order
+  [before_update_simulation]='' # $scratch/first.xml is about to be simulated.
+  [after_update_simulation]=''  # Gets the output of crm_simulate.
+  [interrupts_primary]=''       # For each VIP. Gets its clone and that output, and succeeds if writes will pause.
+  [update_recorded]=''          # The nodes have the new scripts, and the cluster is unchanged.
+  [before_update]=''            # Just before the first patch, in maintenance mode if an agent changes.
+  [after_update]=''             # Both patches are applied, and the groups are still pinned.
+
+  # rollback.sh, in its order
+  [rollback_checks]=''     # Nothing has been changed yet.
+  [displaced_group]=''     # During those checks. Prints a group whose move would let the notify scripts run.
+  [before_maintenance]=''  # The cluster is about to enter maintenance mode.
+  [before_return]=''       # Pacemaker no longer manages the VIPs, and Keepalived does not run yet.
+  [ipv6_placeholder]=''    # On a node, an IPv6 VIP has been added to lo. Gets the VIP and its interface.
+  [holders_started]=''     # Keepalived has been started on the active nodes.
+  [after_return]=''        # Keepalived holds the VIPs.
+  [before_cluster_stop]='' # Corosync is about to be stopped.
+  [at_end]=''              # The plan has left the cluster.
+
+  # Around each selected step of migrate.sh, also in a dry run
+  [before_preflight_step]='' [after_preflight_step]=''
+  [before_backup_step]='' [after_backup_step]=''
+  [before_prepare_step]='' [after_prepare_step]=''
+  [before_cluster_step]='' [after_cluster_step]=''
+  [before_configure_step]='' [after_configure_step]=''
+  [before_cutover_step]='' [after_cutover_step]=''
+  [before_check_step]='' [after_check_step]=''
+
+  # On a node, when a copy of replicated data with this agent is inspected
+  [inspect_drbd]='' [inspect_pgsqlms]='' [inspect_redis]=''
+)
+
+require_hook() { # HOOK
+  if [[ -n ${hooks[$1]+declared} ]]; then return 0; fi
+  echo "!! This script uses the hook $1, which its part 'hooks' does not declare. Generate the script again." >&2
+  exit 1
+}
+
+add_hook() { # HOOK FUNCTION...
+  require_hook "$1"
+  hooks[$1]+=" ${*:2}"
+}
+
+run_hook() { run_hook_or_default "$1" : "${@:2}"; } # HOOK ARGUMENT...
+
+# Runs DEFAULT-COMMAND if no part has added a function.
+run_hook_or_default() { # HOOK DEFAULT-COMMAND ARGUMENT...
+  local hook_function
+  require_hook "$1"
+  for hook_function in ${hooks[$1]:-$2}; do "$hook_function" "${@:3}"; done
+}
+
+list_hook_functions() { # HOOK...
+  local hook
+  for hook in "$@"; do require_hook "$hook" && echo "${hooks[$hook]}"; done
+}
+
+print_hooks_for_nodes() { declare -p hooks && declare -f require_hook run_hook run_hook_or_default; }
