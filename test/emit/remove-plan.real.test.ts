@@ -35,7 +35,7 @@ it.skipIf(!requireTool('cibadmin'))(
     writeFileSync(file, added);
     const env = { ...process.env, CIB_file: file };
     const program = `set -euo pipefail
-      for part in run hooks nodes plan remove-plan leave-cluster; do . templates/scripts/*/"$part.sh"; done
+      for part in run hooks nodes pcs-commands plan remove-plan leave-cluster; do . templates/scripts/*/"$part.sh"; done
       node_clear_resource_history() { :; }
       ids=$(grep -oE '<(primitive|group|clone) id="[^"]*' "$CIB_file" | cut -d '"' -f 2 | grep -vx db | xargs)
       run() { "\${@:3}"; }

@@ -15,7 +15,8 @@ export function collectValuesForDrift(plan: Plan, pcs: PcsDialect) {
     hasScores,
     hasNotifyAgent,
     functions: [
-      copyShellFunctions(['quote_words']),
+      copyShellFunctions(['quote_words', 'node_read_xml']),
+      copyScriptPart('pcs-commands'),
       copyScriptPart('plan-drift'),
       copyScriptPart('operation-drift'),
       ...(hasScores ? [copyScriptPart('score-drift')] : []),

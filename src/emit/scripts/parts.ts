@@ -84,6 +84,7 @@ const parts: readonly ShellLibraryFile[] = [
   { name: 'nodes', in: allScripts },
   { name: 'state-files', in: allScripts },
   { name: 'earlier-releases', in: allScripts },
+  { name: 'pcs-commands', in: scriptsThatInspectCluster },
   { name: 'plan', in: scriptsThatInspectCluster },
   { name: 'scores', in: scriptsThatInspectCluster },
   { name: 'addresses', in: scriptsThatInspectCluster },
@@ -138,12 +139,6 @@ const parts: readonly ShellLibraryFile[] = [
   { name: 'score-drift', in: ['check.sh'] },
   { name: 'protection-drift', in: ['check.sh'], when: followsPrimary },
   { name: 'notify-drift', in: ['check.sh'], when: createAgentUsagePredicate(/^ocf:kp2pcm:notify$/) },
-  {
-    name: 'node-parameters',
-    in: scriptsThatInspectCluster,
-    when: (plan) =>
-      getResourceLookupTables(plan).primitives.some(({ attributesOnNodes }) => attributesOnNodes),
-  },
   { name: 'daemons', in: scriptsThatChangeCluster, when: hasUserScripts },
   { name: 'find-keepalived', in: ['migrate.sh'], when: hasUserScripts },
   { name: 'try-scripts', in: ['migrate.sh'], when: hasUserScripts },

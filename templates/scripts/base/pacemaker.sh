@@ -41,11 +41,19 @@ try_read_cluster_status() { # NODE
   done <<<"$node_output"
 }
 
+# Runs an awk program on the XML of a Pacemaker tool, which has one tag on each line. In the program, value(NAME) is an
+# attribute of that tag.
+node_read_xml() { # AWK-PROGRAM
+  awk 'function value(name, text) {
+    if (!match($0, " " name "=\"[^\"]*\"")) return ""
+    text = substr($0, RSTART + length(name) + 3, RLENGTH - length(name) - 4)
+    gsub(/&apos;/, "\047", text); gsub(/&quot;/, "\"", text); gsub(/&lt;/, "<", text); gsub(/&gt;/, ">", text)
+    gsub(/&amp;/, "\\&", text); return text
+  }'"$1"
+}
+
 node_print_cluster_status() {
-  crm_mon -1 -r -A --output-as=xml | awk '
-    function value(name) {
-      return match($0, " " name "=\"[^\"]*\"") ? substr($0, RSTART + length(name) + 3, RLENGTH - length(name) - 4) : ""
-    }
+  crm_mon -1 -r -A --output-as=xml | node_read_xml '
     / with_quorum="true"/ { print "quorum\tyes" }
     /<failure / { print "failure\tyes" }
     /<group id=/ { group = value("id") }

@@ -204,23 +204,23 @@ warn_of_hostnames_in_corosync_conf() {
 # Reports location constraints that an administrator has added. Most are printed only as a note. A permanent constraint
 # left by `pcs resource move` or `ban` makes check.sh fail.
 report_manual_constraints() {
-  local id resource node score end seconds text planned
+  local id resource node score end seconds text wanted
   while IFS='|' read -r id resource node score end; do
     if [[ " ${planned_ids[*]} " != *" $resource "* || $id == kp-cutover-* ]]; then continue; fi
     text="pins $resource to a node or bans it from one ($id)"
-    planned=${plan["score $resource $node"]:-}
+    wanted=${plan["score $resource $node"]:-}
     if [[ $id == cli-* && -n $node ]]; then
       report_failed_check "a manual move still $text. Run: crm_resource --clear --resource $resource"
     elif [[ $id == cli-* ]]; then
       if [[ -n $end ]] && seconds=$(date -d "$end" +%s 2>/dev/null) && ((seconds < $(date +%s))); then continue; fi
       say "note    ${end:+until $end }a manual move $text. To undo it: crm_resource --clear --resource $resource"
-    elif [[ $score == *INFINITY && $score != "$planned" && " ${nodes[*]} " == *" $node "* ]]; then
+    elif [[ $score == *INFINITY && $score != "$wanted" && " ${nodes[*]} " == *" $node "* ]]; then
       if [[ -n ${plan["avoids $resource $node"]:-} ]]; then continue; fi
       say "note    a constraint that is not from the plan $text. To undo it: pcs constraint delete" \
-        "$id${planned:+; pcs constraint location $resource prefers $node=$planned}"
+        "$id${wanted:+; pcs constraint location $resource prefers $node=$wanted}"
     fi
-  done < <(cibadmin --query --scope constraints 2>/dev/null | awk -v OFS='|' '
-    function value(name) { split($0, part, " " name "=\""); sub(/".*/, "", part[2]); return part[2] }
+  done < <(cibadmin --query --scope constraints 2>/dev/null | node_read_xml '
+    BEGIN { OFS = "|" }
     /<rsc_location / { found = value("id") OFS value("rsc") OFS value("node") OFS value("score"); end = "" }
     /<date_expression / { end = value("end") }
     /<rsc_location .*\/>|<\/rsc_location>/ { print found, end }')

@@ -20,7 +20,6 @@ adopt_changed_addresses() {
 check_changes_by_hand() {
   local before=$problems
   if [[ -z ${live[configuration]:-} ]]; then return 0; fi
-  for_each_pcs_or_cibadmin_command plan record_planned_command
   # shellcheck disable=SC2046 # one word for each function
   report_differences_from_plan $(list_hook_functions drift_checks)
   if ((problems == before)); then report_passed_check "the cluster has all resources and constraints of the plan"; fi

@@ -1,9 +1,9 @@
 # This part notices changes with pcs that weaken the failover, and prints the command that repairs each of them. The
-# check.sh of --plain contains it too, so from other parts it uses only `nodes`, quote_words and the report_ functions.
+# check.sh of --plain contains it too, so from other parts it uses only `nodes`, `planned`, quote_words, node_read_xml
+# and the report_ functions.
 
 # `live` has the configuration of the cluster. The function print_live_configuration defines its keys.
-# `planned` has what the pcs commands of the plan say. The function record_planned_command defines its keys.
-declare -A live=() planned=()
+declare -A live=()
 
 read_live_configuration() {
   local key value
@@ -26,12 +26,8 @@ print_live_value() { printf '%s\n' "${live[$1]:-${2:-}}"; } # KEY [DEFAULT]
 # Prints KEY, a tab and VALUE. A location rule is one word: ID|SCORE|ATTRIBUTE|OPERATION|VALUE|ONLY-NODE.
 # A monitor is one word too: ID|ROLE|CHECK-LEVEL|INTERVAL|ENABLED.
 print_live_configuration() {
-  cibadmin --query --scope configuration 2>/dev/null | awk -v OFS='\t' '
-    function value(name) { split($0, part, " " name "=\""); sub(/".*/, "", part[2]); return part[2] }
-    function unescape(text) {
-      gsub(/&apos;/, "\047", text); gsub(/&quot;/, "\"", text); gsub(/&lt;/, "<", text); gsub(/&gt;/, ">", text)
-      gsub(/&amp;/, "\\&", text); return text
-    }
+  cibadmin --query --scope configuration 2>/dev/null | node_read_xml '
+    BEGIN { OFS = "\t" }
     /<crm_config/ { print "configuration", "yes" }
     /<(primitive|group|clone|rsc_location|rsc_colocation|rsc_order) / { print "exists " value("id"), "yes" }
     /<(primitive|group|clone) / { id = value("id") }
@@ -44,7 +40,7 @@ print_live_configuration() {
     /<\/clone>|<\/resources>/ { id = group = clone = "" }
     /<rsc_defaults/ { id = "defaults" }
     /<\/rsc_defaults>/ { id = "" }
-    /<nvpair / && id != "" { print "value " id " " value("name"), unescape(value("value")) }
+    /<nvpair / && id != "" { print "value " id " " value("name"), value("value") }
     /<op / {
       print "interval " id " " value("name"), value("interval")
       print "timeout " id " " value("name"), value("timeout")
@@ -68,69 +64,6 @@ print_live_configuration() {
     /<(date_)?expression / { count++; condition = value("attribute") "|" value("operation") "|" value("value") }
     /<\/rsc_location>/ && count == 1 { print "rules " resource, constraint "|" score "|" condition "|" node }
     /<rsc_location .*\/>|<\/rsc_location>/ { constraint = "" }' || true
-}
-
-record_planned_command() { # PROGRAM WORD...
-  local word id=${4:-} command
-  command=$(quote_words "$@")
-  case "$2 $3" in
-    'resource create' | 'stonith create')
-      # pcs refuses the parameters that only newer releases of IPaddr2 have.
-      if [[ $5 == *IPaddr2 ]]; then command+=' --force'; fi
-      planned[resources]+=" $id" planned["create $id"]=$command planned["agent $id"]=$5 planned[last]=$id
-      record_planned_options "$id" "${@:6}"
-      ;;
-    '--modify --scope') # This command sets the parameters of the last resource on one node.
-      id=${planned[last]}
-      planned["create $id"]+="; $command" planned["on nodes $id"]+="; $command"
-      if [[ $* =~ \ name=\"nic\"\ value=\"([^\"]*) ]]; then planned["others $id nic"]+=" ${BASH_REMATCH[1]}"; fi
-      ;;
-    'resource clone')
-      planned["create $id"]+="; $command"
-      record_planned_options "$id-clone" "${@:5}"
-      ;;
-    'resource group')
-      planned["members $5"]=${*:6} planned[groups]+=" $5"
-      for word in "${@:6}"; do planned["group $word"]=$5; done
-      ;;
-    'resource meta')
-      planned["meta $id"]=$command
-      record_planned_options "$id" meta "${@:5}"
-      ;;
-    constraint\ *)
-      if [[ $5 == prefers ]]; then
-        planned["prefers $id"]=$command
-        for word in "${@:6}"; do planned["score $id ${word%=*}"]=${word##*=}; done
-      fi
-      if [[ ! $* =~ \ constraint-id=([^ ]+) && ! $* =~ \ id=([^ ]+) ]]; then return 0; fi
-      word=${BASH_REMATCH[1]}
-      planned[constraints]+=" $word" planned["create $word"]=$command
-      if [[ $3 == colocation ]]; then id=$5; fi
-      # A weight is a finite score that a check or a service decides.
-      if [[ $* != *' not_defined '* && $* =~ \ score=(-?[0-9]+)\  ]]; then
-        planned["weights $id"]+=" $word:${BASH_REMATCH[1]}"
-      fi
-      if [[ $* != *' or '* && $* =~ \#uname\ eq\ ([^ ]+) ]]; then planned["only on $word"]=${BASH_REMATCH[1]}; fi
-      if [[ $* =~ \ score=(-?INFINITY)\  ]]; then planned["mandatory $word"]=${BASH_REMATCH[1]}; fi
-      if [[ $* == *' '@(score-attribute=|with Promoted )* ]]; then planned["variable score $id"]=yes; fi
-      ;;
-  esac
-}
-
-# The key "monitors RESOURCE" has the options of each monitor on a line of their own.
-record_planned_options() { # RESOURCE WORD...
-  local word operation=
-  for word in "${@:2}"; do
-    if [[ $operation:$word == monitor:*=* ]]; then planned["monitors $1"]+=" $word"; fi
-    case $operation:$word in
-      *:op) operation=next ;;
-      next:monitor) operation=$word planned["monitors $1"]+=$'\n' ;;
-      next:* | *:meta) operation=$word ;;
-      meta:*=*) planned["meta $1 ${word%%=*}"]=${word#*=} ;;
-      :*=*) planned["value $1 ${word%%=*}"]=${word#*=} ;;
-      *:on-fail=*) planned["on-fail $1"]+=" $operation:$word" ;;
-    esac
-  done
 }
 
 report_missing_resources() {

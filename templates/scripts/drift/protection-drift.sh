@@ -5,56 +5,60 @@ add_hook drift_checks report_weakened_protections
 # These meta attributes take a resource out of service or allow a second primary. They count even if the plan omits them.
 PROTECTING_DEFAULTS='target-role=Started is-managed=true maintenance=false requires=fencing promoted-max=1 master-max=1'
 
-report_weakened_protections() { for_each_pcs_or_cibadmin_command plan compare_command_with_cluster; }
-
 # True for a followed clone, for its guard, and for the primitives of both.
 is_data_resource() { # RESOURCE
   local id=${1%-clone}
   [[ -n ${plan["followers $1"]:-}${plan["followers $1-clone"]:-} || ${plan["agent $id"]:-} == *:replica-guard ]]
 }
 
-# The part plan-drift reports what is missing altogether. While this function runs, cibadmin is a shell function.
-compare_command_with_cluster() { # PROGRAM WORD...
-  local word id=${4:-}
-  case "$2 $3" in
-    'property set')
-      for word in "${@:4}"; do
-        if [[ $word == @(priority-fencing-delay|no-quorum-policy)=* ]]; then compare_property "$word"; fi
-      done
-      ;;
-    'resource create')
-      if [[ -z ${live["exists $id"]:-} ]]; then return 0; fi
-      if is_data_resource "$id"; then
-        for word in "${@:6}"; do
-          if [[ $word != *=* ]]; then break; fi
-          if [[ $word != *=@secret:* ]]; then compare_value "$id" "$word" "${live["value $id ${word%%=*}"]:-}" resource update "$id"; fi
-        done
-        if [[ $5 == *:replica-guard ]]; then compare_interval "$id" && compare_nodes_of_guard "$id"; fi
-      elif [[ ${planned[*]} == *"fail-count-$id#monitor_"* ]]; then
-        # The rule that moves the primary away from this service contains both values.
-        compare_interval "$id"
-        compare_meta "$id" "migration-threshold=$(print_planned_meta "$id" migration-threshold)"
-      fi
-      ;;
-    'resource clone')
-      if [[ -z ${live["exists $id"]:-} ]] || ! is_data_resource "$id"; then return 0; fi
-      for word in "${@:6}"; do compare_meta "$id" "$word"; done
-      for word in $PROTECTING_DEFAULTS; do
-        if [[ $* != *" ${word%=*}="* && -n $(print_live_meta "$id" "${word%=*}") ]]; then compare_meta "$id" "$word"; fi
-      done
-      ;;
-    'resource meta')
-      if [[ -z ${plan["follows $id"]:-} || -z ${live["exists $id"]:-} ]]; then return 0; fi
-      for word in "${@:5}"; do
-        if [[ $word == @(priority|resource-stickiness)=* ]]; then compare_meta "$id" "$word"; fi
-      done
-      ;;
-    constraint\ *)
-      for word in "${@:4}"; do
-        if [[ $word == *-moves-primary ]] || is_data_resource "$word"; then compare_constraint "${@:3}" && break; fi
-      done
-      ;;
-  esac
+# The part plan-drift reports what is missing altogether.
+report_weakened_protections() {
+  local id name words
+  for name in priority-fencing-delay no-quorum-policy; do
+    if [[ -n ${planned["property $name"]:-} ]]; then compare_property "$name=${planned["property $name"]}"; fi
+  done
+  for id in ${planned[resources]}; do
+    if [[ -n ${live["exists $id"]:-} ]]; then compare_resource "$id"; fi
+  done
+  for id in ${planned[clones]}; do
+    if [[ -n ${live["exists $id"]:-} ]] && is_data_resource "$id"; then compare_clone "$id"; fi
+  done
+  for id in ${planned[groups]}; do
+    if [[ -z ${plan["follows $id"]:-} || -z ${live["exists $id"]:-} ]]; then continue; fi
+    for name in ${planned["meta-names $id"]:-}; do
+      if [[ $name == @(priority|resource-stickiness) ]]; then compare_meta "$id" "$name=${planned["meta $id $name"]}"; fi
+    done
+  done
+  for id in ${planned[constraints]}; do
+    read -ra words <<<"${planned["words $id"]}"
+    for name in "${words[@]:1}"; do
+      if [[ $name == *-moves-primary ]] || is_data_resource "$name"; then compare_constraint "$id" "${words[@]}" && break; fi
+    done
+  done
+}
+
+compare_resource() { # RESOURCE
+  local name value
+  if is_data_resource "$1"; then
+    for name in ${planned["value-names $1"]:-}; do
+      value=${planned["value $1 $name"]}
+      if [[ $value != @secret:* ]]; then compare_value "$1" "$name=$value" "${live["value $1 $name"]:-}" resource update "$1"; fi
+    done
+    if [[ ${planned["agent $1"]} == *:replica-guard ]]; then compare_interval "$1" && compare_nodes_of_guard "$1"; fi
+  elif [[ ${planned[*]} == *"fail-count-$1#monitor_"* ]]; then
+    # The rule that moves the primary away from this service contains both values.
+    compare_interval "$1"
+    compare_meta "$1" "migration-threshold=$(print_planned_meta "$1" migration-threshold)"
+  fi
+}
+
+compare_clone() { # CLONED-RESOURCE
+  local name word
+  for name in ${planned["meta-names $1-clone"]:-}; do compare_meta "$1" "$name=${planned["meta $1-clone $name"]}"; done
+  for word in $PROTECTING_DEFAULTS; do
+    name=${word%=*}
+    if [[ -z ${planned["meta $1-clone $name"]:-} && -n $(print_live_meta "$1" "$name") ]]; then compare_meta "$1" "$word"; fi
+  done
 }
 
 report_weakened_protection() { # DIFFERENCE REPAIR
@@ -101,20 +105,19 @@ compare_nodes_of_guard() { # GUARD
   for node in "${nodes[@]}"; do
     if [[ -z ${plan["avoids $1-clone $node"]:-} ]]; then on_copy+=" or @node='$node'"; fi
   done
-  for id in $(command cibadmin --query --xpath "//rsc_location[$condition][rule$on_copy]" 2>/dev/null |
-    sed -nE 's/.*<rsc_location( .*)? id="([^"]*)".*/\2/p'); do
+  for id in $(cibadmin --query --xpath "//rsc_location[$condition][rule$on_copy]" 2>/dev/null |
+    node_read_xml '/<rsc_location / { print value("id") }'); do
     report_weakened_protection "with the constraint $id, $1 may no longer run beside each copy" "pcs constraint delete $id"
   done
   if (($(print_score_as_number "${live["value $1-clone clone-max"]:-$copies}") < copies)); then compare_meta "$1" "clone-max=$copies"; fi
 }
 
-compare_constraint() { # KIND ARGUMENT...
-  local id wanted has lost added
-  if [[ ! $* =~ \ constraint-id=([^ ]+) && ! $* =~ \ id=([^ ]+) ]]; then return 0; fi
-  id=${BASH_REMATCH[1]}
+compare_constraint() { # ID KIND ARGUMENT...
+  local id=$1 wanted has lost added
+  shift
   if [[ -z ${live["exists $id"]:-} ]]; then return 0; fi
   wanted=$(list_planned_attributes "$@" | normalise_attributes "$1")
-  has=$(command cibadmin --query --xpath "//constraints/*[@id='$id']" | grep -oE '[a-z_-]+="[^"]*"' | tr -d '"' | normalise_attributes "$1")
+  has=$(cibadmin --query --xpath "//constraints/*[@id='$id']" | grep -oE '[a-z_-]+="[^"]*"' | tr -d '"' | normalise_attributes "$1")
   if [[ $has == "$wanted" ]]; then return 0; fi
   lost=$(comm -23 <(echo "$wanted") <(echo "$has") | paste -sd ' ')
   added=$(comm -13 <(echo "$wanted") <(echo "$has") | paste -sd ' ')

@@ -58,30 +58,30 @@ run_queued_commands() {
 
 # Queues a `pcs property set` command for those of the given cluster properties that migrate.sh is allowed to change.
 set_cluster_properties() { # NAME=VALUE...
-  local planned names name value version kept force=() set=()
+  local wanted names name value version kept force=() set=()
   if [[ $1 == --force ]]; then force=("$1") && shift; fi
   if [[ $keeps_properties == all ]]; then return 0; fi
   version=$(crm_resource --version 2>/dev/null | awk 'NR == 1 { print $2 }') || true
-  for planned in "$@"; do
+  for wanted in "$@"; do
     # The timeouts of the plan do not fit an sbd that the administrator has set up, and could shut Pacemaker down.
-    if [[ $planned == stonith-*timeout=* ]] && is_sbd_left_to_administrator; then continue; fi
-    names=${planned%%=*}
+    if [[ $wanted == stonith-*timeout=* ]] && is_sbd_left_to_administrator; then continue; fi
+    names=${wanted%%=*}
     if [[ $names == stonith-enabled ]]; then # Pacemaker 3.0.2 has renamed stonith-enabled to fencing-enabled.
       names='stonith-enabled fencing-enabled stonith-watchdog-timeout fencing-watchdog-timeout'
-      if printf '%s\n' 3.0.2 "$version" | sort -VC; then planned=fencing-enabled=${planned#*=}; fi
+      if printf '%s\n' 3.0.2 "$version" | sort -VC; then wanted=fencing-enabled=${wanted#*=}; fi
     fi
     kept=
     # Do not overwrite a cluster property that the administrator has set, except to enable fencing for data safety.
-    if [[ $keeps_properties == yes && $planned != *-enabled=true ]]; then
+    if [[ $keeps_properties == yes && $wanted != *-enabled=true ]]; then
       for name in $names; do
         value=$(read_cluster_property "$name")
         if [[ -n $value && $name=$value != *-timeout=0 ]]; then kept=$name=$value; fi
       done
     fi
     if [[ -z $kept ]]; then
-      set+=("$planned")
-    elif [[ $kept != "$planned" ]]; then
-      warn "The cluster keeps its setting $kept. The plan would set $planned."
+      set+=("$wanted")
+    elif [[ $kept != "$wanted" ]]; then
+      warn "The cluster keeps its setting $kept. The plan would set $wanted."
     fi
   done
   if ((${#set[@]} > 0)); then queue_cib_command pcs -f "$NEW_CIB" property set "${force[@]}" "${set[@]}"; fi
@@ -164,7 +164,7 @@ inspect_existing_cluster() { # FILE ["LEAVING-NODE... "]
     # When updating a migrated cluster, set cluster properties only if migrate.sh has set some before. For example, a
     # cluster that also runs unrelated resources must keep its own properties.
     keeps_properties=all
-    for key in ${plan[properties]}; do
+    for key in ${planned[properties]}; do
       if grep -q " name=\"$key\"" "$WORK_DIR/new.xml" && ! grep -q " name=\"$key\"" "$1"; then keeps_properties=; fi
     done
     # After a rollback and a new migration, the cluster had all these properties before, but from migrate.sh.

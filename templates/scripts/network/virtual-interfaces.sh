@@ -4,19 +4,19 @@ declare -A found_on=()
 # Reports that a VIP's MAC address may change, because the cutover moves the VIP from a use_vmac or use_ipvlan interface
 # to the base interface. This counts as a problem unless --accept-new-mac is given.
 check_virtual_interface() { # VIP-RESOURCE NODE ERROR-MESSAGE
-  local consequence interface more='' planned=${plan["place $1 $2"]}
+  local consequence interface more='' wanted=${plan["place $1 $2"]}
   interface=$(list_vip_interface_mismatches "$1" "$2")
-  if [[ ${interface#*/} != "${planned#*/} " ]]; then
+  if [[ ${interface#*/} != "${wanted#*/} " ]]; then
     problem "${plan["group $1"]}: $3."
     return 0
   fi
   interface=${interface%/*}
-  planned=${planned%/*}
+  wanted=${wanted%/*}
   found_on[$1]=$interface
   if [[ ${leaving[$1]} == ipvlan ]]; then
-    consequence="moves to $planned, which has the same MAC address"
+    consequence="moves to $wanted, which has the same MAC address"
   else
-    consequence="gets the MAC address of $planned at the cutover, instead of the virtual one. Clients learn the new"
+    consequence="gets the MAC address of $wanted at the cutover, instead of the virtual one. Clients learn the new"
     consequence+=" MAC address by gratuitous ARP, and a client that ignores it loses its connection"
     more=". To keep the virtual MAC address, translate with --vmac macvlan"
   fi

@@ -2,7 +2,7 @@
 
 # Describes the migration plan. For example, plan[agent ID] is the agent of a resource, and plan[members GROUP] lists
 # the VIPs of a resource group. plan[place VIP NODE] is the VIP's interface and prefix length, such as eth0/24.
-declare -A plan=([watched]='' [properties]='' [other_ids]='' [debian]='' [fedora]='' [checked_units]=''
+declare -A plan=([watched]='' [debian]='' [fedora]='' [checked_units]=''
   [followed]='' [notified_units]='' [balancers]='' [balanced_by]='')
 # parameter_of["vip1 nic"] is the parameter nic of the resource vip1. The key "vip1 nic@lb1" gives its value on lb1.
 # leaving["vip1"] is `vmac` or `ipvlan` if the cutover moves vip1 from such a virtual interface to one like eth0.
@@ -52,47 +52,31 @@ for_each_pcs_or_cibadmin_command() { # FUNCTION-WITH-THE-COMMANDS CALLBACK
 
 read_plan() {
   declare_needs
-  for_each_pcs_or_cibadmin_command plan parse_pcs_command_into_plan
+  for_each_pcs_or_cibadmin_command plan record_planned_command
+  derive_plan_from_commands
   run_hook plan_parsed
   build_vip_lookup_tables
 }
 
-parse_pcs_command_into_plan() { # PROGRAM WORD...
-  local word id=${4:-}
-  case "$2 $3" in
-    'property set')
-      for word in "${@:4}"; do plan["property ${word%%=*}"]=${word#*=} plan[properties]+=" ${word%%=*}"; done
-      ;;
-    'resource create' | 'stonith create')
-      planned_ids+=("$id")
+derive_plan_from_commands() {
+  local key id text score
+  read -ra planned_ids <<<"${planned[ids]}"
+  for key in "${!planned[@]}"; do
+    case $key in
+      'property '* | 'group '* | 'avoids '* | 'score '*) plan[$key]=${planned[$key]} ;;
       # The scripts treat a wrapper such as retry-IPaddr2 like the agent that it runs.
-      plan["agent $id"]=${5/kp2pcm:retry-/heartbeat:}
-      if [[ $2 == stonith ]]; then plan["agent $id"]=stonith:$5; fi
-      for word in "${@:6}"; do
-        case $word in op | meta) break ;; esac
-        parameter_of["$id ${word%%=*}"]=${word#*=}
-      done
-      if [[ -n ${parameter_of["$id name"]:-} ]]; then plan["setters ${parameter_of["$id name"]}"]+="$id "; fi
-      if [[ ${*: -1} == clone ]]; then planned_ids+=("$id-clone"); fi
-      ;;
-    'resource group')
-      planned_ids+=("$5")
-      for word in "${@:6}"; do plan["group $word"]=$5; done
-      ;;
-    'resource clone') planned_ids+=("$id-clone") ;;
-    'resource meta') if [[ $* == *' resource-stickiness='[!0]* ]]; then plan["stays $id"]=yes; fi ;;
-    'constraint location')
-      case $5 in
-        avoids) plan["avoids $id $6"]=yes ;;
-        prefers) for word in "${@:6}"; do plan["score $id ${word%=*}"]=${word##*=}; done ;;
-        rule) record_location_rule "$id" "${*:6}" ;;
-      esac
-      ;;
-    'constraint colocation') if [[ ${8:-} == score=* ]]; then record_colocation "$5" "$7" "${8#score=}"; fi ;;
-    'stonith level') plan[other_ids]+=${plan[other_ids]:+ }fl-$6-$5 ;;
-    'alert create') plan[other_ids]+=${plan[other_ids]:+ }${5#id=} ;;
-    '--modify --scope') record_node_parameters "${*: -1}" ;;
-  esac
+      'agent '*) plan[$key]=${planned[$key]/kp2pcm:retry-/heartbeat:} ;;
+      'value '*) parameter_of[${key#value }]=${planned[$key]} ;;
+    esac
+  done
+  for id in ${planned[resources]}; do
+    if [[ -n ${parameter_of["$id name"]:-} ]]; then plan["setters ${parameter_of["$id name"]}"]+="$id "; fi
+  done
+  for id in ${planned[groups]}; do
+    if [[ ${planned["meta $id resource-stickiness"]:-0} != 0 ]]; then plan["stays $id"]=yes; fi
+  done
+  while read -r id text; do record_location_rule "$id" "$text"; done < <(printf %s "${planned[rules]:-}")
+  while read -r id text score; do record_colocation "$id" "$text" "$score"; done < <(printf %s "${planned[colocations]:-}")
 }
 
 record_resource_parameter() { parameter_of["$1 $2"]=$3; }       # ID NAME VALUE

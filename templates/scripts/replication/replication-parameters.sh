@@ -25,14 +25,14 @@ node_read_description() { # DESCRIBING-FUNCTION PID
 
 # Reports the parameters that differ, and corrects them in `setting`, so that the inspection can go on.
 node_compare_parameters() { # NAME...
-  local name planned found
+  local name wanted found
   for name in "$@"; do
-    planned=${setting[$name]:-} found=${actual[$name]:-}
-    if [[ -z $found || $planned == "$found" ]]; then continue; fi
+    wanted=${setting[$name]:-} found=${actual[$name]:-}
+    if [[ -z $found || $wanted == "$found" ]]; then continue; fi
     # The agent redis looks for a process with the name of `bin`, so a link with another name is not the same.
-    if [[ $found == /* && $planned -ef $found ]] && [[ $name != bin || ${planned##*/} == "${found##*/}" ]]; then continue; fi
-    if [[ $name == start_opts ]]; then planned='other options'; fi
-    echo "problem the agent has $planned as $name, but the running server needs this parameter in kp2pcm.yaml: $name: $found"
+    if [[ $found == /* && $wanted -ef $found ]] && [[ $name != bin || ${wanted##*/} == "${found##*/}" ]]; then continue; fi
+    if [[ $name == start_opts ]]; then wanted='other options'; fi
+    echo "problem the agent has $wanted as $name, but the running server needs this parameter in kp2pcm.yaml: $name: $found"
     setting[$name]=$found
   done
 }

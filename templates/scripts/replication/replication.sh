@@ -36,8 +36,7 @@ describe_clone() { # CLONE CLUSTER-NODE
 }
 
 node_describe_clone() { # CLONE
-  cibadmin --query --xpath "//resources/*[@id='$1']" | awk '
-    function value(name) { split($0, part, " " name "=\""); sub(/".*/, "", part[2]); return part[2] }
+  cibadmin --query --xpath "//resources/*[@id='$1']" | node_read_xml '
     /<primitive / { print "agent=" value("class") ":" value("provider") ":" value("type") }
     /<meta_attributes / { prefix = "meta:" }
     /<instance_attributes / { prefix = "" }

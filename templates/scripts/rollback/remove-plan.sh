@@ -64,7 +64,7 @@ has_earlier_plan() {
 remove_plan() { # NODE-THAT-EDITS-THE-CIB
   write_state_file removing-plan
   copy_state_files_to_nodes
-  run on_node "$1" node_delete_resources_from_cib "${planned_ids[*]} ${plan[other_ids]} $earlier_ids" "${planned_ids[@]}" \
+  run on_node "$1" node_delete_resources_from_cib "${planned_ids[*]}${planned[other_ids]} $earlier_ids" "${planned_ids[@]}" \
     "${earlier_resources[@]}"
 }
 

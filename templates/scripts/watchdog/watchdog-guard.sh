@@ -7,18 +7,18 @@ add_hook before_cluster_step refuse_change_of_watchdog_without_preflight
 add_hook before_configure_step refuse_change_of_watchdog_without_preflight
 
 refuse_change_of_watchdog() {
-  local node found text planned
-  planned=$(run_hook describe_watchdog)
+  local node found text wanted
+  wanted=$(run_hook describe_watchdog)
   for node in "${reachable_nodes[@]}"; do
     found=$(on_node "$node" node_print_watchdog_record)
-    if [[ $found == "$planned" ]]; then
+    if [[ $found == "$wanted" ]]; then
       if [[ -z $found ]]; then continue; fi
       text=$(describe_change_of_quorum_device "$node")
       if [[ -z $text ]]; then continue; fi
-    elif [[ -z $planned ]]; then
+    elif [[ -z $wanted ]]; then
       text="The cluster is fenced by watchdog, and this plan is not."
     elif [[ -n $found ]]; then
-      text="The watchdog is set up for $found, and this plan needs it for $planned."
+      text="The watchdog is set up for $found, and this plan needs it for $wanted."
     elif [[ $changing == yes ]] && is_cluster_created_by_migration; then
       text="This plan is fenced by watchdog, and $node is not."
     else
