@@ -1,5 +1,6 @@
 import { renderMigrationScripts } from '../../src/emit/scripts/scripts.ts';
 import type { Plan } from '../../src/plan/plan.ts';
+import { replaceMain } from '../script-loader.ts';
 
 /** Returns the source code of one shell function from a generated script, such as migrate.sh. */
 export function extractShellFunction(plan: Plan, name: string, script: string): string {
@@ -15,5 +16,5 @@ export function extractShellFunction(plan: Plan, name: string, script: string): 
  */
 export function getScriptWithoutMainCall(plan: Plan, script: string): string {
   const text = renderMigrationScripts(plan).find(({ name }) => name === script)?.text ?? '';
-  return `${text.replace(/\nmain "\$@"\n$/, '\n')}read_plan\n`;
+  return replaceMain(text, 'read_plan');
 }

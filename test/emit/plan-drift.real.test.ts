@@ -10,6 +10,7 @@ import { setNodeAttributes, setOnlineNodes } from '../../src/verify/simulated-ci
 import { parseKp2pcmYaml } from '../companion/companion-of.ts';
 import { planNodes } from '../memory-tree.ts';
 import { requireRoot, requireTool } from '../require-tool.ts';
+import { replaceMain } from '../script-loader.ts';
 import { renderVrrpInstance, renderVrrpPair } from '../vrrp-instance.ts';
 
 const ready =
@@ -58,8 +59,11 @@ function runComparison(checked: Plan, more = ''): string[] {
           /^\[\[ -e \$state.*\nmapfile .*/m,
           `nodes=(${checked.nodes.map(({ name }) => name).join(' ')})`,
         )
-        .replace(/^echo "1\..*?^exit "\$status"\n/ms, 'report_differences_from_plan\n((status)) || echo ok\n')
-    : text.replace(/\nmain "\$@"\n$/, '\nread_plan\ncheck_changes_by_hand\n');
+        .replace(
+          /^echo "1\..*?^(report_differences_from_plan[^\n]*).*?^exit "\$status"\n/ms,
+          '$1\n((status)) || echo ok\n',
+        )
+    : replaceMain(text, 'read_plan\ncheck_changes_by_hand');
   const output = runOnCib(script + more);
   expect(output).toMatch(/^(?:ok|NOT OK)\b/m);
   return output.split('\n');

@@ -6,6 +6,7 @@ import { afterAll, describe, expect, it } from 'vitest';
 import { emitArtefacts } from '../../src/emit/artefacts.ts';
 import { renderCibXml } from '../../src/emit/targets/cib.ts';
 import { requireTool } from '../require-tool.ts';
+import { replaceMain } from '../script-loader.ts';
 import { translateFollowingCluster } from '../verify/following-clusters.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'kp2pcm-drift-'));
@@ -29,8 +30,7 @@ function runOnCib(commands: string): string[] {
   return stdout.trimEnd().split('\n');
 }
 
-const compareWithPlan = (): string[] =>
-  runOnCib(check.replace(/\nmain "\$@"\n$/, '\nread_plan\ncheck_changes_by_hand\n'));
+const compareWithPlan = (): string[] => runOnCib(replaceMain(check, 'read_plan\ncheck_changes_by_hand'));
 const addMeta = (name: string, value: string): string =>
   `$&<meta_attributes id="new-${name}"><nvpair id="new-${name}-1" name="${name}" value="${value}"/></meta_attributes>`;
 

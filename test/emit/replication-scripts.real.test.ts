@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
 import { emitArtefacts } from '../../src/emit/artefacts.ts';
 import { getFixturePlan } from '../docs/fixture-plans.ts';
+import { replaceMain } from '../script-loader.ts';
 
 // These tests call functions of the generated scripts. Shell functions stand in for the servers and for systemd.
 // test/nodes/data runs the same code with the real programs.
@@ -36,7 +37,7 @@ on() { if [[ $this_node == db1 ]]; then echo "$1"; else echo "$2"; fi; }
 function runFunctions(fixture: string, script: string, code: string, edit = (text: string) => text) {
   const text =
     emitArtefacts(getFixturePlan(`replicated/${fixture}`)).find(({ name }) => name === script)?.text ?? '';
-  const input = `${edit(text).replace(/\nmain "\$@"\n$/, '')}\n${pair}\n${code}\necho "problems: $problems"`;
+  const input = replaceMain(edit(text), `${pair}\n${code}\necho "problems: $problems"`);
   const file = join(folder, 'script.sh');
   writeFileSync(file, input);
   const { stdout, stderr } = spawnSync('bash', [file], { encoding: 'utf8', env });

@@ -12,6 +12,7 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { renderMigrationScripts } from '../../src/emit/scripts/scripts.ts';
 import type { Plan } from '../../src/plan/plan.ts';
+import { replaceMain } from '../script-loader.ts';
 
 const stubFunctions = readFileSync(new URL('stand-ins.sh', import.meta.url), 'utf8');
 
@@ -209,7 +210,7 @@ export class StubWorld {
 
   /** Runs shell commands that can call the functions of a generated script. The script's `main` is not run. */
   callScriptFunctions(script: string, commands: string): StubRun {
-    const functions = (this.readFile(`scripts/${script}`) ?? '').replace(/\nmain "\$@"\n$/, '\n');
+    const functions = replaceMain(this.readFile(`scripts/${script}`) ?? '', '');
     const planned = 'if declare -F read_plan >/dev/null; then read_plan; fi';
     this.writeFile('scripts/alone', `${functions}${planned}\n${commands}\n`);
     return this.runScript('alone', []);

@@ -12,6 +12,7 @@ import type { TranslateOptions } from '../../src/pipeline/input-and-result.ts';
 import type { Plan } from '../../src/plan/plan.ts';
 import { parseKp2pcmYaml } from '../companion/companion-of.ts';
 import { translateNodes } from '../memory-tree.ts';
+import { replaceMain } from '../script-loader.ts';
 import { renderVrrpPair } from '../vrrp-instance.ts';
 
 const translateWithYaml = (companion: object, options: TranslateOptions = {}) =>
@@ -161,7 +162,7 @@ const renderScript = (plan: NonNullable<ReturnType<typeof translateWithYaml>['pl
 /** Runs `insert_secrets` from migrate.sh on the given CIB, and returns the CIB with the secrets filled in. */
 function insertSecretsIntoCib(script: string, cib: string, env: Readonly<Record<string, string>>): string {
   writeFileSync(join(folder, 'cib.xml'), cib);
-  const functions = script.replace(/\nmain "\$@"\n$/, '\n');
+  const functions = replaceMain(script, '');
   // Write the script to a file, because it is too long to pass to `bash -c` as an argument.
   const file = join(folder, 'put-in.sh');
   writeFileSync(file, `${functions}read_plan\ninsert_secrets "$1" "$2"\n`);
