@@ -1,6 +1,7 @@
 import { availableParallelism } from 'node:os';
 import { configDefaults, defineConfig } from 'vitest/config';
 import { createViteTemplatePlugin } from './build/vite-plugin.mjs';
+import { runsEverything } from './test/all-inputs.ts';
 
 const real = 'test/**/*.real.test.ts';
 /** These tests must keep pace with timers of a few seconds or less in Keepalived and the agents. */
@@ -98,7 +99,7 @@ export default defineConfig({
         test: {
           ...common,
           name: 'cluster',
-          include: [process.env['KP2PCM_ALL'] ? live : usualLive],
+          include: [runsEverything ? live : usualLive],
           maxWorkers: 1,
           sequence: { groupOrder: 3 },
           // The first start creates the image.

@@ -9,6 +9,7 @@ import { listServiceChecks } from '../../src/emit/plain/node-checks.ts';
 import { getResourceLookupTables } from '../../src/plan/contents.ts';
 import type { Plan, Primitive } from '../../src/plan/plan.ts';
 import { localCausesByAgent, unwrapAgent } from '../../src/plan/wrapped-agents.ts';
+import { runsEverything } from '../all-inputs.ts';
 import { parseKp2pcmYaml } from '../companion/companion-of.ts';
 import { SimulatedCluster } from '../mapping/crm-transitions.ts';
 import { planNodes } from '../memory-tree.ts';
@@ -53,7 +54,7 @@ describe.skipIf(!requireTool('crm_simulate'))('after a resource fails on the act
   const { primitives } = getResourceLookupTables(plan);
   const oneOfEachAgent = [...new Map(primitives.map((resource) => [resource.agent, resource]))];
   // The usual run tries the worst case. Pacemaker treats 2, 3 and 4 like 5, and only retries after the other codes.
-  const failures = process.env['KP2PCM_ALL']
+  const failures = runsEverything
     ? ['start', 'monitor'].flatMap((action) =>
         [1, 2, 3, 4, 5, 7, 8, 9].map((code) => [action, code] as const),
       )

@@ -1,6 +1,7 @@
 import { dirname } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { beforeAll, describe, expect, it } from 'vitest';
+import { runsEverything } from '../all-inputs.ts';
 import { compareFilesWithKeepalived, formatUnexplainedDifferences, type Summary } from './compare-all.ts';
 import { findConfigurationFiles } from './configuration-files.ts';
 import { explanations } from './explained.ts';
@@ -12,14 +13,11 @@ const [own, fixtures] = ['configurations', '../../fixtures'].map((name) =>
 
 /**
  * The configuration files to compare. Only the first file of each fixture is used, because the files of its other nodes
- * are nearly identical. Set KP2PCM_ALL=yes to use all files.
+ * are nearly identical. Set KP2PCM_ALL=1 to use all files.
  */
 const files = [
   ...own,
-  ...fixtures.filter(
-    (file, place) =>
-      process.env['KP2PCM_ALL'] === 'yes' || dirname(file) !== dirname(fixtures[place - 1] ?? ''),
-  ),
+  ...fixtures.filter((file, place) => runsEverything || dirname(file) !== dirname(fixtures[place - 1] ?? '')),
 ];
 
 const judge = findInstalledKeepalived();

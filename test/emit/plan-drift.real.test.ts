@@ -7,6 +7,7 @@ import { emitArtefacts } from '../../src/emit/artefacts.ts';
 import { emitTarget } from '../../src/emit/targets/target.ts';
 import type { Plan } from '../../src/plan/plan.ts';
 import { setNodeAttributes, setOnlineNodes } from '../../src/verify/simulated-cib.ts';
+import { runsEverything } from '../all-inputs.ts';
 import { parseKp2pcmYaml } from '../companion/companion-of.ts';
 import { planNodes } from '../memory-tree.ts';
 import { requireRoot, requireTool } from '../require-tool.ts';
@@ -161,7 +162,7 @@ describe.skipIf(!ready)('check.sh', () => {
     expect(listComplaints(fast)).toEqual([expect.stringMatching(/another interface.* ip=192.0.2.5\/24$/)]);
   });
 
-  it.each(process.env['KP2PCM_ALL'] ? harmfulEdits : harmfulEdits.slice(0, 4))(
+  it.each(runsEverything ? harmfulEdits : harmfulEdits.slice(0, 4))(
     'notices that `%s` disables the failover after a %s, and its command restores it',
     (edit, failure, complaint) => {
       loadPlan(plan);
@@ -259,7 +260,7 @@ describe.skipIf(!ready)('check.sh', () => {
       expect(listComplaints(pair)).toEqual([expect.stringMatching(complaint)]);
     });
 
-    it.runIf(process.env['KP2PCM_ALL']).each(edits)('has a command that repairs `%s`', (edit, complaint) => {
+    it.runIf(runsEverything).each(edits)('has a command that repairs `%s`', (edit, complaint) => {
       loadPlan(pair);
       runPcs(edit);
       const [first = ''] = listComplaints(pair);
@@ -285,7 +286,7 @@ describe.skipIf(!ready)('check.sh', () => {
     });
   });
 
-  it.runIf(process.env['KP2PCM_ALL'])('has no complaint about any fixture as it was migrated', async () => {
+  it.runIf(runsEverything)('has no complaint about any fixture as it was migrated', async () => {
     const { fixturePlans } = await import('../docs/fixture-plans.ts');
     const { plainPlans } = await import('./plain/plain-plans.ts');
     for (const [name, fixturePlan] of [

@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
 import { emitArtefacts } from '../../src/emit/artefacts.ts';
 import { renderCibXml } from '../../src/emit/targets/cib.ts';
+import { runsEverything } from '../all-inputs.ts';
 import { requireTool } from '../require-tool.ts';
 import { replaceMain } from '../script-loader.ts';
 import { translateFollowingCluster } from '../verify/following-clusters.ts';
@@ -77,16 +78,12 @@ describe.skipIf(!['cibadmin', 'pcs'].every(requireTool))('check.sh of a database
     expect(lines).toEqual(edits.map(() => expect.stringMatching(/^NOT OK /)));
   });
 
-  it.runIf(process.env['KP2PCM_ALL'])(
-    'prints commands that restore all protections',
-    { timeout: 600_000 },
-    () => {
-      writeFileSync(cib, editedCib);
-      const repairs = compareWithPlan().map((line) => line.replace(/^.*\b[Rr]un: /, ''));
-      // The agents need not be installed on this machine.
-      const forced = repairs.map((command) => command.replace('resource update', '$& --force'));
-      runOnCib([`pcs() { command pcs -f ${cib} "$@"; }`, ...forced].join('\n'));
-      expect(compareWithPlan()).toEqual([expect.stringMatching(/^ok /)]);
-    },
-  );
+  it.runIf(runsEverything)('prints commands that restore all protections', { timeout: 600_000 }, () => {
+    writeFileSync(cib, editedCib);
+    const repairs = compareWithPlan().map((line) => line.replace(/^.*\b[Rr]un: /, ''));
+    // The agents need not be installed on this machine.
+    const forced = repairs.map((command) => command.replace('resource update', '$& --force'));
+    runOnCib([`pcs() { command pcs -f ${cib} "$@"; }`, ...forced].join('\n'));
+    expect(compareWithPlan()).toEqual([expect.stringMatching(/^ok /)]);
+  });
 });

@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import fc from 'fast-check';
 import { afterAll, expect, it } from 'vitest';
 import { type ScriptCommand, unknownText } from '../../src/keepalived/scripts/script-run.ts';
+import { runsEverything } from '../all-inputs.ts';
 import { createRandomScripts, stubNames } from './random-scripts.ts';
 import { readScriptText } from './read-script.ts';
 
@@ -53,7 +54,7 @@ it('the script reader predicts every command that bash runs, and bash runs each 
   timeout: 1_800_000,
 }, () => {
   const seed = Number(process.env['KP2PCM_SEED'] ?? 1);
-  const numRuns = process.env['KP2PCM_ALL'] ? 2000 : 250;
+  const numRuns = runsEverything ? 2000 : 250;
   const counts = { understood: 0, ran: 0, exact: 0, certain: 0 };
   const property = fc.property(
     createRandomScripts(otherPath),

@@ -2,6 +2,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { translate } from '../../src/pipeline/run-stages.ts';
+import { runsEverything } from '../all-inputs.ts';
 import { type CorpusCase, corpusCases, corpusFolder } from '../corpus.ts';
 import { selectInputsCoveringAllFeatures } from '../cover.ts';
 import { expectAllInvariantsHold } from './laws.ts';
@@ -48,11 +49,11 @@ const hasVariantWithNodeNames = ({ name }: CorpusCase) =>
 
 /**
  * Selects a few short configurations from the corpus that together use every keyword that occurs in it. With
- * KP2PCM_ALL=yes, all configurations are selected.
+ * KP2PCM_ALL=1, all configurations are selected.
  */
 function selectCorpusCases(): readonly CorpusCase[] {
   const cases = corpusCases.filter((found) => !hasVariantWithNodeNames(found));
-  if (process.env['KP2PCM_ALL'] === 'yes') return cases;
+  if (runsEverything) return cases;
   const candidates = cases.map((found) => {
     const text = found.files.map((file) => readFileSync(join(corpusFolder ?? '', file), 'latin1')).join('\n');
     return {

@@ -6,6 +6,7 @@ import { renderMigrationReport } from '../../src/emit/report/report.ts';
 import { translateGiven } from '../../src/pipeline/check-and-translate.ts';
 import { turnQuestionIntoStatement } from '../../src/plan/failover-faults.ts';
 import { escapeToSingleLine } from '../../src/shell/quote-text.ts';
+import { runsEverything } from '../all-inputs.ts';
 import { corpusCases } from '../corpus.ts';
 import {
   fixtureSubjects,
@@ -61,7 +62,7 @@ const filesWithPair = new Set(corpusCases.flatMap(({ name, files }) => (name.inc
 
 const testCases = toNamedTestCases([
   ...fixtureSubjects,
-  ...corpusCases.filter((one) => process.env['KP2PCM_ALL'] || !(isSlow(one) || filesWithPair.has(one.name))),
+  ...corpusCases.filter((one) => runsEverything || !(isSlow(one) || filesWithPair.has(one.name))),
 ]);
 
 it.each(testCases)(

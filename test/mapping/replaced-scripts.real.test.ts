@@ -12,6 +12,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import fc from 'fast-check';
 import { afterAll, expect, it } from 'vitest';
+import { runsEverything } from '../all-inputs.ts';
 import { createCheckScripts, createMountScripts } from './generated-scripts.ts';
 import { translateMountScript, translateNginxCheck } from './script-pair.ts';
 
@@ -94,7 +95,7 @@ function runEverywhere(text: string, state: string, isActive: boolean) {
 }
 
 const seed = Number(process.env['KP2PCM_SEED'] ?? 1);
-const numRuns = process.env['KP2PCM_ALL'] ? 2000 : 100;
+const numRuns = runsEverything ? 2000 : 100;
 const options = { seed, numRuns, endOnFailure: true };
 const listFiles = (text: string) => ({ 'main.sh': text, [join(site, 'settings')]: buildSettings(true) });
 

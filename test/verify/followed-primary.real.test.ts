@@ -2,6 +2,7 @@ import { describe, expect, it } from 'vitest';
 import type { ClusterEvent } from '../../src/keepalived/election.ts';
 import type { Plan } from '../../src/plan/plan.ts';
 import { listScenariosWithOldReplicas } from '../../src/verify/followed-primary.ts';
+import { runsEverything } from '../all-inputs.ts';
 import { requireTool } from '../require-tool.ts';
 import { type FollowingCluster, translateFollowingCluster } from './following-clusters.ts';
 import {
@@ -102,7 +103,7 @@ describe.skipIf(!requireTool('crm_simulate'))('the primary and its VIPs', () => 
   });
 
   it
-    .runIf(process.env['KP2PCM_ALL'])
+    .runIf(runsEverything)
     .each<[string, FollowingCluster]>([
       ...Object.entries(clusters),
       ['three nodes', { weights: { pool: -30 }, priorities: [100, 90, 80] }],

@@ -1,14 +1,15 @@
 import { type ElectionGroup, listChecksWithEffectiveWeights } from '../../src/keepalived/election.ts';
 import type { VerificationSubject } from '../../src/plan/pacemaker-state.ts';
+import { runsEverything } from '../all-inputs.ts';
 
 export type NamedSubject = readonly [name: string, subject: VerificationSubject];
 
 /**
  * Selects a small set of clusters that together cover every kind of constraint, tracked object and preemption. With
- * KP2PCM_ALL=yes, all clusters are selected.
+ * KP2PCM_ALL=1, all clusters are selected.
  */
 export function selectCoveringSubjects(subjects: readonly NamedSubject[]): readonly NamedSubject[] {
-  if (process.env['KP2PCM_ALL'] === 'yes') return subjects;
+  if (runsEverything) return subjects;
   const candidates = subjects.map((subject) => ({ subject, traits: listClusterTraits(subject[1]) }));
   const coveredTraits = new Set<string>();
   const chosen: NamedSubject[] = [];

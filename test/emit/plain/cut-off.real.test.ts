@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, it } from 'vitest';
 import { emitArtefacts } from '../../../src/emit/artefacts.ts';
+import { runsEverything } from '../../all-inputs.ts';
 import { planNodes } from '../../memory-tree.ts';
 import { renderVrrpPair } from '../../vrrp-instance.ts';
 
@@ -31,7 +32,7 @@ writeFileSync(join(folder, 'tripwire'), `trap 'exit ${wouldRun}' DEBUG\n`);
 
 /** Selects places at regular distances, after closing braces, and in the last lines. KP2PCM_ALL adds the end of every line. */
 function listCuts(bytes: string): number[] {
-  const [distance, ending] = process.env['KP2PCM_ALL'] ? [53, /\n/] : [499, /\n\}/];
+  const [distance, ending] = runsEverything ? [53, /\n/] : [499, /\n\}/];
   return [...Array(bytes.length).keys()].filter(
     (at) => at % distance === 0 || ending.test(bytes.slice(at - 2, at)) || at > bytes.length - 25,
   );

@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
 import { emitArtefacts } from '../../../src/emit/artefacts.ts';
+import { runsEverything } from '../../all-inputs.ts';
 import { selectInputsCoveringAllFeatures } from '../../cover.ts';
 import { requireTool } from '../../require-tool.ts';
 import { plainPlans } from './plain-plans.ts';
@@ -38,7 +39,7 @@ const scripts = plainPlans.flatMap(({ name: fixture, plan }) => {
 describe('the plain scripts', () => {
   it.skipIf(!requireTool('shellcheck'))('pass ShellCheck', () => {
     const hostile = scripts.filter(({ name }) => /^hostile-.*(?:migrate|rollback)/.test(name));
-    const chosen = process.env['KP2PCM_ALL']
+    const chosen = runsEverything
       ? scripts
       : [...new Set([...selectInputsCoveringAllFeatures(scripts), ...hostile])];
     for (const { name, text } of chosen) writeFileSync(join(folder, name), text);

@@ -1,4 +1,5 @@
 import { afterAll, describe, expect, it } from 'vitest';
+import { runsEverything } from '../../all-inputs.ts';
 import { renderVrrpPair } from '../../vrrp-instance.ts';
 import { copyForTest, describeHealthyState, PlainWorld } from './plain-world.ts';
 
@@ -28,7 +29,7 @@ function listCommandsToFail(world: PlainWorld) {
       const title = `${call.replaceAll(world.stateDirectory, 'STATE').slice(0, 100)}${turn > 1 ? ` (call ${turn})` : ''}`;
       return [title, call, turn] as const;
     })
-    .filter(([, call]) => process.env['KP2PCM_ALL'] || !isRepeatedOnLb2(call));
+    .filter(([, call]) => runsEverything || !isRepeatedOnLb2(call));
 }
 
 /** Runs rollback.sh without a fault, and checks that it restores the state from before the migration. */

@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { runsEverything } from '../../all-inputs.ts';
 import { requireRoot, requireTool } from '../../require-tool.ts';
 import { applyAndVerifyPlanSequence } from './played-chain.ts';
 import { generateRandomConfigChanges } from './random-chain.ts';
@@ -60,10 +61,7 @@ describe.skipIf(!ready)('a simulated cluster that is updated to a series of rand
   );
 
   // By default, test/nodes/live/standard-pair.test.ts is the one that changes a plan with the real pcs.
-  it.runIf(process.env['KP2PCM_ALL'])(
-    'changes as migrate.sh has announced if the real pcs builds the CIB',
-    async () => {
-      expect(await testRandomPlanSequence(3, 1, true)).toBe('');
-    },
-  );
+  it.runIf(runsEverything)('changes as migrate.sh has announced if the real pcs builds the CIB', async () => {
+    expect(await testRandomPlanSequence(3, 1, true)).toBe('');
+  });
 });

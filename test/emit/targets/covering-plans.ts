@@ -1,16 +1,17 @@
 import { finalizeMigrationPlan } from '../../../src/emit/commands/commands.ts';
 import type { Plan, Resource } from '../../../src/plan/plan.ts';
+import { runsEverything } from '../../all-inputs.ts';
 import { selectInputsCoveringAllFeatures } from '../../cover.ts';
 
 type NamedPlan = readonly [name: string, plan: Plan];
 
 /**
  * Reduces the given plans to a few small plans that together still contain every kind of pcs command. This keeps the
- * slow tests short, and a new kind of command is tested automatically. With KP2PCM_ALL=yes, all plans are returned
+ * slow tests short, and a new kind of command is tested automatically. With KP2PCM_ALL=1, all plans are returned
  * unchanged.
  */
 export function selectRepresentativePlans(plans: readonly NamedPlan[]): readonly NamedPlan[] {
-  if (process.env['KP2PCM_ALL'] === 'yes') return plans;
+  if (runsEverything) return plans;
   const singleResourcePlans = plans.flatMap(([name, plan]) =>
     plan.resources.flatMap((resource): NamedPlan[] =>
       resource.kind === 'primitive' ? [[name, replacePlanResources(plan, [resource])]] : [],

@@ -92,7 +92,7 @@ async function rollBackWithoutLoss(pair: DataPair): Promise<void> {
   expect(pair.outcomes.filter(({ lost }) => lost > 0)).toEqual([]);
 }
 
-describe.runIf(process.env['KP2PCM_ALL'] && canRunClusterTests())(
+describe.runIf(canRunClusterTests())(
   'with nothing but collect, init and the commands that preflight prints',
   { timeout: 2_400_000 },
   () => {

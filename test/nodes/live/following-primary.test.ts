@@ -11,7 +11,7 @@ const unit = '[Service]\nExecStartPre=/usr/bin/test ! -e /run/pool-fails\nExecSt
 const addWeight = (text: string): string =>
   text.replace(/ *nopreempt\n/, '').replace('fall 2\n', 'fall 2\n    weight -60\n');
 
-describe.runIf(process.env['KP2PCM_ALL'] && canRunClusterTests())(
+describe.runIf(canRunClusterTests())(
   'Redis with a weighted check and a needed service',
   { timeout: 900_000 },
   () => {

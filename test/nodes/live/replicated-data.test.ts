@@ -1,11 +1,9 @@
 import { afterEach, describe, expect, it } from 'vitest';
 import { DataPair } from '../data/data-pair.ts';
-import { postgresql, redis } from '../data/databases.ts';
+import { redis } from '../data/databases.ts';
 import {
-  followOwnClone,
   migrate,
   movePrimary,
-  playEventsUnderPacemaker,
   refuseOldReplica,
   refuseRollbackToReplica,
   refuseUnpreparedPair,
@@ -14,8 +12,8 @@ import {
 import type { Product } from '../data/product.ts';
 import { canRunClusterTests } from '../harness/require-cluster.ts';
 
-// The functions of these events assert the roles, and compare the data on both nodes. `npm run prove:data` also runs
-// DRBD, and the same events under Keepalived.
+// The functions of these events assert the roles, and compare the data on both nodes. `npm run prove:data` plays
+// further events, also with PostgreSQL and DRBD.
 describe.skipIf(!canRunClusterTests())(
   'a pair from docs/guide/database.md, to which two clients write',
   () => {
@@ -42,27 +40,6 @@ describe.skipIf(!canRunClusterTests())(
         { lost: 0 },
         { failed: 0, lost: 0 },
       ]);
-    });
-
-    describe.runIf(process.env['KP2PCM_ALL'])('with KP2PCM_ALL', () => {
-      it.each([redis, postgresql])(
-        'keeps the newest data of $fixture through all events',
-        async (product) => {
-          const started = await setUp(product);
-          await refuseUnpreparedPair(started);
-          await playEventsUnderPacemaker(started);
-          expect(
-            started.outcomes.filter(({ event, lost }) => lost > 0 && !/death|crash/.test(event)),
-          ).toEqual([]);
-        },
-        1_800_000,
-      );
-
-      it('hands over a clone that the user has created, and releases it again', async () => {
-        const started = await setUp(redis);
-        await followOwnClone(started);
-        expect(started.outcomes).toMatchObject([{ failed: 0, lost: 0 }, { lost: 0 }, { failed: 0, lost: 0 }]);
-      });
     });
   },
 );

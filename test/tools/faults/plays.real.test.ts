@@ -1,10 +1,11 @@
 import { afterAll, beforeAll, expect, it } from 'vitest';
+import { runsEverything } from '../../all-inputs.ts';
 import { buildFaultTests, type FaultTestSuite } from './all-plays.ts';
 import { faults, formatFaultTestTitle, runFaultTest } from './play.ts';
 
 /** The timeout is long, because the scripts run many times slower on a busy machine. */
 const timeoutMs = 900_000;
-const count = (process.env['KP2PCM_ALL'] ? 2 : 1) * faults.length;
+const count = (runsEverything ? 2 : 1) * faults.length;
 
 let suite: FaultTestSuite = { plays: [], worlds: [] };
 beforeAll(() => {
