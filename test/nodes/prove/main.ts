@@ -4,7 +4,7 @@
 // - PART names a group of measurements. Without PART, all groups run, which takes hours.
 // - --rounds is the number of repetitions of each measurement. For `soak`, it is the duration in minutes.
 // - --every N runs only every Nth trial of `faults`.
-// - --only selects events of `moves` and `reactions`, and the profile of `missing-interface`. The other result rows are kept.
+// - --only selects the profile of `missing-interface`. The other result rows are kept.
 // - The variable KP2PCM_SEED selects different random events for `soak`, and a different order for `month`.
 import { readFileSync, writeFileSync } from 'node:fs';
 import { parseArgs } from 'node:util';
@@ -13,7 +13,6 @@ import { agentProfiles } from '../../../src/plan/plan.ts';
 import { LiveCluster } from '../harness/live-cluster.ts';
 import { isUserModeLinux } from '../harness/test-programs.ts';
 import { measureLoadBalancer } from './balancer.ts';
-import { measureManualMigrations } from './cutover.ts';
 import type { EventRow, MeasurementOptions, RowReporter } from './event-row.ts';
 import { measureDefaultPacemakerFailover } from './failover.ts';
 import { measureRecoveryFromKills } from './faults.ts';
@@ -21,19 +20,15 @@ import { compareIdleCpuUsage } from './idle.ts';
 import { publishedTables, renderMeasuredPage } from './measured-page.ts';
 import { measureMissingInterface } from './missing-interface.ts';
 import { simulateMonthOfOperation } from './month.ts';
-import { measureVipMoves } from './moves.ts';
 import { measureNetworkTypes } from './networks.ts';
 import { measureNfsFailover } from './nfs.ts';
-import { measureTimeWithoutFailover } from './no-failover.ts';
 import { plainParts } from './plain.ts';
 import { compareAgentProfiles } from './profiles.ts';
 import { measureQuorumDevice } from './quorum-device.ts';
-import { measureFailureReactions } from './reactions.ts';
 import { saveResults } from './results.ts';
 import { measureWebServerDowntime } from './services.ts';
 import { measureTopology, topologies } from './shapes.ts';
 import { runSoakTest } from './soak.ts';
-import { measureDowntimeByAdvertInterval } from './timers.ts';
 import { measureRollingUpgrade } from './upgrade.ts';
 import { printLine } from './watch.ts';
 import { measureWatchdogFencing } from './watchdog.ts';
@@ -48,8 +43,6 @@ type Trial = readonly [
 
 const parts: Readonly<Record<string, readonly Trial[]>> = {
   profiles: [[2, compareAgentProfiles]],
-  'no-failover': [[2, measureTimeWithoutFailover]],
-  'other-ways': [[3, measureManualMigrations]],
   shapes: Object.entries(topologies).map(([name, { nodes }]) => [
     nodes.length,
     (cluster, report) => measureTopology(cluster, name, report),
@@ -57,15 +50,11 @@ const parts: Readonly<Record<string, readonly Trial[]>> = {
   ...plainParts,
   failover: [[3, measureDefaultPacemakerFailover]],
   idle: [[2, compareIdleCpuUsage]],
-  moves: [[2, measureVipMoves]],
-  reactions: [[2, measureFailureReactions]],
   'missing-interface': agentProfiles.map((profile) => [
     2,
     async (cluster, report, { only }) =>
       only.test(profile) && measureMissingInterface(cluster, profile, report),
   ]),
-  'timers-of-two': [[2, measureDowntimeByAdvertInterval]],
-  'timers-of-three': [[3, measureDowntimeByAdvertInterval]],
   services: [[2, measureWebServerDowntime]],
   'quorum-device': [[3, measureQuorumDevice]],
   faults: [[3, measureRecoveryFromKills]],
