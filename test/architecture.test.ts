@@ -210,7 +210,7 @@ const longFiles: Readonly<Record<string, string>> = {
 };
 
 describe('the project files', () => {
-  it('contain exactly once each text that npm run mistakes replaces', () => {
+  it('contain exactly once each text that npm run tool -- mistakes replaces', () => {
     const read = (path: string) => readFileSync(new URL(path, root), 'utf8');
     const mistakes = [...read('test/tools/mistakes.txt').matchAll(/^(\S+) (\S+).*\n- (.*)$/gm)];
     const lost = mistakes.filter(

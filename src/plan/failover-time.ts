@@ -49,7 +49,7 @@ export const schedulerPauseMs = 1000;
 
 /**
  * The time by which one member of a resource group prolongs a move when it starts and when it stops. To measure the
- * times, run `npm run cluster:prove -- profiles`, or `kp2pcm rehearse` with several VIPs.
+ * times, run `npm run tool -- cluster:prove profiles`, or `kp2pcm rehearse` with several VIPs.
  */
 export const memberTimes = {
   ipAddr2: { startMs: 100, stopMs: 100 },

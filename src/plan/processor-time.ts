@@ -6,7 +6,7 @@ export const linkCostMs = 1300;
 
 /**
  * The CPU time per minute of an idle node with one VIP and one monitored link. To measure it, run
- * `npm run cluster:prove -- profiles`.
+ * `npm run tool -- cluster:prove profiles`.
  */
 const idleCostMs: Readonly<Record<AgentProfile, number>> = { standard: 3000, fast: 1700 };
 

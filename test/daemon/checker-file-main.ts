@@ -1,4 +1,4 @@
-// Usage: npm run compare:checker-file -- DIRECTORY…
+// Usage: npm run tool -- compare:checker-file DIRECTORY…
 // For each keepalived.conf in the directories, kp2pcm generates a reduced file with only the LVS part. This script
 // checks that the real Keepalived reads the same LVS configuration from both files.
 import { existsSync } from 'node:fs';
@@ -10,7 +10,7 @@ import { KeepalivedSandbox } from './stage.ts';
 const paths = process.argv.slice(2);
 const judge = findKeepalivedBinary();
 if (paths.length === 0 || !paths.every((path) => existsSync(path))) {
-  process.stderr.write('usage: npm run compare:checker-file -- FOLDER-OR-FILE...\n');
+  process.stderr.write('usage: npm run tool -- compare:checker-file FOLDER-OR-FILE...\n');
   process.exitCode = 2;
 } else if (!judge) {
   process.stderr.write('no keepalived can be asked here\n');

@@ -1,6 +1,6 @@
 #!/bin/sh
 # Unpacks the keepalived package of another Debian or Ubuntu release into DIR.
-# Use the result with `npm run compare:daemon -- --root DIR`. Nothing is installed on this machine.
+# Use the result with `npm run tool -- compare:daemon --root DIR`. Nothing is installed on this machine.
 # The script needs root, mmdebstrap and the keyring of the distribution.
 # Usage: fetch-release.sh SUITE DIR [MIRROR [KEYRING]]
 # Keepalived versions in Debian: bullseye 2.1.5, trixie 2.3.3.

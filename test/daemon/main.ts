@@ -1,4 +1,4 @@
-// Usage: npm run compare:daemon -- [--root DIR] DIRECTORY…
+// Usage: npm run tool -- compare:daemon [--root DIR] DIRECTORY…
 // Compares how kp2pcm and the real Keepalived parse every configuration in the given directories. The installed
 // Keepalived is used by default. `--root` selects another release, unpacked by test/daemon/fetch-release.sh.
 import { existsSync } from 'node:fs';
@@ -17,7 +17,7 @@ const { values, positionals: paths } = parseArgs({
 });
 const judge = findKeepalivedBinary(values.root);
 if (paths.length === 0 || !paths.every((path) => existsSync(path))) {
-  process.stderr.write('usage: npm run compare:daemon -- [--root DIR] FOLDER-OR-FILE...\n');
+  process.stderr.write('usage: npm run tool -- compare:daemon [--root DIR] FOLDER-OR-FILE...\n');
   process.exitCode = 2;
 } else if (!judge) {
   process.stderr.write('no keepalived can be asked here\n');

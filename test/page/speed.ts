@@ -1,6 +1,6 @@
 /**
  * Measures the time from a keystroke until the page shows the changed VIP, for the sample pair and for 200 VIPs. This
- * script is part of `npm run bench`.
+ * script is part of `npm run tool -- bench`.
  */
 import { readFileSync } from 'node:fs';
 import { startBrowser } from './browser.ts';

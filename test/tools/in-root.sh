@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# Usage: npm run in-root -- ROOT [SCRIPT ARGUMENT…]
-# Runs an npm script in the chroot ROOT, to test with the pcs, Pacemaker and Keepalived installed there. It needs root.
+# Usage: npm run tool -- in-root ROOT [SCRIPT ARGUMENT…]
+# Runs a tool or the tests in the chroot ROOT, to test with the pcs, Pacemaker and Keepalived installed there. It needs root.
 # Without SCRIPT, it runs the tests that depend most on these programs. The comparison with Keepalived needs gcc in
 # ROOT.
 # Node and npm come from the host. Changes to ROOT are discarded, and the only network is a private loopback interface.
@@ -8,7 +8,7 @@ set -euo pipefail
 if [[ ${KP2PCM_IN_ROOT:-} != yes ]]; then
   KP2PCM_IN_ROOT=yes exec unshare --mount --net "$0" "$@"
 fi
-system=$(realpath "${1:?npm run in-root -- ROOT [SCRIPT ARGUMENT…]}") node=$(realpath "$(command -v node)") npm=${npm_execpath:?npm runs this}
+system=$(realpath "${1:?npm run tool -- in-root ROOT [SCRIPT ARGUMENT…]}") node=$(realpath "$(command -v node)") npm=${npm_execpath:?npm runs this}
 shift
 ip link set lo up
 
@@ -24,7 +24,7 @@ done
 
 run() { # SCRIPT ARGUMENT…
   env -u TMPDIR PATH="${node%/*}:/usr/sbin:/usr/bin:/sbin:/bin" LC_ALL=C.UTF-8 \
-    chroot /mnt/root node "$npm" --prefix "$PWD" run "$1" -- "${@:2}"
+    chroot /mnt/root node "$npm" --prefix "$PWD" run tool -- "$@"
 }
 if (($# > 0)); then
   run "$@"

@@ -1,5 +1,5 @@
 /**
- * Usage: npm run mistakes [-- WORD…]
+ * Usage: npm run tool -- mistakes [WORD…]
  * Runs mutation tests. Applies each deliberate bug from mistakes.txt to a copy of the sources, and prints the first test
  * that detects it. With WORD arguments, only the bugs that mention one of the words are applied.
  * It needs root and all the programs that programs.txt lists.

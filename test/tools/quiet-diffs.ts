@@ -1,4 +1,4 @@
-// Usage: npm run quiet-diffs
+// Usage: npm run tool -- quiet-diffs
 // Makes typical small edits to the sample keepalived.conf, and prints how many lines change in each generated file.
 import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';

@@ -12,7 +12,7 @@ import { type NamedSubject, selectCoveringSubjects } from './telling-subjects.ts
 const ready = ['crm_simulate', 'cibadmin'].every(requireTool);
 
 /**
- * The number of scenarios per fixture. It is enough to exercise every constraint of a plan. `npm run verify:fixtures`
+ * The number of scenarios per fixture. It is enough to exercise every constraint of a plan. `npm run tool -- verify:fixtures`
  * runs all scenarios.
  */
 const scenariosEach = 16;

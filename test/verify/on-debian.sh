@@ -2,7 +2,7 @@
 # Runs `kp2pcm verify` against the Pacemaker of several Debian releases, each in a chroot that debootstrap creates:
 #   on-debian.sh [RELEASE…] [-- FIXTURE|FOLDER…]
 # The default releases are bullseye, bookworm and trixie. The arguments after -- and the variable SCENARIOS are passed to
-# npm run verify:fixtures. Verifying all fixtures on all releases takes more than an hour.
+# npm run tool -- verify:fixtures. Verifying all fixtures on all releases takes more than an hour.
 # The script needs root, debootstrap and a mirror (MIRROR, default: http://deb.debian.org/debian). The chroots are kept
 # in ROOTS (default: /var/tmp/kp2pcm-roots) and reused. kp2pcm runs on the host, and Pacemaker's programs in the chroot.
 set -euo pipefail
@@ -57,7 +57,7 @@ for release in "${releases[@]}"; do
   folder=$(mktemp -d /tmp/kp2pcm-debian.XXXXXX)
   make_stubs "$release" "$folder"
   echo "=== $release"
-  PATH=$folder/bin:$PATH TMPDIR=$folder/files npm run -s verify:fixtures -- "$@" || status=1
+  PATH=$folder/bin:$PATH TMPDIR=$folder/files npm run tool -- verify:fixtures "$@" || status=1
   clean_up
 done
 exit "$status"

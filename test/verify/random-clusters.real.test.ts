@@ -6,7 +6,7 @@ import { expectNoUnannouncedDifferences } from './random-clusters.ts';
 const ready = ['crm_simulate', 'cibadmin'].every(requireTool);
 
 describe.skipIf(!ready)('crm_simulate differs from Keepalived only as a message announces', () => {
-  // The seed is fixed. Run `npm run fuzz -- --clusters` to test other random clusters.
+  // The seed is fixed. Run `npm run tool -- fuzz --clusters` to test other random clusters.
   it.each([
     ['with moderate weights', moderateClusters],
     ['with any weights', smallClusters],

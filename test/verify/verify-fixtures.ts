@@ -1,5 +1,5 @@
 /**
- * npm run verify:fixtures [-- FIXTURE|FOLDER…]
+ * npm run tool -- verify:fixtures [FIXTURE|FOLDER…]
  * Runs `kp2pcm verify` on all fixtures, on the fixtures with a given prefix (`pairs/`), or on directories that each
  * hold the configurations of a cluster. SCENARIOS sets the number of scenarios. Every value of --agents is verified
  * unless AGENTS names one. The exit code is 1 if verify finds a difference that kp2pcm did not warn about.

@@ -1,4 +1,4 @@
-// Usage, as root: npm run prove:data -- redis|postgresql|drbd [OPTION…]
+// Usage, as root: npm run tool -- prove:data redis|postgresql|drbd [OPTION…]
 // Migrates an example of the manual while two clients write, and prints the failed and lost writes of each event.
 //   --without-keepalived, --only-keepalived   Plays one half of the usual list of events.
 //   --seed N [--count 40]   Plays a random sequence instead.
@@ -84,7 +84,9 @@ try {
   await saveLogs(pair.nodes, directory);
   log(`The logs of the nodes are in ${directory}.`);
   if (options.keep) {
-    log(`The nodes stay up. With KP2PCM_CLUSTER=${cluster}, use npm run cluster:exec and cluster:down.`);
+    log(
+      `The nodes stay up. With KP2PCM_CLUSTER=${cluster}, use npm run tool -- cluster:exec and cluster:down.`,
+    );
     await pair.nodes.network.keepRunning();
     process.exit();
   }

@@ -1,5 +1,5 @@
-// Manages a test cluster for manual work. The commands are `npm run cluster:up [NODES]`, `npm run cluster:exec MACHINE
-// [COMMAND…]` and `npm run cluster:down`.
+// Manages a test cluster for manual work. The commands are `npm run tool -- cluster:up [NODES]`, `npm run tool -- cluster:exec MACHINE
+// [COMMAND…]` and `npm run tool -- cluster:down`.
 // The subcommand `image` builds the root file system that all nodes share. Otherwise the first boot builds it.
 import { spawnSync } from 'node:child_process';
 import { findMissingRequirement } from '../../../src/cli/nodes/requirements.ts';
@@ -16,7 +16,7 @@ async function bootCluster(count = '3'): Promise<number> {
   );
   await (await LiveCluster.boot(clusterName, nodes)).keepRunning();
   process.stdout.write(
-    `Node N is 192.0.2.N and 2001:db8:77::N on eth0, hacluster's password is «password».\nnpm run cluster:exec lb1 is a shell in lb1; client and monitor are machines too. npm run cluster:down ends it all.\n`,
+    `Node N is 192.0.2.N and 2001:db8:77::N on eth0, hacluster's password is «password».\nnpm run tool -- cluster:exec lb1 is a shell in lb1; client and monitor are machines too. npm run tool -- cluster:down ends it all.\n`,
   );
   return 0;
 }
@@ -24,7 +24,7 @@ async function bootCluster(count = '3'): Promise<number> {
 function runOnMachine(machine: string, command: readonly string[]): number {
   const cluster = LiveCluster.find(clusterName);
   if (!cluster) {
-    process.stderr.write('No cluster is up: npm run cluster:up\n');
+    process.stderr.write('No cluster is up: npm run tool -- cluster:up\n');
     return 1;
   }
   const [program = '', ...rest] = cluster.buildMachineCommand(
@@ -40,7 +40,9 @@ async function shutDownCluster(): Promise<number> {
 }
 
 function printUsage(): number {
-  process.stderr.write('usage: npm run cluster:up [2|3], cluster:exec MACHINE [COMMAND…], cluster:down\n');
+  process.stderr.write(
+    'usage: npm run tool -- cluster:up [2|3], cluster:exec MACHINE [COMMAND…], cluster:down\n',
+  );
   return 2;
 }
 

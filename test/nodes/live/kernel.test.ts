@@ -6,7 +6,7 @@ import { measureLoadBalancer } from '../prove/balancer.ts';
 import { measureNetworkTypes } from '../prove/networks.ts';
 
 describe.skipIf(!isUserModeLinux || !canRunClusterTests())(
-  'in a User Mode Linux kernel (npm run in-kernel),',
+  'in a User Mode Linux kernel (npm run tool -- in-kernel),',
   () => {
     it.each([
       ['a load balancer loses no connection that Keepalived would keep', measureLoadBalancer],

@@ -12,7 +12,7 @@ import {
 import type { Product } from '../data/product.ts';
 import { canRunClusterTests } from '../harness/require-cluster.ts';
 
-// The functions of these events assert the roles, and compare the data on both nodes. `npm run prove:data` plays
+// The functions of these events assert the roles, and compare the data on both nodes. `npm run tool -- prove:data` plays
 // further events, also with PostgreSQL and DRBD.
 describe.skipIf(!canRunClusterTests())(
   'a pair from docs/guide/database.md, to which two clients write',

@@ -1,4 +1,4 @@
-// npm run prove:nfs -- [--nodes 2|3] [--files N] [--files-v3 N] [--skip-drill] [--skip-death]: migrates
+// npm run tool -- prove:nfs [--nodes 2|3] [--files N] [--files-v3 N] [--skip-drill] [--skip-death]: migrates
 // the example of docs/guide/nfs.md in a user-mode kernel while clients of NFS 4.2 and NFS 3 write files.
 // A version with 0 files has no client. Run it as root.
 import { spawnSync } from 'node:child_process';
@@ -40,7 +40,7 @@ async function main(): Promise<number> {
   const counts = [['4.2', values.files] as const, ['3', values['files-v3']] as const];
   if (!/^[23]$/.test(values.nodes) || counts.some(([, count]) => !/^\d{1,6}$/.test(count))) {
     printLine(
-      'usage: npm run prove:nfs -- [--nodes 2|3] [--files N] [--files-v3 N] [--skip-drill] [--skip-death]',
+      'usage: npm run tool -- prove:nfs [--nodes 2|3] [--files N] [--files-v3 N] [--skip-drill] [--skip-death]',
     );
     return 2;
   }

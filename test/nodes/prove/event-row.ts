@@ -30,7 +30,7 @@ export interface EventRow {
 
 export type RowReporter = (row: EventRow) => void;
 
-/** The command-line options of `npm run cluster:prove` that control how much is measured. */
+/** The command-line options of `npm run tool -- cluster:prove` that control how much is measured. */
 export interface MeasurementOptions {
   readonly rounds: number;
   readonly every: number;

@@ -1,4 +1,4 @@
-// Usage: npm run cluster:prove -- [--rounds N] [--every N] [--only PATTERN] [PART…]
+// Usage: npm run tool -- cluster:prove [--rounds N] [--every N] [--only PATTERN] [PART…]
 // Measures the generated scripts on test clusters, as root on Linux. The results of a part go to its table in
 // docs/reference/measured.md, or are printed if it has none. What `kp2pcm rehearse` can measure has no part here.
 // - PART names a group of measurements. Without PART, all groups run, which takes hours.
@@ -130,7 +130,7 @@ async function main(argv: readonly string[]): Promise<number> {
   );
   if (!areCountsValid || selectedParts.some((name) => !Object.hasOwn(parts, name))) {
     printLine(
-      `usage: npm run cluster:prove -- [--rounds N] [--every N] [--only PATTERN] [${Object.keys(parts).join('|')}]…`,
+      `usage: npm run tool -- cluster:prove [--rounds N] [--every N] [--only PATTERN] [${Object.keys(parts).join('|')}]…`,
     );
     return 2;
   }

@@ -3,7 +3,7 @@ import { groupByKey } from '../../../src/collections/group-by-key.ts';
 import type { EventRow } from './event-row.ts';
 import type { Results } from './results.ts';
 
-/** The parts of `npm run cluster:prove` that have a table in docs/reference/measured.md, each with the function that renders it. */
+/** The parts of `npm run tool -- cluster:prove` that have a table in docs/reference/measured.md, each with the function that renders it. */
 export const publishedTables: Readonly<Record<string, (rows: readonly EventRow[]) => string>> = {
   profiles: (rows) =>
     renderComparisonTable(
@@ -25,7 +25,7 @@ export const publishedTables: Readonly<Record<string, (rows: readonly EventRow[]
     ),
 };
 
-/** Returns the text of docs/reference/measured.md with its tables regenerated from the results of `npm run cluster:prove`. */
+/** Returns the text of docs/reference/measured.md with its tables regenerated from the results of `npm run tool -- cluster:prove`. */
 export function renderMeasuredPage(page: string, results: Results): string {
   const tables = Object.entries(publishedTables).map(([part, render]) => [part, render(results[part] ?? [])]);
   return fillMarkedBlocks(page, Object.fromEntries(tables));

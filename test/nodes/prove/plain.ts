@@ -197,7 +197,7 @@ const buildKillMeasurement =
   };
 
 /**
- * The measurements of the `--plain` scripts for `npm run cluster:prove`, by name. Each entry gives the number of nodes
+ * The measurements of the `--plain` scripts for `npm run tool -- cluster:prove`, by name. Each entry gives the number of nodes
  * and the function to run.
  */
 export const plainParts = {

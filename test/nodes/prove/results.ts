@@ -1,7 +1,7 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import type { EventRow } from './event-row.ts';
 
-/** The latest result rows of `npm run cluster:prove`, keyed by the name of the measurement, such as `profiles`. */
+/** The latest result rows of `npm run tool -- cluster:prove`, keyed by the name of the measurement, such as `profiles`. */
 export type Results = Readonly<Record<string, readonly EventRow[]>>;
 
 /** The committed JSON file with all results. The tables in docs/reference/measured.md are generated from it. */

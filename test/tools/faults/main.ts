@@ -1,5 +1,5 @@
 /**
- * Usage: npm run faults [-- FIXTURE…] [--every N] [--jobs N]
+ * Usage: npm run tool -- faults [FIXTURE…] [--every N] [--jobs N]
  * Runs migrate.sh and rollback.sh on simulated nodes, and injects faults at each command that changes something. Prints
  * each problem that results, with a command that reproduces it.
  */
@@ -56,7 +56,7 @@ function runFaultTestsForFixture(name: string, share: number): [number, number] 
       const problem = runFaultTest(faultTest);
       if (problem === '') continue;
       failureCount += 1;
-      const reproduceCommand = `npm run faults -- ${name} --only '${title.replaceAll("'", "'\\''")}'`;
+      const reproduceCommand = `npm run tool -- faults ${name} --only '${title.replaceAll("'", "'\\''")}'`;
       process.stdout.write(
         `${name}: ${title}\n  ${problem.replaceAll('\n', '\n  ')}\n  ${reproduceCommand}\n\n`,
       );

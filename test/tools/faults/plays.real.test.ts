@@ -18,7 +18,7 @@ afterAll(() => {
 it(
   'after a fault injected into migrate.sh or rollback.sh, no VIP is down or on two nodes, and another run succeeds',
   () => {
-    // Pick tests evenly from the first command to the last, and rotate through the kinds of fault. `npm run faults`
+    // Pick tests evenly from the first command to the last, and rotate through the kinds of fault. `npm run tool -- faults`
     // runs all of the tests.
     const moments = suite.plays.length / faults.length;
     const chosen = Array.from({ length: count }, (_, index) => {

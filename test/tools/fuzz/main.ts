@@ -1,4 +1,4 @@
-// Usage: npm run fuzz -- --minutes N [--seed S] [--daemon] [--clusters] [--out DIRECTORY]
+// Usage: npm run tool -- fuzz --minutes N [--seed S] [--daemon] [--clusters] [--out DIRECTORY]
 // Searches for inputs that make kp2pcm crash, hang or misbehave. Failing inputs are minimised and saved in DIRECTORY.
 // With --daemon, it searches for inputs that the real Keepalived parses differently from kp2pcm.
 // With --clusters, it verifies random clusters with crm_simulate. It stops at the first difference between Keepalived

@@ -1,4 +1,4 @@
-// Usage: npm run releases -- DIRECTORY [--only TEXT] [RELEASE…]
+// Usage: npm run tool -- releases DIRECTORY [--only TEXT] [RELEASE…]
 // Checks that the generated Pacemaker configurations work on several Debian releases. Creates a chroot for each release
 // in DIRECTORY, which needs root, debootstrap and about 600 MB each. In each chroot, it loads every fixture's
 // configuration with pcs, with crmsh and as cib.xml. --only selects the fixtures whose name contains TEXT.
@@ -20,7 +20,7 @@ function testDebianReleases(words: readonly string[]): number {
   });
   const [folder, ...names] = positionals;
   if (folder === undefined || process.getuid?.() !== 0) {
-    process.stderr.write('As root: npm run releases -- DIRECTORY [--only TEXT] [RELEASE…]\n');
+    process.stderr.write('As root: npm run tool -- releases DIRECTORY [--only TEXT] [RELEASE…]\n');
     return 2;
   }
   const chosen = releases.filter(({ name }) => names.length === 0 || names.includes(name));

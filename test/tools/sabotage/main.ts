@@ -1,5 +1,5 @@
 /**
- * Usage: npm run sabotage [-- [--alone] [WORD…]]
+ * Usage: npm run tool -- sabotage [[--alone] [WORD…]]
  * Spoils generated scripts as table.ts says, and rehearses them. Each rehearsal must exit with 1, and must name each
  * sabotage at its event. With WORD arguments, only the rounds and sabotages that mention one of the words run. With
  * --alone, each sabotage gets a rehearsal of its own. It needs root, and some minutes for each rehearsal.
