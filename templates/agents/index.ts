@@ -19,6 +19,7 @@ import checkResult from './parts/check-result.sh?raw';
 import checkScript from './parts/check-script.sh?raw';
 import childProcess from './parts/child-process.sh?raw';
 import databaseServer from './parts/database-server.sh?raw';
+import deletedLinks from './parts/deleted-links.sh?raw';
 import locationRule from './parts/location-rule.sh?raw';
 import nodeAttribute from './parts/node-attribute.sh?raw';
 import nodeWordLists from './parts/node-word-lists.sh?raw';
@@ -51,6 +52,7 @@ const sharedShellFiles: Readonly<Record<string, string>> = {
   'check-result': checkResult,
   'child-process': childProcess,
   'database-server': databaseServer,
+  'deleted-links': deletedLinks,
   'retry-in-place': retryInPlace,
   'routing-entry': routingEntry,
   'node-attribute': nodeAttribute,

@@ -16,7 +16,7 @@ gateway=
 retry_folder=${HA_RSCTMP:-/run/resource-agents}/kp2pcm-retry
 failing_file=$retry_folder/$member.failing
 
-# False if the last action has succeeded, although it has left something out.
+# An agent with several VIPs overrides this function. It fails if the last action has added only some of them.
 is_complete() { :; }
 
 print_obstacle_on_interface() { # INTERFACE ADDRESS [up, if the interface must be up]
