@@ -67,7 +67,10 @@ check_resource_groups() {
   for group in "${moving_groups[@]}"; do
     for resource in ${plan["members $group"]}; do
       holding=${holders[$resource]:-}
-      if [[ -z $holding || ${pacemaker["runs ${resource%%/*}"]:-} != "$holding" ]]; then
+      place=${pacemaker["runs ${resource%%/*}"]:-}
+      if [[ -z $holding && -n $place ]]; then
+        report_failed_check "$group: pcs status shows $resource as started on $place, but the VIP was not found there"
+      elif [[ -z $holding || $place != "$holding" ]]; then
         report_failed_check "$group: Pacemaker does not run $resource on ${holding:-any node}"
       fi
     done
