@@ -12,7 +12,7 @@ import type { AgentProfile, Downtime } from '../../plan/plan.ts';
 import { chooseResourceAgentForVip, ipAddr2Agent } from '../addresses/address-agent.ts';
 import { mergeVipsIntoSharedResources } from '../addresses/virtual-address.ts';
 import type { MovingAddress, MovingGroup } from '../model/moving-group.ts';
-import type { RuleContext } from '../rule.ts';
+import { chooseFencingMode, type RuleContext } from '../rule.ts';
 import { findQuorumDeviceHost, quorumDeviceTimers } from './quorum-device.ts';
 import { chooseWatchdogTimeouts } from './watchdog.ts';
 
@@ -41,11 +41,13 @@ export function estimateDowntime(
 }
 
 /**
- * True if the plan makes up for the wait for a quorum device by avoiding the scheduler's pause after the election of a
- * controller. With a watchdog, a failover takes so long that this second does not matter.
+ * True if the plan avoids the scheduler's pause with transition-delay. With fencing, a failover takes so long that this
+ * second matters only if the user asks for speed, or to make up for the wait for a quorum device.
  */
-export function makesUpForQuorumVote(context: RuleContext, tokenMs: number): boolean {
-  return findQuorumDeviceHost(context.options) !== undefined && !chooseWatchdogTimeouts(context, tokenMs);
+export function avoidsSchedulerPause(context: RuleContext, profile: AgentProfile): boolean {
+  const fencing = chooseFencingMode(context);
+  const hasQuorumDevice = findQuorumDeviceHost(context.options) !== undefined;
+  return profile === 'fast' || fencing === 'none' || (fencing === 'devices' && hasQuorumDevice);
 }
 
 /** Estimates the time from a node failure until all VIPs of these groups are up again, with all waits. */
@@ -56,7 +58,7 @@ export function estimateNodeFailureMs(
 ): number {
   // A controller that survives pauses in spite of transition-delay, because Corosync blocks the CIB until the vote.
   const mayPause =
-    groups.some(({ profile }) => profile === 'standard') ||
+    groups.some(({ profile }) => !avoidsSchedulerPause(context, profile)) ||
     findQuorumDeviceHost(context.options) !== undefined;
   const waitMs = estimateWaitForLostNodeMs(context, tokenMs) + (mayPause ? schedulerPauseMs : 0);
   return estimateFailoverTimeMs(tokenMs, groups) + waitMs;

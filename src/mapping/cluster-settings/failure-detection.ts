@@ -19,11 +19,11 @@ import { decideWhichResourceAgentsToUse } from '../profile.ts';
 import type { Rule, RuleContext } from '../rule.ts';
 import { isFencingEnabled } from '../rule.ts';
 import {
+  avoidsSchedulerPause,
   estimateDowntime,
   estimateFailoverTimeMs,
   estimateNodeFailureMs,
   estimateWaitForLostNodeMs,
-  makesUpForQuorumVote,
 } from './downtime.ts';
 import { warnOfDrawbacksOfStandardAgents } from './profile-warnings.ts';
 
@@ -52,7 +52,7 @@ export const failureDetection: Rule = {
     const why =
       `${reasonPrefix}Keepalived took up to ${formatSeconds(failoverMs)} to take over the VIPs of a ` +
       `failed node; ${effect}`;
-    const isFast = decideWhichResourceAgentsToUse(context.options) === 'fast';
+    const profile = decideWhichResourceAgentsToUse(context.options);
     return {
       cluster: {
         tokenMs,
@@ -60,7 +60,7 @@ export const failureDetection: Rule = {
         downtime: estimateDowntimeOfAllSetups(context, tokenMs),
         origins: { token: describeOriginOfClusterElement(name, fidelity, why, lines) },
       },
-      properties: isFast || makesUpForQuorumVote(context, tokenMs) ? [transitionDelay] : [],
+      properties: avoidsSchedulerPause(context, profile) ? [transitionDelay] : [],
       outcomes: explainTranslationOfVrrpTimers(context, fidelity, tokenMs),
       diagnostics: [
         ...(failoverMs < shortestMs && !reason ? [warnOfSlowerFailover(failoverMs, afterMs, lines[0])] : []),
@@ -73,7 +73,7 @@ export const failureDetection: Rule = {
               }),
             ]
           : []),
-        ...(isFast
+        ...(profile === 'fast'
           ? context.groups.flatMap((group) => warnOfSlowSequentialVipStart(group, tokenMs))
           : warnOfDrawbacksOfStandardAgents(context, tokenMs, (group) => computeKeepalivedDowntime([group]))),
       ],
@@ -100,8 +100,7 @@ function estimateDowntimeOfAllSetups(
 /**
  * The cluster property transition-delay=100ms, which makes failovers faster. In about half of all failovers, Pacemaker
  * finds CIB updates still pending and sleeps a full second. A short delay lets those updates finish first.
- * pcs accepts this value only with --force, so kp2pcm sets it only if the user asks for speed with `--agents fast`,
- * or if a quorum device makes each failover longer.
+ * pcs accepts this value only with --force.
  */
 const transitionDelay: Property = {
   name: 'transition-delay',

@@ -87,8 +87,8 @@ set_cluster_properties() { # NAME=VALUE...
   if ((${#set[@]} > 0)); then queue_cib_command pcs -f "$NEW_CIB" property set "${force[@]}" "${set[@]}"; fi
 }
 
-# A rollback leaves the cluster properties in place. Only some plans set transition-delay, such as those with a quorum
-# device, so the next plan may not overwrite it.
+# A rollback leaves the cluster properties in place. Some plans with fencing do not set transition-delay,
+# so the next plan may not overwrite it.
 remove_transition_delay_of_earlier_plan() {
   if [[ $keeps_properties == all || -n ${plan["property transition-delay"]:-} ]]; then return 0; fi
   if is_cluster_created_by_migration && grep -qsF ' name="transition-delay" value="100ms"' "$NEW_CIB"; then
