@@ -27,6 +27,7 @@ import { monitorVipsOnUntrackedLinksOften } from './addresses/untracked-links.ts
 import { mergeVipsIntoSharedResources } from './addresses/virtual-address.ts';
 import { reportValuesNotStorableInCib } from './carried-values.ts';
 import { computeKeepalivedFailoverMs } from './cluster-settings/failure-detection.ts';
+import { returningLink } from './cluster-settings/returning-link.ts';
 import { checkNodeAddresses } from './cluster-settings/transport.ts';
 import {
   type Contribution,
@@ -346,9 +347,9 @@ function assembleFinalResourceList(ruleResults: readonly Contribution[]): Resour
   const constrainedIds = new Set(
     ruleResults.flatMap(({ colocations = [], orders = [] }) => [
       ...colocations.flatMap((colocation) => [colocation.resource, colocation.with]),
-      // The order after a link monitor restarts nothing, so that clone needs no interleave.
+      // The orders that concern links restart nothing, so their clones need no interleave.
       ...orders.flatMap(({ first, second, origin }) =>
-        origin.rule === linkBeforeVip.name ? [] : [first, second],
+        [linkBeforeVip.name, returningLink.name].includes(origin.rule) ? [] : [first, second],
       ),
     ]),
   );

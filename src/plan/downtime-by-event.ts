@@ -99,19 +99,6 @@ export function hasRedundantCorosyncLinks({ nodes }: Pick<Plan, 'nodes'>): boole
   return nodes.every(({ addresses }) => addresses.length > 1);
 }
 
-/**
- * True if a node can start the VIPs when its link returns, because it is still a cluster of its own. ethmonitor reports
- * the link at its next poll, which can come before Corosync has found the other nodes. The fast profile waits for that.
- */
-export function canReturningLinkCauseSplitBrain(plan: Plan): boolean {
-  const events = estimateDowntimeByEvent(plan);
-  return (
-    profileOf(plan) === 'standard' &&
-    !hasRedundantCorosyncLinks(plan) &&
-    Boolean(events?.lostLink.movesVips && events.splitBrainEnds.movesVips)
-  );
-}
-
 /** True if some node can lose the link of one VIP, and still be reached at another VIP. */
 export function hasVipsOnSeveralInterfaces(plan: Plan): boolean {
   const { addresses } = getResourceLookupTables(plan);

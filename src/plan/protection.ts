@@ -65,7 +65,7 @@ export function listProtectionsFromSplitBrain({ cluster, nodes }: Pick<Plan, 'cl
   ];
 }
 
-const stopsWithoutQuorum = ({ quorumPolicy }: Pick<ClusterSettings, 'quorumPolicy'>): boolean =>
+export const stopsWithoutQuorum = ({ quorumPolicy }: Pick<ClusterSettings, 'quorumPolicy'>): boolean =>
   !['ignore', 'freeze'].includes(quorumPolicy);
 
 /** True if a node without quorum stops its VIPs by itself, and no fencing makes the other nodes wait for that. */

@@ -9,7 +9,7 @@ const maxVipCount = 64;
 
 /** Matches the agents that need only a network, or for which the nodes get a stand-in. */
 const rehearsableAgent =
-  /^(?:ocf:kp2pcm:|systemd:|stonith:|ocf:heartbeat:(?:IPaddr2|Route|ethmonitor|nginx)$|ocf:pacemaker:attribute$)/;
+  /^(?:ocf:kp2pcm:|systemd:|stonith:|ocf:heartbeat:(?:IPaddr2|Route|ethmonitor|Delay|nginx)$|ocf:pacemaker:attribute$)/;
 
 /** Lists the reasons why `kp2pcm rehearse` cannot rehearse a plan. */
 export function listRehearsalObstacles(plan: Plan): { summary: string; help: string }[] {

@@ -2,7 +2,6 @@
 
 import { getResourceLookupTables, listPrimitivesInGroupOrClone } from '../plan/contents.ts';
 import {
-  canReturningLinkCauseSplitBrain,
   estimateDowntimeByEvent,
   hasRedundantCorosyncLinks,
   hasVipsOnSeveralInterfaces,
@@ -18,7 +17,6 @@ import {
 import type { Plan } from '../plan/plan.ts';
 import { listProtectionsFromSplitBrain, reliesOnQuorumAlone } from '../plan/protection.ts';
 import { findGroupOfVip } from './probed-vips.ts';
-import type { VipHistory } from './result.ts';
 
 /** A failure or its repair, in the cluster of a plan. */
 export interface Situation {
@@ -45,7 +43,7 @@ export const endsSplitBrain = ({ plan, cause, isRepair }: Situation): boolean =>
 
 /** True if the old node takes part in the move. */
 export const isOrderlyMove = (situation: Situation): boolean =>
-  !(situation.cause === 'contact' && endsSplitBrain(situation)) &&
+  !endsSplitBrain(situation) &&
   listEventsOfCause(situation.cause, situation.isRepair).some((name) => failoverEvents[name].isOrderly);
 
 /** True if the node on which the failure is caused must stop its VIPs, because the other nodes outnumber it. */
@@ -55,16 +53,9 @@ export const losesMajority = ({ plan, cause, isRepair }: Situation): boolean =>
 export const mayEndOnAnyNode = ({ cause, isRepair }: Situation): boolean =>
   listEventsOfCause(cause, isRepair).every((name) => failoverEvents[name].promisedHolder === 'one-node');
 
-/** True if a node has started a VIP when its link returned, before it had joined the other nodes. */
-export const hasStartedBeforeJoining = (situation: Situation, { twoOwnersMs }: VipHistory): boolean =>
-  situation.cause === 'link' &&
-  situation.isRepair &&
-  twoOwnersMs > 0 &&
-  canReturningLinkCauseSplitBrain(situation.plan);
-
 /**
  * Returns how long a VIP may be down, and how long its requests may fail. A VIP that stays must lose nothing.
- * @param hasMoved True if the VIP has changed its node, or if a second node has had it in between.
+ * @param hasMoved True if the VIP has changed its node.
  */
 export function findAnnouncedTimes(
   situation: Situation,
@@ -77,7 +68,7 @@ export function findAnnouncedTimes(
     (name) =>
       (estimates?.[name].movesVips ?? true) &&
       (name !== 'failedService' || situation.hasUnitFailed) &&
-      (hasMoved || (name === 'splitBrainEnds' && cause === 'contact')),
+      (hasMoved || name === 'splitBrainEnds'),
   );
   if (names.length === 0) return { downtimeMs: 0, requestsMs: 0 };
   // The report of a plan before kp2pcm 0.3.0 has only one figure.

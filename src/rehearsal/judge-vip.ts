@@ -2,7 +2,6 @@ import {
   findAnnouncedOverlapMs,
   findAnnouncedTimes,
   findLimitOfFailedScript,
-  hasStartedBeforeJoining,
   isProtected,
   isWithinLimit,
   losesMajority,
@@ -116,7 +115,7 @@ function compareTimes(
   hasAnnouncedHolder: boolean,
 ): Finding[] {
   const { address, before, after } = pacemaker;
-  const hasMoved = before.join() !== after.join() || hasStartedBeforeJoining(situation, pacemaker);
+  const hasMoved = before.join() !== after.join();
   const limits = findAnnouncedTimes(situation, address, hasMoved);
   const compare = (subject: string, timeMs: number, keepalivedMs: number, limitMs: number): Finding[] => {
     const comparison = `${subject} for ${formatTime(timeMs)}, and with Keepalived for ${formatTime(keepalivedMs)}.`;
@@ -184,8 +183,7 @@ export function listSuccessiveHolders({ phases }: VipHistory): string[] {
 function compareMoves({ situation, keepalived, pacemaker }: VipComparison): Finding[] {
   const { address, before, after } = pacemaker;
   const holders = listSuccessiveHolders(pacemaker);
-  const isSplit =
-    situation.cause === 'contact' || before.length > 1 || hasStartedBeforeJoining(situation, pacemaker);
+  const isSplit = situation.cause === 'contact' || before.length > 1;
   const neededCount = Math.max(
     isSplit ? 3 : before.join() === after.join() ? 1 : 2,
     listSuccessiveHolders(keepalived).length,

@@ -26,6 +26,11 @@ const commandAbbreviations: readonly (readonly [RegExp, string])[] = [
     /^pcs constraint location \S+ rule id=\S+ constraint-id=\S+ score=-INFINITY (?:kp_interface_\S+ eq 1|ethmonitor_\S+ eq 0)(?: and #uname eq \S+)?$/,
     '',
   ],
+  // The orders of a group show that it waits for a returning link.
+  [
+    /^pcs resource create rejoin-\S+ ocf:heartbeat:Delay startdelay=2 stopdelay=0 mondelay=0 op monitor interval=60s timeout=20s clone$/,
+    '',
+  ],
   [/ or not_defined /g, ' '],
   // Omit the clone commands, because the tests in test/laws check that every primitive is in a group or a clone.
   [/^pcs resource clone \S+ meta interleave=true$/, ''],

@@ -1,6 +1,5 @@
 import { getResourceLookupTables, listPrimitivesInGroupOrClone, profileOf } from '../../plan/contents.ts';
 import {
-  canReturningLinkCauseSplitBrain,
   estimateDowntimeOfScripts,
   findLongestFencingDelayMs,
   hasRedundantCorosyncLinks,
@@ -59,8 +58,6 @@ export function buildDowntimeSection(plan: Plan) {
       standard?.splitBrainEnds.movesVips && hasVipsOnSeveralInterfaces(plan)
         ? formatSeconds(linkPollIntervalMs)
         : '',
-    canStartBeforeJoining:
-      Boolean(standard?.splitBrainEnds.movesVips) && canReturningLinkCauseSplitBrain(plan),
     hasLastingSplitBrain: canLostLinkCauseLastingSplitBrain(plan),
     nodeFailure: formatSeconds(failoverMs),
     pause: formatSeconds(Math.floor((tokenMs * toleratedTokenTimeouts) / 100) * 100),

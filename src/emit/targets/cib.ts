@@ -71,6 +71,7 @@ export function formatRuleCondition(rule: AttributeRule): string {
  * If an agent is missing from this table, the tests that run the fixtures through pcs fail.
  */
 const advertisedTimeouts: Readonly<Record<string, string>> = {
+  'ocf:heartbeat:Delay': '30s',
   'ocf:heartbeat:IPaddr2': '20s',
   'ocf:heartbeat:Route': '20s',
   'ocf:heartbeat:ethmonitor': '60s',
@@ -86,7 +87,7 @@ export function listOperationsWithDefaults({ agent, operations }: Primitive): Op
   const defaultOperations = timeout !== undefined && [
     { name: 'monitor', options: { interval: '10s', timeout } },
     { name: 'start', options: { interval: '0s', timeout } },
-    { name: 'stop', options: { interval: '0s', timeout: '20s' } },
+    { name: 'stop', options: { interval: '0s', timeout: agent === 'ocf:heartbeat:Delay' ? timeout : '20s' } },
     ...(ableToMigrate.test(toCurrentAgentName(agent)) ? ['migrate_to', 'migrate_from'] : []).map((name) => ({
       name,
       options: { interval: '0s', timeout: '20s' },

@@ -65,7 +65,7 @@ type Link = readonly IpAddress[];
  * Lists the Corosync links, using the node addresses in kp2pcm.yaml or keepalived.conf. The list is empty if some node
  * has no known address. Corosync then resolves the node names and uses a single link.
  */
-function listCorosyncLinks({ cluster, options }: RuleContext): Link[] {
+export function listCorosyncLinks({ cluster, options }: RuleContext): Link[] {
   const configured = new Map(options.companion?.nodes.map(({ name, addresses }) => [name.value, addresses]));
   const byNode = cluster.nodes.map(
     ({ name, addresses }) => configured.get(name)?.map(({ value }) => value) ?? addresses,

@@ -281,7 +281,7 @@ function warnOfFencingWithoutQuorum(at: Span | undefined): Diagnostic {
 
 type QuorumChoice = Pick<Origin, 'why' | 'fidelity'> & { readonly policy: ClusterSettings['quorumPolicy'] };
 
-function chooseQuorumPolicy(context: RuleContext): QuorumChoice {
+export function chooseQuorumPolicy(context: RuleContext): QuorumChoice {
   const { cluster, options } = context;
   const configured = options.companion?.cluster.quorum;
   const chosen = options.quorum ?? configured?.value;

@@ -1,0 +1,98 @@
+// A node that has lost Corosync's only link is a cluster of its own. When the link returns, ethmonitor can report it
+// before Corosync has found the other nodes, and the node would start the VIPs beside their holder.
+//
+// A clone of the agent Delay stops with the link, and the group waits while it starts again. Dampening the attribute
+// of ethmonitor would delay the report of a lost link too. The agent of the fast profile has this wait built in.
+import { groupByKey } from '../../collections/group-by-key.ts';
+import type { LocationRule, Order } from '../../plan/plan.ts';
+import { stopsWithoutQuorum } from '../../plan/protection.ts';
+import {
+  type Contribution,
+  createClone,
+  createPrimitive,
+  describeOriginOfClusterElement,
+} from '../contribution.ts';
+import { createOptionalOrderConstraint } from '../ordering.ts';
+import { decideWhichResourceAgentsToUse } from '../profile.ts';
+import { isFencingEnabled, type PlacementContext, type Rule } from '../rule.ts';
+import { listCorosyncLinks } from './corosync-links.ts';
+import { chooseQuorumPolicy } from './fencing-and-quorum.ts';
+import { findQuorumDeviceHost } from './quorum-device.ts';
+
+const name = 'returning-link';
+
+/** Corosync needs up to a second for ARP, and then a few of its pings. */
+const rejoinS = 2;
+
+/** A group, and the rules that ban it from a node without one of its links. */
+interface GroupWithLinks {
+  readonly group: string;
+  readonly bans: readonly LocationRule[];
+}
+
+export const returningLink: Rule<PlacementContext> = {
+  name,
+  sentence:
+    'Keepalived’s wait for adverts after a link has returned becomes a clone of ocf:heartbeat:Delay, if nothing else prevents a split brain',
+  translateToPacemaker(context) {
+    if (!canNodeStartVipsAlone(context)) return [];
+    const attributes = new Set(
+      context.checks.links.flatMap(({ variants }) => variants.map(({ attribute }) => attribute)),
+    );
+    const bans = context.constraints.flatMap((rule) =>
+      rule.kind === 'rule' && rule.score === '-INFINITY' && attributes.has(rule.attribute) ? rule : [],
+    );
+    const groups = [...groupByKey(bans, ({ resource }) => resource)].map(([group, bans]) => ({
+      group,
+      bans,
+    }));
+    // Groups with the same links share a clone.
+    const byLinks = groupByKey(groups, (group) => group.bans.map(nameLink).sort().join('-'));
+    return [...byLinks].map(([links, waiting]) =>
+      createWait(context.ids.reserveId(`rejoin-${links}`), waiting),
+    );
+  },
+};
+
+function canNodeStartVipsAlone(context: PlacementContext): boolean {
+  const needsMajority =
+    context.cluster.nodes.length > 2 &&
+    stopsWithoutQuorum({ quorumPolicy: chooseQuorumPolicy(context).policy });
+  return (
+    decideWhichResourceAgentsToUse(context.options) === 'standard' &&
+    listCorosyncLinks(context).length < 2 &&
+    !needsMajority &&
+    !isFencingEnabled(context) &&
+    findQuorumDeviceHost(context.options) === undefined
+  );
+}
+
+const nameLink = ({ attribute, node }: LocationRule): string =>
+  attribute.replace(/^ethmonitor_/, '') + (node === undefined ? '' : `.${node}`);
+
+function createWait(id: string, groups: readonly [GroupWithLinks, ...GroupWithLinks[]]): Contribution {
+  const why = `a node whose link returns waits ${rejoinS} s for the other nodes, and the VIPs stay where they are until then`;
+  const origin = describeOriginOfClusterElement(name, 'equivalent', why, []);
+  const delay = createPrimitive({
+    id,
+    agent: 'ocf:heartbeat:Delay',
+    attributes: { startdelay: `${rejoinS}`, stopdelay: '0', mondelay: '0' },
+    operations: '60s',
+    origin,
+  });
+  const clone = createClone(delay);
+  return {
+    resources: [delay, clone],
+    constraints: groups[0].bans.map((ban) => ({
+      ...ban,
+      id: `${id}-needs-${nameLink(ban)}`,
+      resource: clone.id,
+      origin,
+    })),
+    orders: groups.flatMap(({ group }): Order[] => {
+      const start = { ...createOptionalOrderConstraint(clone.id, group, origin), symmetrical: false };
+      // Without the second order, the VIPs would be down while a failback waits.
+      return [start, { ...start, id: `${group}-leaves-after-${clone.id}`, secondAction: 'stop' }];
+    }),
+  };
+}
