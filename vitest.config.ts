@@ -2,6 +2,7 @@ import { availableParallelism } from 'node:os';
 import { configDefaults, defineConfig } from 'vitest/config';
 import { createViteTemplatePlugin } from './build/vite-plugin.mjs';
 import { runsEverything } from './test/all-inputs.ts';
+import { runsInCi } from './test/nodes/live/in-ci.ts';
 
 const real = 'test/**/*.real.test.ts';
 /** These tests must keep pace with timers of a few seconds or less in Keepalived and the agents. */
@@ -15,8 +16,7 @@ const sweeps = [
   'test/{companion/draft,page/file-set,verify/compare,earlier-releases/accepted-warnings}.test.ts',
 ];
 const live = 'test/nodes/live/*.test.ts';
-/** These run with every change: a pair in the default profile, a rehearsal and Redis. */
-const usualLive = 'test/nodes/live/{standard-pair,rehearsal,replicated-data}.test.ts';
+const usualLive = `test/nodes/live/{${runsInCi.join()}}.test.ts`;
 const everythingElse = [...configDefaults.exclude, live];
 
 /**

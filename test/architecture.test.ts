@@ -2,7 +2,8 @@ import { existsSync, readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { groupByKey } from '../src/collections/group-by-key.ts';
 import { allowedImports } from './allowed-imports.ts';
-import { listImports, readProjectFiles, root } from './source-files.ts';
+import { readProjectFiles, root } from './project-files.ts';
+import { listImports } from './source-files.ts';
 
 const product = [
   ...readProjectFiles('grammar', '.ts'),

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
-import { readProjectFiles, root } from './source-files.ts';
+import { readProjectFiles, root } from './project-files.ts';
 
 const tests = readProjectFiles('test', '.ts');
 

@@ -1,29 +1,12 @@
-import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { posix } from 'node:path';
 import ts from 'typescript';
-
-export const root = new URL('../', import.meta.url);
-
-interface SourceFile {
-  readonly path: string;
-  readonly text: string;
-}
+import type { SourceFile } from './project-files.ts';
 
 interface Import {
   readonly from: string;
   /** A path in the project, or the name of a package. */
   readonly to: string;
   readonly typeOnly: boolean;
-}
-
-/** Reads all files below a folder of the project whose names end with the suffix. */
-export function readProjectFiles(folder: string, suffix: string): SourceFile[] {
-  return readdirSync(new URL(folder, root), { recursive: true, encoding: 'utf8' })
-    .filter((name) => name.endsWith(suffix))
-    .map((name) => posix.join(folder, name))
-    .filter((path) => statSync(new URL(path, root)).isFile())
-    .sort()
-    .map((path) => ({ path, text: readFileSync(new URL(path, root), 'utf8') }));
 }
 
 /** Lists the static and dynamic imports of a file, including its re-exports. */

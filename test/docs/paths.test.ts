@@ -1,6 +1,6 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
-import { readProjectFiles, root } from '../source-files.ts';
+import { readProjectFiles, root } from '../project-files.ts';
 
 /** The pages that the messages, scripts, reports and schemas of releases 0.1.0 to 0.4.0 name, and their folders. */
 const foldersOfReleasedPages = {

@@ -1,5 +1,5 @@
 /**
- * Usage: npm run tool -- mistakes [WORD…]
+ * Usage: npm run tool -- mistakes [--project logic|real] [WORD…]
  * Runs mutation tests. Applies each deliberate bug from mistakes.txt to a copy of the sources, and prints the first test
  * that detects it. With WORD arguments, only the bugs that mention one of the words are applied.
  * It needs root and all the programs that programs.txt lists.
@@ -9,6 +9,7 @@ import { once } from 'node:events';
 import { cpSync, existsSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { parseArgs } from 'node:util';
 
 const root = join(import.meta.dirname, '../..');
 
@@ -50,7 +51,9 @@ async function runTests(folder: string, { project, test, name }: Mistake): Promi
     `--experimental.fsModuleCachePath=${join(folder, '.cache')}`,
   ];
   const options = [...output, ...cache, ...(name ? [`--testNamePattern=${name}`] : [])];
-  await once(spawn(process.execPath, [...words, ...options], { cwd: folder, stdio: 'ignore' }), 'close');
+  // The tests that run with every change must notice the bug.
+  const env = { ...process.env, KP2PCM_ALL: '' };
+  await once(spawn(process.execPath, [...words, ...options], { cwd: folder, env, stdio: 'ignore' }), 'close');
   if (!existsSync(results)) return undefined;
   const { testResults } = JSON.parse(readFileSync(results, 'utf8')) as {
     testResults: { status: string; message: string; assertionResults: TestResult[] }[];
@@ -96,11 +99,16 @@ async function tryMistakes(chosen: readonly Mistake[]): Promise<void> {
   }
 }
 
-const filterWords = process.argv.slice(2);
-const selected = mistakes.filter(
-  ({ what, file, test }) =>
-    filterWords.length === 0 || filterWords.some((word) => `${what} ${file} ${test}`.includes(word)),
-);
+const { values, positionals: filterWords } = parseArgs({
+  allowPositionals: true,
+  options: { project: { type: 'string' } },
+});
+const selected = mistakes
+  .filter(({ project }) => project === (values.project ?? project))
+  .filter(
+    ({ what, file, test }) =>
+      filterWords.length === 0 || filterWords.some((word) => `${what} ${file} ${test}`.includes(word)),
+  );
 if (selected.length === 0) {
   process.stderr.write(`No entry of mistakes.txt mentions ${filterWords.join(' or ')}.\n`);
   process.exitCode = 1;

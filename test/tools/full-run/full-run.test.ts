@@ -1,0 +1,43 @@
+import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { expect, it, onTestFinished } from 'vitest';
+import { parse } from 'yaml';
+import { runsInCi } from '../../nodes/live/in-ci.ts';
+import { readProjectFiles } from '../../project-files.ts';
+import { listParts } from './parts.ts';
+import { Results } from './results.ts';
+
+const parts = listParts(1);
+
+it('each file of live tests runs either in CI or in a part', () => {
+  const named = parts.flatMap(({ command }) => /live\/([\w-]+)/.exec(command.join(' '))?.[1] ?? []);
+  expect([...new Set(named), ...runsInCi].map((name) => `${name}.test.ts`).sort()).toEqual(
+    readdirSync('test/nodes/live').filter((name) => name.endsWith('.test.ts')),
+  );
+});
+
+it('a test with more inputs is a part, because only all-inputs.ts reads KP2PCM_ALL', () => {
+  const readers = readProjectFiles('test', '.ts').filter(({ text }) => /env\W+KP2PCM_ALL/.test(text));
+  expect(readers.map(({ path }) => path)).toEqual(['test/all-inputs.ts']);
+  const names = parts.map(({ name }) => name);
+  expect(names).toEqual(expect.arrayContaining(['inputs/emit/plan-drift', 'inputs/verify/fixtures']));
+  expect(names).toEqual([...new Set(names)]);
+});
+
+it('the scheduled workflow runs every group of parts', () => {
+  const { jobs } = parse(readFileSync('.github/workflows/all-tests.yml', 'utf8'));
+  expect(jobs.test.strategy.matrix.group).toEqual([...new Set(parts.map(({ name }) => name.split('/')[0]))]);
+});
+
+it('a later run skips only the parts that have passed with its sources', () => {
+  const directory = mkdtempSync(join(tmpdir(), 'kp2pcm-results-'));
+  onTestFinished(() => rmSync(directory, { recursive: true }));
+  const good = { name: 'a/good', command: ['sh', '-c', 'echo $KP2PCM_ALL'] };
+  const tried = [good, { name: 'a/bad', command: ['false'] }, { name: 'a/missing', command: ['/missing'] }];
+  for (const part of tried) new Results(directory, 'one').run(part);
+  const listPassed = (sources, acceptsOthers) =>
+    tried.filter((part) => new Results(directory, sources).hasPassed(part, acceptsOthers));
+  expect([listPassed('one'), listPassed('two'), listPassed('two', true)]).toEqual([[good], [], [good]]);
+  expect(readFileSync(join(directory, 'a/good.log'), 'utf8')).toBe('1\n');
+});

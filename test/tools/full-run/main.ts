@@ -1,0 +1,50 @@
+// Runs everything that .ci/run leaves out, and skips the parts that have already passed with the same sources.
+import { execFileSync } from 'node:child_process';
+import { createHash } from 'node:crypto';
+import { Command } from 'commander';
+import { listParts, type Part } from './parts.ts';
+import { Results } from './results.ts';
+
+const git = (words: string, input = ''): string =>
+  execFileSync('git', words.split(' '), { encoding: 'utf8', input, maxBuffer: 2 ** 28 });
+
+/** Returns the commit, followed by a checksum of the uncommitted changes if there are any. */
+function identifySources(): string {
+  const commit = git('rev-parse --short=8 HEAD').trim();
+  const changes =
+    git('diff HEAD') + git('hash-object --stdin-paths', git('ls-files --others --exclude-standard'));
+  return changes === ''
+    ? commit
+    : `${commit}+${createHash('sha256').update(changes).digest('hex').slice(0, 8)}`;
+}
+
+const command = new Command('npm run test:all --')
+  .argument('[part...]', 'a part or a group of parts, such as live/vmac or live')
+  .option('--list', 'print the parts with their results, and run nothing')
+  .option(
+    '--keep-passed',
+    'also skip the parts that have passed with other sources, as after the fix of a test',
+  )
+  .option('--results <directory>', 'where the logs and results are kept', 'test-results')
+  .parse();
+const options = command.opts<{ list?: true; keepPassed?: true; results: string }>();
+
+const sources = identifySources();
+// Each commit plays other random events. The log of a part has their list.
+const parts = listParts(Number.parseInt(sources.slice(0, 5), 16) + 1);
+const isNamed = ({ name }: Part, word: string): boolean => `${name}/`.startsWith(word.replace(/\/?$/, '/'));
+for (const word of command.args)
+  if (!parts.some((part) => isNamed(part, word)))
+    command.error(`There is no part ${word}. --list shows the parts.`, { exitCode: 2 });
+const selected = parts.filter(
+  (part) => command.args.length === 0 || command.args.some((word) => isNamed(part, word)),
+);
+
+const results = new Results(options.results, sources);
+const hasPassed = (part: Part): boolean => results.hasPassed(part, options.keepPassed);
+for (const part of selected) {
+  if (!options.list && !hasPassed(part)) results.run(part);
+  console.log(results.describe(part));
+}
+console.log(`${selected.filter(hasPassed).length} of ${selected.length} parts have passed.`);
+process.exitCode = options.list || selected.every(hasPassed) ? 0 : 1;

@@ -1,0 +1,60 @@
+import { basename } from 'node:path';
+import { runsInCi } from '../../nodes/live/in-ci.ts';
+import { readProjectFiles } from '../../project-files.ts';
+import { rounds } from '../sabotage/table.ts';
+
+export interface Part {
+  /** GROUP/NAME. The scheduled workflow has one job for each group. */
+  readonly name: string;
+  readonly command: readonly string[];
+}
+
+const vitest = (file: string): string[] => ['node_modules/.bin/vitest', 'run', '--reporter=verbose', file];
+const tool = (words: string): string[] => ['npm', 'run', '--silent', 'tool', '--', ...words.split(' ')];
+
+/** The commit of kp2pcm 0.5.0, the first release that made clusters with data. */
+const firstReleaseWithData = '877f7065';
+
+/** Lists the test files that import all-inputs.ts, or a module that does. */
+function listTestsWithMoreInputs(files: ReturnType<typeof readProjectFiles>): string[] {
+  const found = new Set(['test/all-inputs.ts']);
+  // The loop also visits the files that it adds.
+  for (const imported of found)
+    for (const { path, text } of files)
+      if (new RegExp(` from '\\.[^']*/${basename(imported)}';`).test(text)) found.add(path);
+  return [...found].filter((path) => path.endsWith('.test.ts')).sort();
+}
+
+/** Lists everything that .ci/run leaves out. A new test file or round of sabotage is found by itself. */
+export function listParts(seed: number): Part[] {
+  const files = readProjectFiles('test', '.ts');
+  const live = files.flatMap(({ path }) => /^test\/nodes\/live\/(.*)\.test\.ts$/.exec(path)?.[1] ?? []);
+  const commands: (readonly [string, string[]])[] = [
+    ...listTestsWithMoreInputs(files).map(
+      (path) => [path.replace(/^test\/([^.]*).*/, 'inputs/$1'), vitest(path)] as [string, string[]],
+    ),
+    ['mistakes/logic', tool('mistakes --project logic')],
+    ['mistakes/real', tool('mistakes --project real')],
+    ...rounds.map(({ name }) => [`sabotage/${name}`, tool(`sabotage ${name}`)] as const),
+    ...live
+      .filter((name) => name !== 'kernel' && !runsInCi.includes(name))
+      .map((name) => [`live/${name}`, vitest(`test/nodes/live/${name}.test.ts`)] as const),
+    ...['redis', 'postgresql'].flatMap((product) => [
+      [`data/${product}/events`, tool(`prove:data ${product} --without-keepalived`)] as const,
+      [`data/${product}/sequence`, tool(`prove:data ${product} --seed ${seed} --count 30`)] as const,
+      [
+        `data/${product}/watchdog`,
+        tool(`prove:data ${product} --seed ${seed + 1} --count 10 --watchdog`),
+      ] as const,
+    ]),
+    [
+      'data/redis/update',
+      ['test/tools/with-release.sh', firstReleaseWithData, ...tool('prove:data redis --update')],
+    ],
+    ['kernel/drbd', tool('prove:data drbd --events break,reboot-primary')],
+    ['kernel/nfs', tool('prove:nfs --nodes 2 --skip-drill --files 5000 --files-v3 500')],
+    ['kernel/balancer', tool('in-kernel test:cluster live/kernel -t balancer')],
+    ['kernel/networks', tool('in-kernel test:cluster live/kernel -t VLAN')],
+  ];
+  return commands.map(([name, command]) => ({ name, command }));
+}
