@@ -131,7 +131,7 @@ const table = {
   },
   splitBrainEnds: {
     title: 'The nodes regain contact after a split brain',
-    // A node that has lost Corosync's only link has formed a cluster of its own too.
+    // A node that has lost Corosync's only link keeps the VIPs that do not need that link.
     causes: ['contact', 'link'],
     isRepair: true,
     promisedHolder: 'best-node',

@@ -25,6 +25,8 @@ export interface Situation {
   readonly isRepair: boolean;
   /** True if a unit of Pacemaker has failed, which takes longer than a failed check. */
   readonly hasUnitFailed?: boolean;
+  /** True if some VIP was on two nodes when the event began. */
+  readonly wasSplit?: boolean;
   /** If a check script fails: the time that Keepalived needs to notice that. */
   readonly detectionMs?: number | undefined;
 }
@@ -38,12 +40,13 @@ const fencingMs = 2000;
 
 export const isProtected = (plan: Plan): boolean => listProtectionsFromSplitBrain(plan).length > 0;
 
-export const endsSplitBrain = ({ plan, cause, isRepair }: Situation): boolean =>
-  !isProtected(plan) && listEventsOfCause(cause, isRepair).includes('splitBrainEnds');
+/** A link that returns ends a split brain only if the node has kept a VIP without that link. */
+export const endsSplitBrain = ({ plan, cause, isRepair, wasSplit = false }: Situation): boolean =>
+  !isProtected(plan) && (cause === 'contact' || wasSplit) && listEventsOfCause(cause, isRepair).includes('splitBrainEnds');
 
 /** True if the old node takes part in the move. */
 export const isOrderlyMove = (situation: Situation): boolean =>
-  !endsSplitBrain(situation) &&
+  !(situation.cause === 'contact' && endsSplitBrain(situation)) &&
   listEventsOfCause(situation.cause, situation.isRepair).some((name) => failoverEvents[name].isOrderly);
 
 /** True if the node on which the failure is caused must stop its VIPs, because the other nodes outnumber it. */
@@ -68,7 +71,7 @@ export function findAnnouncedTimes(
     (name) =>
       (estimates?.[name].movesVips ?? true) &&
       (name !== 'failedService' || situation.hasUnitFailed) &&
-      (hasMoved || name === 'splitBrainEnds'),
+      (name === 'splitBrainEnds' ? endsSplitBrain(situation) && (hasMoved || cause === 'contact') : hasMoved),
   );
   if (names.length === 0) return { downtimeMs: 0, requestsMs: 0 };
   // The report of a plan before kp2pcm 0.3.0 has only one figure.

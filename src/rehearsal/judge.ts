@@ -48,7 +48,8 @@ function listFindings(event: ObservedEvent, plan: Plan): Finding[] | undefined {
   if (kind === 'migrate' || kind === 'check-script' || kind === 'rollback') return judgeScript(event, plan);
   if (!keepalived || !pacemaker) return undefined;
   const hasUnitFailed = event.failedUnit !== undefined;
-  const situation = { plan, cause: kind, isRepair, hasUnitFailed, detectionMs };
+  const wasSplit = pacemaker.vips.some(({ before }) => before.length > 1);
+  const situation = { plan, cause: kind, isRepair, hasUnitFailed, detectionMs, wasSplit };
   return [
     ...pairVips(situation, keepalived, pacemaker).flatMap((comparison) =>
       judgeVip({

@@ -212,15 +212,12 @@ describe('the holder of a VIP', () => {
     );
   });
 
-  it('may restart after a node with a returning link has started it, as the report announces', () => {
+  it('must not be started by a node whose link returns', () => {
     const stays = { before: ['b'], after: ['b'] };
-    const restart = { ...stays, via: ['a'], downtimeMs: 340 };
-    const judge = (plan: Plan, vip: MadeUpVip) => repair(plan, 'link', makeUp(stays), makeUp(vip));
-    expect(judge(pair, { ...restart, twoOwnersMs: 600 })).toMatch(/^announced: .* announces 1.3 s/);
-    expect(judge(pair, { ...restart, twoOwnersMs: 600, downtimeMs: 5000 })).toMatch(/^worse: .* for 5 s/);
-    expect(judge(pair, restart)).toMatch(/^worse: .* announces none.* back and forth/);
-    for (const plan of [fast, withDevice])
-      expect(judge(plan, { ...restart, twoOwnersMs: 600 })).toMatch(/^worse: .* back and forth/);
+    const judge = (plan: Plan, vip: MadeUpVip) => repair(plan, 'link', makeUp(stays), makeUp({ ...stays, ...vip }));
+    expect(judge(pair, { twoOwnersMs: 600 })).toMatch(/^worse: .* two owners .* announces none/);
+    for (const plan of [pair, fast, withDevice])
+      expect(judge(plan, { via: ['a'], downtimeMs: 340, twoOwnersMs: 600 })).toMatch(/^worse: .* back and forth/);
   });
 
   it('must not bounce when the nodes lose contact, and must belong to the majority', () => {
