@@ -4,6 +4,7 @@
 //   --seed N [--count 40]   Plays a random sequence instead.
 //   --events A,B,…          Plays these events instead. sequence-events.ts describes them.
 //   --watchdog              Plays the sequence with a watchdog and a quorum device, and without fencing devices.
+//   --update                Updates a cluster of KP2PCM_RELEASE instead, and rolls it back.
 //   --keep                  Leaves the nodes up after a failure.
 //   --resume                Repairs those nodes and plays the sequence there. One of them must hold the VIP.
 // KP2PCM_RELEASE=CHECKOUT uses the built command and the manual of another release.
@@ -16,7 +17,7 @@ import { DataPair } from './data-pair.ts';
 import { postgresql, redis, withWatchdog } from './databases.ts';
 import { nfsOnDrbd } from './drbd.ts';
 import { playEventsUnderKeepalived } from './keepalived-events.ts';
-import { migrate, playEventsUnderPacemaker, refuseUnpreparedPair } from './pacemaker-events.ts';
+import { migrate, playEventsUnderPacemaker, refuseUnpreparedPair, updateAndRollBack } from './pacemaker-events.ts';
 import { playSequence } from './play-sequence.ts';
 import type { Product } from './product.ts';
 import { type EventName, generateSequence, parseSequence } from './sequence.ts';
@@ -32,6 +33,7 @@ const { values: options, positionals } = parseArgs({
     events: { type: 'string' },
     watchdog: { type: 'boolean' },
     resume: { type: 'boolean' },
+    update: { type: 'boolean' },
     keep: { type: 'boolean' },
   },
 });
@@ -53,6 +55,7 @@ if (named === nfsOnDrbd && (options.watchdog || options.resume || options.seed))
   throw new Error('--watchdog, --resume and --seed need redis or postgresql');
 if ((options.watchdog || options.resume) && !sequence)
   throw new Error('--watchdog and --resume need --seed or --events');
+if (options.update && !process.env['KP2PCM_RELEASE']) throw new Error('--update needs KP2PCM_RELEASE');
 const product = options.watchdog ? withWatchdog(named) : named;
 
 // The time of day helps to find an event in the logs of the nodes.
@@ -70,6 +73,8 @@ try {
     await (options.resume ? playSequence(pair, ['repair']) : migrate(pair));
     await playSequence(pair, sequence);
     log(`Passed: ${sequence.filter((event) => event !== 'repair').length} events`);
+  } else if (options.update) {
+    await updateAndRollBack(pair);
   } else {
     if (!options['without-keepalived']) await playEventsUnderKeepalived(pair);
     if (!options['only-keepalived']) {

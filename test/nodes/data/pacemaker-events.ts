@@ -27,12 +27,12 @@ function expectNoLoss({ event, acknowledged, lost }: Outcome): void {
 }
 
 /** Runs a script while the clients write. No write may fail, and no server may restart. */
-async function runWithoutInterruption(pair: DataPair, event: string, command: string): Promise<string> {
+async function runWithoutInterruption(pair: DataPair, event: string, command: string, from = directory): Promise<string> {
   const [primary = 'db1'] = await pair.findHolders();
   const servers = await runOnBoth(pair.nodes, pair.product.identifyServer);
   let output = '';
   const outcome = await pair.measure(event, async () => {
-    const { status, stdout } = await pair.runScript(directory, command);
+    const { status, stdout } = await pair.runScript(from, command);
     assert.equal(status, 0, stdout);
     output = stdout;
   });
@@ -188,8 +188,8 @@ export async function refuseRollbackToReplica(pair: DataPair): Promise<void> {
   assert.equal(status, 1);
 }
 
-export async function rollBack(pair: DataPair): Promise<void> {
-  await runWithoutInterruption(pair, 'Pacemaker: rollback', 'rollback.sh --yes');
+export async function rollBack(pair: DataPair, from = directory): Promise<void> {
+  await runWithoutInterruption(pair, 'Pacemaker: rollback', 'rollback.sh --yes', from);
   const states = await runOnBoth(pair.nodes, 'systemctl is-active keepalived pacemaker || true');
   assert.deepEqual(states, Array(2).fill('active\ninactive\n'));
   await pair.product.afterRollback?.(pair.nodes);
@@ -229,4 +229,16 @@ export async function followOwnClone(pair: DataPair): Promise<void> {
   await movePrimary(pair, 'db2');
   await runWithoutInterruption(pair, 'Own clone: rollback', 'rollback.sh --yes');
   assert.match(await run(nodes, 'db1', 'crm_mon -1'), /redis-clone .*unmanaged/);
+}
+
+/** Migrates with KP2PCM_RELEASE. Then updates the cluster and rolls it back with these sources. */
+export async function updateAndRollBack(pair: DataPair): Promise<void> {
+  await migrate(pair);
+  await pair.installScripts('/root/update', { release: '' });
+  await runWithoutInterruption(pair, 'Pacemaker: update', buildMigrateCommand(pair), '/root/update');
+  // The archived script does not know the guard of the replica, so it must name the current one and change nothing.
+  const refusal = await runWithoutInterruption(pair, 'Pacemaker: archived rollback.sh', 'rollback.sh --yes 2>&1; (($? == 1))');
+  assert.match(refusal, /\/scripts\/rollback\.sh/);
+  await refuseOldReplica(pair, 'db1');
+  await rollBack(pair, '/root/update');
 }
