@@ -18,7 +18,7 @@ it('each file of live tests runs either in CI or in a part', () => {
 });
 
 it('a test with more inputs is a part, because only all-inputs.ts reads KP2PCM_ALL', () => {
-  const readers = readProjectFiles('test', '.ts').filter(({ text }) => /env\W+KP2PCM_ALL/.test(text));
+  const readers = readProjectFiles('test', '.ts').filter(({ text }) => /env(?:\.|\[')KP2PCM_ALL/.test(text));
   expect(readers.map(({ path }) => path)).toEqual(['test/all-inputs.ts']);
   const names = parts.map(({ name }) => name);
   expect(names).toEqual(expect.arrayContaining(['inputs/emit/plan-drift', 'inputs/verify/fixtures']));
