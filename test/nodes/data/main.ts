@@ -17,7 +17,12 @@ import { DataPair } from './data-pair.ts';
 import { postgresql, redis, withWatchdog } from './databases.ts';
 import { nfsOnDrbd } from './drbd.ts';
 import { playEventsUnderKeepalived } from './keepalived-events.ts';
-import { migrate, playEventsUnderPacemaker, refuseUnpreparedPair, updateAndRollBack } from './pacemaker-events.ts';
+import {
+  migrate,
+  playEventsUnderPacemaker,
+  refuseUnpreparedPair,
+  updateAndRollBack,
+} from './pacemaker-events.ts';
 import { playSequence } from './play-sequence.ts';
 import type { Product } from './product.ts';
 import { type EventName, generateSequence, parseSequence } from './sequence.ts';

@@ -27,7 +27,12 @@ function expectNoLoss({ event, acknowledged, lost }: Outcome): void {
 }
 
 /** Runs a script while the clients write. No write may fail, and no server may restart. */
-async function runWithoutInterruption(pair: DataPair, event: string, command: string, from = directory): Promise<string> {
+async function runWithoutInterruption(
+  pair: DataPair,
+  event: string,
+  command: string,
+  from = directory,
+): Promise<string> {
   const [primary = 'db1'] = await pair.findHolders();
   const servers = await runOnBoth(pair.nodes, pair.product.identifyServer);
   let output = '';
@@ -237,7 +242,11 @@ export async function updateAndRollBack(pair: DataPair): Promise<void> {
   await pair.installScripts('/root/update', { release: '' });
   await runWithoutInterruption(pair, 'Pacemaker: update', buildMigrateCommand(pair), '/root/update');
   // The archived script does not know the guard of the replica, so it must name the current one and change nothing.
-  const refusal = await runWithoutInterruption(pair, 'Pacemaker: archived rollback.sh', 'rollback.sh --yes 2>&1; (($? == 1))');
+  const refusal = await runWithoutInterruption(
+    pair,
+    'Pacemaker: archived rollback.sh',
+    'rollback.sh --yes 2>&1; (($? == 1))',
+  );
   assert.match(refusal, /\/scripts\/rollback\.sh/);
   await refuseOldReplica(pair, 'db1');
   await rollBack(pair, '/root/update');

@@ -17,6 +17,7 @@ import type { EventRow, MeasurementOptions, RowReporter } from './event-row.ts';
 import { measureDefaultPacemakerFailover } from './failover.ts';
 import { measureRecoveryFromKills } from './faults.ts';
 import { compareIdleCpuUsage } from './idle.ts';
+import { measureLinks } from './links.ts';
 import { publishedTables, renderMeasuredPage } from './measured-page.ts';
 import { measureMissingInterface } from './missing-interface.ts';
 import { simulateMonthOfOperation } from './month.ts';
@@ -50,6 +51,7 @@ const parts: Readonly<Record<string, readonly Trial[]>> = {
   ...plainParts,
   failover: [[3, measureDefaultPacemakerFailover]],
   idle: [[2, compareIdleCpuUsage]],
+  links: [[2, measureLinks]],
   'missing-interface': agentProfiles.map((profile) => [
     2,
     async (cluster, report, { only }) =>

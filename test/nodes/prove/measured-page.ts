@@ -18,6 +18,7 @@ export const publishedTables: Readonly<Record<string, (rows: readonly EventRow[]
       ['Pacemaker with a quorum device', 'quorum device', formatFailedRequests],
     ]),
   'missing-interface': (rows) => renderEventByClusterTable(rows, ({ finding = '' }) => finding),
+  links: (rows) => renderEventByClusterTable(rows, ({ finding = '' }) => finding),
   watchdog: (rows) =>
     renderMarkdownTable(
       ['System', 'Cluster', 'Event', 'Result'],
