@@ -42,7 +42,9 @@ export const isProtected = (plan: Plan): boolean => listProtectionsFromSplitBrai
 
 /** A link that returns ends a split brain only if the node has kept a VIP without that link. */
 export const endsSplitBrain = ({ plan, cause, isRepair, wasSplit = false }: Situation): boolean =>
-  !isProtected(plan) && (cause === 'contact' || wasSplit) && listEventsOfCause(cause, isRepair).includes('splitBrainEnds');
+  !isProtected(plan) &&
+  (cause === 'contact' || wasSplit) &&
+  listEventsOfCause(cause, isRepair).includes('splitBrainEnds');
 
 /** True if the old node takes part in the move. */
 export const isOrderlyMove = (situation: Situation): boolean =>

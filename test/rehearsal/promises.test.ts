@@ -214,10 +214,13 @@ describe('the holder of a VIP', () => {
 
   it('must not be started by a node whose link returns', () => {
     const stays = { before: ['b'], after: ['b'] };
-    const judge = (plan: Plan, vip: MadeUpVip) => repair(plan, 'link', makeUp(stays), makeUp({ ...stays, ...vip }));
+    const judge = (plan: Plan, vip: MadeUpVip) =>
+      repair(plan, 'link', makeUp(stays), makeUp({ ...stays, ...vip }));
     expect(judge(pair, { twoOwnersMs: 600 })).toMatch(/^worse: .* two owners .* announces none/);
     for (const plan of [pair, fast, withDevice])
-      expect(judge(plan, { via: ['a'], downtimeMs: 340, twoOwnersMs: 600 })).toMatch(/^worse: .* back and forth/);
+      expect(judge(plan, { via: ['a'], downtimeMs: 340, twoOwnersMs: 600 })).toMatch(
+        /^worse: .* back and forth/,
+      );
   });
 
   it('must not bounce when the nodes lose contact, and must belong to the majority', () => {

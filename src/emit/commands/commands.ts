@@ -15,6 +15,7 @@ import {
   type Resource,
 } from '../../plan/plan.ts';
 import { listColocationsAndOrders, primaryMoveRule } from '../../plan/replication.ts';
+import { isPartOfLinkWait } from '../../plan/returning-link.ts';
 import { quoteXml } from '../../text/quote-xml.ts';
 import {
   buildRuleCondition,
@@ -41,7 +42,11 @@ function computePlanId({ nodes, resources, instances, balancers, cluster }: Plan
   return computeShortHash(
     JSON.stringify([
       nodes.map(({ name }) => name),
-      resources.map((resource) => [resource.id, kindOf(resource)]),
+      // Each rollback.sh removes the wait for a returning link with the rest of the CIB that migrate.sh has recorded.
+      // So the scripts of a release without that wait keep working.
+      resources
+        .filter((resource) => !isPartOfLinkWait(resource))
+        .map((resource) => [resource.id, kindOf(resource)]),
       instances.map(({ group, addresses }) => [group, addresses]),
       balancers?.map(({ node, keeper }) => [node, keeper]),
       // Only the rollback.sh of a plan with a watchdog stops the nodes in an order that resets none of them.

@@ -2,6 +2,7 @@ import { getOwnProperty } from '../../../grammar/source/own-property.ts';
 import { groupByKey } from '../../collections/group-by-key.ts';
 import { didAgentUseWatcherDaemonInOldReleases } from '../../earlier-releases/stored-plans.ts';
 import type { Plan, Primitive } from '../../plan/plan.ts';
+import { isPartOfLinkWait } from '../../plan/returning-link.ts';
 
 /**
  * Maps each health check agent to a function that describes what the agent checks, such as `link of eth0`. The function
@@ -40,7 +41,9 @@ export function buildHealthCheckTableRows({
   roleChecks = [],
 }: Pick<Plan, 'resources' | 'constraints' | 'roleChecks'>) {
   const rules = groupByKey(
-    constraints.filter((constraint) => constraint.kind === 'rule' || constraint.kind === 'score-attribute'),
+    constraints
+      .filter((constraint) => !isPartOfLinkWait(constraint))
+      .filter((constraint) => constraint.kind === 'rule' || constraint.kind === 'score-attribute'),
     ({ attribute }) => attribute,
   );
   return resources.flatMap((resource) => {

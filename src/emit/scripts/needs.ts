@@ -3,6 +3,7 @@ import { groupByKey } from '../../collections/group-by-key.ts';
 import { getResourceLookupTables } from '../../plan/contents.ts';
 import { getValueThatMeansCheckFailed } from '../../plan/failed-check-value.ts';
 import type { Plan } from '../../plan/plan.ts';
+import { isPartOfLinkWait } from '../../plan/returning-link.ts';
 import { unwrapAgent } from '../../plan/wrapped-agents.ts';
 import { type CommandWord, createNodeNameFormatter } from '../commands/words.ts';
 import { listDrillWarnings } from '../report/scripts.ts';
@@ -86,6 +87,7 @@ export function listChecksThatAffectPlacement(plan: Plan): string[][] {
   const attributes = plan.constraints.flatMap((rule) => {
     const agent = 'attribute' in rule ? setting.get(rule.attribute)?.at(-1) : undefined;
     if (!agent || !('attribute' in rule) || agent.agent === 'ocf:kp2pcm:preempt-delay') return [];
+    if (isPartOfLinkWait(rule)) return [];
     const isNeeded = rule.kind === 'rule' ? rule.score === '-INFINITY' : agent.attributes['weight'] === '0';
     return [
       {

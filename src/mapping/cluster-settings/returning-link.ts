@@ -6,6 +6,7 @@
 import { groupByKey } from '../../collections/group-by-key.ts';
 import type { LocationRule, Order } from '../../plan/plan.ts';
 import { stopsWithoutQuorum } from '../../plan/protection.ts';
+import { returningLinkRule as name } from '../../plan/returning-link.ts';
 import {
   type Contribution,
   createClone,
@@ -18,8 +19,6 @@ import { isFencingEnabled, type PlacementContext, type Rule } from '../rule.ts';
 import { listCorosyncLinks } from './corosync-links.ts';
 import { chooseQuorumPolicy } from './fencing-and-quorum.ts';
 import { findQuorumDeviceHost } from './quorum-device.ts';
-
-const name = 'returning-link';
 
 /** Corosync needs up to a second for ARP, and then a few of its pings. */
 const rejoinS = 2;
