@@ -44,7 +44,7 @@ test('the simulation says for each event what Keepalived and Pacemaker do, how f
       [
         "lb2 fails",
         "moves the VIPs to lb1 within 3.6 s: lb1 has 150 − 60 = 90, lb2 is down",
-        "moves the VIPs to lb1 in about 4.3 s: lb1 has 1150 − 60 = 1090, lb2 is down",
+        "moves the VIPs to lb1 in about 3.3 s: lb1 has 1150 − 60 = 1090, lb2 is down",
       ],
       [
         "eth0 of lb1 goes down",
