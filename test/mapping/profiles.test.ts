@@ -51,12 +51,13 @@ describe('the standard profile', () => {
     expect(plan.files.map(({ path }) => path.split('/').at(-1))).toEqual(['retry-IPaddr2', 'retry-Route']);
   });
 
-  it('needs no --force for any fixture', () => {
+  it('needs --force only for transition-delay', () => {
     const plans = [...fixturePlans.values()].filter(({ agents }) => agents === 'standard');
     expect(plans.length).toBeGreaterThan(50);
-    expect(plans.flatMap(({ commands }) => commands.filter(({ argv }) => argv.includes('--force')))).toEqual(
-      [],
-    );
+    const forced = plans.flatMap(({ commands }) => commands.filter(({ argv }) => argv.includes('--force')));
+    expect([...new Set(forced.map(({ argv }) => argv.join(' ')))]).toEqual([
+      'pcs property set --force transition-delay=100ms',
+    ]);
   });
 
   it('uses ocf:kp2pcm:vip only for the VIP that needs it, and the report says how to avoid it', () => {
