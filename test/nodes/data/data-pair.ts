@@ -16,7 +16,7 @@ import {
 } from './data-nodes.ts';
 import { otherRelease } from './manual.ts';
 import type { Product } from './product.ts';
-import { generateScripts, generateScriptsOfRelease } from './scripts.ts';
+import { generateScripts, generateScriptsOfRelease, slowDownMonitors } from './scripts.ts';
 import { countWrites, type WriteCounts } from './write-counts.ts';
 import { Writers } from './writers.ts';
 
@@ -103,7 +103,13 @@ export class DataPair {
     );
     const scripts = release ? generateScriptsOfRelease(release, files, yaml) : generateScripts(files, yaml);
     for (const { name, text } of [...scripts, { name: 'password', text: 'password\n' }])
-      await writeFile(this.nodes, 'db1', `${directory}/${name}`, text, 600);
+      await writeFile(
+        this.nodes,
+        'db1',
+        `${directory}/${name}`,
+        slowDownMonitors(text, this.product.slowness),
+        600,
+      );
   }
 
   runScript(directory: string, command: string): Promise<CommandResult> {

@@ -46,3 +46,10 @@ export function generateScriptsOfRelease(checkout: string, files: Files, yaml: s
     rmSync(cwd, { recursive: true });
   }
 }
+
+/** Multiplies the interval and the timeout of each monitor. At the usual pace, they alone occupy a user-mode kernel. */
+export function slowDownMonitors(script: string, factor: number): string {
+  return script.replace(/ op monitor(?: \S+=\S+)+/g, (operation) =>
+    operation.replace(/(?<==)\d+(?=s\b)/g, (seconds) => `${Number(seconds) * factor}`),
+  );
+}
