@@ -63,7 +63,7 @@ describe('kp2pcm diff', () => {
     [device, watchdog, 'Run rollback.sh, and then the new migrate.sh.'],
     [device, ['--quorum-device', 'other'], 'The quorum device other replaces qnetd.'],
     [device, [], 'The quorum device qnetd is removed.'],
-    [device, [], 'transition-delay'],
+    [device, watchdog, 'transition-delay'],
     [device, [], 'every partition activates all VIPs (split brain)'],
     [device, watchdog, 'Fencing is now on, with a watchdog'],
     [watchdog, device, 'Fencing is now off, and the watchdog is no longer used'],

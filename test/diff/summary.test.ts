@@ -109,7 +109,7 @@ describe('the summary of kp2pcm diff', () => {
     [
       'a changed failover time',
       replaceInBothConfigs('advert_int 1', 'advert_int 3'),
-      'If a node fails, its VIPs are up on another node after about 9.7 s instead of 4.3 s.',
+      'If a node fails, its VIPs are up on another node after about 8.7 s instead of 3.3 s.',
     ],
     [
       'a new node',

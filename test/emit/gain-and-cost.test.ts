@@ -111,9 +111,7 @@ describe('kp2pcm survey', () => {
     const { lb1, lb2 } = renderVrrpPair();
     write({ 'hosts/lb1.conf': lb1, 'hosts/lb2.conf': lb2 });
     const survey = async (...words: string[]) => (await kp2pcm(['survey', ...words, 'hosts'])).stdout;
-    expect(await survey()).toMatch(
-      /GAIN AND COST\n.* gain: little; cost: failover \+0\.\d s, failback \+0\.2 s, /,
-    );
+    expect(await survey()).toMatch(/GAIN AND COST\n.* gain: little; cost: failback \+0\.2 s, /);
     expect(await survey()).toContain('Would gain most from: --quorum-device');
     expect(await survey('--format', 'markdown', '--quorum-device', 'qnetd')).toContain(
       '| gain: quorum<br>cost: ',

@@ -325,7 +325,9 @@ describe('the costs', () => {
     expect(readOpening(planNodes(files, { companion: parseKp2pcmYaml(yaml) }).plan)).toMatch(
       /loses its link, the VIPs are down for up to 3\.\d s instead of 2\.2 s/,
     );
-    expect(readOpening(planNodes(files).plan)).toContain('The same applies when it loses its link.');
+    expect(readOpening(planNodes(files, { quorumDevice: 'qnetd' }).plan)).toContain(
+      'The same applies when it loses its link.',
+    );
   });
 });
 

@@ -75,7 +75,9 @@ describe('a plan in the standard profile', () => {
   });
 
   it('starts a group after the link monitors of its VIPs', () => {
-    expect(planPair({ addresses: ['192.0.2.1/24', '203.0.113.1/24 dev eth1'] }).orders).toMatchObject(
+    expect(
+      planPair({ addresses: ['192.0.2.1/24', '203.0.113.1/24 dev eth1'] }).orders.slice(0, 2),
+    ).toMatchObject(
       ['eth0', 'eth1'].map((link) => ({
         first: `interface-${link}-clone`,
         second: 'VI_1',

@@ -101,7 +101,8 @@ describe('the estimated downtime of each event', () => {
 
   it('includes the delay of a fencing device', () => {
     const device = 'fencing:\n  devices:\n    power:\n      agent: fence_dummy\n      nodes: [lb1, lb2]\n';
-    const withoutDeviceMs = estimate({}, withYaml('cluster:\n  token: 3000ms\n')).death.pacemakerMs;
+    // A plan with fencing has no transition-delay, which costs a second.
+    const withoutDeviceMs = estimate({}, withYaml('cluster:\n  token: 3000ms\n')).death.pacemakerMs + 1000;
     expect(estimate({}, withYaml(device)).death.pacemakerMs).toBe(withoutDeviceMs + 5000);
     expect(estimate({}, withYaml(`${device}      delay: 12s\n`)).death.pacemakerMs).toBe(
       withoutDeviceMs + 12_000,
@@ -111,8 +112,9 @@ describe('the estimated downtime of each event', () => {
   it('includes the vote of a quorum device, which can be slower than Corosync', () => {
     const findExtraMs = (instance: InstanceOptions) =>
       estimate(instance, { quorumDevice: 'qnetd' }).death.pacemakerMs - estimate(instance).death.pacemakerMs;
-    expect(findExtraMs({})).toBe(1000);
-    expect(findExtraMs({ lines: ['version 3', 'advert_int 0.2'] })).toBeGreaterThan(1500);
+    // The vote takes a second, and the scheduler then pauses in spite of transition-delay.
+    expect(findExtraMs({})).toBe(2000);
+    expect(findExtraMs({ lines: ['version 3', 'advert_int 0.2'] })).toBeGreaterThan(2500);
   });
 
   it('has no VIP move at the end of a split brain if the cluster has a quorum device', () => {

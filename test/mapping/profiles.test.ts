@@ -29,7 +29,11 @@ const fencing = 'fencing:\n  devices:\n    power:\n      agent: fence_dummy\n   
 describe('the standard profile', () => {
   it('installs nothing for IPv4 VIPs and tracked links', () => {
     const { plan } = planWithStandardProfile({ lines: ['track_interface {\neth1 weight -20\n}'] });
-    expect(listPlanAgents(plan)).toEqual(['ocf:heartbeat:IPaddr2', 'ocf:heartbeat:ethmonitor']);
+    expect(listPlanAgents(plan)).toEqual([
+      'ocf:heartbeat:IPaddr2',
+      'ocf:heartbeat:ethmonitor',
+      'ocf:heartbeat:Delay',
+    ]);
     expect(plan.files).toEqual([]);
     expect(renderMigrationReport(plan).text).toContain('No kp2pcm resource agent is installed.');
   });
@@ -47,6 +51,7 @@ describe('the standard profile', () => {
       'ocf:kp2pcm:retry-IPaddr2',
       'ocf:kp2pcm:retry-Route',
       'ocf:heartbeat:ethmonitor',
+      'ocf:heartbeat:Delay',
     ]);
     expect(plan.files.map(({ path }) => path.split('/').at(-1))).toEqual(['retry-IPaddr2', 'retry-Route']);
   });

@@ -1,0 +1,61 @@
+import { expect, it } from 'vitest';
+import { isPartOfLinkWait } from '../../src/plan/returning-link.ts';
+import { parseKp2pcmYaml } from '../companion/companion-of.ts';
+import { planNodes } from '../memory-tree.ts';
+import { renderVrrpInstance, renderVrrpPair } from '../vrrp-instance.ts';
+
+const pair = renderVrrpPair({});
+const three = { ...pair, lb3: renderVrrpInstance({ priority: 50 }) };
+const twoLinks = parseKp2pcmYaml(
+  'nodes:\n  lb1:\n    addresses: [192.0.2.11, 10.0.0.1]\n  lb2:\n    addresses: [192.0.2.12, 10.0.0.2]\n',
+);
+
+it('a group neither starts nor leaves its node while the clone that stops with the link starts again', () => {
+  const { constraints, orders } = planNodes(pair).plan;
+  expect(constraints.filter(isPartOfLinkWait)).toMatchObject([
+    { resource: 'rejoin-eth0-clone', score: '-INFINITY', attribute: 'ethmonitor_eth0', value: '0' },
+  ]);
+  expect(
+    orders
+      .filter(isPartOfLinkWait)
+      .map(
+        ({ first, action, second, secondAction = action, strength }) =>
+          `${strength} ${action} ${first} ${secondAction} ${second}`,
+      ),
+  ).toEqual(['Optional start rejoin-eth0-clone start VI_1', 'Optional start rejoin-eth0-clone stop VI_1']);
+});
+
+it('groups share a clone only if they need the same links', () => {
+  const text = ['eth0', 'eth1', 'eth0']
+    .map((link, index) =>
+      renderVrrpInstance({
+        id: index + 1,
+        name: `VI_${index}`,
+        interface: link,
+        addresses: [`10.0.${index}.1/24`],
+      }),
+    )
+    .join('\n');
+  const { orders } = planNodes({ lb1: text, lb2: text }).plan;
+  expect(
+    Object.fromEntries(orders.filter(isPartOfLinkWait).map(({ first, second }) => [second, first])),
+  ).toEqual({
+    VI_0: 'rejoin-eth0-clone',
+    VI_1: 'rejoin-eth1-clone',
+    VI_2: 'rejoin-eth0-clone',
+  });
+});
+
+it.each([
+  ['three nodes that ignore quorum', true, three, { quorum: 'ignore' }],
+  ['a majority', false, three, {}],
+  ['a quorum device', false, pair, { quorumDevice: 'qnetd' }],
+  ['a second Corosync link', false, pair, { companion: twoLinks }],
+  ['the fast profile', false, pair, { agents: 'fast' }],
+])('a cluster with %s has the wait: %s', (_, waits, files, options) => {
+  expect(planNodes(files, options).plan.resources.some(isPartOfLinkWait)).toBe(waits);
+});
+
+it('the wait does not change the plan id, on which archived rollback scripts depend', () => {
+  expect(planNodes(pair).plan.planId).toBe(planNodes(pair, { companion: twoLinks }).plan.planId);
+});
