@@ -102,14 +102,9 @@ export class DataPair {
       Object.entries(this.#readFixture()).map(([path, text]) => [path, edit(text)]),
     );
     const scripts = release ? generateScriptsOfRelease(release, files, yaml) : generateScripts(files, yaml);
+    const factor = this.product.pace.protocol === 'nfs' ? this.product.slowness : 1;
     for (const { name, text } of [...scripts, { name: 'password', text: 'password\n' }])
-      await writeFile(
-        this.nodes,
-        'db1',
-        `${directory}/${name}`,
-        slowDownMonitors(text, this.product.slowness),
-        600,
-      );
+      await writeFile(this.nodes, 'db1', `${directory}/${name}`, slowDownMonitors(text, factor), 600);
   }
 
   runScript(directory: string, command: string): Promise<CommandResult> {
