@@ -1,6 +1,7 @@
 // Compares the run time of short kp2pcm commands with that of an empty Node program, and with other builds of kp2pcm.
 // Run it after `npm run build`: node test/tools/bench/start-up.mjs [RUNS [CHECKOUT...]]
 // A CHECKOUT is a directory with another release, in which `npm ci` has run.
+import { execFileSync } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
@@ -16,6 +17,13 @@ const [runs = '31', ...checkouts] = process.argv.slice(2);
 const folder = mkdtempSync(join(tmpdir(), 'kp2pcm-bench-'));
 const output = join(folder, 'migration');
 
+// The package that users install lacks V8's code cache.
+const packed = execFileSync('npm', ['pack', '--silent', '--ignore-scripts', '--pack-destination', folder], {
+  cwd: root,
+  encoding: 'utf8',
+});
+execFileSync('tar', ['-xf', packed.trim().split('\n').at(-1)], { cwd: folder });
+
 const commands = {
   '--version': ['--version'],
   'a file of 3 kB': ['--color=never', join(root, 'test/tools/bench/three-kilobytes.conf')],
@@ -28,6 +36,7 @@ const builds = [
     checkout,
   })),
   { name: 'this build', checkout: root },
+  { name: 'its package', checkout: join(folder, 'package') },
 ];
 const rows = [
   { what: 'node -e 0', words: ['-e', '0'] },
