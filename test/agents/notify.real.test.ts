@@ -121,6 +121,28 @@ describe('the agent ocf:kp2pcm:notify', () => {
     expectStateChanges('BACKUP', 'FAULT', 'BACKUP', 'MASTER', 'FAULT');
   });
 
+  it.each([
+    ['FAULT', 'has been deleted', 1],
+    ['BACKUP', 'still exists', 0],
+  ])(
+    'enters %s before the next poll of ethmonitor if the link of a leaving group %s',
+    (state, _, statusOfIp) => {
+      const stub = readFileSync(join(folder, 'bin/attrd_updater'), 'utf8');
+      writeExecutable(
+        'bin/attrd_updater',
+        stub.replace('\n', `\nif [ "$3" = -U ]; then exec echo "$4" >${folder}/attributes/$2; fi\n`),
+      );
+      writeExecutable('bin/cibadmin', `#!/bin/sh\necho '<nvpair name="interface" value="eth0.7"/>'\n`);
+      setAttribute('ethmonitor_eth0_7', '1');
+      runCloneAction('start', { ...createScriptsForAllStates(), rules: 'ethmonitor_eth0_7 eq 0 -INFINITY' });
+      runGroupMemberAction('start');
+      waitForLines(4);
+      writeExecutable('bin/ip', `#!/bin/sh\n[ "$*" != 'link show dev eth0.7' ] || exit ${statusOfIp}\n`);
+      runGroupMemberAction('stop');
+      expectStateChanges('BACKUP', 'MASTER', state);
+    },
+  );
+
   it('runs the STOP scripts, not BACKUP, when the node shuts down, whichever resource stops first', () => {
     const scripts = createScriptsForAllStates();
     for (const order of ['member', 'clone']) {

@@ -67,11 +67,14 @@ const listGroupMembers = (cib: string) =>
   });
 
 describe.skipIf(!requireTool('python3'))('merge-plans.py, which updates the CIB to a new plan,', () => {
-  it('adds transition-delay with a quorum device, and removes it with the device', () => {
-    const without = planNodes(renderVrrpPair(), { agents: 'standard' }).plan;
-    const withDevice = planNodes(renderVrrpPair(), { agents: 'standard', quorumDevice: 'witness' }).plan;
-    expect(runMergePlansScript(without, withDevice).cib).toContain('name="transition-delay" value="100ms"');
-    expect(runMergePlansScript(withDevice, without).cib).not.toContain('name="transition-delay"');
+  it('adds transition-delay to a cluster that lacks it, and removes it with a plan that lacks it', () => {
+    const { plan } = planNodes(renderVrrpPair());
+    const without = {
+      ...plan,
+      properties: plan.properties.filter(({ name }) => name !== 'transition-delay'),
+    };
+    expect(runMergePlansScript(without, plan).cib).toContain('name="transition-delay" value="100ms"');
+    expect(runMergePlansScript(plan, without).cib).not.toContain('name="transition-delay"');
   });
 
   it('produces the configuration of the new plan, whatever the old plan was', () => {

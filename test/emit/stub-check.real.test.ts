@@ -57,7 +57,7 @@ describe('check.sh', () => {
       faults: [
         '192.0.2.50 is down',
         '192.0.2.50 has a placeholder on lo of lb1',
-        'VI_1: Pacemaker does not run VI_1_ip1 on any node',
+        'VI_1: pcs status shows VI_1_ip1 as started on lb1, but the VIP was not found there',
         'VI_1-service of VI_1 runs on no node, apart from its group',
         'not all of lb1 lb2 are online',
         'the cluster is in maintenance mode, so it manages nothing',

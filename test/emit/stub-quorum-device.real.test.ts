@@ -271,16 +271,18 @@ describe('the property transition-delay that an earlier plan has left in the clu
   const build = `echo '<nvpair id="delay" name="transition-delay" value="100ms"/>' >"$NEW_CIB"
     run_queued_commands() { :; }; build_configuration`;
 
+  const fenced = { quorumDevice: 'witness', fencing: 'watchdog' };
+
   it.each([
-    ['is removed by a plan without a quorum device', {}, true],
-    ['stays if the plan has a quorum device', { quorumDevice: 'witness' }, false],
+    ['is removed by a plan with a watchdog', fenced, true],
+    ['stays if the plan has no fencing', {}, false],
   ])('%s', (_, options, isRemoved) => {
     const { status, output } = runFunction(createPair(options), build);
     expect([status, output.includes('property unset transition-delay')], output).toEqual([0, isRemoved]);
   });
 
   it('stays in a cluster that migrate.sh did not create', () => {
-    const world = createPair({});
+    const world = createPair(fenced);
     rmSync(join(world.folder, 'work/made-cluster'));
     const { status, output } = runFunction(world, build);
     expect([status, output.includes('transition-delay')], output).toEqual([0, false]);

@@ -266,7 +266,7 @@ describe('the advice', () => {
     },
   );
 
-  it('of init has DRBD, its disk and the service on the disk', async () => {
+  it('in the draft of init names DRBD, its disk and the service on the disk', async () => {
     const draft = await runOnScripts(
       ['init'],
       'drbdadm primary r1; mount /dev/drbd1 /srv; systemctl start mariadb',
@@ -280,7 +280,7 @@ describe('the advice', () => {
     ]);
   });
 
-  it('of init has no service for the unit of the replicated server, and no resource for a server on a shared disk', async () => {
+  it('in the draft of init names no service for the unit of the replicated server, and no resource for a server on a shared disk', async () => {
     const draft = await runOnScripts(
       ['init'],
       'redis-cli -p 6380 replicaof no one',
@@ -293,7 +293,7 @@ describe('the advice', () => {
     );
   });
 
-  it('of init has the paths of PostgreSQL that the script names', async () => {
+  it('in the draft of init names the paths of PostgreSQL that the script names', async () => {
     const { replicated } = enableSuggestions(await runOnScripts(['init'], 'pg_ctlcluster 16 shop promote'));
     expect(replicated?.[0]?.parameters).toContainEqual(
       expect.objectContaining({ name: 'datadir', value: '/var/lib/postgresql/16/shop' }),

@@ -116,7 +116,7 @@ describe('the time of failed requests', () => {
     expect(fail(planWithCheck(0), 'check', keepalived, pacemaker)).toMatch(/^worse: Requests .* for 10 s/);
   });
 
-  it('makes Pacemaker better after a check with a weight, although only its VIP is down', () => {
+  it('makes Pacemaker better after a check with a weight, even if Keepalived has kept the VIP up', () => {
     const pacemaker = makeUp({ downtimeMs: 200, failedRequestsMs: 2500 });
     expect(fail(planWithCheck(-60), 'check', makeUp({ failedRequestsMs: 5000 }), pacemaker)).toMatch(
       /^better:/,
@@ -230,6 +230,11 @@ describe('the holder of a VIP', () => {
     );
     expect(fail(three, 'contact', split, makeUp({ after: ['a'] }))).toMatch(/^worse: .* lost the majority/);
     expect(fail(three, 'contact', split, makeUp())).toMatch(/^better/);
+    // With nopreempt, the second series can isolate another node than the first.
+    const isolateB = (after: string) =>
+      fail(three, 'contact', split, { ...makeUp({ before: ['b'], after: [after] }), node: 'b' });
+    expect(isolateB('b')).toMatch(/^worse: .* stayed on b, which has lost the majority/);
+    expect(isolateB('a')).toMatch(/^better/);
   });
 
   it('must not change in migrate.sh, and only once in rollback.sh', () => {

@@ -18,12 +18,12 @@ interface Variables {
 
 describe.skipIf(!requireTool('pcs'))('the cluster properties in ha_cluster.yml', () => {
   it.each([
-    ['standard profile', { agents: 'standard' }, false],
-    ['fast profile', { agents: 'fast' }, true],
-    ['quorum device', { agents: 'standard', quorumDevice: 'witness' }, true],
+    ['standard profile', { agents: 'standard' }],
+    ['fast profile', { agents: 'fast' }],
+    ['quorum device', { agents: 'standard', quorumDevice: 'witness' }],
   ] as const)(
     'are accepted by pcs without --force, which the Ansible role does not pass (%s)',
-    (name, options, hasDelay) => {
+    (name, options) => {
       const text = renderAnsibleVariables(planNodes(renderVrrpPair(), options).plan);
       const { ha_cluster_cluster_properties: sets } = parseAnsibleVariables(text) as unknown as Variables;
       const settings = sets.flatMap(({ attrs }) => attrs.map(({ name, value }) => `${name}=${value}`));
@@ -32,7 +32,7 @@ describe.skipIf(!requireTool('pcs'))('the cluster properties in ha_cluster.yml',
       const { status, stderr } = spawnSync('pcs', words, { encoding: 'utf8' });
       expect({ status, stderr }).toMatchObject({ status: 0 });
       const head = text.replace(/\n#\s+/g, ' ');
-      expect(head.includes('pcs property set --force transition-delay=100ms')).toBe(hasDelay);
+      expect(head).toContain('pcs property set --force transition-delay=100ms');
     },
   );
 });
