@@ -1,5 +1,5 @@
 // This file has the one table of events. MIGRATION.md, the browser page, `verify`, `rehearse` and the measurements
-// read it. Each of them has a record with all causes or all events as keys, so that a new one must be handled there.
+// read it. The last three have a record with all causes or all events as keys, so a new one must be handled there.
 
 import { schedulerPauseMs, vipTakeoverMs } from './failover-time.ts';
 import type { Downtime } from './plan.ts';
