@@ -24,27 +24,11 @@ export const buildTimedActionOnLb1 =
   async (cluster) =>
     Number(await cluster.run('lb1', `date +%s%3N; { ${command}\n} >/dev/null`));
 
-export const linkFails: PairEvent = {
-  event: 'a tracked link fails',
-  leave: buildTimedActionOnLb1('ip link set far0 down'),
-  comeBack: buildTimedActionOnLb1('ip link set far0 up'),
-};
-
 export const standby: PairEvent = {
   event: 'the node goes on standby',
   leave: buildTimedActionOnLb1('crm_standby --node lb1 --update on'),
   comeBack: buildTimedActionOnLb1('crm_standby --node lb1 --delete'),
 };
-
-/** Builds an event that freezes all processes on lb1 for a while, as a snapshot or live migration of a VM does. */
-export const buildFreezeEvent = (timeMs: number): PairEvent => ({
-  event: `all processes pause for ${timeMs / 1000} s`,
-  leave: buildTimedActionOnLb1(
-    // Replace the shell with Python by using exec. Otherwise SIGSTOP would stop the shell, its parent nsenter would
-    // stop too, and nothing would resume nsenter.
-    `exec python3 -c 'import os, signal, time; os.kill(-1, signal.SIGSTOP); time.sleep(${timeMs / 1000}); os.kill(-1, signal.SIGCONT)'`,
-  ),
-});
 
 /** A vrrp_script block of keepalived.conf. The script fails while /run/bad exists. */
 export const checkLines = [
@@ -56,31 +40,6 @@ export const checkLines = [
   '    user root',
   '}',
 ];
-/** The lines that make a vrrp_instance react to that script, and to the event `linkFails`. */
-export const trackingLines = [
-  'track_script {',
-  '    chk_service',
-  '}',
-  'track_interface {',
-  '    near0',
-  '}',
-];
-
-/**
- * Shell commands that create near0, the tracked interface that the event `linkFails` takes down. They install a systemd
- * unit, so that the interface also exists after a reboot.
- */
-export const trackedLinkScript = `cat >/etc/systemd/system/near0.service <<END
-[Unit]
-Before=keepalived.service corosync.service
-[Service]
-Type=oneshot
-ExecStart=ip link add near0 up type veth peer name far0
-ExecStart=ip link set far0 up
-[Install]
-WantedBy=multi-user.target
-END
-systemctl enable --now near0.service 2>/dev/null`;
 
 /** The VIPs of one VRRP instance that are pinged, and the log that receives their results. */
 export interface ProbedInstance {
