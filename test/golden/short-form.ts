@@ -28,7 +28,7 @@ const commandAbbreviations: readonly (readonly [RegExp, string])[] = [
   ],
   // The orders of a group show that it waits for a returning link.
   [
-    /^pcs resource create rejoin-\S+ ocf:heartbeat:Delay startdelay=2 stopdelay=0 mondelay=0 op monitor interval=60s timeout=20s clone$/,
+    /^pcs resource create link-wait ocf:heartbeat:Delay startdelay=2 stopdelay=0 mondelay=0 op monitor interval=60s timeout=20s clone$/,
     '',
   ],
   [/ or not_defined /g, ' '],

@@ -13,7 +13,7 @@ const twoLinks = parseKp2pcmYaml(
 it('a group neither starts nor leaves its node while the clone that stops with the link starts again', () => {
   const { constraints, orders } = planNodes(pair).plan;
   expect(constraints.filter(isPartOfLinkWait)).toMatchObject([
-    { resource: 'rejoin-eth0-clone', score: '-INFINITY', attribute: 'ethmonitor_eth0', value: '0' },
+    { resource: 'link-wait-clone', score: '-INFINITY', attribute: 'ethmonitor_eth0', value: '0' },
   ]);
   expect(
     orders
@@ -22,10 +22,10 @@ it('a group neither starts nor leaves its node while the clone that stops with t
         ({ first, action, second, secondAction = action, strength }) =>
           `${strength} ${action} ${first} ${secondAction} ${second}`,
       ),
-  ).toEqual(['Optional start rejoin-eth0-clone start VI_1', 'Optional start rejoin-eth0-clone stop VI_1']);
+  ).toEqual(['Optional start link-wait-clone start VI_1', 'Optional start link-wait-clone stop VI_1']);
 });
 
-it('groups share a clone only if they need the same links', () => {
+it('all groups share one clone, which has one rule for each link', () => {
   const text = ['eth0', 'eth1', 'eth0']
     .map((link, index) =>
       renderVrrpInstance({
@@ -36,14 +36,12 @@ it('groups share a clone only if they need the same links', () => {
       }),
     )
     .join('\n');
-  const { orders } = planNodes({ lb1: text, lb2: text }).plan;
-  expect(
-    Object.fromEntries(orders.filter(isPartOfLinkWait).map(({ first, second }) => [second, first])),
-  ).toEqual({
-    VI_0: 'rejoin-eth0-clone',
-    VI_1: 'rejoin-eth1-clone',
-    VI_2: 'rejoin-eth0-clone',
-  });
+  const { constraints, orders } = planNodes({ lb1: text, lb2: text }).plan;
+  expect(constraints.filter(isPartOfLinkWait).map(({ id }) => id)).toEqual([
+    'link-wait-eth0',
+    'link-wait-eth1',
+  ]);
+  expect(orders.filter(isPartOfLinkWait).map(({ first }) => first)).toEqual(Array(6).fill('link-wait-clone'));
 });
 
 it.each([

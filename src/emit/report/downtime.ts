@@ -15,6 +15,7 @@ import {
 } from '../../plan/failover-time.ts';
 import { agentProfiles, type Plan } from '../../plan/plan.ts';
 import { findPromotionTime } from '../../plan/promotion-time.ts';
+import { isPartOfLinkWait, rejoinS } from '../../plan/returning-link.ts';
 import { joinWithAnd } from '../../text/phrases.ts';
 import { canLostLinkCauseLastingSplitBrain, estimatePossibleEvents } from './gain-and-cost/situation.ts';
 
@@ -58,6 +59,8 @@ export function buildDowntimeSection(plan: Plan) {
       standard?.splitBrainEnds.movesVips && hasVipsOnSeveralInterfaces(plan)
         ? formatSeconds(linkPollIntervalMs)
         : '',
+    linkWait:
+      plan.resources.filter(isPartOfLinkWait).map(({ id }) => ({ id, seconds: `${rejoinS}` }))[0] ?? null,
     hasLastingSplitBrain: canLostLinkCauseLastingSplitBrain(plan),
     nodeFailure: formatSeconds(failoverMs),
     pause: formatSeconds(Math.floor((tokenMs * toleratedTokenTimeouts) / 100) * 100),

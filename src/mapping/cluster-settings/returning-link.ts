@@ -6,7 +6,7 @@
 import { groupByKey } from '../../collections/group-by-key.ts';
 import type { LocationRule, Order } from '../../plan/plan.ts';
 import { stopsWithoutQuorum } from '../../plan/protection.ts';
-import { returningLinkRule as name } from '../../plan/returning-link.ts';
+import { returningLinkRule as name, rejoinS } from '../../plan/returning-link.ts';
 import {
   type Contribution,
   createClone,
@@ -20,15 +20,6 @@ import { listCorosyncLinks } from './corosync-links.ts';
 import { chooseQuorumPolicy } from './fencing-and-quorum.ts';
 import { findQuorumDeviceHost } from './quorum-device.ts';
 
-/** Corosync needs up to a second for ARP, and then a few of its pings. */
-const rejoinS = 2;
-
-/** A group, and the rules that ban it from a node without one of its links. */
-interface GroupWithLinks {
-  readonly group: string;
-  readonly bans: readonly LocationRule[];
-}
-
 export const returningLink: Rule<PlacementContext> = {
   name,
   sentence:
@@ -41,15 +32,7 @@ export const returningLink: Rule<PlacementContext> = {
     const bans = context.constraints.flatMap((rule) =>
       rule.kind === 'rule' && rule.score === '-INFINITY' && attributes.has(rule.attribute) ? rule : [],
     );
-    const groups = [...groupByKey(bans, ({ resource }) => resource)].map(([group, bans]) => ({
-      group,
-      bans,
-    }));
-    // Groups with the same links share a clone.
-    const byLinks = groupByKey(groups, (group) => group.bans.map(nameLink).sort().join('-'));
-    return [...byLinks].map(([links, waiting]) =>
-      createWait(context.ids.reserveId(`rejoin-${links}`), waiting),
-    );
+    return bans.length > 0 ? createWait(context.ids.reserveId('link-wait'), bans) : [];
   },
 };
 
@@ -69,7 +52,11 @@ function canNodeStartVipsAlone(context: PlacementContext): boolean {
 const nameLink = ({ attribute, node }: LocationRule): string =>
   attribute.replace(/^ethmonitor_/, '') + (node === undefined ? '' : `.${node}`);
 
-function createWait(id: string, groups: readonly [GroupWithLinks, ...GroupWithLinks[]]): Contribution {
+/**
+ * All groups share one clone, because Pacemaker runs only a few actions at a time, and the waits would add up.
+ * @param bans The rules that keep the groups off a node without one of their links.
+ */
+function createWait(id: string, bans: readonly LocationRule[]): Contribution {
   const why = `a node whose link returns waits ${rejoinS} s for the other nodes, and the VIPs stay where they are until then`;
   const origin = describeOriginOfClusterElement(name, 'equivalent', why, []);
   const delay = createPrimitive({
@@ -82,13 +69,13 @@ function createWait(id: string, groups: readonly [GroupWithLinks, ...GroupWithLi
   const clone = createClone(delay);
   return {
     resources: [delay, clone],
-    constraints: groups[0].bans.map((ban) => ({
+    constraints: [...groupByKey(bans, nameLink)].map(([link, [ban]]) => ({
       ...ban,
-      id: `${id}-needs-${nameLink(ban)}`,
+      id: `${id}-${link}`,
       resource: clone.id,
       origin,
     })),
-    orders: groups.flatMap(({ group }): Order[] => {
+    orders: [...new Set(bans.map(({ resource }) => resource))].flatMap((group): Order[] => {
       const start = { ...createOptionalOrderConstraint(clone.id, group, origin), symmetrical: false };
       // Without the second order, the VIPs would be down while a failback waits.
       return [start, { ...start, id: `${group}-leaves-after-${clone.id}`, secondAction: 'stop' }];

@@ -85,7 +85,7 @@ export async function measureLinks(
   // This shows that the moments are bad ones.
   await cluster.run(
     'lb1',
-    'pcs resource disable --wait rejoin-eth0-eth1-clone; crm_attribute -n transition-delay -D',
+    'pcs resource disable --wait link-wait-clone; crm_attribute -n transition-delay -D',
   );
   await play('Pacemaker without Delay and transition-delay', underPacemaker.slice(0, 2));
   return tries
