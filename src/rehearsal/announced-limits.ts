@@ -25,7 +25,7 @@ export interface Situation {
   readonly isRepair: boolean;
   /** True if a unit of Pacemaker has failed, which takes longer than a failed check. */
   readonly hasUnitFailed?: boolean;
-  /** True if some VIP was on two nodes when the event began. */
+  /** True if the judged VIP was on two nodes when the event began. For notify calls, any VIP counts. */
   readonly wasSplit?: boolean;
   /** If a check script fails: the time that Keepalived needs to notice that. */
   readonly detectionMs?: number | undefined;

@@ -54,6 +54,7 @@ function listFindings(event: ObservedEvent, plan: Plan): Finding[] | undefined {
     ...pairVips(situation, keepalived, pacemaker).flatMap((comparison) =>
       judgeVip({
         ...comparison,
+        situation: { ...situation, wasSplit: comparison.pacemaker.before.length > 1 },
         announced: announcedHolders?.find(({ address }) => address === comparison.pacemaker.address),
       }),
     ),
