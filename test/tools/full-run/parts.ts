@@ -33,12 +33,28 @@ export function listParts(seed: number): Part[] {
     ...listTestsWithMoreInputs(files).map(
       (path) => [path.replace(/^test\/([^.]*).*/, 'inputs/$1'), vitest(path)] as [string, string[]],
     ),
+    [
+      'inputs/chains-with-pcs',
+      [
+        'env',
+        'KP2PCM_ALL=',
+        'KP2PCM_CHAINS_PCS=yes',
+        ...vitest('test/emit/plan-chains/plan-chains.real.test.ts'),
+      ],
+    ],
     ['mistakes/logic', tool('mistakes --project logic')],
     ['mistakes/real', tool('mistakes --project real')],
     ...rounds.map(({ name }) => [`sabotage/${name}`, tool(`sabotage ${name}`)] as const),
     ...live
       .filter((name) => name !== 'kernel' && !runsInCi.includes(name))
       .map((name) => [`live/${name}`, vitest(`test/nodes/live/${name}.test.ts`)] as const),
+    ...['fast', 'plain'].map(
+      (form) =>
+        [
+          `live/check-states-${form}`,
+          ['env', `KP2PCM_FORM=${form}`, ...vitest('test/nodes/live/check-states.test.ts')],
+        ] as [string, string[]],
+    ),
     ...['redis', 'postgresql'].flatMap((product) => [
       [`data/${product}/events`, tool(`prove:data ${product} --without-keepalived`)] as const,
       [`data/${product}/sequence`, tool(`prove:data ${product} --seed ${seed} --count 30`)] as const,
