@@ -97,7 +97,8 @@ list_pending_moves() { # --live-check, or --xml-file FILE
     echo " * Unknown: crm_simulate has failed"
     return 0
   fi
-  grep -E '^ *\* (Move|Stop|Restart|Recover|Migrate|Promote|Demote|Fence) ' <<<"$simulation" || true
+  # The clone link-wait only follows the links. After an earlier migration, it can be found running without its link.
+  grep -E '^ *\* (Move|Stop|Restart|Recover|Migrate|Promote|Demote|Fence) ' <<<"$simulation" | grep -v ' link-wait:' || true
 }
 
 plan_has_fencing() {
