@@ -206,6 +206,10 @@ describe('the holder of a VIP', () => {
     );
   });
 
+  it('must not be missing for longer than announced, even if requests have failed as long with Keepalived', () => {
+    expect(fail(pair, 'leave', makeUp({ failedRequestsMs: 5000 }), makeUp({ downtimeMs: 5000 }))).toMatch(/^worse: .* was down for 5 s/);
+  });
+
   it('must not bounce', () => {
     expect(fail(pair, 'leave', makeUp(), makeUp({ via: ['b', 'a'] }))).toMatch(
       /^worse: .* back and forth: a, b, a, b/,
