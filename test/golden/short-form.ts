@@ -31,6 +31,10 @@ const commandAbbreviations: readonly (readonly [RegExp, string])[] = [
     /^pcs resource create link-wait ocf:heartbeat:Delay startdelay=2 stopdelay=0 mondelay=0 op monitor interval=60s timeout=20s clone$/,
     '',
   ],
+  [
+    /^pcs constraint order start link-wait-clone 'then' (\w+ \S+) kind=Optional symmetrical=false id=\S+$/,
+    'link-wait: $1',
+  ],
   [/ or not_defined /g, ' '],
   // Omit the clone commands, because the tests in test/laws check that every primitive is in a group or a clone.
   [/^pcs resource clone \S+ meta interleave=true$/, ''],
