@@ -125,8 +125,8 @@ describe.skipIf(!canRunClusterTests())('a cluster from a kp2pcm version without 
     await migrateFromFolder('old');
     const toStandard = await migrateFromFolder('standard');
     expect(toStandard).toContain('kp2pcm --agents fast');
-    expect(toStandard).not.toMatch(/^\+ .*pcs.* --force/m);
-    await expectInstalledAgents();
+    expect(toStandard).not.toMatch(/^\+ .*pcs.* --force(?! transition-delay=100ms$)/m);
+    await expectInstalledAgents('retry-IPaddr2', 'retry-Route');
     expect(await runOnEachNode("pgrep -f 'kp2pcm/watc[h]'")).toEqual(['', '']);
     await moveVipsToLb2AndBack();
 

@@ -73,7 +73,7 @@ describe.skipIf(!canRunClusterTests())('kp2pcm keepalived.conf > migrate.sh', ()
       `${migrate} --peer lb1 --password-file /root/password`,
     );
     expect(output).toMatch(/^Done\.\n$/m);
-    expect(output).not.toMatch(/^\+ .*pcs.* --force/m);
+    expect(output).not.toMatch(/^\+ .*pcs.* --force(?! transition-delay=100ms$)/m);
     expect(await cluster.run('lb2', 'ls /root/one')).toBe('migrate.sh\nrollback.sh\n');
     expect(await cluster.run('lb1', 'grep cluster_name /etc/corosync/corosync.conf')).toMatch(/ lb1-lb2$/m);
     await cluster.runOnAll('test ! -e /usr/lib/ocf/resource.d/kp2pcm');
