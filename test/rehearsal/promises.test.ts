@@ -207,7 +207,9 @@ describe('the holder of a VIP', () => {
   });
 
   it('must not be missing for longer than announced, even if requests have failed as long with Keepalived', () => {
-    expect(fail(pair, 'leave', makeUp({ failedRequestsMs: 5000 }), makeUp({ downtimeMs: 5000 }))).toMatch(/^worse: .* was down for 5 s/);
+    expect(fail(pair, 'leave', makeUp({ failedRequestsMs: 5000 }), makeUp({ downtimeMs: 5000 }))).toMatch(
+      /^worse: .* was down for 5 s/,
+    );
   });
 
   it('must not bounce', () => {
