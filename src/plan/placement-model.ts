@@ -467,6 +467,9 @@ export class PlacementModel implements Scheduler {
         ];
       }),
     );
+    // Pacemaker places the groups in turn. Of nodes with equal scores, it takes the one with the fewest resources so far.
+    const resourceCounts = new Map<string, number>();
+    const countResources = (node: string): number => resourceCounts.get(node) ?? 0;
     const placements = this.groups.map((group) => {
       const places = nodes
         .map((node) => ({
@@ -474,11 +477,12 @@ export class PlacementModel implements Scheduler {
           sum: sumScores(scores.get(group.id)?.get(node.name) ?? []),
           broken: group.members.findIndex((id) => hasResourceFailedOnNode(this.plan, id, node.attributes)),
         }))
-        .filter(({ sum }) => sum >= 0);
-      return [
-        group.id,
-        this.chooseNodeForResourceGroup(group, places, before.get(group.id)?.nodes[0]),
-      ] as const;
+        .filter(({ sum }) => sum >= 0)
+        .sort((a, b) => countResources(a.name) - countResources(b.name));
+      const placement = this.chooseNodeForResourceGroup(group, places, before.get(group.id)?.nodes[0]);
+      for (const node of placement.nodes)
+        resourceCounts.set(node, countResources(node) + group.members.length);
+      return [group.id, placement] as const;
     });
     return { conditions, scores, placements: new Map(placements) };
   }
