@@ -3,6 +3,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
+import { unknownText } from '../../src/keepalived/scripts/script-run.ts';
 import { readScriptText } from './read-script.ts';
 
 const scripts = {
@@ -61,3 +62,8 @@ it.each(Object.entries(scripts))(
     }
   },
 );
+
+it('the script reader takes braces literally in an assignment, but not behind export, where bash expands them', () => {
+  const { commands } = readScriptText('a={x,y}; export b={x,y}; systemctl "$a" "$b"', []);
+  expect(commands.at(-1).words).toEqual(['systemctl', '{x,y}', unknownText]);
+});

@@ -14,15 +14,17 @@ afterAll(() => rmSync(folder, { recursive: true }));
 const [bin, log, counter, mainPath, otherPath] = ['bin', 'log', 'counter', 'main.sh', 'other.sh'].map(
   (name) => join(folder, name),
 ) as [string, string, string, string, string];
-const bash = execFileSync('sh', ['-c', 'command -v bash'], { encoding: 'utf8' }).trim();
+const [bash, timeout] = ['bash', 'timeout'].map((name) =>
+  execFileSync('sh', ['-c', `command -v ${name}`], { encoding: 'utf8' }).trim(),
+);
 
 // PATH has only the stubs, and bash itself. Each stub logs its arguments. `maybe` takes its results from the bits of
-// ANSWERS, and then alternates, so that every loop ends.
+// ANSWERS, and then alternates, so that most loops end. It kills a script that is still running after 500 calls.
 mkdirSync(bin);
 symlinkSync(bash, join(bin, 'bash'));
 const endings: Readonly<Record<string, string>> = {
   no1: 'exit 1',
-  maybe: `read -r n <${counter}; echo $((n + 1)) >${counter}; exit $((n < 8 ? ANSWERS >> n & 1 : n % 3 > 0))`,
+  maybe: `read -r n <${counter}; echo $((n + 1)) >${counter}; [ "$n" != 500 ] || kill -KILL 0; exit $((n < 8 ? ANSWERS >> n & 1 : n % 3 > 0))`,
   yes2: 'echo "x y"',
 };
 for (const name of stubNames) {
@@ -35,13 +37,13 @@ function runWithBash(args: readonly string[], answers: number) {
   writeFileSync(log, '');
   writeFileSync(counter, '0\n');
   const env = { PATH: bin, ANSWERS: `${answers}` };
-  const { status, error } = spawnSync(bash, [mainPath, ...args], {
+  // timeout gives the script its own process group and kills all of it. A subshell would otherwise write to the next log.
+  const { status } = spawnSync(timeout, ['--signal=KILL', '20', bash, mainPath, ...args], {
     cwd: folder,
     env,
     stdio: 'ignore',
-    timeout: 20_000,
   });
-  return { status, hasEnded: !error, ran: readFileSync(log, 'utf8').split('\n').slice(0, -1) };
+  return { status, hasEnded: status !== null, ran: readFileSync(log, 'utf8').split('\n').slice(0, -1) };
 }
 
 /** True if a logged command fits a predicted one. From the first unknown text on, any words may follow. */

@@ -121,6 +121,10 @@ function assign(assignment: Assignment, expansion: WordExpansion, context: Conte
     expansion.state = setVariable(expansion.state, `${name}[]`, array);
 }
 
+function hasBraceExpansion({ value }: Assignment): boolean {
+  return value.type === 'Word' && (value.parts ?? []).some(({ type }) => type === 'BraceExpansion');
+}
+
 /** Runs `local`, `export` and the other built-ins whose arguments are assignments. */
 function declare({ name, args }: Command, state: State, context: Context): Outcome {
   const builtin = name?.text;
@@ -138,6 +142,9 @@ function declare({ name, args }: Command, state: State, context: Context): Outco
     const start = expansion.state;
     if (item.type === 'Word') expansion.expand(item, 'text');
     else assign(item, expansion, context);
+    // Unlike a plain assignment, `export a={x,y}` is expanded by bash to `export a=x a=y`.
+    if (item.type === 'Assignment' && hasBraceExpansion(item))
+      expansion.state = assignVariable(expansion.state, variable, unknownValue, context);
     const [value, array] = [variable, `${variable}[]`].map((key) => getVariable(expansion.state, key));
     expansion.state = copyVariable(start, variable, expansion.state, variable);
     return {
