@@ -45,7 +45,9 @@ const kernelFeatures: readonly (readonly [feature: string, command: string, help
 ];
 
 /** Returns what keeps this machine from running nodes, or undefined if nothing does. It changes nothing on the host. */
-export function findMissingRequirement(): MissingRequirement | undefined {
+export function findMissingRequirement(
+  unusedKernelFeatures: readonly string[] = [],
+): MissingRequirement | undefined {
   if (process.platform !== 'linux')
     return {
       summary: `the nodes are made of Linux namespaces, and this is ${process.platform}`,
@@ -68,11 +70,11 @@ export function findMissingRequirement(): MissingRequirement | undefined {
   }
   if (spawnSync('python3', ['-c', 'import sys; sys.exit(sys.version_info < (3, 9))']).status !== 0)
     return { summary: 'python3 is older than 3.9', help: 'install a later Python, and put it first in PATH' };
-  return findMissingKernelFeature();
+  return findMissingKernelFeature(kernelFeatures.filter(([name]) => !unusedKernelFeatures.includes(name)));
 }
 
-function findMissingKernelFeature(): MissingRequirement | undefined {
-  const script = kernelFeatures.map(([, command], at) => `{ ${command}; } || exit ${10 + at}`).join('\n');
+function findMissingKernelFeature(features: typeof kernelFeatures): MissingRequirement | undefined {
+  const script = features.map(([, command], at) => `{ ${command}; } || exit ${10 + at}`).join('\n');
   const { status } = spawnSync('unshare', [
     '--mount',
     '--net',
@@ -84,7 +86,7 @@ function findMissingKernelFeature(): MissingRequirement | undefined {
     script,
   ]);
   if (status === 0) return undefined;
-  const [feature, , help] = kernelFeatures[(status ?? 0) - 10] ?? [
+  const [feature, , help] = features[(status ?? 0) - 10] ?? [
     'namespaces',
     '',
     'start the container with --privileged',

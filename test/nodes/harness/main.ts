@@ -2,8 +2,8 @@
 // [COMMAND…]` and `npm run tool -- cluster:down`.
 // The subcommand `image` builds the root file system that all nodes share. Otherwise the first boot builds it.
 import { spawnSync } from 'node:child_process';
-import { findMissingRequirement } from '../../../src/cli/nodes/requirements.ts';
 import { LiveCluster } from './live-cluster.ts';
+import { describeMissingRequirement } from './require-cluster.ts';
 import { ensureTestImage } from './test-image.ts';
 
 const clusterName = process.env['KP2PCM_CLUSTER'] ?? 'hand';
@@ -47,7 +47,7 @@ function printUsage(): number {
 }
 
 async function main([subcommand, ...words]: readonly string[]): Promise<number> {
-  const reason = findMissingRequirement()?.summary;
+  const reason = describeMissingRequirement();
   if (reason !== undefined) {
     process.stderr.write(`A test cluster cannot run here: ${reason}\n`);
     return 1;

@@ -6,7 +6,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
-import { findMissingRequirement } from '../../../src/cli/nodes/requirements.ts';
+import { describeMissingRequirement } from '../harness/require-cluster.ts';
 import { getTestProgramPath } from '../harness/test-programs.ts';
 import { printLine } from '../prove/watch.ts';
 import { fetchServerPackage } from './example-cluster.ts';
@@ -44,7 +44,7 @@ async function main(): Promise<number> {
     );
     return 2;
   }
-  const why = findMissingRequirement()?.summary;
+  const why = describeMissingRequirement();
   if (why !== undefined) {
     printLine(`A test cluster cannot run here: ${why}`);
     return 1;

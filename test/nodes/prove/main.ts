@@ -8,9 +8,9 @@
 // - The variable KP2PCM_SEED selects different random events for `soak`, and a different order for `month`.
 import { readFileSync, writeFileSync } from 'node:fs';
 import { parseArgs } from 'node:util';
-import { findMissingRequirement } from '../../../src/cli/nodes/requirements.ts';
 import { agentProfiles } from '../../../src/plan/plan.ts';
 import { LiveCluster } from '../harness/live-cluster.ts';
+import { describeMissingRequirement } from '../harness/require-cluster.ts';
 import { isUserModeLinux } from '../harness/test-programs.ts';
 import { measureLoadBalancer } from './balancer.ts';
 import type { EventRow, MeasurementOptions, RowReporter } from './event-row.ts';
@@ -107,7 +107,7 @@ async function runMeasurementGroup(name: string, amount: MeasurementOptions): Pr
 }
 
 async function main(argv: readonly string[]): Promise<number> {
-  const reason = findMissingRequirement()?.summary;
+  const reason = describeMissingRequirement();
   if (reason !== undefined) {
     printLine(`A test cluster cannot run here: ${reason}`);
     return 1;
