@@ -28,11 +28,12 @@ const endings: Readonly<Record<string, string>> = {
   yes2: 'echo "x y"',
 };
 for (const name of stubNames) {
-  const text = `#!/bin/sh\nline=${name}; for word; do line="$line|$word"; done; echo "$line" >>${log}\n${endings[name] ?? ''}\n`;
+  const text = `#!/bin/sh\nline=${name}; for word; do line="$line|$word"; done; printf '%s\\0' "$line" >>${log}\n${endings[name] ?? ''}\n`;
   writeFileSync(join(bin, name), text, { mode: 0o755 });
 }
 writeFileSync(join(bin, 'dirname'), '#!/bin/sh\necho "${1%/*}"\n', { mode: 0o755 });
 
+/** Runs the script. Each entry of the log ends with NUL, because an argument can contain a newline. */
 function runWithBash(args: readonly string[], answers: number) {
   writeFileSync(log, '');
   writeFileSync(counter, '0\n');
@@ -43,7 +44,7 @@ function runWithBash(args: readonly string[], answers: number) {
     env,
     stdio: 'ignore',
   });
-  return { status, hasEnded: status !== null, ran: readFileSync(log, 'utf8').split('\n').slice(0, -1) };
+  return { status, hasEnded: status !== null, ran: readFileSync(log, 'utf8').split('\0').slice(0, -1) };
 }
 
 /** True if a logged command fits a predicted one. From the first unknown text on, any words may follow. */
