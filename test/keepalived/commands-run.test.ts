@@ -67,3 +67,10 @@ it('the script reader takes braces literally in an assignment, but not behind ex
   const { commands } = readScriptText('a={x,y}; export b={x,y}; systemctl "$a" "$b"', []);
   expect(commands.at(-1).words).toEqual(['systemctl', '{x,y}', unknownText]);
 });
+
+it.each(['systemctl "$(echo x $UNKNOWN)"', 'set -- x $UNKNOWN; systemctl "$*"'])(
+  'the script reader expects no space in front of an argument that may be missing: %s',
+  (script) => {
+    expect(readScriptText(script, []).commands.at(-1).words).toEqual(['systemctl', `x${unknownText}`]);
+  },
+);

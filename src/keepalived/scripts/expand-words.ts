@@ -33,6 +33,7 @@ import {
   escapePattern,
   failureStatus,
   isKnown,
+  joinWords,
   limitTexts,
   matchesPattern,
   maxAlternatives,
@@ -289,7 +290,7 @@ export class WordExpansion {
       if (mode === 'words' && !isQuoted) return items.join(wordBreak);
       if (mode === 'words' && sign === '@') return items.map((item) => quoteMark + item).join(wordBreak);
       const isUsual = getVariable(this.state, 'IFS').texts.every((text) => text.startsWith(' '));
-      return items.join(isUsual ? ' ' : unknownText);
+      return joinWords(items, isUsual ? ' ' : unknownText);
     });
   }
 

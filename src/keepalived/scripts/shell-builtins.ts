@@ -37,6 +37,7 @@ import {
   failureStatus,
   isKnown,
   joinValues,
+  joinWords,
   type Truth,
   unknownValue,
   unknownWords,
@@ -235,7 +236,7 @@ const builtins: Readonly<Record<string, Builtin>> = {
   echo(args, state, context) {
     const after = recordCommand(['echo', ...args], state, context);
     const isPlain = /^[\w/]/.test(args[0] ?? '') && !args.some((word) => word.includes('\\'));
-    return { ok: isPlain ? print(after, args.join(' ')) : forgetOutput(after) };
+    return { ok: isPlain ? print(after, joinWords(args, ' ')) : forgetOutput(after) };
   },
   printf(args, state, context, name) {
     if (!args[0]?.startsWith('-v')) return runProgram([name, ...args], state, context);

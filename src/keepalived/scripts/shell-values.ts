@@ -37,6 +37,19 @@ export const unknownValue: Value = { texts: [unknownText], inputs: [] };
 
 export const isKnown = (text: string): boolean => !text.includes(unknownText) && !text.includes(unknownWords);
 
+/** Joins words into one text. Unknown words may vanish, so the separator beside them becomes part of what is unknown. */
+export function joinWords(words: readonly string[], separator: string): string {
+  let hasCertainWord = false;
+  return words
+    .map((word) => {
+      if (word !== '' && word.replaceAll(unknownWords, '') === '') return word;
+      const text = hasCertainWord ? separator + word : word;
+      hasCertainWord = true;
+      return text;
+    })
+    .join('');
+}
+
 /** Removes duplicates, and replaces too many or too long texts with an unknown one. */
 export function limitTexts(texts: readonly string[]): readonly string[] {
   const distinct = [...new Set(texts.map((text) => (text.length > maxValueLength ? unknownWords : text)))];
