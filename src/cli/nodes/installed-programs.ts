@@ -5,6 +5,7 @@ import fenceSwitch from './programs/fence_switch?raw';
 import hostMirror from './programs/host-mirror.sh?raw';
 import image from './programs/image.sh?raw';
 import inside from './programs/inside.sh?raw';
+import installPackages from './programs/install-packages.sh?raw';
 import keeper from './programs/keeper.sh?raw';
 import mountCgroups from './programs/mount-cgroups.sh?raw';
 import node from './programs/node.sh?raw';
@@ -24,6 +25,7 @@ export const harnessPrograms = {
   'host-mirror.sh': hostMirror,
   'image.sh': image,
   'inside.sh': inside,
+  'install-packages.sh': installPackages,
   'keeper.sh': keeper,
   'mount-cgroups.sh': mountCgroups,
   'node.sh': node,

@@ -15,9 +15,9 @@ export function chooseDefaultSuite(): string {
   return process.env['KP2PCM_SUITE'] ?? hostSuite ?? debianSuites['12'];
 }
 
-/** Returns the directory of the root file system that the nodes share. Any change of image.sh leads to a new one. */
+/** Returns the directory of the root file system that the nodes share. A change of its scripts leads to a new one. */
 export const getNodeImagePath = (suite: string): string =>
-  getCachePath(`node-image-${suite}`, harnessPrograms['image.sh']);
+  getCachePath(`node-image-${suite}`, harnessPrograms['image.sh'] + harnessPrograms['install-packages.sh']);
 
 /**
  * Returns the directory of the node image, and builds the image if it is missing.

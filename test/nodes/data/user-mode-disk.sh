@@ -10,7 +10,8 @@ if [[ ${KP2PCM_IMAGE_INSIDE:-} != yes ]]; then
   exit
 fi
 
-fence_agent=$(<"${0%/*}/../../../src/cli/nodes/programs/fence_switch")
+programs=$(realpath "${0%/*}/../../../src/cli/nodes/programs")
+fence_agent=$(<"$programs/fence_switch")
 work=$(mktemp -d)
 trap 'cd /; umount -R "$work"; rmdir "$work"' EXIT
 mount -t tmpfs tmpfs "$work"
@@ -18,13 +19,10 @@ mkdir "$work"/{upper,work,root}
 mount -t overlay overlay -o "lowerdir=$image,upperdir=$work/upper,workdir=$work/work" "$work/root"
 cd "$work/root"
 
-install -m 755 /dev/stdin usr/sbin/policy-rc.d <<<$'#!/bin/sh\nexit 101'
-cp -L /etc/resolv.conf etc/resolv.conf || true
-grep -rhi proxy /etc/apt/apt.conf /etc/apt/apt.conf.d >etc/apt/apt.conf.d/99proxy 2>/dev/null || true
 mount -t proc proc proc
-DEBIAN_FRONTEND=noninteractive chroot . apt-get install -q -y --no-install-recommends nfs-kernel-server
+"$programs/install-packages.sh" "$work/root" nfs-kernel-server
 umount proc
-rm -f usr/sbin/policy-rc.d etc/{resolv.conf,hostname,apt/apt.conf.d/99proxy,corosync/corosync.conf}
+rm -f etc/{hostname,corosync/corosync.conf}
 
 mkdir -p usr/lib/modules data power
 cp -a /usr/lib/uml/modules/. usr/lib/modules

@@ -27,16 +27,8 @@ fi
 
 rm -rf --one-file-system "$root"
 cp -a --reflink=auto "$2" "$root"
-printf '#!/bin/sh\nexit 101\n' >"$root/usr/sbin/policy-rc.d"
-chmod +x "$root/usr/sbin/policy-rc.d"
-cp -L /etc/resolv.conf "$root/etc/resolv.conf" || true
-grep -rhi proxy /etc/apt/apt.conf /etc/apt/apt.conf.d >"$root/etc/apt/apt.conf.d/99proxy" 2>/dev/null || true
 mount -t proc proc "$root/proc"
-chroot "$root" apt-get update -q
-DEBIAN_FRONTEND=noninteractive chroot "$root" \
-  apt-get install -q -y --no-install-recommends -o Dpkg::Options::=--force-unsafe-io "${packages[@]}"
-chroot "$root" apt-get clean
-rm -f "$root/usr/sbin/policy-rc.d" "$root/etc/resolv.conf" "$root/etc/apt/apt.conf.d/99proxy"
+"${0%/*}/../../../src/cli/nodes/programs/install-packages.sh" "$root" "${packages[@]}"
 chroot "$root" systemctl disable "${disabled_units[@]}"
 : >"$root/etc/machine-id"
 umount "$root/proc"

@@ -43,17 +43,8 @@ debootstrap --force-check-gpg --variant=minbase --components="${components:-main
   exit 1
 }
 
-printf '#!/bin/sh\nexit 101\n' >"$root/usr/sbin/policy-rc.d"
-chmod +x "$root/usr/sbin/policy-rc.d"
-# How this machine reaches the mirror, and whom it trusts.
-cp -L /etc/resolv.conf "$root/etc/resolv.conf" || true
-grep -rhi proxy /etc/apt/apt.conf /etc/apt/apt.conf.d >"$root/etc/apt/apt.conf.d/99proxy" 2>/dev/null || true
 mount -t proc proc "$root/proc"
-chroot "$root" apt-get update -q
-DEBIAN_FRONTEND=noninteractive chroot "$root" \
-  apt-get install -q -y --no-install-recommends -o Dpkg::Options::=--force-unsafe-io "${packages[@]}"
-chroot "$root" apt-get clean
-rm -f "$root/usr/sbin/policy-rc.d" "$root/etc/resolv.conf" "$root/etc/apt/apt.conf.d/99proxy"
+"$(dirname "$0")/install-packages.sh" "$root" "${packages[@]}"
 
 # What has nothing to do in a node without disks, consoles and seats.
 chroot "$root" systemctl mask getty.target console-getty.service systemd-udevd.service systemd-logind.service \
