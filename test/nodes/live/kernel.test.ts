@@ -10,7 +10,10 @@ describe.skipIf(!isUserModeLinux || !canRunClusterTests())(
   () => {
     it.each([
       ['a load balancer loses no connection that Keepalived would keep', measureLoadBalancer],
-      ['VIPs on a VLAN, in a VRF, on an ipvlan and behind a router lose no ping', measureNetworkTypes],
+      [
+        'VIPs on a VLAN, in a VRF, on an ipvlan and behind a router fail over, and lose no ping while the scripts run',
+        measureNetworkTypes,
+      ],
     ])('%s', async (_, prove) => {
       const cluster = await LiveCluster.boot(`test-${process.pid}`, ['lb1', 'lb2']);
       try {

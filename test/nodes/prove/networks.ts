@@ -75,6 +75,10 @@ for number in 1 2; do
   tc -n router qdisc add dev to$number root netem delay 20ms loss 1%
 done`;
 
+/** The default profile stops the VIPs before it starts them on the other node. That may cost 150 probes, or 1.5 s. */
+const allowForMove = (): number => 150;
+const allowForFailure = (sent: number): number => sent / 2;
+
 /**
  * Measures migration, failover and rollback with VIPs on a VLAN over a bond, in a VRF, on an ipvlan and behind a
  * router. The kernel must support these interface types. The cluster traffic crosses a router that delays each packet
@@ -96,7 +100,7 @@ export async function measureNetworkTypes(
     event: string,
     holder: string,
     run: () => Promise<unknown>,
-    mayLose = false,
+    countAllowedLosses: (sent: number) => number = () => 0,
   ) => {
     const probes = await Promise.all(
       addresses.map(({ address, from }) => cluster.startProbeFrom(from, address)),
@@ -108,7 +112,7 @@ export async function measureNetworkTypes(
     for (const [index, probed] of pingResults.entries()) {
       const what = addresses[index]?.what ?? '';
       printLine(`${event}, ${what}: ${formatProbeResult(probed)}`);
-      if (probed.lost > (mayLose ? probed.sent / 2 : 0))
+      if (probed.lost > countAllowedLosses(probed.sent))
         problems.push(`${event}, ${what}: ${probed.lost} lost`);
       await new EventLog(cluster, what, report).addPingResults(event, combineProbeResults([probed]));
     }
@@ -128,10 +132,15 @@ export async function measureNetworkTypes(
     'the active link of the bond is lost',
     'lb1',
     () => setLinkStates('down', 'lb1-one'),
-    true,
+    allowForFailure,
   );
-  await measureEvent('standby', 'lb2', buildLb1Action('crm_standby --node lb1 --update on'));
-  await measureEvent('the node returns', 'lb1', buildLb1Action('crm_standby --node lb1 --delete'));
+  await measureEvent('standby', 'lb2', buildLb1Action('crm_standby --node lb1 --update on'), allowForMove);
+  await measureEvent(
+    'the node returns',
+    'lb1',
+    buildLb1Action('crm_standby --node lb1 --delete'),
+    allowForMove,
+  );
   const readRingId = buildLb1Action('corosync-quorumtool -s | grep "Ring ID"');
   const before = await readRingId();
   await pause(300_000);
@@ -146,7 +155,7 @@ export async function measureNetworkTypes(
     `five minutes ${isRingUnchanged ? 'without' : 'with'} a false alarm, then all cables are pulled`,
     'lb2',
     pullAllCables,
-    true,
+    allowForFailure,
   );
   await setLinkStates('up', ...lb1Links);
   await pause(20_000);
