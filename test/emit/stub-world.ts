@@ -152,7 +152,7 @@ export class StubWorld {
     writeFileSync(join(this.folder, 'program'), stubExecutable, { mode: 0o755 });
     for (const name of stubbedPrograms) symlinkSync('../program', join(this.folder, 'bin', name));
     mkdirSync(join(this.folder, 'agents/heartbeat'), { recursive: true });
-    for (const name of ['IPaddr2', 'ethmonitor'])
+    for (const name of ['IPaddr2', 'ethmonitor', 'Delay'])
       symlinkSync('../../program', join(this.folder, 'agents/heartbeat', name));
     rmSync(join(this.folder, 'bin', 'pcs'));
     writeFileSync(join(this.folder, 'bin', 'pcs'), pcsStub, { mode: 0o755 });
