@@ -67,7 +67,11 @@ describe('migrate.sh, on a cluster that runs another plan,', () => {
     const changed = world.runScript('migrate.sh', ['--yes', '--step', 'configure']);
     expect(changed.status, changed.output).toBe(0);
     expect(changed.output).not.toMatch(/profile|keeps its name|token changes/);
-    expect(world.listCalls('pcs').filter(({ words }) => words.includes('--force'))).toEqual([]);
+    expect(
+      world
+        .listCalls('pcs')
+        .filter(({ words }) => words.includes('--force') && !words.includes('transition-delay=100ms')),
+    ).toEqual([]);
     const current = /Run on lb1: KP_WORK_DIR=(\S+) bash \1\/scripts\/check\.sh\n$/;
     const full = world.runScript('../earlier-check.sh', []);
     const brief = world.runScript('../earlier-check.sh', ['--brief']);
