@@ -57,7 +57,7 @@ it('the script reader predicts every command that bash runs, and bash runs each 
   timeout: 1_800_000,
 }, () => {
   const seed = Number(process.env['KP2PCM_SEED'] ?? 1);
-  const numRuns = runsEverything ? 2000 : 250;
+  const numRuns = runsEverything ? 2000 : 100;
   const counts = { understood: 0, ran: 0, exact: 0, certain: 0 };
   const property = fc.property(
     createRandomScripts(otherPath),

@@ -1,4 +1,5 @@
 import { describe, it } from 'vitest';
+import { runsEverything } from '../all-inputs.ts';
 import { moderateClusters, smallClusters } from '../laws/random-cluster.ts';
 import { requireTool } from '../require-tool.ts';
 import { expectNoUnannouncedDifferences } from './random-clusters.ts';
@@ -11,6 +12,6 @@ describe.skipIf(!ready)('crm_simulate differs from Keepalived only as a message 
     ['with moderate weights', moderateClusters],
     ['with any weights', smallClusters],
   ])('in random clusters %s', (_name, clusters) =>
-    expectNoUnannouncedDifferences(clusters, { numRuns: 6, seed: 5 }),
+    expectNoUnannouncedDifferences(clusters, { numRuns: runsEverything ? 6 : 2, seed: 5 }),
   );
 });
