@@ -176,7 +176,8 @@ describe.skipIf(!ready)('check.sh', () => {
     },
   );
 
-  it.each([
+  const repairableEdits = [
+    ['pcs constraint location VI_1 prefers lb1=1200', /VI_1-check-web no longer moves it/],
     ['pcs resource delete route-10.9.0.0-16', /route-10.9.0.0-16 of the plan is missing from VI_1/],
     ['pcs resource delete check-web', /resource check-web of the plan is missing/],
     ['pcs constraint delete VI_1-incomplete', /constraint VI_1-incomplete of the plan is missing/],
@@ -188,7 +189,6 @@ describe.skipIf(!ready)('check.sh', () => {
       'pcs resource update vip-192.0.2.5 ip=192.0.2.9',
       /has the address 192.0.2.9, but the old address is still in: notify-VI_1:addresses/,
     ],
-    ['pcs constraint location VI_1 prefers lb1=1200', /VI_1-check-web no longer moves it/],
     ['pcs constraint location VI_1 prefers lb1=50 lb2=10', /lb2 can fall below zero/],
     ['pcs resource meta VI_1 resource-stickiness=1', /cannot start no longer moves it/],
     [
@@ -199,15 +199,20 @@ describe.skipIf(!ready)('check.sh', () => {
       "pcs constraint location VI_1 rule score=-INFINITY drained eq 1 and '#uname' eq lb2",
       /parameter rules of notify-VI_1 .*@lb2 drained eq 1 -INFINITY/,
     ],
-  ])('notices `%s`, and its first command repairs that', (edit, complaint) => {
-    loadPlan(plan);
-    runPcs(edit);
-    const [first = ''] = listComplaints();
-    expect(first).toMatch(complaint);
-    expect(listComplaints(plainPlan)[0]).toBe(first.replace('NOT OK  ', 'NOT OK: '));
-    runPcs(getRepairCommand(first));
-    expect(listComplaints()).toEqual([]);
-  });
+  ];
+
+  it.each(runsEverything ? repairableEdits : repairableEdits.slice(0, 3))(
+    'notices `%s`, and its first command repairs that',
+    (edit, complaint) => {
+      loadPlan(plan);
+      runPcs(edit);
+      const [first = ''] = listComplaints();
+      expect(first).toMatch(complaint);
+      expect(listComplaints(plainPlan)[0]).toBe(first.replace('NOT OK  ', 'NOT OK: '));
+      runPcs(getRepairCommand(first));
+      expect(listComplaints()).toEqual([]);
+    },
+  );
 
   describe('of a pair with a service and several checks', () => {
     const checks = { a: -30, b: -30, c: 0 };
