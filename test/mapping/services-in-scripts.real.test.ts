@@ -51,7 +51,7 @@ class Simulation {
     const output = execFileSync('crm_simulate', words, { encoding: 'utf8' });
     return [...output.matchAll(/\* Resource action: (\S+) +((?:start|stop|migrate_\w+) on \w+)/g)]
       .map(([, id, action]) => `${id} ${action}`)
-      .filter((line) => !line.startsWith('interface-'));
+      .filter((line) => !/^(?:interface-|link-wait)/.test(line));
   }
 
   findActiveNode(id: string): string | undefined {

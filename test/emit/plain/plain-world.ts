@@ -85,7 +85,7 @@ export class PlainWorld extends ReactingWorld {
     // Debian's packages start this empty cluster.
     this.writeFile(`nodes/${node}/etc/corosync/corosync.conf`, 'ring0_addr: 127.0.0.1\n');
     this.writeFile(`nodes/${node}/run/kp2pcm.lock`, '');
-    for (const agent of ['IPaddr2', 'ethmonitor']) {
+    for (const agent of ['IPaddr2', 'ethmonitor', 'Delay']) {
       const path = `nodes/${node}/usr/lib/ocf/resource.d/heartbeat/${agent}`;
       this.writeFile(path, '#!/bin/sh\nexit 7\n');
       chmodSync(join(this.folder, path), 0o755);
