@@ -94,7 +94,8 @@ describe.skipIf(!findInstalledKeepalived())('the real Keepalived with a virtual 
       folder,
       stopMethod,
     ];
-    const { stdout } = spawnSync('timeout', words, { encoding: 'utf8' });
+    const { status, stdout, stderr } = spawnSync('timeout', words, { encoding: 'utf8' });
+    expect(status, stderr).toBe(0);
     return new Map(
       stdout.split('\n').map((line): [string, string[]] => {
         const [part = '', values = ''] = line.split(': ');

@@ -30,6 +30,8 @@ part start
 
 # Override grep so that every process seems to belong to keepalived.service. The test has no real systemd unit.
 grep() { [[ ${2:-} == '/keepalived.service$' ]] || command grep "$@"; }
+# The extracted functions run without the other parts of the script, so no hook has a function.
+run_hook() { :; }
 # shellcheck source=/dev/null
 . "$folder/functions"
 if [[ $2 == usual ]]; then
