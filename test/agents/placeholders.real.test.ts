@@ -1,4 +1,5 @@
 import { type ChildProcess, spawnSync } from 'node:child_process';
+import { writeFileSync } from 'node:fs';
 import { afterEach, describe, expect, it } from 'vitest';
 import { renderMigrationScripts } from '../../src/emit/scripts/scripts.ts';
 import type { Plan } from '../../src/plan/plan.ts';
@@ -9,6 +10,7 @@ import {
 } from '../daemon/election/namespace.ts';
 import { planNodes } from '../memory-tree.ts';
 import { requireTool } from '../require-tool.ts';
+import { replaceMain } from '../script-loader.ts';
 import { renderVrrpInstance } from '../vrrp-instance.ts';
 import { canUseNetworkNamespaces, createTestHost, destroyTestHosts } from './address-hosts.ts';
 import type { RoutingHost } from './routing-host.ts';
@@ -35,10 +37,10 @@ function buildSamplePlan(): Plan {
 
 function runWithRollbackFunctions(host: RoutingHost, command: string) {
   const script = renderMigrationScripts(buildSamplePlan(), ['rollback.sh'])[0]?.text ?? '';
-  const functions = script.match(/^node_\w+\(\) \{[\s\S]*?^\}$/gm) ?? [];
+  const file = `${host.folder}/rollback.sh`;
   // Redirect /run to a temporary directory, because the test host shares /run with the real machine.
-  const text = [...functions, command].join('\n').replaceAll('/run/', `${host.folder}/`);
-  const words = ['bash', '--norc', '-euo', 'pipefail', '-c', text];
+  writeFileSync(file, replaceMain(script, command).replaceAll('/run/', `${host.folder}/`));
+  const words = ['bash', '--norc', '-euo', 'pipefail', file];
   expect(host.run(words)).toMatchObject({ status: 0, log: '' });
 }
 
