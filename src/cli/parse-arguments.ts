@@ -134,6 +134,8 @@ const cluster: OptionDefinitions = {
     ['none', 'watchdog'],
   ],
   '--manage-services': 'let Pacemaker run a service if a track script checks it or a notify script starts it',
+  '--upgrade-services':
+    'in an output directory of kp2pcm 0.6.0 or earlier, also manage the services that check scripts test',
   '--lvs <checker>': [
     `the health checker for virtual servers: ${joinChoicesWithOr(lvsKeepers)} (default: keepalived)`,
     lvsKeepers,
