@@ -13,6 +13,7 @@ import { quorumDeviceFindings } from '../mapping/cluster-settings/quorum-device-
 import { watchdogFindings } from '../mapping/cluster-settings/watchdog-findings.ts';
 import { pacemakerFindings } from '../mapping/findings.ts';
 import { strictModeFindings } from '../mapping/network/strict-mode-warning.ts';
+import { drbdFindings } from '../mapping/replication/drbd-node-names.ts';
 import { replicationFindings } from '../mapping/replication/findings.ts';
 import { serverFindings } from '../mapping/replication/server-findings.ts';
 import { scriptFindings } from '../mapping/services/script-findings.ts';
@@ -127,6 +128,7 @@ const stages = [
   storageFindings,
   replicationFindings,
   serverFindings,
+  drbdFindings,
   fencingScriptFindings,
   factsFindings,
   collectFindings,
