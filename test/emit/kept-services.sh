@@ -39,7 +39,7 @@ if [[ $2 == usual ]]; then
 else
   export this_node=here
   seen="here address-of $(node_find_addresses 10.9.9.10)"
-  printf 'go\ngo\n' | node_suspend_and_kill_keepalived keepalived.service "$seen" 10.9.9.10
+  printf 'go\ngo\n' | node_suspend_and_kill_keepalived keepalived.service 1 "$seen" 10.9.9.10
 fi
 echo "address after: $(holds)"
 part stop

@@ -65,7 +65,7 @@ hand_vips_to_pacemaker() { # "NODE-WITH-KEEPALIVED..."
     # Kill Keepalived on all nodes at the same moment, because the last one running would take all VIPs. SIGKILL is used
     # because Keepalived removes its addresses and LVS virtual servers when it gets SIGTERM.
     log_description_and_run "SIGSTOP, then SIGKILL, to $KEEPALIVED_UNIT on ${nodes[*]} at the same moment" \
-      run_synchronized_on_nodes 2 "${nodes[*]}" node_suspend_and_kill_keepalived "$KEEPALIVED_UNIT" "${facts[all]:-}" "${vip_keys[@]}" || case $? in
+      run_synchronized_on_nodes 2 "${nodes[*]}" node_suspend_and_kill_keepalived "$KEEPALIVED_UNIT" "$$-$RANDOM" "${facts[all]:-}" "${vip_keys[@]}" || case $? in
       2) die "Keepalived still holds the VIPs. Run the script again." ;;
       *) die "Keepalived has not stopped on all nodes, and will soon take the other nodes' VIPs. Run rollback.sh." ;;
     esac
@@ -141,18 +141,21 @@ abort_on_predicted_resource_moves() { # ERROR-MESSAGE...
 }
 
 # Kills Keepalived on this node. It first suspends all of Keepalived's processes, so that none can remove the VIPs.
-node_suspend_and_kill_keepalived() { # UNIT EXPECTED-VIP-LOCATIONS VIP...
+node_suspend_and_kill_keepalived() { # UNIT ID-OF-THIS-ATTEMPT EXPECTED-VIP-LOCATIONS VIP...
   local there state=asleep
   # Ignore SIGPIPE, so that this function survives a broken ssh connection and can still resume Keepalived.
   trap '' PIPE
   echo ready
   read -r _
   node_send_signal_to_systemd_unit SIGSTOP "$1"
-  there=$(node_find_addresses "${@:3}" | sed "s/^/$this_node address-of /")
-  if [[ $there != "$(grep "^$this_node address-of " <<<"$2")" ]]; then state=moved; fi
-  # Keepalived is suspended now. Wait up to 3 s for migrate.sh to order the kill, and resume Keepalived otherwise. This
-  # ensures that Keepalived is killed on all nodes or on none.
-  if ! { echo "$state" && read -r -t 3 _; }; then
+  there=$(node_find_addresses "${@:4}" | sed "s/^/$this_node address-of /")
+  if [[ $there != "$(grep "^$this_node address-of " <<<"$3")" ]]; then state=moved; fi
+  # Keepalived is suspended now. Wait up to 3 s for migrate.sh to order the kill, and resume Keepalived otherwise. A node
+  # that gets the order passes it on through the cluster, for a node whose connection has just broken. This ensures that
+  # Keepalived is killed on all nodes or on none.
+  if echo "$state" && read -r -t 3 _; then
+    timeout 2 attrd_updater --private --name kp-cutover --update "$2" || true
+  elif [[ $(timeout 1 attrd_updater --query --all --name kp-cutover 2>/dev/null) != *"\"$2\""* ]]; then
     node_send_signal_to_systemd_unit SIGCONT "$1"
     return 1
   fi
