@@ -119,6 +119,24 @@ export function mapGroupsToColocatedServices(plan: Plan): ReadonlyMap<string, re
   return found;
 }
 
+/**
+ * Returns the services whose stop a planned move may have to wait for: those that move with the VIPs, and the clones
+ * that are ordered among themselves, after a group, or before a primary moves.
+ */
+export function listServicesThatDelayMoves(plan: Plan): Primitive[] {
+  const { services, clones } = getResourceLookupTables(plan);
+  const followers = new Set(plan.followed?.map(({ group }) => group));
+  const awaited = new Set([
+    ...plan.orders.flatMap(({ first, second, origin, secondAction }) =>
+      origin.rule === 'service' && secondAction === undefined && clones.some(({ id }) => id === second)
+        ? [first, second]
+        : [],
+    ),
+    ...plan.colocations.flatMap((one) => (followers.has(one.resource) ? one.with : [])),
+  ]);
+  return services.filter(({ id }) => clones.every((clone) => clone.of !== id || awaited.has(clone.id)));
+}
+
 type CheckRule = Exclude<AttributeRule, { kind: 'unreported' }>;
 
 interface GroupParts {
@@ -191,9 +209,11 @@ function estimateServiceTimes(
     );
   const sumOwnServices = (action: 'start' | 'stop'): number =>
     ownServices.reduce((sum, service) => sum + estimateActionMs(service, action), 0);
-  // Pacemaker stops a failed service, tries to start it, and stops it again before it moves the VIPs.
+  // Pacemaker stops a failed service and tries to start it. It then stops it again, before or after it moves the VIPs.
+  const delaying = listServicesThatDelayMoves(plan);
   const recoveries = [...ownServices, ...colocatedServices].map((service): TimePair => {
-    const restartMs = 2 * estimateActionMs(service, 'stop') + estimateActionMs(service, 'start');
+    const stops = delaying.includes(service) ? 2 : 1;
+    const restartMs = stops * estimateActionMs(service, 'stop') + estimateActionMs(service, 'start');
     return [0, estimateTimeToDetectFailureOrRecovery(service)(true) + restartMs + plannedTakeoverMs];
   });
   return {

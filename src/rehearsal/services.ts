@@ -3,7 +3,7 @@
 import type { NodeConfiguration, NotifyScript } from '../keepalived/node-configuration.ts';
 import { parseServiceStartsAndStops } from '../keepalived/services/service-idioms.ts';
 import { getResourceLookupTables, listPrimitivesInGroupOrClone } from '../plan/contents.ts';
-import { mapGroupsToColocatedServices } from '../plan/downtime-by-event.ts';
+import { listServicesThatDelayMoves, mapGroupsToColocatedServices } from '../plan/downtime-by-event.ts';
 import { formatFileAndLine, type Plan, type PlanInstance, type Primitive } from '../plan/plan.ts';
 
 /** A unit that Pacemaker or a notify script starts. A process that only sleeps stands in for it. */
@@ -13,6 +13,8 @@ export interface StandInUnit {
   readonly isManaged: boolean;
   /** True if the unit runs on every node, from the boot on. */
   readonly isEnabled: boolean;
+  /** The time that the stand-in takes to stop. */
+  readonly stopS: number;
   /** The resource groups whose VIPs answer requests only while the unit runs. */
   readonly groups: readonly string[];
 }
@@ -21,6 +23,12 @@ export interface UnitCall {
   readonly verb: 'start' | 'restart' | 'stop';
   readonly unit: string;
 }
+
+/**
+ * Real servers wait for their open connections when they stop. Only a stand-in for which no move may wait takes this
+ * time, because the estimates of MIGRATION.md leave out the time of the other services.
+ */
+const slowStopS = 4;
 
 /** A stand-in for one of these units would break the node. */
 const unitOfTheSystem =
@@ -78,6 +86,8 @@ export function deriveStandInUnits(plan: Plan, configurations: readonly NodeConf
   const managed = listManagedUnits(plan);
   const { clones } = getResourceLookupTables(plan);
   const cloned = listUnitNames(clones.flatMap(({ id }) => listPrimitivesInGroupOrClone(plan, id)));
+  const awaited = listUnitNames(listServicesThatDelayMoves(plan));
+  const promisedNotToDelay = cloned.filter((name) => !awaited.includes(name));
   const colocated = mapGroupsToColocatedServices(plan);
   const describeManagedUnit = (name: string): StandInUnit => {
     const needsUnit = ({ group }: PlanInstance): boolean =>
@@ -85,7 +95,8 @@ export function deriveStandInUnits(plan: Plan, configurations: readonly NodeConf
         name,
       );
     const groups = plan.instances.filter(needsUnit).map(({ group }) => group);
-    return { name, isManaged: true, isEnabled: cloned.includes(name), groups };
+    const stopS = promisedNotToDelay.includes(name) ? slowStopS : 0;
+    return { name, isManaged: true, isEnabled: cloned.includes(name), stopS, groups };
   };
   const describeNotifiedUnit = (name: string): StandInUnit => {
     const own = calls.filter(({ unit }) => unit === name);
@@ -94,7 +105,7 @@ export function deriveStandInUnits(plan: Plan, configurations: readonly NodeConf
     // If the scripts of several groups start and stop one unit, a race between them decides whether it runs.
     const isContested = !isEnabled && new Set(own.map(({ group }) => group)).size > 1;
     const groups = isContested ? [] : [...new Set(starters.map(({ group }) => group))];
-    return { name, isManaged: false, isEnabled, groups };
+    return { name, isManaged: false, isEnabled, stopS: 0, groups };
   };
   const notified = new Set(calls.filter(({ verb }) => verb !== 'stop').map(({ unit }) => unit));
   return [

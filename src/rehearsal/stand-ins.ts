@@ -83,7 +83,9 @@ export function writeStandInScript(
     ...configured.trackProcesses.map(({ argv, quorum }, at) =>
       callFunction('add_process', at, Math.min(quorum, 100), ...argv),
     ),
-    ...units.map((unit) => callFunction('add_unit', unit.name, unit.isEnabled ? 'enabled' : 'disabled')),
+    ...units.map((unit) =>
+      callFunction('add_unit', unit.name, unit.isEnabled ? 'enabled' : 'disabled', unit.stopS),
+    ),
     callFunction(
       'add_service',
       nameServiceMarkers(machine),

@@ -19,7 +19,7 @@ export function formatShellCommand(...words: readonly string[]): string {
  * health checks, and helpers that do not touch the VIPs.
  */
 const harmlessAgents =
-  /^stonith:|^ocf:(?:heartbeat:(?:ethmonitor|Delay)|pacemaker:ping|kp2pcm:(?:track(?:-\w+)?|preempt-delay|promote-secondaries))$/;
+  /^stonith:|^ocf:(?:heartbeat:(?:ethmonitor|Delay)|pacemaker:(?:ping|attribute)|kp2pcm:(?:track(?:-\w+)?|preempt-delay|promote-secondaries))$/;
 
 /**
  * Lists the IDs of the resources, such as VIPs and services, that would conflict with a running Keepalived. Pacemaker
@@ -56,6 +56,7 @@ function buildSystemctlCommands({ agent, origin }: Primitive) {
   const name = agent.slice('systemd:'.length);
   const unit = /\.(?:service|socket|mount|timer|path|target)$/.test(name) ? name : `${name}.service`;
   const quoted = quoteText(unit);
+  const pacemakerDropIn = `/run/systemd/system/${unit}.d/50-pacemaker.conf`;
   // If notify scripts control a service, the rollback enables it without starting it. Keepalived's notify scripts will
   // start it, and only on the MASTER.
   const start = origin.rule === 'notified-service' ? [] : ['--now', '--no-block'];
@@ -64,10 +65,15 @@ function buildSystemctlCommands({ agent, origin }: Primitive) {
     // could then no longer find the service.
     check: `systemctl cat ${quoted} >/dev/null && test "$(systemctl show -p Id --value ${quoted})" = ${quoted}`,
     missing: escapeToSingleLine(`${unit} is missing on a node, or is only an alias of another unit.`),
-    disable: formatShellCommand('systemctl', 'disable', unit),
+    // Pacemaker writes the drop-in only for a unit that it starts. Without it, a shutdown would stop the unit before the
+    // VIPs have left. `systemctl disable` reloads systemd.
+    disable: `printf '[Unit]\\nBefore=pacemaker.service\\n' | install -D -m 644 /dev/stdin ${quoteText(pacemakerDropIn)} && systemctl disable ${quoted}`,
+    // `systemctl list-unit-files`, from which the backup is made, omits the instances of template units.
+    isInstance: unit.includes('@'),
+    isEnabled: formatShellCommand('systemctl', 'is-enabled', '--quiet', unit),
     enabledLine: `${unit} enabled`,
     enable: formatShellCommand('systemctl', 'enable', ...start, unit),
-    pacemakerDropIn: `/run/systemd/system/${unit}.d/50-pacemaker.conf`,
+    pacemakerDropIn,
   };
 }
 

@@ -4,6 +4,7 @@ import {
   findLongestFencingDelayMs,
   hasRedundantCorosyncLinks,
   hasVipsOnSeveralInterfaces,
+  listServicesThatDelayMoves,
 } from '../../plan/downtime-by-event.ts';
 import { failoverEventNames, failoverEvents } from '../../plan/failover-events.ts';
 import {
@@ -67,6 +68,7 @@ export function buildDowntimeSection(plan: Plan) {
     isFenced: fencing !== 'none',
     databases: joinWithAnd(listFollowedClones(plan, true)),
     awaited: joinWithAnd(listResourcesStartedBeforeVips(plan)),
+    slowStops: joinWithAnd(listServicesThatDelayMoves(plan).map(({ id }) => id)),
     migrates: migrating.size > 0,
     hasVirtualMac: primitives.some(({ agent }) => agent === 'ocf:kp2pcm:vmac'),
   };

@@ -3,6 +3,7 @@ import { groupByKey } from '../../collections/group-by-key.ts';
 import { getResourceLookupTables } from '../../plan/contents.ts';
 import { getValueThatMeansCheckFailed } from '../../plan/failed-check-value.ts';
 import type { Plan } from '../../plan/plan.ts';
+import { isPartOfServiceReadiness } from '../../plan/ready-service.ts';
 import { isPartOfLinkWait } from '../../plan/returning-link.ts';
 import { unwrapAgent } from '../../plan/wrapped-agents.ts';
 import { type CommandWord, createNodeNameFormatter } from '../commands/words.ts';
@@ -87,7 +88,7 @@ export function listChecksThatAffectPlacement(plan: Plan): string[][] {
   const attributes = plan.constraints.flatMap((rule) => {
     const agent = 'attribute' in rule ? setting.get(rule.attribute)?.at(-1) : undefined;
     if (!agent || !('attribute' in rule) || agent.agent === 'ocf:kp2pcm:preempt-delay') return [];
-    if (isPartOfLinkWait(rule)) return [];
+    if (isPartOfLinkWait(rule) || isPartOfServiceReadiness(rule)) return [];
     const isNeeded = rule.kind === 'rule' ? rule.score === '-INFINITY' : agent.attributes['weight'] === '0';
     return [
       {
@@ -99,12 +100,14 @@ export function listChecksThatAffectPlacement(plan: Plan): string[][] {
       },
     ];
   });
-  const services = plan.colocations.flatMap(({ resource: by, with: other, score }) => {
-    const name = clones.find(({ id }) => id === other)?.of;
-    return name === undefined
-      ? []
-      : [{ name, agent: name, bad: '', by, isNeeded: typeof score === 'string' }];
-  });
+  const services = plan.colocations
+    .filter((one) => !isPartOfServiceReadiness(one))
+    .flatMap(({ resource: by, with: other, score }) => {
+      const name = clones.find(({ id }) => id === other)?.of;
+      return name === undefined
+        ? []
+        : [{ name, agent: name, bad: '', by, isNeeded: typeof score === 'string' }];
+    });
   const grouped = groupByKey([...attributes, ...services], ({ name }) => name);
   return [...grouped.values()].map((all) => {
     const [{ name, agent, bad }] = all;

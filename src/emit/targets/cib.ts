@@ -75,6 +75,7 @@ const advertisedTimeouts: Readonly<Record<string, string>> = {
   'ocf:heartbeat:IPaddr2': '20s',
   'ocf:heartbeat:Route': '20s',
   'ocf:heartbeat:ethmonitor': '60s',
+  'ocf:pacemaker:attribute': '20s',
   'ocf:pacemaker:ping': '60s',
 };
 

@@ -21,15 +21,13 @@ export function getSystemdUnitFromAgentName(agent: string): string | undefined {
   return /^(?:systemd|service):(.+?)(?:\.service)?$/.exec(agent)?.[1];
 }
 
-/**
- * Returns the instruction that tells the administrator how to disable a systemd unit at boot without stopping it now.
- */
-export function describeHowToDisableUnitAtBoot(unit: string, nodes: string): string {
+/** Describes how systemd is kept from starting a unit at boot, once the cluster runs it. */
+export function describeHandoverOfUnit(unit: string, nodes: string): string {
   const [, version, cluster] = /^postgresql@([\d.]+)-(.+?)(?:\.service)?$/.exec(unit) ?? [];
   return version === undefined
-    ? `run \`systemctl disable ${unit}\` on ${nodes}, without --now`
+    ? `migrate.sh disables ${unit} in systemd without stopping it, and rollback.sh enables it again.`
     : // systemctl disable is not enough for PostgreSQL, because a systemd generator enables the unit again at each boot.
-      `replace \`auto\` with \`manual\` in \`/etc/postgresql/${version}/${cluster}/start.conf\` on ${nodes}`;
+      `So that systemd no longer starts it, replace \`auto\` with \`manual\` in \`/etc/postgresql/${version}/${cluster}/start.conf\` on ${nodes}.`;
 }
 
 /**

@@ -29,6 +29,13 @@ export function describeRestartPolicy(service: string): string {
 export const stopThatNeverBlocks: ServiceOperation = { name: 'stop', timeout: '5s', onFail: 'ignore' };
 
 /**
+ * The stop operation of a cloned systemd unit that stops after the VIPs have moved. The timeout is that of pcs, and
+ * exceeds the 90 s after which systemd kills a unit by default. A unit with a longer TimeoutStopSec keeps that time,
+ * because Pacemaker ignores the timeout and systemd goes on.
+ */
+export const stopAfterMove: ServiceOperation = { name: 'stop', timeout: '100s', onFail: 'ignore' };
+
+/**
  * The stop operation of a systemd unit that must never run on two nodes, because it may write to shared data.
  *
  * A start by hand makes this stop time out too. Pacemaker then repeats the stop, and starts the unit on another node

@@ -228,7 +228,7 @@ reenable_units_removed_from_plan() {
   for unit in $left_units; do
     for node in "${nodes[@]}"; do
       remove_pacemaker_drop_ins "$node" "$unit"
-      if grep -qsxF "$unit.service enabled" "$WORK_DIR/backup/$node/services"; then
+      if was_unit_enabled "$node" "$unit.service"; then
         run on_node "$node" systemctl enable "$unit.service"
       else
         warn "The cluster no longer runs $unit on $node, and systemd does not start it at boot. If systemd did so" \

@@ -98,3 +98,8 @@ node_remove_unused_agents() { # fast|standard (the value of --agents)
   if [[ ! -e track && ! -e watcher.py ]]; then rm -rf /run/resource-agents/kp2pcm; fi
   rmdir --ignore-fail-on-non-empty "$PWD"
 }
+
+# True if systemd started a unit at boot before the cluster took it over.
+was_unit_enabled() { # NODE UNIT
+  grep -qsxF "$2 enabled" "$WORK_DIR/backup/$1/services" || grep -qsxF "$1 $2" "$WORK_DIR/backup/enabled-units"
+}

@@ -7,7 +7,9 @@ check_mounts() {
     if [[ ${plan["agent $id"]:-} != ocf:@(heartbeat|kp2pcm):Filesystem || -z ${plan["group $id"]:-} ]]; then continue; fi
     directory=${parameter_of["$id directory"]}
     active=${pacemaker["runs $id"]:-}
-    if [[ -n $active ]] && is_reachable "$active" && on_node "$active" mountpoint -q -- "$directory"; then
+    if [[ -n $active ]] && ! is_reachable "$active"; then
+      report_passed_check "Pacemaker reports $directory as mounted on $active"
+    elif [[ -n $active ]] && on_node "$active" mountpoint -q -- "$directory"; then
       report_passed_check "$directory is mounted on $active"
     else
       report_failed_check "$directory is not mounted on ${active:-any node}, and $id runs on ${active:-no node}"

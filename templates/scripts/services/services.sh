@@ -50,10 +50,6 @@ report_systemd_unit_problem() { # NODE KEY UNIT MORE
         "has no effect. For PostgreSQL on Debian and Ubuntu, replace auto with manual in start.conf, next to" \
         "postgresql.conf."
       ;;
-    enabled)
-      warn "$1: systemd starts $3 at boot, in addition to the cluster. Before the cutover, run systemctl disable $3" \
-        "(without --now). rollback.sh enables it again."
-      ;;
   esac
 }
 
@@ -79,8 +75,6 @@ node_list_systemd_unit_problems() { # UNIT...
     elif [[ ${is[Type]:-} == oneshot ]] ||
       [[ "${is[ActiveState]:-} ${is[MainPID]:-} ${is[RemainAfterExit]:-}" == 'active 0 yes' ]]; then
       printf 'never-fails %s\n' "$unit"
-    elif [[ ${is[UnitFileState]:-} == enabled ]]; then
-      printf 'enabled %s\n' "$unit"
     elif [[ ${is[UnitFileState]:-} == enabled-runtime ]]; then
       printf 'generated %s\n' "$unit"
     fi
@@ -112,7 +106,7 @@ reenable_systemd_units() {
         say "+ enable $unit on $node if it was enabled before the migration"
       elif [[ $(on_node "$node" systemctl show --property=UnitFileState "$unit") != UnitFileState=disabled ]]; then
         continue
-      elif grep -qsxF "$unit enabled" "$WORK_DIR/backup/$node/services"; then
+      elif was_unit_enabled "$node" "$unit"; then
         if [[ " ${plan[notified_units]} " == *" $unit "* ]]; then
           run on_node "$node" systemctl enable "$unit"
         else
@@ -124,6 +118,8 @@ reenable_systemd_units() {
       fi
     done
   done
+  # The next backup must not inherit the list of enabled units, because the administrator may disable one until then.
+  if [[ $dry_run == no && -d $WORK_DIR/backup ]]; then write_state_file backup/units-returned && copy_state_files_to_nodes; fi
   for id in "${planned_ids[@]}"; do
     case ${plan["agent $id"]:-} in
       ocf:heartbeat:Filesystem | ocf:kp2pcm:Filesystem)

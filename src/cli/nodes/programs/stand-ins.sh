@@ -74,9 +74,12 @@ quote_arguments() { # WORD...
   if (($# > 0)); then printf '%q ' "$@"; fi
 }
 
-add_unit() { # UNIT enabled|disabled
+# Like a server that waits for its open connections, the stand-in refuses requests at once, and then takes time to end.
+# A stand-in that has crashed has no main process any more, and ends at once.
+add_unit() { # UNIT enabled|disabled SECONDS-TO-STOP
   install -D /usr/bin/sleep "$base/units/$1"
-  write_unit "$1" "$base/units/$1 infinity" "$2"
+  write_unit "$1" "$base/units/$1 infinity" "$2" \
+    "ExecStop=$base/bash -c 'rm -f /run/rehearsal/$1/running; [[ -z \$\$MAINPID ]] || $base/units/$1 $3'"
 }
 
 # Starts service.py, which answers the requests of the client. It must not lag behind the units on a busy machine.
@@ -85,12 +88,12 @@ add_service() { # ARGUMENT...
 }
 
 # systemd removes the runtime directory when the unit ends, so the file `running` in it shows the state of the unit.
-write_unit() { # UNIT COMMAND enabled|disabled
+write_unit() { # UNIT COMMAND enabled|disabled [FURTHER-SETTING...]
   local file=/etc/systemd/system/$1.service
   if [[ -e $file ]]; then return 0; fi
   printf '%s\n' '[Unit]' 'StartLimitIntervalSec=0' '[Service]' "ExecStartPre=$base/bash -c '! test -e $state/failing-unit-$1'" \
     "ExecStart=$2" "RuntimeDirectory=rehearsal/$1" "ExecStartPost=$base/bash -c ': >/run/rehearsal/$1/running'" \
-    '[Install]' 'WantedBy=multi-user.target' >"$file"
+    "${@:4}" '[Install]' 'WantedBy=multi-user.target' >"$file"
   systemctl daemon-reload
   if [[ $3 == enabled ]]; then systemctl --quiet enable --now "$1.service"; fi
 }

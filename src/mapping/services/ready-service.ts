@@ -1,0 +1,118 @@
+// A move must begin after a cloned service has started on the new node, and end before it stops on the old one.
+//
+// Order constraints cannot express both. Pacemaker stops all instances of a clone before it starts any, so the two orders
+// would form a cycle whenever one transition has a stop and a start of the clone, and a move of the group. The cluster
+// would then do nothing at all. So only the stop is ordered. The start is reported in a node attribute, and the group
+// follows that attribute in a later transition.
+import type { Order } from '../../plan/plan.ts';
+import { readyServiceRule as name } from '../../plan/ready-service.ts';
+import {
+  type Contribution,
+  createClone,
+  createPrimitive,
+  describeOriginOfClusterElement,
+  retriedAfterFailure,
+} from '../contribution.ts';
+import { findResourceGroupByVrrpName } from '../model/named-groups.ts';
+import type { PlacedService } from '../model/placed-service.ts';
+import { colocateVipsWithClonedService, createOptionalOrderConstraint } from '../ordering.ts';
+import type { Rule, RuleContext } from '../rule.ts';
+import { colocateGroupWithService } from './service-colocation.ts';
+
+/** This bonus exceeds the difference of two priorities together with several weights, which are at most 254 each. */
+const readyScore = 2000;
+
+export const readyService: Rule = {
+  name,
+  sentence:
+    'a cloned service stops only after the VIPs have moved, and a clone of ocf:pacemaker:attribute keeps them away from a node until the service has started there',
+  translateToPacemaker(context) {
+    return context.services.all.flatMap((placed) =>
+      stopsAfterVipsHaveMoved(placed, context)
+        ? [orderStopAfterMoves(placed, context), reportStartInAttribute(placed, context)]
+        : orderMovesAfterStart(placed),
+    );
+  },
+};
+
+/**
+ * True for a cloned service for which nothing else has to wait. An `after` in kp2pcm.yaml, or a primary that waits for
+ * the service, would close a cycle with the order of its stop.
+ */
+export function stopsAfterVipsHaveMoved(
+  { name: { value }, place, dependentGroups }: PlacedService,
+  { services }: Pick<RuleContext, 'services'>,
+): boolean {
+  const isAwaited = services.all.some(
+    (other) => other.place.kind === 'clone' && other.place.after.some((first) => first.value === value),
+  );
+  return (
+    place.kind === 'clone' &&
+    place.after.length === 0 &&
+    !isAwaited &&
+    dependentGroups.every(({ group }) => !group.following)
+  );
+}
+
+/** Without the order of the stop, plain orders can keep the VIPs on the old node until the service has started. */
+function orderMovesAfterStart(placed: PlacedService): Contribution[] {
+  const after = placed.place.kind === 'clone' ? placed.place.after : [];
+  return placed.dependentGroups.map((needed) => {
+    const startsAfterGroup = after.some((first) => findResourceGroupByVrrpName([needed.group], first.value));
+    const colocation = colocateGroupWithService(needed, placed);
+    return { orders: colocateVipsWithClonedService(colocation, needed.group, startsAfterGroup).orders };
+  });
+}
+
+/** A stop that is under way delays every later transition, so it must also wait for groups that do not need the service. */
+function orderStopAfterMoves({ name: { value, at } }: PlacedService, { groups }: RuleContext): Contribution {
+  const why = `the VIPs move before ${value} stops, so that they do not wait for a slow stop`;
+  const origin = describeOriginOfClusterElement(name, 'equivalent', why, [at]);
+  return {
+    orders: groups.map(
+      ({ id }): Order => ({
+        ...createOptionalOrderConstraint(id, `${value}-clone`, origin),
+        id: `${value}-stops-after-${id}`,
+        secondAction: 'stop',
+        symmetrical: false,
+      }),
+    ),
+  };
+}
+
+/** The order is optional, so the attribute stays while Pacemaker restarts the service in place, and so do the VIPs. */
+function reportStartInAttribute(
+  { name: { value, at }, dependentGroups }: PlacedService,
+  { ids }: RuleContext,
+): Contribution {
+  if (dependentGroups.length === 0) return {};
+  const explain = (why: string) => describeOriginOfClusterElement(name, 'equivalent', why, [at]);
+  const id = ids.reserveId(`${value}-ready`);
+  const attribute = ids.reserveUniqueNodeAttributeName('kp_ready', value);
+  const marker = createPrimitive({
+    id,
+    agent: 'ocf:pacemaker:attribute',
+    attributes: { name: attribute, state: `/run/resource-agents/${id}.state` },
+    meta: retriedAfterFailure,
+    origin: explain(`marks the nodes on which ${value} has started`),
+  });
+  const [clone, service] = [createClone(marker), `${value}-clone`];
+  const origin = explain(`${id} starts where ${value} has started`);
+  return {
+    resources: [marker, clone],
+    constraints: dependentGroups.map(({ group }) => ({
+      kind: 'rule',
+      id: `${group.id}-${id}`,
+      resource: group.id,
+      score: readyScore,
+      attribute,
+      operation: 'eq',
+      value: '1',
+      origin: explain(`${group.id} fails back to a node only after ${value} has started there`),
+    })),
+    colocations: [
+      { id: `${id}-with-${value}`, resource: clone.id, with: service, score: 'INFINITY', origin },
+    ],
+    orders: [{ ...createOptionalOrderConstraint(service, clone.id, origin), symmetrical: false }],
+  };
+}

@@ -1,0 +1,8 @@
+import type { Origin } from './plan.ts';
+
+/** The rule that moves the VIPs before a cloned service stops, and only after it has started. */
+export const readyServiceRule = 'ready-service';
+
+/** True for the clones and constraints of that rule. They time a move, but do not decide where a group ends up. */
+export const isPartOfServiceReadiness = ({ origin }: { readonly origin: Origin }): boolean =>
+  origin.rule === readyServiceRule;
