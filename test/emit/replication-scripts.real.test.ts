@@ -65,6 +65,7 @@ drbdadm() {
 drbdsetup() { echo "$policy"; }
 pacemakerd() { echo "Pacemaker \${fake_release:-2.1.5}"; }
 getenforce() { echo "\${selinux:-Disabled}"; }
+uname() { echo "$this_node"; }
 `;
 
 mkdirSync(join(folder, 'data'));
@@ -77,10 +78,15 @@ for key in "\${!running[@]}"; do parameter_of["pg $key"]=\${running[$key]}; done
 declare -A show=([server_version_num]=150000 [recovery_target_timeline]=latest [hot_standby]=on [wal_keep_size]=256
   [config_file]=/etc/postgresql.conf [unix_socket_directories]=/tmp)
 node_describe_postgres() { describe; }
+use_template() {
+  show[server_version_num]=100006 parameter_of["pg recovery_template"]=${folder}/template
+  printf '%s\\n' "$@" "primary_conninfo = 'application_name=db1 application_name=db2'" >${folder}/template
+}
 node_query_postgres() {
   case $1 in
     *history*) echo "history 1-$(on 2 "\${timeline:-2}")" ;;
     *in_recovery*) on "\${fake_recovery[@]}" ;;
+    *conninfo*wal_receiver) on '' "password=hunter2 application_name=\${running_name:-db2} sslmode=prefer" ;;
     *wal_receiver) echo "$receiver" ;;
     *pg_replication_slots*) if [[ -n \${slot:-} ]]; then echo "$slot"; fi ;;
     *pg_settings*)
@@ -150,6 +156,12 @@ describe('preflight', () => {
     ['postgresql', 'slot="old|physical|f"', /pg_drop_replication_slot\('old'\)/],
     ['postgresql', 'show[stats_temp_directory]=/var/run/stats', /Run: echo 'd \/run\/stats .*tmpfiles.d/],
     ['postgresql', 'fake_name=db10; show[server_version_num]=120010', /needs a restart/],
+    [
+      'postgresql',
+      `running_name=db20; use_template standby_mode=on "recovery_target_timeline = 'latest'"`,
+      /^!! db2: the running standby does not have the name of its node.*\nproblems: 1/,
+    ],
+    ['postgresql', 'use_template standby_mode=on', /needs standby_mode = on and recovery_target_timeline/],
     ['postgresql', 'pgrep() { echo 12 patroni; }', /another program chooses the primary of PostgreSQL/],
     ['redis', 'fake_link=down', /db2: the replica has no link/],
     ['redis', 'fake_processes= refused=-s', /no Redis runs with/],

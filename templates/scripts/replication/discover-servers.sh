@@ -99,9 +99,10 @@ node_describe_redis() { # PID
   client=${bin%-server}-cli
   if [[ ! -x $client ]]; then client=$(command -v "${product,}-cli") || true; fi
   user=$(node_print_user_of_process "$1") unit=$(node_print_unit_of_process "$1")
-  port=$(sed -n 's/^[^/].*://p' <<<"$sockets" | sed -n 1p)
+  # Of several ports, the title of the process has the one without TLS.
+  port=$(sed -n 's/^[^/].*://p' <<<"$sockets" | awk -v title="$title" 'NR == 1 || title ~ ":" $0 " " { port = $0 } END { print port }')
   if [[ -n $unit ]]; then title+=$(systemctl show --property=ExecStart "$unit" | sed -n 's/.*argv\[\]=\([^;]*\).*/\1/p'); fi
-  answer=$(node_list_redis_configs "$1" "$port" "${bin%/*}" "$title" | node_ask_redis "$user" "$client" "${sockets%%$'\n'*}")
+  answer=$(node_list_redis_configs "$1" "$port" "${bin%/*}" "$title" | node_ask_redis "$user" "$client" "$sockets")
   config=$(sed -n 's/^config_file://p' <<<"$answer")
   port=$(sed -n 's/^tcp_port://p' <<<"$answer" | grep -vx 0 || echo "$port")
   echo "server $product ocf:heartbeat:redis"
@@ -116,28 +117,38 @@ node_describe_redis() { # PID
 
 # Prints the files that may be the configuration of a server, with the most likely one first.
 node_list_redis_configs() { # PID PORT DIRECTORY-OF-PROGRAM COMMAND-LINE
-  local file
+  local file port
   grep -oE ' /[^ ]+\.conf\b' <<<"$4" | cut -c 2- || true
   for file in {,/usr/local}/etc/{redis,valkey}{*,*/*}.conf "${3%/*}"/{,etc/,conf/}*.conf "$(readlink "/proc/$1/cwd")"/*.conf; do
-    if [[ -f $file && $(node_read_redis_setting "$file" port | grep . || echo 6379) == "$2" ]]; then echo "$file"; fi
+    if [[ ! -f $file ]]; then continue; fi
+    port=$(node_read_redis_setting "$file" port)
+    if [[ $port == 0 ]]; then port=$(node_read_redis_setting "$file" tls-port); fi
+    if [[ ${port:-6379} == "$2" ]]; then echo "$file"; fi
   done
 }
 
-# Tries the password of each file on standard input. Any user can start a process with the name of Redis. So the client
-# runs as that user, and gets only a password that this user can read.
-node_ask_redis() { # USER CLIENT SOCKET|ADDRESS:PORT
-  local files=() file answer password host=${3%:*} address=(-s "$3")
+# Tries the password of each file on standard input, on each socket, because a port may need TLS. Any user can start a
+# process with the name of Redis. So the client runs as that user, and gets only a password that this user can read.
+# If the server only answers with errors, the line `refusal:ERROR` has the most telling one.
+node_ask_redis() { # USER CLIENT OUTPUT-OF-node_list_sockets
+  local files=() file socket answer password host address refusal=''
   mapfile -t files
-  case $host in 0.0.0.0 | \*) host=127.0.0.1 ;; '[::]') host=::1 ;; esac
-  if [[ $3 != /* ]]; then address=(-h "${host//[][]/}" -p "${3##*:}"); fi
   for file in "${files[@]}" /dev/null; do
     password=$(node_read_redis_setting "$file" requirepass runuser -u "$1" --)
     unset REDISCLI_AUTH
     if [[ -n $password ]]; then export REDISCLI_AUTH=$password; fi
-    answer=$(timeout 10 runuser -u "$1" -- "$2" "${address[@]}" <<<$'info\nconfig get pidfile' 2>/dev/null | tr -d '\r') || true
-    if [[ $answer == *process_id:* ]]; then echo "$answer" && return 0; fi
+    while read -r socket; do
+      host=${socket%:*} address=(-s "$socket")
+      case $host in 0.0.0.0 | \*) host=127.0.0.1 ;; '[::]') host=::1 ;; esac
+      if [[ $socket != /* ]]; then address=(-h "${host//[][]/}" -p "${socket##*:}"); fi
+      # A server that hangs would not answer on another socket either.
+      answer=$(timeout 10 runuser -u "$1" -- "$2" "${address[@]}" <<<$'info\nconfig get pidfile' 2>/dev/null) ||
+        (($? != 124)) || break 2
+      if [[ $answer == *process_id:* ]]; then echo "${answer//$'\r'/}" && return 0; fi
+      if [[ ${refusal:-NOAUTH} == NOAUTH && $answer =~ ^(NOAUTH|NOPERM|ERR unknown command) ]]; then refusal=${BASH_REMATCH[1]}; fi
+    done < <(grep . <<<"$3")
   done
-  echo "config_file:${files[0]:-}"
+  printf '%s\n' "config_file:${files[0]:-}" "refusal:$refusal"
 }
 
 # Prints the last value of a setting, without quotes.
@@ -160,12 +171,20 @@ node_choose_redis_rundir() { # redis|valkey PORT USER SOCKET PID-FILE
   local name=$1 file directory socket pid_file
   if [[ ${2:-6379} != 6379 ]]; then name+=-$2; fi
   directory=/run/$name socket=$name.sock pid_file=$name-server.pid
+  if ! node_may_redis_create_socket_in "$directory"; then directory=/run/$1/$2; fi
   for file in "$5" "$4"; do
-    if [[ $file == /* && -d ${file%/*} ]] && ! node_is_shared_directory "${file%/*}" "$3"; then directory=${file%/*}; fi
+    if [[ $file != /* || ! -d ${file%/*} ]] || node_is_shared_directory "${file%/*}" "$3"; then continue; fi
+    if [[ $file == "$4" ]] || node_may_redis_create_socket_in "${file%/*}"; then directory=${file%/*}; fi
   done
   if [[ ${4%/*} -ef $directory ]]; then socket=${4##*/}; fi
   if [[ ${5%/*} -ef $directory ]]; then pid_file=${5##*/}; fi
   node_print_values parameter rundir "${directory/#\/var\/run\//\/run\/}" pidfile_name "$pid_file" socket_name "$socket"
+}
+
+# SELinux lets Redis create a socket only in a directory of the type redis_var_run_t (redis.fc of selinux-policy).
+node_may_redis_create_socket_in() { # DIRECTORY
+  [[ $(getenforce 2>/dev/null) != Enforcing || ${1#/var} == /run/@(redis|valkey)?(/*) ]] ||
+    [[ $(stat -c %C "$1" 2>/dev/null) == *:redis_var_run_t:* ]]
 }
 
 # At each start, the agent redis gives its rundir to the server's user, with all that is in it.

@@ -4,6 +4,7 @@ add_hook inspect_drbd node_inspect_drbd
 node_inspect_drbd() {
   local name=${setting[drbd_resource]:-} drbdadm=(drbdadm -c "${setting[drbdconf]:-/etc/drbd.conf}") role link disks
   node_describe_units drbd.service
+  node_check_host_name_for_drbd
   if ! role=$("${drbdadm[@]}" role "$name" 2>/dev/null) || [[ $role != @(Primary|Secondary)* ]]; then
     echo 'role stopped'
     echo "behind the DRBD resource $name is not up. Check the name (drbdadm sh-resources), and run: drbdadm up $name"
@@ -16,6 +17,20 @@ node_inspect_drbd() {
       "or the split brain that the kernel has logged, and run: drbdadm connect $name"
   fi
   node_check_drbd_settings "$name" "${drbdadm[@]}"
+}
+
+# The agent and the handler crm-fence-peer look for the output of uname -n among the node names. If the Secondary fails,
+# the handler allows the promotion only on a node of that name, so Pacemaker would demote the Primary.
+node_check_host_name_for_drbd() {
+  local host remedy
+  host=$(uname -n)
+  if [[ $host == "$this_node" ]]; then return 0; fi
+  remedy="Translate again with $host= before the directory or file of this node, and use that name in kp2pcm.yaml too."
+  if [[ $(crm_node --name 2>/dev/null) == "$this_node" ]]; then
+    remedy='A cluster keeps its node names, so rename the host. See "DRBD and the node names" in docs/guide/nfs.md.'
+  fi
+  echo "problem DRBD needs a node name that equals the output of uname -n, which is $host. Otherwise the cluster stops" \
+    "the healthy Primary when the Secondary fails. $remedy"
 }
 
 # Each volume has the state of the local disk, and then those of the peers. A tiebreaker of DRBD 9 has no disk.

@@ -93,7 +93,7 @@ node_check_postgres_parameters() {
 
 # The agent refuses every action if the timeline, the template or the name is wrong.
 node_check_postgres_settings() {
-  local name file value connection template=${setting[recovery_template]:-${setting[pgdata]}/recovery.conf.pcmk} restart=''
+  local name file value template=${setting[recovery_template]:-${setting[pgdata]}/recovery.conf.pcmk} restart=''
   local -A value_of=() file_of=()
   while IFS='|' read -r name file value; do value_of[$name]=$value file_of[$name]=$file; done < <(node_query_postgres \
     "select name, sourcefile, setting from pg_settings where name ~ '^(primary_|wal_keep|hot_standby$)|_(director(y|ies)|timeline)$'
@@ -103,10 +103,7 @@ node_check_postgres_settings() {
   if [[ ${value_of[hot_standby]} != on ]]; then echo "problem the agent could not monitor a standby. Set hot_standby = on."; fi
   # Before version 12, the agent takes these settings from a template.
   if ((value_of[server_version_num] < 120000)); then
-    connection=$(grep -sv '^\s*#' "$template" | tr "'\n" '  ') || true
-    if [[ $connection != *" application_name=$this_node "* || $connection == *primary_slot_name* ]]; then
-      echo "problem the agent needs application_name=$this_node in primary_conninfo of $template, and no primary_slot_name."
-    fi
+    node_check_recovery_template "$template"
   else
     if [[ ${value_of[recovery_target_timeline]} != latest ]]; then
       echo "problem the standby could not follow a new primary. Set recovery_target_timeline = 'latest'."
@@ -122,6 +119,24 @@ node_check_postgres_settings() {
   done
 }
 
+# A standby reads its own recovery.conf, and only at its start. With another name there, the primary's guard would
+# never find it current.
+node_check_recovery_template() { # FILE
+  local lines connection
+  lines=$(grep -sv '^\s*#' "$1" | tr "'\n" '  ') || true
+  if [[ $lines != *" application_name=$this_node "* || $lines == *primary_slot_name* ]]; then
+    echo "problem the agent needs application_name=$this_node in primary_conninfo of $1, and no primary_slot_name."
+  fi
+  if ! [[ $lines =~ standby_mode\ *=\ *on\  && $lines =~ recovery_target_timeline\ *=\ *latest\  ]]; then
+    echo "problem the agent needs standby_mode = on and recovery_target_timeline = 'latest' in $1."
+  fi
+  connection=$(node_query_postgres 'select conninfo from pg_stat_wal_receiver') || true
+  if [[ -n $connection && " $connection " != *" application_name=$this_node "* ]]; then
+    echo "problem the running standby does not have the name of its node, so the cluster would never promote it. Write" \
+      "application_name=$this_node into primary_conninfo of ${setting[datadir]}/recovery.conf, and restart the standby."
+  fi
+}
+
 # primary_conninfo is never printed, because it may contain a password. The remedy keeps the options that it has.
 node_check_primary_conninfo() { # SENTENCE-ABOUT-RESTART
   local datadir file=${value_of[config_file]%/*}/peer.conf added="application_name=$this_node" finding user peer
@@ -134,6 +149,11 @@ node_check_primary_conninfo() { # SENTENCE-ABOUT-RESTART
   else
     return 0
   fi
+  # The command below would spoil a URI, and the standby would lose its primary.
+  if [[ ${value_of[primary_conninfo]} == postgres?(ql)://* ]]; then
+    echo "$finding Write it as keywords in place of a URI, such as 'host=PRIMARY user=USER $added'.$1"
+    return 0
+  fi
   if [[ $(realpath -m "$file") == "$datadir"/* ]]; then file=${setting[datadir]%/}.peer.conf; fi
   if [[ -z ${value_of[primary_conninfo]} ]]; then
     user=$(node_query_postgres 'select min(usename::text) from pg_stat_replication' | grep -xE '[A-Za-z0-9_.-]+') || true
@@ -141,10 +161,10 @@ node_check_primary_conninfo() { # SENTENCE-ABOUT-RESTART
     added="host=$peer port=${setting[pgport]} user=${user:-${setting[system_user]}} $added"
     finding+=" If the replication needs a password, put it into ~${setting[system_user]}/.pgpass."
   fi
-  printf '%s Run: old=%s && %s | install -m 600 -o %q /dev/stdin %q && %s && %s\n' "$finding$1" \
-    "\$($(node_print_psql_command 'show primary_conninfo'))" \
+  printf '%s Run: old=%s && install -m 600 -o %q /dev/null %q && %s >%q && %s && %s\n' "$finding$1" \
+    "\$($(node_print_psql_command 'show primary_conninfo'))" "${setting[system_user]}" "$file" \
     "sed -E \"s/application_name=('[^']*'|\\S*)//; s/['\\\\]/&&/g; s/.*/primary_conninfo = '& $added'/\" <<<\"\$old\"" \
-    "${setting[system_user]}" "$file" "$(node_print_append_command "${value_of[config_file]}" "include '$file'")" \
+    "$file" "$(node_print_append_command "${value_of[config_file]}" "include '$file'")" \
     "$(node_print_psql_command 'alter system reset primary_conninfo' 'select pg_reload_conf()')"
 }
 

@@ -43,8 +43,17 @@ describe_failback_to_replica() { # CLONE GROUP NODE-WITH-THE-PRIMARY
     # With equal priorities, the node that is MASTER first stays MASTER.
     if [[ -n $own && -n $other ]] && ((other <= own)); then continue; fi
     echo "Keepalived may move $2 from $3, which has the primary of $1, to the replica on $node, because of that node's" \
-      "priority. If check.sh says that the replica follows, move the primary there first: pcs resource move $1 --promoted"
+      "priority. If check.sh says that the replica follows, move the primary there first: $(print_command_that_moves_primary "$1")"
   done
+}
+
+# pcs 0.10 has another name for the option, and leaves a constraint that keeps the primary off its former node.
+print_command_that_moves_primary() { # CLONE
+  if [[ $(pcs --version 2>/dev/null) == 0.10.* ]]; then
+    echo "pcs resource move $1 --master --wait; pcs resource clear $1"
+  else
+    echo "pcs resource move $1 --promoted"
+  fi
 }
 
 # Prints the priority including the weights of the checks, or nothing if the translation did not have the node's file.
