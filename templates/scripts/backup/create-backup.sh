@@ -39,7 +39,7 @@ run_backup_step() {
     on_node "$node" node_print_backup_archive "$KEEPALIVED_UNIT" | tar -C "$directory.new/$node" -xf - ||
       die "The backup is not complete. See above."
     # Merge in the old backup's list of enabled units, so that a rollback re-enables units that an earlier run disabled.
-    cat "$directory/$node/services" >>"$directory.new/$node/services" 2>/dev/null || true
+    if [[ ! -e $directory/units-returned ]]; then cat "$directory/$node/services" >>"$directory.new/$node/services" 2>/dev/null || true; fi
   done
   # Keep the old backup of a node that `rollback.sh --without NODE` skipped. A new one would show the migrated state.
   left=$(cat "$WORK_DIR/left-out" 2>/dev/null || true)
