@@ -14,6 +14,7 @@ import {
   planFormat,
   type Resource,
 } from '../../plan/plan.ts';
+import { isPartOfServiceReadiness } from '../../plan/ready-service.ts';
 import { listColocationsAndOrders, primaryMoveRule } from '../../plan/replication.ts';
 import { isPartOfLinkWait } from '../../plan/returning-link.ts';
 import { quoteXml } from '../../text/quote-xml.ts';
@@ -45,7 +46,7 @@ function computePlanId({ nodes, resources, instances, balancers, cluster }: Plan
       // Each rollback.sh removes the wait for a returning link with the rest of the CIB that migrate.sh has recorded.
       // So the scripts of a release without that wait keep working.
       resources
-        .filter((resource) => !isPartOfLinkWait(resource))
+        .filter((resource) => !isPartOfLinkWait(resource) && !isPartOfServiceReadiness(resource))
         .map((resource) => [resource.id, kindOf(resource)]),
       instances.map(({ group, addresses }) => [group, addresses]),
       balancers?.map(({ node, keeper }) => [node, keeper]),

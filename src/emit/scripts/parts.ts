@@ -205,7 +205,12 @@ const parts: readonly ShellLibraryFile[] = [
   {
     name: 'services',
     in: scriptsThatChangeCluster,
-    when: createAgentUsagePredicate(/^systemd:|:(?:Filesystem|nginx|nfsserver)$/),
+    when: createAgentUsagePredicate(/^systemd:|:(?:Filesystem|nginx|nfsserver|attribute)$/),
+  },
+  {
+    name: 'unit-handover',
+    in: ['migrate.sh'],
+    when: createAgentUsagePredicate(/^systemd:|^ocf:pacemaker:attribute$/),
   },
   { name: 'nfs', in: scriptsThatInspectCluster, when: hasNfsServer },
   { name: 'nfs-preflight', in: ['migrate.sh'], when: hasNfsServer },
