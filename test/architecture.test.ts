@@ -110,7 +110,7 @@ describe('the source directories', () => {
     expect(
       relative.filter(
         ({ to }) =>
-          !/\.(?:tsx?|hbs|json|checksum|(?:conf|sh)\?raw)$|^src\/cli\/nodes\/programs\/.*\?raw$/.test(to),
+          !/\.(?:tsx?|hbs|json|checksum|(?:conf|sh|py)\?raw)$|^src\/cli\/nodes\/programs\/.*\?raw$/.test(to),
       ),
     ).toEqual([]);
   });

@@ -7,7 +7,7 @@ import { requireTool } from './require-tool.ts';
 const root = join(import.meta.dirname, '..');
 
 /** The Python files that have type annotations. Older files have none, and are not checked. */
-const typedFiles = ['templates', 'test']
+const typedFiles = ['src', 'templates', 'test']
   .flatMap((folder) =>
     readdirSync(join(root, folder), { recursive: true, encoding: 'utf8' }).map((name) => `${folder}/${name}`),
   )

@@ -56,6 +56,7 @@ export interface Options
   readonly keep?: boolean;
   readonly enter?: string;
   readonly stop?: boolean;
+  readonly login?: readonly string[];
 }
 
 /**
@@ -231,7 +232,7 @@ function pickOptionDefinitionsByName(rows: OptionDefinitions, names: readonly st
  * The subcommands that were added to kp2pcm later. A file of the same name takes precedence over them, for backward
  * compatibility: if a file named "survey" exists, `kp2pcm survey` still translates that file.
  */
-const subcommandsAddedLater: readonly string[] = ['regenerate', 'survey', 'rehearse', 'collect'];
+const subcommandsAddedLater: readonly string[] = ['regenerate', 'survey', 'rehearse', 'collect', 'run'];
 
 /** The definition of each command: its description, its arguments, and its options under their help headings. */
 export const commandDefinitions = {
@@ -244,7 +245,7 @@ export const commandDefinitions = {
     does: 'copy the files and facts of each host with ssh, into the directory HOST',
     takes: {
       '<hosts...>':
-        'HOST or USER@HOST: root, or an account with passwordless sudo; the variable KP_SSH replaces the command ssh',
+        'HOST or USER@HOST: root, or an account with sudo; the variable KP_SSH replaces the command ssh',
     },
     options: {
       'Options:': {
@@ -252,6 +253,22 @@ export const commandDefinitions = {
           'write the directories of the hosts into this directory (default: the working directory)',
         '--overwrite': 'also replace files that you have edited, and keep a copy of each',
         ...messages,
+      },
+    },
+  },
+  run: {
+    does: 'run a generated script on the nodes, over the logins that collect has used',
+    takes: {
+      '<script>': 'migrate.sh, check.sh or rollback.sh, of this or an earlier release',
+      '[args...]': 'the options of the script; those of run come before the script',
+    },
+    options: {
+      'Options:': {
+        '--login <user@host>': [
+          'use this login instead of those of collect; repeat it for each node; the script runs on the first',
+          parseNodeNames,
+        ],
+        ...pickOptionDefinitionsByName(messages, ['--diagnostics', '--color']),
       },
     },
   },
@@ -468,6 +485,7 @@ export function parseArguments(
   for (const name of commandNames.filter((one) => !isShadowed(one))) {
     const command = name === 'translate' ? program : program.command(name);
     addArgumentsToCommand(command, name);
+    if (name === 'run') command.passThroughOptions();
     // Defining options takes time, and only those of a subcommand that the command line names can matter.
     if (command === program || argv.includes(name)) addOptionsToCommand(command, name);
     command.action(() => {
@@ -525,7 +543,7 @@ function addOptionsToCommand(command: Command, name: Invocation['command']): voi
 function findOptionConflict({ command, words, options }: Invocation): string | undefined {
   const { output, emit, check, overwrite, nodes, pcs, strict, texts } = options;
   if (command === 'explain') return undefined;
-  if (command === 'regenerate' || command === 'survey' || options.recursive)
+  if (command === 'regenerate' || command === 'survey' || command === 'run' || options.recursive)
     return findUnsupportedOption(command, options);
   if (options.quick && options.events)
     return "'--quick' selects the events itself: use only one of '--quick' and '--events'";
@@ -559,7 +577,7 @@ function findOptionConflict({ command, words, options }: Invocation): string | u
 }
 
 /**
- * Returns an error text if `collect`, `regenerate`, `survey` or `diff --recursive` is given an option that it does not support.
+ * Returns an error text if `collect`, `run`, `regenerate`, `survey` or `diff --recursive` is given an option that it does not support.
  * The Commander library does not catch such an option if it comes before the subcommand, as in `kp2pcm --plain survey`.
  */
 function findUnsupportedOption(command: Invocation['command'], options: Options): string | undefined {
@@ -592,5 +610,6 @@ Exit codes:
   1   a difference was found, a rehearsal failed, or --strict, --fail-on or --fail-on-risk failed
   2   the command line is not valid, or the output cannot be written
   3   the configuration cannot be translated
-  4   something that collect, verify or rehearse needs is missing or has failed
-  70  a bug in kp2pcm`;
+  4   something that collect, run, verify or rehearse needs is missing or has failed
+  70  a bug in kp2pcm
+Once run has started a script, it exits with the code of that script.`;

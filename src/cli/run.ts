@@ -17,6 +17,7 @@ import { runPageCommand } from './page-command.ts';
 import { examples, type Presentation, parseArguments, severities } from './parse-arguments.ts';
 import { runRegenerateCommand } from './regenerate-command.ts';
 import { runRehearseCommand } from './rehearse/rehearse-command.ts';
+import { runScriptCommand } from './run-script/run-script-command.ts';
 import {
   type CliIo,
   type CommandResult,
@@ -32,6 +33,7 @@ import { runVerifyCommand } from './verify/verify-command.ts';
 const commands = {
   translate: runTranslateCommand,
   collect: runCollectCommand,
+  run: runScriptCommand,
   check: runCheckCommand,
   diff: (session: Session) => (session.options.recursive ? runRecursiveDiff(session) : runDiff(session)),
   regenerate: runRegenerateCommand,

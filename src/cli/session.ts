@@ -16,7 +16,13 @@ export interface TextSink {
 export interface CliIo {
   readonly stdout: TextSink;
   readonly stderr: TextSink;
-  readonly stdin: AsyncIterable<Uint8Array> & { readonly isTTY?: boolean };
+  readonly stdin: AsyncIterable<Uint8Array> & {
+    readonly isTTY?: boolean;
+    setRawMode?(isRaw: boolean): unknown;
+    destroy?(): unknown;
+  };
+  /** Reads a password from the terminal. Returns undefined if there is no terminal or no answer. */
+  readonly askPassword?: (prompt: string) => Promise<string | undefined>;
   /** The absolute path against which relative arguments are resolved. */
   readonly cwd: string;
   readonly env: Readonly<Record<string, string | undefined>>;
@@ -47,7 +53,7 @@ export const exitCodes = {
   different: 1,
   wrongUse: 2,
   notTranslatable: 3,
-  /** Something that `verify` or `rehearse` needs is not installed or has failed. */
+  /** Something that `collect`, `run`, `verify` or `rehearse` needs is not installed or has failed. */
   toolMissing: 4,
   bug: 70,
 } as const;

@@ -1,5 +1,6 @@
 import { fstatSync, ftruncateSync, readFileSync, realpathSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
+import { askPassword } from './ask-password.ts';
 import { runWithSignalsDeferred } from './defer-signals.ts';
 import { tryReadOrUndefined } from './if-readable.ts';
 import { runCli } from './run.ts';
@@ -60,6 +61,7 @@ export function start(readHtmlPage: () => string | undefined = readInstalledHtml
     get stdin() {
       return process.stdin;
     },
+    askPassword,
     cwd: process.cwd(),
     env: process.env,
     page: readHtmlPage,

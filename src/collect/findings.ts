@@ -1,10 +1,11 @@
 import { defineMessageTypes } from '../../grammar/source/diagnostic.ts';
 
-/** The messages of `kp2pcm collect`. */
+/** The messages of `kp2pcm collect` and `kp2pcm run`. */
 export const collectFindings = defineMessageTypes({
   unreachable: `KP626 error: a host cannot be asked
-    kp2pcm collect runs \`ssh HOST bash\`. The account must be root, or may use sudo without a password.
-    The directory of this host was not written. Set KP_SSH to use another command or other options than those of ssh.`,
+    kp2pcm collect and kp2pcm run use \`ssh HOST bash\`. The account must be root, or may run bash with sudo.
+    collect has not written the directory of this host, and run has not started the script.
+    Set KP_SSH to use another command or other options than those of ssh.`,
   unusableAnswer: `KP627 error: the answer of a host cannot be used
     The host has no readable Keepalived configuration, or its answer is not valid or exceeds a limit.
     The directory of this host was not written. docs/reference/collect.md states the limits.`,
@@ -20,4 +21,7 @@ export const collectFindings = defineMessageTypes({
     Remove the secrets before you commit or share the files. kp2pcm recognises only the usual forms of a password.`,
   uncertainFacts: `KP631 warning: a node could not tell everything
     kp2pcm collect asks the running processes for their files and settings. The message says what it has assumed instead.`,
+  connectionLost: `KP649 error: kp2pcm run has lost a connection
+    The script was not killed, and the VIPs stay up. A full script stops at its next command on another node, and a
+    plain script waits there. Run the same command again soon, because failover may not be possible until it has ended.`,
 });

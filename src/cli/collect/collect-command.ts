@@ -6,12 +6,10 @@ import { listFilesWithSecrets } from '../../collect/secret-files.ts';
 import { commandLineFindings } from '../../diagnostics/catalogue.ts';
 import { escapeToSingleLine, quoteText } from '../../shell/quote-text.ts';
 import { formatCount } from '../../text/phrases.ts';
-import { type CliIo, type CommandResult, exitCodes, failWithUsageError, type Session } from '../session.ts';
+import { type CommandResult, exitCodes, failWithUsageError, type Session } from '../session.ts';
+import { checkDestinations, getHostOfDestination, recordLogin } from './logins.ts';
 import { writeNodeDirectory } from './node-directory.ts';
-import { ConnectionError, openRemoteShell } from './remote-shell.ts';
-
-/** Matches `[USER@]HOST`. Neither part can be an option of ssh, and the host is safe as the name of a directory. */
-const destinationPattern = /^(?:\w[\w.@-]*@)?[A-Za-z0-9][\w.:-]*$/;
+import { ConnectionError, createRootLogin, type RemoteShell } from './remote-shell.ts';
 
 /** Runs `kp2pcm collect HOST…`. The command line names each directory, so that no node can choose where it is written. */
 export async function runCollectCommand(session: Session): Promise<CommandResult> {
@@ -19,26 +17,22 @@ export async function runCollectCommand(session: Session): Promise<CommandResult
     words,
     options: { output = '.' },
   } = session;
-  const getDirectory = (destination: string): string => join(output, destination.replace(/.*@/, ''), '/');
+  const getDirectory = (destination: string): string => join(output, getHostOfDestination(destination), '/');
   const directories = words.map(getDirectory);
-  const invalid = words.find((word) => !destinationPattern.test(word) || /^[^:]*:[^:]*$/.test(word));
-  if (invalid !== undefined)
-    return failWithUsageError(commandLineFindings.wrongUse, {
-      summary: `'${invalid}' is not a host`,
-      help: 'write HOST or USER@HOST; set a port or a key in ~/.ssh/config, or with KP_SSH="ssh -p 2222"',
-    });
-  const repeated = words.find((word, index) => directories.indexOf(getDirectory(word)) < index);
-  if (repeated !== undefined)
-    return failWithUsageError(commandLineFindings.wrongUse, {
-      summary: `the host '${repeated}' is given twice`,
-    });
+  const wrongUse = checkDestinations(words);
+  if (wrongUse) return wrongUse;
+  const logIn = createRootLogin(session.io);
   const results: CommandResult[] = [];
   // The hosts are asked one after the other, because ssh may prompt for a password.
   for (const destination of words) {
-    const { value: node, diagnostics } = await askHost(destination, session.io);
+    const { value: node, diagnostics } = await askHost(destination, logIn);
     const store = (): CommandResult =>
       node ? storeNode(node, getDirectory(destination), session) : { exitCode: exitCodes.toolMissing };
     const result = await (session.io.withoutInterruption?.(store) ?? store());
+    if (node) {
+      const directory = resolve(session.io.cwd, getDirectory(destination));
+      recordLogin({ destination, name: node.facts.name, directory }, session.io);
+    }
     results.push({ ...result, diagnostics: [...diagnostics, ...(result.diagnostics ?? [])] });
   }
   const exitCode = Math.max(...results.map((result) => result.exitCode));
@@ -51,22 +45,23 @@ export async function runCollectCommand(session: Session): Promise<CommandResult
   };
 }
 
-async function askHost(destination: string, io: CliIo): Promise<Reported<CollectedNode | undefined>> {
-  const { ask, close } = openRemoteShell(destination, io);
+async function askHost(
+  destination: string,
+  logIn: ReturnType<typeof createRootLogin>,
+): Promise<Reported<CollectedNode | undefined>> {
+  let shell: RemoteShell | undefined;
   try {
-    return await collectNode(destination, ask);
+    shell = await logIn(destination);
+    return await collectNode(destination, shell.ask);
   } catch (error) {
     if (!(error instanceof ConnectionError)) throw error;
     const failure = report(collectFindings.unreachable, {
       summary: `${destination} cannot be asked: ${error.message}`,
-      detail: escapeToSingleLine(error.output.replace(/\s+/g, ' ')) || undefined,
-      help: /\bsudo\b/.test(error.output)
-        ? 'log in as root, or with an account that may use sudo without a password: USER@HOST'
-        : `check that this command works: ssh ${destination} bash --version`,
+      ...error.explain(destination),
     });
     return { value: undefined, diagnostics: [failure] };
   } finally {
-    close();
+    shell?.close();
   }
 }
 

@@ -1,9 +1,10 @@
 import { collectLimits } from '../../collect/answers.ts';
 import type { AskNode } from '../../collect/collect-node.ts';
+import { escapeToSingleLine, quoteText } from '../../shell/quote-text.ts';
 import { spawn } from '../nodes/run-command.ts';
 import type { CliIo } from '../session.ts';
 
-/** The connection to a host has failed. The message is a clause, and `output` is the end of ssh's error output. */
+/** The connection to a host has failed. The message is a clause, and `output` is the end of what the host has printed. */
 export class ConnectionError extends Error {
   readonly output: string;
 
@@ -11,72 +12,155 @@ export class ConnectionError extends Error {
     super(message);
     this.output = output;
   }
+
+  /** Returns the cause and the remedy for a message. */
+  explain(destination: string): { readonly detail: string | undefined; readonly help: string } {
+    const detail = escapeToSingleLine(this.output.replace(/\s+/g, ' ').trim()) || undefined;
+    if (/must have a tty/.test(this.output))
+      return {
+        detail,
+        help: "sudo has the setting requiretty: add the line 'Defaults:USER !requiretty' for this account with visudo",
+      };
+    if (this.message === noPassword)
+      return { detail, help: 'run kp2pcm in a terminal, or log in as root or with sudo without a password' };
+    if (/\bsudo(?:ers)?\b/.test(this.output))
+      return { detail, help: 'log in as root, or with an account that may run bash with sudo: USER@HOST' };
+    return { detail, help: `check that this command works: ssh ${destination} bash --version` };
+  }
 }
 
+const noPassword = 'sudo needs a password, and none was entered';
+
 /** The node gets no terminal, no agent and no X11, whatever ~/.ssh/config says. ssh may still ask for a password. */
-const defaultSsh = 'ssh -T -a -x -o ConnectTimeout=10 -o ServerAliveInterval=5 -o ServerAliveCountMax=3';
+const defaultSsh = 'ssh -T -a -x -C -o ConnectTimeout=10 -o ServerAliveInterval=5 -o ServerAliveCountMax=3';
 
 /** This leaves time to type a password, and ends the wait for a file on a dead NFS mount. */
 const answerTimeoutS = 120;
 
-/** bash reads a pipe byte by byte, so the shell that sudo starts continues with the second line. */
-const preamble = `((EUID == 0)) || exec sudo -n bash --norc -s
-export LC_ALL=C PATH=$PATH:/usr/local/sbin:/usr/sbin:/sbin; cd /
+/** These lines separate what kp2pcm expects from whatever the account's login files print. */
+const marks = {
+  root: 'kp2pcm-root',
+  password: 'kp2pcm-password',
+  begin: 'kp2pcm-begin',
+  end: 'kp2pcm-end',
+} as const;
+
+/**
+ * bash reads a pipe byte by byte, so the shell that sudo starts continues with the next line. Nothing is sent before
+ * one of the marks has arrived, so that sudo never takes code for a password, and bash never takes a password for code.
+ * With -k, sudo does not remember the password for other commands of the account.
+ */
+const becomeRoot = `announce='echo; echo ${marks.root}'; if ((EUID == 0)); then eval "$announce"
+elif sudo -n bash --norc -s </dev/null &>/dev/null; then eval "$announce"; exec sudo -n bash --norc -s
+else exec sudo -k -S -p ${quoteText(marks.password)} bash --norc -c "$announce; exec bash --norc -s"; fi
 `;
 
-/** These lines separate an answer from whatever the account's login files print. */
-const [beginMark, endMark] = ['kp2pcm-begin', 'kp2pcm-end'];
+/** A shell on a host, behind one run of ssh. */
+export class RemoteShell {
+  /** Resolves when ssh has ended. */
+  readonly ended: Promise<void>;
+  readonly #child;
+  #output = '';
+  #errors = '';
+  #failure: string | undefined;
+  #wake = (): void => {};
+  /** The number of bytes that the host may still send. */
+  allowedBytes: number = collectLimits.answerBytes;
 
-/** Starts a root shell on a host. One connection serves all questions, so that the user logs in only once. */
-export function openRemoteShell(
-  destination: string,
-  { env, cwd }: CliIo,
-): { readonly ask: AskNode; readonly close: () => void } {
-  const [program = '', ...options] = (env['KP_SSH']?.trim() || defaultSsh).split(/\s+/);
-  const child = spawn(program, [...options, destination, 'bash', '--norc', '-s'], { env, cwd });
-  let [output, errors, receivedBytes] = ['', '', 0];
-  let failure: string | undefined;
-  let wake = (): void => {};
-  const close = (): void => {
-    for (const stream of [child.stdin, child.stdout, child.stderr]) stream.destroy();
-    child.kill();
-  };
-  const fail = (reason: string): void => {
-    failure ??= reason;
-    close();
-    wake();
-  };
-  child.stdout.setEncoding('utf8').on('data', (text: string) => {
-    output += text;
-    receivedBytes += Buffer.byteLength(text);
-    if (receivedBytes > collectLimits.answerBytes)
-      fail(`it has sent more than ${collectLimits.answerBytes / 1024 / 1024} MiB`);
-    else if (text.endsWith('\n')) wake();
-  });
-  child.stderr.setEncoding('utf8').on('data', (text: string) => {
-    errors = (errors + text).slice(-500);
-  });
-  // A failed write means that ssh has ended, and its exit status says more.
-  child.stdin.on('error', () => undefined);
-  child.on('error', () => fail(`${program} cannot be started`));
-  child.on('close', (status, signal) => fail(`${program} has ended with ${signal ?? `status ${status}`}`));
-  child.stdin.write(preamble);
-  const ask: AskNode = async (code) => {
-    output = '';
-    // The braces keep bash from running code that has arrived only in part.
-    child.stdin.write(`{ echo; echo ${beginMark}\n${code}\necho ${endMark}; } </dev/null\n`);
-    const timer = setTimeout(
-      () => fail(`it has not answered within ${answerTimeoutS} s`),
-      answerTimeoutS * 1000,
-    );
-    while (failure === undefined && !output.endsWith(`\n${endMark}\n`))
-      await new Promise<void>((resolve) => {
-        wake = resolve;
+  constructor(destination: string, { env, cwd }: CliIo) {
+    const [program = '', ...options] = (env['KP_SSH']?.trim() || defaultSsh).split(/\s+/);
+    const child = spawn(program, [...options, destination, 'bash', '--norc', '-s'], { env, cwd });
+    this.#child = child;
+    child.stdout.setEncoding('utf8').on('data', (text: string) => {
+      this.#output += text;
+      this.allowedBytes -= Buffer.byteLength(text);
+      if (this.allowedBytes < 0)
+        this.close(`it has sent more than ${collectLimits.answerBytes / 1024 / 1024} MiB`);
+      else if (text.includes('\n')) this.#wake();
+    });
+    child.stderr.setEncoding('utf8').on('data', (text: string) => {
+      const parts = (this.#errors + text).split(marks.password);
+      this.#errors = parts.join('').slice(-500);
+      // sudo prints its prompt on standard error.
+      if (parts.length > 1) this.#output += `\n${marks.password}\n`;
+      this.#wake();
+    });
+    // A failed write means that ssh has ended, and its exit status says more.
+    child.stdin.on('error', () => undefined);
+    child.on('error', () => this.close(`${program} cannot be started`));
+    this.ended = new Promise((resolve) => {
+      child.on('close', (status, signal) => {
+        this.close(`${program} has ended with ${signal ?? `status ${status}`}`);
+        resolve();
       });
-    clearTimeout(timer);
-    if (failure !== undefined) throw new ConnectionError(failure, errors.trim());
-    const lines = output.split('\n');
-    return lines.slice(lines.indexOf(beginMark) + 1, -2);
+    });
+  }
+
+  write(text: string): void {
+    this.#child.stdin.write(text);
+  }
+
+  /** Ends ssh. A read that finds no more output then throws a ConnectionError with the first reason. */
+  close(reason = 'the connection was closed'): void {
+    this.#failure ??= reason;
+    for (const stream of [this.#child.stdin, this.#child.stdout, this.#child.stderr]) stream.destroy();
+    this.#child.kill();
+    this.#wake();
+  }
+
+  /**
+   * Returns the output up to the end of the first line that matches.
+   * @param showsOutput Puts the output into the error. A refused login may give its reason there.
+   */
+  async readThrough(line: RegExp, timeoutS = answerTimeoutS, showsOutput = false): Promise<string> {
+    const timer = setTimeout(() => this.close(`it has not answered within ${timeoutS} s`), timeoutS * 1000);
+    let passed = '';
+    for (;;) {
+      const match = line.exec(this.#output);
+      const end = match ? match.index + match[0].length : this.#output.lastIndexOf('\n') + 1;
+      passed += this.#output.slice(0, end);
+      this.#output = this.#output.slice(end);
+      if (match || this.#failure !== undefined) clearTimeout(timer);
+      if (match) return passed;
+      if (this.#failure !== undefined) {
+        const shown = showsOutput ? (passed + this.#output).slice(-500) : '';
+        throw new ConnectionError(this.#failure, `${shown}\n${this.#errors}`);
+      }
+      await new Promise<void>((resolve) => {
+        this.#wake = resolve;
+      });
+    }
+  }
+
+  /** Runs code, and returns the lines that it prints. */
+  readonly ask: AskNode = async (code) => {
+    // The braces keep bash from running code that has arrived only in part.
+    this.write(`{ echo; echo ${marks.begin}\n${code}\necho ${marks.end}; } </dev/null\n`);
+    const lines = (await this.readThrough(new RegExp(`^${marks.end}\n`, 'm'))).split('\n');
+    return lines.slice(lines.indexOf(marks.begin) + 1, -2);
   };
-  return { ask, close };
+}
+
+/**
+ * Returns a function that starts a root shell on a host, or throws a ConnectionError. The password of sudo is kept in
+ * memory for the next host, and is asked for again only if a host refuses it. Await each call before the next one,
+ * because ssh may prompt too.
+ */
+export function createRootLogin(io: CliIo): (destination: string) => Promise<RemoteShell> {
+  let password: string | undefined;
+  return async (destination) => {
+    const shell = new RemoteShell(destination, io);
+    shell.write(becomeRoot);
+    const nextMark = new RegExp(`^(?:${marks.root}|${marks.password})\n`, 'm');
+    for (let attempt = 0; ; attempt++) {
+      if ((await shell.readThrough(nextMark, answerTimeoutS, true)).endsWith(`${marks.root}\n`)) break;
+      const refusal = attempt > 0 ? 'That password was refused. ' : '';
+      if (attempt > 0 || password === undefined)
+        password = await io.askPassword?.(`${refusal}Password for sudo on ${destination}: `);
+      if (password === undefined) shell.close(noPassword);
+      else shell.write(`${password}\n`);
+    }
+    shell.write('export LC_ALL=C PATH=$PATH:/usr/local/sbin:/usr/sbin:/sbin; cd /\n');
+    return shell;
+  };
 }

@@ -1,0 +1,123 @@
+import { createHash } from 'node:crypto';
+import { existsSync, lstatSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { basename, dirname, join, resolve } from 'node:path';
+import { quoteText } from '../../shell/quote-text.ts';
+import { tryReadOrUndefined } from '../if-readable.ts';
+import type { CliIo } from '../session.ts';
+import { describeSystemError } from '../write-output-directory.ts';
+import relaySsh from './relay_ssh.py?raw';
+import type { ScriptStart } from './relay-protocol.ts';
+import startScript from './start-script.sh?raw';
+
+/** A generated script of any release, with all that it needs from the workstation. */
+export interface CarriedScript {
+  /** The absolute path. */
+  readonly path: string;
+  /** The names of the nodes, or undefined if the script learns them only when it runs. */
+  readonly nodes: readonly string[] | undefined;
+  readonly isPlain: boolean;
+  readonly isCheck: boolean;
+  /** A checksum of the script and its arguments, by which a paused run is recognised. */
+  readonly command: string;
+  readonly start: ScriptStart;
+}
+
+/** The scripts look for these files beside themselves. */
+const siblings = ['rollback.sh', 'check.sh', 'backup.sh', 'kp2pcm.sha256'];
+
+const readBytes = (path: string): string => readFileSync(path, 'latin1');
+
+/** Reads a script and the files that its options name. Returns the problem as a clause if that fails. */
+export function readCarriedScript(words: readonly string[], io: CliIo): CarriedScript | string {
+  const [given = '', ...options] = words;
+  const path = resolve(io.cwd, given);
+  const files: Record<string, string> = { 'relay_ssh.py': relaySsh, 'start-script.sh': startScript };
+  const passwords: Record<number, string> = {};
+  const carriedWords = [basename(path), ...options];
+  let [reading, text] = [given, ''];
+  try {
+    text = readBytes(path);
+    for (const [index, option] of words.slice(0, -1).entries()) {
+      reading = words[index + 1] ?? '';
+      if (/^--(?:device-)?password-file$/.test(option))
+        passwords[index + 1] = `${readBytes(resolve(io.cwd, reading)).slice(0, 4000).split('\n')[0]}\n`;
+      if (option !== '--rollback') continue;
+      files['given-rollback.sh'] = readBytes(resolve(io.cwd, reading));
+      carriedWords[index + 1] = '../given-rollback.sh';
+    }
+  } catch (error) {
+    return `'${reading}' cannot be read: ${describeSystemError(error)}`;
+  }
+  const origin = /^# (?:Written|Made) by kp2pcm .*/m.exec(text)?.[0];
+  if (origin === undefined || !/^#!.*bash\n/.test(text) || !/KP_SSH|^ssh_options=/m.test(text))
+    return `'${given}' is not a migrate.sh, check.sh, rollback.sh or backup.sh of kp2pcm`;
+  for (const name of siblings) {
+    const content = tryReadOrUndefined(() => readBytes(join(dirname(path), name)));
+    if (content !== undefined) files[`script/${name}`] = content;
+  }
+  files[`script/${basename(path)}`] = text;
+  const variables = { ...pickVariables(text, io), KP_RUN: `kp2pcm run ${formatDirectoryPrefix(given)}` };
+  const hasTerminalOutput = io.stdout.isTTY && io.stderr.isTTY;
+  const terminalStreams = io.stdin.isTTY ? (hasTerminalOutput ? 3 : 1) : 0;
+  return {
+    path,
+    nodes: readNodeNames(text),
+    isPlain: origin.includes(' with --plain,'),
+    isCheck: /^.*\n# Checks /.test(text),
+    command: createHash('sha256')
+      .update(JSON.stringify([text, options]))
+      .digest('hex')
+      .slice(0, 12),
+    start: { files, words: carriedWords, passwords, variables, terminalStreams },
+  };
+}
+
+function formatDirectoryPrefix(script: string): string {
+  return dirname(script) === '.' ? '' : quoteText(`${dirname(script)}/`);
+}
+
+/** Reads `nodes=(lb1 "$NODE2")` on the first page. A name in ASSUMED is only a placeholder. */
+function readNodeNames(text: string): string[] | undefined {
+  const words = /^nodes=\((.*)\)/m.exec(text)?.[1]?.trim().split(/\s+/);
+  if (words === undefined || /^ASSUMED=\([^)]/m.test(text)) return undefined;
+  const names = words.map((word) => {
+    const variable = /^"\$(NODE\d+)"$/.exec(word)?.[1];
+    const value = variable === undefined ? word : new RegExp(`^${variable}=(\\S+)`, 'm').exec(text)?.[1];
+    return value?.replace(/^(['"])(.*)\1$/, '$2') ?? '';
+  });
+  return names.every((name) => /^[A-Za-z0-9][\w.-]*$/.test(name)) ? names : undefined;
+}
+
+/** Picks the settings of the scripts, and the variables from which this script takes secrets. */
+function pickVariables(text: string, { env }: CliIo): Record<string, string> {
+  const secrets = text.matchAll(/^ *needs_secret \S+ environment (\w+)$|^\w+=\$\(printenv (\w+) /gm);
+  const names = [
+    'KP_WORK_DIR',
+    'KP_LOCK_FILE',
+    ...[...secrets].map(([, full, plain]) => full ?? plain ?? ''),
+  ];
+  return Object.fromEntries(names.flatMap((name) => (env[name] === undefined ? [] : [[name, env[name]]])));
+}
+
+/**
+ * Writes the rollback.sh that has come back beside the script. As on a node, a different file of that name is kept as
+ * rollback.sh.1, .2 and so on. Returns a line for the user.
+ */
+export function storeRollbackScript({ path }: CarriedScript, bytes: string): string {
+  const target = join(dirname(path), 'rollback.sh');
+  if (tryReadOrUndefined(() => readBytes(target)) === bytes) return '';
+  const unfinished = `${target}.kp2pcm-new`;
+  let number = 1;
+  while (lstatSync(`${target}.${number}`, { throwIfNoEntry: false })) number++;
+  const kept = existsSync(target) ? `${target}.${number}` : undefined;
+  try {
+    rmSync(unfinished, { force: true });
+    writeFileSync(unfinished, bytes, { encoding: 'latin1', mode: 0o755, flag: 'wx' });
+    if (kept) renameSync(target, kept);
+    renameSync(unfinished, target);
+  } catch (error) {
+    tryReadOrUndefined(() => rmSync(unfinished, { force: true }));
+    return `Warning: ${target} cannot be written: ${describeSystemError(error)}. The nodes have a copy below /var/lib/kp2pcm.\n`;
+  }
+  return `Saved ${target} on this machine.${kept ? ` The former file is ${kept}.` : ''}\n`;
+}

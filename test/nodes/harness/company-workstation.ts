@@ -1,0 +1,73 @@
+import { expect } from 'vitest';
+import { runCommandOrThrow } from '../../../src/cli/nodes/run-command.ts';
+import { administrator, setUpCompanyNodes } from './company-nodes.ts';
+import type { LiveCluster } from './live-cluster.ts';
+import { getTestProgramPath } from './test-programs.ts';
+import { clusterPassword, Workstation, type WorkstationRun } from './workstation.ts';
+
+/** Returns the ssh alias of a node, which has nothing in common with its host name: web-1 for lb1. */
+export const getAlias = (node: string): string => `web-${node.slice(-1)}`;
+
+/** A workstation beside company nodes. Its ssh runs on the machine `client`, with a key for the administrator only. */
+export class CompanyWorkstation extends Workstation {
+  readonly aliases = this.cluster.nodes.map(getAlias);
+  readonly logins = this.aliases.map((alias) => `${administrator.name}@${alias}`);
+
+  /** Turns booted nodes into company nodes, and returns the workstation of their administrator. */
+  static async setUpWithNodes(cluster: LiveCluster): Promise<CompanyWorkstation> {
+    await setUpCompanyNodes(cluster);
+    const workstation = new CompanyWorkstation(cluster);
+    await workstation.#installKey();
+    return workstation;
+  }
+
+  async #installKey(): Promise<void> {
+    await runCommandOrThrow(['ssh-keygen', '-q', '-t', 'ed25519', '-N', '', '-f', this.path('.key')]);
+    const hosts = this.aliases.map((alias, index) => `Host ${alias}\n  HostName 192.0.2.${index + 1}\n`);
+    const settings = [
+      `IdentityFile ${this.path('.key')}`,
+      `UserKnownHostsFile ${this.path('.known-hosts')}`,
+      'StrictHostKeyChecking accept-new',
+      'IdentityAgent none',
+      'BatchMode yes',
+      'ConnectTimeout 5',
+      'LogLevel error',
+    ];
+    this.write('.ssh-config', `${settings.join('\n')}\n${hosts.join('')}`);
+    for (const node of this.cluster.nodes)
+      await this.cluster.writeFile(node, `/home/${administrator.name}/.ssh/authorized_keys`, this.read('.key.pub'));
+  }
+
+  protected override buildSshCommand(): string[] {
+    return this.cluster.buildMachineCommand('client', 'ssh', '-F', this.path('.ssh-config'));
+  }
+
+  /**
+   * Runs the command, and breaks a connection instead of passing on a message of the relay that matches `pattern`.
+   * A silent break is like a pulled cable: neither side is told.
+   */
+  runUntilBreak(argv: readonly string[], pattern: RegExp, { skip = 0, isSilent = false } = {}): Promise<WorkstationRun> {
+    this.write('.break', JSON.stringify({ pattern: pattern.source, skip, isSilent }));
+    const breaker = ['python3', getTestProgramPath('breaking_ssh.py'), this.path('.break')];
+    return this.tryKp2pcm(argv, [...breaker, ...this.buildSshCommand()]);
+  }
+
+  /** Runs on the nodes the firewall commands that preflight has printed. Returns their number. */
+  async runPrintedFirewallCommands({ stderr }: WorkstationRun): Promise<number> {
+    const commands = [...stderr.matchAll(/^!! .* Run on (lb\d)\S*: (.*)$/gm)];
+    for (const [, node = '', command = ''] of commands) await this.cluster.run(node, command);
+    return commands.length;
+  }
+
+  /** Expects no process, socket, key or sudo ticket of `kp2pcm run` on the nodes, and no password in their files. */
+  async expectNothingLeftBehind(): Promise<void> {
+    const search = `pgrep -af 'kp2pcm-ru[n]'; find /run -name 'kp2pcm-run*' -o -name 'kp2pcm-ssh*' -o -path '/run/sudo/ts/*' -size +0
+      find /root/.ssh /home/*/.ssh -type f 2>/dev/null | xargs wc -l
+      passwords=$(cat); { journalctl -a; grep -rsa -D skip -Ff <(echo "$passwords") /var/lib/{kp2pcm,pcsd} /var/log /run /tmp /home /root; } |
+        grep -aFf <(echo "$passwords")`;
+    for (const node of this.cluster.nodes) {
+      const { stdout } = await this.cluster.tryRun(node, search, `${administrator.password}\n${clusterPassword}\n`);
+      expect(stdout, node).toBe(`1 /home/${administrator.name}/.ssh/authorized_keys\n`);
+    }
+  }
+}
