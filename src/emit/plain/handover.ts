@@ -144,7 +144,9 @@ export function listCleanupCommands(plan: Plan): string[] {
       ({ id }) =>
         `test ! -x ${filter} || ${formatShellCommand(`OCF_RESOURCE_INSTANCE=${id}`, filter, 'stop')}`,
     );
-  const installed = plan.files.filter((file) => isAgentFile(file) || file.path.endsWith('.d/kp2pcm.conf'));
+  const installed = plan.files.filter(
+    (file) => isAgentFile(file) || /\.d\/kp2pcm(?:-start)?\.conf$/.test(file.path),
+  );
   const paths = new Set([
     ...installed.map(({ path }) => path),
     ...listManagedSystemdUnits(plan).map(({ pacemakerDropIn }) => pacemakerDropIn),

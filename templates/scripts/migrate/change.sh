@@ -227,7 +227,7 @@ reenable_units_removed_from_plan() {
   local unit node
   for unit in $left_units; do
     for node in "${nodes[@]}"; do
-      remove_pacemaker_drop_ins "$node" "$unit"
+      remove_drop_ins_of_units "$node" "$unit"
       if was_unit_enabled "$node" "$unit.service"; then
         run on_node "$node" systemctl enable "$unit.service"
       else

@@ -103,3 +103,12 @@ node_remove_unused_agents() { # fast|standard (the value of --agents)
 was_unit_enabled() { # NODE UNIT
   grep -qsxF "$2 enabled" "$WORK_DIR/backup/$1/services" || grep -qsxF "$1 $2" "$WORK_DIR/backup/enabled-units"
 }
+
+# Removes the drop-ins that Pacemaker and the plan have added to units that the cluster no longer runs.
+remove_drop_ins_of_units() { # NODE UNIT...
+  local unit
+  remove_pacemaker_drop_ins "$@"
+  for unit in "${@:2}"; do
+    run on_node "$1" node_remove_drop_in "/etc/systemd/system/${unit%.service}.service.d/kp2pcm-start.conf"
+  done
+}

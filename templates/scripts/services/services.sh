@@ -92,7 +92,7 @@ remove_pacemaker_drop_ins_of_services() {
   local node
   for node in "${reachable_nodes[@]}"; do
     # shellcheck disable=SC2046 # one word for each unit
-    remove_pacemaker_drop_ins "$node" $(list_systemd_units_run_by_cluster "$node")
+    remove_drop_ins_of_units "$node" $(list_systemd_units_run_by_cluster "$node")
   done
 }
 
