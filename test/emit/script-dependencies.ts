@@ -23,7 +23,13 @@ export const unreachedCalls: Readonly<Record<string, Readonly<Record<string, rea
     keepalived: ['node_undo_temporary_network_changes'],
   },
   'rollback.sh': {
-    checklist: ['describe_surplus_successes', 'is_check_failure_expected', 'report_failing_check'],
+    checklist: [
+      'add_vips_of_unreachable_nodes',
+      'describe_missing_vip',
+      'describe_surplus_successes',
+      'is_check_failure_expected',
+      'report_failing_check',
+    ],
     'corosync-restart': ['install_file'],
   },
 };

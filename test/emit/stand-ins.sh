@@ -23,6 +23,7 @@ stand_in() { # PROGRAM ARGUMENT...
     uname) echo "$STUB_NODE" ;;
     getent) grep " $last$" "$STUB_WORLD/hosts" || return 2 ;;
     mountpoint) is_listed mounts "$STUB_NODE $last" ;;
+    ping) is_listed answering-addresses "$last" ;;
     pgrep) answer keepalived-processes ;;
     # Let `flock -n` fail if the test has created the file `locked`. A real lock would not work, because all simulated
     # nodes run on one machine.

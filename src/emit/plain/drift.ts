@@ -15,7 +15,7 @@ export function collectValuesForDrift(plan: Plan, pcs: PcsDialect) {
     hasScores,
     hasNotifyAgent,
     functions: [
-      copyShellFunctions(['quote_words', 'node_read_xml']),
+      copyShellFunctions(['quote_words', 'node_read_xml', 'print_command_for_last_nodes']),
       copyScriptPart('pcs-commands'),
       copyScriptPart('plan-drift'),
       copyScriptPart('operation-drift'),

@@ -24,7 +24,7 @@ collect_node_facts() {
   done <<<"$node_output"
 }
 
-record_vip_location() { holders[$1]=$2 facts["$2 has $1"]=${plan["place $1 $2"]}; } # VIP NODE
+record_vip_location() { holders[$1]+=${holders[$1]:+ }$2 facts["$2 has $1"]=${plan["place $1 $2"]}; } # VIP NODE
 
 # Prints `ADDRESS INTERFACE PREFIX-LENGTH` for each of the given addresses that is up on this node.
 node_find_addresses() { # IP[%INTERFACE]...

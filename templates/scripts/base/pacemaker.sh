@@ -63,6 +63,7 @@ node_print_cluster_status() {
       gone = / (orphaned|removed)="true"/
       sub(/:.*/, "", id)
       if (/ managed="false"/) print "unmanaged\t" id
+      if (/ failed="true"/) print "failed\t" id
       if (group != "") print "parts " group "\t" id
       if (/\/>/) id = ""
     }

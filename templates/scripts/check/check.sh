@@ -32,13 +32,14 @@ test_node_failover() { # NODE
     if [[ -n $text ]]; then warn "$text"; fi
   done <<<"${plan[drill_warnings]:-}"
   confirm "Put $1 on standby? These resources will move or stop:$running"
+  say "== standby of $1"
   on_standby=$1
   trap take_node_out_of_standby EXIT
   trap 'exit 1' HUP INT TERM
   trap '' PIPE
   run pcs node standby "$1"
   wait_until_idle
-  check_placement
+  quiet=yes check_placement
   for group in "${moving_groups[@]}"; do
     if [[ $running != *" ${plan["members $group"]%%[ /]*} "* ]]; then continue; fi
     place=${holders[${plan["members $group"]%% *}]:-no node}
@@ -58,7 +59,7 @@ test_node_failover() { # NODE
     run_check_and_print_ok_or_failure "$text, as it should be" "$text, but should be on $wanted" test "$place" = "$wanted"
   done
   wait_until_idle
-  check_placement
+  quiet=yes check_placement
 }
 
 exit_like_nagios_plugin() { # STATUS TEXT...
@@ -78,27 +79,58 @@ describe_why_node_is_outside_of_cluster() {
   fi
 }
 
-# A node outside of the cluster can only look for the VIPs on the nodes that answer. Any other node may hold them.
+# Prints how to give quorum to the nodes that are left. Nothing is printed unless all missing nodes are silent.
+print_advice_for_last_nodes() {
+  local node missing='' online=0
+  for node in "${nodes[@]}"; do
+    if is_online "$node"; then online=$((online + 1)); else missing+=" $node"; fi
+  done
+  if [[ $online == 0 || -z $missing || " $(list_unseen_nodes)" != "$missing" ]]; then return 0; fi
+  print_command_for_last_nodes "$online"
+}
+
+print_command_for_last_nodes() { # NUMBER-OF-NODES-THAT-ARE-LEFT
+  printf 'To go on without the other nodes, make sure that they are switched off, or you cause a split brain. '
+  case $(corosync-quorumtool -s 2>/dev/null | grep '^Flags:') in
+    # With expected-votes, Corosync would still count the vote of the device.
+    *Qdevice*) echo 'Until a node or the device is back, set: pcs property set no-quorum-policy=ignore' ;;
+    *WaitForAll*) echo 'Then run: pcs quorum unblock' ;;
+    *) echo "Then run: pcs quorum expected-votes $1" ;;
+  esac
+}
+
+# A node outside of the cluster can only look for the VIPs. The other checks would repeat that one cause many times.
 exit_if_node_is_outside_of_cluster() {
-  local reason
+  local reason advice=
   if [[ -z $this_node ]]; then return 0; fi
   reason=$(describe_why_node_is_outside_of_cluster)
   if [[ -z $reason ]]; then return 0; fi
+  try_read_cluster_status "$this_node" 2>/dev/null || true
   run_hook before_vip_checks
   run_hook vip_checks # The later checks ask Pacemaker.
-  if ((problems == 0)); then exit_like_nagios_plugin 1 "$reason, but the VIPs are up" "${faults[@]}"; fi
-  if ((${#reachable_nodes[@]} == ${#nodes[@]})); then exit_like_nagios_plugin 2 "${faults[@]}" "$reason"; fi
+  if ((problems == 0)); then exit_with_status 1 "$reason, but the VIPs are up"; fi
+  if [[ -z $(list_unseen_nodes) ]]; then exit_with_status 2 "${faults[@]}" "$reason"; fi
   if ((${#holders[@]} == 0)) && run_hook_or_default is_outvoted false; then
-    exit_like_nagios_plugin 1 "$this_node has lost contact to the other node, which has the vote of the quorum device and should hold the VIPs. Run check.sh there"
+    exit_with_status 1 "$this_node has lost contact to the other node, which has the vote of the quorum device and should hold the VIPs. Run check.sh there"
   fi
-  exit_like_nagios_plugin 2 "$reason" "${faults[@]/% is down/ is on no node that answers}"
+  if ((${#holders[@]} == 0)); then advice=$(print_advice_for_last_nodes); fi
+  exit_with_status 2 "$reason" "${faults[@]}" ${advice:+"$advice"}
+}
+
+# Without --brief, it prints the texts that are not among the failed checks above, and exits with 1.
+exit_with_status() { # STATUS-OF-A-NAGIOS-PLUGIN TEXT...
+  local text
+  if [[ ${option[brief]:-} == yes ]]; then exit_like_nagios_plugin "$@"; fi
+  for text in "${@:2}"; do
+    if [[ "${faults[*]}" != *"$text"* ]]; then alert "$text"; fi
+  done
+  exit 1
 }
 
 # Prints a one-line status and exits like a Nagios plugin: CRITICAL (2) if a VIP is down or not where it should be,
 # WARNING (1) for any other problem, and otherwise OK (0).
 print_brief_status() {
-  local check problems=0
-  exit_if_node_is_outside_of_cluster
+  local check
   # The first failure ends the loop, because the later checks need Pacemaker, which may be down.
   for check in $(list_hook_functions before_vip_checks vip_checks place_checks); do
     "$check"
@@ -115,8 +147,7 @@ exit_if_cluster_plan_differs() {
   find_newest_state_files
   message=$(describe_plan_mismatch check.sh)
   if [[ -z $message ]]; then return 0; fi
-  if [[ ${option[brief]:-} != yes ]]; then die "$message"; fi
-  exit_like_nagios_plugin 3 "$message"
+  exit_with_status 3 "$message"
 }
 
 main() {
@@ -135,15 +166,23 @@ main() {
   fi
   read_vips_of_all_plans
   find_this_node
-  find_reachable_nodes
+  find_reachable_nodes 2>/dev/null
+  if ((${#reachable_nodes[@]} == 0)); then die "Run this script on one of ${nodes[*]}, or with: kp2pcm run check.sh"; fi
   exit_if_cluster_plan_differs
-  if ((${#reachable_nodes[@]} < ${#nodes[@]})); then report_failed_check "not every node answers"; fi
+  exit_if_node_is_outside_of_cluster
   if [[ ${option[brief]:-} == yes ]]; then
     print_brief_status
     return 0
   fi
-  check_placement
-  check_health
+  quiet=${option[drill]:-no} check_placement
+  quiet=${option[drill]:-no} check_health
+  for node in "${nodes[@]}"; do
+    if is_reachable "$node" || ! is_online "$node"; then continue; fi
+    say "note    ssh does not reach $node, so only Pacemaker was asked about it. Run check.sh there too, or kp2pcm run check.sh"
+    if [[ ${option[drill]:-} == yes && -n ${plan[followed]} ]]; then
+      die "The failover test must watch the replicas on all nodes. $(print_advice_on_ssh 'check.sh --drill')"
+    fi
+  done
   if [[ ${option[drill]:-} == yes ]]; then
     if ((problems > 0)); then die "The failover test does not run while a check fails."; fi
     check_no_concurrent_kp2pcm_script

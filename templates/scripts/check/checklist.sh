@@ -2,7 +2,7 @@ add_hook vip_checks check_vips
 add_hook place_checks check_resource_groups
 add_hook more_checks check_cluster report_marked_nodes check_services_enabled_at_boot check_fencing
 
-quiet=no # With yes, passed checks are not printed.
+quiet=no # With yes, passed checks go only to the log.
 faults=()
 
 check_placement() {
@@ -17,7 +17,7 @@ check_health() {
 }
 
 report_passed_check() {
-  if [[ $quiet == no ]]; then say "ok      $*"; fi
+  if [[ $quiet == no ]]; then say "ok      $*"; else log "ok      $*"; fi
 }
 
 report_failed_check() {
@@ -31,12 +31,16 @@ run_check_and_print_ok_or_failure() { # SUCCESS-TEXT FAILURE-TEXT COMMAND...
 }
 
 check_vips() {
-  local resource node fault
+  local resource node fault elsewhere=' and nowhere else'
   collect_node_facts
+  if ((${#reachable_nodes[@]} < ${#nodes[@]})); then
+    elsewhere=
+    add_vips_of_unreachable_nodes
+  fi
   for resource in "${resources[@]}"; do
     fault=$(describe_vip_problem "$resource" "${holders[$resource]:-}")
-    if [[ $fault == *' is down' ]]; then fault+=$(print_why_vip_is_down "$resource"); fi
-    run_check_and_print_ok_or_failure "${plan["address $resource"]} is on ${holders[$resource]:-} and nowhere else" "$fault" test -z "$fault"
+    if [[ $fault == *' is down' ]]; then fault=$(describe_missing_vip "$resource"); fi
+    run_check_and_print_ok_or_failure "${plan["address $resource"]} is on ${holders[$resource]:-another node}$elsewhere" "$fault" test -z "$fault"
     if [[ -n ${placeholders[$resource]:-} ]]; then
       report_failed_check "${plan["address $resource"]} has a placeholder on lo of ${placeholders[$resource]}"
     fi
@@ -173,8 +177,12 @@ check_cluster() {
 # Reports the VIPs and routes that cannot start on a node. Pacemaker shows no failure for them, as their agents retry.
 report_marked_nodes() {
   local node id cause
-  for node in "${reachable_nodes[@]}"; do
-    if [[ " ${!pacemaker[*]}" != *" attribute $node kp_incomplete_"* ]]; then continue; fi
+  for node in "${nodes[@]}"; do
+    if ! is_node_marked "$node"; then continue; fi
+    if ! is_reachable "$node"; then
+      report_failed_check "a VIP or route cannot start on $node. Run check.sh there for the cause"
+      continue
+    fi
     while IFS=: read -r id cause; do
       if [[ -n ${plan["avoids ${plan["group $id"]:-} $node"]:-} ]]; then continue; fi
       report_failed_check "$id cannot start on $node: $cause. If this message outlasts the repair, run:" \
@@ -182,6 +190,8 @@ report_marked_nodes() {
     done < <(on_node "$node" node_list_marks)
   done
 }
+
+is_node_marked() { [[ " ${!pacemaker[*]}" == *" attribute $1 kp_incomplete_"* ]]; } # NODE
 
 node_list_marks() { # Prints RESOURCE:CAUSE.
   grep -sH . /run/resource-agents/kp2pcm-retry/kp_incomplete_*/* | cut -d / -f 6- || true
@@ -259,7 +269,7 @@ check_fencing() {
   elif plan_has_fencing; then
     report_failed_check "fencing is disabled, but the plan enables it"
   else
-    say "FENCING IS OFF. A node that stops responding is assumed to be down, and a VIP" \
+    say "note    FENCING IS OFF. A node that stops responding is assumed to be down, and a VIP" \
       "that cannot be stopped does not move."
   fi
 }

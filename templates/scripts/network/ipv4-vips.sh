@@ -1,14 +1,14 @@
 add_hook vip_checks check_vips_on_unreachable_nodes
 add_hook interface_checks node_warn_if_removing_vip_deletes_host_ip
 
-# Sends an ARP probe for each group's first VIP, to find out whether a node that ssh cannot reach holds that VIP too.
+# Sends an ARP probe for each group's first VIP, to find out whether a node that has left the cluster holds it too.
 check_vips_on_unreachable_nodes() {
   local group resource node interface answer
-  if ((${#reachable_nodes[@]} == ${#nodes[@]})); then return 0; fi
+  if [[ -z $(list_unseen_nodes) ]]; then return 0; fi
   for group in "${moving_groups[@]}"; do
     resource=${plan["members $group"]%% *}
     node=${holders[$resource]:-}
-    if [[ $node != +([! ]) || ${parameter_of["$resource ip"]} == *:* ]]; then continue; fi
+    if [[ $node != +([! ]) || ${parameter_of["$resource ip"]} == *:* ]] || ! is_reachable "$node"; then continue; fi
     interface=${plan["place $resource $node"]%/*}
     answer=$(on_node "$node" arping -D -c 1 -w 1 -I "$interface" "${parameter_of["$resource ip"]}" 2>&1) || true
     if [[ $answer =~ reply\ from\ [0-9.]+\ \[([0-9A-Fa-f:]+)\] ]]; then

@@ -23,7 +23,7 @@ fi
 
 # A failed stub must return to its caller, as a failed program does. Without `|| return`, `set -e` would end the script
 # inside the stub.
-for program in "$STUB_WORLD"/bin/* corosync-{qdevice,qdevice-tool,qnetd-tool,quorumtool} mount umount pkill ps sysctl timeout; do
+for program in "$STUB_WORLD"/bin/* crm_node corosync-{qdevice,qdevice-tool,qnetd-tool,quorumtool} mount umount pkill ps sysctl timeout; do
   eval "${program##*/}() { stand_in ${program##*/} \"\$@\" || return; }"
 done
 eval "$node_root/usr/lib/ocf/resource.d/kp2pcm/notify() { stand_in notify \"\$@\" || return; }"
