@@ -58,7 +58,7 @@ const stubbedPrograms = [
     'cibadmin',
     'crm_diff',
   ],
-  ...['attrd_updater', 'corosync', 'corosync-cmapctl', 'keepalived', 'apt-get', 'firewall-cmd'],
+  ...['ping', 'attrd_updater', 'corosync', 'corosync-cmapctl', 'keepalived', 'apt-get', 'firewall-cmd'],
   ...['nft', 'ipset', 'iptables-save', 'ip6tables-save', 'iptables-legacy-save', 'ip6tables-legacy-save'],
 ];
 
@@ -67,13 +67,18 @@ export interface StubRun {
   readonly output: string;
 }
 
+/** The simulated nodes have no network, so they offer no port to the probe. ports.real.test.ts tests it. */
+export function omitPortProbe(script: string): string {
+  return script.replace(/^node_(?:listen_on|report_closed)_ports\(\) \{.*$/gm, '$&\n  return 0');
+}
+
 /**
  * Rewrites a generated script so that it can run in a test. System paths such as /etc/corosync point into the test's
  * directory, the current user counts as root, and no ssh connection is made.
  */
 function adaptScriptToStubs(script: string): string {
   return (
-    script
+    omitPortProbe(script)
       .replaceAll(/\(\(EUID (.)= 0\)\)/g, '((${STUB_USER:-0} $1= 0))')
       .replaceAll('/etc/corosync/', '$STUB_WORLD/corosync/$STUB_NODE/')
       .replace('/etc/hosts /etc/cloud/', '$STUB_WORLD/etc/$STUB_NODE/hosts /etc/cloud/')
@@ -208,11 +213,14 @@ export class StubWorld {
     return this.runBash([join(this.folder, 'scripts', script), ...words], environment);
   }
 
-  /** Runs shell commands that can call the functions of a generated script. The script's `main` is not run. */
+  /**
+   * Runs shell commands that can call the functions of a generated script. The script's `main` is not run, so there is
+   * no log. The output therefore also has the lines that announce a command.
+   */
   callScriptFunctions(script: string, commands: string): StubRun {
     const functions = replaceMain(this.readFile(`scripts/${script}`) ?? '', '');
     const planned = 'if declare -F read_plan >/dev/null; then read_plan; fi';
-    this.writeFile('scripts/alone', `${functions}${planned}\n${commands}\n`);
+    this.writeFile('scripts/alone', `${functions}say() { printf '%s\\n' "$*"; }\n${planned}\n${commands}\n`);
     return this.runScript('alone', []);
   }
 

@@ -4,7 +4,7 @@ import { getResourceLookupTables, listPrimitivesInGroupOrClone } from '../../pla
 import type { Plan, Primitive } from '../../plan/plan.ts';
 import { unwrapAgent } from '../../plan/wrapped-agents.ts';
 import { escapeToSingleLine } from '../../shell/quote-text.ts';
-import { countCorosyncLinks } from '../commands/commands.ts';
+import { buildCorosyncAddressArguments, countCorosyncLinks } from '../commands/commands.ts';
 import { listIpAddr2Vips, parametersForNewerIpAddr2 } from '../commands/release-parameters.ts';
 import { type CommandWord, createNodeNameFormatter } from '../commands/words.ts';
 import { wrapShellArguments } from './commands.ts';
@@ -22,7 +22,20 @@ const ocfRoot = '/usr/lib/ocf';
 
 /** Returns the checks in step 1 of migrate.sh. */
 export function collectPreflightChecks(plan: Plan) {
-  return formatChecks(plan, [...listHostChecks(plan), ...listAgentChecks(plan), ...listServiceChecks(plan)]);
+  const { nodes } = plan;
+  const formatNodeName = createNodeNameFormatter(nodes);
+  const links = nodes.flatMap((node) => [
+    formatNodeName(node.name),
+    ...buildCorosyncAddressArguments(node, countCorosyncLinks(nodes)),
+  ]);
+  return {
+    ...formatChecks(
+      plan,
+      [...listHostChecks(plan), ...listAgentChecks(plan), ...listServiceChecks(plan)],
+      ['list_closed_ports', 'look_up_node_ip_address'],
+    ),
+    linkLines: wrapShellArguments(links, "closed=$(list_closed_ports run_function 'tcp udp' )".length),
+  };
 }
 
 /** Returns the checks of check.sh: nothing on a node may keep a service from starting there. */
@@ -30,10 +43,10 @@ export function collectServiceChecks(plan: Plan) {
   return formatChecks(plan, listServiceChecks(plan, 'yes'));
 }
 
-function formatChecks({ nodes }: Plan, checks: readonly NodeCheck[]) {
+function formatChecks({ nodes }: Plan, checks: readonly NodeCheck[], helpers: readonly string[] = []) {
   const formatNodeName = createNodeNameFormatter(nodes);
   return {
-    functions: copyShellFunctions(checks.map(({ call: [name] }) => name)),
+    functions: copyShellFunctions([...checks.map(({ call: [name] }) => name), ...helpers]),
     calls: checks.map(({ node, call, failure }) => ({
       lines: wrapShellArguments([
         ...(node === undefined ? ['check_all'] : ['check_on', formatNodeName(node)]),
@@ -46,9 +59,10 @@ function formatChecks({ nodes }: Plan, checks: readonly NodeCheck[]) {
 
 function listHostChecks({ nodes, cluster: { quorumDevice } }: Plan): NodeCheck[] {
   const formatNodeName = createNodeNameFormatter(nodes);
-  const naming = countCorosyncLinks(nodes) === 0 ? 'problem' : 'warn';
+  // If the plan has addresses, pcs and Corosync use them.
+  const names = countCorosyncLinks(nodes) === 0 ? nodes.map(({ name }) => formatNodeName(name)) : [];
   const host: NodeCheck = {
-    call: ['node_check_host', naming, ...nodes.map(({ name }) => formatNodeName(name))],
+    call: ['node_check_host', ...names],
     failure: 'a node cannot join a cluster. See above.',
   };
   if (!quorumDevice) return [host];

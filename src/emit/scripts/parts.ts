@@ -93,6 +93,7 @@ const parts: readonly ShellLibraryFile[] = [
   { name: 'pacemaker', in: scriptsThatInspectCluster },
   { name: 'node-state', in: scriptsThatInspectCluster },
   { name: 'checklist', in: scriptsThatInspectCluster },
+  { name: 'unseen-nodes', in: scriptsThatRunChecks },
   { name: 'failing-checks', in: scriptsThatRunChecks },
   { name: 'failover', in: scriptsThatRunChecks },
   {
@@ -120,6 +121,7 @@ const parts: readonly ShellLibraryFile[] = [
   { name: 'packages', in: ['migrate.sh'] },
   { name: 'preflight', in: ['migrate.sh'] },
   { name: 'cluster', in: ['migrate.sh'] },
+  { name: 'ports', in: ['migrate.sh'] },
   { name: 'configure', in: ['migrate.sh'] },
   { name: 'merge-plans', in: ['migrate.sh'] },
   { name: 'run-commands', in: ['migrate.sh'], when: shouldBatchPcsCommands },

@@ -2,7 +2,7 @@
 node_run_preflight_checks() { # VARIABLES
   local name version text open='trusted .{1,10}active|high-availability|540[45]'
   eval "$1"
-  node_list_missing_programs "${requirements[@]}" | sed "s/.*/$lacking/"
+  node_list_missing_programs "${requirements[@]}" | paste -sd ' ' | sed -n "s/..*/$lacking/p"
   if command -v pcs >/dev/null; then
     version=$(pcs --version)
     echo "say pcs $version, $(crm_resource --version 2>/dev/null | grep -o '^Pacemaker [0-9.]*')," \
@@ -16,11 +16,9 @@ node_run_preflight_checks() { # VARIABLES
     text=$(dnf -q repolist --disabled | grep -ioE '^(ha|(rhel-.*-)?highavailability(-rpms)?) ' || true)
     echo "problem no enabled repository has pcs. Run: dnf config-manager --set-enabled ${text:-HIGHAVAILABILITY-REPO}"
   fi
-  if text=$(firewall-cmd --list-all-zones 2>/dev/null) && [[ ! $text =~ $open ]]; then
-    echo "warn firewalld is running, and no zone allows the service high-availability. Run:" \
-      "firewall-cmd --add-service=high-availability; firewall-cmd --permanent --add-service=high-availability"
-  # Warn if firewalld's permanent configuration has neither a rule for cluster traffic nor a `trusted` zone in use.
-  elif [[ -n $text && $(firewall-cmd --get-default-zone 2>/dev/null) != trusted ]] &&
+  # Warn if firewalld allows cluster traffic now, but its permanent configuration has neither a rule for that nor a
+  # `trusted` zone in use. The part `ports` finds a firewall that is closed now.
+  if [[ $(firewall-cmd --list-all-zones 2>/dev/null) =~ $open && $(firewall-cmd --get-default-zone) != trusted ]] &&
     text=$(firewall-cmd --permanent --list-all-zones 2>/dev/null || true) && [[ ! $text =~ ${open#*|} ]] &&
     [[ ! $(sed -n '/^trusted\b/,/^$/p' <<<"$text") =~ (interfaces|sources):\ [^[:space:]] ]]; then
     echo "warn firewalld allows cluster traffic only until the next boot, which would cause a split brain. Run:" \
@@ -37,7 +35,7 @@ node_run_preflight_checks() { # VARIABLES
   [[ $(systemctl show --property=LoadState "$KEEPALIVED_UNIT") == LoadState=@(loaded|masked)* ]] ||
     echo "problem the unit $KEEPALIVED_UNIT does not exist."
   node_report_unit_overrides "$KEEPALIVED_UNIT"
-  node_check_host "$naming" "${nodes[@]}"
+  node_check_host "${names[@]}"
   for name in $links; do
     if [[ $(ip -d addr show to "${name#addr=}") =~ \ master\ ([^ ]+).*\ vrf_slave\  ]]; then
       echo "warn ${name#addr=} is in the VRF ${BASH_REMATCH[1]}. Corosync has no setting for VRFs, so nodes that can" \
@@ -50,12 +48,12 @@ node_run_preflight_checks() { # VARIABLES
 }
 
 # Has the checks of a node that every plan needs. The migrate.sh of --plain runs this function too.
-node_check_host() { # SEVERITY-OF-A-BAD-NAME NODE...
+node_check_host() { # NAME-THAT-COROSYNC-NEEDS...
   local name
-  for name in "${@:2}"; do
+  for name in "$@"; do
     case $(getent hosts "$name" || true) in
-      '') echo "$1 the name $name does not resolve on this node." ;;
-      127.* | ::1*) echo "$1 $name resolves to a loopback address, which Corosync cannot use. Fix /etc/hosts." ;;
+      '') echo "problem the name $name does not resolve on this node." ;;
+      127.* | ::1*) echo "problem $name resolves to a loopback address, which Corosync cannot use. Fix /etc/hosts." ;;
     esac
   done
 }
@@ -112,28 +110,27 @@ node_print_why_host_cannot_be_migrated() { # KEEPALIVED-UNIT " NODES-WITH-AN-EXI
 }
 
 check_nodes() {
-  local node versions links='' naming=problem PCS=${PCS:+$PCS.} oldest_pcs=0.10.8 checks_to_try=()
+  local node versions links='' names=() PCS=${PCS:+$PCS.} oldest_pcs=0.10.8 checks_to_try=()
   # pcs 0.10.10 is the first release that accepts the role name Promoted.
   if [[ -n ${plan[followed]} ]]; then oldest_pcs=0.10.10; fi
-  local lacking='problem & is missing. Install it (on RHEL from HighAvailability), or add --install.'
-  if [[ ${option[install]:-} == yes ]]; then lacking='say & is missing. The prepare step installs packages.'; fi
-  # If Corosync gets IP addresses, a peer that cannot resolve a node name causes a warning instead of an error.
-  if ((${#links_of[@]} > 0)); then naming=warn; fi
+  local lacking='problem missing: &. Add --install, or install the packages (on RHEL from HighAvailability).'
+  if [[ ${option[install]:-} == yes ]]; then lacking='say the prepare step installs what is missing: &'; fi
   if [[ -z $this_node ]]; then
     problem "This machine is not one of the nodes (${nodes[*]}). Run the script on a node."
   fi
   for node in "${nodes[@]}"; do
     if [[ ${cluster[state]} != there ]]; then links+=" ${links_of[$node]:-$(look_up_node_ip_address "$node")}"; fi
-    if ! getent hosts "$node" >/dev/null; then
+    # If the plan has addresses, pcs and Corosync use them, and the name need not resolve.
+    if [[ -z ${links_of[$node]:-} ]]; then names+=("$node"); fi
+    if [[ -z ${links_of[$node]:-} ]] && ! getent hosts "$node" >/dev/null; then
       problem "The name $node does not resolve here. Add it to /etc/hosts${ASSUMED[0]:+, or give the right one with --peer}."
     elif ! is_reachable "$node"; then
-      problem "This script needs ssh to $node without a prompt. Run ssh-keygen, then ssh-copy-id root@$node. You can" \
-        "also use an account with passwordless sudo (User in ~/.ssh/config), or another command (KP_SSH)."
+      problem "This script cannot reach $node. $(print_advice_on_ssh migrate.sh)"
     fi
   done
   if ((${#needed_files[@]} > 0)); then collect_checks_to_try; fi
   query_nodes "${reachable_nodes[*]}" node_run_preflight_checks \
-    "$(declare -p nodes requirements needed_files checks_to_try READ_AS PCS oldest_pcs KEEPALIVED_UNIT naming lacking links)"
+    "$(declare -p nodes requirements needed_files checks_to_try READ_AS PCS oldest_pcs KEEPALIVED_UNIT names lacking links)"
   print_messages_from_nodes
   # Compare the versions of pcs, Pacemaker and Corosync between the nodes. Like pcs, ignore the package revisions.
   versions=$(sed -nE 's/^[^ ]+ say (pcs [0-9].* Pacemaker [0-9].* Corosync [0-9].*)/\1/p' <<<"$node_output" | sort -u)
