@@ -65,7 +65,9 @@ describe('an update of a migrated cluster to a new plan', () => {
     expect(applyPlanChange(world).output).toMatch(undo);
     expect(world.readFile('work/scripts-before/migrate.sh')).toBe(before);
     // Check that a run that changes nothing does not print the undo command, and that lb2 will not print it either.
-    expect(world.runScript('migrate.sh', ['--yes', '--step', 'check']).output).toMatch(/^ok .*\nDone\.$/m);
+    expect(world.runScript('migrate.sh', ['--yes', '--step', 'check']).output).toMatch(
+      /^== check\n(?:note .*\n)*Done\.$/m,
+    );
     expect(world.readFile('copies/lb2/undo-untold')).toBeUndefined();
     world.removeInjectedFault();
     world.replaceScriptsWithNextPlan(buildTwoNodePlan(150));

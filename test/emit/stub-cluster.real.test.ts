@@ -135,7 +135,7 @@ describe('if the cluster is not enabled at boot,', () => {
     world.writeFile('pacemaker.service', disabled);
     const { status, output } = runClusterStep(world);
     for (const node of ['lb1', 'lb2'])
-      expect(output).toContain(`!! Neither the cluster nor Keepalived will start when ${node} boots`);
+      expect(output).toContain(`Warning: Neither the cluster nor Keepalived will start when ${node} boots`);
     expect(status).toBe(0);
     world.writeFile('pacemaker.service', 'UnitFileState=enabled\n');
     expect(runClusterStep(world).output).not.toContain('Neither the cluster nor Keepalived');

@@ -34,8 +34,8 @@ it('a migration after a rollback removes the old resources, and records the VRRP
   const { resources } = translateFixture('pairs/notify');
   world.writeFile('work/new.xml', resources.map(({ id }) => `<primitive id="${id}"/>\n`).join(''));
   for (const marker of ['pushed', 'cutover-begun']) world.writeFile(`work/${marker}`, '');
-  const { output } = world.runScript('migrate.sh', ['--step', 'configure,cutover', '--yes', '--no-rollback']);
-  expect(output).toMatch(
+  world.runScript('migrate.sh', ['--step', 'configure,cutover', '--yes', '--no-rollback']);
+  expect(world.readFile('work/migrate.log')).toMatch(
     /That plan is removed first[\s\S]*node_record_current_vrrp_states notify-\S+ MASTER/,
   );
 });
@@ -46,9 +46,10 @@ describe('after an interrupted cutover,', () => {
     world.setKeepalivedUnitState('failed', 'disabled');
     world.writeFile('maintenance-mode', 'true\n');
     world.writeFile('work/cutover-begun', '');
-    const { output } = world.runScript('migrate.sh', ['--step', 'cutover', '--yes', '--no-rollback']);
-    expect(output).toContain('node_record_current_vrrp_states');
-    expect(output).not.toContain('SIGKILL');
+    world.runScript('migrate.sh', ['--step', 'cutover', '--yes', '--no-rollback']);
+    const log = world.readFile('work/migrate.log');
+    expect(log).toContain('node_record_current_vrrp_states');
+    expect(log).not.toContain('SIGKILL');
   });
 
   it('rollback.sh kills a Keepalived that is suspended on several nodes, because the first to resume would become MASTER', async () => {
@@ -61,9 +62,9 @@ describe('after an interrupted cutover,', () => {
         'unit',
         `LoadState=loaded\nActiveState=failed\nUnitFileState=disabled\nRestart=no\nMainPID=${sleeper.pid}\n`,
       );
-      const { output } = world.runScript('rollback.sh', ['--yes']);
+      world.runScript('rollback.sh', ['--yes']);
       const signals = world.listCalls('systemctl').filter(({ words }) => words[0] === 'kill');
-      expect(output).toContain('node_kill_keepalived keepalived.service');
+      expect(world.readFile('work/rollback.log')).toContain('node_kill_keepalived keepalived.service');
       expect(signals.slice(0, 2).map(({ words }) => words[1])).toEqual([
         '--signal=SIGKILL',
         '--signal=SIGKILL',

@@ -168,7 +168,7 @@ describe('the cutover of an NFS server', () => {
     world.setKeepalivedUnitState('inactive', 'disabled');
     expect(runNfsCutover().status).toBe(0);
     world.writeFile('calls', '');
-    expect(runNfsRollback()).toMatchObject({ status: 0, output: expect.not.stringContaining('!!') });
+    expect(runNfsRollback()).toMatchObject({ status: 0, output: expect.not.stringMatching(/!!|Warning/) });
     expect(listNfsServerUnitChanges()).toEqual(
       ['node1', 'node2', 'node3'].map((node) => `${node}: systemctl start nfs-server.service`),
     );
@@ -215,7 +215,7 @@ describe('the cutover of an NFS server', () => {
 
   it('is undone without a restart of the server after the state has moved to the shared disk', () => {
     mountSharedNfsState();
-    expect(runNfsRollback()).toMatchObject({ status: 0, output: expect.not.stringContaining('!!') });
+    expect(runNfsRollback()).toMatchObject({ status: 0, output: expect.not.stringMatching(/!!|Warning/) });
     expect(world.listChangingCommands()).toEqual(helperCalls);
     expect(world.readFile('node1/var/lib/nfs/etab')).toBe('the exports');
     expect(world.readFile('node1/var/lib/nfs/sm/client')).toBe('');
@@ -225,7 +225,7 @@ describe('the cutover of an NFS server', () => {
   it('is undone with a warning, and with all daemons running, if the shared state cannot be unmounted', () => {
     mountSharedNfsState();
     world.writeFile('busy', '');
-    expect(runNfsRollback().output).toMatch(/!! node1: .* is still mounted from the shared disk/);
+    expect(runNfsRollback().output).toMatch(/Warning: node1: .* is still mounted from the shared disk/);
     expect(world.listChangingCommands()).toEqual(helperCalls);
   });
 

@@ -22,10 +22,10 @@ function simulateNodesWithChangedPlan(change: (plan: Plan) => Partial<Plan>): St
   return world;
 }
 
-/** Runs the preflight step of migrate.sh and returns its warnings without the prefix `!! `. */
+/** Runs the preflight step of migrate.sh and returns its problems and warnings, without their prefix. */
 function listPreflightWarnings(world: StubWorld, ...options: readonly string[]): string[] {
   const { output } = world.runScript('migrate.sh', ['--step', 'preflight', '--no-rollback', ...options]);
-  return output.match(/(?<=^!! ).*/gm) ?? [];
+  return output.match(/(?<=^!! |^Warning: ).*/gm) ?? [];
 }
 
 /** Returns a function that adds a Pacemaker resource for each of the given systemd units to a plan. */
@@ -97,7 +97,7 @@ it('preflight reports a VIP that is not on the node where its database is promot
   );
 });
 
-it('preflight warns if firewalld blocks the cluster traffic now or after the next boot, but not if a zone allows it', () => {
+it('preflight warns if firewalld will block the cluster traffic after the next boot, but not if a zone allows it', () => {
   const world = simulateNodesWithChangedPlan(() => ({}));
   const runPreflightWithFirewallZones = (zones: string) => {
     world.writeFile('firewall', zones);
@@ -108,12 +108,12 @@ it('preflight warns if firewalld blocks the cluster traffic now or after the nex
     // Check that preflight never advises `firewall-cmd --reload`. A reload drops the rules that are not permanent, and
     // the rule that allows VRRP may be one of them.
     expect(text).not.toContain('--reload');
-    return text.replaceAll('!! ', '');
+    return text.replaceAll('Warning: ', '');
   };
   const zone = 'public (active)\n  target: default\n  services: dhcpv6-client ssh\n  ports: \n\n';
-  const missing = /^lb2: firewalld .* --add-service=high-availability/m;
-  expect(runPreflightWithFirewallZones(`${zone}trusted\n  target: ACCEPT\n  services: \n`)).toMatch(missing);
-  expect(runPreflightWithFirewallZones(zone.replace('ssh', 'high-availability ssh'))).not.toMatch(missing);
+  // A firewall that is closed now is left to the probe of the ports.
+  for (const zones of [zone, zone.replace('ssh', 'high-availability ssh')])
+    expect(runPreflightWithFirewallZones(zones)).not.toContain('firewalld');
   // The remaining cases test firewalld's permanent configuration, which applies after the next boot. The zone `trusted`
   // always accepts all traffic, but it counts only if it is in use.
   const formatTrustedZone = (sources: string) =>
@@ -243,7 +243,7 @@ it('preflight says how to set up ssh to an unreachable node, and which --keepali
   world.writeFile('unreachable', 'lb2\n');
   world.writeFile('keepalived-version', 'Keepalived v2.0.20 (01/01,2020)\n');
   const found = listPreflightWarnings(world).join('\n');
-  expect(found).toMatch(/This script needs ssh to lb2 without a prompt.*ssh-copy-id/);
+  expect(found).toMatch(/This script cannot reach lb2\. [^.]*: kp2pcm run migrate\.sh\. .*KP_SSH/);
   expect(found).toMatch(/lb1: Keepalived 2\.0\.20 reads.*--keepalived 2\.0\.20,/);
 });
 

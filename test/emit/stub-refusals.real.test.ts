@@ -131,7 +131,8 @@ describe('migrate.sh in a cluster with more nodes than the plan has', () => {
     const other = simulateTwoNodes();
     // Repeat the test with more nodes outside the plan. far1 and guest1 represent Pacemaker Remote nodes.
     other.writeFile('status', buildStatusWithOnlineNodes('lb1', 'lb2', 'db1', 'far1', 'guest1'));
-    const more = other.runScript('migrate.sh', ['--step', 'configure', '--yes']).output;
+    other.runScript('migrate.sh', ['--step', 'configure', '--yes']);
+    const more = other.readFile('work/migrate.log');
     for (const name of ['db1', 'far1', 'guest1']) expect(more).toContain(`location VI_1 avoids ${name}\n`);
     const offline = world.listCalls('pcs').map(({ words }) => words.filter((_, index) => index > 1));
     expect(offline).toContainEqual(['constraint', 'location', 'VI_1', 'avoids', 'db1']);

@@ -131,7 +131,7 @@ describe.skipIf(!requireRoot('preflight runs the checks with chroot'))('migrate.
   it('warns in preflight of a check that fails on a standby node, and proposes to declare it as a role check', () => {
     const { status, output } = simulateFailingCheck('').runScript('migrate.sh', ['--step', 'preflight']);
     expect(output).toMatch(
-      /!! db2: check-is_replica fails, .* checks: \{ is_replica: \{ succeeds-on: one-node/,
+      /Warning: db2: check-is_replica fails, .* checks: \{ is_replica: \{ succeeds-on: one-node/,
     );
     expect(status).toBe(0);
   });
@@ -142,7 +142,7 @@ describe.skipIf(!requireRoot('preflight runs the checks with chroot'))('migrate.
       'preflight',
     ]);
     expect(output).toContain('\ndb2: check-is_replica fails, as kp2pcm.yaml allows.');
-    expect(output).toContain('!! check-is_primary succeeds on db1 db2, but');
+    expect(output).toContain('Warning: check-is_primary succeeds on db1 db2, but');
   });
 
   it('simulates the cutover with the current results of the checks', () => {

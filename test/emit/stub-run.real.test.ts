@@ -191,7 +191,6 @@ describe('migrate.sh', () => {
   });
 
   it.each([
-    ['a name that does not resolve', 'hosts', '192.0.2.1 lb1\n', [/The name lb2 does not resolve/]],
     [
       'one VIP on two nodes, and another on none',
       'addresses',

@@ -24,7 +24,7 @@ function registerForCleanup<World extends StubWorld>(world: World): World {
 const pair = samplePlans['pair'] as Plan;
 const runPreflight = (world: StubWorld) =>
   world.runScript('migrate.sh', ['--step', 'preflight', '--no-rollback']);
-const extractWarningsForLb1 = (output: string) => output.match(/(?<=^!! lb1: ).*/gm) ?? [];
+const extractWarningsForLb1 = (output: string) => output.match(/(?<=^(?:!!|Warning:) lb1: ).*/gm) ?? [];
 
 function buildTwoConfigurations(before: string, lines: readonly string[], address = '192.0.2.50/24') {
   const buildKeepalivedConf = (priority: number) =>

@@ -285,10 +285,10 @@ it('a CIB that Pacemaker refuses and prints reaches neither the output nor the l
   const { output } = world.callScriptFunctions(
     'migrate.sh',
     `log_file=$STUB_WORLD/log
-refuse() { printf '%s\\n' '<cib>' '  12   <nvpair value="s3cr3t"/>' '3 <nvpair value="s3cr3t"/>' 'It is refused.'; }
+refuse() { printf '%s\\n' '<cib>' '  12   <nvpair value="s3cr3t"/>' '3 <nvpair value="s3cr3t"/>' 'It is refused.'; false; }
 run refuse`,
   );
-  expect(output).toBe('+ refuse\nIt is refused.\n');
+  expect(output).toBe('+ refuse\nThis command has failed: refuse\nIt is refused.\n');
   expect(world.readFile('log')).not.toContain('s3cr3t');
 });
 

@@ -56,7 +56,7 @@ export function formatPcsCommandsWithComments(plan: Plan, pcs: PcsDialect) {
     quorumDevice: plan.cluster.quorumDevice?.host ?? null,
     deviceLoginCode: copyScriptPart('quorum-device-login'),
     // The first command is the login. The template has its own line for it, which passes on the password from step 1.
-    deviceCommands: layOutStep('cluster', (words) => words, 'quorum-device').slice(1),
+    deviceCommands: layOutStep('cluster', (words) => ['quietly', ...words], 'quorum-device').slice(1),
     forceComment: explainForcedParameters(plan).flatMap((text) => wrapText(text, lineWidth - '# '.length)),
     planCommands: layOutStep('configure', addCibFileOptionToCommand),
   };
@@ -104,7 +104,7 @@ function replaceShellVariablesInPcsSetupCommand(
   const inlinedWords = words.flatMap((word) =>
     isKept(word) ? [word] : replaceVariablesWithDefaults([word]),
   );
-  return words[2] === 'setup' ? [...inlinedWords, '--start', '--wait=120'] : inlinedWords;
+  return words[2] === 'setup' ? ['quietly', ...inlinedWords, '--start', '--wait=120'] : inlinedWords;
 }
 
 function addCibFileOptionToCommand([program = '', ...rest]: CommandWord[]): CommandWord[] {

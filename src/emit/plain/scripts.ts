@@ -9,7 +9,7 @@ import { renderTemplate } from '../render.ts';
 import { listAgentRequirements } from '../scripts/needs.ts';
 import { listChecksForPlainScripts } from './checks.ts';
 import { formatPcsCommandsWithComments, wrapShellArguments } from './commands.ts';
-import { copyScriptPart } from './copied-functions.ts';
+import { copyScriptPart, copyShellFunctions } from './copied-functions.ts';
 import { collectValuesForDrift } from './drift.ts';
 import {
   describeServicesUnmanagedAfterRollback,
@@ -79,6 +79,7 @@ function buildDataForScriptTemplates(plan: Plan, pcs: PcsDialect) {
     programLines: wrapShellArguments(listRequiredPrograms(plan), 'on_all type '.length),
     needsNodad: getResourceLookupTables(plan).primitives.some(({ attributes }) => 'nodad' in attributes),
     preflight: collectPreflightChecks(plan),
+    pcsFilter: copyShellFunctions(['hide_expected_pcs_output']),
     serviceChecks: collectServiceChecks(plan),
     drift: collectValuesForDrift(plan, pcs),
     ...commands,

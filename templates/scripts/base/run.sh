@@ -59,18 +59,25 @@ validate_option() { # OPTION "WORD..."
   done
 }
 
-# Prints a line and logs it. A closed terminal or a full disk does not stop the script.
+# Prints a line and logs it. A closed terminal or a full disk does not stop the script. A line that begins with `+`
+# describes a command, and is a detail for the log.
 say() { # MESSAGE-TO-PRINT-AND-LOG
-  printf '%s\n' "$*" 2>/dev/null || true
+  if [[ $1 != '+ '* && $dry_run == no ]]; then printf '%s\n' "$*" 2>/dev/null || true; fi
+  log "$*"
+}
+
+# Writes a detail to the log only. A dry run has no log, and prints it instead.
+log() { # MESSAGE
+  if [[ $dry_run == yes ]]; then printf '%s\n' "$*" 2>/dev/null || true; fi
   { printf '%(%F %T)T %s\n' -1 "$*" >>"$log_file"; } 2>/dev/null || true
 }
 
-warn() {
-  say "!! $*" >&2
-}
+# The script goes on after a warning. An alert is about something that makes it fail.
+warn() { say "Warning: $*" >&2; }
+alert() { say "!! $*" >&2; }
 
 die() {
-  warn "$*"
+  alert "$*"
   exit 1
 }
 
@@ -80,13 +87,13 @@ increment_problem_count() { problems=$((problems + 1)); }
 
 problem() { # ERROR-MESSAGE-TO-REPORT
   increment_problem_count
-  warn "$*"
+  alert "$*"
 }
 
 exit_if_problems_found() { # STATE-OF-THE-CLUSTER
   if ((problems == 0)); then return 0; fi
   if [[ $dry_run == no ]]; then die "$problems problem(s). $1"; fi
-  warn "A real run would stop here: $problems problem(s)."
+  alert "A real run would stop here: $problems problem(s)."
   problems=0
 }
 
@@ -110,11 +117,27 @@ run() { # COMMAND ARGUMENT...
   log_description_and_run "$(quote_words "$@")" "$@"
 }
 
+# The output goes to the log. It is printed only if the command fails, except for lines of the form `[NODE] warn TEXT`.
 log_description_and_run() { # DESCRIPTION COMMAND...
+  local output line status=0
   say "+ $1"
   if [[ $dry_run == yes ]]; then return 0; fi
   # Run the command, and remove XML lines from its output. A tool that rejects a CIB prints it, including passwords.
-  "${@:2}" 2>&1 </dev/null | sed -uE '/^ *([0-9]+ +)?</d' | { tee -a "$log_file" || true; }
+  output=$("${@:2}" 2>&1 </dev/null | sed -uE '/^ *([0-9]+ +)?</d' | { tee -a "$log_file" 2>/dev/null || true; }) ||
+    status=$?
+  if ((status != 0)); then
+    printf '%s\n' "This command has failed: $1" ${output:+"$output"} 2>/dev/null || true
+    return "$status"
+  fi
+  while read -r line; do
+    if [[ $line =~ ^(([^ ]+)\ )?warn\ (.*) ]]; then warn "${BASH_REMATCH[2]:+${BASH_REMATCH[2]}: }${BASH_REMATCH[3]}"; fi
+  done <<<"$output"
+}
+
+print_advice_on_ssh() { # SCRIPT
+  if [[ -n ${KP_RUN:-} ]]; then echo "Check the connection from your workstation." && return 0; fi
+  echo "Run this script from your workstation, which needs no ssh between the nodes: kp2pcm run $1. Or let root log" \
+    "in there without a prompt, also as an account with passwordless sudo (KP_SSH)."
 }
 
 confirm() { # QUESTION

@@ -77,12 +77,29 @@ read_password() {
   elif on_node "${member:-$this_node}" pcs status pcsd ${cluster[missing]} >/dev/null 2>&1; then
     return 0
   elif [[ -t 0 ]]; then
+    echo "pcs logs in to the nodes as hacluster. If that account has no password yet, choose one now." >&2
     read -r -s -p "Nothing has been changed yet. Password of hacluster on the nodes: " password
     echo
   fi
   if [[ -z $password ]]; then
-    die "The password of hacluster (passwd hacluster) is needed. Add --password-file FILE. Nothing has been changed."
+    die "The password of hacluster is needed, or a new one if the account has none. Add --password-file FILE." \
+      "Nothing has been changed."
   fi
+}
+
+set_missing_passwords() {
+  local node
+  for node in ${password:+${cluster[missing]}}; do
+    printf 'hacluster:%s\n' "$password" | exec_on_node_with_stdin /dev/stdin "$node" node_set_hacluster_password
+  done
+}
+
+# Sets the password of hacluster if the account has none, as after the installation of the packages.
+node_set_hacluster_password() {
+  local line
+  # Read the password. `read` fails on an incomplete line, so a broken connection cannot set a truncated password.
+  IFS= read -r line
+  if [[ $(getent shadow hacluster | cut -d: -f2) == [*!]* ]]; then chpasswd <<<"$line"; fi
 }
 
 # Runs `pcs host auth` on a node. Does nothing if no password was read, which means that pcs is already authenticated.
@@ -94,7 +111,7 @@ authenticate_nodes() { # ON-NODE COMMAND...
 
 destroy_unused_clusters() {
   if [[ -z ${cluster[spare]} ]]; then return 0; fi
-  say "${cluster[spare]% }: removing a cluster without resources, left by Debian's packages or by an interrupted run."
+  log "${cluster[spare]% }: removing a cluster without resources, left by Debian's packages or by an interrupted run."
   if [[ $dry_run == no ]]; then on_nodes "${cluster[spare]}" node_stop_cluster_if_sbd_runs; fi
   # Kill the cluster, because a clean stop can take 20 s. Delete corosync.conf first, so that the cluster stays down.
   run on_nodes "${cluster[spare]}" bash -c 'rm -f /etc/corosync/corosync.conf; pcs cluster kill; pcs cluster destroy'
@@ -181,11 +198,12 @@ add_missing_nodes() {
 run_cluster_step() {
   local node marks patience=120
   if ((${#reachable_nodes[@]} > 0)); then detect_existing_cluster; fi
-  say "${cluster[text]}"
+  if [[ ${cluster[state]} == foreign ]]; then die "${cluster[text]} Nothing has been changed."; fi
+  log "${cluster[text]}"
+  set_missing_passwords
   case ${cluster[state]} in
     none) create_cluster ;;
     partial) add_missing_nodes ;;
-    foreign) die "Nothing has been changed." ;;
   esac
   if [[ "$dry_run $changing" == 'yes no' ]]; then run_hook preview; fi
   if [[ $dry_run == yes ]]; then return 0; fi

@@ -49,11 +49,20 @@ run_commands_sequentially() { # NUMBER-OF-WORDS PROGRAM WORD...
   done
 }
 
-# Runs the queued pcs commands. Harmless warnings, such as those about deprecated rule syntax, are hidden.
 run_queued_commands() {
   if [[ $dry_run == yes && $changing == no ]]; then return 0; fi
-  run_hook_or_default run_queue run_commands_sequentially "${queued[@]}" 2>&1 |
-    { grep -vE 'node existence|^Warning: Agent|multiple arguments' || true; } | { tee -a "$log_file" || true; }
+  run_hook_or_default run_queue run_commands_sequentially "${queued[@]}" 2>&1 | { tee -a "$log_file" || true; } |
+    hide_expected_pcs_output
+}
+
+# Removes what pcs says about settings that kp2pcm has chosen on purpose. Its errors and other warnings stay.
+hide_expected_pcs_output() {
+  # Pacemaker accepts milliseconds. An older IPaddr2 ignores these parameters. The report says if fencing is off.
+  local chosen="'[0-9]+ms' is not a valid|invalid resource options?:? ('(check_link_status|proto)',? ?)+, allowed"
+  chosen+='|Setting property .* no enabled means to fence'
+  # pcs cannot check node names in a file, or the attributes of a clone. Only the old syntax of rules works everywhere.
+  local limits='Agent |.*node existence|Meta attributes .*are not validated|.*rule as multiple arguments'
+  grep -vE "^(Deprecation )?Warning: ($chosen|$limits)|^(Adding .*Options: |Assumed agent name |CIB updated)" || true
 }
 
 # Queues a `pcs property set` command for those of the given cluster properties that migrate.sh is allowed to change.
@@ -225,5 +234,5 @@ run_configure_step() {
   run cibadmin --replace --scope configuration --xml-file "$pushed"
   remove_state_files holding-still secret.xml
   wait_until_idle
-  say "The configuration is loaded, and the cluster is in maintenance mode. Keepalived still holds the VIPs."
+  log "The configuration is loaded, and the cluster is in maintenance mode. Keepalived still holds the VIPs."
 }

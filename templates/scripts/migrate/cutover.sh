@@ -38,7 +38,7 @@ run_cutover_step() {
 
 hand_vips_to_pacemaker() { # "NODE-WITH-KEEPALIVED..."
   local group
-  say "The VIPs are on $(printf '%s\n' "${active_node[@]}" | sort -u | xargs). Keepalived runs on: ${1:-no node}"
+  log "The VIPs are on $(printf '%s\n' "${active_node[@]}" | sort -u | xargs). Keepalived runs on: ${1:-no node}"
   if [[ -n $1 && $dry_run == no ]]; then
     run_hook before_stop # The preflight step runs these checks too.
     exit_if_problems_found "Keepalived has not been touched."

@@ -36,7 +36,7 @@ is_step_selected() { # STEP
 confirm_before_changes() {
   local question='Nothing has been changed yet.'
   if [[ $dry_run == no && ${#reachable_nodes[@]} != "${#nodes[@]}" ]]; then
-    die "The migration needs all nodes, and those named above cannot be reached."
+    die "The migration needs all nodes, and those named above cannot be reached. $(print_advice_on_ssh migrate.sh)"
   fi
   if [[ -z ${cluster[state]} ]]; then detect_existing_cluster; fi
   if [[ $changing == yes ]] && { is_step_selected cluster || is_step_selected configure; }; then
@@ -113,7 +113,7 @@ prepare_dry_run() {
 clean_up() {
   local status=$?
   if [[ $has_unconfirmed_agents == yes ]]; then remove_unused_agents "$(read_installed_agent_profile)"; fi
-  if ((status != 0)); then warn "$advice"; fi
+  if ((status != 0)); then alert "$advice"; fi
   rm -rf "$scratch"
 }
 
@@ -144,7 +144,7 @@ main() {
     advice="Stopped in the $step step. Nothing has been changed."
     if [[ $step != @(preflight|backup) ]]; then
       advice="Stopped in the $step step. Fix the cause and run the script again. It continues from here."
-      advice+=" Or roll back: $rollback_command"
+      advice+=" Or roll back: ${KP_RUN:-${rollback_command%rollback.sh}}rollback.sh"
     fi
     if [[ "$changing $step" == 'no cutover' ]]; then
       advice+=" If Keepalived was stopped above, failover is not possible until then."
@@ -177,31 +177,22 @@ main() {
 }
 
 run_prepare_step() {
-  local node lacks
+  local lacks
   if [[ ${option[install]:-} == yes ]]; then
+    say "Installing the packages on ${nodes[*]}. That can take some minutes."
     run on_nodes "${nodes[*]}" node_install_packages "${plan[debian]# }" "${plan[fedora]# }"
     lacks=$(on_nodes "${reachable_nodes[*]}" node_list_missing_programs "${requirements[@]}" | sed 's/ / still lacks /')
     if [[ -n $lacks && $dry_run == no ]]; then
       die "The packages are installed, but ${lacks//$'\n'/, }. Install that manually, and run the script again."
     fi
-    for node in ${password:+"${nodes[@]}"}; do
-      printf 'hacluster:%s\n' "$password" | exec_on_node_with_stdin /dev/stdin "$node" node_set_hacluster_password
-    done
   fi
   run on_nodes "${nodes[*]}" systemctl enable --now pcsd.service
   run_hook install_files
 }
 
-# Sets the password of hacluster if the account has none, as after the installation of the packages.
-node_set_hacluster_password() {
-  local line
-  # Read the password. `read` fails on an incomplete line, so a broken connection cannot set a truncated password.
-  IFS= read -r line
-  if [[ $(getent shadow hacluster | cut -d: -f2) == [*!]* ]]; then chpasswd <<<"$line"; fi
-}
-
 # Writes a file atomically. It uses `install`, which gives the file the SELinux context of its directory.
 node_install_file() { # PATH MODE CONTENT
+  rm -f "$1.kp2pcm-new" # The install of uutils cannot replace a file with the content of a pipe.
   install -D -m "$2" <(printf '%s' "$3") "$1.kp2pcm-new"
   mv -f "$1.kp2pcm-new" "$1"
   case $1 in /etc/systemd/*) systemctl daemon-reload ;; esac
@@ -217,18 +208,20 @@ install_file() { # PATH MODE [NODE, by default every node] (the content comes fr
 }
 
 run_check_step() {
+  local quiet=yes
   if [[ $dry_run == yes ]]; then
     say "+ check the VIPs and the cluster"
   elif [[ $changing == no ]]; then
     check_placement
     check_health
     exit_if_problems_found "Pacemaker holds the VIPs."
-    if [[ -e $WORK_DIR/scripts/check.sh ]]; then say "To check again, on any node: bash $WORK_DIR/scripts/check.sh"; fi
+    say "Pacemaker holds the VIPs on $(printf '%s\n' "${holders[@]}" | sort -u | xargs), and all checks have passed."
+    if [[ -e $WORK_DIR/scripts/check.sh ]]; then say "To test the failover: ${KP_RUN:-bash $WORK_DIR/scripts/}check.sh --drill"; fi
   else
     check_placement # This works even with a node on standby.
     exit_if_problems_found "The cluster has the new plan, but not all of it is running."
     check_health
-    advice="The change is in place. Fix what the lines with NOT OK report, and run: bash $WORK_DIR/scripts/check.sh"
+    advice="The change is in place. Fix what the lines with NOT OK report, and run: ${KP_RUN:-bash $WORK_DIR/scripts/}check.sh"
     # Tell the user that running the previous migrate.sh undoes this update, unless the two scripts are identical.
     if [[ -e $WORK_DIR/undo-untold && -e $WORK_DIR/scripts-before/migrate.sh ]] &&
       ! cmp -s "$WORK_DIR"/scripts{,-before}/migrate.sh; then

@@ -48,7 +48,7 @@ take_over_nfs_server() {
 # in the file RECORD, for rollback.sh.
 node_disable_nfs_server() { # ACTIVE-NODE RECORD
   if [[ ! -s $2 ]]; then
-    systemctl show --property=ActiveState,UnitFileState nfs-server.service | install -D -m 600 /dev/stdin "$2"
+    node_install_file "$2" 600 "$(systemctl show --property=ActiveState,UnitFileState nfs-server.service)"$'\n'
   fi
   systemctl --quiet disable nfs-server.service
   # Stop the NFS server on a passive node. Stop rpc.statd too, or it could not write its state files after a failover.
@@ -69,7 +69,7 @@ node_suppress_nfs_restart_notification() { # NFSNOTIFY-RESOURCE
   pid=$(pgrep -x rpc.statd) || return 0
   # The nfsnotify agent announces a server restart to NFS clients unless its PID file has the current PID of rpc.statd.
   # The server has not restarted, so write that PID file to prevent the announcement.
-  install -D -m 644 /dev/stdin "${HA_RSCTMP:-/run/resource-agents}/nfsnotify_$1/rpc.statd_$1.pid" <<<"$pid"
+  node_install_file "${HA_RSCTMP:-/run/resource-agents}/nfsnotify_$1/rpc.statd_$1.pid" 644 "$pid"$'\n'
 }
 
 # Writes a systemd drop-in that makes the NFS server see HOST-NAME as its host name on every node. NFS 4 clients reclaim

@@ -80,7 +80,7 @@ node_restore_nfs_server() { # RECORD
   if grep -q "$marker" /etc/hosts; then sed -i "/$marker/d" /etc/hosts; fi
   if [[ ! -s $1 ]]; then
     systemctl is-enabled --quiet nfs-server.service ||
-      echo "If systemd started the NFS server before the migration: systemctl enable --now nfs-server"
+      echo "warn If systemd started the NFS server before the migration: systemctl enable --now nfs-server"
     return 0
   fi
   if grep -qx UnitFileState=enabled "$1"; then systemctl --quiet enable nfs-server.service; fi

@@ -40,11 +40,11 @@ check_unreachable_nodes() {
   for node in "${nodes[@]}"; do
     if is_reachable "$node"; then continue; fi
     if is_online "$node"; then
-      die "$node cannot be reached, but is still a member of the cluster and may hold VIPs. Repair the connection, or" \
-        "power the node off. Nothing has been changed."
+      die "$node cannot be reached, but is still a member of the cluster and may hold VIPs." \
+        "$(print_advice_on_ssh rollback.sh) If that fails, power the node off. Nothing has been changed."
     elif [[ ,${option[without]:-}, != *",$node,"* ]]; then
-      die "$node cannot be reached. If it is powered off, or certainly holds no VIP, roll back with --without $node." \
-        "Nothing has been changed."
+      die "$node cannot be reached. $(print_advice_on_ssh rollback.sh) If it is powered off, or certainly holds no" \
+        "VIP, roll back with --without $node. Nothing has been changed."
     fi
     left_out+="$node "
   done
@@ -141,7 +141,7 @@ enter_maintenance_for_rollback() {
 # take the VIPs if it started on that node later.
 node_set_maintenance_mode_in_cib_file() { # CONTROL-NODE
   if systemctl is-active --quiet pacemaker.service; then
-    echo "$this_node and $1 have lost contact (split brain). Stopping the cluster on $this_node."
+    echo "warn $this_node and $1 have lost contact (split brain). Stopping the cluster on $this_node."
     crm_attribute --type crm_config --name maintenance-mode --update true
     crm_resource --wait --timeout=30 || true
     systemctl stop pacemaker.service corosync.service

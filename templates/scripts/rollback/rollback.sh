@@ -231,15 +231,18 @@ main() {
     record_existing_split_brain
     run_hook rollback_checks
     confirm "Keepalived will take the VIPs back, and this script will $cluster_choice the cluster."
-    trap 'if (($? != 0)); then warn "Fix the cause and run rollback.sh again. It continues from here."; fi' EXIT
+    trap 'if (($? != 0)); then alert "Fix the cause and run rollback.sh again. It continues from here."; fi' EXIT
   fi
+  say "== maintenance mode"
   run_hook before_maintenance
   enter_maintenance_for_rollback
   # Query the nodes again, because VIPs may have moved before maintenance mode began.
   if [[ $dry_run == no ]]; then collect_node_facts; fi
+  say "== start Keepalived"
   run_hook before_return
   return_vips_to_keepalived
   run_hook after_return
+  say "== $cluster_choice the cluster"
   remove_plan_or_shut_down_cluster
   run_hook at_end
   remove_state_files cutover-begun

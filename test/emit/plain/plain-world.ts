@@ -8,7 +8,7 @@ import type { Plan } from '../../../src/plan/plan.ts';
 import { quoteText } from '../../../src/shell/quote-text.ts';
 import { planNodes } from '../../memory-tree.ts';
 import { ReactingWorld } from '../reacting-world.ts';
-import type { StubRun } from '../stub-world.ts';
+import { omitPortProbe, type StubRun } from '../stub-world.ts';
 
 const plainRules = readFileSync(new URL('plain-rules.sh', import.meta.url), 'utf8');
 
@@ -17,7 +17,7 @@ const nodeRoot = '/proc/self/fd/17';
 
 /** The only programs of this machine that the scripts can start. Everything else is a stub or is not found. */
 const realPrograms =
-  `awk bash cat cp cut dirname echo env grep head install ln ls mkdir mktemp mv paste realpath rm sed
+  `awk basename bash cat chmod cp cut dirname echo env grep head install ln ls mkdir mktemp mv paste realpath rm sed
   seq sha256sum sort tar tee touch tr uniq wc xargs`.split(/\s+/);
 
 /** Matches the recorded calls that change a node or the cluster. `pcs -f FILE` changes only that file. */
@@ -25,7 +25,8 @@ const changingCall =
   /^\S+ (?:systemctl (?!is-|show|cat|list-)|ip (?:-[46] )?\w+ (?:replace|del|flush) |pcs (?!-f|status|cluster cib(?: \w+\.xml)?$)|(?:pkill|sysctl|scp|install|touch|rm|mount|umount|nft|notify) |mkdir .* \/)/;
 
 /** Matches the files that a rollback leaves on the nodes on purpose. */
-const keptFile = /\/var\/lib\/kp2pcm\/\w+\/(?:backup\/.*|nodes|last-cib\.xml|(?:rollback|check)\.sh)$/;
+const keptFile =
+  /\/var\/lib\/kp2pcm\/\w+\/(?:backup\/.*|nodes|last-cib\.xml|\w+\.log|(?:rollback|check)\.sh)$/;
 
 /** Makes the system paths in a plain script point into the directory of the simulated node. */
 function movePathsToNode(script: string): string {
@@ -61,7 +62,7 @@ export class PlainWorld extends ReactingWorld {
     for (const name of ['bin-real', 'scratch']) mkdirSync(join(this.folder, name), { recursive: true });
     for (const name of realPrograms) symlinkSync(findProgram(name), join(this.folder, 'bin-real', name));
     for (const { name, text, executable } of emitArtefacts(plan, scripts))
-      if (executable) this.writeFile(`scripts/${name}`, shortenWaits(movePathsToNode(text)));
+      if (executable) this.writeFile(`scripts/${name}`, omitPortProbe(shortenWaits(movePathsToNode(text))));
     for (const [node, text] of Object.entries(texts)) this.installNode(node, movePathsToNode(text));
     this.writeFile('nodes/witness/run/kp2pcm.lock', '');
     this.writeFile('hosts', `${this.readFile('hosts')}192.0.2.99 witness\n`);

@@ -30,7 +30,7 @@ describe.each([
 
   it('write the same rollback.sh from standard output, before the first step', () => {
     const script = emitStandaloneMigrateScript(plan);
-    expect(script).toMatch(/^print_rollback_script \| install .*\/rollback\.sh"\n\necho "1\. /m);
+    expect(script).toMatch(/^print_rollback_script >.*\n.*\nmv .*\/rollback\.sh"\n\necho "1\. /m);
     expect(script).toContain(
       `<<'END_OF_ROLLBACK'\n${getGeneratedFileText(plan, 'rollback.sh')}END_OF_ROLLBACK\n`,
     );

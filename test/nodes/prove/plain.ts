@@ -164,7 +164,7 @@ type KillPoints = Readonly<Record<string, string>>;
 const beforeCutover: KillPoints = {
   'after step 1': 'echo "2.',
   'after step 2': 'echo "3.',
-  'in step 3': 'pcs cluster setup',
+  'in step 3': 'quietly pcs cluster setup',
   'after step 3': 'echo "4.',
   'after step 4': 'echo "5.',
   'after step 5': 'echo "6.',
