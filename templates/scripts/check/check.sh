@@ -94,7 +94,7 @@ print_command_for_last_nodes() { # NUMBER-OF-NODES-THAT-ARE-LEFT
   case $(corosync-quorumtool -s 2>/dev/null | grep '^Flags:') in
     # With expected-votes, Corosync would still count the vote of the device.
     *Qdevice*) echo 'Until a node or the device is back, set: pcs property set no-quorum-policy=ignore' ;;
-    *WaitForAll*) echo 'Then run: pcs quorum unblock' ;;
+    *2Node*) echo 'Then run: pcs quorum unblock' ;;
     *) echo "Then run: pcs quorum expected-votes $1" ;;
   esac
 }
@@ -108,11 +108,11 @@ exit_if_node_is_outside_of_cluster() {
   try_read_cluster_status "$this_node" 2>/dev/null || true
   run_hook before_vip_checks
   run_hook vip_checks # The later checks ask Pacemaker.
-  if ((problems == 0)); then exit_with_status 1 "$reason, but the VIPs are up"; fi
-  if [[ -z $(list_unseen_nodes) ]]; then exit_with_status 2 "${faults[@]}" "$reason"; fi
-  if ((${#holders[@]} == 0)) && run_hook_or_default is_outvoted false; then
+  if [[ ${#holders[@]} == 0 && -n $(list_unseen_nodes) ]] && run_hook_or_default is_outvoted false; then
     exit_with_status 1 "$this_node has lost contact to the other node, which has the vote of the quorum device and should hold the VIPs. Run check.sh there"
   fi
+  if ((problems == 0)); then exit_with_status 1 "$reason, but the VIPs are up"; fi
+  if [[ -z $(list_unseen_nodes) ]]; then exit_with_status 2 "${faults[@]}" "$reason"; fi
   if ((${#holders[@]} == 0)); then advice=$(print_advice_for_last_nodes); fi
   exit_with_status 2 "$reason" "${faults[@]}" ${advice:+"$advice"}
 }

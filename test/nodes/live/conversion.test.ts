@@ -11,6 +11,7 @@ import {
 } from '../harness/keepalived-nodes.ts';
 import { LiveCluster, waitUntil } from '../harness/live-cluster.ts';
 import { canRunClusterTests } from '../harness/require-cluster.ts';
+import { withLog } from '../harness/script-log.ts';
 import { buildNoLossSummary, pingDuring, summarizePings } from '../harness/watched.ts';
 
 const nodes = ['lb1', 'lb2'];
@@ -68,7 +69,7 @@ describe.skipIf(!canRunClusterTests())('a cluster from a kp2pcm version without 
   const migrateFromFolder = (folder: AgentProfile | 'old') =>
     runExpectingNoPingLoss(
       `to ${folder}`,
-      `cd /root/${folder} && bash migrate.sh --yes --password-file password`,
+      withLog(`cd /root/${folder} && bash migrate.sh --yes --password-file password`),
     );
 
   const runOnEachNode = (command: string) =>
@@ -125,7 +126,7 @@ describe.skipIf(!canRunClusterTests())('a cluster from a kp2pcm version without 
     await migrateFromFolder('old');
     const toStandard = await migrateFromFolder('standard');
     expect(toStandard).toContain('kp2pcm --agents fast');
-    expect(toStandard).not.toMatch(/^\+ .*pcs.* --force(?! transition-delay=100ms$)/m);
+    expect(toStandard).not.toMatch(/ \+ .*pcs.* --force(?! transition-delay=100ms$)/m);
     await expectInstalledAgents('retry-IPaddr2', 'retry-Route');
     expect(await runOnEachNode("pgrep -f 'kp2pcm/watc[h]'")).toEqual(['', '']);
     await moveVipsToLb2AndBack();

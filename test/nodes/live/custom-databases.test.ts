@@ -74,7 +74,7 @@ async function migrateDrillAndReboot(pair: DataPair): Promise<void> {
   });
   await pair.measure('drill', async () => {
     const output = await run(nodes, 'db1', `${checkCommand} --drill --yes`);
-    expect(output).toMatch(/has restarted the replica of \S+ on db2[\s\S]*pcs node standby db1/);
+    expect(output).toMatch(/has restarted the replica of \S+ on db2[\s\S]*== standby of db1/);
   });
   for (const node of nodeNames)
     await pair.measure(`reboot of ${node}`, async () => {

@@ -147,7 +147,7 @@ describe.skipIf(!canRunClusterTests())('an update of a running cluster', () => {
         buildSetup('192.0.2.55'),
         'echo off lb2 >/power/request; sleep 1',
       );
-      expect(stdout).toMatch(/^!! .*lb2/m);
+      expect(stdout).toMatch(/^(?:!!|Warning:) .*lb2/m);
       await cluster.powerOn('lb2');
       await applyConfigurationChange(buildSetup('192.0.2.55'));
     });

@@ -8,6 +8,7 @@ import {
 } from '../harness/keepalived-nodes.ts';
 import { LiveCluster } from '../harness/live-cluster.ts';
 import { canRunClusterTests } from '../harness/require-cluster.ts';
+import { withLog } from '../harness/script-log.ts';
 import { buildNoLossSummary, pingDuring, summarizePings } from '../harness/watched.ts';
 
 const setup: Setup = {
@@ -70,10 +71,10 @@ describe.skipIf(!canRunClusterTests())('kp2pcm keepalived.conf > migrate.sh', ()
     const migrate = 'bash /root/one/migrate.sh --yes';
     const output = await runExpectingNoPingLoss(
       'lb2',
-      `${migrate} --peer lb1 --password-file /root/password`,
+      withLog(`${migrate} --peer lb1 --password-file /root/password`),
     );
     expect(output).toMatch(/^Done\.\n$/m);
-    expect(output).not.toMatch(/^\+ .*pcs.* --force(?! transition-delay=100ms$)/m);
+    expect(output).not.toMatch(/ \+ .*pcs.* --force(?! transition-delay=100ms$)/m);
     expect(await cluster.run('lb2', 'ls /root/one')).toBe('migrate.sh\nrollback.sh\n');
     expect(await cluster.run('lb1', 'grep cluster_name /etc/corosync/corosync.conf')).toMatch(/ lb1-lb2$/m);
     await cluster.runOnAll('test ! -e /usr/lib/ocf/resource.d/kp2pcm');

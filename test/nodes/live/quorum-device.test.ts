@@ -1,6 +1,7 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { renderKeepalivedConf, waitForVipOnNode } from '../harness/keepalived-nodes.ts';
 import { canRunClusterTests } from '../harness/require-cluster.ts';
+import { withLog } from '../harness/script-log.ts';
 import { pingDuring } from '../harness/watched.ts';
 import { setup } from './archived/active-active-setup.ts';
 import {
@@ -43,7 +44,7 @@ describe.skipIf(!canRunClusterTests())('an active/active pair of kp2pcm 0.4.0 wi
       await waitForVipOnNode(cluster, vipOfLb1, 'lb2');
       await nodes.waitForHttpAnswer(vipOfLb1);
       await nodes.waitForBriefStatus('lb1', /^WARNING - lb1 has lost contact to the other node/m);
-      await nodes.waitForBriefStatus('lb2', /^WARNING - not every node answers/m);
+      await nodes.waitForBriefStatus('lb2', /^WARNING - .*not all of lb1 lb2 are online/m);
       await cluster.run('lb1', 'nft delete table inet cut');
       await nodes.waitUntilHealthy();
     };
@@ -70,9 +71,9 @@ describe.skipIf(!canRunClusterTests())('a newly migrated pair with a quorum devi
       const { status, stdout } = await nodes.run(`${migrate} --yes --step check`);
       expect(stdout).toMatch(/^NOT OK +the quorum device lb3 does not vote/m);
       expect([status, /^Done/m.test(stdout)], stdout).toEqual([1, false]);
-      const output = await nodes.runOrFail(`${migrate} --yes ${passwordOptions}`);
-      expect(output).toContain('setup_local_qnetd_certs');
-      expect(output).not.toContain('pcs quorum device remove');
+      const log = await nodes.runOrFail(withLog(`${migrate} --yes ${passwordOptions}`));
+      expect(log).toContain('setup_local_qnetd_certs');
+      expect(log).not.toContain('pcs quorum device remove');
     });
   });
 

@@ -2,6 +2,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { runCommandOrThrow } from '../../../src/cli/nodes/run-command.ts';
 import { waitForVipOnNode } from '../harness/keepalived-nodes.ts';
 import { canRunClusterTests } from '../harness/require-cluster.ts';
+import { withLog } from '../harness/script-log.ts';
 import {
   DevicePair,
   installedScripts,
@@ -29,8 +30,8 @@ describe.skipIf(!canRunClusterTests())('a pair of kp2pcm 0.4.0 with a watchdog a
   it('is updated and gets the certificates of a reinstalled device, without a failed request or a reset', async () => {
     await nodes.expectNoFailedRequest('update with a reinstalled device', async () => {
       await nodes.reinstallDevice();
-      const output = await nodes.runOrFail(`bash /root/new/migrate.sh --yes ${passwordOptions}`);
-      expect(output).toContain('setup_local_qnetd_certs');
+      const log = await nodes.runOrFail(withLog(`bash /root/new/migrate.sh --yes ${passwordOptions}`));
+      expect(log).toContain('setup_local_qnetd_certs');
     });
     expect(await readResets()).toBe('');
   });
