@@ -4,7 +4,6 @@ import { alignColumns } from '../text/table.ts';
 import { failsRehearsal } from './judge.ts';
 import { stillFailsRequests } from './judge-vip.ts';
 import { formatTime, type JudgedEvent, type Observation, type Rehearsal } from './result.ts';
-import { explainScriptMessage } from './script-output.ts';
 
 export const tableHead = [
   'Event',
@@ -98,7 +97,7 @@ export function listExplanations({
   const listMessages = (hasFailed: boolean): string[] =>
     events.flatMap(({ title, script }) =>
       script && (script.exitCode !== 0) === hasFailed
-        ? script.messages.map((line) => `${title}: ${explainScriptMessage(line)}`)
+        ? script.messages.map((line) => `${title}: ${line}`)
         : [],
     );
   const sections: [string, readonly string[]][] = [

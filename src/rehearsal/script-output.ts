@@ -18,27 +18,6 @@ export function summariseScriptRun(exitCode: number, output: string): ScriptRun 
   };
 }
 
-/** The warnings that pcs prints for commands which the plan runs with --force, each with the reason. */
-const expectedWarnings: readonly (readonly [pattern: RegExp, reason: string])[] = [
-  [
-    /^Warning: invalid resource options?:? (?:'(?:check_link_status|proto)',? ?)+(?=, allowed)/,
-    'This release of IPaddr2 lacks these parameters, and ignores them',
-  ],
-  [
-    /^Warning: '\d+ms' is not a valid [\w-]+ value/,
-    'Pacemaker accepts a time in milliseconds, although this release of pcs does not know that',
-  ],
-];
-
-/** Shortens an expected warning of pcs, and says why it does no harm. Any other line stays as it is. */
-export function explainScriptMessage(line: string): string {
-  for (const [pattern, reason] of expectedWarnings) {
-    const [start] = pattern.exec(line) ?? [];
-    if (start !== undefined) return `${start}. That does no harm. ${reason}.`;
-  }
-  return line;
-}
-
 /** Cuts a line between two words, so that it has at most about this length. */
 export function shortenLine(line: string, length: number): string {
   return line.length <= length ? line : `${line.slice(0, length + 1).replace(/\s+\S*$/, '')} …`;

@@ -51,5 +51,5 @@ it('the manual step to install a service names only the nodes where its group ca
     },
   );
   const step = plan?.manualSteps.find(({ title }) => title === 'Move app to the cluster');
-  expect(step?.instruction).toMatch(/^Install and configure the service on n1 and n3, /);
+  expect(step?.instruction).toMatch(/^Install and configure the service on n1 and n3\. /);
 });

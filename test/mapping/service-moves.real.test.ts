@@ -119,10 +119,18 @@ describe.skipIf(!requireTool('crm_simulate'))('a pair with a cloned service', ()
     ]);
   });
 
+  it('stops the service after all members of a group that can start nowhere', () => {
+    const { actions } = prepareSimulation(planPair({}, -60, 'notify /bin/true'))('standby', 'standby');
+    expect(actions.filter((action) => /^(?:vip\S*|nginx) stop lb2/.test(action))).toEqual([
+      'vip-192.0.2.1 stop lb2',
+      'nginx stop lb2',
+    ]);
+  });
+
   it('would have a cycle if an order delayed the failback instead of the marker', () => {
     const plan = planPair({}, -60);
     const delays = plan.orders
-      .filter(({ id }) => id === 'nginx-stops-after-VI_1')
+      .filter(({ id }) => id === 'nginx-stops-after-move-of-VI_1')
       .map((order) => ({ ...order, id: 'delay', first: 'nginx-clone', second: 'VI_1' }));
     const play = prepareSimulation({ ...plan, orders: [...plan.orders, ...delays] });
     expect([play('healthy', 'crash').isValid, play('returning', 'standby').isValid]).toEqual([false, false]);

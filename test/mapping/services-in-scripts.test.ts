@@ -95,7 +95,7 @@ describe('with --manage-services', () => {
         new Set(['equivalent']),
       );
       expect(plan.manualSteps.map(({ instruction }) => instruction).join()).toContain(
-        'systemctl disable squid',
+        'migrate.sh disables squid',
       );
       expect(listDiagnosticCodes(translateNotifyScripts(scripts))).toContain('KP327');
     },

@@ -3,7 +3,7 @@ import { failsRehearsal, judgeEvent } from '../../src/rehearsal/judge.ts';
 import { renderRehearsalAsMarkdown, renderRehearsalAsText } from '../../src/rehearsal/render-table.ts';
 import { renderRehearsalAsHtml } from '../../src/rehearsal/render-timeline.ts';
 import { isDown, type Observation, type ObservedEvent, rehearsalFormat } from '../../src/rehearsal/result.ts';
-import { explainScriptMessage, shortenLine, summariseScriptRun } from '../../src/rehearsal/script-output.ts';
+import { shortenLine, summariseScriptRun } from '../../src/rehearsal/script-output.ts';
 import { derivePairLayout } from './sample-layout.ts';
 
 const { plan } = derivePairLayout();
@@ -154,17 +154,6 @@ describe('the output of a script', () => {
     expect(judge('migrate', { script }).problems).toEqual([
       'lb2: /opt/check is missing. The script exited with 1.',
     ]);
-  });
-
-  it.each([
-    ["Warning: invalid resource options: 'check_link_status', 'proto', allowed options are: 'arp_bg'", true],
-    [
-      "Warning: '100ms' is not a valid transition-delay value, use time interval (e.g. 1, 2s, 3m, 4h, ...)",
-      true,
-    ],
-    ["Warning: invalid resource options: 'nick', 'proto', allowed options are: 'arp_bg'", false],
-  ])('is called harmless only if it is an expected warning of pcs: %s', (line, isHarmless) => {
-    expect(explainScriptMessage(line).includes('does no harm')).toBe(isHarmless);
   });
 
   it('is cut between two words in the progress', () => {

@@ -113,7 +113,7 @@ describe('the service of a VIP', () => {
   ])('follows a unit that a notify script starts, with --manage-services %s', (manageServices, fate) => {
     const layout = derivePairLayout(nginx, '', { manageServices });
     expect(layout.units).toEqual([
-      { name: 'nginx', isManaged: manageServices, isEnabled: false, groups: ['VI_1'] },
+      { name: 'nginx', isManaged: manageServices, isEnabled: false, stopS: 0, groups: ['VI_1'] },
     ]);
     const [script] = layout.nodes.map((node) => writeStandInScript(layout, node));
     expect(script).toContain(`act_as_notify_script VI_1 MASTER ${fate} start nginx`);

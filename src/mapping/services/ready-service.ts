@@ -64,19 +64,21 @@ function orderMovesAfterStart(placed: PlacedService): Contribution[] {
   });
 }
 
-/** A stop that is under way delays every later transition, so it must also wait for groups that do not need the service. */
+/**
+ * A stop that is under way delays every later transition, so it must also wait for groups that do not need the service.
+ * A group that starts nowhere, as on a node without quorum, needs the order of its own stop.
+ */
 function orderStopAfterMoves({ name: { value, at } }: PlacedService, { groups }: RuleContext): Contribution {
-  const why = `the VIPs move before ${value} stops, so that they do not wait for a slow stop`;
+  const why = `the VIPs leave before ${value} stops, so that they do not wait for a slow stop`;
   const origin = describeOriginOfClusterElement(name, 'equivalent', why, [at]);
   return {
-    orders: groups.map(
-      ({ id }): Order => ({
-        ...createOptionalOrderConstraint(id, `${value}-clone`, origin),
-        id: `${value}-stops-after-${id}`,
-        secondAction: 'stop',
-        symmetrical: false,
-      }),
-    ),
+    orders: groups.flatMap(({ id }): Order[] => {
+      const order = { ...createOptionalOrderConstraint(id, `${value}-clone`, origin), symmetrical: false };
+      return [
+        { ...order, id: `${value}-stops-after-${id}`, action: 'stop' },
+        { ...order, id: `${value}-stops-after-move-of-${id}`, secondAction: 'stop' },
+      ];
+    }),
   };
 }
 

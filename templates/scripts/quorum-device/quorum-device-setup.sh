@@ -60,11 +60,6 @@ node_check_quorum_device_host() { # HOST SEVERITY-OF-A-CLOSED-PORT PORT...
   done
 }
 
-node_can_connect() { # HOST PORT
-  # shellcheck disable=SC2016 # the inner shell expands its arguments
-  timeout 5 bash -c ': <"/dev/tcp/$0/$1"' "$1" "$2" 2>/dev/null
-}
-
 check_quorum_device_host() {
   local count severity=problem ports=(5403:corosync-qnetd) before=$problems
   if has_device_of_administrator; then return 0; fi

@@ -33,11 +33,10 @@ const setup: Setup = {
 };
 const notifyScript = '#!/bin/sh\necho "$(date +%s%3N) $(uname -n) $3" >>/root/notified\n';
 const restartByHand = 'systemctl stop haproxy; sleep 3; systemctl start haproxy';
-/** Keeps starting haproxy while Pacemaker stops it after a failure, until that stop has run into its timeout. */
-const startDuringPacemakersStop = `crm_resource --fail --resource haproxy --node lb2
-  timeout 30 bash -c 'until crm_mon -1 | grep -q "haproxy.stop.* on lb2"; do
-    for _ in {1..20}; do systemctl --no-block start haproxy; sleep 0.05; done
-  done'`;
+/** Starts haproxy as soon as Pacemaker has stopped it after a failure, and before Pacemaker has noticed that. */
+const startDuringPacemakersStop = `crm_resource --fail --resource haproxy --node lb2 &
+  timeout 30 bash -c 'while systemctl is-active --quiet haproxy; do sleep 0.05; done'
+  systemctl start haproxy; wait; timeout 20 crm_resource --wait`;
 
 let cluster: LiveCluster;
 

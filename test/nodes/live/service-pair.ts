@@ -1,0 +1,142 @@
+// A pair with Debian's nginx and haproxy, each behind its own VIP, with check scripts in files and the quorum device lb3.
+import { translate } from '../../../src/pipeline/run-stages.ts';
+import type { Plan } from '../../../src/plan/plan.ts';
+import { createMemoryTree } from '../../memory-tree.ts';
+import {
+  buildConfigBlock,
+  renderKeepalivedConf,
+  type Setup,
+  startKeepalived,
+  waitForVipsOnNodes,
+} from '../harness/keepalived-nodes.ts';
+import { type LiveCluster, pause, waitUntil } from '../harness/live-cluster.ts';
+import { pingDuring } from '../harness/watched.ts';
+import { countHttpRequestsDuring } from '../harness/web-servers.ts';
+import { printLine } from '../prove/watch.ts';
+
+export const pair = ['lb1', 'lb2'];
+const services = [
+  { unit: 'nginx', vip: '192.0.2.50', port: 80 },
+  { unit: 'haproxy', vip: '192.0.2.51', port: 8080 },
+] as const;
+
+/** The time after which the checks give up on an HTTP request. */
+export const checkTimeoutS = 1;
+const request = (port: number): string =>
+  `wget -q -T ${checkTimeoutS} -t 1 -O /dev/null http://127.0.0.1:${port}/`;
+
+const scripts: Readonly<Record<string, string>> = {
+  '/etc/keepalived/restart_nginx.sh': `#!/bin/bash
+if ! pidof nginx >/dev/null; then
+  systemctl start nginx
+  sleep 1
+  pidof nginx >/dev/null || systemctl stop keepalived
+fi
+`,
+  '/etc/keepalived/check_site.sh': `#!/bin/sh\n${request(80)}\n`,
+  '/etc/keepalived/check_haproxy.sh': `#!/bin/sh\nsystemctl is-active --quiet haproxy || exit 1\n${request(8080)}\n`,
+};
+
+const defineCheck = (name: string, ...lines: readonly string[]): string[] =>
+  buildConfigBlock(`vrrp_script ${name}`, `script /etc/keepalived/${name}.sh`, 'interval 2', ...lines);
+
+const setup: Setup = {
+  lines: [
+    ...buildConfigBlock('global_defs', 'script_user root'),
+    ...defineCheck('restart_nginx'),
+    ...defineCheck('check_site', 'weight -60', 'fall 2'),
+    ...defineCheck('check_haproxy', 'weight -60', 'fall 2'),
+  ],
+  instances: [['restart_nginx', 'check_site'], ['check_haproxy']].map((checks, index) => ({
+    name: `VI_${index + 1}`,
+    routerId: 51 + index,
+    addresses: [`${services[index]?.vip}/24`],
+    priorities: { lb1: 150, lb2: 100 },
+    lines: buildConfigBlock('track_script', ...checks),
+  })),
+};
+
+export function planServicePair(): Plan {
+  const pathOf = (node: string): string => `${node}/etc/keepalived/keepalived.conf`;
+  const files = pair.flatMap((node) => [
+    [pathOf(node), renderKeepalivedConf(setup, node)],
+    ...Object.entries(scripts).map(([path, text]) => [`${node}${path}`, text]),
+  ]);
+  const { plan } = translate({
+    nodes: pair.map((name) => ({ name, path: pathOf(name), named: true, absoluteIncludes: 'own-tree' })),
+    files: createMemoryTree(Object.fromEntries(files)),
+    options: { manageServices: true, quorumDevice: 'lb3' },
+  });
+  if (!plan) throw new Error('The pair has no plan.');
+  return plan;
+}
+
+export async function startServicePair(cluster: LiveCluster): Promise<void> {
+  await cluster.run(
+    'lb3',
+    'systemctl disable --now pacemaker corosync; systemctl enable --now pcsd corosync-qnetd',
+  );
+  const haproxy = `defaults\n mode http\n timeout connect 1s\n timeout client 60s\n timeout server 60s
+frontend web\n bind *:8080\n http-request return status 200\n`;
+  for (const node of pair) {
+    for (const [path, text] of Object.entries(scripts)) await cluster.writeFile(node, path, text, '755');
+    await cluster.writeFile(node, '/etc/haproxy/haproxy.cfg', haproxy);
+    await cluster.run(node, 'truncate -s 100M /var/www/html/large; systemctl enable --now nginx haproxy');
+  }
+  await startKeepalived(cluster, setup, pair);
+}
+
+/** Leaves an unread download open at nginx, which delays its stop by five seconds, and half a request at haproxy. */
+export async function openConnections(cluster: LiveCluster): Promise<void> {
+  const [web, proxy] = services.map(({ vip, port }) => `/dev/tcp/${vip}/${port}`);
+  const script = `exec 3<>${web} 4<>${proxy}
+    printf 'GET /large HTTP/1.0\\r\\n\\r\\n' >&3; printf 'GET / HTTP/1.1\\r\\n' >&4
+    sleep 40 </dev/null &>/dev/null &`;
+  await cluster.run('client', script);
+}
+
+/** Waits until both VIPs are on a node, and both services answer there. */
+export async function waitForServicesOn(cluster: LiveCluster, node: string): Promise<void> {
+  await waitForVipsOnNodes(cluster, new Map(services.map(({ vip }) => [vip, node])));
+  const requests = services.map(({ port }) => request(port)).join(' && ');
+  await waitUntil(
+    `the services answer on ${node}`,
+    60,
+    async () => (await cluster.tryRun(node, requests)).status === 0,
+  );
+}
+
+/** The results of an event for the VIP that has fared worst. */
+export interface Outage {
+  readonly failedRequests: number;
+  readonly longestGapMs: number;
+  readonly twoOwnersMs: number;
+}
+
+/** Runs an event while the client sends pings and HTTP requests to both VIPs, and prints the results. */
+export async function measureOutage(
+  cluster: LiveCluster,
+  label: string,
+  run: () => Promise<unknown>,
+): Promise<Outage> {
+  const outage = { failedRequests: 0, longestGapMs: 0, twoOwnersMs: 0 };
+  const observe = async ([service, ...others]: readonly (typeof services)[number][]): Promise<void> => {
+    if (!service) return run().then(() => pause(1000));
+    const [counts] = await countHttpRequestsDuring(cluster, service.vip, [service.port], () =>
+      observe(others),
+    );
+    if (!counts?.sent) throw new Error('The client has sent no request.');
+    printLine(
+      `${label}, ${service.unit}: ${counts.failed} of ${counts.sent} requests failed, for ${counts.longestGapMs} ms`,
+    );
+    outage.failedRequests = Math.max(outage.failedRequests, counts.failed);
+    outage.longestGapMs = Math.max(outage.longestGapMs, counts.longestGapMs);
+  };
+  const pings = await pingDuring(
+    cluster,
+    label,
+    services.map(({ vip }) => vip),
+    () => observe(services),
+  );
+  return { ...outage, twoOwnersMs: Math.max(...pings.map(({ twoOwnersMs }) => twoOwnersMs)) };
+}

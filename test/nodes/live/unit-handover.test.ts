@@ -1,0 +1,111 @@
+import { readFileSync } from 'node:fs';
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { writeAnsweredPlainMigration } from '../../../src/cli/rehearse/generated-scripts.ts';
+import { copyOutputToNode, generateOutputFiles } from '../harness/bundle.ts';
+import { startKeepalived, waitForVipOnNode } from '../harness/keepalived-nodes.ts';
+import { LiveCluster } from '../harness/live-cluster.ts';
+import { canRunClusterTests } from '../harness/require-cluster.ts';
+import { countHttpRequestsDuring } from '../harness/web-servers.ts';
+import { printLine } from '../prove/watch.ts';
+import { setup } from './archived/setup-with-cloned-service.ts';
+
+const nodes = ['lb1', 'lb2'];
+const vip = '192.0.2.50';
+let cluster: LiveCluster;
+
+const readOnBoth = (property: string): Promise<string[]> =>
+  Promise.all(
+    nodes.map(async (node) =>
+      (await cluster.run(node, `systemctl show --value -p ${property} nginx`)).trim(),
+    ),
+  );
+
+/** Runs commands on lb1, and expects that no request fails and that nginx is not restarted. */
+async function runUnnoticed(commands: string): Promise<void> {
+  const processes = await readOnBoth('MainPID');
+  const [requests] = await countHttpRequestsDuring(cluster, vip, [80], () => cluster.run('lb1', commands));
+  printLine(`${commands.split('\n')[0]}: ${requests?.failed} of ${requests?.sent} requests failed`);
+  expect([requests?.failed, await readOnBoth('MainPID')]).toEqual([0, processes]);
+}
+
+const migrate = (directory: string): Promise<void> =>
+  runUnnoticed(`bash /root/${directory}/migrate.sh --yes --password-file /root/new/password`);
+const rollBack = (options = ''): Promise<void> =>
+  runUnnoticed(`bash /var/lib/kp2pcm/cluster/scripts/rollback.sh --yes ${options}`);
+
+describe.skipIf(!canRunClusterTests())(
+  'nginx, which takes 7 s to stop and starts at boot only on lb1,',
+  () => {
+    beforeAll(async () => {
+      cluster = await LiveCluster.boot(`unit-handover-${process.pid}`, nodes);
+      const slowStop = '[Service]\nExecStop=/bin/sleep 7\nTimeoutStopSec=20\n';
+      for (const node of nodes)
+        await cluster.writeFile(node, '/etc/systemd/system/nginx.service.d/slow.conf', slowStop);
+      await cluster.runOnAll('systemctl daemon-reload; systemctl start nginx');
+      await cluster.run('lb1', 'systemctl enable nginx');
+      await startKeepalived(cluster, setup);
+      const archive = readFileSync(new URL('archived/0.6.0-services.tar.gz', import.meta.url), 'base64');
+      await cluster.run('lb1', 'base64 -d | tar -C /root -xz', archive);
+      for (const [directory, plain] of [
+        ['new', false],
+        ['plain', true],
+      ] as const)
+        await copyOutputToNode(
+          cluster,
+          'lb1',
+          generateOutputFiles(setup, nodes, { manageServices: true, plain }),
+          `/root/${directory}`,
+        );
+    });
+    afterAll(() => cluster?.destroy());
+
+    it('keeps running while a cluster of 0.6.0 gets the new plan, which disables it', async () => {
+      await migrate('0.6.0');
+      expect(await readOnBoth('UnitFileState')).toEqual(['enabled', 'disabled']);
+      await migrate('new');
+      expect(await readOnBoth('UnitFileState')).toEqual(['disabled', 'disabled']);
+    });
+
+    it('then stops after the VIP has left, and without a failed action', async () => {
+      const [requests] = await countHttpRequestsDuring(cluster, vip, [80], async () => {
+        await cluster.run('lb1', 'pcs node standby lb1 --wait=60; pcs node unstandby lb1 --wait=60');
+        await waitForVipOnNode(cluster, vip, 'lb1');
+      });
+      printLine(`standby and failback: requests failed for ${requests?.longestGapMs} ms`);
+      expect(requests?.longestGapMs).toBeLessThan(1000);
+      expect(await cluster.run('lb1', 'crm_mon --output-as=xml')).not.toContain('<failure ');
+    });
+
+    it('blocks no transition if it is started by hand while Pacemaker stops it', async () => {
+      await cluster.run(
+        'lb2',
+        `crm_resource --fail --resource nginx --node lb2 &
+      while systemctl is-active --quiet nginx; do sleep 0.05; done
+      systemctl start nginx; wait; timeout 30 crm_resource --wait; systemctl is-active nginx
+      crm_resource --cleanup; crm_resource --wait`,
+      );
+    });
+
+    it('is enabled by the rollback only where it was enabled before', async () => {
+      await rollBack();
+      expect(await readOnBoth('UnitFileState')).toEqual(['enabled', 'disabled']);
+    });
+
+    it('gets the state that it had before the second migration back, not that of the first', async () => {
+      await cluster.run('lb1', 'systemctl disable nginx');
+      await cluster.run('lb2', 'systemctl enable nginx');
+      await migrate('new');
+      await rollBack('--destroy-cluster');
+      expect(await readOnBoth('UnitFileState')).toEqual(['disabled', 'enabled']);
+    });
+
+    it('is handed over and back by the plain scripts too', async () => {
+      await runUnnoticed(`cd /root/plain; set +e\n${writeAnsweredPlainMigration('bash migrate.sh')}`);
+      expect(await readOnBoth('UnitFileState')).toEqual(['disabled', 'disabled']);
+      expect(await readOnBoth('Before')).toEqual(Array(2).fill(expect.stringContaining('pacemaker.service')));
+      await runUnnoticed('echo yes | bash /root/plain/rollback.sh');
+      expect(await readOnBoth('UnitFileState')).toEqual(['disabled', 'enabled']);
+      expect((await readOnBoth('DropInPaths')).join()).not.toMatch(/pacemaker|kp2pcm/);
+    });
+  },
+);
