@@ -4,6 +4,7 @@ import { mkdirSync, readFileSync, renameSync, rmSync, utimesSync, writeFileSync 
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { AgentSandbox } from './agent-sandbox.ts';
+import { attrdUpdaterStub } from './attrd-updater-stub.ts';
 import { readFileOrEmpty } from './watching-process.ts';
 
 let sandbox: AgentSandbox;
@@ -13,20 +14,12 @@ const markOf = (node: string) => readFileOrEmpty(pathOf(`db-copy/${node}`)).trim
 const monitor = (parameters = {}) =>
   expect(sandbox.runRecurringMonitor(parameters)).toEqual({ status: 0, log: '' });
 
-/** Like Pacemaker 2.1.5, this stub answers only for the local node if the environment names that node. */
-const attrdUpdater = `node=db1
-while [ $# -gt 0 ]; do case $1 in --node) node=$2;; --name) name=$2;; --update) value=$2;; esac; shift; done
-if [ -n "\${value:-}" ]; then echo "$value" >"$name/$node"; exit; fi
-for file in "$name"/\${OCF_RESKEY_CRM_meta_on_node:-*}; do
-  read -r value <"$file" && echo "name=\\"$name\\" host=\\"\${file#*/}\\" value=\\"$value\\""
-done`;
-
 beforeEach(() => {
   sandbox = new AgentSandbox('replica-guard', { resource: 'db', CRM_meta_on_node: 'db1' });
   sandbox.variables['KP_RECORD_DIR'] = pathOf('disk');
   for (const attribute of ['db-copy', 'db-last-promotion']) mkdirSync(pathOf(attribute));
   const stubs = {
-    attrd_updater: attrdUpdater,
+    attrd_updater: attrdUpdaterStub,
     cibadmin: `echo '<primitive id="db" type="redis"><nvpair name="client_bin"/></primitive>'`,
     crm_resource: 'if [ "$1" = --locate ]; then cat located; else echo client; fi',
     crm_attribute: 'echo "$4=$6" >>record',

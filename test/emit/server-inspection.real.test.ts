@@ -50,6 +50,14 @@ describe('the description of a server', () => {
     expect(output).not.toContain('hunter2');
   });
 
+  it("has the directory of the configuration as pgdata, and that of the data as datadir, for Debian's layout", () => {
+    write('postgres', `#!/bin/sh\nprintf '%s\\n' $$ $PWD 0 5432 /run '*' >postmaster.pid; echo $$; read -r end\n`);
+    const output = runShell(`mkdir etc; echo "data_directory = '$PWD'" >etc/postgresql.conf
+      coproc ./postgres -D "$PWD" -c "config_file=$PWD/etc/postgresql.conf"; read -r pid <&"$COPROC"
+      node_describe_postgres "$pid"`);
+    expect(output).toContain(`parameter pgdata ${folder}/etc\nparameter datadir ${folder}\n`);
+  });
+
   it('has the last value of a Redis setting, even if a file includes itself', () => {
     write('main.conf', `port 1\ninclude "${folder}/more*.conf"\n# port 3\n`);
     write('more.conf', `include ${folder}/more.conf\n  PORT "2" \r\n`);

@@ -22,8 +22,8 @@ function translateWithCheck(weight: number, service?: string): Plan {
 const findAdvice = ({ fates }: Plan): string =>
   fates.map(({ wayOut = '' }) => wayOut).find((text) => text.includes('migration-threshold')) ?? '';
 
-/** Returns where the scheduler puts the VIP, before and after one failed monitor of the service on n1. */
-function placeVipAroundOneFailure(plan: Plan, command = ':'): string {
+/** Returns where the scheduler puts the VIP, before and after some failed monitors of the service on n1. */
+function placeVipAroundFailures(plan: Plan, count: number, command = ':'): string {
   const code = `cat >plan.xml <<'END'\n${renderCibXml(plan)}\nEND
     crm_simulate -x plan.xml --node-up n1 --node-up n2 --quorum=true -I cib >/dev/null
     set_attribute() { CIB_file=cib crm_attribute -N "$1" -l reboot -n "$2" -v "$3"; }
@@ -33,7 +33,7 @@ function placeVipAroundOneFailure(plan: Plan, command = ':'): string {
     for node in n1 n2; do set_attribute $node ethmonitor_eth0 1; set_attribute $node db-copy current; done
     set_attribute n1 master-db 1000; settle; set_attribute n2 master-db 1; print_place
     ${command}
-    set_attribute n1 'fail-count-pool#monitor_2000' 1; set_attribute n1 'last-failure-pool#monitor_2000' "$(date +%s)"
+    set_attribute n1 'fail-count-pool#monitor_2000' ${count}; set_attribute n1 'last-failure-pool#monitor_2000' "$(date +%s)"
     print_place`;
   return runIsolatedScript(plan, 'check.sh', code).trim();
 }
@@ -47,13 +47,20 @@ describe.skipIf(!hasPrograms)(
       const advice = findAdvice(translateWithCheck(weight));
       expect(advice).not.toContain('pcs resource');
       const plan = translateWithCheck(weight, /`(pool: .*?)`/.exec(advice)?.[1]);
-      expect(placeVipAroundOneFailure(plan)).toBe('n1 n2');
+      expect(placeVipAroundFailures(plan, 1)).toBe('n1 n2');
       expect(findAdvice(plan)).toContain('Do not set it with pcs');
     });
 
     it('of a service in the group', () => {
       const plan = translateWithCheck(0, 'pool: { agent: "systemd:pool", follows: VI_1 }');
-      expect(placeVipAroundOneFailure(plan, /`(pcs .*?)`/.exec(findAdvice(plan))?.[1])).toBe('n1 n2');
+      expect(placeVipAroundFailures(plan, 1, /`(pcs .*?)`/.exec(findAdvice(plan))?.[1])).toBe('n1 n2');
     });
   },
 );
+
+describe.skipIf(!hasPrograms)('the default threshold', () => {
+  it('moves a primary and its VIP at the third failed monitor, and not before', () => {
+    const plan = translateWithCheck(0);
+    expect([2, 3].map((count) => placeVipAroundFailures(plan, count))).toEqual(['n1 n1', 'n1 n2']);
+  });
+});

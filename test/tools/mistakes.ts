@@ -1,7 +1,7 @@
 /**
  * Usage: npm run tool -- mistakes [--project logic|real] [WORD…]
  * Runs mutation tests. Applies each deliberate bug from mistakes.txt to a copy of the sources, and prints the first test
- * that detects it. With WORD arguments, only the bugs that mention one of the words are applied.
+ * that detects it. The tests must pass without the bug first. With WORD arguments, only the bugs that mention one of the words are applied.
  * It needs root and all the programs that programs.txt lists.
  */
 import { spawn } from 'node:child_process';
@@ -70,12 +70,30 @@ function reportProblem({ what }: Mistake, problem: string): void {
   process.exitCode = 1;
 }
 
+/** Why tests are of no use on the unchanged sources, by their file and pattern. Several mistakes can share a result. */
+const faultsOfTests = new Map<string, string | undefined>();
+
+/** A test that fails anyway would seem to notice every mistake. */
+async function findFaultOfTests(folder: string, mistake: Mistake): Promise<string | undefined> {
+  const tests = `${mistake.test} ${mistake.name}`;
+  if (!faultsOfTests.has(tests)) {
+    const results = (await runTests(folder, mistake)) ?? [];
+    const failure = results.find(({ status }) => status === 'failed');
+    if (failure) faultsOfTests.set(tests, `FAILS WITHOUT THE MISTAKE: ${failure.fullName}`);
+    else if (results.some(({ status }) => status === 'passed')) faultsOfTests.set(tests, undefined);
+    else faultsOfTests.set(tests, `NO TEST HAS RUN IN ${tests}`);
+  }
+  return faultsOfTests.get(tests);
+}
+
 async function tryMistake(folder: string, mistake: Mistake): Promise<void> {
   const { what, file, test, name, from, to } = mistake;
   const path = join(folder, file);
   const text = existsSync(path) ? readFileSync(path, 'utf8') : '';
   const [before = '', after, ...more] = text.split(from);
   if (after === undefined || more.length > 0) return reportProblem(mistake, `NOT ONCE IN ${file}: ${from}`);
+  const fault = await findFaultOfTests(folder, mistake);
+  if (fault) return reportProblem(mistake, fault);
   writeFileSync(path, before + to + after);
   const results = await runTests(folder, mistake);
   writeFileSync(path, text);
