@@ -71,7 +71,7 @@ function writeClusterStubs(): void {
 
 // The tests share the servers, and each one starts from the state in which the one before has left them.
 describe.skipIf(!bindir || !requireRoot('the user postgres'))('the guard of a real PostgreSQL', () => {
-  beforeAll(async () => {
+  beforeAll(() => {
     sandbox = new AgentSandbox('replica-guard', { resource: 'db', max_lag: '10' });
     execFileSync('install', ['-d', '-o', 'postgres', pathOf('servers')]);
     runProgram('initdb', '-N', '-A', 'trust', 'db1');
@@ -79,7 +79,6 @@ describe.skipIf(!bindir || !requireRoot('the user postgres'))('the guard of a re
     appendFileSync(pathOf('servers/db1/postgresql.conf'), `${settings.join('\n')}\nwal_keep_size = 256\n`);
     control('db1', 'start');
     runProgram('pg_basebackup', '-R', '-N', '-c', 'fast', '-D', 'db2');
-    await startStandby('db2');
     writeClusterStubs();
     for (const node of ['db1', 'db2'] as const) runGuard(node, 'start');
   });
@@ -91,6 +90,7 @@ describe.skipIf(!bindir || !requireRoot('the user postgres'))('the guard of a re
   });
 
   it('finds a streaming standby current, which the standby cannot say of itself', async () => {
+    await startStandby('db2');
     expect(runGuard('db2')).toBe('');
     await waitForMark('current');
   });

@@ -13,6 +13,7 @@ const functions = `this_node=db1
 hostname db1.example.com
 mount -t tmpfs none /etc/drbd.d
 mkdir /run/lock bin
+echo 'global { usage-count no; }' >/etc/drbd.d/global_common.conf
 cat >/etc/drbd.d/r0.res <<'END'
 resource r0 {
   device /dev/drbd0; disk /dev/sdb; meta-disk internal;

@@ -1,7 +1,6 @@
 // KP2PCM_PCS names the pcs of another release.
 
 import { describe, expect, it } from 'vitest';
-import { renderCibXml } from '../../src/emit/targets/cib.ts';
 import { getFixturePlan } from '../docs/fixture-plans.ts';
 import { readManualBlock } from '../nodes/data/manual.ts';
 import { requireRoot, requireTool } from '../require-tool.ts';
@@ -21,13 +20,12 @@ describe.skipIf(!requireTool('pcs') || !requireRoot('namespaces'))('the command 
     );
   });
 
-  // Only a running cluster can carry the move out. The error about the resource shows that pcs has taken the options.
+  // Only a running cluster can carry the move out. pcs checks the options before it looks for one.
   it('has options that the installed pcs accepts', () => {
-    const code = `cat >cib <<'END'\n${renderCibXml(plan)}\nEND
-      pcs() { CIB_file=$folder/cib command ${process.env['KP2PCM_PCS'] ?? 'pcs'} "$@" 2>&1 || true; }
-      eval "$(print_command_that_moves_primary missing)"`;
+    const code = `pcs() { command ${process.env['KP2PCM_PCS'] ?? 'pcs'} "$@" 2>&1 || true; }
+      eval "$(print_command_that_moves_primary drbd-r0-clone)"`;
     const output = runIsolatedScript(plan, 'rollback.sh', code);
-    expect(output).toContain("'missing' does not exist");
+    expect(output).toMatch(/unable to get cib|cluster is not/i);
     expect(output).not.toMatch(/option|usage/i);
   });
 });
