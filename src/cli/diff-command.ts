@@ -9,7 +9,7 @@ import { thisBuild } from '../emit/build-identity.ts';
 import type { NodeInput } from '../pipeline/input-and-result.ts';
 import { listDirectory, statIfExists } from './disk-file-tree.ts';
 import { findCollectedNodeName, findKeepalivedConf, parseFileArgumentsIntoNodes } from './inputs.ts';
-import { readOutputDirectoryOrReportError } from './read-output-directory.ts';
+import { isAskingForServices, readOutputDirectoryOrReportError } from './read-output-directory.ts';
 import { type CommandResult, exitCodes, failWithUsageError, type Session } from './session.ts';
 import { type TranslationRequest, translateFiles } from './translate-files.ts';
 
@@ -46,6 +46,7 @@ export async function runDiff(session: Session): Promise<CommandResult> {
     words: after.files,
     onlyName,
     earlierPlan: first.plan,
+    asksForServices: before.files.length === 0 && isAskingForServices(session, resolve(cwd, old)),
   });
   if ('exitCode' in second) return second;
   return renderOutputComparison(first, second, session);

@@ -9,7 +9,7 @@ import { artefactNames } from '../pipeline/input-and-result.ts';
 import { type Plan, planFormat } from '../plan/plan.ts';
 import { detectBadEncodingOrMergeConflict, readNormalizedText } from './disk-file-tree.ts';
 import { tryReadOrUndefined } from './if-readable.ts';
-import { readRecordedKp2pcmVersion } from './output-directory-origin.ts';
+import { readRecordedArguments, readRecordedKp2pcmVersion } from './output-directory-origin.ts';
 import { type CommandResult, failWithUsageError, type Session } from './session.ts';
 import type { TranslationRequest } from './translate-files.ts';
 import { findFilesFailingChecksum } from './write-output-directory.ts';
@@ -19,7 +19,15 @@ import { findFilesFailingChecksum } from './write-output-directory.ts';
  * translation keep the previous --agents profile, cluster name and Corosync token timeout.
  */
 export function loadPreviousPlanIntoSession(session: Session, directory: string): TranslationRequest {
-  return { ...session, earlierPlan: tryReadOrUndefined(() => readOutputDirectory(directory).plan) };
+  const earlierPlan = tryReadOrUndefined(() => readOutputDirectory(directory).plan);
+  return { ...session, earlierPlan, asksForServices: isAskingForServices(session, directory) };
+}
+
+/** True if the command has --manage-services, and the one that wrote the output directory had not. */
+export function isAskingForServices({ options }: Session, directory: string): boolean {
+  if (!options.manageServices) return false;
+  const recorded = readRecordedArguments(directory, directory);
+  return 'options' in recorded && !recorded.options.manageServices;
 }
 
 /** Reads an output directory that the command line names, or returns a usage error if it cannot be read. */

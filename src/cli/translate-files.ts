@@ -22,6 +22,8 @@ export interface TranslationRequest extends Session {
   readonly aliases?: ReadonlyMap<string, string>;
   /** The plan from a previous translation, which may already be running on the cluster. See `TranslateOptions`. */
   readonly earlierPlan?: Plan | undefined;
+  /** True if the user has added --manage-services since that plan. This has the effect of --upgrade-services. */
+  readonly asksForServices?: boolean;
 }
 
 interface TranslatedFiles extends Required<Translation> {
@@ -75,6 +77,7 @@ export async function openInputFiles(request: TranslationRequest): Promise<Opene
         ...options,
         ...(givenOptions.keepalived && { ignoreReleaseInFacts: true }),
         ...(earlierPlan && { earlierPlan }),
+        ...(request.asksForServices && { upgradeServices: true }),
       },
     },
     root,

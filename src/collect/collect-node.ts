@@ -1,5 +1,6 @@
 import { resolvePath } from '../../grammar/reader/paths.ts';
 import { compareText, type Diagnostic, type Reported, report } from '../../grammar/source/diagnostic.ts';
+import keepalivedOptions from '../../templates/scripts/keepalived/keepalived-options.sh?raw';
 import discoverServers from '../../templates/scripts/replication/discover-servers.sh?raw';
 import type { NodeConfiguration } from '../keepalived/node-configuration.ts';
 import {
@@ -18,6 +19,7 @@ import {
   privateKeyPattern,
 } from './answers.ts';
 import { collectFindings } from './findings.ts';
+import { askForUnits } from './named-units.ts';
 import { type FileRequest, type VisitedNode, visitNeededFiles } from './needed-files.ts';
 import nodeFunctions from './node-functions.sh?raw';
 
@@ -44,7 +46,7 @@ export async function collectNode(host: string, ask: AskNode): Promise<Reported<
   });
   const copyYourself = 'copy the files of this node yourself: docs/reference/collect.md shows the layout';
   const { facts, doubts } = parseFactLines(
-    await ask(`${discoverServers}\n${nodeFunctions}\nnode_print_facts`),
+    await ask(`${discoverServers}\n${keepalivedOptions}\n${nodeFunctions}\nnode_print_facts`),
   );
   const invalid = findInvalidFact(facts);
   if (invalid !== undefined) return refuse(`the fact '${invalid}' is missing or not valid`, copyYourself);
@@ -61,8 +63,9 @@ export async function collectNode(host: string, ask: AskNode): Promise<Reported<
   const isUsualFileNeeded = answered.some(({ kind, path }) => kind === 'file' && path === usualConfiguration);
   if (main !== usualConfiguration && (isUsualFileNeeded || /[*?[{$#!"]/.test(main)))
     return refuse(`${usualConfiguration} cannot stand for ${main} in the copy`, copyYourself);
+  const units = await askForUnits(fetched.services, ask);
   return {
-    value: assembleDirectory(omitManagedAddresses(facts, configuration), answered),
+    value: assembleDirectory({ ...omitManagedAddresses(facts, configuration), units }, answered),
     diagnostics: [
       ...[...doubts, ...describeUnknownRelease(facts)].map((doubt) =>
         report(collectFindings.uncertainFacts, { summary: `${host}: ${doubt}` }),

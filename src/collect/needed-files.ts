@@ -18,6 +18,7 @@ import { listCalledScripts } from '../keepalived/services/script-calls.ts';
 import { interpretKeepalivedConf } from '../keepalived/understand.ts';
 import { walkDirectiveTree } from '../keepalived/words/bound-directive.ts';
 import type { FileAnswer } from './answers.ts';
+import { listNamedServices, type NamedService } from './named-units.ts';
 
 export interface FileRequest {
   /**
@@ -37,6 +38,7 @@ export interface VisitedNode {
   readonly configuration: NodeConfiguration;
   /** The places, as FILE:LINE, at which a script runs or sources a file whose path is known only at run time. */
   readonly unknownCalls: readonly string[];
+  readonly services: readonly NamedService[];
 }
 
 /** Reads a node's configuration and scripts as a translation does, and so calls `lookUp` for each file that it needs. */
@@ -45,10 +47,11 @@ export function visitNeededFiles(facts: NodeFacts, lookUp: LookUp): VisitedNode 
   const release = chooseReleaseOfNode(facts) ?? defaultRelease;
   const text = preprocessNodeConfiguration({ path, configId, release, files: createRemoteFileTree(lookUp) });
   const { value } = interpretKeepalivedConf(parse(text.value.logical).value, facts.name, path, release);
-  const unknownCalls = visitScripts(value, lookUp)
+  const { commands, services } = visitScripts(value, lookUp);
+  const unknownCalls = commands
     .filter(callsUnknownFile)
     .flatMap(({ at }) => (at ? `${at.file}:${at.line}` : []));
-  return { configuration: value, unknownCalls: [...new Set(unknownCalls)] };
+  return { configuration: value, unknownCalls: [...new Set(unknownCalls)], services };
 }
 
 function callsUnknownFile({ words: [program = '', operand = ''], isRemote }: ScriptCommand): boolean {
@@ -82,8 +85,8 @@ function createRemoteFileTree(lookUp: LookUp): FileTree {
 /** The keywords of commands that `listCalledScripts` may leave out, such as a vrrp_script that nothing tracks. */
 const otherCommandKeyword = /^(?:script|misc_path|(?:startup|shutdown|\w*notify_fifo)_script)$/;
 
-/** Returns the commands of the scripts that Keepalived runs. */
-function visitScripts(configuration: NodeConfiguration, lookUp: LookUp): ScriptCommand[] {
+/** Returns the commands of the scripts that Keepalived runs, and the services that they name. */
+function visitScripts(configuration: NodeConfiguration, lookUp: LookUp) {
   const readScript: ReadScript = (written, isGuess) => {
     const path = resolvePath('/', written);
     const content = toFileContent(lookUp({ kind: isGuess ? 'script' : 'file', path }));
@@ -108,5 +111,8 @@ function visitScripts(configuration: NodeConfiguration, lookUp: LookUp): ScriptC
   if (mountsDisk) lookUp({ kind: 'optional', path: '/etc/fstab' });
   if (mountsDisk || called.some((script) => /nfs|exportfs/i.test(describeScript(script, read))))
     lookUp({ kind: 'optional', path: '/etc/exports' });
-  return called.flatMap(({ commandLines }) => commandLines).flatMap((argv) => read(argv).commands);
+  return {
+    commands: called.flatMap(({ commandLines }) => commandLines).flatMap((argv) => read(argv).commands),
+    services: listNamedServices(configuration, read),
+  };
 }

@@ -18,8 +18,8 @@ node_list_keepalived_daemons() {
   local main process parent
   main=$(systemctl show --property=MainPID keepalived.service 2>/dev/null | tr -dc 0-9)
   if [[ /proc/${main:-0}/exe -ef $(command -v keepalived) ]]; then echo "$main"; else main=; fi
-  grep -lsx keepalived /proc/[0-9]*/comm | cut -d / -f 3 | sort -n | while read -r process; do
-    if [[ $process == "$main" || ! /proc/$process/ns/pid -ef /proc/self/ns/pid ]]; then continue; fi
+  node_list_keepalived_processes | while read -r process; do
+    if [[ $process == "$main" ]] || node_is_in_container "$process"; then continue; fi
     if ! grep -qsE '^Uid:\s+0\s+0\s' "/proc/$process/status"; then continue; fi
     parent=$(sed -n 's/^PPid:\s*//p' "/proc/$process/status")
     if [[ /proc/$parent/exe -ef /proc/$process/exe ]] || grep -qs '/kp2pcm[^/]*\.service$' "/proc/$process/cgroup"; then continue; fi
@@ -27,31 +27,23 @@ node_list_keepalived_daemons() {
   done
 }
 
-# Prints the value of an option of Keepalived, whose arguments are on standard input, one on each line.
-node_read_keepalived_option() { # LETTER LONG-NAME
-  local word value='' pattern="^(-[PCBlDVIRndxXGa]*$1|--$2=?)(.*)"
-  while IFS= read -r word; do
-    if [[ ! $word =~ $pattern ]]; then continue; fi
-    value=${BASH_REMATCH[2]}
-    if [[ -z $value ]]; then IFS= read -r value; fi
-  done
-  printf '%s\n' "$value"
+# The snap has one program for each kernel release, such as keepalived-508.
+node_list_keepalived_processes() {
+  grep -lsxE 'keepalived(-[0-9]+)?' /proc/[0-9]*/comm | cut -d / -f 3 | sort -n
+}
+
+# True if a process has its own process ids or its own /etc.
+node_is_in_container() { # PROCESS
+  [[ -e /proc/$1/ns/pid ]] && [[ ! /proc/$1/ns/pid -ef /proc/self/ns/pid || ! /proc/$1/root/etc -ef /etc ]]
 }
 
 node_print_keepalived_facts() {
   local daemons process program=keepalived arguments file
   daemons=$(node_list_keepalived_daemons)
   process=${daemons%%$'\n'*}
-  if [[ -n $process ]]; then
-    # This is the running program, even if an update has replaced its file.
-    program=/proc/$process/exe
-    arguments=$(tr '\0' '\n' <"/proc/$process/cmdline")
-  else
-    arguments=$({
-      systemctl show --property=ExecStart keepalived.service
-      sed -nE 's/^\w+=//p' /etc/{default,sysconfig}/keepalived
-    } 2>/dev/null | tr -s "\"' " '\n')
-  fi
+  # This is the running program, even if an update has replaced its file.
+  if [[ -n $process ]]; then program=/proc/$process/exe; fi
+  arguments=$(node_list_keepalived_arguments keepalived "$process")
   file=$(printf '%s\n' "$arguments" | node_read_keepalived_option f use-file)
   if [[ -z $file ]]; then file=$(node_find_default_configuration "$program"); fi
   # A daemon leaves the directory in which it was started, but its environment still names that directory.
@@ -60,6 +52,12 @@ node_print_keepalived_facts() {
   echo "config-id $(printf '%s\n' "$arguments" | node_read_keepalived_option i config-id)"
   "$program" --version 2>&1 | sed -nE '1s/^Keepalived v([0-9]+\.[0-9]+\.[0-9]+).*/release \1/p'
   if [[ -z $process ]]; then
+    for process in $(node_list_keepalived_processes); do
+      if ! node_is_in_container "$process"; then continue; fi
+      echo "doubt Keepalived runs in a container (process $process), and $file of the host may not be its" \
+        "configuration. Move Keepalived to the host, because the scripts cannot take over from a container"
+      return
+    done
     echo "doubt Keepalived is not running, so $file is assumed to be its configuration"
   elif [[ $daemons != "$process" ]]; then
     echo "doubt several Keepalived daemons are running, and only the one with $file was collected"
@@ -109,4 +107,25 @@ node_send_file() { # FILE KIND MAX-BYTES PRIVATE-KEY-PATTERN
 node_send_names() { # DIRECTORY
   # shellcheck disable=SC2012 # find may not be installed, and kp2pcm copies no file with a line break in its name.
   if [[ -d $1 ]]; then echo "data $(ls -A --literal "$1/" | base64 -w 0)"; else echo missing; fi
+}
+
+# Prints one line: the unit that runs a service and its TimeoutStopSec, `none` if there is no such unit, or `unknown`
+# if systemd does not answer. PROCESS is empty if a script names the unit itself.
+node_print_unit() { # UNIT PROCESS
+  local id state process owner unit='' is_elsewhere=no
+  state=$(systemctl show --property=LoadState -- "$1.service" 2>/dev/null) || state=
+  if [[ -z $state ]]; then echo unknown && return; fi
+  id=$(systemctl show --property=Id -- "$1.service" | cut -d = -f 2)
+  # The kernel shortens the name of a process to 15 characters. Processes in containers do not count.
+  for process in $(if [[ -n $2 ]]; then grep -lsxF -- "${2:0:15}" /proc/[0-9]*/comm | cut -d / -f 3; fi); do
+    if [[ ! /proc/$process/ns/pid -ef /proc/self/ns/pid || ! -e /proc/$process/exe ]]; then continue; fi
+    owner=$(sed -nE 's~^[0-9]+:(name=systemd)?:.*/([^/]+\.service)(/[^.]*)?$~\2~p' "/proc/$process/cgroup" 2>/dev/null | head -n 1)
+    if [[ $owner == "$id" ]]; then unit=$id is_elsewhere=no && break; fi
+    is_elsewhere=yes
+    # A unit such as rc-local.service may have started the process, but is not the unit of the service.
+    if [[ -n $owner && $(systemctl show --property=MainPID -- "$owner") == "MainPID=$process" ]]; then unit=$owner; fi
+  done
+  if [[ -z $unit && $is_elsewhere == no && $state == LoadState=loaded ]]; then unit=$id; fi
+  if [[ -z $unit ]]; then echo none && return; fi
+  echo "unit ${unit%.service} $(systemctl show --property=TimeoutStopUSec -- "$unit" | cut -d = -f 2)"
 }

@@ -55,6 +55,8 @@ export interface NodeConfiguration extends StaticEntries, LvsConfiguration {
   readonly otherStorage?: readonly FoundStorage[];
   readonly stoppedChecks?: readonly StoppedCheck[];
   readonly scriptServices?: readonly ScriptService[];
+  readonly analysedScripts?: readonly AnalysedScript[];
+  readonly notifiedUnits?: readonly NotifiedUnit[];
   readonly storage?: NodeStorage;
   /** The directives that Keepalived ignores, each with the reason. */
   readonly ignored: ReadonlyMap<BoundDirective, string>;
@@ -211,8 +213,52 @@ export interface ScriptService {
   readonly script: string;
   readonly file: string;
   readonly unit: string;
-  /** What the script does besides testing the unit. It is absent if the script has no test that kp2pcm recognises. */
-  readonly obstacle?: Obstacle | undefined;
+}
+
+/** A command of a script, with a name that messages may show. */
+export interface NamedCommand {
+  readonly name: string;
+  readonly at?: Span | undefined;
+}
+
+/** A vrrp_script that kp2pcm has read, and that is more than a single test. */
+export interface AnalysedScript {
+  readonly name: string;
+  readonly services: readonly CheckedService[];
+  /** All commands of the script, except pauses and messages. */
+  readonly commands: readonly NamedCommand[];
+}
+
+/** A service that a check script tests or restarts. */
+export interface CheckedService {
+  readonly unit: string;
+  /** The name of the process, if the script does not name the unit. */
+  readonly process?: string | undefined;
+  /** True if the unit may not be what runs the server: only a name suggests it, or the script starts the program itself. */
+  readonly isDoubtful: boolean;
+  /**
+   * What becomes of the script if the cluster runs the service:
+   * - `replaced`: the resource does its work.
+   * - `beside`: it tests more, and still runs.
+   * - `kept`: it does not show that the service should run on every node, or would work against the cluster.
+   */
+  readonly role: 'replaced' | 'beside' | 'kept';
+  /** Why the script is not replaced. */
+  readonly obstacle?: Obstacle;
+  /** The commands that the resource of the service does not cover. */
+  readonly uncovered: readonly NamedCommand[];
+  /** True if the script may stop Keepalived although the service runs. */
+  readonly needsKeepalivedWhileRunning: boolean;
+}
+
+/** A start or stop of a service in a notify script. */
+export interface NotifiedUnit {
+  readonly unit: string;
+  readonly verb: 'start' | 'stop';
+  readonly script: NotifyScript;
+  /** True if the script does so in the state MASTER. */
+  readonly isMaster: boolean;
+  readonly at?: Span | undefined;
 }
 
 /**
@@ -234,6 +280,8 @@ export interface NodeStorage {
 export type StorageCommand = StorageAction & {
   /** The position of the command, if it is in a script file. */
   readonly at?: Span | undefined;
+  /** The name of the command for messages. It is absent for syntax that keeps the script. */
+  readonly name?: string;
 };
 
 type StorageAction =

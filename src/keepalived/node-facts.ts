@@ -25,6 +25,8 @@ export interface NodeFacts {
   };
   readonly addresses: readonly FixedAddress[];
   readonly servers: readonly RunningServer[];
+  /** The services that the scripts name. Absent in the facts of kp2pcm 0.6.0. */
+  readonly units?: readonly NamedUnit[] | undefined;
   /** The files that the scripts run, and that were not copied because they are compiled or belong to the system. */
   readonly programs: readonly string[];
   /** The files that the configuration or the scripts name, and that the node does not have. */
@@ -37,6 +39,17 @@ export interface FixedAddress {
   readonly address: string;
   readonly prefixLength: number;
 }
+
+export interface NamedUnit {
+  /** The unit that a script names, or that kp2pcm derives from the name of a process. */
+  readonly name: string;
+  /** The unit that runs the service. Absent if the node has none, or if the process runs outside it. */
+  readonly unit?: string | undefined;
+  /** TimeoutStopSec of the unit. Absent if it has no limit. */
+  readonly stopTimeoutMs?: number | undefined;
+}
+
+export const unitNamePattern = /^[\w:@][\w:@.+-]{0,200}$/;
 
 export interface RunningServer {
   readonly product: string;
@@ -131,6 +144,17 @@ export function findInvalidFact(facts: unknown): string | undefined {
         unit: allowAbsence(line),
         unconfirmed: allowAbsence(expectList(line)),
       }),
+    ),
+    units: allowAbsence(
+      expectList(
+        expectKeys({
+          name: line,
+          unit: allowAbsence(expectText(unitNamePattern)),
+          stopTimeoutMs: allowAbsence((value) =>
+            Number.isSafeInteger(value) && Number(value) > 0 ? undefined : '',
+          ),
+        }),
+      ),
     ),
     programs: expectList(line),
     missing: expectList(line),

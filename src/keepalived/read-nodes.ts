@@ -24,6 +24,7 @@ import {
 import { createScriptReader } from './scripts/script-reader.ts';
 import type { ReadScript } from './scripts/script-run.ts';
 import { commandContainsPassword } from './secrets.ts';
+import { analyseCheckScripts } from './services/checked-services.ts';
 import {
   findChecksOfServerUnits,
   findScriptsThatDemote,
@@ -32,6 +33,7 @@ import {
 import { findDatabases } from './services/databases.ts';
 import { findScriptsThatFence } from './services/fencing-commands.ts';
 import { findScriptsThatDependOnKeepalived } from './services/keepalived-commands.ts';
+import { listNotifiedUnits } from './services/notified-units.ts';
 import { findOtherStorage } from './services/other-storage.ts';
 import { areAllNotifyFilesGiven, findDoubtfulScripts, listCalledScripts } from './services/script-calls.ts';
 import { guessServicesCheckedByScripts } from './services/script-services.ts';
@@ -141,6 +143,8 @@ function readConfigurationOfOneNode(
     otherStorage: findOtherStorage(calledScripts, read),
     stoppedChecks: findChecksThatNotifyScriptsBreak(value, read),
     scriptServices: guessServicesCheckedByScripts(value, read),
+    analysedScripts: analyseCheckScripts(value, read),
+    notifiedUnits: listNotifiedUnits(value, read),
     hasAllNotifyFiles: areAllNotifyFilesGiven(calledScripts, read, readScript),
     unreadScripts: findUnreadScripts(
       calledScripts,

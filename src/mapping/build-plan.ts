@@ -39,6 +39,7 @@ import {
 } from './contribution.ts';
 import { pickNamesForExampleCommands } from './default-outcomes/index.ts';
 import { pacemakerFindings } from './findings.ts';
+import { considerEarlierPlan } from './model/held-back-checks.ts';
 import { type MovingGroup, mapInstancesToResourceGroups } from './model/moving-group.ts';
 import { warnOfSystemdUnitsThatNeverFail } from './model/placed-service.ts';
 import {
@@ -134,7 +135,7 @@ export function buildPlan(
     decideWhichResourceAgentsToUse(options),
   );
   const { manageServices, companion } = options;
-  const surroundings = { cluster, groups, companion };
+  const surroundings = considerEarlierPlan(allChecks, { cluster, groups, companion }, options);
   const { checks, services } = replaceScriptsWithClusterServices(
     allChecks,
     surroundings,
@@ -239,6 +240,7 @@ function assemblePlan(
     alerts: collectFromTranslationResults(ruleResults, 'alerts'),
     ...(balancers.length > 0 && { balancers }),
     ...(replaceableChecks.length > 0 && { offers: replaceableChecks }),
+    heldBackChecks: context.services.heldBackChecks,
     ...(roleChecks.length > 0 && { roleChecks }),
     secrets: collectFromTranslationResults(ruleResults, 'secrets'),
     ...(scripts.length > 0 && { scripts }),
@@ -270,7 +272,7 @@ function describeGivenFiles({
 
 /** Collects one field, such as `resources`, from the results of all translation rules into a single list. */
 function collectFromTranslationResults<
-  Name extends Exclude<keyof Contribution, 'cluster' | 'hasAllNotifyFiles'>,
+  Name extends Exclude<keyof Contribution, 'cluster' | 'hasAllNotifyFiles' | 'advice'>,
 >(ruleResults: readonly Contribution[], fieldName: Name) {
   return ruleResults.flatMap(
     (part): readonly NonNullable<Contribution[Name]>[number][] => part[fieldName] ?? [],

@@ -88,9 +88,9 @@ export const pacemakerFindings = defineMessageTypes({
     and the same weights apply. The agent needs seconds to detect a failure, and it does not test whether the
     neighbour forwards packets. If that is too slow, track a vrrp_script that queries a BFD daemon.`,
   serviceManaged: `KP351 note: a check becomes the service itself
-    With --manage-services, a check that only tests whether a service is running is replaced by a clone of that
-    service. A colocation constraint keeps the VIPs on a node where the clone runs. Pacemaker then starts and stops
-    the service, and systemd must no longer do so. After a failure, Pacemaker restarts the service at once on the
+    With --manage-services, the service that a check tests becomes a clone. A check that tests nothing else is replaced,
+    and any other check still runs. A colocation constraint keeps the VIPs on a node where the clone runs. migrate.sh
+    disables the unit at boot without stopping it. After a failure, Pacemaker restarts the service at once on the
     same node, and the VIPs stay there. If the restart fails, or at the third failure in a row with less than 60 s
     between them, Pacemaker gives the service up on that node for 60 s, and the VIPs move.`,
   serviceOutweighs: `KP575 note: the VIPs follow a service, whatever its weight
@@ -103,7 +103,9 @@ export const pacemakerFindings = defineMessageTypes({
   unitGuessed: `KP352 warning: the name of a unit is a guess
     The check names a process (killall -0, pidof, pgrep or track_process).
     The systemd unit of that process may have another name, depending on the distribution: apache2 or httpd,
-    mysql or mariadb. If the unit does not exist, pcs rejects it before anything is changed.`,
+    mysql or mariadb. The unit is also a guess if the check only sends a request, or starts the program without systemd.
+    kp2pcm collect asks the nodes for the unit, and the message then disappears. For haproxy, nginx and squid, whose
+    units have the same name everywhere, it is usually only a note. If the unit does not exist, preflight stops.`,
   serviceFollows: `KP327 note: notify scripts become the service itself
     With --manage-services, a service becomes a member of the resource group if notify_master starts it and
     notify_backup, notify_fault or notify_stop stops it. It starts after the VIPs.
@@ -124,7 +126,8 @@ export const pacemakerFindings = defineMessageTypes({
     With --manage-services, a check is replaced by its service only if a colocation constraint
     has the same effect as the weights.
     The weight must be equal on all nodes, it must not use reverse, and the service must have only one check.
-    The check is also kept if the service is already in the plan, or if a notify script stops the service.`,
+    The check is also kept if the service is already in the plan, if a notify script stops the service,
+    or if the facts show that a node does not run the service in that unit.`,
   checkCovered: `KP354 note: a service replaces a check
     The check only tests whether a service is running, and the cluster now runs that service.
     The service is either in kp2pcm.yaml, or --manage-services has created it from notify scripts. For a clone,

@@ -61,6 +61,11 @@ export interface TranslateOptions {
   /** If true, Pacemaker starts and monitors services such as haproxy, which Keepalived only checked with a script. */
   readonly manageServices?: boolean;
   /**
+   * If true, the services that check scripts test are managed even if kp2pcm 0.6.0 or earlier wrote `earlierPlan`.
+   * Otherwise such a plan keeps its resources.
+   */
+  readonly upgradeServices?: boolean;
+  /**
    * The program that checks the real servers of LVS after the migration. This is either Keepalived without VRRP (the
    * default) or ldirectord.
    */

@@ -1,5 +1,6 @@
 import type { Span, WarningEffect } from '../../grammar/source/diagnostic.ts';
 import type { Release } from '../../grammar/source/release.ts';
+import type { Advice } from './advice.ts';
 
 /** A location in an input file, as plan.json stores it. */
 export type Place = Pick<Span, 'file' | 'line' | 'column'>;
@@ -635,6 +636,13 @@ export interface Plan {
    * there are none, or if that option was already given.
    */
   readonly offers?: readonly CheckOffer[];
+  /**
+   * The check scripts whose services only `--upgrade-services` hands to Pacemaker, because an earlier release wrote the
+   * output directory. Absent only in plans of kp2pcm 0.6.0 and earlier.
+   */
+  readonly heldBackChecks?: readonly string[];
+  /** The options that would make the migration worth it. Absent if it is already, or if no option would. */
+  readonly advice?: Advice;
   /** The checks that fail on some nodes by design. Absent if kp2pcm.yaml declares none. */
   readonly roleChecks?: readonly RoleCheck[];
   readonly secrets: readonly PlanSecret[];

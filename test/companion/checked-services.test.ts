@@ -46,8 +46,8 @@ describe('kp2pcm init', () => {
       `vrrp_script more {\nscript "/bin/sh -c 'pidof nginx && test -e /run/ready'"\nweight 5\n}\n${renderVrrpInstance({ priority, lines: formatTrackScript('more') })}`;
     const input = buildTwoNodeInput(([priority]) => buildConfigWithCompoundCheck(priority));
     const services = readSuggestedServices(input);
-    expect(services).not.toContain('needed-by:\n');
-    expect(services).toContain('tests more than this');
+    expect(services).toContain('needed-by:\n');
+    expect(services).toContain('tests more than whether this');
     expect(listCheckResourceIds(translateWithServices(input, services))).toEqual(['check-more']);
   });
 

@@ -100,16 +100,23 @@ describe('kp2pcm init', () => {
     ['/opt/chk-nfs-ganesha.sh', undefined, ['nfs-ganesha']],
     ['/opt/check.sh', 'if ! killall -0 squid; then\n  exit 1\nfi\n', ['squid']],
     [nginxScript, 'systemctl is-active openresty\n', ['openresty']],
-    [nginxScript, 'pidof nginx && pidof haproxy\n', undefined],
-    ['/opt/check_disk.sh', undefined, undefined],
+    [nginxScript, 'pidof nginx && pidof haproxy\n', ['nginx', 'haproxy']],
+    ['/opt/check_disk.sh', undefined, ['web']],
   ])('proposes for %s with the content %j the services %j', (file, content, services) => {
     expect(
-      readSuggestedSettings(buildInputWithTrackScript(file, content)).checks?.map(({ service }) => service),
+      readSuggestedSettings(buildInputWithTrackScript(file, content)).services.map(({ name }) => name.value),
     ).toEqual(services);
   });
 
-  it('proposes a service that replaces the check without --manage-services', () => {
+  it('proposes to keep a check that it has not read, because that may be a request', () => {
     const input = buildInputWithTrackScript(nginxScript);
+    const translation = translate({ ...input, options: { companion: readSuggestedSettings(input) } });
+    expect(listResourceAgents(translation)).toContain('systemd:nginx');
+    expect(translation.plan?.resources.map(({ id }) => id)).toContain('check-chk');
+  });
+
+  it('proposes a service that replaces the check without --manage-services', () => {
+    const input = buildInputWithTrackScript(nginxScript, 'pidof nginx\n');
     const translation = translate({ ...input, options: { companion: readSuggestedSettings(input) } });
     expect(listResourceAgents(translation)).toContain('systemd:nginx');
     expect(translation.plan?.resources.map(({ id }) => id)).not.toContain('check-chk');

@@ -27,7 +27,7 @@ const unlistedLines = [
   '[ "${DRAIN:+yes}" = yes ] && exit 1',
   ': "${SITE:?}"',
   'set -u; logger "$SITE"',
-  '[ "$(pgrep -c nginx)" -eq 0 ] && exit 1',
+  '[ "$(pgrep -c nginx)" -eq 1 ] && exit 1',
   '(( RANDOM % 2 )) && exit 1',
   'command -v certbot || exit 1',
   'read -r answer || exit 1',
@@ -76,15 +76,13 @@ describe('a check of a service that notify scripts start and stop', () => {
 
   it.each([
     '[ "$(pgrep -c nginx)" -gt 2 ]',
-    '[ "$(pidof nginx | wc -w)" -ge 1 ]',
     '! pidof nginx',
     'pidof nginx; exit 0',
     'pidof nginx | logger',
     'systemctl is-active nginx; [ $? -ne 3 ]',
-    'pidof nginx || { sleep 1; pidof nginx; }',
     'until pidof nginx; do :; done',
-    'if [ $(ps -C nginx --no-header | wc -l) -eq 0 ]; then exit 1; fi',
-    'ps -ef | grep -v grep | grep -q nginx',
+    'if [ $(ps -C nginx | wc -l) -eq 0 ]; then exit 1; fi',
+    'ps -ef | grep -q nginx',
   ])('is kept if its result is not just that of the test: %s', (text) => {
     const { isReplaced, find } = translateCheck(text);
     expect(isReplaced).toBe(false);
@@ -282,10 +280,11 @@ describe('a check whose service kp2pcm.yaml names', () => {
       ...{ yaml: 'checks: { chk: { service: nginx } }', manageServices: true },
     });
 
-  it('is replaced, with a note about the line that is lost', () => {
+  it('is replaced, with a message about the line that is lost', () => {
     const { isReplaced, find } = translateDeclared('pidof nginx || exit 1\ntest ! -e /run/drain');
     expect([isReplaced, find('KP576')]).toEqual([true, undefined]);
-    expect(find('KP577')?.summary).toContain('main.sh:2');
+    expect(find('KP578')?.notes).toMatchObject([{ at: { line: 2 } }]);
+    expect(translateDeclared('! pidof nginx').find('KP577')?.summary).toContain('main.sh:1');
     expect(translateDeclared('pidof nginx').find('KP577')).toBeUndefined();
   });
 

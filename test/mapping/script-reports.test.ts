@@ -7,7 +7,7 @@ import { renderMigrationReport } from '../../src/emit/report/report.ts';
 import { initCompanion } from '../../src/pipeline/run-stages.ts';
 import { runCliOnFixture } from '../fixtures.ts';
 import { renderVrrpInstance } from '../vrrp-instance.ts';
-import { buildScriptPair, checkBlock, type Files, trackCheck, translateScriptPair } from './script-pair.ts';
+import { checkBlock, type Files, trackCheck, translateScriptPair } from './script-pair.ts';
 
 it.each<[string, Files, Files | undefined, boolean]>([
   ['the script is given', { 'main.sh': 'logger changed' }, undefined, false],
@@ -54,12 +54,4 @@ it('a script that is a loop of symbolic links is reported as that', async () => 
   const fixture = { name: 'loop', folder, arguments: ['n1', 'n2'], exitCode: 0, kept: [] };
   const { stderr } = await runCliOnFixture(fixture, '--emit', 'plan', '--diagnostics', 'json');
   expect(stderr).toMatch(/cannot read \S+, \S+main\.sh: it is a loop of symbolic links/);
-});
-
-it.each([
-  ['pidof nginx', true],
-  ['[ -e /run/drain ] && exit 1\npidof nginx', false],
-])('kp2pcm init proposes to replace the check %j with its service: %s', (text, isProposed) => {
-  const input = buildScriptPair({ lines: [trackCheck], blocks: checkBlock, files: { 'main.sh': text } });
-  expect(/service: "?nginx/.test(initCompanion(input).text ?? '')).toBe(isProposed);
 });

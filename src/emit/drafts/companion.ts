@@ -1,33 +1,16 @@
 import type { FailoverCluster, FailoverGroup } from '../../cluster/failover-cluster.ts';
 import { groupByKey } from '../../collections/group-by-key.ts';
-import type { ScriptService, VrrpScript } from '../../keepalived/node-configuration.ts';
-import { findInCommandLine } from '../../keepalived/services/local-commands.ts';
-import { findSystemdUnitCheckedByCommand } from '../../keepalived/services/script-services.ts';
 import { findProductOfUnit } from '../../keepalived/services/server-units.ts';
-import {
-  guessSystemdUnitOfProcess,
-  parseSingleServiceAction,
-  type ServiceCall,
-} from '../../keepalived/services/service-idioms.ts';
 import { nfsServerUnits } from '../../keepalived/services/storage-commands.ts';
-import type { TrackedProcess } from '../../keepalived/tracking/tracked-objects.ts';
-import type { BoundDirective } from '../../keepalived/words/bound-directive.ts';
+import { formatInterval } from '../../mapping/contribution.ts';
 import { type FoundStorage, findStorageManagedByScripts } from '../../mapping/model/found-storage.ts';
 import { type MovingGroup, mapInstancesToResourceGroups } from '../../mapping/model/moving-group.ts';
-import {
-  hasReplicatedData,
-  listDatabases,
-  listNotifyScriptsOfGroup,
-} from '../../mapping/model/replicated-data.ts';
+import { hasReplicatedData, listDatabases } from '../../mapping/model/replicated-data.ts';
 import { listRunningServers } from '../../mapping/model/running-servers.ts';
 import {
-  buildTrackedObjectKey,
   convertWeightsToColocationScore,
-  hasSameWeightOnAllNodes,
   listNotifyScriptFiles,
-  listNotifyScripts,
 } from '../../mapping/model/settled-services.ts';
-import { getEffectiveTrackEntries, type TrackEffect } from '../../mapping/model/tracking.ts';
 import { guessRoleChecks } from '../../mapping/tracking/role-checks.ts';
 import { ElementIds } from '../../plan/element-ids.ts';
 import { type ClusterSettings, formatFileAndLine } from '../../plan/plan.ts';
@@ -42,132 +25,8 @@ import {
   proposeReplicatedResources,
   type ReplicationProposal,
 } from './database.ts';
+import { findServicesUsedByScripts, type ServiceUse } from './service-uses.ts';
 import { proposeDiskAndNfsServices } from './storage.ts';
-
-/** A configuration line that starts or checks a systemd unit. */
-interface ServiceUse {
-  readonly unit: string;
-  readonly group: MovingGroup;
-  /** How a line of keepalived.conf uses a service such as haproxy: in a notify script or in a health check. */
-  readonly role:
-    | 'started' // A notify script starts the systemd unit and does nothing else.
-    | 'started besides' // A notify script starts the systemd unit and also runs other commands.
-    | 'started on disk' // A notify script mounts a disk, and then starts the systemd unit.
-    | 'counted' // A check tests only the systemd unit, so a colocation constraint can replace the check.
-    | 'asked besides'; // A check must be kept, because it tests more than the unit or its weight differs by node.
-  readonly effects: readonly TrackEffect[];
-  readonly text: string;
-  readonly from: BoundDirective;
-  /**
-   * The service that a track script appears to check, judging by the content of the script file. It is absent if kp2pcm
-   * made no such guess.
-   */
-  readonly guess?: ScriptService | undefined;
-}
-
-/**
- * Finds the systemd units that keepalived.conf checks, or starts from a notify script. Returns a map from each unit
- * name to the configuration lines that use the unit.
- */
-function findServicesUsedByScripts(
-  cluster: FailoverCluster,
-  groups: readonly MovingGroup[],
-): Map<string, ServiceUse[]> {
-  const all = groups.flatMap((group) => [
-    ...findServicesTestedByChecks(group, cluster),
-    ...findServicesStartedByNotifyScripts(group),
-    ...findServicesOnDisks(group, cluster),
-  ]);
-  return groupByKey(all, ({ unit }) => unit);
-}
-
-function findServicesTestedByChecks(group: MovingGroup, { configurations }: FailoverCluster): ServiceUse[] {
-  const { effects } = getEffectiveTrackEntries(group.source);
-  const tracked = groupByKey(
-    (['script', 'process'] as const).flatMap((kind) => effects.filter((effect) => effect.kind === kind)),
-    buildTrackedObjectKey,
-  );
-  return [...tracked.values()].flatMap((checkEffects): ServiceUse[] => {
-    const [{ kind, name }] = checkEffects;
-    const [testedService] = configurations
-      .filter(({ node }) => checkEffects.some((effect) => effect.node === node))
-      .flatMap(({ scripts, trackProcesses, scriptServices = [] }) => {
-        const objects: readonly (VrrpScript | TrackedProcess)[] =
-          kind === 'script' ? scripts : trackProcesses;
-        const guess = scriptServices.find(({ script }) => kind === 'script' && script === name);
-        return objects.flatMap((object) =>
-          object.name === name ? findServiceTestedByCheck(object, guess) : [],
-        );
-      });
-    // Do not suggest that Pacemaker manages the service if its check has the `reverse` option. Such a check prefers the
-    // nodes on which the service is down.
-    if (!testedService || checkEffects.some(({ reverse }) => reverse)) return [];
-    const canReplaceCheck =
-      testedService.isWhole && hasSameWeightOnAllNodes({ group, effects: checkEffects });
-    return [
-      { ...testedService, group, role: canReplaceCheck ? 'counted' : 'asked besides', effects: checkEffects },
-    ];
-  });
-}
-
-/** Finds the service that a check tests. `isWhole` in the result is true if the check tests nothing else. */
-function findServiceTestedByCheck(check: VrrpScript | TrackedProcess, guess: ScriptService | undefined) {
-  const onlyTestedUnit = guess?.unit ?? findSystemdUnitCheckedByCommand(check);
-  const text = check.argv.join(' ');
-  const unit =
-    onlyTestedUnit ??
-    ('quorum' in check
-      ? undefined
-      : findInCommandLine(check.argv, (argv) => findSystemdUnitCheckedByCommand({ argv })));
-  if (unit === undefined) return [];
-  return [
-    {
-      unit: guessSystemdUnitOfProcess(unit),
-      isWhole: onlyTestedUnit !== undefined && !guess?.obstacle,
-      text,
-      from: check.directive,
-      // An entry under `checks` is proposed only for a script that is not known to do more.
-      guess: guess?.obstacle ? undefined : guess,
-    },
-  ];
-}
-
-function parseServiceStartCommand(argv: readonly string[]): ServiceCall | undefined {
-  const call = parseSingleServiceAction(argv);
-  return call?.verb === 'start' ? call : undefined;
-}
-
-function findServicesStartedByNotifyScripts(group: MovingGroup): ServiceUse[] {
-  return listNotifyScripts(group).flatMap(({ script: { event, argv, from }, call }): ServiceUse[] => {
-    const text = argv.join(' ');
-    const startCall = call?.verb === 'start' ? call : findInCommandLine(argv, parseServiceStartCommand);
-    if (event !== 'master' || !startCall) return [];
-    return [
-      { unit: startCall.unit, group, role: call ? 'started' : 'started besides', effects: [], text, from },
-    ];
-  });
-}
-
-/** Finds the services that a notify script starts after it has mounted a disk. They must stop before the disk does. */
-function findServicesOnDisks(group: MovingGroup, { configurations }: FailoverCluster): ServiceUse[] {
-  const scripts = new Set(listNotifyScriptsOfGroup(group));
-  return configurations
-    .flatMap(({ dataScripts = [] }) => dataScripts)
-    .flatMap(({ notify, unitsOnDisk = [], from }) =>
-      notify && scripts.has(notify)
-        ? unitsOnDisk.map(
-            (unit): ServiceUse => ({
-              unit,
-              group,
-              role: 'started on disk',
-              effects: [],
-              text: notify.argv.join(' '),
-              from,
-            }),
-          )
-        : [],
-    );
-}
 
 const width = 100;
 
@@ -219,7 +78,7 @@ export function draftKp2pcmYaml(cluster: FailoverCluster, settings?: ClusterSett
     ],
     draftNodesSection(cluster),
     draftFencingSection(cluster, hasReplicatedData({ cluster, groups })),
-    renderSuggestedChecksAsYaml(usesByUnit, groups),
+    draftRoleChecks(groups),
     draftServicesSection(cluster, usesByUnit, storage, usedNames),
     draftReplicationSection(proposals, usedNames),
     formatExplanatoryYamlComment(
@@ -297,32 +156,16 @@ function draftFencingSection({ nodes }: FailoverCluster, isReplicated: boolean):
   ];
 }
 
-function renderSuggestedChecksAsYaml(
-  usesByUnit: ReadonlyMap<string, readonly ServiceUse[]>,
-  groups: readonly MovingGroup[],
-): string[] {
+function draftRoleChecks(groups: readonly MovingGroup[]): string[] {
   const roles = guessRoleChecks(groups);
-  const guesses = [...usesByUnit.values()]
-    .flat()
-    .flatMap(({ guess }) => (guess && !roles.has(guess.script) ? guess : []));
-  if (guesses.length + roles.size === 0) return [];
+  if (roles.size === 0) return [];
   return [
     ...formatExplanatoryYamlComment(
-      guesses.length > 0 &&
-        'These track scripts appear to check only whether a service is running. ' +
-          'Read each script to confirm that. ' +
-          'If you enable these lines and Pacemaker manages the service (under "services" below, ' +
-          'or with --manage-services), Pacemaker monitors the service itself and no longer runs the script.',
-      roles.size > 0 &&
-        'The checks with "succeeds-on" have a name that suggests a role, such as the primary database. ' +
-          'Enable their lines if they fail on the other nodes by design. ' +
-          'Otherwise check.sh reports each node on which they fail.',
+      'The checks with "succeeds-on" have a name that suggests a role, such as the primary database. ' +
+        'Enable their lines if they fail on the other nodes by design. ' +
+        'Otherwise check.sh reports each node on which they fail.',
     ),
     ...commentOutYamlLines(['checks:']),
-    ...[...groupByKey(guesses, ({ script }) => script)].flatMap(([script, [{ file, unit }]]) => [
-      ...formatExplanatoryYamlComment(file),
-      ...commentOutYamlLines([`  ${quoteYaml(script)}:`, `    service: ${quoteYaml(unit)}`]),
-    ]),
     ...[...roles].flatMap(([name, succeedsOn]) =>
       commentOutYamlLines([`  ${quoteYaml(name)}:`, `    succeeds-on: ${succeedsOn}`]),
     ),
@@ -385,7 +228,7 @@ function draftServicesSection(
     ]),
     ...[...usesByUnit]
       .filter(([unit]) => !isMovingServer || !nfsServerUnits.includes(unit))
-      .flatMap(([unit, mentions]) => draftSystemdServiceYaml(unit, mentions, usedNames)),
+      .flatMap(([unit, mentions]) => draftSystemdServiceYaml(unit, mentions, usedNames, cluster)),
   ];
 }
 
@@ -438,7 +281,9 @@ function draftSystemdServiceYaml(
   unit: string,
   mentions: readonly ServiceUse[],
   usedNames: Set<string>,
+  { configurations }: FailoverCluster,
 ): string[] {
+  const hasAllNotifyFiles = configurations.every((node) => node.hasAllNotifyFiles);
   const filterByRole = (...roles: ServiceUse['role'][]) =>
     mentions.filter(({ role }) => roles.includes(role));
   const startingGroups = new Set(
@@ -448,9 +293,11 @@ function draftSystemdServiceYaml(
   // Find a VRRP instance or sync group whose notify script files might start a service such as haproxy. The generated
   // kp2pcm.yaml asks the user to review those files.
   const groupWithScriptFiles = mentions.find(
-    ({ group }) => startingGroups.size === 0 && listNotifyScriptFiles(group).length > 0,
+    ({ group }) => startingGroups.size === 0 && !hasAllNotifyFiles && listNotifyScriptFiles(group).length > 0,
   )?.group;
-  const neededByLines = [...groupByKey(filterByRole('counted'), ({ group }) => group)].map(
+  const neededByLines = [
+    ...groupByKey(filterByRole('counted', 'tested with more', 'guessed'), ({ group }) => group),
+  ].map(
     ([{ source }, groupChecks]) =>
       `      ${quoteYaml(source.name)}: ${convertWeightsToColocationScore(groupChecks.flatMap(({ effects }) => effects))}`,
   );
@@ -460,14 +307,19 @@ function draftSystemdServiceYaml(
   return [
     ...formatExplanatoryYamlComment(
       ...commands.map(([{ text, from }]) => `${formatFileAndLine(from.directive.span)}: ${text}`),
+      filterByRole('tested with more').length > 0 &&
+        'A check tests more than whether this service runs. That check is kept, so that a hang is still noticed.',
+      filterByRole('guessed').length > 0 &&
+        'kp2pcm could not read a check, and has guessed this service from its name. That check is kept. ' +
+          'Make sure that the unit exists, and that the script does not stop it.',
       filterByRole('asked besides').length > 0 &&
-        'A check tests more than this service, or its weight differs between nodes. That check is kept.',
+        'The weight of a check differs between nodes. That check is kept.',
       (startingGroups.size > 1 || filterByRole('started besides').length > 0) &&
         'A notify script that starts this service will still run. Remove the commands that start and stop the service from that script.',
       filterByRole('started on disk').length > 0 &&
         'The script starts this service after it has mounted the disk, so the cluster must stop it before the disk.',
       follows !== undefined &&
-        neededByLines.length > 0 &&
+        filterByRole('tested with more', 'guessed').length > 0 &&
         'A check requires this service on every node, but the service would run only on the node that holds the VIPs. Remove the check.',
       groupWithScriptFiles &&
         `${listNotifyScriptFiles(groupWithScriptFiles).join(' and ')} might start and stop this ` +
@@ -481,6 +333,16 @@ function draftSystemdServiceYaml(
       ...(follows === undefined
         ? ['    clone: true', ...(neededByLines.length > 0 ? ['    needed-by:', ...neededByLines] : [])]
         : [`    follows: ${quoteYaml(follows)}`]),
+      ...draftMonitorInterval(mentions),
     ]),
   ];
+}
+
+/** A service that replaces a check gets its interval anyway. A service beside a check needs it in kp2pcm.yaml. */
+function draftMonitorInterval(uses: readonly ServiceUse[]): string[] {
+  const intervals = uses.flatMap(({ role, intervalMs = [] }) =>
+    role === 'tested with more' || role === 'guessed' ? intervalMs : [],
+  );
+  if (intervals.length === 0 || uses.some(({ role }) => role === 'counted')) return [];
+  return ['    operations:', `      monitor: { interval: ${formatInterval(Math.min(...intervals))} }`];
 }

@@ -269,7 +269,6 @@ function listDecisionsForAdministrator(plan: Plan) {
     quorumCostOfOffers: describeQuorumCostOfOffers(plan),
     hasDecisions,
     minority,
-    managesUnits: plan.resources.some((one) => one.kind === 'primitive' && one.agent.startsWith('systemd:')),
     unstopped,
     manual,
     stepsAfter,

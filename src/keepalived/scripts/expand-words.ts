@@ -65,6 +65,8 @@ export class WordExpansion {
   /** The commands whose output has become part of the words. */
   inputs: Value['inputs'] = [];
   hasRunCommands = false;
+  /** The exit status of the last command substitution, which is also that of an assignment. */
+  lastStatus: Truth;
   private context: Context;
 
   constructor(state: State, context: Context) {
@@ -242,6 +244,7 @@ export class WordExpansion {
     const inner = hasOwnOffsets ? { ...context, locate: () => context.at } : context;
     const end = continueAfter(runProcess(start, inner, (state, own) => runParsedScript(script, state, own)));
     this.hasRunCommands = true;
+    this.lastStatus = end?.succeeded;
     this.inputs = mergeInputs(this.inputs, listCommandsSince(context, first));
     this.state = { ...this.state, step: end?.step ?? this.state.step, succeeded: undefined };
     return end ? getVariable(end, settings.output).texts.map(removeFinalNewlines) : [unknownText];

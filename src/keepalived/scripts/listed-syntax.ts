@@ -13,6 +13,9 @@ export function isListedNode(type: string): boolean {
   );
 }
 
+export const loopOrCalculation = 'it has a loop or a calculation';
+export const loopOverUnknownList = 'it loops over a list that is known only at run time';
+
 /** Describes `&>` and `[[` in a script for sh. dash takes the first for a background job, and fails on the second. */
 export const syntaxOfBashOnly = 'it has syntax of bash, but is run by sh';
 

@@ -13,9 +13,10 @@ import type {
   While,
 } from 'unbash';
 import { WordExpansion } from './expand-words.ts';
-import { isListedNode, syntaxOfBashOnly } from './listed-syntax.ts';
+import { isListedNode, loopOrCalculation, loopOverUnknownList, syntaxOfBashOnly } from './listed-syntax.ts';
 import { runSimpleCommand, runWithRedirections } from './run-commands.ts';
-import { unknownText } from './script-run.ts';
+import { endWithResult } from './run-programs.ts';
+import { isRedirection, unknownText } from './script-run.ts';
 import {
   assignVariable,
   type Context,
@@ -63,7 +64,7 @@ export function runList({ commands }: ParsedScript | CompoundList, start: State,
 
 function runNode(node: PipelineNode | AndOr | CompoundList, state: State, outer: Context): Outcome {
   const context = enter(outer, { at: outer.locate(node.pos) });
-  if (!isListedNode(node.type)) recordUnlistedSyntax(context, 'it has a loop or a calculation');
+  if (!isListedNode(node.type)) recordUnlistedSyntax(context, loopOrCalculation);
   if (node.type === 'TestCommand' && !context.isBash) recordUnlistedSyntax(context, syntaxOfBashOnly);
   const outcome = dispatchNode(node, state, context);
   // With `set -e`, a failure may end the shell. The exceptions to that rule differ between shells, so the commands
@@ -178,8 +179,18 @@ function runPipeline({ prefixes, commands }: Pipeline, state: State, outer: Cont
     mayFail ||= context.recording.assumeTest === undefined && mayFailSince(context, first);
     // With `set -o pipefail`, any command can make the pipeline fail.
     if (mayFail) outcome = { ok: outcome.ok, failed: continueAfter(outcome) ?? state };
+    const result = findAssumedResult(commands, first, context);
+    if (result) outcome = endWithResult({ ...state, step: (continueAfter(outcome) ?? state).step }, result);
   }
   return negations % 2 === 1 ? { ok: outcome.failed, failed: outcome.ok } : outcome;
+}
+
+/** Asks the caller for the result of a pipeline of single programs, whose records start at this index. */
+function findAssumedResult(commands: Pipeline['commands'], index: number, { recording }: Context) {
+  if (!recording.assumeResult) return undefined;
+  const stages = recording.commands.slice(index).filter(({ words }) => !isRedirection(words));
+  const isPlain = stages.length === commands.length && stages.every(({ isRemote }) => !isRemote);
+  return isPlain ? recording.assumeResult(stages.map(({ words }) => words)) : undefined;
 }
 
 function runIf(node: If, state: State, context: Context): Outcome {
@@ -290,7 +301,7 @@ function runFor(node: For | Select, state: State, context: Context): Outcome {
       const start = index === 0 ? expansion.state : continueAfter(outcome);
       if (!start) break;
       const isOneWord = !word.includes(unknownWords);
-      if (!isOneWord) recordUnlistedSyntax(context, 'it loops over a list that is known only at run time');
+      if (!isOneWord) recordUnlistedSyntax(context, loopOverUnknownList);
       outcome = isOneWord
         ? runRound(start, word)
         : repeat(start, context, (head, rounds) => {

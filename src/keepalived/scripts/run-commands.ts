@@ -61,6 +61,8 @@ export function runSimpleCommand(command: Command, state: State, outer: Context,
     const all: Outcome = {};
     for (const list of lists) {
       if (list.length > 0) addOutcome(all, runFunctionOrCommand(list, start, context, runBody));
+      else if (expansion.hasRunCommands && context.recording.assumeResult)
+        addOutcome(all, endWith(start, expansion.lastStatus));
       else
         addOutcome(
           all,

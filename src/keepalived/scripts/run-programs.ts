@@ -1,6 +1,6 @@
 import { areListedShellOptions, isListedWrapper } from './listed-syntax.ts';
 import { maxScriptLength } from './parse-shell.ts';
-import { getProgramName, type ScriptFile } from './script-run.ts';
+import { type AssumedResult, getProgramName, type ScriptFile } from './script-run.ts';
 import {
   type Context,
   enter,
@@ -108,6 +108,8 @@ function runUnreadProgram(words: readonly string[], state: State, context: Conte
   const after = recordCommand(words, state, context);
   const printed = predictOutput(words, state);
   if (printed !== undefined) return { ok: print(after, printed) };
+  const result = context.isRemote ? undefined : context.recording.assumeResult?.([words]);
+  if (result) return endWithResult(after, result);
   const assumed = context.recording.assumeStatus?.(words, context.inputs);
   return endWith(forgetOutput(after), assumed ?? (mayFailSince(context, first) ? undefined : true));
 }
@@ -125,9 +127,17 @@ function predictOutput(words: readonly string[], state: State): string | undefin
 
 /** Adds a line to the output of the current command substitution. */
 export function print(state: State, line: string): State {
+  return printOneOf(state, [`${line}\n`]);
+}
+
+export function endWithResult(state: State, { texts, succeeds }: AssumedResult): Outcome {
+  return endWith(printOneOf(state, texts), succeeds);
+}
+
+function printOneOf(state: State, endings: readonly string[]): State {
   const output = getVariable(state, settings.output);
   if (output === unknownValue) return state;
-  const texts = limitTexts(output.texts.map((text) => `${text}${line}\n`));
+  const texts = limitTexts(output.texts.flatMap((text) => endings.map((ending) => text + ending)));
   return setVariable(state, settings.output, { ...output, texts });
 }
 

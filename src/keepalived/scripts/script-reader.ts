@@ -26,9 +26,16 @@ export function createScriptReader(readFile: ReadScript): ReadCommandLine {
   };
   // Many instances may call one script, each in several states. A script that was too much work once is not tried again.
   const abandoned = new Map<string, ScriptRun>();
-  return (argv, assumeStatus, assumeTest, assumeFailure) => {
+  return (argv, assumeStatus, assumeTest, assumeFailure, assumeResult) => {
     if (assumeStatus)
-      return readCommandLine(argv, { readScript, parse, assumeStatus, assumeTest, assumeFailure });
+      return readCommandLine(argv, {
+        readScript,
+        parse,
+        assumeStatus,
+        assumeTest,
+        assumeFailure,
+        assumeResult,
+      });
     const key = JSON.stringify(argv);
     const file = argv.find((word) => word.startsWith('/') && abandoned.has(word));
     const known = runs.get(key) ?? abandoned.get(file ?? '');
@@ -46,7 +53,10 @@ const tooMuchWork = 'following it is too much work';
 
 function readCommandLine(
   argv: readonly string[],
-  surroundings: Pick<Recording, 'readScript' | 'parse' | 'assumeStatus' | 'assumeTest' | 'assumeFailure'>,
+  surroundings: Pick<
+    Recording,
+    'readScript' | 'parse' | 'assumeStatus' | 'assumeTest' | 'assumeFailure' | 'assumeResult'
+  >,
 ): ScriptRun {
   const recording: Recording = {
     ...surroundings,

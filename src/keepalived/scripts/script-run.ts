@@ -82,17 +82,28 @@ export type AssumeStatus = (words: readonly string[], inputs: ScriptCommand['inp
  */
 export type AssumeFailure = (at: Span | undefined, commands: readonly (readonly string[])[]) => boolean;
 
+/** The exit status of a command or a pipeline, and each text that it may print. */
+export interface AssumedResult {
+  readonly succeeds: boolean | undefined;
+  readonly texts: readonly string[];
+}
+
+/** Gets the words of a command, or of each command of a pipeline. Returns undefined if the result is not known. */
+export type AssumeResult = (pipeline: readonly (readonly string[])[]) => AssumedResult | undefined;
+
 /**
  * Returns what a command line does, as Keepalived runs it: with these words, and without a shell.
  * @param assumeStatus Decides the results of programs.
  * @param assumeTest Decides the shell's own tests of files and of unknown texts. Their words start with `test`.
  * @param assumeFailure Rules out some of the remaining failures. Without it, all of them are possible.
+ * @param assumeResult Decides the output of programs and pipelines too.
  */
 export type ReadCommandLine = (
   argv: readonly string[],
   assumeStatus?: AssumeStatus,
   assumeTest?: AssumeStatus,
   assumeFailure?: AssumeFailure,
+  assumeResult?: AssumeResult,
 ) => ScriptRun;
 
 /** Returns the name of a program without a directory of the system, such as `mount` for /bin/mount. */

@@ -1,6 +1,14 @@
 import type { Function as FunctionDefinition, ParsedScript } from 'unbash';
 import type { Span } from '../../../grammar/source/diagnostic.ts';
-import type { AssumeFailure, AssumeStatus, Doubt, Obstacle, ReadScript, ScriptFile } from './script-run.ts';
+import type {
+  AssumeFailure,
+  AssumeResult,
+  AssumeStatus,
+  Doubt,
+  Obstacle,
+  ReadScript,
+  ScriptFile,
+} from './script-run.ts';
 import { createStep, getVariable, type Outcome, type State, type Step, setVariable } from './shell-state.ts';
 import { mergeInputs, unknownValue, type Value } from './shell-values.ts';
 
@@ -33,6 +41,7 @@ export interface Recording {
   readonly assumeStatus: AssumeStatus | undefined;
   readonly assumeTest?: AssumeStatus | undefined;
   readonly assumeFailure?: AssumeFailure | undefined;
+  readonly assumeResult?: AssumeResult | undefined;
   /** Parses code, or returns the result from an earlier call. */
   readonly parse: (code: string) => ParsedScript | undefined;
   readonly commands: RecordedCommand[];

@@ -95,6 +95,15 @@ export function findKeepalivedCalls({ commands, doubts, files }: ScriptRun) {
   return [...calls, ...named.map((at) => ({ at, call }))];
 }
 
+/** Returns the commands that start, stop or look for Keepalived, and those that find its process for a signal. */
+export function listCommandsThatControlKeepalived({ commands }: ScriptRun): Set<ScriptCommand> {
+  const controlling = commands.filter(
+    (command) => !command.isRemote && /^(?:start|stop|ask)$/.test(classifyCommand(command) ?? ''),
+  );
+  const feeding = new Set(controlling.flatMap(({ inputs }) => inputs));
+  return new Set([...controlling, ...commands.filter(({ words }) => feeding.has(words))]);
+}
+
 /** Searches a file that is not understood for the first line that may refer to Keepalived. */
 function findLineThatNamesKeepalived({ name: file, text }: ScriptFile) {
   const line = text.split('\n').findIndex(mayLineReferToKeepalived) + 1;

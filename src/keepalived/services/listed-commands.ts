@@ -23,6 +23,22 @@ export function isDispensableCommand({ words, isRemote }: ScriptCommand, reads: 
   return !isRemote && (hasNoEffect || isListedWrapper(words) || isLogging(words, reads));
 }
 
+/**
+ * A short pause lets one step finish before the next, which Pacemaker ensures too. A longer one delays the failover on
+ * purpose, for example until the other node has released the disk.
+ */
+const maxPauseSeconds = 5;
+
+/** Returns the `sleep` commands of a run if they are short together, and none otherwise. */
+export function findShortPauses(commands: readonly ScriptCommand[]): ScriptCommand[] {
+  const pauses = commands.filter(({ words, isRemote }) => !isRemote && getProgramName(words) === 'sleep');
+  const seconds = pauses.reduce(
+    (sum, { words, passes }) => sum + passes * Number(/^([\d.]+)s?$/.exec(words.slice(1).join(' '))?.[1]),
+    0,
+  );
+  return seconds <= maxPauseSeconds ? pauses : [];
+}
+
 /** Describes a command that is on no list. */
 export function describeUnlistedCommand({ words, at }: ScriptCommand): Obstacle {
   const isCondition = /^(?:test|\[|[ef]?grep)$/.test(getProgramName(words));
@@ -44,7 +60,7 @@ export function selectFirstObstacle(obstacles: readonly Obstacle[]): Obstacle | 
 }
 
 /** True for `pgrep nginx` in check_nginx.sh. Without -x, it finds the script itself, and so it always succeeds. */
-function findsOwnScript({ words, at }: ScriptCommand): boolean {
+export function findsOwnScript({ words, at }: ScriptCommand): boolean {
   if (
     !/^p(?:grep|kill)$/.test(getProgramName(words)) ||
     words.some((word) => /^-[a-z]*x|^--exact$/.test(word))

@@ -1,26 +1,22 @@
 import type { NodeConfiguration, ScriptService, VrrpScript } from '../node-configuration.ts';
 import type { ReadCommandLine } from '../scripts/script-run.ts';
-import { findObstacleInCheck } from './listed-commands.ts';
 import { listLocalCommands } from './local-commands.ts';
 import { getPathOfUserScriptRunByCommand } from './script-files.ts';
-import { findWhatScriptsRead } from './script-logs.ts';
 import {
   guessSystemdUnitOfProcess,
-  isCheckForAnyOfServices,
   knownServers,
   normaliseForWholeWordSearch,
   recogniseServiceOrPingCheck,
 } from './service-idioms.ts';
 
 /**
- * For each vrrp_script that runs a script file, guesses which systemd unit the script checks. `kp2pcm init` and the
- * report only suggest that unit. The migration uses it only after the user has confirmed it in kp2pcm.yaml.
+ * For each vrrp_script that runs a script file, guesses which systemd unit the script checks. The file need not
+ * be given, so only the suggestions of `kp2pcm init` rest on this guess.
  */
 export function guessServicesCheckedByScripts(
   configuration: NodeConfiguration,
   read: ReadCommandLine,
 ): ScriptService[] {
-  const reads = findWhatScriptsRead(configuration, read);
   return configuration.scripts.flatMap((script) => {
     const file = getPathOfUserScriptRunByCommand(script.argv);
     if (file === undefined || recogniseServiceOrPingCheck(script)) return [];
@@ -30,9 +26,7 @@ export function guessServicesCheckedByScripts(
     // Suggest a systemd unit only if the script seems to check exactly one. A script that checks several units cannot
     // be replaced by a single Pacemaker resource.
     if (unit === undefined || others.length > 0) return [];
-    const testsUnit = (argv: readonly string[]) => isCheckForAnyOfServices({ argv }, [unit]);
-    const obstacle = checkedUnits.size > 0 && findObstacleInCheck(script.argv, testsUnit, read, reads);
-    return [{ script: script.name, file, unit, ...(obstacle && { obstacle }) }];
+    return [{ script: script.name, file, unit }];
   });
 }
 

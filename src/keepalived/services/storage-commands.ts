@@ -7,7 +7,13 @@ import {
   type ScriptRun,
   unknownText,
 } from '../scripts/script-run.ts';
-import { describeUnlistedCommand, isDispensableCommand, listObstaclesInSyntax } from './listed-commands.ts';
+import { nameCommand } from './command-names.ts';
+import {
+  describeUnlistedCommand,
+  findShortPauses,
+  isDispensableCommand,
+  listObstaclesInSyntax,
+} from './listed-commands.ts';
 import { parseRoleCommand } from './role-commands.ts';
 import { listNotifyCommandLines } from './script-calls.ts';
 import { findWhatScriptsRead, type ScriptReads } from './script-logs.ts';
@@ -79,7 +85,11 @@ function findStorageCommands(
     .filter((found) => !pauses.has(found) && !isDispensableCommand(found, reads))
     .flatMap((found) =>
       classifyStorageCommand(found, exportsFile).map((command) => ({
-        command: { ...command, ...(command === other ? describeUnlistedCommand(found) : { at: found.at }) },
+        command: {
+          ...command,
+          ...(command === other ? describeUnlistedCommand(found) : {}),
+          ...nameCommand(found),
+        },
         isCertain: found.isCertain,
       })),
     );
@@ -97,22 +107,6 @@ function findStorageCommands(
 }
 
 const other: StorageCommand = { kind: 'other' };
-
-/**
- * A short pause lets one step finish before the next, which Pacemaker ensures too. A longer one delays the failover on
- * purpose, for example until the other node has released the disk.
- */
-const maxPauseSeconds = 5;
-
-/** Returns the `sleep` commands of a run if they are short together, and none otherwise. */
-function findShortPauses(commands: readonly ScriptCommand[]): ScriptCommand[] {
-  const pauses = commands.filter(({ words, isRemote }) => !isRemote && getProgramName(words) === 'sleep');
-  const seconds = pauses.reduce(
-    (sum, { words, passes }) => sum + passes * Number(/^([\d.]+)s?$/.exec(words.slice(1).join(' '))?.[1]),
-    0,
-  );
-  return seconds <= maxPauseSeconds ? pauses : [];
-}
 
 /** Matches the commands that mount a disk without mount(8). `zpool import` without an argument only lists pools. */
 const otherMountCommand =

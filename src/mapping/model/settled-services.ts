@@ -1,27 +1,30 @@
-import type { Span } from '../../../grammar/source/diagnostic.ts';
 import type { FailoverCluster } from '../../cluster/failover-cluster.ts';
 import { groupByKey } from '../../collections/group-by-key.ts';
-import type { Companion } from '../../companion/companion.ts';
 import type { NeededBy } from '../../companion/services.ts';
 import type {
   NotifyScript,
   ServiceCheckCoverage,
   StoppedCheck,
-  VrrpScript,
 } from '../../keepalived/node-configuration.ts';
 import { getPathOfUserScriptRunByCommand } from '../../keepalived/services/script-files.ts';
 import {
   isCheckUnrelatedToService,
+  listServiceAliases,
   normaliseForWholeWordSearch,
   parseSingleServiceAction,
   recogniseServiceOrPingCheck,
   type ServiceCall,
-  type SimpleCheck,
 } from '../../keepalived/services/service-idioms.ts';
-import type { TrackedProcess } from '../../keepalived/tracking/tracked-objects.ts';
 import { ElementIds } from '../../plan/element-ids.ts';
 import type { CheckOffer } from '../../plan/plan.ts';
-import { describeOriginOfClusterElement, formatInterval } from '../contribution.ts';
+import { describeOriginOfClusterElement } from '../contribution.ts';
+import {
+  type AnalysedCheck,
+  buildTrackedObjectKey,
+  identifyServicesTestedByChecks,
+  type ServiceDecisionInput,
+} from './analysed-checks.ts';
+import { createClonesOfCheckedServices } from './cloned-services.ts';
 import { isNotifyEventSupported, type MovingGroup } from './moving-group.ts';
 import { findVrrpBlocksWithNotifications, listInstancesAndSyncGroup } from './notify-owners.ts';
 import {
@@ -34,76 +37,7 @@ import { settleNotifyScripts } from './replaced-notify-scripts.ts';
 import { stopThatNeverBlocks } from './service-recovery.ts';
 import { listStoppedChecksOfCluster } from './stopped-checks-of-cluster.ts';
 import { judgeMountAndNfsScripts } from './storage-scripts.ts';
-import {
-  type Checks,
-  chooseSharedOrPerNodeRules,
-  getEffectiveTrackEntries,
-  listNodesWithVrrpInstance,
-  type ObjectCheck,
-  type TrackEffect,
-} from './tracking.ts';
-
-/** A vrrp_script or vrrp_track_process, together with the service or host that it tests. */
-type AnalysedCheck = ReturnType<typeof identifyServicesTestedByChecks>[number];
-
-function identifyServicesTestedByChecks(
-  { scripts, processes }: Checks,
-  { groups, companion }: ServiceDecisionInput,
-) {
-  const declared = new Map(companion?.checks?.map((entry) => [entry.name.value, entry]));
-  // Index the track_script and track_process entries by name. Searching all entries for each script or process would be
-  // too slow, because a configuration may have thousands of them.
-  const effects = groups.flatMap((group) =>
-    getEffectiveTrackEntries(group.source).effects.map((effect) => ({ group, effect })),
-  );
-  const tracked = groupByKey(effects, ({ effect }) => buildTrackedObjectKey(effect));
-  const analyseCheck = (kind: 'script' | 'process', check: ObjectCheck<VrrpScript | TrackedProcess>) => {
-    const { name, variants } = check;
-    const unit = kind === 'script' ? declared.get(name)?.service : undefined;
-    const [idiom, ...others] = variants.map(({ definition }): SimpleCheck | undefined =>
-      unit === undefined
-        ? recogniseServiceOrPingCheck(definition)
-        : { kind: 'service', unit, isGuess: false },
-    );
-    const isAlike = others.every((other) => JSON.stringify(other) === JSON.stringify(idiom));
-    const byGroup = groupByKey(
-      tracked.get(buildTrackedObjectKey({ kind, name })) ?? [],
-      ({ group }) => group,
-    );
-    return {
-      kind,
-      name,
-      check,
-      /** True if kp2pcm.yaml names the service that this check tests. */
-      isDeclared: unit !== undefined,
-      /**
-       * The service or host that the check tests. Undefined if kp2pcm does not recognise the check's command, if the
-       * nodes test different things, or if the check must go on failing on some nodes.
-       */
-      idiom: isAlike && !declared.get(name)?.['succeeds-on'] ? idiom : undefined,
-      /** How often Keepalived runs the check. If the nodes differ, this is the shortest interval. */
-      intervalMs: Math.min(
-        // A vrrp_track_process has no interval, so use one second. Keepalived notices the exit of a process at once.
-        ...variants.map(({ definition }) => ('intervalMs' in definition ? definition.intervalMs : 1000)),
-      ),
-      definitions: variants.flatMap(({ directives }) => directives),
-      nodes: variants.flatMap(({ nodes }) => nodes),
-      /** Each resource group that tracks this script or process, with the tracking weight on each node (`effects`). */
-      tracked: [...byGroup].map(([group, groupEntries]) => ({
-        group,
-        effects: groupEntries.map(({ effect }) => effect),
-      })),
-    };
-  };
-  return [
-    ...scripts.map((check) => analyseCheck('script', check)),
-    ...processes.map((check) => analyseCheck('process', check)),
-  ];
-}
-
-export function buildTrackedObjectKey({ kind, name }: Pick<TrackEffect, 'kind' | 'name'>): string {
-  return `${kind} ${name}`;
-}
+import { type Checks, listNodesWithVrrpInstance, type ObjectCheck, type TrackEffect } from './tracking.ts';
 
 /**
  * Links three things: a vrrp_script or vrrp_track_process, a resource group that tracks it, and the Pacemaker-managed
@@ -223,81 +157,6 @@ function findServicesTestedByCheck(
     // nginx is stopped on some nodes.
     return unit === undefined || service.place.kind === 'clone' ? [] : [{ service, unit, isGuess: true }];
   });
-}
-
-/**
- * Implements --manage-services for Keepalived checks. For example, a vrrp_script that tests haproxy becomes a clone of
- * systemd:haproxy. Returns the new clones, and the checks that could not be replaced, each with the reason.
- * @param isTaken Tells whether the tested service is already a Pacemaker resource.
- * @param isStopped Tells whether a notify script may stop the tested service.
- */
-function replaceChecksWithClonedServices(
-  checks: readonly AnalysedCheck[],
-  isTaken: (check: AnalysedCheck) => boolean,
-  isStopped: (check: AnalysedCheck, unit: string) => boolean,
-  ids: ElementIds | undefined,
-) {
-  const clonedUnits = new Set<string>();
-  const findReasonToKeepCheck = (unit: string, check: AnalysedCheck) => {
-    // Do not create a clone for a service that is already a Pacemaker resource, because a service can be only one
-    // resource. The existing resource comes from kp2pcm.yaml or replaces a notify script.
-    if (isTaken(check)) return 'taken';
-    if (isStopped(check, unit)) return 'stopped';
-    // Two track scripts may test one systemd unit. The unit can be only one resource, so replace only the first script.
-    if (clonedUnits.has(unit)) return 'weights';
-    // Replacing a track script with a cloned service turns its weight into one colocation score for all nodes. So a
-    // script cannot be replaced if it is tracked with `reverse`, or with a different weight on each node.
-    return check.tracked.every(hasSameWeightOnAllNodes) ? undefined : 'weights';
-  };
-  const clones = new Map<AnalysedCheck, TestedService>();
-  const keptChecks = checks.flatMap((check) => {
-    const at = check.definitions[0]?.directive.span;
-    if (!ids || check.idiom?.kind !== 'service' || !at) return [];
-    const { unit } = check.idiom;
-    const why = findReasonToKeepCheck(unit, check);
-    if (why) return [{ ...check, unit, why } as const];
-    clonedUnits.add(unit);
-    clones.set(check, {
-      service: convertTrackScriptToClone(check, unit, ids.reserveId(unit), at),
-      unit,
-      isGuess: false,
-    });
-    return [];
-  });
-  return { clones, keptChecks };
-}
-
-function convertTrackScriptToClone(
-  check: AnalysedCheck,
-  unit: string,
-  id: string,
-  sourcePosition: Span,
-): PlacedService {
-  const { kind, name, nodes, tracked, intervalMs } = check;
-  const why = `runs ${unit} as a clone, and replaces ${kind === 'script' ? 'vrrp_script' : 'vrrp_track_process'} ${name}`;
-  // Convert each Keepalived weight to a colocation score. For example, weight -20 becomes score 20: penalising the
-  // nodes where the service is down has the same effect as preferring the nodes where it runs.
-  const dependentGroups = tracked.map(({ group, effects: [first] }) => ({
-    group,
-    instance: { value: group.source.name, at: first?.from[0]?.directive.span ?? sourcePosition },
-    score: first?.weight ? Math.abs(first.weight) : ('INFINITY' as const),
-  }));
-  return {
-    ...createServiceDefinitionForUnit(id, sourcePosition, {
-      unit,
-      nodes,
-      origin: describeOriginOfClusterElement('managed-service', 'approximate', why, []),
-    }),
-    place: { kind: 'clone', after: [], neededBy: dependentGroups },
-    dependentGroups,
-    operations: [{ name: 'monitor', interval: formatInterval(intervalMs) }],
-  };
-}
-
-/** True if all nodes of a resource group track the check with the same weight and without `reverse`. */
-export function hasSameWeightOnAllNodes({ group, effects }: AnalysedCheck['tracked'][number]): boolean {
-  const [rule, ...others] = chooseSharedOrPerNodeRules(listNodesWithVrrpInstance(group), effects);
-  return rule?.node === undefined && others.length === 0 && !rule?.effect.reverse;
 }
 
 /**
@@ -454,13 +313,6 @@ function replaceNotifyScriptsWithResources(
 /** Records which services Pacemaker will manage, and which Keepalived checks and notify scripts no longer run. */
 export type ServiceDecisions = ReturnType<typeof replaceScriptsWithClusterServices>['services'];
 
-/** The input for deciding which Keepalived checks and notify scripts can be replaced by Pacemaker resources. */
-interface ServiceDecisionInput {
-  readonly cluster: FailoverCluster;
-  readonly groups: readonly MovingGroup[];
-  readonly companion: Companion | undefined;
-}
-
 /**
  * Removes the track scripts and process checks that no resource group needs any more, because Pacemaker resources now
  * do their job. Returns the remaining checks.
@@ -531,15 +383,15 @@ export function replaceScriptsWithClusterServices(
     ...findServicesTestedByCheck(check, declaredServices),
     ...selectServicesTestedByCheck(check, notifyServices, stopped),
   ];
-  const isTaken = (check: AnalysedCheck) =>
-    [...servicesOf(check), ...findServicesTestedByCheck(check, notifyServices)].length > 0;
-  const stoppedUnits = new Set(stopped.map(({ stop }) => stop.unit));
-  const isStopped = (check: AnalysedCheck, unit: string) =>
-    stoppedUnits.has(unit) || mightNotifyScriptStopTrackedService(check, replaced);
-  const { clones, keptChecks } = replaceChecksWithClonedServices(
+  const { clones, clonesBesideChecks, keptChecks } = createClonesOfCheckedServices(
     analysedChecks,
-    isTaken,
-    isStopped,
+    {
+      isTaken: (check, unit) =>
+        check.idiom
+          ? [...servicesOf(check), ...findServicesTestedByCheck(check, notifyServices)].length > 0
+          : [...declaredServices, ...notifyServices].some((service) => service.units.includes(unit)),
+      isStopped: createTestForStoppedService(cluster, stopped, replaced),
+    },
     idGenerator,
   );
   const findFinalServices = (check: AnalysedCheck) => [clones.get(check) ?? servicesOf(check)].flat();
@@ -554,7 +406,15 @@ export function replaceScriptsWithClusterServices(
     checks: removeRedundantHealthChecks(allChecks, replacedCheckKeys, findGroupsByRole),
     services: {
       /** The services in kp2pcm.yaml, and the services that --manage-services has found. */
-      all: [...declaredServices, ...notifyServices, ...[...clones.values()].map(({ service }) => service)],
+      all: [
+        ...declaredServices,
+        ...notifyServices,
+        ...[...clones.values(), ...clonesBesideChecks].map(({ service }) => service),
+      ],
+      analysedChecks,
+      heldBackChecks: [...(input.heldBackChecks ?? [])],
+      /** The services that --manage-services has found in a check that tests more, and that still runs. */
+      clonesBesideChecks,
       serviceChecks,
       ...notifyScripts,
       /** The Keepalived checks that --manage-services could not replace with a resource, each with the reason. */
@@ -580,6 +440,25 @@ function indexGroupsByKeepalivedCheck(checkServiceMatches: readonly CheckService
     new Set(
       matchesByCheck.get(check)?.flatMap((object) => (roles.includes(object.role) ? [object.group.id] : [])),
     );
+}
+
+/** Creates a function that tells whether a notify script that still runs may stop the service of a check. */
+function createTestForStoppedService(
+  { configurations }: FailoverCluster,
+  stoppedChecks: readonly StoppedCheck[],
+  replacedScripts: ReadonlySet<NotifyScript>,
+): (check: AnalysedCheck, unit: string) => boolean {
+  const stoppedUnits = new Set(stoppedChecks.map(({ stop }) => stop.unit));
+  const stoppedAnywhere = new Set(
+    configurations
+      .flatMap(({ notifiedUnits = [] }) => notifiedUnits)
+      .flatMap(({ verb, unit }) => (verb === 'stop' ? listServiceAliases(unit) : [])),
+  );
+  return (check, unit) =>
+    stoppedUnits.has(unit) ||
+    // A script that starts its service again does not fail after such a stop, so it is not among the stopped checks.
+    (check.inScript.length > 0 && stoppedAnywhere.has(unit)) ||
+    (check.idiom !== undefined && mightNotifyScriptStopTrackedService(check, replacedScripts));
 }
 
 /**
@@ -625,7 +504,10 @@ function classifyHowCheckTestsSystemdUnit(
   unit: string,
   checksOfStoppedServices: readonly StoppedCheck[],
 ) {
-  if (check.isDeclared && !isCheckUnrelatedToService(check.idiom, unit))
+  const isOnlyTested = check.inScript.some(
+    (tested) => tested.role === 'replaced' && listServiceAliases(unit).includes(tested.unit),
+  );
+  if (isOnlyTested || (check.isDeclared && !isCheckUnrelatedToService(check.idiom, unit)))
     return new Set<ServiceCheckCoverage>(['only']);
   const matchingChecks = checksOfStoppedServices.filter(
     ({ kind, name, stop }) => kind === check.kind && name === check.name && stop.unit === unit,
@@ -671,13 +553,13 @@ function mergePingCheckAcrossNodes({
  * migration plan is not changed.
  */
 export function findChecksReplaceableByAgents(allChecks: Checks, input: ServiceDecisionInput): CheckOffer[] {
-  const { serviceChecks, replacedCheckKeys } = replaceScriptsWithClusterServices(
+  const { serviceChecks, replacedCheckKeys, analysedChecks } = replaceScriptsWithClusterServices(
     allChecks,
     input,
     new ElementIds(),
   ).services;
   const replaced = new Set(serviceChecks.filter(({ service }) => service.found).map(buildTrackedObjectKey));
-  const replaceableChecks = identifyServicesTestedByChecks(allChecks, input).filter(
+  const replaceableChecks = analysedChecks.filter(
     (check) =>
       replacedCheckKeys.has(buildTrackedObjectKey(check)) &&
       (replaced.has(buildTrackedObjectKey(check)) || check.idiom?.kind === 'ping'),

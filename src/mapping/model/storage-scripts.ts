@@ -154,7 +154,7 @@ function changesRoleOfClone(
       );
 }
 
-function isStorageCommandRedundant(
+export function isStorageCommandRedundant(
   command: StorageCommand,
   group: MovingGroup,
   members: readonly PlacedService[],

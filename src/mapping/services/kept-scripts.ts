@@ -5,6 +5,7 @@ import { formatFileAndLine } from '../../plan/plan.ts';
 import { listStoppedChecksOfCluster } from '../model/stopped-checks-of-cluster.ts';
 import { getEffectiveTrackEntries } from '../model/tracking.ts';
 import type { RuleContext } from '../rule.ts';
+import { listDroppedCommandsOfCheck } from './dropped-commands.ts';
 import { scriptFindings } from './script-findings.ts';
 
 /** A script that does the work of a service, and something else too. */
@@ -33,7 +34,8 @@ export function reportObstaclesInScripts(context: RuleContext): Diagnostic[] {
 }
 
 /** Lists the checks that test a service which the cluster runs, or which --manage-services could run. */
-function listObstructedChecks({ cluster, groups, options, services }: RuleContext): ObstructedScript[] {
+function listObstructedChecks(context: RuleContext): ObstructedScript[] {
+  const { cluster, groups, options, services } = context;
   const managedUnits = new Set(services.all.flatMap(({ units }) => units));
   const tracked = new Set(
     groups.flatMap(({ source }) =>
@@ -50,13 +52,22 @@ function listObstructedChecks({ cluster, groups, options, services }: RuleContex
       const isConfirmed = asks === 'perhaps' && services.replacedCheckKeys.has(`script ${name}`);
       return kind === 'script' && !isConfirmed ? { script: name, unit: stop.unit, obstacle } : [];
     }),
-    ...cluster.configurations.flatMap(({ scriptServices = [] }) => scriptServices),
+    ...cluster.configurations
+      .flatMap(({ analysedScripts = [] }) => analysedScripts)
+      .flatMap(({ name, services: tested }) =>
+        tested.map(({ unit, obstacle }) => ({ script: name, unit, obstacle })),
+      ),
   ];
   return tests.flatMap(({ script, unit, obstacle }) => {
     const at = definitions.get(script)?.[0].directive.directive.span;
     if (!obstacle || !at || !tracked.has(script) || !(options.manageServices || managedUnits.has(unit)))
       return [];
     const isReplaced = services.replacedCheckKeys.has(`script ${script}`);
+    const check = services.analysedChecks.find(({ kind, name }) => kind === 'script' && name === script);
+    // A warning names the dropped commands.
+    if (isReplaced && check && (!check.isDeclared || listDroppedCommandsOfCheck(check, context).length > 0))
+      return [];
+    if (services.clonesBesideChecks.some((clone) => clone.check === check)) return [];
     return { what: `vrrp_script ${script}`, service: unit, at, obstacle, isReplaced };
   });
 }

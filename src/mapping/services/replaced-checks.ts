@@ -3,21 +3,18 @@ import { groupByKey } from '../../collections/group-by-key.ts';
 import { companionFindings } from '../../companion/findings.ts';
 import type { BoundDirective } from '../../keepalived/words/bound-directive.ts';
 import { buildDirectiveOutcome, type FateInWords } from '../../plan/plan.ts';
-import { type Contribution, formatInterval, formatNodeNames, type RuleOutcome } from '../contribution.ts';
+import { type Contribution, formatInterval, type RuleOutcome } from '../contribution.ts';
 import { pacemakerFindings } from '../findings.ts';
-import type { MovingGroup } from '../model/moving-group.ts';
+import { buildTrackedObjectKey } from '../model/analysed-checks.ts';
 import { formatServiceName } from '../model/placed-service.ts';
 import { describeRestartPolicy } from '../model/service-recovery.ts';
-import {
-  buildTrackedObjectKey,
-  type CheckServiceMatch,
-  listNotifyScriptFiles,
-  type ServiceDecisions,
-} from '../model/settled-services.ts';
+import type { CheckServiceMatch, ServiceDecisions } from '../model/settled-services.ts';
 import type { Rule } from '../rule.ts';
 import { recordHowCheckBlockWasTranslated, recordHowTrackLineWasTranslated } from '../tracking/check-rule.ts';
 import { findDependencyCycles } from './companion-checks.ts';
+import { reportHeldBackChecks, reportServiceOfCheck } from './found-services.ts';
 import { colocateGroupsWithClonedService, translateServiceToResources } from './service.ts';
+import { describeHowToLowerThreshold } from './threshold-advice.ts';
 
 interface ReplacedCheckTexts {
   readonly id: string;
@@ -78,7 +75,8 @@ export const coveredCheck: Rule = {
   sentence:
     'a check that only tests a service that the cluster runs as a clone is replaced by a colocation ' +
     'constraint; the score comes from needed-by or, with --manage-services, from the weight',
-  translateToPacemaker({ cluster, services: { serviceChecks, replacedCheckKeys } }) {
+  translateToPacemaker(context) {
+    const { serviceChecks, replacedCheckKeys } = context.services;
     const replaced = serviceChecks.filter(({ role }) => role === 'needed-by');
     return [...groupByKey(replaced, buildTrackedObjectKey).values()].map((groups) => ({
       outcomes: [
@@ -89,7 +87,7 @@ export const coveredCheck: Rule = {
       ],
       diagnostics: [
         groups[0].service.found
-          ? reportThatSystemdUnitReplacesCheck(groups[0], formatNodeNames(groups[0].nodes, cluster))
+          ? reportServiceOfCheck(groups[0], groups[0].unit, context)
           : reportThatCloneReplacesCheck(groups),
         ...groups.filter(({ score }) => score !== 'INFINITY').map(reportThatServiceOutweighsPriorities),
       ],
@@ -100,15 +98,9 @@ export const coveredCheck: Rule = {
 function explainWhyCheckIsNoLongerNeeded(match: CheckServiceMatch): RuleOutcome[] {
   const { service, unit, definitions } = match;
   const id = service.name.value;
-  const [optOutStep, thresholdStep] = service.found
-    ? [
-        'translate without `--manage-services`',
-        `run \`pcs resource meta ${id} migration-threshold=1\`. The service then stays stopped on that node for 60 s`,
-      ]
-    : [
-        `remove ${id} from kp2pcm.yaml and translate again`,
-        `set \`migration-threshold: 1\` in \`meta\` of ${id} in kp2pcm.yaml, and translate again`,
-      ];
+  const optOutStep = service.found
+    ? 'translate without `--manage-services`'
+    : `remove ${id} from kp2pcm.yaml and translate again`;
   return explainWhyServiceReplacesCheck(definitions, {
     id,
     unit,
@@ -117,7 +109,7 @@ function explainWhyCheckIsNoLongerNeeded(match: CheckServiceMatch): RuleOutcome[
       ? 'This becomes part of the score of the colocation constraint, unless the tracking entry has its own weight.'
       : 'The score under needed-by in kp2pcm.yaml replaces this weight.',
     optOutAdvice: `If the cluster should not start and stop the service, ${optOutStep}. The check then only tests the service, as before.`,
-    thresholdAdvice: `No action is needed unless the first failure should move the VIPs, without a restart. In that case, ${thresholdStep}.`,
+    thresholdAdvice: `No action is needed unless the first failure should move the VIPs, without a restart. In that case, ${describeHowToLowerThreshold(service)}.`,
   });
 }
 
@@ -155,41 +147,6 @@ function reportThatServiceOutweighsPriorities({ group, service, effects }: Check
     detail: describeHowVipsFollowService(service.name.value),
     at: effects[0]?.from[0]?.directive.span,
   });
-}
-
-function reportThatSystemdUnitReplacesCheck(
-  { name, unit, idiom: checkPattern, definitions, tracked }: CheckServiceMatch,
-  nodes: string,
-): Diagnostic {
-  // Tell the user if the name of the systemd unit is only a guess. That is the case if the Keepalived check tests a
-  // process, because kp2pcm then assumes that the unit has the name of that process.
-  const isGuess = checkPattern?.kind === 'service' && checkPattern.isGuess;
-  return report(isGuess ? pacemakerFindings.unitGuessed : pacemakerFindings.serviceManaged, {
-    summary: `${name} becomes the service ${unit}, ${isGuess ? 'whose name is taken from the process' : 'which the cluster starts and stops'}`,
-    detail:
-      `Pacemaker runs systemd:${unit} on ${nodes}, so systemd must no longer start it. ` +
-      `${describeRestartPolicy(unit)}` +
-      `${tracked.map(({ group }) => adviseAgainstStoppingUnitInScripts(group, unit)).join('')}`,
-    at: definitions[0]?.directive.span,
-    help: isGuess
-      ? `verify the name of the unit with systemctl status ${unit} on ${nodes}, and disable it there. ` +
-        'If the name is wrong, make the check test the right unit with systemctl is-active'
-      : `disable ${unit} in systemd on ${nodes}, without stopping it; make the backup first, as MIGRATION.md describes`,
-  });
-}
-
-/**
- * Returns a sentence that asks the user to edit the notify scripts, so that they no longer stop or restart a systemd
- * unit. Pacemaker now manages that unit, and would treat such a stop as a failure.
- */
-function adviseAgainstStoppingUnitInScripts(group: MovingGroup, unit: string): string {
-  const files = listNotifyScriptFiles(group);
-  if (files.length === 0) return '';
-  return (
-    ` Remove any command in ${files.join(' and ')} that stops or restarts ${unit}. ` +
-    `If ${unit} should run on the active node only, make it a service in kp2pcm.yaml with follows: ` +
-    `${group.source.name} instead of a clone.`
-  );
 }
 
 function reportThatCloneReplacesCheck(
@@ -416,9 +373,9 @@ const name = 'managed-service';
 export const managedService: Rule = {
   name,
   sentence:
-    'with --manage-services, a check that only tests whether a service is running becomes a clone of that service; its weight becomes a colocation constraint',
+    'with --manage-services, the service that a check tests becomes a clone, and the weight becomes a colocation constraint; the check stays only if it tests more',
   translateToPacemaker(context) {
-    const { all, keptChecks } = context.services;
+    const { all, keptChecks, clonesBesideChecks } = context.services;
     const clonedServices = all.filter(({ found }) => found?.origin.rule === name);
     const needing = groupByKey(
       clonedServices.flatMap(colocateGroupsWithClonedService),
@@ -427,7 +384,15 @@ export const managedService: Rule = {
     return [
       ...clonedServices.flatMap((placed) => translateServiceToResources(placed, context)),
       ...context.groups.flatMap(({ id }) => needing.get(id) ?? []),
-      { diagnostics: keptChecks.map(reportWhyCheckWasNotReplaced) },
+      {
+        diagnostics: [
+          ...clonesBesideChecks.map(({ check, tested }) =>
+            reportServiceOfCheck(check, tested.unit, context, tested),
+          ),
+          ...keptChecks.map(reportWhyCheckWasNotReplaced),
+          ...reportHeldBackChecks(context),
+        ],
+      },
     ];
   },
 };
@@ -446,6 +411,10 @@ function reportWhyCheckWasNotReplaced({
     stopped: {
       detail: `A notify script stops ${unit}, or a service that may be the same one. The cluster would treat that as a failure.`,
       help: `no action is needed. ${unit} becomes a service if no notify script starts and stops it`,
+    },
+    'no-unit': {
+      detail: `According to the facts, some node has no unit ${unit}, runs the process outside it, or has another unit than its peers.`,
+      help: `run ${unit} through the same systemd unit on every node, and collect again`,
     },
     weights: {
       detail:

@@ -9,6 +9,7 @@ import { fillInMountDetailsFromFstab, isSingleNodeFilesystem } from '../model/fo
 import { isNotifyEventSupported, type MovingGroup } from '../model/moving-group.ts';
 import { listInstancesAndSyncGroup } from '../model/notify-owners.ts';
 import type { RuleContext } from '../rule.ts';
+import { warnOfDroppedCommands } from './dropped-commands.ts';
 import { reportObstaclesInScripts } from './kept-scripts.ts';
 import { scriptFindings } from './script-findings.ts';
 
@@ -21,7 +22,7 @@ export function describeWhatScriptsDo(context: RuleContext): Contribution[] {
     { replacedScripts: listReplacedScripts(context) },
     ...describeScriptsThatMoveData(context),
     { diagnostics: [...byScript.values()].map((scripts) => reportDoubtfulScript(scripts, context)) },
-    { diagnostics: reportObstaclesInScripts(context) },
+    { diagnostics: [...reportObstaclesInScripts(context), ...warnOfDroppedCommands(context)] },
   ];
 }
 

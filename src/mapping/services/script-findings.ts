@@ -29,4 +29,17 @@ export const scriptFindings = defineMessageTypes({
     An entry under checks says that the script only tests whether a service runs, so the cluster does not run it.
     But the script has a condition or a command that the monitor of the service does not cover.
     Remove the entry if that line is still needed.`,
+  declaredScriptLosesCommands: `KP578 warning: kp2pcm.yaml replaces a script whose commands no resource covers
+    An entry under replaced-scripts or checks says that the cluster does the work of a script, so the script no longer runs.
+    But no resource does what the named commands did. A service that they started is not started after a failover,
+    and a failure that they detected is not noticed. Describe such a service under services, or remove the entry.
+    If the commands are no longer needed, accept this warning.`,
+  replacedCheckLosesCommands: `KP579 warning: a service replaces a check that has further commands
+    The check only decides whether a service runs. It cannot stay, because it starts or stops that service or Keepalived.
+    Its other commands, such as a mail or a write to a file, no longer run. Move them to a notify script or to a
+    Pacemaker alert. If they are no longer needed, accept this warning.`,
+  checkIsHeldBack: `KP574 note: an output directory of an earlier release keeps its check
+    kp2pcm 0.6.0 and earlier did not look for services in check scripts. An upgrade alone changes no resource,
+    so the cluster goes on running the script. Add --upgrade-services once to let the cluster run the service,
+    and review the difference with kp2pcm diff.`,
 });

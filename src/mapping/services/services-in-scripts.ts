@@ -17,7 +17,6 @@ import { formatFileAndLine, type ManualStep } from '../../plan/plan.ts';
 import {
   type Contribution,
   explainLinesInReport,
-  formatNodeNames,
   listSourcePositions,
   type RuleOutcome,
 } from '../contribution.ts';
@@ -127,7 +126,6 @@ export const coveredScript: Rule = {
   translateToPacemaker(context) {
     const {
       services: { notifyCommands },
-      cluster,
     } = context;
     const replaced = notifyCommands.filter(({ isRedundant }) => isRedundant);
     const conflictingScripts = notifyCommands.filter(({ conflictsWithPacemaker }) => conflictsWithPacemaker);
@@ -139,27 +137,29 @@ export const coveredScript: Rule = {
       outcomes: replaced.flatMap(explainThatServiceReplacesNotifyScript),
       diagnostics: [
         ...[...groupByKey(replaced, ({ service }) => service).values()].map(([first]) =>
-          reportNotifyScriptsReplacedByService(first, formatNodeNames(first.group.nodes, cluster)),
+          reportNotifyScriptsReplacedByService(first),
         ),
         ...[...lines.values()].map(([first]) => warnThatScriptConflictsWithPacemaker(first)),
+        ...warnOfScriptFilesThatStopClones(context),
       ],
     };
     return [starts, reportScriptsThatManageDisksOrNfs(context), ...describeWhatScriptsDo(context)];
   },
 };
 
-function reportNotifyScriptsReplacedByService(
-  { script, call, service: { name, found }, group }: NotifyServiceCommand,
-  nodes: string,
-): Diagnostic {
+function reportNotifyScriptsReplacedByService({
+  script,
+  call,
+  service: { name },
+  group,
+}: NotifyServiceCommand): Diagnostic {
   return report(pacemakerFindings.serviceFollows, {
     summary: `the notify scripts of ${group.id} that start and stop ${call.unit} become the service ${name.value}`,
     detail:
       `The cluster runs the service together with the VIPs of ${group.id}, so these scripts ` +
       'no longer run. Unlike Keepalived, the cluster restarts the service after a failure, ' +
-      `and waits ${found ? 'up to five seconds ' : ''}for it to stop before it moves the VIPs.`,
+      'and stops it before it moves the VIPs.',
     at: script.from.directive.span,
-    help: `disable ${call.unit} in systemd on ${nodes}, without stopping it on the active node`,
   });
 }
 
@@ -178,6 +178,31 @@ function warnThatScriptConflictsWithPacemaker({
     detail: `According to kp2pcm.yaml, the service runs ${where}. The script still runs, and the cluster either treats its effect as a failure or reverts it.`,
     at: script.from.directive.span,
     help: `remove the script from keepalived.conf, or ${name.value} from kp2pcm.yaml`,
+  });
+}
+
+/** Warns about the notify scripts that still run, and that stop a cloned service among other commands. */
+function warnOfScriptFilesThatStopClones({ cluster, groups, services }: RuleContext): Diagnostic[] {
+  const stops = cluster.configurations
+    .flatMap(({ notifiedUnits = [] }) => notifiedUnits)
+    .filter(({ verb, script }) => verb === 'stop' && !services.replaced.has(script));
+  const clones = services.all.filter(({ place }) => place.kind === 'clone');
+  return groups.flatMap((group) => {
+    const scripts = new Set(listNotifyScripts(group).flatMap(({ script, call }) => (call ? [] : script)));
+    return clones.flatMap(({ name, units }) => {
+      const stop = stops.find(({ script, unit }) => scripts.has(script) && units.includes(unit));
+      if (!stop) return [];
+      return report(pacemakerFindings.scriptAgainstService, {
+        summary: `a notify script of ${group.source.name} stops ${stop.unit}, which the cluster runs as ${name.value}`,
+        detail:
+          'The service runs on every node. The script still runs, and the cluster treats each stop as a failure.',
+        at: stop.script.from.directive.span,
+        notes: stop.at ? [{ text: 'this command does it', at: stop.at }] : [],
+        help:
+          `remove the command from the script. If ${stop.unit} must run only on the active node, ` +
+          `also give it follows: ${group.source.name} in kp2pcm.yaml instead of clone: true`,
+      });
+    });
   });
 }
 
@@ -296,20 +321,30 @@ export const keepalivedInScript: Rule = {
   name: 'keepalived-in-script',
   sentence:
     'a script that stops or starts Keepalived, or depends on it in another way, runs unchanged, with a warning',
-  translateToPacemaker({ cluster, services: { replacedCheckKeys } }) {
+  translateToPacemaker({ cluster, services }) {
+    const { replacedCheckKeys, analysedChecks, all } = services;
+    // The VIPs leave a node on which such a service is stopped, so the cluster does what the stop of Keepalived did.
+    const stopsOnlyWithoutService = (name: string): boolean =>
+      analysedChecks.some(
+        ({ name: other, inScript, tracked }) =>
+          other === name &&
+          inScript.some(
+            ({ unit, needsKeepalivedWhileRunning }) =>
+              !needsKeepalivedWhileRunning &&
+              all.some(
+                ({ units, dependentGroups }) =>
+                  units.includes(unit) &&
+                  tracked.every(({ group }) => dependentGroups.some((needing) => needing.group === group)),
+              ),
+          ),
+      );
     const found = cluster.configurations.flatMap((configuration) =>
       (configuration.actingScripts ?? []).flatMap((script) => {
-        const isReplaced = script.check !== undefined && replacedCheckKeys.has(`script ${script.check}`);
-        // Warn about failback if a script stops Keepalived, even if the script no longer runs after the migration.
-        // Stopping Keepalived kept the VIPs from returning to the node, but Pacemaker may move them back.
-        const stopsKeepalived = script.call?.verb === 'stop';
-        // Do not warn about a vrrp_script that a Pacemaker resource replaces, because the script no longer runs.
-        if (isReplaced && !stopsKeepalived) return [];
-        // If a Pacemaker resource replaces the vrrp_script, a failure of that resource still causes a failover. Set
-        // `fails`, so that the warning does not claim that failovers no longer happen.
-        const effective =
-          isReplaced && script.call ? { ...script, call: { ...script.call, fails: true } } : script;
-        const said = describeScriptThatControlsKeepalived(effective, configuration, cluster);
+        const { check, call } = script;
+        // A vrrp_script that a Pacemaker resource replaces no longer runs.
+        if (check !== undefined && replacedCheckKeys.has(`script ${check}`)) return [];
+        if (check !== undefined && call?.verb === 'stop' && stopsOnlyWithoutService(check)) return [];
+        const said = describeScriptThatControlsKeepalived(script, configuration, cluster);
         return said ? [{ ...script, said }] : [];
       }),
     );

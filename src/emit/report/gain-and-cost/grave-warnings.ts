@@ -78,6 +78,12 @@ export const graveWarnings: readonly GraveWarning[] = [
     text: 'The cluster does not run some notify scripts, so their part of a failover is missing.',
   },
   {
+    code: 'KP578',
+    kind: 'failover-maybe-lost',
+    isNew: true,
+    text: 'kp2pcm.yaml replaces a script, but no resource does the work of some of its commands.',
+  },
+  {
     code: 'KP386',
     kind: 'vips-down',
     isNew: true,

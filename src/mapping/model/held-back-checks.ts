@@ -1,0 +1,60 @@
+// kp2pcm 0.6.0 and earlier did not look for services in check scripts. With the same files and options, today's rules
+// would hand such a service to Pacemaker. An output directory of those releases keeps its resources instead.
+import type { TranslateOptions } from '../../pipeline/input-and-result.ts';
+import { ElementIds } from '../../plan/element-ids.ts';
+import type { Plan } from '../../plan/plan.ts';
+import type { ServiceDecisionInput } from './analysed-checks.ts';
+import { replaceScriptsWithClusterServices } from './settled-services.ts';
+import type { Checks } from './tracking.ts';
+
+/** Adds to the input of the decisions about services what the earlier plan forbids them to change. */
+export function considerEarlierPlan(
+  checks: Checks,
+  given: ServiceDecisionInput,
+  options: TranslateOptions,
+): ServiceDecisionInput {
+  const input = { ...given, earlierAgents: listAgentsOfEarlierPlan(options.earlierPlan) };
+  return { ...input, heldBackChecks: findHeldBackChecks(checks, input, options) };
+}
+
+/** A stored plan may have been edited or damaged. */
+function listAgentsOfEarlierPlan(earlierPlan: Plan | undefined): string[] {
+  return (earlierPlan?.resources ?? []).flatMap((resource) =>
+    resource.kind === 'primitive' && typeof resource.agent === 'string' ? resource.agent : [],
+  );
+}
+
+/** Returns the names of the check scripts that must be translated as the earlier release did. */
+function findHeldBackChecks(
+  checks: Checks,
+  input: ServiceDecisionInput,
+  { earlierPlan, manageServices, upgradeServices }: TranslateOptions,
+): Set<string> {
+  if (!earlierPlan || upgradeServices) return new Set();
+  const { heldBackChecks: earlier } = earlierPlan;
+  if (Array.isArray(earlier) && earlier.length === 0) return new Set();
+  const decide = (heldBackChecks: ReadonlySet<string>) =>
+    replaceScriptsWithClusterServices(
+      checks,
+      { ...input, heldBackChecks },
+      manageServices ? new ElementIds() : undefined,
+    ).services;
+  const current = decide(new Set());
+  const earlierIds = new Set(earlierPlan.resources.map(({ id }) => id));
+  // A service that the user has just added to kp2pcm.yaml is a request to replace its check.
+  const requested = current.serviceChecks.flatMap(({ name, service }) =>
+    service.found || earlierIds.has(service.name.value) || service.what.kind !== 'agent' ? [] : name,
+  );
+  const held = new Set(
+    current.analysedChecks.flatMap(({ name, inScript }) => {
+      const wasHeld = !Array.isArray(earlier) || earlier.includes(name);
+      return wasHeld && inScript.some(({ role }) => role !== 'kept') && !requested.includes(name) ? name : [];
+    }),
+  );
+  const summarise = ({ all, serviceChecks }: typeof current): string =>
+    JSON.stringify([
+      all.map(({ units }) => units),
+      serviceChecks.map(({ name, group, role }) => [name, group.id, role]),
+    ]);
+  return held.size > 0 && summarise(decide(held)) !== summarise(current) ? held : new Set();
+}

@@ -1,0 +1,247 @@
+import { describe, expect, it } from 'vitest';
+import type { TranslateInput } from '../../src/pipeline/input-and-result.ts';
+import { initCompanion, translate } from '../../src/pipeline/run-stages.ts';
+import type { Plan } from '../../src/plan/plan.ts';
+import { parseKp2pcmYaml } from '../companion/companion-of.ts';
+import { buildScriptPair, checkBlock, type Files, trackCheck } from './script-pair.ts';
+
+const buildPair = (script: string, files: Files = {}, lines: readonly string[] = []): TranslateInput =>
+  buildScriptPair({
+    lines: [trackCheck, ...lines],
+    blocks: checkBlock,
+    files: { 'main.sh': `#!/bin/bash\n${script}\n`, ...files },
+    manageServices: true,
+  });
+
+function run(input: TranslateInput, options: TranslateInput['options'] = {}) {
+  const { plan, diagnostics } = translate({ ...input, options: { ...input.options, ...options } });
+  if (!plan) throw new Error(JSON.stringify(diagnostics));
+  const warnings = diagnostics.filter(({ severity, code }) => severity === 'warning' && code !== 'KP303');
+  return {
+    plan,
+    agents: plan.resources.flatMap((one) =>
+      one.kind === 'primitive' && /^systemd|track-script/.test(one.agent) ? one.agent.replace(/.*:/, '') : [],
+    ),
+    warnings: warnings.map(({ code }) => code),
+    find: (code: string) => diagnostics.find((diagnostic) => diagnostic.code === code),
+  };
+}
+
+const giveUp = (isDown: string, start = 'systemctl start nginx', stop = 'systemctl stop keepalived') =>
+  `if ${isDown}; then\n${start}\nsleep 2\nif ${isDown}; then\n${stop}\nfi\nfi`;
+const request = 'curl -fs http://127.0.0.1/healthz';
+
+describe('with --manage-services, a check script', () => {
+  it.each([
+    'killall -0 nginx',
+    'systemctl is-active --quiet nginx || exit 1',
+    '[ "$(systemctl is-active nginx)" = active ]',
+    'service nginx status | grep -q "active (running)"',
+    'pids=$(pidof nginx)\nif [ $? -ne 0 ]; then exit 1; fi',
+    '[ -n "$(pgrep -f nginx)" ]',
+    '[ "$(ps aux | grep nginx | wc -l)" -gt 1 ]',
+    'for try in 1 2 3; do ss -lntp | grep -q nginx && exit 0; sleep 1; done; exit 1',
+    'pidof nginx || systemctl restart nginx',
+    giveUp('! pgrep -x nginx >/dev/null'),
+    giveUp('[ `ps -C nginx --no-header | wc -l` -eq 0 ]', '/etc/init.d/nginx start', 'killall keepalived'),
+    giveUp('[[ $(ps -ef | grep -c "[n]ginx: master") == 0 ]]', undefined, 'kill $(pidof keepalived)'),
+  ])('is replaced by its service, without a warning: %s', (script) => {
+    expect(run(buildPair(script))).toMatchObject({ agents: ['nginx'], warnings: [] });
+  });
+
+  it.each([
+    `systemctl is-active nginx || exit 1\n${request}`,
+    '[ "$(pgrep -c nginx)" -ge 3 ]',
+    '[ -e /etc/maintenance ] && exit 1\npidof nginx',
+    'pidof nginx && exit 0\nmail -s down root </dev/null\nexit 1',
+    `${giveUp('! pidof nginx')}\n${request}`,
+    `${request} || { systemctl restart nginx; exit 1; }`,
+  ])('stays beside its service, without a warning: %s', (script) => {
+    const { agents, warnings, plan } = run(buildPair(script));
+    expect({ agents: agents.sort(), warnings }).toEqual({ agents: ['nginx', 'track-script'], warnings: [] });
+    expect(plan.colocations.map((colocation) => colocation.with)).toContain('nginx-clone');
+  });
+
+  it.each([
+    'pidof nginx\nexit 0',
+    '! pidof nginx',
+    'systemctl status nginx | grep -q Active',
+    '[ "$(ps -C nginx | wc -l)" -gt 0 ]',
+    'pidof nginx || pidof apache2',
+    'ip address | grep -q 192.0.2.1/ || exit 0\npidof nginx',
+    `${request} || { pkill nginx; exit 1; }\npidof nginx`,
+    'ssh peer pidof nginx',
+    'pidof mysqld && mysql -e "select 1"',
+    request,
+  ])('gives no service: %s', (script) => {
+    expect(run(buildPair(script)).agents).toEqual(['track-script']);
+  });
+
+  it('still causes a warning if it stops Keepalived because of a hang', () => {
+    const { agents, find } = run(buildPair(giveUp(`! ${request}`)));
+    expect(agents).toContain('nginx');
+    expect(find('KP382')?.effect).toBe('failover-is-lost');
+  });
+
+  it('stays if its copy on another node tests more', () => {
+    const files = (script: string) => ({ 'main.sh': `#!/bin/sh\n${script}\n` });
+    const pair = {
+      lines: [trackCheck],
+      blocks: checkBlock,
+      manageServices: true,
+      files: files('pidof nginx'),
+    };
+    const input = buildScriptPair({ ...pair, filesOfSecondNode: files(`pidof nginx && ${request}`) });
+    expect(run(input).agents).toContain('track-script');
+  });
+
+  it('gives no clone of a service that a notify script stops', () => {
+    const files = { 'role.sh': '#!/bin/sh\nlogger backup\nsystemctl stop nginx\n' };
+    const input = buildPair(giveUp('! pidof nginx'), files, ['notify_backup /etc/keepalived/role.sh']);
+    expect(run(input).agents).toEqual(['track-script']);
+  });
+});
+
+describe('a command that is dropped with its script', () => {
+  it('is named in a warning, without its arguments', () => {
+    const stop =
+      'curl -u ops:hunter2 https://pager.example\necho down >/run/state\nsystemctl stop keepalived';
+    const { agents, find } = run(buildPair(giveUp('! pidof nginx', undefined, stop)));
+    expect(agents).toEqual(['nginx']);
+    expect(find('KP579')?.summary).toMatch(/no resource covers curl and a write to \/run\/state$/);
+  });
+
+  it('is named if an entry under checks replaces the script', () => {
+    const companion = parseKp2pcmYaml('checks:\n  chk:\n    service: nginx\n');
+    expect(run(buildPair(request), { companion }).find('KP578')?.summary).toMatch(/covers curl$/);
+    expect(run(buildPair('pidof nginx'), { companion }).warnings).toEqual([]);
+  });
+
+  it('is named if replaced-scripts lists the script, unless a resource covers it', () => {
+    const role = `#!/bin/sh
+if [ "$3" = MASTER ]; then
+drbdadm primary r0
+mount /dev/drbd0 /data
+docker compose up -d
+fi
+`;
+    const yaml = `fencing: none
+replicated:
+  store: { agent: "ocf:linbit:drbd", parameters: { drbd_resource: r0 } }
+services:
+  disk: { follows: VI_1, filesystem: { device: /dev/drbd0, directory: /data, type: ext4 } }
+instances:
+  VI_1: { follows: store, replaced-scripts: [notify] }
+`;
+    const input = buildScriptPair({
+      lines: ['notify /etc/keepalived/role.sh'],
+      files: { 'role.sh': role },
+      yaml,
+    });
+    expect(run(input).find('KP578')?.summary).toMatch(/no resource covers docker compose$/);
+  });
+});
+
+describe('the facts of the nodes', () => {
+  const withUnits = (units: unknown) => {
+    const facts = {
+      ...{ format: 'kp2pcm-facts/1', keepalived: { configuration: '/etc/keepalived/keepalived.conf' } },
+      ...{ addresses: [], servers: [], programs: [], missing: [], units },
+    };
+    const [files, filesOfSecondNode] = ['n1', 'n2'].map((name) => ({
+      'main.sh': '#!/bin/sh\npidof httpd\n',
+      '/kp2pcm-facts.json': JSON.stringify({ ...facts, name }),
+    }));
+    const pair = { lines: [trackCheck], blocks: checkBlock, manageServices: true };
+    return run(buildScriptPair({ ...pair, files: files ?? {}, filesOfSecondNode }));
+  };
+
+  it('leave the question about the unit open if they are those of 0.6.0', () => {
+    expect(withUnits(undefined)).toMatchObject({ agents: ['httpd'], warnings: ['KP352'] });
+  });
+
+  it.each(['httpd', 'apache2'])('answer it with the unit %s', (unit) => {
+    const result = withUnits([{ name: 'httpd', unit }]);
+    expect(result.agents).toEqual([unit]);
+    expect(result.find('KP352')).toBeUndefined();
+  });
+
+  it('keep the check if the process runs outside any unit', () => {
+    const result = withUnits([{ name: 'httpd' }]);
+    expect(result.agents).toEqual(['track-script']);
+    expect(result.find('KP353')?.detail).toContain('According to the facts');
+  });
+});
+
+describe('the draft of init', () => {
+  const enableServices = (input: TranslateInput) => {
+    const text = initCompanion({ ...input, options: {} }).text ?? '';
+    expect(text).not.toContain('# checks:');
+    return text.slice(text.indexOf('# services:')).replace(/^# /gm, '');
+  };
+  const describeCluster = ({ resources, colocations }: Plan) => ({
+    resources: resources
+      .map(({ origin: _, ...resource }) => resource)
+      .sort((a, b) => a.id.localeCompare(b.id)),
+    colocations: colocations.map(({ resource, with: other, score }) => [resource, other, score]),
+  });
+
+  it.each([giveUp('! pidof nginx'), `pidof nginx && ${request}`])(
+    'gives the cluster of --manage-services with its one block: %s',
+    (script) => {
+      const input = buildPair(script);
+      const drafted = run(input, {
+        manageServices: false,
+        companion: parseKp2pcmYaml(enableServices(input)),
+      });
+      expect(describeCluster(drafted.plan)).toEqual(describeCluster(run(input).plan));
+      expect(drafted.warnings).toEqual([]);
+    },
+  );
+
+  const role = '#!/bin/sh\nif [ "$3" = MASTER ]; then systemctl start sip; else systemctl stop sip; fi\n';
+  const oneNode = buildPair(
+    'ip a | grep -q 192.0.2.1/ || exit 0\nsystemctl is-active sip',
+    { 'role.sh': role },
+    ['notify /etc/keepalived/role.sh'],
+  );
+
+  it('lets a service follow the VIPs if a notify script runs it only there', () => {
+    expect(enableServices(oneNode)).toMatch(/systemd:sip"?\n {4}follows: "VI_1"\n/);
+  });
+
+  it('gets a warning if the user makes that service a clone', () => {
+    const companion = parseKp2pcmYaml('services:\n  sip: { agent: "systemd:sip", clone: true }\n');
+    expect(run(oneNode, { companion }).find('KP357')?.summary).toContain('stops sip');
+  });
+});
+
+describe('a plan of 0.6.0', () => {
+  const input = buildPair(giveUp('! pidof nginx'));
+  const { heldBackChecks: _, ...earlierPlan } = run(input, { manageServices: false }).plan;
+
+  it('keeps its resources through any number of translations', () => {
+    const first = run(input, { earlierPlan });
+    const second = run(input, { earlierPlan: first.plan });
+    expect(second.plan).toEqual(first.plan);
+    expect(second.plan.resources).toEqual(earlierPlan.resources);
+    expect(second.find('KP574')?.help).toContain('--upgrade-services');
+  });
+
+  it('gets the service with --upgrade-services, and keeps it without that option', () => {
+    const upgraded = run(input, { earlierPlan, upgradeServices: true });
+    expect(upgraded.agents).toEqual(['nginx']);
+    expect(run(input, { earlierPlan: upgraded.plan }).plan).toEqual(upgraded.plan);
+  });
+
+  it('loses its check to a service of kp2pcm.yaml only if that service is new', () => {
+    const companion = parseKp2pcmYaml(
+      'services:\n  web: { agent: "systemd:nginx", clone: true, needed-by: VI_1 }\n',
+    );
+    const options = { companion, manageServices: false };
+    const added = run(input, { ...options, earlierPlan });
+    expect(added.agents).toEqual(['nginx']);
+    const withBoth = { ...earlierPlan, resources: [...earlierPlan.resources, ...added.plan.resources] };
+    expect(run(input, { ...options, earlierPlan: withBoth }).agents).toContain('track-script');
+  });
+});
