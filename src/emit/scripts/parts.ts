@@ -89,6 +89,7 @@ const parts: readonly ShellLibraryFile[] = [
   { name: 'scores', in: scriptsThatInspectCluster },
   { name: 'addresses', in: scriptsThatInspectCluster },
   { name: 'placeholders', in: scriptsThatChangeCluster },
+  { name: 'keepalived-options', in: ['migrate.sh', 'rollback.sh', 'backup.sh'] },
   { name: 'keepalived', in: ['migrate.sh', 'rollback.sh', 'backup.sh'] },
   { name: 'pacemaker', in: scriptsThatInspectCluster },
   { name: 'node-state', in: scriptsThatInspectCluster },

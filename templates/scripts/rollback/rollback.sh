@@ -66,7 +66,7 @@ node_check_keepalived_unit_and_config() { # UNIT BACKUP-DIRECTORY VIP...
     echo "problem the unit $1 does not exist, so it cannot take the VIPs. Is the package installed?"
     return 0
   fi
-  node_test_keepalived_config | grep -vxFf <(cat "$2/$this_node/complaints" 2>/dev/null || true) | sed -E '
+  node_test_keepalived_config "$1" | grep -vxFf <(cat "$2/$this_node/complaints" 2>/dev/null || true) | sed -E '
     s/^/warn Keepalived complains about its configuration: /
     /missing|No VIP|must be set|[Nn]on-existent|Unknown interface/s/^warn/problem/' || true
   # Print each VIP that appears in a file under /etc/keepalived, or in the `ip addr` output saved before the migration.
