@@ -11,7 +11,7 @@ export const administrator = { name: 'admin', password: 'sudo $ecret 7\\"' } as 
 /** Returns what `uname -n` prints on a company node. */
 export const getFullHostName = (node: string): string => `${node}.example.com`;
 
-/** Lets in only ssh, the web server, VRRP and ICMP. */
+/** Lets in only ssh, the web servers, VRRP and ICMP. */
 const firewall = `flush ruleset
 table inet filter {
   chain input {
@@ -19,7 +19,7 @@ table inet filter {
     ct state established,related accept
     iif lo accept
     meta l4proto { icmp, ipv6-icmp, vrrp } accept
-    tcp dport { 22, 80 } accept
+    tcp dport { 22, 80, 8080 } accept
   }
 }
 `;

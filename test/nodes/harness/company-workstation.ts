@@ -35,7 +35,11 @@ export class CompanyWorkstation extends Workstation {
     ];
     this.write('.ssh-config', `${settings.join('\n')}\n${hosts.join('')}`);
     for (const node of this.cluster.nodes)
-      await this.cluster.writeFile(node, `/home/${administrator.name}/.ssh/authorized_keys`, this.read('.key.pub'));
+      await this.cluster.writeFile(
+        node,
+        `/home/${administrator.name}/.ssh/authorized_keys`,
+        this.read('.key.pub'),
+      );
   }
 
   protected override buildSshCommand(): string[] {
@@ -46,7 +50,11 @@ export class CompanyWorkstation extends Workstation {
    * Runs the command, and breaks a connection instead of passing on a message of the relay that matches `pattern`.
    * A silent break is like a pulled cable: neither side is told.
    */
-  runUntilBreak(argv: readonly string[], pattern: RegExp, { skip = 0, isSilent = false } = {}): Promise<WorkstationRun> {
+  runUntilBreak(
+    argv: readonly string[],
+    pattern: RegExp,
+    { skip = 0, isSilent = false } = {},
+  ): Promise<WorkstationRun> {
     this.write('.break', JSON.stringify({ pattern: pattern.source, skip, isSilent }));
     const breaker = ['python3', getTestProgramPath('breaking_ssh.py'), this.path('.break')];
     return this.tryKp2pcm(argv, [...breaker, ...this.buildSshCommand()]);
@@ -66,7 +74,11 @@ export class CompanyWorkstation extends Workstation {
       passwords=$(cat); { journalctl -a; grep -rsa -D skip -Ff <(echo "$passwords") /var/lib/{kp2pcm,pcsd} /var/log /run /tmp /home /root; } |
         grep -aFf <(echo "$passwords")`;
     for (const node of this.cluster.nodes) {
-      const { stdout } = await this.cluster.tryRun(node, search, `${administrator.password}\n${clusterPassword}\n`);
+      const { stdout } = await this.cluster.tryRun(
+        node,
+        search,
+        `${administrator.password}\n${clusterPassword}\n`,
+      );
       expect(stdout, node).toBe(`1 /home/${administrator.name}/.ssh/authorized_keys\n`);
     }
   }

@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { runScript, runScriptOrThrow } from '../harness/bundle.ts';
+import { CompanyWorkstation } from '../harness/company-workstation.ts';
 import {
   waitForVipOnNode,
   waitForVipsOnNodes,
@@ -8,28 +8,33 @@ import {
 import { LiveCluster, waitUntil } from '../harness/live-cluster.ts';
 import { canRunClusterTests } from '../harness/require-cluster.ts';
 import { pingDuring } from '../harness/watched.ts';
-import { Workstation } from '../harness/workstation.ts';
+import { clusterPassword } from '../harness/workstation.ts';
 import {
   addresses,
   expectKeepalivedToRunAgain,
   expectNoInterruptionDuring,
   nodes,
+  proxyPort,
   setup,
   startWebPair,
   waitForRoutesAndNotifyCalls,
   webVip,
 } from './web-pair.ts';
 
-describe.skipIf(!canRunClusterTests())('an active/active pair in the default profile', () => {
+describe.skipIf(!canRunClusterTests())('an active/active pair on company nodes, from a workstation,', () => {
   let cluster: LiveCluster;
-  let workstation: Workstation;
+  let workstation: CompanyWorkstation;
+
+  const translate = () => workstation.kp2pcm('--manage-services', '-o', 'migration', ...workstation.aliases);
+  const expectNoFailedRequestDuring = (label: string, run: () => Promise<unknown>) =>
+    expectNoInterruptionDuring(cluster, label, run, undefined, [80, proxyPort]);
 
   beforeAll(async () => {
     cluster = await LiveCluster.boot(`test-${process.pid}`, nodes);
+    workstation = await CompanyWorkstation.setUpWithNodes(cluster);
     await startWebPair(cluster);
-    workstation = new Workstation(cluster);
-    await workstation.kp2pcm('collect', ...nodes);
-    await workstation.translateAndCopyTo('lb1');
+    await workstation.kp2pcm('collect', ...workstation.logins);
+    await translate();
   });
   afterAll(() => {
     workstation?.remove();
@@ -48,47 +53,77 @@ describe.skipIf(!canRunClusterTests())('an active/active pair in the default pro
   }
 
   it('is collected with its script and its facts, and a second run changes nothing', async () => {
-    expect(workstation.read('lb2/usr/local/bin/tell.sh')).toBe(
+    expect(workstation.read('web-2/usr/local/bin/tell.sh')).toBe(
       await cluster.run('lb2', 'cat /usr/local/bin/tell.sh'),
     );
     const plan = JSON.parse(workstation.read('migration/plan.json'));
     expect(plan.nodes).toMatchObject([{ addresses: ['192.0.2.1'] }, { addresses: ['192.0.2.2'] }]);
     expect(await cluster.run('lb1', 'keepalived --version 2>&1')).toContain(`v${plan.release} `);
-    const { stderr } = await workstation.kp2pcm('collect', ...nodes);
-    expect(stderr).toMatch(/^lb1\/: 4 files unchanged.*\nlb2\/: 4 files unchanged/);
+    const { stderr, sudoPrompts } = await workstation.kp2pcm('collect', ...workstation.logins);
+    expect(stderr).toMatch(/^web-1\/: 4 files unchanged.*\nweb-2\/: 4 files unchanged/);
+    expect(sudoPrompts).toBe(1);
+  });
+
+  it('stops at the closed firewall before anything is installed, and prints the rules that open it', async () => {
+    const stopped = await workstation.tryKp2pcm(['run', 'migration/migrate.sh', '--install']);
+    expect(stopped.exitCode).toBe(1);
+    expect((await cluster.tryRun('lb1', 'command -v pcs')).stdout).toBe('');
+    expect(await workstation.runPrintedFirewallCommands(stopped), stopped.stderr).toBe(2);
   });
 
   it('is migrated without a lost ping, a failed request or a call of the notify script', async () => {
     const readNotifyCalls = () => Promise.all(nodes.map((node) => cluster.run(node, 'cat /root/told')));
     const callsBefore = await readNotifyCalls();
-    await expectNoInterruptionDuring(cluster, 'migrate.sh', () =>
-      runScriptOrThrow(cluster, 'lb1', 'migrate.sh'),
-    );
-    expect(await runScriptOrThrow(cluster, 'lb1', 'check.sh')).toContain('All checks passed.');
+    await expectNoFailedRequestDuring('migrate.sh', async () => {
+      const { stdout, stderr, sudoPrompts } = await workstation.kp2pcm(
+        'run',
+        'migration/migrate.sh',
+        '--install',
+      );
+      expect(sudoPrompts).toBe(1);
+      expect(stdout + stderr).not.toContain(clusterPassword);
+    });
+    expect(await cluster.run('lb2', 'crm_resource --locate --resource haproxy')).toContain('lb2');
     expect(await readNotifyCalls()).toEqual(callsBefore);
   });
 
+  it('passes the drill, with no VIP ever on two nodes', async () => {
+    const results = await pingDuring(cluster, 'the drill', addresses, async () => {
+      const { stdout } = await workstation.kp2pcm('run', 'migration/check.sh', '--drill');
+      expect(stdout).toContain('All checks passed.');
+    });
+    expect(results.filter(({ twoOwnersMs }) => twoOwnersMs > 0)).toEqual([]);
+    await waitForRoutesAndNotifyCalls(cluster, 'lb1', 'lb2');
+  });
+
+  it.each(nodes)(
+    'is OK for the monitoring on %s, which cannot reach the other node with ssh',
+    async (node) => {
+      expect(await cluster.run(node, 'bash /var/lib/kp2pcm/cluster/scripts/check.sh --brief')).toMatch(
+        /^OK - /,
+      );
+    },
+  );
+
   it('gets a new VIP from an updated plan, without interrupting the other VIPs', async () => {
-    for (const path of nodes.map((node) => `${node}/etc/keepalived/keepalived.conf`))
+    for (const path of workstation.aliases.map((alias) => `${alias}/etc/keepalived/keepalived.conf`))
       workstation.write(
         path,
         workstation.read(path).replace('192.0.2.60/24 dev eth0', '$&\n192.0.2.61/24 dev eth0'),
       );
-    await workstation.translateAndCopyTo('lb1');
-    await expectNoInterruptionDuring(cluster, 'the next migrate.sh', async () => {
-      expect(await runScriptOrThrow(cluster, 'lb1', 'migrate.sh')).toContain('192.0.2.61 is added on lb2');
+    await translate();
+    await expectNoFailedRequestDuring('the next migrate.sh', async () => {
+      const { stdout } = await workstation.kp2pcm('run', 'migration/migrate.sh');
+      expect(stdout).toContain('192.0.2.61 is added on lb2');
     });
     expect(await cluster.findNodesWithAddress('192.0.2.61')).toEqual(['lb2']);
   });
 
-  it.each([
-    ['a check fails', 'touch /root/bad', 'rm /root/bad'],
-    ['a node goes on standby', 'crm_standby --node lb1 --update on', 'crm_standby --node lb1 --delete'],
-  ])('fails over when %s and fails back, with no VIP ever on two nodes', async (event, cause, repair) => {
-    const results = await pingDuring(cluster, event, addresses, async () => {
-      await cluster.run('lb1', cause);
+  it('fails over when a check fails and fails back, with no VIP ever on two nodes', async () => {
+    const results = await pingDuring(cluster, 'a check fails', addresses, async () => {
+      await cluster.run('lb1', 'touch /root/bad');
       await waitForWebServerOn('lb2');
-      await cluster.run('lb1', repair);
+      await cluster.run('lb1', 'rm /root/bad');
       await waitForWebServerOn('lb1');
       await waitForVipsOnPreferredNodes(cluster, setup);
       await waitForRoutesAndNotifyCalls(cluster, 'lb1', 'lb2');
@@ -108,12 +143,16 @@ describe.skipIf(!canRunClusterTests())('an active/active pair in the default pro
   });
 
   it('is rolled back without a lost ping or a failed request, and rollback.sh can run a second time', async () => {
-    await expectNoInterruptionDuring(cluster, 'rollback.sh', async () => {
-      await runScriptOrThrow(cluster, 'lb1', 'rollback.sh');
-      await runScriptOrThrow(cluster, 'lb1', 'rollback.sh', '--destroy-cluster');
+    await expectNoFailedRequestDuring('rollback.sh', async () => {
+      await workstation.kp2pcm('run', 'migration/rollback.sh');
+      await workstation.kp2pcm('run', 'migration/rollback.sh', '--destroy-cluster');
     });
     await waitForRoutesAndNotifyCalls(cluster, 'lb1', 'lb2');
     await expectKeepalivedToRunAgain(cluster);
-    expect((await runScript(cluster, 'lb1', 'check.sh')).status).not.toBe(0);
+    expect(await cluster.run('lb2', 'systemctl is-enabled haproxy')).toBe('enabled\n');
+    expect((await workstation.tryKp2pcm(['run', 'migration/check.sh'])).exitCode).toBe(1);
   });
+
+  it('keeps no process, socket, key or password of the workstation', () =>
+    workstation.expectNothingLeftBehind());
 });

@@ -77,8 +77,43 @@ const expectedSummaries = [
 ];
 export const addresses = expectedSummaries.map(({ address }) => address);
 
-/** Starts the pair under Keepalived, with its check in an included file, and waits until the web server runs on lb1. */
+export const proxyPort = 8080;
+
+/** Adds a check of haproxy to the first instance. With --manage-services, Pacemaker runs haproxy instead. */
+export const withProxyCheck = ({ lines = [], instances }: Setup): Setup => ({
+  lines: [
+    ...lines,
+    ...buildConfigBlock(
+      'vrrp_script chk_haproxy',
+      'script "/usr/bin/killall -0 haproxy"',
+      'interval 2',
+      'weight -60',
+    ),
+  ],
+  instances: instances.map((instance, index) =>
+    index > 0
+      ? instance
+      : {
+          ...instance,
+          lines: [...(instance.lines ?? []), ...buildConfigBlock('track_script', 'chk_haproxy')],
+        },
+  ),
+});
+
+/** Lets systemd run haproxy on every node, which answers requests by itself. */
+export async function startProxies(cluster: LiveCluster): Promise<void> {
+  const text = `frontend web\n  mode http\n  bind :${proxyPort}\n  timeout client 5s\n  http-request return status 200\n`;
+  for (const node of nodes) await cluster.writeFile(node, '/etc/haproxy/haproxy.cfg', text);
+  await cluster.runOnAll('systemctl enable --now haproxy');
+}
+
+/**
+ * Starts the pair under Keepalived, with haproxy, and with its checks in an included file. Waits until the web server
+ * runs on lb1.
+ */
 export async function startWebPair(cluster: LiveCluster): Promise<void> {
+  const { lines: checks, instances } = withProxyCheck(setup);
+  await startProxies(cluster);
   const { start, stop } = await installWebServer(cluster, 80);
   // Build a notify script that logs each call. It also runs nginx without systemd while the node is MASTER of VI_1.
   const script = `#!/bin/sh
@@ -87,7 +122,7 @@ echo "$2 $3" >>/root/told
 `;
   for (const node of nodes) {
     await cluster.writeFile(node, '/usr/local/bin/tell.sh', script, '755');
-    await cluster.writeFile(node, '/etc/keepalived/conf.d/check.conf', `${setup.lines?.join('\n')}\n`);
+    await cluster.writeFile(node, '/etc/keepalived/conf.d/check.conf', `${checks?.join('\n')}\n`);
     // Add Restart=always to Keepalived's systemd unit, as `systemctl edit` would. When migrate.sh kills Keepalived,
     // it must prevent systemd from restarting it.
     const dropIn = '/etc/systemd/system/keepalived.service.d/override.conf';
@@ -101,7 +136,7 @@ echo "$2 $3" >>/root/told
     await cluster.run(node, 'systemctl daemon-reload');
   }
   await cluster.run('client', 'ip route add 100.64.0.0/24 dev eth0');
-  await startKeepalived(cluster, { ...setup, lines: ['include conf.d/*.conf'] });
+  await startKeepalived(cluster, { instances, lines: ['include conf.d/*.conf'] });
   await waitForRoutesAndNotifyCalls(cluster, 'lb1', 'lb2');
 }
 
@@ -145,12 +180,13 @@ export async function expectNoInterruptionDuring(
   label: string,
   run: () => Promise<unknown>,
   expectedPings = expectedSummaries,
+  ports = [80],
 ): Promise<void> {
   const vips = expectedPings.map(({ address }) => address);
   const pings = await pingDuring(cluster, label, vips, async () => {
-    const [requests] = await countHttpRequestsDuring(cluster, webVip, [80], run);
-    expect(requests?.sent).toBeGreaterThan(100);
-    expect(requests).toMatchObject({ failed: 0 });
+    const requests = await countHttpRequestsDuring(cluster, webVip, ports, run);
+    expect(requests).toMatchObject(ports.map((port) => ({ port, failed: 0 })));
+    for (const { sent } of requests) expect(sent).toBeGreaterThan(100);
   });
   expect(pings.map(summarizePings)).toEqual(expectedPings);
 }
