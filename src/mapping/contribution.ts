@@ -275,6 +275,8 @@ const agentDescriptions: Readonly<Record<AgentName, string>> = {
   exportfs: 'wrapper that keeps an error of ocf:heartbeat:exportfs on one node',
   Filesystem: 'wrapper that keeps an error of ocf:heartbeat:Filesystem on one node',
   nginx: 'wrapper that keeps an error of ocf:heartbeat:nginx on one node',
+  pgsqlms: 'wrapper that lets ocf:heartbeat:pgsqlms cope with overload and crashes',
+  redis: 'wrapper that lets ocf:heartbeat:redis cope with overload and crashes',
   fifo: 'agent that creates the FIFOs for state changes',
   'no-accept': 'agent that drops packets to the VIPs (no_accept)',
   notify: 'agent that runs the notify scripts',

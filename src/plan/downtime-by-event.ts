@@ -178,7 +178,11 @@ function estimateVipTimes(
   group: string,
 ): Omit<GroupFigures, 'services' | 'detection'> {
   const { keepalived, [profile]: pacemaker } = figures;
-  const { orderlyMs = 0, afterFencingMs = 0 } = findPromotionTime(plan, group) ?? {};
+  const {
+    orderlyMs = 0,
+    afterFencingMs = 0,
+    unreachableReplicaMs = 0,
+  } = findPromotionTime(plan, group) ?? {};
   const moveMs = pacemaker.plannedMoveMs + orderlyMs;
   const deathMs = pacemaker.nodeFailureMs + fencingDelayMs + afterFencingMs;
   // While the agent detects the lost link, Corosync switches to its other link.
@@ -186,7 +190,9 @@ function estimateVipTimes(
     getKnetLinkTimeoutMs(plan.cluster.tokenMs, 2) + vipTakeoverMs,
     profile === 'standard' ? linkPollIntervalMs : 0,
   );
-  const lostLinkMs = hasRedundantCorosyncLinks(plan) ? linkDetectionMs + moveMs : deathMs;
+  const lostLinkMs = hasRedundantCorosyncLinks(plan)
+    ? linkDetectionMs + moveMs + unreachableReplicaMs
+    : deathMs;
   return { keepalived, moveMs, deathMs, lostLinkMs };
 }
 

@@ -7,13 +7,17 @@ interface PromotionTime {
   readonly orderlyMs: number;
   /** The old primary has been fenced. */
   readonly afterFencingMs: number;
+  /** A monitor has found that the old primary's process is gone. */
+  readonly afterCrashMs: number;
+  /** The further time in which a demoted primary waits for a replica that it cannot reach. */
+  readonly unreachableReplicaMs: number;
 }
 
 /** These times were measured with small databases (docs/reference/measured.md). DRBD ran only in slow kernels. */
 const promotionTimes: Readonly<Partial<Record<ReplicationProduct, PromotionTime>>> = {
-  PostgreSQL: { orderlyMs: 6000, afterFencingMs: 5000 },
-  // The agent pauses the clients several times.
-  Redis: { orderlyMs: 12_000, afterFencingMs: 3000 },
+  // After a crash, the server first tries its recovery, and passes its last writes on to the standby.
+  PostgreSQL: { orderlyMs: 6000, afterFencingMs: 5000, afterCrashMs: 20_000, unreachableReplicaMs: 5000 },
+  Redis: { orderlyMs: 5000, afterFencingMs: 3000, afterCrashMs: 5000, unreachableReplicaMs: 3000 },
 };
 
 /** Returns undefined if the group follows no primary, or one whose times are not known. */

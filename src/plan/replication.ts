@@ -16,11 +16,15 @@ export function findReplicationProduct(agent: string | undefined): ReplicationPr
   return Object.entries(replicationProducts).find(([known]) => known === agent)?.[1];
 }
 
-/** Returns the agent of a followed clone, or undefined if the user creates that clone and the plan does not. */
+/**
+ * Returns the distribution's agent of a followed clone, or undefined if the user creates that clone and the plan does
+ * not.
+ */
 export function findAgentOfFollowedClone(plan: PlanBody, { resource }: Followed): string | undefined {
   const { byId, primitive } = getResourceLookupTables(plan);
   const clone = byId.get(resource);
-  return clone?.kind === 'clone' ? primitive(clone.of)?.agent : undefined;
+  const agent = clone?.kind === 'clone' ? primitive(clone.of)?.agent : undefined;
+  return agent && unwrapAgent(agent);
 }
 
 /** The `origin.rule` of the location rules with which a failed check or service moves a primary. */

@@ -15,6 +15,16 @@ export const retryWrappers: ReadonlyMap<string, string> = new Map([
   ['ocf:heartbeat:Route', 'ocf:kp2pcm:retry-Route'],
 ]);
 
+/** For the distribution's agents of databases, the wrapper that copes with overload and crashes. */
+export const databaseWrappers: ReadonlyMap<string, string> = new Map([
+  ['ocf:heartbeat:pgsqlms', 'ocf:kp2pcm:pgsqlms'],
+  ['ocf:heartbeat:redis', 'ocf:kp2pcm:redis'],
+]);
+
+export function isDatabaseWrapper(agent: string): boolean {
+  return [...databaseWrappers.values()].includes(agent);
+}
+
 export function isRetryWrapper(agent: string): boolean {
   return agent.startsWith('ocf:kp2pcm:retry-');
 }
@@ -23,5 +33,6 @@ export function isRetryWrapper(agent: string): boolean {
 export function unwrapAgent(agent: string): string {
   if (isRetryWrapper(agent)) return agent.replace('kp2pcm:retry-', 'heartbeat:');
   const name = agent.replace(/^ocf:kp2pcm:/, '');
-  return name !== agent && Object.hasOwn(localCausesByAgent, name) ? `ocf:heartbeat:${name}` : agent;
+  const isWrapper = isDatabaseWrapper(agent) || (name !== agent && Object.hasOwn(localCausesByAgent, name));
+  return isWrapper ? `ocf:heartbeat:${name}` : agent;
 }

@@ -19,6 +19,7 @@ import checkResult from './parts/check-result.sh?raw';
 import checkScript from './parts/check-script.sh?raw';
 import childProcess from './parts/child-process.sh?raw';
 import databaseServer from './parts/database-server.sh?raw';
+import databaseWrapper from './parts/database-wrapper.sh?raw';
 import deletedLinks from './parts/deleted-links.sh?raw';
 import locationRule from './parts/location-rule.sh?raw';
 import nodeAttribute from './parts/node-attribute.sh?raw';
@@ -30,8 +31,10 @@ import retryInPlace from './parts/retry-in-place.sh?raw';
 import routingEntry from './parts/routing-entry.sh?raw';
 import watcherClient from './parts/watcher-client.sh?raw';
 import wordLists from './parts/word-lists.sh?raw';
+import pgsqlms from './pgsqlms?raw';
 import preemptDelay from './preempt-delay?raw';
 import promoteSecondaries from './promote-secondaries?raw';
+import redis from './redis?raw';
 import replicaGuard from './replica-guard?raw';
 import retry from './retry?raw';
 import rule from './rule?raw';
@@ -52,6 +55,7 @@ const sharedShellFiles: Readonly<Record<string, string>> = {
   'check-result': checkResult,
   'child-process': childProcess,
   'database-server': databaseServer,
+  'database-wrapper': databaseWrapper,
   'deleted-links': deletedLinks,
   'retry-in-place': retryInPlace,
   'routing-entry': routingEntry,
@@ -123,9 +127,11 @@ export const agentText = {
   mail: inlineSourcedFiles(mail),
   'no-accept': inlineSourcedFiles(noAccept),
   notify: inlineSourcedFiles(notify),
+  pgsqlms: inlineSourcedFiles(pgsqlms),
   'preempt-delay': inlineSourcedFiles(preemptDelay),
   'promote-secondaries': inlineSourcedFiles(promoteSecondaries),
   'ip-route': inlineSourcedFiles(ipRoute),
+  redis: inlineSourcedFiles(redis),
   'replica-guard': inlineSourcedFiles(replicaGuard),
   'retry-IPaddr2': inlineSourcedFiles(retry),
   'retry-Route': inlineSourcedFiles(retry),

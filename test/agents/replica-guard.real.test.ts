@@ -41,6 +41,7 @@ function setServer(role: 'master' | 'slave', { position = 100, received = -1, ao
   const replica = `slave0:ip=192.0.2.2,port=6379,state=online,offset=${received},lag=0`;
   const lines = [`process_id:${process.pid}`, 'run_id:a', 'tcp_port:6379', 'loading:0', `aof_enabled:${aof}`];
   lines.push(`role:${role}`, ...(received < 0 ? [] : [replica]), `master_repl_offset:${position}`);
+  if (received >= 0) lines.push('id=7 addr=192.0.2.2:40000 laddr=192.0.2.1:6379 flags=S');
   write('info', lines.join('\r\n'));
 }
 
@@ -114,6 +115,22 @@ describe('the guard on the primary', () => {
     setServer('master', { position: 200, received: 100 });
     sandbox.runAction('stop', { max_lag: '10' });
     expect(markOf('db2')).toBe('old');
+  });
+
+  it.each([
+    ['flows', 'ESTAB 0 0 bytes_acked:9', 'current'],
+    ['is stuck', 'ESTAB 0 9 backoff:3', 'old'],
+    ['is closed', '', 'old'],
+  ])('judges a connection that %s while the primary refuses the guard', (_, socket, mark) => {
+    sandbox.writeExecutable('bin/ss', `#!/bin/sh\n[ "$5" != 192.0.2.2:40000 ] || echo ${socket}\n`);
+    mkdirSync(pathOf('db-trouble'));
+    write('db-trouble/db1', 'refuses new connections');
+    write('info', 'ERR max number of clients reached');
+    monitor(slow);
+    expect(markOf('db2')).toBe('current');
+    letTimePass(146, 'connections');
+    monitor(slow);
+    expect(markOf('db2')).toBe(mark);
   });
 
   it('leaves the replica current while the primary does not answer', () => {

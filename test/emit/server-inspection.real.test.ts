@@ -4,7 +4,6 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { renderAnsibleVariables } from '../../src/emit/targets/ansible.ts';
-import { replicationProfiles } from '../../src/mapping/replication/products.ts';
 import { getScriptPart } from '../../templates/scripts/index.ts';
 import { getFixturePlan } from '../docs/fixture-plans.ts';
 import { translateScriptPair } from '../mapping/script-pair.ts';
@@ -103,24 +102,6 @@ it.each([
     expect(runShell(`node_find_role_commands ${agent} main.sh`)).toBe(changes ? 'main.sh:2\n' : '');
   },
 );
-
-it.each([
-  ['a crashed primary', ':', /has crashed as primary/],
-  ['a primary that runs', 'echo $$ >postmaster.pid', /^joins/],
-  ['a new copy with its own name', 'uname -n >backup_label', /^joins/],
-  ['a new copy with the name of its source', 'echo other >backup_label', /application_name of another node/],
-])('the conditions for starting the cluster judge %s', (_, setUp, result) => {
-  write('pg_controldata', '#!/bin/sh\necho "state:  in production"\n');
-  write('postgres', '#!/bin/sh\necho "host=db1 application_name=$(cat backup_label)"\n');
-  write('getent', '#!/bin/sh\n');
-  const files = replicationProfiles.PostgreSQL.buildFiles?.('pg', { bindir: folder, pgdata: folder }) ?? [];
-  const { content = '' } = files.find(({ path }) => path.includes('/sbd.service.d/')) ?? {};
-  const conditions = [...content.matchAll(/^ExecCondition=\/bin\/sh -c (.*)/gm)].map(([, code = '']) =>
-    JSON.parse(code),
-  );
-  write('conditions', `${conditions.join('\n').replaceAll('$$', '$')}\necho joins\n`);
-  expect(runShell(`${setUp}; PATH=$PWD:$PATH sh conditions`)).toMatch(result);
-});
 
 it('the Ansible role installs the agent of PostgreSQL', () => {
   expect(renderAnsibleVariables(getFixturePlan('replicated/postgresql'))).toMatch(

@@ -1,4 +1,6 @@
+import { groupByKey } from '../../collections/group-by-key.ts';
 import { getResourceLookupTables, listPrimitivesInGroupOrClone, profileOf } from '../../plan/contents.ts';
+import { estimateDatabaseEvents } from '../../plan/database-events.ts';
 import {
   estimateDowntimeOfScripts,
   findLongestFencingDelayMs,
@@ -67,6 +69,7 @@ export function buildDowntimeSection(plan: Plan) {
     pause: formatSeconds(Math.floor((tokenMs * toleratedTokenTimeouts) / 100) * 100),
     isFenced: fencing !== 'none',
     databases: joinWithAnd(listFollowedClones(plan, true)),
+    databaseRows: listDatabaseEvents(plan),
     awaited: joinWithAnd(listResourcesStartedBeforeVips(plan)),
     slowStops: joinWithAnd(listServicesThatDelayMoves(plan).map(({ id }) => id)),
     migrates: migrating.size > 0,
@@ -86,6 +89,15 @@ function listEventsWithFailedRequests(plan: Plan) {
       keepalived: isNewInPacemaker ? '–' : formatDowntime(estimate.keepalivedRequestsMs),
       pacemaker: formatDowntime(estimate.pacemakerRequestsMs),
     };
+  });
+}
+
+/** Lists the faults of a database server, each with the time of the slowest database. */
+function listDatabaseEvents(plan: Plan) {
+  const events = (plan.followed ?? []).flatMap((followed) => estimateDatabaseEvents(plan, followed));
+  return [...groupByKey(events, ({ title }) => title)].map(([event, all]) => {
+    const timeMs = Math.max(...all.map(({ downtimeMs }) => downtimeMs));
+    return { event, time: (timeMs > 0 ? 'up to ' : '') + formatDowntime(timeMs) };
   });
 }
 

@@ -4,7 +4,12 @@ import { checkerUnit } from '../../mapping/checker-unit.ts';
 import { getResourceLookupTables, profileOf } from '../../plan/contents.ts';
 import { computeKnetLinkTimers } from '../../plan/failover-time.ts';
 import type { CheckOffer, Plan, Primitive } from '../../plan/plan.ts';
-import { isRetryWrapper, localCausesByAgent, unwrapAgent } from '../../plan/wrapped-agents.ts';
+import {
+  isDatabaseWrapper,
+  isRetryWrapper,
+  localCausesByAgent,
+  unwrapAgent,
+} from '../../plan/wrapped-agents.ts';
 import { countCorosyncLinks } from '../commands/commands.ts';
 import { createPlaceFormatter } from './places.ts';
 
@@ -84,6 +89,11 @@ function explainWhyCustomAgentIsNeeded(
     return {
       does: `runs ${unwrapAgent(agent)}, and keeps it from stopping the VIPs on all nodes if one node ${cause}`,
       without: `Define the service in kp2pcm.yaml with \`agent: ${unwrapAgent(agent)}\`, and accept that risk.`,
+    };
+  if (isDatabaseWrapper(agent))
+    return {
+      does: `runs ${unwrapAgent(agent)}, keeps it from stopping an overloaded server, and from waiting for a dead one`,
+      without: 'Keep it. Only a clone that you create yourself runs without it.',
     };
   if (isRetryWrapper(agent))
     return {

@@ -1,6 +1,7 @@
 import { getResourceLookupTables } from '../../plan/contents.ts';
 import type { Plan } from '../../plan/plan.ts';
 import { buildConstraintsToFollowPrimary, findAgentOfFollowedClone } from '../../plan/replication.ts';
+import { unwrapAgent } from '../../plan/wrapped-agents.ts';
 import { escapeToSingleLine } from '../../shell/quote-text.ts';
 import { wrapText } from '../../text/wrap-text.ts';
 import { buildColocationAndOrderArguments } from '../commands/colocations-and-orders.ts';
@@ -19,7 +20,9 @@ export type HeaderParagraph = string | { readonly command: string };
 
 /** True if the plan has the agent of PostgreSQL Automatic Failover, which is not part of resource-agents. */
 export const needsPaf = (plan: Plan): boolean =>
-  getResourceLookupTables(plan).primitives.some(({ agent }) => agent === 'ocf:heartbeat:pgsqlms');
+  getResourceLookupTables(plan).primitives.some(
+    ({ agent }) => unwrapAgent(agent) === 'ocf:heartbeat:pgsqlms',
+  );
 
 /** Returns the lines of the header comment for the output of `--emit pcs`, `cib`, `crmsh` and `ansible`. */
 export function renderHeaderComment(

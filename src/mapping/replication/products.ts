@@ -1,8 +1,7 @@
 // This file has what kp2pcm knows about the agents for DRBD, PostgreSQL and Redis. All agents share one translation.
 
-import type { PlanFile } from '../../plan/plan.ts';
+import { hangLimitS, redisRestartDelayS } from '../../plan/database-events.ts';
 import type { ReplicationProduct } from '../../plan/replication.ts';
-import { buildFilesForCrashedPostgres } from './crashed-postgres.ts';
 
 type Values = Readonly<Record<string, string>>;
 
@@ -20,7 +19,6 @@ export interface ReplicationProfile {
   readonly preparation: string;
   /** What the death of the primary or a network cut does to acknowledged writes, and how a node rejoins. */
   readonly risk: string;
-  readonly buildFiles?: (id: string, parameters: Values) => PlanFile[];
 }
 
 /**
@@ -28,6 +26,9 @@ export interface ReplicationProfile {
  * had only in memory, and the replicas would then copy that state.
  */
 const neverRestartedInPlace: Values = { 'migration-threshold': '1' };
+
+/** The wrappers of the databases end an action that makes no progress, so a large database can have this much time. */
+const whileProgressingS = 1800;
 
 export const replicationProfiles: Readonly<Record<ReplicationProduct, ReplicationProfile>> = {
   DRBD: {
@@ -43,7 +44,14 @@ export const replicationProfiles: Readonly<Record<ReplicationProduct, Replicatio
       'A node that was fenced rejoins by itself, as Secondary.',
   },
   PostgreSQL: {
-    timeoutsS: { monitor: 20, start: 60, stop: 60, promote: 30, demote: 120, notify: 60 },
+    timeoutsS: {
+      monitor: hangLimitS,
+      start: whileProgressingS,
+      stop: 600,
+      promote: 30,
+      demote: whileProgressingS,
+      notify: 60,
+    },
     needsGuard: true,
     // pgsqlms cancels a move by failing the promotion. Pacemaker does not promote that node until the failure expires.
     meta: { 'failure-timeout': '60s' },
@@ -53,25 +61,31 @@ export const replicationProfiles: Readonly<Record<ReplicationProduct, Replicatio
       'Since PostgreSQL 13, these changes need no restart.',
     risk:
       'PostgreSQL replicates asynchronously, unless you have set `synchronous_standby_names`. ' +
-      'A node whose primary has crashed stays out of the cluster until you have rebuilt it as a standby.',
-    buildFiles: buildFilesForCrashedPostgres,
+      'If a standby has taken over from a primary that could not be shut down, you must rebuild that copy as a standby.',
   },
   Redis: {
-    // After a promotion, the notify action waits until the replica has synchronised, and the VIP waits for that action.
-    // With the advised 90 s, broken replication would keep the VIP down for that long. Pacemaker ignores the timeout.
-    timeoutsS: { monitor: 60, start: 120, stop: 120, promote: 120, demote: 120, notify: 15 },
+    // A promotion waits until the server has loaded its data. The wrapper's notify action only leaves a note.
+    timeoutsS: {
+      monitor: hangLimitS,
+      start: 120,
+      stop: 600,
+      promote: whileProgressingS,
+      demote: whileProgressingS,
+      notify: 15,
+    },
     needsGuard: true,
     // After all nodes were down, the agent then promotes only the last primary. It also no longer gives a replica a
     // higher promotion score than the primary.
     parameters: { wait_last_known_master: 'true' },
-    meta: neverRestartedInPlace,
+    // When the failure has expired, the server starts again, as a replica.
+    meta: { ...neverRestartedInPlace, 'failure-timeout': `${redisRestartDelayS}s` },
     preparation:
       'The agent reaches Redis only through a Unix socket. If redis.conf has no `unixsocket`, add it, which needs ' +
       'one restart of each server. systemd must not start Redis at boot.',
     risk:
       'Redis replicates asynchronously. Without `appendonly yes`, a power loss of all nodes loses the writes since ' +
       'the last snapshot. ' +
-      'A node that was fenced rejoins by itself as a replica, and its own data is then replaced.',
+      'A server that has crashed, or whose node was fenced, rejoins by itself as a replica, and its own data is then replaced.',
   },
 };
 

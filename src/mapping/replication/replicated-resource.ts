@@ -4,6 +4,7 @@ import { convertTimeToMs } from '../../companion/shape.ts';
 import { replaceSecretsWithPlaceholders } from '../../plan/contents.ts';
 import type { ManualStep, Operation, Origin } from '../../plan/plan.ts';
 import { findReplicationProduct } from '../../plan/replication.ts';
+import { databaseWrappers } from '../../plan/wrapped-agents.ts';
 import { doesPrimaryWinFencingRace } from '../cluster-settings/fencing-race.ts';
 import {
   banFromOtherNodes,
@@ -15,6 +16,7 @@ import {
 import type { MovingGroup } from '../model/moving-group.ts';
 import { isFencingEnabled, type Rule, type RuleContext } from '../rule.ts';
 import { describeLimitOfLoss, promoteOnlyCurrentCopy, reportSettingsOfGuard } from './current-copy.ts';
+import { warnOfNodeNamesForDrbd } from './drbd-node-names.ts';
 import { replicationFindings } from './findings.ts';
 import { profileOfOtherAgents, type ReplicationProfile, replicationProfiles } from './products.ts';
 
@@ -39,7 +41,7 @@ function translateResource(resource: ReplicatedResource, context: RuleContext): 
   const { attributes, secrets } = replaceSecretsWithPlaceholders(id, resource.parameters);
   const primitive = createPrimitive({
     id,
-    agent: resource.agent.value,
+    agent: databaseWrappers.get(resource.agent.value) ?? resource.agent.value,
     attributes: { ...attributes, ...profile.parameters, ...attributes },
     operations: buildOperations(resource, profile),
     origin,
@@ -64,11 +66,11 @@ function translateResource(resource: ReplicatedResource, context: RuleContext): 
       why: `${node} has no instance that follows ${id}`,
     })),
     secrets,
-    files: profile.buildFiles?.(id, attributes) ?? [],
     manualSteps: listManualSteps(resource, profile, origin),
     diagnostics: [
       ...reportMistakes(resource, followers, primitive.operations),
       ...reportMissingProtection(resource, context),
+      ...warnOfNodeNamesForDrbd(resource, nodes, context.cluster),
       ...(profile.needsGuard ? [] : reportSettingsOfGuard(resource)),
     ],
   };

@@ -45,7 +45,8 @@ cache_parameters_of_server() {
 # Sets `role` to primary, replica or unknown. If the server answers, it also sets:
 #   run_id     a word that changes when the server restarts
 #   position   the number of bytes that the server has written to its replication stream
-#   replicas   a line `NAME-OR-ADDRESS POSITION` for each connected replica, with the position that it has confirmed
+#   replicas   a line `NAME-OR-ADDRESS POSITION` for each connected replica, with the position that it has confirmed,
+#              and a line `@ ADDRESS:PORT` for its connection
 ask_server() {
   role=unknown product='' answer=''
   [ -s "$state_file.parameters" ] || cache_parameters_of_server || return 0
@@ -75,7 +76,8 @@ ask_postgres() {
   query_postgres "select concat(case when pg_is_in_recovery() then 'replica ' else 'primary ' end,
     extract(epoch from pg_postmaster_start_time()), ' ',
     pg_wal_lsn_diff(case when pg_is_in_recovery() then pg_last_wal_replay_lsn() else pg_current_wal_flush_lsn() end, '0/0'),
-    (select string_agg(concat(chr(10), application_name, ' ', pg_wal_lsn_diff(least(flush_lsn, sent_lsn), '0/0')), '')
+    (select string_agg(concat(chr(10), application_name, ' ', pg_wal_lsn_diff(least(flush_lsn, sent_lsn), '0/0'),
+        chr(10), '@ [', host(client_addr), ']:', client_port), '')
       from pg_stat_replication where state = 'streaming' and flush_lsn is not null))"
 }
 
@@ -92,7 +94,7 @@ query_postgres() { # STATEMENT
     query=$(echo "$query" | sed 's/wal_flush_/wal_/; s/_wal/_xlog/g; s/_lsn/_location/g')
     pghost=${pghost%%,*}
   fi
-  # Unlike su and runuser, setpriv does not log a session each time. The timeout is that of the monitor of pgsqlms.
+  # Unlike su and runuser, setpriv does not log a session each time.
   cd / && timeout 20 setpriv --reuid "$system_user" --regid "$(id -g "$system_user")" --init-groups env -u HOME \
     "$bindir/psql" -qXAtw --host "$pghost" --port "$pgport" -c "$query" postgres 2>/dev/null
 }
@@ -101,12 +103,13 @@ ask_redis() { # CLIENT SOCKET CONFIGURATION-FILE
   password=$(sed -n 's/^\s*requirepass\s*//p' "$3" 2>/dev/null | tail -n 1)
   if [ -n "$password" ]; then export REDISCLI_AUTH="$password"; fi
   asked_at=$(date +%s)
-  info=$(printf '%s\n' info 'config get dbfilename' | timeout 5 "$1" -s "$2" 2>/dev/null | tr -d '\r')
+  info=$(printf '%s\n' info 'client list type slave' 'config get dbfilename' | timeout 5 "$1" -s "$2" 2>/dev/null | tr -d '\r')
   case $info in *"${newline}loading:0"*"${newline}role:"*) ;; *) return 0 ;; esac
   note_whether_redis_has_unsaved_data
   echo "$info" | awk -F '[=,]' '
     { split($0, pair, ":"); value[pair[1]] = pair[2] }
     /^slave[0-9]+:ip=.*,state=online,offset=/ && $4 == value["tcp_port"] { replicas = replicas "\n" $2 " " $8 }
+    match($0, /^id=[0-9]+ addr=[^ ]+/) { sub("^[^ ]* addr=", ""); sub(" .*", ""); replicas = replicas "\n@ " $0 }
     END { print (value["role"] == "master" ? "primary" : "replica"), value["run_id"], value["master_repl_offset"] replicas }'
 }
 

@@ -28,7 +28,7 @@ PASSING = ("have-watchdog", "dc-version", "cluster-infrastructure", "cluster-nam
 HARMLESS = "check_link_status", "proto", "lvs_ipv6_addrlabel", "arp_count_refresh"
 IPADDR2 = "IPaddr2", "retry-IPaddr2"
 # The agents of the distribution that a plan may run through a wrapper of the same name.
-WRAPPED = "nginx", "Filesystem", "exportfs"
+WRAPPED = "nginx", "Filesystem", "exportfs", "pgsqlms", "redis"
 
 
 def say(element, text):

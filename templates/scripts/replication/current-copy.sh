@@ -33,37 +33,57 @@ list_nodes_with_stopped_server() { # DATABASE "NODE..."
   done | xargs
 }
 
+# The wrapper of the database's agent publishes why a server does not work.
+report_troubled_servers() { # DATABASE
+  local node text
+  while read -r node text; do
+    report_failed_check "the server of $1 on $node $text"
+  done < <(list_values_of_node_attribute "$1-trouble")
+}
+
+# Names the cause first, and then the remedy that loses nothing. The command that accepts a loss comes last. It is left
+# out if no server runs, because it would have no effect.
 explain_missing_primaries() {
-  local database old current last reason first stopped
+  local database old current stopped
   for database in $(list_guarded_databases); do
+    if [[ -n $(list_promoted_nodes "$database-clone" "$this_node") ]]; then continue; fi
+    report_troubled_servers "$database"
     old=$(list_guarded_copies "$database" old)
-    if [[ -z $old || -n $(list_promoted_nodes "$database-clone" "$this_node") ]]; then continue; fi
     current=$(list_guarded_copies "$database" current)
-    last=$(list_values_of_node_attribute "$database-last-promotion" | sort -nk 2,2 | awk 'END { print $3 }')
-    first=''
-    if [[ -n $current ]]; then
-      # Redis would overwrite a current copy that still runs, and pgsqlms would refuse to promote an older one beside it.
-      first="pcs node standby $current --wait && "
-      reason="The copy on $current is current, but is not promoted. Look for a failed check, a ban or standby in pcs status --full."
-      reason+=" If its promotion has failed, put $old on standby, run pcs resource cleanup, and end the standby."
-      reason+=" The following command leaves $current on standby, so that you can save its data."
-    elif [[ $last == */unsaved ]]; then
-      reason="The last primary, on ${last%/*}, has stopped without saving its data. Compare the copies, and choose the best one."
-    elif [[ $last == - ]]; then
-      reason='No node has seen a primary yet. Compare the copies, and choose the best one.'
-    elif [[ " $old " == *" $last "* ]]; then
-      reason="$last was the last known primary, but an absent node may have been promoted since. Start the cluster and the server on all nodes."
-    else
-      reason="$last was the last known primary, and has the newest data. Bring it back into the cluster, and do not rebuild it."
-    fi
     stopped=$(list_nodes_with_stopped_server "$database" "$current $old")
     if [[ -n $stopped ]]; then
-      reason="The server is stopped on $stopped. Start it first, as 'Rejoin' in docs/guide/database.md describes, and keep its data. $reason"
+      report_failed_check "$database has no primary, and its server is stopped on ${stopped// / and }. Keep the data there." \
+        "Fix the cause that pcs status or the server's log names, and end any standby or ban. Then run: pcs resource cleanup $database-clone"
     fi
-    # Of several old copies, only the administrator can choose one.
-    if [[ " $old " != *" $last "* ]]; then last=${old/* */NODE}; fi
-    report_failed_check "$database has no primary, and the cluster waits, because the copy on ${old// / and } is not known to be current. $reason To promote $last anyway and lose the writes that it lacks, run: ${first}attrd_updater --node $last --name $database-copy --update accepted"
+    if [[ -n $old && $stopped != "$(xargs <<<"$current $old")" ]]; then explain_wait_for_current_copy "$database" "$old" "$current" "$stopped"; fi
   done
+}
+
+explain_wait_for_current_copy() { # DATABASE "OLD-NODE..." "CURRENT-NODE..." "NODE-WITH-STOPPED-SERVER..."
+  local last reason first='' risk='If that is impossible, you can promote an old copy, and LOSE the writes that it lacks.'
+  last=$(list_values_of_node_attribute "$1-last-promotion" | sort -nk 2,2 | awk 'END { print $3 }')
+  if [[ -n $3 ]]; then
+    # Redis would overwrite a current copy that still runs, and pgsqlms would refuse to promote an older one beside it.
+    first="pcs node standby $3 --wait && "
+    reason="The copy on $3 is current, but is not promoted. Look for a failed check, a ban or standby in pcs status --full."
+    reason+=" If its promotion has failed, put $2 on standby, run pcs resource cleanup, and end the standby."
+    risk+=" The command leaves $3 on standby, so that you can save its data."
+  elif [[ $last == */unsaved ]]; then
+    reason="The last primary, on ${last%/*}, has stopped without saving its data."
+    risk='Compare the copies, and choose the best one. The writes that it lacks are lost.'
+  elif [[ $last == - ]]; then
+    reason='No node has seen a primary yet.'
+    risk='Compare the copies, and choose the best one.'
+  elif [[ " $2 " == *" $last "* ]]; then
+    reason="$last was the last known primary, but an absent node may have been promoted since. Start the cluster on all nodes."
+    risk="If you know that no other node has been promoted, $last has all data, and its promotion loses nothing."
+  else
+    reason="$last was the last known primary, and has the newest data. Bring it back into the cluster, and do not rebuild it."
+  fi
+  # Of several old copies, only the administrator can choose one.
+  if [[ " $2 " != *" $last "* || " $4 " == *" $last "* ]]; then last=${2/* */NODE}; fi
+  report_failed_check "$1 has no primary, and the cluster waits, because the copy on ${2// / and } is not known to be current." \
+    "$reason $risk To promote $last, run: ${first}attrd_updater --node $last --name $1-copy --update accepted"
 }
 
 # A replica that has just connected needs two monitors of the guard to become current.
@@ -71,6 +91,7 @@ check_replicas_are_current() {
   local database old end=$((SECONDS + ${patience:-20}))
   for database in $(list_guarded_databases); do
     if [[ -z $(list_promoted_nodes "$database-clone" "$this_node") ]]; then continue; fi
+    report_troubled_servers "$database"
     while old=$(list_guarded_copies "$database" old) && [[ -n $old ]] && ((SECONDS < end)); do sleep 1; done
     run_check_and_print_ok_or_failure "each copy of $database in the cluster is current" \
       "$database cannot fail over to $old, because that copy is not current. Repair the replication. On the primary's node, journalctl -t kp2pcm says since when" \

@@ -22,6 +22,7 @@ check_primaries() {
 check_replicas() {
   local clone node text primaries
   for clone in ${plan[followed]}; do
+    if [[ -z $(list_nodes_with_copy "$clone") ]]; then continue; fi
     wait_for_replicas "$clone" "${patience:-10}" || true
     if [[ -z $node_output ]]; then
       say "note    kp2pcm does not know the agent of $clone, so it does not check that the replicas follow the primary"

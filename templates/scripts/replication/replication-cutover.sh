@@ -47,14 +47,16 @@ take_servers_from_systemd() {
 # An upgrade of the package stops or restarts the unit. That must neither stop the server nor start a second one. Masking
 # would not prevent the stop, and is impossible for a unit in /etc.
 node_keep_systemd_from_managing() { # UNIT CLONE WORK-DIRECTORY
+  local text
   # The adopted server stays in its unit until the agent stops it, so this drop-in is needed only until the next boot.
   # systemd must leave the process, its pid file and the directory of its socket alone.
   if systemctl is-active --quiet "$1"; then
-    printf '%s\n' '[Unit]' 'Before=pacemaker.service' '[Service]' 'Restart=no' 'ExecStop=' 'ExecStopPost=' 'KillMode=none' \
-      'PIDFile=' 'RuntimeDirectoryPreserve=yes' | install -D -m 644 /dev/stdin "/run/systemd/system/$1.d/zzzz-kp2pcm.conf"
+    printf -v text '%s\n' '[Unit]' 'Before=pacemaker.service' '[Service]' 'Restart=no' 'ExecStop=' 'ExecStopPost=' \
+      'KillMode=none' 'PIDFile=' 'RuntimeDirectoryPreserve=yes'
+    node_install_file "/run/systemd/system/$1.d/zzzz-kp2pcm.conf" 644 "$text"
   fi
   # Every rollback.sh removes this state file, so the unit also works again after one that does not know the drop-in.
-  printf '%s\n' "# Pacemaker runs this server as $2. Use pcs to start, stop or restart it." '[Unit]' \
-    "AssertPathExists=!$3/cutover-begun" | install -D -m 644 /dev/stdin "/etc/systemd/system/$1.d/kp2pcm-server.conf"
-  systemctl daemon-reload
+  printf -v text '%s\n' "# Pacemaker runs this server as $2. Use pcs to start, stop or restart it." '[Unit]' \
+    "AssertPathExists=!$3/cutover-begun"
+  node_install_file "/etc/systemd/system/$1.d/kp2pcm-server.conf" 644 "$text"
 }

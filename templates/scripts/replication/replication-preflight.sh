@@ -40,7 +40,7 @@ check_clone_of_user() { # CLONE SETTINGS
   fi
   if [[ $2 == *agent=ocf:heartbeat:pgsqlms* ]]; then
     warn "After a crash of the primary of $1, Pacemaker fences that node at every boot until you have rebuilt it." \
-      "Under replicated in kp2pcm.yaml, the resource gets a guard against that."
+      "Under replicated in kp2pcm.yaml, the resource gets a wrapper that prevents that."
   fi
 }
 

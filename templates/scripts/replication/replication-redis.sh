@@ -22,7 +22,7 @@ node_inspect_redis() {
   if [[ -z $pid ]]; then
     echo 'role stopped'
     echo "behind no Redis runs with ${setting[config]} or on port ${setting[port]}. If yours runs elsewhere, kp2pcm" \
-      "collect and kp2pcm init find its parameters. After a failure, see \"Rejoin\" in docs/guide/database.md."
+      "collect and kp2pcm init find its parameters. After a failure, the cluster starts it again. If that fails, its log says why."
     return 0
   fi
   node_read_description node_describe_redis "$pid"
@@ -163,7 +163,7 @@ node_check_redis_rundir() { # PID yes|no (whether the server has answered on the
     node_compare_parameters rundir socket_name pidfile_name
   elif [[ $'\n'$(node_list_sockets "$1") == *$'\n'?(/var)"${socket#/var}"* && ! -S $socket ]]; then
     echo "problem Redis runs as process $1, but $socket has been deleted, so the cluster cannot see or stop it. If" \
-      "another node has the primary, stop it with kill $1, and see \"Rejoin\" in docs/guide/database.md."
+      "another node has the primary, stop it with kill $1. The cluster then starts it again, as a replica."
   elif [[ ! -S $socket ]] && ! node_may_redis_create_socket_in "$directory"; then
     echo "problem the agent needs a socket in its rundir, and SELinux would not let Redis create one in $directory." \
       "Set rundir in kp2pcm.yaml to /run/redis/${setting[port]}, or /run/valkey/${setting[port]} for Valkey, and translate again."

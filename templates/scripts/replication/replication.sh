@@ -85,7 +85,7 @@ node_inspect_copy() {
   local agent=${setting[agent]:-}
   # shellcheck disable=SC2034 # only the inspection of a database uses it
   local -A actual=()
-  if [[ $agent != ocf:@(linbit:drbd|heartbeat:pgsqlms|heartbeat:redis) ]]; then return 0; fi
+  if [[ $agent != ocf:@(linbit:drbd|@(heartbeat|kp2pcm):@(pgsqlms|redis)) ]]; then return 0; fi
   run_hook "inspect_${agent##*:}"
 }
 

@@ -1,0 +1,185 @@
+# This part is shared by the wrappers of the agents for PostgreSQL and Redis. A wrapper has the name and the parameters
+# of the distribution's agent, and runs it. These agents take a server that refuses a connection for a failed one, and
+# wait for a dead one until the action times out. So the wrapper looks at the server first.
+#
+# A wrapper defines `start`, `stop`, `promote`, `demote`, `notify`, and these functions:
+#   is_alive                True if the server's process exists.
+#   ask_server              Prints `answers`, or `silent` if the server hangs or is not ready.
+#   print_progress          Prints anything that changes while the server recovers or shuts down.
+#   list_all_processes      Prints the IDs of the server's processes.
+#   monitor_absent_server   Exits with the result of a monitor that has found no process.
+
+OCF_SUCCESS=0 OCF_ERR_GENERIC=1 OCF_ERR_INSTALLED=5 OCF_NOT_RUNNING=7 OCF_RUNNING_PROMOTED=8 OCF_FAILED_PROMOTED=9
+export OCF_ROOT="${OCF_ROOT:-/usr/lib/ocf}"
+agent=$OCF_ROOT/resource.d/heartbeat/${0##*/}
+id=${OCF_RESOURCE_INSTANCE:-${0##*/}}
+id=${id%%:*}
+state_folder=${HA_RSCTMP:-/run/resource-agents}
+state_file=$state_folder/$id.server
+this_node=${OCF_RESKEY_CRM_meta_on_node:-$(uname -n)}
+
+# A recovery or a shutdown may take as long as its action allows, but not this many seconds without any progress.
+stall_limit=45
+# A server that does not answer gets this many seconds to finish its work, once Pacemaker has chosen another primary.
+handover_limit=10
+
+read_state() { cat "$state_file.$1" 2>/dev/null; } # NAME
+
+# Unlike the wall clock, the time since boot does not jump.
+read_clock() { IFS=. read -r now _ </proc/uptime; }
+
+# Writes the cause of a fault into the log, and into the private attribute RESOURCE-trouble, where check.sh and
+# ocf:kp2pcm:replica-guard read it. The scheduler does not see that attribute. Without a text, the fault has ended.
+report_trouble() { # [TEXT]
+  if [ -n "${1:-}" ]; then attrd_updater --private --name "$id-trouble" --update "$1"; fi
+  if [ "$(read_state trouble)" = "${1:-}" ]; then return 0; fi
+  if [ -z "${1:-}" ]; then attrd_updater --private --name "$id-trouble" --delete; fi
+  echo "${1:-}" >"$state_file.trouble"
+  logger -t kp2pcm -- "the server of $id ${1:-works again}"
+  return 0
+}
+
+# Fails if a process survives for 10 s, as on a disk that hangs. The stop then fails, and Pacemaker fences the node.
+kill_server() {
+  for _ in $(seq 100); do
+    processes=$(list_all_processes)
+    if [ -z "$processes" ]; then return 0; fi
+    echo "$processes" | xargs kill -KILL 2>/dev/null
+    sleep 0.1
+  done
+  return 1
+}
+
+fail() { # STATUS WHAT-THE-SERVER-DOES
+  report_trouble "$2"
+  echo "ocf-exit-reason:the server $2" >&2
+  exit "$1"
+}
+
+# With this exit code, Pacemaker stops the resource and promotes another copy. It tries this node again after the
+# failure-timeout. With an ordinary error, it would first repeat the start here, and the clients would wait for that.
+give_up() { # WHAT-THE-SERVER-DOES
+  kill_server
+  fail "$OCF_ERR_INSTALLED" "$1"
+}
+
+# Remembers the role for the times when the server cannot be asked.
+record_role() { # EXIT-CODE-OF-THE-MONITOR
+  echo "$1" >"$state_file.role"
+  rm -f "$state_file.progress"
+}
+
+is_stalled_for() { # SECONDS
+  read_clock
+  progress=$(print_progress 2>/dev/null | cksum)
+  since=$(read_state progress)
+  if [ "${since#* }" != "$progress" ]; then
+    since=$now
+    echo "$now $progress" >"$state_file.progress"
+  fi
+  [ "$((now - ${since%% *}))" -ge "$1" ]
+}
+
+# Asks the scheduler, because a check may have failed since the current action began.
+is_other_node_chosen() {
+  crm_simulate --run --live-check 2>/dev/null | grep -E "\* Promote +${id}[: ]" | grep -qvF " $this_node "
+}
+
+# Fails if the server ends or stalls, or if it keeps the clients from a copy that could serve them.
+wait_for_answer() {
+  read_clock
+  next_look=$((now + handover_limit))
+  while is_alive; do
+    if [ "$(ask_server)" != silent ]; then return 0; fi
+    if is_stalled_for "$stall_limit"; then return 1; fi
+    if [ "$now" -ge "$next_look" ]; then
+      if is_other_node_chosen; then return 1; fi
+      next_look=$((now + 5))
+    fi
+    sleep 0.5
+  done
+  return 1
+}
+
+wait_for_exit() {
+  while is_alive; do sleep 0.1; done
+}
+
+# A wrapper can override this function, which runs once a second while `run_while_server_progresses` waits.
+help_server() { :; }
+
+# Runs a command that waits for the server. Ends the command and fails if the server stalls.
+run_while_server_progresses() { # COMMAND...
+  "$@" &
+  job=$! ticks=0
+  while kill -0 "$job" 2>/dev/null; do
+    sleep 0.1
+    ticks=$((ticks + 1))
+    if [ "$((ticks % 10))" -ne 0 ]; then continue; fi
+    help_server
+    if is_stalled_for "$stall_limit"; then
+      pkill -P "$job"
+      kill "$job" 2>/dev/null
+      return 1
+    fi
+  done
+  wait "$job"
+}
+
+# A wrapper can override this function, which runs when the agent has found the server healthy.
+check_healthy_server() { report_trouble; }
+
+# A server that lives keeps its role, even if it refuses the agent or answers late. The user's own checks decide about
+# a failover then. The monitor fails only if the server neither answers nor progresses for the monitor's timeout.
+monitor() {
+  if ! is_alive; then monitor_absent_server; fi
+  role=$(read_state role)
+  if [ -z "$role" ]; then
+    "$agent" monitor
+  elif [ "$(ask_server)" = silent ]; then
+    is_alive || monitor_absent_server
+    limit=$((${OCF_RESKEY_CRM_meta_timeout:-120000} / 1000))
+    if [ "${OCF_RESKEY_CRM_meta_interval:-0}" -gt 0 ] && is_stalled_for "$limit"; then
+      fail_monitor "has not answered for $limit s"
+    fi
+    report_trouble 'runs, but does not answer. It is busy, it recovers, or it hangs'
+    return "$role"
+  else
+    timeout 15 "$agent" monitor
+  fi
+  status=$?
+  case $status:$role in
+    "$OCF_SUCCESS":* | "$OCF_RUNNING_PROMOTED":*)
+      record_role "$status"
+      check_healthy_server
+      return "$status"
+      ;;
+    # 124 is the exit code of a timeout.
+    "$OCF_ERR_GENERIC":?* | "$OCF_NOT_RUNNING":?* | 124:?*)
+      is_alive || monitor_absent_server
+      record_role "$role"
+      report_trouble 'refuses new connections, or is too slow for the monitor. Its limit of connections may be reached'
+      return "$role"
+      ;;
+    *) return "$status" ;;
+  esac
+}
+
+fail_monitor() { # WHAT-THE-SERVER-DOES
+  if [ "$(read_state role)" = "$OCF_RUNNING_PROMOTED" ]; then fail "$OCF_FAILED_PROMOTED" "$1"; fi
+  fail "$OCF_ERR_GENERIC" "$1"
+}
+
+main() { # ACTION
+  if [ ! -x "$agent" ]; then
+    echo "ocf-exit-reason:$agent is not installed" >&2
+    exit "$OCF_ERR_INSTALLED"
+  fi
+  case ${1:-} in start | stop | monitor | promote | demote | notify) mkdir -p "$state_folder" ;; *) exec "$agent" "$@" ;; esac
+  case $1 in
+    start | demote) "$1" && record_role "$OCF_SUCCESS" ;;
+    promote) promote && record_role "$OCF_RUNNING_PROMOTED" ;;
+    stop) stop && rm -f "$state_file.role" "$state_file.progress" ;;
+    *) "$1" ;;
+  esac
+}

@@ -1,0 +1,72 @@
+import { mkdirSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { onTestFailed } from 'vitest';
+import { AgentSandbox } from './agent-sandbox.ts';
+import { readFileOrEmpty } from './watching-process.ts';
+
+export const roleStatuses = { replica: 0, givenUp: 5, stopped: 7, primary: 8, failedPrimary: 9 } as const;
+
+const clusterStubs = {
+  attrd_updater: `while [ $# -gt 0 ]; do
+      case $1 in --name) name=$2 ;; --update) echo "$2" >"values/$name" ;; --delete) rm -f "values/$name" ;; --query) query=yes ;; esac
+      shift
+    done
+    if [ -n "$query" ] && [ "$name" = db-copy ]; then cat other-copy; fi
+    if [ -n "$query" ] && [ -e "values/$name" ]; then echo "name=\\"$name\\" host=\\"db1\\" value=\\"$(cat "values/$name")\\""; fi`,
+  crm_resource: 'if [ "$1" = --locate ]; then cat located; else echo true; fi',
+  crm_simulate: 'cat transition',
+  crm_master: 'echo 1001',
+  crm_attribute: 'echo db2',
+  crm_node: 'echo db1',
+  crm_mon: 'cat status',
+  cibadmin: 'exit 1',
+  logger: ':',
+};
+
+/** Runs the wrapper of a database with the distribution's real agent. Pacemaker's tools are stubs that print files. */
+export class DatabaseSandbox extends AgentSandbox {
+  readonly #parameters: Record<string, string> = {
+    CRM_meta_on_node: 'db1',
+    CRM_meta_master_max: '1',
+    CRM_meta_timeout: '120000',
+    crm_feature_set: '3.16.2',
+  };
+
+  constructor(agent: 'pgsqlms' | 'redis') {
+    super(agent, {});
+    for (const [name, text] of Object.entries(clusterStubs))
+      this.writeExecutable(`bin/${name}`, `#!/bin/sh\ncd ${this.folder}\n${text}\n`);
+    for (const name of ['values', 'records']) mkdirSync(this.pathOf(name));
+    for (const name of ['other-copy', 'located', 'transition', 'status']) this.write(name, '');
+    Object.assign(this.variables, { HA_SBIN_DIR: this.pathOf('bin'), KP_RECORD_DIR: this.pathOf('records') });
+  }
+
+  pathOf(name: string): string {
+    return join(this.folder, name);
+  }
+
+  write(name: string, text: string): void {
+    writeFileSync(this.pathOf(name), text);
+  }
+
+  setParameters(parameters: Readonly<Record<string, string>>): void {
+    Object.assign(this.#parameters, parameters);
+  }
+
+  /** Returns the exit code of an action. `monitor` is the recurring one, and `probe` the first one. */
+  run(action: string, parameters: Readonly<Record<string, string>> = {}): number | null {
+    const all = {
+      ...this.#parameters,
+      CRM_meta_interval: action === 'monitor' ? '5000' : '0',
+      ...parameters,
+    };
+    const { status, log } = this.runAction(action.replace('probe', 'monitor'), all, '/bin/sh', 'db');
+    // Vitest shows this beside a test that fails.
+    onTestFailed(() => console.error(`${action} has ended with ${status}: ${log.slice(-300)}`));
+    return status;
+  }
+
+  readAttribute(name: string): string {
+    return readFileOrEmpty(this.pathOf(`values/${name}`)).trim();
+  }
+}

@@ -1,0 +1,108 @@
+import { execFileSync, spawn, spawnSync } from 'node:child_process';
+import { appendFileSync, chmodSync, existsSync, mkdirSync, readFileSync, symlinkSync } from 'node:fs';
+import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
+import { findPostgresPrograms } from '../postgresql-programs.ts';
+import { requireRoot } from '../require-tool.ts';
+import { DatabaseSandbox, roleStatuses } from './database-sandbox.ts';
+
+const { bindir } = findPostgresPrograms() ?? {};
+let sandbox: DatabaseSandbox;
+const asPostgres = (name: string, ...words: string[]) => [
+  '-u',
+  'postgres',
+  '--',
+  `${bindir}/${name}`,
+  ...words,
+];
+const buildQuery = (statement: string) =>
+  asPostgres('psql', '-qXAt', '-h', sandbox.pathOf('server'), '-c', statement);
+const run = (words: string[]) => spawnSync('runuser', words, { cwd: '/', encoding: 'utf8' }).stdout.trim();
+const query = (statement: string) => run(buildQuery(statement));
+const control = (...words: string[]) =>
+  run(asPostgres('pg_ctl', '-D', sandbox.pathOf('server/data'), ...words));
+
+/** Commits a row that only the WAL has, and kills the server. */
+async function crash(): Promise<string> {
+  const count = query('insert into records values (1); select count(*) from records');
+  const pid = Number.parseInt(readFileSync(sandbox.pathOf('server/data/postmaster.pid'), 'utf8'), 10);
+  process.kill(pid, 'SIGKILL');
+  // PostgreSQL does not start beside a zombie, which the first process of a container may collect late.
+  await expect.poll(() => existsSync(`/proc/${pid}`)).toBe(false);
+  expect(sandbox.run('monitor')).toBe(roleStatuses.failedPrimary);
+  return count;
+}
+
+describe.skipIf(!bindir || !requireRoot('the user postgres'))('the wrapper of PostgreSQL', () => {
+  beforeAll(() => {
+    sandbox = new DatabaseSandbox('pgsqlms');
+    const data = sandbox.pathOf('server/data');
+    execFileSync('install', ['-d', '-o', 'postgres', sandbox.pathOf('server')]);
+    execFileSync('install', ['-o', 'postgres', '/dev/null', sandbox.pathOf('server/log')]);
+    run(asPostgres('initdb', '-N', '-A', 'trust', data));
+    symlinkSync(sandbox.pathOf('server/log'), `${data}/log`);
+    mkdirSync(sandbox.pathOf('state'));
+    appendFileSync(
+      `${data}/postgresql.conf`,
+      `listen_addresses = ''\nunix_socket_directories = '${sandbox.pathOf('server')}'\nfsync = off\nmax_connections = 4
+      primary_conninfo = 'host=/nonexistent application_name=db1'\n`,
+    );
+    // A standby refuses to start with fewer connections than its control file has.
+    control('-l', '/dev/null', 'start');
+    control('stop');
+    sandbox.setParameters({ bindir: bindir ?? '', pgdata: data, pghost: sandbox.pathOf('server') });
+  });
+
+  beforeEach(() => {
+    sandbox.write('located', '');
+    expect(sandbox.run('start')).toBe(0);
+    control('promote');
+    expect(sandbox.run('monitor')).toBe(roleStatuses.primary);
+    query('create table if not exists records (n int)');
+  });
+
+  afterAll(() => {
+    control('-m', 'immediate', 'stop');
+    sandbox.close();
+  });
+
+  it('keeps a primary that has no free connection, can still demote it, and keeps its log', async () => {
+    const hold = () => spawn('runuser', buildQuery('select pg_sleep(120)'), { cwd: '/', stdio: 'ignore' });
+    await expect.poll(() => hold() && query('select 1'), { interval: 200 }).toBe('');
+    await expect
+      .poll(() => hold() && sandbox.run('monitor') && sandbox.readAttribute('db-trouble'))
+      .toMatch(/^refuses/);
+    expect([sandbox.run('monitor'), sandbox.run('demote')]).toEqual([roleStatuses.primary, 0]);
+    expect(query('select pg_is_in_recovery()')).toBe('t');
+    expect(readFileSync(sandbox.pathOf('server/log'), 'utf8')).toMatch(
+      /too many clients.*entering standby mode/s,
+    );
+  });
+
+  it('recovers a crashed primary before it demotes it', async () => {
+    const count = await crash();
+    expect(sandbox.run('demote')).toBe(0);
+    expect(query('select pg_is_in_recovery(), count(*) from records')).toBe(`t|${count}`);
+  });
+
+  it('gives up a primary whose recovery fails, and stops it without an error, so that no node is fenced', async () => {
+    await crash();
+    chmodSync(sandbox.pathOf('server/data/pg_wal'), 0);
+    const statuses = [sandbox.run('demote'), sandbox.run('stop')];
+    chmodSync(sandbox.pathOf('server/data/pg_wal'), 0o700);
+    expect(statuses).toEqual([roleStatuses.givenUp, 0]);
+    expect(sandbox.readAttribute('db-trouble')).toContain('its recovery has failed');
+  });
+
+  it('starts a crashed primary after a boot only if no other node has taken over', async () => {
+    const count = await crash();
+    sandbox.write('located', 'resource db is running on: db2 Promoted\n');
+    expect([sandbox.run('probe'), sandbox.run('start')]).toEqual([
+      roleStatuses.stopped,
+      roleStatuses.givenUp,
+    ]);
+    expect(sandbox.readAttribute('db-trouble')).toContain('Rebuild this copy');
+    sandbox.write('located', '');
+    expect(sandbox.run('start')).toBe(0);
+    expect(query('select pg_is_in_recovery(), count(*) from records')).toBe(`t|${count}`);
+  });
+});

@@ -1,0 +1,122 @@
+import { execFileSync, spawnSync } from 'node:child_process';
+import { chmodSync, readFileSync } from 'node:fs';
+import { type AddressInfo, connect, createServer } from 'node:net';
+import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { requireRoot, requireTool } from '../require-tool.ts';
+import { DatabaseSandbox, roleStatuses } from './database-sandbox.ts';
+
+let sandbox: DatabaseSandbox;
+const ask = (...words: string[]) =>
+  spawnSync('redis-cli', ['-s', sandbox.pathOf('run/redis.sock'), ...words], {
+    encoding: 'utf8',
+  }).stdout.trim();
+const signal = (name: string) =>
+  process.kill(Number(readFileSync(sandbox.pathOf('run/redis-server.pid'))), name);
+
+async function findFreePort(): Promise<number> {
+  const server = createServer();
+  await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
+  const { port } = server.address() as AddressInfo;
+  await new Promise((resolve) => server.close(resolve));
+  return port;
+}
+
+/** Takes the only connection that the server allows. */
+async function fillServer() {
+  const socket = connect(sandbox.pathOf('run/redis.sock')).on('error', () => undefined);
+  socket.write('config set maxclients 1\r\n');
+  await new Promise((resolve) => socket.once('data', resolve));
+  return socket;
+}
+
+describe.skipIf(!requireTool('redis-server') || !requireRoot('the user redis'))(
+  'the wrapper of Redis',
+  () => {
+    beforeEach(async () => {
+      sandbox = new DatabaseSandbox('redis');
+      const port = await findFreePort();
+      execFileSync('install', ['-d', '-o', 'redis', sandbox.pathOf('data')]);
+      sandbox.write(
+        'redis.conf',
+        `bind 127.0.0.1\nport ${port}\ndir ${sandbox.pathOf('data')}\nsave 3600 1\n`,
+      );
+      sandbox.setParameters({
+        config: sandbox.pathOf('redis.conf'),
+        rundir: sandbox.pathOf('run'),
+        port: `${port}`,
+      });
+      expect([sandbox.run('probe'), sandbox.run('start'), sandbox.run('promote')]).toEqual([
+        roleStatuses.stopped,
+        0,
+        0,
+      ]);
+    });
+
+    afterEach(() => {
+      spawnSync('pkill', ['-KILL', '-F', sandbox.pathOf('run/redis-server.pid')]);
+      sandbox.close();
+    });
+
+    it('keeps a primary that has no free connection, names the cause, and can still demote it', async () => {
+      const socket = await fillServer();
+      expect([sandbox.run('monitor'), sandbox.run('probe')]).toEqual([
+        roleStatuses.primary,
+        roleStatuses.primary,
+      ]);
+      expect(sandbox.readAttribute('db-trouble')).toMatch(/^refuses new connections/);
+      socket.write('set kept 1\r\n');
+      expect(String(await new Promise((resolve) => socket.once('data', resolve)))).toBe('+OK\r\n');
+      expect([sandbox.run('demote'), sandbox.run('probe'), sandbox.run('start')]).toEqual([
+        0,
+        roleStatuses.stopped,
+        0,
+      ]);
+      await expect.poll(() => ask('get', 'kept')).toBe('1');
+    });
+
+    it('keeps a primary that does not answer, until the timeout of the monitor has passed', () => {
+      signal('SIGSTOP');
+      const monitor = () => sandbox.run('monitor', { CRM_meta_timeout: '2000' });
+      expect(monitor()).toBe(roleStatuses.primary);
+      signal('SIGCONT');
+      expect([monitor(), sandbox.readAttribute('db-trouble')]).toEqual([roleStatuses.primary, '']);
+      signal('SIGSTOP');
+      expect([monitor(), monitor()]).toEqual([roleStatuses.primary, roleStatuses.failedPrimary]);
+    });
+
+    it('starts a crashed primary without persistence as an old replica, which feeds no other server', async () => {
+      sandbox.write('records/db.unsaved', 'running dump.rdb\n');
+      signal('SIGKILL');
+      await expect.poll(() => sandbox.run('monitor')).toBe(roleStatuses.failedPrimary);
+      expect([sandbox.run('demote'), sandbox.run('start')]).toEqual([0, 0]);
+      expect(ask('role')).toMatch(/^slave/);
+      expect(ask('info', 'commandstats')).not.toMatch(/slaveof|replicaof/);
+      expect(sandbox.readAttribute('db-copy')).toBe('old');
+    });
+
+    it('follows a new primary without a pause, and without waiting for the synchronisation', () => {
+      expect(sandbox.run('demote')).toBe(0);
+      sandbox.write(
+        'status',
+        '<resource id="db" role="Promoted" active="true" orphaned="false" failed="false">',
+      );
+      sandbox.run('notify', { CRM_meta_notify_type: 'post', CRM_meta_notify_operation: 'promote' });
+      expect(sandbox.run('monitor')).toBe(roleStatuses.replica);
+      expect(ask('info', 'replication')).toMatch(/master_host:db2\r.*master_link_status:down/s);
+      expect(ask('info', 'commandstats')).not.toContain('pause');
+    });
+
+    it('replaces a primary that cannot save only if another copy is current', async () => {
+      chmodSync(sandbox.pathOf('data'), 0o555);
+      ask('bgsave');
+      await expect.poll(() => ask('set', 'key', '1')).toContain('MISCONF');
+      expect([sandbox.run('monitor'), sandbox.run('monitor')]).toEqual([
+        roleStatuses.primary,
+        roleStatuses.primary,
+      ]);
+      sandbox.write('other-copy', 'name="db-copy" host="db2" value="current"\n');
+      const statuses = ['monitor', 'demote', 'stop', 'probe'].map((action) => sandbox.run(action));
+      expect(statuses).toEqual([roleStatuses.failedPrimary, 0, 0, roleStatuses.stopped]);
+    });
+  },
+);
