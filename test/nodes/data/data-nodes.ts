@@ -3,6 +3,7 @@ import { dirname } from 'node:path';
 import { getHarnessFilePath } from '../../../src/cli/nodes/installed-programs.ts';
 import { type CommandResult, runCommandOrThrow } from '../../../src/cli/nodes/run-command.ts';
 import { LiveCluster } from '../harness/live-cluster.ts';
+import { ensureTestImage } from '../harness/test-image.ts';
 
 export const nodeNames = ['db1', 'db2'] as const;
 export type NodeName = (typeof nodeNames)[number];
@@ -64,9 +65,28 @@ export async function waitForExit(network: LiveCluster, pidFile: string): Promis
   );
 }
 
-/** Boots two nodes in namespaces. Their power switch stands in for the fence agent of the manual's examples. */
+/** The addresses of the nodes on a second network, which only Corosync may use. */
+export const secondAddressOf = (node: NodeName): string => `203.0.113.${nodeNames.indexOf(node) + 1}`;
+
+const diskSize = '4G';
+
+/**
+ * Boots two nodes in namespaces. Each has a disk of its own, and a link to a second network. Their power switch stands
+ * in for the fence agent of the manual's examples.
+ */
 export async function bootNamespaceNodes(name: string, others: readonly string[] = []): Promise<DataNodes> {
-  const network = await LiveCluster.boot(name, [...nodeNames, ...others]);
+  const network = await LiveCluster.create(name, [...nodeNames, ...others], await ensureTestImage());
+  const prepareNode = (
+    node: NodeName,
+  ): string => `mkdir nodes/${node}; mount -t tmpfs -o size=${diskSize} disk nodes/${node}
+    echo 'ip link del port1-${node} 2>/dev/null || true
+      ip link add port1-${node} up master second type veth peer name eth1 netns ${node}
+      ip -n ${node} link set eth1 up; ip -n ${node} addr add ${secondAddressOf(node)}/24 dev eth1' >wiring/${node}`;
+  await runInNetwork(
+    network,
+    `cd /run/cluster; ip link add second up type bridge\n${nodeNames.map(prepareNode).join('\n')}`,
+  );
+  await Promise.all(network.nodes.map((node) => network.powerOn(node)));
   const agent = readFileSync(getHarnessFilePath('fence_switch'), 'utf8');
   for (const node of nodeNames) await network.writeFile(node, '/usr/sbin/fence_xvm', agent, '755');
   return controlNamespaceNodes(network);
@@ -98,7 +118,8 @@ function controlNamespaceNodes(network: LiveCluster): DataNodes {
 export async function cutNetwork({ network }: DataNodes): Promise<void> {
   await runInNetwork(
     network,
-    'ip link add other up type bridge; for port in db2 monitor; do ip link set "port-$port" master other; done',
+    `ip link add other up type bridge; for port in db2 monitor; do ip link set "port-$port" master other; done
+    if ip link show port1-db2 >/dev/null 2>&1; then ip link set port1-db2 nomaster; fi`,
   );
 }
 
@@ -106,6 +127,7 @@ export async function healNetwork({ network }: DataNodes): Promise<void> {
   await runInNetwork(
     network,
     `for port in db2 monitor; do ip link set "port-$port" master segment; done; ip link del other
+    if ip link show port1-db2 >/dev/null 2>&1; then ip link set port1-db2 master second; fi
     for machine in client monitor; do ip -n "$machine" neigh flush all; done`,
   );
 }
@@ -122,6 +144,21 @@ export async function blockReplication({ network }: DataNodes, port: number): Pr
 
 export async function unblockReplication({ network }: DataNodes): Promise<void> {
   await runInNetwork(network, "nft 'add table bridge replication; delete table bridge replication'");
+}
+
+export async function fillDisk({ network }: DataNodes, node: NodeName): Promise<void> {
+  await runInNetwork(
+    network,
+    `cd /run/cluster/nodes/${node}; mount -o "remount,size=$(($(df --output=used . | tail -n 1) + 4096))k" .
+    cat /dev/zero >filler 2>/dev/null || true`,
+  );
+}
+
+export async function freeDisks({ network }: DataNodes): Promise<void> {
+  await runInNetwork(
+    network,
+    `for disk in /run/cluster/nodes/db?; do mount -o remount,size=${diskSize} "$disk"; rm -f "$disk/filler"; done`,
+  );
 }
 
 /** Saves the state and the logs of each node that is on. */

@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { waitUntil } from '../harness/live-cluster.ts';
 import {
   bootNamespaceNodes,
   type DataNodes,
@@ -7,6 +8,8 @@ import {
   peerOf,
   run,
   runOnBoth,
+  secondAddressOf,
+  succeeds,
 } from './data-nodes.ts';
 import { readManualBlock } from './manual.ts';
 import type { Product } from './product.ts';
@@ -34,7 +37,6 @@ export const postgresql: Product = {
   replicationPort: 5432,
   closeReplication: "pkill -f '^postgres: .*wal(sender|receiver)'",
   rejoinReplica: readBlock('Rejoin after a crash of the PostgreSQL primary'),
-  startCrashedPrimary: 'pg_ctlcluster --skip-systemctl-redirect 15 main start; pcs cluster start',
   pace: { protocol: 'postgresql', timeoutS: 2, pauseS: 0.05 },
   slowness: 1,
   bootNodes: bootNamespaceNodes,
@@ -57,7 +59,11 @@ export const postgresql: Product = {
   },
   async prepare(nodes) {
     for (const node of nodeNames)
-      await run(nodes, node, readBlock('Prepare PostgreSQL').replace('peer=db2', `peer=${peerOf(node)}`));
+      await run(
+        nodes,
+        node,
+        readBlock('Prepare PostgreSQL').replace('peer=db2', `peer=${peerOf(node)} node=${node}`),
+      );
   },
   traps: [
     /db1: the agent needs application_name=db1/,
@@ -69,16 +75,19 @@ export const postgresql: Product = {
   isPrimary: `${query('select pg_is_in_recovery()')} | grep -qx f`,
   isFollowing: `${query('select status from pg_stat_wal_receiver')} | grep -qx streaming`,
   async rejoinAfterCrash(nodes, node) {
-    // The start of both units has been tried, because the node has finished booting.
-    const { stdout } = await nodes.tryRun(node, 'systemctl is-active corosync pacemaker postgresql@15-main');
-    assert.equal(stdout, 'inactive\n'.repeat(3));
-    assert.match(await run(nodes, node, 'journalctl -b -u pacemaker'), /pg has crashed as primary/);
+    // The node joins the cluster, but its server must not start.
+    await waitUntil('check.sh advises the rebuild', 90, async () => {
+      const { stdout } = await nodes.tryRun(node, 'bash /var/lib/kp2pcm/cluster/scripts/check.sh --brief');
+      return /has crashed as primary, and another node has taken over. Rebuild/.test(stdout);
+    });
+    assert.ok(!(await succeeds(nodes, node, 'pgrep -x postgres')));
     await run(nodes, node, readBlock('Rejoin after a crash of the PostgreSQL primary'));
   },
-  processCrash: {
-    script: 'pkill -KILL -x postgres',
-    mayRecoverInPlace: true,
-    cleanup: 'pcs resource cleanup',
+  faults: {
+    process: 'postgres',
+    needDiskSpace: `for _ in {1..80}; do
+      ${query("select pg_logical_emit_message(false, 'x', 'x'), pg_switch_wal()")} || break
+    done`,
   },
 };
 
@@ -90,7 +99,6 @@ export const redis: Product = {
   unit: 'redis-server',
   replicationPort: 6379,
   closeReplication: 'redis-cli client kill type master; redis-cli client kill type replica',
-  rejoinReplica: readBlock('Rejoin after a failure of Redis'),
   pace: { protocol: 'redis', timeoutS: 2, pauseS: 0.05 },
   slowness: 1,
   bootNodes: bootNamespaceNodes,
@@ -117,11 +125,7 @@ export const redis: Product = {
   identifyServer: 'redis-cli info server | grep run_id',
   isPrimary: 'redis-cli role | grep -x master',
   isFollowing: 'redis-cli info replication | grep master_link_status:up',
-  processCrash: {
-    script: 'pkill -KILL -x redis-server',
-    mayRecoverInPlace: false,
-    cleanup: readBlock('Rejoin after a failure of Redis'),
-  },
+  faults: { process: 'redis-server', limitConnections: 'redis-cli config set maxclients 100' },
 };
 
 /** Replaces the fencing devices of the manual's example with a watchdog, and a quorum device on a third node. */
@@ -141,4 +145,12 @@ export function withWatchdog(product: Product): Product {
       return nodes;
     },
   };
+}
+
+/** Gives Corosync a second link, so that a node stays in the cluster when it loses the link of the VIP. */
+export function withTwoLinks(product: Product): Product {
+  const lines = nodeNames.map(
+    (node, index) => `  ${node}: { addresses: [192.0.2.${index + 1}, ${secondAddressOf(node)}] }\n`,
+  );
+  return { ...product, yaml: `${product.yaml}nodes:\n${lines.join('')}` };
 }

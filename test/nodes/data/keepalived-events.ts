@@ -8,11 +8,39 @@ import {
   run,
   unblockReplication,
 } from './data-nodes.ts';
-import { type DataPair, holdsVip } from './data-pair.ts';
+import { type DataPair, holdsVip, succeedsInTime } from './data-pair.ts';
 import { ageingMs } from './sequence-events.ts';
+import { endServerFaults, serverFaults } from './server-faults.ts';
 
 /** How long the network stays cut under Keepalived. Under Pacemaker, the cut ends when a node has been fenced. */
 const cutMs = 20_000;
+
+/** If Keepalived has not brought the writes back after this time, the fault is ended by hand. */
+const patienceS = 60;
+
+async function resetPair(pair: DataPair, primary: NodeName): Promise<void> {
+  const { nodes, product } = pair;
+  for (const node of [peerOf(primary), primary]) await run(nodes, node, 'systemctl stop keepalived');
+  await product.resetReplication(nodes, primary);
+  await pair.startKeepalived(primary);
+  await pair.forgetLostWrites(primary);
+}
+
+/** Measures faults of the server on db1. In the end, db1 is the primary again. */
+export async function playServerFaultsUnderKeepalived(
+  pair: DataPair,
+  faults: readonly (keyof typeof serverFaults)[],
+): Promise<void> {
+  for (const fault of faults) {
+    await pair.measure(`Keepalived: ${fault}`, async () => {
+      await serverFaults[fault](pair, 'db1');
+      await pause(2000);
+      await succeedsInTime(pair.waitForWrites(patienceS));
+      await endServerFaults(pair);
+    });
+    await resetPair(pair, 'db1');
+  }
+}
 
 /**
  * Measures the events under Keepalived and its notify scripts. It expects nothing of them. Several events leave two
@@ -21,12 +49,7 @@ const cutMs = 20_000;
 export async function playEventsUnderKeepalived(pair: DataPair): Promise<void> {
   const { nodes, product } = pair;
   const waitForPromotion = (node: NodeName) => pair.waitOn(node, `${holdsVip} && ${product.isPrimary}`);
-  const reset = async (primary: NodeName): Promise<void> => {
-    for (const node of [peerOf(primary), primary]) await run(nodes, node, 'systemctl stop keepalived');
-    await product.resetReplication(nodes, primary);
-    await pair.startKeepalived(primary);
-    await pair.forgetLostWrites(primary);
-  };
+  const reset = (primary: NodeName) => resetPair(pair, primary);
   const cut = (primary: NodeName) =>
     pair.measure(`Keepalived: cut, primary on ${primary}`, async () => {
       await cutNetwork(nodes);

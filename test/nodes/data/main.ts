@@ -3,6 +3,7 @@
 //   --without-keepalived, --only-keepalived   Plays one half of the usual list of events.
 //   --seed N [--count 40]   Plays a random sequence instead.
 //   --events A,B,…          Plays these events instead. sequence-events.ts describes them.
+//   --server-faults         Plays an overload, a crash, a full disk and a lost link, under Keepalived and Pacemaker.
 //   --watchdog              Plays the sequence with a watchdog and a quorum device, and without fencing devices.
 //   --update                Updates a cluster of KP2PCM_RELEASE instead, and rolls it back.
 //   --keep                  Leaves the nodes up after a failure.
@@ -14,9 +15,9 @@ import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { findNamespaceNodes, saveLogs } from './data-nodes.ts';
 import { DataPair } from './data-pair.ts';
-import { postgresql, redis, withWatchdog } from './databases.ts';
+import { postgresql, redis, withTwoLinks, withWatchdog } from './databases.ts';
 import { nfsOnDrbd } from './drbd.ts';
-import { playEventsUnderKeepalived } from './keepalived-events.ts';
+import { playEventsUnderKeepalived, playServerFaultsUnderKeepalived } from './keepalived-events.ts';
 import {
   migrate,
   playEventsUnderPacemaker,
@@ -36,6 +37,7 @@ const { values: options, positionals } = parseArgs({
     seed: { type: 'string' },
     count: { type: 'string', default: '40' },
     events: { type: 'string' },
+    'server-faults': { type: 'boolean' },
     watchdog: { type: 'boolean' },
     resume: { type: 'boolean' },
     update: { type: 'boolean' },
@@ -43,8 +45,11 @@ const { values: options, positionals } = parseArgs({
   },
 });
 
+const measuredFaults = ['overload', 'crash', 'full-disk', 'lost-link'] as const;
+
 function chooseSequence(): EventName[] | undefined {
   const { events, seed, count } = options;
+  if (options['server-faults']) return measuredFaults.flatMap((fault) => [fault, 'repair' as const]);
   if (events !== undefined) return parseSequence(events);
   if (seed === undefined) return undefined;
   if (![seed, count].every((text) => /^[1-9]\d{0,8}$/.test(text)))
@@ -56,12 +61,14 @@ const products: Readonly<Record<string, Product>> = { redis, postgresql, drbd: n
 const named = products[positionals[0] ?? ''];
 if (!named) throw new Error(`Name one of: ${Object.keys(products).join(', ')}`);
 const sequence = chooseSequence();
-if (named === nfsOnDrbd && (options.watchdog || options.resume || options.seed))
-  throw new Error('--watchdog, --resume and --seed need redis or postgresql');
+if (named === nfsOnDrbd && (options.watchdog || options.resume || options.seed || options['server-faults']))
+  throw new Error('--watchdog, --resume, --seed and --server-faults need redis or postgresql');
 if ((options.watchdog || options.resume) && !sequence)
   throw new Error('--watchdog and --resume need --seed or --events');
 if (options.update && !process.env['KP2PCM_RELEASE']) throw new Error('--update needs KP2PCM_RELEASE');
-const product = options.watchdog ? withWatchdog(named) : named;
+const fenced = options.watchdog ? withWatchdog(named) : named;
+// With one link, a lost link would be just another death.
+const product = sequence?.includes('lost-link') ? withTwoLinks(fenced) : fenced;
 
 // The time of day helps to find an event in the logs of the nodes.
 const log = (text: string) => process.stdout.write(`${new Date().toISOString().slice(11, 19)}  ${text}\n`);
@@ -74,6 +81,8 @@ const pair = new DataPair(
 pair.onOutcome = (outcome) => log(`${outcome.event}: ${describeCounts(outcome)}`);
 try {
   await (options.resume ? pair.resume() : pair.setUp());
+  if (options['server-faults'] && !options['without-keepalived'])
+    await playServerFaultsUnderKeepalived(pair, measuredFaults);
   if (sequence) {
     await (options.resume ? playSequence(pair, ['repair']) : migrate(pair));
     await playSequence(pair, sequence);

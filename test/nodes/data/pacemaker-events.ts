@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { waitForRest } from './cluster-rest.ts';
 import {
   blockReplication,
   cutNetwork,
@@ -11,6 +12,7 @@ import {
 } from './data-nodes.ts';
 import { type DataPair, holdsVip, type Outcome } from './data-pair.ts';
 import { lossLimitS } from './judge.ts';
+import { serverFaults } from './server-faults.ts';
 
 const directory = '/root/migration';
 const migrateCommand = 'migrate.sh --yes --password-file password';
@@ -60,9 +62,14 @@ export async function migrate(pair: DataPair): Promise<void> {
   await pair.installScripts(directory);
   await pair.product.prepare(pair.nodes);
   await pair.expectHealthyPair('db1');
-  const output = await runWithoutInterruption(pair, 'Pacemaker: migration', buildMigrateCommand(pair));
-  assert.match(output, /^ok +the replica of \S+ on db2 follows the primary$/m);
+  await runWithoutInterruption(pair, 'Pacemaker: migration', buildMigrateCommand(pair));
+  const log = await run(pair.nodes, 'db1', 'cat /var/lib/kp2pcm/cluster/migrate.log');
+  assert.match(log, / ok +the replica of \S+ on db2 follows the primary$/m);
 }
+
+/** Returns the MIGRATION.md of the plan that was applied last. */
+export const readReport = ({ nodes }: DataPair): Promise<string> =>
+  run(nodes, 'db1', `cat /root/update/MIGRATION.md 2>/dev/null || cat ${directory}/MIGRATION.md`);
 
 /** Runs migrate.sh of these sources on the cluster, which another release may have made. */
 export async function updateCluster(pair: DataPair): Promise<void> {
@@ -162,22 +169,15 @@ async function killAndRejoinPrimary(pair: DataPair, primary: NodeName): Promise<
   return death;
 }
 
-/** Kills the server process on the primary, and returns the node that has the primary afterwards. */
+/** Kills the server process on the primary. The pair must get over that by itself. Returns the node of the primary. */
 async function crashServerProcess(pair: DataPair, primary: NodeName): Promise<NodeName> {
-  const { nodes, product } = pair;
-  const { processCrash } = product;
-  if (!processCrash) return primary;
+  if (!pair.product.faults) return primary;
   await pair.measure('Pacemaker: crash of the server process', async () => {
-    await run(nodes, primary, processCrash.script);
+    await serverFaults.crash(pair, primary);
     await pair.waitForWrites();
-    await pair.waitOn(peerOf(primary), "! crm_simulate -SL | grep ' action: '");
+    await waitForRest(pair);
   });
   const [next = primary] = await pair.findHolders();
-  if (!processCrash.mayRecoverInPlace) assert.notEqual(next, primary);
-  if (!(await nodes.isOn(primary))) {
-    await nodes.powerOn(primary);
-    await product.rejoinAfterCrash?.(nodes, primary);
-  } else await run(nodes, primary, processCrash.cleanup);
   await waitUntilProtected(pair, next);
   return next;
 }
@@ -241,7 +241,7 @@ export async function updateAndRollBack(pair: DataPair): Promise<void> {
   await migrate(pair);
   await pair.installScripts('/root/update', { release: '' });
   await runWithoutInterruption(pair, 'Pacemaker: update', buildMigrateCommand(pair), '/root/update');
-  // The archived script does not know the guard of the replica, so it must name the current one and change nothing.
+  // The archived script does not know the agents of this release, so it must name the current one and change nothing.
   const refusal = await runWithoutInterruption(
     pair,
     'Pacemaker: archived rollback.sh',

@@ -1,11 +1,13 @@
 import assert from 'node:assert/strict';
+import { announcesWaitForCurrentCopy, readAnnouncedTimeS } from './announced-times.ts';
 import { waitForRest } from './cluster-rest.ts';
 import type { NodeName } from './data-nodes.ts';
 import { type DataPair, succeedsInTime } from './data-pair.ts';
-import { findRound, judgeEvent, mustStayWritable } from './judge.ts';
-import { checkCommand, waitUntilProtected } from './pacemaker-events.ts';
+import { findRound, hasTimeLimit, judgeEvent, mustStayWritable } from './judge.ts';
+import { checkCommand, readReport, waitUntilProtected } from './pacemaker-events.ts';
 import { type EventName, lastsUntilRepair } from './sequence.ts';
 import { causes } from './sequence-events.ts';
+import { serverFaults } from './server-faults.ts';
 import { measureOverlap } from './write-counts.ts';
 import { Writers } from './writers.ts';
 
@@ -17,6 +19,13 @@ export async function playSequence(pair: DataPair, events: readonly EventName[])
   const { nodes, product } = pair;
   const probes =
     product.pace.protocol === 'nfs' ? undefined : Writers.probeNodes(nodes.network, product.pace);
+  const report = await readReport(pair);
+  // The times of DRBD say nothing, because it runs in slow kernels.
+  const isTimed = product.slowness === 1;
+  assert.ok(
+    !isTimed || announcesWaitForCurrentCopy(report),
+    'the report does not say when the cluster waits',
+  );
   let [primary = 'db1'] = await pair.findHolders();
   try {
     for (const [index, event] of events.entries()) {
@@ -25,15 +34,20 @@ export async function playSequence(pair: DataPair, events: readonly EventName[])
       const isRepaired = events[Math.max(index - 1, 0)] === 'repair';
       if (!isRepaired && !round.some(lastsUntilRepair)) await waitUntilProtected(pair, primary);
       const remark = await causes[event](pair, primary);
+      // The cluster is idle until a monitor has noticed such a fault.
+      if (event in serverFaults)
+        await succeedsInTime(pair.waitForWrites(mustStayWritable(event, round) ? 400 : 20));
       if (!endsAtOnce.includes(event)) await waitForRest(pair);
       const canWrite = await succeedsInTime(pair.waitForWrites(mustStayWritable(event, round) ? 60 : 2));
       const holders = await pair.findHolders();
       const primaries = await pair.findNodes(product.isPrimary);
       const next: NodeName | undefined = primaries.find((node) => holders.includes(node)) ?? primaries[0];
       const twoPrimariesS = measureOverlap(probes?.writes.splice(0) ?? []);
+      const announcedS = isTimed ? readAnnouncedTimeS(report, event) : Infinity;
       const notes = [
         next ? `primary on ${next}` : 'no primary',
         twoPrimariesS > 0 && `two writable servers for ${twoPrimariesS} s`,
+        isTimed && hasTimeLimit(event, round) && `announced ${announcedS} s`,
         remark,
       ];
       const counts = await pair.recordOutcome(
@@ -41,10 +55,9 @@ export async function playSequence(pair: DataPair, events: readonly EventName[])
         next,
       );
       const hasPrimaryMoved = next !== undefined && next !== primary;
-      const isRedis = product.pace.protocol === 'redis';
       const seen = {
         ...counts,
-        isRedis,
+        announcedS,
         event,
         primaries,
         holders,

@@ -18,8 +18,6 @@ export interface Product {
   readonly closeReplication: string;
   /** The manual's commands for a replica that does not follow by itself. */
   readonly rejoinReplica?: string;
-  /** The manual's commands for a crashed primary that stays out of the cluster, although no other node has taken over. */
-  readonly startCrashedPrimary?: string;
   readonly pace: WritePace;
   /** Multiplies all time limits, for nodes that are slow. */
   readonly slowness: number;
@@ -45,11 +43,14 @@ export interface Product {
   rejoinAfterCrash?(nodes: DataNodes, node: NodeName): Promise<void>;
   /** Tells whether both nodes have the same data. The default looks for the primary's records on the replica. */
   haveSameData?(nodes: DataNodes): Promise<boolean>;
-  /** How to kill the server process, and what the manual runs on that node afterwards. */
-  readonly processCrash?: {
-    readonly script: string;
-    readonly mayRecoverInPlace: boolean;
-    readonly cleanup: string;
+  /** What server-faults.ts needs to know about a database. */
+  readonly faults?: {
+    /** The name of the server's processes. */
+    readonly process: string;
+    /** Lowers the limit of connections to a number that one client can reach. */
+    readonly limitConnections?: string;
+    /** Makes the server need new disk space, which its few records would do only much later. */
+    readonly needDiskSpace?: string;
   };
   afterRollback?(nodes: DataNodes): Promise<void>;
 }

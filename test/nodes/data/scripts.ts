@@ -12,6 +12,8 @@ import { nodeNames } from './data-nodes.ts';
 type Files = Readonly<Record<string, string>>;
 type Script = { readonly name: string; readonly text: string };
 
+const isScriptOrReport = (name: string): boolean => name.endsWith('.sh') || name === 'MIGRATION.md';
+
 /** Translates the files of both nodes with these sources. */
 export function generateScripts(files: Files, yaml: string): Script[] {
   const { plan, diagnostics } = translate({
@@ -25,7 +27,7 @@ export function generateScripts(files: Files, yaml: string): Script[] {
     options: { companion: parseKp2pcmYaml(yaml) },
   });
   assert.ok(plan, JSON.stringify(diagnostics));
-  return emitArtefacts(plan).filter(({ name }) => name.endsWith('.sh'));
+  return emitArtefacts(plan).filter(({ name }) => isScriptOrReport(name));
 }
 
 /** Translates them with the built command of another checkout. */
@@ -40,7 +42,7 @@ export function generateScriptsOfRelease(checkout: string, files: Files, yaml: s
     const { stderr } = spawnSync(process.execPath, words, { cwd, encoding: 'utf8' });
     assert.ok(readdirSync(cwd).includes('out'), stderr);
     return readdirSync(join(cwd, 'out'))
-      .filter((name) => name.endsWith('.sh'))
+      .filter(isScriptOrReport)
       .map((name) => ({ name, text: readFileSync(join(cwd, 'out', name), 'utf8') }));
   } finally {
     rmSync(cwd, { recursive: true });

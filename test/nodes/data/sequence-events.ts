@@ -7,6 +7,7 @@ import { lossLimitS } from './judge.ts';
 import { updateCluster } from './pacemaker-events.ts';
 import { repairPair } from './repair.ts';
 import type { EventName } from './sequence.ts';
+import { serverFaults } from './server-faults.ts';
 
 /** A replica that has missed the writes of this time cannot be promoted within the limit. */
 export const ageingMs = (lossLimitS + 3) * 1000;
@@ -97,6 +98,7 @@ export const causes: Readonly<Record<EventName, Cause>> = {
     const stopped = await administer(pair, primary, `pcs cluster stop ${scope}`);
     return stopped + (await administer(pair, primary, `pcs cluster start ${scope === '--all' ? scope : ''}`));
   },
+  ...serverFaults,
   update: updateCluster,
   repair: repairPair,
 };

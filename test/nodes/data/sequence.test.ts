@@ -15,7 +15,7 @@ describe('a random sequence of events', () => {
     for (const seed of seeds) {
       const events = generateSequence(seed, 40);
       expect(events.filter((event) => event !== 'repair').length).toBeGreaterThanOrEqual(40);
-      expect(eventNames.filter((name) => !events.includes(name))).toEqual(['update']);
+      expect(eventNames.filter((name) => !events.includes(name))).toEqual(['hang', 'update']);
       expect(events.at(-1)).toBe('repair');
     }
   });
@@ -33,8 +33,14 @@ describe('a random sequence of events', () => {
     const findMissing = (fault: string) =>
       eventNames.filter((name) => !isReplicaFault(name) && !pairs.has(`${fault},${name}`));
     for (const fault of ['break', 'stall', 'short-stall'])
-      expect(findMissing(fault)).toEqual(['boot-replica', 'update']);
-    expect(findMissing('replica-off')).toEqual(['reboot-replica', 'cut', 'restart-replica', 'update']);
+      expect(findMissing(fault)).toEqual(['boot-replica', 'hang', 'update']);
+    expect(findMissing('replica-off')).toEqual([
+      'reboot-replica',
+      'cut',
+      'restart-replica',
+      'hang',
+      'update',
+    ]);
   });
 
   it('lets an old replica boot alone with most seeds', () => {

@@ -3,25 +3,42 @@ import { createSeededRandom, toShuffled } from '../prove/random-numbers.ts';
 /** After these events, the replica lacks writes until the next `repair`. */
 const replicaFaults = ['break', 'stall', 'short-stall', 'replica-off'] as const;
 /** With healthy replication, the replica must take over after these events. */
-const failovers = ['fail-check', 'move', 'ban', 'reboot-primary', 'kill-primary'] as const;
+const failovers = [
+  'fail-check',
+  'move',
+  'ban',
+  'reboot-primary',
+  'kill-primary',
+  'full-disk',
+  'lost-link',
+] as const;
 const otherDisturbances = [
   'reboot-replica',
   'cut',
   'restart-primary',
   'restart-replica',
   'stop-cluster',
+  'overload',
+  'crash',
 ] as const;
 const disturbances = [...failovers, ...otherDisturbances];
 
-/** sequence-events.ts describes each event. `update` is never chosen at random. */
-export const eventNames = [...replicaFaults, ...disturbances, 'boot-replica', 'update', 'repair'] as const;
+/** sequence-events.ts describes each event. `hang` and `update` are never chosen at random. */
+export const eventNames = [
+  ...replicaFaults,
+  ...disturbances,
+  'boot-replica',
+  'hang',
+  'update',
+  'repair',
+] as const;
 export type EventName = (typeof eventNames)[number];
 
 const isOneOf = (names: readonly EventName[]) => (event: EventName) => names.includes(event);
 export const isReplicaFault = isOneOf(replicaFaults);
 export const isFailover = isOneOf(failovers);
-/** A node loses its power in these events, so asynchronous replication may lose the last writes. */
-export const isCrash = isOneOf(['kill-primary', 'cut']);
+/** The primary ends without a handover in these events, so asynchronous replication may lose the last writes. */
+export const isCrash = isOneOf(['kill-primary', 'cut', 'crash', 'full-disk', 'lost-link', 'hang']);
 export const lastsUntilRepair = (event: EventName): boolean =>
   isReplicaFault(event) || isCrash(event) || event === 'fail-check';
 const needsReplica = isOneOf(['reboot-replica', 'restart-replica', 'cut']);

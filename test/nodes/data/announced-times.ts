@@ -1,0 +1,46 @@
+import type { EventName } from './sequence.ts';
+
+/** The report's figure for a dead node leaves out the time of the fencing device. The test's power switch needs this. */
+const fencingDeviceS = 2;
+
+const stop = 'The active node stops';
+const failedCheck = 'A check without a weight fails';
+
+/**
+ * For each event that may stop the writes, the rows of MIGRATION.md that can announce it. The first row that exists
+ * counts. Up to 0.6.0, a report had no rows for the server's own faults, which were then only a failed check.
+ */
+const rowsByEvent: Partial<Record<EventName, readonly string[]>> = {
+  move: [stop],
+  ban: [stop],
+  'reboot-primary': [stop],
+  'fail-check': [failedCheck],
+  'kill-primary': ['The active node dies'],
+  cut: ['The nodes lose contact'],
+  'lost-link': ['The active node loses its link'],
+  crash: ['The server process crashes', failedCheck],
+  'full-disk': ['The disk of the primary is full', failedCheck],
+  hang: ['The server hangs', failedCheck],
+};
+
+/** Returns the time without writes that the text of MIGRATION.md announces. It is 0 for an event that it omits. */
+export function readAnnouncedTimeS(report: string, event: EventName): number {
+  const rows = report.split('\n').map((line) =>
+    line
+      .split('|')
+      .slice(1, -1)
+      .map((cell) => cell.trim()),
+  );
+  // The first table has a column for each profile. The others have this plan last, and their times include the first's.
+  const readTime = (cells: readonly string[]): number =>
+    Number(/([\d.]+) s$/.exec((cells.length === 4 ? cells[2] : cells.at(-1)) ?? '')?.[1] ?? 0);
+  for (const title of rowsByEvent[event] ?? []) {
+    const times = rows.filter(([first]) => first?.startsWith(title)).map(readTime);
+    if (times.length > 0)
+      return Math.max(...times) + (['kill-primary', 'cut'].includes(event) ? fencingDeviceS : 0);
+  }
+  return 0;
+}
+
+export const announcesWaitForCurrentCopy = (report: string): boolean =>
+  /waits on purpose if no replica is current|If no copy is current, the database stays down/.test(report);
