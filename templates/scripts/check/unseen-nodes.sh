@@ -22,11 +22,13 @@ add_vips_of_unreachable_nodes() {
   done
 }
 
-# True if another machine answers for the VIP. ARP passes a firewall that drops pings.
+# True if another machine answers for the VIP. ARP and neighbour discovery pass a firewall that drops pings.
 does_vip_answer() { # RESOURCE
   local address=${parameter_of["$1 ip"]} interface=${plan["place $1 $this_node"]:-}
   [[ $(arping -D -c 1 -w 1 -I "${interface%/*}" "$address" 2>&1) == *'reply from'* ]] ||
-    ping -c 1 -W 1 "${plan["key $1 $this_node"]:-$address}" &>/dev/null
+    ping -c 1 -W 1 "${plan["key $1 $this_node"]:-$address}" &>/dev/null ||
+    # The ping has made the kernel verify the entry, so an outdated one is gone at the next run.
+    [[ $address == *:* && $(ip neighbour show "$address") == *lladdr*@(REACHABLE|DELAY|PROBE)* ]]
 }
 
 # Describes a VIP that no node was found to hold. Prints nothing if it answers from a node that is out of sight.
