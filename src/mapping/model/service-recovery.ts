@@ -29,11 +29,15 @@ export function describeRestartPolicy(service: string): string {
 export const stopThatNeverBlocks: ServiceOperation = { name: 'stop', timeout: '5s', onFail: 'ignore' };
 
 /**
- * The stop operation of a cloned systemd unit that stops after the VIPs have moved. The timeout is that of pcs, and
- * exceeds the 90 s after which systemd kills a unit by default. A unit with a longer TimeoutStopSec keeps that time,
- * because Pacemaker ignores the timeout and systemd goes on.
+ * Returns the stop operation of a cloned systemd unit that stops after the VIPs have moved. Its timeout is 10 s longer
+ * than the time after which systemd kills the unit. It is never below the 100 s that pcs gives a unit, which suit
+ * systemd's default of 90 s. Pacemaker ignores a stop that takes even longer, and systemd finishes it.
+ * @param unitTimeoutsMs The unit's TimeoutStopSec on each node of which it is known.
  */
-export const stopAfterMove: ServiceOperation = { name: 'stop', timeout: '100s', onFail: 'ignore' };
+export function buildStopAfterMove(unitTimeoutsMs: readonly number[]): ServiceOperation {
+  const timeoutS = Math.ceil(Math.max(90_000, ...unitTimeoutsMs) / 1000) + 10;
+  return { name: 'stop', timeout: `${timeoutS}s`, onFail: 'ignore' };
+}
 
 /**
  * The stop operation of a systemd unit that must never run on two nodes, because it may write to shared data.

@@ -1,0 +1,85 @@
+import { describe, expect, it } from 'vitest';
+import { translate } from '../../src/pipeline/run-stages.ts';
+import { getResourceLookupTables } from '../../src/plan/contents.ts';
+import { listServicesThatDelayMoves } from '../../src/plan/downtime-by-event.ts';
+import type { Plan } from '../../src/plan/plan.ts';
+import { isPartOfServiceReadiness } from '../../src/plan/ready-service.ts';
+import { deriveStandInUnits } from '../../src/rehearsal/services.ts';
+import { parseKp2pcmYaml } from '../companion/companion-of.ts';
+import { planNodes } from '../memory-tree.ts';
+import { renderVrrpPair } from '../vrrp-instance.ts';
+import { buildScriptPair, checkBlock, trackCheck } from './script-pair.ts';
+
+const pair = renderVrrpPair({
+  before: 'vrrp_script chk {\nscript "pidof nginx"\n}\n',
+  lines: 'track_script {\nchk\n}',
+});
+
+const readStopTimeout = (plan: Plan | undefined, id: string): string | undefined =>
+  plan &&
+  getResourceLookupTables(plan)
+    .primitive(id)
+    ?.operations.find(({ name }) => name === 'stop')?.options['timeout'];
+
+it('a plan without options gets no resource, constraint or file for a service', () => {
+  const { resources, constraints, colocations, orders, files } = planNodes(pair).plan;
+  expect([...resources, ...constraints, ...colocations, ...orders].filter(isPartOfServiceReadiness)).toEqual(
+    [],
+  );
+  expect(files.filter(({ path }) => path.includes('nginx'))).toEqual([]);
+});
+
+it.each([
+  [undefined, '100s'],
+  [5000, '100s'],
+  [900_000, '910s'],
+])('a cloned unit whose TimeoutStopSec is %s ms gets %s to stop', (stopTimeoutMs, timeout) => {
+  const facts = {
+    ...{ format: 'kp2pcm-facts/1', keepalived: { configuration: '/etc/keepalived/keepalived.conf' } },
+    ...{ addresses: [], servers: [], programs: [], missing: [] },
+  };
+  const describeNode = (name: string, unit: object) => ({
+    'main.sh': '#!/bin/sh\npidof nginx\n',
+    '/kp2pcm-facts.json': JSON.stringify({
+      ...facts,
+      name,
+      units: [{ name: 'nginx', unit: 'nginx', ...unit }],
+    }),
+  });
+  const input = buildScriptPair({
+    ...{ lines: [trackCheck], blocks: checkBlock, manageServices: true },
+    files: describeNode('n1', {}),
+    filesOfSecondNode: describeNode('n2', { stopTimeoutMs }),
+  });
+  expect(readStopTimeout(translate(input).plan, 'nginx')).toBe(timeout);
+});
+
+describe('among several services', () => {
+  const companion = parseKp2pcmYaml(`services:
+  web: { clone: true, agent: systemd:nginx, needed-by: [VI_1] }
+  logs: { clone: true, agent: systemd:vector }
+  cache: { clone: true, agent: systemd:varnish, needed-by: [VI_1] }
+  proxy: { clone: true, agent: systemd:haproxy, after: [cache] }
+  app: { follows: VI_1, agent: systemd:app }
+`);
+  const { plan } = planNodes(pair, { companion });
+
+  it('only the clones without `after` stop after the VIPs, and get a long stop', () => {
+    const ordered = plan.orders.filter(
+      ({ first, secondAction }) => first === 'VI_1' && secondAction === 'stop',
+    );
+    expect(ordered.map(({ second }) => second)).toEqual(['web-clone', 'logs-clone']);
+    const timeouts = ['web', 'logs', 'cache', 'proxy'].map((id) => readStopTimeout(plan, id));
+    expect(timeouts).toEqual(['100s', '100s', '5s', '5s']);
+  });
+
+  it('the report names the others, and their stand-ins stop at once', () => {
+    expect(
+      listServicesThatDelayMoves(plan)
+        .map(({ id }) => id)
+        .sort(),
+    ).toEqual(['app', 'cache', 'proxy']);
+    const slow = deriveStandInUnits(plan, []).filter(({ stopS }) => stopS > 0);
+    expect(slow.map(({ name }) => name)).toEqual(['nginx', 'vector']);
+  });
+});
