@@ -18,6 +18,7 @@ interface CliEnvironment {
   readonly env?: Readonly<Record<string, string>>;
   readonly cwd?: string;
   readonly terminal?: boolean;
+  readonly askPassword?: CliIo['askPassword'];
 }
 
 /** Runs kp2pcm inside the test process, with captured output streams. */
@@ -40,6 +41,7 @@ async function runInProcess(
     stdout: createCapturingStream('stdout'),
     stderr: createCapturingStream('stderr'),
     stdin: generateStdinChunks(),
+    ...(environment.askPassword && { askPassword: environment.askPassword }),
     cwd: environment.cwd,
     env: environment.env ?? {},
     page: () => '<script id="given"></script>',

@@ -119,6 +119,25 @@ mysql -p$X </usr/local/etc/up.sql`,
       expect(readdirSync(workplace.path()).sort()).toEqual(['hosts', 'lb1']);
     });
 
+    it('shows why a login is refused, even if the host says it on standard output', async () => {
+      writeHost('lb1', { login: 'echo "Use the account debian, not root."; exit 142' });
+      expect((await collect('root@lb1')).stderr).toMatch(/status 142\n.*Use the account debian, not root\./);
+    });
+
+    it('finds the Keepalived of a snap, and warns about one in a container', async () => {
+      const start = (program: string, wrapper: string) =>
+        `cp /usr/sbin/keepalived /run/${program}; ${wrapper} /run/${program} -nPf /usr/local/ha.conf >/dev/null 2>&1 &
+        until [[ -s /run/vrrp.pid ]]; do sleep 0.02; done`;
+      const files = { [main]: withScript, 'usr/local/ha.conf': buildSampleKeepalivedConf(100) };
+      writeHost('lb1', { ...files, login: start('keepalived-508', '') });
+      expect((await collect('lb1')).stderr).not.toContain('warning');
+      expect(readDirectory('lb1')[main]).toContain('include /usr/local/ha.conf');
+      writeHost('lb2', { ...files, login: start('keepalived', 'unshare --pid --fork') });
+      const { stderr } = await collect('lb2');
+      expect(stderr).toContain('Keepalived runs in a container');
+      expect(stderr).not.toContain('not running');
+    });
+
     it('follows changes of the node, but replaces an edited copy only with --overwrite', async () => {
       writeHost('lb1', { [main]: withScript, 'usr/local/bin/up': '#!/bin/sh\n' });
       await collect('lb1');

@@ -108,6 +108,8 @@ async function connect(
       // A host that answers, but refuses sudo or lacks Python, must not be taken for a node that is down.
       const isDown = /status 255$|not answered/.test(error.message);
       failures.push({ message, isFatal: !isDown || isResumable(script) });
+      // A wrong password must not be tried on further hosts, which may lock the account.
+      if (!isDown) break;
     }
   }
   return { reached, failures };
@@ -136,12 +138,11 @@ async function runOnHosts(
   const outcome = await runThroughRelays(script, relays, hosts, io);
   if (typeof outcome === 'number') return { exitCode: outcome };
   const { relay, error } = outcome;
+  const when = isResumable(script) ? `within ${pauseLimitS / 60} minutes` : 'again';
   const message = report(collectFindings.connectionLost, {
     summary: `the connection to ${relay.destination} is lost: ${error.message}`,
     detail: error.explain(relay.destination).detail,
-    help: isResumable(script)
-      ? `run the same command within ${pauseLimitS / 60} minutes to resume the script; until then, failover may not be possible`
-      : 'run the same command again to continue; until then, failover may not be possible',
+    help: `run the same command ${when} to continue${script.isCheck ? '' : '; until then, failover may not be possible'}`,
   });
   return { exitCode: exitCodes.toolMissing, diagnostics: [message] };
 }

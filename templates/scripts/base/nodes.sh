@@ -20,8 +20,10 @@ find_reachable_nodes() {
   for node in "${nodes[@]}"; do
     if [[ $'\n'$node_output == *$'\n'"$node "* ]]; then
       reachable_nodes+=("$node")
+    elif [[ -n ${KP_RUN:-} ]]; then
+      warn "$node cannot be reached from the workstation."
     else
-      warn "$node cannot be reached with: $KP_SSH $node"
+      warn "$node cannot be reached. Use kp2pcm run on your workstation, or make this command work: $KP_SSH $node"
     fi
   done
 }

@@ -1,0 +1,59 @@
+import { describe, expect, it } from 'vitest';
+import { findNearestLogins, listCollectedLogins, recordLogin } from '../../src/cli/collect/logins.ts';
+import type { CliIo } from '../../src/cli/session.ts';
+import { buildSampleKeepalivedConf, useTemporaryDirectory } from './cli-run.ts';
+
+const workplace = useTemporaryDirectory();
+
+const buildIo = (cwd: string) =>
+  ({ cwd: workplace.path(cwd), env: { HOME: workplace.path('home') } }) as unknown as CliIo;
+
+function collect(cwd: string, directory: string, destination: string): void {
+  workplace.write({ [`${directory}/kp2pcm-facts.json`]: '{"name":"lb1.example.com"}' });
+  recordLogin({ destination, name: 'lb1.example.com', directory: workplace.path(directory) }, buildIo(cwd));
+}
+
+function findLogins(cwd: string, script: string, node = 'lb1'): string[] {
+  const path = workplace.path(script);
+  return findNearestLogins(node, path, listCollectedLogins(path, buildIo(cwd))).map(
+    ({ destination }) => destination,
+  );
+}
+
+describe('the login for kp2pcm run', () => {
+  it('is the latest one of collect, also for a script that is archived elsewhere', () => {
+    collect('work', 'work/hosts/a', 'root@a');
+    collect('work', 'work/hosts/a', 'admin@a');
+    expect(findLogins('other', 'work/out/migrate.sh', 'lb1.example.com')).toEqual(['admin@a']);
+    expect(findLogins('work', 'archive/2024/rollback.sh')).toEqual(['admin@a']);
+  });
+
+  it('is not that of another site whose nodes have the same names', () => {
+    collect('', 'test/a', 'admin@a');
+    collect('', 'live/b', 'admin@b');
+    expect(findLogins('', 'live/out/migrate.sh')).toEqual(['admin@b']);
+    expect(findLogins('', 'out/migrate.sh').sort()).toEqual(['admin@a', 'admin@b']);
+    collect('first', 'first/c', 'admin@c');
+    expect(findLogins('second', 'second/out/migrate.sh')).not.toContain('admin@c');
+  });
+
+  it('is the name of a collected directory that has no record, unless ssh would take it for an option', () => {
+    workplace.write({ 'a/kp2pcm-facts.json': '{"name":"lb1"}', '-v/kp2pcm-facts.json': '{"name":"lb1"}' });
+    expect(findLogins('', 'out/migrate.sh')).toEqual(['a']);
+  });
+});
+
+it.each([
+  [['missing.sh'], "'missing.sh' cannot be read"],
+  [['lb1.conf'], "'lb1.conf' is not a migrate.sh"],
+  [['migrate.sh'], 'the script does not have the names of its nodes'],
+  [['--login', 'lb1:22', 'migrate.sh'], "'lb1:22' is not a host"],
+  [['migrate.sh', '--password-file', 'gone'], "'gone' cannot be read"],
+])('kp2pcm run %j is refused before it connects', async (words, message) => {
+  workplace.write({ 'lb1.conf': buildSampleKeepalivedConf(100) });
+  workplace.write({ 'migrate.sh': (await workplace.kp2pcm(['lb1.conf'])).stdout });
+  expect(await workplace.kp2pcm(['run', ...words], { env: { KP_SSH: 'false' } })).toMatchObject({
+    exitCode: 2,
+    stderr: expect.stringContaining(message),
+  });
+});
