@@ -1,4 +1,5 @@
 import { openSync, writeSync } from 'node:fs';
+import { ReadStream } from 'node:tty';
 import { tryReadOrUndefined } from './if-readable.ts';
 
 const keys = { interrupt: '\x03', endOfFile: '\x04', eraseLine: '\x15', erase: ['\x7f', '\b'] };
@@ -10,7 +11,6 @@ const keys = { interrupt: '\x03', endOfFile: '\x04', eraseLine: '\x15', erase: [
 export async function askPassword(prompt: string): Promise<string | undefined> {
   const descriptor = tryReadOrUndefined(() => openSync('/dev/tty', 'r+'));
   if (descriptor === undefined) return undefined;
-  const { ReadStream } = await import('node:tty');
   const terminal = new ReadStream(descriptor).setRawMode(true).setEncoding('utf8');
   writeSync(descriptor, prompt);
   const typed: string[] = [];

@@ -7,10 +7,11 @@ import { runCli } from './run.ts';
 import { exitCodes } from './session.ts';
 
 /**
- * Exits after a failed write to standard output. A pipe that its reader closed early, as `head` does, is not an error.
+ * Exits after a failed write to standard output. A pipe that its reader closed early, as `head` does, is not an error,
+ * and must not interrupt the script of `kp2pcm run`.
  */
-function exitOnWriteError(error: NodeJS.ErrnoException): never {
-  if (error.code === 'EPIPE') process.exit();
+function exitOnWriteError(error: NodeJS.ErrnoException): void {
+  if (error.code === 'EPIPE') return;
   process.stderr.write(`kp2pcm: cannot write the output: ${error.message}\n`);
   process.exit(exitCodes.wrongUse);
 }

@@ -24,6 +24,9 @@ const vips = expectedPings.map(({ address }) => address);
 /** Matches the order with which the script lets the other node act at the same moment as its own. */
 const goSignal = /"stdin": ?"go\\n"/;
 
+/** Matches output of the script. Other messages have the same words, because they carry copies of the scripts. */
+const matchOutput = (text: string) => new RegExp(`^\\{"type": "script".*${text}`);
+
 describe.skipIf(!canRunClusterTests())('when kp2pcm run loses its connection', () => {
   let cluster: LiveCluster;
   let workstation: CompanyWorkstation;
@@ -66,16 +69,18 @@ describe.skipIf(!canRunClusterTests())('when kp2pcm run loses its connection', (
     });
 
   it.each([
-    ['preflight', /== preflight/, false],
-    ['a question', /Type yes/, false],
-    ['backup', /== backup/, true],
-    ['prepare', /Reading package lists/, false],
-    ['cluster', /\\npcs host auth|== cluster/, true],
-    ['configure', /== configure/, false],
-    ['cutover', /== cutover/, false],
-  ])('at %s, the VIPs are not disturbed, and the next run gets further', (step, pattern, isSilent) =>
-    expectUndisturbedVips(step, () => breakAt(migrate, pattern, { isSilent })),
-  );
+    ['preflight', matchOutput('== preflight'), false],
+    ['preflight', matchOutput('Type yes'), false],
+    ['backup', matchOutput('== backup'), true],
+    ['prepare', /"stdout": ?"Reading package lists/, false],
+    ['cluster', matchOutput('== cluster'), true],
+    ['configure', matchOutput('== configure'), false],
+    ['cutover', matchOutput('== cutover'), false],
+  ])('in the %s step, at %s, the VIPs are not disturbed', async (step, pattern, isSilent) => {
+    await expectUndisturbedVips(step, () => breakAt(migrate, pattern, { isSilent }));
+    const log = await cluster.run('lb1', 'cat /var/lib/kp2pcm/cluster/migrate.log');
+    expect(log.split('Running migrate.sh').at(-1)).toContain(`== ${step}`);
+  });
 
   it('while Keepalived is suspended, Keepalived resumes on both nodes', async () => {
     await expectAnsweringVips('suspended', async () => {
@@ -97,12 +102,12 @@ describe.skipIf(!canRunClusterTests())('when kp2pcm run loses its connection', (
 
   it('in the check step, the same command completes the migration', () =>
     expectUndisturbedVips('check', async () => {
-      await breakAt(migrate, /== check/);
+      await breakAt(migrate, matchOutput('== check'));
       expect((await workstation.kp2pcm(...migrate)).stdout).toContain('Done.');
     }));
 
   it('in the drill, the node comes back from standby', async () => {
-    await breakAt(['run', 'migration/check.sh', '--drill'], /has left lb1/);
+    await breakAt(['run', 'migration/check.sh', '--drill'], matchOutput('has left lb1'));
     await waitUntilRelaysHaveEnded();
     await waitForVipsOnPreferredNodes(cluster, setup);
     expect((await workstation.kp2pcm('run', 'migration/check.sh', '--brief')).stdout).toMatch(/^OK - /);
@@ -111,9 +116,9 @@ describe.skipIf(!canRunClusterTests())('when kp2pcm run loses its connection', (
   it('in the rollback, the VIPs answer, and the same command completes it', async () => {
     const rollback = ['run', 'migration/rollback.sh', '--destroy-cluster'];
     await expectAnsweringVips('rollback.sh', async () => {
-      await breakAt(rollback, /== maintenance/);
+      await breakAt(rollback, matchOutput('== maintenance'));
       await breakAt(rollback, goSignal);
-      await breakAt(rollback, /== (?:stop|destroy) the cluster/);
+      await breakAt(rollback, matchOutput('== (?:stop|destroy) the cluster'));
       await workstation.kp2pcm(...rollback);
     });
     await expectKeepalivedToRunAgain(cluster);
@@ -140,7 +145,7 @@ describe.skipIf(!canRunClusterTests())('when kp2pcm run loses its connection', (
     await workstation.kp2pcm('--plain', '--manage-services', '-o', 'plain', ...workstation.aliases);
     const plainMigrate = ['run', 'plain/migrate.sh'];
     await expectUndisturbedVips('plain migrate.sh', async () => {
-      await breakAt(plainMigrate, /3\. Create the cluster/);
+      await breakAt(plainMigrate, matchOutput('Create the cluster'));
       // A full script would have stopped after this time.
       await pause(20_000);
       await breakAt(plainMigrate, /"command": ?"pkill -STOP/, { isSilent: true });
