@@ -41,6 +41,14 @@ describe('the output of a command', () => {
   });
 });
 
+it('a repeated warning is shown once, and does not look like a problem', () => {
+  const { output } = createWorld('pair').callScriptFunctions(
+    'migrate.sh',
+    'warn a b; problem c; warn a b; warn a',
+  );
+  expect(output).toBe('Warning: a b\n!! c\nWarning: a\n');
+});
+
 describe('preflight, with a name that resolves to 127.0.1.1 and one that does not resolve,', () => {
   function runPreflight(name: string, hosts: string) {
     const world = createWorld(name);

@@ -72,8 +72,15 @@ log() { # MESSAGE
   { printf '%(%F %T)T %s\n' -1 "$*" >>"$log_file"; } 2>/dev/null || true
 }
 
-# The script goes on after a warning. An alert is about something that makes it fail.
-warn() { say "Warning: $*" >&2; }
+# The script goes on after a warning. Some checks run in several steps, so a repeated warning goes only to the log.
+shown_warnings=$'\n'
+warn() {
+  if [[ $shown_warnings == *$'\n'"$*"$'\n'* && $dry_run == no ]]; then log "Warning: $*" && return 0; fi
+  shown_warnings+=$*$'\n'
+  say "Warning: $*" >&2
+}
+
+# Reports something that makes the script fail.
 alert() { say "!! $*" >&2; }
 
 die() {

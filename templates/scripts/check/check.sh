@@ -29,7 +29,7 @@ test_node_failover() { # NODE
     if [[ $key == 'runs '* && " ${pacemaker[$key]} " == *" $1 "* ]]; then running+="${key#runs } "; fi
   done
   while read -r text; do
-    if [[ -n $text ]]; then warn "$text"; fi
+    if [[ -n $text ]]; then say "Warning: $text" >&2; fi # It is repeated before each question.
   done <<<"${plan[drill_warnings]:-}"
   confirm "Put $1 on standby? These resources will move or stop:$running"
   say "== standby of $1"

@@ -36,6 +36,8 @@ done
 record_and_run() { # PROGRAM ARGUMENT...
   # The calls that the stubs themselves make are not recorded.
   if [[ ! -v stub_status ]]; then stand_in "$@" || return; fi
+  # Like the install of uutils, refuse to replace a file with the content of a pipe.
+  if [[ $1 == install && ${*: -2:1} == /dev/stdin && -e ${*: -1} ]]; then return 1; fi
   command "$@"
 }
 

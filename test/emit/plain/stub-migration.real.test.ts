@@ -196,4 +196,7 @@ it('a plain migrate.sh that was made from one file takes the node names, and wri
   world.runToEnd('migrate.sh', { words: expected.nodes });
   expect(world.describeState()).toEqual(describeHealthyState('pacemaker', expected));
   expect(world.runToEnd('rollback.sh').describeState()).toEqual(describeHealthyState('keepalived', expected));
+  // The second run finds the rollback.sh of the first one.
+  world.runToEnd('migrate.sh', { words: expected.nodes });
+  expect(world.readFile('scripts/rollback.sh.~1~')).toBe(world.readFile('scripts/rollback.sh'));
 });
