@@ -44,8 +44,8 @@ describe('the first part of the report', () => {
       lb1: single.lb1 + buildInstanceWithTwoVips(100),
       lb2: single.lb2 + buildInstanceWithTwoVips(150),
     });
-    expect(renderReportFirstPage(plan)).toContain('copy this directory to lb2.');
-    expect(renderReportFirstPage(pair)).toContain('copy this directory to lb1.');
+    expect(renderReportFirstPage(plan)).toContain('copy the directory to lb2 and');
+    expect(renderReportFirstPage(pair)).toContain('copy the directory to lb1 and');
   });
 
   test('lists the packages that migrate.sh installs', () => {
