@@ -32,6 +32,7 @@ case $name in
   mistakes) run test/tools/mistakes.ts "$@" ;;
   prove:data) run test/nodes/data/main.ts "$@" ;;
   prove:nfs) run test/nodes/nfs/main.ts "$@" ;;
+  prove:services) run test/nodes/services/main.ts "$@" ;;
   quiet-diffs) run test/tools/quiet-diffs.ts "$@" ;;
   releases) run test/tools/releases/main.ts "$@" ;;
   sabotage) run test/tools/sabotage/main.ts "$@" ;;

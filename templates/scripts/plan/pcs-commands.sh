@@ -49,8 +49,8 @@ record_planned_command() { # PROGRAM WORD...
       word=${BASH_REMATCH[1]}
       planned[constraints]+=" $word" planned["create $word"]=$command planned["words $word"]=${*:3}
       if [[ $3 == colocation ]]; then id=$5; fi
-      # A weight is a finite score that a check or a service decides.
-      if [[ $* != *' not_defined '* && $* =~ \ score=(-?[0-9]+)\  ]]; then
+      # A weight is a finite score that a check or a service decides. The other finite scores only delay a move.
+      if [[ $* != *' '@(not_defined |kp_ready_)* && $* =~ \ score=(-?[0-9]+)\  ]]; then
         planned["weights $id"]+=" $word:${BASH_REMATCH[1]}"
       fi
       if [[ $* != *' or '* && $* =~ \#uname\ eq\ ([^ ]+) ]]; then planned["only on $word"]=${BASH_REMATCH[1]}; fi

@@ -48,6 +48,7 @@ export function listParts(seed: number): Part[] {
     ...live
       .filter((name) => name !== 'kernel' && !runsInCi.includes(name))
       .map((name) => [`live/${name}`, vitest(`test/nodes/live/${name}.test.ts`)] as const),
+    ['live/managed-services', tool('prove:services --without-keepalived')],
     ...['fast', 'plain'].map(
       (form) =>
         [
