@@ -1,14 +1,24 @@
 import { getResourceLookupTables, listPrimitivesInGroupOrClone } from '../plan/contents.ts';
 import type { Plan } from '../plan/plan.ts';
+import { unwrapAgent } from '../plan/wrapped-agents.ts';
 
-/** Maps each followed clone that the plan creates to its agent and parameters. Pacemaker restarts it if they change. */
+/**
+ * Maps each followed clone that the plan creates to its agent and parameters. Pacemaker restarts it if they change.
+ * migrate.sh adds a wrapper without a restart.
+ */
 function describeServers(plan: Plan): Map<string, string> {
   const { byId } = getResourceLookupTables(plan);
   const clones = (plan.followed ?? []).map(({ resource }) => resource).filter((id) => byId.has(id));
   return new Map(
     clones.map((id) => {
       const [primitive] = listPrimitivesInGroupOrClone(plan, id);
-      return [id, JSON.stringify([primitive?.agent, Object.entries(primitive?.attributes ?? {}).sort()])];
+      return [
+        id,
+        JSON.stringify([
+          unwrapAgent(primitive?.agent ?? ''),
+          Object.entries(primitive?.attributes ?? {}).sort(),
+        ]),
+      ];
     }),
   );
 }

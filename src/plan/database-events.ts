@@ -5,6 +5,7 @@ import { getResourceLookupTables } from './contents.ts';
 import { parseDurationMs } from './detection-time.ts';
 import type { Followed, PlanBody } from './plan.ts';
 import { findPromotionTime } from './promotion-time.ts';
+import { isDatabaseWrapper } from './wrapped-agents.ts';
 
 /** A server that neither answers nor makes progress for this long has failed. It is the timeout of the monitors. */
 export const hangLimitS = 120;
@@ -18,14 +19,14 @@ export interface DatabaseEvent {
   readonly downtimeMs: number;
 }
 
-/** Returns nothing for a clone other than the PostgreSQL or Redis of the plan. */
+/** Returns nothing for a clone that does not run through the wrapper of PostgreSQL or Redis. */
 export function estimateDatabaseEvents(plan: PlanBody, { group, resource }: Followed): DatabaseEvent[] {
   const { byId, primitive } = getResourceLookupTables(plan);
   const clone = byId.get(resource);
   const time = findPromotionTime(plan, group);
-  const monitor =
-    clone?.kind === 'clone' && primitive(clone.of)?.operations.find(({ name }) => name === 'monitor');
-  if (!time || !monitor) return [];
+  const server = clone?.kind === 'clone' ? primitive(clone.of) : undefined;
+  const monitor = server?.operations.find(({ name }) => name === 'monitor');
+  if (!time || !monitor || !isDatabaseWrapper(server?.agent ?? '')) return [];
   const [intervalMs = 0, timeoutMs = 0] = ['interval', 'timeout'].map((name) =>
     parseDurationMs(monitor.options[name] ?? '0'),
   );

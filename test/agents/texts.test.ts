@@ -1,6 +1,6 @@
 import { execFileSync } from 'node:child_process';
 import { describe, expect, it } from 'vitest';
-import { localCausesByAgent } from '../../src/plan/wrapped-agents.ts';
+import { isDatabaseWrapper, localCausesByAgent } from '../../src/plan/wrapped-agents.ts';
 import { type AgentName, agentText, findTargetOfAgentAlias } from '../../templates/agents/index.ts';
 import { getAgentPath, shellAgents } from './agent-sandbox.ts';
 
@@ -18,25 +18,27 @@ describe.each(shellAgents)('the agent %s', (name) => {
   });
 
   // A wrapper prints the metadata of the distribution's agent.
-  it.skipIf(name === 'mail' || name in localCausesByAgent || name.startsWith('retry-'))(
-    'describes each parameter that it reads, and has a help text',
-    () => {
-      const getActionOutput = (action: string) =>
-        execFileSync('/bin/sh', [agent, action], { encoding: 'utf8' });
-      const described = [...getActionOutput('meta-data').matchAll(/<parameter name="(\w+)"/g)].map(
-        ([, parameter]) => parameter,
-      );
-      const read = [...agentText[name].matchAll(/OCF_RESKEY_(\w+):-/g)].map(([, parameter]) => parameter);
-      const resourceParameters = read.filter((parameter) => !parameter?.startsWith('CRM_'));
-      // The agents vip, address and addresses share their code, but not all their parameters. Expect the parameter
-      // `addresses` only in the metadata of the agent `addresses`, and the other parameters only in the other two.
-      const isList = name === 'addresses';
-      const expectedParameters =
-        isList || name === 'address' || name === 'vip'
-          ? resourceParameters.filter((each) => (each === 'addresses') === isList)
-          : resourceParameters;
-      expect(described).toEqual(expect.arrayContaining(expectedParameters));
-      expect(getActionOutput('help')).toMatch(/^usage: /);
-    },
-  );
+  it.skipIf(
+    name === 'mail' ||
+      name in localCausesByAgent ||
+      name.startsWith('retry-') ||
+      isDatabaseWrapper(`ocf:kp2pcm:${name}`),
+  )('describes each parameter that it reads, and has a help text', () => {
+    const getActionOutput = (action: string) =>
+      execFileSync('/bin/sh', [agent, action], { encoding: 'utf8' });
+    const described = [...getActionOutput('meta-data').matchAll(/<parameter name="(\w+)"/g)].map(
+      ([, parameter]) => parameter,
+    );
+    const read = [...agentText[name].matchAll(/OCF_RESKEY_(\w+):-/g)].map(([, parameter]) => parameter);
+    const resourceParameters = read.filter((parameter) => !parameter?.startsWith('CRM_'));
+    // The agents vip, address and addresses share their code, but not all their parameters. Expect the parameter
+    // `addresses` only in the metadata of the agent `addresses`, and the other parameters only in the other two.
+    const isList = name === 'addresses';
+    const expectedParameters =
+      isList || name === 'address' || name === 'vip'
+        ? resourceParameters.filter((each) => (each === 'addresses') === isList)
+        : resourceParameters;
+    expect(described).toEqual(expect.arrayContaining(expectedParameters));
+    expect(getActionOutput('help')).toMatch(/^usage: /);
+  });
 });

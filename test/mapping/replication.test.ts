@@ -43,14 +43,21 @@ describe('a replicated resource', () => {
     expect(findResource(result, 'db-clone')?.meta).toMatchObject({ promotable: 'true', notify: 'true' });
     expect(getResourceLookupTables(getPlan(result)).primitive('db')?.operations).toEqual(
       expect.arrayContaining([
-        { name: 'monitor', options: { interval: '5s', role: 'Promoted', timeout: '60s' } },
-        { name: 'monitor', options: { interval: '6s', role: 'Unpromoted', timeout: '60s' } },
+        { name: 'monitor', options: { interval: '5s', role: 'Promoted', timeout: '120s' } },
+        { name: 'monitor', options: { interval: '6s', role: 'Unpromoted', timeout: '120s' } },
         { name: 'promote', options: { timeout: '5min' } },
       ]),
     );
     expect(getPlan(result).manualSteps.map(({ title }) => title)).not.toContain(
       'Create db-clone in the cluster',
     );
+  });
+
+  it('runs through a wrapper, whose arrival is no restart for kp2pcm diff', () => {
+    const plan = getPlan(translateYaml(fencing + follow(redis)));
+    const earlier = JSON.parse(JSON.stringify(plan).replaceAll('ocf:kp2pcm:redis', 'ocf:heartbeat:redis'));
+    expect(getResourceLookupTables(plan).primitive('db')?.agent).toBe('ocf:kp2pcm:redis');
+    expect(describeChangedReplication(earlier, plan)).toEqual([]);
   });
 
   it('counts in the fencing race by itself, because a failed check can stop its VIPs', () => {

@@ -20,7 +20,7 @@ check_primaries() {
 }
 
 check_replicas() {
-  local clone node text primaries
+  local clone node text primaries print=say
   for clone in ${plan[followed]}; do
     if [[ -z $(list_nodes_with_copy "$clone") ]]; then continue; fi
     wait_for_replicas "$clone" "${patience:-10}" || true
@@ -42,7 +42,9 @@ check_replicas() {
       fi
     done < <(list_findings_about_copies behind)
     while read -r node text; do report_failed_check "$clone on $node: $text"; done < <(list_findings_about_copies problem)
-    while read -r node text; do say "note    $clone on $node: $text"; done < <(list_findings_about_copies warn)
+    # Preflight has shown these warnings already.
+    if [[ $quiet == yes ]]; then print=log; fi
+    while read -r node text; do "$print" "note    $clone on $node: $text"; done < <(list_findings_about_copies warn)
     for node in $(list_nodes_with_role replica); do
       if [[ $'\n'$node_output != *$'\n'"$node behind "* ]]; then report_passed_check "the replica of $clone on $node follows the primary"; fi
     done
@@ -61,5 +63,5 @@ wait_for_replicas() { # CLONE SECONDS
 remind_of_drill() {
   if [[ ${option[drill]:-} == yes || $(cat "$WORK_DIR/drill-passed" 2>/dev/null) == "${nodes[*]}" ]]; then return 0; fi
   say "note    no drill has shown yet that the cluster can start the servers of${plan[followed]}. In a maintenance" \
-    "window, run: bash $WORK_DIR/scripts/check.sh --drill"
+    "window, run: ${KP_RUN:-bash $WORK_DIR/scripts/}check.sh --drill"
 }
