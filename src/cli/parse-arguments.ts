@@ -265,7 +265,7 @@ export const commandDefinitions = {
     options: {
       'Options:': {
         '--login <user@host>': [
-          'use this login instead of those of collect; repeat it for each node; the script runs on the first',
+          'the login of a node; repeat it for each node; the script runs on the first (default: the logins that collect has used)',
           parseNodeNames,
         ],
         ...pickOptionDefinitionsByName(messages, ['--diagnostics', '--color']),

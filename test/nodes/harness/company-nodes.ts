@@ -54,12 +54,6 @@ async function restrictAccess(cluster: LiveCluster, node: string): Promise<void>
   );
   await cluster.writeFile(node, '/etc/hosts', `127.0.0.1 localhost\n${hosts.join('')}`);
   await cluster.writeFile(node, '/etc/nftables.conf', firewall);
-  // PAM would take away the raised CPU priority of the test nodes from everything that runs in a login.
-  await cluster.writeFile(
-    node,
-    '/etc/security/limits.d/tests.conf',
-    '* - priority -10\nroot - priority -10\n',
-  );
   await cluster.run(
     node,
     `echo ${getFullHostName(node)} >/etc/hostname; hostname -F /etc/hostname
