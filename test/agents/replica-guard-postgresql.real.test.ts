@@ -26,7 +26,8 @@ function runProgram(name: string, ...words: readonly string[]): string {
 
 const control = (node: Node, ...words: readonly string[]) =>
   runProgram('pg_ctl', '-w', '-D', node, '-l', `${node}.log`, ...words);
-const query = (node: Node, statement: string) => runProgram('psql', '-qXAt', '-p', ports[node], '-c', statement);
+const query = (node: Node, statement: string) =>
+  runProgram('psql', '-qXAt', '-p', ports[node], '-c', statement);
 const describeStandby = () => query('db1', 'select application_name, state from pg_stat_replication');
 
 async function startStandby(name: string): Promise<void> {
@@ -50,7 +51,12 @@ function runGuard(node: Node, action = 'monitor'): string {
 const waitForMark = (mark: string) => expect.poll(() => runGuard('db1'), { interval: 500 }).toBe(mark);
 
 function writeClusterStubs(): void {
-  const parameters = { bindir, pghost: pathOf('servers'), pgport: '$PORT', pgdata: `${pathOf('servers')}/$NODE` };
+  const parameters = {
+    bindir,
+    pghost: pathOf('servers'),
+    pgport: '$PORT',
+    pgdata: `${pathOf('servers')}/$NODE`,
+  };
   const entries = Object.entries(parameters);
   const pairs = entries.map(([name]) => `<nvpair name="${name}"/>`).join('');
   const answers = entries.map(([name, value]) => `*' ${name} '*) echo "${value}" ;;`).join(' ');
@@ -75,7 +81,11 @@ describe.skipIf(!bindir || !requireRoot('the user postgres'))('the guard of a re
     sandbox = new AgentSandbox('replica-guard', { resource: 'db', max_lag: '10' });
     execFileSync('install', ['-d', '-o', 'postgres', pathOf('servers')]);
     runProgram('initdb', '-N', '-A', 'trust', 'db1');
-    const settings = ["listen_addresses = ''", `unix_socket_directories = '${pathOf('servers')}'`, 'fsync = off'];
+    const settings = [
+      "listen_addresses = ''",
+      `unix_socket_directories = '${pathOf('servers')}'`,
+      'fsync = off',
+    ];
     appendFileSync(pathOf('servers/db1/postgresql.conf'), `${settings.join('\n')}\nwal_keep_size = 256\n`);
     control('db1', 'start');
     runProgram('pg_basebackup', '-R', '-N', '-c', 'fast', '-D', 'db2');
@@ -106,7 +116,9 @@ describe.skipIf(!bindir || !requireRoot('the user postgres'))('the guard of a re
       process.kill(receiver, 'SIGCONT');
     }
     await waitForMark('current');
-    await expect.poll(() => query('db2', "select count(*) from pg_tables where tablename = 'written'")).toBe('1');
+    await expect
+      .poll(() => query('db2', "select count(*) from pg_tables where tablename = 'written'"))
+      .toBe('1');
   });
 
   it('marks a disconnected standby as old at once, and begins a new WAL segment', async () => {
@@ -130,6 +142,8 @@ describe.skipIf(!bindir || !requireRoot('the user postgres'))('the guard of a re
     expect(runGuard('db2')).toBe('old');
     write('db-copy/db2', 'accepted');
     expect(runGuard('db2')).toBe('current');
-    expect(sandbox.readRecordedLines()).toContain('--node db2 --name master-db --update 1000 --lifetime forever');
+    expect(sandbox.readRecordedLines()).toContain(
+      '--node db2 --name master-db --update 1000 --lifetime forever',
+    );
   });
 });

@@ -20,6 +20,7 @@ function compareFileWithPlan(plan: Plan, node: string, file: string): string[] {
     ${plan.nodes.map(({ name, variable }) => (variable ? `${variable}=${name}` : '')).join('\n')}
     systemctl() { :; }
     uname() { echo ${node}.example.com; }
+    ${getScriptPart('keepalived-options')}
     ${getScriptPart('keepalived-settings').replace('{file:-/etc/keepalived/keepalived.conf}', '{FILE}')}
     ${getScriptPart('setting-differences')}
     ${renderAssumedSettingsFunction(plan)}

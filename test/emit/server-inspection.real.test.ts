@@ -50,7 +50,10 @@ describe('the description of a server', () => {
   });
 
   it("has the directory of the configuration as pgdata, and that of the data as datadir, for Debian's layout", () => {
-    write('postgres', `#!/bin/sh\nprintf '%s\\n' $$ $PWD 0 5432 /run '*' >postmaster.pid; echo $$; read -r end\n`);
+    write(
+      'postgres',
+      `#!/bin/sh\nprintf '%s\\n' $$ $PWD 0 5432 /run '*' >postmaster.pid; echo $$; read -r end\n`,
+    );
     const output = runShell(`mkdir etc; echo "data_directory = '$PWD'" >etc/postgresql.conf
       coproc ./postgres -D "$PWD" -c "config_file=$PWD/etc/postgresql.conf"; read -r pid <&"$COPROC"
       node_describe_postgres "$pid"`);

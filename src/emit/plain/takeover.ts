@@ -22,7 +22,7 @@ export function collectValuesForTakeover(plan: Plan) {
     drops,
     comparisonFunctions: [
       ...(assumedSettings
-        ? [copyScriptPart('keepalived-settings'), copyScriptPart('setting-differences')]
+        ? ['keepalived-options', 'keepalived-settings', 'setting-differences'].map(copyScriptPart)
         : []),
       ...(drops.length > 0 ? [copyScriptPart('drop-rules')] : []),
     ].join('\n'),

@@ -4,7 +4,7 @@ node_print_backup_archive() { # UNIT
   systemctl show --property=UnitFileState,ActiveState,FragmentPath,DropInPaths,Restart,KillMode "$1" >"$directory/unit"
   systemctl cat "$1" >"$directory/unit-file" 2>&1 || true
   systemctl list-unit-files --no-legend --state=enabled | awk '{ print $1, "enabled" }' >"$directory/services"
-  node_test_keepalived_config >"$directory/complaints"
+  node_test_keepalived_config "$1" >"$directory/complaints"
   ip -o addr show >"$directory/addresses"
   ip route show table all >"$directory/routes"
   ip -6 route show table all >"$directory/routes-ipv6"

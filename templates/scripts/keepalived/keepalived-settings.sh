@@ -2,13 +2,13 @@
 # such as `vrrp_instance VI_1 > priority 150`. The function fails if it cannot read the configuration.
 # It mirrors assumed-settings.ts in kp2pcm.
 node_list_keepalived_settings() { # UNIT
-  local process arguments file='' id
+  local process arguments file id
   local -A definitions=()
   process=$(systemctl show --property=MainPID "$1" | tr -dc 0-9)
-  arguments=$(tr '\0' ' ' 2>/dev/null <"/proc/${process:-0}/cmdline" ||
-    grep -hsE '^\w+=' /etc/{default,sysconfig}/keepalived | tr "\"'\n" ' ' || true)
-  if [[ $arguments =~ [\ =](-f\ *|--use-file[=\ ])([^ ]+) ]]; then file=${BASH_REMATCH[2]}; fi
-  if [[ $arguments =~ [\ =](-i\ *|--config-id[=\ ])([^ ]+) ]]; then id=${BASH_REMATCH[2]}; else id=$(uname -n); fi
+  arguments=$(node_list_keepalived_arguments "$1" "$process")
+  file=$(node_read_keepalived_option f use-file <<<"$arguments")
+  id=$(node_read_keepalived_option i config-id <<<"$arguments")
+  id=${id:-$(uname -n)}
   node_expand_keepalived_file "$id" 0 "${file:-/etc/keepalived/keepalived.conf}" | LC_ALL=C awk -F '\t' '
     BEGIN {
       blocks = "global_defs|vrrp_(instance|sync_group|script|track_process)|(vrrp_)?track_file|virtual_server"

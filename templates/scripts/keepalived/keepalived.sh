@@ -23,16 +23,15 @@ node_unmask_keepalived() { # UNIT
   if [[ $(systemctl show --property=LoadState "$1") == LoadState=masked ]]; then systemctl --quiet unmask "$1"; fi
 }
 
-# Prints the path given with -f or --use-file in /etc/default/keepalived or /etc/sysconfig/keepalived, if there is one.
-node_find_config_file() {
-  cat /etc/default/keepalived /etc/sysconfig/keepalived 2>/dev/null |
-    sed -nE 's/^[A-Z_]+=.*(-f *|--use-file[= ])([^ "]+).*/\2/p' || true
+# Prints the path that the next start of Keepalived gets with -f or --use-file, if there is one.
+node_find_config_file() { # UNIT
+  node_list_keepalived_arguments "$1" | node_read_keepalived_option f use-file
 }
 
 # Prints the messages of keepalived --config-test, without duplicates. That option exists since Keepalived 2.0.4.
-node_test_keepalived_config() {
+node_test_keepalived_config() { # UNIT
   local file
-  file=$(node_find_config_file)
+  file=$(node_find_config_file "$1")
   { keepalived --config-test ${file:+--use-file="$file"} 2>&1 || true; } | sort -u
 }
 

@@ -75,7 +75,7 @@ node_disable_notify_scripts() { # UNIT SECONDS
   local files file count=0 directory=/run/kp2pcm-quiet-start keyword='notify(_master|_backup|_fault)?\s'
   local line="^\s*(@\S+\s+)?$keyword"
   node_restore_notify_scripts "$1" reload
-  file=$(node_find_config_file)
+  file=$(node_find_config_file "$1")
   files=$(node_list_included_files 0 "${file:-/etc/keepalived/keepalived.conf}" | sort -u) || return 1
   if [[ -z $files ]]; then return 1; fi
   mapfile -t files <<<"$files"
