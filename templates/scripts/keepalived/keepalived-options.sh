@@ -9,7 +9,8 @@ node_list_keepalived_arguments() { # UNIT [PID]
 # those of Debian and RHEL.
 node_expand_command_of_keepalived_unit() { # UNIT
   # shellcheck disable=SC2016 # these are variables of the unit
-  local command='$DAEMON_ARGS $KEEPALIVED_OPTIONS' files=(/etc/{default,sysconfig}/keepalived) assignments='' name value word
+  local command='$DAEMON_ARGS $KEEPALIVED_OPTIONS' files=(/etc/{default,sysconfig}/keepalived)
+  local assignments='' name value word
   local -A variables=()
   while IFS='=' read -r name value; do
     case $name=$value in
