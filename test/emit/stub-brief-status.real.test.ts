@@ -26,7 +26,7 @@ describe('check.sh --brief, on a node that is not part of a cluster with quorum,
         'qdevice-status': 'State:\t\tConnect failed\n',
       },
       2,
-      /^CRITICAL - lb1 has no quorum .*192\.0\.2\.1 is on no node that answers\n$/,
+      /^CRITICAL - lb1 has no quorum .*192\.0\.2\.1 is on no node that answers;To go on without .*\n$/,
     ],
     [
       'warns if it sees the VIP on the other node',

@@ -68,6 +68,7 @@ describe('check.sh', () => {
     },
     {
       name: 'standby, no quorum, and more',
+      'no-quorum-policy': () => 'ignore\n',
       unit: (text: string) => text.replace('=disabled', '=enabled'),
       status: (text: string) =>
         `${text

@@ -120,13 +120,17 @@ describe('check.sh --brief', () => {
     expect(status).toBe(1);
   });
 
-  it('is CRITICAL if a node that ssh cannot reach still answers ARP for the VIP', () => {
+  it('is CRITICAL if a node that has left the cluster and that ssh cannot reach still answers ARP for the VIP', () => {
     const reply = 'Unicast reply from 192.0.2.50 [02:00:00:00:00:02]  0.5ms';
     const hook = `if [[ $name == arping ]]; then echo '${reply}'; fi\n`;
-    const { status, output } = runBriefCheck({ unreachable: 'lb2\n', hook });
+    const lost = {
+      unreachable: 'lb2\n',
+      status: buildHealthyCrmMonXml(pair, 'lb1').replace(/(?<="lb2" id="1" online=")true/, 'false'),
+    };
+    const { status, output } = runBriefCheck({ ...lost, hook });
     expect(output).toMatch(/CRITICAL - .*192\.0\.2\.50 is on more than one node: lb1, .* 02:00:00:00:00:02/);
     expect(status).toBe(2);
-    expect(runBriefCheck({ unreachable: 'lb2\n' }).status).toBe(1);
+    expect(runBriefCheck(lost).status).toBe(1);
   });
 
   it('is CRITICAL if a renamed interface on the standby node has kept the VIP', () => {

@@ -154,15 +154,28 @@ describe('the plain check.sh', () => {
     expect(copyForTest(migrated).runToEnd('check.sh').listChanges()).toEqual([]);
   });
 
+  it('needs no ssh, not even to its own node', () => {
+    const world = copyForTest(migrated);
+    world.writeFile('unreachable', 'lb1\nlb2\n');
+    expect(world.run('check.sh').status).toBe(0);
+    world.injectFault('lb2: crm_resource --locate --resource vip-192.0.2.1', {
+      code: "echo 'resource vip-192.0.2.1 is running on: lb1'",
+    });
+    expect(world.run('check.sh', { node: 'lb2' })).toEqual({
+      status: 0,
+      output: expect.stringContaining('lb1 has 192.0.2.1, as Pacemaker reports'),
+    });
+  });
+
   it.each([
     [
       'a split brain',
       'addresses',
       'lb1 192.0.2.1 eth0 24\nlb2 192.0.2.1 eth0 24\n',
-      'is not up exactly once',
+      'was not found exactly once',
     ],
-    ['a running Keepalived', 'on/lb2-keepalived', 'yes\n', 'lb2 is down, or Keepalived runs there'],
-    ['a Pacemaker that is not enabled', 'boot/lb2-pacemaker', '', 'Pacemaker does not start there at boot'],
+    ['a running Keepalived', 'on/lb2-keepalived', 'yes\n', 'Keepalived runs on lb2'],
+    ['a Pacemaker that is not enabled', 'boot/lb2-pacemaker', '', 'Pacemaker does not start on lb2 at boot'],
   ])('reports %s as the only problem', (_, file, text, message) => {
     const world = copyForTest(migrated);
     world.writeFile(file, text);

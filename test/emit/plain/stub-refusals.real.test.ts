@@ -36,7 +36,12 @@ it('the plain migrate.sh refuses to start beside a rollback.sh that is cut off',
 
 describe('the plain migrate.sh stops in step 1 and changes nothing', () => {
   it.each([
-    ['ssh cannot reach a node', 'unreachable', 'lb2\n', 'That failed for lb2.'],
+    [
+      'ssh cannot reach a node',
+      'unreachable',
+      'lb2\n',
+      'reach lb2. Run it from your workstation: kp2pcm run',
+    ],
     ['a node name resolves to 127.0.1.1', 'hosts', '127.0.1.1 lb2\n', 'resolves to a loopback address'],
     [
       'a node is in a cluster',
