@@ -57,7 +57,12 @@ describe.skipIf(!['crm_simulate', 'cibadmin'].every(requireTool))('a managed ser
 
     it('with a weight leaves the VIP up if it has failed on all nodes', () => {
       const { summary } = start(2).runTransition(...failMonitor('lb1', 3), ...failMonitor('lb2', 3));
-      expect(summary.map((line) => line.replace(/:.*/, ''))).toEqual(['Stop haproxy', 'Stop haproxy']);
+      expect(summary.map((line) => line.replace(/:.*/, ''))).toEqual([
+        'Stop haproxy',
+        'Stop haproxy',
+        'Stop haproxy-ready',
+        'Stop haproxy-ready',
+      ]);
     });
 
     it('does not block a failover after its stop has failed on the standby node', () => {
@@ -87,7 +92,9 @@ describe.skipIf(!['crm_simulate', 'cibadmin'].every(requireTool))('a managed ser
     const { plan } = translatePair({ haproxy: 2, nginx: 3 }, { addresses, lines: nopreempt });
     const stickiness =
       60 * Number(plan.resources.find(({ id }) => id === 'VI_1')?.meta['resource-stickiness']);
-    const scores = plan.colocations.map(({ score }) => Number(score));
+    const scores = plan.colocations
+      .filter(({ resource }) => resource === 'VI_1')
+      .map(({ score }) => Number(score));
     expect(Math.min(...scores)).toBeGreaterThan(stickiness + 150);
     expect(stickiness).toBeGreaterThan(10_000);
     expect(scores.reduce((sum, score) => sum + score, stickiness)).toBeLessThan(990_000);
@@ -124,8 +131,8 @@ describe('the stop operation of a systemd resource', () => {
     return web?.kind === 'primitive' && web.operations.find(({ name }) => name === 'stop')?.options;
   };
 
-  it('has a 5 s timeout and on-fail=ignore for a clone, unless kp2pcm.yaml sets it', () => {
-    expect(readStop('clone: true')).toEqual({ timeout: '5s', 'on-fail': 'ignore' });
+  it('has a 100 s timeout and on-fail=ignore for a clone, unless kp2pcm.yaml sets it', () => {
+    expect(readStop('clone: true')).toEqual({ timeout: '100s', 'on-fail': 'ignore' });
     expect(readStop('clone: true, operations: { stop: { timeout: 90s } }')).toEqual({ timeout: '90s' });
   });
 

@@ -67,7 +67,7 @@ function buildSystemctlCommands({ agent, origin }: Primitive) {
     missing: escapeToSingleLine(`${unit} is missing on a node, or is only an alias of another unit.`),
     // Pacemaker writes the drop-in only for a unit that it starts. Without it, a shutdown would stop the unit before the
     // VIPs have left. `systemctl disable` reloads systemd.
-    disable: `printf '[Unit]\\nBefore=pacemaker.service\\n' | install -D -m 644 /dev/stdin ${quoteText(pacemakerDropIn)} && systemctl disable ${quoted}`,
+    disable: `printf "[Unit]\\nBefore=pacemaker.service\\n" | install -D -m 644 /dev/stdin ${quoteText(pacemakerDropIn)} && systemctl disable ${quoted}`,
     // `systemctl list-unit-files`, from which the backup is made, omits the instances of template units.
     isInstance: unit.includes('@'),
     isEnabled: formatShellCommand('systemctl', 'is-enabled', '--quiet', unit),
