@@ -37,6 +37,9 @@ export function estimateDatabaseEvents(plan: PlanBody, { group, resource }: Foll
     // Redis survives a full disk, and must refuse the writes at two monitors in a row.
     { title: 'The disk of the primary is full', downtimeMs: intervalMs + crashMs },
     // The first monitor begins the count, and the last one finds it exceeded. Each waits some seconds for an answer.
-    { title: 'The server hangs, and no check notices it', downtimeMs: timeoutMs + 3 * intervalMs + crashMs },
+    {
+      title: 'The server hangs (less if a check notices that)',
+      downtimeMs: timeoutMs + 3 * intervalMs + crashMs,
+    },
   ];
 }

@@ -1,5 +1,5 @@
 import { execFileSync, spawnSync } from 'node:child_process';
-import { chmodSync, readFileSync } from 'node:fs';
+import { chmodSync, existsSync, readFileSync } from 'node:fs';
 import { type AddressInfo, connect, createServer } from 'node:net';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { requireRoot, requireTool } from '../require-tool.ts';
@@ -82,6 +82,19 @@ describe.skipIf(!requireTool('redis-server') || !requireRoot('the user redis'))(
       expect([monitor(), sandbox.readAttribute('db-trouble')]).toEqual([roleStatuses.primary, '']);
       signal('SIGSTOP');
       expect([monitor(), monitor()]).toEqual([roleStatuses.primary, roleStatuses.failedPrimary]);
+    });
+
+    it('keeps a primary that always answers late', () => {
+      const client = '#!/bin/sh\ncase $* in *ping) sleep 3.2 ;; esac\nexec redis-cli "$@"\n';
+      sandbox.setParameters({ client_bin: sandbox.writeExecutable('slow-client', client) });
+      expect(sandbox.run('monitor')).toBe(roleStatuses.primary);
+      const path = 'state/db.server.progress';
+      sandbox.write(
+        path,
+        readFileSync(sandbox.pathOf(path), 'utf8').replace(/^\d+/, (time) => `${Number(time) - 120}`),
+      );
+      expect(sandbox.run('monitor')).toBe(roleStatuses.primary);
+      expect(existsSync(sandbox.pathOf(path))).toBe(false);
     });
 
     it('starts a crashed primary without persistence as an old replica, which feeds no other server', async () => {

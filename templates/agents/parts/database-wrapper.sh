@@ -4,7 +4,7 @@
 #
 # A wrapper defines `start`, `stop`, `promote`, `demote`, `notify`, and these functions:
 #   is_alive                True if the server's process exists.
-#   ask_server              Prints `answers`, or `silent` if the server hangs or is not ready.
+#   ask_server              Prints `answers`, or `silent` if the server is not ready within answer_limit.
 #   print_progress          Prints anything that changes while the server recovers or shuts down.
 #   list_all_processes      Prints the IDs of the server's processes.
 #   monitor_absent_server   Exits with the result of a monitor that has found no process.
@@ -18,6 +18,8 @@ state_folder=${HA_RSCTMP:-/run/resource-agents}
 state_file=$state_folder/$id.server
 this_node=${OCF_RESKEY_CRM_meta_on_node:-$(uname -n)}
 
+# A monitor waits this many seconds for an answer. A longer wait would delay a failover, because actions do not overlap.
+answer_limit=3
 # A recovery or a shutdown may take as long as its action allows, but not this many seconds without any progress.
 stall_limit=45
 # A server that does not answer gets this many seconds to finish its work, once Pacemaker has chosen another primary.
@@ -138,10 +140,7 @@ monitor() {
     "$agent" monitor
   elif [ "$(ask_server)" = silent ]; then
     is_alive || monitor_absent_server
-    limit=$((${OCF_RESKEY_CRM_meta_timeout:-120000} / 1000))
-    if [ "${OCF_RESKEY_CRM_meta_interval:-0}" -gt 0 ] && is_stalled_for "$limit"; then
-      fail_monitor "has not answered for $limit s"
-    fi
+    if [ "${OCF_RESKEY_CRM_meta_interval:-0}" -gt 0 ]; then fail_if_server_hangs; fi
     report_trouble 'runs, but does not answer. It is busy, it recovers, or it hangs'
     return "$role"
   else
@@ -163,6 +162,14 @@ monitor() {
       ;;
     *) return "$status" ;;
   esac
+}
+
+# The last quarter of the time is one long wait for an answer, so that a server that is always slow passes.
+fail_if_server_hangs() {
+  limit=$((${OCF_RESKEY_CRM_meta_timeout:-120000} / 1000))
+  is_stalled_for "$((limit - limit / 4))" || return 0
+  if [ "$(answer_limit=$((limit / 4 + 1)) && ask_server)" = silent ]; then fail_monitor "has not answered for $limit s"; fi
+  record_role "$role"
 }
 
 fail_monitor() { # WHAT-THE-SERVER-DOES
