@@ -18,7 +18,7 @@ host=\${1#*@}; [[ $1 != admin@* ]] || account=EUID=1000; shift
 [[ -d hosts/$host ]] || { echo "ssh: connect to host $host port 22: No route to host" >&2; exit 255; }
 exec 3<&0
 unshare --mount --uts --net bash --norc -c 'mount --bind "hosts/$0" /run && hostname "lb\${0: -1}.example.com" &&
-  exec env PATH="$PWD/bin:$PATH" "$@"' "$host" $account "$@" < <(exec cat <&3) | cat &
+  exec env -i PATH="$PWD/bin:$PATH" "$@"' "$host" $account "$@" < <(exec cat <&3) | cat &
 echo $$ >"hosts/$host.pid"; trap 'pkill -P $$ -x cat; exit 255' TERM; wait $!
 `;
 
@@ -172,7 +172,7 @@ describe.skipIf(!requireRoot('namespaces') || !['unshare', 'python3'].every(requ
       'hides passwords on a terminal, and passes on questions and Ctrl-C',
       async () => {
         setUp(`trap 'echo interrupted; exit 130' INT; read -rsp 'Secret: ' secret; read -rp 'Sure? ' answer
-      echo "\${#secret} $answer, waiting"; sleep 60`);
+      echo "\${#secret} $answer, waiting"; for _ in {1..300}; do sleep 0.2; done`);
         const project = (path: string) => fileURLToPath(new URL(`../../${path}`, import.meta.url));
         const program = [
           process.execPath,

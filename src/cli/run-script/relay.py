@@ -263,7 +263,9 @@ class Relay:
 
         def take_terminal() -> None:
             if self.has_terminal:
-                fcntl.ioctl(0, termios.TIOCSCTTY, 0)  # This makes Ctrl-C interrupt the script.
+                # These two make Ctrl-C interrupt the script, even if the login ignores that signal.
+                fcntl.ioctl(0, termios.TIOCSCTTY, 0)
+                signal.signal(signal.SIGINT, signal.SIG_DFL)
 
         variables = {**os.environb, **{name.encode(): value.encode() for name, value in script["variables"].items()}}
         variables[b"KP_SSH"] = "{} -IS {}/relay_ssh.py".format(sys.executable, self.directory).encode()
