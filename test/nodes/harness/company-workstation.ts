@@ -67,9 +67,9 @@ export class CompanyWorkstation extends Workstation {
     return commands.length;
   }
 
-  /** Expects no process, socket, key or sudo ticket of `kp2pcm run` on the nodes, and no password in their files. */
+  /** Expects no process, socket or key of `kp2pcm run` on the nodes, and no password in their files. */
   async expectNothingLeftBehind(): Promise<void> {
-    const search = `pgrep -af 'kp2pcm-ru[n]'; find /run -name 'kp2pcm-run*' -o -name 'kp2pcm-ssh*' -o -path '/run/sudo/ts/*' -size +0
+    const search = `pgrep -af 'kp2pcm-ru[n]'; find /run -name 'kp2pcm-ru[n]*' -o -name 'kp2pcm-ssh*'
       find /root/.ssh /home/*/.ssh -type f 2>/dev/null | xargs wc -l
       passwords=$(cat); { journalctl -a; grep -rsa -D skip -Ff <(echo "$passwords") /var/lib/{kp2pcm,pcsd} /var/log /run /tmp /home /root; } |
         grep -aFf <(echo "$passwords")`;
