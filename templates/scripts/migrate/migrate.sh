@@ -192,7 +192,8 @@ run_prepare_step() {
 
 # Writes a file atomically. It uses `install`, which gives the file the SELinux context of its directory.
 node_install_file() { # PATH MODE CONTENT
-  rm -f "$1.kp2pcm-new" # The install of uutils cannot replace a file with the content of a pipe.
+  # The install of uutils cannot replace a file with the content of a pipe.
+  rm -f "$1.kp2pcm-new"
   install -D -m "$2" <(printf '%s' "$3") "$1.kp2pcm-new"
   mv -f "$1.kp2pcm-new" "$1"
   case $1 in /etc/systemd/*) systemctl daemon-reload ;; esac

@@ -111,7 +111,7 @@ start_keepalived_on_active_nodes() {
   fi
 }
 
-missing_vips= # The VIPs that are down or active on several nodes. wait_for_keepalived_vips sets this variable.
+missing_vips=  # The VIPs that are down or active on several nodes. wait_for_keepalived_vips sets this variable.
 split_vips=' ' # The VIPs that Keepalived had on several nodes before the rollback, which the rollback does not change.
 
 record_existing_split_brain() {
