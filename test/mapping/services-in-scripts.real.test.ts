@@ -59,6 +59,14 @@ class Simulation {
     return new RegExp(`\\* ${id}\\t.*:\\t+ *Started (\\w+)`).exec(shown)?.[1];
   }
 
+  /** Sets the attribute that the start of haproxy-ready sets. crm_simulate runs no agent. */
+  markServiceAsStarted(node: string): void {
+    writeFileSync(
+      this.file,
+      setNodeAttributes(readFileSync(this.file, 'utf8'), node, { kp_ready_haproxy: '1' }),
+    );
+  }
+
   /** Marks eth0 of a node as down, so that the resource group must leave that node. */
   markLinkDown(node: string): void {
     const text = readFileSync(this.file, 'utf8');
@@ -154,33 +162,28 @@ describe.skipIf(!['cibadmin', 'crm_simulate'].every(requireTool)).each(agentProf
       expect(simulation.findActiveNode('squid')).toBeUndefined();
     });
 
-    it('fails the VIP back only after the service has started on the recovered node', () => {
-      const simulation = new Simulation(planWithManagedHaproxy(agents));
+    it.each([
+      ['a VIP', undefined, listVipMoveActions('lb2', 'lb1')],
+      [
+        'a VIP that cannot live-migrate',
+        ['fd00::1/64 -nodad'],
+        ['vip-fd00-1 stop on lb2', 'vip-fd00-1 start on lb1'],
+      ],
+    ])('fails back %s only after the service has started on the recovered node', (_, addresses, move) => {
+      const simulation = new Simulation(planWithManagedHaproxy(agents, addresses));
       simulation.runTransition();
       simulation.runTransition('--node-down', 'lb1');
+      simulation.markServiceAsStarted('lb2');
       expect(simulation.runTransition('--node-up', 'lb1', '--op-fail', 'haproxy_start_0@lb1=1')).toEqual([
         'haproxy start on lb1',
       ]);
       simulation.runTransition('--node-down', 'lb1');
       expect(simulation.runTransition('--node-up', 'lb1')).toEqual([
         'haproxy start on lb1',
-        ...listVipMoveActions('lb2', 'lb1'),
+        'haproxy-ready start on lb1',
       ]);
-    });
-
-    it('fails back a VIP that cannot live-migrate only after the service has started on the recovered node', () => {
-      const simulation = new Simulation(planWithManagedHaproxy(agents, ['fd00::1/64 -nodad']));
-      simulation.runTransition();
-      simulation.runTransition('--node-down', 'lb1');
-      expect(simulation.runTransition('--node-up', 'lb1', '--op-fail', 'haproxy_start_0@lb1=1')).toEqual([
-        'haproxy start on lb1',
-      ]);
-      simulation.runTransition('--node-down', 'lb1');
-      expect(simulation.runTransition('--node-up', 'lb1')).toEqual([
-        'haproxy start on lb1',
-        'vip-fd00-1 stop on lb2',
-        'vip-fd00-1 start on lb1',
-      ]);
+      simulation.markServiceAsStarted('lb1');
+      expect(simulation.runTransition()).toEqual(move);
     });
   },
 );

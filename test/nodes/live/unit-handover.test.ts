@@ -30,8 +30,7 @@ async function runUnnoticed(commands: string): Promise<void> {
 
 const migrate = (directory: string): Promise<void> =>
   runUnnoticed(`bash /root/${directory}/migrate.sh --yes --password-file /root/new/password`);
-const rollBack = (options = ''): Promise<void> =>
-  runUnnoticed(`bash /var/lib/kp2pcm/cluster/scripts/rollback.sh --yes ${options}`);
+const rollBack = (): Promise<void> => runUnnoticed('bash /var/lib/kp2pcm/cluster/scripts/rollback.sh --yes');
 
 describe.skipIf(!canRunClusterTests())(
   'nginx, which takes 7 s to stop and starts at boot only on lb1,',
@@ -59,11 +58,10 @@ describe.skipIf(!canRunClusterTests())(
     });
     afterAll(() => cluster?.destroy());
 
-    it('keeps running while a cluster of 0.6.0 gets the new plan, which disables it', async () => {
-      await migrate('0.6.0');
-      expect(await readOnBoth('UnitFileState')).toEqual(['enabled', 'disabled']);
-      await migrate('new');
+    it('is handed over by the plain migrate.sh', async () => {
+      await runUnnoticed(`cd /root/plain; set +e\n${writeAnsweredPlainMigration('bash migrate.sh')}`);
       expect(await readOnBoth('UnitFileState')).toEqual(['disabled', 'disabled']);
+      expect(await readOnBoth('Before')).toEqual(Array(2).fill(expect.stringContaining('pacemaker.service')));
     });
 
     it('then stops after the VIP has left, and without a failed action', async () => {
@@ -86,6 +84,19 @@ describe.skipIf(!canRunClusterTests())(
       );
     });
 
+    it('is enabled by the plain rollback.sh only where it was enabled before', async () => {
+      await runUnnoticed('echo yes | bash /root/plain/rollback.sh');
+      expect(await readOnBoth('UnitFileState')).toEqual(['enabled', 'disabled']);
+      expect((await readOnBoth('DropInPaths')).join()).not.toMatch(/pacemaker|kp2pcm/);
+    });
+
+    it('keeps running while a cluster of 0.6.0 gets the new plan, which disables it', async () => {
+      await migrate('0.6.0');
+      expect(await readOnBoth('UnitFileState')).toEqual(['enabled', 'disabled']);
+      await migrate('new');
+      expect(await readOnBoth('UnitFileState')).toEqual(['disabled', 'disabled']);
+    });
+
     it('is enabled by the rollback only where it was enabled before', async () => {
       await rollBack();
       expect(await readOnBoth('UnitFileState')).toEqual(['enabled', 'disabled']);
@@ -95,17 +106,8 @@ describe.skipIf(!canRunClusterTests())(
       await cluster.run('lb1', 'systemctl disable nginx');
       await cluster.run('lb2', 'systemctl enable nginx');
       await migrate('new');
-      await rollBack('--destroy-cluster');
+      await rollBack();
       expect(await readOnBoth('UnitFileState')).toEqual(['disabled', 'enabled']);
-    });
-
-    it('is handed over and back by the plain scripts too', async () => {
-      await runUnnoticed(`cd /root/plain; set +e\n${writeAnsweredPlainMigration('bash migrate.sh')}`);
-      expect(await readOnBoth('UnitFileState')).toEqual(['disabled', 'disabled']);
-      expect(await readOnBoth('Before')).toEqual(Array(2).fill(expect.stringContaining('pacemaker.service')));
-      await runUnnoticed('echo yes | bash /root/plain/rollback.sh');
-      expect(await readOnBoth('UnitFileState')).toEqual(['disabled', 'enabled']);
-      expect((await readOnBoth('DropInPaths')).join()).not.toMatch(/pacemaker|kp2pcm/);
     });
   },
 );
