@@ -10,7 +10,7 @@ const findPython = 'command -v python3 || command -v /usr/libexec/platform-pytho
 const loader = 'import json, sys; exec(json.loads(sys.stdin.buffer.readline()))';
 
 /** A host has no Python. */
-export class MissingPythonError extends ConnectionError {
+class MissingPythonError extends ConnectionError {
   override explain(): ReturnType<ConnectionError['explain']> {
     return { detail: undefined, help: 'install the package python3 there, which pcs needs too' };
   }

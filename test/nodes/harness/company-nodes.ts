@@ -9,7 +9,7 @@ import { getTestProgramPath } from './test-programs.ts';
 export const administrator = { name: 'admin', password: 'sudo $ecret 7\\"' } as const;
 
 /** Returns what `uname -n` prints on a company node. */
-export const getFullHostName = (node: string): string => `${node}.example.com`;
+const getFullHostName = (node: string): string => `${node}.example.com`;
 
 /** Lets in only ssh, the web servers, VRRP and ICMP. */
 const firewall = `flush ruleset

@@ -6,7 +6,7 @@ import { getTestProgramPath } from './test-programs.ts';
 import { clusterPassword, Workstation, type WorkstationRun } from './workstation.ts';
 
 /** Returns the ssh alias of a node, which has nothing in common with its host name: web-1 for lb1. */
-export const getAlias = (node: string): string => `web-${node.slice(-1)}`;
+const getAlias = (node: string): string => `web-${node.slice(-1)}`;
 
 /** A workstation beside company nodes. Its ssh runs on the machine `client`, with a key for the administrator only. */
 export class CompanyWorkstation extends Workstation {
