@@ -26,7 +26,7 @@ describe('the plain migrate.sh', () => {
   it('freezes and kills Keepalived, last on the MASTER, before Pacemaker manages the VIP', () => {
     const changes = migrated.listChanges();
     expect(changes.slice(changes.indexOf('lb1: pcs cluster cib-push new.xml --config') + 1)).toEqual([
-      ...onBothNodes(`install -D -m 644 /dev/stdin ${dropIn}`),
+      ...onBothNodes(`rm -f ${dropIn}`, `install -D -m 644 /dev/stdin ${dropIn}`),
       ...onBothNodes(
         `touch ${state}/cutover-begun`,
         'systemctl disable keepalived',
@@ -209,7 +209,7 @@ it('a plain migrate.sh that was made from one file takes the node names, and wri
   world.runToEnd('migrate.sh', { words: expected.nodes });
   expect(world.describeState()).toEqual(describeHealthyState('pacemaker', expected));
   expect(world.runToEnd('rollback.sh').describeState()).toEqual(describeHealthyState('keepalived', expected));
-  // The second run finds the rollback.sh of the first one.
+  // The second run finds the rollback.sh of the first one, which had replaced that of the full scripts.
   world.runToEnd('migrate.sh', { words: expected.nodes });
-  expect(world.readFile('scripts/rollback.sh.~1~')).toBe(world.readFile('scripts/rollback.sh'));
+  expect(world.readFile('scripts/rollback.sh.~2~')).toBe(world.readFile('scripts/rollback.sh'));
 });
