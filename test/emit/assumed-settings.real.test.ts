@@ -21,6 +21,7 @@ function compareFileWithPlan(plan: Plan, node: string, file: string): string[] {
     systemctl() { :; }
     uname() { echo ${node}.example.com; }
     ${getScriptPart('keepalived-options')}
+    node_list_keepalived_arguments() { :; }
     ${getScriptPart('keepalived-settings').replace('{file:-/etc/keepalived/keepalived.conf}', '{FILE}')}
     ${getScriptPart('setting-differences')}
     ${renderAssumedSettingsFunction(plan)}

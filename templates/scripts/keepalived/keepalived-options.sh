@@ -9,28 +9,28 @@ node_list_keepalived_arguments() { # UNIT [PID]
 # those of Debian and RHEL.
 node_expand_command_of_keepalived_unit() { # UNIT
   # shellcheck disable=SC2016 # these are variables of the unit
-  local command='$DAEMON_ARGS $KEEPALIVED_OPTIONS' files=(/etc/{default,sysconfig}/keepalived)
+  local command='$DAEMON_ARGS $KEEPALIVED_OPTIONS' environment_files=(/etc/{default,sysconfig}/keepalived)
   local assignments='' name value word
-  local -A variables=()
+  local -A unit_variables=()
   while IFS='=' read -r name value; do
     case $name=$value in
-      '[Service]=') if [[ $command == '$'* ]]; then command='' files=(); fi ;;
+      '[Service]=') if [[ $command == '$'* ]]; then command='' environment_files=(); fi ;;
       ExecStart=*) command=$value ;;
       Environment=) assignments='' ;;
       Environment=*) assignments+=$(xargs printf '%s\n' <<<"$value")$'\n' ;;
-      EnvironmentFile=) files=() ;;
-      EnvironmentFile=*) files+=("${value#-}") ;;
+      EnvironmentFile=) environment_files=() ;;
+      EnvironmentFile=*) environment_files+=("${value#-}") ;;
     esac
   done < <(node_list_unit_files "$1" | node_print_assignments)
   while IFS='=' read -r name value; do
     if [[ $value =~ ^\"(.*)\"$ || $value =~ ^\'(.*)\'$ ]]; then value=${BASH_REMATCH[1]}; fi
-    if [[ -n $name ]]; then variables[$name]=$value; fi
-  done < <(printf %s "$assignments" && printf '%s\n' "${files[@]}" | node_print_assignments)
+    if [[ -n $name ]]; then unit_variables[$name]=$value; fi
+  done < <(printf %s "$assignments" && printf '%s\n' "${environment_files[@]}" | node_print_assignments)
   xargs printf '%s\n' <<<"$command" | while IFS= read -r word; do
     if [[ $word =~ ^\$([A-Za-z0-9_]+)$ ]]; then
-      xargs -r printf '%s\n' <<<"${variables[${BASH_REMATCH[1]}]:-}" || true
+      xargs -r printf '%s\n' <<<"${unit_variables[${BASH_REMATCH[1]}]:-}" || true
     else
-      for name in "${!variables[@]}"; do word=${word//"\${$name}"/"${variables[$name]}"}; done
+      for name in "${!unit_variables[@]}"; do word=${word//"\${$name}"/"${unit_variables[$name]}"}; done
       printf '%s\n' "$word"
     fi
   done

@@ -122,12 +122,12 @@ node_check_postgres_settings() {
 # A standby reads its own recovery.conf, and only at its start. With another name there, the primary's guard would
 # never find it current.
 node_check_recovery_template() { # FILE
-  local lines connection
-  lines=$(grep -sv '^\s*#' "$1" | tr "'\n" '  ') || true
-  if [[ $lines != *" application_name=$this_node "* || $lines == *primary_slot_name* ]]; then
+  local text connection
+  text=$(grep -sv '^\s*#' "$1" | tr "'\n" '  ') || true
+  if [[ $text != *" application_name=$this_node "* || $text == *primary_slot_name* ]]; then
     echo "problem the agent needs application_name=$this_node in primary_conninfo of $1, and no primary_slot_name."
   fi
-  if ! [[ $lines =~ standby_mode\ *=\ *on\  && $lines =~ recovery_target_timeline\ *=\ *latest\  ]]; then
+  if ! [[ $text =~ standby_mode\ *=\ *on\  && $text =~ recovery_target_timeline\ *=\ *latest\  ]]; then
     echo "problem the agent needs standby_mode = on and recovery_target_timeline = 'latest' in $1."
   fi
   connection=$(node_query_postgres 'select conninfo from pg_stat_wal_receiver') || true
