@@ -60,6 +60,7 @@ export { type Comparison, renderText as renderComparison } from './diff/render.t
 export { emitArtefacts } from './emit/artefacts.ts';
 export { type ConfigDocument, configFormat, emitConfig } from './emit/config-document.ts';
 export { gitAttributesName, renderGitAttributes } from './emit/git-attributes.ts';
+export { introduceAdvice, listGainsAndCostsOfAdvice } from './emit/report/gain-and-cost/advice-text.ts';
 export { judgePlan, type Verdict } from './emit/report/gain-and-cost/verdict.ts';
 export { checksumsFile, checksumsName } from './emit/scripts/scripts.ts';
 export { emitTarget } from './emit/targets/target.ts';

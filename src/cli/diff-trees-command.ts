@@ -10,7 +10,8 @@ import {
 import { renderRecursiveDiffAsMarkdown, renderRecursiveDiffAsText } from '../diff/render-trees.ts';
 import { emitArtefacts } from '../emit/artefacts.ts';
 import { thisBuild } from '../emit/build-identity.ts';
-import { formatTerminalSafeJson } from '../shell/quote-text.ts';
+import { formatTerminalSafeJson, quoteText } from '../shell/quote-text.ts';
+import { formatAdvisedCommand } from './advised-command.ts';
 import { statIfExists } from './disk-file-tree.ts';
 import {
   findCommandThatWroteOutputDirectory,
@@ -74,7 +75,7 @@ export async function runRecursiveDiff(session: Session): Promise<CommandResult>
       ...state,
       newHosts: newHosts.filter((host) => host.directory === path),
     });
-    if (comparison) clusters.push(comparison);
+    if (comparison) clusters.push(useRecordedCommandInAdvice(comparison, command, newTop));
     else unchanged.push(directory);
   }
   const trees = { clusters, unchanged };
@@ -88,6 +89,21 @@ export async function runRecursiveDiff(session: Session): Promise<CommandResult>
           ? renderRecursiveDiffAsMarkdown(trees, options)
           : renderRecursiveDiffAsText(trees, options, colours),
   };
+}
+
+/** Gives the advice the command that wrote the output directory, as it runs at the top of the new tree. */
+function useRecordedCommandInAdvice(
+  comparison: ClusterComparison,
+  recorded: Session | CommandResult | undefined,
+  top: string,
+): ClusterComparison {
+  const { verdict } = comparison;
+  if (!verdict?.advice || !recorded || 'exitCode' in recorded) return comparison;
+  const directory = formatRelativePath(top, recorded.io.cwd);
+  const command =
+    (directory === '.' ? '' : `cd ${quoteText(directory)} && `) +
+    formatAdvisedCommand(verdict.advice, recorded);
+  return { ...comparison, verdict: { ...verdict, advice: { ...verdict.advice, command } } };
 }
 
 /**

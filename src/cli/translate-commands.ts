@@ -14,6 +14,7 @@ import { emitTarget } from '../emit/targets/target.ts';
 import { type Artefact, artefactNames, targetNames } from '../pipeline/input-and-result.ts';
 import { describeNodes, initCompanion } from '../pipeline/run-stages.ts';
 import type { Plan } from '../plan/plan.ts';
+import { adaptAdviceToCommandLine } from './advised-command.ts';
 import { renderOutputComparison } from './diff-command.ts';
 import { addDroppedOptionsToPlan, reportDroppedOption } from './dropped-options.ts';
 import {
@@ -134,13 +135,11 @@ function reportInexactTranslation({ inexact }: Plan): Diagnostic[] {
 }
 
 /** Prints the file that --emit selects. */
-function printOneGeneratedFile(
-  plan: Plan,
-  { options: { emit = 'migrate.sh', pcs } }: Session,
-): CommandResult {
+function printOneGeneratedFile(plan: Plan, session: Session): CommandResult {
+  const { emit = 'migrate.sh', pcs } = session.options;
   const reportName =
     emit === 'MIGRATION.md' ? 'the report' : 'the report (add --emit report, or -o DIRECTORY)';
-  const remark = formatVerdictAndNextStep(plan, reportName);
+  const remark = formatVerdictAndNextStep(adaptAdviceToCommandLine(plan, session), reportName);
   const target = targetNames.find((name) => name === emit);
   if (target) {
     const { value, diagnostics } = emitTarget(plan, target, pcs);
@@ -167,7 +166,10 @@ async function replaceOutputDirectory(plan: Plan, session: TranslationRequest): 
   switch (result.kind) {
     case 'written': {
       const names = artefacts.map(({ name }) => name).join(', ');
-      const verdict = formatVerdictAndNextStep(plan, join(output, 'MIGRATION.md'));
+      const verdict = formatVerdictAndNextStep(
+        adaptAdviceToCommandLine(plan, session),
+        join(output, 'MIGRATION.md'),
+      );
       const remark = `Written to ${output}: ${names}\n${formatDirectiveCounts(plan)}\n${verdict}`;
       return {
         exitCode: exitCodes.done,

@@ -1,5 +1,6 @@
 import { groupByKey } from '../collections/group-by-key.ts';
 import type { Colours } from '../diagnostics/render-human.ts';
+import { listLinesOfAdvice } from '../emit/report/gain-and-cost/advice-text.ts';
 import {
   abbreviateVerdict,
   listLinesOfVerdict,
@@ -42,6 +43,7 @@ export function renderRecursiveDiffAsText(
     [
       colours.bold(escapeToSingleLine(formatClusterHeading(cluster))),
       ...(cluster.verdict ? listLinesOfVerdict(cluster.verdict) : []),
+      ...(cluster.verdict?.advice ? listLinesOfAdvice(cluster.verdict.advice) : []),
       renderText(cluster, options, colours),
     ].join('\n'),
   );

@@ -1,5 +1,7 @@
 import { type Colours, noColours } from '../diagnostics/render-human.ts';
+import { introduceAdvice, listGainsAndCostsOfAdvice } from '../emit/report/gain-and-cost/advice-text.ts';
 import type { Verdict } from '../emit/report/gain-and-cost/verdict.ts';
+import type { Advice } from '../plan/advice.ts';
 import {
   escapeInvisibleCharacters,
   escapeToSingleLine,
@@ -173,7 +175,15 @@ export function renderVerdict(verdict: Verdict | undefined, characters: number):
   if (!verdict) return '';
   const line = renderBoldParagraph(`${formatVerdict(verdict)}.`);
   const reasons = keepFirstItems(explainVerdict(verdict).map(toItem), characters - line.length);
-  return reasons.length > 0 ? `${line}${reasons.join('\n')}\n\n` : line;
+  const text = reasons.length > 0 ? `${line}${reasons.join('\n')}\n\n` : line;
+  const advice = verdict.advice ? renderAdvice(verdict.advice) : '';
+  return text.length + advice.length <= characters ? text + advice : text;
+}
+
+function renderAdvice(advice: Advice): string {
+  const introduction = escapeForPullRequestComment(escapeToSingleLine(introduceAdvice(advice)));
+  const points = listGainsAndCostsOfAdvice(advice).map((point) => toItem(escapeToSingleLine(point)));
+  return `${introduction}\n\n${renderCodeBlock('sh', `${escapeToSingleLine(advice.command)}\n`)}\n${points.join('\n')}\n\n`;
 }
 
 export function formatVerdict({ text, provisional }: Verdict): string {
@@ -259,9 +269,13 @@ function truncateSentence(sentence: string): string {
 }
 
 function renderCollapsedBlock(title: string, text: string, isOpen = false): string {
+  return `<details${isOpen ? ' open' : ''}><summary>${title}</summary>\n\n${renderCodeBlock('diff', text)}\n</details>\n`;
+}
+
+function renderCodeBlock(language: string, text: string): string {
   const visible = escapeInvisibleCharacters(text);
   // The code fence is longer than any run of backticks in the text, so that the text cannot close it.
   const longestRun = Math.max(2, ...(visible.match(/`+/g) ?? []).map((run) => run.length));
   const fence = '`'.repeat(longestRun + 1);
-  return `<details${isOpen ? ' open' : ''}><summary>${title}</summary>\n\n${fence}diff\n${visible}${fence}\n\n</details>\n`;
+  return `${fence}${language}\n${visible}${fence}\n`;
 }

@@ -1,10 +1,10 @@
 import type { JSX } from 'preact';
 import { useMemo } from 'preact/hooks';
-import { judgePlan, type Plan } from '../index.ts';
+import { introduceAdvice, judgePlan, listGainsAndCostsOfAdvice, type Plan } from '../index.ts';
 
 /** Shows whether the cluster should be migrated, and the risks behind that verdict. */
 export function VerdictView({ plan }: { readonly plan: Plan }): JSX.Element {
-  const { level, text, provisional, risks } = useMemo(() => judgePlan(plan), [plan]);
+  const { level, text, provisional, risks, advice } = useMemo(() => judgePlan(plan), [plan]);
   return (
     <section class={`migration-verdict ${level}`} aria-label="Verdict">
       <p>
@@ -16,6 +16,19 @@ export function VerdictView({ plan }: { readonly plan: Plan }): JSX.Element {
           {risk.accepted === undefined ? 'Risk' : 'Accepted risk'} ({risk.code}): {risk.text}
         </p>
       ))}
+      {advice && (
+        <>
+          <p>{introduceAdvice(advice)}</p>
+          <p>
+            <code>{advice.command}</code>
+          </p>
+          <ul>
+            {listGainsAndCostsOfAdvice(advice).map((point) => (
+              <li key={point}>{point}</li>
+            ))}
+          </ul>
+        </>
+      )}
     </section>
   );
 }

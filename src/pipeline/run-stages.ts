@@ -29,6 +29,7 @@ import { formatFileAndLine, type Plan } from '../plan/plan.ts';
 import { addWarningsToPlan } from '../plan/warnings.ts';
 import { warnIfHostsFormSeveralClusters } from '../survey/several-clusters.ts';
 import { adjustVrrpSimulationToMatchPacemaker } from '../verify/deviations.ts';
+import { findAdvice } from './advice.ts';
 import type { TranslateInput, Translation } from './input-and-result.ts';
 
 /**
@@ -37,9 +38,36 @@ import type { TranslateInput, Translation } from './input-and-result.ts';
  * Bad input never causes an exception. Errors are returned as diagnostics, and the plan is then absent.
  */
 export function translate(input: TranslateInput): Translation {
+  const read = readNodeConfigurations(input);
+  const translation = translateConfigurations(input, read);
+  const { plan } = translation;
+  if (!plan) return translation;
+  const namesServices = read.configurations.some(
+    ({ analysedScripts = [], notifiedUnits = [] }) =>
+      notifiedUnits.length > 0 || analysedScripts.some(({ services }) => services.length > 0),
+  );
+  const advice = findAdvice(
+    plan,
+    input,
+    namesServices || plan.offers !== undefined,
+    (options) => translateConfigurations({ ...input, options }, read).plan,
+  );
+  return advice ? { ...translation, plan: { ...plan, advice } } : translation;
+}
+
+/** Runs the stages after the reading. No option that an advice can have changes how the files are read. */
+function translateConfigurations(
+  input: TranslateInput,
+  {
+    readings,
+    configurations,
+    readerLines,
+    unread,
+    diagnostics,
+    sources,
+  }: ReturnType<typeof readNodeConfigurations>,
+): Translation {
   const { nodes, options } = input;
-  const { readings, configurations, readerLines, unread, diagnostics, sources } =
-    readNodeConfigurations(input);
   // If a file was read only in part, report only the read errors. Other messages about that file would be misleading.
   if (hasErrors(unread)) return { diagnostics: sortAndDeduplicateDiagnostics(unread), sources };
   const cluster = mergeNodeConfigurations(nodes, configurations);

@@ -4,7 +4,6 @@ import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { listChecksForPlainScripts } from '../../src/emit/plain/checks.ts';
 import { renderMigrationReport } from '../../src/emit/report/report.ts';
-import { initCompanion } from '../../src/pipeline/run-stages.ts';
 import { runCliOnFixture } from '../fixtures.ts';
 import { renderVrrpInstance } from '../vrrp-instance.ts';
 import { checkBlock, type Files, trackCheck, translateScriptPair } from './script-pair.ts';

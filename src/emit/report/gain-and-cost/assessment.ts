@@ -1,5 +1,7 @@
 import { getResourceLookupTables } from '../../../plan/contents.ts';
 import type { Plan } from '../../../plan/plan.ts';
+import { escapeToSingleLine } from '../../../shell/quote-text.ts';
+import { introduceAdvice, listGainsAndCostsOfAdvice, readAdvice } from './advice-text.ts';
 import { listCostsOfOperation, listLossesOfAvailability } from './costs.ts';
 import { listNewAbilities, listSmallGains } from './gains.ts';
 import { listBestOptions } from './options.ts';
@@ -33,7 +35,11 @@ export function summarizeGainAndCost(plan: Plan): GainAndCost {
 export function buildGainAndCostSection(plan: Plan) {
   const listTexts = (points: readonly Point[]) => points.map(({ text }) => text);
   const abilities = listNewAbilities(plan);
-  const options = listBestOptions(plan);
+  const advice = readAdvice(plan);
+  // The verdict already has the advised options, with their command.
+  const options = listBestOptions(plan).filter(
+    ({ label }) => !advice?.options.includes(label.replace(/ .*/, '')),
+  );
   const risks = listRisks(plan);
   const openRisks = listOpenRisks(plan);
   const checkOfPrimary = findCheckOfPrimary(plan);
@@ -48,6 +54,13 @@ export function buildGainAndCostSection(plan: Plan) {
       ownCode: finding?.code ?? '',
       isAccepted: accepted !== undefined,
     })),
+    advice: advice
+      ? {
+          introduction: introduceAdvice(advice),
+          command: escapeToSingleLine(advice.command),
+          points: listGainsAndCostsOfAdvice(advice),
+        }
+      : null,
     gainsLittle: abilities.length === 0,
     // Advice to stay with Keepalived would be wrong where the data is at risk with Keepalived too.
     mayStay: !openRisks.some(isAboutData),

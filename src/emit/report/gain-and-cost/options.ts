@@ -69,7 +69,7 @@ function describeGainOfFencing(plan: Plan): string {
     : 'Fencing keeps the VIPs, and so the clients that write, on one node.';
 }
 
-function listOptionsAgainstSplitBrain(plan: Plan): Point[] {
+export function listOptionsAgainstSplitBrain(plan: Plan): Point[] {
   const { cluster, nodes } = plan;
   if (needsFencingForData(plan)) return [];
   const isUnprotected = listProtectionsFromSplitBrain(plan).length === 0 && !findCheckOfPrimary(plan);

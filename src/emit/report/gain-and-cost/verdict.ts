@@ -1,6 +1,8 @@
+import type { Advice } from '../../../plan/advice.ts';
 import type { Plan } from '../../../plan/plan.ts';
 import { joinWithAnd } from '../../../text/phrases.ts';
 import { isMissingInclude } from '../outcomes.ts';
+import { listLinesOfAdvice, readAdvice } from './advice-text.ts';
 import { listNewAbilities } from './gains.ts';
 import { type RiskKind, riskKinds } from './risk-kinds.ts';
 import { forbidsMigration, getCodeOfRisk, hasDataBeyondFencing, listRisks, type Risk } from './risks.ts';
@@ -22,6 +24,8 @@ export interface Verdict {
   readonly text: string;
   /** Says what kp2pcm has not read. Absent if the verdict is not provisional. */
   readonly provisional?: string;
+  /** The options that would make the migration worth it. Absent if it is already, or if no option would. */
+  readonly advice?: Advice;
   /** The risks, with the gravest first. One that has the user's reason in `accepted` does not decide the level. */
   readonly risks: readonly {
     readonly kind: RiskKind;
@@ -35,9 +39,11 @@ export interface Verdict {
 export function judgePlan(plan: Plan): Verdict {
   const risks = listRisks(plan);
   const provisional = explainProvisionalVerdict(plan);
+  const advice = readAdvice(plan);
   return {
     ...(judgeRisks(risks.filter(isOpen)) ?? judgeGains(plan)),
     ...(provisional !== undefined && { provisional }),
+    ...(advice && { advice }),
     risks: risks.map((risk) => ({
       kind: risk.kind,
       code: getCodeOfRisk(risk),
@@ -115,7 +121,12 @@ export function chooseStepForData(plan: Plan, risk: Risk | undefined): string | 
 export function formatVerdictAndNextStep(plan: Plan, report: string): string {
   const firstStep = chooseFirstStep(plan);
   const next = firstStep === undefined ? '' : `, and then ${firstStep}`;
-  return `${listLinesOfVerdict(judgePlan(plan)).join('\n')}\nNext: read ${report}${next}\n`;
+  const verdict = judgePlan(plan);
+  const lines = [
+    ...listLinesOfVerdict(verdict),
+    ...(verdict.advice ? listLinesOfAdvice(verdict.advice) : []),
+  ];
+  return `${lines.join('\n')}\nNext: read ${report}${next}\n`;
 }
 
 /** Returns one line with the verdict, and a second one if it is provisional. */

@@ -1,0 +1,145 @@
+// This file finds the options that would make a migration worth it. It translates with them, so that the advice never
+// promises more than the user gets.
+import { nodeNameOfDirectory, nodeNameOfFile } from '../cluster/node-name.ts';
+import { listLossesOfAvailability } from '../emit/report/gain-and-cost/costs.ts';
+import { listNewAbilities } from '../emit/report/gain-and-cost/gains.ts';
+import { listOptionsAgainstSplitBrain } from '../emit/report/gain-and-cost/options.ts';
+import { judgePlan } from '../emit/report/gain-and-cost/verdict.ts';
+import { type Advice, thirdMachine } from '../plan/advice.ts';
+import { buildDefaultClusterName } from '../plan/cluster-name.ts';
+import { addressFormsOf, getResourceLookupTables, profileOf } from '../plan/contents.ts';
+import type { Plan } from '../plan/plan.ts';
+import { quoteText } from '../shell/quote-text.ts';
+import type { NodeInput, TranslateInput, TranslateOptions } from './input-and-result.ts';
+
+interface Candidate {
+  readonly words: readonly string[];
+  readonly options: TranslateOptions;
+  /** True if a plan with these options has what they are for. */
+  readonly hasEffect: (plan: Plan) => boolean;
+}
+
+/**
+ * Returns the best options that make the verdict "worth it" without a new warning.
+ * @param mayHaveServices False if no script names a service, which saves a translation.
+ * @param translateWith Translates the same files with other options.
+ */
+export function findAdvice(
+  plan: Plan,
+  input: TranslateInput,
+  mayHaveServices: boolean,
+  translateWith: (options: TranslateOptions) => Plan | undefined,
+): Advice | undefined {
+  if (judgePlan(plan).level === 'worth-it') return undefined;
+  const candidates = [
+    ...proposeQuorum(plan),
+    ...(mayHaveServices ? proposeServices(plan, input.options) : []),
+  ];
+  const attempts = [...(candidates.length > 1 ? [candidates] : []), ...candidates.map((one) => [one])];
+  for (const attempt of attempts) {
+    // The user will write the same output directory again, so this plan is the earlier one.
+    const options = attempt.reduce((all, one) => ({ ...all, ...one.options }), {
+      ...input.options,
+      earlierPlan: plan,
+    });
+    const advised = translateWith(options);
+    if (!advised || judgePlan(advised).level !== 'worth-it' || hasNewWarning(plan, advised)) continue;
+    if (!attempt.every(({ hasEffect }) => hasEffect(advised))) continue;
+    const words = attempt.flatMap((one) => one.words);
+    const known = new Set(listLossesOfAvailability(plan).map(({ text }) => text));
+    const command = [
+      'kp2pcm',
+      ...listOptionsOfPlan(plan, input),
+      ...words,
+      '-o',
+      'migration',
+      ...listFileArguments(input.nodes),
+    ];
+    return {
+      options: words,
+      command: command.map(quoteText).join(' '),
+      gains: listNewAbilities(advised).map(({ text }) => text),
+      costs: listLossesOfAvailability(advised).flatMap(({ text }) => (known.has(text) ? [] : text)),
+    };
+  }
+  return undefined;
+}
+
+function proposeQuorum(plan: Plan): Candidate[] {
+  const labels = listOptionsAgainstSplitBrain(plan).map(({ label }) => label);
+  const hasEffect = (advised: Plan) => listNewAbilities(advised).some(({ label }) => label === 'quorum');
+  if (labels.includes('--quorum stop'))
+    return [{ words: ['--quorum', 'stop'], options: { quorum: 'stop' }, hasEffect }];
+  return labels.includes('--quorum-device')
+    ? [{ words: ['--quorum-device', thirdMachine], options: { quorumDevice: thirdMachine }, hasEffect }]
+    : [];
+}
+
+function proposeServices(plan: Plan, { manageServices }: TranslateOptions): Candidate[] {
+  // A database with a manager of its own needs no second one.
+  if (plan.databases?.some(({ manager, isGalera }) => manager ?? isGalera)) return [];
+  const words = [
+    ...(manageServices ? [] : ['--manage-services']),
+    ...(plan.heldBackChecks?.length ? ['--upgrade-services'] : []),
+  ];
+  const countServices = (one: Plan): number => getResourceLookupTables(one).services.length;
+  const hasEffect = (advised: Plan) => countServices(advised) > countServices(plan);
+  return words.length > 0
+    ? [{ words, options: { manageServices: true, upgradeServices: true }, hasEffect }]
+    : [];
+}
+
+function hasNewWarning(plan: Plan, advised: Plan): boolean {
+  const listCodes = ({ warnings = [] }: Plan): string[] =>
+    warnings.flatMap(({ code, accepted }) => (accepted === undefined ? code : []));
+  const known = listCodes(plan);
+  return listCodes(advised).some((code) => {
+    const index = known.indexOf(code);
+    if (index >= 0) known.splice(index, 1);
+    return index < 0;
+  });
+}
+
+/**
+ * Returns the options with which a plan was made. Those that an output directory remembers are taken from the plan, so
+ * that the result is the same whether or not the user has repeated them.
+ */
+function listOptionsOfPlan(plan: Plan, { options }: TranslateInput): string[] {
+  const { companion } = options;
+  const { name } = plan.cluster;
+  const isFast = profileOf(plan) === 'fast';
+  const [form, ...otherForms] = new Set(isFast ? addressFormsOf(plan).values() : []);
+  const holders = new Set(plan.instances.flatMap(({ nodes }) => nodes.map(({ node }) => node)));
+  const values = {
+    keepalived: options.keepalived ?? (options.ignoreReleaseInFacts && plan.isCollected ? '2.2' : undefined),
+    companion: companion?.file === 'kp2pcm.yaml' ? undefined : companion?.file,
+    'cluster-name':
+      name === (companion?.cluster.name?.value ?? buildDefaultClusterName(plan.nodes)) ? undefined : name,
+    agents: isFast ? 'fast' : undefined,
+    addresses: form === 'migrating' || otherForms.length > 0 ? undefined : form,
+    quorum: options.quorum,
+    'quorum-device': options.quorumDevice,
+    fencing: options.fencing,
+    lvs: options.lvs === 'ldirectord' ? options.lvs : undefined,
+    vmac: options.vmac === 'macvlan' ? options.vmac : undefined,
+    bystander:
+      plan.nodes.flatMap((node) => (node.file && !holders.has(node.name) ? node.name : [])).join() ||
+      undefined,
+  };
+  return [
+    ...Object.entries(values).flatMap(([flag, value]) => (value === undefined ? [] : [`--${flag}`, value])),
+    ...(plan.plain ? ['--plain'] : []),
+    ...(options.manageServices ? ['--manage-services'] : []),
+  ];
+}
+
+function listFileArguments(nodes: readonly NodeInput[]): string[] {
+  return nodes.map(({ name, path, named }) => {
+    // A name in angle brackets stands for a pipe.
+    const file = /^<|^-$/.test(path) ? '-' : path.replace(/(?<=.\/)etc\/keepalived\/keepalived\.conf$/, '');
+    const impliedName =
+      nodes.length > 1 ? (nodeNameOfFile(path) ?? nodeNameOfDirectory(`/${path}`)) : undefined;
+    if (named && name !== impliedName) return `${name}=${file}`;
+    return /^-.|=/.test(file) ? `./${file}` : file;
+  });
+}
