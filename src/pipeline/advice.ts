@@ -38,10 +38,8 @@ export function findAdvice(
   const attempts = [...(candidates.length > 1 ? [candidates] : []), ...candidates.map((one) => [one])];
   for (const attempt of attempts) {
     // The user will write the same output directory again, so this plan is the earlier one.
-    const options = attempt.reduce((all, one) => ({ ...all, ...one.options }), {
-      ...input.options,
-      earlierPlan: plan,
-    });
+    const options: TranslateOptions = { ...input.options, earlierPlan: plan };
+    for (const candidate of attempt) Object.assign(options, candidate.options);
     const advised = translateWith(options);
     if (!advised || judgePlan(advised).level !== 'worth-it' || hasNewWarning(plan, advised)) continue;
     if (!attempt.every(({ hasEffect }) => hasEffect(advised))) continue;

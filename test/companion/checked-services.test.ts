@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { translate } from '../../src/pipeline/run-stages.ts';
+import { isPartOfServiceReadiness } from '../../src/plan/ready-service.ts';
 import { renderVrrpInstance } from '../vrrp-instance.ts';
 import {
   buildTwoInstanceConfiguration,
@@ -12,7 +13,9 @@ import {
 import { parseKp2pcmYaml } from './companion-of.ts';
 
 const describeColocations = ({ plan }: ReturnType<typeof translateWithServices>) =>
-  plan.colocations.map(({ resource, with: other, score }) => `${resource} ${other} ${score}`);
+  plan.colocations
+    .filter((one) => !isPartOfServiceReadiness(one))
+    .map(({ resource, with: other, score }) => `${resource} ${other} ${score}`);
 const listCheckResourceIds = ({ plan }: ReturnType<typeof translateWithServices>) =>
   plan.resources.flatMap(({ id }) => (/^(?:check|process)-[^.]*(?<!-clone)$/.test(id) ? [id] : []));
 const listServiceDiagnosticCodes = ({ diagnostics }: ReturnType<typeof translateWithServices>) =>

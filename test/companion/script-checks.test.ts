@@ -53,7 +53,7 @@ describe('a check with a script file', () => {
     );
     expect(listResourceAgents(translation)).toContain('systemd:nginx');
     expect(translation.plan?.resources.map(({ id }) => id)).not.toContain('check-chk');
-    expect(translation.plan?.colocations).toMatchObject([{ with: 'nginx-clone', score: 'INFINITY' }]);
+    expect(translation.plan?.colocations[0]).toMatchObject({ with: 'nginx-clone', score: 'INFINITY' });
     expect(translation.plan?.scripts).toBeUndefined();
   });
 

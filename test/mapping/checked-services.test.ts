@@ -43,6 +43,10 @@ describe('with --manage-services, a check script', () => {
     'for try in 1 2 3; do ss -lntp | grep -q nginx && exit 0; sleep 1; done; exit 1',
     'pidof nginx || systemctl restart nginx',
     giveUp('! pgrep -x nginx >/dev/null'),
+    giveUp(
+      '[ $(pgrep -c nginx) -lt 1 ]',
+      'echo "$(date -d now) down" >>/var/log/web.log; service nginx start',
+    ),
     giveUp('[ `ps -C nginx --no-header | wc -l` -eq 0 ]', '/etc/init.d/nginx start', 'killall keepalived'),
     giveUp('[[ $(ps -ef | grep -c "[n]ginx: master") == 0 ]]', undefined, 'kill $(pidof keepalived)'),
   ])('is replaced by its service, without a warning: %s', (script) => {
@@ -75,6 +79,15 @@ describe('with --manage-services, a check script', () => {
     request,
   ])('gives no service: %s', (script) => {
     expect(run(buildPair(script)).agents).toEqual(['track-script']);
+  });
+
+  it('that only sends requests gets the service in its name, with a question', () => {
+    const script = `${request} || exit 1\nif ip a | grep -q 192.0.2.1/; then curl -f http://192.0.2.1/; fi`;
+    const input = buildScriptPair({
+      ...{ lines: [trackCheck], blocks: checkBlock.replace('main.sh', 'haproxy.sh'), manageServices: true },
+      files: { 'haproxy.sh': `#!/bin/sh\n${script}\n` },
+    });
+    expect(run(input)).toMatchObject({ agents: ['track-script', 'haproxy'], warnings: ['KP352'] });
   });
 
   it('still causes a warning if it stops Keepalived because of a hang', () => {

@@ -48,7 +48,7 @@ export function analyseCheckScripts(
     );
   });
   if (scripts.length === 0) return [];
-  const reads = findWhatScriptsRead(configuration, read);
+  const reads = findWhatScriptsRead(configuration, read, isComparison);
   return scripts.map((script) => {
     const candidates = findCandidates(script, read);
     const commands = read(script.argv).commands.filter((command) => !isPauseOrMessage(command, reads));
@@ -62,8 +62,18 @@ export function analyseCheckScripts(
   });
 }
 
+/** True for a test such as `[ $count -eq 0 ]`. Its unknown word is no file. */
+const isComparison = ([program, ...args]: Words): boolean =>
+  program === 'test' && args.length <= 4 && /^(?:!?=|==|-eq|-ne|-[lg][te])$/.test(args[1] ?? '');
+
+/** With `--date`, date prints that time and cannot set the clock. */
+const printsOtherDate = (words: Words): boolean =>
+  getProgramName(words) === 'date' && /^(?:-d|--date)/.test(words[1] ?? '');
+
 const isPauseOrMessage = (command: ScriptCommand, reads: ScriptReads): boolean =>
-  getProgramName(command.words) === 'sleep' || isDispensableCommand(command, reads);
+  getProgramName(command.words) === 'sleep' ||
+  printsOtherDate(command.words) ||
+  isDispensableCommand(command, reads);
 
 /** Each further service costs two more passes through the script. */
 const maxServicesOfScript = 8;
@@ -108,9 +118,11 @@ const webServers = [
   'envoy',
 ];
 
-/** Matches a request to the local host, and the programs that list its sockets. */
-const localProbe =
-  /^\S*\b(?:ss|netstat|lsof) |\b(?:curl|wget|nc|ncat|nmap|socat|dev\/tcp)\b.*(?:\blocalhost\b|\b127\.0\.|[[ ]::1\b)/;
+const localRequest = /\b(?:curl|wget|nc|ncat|nmap|socat|dev\/tcp)\b.*(?:\blocalhost\b|\b127\.0\.|[[ ]::1\b)/;
+
+/** True for a request to the local host, and for the programs that list its sockets. */
+const isLocalProbe = (line: string): boolean =>
+  localRequest.test(line) || /^\S*\b(?:ss|netstat|lsof) /.test(line);
 
 /** Guesses from the names in a script, and from its own name, which web server or proxy answers its requests. */
 function guessServerBehindProbe({ name, argv }: VrrpScript, commands: readonly ScriptCommand[]): Candidate[] {
@@ -122,8 +134,8 @@ function guessServerBehindProbe({ name, argv }: VrrpScript, commands: readonly S
     return webServers.filter((server) => words.includes(` ${server} `));
   };
   const ownNames = [name, getPathOfUserScriptRunByCommand(argv)?.replace(/.*\//, '') ?? ''];
-  const probes = lines.filter((line) => localProbe.test(line) || /\.(?:pid|sock)\b/.test(line));
-  const isProbe = probes.some((line) => localProbe.test(line) || listServers([line]).length > 0);
+  const probes = lines.filter((line) => isLocalProbe(line) || /\.(?:pid|sock)\b/.test(line));
+  const isProbe = probes.some((line) => isLocalProbe(line) || listServers([line]).length > 0);
   const [unit, ...others] = isProbe ? listServers([...ownNames, ...probes]) : [];
   return unit === undefined || others.length > 0 ? [] : [{ unit, process: unit, isDoubtful: true }];
 }
@@ -149,7 +161,11 @@ function followScript(argv: Words, candidate: Candidate, isRunning: boolean, rea
   const tests = new Set<string>();
   const run = read(
     argv,
-    (words) => isMessageCommand(words) || getProgramName(words) === 'sleep' || undefined,
+    (words) => {
+      // A service that is only guessed is the one that answers the requests.
+      if (!isRunning && candidate.isDoubtful && localRequest.test(words.join(' '))) return false;
+      return isMessageCommand(words) || getProgramName(words) === 'sleep' || undefined;
+    },
     isUndecided,
     (_, commands) => !commands.every((words) => tests.has(words.join('\0'))),
     (pipeline) => {

@@ -17,8 +17,15 @@ export interface ScriptReads {
   readonly mayReadAnyFile: boolean;
 }
 
-/** Finds out what the scripts of a node may read. Messages and writes do not count. */
-export function findWhatScriptsRead(configuration: NodeConfiguration, read: ReadCommandLine): ScriptReads {
+/**
+ * Finds out what the scripts of a node may read. Messages and writes do not count.
+ * @param readsNoFile Recognises further commands that do not count.
+ */
+export function findWhatScriptsRead(
+  configuration: NodeConfiguration,
+  read: ReadCommandLine,
+  readsNoFile: (words: readonly string[]) => boolean = () => false,
+): ScriptReads {
   const runs = [
     ...new Set(
       listCalledScripts(configuration).flatMap(({ commandLines }) => commandLines.map((argv) => read(argv))),
@@ -26,7 +33,9 @@ export function findWhatScriptsRead(configuration: NodeConfiguration, read: Read
   ];
   const commands = runs
     .flatMap((run) => run.commands.map(({ words }) => words))
-    .filter((words) => !isMessageCommand(words) && listWrittenFiles(words).length === 0);
+    .filter(
+      (words) => !isMessageCommand(words) && !readsNoFile(words) && listWrittenFiles(words).length === 0,
+    );
   const paths = commands.flat().flatMap(splitIntoPaths);
   return {
     names: new Set(paths.flatMap((path) => [path.replace(/\/$/, ''), getFileName(path)])),
