@@ -247,6 +247,8 @@ export interface CheckedService {
   readonly obstacle?: Obstacle;
   /** The commands that the resource of the service does not cover. */
   readonly uncovered: readonly NamedCommand[];
+  /** True if the script may stop Keepalived while the service is stopped. */
+  readonly stopsKeepalived: boolean;
   /** True if the script may stop Keepalived although the service runs. */
   readonly needsKeepalivedWhileRunning: boolean;
 }

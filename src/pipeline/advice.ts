@@ -47,7 +47,7 @@ export function findAdvice(
     const known = new Set(listLossesOfAvailability(plan).map(({ text }) => text));
     const command = [
       'kp2pcm',
-      ...listOptionsOfPlan(plan, input),
+      ...listOptionsOfPlan(plan, input, words),
       ...words,
       '-o',
       'migration',
@@ -102,7 +102,7 @@ function hasNewWarning(plan: Plan, advised: Plan): boolean {
  * Returns the options with which a plan was made. Those that an output directory remembers are taken from the plan, so
  * that the result is the same whether or not the user has repeated them.
  */
-function listOptionsOfPlan(plan: Plan, { options }: TranslateInput): string[] {
+function listOptionsOfPlan(plan: Plan, { options }: TranslateInput, advised: readonly string[]): string[] {
   const { companion } = options;
   const { name } = plan.cluster;
   const isFast = profileOf(plan) === 'fast';
@@ -115,7 +115,7 @@ function listOptionsOfPlan(plan: Plan, { options }: TranslateInput): string[] {
       name === (companion?.cluster.name?.value ?? buildDefaultClusterName(plan.nodes)) ? undefined : name,
     agents: isFast ? 'fast' : undefined,
     addresses: form === 'migrating' || otherForms.length > 0 ? undefined : form,
-    quorum: options.quorum,
+    quorum: advised.includes('--quorum') ? undefined : options.quorum,
     'quorum-device': options.quorumDevice,
     fencing: options.fencing,
     lvs: options.lvs === 'ldirectord' ? options.lvs : undefined,

@@ -96,6 +96,16 @@ describe('with --manage-services, a check script', () => {
     expect(find('KP382')?.effect).toBe('failover-is-lost');
   });
 
+  it('that stops Keepalived counts as a check with weight 0, also in the draft of init', () => {
+    const input = buildScriptPair({
+      ...{ lines: [trackCheck], blocks: checkBlock.replace('}', 'weight 2\n}'), manageServices: true },
+      files: { 'main.sh': `#!/bin/sh\n${giveUp('! pidof nginx')}\n` },
+    });
+    const { plan, warnings } = run(input);
+    expect([plan.colocations[0]?.score, warnings]).toEqual(['INFINITY', []]);
+    expect(initCompanion(input).text).toContain('"VI_1": INFINITY');
+  });
+
   it('stays if its copy on another node tests more', () => {
     const files = (script: string) => ({ 'main.sh': `#!/bin/sh\n${script}\n` });
     const pair = {

@@ -11,9 +11,11 @@ import {
 import type { TrackedProcess } from '../../keepalived/tracking/tracked-objects.ts';
 import type { BoundDirective } from '../../keepalived/words/bound-directive.ts';
 import {
+  adaptWeightsToScript,
   buildTrackedObjectKey,
   findServicesOfScript,
   lookUpUnitInFacts,
+  type ServiceOfScript,
 } from '../../mapping/model/analysed-checks.ts';
 import { hasSameWeightOnAllNodes, isManageableBesideCheck } from '../../mapping/model/cloned-services.ts';
 import type { MovingGroup } from '../../mapping/model/moving-group.ts';
@@ -102,17 +104,23 @@ function findServicesTestedByChecks(group: MovingGroup, cluster: FailoverCluster
     (['script', 'process'] as const).flatMap((kind) => all.filter((effect) => effect.kind === kind)),
     buildTrackedObjectKey,
   );
-  return [...tracked.values()].flatMap((effects): ServiceUse[] => {
-    const [{ kind, name }] = effects;
-    const nodes = cluster.configurations.filter(({ node }) => effects.some((effect) => effect.node === node));
+  return [...tracked.values()].flatMap((given): ServiceUse[] => {
+    const [{ kind, name }] = given;
+    const nodes = cluster.configurations.filter(({ node }) => given.some((effect) => effect.node === node));
     const [check] = nodes.flatMap(({ scripts, trackProcesses }): (VrrpScript | TrackedProcess)[] =>
       [...(kind === 'script' ? scripts : trackProcesses)].filter((object) => object.name === name),
     );
     // Do not suggest that Pacemaker manages the service if its check has the `reverse` option. Such a check prefers the
     // nodes on which the service is down.
-    if (!check || effects.some(({ reverse }) => reverse)) return [];
+    if (!check || given.some(({ reverse }) => reverse)) return [];
+    const names = nodes.map(({ node }) => node);
+    const inScript =
+      kind === 'script'
+        ? findServicesOfScript(name, names, { cluster, groups: [], companion: undefined })
+        : [];
+    const effects = adaptWeightsToScript(given, inScript);
     const hasOneWeight = hasSameWeightOnAllNodes({ group, effects });
-    return listUnitsOfCheck(check, nodes, cluster).map(({ unit, role }) => ({
+    return listUnitsOfCheck(check, inScript, nodes, cluster).map(({ unit, role }) => ({
       ...{ unit, group, effects, text: check.argv.join(' '), from: check.directive },
       role: hasOneWeight || role === 'mentioned' ? role : 'asked besides',
       intervalMs: 'intervalMs' in check ? check.intervalMs : undefined,
@@ -123,6 +131,7 @@ function findServicesTestedByChecks(group: MovingGroup, cluster: FailoverCluster
 /** Returns the units that --manage-services would find in a check. For a script that is not read, it returns a guess. */
 function listUnitsOfCheck(
   check: VrrpScript | TrackedProcess,
+  inScript: readonly ServiceOfScript[],
   configurations: readonly NodeConfiguration[],
   cluster: FailoverCluster,
 ): Pick<ServiceUse, 'unit' | 'role'>[] {
@@ -131,7 +140,7 @@ function listUnitsOfCheck(
   const isScript = !('quorum' in check);
   const analysed = configurations.flatMap(({ analysedScripts = [] }) => analysedScripts);
   if (isScript && analysed.some(({ name }) => name === check.name))
-    return findServicesOfScript(check.name, nodes, input).map((tested) => {
+    return inScript.map((tested) => {
       const { unit, role, evidence } = tested;
       if (evidence === 'refuted') return { unit, role: 'mentioned' };
       if (role === 'replaced') return { unit, role: 'counted' };

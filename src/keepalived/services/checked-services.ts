@@ -232,6 +232,7 @@ function judgeScript(
     ...candidate,
     isDoubtful: candidate.isDoubtful || actions.some(({ action }) => action === 'direct'),
     uncovered: uncovered.map(nameCommand),
+    stopsKeepalived: down.stops.length > 0,
     needsKeepalivedWhileRunning: up.stops.length > 0,
   };
   // Further commands can stay with their script, unless that script would then work against the cluster.

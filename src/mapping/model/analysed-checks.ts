@@ -75,7 +75,10 @@ export function identifyServicesTestedByChecks({ scripts, processes }: Checks, i
       /** Each resource group that tracks this script or process, with the tracking weight on each node (`effects`). */
       tracked: [...byGroup].map(([group, groupEntries]) => ({
         group,
-        effects: groupEntries.map(({ effect }) => effect),
+        effects: adaptWeightsToScript(
+          groupEntries.map(({ effect }) => effect),
+          inScript,
+        ),
       })),
     };
   };
@@ -83,6 +86,15 @@ export function identifyServicesTestedByChecks({ scripts, processes }: Checks, i
     ...scripts.map((check) => analyseCheck('script', check)),
     ...processes.map((check) => analyseCheck('process', check)),
   ];
+}
+
+/** A script that stops Keepalived gives up the VIPs whatever its weight, as a check with weight 0 does. */
+export function adaptWeightsToScript(
+  effects: readonly TrackEffect[],
+  inScript: readonly CheckedService[],
+): readonly TrackEffect[] {
+  const givesUpVips = inScript.some(({ role, stopsKeepalived }) => role === 'replaced' && stopsKeepalived);
+  return givesUpVips ? effects.map((effect) => ({ ...effect, weight: 0 })) : effects;
 }
 
 export function buildTrackedObjectKey({ kind, name }: Pick<TrackEffect, 'kind' | 'name'>): string {
@@ -140,6 +152,7 @@ export function findServicesOfScript(
         ...lookUpUnitInFacts(unit, nodes, input),
         isDoubtful: same.some(({ isDoubtful }) => isDoubtful),
         uncovered: same.flatMap(({ uncovered }) => uncovered),
+        stopsKeepalived: same.some((one) => one.stopsKeepalived),
         needsKeepalivedWhileRunning: same.some((one) => one.needsKeepalivedWhileRunning),
       },
     ];
@@ -158,7 +171,15 @@ function listServicesOfCopy(name: string, node: NodeConfiguration): readonly Che
   if (!test || !recogniseServiceOrPingCheck(script)) return [];
   const { unit, process } = test;
   return [
-    { unit, process, isDoubtful: false, role: 'replaced', uncovered: [], needsKeepalivedWhileRunning: false },
+    {
+      unit,
+      process,
+      isDoubtful: false,
+      role: 'replaced',
+      uncovered: [],
+      stopsKeepalived: false,
+      needsKeepalivedWhileRunning: false,
+    },
   ];
 }
 

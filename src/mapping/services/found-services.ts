@@ -37,7 +37,7 @@ export function reportServiceOfCheck(
     detail:
       `Pacemaker runs systemd:${unit} on ${nodes}. ${describeRestartPolicy(unit)}` +
       (beside?.obstacle ? ` The check stays, because ${beside.obstacle.reason}.` : '') +
-      (!beside && stopsKeepalived(name, cluster)
+      (!beside && tested?.stopsKeepalived
         ? ' The script stopped Keepalived, which kept the VIPs off the node. Now they can fail back when the service runs again.'
         : '') +
       tracked.map(({ group }) => adviseAgainstStoppingUnitInScripts(group, unit, cluster)).join(''),
@@ -52,12 +52,6 @@ export function reportServiceOfCheck(
   const isAccepted = options.companion?.accepted?.some((entry) => entry.message.value === message.code);
   const isSafeGuess = unitsNamedAfterProcess.includes(unit) && !tested?.isDoubtful && !isAccepted;
   return isSafeGuess ? { ...message, severity: 'note' } : message;
-}
-
-function stopsKeepalived(name: string, { configurations }: RuleContext['cluster']): boolean {
-  return configurations.some(({ actingScripts }) =>
-    actingScripts?.some(({ check, call }) => check === name && call?.verb === 'stop'),
-  );
 }
 
 /**

@@ -343,8 +343,10 @@ export const keepalivedInScript: Rule = {
         const { check, call } = script;
         // A vrrp_script that a Pacemaker resource replaces no longer runs.
         if (check !== undefined && replacedCheckKeys.has(`script ${check}`)) return [];
-        if (check !== undefined && call?.verb === 'stop' && stopsOnlyWithoutService(check)) return [];
-        const said = describeScriptThatControlsKeepalived(script, configuration, cluster);
+        const isCovered = check !== undefined && call?.verb === 'stop' && stopsOnlyWithoutService(check);
+        const said = isCovered
+          ? coveredStop
+          : describeScriptThatControlsKeepalived(script, configuration, cluster);
         return said ? [{ ...script, said }] : [];
       }),
     );
@@ -389,6 +391,7 @@ function reportScriptsThatControlKeepalived(
     ]),
     help,
   });
+  if (said === coveredStop) return { diagnostics: [{ ...diagnostic, severity: 'note' }] };
   // Collect the paths of the scripts that stop or start Keepalived, so that MIGRATION.md can tell the user which files
   // to edit.
   const files = [...new Set(scripts.flatMap(({ at }) => at?.file ?? []))];
@@ -420,6 +423,14 @@ function suggestAlternativeToStoppingKeepalived(
 
 const nopreemptAdvice =
   'If the service cannot tolerate a failback, as is the case for a database, set nopreempt and state BACKUP on all nodes';
+
+const coveredStop: ScriptWarning = {
+  finding: pacemakerFindings.scriptStopsKeepalived,
+  does: 'stops Keepalived only while its service is stopped',
+  detail:
+    'That command no longer has an effect. The cluster itself moves the VIPs off a node without the service.',
+  help: 'no action is needed',
+};
 
 const startWarning: ScriptWarning = {
   finding: pacemakerFindings.scriptStartsKeepalived,
