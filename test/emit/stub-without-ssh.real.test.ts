@@ -52,7 +52,11 @@ describe('check.sh --brief, without ssh,', () => {
     ],
     [
       'names the check that fails on the nodes that are not on standby',
-      { status: stopped.replaceAll('value="0"', 'value="1"').replace(/(?<=lb3.*standby=")false/, 'true') },
+      {
+        status: stopped
+          .replaceAll(/value="0"(?=.*<node name="lb3">)/gs, 'value="1"')
+          .replace(/(?<=lb3.*standby=")false/, 'true'),
+      },
       2,
       /is down, because check-app fails on lb1 and check-app fails on lb2 and lb3 is on standby\n$/,
     ],
