@@ -75,19 +75,19 @@ check_role_scripts() {
 # treats a database as a systemd unit. It looks only for the products of the given agents.
 # src/keepalived/services/data-commands.ts has the same commands for the translation.
 node_find_role_commands() { # "AGENT..." FILE...
-  local commands='no-such-command' unit='((systemctl|service) ([^;&|]* )?|/init\.d/)' words='\b[^;&|#]*\s'
+  local role_pattern='no-such-command' unit='((systemctl|service) ([^;&|]* )?|/init\.d/)' between='\b[^;&|#]*\s'
   # A check may compare the output of drbdadm with "Primary", so the end of a command substitution ends the search.
-  if [[ $1 == *drbd* ]]; then commands+='|drbd(adm|setup)\b[^;&|#)`]*\s(primary|secondary|down|disconnect|invalidate)\b'; fi
+  if [[ $1 == *drbd* ]]; then role_pattern+='|drbd(adm|setup)\b[^;&|#)`]*\s(primary|secondary|down|disconnect|invalidate)\b'; fi
   if [[ $1 == *pgsqlms* ]]; then
-    commands+="|pg_ctl(cluster)?$words(promote|stop|start|restart)\b|pg_(promote|rewind|basebackup)|pcp_promote_node"
-    commands+="|standby (promote|switchover)|patronictl$words(failover|switchover)|${unit}postgres"
+    role_pattern+="|pg_ctl(cluster)?$between(promote|stop|start|restart)\b|pg_(promote|rewind|basebackup)|pcp_promote_node"
+    role_pattern+="|standby (promote|switchover)|patronictl$between(failover|switchover)|${unit}postgres"
   fi
   if [[ $1 == *redis* ]]; then
-    commands+="|\b(slaveof|replicaof) [^|]+ [^|]|\b(cluster|sentinel) failover"
-    commands+="|$unit(redis|valkey)(-server)?(@\S+|[_-][0-9]+)?(\.service)?([ ;]|\$)"
+    role_pattern+="|\b(slaveof|replicaof) [^|]+ [^|]|\b(cluster|sentinel) failover"
+    role_pattern+="|$unit(redis|valkey)(-server)?(@\S+|[_-][0-9]+)?(\.service)?([ ;]|\$)"
   fi
   shift
-  grep -sIHnim 1 -E "^[^#]*($commands)" -- "$@" | cut -d : -f 1,2 | sort -u || true
+  grep -sIHnim 1 -E "^[^#]*($role_pattern)" -- "$@" | cut -d : -f 1,2 | sort -u || true
 }
 
 # An update goes on in spite of these findings, because it may be the way to fix them.
