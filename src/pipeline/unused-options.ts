@@ -40,7 +40,7 @@ export function reportOptionsWithoutEffect(plan: Plan, options: TranslateOptions
   const candidates = [
     {
       option: '--manage-services',
-      isUnused: options.manageServices && !replacesScript,
+      isUnused: options.manageServices && !replacesScript && !plan.heldBackChecks?.length,
       detail: 'The option replaces no check and no notify script of this configuration.',
       help: 'to let the cluster run a service, describe it in kp2pcm.yaml; kp2pcm init writes a draft',
     },
