@@ -24,6 +24,7 @@ const headings: Readonly<Record<string, string>> = {
   place: 'A place in the input',
   origin: 'The origin of an element',
   node: 'A node',
+  advice: 'The advice',
   cluster: 'The cluster',
   instance: 'An instance or a sync group',
   address: 'An address',

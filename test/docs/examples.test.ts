@@ -134,12 +134,12 @@ it.each([
   if (page === 'guide/fencing')
     workplace.write({ 'kp2pcm.yaml': findCodeBlocks('docs/guide/fencing.md', 'yaml').join('') });
   await workplace.kp2pcm(translation);
-  // Collect the kp2pcm commands that the page shows. Skip `collect`, which needs nodes, and `verify`, which needs
-  // Pacemaker's tools. Also skip commands with an absolute path, because that file exists only on a cluster node.
+  // Collect the kp2pcm commands that the page shows. Skip `collect` and `run`, which need nodes, and `verify`, which
+  // needs Pacemaker's tools. Also skip commands with an absolute path, because that file exists only on a cluster node.
   const commands = findCodeBlocks(`docs/${page}.md`, 'sh', 'console')
     .flatMap((block) => [...block.matchAll(/^(?:\$ )?kp2pcm ([^>#\n]+)/gm)])
     .map(([, words = '']) => words.trim())
-    .filter((command) => !/^(?:collect|verify|\/)/.test(command));
+    .filter((command) => !/^(?:collect|run|verify|\/)/.test(command));
   expect(commands).not.toEqual([]);
   for (const command of commands) {
     const { exitCode } = await workplace.kp2pcm(command.split(' '));
