@@ -24,7 +24,7 @@ describe('the opening with "Verdict" and "Gain and cost"', () => {
     expect(text).toMatch(/^Verdict\n\n\*\*As configured, this pair gains almost nothing/);
     expect(text).toContain('At a failback, the VIPs are down for 0.2 s.');
     expect(text).toContain('about 5 % of a processor core');
-    expect(text).toContain('`--quorum-device HOST` prevents split brain');
+    expect(text).toContain('kp2pcm --quorum-device HOST -o migration lb1.conf lb2.conf');
   });
 
   it.each<[TranslateOptions, string[]]>([
