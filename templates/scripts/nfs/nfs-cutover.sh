@@ -48,7 +48,8 @@ take_over_nfs_server() {
 # in the file RECORD, for rollback.sh.
 node_disable_nfs_server() { # ACTIVE-NODE RECORD
   if [[ ! -s $2 ]]; then
-    node_install_file "$2" 600 "$(systemctl show --property=ActiveState,UnitFileState nfs-server.service)"$'\n'
+    rm -f "$2" # The install of uutils cannot replace a file with the content of a pipe.
+    systemctl show --property=ActiveState,UnitFileState nfs-server.service | install -D -m 600 /dev/stdin "$2"
   fi
   systemctl --quiet disable nfs-server.service
   # Stop the NFS server on a passive node. Stop rpc.statd too, or it could not write its state files after a failover.
@@ -65,11 +66,12 @@ node_link_statd_directory() { # DIRECTORY
 
 # Keeps the nfsnotify agent from announcing a server restart at the cutover, which would cost NFS 3 clients their locks.
 node_suppress_nfs_restart_notification() { # NFSNOTIFY-RESOURCE
-  local pid
+  local pid file=${HA_RSCTMP:-/run/resource-agents}/nfsnotify_$1/rpc.statd_$1.pid
   pid=$(pgrep -x rpc.statd) || return 0
   # The nfsnotify agent announces a server restart to NFS clients unless its PID file has the current PID of rpc.statd.
   # The server has not restarted, so write that PID file to prevent the announcement.
-  node_install_file "${HA_RSCTMP:-/run/resource-agents}/nfsnotify_$1/rpc.statd_$1.pid" 644 "$pid"$'\n'
+  mkdir -p "${file%/*}"
+  echo "$pid" >"$file"
 }
 
 # Writes a systemd drop-in that makes the NFS server see HOST-NAME as its host name on every node. NFS 4 clients reclaim
