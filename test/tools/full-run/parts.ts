@@ -14,6 +14,8 @@ const tool = (words: string): string[] => ['npm', 'run', '--silent', 'tool', '--
 
 /** The commit of kp2pcm 0.5.0, the first release that made clusters with data. */
 const firstReleaseWithData = '877f7065';
+/** The commit of kp2pcm 0.6.0, the last release that ran databases without a wrapper. */
+const lastReleaseWithoutWrappers = '085739e1';
 
 /** Lists the test files that import all-inputs.ts, or a module that does. */
 function listTestsWithMoreInputs(files: ReturnType<typeof readProjectFiles>): string[] {
@@ -67,6 +69,10 @@ export function listParts(seed: number): Part[] {
     [
       'data/redis/update',
       ['test/tools/with-release.sh', firstReleaseWithData, ...tool('prove:data redis --update')],
+    ],
+    [
+      'data/postgresql/update',
+      ['test/tools/with-release.sh', lastReleaseWithoutWrappers, ...tool('prove:data postgresql --update')],
     ],
     ['kernel/drbd', tool('prove:data drbd --events break,reboot-primary')],
     ['kernel/nfs', tool('prove:nfs --nodes 2 --skip-drill --files 5000 --files-v3 500')],
