@@ -17,8 +17,9 @@ export function VerdictView({ plan }: { readonly plan: Plan }): JSX.Element {
         </p>
       ))}
       {advice && (
-        <>
-          <p>{introduceAdvice(advice)}</p>
+        // Open, it would push the buttons for the failures off a small screen.
+        <details>
+          <summary>{introduceAdvice(advice)}</summary>
           <p>
             <code>{advice.command}</code>
           </p>
@@ -27,7 +28,7 @@ export function VerdictView({ plan }: { readonly plan: Plan }): JSX.Element {
               <li key={point}>{point}</li>
             ))}
           </ul>
-        </>
+        </details>
       )}
     </section>
   );

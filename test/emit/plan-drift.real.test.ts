@@ -61,7 +61,7 @@ function runComparison(checked: Plan, more = ''): string[] {
           `nodes=(${checked.nodes.map(({ name }) => name).join(' ')})`,
         )
         .replace(
-          /^echo "1\..*?^(report_differences_from_plan[^\n]*).*?^exit "\$status"\n/ms,
+          /^this_node=.*?^(report_differences_from_plan[^\n]*).*?^exit "\$status"\n/ms,
           '$1\n((status)) || echo ok\n',
         )
     : replaceMain(text, 'read_plan\ncheck_changes_by_hand');

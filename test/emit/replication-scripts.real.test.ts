@@ -297,6 +297,7 @@ describe('check.sh', () => {
       const cluster = `option=([drill]=yes [yes]=yes) started='on: db2' promoted=redis
       echo "$started" >${folder}/replica
       sleep() { SECONDS=$((SECONDS + 200)); }
+      log() { if [[ $1 == '+ '* ]]; then echo "$1"; fi; }
       crm_simulate() { echo "* Promote $promoted:1"; }
       crm_resource() {
         case $* in

@@ -218,6 +218,7 @@ describe('a keepalived.service that another systemd unit pulls in', () => {
       'unit',
       (world.readFile('unit') ?? '').replace('=active', '=inactive').replace('=enabled', '=disabled'),
     );
+    world.writeFile('status', buildHealthyCrmMonXml(plan, 'lb1'));
     expect(world.runScript('check.sh', []).output).toMatch(
       /NOT OK {2}Keepalived would start on lb2 with haproxy/,
     );
