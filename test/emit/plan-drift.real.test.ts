@@ -135,6 +135,16 @@ describe.skipIf(!ready)('check.sh', () => {
     expect([listComplaints(), listComplaints(plainPlan)]).toEqual([[], []]);
   });
 
+  it('accepts a notify script beside a managed service', () => {
+    const [lb1 = '', lb2 = ''] = Object.values(texts).map((text) =>
+      text.replace('/opt/check', '"pidof haproxy"'),
+    );
+    const managed = planNodes({ lb1, lb2 }, { manageServices: true }).plan;
+    expect(managed.resources.map(({ id }) => id)).toContain('haproxy-ready');
+    loadPlan(managed);
+    expect(listComplaints(managed)).toEqual([]);
+  });
+
   it('accepts other finite scores and another address, and looks for the VIP at that address', () => {
     const pair = planNodes(renderVrrpPair({ addresses: ['2001:db8::5/64'] })).plan;
     loadPlan(pair);
