@@ -11,7 +11,9 @@ import type { Session } from './session.ts';
 export function formatAdvisedCommand({ options: advised }: Advice, { words, options, io }: Session): string {
   const isReplaced = (argument: string): boolean => advised.includes(argument.replace(/=.*/s, ''));
   const given = formatCommandLineArguments([], options, io.cwd).filter((argument) => !isReplaced(argument));
-  const files = words.some((word) => /^-./.test(word)) ? ['--', ...words] : words;
+  // Like every other message, the command names the files of the working directory without their absolute path.
+  const names = words.map((word) => (word.startsWith(`${io.cwd}/`) ? word.slice(io.cwd.length + 1) : word));
+  const files = names.some((name) => /^-./.test(name)) ? ['--', ...names] : names;
   return ['kp2pcm', ...given, ...advised, '-o', options.output ?? 'migration', ...files]
     .map(quoteText)
     .join(' ');

@@ -69,8 +69,11 @@ describe('the default that --help shows is the value that applies without the op
     ['survey', '--format', 'json', pair],
   ])('kp2pcm %s %s', async (command, flag, otherValue, words) => {
     write(files);
-    const runWithOptions = (...options: string[]) =>
-      kp2pcm([...(command === 'translate' ? [] : [command]), ...options, ...words]);
+    const runWithOptions = async (...options: string[]) => {
+      const result = await kp2pcm([...(command === 'translate' ? [] : [command]), ...options, ...words]);
+      // The advised command repeats the options that were given.
+      return { ...result, stderr: result.stderr.replace(` ${options.join('=')} `, ' ') };
+    };
     const withoutOption = await runWithOptions();
     expect(withoutOption.stdout).not.toBe('');
     expect(await runWithOptions(flag, await readDefaultFromHelp(command, flag))).toEqual(withoutOption);

@@ -134,7 +134,7 @@ describe('kp2pcm diff --recursive', () => {
     expect(text).toContain('The cluster has the VIP 10.0.9.100.');
     expect(text).toContain('not all of these files were found (KP458)');
     expect(text).toMatch(
-      /in forgotten\/out\n\n\*\*Verdict.*\n\n- This verdict.*\n\n- The output directory is out of date: the configuration[\s\S]*now active on b/,
+      /in forgotten\/out\n\n\*\*Verdict.*\n\n- This verdict.*\n\nWith --quorum-device.*\n\n```sh\ncd forgotten && kp2pcm .*\n```\n\n(?:- (?:Gain|Cost).*\n)+\n- The output directory is out of date: the configuration[\s\S]*now active on b/,
     );
     expect(text).not.toMatch(/same\/out|No difference|Script code|Another version/);
     const json = JSON.parse((await kp2pcm(['diff', '-r', '--format', 'json', 'old', 'new'])).stdout);

@@ -118,7 +118,7 @@ test('-o lists the written files and the next step on stderr, but not with --dia
   const { stdout, stderr } = await kp2pcm(argv);
   expect(stdout).toBe('');
   expect(stderr).toMatch(
-    /\nWritten to migration: migrate\.sh, .*\n\d+ directives: .*\nVerdict: .*\nNext: read migration\/MIGRATION\.md\n$/,
+    /\nWritten to migration: migrate\.sh, .*\n\d+ directives: .*\nVerdict: .*\nWith --quorum-device .*\n(?: {2}.*\n)+Next: read migration\/MIGRATION\.md\n$/,
   );
   expect(JSON.parse((await kp2pcm([...argv, '--diagnostics', 'json'])).stderr).format).toBe(
     'kp2pcm.diagnostics/1',

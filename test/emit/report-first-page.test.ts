@@ -66,7 +66,9 @@ describe('the first part of the report', () => {
     expect(text).toContain(
       "iputils-arping, bc, fence-agents (these are Debian's names; Ubuntu 24.04 uses resource-agents-base and resource-agents-extra; RHEL uses iputils, fence-agents-all; only Debian was tested)",
     );
-    expect(text).toContain('on lb1, write each password or key into the file /root/ipmi.');
+    expect(text).toContain(
+      'on the node where migrate.sh runs, write each password or key into the file /root/ipmi.',
+    );
   });
 
   test('says by how much the location scores exceed the priorities', () => {

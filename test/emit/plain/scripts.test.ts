@@ -111,8 +111,10 @@ describe('step 5 of the plain migrate.sh', () => {
 });
 
 describe('--plain', () => {
-  it('changes nothing in the plan but the key plain', () => {
-    const { plain: isPlain, ...rest } = pair;
+  it('changes nothing in the plan but the key plain, and that option in the advised command', () => {
+    const { plain: isPlain, ...rest } = JSON.parse(
+      JSON.stringify(pair).replace('kp2pcm --plain ', 'kp2pcm '),
+    );
     expect([isPlain, rest]).toEqual([true, planNodes(renderVrrpPair(), { agents: 'standard' }).plan]);
   });
 
