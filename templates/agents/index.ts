@@ -27,6 +27,7 @@ import nodeWordLists from './parts/node-word-lists.sh?raw';
 import notifyRelease from './parts/notify-release.sh?raw';
 import ocfAgent from './parts/ocf-agent.sh?raw';
 import ocfBasics from './parts/ocf-basics.sh?raw';
+import refusingPrimary from './parts/refusing-primary.sh?raw';
 import retryInPlace from './parts/retry-in-place.sh?raw';
 import routingEntry from './parts/routing-entry.sh?raw';
 import watcherClient from './parts/watcher-client.sh?raw';
@@ -57,6 +58,7 @@ const sharedShellFiles: Readonly<Record<string, string>> = {
   'database-server': databaseServer,
   'database-wrapper': databaseWrapper,
   'deleted-links': deletedLinks,
+  'refusing-primary': refusingPrimary,
   'retry-in-place': retryInPlace,
   'routing-entry': routingEntry,
   'node-attribute': nodeAttribute,

@@ -1,4 +1,4 @@
-import { execFileSync, spawnSync } from 'node:child_process';
+import { execFileSync, spawn, spawnSync } from 'node:child_process';
 import { chmodSync, existsSync, readFileSync } from 'node:fs';
 import { type AddressInfo, connect, createServer } from 'node:net';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
@@ -72,6 +72,18 @@ describe.skipIf(!requireTool('redis-server') || !requireRoot('the user redis'))(
         0,
       ]);
       await expect.poll(() => ask('get', 'kept')).toBe('1');
+    });
+
+    it('waits with the promotion of a replica until it has a free connection', async () => {
+      expect(sandbox.run('demote')).toBe(0);
+      const commands = "{ echo 'config set maxclients 1'; sleep 3; } | redis-cli -s run/redis.sock";
+      const holder = spawn('sh', ['-c', commands], {
+        cwd: sandbox.folder,
+        stdio: ['ignore', 'pipe', 'ignore'],
+      });
+      await new Promise((resolve) => holder.stdout.once('data', resolve));
+      expect(sandbox.run('promote')).toBe(0);
+      await expect.poll(() => ask('role')).toMatch(/^master/);
     });
 
     it('keeps a primary that does not answer, until the timeout of the monitor has passed', () => {

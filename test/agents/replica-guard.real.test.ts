@@ -174,6 +174,18 @@ describe('the guard after a boot', () => {
     expect(markOf('db1')).toBe('');
   });
 
+  it('marks the former primary as old if the clients fill the new one before the guard has asked it', () => {
+    for (const node of ['db1', 'db2']) write(`db-copy/${node}`, 'current');
+    write('db-last-promotion/db2', '7 db2');
+    write('located', 'resource db is running on: db1 Promoted');
+    mkdirSync(pathOf('db-trouble'));
+    write('db-trouble/db1', 'refuses new connections');
+    write('info', 'ERR max number of clients reached');
+    monitor();
+    expect(markOf('db2')).toBe('old');
+    expect(readFileSync(pathOf('db-last-promotion/db1'), 'utf8')).toMatch(/^\d{10} db1/);
+  });
+
   it('does not take a Redis that has just started for the primary', () => {
     for (const node of ['db1', 'db2']) write(`db-copy/${node}`, 'current');
     write('located', 'resource db is running on: db2 Promoted');

@@ -72,7 +72,7 @@ describe('the default that --help shows is the value that applies without the op
     const runWithOptions = async (...options: string[]) => {
       const result = await kp2pcm([...(command === 'translate' ? [] : [command]), ...options, ...words]);
       // The advised command repeats the options that were given.
-      return { ...result, stderr: result.stderr.replace(` ${options.join('=')} `, ' ') };
+      return { ...result, stderr: result.stderr.replace(`kp2pcm ${options.join('=')} `, 'kp2pcm ') };
     };
     const withoutOption = await runWithOptions();
     expect(withoutOption.stdout).not.toBe('');

@@ -168,7 +168,8 @@ monitor() {
 fail_if_server_hangs() {
   limit=$((${OCF_RESKEY_CRM_meta_timeout:-120000} / 1000))
   is_stalled_for "$((limit - limit / 4))" || return 0
-  if [ "$(answer_limit=$((limit / 4 + 1)) && ask_server)" = silent ]; then fail_monitor "has not answered for $limit s"; fi
+  answer_limit=$((limit / 4 + 1))
+  if [ "$(ask_server)" = silent ]; then fail_monitor "has not answered for $limit s"; fi
   record_role "$role"
 }
 
