@@ -124,11 +124,11 @@ export function mapGroupsToColocatedServices(plan: Plan): ReadonlyMap<string, re
  * that are ordered among themselves, after a group, or before a primary moves.
  */
 export function listServicesThatDelayMoves(plan: Plan): Primitive[] {
-  const { services, clones } = getResourceLookupTables(plan);
+  const { services, clones, byId } = getResourceLookupTables(plan);
   const followers = new Set(plan.followed?.map(({ group }) => group));
   const awaited = new Set([
     ...plan.orders.flatMap(({ first, second, origin, secondAction }) =>
-      origin.rule === 'service' && secondAction === undefined && clones.some(({ id }) => id === second)
+      origin.rule === 'service' && secondAction === undefined && byId.get(second)?.kind === 'clone'
         ? [first, second]
         : [],
     ),

@@ -159,10 +159,11 @@ function addHeadingToFirstCommand(
 function groupConstraintsByResource(plan: PlanBody): ReadonlyMap<string, Constraint[]> {
   const { outermost, setting, clones, groups } = getResourceLookupTables(plan);
   const groupOf = new Map(groups.flatMap(({ id, members }) => members.map((member) => [member, id])));
+  const cloneOf = new Map(clones.map(({ id, of }) => [of, id]));
   const creationOrder = new Map(outermost.map(({ id }, index) => [id, index]));
   return groupByKey(plan.constraints, (constraint) => {
     const agent = 'attribute' in constraint ? setting.get(constraint.attribute)?.at(-1)?.id : undefined;
-    const checkResourceId = clones.find(({ of }) => of === agent)?.id ?? agent ?? constraint.resource;
+    const checkResourceId = (agent && cloneOf.get(agent)) ?? agent ?? constraint.resource;
     return (creationOrder.get(checkResourceId) ?? -1) > (creationOrder.get(constraint.resource) ?? 0)
       ? checkResourceId
       : (groupOf.get(constraint.resource) ?? constraint.resource);

@@ -130,6 +130,17 @@ export interface ServiceOfScript extends CheckedService {
 const selectConfigurations = (nodes: readonly string[], { configurations }: FailoverCluster) =>
   configurations.filter(({ node }) => nodes.includes(node));
 
+type ServicesByScript = ReadonlyMap<string, readonly CheckedService[]>;
+const indexesByNode = new WeakMap<NodeConfiguration, ServicesByScript>();
+
+/** A search for each script would be too slow, because a configuration may have thousands of them. */
+function indexServicesByScript(node: NodeConfiguration): ServicesByScript {
+  const index =
+    indexesByNode.get(node) ?? new Map(node.analysedScripts?.map(({ name, services }) => [name, services]));
+  indexesByNode.set(node, index);
+  return index;
+}
+
 /** Returns the services that a vrrp_script tests on each of these nodes. The copy that does most decides the role. */
 export function findServicesOfScript(
   name: string,
@@ -137,7 +148,7 @@ export function findServicesOfScript(
   input: ServiceDecisionInput,
 ): ServiceOfScript[] {
   const configurations = selectConfigurations(nodes, input.cluster);
-  if (!configurations.some((node) => node.analysedScripts?.some((script) => script.name === name))) return [];
+  if (!configurations.some((node) => indexServicesByScript(node).has(name))) return [];
   const copies = configurations.map((node) => listServicesOfCopy(name, node));
   const units = new Set(copies[0]?.map(({ unit }) => unit));
   const found = [...units].flatMap((unit): ServiceOfScript[] => {
@@ -164,8 +175,8 @@ export function findServicesOfScript(
 
 /** One node may have the test in keepalived.conf, and another in a file. */
 function listServicesOfCopy(name: string, node: NodeConfiguration): readonly CheckedService[] {
-  const analysed = node.analysedScripts?.find((script) => script.name === name);
-  if (analysed) return analysed.services;
+  const analysed = indexServicesByScript(node).get(name);
+  if (analysed) return analysed;
   const script = node.scripts.find((candidate) => candidate.name === name);
   const test = script && recogniseServiceTest([script.argv]);
   if (!test || !recogniseServiceOrPingCheck(script)) return [];
