@@ -24,6 +24,8 @@ const corrected = [
   // Release 0.3.0 overestimated the time for each further VIP.
   { fixture: 'language/sequences', code: 'KP393' },
   { fixture: 'pairs/same-address', code: 'KP393' },
+  // The unit of haproxy has the name of its process. The message is a warning only if kp2pcm.yaml accepts it.
+  { fixture: 'pairs/managed-services', code: 'KP352' },
 ];
 
 describe('an `accepted` entry that quotes the first line of a warning from an earlier release', () => {
