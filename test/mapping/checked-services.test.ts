@@ -75,6 +75,7 @@ describe('with --manage-services, a check script', () => {
     'ip address | grep -q 192.0.2.1/ || exit 0\npidof nginx',
     `${request} || { pkill nginx; exit 1; }\npidof nginx`,
     'ssh peer pidof nginx',
+    'pgrep -x haproxy || docker start haproxy',
     'pidof mysqld && mysql -e "select 1"',
     request,
   ])('gives no service: %s', (script) => {

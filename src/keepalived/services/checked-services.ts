@@ -87,6 +87,9 @@ function findCandidates(script: VrrpScript, read: ReadCommandLine): Candidate[] 
     return undefined;
   });
   const commands = listLocalCommands(run).filter(({ words }) => !isMessageCommand(words));
+  // A process in a container has the name of its program too, but no unit of that name runs it.
+  if (commands.some(({ words }) => isContainerTool(words) && parseServiceStartsAndStops(words).length > 0))
+    return [];
   const started = commands.flatMap(({ words }) =>
     isPlainStartOrStop(words) ? parseServiceStartsAndStops(words).filter(({ verb }) => verb === 'start') : [],
   );
@@ -103,6 +106,8 @@ function findCandidates(script: VrrpScript, read: ReadCommandLine): Candidate[] 
   if (restarted !== undefined) return others.length === 0 ? [{ unit: restarted, isDoubtful: false }] : [];
   return guessServerBehindProbe(script, commands);
 }
+
+const isContainerTool = (words: Words): boolean => /^(?:docker|podman)$/.test(getProgramName(words));
 
 const isUndecided = (): undefined => undefined;
 
@@ -146,7 +151,7 @@ function classifyAction({ words, isRemote }: ScriptCommand, { unit, process }: C
   const names = listServiceAliases(unit);
   const calls = parseServiceStartsAndStops(words);
   if (calls.length > 0 && calls.every((call) => names.includes(call.unit)))
-    return /^(?:docker|podman)$/.test(getProgramName(words)) ? undefined : calls[0]?.verb;
+    return isContainerTool(words) ? undefined : calls[0]?.verb;
   const [program = '', ...args] = words;
   const name = program.slice(program.lastIndexOf('/') + 1).replace(/^(apache2?)ctl$/, '$1');
   const onlyAsks = args.some((word) => /^(?:-[tTvV]|status|configtest)$/.test(word));

@@ -55,7 +55,7 @@ function explainWhyServiceReplacesCheck(
       fate: 'approximate',
       reason:
         `Pacemaker runs ${unit} ${where}, as the service ${id} of the cluster. ` +
-        'It starts, restarts and stops the service, whereas the check only tested whether it was running.',
+        'It starts, restarts and stops the service, and the check no longer runs.',
       wayOut: optOutAdvice,
       textsByKeyword: {
         script: `The resource ${id} is the service that this line checked.`,
