@@ -89,7 +89,10 @@ export function listOperationsWithDefaults({ agent, operations }: Primitive): Op
     { name: 'monitor', options: { interval: '10s', timeout } },
     { name: 'start', options: { interval: '0s', timeout } },
     { name: 'stop', options: { interval: '0s', timeout: agent === 'ocf:heartbeat:Delay' ? timeout : '20s' } },
-    ...(ableToMigrate.test(toCurrentAgentName(agent)) ? ['migrate_to', 'migrate_from'] : []).map((name) => ({
+    ...(agent === 'ocf:pacemaker:attribute' || ableToMigrate.test(toCurrentAgentName(agent))
+      ? ['migrate_to', 'migrate_from']
+      : []
+    ).map((name) => ({
       name,
       options: { interval: '0s', timeout: '20s' },
     })),

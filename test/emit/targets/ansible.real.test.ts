@@ -20,7 +20,13 @@ json.dump([yaml.safe_load(text) for text in texts], sys.stdout)
  */
 function parseWithPyYaml(texts: readonly string[]): unknown[] {
   const input = JSON.stringify(texts);
-  return JSON.parse(execFileSync('/usr/bin/python3', ['-c', pyYamlProgram], { input, encoding: 'utf8' }));
+  return JSON.parse(
+    execFileSync('/usr/bin/python3', ['-c', pyYamlProgram], {
+      input,
+      encoding: 'utf8',
+      maxBuffer: 64_000_000,
+    }),
+  );
 }
 
 const textOfSpecialCharacters = fc
