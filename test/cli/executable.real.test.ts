@@ -39,7 +39,12 @@ describe.skipIf(!canRunInChroot)('the standalone executable', () => {
     };
     const expected = runProgram(join(dist, 'kp2pcm.cjs'), 'lb1.conf', 'lb2.conf');
     expect(expected.status).toBe(0);
-    expect(runProgram('chroot', root, '/kp2pcm', 'sample/lb1.conf', 'sample/lb2.conf')).toEqual(expected);
+    // The advised command names the files as they were given.
+    const stderr = expected.stderr.replace(' lb1.conf lb2.conf\n', ' sample/lb1.conf sample/lb2.conf\n');
+    expect(runProgram('chroot', root, '/kp2pcm', 'sample/lb1.conf', 'sample/lb2.conf')).toEqual({
+      ...expected,
+      stderr,
+    });
     const page = runProgram('chroot', root, '/kp2pcm', 'page');
     expect([page.stderr, page.stdout === readFileSync(join(dist, 'kp2pcm.html'), 'utf8')]).toEqual([
       '',

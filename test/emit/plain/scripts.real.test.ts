@@ -52,7 +52,7 @@ describe('the plain scripts', () => {
     for (const { name, plan } of plainPlans.filter(({ plan }) => plan.secrets.length === 0)) {
       const text = emitArtefacts(plan).find((artefact) => artefact.name === 'migrate.sh')?.text ?? '';
       const [, section = ''] =
-        /^pcs cluster cib new\.xml .*\n([\s\S]*?)^pcs -f new\.xml resource unmanage /m.exec(text) ?? [];
+        /^pcs cluster cib new\.xml .*\n(?:#.*\n)*\{\n([\s\S]*?)^\} 2>&1 /m.exec(text) ?? [];
       const recorders = `pcs() { printf '%s\\0' pcs "\${@:3}"; }; cibadmin() { printf '%s\\0' cibadmin "$@"; }`;
       const names = plan.nodes.flatMap((node) => (node.variable ? [[node.variable, node.name]] : []));
       const env = { ...process.env, ...Object.fromEntries(names) };
