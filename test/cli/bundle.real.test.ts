@@ -93,7 +93,10 @@ describe('the built kp2pcm command', () => {
     const source = cases.find(({ name }) => name === 'start/haproxy-pair');
     if (!source) throw new Error('the sample is gone');
     const { stdout, stderr } = await runCliOnFixture(source, '--emit', 'plan');
-    expect(runBuiltKp2pcm('--emit', 'plan', ...sample)).toEqual({ status: 0, stdout, stderr });
+    const built = runBuiltKp2pcm('--emit', 'plan', ...sample);
+    // The advised command names the files as they were given.
+    const messages = built.stderr.replaceAll('fixtures/start/haproxy-pair/', '');
+    expect({ ...built, stderr: messages }).toEqual({ status: 0, stdout, stderr });
   });
 
   it('exits with 1 if diff finds a difference, and with 3 and no output for a missing file', () => {
