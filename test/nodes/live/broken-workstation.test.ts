@@ -14,6 +14,7 @@ import {
   expectNoInterruptionDuring,
   nodes,
   proxyPort,
+  secret,
   startProxies,
   webVip,
 } from './web-pair.ts';
@@ -141,7 +142,12 @@ describe.skipIf(!canRunClusterTests())('when kp2pcm run loses its connection', (
     await expectKeepalivedToRunAgain(cluster);
   });
 
-  it('with the plain scripts, the same command resumes them', async () => {
+  it('with the plain scripts, which come from masked copies, the same command resumes them', async () => {
+    await cluster.runOnAll(
+      `echo '# password=${secret}' >>/etc/keepalived/keepalived.conf; systemctl reload keepalived`,
+    );
+    await workstation.kp2pcm('collect', '--mask-secrets', ...workstation.logins);
+    expect(workstation.read('web-1/etc/keepalived/keepalived.conf')).toContain('password=KP2PCM_MASKED');
     await workstation.kp2pcm('--plain', '--manage-services', '-o', 'plain', ...workstation.aliases);
     const plainMigrate = ['run', 'plain/migrate.sh'];
     await expectUndisturbedVips('plain migrate.sh', async () => {
