@@ -5,14 +5,12 @@ import { memoryFileTree } from '../../grammar/reader/memory-file-tree.ts';
 import type { FileContent } from '../../grammar/source/file-tree.ts';
 import { judgePlan } from '../emit/report/gain-and-cost/verdict.ts';
 import { maskSecretsInFiles } from '../keepalived/masking/mask-files.ts';
-import type { NodeConfiguration } from '../keepalived/node-configuration.ts';
-import { readNodeConfigurations } from '../keepalived/read-nodes.ts';
+import { recordReadFiles } from '../keepalived/masking/read-files.ts';
 import { maskedSecret, maskWordsInCommand } from '../keepalived/secrets.ts';
 import { findWordsWithPasswords } from '../keepalived/shown-source.ts';
 import type { PageFile, PageOptions } from '../page/file-set.ts';
 import type { EmbeddedPageData } from '../page/translated.ts';
 import { translateGiven } from '../pipeline/check-and-translate.ts';
-import type { TranslateInput } from '../pipeline/input-and-result.ts';
 import type { Plan } from '../plan/plan.ts';
 import { adaptAdviceToCommandLine } from './advised-command.ts';
 import { getCliArgumentsForRegeneration, unrecordedOptions } from './output-directory-origin.ts';
@@ -68,12 +66,7 @@ async function maskInputFiles(
   translated: TranslatedArguments,
 ): Promise<{ contents: Contents; plan: Plan | undefined }> {
   const { input, settings, command } = translated;
-  const { originals, configurations } = recordReadFiles(input);
-  const texts = new Map(
-    [...originals].flatMap(([path, content]) =>
-      content.kind === 'text' ? [[path, content.text] as const] : [],
-    ),
-  );
+  const { originals, texts, configurations } = recordReadFiles(input);
   const masked = maskSecretsInFiles(input, texts, maskedSecret);
   // The YAML parser is loaded only if it is needed.
   const yaml =
@@ -101,26 +94,4 @@ async function maskInputFiles(
 
 function identifyResult(plan: Plan | undefined): string {
   return JSON.stringify(plan && [plan.planId, judgePlan(plan), plan.warnings?.map(({ code }) => code)]);
-}
-
-/** Reads the nodes again, and returns each file that this uses. The main configurations come first. */
-function recordReadFiles(input: TranslateInput): {
-  originals: Contents;
-  configurations: readonly NodeConfiguration[];
-} {
-  const { nodes, files } = input;
-  const paths = new Set(nodes.map(({ path }) => path));
-  const read = (path: string): FileContent => {
-    paths.add(path);
-    return files.read(path);
-  };
-  const { configurations, sources } = readNodeConfigurations({ ...input, files: { ...files, read } });
-  const included = new Set(sources.map(({ name }) => name));
-  // A link that leaves the directory of a node leads to a file of this machine, which is never used as a script.
-  const isUsed = ([path, { kind, link }]: readonly [string, FileContent]): boolean =>
-    link === undefined ? kind !== 'missing' : kind !== 'text' || included.has(path);
-  return {
-    originals: new Map([...paths].map((path) => [path, files.read(path)] as const).filter(isUsed)),
-    configurations,
-  };
 }

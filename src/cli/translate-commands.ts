@@ -1,5 +1,6 @@
 import { join, resolve } from 'node:path';
 import { type Diagnostic, report } from '../../grammar/source/diagnostic.ts';
+import { reportUnmaskedSecrets } from '../collect/unmasked-secrets.ts';
 import { commandLineFindings } from '../diagnostics/catalogue.ts';
 import { type ComparedArtefact, diffArtefacts, differOnlyInMode } from '../diff/compare-plans.ts';
 import { emitArtefacts } from '../emit/artefacts.ts';
@@ -117,14 +118,16 @@ async function translateFilesThenPrintOrWriteResult(
   if ('exitCode' in translated) return translated;
   const { plan, diagnostics, sources, pathOf } = translated;
   const result = await printOrWritePlan(plan, session, diagnostics);
-  const { strict, failOnRisk } = session.options;
+  const { strict, failOnRisk, check } = session.options;
   const strictModeWarnings =
     strict && result.exitCode === exitCodes.done ? reportInexactTranslation(plan) : [];
   const risks = failOnRisk ? reportUnacceptedRisks(plan) : [];
+  // --check usually runs in a repository.
+  const secrets = check ? reportUnmaskedSecrets(translated.input) : [];
   return {
     ...result,
     ...(strictModeWarnings.length > 0 && { exitCode: exitCodes.different }),
-    diagnostics: [...diagnostics, ...(result.diagnostics ?? []), ...strictModeWarnings, ...risks],
+    diagnostics: [...diagnostics, ...(result.diagnostics ?? []), ...strictModeWarnings, ...risks, ...secrets],
     sources,
     pathOf,
   };

@@ -17,7 +17,7 @@ export const collectFindings = defineMessageTypes({
     Or a script computes its path, for example with a wildcard. A translation does not see what the file does.
     If the file has a key, you can put a copy without the key at its path in the node’s directory.`,
   copiedSecret: `KP630 note: copied files contain secrets
-    The copies are exact, so they have the passwords of the originals. Only your account can read them.
+    The copies are exact, so they have the passwords of the originals. kp2pcm collect lets only your account read them.
     Collect with --mask-secrets before you commit or share them. kp2pcm recognises only the usual forms of a secret.`,
   uncertainFacts: `KP631 warning: a node could not tell everything
     kp2pcm collect asks the running processes for their files and settings. The message says what it has assumed instead.`,

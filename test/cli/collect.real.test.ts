@@ -129,6 +129,26 @@ mysql -p$X </usr/local/etc/up.sql`,
       expect((await collect('lb1')).stderr).toMatch(/3 files unchanged.*\nMasking is heuristic/);
     });
 
+    it('leaves copies whose secrets the check of CI names, until they are masked', async () => {
+      const script = {
+        'usr/local/bin/up': '#!/bin/sh\n. /usr/local/cloud.env\n',
+        'usr/local/cloud.env': 'TOKEN=hunter2\n',
+      };
+      for (const host of ['lb1', 'lb2']) writeHost(host, { [main]: withScript, ...script });
+      const collectAndCheck = async (...words: string[]) => {
+        await collect(...words);
+        await workplace.kp2pcm(['-o', 'migration', 'lb1', 'lb2']);
+        const { exitCode, stderr } = await workplace.kp2pcm(['regenerate', '--check']);
+        expect(exitCode).toBe(0);
+        expect(stderr).not.toMatch(/hunter2|s3cr3t/);
+        return /note\[KP630\]: .* in (.*)/.exec(stderr)?.[1]?.split(', ');
+      };
+      const filesOf = (host: string) => [`${host}/${main}`, `${host}/usr/local/cloud.env`];
+      expect(await collectAndCheck('lb1', 'lb2')).toEqual(['lb1', 'lb2'].flatMap(filesOf));
+      expect(await collectAndCheck('--mask-secrets', 'lb1')).toEqual(filesOf('lb2'));
+      expect(await collectAndCheck('--mask-secrets', 'lb1', 'lb2')).toBeUndefined();
+    });
+
     it('records the agents of configuration management that are enabled or active', async () => {
       const login = `systemctl() { case $* in 'is-enabled chef-client.timer') echo enabled;;
         'is-active puppet.service') echo active;; is-enabled*) echo static;; esac; }; export -f systemctl`;
