@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { judgePlan } from '../../src/emit/report/gain-and-cost/verdict.ts';
 import { listServicesThatCouldReplaceNotifyScripts } from '../../src/emit/report/service-offers.ts';
 import type { TranslateInput } from '../../src/pipeline/input-and-result.ts';
 import { initCompanion, translate } from '../../src/pipeline/run-stages.ts';
@@ -57,6 +58,7 @@ describe('a unit that the node itself needs', () => {
     const kept = run(input, { earlierPlan: declared.plan });
     for (const result of [declared, kept])
       expect(result).toMatchObject({ units: ['systemd:sshd'], codes: ['KP721'] });
+    expect(judgePlan(kept.plan)).toMatchObject({ level: 'check-first', risks: [{ code: 'KP721' }] });
     const { plan } = run(input, { earlierPlan: kept.plan, manageServices: false });
     expect(plan.offers).toBeUndefined();
     expect(run(input, { earlierPlan: plan })).toMatchObject({ units: [], codes: ['KP720'] });

@@ -131,6 +131,12 @@ export const graveWarnings: readonly GraveWarning[] = [
     text: 'A meta attribute in kp2pcm.yaml keeps Pacemaker from starting a service, so nothing starts it after a reboot.',
   },
   {
+    code: 'KP721',
+    kind: 'service-maybe-down',
+    isNew: true,
+    text: 'The cluster runs a unit that the node itself needs. A node in standby can lose its logins, its network or its firewall.',
+  },
+  {
     code: 'KP386',
     kind: 'vips-down',
     isNew: true,
