@@ -33,7 +33,8 @@ writeFileSync(
   `effect() { echo "$*" >>${log}; }
 hostname() { [[ \${1:-} != -f || $HOSTNAME == n1 ]] && echo "$HOSTNAME"; }
 date() { echo "$HOUR"; }
-pidof() { if [[ $1 == nginx ]]; then ((PROCESSES > 0)) && echo "$PROCESSES"; else [[ $HOSTNAME == n2 ]]; fi; }
+pids=({701..709})
+pidof() { if [[ $1 == nginx ]]; then ((PROCESSES > 0)) && echo "\${pids[@]:0:PROCESSES}"; else [[ $HOSTNAME == n2 ]]; fi; }
 pgrep() { echo "$PROCESSES"; ((PROCESSES > 0)); }
 killall() { ((PROCESSES > 0)); }
 systemctl() { if [[ $1 == is-active ]]; then ((PROCESSES > 0)) || return 3; else effect systemctl "$@"; fi; }
