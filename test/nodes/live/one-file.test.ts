@@ -73,7 +73,8 @@ describe.skipIf(!canRunClusterTests())('kp2pcm keepalived.conf > migrate.sh', ()
       'lb2',
       withLog(`${migrate} --peer lb1 --password-file /root/password`),
     );
-    expect(output).toMatch(/^Done\.\n$/m);
+    // This is the last line before the log.
+    expect(output).toMatch(/^Done\.\n.* Running migrate\.sh /m);
     expect(output).not.toMatch(/ \+ .*pcs.* --force(?! transition-delay=100ms$)/m);
     expect(await cluster.run('lb2', 'ls /root/one')).toBe('migrate.sh\nrollback.sh\n');
     expect(await cluster.run('lb1', 'grep cluster_name /etc/corosync/corosync.conf')).toMatch(/ lb1-lb2$/m);
