@@ -143,5 +143,33 @@ describe.skipIf(!requireTool('redis-server') || !requireRoot('the user redis'))(
       const statuses = ['monitor', 'demote', 'stop', 'probe'].map((action) => sandbox.run(action));
       expect(statuses).toEqual([roleStatuses.failedPrimary, 0, 0, roleStatuses.stopped]);
     });
+
+    it('advises a command after which a primary that had a full disk can load all its writes', async () => {
+      const data = sandbox.pathOf('data');
+      expect(sandbox.run('stop')).toBe(0);
+      sandbox.write('redis.conf', `${readFileSync(sandbox.pathOf('redis.conf'))}appendonly yes\n`);
+      execFileSync('mount', ['-t', 'tmpfs', '-o', 'size=64k', 'tmpfs', data]);
+      const rewrite = async (command: string) => {
+        expect(ask(command)).toContain('rewriting started');
+        await expect.poll(() => ask('info', 'persistence')).toContain('aof_rewrite_in_progress:0');
+      };
+      try {
+        expect([sandbox.run('start'), sandbox.run('promote')]).toEqual([0, 0]);
+        // Only a file that a rewrite has opened gets the gap.
+        await rewrite('bgrewriteaof');
+        ask('set', 'large', 'x'.repeat(100_000));
+        await expect.poll(() => ask('ping')).toContain('MISCONF');
+        expect(sandbox.run('monitor')).toBe(roleStatuses.primary);
+        const [, advised = ''] =
+          /with: redis-cli (\w+)$/.exec(sandbox.readAttribute('db-trouble') ?? '') ?? [];
+        execFileSync('mount', ['-o', 'remount,size=1m', data]);
+        await expect.poll(() => ask('set', 'later', '1')).toBe('OK');
+        await rewrite(advised);
+        expect([sandbox.run('stop'), sandbox.run('start')]).toEqual([0, 0]);
+        await expect.poll(() => ask('get', 'later')).toBe('1');
+      } finally {
+        execFileSync('umount', ['--lazy', data]);
+      }
+    });
   },
 );

@@ -125,7 +125,12 @@ export const redis: Product = {
   identifyServer: 'redis-cli info server | grep run_id',
   isPrimary: 'redis-cli role | grep -x master',
   isFollowing: 'redis-cli info replication | grep master_link_status:up',
-  faults: { process: 'redis-server', limitConnections: 'redis-cli config set maxclients 100' },
+  faults: {
+    process: 'redis-server',
+    limitConnections: 'redis-cli config set maxclients 100',
+    needsDiskRepair: 'redis-cli info persistence | grep aof_last_write_status:err',
+    readDiskRepair: () => readBlock('Repair Redis after a full disk'),
+  },
 };
 
 /** Replaces the fencing devices of the manual's example with a watchdog, and a quorum device on a third node. */

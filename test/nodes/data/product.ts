@@ -51,6 +51,10 @@ export interface Product {
     readonly limitConnections?: string;
     /** Makes the server need new disk space, which its few records would do only much later. */
     readonly needDiskSpace?: string;
+    /** Succeeds while a running server has a full disk that will need the repair of the manual. */
+    readonly needsDiskRepair?: string;
+    /** Reads that repair only when it is needed, because the manuals of earlier releases lack it. */
+    readDiskRepair?(): string;
   };
   afterRollback?(nodes: DataNodes): Promise<void>;
 }

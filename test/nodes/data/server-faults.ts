@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import { fileURLToPath } from 'node:url';
 import { runCommandOrThrow } from '../../../src/cli/nodes/run-command.ts';
-import { fillDisk, freeDisks, type NodeName, nodeNames, vip } from './data-nodes.ts';
+import { fillDisk, freeDisks, type NodeName, nodeNames, run, succeeds, vip } from './data-nodes.ts';
 import type { DataPair } from './data-pair.ts';
 
 /** This is longer than the guard's max-lag, and than two monitors of any kind. */
@@ -46,7 +46,12 @@ export const serverFaults = {
 /** Ends the faults that last. */
 export async function endServerFaults({ nodes, product }: DataPair): Promise<void> {
   if (!product.faults) return;
+  const { needsDiskRepair = 'false', readDiskRepair } = product.faults;
+  const damaged: NodeName[] = [];
+  for (const node of nodeNames)
+    if ((await nodes.isOn(node)) && (await succeeds(nodes, node, needsDiskRepair))) damaged.push(node);
   await freeDisks(nodes);
+  if (readDiskRepair) for (const node of damaged) await run(nodes, node, readDiskRepair());
   await Promise.all(
     nodeNames.map(async (node) => (await nodes.isOn(node)) && nodes.network.setLinkState(node, 'up')),
   );
