@@ -14,8 +14,15 @@ import { Writers } from './writers.ts';
 /** These events do their own waiting. */
 const endsAtOnce: readonly EventName[] = ['break', 'stall', 'short-stall', 'repair'];
 
-/** Plays events on a migrated pair. Throws at the first event that breaks a promise. */
-export async function playSequence(pair: DataPair, events: readonly EventName[]): Promise<void> {
+/**
+ * Plays events on a migrated pair. Throws at the first event that breaks a promise.
+ * @param disturb Runs between the test that the pair is healthy and the first event.
+ */
+export async function playSequence(
+  pair: DataPair,
+  events: readonly EventName[],
+  disturb?: () => Promise<void>,
+): Promise<void> {
   const { nodes, product } = pair;
   const probes =
     product.pace.protocol === 'nfs' ? undefined : Writers.probeNodes(nodes.network, product.pace);
@@ -33,6 +40,7 @@ export async function playSequence(pair: DataPair, events: readonly EventName[])
       // Without a lasting fault, the pair must get over each event by itself.
       const isRepaired = events[Math.max(index - 1, 0)] === 'repair';
       if (!isRepaired && !round.some(lastsUntilRepair)) await waitUntilProtected(pair, primary);
+      if (index === 0) await disturb?.();
       const remark = await causes[event](pair, primary);
       // The cluster is idle until a monitor has noticed such a fault.
       if (event in serverFaults)

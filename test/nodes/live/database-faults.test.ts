@@ -69,11 +69,13 @@ describe.runIf(canRunClusterTests())('a Redis pair', () => {
 
   it('warns of an overload, and replaces a primary that dies in it or that hangs', async () => {
     const primary = await findProtectedPrimary();
-    const overload = causes.overload(pair, primary);
-    await expect
-      .poll(() => check(primary))
-      .toMatch(/^WARNING - the server of redis on db. refuses new connections/);
-    await playSequence(pair, ['crash', 'repair', 'hang', 'repair']);
+    let overload: Promise<unknown> | undefined;
+    await playSequence(pair, ['crash', 'repair', 'hang', 'repair'], async () => {
+      overload = causes.overload(pair, primary);
+      await expect
+        .poll(() => check(primary))
+        .toMatch(/^WARNING - the server of redis on db. refuses new connections/);
+    });
     await overload;
   });
 
