@@ -14,7 +14,6 @@ import {
   expectNoInterruptionDuring,
   nodes,
   proxyPort,
-  secret,
   startProxies,
   webVip,
 } from './web-pair.ts';
@@ -144,7 +143,7 @@ describe.skipIf(!canRunClusterTests())('when kp2pcm run loses its connection', (
 
   it('with the plain scripts, which come from masked copies, the same command resumes them', async () => {
     await cluster.runOnAll(
-      `echo '# password=${secret}' >>/etc/keepalived/keepalived.conf; systemctl reload keepalived`,
+      "echo '# password=k7Rw2pXq' >>/etc/keepalived/keepalived.conf; systemctl reload keepalived",
     );
     await workstation.kp2pcm('collect', '--mask-secrets', ...workstation.logins);
     expect(workstation.read('web-1/etc/keepalived/keepalived.conf')).toContain('password=KP2PCM_MASKED');

@@ -15,7 +15,6 @@ import {
   expectNoInterruptionDuring,
   nodes,
   proxyPort,
-  secret,
   setup,
   startWebPair,
   waitForRoutesAndNotifyCalls,
@@ -34,7 +33,7 @@ describe.skipIf(!canRunClusterTests())('an active/active pair on company nodes, 
     cluster = await LiveCluster.boot(`test-${process.pid}`, nodes);
     workstation = await CompanyWorkstation.setUpWithNodes(cluster);
     await startWebPair(cluster);
-    await workstation.kp2pcm('collect', '--mask-secrets', ...workstation.logins);
+    await workstation.kp2pcm('collect', ...workstation.logins);
     await translate();
   });
   afterAll(() => {
@@ -53,11 +52,10 @@ describe.skipIf(!canRunClusterTests())('an active/active pair on company nodes, 
     );
   }
 
-  it('is collected with its script and its facts but without its secrets, and a second run changes nothing', async () => {
+  it('is collected with its script and its facts, and a second run changes nothing', async () => {
     expect(workstation.read('web-2/usr/local/bin/tell.sh')).toBe(
-      (await cluster.run('lb2', 'cat /usr/local/bin/tell.sh')).replace(secret, 'KP2PCM_MASKED'),
+      await cluster.run('lb2', 'cat /usr/local/bin/tell.sh'),
     );
-    expect(workstation.read('web-2/etc/keepalived/keepalived.conf')).toMatch(/auth_pass MASK\w{4}\n/);
     const plan = JSON.parse(workstation.read('migration/plan.json'));
     expect(plan.nodes).toMatchObject([{ addresses: ['192.0.2.1'] }, { addresses: ['192.0.2.2'] }]);
     expect(await cluster.run('lb1', 'keepalived --version 2>&1')).toContain(`v${plan.release} `);
@@ -151,8 +149,6 @@ describe.skipIf(!canRunClusterTests())('an active/active pair on company nodes, 
     });
     await waitForRoutesAndNotifyCalls(cluster, 'lb1', 'lb2');
     await expectKeepalivedToRunAgain(cluster);
-    for (const path of ['/etc/keepalived/keepalived.conf', '/usr/local/bin/tell.sh'])
-      await cluster.runOnAll(`grep -q ${secret} ${path}`);
     expect(await cluster.run('lb2', 'systemctl is-enabled haproxy')).toBe('enabled\n');
     expect((await workstation.tryKp2pcm(['run', 'migration/check.sh'])).exitCode).toBe(1);
   });

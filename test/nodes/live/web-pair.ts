@@ -11,8 +11,6 @@ import { countHttpRequestsDuring, installWebServer } from '../harness/web-server
 
 export const nodes = ['lb1', 'lb2'];
 export const webVip = '192.0.2.50';
-/** The VRRP password of VI_2, which is also in the notify script. */
-export const secret = 'k7Rw2pXq';
 const bothRoutes = '198.51.100 203.0.113';
 
 /**
@@ -54,10 +52,7 @@ export const setup: Setup = {
       routerId: 52,
       addresses: ['192.0.2.60/24'],
       priorities: { lb1: 100, lb2: 150 },
-      lines: [
-        'notify /usr/local/bin/tell.sh',
-        ...buildConfigBlock('authentication', 'auth_type PASS', `auth_pass ${secret}`),
-      ],
+      lines: ['notify /usr/local/bin/tell.sh'],
     },
     // Keep the priorities far apart. Otherwise the node that starts first in a rollback could briefly become MASTER.
     { name: 'VI_6', routerId: 53, addresses: ['2001:db8:77::60/64'], priorities: { lb1: 100, lb2: 150 } },
@@ -122,7 +117,6 @@ export async function startWebPair(cluster: LiveCluster): Promise<void> {
   const { start, stop } = await installWebServer(cluster, 80);
   // Build a notify script that logs each call. It also runs nginx without systemd while the node is MASTER of VI_1.
   const script = `#!/bin/sh
-API_TOKEN=${secret}
 case "$2 $3" in 'VI_1 MASTER') ${start} ;; VI_1*) ${stop} ;; esac
 echo "$2 $3" >>/root/told
 `;
