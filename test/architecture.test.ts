@@ -126,20 +126,23 @@ const mappingLayers: readonly (readonly string[])[] = [
   ['contribution.ts', 'default-outcomes'],
   // This layer computes facts about resource groups, health checks and services before any translation rule runs.
   ['model', 'carried-values.ts', 'outcomes.ts'],
+  // This layer decides which script becomes which service. Every rule gets the result.
+  ['script-services/choice'],
   ['rule.ts', 'ordering.ts'],
   // This layer contains the translation rules, grouped by topic.
   ['addresses', 'placement', 'tracking', 'network', 'notify', 'lvs', 'systemd', 'needed-scripts.ts'],
   // These need a higher layer, because they build on other translation rules. `cluster-settings` estimates the
-  // downtime from the agents chosen for the VIPs. `services` replaces track scripts with Pacemaker resources.
+  // downtime from the agents chosen for the VIPs. `services` turns a service into Pacemaker resources.
   ['cluster-settings', 'services'],
-  // A replicated resource takes part in the fencing race that `cluster-settings` sets up.
-  ['replication'],
+  // A replicated resource takes part in the fencing race that `cluster-settings` sets up. The rules for replaced
+  // scripts create their resources with `services`.
+  ['replication', 'script-services/outcomes'],
   ['rules.ts'],
   ['build-plan.ts'],
 ];
 
 describe('the layers of src/mapping', () => {
-  const getMappingModule = (path: string) => /^src\/mapping\/([^/]+)/.exec(path)?.[1];
+  const getMappingModule = (path: string) => /^src\/mapping\/((?:script-services\/)?[^/]+)/.exec(path)?.[1];
   const getLayerIndex = (part: string) => mappingLayers.findIndex((layer) => layer.includes(part));
 
   it('contain every file and directory of src/mapping', () => {

@@ -5,7 +5,7 @@ import { groupByKey } from '../collections/group-by-key.ts';
 import type { CheckedService, NodeConfiguration } from '../keepalived/node-configuration.ts';
 import { type NamedUnit, unitNamePattern } from '../keepalived/node-facts.ts';
 import type { ReadCommandLine } from '../keepalived/scripts/script-run.ts';
-import { analyseCheckScripts } from '../keepalived/services/checked-services.ts';
+import { analyseCheckScripts } from '../keepalived/services/follow-check-script.ts';
 import { listNotifiedUnits } from '../keepalived/services/notified-units.ts';
 import { recogniseServiceTest } from '../keepalived/services/service-tests.ts';
 import { quoteText } from '../shell/quote-text.ts';

@@ -25,7 +25,6 @@ import type { NodeInput, ReadInput } from './node-input.ts';
 import { createScriptReader } from './scripts/script-reader.ts';
 import type { ReadScript, ScriptRun } from './scripts/script-run.ts';
 import { commandContainsPassword } from './secrets.ts';
-import { analyseCheckScripts } from './services/checked-services.ts';
 import {
   findChecksOfServerUnits,
   findScriptsThatDemote,
@@ -33,6 +32,7 @@ import {
 } from './services/data-commands.ts';
 import { findDatabases } from './services/databases.ts';
 import { findScriptsThatFence } from './services/fencing-commands.ts';
+import { analyseCheckScripts } from './services/follow-check-script.ts';
 import { findScriptsThatDependOnKeepalived } from './services/keepalived-commands.ts';
 import { listNotifiedUnits } from './services/notified-units.ts';
 import { findOtherStorage } from './services/other-storage.ts';

@@ -40,7 +40,6 @@ import {
 } from './contribution.ts';
 import { pickNamesForExampleCommands } from './default-outcomes/index.ts';
 import { pacemakerFindings } from './findings.ts';
-import { considerEarlierPlan } from './model/held-back-checks.ts';
 import { type MovingGroup, mapInstancesToResourceGroups } from './model/moving-group.ts';
 import { warnOfSystemdUnitsThatNeverFail } from './model/placed-service.ts';
 import {
@@ -50,10 +49,6 @@ import {
   listOtherStorage,
 } from './model/replicated-data.ts';
 import { computeNodeScores, translateNopreemptToStickiness } from './model/scores.ts';
-import {
-  findChecksReplaceableByAgents,
-  replaceScriptsWithClusterServices,
-} from './model/settled-services.ts';
 import { findScriptFilesRequiredOnNodes } from './needed-scripts.ts';
 import { buildReportEntryForEachDirective, defaultRuleName } from './outcomes.ts';
 import { keepTotalStickinessFinite } from './placement/stickiness-limit.ts';
@@ -62,6 +57,11 @@ import { linkGroupToPromotableClone } from './replication/followed-resource.ts';
 import { movePrimariesAfterFailures } from './replication/moving-primary.ts';
 import type { Rule, RuleContext } from './rule.ts';
 import { firstStageRules, secondStageRules } from './rules.ts';
+import {
+  findChecksReplaceableByAgents,
+  replaceScriptsWithClusterServices,
+} from './script-services/choice/choose-services.ts';
+import { considerEarlierPlan } from './script-services/choice/held-back-checks.ts';
 import { checkCorosyncLinkAddresses, validateServiceDefinitions } from './services/companion-checks.ts';
 import { validateNamesInKp2pcmYaml } from './services/companion-names.ts';
 import { preferNodesWithRunningServices } from './services/service-scores.ts';

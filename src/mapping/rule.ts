@@ -5,8 +5,8 @@ import type { ClusterSettings, Constraint } from '../plan/plan.ts';
 import type { TranslateOptions } from '../plan/translate-options.ts';
 import type { Contribution } from './contribution.ts';
 import type { MovingGroup } from './model/moving-group.ts';
-import type { ServiceDecisions } from './model/settled-services.ts';
 import type { Checks } from './model/tracking.ts';
+import type { ServiceDecisions } from './script-services/choice/choose-services.ts';
 
 /** The input of every mapping rule, such as the parsed Keepalived configurations and the command line options. */
 export interface RuleContext {

@@ -8,7 +8,7 @@ import { listOptionsAgainstSplitBrain } from '../emit/report/gain-and-cost/optio
 import { judgePlan, listOpenRisks } from '../emit/report/gain-and-cost/verdict.ts';
 import type { NodeInput } from '../keepalived/node-input.ts';
 import { quorumDeviceFindings } from '../mapping/cluster-settings/quorum-device-findings.ts';
-import { scriptFindings } from '../mapping/services/script-findings.ts';
+import { scriptFindings } from '../mapping/script-services/outcomes/script-findings.ts';
 import { type Advice, thirdMachine } from '../plan/advice.ts';
 import { buildDefaultClusterName } from '../plan/cluster-name.ts';
 import { addressFormsOf, getResourceLookupTables, profileOf } from '../plan/contents.ts';

@@ -22,7 +22,7 @@ import { buildPlan } from '../mapping/build-plan.ts';
 import { pacemakerFindings } from '../mapping/findings.ts';
 import { omitElectionAdviceWithoutEffect } from '../mapping/placement/election-advice.ts';
 import { addParametersFromFacts } from '../mapping/replication/collected-parameters.ts';
-import { reportChecksThatFailOnStandby } from '../mapping/services/standby-checks.ts';
+import { reportChecksThatFailOnStandby } from '../mapping/script-services/outcomes/standby-checks.ts';
 import { warnOfObstacles } from '../obstacles/obstacles.ts';
 import { getResourceLookupTables, isCommandParameter } from '../plan/contents.ts';
 import { listExistingKeepalivedProblems, mergeDuplicateKeepalivedProblems } from '../plan/failover-faults.ts';

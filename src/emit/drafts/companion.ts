@@ -7,10 +7,8 @@ import { type FoundStorage, findStorageManagedByScripts } from '../../mapping/mo
 import { type MovingGroup, mapInstancesToResourceGroups } from '../../mapping/model/moving-group.ts';
 import { hasReplicatedData, listDatabases } from '../../mapping/model/replicated-data.ts';
 import { listRunningServers } from '../../mapping/model/running-servers.ts';
-import {
-  convertWeightsToColocationScore,
-  listNotifyScriptFiles,
-} from '../../mapping/model/settled-services.ts';
+import { convertWeightsToColocationScore } from '../../mapping/script-services/choice/match-checks.ts';
+import { listNotifyScriptFiles } from '../../mapping/script-services/choice/members-from-notify-scripts.ts';
 import { guessRoleChecks } from '../../mapping/tracking/role-checks.ts';
 import { ElementIds } from '../../plan/element-ids.ts';
 import { type ClusterSettings, formatFileAndLine } from '../../plan/plan.ts';

@@ -11,18 +11,21 @@ import {
 } from '../../keepalived/services/service-idioms.ts';
 import type { TrackedProcess } from '../../keepalived/tracking/tracked-objects.ts';
 import type { BoundDirective } from '../../keepalived/words/bound-directive.ts';
+import type { MovingGroup } from '../../mapping/model/moving-group.ts';
+import { listNotifyScriptsOfGroup } from '../../mapping/model/replicated-data.ts';
+import { getEffectiveTrackEntries, type TrackEffect } from '../../mapping/model/tracking.ts';
 import {
   adaptWeightsToScript,
   buildTrackedObjectKey,
   findServicesOfScript,
   lookUpUnitInFacts,
   type ServiceOfScript,
-} from '../../mapping/model/analysed-checks.ts';
-import { hasSameWeightOnAllNodes, isManageableBesideCheck } from '../../mapping/model/cloned-services.ts';
-import type { MovingGroup } from '../../mapping/model/moving-group.ts';
-import { listNotifyScriptsOfGroup } from '../../mapping/model/replicated-data.ts';
-import { listNotifyScripts } from '../../mapping/model/settled-services.ts';
-import { getEffectiveTrackEntries, type TrackEffect } from '../../mapping/model/tracking.ts';
+} from '../../mapping/script-services/choice/check-targets.ts';
+import {
+  hasSameWeightOnAllNodes,
+  isManageableBesideCheck,
+} from '../../mapping/script-services/choice/clones-from-checks.ts';
+import { listNotifyScripts } from '../../mapping/script-services/choice/members-from-notify-scripts.ts';
 
 /** A configuration line that starts or checks a systemd unit. */
 export interface ServiceUse {

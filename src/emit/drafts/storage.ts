@@ -1,6 +1,6 @@
 import type { ExportEntry, MountEntry } from '../../keepalived/node-configuration.ts';
 import { type FoundStorage, isSamePath } from '../../mapping/model/found-storage.ts';
-import { bootOptions } from '../../mapping/model/storage-scripts.ts';
+import { bootOptions } from '../../mapping/script-services/choice/storage-scripts.ts';
 import { quoteYaml } from '../escaped-text.ts';
 
 /**

@@ -1,5 +1,5 @@
 import { listServiceNamesOfResourceAgent } from '../../keepalived/services/service-idioms.ts';
-import { findServicesControlledByNotifyScripts } from '../../mapping/model/settled-services.ts';
+import { findServicesControlledByNotifyScripts } from '../../mapping/script-services/choice/members-from-notify-scripts.ts';
 import { getResourceLookupTables } from '../../plan/contents.ts';
 import type { Plan } from '../../plan/plan.ts';
 import { joinWithAnd } from '../../text/phrases.ts';

@@ -2,8 +2,9 @@ import { groupByKey } from '../../collections/group-by-key.ts';
 import type { Order } from '../../plan/plan.ts';
 import { describeOriginOfClusterElement } from '../contribution.ts';
 import type { MovingGroup } from '../model/moving-group.ts';
-import type { CheckServiceMatch, ServiceDecisions } from '../model/settled-services.ts';
 import { createOptionalOrderConstraint } from '../ordering.ts';
+import type { ServiceDecisions } from '../script-services/choice/choose-services.ts';
+import type { CheckServiceMatch } from '../script-services/choice/match-checks.ts';
 
 /**
  * Tells the agent ocf:kp2pcm:notify which cloned services, such as haproxy, to watch. When such a service fails, the

@@ -1,13 +1,13 @@
-import { type Diagnostic, report } from '../../../grammar/source/diagnostic.ts';
-import { groupByKey } from '../../collections/group-by-key.ts';
-import { unmanagedNfsServerTitle } from '../../plan/contents.ts';
-import type { ManualStep } from '../../plan/plan.ts';
-import { type Contribution, explainLinesInReport, listSourcePositions } from '../contribution.ts';
-import { findStorageManagedByScripts, isSamePath } from '../model/found-storage.ts';
-import type { MovingGroup } from '../model/moving-group.ts';
-import { getFilesystemThatServiceMounts, type StorageScript } from '../model/storage-scripts.ts';
-import type { RuleContext } from '../rule.ts';
-import { isFencingEnabled } from '../rule.ts';
+import { type Diagnostic, report } from '../../../../grammar/source/diagnostic.ts';
+import { groupByKey } from '../../../collections/group-by-key.ts';
+import { unmanagedNfsServerTitle } from '../../../plan/contents.ts';
+import type { ManualStep } from '../../../plan/plan.ts';
+import { type Contribution, explainLinesInReport, listSourcePositions } from '../../contribution.ts';
+import { findStorageManagedByScripts, isSamePath } from '../../model/found-storage.ts';
+import type { MovingGroup } from '../../model/moving-group.ts';
+import type { RuleContext } from '../../rule.ts';
+import { isFencingEnabled } from '../../rule.ts';
+import { getFilesystemThatServiceMounts, type StorageScript } from '../choice/storage-scripts.ts';
 import { storageFindings } from './storage-findings.ts';
 
 /**

@@ -1,6 +1,6 @@
-import type { FailoverCluster } from '../../cluster/failover-cluster.ts';
-import type { StoppedCheck } from '../../keepalived/node-configuration.ts';
-import { isCheckForAnyOfServices, listServiceAliases } from '../../keepalived/services/service-idioms.ts';
+import type { FailoverCluster } from '../../../cluster/failover-cluster.ts';
+import type { StoppedCheck } from '../../../keepalived/node-configuration.ts';
+import { isCheckForAnyOfServices, listServiceAliases } from '../../../keepalived/services/service-idioms.ts';
 
 /**
  * Lists the checks of all nodes that test a service which a notify script stops. A check is replaced on all nodes or on

@@ -1,12 +1,12 @@
 // This file has the messages about the services that --manage-services finds in checks.
-import { type Diagnostic, report } from '../../../grammar/source/diagnostic.ts';
-import { formatNodeNames } from '../contribution.ts';
-import { pacemakerFindings } from '../findings.ts';
-import type { AnalysedCheck, ServiceOfScript } from '../model/analysed-checks.ts';
-import type { MovingGroup } from '../model/moving-group.ts';
-import { describeRestartPolicy } from '../model/service-recovery.ts';
-import { listNotifyScriptFiles } from '../model/settled-services.ts';
-import type { RuleContext } from '../rule.ts';
+import { type Diagnostic, report } from '../../../../grammar/source/diagnostic.ts';
+import { formatNodeNames } from '../../contribution.ts';
+import { pacemakerFindings } from '../../findings.ts';
+import type { MovingGroup } from '../../model/moving-group.ts';
+import { describeRestartPolicy } from '../../model/service-recovery.ts';
+import type { RuleContext } from '../../rule.ts';
+import type { AnalysedCheck, ServiceOfScript } from '../choice/check-targets.ts';
+import { listNotifyScriptFiles } from '../choice/members-from-notify-scripts.ts';
 import { scriptFindings } from './script-findings.ts';
 
 /** The servers whose unit has the name of their process in Debian, Ubuntu, RHEL and SUSE. */

@@ -1,7 +1,7 @@
-import type { FailoverCluster } from '../../cluster/failover-cluster.ts';
-import type { NotifyScript } from '../../keepalived/node-configuration.ts';
-import type { Obstacle, ScriptFile } from '../../keepalived/scripts/script-run.ts';
-import { isCallOfScript } from '../../keepalived/services/script-files.ts';
+import type { FailoverCluster } from '../../../cluster/failover-cluster.ts';
+import type { NotifyScript } from '../../../keepalived/node-configuration.ts';
+import type { Obstacle, ScriptFile } from '../../../keepalived/scripts/script-run.ts';
+import { isCallOfScript } from '../../../keepalived/services/script-files.ts';
 
 /**
  * Describes the copy of a notify script that has no storage command which kp2pcm can reach, although the copy on

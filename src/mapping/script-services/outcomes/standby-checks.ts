@@ -1,5 +1,5 @@
-import { type Diagnostic, report } from '../../../grammar/source/diagnostic.ts';
-import { groupByKey } from '../../collections/group-by-key.ts';
+import { type Diagnostic, report } from '../../../../grammar/source/diagnostic.ts';
+import { groupByKey } from '../../../collections/group-by-key.ts';
 import {
   after,
   type Conditions,
@@ -12,12 +12,12 @@ import {
   type StoppedService,
   type TrackedObject,
   usualConditions,
-} from '../../keepalived/election.ts';
-import { settle } from '../../keepalived/run-election.ts';
-import { listServiceNamesOfResourceAgent } from '../../keepalived/services/service-idioms.ts';
-import { getResourceLookupTables } from '../../plan/contents.ts';
-import type { Plan } from '../../plan/plan.ts';
-import { pacemakerFindings } from '../findings.ts';
+} from '../../../keepalived/election.ts';
+import { settle } from '../../../keepalived/run-election.ts';
+import { listServiceNamesOfResourceAgent } from '../../../keepalived/services/service-idioms.ts';
+import { getResourceLookupTables } from '../../../plan/contents.ts';
+import type { Plan } from '../../../plan/plan.ts';
+import { pacemakerFindings } from '../../findings.ts';
 
 /** A Keepalived check that always fails on a standby node, because a notify script stops the tested service there. */
 interface StandbyCheck {

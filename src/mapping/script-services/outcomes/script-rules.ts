@@ -3,35 +3,35 @@ import {
   type Finding,
   report,
   type WarningEffect,
-} from '../../../grammar/source/diagnostic.ts';
-import { type FailoverCluster, listInstanceConfigsOfAllNodes } from '../../cluster/failover-cluster.ts';
-import { groupByKey } from '../../collections/group-by-key.ts';
-import { nameSettingsAgainstFailback } from '../../keepalived/instances/failback-advice.ts';
+} from '../../../../grammar/source/diagnostic.ts';
+import { type FailoverCluster, listInstanceConfigsOfAllNodes } from '../../../cluster/failover-cluster.ts';
+import { groupByKey } from '../../../collections/group-by-key.ts';
+import { nameSettingsAgainstFailback } from '../../../keepalived/instances/failback-advice.ts';
 import type {
   NodeConfiguration,
   NotifyScript,
   ScriptTouchingKeepalived,
   StorageCommand,
-} from '../../keepalived/node-configuration.ts';
-import { isUnitOfNode } from '../../keepalived/services/node-units.ts';
-import { getPathOfUserScriptRunByCommand } from '../../keepalived/services/script-files.ts';
-import { formatFileAndLine, type ManualStep } from '../../plan/plan.ts';
+} from '../../../keepalived/node-configuration.ts';
+import { isUnitOfNode } from '../../../keepalived/services/node-units.ts';
+import { getPathOfUserScriptRunByCommand } from '../../../keepalived/services/script-files.ts';
+import { formatFileAndLine, type ManualStep } from '../../../plan/plan.ts';
 import {
   type Contribution,
   explainLinesInReport,
   listSourcePositions,
   type RuleOutcome,
-} from '../contribution.ts';
-import { pacemakerFindings } from '../findings.ts';
-import { findStorageManagedByScripts } from '../model/found-storage.ts';
-import type { MovingGroup } from '../model/moving-group.ts';
-import { formatServiceName, type PlacedService } from '../model/placed-service.ts';
-import { listNotifyScripts, type NotifyServiceCommand } from '../model/settled-services.ts';
-import type { Rule, RuleContext } from '../rule.ts';
+} from '../../contribution.ts';
+import { pacemakerFindings } from '../../findings.ts';
+import { findStorageManagedByScripts } from '../../model/found-storage.ts';
+import type { MovingGroup } from '../../model/moving-group.ts';
+import { formatServiceName, type PlacedService } from '../../model/placed-service.ts';
+import type { Rule, RuleContext } from '../../rule.ts';
+import { translateServiceToResources } from '../../services/service.ts';
+import { buildServiceResources } from '../../services/service-resources.ts';
+import { listNotifyScripts, type NotifyServiceCommand } from '../choice/members-from-notify-scripts.ts';
 import { describeWhatScriptsDo } from './script-effects.ts';
 import { scriptFindings } from './script-findings.ts';
-import { translateServiceToResources } from './service.ts';
-import { buildServiceResources } from './service-resources.ts';
 import { describeFailoverLostByCheck } from './stopping-checks.ts';
 import { reportScriptsThatManageDisksOrNfs } from './storage-messages.ts';
 

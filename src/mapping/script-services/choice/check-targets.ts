@@ -1,16 +1,25 @@
-import type { FailoverCluster } from '../../cluster/failover-cluster.ts';
-import { groupByKey } from '../../collections/group-by-key.ts';
-import type { Companion } from '../../companion/companion.ts';
-import type { CheckedService, NodeConfiguration, VrrpScript } from '../../keepalived/node-configuration.ts';
+import type { FailoverCluster } from '../../../cluster/failover-cluster.ts';
+import { groupByKey } from '../../../collections/group-by-key.ts';
+import type { Companion } from '../../../companion/companion.ts';
+import type {
+  CheckedService,
+  NodeConfiguration,
+  VrrpScript,
+} from '../../../keepalived/node-configuration.ts';
 import {
   listServiceNamesOfResourceAgent,
   recogniseServiceOrPingCheck,
   type SimpleCheck,
-} from '../../keepalived/services/service-idioms.ts';
-import { recogniseServiceTest } from '../../keepalived/services/service-tests.ts';
-import type { TrackedProcess } from '../../keepalived/tracking/tracked-objects.ts';
-import type { MovingGroup } from './moving-group.ts';
-import { type Checks, getEffectiveTrackEntries, type ObjectCheck, type TrackEffect } from './tracking.ts';
+} from '../../../keepalived/services/service-idioms.ts';
+import { recogniseServiceTest } from '../../../keepalived/services/service-tests.ts';
+import type { TrackedProcess } from '../../../keepalived/tracking/tracked-objects.ts';
+import type { MovingGroup } from '../../model/moving-group.ts';
+import {
+  type Checks,
+  getEffectiveTrackEntries,
+  type ObjectCheck,
+  type TrackEffect,
+} from '../../model/tracking.ts';
 
 /** The input for deciding which Keepalived checks and notify scripts can be replaced by Pacemaker resources. */
 export interface ServiceDecisionInput {

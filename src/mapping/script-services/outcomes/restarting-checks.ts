@@ -1,8 +1,8 @@
-import type { ManualStep } from '../../plan/plan.ts';
-import { joinWithAnd } from '../../text/phrases.ts';
-import { listSourcePositions } from '../contribution.ts';
-import { buildTrackedObjectKey } from '../model/analysed-checks.ts';
-import type { RuleContext } from '../rule.ts';
+import type { ManualStep } from '../../../plan/plan.ts';
+import { joinWithAnd } from '../../../text/phrases.ts';
+import { listSourcePositions } from '../../contribution.ts';
+import type { RuleContext } from '../../rule.ts';
+import { buildTrackedObjectKey } from '../choice/check-targets.ts';
 
 /** Returns a task for each check that still runs, and that starts or restarts a service of the cluster. */
 export function listStepsForRestartingChecks({ services }: RuleContext): ManualStep[] {

@@ -1,16 +1,16 @@
 // This file names each command that no longer runs, because its script is replaced, and that no resource covers.
-import { type Diagnostic, type Finding, report, type Span } from '../../../grammar/source/diagnostic.ts';
-import { groupByKey } from '../../collections/group-by-key.ts';
-import type { NamedCommand, NotifyScript } from '../../keepalived/node-configuration.ts';
-import { getPathOfUserScriptRunByCommand } from '../../keepalived/services/script-files.ts';
-import { listServiceAliases } from '../../keepalived/services/service-idioms.ts';
-import { formatFileAndLine } from '../../plan/plan.ts';
-import { joinWithAnd } from '../../text/phrases.ts';
-import { type AnalysedCheck, buildTrackedObjectKey } from '../model/analysed-checks.ts';
-import type { MovingGroup } from '../model/moving-group.ts';
-import { getKeywordOfScript, listNotifyScriptsOfGroup } from '../model/replicated-data.ts';
-import { isStorageCommandRedundant } from '../model/storage-scripts.ts';
-import type { RuleContext } from '../rule.ts';
+import { type Diagnostic, type Finding, report, type Span } from '../../../../grammar/source/diagnostic.ts';
+import { groupByKey } from '../../../collections/group-by-key.ts';
+import type { NamedCommand, NotifyScript } from '../../../keepalived/node-configuration.ts';
+import { getPathOfUserScriptRunByCommand } from '../../../keepalived/services/script-files.ts';
+import { listServiceAliases } from '../../../keepalived/services/service-idioms.ts';
+import { formatFileAndLine } from '../../../plan/plan.ts';
+import { joinWithAnd } from '../../../text/phrases.ts';
+import type { MovingGroup } from '../../model/moving-group.ts';
+import { getKeywordOfScript, listNotifyScriptsOfGroup } from '../../model/replicated-data.ts';
+import type { RuleContext } from '../../rule.ts';
+import { type AnalysedCheck, buildTrackedObjectKey } from '../choice/check-targets.ts';
+import { isStorageCommandRedundant } from '../choice/storage-scripts.ts';
 import { scriptFindings } from './script-findings.ts';
 
 export function warnOfDroppedCommands(context: RuleContext): Diagnostic[] {

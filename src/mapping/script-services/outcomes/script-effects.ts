@@ -1,14 +1,18 @@
-import { type Diagnostic, report } from '../../../grammar/source/diagnostic.ts';
-import { groupByKey } from '../../collections/group-by-key.ts';
-import type { ConfiguredScript, DoubtfulScript, NotifyScript } from '../../keepalived/node-configuration.ts';
-import { getPathOfUserScriptRunByCommand } from '../../keepalived/services/script-files.ts';
-import type { BoundDirective } from '../../keepalived/words/bound-directive.ts';
-import type { ReplacedScript } from '../../plan/plan.ts';
-import { type Contribution, listSourcePositions } from '../contribution.ts';
-import { fillInMountDetailsFromFstab, isSingleNodeFilesystem } from '../model/found-storage.ts';
-import { isNotifyEventSupported, type MovingGroup } from '../model/moving-group.ts';
-import { listInstancesAndSyncGroup } from '../model/notify-owners.ts';
-import type { RuleContext } from '../rule.ts';
+import { type Diagnostic, report } from '../../../../grammar/source/diagnostic.ts';
+import { groupByKey } from '../../../collections/group-by-key.ts';
+import type {
+  ConfiguredScript,
+  DoubtfulScript,
+  NotifyScript,
+} from '../../../keepalived/node-configuration.ts';
+import { getPathOfUserScriptRunByCommand } from '../../../keepalived/services/script-files.ts';
+import type { BoundDirective } from '../../../keepalived/words/bound-directive.ts';
+import type { ReplacedScript } from '../../../plan/plan.ts';
+import { type Contribution, listSourcePositions } from '../../contribution.ts';
+import { fillInMountDetailsFromFstab, isSingleNodeFilesystem } from '../../model/found-storage.ts';
+import { isNotifyEventSupported, type MovingGroup } from '../../model/moving-group.ts';
+import { listInstancesAndSyncGroup } from '../../model/notify-owners.ts';
+import type { RuleContext } from '../../rule.ts';
 import { warnOfDroppedCommands } from './dropped-commands.ts';
 import { reportObstaclesInScripts } from './kept-scripts.ts';
 import { reportUnitsOfNode } from './node-unit-messages.ts';

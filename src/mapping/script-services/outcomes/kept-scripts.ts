@@ -1,11 +1,11 @@
-import { type Diagnostic, report, type Span } from '../../../grammar/source/diagnostic.ts';
-import { groupByKey } from '../../collections/group-by-key.ts';
-import type { Obstacle } from '../../keepalived/scripts/script-run.ts';
-import { isUnitOfNode } from '../../keepalived/services/node-units.ts';
-import { formatFileAndLine } from '../../plan/plan.ts';
-import { listStoppedChecksOfCluster } from '../model/stopped-checks-of-cluster.ts';
-import { getEffectiveTrackEntries } from '../model/tracking.ts';
-import type { RuleContext } from '../rule.ts';
+import { type Diagnostic, report, type Span } from '../../../../grammar/source/diagnostic.ts';
+import { groupByKey } from '../../../collections/group-by-key.ts';
+import type { Obstacle } from '../../../keepalived/scripts/script-run.ts';
+import { isUnitOfNode } from '../../../keepalived/services/node-units.ts';
+import { formatFileAndLine } from '../../../plan/plan.ts';
+import { getEffectiveTrackEntries } from '../../model/tracking.ts';
+import type { RuleContext } from '../../rule.ts';
+import { listStoppedChecksOfCluster } from '../choice/stopped-checks-of-cluster.ts';
 import { listDroppedCommandsOfCheck } from './dropped-commands.ts';
 import { scriptFindings } from './script-findings.ts';
 

@@ -1,10 +1,10 @@
 // This file has the messages about units that the node itself needs, such as sshd.
-import { type Diagnostic, report } from '../../../grammar/source/diagnostic.ts';
-import { groupByKey } from '../../collections/group-by-key.ts';
-import { isUnitOfNode } from '../../keepalived/services/node-units.ts';
-import { getSystemdUnitFromAgentName, type PlacedService } from '../model/placed-service.ts';
-import { listNotifyScripts } from '../model/settled-services.ts';
-import type { RuleContext } from '../rule.ts';
+import { type Diagnostic, report } from '../../../../grammar/source/diagnostic.ts';
+import { groupByKey } from '../../../collections/group-by-key.ts';
+import { isUnitOfNode } from '../../../keepalived/services/node-units.ts';
+import { getSystemdUnitFromAgentName, type PlacedService } from '../../model/placed-service.ts';
+import type { RuleContext } from '../../rule.ts';
+import { listNotifyScripts } from '../choice/members-from-notify-scripts.ts';
 import { scriptFindings } from './script-findings.ts';
 
 export function reportUnitsOfNode(context: RuleContext): Diagnostic[] {

@@ -1,16 +1,16 @@
-import type { FailoverCluster } from '../../cluster/failover-cluster.ts';
-import { groupByKey } from '../../collections/group-by-key.ts';
-import type { MountedFilesystem } from '../../companion/services.ts';
-import type { NotifyScript, StorageCommand } from '../../keepalived/node-configuration.ts';
-import type { Obstacle } from '../../keepalived/scripts/script-run.ts';
-import { selectFirstObstacle } from '../../keepalived/services/listed-commands.ts';
-import { parseSingleServiceAction } from '../../keepalived/services/service-idioms.ts';
-import { findReplicationProduct } from '../../plan/replication.ts';
+import type { FailoverCluster } from '../../../cluster/failover-cluster.ts';
+import { groupByKey } from '../../../collections/group-by-key.ts';
+import type { MountedFilesystem } from '../../../companion/services.ts';
+import type { NotifyScript, StorageCommand } from '../../../keepalived/node-configuration.ts';
+import type { Obstacle } from '../../../keepalived/scripts/script-run.ts';
+import { selectFirstObstacle } from '../../../keepalived/services/listed-commands.ts';
+import { parseSingleServiceAction } from '../../../keepalived/services/service-idioms.ts';
+import { findReplicationProduct } from '../../../plan/replication.ts';
+import { assignFsidsToNfsExports, normaliseFsid } from '../../model/export-fsids.ts';
+import { findStorageManagedByScripts, isSamePath } from '../../model/found-storage.ts';
+import type { FollowedClone, MovingGroup } from '../../model/moving-group.ts';
+import type { PlacedService } from '../../model/placed-service.ts';
 import { describeCopyWithoutStorage } from './differing-copies.ts';
-import { assignFsidsToNfsExports, normaliseFsid } from './export-fsids.ts';
-import { findStorageManagedByScripts, isSamePath } from './found-storage.ts';
-import type { FollowedClone, MovingGroup } from './moving-group.ts';
-import type { PlacedService } from './placed-service.ts';
 
 /** A notify script that only manages disks or NFS. It no longer runs, because Pacemaker resources now do that work. */
 export interface StorageScript {

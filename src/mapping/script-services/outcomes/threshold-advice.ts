@@ -1,4 +1,4 @@
-import type { PlacedService } from '../model/placed-service.ts';
+import type { PlacedService } from '../../model/placed-service.ts';
 
 /**
  * Returns the step with which the first failure of a cloned service moves the VIPs. The rules that move a primary have

@@ -1,9 +1,9 @@
 // A check that stops Keepalived moves all VIPs off its node. This file finds out which of them still move under
 // Pacemaker, where only the exit code of the check counts.
 
-import type { WarningEffect } from '../../../grammar/source/diagnostic.ts';
-import { buildVrrpElectionModels } from '../../cluster/election-groups.ts';
-import type { FailoverCluster } from '../../cluster/failover-cluster.ts';
+import type { WarningEffect } from '../../../../grammar/source/diagnostic.ts';
+import { buildVrrpElectionModels } from '../../../cluster/election-groups.ts';
+import type { FailoverCluster } from '../../../cluster/failover-cluster.ts';
 import {
   after,
   type Conditions,
@@ -11,8 +11,8 @@ import {
   copyGroupWithModifiedChecks,
   type ElectionGroup,
   usualConditions,
-} from '../../keepalived/election.ts';
-import { settle } from '../../keepalived/run-election.ts';
+} from '../../../keepalived/election.ts';
+import { settle } from '../../../keepalived/run-election.ts';
 
 interface EffectOfCheck {
   readonly effect: WarningEffect;

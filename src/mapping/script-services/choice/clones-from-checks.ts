@@ -1,14 +1,14 @@
 // This file implements --manage-services for Keepalived checks.
 
-import type { Span } from '../../../grammar/source/diagnostic.ts';
-import { isUnitOfNode } from '../../keepalived/services/node-units.ts';
-import { findProductOfUnit } from '../../keepalived/services/server-units.ts';
-import { listServiceAliases } from '../../keepalived/services/service-idioms.ts';
-import type { ElementIds } from '../../plan/element-ids.ts';
-import { describeOriginOfClusterElement, formatInterval } from '../contribution.ts';
-import type { AnalysedCheck, ServiceOfScript } from './analysed-checks.ts';
-import { createServiceDefinitionForUnit, type PlacedService } from './placed-service.ts';
-import { chooseSharedOrPerNodeRules, listNodesWithVrrpInstance } from './tracking.ts';
+import type { Span } from '../../../../grammar/source/diagnostic.ts';
+import { isUnitOfNode } from '../../../keepalived/services/node-units.ts';
+import { findProductOfUnit } from '../../../keepalived/services/server-units.ts';
+import { listServiceAliases } from '../../../keepalived/services/service-idioms.ts';
+import type { ElementIds } from '../../../plan/element-ids.ts';
+import { describeOriginOfClusterElement, formatInterval } from '../../contribution.ts';
+import { createServiceDefinitionForUnit, type PlacedService } from '../../model/placed-service.ts';
+import { chooseSharedOrPerNodeRules, listNodesWithVrrpInstance } from '../../model/tracking.ts';
+import type { AnalysedCheck, ServiceOfScript } from './check-targets.ts';
 
 interface OtherOwners {
   /** Tells whether the tested service is already a Pacemaker resource. */

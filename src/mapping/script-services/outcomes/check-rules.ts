@@ -1,19 +1,23 @@
-import { type Diagnostic, report } from '../../../grammar/source/diagnostic.ts';
-import { groupByKey } from '../../collections/group-by-key.ts';
-import { companionFindings } from '../../companion/findings.ts';
-import type { BoundDirective } from '../../keepalived/words/bound-directive.ts';
-import { buildDirectiveOutcome, type FateInWords } from '../../plan/plan.ts';
-import { type Contribution, formatInterval, type RuleOutcome } from '../contribution.ts';
-import { pacemakerFindings } from '../findings.ts';
-import { buildTrackedObjectKey } from '../model/analysed-checks.ts';
-import { formatServiceName } from '../model/placed-service.ts';
-import { describeRestartPolicy } from '../model/service-recovery.ts';
-import type { CheckServiceMatch, ServiceDecisions } from '../model/settled-services.ts';
-import type { Rule } from '../rule.ts';
-import { recordHowCheckBlockWasTranslated, recordHowTrackLineWasTranslated } from '../tracking/check-rule.ts';
-import { findDependencyCycles } from './companion-checks.ts';
-import { reportHeldBackChecks, reportServiceOfCheck } from './found-services.ts';
-import { colocateGroupsWithClonedService, translateServiceToResources } from './service.ts';
+import { type Diagnostic, report } from '../../../../grammar/source/diagnostic.ts';
+import { groupByKey } from '../../../collections/group-by-key.ts';
+import { companionFindings } from '../../../companion/findings.ts';
+import type { BoundDirective } from '../../../keepalived/words/bound-directive.ts';
+import { buildDirectiveOutcome, type FateInWords } from '../../../plan/plan.ts';
+import { type Contribution, formatInterval, type RuleOutcome } from '../../contribution.ts';
+import { pacemakerFindings } from '../../findings.ts';
+import { formatServiceName } from '../../model/placed-service.ts';
+import { describeRestartPolicy } from '../../model/service-recovery.ts';
+import type { Rule } from '../../rule.ts';
+import { findDependencyCycles } from '../../services/companion-checks.ts';
+import { colocateGroupsWithClonedService, translateServiceToResources } from '../../services/service.ts';
+import {
+  recordHowCheckBlockWasTranslated,
+  recordHowTrackLineWasTranslated,
+} from '../../tracking/check-rule.ts';
+import { buildTrackedObjectKey } from '../choice/check-targets.ts';
+import type { ServiceDecisions } from '../choice/choose-services.ts';
+import type { CheckServiceMatch } from '../choice/match-checks.ts';
+import { reportHeldBackChecks, reportServiceOfCheck } from './check-messages.ts';
 import { describeHowToLowerThreshold } from './threshold-advice.ts';
 
 interface ReplacedCheckTexts {

@@ -1,12 +1,12 @@
 // kp2pcm 0.6.0 and earlier did not look for services in check scripts. With the same files and options, today's rules
 // would hand such a service to Pacemaker. An output directory of those releases keeps its resources instead.
 
-import { ElementIds } from '../../plan/element-ids.ts';
-import type { Plan } from '../../plan/plan.ts';
-import type { TranslateOptions } from '../../plan/translate-options.ts';
-import type { ServiceDecisionInput } from './analysed-checks.ts';
-import { replaceScriptsWithClusterServices } from './settled-services.ts';
-import type { Checks } from './tracking.ts';
+import { ElementIds } from '../../../plan/element-ids.ts';
+import type { Plan } from '../../../plan/plan.ts';
+import type { TranslateOptions } from '../../../plan/translate-options.ts';
+import type { Checks } from '../../model/tracking.ts';
+import type { ServiceDecisionInput } from './check-targets.ts';
+import { replaceScriptsWithClusterServices } from './choose-services.ts';
 
 /** Adds to the input of the decisions about services what the earlier plan forbids them to change. */
 export function considerEarlierPlan(

@@ -1,6 +1,6 @@
-import type { NotifyScript } from '../../keepalived/node-configuration.ts';
-import type { MovingGroup } from './moving-group.ts';
-import { listScriptsReplacedByUser } from './replicated-data.ts';
+import type { NotifyScript } from '../../../keepalived/node-configuration.ts';
+import type { MovingGroup } from '../../model/moving-group.ts';
+import { listScriptsReplacedByUser } from '../../model/replicated-data.ts';
 import type { KeptStorageScript, StorageScript } from './storage-scripts.ts';
 
 /**

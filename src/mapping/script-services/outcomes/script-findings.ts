@@ -1,4 +1,4 @@
-import { defineMessageTypes } from '../../../grammar/source/diagnostic.ts';
+import { defineMessageTypes } from '../../../../grammar/source/diagnostic.ts';
 
 /** The warnings and notes about what kp2pcm has found in the user's script files, or could not find out. */
 export const scriptFindings = defineMessageTypes({

@@ -1,4 +1,4 @@
-import { defineMessageTypes } from '../../../grammar/source/diagnostic.ts';
+import { defineMessageTypes } from '../../../../grammar/source/diagnostic.ts';
 
 /** The warnings and notes about Keepalived scripts that mount disks or control an NFS server. */
 export const storageFindings = defineMessageTypes({

@@ -1,0 +1,205 @@
+// This file decides which script becomes which service. Start at `replaceScriptsWithClusterServices`.
+
+import { groupByKey } from '../../../collections/group-by-key.ts';
+import { isUnitOfNode } from '../../../keepalived/services/node-units.ts';
+import { ElementIds } from '../../../plan/element-ids.ts';
+import type { CheckOffer } from '../../../plan/plan.ts';
+import { findVrrpBlocksWithNotifications } from '../../model/notify-owners.ts';
+import { linkServiceToResourceGroups } from '../../model/placed-service.ts';
+import type { Checks, ObjectCheck } from '../../model/tracking.ts';
+import {
+  type AnalysedCheck,
+  buildTrackedObjectKey,
+  identifyServicesTestedByChecks,
+  type ServiceDecisionInput,
+} from './check-targets.ts';
+import { createClonesOfCheckedServices } from './clones-from-checks.ts';
+import {
+  type CheckServiceMatch,
+  couldCheckPreventServiceFromStarting,
+  findServicesTestedByCheck,
+  matchChecksToServices,
+  selectServicesTestedByCheck,
+} from './match-checks.ts';
+import {
+  createTestForStoppedService,
+  findServiceCommandsInNotifyScripts,
+  replaceNotifyScriptsWithResources,
+} from './members-from-notify-scripts.ts';
+import { settleNotifyScripts } from './replaced-notify-scripts.ts';
+import { listStoppedChecksOfCluster } from './stopped-checks-of-cluster.ts';
+import { judgeMountAndNfsScripts } from './storage-scripts.ts';
+
+/** Records which services Pacemaker will manage, and which Keepalived checks and notify scripts no longer run. */
+export type ServiceDecisions = ReturnType<typeof replaceScriptsWithClusterServices>['services'];
+
+/**
+ * Removes the track scripts and process checks that no resource group needs any more, because Pacemaker resources now
+ * do their job. Returns the remaining checks.
+ */
+function removeRedundantHealthChecks(
+  allChecks: Checks,
+  replacedCheckKeys: ReadonlySet<string>,
+  findGroupsByRole: ReturnType<typeof indexGroupsByKeepalivedCheck>,
+) {
+  const keepRemaining = <Check extends ObjectCheck<unknown>>(
+    kind: AnalysedCheck['kind'],
+    checks: readonly Check[],
+  ) =>
+    checks.flatMap((check) => {
+      const key = buildTrackedObjectKey({ kind, name: check.name });
+      if (replacedCheckKeys.has(key)) return [];
+      const groupsWithoutCheck = findGroupsByRole(key, 'member', 'needed-by');
+      return [
+        { ...check, groupsWithoutCheck, groupsWithSingleNodeService: findGroupsByRole(key, 'distant') },
+      ];
+    });
+  return {
+    ...allChecks,
+    scripts: keepRemaining('script', allChecks.scripts),
+    processes: keepRemaining('process', allChecks.processes),
+  };
+}
+
+/** True if a service resource replaces this Keepalived check in every resource group that tracks the check. */
+function isCheckFullyReplaced(
+  check: AnalysedCheck,
+  findGroupsByRole: ReturnType<typeof indexGroupsByKeepalivedCheck>,
+): boolean {
+  const groupsWithoutCheck = findGroupsByRole(buildTrackedObjectKey(check), 'member', 'needed-by');
+  return groupsWithoutCheck.size > 0 && check.tracked.every(({ group }) => groupsWithoutCheck.has(group.id));
+}
+
+/**
+ * Replaces Keepalived checks and notify scripts with Pacemaker resources for services such as haproxy. Returns the
+ * services that Pacemaker will manage, and the checks that must still run.
+ * @param idGenerator Creates the IDs of new resources. It is undefined if the option --manage-services is off.
+ */
+export function replaceScriptsWithClusterServices(
+  allChecks: Checks,
+  input: ServiceDecisionInput,
+  idGenerator: ElementIds | undefined,
+) {
+  const { cluster, groups, companion } = input;
+  const declaredServices = (companion?.services ?? []).map((service) =>
+    linkServiceToResourceGroups(service, groups),
+  );
+  const units = declaredServices.flatMap((service) => service.units);
+  const analysedChecks = identifyServicesTestedByChecks(allChecks, input);
+  const stopped = listStoppedChecksOfCluster(cluster);
+  const waitingFor = (unit: string, group: string) =>
+    analysedChecks.find((check) => couldCheckPreventServiceFromStarting(check, unit, group, stopped));
+  const notifyServices = idGenerator
+    ? replaceNotifyScriptsWithResources(input, new Set(units), waitingFor, idGenerator)
+    : [];
+  const notifyCommands = findServiceCommandsInNotifyScripts(groups, [...declaredServices, ...notifyServices]);
+  const storageScripts = judgeMountAndNfsScripts(cluster, groups, declaredServices);
+  const { replaced, ...notifyScripts } = settleNotifyScripts(groups, notifyCommands, storageScripts);
+  const notifiedGroupIds = new Set(
+    findVrrpBlocksWithNotifications(cluster, groups, replaced).map(({ group }) => group.id),
+  );
+
+  const servicesOf = (check: AnalysedCheck) => [
+    ...findServicesTestedByCheck(check, declaredServices),
+    ...selectServicesTestedByCheck(check, notifyServices, stopped),
+  ];
+  const { clones, clonesBesideChecks, keptChecks } = createClonesOfCheckedServices(
+    analysedChecks,
+    {
+      isTaken: (check, unit) =>
+        check.idiom
+          ? [...servicesOf(check), ...findServicesTestedByCheck(check, notifyServices)].length > 0
+          : [...declaredServices, ...notifyServices].some((service) => service.units.includes(unit)),
+      isStopped: createTestForStoppedService(cluster, stopped, replaced),
+    },
+    idGenerator,
+    input.earlierAgents,
+  );
+  const findFinalServices = (check: AnalysedCheck) => [clones.get(check) ?? servicesOf(check)].flat();
+  const serviceChecks = matchChecksToServices(analysedChecks, findFinalServices, notifiedGroupIds);
+  const findGroupsByRole = indexGroupsByKeepalivedCheck(serviceChecks);
+  const replacedChecks = analysedChecks.filter((check) => isCheckFullyReplaced(check, findGroupsByRole));
+  const pings = idGenerator
+    ? analysedChecks.filter((check) => check.idiom?.kind === 'ping' && !replacedChecks.includes(check))
+    : [];
+  const replacedCheckKeys = new Set([...replacedChecks, ...pings].map(buildTrackedObjectKey));
+  return {
+    checks: removeRedundantHealthChecks(allChecks, replacedCheckKeys, findGroupsByRole),
+    services: {
+      /** The services in kp2pcm.yaml, and the services that --manage-services has found. */
+      all: [
+        ...declaredServices,
+        ...notifyServices,
+        ...[...clones.values(), ...clonesBesideChecks].map(({ service }) => service),
+      ],
+      analysedChecks,
+      heldBackChecks: [...(input.heldBackChecks ?? [])],
+      /** The services that --manage-services has found in a check that tests more, and that still runs. */
+      clonesBesideChecks,
+      serviceChecks,
+      ...notifyScripts,
+      /** The Keepalived checks that --manage-services could not replace with a resource, each with the reason. */
+      keptChecks: keptChecks.filter((check) => !replacedCheckKeys.has(buildTrackedObjectKey(check))),
+      waitingFor,
+      pings: pings.map(mergePingCheckAcrossNodes),
+      /** The Keepalived checks that no longer run because a resource replaces them, such as `script chk_nginx`. */
+      replacedCheckKeys,
+      /** The notify scripts that no longer run, because a cluster resource replaces them. */
+      replaced,
+    },
+  };
+}
+
+/**
+ * Builds a function that answers the question "Which resource groups track this Keepalived check?". It covers only
+ * checks that test a service which Pacemaker manages, such as nginx.
+ */
+function indexGroupsByKeepalivedCheck(checkServiceMatches: readonly CheckServiceMatch[]) {
+  const matchesByCheck = groupByKey(checkServiceMatches, buildTrackedObjectKey);
+  // The roles select the resource groups. For example, `member` selects groups that contain the checked service.
+  return (check: string, ...roles: readonly CheckServiceMatch['role'][]) =>
+    new Set(
+      matchesByCheck.get(check)?.flatMap((object) => (roles.includes(object.role) ? [object.group.id] : [])),
+    );
+}
+
+/**
+ * Merges the nodes' definitions of a vrrp_script that pings a host, so that one ocf:pacemaker:ping resource serves all
+ * nodes. The definitions are merged even if their intervals differ. Separate ping resources would have to write the
+ * same node attribute, which pcs refuses.
+ */
+function mergePingCheckAcrossNodes({
+  check,
+  nodes,
+  definitions: directives,
+}: AnalysedCheck): AnalysedCheck['check'] {
+  return {
+    ...check,
+    variants: check.variants.slice(0, 1).map((variant) => ({ ...variant, nodes, directives })),
+  };
+}
+
+/**
+ * Lists the checks that --manage-services would replace, each with the resource agent that would replace it. The
+ * migration plan is not changed.
+ */
+export function findChecksReplaceableByAgents(allChecks: Checks, input: ServiceDecisionInput): CheckOffer[] {
+  const { serviceChecks, replacedCheckKeys, analysedChecks } = replaceScriptsWithClusterServices(
+    allChecks,
+    input,
+    new ElementIds(),
+  ).services;
+  const replaced = new Set(serviceChecks.filter(({ service }) => service.found).map(buildTrackedObjectKey));
+  const replaceableChecks = analysedChecks.filter(
+    (check) =>
+      replacedCheckKeys.has(buildTrackedObjectKey(check)) &&
+      (replaced.has(buildTrackedObjectKey(check)) || check.idiom?.kind === 'ping'),
+  );
+  return replaceableChecks.flatMap(({ check, idiom }) =>
+    check.variants.flatMap(({ id }) => {
+      if (!idiom) return [];
+      if (idiom.kind === 'ping') return [{ check: id, agent: 'ocf:pacemaker:ping', host: idiom.host }];
+      return isUnitOfNode(idiom.unit) ? [] : [{ check: id, agent: `systemd:${idiom.unit}` }];
+    }),
+  );
+}
