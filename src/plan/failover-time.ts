@@ -1,3 +1,10 @@
+import type { ClusterSettings } from './plan.ts';
+
+/** Returns the plan's settings for the totem section of corosync.conf. */
+export function listTotemOptions({ tokenMs, tokenHoldMs }: ClusterSettings): Record<string, string> {
+  return { token: `${tokenMs}`, token_coefficient: '0', ...(tokenHoldMs && { hold: `${tokenHoldMs}` }) };
+}
+
 /**
  * Returns the knet timer settings for a Corosync link. libknet evaluates these timers every 200 ms.
  * - If the cluster has only one link, the link timeout is longer than the token timeout. Otherwise a node that freezes
@@ -39,6 +46,11 @@ export const plannedTakeoverMs = 500;
  * machine that is paused briefly.
  */
 export const toleratedTokenTimeouts = 2;
+
+/** Corosync's clock starts when it last saw the token, which an idle node may have held since then. */
+export function computeToleratedPauseMs(tokenMs: number, holdMs: number | undefined): number {
+  return holdMs === undefined ? tokenMs * toleratedTokenTimeouts : tokenMs * tokenFactor - holdMs;
+}
 
 /**
  * An extra delay that occurs in about half of all failovers. Pacemaker sleeps this long if CIB updates are still
@@ -88,8 +100,14 @@ export const keepalivedStartMs = 2000;
  */
 export const linkPollIntervalMs = 3000;
 
-/** With a quorum device, the remaining node needs this long to run its heuristics and get the vote. */
-export const quorumVoteMs = 1000;
+/**
+ * The transition-delay with a quorum device. Corosync blocks the CIB until the vote, for which corosync-qdevice needs
+ * 0.3 s and the round trips to the device. A controller that begins earlier sleeps twice for `schedulerPauseMs`.
+ */
+export const voteDelayMs = 400;
+
+/** With a quorum device, the remaining node needs this long to get the vote, update the CIB and let that delay pass. */
+export const quorumVoteMs = 450 + voteDelayMs;
 
 /** qnetd gives up on a node after 1.5 heartbeats, and a heartbeat is 0.8 times the timeout of the quorum device. */
 export const quorumDeviceTimeoutFactor = 1.2;

@@ -531,6 +531,8 @@ export interface ClusterSettings {
    * number of nodes.
    */
   readonly tokenMs: number;
+  /** Corosync's `hold` in milliseconds: how long an idle node keeps the token. Absent if Corosync chooses it. */
+  readonly tokenHoldMs?: number;
   /** The expected time from an unexpected node failure until another node holds the VIPs, in milliseconds. */
   readonly failoverMs: number;
   /**

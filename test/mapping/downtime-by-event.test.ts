@@ -112,9 +112,9 @@ describe('the estimated downtime of each event', () => {
   it('includes the vote of a quorum device, which can be slower than Corosync', () => {
     const findExtraMs = (instance: InstanceOptions) =>
       estimate(instance, { quorumDevice: 'qnetd' }).death.pacemakerMs - estimate(instance).death.pacemakerMs;
-    // The vote takes a second, and the scheduler then pauses in spite of transition-delay.
-    expect(findExtraMs({})).toBe(2000);
-    expect(findExtraMs({ lines: ['version 3', 'advert_int 0.2'] })).toBeGreaterThan(2500);
+    // The vote and transition-delay take 850 ms, and the shorter token saves 198 ms.
+    expect(findExtraMs({})).toBe(652);
+    expect(findExtraMs({ lines: ['version 3', 'advert_int 0.2'] })).toBeGreaterThan(1400);
   });
 
   it('has no VIP move at the end of a split brain if the cluster has a quorum device', () => {

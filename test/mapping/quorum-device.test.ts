@@ -33,8 +33,20 @@ describe('a plan with a quorum device', () => {
     );
     expect(plan?.commands.slice(2, 4).map(({ argv }) => argv.join(' '))).toEqual([
       'pcs host auth witness -u hacluster',
-      `pcs quorum device add timeout=1250 sync_timeout=4000 model net host=witness algorithm=ffsplit tie_breaker=highest heuristics mode=sync exec_holds_vip=/bin/sh -c "ip -brief address show to 192.0.2.10 | grep -qv -e DOWN -e '^lo ' || (sleep 0.5; false)"`,
+      `pcs quorum device add timeout=1250 sync_timeout=4000 model net host=witness algorithm=ffsplit tie_breaker=highest heuristics mode=sync exec_holds_vip=/bin/sh -c "ip -brief address show to 192.0.2.10 | grep -qv -e DOWN -e '^lo '"`,
     ]);
+  });
+
+  test('waits for the vote only briefly, and tolerates the same pause as without the device', () => {
+    const earlierPlan = translate({}).plan;
+    for (const options of [{}, { ...(earlierPlan && { earlierPlan }) }]) {
+      const { plan } = translate({ quorumDevice: 'witness', ...options });
+      expect(plan?.commands[1]?.argv.join(' ')).toContain('totem token=1210 token_coefficient=0 hold=50');
+      expect(plan?.properties.find(({ name }) => name === 'transition-delay')?.value).toBe('400ms');
+      expect(plan?.cluster.failoverMs).toBeLessThan(3800);
+    }
+    expect(earlierPlan?.cluster.tokenMs).toBe(1300);
+    expect(earlierPlan?.cluster.tokenHoldMs).toBeUndefined();
   });
 
   test('takes the host from kp2pcm.yaml, unless the option names another', () => {
@@ -98,7 +110,7 @@ describe('a quorum device, if the address alone does not identify a VIP,', () =>
     [['192.0.2.10/24 dev eth1', '192.0.2.10/24 dev eth2'], '192.0.2.10 dev eth1'],
   ])('tests %j together with the interface', (vips, words) => {
     expect(planPair((priority) => instance(10, priority, vips)).cluster.quorumDevice?.heuristics).toEqual({
-      holds_vip: `/bin/sh -c "ip -brief address show to ${words} | grep -qv -e DOWN || (sleep 0.5; false)"`,
+      holds_vip: `/bin/sh -c "ip -brief address show to ${words} | grep -qv -e DOWN"`,
     });
   });
 

@@ -1,7 +1,7 @@
 import { groupByKey } from '../../collections/group-by-key.ts';
 import { toAgentNameInPlanId } from '../../earlier-releases/agent-names.ts';
 import { getResourceLookupTables, listPrimitivesInGroupOrClone } from '../../plan/contents.ts';
-import { computeKnetLinkTimers } from '../../plan/failover-time.ts';
+import { computeKnetLinkTimers, listTotemOptions } from '../../plan/failover-time.ts';
 import {
   type AttributeRule,
   type Constraint,
@@ -275,7 +275,7 @@ function buildClusterSetupCommands(
   const timers = formatNameValueArguments(computeKnetLinkTimers(cluster.tokenMs, links));
   const linkArguments = Array.from({ length: Math.max(1, links) }, () => ['link', ...timers]);
   const transport = ['transport', 'knet', ...linkArguments.flat()];
-  const totem = ['totem', token, 'token_coefficient=0'];
+  const totem = ['totem', token, ...formatNameValueArguments(listTotemOptions(cluster)).slice(1)];
   return [
     {
       step: 'cluster',

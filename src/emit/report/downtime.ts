@@ -18,11 +18,11 @@ import {
 import { failoverEventNames, failoverEvents } from '../../plan/failover-events.ts';
 import { splitBrainCodes } from '../../plan/failover-faults.ts';
 import {
+  computeToleratedPauseMs,
   formatSeconds,
   linkPollIntervalMs,
   migrationOverlapMs,
   notifyDelayMs,
-  toleratedTokenTimeouts,
 } from '../../plan/failover-time.ts';
 import { agentProfiles, type Plan } from '../../plan/plan.ts';
 import { findPromotionTime } from '../../plan/promotion-time.ts';
@@ -44,7 +44,7 @@ export function formatDowntime(timeMs: number): string {
  * empty for a plan that was written before kp2pcm 0.3.0.
  */
 export function buildDowntimeSection(plan: Plan) {
-  const { tokenMs, failoverMs, fencing } = plan.cluster;
+  const { tokenMs, tokenHoldMs, failoverMs, fencing } = plan.cluster;
   const { primitives, migrating, notifiers } = getResourceLookupTables(plan);
   const [standard, fast] = agentProfiles.map((profile) => estimatePossibleEvents(plan, profile));
   const rows = failoverEventNames.flatMap((name) => {
@@ -83,7 +83,7 @@ export function buildDowntimeSection(plan: Plan) {
       plan.resources.filter(isPartOfLinkWait).map(({ id }) => ({ id, seconds: `${rejoinS}` }))[0] ?? null,
     hasLastingSplitBrain: canLostLinkCauseLastingSplitBrain(plan),
     nodeFailure: formatSeconds(failoverMs),
-    pause: formatSeconds(Math.floor((tokenMs * toleratedTokenTimeouts) / 100) * 100),
+    pause: formatSeconds(Math.floor(computeToleratedPauseMs(tokenMs, tokenHoldMs) / 100) * 100),
     isFenced: fencing !== 'none',
     databases: joinWithAnd(listFollowedClones(plan, true)),
     databaseRows: listDatabaseEvents(plan),

@@ -165,6 +165,7 @@ export function buildSectionAboutChangesOnNodes(plan: Plan) {
     agentNames: [...new Set(ownAgents.map(({ agent }) => agent))].join(', '),
     residents: listBackgroundProcesses(plan).join('; '),
     tokenMs: `${cluster.tokenMs}`,
+    tokenHoldMs: `${cluster.tokenHoldMs ?? ''}`,
     linkTimers: Object.entries(computeKnetLinkTimers(cluster.tokenMs, countCorosyncLinks(nodes)))
       .map(formatSetting)
       .join(', '),

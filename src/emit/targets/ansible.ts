@@ -1,5 +1,5 @@
 import { getResourceLookupTables } from '../../plan/contents.ts';
-import { computeKnetLinkTimers } from '../../plan/failover-time.ts';
+import { computeKnetLinkTimers, listTotemOptions } from '../../plan/failover-time.ts';
 import type { Constraint, Origin, Plan, Primitive, Property } from '../../plan/plan.ts';
 import { listColocationsAndOrders } from '../../plan/replication.ts';
 import { listSbdOptions } from '../../plan/watchdog.ts';
@@ -133,7 +133,7 @@ function buildRoleVariables(plan: Plan): AnsibleMapping {
       links: Array.from({ length: linkCount }, () => timers),
       crypto: encryptionForBothShells,
     },
-    totem: { options: toNameValuePairs({ token: `${cluster.tokenMs}`, token_coefficient: '0' }) },
+    totem: { options: toNameValuePairs(listTotemOptions(cluster)) },
     ...buildQuorumDeviceVariables(plan),
     ...buildSbdVariables(plan),
     cluster_properties: toAnsibleAttrsList(

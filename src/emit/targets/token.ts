@@ -1,5 +1,5 @@
 import { estimateFailoverWithFencingDelayMs } from '../../plan/downtime-by-event.ts';
-import { formatSeconds } from '../../plan/failover-time.ts';
+import { formatSeconds, listTotemOptions } from '../../plan/failover-time.ts';
 import type { Plan } from '../../plan/plan.ts';
 import type { ClusterShell } from './head.ts';
 
@@ -8,10 +8,12 @@ import type { ClusterShell } from './head.ts';
  */
 export function explainHowToSetCorosyncTimers(plan: Plan, shell: ClusterShell = 'pcs'): string {
   const failoverMs = estimateFailoverWithFencingDelayMs(plan);
-  const timers = `token=${plan.cluster.tokenMs} token_coefficient=0`;
+  const timers = Object.entries(listTotemOptions(plan.cluster))
+    .map((option) => option.join('='))
+    .join(' ');
   return (
     `COROSYNC: the failover time of ${formatSeconds(failoverMs)} in MIGRATION.md needs ${timers}, ` +
-    'which this file does not set. Write both into the totem section of corosync.conf on every node, ' +
+    'which this file does not set. Write them into the totem section of corosync.conf on every node, ' +
     (shell === 'pcs' ? `or run: pcs cluster config update totem ${timers}` : 'and run: crm corosync reload')
   );
 }

@@ -56,10 +56,7 @@ export function estimateNodeFailureMs(
   groups: readonly MovingGroup[],
   tokenMs: number,
 ): number {
-  // A controller that survives pauses in spite of transition-delay, because Corosync blocks the CIB until the vote.
-  const mayPause =
-    groups.some(({ profile }) => !avoidsSchedulerPause(context, profile)) ||
-    findQuorumDeviceHost(context.options) !== undefined;
+  const mayPause = groups.some(({ profile }) => !avoidsSchedulerPause(context, profile));
   const waitMs = estimateWaitForLostNodeMs(context, tokenMs) + (mayPause ? schedulerPauseMs : 0);
   return estimateFailoverTimeMs(tokenMs, groups) + waitMs;
 }

@@ -8,6 +8,7 @@ import {
   tokenFactor,
   toleratedTokenTimeouts,
   vipTakeoverMs,
+  voteDelayMs,
 } from '../../plan/failover-time.ts';
 import type { ClusterSettings, Downtime, Property } from '../../plan/plan.ts';
 import { hasOnlyAddressAndPrefixLength } from '../addresses/virtual-address.ts';
@@ -17,7 +18,7 @@ import { pacemakerFindings } from '../findings.ts';
 import type { MovingGroup } from '../model/moving-group.ts';
 import { decideWhichResourceAgentsToUse } from '../profile.ts';
 import type { Rule, RuleContext } from '../rule.ts';
-import { isFencingEnabled } from '../rule.ts';
+import { findQuorumDeviceHost, isFencingEnabled } from '../rule.ts';
 import {
   avoidsSchedulerPause,
   estimateDowntime,
@@ -56,11 +57,12 @@ export const failureDetection: Rule = {
     return {
       cluster: {
         tokenMs,
+        ...(shortensTokenHold(context, tokenMs) && { tokenHoldMs }),
         failoverMs: afterMs,
         downtime: estimateDowntimeOfAllSetups(context, tokenMs),
         origins: { token: describeOriginOfClusterElement(name, fidelity, why, lines) },
       },
-      properties: avoidsSchedulerPause(context, profile) ? [transitionDelay] : [],
+      properties: avoidsSchedulerPause(context, profile) ? [buildTransitionDelay(context)] : [],
       outcomes: explainTranslationOfVrrpTimers(context, fidelity, tokenMs),
       diagnostics: [
         ...(failoverMs < shortestMs && !reason ? [warnOfSlowerFailover(failoverMs, afterMs, lines[0])] : []),
@@ -98,20 +100,38 @@ function estimateDowntimeOfAllSetups(
 }
 
 /**
- * The cluster property transition-delay=100ms, which makes failovers faster. In about half of all failovers, Pacemaker
+ * Returns the cluster property transition-delay, which makes failovers faster. In about half of all failovers, Pacemaker
  * finds CIB updates still pending and sleeps a full second. A short delay lets those updates finish first.
  * pcs accepts this value only with --force.
  */
-const transitionDelay: Property = {
-  name: 'transition-delay',
-  value: '100ms',
-  origin: describeOriginOfClusterElement(
-    name,
-    'equivalent',
-    'without this delay, half of all failovers take a second longer; pcs accepts milliseconds only with --force',
-    [],
-  ),
-};
+function buildTransitionDelay({ options }: RuleContext): Property {
+  const [delayMs, effect] = findQuorumDeviceHost(options)
+    ? [voteDelayMs, 'Pacemaker begins before the vote of the quorum device, and then sleeps for two seconds']
+    : [100, 'half of all failovers take a second longer'];
+  const why = `without this delay, ${effect}; pcs accepts milliseconds only with --force`;
+  const origin = describeOriginOfClusterElement(name, 'equivalent', why, []);
+  return { name: 'transition-delay', value: `${delayMs}ms`, origin };
+}
+
+/**
+ * An idle Corosync holds the token for almost a fifth of the token timeout before it passes it on. The vote of a quorum
+ * device and the CIB updates after it each wait for the token. This shorter time costs 0.4 % of a processor core.
+ */
+const tokenHoldMs = 50;
+
+/** Below the shortest token that kp2pcm chooses, Corosync's own value is about as short. */
+const shortensTokenHold = ({ options }: RuleContext, tokenMs: number): boolean =>
+  findQuorumDeviceHost(options) !== undefined && tokenMs >= shortestTokenMs;
+
+/**
+ * With a short hold time, a shorter token tolerates the same pause (see `computeToleratedPauseMs`). That makes up for a
+ * part of the wait for the vote.
+ */
+function shortenTokenForVote(context: RuleContext, tokenMs: number): number {
+  if (isFencingEnabled(context) || !shortensTokenHold(context, tokenMs)) return tokenMs;
+  const shorterMs = (tokenMs * toleratedTokenTimeouts + tokenHoldMs) / tokenFactor;
+  return Math.max(shortestTokenMs, Math.ceil(shorterMs / 10) * 10);
+}
 
 /**
  * Corosync's default token timeout, which kp2pcm uses as the minimum if fencing is on. With a shorter timeout, the
@@ -142,7 +162,7 @@ function chooseCorosyncTokenTimeout(
   const { companion } = context.options;
   const configured = companion?.cluster.tokenMs;
   if (configured) return { tokenMs: configured.value, reason: `${configuredReasonPrefix}${companion.file}` };
-  const derivedMs = deriveTokenTimeoutFromVrrpTimers(context.groups);
+  const derivedMs = shortenTokenForVote(context, deriveTokenTimeoutFromVrrpTimers(context.groups));
   const defaultChoice =
     isFencingEnabled(context) && derivedMs < minTokenWithFencingMs
       ? {
@@ -174,6 +194,9 @@ function readSavedTokenTimeoutIfStillValid(
     Math.abs(earlierMs - currentFailoverMs) < Math.min(1000, earlierMs / 4, currentFailoverMs / 4);
   // Check that fencing was not turned on or off, because fencing needs a longer minimum token timeout.
   const hasSameFencing = (fencing !== 'none') === isFencingEnabled(context);
+  // Without fencing, the token depends on its hold time.
+  const hadShortHold = earlierPlan.cluster.tokenHoldMs !== undefined;
+  if (fencing === 'none' && hadShortHold !== shortensTokenHold(context, tokenMs)) return undefined;
   const wasConfigured = origins.token.why.startsWith(configuredReasonPrefix);
   const isUsable = Number.isSafeInteger(tokenMs) && tokenMs >= shortestTokenMs;
   return isUsable && hasSameTimers && hasSameFencing && !wasConfigured ? tokenMs : undefined;

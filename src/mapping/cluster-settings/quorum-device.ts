@@ -21,12 +21,6 @@ import {
  */
 export const quorumDeviceTimers = { timeoutMs: 1250, syncTimeoutMs: 4000 } as const;
 
-/**
- * A node without VIPs waits this long before it asks for the vote. An isolated node needs up to 1.5 s longer to stop
- * its VIPs than the other node needs to start them, so the wait keeps the time with two owners below a second.
- */
-const standbyDelayS = 0.5;
-
 const name = 'quorum-device';
 
 export const quorumDevice: Rule = {
@@ -138,7 +132,7 @@ function buildHeuristics(groups: readonly MovingGroup[]): Record<string, string>
     ...buildVipTest(withInterface, '-e DOWN'),
   ];
   if (tests.length === 0) return {};
-  return { holds_vip: `/bin/sh -c "${tests.join(' || ')} || (sleep ${standbyDelayS}; false)"` };
+  return { holds_vip: `/bin/sh -c "${tests.join(' || ')}"` };
 }
 
 function keepWhatFits(texts: readonly string[], maxLength: number): string[] {
