@@ -1,10 +1,11 @@
-import type { EventName } from './sequence.ts';
+import { type EventName, isCut } from './sequence.ts';
 
 /** The report's figure for a dead node leaves out the time of the fencing device. The test's power switch needs this. */
 const fencingDeviceS = 2;
 
 const stop = 'The active node stops';
 const failedCheck = 'A check without a weight fails';
+const crash = ['The server process crashes', failedCheck];
 
 /**
  * For each event that may stop the writes, the rows of MIGRATION.md that can announce it. The first row that exists
@@ -17,8 +18,12 @@ const rowsByEvent: Partial<Record<EventName, readonly string[]>> = {
   'fail-check': [failedCheck],
   'kill-primary': ['The active node dies'],
   cut: ['The nodes lose contact'],
+  split: ['The nodes lose contact'],
   'lost-link': ['The active node loses its link'],
-  crash: ['The server process crashes', failedCheck],
+  crash,
+  'crash-twice': crash,
+  'kill-backend': crash,
+  'no-pid-file': crash,
   'full-disk': ['The disk of the primary is full', failedCheck],
   hang: ['The server hangs', failedCheck],
 };
@@ -37,7 +42,7 @@ export function readAnnouncedTimeS(report: string, event: EventName): number {
   for (const title of rowsByEvent[event] ?? []) {
     const times = rows.filter(([first]) => first?.startsWith(title)).map(readTime);
     if (times.length > 0)
-      return Math.max(...times) + (['kill-primary', 'cut'].includes(event) ? fencingDeviceS : 0);
+      return Math.max(...times) + (event === 'kill-primary' || isCut(event) ? fencingDeviceS : 0);
   }
   return 0;
 }

@@ -8,6 +8,7 @@ import { ensureTestImage } from '../harness/test-image.ts';
 export const nodeNames = ['db1', 'db2'] as const;
 export type NodeName = (typeof nodeNames)[number];
 export const peerOf = (node: NodeName): NodeName => (node === 'db1' ? 'db2' : 'db1');
+export const addressOf = (node: NodeName): string => `192.0.2.${nodeNames.indexOf(node) + 1}`;
 export const vip = '192.0.2.50';
 
 /** The two nodes of a pair with data. They are either namespaces, or user-mode kernels. */
@@ -130,6 +131,22 @@ export async function healNetwork({ network }: DataNodes): Promise<void> {
     if ip link show port1-db2 >/dev/null 2>&1; then ip link set port1-db2 master second; fi
     for machine in client monitor; do ip -n "$machine" neigh flush all; done`,
   );
+}
+
+/** Drops all packets between the two nodes. Both still reach the clients, their power switch and a quorum device. */
+export async function splitNodes({ network }: DataNodes): Promise<void> {
+  const rules = ['port', 'port1'].map(
+    (port) => `add rule bridge split forward iifname "${port}-db*" oifname "${port}-db*" drop`,
+  );
+  await runInNetwork(
+    network,
+    `nft 'add table bridge split; add chain bridge split forward { type filter hook forward priority 0; }
+      ${rules.join('; ')}'`,
+  );
+}
+
+export async function joinNodes({ network }: DataNodes): Promise<void> {
+  await runInNetwork(network, "nft 'delete table bridge split'");
 }
 
 /** Drops the packets of one TCP port between the two nodes. The bridge does that, so it outlasts their reboots. */

@@ -68,6 +68,12 @@ export class DataPair {
     this.#next = { from: 0, beganMs: Date.now() };
   }
 
+  /** Stops the clients, and leaves the nodes up. */
+  async keepRunning(): Promise<void> {
+    this.#writers?.stop();
+    await this.nodes.network.keepRunning();
+  }
+
   async destroy(): Promise<void> {
     this.#writers?.stop();
     await this.nodes.network.destroy();
@@ -144,6 +150,12 @@ export class DataPair {
     return nodeNames.filter((_, index) => holds[index]);
   }
 
+  /** Waits until a node has the write that was acknowledged last. */
+  async waitForLastWrite(node: NodeName): Promise<void> {
+    const last = this.#writers?.writes.filter(({ isAcknowledged }) => isAcknowledged).at(-1);
+    await this.waitOn(node, `${this.product.listRecords} | grep -x ${last?.number}`);
+  }
+
   async #readRecords(node: NodeName): Promise<Set<number>> {
     return new Set((await run(this.nodes, node, this.product.listRecords)).split(/[\s\0]+/).map(Number));
   }
@@ -157,11 +169,11 @@ export class DataPair {
     await this.waitUntil('one node holds the VIP', 60, async () => (await this.findHolders()).length === 1);
     await this.waitForWrites();
     const [holder = 'db1'] = await this.findHolders();
-    return this.recordOutcome(event, holder);
+    return this.recordOutcome(event, await this.countWrites(holder));
   }
 
   /** Counts the writes since the last outcome. Without a primary, a loss shows only in a later outcome. */
-  async recordOutcome(event: string, primary: NodeName | undefined): Promise<Outcome> {
+  async countWrites(primary: NodeName | undefined): Promise<WriteCounts> {
     const all = this.#writers?.writes ?? [];
     const { from, beganMs } = this.#next;
     const until = all.length;
@@ -175,7 +187,11 @@ export class DataPair {
           isAcknowledged && records && !records.has(number) && !this.#lost.has(number),
       );
     for (const { number } of lost) this.#lost.add(number);
-    const outcome = { event, ...countWrites(all.slice(from, until), lost, beganMs) };
+    return countWrites(all.slice(from, until), lost, beganMs);
+  }
+
+  recordOutcome(event: string, counts: WriteCounts): Outcome {
+    const outcome = { ...counts, event };
     this.outcomes.push(outcome);
     this.onOutcome(outcome);
     return outcome;

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { waitUntil } from '../harness/live-cluster.ts';
 import {
+  addressOf,
   bootNamespaceNodes,
   type DataNodes,
   type NodeName,
@@ -16,7 +17,8 @@ import type { Product } from './product.ts';
 
 const readBlock = (heading: string, index = 0): string =>
   readManualBlock('database.md', heading, 'sh', index);
-const query = (statement: string): string => `env -C / runuser -u postgres -- psql -qXAt -c "${statement}"`;
+export const query = (statement: string): string =>
+  `env -C / runuser -u postgres -- psql -qXAt -c "${statement}"`;
 
 async function rebuildStandby(nodes: DataNodes, node: NodeName): Promise<void> {
   await run(
@@ -48,7 +50,11 @@ export const postgresql: Product = {
       printf 'host %s all 192.0.2.0/24 trust\\n' all replication >>pg_hba.conf
       systemctl enable postgresql 2>&1`,
     );
-    await run(nodes, 'db1', `systemctl start postgresql@15-main; ${query('create table records (n int)')}`);
+    await run(
+      nodes,
+      'db1',
+      `systemctl start postgresql@15-main; ${query('create table records (n int); create table report (n int)')}`,
+    );
     await rebuildStandby(nodes, 'db2');
   },
   async resetReplication(nodes, primary) {
@@ -94,7 +100,7 @@ export const postgresql: Product = {
 export const redis: Product = {
   fixture: 'redis',
   yaml: readManualBlock('database.md', 'Redis', 'yaml'),
-  moveCommand: readBlock('Move the primary').replace('pg-clone', 'redis-clone'),
+  moveCommand: readBlock('Move the primary').replaceAll('pg-clone', 'redis-clone'),
   clone: 'redis-clone',
   unit: 'redis-server',
   replicationPort: 6379,
@@ -128,19 +134,17 @@ export const redis: Product = {
   faults: {
     process: 'redis-server',
     limitConnections: 'redis-cli config set maxclients 100',
+    needDiskSpace: 'redis-cli info persistence | grep aof_enabled:0 && redis-cli bgsave && sleep 1',
     needsDiskRepair: 'redis-cli info persistence | grep aof_last_write_status:err',
     readDiskRepair: () => readBlock('Repair Redis after a full disk'),
   },
 };
 
-/** Replaces the fencing devices of the manual's example with a watchdog, and a quorum device on a third node. */
-export function withWatchdog(product: Product): Product {
+/** Adds a quorum device on a third node. */
+export function withQuorumDevice(product: Product): Product {
   return {
     ...product,
-    yaml: product.yaml.replace(
-      /^fencing:\n(?: .*\n)+/m,
-      'fencing: watchdog\ncluster: { quorum-device: qnetd }\n',
-    ),
+    yaml: `${product.yaml}cluster: { quorum-device: qnetd }\n`,
     async bootNodes(name) {
       const nodes = await bootNamespaceNodes(name, ['qnetd']);
       await nodes.network.run(
@@ -152,10 +156,17 @@ export function withWatchdog(product: Product): Product {
   };
 }
 
+/** Replaces the fencing devices of the manual's example with a watchdog and a quorum device. */
+export const withWatchdog = (product: Product): Product =>
+  withQuorumDevice({
+    ...product,
+    yaml: product.yaml.replace(/^fencing:\n(?: .*\n)+/m, 'fencing: watchdog\n'),
+  });
+
 /** Gives Corosync a second link, so that a node stays in the cluster when it loses the link of the VIP. */
 export function withTwoLinks(product: Product): Product {
   const lines = nodeNames.map(
-    (node, index) => `  ${node}: { addresses: [192.0.2.${index + 1}, ${secondAddressOf(node)}] }\n`,
+    (node) => `  ${node}: { addresses: [${addressOf(node)}, ${secondAddressOf(node)}] }\n`,
   );
   return { ...product, yaml: `${product.yaml}nodes:\n${lines.join('')}` };
 }

@@ -1,7 +1,7 @@
 """Usage: hold_connections.py postgresql|redis ADDRESS SECONDS
 
-Imitates a connection pool that is larger than the server allows. It takes every connection that becomes free, and
-prints how often the server has refused one.
+Imitates a connection pool that is larger than the server allows. For SECONDS, it takes every connection that becomes
+free. It prints how often the server has refused one, and keeps the others until its standard input is closed.
 """
 
 import socket
@@ -30,13 +30,14 @@ def main() -> None:
     end = time.monotonic() + float(seconds)
     held: List[socket.socket] = []
     refusals = 0
-    while time.monotonic() < end:
+    while time.monotonic() < end or (refusals < 5 and time.monotonic() < end + 30):
         try:
             held.append(log_in(protocol, address))
         except OSError:
             refusals += 1
             time.sleep(0.2)
-    print(refusals)
+    print(refusals, flush=True)
+    sys.stdin.read()
 
 
 main()

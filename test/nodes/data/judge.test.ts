@@ -2,61 +2,100 @@ import { describe, expect, it } from 'vitest';
 import { emitArtefacts } from '../../../src/emit/artefacts.ts';
 import { getFixturePlan } from '../../docs/fixture-plans.ts';
 import { readAnnouncedTimeS } from './announced-times.ts';
-import { findRound, judgeEvent, type Observation } from './judge.ts';
+import { findTimeLimitS, judgeEvent, type Observation } from './judge.ts';
 import { type EventName, eventNames, isFailover } from './sequence.ts';
+import { findSituation } from './situation.ts';
 import { countWrites, measureOverlap, type Write } from './write-counts.ts';
 
-const moved = {
+const moved: Omit<Observation, 'event'> = {
+  fencing: 'devices',
+  survivors: ['db2'],
   primaries: ['db2'],
   holders: ['db2'],
   hasPrimaryMoved: true,
   canWrite: true,
+  acknowledged: 100,
+  failed: 0,
   lost: 0,
   lostS: 0,
+  wasLossAccepted: false,
+  isBanLeft: false,
   twoPrimariesS: 0,
+  outages: 1,
   pauseS: 0.1,
   announcedS: 0,
-} as const;
-const waiting = { primaries: [], holders: [], hasPrimaryMoved: false, canWrite: false };
+  replayS: 0,
+};
+const stayed = { hasPrimaryMoved: false };
+const waiting = { ...stayed, primaries: [], holders: [], canWrite: false };
+const accepted = { wasLossAccepted: true, lost: 800, lostS: 20 };
+const overloadAndStall: EventName[] = ['snapshots-only', 'lasting-overload', 'passing-stall'];
 type Case = [earlier: EventName[], event: EventName, seen: Partial<Observation>];
 const judge = (...[earlier, event, seen]: Case) =>
-  judgeEvent({ ...moved, event, ...seen }, findRound(earlier));
+  judgeEvent({ ...moved, event, ...seen }, findSituation(earlier));
 
 describe('the judge of a sequence', () => {
   it.each<Case>([
     [[], 'move', {}],
-    [[], 'move', { pauseS: 7, announcedS: 5 }],
-    [['stall'], 'crash', { pauseS: 40, announcedS: 10 }],
-    [['stall', 'kill-primary'], 'repair', { pauseS: 40 }],
     [[], 'kill-primary', { lost: 2, lostS: 0.1 }],
-    [['short-stall'], 'move', { lost: 570, lostS: 15 }],
+    [['short-stall'], 'kill-primary', { lost: 570, lostS: 15 }],
+    [['short-stall'], 'fail-check', { lost: 570, lostS: 15 }],
+    [['short-stall'], 'move', stayed],
     [['stall'], 'reboot-primary', waiting],
     [['replica-off', 'kill-primary'], 'boot-replica', waiting],
-    [['fail-check'], 'move', { hasPrimaryMoved: false }],
+    [['fail-check'], 'move', stayed],
+    [['no-persistence'], 'stop-cluster', waiting],
+    [['snapshots-only', 'repair', 'stall', 'crash'], 'repair', accepted],
+    [[], 'cut', { fencing: 'devices-and-quorum-device' }],
   ])('accepts %j and then %s with %j', (...given) => {
     expect(judge(...given)).toEqual([]);
   });
 
   it.each<[...Case, string]>([
-    [['break'], 'reboot-primary', { lost: 580, lostS: 15.1 }, 'the limit is 15 s'],
+    [['break'], 'crash', { lost: 580, lostS: 15.1 }, 'the limit is 15 s'],
     [['stall', 'kill-primary'], 'repair', { lost: 800, lostS: 20 }, 'the limit is 15 s'],
-    [['stall', 'repair'], 'move', { lost: 1 }, 'an orderly event'],
+    [overloadAndStall, 'crash', { lost: 200, lostS: 5 }, 'the limit is 2 s'],
+    [overloadAndStall, 'crash', { ...stayed, lost: 40, lostS: 1 }, 'has not moved, but lacks'],
+    [overloadAndStall, 'crash', waiting, 'cannot write'],
+    [[...overloadAndStall, 'crash'], 'repair', accepted, 'although a copy had all writes'],
+    [['stall', 'crash'], 'repair', accepted, 'although a copy had all writes'],
+    [['short-stall'], 'move', { lost: 141, lostS: 4 }, 'an orderly event'],
+    [['short-stall'], 'reboot-primary', { lost: 1 }, 'an orderly event'],
+    [['short-stall'], 'move', waiting, 'cannot write'],
+    [['short-stall'], 'move', { ...stayed, isBanLeft: true }, 'left its constraint'],
     [['fail-check'], 'stop-cluster', { lost: 1 }, 'an orderly event'],
     [[], 'restart-primary', { primaries: ['db1', 'db2'] }, 'both servers are writable'],
     [[], 'reboot-replica', { twoPrimariesS: 1 }, 'were writable for 1 s'],
-    [['replica-off'], 'boot-replica', { lost: 1, hasPrimaryMoved: false }, 'has not moved, but lacks'],
-    [[], 'cut', { twoPrimariesS: 4 }, 'were writable for 4 s'],
+    [[], 'cut', {}, 'lost the fencing race'],
+    [[], 'split', { ...stayed, survivors: ['db1', 'db2'] }, 'has left 2 nodes on'],
+    [['stall'], 'cut', { ...waiting, survivors: [] }, 'has left 0 nodes on'],
     [[], 'move', { holders: ['db1'] }, 'the VIP is on a node without'],
-    [['move'], 'kill-primary', { hasPrimaryMoved: false }, 'has not taken over'],
-    [[], 'full-disk', { pauseS: 313, announcedS: 10.7 }, 'the report announces 10.7 s'],
-    [['stall'], 'overload', { pauseS: 2.1, hasPrimaryMoved: false }, 'the report announces 0 s'],
-    [['kill-primary'], 'repair', { pauseS: 9 }, 'the report announces 0 s'],
-    [[], 'overload', {}, 'has moved the primary'],
+    [['move'], 'kill-primary', stayed, 'has not taken over'],
+    [['blocked-replay'], 'move', stayed, 'has not taken over'],
+    [[], 'lasting-overload', {}, 'has moved the primary'],
+    [[], 'kill-backend', { outages: 2 }, 'caused 2 outages'],
     [[], 'stop-cluster', waiting, 'cannot write'],
     [['stall'], 'reboot-replica', waiting, 'cannot write'],
     [['stall', 'kill-primary'], 'repair', waiting, 'cannot write'],
   ])('refuses %j and then %s with %j', (earlier, event, seen, reason) => {
     expect(judge(earlier, event, seen)).toEqual([expect.stringContaining(reason)]);
+  });
+
+  it.each<[...Case, number]>([
+    [[], 'move', { announcedS: 5 }, 7],
+    [['blocked-replay'], 'move', { announcedS: 5 }, 7],
+    [['slow-replay'], 'kill-primary', { announcedS: 20, replayS: 60 }, 97],
+    [['slow-replay'], 'reboot-replica', { replayS: 60 }, 2],
+    [overloadAndStall, 'crash', { announcedS: 10 }, 12],
+    [[], 'kill-primary', { announcedS: 12, fencing: 'devices-and-quorum-device' }, 8],
+    [[], 'kill-primary', { announcedS: 12, fencing: 'watchdog' }, 14],
+    [['stall'], 'overload', {}, 2],
+    [['kill-primary'], 'repair', {}, 2],
+    [['stall'], 'crash', { announcedS: 10 }, Infinity],
+    [['short-stall'], 'move', { announcedS: 5 }, Infinity],
+    [['stall', 'kill-primary'], 'repair', {}, Infinity],
+  ])('gives %j and then %s with %j a time limit of %d s', (earlier, event, seen, limitS) => {
+    expect(findTimeLimitS({ ...moved, event, ...seen }, findSituation(earlier))).toBe(limitS);
   });
 });
 
@@ -93,6 +132,7 @@ describe('the counts of writes', () => {
       acknowledged: 5,
       failed: 2,
       pauseS: 3,
+      outages: 1,
       lost: 3,
       lostS: 2,
     });

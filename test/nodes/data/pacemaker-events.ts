@@ -71,20 +71,30 @@ export async function migrate(pair: DataPair): Promise<void> {
 export const readReport = ({ nodes }: DataPair): Promise<string> =>
   run(nodes, 'db1', `cat /root/update/MIGRATION.md 2>/dev/null || cat ${directory}/MIGRATION.md`);
 
-/** Runs migrate.sh of these sources on the cluster, which another release may have made. */
+/** Runs migrate.sh of these sources on the cluster, which another release may have made. No server may restart. */
 export async function updateCluster(pair: DataPair): Promise<void> {
+  const servers = await runOnBoth(pair.nodes, pair.product.identifyServer);
   await pair.installScripts('/root/update', { release: '' });
   const { status, stdout } = await pair.runScript('/root/update', buildMigrateCommand(pair));
   assert.equal(status, 0, stdout);
+  // The first monitors of the new agents could still cause a restart.
+  await waitForRest(pair, 10_000);
+  const after = await runOnBoth(pair.nodes, pair.product.identifyServer);
+  assert.deepEqual(after, servers, 'the update has restarted a server');
 }
 
 /** Waits until the cluster is idle, and would promote the replica if the primary died. */
+export const waitUntilPromotable = (pair: DataPair, primary: NodeName, seconds?: number): Promise<void> =>
+  pair.waitOn(
+    primary,
+    `crm_simulate -SL --node-fail ${primary} | grep '[*] Promote ' && ! crm_simulate -SL | grep ' action: '`,
+    seconds,
+  );
+
+/** Also waits until the replica has the same data. */
 export async function waitUntilProtected(pair: DataPair, primary: NodeName): Promise<void> {
   await pair.expectHealthyPair(primary);
-  await pair.waitOn(
-    primary,
-    `! crm_simulate -SL | grep ' action: ' && crm_simulate -SL --node-fail ${primary} | grep '[*] Promote '`,
-  );
+  await waitUntilPromotable(pair, primary);
   assert.deepEqual(await pair.findHolders(), [primary]);
 }
 
@@ -241,8 +251,10 @@ export async function followOwnClone(pair: DataPair): Promise<void> {
 /** Migrates with KP2PCM_RELEASE. Then updates the cluster and rolls it back with these sources. */
 export async function updateAndRollBack(pair: DataPair): Promise<void> {
   await migrate(pair);
-  await pair.installScripts('/root/update', { release: '' });
-  await runWithoutInterruption(pair, 'Pacemaker: update', buildMigrateCommand(pair), '/root/update');
+  const update = await pair.measure('Pacemaker: update', () => updateCluster(pair));
+  expectNoLoss(update);
+  assert.equal(update.failed, 0, 'writes have failed during the update');
+  await pair.expectHealthyPair('db1');
   // The archived script does not know the agents of this release, so it must name the current one and change nothing.
   const refusal = await runWithoutInterruption(
     pair,

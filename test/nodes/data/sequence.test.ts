@@ -1,54 +1,92 @@
 import { describe, expect, it } from 'vitest';
-import { findRound } from './judge.ts';
-import { eventNames, generateSequence, isReplicaFault, parseSequence } from './sequence.ts';
+import { countSurplusOfTimeLimits, generateSequence } from './random-sequence.ts';
+import {
+  disturbances,
+  type EventName,
+  isCut,
+  isLoad,
+  isPersistence,
+  isReplicaFault,
+  listCountedEvents,
+  listCuts,
+  loads,
+  parseSequence,
+  persistences,
+  replicaFaults,
+  suitsProduct,
+} from './sequence.ts';
+import { findSituation, hasTimeLimit } from './situation.ts';
 
 const seeds = Array.from({ length: 50 }, (_, index) => index + 1);
+const listSituations = (events: readonly EventName[]) =>
+  events.map((event, index) => ({ event, ...findSituation(events.slice(0, index)) }));
+const isFault = (event: EventName): boolean => isReplicaFault(event) || isLoad(event);
 
-describe('a random sequence of events', () => {
-  it('depends only on its seed, and begins like a shorter one', () => {
-    const short = generateSequence(7, 10);
-    expect(generateSequence(7, 40).slice(0, short.length)).toEqual(short);
-    expect(new Set(seeds.map((seed) => generateSequence(seed, 40).join())).size).toBe(seeds.length);
-  });
+describe.each([
+  ['redis', ['snapshots-only: lasting-overload,passing-stall,crash', 'append-only: short-stall,move']],
+  ['postgresql', [': slow-replay,kill-primary', ': blocked-replay,move', ': short-stall,move']],
+])('a random sequence of 30 events for %s', (product, hardRounds) => {
+  const sequences = seeds.map((seed) => generateSequence(product, seed, 30));
 
-  it('has every kind of event among 40, and ends with a repair', () => {
-    for (const seed of seeds) {
-      const events = generateSequence(seed, 40);
-      expect(events.filter((event) => event !== 'repair').length).toBeGreaterThanOrEqual(40);
-      expect(eventNames.filter((name) => !events.includes(name))).toEqual(['hang', 'update']);
+  it('depends only on its seed, begins like a shorter one, and ends with a repair', () => {
+    const short = generateSequence(product, 1, 10);
+    expect(sequences[0]?.slice(0, short.length)).toEqual(short);
+    expect(new Set(sequences.map(String)).size).toBe(seeds.length);
+    for (const events of sequences) {
+      expect(listCountedEvents(events).length).toBeGreaterThanOrEqual(30);
+      expect(events.filter((event) => !suitsProduct(event, product))).toEqual([]);
       expect(events.at(-1)).toBe('repair');
     }
   });
 
-  it('combines each fault of the replica with each disturbance that is possible then', () => {
-    const pairs = new Set(
-      seeds.flatMap((seed) =>
-        generateSequence(seed, 40).flatMap((event, index, events) =>
-          findRound(events.slice(0, index))
-            .filter(isReplicaFault)
-            .map((fault) => `${fault},${event}`),
-        ),
-      ),
-    );
-    const findMissing = (fault: string) =>
-      eventNames.filter((name) => !isReplicaFault(name) && !pairs.has(`${fault},${name}`));
-    for (const fault of ['break', 'stall', 'short-stall'])
-      expect(findMissing(fault)).toEqual(['boot-replica', 'hang', 'update']);
-    expect(findMissing('replica-off')).toEqual([
-      'reboot-replica',
-      'cut',
-      'restart-replica',
-      'hang',
-      'update',
-    ]);
+  it('has a time limit for at least half of its events, and for half of those that disturb the primary', () => {
+    for (const events of sequences) {
+      const counted = listSituations(events).filter(
+        ({ event }) => event !== 'repair' && !isPersistence(event),
+      );
+      const limited = counted.filter((situation) => hasTimeLimit(situation.event, situation));
+      expect(limited.length).toBeGreaterThanOrEqual(counted.length / 2);
+      expect(countSurplusOfTimeLimits(events)).toBeGreaterThanOrEqual(0);
+    }
   });
 
-  it('lets an old replica boot alone with most seeds', () => {
-    const found = seeds.filter((seed) =>
-      generateSequence(seed, 40).join().includes('kill-primary,boot-replica'),
-    );
-    expect(found.length).toBeGreaterThan(seeds.length / 2);
+  it('has the rounds in which 0.7.0 lost writes or took minutes', () => {
+    for (const events of sequences) {
+      const rounds = listSituations(events).map(
+        ({ persistence, round, event }) =>
+          `${persistence}: ${[...round.filter((one) => !isPersistence(one)), event]}`,
+      );
+      for (const hard of hardRounds) expect(rounds).toContainEqual(expect.stringContaining(hard));
+    }
   });
+
+  it('has up to two faults at once, and with some seed each fault and each disturbance beside two faults', () => {
+    const situations = sequences.flatMap(listSituations);
+    expect(Math.max(...situations.map(({ round }) => round.filter(isFault).length))).toBe(2);
+    const found = situations
+      .filter(({ round }) => round.filter(isFault).length === 2)
+      .flatMap(({ round }) => round);
+    const missing = [...replicaFaults, ...loads, ...disturbances].filter((event) => !found.includes(event));
+    expect(missing.filter((event) => suitsProduct(event, product))).toEqual([]);
+  });
+
+  it('lets an old replica boot alone with some seeds', () => {
+    expect(sequences.filter((events) => `${events}`.includes('kill-primary,boot-replica'))).not.toEqual([]);
+  });
+});
+
+it('each sequence of 30 events for Redis has all three kinds of persistence', () => {
+  for (const seed of seeds) {
+    const played = listSituations(generateSequence('redis', seed, 30)).filter(
+      ({ event }) => event === 'repair',
+    );
+    expect(new Set(played.map(({ persistence }) => persistence))).toEqual(new Set(persistences));
+  }
+});
+
+it('a list of cuts has both kinds, and a repair after each', () => {
+  expect(listCuts(3)).toEqual(['split', 'repair', 'cut', 'repair', 'move', 'split', 'repair']);
+  expect(listCuts(10).filter(isCut)).toHaveLength(10);
 });
 
 describe('a given list of events', () => {

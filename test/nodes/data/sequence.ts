@@ -1,7 +1,8 @@
-import { createSeededRandom, toShuffled } from '../prove/random-numbers.ts';
-
 /** After these events, the replica lacks writes until the next `repair`. */
-const replicaFaults = ['break', 'stall', 'short-stall', 'replica-off'] as const;
+export const replicaFaults = ['break', 'stall', 'short-stall', 'replica-off'] as const;
+/** The replica has all writes after these faults, so it must still take over. They end when the primary has moved. */
+export const loads = ['slow-replay', 'blocked-replay', 'lasting-overload', 'passing-stall'] as const;
+const unusualLoads = ['slow-archive', 'slow-checkpoint'] as const;
 /** With healthy replication, the replica must take over after these events. */
 const failovers = [
   'fail-check',
@@ -12,75 +13,76 @@ const failovers = [
   'full-disk',
   'lost-link',
 ] as const;
-const otherDisturbances = [
+export const disturbances = [
+  ...failovers,
   'reboot-replica',
   'cut',
+  'split',
   'restart-primary',
   'restart-replica',
   'stop-cluster',
-  'overload',
   'crash',
 ] as const;
-const disturbances = [...failovers, ...otherDisturbances];
+/** These events choose how Redis saves its data from then on. It begins with the first. */
+export const persistences = ['append-only', 'snapshots-only', 'no-persistence'] as const;
+export type Persistence = (typeof persistences)[number];
 
-/** sequence-events.ts describes each event. `hang` and `update` are never chosen at random. */
+/** sequence-events.ts leads to the description of each event. */
 export const eventNames = [
   ...replicaFaults,
+  ...loads,
   ...disturbances,
+  ...persistences,
   'boot-replica',
-  'hang',
-  'update',
   'repair',
+  // The other events are never chosen at random.
+  ...unusualLoads,
+  'overload',
+  'hang',
+  'kill-backend',
+  'no-pid-file',
+  'crash-twice',
+  'check',
+  'update',
 ] as const;
 export type EventName = (typeof eventNames)[number];
 
-const isOneOf = (names: readonly EventName[]) => (event: EventName) => names.includes(event);
+export const isOneOf = (names: readonly EventName[]) => (event: EventName) => names.includes(event);
 export const isReplicaFault = isOneOf(replicaFaults);
+export const isLoad = isOneOf([...loads, ...unusualLoads]);
 export const isFailover = isOneOf(failovers);
+export const isPlannedMove = isOneOf(['move', 'ban']);
+export const isCut = isOneOf(['cut', 'split']);
+export const isPersistence = (event: EventName): event is Persistence => isOneOf(persistences)(event);
 /** The primary ends without a handover in these events, so asynchronous replication may lose the last writes. */
-export const isCrash = isOneOf(['kill-primary', 'cut', 'crash', 'full-disk', 'lost-link', 'hang']);
-export const lastsUntilRepair = (event: EventName): boolean =>
-  isReplicaFault(event) || isCrash(event) || event === 'fail-check';
-const needsReplica = isOneOf(['reboot-replica', 'restart-replica', 'cut']);
+export const isCrash = isOneOf([
+  'kill-primary',
+  'cut',
+  'split',
+  'crash',
+  'full-disk',
+  'lost-link',
+  'hang',
+  'kill-backend',
+  'crash-twice',
+]);
 
-/** Returns a function that draws items like cards: an item is repeated only when no other one fits. */
-function createDeck<T>(items: readonly T[], random: () => number): (fits?: (item: T) => boolean) => T {
-  const cards: T[] = [];
-  return (fits = () => true) => {
-    if (!cards.some(fits)) cards.push(...toShuffled(items, random));
-    return cards.splice(cards.findIndex(fits), 1)[0] as T;
-  };
-}
+/** Returns the events without the repairs and the settings, which are not counted. */
+export const listCountedEvents = (events: readonly EventName[]): EventName[] =>
+  events.filter((event) => event !== 'repair' && !isPersistence(event));
 
-/**
- * Returns rounds with at least `count` events in all. A round may begin with a fault of the replica. It goes on with up
- * to three disturbances, and ends with `repair`, which is not counted. A higher count only adds rounds.
- */
-export function generateSequence(seed: number, count: number): EventName[] {
-  const random = createSeededRandom(seed);
-  // The first number of a small seed is always close to 0.
-  random();
-  const drawFault = createDeck([...replicaFaults, undefined, undefined], random);
-  const drawUnderFault = createDeck(disturbances, random);
-  const drawWithoutFault = createDeck(disturbances, random);
-  const rounds: EventName[][] = [];
-  while (rounds.flat().length < count) {
-    const fault = drawFault();
-    const draw = fault ? drawUnderFault : drawWithoutFault;
-    const round: EventName[] = fault ? [fault] : [];
-    const length = round.length + (random() < 0.5 ? 2 : 3);
-    // After a crash, the seed does not tell which node is still on.
-    while (round.length < length && !round.some(isCrash))
-      round.push(
-        draw((event) => !round.includes(event) && !(fault === 'replica-off' && needsReplica(event))),
-      );
-    if (fault === 'replica-off') {
-      if (!round.some(isCrash) && random() < 0.5) round.push('kill-primary');
-      round.push('boot-replica');
-    }
-    rounds.push(round);
-  }
-  return rounds.flatMap((round) => [...round, 'repair' as const]);
+const needsPostgresql = isOneOf(['slow-replay', 'blocked-replay', 'kill-backend', ...unusualLoads]);
+const needsRedis = isOneOf(['no-pid-file', ...persistences]);
+
+export const suitsProduct = (event: EventName, product: string): boolean =>
+  needsPostgresql(event) ? product === 'postgresql' : !needsRedis(event) || product === 'redis';
+
+/** Returns cuts of both kinds. The moves between them put the primary on each node in turn. */
+export function listCuts(count: number): EventName[] {
+  return Array.from({ length: count }, (_, index): EventName[] => {
+    if (index % 2 === 1) return ['cut', 'repair'];
+    return index === 0 ? ['split', 'repair'] : ['move', 'split', 'repair'];
+  }).flat();
 }
 
 /** Parses a list such as `stall,reboot-primary`. The result always ends with `repair`. */

@@ -1,33 +1,35 @@
 // The faults of a database server and of its link. They are caused in the same way under Keepalived and Pacemaker.
 
-import assert from 'node:assert/strict';
-import { fileURLToPath } from 'node:url';
-import { runCommandOrThrow } from '../../../src/cli/nodes/run-command.ts';
-import { fillDisk, freeDisks, type NodeName, nodeNames, run, succeeds, vip } from './data-nodes.ts';
+import { pause } from '../harness/live-cluster.ts';
+import { fillDisk, freeDisks, type NodeName, nodeNames, run, succeeds } from './data-nodes.ts';
 import type { DataPair } from './data-pair.ts';
+import { beginOverload, endOverload } from './overload.ts';
 
 /** This is longer than the guard's max-lag, and than two monitors of any kind. */
 const overloadS = 25;
-const pool = fileURLToPath(new URL('hold_connections.py', import.meta.url));
+
+async function crash({ nodes, product }: DataPair, node: NodeName): Promise<void> {
+  await nodes.tryRun(node, `pkill -KILL -x ${product.faults?.process}`);
+}
 
 export const serverFaults = {
-  /** A pool takes all connections. The two writers keep theirs. */
-  async overload({ nodes, product }, primary) {
-    await nodes.tryRun(primary, product.faults?.limitConnections ?? 'true');
-    const refusals = await runCommandOrThrow(
-      nodes.network.buildMachineCommand(
-        'client',
-        'python3',
-        pool,
-        product.pace.protocol,
-        vip,
-        `${overloadS}`,
-      ),
-    );
-    assert.ok(Number(refusals) > 0, 'the server has not refused any connection');
+  /** A pool takes all connections for a while. */
+  async overload(pair, primary) {
+    await beginOverload(pair, primary, overloadS);
+    endOverload(pair);
   },
-  async crash({ nodes, product }, primary) {
-    await nodes.tryRun(primary, `pkill -KILL -x ${product.faults?.process}`);
+  crash,
+  /** The next primary crashes as soon as the clients write to it. */
+  async 'crash-twice'(pair, primary) {
+    await crash(pair, primary);
+    await pair.waitForWrites();
+    const [next = primary] = await pair.findHolders();
+    await crash(pair, next);
+  },
+  /** Somebody deletes the pid file of Redis. Two monitors then have the time to miss it. */
+  async 'no-pid-file'({ nodes }, primary) {
+    await run(nodes, primary, 'rm /run/redis/redis-server.pid');
+    await pause(11_000);
   },
   async 'full-disk'({ nodes, product }, primary) {
     await fillDisk(nodes, primary);

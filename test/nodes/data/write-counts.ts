@@ -12,6 +12,8 @@ export interface WriteCounts {
   readonly failed: number;
   /** The longest time in which no client could write. */
   readonly pauseS: number;
+  /** The number of times that no client could write for longer than a write may take. */
+  readonly outages: number;
   /** The writes that were acknowledged, and that the primary lacks after the event. */
   readonly lost: number;
   /** The time from the first to the last of those writes. */
@@ -29,6 +31,7 @@ export function countWrites(writes: readonly Write[], lost: readonly Write[], be
     acknowledged: acknowledged.length,
     failed: writes.length - acknowledged.length,
     pauseS: toSeconds(pauses.reduce((longest, pause) => Math.max(longest, pause), 0)),
+    outages: pauses.filter((pause) => pause > 2000).length,
     lost: lost.length,
     lostS: toSeconds((lost.at(-1)?.timeMs ?? 0) - (lost[0]?.timeMs ?? 0)),
   };

@@ -16,6 +16,17 @@ Write = Callable[[int], None]
 PRIVILEGED_PORTS = itertools.cycle(range(600, 1000))
 
 
+class ReadOnlyError(OSError):
+    """The server has refused a write, and the connection can still be used."""
+
+
+def connect(address: str, port: str, timeout: float) -> socket.socket:
+    # TCP repeats an unanswered request only after a second, which would be counted as a part of the outage.
+    connection = socket.create_connection((address, int(port)), 0.25)
+    connection.settimeout(timeout)
+    return connection
+
+
 def receive(connection: socket.socket, length: int) -> bytes:
     data = b""
     while len(data) < length:
@@ -27,30 +38,35 @@ def receive(connection: socket.socket, length: int) -> bytes:
 
 
 def connect_to_redis(address: str, timeout: float, port: str = "6379", password: str = "") -> Write:
-    connection = socket.create_connection((address, int(port)), timeout)
+    connection = connect(address, port, timeout)
     if password:
         connection.sendall(b"AUTH %s\r\n" % password.encode())
         connection.recv(1024)
 
     def write(number: int) -> None:
         connection.sendall(b"RPUSH records %d\r\n" % number if number else b"DEL nothing\r\n")
-        if not connection.recv(1024).startswith(b":"):
-            raise OSError("refused")
+        answer = connection.recv(1024)
+        if not answer.startswith(b":"):
+            raise ReadOnlyError() if answer.startswith(b"-READONLY") else OSError("refused")
 
     return write
 
 
 def connect_to_postgresql(address: str, timeout: float, port: str = "5432") -> Write:
-    connection = socket.create_connection((address, int(port)), timeout)
+    connection = connect(address, port, timeout)
 
     def wait_until_ready() -> None:
-        while True:
+        kind, is_read_only = b"", False
+        while kind != b"Z":
             kind, length = struct.unpack("!cI", receive(connection, 5))
-            receive(connection, length - 4)
+            message = receive(connection, length - 4)
             if kind == b"E":
-                raise OSError("refused")
-            if kind == b"Z":
-                return
+                # 25006 is the SQLSTATE of a write on a standby.
+                is_read_only = b"C25006\0" in message
+                if not is_read_only:
+                    raise OSError("refused")
+        if is_read_only:
+            raise ReadOnlyError()
 
     def write(number: int) -> None:
         statement = b"insert into records values (%d)\0" % number if number else b"delete from records where false\0"
@@ -142,8 +158,10 @@ def main() -> None:
             write = write or protocols[protocol](address, float(timeout), *login)
             write(number)
             print(number, "ok", flush=True)
-        except OSError:
-            write = None
+        except OSError as error:
+            # A probe stays connected to a replica, because each new connection costs PostgreSQL a process.
+            if number or not isinstance(error, ReadOnlyError):
+                write = None
             print(number, "failed", flush=True)
         if select.select([sys.stdin], [], [], float(pause))[0]:
             return

@@ -63,6 +63,12 @@ export class Writers {
     );
   }
 
+  /** Tells whether the last write of a client has been acknowledged, and was a moment ago. */
+  isWriting(index: number): boolean {
+    const last = this.writes.filter(({ machine }) => machine === machines[index]).at(-1);
+    return last?.isAcknowledged === true && Date.now() - last.timeMs < 2000;
+  }
+
   stop(): void {
     for (const child of this.#processes) child.stdin.end();
   }

@@ -1,4 +1,4 @@
-import { basename } from 'node:path';
+import { basename, dirname } from 'node:path';
 import { runsInCi } from '../../nodes/live/in-ci.ts';
 import { readProjectFiles } from '../../project-files.ts';
 import { rounds } from '../sabotage/table.ts';
@@ -16,6 +16,20 @@ const tool = (words: string): string[] => ['npm', 'run', '--silent', 'tool', '--
 const firstReleaseWithData = '877f7065';
 /** The commit of kp2pcm 0.6.0, the last release that ran databases without a wrapper. */
 const lastReleaseWithoutWrappers = '085739e1';
+/** The commit of kp2pcm 0.7.0. */
+const firstReleaseWithWrappers = '93634f6b';
+
+/** kp2pcm 0.7.0 fails each of these rounds of `prove:data`. */
+const fixedRounds = {
+  'redis/old-copies': [
+    'short-stall,move',
+    'short-stall,ban',
+    'snapshots-only,lasting-overload,passing-stall,crash',
+  ],
+  'redis/server': ['no-pid-file', 'crash-twice'],
+  'postgresql/replay': ['blocked-replay,move', 'slow-replay,kill-primary', 'slow-replay,check'],
+  'postgresql/server': ['slow-archive,fail-check', 'slow-checkpoint,move', 'kill-backend'],
+};
 
 /** Lists the test files that import all-inputs.ts, or a module that does. */
 function listTestsWithMoreInputs(files: ReturnType<typeof readProjectFiles>): string[] {
@@ -65,7 +79,21 @@ export function listParts(seed: number): Part[] {
         `data/${product}/watchdog`,
         tool(`prove:data ${product} --seed ${seed + 1} --count 10 --watchdog`),
       ] as const,
+      [
+        `data/${product}/quorum-device`,
+        tool(`prove:data ${product} --events kill-primary,repair,kill-primary --quorum-device`),
+      ] as const,
+      [
+        `data/${product}/update-wrappers`,
+        ['test/tools/with-release.sh', firstReleaseWithWrappers, ...tool(`prove:data ${product} --update`)],
+      ] as [string, string[]],
     ]),
+    ...Object.entries(fixedRounds).map(
+      ([name, lists]) =>
+        [`data/${name}`, tool(`prove:data ${dirname(name)} --events ${lists.join(',repair,')}`)] as const,
+    ),
+    ['data/redis/cuts', tool('prove:data redis --cuts 10')],
+    ['data/redis/cuts-with-quorum-device', tool('prove:data redis --cuts 10 --quorum-device')],
     [
       'data/redis/update',
       ['test/tools/with-release.sh', firstReleaseWithData, ...tool('prove:data redis --update')],
