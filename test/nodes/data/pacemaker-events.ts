@@ -8,6 +8,7 @@ import {
   peerOf,
   run,
   runOnBoth,
+  succeeds,
   unblockReplication,
 } from './data-nodes.ts';
 import { type DataPair, holdsVip, type Outcome } from './data-pair.ts';
@@ -207,6 +208,10 @@ export async function refuseRollbackToReplica(pair: DataPair): Promise<void> {
 
 export async function rollBack(pair: DataPair, from = directory): Promise<void> {
   await runWithoutInterruption(pair, 'Pacemaker: rollback', 'rollback.sh --yes', from);
+  await expectKeepalived(pair);
+}
+
+async function expectKeepalived(pair: DataPair): Promise<void> {
   const states = await runOnBoth(pair.nodes, 'systemctl is-active keepalived pacemaker || true');
   assert.deepEqual(states, Array(2).fill('active\ninactive\n'));
   await pair.product.afterRollback?.(pair.nodes);
@@ -255,13 +260,20 @@ export async function updateAndRollBack(pair: DataPair): Promise<void> {
   expectNoLoss(update);
   assert.equal(update.failed, 0, 'writes have failed during the update');
   await pair.expectHealthyPair('db1');
-  // The archived script does not know the agents of this release, so it must name the current one and change nothing.
-  const refusal = await runWithoutInterruption(
+  await refuseOldReplica(pair, 'db1');
+  await waitUntilProtected(pair, 'db1');
+  const knowsAgents = await succeeds(
+    pair.nodes,
+    'db1',
+    `grep -E 'ocf:kp2pcm:(pgsqlms|redis)' ${directory}/rollback.sh`,
+  );
+  const output = await runWithoutInterruption(
     pair,
     'Pacemaker: archived rollback.sh',
-    'rollback.sh --yes 2>&1; (($? == 1))',
+    'rollback.sh --yes 2>&1; echo "exit $?"',
   );
-  assert.match(refusal, /\/scripts\/rollback\.sh/);
-  await refuseOldReplica(pair, 'db1');
+  if (knowsAgents && output.endsWith('exit 0\n')) return expectKeepalived(pair);
+  // An archived script that does not know the agents of this release must name the current one, and change nothing.
+  assert.match(output, /\/scripts\/rollback\.sh[\s\S]*exit 1\n$/);
   await rollBack(pair, '/root/update');
 }

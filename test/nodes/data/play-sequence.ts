@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { pause } from '../harness/live-cluster.ts';
 import { announcesWaitForCurrentCopy, readAnnouncedTimeS } from './announced-times.ts';
 import { waitForRest } from './cluster-rest.ts';
 import { type NodeName, nodeNames, peerOf, succeeds } from './data-nodes.ts';
@@ -7,17 +8,29 @@ import { type Fencing, findTimeLimitS, judgeEvent, type Observation } from './ju
 import { checkCommand, readReport, waitUntilPromotable, waitUntilProtected } from './pacemaker-events.ts';
 import { measureReplayS } from './postgresql-faults.ts';
 import { acceptsLoss, endLoads } from './repair.ts';
-import { type EventName, isCut, isLoad, isOneOf, isPlannedMove, isReplicaFault } from './sequence.ts';
+import {
+  type EventName,
+  isCut,
+  isLoad,
+  isOneOf,
+  isPersistence,
+  isPlannedMove,
+  isReplicaFault,
+} from './sequence.ts';
 import { causes } from './sequence-events.ts';
 import { serverFaults } from './server-faults.ts';
-import { findSituation, isProtected, mustStayWritable, type Situation } from './situation.ts';
+import { findSituation, isProtected, mustStayWritable, type Situation, sparesPrimary } from './situation.ts';
 import { measureOverlap } from './write-counts.ts';
 import { Writers } from './writers.ts';
+
+/** The next event follows a short stall after this time, which includes the time to judge the stall itself. */
+const shortStallMs = 3000;
 
 const doesItsOwnWaiting = (event: EventName): boolean =>
   (isReplicaFault(event) && event !== 'replica-off') ||
   isLoad(event) ||
   isCut(event) ||
+  isPersistence(event) ||
   isOneOf(['check', 'repair'])(event);
 
 function findFencing({ product: { yaml } }: DataPair): Fencing {
@@ -26,11 +39,18 @@ function findFencing({ product: { yaml } }: DataPair): Fencing {
 }
 
 /** Without a lasting fault, the pair must get over each event by itself. */
-async function waitUntilReady(pair: DataPair, primary: NodeName, situation: Situation): Promise<void> {
-  if (!isProtected(situation)) return;
+async function waitUntilReady(
+  pair: DataPair,
+  event: EventName,
+  primary: NodeName,
+  earlier: readonly EventName[],
+) {
+  const situation = findSituation(earlier);
+  const hasJustBeenChecked = earlier.length > 0 && situation.round.every(isPersistence);
+  if (!isProtected(situation) || hasJustBeenChecked) return;
+  if (!situation.round.some(isLoad)) await waitUntilProtected(pair, primary);
   // The servers cannot be compared under a load. If the cluster distrusts the replica, the next failover shows that.
-  if (situation.round.some(isLoad)) await succeedsInTime(waitUntilPromotable(pair, primary, 30));
-  else await waitUntilProtected(pair, primary);
+  else if (!sparesPrimary(event)) await succeedsInTime(waitUntilPromotable(pair, primary, 30));
 }
 
 /** Causes an event, and waits until the cluster has reacted. */
@@ -85,11 +105,12 @@ export async function playSequence(
   try {
     for (const [index, event] of events.entries()) {
       const situation = findSituation(events.slice(0, index));
-      if (events[Math.max(index - 1, 0)] !== 'repair') await waitUntilReady(pair, primary, situation);
+      if (index > 0 || event !== 'repair') await waitUntilReady(pair, event, primary, events.slice(0, index));
       if (index === 0) await disturb?.();
       const replayS = situation.round.includes('slow-replay')
         ? await measureReplayS(pair, peerOf(primary))
         : 0;
+      const beganMs = Date.now();
       const { remark, canWrite } = await playEvent(pair, event, primary, situation);
       if (event === 'update') report = await readReport(pair);
       const { next, canRead, ...roles } = await findRoles(pair, probes);
@@ -126,6 +147,7 @@ export async function playSequence(
       if (broken.length > 0) break;
       if (seen.hasPrimaryMoved && situation.round.some(isLoad)) await endLoads(pair);
       primary = next ?? primary;
+      if (event === 'short-stall') await pause(Math.max(0, beganMs + shortStallMs - Date.now()));
     }
     assert.ok(failures.length === 0, failures.join('\n'));
     const { status, stdout } = await nodes.tryRun(primary, `${checkCommand} --brief`);

@@ -95,11 +95,8 @@ export const causes = {
     await blockReplication(nodes, product.replicationPort);
     await pause(ageingMs);
   },
-  /** The next event comes before the cluster must have noticed the stall. A move demotes the primary after 4 to 8 s. */
-  async 'short-stall'({ nodes, product }) {
-    await blockReplication(nodes, product.replicationPort);
-    await pause(2000);
-  },
+  /** The next event comes before the cluster must have noticed the stall. */
+  'short-stall': ({ nodes, product }) => blockReplication(nodes, product.replicationPort),
   /** The replica is old for a moment, and then catches up through the same connection. */
   async 'passing-stall'(pair, primary) {
     await blockReplication(pair.nodes, pair.product.replicationPort);
