@@ -69,7 +69,10 @@ export interface StubRun {
 
 /** The simulated nodes have no network, so they offer no port to the probe. ports.real.test.ts tests it. */
 export function omitPortProbe(script: string): string {
-  return script.replace(/^node_(?:listen_on|report_closed)_ports\(\) \{.*$/gm, '$&\n  return 0');
+  return script.replace(
+    /^(?:node_listen_on_ports|node_report_closed_ports|check_port)\(\) \{.*$/gm,
+    '$&\n  return 0',
+  );
 }
 
 /**

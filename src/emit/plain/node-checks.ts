@@ -4,7 +4,7 @@ import { getResourceLookupTables, listPrimitivesInGroupOrClone } from '../../pla
 import type { Plan, Primitive } from '../../plan/plan.ts';
 import { unwrapAgent } from '../../plan/wrapped-agents.ts';
 import { escapeToSingleLine } from '../../shell/quote-text.ts';
-import { buildCorosyncAddressArguments, countCorosyncLinks } from '../commands/commands.ts';
+import { countCorosyncLinks } from '../commands/commands.ts';
 import { listIpAddr2Vips, parametersForNewerIpAddr2 } from '../commands/release-parameters.ts';
 import { type CommandWord, createNodeNameFormatter } from '../commands/words.ts';
 import { wrapShellArguments } from './commands.ts';
@@ -22,20 +22,24 @@ const ocfRoot = '/usr/lib/ocf';
 
 /** Returns the checks in step 1 of migrate.sh. */
 export function collectPreflightChecks(plan: Plan) {
-  const { nodes } = plan;
-  const formatNodeName = createNodeNameFormatter(nodes);
-  const links = nodes.flatMap((node) => [
-    formatNodeName(node.name),
-    ...buildCorosyncAddressArguments(node, countCorosyncLinks(nodes)),
-  ]);
   return {
-    ...formatChecks(
-      plan,
-      [...listHostChecks(plan), ...listAgentChecks(plan), ...listServiceChecks(plan)],
-      ['list_closed_ports', 'look_up_node_ip_address'],
-    ),
-    linkLines: wrapShellArguments(links, "closed=$(list_closed_ports run_function 'tcp udp' )".length),
+    ...formatChecks(plan, [...listHostChecks(plan), ...listAgentChecks(plan), ...listServiceChecks(plan)]),
+    ports: listClusterPorts(plan),
   };
+}
+
+/** pcsd uses the first address of a node. Each link of Corosync has its own port. */
+function listClusterPorts({ nodes }: Plan) {
+  const formatNodeName = createNodeNameFormatter(nodes);
+  const links = countCorosyncLinks(nodes);
+  return nodes.flatMap(({ name, addresses }) => {
+    const node = formatNodeName(name);
+    const used = links === 0 ? [node] : addresses.slice(0, links);
+    return [
+      { node, address: used[0], protocol: 'tcp', port: '2224' },
+      ...used.map((address, link) => ({ node, address, protocol: 'udp', port: `${5405 + link}` })),
+    ];
+  });
 }
 
 /** Returns the checks of check.sh: nothing on a node may keep a service from starting there. */
@@ -43,10 +47,10 @@ export function collectServiceChecks(plan: Plan) {
   return formatChecks(plan, listServiceChecks(plan, 'yes'));
 }
 
-function formatChecks({ nodes }: Plan, checks: readonly NodeCheck[], helpers: readonly string[] = []) {
+function formatChecks({ nodes }: Plan, checks: readonly NodeCheck[]) {
   const formatNodeName = createNodeNameFormatter(nodes);
   return {
-    functions: copyShellFunctions([...checks.map(({ call: [name] }) => name), ...helpers]),
+    functions: copyShellFunctions(checks.map(({ call: [name] }) => name)),
     calls: checks.map(({ node, call, failure }) => ({
       lines: wrapShellArguments([
         ...(node === undefined ? ['check_all'] : ['check_on', formatNodeName(node)]),

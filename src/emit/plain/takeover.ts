@@ -3,7 +3,7 @@ import { listVipsDroppedOnNode } from '../../plan/dropped-vips.ts';
 import type { Plan } from '../../plan/plan.ts';
 import { createNodeNameFormatter } from '../commands/words.ts';
 import { renderAssumedSettingsFunction } from '../scripts/assumed-settings.ts';
-import { copyScriptPart } from './copied-functions.ts';
+import { copyScriptPart, copyShellFunctions } from './copied-functions.ts';
 import { hasNotifyScripts } from './handover.ts';
 
 /**
@@ -22,7 +22,10 @@ export function collectValuesForTakeover(plan: Plan) {
     drops,
     comparisonFunctions: [
       ...(assumedSettings
-        ? ['keepalived-options', 'keepalived-settings', 'setting-differences'].map(copyScriptPart)
+        ? [
+            copyShellFunctions(['node_read_keepalived_option']),
+            ...['keepalived-settings', 'setting-differences'].map(copyScriptPart),
+          ]
         : []),
       ...(drops.length > 0 ? [copyScriptPart('drop-rules')] : []),
     ].join('\n'),

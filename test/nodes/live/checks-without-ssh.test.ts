@@ -194,10 +194,13 @@ describe.skipIf(!canRunClusterTests())('such a pair with the scripts of --plain'
   const runStored = (node: string, name: string) =>
     runPlainScript(cluster, node, `${getStateDirectoryPath(plan)}/${name}`);
 
-  it('gets its firewall rules, and is then migrated quietly', () =>
+  it('is told of the closed port, and is migrated quietly once the firewall is open', () =>
     withRootLogin(cluster, async () => {
       const refusal = requireExitStatus(1, await runPlainMigration(cluster));
-      expect(await applyPrintedRules(cluster, refusal)).toEqual(nodes);
+      expect(refusal).toContain('lb2 cannot reach tcp port 2224 of lb1.');
+      await cluster.runOnAll(
+        "nft 'add rule inet filter input tcp dport 2224 accept; add rule inet filter input udp dport 5404-5412 accept'",
+      );
       expectQuiet(requireExitStatus(0, await runPlainMigration(cluster)));
     }));
 
