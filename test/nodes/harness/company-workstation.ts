@@ -1,5 +1,6 @@
 import { expect } from 'vitest';
 import { runCommandOrThrow } from '../../../src/cli/nodes/run-command.ts';
+import { quoteText } from '../../../src/shell/quote-text.ts';
 import { administrator, setUpCompanyNodes } from './company-nodes.ts';
 import type { LiveCluster } from './live-cluster.ts';
 import { getTestProgramPath } from './test-programs.ts';
@@ -60,11 +61,19 @@ export class CompanyWorkstation extends Workstation {
     return this.tryKp2pcm(argv, [...breaker, ...this.buildSshCommand()]);
   }
 
-  /** Runs on the nodes the firewall commands that preflight has printed. Returns their number. */
+  /** Pastes the firewall command that preflight has printed into a shell. Returns the number of its machines. */
   async runPrintedFirewallCommands({ stderr }: WorkstationRun): Promise<number> {
-    const commands = [...stderr.matchAll(/^!! .* Run on (lb\d)\S*: (.*)$/gm)];
-    for (const [, node = '', command = ''] of commands) await this.cluster.run(node, command);
-    return commands.length;
+    const [, command = ''] = /on your workstation:\r?\n((?:.* &&\r?\n)*.*)/.exec(stderr) ?? [];
+    // The test has no terminal, so sudo reads the password from its standard input.
+    const pasted = command.replaceAll('\r', '').replaceAll(' sudo "', ' sudo -S "');
+    // Without a recorded login, the command has the name of the node.
+    const ssh = `ssh() { ${this.buildSshCommand().map(quoteText).join(' ')} "\${@/#lb/admin@web-}"; }`;
+    await runCommandOrThrow([
+      'bash',
+      '-c',
+      `${ssh}\nyes ${quoteText(administrator.password)} | { ${pasted}; }`,
+    ]);
+    return pasted.split('\n').length;
   }
 
   /** Expects no process, socket or key of `kp2pcm run` on the nodes, and no password in their files. */
