@@ -136,7 +136,7 @@ esac\n`,
   setPermanentFirewallZones(`${zone}${formatTrustedZone('')}work\n  interfaces: eth1\n`);
   for (const running of [zone.replace('ssh', 'high-availability ssh'), active])
     expect(runPreflightWithFirewallZones(running)).toMatch(
-      /^lb2: .* only until the next boot.* --permanent --add-service=high-availability$/m,
+      /^lb2: .* only until the next boot.* firewall-cmd --runtime-to-permanent$/m,
     );
 });
 

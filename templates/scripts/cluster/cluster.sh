@@ -19,9 +19,8 @@ detect_existing_cluster() {
   cluster[inside]='' cluster[missing]='' cluster[spare]=''
   for node in "${reachable_nodes[@]}"; do
     name=${facts["$node cluster"]:-}
-    # Debian's packages start a one-node cluster named `debian` when they are installed.
-    if [[ "$name ${facts["$node member"]:-} ${facts["$node address"]:-}" == 'debian node1 127.0.0.1' &&
-      -z ${facts["$node resource"]:-} ]]; then
+    # The packages of Debian and Ubuntu start a one-node cluster named `debian`. Only Debian's gives its node a name.
+    if [[ "$name ${facts["$node address"]:-}" == 'debian 127.0.0.1' && -z ${facts["$node resource"]:-} ]]; then
       cluster[spare]+="$node "
       name=
     fi

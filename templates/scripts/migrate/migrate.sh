@@ -177,15 +177,7 @@ main() {
 }
 
 run_prepare_step() {
-  local lacks
-  if [[ ${option[install]:-} == yes ]]; then
-    say "Installing the packages on ${nodes[*]}. That can take some minutes."
-    run on_nodes "${nodes[*]}" node_install_packages "${plan[debian]# }" "${plan[fedora]# }"
-    lacks=$(on_nodes "${reachable_nodes[*]}" node_list_missing_programs "${requirements[@]}" | sed 's/ / still lacks /')
-    if [[ -n $lacks && $dry_run == no ]]; then
-      die "The packages are installed, but ${lacks//$'\n'/, }. Install that manually, and run the script again."
-    fi
-  fi
+  if [[ ${option[install]:-} == yes ]]; then install_packages; fi
   run on_nodes "${nodes[*]}" systemctl enable --now pcsd.service
   run_hook install_files
 }

@@ -1,5 +1,5 @@
 # Every node needs these programs and packages, in addition to those that declare_needs lists for the plan.
-needs_programs ip systemctl keepalived pcs corosync crm_resource crm_simulate cibadmin tar
+needs_programs ip systemctl keepalived pcs corosync crm_resource crm_simulate cibadmin
 # The regular expression also matches resource-agents-base and -extra, into which Ubuntu 24.04 has split the package.
 needs_debian_packages pacemaker pacemaker-cli-utils corosync pcs '^resource-agents(-(base|extra))?$'
 needs_fedora_packages pacemaker corosync pcs resource-agents
@@ -12,11 +12,28 @@ node_list_missing_programs() { # PROGRAM|AGENT...
   done
 }
 
+install_packages() {
+  local lacks
+  say "Installing the packages on ${nodes[*]}. That can take some minutes."
+  run on_nodes "${nodes[*]}" node_install_packages "${plan[debian]# }" "${plan[fedora]# }"
+  if [[ $dry_run == yes ]]; then return 0; fi
+  lacks=$(on_nodes "${reachable_nodes[*]}" node_list_missing_programs "${requirements[@]}" | sed 's/ / still lacks /')
+  if [[ -n $lacks ]]; then
+    die "The packages are installed, but ${lacks//$'\n'/, }. Install that manually, and run the script again."
+  fi
+  check_releases hide
+  exit_if_problems_found "The packages are installed, and nothing else has been changed."
+}
+
 # Installed packages are not upgraded, because an upgrade would restart a running cluster.
 node_install_packages() { # "DEBIAN-PACKAGE..." "FEDORA-PACKAGE..."
   # shellcheck disable=SC2086 # one word for each package
   if command -v apt-get >/dev/null; then
-    DEBIAN_FRONTEND=noninteractive apt-get -q -y --no-upgrade install $1
+    # On Ubuntu 24.04, needrestart would restart each service with an outdated library, on all nodes at the same time.
+    export DEBIAN_FRONTEND=noninteractive NEEDRESTART_SUSPEND=1
+    # unattended-upgrades may hold the lock. The lists of packages may be outdated, or missing as in a cloud image.
+    set -- apt-get -q -y -o DPkg::Lock::Timeout=300 --no-upgrade install $1
+    "$@" || { apt-get -q update && "$@"; }
   else
     # ELRepo has DRBD's agent in drbd9x-utils, and no package drbd-pacemaker.
     if [[ -z $(node_list_missing_programs ocf:linbit:drbd) ]]; then set -- "$1" "${2/drbd-pacemaker/}"; fi

@@ -3,16 +3,7 @@ node_run_preflight_checks() { # VARIABLES
   local name version text open='trusted .{1,10}active|high-availability|540[45]'
   eval "$1"
   node_list_missing_programs "${requirements[@]}" | paste -sd ' ' | sed -n "s/..*/$lacking/p"
-  if command -v pcs >/dev/null; then
-    version=$(pcs --version)
-    echo "say pcs $version, $(crm_resource --version 2>/dev/null | grep -o '^Pacemaker [0-9.]*')," \
-      "Corosync $(corosync -v 2>/dev/null | sed -n "s/.*version '\([0-9.]*\).*/\1/p")"
-    printf '%s\n' "$oldest_pcs" "$version" | sort -VC ||
-      echo "problem pcs $version is too old. The plan needs $oldest_pcs or later."
-    if [[ $version != "$PCS"* ]]; then
-      echo "problem pcs $version has another syntax than $PCS, which this script uses"
-    fi
-  elif [[ $lacking == say* ]] && ! command -v apt-get >/dev/null && ! dnf -q list pcs >/dev/null; then
+  if [[ $lacking == say* ]] && ! command -v pcs >/dev/null && ! command -v apt-get >/dev/null && ! dnf -q list pcs >/dev/null; then
     text=$(dnf -q repolist --disabled | grep -ioE '^(ha|(rhel-.*-)?highavailability(-rpms)?) ' || true)
     echo "problem no enabled repository has pcs. Run: dnf config-manager --set-enabled ${text:-HIGHAVAILABILITY-REPO}"
   fi
@@ -21,8 +12,8 @@ node_run_preflight_checks() { # VARIABLES
   if [[ $(firewall-cmd --list-all-zones 2>/dev/null) =~ $open && $(firewall-cmd --get-default-zone) != trusted ]] &&
     text=$(firewall-cmd --permanent --list-all-zones 2>/dev/null || true) && [[ ! $text =~ ${open#*|} ]] &&
     [[ ! $(sed -n '/^trusted\b/,/^$/p' <<<"$text") =~ (interfaces|sources):\ [^[:space:]] ]]; then
-    echo "warn firewalld allows cluster traffic only until the next boot, which would cause a split brain. Run:" \
-      "firewall-cmd --permanent --add-service=high-availability"
+    echo "warn firewalld allows cluster traffic only until the next boot, which would cause a split brain. Add the" \
+      "same rule with --permanent, or save all current rules: firewall-cmd --runtime-to-permanent"
   fi
   # Keepalived versions differ in how they read keepalived.conf. So warn if the installed version is outside the range
   # for which the file was translated. Appending `~` to the upper limit excludes that limit from the range.
@@ -50,6 +41,7 @@ node_run_preflight_checks() { # VARIABLES
 # Has the checks of a node that every plan needs. The migrate.sh of --plain runs this function too.
 node_check_host() { # NAME-THAT-COROSYNC-NEEDS...
   local name
+  type tar &>/dev/null || echo "problem the backup needs tar, which a minimal RHEL lacks. Run: dnf install tar"
   for name in "$@"; do
     case $(getent hosts "$name" || true) in
       '') echo "problem the name $name does not resolve on this node." ;;
@@ -110,9 +102,7 @@ node_print_why_host_cannot_be_migrated() { # KEEPALIVED-UNIT " NODES-WITH-AN-EXI
 }
 
 check_nodes() {
-  local node versions links='' names=() PCS=${PCS:+$PCS.} oldest_pcs=0.10.8 checks_to_try=()
-  # pcs 0.10.10 is the first release that accepts the role name Promoted.
-  if [[ -n ${plan[followed]} ]]; then oldest_pcs=0.10.10; fi
+  local node links='' names=() checks_to_try=()
   local lacking='problem missing: &. Add --install, or install the packages (on RHEL from HighAvailability).'
   if [[ ${option[install]:-} == yes ]]; then lacking='say the prepare step installs what is missing: &'; fi
   if [[ -z $this_node ]]; then
@@ -130,10 +120,36 @@ check_nodes() {
   done
   if ((${#needed_files[@]} > 0)); then collect_checks_to_try; fi
   query_nodes "${reachable_nodes[*]}" node_run_preflight_checks \
-    "$(declare -p nodes requirements needed_files checks_to_try READ_AS PCS oldest_pcs KEEPALIVED_UNIT names lacking links)"
+    "$(declare -p nodes requirements needed_files checks_to_try READ_AS KEEPALIVED_UNIT names lacking links)"
+  print_messages_from_nodes
+  check_releases say
+}
+
+# Prints the releases, and their problems. Without pcs, it judges the release that apt would install.
+node_check_releases() { # OLDEST-PCS SYNTAX-OF-PCS say|hide
+  local version
+  if command -v pcs >/dev/null; then
+    version=$(pcs --version)
+    # Pacemaker 2.0 prints its version on standard error.
+    echo "$3 pcs $version, $(crm_resource --version 2>&1 | grep -o '^Pacemaker [0-9.]*')," \
+      "Corosync $(corosync -v 2>/dev/null | sed -n "s/.*version '\([0-9.]*\).*/\1/p")"
+  else
+    version=$(apt-cache policy pcs 2>/dev/null | sed -nE 's/^ *Candidate: ([0-9]+:)?([0-9.]+).*/\2/p') || true
+  fi
+  if [[ -z $version ]]; then return 0; fi
+  printf '%s\n' "$1" "$version" | sort -VC || echo "problem pcs $version is too old. The plan needs $1 or later."
+  if [[ $version != "$2"* ]]; then echo "problem pcs $version has another syntax than $2, which this script uses"; fi
+}
+
+# Runs in preflight, and again after --install.
+check_releases() { # say|hide
+  local versions oldest_pcs=0.10.8
+  # pcs 0.10.10 is the first release that accepts the role name Promoted.
+  if [[ -n ${plan[followed]} ]]; then oldest_pcs=0.10.10; fi
+  query_nodes "${reachable_nodes[*]}" node_check_releases "$oldest_pcs" "${PCS:+$PCS.}" "$1"
   print_messages_from_nodes
   # Compare the versions of pcs, Pacemaker and Corosync between the nodes. Like pcs, ignore the package revisions.
-  versions=$(sed -nE 's/^[^ ]+ say (pcs [0-9].* Pacemaker [0-9].* Corosync [0-9].*)/\1/p' <<<"$node_output" | sort -u)
+  versions=$(sed -nE 's/^[^ ]+ [a-z]+ (pcs [0-9].* Pacemaker [0-9].* Corosync [0-9].*)/\1/p' <<<"$node_output" | sort -u)
   if [[ ${cluster[state]} == none && $versions == *$'\n'* ]]; then
     problem "pcs needs the same versions on all nodes, but found ${versions//$'\n'/ and }. Upgrade the nodes first."
   fi
