@@ -52,6 +52,8 @@ export interface Options
   readonly enter?: string;
   readonly stop?: boolean;
   readonly login?: readonly string[];
+  readonly deviceLogin?: string;
+  readonly onNode?: boolean;
 }
 
 /**
@@ -265,6 +267,9 @@ export const commandDefinitions = {
           'the login of a node; repeat it for each node; the script runs on the first (default: the logins that collect has used)',
           parseNodeNames,
         ],
+        '--device-login <user@host>':
+          'the login of the quorum device, which migrate.sh then checks, and prepares with --install (default: none)',
+        '--on-node': 'the script is a file on the nodes, below /var/lib/kp2pcm; this needs --login',
         ...pickOptionDefinitionsByName(messages, ['--diagnostics', '--color']),
       },
     },

@@ -13,8 +13,8 @@ interface CliRun {
 }
 
 interface CliEnvironment {
-  /** The text on standard input, or an error that is thrown when standard input is read. */
-  readonly stdin?: string | Error;
+  /** The text or the chunks on standard input, or an error that is thrown when standard input is read. */
+  readonly stdin?: string | Error | AsyncIterable<Uint8Array>;
   readonly env?: Readonly<Record<string, string>>;
   readonly cwd?: string;
   readonly terminal?: boolean;
@@ -35,7 +35,7 @@ async function runInProcess(
   });
   async function* generateStdinChunks() {
     if (environment.stdin instanceof Error) throw environment.stdin;
-    yield Buffer.from(environment.stdin ?? '');
+    yield* typeof environment.stdin === 'object' ? environment.stdin : [Buffer.from(environment.stdin ?? '')];
   }
   const io: CliIo = {
     stdout: createCapturingStream('stdout'),

@@ -48,6 +48,8 @@ it.each([
   [['lb1.conf'], "'lb1.conf' is not a migrate.sh"],
   [['migrate.sh'], 'the script does not have the names of its nodes'],
   [['--login', 'lb1:22', 'migrate.sh'], "'lb1:22' is not a host"],
+  [['--on-node', '/var/lib/kp2pcm/cluster/scripts/check.sh'], '--on-node needs --login'],
+  [['--login', 'lb1', '--device-login', 'lb3', 'migrate.sh'], 'does not use a quorum device'],
   [['migrate.sh', '--password-file', 'gone'], "'gone' cannot be read"],
 ])('kp2pcm run %j is refused before it connects', async (words, message) => {
   workplace.write({ 'lb1.conf': buildSampleKeepalivedConf(100) });

@@ -1,62 +1,15 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { chmodSync, existsSync, readdirSync, readFileSync } from 'node:fs';
+import { readdirSync, readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
 import { quoteText } from '../../src/shell/quote-text.ts';
 import { requireRoot, requireTool } from '../require-tool.ts';
-import { buildSampleKeepalivedConf, useTemporaryDirectory } from './cli-run.ts';
+import { buildSampleKeepalivedConf } from './cli-run.ts';
+import { asAdmin, asRoot, env, renderScript, useMockHosts } from './mock-hosts.ts';
 
-const workplace = useTemporaryDirectory();
-
-/**
- * Stands in for ssh. The host web-N is named lbN.example.com, has hosts/web-N as its /run, and has no network. bash
- * takes EUID from the environment, which makes the account admin look unprivileged.
- */
-const mockSsh = `#!/bin/bash
-host=\${1#*@}; [[ $1 != admin@* ]] || account=EUID=1000; shift
-[[ -d hosts/$host ]] || { echo "ssh: connect to host $host port 22: No route to host" >&2; exit 255; }
-exec 3<&0
-unshare --mount --uts --net bash --norc -c 'mount --bind "hosts/$0" /run && hostname "lb\${0: -1}.example.com" &&
-  exec env -i PATH="$PWD/bin:$PATH" "$@"' "$host" $account "$@" < <(exec cat <&3) | cat &
-echo $$ >"hosts/$host.pid"; trap 'pkill -P $$ -x cat; exit 255' TERM; wait $!
-`;
-
-/** Accepts the password in /run/password, which is "open sesame" by default. */
-const mockSudo = `#!/bin/bash
-[[ ! -e /run/requiretty ]] || { echo 'sudo: sorry, you must have a tty to run sudo' >&2; exit 1; }
-[[ $1 != -n ]] || { echo 'sudo: a password is required' >&2; exit 1; }
-for _ in 1 2 3; do
-  printf %s "$4" >&2; IFS= read -r answer || exit 1
-  [[ $answer != "$(cat /run/password 2>/dev/null || echo open sesame)" ]] || exec env -u EUID "\${@:5}"
-done
-echo 'sudo: 3 incorrect password attempts' >&2; exit 1
-`;
-
-const env = { KP_SSH: 'bash ssh', PATH: '/usr/sbin:/usr/bin:/sbin:/bin' };
-const asRoot = ['--login', 'web-1', '--login', 'web-2'];
-const asAdmin = ['--login', 'admin@web-1', '--login', 'admin@web-2'];
-
-function setUp(code: string, origin = 'from lb1.conf.'): void {
-  const script = `#!/bin/bash\n# Migrates.\n# Written by kp2pcm ${origin}\nnodes=(lb1 lb2) # KP_SSH\n${code}\n`;
-  workplace.write({ ssh: mockSsh, 'bin/sudo': mockSudo, 'out/migrate.sh': script });
-  workplace.write({ 'hosts/web-1/.keep': '', 'hosts/web-2/.keep': '' });
-  chmodSync(workplace.path('bin/sudo'), 0o755);
-}
-
-const run = (words: readonly string[], more: Parameters<typeof workplace.kp2pcm>[1] = {}) =>
-  workplace.kp2pcm(['run', ...words], { ...more, env: { ...env, ...more.env } });
-
-const listRelayDirectories = () =>
-  ['web-1', 'web-2'].flatMap((host) =>
-    readdirSync(workplace.path('hosts', host)).filter((name) => name.startsWith('kp2pcm')),
-  );
-
-/** Breaks the connection to web-2 as soon as a command has created /run/begun there. */
-async function breakWhenBegun(): Promise<void> {
-  await expect.poll(() => existsSync(workplace.path('hosts/web-2/begun'))).toBe(true);
-  process.kill(Number(readFileSync(workplace.path('hosts/web-2.pid'), 'utf8')));
-}
+const plain = '0.6.0 with --plain, from lb1.conf.';
+const { workplace, setUp, run, listRelayDirectories, waitUntilBegun, breakWhenBegun } = useMockHosts();
 
 describe.skipIf(!requireRoot('namespaces') || !['unshare', 'python3'].every(requireTool))(
   'kp2pcm run',
@@ -77,13 +30,16 @@ describe.skipIf(!requireRoot('namespaces') || !['unshare', 'python3'].every(requ
       expect(listRelayDirectories()).toEqual([]);
     });
 
-    it('gives the script its passwords without a file or an argument', async () => {
-      setUp(`needs_secret() { :; }\n  needs_secret @secret:a@ environment IPMI
+    it.each(['--password-file', '--device-password-file'])(
+      'gives the script the password of %s without a file or an argument',
+      async (option) => {
+        setUp(`needs_secret() { :; }\n  needs_secret @secret:a@ environment IPMI
       [[ -p $2 ]] && cat "$2"; echo "$IPMI"; grep -rs -D skip "hunte[r]" /run /proc/[0-9]*/cmdline || true`);
-      workplace.write({ password: 'hunter2\nmore\n' });
-      const words = [...asRoot, 'out/migrate.sh', '--password-file', 'password'];
-      expect((await run(words, { env: { IPMI: 'hunter3' } })).stdout).toBe('hunter2\nhunter3\n');
-    });
+        workplace.write({ password: 'hunter2\nmore\n' });
+        const words = [...asRoot, 'out/migrate.sh', option, 'password'];
+        expect((await run(words, { env: { IPMI: 'hunter3' } })).stdout).toBe('hunter2\nhunter3\n');
+      },
+    );
 
     it('saves the rollback.sh that the script writes, and keeps a different one', async () => {
       setUp('cat rollback.sh; echo new >rollback.sh');
@@ -119,7 +75,7 @@ describe.skipIf(!requireRoot('namespaces') || !['unshare', 'python3'].every(requ
       setUp(
         `echo first; ssh -n -o A=b -- lb2 'echo once >>/run/begun; sleep 1; echo second'
       mkdir d; echo third >d/f; scp -qr -o A=b "$PWD/d" lb2:/run/; ssh lb2 cat /run/d/f /run/begun </dev/null`,
-        '0.6.0 with --plain, from lb1.conf.',
+        plain,
       );
       const [lost] = await Promise.all([run([...asRoot, 'out/migrate.sh']), breakWhenBegun()]);
       expect(lost.exitCode).toBe(4);
@@ -130,42 +86,78 @@ describe.skipIf(!requireRoot('namespaces') || !['unshare', 'python3'].every(requ
       await expect.poll(listRelayDirectories).toEqual([]);
     });
 
-    it.each([
-      ['once for both hosts', {}, ['open sesame'], 0],
-      ['again after a mistake', {}, ['wrong', 'open sesame'], 0],
-      ['again for a host with another one', { 'hosts/web-2/password': 'other' }, ['open sesame', 'other'], 0],
-      ['three times at most', {}, ['a', 'b', 'c'], 4],
-    ])('asks for the password of sudo %s', async (_, files, answers, exitCode) => {
-      setUp('$KP_SSH lb2 true');
-      workplace.write(files);
-      const left = [...answers];
-      let prompts = 0;
-      const askPassword = async () => left[prompts++];
-      const result = await run([...asAdmin, 'out/migrate.sh'], { askPassword });
-      expect([result.exitCode, prompts]).toEqual([exitCode, answers.length]);
-      expect(result.stdout + result.stderr).not.toContain('sesame');
-    });
-
-    it.each([
-      ['has no terminal to ask on', {}, 'run kp2pcm in a terminal'],
-      ['needs a terminal on the host', { 'hosts/web-1/requiretty': '' }, '!requiretty'],
-    ])('names the remedy if sudo %s, as collect does', async (_, files, remedy) => {
-      setUp('echo started');
-      workplace.write(files);
-      const expected = { exitCode: 4, stdout: '', stderr: expect.stringContaining(remedy) };
-      expect(await run([...asAdmin, 'out/migrate.sh'])).toMatchObject(expected);
-      expect(await workplace.kp2pcm(['collect', 'admin@web-1'], { env })).toMatchObject(expected);
-    });
-
-    it('refuses a collected login that leads to another host', async () => {
-      setUp('echo started');
-      workplace.write({
-        'web-1/kp2pcm-facts.json': '{"name":"lb2"}',
-        'web-2/kp2pcm-facts.json': '{"name":"lb1"}',
+    it('resumes a plain script with the logins in another order, but not with one missing', async () => {
+      setUp(`uname -n; ssh -n lb2 'touch /run/begun; sleep 1; uname -n'`, plain);
+      await Promise.all([run([...asRoot, 'out/migrate.sh']), breakWhenBegun()]);
+      expect(await run(['--login', 'web-1', 'out/migrate.sh'])).toMatchObject({
+        exitCode: 2,
+        stderr: expect.stringContaining('needs all of its 2 logins'),
       });
-      const result = await run(['out/migrate.sh']);
-      expect(result).toMatchObject({ exitCode: 4, stdout: '' });
-      expect(result.stderr).toContain('web-2 is the host lb2.example.com, but was collected as lb1');
+      expect(await run(['--login', 'web-2', '--login', 'web-1', 'out/migrate.sh'])).toMatchObject({
+        exitCode: 0,
+        stdout: 'lb1.example.com\nlb2.example.com\n',
+      });
+    });
+
+    it('does not take over a plain script that is not interrupted', async () => {
+      setUp(`ssh -n lb2 'touch /run/begun; until [[ -e /run/go ]]; do sleep 0.1; done; echo ended'`, plain);
+      const first = run([...asRoot, 'out/migrate.sh']);
+      await waitUntilBegun();
+      const second = await run([...asRoot, 'out/migrate.sh']).finally(() =>
+        workplace.write({ 'hosts/web-2/go': '' }),
+      );
+      expect(second).toMatchObject({ exitCode: 2, stderr: expect.stringContaining('is still running') });
+      expect(await first).toMatchObject({ exitCode: 0, stdout: 'ended\n' });
+    });
+
+    it('lets check.sh run beside a paused migration, which still resumes afterwards', async () => {
+      setUp(`echo first; ssh -n lb2 'echo once >>/run/begun; sleep 1; cat /run/begun'`, plain);
+      workplace.write({
+        'out/check.sh': renderScript('echo checked').replace('Migrates', 'Checks the cluster'),
+      });
+      await Promise.all([run([...asRoot, 'out/migrate.sh']), breakWhenBegun()]);
+      expect((await run([...asRoot, 'out/check.sh'])).stdout).toBe('checked\n');
+      expect(await run([...asRoot, 'out/migrate.sh'])).toMatchObject({
+        stdout: 'first\nonce\n',
+        stderr: expect.stringContaining('Resuming'),
+      });
+    });
+
+    it('delivers a message only once if a resumed relay repeats it', async () => {
+      // The command does not answer before the break, so the script's relay has no confirmation of the line.
+      setUp(
+        `{ echo line; until [[ -e /run/go ]]; do sleep 0.1; done; sleep 1; } |
+        ssh lb2 'read -r line; touch /run/begun; echo "$line$(cat)"'`,
+        plain,
+      );
+      await Promise.all([run([...asRoot, 'out/migrate.sh']), breakWhenBegun()]);
+      workplace.write({ 'hosts/web-1/go': '' });
+      expect((await run([...asRoot, 'out/migrate.sh'])).stdout).toBe('line\n');
+    });
+
+    it('has saved rollback.sh when the connection breaks in the first change', async () => {
+      setUp(`echo new >rollback.sh; $KP_SSH -n lb2 'touch /run/begun; sleep 1'`, plain);
+      await Promise.all([run([...asRoot, 'out/migrate.sh']), breakWhenBegun()]);
+      const saved = readdirSync(workplace.path('out'));
+      await run([...asRoot, 'out/migrate.sh']);
+      expect(saved).toContain('rollback.sh');
+    });
+
+    it('reads no more of an endless input than the script takes', async () => {
+      setUp('head -c 1000000 | wc -c; sleep 1');
+      let chunks = 0;
+      async function* stdin() {
+        for (; chunks < 1000; chunks++) yield Buffer.alloc(50_000, 'y\n');
+      }
+      expect((await run([...asRoot, 'out/migrate.sh'], { stdin: stdin() })).stdout).toBe('1000000\n');
+      expect(chunks).toBeLessThan(30);
+    });
+
+    it('prints no traceback if Ctrl-C interrupts a command on another node', async () => {
+      setUp(`set -m; env --default-signal=INT $KP_SSH -n lb2 'echo begun; sleep 1' >/run/out &
+      until [[ -s /run/out ]]; do sleep 0.1; done; trap : INT; set +m; kill -INT $!; wait $!; echo $?`);
+      const { stdout, stderr } = await run([...asRoot, 'out/migrate.sh']);
+      expect([stdout, stderr.includes('Traceback')]).toEqual(['130\n', false]);
     });
 
     it.skipIf(!requireTool('script'))(

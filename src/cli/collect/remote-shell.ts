@@ -21,6 +21,11 @@ export class ConnectionError extends Error {
         detail,
         help: "sudo has the setting requiretty: add the line 'Defaults:USER !requiretty' for this account with visudo",
       };
+    if (this.message === noPrograms)
+      return {
+        detail,
+        help: "sudo probably has the setting noexec: add the line 'Defaults:USER !noexec' for this account with visudo",
+      };
     if (this.message === noPassword)
       return { detail, help: 'run kp2pcm in a terminal, or log in as root or with sudo without a password' };
     if (/\bsudo(?:ers)?\b/.test(this.output))
@@ -30,6 +35,7 @@ export class ConnectionError extends Error {
 }
 
 const noPassword = 'sudo needs a password, and none was entered';
+const noPrograms = 'the shell that sudo starts may not run programs';
 
 /** The node gets no terminal, no agent and no X11, whatever ~/.ssh/config says. ssh may still ask for a password. */
 const defaultSsh = 'ssh -T -a -x -C -o ConnectTimeout=10 -o ServerAliveInterval=5 -o ServerAliveCountMax=3';
@@ -39,7 +45,10 @@ const answerTimeoutS = 120;
 
 /** These lines separate what kp2pcm expects from whatever the account's login files print. */
 const marks = {
+  login: 'kp2pcm-login',
   root: 'kp2pcm-root',
+  direct: 'kp2pcm-direct',
+  throughSudo: 'kp2pcm-through-sudo',
   password: 'kp2pcm-password',
   begin: 'kp2pcm-begin',
   end: 'kp2pcm-end',
@@ -49,10 +58,26 @@ const marks = {
  * bash reads a pipe byte by byte, so the shell that sudo starts continues with the next line. Nothing is sent before
  * one of the marks has arrived, so that sudo never takes code for a password, and bash never takes a password for code.
  * With -k, sudo does not remember the password for other commands of the account.
+ *
+ * sudo gets its input from a feeder, which can let go of the connection for `takeOverConnection`. The mark `root` is
+ * followed by the process IDs of the feeder and of sudo.
  */
-const becomeRoot = `announce='echo; echo ${marks.root}'; if ((EUID == 0)); then eval "$announce"
-elif sudo -n bash --norc -s </dev/null &>/dev/null; then eval "$announce"; exec sudo -n bash --norc -s
-else exec sudo -k -S -p ${quoteText(marks.password)} bash --norc -c "$announce; exec bash --norc -s"; fi
+const becomeRoot = `if ((EUID == 0)); then echo ${marks.root}; else
+exec 3<&0; exec 3< <(exec <&3 2>/dev/null; while IFS= read -r line && [[ $line != ${marks.direct} ]]; do
+  printf '%s\\n' "$line"; [[ $line != ${marks.throughSudo} ]] || exec cat; done)
+announce="echo; echo ${marks.root} $! $$"
+if sudo -n bash --norc -s </dev/null &>/dev/null; then eval "$announce"; exec sudo -n bash --norc -s <&3
+else exec sudo -k -S -p ${quoteText(marks.password)} bash --norc -c "$announce; exec bash --norc -s" <&3; fi; fi
+`;
+
+/**
+ * With log_input or log_output, sudo records its standard streams, and so would record passwords. The root shell
+ * therefore opens the pipes of the ssh connection itself, and reads from them once the feeder has ended.
+ */
+const takeOverConnection = (input: string, output: string): string =>
+  `if [[ -p ${input} && -p ${output} ]] && exec 3<${input} 4>${output}; then
+echo ${marks.direct}; read -r; exec bash --norc -s <&3 >&4 3<&- 4>&-
+else echo ${marks.throughSudo}; read -r; exec bash --norc -s; fi
 `;
 
 /** A shell on a host, behind one run of ssh. */
@@ -142,25 +167,63 @@ export class RemoteShell {
 }
 
 /**
- * Returns a function that starts a root shell on a host, or throws a ConnectionError. The password of sudo is kept in
- * memory for the next host, and is asked for again only if a host refuses it. Await each call before the next one,
- * because ssh may prompt too.
+ * Starts a root shell on a host, or throws a ConnectionError. Await each call before the next one, because ssh and sudo
+ * may prompt.
+ * @param isNode Gets the host's name. Only nodes share a password: a quorum device may belong to somebody else.
  */
-export function createRootLogin(io: CliIo): (destination: string) => Promise<RemoteShell> {
-  let password: string | undefined;
-  return async (destination) => {
+export type LogIn = (destination: string, isNode?: (name: string) => boolean) => Promise<RemoteShell>;
+
+/** The password of sudo is kept in memory for the same account on the next node, and asked for again if that refuses it. */
+export function createRootLogin(io: CliIo): LogIn {
+  const passwordByAccount = new Map<string, string>();
+  return async (destination, isNode = () => true) => {
     const shell = new RemoteShell(destination, io);
+    shell.write(`echo; echo "${marks.login} $USER $HOSTNAME"\n`);
+    const [, user = '', name = ''] = await readMark(shell, marks.login);
     shell.write(becomeRoot);
-    const nextMark = new RegExp(`^(?:${marks.root}|${marks.password})\n`, 'm');
+    const account = /^(.*)@/.exec(destination)?.[1] ?? user;
+    const passwords = isNode(name) ? passwordByAccount : new Map<string, string>();
     for (let attempt = 0; ; attempt++) {
-      if ((await shell.readThrough(nextMark, answerTimeoutS, true)).endsWith(`${marks.root}\n`)) break;
+      const [mark, feeder, sudo] = await readMark(shell, marks.root, marks.password);
+      if (mark === marks.root) {
+        if (feeder && !(await leaveSudoStreams(shell, Number(feeder), Number(sudo))))
+          io.stderr.write(
+            `Warning: the connection to ${destination} has to pass through sudo. If sudo has the setting log_input ` +
+              'or log_output there, it records all passwords and secrets, except for its own password.\n',
+          );
+        break;
+      }
       const refusal = attempt > 0 ? 'That password was refused. ' : '';
-      if (attempt > 0 || password === undefined)
-        password = await io.askPassword?.(`${refusal}Password for sudo on ${destination}: `);
+      const password =
+        (attempt === 0 ? passwords.get(account) : undefined) ??
+        (await io.askPassword?.(`${refusal}Password for sudo on ${destination}: `));
       if (password === undefined) shell.close(noPassword);
       else shell.write(`${password}\n`);
+      if (password !== undefined) passwords.set(account, password);
     }
     shell.write('export LC_ALL=C PATH=$PATH:/usr/local/sbin:/usr/sbin:/sbin; cd /\n');
     return shell;
   };
+}
+
+/** Returns the words of the next line that begins with one of the marks. */
+async function readMark(shell: RemoteShell, ...expected: readonly string[]): Promise<string[]> {
+  const line = new RegExp(`^(?:${expected.join('|')})(?: .*)?\n`, 'm');
+  return (await shell.readThrough(line, answerTimeoutS, true)).split('\n').at(-2)?.split(' ') ?? [];
+}
+
+/** Returns false if root cannot open the pipes, as in a container without the capability CAP_SYS_PTRACE. */
+async function leaveSudoStreams(shell: RemoteShell, feeder: number, sudo: number): Promise<boolean> {
+  try {
+    shell.write(takeOverConnection(`/proc/${feeder}/fd/0`, `/proc/${sudo}/fd/1`));
+    const [mark] = await readMark(shell, marks.direct, marks.throughSudo);
+    shell.write(`${mark}\n`);
+    await shell.ask(':');
+    return mark === marks.direct;
+  } catch (error) {
+    // bash exits with 126 if it may not execute a program.
+    if (error instanceof ConnectionError && error.message.endsWith('status 126'))
+      throw new ConnectionError(noPrograms, error.output);
+    throw error;
+  }
 }

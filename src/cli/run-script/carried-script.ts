@@ -1,7 +1,6 @@
 import { createHash } from 'node:crypto';
 import { existsSync, lstatSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
-import { quoteText } from '../../shell/quote-text.ts';
 import { tryReadOrUndefined } from '../if-readable.ts';
 import type { CliIo } from '../session.ts';
 import { describeSystemError } from '../write-output-directory.ts';
@@ -11,10 +10,15 @@ import startScript from './start-script.sh?raw';
 
 /** A generated script of any release, with all that it needs from the workstation. */
 export interface CarriedScript {
-  /** The absolute path. */
-  readonly path: string;
+  /** The absolute path on the workstation, or undefined for a script that comes from a node. */
+  readonly path: string | undefined;
   /** The names of the nodes, or undefined if the script learns them only when it runs. */
   readonly nodes: readonly string[] | undefined;
+  readonly nodeCount: number | undefined;
+  /** The name or address of the quorum device. */
+  readonly device: string | undefined;
+  /** True if the check.sh and rollback.sh beside the script belong to its plan. */
+  readonly hasSiblings: boolean;
   readonly isPlain: boolean;
   readonly isCheck: boolean;
   /** A checksum of the script and its arguments, by which a paused run is recognised. */
@@ -23,12 +27,23 @@ export interface CarriedScript {
 }
 
 /** The scripts look for these files beside themselves. */
-const siblings = ['rollback.sh', 'check.sh', 'backup.sh', 'kp2pcm.sha256'];
+export const siblings = ['rollback.sh', 'check.sh', 'backup.sh', 'kp2pcm.sha256'];
+
+/** Finds the quorum device in a full script, or in a plain migrate.sh. */
+const devicePattern =
+  /^(?:quorum_device\(\) \{\s+pcs host auth |device=(?=\S+ # The quorum device))'?([\w.:-]+)/m;
 
 const readBytes = (path: string): string => readFileSync(path, 'latin1');
 
-/** Reads a script and the files that its options name. Returns the problem as a clause if that fails. */
-export function readCarriedScript(words: readonly string[], io: CliIo): CarriedScript | string {
+/**
+ * Reads a script and the files that its options name. Returns the problem as a clause if that fails.
+ * @param fromNode The script and its siblings by their names, if they are not to be read from the workstation.
+ */
+export function readCarriedScript(
+  words: readonly string[],
+  io: CliIo,
+  fromNode?: ReadonlyMap<string, string>,
+): CarriedScript | string {
   const [given = '', ...options] = words;
   const path = resolve(io.cwd, given);
   const files: Record<string, string> = { 'relay_ssh.py': relaySsh, 'start-script.sh': startScript };
@@ -36,7 +51,7 @@ export function readCarriedScript(words: readonly string[], io: CliIo): CarriedS
   const carriedWords = [basename(path), ...options];
   let [reading, text] = [given, ''];
   try {
-    text = readBytes(path);
+    text = fromNode?.get(basename(path)) ?? readBytes(path);
     for (const [index, option] of words.slice(0, -1).entries()) {
       reading = words[index + 1] ?? '';
       if (/^--(?:device-)?password-file$/.test(option))
@@ -48,37 +63,43 @@ export function readCarriedScript(words: readonly string[], io: CliIo): CarriedS
   } catch (error) {
     return `'${reading}' cannot be read: ${describeSystemError(error)}`;
   }
-  const origin = /^# (?:Written|Made) by kp2pcm .*/m.exec(text)?.[0];
+  const origin = /^# (?:.*\. )?(?:Written|Made) by kp2pcm .*/m.exec(text)?.[0];
   if (origin === undefined || !/^#!.*bash\n/.test(text) || !/KP_SSH|^ssh_options=/m.test(text))
     return `'${given}' is not a migrate.sh, check.sh, rollback.sh or backup.sh of kp2pcm`;
   for (const name of siblings) {
-    const content = tryReadOrUndefined(() => readBytes(join(dirname(path), name)));
+    const content = fromNode
+      ? fromNode.get(name)
+      : tryReadOrUndefined(() => readBytes(join(dirname(path), name)));
     if (content !== undefined) files[`script/${name}`] = content;
   }
   files[`script/${basename(path)}`] = text;
-  const variables = { ...pickVariables(text, io), KP_RUN: `kp2pcm run ${formatDirectoryPrefix(given)}` };
   const hasTerminalOutput = io.stdout.isTTY && io.stderr.isTTY;
   const terminalStreams = io.stdin.isTTY ? (hasTerminalOutput ? 3 : 1) : 0;
   return {
-    path,
+    path: fromNode ? undefined : path,
     nodes: readNodeNames(text),
+    nodeCount: readNodeWords(text)?.length,
+    device: devicePattern.exec(text)?.[1],
+    hasSiblings: ['check.sh', 'rollback.sh'].every(
+      (name) => readPlanId(files[`script/${name}`]) === readPlanId(text),
+    ),
     isPlain: origin.includes(' with --plain,'),
-    isCheck: /^.*\n# Checks /.test(text),
+    isCheck: /^.*\n(?:#\n)?# (?:Checks |Is the migration complete|check\.sh: )/.test(text),
     command: createHash('sha256')
       .update(JSON.stringify([text, options]))
       .digest('hex')
       .slice(0, 12),
-    start: { files, words: carriedWords, passwords, variables, terminalStreams },
+    start: { files, words: carriedWords, passwords, variables: pickVariables(text, io), terminalStreams },
   };
 }
 
-function formatDirectoryPrefix(script: string): string {
-  return dirname(script) === '.' ? '' : quoteText(`${dirname(script)}/`);
-}
+const readPlanId = (text = '') => /^PLAN_ID=\w+/m.exec(text)?.[0];
+
+const readNodeWords = (text: string) => /^nodes=\((.*)\)/m.exec(text)?.[1]?.trim().split(/\s+/);
 
 /** Reads `nodes=(lb1 "$NODE2")` on the first page. A name in ASSUMED is only a placeholder. */
 function readNodeNames(text: string): string[] | undefined {
-  const words = /^nodes=\((.*)\)/m.exec(text)?.[1]?.trim().split(/\s+/);
+  const words = readNodeWords(text);
   if (words === undefined || /^ASSUMED=\([^)]/m.test(text)) return undefined;
   const names = words.map((word) => {
     const variable = /^"\$(NODE\d+)"$/.exec(word)?.[1];
@@ -104,6 +125,7 @@ function pickVariables(text: string, { env }: CliIo): Record<string, string> {
  * rollback.sh.1, .2 and so on. Returns a line for the user.
  */
 export function storeRollbackScript({ path }: CarriedScript, bytes: string): string {
+  if (path === undefined) return '';
   const target = join(dirname(path), 'rollback.sh');
   if (tryReadOrUndefined(() => readBytes(target)) === bytes) return '';
   const unfinished = `${target}.kp2pcm-new`;

@@ -20,18 +20,38 @@ export const isResumable = ({ isPlain, isCheck }: CarriedScript): boolean => isP
 /** The script's exit status, or the connection that was lost. */
 type Outcome = number | { readonly relay: RelayConnection; readonly error: ConnectionError };
 
+/** A run that waits for the workstation, with its relays in the order in which it was started. */
+interface PausedRun {
+  readonly run: string;
+  readonly relays: readonly RelayConnection[];
+}
+
+/** Looks for a paused run of the same command. Returns the obstacle as a clause if the command must not go on. */
+export function findPausedRun(relays: readonly RelayConnection[]): PausedRun | string | undefined {
+  const places = relays.flatMap((relay) => relay.runs.map((place) => ({ ...place, relay })));
+  if (places.some(({ isAttended }) => isAttended)) return 'the same command is still running on these nodes';
+  for (const { run, hostCount } of places) {
+    const members = places.filter((place) => place.run === run).sort((a, b) => a.position - b.position);
+    if (members.length === hostCount) return { run, relays: members.map(({ relay }) => relay) };
+    if (members.length === relays.length) return `the interrupted run needs all of its ${hostCount} logins`;
+  }
+  // A relay may be gone, for example after a reboot. The rest of its run is then ended.
+  return undefined;
+}
+
 /**
  * Starts or resumes the script on the first host, and forwards all messages until it ends or a connection is lost.
  * @param hosts The index in `relays` for each name that the script may use.
+ * @param paused The run to resume.
  */
 export async function runThroughRelays(
   script: CarriedScript,
   relays: readonly RelayConnection[],
   hosts: Readonly<Record<string, number>>,
+  paused: string | undefined,
   io: CliIo,
 ): Promise<Outcome> {
   const [first] = relays as [RelayConnection];
-  const paused = first.pausedRuns.find((run) => relays.every(({ pausedRuns }) => pausedRuns.includes(run)));
   if (paused === undefined) {
     // A check must not end a paused migration.
     const lost = script.isCheck ? undefined : await waitForInterruptedRuns(relays, io);
@@ -39,7 +59,13 @@ export async function runThroughRelays(
     const run = randomBytes(6).toString('hex');
     const patienceS = isResumable(script) ? pauseLimitS : silenceLimitS;
     const start = { type: 'start', run, hosts, patienceS, isResumable: isResumable(script) } as const;
-    for (const relay of relays) relay.send(relay === first ? { ...start, script: script.start } : start);
+    for (const [position, relay] of relays.entries())
+      relay.send({
+        ...start,
+        position,
+        hostCount: relays.length,
+        ...(relay === first && { script: script.start }),
+      });
   } else {
     io.stderr.write('Resuming the interrupted run. Its output so far is repeated.\n');
     for (const relay of relays) relay.send({ type: 'resume', run: paused });
@@ -49,10 +75,11 @@ export async function runThroughRelays(
   }, 1000);
   // The terminal on the node shows what is typed, hides passwords, and turns Ctrl-C into a signal for the script.
   if (io.stdin.isTTY) io.stdin.setRawMode?.(true);
-  void forwardInput(first, io);
+  const input: InputFlow = { onConsumed: () => {} };
+  void forwardInput(first, input, io);
   try {
     const outcome = await Promise.race(
-      relays.map((relay) => catchLoss(relay, forwardMessages(relay, relays, script, io))),
+      relays.map((relay) => catchLoss(relay, forwardMessages(relay, relays, script, input, io))),
     );
     if (typeof outcome === 'number') await endRelays(relays);
     return outcome;
@@ -83,10 +110,20 @@ async function waitForInterruptedRuns(
   return answers.find((answer) => 'error' in answer);
 }
 
-async function forwardInput(relay: RelayConnection, { stdin }: CliIo): Promise<void> {
+interface InputFlow {
+  onConsumed: () => void;
+}
+
+/** Sends a chunk only when the last one is consumed, so that `yes | kp2pcm run …` cannot fill the memory of the node. */
+async function forwardInput(relay: RelayConnection, flow: InputFlow, { stdin }: CliIo): Promise<void> {
   try {
-    for await (const chunk of stdin)
-      if (chunk.length > 0) relay.send({ type: 'input', data: Buffer.from(chunk).toString('latin1') });
+    for await (const chunk of stdin) {
+      if (chunk.length === 0) continue;
+      relay.send({ type: 'input', data: Buffer.from(chunk).toString('latin1') });
+      await new Promise<void>((resolve) => {
+        flow.onConsumed = resolve;
+      });
+    }
   } catch {
     // An input that cannot be read has ended. That also happens when the run is over.
   }
@@ -98,6 +135,7 @@ async function forwardMessages(
   relay: RelayConnection,
   relays: readonly RelayConnection[],
   script: CarriedScript,
+  input: InputFlow,
   io: CliIo,
 ): Promise<number> {
   const decoders = { stdout: new StringDecoder(), stderr: new StringDecoder() };
@@ -108,6 +146,7 @@ async function forwardMessages(
     if (message.type === 'link' && (sender === 0 || (message.host === 0 && !('command' in message))))
       relays[message.host]?.send({ ...message, host: sender });
     if (sender !== 0) continue;
+    if (message.type === 'consumed') input.onConsumed();
     if (message.type === 'rollback') io.stderr.write(storeRollbackScript(script, String(message.data)));
     if (message.type !== 'script') continue;
     for (const name of ['stdout', 'stderr'] as const) {

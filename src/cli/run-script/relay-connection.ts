@@ -1,7 +1,7 @@
 import { quoteText } from '../../shell/quote-text.ts';
 import { ConnectionError, type RemoteShell } from '../collect/remote-shell.ts';
 import relaySource from './relay.py?raw';
-import type { MessageFromRelay, MessageToRelay } from './relay-protocol.ts';
+import type { MessageFromRelay, MessageToRelay, ResumableRun } from './relay-protocol.ts';
 
 /** RHEL 8 has Python only as platform-python. */
 const findPython = 'command -v python3 || command -v /usr/libexec/platform-python';
@@ -22,8 +22,7 @@ export class RelayConnection {
   readonly shell: RemoteShell;
   /** The host's `uname -n`. */
   name = '';
-  /** The runs of the same command that wait there for a workstation. */
-  pausedRuns: readonly string[] = [];
+  runs: readonly ResumableRun[] = [];
 
   constructor(destination: string, shell: RemoteShell) {
     this.destination = destination;
@@ -38,10 +37,10 @@ export class RelayConnection {
     this.shell.write(`${JSON.stringify(relaySource)}\n`);
     this.send({ type: 'hello', command });
     const hello = await this.receive();
-    if (hello.type !== 'hello' || typeof hello.name !== 'string' || !Array.isArray(hello.pausedRuns))
+    if (hello.type !== 'hello' || typeof hello.name !== 'string' || !Array.isArray(hello.runs))
       throw new ConnectionError('its answer is not valid', '');
     this.name = hello.name;
-    this.pausedRuns = hello.pausedRuns;
+    this.runs = hello.runs;
   }
 
   send(message: MessageToRelay): void {

@@ -19,30 +19,41 @@ interface LinkMessage {
   readonly host: number;
 }
 
+/** The part that one host has in a run. The script runs on the host at position 0. */
+interface PlaceInRun {
+  readonly run: string;
+  readonly position: number;
+  readonly hostCount: number;
+}
+
+/** A run of the same command that can be resumed, unless a workstation still attends it. */
+export type ResumableRun = PlaceInRun & { readonly isAttended: boolean };
+
 export type MessageToRelay =
   /** The first message. `command` is a checksum of the script and its arguments. */
   | { readonly type: 'hello'; readonly command: string }
   /** Ends the runs that have lost their workstation, and waits for their commands. */
   | { readonly type: 'retire' }
-  | {
+  | (PlaceInRun & {
       readonly type: 'start';
-      readonly run: string;
-      /** The number of the host for each name that the script may use. */
+      /** The position of the host for each name that the script may use. `NAME.*` stands for NAME with any domain. */
       readonly hosts: Readonly<Record<string, number>>;
       /** After this long without a message, the script's calls of ssh fail. Until then they wait. */
       readonly patienceS: number;
       readonly isResumable: boolean;
       readonly script?: ScriptStart;
-    }
+    })
   | { readonly type: 'resume'; readonly run: string }
   | { readonly type: 'input'; readonly data: string }
   | { readonly type: 'ping' | 'end' }
   | LinkMessage;
 
 export type MessageFromRelay =
-  | { readonly type: 'hello'; readonly name: string; readonly pausedRuns: readonly string[] }
+  | { readonly type: 'hello'; readonly name: string; readonly runs: readonly ResumableRun[] }
   | { readonly type: 'script'; readonly stdout?: string; readonly stderr?: string; readonly status?: number }
   /** The script has written this rollback.sh beside itself. */
   | { readonly type: 'rollback'; readonly data: string }
+  /** The last chunk of input has been passed to the script. */
+  | { readonly type: 'consumed' }
   | { readonly type: 'ping' | 'retire' }
   | LinkMessage;

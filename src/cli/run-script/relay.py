@@ -20,7 +20,7 @@ import sys
 import termios
 import threading
 import time
-from typing import IO, Any, Callable, Dict, Iterator, List, Optional
+from typing import IO, Any, Callable, Dict, Iterator, List, Optional, Tuple
 
 Message = Dict[str, Any]
 
@@ -60,6 +60,7 @@ class Writer:
     """Writes in the background, so that a stalled reader blocks nobody else. Writing nothing closes the descriptor."""
 
     def __init__(self, descriptor: int) -> None:
+        self.on_written: Callable[[], None] = lambda: None
         self.chunks: "queue.Queue[bytes]" = queue.Queue()
         self.write = self.chunks.put
         start_thread(self.drain, descriptor)
@@ -69,6 +70,7 @@ class Writer:
             for chunk in iter(self.chunks.get, b""):
                 stream.write(chunk)
                 stream.flush()
+                self.on_written()
 
 
 class Link:
@@ -86,6 +88,7 @@ class Relay:
     def __init__(self, directory: str, start: Message) -> None:
         self.directory = directory
         self.hosts: Dict[str, int] = start["hosts"]
+        self.place = {key: start[key] for key in ("run", "position", "hostCount")}
         self.patience_s: float = start["patienceS"]
         self.lock = threading.RLock()
         self.workstation: Optional[Writer] = None
@@ -93,9 +96,9 @@ class Relay:
         self.is_over = False
         self.links: Dict[int, Link] = {}
         self.channels = itertools.count()
-        # These two are keyed by channel: the script's calls of ssh, and the inputs of the commands that run here.
-        self.callers: Dict[int, Writer] = {}
-        self.inputs: Dict[int, Writer] = {}
+        # These two are keyed by host and channel: the script's calls of ssh, and the inputs of the commands that run here.
+        self.callers: Dict[Tuple[int, int], Writer] = {}
+        self.inputs: Dict[Tuple[int, int], Writer] = {}
         self.processes: List["subprocess.Popen[bytes]"] = []
         self.script_input: Optional[Writer] = None
         self.has_terminal = False
@@ -152,15 +155,15 @@ class Relay:
                 self.handle_channel(message)
 
     def handle_channel(self, message: Message) -> None:
-        channel = message["channel"]
+        key = (message["host"], message["channel"])
         if "command" in message:
-            self.start_command(message["host"], channel, message["command"])
-        elif "stdin" in message:
-            self.inputs[channel].write(message["stdin"].encode("latin-1"))
-        elif channel in self.callers:
-            self.callers[channel].write(encode(message))
+            self.start_command(key[0], key[1], message["command"])
+        elif "stdin" in message and key in self.inputs:
+            self.inputs[key].write(message["stdin"].encode("latin-1"))
+        elif key in self.callers:
+            self.callers[key].write(encode(message))
             if "status" in message:
-                self.callers.pop(channel).write(b"")
+                self.callers.pop(key).write(b"")
 
     def start_process(self, words: List[bytes], forward: Callable[[Message], None], streams: List[int],
                       **options: Any) -> Writer:
@@ -201,7 +204,8 @@ class Relay:
         def forward(content: Message) -> None:
             self.send_to_host(host, {"channel": channel, **content})
 
-        self.inputs[channel] = self.start_process([b"bash", b"--norc", b"-c", command.encode("latin-1")], forward, [])
+        words = [b"bash", b"--norc", b"-c", command.encode("latin-1")]
+        self.inputs[host, channel] = self.start_process(words, forward, [])
 
     def serve_local_client(self, connection: socket.socket) -> None:
         """The client is relay_ssh.py, or the relay of a later run."""
@@ -211,7 +215,9 @@ class Relay:
             writer = Writer(os.dup(connection.fileno()))
             if request["type"] == "ssh":
                 self.serve_ssh(request, messages, writer)
-            elif request["type"] == "resume":
+            elif request["type"] == "describe":
+                writer.write(encode({**self.place, "isAttended": self.is_attended()}))
+            elif request["type"] == "resume" and not self.is_attended():
                 self.serve_workstation(messages, writer)
             elif request["type"] == "retire" and self.retire_if_abandoned():
                 # The connection stays open until this process ends, which the later run waits for.
@@ -220,15 +226,15 @@ class Relay:
 
     def serve_ssh(self, request: Message, messages: Iterator[Message], writer: Writer) -> None:
         name = request["host"]
-        host = self.hosts.get(name, self.hosts.get(name.split(".")[0]))
+        host = self.hosts.get(name, self.hosts.get(name.split(".")[0] + ".*"))
         with self.lock:
             if host is None or self.is_over:
                 reason = "has lost the workstation" if self.is_over else "has no connection to " + name
                 writer.write(encode({"stderr": "kp2pcm run {}.\n".format(reason), "status": NO_CONNECTION}))
                 return
-            self.report_rollback_script()
+            self.report_rollback_script()  # A change may follow.
             channel = next(self.channels)
-            self.callers[channel] = writer
+            self.callers[host, channel] = writer
             self.send_to_host(host, {"channel": channel, "command": request["command"]})
         for message in itertools.chain(messages, [{"stdin": ""}]):
             self.send_to_host(host, {"channel": channel, "stdin": message["stdin"]})
@@ -271,8 +277,20 @@ class Relay:
         variables[b"KP_SSH"] = "{} -IS {}/relay_ssh.py".format(sys.executable, self.directory).encode()
         self.script_input = self.start_process([b"bash", b"../start-script.sh"] + words, forward, streams, env=variables,
                                                cwd=self.directory + "/script", pass_fds=pipes, preexec_fn=take_terminal)
+        self.script_input.on_written = self.ask_for_input
         for descriptor in pipes + streams[:1]:
             os.close(descriptor)
+
+    def ask_for_input(self) -> None:
+        with self.lock:
+            self.send({"type": "consumed"})
+
+    def is_attended(self) -> bool:
+        """Waits until the workstation is heard again, or has been silent for too long. The lock must not be held."""
+        heard = self.last_heard
+        while self.workstation and self.last_heard == heard and time.monotonic() - heard < ABANDONED_AFTER_S:
+            time.sleep(0.05)
+        return self.workstation is not None and self.last_heard != heard
 
     def report_rollback_script(self) -> None:
         """Runs before each call of ssh, so the workstation has rollback.sh before it forwards a change."""
@@ -326,6 +344,15 @@ def wait_for_abandoned_runs() -> None:
             connection.recv(1)
 
 
+def describe_runs(prefix: str) -> Iterator[Message]:
+    for path in glob.glob(prefix + "*/resumable"):
+        connection = connect(os.path.dirname(path))
+        if connection:
+            with connection, connection.makefile("rb") as stream, contextlib.suppress(OSError):
+                connection.sendall(encode({"type": "describe"}))
+                yield from itertools.islice(read_messages(stream), 1)
+
+
 def resume(connection: socket.socket, messages: Iterator[Message]) -> None:
     """Connects the workstation to the relay that an earlier connection has started."""
     def copy_messages() -> None:
@@ -374,15 +401,14 @@ def main() -> None:
 
     messages = read_messages(sys.stdin.buffer)
     prefix = DIRECTORY_PREFIX + next(messages)["command"] + "-"
-    directories = [os.path.dirname(path) for path in glob.glob(prefix + "*/resumable")]
-    paused = {path[len(prefix):]: connection for path, connection in zip(directories, map(connect, directories)) if connection}
-    answer({"type": "hello", "name": os.uname().nodename, "pausedRuns": list(paused)})
+    answer({"type": "hello", "name": os.uname().nodename, "runs": list(describe_runs(prefix))})
     for message in messages:
         if message["type"] == "retire":
             wait_for_abandoned_runs()
             answer(message)
         elif message["type"] == "resume":
-            return resume(paused[message["run"]], messages)
+            connection = connect(prefix + message["run"])
+            return resume(connection, messages) if connection else None
         else:
             return serve(prefix + message["run"], message, messages)
 

@@ -4,10 +4,15 @@ Usage: relay_ssh.py [-n] [-o OPTION]... [--] HOST COMMAND...
 """
 import json
 import os
+import signal
 import socket
 import sys
 import threading
 from typing import Dict
+
+# Like ssh, end without a word at Ctrl-C. Python has installed no handler if the caller ignores the signal.
+if signal.getsignal(signal.SIGINT) is signal.default_int_handler:
+    signal.signal(signal.SIGINT, signal.SIG_DFL)
 
 connection = socket.socket(socket.AF_UNIX)
 
