@@ -222,10 +222,15 @@ const serviceKeysValidator = createValidatorForMappingWithFixedKeys(
     clone: defineOptionalYamlKey(yes, 'The service runs on every node.'),
     agent: defineOptionalYamlKey(
       wrapValidatorToRecordSourcePosition(
-        createStringValidator({
-          takes: 'an agent such as ocf:heartbeat:apache or systemd:httpd',
-          pattern: /^[A-Za-z0-9_]+:[A-Za-z0-9_.@:-]+$/,
-        }),
+        mapValidatorResult(
+          createStringValidator({
+            takes: 'an agent such as ocf:heartbeat:apache or systemd:httpd',
+            pattern: /^[A-Za-z0-9_]+:[A-Za-z0-9_.@:-]+$/,
+          }),
+          // A unit has one spelling, without the suffix. With it, Pacemaker up to 2.1.9, and 3.0.0, looks for its drop-in
+          // in NAME.service.service.d (lib/services/systemd.c), and a shutdown hangs until the stop times out.
+          (agent) => agent.replace(/^(systemd:.+)\.service$/, '$1'),
+        ),
       ),
       'The resource agent, with its class.',
     ),

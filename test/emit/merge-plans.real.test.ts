@@ -126,6 +126,17 @@ describe.skipIf(!requireTool('python3'))('merge-plans.py, which updates the CIB 
     expect(runMergePlansScript(earlier, plan).said).toMatch(/^release data web$/m);
   });
 
+  it('removes the suffix .service from running units, and neither stops them nor gives them back to systemd', () => {
+    const companion = parseKp2pcmYaml(`services:
+      app: { follows: VI_1, agent: "systemd:app.service" }
+      web: { clone: true, agent: "systemd:nginx.service" }`);
+    const { plan } = planNodes(renderVrrpPair(), { companion });
+    const earlier: Plan = JSON.parse(JSON.stringify(plan).replace(/"(systemd:\w+)"/g, '"$1.service"'));
+    const { said, cib } = runMergePlansScript(earlier, plan);
+    expect(said).toMatch(/^release app web\nunits$/m);
+    expect(cib.match(/(?<=class="systemd" type=")[^"]+/g)).toEqual(['app', 'nginx']);
+  });
+
   it('defers new parameters of a running VIP, so that Pacemaker does not restart it', () => {
     const { plan } = planNodes(renderVrrpPair({ addresses: [one] }));
     const { said, cib } = runMergePlansScript(plan, addParametersForNewerAgents(plan));

@@ -219,22 +219,22 @@ it('preflight refuses to manage a systemd unit that is missing, is an alias, or 
   );
   const stubActiveSystemdUnit = (name: string, ...more: string[]) =>
     world.writeFile(name, ['LoadState=loaded', 'ActiveState=active', 'MainPID=7', ...more, ''].join('\n'));
-  stubActiveSystemdUnit('redis.service', 'Id=redis-server.service', 'Type=notify');
+  stubActiveSystemdUnit('redis', 'Id=redis-server.service', 'Type=notify');
   stubActiveSystemdUnit(
-    'postgresql.service',
+    'postgresql',
     'Id=postgresql.service',
     'Type=oneshot',
     'ExecStart={ path=/bin/true ; argv[]=/bin/true ; }',
   );
-  world.writeFile('gone.service', 'LoadState=not-found\n');
-  stubActiveSystemdUnit('script-like.service', 'Id=script-like.service', 'Type=oneshot');
-  stubActiveSystemdUnit('haproxy.service', 'Id=haproxy.service', 'Type=notify', 'UnitFileState=disabled');
+  world.writeFile('gone', 'LoadState=not-found\n');
+  stubActiveSystemdUnit('script-like', 'Id=script-like.service', 'Type=oneshot');
+  stubActiveSystemdUnit('haproxy', 'Id=haproxy.service', 'Type=notify', 'UnitFileState=disabled');
   const found = listPreflightWarnings(world).filter((line) => line.startsWith('lb1'));
   expect(found).toEqual([
-    expect.stringMatching(/: redis\.service is an alias of redis-server\.service/),
-    expect.stringMatching(/: postgresql\.service does nothing itself and never fails/),
-    expect.stringMatching(/ has no unit gone\.service/),
-    expect.stringMatching(/: script-like\.service .* never fails/),
+    expect.stringMatching(/: redis is an alias of redis-server/),
+    expect.stringMatching(/: postgresql does nothing itself and never fails/),
+    expect.stringMatching(/ has no unit gone/),
+    expect.stringMatching(/: script-like .* never fails/),
   ]);
 });
 
@@ -267,19 +267,17 @@ it('preflight reports different Corosync versions on the nodes, but ignores the 
 it('rollback.sh enables the services that were enabled at the first backup, and prints the command for the others', () => {
   const world = simulateNodesWithChangedPlan(addSystemdResources(['haproxy', 'nginx']));
   world.writeFile('enabled-units', 'haproxy.service enabled enabled\n');
-  world.writeFile('nginx.service', 'UnitFileState=disabled\n');
+  world.writeFile('nginx', 'UnitFileState=disabled\n');
   expect(world.runScript('backup.sh', []).status).toBe(0);
   world.writeFile('enabled-units', '');
-  world.writeFile('haproxy.service', 'UnitFileState=disabled\n');
+  world.writeFile('haproxy', 'UnitFileState=disabled\n');
   // Run backup.sh again after haproxy has been disabled. The backup must still say that haproxy was enabled.
   expect(world.runScript('backup.sh', []).status).toBe(0);
   const { output } = world.callScriptFunctions(
     'rollback.sh',
     'reachable_nodes=(lb2)\nreenable_systemd_units',
   );
-  expect(output).toMatch(/nginx\.service on lb2, .*: systemctl enable --now nginx\.service/);
+  expect(output).toMatch(/nginx on lb2, .*: systemctl enable --now nginx/);
   const enabled = world.listCalls('systemctl').filter(({ words }) => words[0] === 'enable');
-  expect(enabled).toEqual([
-    { node: 'lb2', program: 'systemctl', words: ['enable', '--now', 'haproxy.service'] },
-  ]);
+  expect(enabled).toEqual([{ node: 'lb2', program: 'systemctl', words: ['enable', '--now', 'haproxy'] }]);
 });

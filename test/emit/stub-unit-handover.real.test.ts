@@ -32,7 +32,7 @@ it('migrate.sh disables a unit that the backup does not list, and rollback.sh en
   expect(world.callScriptFunctions('migrate.sh', `${prepare}\nrun_hook when_managed`).status).toBe(0);
   answerOnNodes('UnitFileState=disabled', 'UnitFileState=disabled');
   expect(world.callScriptFunctions('rollback.sh', `${prepare}\nreenable_systemd_units`).status).toBe(0);
-  expect(listChangesOfUnits()).toEqual(['lb2: disable haproxy.service', 'lb2: enable --now haproxy.service']);
+  expect(listChangesOfUnits()).toEqual(['lb2: disable haproxy', 'lb2: enable --now haproxy']);
 });
 
 it.each([
@@ -47,4 +47,23 @@ it.each([
   expect(output.includes('lb1 holds the VIPs of VI_1, but the unit haproxy does not run there')).toBe(
     isRefused,
   );
+});
+
+it('preflight refuses a unit that never fails as the replacement of a check', () => {
+  const answer = 'printf "%s\\n" Id=haproxy.service ActiveState=active MainPID=0 RemainAfterExit=yes';
+  world.writeFile('hook', `if [[ "$name $1" == 'systemctl show' ]]; then ${answer}; exit; fi\n`);
+  const code = 'reachable_nodes=(lb1)\ncheck_systemd_units_are_ready';
+  expect(world.callScriptFunctions('migrate.sh', code).output).toContain(
+    'lb1: haproxy has no process that systemd monitors, so it never fails and cannot replace the check.',
+  );
+});
+
+it('rollback.sh enables the unit of a notify script without starting it, also from the records of an earlier release', () => {
+  const lines = 'notify_master "systemctl start app"\nnotify_backup "systemctl stop app"';
+  world.remove();
+  world = new StubWorld(planNodes(renderVrrpPair({ lines }), { manageServices: true }).plan);
+  answerOnNodes('UnitFileState=disabled', 'UnitFileState=disabled');
+  const record = 'mkdir -p "$WORK_DIR/backup"; echo lb2 app.service >"$WORK_DIR/backup/enabled-units"';
+  world.callScriptFunctions('rollback.sh', `reachable_nodes=(lb1 lb2); ${record}\nreenable_systemd_units`);
+  expect(listChangesOfUnits()).toEqual(['lb2: enable app']);
 });

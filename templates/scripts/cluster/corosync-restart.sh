@@ -16,7 +16,7 @@ disable_corosync_auto_restart() { run on_nodes "${reachable_nodes[*]}" node_remo
 remove_pacemaker_drop_ins() { # NODE UNIT...
   local unit
   for unit in "${@:2}"; do
-    run on_node "$1" node_remove_drop_in "/run/systemd/system/${unit%.service}.service.d/50-pacemaker.conf"
+    run on_node "$1" node_remove_drop_in "/run/systemd/system/$unit.service.d/50-pacemaker.conf"
   done
 }
 

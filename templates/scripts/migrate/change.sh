@@ -228,8 +228,8 @@ reenable_units_removed_from_plan() {
   for unit in $left_units; do
     for node in "${nodes[@]}"; do
       remove_drop_ins_of_units "$node" "$unit"
-      if was_unit_enabled "$node" "$unit.service"; then
-        run on_node "$node" systemctl enable "$unit.service"
+      if was_unit_enabled "$node" "$unit"; then
+        run on_node "$node" systemctl enable "$unit"
       else
         warn "The cluster no longer runs $unit on $node, and systemd does not start it at boot. If systemd did so" \
           "before the migration, run: systemctl enable $unit"

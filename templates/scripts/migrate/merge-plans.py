@@ -45,7 +45,8 @@ def held(resource):
 
 def agents(configuration):
     """The agent of each group member and cloned service. With another one Pacemaker would restart the resource."""
-    services = [one for one in configuration.findall(".//clone/primitive") if one.get("type") in WRAPPED]
+    services = [one for one in configuration.findall(".//clone/primitive")
+                if one.get("type") in WRAPPED or one.get("class") == "systemd"]
     return {(one.get("id"), one.get("provider"), one.get("type"))
             for one in configuration.findall(".//group/primitive") + services}
 
@@ -269,7 +270,8 @@ def main(live, first, following, *plans):
     released = [one for one in before.iter("primitive") if one.get("id") in others
                 or one.get("id") + "_last_0" in found and planned.keys() & held(one)
                 or one.get("id") not in left and (one.get("class") == "systemd" or one.get("type") == "notify")]
-    units = {one.get("type") for one in released if one.get("class") == "systemd"}
+    # A plan of an earlier release may name a unit with its suffix.
+    units = {re.sub(r"\.service$", "", one.get("type")) for one in released if one.get("class") == "systemd"}
     if released:
         warn_of_restarts(configuration)
     print("release", *(one.get("id") for one in released))

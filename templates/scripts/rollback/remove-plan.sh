@@ -104,14 +104,18 @@ node_remove_unused_agents() { # fast|standard (the value of --agents)
 
 # True if systemd started a unit at boot before the cluster took it over.
 was_unit_enabled() { # NODE UNIT
-  grep -qsxF "$2 enabled" "$WORK_DIR/backup/$1/services" || grep -qsxF "$1 $2" "$WORK_DIR/backup/enabled-units"
+  grep -qsxF "$(name_unit_file "$2") enabled" "$WORK_DIR/backup/$1/services" ||
+    grep -qsxF "$1 $(name_unit_file "$2")" "$WORK_DIR/backup/enabled-units"
 }
+
+# The scripts spell a unit as the plan does, such as nginx. Only the backup lists unit files, such as nginx.service.
+name_unit_file() { if [[ $1 == *.@(socket|mount|timer|path|target) ]]; then echo "$1"; else echo "$1.service"; fi; }
 
 # Removes the drop-ins that Pacemaker and the plan have added to units that the cluster no longer runs.
 remove_drop_ins_of_units() { # NODE UNIT...
   local unit
   remove_pacemaker_drop_ins "$@"
   for unit in "${@:2}"; do
-    run on_node "$1" node_remove_drop_in "/etc/systemd/system/${unit%.service}.service.d/kp2pcm-start.conf"
+    run on_node "$1" node_remove_drop_in "/etc/systemd/system/$unit.service.d/kp2pcm-start.conf"
   done
 }

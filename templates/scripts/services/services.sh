@@ -1,4 +1,5 @@
 # This part handles the services that the cluster runs. Only the cluster may start and stop their systemd units.
+# A unit is spelt as in the plan, without the suffix .service.
 
 list_systemd_units_run_by_cluster() { # NODE
   local id unit around
@@ -7,8 +8,7 @@ list_systemd_units_run_by_cluster() { # NODE
     around=${plan["group $id"]:-$id-clone}
     if [[ -n ${plan["avoids $around $1"]:-} ]]; then continue; fi
     unit=${plan["agent $id"]#systemd:}
-    if [[ ! $unit =~ \.(service|socket|mount|timer|path|target)$ ]]; then unit+=.service; fi
-    echo "$unit"
+    echo "${unit%.service}" # A stored plan of an earlier release may have the suffix.
   done
 }
 
@@ -33,7 +33,7 @@ report_systemd_unit_problem() { # NODE KEY UNIT MORE
       ;;
     empty)
       problem "$1: $3 does nothing itself and never fails, so the cluster would not notice a failure of the service." \
-        "The real service is ${4:-an instance of its template, ${3%.service}@NAME}. Use that name in the check or in" \
+        "The real service is ${4:-an instance of its template, $3@NAME}. Use that name in the check or in" \
         "kp2pcm.yaml, and translate again."
       ;;
     never-fails)
@@ -53,7 +53,7 @@ report_systemd_unit_problem() { # NODE KEY UNIT MORE
   esac
 }
 
-# Prints `PROBLEM UNIT [DETAIL]` for each systemd unit that is not ready for the cluster, such as `missing a.service`.
+# Prints `PROBLEM UNIT [DETAIL]` for each systemd unit that is not ready for the cluster, such as `missing nginx`.
 node_list_systemd_unit_problems() { # UNIT...
   local unit key value real
   local -A is
@@ -64,13 +64,13 @@ node_list_systemd_unit_problems() { # UNIT...
     done < <(systemctl show \
       --property=Id,LoadState,ActiveState,UnitFileState,Type,MainPID,RemainAfterExit,ExecStart "$unit")
     if [[ ${is[LoadState]:-} == not-found ]]; then
-      real=$(node_resolve_unit_alias "$unit")
-      if [[ -n $real ]]; then printf 'alias %s %s\n' "$unit" "$real"; else printf 'missing %s\n' "$unit"; fi
-    elif [[ ${is[Id]:-$unit} != "$unit" ]]; then
-      printf 'alias %s %s\n' "$unit" "${is[Id]}"
+      real=$(node_resolve_unit_alias "$unit.service")
+      if [[ -n $real ]]; then printf 'alias %s %s\n' "$unit" "${real%.service}"; else printf 'missing %s\n' "$unit"; fi
+    elif [[ ${is[Id]:-$unit} != "$unit"?(.service) ]]; then
+      printf 'alias %s %s\n' "$unit" "${is[Id]%.service}"
     elif [[ ${is[Type]:-} == oneshot && ${is[ExecStart]:-} == *'path='*'/true ;'* ]]; then
       # Report a unit that only runs /bin/true, like Debian's postgresql. Its NAME@INSTANCE units do the real work.
-      real=$(systemctl list-units --plain --no-legend --state=active "${unit%.service}@*" | awk '{ print $1 }' | xargs)
+      real=$(systemctl list-units --plain --no-legend --state=active "$unit@*" | sed 's/\.service .*//' | xargs)
       printf 'empty %s %s\n' "$unit" "$real"
     elif [[ ${is[Type]:-} == oneshot ]] ||
       [[ "${is[ActiveState]:-} ${is[MainPID]:-} ${is[RemainAfterExit]:-}" == 'active 0 yes' ]]; then

@@ -57,15 +57,15 @@ hand_units_over_to_pacemaker() {
 record_enabled_unit() { # NODE UNIT
   if was_unit_enabled "$1" "$2"; then return 0; fi
   mkdir -p "$WORK_DIR/backup"
-  echo "$1 $2" >>"$WORK_DIR/backup/enabled-units"
+  echo "$1 $(name_unit_file "$2")" >>"$WORK_DIR/backup/enabled-units"
   copy_state_files_to_nodes
 }
 
 # Pacemaker writes this drop-in when it starts a unit, and removes it when it stops the unit. A unit that it has only
 # found running lacks it. At the next shutdown, systemd would stop that unit while the node still holds the VIPs.
 node_stop_unit_after_pacemaker() { # UNIT
-  local file=/run/systemd/system/$1.d/50-pacemaker.conf
-  if [[ $1 != *.service || -e $file ]] || ! systemctl is-active --quiet "$1"; then return 0; fi
+  local file=/run/systemd/system/$1.service.d/50-pacemaker.conf
+  if [[ $1 == *.@(socket|mount|timer|path|target) || -e $file ]] || ! systemctl is-active --quiet "$1"; then return 0; fi
   printf '[Unit]\nBefore=pacemaker.service\n' | install -D -m 644 /dev/stdin "$file"
   systemctl daemon-reload
 }

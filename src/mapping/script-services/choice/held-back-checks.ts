@@ -21,7 +21,9 @@ export function considerEarlierPlan(
 /** A stored plan may have been edited or damaged. */
 function listAgentsOfEarlierPlan(earlierPlan: Plan | undefined): string[] {
   return (earlierPlan?.resources ?? []).flatMap((resource) =>
-    resource.kind === 'primitive' && typeof resource.agent === 'string' ? resource.agent : [],
+    resource.kind === 'primitive' && typeof resource.agent === 'string'
+      ? resource.agent.replace(/\.service$/, '')
+      : [],
   );
 }
 
