@@ -44,6 +44,9 @@ check_replicas() {
     while read -r node text; do
       report_failed_check "$clone on $node: $text"
     done < <(list_findings_about_copies problem)
+    while read -r node text; do
+      if [[ $quiet == yes ]]; then warn "$clone on $node: $text"; else report_failed_check "$clone on $node: $text"; fi
+    done < <(list_findings_about_copies slow)
     # Preflight has shown these warnings already.
     if [[ $quiet == yes ]]; then print=log; fi
     while read -r node text; do "$print" "note    $clone on $node: $text"; done < <(list_findings_about_copies warn)

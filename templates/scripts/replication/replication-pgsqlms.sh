@@ -37,8 +37,23 @@ node_inspect_pgsqlms() {
     node_query_postgres "select 'history ' || system_identifier || '-' || case when pg_is_in_recovery()
       then (select upper(lpad(to_hex(received_tli), 8, '0')) from pg_stat_wal_receiver)
       else left(pg_walfile_name(pg_current_wal_lsn()), 8) end from pg_control_system()" || true
+    if [[ $recovery == t ]]; then node_check_postgres_replay; fi
   fi
   node_check_postgres_settings
+}
+
+# A promotion first replays all WAL that the standby has received. A healthy standby needs a moment for that.
+node_check_postgres_replay() {
+  local received end=$((SECONDS + 5))
+  received=$(node_query_postgres 'select pg_last_wal_receive_lsn()') || return 0
+  while [[ $(node_query_postgres "select pg_last_wal_replay_lsn() < '$received'") == t ]]; do
+    if ((SECONDS >= end)); then
+      echo "slow the replay of the standby is more than 4 s behind, which would prolong a failover." \
+        "Look for a long query on the standby, a slow disk, or recovery_min_apply_delay."
+      return 0
+    fi
+    sleep 0.5
+  done
 }
 
 # pg_controldata shows "in production" for a running primary and for a fresh copy too. It means a crash only here, where
