@@ -10,9 +10,6 @@ import { isDatabaseWrapper } from './wrapped-agents.ts';
 /** A server that neither answers nor makes progress for this long has failed. It is the timeout of the monitors. */
 export const hangLimitS = 120;
 
-/** A Redis that has failed starts again after this time, when a current replica has long taken over. */
-export const redisRestartDelayS = 15;
-
 export interface DatabaseEvent {
   readonly title: string;
   /** The longest time without writes, if a replica is current. */
@@ -38,7 +35,7 @@ export function estimateDatabaseEvents(plan: PlanBody, { group, resource }: Foll
     { title: 'The disk of the primary is full', downtimeMs: intervalMs + crashMs },
     // The first monitor begins the count, and the last one finds it exceeded. Each waits some seconds for an answer.
     {
-      title: 'The server hangs (less if a check notices that)',
+      title: 'The server stops answering (less if a check notices that)',
       downtimeMs: timeoutMs + 3 * intervalMs + crashMs,
     },
   ];

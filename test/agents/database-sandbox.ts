@@ -8,7 +8,7 @@ export const roleStatuses = { replica: 0, givenUp: 5, stopped: 7, primary: 8, fa
 
 const clusterStubs = {
   attrd_updater: `while [ $# -gt 0 ]; do
-      case $1 in --name) name=$2 ;; --update) echo "$2" >"values/$name" ;; --delete) rm -f "values/$name" ;; --query) query=yes ;; esac
+      case $1 in --node) [ "$2" = db1 ] || other=$2- ;; --name) name=$2 ;; --update) echo "$2" >"values/$other$name" ;; --delete) rm -f "values/$name" ;; --query) query=yes ;; esac
       shift
     done
     if [ -n "$query" ] && [ "$name" = db-copy ]; then cat other-copy; fi
@@ -19,11 +19,13 @@ const clusterStubs = {
   crm_attribute: 'echo db2',
   crm_node: 'echo db1',
   crm_mon: 'cat status',
-  cibadmin: 'exit 1',
-  logger: ':',
+  logger: 'echo "$*" >>values/log',
 };
 
-/** Runs the wrapper of a database with the distribution's real agent. Pacemaker's tools are stubs that print files. */
+/**
+ * Runs the wrapper of a database with the distribution's real agent. cibadmin works on a file, and Pacemaker's other
+ * tools are stubs that print files.
+ */
 export class DatabaseSandbox extends AgentSandbox {
   readonly #parameters: Record<string, string> = {
     CRM_meta_on_node: 'db1',
@@ -39,6 +41,29 @@ export class DatabaseSandbox extends AgentSandbox {
     for (const name of ['values', 'records']) mkdirSync(this.pathOf(name));
     for (const name of ['other-copy', 'located', 'transition', 'status']) this.write(name, '');
     Object.assign(this.variables, { HA_SBIN_DIR: this.pathOf('bin'), KP_RECORD_DIR: this.pathOf('records') });
+    this.variables['CIB_file'] = this.pathOf('cib.xml');
+    this.writeCib();
+  }
+
+  writeCib({ constraints = '', attributeOfNode = '' } = {}): void {
+    const attributes = `<instance_attributes id="db1">${attributeOfNode}</instance_attributes>`;
+    this.write(
+      'cib.xml',
+      `<cib validate-with="none" epoch="1" num_updates="0" admin_epoch="0"><configuration><crm_config/>
+      <nodes><node id="1" uname="db1">${attributes}</node></nodes><resources/>
+      <constraints><rsc_colocation id="follows" rsc="VI_DB" with-rsc="db-clone"/>${constraints}</constraints>
+      </configuration><status/></cib>`,
+    );
+  }
+
+  /** Runs the notification with which Pacemaker announces that the primary moves from one node to another. */
+  announceMove(from: string, to: string): number | null {
+    return this.run('notify', {
+      CRM_meta_notify_type: 'pre',
+      CRM_meta_notify_operation: 'demote',
+      CRM_meta_notify_demote_uname: from,
+      CRM_meta_notify_promote_uname: to,
+    });
   }
 
   pathOf(name: string): string {

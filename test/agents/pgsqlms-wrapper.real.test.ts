@@ -1,5 +1,5 @@
 import { execFileSync, spawn, spawnSync } from 'node:child_process';
-import { appendFileSync, chmodSync, existsSync, mkdirSync, readFileSync, symlinkSync } from 'node:fs';
+import { appendFileSync, chmodSync, existsSync, mkdirSync, readFileSync, rmSync, symlinkSync } from 'node:fs';
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { findPostgresPrograms } from '../postgresql-programs.ts';
 import { requireRoot } from '../require-tool.ts';
@@ -44,6 +44,7 @@ describe.skipIf(!bindir || !requireRoot('the user postgres'))('the wrapper of Po
     appendFileSync(
       `${data}/postgresql.conf`,
       `listen_addresses = ''\nunix_socket_directories = '${sandbox.pathOf('server')}'\nfsync = off\nmax_connections = 4
+      archive_mode = on\narchive_command = 'test ! -e ../slow-archive || sleep 9'\nmax_standby_streaming_delay = -1
       primary_conninfo = 'host=/nonexistent application_name=db1'\n`,
     );
     // A standby refuses to start with fewer connections than its control file has.
@@ -54,6 +55,7 @@ describe.skipIf(!bindir || !requireRoot('the user postgres'))('the wrapper of Po
 
   beforeEach(() => {
     sandbox.write('located', '');
+    if (query('select pg_is_in_recovery()') === 'f') return;
     expect(sandbox.run('start')).toBe(0);
     control('promote');
     expect(sandbox.run('monitor')).toBe(roleStatuses.primary);
@@ -76,6 +78,66 @@ describe.skipIf(!bindir || !requireRoot('the user postgres'))('the wrapper of Po
     expect(readFileSync(sandbox.pathOf('server/log'), 'utf8')).toMatch(
       /too many clients.*entering standby mode/s,
     );
+  });
+
+  it('does not let a demotion wait for an archive that is behind, and says what the archive lacks', () => {
+    sandbox.write('server/slow-archive', '');
+    for (let n = 0; n < 5; n++) query('insert into records values (1); select pg_switch_wal()');
+    const status = sandbox.run('demote');
+    rmSync(sandbox.pathOf('server/slow-archive'));
+    expect([status, query('select pg_is_in_recovery()')]).toEqual([0, 't']);
+    expect(sandbox.readAttribute('log')).toMatch(/the WAL archive of db lacks [4-6] segments/);
+  });
+
+  it('writes a checkpoint before a move, while it still serves', () => {
+    const findCheckpoint = () => query('select checkpoint_lsn from pg_control_checkpoint()');
+    query('checkpoint');
+    const before = findCheckpoint();
+    expect([sandbox.announceMove('db1', 'db2'), query('select pg_is_in_recovery()')]).toEqual([0, 'f']);
+    expect(findCheckpoint()).not.toBe(before);
+  });
+
+  it('waits for the checks of a server that has recovered from the crash of a session', async () => {
+    await expect
+      .poll(() => query("select now() - pg_postmaster_start_time() > '4s'"), { interval: 500 })
+      .toBe('t');
+    query("copy (select 1) to program 'kill -9 $PPID'");
+    // The scheduler wants the demotion until it has been asked twice.
+    const simulator =
+      '#!/bin/sh\necho asked >>"$0.calls"\n[ "$(wc -l <"$0.calls")" -gt 2 ] || echo " * Demote db:0"\n';
+    const calls = `${sandbox.writeExecutable('bin/crm_simulate', simulator)}.calls`;
+    expect([sandbox.announceMove('db1', 'db2'), query('select pg_is_in_recovery()')]).toEqual([0, 'f']);
+    expect(readFileSync(calls, 'utf8')).toBe('asked\n'.repeat(3));
+  });
+
+  it('ends a query that blocks the replay on the standby that will take over', async () => {
+    const other = sandbox.pathOf('server/other');
+    const askOther = (statement: string) => run([...buildQuery(statement), '-p', '5433']);
+    expect(sandbox.run('demote')).toBe(0);
+    run(asPostgres('pg_basebackup', '-h', sandbox.pathOf('server'), '-N', '-c', 'fast', '-D', other));
+    rmSync(`${other}/standby.signal`, { force: true });
+    run(asPostgres('pg_ctl', '-D', other, '-l', '/dev/null', '-o', '-p 5433', 'start'));
+    try {
+      query(
+        `alter system set primary_conninfo = 'host=${sandbox.pathOf('server')} port=5433 application_name=db1'`,
+      );
+      control('reload');
+      askOther('create table report (n int)');
+      await expect.poll(() => query('select count(*) from report'), { interval: 500 }).toBe('0');
+      spawn('runuser', buildQuery('select pg_sleep(99), count(*) from report'), {
+        cwd: '/',
+        stdio: 'ignore',
+      });
+      await expect
+        .poll(() => query("select count(*) from pg_stat_activity where wait_event = 'PgSleep'"))
+        .toBe('1');
+      askOther('drop table report');
+      await expect.poll(() => query('select count(*) from pg_locks where not granted')).toBe('1');
+      expect(sandbox.announceMove('db2', 'db1')).toBe(0);
+      await expect.poll(() => query("select count(*) from pg_tables where tablename = 'report'")).toBe('0');
+    } finally {
+      run(asPostgres('pg_ctl', '-D', other, '-m', 'immediate', 'stop'));
+    }
   });
 
   it('recovers a crashed primary before it demotes it', async () => {

@@ -1,5 +1,5 @@
 import { execFileSync, spawn, spawnSync } from 'node:child_process';
-import { chmodSync, existsSync, readFileSync } from 'node:fs';
+import { chmodSync, existsSync, readFileSync, rmSync } from 'node:fs';
 import { type AddressInfo, connect, createServer } from 'node:net';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { requireRoot, requireTool } from '../require-tool.ts';
@@ -29,6 +29,31 @@ async function fillServer() {
   return socket;
 }
 
+/** A server starts with an old copy if nothing proves otherwise. The guard or the administrator then accepts it. */
+function startAsPrimary(): void {
+  expect(sandbox.run('start')).toBe(0);
+  sandbox.write('values/db-copy', 'current');
+  rmSync(sandbox.pathOf('records/db.lost'), { force: true });
+  expect(sandbox.run('promote')).toBe(0);
+}
+
+function restartWith(line: string): void {
+  expect(sandbox.run('stop')).toBe(0);
+  sandbox.write('redis.conf', `${readFileSync(sandbox.pathOf('redis.conf'))}${line}\n`);
+  startAsPrimary();
+}
+
+async function crash(): Promise<void> {
+  signal('SIGKILL');
+  await expect.poll(() => sandbox.run('monitor')).toBe(roleStatuses.failedPrimary);
+}
+
+/** Starts the server again, and returns the mark of its copy and whether the guard is told of a loss. */
+function restartAndJudge(actions = ['demote', 'stop', 'start']) {
+  for (const action of actions) expect(sandbox.run(action)).toBe(0);
+  return [sandbox.readAttribute('db-copy'), existsSync(sandbox.pathOf('records/db.lost'))];
+}
+
 describe.skipIf(!requireTool('redis-server') || !requireRoot('the user redis'))(
   'the wrapper of Redis',
   () => {
@@ -45,11 +70,8 @@ describe.skipIf(!requireTool('redis-server') || !requireRoot('the user redis'))(
         rundir: sandbox.pathOf('run'),
         port: `${port}`,
       });
-      expect([sandbox.run('probe'), sandbox.run('start'), sandbox.run('promote')]).toEqual([
-        roleStatuses.stopped,
-        0,
-        0,
-      ]);
+      expect(sandbox.run('probe')).toBe(roleStatuses.stopped);
+      startAsPrimary();
     });
 
     afterEach(() => {
@@ -109,14 +131,84 @@ describe.skipIf(!requireTool('redis-server') || !requireRoot('the user redis'))(
       expect(existsSync(sandbox.pathOf(path))).toBe(false);
     });
 
-    it('starts a crashed primary without persistence as an old replica, which feeds no other server', async () => {
-      sandbox.write('records/db.unsaved', 'running dump.rdb\n');
-      signal('SIGKILL');
-      await expect.poll(() => sandbox.run('monitor')).toBe(roleStatuses.failedPrimary);
-      expect([sandbox.run('demote'), sandbox.run('start')]).toEqual([0, 0]);
+    it('starts a crashed primary as an old replica, even with a snapshot from after its last answer', async () => {
+      const socket = await fillServer();
+      expect(sandbox.run('monitor')).toBe(roleStatuses.primary);
+      socket.write('save\r\n');
+      await new Promise((resolve) => socket.once('data', resolve));
+      await crash();
+      expect(restartAndJudge()).toEqual(['old', true]);
       expect(ask('role')).toMatch(/^slave/);
       expect(ask('info', 'commandstats')).not.toMatch(/slaveof|replicaof/);
-      expect(sandbox.readAttribute('db-copy')).toBe('old');
+      expect(sandbox.run('promote')).toBe(1);
+    });
+
+    it('takes only the snapshot of an orderly stop for all data, and only until the next start', () => {
+      expect(restartAndJudge()).toEqual(['current', false]);
+      signal('SIGKILL');
+      expect(restartAndJudge(['start'])).toEqual(['old', true]);
+      restartWith('save ""');
+      expect(restartAndJudge()).toEqual(['old', true]);
+    });
+
+    it('trusts an append-only file after a crash, if the server loads it and no replica can take over', async () => {
+      ask('config', 'set', 'appendonly', 'yes');
+      await expect
+        .poll(() => sandbox.run('monitor') && existsSync(sandbox.pathOf('records/db.saved')))
+        .toBe(true);
+      await crash();
+      expect(restartAndJudge()).toEqual(['old', true]);
+      restartWith('appendonly yes');
+      await crash();
+      expect(restartAndJudge()).toEqual(['current', false]);
+      expect(sandbox.run('promote')).toBe(0);
+      sandbox.write('other-copy', 'name="db-copy" host="db2" value="current"\n');
+      await crash();
+      expect(restartAndJudge()).toEqual(['old', false]);
+    });
+
+    it('finds a primary whose pid file is gone, and stops it', () => {
+      rmSync(sandbox.pathOf('run/redis-server.pid'));
+      expect(sandbox.run('monitor')).toBe(roleStatuses.primary);
+      rmSync(sandbox.pathOf('run/redis-server.pid'));
+      expect([sandbox.run('stop'), ask('ping')]).toEqual([0, '']);
+    });
+
+    it('cancels a move by hand that no replica can take, but no move after a failure', () => {
+      const announce = (constraints: string) => {
+        sandbox.writeCib({ constraints });
+        expect(sandbox.announceMove('db1', 'db2')).toBe(0);
+        return readFileSync(sandbox.pathOf('cib.xml'), 'utf8').includes('cli-');
+      };
+      const location = (id: string, rsc: string, node: string) =>
+        `<rsc_location id="cli-${id}" rsc="${rsc}" node="${node}"/>`;
+      const lifetime = '<rule id="rule"><expression id="node" attribute="#uname" value="db1"/></rule>';
+      const moves = [
+        location('ban-db-clone-on-db1', 'db-clone', 'db1'),
+        location('prefer-VI_DB', 'VI_DB', 'db2'),
+        `<rsc_location id="cli-ban-db-clone-on-db1" rsc="db-clone">${lifetime}</rsc_location>`,
+      ];
+      const others = [
+        location('prefer-db-clone', 'db-clone', 'db1'),
+        location('ban-web-on-db1', 'web', 'db1'),
+      ];
+      expect([...moves, ...others].map(announce)).toEqual([false, false, false, true, true]);
+      expect(ask('role')).toMatch(/^master/);
+    });
+
+    it('marks a replica as old that has not confirmed the last write before a standby', () => {
+      sandbox.write('other-copy', 'name="db-copy" host="db2" value="current"\n');
+      const parameters = [
+        'redis',
+        'redis-cli',
+        sandbox.pathOf('run'),
+        'redis.sock',
+        sandbox.pathOf('redis.conf'),
+      ];
+      sandbox.write('state/replica-guard-db-guard.state.parameters', `${parameters.join('\n')}\n`);
+      expect([sandbox.announceMove('db1', 'db2'), sandbox.readAttribute('db2-db-copy')]).toEqual([0, '']);
+      sandbox.writeCib({ attributeOfNode: '<nvpair id="standby" name="standby" value="on"/>' });
+      expect([sandbox.run('demote'), sandbox.readAttribute('db2-db-copy')]).toEqual([0, 'old']);
     });
 
     it('follows a new primary without a pause, and without waiting for the synchronisation', () => {
@@ -154,7 +246,7 @@ describe.skipIf(!requireTool('redis-server') || !requireRoot('the user redis'))(
         await expect.poll(() => ask('info', 'persistence')).toContain('aof_rewrite_in_progress:0');
       };
       try {
-        expect([sandbox.run('start'), sandbox.run('promote')]).toEqual([0, 0]);
+        startAsPrimary();
         // Only a file that a rewrite has opened gets the gap.
         await rewrite('bgrewriteaof');
         ask('set', 'large', 'x'.repeat(100_000));

@@ -1,6 +1,6 @@
 // The cluster and the servers are stubs here, so that each decision can be tested. `prove:data` uses the real ones.
 
-import { mkdirSync, readFileSync, renameSync, rmSync, utimesSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { AgentSandbox } from './agent-sandbox.ts';
@@ -24,32 +24,32 @@ beforeEach(() => {
     crm_resource: 'if [ "$1" = --locate ]; then cat located; else echo client; fi',
     crm_attribute: 'echo "$4=$6" >>record',
     client: 'cat info',
-    readlink: 'pwd',
     ip: ':',
+    ss: 'cat sockets',
     logger: ':',
     sync: ':',
     sleep: '[ ! -e later ] || mv later info',
   };
   for (const [name, text] of Object.entries(stubs))
     sandbox.writeExecutable(`bin/${name}`, `#!/bin/sh\ncd ${sandbox.folder}\n${text}\n`);
-  write('located', '');
+  for (const name of ['located', 'sockets']) write(name, '');
   sandbox.runAction('start');
 });
 afterEach(() => sandbox.close());
 
-function setServer(role: 'master' | 'slave', { position = 100, received = -1, aof = 1 } = {}) {
+function setServer(role: 'master' | 'slave', { position = 100, received = -1 } = {}) {
   const replica = `slave0:ip=192.0.2.2,port=6379,state=online,offset=${received},lag=0`;
-  const lines = [`process_id:${process.pid}`, 'run_id:a', 'tcp_port:6379', 'loading:0', `aof_enabled:${aof}`];
+  const lines = [`process_id:${process.pid}`, 'run_id:a', 'tcp_port:6379', 'loading:0'];
   lines.push(`role:${role}`, ...(received < 0 ? [] : [replica]), `master_repl_offset:${position}`);
-  if (received >= 0) lines.push('id=7 addr=192.0.2.2:40000 laddr=192.0.2.1:6379 flags=S');
+  if (role === 'slave') lines.push('master_port:6379', 'master_link_status:up');
   write('info', lines.join('\r\n'));
 }
 
-function becomePrimary(aof = 1) {
+function becomePrimary() {
   write('db-copy/db1', 'current');
-  write('db-last-promotion/db2', '0 - 192.0.2.2');
+  write('db-last-promotion/db2', '0 - 192.0.2.2 @192.0.2.2:40000');
   write('located', 'resource db is running on: db1 Promoted');
-  setServer('master', { received: 100, aof });
+  setServer('master', { received: 100 });
   monitor();
   expect(markOf('db2')).toBe('current');
 }
@@ -110,27 +110,38 @@ describe('the guard on the primary', () => {
     expect([markOf('db1'), markOf('db2')]).toEqual(['current', 'old']);
   });
 
-  it('waits at its stop until a replica that has just stalled is old', () => {
-    letTimePass(3);
-    setServer('master', { position: 200, received: 100 });
-    sandbox.runAction('stop', { max_lag: '10' });
-    expect(markOf('db2')).toBe('old');
+  it('confirms a planned move only when a replica has the last write', () => {
+    setServer('master', { position: 200, received: 200 });
+    renameSync(pathOf('info'), pathOf('later'));
+    setServer('master', { position: 200, received: 199 });
+    expect([sandbox.runAction('confirm-replicas').status, markOf('db2')]).toEqual([0, 'current']);
   });
 
+  const overload = 'ERR max number of clients reached';
+  const flowing = 'ESTAB 0 0 lastsnd:4 lastrcv:900';
+
   it.each([
-    ['flows', 'ESTAB 0 0 bytes_acked:9', 'current'],
-    ['is stuck', 'ESTAB 0 9 backoff:3', 'old'],
-    ['is closed', '', 'old'],
-  ])('judges a connection that %s while the primary refuses the guard', (_, socket, mark) => {
-    sandbox.writeExecutable('bin/ss', `#!/bin/sh\n[ "$5" != 192.0.2.2:40000 ] || echo ${socket}\n`);
-    mkdirSync(pathOf('db-trouble'));
-    write('db-trouble/db1', 'refuses new connections');
-    write('info', 'ERR max number of clients reached');
-    monitor(slow);
+    ['is stuck', `${flowing} backoff:3`],
+    ['is full', `${flowing} notsent:9`],
+    ['gets no answer', 'ESTAB 0 0 lastsnd:4 lastrcv:5000'],
+    ['is closed', ''],
+  ])('finds a replica old while its stream %s under overload, and current again afterwards', (_, socket) => {
+    sandbox.writeExecutable('bin/ss', `#!/bin/sh\n[ "$5" != 192.0.2.2:40000 ] || cat ${pathOf('sockets')}\n`);
+    write('info', overload);
+    const marks = [flowing, socket, flowing].map((text) => {
+      writeFileSync(pathOf('sockets'), text);
+      monitor();
+      return markOf('db2');
+    });
+    expect(marks).toEqual(['current', 'old', 'current']);
+  });
+
+  it('leaves the replica current if its stream ends because the overloaded primary has crashed', () => {
+    writeFileSync(pathOf('sockets'), '');
+    write('info', overload);
+    write('later', 'Could not connect to Redis at redis.sock: Connection refused');
+    monitor();
     expect(markOf('db2')).toBe('current');
-    letTimePass(146, 'connections');
-    monitor(slow);
-    expect(markOf('db2')).toBe(mark);
   });
 
   it('leaves the replica current while the primary does not answer', () => {
@@ -178,8 +189,6 @@ describe('the guard after a boot', () => {
     for (const node of ['db1', 'db2']) write(`db-copy/${node}`, 'current');
     write('db-last-promotion/db2', '7 db2');
     write('located', 'resource db is running on: db1 Promoted');
-    mkdirSync(pathOf('db-trouble'));
-    write('db-trouble/db1', 'refuses new connections');
     write('info', 'ERR max number of clients reached');
     monitor();
     expect(markOf('db2')).toBe('old');
@@ -194,19 +203,21 @@ describe('the guard after a boot', () => {
     expect(markOf('db2')).toBe('current');
   });
 
-  it.each([
-    { event: 'an orderly stop with a snapshot', stops: true, ageS: 0, mark: 'current' },
-    { event: 'an orderly stop without a snapshot', stops: true, ageS: 600, mark: 'old' },
-    { event: 'a power loss', stops: false, ageS: 0, mark: 'old' },
-  ])('finds a Redis without an append-only file $mark after $event', ({ stops, ageS, mark }) => {
-    becomePrimary(0);
-    if (stops) sandbox.runAction('stop');
-    write('dump.rdb', '');
-    utimesSync(pathOf('dump.rdb'), 0, Date.now() / 1000 - ageS);
+  it('does not trust the last primary after it has lost its data', () => {
+    becomePrimary();
+    write('disk/db.lost', 'lost');
     bootAlone();
     write('db-last-promotion/db2', '0 -');
     monitor();
-    expect(markOf('db1')).toBe(mark);
+    expect(markOf('db1')).toBe('old');
+  });
+
+  it('reports the stream of a replica, also while that replica refuses the guard', () => {
+    write('sockets', `0 0 192.0.2.1:40000 192.0.2.2:6379 users:(("redis-server",pid=${process.pid},fd=9))`);
+    bootAlone();
+    write('info', 'ERR max number of clients reached');
+    monitor();
+    expect(readFileSync(pathOf('db-last-promotion/db1'), 'utf8')).toBe('0 - @192.0.2.1:40000\n');
   });
 
   it('lets an old copy be promoted when the administrator accepts it, unless a primary runs', () => {

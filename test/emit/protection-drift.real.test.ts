@@ -37,9 +37,9 @@ const addMeta = (name: string, value: string): string =>
 
 const edits: readonly (readonly [pattern: RegExp, replacement: string, complaint: string])[] = [
   [/(name="notify" value=)"true"/, '$1"false"', 'db-clone no longer has notify=true'],
-  [/<nvpair [^>]*"priority-fencing-delay"[^>]*>/, '', 'no longer has priority-fencing-delay=10s'],
+  [/<nvpair [^>]*"priority-fencing-delay"[^>]*>/, '', 'no longer has priority-fencing-delay=4s'],
   [/<nvpair [^>]*"wait_last_known_master"[^>]*>/, '', 'db no longer has wait_last_known_master=true'],
-  [/<nvpair id="db-clone[^>]*"migration-threshold"[^>]*>/, '', 'no longer has migration-threshold=1'],
+  [/<nvpair id="db-clone[^>]*"failure-timeout"[^>]*>/, '', 'no longer has failure-timeout=15s'],
   [/(first-action="promote".*)Mandatory/, '$1Optional', 'and has kind=Optional'],
   [/ with-rsc-role="Promoted"/, '', 'and lacks with-rsc-role=Promoted'],
   [/"ne" value="current"/, '"eq" value="old"', 'db-only-current no longer has its planned form'],

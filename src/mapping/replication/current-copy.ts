@@ -83,7 +83,7 @@ export function describeLimitOfLoss({
       : `Only a current copy is promoted, so a failover loses at most ${maxLagS} s of acknowledged writes. If no copy ` +
         'is current, the database stays down, and check.sh prints the command that accepts the loss.';
   return (
-    `${limit} An orderly move with healthy replication loses nothing. The limit has three exceptions. A primary that ` +
+    `${limit} A planned move loses nothing. The limit has three exceptions. A primary that ` +
     'is cut off also loses what it acknowledges until it is fenced. A primary that is slow to answer delays the check ' +
     'of its replicas. Nothing checks them in maintenance mode.'
   );

@@ -1,6 +1,6 @@
 // This file has what kp2pcm knows about the agents for DRBD, PostgreSQL and Redis. All agents share one translation.
 
-import { hangLimitS, redisRestartDelayS } from '../../plan/database-events.ts';
+import { hangLimitS } from '../../plan/database-events.ts';
 import type { ReplicationProduct } from '../../plan/replication.ts';
 
 type Values = Readonly<Record<string, string>>;
@@ -20,12 +20,6 @@ export interface ReplicationProfile {
   /** What the death of the primary or a network cut does to acknowledged writes, and how a node rejoins. */
   readonly risk: string;
 }
-
-/**
- * With this, the first failure moves the primary away. A restart in place would promote a server that has lost what it
- * had only in memory, and the replicas would then copy that state.
- */
-const neverRestartedInPlace: Values = { 'migration-threshold': '1' };
 
 /** The wrappers of the databases end an action that makes no progress, so a large database can have this much time. */
 const whileProgressingS = 1800;
@@ -48,9 +42,10 @@ export const replicationProfiles: Readonly<Record<ReplicationProduct, Replicatio
       monitor: hangLimitS,
       start: whileProgressingS,
       stop: 600,
-      promote: 30,
+      promote: whileProgressingS,
       demote: whileProgressingS,
-      notify: 60,
+      // Before a move, the standby replays its WAL and the primary writes a checkpoint.
+      notify: whileProgressingS,
     },
     needsGuard: true,
     // pgsqlms cancels a move by failing the promotion. Pacemaker does not promote that node until the failure expires.
@@ -64,34 +59,36 @@ export const replicationProfiles: Readonly<Record<ReplicationProduct, Replicatio
       'If a standby has taken over from a primary that could not be shut down, you must rebuild that copy as a standby.',
   },
   Redis: {
-    // A promotion waits until the server has loaded its data. The wrapper's notify action only leaves a note.
+    // A promotion waits until the server has loaded its data. Before a move, the notify action waits for the replicas.
     timeoutsS: {
       monitor: hangLimitS,
       start: 120,
       stop: 600,
       promote: whileProgressingS,
       demote: whileProgressingS,
-      notify: 15,
+      notify: whileProgressingS,
     },
     needsGuard: true,
     // After all nodes were down, the agent then promotes only the last primary. It also no longer gives a replica a
     // higher promotion score than the primary.
     parameters: { wait_last_known_master: 'true' },
-    // When the failure has expired, the server starts again, as a replica.
-    meta: { ...neverRestartedInPlace, 'failure-timeout': `${redisRestartDelayS}s` },
+    // A server that has failed starts again at once, as a replica. A start that fails is repeated after this time.
+    meta: { 'failure-timeout': '15s' },
     preparation:
       'The agent reaches Redis only through a Unix socket. If redis.conf has no `unixsocket`, add it, which needs ' +
       'one restart of each server. systemd must not start Redis at boot.',
     risk:
       'Redis replicates asynchronously. Without `appendonly yes`, a power loss of all nodes loses the writes since ' +
-      'the last snapshot. ' +
+      'the last snapshot, and the cluster waits until you choose a copy. ' +
       'A server that has crashed, or whose node was fenced, rejoins by itself as a replica, and its own data is then replaced.',
   },
 };
 
 export const profileOfOtherAgents: ReplicationProfile = {
   timeoutsS: { monitor: 60, start: 120, stop: 120, promote: 120, demote: 120, notify: 90 },
-  meta: neverRestartedInPlace,
+  // The first failure moves the primary away. A restart in place could promote a server that has lost what it had only
+  // in memory, and the replicas would then copy that state.
+  meta: { 'migration-threshold': '1' },
   preparation:
     'kp2pcm does not know this agent, so none of the following is checked. The replication must be healthy. ' +
     'Nothing but the cluster may start the servers or change their roles. The agent must recognise servers that it ' +

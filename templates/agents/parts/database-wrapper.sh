@@ -2,7 +2,7 @@
 # of the distribution's agent, and runs it. These agents take a server that refuses a connection for a failed one, and
 # wait for a dead one until the action times out. So the wrapper looks at the server first.
 #
-# A wrapper defines `start`, `stop`, `promote`, `demote`, `notify`, and these functions:
+# A wrapper defines `start`, `stop`, `promote`, `demote`, those that parts/database-handover.sh names, and these functions:
 #   is_alive                True if the server's process exists.
 #   ask_server              Prints `answers`, or `silent` if the server is not ready within answer_limit.
 #   print_progress          Prints anything that changes while the server recovers or shuts down.
@@ -24,6 +24,10 @@ answer_limit=3
 stall_limit=45
 # A server that does not answer gets this many seconds to finish its work, once Pacemaker has chosen another primary.
 handover_limit=10
+
+. parts/copy-records.sh
+
+. parts/database-handover.sh
 
 read_state() { cat "$state_file.$1" 2>/dev/null; } # NAME
 
@@ -68,7 +72,7 @@ give_up() { # WHAT-THE-SERVER-DOES
 # Remembers the role for the times when the server cannot be asked.
 record_role() { # EXIT-CODE-OF-THE-MONITOR
   echo "$1" >"$state_file.role"
-  rm -f "$state_file.progress"
+  rm -f "$state_file.progress" "$state_file.waited"
 }
 
 is_stalled_for() { # SECONDS
@@ -91,6 +95,7 @@ is_other_node_chosen() {
 wait_for_answer() {
   read_clock
   next_look=$((now + handover_limit))
+  if [ -e "$state_file.waited" ]; then next_look=$now; fi
   while is_alive; do
     if [ "$(ask_server)" != silent ]; then return 0; fi
     if is_stalled_for "$stall_limit"; then return 1; fi
@@ -103,10 +108,6 @@ wait_for_answer() {
   return 1
 }
 
-wait_for_exit() {
-  while is_alive; do sleep 0.1; done
-}
-
 # A wrapper can override this function, which runs once a second while `run_while_server_progresses` waits.
 help_server() { :; }
 
@@ -114,6 +115,7 @@ help_server() { :; }
 run_while_server_progresses() { # COMMAND...
   "$@" &
   job=$! ticks=0
+  rm -f "$state_file.progress"
   while kill -0 "$job" 2>/dev/null; do
     sleep 0.1
     ticks=$((ticks + 1))
@@ -173,9 +175,26 @@ fail_if_server_hangs() {
   record_role "$role"
 }
 
+# A wrapper can override this function, which runs before the monitor reports a failed primary.
+give_way_to_replica() { :; }
+
 fail_monitor() { # WHAT-THE-SERVER-DOES
-  if [ "$(read_state role)" = "$OCF_RUNNING_PROMOTED" ]; then fail "$OCF_FAILED_PROMOTED" "$1"; fi
-  fail "$OCF_ERR_GENERIC" "$1"
+  if [ "$(read_state role)" != "$OCF_RUNNING_PROMOTED" ]; then fail "$OCF_ERR_GENERIC" "$1"; fi
+  give_way_to_replica
+  fail "$OCF_FAILED_PROMOTED" "$1"
+}
+
+mark_copy_as_old() { # NODE REASON
+  logger -t kp2pcm -- "the copy of $id on $1 is old: $2"
+  attrd_updater --node "$1" --name "$id-copy" --update old
+}
+
+# The scheduler learns of a new mark with a short delay, and may have ordered the promotion before.
+refuse_to_promote_old_copy() {
+  if list_attribute_values "$id-copy" | grep -qxF "$this_node old"; then
+    echo 'ocf-exit-reason:this copy has just become old' >&2
+    exit "$OCF_ERR_GENERIC"
+  fi
 }
 
 main() { # ACTION
@@ -186,8 +205,8 @@ main() { # ACTION
   case ${1:-} in start | stop | monitor | promote | demote | notify) mkdir -p "$state_folder" ;; *) exec "$agent" "$@" ;; esac
   case $1 in
     start | demote) "$1" && record_role "$OCF_SUCCESS" ;;
-    promote) promote && record_role "$OCF_RUNNING_PROMOTED" ;;
-    stop) stop && rm -f "$state_file.role" "$state_file.progress" ;;
+    promote) refuse_to_promote_old_copy && promote && record_role "$OCF_RUNNING_PROMOTED" ;;
+    stop) stop && rm -f "$state_file.role" "$state_file.progress" "$state_file.waited" ;;
     *) "$1" ;;
   esac
 }

@@ -31,7 +31,7 @@ mark_adopted_primaries() {
 
 # The files may be left from an earlier migration. Pacemaker writes the attribute to the CIB with a short delay.
 node_reset_mark_of_copy() { # DATABASE current|old
-  rm -f "/var/lib/kp2pcm/$1".{last-promotion,unsaved}
+  rm -f "/var/lib/kp2pcm/$1".{last-promotion,lost}
   attrd_updater --name "$1-copy" --update "$2"
   for _ in {1..50}; do
     if [[ $(crm_attribute --node "$this_node" --name "$1-copy" --lifetime reboot --query --quiet 2>/dev/null) == "$2" ]]; then

@@ -1,6 +1,6 @@
 # Reads what ocf:kp2pcm:replica-guard has found: which copies of a database are current, and so may be promoted.
 add_hook before_vip_checks explain_missing_primaries
-add_hook more_checks check_replicas_are_current
+add_hook more_checks report_troubled_copies check_replicas_are_current
 
 list_guarded_databases() {
   local id
@@ -41,6 +41,14 @@ report_troubled_servers() { # DATABASE
   done < <(list_values_of_node_attribute "$1-trouble")
 }
 
+# The user's checks of such a server fail too. That is only a consequence, so the cause is reported before them.
+report_troubled_copies() {
+  local database
+  for database in $(list_guarded_databases); do
+    if [[ -n $(list_promoted_nodes "$database-clone" "$this_node") ]]; then report_troubled_servers "$database"; fi
+  done
+}
+
 # Names the cause first, and then the remedy that loses nothing. The command that accepts a loss comes last. It is left
 # out if no server runs, because it would have no effect.
 explain_missing_primaries() {
@@ -68,7 +76,8 @@ explain_wait_for_current_copy() { # DATABASE "OLD-NODE..." "CURRENT-NODE..." "NO
   if [[ -n $3 ]]; then
     # Redis would overwrite a current copy that still runs, and pgsqlms would refuse to promote an older one beside it.
     first="pcs node standby $3 --wait && "
-    reason="The copy on $3 is current, but is not promoted. Look for a failed check, a ban or standby in pcs status --full."
+    reason="The copy on $3 is current, but is not promoted. Look for a failed check or a standby in pcs status --full."
+    reason+=" Remove a ban with: pcs resource clear $1-clone."
     reason+=" If its promotion has failed, put $2 on standby, run pcs resource cleanup, and end the standby."
     risk+=" The command leaves $3 on standby, so that you can save its data."
   elif [[ $last == */unsaved ]]; then
@@ -95,7 +104,6 @@ check_replicas_are_current() {
   local remedy="Repair the replication. On the primary's node, journalctl -t kp2pcm says since when"
   for database in $(list_guarded_databases); do
     if [[ -z $(list_promoted_nodes "$database-clone" "$this_node") ]]; then continue; fi
-    report_troubled_servers "$database"
     while old=$(list_guarded_copies "$database" old) && [[ -n $old ]] && ((SECONDS < end)); do sleep 1; done
     run_check_and_print_ok_or_failure "each copy of $database in the cluster is current" \
       "$database cannot fail over to $old, because that copy is not current. $remedy" test -z "$old"
