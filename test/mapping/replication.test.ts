@@ -8,7 +8,10 @@ import { emitArtefacts } from '../../src/emit/artefacts.ts';
 import type { Translation } from '../../src/pipeline/input-and-result.ts';
 import { translate } from '../../src/pipeline/run-stages.ts';
 import { getResourceLookupTables } from '../../src/plan/contents.ts';
-import { findLongestFencingDelayMs } from '../../src/plan/downtime-by-event.ts';
+import {
+  estimateFailoverWithFencingDelayMs,
+  findLongestFencingDelayMs,
+} from '../../src/plan/downtime-by-event.ts';
 import type { Plan } from '../../src/plan/plan.ts';
 import { useTemporaryDirectory } from '../cli/cli-run.ts';
 import { parseKp2pcmYaml } from '../companion/companion-of.ts';
@@ -122,20 +125,35 @@ describe('the fencing race of a pair', () => {
   it('is won by the node of the primary, and by no fixed node', () => {
     const devices = 'fencing: { devices: { a: { kind: xvm, nodes: n1 }, b: { kind: xvm, nodes: n2 } } }\n';
     const result = translateYaml(devices + follow(drbd));
-    expect(findDelay(result)).toBe('10s');
+    expect(findDelay(result)).toBe('4s');
     expect(findResource(result, 'VI_1')?.meta['priority']).toBe('1');
     expect(JSON.stringify(getPlan(result).resources)).not.toContain('pcmk_delay');
-    expect(findLongestFencingDelayMs(getPlan(result))).toBe(10_000);
+    expect(findLongestFencingDelayMs(getPlan(result))).toBe(4000);
+  });
+
+  it('gives a slower or unknown device more time', () => {
+    const delays = ['kind: ipmi, parameters: { ip: 192.0.2.9 }', 'agent: fence_other'].map((device) =>
+      findDelay(
+        translateYaml(`fencing: { devices: { a: { ${device}, nodes: [n1, n2] } } }\n${follow(drbd)}`),
+      ),
+    );
+    expect(delays).toEqual(['8s', '10s']);
+  });
+
+  it('does not happen with a quorum device, so that a dead primary is replaced within 8 s', () => {
+    const result = translateYaml(`cluster: { quorum-device: q }\n${fencing}${follow(redis)}`);
+    expect(findLongestFencingDelayMs(getPlan(result))).toBe(0);
+    expect(estimateFailoverWithFencingDelayMs(getPlan(result))).toBeLessThanOrEqual(8000);
   });
 
   it('is won by the primary in spite of a delay of a device', () => {
     const devices =
       'fencing: { devices: { a: { kind: xvm, nodes: n1, delay: 15s }, b: { kind: xvm, nodes: n2 } } }\n';
-    expect(findDelay(translateYaml(devices + follow(drbd)))).toBe('25s');
+    expect(findDelay(translateYaml(devices + follow(drbd)))).toBe('19s');
   });
 
   it('is won by the primary of a clone that the user has created', () => {
-    expect(findDelay(translateYaml(`${fencing}instances: { VI_1: { follows: own-clone } }`))).toBe('10s');
+    expect(findDelay(translateYaml(`${fencing}instances: { VI_1: { follows: own-clone } }`))).toBe('4s');
   });
 });
 

@@ -18,7 +18,7 @@ import { pacemakerFindings } from '../findings.ts';
 import type { MovingGroup } from '../model/moving-group.ts';
 import { decideWhichResourceAgentsToUse } from '../profile.ts';
 import type { Rule, RuleContext } from '../rule.ts';
-import { findQuorumDeviceHost, isFencingEnabled } from '../rule.ts';
+import { chooseFencingMode, findQuorumDeviceHost, isFencingEnabled } from '../rule.ts';
 import {
   avoidsSchedulerPause,
   estimateDowntime,
@@ -140,6 +140,24 @@ function shortenTokenForVote(context: RuleContext, tokenMs: number): number {
 const minTokenWithFencingMs = 3000;
 
 /**
+ * The minimum for a primary with fencing devices, whose promotion adds to the downtime. A node may then pause for 3.2 s,
+ * about as long as with Keepalived's default timers.
+ */
+const minTokenWithPrimaryMs = 1600;
+
+function getShortestSafeToken(context: RuleContext): { readonly tokenMs: number; readonly reason?: string } {
+  if (!isFencingEnabled(context)) return { tokenMs: shortestTokenMs };
+  const [tokenMs, source] =
+    chooseFencingMode(context) === 'devices' && context.groups.some(({ following }) => following)
+      ? [minTokenWithPrimaryMs, `${minTokenWithPrimaryMs} ms`]
+      : [minTokenWithFencingMs, 'Corosync’s default'];
+  return {
+    tokenMs,
+    reason: `the token timeout is ${source}, so that a node that pauses briefly is not fenced`,
+  };
+}
+
+/**
  * The prefix that marks a Corosync token timeout as chosen by the user, as in the reason "as set in kp2pcm.yaml". Do
  * not change the prefix, because kp2pcm looks for it in the plan.json of an earlier translation.
  */
@@ -163,13 +181,8 @@ function chooseCorosyncTokenTimeout(
   const configured = companion?.cluster.tokenMs;
   if (configured) return { tokenMs: configured.value, reason: `${configuredReasonPrefix}${companion.file}` };
   const derivedMs = shortenTokenForVote(context, deriveTokenTimeoutFromVrrpTimers(context.groups));
-  const defaultChoice =
-    isFencingEnabled(context) && derivedMs < minTokenWithFencingMs
-      ? {
-          tokenMs: minTokenWithFencingMs,
-          reason: 'the token timeout is Corosync’s default, so that a node that pauses briefly is not fenced',
-        }
-      : { tokenMs: derivedMs };
+  const shortest = getShortestSafeToken(context);
+  const defaultChoice = derivedMs < shortest.tokenMs ? shortest : { tokenMs: derivedMs };
   const keptMs = readSavedTokenTimeoutIfStillValid(context, failoverMs) ?? defaultChoice.tokenMs;
   return keptMs === defaultChoice.tokenMs
     ? defaultChoice
@@ -198,7 +211,10 @@ function readSavedTokenTimeoutIfStillValid(
   const hadShortHold = earlierPlan.cluster.tokenHoldMs !== undefined;
   if (fencing === 'none' && hadShortHold !== shortensTokenHold(context, tokenMs)) return undefined;
   const wasConfigured = origins.token.why.startsWith(configuredReasonPrefix);
-  const isUsable = Number.isSafeInteger(tokenMs) && tokenMs >= shortestTokenMs;
+  const shortestMs = getShortestSafeToken(context).tokenMs;
+  // A token that was only the minimum follows that minimum.
+  if (tokenMs === minTokenWithFencingMs && shortestMs === minTokenWithPrimaryMs) return undefined;
+  const isUsable = Number.isSafeInteger(tokenMs) && tokenMs >= shortestMs;
   return isUsable && hasSameTimers && hasSameFencing && !wasConfigured ? tokenMs : undefined;
 }
 

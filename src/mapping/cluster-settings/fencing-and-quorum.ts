@@ -166,7 +166,8 @@ function chooseFencingDelay(
     cluster,
     groups: [first],
   } = context;
-  if (doesPrimaryWinFencingRace(context)) return undefined;
+  // With a quorum device, the node without the vote does not fence.
+  if (doesPrimaryWinFencingRace(context) || findQuorumDeviceHost(context.options)) return undefined;
   if (cluster.nodes.length !== 2 || devices.some(({ delay }) => delay !== undefined)) return undefined;
   // A device that can fence both nodes gets a random delay.
   if (nodes.length > 1) return 'pcmk_delay_max';
