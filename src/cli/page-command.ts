@@ -1,4 +1,5 @@
 import type { FileTree } from '../../grammar/source/file-tree.ts';
+import { reportUncertainFiles } from '../collect/unmasked-secrets.ts';
 import { commandLineFindings } from '../diagnostics/catalogue.ts';
 import { shownCharacters } from '../keepalived/shown-source.ts';
 import { escapeToSingleLine } from '../shell/quote-text.ts';
@@ -31,7 +32,8 @@ export async function runPageCommand(session: Session): Promise<CommandResult> {
       summary: `${sourceWithLongLine.name} has a line of more than ${shownCharacters} characters`,
       help: 'split the line, or run kp2pcm page without files and open the file in the browser',
     });
-  const data = await buildPageData(translated);
+  const { uncertainFiles, ...data } = await buildPageData(translated);
+  diagnostics.push(...reportUncertainFiles(uncertainFiles, pathOf));
   const json = JSON.stringify(data);
   const insertionMarker = 'id="given">';
   // Escape `<`, because it could close the script element that contains the JSON.

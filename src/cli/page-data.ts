@@ -4,13 +4,16 @@ import { isDeepStrictEqual } from 'node:util';
 import { memoryFileTree } from '../../grammar/reader/memory-file-tree.ts';
 import type { FileContent } from '../../grammar/source/file-tree.ts';
 import { judgePlan } from '../emit/report/gain-and-cost/verdict.ts';
-import { maskSecretsInFiles } from '../keepalived/masking/mask-files.ts';
+import { createMasker } from '../keepalived/masking/mask-files.ts';
+import { maskAllButNeededGuesses } from '../keepalived/masking/needed-words.ts';
 import { recordReadFiles } from '../keepalived/masking/read-files.ts';
+import { listUncertainFiles, type UncertainFile } from '../keepalived/masking/remaining-secrets.ts';
 import { maskedSecret, maskWordsInCommand } from '../keepalived/secrets.ts';
 import { findWordsWithPasswords } from '../keepalived/shown-source.ts';
 import type { PageFile, PageOptions } from '../page/file-set.ts';
 import type { EmbeddedPageData } from '../page/translated.ts';
 import { translateGiven } from '../pipeline/check-and-translate.ts';
+import { describeTranslation } from '../pipeline/comparable-result.ts';
 import type { Plan } from '../plan/plan.ts';
 import { adaptAdviceToCommandLine } from './advised-command.ts';
 import { getCliArgumentsForRegeneration, unrecordedOptions } from './output-directory-origin.ts';
@@ -18,9 +21,11 @@ import type { TranslatedArguments } from './recorded-translation.ts';
 
 type Contents = ReadonlyMap<string, FileContent>;
 
-export async function buildPageData(translated: TranslatedArguments): Promise<Required<EmbeddedPageData>> {
+export async function buildPageData(
+  translated: TranslatedArguments,
+): Promise<Required<EmbeddedPageData> & { uncertainFiles: UncertainFile[] }> {
   const { input, plan, command, settings } = translated;
-  const { contents, plan: maskedPlan } = await maskInputFiles(translated);
+  const { contents, plan: maskedPlan, uncertainFiles } = await maskInputFiles(translated);
   const files = [...contents].map(([path, content]): PageFile => {
     const givenNodes = input.nodes
       .filter((node) => node.path === path)
@@ -32,6 +37,7 @@ export async function buildPageData(translated: TranslatedArguments): Promise<Re
   const words = getCliArgumentsForRegeneration(command);
   const { warnings = [] } = plan;
   return {
+    uncertainFiles,
     files,
     options: {
       ...selectPageOptions(translated),
@@ -64,10 +70,12 @@ function selectPageOptions({ input, plan }: TranslatedArguments): PageOptions {
 /** Returns the masked files, and the plan that they give. */
 async function maskInputFiles(
   translated: TranslatedArguments,
-): Promise<{ contents: Contents; plan: Plan | undefined }> {
+): Promise<{ contents: Contents; plan: Plan | undefined; uncertainFiles: UncertainFile[] }> {
   const { input, settings, command } = translated;
   const { originals, texts, configurations } = recordReadFiles(input);
-  const masked = maskSecretsInFiles(input, texts, maskedSecret);
+  const masker = createMasker(input, texts, maskedSecret);
+  const { masked, kept } = maskAllButNeededGuesses(input, masker, describeTranslation);
+  const uncertainFiles = listUncertainFiles(masked, masker, kept);
   // The YAML parser is loaded only if it is needed.
   const yaml =
     settings &&
@@ -82,7 +90,7 @@ async function maskInputFiles(
       { ...input, files: memoryFileTree(contents) },
       { read, bystander: command.options.bystander },
     );
-    return { contents, plan };
+    return { contents, plan, uncertainFiles };
   };
   const usual = translateWithout(new Set());
   // A VRRP password that is an ordinary word may be repeated in a comment or an argument. It is masked there too,

@@ -30,6 +30,7 @@ export interface Options
   readonly output?: string;
   readonly overwrite?: boolean;
   readonly maskSecrets?: boolean;
+  readonly notSecret?: readonly string[];
   readonly check?: boolean;
   readonly nodes?: readonly string[];
   readonly bystander?: readonly string[];
@@ -250,6 +251,10 @@ export const commandDefinitions = {
         '-o, --output <dir>':
           'write the directories of the hosts into this directory (default: the working directory)',
         '--mask-secrets': 'replace passwords and tokens in the copies, so that you can commit them',
+        '--not-secret <word>': [
+          'mask, but leave this harmless word alone; repeat it for each word',
+          parseHarmlessWord,
+        ],
         '--overwrite': 'also replace files that you have edited, and keep a copy of each',
         ...messages,
       },
@@ -385,6 +390,11 @@ function parseEmitOptionValue(word: string): Options['emit'] {
 /** Parses a comma-separated list of node names. If the option is repeated, the lists are joined. */
 function parseNodeNames(list: string, previous: unknown = []): unknown {
   return [previous, list.split(',').map((name) => name.trim())].flat();
+}
+
+function parseHarmlessWord(word: string, previous: unknown = []): unknown {
+  if (!/^\P{C}{1,1000}$/u.test(word)) rejectOptionValue('Give one word of a copied file.');
+  return [previous, word].flat();
 }
 
 /** Parses the value of --events, such as `leave,death`. */

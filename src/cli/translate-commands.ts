@@ -13,6 +13,7 @@ import { formatVerdictAndNextStep } from '../emit/report/gain-and-cost/verdict.t
 import { formatDirectiveCounts, groupDirectivesByReason } from '../emit/report/outcomes.ts';
 import { computeSha256 } from '../emit/scripts/scripts.ts';
 import { emitTarget } from '../emit/targets/target.ts';
+import { describeTranslation } from '../pipeline/comparable-result.ts';
 import { describeNodes, initCompanion } from '../pipeline/run-stages.ts';
 import type { Plan } from '../plan/plan.ts';
 import { adaptAdviceToCommandLine } from './advised-command.ts';
@@ -123,7 +124,7 @@ async function translateFilesThenPrintOrWriteResult(
     strict && result.exitCode === exitCodes.done ? reportInexactTranslation(plan) : [];
   const risks = failOnRisk ? reportUnacceptedRisks(plan) : [];
   // --check usually runs in a repository.
-  const secrets = check ? reportUnmaskedSecrets(translated.input) : [];
+  const secrets = check ? reportUnmaskedSecrets(translated.input, describeTranslation, pathOf) : [];
   return {
     ...result,
     ...(strictModeWarnings.length > 0 && { exitCode: exitCodes.different }),

@@ -22,12 +22,16 @@ export const collectFindings = defineMessageTypes({
   uncertainFacts: `KP631 warning: a node could not tell everything
     kp2pcm collect asks the running processes for their files and settings. The message says what it has assumed instead.`,
   cannotMask: `KP681 error: a secret cannot be masked without changing the plan
-    kp2pcm collect --mask-secrets reads the masked files again, and compares them with the originals.
+    kp2pcm collect --mask-secrets translates the masked copies, and compares the plan with that of the originals.
     The usual cause is a password or a webhook in a command in keepalived.conf. The cluster must run that command,
-    so the secret would be in the generated files. The directory of this host was not written.`,
+    so the secret would be in the generated files. The directory of this host was not written.
+    If the word is no secret, name it with --not-secret.`,
   maskedSecret: `KP682 note: secrets in copied files are masked
-    kp2pcm recognises only the usual forms of a secret, so read the copies before you commit them.
     The cluster runs the scripts that are on the nodes. Never replace those with the masked copies.`,
+  remainingSecret: `KP689 note: a masked file may still hold a secret
+    kp2pcm masks the usual forms of a secret, and names each file in which it cannot rule out another one.
+    That is a script in another language, a line that passes a value to a program that may log in somewhere,
+    or a comment or word that looks like a password. Most such lines are harmless.`,
   connectionLost: `KP649 error: kp2pcm run has lost a connection
     The script was not killed, and the VIPs stay up. A full script stops at its next command on another node, and a
     plain script waits there. Run the same command again soon, because failover may not be possible until it has ended.`,

@@ -1,14 +1,18 @@
 import { memoryFileTree } from '../../grammar/reader/memory-file-tree.ts';
-import { type Diagnostic, type Reported, report, type Span } from '../../grammar/source/diagnostic.ts';
+import { type Diagnostic, type Reported, report } from '../../grammar/source/diagnostic.ts';
 import { decodeLatin1, decodeText } from '../../grammar/source/file-tree.ts';
-import { maskSecretsInFiles } from '../keepalived/masking/mask-files.ts';
-import { maskInCopies } from '../keepalived/masking/secrets-in-code.ts';
+import { createMasker, type Masker, type Secret } from '../keepalived/masking/mask-files.ts';
+import {
+  type DescribeResult,
+  findNeededWords,
+  maskAllButNeededGuesses,
+  replaceTexts,
+} from '../keepalived/masking/needed-words.ts';
+import { listUncertainFiles, type UncertainFile } from '../keepalived/masking/remaining-secrets.ts';
 import { getComparedBytes, passwordLabelPattern } from '../keepalived/masking/vrrp-passwords.ts';
 import { factsFileName } from '../keepalived/node-facts.ts';
 import type { ReadInput } from '../keepalived/node-input.ts';
 import { readNodeConfigurations } from '../keepalived/read-nodes.ts';
-import { type ScriptRun, unknownText } from '../keepalived/scripts/script-run.ts';
-import { walkDirectiveTree } from '../keepalived/words/bound-directive.ts';
 import { type CollectedNode, encodeFacts, usualConfiguration } from './collect-node.ts';
 import { collectFindings } from './findings.ts';
 
@@ -16,31 +20,84 @@ import { collectFindings } from './findings.ts';
 type Nodes = ReadonlyMap<string, CollectedNode>;
 type Reading = ReturnType<typeof readNodeConfigurations>['readings'][number];
 
-/** Returns the paths of the copied files that seem to contain a password or token, also in a comment. */
-export function listFilesWithSecrets(
-  node: CollectedNode,
-  masked: CollectedNode | undefined = maskFiles(new Map([['node', node]])).get('node'),
-): string[] {
-  return [...node.files.keys()].filter(
-    (path) => path !== factsFileName && masked?.files.get(path) !== node.files.get(path),
-  );
+/** The paths of `uncertainFiles` begin with the name of the node's directory. */
+export type MaskedNode = CollectedNode & { readonly uncertainFiles?: readonly UncertainFile[] };
+
+/** Returns the paths of the exact copies that seem to contain a password or token, also in a comment. */
+export function listFilesWithSecrets(node: CollectedNode, describeResult: DescribeResult): string[] {
+  const nodes = new Map([['node', node]]);
+  const [input, texts] = [toReadInput(nodes), decodeFiles(nodes)];
+  const { masked } = maskAllButNeededGuesses(input, createMasker(input, texts), describeResult);
+  return [...node.files.keys()].filter((path) => masked.get(`node/${path}`) !== texts.get(`node/${path}`));
 }
 
-/** Masks the secrets of the nodes. A node whose masked files would be read differently gets an error instead. */
-export function maskCollectedNodes(nodes: Nodes): Map<string, Reported<CollectedNode | undefined>> {
-  const masked = maskFiles(nodes);
-  const [before, after] = [nodes, masked].map((some) => readNodeConfigurations(toReadInput(some)).readings);
+/** Records in the facts which of these words the files of the node have, so that masking leaves them alone. */
+export function addHarmlessWords(node: CollectedNode, words: readonly string[]): CollectedNode {
+  const texts = [...decodeFiles(new Map([['node', node]])).values()];
+  const harmlessWords = [...new Set(words)]
+    .filter((word) => texts.some((text) => text.includes(word)))
+    .sort();
+  return harmlessWords.length === 0 ? node : withFacts(node, { ...node.facts, harmlessWords });
+}
+
+function withFacts(node: CollectedNode, facts: CollectedNode['facts']): CollectedNode {
+  return { ...node, facts, files: new Map(node.files).set(factsFileName, encodeFacts(facts)) };
+}
+
+/**
+ * Masks the secrets of the nodes, and compares the plan with that of the exact copies. A guess that the plan needs
+ * stays, and is listed as uncertain. A node with any other secret that the plan needs gets an error instead.
+ */
+export function maskCollectedNodes(
+  nodes: Nodes,
+  describeResult: DescribeResult,
+): Map<string, Reported<MaskedNode | undefined>> {
+  const [input, texts] = [toReadInput(nodes), decodeFiles(nodes)];
+  const masker = createMasker(input, texts);
+  const hosts = [...nodes.keys()];
+  const isOn = (host: string) => (file: { readonly path: string }) => file.path.startsWith(`${host}/`);
+  const needed = new Set<Secret>();
+  const listMasked = (): Secret[] => masker.secrets.filter((secret) => !needed.has(secret));
+  // Each node is also translated alone, because the hosts of one command need not form one cluster.
+  for (const group of [...hosts.map((host) => [host]), ...(hosts.length > 1 ? [hosts] : [])]) {
+    const some = { ...input, nodes: input.nodes.filter((node) => group.some((host) => isOn(host)(node))) };
+    const candidates = group.flatMap((host) => listMasked().filter(isOn(host)));
+    for (const secret of findNeededWords(some, masker, candidates, describeResult)) needed.add(secret);
+  }
+  const masked = masker.mask(listMasked());
+  const uncertainFiles = listUncertainFiles(masked, masker, [...needed]);
+  const [before, after] = [input, replaceTexts(input, masked)].map(
+    (some) => readNodeConfigurations(some).readings,
+  );
   const findWrongLabel = createLabelCheck();
+  // The search above has compared with copies whose VRRP passwords were already labels.
+  const labelled = masker.mask([]);
+  const findChangeByLabels = (host: string): string[] => {
+    const paths = [...texts.keys()].filter(
+      (path) => isOn(host)({ path }) && labelled.get(path) !== texts.get(path),
+    );
+    const alone = { ...input, nodes: input.nodes.filter(isOn(host)) };
+    return paths.length === 0 || describeResult(alone) === describeResult(replaceTexts(alone, labelled))
+      ? []
+      : paths;
+  };
   return new Map(
-    [...masked].map(([host, node], index) => {
+    [...nodes].map(([host, node], index): [string, Reported<MaskedNode | undefined>] => {
       const [exact, copy] = [before?.[index], after?.[index]] as [Reading, Reading];
+      const secrets = [...needed].filter(isOn(host)).filter(({ kind }) => kind !== 'guess');
       const diagnostics = [
-        ...refuse(findChangedSettings(exact, copy), 'command'),
-        ...refuse(findWrongLabel(exact, copy), 'password'),
-        ...refuse(findChangedScripts(exact, copy), 'script'),
-        ...refuse(countFindings(exact) === countFindings(copy) ? [] : [`a script of ${host}`], 'script'),
-      ].slice(0, 1);
-      return [host, { value: diagnostics.length === 0 ? node : undefined, diagnostics }];
+        ...secrets.slice(0, 10).map((secret) => refuseSecret(secret, masker)),
+        ...[...findWrongLabel(exact, copy), ...findChangeByLabels(host)].slice(0, 1).map(refusePassword),
+      ];
+      if (diagnostics.length > 0) return [host, { value: undefined, diagnostics }];
+      const files = new Map(
+        [...node.files].map(([path, bytes]) => [
+          path,
+          encodeLike(bytes, masked.get(`${host}/${path}`) ?? ''),
+        ]),
+      );
+      const value = withFacts({ ...node, files }, { ...node.facts, maskedWith: hosts.toSorted() });
+      return [host, { value: { ...value, uncertainFiles: uncertainFiles.filter(isOn(host)) }, diagnostics }];
     }),
   );
 }
@@ -64,45 +121,21 @@ function toReadInput(nodes: Nodes): ReadInput {
   };
 }
 
-/** A file without a secret keeps its array of bytes. The others keep their encoding. */
-function maskFiles(nodes: Nodes): Nodes {
-  const input = toReadInput(nodes);
-  const readUtf8 = (path: string): string | undefined => {
-    const content = input.files.read(path);
-    return content.kind === 'text' && content.encoding === 'utf-8' ? content.text : undefined;
-  };
-  const texts = new Map(
-    listAllFiles(nodes).map(([path, bytes]) => [path, readUtf8(path) ?? decodeLatin1(bytes)]),
-  );
-  const maskedTexts = maskSecretsInFiles(input, texts);
-  const maskFile = (path: string, bytes: Uint8Array): Uint8Array => {
-    const text = maskedTexts.get(path) ?? '';
-    if (text === texts.get(path)) return bytes;
-    if (readUtf8(path) !== undefined) return new TextEncoder().encode(text);
-    return Uint8Array.from(text, (character) => character.charCodeAt(0));
-  };
-  const maskedWith = [...nodes.keys()].sort();
-  return new Map(
-    [...nodes].map(([host, node]) => {
-      const facts = { ...node.facts, maskedWith };
-      const files = new Map(
-        [...node.files].map(([path, bytes]) => [path, maskFile(`${host}/${path}`, bytes)]),
-      );
-      return [host, { ...node, facts, files: files.set(factsFileName, encodeFacts(facts)) }];
-    }),
-  );
+function readUtf8(bytes: Uint8Array): string | undefined {
+  const content = decodeText(bytes);
+  return content.kind === 'text' && content.encoding === 'utf-8' ? content.text : undefined;
 }
 
-const formatPlace = ({ file, line }: Span): string => `${file}:${line}`;
+function decodeFiles(nodes: Nodes): Map<string, string> {
+  return new Map(listAllFiles(nodes).map(([path, bytes]) => [path, readUtf8(bytes) ?? decodeLatin1(bytes)]));
+}
 
-/** The reader hides auth_pass and the like, so any difference is in a setting that the plan may need. */
-function findChangedSettings(exact: Reading, copy: Reading): string[] {
-  const [before = [], after = []] = [exact, copy].map(({ configuration }) =>
-    [...walkDirectiveTree(configuration?.directives ?? [])].filter(({ verdict }) => !verdict),
-  );
-  return (before.length < after.length ? after : before).flatMap(({ directive }, index) =>
-    before[index]?.directive.text === after[index]?.directive.text ? [] : formatPlace(directive.span),
-  );
+/** A file without a secret keeps its array of bytes. The others keep their encoding. */
+function encodeLike(original: Uint8Array, text: string): Uint8Array {
+  const utf8 = readUtf8(original);
+  if (text === (utf8 ?? decodeLatin1(original))) return original;
+  if (utf8 !== undefined) return new TextEncoder().encode(text);
+  return Uint8Array.from(text, (character) => character.charCodeAt(0));
 }
 
 /** Returns a function that finds the passwords that do not have exactly one label of their own, across all nodes. */
@@ -112,8 +145,10 @@ function createLabelCheck(): (exact: Reading, copy: Reading) => string[] {
     const masked = [...(copy.configuration?.passwords.values() ?? [])];
     return [...(exact.configuration?.passwords ?? [])].flatMap(([place, text], index) => {
       const label = passwordLabelPattern.exec(masked[index] ?? '')?.[0];
-      // The reader also takes the id of an HMAC key for a password, and old releases a quote.
-      if (label === undefined) return masked[index] === text && !/^(?:"|\d{0,3})$/.test(text) ? place : [];
+      // The reader also takes the id of an HMAC key for a password, and old releases a quote. A variable stays
+      // as it is written if only other nodes define it.
+      if (label === undefined)
+        return masked[index] === text && !/^(?:"|\d{0,3}|\$\{?\w+\}?)$/.test(text) ? place : [];
       const password = getComparedBytes(text);
       if ((labels.get(password) ?? label) !== label || (passwords.get(label) ?? password) !== password)
         return place;
@@ -124,57 +159,27 @@ function createLabelCheck(): (exact: Reading, copy: Reading) => string[] {
   };
 }
 
-/** Returns the first place at which each script no longer runs the same commands, apart from the masked words. */
-function findChangedScripts(exact: Reading, copy: Reading): string[] {
-  const summarise = ({ commands, doubts, files, succeeds }: ScriptRun): string =>
-    [commands.length, doubts.length, files.length, succeeds].join();
-  const maskedRuns = copy.listScriptRuns?.() ?? [];
-  return (exact.listScriptRuns?.() ?? []).flatMap((run, runIndex) => {
-    const masked = maskedRuns[runIndex];
-    const changed = run.commands.find(({ words }, index) => {
-      const others = masked?.commands[index]?.words ?? [];
-      const isSame = (word: string, at: number): boolean =>
-        word === others[at] ||
-        word.includes(unknownText) ||
-        (at > 0 && `${others[at]}`.includes(maskInCopies));
-      return words.length !== others.length || !words.every(isSame);
-    });
-    if (!changed && masked && summarise(run) === summarise(masked)) return [];
-    return changed?.at ? formatPlace(changed.at) : (run.files[0]?.name ?? exact.path);
+const withoutMasking = 'collect without --mask-secrets into a directory outside Git';
+
+function refuseSecret(secret: Secret, { locate, configurationPaths }: Masker): Diagnostic {
+  const places = locate(secret).map(({ line, after }) => ({ place: `${secret.path}:${line}`, after }));
+  const reason =
+    secret.kind === 'vrrp-password' ? 'equals a VRRP password (auth_pass)' : 'is taken for a secret';
+  const remedy = configurationPaths.has(secret.path)
+    ? 'move the command into a script and write the path of that script in this line'
+    : 'let the script read it from a file, as in PASSWORD=$(cat FILE)';
+  return report(collectFindings.cannotMask, {
+    summary: `${places[0]?.place} has a secret that the plan needs`,
+    detail: `The word after '${places[0]?.after}' ${reason}, and the plan changes if it is masked. Nothing was written for this node.`,
+    notes: places.slice(1, 10).map(({ place }) => ({ text: `the word is also in ${place}` })),
+    help: `if the word is harmless, add --not-secret WORD; otherwise ${remedy}, or ${withoutMasking}`,
   });
 }
 
-/** A masked argument must not hide what a script does, such as promoting a database. */
-function countFindings({ configuration }: Reading): string {
-  return Object.values({ ...configuration, secrets: [] })
-    .flatMap((value) => (Array.isArray(value) ? value.length : []))
-    .join();
-}
-
-const refusals = {
-  command: {
-    problem: 'has a secret that the cluster needs, and that would be in the generated files',
-    remedy: 'move the command into a script and write the path of that script in this line',
-  },
-  password: {
-    problem: 'has a password that kp2pcm cannot replace with a label',
-    remedy: 'write the password without variables',
-  },
-  script: {
-    problem: 'would run other commands after masking',
-    remedy: 'let the script read its secret from a file, as in PASSWORD=$(cat FILE)',
-  },
-} as const;
-
-function refuse(places: readonly string[], kind: keyof typeof refusals): Diagnostic[] {
-  const [first, ...others] = new Set(places);
-  if (first === undefined) return [];
-  return [
-    report(collectFindings.cannotMask, {
-      summary: `${first} ${refusals[kind].problem}`,
-      detail: 'Nothing was written for this node.',
-      notes: others.slice(0, 10).map((place) => ({ text: `the same applies to ${place}` })),
-      help: `on the node, ${refusals[kind].remedy}; or collect without --mask-secrets into a directory outside Git`,
-    }),
-  ];
+function refusePassword(place: string): Diagnostic {
+  return report(collectFindings.cannotMask, {
+    summary: `${place} has a password that kp2pcm cannot replace with a label`,
+    detail: 'Nothing was written for this node.',
+    help: `on the node, write the password without variables; or ${withoutMasking}`,
+  });
 }

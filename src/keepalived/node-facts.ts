@@ -43,6 +43,8 @@ export interface NodeFacts {
   readonly crlfFiles?: readonly string[] | undefined;
   /** Present if the secrets in the copies are masked. It lists the hosts whose VRRP passwords were compared. */
   readonly maskedWith?: readonly string[] | undefined;
+  /** The words that `--not-secret` has named, and that are therefore not masked. */
+  readonly harmlessWords?: readonly string[] | undefined;
 }
 
 /** A global address that Keepalived does not manage. */
@@ -182,6 +184,7 @@ export function findInvalidFact(facts: unknown): string | undefined {
     emptyIncludes: allowAbsence(expectList(line)),
     crlfFiles: allowAbsence(expectList(line)),
     maskedWith: allowAbsence(expectList(line)),
+    harmlessWords: allowAbsence(expectList(line)),
   })(facts)?.slice(1);
 }
 

@@ -129,6 +129,30 @@ mysql -p$X </usr/local/etc/up.sql`,
       expect((await collect('lb1')).stderr).toMatch(/3 files unchanged.*\nMasking is heuristic/);
     });
 
+    it('names a script that it cannot read, and so does the page', async () => {
+      writeHost('lb1', { [main]: withScript, 'usr/local/bin/up': '#!/usr/bin/perl\nconnect("hunter2");\n' });
+      const note = /KP689\]: a secret may remain in lb1\/usr\/local\/bin\/up\n/;
+      expect((await collect('--mask-secrets', 'lb1')).stderr).toMatch(note);
+      expect((await workplace.kp2pcm(['page', 'lb1'], { page: () => 'id="given">' })).stderr).toMatch(note);
+    });
+
+    it('remembers a harmless word, and advises the recorded options when it collects again', async () => {
+      writeHost('lb1', {
+        [main]: withScript.replace('/usr/local/bin/up', '"/usr/local/bin/up --token ring"'),
+      });
+      expect((await collect('--mask-secrets', 'lb1')).stderr).toMatch(/KP681.*--not-secret WORD/s);
+      expect((await collect('--not-secret', 'ring', 'lb1')).stderr).toContain('kp2pcm -o migration/ lb1/');
+      await workplace.kp2pcm(['--agents=fast', '-o', 'web', 'lb1/']);
+      expect((await collect('lb1')).stderr).toMatch(/unchanged.*: kp2pcm regenerate web\/\n$/s);
+      expect((await workplace.kp2pcm(['regenerate', 'web/'])).exitCode).toBe(0);
+    });
+
+    it('names the secrets of a directory without facts in the check of CI', async () => {
+      workplace.write({ [`lb1/${main}`]: withScript });
+      await workplace.kp2pcm(['-o', 'migration', 'lb1']);
+      expect((await workplace.kp2pcm(['regenerate', '--check'])).stderr).toMatch(/KP630.* in lb1\/etc/);
+    });
+
     it('leaves copies whose secrets the check of CI names, until they are masked', async () => {
       const script = {
         'usr/local/bin/up': '#!/bin/sh\n. /usr/local/cloud.env\n',

@@ -1,6 +1,12 @@
 import { expect, it } from 'vitest';
 import type { CollectedNode } from '../../src/collect/collect-node.ts';
-import { listFilesWithSecrets, maskCollectedNodes } from '../../src/collect/masked-copies.ts';
+import {
+  addHarmlessWords,
+  listFilesWithSecrets,
+  type MaskedNode,
+  maskCollectedNodes,
+} from '../../src/collect/masked-copies.ts';
+import { describeTranslation } from '../../src/pipeline/comparable-result.ts';
 import { useTemporaryDirectory } from '../cli/cli-run.ts';
 import { renderVrrpInstance } from '../vrrp-instance.ts';
 import { translatePair } from './collected-pair.ts';
@@ -12,6 +18,7 @@ interface Setup {
   readonly passwords?: readonly [string, string];
   readonly head?: string;
   readonly notify?: string;
+  readonly check?: string;
   readonly files?: Readonly<Record<string, string>>;
 }
 
@@ -19,6 +26,7 @@ function collectPair({
   passwords = ['tulip', 'tulip'],
   head = '',
   notify = '/opt/up',
+  check,
   files,
 }: Setup): Promise<CollectedNode[]> {
   return Promise.all(
@@ -29,17 +37,22 @@ function collectPair({
         `auth_pass ${password}`,
         '}',
         `notify_master "${notify}"`,
+        ...(check ? ['track_script {', 'chk', '}'] : []),
       ];
       const instance = renderVrrpInstance({ priority: 100 - index, lines });
-      return collectFiles(`db${index + 1}`, `${head}\n${instance}`, { '/opt/up': ':\n', ...files });
+      const script = check ? `vrrp_script chk {\nscript "${check}"\n}\n` : '';
+      return collectFiles(`db${index + 1}`, `${script}${head}\n${instance}`, { '/opt/up': ':\n', ...files });
     }),
   );
 }
 
-function mask(nodes: readonly CollectedNode[]): CollectedNode[] {
-  const results = maskCollectedNodes(new Map(nodes.map((node) => [node.facts.name, node])));
+function mask(nodes: readonly CollectedNode[]): MaskedNode[] {
+  const results = maskCollectedNodes(
+    new Map(nodes.map((node) => [node.facts.name, node])),
+    describeTranslation,
+  );
   return [...results.values()].map(({ value, diagnostics: [error] }) => {
-    if (!value) throw new Error(`${error?.code} ${error?.summary}`);
+    if (!value) throw new Error(`${error?.code} ${error?.summary}: ${error?.detail}`);
     return value;
   });
 }
@@ -86,7 +99,7 @@ it('masks what the scripts use as a password, and still sees what they do', asyn
     '/opt/env': '# B\xfcro\nW=tulip\n',
   };
   const nodes = await collectPair({ passwords: ['nginx', 'nginx'], files });
-  expect(nodes.map((node) => listFilesWithSecrets(node))[0]).toEqual([
+  expect(nodes.map((node) => listFilesWithSecrets(node, describeTranslation))[0]).toEqual([
     'etc/keepalived/keepalived.conf',
     'opt/env',
     'opt/up',
@@ -111,8 +124,52 @@ it('refuses a script that masking would change, until it reads its secret from a
     collectPair({ files: { '/opt/up': `TOKEN=${token}\ncase $TOKEN in t*) mount /srv;; esac\n` } }).then(
       mask,
     );
-  await expect(withToken('tulip')).rejects.toThrow('KP681 db1/opt/up:2 would run other commands');
+  await expect(withToken('tulip')).rejects.toThrow('KP681 db1/opt/up:1 has a secret that the plan needs');
   expect(await withToken('$(cat /opt/token)')).toHaveLength(2);
+});
+
+it.each([
+  ['a port', '/usr/bin/sudo -u postgres pg_isready -p5432'],
+  ['an ID that looks random', '/opt/up vnic.abcdefgh23456madeup7ijklmnop'],
+])('keeps %s that the plan needs, and names its line', async (_, check) => {
+  const nodes = await collectPair({ check });
+  const masked = mask(nodes);
+  expect(masked[0]?.uncertainFiles).toEqual([{ path: 'db1/etc/keepalived/keepalived.conf', lines: [2] }]);
+  expect(await translate(masked)).toEqual(await translate(nodes));
+});
+
+it.each<[string, string, Setup]>([
+  [
+    'ok',
+    "opt/up:1 .* after 'PASS='",
+    { check: '/opt/up', files: { '/opt/up': 'pidof nginx && PASS=ok\n[ "$PASS" = ok ]\n' } },
+  ],
+  [
+    'radiusd',
+    "opt/up:1 .* after 'AUTH='",
+    { check: '/opt/up', files: { '/opt/up': 'AUTH=radiusd\nsystemctl is-active $AUTH\n' } },
+  ],
+  [
+    'haproxy1',
+    'conf:2 .* equals a VRRP password',
+    { check: '/usr/bin/docker top haproxy1', passwords: ['haproxy1', 'haproxy1'] },
+  ],
+])(
+  'shows where the plan needs %s, and gives the same plan once that word is called harmless',
+  async (word, error, setup) => {
+    const nodes = await collectPair({ ...setup, head: '# TOKEN=tulip7' });
+    expect(() => mask(nodes)).toThrow(new RegExp(`KP681 db1/\\S*${error}`));
+    const masked = mask(nodes.map((node) => addHarmlessWords(node, [word, 'absent'])));
+    expect(masked[0]?.facts.harmlessWords).toEqual([word]);
+    expect(joinFiles(masked)).not.toMatch(/tulip|auth_pass haproxy1/);
+    const [exact, copy] = [await translate(nodes), await translate(masked)];
+    expect({ ...copy.plan, maskedWords: [] }).toEqual({ ...exact.plan, maskedWords: [] });
+  },
+);
+
+it.each(['nginx', '1111'])('accepts the VRRP password %s, which a check also has as a word', async (word) => {
+  const nodes = await collectPair({ passwords: [word, word], check: `/usr/bin/pidof ${word}` });
+  expect(joinFiles(mask(nodes))).not.toContain(`auth_pass ${word}`);
 });
 
 it('refuses passwords whose difference the labels would hide', async () => {

@@ -2,6 +2,7 @@ import { execFileSync } from 'node:child_process';
 import { expect, it } from 'vitest';
 import { usualConfiguration } from '../../src/collect/collect-node.ts';
 import { maskCollectedNodes } from '../../src/collect/masked-copies.ts';
+import { describeTranslation } from '../../src/pipeline/comparable-result.ts';
 import part from '../../templates/scripts/keepalived/keepalived.sh?raw';
 import { buildSampleKeepalivedConf, useTemporaryDirectory } from '../cli/cli-run.ts';
 import { checkOutNodes, collectFiles } from './node-in-memory.ts';
@@ -17,7 +18,7 @@ function testConfiguration(): string {
 
 it('reports a masked keepalived.conf on a node before a rollback, until the password is put back', async () => {
   const exact = await collectFiles('lb1', buildSampleKeepalivedConf(100));
-  const masked = [...maskCollectedNodes(new Map([['lb1', exact]])).values()].flatMap(
+  const masked = [...maskCollectedNodes(new Map([['lb1', exact]]), describeTranslation).values()].flatMap(
     ({ value }) => value ?? [],
   );
   checkOutNodes(workplace, masked);

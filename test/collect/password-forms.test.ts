@@ -1,15 +1,14 @@
 import { expect, it } from 'vitest';
 import { preprocessNodeConfiguration } from '../../grammar/reader/read-node.ts';
 import { listWordingsOfWarning } from '../../src/earlier-releases/warning-lines/index.ts';
-import { maskSecretsInCode } from '../../src/keepalived/masking/secrets-in-code.ts';
 import {
   maskCommandPasswords,
   maskedSecret,
   maskPasswordsInArguments,
 } from '../../src/keepalived/secrets.ts';
+import { maskText } from './mask-text.ts';
 
-const maskCopy = (line: string): string =>
-  maskSecretsInCode(line, { variables: new Set(), values: new Set() }, maskedSecret);
+const maskCopy = (line: string): string => maskText(line, maskedSecret);
 
 it.each([
   'curl -su mon:hunter2 localhost',

@@ -1,9 +1,8 @@
 import { expect, it } from 'vitest';
-import { maskSecretsInCode } from '../../src/keepalived/masking/secrets-in-code.ts';
 import { maskCommandPasswords, maskPasswordsInArguments } from '../../src/keepalived/secrets.ts';
+import { maskText } from './mask-text.ts';
 
-const mask = (text: string): string =>
-  maskSecretsInCode(text, { variables: new Set(), values: new Set() }, 'X');
+const mask = (text: string): string => maskText(text, 'X');
 
 // The secrets are between « and ». Everything else must stay.
 it.each([
@@ -51,6 +50,7 @@ it.each([
   'for token in a b; do read -r user pass rest; [ "$pass" = "" ] || [ $x = pass ]; done',
   "grep 'password='|cut -d'=' -f2",
   'mount /dev/mapper/3600508b400105e210000900000490000 /srv',
+  'ip addr add 2001:db8:1000:20:1::10/64 dev eth0; redis-cli $AUTH slaveof no one',
   'docker login --password-stdin; psql --no-password -h db',
 ])('masks exactly the secrets of %s', (marked) => {
   expect(mask(marked.replace(/[«»]/g, ''))).toBe(marked.replace(/«.*?»/g, 'X'));

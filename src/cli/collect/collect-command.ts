@@ -2,20 +2,31 @@ import { join, resolve } from 'node:path';
 import { type Diagnostic, type Reported, report } from '../../../grammar/source/diagnostic.ts';
 import { type CollectedNode, collectNode } from '../../collect/collect-node.ts';
 import { collectFindings } from '../../collect/findings.ts';
-import { listFilesWithSecrets, maskCollectedNodes } from '../../collect/masked-copies.ts';
+import {
+  addHarmlessWords,
+  listFilesWithSecrets,
+  type MaskedNode,
+  maskCollectedNodes,
+} from '../../collect/masked-copies.ts';
+import { reportUncertainFiles } from '../../collect/unmasked-secrets.ts';
 import { commandLineFindings } from '../../diagnostics/catalogue.ts';
+import { factsFileName } from '../../keepalived/node-facts.ts';
+import { describeTranslation } from '../../pipeline/comparable-result.ts';
 import { escapeToSingleLine, quoteText } from '../../shell/quote-text.ts';
 import { formatCount } from '../../text/phrases.ts';
+import { listSubdirectories } from '../disk-file-tree.ts';
+import { splitNodeArgument } from '../inputs.ts';
+import { readRecordedArguments } from '../output-directory-origin.ts';
 import { type CommandResult, exitCodes, failWithUsageError, type Session } from '../session.ts';
 import { checkDestinations, getHostOfDestination, recordLogin } from './logins.ts';
-import { isMaskedDirectory, writeNodeDirectory } from './node-directory.ts';
+import { isMaskedDirectory, readHarmlessWords, writeNodeDirectory } from './node-directory.ts';
 import { ConnectionError, createRootLogin, type RemoteShell } from './remote-shell.ts';
 
 /** Runs `kp2pcm collect HOST…`. The command line names each directory, so that no node can choose where it is written. */
 export async function runCollectCommand(session: Session): Promise<CommandResult> {
   const {
     words,
-    options: { output = '.' },
+    options: { output = '.', notSecret = [] },
   } = session;
   const getDirectory = (destination: string): string => join(output, getHostOfDestination(destination), '/');
   const directories = words.map(getDirectory);
@@ -25,6 +36,7 @@ export async function runCollectCommand(session: Session): Promise<CommandResult
   // A forgotten option must not put the secrets into a repository.
   const masks =
     session.options.maskSecrets ||
+    notSecret.length > 0 ||
     directories.some((path) => isMaskedDirectory(resolve(session.io.cwd, path)));
   const results: CommandResult[] = [];
   // To compare the VRRP passwords, masking needs all nodes at once. Exact copies are written as soon as they arrive.
@@ -33,10 +45,14 @@ export async function runCollectCommand(session: Session): Promise<CommandResult
     // The hosts are asked one after the other, because ssh may prompt for a password.
     for (const destination of batch) {
       const { value: node, diagnostics } = await askHost(destination, logIn);
-      if (node) nodes.set(getHostOfDestination(destination), node);
+      const harmless = [
+        ...notSecret,
+        ...readHarmlessWords(resolve(session.io.cwd, getDirectory(destination))),
+      ];
+      if (node) nodes.set(getHostOfDestination(destination), addHarmlessWords(node, harmless));
       results.push({ exitCode: node ? exitCodes.done : exitCodes.toolMissing, diagnostics });
     }
-    const masked = masks ? maskCollectedNodes(nodes) : undefined;
+    const masked = masks ? maskCollectedNodes(nodes, describeTranslation) : undefined;
     for (const destination of batch) {
       const [host, directory] = [getHostOfDestination(destination), getDirectory(destination)];
       const node = nodes.get(host);
@@ -54,19 +70,34 @@ export async function runCollectCommand(session: Session): Promise<CommandResult
     }
   }
   const exitCode = Math.max(...results.map((result) => result.exitCode));
-  const given = directories.map(quoteText).join(' ');
-  // This is said even if nothing was masked, because the only secret may be one that was missed.
+  // A password that is an ordinary word cannot be told from the other words of a comment.
   const caution =
     masks && results.some((result) => result.exitCode === exitCodes.done)
       ? 'Masking is heuristic and can miss a secret. Read the copies before the first commit.\n'
       : '';
-  const next = `To draft kp2pcm.yaml: kp2pcm init ${given}\nTo translate: kp2pcm -o migration/ ${given}\n`;
+  const next = exitCode === exitCodes.done ? adviseNextCommand(directories, output, session.io.cwd) : '';
   return {
     exitCode,
     diagnostics: results.flatMap(({ diagnostics = [] }) => diagnostics),
-    remark:
-      results.map(({ remark = '' }) => remark).join('') + caution + (exitCode === exitCodes.done ? next : ''),
+    remark: results.map(({ remark = '' }) => remark).join('') + caution + next,
   };
+}
+
+/** If an output directory nearby was written from these nodes, a new command would lose its recorded options. */
+function adviseNextCommand(directories: readonly string[], output: string, cwd: string): string {
+  const collected = new Set(directories.map((path) => resolve(cwd, path)));
+  const earlier = ['.', output]
+    .flatMap((parent) => listSubdirectories(resolve(cwd, parent)).map((name) => join(parent, name, '/')))
+    .find((path) => {
+      const recorded = readRecordedArguments(resolve(cwd, path), path);
+      const files = 'problem' in recorded ? [] : recorded.words.map((word) => splitNodeArgument(word).file);
+      return files.some((file) =>
+        [cwd, resolve(cwd, path, '..')].some((base) => collected.has(resolve(base, file))),
+      );
+    });
+  if (earlier) return `To translate with the recorded options: kp2pcm regenerate ${quoteText(earlier)}\n`;
+  const given = directories.map(quoteText).join(' ');
+  return `To draft kp2pcm.yaml: kp2pcm init ${given}\nTo translate: kp2pcm -o migration/ ${given}\n`;
 }
 
 async function askHost(
@@ -90,7 +121,7 @@ async function askHost(
 }
 
 function storeNode(
-  node: CollectedNode,
+  node: MaskedNode,
   exact: CollectedNode,
   directory: string,
   { io, options }: Session,
@@ -120,14 +151,21 @@ function storeNode(
     result.backup === undefined ? '' : `Your edited files are now in ${directory}${result.backup}/\n`;
   return {
     exitCode: exitCodes.done,
-    diagnostics: reportSecrets(node, exact, directory),
+    diagnostics: [
+      ...reportSecrets(node, exact, directory),
+      ...reportUncertainFiles(node.uncertainFiles ?? [], (path) => join(options.output ?? '.', path)),
+    ],
     remark: `${escapeToSingleLine(`${directory}: ${state} (${found.filter(Boolean).join(', ')})`)}\n${backup}`,
   };
 }
 
 function reportSecrets(copy: CollectedNode, exact: CollectedNode, directory: string): Diagnostic[] {
-  const masked = copy.facts.maskedWith && copy;
-  const paths = listFilesWithSecrets(exact, masked)
+  const masked = copy.facts.maskedWith;
+  const isChanged = (path: string) =>
+    path !== factsFileName && copy.files.get(path) !== exact.files.get(path);
+  const paths = (
+    masked ? [...exact.files.keys()].filter(isChanged) : listFilesWithSecrets(exact, describeTranslation)
+  )
     .map((path) => directory + path)
     .join(', ');
   if (paths === '') return [];

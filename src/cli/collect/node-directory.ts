@@ -13,7 +13,7 @@ import {
 } from 'node:fs';
 import { dirname, join, posix } from 'node:path';
 import type { CollectedNode } from '../../collect/collect-node.ts';
-import { factsFileName } from '../../keepalived/node-facts.ts';
+import { factsFileName, parseNodeFacts } from '../../keepalived/node-facts.ts';
 import { readNormalizedText, resolveRealPath } from '../disk-file-tree.ts';
 import { tryReadOrUndefined } from '../if-readable.ts';
 import { describeSystemError } from '../write-output-directory.ts';
@@ -70,6 +70,12 @@ export function isMaskedDirectory(path: string): boolean {
   return (
     tryReadOrUndefined(() => readNormalizedText(join(path, factsFileName)))?.includes('"maskedWith"') ?? false
   );
+}
+
+/** Returns the words that an earlier `--not-secret` has named for the directory. */
+export function readHarmlessWords(path: string): readonly string[] {
+  const facts = parseNodeFacts(tryReadOrUndefined(() => readNormalizedText(join(path, factsFileName))) ?? '');
+  return typeof facts === 'string' ? [] : (facts.harmlessWords ?? []);
 }
 
 type FileState = 'same' | 'outdated' | 'edited' | 'added';

@@ -5,19 +5,67 @@ import { readNodeConfigurations } from '../read-nodes.ts';
 import { isMessageCommand, isRedirection, unknownText } from '../scripts/script-run.ts';
 import { listVariablesUsedAsPasswords } from '../secrets.ts';
 import { shownCharacters } from '../shown-source.ts';
-import { findSecretsInLine, type KnownSecrets, maskInCopies, maskSecretsInCode } from './secrets-in-code.ts';
+import { findSecretsInLine, type KnownSecrets, maskInCopies, splitAtSecrets } from './secrets-in-code.ts';
 import { createPasswordLabeller, type LinePiece, splitAtPasswords } from './vrrp-passwords.ts';
 
+/** A word that is taken for a secret, with all its occurrences in one file. */
+export interface Secret {
+  readonly path: string;
+  readonly word: string;
+  /** A `guess` only looks random, or may be a port. A `vrrp-password` repeats the value of auth_pass. */
+  readonly kind: 'guess' | 'vrrp-password' | 'other';
+}
+
+export interface Masker {
+  readonly secrets: readonly Secret[];
+  readonly configurationPaths: ReadonlySet<string>;
+  /** Returns all files with these secrets masked. The VRRP passwords always become labels. */
+  readonly mask: (secrets: readonly Secret[]) => Map<string, string>;
+  /** Returns the numbers of the lines that have the secret, each with the word that precedes it there. */
+  readonly locate: (secret: Secret) => { readonly line: number; readonly after: string }[];
+}
+
+/** A part of a file. If it has a `mask`, its text is a secret. */
+interface Piece {
+  readonly text: string;
+  readonly mask?: string;
+}
+
 /**
- * Masks the secrets in the configurations and scripts of all nodes, so that they can still be translated.
+ * Finds the secrets in the configurations and scripts of all nodes, apart from the `harmlessWords` of their facts.
  * @param texts The files to mask, by their paths in `input.files`.
  * @param maskInCommands Replaces a secret in a command of keepalived.conf. The default makes a translation fail.
  */
-export function maskSecretsInFiles(
+export function createMasker(
   input: ReadInput,
   texts: ReadonlyMap<string, string>,
   maskInCommands: string = maskInCopies,
-): Map<string, string> {
+): Masker {
+  const { configurationPaths, files, classify } = splitFiles(input, texts, maskInCommands);
+  const secrets = [...files].flatMap(([path, pieces]) =>
+    [...new Set(pieces.flatMap(({ text, mask }) => (mask ? text : [])))].map(
+      (word): Secret => ({ path, word, kind: classify(word) }),
+    ),
+  );
+  const mask: Masker['mask'] = (chosen) => {
+    const keys = new Set(chosen.map(({ path, word }) => `${path}\0${word}`));
+    const join = (path: string, pieces: readonly Piece[]): string =>
+      pieces.map(({ text, mask }) => (mask && keys.has(`${path}\0${text}`) ? mask : text)).join('');
+    return new Map([...files].map(([path, pieces]) => [path, join(path, pieces)]));
+  };
+  const locate: Masker['locate'] = ({ path, word }) => {
+    let [line, before] = [1, ''];
+    return (files.get(path) ?? []).flatMap(({ text, mask }) => {
+      const place = { line, after: /\S*[ \t]*$/.exec(before)?.[0].trim() ?? '' };
+      line += text.split('\n').length - 1;
+      before = (before + (mask ?? text)).slice(-30);
+      return mask && text === word ? place : [];
+    });
+  };
+  return { secrets, configurationPaths, mask, locate };
+}
+
+function splitFiles(input: ReadInput, texts: ReadonlyMap<string, string>, maskInCommands: string) {
   const { readings } = readNodeConfigurations(input);
   const configurationPaths = new Set(readings.flatMap(({ text }) => [...text.sources.keys()]));
   const configurations = splitAtPasswords(
@@ -35,22 +83,33 @@ export function maskSecretsInFiles(
     .flatMap((run) => run.commands)
     .filter(({ words }) => !isMessageCommand(words) && !isRedirection(words))
     .map(({ words }) => words.map(quoteText).join(' '));
-  const known = findKnownSecrets([...texts.values()], commands, [...passwords.values()].flat());
+  const vrrpPasswords = [...passwords.values()].flat();
+  const known = findKnownSecrets([...texts.values()], commands, vrrpPasswords);
+  const harmless = new Set(
+    readings.flatMap(({ configuration }) => configuration?.facts?.harmlessWords ?? []),
+  );
+  const splitCode = (code: string, mask = maskInCopies): Piece[] =>
+    splitAtSecrets(code, known).map((text, index) =>
+      index % 2 === 0 || text === maskInCopies || harmless.has(text) ? { text } : { text, mask },
+    );
   const labelPassword = createPasswordLabeller(passwords);
-  const maskPiece = ({ kind, text }: LinePiece): string => {
-    if (kind === 'password') return labelPassword(text);
-    if (kind === 'rest') return maskInCopies;
-    if (kind === 'comment') return maskSecretsInCode(text, known);
-    return kind === 'code' && mayHaveSecret.test(text)
-      ? maskSecretsInCode(text, known, maskInCommands)
-      : text;
+  const splitPiece = ({ kind, text }: LinePiece): Piece[] => {
+    if (kind === 'password') return [{ text: labelPassword(text) }];
+    if (kind === 'rest') return [{ text: maskInCopies }];
+    if (kind === 'comment') return splitCode(text);
+    return kind === 'code' && mayHaveSecret.test(text) ? splitCode(text, maskInCommands) : [{ text }];
   };
-  const maskFile = (path: string, text: string): string => {
+  const splitFile = (path: string, text: string): Piece[] => {
     const lines = configurations.get(path);
-    if (lines) return lines.map((pieces) => pieces.map(maskPiece).join('')).join('\n');
-    return path.endsWith(factsFileName) ? text : maskSecretsInCode(text, known);
+    if (lines) return lines.flatMap((pieces) => [{ text: '\n' }, ...pieces.flatMap(splitPiece)]).slice(1);
+    return path.endsWith(factsFileName) ? [{ text }] : splitCode(text);
   };
-  return new Map([...texts].map(([path, text]) => [path, maskFile(path, text)]));
+  const classify = (word: string): Secret['kind'] => {
+    if (vrrpPasswords.includes(word)) return 'vrrp-password';
+    return known.guesses.has(word) || /^\d{1,5}$/.test(word) ? 'guess' : 'other';
+  };
+  const files = new Map([...texts].map(([path, text]) => [path, splitFile(path, text)]));
+  return { configurationPaths, files, classify };
 }
 
 /** Matches commands, definitions and URLs. A name or a digest stays, even if it is equal to a password. */
@@ -60,18 +119,25 @@ function findKnownSecrets(
   texts: readonly string[],
   commands: readonly string[],
   vrrpPasswords: readonly string[],
-): KnownSecrets {
+): KnownSecrets & { readonly guesses: ReadonlySet<string> } {
   const lines = texts.flatMap((text) => text.split('\n'));
   const variables = new Set(
     lines.flatMap((line) => listVariablesUsedAsPasswords(line.slice(0, shownCharacters))),
   );
-  const listSecrets = (line: string): string[] =>
-    findSecretsInLine(line, { variables, values: new Set() }).map((range) => line.slice(...range));
-  const written = new Set([...vrrpPasswords, ...[...new Set(lines)].flatMap(listSecrets)]);
-  const passedOn = [...new Set(commands)]
-    .flatMap(listSecrets)
-    .filter((value) => !written.has(value) && !value.includes(unknownText));
-  return { variables, values: new Set([...[...written].filter(isDistinctive), ...passedOn]) };
+  const listSecrets = (some: readonly string[], byLook = true): string[] =>
+    [...new Set(some)].flatMap((line) =>
+      findSecretsInLine(line, { variables, values: new Set() }, byLook).map((range) => line.slice(...range)),
+    );
+  const written = new Set([...vrrpPasswords, ...listSecrets(lines)]);
+  const passedOn = listSecrets(commands).filter(
+    (value) => !written.has(value) && !value.includes(unknownText),
+  );
+  const introduced = new Set(listSecrets([...lines, ...commands], false));
+  return {
+    variables,
+    values: new Set([...[...written].filter(isDistinctive), ...passedOn]),
+    guesses: new Set([...written, ...passedOn].filter((value) => !introduced.has(value))),
+  };
 }
 
 /** A password such as `nginx`, `8080` or `k8s-vip` is an ordinary word elsewhere. Masking it there would reveal it. */

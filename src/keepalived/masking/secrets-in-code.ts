@@ -1,5 +1,5 @@
-// This file masks the secrets in shell code and similar text. Unlike a line in a message, the result is read again, so
-// it keeps the quotes, the operators and the number of lines.
+// This file finds the secrets in shell code and similar text. Unlike a line in a message, a masked file is read again,
+// so a secret includes no quote, operator or line end.
 
 import { passwordForms } from '../secrets.ts';
 
@@ -26,25 +26,27 @@ const beforeSecretInFile: readonly RegExp[] = [
   // KEY often names a file or an entry of a database. A secret has six characters or more, mixes letters with digits or
   // the two cases, and is no path.
   /(?:^|[\s;])(?:KEY|key)=(?=["']?(?=[^\s"']*(?:[a-z][A-Z]|\d[a-zA-Z]|[a-zA-Z]\d))[^\s"'/:.;$`]{6,}(?![^\s"';]))/g,
-  /\b(?:auth[_-]?pass\w*|masterauth|requirepass|bearer|login\s+\S+\s+password)[ \t]+|\bAUTH +/gi,
+  /\b(?:auth[_-]?pass\w*|masterauth|requirepass|bearer|login\s+\S+\s+password)[ \t]+|(?<![\w$])AUTH +/gi,
   /\bpassword(?:\s+|\()(?=\\?')|^[\s#!]*(?:password|key +\d+) +(?=\S+\s*$)/gi,
   /\.login\([^,()]*, *(?=["'])/g,
   // The program may be in a variable.
   /(?:[\s"']-u|\$\{?\w*(?:MYSQL|MARIA))[^|;&]{0,200}?\s-p(?!\s)/g,
   /\$\{?\w*(?:REDIS|VALKEY|redis|valkey)[^|;&]{0,200}?\s-a\s+/g,
   /\bsnmp\w+\s[^|;&]{0,200}?-[cAX]\s*|\bsend[eE]mail\s[^|;&]{0,200}?-xp\s+/g,
-  // A line of .pgpass.
-  /[\w*]:(?:\d{4,5}|\*):[\w*-]+:[\w*-]+:/g,
+  // A line of .pgpass, but not the groups of an IPv6 address.
+  /[\w*]:(?:\d{4,5}|\*):(?!(?:[\da-fA-F]{1,4}:){2})[\w*-]+:[\w*-]+:/g,
 ];
 
 /** In each pattern, the secret is all that follows the first group. */
 const wholeSecretInFile: readonly RegExp[] = [
   // A hash of crypt(3), as in /etc/shadow.
   /(\$(?:[1567]|2[abxy]|g?y|apr1)\$)[\w./=]+\$[\w./$]+/g,
-  // A long, random word. The name of a disk can look like one.
-  /(^|[\s"'=:])(?!\/[a-z]+\/)(?=[\w+/.-]*?(?<![A-Za-z\d])(?=[A-Za-z]*\d)(?=\d*[A-Za-z])[A-Za-z\d]{20})[\w+/.-]+/g,
   /(\becho\s+(?:-n\s+)?["']?)[^\s"'$][^\s"']*(?=["']?\s*\|\s*(?:sudo\s+-S|kinit|chpasswd|[^|]*--(?:password-)?stdin))/g,
 ];
+
+/** Matches a long, random word after its first group. The name of a disk or the ID of a cloud resource looks the same. */
+const randomWord =
+  /(^|[\s"'=:])(?!\/[a-z]+\/)(?=[\w+/.-]*?(?<![A-Za-z\d])(?=[A-Za-z]*\d)(?=\d*[A-Za-z])[A-Za-z\d]{20})[\w+/.-]+/g;
 
 /** A word such as `token` introduces no secret where a shell declares variables, or after auth_type. */
 const declaration =
@@ -57,24 +59,27 @@ const noSecret =
 /** The patterns are slow on a long line, so they search it in overlapping pieces of twice this length. */
 const searchStep = 500;
 
-export function maskSecretsInCode(text: string, known: KnownSecrets, mask: string = maskInCopies): string {
-  const maskLine = (line: string): string => {
-    let [masked, from] = ['', 0];
+/** Splits a text into pieces, of which every second one is a secret. The first piece is none, and may be empty. */
+export function splitAtSecrets(text: string, known: KnownSecrets): string[] {
+  const borders = [0];
+  let offset = 0;
+  for (const line of text.split(/(?<!\\\r?)\n/)) {
     for (const [start, end] of findSecretsInLine(line, known)) {
-      if (start >= from) masked += line.slice(from, start) + mask;
-      from = Math.max(from, end);
+      const reached = borders.at(-1) ?? 0;
+      if (offset + start >= reached) borders.push(offset + start, offset + end);
+      else borders[borders.length - 1] = Math.max(reached, offset + end);
     }
-    return masked + line.slice(from);
-  };
-  return text
-    .split(/(?<!\\\r?)\n/)
-    .map(maskLine)
-    .join('\n');
+    offset += line.length + 1;
+  }
+  return borders.map((border, index) => text.slice(border, borders[index + 1]));
 }
 
-/** Returns the places of the secrets in a line, in their order. They may overlap. */
-export function findSecretsInLine(line: string, known: KnownSecrets): Range[] {
-  const { starts, ranges } = searchPatterns(line);
+/**
+ * Returns the places of the secrets in a line, in their order. They may overlap.
+ * @param byLook False leaves out the words that only look random, and that nothing introduces as a secret.
+ */
+export function findSecretsInLine(line: string, known: KnownSecrets, byLook = true): Range[] {
+  const { starts, ranges } = searchPatterns(line, byLook);
   for (const { index, 0: whole, 1: name = '' } of line.matchAll(/\b(\w+)(?:=|:[-=])/g))
     if (known.variables.has(name)) starts.push(index + whole.length);
   for (const { index, 0: word } of line.matchAll(/[^\s"'`;|&()<>]+/g)) {
@@ -94,13 +99,17 @@ export function findSecretsInLine(line: string, known: KnownSecrets): Range[] {
 }
 
 /** Returns the secrets that a pattern matches as a whole, and the starts of those that reach to the end of a word. */
-function searchPatterns(line: string): { readonly starts: number[]; readonly ranges: Range[] } {
+function searchPatterns(
+  line: string,
+  byLook: boolean,
+): { readonly starts: number[]; readonly ranges: Range[] } {
   const starts: number[] = [];
   const ranges: Range[] = [];
   const beginnings = [...passwordForms.flatMap(({ before }) => before ?? []), ...beforeSecretInFile];
   const wholes = [
     ...passwordForms.flatMap(({ before, pattern }) => (before ? [] : pattern)),
     ...wholeSecretInFile,
+    ...(byLook ? [randomWord] : []),
   ];
   for (let offset = 0; offset < line.length; offset += searchStep) {
     const piece = line.slice(offset, offset + 2 * searchStep);
