@@ -11,6 +11,7 @@ declare -A hooks=(
   [before_vip_checks]='' # Explains why VIPs are down. check.sh --brief stops at the first failure.
   [vip_checks]=''        # Looks for the VIPs. It also runs on a node that is outside of the cluster.
   [place_checks]=''      # Checks where the resources run. It also runs while a node is on standby.
+  [server_checks]=''     # Reports faults of servers, before the track scripts that fail because of them.
   [more_checks]=''       # Checks everything else. check.sh --brief reports a failure as a warning.
   [more_groups]=''       # A failover is simulated. Prints further groups that must move.
   [excuse_failover]=''   # At the same time. Gets a group and its node, and succeeds if the group need not move.

@@ -12,6 +12,7 @@ check_placement() {
 }
 
 check_health() {
+  run_hook server_checks
   report_track_check_results
   run_hook more_checks
 }

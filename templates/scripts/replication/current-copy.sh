@@ -1,6 +1,7 @@
 # Reads what ocf:kp2pcm:replica-guard has found: which copies of a database are current, and so may be promoted.
 add_hook before_vip_checks explain_missing_primaries
-add_hook more_checks report_troubled_copies check_replicas_are_current
+add_hook server_checks report_troubled_copies
+add_hook more_checks check_replicas_are_current
 
 list_guarded_databases() {
   local id
