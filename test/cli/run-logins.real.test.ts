@@ -107,6 +107,14 @@ describe.skipIf(!canRun)('the login of kp2pcm run', () => {
 describe.skipIf(!canRun)('the commands that a script advises under kp2pcm run', () => {
   const paste = (printed: string, more = {}) => run(printed.trim().split(' ').slice(2), more);
 
+  it('reach root on each host as its login does', async () => {
+    setUp('grep "^lb. " <<<"$KP_LOGINS"');
+    const { stdout } = await run(['--login', 'web-1', '--login', 'admin@web-2', 'out/migrate.sh'], {
+      askPassword,
+    });
+    expect(stdout).toBe('lb1 bash ssh -t web-1\nlb2 bash ssh -t admin@web-2 sudo\n');
+  });
+
   it('repeat the logins', async () => {
     setUp('echo "${KP_RUN}rollback.sh"');
     workplace.write({

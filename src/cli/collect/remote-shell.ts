@@ -89,6 +89,8 @@ export class RemoteShell {
   #errors = '';
   #failure: string | undefined;
   #wake = (): void => {};
+  /** False if the account is root. */
+  usesSudo = false;
   /** The number of bytes that the host may still send. */
   allowedBytes: number = collectLimits.answerBytes;
 
@@ -186,7 +188,8 @@ export function createRootLogin(io: CliIo): LogIn {
     for (let attempt = 0; ; attempt++) {
       const [mark, feeder, sudo] = await readMark(shell, marks.root, marks.password);
       if (mark === marks.root) {
-        if (feeder && !(await leaveSudoStreams(shell, Number(feeder), Number(sudo))))
+        shell.usesSudo = feeder !== undefined;
+        if (shell.usesSudo && !(await leaveSudoStreams(shell, Number(feeder), Number(sudo))))
           io.stderr.write(
             `Warning: the connection to ${destination} has to pass through sudo. If sudo has the setting log_input ` +
               'or log_output there, it records all passwords and secrets, except for its own password.\n',

@@ -150,15 +150,15 @@ async function runOnHosts(
   }));
   const isAllUp = reached.size === logins.length && reached.size >= (script.nodeCount ?? 2);
   const hosts = assignHosts([script.nodes ?? [], script.device ?? []].flat(), named);
-  const destinations = relays.map(({ destination }) => destination);
   const commands = describeWorkstationCommands(
     script,
     logins.map(({ destination }) => destination).filter((one) => one !== options.deviceLogin),
-    Object.entries(hosts).map(([name, index]) => [name, destinations[index] ?? name]),
+    relays,
+    hosts,
     session,
   );
   if (script.nodes === undefined && isAllUp) Object.assign(hosts, allowAnyDomain(named));
-  const [first, ...others] = destinations;
+  const [first, ...others] = relays.map(({ destination }) => destination);
   const reach = others.length > 0 ? `, and reaches ${others.join(' and ')} through this machine` : '';
   if (!words.includes('--brief')) io.stderr.write(`The script runs on ${first}${reach}.\n`);
   const start = { ...script.start, variables: { ...script.start.variables, ...commands } };
