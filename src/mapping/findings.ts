@@ -169,9 +169,9 @@ export const pacemakerFindings = defineMessageTypes({
     not write Keepalived’s passwords to that file, and a few other values cannot be written to any file.
     Add the missing line manually on every node before the cutover.`,
   unknownCheckers: `KP341 warning: the virtual servers of a node are not known
-    You did not give kp2pcm the configuration of this node, so it cannot generate the file
-    for the node’s health checker. If the node balances connections like the other nodes,
-    nothing manages its virtual servers after Keepalived is stopped there.`,
+    You did not give kp2pcm the configuration of this node. If all given nodes have virtual servers,
+    it gets the health checker of the first one, and otherwise none. Preflight stops if its keepalived.conf
+    does not match that assumption.`,
   lostOnLdirectord: `KP342 warning: ldirectord does this differently
     ldirectord has fewer features than Keepalived. For example, it uses one kind of check for all real servers of
     a service, it counts time in whole seconds, and it has no quorum of real servers. The message explains what

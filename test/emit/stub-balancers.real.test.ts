@@ -3,6 +3,7 @@ import { afterEach, describe, expect, it } from 'vitest';
 import { translate } from '../../src/pipeline/run-stages.ts';
 import type { Plan } from '../../src/plan/plan.ts';
 import { buildTranslateInputForFixture, cases } from '../fixtures.ts';
+import { planNodes } from '../memory-tree.ts';
 import { StubWorld } from './stub-world.ts';
 
 const worlds: StubWorld[] = [];
@@ -105,5 +106,59 @@ describe('in a cluster with virtual servers,', () => {
     const { output } = world.runScript('rollback.sh', ['--dry-run']);
     expect(output).toMatch(/node_kill_ldirectord[\s\S]*start keepalived\.service/);
     expect(world.runScript('migrate.sh', ['--dry-run']).output).not.toContain(checker);
+  });
+});
+
+describe.each([
+  ['keepalived', 'node_start_real_server_checker', 'node_remove_real_server_checker'],
+  ['ldirectord', 'install /etc/ha.d/ldirectord-kp2pcm.cf', 'node_kill_ldirectord'],
+] as const)('from the file of one load balancer, with %s,', (lvs, start, stop) => {
+  const text = readFileSync(new URL('../../fixtures/lvs/director-pair/dir1.conf', import.meta.url), 'utf8');
+  const { plan } = planNodes({ dir1: text }, { lvs });
+  const peer = ['--peer', 'node2'];
+
+  function simulatePair(change: (text: string) => string = (same) => same): StubWorld {
+    const world = new StubWorld(plan);
+    worlds.push(world);
+    const own = text.replace('priority 150', 'priority 100').replace('router_id dir1', 'router_id node2');
+    world.writeFile('etc/dir1/keepalived.conf', text);
+    world.writeFile('etc/node2/keepalived.conf', change(own.replaceAll('    ', '\t')));
+    return world;
+  }
+
+  it('the peer gets the health checker, and the rollback removes it', () => {
+    const world = simulatePair();
+    const { status, output } = world.runScript('migrate.sh', ['--dry-run', ...peer]);
+    expect(status, output).toBe(0);
+    expect(output).toMatch(new RegExp(`node2 ${start}|${start} on node2`));
+    expect(world.runScript('rollback.sh', ['--dry-run', ...peer]).output).toContain(`node2 ${stop}`);
+    expect(plan.constraints.filter(({ resource }) => resource === 'ldirectord-clone')).toEqual([]);
+  });
+
+  it.each([
+    ['another weight', 'weight 3', 'weight 4', /node2 \S+keepalived\.conf:26\n/],
+    [
+      'a loop',
+      'global_defs',
+      '~SEQ(N, 1) \nglobal_defs',
+      /node2 has a keepalived\.conf that this script cannot read/,
+    ],
+  ])('preflight stops if the peer has %s', (_, from, to, place) => {
+    const world = simulatePair((own) => own.replace(from, to));
+    const preflight = ['--step', 'preflight', ...peer];
+    const { status, output } = world.runScript('migrate.sh', preflight);
+    expect(status, output).toBe(1);
+    expect(output).toContain('node2 would get the health checker of dir1, but');
+    expect(output).toMatch(place);
+    expect(world.runScript('migrate.sh', [...preflight, '--accept-differences']).output).not.toContain(
+      'Translate the files of all nodes',
+    );
+  });
+
+  it.runIf(lvs === 'keepalived')('check.sh fails if the checker does not run on the peer', () => {
+    const world = simulatePair();
+    world.setKeepalivedUnitState('inactive', 'disabled');
+    const code = 'reachable_nodes=("${nodes[@]}")\nverify_real_server_checkers_run';
+    expect(world.callScriptFunctions('check.sh', code).output).toContain(`${checker} does not run on node2`);
   });
 });

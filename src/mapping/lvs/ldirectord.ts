@@ -19,7 +19,7 @@ import type { LdirectordMail, LostMailSetting } from '../model/ldirectord-mail.t
 import { colocateVipsWithClonedService } from '../ordering.ts';
 import type { Rule } from '../rule.ts';
 import { buildLdirectordFiles, checkScriptPath, type Loss, quorumScriptPath } from './ldirectord-files.ts';
-import { findLvsHealthCheckerSettings } from './virtual-server.ts';
+import { configurePeers, findLvsHealthCheckerSettings, listBalancingPeers } from './virtual-server.ts';
 
 export const ldirectordFilePath = '/etc/ha.d/ldirectord-kp2pcm.cf';
 
@@ -52,7 +52,7 @@ export const ldirectord: Rule = {
     // Run ldirectord as a clone, because Keepalived also ran its LVS load balancer on every node, not only on the
     // MASTER.
     const clone = createClone(agent);
-    const nodes = lvsConfigs.map(({ node }) => node);
+    const nodes = [...lvsConfigs.map(({ node }) => node), ...listBalancingPeers(cluster)];
     const constraints = banFromOtherNodes(clone.id, nodes, cluster, (node) =>
       describeOriginOfClusterElement(name, 'exact', `the configuration of ${node} has no virtual_server`, []),
     );
@@ -65,7 +65,11 @@ export const ldirectord: Rule = {
         group,
       ).orders;
     });
-    return [{ resources: [agent, clone], constraints, orders }, ...lvsConfigs.map(configureLdirectordOnNode)];
+    return [
+      { resources: [agent, clone], constraints, orders },
+      ...lvsConfigs.map(configureLdirectordOnNode),
+      ...configurePeers(cluster, configureLdirectordOnNode),
+    ];
   },
 };
 

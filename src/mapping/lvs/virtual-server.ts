@@ -50,12 +50,14 @@ export const virtualServer: Rule = {
       'This setting is only for the health checks of a virtual_server, and there is no virtual_server.',
     );
     if (options.lvs === 'ldirectord' || lvsConfigs.length === 0) return { outcomes: passwordOutcomes };
+    const peers = listBalancingPeers(cluster);
     return [
       ...lvsConfigs.map(generateLvsHealthCheckerConfig),
+      ...configurePeers(cluster, generateLvsHealthCheckerConfig),
       {
         // If every node needs keepalived-checker.service, the plan lists that unit file once instead of once per node.
         files:
-          lvsConfigs.length === cluster.nodes.length
+          lvsConfigs.length + peers.length === cluster.nodes.length
             ? [unitFile]
             : lvsConfigs.map(({ node }) => ({ node, ...unitFile })),
         outcomes: passwordOutcomes,
@@ -64,6 +66,33 @@ export const virtualServer: Rule = {
     ];
   },
 };
+
+/**
+ * Returns the nodes whose files were not given, if all given nodes balance load. The plan assumes that such a peer has
+ * the virtual servers of the first given node, and preflight compares them (`compare_virtual_servers_of_peers`).
+ */
+export function listBalancingPeers({ nodes, configurations }: RuleContext['cluster']): string[] {
+  const allBalance = configurations.every(({ virtualServers }) => virtualServers.length > 0);
+  return nodes.flatMap(({ name: node, file }) => (allBalance && file === undefined ? node : []));
+}
+
+/** Gives each peer the health checker of the first given node. Only the router_id, which names that node, is left out. */
+export function configurePeers(
+  cluster: RuleContext['cluster'],
+  configure: (configuration: NodeConfiguration) => Contribution,
+): Contribution[] {
+  const [first] = cluster.configurations;
+  if (!first) return [];
+  return listBalancingPeers(cluster).map((node) => {
+    const { files = [], balancers = [], manualSteps = [] } = configure({ ...first, node });
+    const copies = files.map((file) => ({
+      ...file,
+      content: file.content.replace(/^ *router_id .*\n/m, ''),
+      why: `${file.why}; assumed to be as on ${first.node}`,
+    }));
+    return { files: copies, balancers, manualSteps };
+  });
+}
 
 /**
  * After the migration, Keepalived keeps running without VRRP, only to check the LVS real servers. This function plans
@@ -190,38 +219,24 @@ const unitFile = {
   why: 'runs Keepalived without VRRP as a separate unit, which the cutover step starts; options in DAEMON_ARGS or KEEPALIVED_OPTIONS do not apply to it',
 } as const;
 
-/**
- * Warns about nodes whose keepalived.conf was not given. Those nodes may have virtual servers too, but kp2pcm cannot
- * generate a keepalived-checker.conf for them.
- */
+/** Says what the plan assumes about the virtual servers of the nodes whose keepalived.conf was not given. */
 function warnAboutNodesWithoutKeepalivedConf(
   [first]: readonly NodeConfiguration[],
-  { nodes }: RuleContext['cluster'],
+  cluster: RuleContext['cluster'],
 ): Contribution {
-  const unknown = nodes.filter(({ file }) => file === undefined).map(({ name: node }) => node);
+  const unknown = cluster.nodes.filter(({ file }) => file === undefined).map(({ name: node }) => node);
   if (unknown.length === 0) return {};
-  const names = unknown.join(', ');
-  const detail = 'After the cutover, no health checker runs on such a node, so it balances nothing.';
-  const servers = first?.virtualServers[0]?.directive;
   return {
     diagnostics: [
       report(pacemakerFindings.unknownCheckers, {
-        summary: `the virtual servers of ${names} are not known`,
-        detail,
-        at: servers?.directive.span,
+        summary: `the virtual servers of ${unknown.join(', ')} are not known`,
+        detail:
+          listBalancingPeers(cluster).length > 0
+            ? `Such a node gets the health checker of ${first?.node}. migrate.sh stops before any change if its virtual servers differ.`
+            : 'Such a node gets no health checker. migrate.sh stops before any change if it has real servers.',
+        at: first?.virtualServers[0]?.directive.directive.span,
         help: 'give the configuration files of all nodes',
       }),
-    ],
-    manualSteps: [
-      {
-        title: `Give kp2pcm the virtual servers of ${names}`,
-        instruction:
-          `${detail} While that node holds the VIPs, their services do not answer. ` +
-          'Give kp2pcm the configuration files of all nodes, and translate again. ' +
-          'No action is needed if the node has no virtual_server.',
-        when: 'before',
-        from: listSourcePositions([servers]),
-      },
     ],
   };
 }

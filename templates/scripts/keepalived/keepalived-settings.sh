@@ -2,14 +2,7 @@
 # such as `vrrp_instance VI_1 > priority 150`. The function fails if it cannot read the configuration.
 # It mirrors assumed-settings.ts in kp2pcm.
 node_list_keepalived_settings() { # UNIT
-  local process arguments file id
-  local -A definitions=()
-  process=$(systemctl show --property=MainPID "$1" | tr -dc 0-9)
-  arguments=$(node_list_keepalived_arguments "$1" "$process")
-  file=$(node_read_keepalived_option f use-file <<<"$arguments")
-  id=$(node_read_keepalived_option i config-id <<<"$arguments")
-  id=${id:-$(uname -n)}
-  node_expand_keepalived_file "$id" 0 "${file:-/etc/keepalived/keepalived.conf}" | LC_ALL=C awk -F '\t' '
+  node_expand_keepalived_conf "$1" | LC_ALL=C awk -F '\t' '
     BEGIN {
       blocks = "global_defs|vrrp_(instance|sync_group|script|track_process)|(vrrp_)?track_file|virtual_server"
       lists = "virtual_(ipaddress|ipaddress_excluded|routes|rules)|track_(script|interface|file|process|bfd)|group"
@@ -40,6 +33,17 @@ node_list_keepalived_settings() { # UNIT
       }
       add(rest)
     }'
+}
+
+node_expand_keepalived_conf() { # UNIT
+  local process arguments file id
+  local -A definitions=()
+  process=$(systemctl show --property=MainPID "$1" | tr -dc 0-9)
+  arguments=$(node_list_keepalived_arguments "$1" "$process")
+  file=$(node_read_keepalived_option f use-file <<<"$arguments")
+  id=$(node_read_keepalived_option i config-id <<<"$arguments")
+  id=${id:-$(uname -n)}
+  node_expand_keepalived_file "$id" 0 "${file:-/etc/keepalived/keepalived.conf}"
 }
 
 # Prints each line of a file after its place and a tab. It removes comments, and resolves @ conditions, $ definitions
