@@ -25,7 +25,7 @@ const rowsByEvent: Partial<Record<EventName, readonly string[]>> = {
   'kill-backend': crash,
   'no-pid-file': crash,
   'full-disk': ['The disk of the primary is full', failedCheck],
-  hang: ['The server hangs', failedCheck],
+  hang: ['The server stops answering', 'The server hangs', failedCheck],
 };
 
 /** Returns the time without writes that the text of MIGRATION.md announces. It is 0 for an event that it omits. */

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import type { CommandResult } from '../../../src/cli/nodes/run-command.ts';
-import { waitUntil } from '../harness/live-cluster.ts';
+import { pause, waitUntil } from '../harness/live-cluster.ts';
 import {
   type DataNodes,
   type NodeName,
@@ -72,6 +72,8 @@ export class DataPair {
   async keepRunning(): Promise<void> {
     this.#writers?.stop();
     await this.nodes.network.keepRunning();
+    // The clients would otherwise print their last write into a closed pipe.
+    await pause(1000);
   }
 
   async destroy(): Promise<void> {

@@ -247,7 +247,7 @@ export async function followOwnClone(pair: DataPair): Promise<void> {
       promotable notify=true is-managed=false`,
   );
   await runWithoutInterruption(pair, 'Own clone: migration', migrateCommand);
-  assert.match(await run(nodes, 'db1', 'crm_attribute --name priority-fencing-delay --query'), /value=10s/);
+  assert.match(await run(nodes, 'db1', 'crm_attribute --name priority-fencing-delay --query'), /value=4s/);
   await movePrimary(pair, 'db2');
   await runWithoutInterruption(pair, 'Own clone: rollback', 'rollback.sh --yes');
   assert.match(await run(nodes, 'db1', 'crm_mon -1'), /redis-clone .*unmanaged/);

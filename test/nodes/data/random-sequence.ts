@@ -30,7 +30,7 @@ const hardRounds: Readonly<Record<string, readonly Situation[]>> = {
   ],
 };
 /** With this many random rounds beside them, all hard rounds are among the first 30 events. */
-const randomRoundsPerDeck = 4;
+const earlyRandomRounds = 4;
 
 /** Returns a function that draws items like cards: an item is repeated only when no other one fits. */
 function createDeck<T>(items: readonly T[], random: () => number): (fits?: (item: T) => boolean) => T {
@@ -101,13 +101,13 @@ export function generateSequence(product: string, seed: number, count: number): 
   random();
   const drawRound = createRoundDrawer(product, random);
   const drawPersistence = createDeck(product === 'redis' ? persistences : persistences.slice(0, 1), random);
-  const drawHardRound = createDeck<Situation | undefined>(
-    [...(hardRounds[product] ?? []), ...Array(randomRoundsPerDeck).fill(undefined)],
+  const firstRounds = toShuffled<Situation | undefined>(
+    [...(hardRounds[product] ?? []), ...Array(earlyRandomRounds).fill(undefined)],
     random,
   );
   let events: EventName[] = [];
-  while (listCountedEvents(events).length < count) {
-    const hard = drawHardRound();
+  for (let index = 0; listCountedEvents(events).length < count; index++) {
+    const hard = firstRounds[index];
     const persistence = hard?.persistence ?? drawPersistence();
     if (persistence !== findSituation(events).persistence) events.push(persistence);
     let longer: EventName[];
