@@ -1,8 +1,9 @@
 /* Imitates a slow disk under PostgreSQL. A test node preloads this library. While /run/slow-replay exists, the recovery
- * needs PAGE_MS for each page that it reads. While /run/slow-checkpoint exists, a checkpoint needs that for each page that
- * it writes. Unlike a suspended process, both make steady progress, and they need no processor time. */
+ * needs PAGE_MS for each page that it reads. While /run/slow-checkpoint exists, a checkpoint needs that for each page of
+ * a table. Unlike a suspended process, both make steady progress, and they need no processor time. */
 #define _GNU_SOURCE
 #include <errno.h>
+#include <stdio.h>
 #include <string.h>
 #include <sys/syscall.h>
 #include <unistd.h>
@@ -21,7 +22,15 @@ ssize_t pread(int file, void *buffer, size_t length, off_t offset) {
   return syscall(SYS_pread64, file, buffer, length, offset);
 }
 
+/* A server that archives fills its last WAL segment page by page when it stops. A disk would write that in one go. */
+static int is_wal(int file) {
+  char link[32], path[256] = "";
+  snprintf(link, sizeof link, "/proc/self/fd/%d", file);
+  return readlink(link, path, sizeof path - 1) > 0 && strstr(path, "/pg_wal/");
+}
+
 ssize_t pwrite(int file, const void *buffer, size_t length, off_t offset) {
-  delay_page("checkpointer", "/run/slow-checkpoint");
+  if (strstr(program_invocation_name, "checkpointer") && !is_wal(file))
+    delay_page("checkpointer", "/run/slow-checkpoint");
   return syscall(SYS_pwrite64, file, buffer, length, offset);
 }
