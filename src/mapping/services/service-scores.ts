@@ -1,5 +1,6 @@
 import { getResourceLookupTables } from '../../plan/contents.ts';
 import type { Colocation, Constraint, Group, PlanBody, Resource } from '../../plan/plan.ts';
+import { isPartOfServiceReadiness } from '../../plan/ready-service.ts';
 import { serviceBonusStep } from '../../plan/service-score.ts';
 
 /** A tracked file changes a priority by -254 to 253. */
@@ -18,6 +19,7 @@ export function preferNodesWithRunningServices(plan: PlanBody): PlanBody {
   const { groups, locations } = getResourceLookupTables(plan);
   const limitedGroups = new Map<Resource, Resource>();
   const scores = new Map<Colocation, number>();
+  const offsets = new Map<string, number>();
   for (const group of groups) {
     const weighted = plan.colocations.filter(
       ({ resource, score }) => resource === group.id && typeof score === 'number',
@@ -31,22 +33,60 @@ export function preferNodesWithRunningServices(plan: PlanBody): PlanBody {
     const bonus = (Math.floor(others / serviceBonusStep) + 1) * serviceBonusStep;
     limitedGroups.set(group, limited);
     for (const colocation of weighted) scores.set(colocation, bonus + Number(colocation.score));
+    offsets.set(
+      group.id,
+      computeOffset(
+        plan,
+        group.id,
+        weighted.map((one) => scores.get(one) ?? 0),
+      ),
+    );
   }
+  const shift = (constraint: Constraint): Constraint => {
+    const offset = offsets.get(constraint.resource) ?? 0;
+    if (constraint.kind === 'unreported') return { ...constraint, score: constraint.score - offset };
+    return constraint.kind === 'prefers' ? { ...constraint, score: constraint.score + offset } : constraint;
+  };
   return {
     ...plan,
+    constraints: plan.constraints.map(shift),
+    instances: plan.instances.map((instance) => ({
+      ...instance,
+      nodes: instance.nodes.map((node) => ({
+        ...node,
+        score: node.score + (offsets.get(instance.group) ?? 0),
+      })),
+    })),
     resources: plan.resources.map((resource) => limitedGroups.get(resource) ?? resource),
     colocations: plan.colocations.map((one) => ({ ...one, score: scores.get(one) ?? one.score })),
   };
+}
+
+/**
+ * Returns what a node must lose in addition until its checks have reported, so that its services cannot draw the group
+ * to it. All preferences rise by as much, because a negative total would ban the node. A primary has its own penalty.
+ */
+function computeOffset(plan: PlanBody, group: string, serviceScores: readonly number[]): number {
+  const rules = getResourceLookupTables(plan).locations.get(group) ?? [];
+  if (!rules.some(({ kind }) => kind === 'unreported') || plan.followed?.some((one) => one.group === group))
+    return 0;
+  const total = serviceScores.reduce(
+    (sum, score) => sum + score,
+    computeScoreRange(rules.filter(isPartOfServiceReadiness)),
+  );
+  return Math.ceil(total / 1000) * 1000;
 }
 
 const getStickiness = ({ meta }: Group) => Number(meta['resource-stickiness'] ?? 0);
 
 /**
  * Lowers the stickiness of a group with very many members. Pacemaker adds up the stickiness of all members, and each
- * service must outweigh that total without making the sum infinite.
+ * service must outweigh that total without making the sum infinite. Its score counts again in the offset.
  */
 function limitStickiness(group: Group, serviceCount: number): Group {
-  const highest = Math.floor((availableScore / (serviceCount + 1) - serviceBonusStep) / group.members.length);
+  const highest = Math.floor(
+    (availableScore / (2 * serviceCount + 1) - serviceBonusStep) / group.members.length,
+  );
   if (getStickiness(group) <= Math.max(1, highest)) return group;
   return { ...group, meta: { ...group.meta, 'resource-stickiness': `${Math.max(1, highest)}` } };
 }
