@@ -135,7 +135,7 @@ const cluster: OptionDefinitions = {
   ],
   '--manage-services': 'let Pacemaker run a service if a track script checks it or a notify script starts it',
   '--upgrade-services':
-    'in an output directory of kp2pcm 0.6.0 or earlier, also manage the services that check scripts test',
+    'in an output directory that has --manage-services, also manage the services that script files test or start',
   '--lvs <checker>': [
     `the health checker for virtual servers: ${joinChoicesWithOr(lvsKeepers)} (default: keepalived)`,
     lvsKeepers,

@@ -79,6 +79,7 @@ export function parseFactLines(lines: readonly string[]): {
     format: factsFormat,
     name,
     distribution: listValues('distribution')[0],
+    isProxmox: lines.includes('proxmox') || undefined,
     keepalived: {
       release: listValues('release')[0] as Release | undefined,
       configuration: listValues('configuration')[0] ?? '',

@@ -3,14 +3,15 @@ import { compareText } from '../../grammar/source/diagnostic.ts';
 import { getOwnProperty } from '../../grammar/source/own-property.ts';
 import { groupByKey } from '../collections/group-by-key.ts';
 import type { CheckedService, NodeConfiguration } from '../keepalived/node-configuration.ts';
-import { type NamedUnit, unitNamePattern } from '../keepalived/node-facts.ts';
+import { type NamedUnit, unitNamePattern, unitStates } from '../keepalived/node-facts.ts';
 import type { ReadCommandLine } from '../keepalived/scripts/script-run.ts';
 import { analyseCheckScripts } from '../keepalived/services/follow-check-script.ts';
 import { listNotifiedUnits } from '../keepalived/services/notified-units.ts';
 import { recogniseServiceTest } from '../keepalived/services/service-tests.ts';
 import { quoteText } from '../shell/quote-text.ts';
 
-export type NamedService = Pick<CheckedService, 'unit' | 'process'>;
+/** `movesWithVips` is true if a notify script stops the service, so that its state changes with each failover. */
+export type NamedService = Pick<CheckedService, 'unit' | 'process'> & { readonly movesWithVips?: boolean };
 
 const maxUnits = 100;
 
@@ -20,14 +21,17 @@ export function listNamedServices(configuration: NodeConfiguration, read: ReadCo
     ...scripts.map(({ argv }) => argv),
     ...trackProcesses.map(({ argv }) => ['pidof', ...argv]),
   ];
+  const notified = listNotifiedUnits(configuration, read);
+  const stopped = new Set(notified.flatMap(({ verb, unit }) => (verb === 'stop' ? unit : [])));
   const all: NamedService[] = [
     ...simpleTests.flatMap((argv) => recogniseServiceTest([argv]) ?? []),
     ...analyseCheckScripts(configuration, read).flatMap(({ services }) => services),
-    ...listNotifiedUnits(configuration, read),
+    ...notified,
   ];
   return [...groupByKey(all, ({ unit }) => unit).values()]
     .map((same) => same.find(({ process }) => process !== undefined) ?? same[0])
     .filter(({ unit }) => unitNamePattern.test(unit))
+    .map((service) => ({ ...service, movesWithVips: stopped.has(service.unit) }))
     .sort((one, other) => compareText(one.unit, other.unit))
     .slice(0, maxUnits);
 }
@@ -43,11 +47,12 @@ export async function askForUnits(
   );
   const lines = await ask(calls.join('\n'));
   if (lines.length !== services.length) return undefined;
-  return services.flatMap(({ unit: name }, index): NamedUnit[] => {
-    const [kind, unit = '', ...timeout] = lines[index]?.split(' ') ?? [];
+  return services.flatMap(({ unit: name, movesWithVips }, index): NamedUnit[] => {
+    const [kind, unit = '', word, ...timeout] = lines[index]?.split(' ') ?? [];
     if (kind === 'none') return [{ name }];
     const isValid = kind === 'unit' && unitNamePattern.test(unit);
-    return isValid ? [{ name, unit, stopTimeoutMs: parseTimeSpanMs(timeout) }] : [];
+    const state = movesWithVips ? undefined : unitStates.find((one) => one === word);
+    return isValid ? [{ name, unit, state, stopTimeoutMs: parseTimeSpanMs(timeout) }] : [];
   });
 }
 

@@ -8,6 +8,7 @@ node_print_facts() {
   (. /etc/os-release && echo "distribution ${ID:-} ${VERSION_ID:-}") 2>/dev/null
   ip -o address show scope global | grep -vwE 'temporary|deprecated|dadfailed' |
     while read -r _ device _ address _; do echo "address $device $address"; done
+  if [[ -d /etc/pve ]]; then echo proxmox; fi
   node_print_keepalived_facts
   node_print_configuration_agents
   node_discover_servers
@@ -124,8 +125,8 @@ node_send_names() { # DIRECTORY
   if [[ -d $1 ]]; then echo "data $(ls -A --literal "$1/" | base64 -w 0)"; else echo missing; fi
 }
 
-# Prints one line: the unit that runs a service and its TimeoutStopSec, `none` if there is no such unit, or `unknown`
-# if systemd does not answer. PROCESS is empty if a script names the unit itself.
+# Prints one line: the unit that runs a service, its state and its TimeoutStopSec, `none` if there is no such unit, or
+# `unknown` if systemd does not answer. PROCESS is empty if a script names the unit itself.
 node_print_unit() { # UNIT PROCESS
   local id state process owner unit='' is_elsewhere=no
   state=$(systemctl show --property=LoadState -- "$1.service" 2>/dev/null) || state=
@@ -142,5 +143,11 @@ node_print_unit() { # UNIT PROCESS
   done
   if [[ -z $unit && $is_elsewhere == no && $state == LoadState=loaded ]]; then unit=$id; fi
   if [[ -z $unit ]]; then echo none && return; fi
-  echo "unit ${unit%.service} $(systemctl show --property=TimeoutStopUSec -- "$unit" | cut -d = -f 2)"
+  case $(systemctl show --property=ActiveState,MainPID,RemainAfterExit,Type -- "$unit" | sort | xargs) in
+    *Type=oneshot* | 'ActiveState=active MainPID=0 RemainAfterExit=yes'*) state=never-fails ;;
+    ActiveState=active\ * | ActiveState=reloading\ *) state=running ;;
+    ActiveState=*) state=idle ;;
+    *) state=unknown ;;
+  esac
+  echo "unit ${unit%.service} $state $(systemctl show --property=TimeoutStopUSec -- "$unit" | cut -d = -f 2)"
 }

@@ -57,6 +57,7 @@ export interface NodeConfiguration extends StaticEntries, LvsConfiguration {
   readonly scriptServices?: readonly ScriptService[];
   readonly analysedScripts?: readonly AnalysedScript[];
   readonly notifiedUnits?: readonly NotifiedUnit[];
+  readonly notifyWords?: ReadonlyMap<NotifyScript, string>;
   readonly storage?: NodeStorage;
   /** The directives that Keepalived ignores, each with the reason. */
   readonly ignored: ReadonlyMap<BoundDirective, string>;
@@ -219,6 +220,8 @@ export interface ScriptService {
 export interface NamedCommand {
   /** True if only the arguments with which the script starts a service are meant. */
   readonly isPartOfStart?: true;
+  /** True if the command only writes to a log file. */
+  readonly isLog?: boolean;
   readonly name: string;
   readonly at?: Span | undefined;
 }
@@ -251,6 +254,8 @@ export interface CheckedService {
   readonly uncovered: readonly NamedCommand[];
   /** The commands that start or restart the unit. */
   readonly unitStarts?: readonly NamedCommand[];
+  /** How long the script sleeps while the service is stopped, as far as that is known. */
+  readonly pauseMs?: number;
   /** True if the script may stop Keepalived while the service is stopped. */
   readonly stopsKeepalived: boolean;
   /** True if the script may stop Keepalived although the service runs. */
@@ -262,8 +267,8 @@ export interface NotifiedUnit {
   readonly unit: string;
   readonly verb: 'start' | 'stop';
   readonly script: NotifyScript;
-  /** True if the script does so in the state MASTER. */
-  readonly isMaster: boolean;
+  /** The state in which the script does so, such as `master`. */
+  readonly event: string;
   readonly at?: Span | undefined;
 }
 
@@ -288,6 +293,7 @@ export type StorageCommand = StorageAction & {
   readonly at?: Span | undefined;
   /** The name of the command for messages. It is absent for syntax that keeps the script. */
   readonly name?: string;
+  readonly isLog?: boolean;
 };
 
 type StorageAction =

@@ -9,13 +9,14 @@ import { getAddressBitLength, parseIpAddress } from './words/ip-address.ts';
 export const factsFileName = 'kp2pcm-facts.json';
 export const factsFormat = 'kp2pcm-facts/1';
 
-/** What a node has said about itself. Nothing in it changes with a failover. */
+/** What a node has said about itself. Nothing in it changes with a normal failover. */
 export interface NodeFacts {
   readonly format: typeof factsFormat;
   /** The output of `uname -n`. */
   readonly name: string;
   /** ID and VERSION_ID of os-release(5), such as `debian 12`. */
   readonly distribution?: string | undefined;
+  readonly isProxmox?: boolean | undefined;
   readonly keepalived: {
     readonly release?: Release | undefined;
     /** The path of the main configuration file on the node. */
@@ -59,9 +60,14 @@ export interface NamedUnit {
   readonly name: string;
   /** The unit that runs the service. Absent if the node has none, or if the process runs outside it. */
   readonly unit?: string | undefined;
+  /** Absent in the facts of kp2pcm 0.7.0, and if a notify script stops the unit. */
+  readonly state?: (typeof unitStates)[number] | undefined;
   /** TimeoutStopSec of the unit. Absent if it has no limit. */
   readonly stopTimeoutMs?: number | undefined;
 }
+
+/** A unit never fails if systemd monitors no process of it, as with a oneshot unit or an init script. */
+export const unitStates = ['running', 'idle', 'never-fails'] as const;
 
 export const unitNamePattern = /^[\w:@][\w:@.+-]{0,200}$/;
 
@@ -147,14 +153,16 @@ export function findInvalidFact(facts: unknown): string | undefined {
   const line = expectText(/^\P{C}{1,1000}$/u);
   const parameters: FindInvalid = (value) =>
     isRecord(value) && Object.entries(value).every((entry) => isPublicParameter(...entry)) ? undefined : '';
+  const flag = allowAbsence((value) => (typeof value === 'boolean' ? undefined : ''));
   return expectKeys({
     name: expectText(/^[A-Za-z0-9][\w.-]{0,254}$/),
     distribution: allowAbsence(line),
+    isProxmox: flag,
     keepalived: expectKeys({
       release: allowAbsence(expectText(/^\d{1,3}\.\d{1,3}\.\d{1,3}$/)),
       configuration: line,
       configId: allowAbsence(expectText(/^[!-~]{1,255}$/)),
-      inContainer: allowAbsence((value) => (typeof value === 'boolean' ? undefined : '')),
+      inContainer: flag,
     }),
     configurationAgents: allowAbsence(expectList(expectText(unitNamePattern))),
     addresses: expectList((value) => (isFixedAddress(value) ? undefined : '')),
@@ -172,6 +180,7 @@ export function findInvalidFact(facts: unknown): string | undefined {
         expectKeys({
           name: line,
           unit: allowAbsence(expectText(unitNamePattern)),
+          state: allowAbsence(line),
           stopTimeoutMs: allowAbsence((value) =>
             Number.isSafeInteger(value) && Number(value) > 0 ? undefined : '',
           ),

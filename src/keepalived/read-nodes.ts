@@ -34,7 +34,7 @@ import { findDatabases } from './services/databases.ts';
 import { findScriptsThatFence } from './services/fencing-commands.ts';
 import { analyseCheckScripts } from './services/follow-check-script.ts';
 import { findScriptsThatDependOnKeepalived } from './services/keepalived-commands.ts';
-import { listNotifiedUnits } from './services/notified-units.ts';
+import { collectWordsOfNotifyScripts, listNotifiedUnits } from './services/notified-units.ts';
 import { findOtherStorage } from './services/other-storage.ts';
 import { areAllNotifyFilesGiven, findDoubtfulScripts, listCalledScripts } from './services/script-calls.ts';
 import { guessServicesCheckedByScripts } from './services/script-services.ts';
@@ -148,6 +148,7 @@ function readConfigurationOfOneNode(
     scriptServices: guessServicesCheckedByScripts(value, read),
     analysedScripts: analyseCheckScripts(value, read),
     notifiedUnits: listNotifiedUnits(value, read),
+    notifyWords: collectWordsOfNotifyScripts(value, read),
     hasAllNotifyFiles: areAllNotifyFilesGiven(calledScripts, read, readScript),
     unreadScripts: findUnreadScripts(
       calledScripts,

@@ -62,6 +62,7 @@ import {
   replaceScriptsWithClusterServices,
 } from './script-services/choice/choose-services.ts';
 import { considerEarlierPlan } from './script-services/choice/held-back-checks.ts';
+import { listChecksOfServices } from './script-services/outcomes/service-checks.ts';
 import { checkCorosyncLinkAddresses, validateServiceDefinitions } from './services/companion-checks.ts';
 import { validateNamesInKp2pcmYaml } from './services/companion-names.ts';
 import { preferNodesWithRunningServices } from './services/service-scores.ts';
@@ -171,7 +172,7 @@ export function buildPlan(
       ...(companion ? validateKp2pcmYaml(companion, context, value) : []),
       ...warnOfPasswordsInCommands(cluster.configurations),
       ...reportValuesNotStorableInCib(value),
-      ...warnOfSystemdUnitsThatNeverFail(value),
+      ...warnOfSystemdUnitsThatNeverFail(value, cluster.configurations),
       ...warnOfPlaceholderHost(options),
       ...createManualStepsForUntranslatedLines(value.fates).map(({ title, instruction, from: [first] }) =>
         reportManualStep(title.replace('Carry over ', ''), instruction, convertLineAndColumnToRange(first)),
@@ -241,6 +242,7 @@ function assemblePlan(
     ...(balancers.length > 0 && { balancers }),
     ...(replaceableChecks.length > 0 && { offers: replaceableChecks }),
     heldBackChecks: context.services.heldBackChecks,
+    ...(context.services.all.length > 0 && { serviceChecks: listChecksOfServices(context) }),
     ...(roleChecks.length > 0 && { roleChecks }),
     secrets: collectFromTranslationResults(ruleResults, 'secrets'),
     ...(scripts.length > 0 && { scripts }),

@@ -13,8 +13,9 @@ export const obstacleFindings = defineMessageTypes({
     over only from a systemd unit of the host, so the verdict is "stay with Keepalived". If you have only copied the file
     from such a product, and run Keepalived yourself, accept this warning.`,
   unsupportedSystem: `KP692 warning: the migration scripts do not work on the system of a node
-    The scripts need systemd, and pcs 0.10.8 or later. kp2pcm collect has recorded a distribution that lacks one of them.
-    If you have installed them yourself, or do not use the scripts, accept this warning. See docs/reference/systems.md.`,
+    The scripts need systemd, pcs 0.10.8 or later, and a Corosync of their own, which Proxmox VE cannot give them.
+    kp2pcm collect has recorded a system that lacks one of these. If you have installed them yourself, or do not use
+    the scripts, accept this warning. See docs/reference/systems.md.`,
   missingScript: `KP693 warning today: a node lacks a script or a program
     kp2pcm collect did not find a file that the configuration or one of its scripts runs. If the program of a vrrp_script
     is missing when Keepalived starts, Keepalived disables that check, and the VIPs stay on a node whose service has

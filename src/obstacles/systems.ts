@@ -5,7 +5,7 @@ import { joinWithAnd } from '../text/phrases.ts';
 import { obstacleFindings } from './findings.ts';
 
 interface UnsupportedSystem {
-  /** Matches ID and VERSION_ID of os-release(5). A message quotes only the matched text. */
+  /** Matches ID and VERSION_ID of os-release(5), or `Proxmox VE`. A message quotes only the matched text. */
   readonly pattern: RegExp;
   readonly reason: string;
   readonly help: string;
@@ -26,6 +26,11 @@ const unsupportedSystems: readonly UnsupportedSystem[] = [
     help: 'upgrade the system first, and collect again',
   },
   {
+    pattern: /^Proxmox VE/,
+    reason: 'needs its Corosync for the hypervisor',
+    help: 'stay with Keepalived, or move the VIPs into virtual machines and migrate those',
+  },
+  {
     pattern: /^(?:alpine|devuan|openwrt|void)\b(?: [\d.]+)?/,
     reason: 'has no systemd',
     help: 'stay with Keepalived, or first move to a system of docs/reference/systems.md',
@@ -34,7 +39,10 @@ const unsupportedSystems: readonly UnsupportedSystem[] = [
 
 export function warnOfUnsupportedSystems(configurations: readonly NodeConfiguration[]): Diagnostic[] {
   return unsupportedSystems.flatMap(({ pattern, reason, help }) => {
-    const bySystem = groupByKey(configurations, ({ facts }) => pattern.exec(facts?.distribution ?? '')?.[0]);
+    const bySystem = groupByKey(
+      configurations,
+      ({ facts }) => pattern.exec(facts?.isProxmox ? 'Proxmox VE' : (facts?.distribution ?? ''))?.[0],
+    );
     return [...bySystem].flatMap(([system, same]) =>
       system === undefined
         ? []

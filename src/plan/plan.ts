@@ -1,6 +1,6 @@
 import type { Span, WarningEffect } from '../../grammar/source/diagnostic.ts';
 import type { Release } from '../../grammar/source/release.ts';
-import type { Advice } from './advice.ts';
+import type { Advice, ServiceCheck } from './advice.ts';
 
 /** A location in an input file, as plan.json stores it. */
 export type Place = Pick<Span, 'file' | 'line' | 'column'>;
@@ -643,6 +643,7 @@ export interface Plan {
    * output directory. Absent only in plans of kp2pcm 0.6.0 and earlier.
    */
   readonly heldBackChecks?: readonly string[];
+  readonly serviceChecks?: readonly ServiceCheck[];
   /** The options that would make the migration worth it. Absent if it is already, or if no option would. */
   readonly advice?: Advice;
   /** The checks that fail on some nodes by design. Absent if kp2pcm.yaml declares none. */

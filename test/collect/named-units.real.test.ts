@@ -9,10 +9,14 @@ const functions = readFileSync(new URL('../../src/collect/node-functions.sh', im
 const systemctl = `systemctl() {
   case $2:$4 in
     *LoadState:web.service | *LoadState:www.service | *LoadState:bash.service) echo LoadState=loaded ;;
+    *LoadState:off.service | *LoadState:init.service) echo LoadState=loaded ;;
     *LoadState:silent.service) return 1 ;;
     *LoadState:*) echo LoadState=not-found ;;
     *Id:www.service) echo Id=web.service ;;
     *Id:*) echo "Id=$4" ;;
+    *ActiveState*:web.service) printf '%s\\n' Type=notify MainPID=7 RemainAfterExit=no ActiveState=active ;;
+    *ActiveState*:off.service) printf '%s\\n' Type=notify MainPID=0 RemainAfterExit=no ActiveState=failed ;;
+    *ActiveState*:init.service) printf '%s\\n' Type=forking MainPID=0 RemainAfterExit=yes ActiveState=active ;;
     *TimeoutStopUSec:*) echo 'TimeoutStopUSec=1min 30.5s' ;;
   esac
 }`;
@@ -30,9 +34,17 @@ it('collect records the real name and the stop time of a unit, and which service
     { unit: 'silent' },
   ];
   expect(await askForUnits([...services, { unit: 'bash', process: 'bash' }], ask)).toEqual([
-    { name: 'www', unit: 'web', stopTimeoutMs: 90_500 },
-    { name: 'web', unit: 'web', stopTimeoutMs: 90_500 },
+    { name: 'www', unit: 'web', state: 'running', stopTimeoutMs: 90_500 },
+    { name: 'web', unit: 'web', state: 'running', stopTimeoutMs: 90_500 },
     { name: 'absent' },
     { name: 'bash' },
   ]);
+});
+
+it('collect records which units are idle or never fail, but no state that changes with a failover', async () => {
+  const units = await askForUnits(
+    [{ unit: 'off' }, { unit: 'init' }, { unit: 'off', movesWithVips: true }],
+    ask,
+  );
+  expect(units?.map(({ state }) => state)).toEqual(['idle', 'never-fails', undefined]);
 });

@@ -6,6 +6,8 @@ it.each([
   ['mysql -S /run/proxysql/admin.sock -e "select * from mysql_servers"', []],
   ['systemctl is-active mysqlrouter', []],
   ['psql -p 6432 -c "show version" pgbouncer', []],
+  ['maxctrl call command mariadbmon switchover MariaDB-Monitor', []],
+  ['sudo /usr/bin/maxadmin restart monitor MySQL-Monitor', []],
   ['pidof proxysql && mysqladmin -P 3306 ping', ['MySQL or MariaDB']],
   ['systemctl is-active mysql proxysql', ['MySQL or MariaDB']],
 ])('the check `%s` reveals the databases %j', (script, products) => {

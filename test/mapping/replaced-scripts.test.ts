@@ -386,7 +386,7 @@ it.each(['. roles.sh', 'source ./roles.sh'])(
 it.each([
   ['nfsd', 'nfs-server'],
   ['ganesha.nfsd', 'nfs-ganesha'],
-  ['dockerd', 'docker'],
+  ['rpc.statd', 'rpc-statd'],
 ])('a check of the process %s becomes the unit %s', (process, unit) => {
   const blocks = `vrrp_script chk {\nscript "pidof ${process}"\n}\n`;
   const { plan } = translateScriptPair({ lines: [trackCheck], blocks, files: {}, manageServices: true });

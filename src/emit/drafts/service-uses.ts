@@ -18,6 +18,7 @@ import {
   adaptWeightsToScript,
   buildTrackedObjectKey,
   findServicesOfScript,
+  isRefuted,
   lookUpUnitInFacts,
   type ServiceOfScript,
 } from '../../mapping/script-services/choice/check-targets.ts';
@@ -92,8 +93,8 @@ function findUseInNotifyFiles(
     .filter((call) => names.includes(call.unit));
   const starts = groups.flatMap((group) => {
     const scripts = new Set(calls.length > 0 ? listNotifyScriptsOfGroup(group) : []);
-    return calls.flatMap(({ verb, isMaster, script }): ServiceUse[] =>
-      verb === 'start' && isMaster && scripts.has(script)
+    return calls.flatMap(({ verb, event, script }): ServiceUse[] =>
+      verb === 'start' && event === 'master' && scripts.has(script)
         ? [
             {
               unit,
@@ -107,7 +108,7 @@ function findUseInNotifyFiles(
         : [],
     );
   });
-  return { starts, isStopped: calls.some(({ verb, isMaster }) => verb === 'stop' && !isMaster) };
+  return { starts, isStopped: calls.some(({ verb, event }) => verb === 'stop' && event !== 'master') };
 }
 
 function findServicesTestedByChecks(group: MovingGroup, cluster: FailoverCluster): ServiceUse[] {
@@ -154,14 +155,14 @@ function listUnitsOfCheck(
   if (isScript && analysed.some(({ name }) => name === check.name))
     return inScript.map((tested) => {
       const { unit, role, evidence } = tested;
-      if (evidence === 'refuted') return { unit, role: 'mentioned' };
+      if (isRefuted(evidence)) return { unit, role: 'mentioned' };
       if (role === 'replaced') return { unit, role: 'counted' };
       return { unit, role: isManageableBesideCheck(tested) ? 'tested with more' : 'mentioned' };
     });
   const tested = findSystemdUnitCheckedByCommand(check);
   if (tested !== undefined) {
     const { unit, evidence } = lookUpUnitInFacts(tested, nodes, input);
-    return [{ unit, role: evidence === 'refuted' ? 'mentioned' : 'counted' }];
+    return [{ unit, role: isRefuted(evidence) ? 'mentioned' : 'counted' }];
   }
   const guess = configurations
     .flatMap(({ scriptServices = [] }) => scriptServices)

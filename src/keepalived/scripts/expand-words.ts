@@ -32,9 +32,11 @@ import {
   createValue,
   escapePattern,
   failureStatus,
+  isBelowOpenCount,
   isKnown,
   joinWords,
   limitTexts,
+  listShortRange,
   matchesPattern,
   maxAlternatives,
   mergeInputs,
@@ -213,7 +215,8 @@ export class WordExpansion {
     isQuoted: boolean,
   ): Texts {
     this.expandParts(part.parts ?? [], 'text', isQuoted);
-    if (mode === 'words' && !isQuoted) return [unknownWords];
+    const range = this.context.isBash ? listShortRange(/^\{(\d)\.\.(\d+)\}$/.exec(part.text)) : undefined;
+    if (mode === 'words' && !isQuoted) return [range?.join(wordBreak) ?? unknownWords];
     if (/[$`'"\\]/.test(part.text)) return [unknownText];
     return [mode === 'pattern' && isQuoted ? escapePattern(part.text) : toLiteral(part.text)];
   }
@@ -226,7 +229,7 @@ export class WordExpansion {
     const isSimple = others.length === 0 && isKnown(separators);
     return texts.map((text) => {
       if (!isSimple) return unknownWords;
-      if (text === failureStatus && !/\d/.test(separators)) return text;
+      if ((text === failureStatus || isBelowOpenCount('0', text)) && !/\d/.test(separators)) return text;
       return (
         text.replace(/[^\w]/g, (sign) => {
           if (separators.includes(sign)) return /[ \t\n]/.test(sign) ? wordBreak : unknownWords;

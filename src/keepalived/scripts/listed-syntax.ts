@@ -19,8 +19,9 @@ export const loopOverUnknownList = 'it loops over a list that is known only at r
 /** Describes `&>` and `[[` in a script for sh. dash takes the first for a background job, and fails on the second. */
 export const syntaxOfBashOnly = 'it has syntax of bash, but is run by sh';
 
-/** True for text, patterns, variables and command substitutions. What is unknown in them stays visible in the word. */
+/** True for text, patterns, ranges, variables and command substitutions. What is unknown stays visible in the word. */
 export function isListedWordPart(part: WordPart): boolean {
+  if (part.type === 'BraceExpansion') return /^\{\d\.\.\d+\}$/.test(part.text);
   if (part.type !== 'ParameterExpansion')
     return /^(?:Literal|SingleQuoted|DoubleQuoted|Glob|SimpleExpansion|CommandExpansion)$/.test(part.type);
   const { prefix, operation } = part;

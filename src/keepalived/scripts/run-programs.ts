@@ -25,7 +25,14 @@ import {
   type State,
   setVariable,
 } from './shell-state.ts';
-import { createValue, isKnown, joinValues, limitTexts, unknownValue } from './shell-values.ts';
+import {
+  createValue,
+  isKnown,
+  joinValues,
+  limitTexts,
+  listShortRange,
+  unknownValue,
+} from './shell-values.ts';
 import { classifyInterpreter, findWrappedCommand, guessWrappedCommand } from './wrapper-programs.ts';
 
 /** Runs a program, as opposed to a function or a built-in. Wrappers, shells and script files are followed. */
@@ -114,8 +121,11 @@ function runUnreadProgram(words: readonly string[], state: State, context: Conte
   return endWith(forgetOutput(after), assumed ?? (mayFailSince(context, first) ? undefined : true));
 }
 
-/** Returns the output of the commands with which a script finds its own directory. */
+/** Returns the output of the commands with which a script finds its own directory, or counts its tries. */
 function predictOutput(words: readonly string[], state: State): string | undefined {
+  const line = [getProgramName(words), ...words.slice(1)].join(' ');
+  if (line.startsWith('seq ')) return listShortRange(/^seq (?:(\d) )?(\d+)$/.exec(line))?.join('\n');
+  if (/^expr \d{1,9} \+ 1$/.test(line)) return `${Number(words[1]) + 1}`;
   const [path = '', ...others] = words.slice(1).filter((word) => !/^(?:--|-f)$/.test(word));
   if (others.length > 0 || !/^(?:\/[\w.@+-]+)+$/.test(path)) return undefined;
   const name = getProgramName(words);
@@ -231,8 +241,11 @@ export function runFileInCurrentShell(
   outer: Context,
 ): Outcome {
   spendSteps(outer, file.text.length / 64);
-  const code = file.text.replaceAll('\r\n', '\n');
-  if (code !== file.text) recordDoubt(outer, 'syntax', 'it has Windows line endings', file.name);
+  // For a shell, a file whose lines end with a carriage return alone is a single line, and usually a comment.
+  const hasOnlyReturns = /^[^\r\n]*\r[^\n]/.test(file.text);
+  const code = file.text.replace(hasOnlyReturns ? /\r\n?/g : /\r\n/g, '\n');
+  const reason = hasOnlyReturns ? 'its lines end with a carriage return' : 'it has Windows line endings';
+  if (code !== file.text) recordDoubt(outer, 'syntax', reason, file.name);
   const locate = createLocator(file.name, code);
   const context = enter(outer, { locate, calls: [...outer.calls, describeCall(file, args)] });
   const start = setVariable(state, 'BASH_SOURCE', createValue(file.path));

@@ -4,6 +4,7 @@ import type { AssumeStatus } from './script-run.ts';
 import {
   combineAlternatives,
   failureStatus,
+  isBelowOpenCount,
   isKnown,
   negate,
   type Truth,
@@ -51,6 +52,8 @@ function compare(left: string, operator: string, right: string): Truth {
   // Every status of a failure compares with 0 as 1 does.
   if (left === failureStatus && right === '0') return compare('1', operator, right);
   if (left === '0' && right === failureStatus) return compare(left, operator, '1');
+  if (isBelowOpenCount(right, left)) return compare(`${Number(right) + 1}`, operator, right);
+  if (isBelowOpenCount(left, right)) return compare(left, operator, `${Number(left) + 1}`);
   if (!isKnown(left + right)) return undefined;
   if (operator.endsWith('=')) return (left === right) === (operator !== '!=');
   if (![left, right].every((text) => /^(?:0|-?[1-9]\d{0,14})$/.test(text))) return undefined;

@@ -11,9 +11,16 @@ const failureMark = '\uE002';
 /** The value of `$?` after a failure. It is unknown, except that it is one word and not 0. */
 export const failureStatus = unknownText + failureMark;
 
+/** Returns the value of a number that is at least this large, and has no upper limit. It is one word. */
+export const formatOpenCount = (least: number): string => `${unknownText}\uE003${least}\uE003`;
+
+/** True if `count` is such a number, and `text` is empty or a number that it cannot be. */
+export const isBelowOpenCount = (text: string, count: string): boolean =>
+  /^\d*$/.test(text) && Number(text) < Number(/^…\uE003(\d+)\uE003$/.exec(count)?.[1]);
+
 /** Replaces each kind of unknown text with `unknownText`, which is the only kind outside the shell reader. */
 export const simplifyUnknownText = (text: string): string =>
-  text.replaceAll(unknownWords, unknownText).replaceAll(failureMark, '');
+  text.replaceAll(unknownWords, unknownText).replace(/\uE002|\uE003\d+\uE003/g, '');
 
 /** The value of a condition. It is undefined if the value is known only when the script runs. */
 export type Truth = boolean | undefined;
@@ -73,6 +80,14 @@ export function combineAlternatives(truths: readonly Truth[]): Truth {
   return truths.every((truth) => truth === truths[0]) ? truths[0] : undefined;
 }
 
+/** Lists the numbers of a retry loop. The match has the first number, which is 1 by default, and the last. */
+export function listShortRange(match: RegExpExecArray | null): number[] | undefined {
+  const [first, last] = [Number(match?.[1] ?? 1), Number(match?.[2])];
+  return first <= last && last <= 10
+    ? Array.from({ length: last - first + 1 }, (_, index) => first + index)
+    : undefined;
+}
+
 export const negate = (truth: Truth): Truth => (truth === undefined ? undefined : !truth);
 
 /** Escapes a text, so that it matches only itself as a shell pattern. */
@@ -84,7 +99,7 @@ const maxComparisons = 4096;
 /** True if a text matches a shell pattern such as `BACK*` or `[Mm]aster`. */
 export function matchesPattern(text: string, pattern: string): Truth {
   if (pattern === '*') return true;
-  if (text === failureStatus && pattern === '0') return false;
+  if ((text === failureStatus && pattern === '0') || isBelowOpenCount(pattern, text)) return false;
   if (!isKnown(text + pattern) || (text.length + 1) * pattern.length > maxComparisons) return undefined;
   const tokens: readonly string[] = pattern.match(/\\.|\[\w+\]|./gs) ?? [];
   // Ranges and classes depend on the locale, and parentheses belong to extended patterns.

@@ -11,10 +11,14 @@ const subcommandCounts: readonly (readonly [RegExp, number])[] = [
 export function nameCommand({ words, at, isRemote }: ScriptCommand): NamedCommand {
   const [first = '', ...args] = words;
   const program = first.slice(first.lastIndexOf('/') + 1);
+  // Any other file may configure something, or tell another program the state of the node.
+  const logFile = first === '>>' || args.includes('-a') ? /^-a$|\blogs?\b/ : /\.log$/;
+  const isLog = /^(?:>>?|tee)$/.test(program) && !isRemote && args.every((word) => logFile.test(word));
   if (isRedirection(words)) {
     const file = /^\/[\w./-]{1,100}$/.test(args[0] ?? '') ? args[0] : 'a file';
-    return { name: `${first.startsWith('>') ? 'a write to' : 'a read of'} ${file}`, at };
+    return { name: `${first.startsWith('>') ? 'a write to' : 'a read of'} ${file}`, at, isLog };
   }
+  if (isLog) return { name: program, at, isLog };
   if (!/^\w[\w.+-]{0,40}$/.test(program)) return { name: 'a command', at };
   if (program === 'test') return { name: 'a condition', at };
   const [, count = 0] = subcommandCounts.find(([pattern]) => pattern.test(program)) ?? [];

@@ -23,17 +23,22 @@ const managers: readonly (readonly [Product, NonNullable<FoundDatabase['manager'
 const galera = /galera|wsrep|clustercheck|xtradb[-_ ]?cluster|(?<![a-z])(?:pxc|garbd)(?![a-z])/i;
 
 /** These proxies speak the protocol of a database, but hold none of its data. */
-const proxyName = /proxysql|maxscale|mysql[-_]?(?:router|proxy)|pg[-_]?bouncer|twemproxy|nutcracker/gi;
+const proxyName =
+  /mariadbmon\b|mysqlmon\b|proxysql|maxscale|mysql[-_]?(?:router|proxy)|pg[-_]?bouncer|twemproxy|nutcracker/gi;
 
 /** The default ports of ProxySQL and MySQL Router, as an option of the client. */
 const proxyPort = / (?:-P ?|--port[= ])(?:603[23]|644[67])\b/;
 
 const databaseClient = /(?:^|[\s/])(?:mysql|mysqladmin|mariadb|mariadb-admin|psql|pg_isready|redis-cli) -/;
 
+/** The arguments of these programs name the modules and servers of a proxy, such as mariadbmon. */
+const proxyClient = /^(?:sudo )?\S*\b(?:maxctrl|maxadmin|proxysql-admin|percona-scheduler-admin) /;
+
 /** Removes the names of proxies from a text, and each line in which a client asks a proxy. */
 function omitProxies(text: string): string {
   const asksProxy = (line: string): boolean =>
-    databaseClient.test(line) && (proxyPort.test(line) || line.search(proxyName) >= 0);
+    proxyClient.test(line) ||
+    (databaseClient.test(line) && (proxyPort.test(line) || line.search(proxyName) >= 0));
   return text
     .split('\n')
     .filter((line) => !asksProxy(line))

@@ -27,6 +27,7 @@ import {
   findsOwnScript,
   isDispensableCommand,
   selectFirstObstacle,
+  sumPauseSeconds,
 } from './listed-commands.ts';
 import { listLocalCommands } from './local-commands.ts';
 import { getPathOfUserScriptRunByCommand } from './script-files.ts';
@@ -158,7 +159,10 @@ function guessServerBehindProbe({ name, argv }: VrrpScript, commands: readonly S
 }
 
 /** Says how a command acts on a service. It is `direct` if it starts the program without systemd. */
-function classifyAction({ words, isRemote }: ScriptCommand, { unit, process }: Candidate) {
+function classifyAction(
+  { words, isRemote }: { words: Words; isRemote?: boolean },
+  { unit, process }: Candidate,
+) {
   if (isRemote) return undefined;
   const names = listServiceAliases(unit);
   const calls = parseServiceStartsAndStops(words);
@@ -209,6 +213,8 @@ function followScript(argv: Words, candidate: Candidate, isRunning: boolean, rea
     (words) => {
       // A service that is only guessed is the one that answers the requests.
       if (!isRunning && candidate.isDoubtful && localRequest.test(words.join(' '))) return false;
+      // The service stays stopped, so its start fails.
+      if (!isRunning && /^(?:start|direct)$/.test(classifyAction({ words }, candidate) ?? '')) return false;
       return isMessageCommand(words) || getProgramName(words) === 'sleep' || undefined;
     },
     isUndecided,
@@ -269,11 +275,13 @@ function judgeScript(
   const uncovered = [...up.others, ...down.others].filter((command) => !isPauseOrMessage(command, reads));
   const actions = [...up.actions, ...down.actions];
   const starts = down.actions.filter(({ action }) => action !== 'stop');
+  // A restart alone moves no VIP, so it must not make the VIPs depend on the service.
   const isSureToReact =
     down.succeeds === false ||
     down.stops.some(({ call }) => call.isCertain) ||
-    starts.some((one) => one.isCertain);
-  const mayReact = down.succeeds !== true || down.stops.length + starts.length > 0;
+    (down.stops.length > 0 && !hasOtherServices && starts.some((one) => one.isCertain));
+  const onlyRestarts = starts.length > 0 && up.others.every((command) => isPauseOrMessage(command, reads));
+  const mayReact = isSureToReact || down.stops.length > 0 || (down.succeeds !== true && !onlyRestarts);
   const isQuietWhileRunning = up.succeeds === true && up.stops.length + up.actions.length === 0;
   const hidden = [...[up, down].flatMap(listHiddenConditions), ...listOdditiesWhileRunning(up)];
   const found = {
@@ -281,6 +289,7 @@ function judgeScript(
     isDoubtful: candidate.isDoubtful || actions.some(({ action }) => action === 'direct'),
     uncovered: [...uncovered.map(nameCommand), ...up.uncoveredParts, ...down.uncoveredParts],
     unitStarts: actions.filter(({ action }) => action === 'start').map(nameCommand),
+    pauseMs: Math.round(sumPauseSeconds(down.commands) * 1000) || 0,
     stopsKeepalived: down.stops.length > 0,
     needsKeepalivedWhileRunning: up.stops.length > 0,
   };

@@ -19,7 +19,7 @@ export function isDispensableCommand({ words, isRemote }: ScriptCommand, reads: 
   // `<<` is a here-document. The command that a wrapper runs is judged on its own.
   const program = getProgramName(words);
   const hasNoEffect =
-    program === 'sync' ? words.length === 1 : /^(?:true|false|dirname|basename|<<)$/.test(program);
+    program === 'sync' ? words.length === 1 : /^(?:true|false|dirname|basename|seq|expr|<<)$/.test(program);
   return !isRemote && (hasNoEffect || isListedWrapper(words) || isLogging(words, reads));
 }
 
@@ -29,14 +29,22 @@ export function isDispensableCommand({ words, isRemote }: ScriptCommand, reads: 
  */
 const maxPauseSeconds = 5;
 
+const isPause = ({ words, isRemote }: ScriptCommand): boolean =>
+  !isRemote && getProgramName(words) === 'sleep';
+
 /** Returns the `sleep` commands of a run if they are short together, and none otherwise. */
 export function findShortPauses(commands: readonly ScriptCommand[]): ScriptCommand[] {
-  const pauses = commands.filter(({ words, isRemote }) => !isRemote && getProgramName(words) === 'sleep');
-  const seconds = pauses.reduce(
-    (sum, { words, passes }) => sum + passes * Number(/^([\d.]+)s?$/.exec(words.slice(1).join(' '))?.[1]),
-    0,
-  );
-  return seconds <= maxPauseSeconds ? pauses : [];
+  return sumPauseSeconds(commands) <= maxPauseSeconds ? commands.filter(isPause) : [];
+}
+
+/** Returns NaN if the length of a pause is not known. */
+export function sumPauseSeconds(commands: readonly ScriptCommand[]): number {
+  return commands
+    .filter(isPause)
+    .reduce(
+      (sum, { words, passes }) => sum + passes * Number(/^([\d.]+)s?$/.exec(words.slice(1).join(' '))?.[1]),
+      0,
+    );
 }
 
 /** Describes a command that is on no list. */

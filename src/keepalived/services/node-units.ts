@@ -13,3 +13,10 @@ export function isUnitOfNode(unit: string): boolean {
   const name = unit.replace(/\.(?:service|socket|target)$/, '');
   return unitsOfNode.some((pattern) => pattern.test(name));
 }
+
+/** True if a unit runs containers, virtual machines or other programs, which would all stop with it. */
+export function runsOtherWorkloads(unit: string): boolean {
+  return /^(?:snap\.)?(?:docker|containerd|podman|cri-?o|kubelet|k[03]s|rke2|microk8s|nomad|libvirtd|virtqemud|lx[cd]|incus|supervisord?)(?:$|\.|-agent$|-server$)/.test(
+    unit,
+  );
+}

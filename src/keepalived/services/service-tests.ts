@@ -1,7 +1,7 @@
 // Scripts seldom use only the exit status of a test. They count the lines of ps, or search the output of systemctl. This
 // file works out what such a pipeline prints while the service runs, and while it is stopped.
 import { type AssumedResult, getProgramName } from '../scripts/script-run.ts';
-import { combineAlternatives } from '../scripts/shell-values.ts';
+import { combineAlternatives, formatOpenCount } from '../scripts/shell-values.ts';
 import { recogniseServiceOrPingCheck } from './service-idioms.ts';
 
 type Words = readonly string[];
@@ -26,8 +26,8 @@ interface Source {
   listOutputs(processCount: number): readonly Output[];
 }
 
-/** A script that needs a certain number of processes gives different results for these numbers. */
-const processCounts = [1, 2, 64];
+/** A script that needs a certain number of processes gives different results for these numbers. The last has no limit. */
+const processCounts = [1, 2, 3];
 
 /** Recognises a test such as `pidof nginx`, or `ps -C nginx --no-header | wc -l`. */
 export function recogniseServiceTest([first = [], ...filters]: readonly Words[]): ServiceTest | undefined {
@@ -41,9 +41,11 @@ export function recogniseServiceTest([first = [], ...filters]: readonly Words[])
         filters.reduce<Output | undefined>((fed, words) => fed && applyFilter(words, fed), start),
       );
     if (!outputs.every((output) => output !== undefined)) return undefined;
+    const texts = [...new Set(outputs.map(({ lines }) => lines.map((line) => `${line}\n`).join('')))];
+    const isCount = texts.length === processCounts.length && texts.every((text) => /^\d+\n$/.test(text));
     return {
       succeeds: combineAlternatives(outputs.map(({ succeeds }) => succeeds)),
-      texts: [...new Set(outputs.map(({ lines }) => lines.map((line) => `${line}\n`).join('')))],
+      texts: isCount ? texts.with(-1, `${formatOpenCount(Number(texts.at(-1)))}\n`) : texts,
     };
   };
   const [whileRunning, whileStopped] = [predict(processCounts), predict([0])];

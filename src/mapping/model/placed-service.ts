@@ -1,5 +1,6 @@
 import { type Diagnostic, report, type Span } from '../../../grammar/source/diagnostic.ts';
 import type { NeededBy, Service } from '../../companion/services.ts';
+import type { NodeConfiguration, NotifyScript } from '../../keepalived/node-configuration.ts';
 import { listServiceNamesOfResourceAgent } from '../../keepalived/services/service-idioms.ts';
 import type { Origin, PlanBody } from '../../plan/plan.ts';
 import { convertLineAndColumnToRange } from '../contribution.ts';
@@ -50,12 +51,18 @@ const wrapperUnits: ReadonlyMap<string, string> = new Map([
  * Warns about resources whose systemd unit only runs /bin/true on Debian and Ubuntu, such as postgresql.service.
  * Pacemaker would not notice a failure of the real daemon.
  */
-export function warnOfSystemdUnitsThatNeverFail({ resources }: PlanBody): Diagnostic[] {
+export function warnOfSystemdUnitsThatNeverFail(
+  { resources }: PlanBody,
+  nodes: readonly NodeConfiguration[],
+): Diagnostic[] {
   return resources.flatMap((resource) => {
     const agent = resource.kind === 'primitive' ? resource.agent : '';
     const [, unit = ''] = /^systemd:(.+?)(?:\.service)?$/.exec(agent) ?? [];
     const instance = wrapperUnits.get(unit);
-    if (instance === undefined) return [];
+    const canFail = ({ facts }: NodeConfiguration) =>
+      /^(?:rhel|centos|rocky|almalinux|ol|fedora|amzn|sles|opensuse)\b/.test(facts?.distribution ?? '') ||
+      facts?.units?.some((one) => one.unit === unit && one.state === 'running');
+    if (instance === undefined || nodes.every(canFail)) return [];
     return report(pacemakerFindings.unitWithoutProcess, {
       summary: `on Debian and Ubuntu the unit ${unit} never fails`,
       detail: `This unit only runs /bin/true. The real service is an instance such as ${instance}, and Pacemaker would not notice if it stopped.`,
@@ -82,7 +89,13 @@ export interface PlacedService extends Service {
    * Present if the service is not defined in kp2pcm.yaml, but the option --manage-services found its systemd unit in a
    * track script, a tracked process or a notify script.
    */
-  readonly found?: { readonly unit: string; readonly nodes: readonly string[]; readonly origin: Origin };
+  readonly found?: {
+    readonly unit: string;
+    readonly nodes: readonly string[];
+    readonly origin: Origin;
+    /** The notify scripts that started and stopped the unit. */
+    readonly scripts?: readonly NotifyScript[];
+  };
 }
 
 /**

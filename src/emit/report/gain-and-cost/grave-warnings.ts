@@ -27,7 +27,7 @@ export const graveWarnings: readonly GraveWarning[] = [
     kind: 'unsupported-system',
     isNew: true,
     isQuoted: true,
-    text: 'migrate.sh needs systemd, and pcs 0.10.8 or later.',
+    text: 'migrate.sh needs systemd, pcs 0.10.8 or later, and a Corosync of its own.',
   },
   {
     code: 'KP690',

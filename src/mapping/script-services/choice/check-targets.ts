@@ -30,10 +30,15 @@ export interface ServiceDecisionInput {
   readonly heldBackChecks?: ReadonlySet<string>;
   /** The agents of the earlier plan. The facts do not rename or remove a unit that the cluster may already run. */
   readonly earlierAgents?: readonly string[];
+  /** True if the user has not asked for more services than the earlier plan has. */
+  readonly keepsEarlierServices?: boolean;
 }
 
 /** What the facts say about a unit. */
-type Evidence = 'confirmed' | 'refuted' | 'none';
+type Evidence = 'confirmed' | 'no-unit' | 'idle' | 'never-fails' | 'none';
+
+/** True if the facts show that the unit cannot run the service on every node. */
+export const isRefuted = (evidence: Evidence) => evidence !== 'confirmed' && evidence !== 'none';
 
 /** A vrrp_script or vrrp_track_process, together with the service or host that it tests. */
 export type AnalysedCheck = ReturnType<typeof identifyServicesTestedByChecks>[number];
@@ -215,13 +220,18 @@ export function lookUpUnitInFacts(
   const answers = new Set(entries.flatMap((entry) => (entry ? [entry.unit] : [])));
   const [unit] = answers;
   const isComplete = answers.size === 1 && !entries.includes(undefined);
-  if (isComplete && unit === name) return { unit, evidence: 'confirmed' };
+  const flaw = (['never-fails', 'idle'] as const).find((one) =>
+    entries.some((entry) => entry?.state === one),
+  );
+  const isFlawed = flaw !== undefined && !earlierAgents.includes(`systemd:${unit}`);
+  if (isComplete && unit === name && !isFlawed) return { unit, evidence: 'confirmed' };
   const declared = (companion?.services ?? []).flatMap(({ what }) =>
     what.kind === 'agent' ? what.agent.value : [],
   );
   if ([...earlierAgents, ...declared].some((agent) => listServiceNamesOfResourceAgent(agent).includes(name)))
     return { unit: name, evidence: 'none' };
-  if (answers.has(undefined) || answers.size > 1) return { unit: name, evidence: 'refuted' };
+  if (answers.has(undefined) || answers.size > 1) return { unit: name, evidence: 'no-unit' };
+  if (isFlawed) return { unit: unit ?? name, evidence: flaw };
   return isComplete && unit !== undefined
     ? { unit, evidence: 'confirmed' }
     : { unit: name, evidence: 'none' };

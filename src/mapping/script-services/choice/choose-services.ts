@@ -92,7 +92,7 @@ export function replaceScriptsWithClusterServices(
   const notifyServices = idGenerator
     ? replaceNotifyScriptsWithResources(input, new Set(units), waitingFor, idGenerator)
     : [];
-  const notifyCommands = findServiceCommandsInNotifyScripts(groups, [...declaredServices, ...notifyServices]);
+  const notifyCommands = findServiceCommandsInNotifyScripts(input, [...declaredServices, ...notifyServices]);
   const storageScripts = judgeMountAndNfsScripts(cluster, groups, declaredServices);
   const { replaced, ...notifyScripts } = settleNotifyScripts(groups, notifyCommands, storageScripts);
   const notifiedGroupIds = new Set(

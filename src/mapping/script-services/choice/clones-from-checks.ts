@@ -1,14 +1,14 @@
 // This file implements --manage-services for Keepalived checks.
 
 import type { Span } from '../../../../grammar/source/diagnostic.ts';
-import { isUnitOfNode } from '../../../keepalived/services/node-units.ts';
+import { isUnitOfNode, runsOtherWorkloads } from '../../../keepalived/services/node-units.ts';
 import { findProductOfUnit } from '../../../keepalived/services/server-units.ts';
 import { listServiceAliases } from '../../../keepalived/services/service-idioms.ts';
 import type { ElementIds } from '../../../plan/element-ids.ts';
 import { describeOriginOfClusterElement, formatInterval } from '../../contribution.ts';
 import { createServiceDefinitionForUnit, type PlacedService } from '../../model/placed-service.ts';
 import { chooseSharedOrPerNodeRules, listNodesWithVrrpInstance } from '../../model/tracking.ts';
-import type { AnalysedCheck, ServiceOfScript } from './check-targets.ts';
+import { type AnalysedCheck, isRefuted, type ServiceOfScript } from './check-targets.ts';
 
 interface OtherOwners {
   /** Tells whether the tested service is already a Pacemaker resource. */
@@ -45,7 +45,10 @@ export function createClonesOfCheckedServices(
     // resource. The existing resource comes from kp2pcm.yaml or replaces a notify script.
     if (isTaken(check, unit)) return 'taken';
     if (isStopped(check, unit)) return 'stopped';
-    if (evidence === 'refuted') return 'no-unit';
+    if (isRefuted(evidence)) return evidence;
+    // A standby stops each clone on the node. A resource of the earlier plan stays, as it does for the node's own units.
+    if (runsOtherWorkloads(unit) && !check.isDeclared && !earlierAgents?.includes(`systemd:${unit}`))
+      return 'workloads';
     // Two track scripts may test one systemd unit. The unit can be only one resource, so replace only the first script.
     if (clonedUnits.has(unit)) return 'weights';
     // Replacing a track script with a cloned service turns its weight into one colocation score for all nodes. So a

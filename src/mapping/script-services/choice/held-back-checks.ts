@@ -14,7 +14,12 @@ export function considerEarlierPlan(
   given: ServiceDecisionInput,
   options: TranslateOptions,
 ): ServiceDecisionInput {
-  const input = { ...given, earlierAgents: listAgentsOfEarlierPlan(options.earlierPlan) };
+  const keepsEarlierServices = options.earlierPlan !== undefined && !options.upgradeServices;
+  const input = {
+    ...given,
+    earlierAgents: listAgentsOfEarlierPlan(options.earlierPlan),
+    keepsEarlierServices,
+  };
   return { ...input, heldBackChecks: findHeldBackChecks(checks, input, options) };
 }
 

@@ -21,7 +21,7 @@ import {
 } from '../../model/placed-service.ts';
 import { stopThatNeverBlocks } from '../../model/service-recovery.ts';
 import { listNodesWithVrrpInstance } from '../../model/tracking.ts';
-import type { AnalysedCheck, ServiceDecisionInput } from './check-targets.ts';
+import { type AnalysedCheck, lookUpUnitInFacts, type ServiceDecisionInput } from './check-targets.ts';
 import { mustStayWithSystemd } from './clones-from-checks.ts';
 
 /**
@@ -50,25 +50,52 @@ export function listNotifyScriptFiles(group: MovingGroup): string[] {
   return [...new Set(files)];
 }
 
+/** A start or stop of a unit, which is all that a notify script does in one state. */
+type CallInState = ServiceCall & { readonly event: string };
+
+function parseCallOfNotifyLine({
+  argv,
+  event,
+}: Pick<NotifyScript, 'argv'> & { readonly event: string }): CallInState[] {
+  const call = parseSingleServiceAction(argv);
+  return call ? [{ ...call, event }] : [];
+}
+
+/** Returns the calls of a script that does nothing but start one unit in MASTER, or stop it in the other states. */
+function listCallsOfPlainScript(script: NotifyScript, { configurations }: FailoverCluster): CallInState[] {
+  if (parseSingleServiceAction(script.argv)) return parseCallOfNotifyLine(script);
+  const node = configurations.find(({ storage }) => storage?.commands.has(script));
+  const calls = (node?.notifiedUnits ?? []).filter((call) => call.script === script);
+  const isPlain = node?.storage?.commands
+    .get(script)
+    ?.every((command) => command.kind === 'unit' && command.unit === calls[0]?.unit);
+  return isPlain ? calls : [];
+}
+
 /**
  * A notify script such as `systemctl start nginx`, whose only action is to start or stop a Pacemaker-managed service.
  */
 export type NotifyServiceCommand = ReturnType<typeof findServiceCommandsInNotifyScripts>[number];
 
 export function findServiceCommandsInNotifyScripts(
-  groups: readonly MovingGroup[],
+  { groups, cluster }: ServiceDecisionInput,
   services: readonly PlacedService[],
 ) {
+  const replaced = new Set(services.flatMap(({ found }) => found?.scripts ?? []));
   return groups.flatMap((group) => {
-    const scripts = listNotifyScripts(group);
+    const scripts = listNotifyScripts(group).flatMap(({ node, script }) =>
+      (replaced.has(script) ? listCallsOfPlainScript(script, cluster) : parseCallOfNotifyLine(script)).map(
+        (call) => ({ node, script, call }),
+      ),
+    );
     return scripts.flatMap(({ node, script, call }) => {
-      const service = call && services.find(({ units }) => units.includes(call.unit));
+      const service = services.find(({ units }) => units.includes(call.unit));
       if (!service) return [];
       const runs = findWhichGroupOrCloneRunsService(service, group)?.runs;
-      const isRedundant = runs === 'in the group' && isStartOrStopCoveredByPacemaker({ ...call, ...script });
+      const isRedundant = runs === 'in the group' && isStartOrStopCoveredByPacemaker(call);
       const stopsInBackup = scripts.some(
-        ({ node: on, script: { event }, call: other }) =>
-          on === node && event === 'backup' && other?.verb === 'stop' && other.unit === call.unit,
+        ({ node: on, call: other }) =>
+          on === node && other.event === 'backup' && other.verb === 'stop' && other.unit === call.unit,
       );
       // Detect notify scripts that work against Pacemaker, for example by stopping a service that must run on every
       // node. Pacemaker would treat the script's effect as a failure, or undo it.
@@ -82,10 +109,7 @@ export function findServiceCommandsInNotifyScripts(
  * True if a notify script's start or stop command is redundant once the service is in the VIPs' resource group.
  * Pacemaker then starts the service on the MASTER and stops it in all other states.
  */
-function isStartOrStopCoveredByPacemaker({
-  verb,
-  event,
-}: Pick<ServiceCall, 'verb'> & { readonly event: string }): boolean {
+function isStartOrStopCoveredByPacemaker({ verb, event }: CallInState): boolean {
   return verb === 'start' ? event === 'master' : !['master', 'any'].includes(event);
 }
 
@@ -101,13 +125,11 @@ export function findServicesControlledByNotifyScripts<
   owners: readonly { readonly group: string; readonly nodes: readonly (readonly Command[])[] }[],
   taken: ReadonlySet<string>,
   earlierAgents?: readonly string[],
+  listCallsOfScript: (script: Command) => readonly CallInState[] = parseCallOfNotifyLine,
 ) {
   const callsByUnit = owners.flatMap(({ group, nodes }) => {
     const calls = nodes.map((scripts) =>
-      scripts.flatMap((script) => {
-        const call = parseSingleServiceAction(script.argv);
-        return call ? [{ ...call, event: script.event, script }] : [];
-      }),
+      scripts.flatMap((script) => listCallsOfScript(script).map((call) => ({ ...call, script }))),
     );
     const units = new Set(calls.flat().map(({ unit }) => unit));
     return [...units].map((unit) => ({
@@ -130,7 +152,7 @@ export function findServicesControlledByNotifyScripts<
           calls.some(({ verb, event }) => verb === 'stop' && event !== 'deleted'),
       );
     if (!canReplaceScripts || taken.has(unit) || mustStayWithSystemd(unit, earlierAgents)) return [];
-    return [{ unit, group, scripts: nodes.flat().map(({ script }) => script) }];
+    return [{ unit, group, scripts: [...new Set(nodes.flat().map(({ script }) => script))] }];
   });
 }
 
@@ -140,11 +162,12 @@ export function findServicesControlledByNotifyScripts<
  * @param taken These systemd units are skipped, because the cluster already runs them.
  */
 export function replaceNotifyScriptsWithResources(
-  { groups, earlierAgents }: ServiceDecisionInput,
+  input: ServiceDecisionInput,
   taken: ReadonlySet<string>,
   findBlockingCheck: (unit: string, group: string) => AnalysedCheck | undefined,
   ids: ElementIds,
 ): PlacedService[] {
+  const { cluster, groups, earlierAgents, keepsEarlierServices } = input;
   const owners = groups.flatMap((group) =>
     listInstancesAndSyncGroup(group).map(({ members }) => {
       const nodes = members.map(({ configured }) => configured.scripts.filter(isNotifyEventSupported));
@@ -156,16 +179,31 @@ export function replaceNotifyScriptsWithResources(
       return { group: group.id, nodes: isOnAll ? nodes : [...nodes, []] };
     }),
   );
-  const controlled = findServicesControlledByNotifyScripts(owners, taken, earlierAgents);
+  // kp2pcm 0.7.0 and earlier found no service in a file, and an upgrade alone changes no resource.
+  const mayReplace = ({ unit }: CallInState) =>
+    !keepsEarlierServices || earlierAgents?.includes(`systemd:${unit}`);
+  const controlled = findServicesControlledByNotifyScripts(owners, taken, earlierAgents, (script) =>
+    listCallsOfPlainScript(script, cluster).filter(
+      (call) => mayReplace(call) || parseSingleServiceAction(script.argv),
+    ),
+  );
   return controlled.flatMap(({ unit, group, scripts }) => {
     const home = groups.find((candidate) => candidate.id === group);
     const at = scripts[0]?.from.directive.span;
     if (!home || !at || findBlockingCheck(unit, group)) return [];
+    // Preflight would refuse a unit that is missing, or that is an alias.
+    const { unit: real, evidence } = lookUpUnitInFacts(unit, home.nodes, input);
+    if (real !== unit || evidence === 'no-unit') return [];
     const why = `runs ${unit} on the node that holds the VIPs of ${group}, as its notify scripts did`;
     const lines = scripts.map(({ from }) => from);
     const origin = describeOriginOfClusterElement('notified-service', 'equivalent', why, lines);
     return {
-      ...createServiceDefinitionForUnit(ids.reserveId(unit), at, { unit, nodes: home.nodes, origin }),
+      ...createServiceDefinitionForUnit(ids.reserveId(unit), at, {
+        unit,
+        nodes: home.nodes,
+        origin,
+        scripts,
+      }),
       place: { kind: 'follows', instance: { value: home.source.name, at }, start: 'after' },
       home,
       dependentGroups: [],

@@ -420,6 +420,18 @@ function reportWhyCheckWasNotReplaced({
       detail: `According to the facts, some node has no unit ${unit}, runs the process outside it, or has another unit than its peers.`,
       help: `run ${unit} through the same systemd unit on every node, and collect again`,
     },
+    idle: {
+      detail: `According to the facts, the unit ${unit} does not run on every node. The cluster would start it there, where it may be unable to bind to a VIP, or collide with a container.`,
+      help: `no action is needed. If ${unit} should run on every node, start it there, and collect again`,
+    },
+    'never-fails': {
+      detail: `According to the facts, systemd monitors no process of ${unit}. The unit stays active after a crash, which only the check notices.`,
+      help: `no action is needed. To let the cluster run ${unit}, give it a unit with a main process, and collect again`,
+    },
+    workloads: {
+      detail: `Pacemaker would stop ${unit} on a node in standby, and with it every container, machine or program that it runs there.`,
+      help: `no action is needed. If they may all stop, name ${unit} under checks in kp2pcm.yaml`,
+    },
     weights: {
       detail:
         'A colocation constraint has one score for all nodes and cannot express reverse. Also, only one check can become the service.',

@@ -18,7 +18,7 @@ export function warnOfDroppedCommands(context: RuleContext): Diagnostic[] {
   const checks = services.analysedChecks
     .filter((check) => services.replacedCheckKeys.has(buildTrackedObjectKey(check)))
     .flatMap((check) =>
-      warnOfCommands(listDroppedCommandsOfCheck(check, context), {
+      warnOfCommands(listDroppedCommandsOfCheck(check, context), context, {
         what: `vrrp_script ${check.name}`,
         at: check.definitions[0]?.directive.span,
         ...(check.isDeclared
@@ -37,6 +37,7 @@ export function warnOfDroppedCommands(context: RuleContext): Diagnostic[] {
     return [...groupByKey(scripts, getKeywordOfScript)].flatMap(([keyword, copies]) =>
       warnOfCommands(
         copies.flatMap((script) => listDroppedCommandsOfNotifyScript(script, group, context)),
+        context,
         {
           what: `${keyword} of ${group.source.name}`,
           at: copies[0].from.directive.span,
@@ -81,11 +82,11 @@ function listDroppedCommandsOfNotifyScript(
       notify === script && target !== 'disk' && at ? formatFileAndLine(at) : [],
     );
     return (storage?.commands.get(script) ?? []).flatMap((command) => {
-      const { name, at } = command;
+      const { name, at, isLog = false } = command;
       const changesRole = command.kind === 'other' && at && roleChanges.includes(formatFileAndLine(at));
       const isUnread = !isGiven && getPathOfUserScriptRunByCommand(script.argv) !== undefined;
       const isCovered = changesRole || name === 'sleep' || isStorageCommandRedundant(command, group, members);
-      return name === undefined || isUnread || isCovered ? [] : { name, at };
+      return name === undefined || isUnread || isCovered ? [] : { name, at, isLog };
     });
   });
 }
@@ -99,6 +100,7 @@ interface ReplacedScript {
 
 function warnOfCommands(
   commands: readonly NamedCommand[],
+  { options }: RuleContext,
   { what, at, finding, help }: ReplacedScript,
 ): Diagnostic[] {
   // Each node has its own copy of a script, but the place in one copy is enough.
@@ -111,12 +113,13 @@ function warnOfCommands(
       ? 'give the systemd unit the same settings as that command, and let the script use a plain systemctl start'
       : help,
   );
-  return [
-    report(finding, {
-      summary: `${what} no longer runs, and no resource covers ${joinWithAnd([...new Set(distinct.map(({ name }) => name))])}`,
-      at,
-      notes: distinct.flatMap(({ name, at }) => (at ? { text: `this line has ${name}`, at } : [])),
-      help: [...new Set(steps)].join('. Also '),
-    }),
-  ];
+  const warning = report(finding, {
+    summary: `${what} no longer runs, and no resource covers ${joinWithAnd([...new Set(distinct.map(({ name }) => name))])}`,
+    at,
+    notes: distinct.flatMap(({ name, at }) => (at ? { text: `this line has ${name}`, at } : [])),
+    help: [...new Set(steps)].join('. Also '),
+  });
+  // A lost log line changes no failover. But an entry under `accepted` needs its warning, or it would be unused.
+  const isAccepted = options.companion?.accepted?.some(({ message }) => message.value === finding.code);
+  return [distinct.every(({ isLog }) => isLog) && !isAccepted ? { ...warning, severity: 'note' } : warning];
 }

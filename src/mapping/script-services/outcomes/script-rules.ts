@@ -15,6 +15,7 @@ import type {
 } from '../../../keepalived/node-configuration.ts';
 import { isUnitOfNode } from '../../../keepalived/services/node-units.ts';
 import { getPathOfUserScriptRunByCommand } from '../../../keepalived/services/script-files.ts';
+import { listServiceAliases } from '../../../keepalived/services/service-idioms.ts';
 import { formatFileAndLine, type ManualStep } from '../../../plan/plan.ts';
 import {
   type Contribution,
@@ -59,11 +60,13 @@ function explainThatServiceReplacesNotifyScript({
   group,
   stopsInBackup,
 }: NotifyServiceCommand): RuleOutcome[] {
-  const { event, from } = script;
+  const [{ from }, { event }] = [script, call];
   const replacement = `The service ${formatServiceName(service)} replaces this script.`;
   const stopped = `${replacement} The cluster stops the service when the VIPs of ${group.id} leave the node.`;
   const started = `${replacement} The cluster starts the service on the node that holds the VIPs of ${group.id}, and restarts it when it fails.`;
-  if (event !== 'master') return explainLinesInReport([from], 'equivalent', stopped);
+  // A generic script has one outcome, which is that of its start.
+  if (event !== 'master')
+    return script.event === 'any' ? [] : explainLinesInReport([from], 'equivalent', stopped);
   if (stopsInBackup) return explainLinesInReport([from], 'equivalent', started);
   const workaround = service.found
     ? `remove ${call.unit} from the notify script and make it a service with \`clone: true\` in ` +
@@ -82,16 +85,25 @@ function explainThatServiceReplacesNotifyScript({
  * explains why Pacemaker cannot manage that service instead.
  * Scripts that conflict with a Pacemaker resource are not reported here, because they get a separate warning.
  */
-function reportServicesStillStartedByScripts({ groups, services }: RuleContext): Diagnostic[] {
+function reportServicesStillStartedByScripts({ cluster, groups, services }: RuleContext): Diagnostic[] {
   const declaredUnits = new Set(services.all.flatMap(({ units, found }) => (found ? [] : units)));
+  const starts = cluster.configurations
+    .flatMap(({ notifiedUnits = [] }) => notifiedUnits)
+    .filter(({ event, verb }) => event === 'master' && verb === 'start');
+  const startsByScript = groupByKey(starts, ({ script }) => script);
   const starting = groups.flatMap((group) =>
     listNotifyScripts(group).flatMap(({ script, call }) =>
-      script.event === 'master' && call?.verb === 'start' ? [{ script, unit: call.unit, group }] : [],
+      // Another warning names a file that starts a service of kp2pcm.yaml.
+      (startsByScript.get(script) ?? []).flatMap(({ unit }) =>
+        call || !declaredUnits.has(unit) ? { script, unit, group } : [],
+      ),
     ),
   );
   return [...groupByKey(starting, ({ unit }) => unit)].flatMap(([unit, [{ script, group }]]) => {
     if (
       isUnitOfNode(unit) ||
+      // A stop in notify_backup would end the warm standby.
+      services.all.some(({ found, place }) => found?.unit === unit && place.kind === 'clone') ||
       services.replaced.has(script) ||
       services.notifyCommands.some((call) => call.script === script && call.conflictsWithPacemaker)
     )
@@ -104,8 +116,9 @@ function reportServicesStillStartedByScripts({ groups, services }: RuleContext):
         ]
       : check === undefined
         ? [
-            `Not every node has a script that only stops ${unit}, or other scripts manage it too.`,
-            `on every node, let notify_backup stop ${unit} and do nothing else, and do so in one instance only`,
+            `Not every node has scripts that only start and stop ${unit}, other scripts manage it too, or the facts show no unit of that name.`,
+            `on every node, let the scripts of one instance start ${unit} in MASTER, stop it in BACKUP, and do nothing else. ` +
+              'For an existing output directory, add --upgrade-services once',
           ]
         : [
             `${check} can ban a node, and may depend on ${unit}. As a member of ${group.id}, ` +
@@ -219,11 +232,20 @@ export const serviceInScript: Rule = {
     );
     const names = all.map(({ name }) => name.value);
     if (names.length === 0) return [];
+    const signs = [
+      'mount',
+      'exportfs',
+      'drbdadm',
+      ...all.flatMap(({ units }) => units.flatMap(listServiceAliases)),
+    ];
+    const mayActOnServices = (script: NotifyScript): boolean => {
+      const [text] = cluster.configurations.flatMap(({ notifyWords }) => notifyWords?.get(script) ?? []);
+      return text === undefined || signs.some((sign) => text.includes(sign));
+    };
     return groups.map((group): Contribution => {
       // Notify scripts that only start or stop a service are skipped here, because other mapping rules handle them.
-      const scripts = listNotifyScripts(group).flatMap(({ script, call }) =>
-        call || replaced.has(script) ? [] : [script],
-      );
+      const running = listNotifyScripts(group).filter(({ script }) => !replaced.has(script));
+      const scripts = running.flatMap(({ script, call }) => (call ? [] : [script]));
       const storage = findStorageManagedByScripts(group, cluster);
       const commandsByScript = new Map(storage.scripts.map(({ script, commands }) => [script, commands]));
       const mentions = scripts.flatMap((script) => {
@@ -237,23 +259,30 @@ export const serviceInScript: Rule = {
           return word === undefined ? [] : [{ script, word, service }];
         });
       });
-      const inFiles = scripts.filter(({ argv }) => getPathOfUserScriptRunByCommand(argv) !== undefined);
+      // A line that starts a clone changes nothing, and one that stops it has its own warning.
+      const toEdit = running.flatMap(({ script, call }) =>
+        (!call || script.argv.join(' ').includes('restart')) && mayActOnServices(script) ? script : [],
+      );
+      const places = toEdit.map(
+        ({ argv, from }) =>
+          getPathOfUserScriptRunByCommand(argv) ?? `the line ${from.directive.words[0].value}`,
+      );
       const drbdAdvice =
         group.following && storage.drbd ? ' Remove `drbdadm primary` and `drbdadm secondary` too.' : '';
       const step: ManualStep = {
         title: `Remove ${names.join(', ')} from the notify scripts of ${group.source.name}`,
         instruction:
           'Check ' +
-          `${[...new Set(inFiles.map(({ argv }) => getPathOfUserScriptRunByCommand(argv)))].join(', ')} ` +
+          `${[...new Set(places)].join(', ')} ` +
           `on every node. Remove all commands that start, stop or restart ${names.join(', ')}, ` +
           `or that mount or unmount a disk for it.${drbdAdvice} Pacemaker now does that work, ` +
           'and the rest of each script still runs. Do this last, just before migrate.sh. From then until the cutover, ' +
           `a failover of Keepalived moves the VIPs without ${names.join(', ')}. Before a rollback, put the commands back.`,
         when: 'before',
-        from: listSourcePositions(inFiles.map(({ from }) => from)),
+        from: listSourcePositions(toEdit.map(({ from }) => from)),
       };
       return {
-        manualSteps: inFiles.length > 0 ? [step] : [],
+        manualSteps: toEdit.length > 0 ? [step] : [],
         diagnostics: [...groupByKey(mentions, ({ service }) => service).values()].map((found) =>
           warnThatNotifyScriptMentionsService(group, found),
         ),
@@ -320,6 +349,8 @@ function stripServiceSuffixOrTrailingSlash(word: string): string {
   return word.replace(/\.service$|(?<=.)\/+$/, '');
 }
 
+export const failbackTaskTitle = 'Decide whether the VIPs may fail back';
+
 export const keepalivedInScript: Rule = {
   name: 'keepalived-in-script',
   sentence:
@@ -360,7 +391,18 @@ export const keepalivedInScript: Rule = {
     );
     // All nodes usually have the same script, so equal warnings about it are merged into one.
     const alike = groupByKey(found, ({ said, server, what }) => said.finding.code + (server ? '' : what));
-    return [...alike.values()].map(reportScriptsThatControlKeepalived);
+    const stopping = analysedChecks.filter(
+      ({ name, inScript }) =>
+        inScript.some(({ stopsKeepalived }) => stopsKeepalived) && stopsOnlyWithoutService(name),
+    );
+    const task: ManualStep = {
+      title: failbackTaskTitle,
+      instruction: `A check stopped Keepalived, which kept the VIPs off that node. They now fail back when its service runs again. ${failbackAdvice}.`,
+      when: 'before',
+      from: listSourcePositions(stopping.flatMap(({ definitions }) => definitions)),
+    };
+    const manualSteps = failbackAdvice && stopping.length > 0 ? [task] : [];
+    return [...[...alike.values()].map(reportScriptsThatControlKeepalived), { manualSteps }];
   },
 };
 
