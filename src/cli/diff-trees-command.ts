@@ -11,7 +11,7 @@ import { renderRecursiveDiffAsMarkdown, renderRecursiveDiffAsText } from '../dif
 import { emitArtefacts } from '../emit/artefacts.ts';
 import { thisBuild } from '../emit/build-identity.ts';
 import { formatTerminalSafeJson, quoteText } from '../shell/quote-text.ts';
-import { formatAdvisedCommand } from './advised-command.ts';
+import { formatOwnAdvisedCommand } from './advised-command.ts';
 import { statIfExists } from './disk-file-tree.ts';
 import {
   findCommandThatWroteOutputDirectory,
@@ -103,7 +103,7 @@ function useRecordedCommandInAdvice(
   const directory = formatRelativePath(top, recorded.io.cwd);
   const command =
     (directory === '.' ? '' : `cd ${quoteText(directory)} && `) +
-    formatAdvisedCommand(verdict.advice, recorded);
+    formatOwnAdvisedCommand(verdict.advice, recorded);
   return { ...comparison, verdict: { ...verdict, advice: { ...verdict.advice, command } } };
 }
 

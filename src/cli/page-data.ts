@@ -61,6 +61,7 @@ function selectPageOptions({ input, plan }: TranslatedArguments): PageOptions {
   const omitted = [
     'nodes',
     'earlierPlan',
+    'ignoresCompanion',
     ...unrecordedOptions,
     ...(plan.isCollected ? [] : ['ignoreReleaseInFacts']),
   ];

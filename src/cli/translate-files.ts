@@ -66,7 +66,7 @@ export async function openInputFiles(request: TranslationRequest): Promise<Opene
     const file = absoluteIncludes === 'own-tree' ? files.get(path) : undefined;
     return file === undefined ? [] : [posix.dirname(file)];
   });
-  const { companion: _file, ...options } = omitDefaultSeries(givenOptions);
+  const { companion, ...options } = omitDefaultSeries(givenOptions);
   // A name in angle brackets, such as <stdin>, stands for a pipe and has no path.
   const pathOf = (file: string): string =>
     file.startsWith('<') || posix.isAbsolute(file)
@@ -79,6 +79,7 @@ export async function openInputFiles(request: TranslationRequest): Promise<Opene
       options: {
         ...options,
         ...(givenOptions.keepalived && { ignoreReleaseInFacts: true }),
+        ...(companion === false && { ignoresCompanion: true }),
         ...(earlierPlan && { earlierPlan }),
         ...(request.asksForServices && { upgradeServices: true }),
       },

@@ -3,30 +3,42 @@
 
 import { nodeNameOfDirectory, nodeNameOfFile } from '../cluster/node-name.ts';
 import { listLossesOfAvailability } from '../emit/report/gain-and-cost/costs.ts';
-import { listNewAbilities } from '../emit/report/gain-and-cost/gains.ts';
+import { describeFasterFailover, listNewAbilities } from '../emit/report/gain-and-cost/gains.ts';
 import { listOptionsAgainstSplitBrain } from '../emit/report/gain-and-cost/options.ts';
+import { negligibleMs } from '../emit/report/gain-and-cost/point.ts';
 import { judgePlan, listOpenRisks } from '../emit/report/gain-and-cost/verdict.ts';
 import type { NodeInput } from '../keepalived/node-input.ts';
 import { quorumDeviceFindings } from '../mapping/cluster-settings/quorum-device-findings.ts';
 import { scriptFindings } from '../mapping/script-services/outcomes/script-findings.ts';
+import { failbackTaskTitle } from '../mapping/script-services/outcomes/script-rules.ts';
 import { type Advice, thirdMachine } from '../plan/advice.ts';
 import { buildDefaultClusterName } from '../plan/cluster-name.ts';
 import { addressFormsOf, getResourceLookupTables, profileOf } from '../plan/contents.ts';
+import {
+  estimateFailoverWithFencingDelayMs,
+  mapGroupsToColocatedServices,
+} from '../plan/downtime-by-event.ts';
+import { formatSeconds } from '../plan/failover-time.ts';
 import type { Plan, PlanWarning } from '../plan/plan.ts';
+import { estimateFailoverByChecks } from '../plan/service-checks.ts';
 import type { TranslateOptions } from '../plan/translate-options.ts';
+import { findWarnings } from '../plan/warnings.ts';
 import { quoteText } from '../shell/quote-text.ts';
 import type { TranslateInput } from './input-and-result.ts';
 
 interface Candidate {
   readonly words: readonly string[];
   readonly options: TranslateOptions;
+  /** The user's need that these options meet. */
+  readonly need: string;
   /** True if a plan with these options has what they are for. */
   readonly hasEffect: (plan: Plan) => boolean;
 }
 
 /**
  * Returns the best options that make the verdict "worth it" without a new warning. If they remove a risk, a warning
- * about dropped commands is the lesser harm, and becomes one of their costs.
+ * about dropped commands is the lesser harm, and becomes one of their costs. Otherwise a pair with a database gets the
+ * quorum device, if that shortens its failover.
  * @param mayHaveServices False if no script names a service, which saves a translation.
  * @param translateWith Translates the same files with other options.
  */
@@ -36,58 +48,98 @@ export function findAdvice(
   mayHaveServices: boolean,
   translateWith: (options: TranslateOptions) => Plan | undefined,
 ): Advice | undefined {
-  if (judgePlan(plan).level === 'worth-it') return undefined;
-  const candidates = [
-    ...proposeQuorum(plan),
-    ...(mayHaveServices ? proposeServices(plan, input.options) : []),
-  ];
+  const tryOptions = (added: readonly TranslateOptions[]): Plan | undefined =>
+    // The user will write the same output directory again, so this plan is the earlier one.
+    translateWith(Object.assign({ ...input.options, earlierPlan: plan }, ...added));
+  const candidates =
+    judgePlan(plan).level === 'worth-it'
+      ? []
+      : [...proposeQuorum(plan), ...(mayHaveServices ? proposeServices(plan, input.options) : [])];
   const attempts = [...(candidates.length > 1 ? [candidates] : []), ...candidates.map((one) => [one])];
   for (const attempt of attempts) {
-    // The user will write the same output directory again, so this plan is the earlier one.
-    const options: TranslateOptions = { ...input.options, earlierPlan: plan };
-    for (const candidate of attempt) Object.assign(options, candidate.options);
-    const advised = translateWith(options);
+    const advised = tryOptions(attempt.map(({ options }) => options));
     if (!advised || judgePlan(advised).level !== 'worth-it') continue;
     const warnings = listNewWarnings(plan, advised);
     const isTolerable = listOpenRisks(plan).length > 0 && warnings.every(namesDroppedCommands);
     if (warnings.length > 0 && !isTolerable) continue;
     if (!attempt.every(({ hasEffect }) => hasEffect(advised))) continue;
-    const words = attempt.flatMap((one) => one.words);
-    const known = new Set(listLossesOfAvailability(plan).map(identifyCost));
-    const command = [
-      'kp2pcm',
-      ...listOptionsOfPlan(plan, input, words),
-      ...words,
-      '-o',
-      'migration',
-      ...listFileArguments(input.nodes),
-    ];
     return {
-      options: words,
-      command: command.map(quoteText).join(' '),
+      ...describeOptions(
+        attempt.flatMap(({ words }) => words),
+        plan,
+        advised,
+        input,
+      ),
+      benefit: `the migration is worth it if you need ${attempt.map(({ need }) => need).join(' or ')}`,
       gains: listNewAbilities(advised).map(({ text }) => text),
-      costs: [
-        ...warnings.map(({ summary, code }) => `${summary} (${code}).`),
-        ...listLossesOfAvailability(advised).flatMap((cost) =>
-          known.has(identifyCost(cost)) ? [] : cost.text,
-        ),
-      ],
     };
   }
-  return undefined;
+  if (!plan.followed || plan.nodes.length !== 2 || plan.cluster.quorumDevice) return undefined;
+  // Two nodes without a device must delay their fencing, so that they do not fence each other.
+  const advised = tryOptions([deviceOptions]);
+  const [beforeMs = 0, afterMs = Infinity] = [plan, advised].map(
+    (one) => one && estimateFailoverWithFencingDelayMs(one),
+  );
+  if (!advised || afterMs + negligibleMs > beforeMs || listNewWarnings(plan, advised).length > 0)
+    return undefined;
+  return {
+    ...describeOptions(deviceWords, plan, advised, input),
+    benefit: 'a dead primary is replaced sooner',
+    gains: [
+      `The death of the primary costs up to ${formatSeconds(afterMs)} instead of ${formatSeconds(beforeMs)}, plus the time of the fencing device.`,
+    ],
+  };
+}
+
+function describeOptions(words: readonly string[], plan: Plan, advised: Plan, input: TranslateInput) {
+  const known = new Set(listLossesOfAvailability(plan).map(identifyCost));
+  return {
+    options: words,
+    command: formatAdvisedCommand(listOptionsOfPlan(plan, input), words, listFileArguments(input.nodes)),
+    costs: [
+      ...listNewWarnings(plan, advised).map(({ summary, code }) => `${summary} (${code}).`),
+      ...advised.manualSteps.flatMap(({ title, instruction }) =>
+        title === failbackTaskTitle && !plan.manualSteps.some((step) => step.title === title)
+          ? instruction
+          : [],
+      ),
+      ...listLossesOfAvailability(advised).flatMap((cost) =>
+        known.has(identifyCost(cost)) ? [] : cost.text,
+      ),
+    ],
+  };
+}
+
+/**
+ * Returns the command for an advice. The plan and the terminal differ only in how they name the files.
+ * @param given The options so far, each as one word such as `--quorum=ignore`.
+ */
+export function formatAdvisedCommand(
+  given: readonly string[],
+  advised: readonly string[],
+  files: readonly string[],
+  output = 'migration',
+): string {
+  const kept = given.filter((option) => !advised.includes(option.replace(/=.*/s, '')));
+  const separator = files.some((file) => /^-./.test(file)) ? ['--'] : [];
+  return ['kp2pcm', ...kept, ...advised, '-o', output, ...separator, ...files].map(quoteText).join(' ');
 }
 
 /** One cost can have several wordings. But a label such as "needs …" omits the services that stop with the VIPs. */
 const identifyCost = ({ label, text }: { readonly label: string; readonly text: string }): string =>
   label.startsWith('needs') ? text : label;
 
+const deviceWords = ['--quorum-device', thirdMachine];
+const deviceOptions: TranslateOptions = { quorumDevice: thirdMachine };
+
 function proposeQuorum(plan: Plan): Candidate[] {
   const labels = listOptionsAgainstSplitBrain(plan).map(({ label }) => label);
   const hasEffect = (advised: Plan) => listNewAbilities(advised).some(({ label }) => label === 'quorum');
+  const need = 'protection from split brain';
   if (labels.includes('--quorum stop'))
-    return [{ words: ['--quorum', 'stop'], options: { quorum: 'stop' }, hasEffect }];
+    return [{ words: ['--quorum', 'stop'], options: { quorum: 'stop' }, need, hasEffect }];
   return labels.includes('--quorum-device')
-    ? [{ words: ['--quorum-device', thirdMachine], options: { quorumDevice: thirdMachine }, hasEffect }]
+    ? [{ words: deviceWords, options: deviceOptions, need, hasEffect }]
     : [];
 }
 
@@ -99,11 +151,25 @@ function proposeServices(plan: Plan, { manageServices }: TranslateOptions): Cand
     ...(plan.heldBackChecks?.length ? ['--upgrade-services'] : []),
   ];
   const countServices = (one: Plan): number => getResourceLookupTables(one).services.length;
-  const hasEffect = (advised: Plan) => countServices(advised) > countServices(plan);
+  // systemd can restart a service under Keepalived too. So the gain is a faster failover, or one that would be lost.
+  const hasEffect = (advised: Plan) =>
+    countServices(advised) > countServices(plan) &&
+    (failsOverSooner(advised) || countStopsOfKeepalived(advised) < countStopsOfKeepalived(plan));
+  const need = 'a cluster that recovers your service';
   return words.length > 0
-    ? [{ words, options: { manageServices: true, upgradeServices: true }, hasEffect }]
+    ? [{ words, options: { manageServices: true, upgradeServices: true }, need, hasEffect }]
     : [];
 }
+
+/** The time of failed requests that `prove:services` allows if a cloned service crashes and cannot start again. */
+const measuredFailoverOfCloneMs = 3000;
+
+function failsOverSooner(advised: Plan): boolean {
+  if (mapGroupsToColocatedServices(advised).size === 0) return describeFasterFailover(advised) !== '';
+  return (estimateFailoverByChecks(advised)?.requestsMs ?? 0) >= measuredFailoverOfCloneMs + negligibleMs;
+}
+
+const countStopsOfKeepalived = (plan: Plan): number => findWarnings(plan, 'KP382').length;
 
 const namesDroppedCommands = ({ code }: PlanWarning): boolean =>
   code === scriptFindings.replacedCheckLosesCommands.code;
@@ -129,7 +195,7 @@ function listNewWarnings(plan: Plan, advised: Plan): PlanWarning[] {
  * Returns the options with which a plan was made. Those that an output directory remembers are taken from the plan, so
  * that the result is the same whether or not the user has repeated them.
  */
-function listOptionsOfPlan(plan: Plan, { options }: TranslateInput, advised: readonly string[]): string[] {
+function listOptionsOfPlan(plan: Plan, { options }: TranslateInput): string[] {
   const { companion } = options;
   const { name } = plan.cluster;
   const isFast = profileOf(plan) === 'fast';
@@ -142,7 +208,7 @@ function listOptionsOfPlan(plan: Plan, { options }: TranslateInput, advised: rea
       name === (companion?.cluster.name?.value ?? buildDefaultClusterName(plan.nodes)) ? undefined : name,
     agents: isFast ? 'fast' : undefined,
     addresses: form === 'migrating' || otherForms.length > 0 ? undefined : form,
-    quorum: advised.includes('--quorum') ? undefined : options.quorum,
+    quorum: options.quorum,
     'quorum-device': options.quorumDevice,
     fencing: options.fencing,
     lvs: options.lvs === 'ldirectord' ? options.lvs : undefined,
@@ -152,7 +218,8 @@ function listOptionsOfPlan(plan: Plan, { options }: TranslateInput, advised: rea
       undefined,
   };
   return [
-    ...Object.entries(values).flatMap(([flag, value]) => (value === undefined ? [] : [`--${flag}`, value])),
+    ...Object.entries(values).flatMap(([flag, value]) => (value === undefined ? [] : `--${flag}=${value}`)),
+    ...(options.ignoresCompanion ? ['--no-companion'] : []),
     ...(plan.plain ? ['--plain'] : []),
     ...(options.manageServices ? ['--manage-services'] : []),
   ];
@@ -165,6 +232,6 @@ function listFileArguments(nodes: readonly NodeInput[]): string[] {
     const impliedName =
       nodes.length > 1 ? (nodeNameOfFile(path) ?? nodeNameOfDirectory(`/${path}`)) : undefined;
     if (named && name !== impliedName) return `${name}=${file}`;
-    return /^-.|=/.test(file) ? `./${file}` : file;
+    return file.includes('=') ? `./${file}` : file;
   });
 }

@@ -23,5 +23,4 @@ export interface ServiceCheck {
   readonly detectionMs: number;
   /** The priority that the failure cost. With 0, the node gave up the VIPs. */
   readonly weight: number;
-  readonly stoppedKeepalived?: true;
 }

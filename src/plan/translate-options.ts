@@ -27,6 +27,8 @@ export interface TranslateOptions extends ReadOptions {
   readonly fencing?: 'none' | 'watchdog';
   /** The settings of kp2pcm.yaml. */
   readonly companion?: Companion;
+  /** True if the user has told the command not to read kp2pcm.yaml. Only an advised command repeats that. */
+  readonly ignoresCompanion?: boolean;
   /** If true, Pacemaker starts and monitors services such as haproxy, which Keepalived only checked with a script. */
   readonly manageServices?: boolean;
   /**

@@ -10,8 +10,8 @@ const nodes = ['lb1/', 'lb2/'];
 const classic =
   'pidof nginx && exit 0\nsystemctl start nginx\nsleep 1\npidof nginx || systemctl stop keepalived';
 
-function writePair(script: string): void {
-  const check = 'vrrp_script web {\nscript /etc/keepalived/web.sh\n}\n';
+function writePair(script: string, timing = 'interval 2\nfall 3'): void {
+  const check = `vrrp_script web {\nscript /etc/keepalived/web.sh\n${timing}\n}\n`;
   for (const [index, node] of nodes.entries())
     write({
       [`${node}etc/keepalived/keepalived.conf`]:
@@ -44,6 +44,7 @@ describe('the advice of the verdict', () => {
         '--cluster-name=web --quorum-device witness --manage-services -o out lb1/ lb2/',
       );
       expect(stderr).toMatch(/Gain: Pacemaker starts and monitors nginx/);
+      expect(stderr).toContain('worth it if you need protection from split brain or a cluster that recovers');
       const followed = await kp2pcm(words);
       expect(followed.stderr).toContain('Verdict: the migration is worth it');
       expect(followed.stderr).not.toContain('Gain:');
@@ -63,6 +64,39 @@ describe('the advice of the verdict', () => {
     await kp2pcm([...options, '--quorum-device', 'witness', '--manage-services', '-o', 'wanted', ...files]);
     expect(readPlan('migration')).toEqual(readPlan('wanted'));
     expect(await kp2pcm(['--check', '-o', 'out'])).toMatchObject({ exitCode: 0 });
+  });
+
+  it('keeps the quorum device and --no-companion in the command of the report', async () => {
+    writePair(classic);
+    await kp2pcm(['--quorum-device', 'vote', '--no-companion', '-o', 'out', ...nodes]);
+    expect(findAdvisedArguments(readText('out', 'MIGRATION.md')).join(' ')).toBe(
+      '--quorum-device=vote --no-companion --manage-services -o migration lb1/ lb2/',
+    );
+  });
+
+  it('leaves out --manage-services if the check fails over as fast today', async () => {
+    writePair('pidof nginx', 'interval 1');
+    await kp2pcm(['-o', 'out', ...nodes]);
+    expect(readPlan('out').advice?.options).toEqual(['--quorum-device', 'HOST']);
+  });
+
+  it.each([
+    ['pidof nginx', 'interval 2\nfall 3', '6.6 s'],
+    ['pidof nginx', 'interval 2\nweight -60', '5.6 s'],
+    ['pidof nginx', 'weight -5', 'no failover'],
+    [classic, 'interval 2\nfall 3\nweight -5', '3.6 s'],
+  ])('leads to a report with the time of the check %j with %j: %s', async (script, timing, time) => {
+    writePair(script, timing);
+    await kp2pcm(['--manage-services', '-o', 'out', ...nodes]);
+    const rows = readText('out', 'MIGRATION.md').match(/^\| A service fails.*/gm);
+    expect(rows?.at(-1)?.split(' | ')[1]).toBe(time);
+  });
+
+  it('names the new failback of a check that stopped Keepalived, before and after it is followed', async () => {
+    writePair(classic);
+    const { stderr } = await kp2pcm(['-o', 'out', ...nodes]);
+    await kp2pcm(findAdvisedArguments(stderr));
+    for (const text of [stderr, readText('out', 'MIGRATION.md')]) expect(text).toContain('now fail back');
   });
 
   it('has the recorded command in the comment on a pull request', async () => {

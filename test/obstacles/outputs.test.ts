@@ -21,13 +21,13 @@ it('the terminal, the report and the survey say "stay" without an option, until 
   accept('KP691');
   const accepted = await translatePair('--fail-on-risk');
   expect(accepted.stderr).not.toContain('KP655');
-  expect(accepted.stderr).toContain('--manage-services, the migration is worth it.');
+  expect(accepted.stderr).toContain('--quorum-device HOST, the migration is worth it if');
 });
 
 it('the user of Ansible gets options that make the migration worth it, once the warning is accepted', async () => {
   write(buildNodeFiles({ before: '# Ansible managed' }));
   expect((await translatePair()).stderr).toContain(
-    'With --quorum-device HOST, the migration is worth it once KP690 is resolved.',
+    'With --quorum-device HOST, and once KP690 is resolved, the migration is worth it if you need protection from split brain.',
   );
   accept('KP690');
   expect((await translatePair('--quorum-device=qnet')).stderr).toContain(

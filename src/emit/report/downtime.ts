@@ -27,12 +27,17 @@ import {
 import { agentProfiles, type Plan } from '../../plan/plan.ts';
 import { findPromotionTime } from '../../plan/promotion-time.ts';
 import { isPartOfLinkWait, rejoinS } from '../../plan/returning-link.ts';
+import { estimateFailoverByChecks } from '../../plan/service-checks.ts';
 import { findWarnings } from '../../plan/warnings.ts';
 import { joinWithAnd } from '../../text/phrases.ts';
 import { canLostLinkCauseLastingSplitBrain, estimatePossibleEvents } from './gain-and-cost/situation.ts';
 
 /** Keepalived restarts no service. It fails over if a check notices the failure. */
-const keepalivedTimeOfFailedService = 'depends on your checks';
+function formatKeepalivedTimeOfFailedService(plan: Plan, kind: 'downMs' | 'requestsMs'): string {
+  const timeMs = estimateFailoverByChecks(plan)?.[kind];
+  if (timeMs === undefined) return 'depends on your checks';
+  return timeMs === Infinity ? 'no failover' : formatDowntime(timeMs);
+}
 
 /** Formats a downtime so that a very short one does not look like none. */
 export function formatDowntime(timeMs: number): string {
@@ -51,7 +56,9 @@ export function buildDowntimeSection(plan: Plan) {
     if (!standard?.[name].movesVips || !fast) return [];
     const { title, isOrderly, isNewInPacemaker } = failoverEvents[name];
     const format = (timeMs: number) => (timeMs > 0 && !isOrderly ? 'up to ' : '') + formatDowntime(timeMs);
-    const keepalived = isNewInPacemaker ? keepalivedTimeOfFailedService : format(standard[name].keepalivedMs);
+    const keepalived = isNewInPacemaker
+      ? formatKeepalivedTimeOfFailedService(plan, 'downMs')
+      : format(standard[name].keepalivedMs);
     return {
       event: title,
       times: [keepalived, format(standard[name].pacemakerMs), format(fast[name].pacemakerMs)],
@@ -124,7 +131,7 @@ function listEventsWithFailedRequests(plan: Plan) {
     return {
       event: title,
       keepalived: isNewInPacemaker
-        ? keepalivedTimeOfFailedService
+        ? formatKeepalivedTimeOfFailedService(plan, 'requestsMs')
         : formatDowntime(estimate.keepalivedRequestsMs),
       pacemaker: formatDowntime(estimate.pacemakerRequestsMs),
     };

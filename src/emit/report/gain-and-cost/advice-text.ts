@@ -21,7 +21,7 @@ export interface ShownAdvice extends Advice {
 
 /** Returns the advice of a plan, unless somebody has damaged it in plan.json. */
 export function readAdvice({ advice, warnings = [] }: Plan): ShownAdvice | undefined {
-  const lists = [advice?.options, advice?.gains, advice?.costs, [advice?.command]];
+  const lists = [advice?.options, advice?.gains, advice?.costs, [advice?.command, advice?.benefit ?? '']];
   const isValid = lists.every(
     (list) => Array.isArray(list) && list.every((text) => typeof text === 'string'),
   );
@@ -31,12 +31,12 @@ export function readAdvice({ advice, warnings = [] }: Plan): ShownAdvice | undef
 }
 
 /** Returns the sentences that introduce the command of an advice. */
-export function introduceAdvice({ options, remainingWarning }: ShownAdvice): string {
+export function introduceAdvice({ options, benefit, remainingWarning }: ShownAdvice): string {
   const machine = options.includes(thirdMachine)
     ? ` Replace ${thirdMachine} with a small third machine, which many clusters can share.`
     : '';
-  const condition = remainingWarning ? ` once ${remainingWarning} is resolved` : '';
-  return `With ${options.join(' ')}, the migration is worth it${condition}.${machine}`;
+  const condition = remainingWarning ? ` and once ${remainingWarning} is resolved,` : '';
+  return `With ${options.join(' ')},${condition} ${benefit ?? 'the migration is worth it if you need its gains'}.${machine}`;
 }
 
 export function listGainsAndCostsOfAdvice({ gains, costs }: Advice): string[] {

@@ -20,7 +20,6 @@ export function listChecksOfServices({ services }: RuleContext): ServiceCheck[] 
       group: group.id,
       detectionMs: Math.max(...pollMs) + pauseMs,
       weight: stoppedKeepalived ? 0 : Math.abs(effects[0]?.weight ?? 0),
-      ...(stoppedKeepalived && { stoppedKeepalived }),
     };
   });
 }
