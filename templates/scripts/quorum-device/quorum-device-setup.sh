@@ -61,7 +61,7 @@ node_check_quorum_device_host() { # HOST SEVERITY-OF-A-CLOSED-PORT PORT...
 }
 
 check_quorum_device_host() {
-  local count severity=problem ports=(5403:corosync-qnetd) before=$problems
+  local count tasks severity=problem ports=(5403:corosync-qnetd) before=$problems
   if has_device_of_administrator; then return 0; fi
   count=$(xargs -n 1 <<<"${nodes[*]} ${facts["${cluster[inside]%% *} member"]:-}" | sort -u | wc -l)
   if ((count % 2 == 1)) && ! is_cluster_created_by_migration; then
@@ -69,10 +69,19 @@ check_quorum_device_host() {
   fi
   if is_device_in_use; then severity=warn; fi
   if ! is_registered_with_device; then ports+=(2224:pcsd); fi
+  tasks=$(list_device_tasks)
+  # Until the daemons run, only the part `ports` can test their ports. This function runs again after the preparation.
+  if [[ -n $tasks ]]; then ports=(); fi
   query_nodes "${reachable_nodes[*]}" node_check_quorum_device_host "$device_host" "$severity" "${ports[@]}"
   print_messages_from_nodes
   if ((problems > before)); then
-    return 0
+    if [[ $node_output == *'does not answer'* ]] && ! { [[ -n ${option[install]:-} ]] && on_node "$device_host" true 2>/dev/null; }; then
+      alert "$(print_advice_on_preparing_device)"
+    fi
+  elif [[ -n $tasks ]]; then
+    say "Before the cluster step, the quorum device $device_host is prepared: $tasks."
+    check_release_of_qnetd
+    if [[ $tasks != *'start corosync-qnetd'* ]] && ! is_registered_with_device; then check_cluster_name_is_free_on_device; fi
   elif ! is_registered_with_device; then
     check_cluster_name_is_free_on_device
     check_release_of_qnetd
