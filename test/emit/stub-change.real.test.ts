@@ -56,6 +56,14 @@ describe('an update of a migrated cluster to a new plan', () => {
     expect([status, output.includes('Done.')]).toEqual([1, false]);
   });
 
+  it('prints an undo command for the workstation under kp2pcm run', () => {
+    const world = copyMigratedNodes();
+    world.editScript('migrate.sh', /^set -euo pipefail$/m, "$&; KP_RUN_ON_NODE='kp2pcm run --on-node'");
+    expect(applyPlanChange(world).output).toMatch(
+      /^To undo the change: \S+ kp2pcm run --on-node \S+\/scripts-before\/migrate\.sh$/m,
+    );
+  });
+
   it('prints an undo command that restores the previous plan, and that run prints an undo command too', () => {
     const world = copyMigratedNodes();
     const undo = /^To undo the change: KP_WORK_DIR=(\S+) bash \1\/scripts-before\/migrate\.sh$/m;

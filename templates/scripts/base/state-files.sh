@@ -58,11 +58,12 @@ find_newest_state_files() {
 
 # Prints an error if this script and the cluster have different plan IDs. Call find_newest_state_files first.
 describe_plan_mismatch() { # SCRIPT
-  local command="KP_WORK_DIR=${newest[directory]} bash ${newest[directory]}/scripts/$1"
+  local place=${KP_RUN_ON_NODE:+your workstation}
+  local command="KP_WORK_DIR=${newest[directory]} ${KP_RUN_ON_NODE:-bash} ${newest[directory]}/scripts/$1"
   if [[ -z ${newest[plan]} || ${newest[plan]} == "$PLAN_ID" ]]; then return 0; fi
   if ! on_node "${newest[node]}" test -e "${command##* }"; then command="the $1 of that plan"; fi
   echo "The cluster runs the plan ${newest[plan]}, but this script belongs to the plan $PLAN_ID. Nothing has been" \
-    "changed. Run on ${newest[node]}: $command"
+    "changed. Run on ${place:-${newest[node]}}: $command"
 }
 
 fetch_newest_state_files() {

@@ -218,7 +218,7 @@ run_check_step() {
     # Tell the user that running the previous migrate.sh undoes this update, unless the two scripts are identical.
     if [[ -e $WORK_DIR/undo-untold && -e $WORK_DIR/scripts-before/migrate.sh ]] &&
       ! cmp -s "$WORK_DIR"/scripts{,-before}/migrate.sh; then
-      say "To undo the change: KP_WORK_DIR=$WORK_DIR bash $WORK_DIR/scripts-before/migrate.sh"
+      say "To undo the change: KP_WORK_DIR=$WORK_DIR ${KP_RUN_ON_NODE:-bash} $WORK_DIR/scripts-before/migrate.sh"
     fi
   fi
   if [[ -e $WORK_DIR/undo-untold ]]; then remove_state_files undo-untold && copy_state_files_to_nodes; fi
