@@ -5,6 +5,7 @@ pcs takes longer to start than to work: this process loads it once, and a copy o
 import contextlib
 import os
 import runpy
+import signal
 import sys
 
 
@@ -13,6 +14,7 @@ def run_pcs(words):
     runpy.run_path(pcs, run_name="__main__")
 
 
+signal.signal(signal.SIGINT, signal.SIG_DFL)  # Ctrl-C must not print a traceback.
 pcs = sys.argv[1]
 queued = os.fsdecode(sys.stdin.buffer.read()).split("\0")[:-1]
 with contextlib.redirect_stdout(None), contextlib.suppress(SystemExit):

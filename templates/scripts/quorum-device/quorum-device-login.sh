@@ -2,7 +2,8 @@
 # command would change files on the node. Like pcs, it accepts the self-signed certificate of pcsd. The status is 0 if
 # the device accepts the password, and 3 if it refuses it. Any other status means that the test was not possible.
 try_device_password() { # HOST
-  python3 -c '
+  # Until pcs is installed, RHEL 8 has Python only as platform-python.
+  "$(command -v python3 || echo /usr/libexec/platform-python)" -c '
 import http.client, ssl, sys, urllib.parse
 form = urllib.parse.urlencode({"username": "hacluster", "password": sys.stdin.buffer.readline().rstrip(b"\n")})
 pcsd = http.client.HTTPSConnection(sys.argv[1], 2224, timeout=30, context=ssl._create_unverified_context())

@@ -44,6 +44,8 @@ remove_quorum_device() {
     die "The quorum device can only be removed while all of ${nodes[*]} are online. It has not been removed."
   fi
   run pcs quorum device remove
+  # corosync-qdevice 3.0.1 exits with 1 when it is stopped.
+  run on_nodes "${nodes[*]}" sh -c 'systemctl reset-failed corosync-qdevice.service || true'
 }
 
 node_can_do_without_device_vote() {

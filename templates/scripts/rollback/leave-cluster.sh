@@ -188,6 +188,9 @@ remove_plan_or_shut_down_cluster() {
   esac
   # Stop kp2pcm's link watcher daemon by deleting its state directory. Pacemaker does not stop it in maintenance mode.
   if [[ $cluster_choice != keep ]]; then run on_nodes "${reachable_nodes[*]}" rm -rf /run/resource-agents/kp2pcm; fi
+  if [[ $cluster_choice != keep && -e $WORK_DIR/quorum-device ]]; then # corosync-qdevice 3.0.1 exits with 1 at a stop.
+    run on_nodes "${reachable_nodes[*]}" sh -c 'systemctl reset-failed corosync-qdevice.service || true'
+  fi
 }
 
 finish_rollback_and_print_advice() {
