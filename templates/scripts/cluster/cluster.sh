@@ -247,6 +247,14 @@ corosync_conf_lacks_link_timers() {
   [[ -n $timer && -e $file ]] && ! grep -q "knet_${timer/=/: }" "$file"
 }
 
+# Prints the options of the totem section in the command `pcs cluster setup`, such as token=1300.
+list_totem_options() { printf '%s\n' "${setup_command[@]}" | sed '1,/^totem$/d; /=/!d'; }
+
+corosync_conf_lacks_totem_options() {
+  local file=/etc/corosync/corosync.conf
+  [[ -e $file ]] && list_totem_options | grep -vxFf <(sed 's/^\s*//; s/:\s*/=/' "$file") | grep -v '^token' >/dev/null
+}
+
 # Updates Corosync's token timeout, link timers and node addresses if migrate.sh has created the cluster. If an
 # administrator has created the cluster, it only warns when a long token timeout makes failovers slower than planned.
 update_corosync_settings() {
@@ -259,17 +267,19 @@ update_corosync_settings() {
   done
   if [[ ! $token =~ ^[0-9]+$ ]]; then
     return 0
-  elif [[ $token == "$TOKEN" && ${#names[@]} == 0 ]] && ! corosync_conf_lacks_link_timers; then
+  elif [[ $token == "$TOKEN" && ${#names[@]} == 0 ]] && ! corosync_conf_lacks_link_timers &&
+    ! corosync_conf_lacks_totem_options; then
     return 0
   elif is_cluster_created_by_migration; then
     # The next pcs command copies this node's corosync.conf to all nodes.
     run on_node "$this_node" node_write_corosync_link_settings "${names[*]}" "${link_timers[@]}"
-    run pcs cluster config update totem token="$TOKEN" token_coefficient=0
+    # shellcheck disable=SC2046 # one word for each option
+    run pcs cluster config update totem $(list_totem_options)
     # Reload Corosync so that it recalculates its link timers from the new token timeout. Versions up to 3.1.10 need it.
     run pcs cluster reload corosync
   elif ((token > TOKEN)); then
     warn "Corosync's token is $token ms in this cluster, so a failover takes about $((token * 22 / 10000)) s. To make" \
-      "it about as fast as with Keepalived, run: pcs cluster config update totem token=$TOKEN token_coefficient=0"
+      "it about as fast as with Keepalived, run: pcs cluster config update totem $(list_totem_options | xargs)"
   fi
 }
 
