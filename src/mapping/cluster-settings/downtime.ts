@@ -7,6 +7,7 @@ import {
   schedulerPauseMs,
   tokenFactor,
   vipTakeoverMs,
+  voteDelayMs,
 } from '../../plan/failover-time.ts';
 import type { AgentProfile, Downtime } from '../../plan/plan.ts';
 import { chooseResourceAgentForVip, ipAddr2Agent } from '../addresses/address-agent.ts';
@@ -34,8 +35,11 @@ export function estimateDowntime(
     waitsForService ||
     (context.services.all.some(({ home }) => home?.id === group.id) &&
       estimateStartAndStopTimes(group).length > 1);
+  const moveMs = Math.max(0, ...groups.map((group) => estimatePlannedMoveMs(group, stopsSomeVip(group))));
+  // The node attributes of a node that leaves interrupt the move, and Pacemaker then waits for transition-delay again.
+  const waits = moveMs > 0 && findQuorumDeviceHost(context.options) && avoidsSchedulerPause(context, profile);
   return {
-    plannedMoveMs: Math.max(0, ...groups.map((group) => estimatePlannedMoveMs(group, stopsSomeVip(group)))),
+    plannedMoveMs: moveMs + (waits ? voteDelayMs : 0),
     nodeFailureMs: estimateNodeFailureMs(context, groups, tokenMs),
   };
 }
