@@ -90,9 +90,8 @@ export const pacemakerFindings = defineMessageTypes({
   serviceManaged: `KP351 note: a check becomes the service itself
     With --manage-services, the service that a check tests becomes a clone. A check that tests nothing else is replaced,
     and any other check still runs. A colocation constraint keeps the VIPs on a node where the clone runs. migrate.sh
-    disables the unit at boot without stopping it. After a failure, Pacemaker restarts the service at once on the
-    same node, and the VIPs stay there. If the restart fails, or at the third failure in a row with less than 60 s
-    between them, Pacemaker gives the service up on that node for 60 s, and the VIPs move.`,
+    disables the unit at boot without stopping it. systemd restarts the service at once after a crash. If it cannot
+    start or ends in another way, the VIPs move, and Pacemaker tries again on that node after 5 s.`,
   serviceOutweighs: `KP575 note: the VIPs follow a service, whatever its weight
     In Keepalived, a failed check with a weight moves the VIPs only if the weight is large enough and another
     node may preempt. When Pacemaker runs the service, the VIPs never stay with a stopped service while another

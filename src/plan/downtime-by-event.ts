@@ -218,10 +218,18 @@ function estimateServiceTimes(
   const sumOwnServices = (action: 'start' | 'stop'): number =>
     ownServices.reduce((sum, service) => sum + estimateActionMs(service, action), 0);
   // Pacemaker stops a failed service and tries to start it. It then stops it again, before or after it moves the VIPs.
+  // With a threshold of 1, the VIPs move first.
   const recoveries = [...ownServices, ...colocatedServices].map((service): TimePair => {
+    const isGivenUpAtOnce =
+      service.meta['migration-threshold'] === '1' && !servicesThatDelayMoves.has(service);
     const stops = servicesThatDelayMoves.has(service) ? 2 : 1;
     const restartMs = stops * estimateActionMs(service, 'stop') + estimateActionMs(service, 'start');
-    return [0, estimateTimeToDetectFailureOrRecovery(service)(true) + restartMs + plannedTakeoverMs];
+    return [
+      0,
+      estimateTimeToDetectFailureOrRecovery(service)(true) +
+        (isGivenUpAtOnce ? 0 : restartMs) +
+        plannedTakeoverMs,
+    ];
   });
   return {
     services: { stopMs: sumOwnServices('stop'), startMs: sumOwnServices('start') },

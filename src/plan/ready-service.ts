@@ -1,4 +1,4 @@
-import type { Origin } from './plan.ts';
+import type { Origin, PlanBody } from './plan.ts';
 
 /** The rule that moves the VIPs before a cloned service stops, and only after it has started. */
 export const readyServiceRule = 'ready-service';
@@ -6,3 +6,11 @@ export const readyServiceRule = 'ready-service';
 /** True for the clones and constraints of that rule. They time a move, but do not decide where a group ends up. */
 export const isPartOfServiceReadiness = ({ origin }: { readonly origin: Origin }): boolean =>
   origin.rule === readyServiceRule;
+
+/** True if the plan orders a move before the stop of a cloned service, or after its start. */
+export const hasOrdersAroundClonedService = ({ orders, colocations }: PlanBody): boolean =>
+  orders.some(
+    (order) =>
+      isPartOfServiceReadiness(order) ||
+      colocations.some((one) => order.id === `${one.resource}-leaves-after-${one.with}`),
+  );

@@ -45,8 +45,8 @@ describe('the section "Verdict"', () => {
     expect(plans.map(hasFailbackCost)).toEqual([true, false, false]);
   });
 
-  it('names the time to recover from a crash where it advises or has a managed service', () => {
-    const cost = /managed service crashes, requests fail for up to [\d.]+ s/;
+  it('names the time to recover from an exit where it advises or has a managed service', () => {
+    const cost = /managed service exits, requests fail for up to [\d.]+ s/;
     expect(planPair(haproxyCheck).advice?.costs.join()).toMatch(cost);
     expect(readOpening(planPair(haproxyCheck, { manageServices: true }))).toMatch(cost);
     expect(readOpening(planPair())).not.toMatch(cost);

@@ -61,7 +61,7 @@ function runComparison(checked: Plan, more = ''): string[] {
           `nodes=(${checked.nodes.map(({ name }) => name).join(' ')})`,
         )
         .replace(
-          /^this_node=.*?^(report_differences_from_plan[^\n]*).*?^exit "\$status"\n/ms,
+          /^this_node=.*?^(report_differences_from_plan(?:\\\n|[^\n])*).*?^exit "\$status"\n/ms,
           '$1\n((status)) || echo ok\n',
         )
     : replaceMain(text, 'read_plan\ncheck_changes_by_hand');
@@ -314,5 +314,37 @@ describe.skipIf(!ready)('check.sh', () => {
       loadPlan(fixturePlan);
       expect.soft(listComplaints(fixturePlan), name).toEqual([]);
     }
+  });
+});
+
+describe.skipIf(!ready).each([false, true])('beside a cloned service, check.sh with plain=%s', (plain) => {
+  const pair = renderVrrpPair({
+    before: 'vrrp_script chk {\nscript "pidof haproxy"\n}\n',
+    lines: 'track_script {\nchk\n}',
+  });
+  const managed = planNodes(pair, { manageServices: true, plain }).plan;
+
+  it('names each added order between the group and the service, and its advice removes them', () => {
+    loadPlan(managed);
+    runPcs(`pcs constraint order haproxy-clone then VI_1 id=forward --force
+      pcs constraint order VI_1 then haproxy-clone kind=Optional id=backward --force
+      pcs constraint order set vip-192.0.2.1 haproxy-clone setoptions id=listed
+      pcs constraint order interface-eth0-clone then haproxy-clone id=harmless`);
+    const complaints = listComplaints(managed);
+    expect(complaints.map((line) => /the order (\S+) forms a cycle/.exec(line)?.[1])).toEqual([
+      'forward',
+      'backward',
+      'listed',
+    ]);
+    runPcs(complaints.map((line) => line.replace(/.*Run: /, '')).join('\n'));
+    expect(listComplaints(managed)).toEqual([]);
+  });
+
+  it('reports a higher threshold that the short failure-timeout never lets the service reach', () => {
+    loadPlan(managed);
+    runPcs('pcs resource meta haproxy migration-threshold=3');
+    expect(listComplaints(managed)).toEqual([
+      expect.stringContaining('pcs resource meta haproxy failure-timeout=60s'),
+    ]);
   });
 });

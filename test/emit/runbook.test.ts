@@ -32,7 +32,7 @@ it.each([false, true])('the runbook begins with five lines for the person on cal
 it('a difference stays in the report, and its optional workaround is in the runbook', () => {
   const plan = planProxies({ manageServices: true });
   expect(renderReportText(plan)).toMatch(/A single failed monitor.*\n.*RUNBOOK.md#optional-workarounds/);
-  expect(renderRunbookText(plan)).toContain('`pcs resource meta haproxy migration-threshold=1`');
+  expect(renderRunbookText(plan)).toContain('meta: { migration-threshold: 3 }');
 });
 
 it('a workaround that asks for work stays in the report', () => {

@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { buildOrderedPcsCommands } from '../../src/emit/commands/commands.ts';
 import { translate } from '../../src/pipeline/run-stages.ts';
 import { getResourceLookupTables } from '../../src/plan/contents.ts';
 import { listServicesThatDelayMoves } from '../../src/plan/downtime-by-event.ts';
@@ -52,6 +53,51 @@ it.each([
     filesOfSecondNode: describeNode('n2', { stopTimeoutMs }),
   });
   expect(readStopTimeout(translate(input).plan, 'nginx')).toBe(timeout);
+});
+
+it('the advised pair has one order between its group and its service, and explains each computed score', () => {
+  const weighted = renderVrrpPair({
+    before: 'vrrp_script chk {\nscript "pidof nginx"\nweight -60\n}\n',
+    lines: 'track_script {\nchk\n}',
+  });
+  const { plan } = planNodes(weighted, { manageServices: true, quorumDevice: 'q' });
+  expect(plan.orders.filter(({ first }) => first === 'VI_1').map(({ id }) => id)).toEqual([
+    'nginx-stops-after-move-of-VI_1',
+  ]);
+  const scored = buildOrderedPcsCommands(plan).filter(({ words }) => /score=-?\d/.test(words.join(' ')));
+  expect(scored.map(({ heading }) => heading)).toEqual([
+    expect.stringContaining('the highest minus the lowest priority'),
+    expect.stringContaining('a constant above'),
+    expect.stringContaining('score = weight + the next multiple of 10000'),
+  ]);
+});
+
+describe('the drop-in that lets systemd restart a unit', () => {
+  const listDropIns = (yaml: string) =>
+    planNodes(pair, { companion: parseKp2pcmYaml(yaml) }).plan.files.filter(({ path }) =>
+      path.includes('/zzzz-'),
+    );
+
+  it.each(['clone: true', 'follows: VI_1'])('repeats no failed start of a service with %s', (place) => {
+    const [file] = listDropIns(`services: { web: { agent: systemd:nginx, ${place} } }`);
+    expect(file?.path).toBe('/etc/systemd/system/nginx.service.d/zzzz-kp2pcm.conf');
+    expect(file?.content).toContain('\nRestart=on-abort\nRestartSec=0\nRestartForceExitStatus=\n');
+    // systemd would refuse a unit of Type=oneshot with such a list.
+    expect(file?.content).not.toMatch(/RestartForceExitStatus=\d/);
+  });
+
+  it('counts the crash of a worker of haproxy', () => {
+    const [file] = listDropIns('services: { lb: { agent: systemd:haproxy, clone: true } }');
+    expect(file?.content).toMatch(/^RestartForceExitStatus=.* 139$/m);
+  });
+
+  it('is not written for a replicated server or a socket', () => {
+    const yaml = `fencing: { devices: { hv: { kind: xvm, nodes: [lb1, lb2] } } }
+replicated: { db: { agent: "ocf:heartbeat:redis" } }
+instances: { VI_1: { follows: db } }
+services: { tftp: { agent: systemd:tftp.socket, clone: true } }`;
+    expect(listDropIns(yaml)).toEqual([]);
+  });
 });
 
 describe('among several services', () => {

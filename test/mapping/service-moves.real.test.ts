@@ -45,7 +45,7 @@ type Change = (cib: string, node: string) => readonly [cib: string, ...options: 
 const changes = {
   healthy: (cib, node) => [setNodeAttributes(cib, node, ready)],
   standby: (cib, node) => [setNodeAttributes(cib, node, { ...ready, standby: 'on' })],
-  crash: (cib, node) => [setNodeAttributes(cib, node, ready), '-i', `nginx_monitor_2000@${node}=7`],
+  crash: (cib, node) => [setNodeAttributes(cib, node, ready), '-i', `nginx_monitor_1000@${node}=7`],
   'given up': (cib, node) => [setNodeAttributes(cib, node, { ...ready, ...givenUp })],
   returning: (cib, node) => [bringNodeBackOnline(cib, node, linkIsUp)],
   dead: (cib, node) => [cib, '--node-fail', node],
@@ -111,16 +111,12 @@ describe.skipIf(!requireTool('crm_simulate'))('a pair with a cloned service', ()
     });
   });
 
-  it('keeps the VIP and the marker while the service restarts in place', () => {
-    const { actions } = prepareSimulation(planPair({}, -60))('standby', 'crash');
-    expect(actions.filter((action) => action.endsWith(' lb2'))).toEqual([
-      'nginx stop lb2',
-      'nginx start lb2',
-    ]);
-  });
-
-  it('stops the service after all members of a group that can start nowhere', () => {
-    const { actions } = prepareSimulation(planPair({}, -60, 'notify /bin/true'))('standby', 'standby');
+  it('stops a service that needs quorum after all members of a group that can start nowhere', () => {
+    const companion = parseKp2pcmYaml(
+      'services: { nginx: { clone: true, agent: systemd:nginx, needed-by: [VI_1], meta: { requires: quorum } } }',
+    );
+    const plan = planPair({ companion, quorumDevice: 'q' }, -60, 'notify /bin/true');
+    const { actions } = prepareSimulation(plan)('standby', 'standby');
     expect(actions.filter((action) => /^(?:vip\S*|nginx) stop lb2/.test(action))).toEqual([
       'vip-192.0.2.1 stop lb2',
       'nginx stop lb2',
@@ -139,6 +135,6 @@ describe.skipIf(!requireTool('crm_simulate'))('a pair with a cloned service', ()
       .filter(({ id }) => id === 'nginx-stops-after-move-of-VI_1')
       .map((order) => ({ ...order, id: 'delay', first: 'nginx-clone', second: 'VI_1' }));
     const play = prepareSimulation({ ...plan, orders: [...plan.orders, ...delays] });
-    expect([play('healthy', 'crash').isValid, play('returning', 'standby').isValid]).toEqual([false, false]);
+    expect(play('returning', 'standby').isValid).toBe(false);
   });
 });

@@ -29,8 +29,7 @@ function translatePair(
   return planNodes(texts, { agents: 'standard', manageServices: true, ...options });
 }
 
-const failMonitor = (node: string, times = 1) =>
-  Array.from({ length: times }, () => ['--op-inject', `haproxy_monitor_2000@${node}=7`]).flat();
+const failMonitor = (node: string) => ['--op-inject', `haproxy_monitor_1000@${node}=7`];
 const nopreempt = ['state BACKUP', 'nopreempt'];
 const vipMove = expect.stringMatching(/^(?:Move|Migrate) (?:ip|vip)-\S+ \( lb1 -> lb2 \)$/);
 
@@ -39,10 +38,15 @@ describe.skipIf(!['crm_simulate', 'cibadmin'].every(requireTool))('a managed ser
     const start = (weight: number, lines: readonly string[] = []) =>
       new SimulatedCluster(translatePair({ haproxy: weight }, { lines }, { agents }).plan, {});
 
-    it.each([0, -60])('is restarted where it failed, twice, with weight %i', (weight) => {
-      const cluster = start(weight);
+    it('is restarted where it failed, twice, if kp2pcm.yaml sets a threshold of 3', () => {
+      const companion = parseKp2pcmYaml(
+        'services: { haproxy: { agent: systemd:haproxy, clone: true, needed-by: [VI_1], meta: { migration-threshold: 3 } } }',
+      );
+      const { plan } = translatePair({ haproxy: 0 }, {}, { agents, companion });
+      expect(plan.resources.find(({ id }) => id === 'haproxy')?.meta['failure-timeout']).toBe('60s');
+      const cluster = new SimulatedCluster(plan, {});
       for (const _ of [1, 2])
-        expect(cluster.runTransition(...failMonitor('lb1')).summary).toEqual([
+        expect(cluster.runTransition('--op-inject', 'haproxy_monitor_2000@lb1=7').summary).toEqual([
           expect.stringMatching(/^Recover haproxy:\d \( lb1 \)$/),
         ]);
     });
@@ -51,12 +55,12 @@ describe.skipIf(!['crm_simulate', 'cibadmin'].every(requireTool))('a managed ser
       [0, []],
       [2, []],
       [-2, nopreempt],
-    ])('causes a VIP failover at its third failure, with weight %i and the lines %j', (weight, lines) => {
-      expect(start(weight, lines).runTransition(...failMonitor('lb1', 3)).summary).toContainEqual(vipMove);
+    ])('causes a VIP failover at its first failure, with weight %i and the lines %j', (weight, lines) => {
+      expect(start(weight, lines).runTransition(...failMonitor('lb1')).summary).toContainEqual(vipMove);
     });
 
     it('with a weight leaves the VIP up if it has failed on all nodes', () => {
-      const { summary } = start(2).runTransition(...failMonitor('lb1', 3), ...failMonitor('lb2', 3));
+      const { summary } = start(2).runTransition(...failMonitor('lb1'), ...failMonitor('lb2'));
       expect(summary.map((line) => line.replace(/:.*/, ''))).toEqual([
         'Stop haproxy',
         'Stop haproxy',
@@ -69,9 +73,10 @@ describe.skipIf(!['crm_simulate', 'cibadmin'].every(requireTool))('a managed ser
       const cluster = start(0);
       cluster.runTransition(...failMonitor('lb2'), '--op-fail', 'haproxy_stop_0@lb2=1');
       // The move alone proves nothing. Pacemaker also moves the VIP to a node where the service is failed and blocked.
-      expect(cluster.runTransition().summary).toEqual([
+      const expired = { 'fail-count-haproxy#monitor_1000': '0' };
+      expect(cluster.setAttributes('lb2', expired).runTransition().summary).toContainEqual(
         expect.stringMatching(/^Start haproxy:\d \( lb2 \)$/),
-      ]);
+      );
       expect(cluster.setAttributes('lb1', { standby: 'on' }).runTransition().summary).toContainEqual(vipMove);
     });
   });

@@ -90,7 +90,9 @@ describe('with --manage-services', () => {
       const plan = planNotifyScripts(scripts);
       expect(listGroupMembers(plan)).toEqual([['vip-192.0.2.1', 'squid']]);
       expect(listSystemdAgents(plan)).toEqual(['systemd:squid']);
-      expect(plan.files).toEqual([]);
+      expect(plan.files.map(({ path }) => path)).toEqual([
+        '/etc/systemd/system/squid.service.d/zzzz-kp2pcm.conf',
+      ]);
       expect(new Set(listNotifyOutcomes(plan).map((fate) => fate.split(' ')[1]))).toEqual(
         new Set(['equivalent']),
       );

@@ -27,6 +27,7 @@ import {
 import { buildColocationAndOrderArguments } from './colocations-and-orders.ts';
 import { needsPcsForceOption } from './forced-property.ts';
 import { buildQuorumDeviceCommands } from './quorum-device.ts';
+import { describeLocationScore, serviceScoreFormula } from './score-formulas.ts';
 import { buildWatchdogCommands } from './watchdog.ts';
 import {
   type CommandWord,
@@ -120,11 +121,7 @@ export function buildOrderedPcsCommands(plan: PlanBody, pcs: PcsDialect = 'porta
     ...plan.fencingLevels.map(({ node, level, devices, origin }) =>
       buildPcsCommand(['stonith', 'level', 'add', `${level}`, formatNodeName(node), ...devices], origin),
     ),
-    ...addHeadingToFirstCommand(
-      buildColocationAndOrderArguments(listColocationsAndOrders(plan, plan.followed ?? [])).map(
-        ({ words, origin }) => buildPcsCommand(words, origin),
-      ),
-    ),
+    ...buildColocationAndOrderCommands(plan),
     ...plan.alerts.flatMap(({ id, path, options, recipients, origin }) =>
       addHeadingToFirstCommand([
         buildPcsCommand(
@@ -138,6 +135,18 @@ export function buildOrderedPcsCommands(plan: PlanBody, pcs: PcsDialect = 'porta
       ]),
     ),
   ];
+}
+
+/** A comment explains the first of these commands, each computed score, and the orders that tolerate no further one. */
+function buildColocationAndOrderCommands(plan: PlanBody): ScriptCommand[] {
+  const all = buildColocationAndOrderArguments(listColocationsAndOrders(plan, plan.followed ?? []));
+  return all.map(({ words, origin }, index) => {
+    const command = buildPcsCommand(words, origin);
+    if (words.some((word) => /^score=\d/.test(word)))
+      return { ...command, heading: `${origin.why}; ${serviceScoreFormula}` };
+    const isExplained = isPartOfServiceReadiness({ origin }) && origin !== all[index - 1]?.origin;
+    return index === 0 || isExplained ? { ...command, heading: origin.why } : command;
+  });
 }
 
 /**
@@ -207,7 +216,14 @@ function buildCommandsToCreateGroupOrClone(resource: Resource): ScriptCommand[] 
   return [
     buildPcsCommand(['resource', 'group', 'add', id, ...resource.members], origin),
     ...(hasNameValuePairs(meta)
-      ? [buildPcsCommand(['resource', 'meta', id, ...formatNameValueArguments(meta)], origin)]
+      ? [
+          {
+            ...buildPcsCommand(['resource', 'meta', id, ...formatNameValueArguments(meta)], origin),
+            ...(Number(meta['resource-stickiness']) > 0 && {
+              heading: 'the stickiness counts once for each member, and must exceed 255 plus all weights',
+            }),
+          },
+        ]
       : []),
   ];
 }
@@ -355,13 +371,10 @@ function buildLocationConstraintCommands(
     const { resource, origin } = constraint;
     if (constraint.kind === 'avoids')
       return [buildLocationCommand(resource, ['avoids', formatNodeName(constraint.node)], origin)];
-    // Put an explaining comment above the pcs command if the constraint keeps the VIPs off a node whose checks have no
-    // result yet. A reader of the generated script could not guess that purpose from the command.
-    // The same applies to the rules for members that cannot start, and to those that move a primary.
-    const needsHeading =
-      constraint.kind === 'unreported' ||
-      ['failed-vip', 'incomplete-group', primaryMoveRule].includes(origin.rule);
-    const heading = needsHeading && { heading: origin.why };
+    // A comment explains the rules whose purpose a reader could not guess from the command, and each computed score.
+    const formula = describeLocationScore(constraint);
+    const needsHeading = formula || ['failed-vip', 'incomplete-group', primaryMoveRule].includes(origin.rule);
+    const heading = needsHeading && { heading: formula ? `${origin.why}; ${formula}` : origin.why };
     if (constraint.kind !== 'prefers')
       return [
         {
@@ -378,7 +391,8 @@ function buildLocationConstraintCommands(
     const scores = resourcePreferences.map(({ node, score }) => formatNodeName(node, `=${score}`));
     const why = [...new Set(resourcePreferences.map(({ origin }) => origin.why))].join('; ');
     const from = resourcePreferences.flatMap(({ origin }) => origin.from);
-    return [buildLocationCommand(resource, ['prefers', ...scores], { why, from })];
+    const command = buildLocationCommand(resource, ['prefers', ...scores], { why, from });
+    return [{ ...command, ...(formula && { heading: formula }) }];
   });
 }
 

@@ -2,6 +2,7 @@
 
 import { getResourceLookupTables } from '../../plan/contents.ts';
 import type { Plan } from '../../plan/plan.ts';
+import { hasOrdersAroundClonedService } from '../../plan/ready-service.ts';
 import type { PcsDialect } from '../../plan/translate-options.ts';
 import { buildOrderedPcsCommands } from '../commands/commands.ts';
 import { addParametersForNewerAgents } from '../commands/release-parameters.ts';
@@ -14,12 +15,14 @@ export function collectValuesForDrift(plan: Plan, pcs: PcsDialect) {
   return {
     hasScores,
     hasNotifyAgent,
+    hasOrders: hasOrdersAroundClonedService(plan),
     functions: [
       copyShellFunctions(['quote_words', 'node_read_xml', 'print_command_for_last_nodes']),
       copyScriptPart('pcs-commands'),
       copyScriptPart('plan-drift'),
       copyScriptPart('operation-drift'),
       ...(hasScores ? [copyScriptPart('score-drift')] : []),
+      ...(hasOrdersAroundClonedService(plan) ? [copyShellFunctions(['report_orders_that_form_cycles'])] : []),
       ...(hasNotifyAgent ? [copyScriptPart('notify-drift')] : []),
     ].join('\n'),
     commands: buildOrderedPcsCommands(addParametersForNewerAgents(plan), pcs)

@@ -154,7 +154,7 @@ export function listCleanupCommands(plan: Plan): string[] {
         `test ! -x ${filter} || ${formatShellCommand(`OCF_RESOURCE_INSTANCE=${id}`, filter, 'stop')}`,
     );
   const installed = plan.files.filter(
-    (file) => isAgentFile(file) || /\.d\/kp2pcm(?:-start)?\.conf$/.test(file.path),
+    (file) => isAgentFile(file) || /\.d\/(?:zzzz-)?kp2pcm(?:-start)?\.conf$/.test(file.path),
   );
   const paths = new Set([
     ...installed.map(({ path }) => path),

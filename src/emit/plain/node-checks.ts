@@ -112,12 +112,12 @@ export function listServiceChecks(plan: Plan, isManaged: 'yes' | 'no' = 'no'): N
   const { services, locations, outermost } = getResourceLookupTables(plan);
   return services.flatMap((service) => {
     const agent = unwrapAgent(service.agent);
-    const call = selectCheckOfService({ ...service, agent }, isManaged);
+    const call = selectCheckOfService({ ...service, agent }, isManaged, plan);
     if (!call) return [];
     const failure =
-      agent === service.agent
+      agent === service.agent && !agent.startsWith('systemd:')
         ? `a start of ${service.id} on the node above would stop it and its VIPs on all nodes.`
-        : `the node above cannot start ${service.id}.`;
+        : `the node above cannot run ${service.id}.`;
     const parent = outermost.find(({ id }) =>
       listPrimitivesInGroupOrClone(plan, id).some((member) => member === service),
     );
@@ -129,9 +129,17 @@ export function listServiceChecks(plan: Plan, isManaged: 'yes' | 'no' = 'no'): N
 }
 
 function selectCheckOfService(
-  { agent, attributes }: Primitive,
+  { id, agent, attributes, meta }: Primitive,
   isManaged: string,
+  plan: Plan,
 ): NodeCheck['call'] | undefined {
+  const { clones, addresses } = getResourceLookupTables(plan);
+  if (agent.startsWith('systemd:') && !/target-role|is-managed|maintenance/.test(Object.keys(meta).join())) {
+    const unit = [agent.slice('systemd:'.length), clones.some(({ of }) => of === id) ? 'clone' : 'member'];
+    return isManaged === 'yes'
+      ? ['node_check_unit_health', ...unit]
+      : ['node_check_nonlocal_bind', ...unit, ...addresses.map(({ address }) => address)];
+  }
   const { httpd = 'nginx', configfile = '', status10url = '', directory = '' } = attributes;
   if (agent === 'ocf:heartbeat:nginx')
     return ['node_find_missing_nginx_files', httpd, configfile, status10url];

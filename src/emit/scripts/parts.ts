@@ -2,6 +2,7 @@ import type { PartName } from '../../../templates/scripts/index.ts';
 import { toCurrentAgentName } from '../../earlier-releases/agent-names.ts';
 import { getResourceLookupTables } from '../../plan/contents.ts';
 import type { Plan } from '../../plan/plan.ts';
+import { hasOrdersAroundClonedService } from '../../plan/ready-service.ts';
 import { findAgentOfFollowedClone, type ReplicationAgent } from '../../plan/replication.ts';
 import { isRetryWrapper, unwrapAgent } from '../../plan/wrapped-agents.ts';
 import { isAgentFile } from './page.ts';
@@ -142,6 +143,7 @@ const parts: readonly ShellLibraryFile[] = [
   { name: 'operation-drift', in: ['check.sh'] },
   { name: 'score-drift', in: ['check.sh'] },
   { name: 'protection-drift', in: ['check.sh'], when: followsPrimary },
+  { name: 'order-drift', in: ['check.sh'], when: hasOrdersAroundClonedService },
   { name: 'notify-drift', in: ['check.sh'], when: createAgentUsagePredicate(/^ocf:kp2pcm:notify$/) },
   { name: 'daemons', in: scriptsThatChangeCluster, when: hasUserScripts },
   { name: 'find-keepalived', in: ['migrate.sh'], when: hasUserScripts },
@@ -217,6 +219,7 @@ const parts: readonly ShellLibraryFile[] = [
     in: ['migrate.sh'],
     when: createAgentUsagePredicate(/^systemd:|^ocf:pacemaker:attribute$/),
   },
+  { name: 'unit-health', in: scriptsThatRunChecks, when: createAgentUsagePredicate(/^systemd:/) },
   { name: 'nfs', in: scriptsThatInspectCluster, when: hasNfsServer },
   { name: 'nfs-preflight', in: ['migrate.sh'], when: hasNfsServer },
   { name: 'nfs-cutover', in: ['migrate.sh'], when: hasNfsServer },

@@ -1,18 +1,51 @@
 import type { ServiceOperation } from '../../companion/services.ts';
+import { retriedAfterFailure } from '../contribution.ts';
+import { getSystemdUnitFromAgentName, type PlacedService } from './placed-service.ts';
+
+/** Returns the systemd unit of a service, if it is of the kind that has a process to restart. */
+export function findUnitThatSystemdRestarts({ what }: PlacedService): string | undefined {
+  if (what.kind === 'ganesha') return 'nfs-ganesha';
+  const unit = what.kind === 'agent' ? getSystemdUnitFromAgentName(what.agent.value) : undefined;
+  return /\.(?:socket|mount|timer|path|target)$/.test(unit ?? '') ? undefined : unit;
+}
 
 /**
- * Pacemaker restarts a failed service on the same node, and gives it up there at the third failure or after a failed
- * start. The failures expire a minute after the last one, and Pacemaker then tries again.
+ * True if the first failure that Pacemaker sees moves the VIPs. systemd has restarted a crashed unit before that, so a
+ * further attempt would only delay the failover. The move of a primary costs more than such an attempt.
  */
-export const restartPolicy = { 'migration-threshold': '3', 'failure-timeout': '60s' } as const;
-
-/** Describes `restartPolicy` for the report and the messages. */
-export function describeRestartPolicy(service: string): string {
+export function failsOverAtFirstFailure(placed: PlacedService): boolean {
+  const { dependentGroups, meta } = placed;
   return (
-    `Pacemaker restarts ${service} at once on the node where it fails. ` +
-    'If the restart fails, or at the third failure in a row with less than 60 s between them, ' +
-    `Pacemaker gives ${service} up on that node for 60 s.`
+    findUnitThatSystemdRestarts(placed) !== undefined &&
+    dependentGroups.length > 0 &&
+    dependentGroups.every(({ group }) => !group.following) &&
+    meta.every(({ name }) => name !== 'migration-threshold')
   );
+}
+
+/** The monitor of such a unit only asks systemd for its state, so it can run this often. */
+export const unitMonitorIntervalMs = 1000;
+
+/**
+ * Returns the meta attributes that decide when Pacemaker gives a cloned service up on a node, and when it tries again.
+ * It does not notice that somebody has repaired and started a service that it has given up, so it must try again soon.
+ * Giving a service up helps only if VIPs then move away. Any other clone is restarted as often as it fails.
+ */
+export function chooseRecoveryOfClone(placed: PlacedService): Readonly<Record<string, string>> {
+  if (failsOverAtFirstFailure(placed)) return { 'migration-threshold': '1', 'failure-timeout': '5s' };
+  return placed.dependentGroups.length > 0
+    ? { 'migration-threshold': '3', 'failure-timeout': '60s' }
+    : retriedAfterFailure;
+}
+
+/** Describes that recovery for the report and the messages. */
+export function describeRestartPolicy(placed: PlacedService): string {
+  const id = placed.name.value;
+  return failsOverAtFirstFailure(placed)
+    ? `systemd restarts ${id} at once after a crash. If it cannot start or ends in another way, the VIPs move, ` +
+        'and Pacemaker tries again on that node after 5 s.'
+    : `Pacemaker restarts ${id} on the node where it fails. If the restart fails, or at the third failure in a row ` +
+        `with less than 60 s between them, Pacemaker gives ${id} up on that node for 60 s. The VIPs move only then.`;
 }
 
 /**

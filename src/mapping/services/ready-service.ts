@@ -14,9 +14,9 @@ import {
   retriedAfterFailure,
 } from '../contribution.ts';
 import { findResourceGroupByVrrpName } from '../model/named-groups.ts';
-import type { PlacedService } from '../model/placed-service.ts';
+import { getSystemdUnitFromAgentName, type PlacedService } from '../model/placed-service.ts';
 import { colocateVipsWithClonedService, createOptionalOrderConstraint } from '../ordering.ts';
-import type { Rule, RuleContext } from '../rule.ts';
+import { findQuorumDeviceHost, isFencingEnabled, type Rule, type RuleContext } from '../rule.ts';
 import { colocateGroupWithService } from './service-colocation.ts';
 
 /** This bonus exceeds the difference of two priorities together with several weights, which are at most 254 each. */
@@ -64,25 +64,53 @@ function orderMovesAfterStart(placed: PlacedService): Contribution[] {
   });
 }
 
+/** With fencing, a node that loses quorum is reset before another node starts its VIPs. */
+const mayGoOnWithoutQuorum = (context: RuleContext): boolean =>
+  !isFencingEnabled(context) &&
+  (context.cluster.nodes.length > 2 || findQuorumDeviceHost(context.options) !== undefined);
+
+/**
+ * Returns the meta attribute that keeps a cloned daemon running on a node without quorum, as it does with Keepalived.
+ *
+ * A node that rejoins the cluster does not report a stop that is under way. Pacemaker would take the daemon for running,
+ * and fail the VIPs back to a node on which nothing answers.
+ */
+export function keepRunningWithoutQuorum(
+  { what, meta }: PlacedService,
+  context: RuleContext,
+): { readonly requires: string } | undefined {
+  const isDaemon =
+    what.kind === 'nginx' ||
+    (what.kind === 'agent' && getSystemdUnitFromAgentName(what.agent.value) !== undefined);
+  const isChosenByUser = meta.some((one) => one.name === 'requires');
+  return isDaemon && !isChosenByUser && mayGoOnWithoutQuorum(context) ? { requires: 'nothing' } : undefined;
+}
+
 /**
  * A stop that is under way delays every later transition, so it must also wait for groups that do not need the service.
- * A group that starts nowhere, as on a node without quorum, needs the order of its own stop.
+ * On a node without quorum, a group starts nowhere. If the service stops there too, it must wait for the group's stop.
  */
-function orderStopAfterMoves({ name: { value, at } }: PlacedService, { groups }: RuleContext): Contribution {
-  const why = `the VIPs leave before ${value} stops, so that they do not wait for a slow stop`;
+function orderStopAfterMoves(placed: PlacedService, context: RuleContext): Contribution {
+  const { value, at } = placed.name;
+  const why =
+    `the VIPs leave before ${value} stops, so that they do not wait for a slow stop. Add no other order between ` +
+    `a group and ${value}-clone: it would form a cycle, and block every move`;
   const origin = describeOriginOfClusterElement(name, 'equivalent', why, [at]);
+  const stopsWithoutQuorum = mayGoOnWithoutQuorum(context) && !keepRunningWithoutQuorum(placed, context);
   return {
-    orders: groups.flatMap(({ id }): Order[] => {
+    orders: context.groups.flatMap(({ id }): Order[] => {
       const order = { ...createOptionalOrderConstraint(id, `${value}-clone`, origin), symmetrical: false };
       return [
-        { ...order, id: `${value}-stops-after-${id}`, action: 'stop' },
+        ...(stopsWithoutQuorum
+          ? [{ ...order, id: `${value}-stops-after-${id}`, action: 'stop' } as const]
+          : []),
         { ...order, id: `${value}-stops-after-move-of-${id}`, secondAction: 'stop' },
       ];
     }),
   };
 }
 
-/** The order is optional, so the attribute stays while Pacemaker restarts the service in place, and so do the VIPs. */
+/** The order is optional, so the attribute stays if Pacemaker restarts the service in place, and so do the VIPs. */
 function reportStartInAttribute(
   { name: { value, at }, dependentGroups }: PlacedService,
   { ids }: RuleContext,

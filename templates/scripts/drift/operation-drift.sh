@@ -47,13 +47,13 @@ report_changed_monitor() { # RESOURCE PLANNED-OPTION...
 report_forgotten_failures() { # RESOURCE PLANNED-INTERVAL LIVE-INTERVAL
   local planned_timeout timeout seconds
   if [[ ${planned["agent $1"]} == *@(:kp2pcm:*|IPaddr2) ]]; then return 0; fi
-  if [[ $(print_planned_meta "$1" migration-threshold) == @(|0|1) ]]; then return 0; fi
+  if [[ $(print_planned_meta "$1" migration-threshold) == @(|0) ]]; then return 0; fi
   if [[ $(print_live_meta "$1" migration-threshold) == 1 ]]; then return 0; fi
   planned_timeout=$(print_planned_meta "$1" failure-timeout) timeout=$(print_live_meta "$1" failure-timeout)
   # If kp2pcm.yaml asks for such an interval, nobody has changed anything.
-  if expires_before_next_monitor "$planned_timeout" "$2" || ! expires_before_next_monitor "$timeout" "$3"; then
-    return 0
-  fi
+  if [[ $(print_planned_meta "$1" migration-threshold) != 1 ]] &&
+    expires_before_next_monitor "$planned_timeout" "$2"; then return 0; fi
+  if ! expires_before_next_monitor "$timeout" "$3"; then return 0; fi
   seconds=$((2 * $(print_seconds "$3")))
   report_failed_check "$1 is monitored every $3, but its failures expire after $timeout, so it is restarted again and" \
     "again without a failover. Run: pcs resource meta $1 failure-timeout=$((seconds < 60 ? 60 : seconds))s"

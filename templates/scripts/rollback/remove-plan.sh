@@ -116,6 +116,7 @@ remove_drop_ins_of_units() { # NODE UNIT...
   local unit
   remove_pacemaker_drop_ins "$@"
   for unit in "${@:2}"; do
-    run on_node "$1" node_remove_drop_in "/etc/systemd/system/$unit.service.d/kp2pcm-start.conf"
+    run on_node "$1" node_remove_drop_in "/etc/systemd/system/$unit.service.d/kp2pcm-start.conf" # Up to 0.7.0
+    run on_node "$1" node_remove_drop_in "/etc/systemd/system/$unit.service.d/zzzz-kp2pcm.conf"
   done
 }

@@ -49,6 +49,8 @@ hand_units_over_to_pacemaker() {
         run on_node "$node" systemctl disable "$unit"
       fi
       run on_node "$node" node_stop_unit_after_pacemaker "$unit"
+      # zzzz-kp2pcm.conf has taken the place of this drop-in of 0.7.0.
+      run on_node "$node" node_remove_drop_in "/etc/systemd/system/$unit.service.d/kp2pcm-start.conf"
     done
   done
 }
@@ -63,34 +65,32 @@ record_enabled_unit() { # NODE UNIT
 
 # Pacemaker writes this drop-in when it starts a unit, and removes it when it stops the unit. A unit that it has only
 # found running lacks it. At the next shutdown, systemd would stop that unit while the node still holds the VIPs.
+# The plan's own drop-in overrides Restart=no, which counts only if somebody deletes that file.
 node_stop_unit_after_pacemaker() { # UNIT
   local file=/run/systemd/system/$1.service.d/50-pacemaker.conf
   if [[ $1 == *.@(socket|mount|timer|path|target) || -e $file ]] || ! systemctl is-active --quiet "$1"; then return 0; fi
-  printf '[Unit]\nBefore=pacemaker.service\n' | install -D -m 644 /dev/stdin "$file"
+  printf '[Unit]\nBefore=pacemaker.service\n[Service]\nRestart=no\n' | install -D -m 644 /dev/stdin "$file"
   systemctl daemon-reload
 }
 
 # A rollback stops no resource, so it leaves the state file of ocf:pacemaker:attribute. The next probe would fail on it.
-# That probe comes when a stopped cluster starts with its old configuration, or when the plan is loaded.
-add_hook before_cluster_step reset_ready_markers_of_stopped_nodes
-add_hook check_cib reset_all_ready_markers
+# That probe comes when a stopped cluster starts with its old configuration, or when a plan adds the resource.
+add_hook before_cluster_step reset_ready_markers
+add_hook check_cib reset_ready_markers
+add_hook before_update reset_ready_markers
 
-reset_ready_markers_of_stopped_nodes() { reset_ready_markers stopped; }
-
-reset_all_ready_markers() { reset_ready_markers all; }
-
-reset_ready_markers() { # all|stopped
+reset_ready_markers() {
   local id
   for id in "${planned_ids[@]}"; do
     if [[ ${plan["agent $id"]:-} != ocf:pacemaker:attribute || ${parameter_of["$id name"]:-} != kp_ready_* ]]; then continue; fi
-    run on_nodes "${nodes[*]}" node_reset_ready_marker "$1" "${parameter_of["$id state"]}" "${parameter_of["$id name"]}"
+    run on_nodes "${nodes[*]}" node_reset_ready_marker "$id" "${parameter_of["$id state"]}" "${parameter_of["$id name"]}"
   done
 }
 
-node_reset_ready_marker() { # all|stopped STATE-FILE ATTRIBUTE
+node_reset_ready_marker() { # RESOURCE STATE-FILE ATTRIBUTE
   if [[ ! -e $2 ]]; then return 0; fi
   if systemctl is-active --quiet pacemaker; then
-    if [[ $1 == stopped ]]; then return 0; fi
+    if cibadmin --query --xpath "//primitive[@id='$1']" >/dev/null 2>&1; then return 0; fi
     attrd_updater --name "$3" --delete
   fi
   rm "$2"

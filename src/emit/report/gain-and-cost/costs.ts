@@ -26,14 +26,14 @@ export function listLossesOfAvailability(plan: Plan): Point[] {
   ];
 }
 
-/** Pacemaker notices a crash only at its next monitor operation, and it turns off the Restart= of a unit that it starts. */
+/** systemd restarts a unit only after a crash. Pacemaker notices any other failure at its next monitor operation. */
 function listSlowRestarts(plan: Plan): Point[] {
   const event = estimatePossibleEvents(plan)?.failedService;
   const time = formatSeconds(event?.pacemakerRequestsMs ?? 0);
   return pointIf(
     event?.movesVips ?? false,
-    `service crash ${time}`,
-    `If a managed service crashes, requests fail for up to ${time} plus its start time. A restart by systemd or a failover of Keepalived can be faster.`,
+    `service exit ${time}`,
+    `If a managed service exits, requests fail for up to ${time}. systemd restarts a unit only after a crash, whatever Restart= it had.`,
   );
 }
 

@@ -19,11 +19,12 @@ const unitsNamedAfterProcess: readonly string[] = ['haproxy', 'nginx', 'squid'];
 export function reportServiceOfCheck(
   check: AnalysedCheck,
   unit: string,
-  { cluster, options }: RuleContext,
+  { cluster, options, services }: RuleContext,
   beside?: ServiceOfScript,
 ): Diagnostic {
   const { name, idiom, definitions, tracked, inScript } = check;
   const nodes = formatNodeNames(check.nodes, cluster);
+  const placed = services.all.find(({ found }) => found?.unit === unit);
   const tested = beside ?? inScript[0];
   const namesOnlyProcess = beside ? beside.process !== undefined : idiom?.kind === 'service' && idiom.isGuess;
   const isGuess =
@@ -35,7 +36,7 @@ export function reportServiceOfCheck(
   const message = report(isGuess ? pacemakerFindings.unitGuessed : pacemakerFindings.serviceManaged, {
     summary: `${what}, ${isGuess ? guess : 'which the cluster starts and stops'}`,
     detail:
-      `Pacemaker runs systemd:${unit} on ${nodes}. ${describeRestartPolicy(unit)}` +
+      `Pacemaker runs systemd:${unit} on ${nodes}. ${placed ? describeRestartPolicy(placed) : ''}` +
       (beside?.obstacle ? ` The check stays, because ${beside.obstacle.reason}.` : '') +
       (!beside && tested?.stopsKeepalived
         ? ' The script stopped Keepalived, which kept the VIPs off the node. Now they can fail back when the service runs again.'

@@ -18,7 +18,7 @@ import { buildTrackedObjectKey } from '../choice/check-targets.ts';
 import type { ServiceDecisions } from '../choice/choose-services.ts';
 import type { CheckServiceMatch } from '../choice/match-checks.ts';
 import { reportHeldBackChecks, reportServiceOfCheck } from './check-messages.ts';
-import { describeHowToLowerThreshold } from './threshold-advice.ts';
+import { describeHowToSetThreshold } from './threshold-advice.ts';
 
 interface ReplacedCheckTexts {
   readonly id: string;
@@ -29,7 +29,7 @@ interface ReplacedCheckTexts {
   /** The outcome of the `interval` line of a vrrp_script. A sentence alone means that nothing is lost. */
   readonly interval: FateInWords | string;
   /** The sentence that explains what happens when the service fails. */
-  readonly failureText?: string;
+  readonly failureText: string;
   /** The workaround for users who want systemd to keep managing the service. */
   readonly optOutAdvice: string;
   /** Tells the user how to configure the number of times that a service may fail before Pacemaker moves the VIPs. */
@@ -53,7 +53,6 @@ function explainWhyServiceReplacesCheck(
     thresholdAdvice,
   }: ReplacedCheckTexts,
 ): RuleOutcome[] {
-  const defaultFailureText = `A single failed monitor counts as a failure. ${describeRestartPolicy(id)} The VIPs move only then.`;
   return definitions.flatMap((definition) =>
     recordHowCheckBlockWasTranslated(definition, {
       fate: 'approximate',
@@ -69,7 +68,7 @@ function explainWhyServiceReplacesCheck(
         user: { fate: 'not-needed', reason: 'The systemd unit defines the user of the service.' },
         init_fail: { fate: 'not-needed', reason: 'The cluster starts the service and monitors its state.' },
       },
-      rest: { fate: 'approximate', reason: failureText ?? defaultFailureText, wayOut: thresholdAdvice },
+      rest: { fate: 'approximate', reason: failureText, wayOut: thresholdAdvice },
     }),
   );
 }
@@ -113,7 +112,8 @@ function explainWhyCheckIsNoLongerNeeded(match: CheckServiceMatch): RuleOutcome[
       ? 'This becomes part of the score of the colocation constraint, unless the tracking entry has its own weight.'
       : 'The score under needed-by in kp2pcm.yaml replaces this weight.',
     optOutAdvice: `If the cluster should not start and stop the service, ${optOutStep}. The check then only tests the service, as before.`,
-    thresholdAdvice: `No action is needed unless the first failure should move the VIPs, without a restart. In that case, ${describeHowToLowerThreshold(service)}.`,
+    failureText: `A single failed monitor counts as a failure. ${describeRestartPolicy(service)}`,
+    thresholdAdvice: `No action is needed unless another number of failures should move the VIPs. In that case, ${describeHowToSetThreshold(service)}.`,
   });
 }
 
@@ -142,7 +142,7 @@ function explainThatColocationReplacesTracking({
 }
 
 const describeHowVipsFollowService = (service: string) =>
-  `If ${service} keeps failing on the active node or cannot restart there, the VIPs move to a node that runs it, ` +
+  `If ${service} fails on the active node and is not restarted there, the VIPs move to a node that runs it, ` +
   `whatever the weight, the priorities and nopreempt. If no node runs ${service}, the VIPs stay up.`;
 
 function reportThatServiceOutweighsPriorities({ group, service, effects }: CheckServiceMatch): Diagnostic {

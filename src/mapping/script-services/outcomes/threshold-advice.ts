@@ -1,23 +1,19 @@
 import type { PlacedService } from '../../model/placed-service.ts';
 
 /**
- * Returns the step with which the first failure of a cloned service moves the VIPs. The rules that move a primary have
- * a copy of the threshold. If pcs lowers only the original, the service is given up, the primary stays, and the VIPs
- * stop on all nodes. So only a new plan may change the threshold of a service that such a group needs.
+ * Returns the step that sets how many failures of a cloned service move the VIPs. Other settings depend on the threshold,
+ * such as failure-timeout and the rules that move a primary. So only a new plan may change it.
  */
-export function describeHowToLowerThreshold({ name, found, dependentGroups }: PlacedService): string {
+export function describeHowToSetThreshold({ name, found, dependentGroups }: PlacedService): string {
   const id = name.value;
-  const movesPrimary = dependentGroups.some(({ group }) => group.following);
-  const caution = movesPrimary
+  const caution = dependentGroups.some(({ group }) => group.following)
     ? '. Do not set it with pcs, because the rules that move the primary contain the threshold too'
     : '';
   if (!found)
-    return `set \`migration-threshold: 1\` in \`meta\` of ${id} in kp2pcm.yaml, and translate again${caution}`;
-  if (!movesPrimary)
-    return `run \`pcs resource meta ${id} migration-threshold=1\`. The service then stays stopped on that node for 60 s`;
+    return `set \`migration-threshold\` in \`meta\` of ${id} in kp2pcm.yaml, and translate again${caution}`;
   const scores = dependentGroups.map(({ group, score }) => `${JSON.stringify(group.source.name)}: ${score}`);
   const entry =
     `${id}: { clone: true, agent: ${JSON.stringify(`systemd:${found.unit}`)}, needed-by: { ${scores.join(', ')} }, ` +
-    'meta: { migration-threshold: 1 } }';
+    `meta: { migration-threshold: ${caution ? 1 : 3} } }`;
   return `write \`${entry}\` under \`services\` in kp2pcm.yaml, and translate again${caution}`;
 }
