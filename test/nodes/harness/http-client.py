@@ -33,15 +33,19 @@ async def time_request(address: str, port: int) -> Tuple[float, bool]:
 
 
 def summarize(port: int, results: List[Tuple[float, bool]]) -> Dict[str, int]:
-    longest_s, failing_since = 0.0, None
+    gaps_s = [0.0]
+    failing_since = None
     for began, succeeded in results:
         if succeeded:
             failing_since = None
-        else:
-            failing_since = began if failing_since is None else failing_since
-            longest_s = max(longest_s, began - failing_since + INTERVAL_S)
+            continue
+        if failing_since is None:
+            failing_since = began
+            gaps_s.append(0.0)
+        gaps_s[-1] = began - failing_since + INTERVAL_S
     failed = sum(not succeeded for _, succeeded in results)
-    return {"port": port, "sent": len(results), "failed": failed, "longestGapMs": round(longest_s * 1000)}
+    times = {"longestGapMs": round(max(gaps_s) * 1000), "failedMs": round(sum(gaps_s) * 1000)}
+    return {"port": port, "sent": len(results), "failed": failed, **times}
 
 
 async def ask(address: str, ports: List[int]) -> None:

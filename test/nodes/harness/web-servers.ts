@@ -7,6 +7,8 @@ export interface RequestCounts {
   readonly sent: number;
   readonly failed: number;
   readonly longestGapMs: number;
+  /** The sum of all gaps. */
+  readonly failedMs: number;
 }
 
 /**

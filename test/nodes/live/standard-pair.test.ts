@@ -131,6 +131,32 @@ describe.skipIf(!canRunClusterTests())('an active/active pair on company nodes, 
     expect(results.filter(({ twoOwnersMs }) => twoOwnersMs > 0)).toEqual([]);
   });
 
+  it('lets systemd restart haproxy after a crash, and fails over if it cannot start, whatever its Restart=', async () => {
+    const show = (property: string) => cluster.run('lb1', `systemctl show --value -p ${property} haproxy`);
+    const readActions = () =>
+      cluster.run('lb1', "journalctl -t pacemaker-controld | grep -cE 'Result of (start|stop)'");
+    const override = '/etc/systemd/system/haproxy.service.d/override.conf';
+    await cluster.writeFile('lb1', override, '[Service]\nRestart=always\nRestartSec=3\n');
+    await cluster.run('lb1', 'systemctl daemon-reload; crm_resource --wait');
+    const actions = await readActions();
+    await cluster.run('lb1', 'systemctl kill --signal=KILL haproxy');
+    await waitUntil(
+      'haproxy runs again',
+      30,
+      async () => `${await show('NRestarts')}${await show('ActiveState')}` === '1\nactive\n',
+    );
+    expect(await readActions()).toBe(actions);
+    await cluster.run(
+      'lb1',
+      'echo nonsense >>/etc/haproxy/haproxy.cfg; systemctl kill --signal=KILL haproxy',
+    );
+    await waitForWebServerOn('lb2');
+    await cluster.run('lb1', `sed -i '$d' /etc/haproxy/haproxy.cfg; rm ${override}; systemctl daemon-reload`);
+    // Nobody starts the service or clears its failure. Pacemaker tries again by itself.
+    await waitForWebServerOn('lb1');
+    await waitForRoutesAndNotifyCalls(cluster, 'lb1', 'lb2');
+  });
+
   it('continues with one node when the other dies, and fails back when it returns', async () => {
     const results = await pingDuring(cluster, 'power cut', addresses, async () => {
       await cluster.powerOff('lb2');
@@ -149,7 +175,8 @@ describe.skipIf(!canRunClusterTests())('an active/active pair on company nodes, 
     });
     await waitForRoutesAndNotifyCalls(cluster, 'lb1', 'lb2');
     await expectKeepalivedToRunAgain(cluster);
-    expect(await cluster.run('lb2', 'systemctl is-enabled haproxy')).toBe('enabled\n');
+    const unit = 'systemctl is-enabled haproxy; systemctl show --property=Restart haproxy';
+    expect(await cluster.run('lb2', unit)).toBe('enabled\nRestart=always\n');
     expect((await workstation.tryKp2pcm(['run', 'migration/check.sh'])).exitCode).toBe(1);
   });
 

@@ -1,97 +1,205 @@
 import type { FailoverEventName } from '../../../src/plan/failover-events.ts';
 import { type LiveCluster, pause, waitUntil } from '../harness/live-cluster.ts';
-import { checkTimeoutS, openConnections, pair, waitForServicesOn } from './service-pair.ts';
+import { checkTimeoutS, openConnections, services, waitForServicesOn } from './service-pair.ts';
 
 export type System = 'Keepalived' | 'Pacemaker';
 
-/** An event on lb1, which holds both VIPs. */
+/** The cluster when an event begins. */
+export interface Scene {
+  readonly cluster: LiveCluster;
+  readonly system: System;
+  readonly nodes: readonly string[];
+  /** The node that holds both VIPs, and the one that takes over. */
+  readonly active: string;
+  readonly next: string;
+}
+
+type Step = (scene: Scene) => Promise<unknown>;
+
 export interface PlayedEvent {
   readonly title: string;
-  /** The row of the report that limits the failed requests. Without one, no request may fail. */
+  /** The time in which requests may fail under Pacemaker, in all. */
+  readonly limitMs?: number | 'as with Keepalived';
+  /** The row of the report that estimates that time. */
   readonly estimate?: FailoverEventName;
   /** The time of the user's own check, which the report leaves out. */
   readonly checkMs?: number;
-  readonly cause: (cluster: LiveCluster, system: System) => Promise<unknown>;
-  readonly repair: (cluster: LiveCluster, system: System) => Promise<unknown>;
+  /** True if Pacemaker must move no VIP and restart no service. */
+  readonly isHarmless?: true;
+  /** True if Pacemaker may record a failed action. */
+  readonly failsService?: true;
+  /** What check.sh must report before the repair. */
+  readonly finding?: RegExp;
+  /** This step is not measured. */
+  readonly prepare?: Step;
+  readonly cause: Step;
+  readonly repair?: Step;
 }
 
-const signalServices = (cluster: LiveCluster, signal: string) =>
-  cluster.run('lb1', `systemctl kill --signal=${signal} nginx haproxy`);
-const dropTrafficFrom = (cluster: LiveCluster, node: string, address: string) =>
-  cluster.run(
-    node,
-    'nft -f -',
-    `table inet cut {\nchain input { type filter hook input priority -300; ip saddr ${address} drop; }\n}`,
-  );
+const units = services.map(({ unit }) => unit).join(' ');
+const configurations = '/etc/nginx/nginx.conf /etc/haproxy/haproxy.cfg';
+const breakConfigurations = `echo nonsense here | tee -a ${configurations}`;
+const fixConfigurations = `sed -i '/^nonsense/d' ${configurations}; systemctl reset-failed ${units}`;
+const signal = (name: string, which = units): string => `systemctl kill --signal=${name} ${which}`;
+const forEachUnit = (command: string): string =>
+  `for unit in ${units}; do ${command}; done; systemctl daemon-reload`;
+const override = '/etc/systemd/system/$unit.service.d/override.conf';
 
-// The reboot comes first, while Pacemaker has only adopted the services. The crash then hits services that it has started.
+/** The check of nginx stops Keepalived if nginx does not start. */
+const startUnits = ({ system }: Scene): string =>
+  `systemctl start ${units}; ${system === 'Keepalived' ? 'systemctl start keepalived' : ':'}`;
+const runOnAll = ({ cluster, nodes }: Scene, script: string) =>
+  Promise.all(nodes.map((node) => cluster.run(node, script)));
+
+const dropTrafficFrom = ({ cluster }: Scene, node: string, peers: readonly string[]) => {
+  const addresses = peers.map((peer) => peer.replace('lb', '192.0.2.')).join(', ');
+  const chain = `chain input { type filter hook input priority -300; ip saddr { ${addresses} } drop; }`;
+  return cluster.run(node, 'nft -f -', `table inet cut {\n${chain}\n}`);
+};
+
+// The first events hit services that Pacemaker has only adopted. It has started those of the later events itself.
 export const events: readonly PlayedEvent[] = [
+  {
+    title: 'a crash',
+    limitMs: 500,
+    cause: async ({ cluster, active }) => {
+      await cluster.run(active, signal('KILL'));
+      await waitForServicesOn(cluster, active);
+    },
+  },
+  {
+    title: 'a crash without a restart, with `Restart=always` and `RestartSec=3`',
+    limitMs: 3000,
+    estimate: 'failedService',
+    failsService: true,
+    finding: /haproxy is down/,
+    prepare: ({ cluster, active }) => {
+      const settings = `printf '[Service]\\nRestart=always\\nRestartSec=3\\n' | install -D /dev/stdin ${override}`;
+      return cluster.run(active, `${forEachUnit(settings)}; ${breakConfigurations}`);
+    },
+    cause: async ({ cluster, active, next }) => {
+      await cluster.run(active, signal('KILL'));
+      await waitForServicesOn(cluster, next);
+    },
+    repair: (scene) =>
+      scene.cluster.run(
+        scene.active,
+        `${forEachUnit(`rm ${override}`)}; ${fixConfigurations}; ${startUnits(scene)}`,
+      ),
+  },
   {
     title: 'a reboot with open connections',
     estimate: 'stop',
-    cause: async (cluster) => {
+    cause: async ({ cluster, active, next }) => {
       await openConnections(cluster);
-      await cluster.tryRun('lb1', 'systemctl poweroff');
-      await waitUntil('lb1 is off', 60, async () => (await cluster.tryRun('lb1', 'true')).status !== 0);
-      await cluster.powerOff('lb1');
-      await waitForServicesOn(cluster, 'lb2');
+      await cluster.tryRun(active, 'systemctl poweroff');
+      await waitUntil(
+        `${active} is off`,
+        60,
+        async () => (await cluster.tryRun(active, 'true')).status !== 0,
+      );
+      await cluster.powerOff(active);
+      await waitForServicesOn(cluster, next);
     },
-    repair: (cluster) => cluster.powerOn('lb1'),
+    repair: ({ cluster, active }) => cluster.powerOn(active),
   },
   {
     title: 'a standby with open connections',
     estimate: 'stop',
-    cause: async (cluster, system) => {
+    cause: async ({ cluster, system, active, next }) => {
       await openConnections(cluster);
-      const standby = 'pcs node standby lb1 --wait=60; ! systemctl is-active nginx';
-      await cluster.run('lb1', system === 'Keepalived' ? 'systemctl stop keepalived' : standby);
-      await waitForServicesOn(cluster, 'lb2');
+      const standby = `pcs node standby ${active} --wait=60; ! systemctl is-active nginx`;
+      await cluster.run(active, system === 'Keepalived' ? 'systemctl stop keepalived' : standby);
+      await waitForServicesOn(cluster, next);
     },
-    repair: (cluster, system) =>
-      cluster.run('lb1', system === 'Keepalived' ? 'systemctl start keepalived' : 'pcs node unstandby lb1'),
+    repair: ({ cluster, system, active }) =>
+      cluster.run(
+        active,
+        system === 'Keepalived' ? 'systemctl start keepalived' : `pcs node unstandby ${active}`,
+      ),
   },
   {
-    title: 'a crash',
-    estimate: 'failedService',
-    cause: async (cluster) => {
-      await signalServices(cluster, 'KILL');
-      await waitForServicesOn(cluster, 'lb1');
+    title: 'seven crashes, 9 s apart',
+    limitMs: 2000,
+    finding: /haproxy keeps crashing/,
+    // Like a request that crashes the service, each crash hits the node that holds the VIP by then.
+    cause: async (scene) => {
+      const crashes = services.map(
+        ({ unit, vip }) => `ip -o address | grep -qF ' ${vip}/' && ${signal('KILL', unit)}`,
+      );
+      await runOnAll(
+        scene,
+        `for wait in 0 9 9 9 9 9 9; do sleep $wait; ${crashes.join('; ')}; done; sleep 3`,
+      );
     },
-    repair: async (cluster, system) => {
-      if (system === 'Pacemaker') await cluster.run('lb1', 'crm_resource --wait; crm_resource --cleanup');
+    repair: (scene) => runOnAll(scene, `systemctl reset-failed ${units}`),
+  },
+  {
+    title: 'a start after a bad configuration on all nodes',
+    limitMs: 10_000,
+    failsService: true,
+    prepare: (scene) => runOnAll(scene, `${breakConfigurations}; systemctl restart ${units}; sleep 12`),
+    cause: async (scene) => {
+      await runOnAll(scene, `${fixConfigurations}; ${startUnits(scene)}`);
+      // Pacemaker may stop a service again that it had given up just before this start.
+      await pause(scene.system === 'Pacemaker' ? 14_000 : 8000);
     },
   },
   {
     title: 'a hang',
+    limitMs: 'as with Keepalived',
     estimate: 'failedWeightedCheck',
     checkMs: 2 * checkTimeoutS * 1000,
-    cause: async (cluster) => {
-      await signalServices(cluster, 'STOP');
-      await waitForServicesOn(cluster, 'lb2');
+    // Both systems get their worst moment, just after a check. Two single runs could not be compared otherwise.
+    cause: async ({ cluster, active, next }) => {
+      const nextCheck = 'grep -q -m 1 Wget <(timeout 5 tail -n 0 -f /var/log/nginx/access.log)';
+      await cluster.run(active, `${nextCheck}; ${signal('STOP')}`);
+      await waitForServicesOn(cluster, next);
     },
-    repair: (cluster) => signalServices(cluster, 'CONT'),
+    repair: ({ cluster, active }) => cluster.run(active, signal('CONT')),
   },
   {
     title: 'a cut between the nodes',
-    cause: async (cluster) => {
+    limitMs: 0,
+    isHarmless: true,
+    cause: async (scene) => {
+      const others = scene.nodes.filter((node) => node !== scene.next);
       await Promise.all([
-        dropTrafficFrom(cluster, 'lb1', '192.0.2.2'),
-        dropTrafficFrom(cluster, 'lb2', '192.0.2.1'),
+        dropTrafficFrom(scene, scene.next, others),
+        ...others.map((node) => dropTrafficFrom(scene, node, [scene.next])),
       ]);
-      await pause(10_000);
+      await pause(8000);
     },
-    repair: async (cluster, system) => {
-      for (const node of pair) await cluster.run(node, 'nft delete table inet cut');
-      if (system === 'Keepalived') await pause(3000);
+    repair: (scene) => runOnAll(scene, 'nft delete table inet cut; sleep 3'),
+  },
+  {
+    title: 'a pause of 2.5 s',
+    limitMs: 2800,
+    isHarmless: true,
+    // Like a snapshot of a virtual machine, this suspends the processes and the network.
+    cause: ({ cluster, active }) =>
+      cluster.runNetworkScript(`freezer=/run/cluster/cgroup/kp2pcm-$(</run/cluster/name)-${active}/cgroup.freeze
+        echo 1 >$freezer; ip link set port-${active} nomaster; sleep 2.5
+        ip link set port-${active} master segment; echo 0 >$freezer; sleep 3`),
+  },
+  {
+    title: 'a lost link',
+    limitMs: 3800,
+    estimate: 'lostLink',
+    cause: async ({ cluster, active, next }) => {
+      await cluster.setLinkState(active, 'down');
+      await waitForServicesOn(cluster, next);
     },
+    repair: ({ cluster, active }) => cluster.setLinkState(active, 'up'),
   },
   {
     title: 'a power failure',
+    limitMs: 3800,
     estimate: 'death',
-    cause: async (cluster) => {
-      await cluster.powerOff('lb1');
-      await waitForServicesOn(cluster, 'lb2');
+    cause: async ({ cluster, active, next }) => {
+      await cluster.powerOff(active);
+      await waitForServicesOn(cluster, next);
     },
-    repair: (cluster) => cluster.powerOn('lb1'),
+    repair: ({ cluster, active }) => cluster.powerOn(active),
   },
 ];

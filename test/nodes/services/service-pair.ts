@@ -1,7 +1,4 @@
 // A pair with Debian's nginx and haproxy, each behind its own VIP, with check scripts in files and the quorum device lb3.
-import { translate } from '../../../src/pipeline/run-stages.ts';
-import type { Plan } from '../../../src/plan/plan.ts';
-import { createMemoryTree } from '../../memory-tree.ts';
 import {
   buildConfigBlock,
   renderKeepalivedConf,
@@ -15,8 +12,14 @@ import { countHttpRequestsDuring } from '../harness/web-servers.ts';
 import type { EventRow } from '../prove/event-row.ts';
 import { printLine } from '../prove/watch.ts';
 
-export const pair = ['lb1', 'lb2'];
-const services = [
+export interface Variant {
+  /** With two nodes, lb3 is the quorum device. */
+  readonly nodes: readonly string[];
+  readonly preempts: boolean;
+  readonly isPlain: boolean;
+}
+
+export const services = [
   { unit: 'nginx', vip: '192.0.2.50', port: 80 },
   { unit: 'haproxy', vip: '192.0.2.51', port: 8080 },
 ] as const;
@@ -41,50 +44,45 @@ fi
 const defineCheck = (name: string, ...lines: readonly string[]): string[] =>
   buildConfigBlock(`vrrp_script ${name}`, `script /etc/keepalived/${name}.sh`, 'interval 2', ...lines);
 
-const setup: Setup = {
-  lines: [
-    ...buildConfigBlock('global_defs', 'script_user root'),
-    ...defineCheck('restart_nginx'),
-    ...defineCheck('check_site', 'weight -60', 'fall 2'),
-    ...defineCheck('check_haproxy', 'weight -60', 'fall 2'),
-  ],
-  instances: [['restart_nginx', 'check_site'], ['check_haproxy']].map((checks, index) => ({
-    name: `VI_${index + 1}`,
-    routerId: 51 + index,
-    addresses: [`${services[index]?.vip}/24`],
-    priorities: { lb1: 150, lb2: 100 },
-    lines: buildConfigBlock('track_script', ...checks),
-  })),
-};
-
-export function planServicePair(): Plan {
-  const pathOf = (node: string): string => `${node}/etc/keepalived/keepalived.conf`;
-  const files = pair.flatMap((node) => [
-    [pathOf(node), renderKeepalivedConf(setup, node)],
-    ...Object.entries(scripts).map(([path, text]) => [`${node}${path}`, text]),
-  ]);
-  const { plan } = translate({
-    nodes: pair.map((name) => ({ name, path: pathOf(name), named: true, absoluteIncludes: 'own-tree' })),
-    files: createMemoryTree(Object.fromEntries(files)),
-    options: { manageServices: true, quorumDevice: 'lb3' },
-  });
-  if (!plan) throw new Error('The pair has no plan.');
-  return plan;
+function buildSetup({ nodes, preempts }: Variant): Setup {
+  // With nopreempt, a weight would move nothing.
+  const weight = preempts ? ['weight -60'] : [];
+  return {
+    lines: [
+      ...buildConfigBlock('global_defs', 'script_user root'),
+      ...defineCheck('restart_nginx'),
+      ...defineCheck('check_site', ...weight, 'fall 2'),
+      ...defineCheck('check_haproxy', ...weight, 'fall 2'),
+    ],
+    instances: [['restart_nginx', 'check_site'], ['check_haproxy']].map((checks, index) => ({
+      name: `VI_${index + 1}`,
+      routerId: 51 + index,
+      addresses: [`${services[index]?.vip}/24`],
+      priorities: { lb1: 150, lb2: 100, ...(nodes.length > 2 && { lb3: 50 }) },
+      lines: [...(preempts ? [] : ['nopreempt']), ...buildConfigBlock('track_script', ...checks)],
+    })),
+  };
 }
 
-export async function startServicePair(cluster: LiveCluster): Promise<void> {
-  await cluster.run(
-    'lb3',
-    'systemctl disable --now pacemaker corosync; systemctl enable --now pcsd corosync-qnetd',
-  );
+export const listFilesOfNode = (variant: Variant, node: string): Record<string, string> => ({
+  '/etc/keepalived/keepalived.conf': renderKeepalivedConf(buildSetup(variant), node),
+  ...scripts,
+});
+
+export async function startServicePair(cluster: LiveCluster, variant: Variant): Promise<void> {
+  const device = 'systemctl disable --now pacemaker corosync; systemctl enable --now pcsd corosync-qnetd';
+  if (variant.nodes.length === 2) await cluster.run('lb3', device);
   const haproxy = `defaults\n mode http\n timeout connect 1s\n timeout client 60s\n timeout server 60s
 frontend web\n bind *:8080\n http-request return status 200\n`;
-  for (const node of pair) {
+  for (const node of variant.nodes) {
     for (const [path, text] of Object.entries(scripts)) await cluster.writeFile(node, path, text, '755');
     await cluster.writeFile(node, '/etc/haproxy/haproxy.cfg', haproxy);
+    // nginx would start a worker for each processor of the host.
+    await cluster.run(node, `sed -i 's/^worker_processes.*/worker_processes 2;/' /etc/nginx/nginx.conf`);
     await cluster.run(node, 'truncate -s 100M /var/www/html/large; systemctl enable --now nginx haproxy');
   }
-  await startKeepalived(cluster, setup, pair);
+  // With nopreempt, lb1 must be the first.
+  for (const nodes of [['lb1'], variant.nodes]) await startKeepalived(cluster, buildSetup(variant), nodes);
 }
 
 /** Leaves an unread download open at nginx, which delays its stop by five seconds, and half a request at haproxy. */
@@ -109,8 +107,7 @@ export async function waitForServicesOn(cluster: LiveCluster, node: string): Pro
 
 /** The results of an event for the VIP that has fared worst, and the requests to each service. */
 export interface Outage {
-  readonly failedRequests: number;
-  readonly longestGapMs: number;
+  readonly failedMs: number;
   readonly twoOwnersMs: number;
   readonly requestsByUnit: ReadonlyMap<string, Pick<EventRow, 'sent' | 'lost' | 'gapsMs'>>;
 }
@@ -121,7 +118,7 @@ export async function measureOutage(
   label: string,
   run: () => Promise<unknown>,
 ): Promise<Outage> {
-  const outage = { failedRequests: 0, longestGapMs: 0, requestsByUnit: new Map() };
+  const outage = { failedMs: 0, requestsByUnit: new Map() };
   const observe = async ([service, ...others]: readonly (typeof services)[number][]): Promise<void> => {
     if (!service) return run().then(() => pause(1000));
     const [counts] = await countHttpRequestsDuring(cluster, service.vip, [service.port], () =>
@@ -129,15 +126,14 @@ export async function measureOutage(
     );
     if (!counts?.sent) throw new Error('The client has sent no request.');
     printLine(
-      `${label}, ${service.unit}: ${counts.failed} of ${counts.sent} requests failed, for ${counts.longestGapMs} ms`,
+      `${label}, ${service.unit}: ${counts.failed} of ${counts.sent} requests failed, for ${counts.failedMs} ms`,
     );
     outage.requestsByUnit.set(service.unit, {
       sent: counts.sent,
       lost: counts.failed,
-      gapsMs: [counts.longestGapMs],
+      gapsMs: [counts.failedMs],
     });
-    outage.failedRequests = Math.max(outage.failedRequests, counts.failed);
-    outage.longestGapMs = Math.max(outage.longestGapMs, counts.longestGapMs);
+    outage.failedMs = Math.max(outage.failedMs, counts.failedMs);
   };
   const pings = await pingDuring(
     cluster,

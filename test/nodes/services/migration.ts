@@ -1,0 +1,82 @@
+// Translates the files of the nodes with the command, and runs the full or the plain scripts on lb1.
+import { execFileSync } from 'node:child_process';
+import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { dirname, join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import type { CommandResult } from '../../../src/cli/nodes/run-command.ts';
+import { writeAnsweredPlainMigration } from '../../../src/cli/rehearse/generated-scripts.ts';
+import type { Plan } from '../../../src/plan/plan.ts';
+import { nodeOutputDirectory, runScript } from '../harness/bundle.ts';
+import type { LiveCluster } from '../harness/live-cluster.ts';
+import { runPlainScript } from '../harness/plain-scripts.ts';
+import { listFilesOfNode, type Variant } from './service-pair.ts';
+
+const getSourcePath = (path: string): string => fileURLToPath(new URL(`../../../${path}`, import.meta.url));
+
+export class Migration {
+  private readonly directory = mkdtempSync(join(tmpdir(), 'kp2pcm-services-'));
+  private readonly cluster: LiveCluster;
+  private readonly variant: Variant;
+
+  constructor(cluster: LiveCluster, variant: Variant) {
+    this.cluster = cluster;
+    this.variant = variant;
+    for (const node of variant.nodes)
+      for (const [path, text] of Object.entries(listFilesOfNode(variant, node))) {
+        const file = join(this.directory, node, path);
+        mkdirSync(dirname(file), { recursive: true });
+        writeFileSync(file, text, { mode: 0o755 });
+      }
+  }
+
+  /**
+   * Writes the output directory, over that of an earlier call, and copies it to lb1.
+   * @param release The checkout of another release, whose built command is used instead of these sources.
+   */
+  async translate(release?: string): Promise<Plan> {
+    const { nodes, isPlain } = this.variant;
+    const program = release
+      ? [join(release, 'dist/kp2pcm.cjs')]
+      : ['--import', getSourcePath('build/register.mjs'), getSourcePath('src/cli/main.ts')];
+    const options = [
+      ...(nodes.length === 2 ? ['--quorum-device', 'lb3'] : []),
+      ...(isPlain ? ['--plain'] : []),
+    ];
+    const words = [
+      ...program,
+      '--manage-services',
+      ...options,
+      '-o',
+      'out',
+      ...nodes.map((node) => `${node}/`),
+    ];
+    execFileSync(process.execPath, words, { cwd: this.directory, stdio: 'pipe' });
+    const read = (name: string): string => readFileSync(join(this.directory, 'out', name), 'utf8');
+    for (const name of readdirSync(join(this.directory, 'out')))
+      await this.cluster.writeFile('lb1', `${nodeOutputDirectory}/${name}`, read(name));
+    await this.cluster.writeFile('lb1', `${nodeOutputDirectory}/password`, 'password\n', '600');
+    return JSON.parse(read('plan.json'));
+  }
+
+  run(script: 'migrate.sh' | 'check.sh' | 'rollback.sh'): Promise<CommandResult> {
+    const { cluster, variant } = this;
+    const hasDevice = variant.nodes.length === 2;
+    if (!variant.isPlain)
+      return runScript(
+        cluster,
+        'lb1',
+        script,
+        script === 'migrate.sh' && hasDevice ? '--device-password-file password' : '',
+      );
+    if (script !== 'migrate.sh') return runPlainScript(cluster, 'lb1', `${nodeOutputDirectory}/${script}`);
+    return cluster.tryRun(
+      'lb1',
+      `cd ${nodeOutputDirectory}\n${writeAnsweredPlainMigration('bash migrate.sh')}`,
+    );
+  }
+
+  remove(): void {
+    rmSync(this.directory, { recursive: true });
+  }
+}
