@@ -3,9 +3,15 @@ import type { Plan } from './plan.ts';
 
 /**
  * Returns the longest times in which Keepalived had the VIPs down, and in which requests failed, after a service had
- * failed for good. Both are infinite if no check moved the VIPs. A plan of kp2pcm 0.7.0 or earlier gives undefined.
+ * failed for good. Both are infinite if no check moved the VIPs. Returns undefined if that is not known, as in a plan of
+ * kp2pcm 0.7.0 or earlier.
  */
-export function estimateFailoverByChecks({ serviceChecks, instances, cluster: { downtime } }: Plan) {
+export function estimateFailoverByChecks({
+  serviceChecks,
+  instances,
+  constraints,
+  cluster: { downtime },
+}: Plan) {
   if (!Array.isArray(serviceChecks) || !downtime) return undefined;
   const times = instances.flatMap(({ group, preempts, nodes }) => {
     const { plannedMoveMs, nodeFailureMs } = (downtime.groups?.find((one) => one.group === group) ?? downtime)
@@ -21,6 +27,11 @@ export function estimateFailoverByChecks({ serviceChecks, instances, cluster: { 
         weight === 0 ? [plannedMoveMs, detectionMs + plannedMoveMs] : [0, detectionMs + nodeFailureMs],
       );
   });
+  // A check that kp2pcm has not understood may test the service too.
+  const hasOtherChecks = constraints.some(({ origin }) =>
+    /^track-(?:script|process|file)$/.test(origin.rule),
+  );
+  if (times.length === 0 && hasOtherChecks) return undefined;
   const findLongest = (index: number) =>
     times.length > 0 ? Math.max(...times.map((pair) => pair[index] ?? 0)) : Infinity;
   return { downMs: findLongest(0), requestsMs: findLongest(1) };

@@ -2,6 +2,7 @@
 import { describe, expect, it } from 'vitest';
 import { judgePlan } from '../../src/emit/report/gain-and-cost/verdict.ts';
 import { translate } from '../../src/pipeline/run-stages.ts';
+import { estimateFailoverByChecks } from '../../src/plan/service-checks.ts';
 import type { TranslateOptions } from '../../src/plan/translate-options.ts';
 import { buildScriptPair, checkBlock, trackCheck, translateScriptPair } from './script-pair.ts';
 
@@ -170,6 +171,12 @@ describe('a notify script in a file', () => {
     expect([agents, find('KP328')?.summary]).toEqual([['notify'], 'notify still starts dovecot']);
   });
 
+  it('is said to have had no failover only if the instance has no check that may test its service', () => {
+    expect(estimateFailoverByChecks(run({ notify }).plan)?.requestsMs).toBe(Infinity);
+    const yaml = 'services: { mail: { follows: VI_1, agent: "systemd:dovecot" } }';
+    expect(estimateFailoverByChecks(run({ check: '/opt/probe', yaml }).plan)).toBeUndefined();
+  });
+
   it('stays in an existing output directory until the user asks for the service', () => {
     const earlierPlan = run({ notify }, { manageServices: false }).plan;
     expect(run({ notify }, { earlierPlan }).find('KP328')?.help).toContain('--upgrade-services');
@@ -188,6 +195,7 @@ describe('the task to remove a service from the notify scripts', () => {
     [{ lines: ['notify_master "systemctl restart haproxy"'] }, 1],
     [{ lines: ['notify_master "systemctl start haproxy"'] }, 0],
     [{ lines: ['notify_master /opt/not-given.sh'] }, 1],
+    [{ lines: [`notify_master "/bin/sh -c 'logger up && /opt/tell.sh'"`] }, 0],
     [{ notify: 'kill -HUP $(cat /run/haproxy.pid)' }, 1],
     [{ notify: 'systemctl restart $(cat /etc/units)' }, 1],
     [{ notify: 'echo "$(date) haproxy is $3" >>/tmp/haproxy-state' }, 0],

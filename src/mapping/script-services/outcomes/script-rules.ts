@@ -240,7 +240,8 @@ export const serviceInScript: Rule = {
     ];
     const mayActOnServices = (script: NotifyScript): boolean => {
       const [text] = cluster.configurations.flatMap(({ notifyWords }) => notifyWords?.get(script) ?? []);
-      return text === undefined || signs.some((sign) => text.includes(sign));
+      if (text === undefined && getPathOfUserScriptRunByCommand(script.argv) !== undefined) return true;
+      return signs.some((sign) => (text ?? script.argv.join(' ')).includes(sign));
     };
     return groups.map((group): Contribution => {
       // Notify scripts that only start or stop a service are skipped here, because other mapping rules handle them.
