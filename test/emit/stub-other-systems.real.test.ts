@@ -1,4 +1,4 @@
-// What the packages of Ubuntu, RHEL and Debian 11 do differently. test/nodes/live/other-systems.test.ts has live nodes.
+// What the packages of Ubuntu, RHEL and Debian 11 do differently. test/nodes/other-systems has live nodes.
 import { expect, it, onTestFinished } from 'vitest';
 import type { Plan } from '../../src/plan/plan.ts';
 import { samplePlans } from './sample-plans.ts';
