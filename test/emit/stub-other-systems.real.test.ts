@@ -71,3 +71,9 @@ it('preflight stops without tar even with --install, because the backup comes be
   const withoutTar = 'type() { [[ $1 != tar ]] && builtin type "$@"; }; option[install]=yes';
   expect(simulatePair().call(`${withoutTar}; check_nodes`).output).toMatch(/^!! lb2: .* dnf install tar$/m);
 });
+
+it('preflight names the repository that has pcs on Oracle Linux', () => {
+  const ofOracle = `command() { [[ $2 != @(apt-get|pcs) ]] && builtin command "$@"; }; option[install]=yes
+    dnf() { [[ $2 == repolist ]] && printf '%s\\n' 'ol9_UEKR7 Kernel' 'ol9_addons Addons'; }`;
+  expect(simulatePair().call(`${ofOracle}; check_nodes`).output).toContain('--set-enabled ol9_addons');
+});

@@ -4,7 +4,7 @@ node_run_preflight_checks() { # VARIABLES
   eval "$1"
   node_list_missing_programs "${requirements[@]}" | paste -sd ' ' | sed -n "s/..*/$lacking/p"
   if [[ $lacking == say* ]] && ! command -v pcs >/dev/null && ! command -v apt-get >/dev/null && ! dnf -q list pcs >/dev/null; then
-    text=$(dnf -q repolist --disabled | grep -ioE '^(ha|(rhel-.*-)?highavailability(-rpms)?) ' || true)
+    text=$(dnf -q repolist --disabled | grep -ioE '^(ha|ol[0-9]+_addons|(rhel-.*-)?highavailability(-rpms)?) ' || true)
     echo "problem no enabled repository has pcs. Run: dnf config-manager --set-enabled ${text:-HIGHAVAILABILITY-REPO}"
   fi
   # Warn if firewalld allows cluster traffic now, but its permanent configuration has neither a rule for that nor a

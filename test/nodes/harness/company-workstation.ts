@@ -66,13 +66,7 @@ export class CompanyWorkstation extends Workstation {
     const [, command = ''] = /on your workstation:\r?\n((?:.* &&\r?\n)*.*)/.exec(stderr) ?? [];
     // The test has no terminal, so sudo reads the password from its standard input.
     const pasted = command.replaceAll('\r', '').replaceAll(' sudo "', ' sudo -S "');
-    // Without a recorded login, the command has the name of the node.
-    const ssh = `ssh() { ${this.buildSshCommand().map(quoteText).join(' ')} "\${@/#lb/admin@web-}"; }`;
-    await runCommandOrThrow([
-      'bash',
-      '-c',
-      `${ssh}\nyes ${quoteText(administrator.password)} | { ${pasted}; }`,
-    ]);
+    await runCommandOrThrow(['bash', '-c', `yes ${quoteText(administrator.password)} | { ${pasted}; }`]);
     return pasted.split('\n').length;
   }
 
