@@ -19,7 +19,7 @@ export function warnOfObstacles(
   const configurations = nodes.flatMap(({ configuration }) => configuration ?? []);
   return [
     ...warnOfOwners(configurations, sources, plan),
-    ...warnOfUnsupportedSystems(configurations),
+    ...warnOfUnsupportedSystems(configurations, plan),
     ...warnOfMissingScripts(nodes, plan),
     ...warnOfNodesWithoutFacts(configurations),
   ];

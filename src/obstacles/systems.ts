@@ -1,6 +1,7 @@
 import { type Diagnostic, report } from '../../grammar/source/diagnostic.ts';
 import { groupByKey } from '../collections/group-by-key.ts';
 import type { NodeConfiguration } from '../keepalived/node-configuration.ts';
+import type { Plan } from '../plan/plan.ts';
 import { joinWithAnd } from '../text/phrases.ts';
 import { obstacleFindings } from './findings.ts';
 
@@ -9,6 +10,8 @@ interface UnsupportedSystem {
   readonly pattern: RegExp;
   readonly reason: string;
   readonly help: string;
+  /** If this is set, the system is unsuitable only for the plans for which it is true. */
+  readonly concerns?: (plan: Plan) => boolean;
 }
 
 /** A system that is only untested is not listed. Preflight examines it. */
@@ -26,6 +29,12 @@ const unsupportedSystems: readonly UnsupportedSystem[] = [
     help: 'upgrade the system first, and collect again',
   },
   {
+    pattern: /^(?:(?:debian|raspbian) 11|(?:rhel|centos|ol|rocky|almalinux) 8\.4)$/,
+    reason: 'has no pcs 0.10.10 or later, which a VIP that follows a primary needs',
+    help: 'upgrade the system first, and collect again',
+    concerns: ({ followed = [] }) => followed.length > 0,
+  },
+  {
     pattern: /^Proxmox VE/,
     reason: 'needs its Corosync for the hypervisor',
     help: 'stay with Keepalived, or move the VIPs into virtual machines and migrate those',
@@ -37,8 +46,12 @@ const unsupportedSystems: readonly UnsupportedSystem[] = [
   },
 ];
 
-export function warnOfUnsupportedSystems(configurations: readonly NodeConfiguration[]): Diagnostic[] {
-  return unsupportedSystems.flatMap(({ pattern, reason, help }) => {
+export function warnOfUnsupportedSystems(
+  configurations: readonly NodeConfiguration[],
+  plan: Plan,
+): Diagnostic[] {
+  return unsupportedSystems.flatMap(({ pattern, reason, help, concerns }) => {
+    if (concerns && !concerns(plan)) return [];
     const bySystem = groupByKey(
       configurations,
       ({ facts }) => pattern.exec(facts?.isProxmox ? 'Proxmox VE' : (facts?.distribution ?? ''))?.[0],

@@ -1,4 +1,9 @@
 import { describe, expect, it } from 'vitest';
+import type { NodeConfiguration } from '../../src/keepalived/node-configuration.ts';
+import { warnOfUnsupportedSystems } from '../../src/obstacles/systems.ts';
+import type { Followed } from '../../src/plan/plan.ts';
+import { planNodes } from '../memory-tree.ts';
+import { renderVrrpPair } from '../vrrp-instance.ts';
 import { configuration, judgeNodes, type Setup, trackScript } from './judged-nodes.ts';
 
 describe('a tool that manages Keepalived', () => {
@@ -70,6 +75,19 @@ describe('the system of a node', () => {
       expect(verdict.text).toBe(`do not migrate yet: the migration scripts do not work on ${distribution}`);
     },
   );
+
+  it.each([
+    ['debian 11', 1],
+    ['rocky 8.4', 1],
+    ['rhel 8.5', 0],
+  ])('needs a newer pcs for a VIP that follows a primary: %s has %i obstacles', (distribution, count) => {
+    const configurations = [{ node: 'db1', facts: { distribution } }] as NodeConfiguration[];
+    const { plan } = planNodes(renderVrrpPair());
+    const following = { ...plan, followed: [{ resource: 'redis-clone' } as Followed] };
+    expect(warnOfUnsupportedSystems(configurations, following)).toMatchObject(
+      Array(count).fill({ code: 'KP692', detail: expect.stringContaining('no pcs 0.10.10') }),
+    );
+  });
 
   it.each(['debian 11', 'debian', 'rhel 8.10', 'rocky 9.4', 'ubuntu 22.04', 'amzn 2023'])(
     'causes no warning if it is %s',

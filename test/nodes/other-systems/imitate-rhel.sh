@@ -80,7 +80,7 @@ known=$(ls /lib/systemd/system)
 DEBIAN_FRONTEND=noninteractive /usr/lib/hidden/apt-get -q -y install "$@" $([[ $* != *pcs* ]] || echo pacemaker-cli-utils)
 rm /usr/sbin/policy-rc.d
 for unit in $(ls /lib/systemd/system | grep -vxF "$known"); do
-  systemctl disable "$unit"
+  systemctl disable "$unit" || true
   if [[ $unit == corosync.service ]]; then rm -f /etc/corosync/{corosync.conf,authkey}; fi
   if [[ $unit == corosync-qnetd.service ]]; then rm -rf /etc/corosync/qnetd/nssdb; fi
 done

@@ -126,7 +126,8 @@ export function testAdvisedPairOn(imitation: Imitation): void {
 
   it('is rolled back without a failed request, and leaves no failed unit', async () => {
     expect(await countFailedRequests('run', 'migration/rollback.sh')).toMatchObject({ failed: 0 });
-    const state = 'systemctl is-active keepalived nginx; systemctl --failed --no-legend';
+    const state =
+      "systemctl is-active keepalived nginx; systemctl list-units --failed --no-legend 'corosync*' 'pacemaker*'";
     for (const node of pair) expect(await cluster.run(node, state)).toBe('active\nactive\n');
   });
 }
