@@ -179,9 +179,9 @@ describe.skipIf(!canRun)('the probe of the plain migrate.sh', () => {
     const pcsd = 'timeout 20 systemd-socket-activate --listen 2224 sleep 20';
     expect(
       runOnMachines(
-        `ip netns exec lb2 ${pcsd} 2>/dev/null &
+        `ip netns exec lb2 ${pcsd} 2>/dev/null & pcsd=$!
         until [[ $(on lb2 ss -Hlnt) ]]; do sleep 0.1; done
-        check_port lb2 192.0.2.2 tcp 2224; check_port lb2 192.0.2.9 udp 5405; kill $!`,
+        check_port lb2 192.0.2.2 tcp 2224; check_port lb2 192.0.2.9 udp 5405; kill $pcsd`,
         plainScript,
       ),
     ).toEqual(['Warning: udp port 5405 of lb2 is not tested.']);
