@@ -6,10 +6,10 @@ import { copyShellFunctions } from '../../src/emit/plain/copied-functions.ts';
 /** @param unit Shell assignments with the properties of the unit, and with what else the stubs answer. */
 function runOnNode(call: string, unit: string): string {
   const script = `set -euo pipefail
-    ActiveState=active NRestarts=0 ControlGroup=/web standby=off nonlocal=0 sockets=; ${unit}
+    ActiveState=active NRestarts=0 ControlGroup=/web standby=off nonlocal=0 listens=; ${unit}
     systemctl() { if [[ $1 == show ]]; then local name=\${3#*=}; echo "\${!name}"; fi; }
     crm_standby() { echo $standby; }; sysctl() { echo $nonlocal; }; sleep() { :; }; find() { echo pid=7,; }
-    ss() { for one in $sockets; do echo "tcp LISTEN 0 9 \${one/+/ *:* } *:* users:((web,pid=7,fd=3))"; done; }
+    ss() { for one in $listens; do echo "tcp LISTEN 0 9 \${one/+/ *:* } *:* users:((web,pid=7,fd=3))"; done; }
     install() { echo "$5"; cat; }
     ${copyShellFunctions(call.split(' ', 1))}
     ${call}`;
@@ -45,19 +45,19 @@ describe('preflight', () => {
     runOnNode(`node_check_nonlocal_bind web ${kind} 192.0.2.5 fd00::5`, unit);
 
   it('names the sysctl for a cloned service that listens on a VIP', () => {
-    expect(check('sockets=192.0.2.5:80')).toMatch(/^problem .* sysctl -w net.ipv4.ip_nonlocal_bind=1\n$/);
-    expect(check('sockets=[fd00::5]:80')).toContain('net.ipv6.ip_nonlocal_bind=1');
+    expect(check('listens=192.0.2.5:80')).toMatch(/^problem .* sysctl -w net.ipv4.ip_nonlocal_bind=1\n$/);
+    expect(check('listens=[fd00::5]:80')).toContain('net.ipv6.ip_nonlocal_bind=1');
   });
 
   it.each([
-    'sockets=192.0.2.5:80 nonlocal=1',
-    'sockets="0.0.0.0:80 192.0.2.50:81"',
-    'sockets=192.0.2.5:80+freebind',
-    'sockets="192.0.2.5:53 127.0.0.1:53"',
+    'listens=192.0.2.5:80 nonlocal=1',
+    'listens="0.0.0.0:80 192.0.2.50:81"',
+    'listens=192.0.2.5:80+freebind',
+    'listens="192.0.2.5:53 127.0.0.1:53"',
   ])('accepts %s', (unit) => expect(check(unit)).toBe(''));
 
   it('accepts a service that moves with its VIP', () =>
-    expect(check('sockets=192.0.2.5:80', 'member')).toBe(''));
+    expect(check('listens=192.0.2.5:80', 'member')).toBe(''));
 });
 
 it('an adopted unit is ordered before Pacemaker, so that a shutdown stops it after the VIPs have left', () => {

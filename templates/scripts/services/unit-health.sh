@@ -33,7 +33,7 @@ run_for_each_unit() { # FUNCTION ARGUMENT...
 
 # A clone starts before its node has the VIPs. With Keepalived, notify_master may have restarted the service instead.
 node_check_nonlocal_bind() { # UNIT clone|member VIP...
-  local group sockets vip ip port
+  local group sockets socket vip ip
   group=$(systemctl show --value --property=ControlGroup "$1")
   if [[ $2 != clone || -z $group ]]; then return 0; fi
   # An older ss does not show the socket options that allow a foreign address.
@@ -43,9 +43,10 @@ node_check_nonlocal_bind() { # UNIT clone|member VIP...
   for vip in "${@:3}"; do
     ip=ipv4
     if [[ $vip == *:* ]]; then ip=ipv6; fi
-    for port in $(awk -v vip="$vip:" 'index($0, vip) == 1 { print substr($0, length(vip) + 1) }' <<<"$sockets"); do
+    for socket in $sockets; do
+      if [[ ${socket%:*} != "$vip" ]]; then continue; fi
       # A server such as named opens its port on each address that appears, and so needs no VIP to start.
-      if grep -qxE "(127.0.0.1|::1):$port" <<<"$sockets"; then continue; fi
+      if grep -qxE "(127.0.0.1|::1):${socket##*:}" <<<"$sockets"; then continue; fi
       if [[ $(sysctl -n "net.$ip.ip_nonlocal_bind") == 1 ]]; then continue; fi
       echo "problem $1 listens on the VIP $vip, so it cannot start on a node without that VIP. On every node, run:" \
         "echo net.$ip.ip_nonlocal_bind=1 >/etc/sysctl.d/90-nonlocal-$ip.conf && sysctl -w net.$ip.ip_nonlocal_bind=1"

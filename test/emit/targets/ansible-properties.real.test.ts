@@ -32,7 +32,9 @@ describe.skipIf(!requireTool('pcs'))('the cluster properties in ha_cluster.yml',
       const { status, stderr } = spawnSync('pcs', words, { encoding: 'utf8' });
       expect({ status, stderr }).toMatchObject({ status: 0 });
       const head = text.replace(/\n#\s+/g, ' ');
-      expect(head).toContain('pcs property set --force transition-delay=100ms');
+      expect(head).toContain(
+        `pcs property set --force transition-delay=${'quorumDevice' in options ? 400 : 100}ms`,
+      );
     },
   );
 });

@@ -45,9 +45,9 @@ const forEachUnit = (command: string): string =>
   `for unit in ${units}; do ${command}; done; systemctl daemon-reload`;
 const override = '/etc/systemd/system/$unit.service.d/override.conf';
 
-/** The check of nginx stops Keepalived if nginx does not start. */
+/** Pacemaker's stop may cancel the start. The check of nginx has stopped Keepalived if nginx did not start. */
 const startUnits = ({ system }: Scene): string =>
-  `systemctl start ${units}; ${system === 'Keepalived' ? 'systemctl start keepalived' : ':'}`;
+  `systemctl start ${units} || :; ${system === 'Keepalived' ? 'systemctl start keepalived' : ':'}`;
 const runOnAll = ({ cluster, nodes }: Scene, script: string) =>
   Promise.all(nodes.map((node) => cluster.run(node, script)));
 
@@ -138,7 +138,7 @@ export const events: readonly PlayedEvent[] = [
     title: 'a start after a bad configuration on all nodes',
     limitMs: 10_000,
     failsService: true,
-    prepare: (scene) => runOnAll(scene, `${breakConfigurations}; systemctl restart ${units}; sleep 12`),
+    prepare: (scene) => runOnAll(scene, `${breakConfigurations}; systemctl restart ${units} || :; sleep 12`),
     cause: async (scene) => {
       await runOnAll(scene, `${fixConfigurations}; ${startUnits(scene)}`);
       // Pacemaker may stop a service again that it had given up just before this start.
