@@ -4,7 +4,7 @@ import { describe, expect, it } from 'vitest';
 import { getScriptPart } from '../../templates/scripts/index.ts';
 import { requireRoot, requireTool } from '../require-tool.ts';
 
-const parts = ['run', 'hooks', 'nodes', 'ports', 'firewall-commands', 'quorum-device-ports'].map(
+const parts = ['run', 'hooks', 'nodes', 'ports', 'firewall-commands', 'quorum-device-machine'].map(
   getScriptPart,
 );
 

@@ -22,9 +22,7 @@ export const unreachedCalls: Readonly<Record<string, Readonly<Record<string, rea
     'earlier-releases': ['is_cluster_created_by_migration'],
     keepalived: ['node_undo_temporary_network_changes'],
   },
-  'check.sh': { balancers: ['node_expand_keepalived_conf', 'print_assumed_settings'] },
   'rollback.sh': {
-    balancers: ['print_assumed_settings'],
     checklist: [
       'add_vips_of_unreachable_nodes',
       'describe_missing_vip',

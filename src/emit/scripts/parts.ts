@@ -193,7 +193,7 @@ const parts: readonly ShellLibraryFile[] = [
   { name: 'quorum-device-removal', in: ['migrate.sh'] },
   { name: 'quorum-device', in: scriptsThatRunChecks, when: hasQuorumDevice },
   { name: 'quorum-device-login', in: ['migrate.sh'], when: hasQuorumDevice },
-  { name: 'quorum-device-ports', in: ['migrate.sh'], when: hasQuorumDevice },
+  { name: 'quorum-device-machine', in: ['migrate.sh'], when: hasQuorumDevice },
   { name: 'quorum-device-setup', in: ['migrate.sh'], when: hasQuorumDevice },
   { name: 'fencing', in: ['migrate.sh'], when: ({ cluster }) => cluster.fencing !== 'none' },
   { name: 'watchdog-record', in: ['migrate.sh'] },
@@ -263,6 +263,7 @@ const parts: readonly ShellLibraryFile[] = [
       createAgentUsagePredicate(/^ocf:kp2pcm:vmac$/)(plan),
   },
   { name: 'balancers', in: scriptsThatInspectCluster, when: ({ balancers = [] }) => balancers.length > 0 },
+  { name: 'balancer-peers', in: ['migrate.sh'], when: ({ balancers = [] }) => balancers.length > 1 },
   {
     name: 'give-back-network',
     in: ['rollback.sh'],
