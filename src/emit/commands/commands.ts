@@ -274,7 +274,7 @@ export function countCorosyncLinks(nodes: readonly PlanNode[]): number {
 }
 
 /** Returns the `addr=` arguments that give pcs the link addresses of a node. */
-export function buildCorosyncAddressArguments({ addresses }: PlanNode, links: number): string[] {
+function buildCorosyncAddressArguments({ addresses }: PlanNode, links: number): string[] {
   return addresses.slice(0, links).map((address) => `addr=${address}`);
 }
 
