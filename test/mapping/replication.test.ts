@@ -8,6 +8,7 @@ import { emitArtefacts } from '../../src/emit/artefacts.ts';
 import type { Translation } from '../../src/pipeline/input-and-result.ts';
 import { translate } from '../../src/pipeline/run-stages.ts';
 import { getResourceLookupTables } from '../../src/plan/contents.ts';
+import { estimateDatabaseEvents } from '../../src/plan/database-events.ts';
 import {
   estimateFailoverWithFencingDelayMs,
   findLongestFencingDelayMs,
@@ -54,6 +55,16 @@ describe('a replicated resource', () => {
     expect(getPlan(result).manualSteps.map(({ title }) => title)).not.toContain(
       'Create db-clone in the cluster',
     );
+  });
+
+  it('announces the whole timeout of its monitor for a server that stops answering', () => {
+    const announceMs = (timeout: string) => {
+      const operations = `operations: { monitor-primary: { timeout: ${timeout} } }`;
+      const plan = getPlan(translateYaml(fencing + follow(`${redis}, ${operations}`)));
+      const events = (plan.followed ?? []).flatMap((followed) => estimateDatabaseEvents(plan, followed));
+      return events.find(({ title }) => title.startsWith('The server stops answering'))?.downtimeMs;
+    };
+    expect(['120s', '300s'].map(announceMs)).toEqual([145_000, 325_000]);
   });
 
   it('runs through a wrapper, whose arrival is no restart for kp2pcm diff', () => {
