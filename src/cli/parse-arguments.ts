@@ -252,7 +252,7 @@ export const commandDefinitions = {
           'write the directories of the hosts into this directory (default: the working directory)',
         '--mask-secrets': 'replace passwords and tokens in the copies, so that you can commit them',
         '--not-secret <word>': [
-          'mask, but leave this harmless word alone; repeat it for each word',
+          'mask, but leave this harmless word alone; repeat it for each word (default: the recorded words)',
           parseHarmlessWord,
         ],
         '--overwrite': 'also replace files that you have edited, and keep a copy of each',

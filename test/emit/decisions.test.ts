@@ -15,9 +15,10 @@ it('the first decision in the header of migrate.sh is to choose a quiet time, if
   expect(listDecisionsInScriptHeader(translation)[0]).toContain('Choose a quiet time for VI_1');
 });
 
-it('the first decision in the header of migrate.sh concerns the virtual servers of a peer whose keepalived.conf was not given', () => {
+it('the header of migrate.sh asks for no decision about the virtual servers of a peer, which gets the same checker', () => {
   const server =
     'virtual_server 192.0.2.10 80 {\nlb_algo rr\nlb_kind DR\nprotocol TCP\nreal_server 192.0.2.21 80 {\nTCP_CHECK {\n}\n}\n}\n';
   const translation = translateSingleFile(renderVrrpInstance({ addresses: ['192.0.2.10/24'] }) + server);
-  expect(listDecisionsInScriptHeader(translation)[0]).toContain('virtual servers of node2');
+  expect(translation.plan?.balancers?.map(({ node }) => node)).toContain('node2');
+  expect(listDecisionsInScriptHeader(translation).join()).not.toContain('virtual servers');
 });

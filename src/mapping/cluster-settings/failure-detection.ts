@@ -211,10 +211,10 @@ function readSavedTokenTimeoutIfStillValid(
   const hadShortHold = earlierPlan.cluster.tokenHoldMs !== undefined;
   if (fencing === 'none' && hadShortHold !== shortensTokenHold(context, tokenMs)) return undefined;
   const wasConfigured = origins.token.why.startsWith(configuredReasonPrefix);
-  const shortestMs = getShortestSafeToken(context).tokenMs;
-  // A token that was only the minimum follows that minimum.
-  if (tokenMs === minTokenWithFencingMs && shortestMs === minTokenWithPrimaryMs) return undefined;
-  const isUsable = Number.isSafeInteger(tokenMs) && tokenMs >= shortestMs;
+  // A token that was only the minimum for fencing follows that minimum.
+  const wasMinimum = fencing !== 'none' && [minTokenWithFencingMs, minTokenWithPrimaryMs].includes(tokenMs);
+  if (wasMinimum && tokenMs !== getShortestSafeToken(context).tokenMs) return undefined;
+  const isUsable = Number.isSafeInteger(tokenMs) && tokenMs >= shortestTokenMs;
   return isUsable && hasSameTimers && hasSameFencing && !wasConfigured ? tokenMs : undefined;
 }
 
