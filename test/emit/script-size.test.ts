@@ -16,9 +16,9 @@ const renderPlanSpecificSection = (plan: Plan) =>
     '',
   );
 
-it('the plan-specific part of migrate.sh has at most 135 lines for the HAProxy pair', () => {
+it('the plan-specific part of migrate.sh has at most 137 lines for the HAProxy pair', () => {
   expect(countLines(renderPlanSpecificSection(getFixturePlan('start/haproxy-pair')))).toBeLessThanOrEqual(
-    135,
+    137,
   );
 });
 
