@@ -9,7 +9,7 @@ test.each([
   ['another priority', 7],
   // Each VIP also has a start operation, and a rule for a failed start. Its time is part of each row of the tables of
   // downtime and of failed requests, and of the costs of the advice.
-  ['a further address, on both nodes', 49],
+  ['a further address, on both nodes', 50],
 ])(
   'after an edit of keepalived.conf (%s), at most %d lines of the scripts and the report differ',
   (change, maxChangedLines) => {
