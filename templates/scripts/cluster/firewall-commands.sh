@@ -4,7 +4,7 @@
 print_firewall_commands() { # PROBES CLOSED-PORTS
   local node own sources targets ports text login joined=''
   # A node may send from another address than the one on which it listens.
-  sources=$(awk -v names=" ${nodes[*]} " 'index(names, " " $2 " ") { print $4 } $6 != "-" { print $6 }' <<<"$1" |
+  sources=$(awk -v node_list=" ${nodes[*]} " 'index(node_list, " " $2 " ") { print $4 } $6 != "-" { print $6 }' <<<"$1" |
     sort -u | xargs)
   # The cause can be on the receiver of a lost probe, or on its sender.
   for node in $(awk '$2 == "closed" { print $1; print $3 }' <<<"$2" | sort -u | xargs); do
