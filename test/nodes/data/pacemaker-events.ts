@@ -113,7 +113,10 @@ export async function movePrimary(pair: DataPair, to: NodeName): Promise<void> {
   await waitUntilProtected(pair, to);
 }
 
-/** Breaks the replication and bans the primary. The cluster must wait, and promote the same node again afterwards. */
+/**
+ * Breaks the replication and bans the primary. A database cancels a ban by hand. After any other ban, the cluster must
+ * wait, and promote the same node again afterwards.
+ */
 export async function refuseOldReplica(pair: DataPair, primary: NodeName): Promise<void> {
   const { nodes, product } = pair;
   await waitUntilProtected(pair, primary);
@@ -126,13 +129,16 @@ export async function refuseOldReplica(pair: DataPair, primary: NodeName): Promi
         `! crm_simulate -SL --node-fail ${primary} | grep '[*] Promote '`,
         lossLimitS,
       );
-      await run(
-        nodes,
-        primary,
-        `crm_resource --ban --promoted -r ${product.clone} -N ${primary}; crm_resource --wait`,
-      );
+      if (product.faults) {
+        const banByHand = `crm_resource --ban --promoted -r ${product.clone} -N ${primary}`;
+        await run(nodes, primary, `${banByHand}; crm_resource --wait`);
+        assert.deepEqual(await pair.findNodes(product.isPrimary), [primary]);
+        assert.doesNotMatch(await run(nodes, primary, 'cibadmin --query'), /cli-ban/);
+      }
+      const ban = `'<rsc_location id="ban" rsc="${product.clone}" role="Promoted" node="${primary}" score="-INFINITY"/>'`;
+      await run(nodes, primary, `cibadmin --create -o constraints -X ${ban}; crm_resource --wait`);
       assert.deepEqual(await pair.findNodes(product.isPrimary), []);
-      await run(nodes, primary, `crm_resource --clear -r ${product.clone}`);
+      await run(nodes, primary, `cibadmin --delete -X ${ban}`);
       // The replica must stay old until then. A standby that has caught up may rightly be promoted instead.
       await pair.waitOn(primary, product.isPrimary);
       await unblockReplication(nodes);
