@@ -151,6 +151,22 @@ describe.skipIf(!requireTool('redis-server') || !requireRoot('the user redis'))(
       expect(restartAndJudge()).toEqual(['old', true]);
     });
 
+    it('does not trust a snapshot that the server ignores, because redis.conf has turned appendonly on', () => {
+      ask('set', 'key', '1');
+      sandbox.write('redis.conf', `${readFileSync(sandbox.pathOf('redis.conf'))}appendonly yes\n`);
+      expect([...restartAndJudge(), ask('get', 'key')]).toEqual(['old', true, '']);
+    });
+
+    it('cancels a move by hand while the primary does not answer', () => {
+      sandbox.writeCib({ constraints: '<rsc_location id="cli-ban-db" rsc="db-clone" node="db1"/>' });
+      sandbox.write('transition', ' * Promote db:1 ( Unpromoted -> Promoted db2 )\n');
+      // The server has already had its time, which keeps the test short.
+      sandbox.write('state/db.server.waited', '');
+      signal('SIGSTOP');
+      expect(sandbox.announceMove('db1', 'db2')).toBe(0);
+      expect(readFileSync(sandbox.pathOf('cib.xml'), 'utf8')).not.toContain('cli-ban');
+    });
+
     it('trusts an append-only file after a crash, if the server loads it and no replica can take over', async () => {
       ask('config', 'set', 'appendonly', 'yes');
       await expect
@@ -159,6 +175,8 @@ describe.skipIf(!requireTool('redis-server') || !requireRoot('the user redis'))(
       await crash();
       expect(restartAndJudge()).toEqual(['old', true]);
       restartWith('appendonly yes');
+      expect(restartAndJudge()).toEqual(['current', false]);
+      expect(sandbox.run('promote')).toBe(0);
       await crash();
       expect(restartAndJudge()).toEqual(['current', false]);
       expect(sandbox.run('promote')).toBe(0);

@@ -56,8 +56,12 @@ wait_until_checks_succeed() {
 prepare_demotion() {
   is_alive || return 0
   if is_recovering; then
-    # The file tells the demotion that the server has had its time.
-    wait_for_answer || { touch "$state_file.waited" && return 0; }
+    if ! wait_for_answer; then
+      # No replica can confirm the writes of this server. The file tells a demotion that the server has had its time.
+      cancel_move
+      touch "$state_file.waited"
+      return 0
+    fi
     if ! is_move_planned && wait_until_checks_succeed; then return 0; fi
   fi
   prepare_shutdown
