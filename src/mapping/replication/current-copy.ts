@@ -81,9 +81,10 @@ export function describeLimitOfLoss({
       ? `A failover to a current replica loses at most ${maxLagS} s of acknowledged writes. If no current copy can be ` +
         'promoted, `prefer: availability` promotes an old one, and the loss has no limit.'
       : `Only a current copy is promoted, so a failover loses at most ${maxLagS} s of acknowledged writes. If no copy ` +
-        'is current, the database stays down, and check.sh prints the command that accepts the loss.';
+        'is current, the database stays down, and check.sh prints the command that accepts the loss. A planned move loses ' +
+        'nothing.';
   return (
-    `${limit} A planned move loses nothing. The limit has three exceptions. A primary that ` +
+    `${limit} The limit has three exceptions. A primary that ` +
     'is cut off also loses what it acknowledges until it is fenced. A primary that is slow to answer delays the check ' +
     'of its replicas. Nothing checks them in maintenance mode.'
   );
