@@ -30,19 +30,20 @@ rmSync(folder, { recursive: true, force: true });
 const commonJsBuildOptions = { ...commonBuildOptions, platform: 'node', format: 'cjs' };
 const program = await build({
   ...commonJsBuildOptions,
-  entryPoints: ['src/cli/program.ts'],
+  entryPoints: ['src/cli/bundle/program.ts'],
   outfile: join(folder, 'program.cjs'),
-  // The bundled code is wrapped in a function, so that src/cli/load-program.ts can pass `require` and `module` to it.
+  // The bundled code is wrapped in a function, so that src/cli/bundle/load-program.ts can pass `require` and `module`
+  // to it.
   banner: { js: '(function (require, module, exports) {' },
   footer: { js: '})' },
   // Turn each import() into a call of require(). The program runs from V8's code cache, where import() does not work.
   supported: { 'dynamic-import': false },
-  alias: { '@noble/hashes/sha2.js': './src/cli/node-sha256.ts' },
+  alias: { '@noble/hashes/sha2.js': './src/cli/bundle/node-sha256.ts' },
 });
 escapeNonAsciiCharacters(join(folder, 'program.cjs'));
 await build({
   ...commonJsBuildOptions,
-  entryPoints: ['src/cli/kp2pcm.ts'],
+  entryPoints: ['src/cli/bundle/kp2pcm.ts'],
   outfile: join(folder, 'kp2pcm.cjs'),
   // npm installs kp2pcm.cjs as the `kp2pcm` command, so the file needs a shebang line.
   banner: { js: '#!/usr/bin/env node' },
@@ -52,7 +53,7 @@ await writeV8CodeCache();
 
 /**
  * Escapes the non-ASCII characters that esbuild leaves in the regular expressions of a bundle. The bundle must be pure
- * ASCII, because src/cli/load-program.ts reads it as Latin-1.
+ * ASCII, because src/cli/bundle/load-program.ts reads it as Latin-1.
  */
 function escapeNonAsciiCharacters(path) {
   const text = readFileSync(path, 'utf8');
@@ -69,7 +70,7 @@ function escapeNonAsciiCharacters(path) {
  */
 async function writeV8CodeCache() {
   const outfile = join(folder, 'write-code-cache.cjs');
-  await build({ ...commonJsBuildOptions, entryPoints: ['src/cli/write-code-cache.ts'], outfile });
+  await build({ ...commonJsBuildOptions, entryPoints: ['src/cli/bundle/write-code-cache.ts'], outfile });
   const samples = [
     'start/haproxy-pair/lb1.conf,start/haproxy-pair/lb2.conf',
     'single/backup-unicast/keepalived.conf',

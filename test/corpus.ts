@@ -1,6 +1,6 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
-import { createDiskFileTree } from '../src/cli/disk-file-tree.ts';
+import { createDiskFileTree } from '../src/cli/input/disk-file-tree.ts';
 import type { TranslateInput } from '../src/pipeline/input-and-result.ts';
 
 /**

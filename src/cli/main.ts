@@ -1,4 +1,4 @@
 // This entry point runs kp2pcm from its sources (npm run dev).
-import { start } from './start.ts';
+import { start } from './process/start.ts';
 
 start();

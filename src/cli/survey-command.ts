@@ -16,13 +16,13 @@ import {
   type SurveyedHost,
   summarizeHostGroupAsCluster,
 } from '../survey/survey.ts';
-import { resolveRealPath, statIfExists } from './disk-file-tree.ts';
-import { type FoundHost, findHosts } from './find-hosts.ts';
-import { findKeepalivedConf, kp2pcmYamlName, parseFileArgumentsIntoNodes } from './inputs.ts';
-import { formatCommandLineArguments } from './output-directory-origin.ts';
-import { readKeepalivedConfOfHost } from './read-host.ts';
+import { resolveRealPath, statIfExists } from './input/disk-file-tree.ts';
+import { type FoundHost, findHosts } from './input/find-hosts.ts';
+import { findKeepalivedConf, kp2pcmYamlName, parseFileArgumentsIntoNodes } from './input/inputs.ts';
+import { readKeepalivedConfOfHost } from './input/read-host.ts';
+import { translateFiles } from './input/translate-files.ts';
+import { formatCommandLineArguments } from './output-directory/output-directory-origin.ts';
 import { type CommandResult, failWithUsageError, type Session, toCommandResult } from './session.ts';
-import { translateFiles } from './translate-files.ts';
 
 /** Runs `kp2pcm survey PATHS…`, which finds the clusters among many hosts and reports what each migration needs. */
 export async function runSurveyCommand(originalSession: Session): Promise<CommandResult> {

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterEach, beforeEach } from 'vitest';
 
-import { runCli } from '../../src/cli/run.ts';
+import { runCli } from '../../src/cli/dispatch-command.ts';
 import type { CliIo } from '../../src/cli/session.ts';
 
 interface CliRun {

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { createDiskFileTree, maxFileBytes, readStandardInput } from '../../src/cli/disk-file-tree.ts';
+import { createDiskFileTree, maxFileBytes, readStandardInput } from '../../src/cli/input/disk-file-tree.ts';
 
 let root = '';
 

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { type InputRequest, parseFileArgumentsIntoNodes } from '../../src/cli/inputs.ts';
+import { type InputRequest, parseFileArgumentsIntoNodes } from '../../src/cli/input/inputs.ts';
 
 const resolveArguments = (words: readonly string[], more: Partial<InputRequest> = {}) =>
   parseFileArgumentsIntoNodes({ words, cwd: '/home/admin/ha', ...more });

@@ -1,6 +1,6 @@
 import { chmodSync, cpSync, readFileSync } from 'node:fs';
 import { beforeEach, expect, it } from 'vitest';
-import { hasSamePlan } from '../../src/cli/stored-plan.ts';
+import { hasSamePlan } from '../../src/cli/output-directory/stored-plan.ts';
 import type { Plan } from '../../src/plan/plan.ts';
 import { buildSampleKeepalivedConf, useTemporaryDirectory } from './cli-run.ts';
 

@@ -13,7 +13,7 @@ import {
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { writeOutputDirectory } from '../../src/cli/write-output-directory.ts';
+import { writeOutputDirectory } from '../../src/cli/output-directory/write-output-directory.ts';
 import { type Artefact, generatedFileNames } from '../../src/emit/output-files.ts';
 import { checksumsName } from '../../src/emit/scripts/scripts.ts';
 import { planFormat } from '../../src/plan/plan.ts';

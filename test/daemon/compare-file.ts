@@ -3,7 +3,7 @@ import { parse } from '../../grammar/parse.ts';
 import { preprocessNodeConfiguration } from '../../grammar/reader/read-node.ts';
 import type { Diagnostic } from '../../grammar/source/diagnostic.ts';
 import { isReleaseAtLeast, type Release } from '../../grammar/source/release.ts';
-import { createDiskFileTree } from '../../src/cli/disk-file-tree.ts';
+import { createDiskFileTree } from '../../src/cli/input/disk-file-tree.ts';
 import { buildConfigDocument } from '../../src/emit/config-document.ts';
 import type { NodeConfiguration } from '../../src/keepalived/node-configuration.ts';
 import { interpretKeepalivedConf } from '../../src/keepalived/understand.ts';

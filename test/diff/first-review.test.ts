@@ -5,7 +5,7 @@ import { reportUnacceptedRisks } from '../../src/emit/report/gain-and-cost/risk-
 import { judgePlan } from '../../src/emit/report/gain-and-cost/verdict.ts';
 import type { Plan } from '../../src/plan/plan.ts';
 import { useTemporaryDirectory } from '../cli/cli-run.ts';
-import { renderReportText, renderRunbookText } from '../emit/sample-reports.ts';
+import { renderReportText, renderRunbookText } from '../emit/report/sample-reports.ts';
 import { planNodes } from '../memory-tree.ts';
 import { renderVrrpPair } from '../vrrp-instance.ts';
 

@@ -3,7 +3,7 @@ import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { PlainWorld } from '../emit/plain/plain-world.ts';
-import { StubWorld } from '../emit/stub-world.ts';
+import { StubWorld } from '../emit/worlds/stub-world.ts';
 import { planNodes } from '../memory-tree.ts';
 import { readManualBlock } from '../nodes/data/manual.ts';
 import { renderVrrpPair } from '../vrrp-instance.ts';

@@ -3,7 +3,7 @@ import { Ajv2020 } from 'ajv/dist/2020.js';
 import { expect } from 'vitest';
 import { extractKeywordsFromPath } from '../../docs/generate/keywords-of.ts';
 import { type Diagnostic, hasErrors } from '../../grammar/source/diagnostic.ts';
-import { kp2pcmYamlName } from '../../src/cli/inputs.ts';
+import { kp2pcmYamlName } from '../../src/cli/input/inputs.ts';
 import { emitConfig } from '../../src/emit/config-document.ts';
 import { listPossibleOutcomesForKeyword } from '../../src/mapping/default-outcomes/index.ts';
 import type { Translation } from '../../src/pipeline/input-and-result.ts';

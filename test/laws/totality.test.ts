@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { createDiskFileTree, readStandardInput } from '../../src/cli/disk-file-tree.ts';
+import { createDiskFileTree, readStandardInput } from '../../src/cli/input/disk-file-tree.ts';
 import { emitArtefacts } from '../../src/emit/artefacts.ts';
 import { translate } from '../../src/pipeline/run-stages.ts';
 

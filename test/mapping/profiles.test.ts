@@ -6,7 +6,7 @@ import { getResourceLookupTables } from '../../src/plan/contents.ts';
 import type { Plan } from '../../src/plan/plan.ts';
 import type { TranslateOptions } from '../../src/plan/translate-options.ts';
 import { fixturePlans } from '../docs/fixture-plans.ts';
-import { renderReportText, renderRunbookText } from '../emit/sample-reports.ts';
+import { renderReportText, renderRunbookText } from '../emit/report/sample-reports.ts';
 import { planNodes } from '../memory-tree.ts';
 import { type InstanceOptions, renderVrrpPair } from '../vrrp-instance.ts';
 

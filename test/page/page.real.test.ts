@@ -4,7 +4,7 @@ import axe, { type AxeResults } from 'axe-core';
 import { strFromU8, unzipSync } from 'fflate';
 import type { ElementHandle } from 'puppeteer-core';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { runCli } from '../../src/cli/run.ts';
+import { runCli } from '../../src/cli/dispatch-command.ts';
 import { buildExampleKeepalivedConf } from '../example-clusters.ts';
 import { requireTool } from '../require-tool.ts';
 import { type OpenPage, type PageBrowser, startBrowser } from './browser.ts';

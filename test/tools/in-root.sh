@@ -32,6 +32,6 @@ if (($# > 0)); then
 fi
 status=0
 run verify:fixtures start/haproxy-pair nodes/three-in-a-row pairs/notify-service || status=1
-run test:real test/emit/plan-chains test/emit/cluster-setup || status=1
+run test:real test/emit/plan-chains test/emit/commands/cluster-setup || status=1
 run compare:daemon fixtures test/daemon/configurations || status=1
 exit "$status"

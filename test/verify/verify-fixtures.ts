@@ -6,7 +6,7 @@
  */
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { runCli } from '../../src/cli/run.ts';
+import { runCli } from '../../src/cli/dispatch-command.ts';
 import { agentProfiles } from '../../src/plan/plan.ts';
 import { buildTranslateInputForFixture, cases } from '../fixtures.ts';
 

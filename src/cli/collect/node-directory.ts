@@ -14,9 +14,9 @@ import {
 import { dirname, join, posix } from 'node:path';
 import type { CollectedNode } from '../../collect/collect-node.ts';
 import { factsFileName, parseNodeFacts } from '../../keepalived/node-facts.ts';
-import { readNormalizedText, resolveRealPath } from '../disk-file-tree.ts';
 import { tryReadOrUndefined } from '../if-readable.ts';
-import { describeSystemError } from '../write-output-directory.ts';
+import { readNormalizedText, resolveRealPath } from '../input/disk-file-tree.ts';
+import { describeSystemError } from '../output-directory/write-output-directory.ts';
 
 /** This file tells the copies that `kp2pcm collect` wrote from those that the user has edited or added. */
 const checksumsName = 'kp2pcm-collected.sha256';

@@ -19,17 +19,20 @@ import {
   formatTerminalSafeJson,
 } from '../../shell/quote-text.ts';
 import { alignColumns } from '../../text/table.ts';
-import { catchTerminatingSignal } from '../defer-signals.ts';
+import { translateFiles } from '../input/translate-files.ts';
 import { NodeCluster, pause } from '../nodes/node-cluster.ts';
 import { chooseDefaultSuite, debianSuites, ensureNodeImage, getNodeImagePath } from '../nodes/node-image.ts';
 import { findMissingRequirement } from '../nodes/requirements.ts';
 import { spawnSync } from '../nodes/run-command.ts';
-import { findCommandThatWroteOutputDirectory } from '../output-directories.ts';
-import { loadPreviousPlanIntoSession, readOutputDirectoryOrReportError } from '../read-output-directory.ts';
+import { findCommandThatWroteOutputDirectory } from '../output-directory/output-directories.ts';
+import {
+  loadPreviousPlanIntoSession,
+  readOutputDirectoryOrReportError,
+} from '../output-directory/read-output-directory.ts';
+import { hasSamePlan } from '../output-directory/stored-plan.ts';
+import { hasKp2pcmPlanFile } from '../output-directory/write-output-directory.ts';
+import { catchTerminatingSignal } from '../process/defer-signals.ts';
 import { type CommandResult, exitCodes, failWithUsageError, type Session } from '../session.ts';
-import { hasSamePlan } from '../stored-plan.ts';
-import { translateFiles } from '../translate-files.ts';
-import { hasKp2pcmPlanFile } from '../write-output-directory.ts';
 import {
   concludeRehearsal,
   createFindings,

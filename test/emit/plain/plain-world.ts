@@ -8,8 +8,8 @@ import type { Plan } from '../../../src/plan/plan.ts';
 import type { TranslateOptions } from '../../../src/plan/translate-options.ts';
 import { quoteText } from '../../../src/shell/quote-text.ts';
 import { planNodes } from '../../memory-tree.ts';
-import { ReactingWorld } from '../reacting-world.ts';
-import { omitPortProbe, type StubRun } from '../stub-world.ts';
+import { ReactingWorld } from '../worlds/reacting-world.ts';
+import { omitPortProbe, type StubRun } from '../worlds/stub-world.ts';
 
 const plainRules = readFileSync(new URL('plain-rules.sh', import.meta.url), 'utf8');
 

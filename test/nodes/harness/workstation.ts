@@ -2,7 +2,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { PassThrough } from 'node:stream';
-import { runCli } from '../../../src/cli/run.ts';
+import { runCli } from '../../../src/cli/dispatch-command.ts';
 import type { TextSink } from '../../../src/cli/session.ts';
 import { artefactNames } from '../../../src/emit/output-files.ts';
 import { copyOutputToNode } from './bundle.ts';

@@ -50,7 +50,7 @@ const rows = [
 
 /**
  * Each run writes a new output directory, because a build does not accept the directory of a later release. A run that
- * fails is reported and repeated once, because 0.3.0 and 0.4.0 can hang at exit (see src/cli/tune-v8.ts).
+ * fails is reported and repeated once, because 0.3.0 and 0.4.0 can hang at exit (see src/cli/bundle/tune-v8.ts).
  */
 function measureFromScratch(measure, words, mayRepeat = true) {
   rmSync(output, { recursive: true, force: true });

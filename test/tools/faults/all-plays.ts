@@ -1,7 +1,7 @@
 import { translate } from '../../../src/pipeline/run-stages.ts';
 import type { Plan } from '../../../src/plan/plan.ts';
 import type { TranslateOptions } from '../../../src/plan/translate-options.ts';
-import { ReactingWorld } from '../../emit/reacting-world.ts';
+import { ReactingWorld } from '../../emit/worlds/reacting-world.ts';
 import { buildTranslateInputForFixture, cases } from '../../fixtures.ts';
 import {
   type Fault,

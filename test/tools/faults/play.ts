@@ -1,5 +1,5 @@
-import type { ReactingWorld } from '../../emit/reacting-world.ts';
-import type { StubRun } from '../../emit/stub-world.ts';
+import type { ReactingWorld } from '../../emit/worlds/reacting-world.ts';
+import type { StubRun } from '../../emit/worlds/stub-world.ts';
 
 export type Script = 'migrate.sh' | 'rollback.sh';
 

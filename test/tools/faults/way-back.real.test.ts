@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { ReactingWorld } from '../../emit/reacting-world.ts';
+import { ReactingWorld } from '../../emit/worlds/reacting-world.ts';
 import { translateFixtureToPlan } from './all-plays.ts';
 
 /** Each test damages a migrated cluster in a different way, and checks how rollback.sh handles the damage. */

@@ -21,7 +21,9 @@ it('a test with more inputs is a part, because only all-inputs.ts reads KP2PCM_A
   const readers = readProjectFiles('test', '.ts').filter(({ text }) => /env(?:\.|\[')KP2PCM_ALL/.test(text));
   expect(readers.map(({ path }) => path)).toEqual(['test/all-inputs.ts']);
   const names = parts.map(({ name }) => name);
-  expect(names).toEqual(expect.arrayContaining(['inputs/emit/plan-drift', 'inputs/verify/fixtures']));
+  expect(names).toEqual(
+    expect.arrayContaining(['inputs/emit/script-parts/plan-drift', 'inputs/verify/fixtures']),
+  );
   expect(names).toEqual([...new Set(names)]);
 });
 

@@ -1,0 +1,58 @@
+import { spawnSync } from 'node:child_process';
+import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, describe, expect, it } from 'vitest';
+import { renderMigrationScripts } from '../../../src/emit/scripts/scripts.ts';
+import { selectInputsCoveringAllFeatures } from '../../cover.ts';
+import { requireTool } from '../../require-tool.ts';
+import { allPlans } from '../targets/written-plans.ts';
+
+const folder = mkdtempSync(join(tmpdir(), 'kp2pcm-scripts-'));
+afterAll(() => rmSync(folder, { recursive: true, force: true }));
+
+const templates = new URL('../../../templates/', import.meta.url);
+const templateLines = new Set(
+  readdirSync(templates, { recursive: true, encoding: 'utf8' })
+    .filter((name) => name.endsWith('.hbs'))
+    .flatMap((name) => readFileSync(new URL(name, templates), 'utf8').split('\n')),
+);
+
+/** A small selection of generated scripts. Together they contain every template line that any test plan uses. */
+const scripts = selectInputsCoveringAllFeatures(
+  allPlans.flatMap(([plan, content]) =>
+    renderMigrationScripts(content).map(({ name, text }) => ({
+      name: `${plan.replaceAll(/\W/g, '-')}-${name}`,
+      text,
+      kinds: new Set(text.split('\n').filter((line) => templateLines.has(line))),
+      length: text.length,
+    })),
+  ),
+);
+for (const { name, text } of scripts) writeFileSync(join(folder, name), text);
+const names = scripts.map(({ name }) => name);
+
+/** Runs a linter on all selected scripts and returns its output. Each message names the file that it is about. */
+function runLinterOnScripts(program: string, ...options: readonly string[]): string {
+  const { stdout, stderr } = spawnSync(program, [...options, ...names], { cwd: folder, encoding: 'utf8' });
+  return stdout + stderr;
+}
+
+describe('the generated scripts', () => {
+  it.skipIf(!requireTool('shellcheck'))('pass ShellCheck', () => {
+    expect(runLinterOnScripts('shellcheck', '--format=gcc')).toBe('');
+  });
+
+  it.skipIf(!requireTool('shfmt'))('are formatted as "shfmt -i 2 -ci" formats them', () => {
+    expect(runLinterOnScripts('shfmt', '-i', '2', '-ci', '-d')).toBe('');
+  });
+
+  it.skipIf(!requireTool('pyflakes3'))('contain Python programs that pass pyflakes', () => {
+    const files = ['scripts', 'agents/parts'].flatMap((folder) =>
+      readdirSync(new URL(folder, templates), { recursive: true }).map((name) => `${folder}/${name}`),
+    );
+    const programs = files.filter((name) => name.endsWith('.py'));
+    expect(programs.length).toBeGreaterThan(3);
+    expect(spawnSync('pyflakes3', programs, { cwd: templates, encoding: 'utf8' }).stdout).toBe('');
+  });
+});

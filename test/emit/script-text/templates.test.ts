@@ -1,0 +1,82 @@
+import { readdirSync, readFileSync } from 'node:fs';
+import Handlebars from 'handlebars';
+import { describe, expect, it } from 'vitest';
+import { renderTemplate } from '../../../src/emit/render.ts';
+import { collectValuesForScriptHeader } from '../../../src/emit/scripts/page.ts';
+import { scriptNames } from '../../../src/emit/scripts/parts.ts';
+import { renderMigrationScripts } from '../../../src/emit/scripts/scripts.ts';
+import { samplePlans } from '../sample-plans.ts';
+
+const folder = new URL('../../../templates/', import.meta.url);
+const templates = readdirSync(folder).filter((name) => name.endsWith('.sh.hbs'));
+const partials = readdirSync(new URL('partials/', folder)).filter(
+  (name) => !/^(?:report|runbook)-/.test(name),
+);
+const sources = [...templates, ...partials.map((name) => `partials/${name}`)].map((name) => ({
+  name,
+  text: readFileSync(new URL(name, folder), 'utf8'),
+}));
+
+/** Lists the first name in each `{{…}}` expression of a Handlebars template. For `{{sh value}}`, that is `sh`. */
+function listTemplateExpressionNames(text: string): string[] {
+  const found: string[] = [];
+  const visitor = new Handlebars.Visitor();
+  visitor.MustacheStatement = ({ path }) => {
+    found.push('original' in path ? `${path.original}` : '?');
+  };
+  visitor.accept(Handlebars.parse(text));
+  return found;
+}
+
+/**
+ * Wraps template data in a proxy that throws when a template reads a field that does not exist. Without the proxy,
+ * Handlebars would silently render an empty string.
+ */
+function wrapToThrowOnMissingField<T>(value: T, path = 'view'): T {
+  if (typeof value !== 'object' || value === null) return value;
+  return new Proxy(value, {
+    get(target, key, receiver) {
+      if (typeof key === 'string' && !(key in target) && key !== 'toHTML')
+        throw new Error(`${path} has no ${key}`);
+      return wrapToThrowOnMissingField(Reflect.get(target, key, receiver), `${path}.${String(key)}`);
+    },
+  });
+}
+
+describe('the templates of the scripts', () => {
+  it.each(sources)('insert values only through the helpers sh, comment and verbatim: $name', ({ text }) => {
+    expect(
+      listTemplateExpressionNames(text).filter((name) => !['sh', 'comment', 'verbatim'].includes(name)),
+    ).toEqual([]);
+  });
+
+  it.each(Object.entries(samplePlans))(
+    'read no field that is missing from their data, for the sample plan "%s"',
+    (_, plan) => {
+      const view = {
+        ...collectValuesForScriptHeader(plan, 'portable'),
+        version: '1',
+        parts: ['a'],
+        sum: 'b',
+      };
+      for (const name of scriptNames)
+        expect(renderTemplate(name, wrapToThrowOnMissingField(view))).toBe(renderTemplate(name, view));
+    },
+  );
+});
+
+const sharedCodeMarker = /^# Below this line nothing depends on the plan/m;
+
+describe('the scripts of different plans', () => {
+  it('have identical code below the plan-specific part if they include the same script parts', () => {
+    const texts = new Map<string, string>();
+    for (const plan of Object.values(samplePlans))
+      for (const { name, text } of renderMigrationScripts(plan)) {
+        const [, sharedCode = ''] = text.split(sharedCodeMarker);
+        const parts = `${name} ${/^# kp2pcm [\s\S]*?^# ---/m.exec(sharedCode)?.[0]}`;
+        expect(texts.get(parts) ?? sharedCode).toBe(sharedCode);
+        texts.set(parts, sharedCode);
+      }
+    expect(texts.size).toBeLessThan(Object.keys(samplePlans).length * scriptNames.length);
+  });
+});

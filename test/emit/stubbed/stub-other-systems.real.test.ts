@@ -1,0 +1,79 @@
+// What the packages of Ubuntu, RHEL and Debian 11 do differently. test/nodes/other-systems has live nodes.
+import { expect, it, onTestFinished } from 'vitest';
+import type { Plan } from '../../../src/plan/plan.ts';
+import { samplePlans } from '../sample-plans.ts';
+import { StubWorld } from '../worlds/stub-world.ts';
+
+/** Returns a function that calls shell code in the migrate.sh of a pair. `hook` changes the answers of the stubs. */
+function simulatePair(hook = '') {
+  const world = new StubWorld(samplePlans['pair'] as Plan);
+  onTestFinished(() => world.remove());
+  world.writeFile('hook', `${hook}\n`);
+  const call = (code: string) =>
+    world.callScriptFunctions('migrate.sh', `this_node=lb1 reachable_nodes=(lb1 lb2)\n${code}`);
+  return { world, call };
+}
+
+it.each([
+  ['Debian', 'name: node1', '127.0.0.1', 'none lb1 lb2'],
+  ['Ubuntu', '# name: node1', '127.0.0.1', 'none lb1 lb2'],
+  ['an administrator', 'name: node1', '192.0.2.1', 'foreign'],
+])('only a cluster of the package may be removed: that of %s', (_, name, address, expected) => {
+  const { world, call } = simulatePair();
+  for (const node of ['lb1', 'lb2'])
+    world.writeFile(
+      `corosync/${node}/corosync.conf`,
+      `totem {\n\tcluster_name: debian\n}\nnodelist {\n\tnode {\n\t\t${name}\n\t\tring0_addr: ${address}\n\t}\n}\n`,
+    );
+  expect(call('detect_existing_cluster; echo ${cluster[state]} ${cluster[spare]}').output.trim()).toBe(
+    expected,
+  );
+});
+
+it('apt-get does not let needrestart restart services, waits for its lock, and fetches missing lists', () => {
+  const { world, call } = simulatePair(`if [[ $name == apt-get ]]; then
+    echo "needrestart suspended: $(printenv NEEDRESTART_SUSPEND)"
+    if [[ $2 == update ]]; then : >"$STUB_WORLD/lists"; elif [[ ! -e $STUB_WORLD/lists ]]; then stub_status=100; fi
+  fi`);
+  expect(call('node_install_packages pcs pcs')).toEqual({
+    status: 0,
+    output: 'needrestart suspended: 1\n'.repeat(3),
+  });
+  const install = expect.arrayContaining(['DPkg::Lock::Timeout=300', 'install', 'pcs']);
+  expect(world.listCalls('apt-get').map(({ words }) => words)).toEqual([install, ['-q', 'update'], install]);
+});
+
+it('--install stops before pcsd is started if it has installed a pcs that is too old', () => {
+  const { world } = simulatePair(`if [[ "$name $1" == 'pcs --version' ]]; then echo 0.10.4; exit; fi`);
+  const { status, output } = world.runScript('migrate.sh', ['--step', 'prepare', '--install', '--yes']);
+  expect([status, output]).toEqual([1, expect.stringContaining('lb2: pcs 0.10.4 is too old.')]);
+  expect(world.listCalls('systemctl').filter(({ words }) => words.includes('pcsd.service'))).toEqual([]);
+});
+
+it('preflight refuses a pcs that is too old before apt has installed it', () => {
+  const ofUbuntu2004 = `command() { [[ $2 != pcs ]] && builtin command "$@"; }
+    apt-cache() { printf '%s\\n' pcs: '  Installed: (none)' '  Candidate: 0.10.4-3ubuntu0.1'; }`;
+  expect(simulatePair().call(`${ofUbuntu2004}\ncheck_releases say`).output).toContain(
+    'pcs 0.10.4 is too old',
+  );
+});
+
+it('preflight compares the releases of a Pacemaker that prints its version on standard error', () => {
+  const { call } = simulatePair(
+    `if [[ "$name $1" == 'crm_resource --version' ]]; then echo "Pacemaker 2.0.\${STUB_NODE#lb}" >&2; exit; fi`,
+  );
+  expect(call('cluster[state]=none; check_nodes').output).toMatch(
+    /needs the same versions on all nodes, but found .*Pacemaker 2\.0\.1.* and .*Pacemaker 2\.0\.2/,
+  );
+});
+
+it('preflight stops without tar even with --install, because the backup comes before the installation', () => {
+  const withoutTar = 'type() { [[ $1 != tar ]] && builtin type "$@"; }; option[install]=yes';
+  expect(simulatePair().call(`${withoutTar}; check_nodes`).output).toMatch(/^!! lb2: .* dnf install tar$/m);
+});
+
+it('preflight names the repository that has pcs on Oracle Linux', () => {
+  const ofOracle = `command() { [[ $2 != @(apt-get|pcs) ]] && builtin command "$@"; }; option[install]=yes
+    dnf() { [[ $2 == repolist ]] && printf '%s\\n' 'ol9_UEKR7 Kernel' 'ol9_addons Addons'; }`;
+  expect(simulatePair().call(`${ofOracle}; check_nodes`).output).toContain('--set-enabled ol9_addons');
+});

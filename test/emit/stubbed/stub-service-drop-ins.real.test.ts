@@ -1,0 +1,35 @@
+import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { afterEach, expect, it } from 'vitest';
+import { planNodes } from '../../memory-tree.ts';
+import { renderVrrpPair } from '../../vrrp-instance.ts';
+import { StubWorld } from '../worlds/stub-world.ts';
+
+const pair = renderVrrpPair({
+  before: 'vrrp_script chk {\nscript "pidof haproxy"\n}\n',
+  lines: 'track_script {\nchk\n}',
+});
+let world: StubWorld;
+afterEach(() => world.remove());
+
+it.each([
+  ['rollback.sh', true, 'reachable_nodes=(lb2)\nrun_hook at_end'],
+  ['migrate.sh', false, 'left_units=haproxy\nreenable_units_removed_from_plan'],
+] as const)(
+  '%s removes Pacemaker’s drop-in with Restart=no from a unit that the cluster no longer manages',
+  (script, manageServices, call) => {
+    world = new StubWorld(planNodes(pair, { agents: 'standard', manageServices }).plan);
+    // The stubs redirect /run/systemd/system, and then the path of each drop-in that a script removes.
+    const folder = join(world.folder, 'files/lb2', world.folder, 'run/lb1/haproxy.service.d');
+    mkdirSync(folder, { recursive: true });
+    const files = ['50-pacemaker.conf', 'other.conf'].map((name) => join(folder, name));
+    for (const file of files) writeFileSync(file, '');
+    world.callScriptFunctions(script, call);
+    expect(files.map((file) => existsSync(file))).toEqual([false, true]);
+    expect(world.listCalls('systemctl')).toContainEqual({
+      node: 'lb2',
+      program: 'systemctl',
+      words: ['daemon-reload'],
+    });
+  },
+);
