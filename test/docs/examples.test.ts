@@ -4,7 +4,7 @@ import { expect, it } from 'vitest';
 import { fillMarkedBlocks } from '../../docs/generate/marked-blocks.ts';
 import { readCompanion } from '../../src/companion/companion.ts';
 import { useTemporaryDirectory } from '../cli/cli-run.ts';
-import { renderDowntimeTable, renderSizeTable } from './readme-tables.ts';
+import { renderDowntimeTable, renderPlainOffer, renderSizeTable } from './readme-tables.ts';
 
 // These tests run the examples of the manual with the configurations that the pages show.
 
@@ -40,7 +40,16 @@ function writeMasterAndBackupConfigs(master: string): void {
 
 const [firstPair = ''] = findCodeBlocks('docs/guide/migration.md', 'text');
 const [haproxyPair = ''] = findCodeBlocks('docs/guide/services.md', 'text');
+const [readmeExample = ''] = findCodeBlocks('README.md', 'text');
 const translation = ['-o', 'migration/', 'lb1/', 'lb2/'];
+
+/** Returns one side of the README's example. Side 0 is keepalived.conf, and side 1 has the pcs commands. */
+const readSideOfExample = (index: number): string =>
+  readmeExample
+    .split('\n')
+    .slice(2)
+    .map((row) => row.split('|')[index] ?? '')
+    .join('\n');
 
 async function expectPageToShowOutput(path: string, name: string, output: string): Promise<void> {
   const filled = fillMarkedBlocks(readRepositoryFile(path), {
@@ -50,24 +59,24 @@ async function expectPageToShowOutput(path: string, name: string, output: string
 }
 
 it('the pcs commands in the README are those that kp2pcm generates for its example', async () => {
-  const [example = ''] = findCodeBlocks('README.md', 'text');
-  const rows = example.split('\n').slice(2);
-  const readColumn = (index: number) => rows.map((row) => row.split('|')[index] ?? '').join('\n');
   const splitCommands = (text: string) =>
     text
       .replaceAll('\\\n', '')
       .split('\n')
       .map((line) => line.trim().replace(/ +/g, ' '))
       .filter((line) => line.startsWith('pcs '));
-  writeMasterAndBackupConfigs(readColumn(0));
+  writeMasterAndBackupConfigs(readSideOfExample(0));
   const { stdout } = await workplace.kp2pcm(['lb1.conf', 'lb2.conf']);
-  const shown = splitCommands(readColumn(1));
+  const shown = splitCommands(readSideOfExample(1));
   const [plan = ''] = /^plan\(\) \{$[\s\S]*?^\}$/m.exec(stdout) ?? [];
-  expect(example).toContain(`${shown.length} of the ${splitCommands(plan).length} pcs commands`);
+  expect(readmeExample).toContain(`${shown.length} of the ${splitCommands(plan).length} pcs commands`);
   expect(splitCommands(stdout)).toEqual(expect.arrayContaining(shown));
 });
 
 it('the README has the real sizes of the files, and the recorded downtimes', async () => {
+  workplace.write({ 'keepalived.conf': readSideOfExample(0) });
+  const plain = await workplace.kp2pcm(['--plain', 'keepalived.conf']);
+  const full = await workplace.kp2pcm(['keepalived.conf']);
   for (const node of ['lb1', 'lb2']) {
     const text = readRepositoryFile(`fixtures/start/haproxy-pair/${node}.conf`);
     workplace.write({ [`${node}/etc/keepalived/keepalived.conf`]: text });
@@ -76,6 +85,7 @@ it('the README has the real sizes of the files, and the recorded downtimes', asy
   await workplace.kp2pcm(translation);
   await workplace.kp2pcm(['--plain', '-o', 'plain/', 'lb1/', 'lb2/']);
   const filled = fillMarkedBlocks(readRepositoryFile('README.md'), {
+    plain: renderPlainOffer(plain.stdout, full.stdout),
     sizes: renderSizeTable((path) => readFileSync(workplace.path(path), 'utf8')),
     downtime: renderDowntimeTable(),
   });
@@ -117,6 +127,19 @@ it('docs/guide/changes.md shows the real output of diff', async () => {
   );
   const { stdout } = await workplace.kp2pcm(['diff', 'migration/', 'lb1/', 'lb2/']);
   await expectPageToShowOutput('docs/guide/changes.md', 'diff', stdout);
+});
+
+it('docs/guide/changes.md adds a VIP with the same commands as the plan', async () => {
+  writeMasterAndBackupConfigs(firstPair.replace('192.0.2.10', '192.0.2.30'));
+  const { stdout } = await workplace.kp2pcm(['--emit', 'pcs', 'lb1.conf', 'lb2.conf']);
+  const plan = stdout.replace(/ \\\n */g, ' ').replaceAll('vip-192.0.2.30', 'vip-new');
+  const block = findCodeBlocks('docs/guide/changes.md', 'sh').find((text) => text.includes('vip-new')) ?? '';
+  const commands = block
+    .replace(/ --force --group .*/, '')
+    .trim()
+    .split('\n');
+  expect(commands).toHaveLength(2);
+  for (const command of commands) expect(plan).toContain(command.replace(/^pcs /, ''));
 });
 
 it.each([

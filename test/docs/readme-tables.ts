@@ -5,11 +5,13 @@ import { readResults } from '../nodes/prove/results.ts';
 const formatRounded = (value: number): string =>
   value.toLocaleString('en-US', { maximumSignificantDigits: 2 });
 
+const countLines = (text: string): number => text.split('\n').length - 1;
+
 /** Returns the table of file sizes. `readOutput` reads from the output directories `migration` and `plain`. */
 export function renderSizeTable(readOutput: (path: string) => string): string {
   const renderRow = (label: string, path: string, contents: string): string[] => {
     const text = readOutput(path);
-    const sizes = [text.split('\n').length - 1, Buffer.byteLength(text) / 1000];
+    const sizes = [countLines(text), Buffer.byteLength(text) / 1000];
     return [label, ...sizes.map(formatRounded), contents];
   };
   return renderMarkdownTable(
@@ -32,6 +34,15 @@ export function renderSizeTable(readOutput: (path: string) => string): string {
         'An alternative for teams that read every line',
       ),
     ],
+  );
+}
+
+/** Returns the sentences that name `--plain` beside the main command. The arguments are the two printed scripts. */
+export function renderPlainOffer(plainScript: string, fullScript: string): string {
+  const [plain, full] = [plainScript, fullScript].map((text) => formatRounded(countLines(text)));
+  return (
+    `For a script that you can read in full, add \`--plain\`. For the example above, it has about ${plain} lines ` +
+    `instead of ${full}, including its rollback. It does not install the packages.`
   );
 }
 
