@@ -97,6 +97,16 @@ describe.skipIf(!bindir || !requireRoot('the user postgres'))('the wrapper of Po
     expect(findCheckpoint()).not.toBe(before);
   });
 
+  it('asks a server that hangs for no checkpoint before a failover', () => {
+    const pid = Number.parseInt(readFileSync(sandbox.pathOf('server/data/postmaster.pid'), 'utf8'), 10);
+    process.kill(pid, 'SIGSTOP');
+    const status = sandbox.announceMove('db1', 'db2');
+    const socket = execFileSync('ss', ['-Hxl', 'src', sandbox.pathOf('server/.s.PGSQL.5432')]).toString();
+    process.kill(pid, 'SIGCONT');
+    // The third column counts the connections that wait for the server. The one is that of pg_isready.
+    expect([status, socket.split(/\s+/)[2]]).toEqual([0, '1']);
+  });
+
   it('waits for the checks of a server that has recovered from the crash of a session', async () => {
     await expect
       .poll(() => query("select now() - pg_postmaster_start_time() > '4s'"), { interval: 500 })
