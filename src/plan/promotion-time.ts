@@ -16,7 +16,7 @@ interface PromotionTime {
 /** These times were measured with small databases (docs/reference/measured.md). DRBD ran only in slow kernels. */
 const promotionTimes: Readonly<Partial<Record<ReplicationProduct, PromotionTime>>> = {
   // After a crash, the server first tries its recovery, and passes its last writes on to the standby.
-  PostgreSQL: { orderlyMs: 6000, afterFencingMs: 5000, afterCrashMs: 20_000, unreachableReplicaMs: 5000 },
+  PostgreSQL: { orderlyMs: 6000, afterFencingMs: 3000, afterCrashMs: 20_000, unreachableReplicaMs: 5000 },
   Redis: { orderlyMs: 5000, afterFencingMs: 3000, afterCrashMs: 5000, unreachableReplicaMs: 3000 },
 };
 
