@@ -37,11 +37,11 @@ describe('a plan with a quorum device', () => {
     ]);
   });
 
-  test('waits for the vote only briefly, and tolerates the same pause as without the device', () => {
+  test('waits for the vote only briefly, and tolerates a pause of 2.5 s', () => {
     const earlierPlan = translate({}).plan;
     for (const options of [{}, { ...(earlierPlan && { earlierPlan }) }]) {
       const { plan } = translate({ quorumDevice: 'witness', ...options });
-      expect(plan?.commands[1]?.argv.join(' ')).toContain('totem token=1210 token_coefficient=0 hold=50');
+      expect(plan?.commands[1]?.argv.join(' ')).toContain('totem token=1190 token_coefficient=0 hold=50');
       expect(plan?.properties.find(({ name }) => name === 'transition-delay')?.value).toBe('400ms');
       expect(plan?.cluster.failoverMs).toBeLessThan(3800);
     }

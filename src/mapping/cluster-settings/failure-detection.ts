@@ -124,13 +124,13 @@ const shortensTokenHold = ({ options }: RuleContext, tokenMs: number): boolean =
   findQuorumDeviceHost(options) !== undefined && tokenMs >= shortestTokenMs;
 
 /**
- * With a short hold time, a shorter token tolerates the same pause (see `computeToleratedPauseMs`). That makes up for a
- * part of the wait for the vote.
+ * With a short hold time, a shorter token tolerates the pause (see `computeToleratedPauseMs`). That makes up for a part
+ * of the wait for the vote. A second hold time is the reserve for a node that wakes up.
  */
 function shortenTokenForVote(context: RuleContext, tokenMs: number): number {
   if (isFencingEnabled(context) || !shortensTokenHold(context, tokenMs)) return tokenMs;
-  const shorterMs = (tokenMs * toleratedTokenTimeouts + tokenHoldMs) / tokenFactor;
-  return Math.max(shortestTokenMs, Math.ceil(shorterMs / 10) * 10);
+  const shorterMs = (computeWantedPauseMs(context.groups) + 2 * tokenHoldMs) / tokenFactor;
+  return Math.max(shortestTokenMs, Math.min(tokenMs, Math.ceil(shorterMs / 10) * 10));
 }
 
 /**
@@ -350,9 +350,7 @@ function deriveTokenTimeoutFromVrrpTimers(groups: readonly MovingGroup[]): numbe
   const findShortestMs = (timeMs: (backup: VrrpInstance) => number) =>
     Math.min(...groups.map((group) => findShortestTakeoverTimeMs(group, timeMs)));
   const countTokenSteps = (failoverMs: number) => (failoverMs - vipTakeoverMs) / tokenFactor / tokenStepMs;
-  const advertMs = findShortestMs(({ advertIntervalMs }) => advertIntervalMs.value);
-  // Compute the token timeout that lets a node freeze for 2.5 advert intervals without a failover.
-  const pauseSteps = Math.ceil((2.5 * advertMs) / toleratedTokenTimeouts / tokenStepMs);
+  const pauseSteps = Math.ceil(computeWantedPauseMs(groups) / toleratedTokenTimeouts / tokenStepMs);
   // The average failover is half an advert interval shorter than the worst case. The BACKUP's timer starts at the last
   // advert, and on average the MASTER fails halfway to the next one.
   const averageSteps = Math.round(
@@ -367,6 +365,12 @@ function deriveTokenTimeoutFromVrrpTimers(groups: readonly MovingGroup[]): numbe
     shortestTokenMs,
     tokenStepMs * Math.max(averageSteps, Math.min(pauseSteps, worstCaseSteps)),
   );
+}
+
+/** A node must be able to freeze for 2.5 advert intervals without a failover. */
+function computeWantedPauseMs(groups: readonly MovingGroup[]): number {
+  const getIntervalMs = ({ advertIntervalMs }: VrrpInstance): number => advertIntervalMs.value;
+  return 2.5 * Math.min(...groups.map((group) => findShortestTakeoverTimeMs(group, getIntervalMs)));
 }
 
 const tokenStepMs = 50;
