@@ -91,7 +91,7 @@ export const pacemakerFindings = defineMessageTypes({
     With --manage-services, the service that a check tests becomes a clone. A check that tests nothing else is replaced,
     and any other check still runs. A colocation constraint keeps the VIPs on a node where the clone runs. migrate.sh
     disables the unit at boot without stopping it. systemd restarts the service at once after a crash. If it cannot
-    start or ends in another way, the VIPs move, and Pacemaker tries again on that node after 5 s.`,
+    start or ends in another way, the VIPs move, and Pacemaker tries again on that node after 4 s.`,
   serviceOutweighs: `KP575 note: the VIPs follow a service, whatever its weight
     In Keepalived, a failed check with a weight moves the VIPs only if the weight is large enough and another
     node may preempt. When Pacemaker runs the service, the VIPs never stay with a stopped service while another

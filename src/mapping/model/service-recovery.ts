@@ -29,10 +29,11 @@ export const unitMonitorIntervalMs = 1000;
 /**
  * Returns the meta attributes that decide when Pacemaker gives a cloned service up on a node, and when it tries again.
  * It does not notice that somebody has repaired and started a service that it has given up, so it must try again soon.
+ * With less than 4 s, a failure can expire unhandled while Pacemaker waits for the start or stop of another unit.
  * Giving a service up helps only if VIPs then move away. Any other clone is restarted as often as it fails.
  */
 export function chooseRecoveryOfClone(placed: PlacedService): Readonly<Record<string, string>> {
-  if (failsOverAtFirstFailure(placed)) return { 'migration-threshold': '1', 'failure-timeout': '5s' };
+  if (failsOverAtFirstFailure(placed)) return { 'migration-threshold': '1', 'failure-timeout': '4s' };
   return placed.dependentGroups.length > 0
     ? { 'migration-threshold': '3', 'failure-timeout': '60s' }
     : retriedAfterFailure;
@@ -43,7 +44,7 @@ export function describeRestartPolicy(placed: PlacedService): string {
   const id = placed.name.value;
   return failsOverAtFirstFailure(placed)
     ? `systemd restarts ${id} at once after a crash. If it cannot start or ends in another way, the VIPs move, ` +
-        'and Pacemaker tries again on that node after 5 s.'
+        'and Pacemaker tries again on that node after 4 s.'
     : `Pacemaker restarts ${id} on the node where it fails. If the restart fails, or at the third failure in a row ` +
         `with less than 60 s between them, Pacemaker gives ${id} up on that node for 60 s. The VIPs move only then.`;
 }
