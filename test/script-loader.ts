@@ -1,7 +1,22 @@
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+
 const callOfMain = '\nmain "$@"\n';
 
 /** Returns a generated script that runs `code` instead of `main`. The code can call all functions and hooks. */
 export function replaceMain(script: string, code: string): string {
   if (!script.endsWith(callOfMain)) throw new Error('the script does not end with the call of main');
   return `${script.slice(0, -callOfMain.length)}\n${code}\n`;
+}
+
+/** Gives `run` the path of a temporary file with the script. `bash -c` cannot take it: an argument has at most 128 KiB. */
+export function withScriptFile<T>(script: string, run: (path: string) => T): T {
+  const folder = mkdtempSync(join(tmpdir(), 'kp2pcm-script-'));
+  try {
+    writeFileSync(join(folder, 'script'), script);
+    return run(join(folder, 'script'));
+  } finally {
+    rmSync(folder, { recursive: true });
+  }
 }

@@ -3,6 +3,7 @@ import { afterEach, describe, expect, it } from 'vitest';
 import type { Plan, Primitive } from '../../src/plan/plan.ts';
 import { planNodes } from '../memory-tree.ts';
 import { requireTool } from '../require-tool.ts';
+import { withScriptFile } from '../script-loader.ts';
 import { renderVrrpInstance } from '../vrrp-instance.ts';
 import {
   canUseNetworkNamespaces,
@@ -162,7 +163,7 @@ describe.skipIf(!canUseNetworkNamespaces || !requireTool('keepalived'))(
  */
 function runWithRollbackFunctions(host: RoutingHost, plan: Plan, command: string) {
   const text = getScriptWithoutMainCall(plan, 'rollback.sh').replaceAll('/run/', `${host.folder}/`) + command;
-  return host.run(['bash', '--norc', '-c', text]);
+  return withScriptFile(text, (path) => host.run(['bash', '--norc', path]));
 }
 
 /**
@@ -198,9 +199,9 @@ describe.skipIf(!canUseNetworkNamespaces || !requireTool('keepalived'))(
     /** Returns the keys by which rollback.sh identifies the VIPs on a node, such as `192.0.2.11` or `fe80::10%eth0`. */
     function listVipKeysOnNode(plan: Plan, node: string): string[] {
       const list = `for resource in "\${resources[@]}"; do echo "\${plan["key $resource ${node}"]}"; done`;
-      const { stdout } = spawnSync('bash', ['-c', getScriptWithoutMainCall(plan, 'rollback.sh') + list], {
-        encoding: 'utf8',
-      });
+      const { stdout } = withScriptFile(getScriptWithoutMainCall(plan, 'rollback.sh') + list, (path) =>
+        spawnSync('bash', [path], { encoding: 'utf8' }),
+      );
       return stdout.trimEnd().split('\n');
     }
 

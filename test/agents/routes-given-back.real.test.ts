@@ -1,11 +1,9 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
-import { afterEach, describe, expect, it, onTestFinished } from 'vitest';
+import { afterEach, describe, expect, it } from 'vitest';
 import type { AddressForm } from '../../src/plan/contents.ts';
 import type { Plan, Primitive } from '../../src/plan/plan.ts';
 import { planNodes } from '../memory-tree.ts';
 import { requireTool } from '../require-tool.ts';
+import { withScriptFile } from '../script-loader.ts';
 import { canUseNetworkNamespaces, createTestHost, destroyTestHosts } from './address-hosts.ts';
 import type { RoutingHost } from './routing-host.ts';
 import { getScriptWithoutMainCall } from './script-function.ts';
@@ -58,11 +56,7 @@ function startRouteResources(host: RoutingHost, routes: readonly Primitive[]): v
 function handRoutesToKeepalived(host: RoutingHost, plan: Plan): void {
   const localExecutionStubs = 'run() { "$@"; }; on_nodes() { "${@:2}"; }; reachable_nodes=(lb1)';
   const script = `${getScriptWithoutMainCall(plan, 'rollback.sh')}${localExecutionStubs}\nreturn_network_setup_to_keepalived\n`;
-  // Linux limits one argument to 128 KiB, so the shell reads the script from a file.
-  const folder = mkdtempSync(join(tmpdir(), 'kp2pcm-routes-'));
-  onTestFinished(() => rmSync(folder, { recursive: true }));
-  writeFileSync(join(folder, 'script'), script);
-  const marked = host.run(['bash', '--norc', '-euo', 'pipefail', join(folder, 'script')]);
+  const marked = withScriptFile(script, (path) => host.run(['bash', '--norc', '-euo', 'pipefail', path]));
   expect(marked).toMatchObject({ status: 0, log: '' });
 }
 

@@ -6,6 +6,7 @@ import { emitArtefacts } from '../../../src/emit/artefacts.ts';
 import type { Plan } from '../../../src/plan/plan.ts';
 import { planDatabasePair, roleDeclarations } from '../../companion/database-pair.ts';
 import { requireRoot } from '../../require-tool.ts';
+import { withScriptFile } from '../../script-loader.ts';
 import { buildHealthyCrmMonXml } from '../worlds/healthy-status.ts';
 import { StubWorld } from '../worlds/stub-world.ts';
 
@@ -176,7 +177,9 @@ describe('the plain check.sh', () => {
         case $4 in *primary) values=${primary} ;; *replica) values=${replica} ;; *) values=11 ;; esac
         for at in 0 1; do echo "name=\\"$4\\" host=\\"db$((at + 1))\\" value=\\"\${values:at:1}\\""; done
       }`;
-    const { stdout } = spawnSync('bash', ['-c', `${stubs}\n${script?.text}`], { encoding: 'utf8' });
+    const { stdout } = withScriptFile(`${stubs}\n${script?.text}`, (path) =>
+      spawnSync('bash', [path], { encoding: 'utf8' }),
+    );
     return stdout.match(/(?<=^NOT OK: )check-[^.,]*/gm) ?? [];
   }
 
