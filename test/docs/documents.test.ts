@@ -16,7 +16,7 @@ import { companionSchema } from '../../src/companion/companion.ts';
 import { catalogue } from '../../src/diagnostics/catalogue.ts';
 import { cases, runCliOnFixture } from '../fixtures.ts';
 import { renderDiffSizeTable } from '../tools/quiet-diffs.ts';
-import { fixturePlans, getFixturePlan } from './fixture-plans.ts';
+import { getFixturePlan, getFixturePlans } from './fixture-plans.ts';
 import { renderPlainSizeTable } from './plain-sizes.ts';
 
 const root = fileURLToPath(new URL('../../', import.meta.url));
@@ -74,7 +74,7 @@ const blockGeneratorsByPage: Readonly<Record<string, () => Blocks | Promise<Bloc
     ...generateSchemaFieldTables(JSON.parse(readRepositoryFile('docs/plan.schema.json'))),
     example: renderPlanExample(getFixturePlan('start/haproxy-pair')),
   }),
-  'docs/reference/rules.md': () => generateRulesSection([...fixturePlans.values()]),
+  'docs/reference/rules.md': () => generateRulesSection([...getFixturePlans().values()]),
   'docs/reference/usage.md': async () => ({ help: await renderHelpAsCodeBlock() }),
 };
 

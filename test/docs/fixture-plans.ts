@@ -2,18 +2,19 @@ import { translate } from '../../src/pipeline/run-stages.ts';
 import type { Plan } from '../../src/plan/plan.ts';
 import { buildTranslateInputForFixture, translatedCases } from '../fixtures.ts';
 
-/** The migration plans of all fixtures that kp2pcm can translate, by fixture name. */
-export const fixturePlans: ReadonlyMap<string, Plan> = new Map(
-  translatedCases.map((fixture) => {
-    const { plan } = translate(buildTranslateInputForFixture(fixture));
-    if (!plan) throw new Error(`${fixture.name} is not translated`);
-    return [fixture.name, plan];
-  }),
-);
+/** A fixture is translated at its first use, because most test files need only one or two. */
+const plansByName = new Map<string, Plan>();
 
 /** Returns the migration plan of the named fixture, or throws if there is no such fixture. */
 export function getFixturePlan(name: string): Plan {
-  const plan = fixturePlans.get(name);
-  if (!plan) throw new Error(`there is no fixture ${name}`);
+  const fixture = translatedCases.find((candidate) => candidate.name === name);
+  if (!fixture) throw new Error(`there is no fixture ${name}`);
+  const plan = plansByName.get(name) ?? translate(buildTranslateInputForFixture(fixture)).plan;
+  if (!plan) throw new Error(`${name} is not translated`);
+  plansByName.set(name, plan);
   return plan;
 }
+
+/** Returns the migration plans of all fixtures that kp2pcm can translate, by fixture name. */
+export const getFixturePlans = (): ReadonlyMap<string, Plan> =>
+  new Map(translatedCases.map(({ name }) => [name, getFixturePlan(name)]));

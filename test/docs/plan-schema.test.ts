@@ -6,7 +6,7 @@ import { parseKp2pcmYaml } from '../companion/companion-of.ts';
 import { samplePlans } from '../emit/sample-plans.ts';
 import { planNodes } from '../memory-tree.ts';
 import { renderVrrpPair } from '../vrrp-instance.ts';
-import { fixturePlans } from './fixture-plans.ts';
+import { getFixturePlans } from './fixture-plans.ts';
 import { collectUsedFieldPaths, listSchemaFieldPaths } from './schema-fields.ts';
 
 const schema = JSON.parse(readFileSync(new URL('../../docs/plan.schema.json', import.meta.url), 'utf8'));
@@ -28,7 +28,7 @@ const galera = planNodes(renderVrrpPair({ lines: 'notify_fault /opt/galera-alarm
 
 /** The plans of all fixtures after a round trip through JSON, as a program that reads plan.json would see them. */
 const plans = [
-  ...fixturePlans,
+  ...getFixturePlans(),
   ['a database with a watchdog', protectedDatabase] as const,
   ['copied files', syncedFiles] as const,
   ['Galera', galera] as const,

@@ -5,7 +5,7 @@ import { buildDefaultClusterName } from '../../src/plan/cluster-name.ts';
 import { getResourceLookupTables } from '../../src/plan/contents.ts';
 import type { Plan } from '../../src/plan/plan.ts';
 import type { TranslateOptions } from '../../src/plan/translate-options.ts';
-import { fixturePlans } from '../docs/fixture-plans.ts';
+import { getFixturePlans } from '../docs/fixture-plans.ts';
 import { renderReportText, renderRunbookText } from '../emit/report/sample-reports.ts';
 import { planNodes } from '../memory-tree.ts';
 import { type InstanceOptions, renderVrrpPair } from '../vrrp-instance.ts';
@@ -57,7 +57,7 @@ describe('the standard profile', () => {
   });
 
   it('needs --force only for transition-delay', () => {
-    const plans = [...fixturePlans.values()].filter(({ agents }) => agents === 'standard');
+    const plans = [...getFixturePlans().values()].filter(({ agents }) => agents === 'standard');
     expect(plans.length).toBeGreaterThan(50);
     const forced = plans.flatMap(({ commands }) => commands.filter(({ argv }) => argv.includes('--force')));
     expect([...new Set(forced.map(({ argv }) => argv.join(' ')))]).toEqual([
@@ -75,7 +75,7 @@ describe('the standard profile', () => {
   });
 
   it('has advice in the runbook on how to avoid each kp2pcm agent, in all fixtures', () => {
-    for (const [name, plan] of fixturePlans) {
+    for (const [name, plan] of getFixturePlans()) {
       const text = renderRunbookText(plan);
       expect(text, name).not.toContain('| Remove the directive. |');
       for (const agent of listPlanAgents(plan).filter((one) => one.startsWith('ocf:kp2pcm:')))

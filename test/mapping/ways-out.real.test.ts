@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
 import { renderCibXml } from '../../src/emit/targets/cib.ts';
 import type { Plan } from '../../src/plan/plan.ts';
-import { fixturePlans } from '../docs/fixture-plans.ts';
+import { getFixturePlans } from '../docs/fixture-plans.ts';
 import { requireRoot, requireTool } from '../require-tool.ts';
 
 const ready = ['pcs', 'bash'].every(requireTool) && requireRoot('pcs must find the agents that a plan ships');
@@ -23,7 +23,7 @@ const workaroundCommands = new Map<
   string,
   { readonly name: string; readonly plan: Plan; readonly lines: readonly string[] }
 >();
-for (const [name, plan] of fixturePlans) {
+for (const [name, plan] of getFixturePlans()) {
   const elements = [...plan.resources.map(({ id }) => id), ...plan.instances.map(({ group }) => group)];
   for (const { wayOut = '', rule } of plan.fates) {
     const lines = [...wayOut.matchAll(/`(pcs [^`]+)`/g)]

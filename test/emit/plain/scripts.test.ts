@@ -12,8 +12,14 @@ const plain: TranslateOptions = { agents: 'standard', plain: true };
 const pair = planNodes(renderVrrpPair(), plain).plan;
 const fromOneFile = translateSingleFile(renderVrrpPair().lb1, plain).plan as Plan;
 
-const getGeneratedFileText = (plan: Plan, name: ArtefactName) =>
-  emitArtefacts(plan).find((artefact) => artefact.name === name)?.text ?? '';
+const artefactsByPlan = new Map<Plan, ReturnType<typeof emitArtefacts>>();
+
+function getGeneratedFileText(plan: Plan, name: ArtefactName): string {
+  const artefacts = artefactsByPlan.get(plan) ?? emitArtefacts(plan);
+  artefactsByPlan.set(plan, artefacts);
+  return artefacts.find((artefact) => artefact.name === name)?.text ?? '';
+}
+
 const emitStandaloneMigrateScript = (plan: Plan) => emitArtefacts(plan, ['migrate.sh'])[0]?.text ?? '';
 const splitIntoLines = (text: string) => text.trimEnd().split('\n');
 
@@ -91,7 +97,7 @@ describe('the plain scripts of every fixture', () => {
 
   it('have a report and a runbook that name no option and no step of the full scripts', () => {
     const pattern =
-      /.*(?:--(?:step|dry-run|drill|brief|without|install|accept-\w+|yes|\w+-cluster)\b|preflight|kp2pcm\/cluster).*/g;
+      /^.*(?:--(?:step|dry-run|drill|brief|without|install|accept-\w+|yes|\w+-cluster)\b|preflight|kp2pcm\/cluster).*/gm;
     const named = plainPlans.flatMap(
       ({ plan }) =>
         (getGeneratedFileText(plan, 'MIGRATION.md') + getGeneratedFileText(plan, 'RUNBOOK.md')).match(

@@ -2,6 +2,7 @@ import { execFileSync } from 'node:child_process';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
 import { afterAll, describe, expect, it } from 'vitest';
 import { getFixturePlan } from '../../docs/fixture-plans.ts';
 import { requireTool } from '../../require-tool.ts';
@@ -33,9 +34,14 @@ describe.skipIf(!ready)('the VIPs of an instance that follows a database', () =>
       '-O',
       file,
     );
-    runWithCibFile('pcs', '-f', file, 'resource', 'create', 'redis', 'ocf:pacemaker:Stateful', 'promotable');
-    for (const { step, argv } of getFixturePlan('companion/follows-database').commands)
-      if (step === 'configure') runWithCibFile('pcs', '-f', file, ...argv.slice(1));
+    const commands = [
+      ['pcs', 'resource', 'create', 'redis', 'ocf:pacemaker:Stateful', 'promotable'],
+      ...getFixturePlan('companion/follows-database')
+        .commands.filter(({ step }) => step === 'configure')
+        .map(({ argv }) => argv),
+    ];
+    const runCommands = fileURLToPath(new URL('../targets/run-commands.py', import.meta.url));
+    execFileSync('/usr/bin/python3', [runCommands, file], { input: JSON.stringify(commands), stdio: 'pipe' });
     const setNodeAttribute = (node: string, name: string, value: string) =>
       runWithCibFile('crm_attribute', '--node', node, '--name', name, '--update', value);
     for (const node of [primary, other]) setNodeAttribute(node, 'ethmonitor_eth0', '1');

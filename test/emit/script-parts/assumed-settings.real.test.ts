@@ -4,10 +4,10 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
 import { renderAssumedSettingsFunction } from '../../../src/emit/scripts/assumed-settings.ts';
-import { translate } from '../../../src/pipeline/run-stages.ts';
 import type { Plan } from '../../../src/plan/plan.ts';
 import { getScriptPart } from '../../../templates/scripts/index.ts';
-import { buildTranslateInputForFixture, translatedCases } from '../../fixtures.ts';
+import { getFixturePlan } from '../../docs/fixture-plans.ts';
+import { translatedCases } from '../../fixtures.ts';
 import { planNodes, translateSingleFile } from '../../memory-tree.ts';
 import { type InstanceOptions, renderVrrpInstance, renderVrrpPair } from '../../vrrp-instance.ts';
 
@@ -191,11 +191,11 @@ it('migrate.sh and kp2pcm agree on which keywords of keepalived.conf preflight c
 
 it('preflight finds no difference between the keepalived.conf of a fixture and the plan made from it', () => {
   const results = translatedCases.flatMap((fixture) => {
-    const { plan } = translate(buildTranslateInputForFixture(fixture));
-    return (plan?.nodes ?? []).flatMap(({ name, file = '' }) => {
+    const plan = getFixturePlan(fixture.name);
+    return plan.nodes.flatMap(({ name, file = '' }) => {
       const path = join(fixture.folder, file);
       // An absolute include would refer to the machine that runs this test.
-      if (!plan || file === '' || /^[^#!\n]*include\w? +"?\//m.test(readFileSync(path, 'utf8'))) return [];
+      if (file === '' || /^[^#!\n]*include\w? +"?\//m.test(readFileSync(path, 'utf8'))) return [];
       return { node: `${fixture.name} ${name}`, lines: compareFileWithPlan(plan, name, path) };
     });
   });

@@ -9,7 +9,8 @@ import { renderCibXml } from '../../../src/emit/targets/cib.ts';
 import type { AddressForm } from '../../../src/plan/contents.ts';
 import type { Plan } from '../../../src/plan/plan.ts';
 import { parseKp2pcmYaml } from '../../companion/companion-of.ts';
-import { fixturePlans } from '../../docs/fixture-plans.ts';
+import { getFixturePlan } from '../../docs/fixture-plans.ts';
+import { translatedCases } from '../../fixtures.ts';
 import { planNodes } from '../../memory-tree.ts';
 import { requireTool } from '../../require-tool.ts';
 import { renderVrrpInstance, renderVrrpPair } from '../../vrrp-instance.ts';
@@ -79,7 +80,9 @@ describe.skipIf(!requireTool('python3'))('merge-plans.py, which updates the CIB 
 
   it('produces the configuration of the new plan, whatever the old plan was', () => {
     // Test only every fourth fixture, because testing all of them takes about 15 seconds.
-    const plans = [...fixturePlans].filter((_, index) => index % 4 === 0);
+    const plans = translatedCases
+      .filter((_, index) => index % 4 === 0)
+      .map(({ name }) => [name, getFixturePlan(name)] as const);
     for (const [index, [name, plan]] of plans.entries()) {
       const [previousName, before] = plans.at(index - 1) ?? [name, plan];
       expect(normaliseCib(runMergePlansScript(before, plan).cib), `${previousName} to ${name}`).toEqual(

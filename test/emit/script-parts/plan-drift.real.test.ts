@@ -302,10 +302,10 @@ describe.skipIf(!ready)('check.sh', () => {
   });
 
   it.runIf(runsEverything)('has no complaint about any fixture as it was migrated', async () => {
-    const { fixturePlans } = await import('../../docs/fixture-plans.ts');
+    const { getFixturePlans } = await import('../../docs/fixture-plans.ts');
     const { plainPlans } = await import('../plain/plain-plans.ts');
     for (const [name, fixturePlan] of [
-      ...fixturePlans,
+      ...getFixturePlans(),
       ...plainPlans.map((one) => [one.name, one.plan] as const),
     ]) {
       // cib.xml has no constraints on a clone that the user has created.

@@ -4,7 +4,7 @@ import { expect, it } from 'vitest';
 import { scriptNames, selectLibraryFilesForScript } from '../../../src/emit/scripts/parts.ts';
 import { renderMigrationScripts } from '../../../src/emit/scripts/scripts.ts';
 import { getScriptPart, scriptParts } from '../../../templates/scripts/index.ts';
-import { fixturePlans } from '../../docs/fixture-plans.ts';
+import { getFixturePlans } from '../../docs/fixture-plans.ts';
 import { planNodes } from '../../memory-tree.ts';
 import { renderVrrpPair } from '../../vrrp-instance.ts';
 import { conditionalCalls, unreachedCalls } from './script-dependencies.ts';
@@ -63,7 +63,7 @@ const options = [
   { quorumDevice: 'qnetd', fencing: 'watchdog' },
 ];
 const plans = [
-  ...fixturePlans,
+  ...getFixturePlans(),
   ...options.map((chosen) => [JSON.stringify(chosen), planNodes(renderVrrpPair({}), chosen).plan]),
 ];
 

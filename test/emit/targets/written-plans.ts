@@ -1,12 +1,12 @@
 import { emitTarget } from '../../../src/emit/targets/target.ts';
 import type { Plan } from '../../../src/plan/plan.ts';
-import { fixturePlans } from '../../docs/fixture-plans.ts';
+import { getFixturePlans } from '../../docs/fixture-plans.ts';
 import { samplePlans } from '../sample-plans.ts';
 
 /** All sample plans and fixture plans, each with its name. */
 export const allPlans: readonly (readonly [name: string, plan: Plan])[] = [
   ...Object.entries(samplePlans).map(([name, plan]) => [`sample ${name}`, plan] as const),
-  ...fixturePlans,
+  ...getFixturePlans(),
 ];
 
 /** Renders a plan in a target format. Throws if the format cannot represent the plan. */
