@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { runsEverything } from '../all-inputs.ts';
 import { cases, runCliOnFixture } from '../fixtures.ts';
 import { renderVrrpInstance } from '../vrrp-instance.ts';
 
@@ -157,8 +158,8 @@ describe('the built kp2pcm command', () => {
 });
 
 describe.skipIf(process.platform !== 'linux')('the built kp2pcm command on other Node.js releases', () => {
-  // Test the oldest Node.js version that package.json allows, and the latest release.
-  it.each(['18', 'latest'])(
+  // Test the oldest Node.js version that package.json allows. KP2PCM_ALL adds the latest release.
+  it.each(runsEverything ? ['18', 'latest'] : ['18'])(
     'prints the same plans on Node.js %s',
     async (release) => {
       const program = `node-linux-${process.arch}`;

@@ -77,10 +77,11 @@ const isSlow = ({ input: { nodes, files } }: Subject) =>
 /** The corpus has some files twice: for one node, and for the two nodes that their `@id` lines name. */
 const filesWithPair = new Set(corpusCases.flatMap(({ name, files }) => (name.includes(' @') ? files : [])));
 
-const testCases = toNamedTestCases([
-  ...fixtureSubjects,
-  ...corpusCases.filter((one) => runsEverything || !(isSlow(one) || filesWithPair.has(one.name))),
-]);
+const corpusSample = corpusCases
+  .filter((one) => !(isSlow(one) || filesWithPair.has(one.name)))
+  .filter((_, index) => index % 8 === 0);
+
+const testCases = toNamedTestCases([...fixtureSubjects, ...(runsEverything ? corpusCases : corpusSample)]);
 
 it.each(testCases)(
   'the report of %s has every warning once with its place and remedy, only links that work, and no password',

@@ -14,22 +14,27 @@ afterAll(() => {
 /** Matches the commands whose failure does no harm, so that the scripts continue. */
 const optionalCommand = /: (?:systemctl (?:reset-failed|mask)|nft|pkill -CONT) /;
 
+/** Returns the program of a call, with the subcommand of pcs and systemctl. Each kill is a kind of its own. */
+const getKind = (call: string): string => /: ((?:pcs|systemctl) \S+|(?!pkill)\w+)/.exec(call)?.[1] ?? call;
+
 /**
- * Lists the changing commands of the last run. Without KP2PCM_ALL, a command that runs on both nodes is listed only for
- * lb2, where its failure leaves the nodes in different states.
+ * Lists the changing commands of the last run. Without KP2PCM_ALL, it lists only the first command of each kind. If that
+ * runs on both nodes, it is listed only for lb2, where its failure leaves the nodes in different states.
  */
 function listCommandsToFail(world: PlainWorld) {
   const calls = world.listChanges().filter((call) => !optionalCommand.test(call));
   const isRepeatedOnLb2 = (call: string) =>
     calls.some((other) => other !== call && other.replace('lb2:', 'lb1:') === call) &&
     !call.includes('pkill');
-  return calls
-    .map((call, index) => {
-      const turn = calls.slice(0, index + 1).filter((other) => other === call).length;
-      const title = `${call.replaceAll(world.stateDirectory, 'STATE').slice(0, 100)}${turn > 1 ? ` (call ${turn})` : ''}`;
-      return [title, call, turn] as const;
-    })
-    .filter(([, call]) => runsEverything || !isRepeatedOnLb2(call));
+  const all = calls.map((call, index) => {
+    const turn = calls.slice(0, index + 1).filter((other) => other === call).length;
+    const title = `${call.replaceAll(world.stateDirectory, 'STATE').slice(0, 100)}${turn > 1 ? ` (call ${turn})` : ''}`;
+    return [title, call, turn] as const;
+  });
+  if (runsEverything) return all;
+  const candidates = all.filter(([, call]) => !isRepeatedOnLb2(call));
+  const kinds = candidates.map(([, call]) => getKind(call));
+  return candidates.filter(([, call], index) => kinds.indexOf(getKind(call)) === index);
 }
 
 /** Runs rollback.sh without a fault, and checks that it restores the state from before the migration. */

@@ -1,6 +1,7 @@
 import { existsSync } from 'node:fs';
 import { afterEach, describe, expect, it } from 'vitest';
 import type { Plan } from '../../../src/plan/plan.ts';
+import { runsEverything } from '../../all-inputs.ts';
 import { samplePlans } from '../sample-plans.ts';
 import { StubWorld } from '../worlds/stub-world.ts';
 
@@ -131,7 +132,9 @@ describe('migrate.sh', () => {
       expect(text).not.toContain('s3cr3t');
   });
 
-  it.each(Object.keys(samplePlans))('--dry-run prints the pcs commands and changes nothing: %s', (name) => {
+  const dryRunPlans = runsEverything ? Object.keys(samplePlans) : ['pair', 'related', 'hostile strings'];
+
+  it.each(dryRunPlans)('--dry-run prints the pcs commands and changes nothing: %s', (name) => {
     const { world, plan } = createSimulatedNodes(name);
     const { status, output } = world.runScript('migrate.sh', ['--dry-run']);
     expect(status).toBe(0);
