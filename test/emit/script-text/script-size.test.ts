@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest';
+import { emitArtefacts } from '../../../src/emit/artefacts.ts';
 import { renderMigrationScripts } from '../../../src/emit/scripts/scripts.ts';
 import type { Plan } from '../../../src/plan/plan.ts';
 import { getFixturePlan } from '../../docs/fixture-plans.ts';
@@ -15,6 +16,16 @@ const renderPlanSpecificSection = (plan: Plan) =>
     /^\n# The plan assumes these settings[\s\S]*?^\}\n/m,
     '',
   );
+
+it('the whole migrate.sh of a bare pair has at most 6,500 lines', () => {
+  expect(countLines(renderMigrateScript(planNodes(renderVrrpPair()).plan))).toBeLessThanOrEqual(6500);
+});
+
+it('the whole plain migrate.sh in the output directory of a bare pair has at most 479 lines', () => {
+  const artefacts = emitArtefacts(planNodes(renderVrrpPair(), { plain: true }).plan);
+  const script = artefacts.find(({ name }) => name === 'migrate.sh');
+  expect(script && countLines(script.text)).toBeLessThanOrEqual(479);
+});
 
 it('the plan-specific part of migrate.sh has at most 137 lines for the HAProxy pair', () => {
   expect(countLines(renderPlanSpecificSection(getFixturePlan('start/haproxy-pair')))).toBeLessThanOrEqual(
