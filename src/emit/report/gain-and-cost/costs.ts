@@ -58,9 +58,12 @@ function listSlowerEvents(plan: Plan): Point[] {
   ].filter(({ movesVips, pacemakerMs }) => movesVips && pacemakerMs > 0);
   const preemption = formatDowntime(Math.max(0, ...preemptions.map(({ pacemakerMs }) => pacemakerMs)));
   const deviceTime = plan.cluster.fencing === 'devices' ? ' plus the time of the fencing device,' : '';
+  // Keepalived needs its time only at worst, but the vote of a quorum device always does.
+  const isDeathSlower =
+    death.pacemakerMs - death.keepalivedMs >= (plan.cluster.quorumDevice ? 50 : negligibleMs);
   return [
     ...pointIf(
-      death.movesVips && (deviceTime !== '' || death.pacemakerMs >= death.keepalivedMs + negligibleMs),
+      death.movesVips && (deviceTime !== '' || isDeathSlower),
       death.pacemakerMs > death.keepalivedMs
         ? `failover +${formatSeconds(death.pacemakerMs - death.keepalivedMs)}`
         : 'failover waits for fencing',
