@@ -129,12 +129,15 @@ function ResourceGroupBox({ plan, instance, node, step, marked }: SlotProps) {
   const [before, after] = [keepalived.nodes.includes(node), pacemaker.nodes.includes(node)];
   const isHere = before || after;
   const differenceLabel = before === after ? '' : before ? 'only with Keepalived' : 'only with Pacemaker';
+  // Where both products run the group, the box shows the state with Pacemaker.
+  const isSplit = isHere && (after ? pacemaker : keepalived).nodes.length > 1;
+  const label = [isSplit ? 'split brain' : '', differenceLabel].filter((part) => part !== '').join(', ');
   const more = instance.addresses.length - shownAddresses;
   const isMarked = ({ address }: { readonly address: string }) => marked?.addresses.has(address) ?? false;
   const shown = [...instance.addresses].sort((a, b) => Number(isMarked(b)) - Number(isMarked(a)));
   return (
-    <div class={isHere ? `slot here ${differenceLabel && 'differs'}` : 'slot'}>
-      <strong>{instance.group}</strong> {differenceLabel && <em>{differenceLabel}</em>}
+    <div class={isHere ? `slot ${isSplit ? 'split' : `here ${differenceLabel && 'differs'}`}` : 'slot'}>
+      <strong>{instance.group}</strong> {label && <em>{label}</em>}
       {isHere &&
         shown.slice(0, shownAddresses).map((address) => (
           <div key={`${address.resource} ${address.address}`} class={isMarked(address) ? marked?.as : ''}>

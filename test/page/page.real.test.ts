@@ -110,10 +110,15 @@ describe.skipIf(!ready)('the web page in Chromium', () => {
     const open = await openExample();
     await open.click('button', 'Separate the nodes');
     await open.waitForText('Pacemaker runs the VIPs on lb1 and lb2 at the same time (split brain)');
+    const listBoxes = (selector: string) =>
+      open.page.$$eval(selector, (boxes) => boxes.map((box) => box.querySelector('em')?.textContent ?? ''));
+    expect(await listBoxes('.slot.here')).toEqual([]);
+    expect(await listBoxes('.slot.split')).toEqual(['split brain', 'split brain']);
     await (await open.page.waitForSelector('summary::-p-text(Options)'))?.click();
     await open.type('Quorum device', 'qnetd');
     await open.waitForText('Pacemaker keeps the VIPs on lb1: lb1 has 1150, lb2 has no quorum.');
     await open.waitForText('Keepalived runs the VIPs on lb1 and lb2 at the same time (split brain)');
+    expect(await listBoxes('.slot.split')).toEqual(['split brain, only with Keepalived']);
     await open.waitForText('--quorum-device=qnetd');
     await open.click('button', 'Restore contact');
     await open.click('button', 'Disconnect the quorum device');
