@@ -1,5 +1,6 @@
 import { listLossesOfAvailability } from '../emit/report/gain-and-cost/costs.ts';
 import { chooseFirstStep, judgePlan } from '../emit/report/gain-and-cost/verdict.ts';
+import { listOpenTasks } from '../emit/report/open-tasks.ts';
 import type { Plan } from '../plan/plan.ts';
 import { describeVipChanges } from './address-changes.ts';
 import { comparePlans, describeChangedCommands, diffArtefacts } from './compare-plans.ts';
@@ -52,17 +53,24 @@ export function assessPlan(
   plan: Plan,
   earlierPlan?: Plan,
   mayBeReworded = false,
-): Pick<Comparison, 'verdict' | 'needsDecision' | 'firstStep' | 'costs' | 'warnings' | 'loadBalancing'> {
+): Pick<
+  Comparison,
+  'verdict' | 'needsDecision' | 'firstStep' | 'costs' | 'tasks' | 'warnings' | 'loadBalancing'
+> {
   const verdict = judgePlan(plan);
   const warnings = listOpenWarnings(plan, earlierPlan, mayBeReworded);
   const loadBalancing = describeLoadBalancing(plan);
   const firstStep = earlierPlan ? undefined : chooseFirstStep(plan);
   const costs = earlierPlan ? [] : listLossesOfAvailability(plan).map(({ text }) => text);
+  // The first pull request had the other tasks, and kp2pcm cannot see which of them are done.
+  const known = new Set((earlierPlan ? listOpenTasks(earlierPlan) : []).map(({ title }) => title));
+  const tasks = listOpenTasks(plan).filter(({ title }) => !known.has(title));
   return {
     verdict,
     ...(needsDecision(verdict, earlierPlan) && { needsDecision: true }),
     ...(firstStep !== undefined && { firstStep }),
     ...(costs.length > 0 && { costs }),
+    ...(tasks.length > 0 && { tasks }),
     ...(warnings.length > 0 && { warnings }),
     ...(loadBalancing !== undefined && { loadBalancing }),
   };

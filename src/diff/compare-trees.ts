@@ -1,5 +1,3 @@
-import { hasDeclinedFencing } from '../emit/report/gain-and-cost/situation.ts';
-import { isStepAboutFencing } from '../emit/report/warnings.ts';
 import { getResourceLookupTables } from '../plan/contents.ts';
 import type { Plan } from '../plan/plan.ts';
 import { escapeToSingleLine } from '../shell/quote-text.ts';
@@ -119,22 +117,16 @@ function describeNewCluster(side: Compared): Comparison {
   const first = 'The output directory is new. Read its MIGRATION.md.';
   if (!plan) return describeAddedOrRemovedDirectory(side, [first]);
   return {
-    ...describeAddedOrRemovedDirectory(side, [first, ...summarizeVipsAndManualSteps(plan)]),
+    ...describeAddedOrRemovedDirectory(side, [first, ...summarizeVips(plan)]),
     ...assessPlan(plan),
     verdictChanges: describeAcceptedWarnings(plan),
     ...describeChangedCommands({ ...plan, commands: [] }, plan),
   };
 }
 
-function summarizeVipsAndManualSteps(plan: Plan): string[] {
+function summarizeVips(plan: Plan): string[] {
   const vips = [...new Set(getResourceLookupTables(plan).addresses.map(({ address }) => address))];
-  const steps = plan.manualSteps
-    .filter((step) => !(isStepAboutFencing(step) && hasDeclinedFencing(plan)))
-    .map(({ title }) => title.replace(/\.$/, ''));
-  return [
-    ...(vips.length > 0
-      ? [`The cluster has the VIP${vips.length > 1 ? 's' : ''} ${joinWithAnd(vips)}.`]
-      : []),
-    ...(steps.length > 0 ? [`Manual steps: ${steps.join('; ')}.`] : []),
-  ];
+  return vips.length > 0
+    ? [`The cluster has the VIP${vips.length > 1 ? 's' : ''} ${joinWithAnd(vips)}.`]
+    : [];
 }

@@ -1,6 +1,7 @@
 import { type Colours, noColours } from '../diagnostics/render-human.ts';
 import { introduceAdvice, listGainsAndCostsOfAdvice } from '../emit/report/gain-and-cost/advice-text.ts';
 import type { Verdict } from '../emit/report/gain-and-cost/verdict.ts';
+import type { OpenTask } from '../emit/report/open-tasks.ts';
 import type { Advice } from '../plan/advice.ts';
 import {
   escapeInvisibleCharacters,
@@ -38,6 +39,8 @@ export interface Comparison {
   readonly firstStep?: string;
   /** Sentences about the events that cause more downtime than with Keepalived. Absent if there is an earlier plan. */
   readonly costs?: readonly string[];
+  /** The tasks of the new version's report, without its warnings and without the tasks that the earlier plan had too. */
+  readonly tasks?: readonly OpenTask[];
   /** The warnings of the new version that kp2pcm.yaml does not accept. */
   readonly warnings?: readonly OpenWarning[];
   /** Sentences about the load balancing of the new version. Absent if it has none. */
@@ -156,6 +159,7 @@ export function renderText(
     ...listSummarySentences(comparison, options),
     ...(changes || loadBalancing === undefined ? [] : [loadBalancing]),
     ...shownWarnings.map(summarizeWarning),
+    ...(changes ? [] : (comparison.tasks ?? []).map(({ title }) => `Task: ${title}.`)),
   ];
   return [notices, head, sentences, paintLines(commands), ...patches]
     .filter((lines) => lines.length > 0)
@@ -268,13 +272,16 @@ export function renderMarkdownBody(
   characters: number,
 ): string {
   const { commands, artefacts } = comparison;
-  const warnings = renderOpenWarnings(comparison.warnings ?? [], characters / 2);
+  const openItems = [
+    renderOpenWarnings(comparison.warnings ?? [], characters / 2),
+    renderOpenTasks(comparison, characters / 4),
+  ].filter((list) => list !== '');
   const summary = renderSummaryBulletList(
     comparison,
     options,
-    characters - reservedCharacters - warnings.length,
+    characters - reservedCharacters - openItems.join('\n').length,
   );
-  const items = warnings === '' ? summary : `${summary}\n${warnings}`;
+  const items = [summary, ...openItems].join('\n');
   const shownCommands = takeLinesThatFit(
     explainCommands(comparison),
     Math.min((characters * 2) / 3, characters - reservedCharacters - items.length),
@@ -286,7 +293,6 @@ export function renderMarkdownBody(
   const list = renderCollapsedBlock(
     `${commands.length} ${isNew ? 'commands define the cluster' : 'changed commands'}`,
     `${[...shownCommands, ...more].join('\n')}\n`,
-    isNew,
   );
   const parts = [items, ...(commands.length > 0 ? [list] : [])];
   let room = characters - parts.join('').length;
@@ -299,6 +305,16 @@ export function renderMarkdownBody(
     room -= part.length + 1;
   }
   return parts.join('\n');
+}
+
+/** Renders the tasks with their instructions, or only their titles if more does not fit. */
+function renderOpenTasks({ tasks = [], changes }: Comparison, characters: number): string {
+  if (tasks.length === 0) return '';
+  const heading = `**${changes ? 'New' : 'Open'} tasks** of MIGRATION.md:\n\n`;
+  const room = characters - heading.length;
+  const explained = tasks.map(({ title, instruction }) => renderListItem(`${title}. ${instruction}`));
+  const titles = tasks.map(({ title }) => renderListItem(`${title}.`));
+  return `${heading}${(explained.join('\n').length < room ? explained : keepFirstItems(titles, room)).join('\n')}\n`;
 }
 
 /** Puts the purpose of each command above it as a comment, unless the command before it has the same purpose. */
@@ -330,8 +346,8 @@ function renderSummaryBulletList(comparison: Comparison, options: RenderOptions,
   return `${[...head, ...sentences].join('\n')}\n`;
 }
 
-function renderCollapsedBlock(title: string, text: string, isOpen = false): string {
-  return `<details${isOpen ? ' open' : ''}><summary>${title}</summary>\n\n${renderCodeBlock('diff', text)}\n</details>\n`;
+function renderCollapsedBlock(title: string, text: string): string {
+  return `<details><summary>${title}</summary>\n\n${renderCodeBlock('diff', text)}\n</details>\n`;
 }
 
 function renderCodeBlock(language: string, text: string): string {

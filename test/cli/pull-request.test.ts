@@ -161,7 +161,7 @@ describe('the comment', () => {
     expect(comment).toMatch(/^<!-- kp2pcm -->\n\*\*Verdict: do not migrate yet: a failover is lost\.\*\*/);
     const [command] =
       /pcs resource create vip.*/.exec(read('new/out/migrate-plan.txt').replace(/\\\n +/g, '')) ?? [];
-    expect(comment.split('<details open>')[1]).toContain(`+ ${command}\n`);
+    expect(comment.split('<details>')[1]).toContain(`+ ${command}\n`);
   });
 
   it('says in its summary that a service restarts, but not if nothing does', async () => {

@@ -220,7 +220,7 @@ const describeStep = ({ title, instruction, from }: ManualStep) => ({
 });
 
 /** Collects what the administrator must prepare, and where the scripts run. */
-function buildProcedure(plan: Plan, hasStepForData: boolean) {
+export function buildProcedure(plan: Plan, hasStepForData: boolean) {
   const { nodes, secrets } = plan;
   const { steps, ...preparation } = arrangePreparation(removeWarningsFromSteps(plan));
   const [obstacle] = listRehearsalObstacles(plan);
@@ -277,7 +277,7 @@ function listDifferences(plan: Plan, hasNotifySection: boolean, hasDeviations: b
 }
 
 /** Collects the decisions and manual tasks that the report lists for the administrator. */
-function listDecisionsForAdministrator(plan: Plan) {
+export function listDecisionsForAdministrator(plan: Plan) {
   const steps = removeWarningsFromSteps(plan);
   const manual = groupDirectivesByReason(findManualWorkWithoutInstructions(plan), 'manual');
   const stepsAfter = [

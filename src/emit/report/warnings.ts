@@ -6,7 +6,7 @@ import { createPlaceFormatter } from './places.ts';
 
 const fencingCode = 'KP303';
 
-export const isStepAboutFencing = ({ title }: ManualStep): boolean => title === 'Decide on fencing';
+const isStepAboutFencing = ({ title }: ManualStep): boolean => title === 'Decide on fencing';
 
 /** Returns the warnings of a plan. A plan of kp2pcm 0.4.0 or earlier has only the existing problems, without codes. */
 function listWarnings({ warnings, faults = [] }: Plan): readonly PlanWarning[] {
