@@ -73,14 +73,16 @@ export async function runCli(argv: readonly string[], io: CliIo): Promise<number
             colours: chooseColours(io.stdout, io, presentation),
             readOnce: createCachingFileReader(io),
           });
-    const { diagnostics = [], output, remark, exitCode } = result;
+    const { diagnostics = [], output, opening, remark, exitCode } = result;
     // On a terminal, print the command's output before the warnings and errors. If a long script came last, it would
     // scroll them off the screen.
     if (output && io.stdout.isTTY) io.stdout.write(output);
     const messages = renderDiagnostics(result, presentation, io);
+    if (opening !== undefined && presentation.diagnostics === 'human')
+      io.stderr.write(messages === '' ? opening : `${opening}\n`);
     if (messages !== '') io.stderr.write(messages);
     if (output && !io.stdout.isTTY) io.stdout.write(output);
-    // The remark may say that the output is complete. A failed write to a file has ended the process by now.
+    // The remark may advise running the output. A failed write to a file has ended the process by now.
     if (remark !== undefined && presentation.diagnostics === 'human') io.stderr.write(remark);
     const { failOn } = parsed.kind === 'run' ? parsed.invocation.options : {};
     const hasFailingMessage = diagnostics.some(

@@ -63,6 +63,8 @@ export interface CommandResult {
   readonly exitCode: number;
   /** The text for standard output. */
   readonly output?: string;
+  /** A first line for human readers, printed on standard error before the messages. */
+  readonly opening?: string;
   /** A closing text for human readers, printed on standard error after the messages. */
   readonly remark?: string;
   /** The messages for standard error. */

@@ -79,11 +79,9 @@ function reportMissingPeerConfigs(
       'The scripts assume ' +
       `${placeholderNodes.length === 1 ? 'one peer' : `${placeholderNodes.length} peers`} (${names}) with ` +
       (master
-        ? 'a slightly lower priority in each instance that has state MASTER in this file, ' +
-          'and with the same priority in the others. '
+        ? `a slightly lower priority${configuration.instances.length > 1 ? ' where this file has state MASTER, and the same priority elsewhere' : ''}. `
         : 'the same priority as this node. ') +
-      'migrate.sh asks for the real names, or takes them from --peer NAME. A plain script takes the names ' +
-      'as its arguments. Both stop if the file of a peer does not match these assumptions.',
+      'migrate.sh stops if that is wrong.',
     at: first?.directive.directive.span,
     help: 'give the files of all nodes: kp2pcm lb1=lb1.conf lb2=lb2.conf',
   });

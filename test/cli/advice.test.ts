@@ -43,11 +43,12 @@ describe('the advice of the verdict', () => {
       expect(words.join(' ')).toBe(
         '--cluster-name=web --quorum-device witness --manage-services -o out lb1/ lb2/',
       );
-      expect(stderr).toMatch(/Gain: Pacemaker starts and monitors nginx/);
+      expect(stderr).not.toMatch(/Gain:|Cost:/);
+      expect(readText('out', 'MIGRATION.md')).toMatch(/Gain: Pacemaker starts and monitors nginx/);
       expect(stderr).toContain('worth it if you need protection from split brain or a cluster that recovers');
       const followed = await kp2pcm(words);
       expect(followed.stderr).toContain('Verdict: the migration is worth it');
-      expect(followed.stderr).not.toContain('Gain:');
+      expect(followed.stderr).not.toContain('gains and costs');
       expect(before).toEqual(expect.arrayContaining(listCodes(readPlan('out'))));
     },
   );
@@ -95,8 +96,9 @@ describe('the advice of the verdict', () => {
   it('names the new failback of a check that stopped Keepalived, before and after it is followed', async () => {
     writePair(classic);
     const { stderr } = await kp2pcm(['-o', 'out', ...nodes]);
+    const before = readText('out', 'MIGRATION.md');
     await kp2pcm(findAdvisedArguments(stderr));
-    for (const text of [stderr, readText('out', 'MIGRATION.md')]) expect(text).toContain('now fail back');
+    for (const text of [before, readText('out', 'MIGRATION.md')]) expect(text).toContain('now fail back');
   });
 
   it('has the recorded command in the comment on a pull request', async () => {

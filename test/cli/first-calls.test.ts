@@ -1,4 +1,4 @@
-import { readdirSync } from 'node:fs';
+import { readdirSync, readFileSync } from 'node:fs';
 import { beforeEach, describe, expect, it } from 'vitest';
 import { buildSampleKeepalivedConf, useTemporaryDirectory } from './cli-run.ts';
 
@@ -14,11 +14,27 @@ beforeEach(() =>
 );
 
 describe('after migrate.sh, the terminal', () => {
+  it('has at most 200 words for an ordinary file: the success, the warnings, the verdict and one step', async () => {
+    const sample = readFileSync(
+      new URL('../../fixtures/start/haproxy-pair/lb1.conf', import.meta.url),
+      'utf8',
+    );
+    for (const text of [sample, sample.replace('/usr/bin/killall -0 haproxy', '/etc/keepalived/check.sh')]) {
+      write({ 'keepalived.conf': text });
+      const { stderr } = await run('keepalived.conf');
+      expect(stderr.trim().split(/\s+/).length).toBeLessThanOrEqual(200);
+      expect(stderr).toMatch(
+        /^The configuration is translated\.\n.*KP202.*KP303.*\nVerdict: .*\nNext: [^\n]* --install\n$/s,
+      );
+    }
+  });
+
   it('names the lines to read, the commands, and --plain, whose script takes the named arguments', async () => {
     const { stdout, stderr } = await run('keepalived.conf');
-    expect(stderr).toMatch(/The script is complete\..*--step preflight.*add --plain\.\n$/s);
-    expect(stdout.split('\n')[Number(/lines 1 to (\d+)/.exec(stderr)?.[1])]).toMatch(/^# Below this line/);
+    expect(stdout.split('\n')[Number(/first (\d+) lines/.exec(stderr)?.[1])]).toMatch(/^# Below this line/);
     const plain = await run('--plain keepalived.conf');
+    const [short, full] = [plain.stdout, stdout].map((script) => script.match(/\n/g)?.length);
+    expect(stderr).toContain(`With --plain, the script has ${short} lines instead of ${full}.`);
     expect(plain.stdout.length).toBeLessThan(stdout.length / 3);
     expect(plain.stdout).toContain(`usage: bash $0 ${/bash migrate.sh (.*) \(/.exec(plain.stderr)?.[1]}"`);
   });
@@ -33,7 +49,7 @@ describe('after migrate.sh, the terminal', () => {
     write({
       'keepalived.conf': buildSampleKeepalivedConf(150, 'notify_fault "/bin/systemctl stop keepalived"\n'),
     });
-    expect((await run('keepalived.conf')).stderr).toContain('but act on the verdict before you run it');
+    expect((await run('keepalived.conf')).stderr).toMatch(/\nNext: .*\. Do not run the script yet\.\n$/);
   });
 });
 

@@ -126,7 +126,7 @@ describe('standard error', () => {
   it('has the verdict even if there is no message', async () => {
     const { stderr } = await translatePair({}, '--fencing', 'none');
     expect(stderr).toMatch(
-      /^Verdict: as configured, the migration gains almost nothing\.\nWith .*\n(?: {2}.*\n)+Next: read the report .*\n\nThe script is complete\./,
+      /^The configuration is translated\.\n\nVerdict: as configured, the migration gains almost nothing\.\nThe report .* advises --quorum-device HOST\.\n/,
     );
   });
 

@@ -102,9 +102,9 @@ describe('the facts of the nodes', () => {
   it('keep a compiled program from counting as an unread script', async () => {
     for (const programs of [[], ['/opt/tool']]) {
       writePair(workplace, ['/opt/tool'], () => ({ programs }));
-      expect(/provisional.*review them yourself/.test((await workplace.kp2pcm(pair)).stderr)).toBe(
-        programs.length === 0,
-      );
+      expect(
+        /provisional.*review them yourself/.test((await workplace.kp2pcm(['--emit', 'pcs', ...pair])).stderr),
+      ).toBe(programs.length === 0);
     }
   });
 

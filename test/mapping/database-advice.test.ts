@@ -15,7 +15,7 @@ it('the verdict advises a quorum device for a database pair, with the time that 
   const advised = planNodes(renderVrrpPair(), { companion, quorumDevice: 'vote' }).plan;
   const text = formatVerdictAndNextStep(plan, 'MIGRATION.md');
   expect(text).toContain('With --quorum-device HOST, a dead primary is replaced sooner.');
-  expect(text).toContain(
+  expect(plan.advice?.gains.join()).toContain(
     `costs up to ${formatSeconds(estimateFailoverWithFencingDelayMs(advised))} instead of`,
   );
   expect(advised.advice).toBeUndefined();

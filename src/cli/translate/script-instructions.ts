@@ -1,41 +1,49 @@
 import type { Diagnostic } from '../../../grammar/source/diagnostic.ts';
+import { emitArtefacts } from '../../emit/artefacts.ts';
 import { reportFeaturesUnsupportedInPlainMode } from '../../emit/plain/refusals.ts';
-import { judgePlan, listOpenRisks } from '../../emit/report/gain-and-cost/verdict.ts';
+import { nameUnseenInput } from '../../emit/report/gain-and-cost/unseen-input.ts';
+import { chooseFirstStep, judgePlan, listOpenRisks } from '../../emit/report/gain-and-cost/verdict.ts';
+import { isMissingInclude } from '../../emit/report/outcomes.ts';
 import type { Plan } from '../../plan/plan.ts';
+import type { PcsDialect } from '../../plan/translate-options.ts';
 
 /**
- * Returns the lines that follow a migrate.sh on standard output. Without them, the warnings and the verdict look as if
- * the command had failed.
+ * Returns the lines that follow a migrate.sh on standard output. A new user reads them first, so they have only the
+ * verdict and one next step. The report has the reasons.
  */
-export function explainPrintedScript(script: string, plan: Plan, diagnostics: readonly Diagnostic[]): string {
-  if (judgePlan(plan).level === 'stay')
-    return '\nThe script is complete, but do not run it: see the verdict.\n';
-  const condition = listOpenRisks(plan).length > 0 ? ', but act on the verdict before you run it' : '';
-  const steps = plan.plain ? listStepsForPlainScript(plan) : listStepsForFullScript(script);
-  const offersPlain = !plan.plain && reportFeaturesUnsupportedInPlainMode(plan, diagnostics).length === 0;
+export function explainPrintedScript(
+  script: string,
+  plan: Plan,
+  diagnostics: readonly Diagnostic[],
+  pcs: PcsDialect | undefined,
+): string {
+  const { level, text, provisional, advice } = judgePlan(plan);
+  const advised = advice ? `, and advises ${advice.options.join(' ')}` : '';
+  const offersPlain =
+    level !== 'stay' && !plan.plain && reportFeaturesUnsupportedInPlainMode(plan, diagnostics).length === 0;
+  const [plain] = offersPlain ? emitArtefacts({ ...plan, plain: true }, ['migrate.sh'], pcs) : [];
+  const countLines = (code: string): number => code.split('\n').length - 1;
   return [
     '',
-    `The script is complete${condition}. If you have saved it as migrate.sh:`,
-    ...steps.map((step, index) => `  ${index + 1}. ${step}`),
-    ...(offersPlain ? ['For a much shorter script that you can read in full, add --plain.'] : []),
+    `Verdict: ${text}.`,
+    ...(provisional ? [`This is provisional: kp2pcm has not read ${nameUnseenInput(plan)}.`] : []),
+    `The report (--emit report) has the gains and costs${advised}.`,
+    ...(plain
+      ? [`With --plain, the script has ${countLines(plain.text)} lines instead of ${countLines(script)}.`]
+      : []),
+    `Next: ${level === 'stay' ? 'read the report. Do not run the script.' : chooseNextStep(script, plan)}`,
     '',
   ].join('\n');
 }
 
-function listStepsForFullScript(script: string): string[] {
-  const pageLength = script.split('\n').findIndex((line) => line.startsWith('# Below this line'));
-  return [
-    `Read its first page, lines 1 to ${pageLength}. The rest is fixed code of kp2pcm.`,
-    'Copy it to a node, and check the nodes as root: bash migrate.sh --step preflight',
-    'Migrate: bash migrate.sh (it asks first, and writes rollback.sh)',
-  ];
-}
-
-function listStepsForPlainScript({ nodes }: Plan): string[] {
-  const names = nodes.flatMap(({ variable }) => variable ?? []);
+function chooseNextStep(script: string, plan: Plan): string {
+  if (listOpenRisks(plan).length > 0 || plan.fates.some(isMissingInclude))
+    return `${chooseFirstStep(plan)}. Do not run the script yet.`;
+  if (!plan.plain) {
+    const pageLength = script.split('\n').findIndex((line) => line.startsWith('# Below this line'));
+    return `read the script’s first ${pageLength} lines, and run it as root on a node: bash migrate.sh --install`;
+  }
+  const names = plan.nodes.flatMap(({ variable }) => variable ?? []);
   const hint = names.length > 0 ? ' (with the real names of the nodes)' : '';
-  return [
-    'Read its numbered steps. The appendices have the functions that they use.',
-    `Copy it to a node, and run it as root: ${['bash migrate.sh', ...names].join(' ')}${hint}`,
-  ];
+  return `read the script’s numbered steps, and run it as root on a node: ${['bash migrate.sh', ...names].join(' ')}${hint}`;
 }

@@ -155,6 +155,15 @@ function reportInexactTranslation({ inexact }: Plan): Diagnostic[] {
 /** Prints the file that --emit selects. */
 function printOneGeneratedFile(plan: Plan, session: Session, messages: readonly Diagnostic[]): CommandResult {
   const { emit = 'migrate.sh', pcs } = session.options;
+  const wanted = generatedFileNames.filter((name) => name === emit);
+  const [file] = emitArtefacts(plan, wanted, pcs);
+  if (file?.name === 'migrate.sh')
+    return {
+      ...toCommandResult(file.text),
+      // Without this line, the warnings that follow would look as if the command had failed.
+      opening: 'The configuration is translated.\n',
+      remark: explainPrintedScript(file.text, plan, messages, pcs),
+    };
   const reportName =
     emit === 'MIGRATION.md' ? 'the report' : 'the report (add --emit report, or -o DIRECTORY)';
   const remark = formatVerdictAndNextStep(adaptAdviceToCommandLine(plan, session), reportName);
@@ -163,10 +172,7 @@ function printOneGeneratedFile(plan: Plan, session: Session, messages: readonly 
     const { value, diagnostics } = emitTarget(plan, target, pcs);
     return { ...toCommandResult(value), diagnostics, ...(value !== undefined && { remark }) };
   }
-  const wanted = generatedFileNames.filter((name) => name === emit);
-  const [file] = emitArtefacts(plan, wanted, pcs);
-  const instructions = file?.name === 'migrate.sh' ? explainPrintedScript(file.text, plan, messages) : '';
-  return { ...toCommandResult(file?.text), remark: remark + instructions };
+  return { ...toCommandResult(file?.text), remark };
 }
 
 /** For `-o DIR`: writes all generated files, or none of them. */

@@ -27,7 +27,7 @@ export function warnOfMissingFencing(context: RuleContext): Diagnostic {
     detail: risk,
     help: isReplicated
       ? `${choice}; without one, two nodes can promote their copies of the data`
-      : `${choice}. If the nodes share no data, you can accept this warning in kp2pcm.yaml: accepted: [{message: KP303, reason: WHY}]`,
+      : `${choice}. Without shared data, accept this warning in kp2pcm.yaml: accepted: [{message: KP303, reason: WHY}]`,
   });
 }
 

@@ -44,8 +44,8 @@ export function listGainsAndCostsOfAdvice({ gains, costs }: Advice): string[] {
 }
 
 /** Returns an advice as lines for a terminal. */
-export function listLinesOfAdvice(advice: ShownAdvice): string[] {
-  const details = [advice.command, ...listGainsAndCostsOfAdvice(advice)];
+export function listLinesOfAdvice(advice: ShownAdvice, points = listGainsAndCostsOfAdvice(advice)): string[] {
+  const details = [advice.command, ...points];
   return [
     escapeToSingleLine(introduceAdvice(advice)),
     ...details.map((line) => `  ${escapeToSingleLine(line)}`),

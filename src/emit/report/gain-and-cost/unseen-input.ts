@@ -10,6 +10,17 @@ const maxNamedScripts = 10;
 export function explainProvisionalVerdict(plan: Plan): string | undefined {
   if (lacksFactsForVerdict(plan))
     return 'An earlier release wrote this plan, and did not record all that the verdict needs. Run kp2pcm regenerate.';
+  const unseen = nameUnseenInput(plan);
+  if (unseen === '') return undefined;
+  const remedy =
+    plan.isCollected && plan.nodes.every(({ file }) => file !== undefined)
+      ? 'The collected directories lack these files, so review them yourself.'
+      : 'Fetch the files with kp2pcm collect HOST…, and translate its directories.';
+  return `kp2pcm has not read ${unseen}. ${remedy}`;
+}
+
+/** Returns a phrase such as "/opt/check and the configuration of node2", or '' if kp2pcm has seen all its input. */
+export function nameUnseenInput(plan: Plan): string {
   const paths = plan.unreadScripts ?? [];
   const assumed = plan.nodes.filter(({ file }) => file === undefined).map(({ name }) => name);
   const unseen = [
@@ -18,12 +29,7 @@ export function explainProvisionalVerdict(plan: Plan): string | undefined {
     ...(plan.fates.some(isMissingInclude) ? ['some included files'] : []),
     ...(assumed.length > 0 ? [`the configuration of ${assumed.join(', ')}`] : []),
   ];
-  if (unseen.length === 0) return undefined;
-  const remedy =
-    plan.isCollected && assumed.length === 0
-      ? 'The collected directories lack these files, so review them yourself.'
-      : 'Fetch the files with kp2pcm collect HOST…, and translate its directories.';
-  return escapeToSingleLine(`kp2pcm has not read ${joinWithAnd(unseen)}. ${remedy}`);
+  return escapeToSingleLine(joinWithAnd(unseen));
 }
 
 /** kp2pcm 0.5.0 did not record which scripts it had read, and earlier releases did not record their warnings. */
