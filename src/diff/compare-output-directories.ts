@@ -3,6 +3,7 @@ import { chooseFirstStep, judgePlan } from '../emit/report/gain-and-cost/verdict
 import { listOpenTasks } from '../emit/report/open-tasks.ts';
 import type { Plan } from '../plan/plan.ts';
 import { describeVipChanges } from './address-changes.ts';
+import { describeChangedScripts, listStepsAfterMerge } from './after-merge.ts';
 import { comparePlans, describeChangedCommands, diffArtefacts } from './compare-plans.ts';
 import { describeNewAndFixedConfigProblems } from './fault-changes.ts';
 import { listInterruptions } from './interruptions.ts';
@@ -29,11 +30,15 @@ export function compareBundles(before: Compared, after: Compared): Comparison {
       : before.plan;
   const planComparison = rewordedOldPlan && after.plan && describePlanChanges(rewordedOldPlan, after.plan);
   const artefacts = diffArtefacts(before.artefacts, after.artefacts);
+  const plans = before.plan && after.plan && ([before.plan, after.plan] as const);
+  const changedScripts = plans ? describeChangedScripts(...plans, mayBeReworded) : [];
+  const changes = planComparison?.changes ?? [];
   const code = [
-    ...(artefacts.length > 0 ? describeCodeChanges(before, after, planComparison?.changes ?? []) : []),
+    ...(artefacts.length > 0 ? describeCodeChanges(before, after, changes, changedScripts.length > 0) : []),
     ...(before.plan && rewordedOldPlan ? reportChangedManualSteps(before.plan, rewordedOldPlan) : []),
   ];
-  const verdictChanges = before.plan && after.plan ? describeVerdictChanges(before.plan, after.plan) : [];
+  const verdictChanges = plans ? describeVerdictChanges(...plans) : [];
+  const steps = plans ? listStepsAfterMerge(...plans, { changes, changedScripts, code }, mayBeReworded) : [];
   const plan = after.plan ?? before.plan;
   return {
     ...(plan && { cluster: getClusterNameAndNodes(plan) }),
@@ -45,6 +50,8 @@ export function compareBundles(before: Compared, after: Compared): Comparison {
     artefacts,
     ...(edited.length > 0 && { edited }),
     ...(code.length > 0 && { code }),
+    ...(changedScripts.length > 0 && { changedScripts }),
+    ...(steps.length > 0 && { stepsAfterMerge: steps }),
   };
 }
 

@@ -157,6 +157,7 @@ function listKindsOfChange(comparison: ClusterComparison): string[] {
   const areas = [
     ...(kind === 'added' ? ['new'] : kind === 'removed' ? ['removed'] : []),
     ...(changes.length > 0 ? [interruptions ? 'the plan (with a restart or downtime)' : 'the plan'] : []),
+    ...(comparison.changedScripts ? ['a check or notify script'] : []),
     ...(kind === 'changed' && verdictChanges ? ['the verdict or accepted warnings'] : []),
     ...(comparison.warnings?.some(({ isNew }) => isNew) ? ['new warnings'] : []),
     ...(code.length > 0 ? ['script code or version of kp2pcm'] : []),

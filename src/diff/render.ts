@@ -74,6 +74,10 @@ export interface Comparison {
    * migrate.sh." They also say if a different kp2pcm version wrote the new files.
    */
   readonly code?: readonly string[];
+  /** Sentences about the user's check and notify scripts that must be copied to the nodes. */
+  readonly changedScripts?: readonly string[];
+  /** What to do on a migrated cluster once the change is merged, in this order. */
+  readonly stepsAfterMerge?: readonly string[];
 }
 
 export interface RenderOptions {
@@ -94,6 +98,7 @@ function listSummarySentences(
     losses = [],
     faults = [],
     code = [],
+    changedScripts = [],
     notices = [],
     verdictChanges = [],
     warnings: openWarnings = [],
@@ -102,6 +107,7 @@ function listSummarySentences(
 ): readonly string[] {
   const warnings = [
     ...(edited.length > 0 ? [`These files are missing or were edited: ${edited.join(', ')}.`] : []),
+    ...changedScripts,
     ...verdictChanges,
     ...losses,
     ...faults,
@@ -120,7 +126,7 @@ function listSummarySentences(
     ...code,
     ...warnings,
     changes
-      ? edited.length + code.length + faults.length + verdictChanges.length > 0 ||
+      ? edited.length + code.length + changedScripts.length + faults.length + verdictChanges.length > 0 ||
         openWarnings.some(({ isNew }) => isNew)
         ? 'The plan stays the same.'
         : 'The cluster stays the same. Only comments, explanations or line numbers differ.'
@@ -275,6 +281,7 @@ export function renderMarkdownBody(
   const openItems = [
     renderOpenWarnings(comparison.warnings ?? [], characters / 2),
     renderOpenTasks(comparison, characters / 4),
+    renderStepsAfterMerge(comparison, characters / 4),
   ].filter((list) => list !== '');
   const summary = renderSummaryBulletList(
     comparison,
@@ -315,6 +322,12 @@ function renderOpenTasks({ tasks = [], changes }: Comparison, characters: number
   const explained = tasks.map(({ title, instruction }) => renderListItem(`${title}. ${instruction}`));
   const titles = tasks.map(({ title }) => renderListItem(`${title}.`));
   return `${heading}${(explained.join('\n').length < room ? explained : keepFirstItems(titles, room)).join('\n')}\n`;
+}
+
+function renderStepsAfterMerge({ stepsAfterMerge = [] }: Comparison, characters: number): string {
+  const steps = stepsAfterMerge.map((step, index) => `${index + 1}. ${escapeForPullRequestComment(step)}\n`);
+  const text = `**After the merge**, if the cluster is migrated already:\n\n${steps.join('')}`;
+  return steps.length > 0 && text.length <= characters ? text : '';
 }
 
 /** Puts the purpose of each command above it as a comment, unless the command before it has the same purpose. */

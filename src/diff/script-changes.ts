@@ -21,22 +21,25 @@ interface ScriptPair {
 /**
  * Returns sentences for `kp2pcm diff` that say whether the code of the generated scripts or resource agents has
  * changed, and whether a different kp2pcm version wrote the new files.
+ * @param hasOtherChecksums True if a copy of the user's scripts has changed.
  */
 export function describeCodeChanges(
   before: WrittenFiles,
   after: WrittenFiles,
   changes: readonly PlanChange[],
+  hasOtherChecksums = false,
 ): string[] {
   const scripts = findChangedScripts(before, after);
   // A generated script such as migrate.sh begins with values from the plan. If the plan has changed, skip that
   // beginning when comparing the old script with the new one, because plan changes are reported separately.
-  const selectComparedCode = changes.length > 0 ? extractCodeSharedByAllPlans : (text: string) => text;
+  const hasOtherValues = changes.length > 0 || hasOtherChecksums;
+  const selectComparedCode = hasOtherValues ? extractCodeSharedByAllPlans : (text: string) => text;
   // One build of kp2pcm has only one text for each part of a script. A changed plan merely selects other parts.
   const isOneBuild = after.build?.scriptCode !== undefined && isSameKp2pcmBuild(before.build, after.build);
   const editedPaths = [...(before.edited ?? []), ...(after.edited ?? [])];
   const followsFromPlan = (script: ScriptPair) =>
     isOneBuild &&
-    changes.length > 0 &&
+    hasOtherValues &&
     !editedPaths.some((path) => path.endsWith(script.name)) &&
     [script.before, script.after].every((text) => extractCodeSharedByAllPlans(text) !== '');
   const changed = scripts

@@ -36,7 +36,12 @@ import { analyseCheckScripts } from './services/follow-check-script.ts';
 import { findScriptsThatDependOnKeepalived } from './services/keepalived-commands.ts';
 import { collectWordsOfNotifyScripts, listNotifiedUnits } from './services/notified-units.ts';
 import { findOtherStorage } from './services/other-storage.ts';
-import { areAllNotifyFilesGiven, findDoubtfulScripts, listCalledScripts } from './services/script-calls.ts';
+import {
+  areAllNotifyFilesGiven,
+  findDoubtfulScripts,
+  listCalledScripts,
+  listReadScriptFiles,
+} from './services/script-calls.ts';
 import { guessServicesCheckedByScripts } from './services/script-services.ts';
 import { findChecksThatNotifyScriptsBreak } from './services/stopped-checks.ts';
 import { readMountsAndNfsExports } from './services/storage-commands.ts';
@@ -129,7 +134,35 @@ function readConfigurationOfOneNode(
     knownRelease,
     hasMessage(missingIncludes),
   );
-  const readScript = createReaderOfCopiedFiles(node, files);
+  const { configuration, readCommandLine, listScriptRuns, listScriptFiles } = analyseScripts(
+    value,
+    node,
+    files,
+    facts,
+  );
+  const diagnostics = [ast, interpretation].flatMap((stage) => limitWarningsAndNotes(stage.diagnostics));
+  return {
+    name,
+    path,
+    text,
+    unread,
+    configuration,
+    diagnostics,
+    readCommandLine,
+    listScriptRuns,
+    listScriptFiles,
+  };
+}
+
+/** Adds to a configuration what its check and notify scripts do. */
+function analyseScripts(
+  value: NodeConfiguration,
+  node: NodeInput,
+  files: FileTree,
+  facts: NodeFacts | undefined,
+) {
+  const pathsOnNode = new Map<string, string>();
+  const readScript = createReaderOfCopiedFiles(node, files, pathsOnNode);
   const read = createScriptReader(readScript);
   const nothingToRead = new Set(facts && [...facts.programs, ...facts.missing]);
   const calledScripts = listCalledScripts(value);
@@ -157,13 +190,10 @@ function readConfigurationOfOneNode(
     ),
     storage: readMountsAndNfsExports(value, read, readScript),
   };
-  const diagnostics = [
-    ...limitWarningsAndNotes(ast.diagnostics),
-    ...limitWarningsAndNotes(interpretation.diagnostics),
-  ];
   const listScriptRuns = (): ScriptRun[] =>
     calledScripts.flatMap(({ commandLines }) => commandLines.map((argv) => read(argv)));
-  return { name, path, text, unread, configuration, diagnostics, readCommandLine: read, listScriptRuns };
+  const listScriptFiles = () => listReadScriptFiles(calledScripts, read, pathsOnNode);
+  return { configuration, readCommandLine: read, listScriptRuns, listScriptFiles };
 }
 
 /** Reads and parses the files of each node, and returns each node's configuration with the messages about it. */
@@ -202,12 +232,18 @@ export function readNodeConfigurations({ nodes, files, options }: ReadInput) {
  * Returns a function that reads a node's track or notify script from the files that the user copied from that node.
  * Scripts that are installed on the machine running kp2pcm are never read, because they may differ from those on the
  * node.
+ * @param pathsOnNode Gets the path on the node for the name of each copy that is read.
  */
-function createReaderOfCopiedFiles(node: NodeInput, files: FileTree): ReadScript {
+function createReaderOfCopiedFiles(
+  node: NodeInput,
+  files: FileTree,
+  pathsOnNode: Map<string, string>,
+): ReadScript {
   return (script) => {
     const copy = readCopiedFile(node, files, script);
     if (!copy) return undefined;
     const { name, content } = copy;
+    pathsOnNode.set(name, resolvePath('/', script));
     if (content.kind === 'text') return { name, text: content.text };
     if (content.kind === 'link-loop') return { name, problem: 'it is a loop of symbolic links' };
     return content.kind === 'forbidden' ? { name, problem: 'permission denied' } : undefined;

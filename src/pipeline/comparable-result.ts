@@ -7,7 +7,7 @@ import { initCompanion, translate } from './run-stages.ts';
 const comparedOptions = [{}, { manageServices: true, lvs: 'ldirectord' }] as const;
 
 /** These keys differ although the cluster is the same. A mask has another length than its secret. */
-const ignoredKeys: ReadonlySet<string> = new Set(['maskedWords', 'column', 'endColumn']);
+const ignoredKeys: ReadonlySet<string> = new Set(['maskedWords', 'scriptCopies', 'column', 'endColumn']);
 
 /** Describes all that masking must not change. It also covers files that give no plan yet, because of an error. */
 export const describeTranslation: DescribeResult = (input) => {

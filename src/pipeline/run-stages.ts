@@ -33,6 +33,7 @@ import { adjustVrrpSimulationToMatchPacemaker } from '../verify/deviations.ts';
 import { findAdvice } from './advice.ts';
 import type { TranslateInput, Translation } from './input-and-result.ts';
 import { refuseMasksInPlan } from './masks-in-plan.ts';
+import { addScriptCopies } from './script-copies.ts';
 import { warnIfHostsFormSeveralClusters } from './several-clusters.ts';
 
 /**
@@ -43,8 +44,9 @@ import { warnIfHostsFormSeveralClusters } from './several-clusters.ts';
 export function translate(input: TranslateInput): Translation {
   const read = readNodeConfigurations(input);
   const translation = translateConfigurations(input, read);
-  const { plan } = translation;
-  if (!plan || mustStay(plan)) return translation;
+  if (!translation.plan) return translation;
+  const plan = addScriptCopies(translation.plan, read.readings);
+  if (mustStay(plan)) return { ...translation, plan };
   const namesServices = read.configurations.some(
     ({ analysedScripts = [], notifiedUnits = [] }) =>
       notifiedUnits.length > 0 || analysedScripts.some(({ services }) => services.length > 0),
@@ -58,7 +60,7 @@ export function translate(input: TranslateInput): Translation {
       return advised && assumeToolsArePrepared(advised);
     },
   );
-  return advice ? { ...translation, plan: { ...plan, advice } } : translation;
+  return { ...translation, plan: advice ? { ...plan, advice } : plan };
 }
 
 /** Runs the stages after the reading. No option that an advice can have changes how the files are read. */

@@ -163,7 +163,9 @@ it.each<[string, string, Setup]>([
     expect(masked[0]?.facts.harmlessWords).toEqual([word]);
     expect(joinFiles(masked)).not.toMatch(/tulip|auth_pass haproxy1/);
     const [exact, copy] = [await translate(nodes), await translate(masked)];
-    expect({ ...copy.plan, maskedWords: [] }).toEqual({ ...exact.plan, maskedWords: [] });
+    // Only the facts of the masked copies say that the word is no secret.
+    const aboutSecrets = { maskedWords: [], scriptCopies: [] };
+    expect({ ...copy.plan, ...aboutSecrets }).toEqual({ ...exact.plan, ...aboutSecrets });
   },
 );
 

@@ -62,8 +62,10 @@ function writeScriptCommand(name: ScriptName, plan: Plan): string {
   const run = `timeout ${timeoutS} bash`;
   const devicePassword = plan.cluster.quorumDevice ? ' --device-password-file /root/password' : '';
   const newMac = changesMacAddress(plan) ? ' --accept-new-mac' : '';
+  // The nodes have stand-ins for the user's scripts.
+  const standIns = plan.scriptCopies ? ' --accept-differences' : '';
   const options = {
-    'migrate.sh': `--yes --password-file /root/password${devicePassword}${newMac}`,
+    'migrate.sh': `--yes --password-file /root/password${devicePassword}${newMac}${standIns}`,
     'check.sh': '',
     'rollback.sh': '--yes',
   };

@@ -3,6 +3,7 @@ import { listVipsDroppedOnNode } from '../../plan/dropped-vips.ts';
 import type { Plan } from '../../plan/plan.ts';
 import { createNodeNameFormatter } from '../commands/words.ts';
 import { renderAssumedSettingsFunction } from '../scripts/assumed-settings.ts';
+import { renderScriptCopiesFunction } from '../scripts/script-copies.ts';
 import { copyScriptPart, copyShellFunctions } from './copied-functions.ts';
 import { hasNotifyScripts } from './handover.ts';
 
@@ -17,8 +18,10 @@ export function collectValuesForTakeover(plan: Plan) {
     .map(({ name }) => ({ node: formatNodeName(name), vips: listVipsDroppedOnNode(plan, name) }))
     .filter(({ vips }) => vips.length > 0);
   const hasIpv6Vips = getResourceLookupTables(plan).addresses.some(({ family }) => family === 'ipv6');
+  const scriptCopies = renderScriptCopiesFunction(plan);
   return {
     assumedSettings,
+    scriptCopies,
     drops,
     comparisonFunctions: [
       ...(assumedSettings
@@ -27,6 +30,7 @@ export function collectValuesForTakeover(plan: Plan) {
             ...['keepalived-settings', 'setting-differences'].map(copyScriptPart),
           ]
         : []),
+      ...(scriptCopies ? [scriptCopies, copyShellFunctions(['node_report_other_script'])] : []),
       ...(drops.length > 0 ? [copyScriptPart('drop-rules')] : []),
     ].join('\n'),
     usesNeighbourProxy: hasIpv6Vips,

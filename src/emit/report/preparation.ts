@@ -1,7 +1,7 @@
 import type { ManualStep } from '../../plan/plan.ts';
 
 /** After such a step, Keepalived can no longer do a complete failover. */
-const editsNotifyScripts = ({ title }: ManualStep): boolean =>
+export const editsNotifyScripts = ({ title }: ManualStep): boolean =>
   /^Remove .* from the notify scripts /.test(title);
 
 /** Orders the steps before the migration, and finds those that other sections must mention. */

@@ -17,6 +17,7 @@ import {
 import { explainQuorum } from '../report/quorum.ts';
 import { renderAssumedSettingsFunction } from './assumed-settings.ts';
 import { listRequirementsAsShellCommands } from './needs.ts';
+import { renderScriptCopiesFunction } from './script-copies.ts';
 
 const width = 112;
 
@@ -55,6 +56,7 @@ export function collectValuesForScriptHeader(plan: Plan, pcs: PcsDialect) {
     hasIpAddr2: listIpAddr2Vips(plan).length > 0,
     planCommands: formatCommandsForScript(commands.filter(({ step }) => step === 'configure')),
     assumedSettings: renderAssumedSettingsFunction(plan),
+    scriptCopies: renderScriptCopiesFunction(plan),
     watchdogCommands: formatCommandsForScript(commands.filter(({ subject }) => subject === 'watchdog')),
     needs: needs.map(splitCommandIntoLines),
     literal: triggersShellCheckWarning([...commands.flatMap(({ words }) => words), ...needs.flat()]),

@@ -149,6 +149,11 @@ const parts: readonly ShellLibraryFile[] = [
   { name: 'find-keepalived', in: ['migrate.sh'], when: hasUserScripts },
   { name: 'try-scripts', in: ['migrate.sh'], when: hasUserScripts },
   {
+    name: 'compare-scripts',
+    in: ['migrate.sh'],
+    when: ({ scriptCopies = [] }) => scriptCopies.some(({ isEditedOnNode }) => !isEditedOnNode),
+  },
+  {
     name: 'groups-without-vip',
     in: scriptsThatRunChecks,
     when: ({ instances }) => instances.some(({ addresses }) => addresses.length === 0),

@@ -41,7 +41,11 @@ export function createMasker(
   texts: ReadonlyMap<string, string>,
   maskInCommands: string = maskInCopies,
 ): Masker {
-  const { configurationPaths, files, classify } = splitFiles(input, texts, maskInCommands);
+  const { configurationPaths, files, classify } = splitFiles(
+    readNodeConfigurations(input).readings,
+    texts,
+    maskInCommands,
+  );
   const secrets = [...files].flatMap(([path, pieces]) =>
     [...new Set(pieces.flatMap(({ text, mask }) => (mask ? text : [])))].map(
       (word): Secret => ({ path, word, kind: classify(word) }),
@@ -65,8 +69,21 @@ export function createMasker(
   return { secrets, configurationPaths, mask, locate };
 }
 
-function splitFiles(input: ReadInput, texts: ReadonlyMap<string, string>, maskInCommands: string) {
-  const { readings } = readNodeConfigurations(input);
+type Readings = ReturnType<typeof readNodeConfigurations>['readings'];
+
+/** Returns the scripts of nodes that have been read already, with a mask for each word that may be a secret. */
+export function maskAllSecrets(
+  readings: Readings,
+  scripts: ReadonlyMap<string, string>,
+): Map<string, string> {
+  const texts = new Map([...readings.flatMap(({ text }) => [...text.sources]), ...scripts]);
+  const { files } = splitFiles(readings, texts, maskInCopies);
+  return new Map(
+    [...files].map(([path, pieces]) => [path, pieces.map(({ text, mask }) => mask ?? text).join('')]),
+  );
+}
+
+function splitFiles(readings: Readings, texts: ReadonlyMap<string, string>, maskInCommands: string) {
   const configurationPaths = new Set(readings.flatMap(({ text }) => [...text.sources.keys()]));
   const configurations = splitAtPasswords(
     new Map([...texts].filter(([path]) => configurationPaths.has(path))),

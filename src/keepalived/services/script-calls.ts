@@ -83,6 +83,27 @@ export function listCalledScripts(configuration: NodeConfiguration): CalledScrip
   ];
 }
 
+/** Lists the files that the scripts run or source, as far as kp2pcm has a copy. */
+export function listReadScriptFiles(
+  scripts: readonly CalledScript[],
+  read: ReadCommandLine,
+  pathsOnNode: ReadonlyMap<string, string>,
+) {
+  const listFiles = (some: readonly CalledScript[]) =>
+    new Map(
+      some.flatMap(({ commandLines }) =>
+        commandLines.flatMap((argv) => read(argv).files.map(({ name, text }) => [name, text])),
+      ),
+    );
+  const ofNotifyScripts = listFiles(scripts.filter(({ notify }) => notify));
+  return [...listFiles(scripts)].map(([name, text]) => ({
+    name,
+    text,
+    path: pathsOnNode.get(name) ?? name,
+    isNotifyScript: ofNotifyScripts.has(name),
+  }));
+}
+
 /** Finds the scripts that are not understood, each with its first reason. A file that cannot be read comes first. */
 export function findDoubtfulScripts(
   scripts: readonly CalledScript[],

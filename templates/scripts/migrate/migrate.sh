@@ -21,7 +21,7 @@ usage: bash migrate.sh [OPTION]...
   --accept-moves          continue even if Pacemaker will move VIPs to nodes with higher scores after the cutover
   --accept-new-mac        continue even if VIPs leave the interface that Keepalived created (use_vmac, use_ipvlan)
   --accept-drops          continue even if VIPs that answer now will stop answering (no_accept, vrrp_strict)
-  --accept-differences    continue even if keepalived.conf on a node differs from what the plan assumes
+  --accept-differences    continue even if keepalived.conf or a script on a node differs from what the plan assumes
   --rollback FILE         copy FILE to the nodes as their rollback.sh; it must belong to the same plan
   --no-rollback           do not write rollback.sh beside this script, and allow the cutover without one
   --help                  show this help
@@ -218,6 +218,7 @@ run_check_step() {
     # Tell the user that running the previous migrate.sh undoes this update, unless the two scripts are identical.
     if [[ -e $WORK_DIR/undo-untold && -e $WORK_DIR/scripts-before/migrate.sh ]] &&
       ! cmp -s "$WORK_DIR"/scripts{,-before}/migrate.sh; then
+      say "If you have changed keepalived.conf, change it on the nodes too, because a rollback uses their files."
       say "To undo the change: KP_WORK_DIR=$WORK_DIR ${KP_RUN_ON_NODE:-bash} $WORK_DIR/scripts-before/migrate.sh"
     fi
   fi
