@@ -15,6 +15,17 @@ import { renderVrrpInstance } from '../vrrp-instance.ts';
 const workplace = useTemporaryDirectory();
 const promoteRedis = (options: string): string => `redis-cli ${options} replicaof no one\n`;
 
+it.each(["su - postgres -c 'pg_ctl promote -D /srv/a'", 'runuser -u postgres -- pg_ctl promote -D /srv/a'])(
+  'a promotion as another user is about one server: %s',
+  async (command) => {
+    writePair(workplace, [command]);
+    const draft = await draftReplication(workplace);
+    expect(draft).not.toContain('pg-2');
+    const { plan, messages } = await translatePair(workplace, fencingYaml + draft);
+    expect([plan?.followed?.length, /KP63|KP601/.exec(messages)]).toEqual([1, null]);
+  },
+);
+
 describe('two servers', () => {
   it.each([
     ['pg_ctlcluster 16 blog promote', 'pg_ctlcluster 16 wiki promote', '/etc/postgresql/16/wiki'],

@@ -10,6 +10,7 @@ import {
   type ScriptRun,
   unknownText,
 } from '../scripts/script-run.ts';
+import { findWrappedCommand } from '../scripts/wrapper-programs.ts';
 import type { CalledScript } from './script-calls.ts';
 import { findCheckOfCollectedUnit, findCommandAboutServerUnit } from './server-units.ts';
 import { parseServiceStartsAndStops } from './service-idioms.ts';
@@ -164,7 +165,12 @@ function findPromotions({ commands, doubts, files }: ScriptRun, readScript: Read
         : []),
     ];
   });
-  return doubts.length === 0 ? found : [...found, ...findPromotionsInText(files, commands)];
+  // In `su postgres -c 'pg_ctl promote'`, both su and pg_ctl are commands, but there is only one promotion.
+  const isWrapper = ({ words }: Promotion): boolean => findWrappedCommand(words ?? []) !== undefined;
+  const identify = ({ target, at }: Promotion): string => `${target} ${at?.file} ${at?.line}`;
+  const direct = new Set(found.filter((one) => one.words && !isWrapper(one)).map(identify));
+  const distinct = found.filter((one) => !(isWrapper(one) && direct.has(identify(one))));
+  return doubts.length === 0 ? distinct : [...distinct, ...findPromotionsInText(files, commands)];
 }
 
 /**
