@@ -45,6 +45,13 @@ it('a RUNBOOK.md of the user is neither replaced, collapsed nor compared', async
   expect(read('.gitattributes') + read('kp2pcm.sha256')).not.toContain('RUNBOOK');
 });
 
+it('regenerate says that the runbook to which the report links is not the RUNBOOK.md of the user', async () => {
+  await writeDirectoryWithoutRunbook();
+  write({ 'out/RUNBOOK.md': own });
+  rmSync(path('out/check.sh'));
+  expect((await kp2pcm(['regenerate'])).stdout).toContain('--emit runbook prints the runbook');
+});
+
 it('a RUNBOOK.md of the user does not keep its directory from becoming an output directory', async () => {
   write({ 'out/RUNBOOK.md': own });
   expect((await translate()).exitCode).toBe(0);

@@ -14,6 +14,7 @@ import {
   warnOfUnreadableDirectory,
 } from '../output-directory/output-directories.ts';
 import { readChecksumFile } from '../output-directory/output-directory-origin.ts';
+import { describeOwnRunbook } from '../output-directory/own-runbook.ts';
 import { findUnrecordedHosts, type UnrecordedHost } from '../output-directory/unrecorded-hosts.ts';
 import { findFilesFailingChecksum } from '../output-directory/write-output-directory.ts';
 import { type CommandResult, exitCodes, type Session } from '../session.ts';
@@ -97,7 +98,7 @@ async function regenerateOutputDirectory(
   const messages = makeMessagePathsRelativeToCwd(result, restoredSession, session.io.cwd);
   if (exitCode === exitCodes.done) {
     const outcome = check || readState() === previousState ? 'up to date' : 'regenerated';
-    return { ...messages, exitCode, outcome };
+    return { ...messages, exitCode, outcome, output: describeOwnRunbook(directory) };
   }
   return {
     ...messages,
