@@ -4,6 +4,11 @@ import { listWordingsOfWarning } from '../earlier-releases/warning-lines/index.t
 import type { AcceptedMessage } from './companion.ts';
 import { companionFindings } from './findings.ts';
 
+const acceptedPrefix = 'accepted: ';
+
+export const isAccepted = ({ notes }: Diagnostic): boolean =>
+  notes.some(({ text }) => text.startsWith(acceptedPrefix));
+
 /**
  * Turns each warning that is listed under `accepted` in kp2pcm.yaml into a note with the user's reason. Also reports
  * `accepted` entries that match no warning.
@@ -16,8 +21,11 @@ export function turnAcceptedWarningsIntoNotes(
   const updatedDiagnostics = diagnostics.map((diagnostic): Diagnostic => {
     const entry = entries.get(diagnostic);
     if (!entry) return diagnostic;
-    const note = { text: `accepted: ${entry.reason}`, at: entry.message.at };
-    return { ...diagnostic, severity: 'note', notes: [...diagnostic.notes, note] };
+    const note = { text: acceptedPrefix + entry.reason, at: entry.message.at };
+    // The advice to accept the warning has been followed.
+    const { help, ...withoutHelp } = diagnostic;
+    const kept = help?.includes('accepted: [') ? withoutHelp : diagnostic;
+    return { ...kept, severity: 'note', notes: [...diagnostic.notes, note] };
   });
   const unusedEntries = accepted.filter((entry) => selectWarningsOfEntry(entry, diagnostics).length === 0);
   return [...updatedDiagnostics, ...unusedEntries.map(reportUnusedEntryInAcceptedWarnings)];

@@ -43,7 +43,9 @@ describe('a kp2pcm.yaml next to the configurations', () => {
     write({ ...pair, 'kp2pcm.yaml': yamlWithClusterName });
     const plan = await kp2pcm(['--emit', 'plan', ...files]);
     expect(plan.exitCode).toBe(0);
-    expect(plan.stderr).toContain('note[KP438]: kp2pcm.yaml was found and is used');
+    expect((await kp2pcm(['check', ...files])).stderr).toContain(
+      'note[KP438]: kp2pcm.yaml was found and is used',
+    );
     expect(parseSourcesFromPlan(plan.stdout)).toEqual(['lb1.conf', 'lb2.conf', 'kp2pcm.yaml']);
     for (const artefact of ['migrate', 'report', 'cib']) {
       const { stdout } = await kp2pcm(['--emit', artefact, ...files]);

@@ -153,6 +153,16 @@ describe('migrate-plan.txt', () => {
   });
 });
 
+it('CI gets no notice that needs no action, and an accepted warning does not advise accepting it', async () => {
+  writePair();
+  write({ 'new/kp2pcm.yaml': 'accepted: [{message: KP303, reason: No data.}]\n' });
+  const { stderr } = await translate();
+  expect(stderr).toContain('note[KP303]');
+  expect(stderr).not.toMatch(/KP438|accept this warning/);
+  expect((await check('--fail-on', 'warning', '--diagnostics', 'github')).stderr).toBe('');
+  expect((await check('--diagnostics', 'json')).stderr).toMatch(/KP438/);
+});
+
 describe('the comment', () => {
   it('on a new cluster begins with the verdict, and shows the commands as migrate.sh has them', async () => {
     writePair(trackScript('/opt/chk.sh'), stoppingScript);
@@ -162,6 +172,43 @@ describe('the comment', () => {
     const [command] =
       /pcs resource create vip.*/.exec(read('new/out/migrate-plan.txt').replace(/\\\n +/g, '')) ?? [];
     expect(comment.split('<details>')[1]).toContain(`+ ${command}\n`);
+  });
+
+  it('on a new cluster has each open task with its instruction, above the folded commands', async () => {
+    writePair({ lines: 'notify_master "/opt/role up"\nnotify_backup "/opt/role down"' });
+    await translate();
+    expect(await readComment()).toMatch(
+      /Open tasks.*VI\\?_1 lacks notify\\?_fault and notify\\?_stop\. A service .*<details><summary>\d+ commands/s,
+    );
+  });
+
+  it('names an edited script, and the nodes that need it', async () => {
+    const buildCheck = (port: number) => ({
+      'opt/chk.sh': `#!/bin/sh\ncurl -u web:KP2PCM_MASKED localhost:${port}\n`,
+    });
+    writePair(trackScript('/opt/chk.sh'), buildCheck(80));
+    await translate();
+    merge();
+    writePair(trackScript('/opt/chk.sh'), buildCheck(81));
+    await translate();
+    const comment = await readComment();
+    expect(comment).toMatch(/The script \/opt\/chk\.sh .* copy it to lb1 and lb2, with its real secrets/);
+    expect(comment).toMatch(/After the merge.*need not run.*archived rollback\.sh still works/s);
+    expect(comment).not.toMatch(/Script code|Only comments/);
+  });
+
+  it('on a new VIP says what to do after the merge, and which rollback.sh to archive', async () => {
+    const readPlanId = (tree: string): string => JSON.parse(read(`${tree}/out/plan.json`)).planId;
+    writePair();
+    await translate();
+    merge();
+    writePair({ addresses: ['192.0.2.1/24', '192.0.2.77/24'] });
+    await translate();
+    expect((await readComment()).match(/^\d\. .*/gm)).toEqual([
+      expect.stringContaining('run the new migrate.sh'),
+      expect.stringContaining('keepalived.conf on the nodes'),
+      expect.stringMatching(`Archive .* ${readPlanId('new')}.* ${readPlanId('old')} no longer works`),
+    ]);
   });
 
   it('says in its summary that a service restarts, but not if nothing does', async () => {

@@ -265,6 +265,7 @@ export async function readKp2pcmYaml(
     summary: `${name} was found and is used`,
     detail: `It is in the common directory of the given configurations${isEmpty ? ', and is empty' : ''}.`,
     help: 'no action is needed; to read another file use --companion FILE, and to read no file use --no-companion',
+    isMinor: !isEmpty,
   });
   return {
     path,

@@ -1,6 +1,7 @@
 import { join, resolve } from 'node:path';
 import { type Diagnostic, report } from '../../../grammar/source/diagnostic.ts';
 import { reportUnmaskedSecrets } from '../../collect/unmasked-secrets.ts';
+import { isAccepted } from '../../companion/accepted.ts';
 import { commandLineFindings } from '../../diagnostics/catalogue.ts';
 import { type ComparedArtefact, diffArtefacts, differOnlyInMode } from '../../diff/compare-plans.ts';
 import { emitArtefacts } from '../../emit/artefacts.ts';
@@ -68,11 +69,13 @@ export async function runTranslateCommand(originalSession: Session): Promise<Com
   const produceOutput =
     directory === undefined ? printOneGeneratedFile : check ? checkOutputDirectory : replaceOutputDirectory;
   const result = await translateFilesThenPrintOrWriteResult(request, produceOutput);
-  // Hide the messages on which the user does not have to act. Show them for --strict and --fail-on, because such a
-  // message may then explain why the command failed. Machine-readable formats always get all messages.
+  // Hide the messages on which the user does not have to act, unless they may explain why --strict or --fail-on fails.
+  // GitHub shows only ten notices, so it gets no accepted warnings either. JSON and SARIF always get all messages.
   const { diagnostics: format = 'human', strict, failOn } = originalSession.options;
-  if (format !== 'human' || strict || failOn) return result;
-  return { ...result, diagnostics: result.diagnostics?.filter(({ isMinor }) => !isMinor) ?? [] };
+  if (format === 'json' || format === 'sarif' || strict || failOn === 'note') return result;
+  const isShown = (message: Diagnostic): boolean =>
+    message.isMinor ? failOn === message.severity : format === 'human' || !isAccepted(message);
+  return { ...result, diagnostics: result.diagnostics?.filter(isShown) ?? [] };
 }
 
 /**
