@@ -25,7 +25,7 @@ const maxDrawnAddresses = 6;
 export function drawClusterDiagram(plan: Plan): string[] {
   const { clones, services, fenceDevices } = getResourceLookupTables(plan);
   const clonedServiceLines = clones.flatMap(({ of }) =>
-    services.filter(({ id }) => id === of).map((service) => `o ${describeService(service)}`),
+    services.filter(({ id }) => id === of).map((service) => `  ${service.id} (clone)`),
   );
   const shownInstances = plan.instances.slice(0, maxDrawnInstances);
   const boxes = plan.nodes.map(({ name, addresses }): readonly string[] => {
@@ -57,7 +57,6 @@ export function buildClusterDrawingLegend(drawing: readonly string[]) {
   const meanings = {
     '*': 'the active node in normal operation',
     '?': 'nodes with equal scores, one of which is active',
-    o: 'a service that runs on every node',
     X: 'the fencing devices of the node',
   };
   return Object.entries(meanings).flatMap(([sign, meaning]) =>
@@ -93,7 +92,8 @@ function drawResourceGroupMembers({ group, addresses }: PlanInstance, plan: Plan
 }
 
 function describeService({ id, agent }: Primitive): string {
-  return `${id} (${agent.split(':').at(-1)})`;
+  const type = agent.split(':').at(-1);
+  return type === id ? id : `${id} (${type})`;
 }
 
 /** Returns the names of the nodes that a fencing device can fence. */

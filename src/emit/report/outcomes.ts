@@ -111,7 +111,8 @@ export function listInexactTranslations(plan: Plan) {
   );
   return [...groupByKey(approximatedElements, ([, { why }]) => why)].map(([why, all]) => ({
     why,
-    elements: all.map(([name, { from }]) => ({ name, places: formatSourceFileNames(from) })),
+    names: all.map(([name]) => name).join(', the '),
+    places: formatSourceFileNames(all.flatMap(([, { from }]) => from)),
   }));
 }
 
@@ -121,11 +122,10 @@ function listPlanElementsWithSourceLines({
   resources,
   constraints,
 }: Plan): [string, Origin][] {
-  const { name, token, quorum, fencing } = cluster.origins;
+  const { name, token, fencing } = cluster.origins;
   return [
     ['cluster name', name],
     ['totem token', token],
-    ['quorum policy', quorum],
     ['fencing', fencing],
     ...properties.map((property): [string, Origin] => [`property ${property.name}`, property.origin]),
     ...resources.map((resource): [string, Origin] => [`resource ${resource.id}`, resource.origin]),
@@ -134,9 +134,9 @@ function listPlanElementsWithSourceLines({
 }
 
 function describeConstraint(constraint: Constraint): string {
-  if (constraint.kind === 'avoids') return `${constraint.resource} avoids ${constraint.node}`;
+  if (constraint.kind === 'avoids') return `ban of ${constraint.resource} from ${constraint.node}`;
   if (constraint.kind !== 'prefers') return `rule ${constraint.id}`;
-  return `${constraint.resource} prefers ${constraint.node} with ${constraint.score}`;
+  return `score ${constraint.score} of ${constraint.resource} on ${constraint.node}`;
 }
 
 /**

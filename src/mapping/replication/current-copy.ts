@@ -78,15 +78,15 @@ export function describeLimitOfLoss({
 }: ReplicatedResource): string {
   const limit =
     prefer === 'availability'
-      ? `A failover to a current replica loses at most ${maxLagS} s of acknowledged writes. If no current copy can be ` +
+      ? `A failover to a current replica normally loses at most ${maxLagS} s of acknowledged writes. If no current copy can be ` +
         'promoted, `prefer: availability` promotes an old one, and the loss has no limit.'
-      : `Only a current copy is promoted, so a failover loses at most ${maxLagS} s of acknowledged writes. If no copy ` +
+      : `Only a current copy is promoted, so a failover normally loses at most ${maxLagS} s of acknowledged writes. If no copy ` +
         'is current, the database stays down, and check.sh prints the command that accepts the loss. A planned move loses ' +
         'nothing.';
   return (
-    `${limit} The limit has three exceptions. A primary that ` +
+    `${limit} The loss can be larger in some cases. A primary that ` +
     'is cut off also loses what it acknowledges until it is fenced. A primary that is slow to answer delays the check ' +
-    'of its replicas. Nothing checks them in maintenance mode.'
+    'of its replicas. Nothing checks them in maintenance mode. docs/reference/data.md lists all exceptions.'
   );
 }
 

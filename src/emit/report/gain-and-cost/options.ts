@@ -4,7 +4,7 @@ import { formatSeconds } from '../../../plan/failover-time.ts';
 import type { Plan } from '../../../plan/plan.ts';
 import { listProtectionsFromSplitBrain } from '../../../plan/protection.ts';
 import { formatDowntime } from '../downtime.ts';
-import { describeQuorumCostOfOffers, listServicesThatCouldReplaceNotifyScripts } from '../service-offers.ts';
+import { readAdvice } from './advice-text.ts';
 import { negligibleMs, type Point, pointIf } from './point.ts';
 import { hasDataBeyondFencing } from './risks.ts';
 import {
@@ -18,18 +18,13 @@ import {
 /** Returns the one or two options that would gain most for this cluster. */
 export function listBestOptions(plan: Plan): Point[] {
   if (mustStay(plan)) return [];
-  const offerCount = (plan.offers ?? []).length + listServicesThatCouldReplaceNotifyScripts(plan).length;
-  // A database with a manager of its own needs no second one. A service that would stop without quorum, and does not
-  // today, is no clear gain. Both are still offered among the decisions, with this cost.
-  const isClearGain =
-    !plan.databases?.some(({ manager, isGalera }) => manager ?? isGalera) &&
-    !describeQuorumCostOfOffers(plan);
   return [
     ...listOptionsForData(plan),
     ...listOptionsAgainstSplitBrain(plan),
     ...listOptionsForFasterMoves(plan),
+    // Only the advice has tried whether the services gain anything. Otherwise they are offered among the decisions.
     ...pointIf(
-      offerCount > 0 && isClearGain,
+      readAdvice(plan)?.options.includes('--manage-services') === true,
       '--manage-services',
       '`--manage-services` lets Pacemaker run the services that your scripts check or start, and restart them when they fail.',
     ),
