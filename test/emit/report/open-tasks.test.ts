@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
-import { listOpenTasks } from '../../src/emit/report/open-tasks.ts';
-import { renderMigrationReport } from '../../src/emit/report/report.ts';
-import { translate } from '../../src/pipeline/run-stages.ts';
-import { buildTranslateInputForFixture, translatedCases } from '../fixtures.ts';
+import { listOpenTasks } from '../../../src/emit/report/open-tasks.ts';
+import { renderMigrationReport } from '../../../src/emit/report/report.ts';
+import { translate } from '../../../src/pipeline/run-stages.ts';
+import { buildTranslateInputForFixture, translatedCases } from '../../fixtures.ts';
 
 it('a comment has one task for each check box of the report that is not a warning', () => {
   for (const fixture of translatedCases) {
