@@ -8,6 +8,10 @@ it.each([
   ['psql -p 6432 -c "show version" pgbouncer', []],
   ['maxctrl call command mariadbmon switchover MariaDB-Monitor', []],
   ['sudo /usr/bin/maxadmin restart monitor MySQL-Monitor', []],
+  ['sudo -u maxscale maxctrl alter monitor MariaDB-Monitor auto_failover true', []],
+  ['docker exec proxy maxctrl show monitor MariaDB-Monitor', []],
+  ['ssh peer maxctrl stop monitor MySQL-Monitor', []],
+  ['curl -s http://localhost:8989/v1/monitors/MariaDB-Monitor', []],
   ['pidof proxysql && mysqladmin -P 3306 ping', ['MySQL or MariaDB']],
   ['systemctl is-active mysql proxysql', ['MySQL or MariaDB']],
 ])('the check `%s` reveals the databases %j', (script, products) => {

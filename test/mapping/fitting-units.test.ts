@@ -116,13 +116,16 @@ if [[ $failures != 0 ]]; then systemctl stop keepalived; exit 1; fi`,
   expect([agents, find('KP579')]).toEqual([['haproxy'], undefined]);
 });
 
-it('a script whose lines end with a carriage return alone is reported, and replaces nothing', () => {
-  const files = { 'main.sh': '#!/bin/sh\rpidof nginx\r' };
-  const input = buildScriptPair({ lines: [trackCheck], blocks: checkBlock, files, manageServices: true });
-  const { plan, diagnostics } = translate(input);
-  expect(diagnostics.find(({ code }) => code === 'KP571')?.detail).toContain('carriage return');
-  expect(plan?.replacedScripts).toBeUndefined();
-});
+it.each(['#!/bin/sh\rpidof nginx\r', '#!/bin/sh\n# Check\rpidof nginx\r'])(
+  'a script whose lines end with a carriage return alone is reported, and replaces nothing: %j',
+  (text) => {
+    const files = { 'main.sh': text };
+    const input = buildScriptPair({ lines: [trackCheck], blocks: checkBlock, files, manageServices: true });
+    const { plan, diagnostics } = translate(input);
+    expect(diagnostics.find(({ code }) => code === 'KP571')?.detail).toContain('carriage return');
+    expect(plan?.replacedScripts).toBeUndefined();
+  },
+);
 
 it.each([
   [{ distribution: 'rocky 9.4' }, false],
@@ -199,6 +202,8 @@ describe('the task to remove a service from the notify scripts', () => {
     [{ notify: 'kill -HUP $(cat /run/haproxy.pid)' }, 1],
     [{ notify: 'systemctl restart $(cat /etc/units)' }, 1],
     [{ notify: 'echo "$(date) haproxy is $3" >>/tmp/haproxy-state' }, 0],
+    [{ notify: 'mkdir -p /var/log/haproxy; date | tee -a /var/log/haproxy/state' }, 0],
+    [{ notify: 'systemctl status haproxy | mail -s "haproxy is $3" root' }, 0],
   ])('is given for %j: %i', (pair, count) => {
     const { tasks, find } = run({ check, ...pair });
     expect([tasks.length, find('KP328')]).toEqual([count, undefined]);

@@ -242,7 +242,8 @@ export function runFileInCurrentShell(
 ): Outcome {
   spendSteps(outer, file.text.length / 64);
   // For a shell, a file whose lines end with a carriage return alone is a single line, and usually a comment.
-  const hasOnlyReturns = /^[^\r\n]*\r[^\n]/.test(file.text);
+  // Only some of its lines may end that way. A return before a quote is rather an argument, as for tr.
+  const hasOnlyReturns = /^[^\r\n]*\r[^\n]|\r[^\r\n'"]/.test(file.text);
   const code = file.text.replace(hasOnlyReturns ? /\r\n?/g : /\r\n/g, '\n');
   const reason = hasOnlyReturns ? 'its lines end with a carriage return' : 'it has Windows line endings';
   if (code !== file.text) recordDoubt(outer, 'syntax', reason, file.name);

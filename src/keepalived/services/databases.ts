@@ -31,8 +31,11 @@ const proxyPort = / (?:-P ?|--port[= ])(?:603[23]|644[67])\b/;
 
 const databaseClient = /(?:^|[\s/])(?:mysql|mysqladmin|mariadb|mariadb-admin|psql|pg_isready|redis-cli) -/;
 
-/** The arguments of these programs name the modules and servers of a proxy, such as mariadbmon. */
-const proxyClient = /^(?:sudo )?\S*\b(?:maxctrl|maxadmin|proxysql-admin|percona-scheduler-admin) /;
+/**
+ * The arguments of these programs, and the URLs of MaxScale's API, name the modules and servers of a proxy, such as
+ * mariadbmon. The program may run through another one, such as sudo, ssh or docker.
+ */
+const proxyClient = /\b(?:maxctrl|maxadmin|proxysql-admin|percona-scheduler-admin) |\/v1\/monitors\//;
 
 /** Removes the names of proxies from a text, and each line in which a client asks a proxy. */
 function omitProxies(text: string): string {

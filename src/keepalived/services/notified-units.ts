@@ -1,5 +1,10 @@
 import type { NodeConfiguration, NotifiedUnit, NotifyScript } from '../node-configuration.ts';
-import { isMessageCommand, isRedirection, type ReadCommandLine } from '../scripts/script-run.ts';
+import {
+  getProgramName,
+  isMessageCommand,
+  isRedirection,
+  type ReadCommandLine,
+} from '../scripts/script-run.ts';
 import { listLocalCommands } from './local-commands.ts';
 import { listNotifyCommandLines } from './script-calls.ts';
 import { isCallOfScript } from './script-files.ts';
@@ -24,6 +29,11 @@ export function listNotifiedUnits(
   );
 }
 
+/** True for a command that may name a service in a path or a message, but can neither start nor stop it. */
+const onlyReports = (words: readonly string[]): boolean =>
+  /^(?:tee|mkdir|date|mailx?|sendmail|wall|pidof|pgrep)$/.test(getProgramName(words)) ||
+  (getProgramName(words) === 'systemctl' && /^(?:status|is-active)$/.test(words[1] ?? ''));
+
 /** Returns the words of the commands of each notify script that kp2pcm has seen completely, without its messages. */
 export function collectWordsOfNotifyScripts(
   { instances, syncGroups }: NodeConfiguration,
@@ -33,7 +43,9 @@ export function collectWordsOfNotifyScripts(
     owner.notifyScripts.flatMap((script) => {
       const runs = listNotifyCommandLines(script, owner).map((argv) => read(argv));
       const commands = runs.flatMap((run) => run.commands.map(({ words }) => words));
-      const acting = commands.filter((words) => !isMessageCommand(words) && !isRedirection(words));
+      const acting = commands.filter(
+        (words) => !isMessageCommand(words) && !isRedirection(words) && !onlyReports(words),
+      );
       const text = acting.map((words) => words.join(' ')).join('\n');
       const isOpen = runs.some(({ doubts }) => doubts.length > 0) || acting.some(isCallOfScript);
       return isOpen || /^\. |(?:systemctl|service|kill).*…/m.test(text) ? [] : [[script, text] as const];
