@@ -77,6 +77,8 @@ describe('a check stays without a clone', () => {
     'pidof nginx || { systemctl start nginx; logger restarted; }',
     'pidof nginx || { systemctl start nginx; mail -s restarted root </dev/null; }',
     'curl -f http://127.0.0.1/ || systemctl restart nginx\nexit 0',
+    'pidof nginx || systemctl restart nginx\nping -c1 192.0.2.254',
+    'pidof nginx || logger nginx-down\ntest ! -f /etc/keepalived/down',
   ])('if it only restarts the service, and never moved the VIPs: %s', (check) => {
     const { agents, plan } = run({ check });
     expect([agents, plan.colocations]).toEqual([['track-script'], []]);

@@ -281,7 +281,13 @@ function judgeScript(
     down.stops.some(({ call }) => call.isCertain) ||
     (down.stops.length > 0 && !hasOtherServices && starts.some((one) => one.isCertain));
   const onlyRestarts = starts.length > 0 && up.others.every((command) => isPauseOrMessage(command, reads));
-  const mayReact = isSureToReact || down.stops.length > 0 || (down.succeeds !== true && !onlyRestarts);
+  // If other commands decide the result in both cases, only a request to this node can depend on the service.
+  const isDecidedByOthers =
+    up.succeeds === undefined &&
+    uncovered.length > 0 &&
+    !uncovered.some(({ words }) => localRequest.test(words.join(' ')));
+  const mayFail = down.succeeds !== true && !onlyRestarts && !isDecidedByOthers;
+  const mayReact = isSureToReact || down.stops.length > 0 || mayFail;
   const isQuietWhileRunning = up.succeeds === true && up.stops.length + up.actions.length === 0;
   const hidden = [...[up, down].flatMap(listHiddenConditions), ...listOdditiesWhileRunning(up)];
   const found = {
