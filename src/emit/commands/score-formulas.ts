@@ -7,7 +7,7 @@ import { serviceBonusStep } from '../../plan/service-score.ts';
 
 const penalty = 'the penalty is at least the highest minus the lowest priority with its weights, plus 1';
 
-export const serviceScoreFormula = `score = weight + the next multiple of ${serviceBonusStep} above the sum of the group's other scores and its stickiness`;
+export const serviceScoreFormula = `score = weight + the next multiple of ${serviceBonusStep} above the sum of the group's stickiness, weights and location scores, each without its sign and before this score raises it`;
 
 /** Returns the formula of a location score, unless that score is a priority, a weight or infinite. */
 export function describeLocationScore(constraint: Constraint): string | undefined {
