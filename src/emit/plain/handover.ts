@@ -1,5 +1,6 @@
 import { getAgentInstallPath } from '../../../templates/agents/index.ts';
 import { getResourceLookupTables, listPrimitivesInGroupOrClone } from '../../plan/contents.ts';
+import { mapGroupsToColocatedServices } from '../../plan/downtime-by-event.ts';
 import type { Plan, Primitive } from '../../plan/plan.ts';
 import { isPartOfServiceReadiness } from '../../plan/ready-service.ts';
 import { isRetryWrapper, unwrapAgent } from '../../plan/wrapped-agents.ts';
@@ -49,8 +50,18 @@ export function listManagedSystemdUnits(plan: Plan) {
         : allowedNodes.map(({ name }) => ({ node: formatNodeName(name) }));
     return listPrimitivesInGroupOrClone(plan, id)
       .filter(({ agent }) => agent.startsWith('systemd:'))
-      .map((primitive) => ({ places, ...buildSystemctlCommands(primitive) }));
+      .map((primitive) => ({
+        places,
+        ...buildSystemctlCommands(primitive, findCheckedVip(plan, primitive)),
+      }));
   });
+}
+
+/** For a unit that replaces a check, returns a VIP that this check has guarded. */
+function findCheckedVip(plan: Plan, unit: Primitive): string | undefined {
+  if (unit.origin.rule !== 'managed-service') return undefined;
+  const services = mapGroupsToColocatedServices(plan);
+  return plan.instances.find(({ group }) => services.get(group)?.includes(unit))?.addresses[0]?.address;
 }
 
 /** Lists the state files of the resources that mark where a cloned service has started. */
@@ -60,7 +71,7 @@ export function listStateFilesOfReadyMarkers(plan: Plan): string[] {
     .flatMap(({ attributes }) => attributes['state'] ?? []);
 }
 
-function buildSystemctlCommands({ agent, origin }: Primitive) {
+function buildSystemctlCommands({ agent, origin }: Primitive, checkedVip: string | undefined) {
   const name = agent.slice('systemd:'.length);
   const unit = /\.(?:service|socket|mount|timer|path|target)$/.test(name) ? name : `${name}.service`;
   const quoted = quoteText(unit);
@@ -69,11 +80,20 @@ function buildSystemctlCommands({ agent, origin }: Primitive) {
   // If notify scripts control a service, the rollback enables it without starting it. Keepalived's notify scripts will
   // start it, and only on the MASTER.
   const start = origin.rule === 'notified-service' ? [] : ['--now', '--no-block'];
+  // A unit can replace a check only if the process that passes the check is the unit's own, and systemd monitors it.
+  const [runs, orIdle] = checkedVip
+    ? [
+        ` && ! { ip -o address show to ${quoteText(checkedVip)} | grep -q . && systemctl show -p SubState ${quoted} | grep -E "exited|dead|failed"; }`,
+        ` Or systemd monitors no process of it on the node with ${checkedVip}, so it cannot replace the check.`,
+      ]
+    : ['', ''];
   return {
     // A unit name that is only a systemd alias is rejected. `systemctl disable` would remove the alias, and Pacemaker
     // could then no longer find the service.
-    check: `systemctl cat ${quoted} >/dev/null && test "$(systemctl show -p Id --value ${quoted})" = ${quoted}`,
-    missing: escapeToSingleLine(`${unit} is missing on a node, or is only an alias of another unit.`),
+    check: `systemctl cat ${quoted} >/dev/null && test "$(systemctl show -p Id --value ${quoted})" = ${quoted}${runs}`,
+    missing: escapeToSingleLine(
+      `${unit} is missing on a node, or is only an alias of another unit.${orIdle}`,
+    ),
     // Pacemaker writes the drop-in only for a unit that it starts. Without it, a shutdown would stop the unit before the
     // VIPs have left. `systemctl disable` reloads systemd.
     disable: `test -e ${dropIn} || printf "[Unit]\\nBefore=pacemaker.service\\n" | install -D -m 644 /dev/stdin ${dropIn} && systemctl disable ${quoted}`,

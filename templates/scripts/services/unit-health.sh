@@ -34,8 +34,14 @@ run_for_each_unit() { # FUNCTION ARGUMENT...
 # A clone starts before its node has the VIPs. With Keepalived, notify_master may have restarted the service instead.
 node_check_nonlocal_bind() { # UNIT clone|member VIP...
   local group sockets socket vip ip
+  if [[ $2 != clone ]]; then return 0; fi
+  if [[ $(systemctl show --value --property=ActiveState "$1") == failed ]]; then
+    echo "problem $1 has failed, and must run on every node. Start it. If it listens on a VIP, first set the sysctl" \
+      "net.ipv4.ip_nonlocal_bind=1, or that of ipv6, on every node."
+    return 0
+  fi
   group=$(systemctl show --value --property=ControlGroup "$1")
-  if [[ $2 != clone || -z $group ]]; then return 0; fi
+  if [[ -z $group ]]; then return 0; fi
   # An older ss does not show the socket options that allow a foreign address.
   sockets=$({ ss -HOlntup --inet-sockopt 2>/dev/null || ss -Hlntup; } | grep -vE ' (freebind|transparent) ' |
     grep -Ff <(find /sys/fs/cgroup{,/systemd}"$group" -name cgroup.procs -exec sed 's/.*/pid=&,/' {} + 2>/dev/null) |
@@ -45,8 +51,10 @@ node_check_nonlocal_bind() { # UNIT clone|member VIP...
     if [[ $vip == *:* ]]; then ip=ipv6; fi
     for socket in $sockets; do
       if [[ ${socket%:*} != "$vip" ]]; then continue; fi
-      # A server such as named opens its port on each address that appears, and so needs no VIP to start.
-      if grep -qxE "(127.0.0.1|::1):${socket##*:}" <<<"$sockets"; then continue; fi
+      # A server such as named opens its port on each address that appears, and so needs no VIP to start. It has that
+      # port on the loopback and on the node's own address too.
+      if grep -qxE "(127.0.0.1|::1):${socket##*:}" <<<"$sockets" && grep -E ":${socket##*:}\$" <<<"$sockets" |
+        sed 's/:[0-9]*$//' | grep -qvxFf <(printf '%s\n' 127.0.0.1 ::1 "${@:3}"); then continue; fi
       if [[ $(sysctl -n "net.$ip.ip_nonlocal_bind") == 1 ]]; then continue; fi
       echo "problem $1 listens on the VIP $vip, so it cannot start on a node without that VIP. On every node, run:" \
         "echo net.$ip.ip_nonlocal_bind=1 >/etc/sysctl.d/90-nonlocal-$ip.conf && sysctl -w net.$ip.ip_nonlocal_bind=1"
@@ -63,6 +71,14 @@ node_check_unit_health() { # UNIT clone|member
     if ((patience-- == 0)); then echo "problem $1 is down. See: journalctl -u $1" && return 0; fi
     sleep 1
   done
+  # NRestarts lacks a service that exits with an error, because Pacemaker restarts that.
+  count=$(journalctl --quiet --boot --since=-10min --output=cat _PID=1 "UNIT=$1.service" 2>/dev/null | awk '
+    /^Started/ { up = 1 } /^Stopping/ { up = 0 } up && /Failed with result/ { n++; up = 0 } /Scheduled restart/ { n-- }
+    END { print n + 0 }') || true
+  if ((${count:-0} >= 3)); then
+    echo "problem $1 keeps crashing. It has exited $count times in the last 10 minutes. See: journalctl -u $1"
+    return 0
+  fi
   count=$(systemctl show --value --property=NRestarts "$1")
   if ((${count:-0} < 3)); then return 0; fi
   since=$(TZ=UTC systemctl show --value --property=InactiveExitTimestamp "$1")

@@ -2,14 +2,17 @@
 import { spawnSync } from 'node:child_process';
 import { describe, expect, it } from 'vitest';
 import { copyShellFunctions } from '../../../src/emit/plain/copied-functions.ts';
+import { listManagedSystemdUnits } from '../../../src/emit/plain/handover.ts';
+import { getFixturePlan } from '../../docs/fixture-plans.ts';
 
 /** @param unit Shell assignments with the properties of the unit, and with what else the stubs answer. */
 function runOnNode(call: string, unit: string): string {
   const script = `set -euo pipefail
-    ActiveState=active NRestarts=0 ControlGroup=/web standby=off nonlocal=0 listens=; ${unit}
+    ActiveState=active NRestarts=0 ControlGroup=/web standby=off nonlocal=0 listens= journal=; ${unit}
     systemctl() { if [[ $1 == show ]]; then local name=\${3#*=}; echo "\${!name}"; fi; }
     crm_standby() { echo $standby; }; sysctl() { echo $nonlocal; }; sleep() { :; }; find() { echo pid=7,; }
     ss() { for one in $listens; do echo "tcp LISTEN 0 9 \${one/+/ *:* } *:* users:((web,pid=7,fd=3))"; done; }
+    journalctl() { tr , '\\n' <<<"$journal"; }
     install() { echo "$5"; cat; }
     ${copyShellFunctions(call.split(' ', 1))}
     ${call}`;
@@ -21,11 +24,18 @@ function runOnNode(call: string, unit: string): string {
 describe('check.sh', () => {
   const restarted = (count: number, when: string) =>
     `NRestarts=${count} InactiveExitTimestamp=$(date -ud '${when}')`;
+  const repeated = (lines: string) => `journal='${`${lines},`.repeat(3)}'`;
 
   it.each([
     ['a clone that has failed', 'clone', 'ActiveState=failed', /^problem web is down/],
     ['a clone that systemd keeps starting', 'clone', 'ActiveState=activating', /^problem web is down/],
     ['three restarts', 'member', restarted(3, '1 minute ago'), /^problem web keeps crashing.* 3 times/],
+    [
+      'three exits',
+      'clone',
+      repeated('Started web,Failed with result'),
+      /^problem web keeps crashing.* 3 times/,
+    ],
   ])('reports %s', (_, kind, unit, finding) => {
     expect(runOnNode(`node_check_unit_health web ${kind}`, unit)).toMatch(finding);
   });
@@ -33,6 +43,16 @@ describe('check.sh', () => {
   it.each([
     ['a stopped clone on a node in standby', 'clone', 'ActiveState=inactive standby=on'],
     ['a stopped member of a group', 'member', 'ActiveState=inactive'],
+    [
+      'starts that have failed',
+      'clone',
+      repeated('Started web,Stopping web,Starting web,Failed with result'),
+    ],
+    [
+      'restarts after reset-failed',
+      'clone',
+      repeated('Started web,Failed with result,Scheduled restart job'),
+    ],
     ['two restarts', 'clone', restarted(2, '1 minute ago')],
     ['restarts that ended long ago', 'clone', restarted(9, '1 hour ago')],
   ])('accepts %s', (_, kind, unit) => {
@@ -47,13 +67,32 @@ describe('preflight', () => {
   it('names the sysctl for a cloned service that listens on a VIP', () => {
     expect(check('listens=192.0.2.5:80')).toMatch(/^problem .* sysctl -w net.ipv4.ip_nonlocal_bind=1\n$/);
     expect(check('listens=[fd00::5]:80')).toContain('net.ipv6.ip_nonlocal_bind=1');
+    expect(check('listens="192.0.2.5:80 127.0.0.1:80"')).toContain('net.ipv4.ip_nonlocal_bind=1');
   });
+
+  it('stops for a cloned service that has failed on a standby, where it has no sockets to show', () => {
+    expect(check('ActiveState=failed ControlGroup=')).toMatch(/^problem web has failed.*ip_nonlocal_bind/);
+  });
+
+  it.each([
+    ['running', 'lb1', 0],
+    ['exited', 'lb1', 1],
+    ['dead', 'lb1', 1],
+    ['dead', '', 0],
+  ])(
+    'of the plain script judges a replacing unit that is %s, beside the VIP on "%s"',
+    (state, holder, status) => {
+      const [unit] = listManagedSystemdUnits(getFixturePlan('pairs/managed-services'));
+      const stubs = `ip() { echo ${holder}; }; systemctl() { [[ $3 == Id ]] && echo "$5" || echo SubState=${state}; }`;
+      expect(spawnSync('bash', ['-c', `${stubs}; ${unit?.check}`]).status).toBe(status);
+    },
+  );
 
   it.each([
     'listens=192.0.2.5:80 nonlocal=1',
     'listens="0.0.0.0:80 192.0.2.50:81"',
     'listens=192.0.2.5:80+freebind',
-    'listens="192.0.2.5:53 127.0.0.1:53"',
+    'listens="192.0.2.5:53 127.0.0.1:53 192.0.2.1:53"',
   ])('accepts %s', (unit) => expect(check(unit)).toBe(''));
 
   it('accepts a service that moves with its VIP', () =>
