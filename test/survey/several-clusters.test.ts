@@ -62,5 +62,6 @@ test.each([
   ['a pair with a typing error in one VIP', false, '192.0.2.5'],
 ])('for %s, the warning about separate clusters is given: %s', async (_what, isWarned, vip) => {
   write({ 'a.conf': renderConfigWithVip('192.0.2.50', 150), 'b.conf': renderConfigWithVip(vip, 100) });
-  expect((await kp2pcm(['a.conf', 'b.conf'])).stderr.startsWith('warning[KP470]')).toBe(isWarned);
+  const [firstCode] = /KP\d+/.exec((await kp2pcm(['a.conf', 'b.conf'])).stderr) ?? [];
+  expect(firstCode === 'KP470').toBe(isWarned);
 });
