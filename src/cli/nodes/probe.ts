@@ -16,16 +16,11 @@ export interface ProbeResult {
   /** One [time in ms, node name] pair for the first reply, and one more each time a different node starts to reply. */
   readonly changes: readonly (readonly [number, string])[];
   readonly twoOwnersMs: number;
-  readonly twoOwnersAtMs: number | null;
-  readonly nobodyMs: number;
-  readonly announcements: Readonly<Record<string, number>>;
-  readonly sendErrors: number;
   readonly phases: readonly ProbePhase[];
   readonly durationMs: number;
 }
 
 interface ProbeOutput {
-  readonly latestSendMs: number;
   readonly unread: number;
   readonly addresses: readonly ProbeResult[];
 }
@@ -74,15 +69,4 @@ export class Probe {
     if (report.unread > 0) throw new Error(`The probe was too slow: ${report.unread} packets were not read`);
     return report.addresses;
   }
-}
-
-/** Formats the ping result of one IP address as a line for the test log. */
-export function formatProbeResult(result: ProbeResult): string {
-  const { address, sent, lost, longestGapMs, gapAtMs, changes, twoOwnersMs } = result;
-  const order = changes.map(([at, node]) => `${node}@${at}`).join(' > ') || 'nobody';
-  const runs = result.lostRuns.map(([at, count]) => `${count}@${at}`).join(' ');
-  return (
-    `${address}: sent ${sent}, lost ${lost}${runs && ` (${runs})`}, ` +
-    `longest gap ${longestGapMs} ms at ${gapAtMs}, two owners ${twoOwnersMs} ms, answered by ${order}`
-  );
 }

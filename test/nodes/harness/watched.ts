@@ -1,4 +1,4 @@
-import { formatProbeResult, type ProbeResult } from '../../../src/cli/nodes/probe.ts';
+import type { ProbeResult } from '../../../src/cli/nodes/probe.ts';
 import type { LiveCluster } from './live-cluster.ts';
 
 /**
@@ -39,3 +39,14 @@ export const buildNoLossSummary = (address: string, holder: string) => ({
   twoOwnersMs: 0,
   holders: [holder],
 });
+
+/** Formats the ping result of one IP address as a line for the test log. */
+export function formatProbeResult(result: ProbeResult): string {
+  const { address, sent, lost, longestGapMs, gapAtMs, changes, twoOwnersMs } = result;
+  const order = changes.map(([at, node]) => `${node}@${at}`).join(' > ') || 'nobody';
+  const runs = result.lostRuns.map(([at, count]) => `${count}@${at}`).join(' ');
+  return (
+    `${address}: sent ${sent}, lost ${lost}${runs && ` (${runs})`}, ` +
+    `longest gap ${longestGapMs} ms at ${gapAtMs}, two owners ${twoOwnersMs} ms, answered by ${order}`
+  );
+}

@@ -1,4 +1,3 @@
-import { formatProbeResult } from '../../../src/cli/nodes/probe.ts';
 import { copyOutputToNode, generateOutputFiles, runScriptOrThrow } from '../harness/bundle.ts';
 import {
   buildConfigBlock,
@@ -7,6 +6,7 @@ import {
   waitForVipsOnNodes,
 } from '../harness/keepalived-nodes.ts';
 import { type LiveCluster, pause } from '../harness/live-cluster.ts';
+import { formatProbeResult } from '../harness/watched.ts';
 import { EventLog, type RowReporter } from './event-row.ts';
 import { combineProbeResults, printLine } from './watch.ts';
 

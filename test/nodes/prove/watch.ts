@@ -1,5 +1,6 @@
-import { formatProbeResult, type ProbeResult } from '../../../src/cli/nodes/probe.ts';
+import type { ProbeResult } from '../../../src/cli/nodes/probe.ts';
 import type { LiveCluster } from '../harness/live-cluster.ts';
+import { formatProbeResult } from '../harness/watched.ts';
 
 /**
  * The result of probing VIPs during one test run. Packet counts are totals, and durations are those of the worst VIP.

@@ -69,8 +69,7 @@ class Target:
         self.text, self.index, self.port, self.served = text, index, int(port or 0), set()
         self.ip = ipaddress.ip_address(text)
         self.packed = self.ip.packed
-        self.sent, self.answered, self.errors = {}, {}, 0
-        self.rounds, self.announced = [], {}
+        self.sent, self.answered, self.rounds = {}, {}, []
 
     def echo(self, sequence):
         body = struct.pack("!HHIH", os.getpid() & 0xFFFF, sequence & 0xFFFF, sequence, self.index)
@@ -161,20 +160,15 @@ def take_echo(frame, at):
 def take_holder(frame, at):
     if frame[12:14] == b"\x08\x06":
         operation, source, asked = struct.unpack("!H", frame[20:22])[0], frame[28:32], frame[38:42]
-        answers, announces = operation == 2 and source != asked, source == asked
+        answers = operation == 2 and source != asked
     elif frame[20] == 58 and frame[54] == 136:
         source, solicited = frame[62:78], frame[58] & 0x40
-        answers, announces = solicited, not solicited
+        answers = solicited
     else:
         return
     target = by_address.get(source)
-    if target is None:
-        return
-    node = node_of(frame[6:12])
-    if announces:
-        target.announced.setdefault(node, []).append(at)
-    elif answers and target.rounds:
-        target.rounds[-1][1].add(node)
+    if target is not None and answers and target.rounds:
+        target.rounds[-1][1].add(node_of(frame[6:12]))
 
 
 def read_all(listener, take):
@@ -204,7 +198,7 @@ def send_round(sequence):
             if target.port:
                 requesters[target.ip.version].sendto(target.request(sequence), (target.text, 0))
         except OSError:
-            target.errors += 1
+            pass  # The probe counts as lost.
         target.rounds.append((time.time(), set()))
         asker.send(question)
 
@@ -255,10 +249,6 @@ def report(target, begin):
         "answers": answers,
         "changes": changes,
         "twoOwnersMs": round(len(double) * INTERVAL_S * 1000),
-        "twoOwnersAtMs": ms(double[0]) if double else None,
-        "nobodyMs": round(sum(1 for _, nodes in target.rounds if not nodes) * INTERVAL_S * 1000),
-        "announcements": {node: len(times) for node, times in target.announced.items()},
-        "sendErrors": target.errors,
         "phases": list_phases(target, ms),
         "durationMs": ms(max(target.sent.values(), default=begin) + INTERVAL_S),
     }
@@ -270,13 +260,12 @@ def main():
     takers = {s.fileno(): (s, take_echo) for s in echoes} | {s.fileno(): (s, take_holder) for s in holders}
     for number in takers:
         poll.register(number, select.POLLIN)
-    begin, sequence, latest = time.time(), 0, 0.0
+    begin, sequence = time.time(), 0
     due, end = time.monotonic(), None
     print(json.dumps({"beganAtMs": begin * 1000}), flush=True)
     while end is None or time.monotonic() < end:
         now = time.monotonic()
         if end is None and now >= due:
-            latest = max(latest, now - due)
             send_round(sequence)
             sequence += 1
             due = max(due + INTERVAL_S, now)  # late is late: no burst to make up for it
@@ -291,15 +280,7 @@ def main():
     unread = sum(
         struct.unpack("II", s.getsockopt(SOL_PACKET, PACKET_STATISTICS, 8))[1] for s, _ in takers.values()
     )
-    print(
-        json.dumps(
-            {
-                "latestSendMs": round(latest * 1000),
-                "unread": unread,
-                "addresses": [report(target, begin) for target in targets],
-            }
-        )
-    )
+    print(json.dumps({"unread": unread, "addresses": [report(target, begin) for target in targets]}))
 
 
 main()
