@@ -6,6 +6,8 @@ export function getParentDirectory(path: string): string {
   return slash === 0 ? '/' : path.slice(0, slash);
 }
 
+export const getFileName = (path: string): string => path.slice(path.lastIndexOf('/') + 1);
+
 /** Resolves `path` relative to `directory`, and normalises the result. An absolute path ignores `directory`. */
 export function resolvePath(directory: string, path: string): string {
   const joined = path.startsWith('/') || directory === '' ? path : `${directory}/${path}`;

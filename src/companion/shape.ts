@@ -7,6 +7,7 @@ import {
   report,
   type Span,
 } from '../../grammar/source/diagnostic.ts';
+import { getMsPerTimeUnit } from '../text/time-units.ts';
 import { companionFindings } from './findings.ts';
 
 /**
@@ -289,19 +290,10 @@ export const time = createStringValidator({
   numbers: true,
 });
 
-const unitsInMs: Readonly<Record<string, number>> = {
-  us: 0.001,
-  ms: 1,
-  m: 60_000,
-  min: 60_000,
-  h: 3_600_000,
-  hr: 3_600_000,
-};
-
 /** Converts a duration in Pacemaker's units to milliseconds. Returns undefined for any other text. */
 export function convertTimeToMs(text: string): number | undefined {
   const [, amount, unit = 's'] = /^(\d{1,9})(us|ms|s|sec|m|min|h|hr)?$/.exec(text) ?? [];
-  return amount === undefined ? undefined : Number(amount) * (unitsInMs[unit] ?? 1000);
+  return amount === undefined ? undefined : Number(amount) * getMsPerTimeUnit(unit);
 }
 
 export const path = createStringValidator({ takes: 'an absolute path', pattern: /^\/[^\r\n]*$/ });

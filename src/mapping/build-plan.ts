@@ -49,9 +49,9 @@ import {
   listOtherStorage,
 } from './model/replicated-data.ts';
 import { computeNodeScores, translateNopreemptToStickiness } from './model/scores.ts';
+import { keepTotalStickinessFinite } from './model/stickiness-limit.ts';
 import { findScriptFilesRequiredOnNodes } from './needed-scripts.ts';
 import { buildReportEntryForEachDirective, defaultRuleName } from './outcomes.ts';
-import { keepTotalStickinessFinite } from './placement/stickiness-limit.ts';
 import { decideWhichResourceAgentsToUse } from './profile.ts';
 import { linkGroupToPromotableClone } from './replication/followed-resource.ts';
 import { movePrimariesAfterFailures } from './replication/moving-primary.ts';

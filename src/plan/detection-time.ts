@@ -1,3 +1,4 @@
+import { getMsPerTimeUnit } from '../text/time-units.ts';
 import type { Primitive } from './plan.ts';
 
 /** Returns a function for the longest time, in milliseconds, until a check or service notices a failure or a recovery. */
@@ -23,9 +24,5 @@ export function estimateTimeToDetectFailureOrRecovery({
 /** Converts a Pacemaker duration to milliseconds. A number without a unit means seconds. */
 export function parseDurationMs(time: string): number {
   const [, number = '', unit = 's'] = /^(\d+)([a-z]+)?$/.exec(time) ?? [];
-  const scale: Readonly<Record<string, number>> = {
-    ...{ us: 0.001, ms: 1, s: 1000, sec: 1000 },
-    ...{ m: 60_000, min: 60_000, h: 3_600_000, hr: 3_600_000 },
-  };
-  return Math.floor(Number(number) * (scale[unit] ?? 1000));
+  return Math.floor(Number(number) * getMsPerTimeUnit(unit));
 }

@@ -1,3 +1,4 @@
+import { getMsPerTimeUnit } from '../text/time-units.ts';
 import { getResourceLookupTables, listPrimitivesInGroupOrClone, profileOf } from './contents.ts';
 import { estimateTimeToDetectFailureOrRecovery, parseDurationMs } from './detection-time.ts';
 import {
@@ -287,8 +288,6 @@ function getWeightOfRule(rule: CheckRule): number[] {
   return rule.score === '-INFINITY' ? [] : [Math.abs(rule.score)];
 }
 
-const msPerUnit: Readonly<Record<string, number>> = { ms: 1, m: 60_000, h: 3_600_000 };
-
 /** Returns the downtime after a node failure as the table in MIGRATION.md has it, with fencing delay and promotion. */
 export function estimateFailoverWithFencingDelayMs(plan: Plan): number {
   const promotionsMs = (plan.followed ?? []).map(
@@ -305,7 +304,7 @@ export function findLongestFencingDelayMs(plan: Plan): number {
   );
   const toMs = (delay = '') => {
     const [, count = '0', unit = ''] = /(?:^|:)(\d{1,9})(ms|m|h)?[a-z]*$/.exec(delay) ?? [];
-    return Number(count) * (msPerUnit[unit] ?? 1000);
+    return Number(count) * getMsPerTimeUnit(unit);
   };
   // Pacemaker adds this delay if the lost node ran the primary.
   const forPrimary = plan.properties.find(({ name }) => name === 'priority-fencing-delay')?.value;

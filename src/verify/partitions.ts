@@ -4,6 +4,7 @@
 import { getResourceLookupTables } from '../plan/contents.ts';
 import type { PacemakerState, SchedulerOptions } from '../plan/pacemaker-state.ts';
 import type { Plan } from '../plan/plan.ts';
+import { getMsPerTimeUnit } from '../text/time-units.ts';
 
 export type DeviceKind = 'quorum' | 'fencing';
 
@@ -167,22 +168,13 @@ function decideFencingRace(plan: Plan, [first = [], second = []]: readonly (read
   };
 }
 
-const msPerUnit: Readonly<Record<string, number>> = {
-  us: 0.001,
-  ms: 1,
-  m: 60_000,
-  min: 60_000,
-  h: 3_600_000,
-  hr: 3_600_000,
-};
-
 /** Returns the fixed time for which the devices of a node wait before they fence it. */
 function getFencingDelayMs(plan: Plan, node: string): number {
   const delays = getResourceLookupTables(plan).fenceDevices.map(({ attributes }) => {
     const targets = (attributes['pcmk_host_list'] ?? attributes['pcmk_host_map'] ?? '').split(/[ ;]/);
     if (!targets.some((target) => target.split(':')[0] === node)) return 0;
     const [, count = '0', unit = ''] = /^(\d+)([a-z]*)$/.exec(attributes['pcmk_delay_base'] ?? '') ?? [];
-    return Number(count) * (msPerUnit[unit] ?? 1000);
+    return Number(count) * getMsPerTimeUnit(unit);
   });
   return Math.max(0, ...delays);
 }

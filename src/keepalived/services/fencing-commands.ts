@@ -1,3 +1,4 @@
+import { getFileName } from '../../../grammar/reader/paths.ts';
 import type { FencingScript } from '../node-configuration.ts';
 import { isMessageCommand, type ReadCommandLine, type ScriptCommand } from '../scripts/script-run.ts';
 import type { CalledScript } from './script-calls.ts';
@@ -35,8 +36,7 @@ export function findScriptsThatFence(
   });
 }
 
-const getBaseName = ([program = '']: readonly string[]): string =>
-  program.slice(program.lastIndexOf('/') + 1);
+const getBaseName = ([program = '']: readonly string[]): string => getFileName(program);
 
 function isFencingCommand({ words, isRemote }: ScriptCommand): boolean {
   // A script of the user, such as fence_check.sh, is judged by its commands and not by its name.

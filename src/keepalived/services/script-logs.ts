@@ -1,3 +1,4 @@
+import { getFileName } from '../../../grammar/reader/paths.ts';
 import type { NodeConfiguration } from '../node-configuration.ts';
 import {
   getProgramName,
@@ -45,8 +46,6 @@ export function findWhatScriptsRead(
 
 /** Splits a word into the paths that it may contain. The word may be code for another program, such as awk. */
 const splitIntoPaths = (word: string): string[] => word.match(/[\w.@+/-]+/g) ?? [];
-
-const getFileName = (path: string): string => path.slice(path.lastIndexOf('/') + 1);
 
 /** A script is listed as a command only if kp2pcm could not follow it, so it may read any file. */
 function mayReadUnnamedFile(words: readonly string[]): boolean {

@@ -1,5 +1,6 @@
 // Scripts seldom use only the exit status of a test. They count the lines of ps, or search the output of systemctl. This
 // file works out what such a pipeline prints while the service runs, and while it is stopped.
+import { getFileName } from '../../../grammar/reader/paths.ts';
 import { type AssumedResult, getProgramName } from '../scripts/script-run.ts';
 import { combineAlternatives, formatOpenCount } from '../scripts/shell-values.ts';
 import { recogniseServiceOrPingCheck } from './service-idioms.ts';
@@ -57,8 +58,6 @@ export function recogniseServiceTest([first = [], ...filters]: readonly Words[])
   const process = idiom.isGuess ? getFileName(source.argv.at(-1) ?? '') : undefined;
   return whileRunning && whileStopped && { unit: idiom.unit, process, whileRunning, whileStopped };
 }
-
-const getFileName = (path: string): string => path.slice(path.lastIndexOf('/') + 1);
 
 const repeat = (count: number, line: string): string[] => Array.from({ length: count }, () => line);
 

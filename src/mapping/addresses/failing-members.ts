@@ -1,8 +1,9 @@
 // Keeps a VIP or route that cannot start from harming the other members of its group, or other nodes.
 // docs/reference/mapping.md explains the design, and templates/agents/parts/retry-in-place.sh has the agents' side of it.
+
 import { listInstanceConfigsOfAllNodes } from '../../cluster/failover-cluster.ts';
 import { getResourceLookupTables } from '../../plan/contents.ts';
-import type { Constraint, Group, Operation, PlanBody, Resource } from '../../plan/plan.ts';
+import type { Constraint, Operation, PlanBody, Resource } from '../../plan/plan.ts';
 import { retryWrappers } from '../../plan/wrapped-agents.ts';
 import {
   describeOriginOfClusterElement,
@@ -11,6 +12,7 @@ import {
 } from '../contribution.ts';
 import type { MovingAddress, MovingGroup } from '../model/moving-group.ts';
 import { translateNopreemptToStickiness } from '../model/scores.ts';
+import { limitTotalStickiness } from '../model/stickiness-limit.ts';
 import type { PlacementContext, Rule } from '../rule.ts';
 import { findVipsWithTakenAddress, listVipsSuitableForIpAddr2 } from './address-agent.ts';
 import { findLinksThatBanGroups } from './missing-interface.ts';
@@ -123,7 +125,9 @@ export function prepareMembersForFailures(plan: PlanBody): PlanBody {
     locations.get(id)?.find(({ origin }) => origin.rule === name);
   const resources = plan.resources.map((resource): Resource => {
     if (resource.kind === 'group')
-      return findRule(resource.id, incompleteGroup)?.kind === 'rule' ? limitStickiness(resource) : resource;
+      return findRule(resource.id, incompleteGroup)?.kind === 'rule'
+        ? limitTotalStickiness(resource, highestTotalStickiness)
+        : resource;
     if (resource.kind !== 'primitive') return resource;
     if (findRule(resource.id, failedVip))
       return { ...resource, operations: [...resource.operations, ipAddr2StartOperation] };
@@ -133,10 +137,4 @@ export function prepareMembersForFailures(plan: PlanBody): PlanBody {
   });
   const files = [...plan.files, ...listAgentFilesForResources(resources)];
   return { ...plan, resources, files: removeDuplicateFiles(files) };
-}
-
-function limitStickiness(group: Group): Group {
-  const highest = Math.max(1, Math.floor(highestTotalStickiness / group.members.length));
-  if (Number(group.meta['resource-stickiness'] ?? 0) <= highest) return group;
-  return { ...group, meta: { ...group.meta, 'resource-stickiness': `${highest}` } };
 }

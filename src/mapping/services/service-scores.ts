@@ -2,6 +2,7 @@ import { getResourceLookupTables } from '../../plan/contents.ts';
 import type { Colocation, Constraint, Group, PlanBody, Resource } from '../../plan/plan.ts';
 import { isPartOfServiceReadiness } from '../../plan/ready-service.ts';
 import { serviceBonusStep } from '../../plan/service-score.ts';
+import { limitTotalStickiness } from '../model/stickiness-limit.ts';
 
 /** A tracked file changes a priority by -254 to 253. */
 const trackedFileRange = 507;
@@ -84,11 +85,7 @@ const getStickiness = ({ meta }: Group) => Number(meta['resource-stickiness'] ??
  * service must outweigh that total without making the sum infinite. Its score counts again in the offset.
  */
 function limitStickiness(group: Group, serviceCount: number): Group {
-  const highest = Math.floor(
-    (availableScore / (2 * serviceCount + 1) - serviceBonusStep) / group.members.length,
-  );
-  if (getStickiness(group) <= Math.max(1, highest)) return group;
-  return { ...group, meta: { ...group.meta, 'resource-stickiness': `${Math.max(1, highest)}` } };
+  return limitTotalStickiness(group, availableScore / (2 * serviceCount + 1) - serviceBonusStep);
 }
 
 /** Returns an upper limit for the difference that these location constraints can make between two nodes. */
