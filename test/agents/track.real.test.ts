@@ -51,6 +51,14 @@ describe.skipIf(!requireTool('flock'))('ocf:kp2pcm:track-script', () => {
     expect(getReportedValues('a')).toEqual(values);
   });
 
+  it.skipIf(!requireRoot('setpriv'))('logs the last line of a check that begins to fail', () => {
+    sandbox.writeExecutable('bin/logger', `#!/bin/sh\necho "$4" >>${sandbox.record}\n`);
+    const command = sandbox.writeExecutable('check', '#!/bin/sh\necho one; echo two >/dev/stderr; exit 3\n');
+    sandbox.startResource('a', { command, user: 'nobody' });
+    sandbox.monitorAndWaitForCheck('a');
+    expect(sandbox.readRecordedLines()).toEqual([expect.stringMatching(/exited with status 3: two$/)]);
+  });
+
   it('runs the check once for each monitor, without Python, and leaves no process behind', () => {
     sandbox.writeExecutable('bin/python3', `#!/bin/sh\necho python >>${sandbox.record}\nexit 1\n`);
     const parameters = {

@@ -52,7 +52,7 @@ is_number_of_seconds() {
 
 # Runs a track script once, and sets the check's result according to Keepalived's rise and fall counts.
 run_track_command_check() {
-  run_file=$state_file.run
+  run_file=$state_file.run output_file=$state_file.output
   status=137 problem=
   if ! is_previous_script_run_stuck; then call_with_split_arguments run_command "$command"; fi
   case $problem in
@@ -66,8 +66,15 @@ run_track_command_check() {
       fi
       apply_rise_and_fall 0 'the script cannot be run'
       ;;
-    *) apply_rise_and_fall "$((status != 0))" "${problem:-the script exited with status $status}" ;;
+    *)
+      if [ "$status" != 0 ] && [ "$value" != 1 ]; then message=$(print_last_output); else message=; fi
+      apply_rise_and_fall "$((status != 0))" "${problem:-the script exited with status $status}$message"
+      ;;
   esac
+}
+
+print_last_output() {
+  tail -c 1000 "$output_file" | tr -cd '[:print:]\n' | awk 'NF { last = $0 } END { if (last != "") print ": " substr(last, 1, 200) }'
 }
 
 # Runs a track script once. Sets `status` to its exit status, and `problem` to the reason if it could not run or timed
@@ -75,7 +82,10 @@ run_track_command_check() {
 run_command() { # COMMAND ARGUMENT ...
   read_uptime_in_hundredths
   started_at=$now
-  (exec_script check "timeout -k 2 ${OCF_RESKEY_timeout:-10}" "$@") 3>"$run_file" 9>&-
+  # The script's user must own the file, or could not open /dev/stderr. Each run empties it.
+  if [ ! -e "$output_file" ]; then install -m 600 -o "$run_uid" /dev/null "$output_file"; fi
+  true >"$output_file"
+  (exec_script check "timeout -k 2 ${OCF_RESKEY_timeout:-10}" "$@") 3>"$run_file" >>"$output_file" 2>&1 9>&-
   status=$?
   read -r process_group problem <"$run_file"
   case $status in 124 | 137) ;; *) return ;; esac
