@@ -16,6 +16,7 @@ since Pacemaker would start again what stands behind it. Prints
                        groups that must be started in place when they do change
 """
 import re
+import signal
 import sys
 import xml.etree.ElementTree as tree
 
@@ -289,4 +290,5 @@ def main(live, first, following, *plans):
     print_held_back_changes(held_back, configuration)
 
 
+signal.signal(signal.SIGINT, signal.SIG_DFL)  # Ctrl-C must not print a traceback.
 main(*sys.argv[1:])
