@@ -32,7 +32,8 @@ const vips = ['198.51.100.10', '2001:db8:9::10'];
 
 function buildSamplePlan(): Plan {
   const lines = 'virtual_ipaddress_excluded {\n2001:db8:9::10/64\n}';
-  return planNodes({ lb1: renderVrrpInstance({ lines, addresses: ['198.51.100.10/24'] }) }).plan;
+  const first = renderVrrpInstance({ lines, addresses: ['198.51.100.10/24'] });
+  return planNodes({ lb1: first + renderVrrpInstance({ id: 2 }) }).plan;
 }
 
 function runWithRollbackFunctions(host: RoutingHost, command: string) {
@@ -84,6 +85,28 @@ describe.skipIf(!canUseNetworkNamespaces || !requireTool('ping'))('a temporary c
     expect(pingVipsFromClient()).toEqual([true, true]);
     runWithRollbackFunctions(host, `node_remove_temporary_vips_from_lo ${vips.join(' ')}`);
     expect(snapshotNetworkState()).toEqual(initialState);
+  });
+
+  it.each([
+    ['198.51.100.10', '198.51.100.1/24', '24'],
+    ['2001:db8:9::10', 'fe80::1/64 nodad', '64 nodad'],
+  ])('is removed by its guard when another node takes %s, and not before', async (vip, own, length) => {
+    const host = await createTestHost();
+    const other = await createNetworkNamespace();
+    clients.push(other);
+    host.runIpCommands([`link set far0 netns ${other.pid}`, `address add ${own} dev eth0`]);
+    runIpInNamespaceSync(other, ['link set far0 up', 'address add fe80::2/64 dev far0 nodad']);
+    host.runIpCommands([`address add ${vip}/${length} dev eth0`]);
+    runWithRollbackFunctions(
+      host,
+      `systemd-run() { timeout 30 "\${@:3}" & }
+      for step in node_move_vips_to_lo node_start_placeholder_guard; do $step ${vip} eth0/${Number.parseInt(length, 10)}; done
+      sleep 3
+      [[ -n $(ip -o address show dev lo to ${vip}) ]]
+      nsenter -t ${other.pid} -n ip address add ${vip}/${length} dev far0
+      wait $!
+      [[ -z $(ip -o address show to ${vip}) ]]`,
+    );
   });
 
   it('answers a new client although arp_ignore is set, and the other VIPs of its subnet stay up', async () => {

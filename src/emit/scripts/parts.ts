@@ -97,6 +97,11 @@ const parts: readonly ShellLibraryFile[] = [
   { name: 'checklist', in: scriptsThatInspectCluster },
   { name: 'unseen-nodes', in: scriptsThatRunChecks },
   { name: 'failing-checks', in: scriptsThatRunChecks },
+  {
+    name: 'role-checks',
+    in: scriptsThatRunChecks,
+    when: (plan) => (plan.roleChecks ?? []).length > 0 || hasUserScripts(plan) || followsPrimary(plan),
+  },
   { name: 'failover', in: scriptsThatRunChecks },
   {
     name: 'ipv4-vips',
@@ -137,6 +142,11 @@ const parts: readonly ShellLibraryFile[] = [
   { name: 'migrate', in: ['migrate.sh'] },
   { name: 'backup', in: ['backup.sh'] },
   { name: 'rollback', in: ['rollback.sh'] },
+  {
+    name: 'placeholder-guard',
+    in: ['rollback.sh'],
+    when: ({ instances }) => new Set(instances.map(({ group }) => group)).size > 1,
+  },
   { name: 'check', in: ['check.sh'] },
   { name: 'check-drift', in: ['check.sh'] },
   { name: 'plan-drift', in: ['check.sh'] },

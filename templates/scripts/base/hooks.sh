@@ -11,7 +11,8 @@ declare -A hooks=(
   [before_vip_checks]='' # Explains why VIPs are down. check.sh --brief stops at the first failure.
   [vip_checks]=''        # Looks for the VIPs. It also runs on a node that is outside of the cluster.
   [place_checks]=''      # Checks where the resources run. It also runs while a node is on standby.
-  [server_checks]=''     # Reports faults of servers, before the track scripts that fail because of them.
+  [cause_checks]=''      # Looks for causes that can take a VIP down. It also runs without quorum.
+  [check_counted]=''     # Gets each health check, and the nodes on which it succeeds.
   [more_checks]=''       # Checks everything else. check.sh --brief reports a failure as a warning.
   [more_groups]=''       # A failover is simulated. Prints further groups that must move.
   [excuse_failover]=''   # At the same time. Gets a group and its node, and succeeds if the group need not move.
@@ -19,8 +20,9 @@ declare -A hooks=(
 
   # check.sh
   [drift_checks]='' # The resources and constraints have been compared with the plan.
-  [is_outvoted]=''  # --brief has found no VIP. Succeeds if an unreachable node should have them.
+  [is_outvoted]=''  # No VIP was found. Succeeds, and says why, if an unreachable node should have them.
   [before_drill]='' # All checks have passed, and the first node is about to go on standby.
+  [excuse_drill]='' # Gets a node, and succeeds if the drill must leave it out.
   [after_drill]=''  # The last node is back from standby.
 
   # migrate.sh
@@ -62,6 +64,7 @@ declare -A hooks=(
   [before_maintenance]=''  # The cluster is about to enter maintenance mode.
   [before_return]=''       # Pacemaker no longer manages the VIPs, and Keepalived does not run yet.
   [ipv6_placeholder]=''    # On a node, an IPv6 VIP has been added to lo. Gets the VIP and its interface.
+  [placeholders_added]=''  # Keepalived is about to start on a node. Gets the node, and each VIP with its interface.
   [holders_started]=''     # Keepalived has been started on the active nodes.
   [after_return]=''        # Keepalived holds the VIPs.
   [before_cluster_stop]='' # Corosync is about to be stopped.

@@ -1,7 +1,7 @@
 # The scripts record the progress of a migration in these state files. Every node has a copy in WORK_DIR.
 state_files=(serial plan scripts scripts-before backup places left-out added-nodes made-cluster making-cluster pushed
   before.xml new.xml base.xml planned.xml cutover-begun holding-still removing-plan undo-untold node-names all-places
-  quorum-device)
+  quorum-device rollback-begun)
 
 write_state_file() { # NAME [TEXT]
   if [[ $dry_run == yes ]]; then return 0; fi

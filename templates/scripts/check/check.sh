@@ -18,13 +18,9 @@ take_node_out_of_standby() {
 }
 
 test_node_failover() { # NODE
-  local key group first place text wanted tied running=' '
+  local key group first place text wanted running=' '
   local -A went_to=()
-  tied=$(list_groups_tied_to_node "$1" | xargs)
-  if [[ -n $tied ]]; then
-    say "note    $1 is not tested, because a role check keeps $tied off all other nodes. Test that with a switchover."
-    return 0
-  fi
+  if run_hook_or_default excuse_drill false "$1"; then return 0; fi
   for key in "${!pacemaker[@]}"; do
     if [[ $key == 'runs '* && " ${pacemaker[$key]} " == *" $1 "* ]]; then running+="${key#runs } "; fi
   done
@@ -62,20 +58,87 @@ test_node_failover() { # NODE
   quiet=yes check_placement
 }
 
-exit_like_nagios_plugin() { # STATUS TEXT...
-  local names=(OK WARNING CRITICAL UNKNOWN) texts=("${@:2}") IFS=';'
-  echo "${names[$1]} - ${texts[*]//$'\n'/ }"
+# A fault with an earlier rank can explain those with a later one, and so is printed before them:
+#   script  migrate.sh or rollback.sh is half done    check   a health check fails
+#   data    two primaries accept writes               vip     a VIP or a resource is not where it should be
+#   quorum  the quorum device does not vote           effect  a consequence, such as a missing failover
+#   node    a node is offline, or on standby          later   a setting that matters only at the next boot or failure
+#   fault   any other fault
+RANKS='script data quorum node fault check vip effect later'
+
+# Prints each fault on one line, and its remedy on the following ones.
+print_faults_by_rank() {
+  local wanted index
+  for wanted in $RANKS; do
+    for index in "${!faults[@]}"; do
+      if [[ ${ranks[index]} == "$wanted" ]]; then printf 'NOT OK  %s\n' "${faults[index]/. /.$'\n'}"; fi
+    done
+  done | sed -E '/^$/d; /^NOT OK/!s/^ */        /'
+}
+
+# From here on, `say` keeps its lines for print_report, so that the output can begin with the cause.
+held_lines=() is_output_held=yes
+hold_output_for_report() {
+  say() {
+    log "$*"
+    case $is_output_held:$1 in
+      yes:'NOT OK'* | *:'+ '*) ;;
+      yes:ok* | yes:note* | yes:RISKY* | yes:Running*) held_lines+=("$*") ;;
+      *) printf '%s\n' "$*" 2>/dev/null || true ;;
+    esac
+  }
+  trap print_report EXIT
+}
+
+print_report() {
+  trap - EXIT
+  is_output_held=no
+  print_faults_by_rank
+  printf '%s\n' "${held_lines[@]}" | grep -Ev '^(RISKY|$)' || true
+  printf '%s\n' "${held_lines[@]}" | grep ^RISKY || true
+}
+
+# Prints at most 200 characters: the first fault, its remedy, and as many other faults as fit. Only the first fault is
+# ever cut, because a part of a command can do harm. The fault that was found first has set the status, and is preferred.
+exit_like_nagios_plugin() { # STATUS
+  local names=(OK WARNING CRITICAL UNKNOWN) lines line text more=''
+  mapfile -t lines < <(print_faults_by_rank)
+  text="${names[$1]} - ${lines[0]:8}"
+  if ((${#text} > 183)); then text="${text:0:180}..." more=yes; fi
+  if [[ ${lines[1]:-} == ' '* ]]; then
+    if ((${#text} + ${#lines[1]} - 7 <= 183)); then text+=${lines[1]:7}; else more=yes; fi
+  fi
+  for line in "NOT OK  ${faults[0]%%. *}" "${lines[@]:1}"; do
+    line=${line%.}
+    if ((${#text} + ${#line} - 5 > 183)) && [[ $text != *"${line:8}"* ]]; then line=${line%%, *} more=yes; fi
+    if [[ $line == ' '* || $text == *"${line:8}"* ]]; then continue; fi
+    if ((${#text} + ${#line} - 5 <= 183)); then text+=" / ${line:8}"; fi
+  done
+  echo "$text${more:+ (more: check.sh)}"
   trap - EXIT
   exit "$1"
 }
 
-# Prints a reason if Pacemaker on this node cannot know what the rest of the cluster runs.
-describe_why_node_is_outside_of_cluster() {
-  if ! try_read_cluster_status "$this_node" 2>/dev/null; then
-    if on_node "$this_node" systemctl is-active --quiet pacemaker.service; then return 0; fi
-    echo "the cluster is not running on $this_node (pcs cluster start)"
-  elif [[ -z ${pacemaker[quorum]:-} && $(read_cluster_property no-quorum-policy) != ignore ]]; then
-    echo "$this_node has no quorum (pcs quorum status)"
+print_command_to_run() { # SCRIPT
+  if [[ -n ${KP_RUN:-} || ${reachable_nodes[*]} == "${nodes[*]}" ]]; then
+    echo "run: ${KP_RUN:-bash $WORK_DIR/scripts/}$1"
+  else
+    echo "run on your workstation: kp2pcm run $1"
+  fi
+}
+
+# Prints nothing if Pacemaker is in charge of the VIPs.
+describe_unfinished_script() {
+  local state='is half done, so failover may not be possible. Unless it is still running,'
+  if [[ -e $WORK_DIR/rollback-begun ]]; then
+    echo "the rollback $state $(print_command_to_run "rollback.sh$(<"$WORK_DIR/rollback-begun")")"
+  elif [[ -e $WORK_DIR/holding-still ]] && is_in_maintenance_mode; then # An earlier rollback.sh leaves only this file.
+    echo "a change or a rollback $state run migrate.sh or rollback.sh again"
+  elif is_cutover_half_done; then
+    echo "the cutover $state $(print_command_to_run migrate.sh)"
+  elif [[ ! -e $WORK_DIR/cutover-begun ]] && runs_keepalived "$this_node" &&
+    { [[ " ${!pacemaker[*]}" != *' runs '* ]] || is_in_maintenance_mode; }; then
+    echo "Keepalived is in charge, as before a cutover or after a rollback. To migrate, $(print_command_to_run migrate.sh)"
   fi
 }
 
@@ -99,45 +162,51 @@ print_command_for_last_nodes() { # NUMBER-OF-NODES-THAT-ARE-LEFT
   esac
 }
 
-# A node outside of the cluster can only look for the VIPs. The other checks would repeat that one cause many times.
-exit_if_node_is_outside_of_cluster() {
-  local reason advice=
+# Without a manager of the VIPs on this node, most checks would only repeat that one cause, or give wrong advice.
+exit_unless_pacemaker_is_in_charge() {
+  local unfinished status=2 advice='' is_running=yes
   if [[ -z $this_node ]]; then return 0; fi
-  reason=$(describe_why_node_is_outside_of_cluster)
-  if [[ -z $reason ]]; then return 0; fi
-  try_read_cluster_status "$this_node" 2>/dev/null || true
-  run_hook before_vip_checks
-  run_hook vip_checks # The later checks ask Pacemaker.
-  if [[ ${#holders[@]} == 0 && -n $(list_unseen_nodes) ]] && run_hook_or_default is_outvoted false; then
-    exit_with_status 1 "$this_node has lost contact to the other node, which has the vote of the quorum device and should hold the VIPs. Run check.sh there"
+  collect_node_facts
+  try_read_cluster_status "$this_node" 2>/dev/null || is_running=no
+  unfinished=$(describe_unfinished_script)
+  if [[ -z $unfinished ]]; then
+    if [[ $is_running == no ]] && on_node "$this_node" systemctl is-active --quiet pacemaker.service; then return 0; fi
+    if [[ $is_running == yes && (-n ${pacemaker[quorum]:-} || $(read_cluster_property no-quorum-policy) == ignore) ]]; then return 0; fi
+    run_hook before_vip_checks
   fi
-  if ((problems == 0)); then exit_with_status 1 "$reason, but the VIPs are up"; fi
-  if [[ -z $(list_unseen_nodes) ]]; then exit_with_status 2 "${faults[@]}" "$reason"; fi
-  if ((${#holders[@]} == 0)); then advice=$(print_advice_for_last_nodes); fi
-  exit_with_status 2 "$reason" "${faults[@]}" ${advice:+"$advice"}
+  rank=vip run_hook vip_checks # The later checks ask Pacemaker.
+  if ((problems == 0)); then status=1 advice=', but the VIPs are up'; fi
+  if [[ -n $unfinished ]]; then
+    rank=script report_failed_check "$unfinished"
+  elif [[ $is_running == no ]]; then
+    rank=node report_failed_check "the cluster is not running on $this_node$advice. Run there: pcs cluster start"
+  elif [[ ${#holders[@]} == 0 && -n $(list_unseen_nodes) ]] && run_hook_or_default is_outvoted false; then
+    status=1
+  else
+    run_hook cause_checks
+    report_failed_check "$this_node has no quorum$advice. To see the votes, run: corosync-quorumtool -s"
+    advice=$(if [[ $status == 2 && ${#holders[@]} == 0 ]]; then print_advice_for_last_nodes; fi)
+    if [[ -n $advice ]]; then offer_last_resort "$advice"; fi
+  fi
+  if [[ ${option[brief]:-} == yes ]]; then exit_like_nagios_plugin "$status"; else exit 1; fi
 }
 
-# Without --brief, it prints the texts that are not among the failed checks above, and exits with 1.
-exit_with_status() { # STATUS-OF-A-NAGIOS-PLUGIN TEXT...
-  local text
-  if [[ ${option[brief]:-} == yes ]]; then exit_like_nagios_plugin "$@"; fi
-  for text in "${@:2}"; do
-    if [[ "${faults[*]}" != *"$text"* ]]; then alert "$text"; fi
-  done
-  exit 1
-}
-
-# Prints a one-line status and exits like a Nagios plugin: CRITICAL (2) if a VIP is down or not where it should be,
-# WARNING (1) for any other problem, and otherwise OK (0).
+# Prints a one-line status and exits like a Nagios plugin: CRITICAL (2) if a VIP is down or not where it should be, or
+# if there are two primaries, WARNING (1) for any other problem, and otherwise OK (0).
 print_brief_status() {
   local check
+  run_hook before_vip_checks
   # The first failure ends the loop, because the later checks need Pacemaker, which may be down.
-  for check in $(list_hook_functions before_vip_checks vip_checks place_checks); do
-    "$check"
-    if ((problems > 0)); then exit_like_nagios_plugin 2 "${faults[@]}"; fi
+  for check in $(list_hook_functions vip_checks place_checks); do
+    if ((problems == 0)); then rank=vip "$check"; fi
   done
+  if ((problems > 0)); then
+    if try_read_cluster_status "$this_node" 2>/dev/null; then run_hook cause_checks; fi
+    exit_like_nagios_plugin 2
+  fi
   patience=0 check_health
-  if ((${#faults[@]} > 0)); then exit_like_nagios_plugin 1 "${faults[@]}"; fi
+  if [[ " ${ranks[*]} " == *' data '* ]]; then exit_like_nagios_plugin 2; fi
+  if ((problems > 0)); then exit_like_nagios_plugin 1; fi
   echo "OK - ${#resources[@]} addresses, ${#nodes[@]} nodes"
 }
 
@@ -147,7 +216,9 @@ exit_if_cluster_plan_differs() {
   find_newest_state_files
   message=$(describe_plan_mismatch check.sh)
   if [[ -z $message ]]; then return 0; fi
-  exit_with_status 3 "$message"
+  if [[ ${option[brief]:-} != yes ]]; then die "$message"; fi
+  report_failed_check "$message"
+  exit_like_nagios_plugin 3
 }
 
 main() {
@@ -162,6 +233,7 @@ main() {
     say() { :; }
     local KP_SSH=${KP_SSH/ConnectTimeout=10/ConnectTimeout=1}
   else
+    hold_output_for_report
     take_lock_and_open_log check
   fi
   read_vips_of_all_plans
@@ -169,13 +241,17 @@ main() {
   find_reachable_nodes 2>/dev/null
   if ((${#reachable_nodes[@]} == 0)); then die "Run this script on one of ${nodes[*]}, or with: kp2pcm run check.sh"; fi
   exit_if_cluster_plan_differs
-  exit_if_node_is_outside_of_cluster
+  exit_unless_pacemaker_is_in_charge
+  # A move that is under way, as after the end of a standby, is no fault. A monitoring system does not wait long.
   if [[ ${option[brief]:-} == yes ]]; then
+    wait_until_idle 5
     print_brief_status
     return 0
   fi
+  wait_until_idle 20
   quiet=${option[drill]:-no} check_placement
   quiet=${option[drill]:-no} check_health
+  print_report
   for node in "${nodes[@]}"; do
     if is_reachable "$node" || ! is_online "$node"; then continue; fi
     say "note    ssh does not reach $node, so only Pacemaker was asked about it. Run check.sh there too, or kp2pcm run check.sh"

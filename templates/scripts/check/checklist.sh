@@ -1,19 +1,20 @@
 add_hook vip_checks check_vips
 add_hook place_checks check_resource_groups
-add_hook more_checks check_cluster report_marked_nodes check_services_enabled_at_boot check_fencing
+add_hook cause_checks check_nodes_can_take_vips check_services_enabled_at_boot
+add_hook more_checks check_cluster report_marked_nodes check_fencing
 
 quiet=no # With yes, passed checks go only to the log.
-faults=()
+faults=() ranks=()
 
 check_placement() {
   run_hook before_vip_checks
-  run_hook vip_checks
-  run_hook place_checks
+  rank=vip run_hook vip_checks
+  rank=vip run_hook place_checks
 }
 
 check_health() {
-  run_hook server_checks
-  report_track_check_results
+  run_hook cause_checks
+  rank=check report_track_check_results
   run_hook more_checks
 }
 
@@ -21,11 +22,16 @@ report_passed_check() {
   if [[ $quiet == no ]]; then say "ok      $*"; else log "ok      $*"; fi
 }
 
+# The first sentence of the text names the fault, and the rest is its safe remedy. The caller can set `rank` to one of
+# the words in RANKS, which decides where check.sh prints the text.
 report_failed_check() {
   increment_problem_count
-  faults+=("$*")
+  faults+=("$*") ranks+=("${rank:-fault}")
   say "NOT OK  $*"
 }
+
+# A command that can lose data or cause a split brain is no remedy. check.sh prints it last, and never with --brief.
+offer_last_resort() { say "RISKY   $*"; }
 
 run_check_and_print_ok_or_failure() { # SUCCESS-TEXT FAILURE-TEXT COMMAND...
   if "${@:3}"; then report_passed_check "$1"; else report_failed_check "$2"; fi
@@ -40,11 +46,12 @@ check_vips() {
   fi
   for resource in "${resources[@]}"; do
     fault=$(describe_vip_problem "$resource" "${holders[$resource]:-}")
+    if [[ -n ${placeholders[$resource]:-} ]]; then
+      report_failed_check "${plan["address $resource"]} answers from a placeholder on lo of ${placeholders[$resource]}"
+      if [[ $fault == *' is down' ]]; then continue; fi
+    fi
     if [[ $fault == *' is down' ]]; then fault=$(describe_missing_vip "$resource"); fi
     run_check_and_print_ok_or_failure "${plan["address $resource"]} is on ${holders[$resource]:-another node}$elsewhere" "$fault" test -z "$fault"
-    if [[ -n ${placeholders[$resource]:-} ]]; then
-      report_failed_check "${plan["address $resource"]} has a placeholder on lo of ${placeholders[$resource]}"
-    fi
   done
   for resource in "${former_vips[@]}"; do
     for node in ${holders[$resource]:-}; do
@@ -111,7 +118,7 @@ get_health_check_result_on_node() { # HEALTH-CHECK-ID NODE
 # Reports the result of each health check on each node. Every check must succeed on all nodes, unless it is a role
 # check. Even a role check must succeed on at least one node.
 report_track_check_results() {
-  local item name node state able excused places succeeding surplus patience=${patience:-10}
+  local item name node state able excused places succeeding patience=${patience:-10}
   for item in ${plan[watched]}; do
     able='' excused='' places='' succeeding=()
     for node in "${nodes[@]}"; do
@@ -139,40 +146,57 @@ report_track_check_results() {
       if [[ $(get_check_value "$item" "$node") == 0 ]]; then succeeding+=("$node"); fi
     done
     name=${plan["tracker $item"]}
-    surplus=$(describe_surplus_successes "$item" "${succeeding[@]}")
+    run_hook check_counted "$item" "${succeeding[@]}"
     if [[ -z $able ]]; then
       report_failed_check "$name is not healthy on any node. To see what it checks: pcs resource config $name"
-    elif [[ -n $surplus ]]; then
-      report_failed_check "$surplus"
     elif [[ -n ${plan["needed $item"]} && -z $excused && $places == *' '?* && $able != *' '?* ]]; then
-      report_failed_check "$name is healthy only on ${able% }. If that node fails, the VIPs cannot fail over"
+      rank=effect report_failed_check "$name is healthy only on ${able% }. If that node fails, the VIPs cannot fail over"
     fi
   done
 }
 
-check_cluster() {
-  local moves node state
-  run_check_and_print_ok_or_failure "all nodes are online: ${nodes[*]}" "not all of ${nodes[*]} are online" are_all_nodes_online
+check_nodes_can_take_vips() {
+  local node text
+  if are_all_nodes_online; then report_passed_check "all nodes are online: ${nodes[*]}"; fi
   for node in "${nodes[@]}"; do
-    state=${pacemaker["node $node"]:-}
-    case $state in
-      standby) report_failed_check "$node is on standby, so nothing can move there (pcs node unstandby $node)" ;;
-      # Do not advise ending maintenance mode, because Pacemaker could then stop a VIP whose health check is failing.
-      maintenance) report_failed_check "$node is in maintenance mode, so nothing can move to it or away from it" ;;
+    case ${pacemaker["node $node"]:-offline}:${facts["$node cluster-runs"]:-} in
+      online:*) continue ;;
+      standby:*) text="$node is on standby, so nothing can move there. When it is ready, run: pcs node unstandby $node" ;;
+      maintenance:*) text="$node is in maintenance mode. When its services are healthy, run: pcs node unmaintenance $node" ;;
+      *:active) text="$node runs the cluster, but has no contact to $this_node. Repair the network, and open UDP port 5405" ;;
+      *:) text="$node is offline. Boot it, or repair its network. If it is up, run there: pcs cluster start" ;;
+      *) text="the cluster is not running on $node. Run there: pcs cluster start" ;;
     esac
+    rank=node report_failed_check "$text"
   done
+  # The condition matters, because Pacemaker would stop a VIP whose health check is failing.
+  text='When all services are healthy, run: pcs property set maintenance-mode=false'
+  rank=node run_check_and_print_ok_or_failure "the cluster is not in maintenance mode" \
+    "the cluster is in maintenance mode, so it manages nothing. $text" test "$(read_cluster_property maintenance-mode)" != true
+}
+
+check_cluster() {
+  local moves
   warn_of_hostnames_in_corosync_conf
-  run_check_and_print_ok_or_failure "the cluster has quorum" "the cluster has no quorum" test -n "${pacemaker[quorum]:-}"
-  run_check_and_print_ok_or_failure "no action has failed" "actions have failed. See pcs status" test -z "${pacemaker[failure]:-}"
-  run_check_and_print_ok_or_failure "the cluster is not in maintenance mode" "the cluster is in maintenance mode, so it manages nothing" \
-    test "$(read_cluster_property maintenance-mode)" != true
-  if cibadmin --query --xpath "//rsc_location[starts-with(@id,'kp-cutover-')]" >/dev/null 2>&1; then
+  rank=effect run_check_and_print_ok_or_failure "the cluster has quorum" "the cluster has no quorum" test -n "${pacemaker[quorum]:-}"
+  rank=effect run_check_and_print_ok_or_failure "no action has failed" \
+    "actions have failed. Fix the cause that pcs status names, then run: pcs resource cleanup" test -z "${pacemaker[failure]:-}"
+  if has_cutover_constraints; then
     report_failed_check "the cutover has left temporary constraints. Run migrate.sh --step cutover again"
   fi
   report_manual_constraints
-  moves=$(list_pending_moves --live-check)
-  run_check_and_print_ok_or_failure "nothing is about to move" "Pacemaker is about to do this:"$'\n'"$moves" test -z "$moves"
+  moves=$(list_pending_moves --live-check | xargs)
+  rank=effect run_check_and_print_ok_or_failure "nothing is about to move" "Pacemaker is about to do this: $moves" test -z "$moves"
   run_check_and_print_ok_or_failure "crm_verify accepts the configuration" "crm_verify -LV complains" is_cib_valid --live-check
+}
+
+has_cutover_constraints() { cibadmin --query --xpath "//rsc_location[starts-with(@id,'kp-cutover-')]" &>/dev/null; }
+
+# The cutover adds its constraints right after it has written the state file, and removes them at its end. A change
+# has such constraints too, and the file planned.xml.
+is_cutover_half_done() {
+  [[ -e $WORK_DIR/cutover-begun && ! -e $WORK_DIR/planned.xml ]] &&
+    { has_cutover_constraints || { runs_keepalived "$this_node" && is_in_maintenance_mode; }; }
 }
 
 # Reports the VIPs and routes that cannot start on a node. Pacemaker shows no failure for them, as their agents retry.
@@ -245,19 +269,19 @@ check_services_enabled_at_boot() {
   local node text
   for node in "${reachable_nodes[@]}"; do
     if runs_keepalived "$node"; then
-      report_failed_check "Keepalived runs on $node"
+      report_failed_check "Keepalived runs on $node. Run there: systemctl disable --now $KEEPALIVED_UNIT"
     elif [[ ${facts["$node UnitFileState"]} == enabled ]]; then
-      report_failed_check "Keepalived would start at the next boot of $node: systemctl disable $KEEPALIVED_UNIT"
+      rank=later report_failed_check "Keepalived would start at the next boot of $node. Run there: systemctl disable $KEEPALIVED_UNIT"
     elif [[ -n ${facts["$node starter"]:-} ]]; then
-      report_failed_check "Keepalived would start on $node with ${facts["$node starter"]}"
+      rank=later report_failed_check "Keepalived would start on $node with ${facts["$node starter"]}"
     else
       report_passed_check "Keepalived is stopped and disabled on $node"
     fi
-    text="neither the cluster nor Keepalived starts when $node boots (pcs cluster enable $node)"
+    text="neither the cluster nor Keepalived starts when $node boots. Run: pcs cluster enable $node"
     if [[ ${facts["$node cluster-boot"]} == enabled ]]; then
       report_passed_check "the cluster starts when $node boots"
     elif is_cluster_created_by_migration; then
-      report_failed_check "$text"
+      rank=later report_failed_check "$text"
     else
       say "note    $text"
     fi
@@ -268,7 +292,7 @@ check_fencing() {
   if [[ $(read_cluster_property stonith-enabled) != false && $(read_cluster_property fencing-enabled) != false ]]; then
     report_passed_check "fencing is not disabled"
   elif plan_has_fencing; then
-    report_failed_check "fencing is disabled, but the plan enables it"
+    rank=later report_failed_check "fencing is disabled, but the plan enables it"
   else
     say "note    FENCING IS OFF. A node that stops responding is assumed to be down, and a VIP" \
       "that cannot be stopped does not move."

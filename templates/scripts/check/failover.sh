@@ -11,7 +11,7 @@ check_failover() {
       if run_hook_or_default excuse_failover false "$group" "$node"; then continue; fi
       read -r resource target < <(find_failover_target "$node" "$parts" "$actions")
       if [[ -z $target ]] && report_failover_that_waits_for_checks "$group" "$node" "$parts"; then continue; fi
-      run_check_and_print_ok_or_failure "if $node fails, $group moves to $target" \
+      rank=effect run_check_and_print_ok_or_failure "if $node fails, $group moves to $target" \
         "no failover: if $node fails, Pacemaker starts $resource on no other node (crm_simulate -sL --node-fail $node)" \
         test -n "$target"
     done
@@ -24,7 +24,7 @@ check_failover() {
   # Check that the cluster keeps its quorum if one more node fails. crm_simulate does not check that.
   if [[ $(read_cluster_property no-quorum-policy) != ignore ]] && corosync-quorumtool -s 2>/dev/null | awk '
     /^Total votes:/ { votes = $3 } /^Quorum:/ { needed = $2 } END { exit !(votes && votes <= needed) }'; then
-    report_failed_check "no failover: the cluster loses its quorum if another node fails (corosync-quorumtool -s)"
+    rank=effect report_failed_check "no failover: the cluster loses its quorum if another node fails or reboots"
   fi
 }
 

@@ -40,7 +40,8 @@ describe_missing_vip() { # RESOURCE
     does_vip_answer "$1" || echo "$address is on no node that answers$(print_what_keeps_vip_off_nodes "$1")"
   elif [[ -n $place ]] && ! is_reachable "${place%% *}"; then
     echo "$address does not answer, although Pacemaker lists it on $place"
-  else
+  # In maintenance mode, as in a cutover, Pacemaker may not know the VIPs of a node that ssh does not reach.
+  elif [[ ${reachable_nodes[*]} == "${nodes[*]}" ]] || ! is_in_maintenance_mode || ! does_vip_answer "$1"; then
     echo "$address is down$(print_what_keeps_vip_off_nodes "$1")"
   fi
 }

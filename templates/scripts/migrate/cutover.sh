@@ -67,7 +67,8 @@ hand_vips_to_pacemaker() { # "NODE-WITH-KEEPALIVED..."
     log_description_and_run "SIGSTOP, then SIGKILL, to $KEEPALIVED_UNIT on ${nodes[*]} at the same moment" \
       run_synchronized_on_nodes 2 "${nodes[*]}" node_suspend_and_kill_keepalived "$KEEPALIVED_UNIT" "$$-$RANDOM" "${facts[all]:-}" "${vip_keys[@]}" || case $? in
       2) die "Keepalived still holds the VIPs. Run the script again." ;;
-      *) die "Keepalived has not stopped on all nodes, and will soon take the other nodes' VIPs. Run rollback.sh." ;;
+      *) die "Not every node has confirmed that Keepalived is stopped. If a connection has broken, run the script again." \
+        "If Keepalived still runs on a node, it will soon take the other nodes' VIPs, so run rollback.sh." ;;
     esac
   fi
   run_hook after_stop

@@ -38,6 +38,10 @@ confirm_before_changes() {
   if [[ $dry_run == no && ${#reachable_nodes[@]} != "${#nodes[@]}" ]]; then
     die "The migration needs all nodes, and those named above cannot be reached. $(print_advice_on_ssh migrate.sh)"
   fi
+  if [[ -e $WORK_DIR/rollback-begun ]] || is_cutover_half_done; then
+    say "An earlier run was interrupted in the cutover or the rollback. This run continues the migration from there."
+    question='This run has changed nothing yet.'
+  fi
   if [[ -z ${cluster[state]} ]]; then detect_existing_cluster; fi
   if [[ $changing == yes ]] && { is_step_selected cluster || is_step_selected configure; }; then
     if is_step_selected prepare; then has_unconfirmed_agents=yes; fi
@@ -86,6 +90,7 @@ copy_plan_scripts_to_nodes() {
   rm -rf "$WORK_DIR/scripts"
   mv "$coming" "$WORK_DIR/scripts"
   write_state_file plan "$PLAN_ID"
+  remove_state_files rollback-begun
   run_hook record_plan
   sort -u <(print_planned_vips) <(print_vips_of_earlier_plans) >"$WORK_DIR/places.new"
   mv "$WORK_DIR/places.new" "$WORK_DIR/all-places"

@@ -12,7 +12,7 @@ check_vips_on_unreachable_nodes() {
     interface=${plan["place $resource $node"]%/*}
     answer=$(on_node "$node" arping -D -c 1 -w 1 -I "$interface" "${parameter_of["$resource ip"]}" 2>&1) || true
     if [[ $answer =~ reply\ from\ [0-9.]+\ \[([0-9A-Fa-f:]+)\] ]]; then
-      report_failed_check "${plan["address $resource"]} is on more than one node: $node, and the one with the MAC address ${BASH_REMATCH[1]}"
+      report_failed_check "${plan["address $resource"]} is on more than one node, namely $node and the one with the MAC address ${BASH_REMATCH[1]}"
     fi
   done
 }

@@ -1,8 +1,8 @@
 # This part reads the quorum device from quorum_device() on the first page, and checks that the device votes.
 device_host='' device_auth_command=() device_add_command=()
 add_hook after_options read_planned_quorum_device
-add_hook more_checks check_quorum_device
-add_hook is_outvoted does_device_vote_for_other_node
+add_hook cause_checks check_quorum_device
+add_hook is_outvoted report_vote_for_other_node
 
 read_planned_quorum_device() { for_each_pcs_or_cibadmin_command quorum_device parse_quorum_device_command; }
 
@@ -33,19 +33,25 @@ look_up_id_of_tie_breaker() {
 }
 
 # Prints the members of the cluster that do not have the vote of the device. corosync-quorumtool shows A,V for a member
-# whose corosync-qdevice is alive and votes. Without a device in Corosync, it does not show that column.
-list_nodes_without_device_vote() {
-  { corosync-quorumtool -s 2>/dev/null || true; } | awk '
+# whose corosync-qdevice is alive and votes, and NR if that daemon does not run. If it runs on no member, that column is
+# missing.
+# shellcheck disable=SC2120 # most callers pass no argument
+list_nodes_without_device_vote() { # [stopped, for only those whose daemon does not run]
+  { corosync-quorumtool -s 2>/dev/null || true; } | awk -v only="${1:-}" '
     $1 == "Nodeid" { inside = 1; column = $3 == "Qdevice" ? 4 : 3; next }
+    only && column == 4 && $3 != "NR" { next }
     inside && $1 + 0 > 0 && $3 !~ /^A,V,/ { printf "%s%s", separator, $column; separator = " " }
     END { if (!inside) printf "%s", "any node" }'
 }
 
-# True if this node of a pair is connected to the device, but has no vote. The other node then has it.
-does_device_vote_for_other_node() {
-  ((${#nodes[@]} == 2)) && [[ -n $(list_nodes_without_device_vote) ]] &&
-    [[ $(corosync-qdevice-tool -s 2>/dev/null) =~ State:[[:space:]]+Connected ]]
+# Fails unless this node of a pair is connected to the device, but has no vote. The other node then has it.
+report_vote_for_other_node() {
+  ((${#nodes[@]} == 2)) && [[ -n $(list_nodes_without_device_vote) ]] && is_connected_to_qnetd &&
+    rank=quorum report_failed_check "$this_node has lost contact to the other node, which has the vote of the quorum device" \
+      "and should hold the VIPs. Run check.sh there, and repair the network"
 }
+
+is_connected_to_qnetd() { [[ $(corosync-qdevice-tool -s 2>/dev/null) =~ State:[[:space:]]+Connected ]]; }
 
 # corosync-qnetd does not tell its release. The option "keep active partition" came with 3.0.1, as did the faster
 # detection of a dead node.
@@ -57,7 +63,7 @@ describe_old_qnetd() { # HOST
 }
 
 check_quorum_device() {
-  local node host without
+  local node host without stopped renewal='If the device has been reinstalled, run migrate.sh to renew the certificates'
   host=$(node_print_quorum_device_settings | sed -n 's/^host=//p')
   if [[ -z $host ]]; then
     report_failed_check "the cluster has no quorum device, but the plan has $device_host. Run migrate.sh again"
@@ -65,21 +71,27 @@ check_quorum_device() {
   elif [[ $host != "$device_host" ]]; then
     say "note    the quorum device is $host, but the plan has $device_host"
   fi
-  without=$(list_nodes_without_device_vote)
+  without=$(list_nodes_without_device_vote) stopped=$(list_nodes_without_device_vote stopped)
   if [[ -z $without ]]; then
     report_passed_check "the quorum device $host votes"
+  elif [[ -n $stopped ]]; then
+    rank=quorum report_failed_check "the quorum device $host does not vote for $stopped, because corosync-qdevice is" \
+      "stopped. Run on $stopped: systemctl start corosync-qdevice"$'\n'"$renewal"
+  elif ! is_connected_to_qnetd; then
+    rank=quorum report_failed_check "the quorum device $host does not vote, because its corosync-qnetd does not answer." \
+      "Run on $host: systemctl start corosync-qnetd"$'\n'"If it runs, open TCP port 5403, or repair the network. $renewal"
   else
-    report_failed_check "the quorum device $host does not vote for $without. See corosync-qdevice-tool -s on the" \
-      "nodes, and corosync-qnetd on $host. If $host has been reinstalled, run migrate.sh to renew the certificates"
+    rank=quorum report_failed_check "the quorum device $host does not vote for $without. Check that $without can reach" \
+      "its TCP port 5403, and run there: corosync-qdevice-tool -sv"$'\n'"$renewal"
   fi
-  if is_connected_to_old_qnetd; then report_failed_check "$(describe_old_qnetd "$host")"; fi
+  if is_connected_to_old_qnetd; then rank=later report_failed_check "$(describe_old_qnetd "$host")"; fi
   if [[ $(read_cluster_property no-quorum-policy) == ignore ]]; then
-    report_failed_check "the quorum device has no effect, because no-quorum-policy is ignore:" \
-      "pcs property set no-quorum-policy=${plan["property no-quorum-policy"]}"
+    rank=later report_failed_check "the quorum device has no effect, because no-quorum-policy is ignore. When it votes" \
+      "again, run: pcs property set no-quorum-policy=${plan["property no-quorum-policy"]}"
   fi
   for node in "${reachable_nodes[@]}"; do
     if [[ ${facts["$node cluster-boot"]:-} != enabled ]]; then continue; fi
     on_node "$node" systemctl is-enabled --quiet corosync-qdevice.service ||
-      report_failed_check "$node would boot without the vote of the quorum device: systemctl enable corosync-qdevice"
+      rank=later report_failed_check "$node would boot without the vote of the quorum device. Run there: systemctl enable corosync-qdevice"
   done
 }

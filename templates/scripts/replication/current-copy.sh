@@ -1,6 +1,6 @@
 # Reads what ocf:kp2pcm:replica-guard has found: which copies of a database are current, and so may be promoted.
 add_hook before_vip_checks explain_missing_primaries
-add_hook server_checks report_troubled_copies
+add_hook cause_checks report_troubled_copies
 add_hook more_checks check_replicas_are_current
 
 list_guarded_databases() {
@@ -96,7 +96,8 @@ explain_wait_for_current_copy() { # DATABASE "OLD-NODE..." "CURRENT-NODE..." "NO
   # Of several old copies, only the administrator can choose one.
   if [[ " $2 " != *" $last "* || " $4 " == *" $last "* ]]; then last=${2/* */NODE}; fi
   report_failed_check "$1 has no primary, and the cluster waits, because the copy on ${2// / and } is not known to be current." \
-    "$reason $risk To promote $last, run: ${first}attrd_updater --node $last --name $1-copy --update accepted"
+    "$reason"
+  offer_last_resort "$risk To promote $last, run: ${first}attrd_updater --node $last --name $1-copy --update accepted"
 }
 
 # A replica that has just connected needs two monitors of the guard to become current.

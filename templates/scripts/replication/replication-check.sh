@@ -31,8 +31,7 @@ check_replicas() {
     primaries=$(list_nodes_with_role primary)
     if [[ $primaries == *' '* ]]; then
       text="$clone has a primary on each of $primaries. Stop the server on the node without the VIP, and keep its data"
-      if [[ ${option[brief]:-} == yes ]]; then exit_like_nagios_plugin 2 "$text"; fi
-      report_failed_check "$text"
+      rank=data report_failed_check "$text"
     fi
     while read -r node text; do
       if [[ " $(list_nodes_with_role unknown) " == *" $node "* ]]; then

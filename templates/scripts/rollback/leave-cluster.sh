@@ -193,6 +193,17 @@ remove_plan_or_shut_down_cluster() {
   fi
 }
 
+print_what_is_left() {
+  if [[ $cluster_choice == stop ]]; then
+    say "The stopped cluster and its agents are left. To remove them, first run: ${KP_RUN:-bash $WORK_DIR/scripts/}rollback.sh --destroy-cluster"
+  fi
+  say "These are left on ${nodes[*]}. If you do not migrate again, remove them as root on each node:"
+  say "  systemctl disable --now pcsd  # pcsd, which listens on TCP port 2224"
+  say "  usermod -p '*' hacluster; rm -f /var/lib/pcsd/{known-hosts,pcs_users.conf}  # its password and login tokens"
+  say "  rm -r $(quote_words "$WORK_DIR")  # the scripts, the logs and the backup, which has passwords"
+  say "The packages and your firewall rules stay too$(sed 's/.*/, and so do pcsd and corosync-qnetd on &/' "$WORK_DIR/quorum-device" 2>/dev/null)."
+}
+
 finish_rollback_and_print_advice() {
   local node
   write_state_file left-out "$left_out"
@@ -208,6 +219,7 @@ finish_rollback_and_print_advice() {
     fi
     warn "When $node is back, run this script again to restore Keepalived there."
   done
+  if [[ -z $left_out && ($cluster_choice != keep || " ${!facts[*]} " != *' cluster '*) ]]; then print_what_is_left; fi
   if [[ $cluster_choice != keep ]]; then return 0; fi
   # Nodes that migrate.sh has added stay in the cluster, because other resources and the quorum may depend on them.
   for node in $(sort -u "$WORK_DIR/added-nodes" 2>/dev/null | xargs); do

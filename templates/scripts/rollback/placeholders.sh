@@ -69,13 +69,14 @@ node_undo_temporary_network_changes() {
   # During a rollback, lo holds temporary copies of the VIPs. Undo nothing until the last copy has been removed.
   if [[ ! -e /run/kp2pcm.undo ]] || grep -qwFf <(node_list_temporary_vips_on_lo) <<<"$(ip -o addr show dev lo)"; then return 0; fi
   tac /run/kp2pcm.undo | bash --norc 2>/dev/null || true # Errors are ignored, because an interface may no longer exist.
-  rm /run/kp2pcm.undo
+  rm -f /run/kp2pcm.undo
 }
 
 node_remove_temporary_vips_from_lo() { # ADDRESS...
   local address
   for address in "$@"; do
-    if [[ $address == *:* ]]; then node_remove_address "$address" lo/128; else node_remove_address "$address" lo/32; fi
+    # The guard of the placeholder may be faster. A placeholder that remains is reported at the end of the script.
+    if [[ $address == *:* ]]; then node_remove_address "$address" lo/128; else node_remove_address "$address" lo/32; fi || true
     # Stop answering neighbour solicitations for this VIP at once, because another node may hold it now.
     grep -sF "del proxy $address " /run/kp2pcm.undo | bash --norc 2>/dev/null || true
   done

@@ -31,6 +31,15 @@ load_and_check_state_files() {
   fi
 }
 
+report_what_is_continued() {
+  local node waiting='' left=''
+  for node in "${reachable_nodes[@]}"; do runs_keepalived "$node" || waiting+=" $node"; done
+  if [[ -n $waiting ]]; then left+=" start Keepalived on$waiting,"; fi
+  if ((${#placeholders[@]} > 0)); then left+=" remove the placeholders from lo,"; fi
+  if [[ -n $control_node && -n $own_resources ]]; then left+=" take the VIPs out of the cluster,"; fi
+  say "This run continues a rollback that was interrupted. Still to do:$left clean up."
+}
+
 has_unit_property_in_backup() { # NODE PROPERTY=VALUE
   [[ ! -s $WORK_DIR/backup/$1/unit ]] || grep -qx "$2" "$WORK_DIR/backup/$1/unit"
 }
@@ -73,12 +82,17 @@ node_check_keepalived_unit_and_config() { # UNIT BACKUP-DIRECTORY VIP...
   grep -RhowsiF -f <(printf '%s\n' "${@:3}") /etc/keepalived "$2"/*/addresses | sort -u | sed 's/^/names /' || true
 }
 
-node_start_keepalived_when_all_ready() { # UNIT
+# A node that gets the order passes it on through the cluster, for a node whose connection has just broken.
+node_start_keepalived_when_all_ready() { # UNIT ID-OF-THIS-ATTEMPT
   echo ready
-  read -r _
+  until read -r -t 1 _; do
+    if (($? <= 128)); then return 1; fi # The input has ended.
+    if [[ $(timeout 1 attrd_updater --query --all --name kp-rollback 2>/dev/null) == *"\"$2\""* ]]; then break; fi
+  done
   # A starting Keepalived sends traffic to all LVS real servers, even dead ones, until it has checked them. So with LVS,
   # start it through a helper function that sets the weight of the dead servers to 0.
   $(compgen -A function node_start_lvs_without_failed_servers) systemctl start "$1"
+  timeout 2 attrd_updater --private --name kp-rollback --update "$2" &>/dev/null || true
 }
 
 # Starts Keepalived at the same moment on all nodes that hold a VIP. A node that started first would hear no adverts and
@@ -102,11 +116,12 @@ start_keepalived_on_active_nodes() {
       done
     done
     if ((${#room[@]} > 0)); then run on_node "$node" node_move_vips_to_lo "${room[@]}"; fi
+    run_hook placeholders_added "$node" "${room[@]}"
     started+="$node "
   done
   if [[ -z $started ]]; then return 0; fi
   if ! log_description_and_run "start $KEEPALIVED_UNIT at the same moment on ${started% }" \
-    run_synchronized_on_nodes 1 "$started" node_start_keepalived_when_all_ready "$KEEPALIVED_UNIT"; then
+    run_synchronized_on_nodes 1 "$started" node_start_keepalived_when_all_ready "$KEEPALIVED_UNIT" "$$-$RANDOM"; then
     warn "Keepalived has not started on all nodes. The placeholders on lo serve the VIPs until a node takes them."
   fi
 }
@@ -198,7 +213,7 @@ verify_rollback() {
     fi
   done
   exit_if_problems_found "Check Keepalived: journalctl -u $KEEPALIVED_UNIT"
-  remove_state_files places all-places
+  remove_state_files places all-places rollback-begun
   finish_rollback_and_print_advice
   finish "Keepalived holds the VIPs${absent:+, except ${absent% }}${split:+, but has ${split% } on several nodes}."
 }
@@ -223,6 +238,7 @@ main() {
     collect_node_facts
     find_node_running_pacemaker
     read_cluster_resources
+    if [[ -e $WORK_DIR/rollback-begun ]]; then report_what_is_continued; fi
     check_unreachable_nodes
     decide_whether_to_keep_cluster
     warn_of_manually_added_cib_elements
@@ -232,6 +248,8 @@ main() {
     run_hook rollback_checks
     confirm "Keepalived will take the VIPs back, and this script will $cluster_choice the cluster."
     trap 'if (($? != 0)); then alert "Fix the cause and run rollback.sh again. It continues from here."; fi' EXIT
+    # check.sh advises the rerun with these options.
+    write_state_file rollback-begun "${option["keep-cluster"]:+ --keep-cluster}${option["destroy-cluster"]:+ --destroy-cluster}"
   fi
   say "== maintenance mode"
   run_hook before_maintenance

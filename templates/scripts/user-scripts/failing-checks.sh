@@ -41,16 +41,10 @@ report_failing_check() { # CHECK NODE
   elif [[ -n ${failed_before["$1 $2"]:-} ]]; then
     say "note    $id is failing on $2, as it was before the cutover"
   elif [[ ${pacemaker["node $2"]:-} == online ]] && does_check_matter_on_node "$1" "$2"; then
-    report_failed_check "$id is failing on $2, so that node cannot be relied on.$(print_role_check_advice "$1" "$2")"
+    report_failed_check "$id is failing on $2, so that node cannot be relied on. Repair what it checks there. For its" \
+      "message, run there: journalctl -t kp2pcm"$'\n'"$(print_role_check_advice "$1" "$2")"
   else
     say "note    $id is failing on $2"
-  fi
-}
-
-# Prints a message if a check succeeds on more nodes than kp2pcm.yaml allows, as with two primary databases.
-describe_surplus_successes() { # CHECK NODE-WHERE-IT-SUCCEEDS...
-  if [[ ${plan["succeeds-on $1"]:-} == one-node ]] && (($# > 2)); then
-    echo "${plan["tracker $1"]} succeeds on ${*:2}, but kp2pcm.yaml says that it succeeds on only one node"
   fi
 }
 
@@ -78,19 +72,4 @@ report_failover_that_waits_for_checks() { # GROUP NODE "MEMBER..."
   if [[ -z $target ]]; then return 1; fi
   for item in $(list_expected_bans "$1" "$target"); do waits_for+="${waits_for:+ and }$(find_check_resource "$item" "$target")"; done
   say "note    if $2 fails, $1 moves to $target, but only when $waits_for succeeds there"
-}
-
-# Prints the groups on a node that role checks keep off all other nodes. A standby of the node would stop them.
-list_groups_tied_to_node() { # NODE
-  local group other is_tied
-  for group in "${moving_groups[@]}"; do
-    if [[ ${pacemaker["runs ${plan["members $group"]%%[ /]*}"]:-} != "$1" ]]; then continue; fi
-    is_tied=no
-    for other in "${nodes[@]}"; do
-      if [[ $other == "$1" || -n ${plan["avoids $group $other"]:-} ]]; then continue; fi
-      if [[ -z $(list_expected_bans "$group" "$other") ]]; then continue 2; fi
-      is_tied=yes
-    done
-    if [[ $is_tied == yes ]]; then echo "$group"; fi
-  done
 }

@@ -78,6 +78,7 @@ describe('the plain rollback.sh', () => {
     const world = copyForTest(migrated).runToEnd('rollback.sh');
     expect(world.describeState()).toEqual(describeHealthyState('keepalived'));
     expect(world.listChanges()).toEqual([
+      ...onBothNodes(`touch ${state}/rollback-begun`),
       ...onBothNodes('pcs property set maintenance-mode=true'),
       ...onBothNodes('pkill -CONT -x keepalived'),
       ...onBothNodes(`rm -f ${dropIn}`),
@@ -93,7 +94,7 @@ describe('the plain rollback.sh', () => {
       ...onBothNodes('pcs cluster destroy'),
       ...onBothNodes('rm -f /etc/systemd/system/corosync.service.d/kp2pcm.conf'),
       ...onBothNodes('systemctl daemon-reload', 'rm -rf /run/resource-agents/*'),
-      ...onBothNodes('rm -f pushed new.xml cutover-begun made-cluster'),
+      ...onBothNodes('rm -f pushed new.xml cutover-begun rollback-begun made-cluster'),
     ]);
   });
 
@@ -122,6 +123,9 @@ describe('the plain rollback.sh', () => {
     });
     expect(world.describeState()).toMatchObject({ vips: ['lb1 192.0.2.1 lo 32'], incidents: [] });
     expect(world.listChanges().join()).not.toContain('destroy');
+    expect(world.run('check.sh').output).toMatch(/^NOT OK: the rollback is half done\.\n.*rollback\.sh\n$/);
+    world.removeInjectedFault();
+    expect(world.run('rollback.sh').output).toContain('This run continues a rollback');
   });
 
   it('stops and changes nothing if the answer is not yes', () => {
@@ -152,6 +156,12 @@ describe('the plain rollback.sh', () => {
 describe('the plain check.sh', () => {
   it('accepts a migrated pair, and changes nothing', () => {
     expect(copyForTest(migrated).runToEnd('check.sh').listChanges()).toEqual([]);
+  });
+
+  it('begins with a standby and its remedy', () => {
+    const world = copyForTest(migrated);
+    world.writeFile('cluster-status', '  * Node lb2: standby\n');
+    expect(world.run('check.sh').output).toMatch(/^NOT OK: lb2 is on standby\.\n.*pcs node unstandby lb2\n/);
   });
 
   it('needs no ssh, not even to its own node', () => {

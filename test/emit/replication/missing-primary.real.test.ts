@@ -8,6 +8,7 @@ function explain(state: { copy: string; promotion: string; running: string; trou
   const code = `list_guarded_databases() { echo redis; }
 list_promoted_nodes() { :; }
 report_failed_check() { echo "$*"; }
+say() { echo "$*"; }
 crm_resource() { for node in ${state.running}; do echo "resource redis is running on: $node"; done; }
 list_values_of_node_attribute() {
   case $1 in *-copy) printf '${state.copy}' ;; *-trouble) printf '${state.trouble ?? ''}' ;; *) printf '${state.promotion}' ;; esac
@@ -26,7 +27,8 @@ describe.skipIf(!requireRoot('namespaces'))('check.sh, for a database without a 
     ).toEqual([
       'the server of redis on db1 has ended unexpectedly',
       expect.stringMatching(/stopped on db1\..* run: pcs resource cleanup redis-clone$/),
-      expect.stringMatching(/LOSE the writes.* --node db2 --name redis-copy --update accepted$/),
+      expect.stringMatching(/^redis has no primary, and the cluster waits/),
+      expect.stringMatching(/^RISKY .*LOSE the writes.* --node db2 --name redis-copy --update accepted$/),
     ]);
   });
 
@@ -38,6 +40,7 @@ describe.skipIf(!requireRoot('namespaces'))('check.sh, for a database without a 
 
   it('tells the last primary, which has booted alone, when its promotion loses nothing', () => {
     expect(explain({ copy: '', promotion: 'db1 7 db1\\n', running: 'db1' })).toEqual([
+      expect.stringMatching(/Start the cluster on all nodes\.$/),
       expect.stringMatching(
         /no other node has been promoted, db1 has all data.* loses nothing.* --node db1 /,
       ),

@@ -269,8 +269,8 @@ describe('check.sh', () => {
     expect(runFunctions('redis', 'check.sh', `${code}; check_replicas`)).toMatch(
       /has a primary on each of db1 db2[\s\S]*redis.sock has been deleted/,
     );
-    expect(runFunctions('redis', 'check.sh', `${code}; option[brief]=yes; check_replicas`)).toMatch(
-      /^CRITICAL/,
+    expect(runFunctions('redis', 'check.sh', `${code}; check_replicas; echo "\${ranks[0]}"`)).toMatch(
+      /^data$/m,
     );
   });
 

@@ -17,7 +17,6 @@ export const conditionalCalls: Readonly<Record<string, RegExp>> = {
 
 /** A part that several scripts share names these functions only in code that the listed script never runs. */
 export const unreachedCalls: Readonly<Record<string, Readonly<Record<string, readonly string[]>>>> = {
-  'migrate.sh': { 'replication-check': ['exit_like_nagios_plugin'] },
   'backup.sh': {
     'earlier-releases': ['is_cluster_created_by_migration'],
     keepalived: ['node_undo_temporary_network_changes'],
@@ -26,7 +25,6 @@ export const unreachedCalls: Readonly<Record<string, Readonly<Record<string, rea
     checklist: [
       'add_vips_of_unreachable_nodes',
       'describe_missing_vip',
-      'describe_surplus_successes',
       'is_check_failure_expected',
       'report_failing_check',
     ],

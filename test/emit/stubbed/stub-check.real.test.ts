@@ -53,17 +53,18 @@ describe('check.sh', () => {
       status: (text: string) =>
         text.replace(/>\n<node.*\n<\/resource>(?=\n<\/group>)/, '/>').replace('lb2', 'lbx'),
       'maintenance-mode': () => 'true\n',
+      'work/cutover-begun': () => '',
+      'work/planned.xml': () => '',
       simulation: () => ' * Move       VI_1_ip1     ( lb1 -> lb2 )\n',
       faults: [
-        '192.0.2.50 is down',
-        '192.0.2.50 has a placeholder on lo of lb1',
+        'lb2 runs the cluster, but has no contact to lb1.',
+        'the cluster is in maintenance mode, so it manages nothing.',
+        'Keepalived runs on lb1.',
+        'Keepalived runs on lb2.',
+        '192.0.2.50 answers from a placeholder on lo of lb1',
         'VI_1: pcs status shows VI_1_ip1 as started on lb1, but the VIP was not found there',
         'VI_1-service of VI_1 runs on no node, apart from its group',
-        'not all of lb1 lb2 are online',
-        'the cluster is in maintenance mode, so it manages nothing',
-        'Pacemaker is about to do this:',
-        'Keepalived runs on lb1',
-        'Keepalived runs on lb2',
+        'Pacemaker is about to do this: * Move VI_1_ip1 ( lb1 -> lb2 )',
       ],
     },
     {
@@ -76,22 +77,35 @@ describe('check.sh', () => {
           .replace('with_quorum="true"', 'with_quorum="false"')
           .replace(/(-service".*\n<node name=")lb1/, '$1lb2')}<failure op_key="x"/>\n`,
       faults: [
+        'lb2 is on standby, so nothing can move there.',
         'VI_1-service of VI_1 runs on lb2, apart from its group',
-        'lb2 is on standby, so nothing can move there (pcs node unstandby lb2)',
         'the cluster has no quorum',
-        'actions have failed. See pcs status',
-        'Keepalived would start at the next boot of lb1: systemctl disable keepalived.service',
-        'Keepalived would start at the next boot of lb2: systemctl disable keepalived.service',
+        'actions have failed.',
+        'Keepalived would start at the next boot of lb1.',
+        'Keepalived would start at the next boot of lb2.',
       ],
     },
-  ])('reports exactly the injected faults: $name', ({ name: _, faults, ...changes }) => {
+  ])(
+    'reports exactly the injected faults, with the causes first: $name',
+    ({ name: _, faults, ...changes }) => {
+      const world = simulateMigratedCluster('pair');
+      for (const [file, change] of Object.entries(changes))
+        world.writeFile(file, change(world.readFile(file) ?? ''));
+      const { status, output } = world.runScript('check.sh', []);
+      expect(output.match(/(?<=^NOT OK {2}).*/gm)).toEqual(faults);
+      expect(output).toContain(`${faults.length} check(s) failed`);
+      expect(status).toBe(1);
+    },
+  );
+
+  it('waits for the actions that follow the end of a standby', () => {
     const world = simulateMigratedCluster('pair');
-    for (const [file, change] of Object.entries(changes))
-      world.writeFile(file, change(world.readFile(file) ?? ''));
-    const { status, output } = world.runScript('check.sh', []);
-    expect(output.match(/(?<=^NOT OK {2}).*/gm)).toEqual(faults);
-    expect(output).toContain(`${faults.length} check(s) failed`);
-    expect(status).toBe(1);
+    world.writeFile(
+      'simulation',
+      ' * Move  VI_1_ip1  ( lb2 -> lb1 )\n * Resource action: VI_1_ip1 stop on lb2\n',
+    );
+    world.writeFile('hook', 'if [[ $name == sleep ]]; then : >"$STUB_WORLD/simulation"; fi\n');
+    expect(world.runScript('check.sh', ['--brief']).status).toBe(0);
   });
 
   it('calls no member apart from its group while the VIPs are down', () => {
@@ -186,9 +200,9 @@ describe('check.sh', () => {
       `if [[ "$name $*" == 'cibadmin --query --scope constraints' ]]; then echo '${found}'; fi\n`,
     );
     const { output } = world.runScript('check.sh', []);
-    expect(output.match(/^(?:NOT OK|note) .* pins .*/gm)).toEqual([
-      'NOT OK  a manual move still pins VI_1 to a node or bans it from one (cli-prefer-VI_1). Run: crm_resource --clear --resource VI_1',
-      'NOT OK  a manual move still pins VI_1_ip1 to a node or bans it from one (cli-ban-VI_1_ip1-on-lb2). Run: crm_resource --clear --resource VI_1_ip1',
+    expect(output.match(/^(?:NOT OK|note) .* pins .*(?:\n {8}.*)?/gm)).toEqual([
+      'NOT OK  a manual move still pins VI_1 to a node or bans it from one (cli-prefer-VI_1).\n        Run: crm_resource --clear --resource VI_1',
+      'NOT OK  a manual move still pins VI_1_ip1 to a node or bans it from one (cli-ban-VI_1_ip1-on-lb2).\n        Run: crm_resource --clear --resource VI_1_ip1',
       'note    until 2999-01-01 00:00:00Z a manual move pins VI_1 to a node or bans it from one (cli-ban-VI_1-on-lb1). To undo it: crm_resource --clear --resource VI_1',
       'note    a constraint that is not from the plan pins VI_1 to a node or bans it from one (mine). To undo it: pcs constraint delete mine; pcs constraint location VI_1 prefers lb2=1100',
     ]);

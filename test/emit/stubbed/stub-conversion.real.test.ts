@@ -78,7 +78,7 @@ describe('migrate.sh, on a cluster that runs another plan,', () => {
     expect([full.status, brief.status]).toEqual([1, 3]);
     expect(full.output).toMatch(current);
     expect(brief.output).toMatch(/^UNKNOWN - The cluster runs the plan .*\n$/);
-    expect(brief.output).toMatch(current);
+    expect(brief.output).toContain('(more: check.sh)');
     // The check.sh of earlier releases advises deleting each VIP of this file that it does not know.
     expect(world.readFile('work/places')).toBe('');
     expect(world.readFile('work/all-places')).toContain('lb1 192.0.2.73 eth0/24\n');

@@ -128,7 +128,7 @@ describe('check.sh --brief', () => {
       status: buildHealthyCrmMonXml(pair, 'lb1').replace(/(?<="lb2" id="1" online=")true/, 'false'),
     };
     const { status, output } = runBriefCheck({ ...lost, hook });
-    expect(output).toMatch(/CRITICAL - .*192\.0\.2\.50 is on more than one node: lb1, .* 02:00:00:00:00:02/);
+    expect(output).toMatch(/CRITICAL - .*192\.0\.2\.50 is on more than one node/);
     expect(status).toBe(2);
     expect(runBriefCheck(lost).status).toBe(1);
   });

@@ -74,3 +74,20 @@ describe('after an interrupted cutover,', () => {
     }
   });
 });
+
+describe('an interrupted rollback', () => {
+  it('starts Keepalived on a node whose order arrives only through the cluster', () => {
+    const world = simulateNodesOfFixture('pairs/notify');
+    world.writeFile('hook', `if [[ "$name $1" == 'attrd_updater --query' ]]; then echo 'value="7"'; fi\n`);
+    const silentInput = 'timeout() { "${@:2}"; }; exec 0<> <(:)';
+    world.callScriptFunctions('rollback.sh', `${silentInput}; node_start_keepalived_when_all_ready unit 7`);
+    expect(world.listChangingCommands()).toEqual([expect.stringMatching(/: systemctl start unit$/)]);
+  });
+
+  it('is continued by a run that says what remains', () => {
+    const world = simulateNodesOfFixture('pairs/notify');
+    world.setKeepalivedUnitState('inactive', 'disabled');
+    world.writeFile('work/rollback-begun', '\n');
+    expect(world.runScript('rollback.sh', []).output).toMatch(/continues a rollback.* start Keepalived on /);
+  });
+});

@@ -139,7 +139,7 @@ describe('the scripts, on two simulated nodes,', () => {
     expect(status).toBe(1);
     const brief = world.runScript('check.sh', ['--brief']);
     expect(brief.output).toMatch(
-      /^CRITICAL - 192\.0\.2\.50 is eth0\/32 on lb1.*;192\.0\.2\.51 is on more.*\n$/,
+      /^CRITICAL - 192\.0\.2\.50 is eth0\/32 on lb1.* \/ 192\.0\.2\.51 is on more.*\n$/,
     );
     expect(brief.status).toBe(2);
     world.writeFile('addresses', 'lb1 192.0.2.50 eth0 24\nlb1 192.0.2.51 eth0 32\n');

@@ -302,7 +302,7 @@ describe('check.sh', () => {
       'is not registered on a node (flag NR)',
       'corosync-quorumtool',
       renderMembers('NR'),
-      /^NOT OK +the quorum device witness does not vote for lb2\./,
+      /^NOT OK +the quorum device witness does not vote for lb2, because corosync-qdevice is stopped/,
     ],
     [
       'is older than 3.0.1',
@@ -319,6 +319,7 @@ describe('check.sh', () => {
   ])('reports that the quorum device %s', (_, file, text, expected) => {
     const world = createPair();
     addDevice(world, 'witness', 'migrate.sh');
+    world.writeFile('qdevice-status', 'State:\tConnected\n');
     world.writeFile(file, text);
     expect(runFunction(world, 'check_quorum_device', 'check.sh').output).toMatch(expected);
   });

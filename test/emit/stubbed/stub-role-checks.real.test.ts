@@ -91,8 +91,8 @@ describe('check.sh with role checks', () => {
   });
 
   it('warns of a failing check, and proposes its declaration as a role check if kp2pcm.yaml lacks it', () => {
-    const { status, output } = simulateCluster(planDatabasePair('')).runScript('check.sh', ['--brief']);
-    expect(output).toMatch(/^WARNING - .*check-is_replica is failing on db1.* checks: \{ is_replica: /);
+    const { status, output } = simulateCluster(planDatabasePair('')).runScript('check.sh', []);
+    expect(output).toMatch(/^NOT OK +check-is_replica is failing on db1.*\n.*\n.* checks: \{ is_replica: /m);
     expect(status).toBe(1);
   });
 });

@@ -36,7 +36,7 @@ function runCheckWithEditedStatus(
   world.writeFile('nothing-found', '');
   world.writeFile('stonith-enabled', 'false\n');
   const { output, status } = world.runScript('check.sh', []);
-  return { lines: output.match(/.*chk_haproxy.*/g) ?? [], status };
+  return { lines: output.match(/^\S.*chk_haproxy.*/gm) ?? [], status };
 }
 
 const attribute = /<attribute name="kp_chk_haproxy" value="0"\/>/;
@@ -69,7 +69,7 @@ it('check.sh fails if a mandatory check leaves no node to fail over to, but only
     (text) => text.replace(attribute, (found) => found.replace('0', '1')),
     planWithMandatoryCheck,
   );
-  expect(bad.lines.at(-1)).toMatch(/^NOT OK {2}chk_haproxy is healthy only on lb2/);
+  expect(bad.lines[1]).toMatch(/^NOT OK {2}chk_haproxy is healthy only on lb2/);
   expect(bad.status).toBe(1);
   const absent = runCheckWithEditedStatus(
     (text) => text.replace(attribute, (found) => found.replace('0', 'absent')),

@@ -12,6 +12,9 @@ const { plan } = planNodes({ lb1: renderNode(150), lb2: renderNode(100), lb3: re
 const healthy = buildHealthyCrmMonXml(plan, 'lb2');
 const stopped = healthy.replaceAll('<node name="lb2" id="1"/>\n', '');
 const failed = healthy.replaceAll('role="Started"', 'failed="true"');
+const failingOrOnStandby = stopped
+  .replaceAll(/value="0"(?=.*<node name="lb3">)/gs, 'value="1"')
+  .replace(/(?<=lb3.*standby=")false/, 'true');
 const alone = stopped
   .replace(' with_quorum="true"', '')
   .replaceAll(/(?<=lb[23]" id="1" online=")true/g, 'false');
@@ -51,24 +54,26 @@ describe('check.sh --brief, without ssh,', () => {
       /does not answer/,
     ],
     [
-      'names the check that fails on the nodes that are not on standby',
-      {
-        status: stopped
-          .replaceAll(/value="0"(?=.*<node name="lb3">)/gs, 'value="1"')
-          .replace(/(?<=lb3.*standby=")false/, 'true'),
-      },
+      'names the standby, and shortens the rest',
+      { status: failingOrOnStandby },
       2,
-      /is down, because check-app fails on lb1 and check-app fails on lb2 and lb3 is on standby\n$/,
+      /^CRITICAL - lb3 is on standby.* 192\.0\.2\.50 is down \(more: check\.sh\)/,
     ],
     [
       'only warns without quorum if the VIP answers',
       { status: alone, ...answers },
       1,
-      /but the VIPs are up\n$/,
+      /^WARNING - lb2 is offline.* lb1 has no quorum, but the VIPs are up/,
     ],
   ])('%s', (_, files, status, line) => {
     expect(runCheck(files, '--brief')).toEqual({ status, output: expect.stringMatching(line) });
   });
+});
+
+it('check.sh names the check that fails on the nodes that are not on standby', () => {
+  expect(runCheck({ status: failingOrOnStandby }).output).toContain(
+    'is down, because check-app fails on lb1 and check-app fails on lb2 and lb3 is on standby',
+  );
 });
 
 describe('check.sh on the last node', () => {
@@ -76,12 +81,20 @@ describe('check.sh on the last node', () => {
     ['', 'pcs quorum expected-votes 1'],
     ['2Node WaitForAll', 'pcs quorum unblock'],
     ['Qdevice', 'pcs property set no-quorum-policy=ignore'],
-  ])('with the flags "%s" of Corosync prints one failed check, and %s', (flags, command) => {
-    const { status, output } = runCheck({ status: alone, 'corosync-quorumtool': `Flags: ${flags}\n` });
-    expect(status).toBe(1);
-    expect(output.match(/^NOT OK.*/gm)).toEqual(['NOT OK  192.0.2.50 is on no node that answers']);
-    expect(output).toMatch(new RegExp(`no quorum.*\\n.*switched off.*: ${command}\\n$`));
-  });
+  ])(
+    'with the flags "%s" of Corosync names the missing nodes first, and last prints %s',
+    (flags, command) => {
+      const { status, output } = runCheck({ status: alone, 'corosync-quorumtool': `Flags: ${flags}\n` });
+      expect(status).toBe(1);
+      expect(output.match(/^NOT OK.*/gm)).toEqual([
+        'NOT OK  lb2 is offline.',
+        'NOT OK  lb3 is offline.',
+        'NOT OK  lb1 has no quorum.',
+        'NOT OK  192.0.2.50 is on no node that answers',
+      ]);
+      expect(output).toMatch(new RegExp(`\\nRISKY .*switched off.*: ${command}\\n$`));
+    },
+  );
 
   it('does not print that command while a missing node answers', () => {
     expect(runCheck({ status: alone, unreachable: 'lb3\n' }).output).not.toContain('expected-votes');

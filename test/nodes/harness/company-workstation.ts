@@ -3,7 +3,6 @@ import { runCommandOrThrow } from '../../../src/cli/nodes/run-command.ts';
 import { quoteText } from '../../../src/shell/quote-text.ts';
 import { administrator, setUpCompanyNodes } from './company-nodes.ts';
 import type { LiveCluster } from './live-cluster.ts';
-import { getTestProgramPath } from './test-programs.ts';
 import { clusterPassword, Workstation, type WorkstationRun } from './workstation.ts';
 
 /** Returns the ssh alias of a node, which has nothing in common with its host name: web-1 for lb1. */
@@ -45,20 +44,6 @@ export class CompanyWorkstation extends Workstation {
 
   protected override buildSshCommand(): string[] {
     return this.cluster.buildMachineCommand('client', 'ssh', '-F', this.path('.ssh-config'));
-  }
-
-  /**
-   * Runs the command, and breaks a connection instead of passing on a message of the relay that matches `pattern`.
-   * A silent break is like a pulled cable: neither side is told.
-   */
-  runUntilBreak(
-    argv: readonly string[],
-    pattern: RegExp,
-    { skip = 0, isSilent = false } = {},
-  ): Promise<WorkstationRun> {
-    this.write('.break', JSON.stringify({ pattern: pattern.source, skip, isSilent }));
-    const breaker = ['python3', getTestProgramPath('breaking_ssh.py'), this.path('.break')];
-    return this.tryKp2pcm(argv, [...breaker, ...this.buildSshCommand()]);
   }
 
   /** Pastes the firewall command that preflight has printed into a shell. Returns the number of its machines. */

@@ -1,4 +1,4 @@
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { PassThrough } from 'node:stream';
@@ -8,6 +8,7 @@ import { artefactNames } from '../../../src/emit/output-files.ts';
 import { copyOutputToNode } from './bundle.ts';
 import { administrator } from './company-nodes.ts';
 import type { LiveCluster } from './live-cluster.ts';
+import { getTestProgramPath } from './test-programs.ts';
 
 /** What the administrator enters as the password of hacluster. */
 export const clusterPassword = 'h4 cluster$word';
@@ -65,6 +66,26 @@ export class Workstation {
     if (run.exitCode !== 0)
       throw new Error(`kp2pcm ${argv.join(' ')} ended with ${run.exitCode}:\n${run.stdout}${run.stderr}`);
     return run;
+  }
+
+  /**
+   * Runs the command, and breaks a connection instead of passing on a message of the relay that matches `pattern`.
+   * A silent break is like a pulled cable: neither side is told. `delayMs` delays each message of the workstation.
+   */
+  runUntilBreak(
+    argv: readonly string[],
+    pattern: RegExp,
+    { skip = 0, isSilent = false, delayMs = 0 } = {},
+  ): Promise<WorkstationRun> {
+    this.write('.break', JSON.stringify({ pattern: pattern.source, skip, isSilent, delayMs }));
+    const breaker = ['python3', getTestProgramPath('breaking_ssh.py'), this.path('.break')];
+    return this.tryKp2pcm(argv, [...breaker, ...this.buildSshCommand()]);
+  }
+
+  /** Writes an output directory named `migration`. */
+  storeOutput(files: readonly { readonly name: string; readonly text: string }[]): void {
+    mkdirSync(this.path('migration'), { recursive: true });
+    for (const { name, text } of files) this.write(`migration/${name}`, text);
   }
 
   /** Translates the collected directories of all nodes, and copies the output directory to a node. */

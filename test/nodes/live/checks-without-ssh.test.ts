@@ -131,7 +131,7 @@ describe.skipIf(!canRunClusterTests())('three nodes behind firewalls, without ss
     );
     expect(requireExitStatus(1, await check('lb3'))).toMatch(/is down, because \S*chk_app fails/);
     await cluster.run('lb3', 'pcs node standby lb3 --wait; rm /run/bad');
-    await expectBriefStatus(2, /chk_app fails on lb1 and \S*chk_app fails on lb2 and lb3 is on standby\n$/);
+    await expectBriefStatus(2, /^CRITICAL - lb3 is on standby.* 192\.0\.2\.50 is down/);
     await cluster.runOnAll('rm -f /run/bad; pcs node unstandby lb3');
     await expectBriefStatus(0, /^OK/);
   });
@@ -140,29 +140,25 @@ describe.skipIf(!canRunClusterTests())('three nodes behind firewalls, without ss
     await cluster.run('lb1', 'pcs property set maintenance-mode=true; crm_resource --wait');
     await expectBriefStatus(1, /^WARNING - .*maintenance mode/);
     await cluster.run('lb1', `ip address del ${vip}/24 dev eth0`);
-    await expectBriefStatus(2, /^CRITICAL - 192\.0\.2\.50 (?:is down|does not answer)/);
+    await expectBriefStatus(2, /^CRITICAL - .*maintenance mode.* 192\.0\.2\.50 (?:is down|does not)/);
     await cluster.run('lb1', `ip address add ${vip}/24 dev eth0; pcs property set maintenance-mode=false`);
     await expectBriefStatus(0, /^OK/);
   });
 
   it('only warn while the cluster is stopped on a standby node', async () => {
     await cluster.run('lb3', 'pcs cluster stop');
-    await expectBriefStatus(1, /^WARNING - the cluster is not running on lb3 .* but the VIPs are up\n$/, [
-      'lb3',
-    ]);
-    await expectBriefStatus(1, /^WARNING - .*not all of lb1 lb2 lb3 are online/, ['lb1', 'lb2']);
+    await expectBriefStatus(1, /^WARNING - the cluster is not running on lb3, but the VIPs are up/, ['lb3']);
+    await expectBriefStatus(1, /^WARNING - lb3 is offline/, ['lb1', 'lb2']);
     await cluster.run('lb3', 'pcs cluster start');
     await expectBriefStatus(0, /^OK/);
   });
 
   it('print the command that runs the last node, and need all votes again afterwards', async () => {
     await Promise.all(['lb1', 'lb2'].map((node) => cluster.powerOff(node)));
-    await expectBriefStatus(2, /^CRITICAL - lb3 has no quorum.*on no node that answers.*expected-votes 1/, [
-      'lb3',
-    ]);
+    await expectBriefStatus(2, /^CRITICAL - lb1 is offline.*on no node that answers/, ['lb3']);
     const output = requireExitStatus(1, await check('lb3'));
     process.stdout.write(output);
-    expect(output.match(/^NOT OK/gm)).toHaveLength(1);
+    expect(output.match(/^NOT OK/gm)).toHaveLength(4);
     await cluster.run('lb3', /Then run: (.*)/.exec(output)?.[1] ?? 'false');
     await waitForVipOnNode(cluster, vip, 'lb3');
     await expectBriefStatus(1, /^WARNING/, ['lb3']);

@@ -54,7 +54,7 @@ export class DevicePair {
     await this.cluster.run(node, `${start} &>/dev/null`);
   }
 
-  private async startDevice(): Promise<void> {
+  async startDevice(): Promise<void> {
     await this.cluster.run(
       'lb3',
       'systemctl disable --now pacemaker corosync; systemctl enable --now pcsd corosync-qnetd',

@@ -44,7 +44,7 @@ describe.skipIf(!canRunClusterTests())('an active/active pair of kp2pcm 0.4.0 wi
       await waitForVipOnNode(cluster, vipOfLb1, 'lb2');
       await nodes.waitForHttpAnswer(vipOfLb1);
       await nodes.waitForBriefStatus('lb1', /^WARNING - lb1 has lost contact to the other node/m);
-      await nodes.waitForBriefStatus('lb2', /^WARNING - .*not all of lb1 lb2 are online/m);
+      await nodes.waitForBriefStatus('lb2', /^WARNING - lb1 is offline/m);
       await cluster.run('lb1', 'nft delete table inet cut');
       await nodes.waitUntilHealthy();
     };
@@ -99,14 +99,17 @@ describe.skipIf(!canRunClusterTests())('a newly migrated pair with a quorum devi
   it('reports a stopped cluster as a warning while the other node has the VIPs', async () => {
     await nodes.runOrFail('pcs cluster stop', 'lb2');
     await waitForVipOnNode(nodes.cluster, vipOfLb2, 'lb1');
-    await nodes.waitForBriefStatus('lb2', /^WARNING - the cluster is not running on lb2 .* the VIPs are up/);
+    await nodes.waitForBriefStatus(
+      'lb2',
+      /^WARNING - the cluster is not running on lb2, but the VIPs are up/,
+    );
   });
 
   it('runs on one node without the device after the command of the manual, until the others are back', async () => {
     const { cluster } = nodes;
     const [command, restore] = readCommandsOfManual('fencing.md', 'Run the last node without the device');
     await Promise.all([cluster.powerOff('lb2'), cluster.powerOff('lb3')]);
-    await nodes.waitForBriefStatus('lb1', /^CRITICAL - lb1 has no quorum.* is on no node that answers/m);
+    await nodes.waitForBriefStatus('lb1', /^CRITICAL - the quorum device lb3 .* is on no node that answers/m);
     await nodes.runOrFail(command ?? '');
     for (const vip of [vipOfLb1, vipOfLb2]) await nodes.waitForHttpAnswer(vip);
     const bootOthers = async () => {

@@ -52,7 +52,7 @@ describe.skipIf(!canRunClusterTests())('a pair of kp2pcm 0.4.0 with a watchdog a
     const [command, restore] = readCommandsOfManual('fencing.md', 'Run the last node without the device');
     await Promise.all([cluster.powerOff('lb2'), cluster.powerOff('lb3')]);
     await nodes.runOrFail('pcs cluster start');
-    await nodes.waitForBriefStatus('lb1', /^CRITICAL - lb1 has no quorum/m);
+    await nodes.waitForBriefStatus('lb1', /^CRITICAL - .* is on no node that answers/m);
     await nodes.runOrFail(`crm_resource -r slow -p stopdelay -v 0 && ${command}`);
     await nodes.waitForHttpAnswer(vipOfLb2);
     await waitForVipOnNode(cluster, vipOfLb1, 'lb1');
