@@ -86,6 +86,8 @@ query_nodes() { # "NODE NODE..." COMMAND...
   if ! node_output=$(on_nodes "$@" | sort -sk 1,1); then die "Not all of these nodes answered: $1. See above."; fi
 }
 
+filter_node_output() { node_output=$("$@" <<<"$node_output"); } # COMMAND...
+
 # Prints the lines of node_output that have the form `NODE problem|warn|say TEXT`.
 print_messages_from_nodes() {
   local node kind text

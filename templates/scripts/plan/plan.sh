@@ -37,6 +37,13 @@ declare_health_check() { # ATTRIBUTE-OR-SERVICE RESOURCE BAD-VALUE GROUP...
 # Records that a check fails on some nodes by design.
 declare_role_check() { plan["succeeds-on $1"]=$2; } # ATTRIBUTE one-node|some-nodes
 
+declare_followed_resource() { # GROUP CLONE
+  if [[ -z ${plan["followers $2"]:-} ]]; then plan[followed]+=" $2"; fi
+  plan["followers $2"]+="$1 " plan["follows $1"]=$2
+}
+declare_keepalived_priority() { plan["priority $1 $2"]=$3 plan["preempts $1 $2"]=$4; } # GROUP NODE PRIORITY [no]preempt
+declare_role_script() { plan["role-scripts $1"]+=$2$'\n'; }                            # CLONE SCRIPT
+
 for_each_pcs_or_cibadmin_command() { # FUNCTION-WITH-THE-COMMANDS CALLBACK
   eval "pcs() { $2 pcs \"\$@\"; }; cibadmin() { $2 cibadmin \"\$@\"; }"
   "$1"

@@ -1,15 +1,6 @@
 # This part handles the promotable clones that groups follow, such as DRBD or a database. plan[followed] lists them.
 # For some agents, another part has a function that inspects the copy of the data on a node.
 
-declare_followed_resource() { # GROUP CLONE
-  if [[ -z ${plan["followers $2"]:-} ]]; then plan[followed]+=" $2"; fi
-  plan["followers $2"]+="$1 " plan["follows $1"]=$2
-}
-declare_keepalived_priority() { plan["priority $1 $2"]=$3 plan["preempts $1 $2"]=$4; } # GROUP NODE PRIORITY [no]preempt
-declare_role_script() { plan["role-scripts $1"]+=$2$'\n'; }                            # CLONE SCRIPT
-
-filter_node_output() { node_output=$("$@" <<<"$node_output"); } # COMMAND...
-
 is_clone_in_plan() { [[ " ${planned_ids[*]} " == *" $1 "* ]]; } # CLONE
 
 find_node_with_vips_of_group() { # GROUP
