@@ -12,6 +12,8 @@ export function omitLocationsFromPlan(plan: Plan): unknown {
     sources: _sources,
     warnings: _warnings,
     inexact: _inexact,
+    // The checksum of a script changes with its layout.
+    scriptCopies: _scriptCopies,
     fates,
     nodes,
     ...rest

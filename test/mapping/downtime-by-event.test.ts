@@ -112,8 +112,8 @@ describe('the estimated downtime of each event', () => {
   it('includes the vote of a quorum device, which can be slower than Corosync', () => {
     const findExtraMs = (instance: InstanceOptions) =>
       estimate(instance, { quorumDevice: 'qnetd' }).death.pacemakerMs - estimate(instance).death.pacemakerMs;
-    // The vote and transition-delay take 850 ms, and the shorter token saves 198 ms.
-    expect(findExtraMs({})).toBe(652);
+    // The vote and transition-delay take 850 ms, and the shorter token saves 242 ms.
+    expect(findExtraMs({})).toBe(608);
     expect(findExtraMs({ lines: ['version 3', 'advert_int 0.2'] })).toBeGreaterThan(1400);
   });
 

@@ -14,7 +14,8 @@ const hosts = {
   'hosts/web1.conf': renderConfigWithVip('192.0.2.50', 160),
   'hosts/web2.conf': renderConfigWithVip('192.0.2.50', 110),
 };
-const firstMessage = /^warning\[KP470\]: these 4 hosts look like 2 separate clusters/;
+const firstMessage =
+  /^(?:The configuration is translated\.\n\n)?warning\[KP470\]: these 4 hosts look like 2 separate clusters/;
 
 test('for the files of two separate clusters, KP470 comes first and gives a working command for each cluster', async () => {
   write(hosts);

@@ -24,7 +24,7 @@ function runQuietStart(line: string, includedText: string): string {
     /^conf=.*?^done$/ms,
   ].map((pattern) => pattern.exec(rollback)?.[0]);
   const script = `set -euo pipefail
-    nodes=(lb1) active=(lb1) ssh_options=()
+    nodes=(lb1) active=(lb1) ssh_options=() state=${folder}
     ssh() { bash -s; }
     on() { eval "\${*:2}"; }
     mount() { echo "The notify lines are hidden."; }

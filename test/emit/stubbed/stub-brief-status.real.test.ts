@@ -80,9 +80,14 @@ describe('check.sh begins with the cause and its safe remedy', () => {
     ],
     [
       'for half a rollback',
-      { ...inMaintenance, 'work/rollback-begun': ' --keep-cluster\n', addresses: 'lb1 192.0.2.1 lo 32\n' },
+      {
+        ...inMaintenance,
+        'work/rollback-begun': ' --keep-cluster\n',
+        unreachable: 'lb2\n',
+        addresses: 'lb1 192.0.2.1 lo 32\n',
+      },
       2,
-      /the rollback is half done.*\s+Unless .* run: bash \S+rollback\.sh --keep-cluster/,
+      /the rollback is half done.*\s+Unless .* on your workstation: kp2pcm run rollback\.sh --keep-cluster/,
     ],
   ])('%s, also in 200 characters', (_, files, status, beginning) => {
     const world = createPair();

@@ -165,6 +165,7 @@ describe('if the cluster is not enabled at boot,', () => {
     const world = createSimulatedNodes('pair');
     if (isMade) runClusterStep(world);
     world.writeFile('pacemaker.service', disabled);
+    world.setKeepalivedUnitState('inactive', 'disabled');
     expect(world.runScript('check.sh', []).output).toMatch(expected);
   });
 });
