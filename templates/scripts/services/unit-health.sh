@@ -71,10 +71,11 @@ node_check_unit_health() { # UNIT clone|member
     if ((patience-- == 0)); then echo "problem $1 is down. See: journalctl -u $1" && return 0; fi
     sleep 1
   done
-  # NRestarts lacks a service that exits with an error, because Pacemaker restarts that.
+  # NRestarts lacks a service that exits with an error, because Pacemaker restarts that. Only its starts count, which
+  # have its description of the unit, so that exits from before the migration do not.
   count=$(journalctl --quiet --boot --since=-10min --output=cat _PID=1 "UNIT=$1.service" 2>/dev/null | awk '
-    /^Started/ { up = 1 } /^Stopping/ { up = 0 } up && /Failed with result/ { n++; up = 0 } /Scheduled restart/ { n-- }
-    END { print n + 0 }') || true
+    /^(Started|Stopping)/ { up = /^Started.*Cluster Controlled/ } /Scheduled restart/ { n -= failed }
+    /Failed with result/ { failed = up; n += up; up = 0 } END { print n + 0 }') || true
   if ((${count:-0} >= 3)); then
     echo "problem $1 keeps crashing. It has exited $count times in the last 10 minutes. See: journalctl -u $1"
     return 0

@@ -33,7 +33,7 @@ describe('check.sh', () => {
     [
       'three exits',
       'clone',
-      repeated('Started web,Failed with result'),
+      repeated('Started Cluster Controlled web,Failed with result'),
       /^problem web keeps crashing.* 3 times/,
     ],
   ])('reports %s', (_, kind, unit, finding) => {
@@ -46,13 +46,14 @@ describe('check.sh', () => {
     [
       'starts that have failed',
       'clone',
-      repeated('Started web,Stopping web,Starting web,Failed with result'),
+      repeated('Started Cluster Controlled web,Stopping web,Starting web,Failed with result'),
     ],
     [
       'restarts after reset-failed',
       'clone',
-      repeated('Started web,Failed with result,Scheduled restart job'),
+      repeated('Started Cluster Controlled web,Failed with result,Scheduled restart job'),
     ],
+    ['exits under Keepalived', 'clone', repeated('Started web,Failed with result')],
     ['two restarts', 'clone', restarted(2, '1 minute ago')],
     ['restarts that ended long ago', 'clone', restarted(9, '1 hour ago')],
   ])('accepts %s', (_, kind, unit) => {
