@@ -1,5 +1,6 @@
 import type { FailoverEventName } from '../../../src/plan/failover-events.ts';
-import { type LiveCluster, pause, waitUntil } from '../harness/live-cluster.ts';
+import { waitForExit } from '../data/data-nodes.ts';
+import { type LiveCluster, pause } from '../harness/live-cluster.ts';
 import { checkTimeoutS, openConnections, services, waitForServicesOn } from './service-pair.ts';
 
 export type System = 'Keepalived' | 'Pacemaker';
@@ -92,12 +93,9 @@ export const events: readonly PlayedEvent[] = [
     estimate: 'stop',
     cause: async ({ cluster, active, next }) => {
       await openConnections(cluster);
-      await cluster.tryRun(active, 'systemctl poweroff');
-      await waitUntil(
-        `${active} is off`,
-        60,
-        async () => (await cluster.tryRun(active, 'true')).status !== 0,
-      );
+      await cluster.tryRun(active, 'systemctl poweroff --no-block');
+      // A command on the node itself could hang, because the end of a shutdown suspends all processes.
+      await waitForExit(cluster, `/run/cluster/nodes/${active}/pid`);
       await cluster.powerOff(active);
       await waitForServicesOn(cluster, next);
     },
