@@ -132,7 +132,9 @@ async function play(system: System, event: PlayedEvent, plan: Plan): Promise<voi
     typeof event.limitMs === 'string' ? outagesOfKeepalived.get(title)?.failedMs : event.limitMs;
   if (limitMs !== undefined)
     checkTime(failure.failedMs <= limitMs, title, failure, `the limit is ${limitMs}`);
-  if (estimate) checkEstimate(plan, title, failure, estimate, checkMs);
+  // With nopreempt, the checks have no weights.
+  const row = !variant.preempts && estimate === 'failedWeightedCheck' ? 'failedCheck' : estimate;
+  if (row) checkEstimate(plan, title, failure, row, checkMs);
   if (event.isHarmless)
     check((await readProcessesAndStarts()) === before, `${title}: nothing moves or restarts`);
   if (event.isHarmless) check(recovery.failedMs === 0, `the end of ${title}: no request fails`);
