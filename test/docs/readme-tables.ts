@@ -49,10 +49,11 @@ export function renderPlainOffer(plainScript: string, fullScript: string): strin
 const eventPatterns: Readonly<Record<string, RegExp>> = {
   'migrate.sh and rollback.sh': /^(?:migrate|rollback)\.sh$/,
   'The active node is taken out of service': /^planned move$|^a (?:standby|reboot)/,
-  'A failback': /: failback$|^the end of a (?:standby|reboot|hang|power)/,
-  'The active node loses its link': /^cable pulled$/,
+  'A failback': /: failback$|^the end of a (?:standby|reboot|hang|lost link|power)/,
+  'The active node loses its link': /^(?:cable pulled|a lost link)$/,
   'The active node dies': /^(?:the active node dies|a power failure)$/,
   'The service crashes': /^a crash$/,
+  'The service crashes, and cannot start again': /^a crash without a restart/,
   'The service hangs': /^a hang$/,
 };
 
