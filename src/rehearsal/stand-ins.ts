@@ -34,6 +34,10 @@ export function findCheckLog({ name, configured }: RehearsalNode, check: string)
 const failsBySucceeding = ({ weight, reverse }: ConfiguredNode['scripts'][number]): boolean =>
   weight === 0 && reverse;
 
+/** True if the real script of a check gives up the VIPs by stopping Keepalived. */
+export const stopsKeepalived = ({ configuration }: RehearsalNode, check: string): boolean =>
+  (configuration.actingScripts ?? []).some((one) => one.check === check && one.call?.verb === 'stop');
+
 /** This file exists on a node while the stand-in of the unit runs. */
 export const nameUnitMarker = (unit: string): string => `/run/rehearsal/${unit}/running`;
 

@@ -6,6 +6,7 @@ import {
   findUnitOfCheck,
   nameServiceMarkers,
   nameUnitMarker,
+  stopsKeepalived,
   writeCheckSwitch,
   writeUnitSwitch,
 } from '../../rehearsal/stand-ins.ts';
@@ -48,6 +49,9 @@ const succeeds = (cluster: NodeCluster, script: string): Promise<boolean> =>
     () => true,
     () => false,
   );
+
+const controlKeepalived = (cluster: NodeCluster, node: RehearsalNode, verb: 'start' | 'stop') =>
+  cluster.run(node.machine, `systemctl --quiet ${verb} keepalived.service`);
 
 function switchLink({ cluster, event, node }: Target): FailureSwitch {
   const port = namePort(event.segment ?? 0, node.machine);
@@ -94,29 +98,34 @@ function switchScriptOrFile(
   if (log === undefined) return { ...switches, hasTakenEffect: isUnitDown };
   const file = quoteText(`/run/cluster${log.path}`);
   const waitS = Math.ceil(event.reactionMs[0] / 1000) + 15;
+  const hasFailed = `[[ $(tail -n 1 ${file}) == ${log.failingStatus} ]]`;
+  const waitUntil = (test: string): string => `until ${test} || ((SECONDS > ${waitS})); do sleep 0.02; done`;
+  // The stub cannot do this itself, because preflight would find the daemon's name in it.
+  const stopping = {
+    run: async () => {
+      await set(true);
+      await runOutsideNodes(cluster, waitUntil(hasFailed));
+      await controlKeepalived(cluster, node, 'stop');
+    },
+    repair: () => set(false).then(() => controlKeepalived(cluster, node, 'start')),
+  };
   return {
-    ...switches,
+    ...(system === 'Keepalived' && stopsKeepalived(node, check.name) ? stopping : switches),
     // Fail right after a run of the check. Both systems then need their longest time, and chance decides nothing.
-    awaitMoment: () =>
-      runOutsideNodes(
-        cluster,
-        `rm -f ${file}; until [[ -s ${file} ]] || ((SECONDS > ${waitS})); do sleep 0.02; done`,
-      ),
+    awaitMoment: () => runOutsideNodes(cluster, `rm -f ${file}; ${waitUntil(`[[ -s ${file} ]]`)}`),
     // If the cluster does not run the check, it is at fault and not the rehearsal. The verdict then shows that.
-    hasTakenEffect: () =>
-      system === 'Pacemaker'
-        ? isUnitDown()
-        : succeeds(cluster, `[[ $(tail -n 1 ${file}) == ${log.failingStatus} ]]`),
+    hasTakenEffect: () => (system === 'Pacemaker' ? isUnitDown() : succeeds(cluster, hasFailed)),
   };
 }
 
-function switchMembership({ cluster, system, node: { machine, name } }: Target): FailureSwitch {
+function switchMembership({ cluster, system, node }: Target): FailureSwitch {
+  const { machine, name } = node;
   if (system === 'Keepalived')
     return {
-      run: () => cluster.run(machine, 'systemctl --quiet stop keepalived.service'),
+      run: () => controlKeepalived(cluster, node, 'stop'),
       hasTakenEffect: async () =>
         (await cluster.tryRun(machine, 'systemctl is-active keepalived.service')).status !== 0,
-      repair: () => cluster.run(machine, 'systemctl --quiet start keepalived.service'),
+      repair: () => controlKeepalived(cluster, node, 'start'),
     };
   // If pcs fails, the new cluster is at fault and not this machine. The VIPs then stay, and the verdict shows that.
   return {
