@@ -3,7 +3,7 @@ import { isStackOverflow, parseShell } from './parse-shell.ts';
 import { runList } from './run-blocks.ts';
 import { runProgram } from './run-programs.ts';
 import type { Doubt, ReadCommandLine, ReadScript, ScriptCommand, ScriptRun } from './script-run.ts';
-import { type Context, LimitExceeded, type Recording } from './shell-context.ts';
+import { type Context, LimitExceeded, type ReaderSetup, type Recording } from './shell-context.ts';
 import { continueAfter, createStep, type Outcome, type Step } from './shell-state.ts';
 import { simplifyUnknownText } from './shell-values.ts';
 
@@ -26,21 +26,13 @@ export function createScriptReader(readFile: ReadScript): ReadCommandLine {
   };
   // Many instances may call one script, each in several states. A script that was too much work once is not tried again.
   const abandoned = new Map<string, ScriptRun>();
-  return (argv, assumeStatus, assumeTest, assumeFailure, assumeResult) => {
-    if (assumeStatus)
-      return readCommandLine(argv, {
-        readScript,
-        parse,
-        assumeStatus,
-        assumeTest,
-        assumeFailure,
-        assumeResult,
-      });
+  return (argv, assumptions) => {
+    if (assumptions) return readCommandLine(argv, { readScript, parse, ...assumptions });
     const key = JSON.stringify(argv);
     const file = argv.find((word) => word.startsWith('/') && abandoned.has(word));
     const known = runs.get(key) ?? abandoned.get(file ?? '');
     if (known) return known;
-    const run = readCommandLine(argv, { readScript, parse, assumeStatus });
+    const run = readCommandLine(argv, { readScript, parse });
     runs.set(key, run);
     if (run.doubts.some(({ reason }) => reason === tooMuchWork))
       for (const word of argv)
@@ -51,15 +43,9 @@ export function createScriptReader(readFile: ReadScript): ReadCommandLine {
 
 const tooMuchWork = 'following it is too much work';
 
-function readCommandLine(
-  argv: readonly string[],
-  surroundings: Pick<
-    Recording,
-    'readScript' | 'parse' | 'assumeStatus' | 'assumeTest' | 'assumeFailure' | 'assumeResult'
-  >,
-): ScriptRun {
+function readCommandLine(argv: readonly string[], setup: ReaderSetup): ScriptRun {
   const recording: Recording = {
-    ...surroundings,
+    ...setup,
     ...{ commands: [], doubts: [], unlistedSyntax: [], functions: [], steps: 0 },
     ...{ files: new Map(), trapPositions: new Map(), exported: new Set() },
   };

@@ -89,22 +89,21 @@ export interface AssumedResult {
 }
 
 /** Gets the words of a command, or of each command of a pipeline. Returns undefined if the result is not known. */
-export type AssumeResult = (pipeline: readonly (readonly string[])[]) => AssumedResult | undefined;
+type AssumeResult = (pipeline: readonly (readonly string[])[]) => AssumedResult | undefined;
 
-/**
- * Returns what a command line does, as Keepalived runs it: with these words, and without a shell.
- * @param assumeStatus Decides the results of programs.
- * @param assumeTest Decides the shell's own tests of files and of unknown texts. Their words start with `test`.
- * @param assumeFailure Rules out some of the remaining failures. Without it, all of them are possible.
- * @param assumeResult Decides the output of programs and pipelines too.
- */
-export type ReadCommandLine = (
-  argv: readonly string[],
-  assumeStatus?: AssumeStatus,
-  assumeTest?: AssumeStatus,
-  assumeFailure?: AssumeFailure,
-  assumeResult?: AssumeResult,
-) => ScriptRun;
+export interface Assumptions {
+  /** Decides the results of programs. */
+  readonly assumeStatus?: AssumeStatus;
+  /** Decides the shell's own tests of files and of unknown texts. Their words start with `test`. */
+  readonly assumeTest?: AssumeStatus;
+  /** Rules out some of the remaining failures. Without it, all of them are possible. */
+  readonly assumeFailure?: AssumeFailure | undefined;
+  /** Decides the output of programs and pipelines too. */
+  readonly assumeResult?: AssumeResult;
+}
+
+/** Returns what a command line does, as Keepalived runs it: with these words, and without a shell. */
+export type ReadCommandLine = (argv: readonly string[], assumptions?: Assumptions) => ScriptRun;
 
 /** Returns the name of a program without a directory of the system, such as `mount` for /bin/mount. */
 export function getProgramName([program = '']: readonly string[]): string {

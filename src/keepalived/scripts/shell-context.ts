@@ -1,14 +1,6 @@
 import type { Function as FunctionDefinition, ParsedScript } from 'unbash';
 import type { Span } from '../../../grammar/source/diagnostic.ts';
-import type {
-  AssumeFailure,
-  AssumeResult,
-  AssumeStatus,
-  Doubt,
-  Obstacle,
-  ReadScript,
-  ScriptFile,
-} from './script-run.ts';
+import type { Assumptions, Doubt, Obstacle, ReadScript, ScriptFile } from './script-run.ts';
 import { createStep, getVariable, type Outcome, type State, type Step, setVariable } from './shell-state.ts';
 import { mergeInputs, unknownValue, type Value } from './shell-values.ts';
 
@@ -35,15 +27,14 @@ export interface RecordedCommand {
   readonly step: Step;
 }
 
-/** Everything that the analysis of one command line has collected. */
-export interface Recording {
+export interface ReaderSetup extends Assumptions {
   readonly readScript: ReadScript;
-  readonly assumeStatus: AssumeStatus | undefined;
-  readonly assumeTest?: AssumeStatus | undefined;
-  readonly assumeFailure?: AssumeFailure | undefined;
-  readonly assumeResult?: AssumeResult | undefined;
   /** Parses code, or returns the result from an earlier call. */
   readonly parse: (code: string) => ParsedScript | undefined;
+}
+
+/** Everything that the analysis of one command line has collected. */
+export interface Recording extends ReaderSetup {
   readonly commands: RecordedCommand[];
   readonly doubts: Doubt[];
   readonly unlistedSyntax: Obstacle[];

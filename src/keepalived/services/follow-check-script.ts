@@ -90,11 +90,11 @@ const maxServicesOfScript = 8;
 /** Lists the services that a script tests. If it tests none directly, its requests may be about a service. */
 function findCandidates(script: VrrpScript, read: ReadCommandLine): Candidate[] {
   const tested: Candidate[] = [];
-  const run = read(script.argv, isUndecided, isUndecided, undefined, (pipeline) => {
+  const assumeResult = (pipeline: readonly Words[]): undefined => {
     const test = recogniseServiceTest(pipeline);
     if (test) tested.push({ unit: test.unit, process: test.process, isDoubtful: false });
-    return undefined;
-  });
+  };
+  const run = read(script.argv, { assumeStatus: isUndecided, assumeTest: isUndecided, assumeResult });
   const commands = listLocalCommands(run).filter(({ words }) => !isMessageCommand(words));
   // A process in a container has the name of its program too, but no unit of that name runs it.
   if (commands.some(({ words }) => isContainerTool(words) && parseServiceStartsAndStops(words).length > 0))
@@ -208,24 +208,23 @@ function nameUncoveredParts(command: ScriptCommand, candidate: Candidate): Named
 function followScript(argv: Words, candidate: Candidate, isRunning: boolean, read: ReadCommandLine) {
   const names = listServiceAliases(candidate.unit);
   const tests = new Set<string>();
-  const run = read(
-    argv,
-    (words) => {
+  const run = read(argv, {
+    assumeStatus: (words) => {
       // A service that is only guessed is the one that answers the requests.
       if (!isRunning && candidate.isDoubtful && localRequest.test(words.join(' '))) return false;
       // The service stays stopped, so its start fails.
       if (!isRunning && /^(?:start|direct)$/.test(classifyAction({ words }, candidate) ?? '')) return false;
       return isMessageCommand(words) || getProgramName(words) === 'sleep' || undefined;
     },
-    isUndecided,
-    (_, commands) => !commands.every((words) => tests.has(words.join('\0'))),
-    (pipeline) => {
+    assumeTest: isUndecided,
+    assumeFailure: (_, commands) => !commands.every((words) => tests.has(words.join('\0'))),
+    assumeResult: (pipeline) => {
       const test = recogniseServiceTest(pipeline);
       if (!test || !names.includes(test.unit)) return undefined;
       for (const words of pipeline) tests.add(words.join('\0'));
       return isRunning ? test.whileRunning : test.whileStopped;
     },
-  );
+  });
   const actions = run.commands.flatMap((command) => {
     const action = classifyAction(command, candidate);
     return action ? [{ ...command, action }] : [];

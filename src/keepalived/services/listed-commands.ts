@@ -61,10 +61,7 @@ export function listObstaclesInSyntax({ doubts, unlistedSyntax }: ScriptRun): Ob
 /** Selects the obstacle to report, which is the first one in the script. */
 export function selectFirstObstacle(obstacles: readonly Obstacle[]): Obstacle | undefined {
   const getLine = ({ at }: Obstacle) => at?.line ?? 0;
-  return obstacles.reduce<Obstacle | undefined>(
-    (first, next) => (first && getLine(first) <= getLine(next) ? first : next),
-    undefined,
-  );
+  return obstacles.toSorted((one, other) => getLine(one) - getLine(other))[0];
 }
 
 /** True for `pgrep nginx` in check_nginx.sh. Without -x, it finds the script itself, and so it always succeeds. */
@@ -96,12 +93,10 @@ export function findObstacleInCheck(
   const unassumed = read(argv);
   if (unassumed.doubts.length > 0) return selectFirstObstacle(listObstaclesInSyntax(unassumed));
   const follow = (isRunning: boolean, assumeFailure?: AssumeFailure): ScriptRun =>
-    read(
-      argv,
-      (words) => (testsService(words) ? isRunning : isMessageCommand(words) || undefined),
-      undefined,
+    read(argv, {
+      assumeStatus: (words) => (testsService(words) ? isRunning : isMessageCommand(words) || undefined),
       assumeFailure,
-    );
+    });
   const runs = [follow(true), follow(false)];
   const isListed = (command: ScriptCommand) =>
     (!command.isRemote && testsService(command.words) && !findsOwnScript(command)) ||

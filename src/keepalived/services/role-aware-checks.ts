@@ -22,7 +22,8 @@ export function createTestForStandbySuccess(
     const vips = new Set(members.flatMap(({ addresses }) => addresses.map(({ address }) => address.text)));
     const failing = new Set(searches.filter(({ address }) => vips.has(address)).map(({ line }) => line));
     if (failing.size === 0) return false;
-    const { succeeds, doubts } = read(argv, (words) => (failing.has(words.join(' ')) ? false : undefined));
+    const assumeStatus = (words: readonly string[]) => (failing.has(words.join(' ')) ? false : undefined);
+    const { succeeds, doubts } = read(argv, { assumeStatus });
     return succeeds === true && doubts.length === 0;
   };
 }

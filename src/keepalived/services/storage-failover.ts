@@ -52,12 +52,11 @@ function followFailover(
 ): Obstacle | undefined {
   const { commands } = read(argv);
   const node = new NodeInFailover(isMaster, commands.flatMap(classify));
-  const normal = read(
-    argv,
-    (words, inputs) => node.run(words, inputs, classify({ words, inputs })),
-    (words, inputs) => node.answer(words, inputs),
+  const normal = read(argv, {
+    assumeStatus: (words, inputs) => node.run(words, inputs, classify({ words, inputs })),
+    assumeTest: (words, inputs) => node.answer(words, inputs),
     assumeFailure,
-  );
+  });
   const isCondition = (command: ScriptCommand) => classify(command).some(isQuestion);
   const at = commands.find(isCondition)?.at;
   if (node.hasOpenQuestion || normal.doubts.length > 0)
