@@ -18,8 +18,6 @@ import {
 } from './words/ip-address.ts';
 import {
   type ReadingLog,
-  readBoolean,
-  readIntegerArgumentIgnoringSuffix,
   readSecondsAsMs,
   type Setting,
   type ValueParseResult,
@@ -34,17 +32,17 @@ export function readGlobalDefs(blocks: readonly BoundDirective[], log: ReadingLo
     children: findLinesByKeyword({ children: blocks }, 'global_defs').flatMap(({ children }) => children),
   };
   const readFlag = (keyword: string) => log.readFlagSetting(globals, keyword);
-  const readBooleanSetting = (keyword: string) => log.readLastSetting(globals, keyword, false, readBoolean);
+  const readBooleanSetting = (keyword: string) => log.readBooleanSetting(globals, keyword, false);
   // Before Keepalived 2.3.0, vrrp_strict and vrrp_skip_check_adv_addr take no value. For example, `vrrp_strict off`
   // turns strict mode on in those releases.
   const readBooleanOrFlag = isReleaseAtLeast(log.release, '2.3.0') ? readBooleanSetting : readFlag;
   const [alertOfAll, alertOfVrrp] = [readBooleanSetting('smtp_alert'), readBooleanSetting('smtp_alert_vrrp')];
   const readInterval = (keyword: string) => log.readLastSetting(globals, keyword, 0, readSecondsAsMs);
-  const vmacPrefix = findFirstLineWithValue(globals, 'vmac_prefix', log);
-  const version = log.readLastSetting(globals, 'vrrp_version', 2, readIntegerArgumentIgnoringSuffix);
+  const vmacPrefix = log.findFirstLineWithValue(globals, 'vmac_prefix');
+  const version = log.readIntegerSetting(globals, 'vrrp_version', 2);
   // The migration does not need the following global_defs settings. They are read only to report repeated lines and
   // invalid values.
-  findFirstLineWithValue(globals, 'vmac_addr_prefix', log);
+  log.findFirstLineWithValue(globals, 'vmac_addr_prefix');
   for (const keyword of ['log_unknown_vrids', 'fifo_write_vrrp_states_on_reload', 'vrrp_check_unicast_src'])
     readFlag(keyword);
   for (const keyword of ['vrrp_lower_prio_no_advert', 'vrrp_higher_prio_send_advert'])
@@ -79,28 +77,13 @@ export function readGlobalDefs(blocks: readonly BoundDirective[], log: ReadingLo
     startupScript: readStartupOrShutdownScript(globals, 'startup_script', log),
     shutdownScript: readStartupOrShutdownScript(globals, 'shutdown_script', log),
     vrrpVersion: { ...version, value: version.value === 3 ? 3 : 2 } as Setting<2 | 3>,
-    downTimerAdverts: log.readLastSetting(
-      globals,
-      'vrrp_down_timer_adverts',
-      3,
-      readIntegerArgumentIgnoringSuffix,
-    ),
+    downTimerAdverts: log.readIntegerSetting(globals, 'vrrp_down_timer_adverts', 3),
     /** The default user for scripts. Releases up to 1.2 run all scripts as root. */
     scriptUser:
       scriptUser.from || !isReleaseAtLeast(log.release, '1.3.0')
         ? scriptUser
         : findUserImpliedByScriptSecurity(globals.children, log.release),
   };
-}
-
-/** Returns the first line that has this keyword and a value. Keepalived ignores the later lines. */
-function findFirstLineWithValue(
-  globals: BlockContent,
-  keyword: string,
-  log: ReadingLog,
-): BoundDirective | undefined {
-  const lines = findLinesByKeyword(globals, keyword).filter(({ directive }) => directive.words.length > 1);
-  return log.readFirstValidValueOfKeyword({ children: lines }, keyword, (line) => ({ value: line }));
 }
 
 function readMulticastGroup(
@@ -163,7 +146,7 @@ function resolveScriptUser(
 }
 
 function readGlobalDefsScript(globals: BlockContent, keyword: string, log: ReadingLog) {
-  const from = findFirstLineWithValue(globals, keyword, log);
+  const from = log.findFirstLineWithValue(globals, keyword);
   if (!from) return undefined;
   const { argv, rest } = parseScriptLine(from.directive.text, log.release);
   const before = globals.children.slice(0, globals.children.indexOf(from));
@@ -175,14 +158,14 @@ function readGlobalDefsScript(globals: BlockContent, keyword: string, log: Readi
 }
 
 function readStartupOrShutdownScript(globals: BlockContent, keyword: string, log: ReadingLog) {
-  const timeout = log.readLastSetting(globals, `${keyword}_timeout`, 10, readIntegerArgumentIgnoringSuffix);
+  const timeout = log.readIntegerSetting(globals, `${keyword}_timeout`, 10);
   const script = readGlobalDefsScript(globals, keyword, log);
   return script && { ...script, timeoutSeconds: timeout.value };
 }
 
 /** Reads the path of a notify FIFO, to which Keepalived writes state changes, and the script that reads the FIFO. */
 function readNotifyFifo(globals: BlockContent, keyword: string, log: ReadingLog) {
-  const line = findFirstLineWithValue(globals, keyword, log);
+  const line = log.findFirstLineWithValue(globals, keyword);
   const script = readGlobalDefsScript(globals, `${keyword}_script`, log);
   const [path, ...user] = line ? getKeywordArguments(line) : [];
   return {

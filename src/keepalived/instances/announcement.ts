@@ -83,11 +83,8 @@ export function readGarpSettings(
   };
   const readLowerPrioritySetting = (keyword: string, fallback: Setting<number>) => {
     const standard = strict ? 0 : fallback.value;
-    return forceValueRequiredByStrictMode(
-      log.readLastSetting(block, `${prefix}_${keyword}`, standard, readIntegerArgumentIgnoringSuffix),
-      0,
-      { strict, log },
-    );
+    const setting = log.readIntegerSetting(block, `${prefix}_${keyword}`, standard);
+    return forceValueRequiredByStrictMode(setting, 0, { strict, log });
   };
   const [delaySeconds, repeat] = [readGarpSetting('delaySeconds'), readGarpSetting('repeat')];
   const { lowerPriorityDelaySeconds = delaySeconds, lowerPriorityRepeat = repeat } = inherited ?? {};
@@ -114,7 +111,7 @@ function readGarpRepeatCount(line: BoundDirective): ValueParseResult<number> {
 function findVrrpMinGarpLine(globals: BlockContent, log: ReadingLog): BoundDirective | undefined {
   const lines = findLinesByKeyword(globals, 'vrrp_min_garp');
   const first = lines.find((line) => getValueUsedByKeepalived(readBoolean(line)));
-  if (!first) log.readLastSetting(globals, 'vrrp_min_garp', false, readBoolean);
+  if (!first) log.readBooleanSetting(globals, 'vrrp_min_garp', false);
   return first;
 }
 

@@ -83,8 +83,8 @@ function readInterfaceUpDownDelays(root: BlockContent, log: ReadingLog) {
 function checkGarpGroups(blocks: readonly BoundDirective[], log: ReadingLog): void {
   const taken = new Set<string>();
   for (const block of blocks) {
-    const times = ['garp_interval', 'gna_interval'].map(
-      (keyword) => log.readLastSetting<number | undefined>(block, keyword, undefined, readSecondsAsMs).value,
+    const times = ['garp_interval', 'gna_interval'].map((keyword) =>
+      log.readOptionalValue(block, keyword, readSecondsAsMs),
     );
     if (times.every((time) => time === undefined)) {
       log.reportProblemOnLine(block, keepalivedFindings.definitionRemoved, {

@@ -5,9 +5,9 @@ import type { GlobalDefinitions } from '../global-settings.ts';
 import { readTrackLists, type TrackEntry, type TrackLists } from '../tracking/track-entries.ts';
 import type { Definitions } from '../tracking/tracked-objects.ts';
 import { type BoundDirective, findListBlockEntries, getKeywordArgument } from '../words/bound-directive.ts';
-import { type ReadingLog, readBoolean } from '../words/reading-log.ts';
+import type { ReadingLog } from '../words/reading-log.ts';
 import { readNotifyScripts } from './notify-scripts.ts';
-import { ownerPriority, readNotifyPriorityChanges, type VrrpInstance } from './vrrp-instance.ts';
+import { ownerPriority, type VrrpInstance } from './vrrp-instance.ts';
 
 /**
  * True if this Keepalived release has a bug that drops checks with weight 0.
@@ -69,9 +69,9 @@ export function readSyncGroup(
     countsMemberWeights: trackingWeightSetting.value
       ? trackingWeightSetting
       : log.readFlagSetting(block, 'global_tracking'),
-    smtpAlert: log.readLastSetting(block, 'smtp_alert', globals.smtpAlert.value, readBoolean),
+    smtpAlert: log.readBooleanSetting(block, 'smtp_alert', globals.smtpAlert.value),
     /** The default of notify_priority_changes for the members of the group. */
-    notifiesPriorityChanges: readNotifyPriorityChanges(block, log),
+    notifiesPriorityChanges: log.readBooleanSetting(block, 'notify_priority_changes', undefined),
     ...readTrackLists(block, definitions, () => ({ weight: 0, reverse: false }), log),
     notifyScripts: readNotifyScripts(block, globals.scriptUser?.value, log),
   };

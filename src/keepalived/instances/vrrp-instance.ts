@@ -19,7 +19,6 @@ import {
   type ReadingLog,
   readBoolean,
   readIntegerArgument,
-  readIntegerArgumentIgnoringSuffix,
   readSecondsAsMs,
   reportInvalidInterfaceName,
   type Setting,
@@ -42,16 +41,11 @@ function readSettingsUnrelatedToElection(facts: InstanceFacts, hasVirtualInterfa
   // The migration does not need the following instance settings. They are read only to report repeated lines and
   // invalid values.
   log.findLineThatEnablesOption(block, 'linkbeat_use_polling');
-  log.readLastSetting(block, 'debug', 0, readIntegerArgumentIgnoringSuffix);
+  log.readIntegerSetting(block, 'debug', 0);
   log.readLastSetting(block, 'skip_check_adv_addr', false, readSkipCheckAdvAddr);
   const adverts = { lower_prio_no_advert: true, higher_prio_send_advert: false };
   for (const [keyword, inStrict] of Object.entries(adverts))
-    forceValueRequiredByStrictMode(
-      log.readLastSetting(block, keyword, inStrict, readBoolean),
-      inStrict,
-      facts,
-      true,
-    );
+    forceValueRequiredByStrictMode(log.readBooleanSetting(block, keyword, inStrict), inStrict, facts, true);
   const notifiesDeleted: Setting<boolean> = { value: from !== undefined, from };
   return {
     /** True if the host accepts packets that are addressed to the VIPs. */
@@ -60,22 +54,15 @@ function readSettingsUnrelatedToElection(facts: InstanceFacts, hasVirtualInterfa
     promotesSecondaries: hasVirtualInterface
       ? warnIfPromoteSecondariesIsSet(facts)
       : log.readFlagSetting(block, 'promote_secondaries'),
-    smtpAlert: log.readLastSetting(block, 'smtp_alert', globals.smtpAlert.value, readBoolean),
+    smtpAlert: log.readBooleanSetting(block, 'smtp_alert', globals.smtpAlert.value),
     /**
      * The notify_priority_changes setting of the instance. Without it, the value of the sync group or global_defs
      * applies.
      */
-    notifiesPriorityChanges: readNotifyPriorityChanges(block, log),
+    notifiesPriorityChanges: log.readBooleanSetting(block, 'notify_priority_changes', undefined),
     /** True if Keepalived reports DELETED instead of FAULT when a reload removes the instance. */
     notifiesDeleted,
   };
-}
-
-export function readNotifyPriorityChanges(
-  block: BoundDirective,
-  log: ReadingLog,
-): Setting<boolean | undefined> {
-  return log.readLastSetting<boolean | undefined>(block, 'notify_priority_changes', undefined, readBoolean);
 }
 
 /** Reads whether the master accepts packets that are addressed to its VIPs (accept or no_accept). */
@@ -353,7 +340,7 @@ export type VrrpInstance = ReturnType<typeof readVrrpInstance>;
 /** Reads a vrrp_instance block, and applies Keepalived's defaults, limits and rules for the order of lines. */
 export function readVrrpInstance(block: BoundDirective, context: InstanceContext) {
   const { globals, definitions, log } = context;
-  const strictMode = log.readLastSetting(block, 'strict_mode', globals.strict.value, readBoolean);
+  const strictMode = log.readBooleanSetting(block, 'strict_mode', globals.strict.value);
   const strict = strictMode.value;
   const addressing = readInstanceAddressSettings(block, globals, strict, log);
   const { family, version, sourceAddress, unicastPeers } = addressing;
@@ -379,12 +366,7 @@ export function readVrrpInstance(block: BoundDirective, context: InstanceContext
     hasInterface: interfaceSetting.value !== undefined,
   };
   const virtualInterface = readVirtualInterface(facts);
-  const downTimer = log.readLastSetting(
-    block,
-    'down_timer_adverts',
-    globals.downTimerAdverts.value,
-    readIntegerArgumentIgnoringSuffix,
-  );
+  const downTimer = log.readIntegerSetting(block, 'down_timer_adverts', globals.downTimerAdverts.value);
   const dontTrackPrimaryLine = log.findLineThatEnablesOption(block, 'dont_track_primary');
   return {
     name: getKeywordArgument(block),

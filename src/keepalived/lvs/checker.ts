@@ -23,9 +23,7 @@ import {
   getValueUsedByKeepalived,
   parseSecondsAsMs,
   ReadingLog,
-  readBoolean,
   readIntegerArgument,
-  readIntegerArgumentIgnoringSuffix,
   readLeadingInteger,
   type ValueParseResult,
 } from '../words/reading-log.ts';
@@ -42,8 +40,12 @@ const microsecondMs = 0.001;
 
 const readCheckInterval = (keywordLine: BoundDirective) =>
   parseSecondsAsMs(getKeywordArgument(keywordLine), microsecondMs, longestMs);
-const readDelayAsMilliseconds = (keywordLine: BoundDirective) =>
-  parseSecondsAsMs(getKeywordArgument(keywordLine), 0, longestMs);
+
+function readDelayMs<T>(block: BlockContent, keyword: string, inheritedMs: T, log: ReadingLog): number | T {
+  return log.readLastSetting<number | T>(block, keyword, inheritedMs, (keywordLine) =>
+    parseSecondsAsMs(getKeywordArgument(keywordLine), 0, longestMs),
+  ).value;
+}
 
 export function readConnectTimeout(block: BlockContent, inheritedMs: number, log: ReadingLog): number {
   return log.readLastSetting(block, 'connect_timeout', inheritedMs, (keywordLine) =>
@@ -57,22 +59,16 @@ export function readHealthCheckDefaults(
   inherited: CheckDefaults,
   log: ReadingLog,
 ): CheckDefaults {
-  const { delayBeforeRetryMs, warmupMs } = inherited;
   const isRealServer = block.directive.words[0].value === 'real_server';
   return {
     delayLoopMs: log.readLastSetting(block, 'delay_loop', inherited.delayLoopMs, readCheckInterval).value,
     connectTimeoutMs: readConnectTimeout(block, inherited.connectTimeoutMs, log),
     retry: log.readLastSetting(block, 'retry', inherited.retry, readIntegerArgument).value,
-    delayBeforeRetryMs: log.readLastSetting(
-      block,
-      'delay_before_retry',
-      delayBeforeRetryMs,
-      readDelayAsMilliseconds,
-    ).value,
-    warmupMs: log.readLastSetting(block, 'warmup', warmupMs, readDelayAsMilliseconds).value,
+    delayBeforeRetryMs: readDelayMs(block, 'delay_before_retry', inherited.delayBeforeRetryMs, log),
+    warmupMs: readDelayMs(block, 'warmup', inherited.warmupMs, log),
     // In a real server, alpha takes a boolean argument. In a virtual server, it is a plain flag.
     alpha: isRealServer
-      ? log.readLastSetting(block, 'alpha', inherited.alpha, readBoolean).value
+      ? log.readBooleanSetting(block, 'alpha', inherited.alpha).value
       : log.findLineThatEnablesOption(block, 'alpha') !== undefined || inherited.alpha,
   };
 }
@@ -101,23 +97,12 @@ function readHealthCheckTiming(block: BoundDirective, server: CheckDefaults, log
   return {
     delayLoopMs,
     /** The maximum random delay before the first check. */
-    warmupMs: log.readLastSetting(block, 'warmup', server.warmupMs ?? delayLoopMs, readDelayAsMilliseconds)
-      .value,
-    retry: log.readLastSetting(
-      block,
-      ['retry', 'nb_get_retry'],
-      server.retry ?? kind.retry,
-      readIntegerArgumentIgnoringSuffix,
-    ).value,
-    delayBeforeRetryMs: log.readLastSetting(
-      block,
-      'delay_before_retry',
-      delayBeforeRetryMs,
-      readDelayAsMilliseconds,
-    ).value,
+    warmupMs: readDelayMs(block, 'warmup', server.warmupMs ?? delayLoopMs, log),
+    retry: log.readIntegerSetting(block, ['retry', 'nb_get_retry'], server.retry ?? kind.retry).value,
+    delayBeforeRetryMs: readDelayMs(block, 'delay_before_retry', delayBeforeRetryMs, log),
     /** True if the server counts as down until this check has succeeded once. */
-    alpha: log.readLastSetting(block, 'alpha', server.alpha, readBoolean).value,
-    logAllFailures: log.readLastSetting(block, 'log_all_failures', false, readBoolean).value,
+    alpha: log.readBooleanSetting(block, 'alpha', server.alpha).value,
+    logAllFailures: log.readBooleanSetting(block, 'log_all_failures', false).value,
   };
 }
 
@@ -139,14 +124,14 @@ function readCheckerConnectionSettings(
      * check can then never connect.
      */
     address: log.readLastSetting(block, 'connect_ip', server.address, readAddress).value,
-    port: log.readLastSetting(block, 'connect_port', server.port, readIntegerArgumentIgnoringSuffix).value,
-    bindAddress: log.readLastSetting(block, 'bindto', undefined, readAddress).value,
+    port: log.readIntegerSetting(block, 'connect_port', server.port).value,
+    bindAddress: log.readOptionalValue(block, 'bindto', readAddress),
     /** The source port of the check. 0 means any port. */
-    bindPort: log.readLastSetting(block, 'bind_port', 0, readIntegerArgumentIgnoringSuffix).value,
-    bindInterface: log.readLastSetting(block, 'bind_if', undefined, readAndValidateInterfaceName).value,
+    bindPort: log.readIntegerSetting(block, 'bind_port', 0).value,
+    bindInterface: log.readOptionalValue(block, 'bind_if', readAndValidateInterfaceName),
     connectTimeoutMs: readConnectTimeout(block, connectTimeoutMs, log),
     /** The firewall mark of the check's packets. 0 means no mark. */
-    firewallMark: log.readLastSetting(block, 'fwmark', 0, readIntegerArgumentIgnoringSuffix).value,
+    firewallMark: log.readIntegerSetting(block, 'fwmark', 0).value,
   };
 }
 
@@ -215,8 +200,8 @@ function readHttpCheckSettings(block: BoundDirective, log: ReadingLog) {
      * server, or else the IP address.
      */
     virtualHost: readNameAfterKeyword(block, 'virtualhost', log),
-    enableSni: log.readLastSetting(block, 'enable_sni', false, readBoolean).value,
-    fastRecovery: log.readLastSetting(block, 'fast_recovery', false, readBoolean).value,
+    enableSni: log.readBooleanSetting(block, 'enable_sni', false).value,
+    fastRecovery: log.readBooleanSetting(block, 'fast_recovery', false).value,
     urls: findLinesByKeyword(block, 'url').flatMap((url) => readHttpCheckUrlBlock(url, log) ?? []),
   };
   return requests.urls.length > 0
@@ -233,10 +218,10 @@ export function readNameAfterKeyword(
   keyword: string,
   log: ReadingLog,
 ): string | undefined {
-  return log.readLastSetting<string | undefined>(block, keyword, undefined, (keywordLine) => {
+  return log.readOptionalValue(block, keyword, (keywordLine) => {
     const [name] = getKeywordArguments(keywordLine);
     return name === undefined ? { problem: 'it has no name' } : { value: name };
-  }).value;
+  });
 }
 
 function readHttpProtocol(keywordLine: BoundDirective): ValueParseResult<'1.0' | '1.1' | '1.0C'> {
@@ -247,9 +232,7 @@ function readHttpProtocol(keywordLine: BoundDirective): ValueParseResult<'1.0' |
 }
 
 function readHttpCheckUrlBlock(block: BoundDirective, log: ReadingLog) {
-  const path = log.readLastSetting<string | undefined>(block, 'path', undefined, (keywordLine) => ({
-    value: getKeywordArgument(keywordLine),
-  })).value;
+  const path = log.readOptionalValue(block, 'path', (line) => ({ value: getKeywordArgument(line) }));
   if (path === undefined) {
     log.reportProblemOnLine(block, keepalivedFindings.checkerDropped, {
       ignoredBecause: 'Keepalived ignores a url without a path.',
@@ -325,7 +308,7 @@ const regexKeywords = [
  * options but no regex, warns that the options have no effect.
  */
 function readResponseBodyRegex(block: BoundDirective, log: ReadingLog) {
-  const pattern = log.readLastSetting<string | undefined>(block, 'regex', undefined, readRegexPattern).value;
+  const pattern = log.readOptionalValue(block, 'regex', readRegexPattern);
   if (pattern === undefined) {
     for (const line of findLinesByKeyword(block, ...regexKeywords)) {
       log.reportProblemOnLine(line, keepalivedFindings.valueNotUsed, {
@@ -338,12 +321,7 @@ function readResponseBodyRegex(block: BoundDirective, log: ReadingLog) {
     return undefined;
   }
   const minOffset = log.readLastSetting(block, 'regex_min_offset', 0, readRegexOffset).value;
-  const maxOffset = log.readLastSetting<number | undefined>(
-    block,
-    'regex_max_offset',
-    undefined,
-    readRegexOffset,
-  ).value;
+  const maxOffset = log.readOptionalValue(block, 'regex_max_offset', readRegexOffset);
   const inOrder = maxOffset === undefined || minOffset <= maxOffset;
   if (!inOrder) {
     log.reportProblemOnLine(block, keepalivedFindings.serverChanged, {
@@ -564,7 +542,7 @@ function readMiscCheckBlock(
     argv,
     ...readHealthCheckTiming(block, defaults, log),
     /** The timeout of the MISC_CHECK command. With 0, the delay_loop of the virtual server is the timeout. */
-    timeoutMs: log.readLastSetting(block, 'misc_timeout', 0, readIntegerArgumentIgnoringSuffix).value * 1000,
+    timeoutMs: log.readIntegerSetting(block, 'misc_timeout', 0).value * 1000,
     /** True if the exit code of the command sets the weight of the real server. */
     dynamic: log.findLineThatEnablesOption(block, 'misc_dynamic') !== undefined,
     user: log.readLastSetting(block, 'user', scriptUser, readScriptUserAndGroup).value,
@@ -572,15 +550,10 @@ function readMiscCheckBlock(
 }
 
 function readFileCheckBlock(block: BoundDirective, { files, log }: CheckerContext) {
-  const file = log.readLastSetting(
-    block,
-    'track_file',
-    undefined,
-    (keywordLine): ValueParseResult<TrackedFile | undefined> => {
-      const found = files.get(getKeywordArgument(keywordLine));
-      return found ? { value: found } : { problem: 'no track_file of this name is defined before' };
-    },
-  ).value;
+  const file = log.readOptionalValue(block, 'track_file', (keywordLine): ValueParseResult<TrackedFile> => {
+    const found = files.get(getKeywordArgument(keywordLine));
+    return found ? { value: found } : { problem: 'no track_file of this name is defined before' };
+  });
   if (!file) return reportDroppedHealthCheck(block, 'it has no track_file that is defined before', log);
   const { weight, reverse } = log.readLastSetting(block, 'weight', file, readFileCheckWeight).value;
   return {
@@ -624,7 +597,7 @@ function readBfdCheck(block: BoundDirective, usedBfdNames: Set<string>, context:
   else if (usedBfdNames.has(name)) problem = `the server already tracks ${name}`;
   if (problem !== undefined) return reportDroppedHealthCheck(block, problem, log);
   usedBfdNames.add(name);
-  const alpha = log.readLastSetting(block, 'alpha', defaults.alpha, readBoolean).value;
+  const alpha = log.readBooleanSetting(block, 'alpha', defaults.alpha).value;
   return { kind: 'BFD_CHECK' as const, directive: block, bfdInstance: name, alpha };
 }
 
@@ -632,9 +605,9 @@ function readBfdCheck(block: BoundDirective, usedBfdNames: Set<string>, context:
 function readUdpPayloadAndReply(block: BoundDirective, log: ReadingLog) {
   const minLength = log.readLastSetting(block, 'min_reply_length', 0, readIntegerArgument).value;
   const maxLength = log.readLastSetting(block, 'max_reply_length', 255, readIntegerArgument).value;
-  const pattern = log.readLastSetting<string | undefined>(block, 'require_reply', undefined, (keywordLine) =>
+  const pattern = log.readOptionalValue(block, 'require_reply', (keywordLine) =>
     getKeywordArguments(keywordLine).length === 0 ? { value: undefined } : readHexBytes(keywordLine, true),
-  ).value;
+  );
   const isRequired = findLinesByKeyword(block, 'require_reply').length > 0;
   if (isRequired && minLength > maxLength) {
     log.reportProblemOnLine(block, keepalivedFindings.serverChanged, {
@@ -645,11 +618,11 @@ function readUdpPayloadAndReply(block: BoundDirective, log: ReadingLog) {
   }
   return {
     /** The bytes that the UDP_CHECK sends, in hexadecimal. Without a payload, the check sends an empty packet. */
-    payload: log.readLastSetting<string | undefined>(block, 'payload', undefined, (keywordLine) =>
+    payload: log.readOptionalValue(block, 'payload', (keywordLine) =>
       getKeywordArguments(keywordLine).length === 0
         ? { problem: 'it has no bytes' }
         : readHexBytes(keywordLine, false),
-    ).value,
+    ),
     /**
      * The reply that the UDP_CHECK requires, if any. The reply must begin with the hexadecimal `pattern`, in which x
      * matches any digit.

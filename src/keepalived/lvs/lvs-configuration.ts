@@ -7,7 +7,7 @@ import {
   getKeywordArgument,
   getKeywordArguments,
 } from '../words/bound-directive.ts';
-import { type ReadingLog, readBoolean } from '../words/reading-log.ts';
+import type { ReadingLog } from '../words/reading-log.ts';
 import { readVirtualServer, type VirtualServer } from './virtual-server.ts';
 import { readVirtualServerGroup } from './virtual-service.ts';
 
@@ -49,7 +49,7 @@ export function readLvsConfiguration(
 function readSmtpAlert(blocks: readonly BoundDirective[], log: ReadingLog): boolean | undefined {
   const globals = findLinesByKeyword({ children: blocks }, 'global_defs').flatMap(({ children }) => children);
   const readGlobalBoolean = (keyword: string) =>
-    log.readLastSetting<boolean | undefined>({ children: globals }, keyword, undefined, readBoolean).value;
+    log.readBooleanSetting({ children: globals }, keyword, undefined).value;
   return readGlobalBoolean('smtp_alert_checker') ?? readGlobalBoolean('smtp_alert');
 }
 

@@ -12,7 +12,6 @@ import {
 import {
   getValueUsedByKeepalived,
   ReadingLog,
-  readBoolean,
   readIntegerArgument,
   readIntegerArgumentIgnoringSuffix,
   type ValueParseResult,
@@ -52,7 +51,7 @@ function readRealServer(block: BoundDirective, address: ServerAddress, context: 
   return {
     directive: block,
     ...address,
-    weight: log.readLastSetting(block, 'weight', inherited.weight, readIntegerArgumentIgnoringSuffix).value,
+    weight: log.readIntegerSetting(block, 'weight', inherited.weight).value,
     forwarding:
       readForwardingMethodOfBlock(block, context.methodBefore, log) ??
       context.forwarding ??
@@ -61,18 +60,13 @@ function readRealServer(block: BoundDirective, address: ServerAddress, context: 
      * The connection limit of the real server (uthreshold), or 0 for no limit. A server that exceeds the limit gets no
      * new connections until their number falls below lthreshold.
      */
-    upperThreshold: log.readLastSetting(block, 'uthreshold', 0, readIntegerArgumentIgnoringSuffix).value,
-    lowerThreshold: log.readLastSetting(block, 'lthreshold', 0, readIntegerArgumentIgnoringSuffix).value,
-    inhibitOnFailure: log.readLastSetting(
-      block,
-      'inhibit_on_failure',
-      inherited.inhibitOnFailure,
-      readBoolean,
-    ).value,
+    upperThreshold: log.readIntegerSetting(block, 'uthreshold', 0).value,
+    lowerThreshold: log.readIntegerSetting(block, 'lthreshold', 0).value,
+    inhibitOnFailure: log.readBooleanSetting(block, 'inhibit_on_failure', inherited.inhibitOnFailure).value,
     notifyUp: readNotifyScriptForKeyword(block, 'notify_up', scriptUser, log),
     notifyDown: readNotifyScriptForKeyword(block, 'notify_down', scriptUser, log),
     ...defaults,
-    smtpAlert: log.readLastSetting(block, 'smtp_alert', context.smtpAlert ?? true, readBoolean).value,
+    smtpAlert: log.readBooleanSetting(block, 'smtp_alert', context.smtpAlert ?? true).value,
     virtualHost: readNameAfterKeyword(block, 'virtualhost', log),
     snmpName: readSnmpName(block, log),
     checkers: readHealthChecksOfRealServer(block, { ...context, defaults, destination: address }),
@@ -81,9 +75,9 @@ function readRealServer(block: BoundDirective, address: ServerAddress, context: 
 
 /** Reads snmp_name, which must have exactly one argument. */
 function readSnmpName(block: BoundDirective, log: ReadingLog): string | undefined {
-  return log.readLastSetting<string | undefined>(block, 'snmp_name', undefined, (bound) =>
+  return log.readOptionalValue(block, 'snmp_name', (bound) =>
     bound.directive.words.length === 2 ? { value: getKeywordArgument(bound) } : { problem: 'not one name' },
-  ).value;
+  );
 }
 
 /** A sorry_server as it is configured, before it inherits a missing forwarding method from the virtual server. */
@@ -264,7 +258,7 @@ function readVirtualServerLines(block: BoundDirective, context: ServerContext) {
   const forwarding = readForwardingMethodOfBlock(block, undefined, log);
   const checks = readHealthCheckDefaults(block, daemonDefaults, log);
   const inhibitOnFailure = log.findLineThatEnablesOption(block, 'inhibit_on_failure') !== undefined;
-  const weight = log.readLastSetting(block, 'weight', 1, readIntegerArgumentIgnoringSuffix).value;
+  const weight = log.readIntegerSetting(block, 'weight', 1).value;
   const { granularities, ...servers } = readRealServersAndAddressFamily(block, service, {
     ...context,
     inherited: { ...checks, weight, inhibitOnFailure },
@@ -275,12 +269,11 @@ function readVirtualServerLines(block: BoundDirective, context: ServerContext) {
   const standardS = [...granularities.values()].some((reading) => 'value' in reading)
     ? persistenceDefaultS
     : 0;
-  const granularity = log.readLastSetting<Granularity | undefined>(
+  const granularity = log.readOptionalValue<Granularity>(
     block,
     'persistence_granularity',
-    undefined,
     (bound) => granularities.get(bound) ?? { problem: 'not read' },
-  ).value;
+  );
   return {
     directive: block,
     service,
@@ -297,12 +290,7 @@ function readVirtualServerLines(block: BoundDirective, context: ServerContext) {
      * undefined, clients are not grouped.
      */
     persistenceGranularity: granularity === '255.255.255.255' ? undefined : granularity,
-    persistenceEngine: log.readLastSetting<string | undefined>(
-      block,
-      'persistence_engine',
-      undefined,
-      readPersistenceEngine,
-    ).value,
+    persistenceEngine: log.readOptionalValue(block, 'persistence_engine', readPersistenceEngine),
     ...checks,
     /** True if a failed real server gets weight 0 instead of being removed. */
     inhibitOnFailure,
@@ -311,10 +299,10 @@ function readVirtualServerLines(block: BoundDirective, context: ServerContext) {
     /** The ha_suspend line, which makes health checks run only while this host holds the VIP. */
     haSuspend: log.findLineThatEnablesOption(block, 'ha_suspend'),
     quorum: log.readLastSetting(block, 'quorum', 1, (bound) => readIntegerArgumentIgnoringSuffix(bound, 1)),
-    hysteresis: log.readLastSetting(block, 'hysteresis', 0, readIntegerArgumentIgnoringSuffix),
+    hysteresis: log.readIntegerSetting(block, 'hysteresis', 0),
     quorumUp: readNotifyScriptForKeyword(block, 'quorum_up', scriptUser, log),
     quorumDown: readNotifyScriptForKeyword(block, 'quorum_down', scriptUser, log),
-    smtpAlert: log.readLastSetting(block, 'smtp_alert', smtpAlert ?? false, readBoolean).value,
+    smtpAlert: log.readBooleanSetting(block, 'smtp_alert', smtpAlert ?? false).value,
     /** The Host header for HTTP checks that do not set their own. */
     virtualHost: readNameAfterKeyword(block, 'virtualhost', log),
     snmpName: readSnmpName(block, log),

@@ -31,16 +31,12 @@ export type TrackedProcess = NonNullable<ReturnType<typeof readTrackProcessBlock
 /** Reads a track_file block. Returns undefined if the block has no `file` line, because Keepalived then discards it. */
 function readTrackFile(block: BoundDirective, log: ReadingLog) {
   const name = getKeywordArgument(block);
-  const lines = findLinesByKeyword(block, 'file').filter(({ directive }) => directive.words.length > 1);
-  const path = log.readFirstValidValueOfKeyword({ children: lines }, 'file', (line) => ({
-    value: getKeywordArgument(line),
-  }));
-  if (path === undefined)
-    return reportIgnoredTrackFileOrProcess(block, `track_file ${name}`, 'it names no file', log);
+  const fileLine = log.findFirstLineWithValue(block, 'file');
+  if (!fileLine) return reportIgnoredTrackFileOrProcess(block, `track_file ${name}`, 'it names no file', log);
   return {
     name,
     directive: block,
-    path,
+    path: getKeywordArgument(fileLine),
     // The weight of a track_file multiplies the number in the tracked file. With weight 0, any number other than 0
     // means FAULT.
     ...readWeightOfTrackableBlock(block, 'track_file', log),
@@ -244,10 +240,8 @@ function readBfdInstance(
   else if (earlier.some((other) => other.name === name)) problem = 'there is one of this name already';
   if (problem !== undefined)
     return reportDisabledBfdInstance(block, problem, log, `Keepalived skips the block: ${problem}.`);
-  const [vrrp, checker] = [
-    log.findLineThatEnablesOption(block, 'vrrp'),
-    log.findLineThatEnablesOption(block, 'checker'),
-  ];
+  const vrrp = log.readFlagSetting(block, 'vrrp').value;
+  const checker = log.readFlagSetting(block, 'checker').value;
   return {
     name,
     directive: block,
@@ -256,7 +250,7 @@ function readBfdInstance(
     /**
      * `vrrp` is true if VRRP instances can track this BFD session. `checker` is true if LVS health checks can track it.
      */
-    informs: { vrrp: vrrp !== undefined || !checker, checker: checker !== undefined || !vrrp },
+    informs: { vrrp: vrrp || !checker, checker: checker || !vrrp },
     /**
      * The settings of the BFD session. They are undefined if Keepalived rejects them, in which case the session is
      * never up.
@@ -295,10 +289,10 @@ function readBfdSession(block: BoundDirective, earlier: readonly BfdEndpoints[],
     return reportDisabledBfdInstance(block, `${getKeywordArgument(malformed)} is not an address`, log);
   const neighbor = parseAddressPartOfCidrOrRange(getKeywordArgument(lines.at(-1) ?? block));
   if (lines.length === 0 || !neighbor) return reportDisabledBfdInstance(block, 'it has no neighbor_ip', log);
-  const source = log.readLastSetting<IpAddress | undefined>(block, 'source_ip', undefined, (line) => {
+  const source = log.readOptionalValue<IpAddress>(block, 'source_ip', (line) => {
     const value = parseAddressPartOfCidrOrRange(getKeywordArgument(line));
     return value ? { value } : { problem: 'not an address' };
-  }).value;
+  });
   if (source && source.family !== neighbor.family)
     return reportDisabledBfdInstance(block, 'source_ip and neighbor_ip are of different families', log);
   const endpointsKeyOf = (ends: BfdEndpoints) =>

@@ -30,6 +30,8 @@ export type ValueParseResult<T> =
   | { readonly value: T }
   | { readonly problem: string; readonly instead?: T; readonly shown?: string };
 
+type ReadValue<T> = (configLine: BoundDirective) => ValueParseResult<T>;
+
 /** Returns the value that Keepalived takes from a line, or undefined if it ignores the line. */
 export function getValueUsedByKeepalived<T>(parseResult: ValueParseResult<T>): T | undefined {
   return 'value' in parseResult ? parseResult.value : parseResult.instead;
@@ -78,7 +80,7 @@ export class ReadingLog {
     block: BlockContent,
     keywords: string | readonly string[],
     fallback: T,
-    read: (configLine: BoundDirective) => ValueParseResult<T>,
+    read: ReadValue<T>,
   ): Setting<T> {
     let setting: Setting<T> = { value: fallback };
     for (const configLine of findLinesByKeyword(block, ...[keywords].flat())) {
@@ -105,12 +107,28 @@ export class ReadingLog {
     return setting;
   }
 
+  /** Reads a setting whose value is an integer. Trailing characters, such as the x in `5x`, are ignored. */
+  readIntegerSetting(block: BlockContent, keywords: string | string[], fallback: number): Setting<number> {
+    return this.readLastSetting(block, keywords, fallback, readIntegerArgumentIgnoringSuffix);
+  }
+
+  readBooleanSetting<T>(block: BlockContent, keyword: string, fallback: T): Setting<boolean | T> {
+    return this.readLastSetting<boolean | T>(block, keyword, fallback, readBoolean);
+  }
+
+  /** Returns the value of a setting that has no default. The last valid line wins. */
+  readOptionalValue<T>(block: BlockContent, keyword: string, read: ReadValue<T>): T | undefined {
+    return this.readLastSetting<T | undefined>(block, keyword, undefined, read).value;
+  }
+
+  /** Returns the first line that has this keyword and a value. Keepalived ignores the later lines. */
+  findFirstLineWithValue(block: BlockContent, keyword: string): BoundDirective | undefined {
+    const lines = findLinesByKeyword(block, keyword).filter(({ directive }) => directive.words.length > 1);
+    return this.readFirstValidValueOfKeyword({ children: lines }, keyword, (line) => ({ value: line }));
+  }
+
   /** Reads a setting for which the first valid line wins. */
-  readFirstValidValueOfKeyword<T>(
-    block: BlockContent,
-    keyword: string,
-    read: (configLine: BoundDirective) => ValueParseResult<T>,
-  ): T | undefined {
+  readFirstValidValueOfKeyword<T>(block: BlockContent, keyword: string, read: ReadValue<T>): T | undefined {
     let found: { readonly value: T; readonly from: BoundDirective } | undefined;
     for (const configLine of findLinesByKeyword(block, keyword)) {
       const parseResult = found ?? read(configLine);
