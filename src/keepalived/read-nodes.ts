@@ -9,8 +9,7 @@ import {
   sortDiagnostics,
 } from '../../grammar/source/diagnostic.ts';
 import type { FileContent, FileTree } from '../../grammar/source/file-tree.ts';
-import type { Release } from '../../grammar/source/release.ts';
-import { defaultRelease } from '../../grammar/source/release.ts';
+import { defaultRelease, type Release } from '../../grammar/source/release.ts';
 import { correctCopyWithFacts } from './collected-files.ts';
 import { detectTemplateOrPastedText } from './mistakes/foreign-text.ts';
 import type { NodeConfiguration } from './node-configuration.ts';
@@ -97,6 +96,12 @@ function confineToNodeDirectory(files: FileTree, mainPath: string): FileTree {
   };
 }
 
+type NodeReading = PreprocessedNode &
+  Partial<ReturnType<typeof analyseScripts>> & {
+    readonly unread: readonly Diagnostic[];
+    readonly diagnostics: readonly Diagnostic[];
+  };
+
 /**
  * Reads and parses the Keepalived configuration of one node. The result has no `configuration` field if no file could
  * be read, or if the text is not a real keepalived.conf but, for example, an Ansible template.
@@ -104,7 +109,7 @@ function confineToNodeDirectory(files: FileTree, mainPath: string): FileTree {
 function readConfigurationOfOneNode(
   { node, facts, configId, knownRelease, errors }: NodeWithFacts,
   givenFiles: FileTree,
-) {
+): NodeReading {
   const release = knownRelease ?? defaultRelease;
   const { name, path, named, absoluteIncludes } = node;
   const includes = absoluteIncludes && { absoluteIncludes };
@@ -134,24 +139,8 @@ function readConfigurationOfOneNode(
     knownRelease,
     hasMessage(missingIncludes),
   );
-  const { configuration, readCommandLine, listScriptRuns, listScriptFiles } = analyseScripts(
-    value,
-    node,
-    files,
-    facts,
-  );
   const diagnostics = [ast, interpretation].flatMap((stage) => limitWarningsAndNotes(stage.diagnostics));
-  return {
-    name,
-    path,
-    text,
-    unread,
-    configuration,
-    diagnostics,
-    readCommandLine,
-    listScriptRuns,
-    listScriptFiles,
-  };
+  return { name, path, text, unread, diagnostics, ...analyseScripts(value, node, files, facts) };
 }
 
 /** Adds to a configuration what its check and notify scripts do. */
