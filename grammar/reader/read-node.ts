@@ -1,11 +1,4 @@
-import {
-  type Diagnostic,
-  type Finding,
-  type ReportDetails,
-  type Reported,
-  report,
-  type Span,
-} from '../source/diagnostic.ts';
+import { type Diagnostic, type Reported, report, type Span } from '../source/diagnostic.ts';
 import { defaultRelease, isReleaseAtLeast, type Release } from '../source/release.ts';
 import {
   expandConfigVariables,
@@ -225,11 +218,7 @@ class LineReader {
           return;
       }
       if (!current.text.includes('$') || !isSyntaxSupportedByRelease(this.release, 'definition')) break;
-      const {
-        line: expanded,
-        following,
-        diagnostics,
-      } = expandConfigVariables(current, this.getValuesForVariableExpansion());
+      const { line: expanded, following, diagnostics } = this.expandVariables(current);
       this.diagnostics.push(...diagnostics);
       if (diagnostics.some((diagnostic) => diagnostic.severity === 'error')) this.stopped = true;
       if (following.length > 0) {
@@ -246,13 +235,13 @@ class LineReader {
     this.addLineToParserInput(current);
   }
 
-  private getValuesForVariableExpansion() {
-    return {
+  private expandVariables(line: TextWithPositions) {
+    return expandConfigVariables(line, {
       definitions: this.definitions,
       release: this.release,
       configId: this.request.configId,
       directory: getDirectoryOnClusterNode(this.request.path, this.getCurrentFileName()),
-    };
+    });
   }
 
   /**
@@ -309,10 +298,7 @@ class LineReader {
     if (!this.checkKeepalivedSupportsSyntax(line.text.startsWith('~LST') ? 'list' : 'sequence', line))
       return false;
     const close = line.text.indexOf(')') + 1;
-    const substituted = expandConfigVariables(
-      sliceTextKeepingPositions(line, 0, close),
-      this.getValuesForVariableExpansion(),
-    );
+    const substituted = this.expandVariables(sliceTextKeepingPositions(line, 0, close));
     const error = substituted.diagnostics.find(({ severity }) => severity === 'error');
     if (error) {
       this.stopWithError(error);
@@ -426,11 +412,11 @@ class LineReader {
     else if (this.depth === 0) this.rootKeyword = /^\S*/.exec(line.text)?.[0] ?? '';
     this.output.push(line);
     this.characters += line.text.length + 1;
-    if (this.depth > limits.nestedBlocks)
-      this.stopWithErrorAtLine(readerFindings.nestedTooDeep, line, {
-        summary: `more than ${limits.nestedBlocks} blocks are open here`,
-        help: 'check the braces above this line',
-      });
+    if (this.depth > limits.nestedBlocks) {
+      const summary = `more than ${limits.nestedBlocks} blocks are open here`;
+      const help = 'check the braces above this line';
+      this.stopWithError(report(readerFindings.nestedTooDeep, { summary, at: getSourceSpan(line), help }));
+    }
     const help = 'check whether this is a configuration, and whether a file is included many times';
     if (this.output.length > limits.logicalLines)
       this.stopAtSizeLimit(line, `${limits.logicalLines} lines are read`, help);
@@ -465,14 +451,10 @@ class LineReader {
 
   private stopAtSizeLimit(line: TextWithPositions, limitDescription: string, help: string): void {
     const summary = `the configuration becomes too large here: more than ${limitDescription}`;
-    this.stopWithErrorAtLine(readerFindings.expansionTooLarge, line, { summary, help });
+    this.stopWithError(report(readerFindings.expansionTooLarge, { summary, at: getSourceSpan(line), help }));
     // After a size limit is exceeded, discard the lines read so far. They are only part of the configuration, and would
     // take seconds to parse.
     this.output.length = 0;
-  }
-
-  private stopWithErrorAtLine(finding: Finding, line: TextWithPositions, details: ReportDetails): void {
-    this.stopWithError(report(finding, { at: getSourceSpan(line), ...details }));
   }
 
   private stopWithError(error: Diagnostic): void {
