@@ -23,14 +23,15 @@ export function lookUpKeyword(
     indexes.set(table, index);
   }
   const spec = index.get(keyword);
-  return spec && (release === undefined || isSupportedByRelease(release, spec)) ? spec : undefined;
+  return spec && isSupportedByRelease(release, spec) ? spec : undefined;
 }
 
 /** True if the release supports a keyword or option, given the first and last releases that have it. */
 export function isSupportedByRelease(
-  release: Release,
+  release: Release | undefined,
   { since, until }: { readonly since?: string; readonly until?: Release },
 ): boolean {
+  if (release === undefined) return true;
   if (until !== undefined && release !== until && isReleaseAtLeast(release, until)) return false;
   const first = parseFirstSupportedRelease(since);
   return first === undefined
@@ -95,14 +96,15 @@ const equivalentKeywordPairs: readonly (readonly [string, string])[] = [
 /**
  * Suggests a replacement for a keyword that is not valid in this block or in this Keepalived release. For example,
  * `vrrp_script` inside a vrrp_instance gives `track_script`. Returns undefined if no keyword has the same purpose.
- * @param hasArguments True if the line has arguments, as in `vrrp_script NAME`.
+ * @param words The keyword and its arguments, as in `vrrp_script NAME`.
  */
 export function findEquivalentKeyword(
-  word: string,
-  hasArguments: boolean,
+  words: readonly { readonly value: string }[],
   table: DirectiveTable,
   release: Release,
 ): string | undefined {
+  const word = words[0]?.value ?? '';
+  const hasArguments = words.length > 1;
   const mainKeyword = lookUpKeyword(table, word)?.aliasOf ?? word;
   const supportedKeywords = table.filter(
     (spec) => spec.keyword !== word && isSupportedByRelease(release, spec),
@@ -131,9 +133,7 @@ export function findEquivalentKeyword(
 export function suggestKeyword(word: string, table: DirectiveTable, release?: Release): string | undefined {
   const correctKeyword = getOwnProperty(misprintedKeywords, word);
   if (correctKeyword !== undefined && lookUpKeyword(table, correctKeyword, release)) return correctKeyword;
-  const supportedKeywords = table.filter(
-    (spec) => release === undefined || isSupportedByRelease(release, spec),
-  );
+  const supportedKeywords = table.filter((spec) => isSupportedByRelease(release, spec));
   return findMostSimilarKeyword(word, supportedKeywords)?.keyword;
 }
 
@@ -146,9 +146,7 @@ let allKeywordsCache: readonly KeywordWithPath[] | undefined;
  */
 export function findBlocksThatAcceptKeyword(word: string, release?: Release) {
   allKeywordsCache ??= listKeywordsWithPaths();
-  const supportedKeywords = allKeywordsCache.filter(
-    ({ spec }) => release === undefined || isSupportedByRelease(release, spec),
-  );
+  const supportedKeywords = allKeywordsCache.filter(({ spec }) => isSupportedByRelease(release, spec));
   const blocksWithKeyword = (keyword: string) =>
     supportedKeywords.flatMap(({ path, spec }) =>
       spec.keyword === keyword ? [{ keyword, block: path.slice(0, -1).join('/') }] : [],

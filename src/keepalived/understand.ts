@@ -46,7 +46,7 @@ export function interpretKeepalivedConf(
   const blocks = bound.value.filter((block) => block.kind === 'keyword' && !block.verdict);
   const globals = readGlobalDefs(blocks, log);
   const preferences = { ipv4: 16_384, ipv6: 16_384 };
-  const definitions = new Definitions(bound.value, globals, log);
+  const definitions = new Definitions(bound.value, globals.scriptUser?.value, log);
   const statics = new StaticReader({ log, preferences });
   const instances: VrrpInstance[] = [];
   const interfacesTaken = new Set<string>();

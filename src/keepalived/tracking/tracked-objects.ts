@@ -1,6 +1,5 @@
-import { rootTable } from '../../../grammar/directives/index.ts';
+import { findEquivalentKeyword, rootTable } from '../../../grammar/directives/index.ts';
 import { keepalivedFindings } from '../findings.ts';
-import type { GlobalDefinitions } from '../global-settings.ts';
 import {
   type BoundDirective,
   findLinesByKeyword,
@@ -9,7 +8,6 @@ import {
 } from '../words/bound-directive.ts';
 import { reportIgnoredOption } from '../words/entry-words.ts';
 import { type IpAddress, parseAddressPartOfCidrOrRange, toIpAddressKey } from '../words/ip-address.ts';
-import { findEquivalentValidKeyword } from '../words/keyword-messages.ts';
 import {
   getAllowedRange,
   getValueUsedByKeepalived,
@@ -21,7 +19,7 @@ import {
   readStrictInteger,
   type ValueParseResult,
 } from '../words/reading-log.ts';
-import { readVrrpScript, type VrrpScript } from './vrrp-script.ts';
+import { readVrrpScript, type ScriptUser, type VrrpScript } from './vrrp-script.ts';
 
 /** A track_file block, which names a file whose integer content changes the priority. */
 export type TrackedFile = NonNullable<ReturnType<typeof readTrackFile>>;
@@ -354,17 +352,17 @@ export class Definitions {
    * that "maint" is not defined.
    */
   readonly misnamed: ReadonlySet<string>;
-  private readonly globals: GlobalDefinitions;
+  private readonly scriptUser: ScriptUser | undefined;
   private readonly log: ReadingLog;
 
-  constructor(blocks: readonly BoundDirective[], globals: GlobalDefinitions, log: ReadingLog) {
+  constructor(blocks: readonly BoundDirective[], scriptUser: ScriptUser | undefined, log: ReadingLog) {
     const misnamed = blocks.filter(
       ({ verdict, directive }) =>
         verdict?.kind === 'unknown' &&
-        findEquivalentValidKeyword(directive, rootTable, log.release) !== undefined,
+        findEquivalentKeyword(directive.words, rootTable, log.release) !== undefined,
     );
     this.misnamed = new Set(misnamed.map((block) => getKeywordArgument(block)));
-    this.globals = globals;
+    this.scriptUser = scriptUser;
     this.log = log;
   }
 
@@ -373,12 +371,7 @@ export class Definitions {
     const { log } = this;
     const keyword = block.directive.words[0].value;
     if (keyword === 'vrrp_script') {
-      addDefinitionUnlessDuplicate(
-        this.scripts,
-        readVrrpScript(block, this.globals.scriptUser?.value, log),
-        keyword,
-        log,
-      );
+      addDefinitionUnlessDuplicate(this.scripts, readVrrpScript(block, this.scriptUser, log), keyword, log);
     } else if (keyword === 'track_file' || keyword === 'vrrp_track_file') {
       addDefinitionUnlessDuplicate(this.trackFiles, readTrackFile(block, log), keyword, log);
     } else if (keyword === 'vrrp_track_process') {

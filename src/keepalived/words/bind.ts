@@ -107,39 +107,32 @@ class Binder {
       this.stack.splice(1);
     const { frame } = this;
     if (frame.skipped !== undefined) {
-      this.appendDirectiveToBlock(frame, directive, keyword, {
-        verdict: { kind: 'ignored', reason: frame.skipped },
-      });
+      this.appendLine(directive, keyword, { verdict: { kind: 'ignored', reason: frame.skipped } });
       return false;
     }
     // Keepalived treats a quoted closing brace like an unquoted one, so end the current block here. In a list such as
     // virtual_ipaddress, the quoted brace must be the only word on its line (measured with 2.2.7).
     if (keyword === '}' && (frame.body === 'block' || directive.words.length === 1)) {
-      this.appendDirectiveToBlock(frame, directive, keyword, {
-        verdict: { kind: 'ignored', reason: quotedClosingBraceReason },
-      });
+      this.appendLine(directive, keyword, { verdict: { kind: 'ignored', reason: quotedClosingBraceReason } });
       this.handleClosingBrace(undefined);
       return false;
     }
     if (frame.body !== 'block') {
       const text = directive.words.map((word) => word.value).join(' ');
-      this.appendDirectiveToBlock(frame, directive, text, {
-        kind: 'entry',
-        ...(frame.spec && { spec: frame.spec }),
-      });
+      this.appendLine(directive, text, { kind: 'entry', ...(frame.spec && { spec: frame.spec }) });
       return false;
     }
     const spec = lookUpKeyword(frame.table, keyword, this.release);
     if (!spec) {
       const reason = `Keepalived has no keyword with this name ${describeBlockPath(frame.keywords.join('/'))} and ignores the line.`;
-      this.appendDirectiveToBlock(frame, directive, keyword, { verdict: { kind: 'unknown', reason } });
+      this.appendLine(directive, keyword, { verdict: { kind: 'unknown', reason } });
       if (this.insideUnknown === 0 && this.diagnostics.length < findingsPerStage) {
         const suggests = ++this.unknownKeywords <= maxKeywordsWithSuggestions;
         this.diagnostics.push(reportUnknownKeyword({ directive, ...frame, release: this.release, suggests }));
       }
       return true;
     }
-    this.addKeywordLineToBlock(frame, directive, spec);
+    this.addKeywordLine(directive, spec);
     return false;
   }
 
@@ -185,7 +178,7 @@ class Binder {
     else this.stack.splice(-1, 1, frame);
   }
 
-  private addKeywordLineToBlock(frame: OpenBlock, directive: Directive, spec: DirectiveSpec): void {
+  private addKeywordLine(directive: Directive, spec: DirectiveSpec): void {
     const skipped = this.findReasonToSkipBlock(directive, spec);
     const argumentCount =
       spec.body === 'nothing' ? directive.words.length - 1 : getBlockArguments(directive).length;
@@ -197,15 +190,11 @@ class Binder {
     const lacksWord = argumentCount < spec.minArgs && !hasUnclosedQuote;
     const reason = skipped ?? (lacksWord ? describeMissingValueEffect(this.release) : undefined);
     const verdict = reason === undefined ? {} : { verdict: { kind: 'ignored', reason } as const };
-    const bound = this.appendDirectiveToBlock(frame, directive, labelWords.join(' '), {
-      spec,
-      children,
-      ...verdict,
-    });
+    const bound = this.appendLine(directive, labelWords.join(' '), { spec, children, ...verdict });
     if (skipped === undefined && lacksWord)
       this.diagnostics.push(reportMissingValue(directive, spec.keyword, this.release, spec.args));
     if (spec.body === 'nothing') {
-      const surplus = reportSecondKeywordOnLine(directive, spec, frame.table, this.release);
+      const surplus = reportSecondKeywordOnLine(directive, spec, this.frame.table, this.release);
       if (surplus) this.diagnostics.push(surplus);
       return;
     }
@@ -223,12 +212,12 @@ class Binder {
     });
   }
 
-  private appendDirectiveToBlock(
-    frame: OpenBlock,
+  private appendLine(
     directive: Directive,
     label: string,
     rest: Partial<Pick<BoundDirective, 'kind' | 'spec' | 'children' | 'verdict'>>,
   ): BoundDirective {
+    const { frame } = this;
     const keywords = rest.kind === 'entry' ? frame.keywords : [...frame.keywords, directive.words[0].value];
     const path = frame.path === '' ? label : `${frame.path}/${label}`;
     const bound: BoundDirective = { directive, kind: 'keyword', path, keywords, children: [], ...rest };

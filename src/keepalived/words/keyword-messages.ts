@@ -259,7 +259,7 @@ function suggestKeywordCorrection({
   const [{ value, span }] = directive.words;
   const split = detectKeywordSplitBySpace(directive, table, release);
   if (split) return { at: split.at, help: `write ${split.text} as one word`, suggestion: split };
-  const name = findEquivalentValidKeyword(directive, table, release);
+  const name = findEquivalentKeyword(directive.words, table, release);
   if (name !== undefined) {
     const detail = explainThatKeepalivedIgnoresKeyword(keywords, release);
     return { detail, help: `write '${name}' here`, suggestion: { at: span, text: name } };
@@ -272,18 +272,6 @@ function suggestKeywordCorrection({
     return { help: `did you mean '${similar}'?`, suggestion: { at: span, text: similar } };
   const blocks = places.map(({ keyword, block }) => `'${keyword}' ${describeBlockPath(block)}`);
   return blocks.length > 0 ? { help: `Keepalived knows ${blocks.join(', ')}` } : {};
-}
-
-/**
- * If a line uses a keyword from another Keepalived release or from another block, returns the equivalent keyword that
- * is valid here.
- */
-export function findEquivalentValidKeyword(
-  { words }: Directive,
-  table: DirectiveTable,
-  release: Release,
-): string | undefined {
-  return findEquivalentKeyword(words[0].value, words.length > 1, table, release);
 }
 
 /** Detects a keyword that a space has split into two words, as in `lb _kind NAT` or `vrrp instance VI_1`. */
@@ -330,7 +318,7 @@ function reportKeywordOfOtherRelease(
     ? suggestKeepalivedVersionFlagValue(until)
     : first && suggestKeepalivedVersionFlagValue(first);
   const releaseHint = option && `use --keepalived ${option} if the host runs such a release`;
-  const name = findEquivalentValidKeyword(directive, table, release);
+  const name = findEquivalentKeyword(directive.words, table, release);
   const isOnlyNew = releaseHint !== undefined && !wasRemoved;
   const remedy = name !== undefined ? [`write '${name}'`] : isOnlyNew ? [] : ['delete the line'];
   return report(keepalivedFindings.keywordOfOtherRelease, {
