@@ -32,24 +32,17 @@ export function readLvsSyncDaemonSettings({
   const globals = findLinesByKeyword({ children: directives }, 'global_defs').flatMap(
     ({ children }) => children,
   );
-  const instanceDaemons = instances.flatMap(({ name, directive }) =>
-    findLinesByKeyword(directive, 'lvs_sync_daemon_interface').map((line) => ({ line, instance: name })),
-  );
   const [line] = findLinesByKeyword({ children: globals }, 'lvs_sync_daemon');
   const [device, ...words] = line ? getKeywordArguments(line) : [];
   if (!line || device === undefined) {
     // global_defs has no usable lvs_sync_daemon line, so fall back to the first lvs_sync_daemon_interface line. That
     // keyword ties the IPVS sync daemon to the vrrp_instance that contains it (see the source of Keepalived 2.2.7).
-    const instanceDaemon = instanceDaemons.find((daemon) => getKeywordArguments(daemon.line).length > 0);
-    const [name = ''] = instanceDaemon ? getKeywordArguments(instanceDaemon.line) : [];
-    return (
-      instanceDaemon && {
-        directive: instanceDaemon.line,
-        interface: name,
-        instance: instanceDaemon.instance,
-        options: [],
-      }
-    );
+    return instances.flatMap(({ name: instance, directive: block }) =>
+      findLinesByKeyword(block, 'lvs_sync_daemon_interface').flatMap((directive) => {
+        const [name] = getKeywordArguments(directive);
+        return name === undefined ? [] : { directive, interface: name, instance, options: [] };
+      }),
+    )[0];
   }
   let instance: string | undefined;
   const options: (readonly [string, string])[] = [];

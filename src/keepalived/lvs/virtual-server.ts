@@ -454,12 +454,7 @@ class VirtualServerResolver {
       return value ?? this.warnAboutMissingSettingAndUseDefault('protocol', 'UDP', 'add: protocol TCP');
     const ignoredBecause = 'A firewall mark matches every protocol.';
     if (from)
-      this.warnThatKeepalivedOverridesSetting(
-        from,
-        'protocol has no effect with a firewall mark',
-        'delete the line',
-        ignoredBecause,
-      );
+      this.reportLineWithoutEffect(from, 'protocol has no effect with a firewall mark', ignoredBecause);
     return undefined;
   }
 
@@ -478,12 +473,7 @@ class VirtualServerResolver {
     const { onePacket } = this.configured;
     if (!onePacket || protocol === undefined || protocol === 'UDP') return onePacket !== undefined;
     const ignoredBecause = 'One-packet scheduling is for UDP.';
-    this.warnThatKeepalivedOverridesSetting(
-      onePacket,
-      'ops has no effect without UDP',
-      'delete the line',
-      ignoredBecause,
-    );
+    this.reportLineWithoutEffect(onePacket, 'ops has no effect without UDP', ignoredBecause);
     return false;
   }
 
@@ -507,12 +497,7 @@ class VirtualServerResolver {
     if (!haSuspend || !hasMark) return haSuspend !== undefined;
     const ignoredBecause =
       'A service with a firewall mark has no address whose presence Keepalived could check.';
-    this.warnThatKeepalivedOverridesSetting(
-      haSuspend,
-      'ha_suspend has no effect with a firewall mark',
-      'delete the line',
-      ignoredBecause,
-    );
+    this.reportLineWithoutEffect(haSuspend, 'ha_suspend has no effect with a firewall mark', ignoredBecause);
     return false;
   }
 
@@ -619,19 +604,14 @@ class VirtualServerResolver {
     return virtualServerPort;
   }
 
-  private warnThatKeepalivedOverridesSetting(
-    from: BoundDirective,
-    summary: string,
-    help: string,
-    ignoredBecause?: string,
-  ): void {
+  private reportLineWithoutEffect(line: BoundDirective, summary: string, ignoredBecause: string): void {
+    this.log.markDirectiveIgnored(line, ignoredBecause);
+    this.warnThatKeepalivedOverridesSetting(line, summary, 'delete the line');
+  }
+
+  private warnThatKeepalivedOverridesSetting(from: BoundDirective, summary: string, help: string): void {
     const detail = 'Keepalived logs a message and continues.';
-    this.log.reportProblemOnLine(from, keepalivedFindings.serverChanged, {
-      summary,
-      detail,
-      help,
-      ...(ignoredBecause && { ignoredBecause }),
-    });
+    this.log.reportProblemOnLine(from, keepalivedFindings.serverChanged, { summary, detail, help });
   }
 
   /** Warns that a setting is missing, and returns the default that Keepalived uses. */

@@ -65,8 +65,7 @@ export interface EntryContext {
 export function readAddressFamilyOption(words: EntryWords, family: Family): undefined {
   const { last } = words;
   words.requireSameAddressFamily(family);
-  const skippedWord = words.peekWord();
-  words.skipWord();
+  const skippedWord = words.skipWord();
   if (skippedWord === undefined) return;
   words.log.reportConfigProblem(keepalivedFindings.lostWord, {
     summary: `'${skippedWord}' after ${last.value} is lost`,
@@ -228,8 +227,7 @@ type Tunnel = Extract<Encapsulation, { type: 'ip' | 'ip6' }>;
 
 /** Reads the encapsulation type after `encap`, and all attributes that follow it. */
 function readRouteEncapsulation(words: EntryWords): Encapsulation | undefined {
-  const type = words.peekWord();
-  words.skipWord();
+  const type = words.skipWord();
   if (type === 'ip' || type === 'ip6') return readTunnelAttributes(type, words);
   if (type === 'mpls') return { type, labels: readMplsLabels(words) };
   if (type === 'ila') return { type, locator: readIlaLocator(words) };
@@ -310,8 +308,7 @@ function createParserForTunnelAddress(
 
 /** Reads the MPLS labels of a route. Keepalived 2.2.7 accepts at most two. */
 function readMplsLabels(words: EntryWords): number[] {
-  const text = words.peekWord();
-  words.skipWord();
+  const text = words.skipWord();
   const labels = (text ?? '').split('/').flatMap((label) => {
     const number = /^[\s-]/.test(label) ? undefined : parseCStyleUnsignedInteger(label);
     return number !== undefined && number <= 0xfffff ? number : [];
@@ -326,8 +323,7 @@ function readMplsLabels(words: EntryWords): number[] {
  * 2001:db8:0:1.
  */
 function readIlaLocator(words: EntryWords): string | undefined {
-  const text = words.peekWord();
-  words.skipWord();
+  const text = words.skipWord();
   if (text !== undefined && /^\s*(?:[0-9a-fA-F]{1,4}:){3}[0-9a-fA-F]{1,4}$/.test(text)) return text;
   return words.warnThatOptionIsIgnored('the locator of encap ila', `${text ?? 'nothing'} is not valid`);
 }

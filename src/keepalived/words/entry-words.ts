@@ -114,8 +114,9 @@ export class EntryWords {
     this.index--;
   }
 
-  skipWord(): void {
-    this.index++;
+  /** Skips the next word and returns it. A missing word is no failure, unlike in `readWord`. */
+  skipWord(): string | undefined {
+    return this.words[this.index++]?.value;
   }
 
   skipRemainingWords(): void {
