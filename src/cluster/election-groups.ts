@@ -18,6 +18,7 @@ import {
   type TrackedObject,
   usualConditions,
 } from '../keepalived/election.ts';
+import { indexSyncGroupsByInstanceName } from '../keepalived/instances/sync-group.ts';
 import { ownerPriority } from '../keepalived/instances/vrrp-instance.ts';
 import type {
   StoppedCheck,
@@ -79,11 +80,7 @@ export function buildVrrpElectionModels({ groups, configurations }: FailoverClus
     release: configuration.release,
     stoppedChecks: configuration.stoppedChecks ?? [],
     // An instance belongs to the first sync group that names it.
-    syncGroups: new Map(
-      [...configuration.syncGroups]
-        .reverse()
-        .flatMap((group) => group.members.map((member) => [member, group] as const)),
-    ),
+    syncGroups: indexSyncGroupsByInstanceName(configuration.syncGroups),
     definitions: {
       script,
       file: groupByName(configuration.trackFiles),

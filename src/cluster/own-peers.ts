@@ -78,17 +78,9 @@ function listUnicastSourceIpAndVips(
   const { value: source, from } = instance.sourceAddress;
   const sources: LocalAddress[] =
     source && from ? [{ key: toIpAddressKey(source), role: 'the source address', instance, from }] : [];
-  return [
-    ...sources,
-    ...instance.addresses
-      .filter(({ address }) => !permanentVips.has(toIpAddressKey(address)))
-      .map(
-        (vip): LocalAddress => ({
-          key: toIpAddressKey(vip.address),
-          role: 'a VIP',
-          instance,
-          from: vip.from,
-        }),
-      ),
-  ];
+  const vips = instance.addresses.flatMap((vip): LocalAddress | [] => {
+    const key = toIpAddressKey(vip.address);
+    return permanentVips.has(key) ? [] : { key, role: 'a VIP', instance, from: vip.from };
+  });
+  return [...sources, ...vips];
 }

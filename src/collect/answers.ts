@@ -1,5 +1,6 @@
 // This file reads what node-functions.sh prints on a node. All of it is untrusted.
 
+import { splitAtFirstSeparator } from '../../grammar/directives/spec.ts';
 import { compareText } from '../../grammar/source/diagnostic.ts';
 import type { Release } from '../../grammar/source/release.ts';
 import {
@@ -55,19 +56,14 @@ export function parseFileAnswer(line: string): FileAnswer | undefined {
   return new RegExp(privateKeyPattern).test(new TextDecoder().decode(bytes)) ? 'private-key' : bytes;
 }
 
-function splitFirstWord(line: string): readonly [string, string] {
-  const space = line.indexOf(' ');
-  return space < 0 ? [line, ''] : [line.slice(0, space), line.slice(space + 1)];
-}
-
 /** Converts the lines of `node_print_facts`. The result is not validated yet, and its addresses include the VIPs. */
 export function parseFactLines(lines: readonly string[]): {
   readonly facts: NodeFacts;
   readonly doubts: readonly string[];
 } {
-  const entries = lines.map(splitFirstWord);
+  const entries = lines.map((line) => splitAtFirstSeparator(line, ' '));
   const listValues = (wanted: string): string[] =>
-    entries.flatMap(([key, value]) => (key === wanted && value.trim() !== '' ? value.trim() : []));
+    entries.flatMap(([key, value = '']) => (key === wanted && value.trim() !== '' ? value.trim() : []));
   const [name = ''] = listValues('name');
   // Without --config-id, Keepalived uses the host name up to its first dot.
   const [configId = name.replace(/\..*/, '')] = listValues('config-id');
@@ -104,7 +100,7 @@ export function parseFactLines(lines: readonly string[]): {
 }
 
 /** Reads the lines of `node_discover_servers`. The facts that only preflight needs are left out. */
-function parseServers(entries: readonly (readonly [string, string])[]): RunningServer[] {
+function parseServers(entries: readonly (readonly [string, string?])[]): RunningServer[] {
   const servers: {
     product: string;
     agent: string;
@@ -112,8 +108,8 @@ function parseServers(entries: readonly (readonly [string, string])[]): RunningS
     unit?: string;
     unconfirmed?: string[];
   }[] = [];
-  for (const [key, rest] of entries) {
-    const [name, value] = splitFirstWord(rest);
+  for (const [key, rest = ''] of entries) {
+    const [name, value = ''] = splitAtFirstSeparator(rest, ' ');
     const server = servers.at(-1);
     if (key === 'server') servers.push({ product: name, agent: value, parameters: {} });
     else if (server && key === 'parameter' && isPublicParameter(name, value)) server.parameters[name] = value;

@@ -78,7 +78,7 @@ export function readSyncGroup(
 }
 
 /** Maps each instance name to its sync group. An instance belongs to the first group that lists it. */
-function indexSyncGroupsByInstanceName(groups: readonly SyncGroup[]): ReadonlyMap<string, SyncGroup> {
+export function indexSyncGroupsByInstanceName(groups: readonly SyncGroup[]): ReadonlyMap<string, SyncGroup> {
   const pairs = groups.flatMap((group) => group.members.map((name): [string, SyncGroup] => [name, group]));
   return new Map(pairs.reverse());
 }
