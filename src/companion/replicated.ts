@@ -7,6 +7,7 @@ import {
   createValidatorForMappingWithFixedKeys,
   createValidatorForObjectsKeyedByName,
   defineNamedJsonSchema,
+  defineNamedMapping,
   defineOptionalYamlKey,
   defineOptionalYamlListKey,
   defineRequiredYamlKey,
@@ -20,25 +21,21 @@ import {
 /** An entry under `replicated` in kp2pcm.yaml: data that has a copy on each node, of which one is the primary. */
 export type ReplicatedResource = { readonly name: Located<string> } & ValidatorResult<typeof resource>;
 
-const operations = defineNamedJsonSchema(
-  'replicatedOperations',
-  'The operations of a replicated resource',
-  createValidatorForMappingWithFixedKeys({
-    'monitor-primary': defineOptionalYamlKey(
-      operation,
-      'The monitor of the primary. It runs every 5 s by default.',
-    ),
-    'monitor-replica': defineOptionalYamlKey(
-      operation,
-      'The monitor of a replica. It runs every 6 s by default. Pacemaker needs different intervals for the two monitors.',
-    ),
-    start: defineOptionalYamlKey(operation, 'The start operation, which starts a replica.'),
-    stop: defineOptionalYamlKey(operation, 'The stop operation.'),
-    promote: defineOptionalYamlKey(operation, 'The operation that makes a replica the primary.'),
-    demote: defineOptionalYamlKey(operation, 'The operation that makes the primary a replica.'),
-    notify: defineOptionalYamlKey(operation, 'The operation that informs each copy of a change of roles.'),
-  }),
-);
+const operations = defineNamedMapping('replicatedOperations', 'The operations of a replicated resource', {
+  'monitor-primary': defineOptionalYamlKey(
+    operation,
+    'The monitor of the primary. It runs every 5 s by default.',
+  ),
+  'monitor-replica': defineOptionalYamlKey(
+    operation,
+    'The monitor of a replica. It runs every 6 s by default. Pacemaker needs different intervals for the two monitors.',
+  ),
+  start: defineOptionalYamlKey(operation, 'The start operation, which starts a replica.'),
+  stop: defineOptionalYamlKey(operation, 'The stop operation.'),
+  promote: defineOptionalYamlKey(operation, 'The operation that makes a replica the primary.'),
+  demote: defineOptionalYamlKey(operation, 'The operation that makes the primary a replica.'),
+  notify: defineOptionalYamlKey(operation, 'The operation that informs each copy of a change of roles.'),
+});
 
 const resource = createValidatorForMappingWithFixedKeys({
   agent: defineRequiredYamlKey(

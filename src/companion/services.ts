@@ -10,6 +10,7 @@ import {
   createValidatorForMappingWithFixedKeys,
   createValidatorForObjectsKeyedByName,
   defineNamedJsonSchema,
+  defineNamedMapping,
   defineOptionalYamlKey,
   defineOptionalYamlListKey,
   defineRequiredYamlKey,
@@ -85,97 +86,70 @@ export interface ServiceOperation {
   readonly checkLevel?: number;
 }
 
-const filesystem = defineNamedJsonSchema(
-  'filesystem',
-  'A file system',
-  createValidatorForMappingWithFixedKeys({
-    device: defineRequiredYamlKey(line, 'The block device, or another source that mount(8) accepts.'),
-    directory: defineRequiredYamlKey(path, 'The mount point.'),
-    type: defineRequiredYamlKey(line, 'The type of the file system.'),
-    options: defineOptionalYamlKey(line, 'Options of mount(8).'),
-  }),
-);
+const filesystem = defineNamedMapping('filesystem', 'A file system', {
+  device: defineRequiredYamlKey(line, 'The block device, or another source that mount(8) accepts.'),
+  directory: defineRequiredYamlKey(path, 'The mount point.'),
+  type: defineRequiredYamlKey(line, 'The type of the file system.'),
+  options: defineOptionalYamlKey(line, 'Options of mount(8).'),
+});
 
-const nfsExport = defineNamedJsonSchema(
-  'export',
-  'An export',
-  createValidatorForMappingWithFixedKeys({
-    directory: defineRequiredYamlKey(path, 'The exported directory.'),
-    clients: defineRequiredYamlKey(
-      line,
-      'The clients that may mount it, as in exports(5): `10.0.0.0/24`, `*`.',
+const nfsExport = defineNamedMapping('export', 'An export', {
+  directory: defineRequiredYamlKey(path, 'The exported directory.'),
+  clients: defineRequiredYamlKey(
+    line,
+    'The clients that may mount it, as in exports(5): `10.0.0.0/24`, `*`.',
+  ),
+  options: defineOptionalYamlKey(line, 'Options of exports(5).'),
+  fsid: defineOptionalYamlKey(
+    wrapValidatorToRecordSourcePosition(
+      createStringValidator({ takes: 'a number or a UUID', pattern: /^[0-9A-Fa-f-]+$/, numbers: true }),
     ),
-    options: defineOptionalYamlKey(line, 'Options of exports(5).'),
-    fsid: defineOptionalYamlKey(
-      wrapValidatorToRecordSourcePosition(
-        createStringValidator({ takes: 'a number or a UUID', pattern: /^[0-9A-Fa-f-]+$/, numbers: true }),
-      ),
-      'The ID by which clients recognise the export. It is the same on all nodes. The default is a unique number, usually the position in the list.',
-    ),
-  }),
-);
+    'The ID by which clients recognise the export. It is the same on all nodes. The default is a unique number, usually the position in the list.',
+  ),
+});
 
-const nfs = defineNamedJsonSchema(
-  'nfs',
-  'An NFS server',
-  createValidatorForMappingWithFixedKeys({
-    filesystem: defineOptionalYamlKey(
-      filesystem,
-      'The file system to mount before the server starts. Omit this key if the data is on every node.',
-    ),
-    state: defineOptionalYamlKey(
-      path,
-      'The directory in which the server stores the locks of its clients. The default is `nfsinfo` in the directory of the file system.',
-    ),
-    exports: defineRequiredYamlKey(createListValidator(nfsExport), 'The exports, in this order.'),
-  }),
-);
+const nfs = defineNamedMapping('nfs', 'An NFS server', {
+  filesystem: defineOptionalYamlKey(
+    filesystem,
+    'The file system to mount before the server starts. Omit this key if the data is on every node.',
+  ),
+  state: defineOptionalYamlKey(
+    path,
+    'The directory in which the server stores the locks of its clients. The default is `nfsinfo` in the directory of the file system.',
+  ),
+  exports: defineRequiredYamlKey(createListValidator(nfsExport), 'The exports, in this order.'),
+});
 
-const ganesha = defineNamedJsonSchema(
-  'ganesha',
-  'An NFS-Ganesha server',
-  createValidatorForMappingWithFixedKeys({
-    filesystem: defineOptionalYamlKey(
-      filesystem,
-      'The file system to mount before the VIPs start. Omit this key if the data is on every node.',
-    ),
-    state: defineOptionalYamlKey(
-      path,
-      'The directory in which the server records its clients, so that they keep their locks after a ' +
-        'failover. The default is `ganesha` in the directory of the file system.',
-    ),
-  }),
-);
+const ganesha = defineNamedMapping('ganesha', 'An NFS-Ganesha server', {
+  filesystem: defineOptionalYamlKey(
+    filesystem,
+    'The file system to mount before the VIPs start. Omit this key if the data is on every node.',
+  ),
+  state: defineOptionalYamlKey(
+    path,
+    'The directory in which the server records its clients, so that they keep their locks after a ' +
+      'failover. The default is `ganesha` in the directory of the file system.',
+  ),
+});
 
-const nginx = defineNamedJsonSchema(
-  'nginx',
-  'An nginx server',
-  createValidatorForMappingWithFixedKeys({
-    configuration: defineOptionalYamlKey(
-      path,
-      'The configuration file. The default is /etc/nginx/nginx.conf.',
-    ),
-    status: defineOptionalYamlKey(line, 'The URL of a status page, which is checked every 30 s.'),
-    program: defineOptionalYamlKey(path, 'The nginx executable. The default is /usr/sbin/nginx.'),
-  }),
-);
+const nginx = defineNamedMapping('nginx', 'An nginx server', {
+  configuration: defineOptionalYamlKey(path, 'The configuration file. The default is /etc/nginx/nginx.conf.'),
+  status: defineOptionalYamlKey(line, 'The URL of a status page, which is checked every 30 s.'),
+  program: defineOptionalYamlKey(path, 'The nginx executable. The default is /usr/sbin/nginx.'),
+});
 
-export const operation = defineNamedJsonSchema(
-  'operation',
-  'An operation',
-  createValidatorForMappingWithFixedKeys({
-    interval: defineOptionalYamlKey(time, 'How often a monitor operation runs.'),
-    timeout: defineOptionalYamlKey(time, 'How long the operation may take.'),
-    'on-fail': defineOptionalYamlKey(
-      createEnumValidator(['ignore', 'block', 'stop', 'restart', 'standby', 'fence']),
-      'What the cluster does if the operation fails.',
-    ),
-    'check-level': defineOptionalYamlKey(
-      createIntegerValidator(0, 100),
-      'How thorough the monitor is (OCF_CHECK_LEVEL), if the agent has several levels.',
-    ),
-  }),
-);
+export const operation = defineNamedMapping('operation', 'An operation', {
+  interval: defineOptionalYamlKey(time, 'How often a monitor operation runs.'),
+  timeout: defineOptionalYamlKey(time, 'How long the operation may take.'),
+  'on-fail': defineOptionalYamlKey(
+    createEnumValidator(['ignore', 'block', 'stop', 'restart', 'standby', 'fence']),
+    'What the cluster does if the operation fails.',
+  ),
+  'check-level': defineOptionalYamlKey(
+    createIntegerValidator(0, 100),
+    'How thorough the monitor is (OCF_CHECK_LEVEL), if the agent has several levels.',
+  ),
+});
 
 const createResourceOperationValidator = (name: ServiceOperation['name']): Validator<ServiceOperation> =>
   mapValidatorResult(operation, ({ 'on-fail': onFail, 'check-level': checkLevel, ...times }) => ({

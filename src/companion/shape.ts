@@ -462,6 +462,15 @@ export function createValidatorForMappingWithFixedKeys<const F extends Fields>(
   };
 }
 
+/** Returns a validator for a YAML mapping with predefined keys, whose JSON Schema has a name. */
+export function defineNamedMapping<const F extends Fields>(
+  name: string,
+  title: string,
+  fields: F,
+): Validator<ReadFields<F>> {
+  return defineNamedJsonSchema(name, title, createValidatorForMappingWithFixedKeys(fields));
+}
+
 function reportUnknownAndConflictingKeys(
   value: YamlMapping,
   validKeys: readonly string[],
