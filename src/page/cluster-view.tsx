@@ -234,6 +234,7 @@ export function ClusterView({ subject, isOld, missing }: ClusterViewProps) {
   const [step, ...earlier] = [...steps].reverse();
   if (!step) return null;
   const events = earlier.slice(0, -1);
+  const addEvent = (event: ClusterEvent | NetworkEvent) => setEvents([...chosenEvents, event]);
   return (
     <section aria-labelledby="cluster">
       <h2 id="cluster">The cluster</h2>
@@ -244,17 +245,8 @@ export function ClusterView({ subject, isOld, missing }: ClusterViewProps) {
         {missing.length > 0 &&
           ` The configuration of ${missing.join(' and ')} is only assumed. Add the real file for an exact result.`}
       </p>
-      <ClusterPicture
-        plan={subject.plan}
-        step={step}
-        changes={changes}
-        onEvent={(event) => setEvents([...chosenEvents, event])}
-      />
-      <NetworkButtons
-        plan={subject.plan}
-        network={step.network}
-        onEvent={(event) => setEvents([...chosenEvents, event])}
-      />
+      <ClusterPicture plan={subject.plan} step={step} changes={changes} onEvent={addEvent} />
+      <NetworkButtons plan={subject.plan} network={step.network} onEvent={addEvent} />
       <div aria-live="polite">{step.event !== undefined && <EventSummary step={step} />}</div>
       {events.length > 0 && (
         <details>

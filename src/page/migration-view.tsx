@@ -48,9 +48,9 @@ export function buildMigrationAndRollbackTimelines(
       [
         createKeepalivedTimelineBar(2, nodes),
         createTimelineBar('gap', 1, 'no failover for about 0.1 s'),
-        createTimelineBar('nothing', 1),
+        emptyBar,
       ],
-      [createTimelineBar('nothing', 1), maintenanceBar, pacemakerBar],
+      [emptyBar, maintenanceBar, pacemakerBar],
     ],
     note: 'The VIPs stay up on their current nodes. In the measurements, no packet was lost.',
   };
@@ -60,7 +60,7 @@ export function buildMigrationAndRollbackTimelines(
     phases: ['Migrated', 'Paused', 'Handover', 'Rolled back'],
     rows: [
       ...shown,
-      [pacemakerBar, maintenanceBar, createTimelineBar('nothing', 1)],
+      [pacemakerBar, maintenanceBar, emptyBar],
       ...buildRowsForKeepalivedRestart(nodes, (name) => vipsByNode.has(name)),
     ],
     note: `You can roll back from every step of the migration. In the measurements, no packet was lost.${describeRollbackDowntime(plan)}`,
@@ -78,26 +78,17 @@ function buildRowsForKeepalivedRestart(
 ): Bar[][] {
   const [first, others] = [nodes.filter(holdsVips), nodes.filter((name) => !holdsVips(name))];
   if (first.length === 0 || others.length === 0)
-    return [
-      [
-        createTimelineBar('nothing', 1),
-        createTimelineBar('gap', 1, 'no failover'),
-        createKeepalivedTimelineBar(2, nodes),
-      ],
-    ];
+    return [[emptyBar, createTimelineBar('gap', 1, 'no failover'), createKeepalivedTimelineBar(2, nodes)]];
   return [
     [createTimelineBar('nothing', 2), createKeepalivedTimelineBar(2, first)],
-    [
-      createTimelineBar('nothing', 1),
-      createTimelineBar('gap', 2, 'no failover'),
-      createKeepalivedTimelineBar(1, others),
-    ],
+    [emptyBar, createTimelineBar('gap', 2, 'no failover'), createKeepalivedTimelineBar(1, others)],
   ];
 }
 
 /** The timeline bar that shows when Pacemaker is in maintenance mode. */
 const maintenanceBar = createTimelineBar('watching', 2, 'Pacemaker in maintenance mode');
 const pacemakerBar = createTimelineBar('pacemaker', 1, 'Pacemaker');
+const emptyBar = createTimelineBar('nothing', 1);
 
 function createKeepalivedTimelineBar(phaseCount: number, nodes: readonly string[]): Bar {
   return createTimelineBar('keepalived', phaseCount, `Keepalived on ${formatNameList(nodes)}`);

@@ -70,12 +70,8 @@ export function translateFiles(
   options: PageOptions,
   earlierPlan?: Plan,
 ): TranslatedFiles {
-  const {
-    input: baseInput,
-    parsedYaml: read,
-    commandArguments: words,
-  } = buildTranslationInput(files, options);
-  const input = earlierPlan ? { ...baseInput, options: { ...baseInput.options, earlierPlan } } : baseInput;
+  const allOptions = earlierPlan ? { ...options, earlierPlan } : options;
+  const { input, parsedYaml: read, commandArguments: words } = buildTranslationInput(files, allOptions);
   const translation = translateGiven(input, { read, bystander: options.bystander });
   const { plan, elections, diagnostics } = translation;
   const missing = (plan?.nodes ?? []).flatMap(({ name, file }) => (file === undefined ? name : []));
