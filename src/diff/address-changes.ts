@@ -281,27 +281,20 @@ function explainVipRestart(
   const otherVipResources = new Set(
     newVip.instance.addresses.map((address) => address.resource).filter((id) => id !== resource),
   );
-  return members
-    .slice(0, members.indexOf(resource) + 1)
-    .filter((id) => !otherVipResources.has(id))
-    .map((id) => {
-      const [oldParameters, newParameters] = [oldVip, newVip].map(({ plan }) =>
-        getResourceParametersOnNode(plan, id, node),
-      );
-      // A resource that manages a list of VIPs does not restart when the list changes. It only adds and removes the
-      // changed VIPs.
-      if (
-        !oldParameters ||
-        !newParameters ||
-        [listAgent, migratingAgent].includes(newParameters['agent'] ?? '')
-      )
-        return undefined;
-      const changed = Object.keys({ ...oldParameters, ...newParameters }).filter(
-        (name) => oldParameters[name] !== newParameters[name] && !isChangedInPlace(name, newParameters),
-      );
-      return changed.length === 0 ? undefined : `${id} changes its ${changed.join(', ')}`;
-    })
-    .find((why) => why !== undefined);
+  for (const id of members.slice(0, members.indexOf(resource) + 1)) {
+    if (otherVipResources.has(id)) continue;
+    const oldParameters = getResourceParametersOnNode(oldVip.plan, id, node);
+    const newParameters = getResourceParametersOnNode(newVip.plan, id, node);
+    if (!oldParameters || !newParameters) continue;
+    // A resource that manages a list of VIPs does not restart when the list changes. It only adds and removes the
+    // changed VIPs.
+    if ([listAgent, migratingAgent].includes(newParameters['agent'] ?? '')) continue;
+    const changed = Object.keys({ ...oldParameters, ...newParameters }).filter(
+      (name) => oldParameters[name] !== newParameters[name] && !isChangedInPlace(name, newParameters),
+    );
+    if (changed.length > 0) return `${id} changes its ${changed.join(', ')}`;
+  }
+  return undefined;
 }
 
 /** True for the parameters of an IPv6 VIP that migrate.sh changes without a restart (`HARMLESS` in merge-plans.py). */

@@ -79,21 +79,17 @@ function listChangedFields(
 
 /** Lists the quorum device and the watchdog, with the settings that Corosync and sbd get. */
 function listProtectionElements({ cluster: { quorumDevice, watchdog }, nodes }: Plan) {
-  const options = quorumDevice && listQuorumDeviceOptions(quorumDevice, nodes);
-  return [
-    ...(options
-      ? [
-          createPlanElementForDiff('quorum device', {
-            ...options.model,
-            ...options.generic,
-            ...prefixKeys('heuristics ', options.heuristics),
-          }),
-        ]
-      : []),
-    ...(watchdog
-      ? [createPlanElementForDiff('watchdog', { device: watchdog.device, ...listSbdOptions(watchdog) })]
-      : []),
-  ];
+  const elements: ComparedElement[] = [];
+  if (quorumDevice) {
+    const { model, generic, heuristics } = listQuorumDeviceOptions(quorumDevice, nodes);
+    const fields = { ...model, ...generic, ...prefixKeys('heuristics ', heuristics) };
+    elements.push(createPlanElementForDiff('quorum device', fields));
+  }
+  if (watchdog) {
+    const fields = { device: watchdog.device, ...listSbdOptions(watchdog) };
+    elements.push(createPlanElementForDiff('watchdog', fields));
+  }
+  return elements;
 }
 
 /**

@@ -3,11 +3,7 @@ import { introduceAdvice, listGainsAndCostsOfAdvice } from '../emit/report/gain-
 import type { Verdict } from '../emit/report/gain-and-cost/verdict.ts';
 import type { OpenTask } from '../emit/report/open-tasks.ts';
 import type { Advice } from '../plan/advice.ts';
-import {
-  escapeInvisibleCharacters,
-  escapeToSingleLine,
-  formatTerminalSafeJson,
-} from '../shell/quote-text.ts';
+import { escapeInvisibleCharacters, escapeToSingleLine } from '../shell/quote-text.ts';
 import {
   escapeForPullRequestComment,
   keepFirstItems,
@@ -178,11 +174,6 @@ function colourDiffLine(line: string, colours: Colours): string {
   if (line.startsWith('@@')) return colours.faint(line);
   if (line.startsWith('+')) return colours.added(line);
   return line.startsWith('-') ? colours.removed(line) : line;
-}
-
-/** Renders a comparison as JSON, which always includes every detail. */
-export function renderJson(comparison: Comparison): string {
-  return formatTerminalSafeJson(comparison);
 }
 
 /**

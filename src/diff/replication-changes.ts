@@ -11,14 +11,8 @@ function describeServers(plan: Plan): Map<string, string> {
   const clones = (plan.followed ?? []).map(({ resource }) => resource).filter((id) => byId.has(id));
   return new Map(
     clones.map((id) => {
-      const [primitive] = listPrimitivesInGroupOrClone(plan, id);
-      return [
-        id,
-        JSON.stringify([
-          unwrapAgent(primitive?.agent ?? ''),
-          Object.entries(primitive?.attributes ?? {}).sort(),
-        ]),
-      ];
+      const { agent = '', attributes = {} } = listPrimitivesInGroupOrClone(plan, id)[0] ?? {};
+      return [id, JSON.stringify([unwrapAgent(agent), Object.entries(attributes).sort()])];
     }),
   );
 }

@@ -12,10 +12,8 @@ import { removeComments } from './script-changes.ts';
  * as in the new plan. This keeps `kp2pcm diff` from reporting a change when a newer kp2pcm only uses different words.
  */
 export function rewordOldPlanMessagesToMatchNewPlan(oldPlan: Plan, newPlan: Plan): Plan {
-  const [identifyOld, identifyNew] = [
-    mapLineNumbersToDirectives(oldPlan),
-    mapLineNumbersToDirectives(newPlan),
-  ];
+  const identifyOld = mapLineNumbersToDirectives(oldPlan);
+  const identifyNew = mapLineNumbersToDirectives(newPlan);
   const toOutcomeKey = ({ file, path, fate }: Plan['fates'][number]): string =>
     JSON.stringify([file, path, fate]);
   const earlierOutcomes = new Set(oldPlan.fates.map(toOutcomeKey));

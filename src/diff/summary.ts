@@ -55,12 +55,10 @@ function simulateFailovers(plan: Plan): Failover[] {
       ...plan,
       resources: [...(group ? [group] : []), ...checkResources],
       constraints: groupConstraints,
+      instances: [],
+      colocations: [],
     };
-    return simulateResourceGroupFailovers(
-      { ...partialPlan, instances: [], colocations: [] },
-      id,
-      checkResources,
-    );
+    return simulateResourceGroupFailovers(partialPlan, id, checkResources);
   });
 }
 
@@ -188,11 +186,6 @@ export function describeNewInexactTranslations(before: Plan, after: Plan): strin
 const maxInexactDirectives = 3;
 const inexactOutcomes: readonly FateKind[] = ['approximate', 'manual', 'ignored', 'unknown'];
 
-/** Returns the names in the first list that the second list lacks. */
-function listNamesOnlyInFirstList(some: readonly string[], others: readonly string[]): string[] {
-  return some.filter((name) => !others.includes(name));
-}
-
 /**
  * Builds a sentence whose subject is a list of names, such as "lb2 and lb3 are new nodes of the cluster." The verb is
  * singular or plural as needed. Returns an empty list if there are no names.
@@ -210,14 +203,12 @@ function formatSentenceAboutNames(
 function describeChangedNodes(before: Plan, after: Plan): string[] {
   const namesOf = ({ nodes }: Plan) => nodes.map(({ name }) => name);
   const [oldNames, newNames] = [namesOf(before), namesOf(after)];
+  const added = newNames.filter((name) => !oldNames.includes(name));
+  const removed = oldNames.filter((name) => !newNames.includes(name));
   return [
+    ...formatSentenceAboutNames(added, 'is a new node of the cluster', 'are new nodes of the cluster'),
     ...formatSentenceAboutNames(
-      listNamesOnlyInFirstList(newNames, oldNames),
-      'is a new node of the cluster',
-      'are new nodes of the cluster',
-    ),
-    ...formatSentenceAboutNames(
-      listNamesOnlyInFirstList(oldNames, newNames),
+      removed,
       'is no longer a node of the cluster',
       'are no longer nodes of the cluster',
     ),
@@ -255,20 +246,14 @@ function describeChangedResourceGroups(before: Plan, after: Plan): string[] {
         `The group ${newInstance.group} is new${newActiveNode === undefined ? '' : `, and prefers ${newActiveNode}`}.`,
       ];
     const oldActiveNode = findPreferredNode(before, oldInstance);
+    const stays = newActiveNode === oldActiveNode;
+    const change = newInstance.preempts ? 'now' : 'no longer';
     return [
-      ...(newActiveNode === oldActiveNode
-        ? []
-        : [describeNewActiveNode(newInstance, newActiveNode, oldActiveNode)]),
-      ...describeChangedPriorities(
-        newInstance,
-        oldInstance,
-        newActiveNode === oldActiveNode ? newActiveNode : undefined,
-      ),
+      ...(stays ? [] : [describeNewActiveNode(newInstance, newActiveNode, oldActiveNode)]),
+      ...describeChangedPriorities(newInstance, oldInstance, stays ? newActiveNode : undefined),
       ...(newInstance.preempts === oldInstance.preempts
         ? []
-        : newInstance.preempts
-          ? [`${newInstance.group} now fails back when a node with a higher priority recovers.`]
-          : [`${newInstance.group} no longer fails back when a node with a higher priority recovers.`]),
+        : [`${newInstance.group} ${change} fails back when a node with a higher priority recovers.`]),
     ];
   });
 }

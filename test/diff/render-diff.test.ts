@@ -2,7 +2,8 @@ import { stripVTControlCharacters } from 'node:util';
 import { expect, test } from 'vitest';
 import { noColours, terminalColours } from '../../src/diagnostics/render-human.ts';
 import { diffArtefacts, type PlanChange } from '../../src/diff/compare-plans.ts';
-import { type Comparison, renderJson, renderMarkdown, renderText } from '../../src/diff/render.ts';
+import { type Comparison, renderMarkdown, renderText } from '../../src/diff/render.ts';
+import { formatTerminalSafeJson } from '../../src/shell/quote-text.ts';
 
 const changes: PlanChange[] = [
   {
@@ -79,7 +80,7 @@ test('the Markdown format lists the changes, and collapses the commands and the 
 });
 
 test('the JSON format contains the whole comparison', () => {
-  expect(JSON.parse(renderJson(comparison))).toEqual(comparison);
+  expect(JSON.parse(formatTerminalSafeJson(comparison))).toEqual(comparison);
 });
 
 test('backticks in a generated file do not close its Markdown code block', () => {

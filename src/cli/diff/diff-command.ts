@@ -3,11 +3,11 @@ import { report } from '../../../grammar/source/diagnostic.ts';
 import { assumedNodeName, nodeNameOfFile } from '../../cluster/node-name.ts';
 import { commandLineFindings } from '../../diagnostics/catalogue.ts';
 import { type Compared, compareBundles } from '../../diff/compare-output-directories.ts';
-import { renderJson, renderMarkdown, renderText } from '../../diff/render.ts';
+import { renderMarkdown, renderText } from '../../diff/render.ts';
 import { emitArtefacts } from '../../emit/artefacts.ts';
 import { thisBuild } from '../../emit/build-identity.ts';
 import type { NodeInput } from '../../keepalived/node-input.ts';
-import { escapeToSingleLine, quoteText } from '../../shell/quote-text.ts';
+import { escapeToSingleLine, formatTerminalSafeJson, quoteText } from '../../shell/quote-text.ts';
 import { listDirectory, statIfExists } from '../input/disk-file-tree.ts';
 import { findCollectedNodeName, findKeepalivedConf, parseFileArgumentsIntoNodes } from '../input/inputs.ts';
 import { type TranslationRequest, translateFiles } from '../input/translate-files.ts';
@@ -55,7 +55,10 @@ async function compareSides(before: DiffSide, after: DiffSide, session: Session)
   const explicitNames = [before, after].map((side) => findExplicitNodeName(side, session));
   const areFiles = before.files[0] === old && after.files[0] === next;
   if (areFiles && !explicitNames.includes(undefined) && explicitNames[0] !== explicitNames[1])
-    return refuseToCompareDifferentNodes(old, next);
+    return failWithUsageError(commandLineFindings.notComparable, {
+      summary: `${old} and ${next} belong to different nodes, but diff compares an old and a new version of one cluster`,
+      help: 'give the files of all nodes on both sides: kp2pcm diff OLD/ NEW/, or kp2pcm diff lb1=OLD1,lb2=OLD2 lb1=NEW1,lb2=NEW2',
+    });
   // If OLD and NEW are single files, choose one node name for both. By default, a node is named after its file, so
   // v1.conf and v2.conf would look like two different nodes, `v1` and `v2`.
   const [onlyName = assumedNodeName] = [
@@ -96,13 +99,6 @@ function findExplicitNodeName({ files }: DiffSide, { io, options }: Session): st
   return node?.named && more.length === 0 ? node.name : undefined;
 }
 
-function refuseToCompareDifferentNodes(old: string, next: string): CommandResult {
-  return failWithUsageError(commandLineFindings.notComparable, {
-    summary: `${old} and ${next} belong to different nodes, but diff compares an old and a new version of one cluster`,
-    help: 'give the files of all nodes on both sides: kp2pcm diff OLD/ NEW/, or kp2pcm diff lb1=OLD1,lb2=OLD2 lb1=NEW1,lb2=NEW2',
-  });
-}
-
 export function renderOutputComparison(
   before: Compared,
   after: Compared,
@@ -114,7 +110,7 @@ export function renderOutputComparison(
     exitCode: artefacts.length + changes.length === 0 ? exitCodes.done : exitCodes.different,
     output:
       format === 'json'
-        ? renderJson(comparison)
+        ? formatTerminalSafeJson(comparison)
         : format === 'markdown'
           ? renderMarkdown(comparison, { texts })
           : renderText(comparison, { texts }, colours),

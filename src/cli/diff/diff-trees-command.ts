@@ -44,10 +44,8 @@ export async function runRecursiveDiff(session: Session): Promise<CommandResult>
   if (refusal) return refusal;
   const [oldTop = '', newTop = ''] = words.map((word) => resolve(io.cwd, word));
   // The OLD directory tree may be inside the NEW one, or the reverse. So each search skips the other tree.
-  const [oldTree, newTree] = [
-    findOutputDirectories([oldTop], newTop),
-    findOutputDirectories([newTop], oldTop),
-  ];
+  const oldTree = findOutputDirectories([oldTop], newTop);
+  const newTree = findOutputDirectories([newTop], oldTop);
   const inOld = new Set(oldTree.found.map((path) => formatRelativePath(oldTop, path)));
   const inNew = new Set(newTree.found.map((path) => formatRelativePath(newTop, path)));
   const diagnostics = [...oldTree.unreadable, ...newTree.unreadable].map((path) =>
@@ -63,12 +61,9 @@ export async function runRecursiveDiff(session: Session): Promise<CommandResult>
   const clusters: ClusterComparison[] = [];
   const unchanged: string[] = [];
   for (const directory of directories) {
-    const before = inOld.has(directory)
-      ? readOutputDirectoryOrReportError(directory, createSessionIn(oldTop))
-      : undefined;
-    const after = inNew.has(directory)
-      ? readOutputDirectoryOrReportError(directory, createSessionIn(newTop))
-      : undefined;
+    const readFrom = (top: string) => readOutputDirectoryOrReportError(directory, createSessionIn(top));
+    const before = inOld.has(directory) ? readFrom(oldTop) : undefined;
+    const after = inNew.has(directory) ? readFrom(newTop) : undefined;
     if (before && 'exitCode' in before) return before;
     if (after && 'exitCode' in after) return after;
     const path = join(newTop, directory);
