@@ -50,7 +50,7 @@ export async function runSurveyCommand(originalSession: Session): Promise<Comman
     const translation =
       group.status === 'ambiguous' ? undefined : await translateConfigsOfOneCluster(members, session);
     const result = translation && { ...translation, command: writeCommand(members, flags) };
-    clusters.push({ ...summarizeHostGroupAsCluster(group, result), name });
+    clusters.push(summarizeHostGroupAsCluster(name, group, result));
   }
   return toCommandResult(renderSurvey({ format: 'kp2pcm.survey/1', clusters, skipped }, format));
 }

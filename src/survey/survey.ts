@@ -7,7 +7,6 @@ import { readNodeConfigurations } from '../keepalived/read-nodes.ts';
 import { toIpAddressKey } from '../keepalived/words/ip-address.ts';
 import type { TranslateInput, Translation } from '../pipeline/input-and-result.ts';
 import type { HostFile } from '../pipeline/translation-command.ts';
-import { buildDefaultClusterName } from '../plan/cluster-name.ts';
 import { listOwnAgents } from '../plan/contents.ts';
 import type { Plan } from '../plan/plan.ts';
 import { listProtectionsFromSplitBrain } from '../plan/protection.ts';
@@ -109,16 +108,16 @@ export interface GroupTranslation extends Pick<Translation, 'plan' | 'diagnostic
  * @param translation The result of translating the hosts. It is absent if the hosts may be several clusters.
  */
 export function summarizeHostGroupAsCluster(
+  name: string,
   { hosts, ...assessment }: HostGroup,
   translation?: GroupTranslation,
 ): SurveyedCluster {
-  const nodes = hosts.map(({ file }) => file);
   const vips = hosts.flatMap(({ instances }) => instances.flatMap(({ addresses }) => addresses));
   const errors = (translation?.diagnostics ?? []).filter(({ severity }) => severity === 'error');
   return {
-    name: buildDefaultClusterName(nodes),
+    name,
     ...assessment,
-    nodes,
+    nodes: hosts.map(({ file }) => file),
     vips: [...new Map(vips.map(({ address }) => [toIpAddressKey(address), address.text])).values()],
     errors: errors.map(({ code, summary }) => `${summary} (${code})`),
     ...(translation?.plan && summarizePlan(translation.plan)),
