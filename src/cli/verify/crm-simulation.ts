@@ -53,8 +53,8 @@ function buildEnvForPacemakerTools(env: Environment): Environment {
 /** Returns a function that runs external programs with the given environment. */
 export function createExternalProgramRunner(env: Environment): RunProgram {
   const environment = buildEnvForPacemakerTools(env);
-  return async (program, words) => {
-    return new Promise((resolve, reject) => {
+  return (program, words) =>
+    new Promise((resolve, reject) => {
       const handleExit = (error: ExecFileException | null, stdout: string, stderr: string) => {
         if (!error) return resolve(stdout);
         const Problem = error.code === 'ENOENT' ? ProgramMissing : ProgramFailed;
@@ -64,7 +64,6 @@ export function createExternalProgramRunner(env: Environment): RunProgram {
       const options = { encoding: 'utf8', maxBuffer: 64 * 1024 * 1024, env: environment } as const;
       execFile(program, [...words], options, handleExit);
     });
-  };
 }
 
 /**
