@@ -78,25 +78,13 @@ export function guessServer(
   const { target, words = [] } = script;
   const database = listDatabases(cluster).find(({ product }) => product === target);
   if (target === 'DRBD') return guessDrbdResource(identifier);
-  if (target === 'PostgreSQL') {
-    const parameters = {
-      ...guessPostgresPaths(words, database?.postgres),
-      pgport: '5432',
-      system_user: 'postgres',
-    };
-    return {
-      name: chooseName(target, parameters),
-      agent: 'ocf:heartbeat:pgsqlms',
-      ...markGuesses(parameters, identifier),
-    };
-  }
-  if (target !== 'Redis') return undefined;
-  const parameters = guessRedisParameters(database?.isValkey ? 'valkey' : 'redis', identifier);
-  return {
-    name: chooseName(target, parameters),
-    agent: 'ocf:heartbeat:redis',
-    ...markGuesses(parameters, identifier),
-  };
+  if (target !== 'PostgreSQL' && target !== 'Redis') return undefined;
+  const parameters =
+    target === 'PostgreSQL'
+      ? { ...guessPostgresPaths(words, database?.postgres), pgport: '5432', system_user: 'postgres' }
+      : guessRedisParameters(database?.isValkey ? 'valkey' : 'redis', identifier);
+  const agent = target === 'PostgreSQL' ? 'ocf:heartbeat:pgsqlms' : 'ocf:heartbeat:redis';
+  return { name: chooseName(target, parameters), agent, ...markGuesses(parameters, identifier) };
 }
 
 /** The promoting command counts more than the rest of the scripts, which may be about another server. */

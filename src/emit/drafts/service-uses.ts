@@ -1,6 +1,6 @@
 import type { FailoverCluster } from '../../cluster/failover-cluster.ts';
 import { groupByKey } from '../../collections/group-by-key.ts';
-import type { NodeConfiguration, VrrpScript } from '../../keepalived/node-configuration.ts';
+import type { NodeConfiguration, NotifyScript, VrrpScript } from '../../keepalived/node-configuration.ts';
 import { findInCommandLine } from '../../keepalived/services/local-commands.ts';
 import { isUnitOfNode } from '../../keepalived/services/node-units.ts';
 import { findSystemdUnitCheckedByCommand } from '../../keepalived/services/script-services.ts';
@@ -81,6 +81,15 @@ export function findServicesUsedByScripts(
   return new Map(uses.map(([unit, found]) => [unit, [...found]]));
 }
 
+function buildUseInNotifyScript(
+  unit: string,
+  group: MovingGroup,
+  role: ServiceUse['role'],
+  { argv, from }: Pick<NotifyScript, 'argv' | 'from'>,
+): ServiceUse {
+  return { unit, group, role, effects: [], text: argv.join(' '), from };
+}
+
 /** Finds the notify scripts that start a unit in MASTER, and tells whether a script stops it in another state. */
 function findUseInNotifyFiles(
   unit: string,
@@ -95,16 +104,7 @@ function findUseInNotifyFiles(
     const scripts = new Set(calls.length > 0 ? listNotifyScriptsOfGroup(group) : []);
     return calls.flatMap(({ verb, event, script }): ServiceUse[] =>
       verb === 'start' && event === 'master' && scripts.has(script)
-        ? [
-            {
-              unit,
-              group,
-              role: 'started besides',
-              effects: [],
-              text: script.argv.join(' '),
-              from: script.from,
-            },
-          ]
+        ? [buildUseInNotifyScript(unit, group, 'started besides', script)]
         : [],
     );
   });
@@ -176,13 +176,11 @@ function parseServiceStartCommand(argv: readonly string[]): ServiceCall | undefi
 }
 
 function findServicesStartedByNotifyScripts(group: MovingGroup): ServiceUse[] {
-  return listNotifyScripts(group).flatMap(({ script: { event, argv, from }, call }): ServiceUse[] => {
-    const text = argv.join(' ');
-    const startCall = call?.verb === 'start' ? call : findInCommandLine(argv, parseServiceStartCommand);
-    if (event !== 'master' || !startCall) return [];
-    return [
-      { unit: startCall.unit, group, role: call ? 'started' : 'started besides', effects: [], text, from },
-    ];
+  return listNotifyScripts(group).flatMap(({ script, call }): ServiceUse[] => {
+    const startCall =
+      call?.verb === 'start' ? call : findInCommandLine(script.argv, parseServiceStartCommand);
+    if (script.event !== 'master' || !startCall) return [];
+    return [buildUseInNotifyScript(startCall.unit, group, call ? 'started' : 'started besides', script)];
   });
 }
 
@@ -193,15 +191,8 @@ function findServicesOnDisks(group: MovingGroup, { configurations }: FailoverClu
     .flatMap(({ dataScripts = [] }) => dataScripts)
     .flatMap(({ notify, unitsOnDisk = [], from }) =>
       notify && scripts.has(notify)
-        ? unitsOnDisk.map(
-            (unit): ServiceUse => ({
-              unit,
-              group,
-              role: 'started on disk',
-              effects: [],
-              text: notify.argv.join(' '),
-              from,
-            }),
+        ? unitsOnDisk.map((unit) =>
+            buildUseInNotifyScript(unit, group, 'started on disk', { ...notify, from }),
           )
         : [],
     );
