@@ -4,7 +4,6 @@ import {
   findKeywordsByNameOrPath,
   renderHelpForKeepalivedConfOption,
   renderKeywordPages,
-  suggestAddingMissingLeadingDash,
   suggestKeywords,
 } from '../emit/keyword-page.ts';
 import { wrapText } from '../text/wrap-text.ts';
@@ -61,8 +60,9 @@ function showHelpForKeepalivedKeyword(word: string): CommandResult {
 }
 
 function suggestSimilarWord(word: string): string {
-  const option = suggestAddingMissingLeadingDash(word);
-  if (option !== undefined) return `did you mean ${option}? kp2pcm explain -- ${option} explains it`;
+  // Suggest an option that needs a leading dash, such as `-nodad`, if the user typed it without the dash.
+  if (findBlocksAcceptingOption(`-${word}`).length > 0)
+    return `did you mean -${word}? kp2pcm explain -- -${word} explains it`;
   const similarKeywords = suggestKeywords(word).slice(0, 3);
   return similarKeywords.length > 0
     ? `did you mean ${similarKeywords.join(' or ')}?`

@@ -62,13 +62,11 @@ export function renderHelpForKeepalivedConfOption(
   const pages = configBlocks.flatMap(({ path, spec }) => {
     const found = spec.entry && findOptionBySpelling(entryShapes[spec.entry], optionName);
     if (!found) return [];
-    return [
-      {
-        head: found.shape,
-        body: wrapText(describeListEntryOption(found), columns).join('\n'),
-        block: path.join('/'),
-      },
-    ];
+    return {
+      head: found.shape,
+      body: wrapText(describeListEntryOption(found), columns).join('\n'),
+      block: path.join('/'),
+    };
   });
   return mergeIdenticalHelpPages(pages, (blocks) => `in a line of ${blocks.join(', ')}`);
 }
@@ -159,11 +157,6 @@ export function findBlocksAcceptingOption(word: string): KeywordWithPath[] {
   return listKeywordsWithPaths().filter(
     ({ spec }) => spec.entry && findOptionBySpelling(entryShapes[spec.entry], word),
   );
-}
-
-/** Suggests an option that needs a leading dash, such as `-nodad`, if the user typed it without the dash. */
-export function suggestAddingMissingLeadingDash(word: string): string | undefined {
-  return findBlocksAcceptingOption(`-${word}`).length > 0 ? `-${word}` : undefined;
 }
 
 /**
