@@ -1,9 +1,8 @@
 import type { Plan } from '../plan/plan.ts';
 import type { PcsDialect } from '../plan/translate-options.ts';
-import type { Artefact, ArtefactName } from './output-files.ts';
+import { type Artefact, type ArtefactName, scriptNames } from './output-files.ts';
 import { renderSimplifiedMigrationScripts } from './plain/scripts.ts';
 import { renderPlanJson, renderReportAndRunbook } from './report/report.ts';
-import { scriptNames } from './scripts/parts.ts';
 import { planPageName, renderPlanPage } from './scripts/plan-page.ts';
 import { renderMigrationScripts } from './scripts/scripts.ts';
 

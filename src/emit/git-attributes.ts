@@ -1,4 +1,4 @@
-import { runbookName } from './output-files.ts';
+import { runbookName, scriptNames } from './output-files.ts';
 import { planPageName } from './scripts/plan-page.ts';
 
 export const gitAttributesName = '.gitattributes';
@@ -15,7 +15,7 @@ const head = `# Written by kp2pcm. If you change this file, kp2pcm leaves it alo
 export function renderGitAttributes(isPlain: boolean, hasOwnRunbook = false): string {
   // Reviewers read the first page of migrate.sh in a file of its own. The plain scripts are meant to be read in full.
   const text = isPlain
-    ? renderForReviewedScripts(scripts)
+    ? renderForReviewedScripts(scriptNames)
     : `${renderForReviewedScripts([])}/${planPageName} text eol=lf linguist-language=Shell gitlab-language=shell\n`;
   return hasOwnRunbook ? text : text + markAsGenerated(runbookName);
 }
@@ -23,12 +23,10 @@ export function renderGitAttributes(isPlain: boolean, hasOwnRunbook = false): st
 const markAsGenerated = (name: string): string =>
   `/${name} text eol=lf linguist-generated gitlab-generated\n`;
 
-const scripts = ['migrate.sh', 'backup.sh', 'rollback.sh', 'check.sh'];
-
 /** Marks the other scripts as generated, so that GitHub and GitLab collapse their long diffs. */
 function renderForReviewedScripts(reviewedScripts: readonly string[]): string {
   const reviewed = ['MIGRATION.md', ...reviewedScripts];
-  const generated = [...scripts.filter((name) => !reviewed.includes(name)), 'plan.json', 'kp2pcm.sha256'];
+  const generated = [...scriptNames.filter((name) => !reviewed.includes(name)), 'plan.json', 'kp2pcm.sha256'];
   return [head, ...reviewed.map((name) => `/${name} text eol=lf\n`), ...generated.map(markAsGenerated)].join(
     '',
   );

@@ -3,15 +3,11 @@ export const runbookName = 'RUNBOOK.md';
 /** The first line of the runbook. It tells the generated file from one that the user keeps under the same name. */
 export const runbookMark = '<!-- Written by kp2pcm, which never replaces a RUNBOOK.md without this line. -->';
 
+export const scriptNames = ['migrate.sh', 'backup.sh', 'rollback.sh', 'check.sh'] as const;
+export type ScriptName = (typeof scriptNames)[number];
+
 /** The files that the output directories of all releases have. Programs read stored directories with this list. */
-export const artefactNames = [
-  'migrate.sh',
-  'backup.sh',
-  'rollback.sh',
-  'check.sh',
-  'MIGRATION.md',
-  'plan.json',
-] as const;
+export const artefactNames = [...scriptNames, 'MIGRATION.md', 'plan.json'] as const;
 
 /** The files that kp2pcm generates for every plan. */
 export const generatedFileNames = [...artefactNames, runbookName] as const;

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { renderMigrationReport } from '../../src/emit/report/report.ts';
+import { renderReportAndRunbook } from '../../src/emit/report/report.ts';
 import type { TranslateOptions } from '../../src/plan/translate-options.ts';
 import { parseKp2pcmYaml } from '../companion/companion-of.ts';
 import { planNodes } from '../memory-tree.ts';
@@ -60,7 +60,7 @@ describe('the report and --manage-services agree on whether a resource replaces'
       [],
     ],
   ])('%s', (_, texts, options, offers) => {
-    const { text } = renderMigrationReport(planNodes(texts, options).plan);
+    const { text } = renderReportAndRunbook(planNodes(texts, options).plan).report;
     expect([...text.matchAll(/^ {2}- (.* would replace check-.*)$/gm)].map(([, line]) => line)).toEqual(
       offers,
     );
@@ -71,6 +71,6 @@ describe('the report and --manage-services agree on whether a resource replaces'
       (check) => check.kind === 'primitive' && check.agent === 'ocf:kp2pcm:track-script',
     );
     expect(keepsTrackScript).toBe(offers.length === 0);
-    expect(renderMigrationReport(managed).text).not.toContain('would replace check-');
+    expect(renderReportAndRunbook(managed).report.text).not.toContain('would replace check-');
   });
 });

@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { compareBundles } from '../../src/diff/compare-output-directories.ts';
 import { renderText } from '../../src/diff/render.ts';
 import { listWordingsOfWarning } from '../../src/earlier-releases/warning-lines/index.ts';
-import { renderMigrationReport } from '../../src/emit/report/report.ts';
+import { renderReportAndRunbook } from '../../src/emit/report/report.ts';
 import type { Plan } from '../../src/plan/plan.ts';
 import { planNodes, translateNodes } from '../memory-tree.ts';
 import { renderVrrpPair } from '../vrrp-instance.ts';
@@ -62,7 +62,7 @@ it.each([
     ]);
     expect(JSON.stringify([diagnostics, sources])).not.toContain('Geheim');
     const plan = planTrackScript(command);
-    expect(renderMigrationReport(plan).text).not.toContain('Geheim');
+    expect(renderReportAndRunbook(plan).report.text).not.toContain('Geheim');
     expect(renderDiff(withoutPassword, plan) + renderDiff(plan, withoutPassword)).not.toContain('Geheim');
   },
 );

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { turnAcceptedWarningsIntoNotes } from '../../src/companion/accepted.ts';
 import { readCompanion } from '../../src/companion/companion.ts';
-import { renderMigrationReport } from '../../src/emit/report/report.ts';
+import { renderReportAndRunbook } from '../../src/emit/report/report.ts';
 import { estimateDowntimeByEvent } from '../../src/plan/downtime-by-event.ts';
 import { failoverEventNames } from '../../src/plan/failover-events.ts';
 import { formatSeconds } from '../../src/plan/failover-time.ts';
@@ -133,7 +133,7 @@ describe('the estimated downtime of each event', () => {
       keepalivedRequestsMs: 4609,
       pacemakerRequestsMs: 1700,
     });
-    const { text } = renderMigrationReport(planNodes(renderVrrpPair(withCheck(-60))).plan);
+    const { text } = renderReportAndRunbook(planNodes(renderVrrpPair(withCheck(-60))).plan).report;
     expect(text).toContain('| A check with a weight fails | 4.6 s | 1.7 s |');
   });
 
@@ -156,7 +156,7 @@ describe('the estimated downtime of each event', () => {
   });
 
   it('is printed in the report beside the time of Keepalived', () => {
-    const { text } = renderMigrationReport(planNodes(renderVrrpPair(withCheck(-60))).plan);
+    const { text } = renderReportAndRunbook(planNodes(renderVrrpPair(withCheck(-60))).plan).report;
     expect(text).toContain('| Failback to the preferred node | none | 0.2 s | none |');
     expect(text).toContain('| A check with a weight fails | none | 0.2 s | none |');
     expect(text).not.toContain('A check without a weight fails');

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { renderMigrationReport } from '../../src/emit/report/report.ts';
+import { renderReportAndRunbook } from '../../src/emit/report/report.ts';
 import { listDiagnosticCodes, translateNodes } from '../memory-tree.ts';
 import { renderVrrpInstance } from '../vrrp-instance.ts';
 
@@ -50,7 +50,7 @@ describe('nopreempt', () => {
       });
       const codes = listDiagnosticCodes(translation).filter((code) => code === 'KP109' || code === 'KP304');
       expect(codes.length > 0).toBe(expectsWarning);
-      expect(translation.plan && renderMigrationReport(translation.plan).text).toContain(
+      expect(translation.plan && renderReportAndRunbook(translation.plan).report.text).toContain(
         `. It ${failbackText}.`,
       );
     },

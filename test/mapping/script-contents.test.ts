@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { posix } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { renderMigrationReport } from '../../src/emit/report/report.ts';
+import { renderReportAndRunbook } from '../../src/emit/report/report.ts';
 import { listRequirementsAsShellCommands } from '../../src/emit/scripts/needs.ts';
 import { initCompanion, translate } from '../../src/pipeline/run-stages.ts';
 import { parseKp2pcmYaml } from '../companion/companion-of.ts';
@@ -51,7 +51,7 @@ describe('a notify script that mounts the disk of a service', () => {
   it('is left out if it otherwise only logs, and the report names what replaces it', () => {
     const { keepsScript, plan } = translateWith('echo "$(date +%T) node #1" >>/var/log/ha.log');
     expect(keepsScript).toBe(false);
-    expect(renderMigrationReport(plan).text).toMatch(/no longer run[\s\S]*notify\.sh\S* \| disk \|/);
+    expect(renderReportAndRunbook(plan).report.text).toMatch(/no longer run[\s\S]*notify\.sh\S* \| disk \|/);
   });
 
   it.each([
@@ -149,8 +149,8 @@ it.each([
   ['drbdadm primary r0', 'DRBD', 'nfs.md'],
 ])('the report and the drill warn that %j promotes %s', (text, target, page) => {
   const { plan } = translatePair(notify, { 'notify.sh': text });
-  const decision = renderMigrationReport(plan)
-    .text.split('\n')
+  const decision = renderReportAndRunbook(plan)
+    .report.text.split('\n')
     .find((line) => line.includes(`Data is at stake: notify of VI_1 promotes ${target}`));
   expect(decision).toContain(`${page} in the manual`);
   expect(readFileSync(`docs/guide/${page}`, 'utf8')).toContain(target.replace(/ .*/, ''));

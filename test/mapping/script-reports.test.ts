@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { listChecksForPlainScripts } from '../../src/emit/plain/checks.ts';
-import { renderMigrationReport } from '../../src/emit/report/report.ts';
+import { renderReportAndRunbook } from '../../src/emit/report/report.ts';
 import { runCliOnFixture } from '../fixtures.ts';
 import { renderVrrpInstance } from '../vrrp-instance.ts';
 import { checkBlock, type Files, trackCheck, translateScriptPair } from './script-pair.ts';
@@ -17,9 +17,9 @@ it.each<[string, Files, Files | undefined, boolean]>([
   ['a file that it sources is missing', { 'main.sh': '. /etc/default/ha' }, undefined, true],
 ])('the report asks for the files of notify scripts only if one is missing: %s', (_, files, second, asks) => {
   const lines = ['notify /etc/keepalived/main.sh'];
-  const { text } = renderMigrationReport(
+  const { text } = renderReportAndRunbook(
     translateScriptPair({ lines, files, filesOfSecondNode: second }).plan,
-  );
+  ).report;
   expect(text).toContain('Look into your notify scripts');
   expect(text.includes('only for script files that you give it')).toBe(asks);
 });

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { renderMigrationReport } from '../../src/emit/report/report.ts';
+import { renderReportAndRunbook } from '../../src/emit/report/report.ts';
 import { parseSingleServiceAction } from '../../src/keepalived/services/service-idioms.ts';
 import type { Plan } from '../../src/plan/plan.ts';
 import type { TranslateOptions } from '../../src/plan/translate-options.ts';
@@ -176,7 +176,7 @@ describe('with --manage-services', () => {
 
 describe('without --manage-services', () => {
   const renderReportWithoutOption = (...[first, second, others]: Parameters<typeof translateNotifyScripts>) =>
-    renderMigrationReport(planNotifyScripts(first, second, others, { manageServices: false })).text;
+    renderReportAndRunbook(planNotifyScripts(first, second, others, { manageServices: false })).report.text;
 
   it('notify scripts do not become a service, but the report offers the replacement', () => {
     expect(

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { renderMigrationReport } from '../../src/emit/report/report.ts';
+import { renderReportAndRunbook } from '../../src/emit/report/report.ts';
 import { translate } from '../../src/pipeline/run-stages.ts';
 import type { TranslateOptions } from '../../src/plan/translate-options.ts';
 import { createMemoryTree, listDiagnosticCodes } from '../memory-tree.ts';
@@ -195,7 +195,7 @@ const listResourceAgents = ({ plan }: ReturnType<typeof translateScenario>) =>
   plan?.resources.flatMap((resource) => (resource.kind === 'primitive' ? resource.agent : []));
 const buildStartAndStopScripts = (unit: string) => startAndStopScripts.replaceAll('haproxy', unit);
 const renderReportText = ({ plan }: ReturnType<typeof translateScenario>) =>
-  plan ? renderMigrationReport(plan).text : '';
+  plan ? renderReportAndRunbook(plan).report.text : '';
 
 it.each([
   'script "curl -sf http://127.0.0.1/"',

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { defineMessageTypes, report } from '../../grammar/source/diagnostic.ts';
-import { renderMigrationReport } from '../../src/emit/report/report.ts';
+import { renderReportAndRunbook } from '../../src/emit/report/report.ts';
 import {
   listExistingKeepalivedProblems,
   mergeDuplicateKeepalivedProblems,
@@ -52,7 +52,7 @@ it('an existing Keepalived problem is the first task in MIGRATION.md, unless kp2
   const check = 'vrrp_script chk {\nscript /bin/chk\nweight -5\n}\n';
   const pair = renderVrrpPair({ before: check, lines: 'track_script {\nchk\n}' });
   const getFirstTask = (plan?: Plan) =>
-    /^- \[ \] .*$/m.exec(plan ? renderMigrationReport(plan).text : '')?.[0];
+    /^- \[ \] .*$/m.exec(plan ? renderReportAndRunbook(plan).report.text : '')?.[0];
   expect(getFirstTask(translateNodes(pair).plan)).toMatch(
     /^- \[ \] \*\*Existing problem: vrrp_script chk never moves VI_1 away from lb1\.\*\* .* The migration does not change this\. Fix: .*lb1\.conf/,
   );
@@ -78,7 +78,9 @@ it.each([
   const [masters, check, ...more] = plan?.faults ?? [];
   expect(masters?.detail).toMatch(/(?:The migration fixes this:|After the migration,) .*one node/);
   expect([check?.summary, check?.from.length, more]).toEqual([expect.stringContaining('never runs'), 2, []]);
-  expect(plan && renderMigrationReport(plan).text).toContain('The new cluster is active/passive: lb1');
+  expect(plan && renderReportAndRunbook(plan).report.text).toContain(
+    'The new cluster is active/passive: lb1',
+  );
 });
 
 it.each([

@@ -10,6 +10,7 @@ import {
   type PlanBody,
   type PlanNode,
   type Primitive,
+  type Property,
   planFormat,
   type Resource,
 } from '../../plan/plan.ts';
@@ -25,13 +26,15 @@ import {
   renderPerNodeParametersXml,
 } from '../targets/cib.ts';
 import { buildColocationAndOrderArguments } from './colocations-and-orders.ts';
-import { needsPcsForceOption } from './forced-property.ts';
 import { buildQuorumDeviceCommands } from './quorum-device.ts';
 import { describeLocationScore, serviceScoreFormula } from './score-formulas.ts';
 import { buildWatchdogCommands } from './watchdog.ts';
 import {
   type CommandWord,
   createNodeNameFormatter,
+  formatNameValueArguments,
+  formatOptionalClause,
+  hasNameValuePairs,
   type NodeNameFormatter,
   replaceVariablesWithDefaults,
   type ScriptCommand,
@@ -179,6 +182,11 @@ function groupConstraintsByResource(plan: PlanBody): ReadonlyMap<string, Constra
   });
 }
 
+/** True if pcs accepts the property only with --force, which is the case for a duration in milliseconds. */
+export function needsPcsForceOption({ value }: Property): boolean {
+  return /^\d+ms$/.test(value);
+}
+
 /**
  * Returns the commands that set the cluster properties. Properties share a command if possible, because each pcs call
  * takes half a second.
@@ -213,19 +221,11 @@ function buildCommandsToCreateGroupOrClone(resource: Resource): ScriptCommand[] 
     return [
       buildPcsCommand(['resource', 'clone', resource.of, ...formatOptionalClause('meta', meta)], origin),
     ];
-  return [
-    buildPcsCommand(['resource', 'group', 'add', id, ...resource.members], origin),
-    ...(hasNameValuePairs(meta)
-      ? [
-          {
-            ...buildPcsCommand(['resource', 'meta', id, ...formatNameValueArguments(meta)], origin),
-            ...(Number(meta['resource-stickiness']) > 0 && {
-              heading: 'the stickiness counts once for each member, and must exceed 255 plus all weights',
-            }),
-          },
-        ]
-      : []),
-  ];
+  const addMembers = buildPcsCommand(['resource', 'group', 'add', id, ...resource.members], origin);
+  if (!hasNameValuePairs(meta)) return [addMembers];
+  const setMeta = buildPcsCommand(['resource', 'meta', id, ...formatNameValueArguments(meta)], origin);
+  const heading = 'the stickiness counts once for each member, and must exceed 255 plus all weights';
+  return [addMembers, Number(meta['resource-stickiness']) > 0 ? { ...setMeta, heading } : setMeta];
 }
 
 /** Completes a plan by adding its format version, its ID and its commands. */
@@ -245,22 +245,9 @@ export function finalizeMigrationPlan(
 }
 
 type Reason = Pick<Origin, 'why' | 'from'>;
-type Values = Readonly<Record<string, string>>;
 
 function buildPcsCommand(words: readonly CommandWord[], { why, from }: Reason): ScriptCommand {
   return { step: 'configure', words: ['pcs', ...words], why, from };
-}
-
-function hasNameValuePairs(values: Values): boolean {
-  return Object.keys(values).length > 0;
-}
-
-function formatNameValueArguments(values: Values): string[] {
-  return Object.entries(values).map(([name, value]) => `${name}=${value}`);
-}
-
-function formatOptionalClause(keyword: string, values: Values): string[] {
-  return hasNameValuePairs(values) ? [keyword, ...formatNameValueArguments(values)] : [];
 }
 
 /**
@@ -375,17 +362,10 @@ function buildLocationConstraintCommands(
     const formula = describeLocationScore(constraint);
     const needsHeading = formula || ['failed-vip', 'incomplete-group', primaryMoveRule].includes(origin.rule);
     const heading = needsHeading && { heading: formula ? `${origin.why}; ${formula}` : origin.why };
-    if (constraint.kind !== 'prefers')
-      return [
-        {
-          ...buildLocationCommand(
-            resource,
-            buildLocationRuleArguments(constraint, formatNodeName, pcs),
-            origin,
-          ),
-          ...heading,
-        },
-      ];
+    if (constraint.kind !== 'prefers') {
+      const words = buildLocationRuleArguments(constraint, formatNodeName, pcs);
+      return [{ ...buildLocationCommand(resource, words, origin), ...heading }];
+    }
     const resourcePreferences = preferences.get(resource) ?? [];
     if (resourcePreferences[0] !== constraint) return [];
     const scores = resourcePreferences.map(({ node, score }) => formatNodeName(node, `=${score}`));

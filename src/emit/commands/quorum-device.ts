@@ -1,7 +1,5 @@
 import type { PlanBody, QuorumDevice } from '../../plan/plan.ts';
-import type { ScriptCommand } from './words.ts';
-
-type Options = Readonly<Record<string, string>>;
+import { formatNameValueArguments, formatOptionalClause, type ScriptCommand, type Values } from './words.ts';
 
 /**
  * Returns the settings of the sections `device`, `net` and `heuristics` in corosync.conf. `heuristics` is empty if the
@@ -10,7 +8,7 @@ type Options = Readonly<Record<string, string>>;
 export function listQuorumDeviceOptions(
   { host, algorithm, timeoutMs, syncTimeoutMs, tieBreaker, heuristics }: QuorumDevice,
   nodes: PlanBody['nodes'],
-): Readonly<Record<'generic' | 'model' | 'heuristics', Options>> {
+): Readonly<Record<'generic' | 'model' | 'heuristics', Values>> {
   const commands = Object.entries(heuristics).map(([name, command]) => [`exec_${name}`, command]);
   return {
     generic: { timeout: `${timeoutMs}`, sync_timeout: `${syncTimeoutMs}` },
@@ -32,10 +30,6 @@ function formatTieBreaker(node: string, nodes: PlanBody['nodes']): string {
 export function buildQuorumDeviceCommands({ cluster: { quorumDevice }, nodes }: PlanBody): ScriptCommand[] {
   if (!quorumDevice) return [];
   const { generic, model, heuristics } = listQuorumDeviceOptions(quorumDevice, nodes);
-  const format = (start: readonly string[], options: Options) =>
-    Object.keys(options).length === 0
-      ? []
-      : [...start, ...Object.entries(options).map(([name, value]) => `${name}=${value}`)];
   const { why, from } = quorumDevice.origin;
   return [
     {
@@ -49,9 +43,9 @@ export function buildQuorumDeviceCommands({ cluster: { quorumDevice }, nodes }: 
       step: 'cluster',
       subject: 'quorum-device',
       words: [
-        ...format(['pcs', 'quorum', 'device', 'add'], generic),
-        ...format(['model', 'net'], model),
-        ...format(['heuristics'], heuristics),
+        ...['pcs', 'quorum', 'device', 'add', ...formatNameValueArguments(generic)],
+        ...['model', 'net', ...formatNameValueArguments(model)],
+        ...formatOptionalClause('heuristics', heuristics),
       ],
       why,
       from,

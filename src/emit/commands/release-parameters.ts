@@ -6,7 +6,7 @@ import type { Plan, Primitive } from '../../plan/plan.ts';
 import type { PcsDialect } from '../../plan/translate-options.ts';
 import { unwrapAgent } from '../../plan/wrapped-agents.ts';
 import { buildOrderedPcsCommands } from './commands.ts';
-import type { ScriptCommand } from './words.ts';
+import { formatNameValueArguments, type ScriptCommand } from './words.ts';
 
 /**
  * The parameters that every VIP of IPaddr2 gets, whichever release is installed, so that a later upgrade changes
@@ -17,7 +17,7 @@ import type { ScriptCommand } from './words.ts';
  */
 export const parametersForNewerIpAddr2 = { check_link_status: 'false', proto: '255' } as const;
 
-const parameterWords = Object.entries(parametersForNewerIpAddr2).map(([name, value]) => `${name}=${value}`);
+const parameterWords = formatNameValueArguments(parametersForNewerIpAddr2);
 const parameterText = parameterWords.join(' and ');
 const purpose =
   'Without them, newer releases of IPaddr2 stop a VIP whose link is down although nothing tracks that link, or fail if two routes cover the VIP.';

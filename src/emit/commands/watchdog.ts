@@ -1,11 +1,10 @@
 import type { PlanBody } from '../../plan/plan.ts';
 import { listSbdOptions } from '../../plan/watchdog.ts';
-import type { ScriptCommand } from './words.ts';
+import { formatNameValueArguments, type ScriptCommand } from './words.ts';
 
 /** Returns the command that configures and enables sbd on all nodes, or none if the plan has no watchdog. */
 export function buildWatchdogCommands({ cluster: { watchdog, origins } }: PlanBody): ScriptCommand[] {
   if (!watchdog) return [];
-  const options = Object.entries(listSbdOptions(watchdog)).map(([name, value]) => `${name}=${value}`);
   const why =
     'sbd starts with the next start of the cluster; pcs must not validate the watchdog, ' +
     'because that opens it and can reset the node; --force is needed because pcs does not know ' +
@@ -16,7 +15,7 @@ export function buildWatchdogCommands({ cluster: { watchdog, origins } }: PlanBo
       subject: 'watchdog',
       words: [
         ...['pcs', 'stonith', 'sbd', 'enable', `watchdog=${watchdog.device}`],
-        ...options,
+        ...formatNameValueArguments(listSbdOptions(watchdog)),
         '--no-watchdog-validation',
         '--force',
       ],

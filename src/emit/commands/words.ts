@@ -107,3 +107,17 @@ export function splitCommandIntoLines(words: readonly CommandWord[]): CommandWor
   }
   return lines;
 }
+
+export type Values = Readonly<Record<string, string>>;
+
+export function hasNameValuePairs(values: Values): boolean {
+  return Object.keys(values).length > 0;
+}
+
+export function formatNameValueArguments(values: Values): string[] {
+  return Object.entries(values).map(([name, value]) => `${name}=${value}`);
+}
+
+export function formatOptionalClause(keyword: string, values: Values): string[] {
+  return hasNameValuePairs(values) ? [keyword, ...formatNameValueArguments(values)] : [];
+}

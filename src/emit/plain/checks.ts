@@ -4,6 +4,7 @@ import type { Plan, Primitive } from '../../plan/plan.ts';
 import { escapeToSingleLine, quoteText } from '../../shell/quote-text.ts';
 import { createNodeNameFormatter } from '../commands/words.ts';
 import { listChecksThatAffectPlacement } from '../scripts/needs.ts';
+import { listAllowedNodes } from './handover.ts';
 
 /**
  * Lists the checks that decide where the VIPs run, with what the plain scripts need to run them and to judge their
@@ -47,11 +48,9 @@ export function listChecksForPlainScripts(plan: Plan) {
 }
 
 function listNodesThatRunCheck(plan: Plan, { id }: Primitive) {
-  const rules = getResourceLookupTables(plan).locations.get(`${id}-clone`) ?? [];
   const formatNodeName = createNodeNameFormatter(plan.nodes);
-  return plan.nodes
-    .filter(({ name }) => !rules.some(({ kind, node }) => kind === 'avoids' && node === name))
-    .map(({ name }) => formatNodeName(name));
+  const names = listAllowedNodes(plan, `${id}-clone`) ?? plan.nodes.map(({ name }) => name);
+  return names.map((name) => formatNodeName(name));
 }
 
 /** Returns a command that runs a track script once, as the user that Keepalived runs it as. */

@@ -2,7 +2,6 @@ import { buildDefaultClusterName } from '../../plan/cluster-name.ts';
 import { getResourceLookupTables } from '../../plan/contents.ts';
 import type { Place, Plan } from '../../plan/plan.ts';
 import type { PcsDialect } from '../../plan/translate-options.ts';
-import { escapeToSingleLine } from '../../shell/quote-text.ts';
 import { wrapText } from '../../text/wrap-text.ts';
 import {
   buildPcsCommandsForAnyAgentRelease,
@@ -11,11 +10,11 @@ import {
 import { replaceSecretsWithVariables } from '../commands/secret-variables.ts';
 import {
   type CommandWord,
+  formatReasonWithConfigLines,
   quoteWord,
   replaceVariablesWithDefaults,
   type ScriptCommand,
 } from '../commands/words.ts';
-import { formatFileNamesAndLineNumbers } from '../report/outcomes.ts';
 import { copyScriptPart } from './copied-functions.ts';
 
 const lineWidth = 120;
@@ -86,7 +85,7 @@ function formatCommandComment({ words, why }: ScriptCommand, from: readonly Plac
   // different text.
   const isGroupSettings = replaceVariablesWithDefaults(words).join(' ').startsWith('pcs resource meta ');
   const reason = isGroupSettings ? 'these settings control failback, and how failures move the group' : why;
-  return escapeToSingleLine(from.length > 0 ? `${reason} (${formatFileNamesAndLineNumbers(from)})` : reason);
+  return formatReasonWithConfigLines({ why: reason, from });
 }
 
 /**

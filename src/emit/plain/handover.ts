@@ -35,19 +35,21 @@ export function listResourcesToStartAtCutover(plan: Plan): string[] {
     .map(({ id }) => id);
 }
 
+/** Lists the nodes that may run a resource. Returns undefined if no node is banned. */
+export function listAllowedNodes(plan: Plan, id: string): string[] | undefined {
+  const bans = plan.constraints.filter(({ kind, resource }) => kind === 'avoids' && resource === id);
+  if (bans.length === 0) return undefined;
+  return plan.nodes.map(({ name }) => name).filter((name) => bans.every(({ node }) => node !== name));
+}
+
 /** Lists the systemd units that Pacemaker takes over, each with the commands that check, disable and enable it. */
 export function listManagedSystemdUnits(plan: Plan) {
-  const { outermost, locations } = getResourceLookupTables(plan);
+  const { outermost } = getResourceLookupTables(plan);
   const formatNodeName = createNodeNameFormatter(plan.nodes);
   return outermost.flatMap(({ id }) => {
-    const bannedNodes = (locations.get(id) ?? []).flatMap((rule) =>
-      rule.kind === 'avoids' ? [rule.node] : [],
-    );
-    const allowedNodes = plan.nodes.filter(({ name }) => !bannedNodes.includes(name));
-    const places =
-      bannedNodes.length === 0
-        ? [{ node: null }] // The unit may run on all nodes, so the script needs no node name.
-        : allowedNodes.map(({ name }) => ({ node: formatNodeName(name) }));
+    const allowedNodes = listAllowedNodes(plan, id);
+    // If the unit may run on all nodes, the script needs no node name.
+    const places = allowedNodes?.map((name) => ({ node: formatNodeName(name) })) ?? [{ node: null }];
     return listPrimitivesInGroupOrClone(plan, id)
       .filter(({ agent }) => agent.startsWith('systemd:'))
       .map((primitive) => ({

@@ -6,9 +6,10 @@ import { unwrapAgent } from '../../plan/wrapped-agents.ts';
 import { escapeToSingleLine } from '../../shell/quote-text.ts';
 import { countCorosyncLinks } from '../commands/commands.ts';
 import { listIpAddr2Vips, parametersForNewerIpAddr2 } from '../commands/release-parameters.ts';
-import { type CommandWord, createNodeNameFormatter } from '../commands/words.ts';
+import { type CommandWord, createNodeNameFormatter, formatNameValueArguments } from '../commands/words.ts';
 import { wrapShellArguments } from './commands.ts';
 import { copyShellFunctions } from './copied-functions.ts';
+import { listAllowedNodes } from './handover.ts';
 
 /** The call of a function that prints its findings. Without `node`, it runs on every node. */
 interface NodeCheck {
@@ -87,7 +88,7 @@ export function listAgentChecks(plan: Plan): NodeCheck[] {
 
 function listChecksOfVip({ attributes, attributesOnNodes }: Primitive): NodeCheck[] {
   const { ip = '', cidr_netmask = '' } = attributes;
-  const parameters = Object.entries(parametersForNewerIpAddr2).map(([name, value]) => `${name}=${value}`);
+  const parameters = formatNameValueArguments(parametersForNewerIpAddr2);
   return (attributesOnNodes ?? [{ node: undefined, attributes }]).map(
     ({ node, attributes: { nic = '' } }) => ({
       ...(node !== undefined && { node }),
@@ -109,7 +110,7 @@ function buildCheckOfRoute({
 
 /** The plain scripts migrate no NFS server, so they need no check of exported directories. */
 export function listServiceChecks(plan: Plan, isManaged: 'yes' | 'no' = 'no'): NodeCheck[] {
-  const { services, locations, outermost } = getResourceLookupTables(plan);
+  const { services, outermost } = getResourceLookupTables(plan);
   return services.flatMap((service) => {
     const agent = unwrapAgent(service.agent);
     const call = selectCheckOfService({ ...service, agent }, isManaged, plan);
@@ -121,10 +122,8 @@ export function listServiceChecks(plan: Plan, isManaged: 'yes' | 'no' = 'no'): N
     const parent = outermost.find(({ id }) =>
       listPrimitivesInGroupOrClone(plan, id).some((member) => member === service),
     );
-    const banned = (locations.get(parent?.id ?? '') ?? []).filter(({ kind }) => kind === 'avoids');
-    if (banned.length === 0) return [{ call, failure }];
-    const allowed = plan.nodes.filter(({ name }) => banned.every(({ node }) => node !== name));
-    return allowed.map(({ name }) => ({ call, failure, node: name }));
+    const allowed = listAllowedNodes(plan, parent?.id ?? '');
+    return allowed?.map((node) => ({ call, failure, node })) ?? [{ call, failure }];
   });
 }
 

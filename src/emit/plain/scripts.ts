@@ -5,9 +5,10 @@ import { escapeToSingleLine } from '../../shell/quote-text.ts';
 import { formatVersionWithChecksum, thisBuild } from '../build-identity.ts';
 import { assignShellVariablesToSecrets } from '../commands/secret-variables.ts';
 import { createNodeNameFormatter, triggersShellCheckWarning } from '../commands/words.ts';
-import type { Artefact, ArtefactName } from '../output-files.ts';
+import type { Artefact, ScriptName } from '../output-files.ts';
 import { renderTemplate } from '../render.ts';
 import { listAgentRequirements } from '../scripts/needs.ts';
+import { formatFileForScript } from '../scripts/page.ts';
 import { listChecksForPlainScripts } from './checks.ts';
 import { formatPcsCommandsWithComments, wrapShellArguments } from './commands.ts';
 import { copyScriptPart, copyShellFunctions } from './copied-functions.ts';
@@ -26,8 +27,6 @@ import {
 } from './handover.ts';
 import { collectPreflightChecks, collectServiceChecks } from './node-checks.ts';
 import { collectValuesForTakeover } from './takeover.ts';
-
-type ScriptName = Extract<ArtefactName, `${string}.sh`>;
 
 /**
  * Returns the directory on the nodes in which the `--plain` scripts keep their state files.
@@ -113,17 +112,12 @@ function buildDataForScriptTemplates(plan: Plan, pcs: PcsDialect) {
     routeMarks: listCommandsToGiveRoutesToKeepalived(plan),
     cleanups: listCleanupCommands(plan),
     leftRunning: describeServicesUnmanagedAfterRollback(plan),
-    files: plan.files.map(({ node, why, ...file }) => ({
-      ...file,
-      why: escapeToSingleLine(why),
-      /** The only node that gets the file, or null if every node gets it. */
-      node: node === undefined ? null : formatNodeName(node),
-    })),
+    files: plan.files.map((file) => formatFileForScript(plan, file)),
   };
 }
 
 /** Returns how many seconds rollback.sh gives Keepalived to start, run its first checks and elect a MASTER. */
-export function estimateElectionSeconds({ instances }: Plan): number {
+function estimateElectionSeconds({ instances }: Plan): number {
   const startS = 3;
   return startS + Math.ceil(Math.max(...instances.map(({ failoverMs }) => failoverMs)) / 1000);
 }
@@ -132,7 +126,7 @@ export function estimateElectionSeconds({ instances }: Plan): number {
  * Lists the command-line arguments of the generated migrate.sh and backup.sh. There is one argument for each node whose
  * host name kp2pcm had to guess, so that the user can give the real name.
  */
-export function listHostNameArguments({ nodes }: Plan) {
+function listHostNameArguments({ nodes }: Plan) {
   return nodes
     .flatMap(({ variable, ...node }) => (variable === undefined ? [] : [{ variable, ...node }]))
     .map(({ variable, name, file, addresses }, index) => {
@@ -180,5 +174,24 @@ function describeSearchForKeepalived(plan: Plan) {
     code: copyScriptPart('find-keepalived'),
     files: formatShellCommand(...paths),
     checks: formatShellCommand(...checks),
+  };
+}
+
+/**
+ * Returns the values for the sections of the report and the runbook that describe the scripts of the `--plain` option.
+ * Returns null if that option was not used.
+ */
+export function buildReportDataForPlainMode(plan: Plan) {
+  if (!plan.plain) return null;
+  const nameArguments = listHostNameArguments(plan);
+  const linkLocal = getResourceLookupTables(plan).addresses.filter(({ byInterface }) => byInterface);
+  return {
+    state: getStateDirectoryPath(plan),
+    nameArguments,
+    migrateCommand: ['bash migrate.sh', ...nameArguments.map(({ name }) => name)].join(' '),
+    electionS: estimateElectionSeconds(plan),
+    rollbackS: 2 * estimateElectionSeconds(plan),
+    linkLocal: linkLocal.map(({ address }) => address).join(', '),
+    hasNotifyScripts: hasNotifyScripts(plan),
   };
 }

@@ -61,14 +61,12 @@ export function buildHealthCheckTableRows({
       effects.push(
         `by design, it succeeds on ${role.succeedsOn === 'one-node' ? 'only one node' : 'only some nodes'}`,
       );
-    return [
-      {
-        id,
-        what: describeCheck(attributes),
-        timing: describeCheckTiming(resource),
-        effects: [...new Set(effects)],
-      },
-    ];
+    return {
+      id,
+      what: describeCheck(attributes),
+      timing: describeCheckTiming(resource),
+      effects: [...new Set(effects)],
+    };
   });
 }
 

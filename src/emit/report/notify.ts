@@ -105,14 +105,9 @@ function describeNotifyCommand(event: string, node: string, { attributes }: Prim
   const command = getNotifyAgentSettingForNode(attributes[parameter], node);
   if (command.length === 0) return '';
   const [user] = getNotifyAgentSettingForNode(attributes[`${parameter}_user`] ?? attributes['user'], node);
-  const appendedArguments =
-    event === 'any'
-      ? [
-          attributes['type'] ?? 'INSTANCE',
-          ...getNotifyAgentSettingForNode(attributes['name'], node),
-          'STATE PRIORITY',
-        ]
-      : [];
+  const name = getNotifyAgentSettingForNode(attributes['name'], node);
+  const type = attributes['type'] ?? 'INSTANCE';
+  const appendedArguments = event === 'any' ? [type, ...name, 'STATE PRIORITY'] : [];
   return [...command, ...appendedArguments, ...(user === undefined ? [] : [`(as ${user})`])].join(' ');
 }
 

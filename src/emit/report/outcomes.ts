@@ -12,17 +12,14 @@ import {
 } from '../../plan/plan.ts';
 import { formatCount } from '../../text/phrases.ts';
 
-/** Counts the directives per translation outcome, such as exact or manual. Outcomes that do not occur are omitted. */
-function countDirectivesByOutcome({ fates }: Pick<Plan, 'fates'>): ReadonlyMap<FateKind, number> {
-  const counts = fateKinds.map((kind) => [kind, fates.filter(({ fate }) => fate === kind).length] as const);
-  return new Map(counts.filter(([, count]) => count > 0));
-}
-
 /** Summarises the outcomes in one line, such as `41 directives: 30 exact, 2 approximate, 9 not-needed`. */
-export function formatDirectiveCounts(plan: Pick<Plan, 'fates'>): string {
-  const total = plan.fates.length;
-  const parts = [...countDirectivesByOutcome(plan)].map(([kind, count]) => `${count} ${kind}`);
-  return `${formatCount(total, 'directive')}${parts.length > 0 ? `: ${parts.join(', ')}` : ''}`;
+export function formatDirectiveCounts({ fates }: Pick<Plan, 'fates'>): string {
+  // Outcomes that do not occur are omitted.
+  const parts = fateKinds.flatMap((kind) => {
+    const count = fates.filter(({ fate }) => fate === kind).length;
+    return count > 0 ? `${count} ${kind}` : [];
+  });
+  return `${formatCount(fates.length, 'directive')}${parts.length > 0 ? `: ${parts.join(', ')}` : ''}`;
 }
 
 /** The maximum number of directives or source lines that one list in MIGRATION.md shows. plan.json has all of them. */

@@ -12,9 +12,9 @@ import { escapeToSingleLine, formatTerminalSafeJson } from '../../shell/quote-te
 import { joinWithAnd } from '../../text/phrases.ts';
 import { createCommandMasker } from '../masked-commands.ts';
 import { type Artefact, type ArtefactName, runbookMark, runbookName } from '../output-files.ts';
-import { buildReportDataForPlainMode } from '../plain/report.ts';
+import { buildReportDataForPlainMode } from '../plain/scripts.ts';
 import { renderTemplate } from '../render.ts';
-import { listAgentRequirements } from '../scripts/needs.ts';
+import { listPackagesOfAgents } from '../scripts/needs.ts';
 import { isAgentFile } from '../scripts/page.ts';
 import { buildHealthCheckTableRows } from './checks.ts';
 import { buildClusterDrawingLegend, drawClusterDiagram } from './cluster-drawing.ts';
@@ -80,18 +80,14 @@ function describeSecretSources({ secrets }: Plan): string {
  * mentions the names that differ on Ubuntu and RHEL. templates/scripts/migrate/packages.sh installs these packages.
  */
 function describeRequiredPackages(plan: Plan): string {
-  const requirements = listAgentRequirements(
-    getResourceLookupTables(plan).primitives.map(({ agent }) => agent),
-  );
-  const listExtraPackages = (system: string) =>
-    requirements.find(([call]) => call === system)?.slice(1) ?? [];
+  const agents = getResourceLookupTables(plan).primitives.map(({ agent }) => agent);
   const debian = [
     ...['pacemaker', 'corosync', 'pcs', 'resource-agents'],
     ...(plan.cluster.quorumDevice ? ['corosync-qdevice'] : []),
-    ...listExtraPackages('needs_debian_packages'),
+    ...listPackagesOfAgents(agents, 'debian'),
     ...(plan.cluster.watchdog ? ['sbd'] : []),
   ];
-  const others = listExtraPackages('needs_fedora_packages').filter((name) => !debian.includes(name));
+  const others = listPackagesOfAgents(agents, 'fedora').filter((name) => !debian.includes(name));
   const onRhel = others.length > 0 ? `; RHEL uses ${others.join(', ')}` : '';
   return `${debian.join(', ')} (these are Debian's names; Ubuntu 24.04 uses resource-agents-base and resource-agents-extra${onRhel}; only Debian was tested)`;
 }
@@ -148,11 +144,6 @@ export function renderReportAndRunbook(plan: Plan): Readonly<Record<'report' | '
     report: finish('MIGRATION.md', report),
     runbook: finish(runbookName, `${runbookMark}\n\n${runbook}\n${pages}`),
   };
-}
-
-/** Renders MIGRATION.md, the report that an administrator reviews before running the scripts. */
-export function renderMigrationReport(plan: Plan): Artefact {
-  return renderReportAndRunbook(plan).report;
 }
 
 /** Renders plan.json, the machine-readable form of the whole plan. */

@@ -1,5 +1,5 @@
 import { getScriptPart, type PartName } from '../../../templates/scripts/index.ts';
-import type { ScriptName } from './parts.ts';
+import type { ScriptName } from '../output-files.ts';
 
 /** A generated shell script, such as rollback.sh. It has a header with values from the plan, then fixed code. */
 export interface Script {

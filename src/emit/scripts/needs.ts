@@ -6,9 +6,8 @@ import type { Plan } from '../../plan/plan.ts';
 import { isPartOfServiceReadiness } from '../../plan/ready-service.ts';
 import { isPartOfLinkWait } from '../../plan/returning-link.ts';
 import { unwrapAgent } from '../../plan/wrapped-agents.ts';
-import { type CommandWord, createNodeNameFormatter } from '../commands/words.ts';
+import { type CommandWord, createNodeNameFormatter, type NodeNameFormatter } from '../commands/words.ts';
 import { listDrillWarnings } from '../report/scripts.ts';
-import { listReplicationDeclarations } from './replication-needs.ts';
 
 /**
  * The programs that a resource agent needs, and the extra packages that provide them on Debian and on Fedora or RHEL.
@@ -97,15 +96,8 @@ export function listChecksThatAffectPlacement(plan: Plan): string[][] {
     if (!agent || !('attribute' in rule) || agent.agent === 'ocf:kp2pcm:preempt-delay') return [];
     if (isPartOfLinkWait(rule) || isPartOfServiceReadiness(rule)) return [];
     const isNeeded = rule.kind === 'rule' ? rule.score === '-INFINITY' : agent.attributes['weight'] === '0';
-    return [
-      {
-        name: rule.attribute,
-        agent: agent.id,
-        bad: getValueThatMeansCheckFailed(rule),
-        by: rule.resource,
-        isNeeded,
-      },
-    ];
+    const bad = getValueThatMeansCheckFailed(rule);
+    return [{ name: rule.attribute, agent: agent.id, bad, by: rule.resource, isNeeded }];
   });
   const services = plan.colocations
     .filter((one) => !isPartOfServiceReadiness(one))
@@ -123,9 +115,37 @@ export function listChecksThatAffectPlacement(plan: Plan): string[][] {
   });
 }
 
+function listExpectedVersionDeclarations({ release }: Plan): string[][] {
+  if (!release) return [];
+  const { from, before } = findReleasesWithSameParsing(release);
+  return [['set_expected_keepalived_version', release, 'from', from, ...(before ? ['before', before] : [])]];
+}
+
 /** Returns one `declare_role_check` shell command for each check that fails on some nodes by design. */
 function listRoleCheckDeclarations({ roleChecks = [] }: Plan): string[][] {
   return roleChecks.map(({ attribute, succeedsOn }) => ['declare_role_check', attribute, succeedsOn]);
+}
+
+/**
+ * Returns the shell commands that describe the clones that groups follow. The rollback also needs Keepalived's
+ * priorities, which the scores of such a group do not show. templates/scripts/replication/replication.sh defines the functions.
+ */
+function listReplicationDeclarations(
+  { followed = [], instances }: Plan,
+  formatNodeName: NodeNameFormatter,
+): CommandWord[][] {
+  const nodesByGroup = new Map(instances.map(({ group, nodes }) => [group, nodes]));
+  return followed.flatMap(({ group, resource, roleScripts = [] }) => [
+    ['declare_followed_resource', group, resource],
+    ...(nodesByGroup.get(group) ?? []).map(({ node, priority, nopreempt }) => [
+      'declare_keepalived_priority',
+      group,
+      formatNodeName(node),
+      `${priority ?? 'unknown'}`,
+      nopreempt ? 'nopreempt' : 'preempt',
+    ]),
+    ...roleScripts.map((script) => ['declare_role_script', resource, script]),
+  ]);
 }
 
 /**
@@ -148,34 +168,21 @@ function listFailbackDelays(plan: Plan): string[][] {
  * These shell functions are defined in templates/scripts/plan/plan.sh.
  */
 export function listRequirementsAsShellCommands(plan: Plan): CommandWord[][] {
-  const { release, scripts = [], secrets, balancers = [], nodes } = plan;
+  const { scripts = [], secrets, balancers = [], nodes } = plan;
   const { addresses, primitives } = getResourceLookupTables(plan);
   const formatNodeName = createNodeNameFormatter(nodes);
-  const equivalentReleases = release && findReleasesWithSameParsing(release);
   const scriptsByRequirement = groupByKey(scripts, ({ user = '', group = '', access, path }) =>
     JSON.stringify([user, group, access, path]),
   );
   const files = [...scriptsByRequirement.values()].flat();
-  const listUnitsOfRule = (rule: string) =>
-    primitives.flatMap(({ agent, origin }) =>
+  const recordUnitsOfRule = (command: string, rule: string): string[][] => {
+    const units = primitives.flatMap(({ agent, origin }) =>
       origin.rule === rule && agent.startsWith('systemd:') ? [agent.slice('systemd:'.length)] : [],
     );
-  const [unitsReplacingChecks, unitsReplacingNotifyScripts] = [
-    listUnitsOfRule('managed-service'),
-    listUnitsOfRule('notified-service'),
-  ];
+    return units.length > 0 ? [[command, ...units]] : [];
+  };
   return [
-    ...(release && equivalentReleases
-      ? [
-          [
-            'set_expected_keepalived_version',
-            release,
-            'from',
-            equivalentReleases.from,
-            ...(equivalentReleases.before ? ['before', equivalentReleases.before] : []),
-          ],
-        ]
-      : []),
+    ...listExpectedVersionDeclarations(plan),
     ...files.map(({ node, user = '', group = '', access, path }) => [
       ...['needs_file', 'on', formatNodeName(node), 'to', access, path],
       ...(user === '' && group === '' ? [] : ['as', user]),
@@ -187,12 +194,8 @@ export function listRequirementsAsShellCommands(plan: Plan): CommandWord[][] {
     ...listReplicationDeclarations(plan, formatNodeName),
     ...listFailbackDelays(plan),
     ...listDrillWarnings(plan).map((text) => ['warn_before_drill', text]),
-    ...(unitsReplacingChecks.length > 0
-      ? [['record_units_that_replace_track_scripts', ...unitsReplacingChecks]]
-      : []),
-    ...(unitsReplacingNotifyScripts.length > 0
-      ? [['record_units_that_replace_notify_scripts', ...unitsReplacingNotifyScripts]]
-      : []),
+    ...recordUnitsOfRule('record_units_that_replace_track_scripts', 'managed-service'),
+    ...recordUnitsOfRule('record_units_that_replace_notify_scripts', 'notified-service'),
     ...addresses.flatMap(({ resource, leaves }) =>
       leaves ? [['mark_vip_for_move_to_base_interface', resource, leaves]] : [],
     ),

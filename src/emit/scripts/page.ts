@@ -64,14 +64,16 @@ export function collectValuesForScriptHeader(plan: Plan, pcs: PcsDialect) {
      * The files that migrate.sh installs on the nodes. Resource agents are left out, because they have their own
      * section.
      */
-    files: files
-      .filter((file) => !isAgentFile(file))
-      .map(({ node, ...file }) => ({
-        ...file,
-        /** The only node on which the file is installed, or null if it is installed on all nodes. */
-        node: node === undefined ? null : toNodeArgument(node),
-        why: escapeToSingleLine(file.why),
-      })),
+    files: files.filter((file) => !isAgentFile(file)).map((file) => formatFileForScript(plan, file)),
+  };
+}
+
+export function formatFileForScript({ nodes }: Plan, { node, ...file }: PlanFile) {
+  return {
+    ...file,
+    /** The only node on which the file is installed, or null if it is installed on all nodes. */
+    node: node === undefined ? null : createNodeNameFormatter(nodes)(node),
+    why: escapeToSingleLine(file.why),
   };
 }
 
@@ -106,14 +108,12 @@ export function listShellVariablesForNodeNames({ nodes }: Plan) {
     const nodeDescription =
       file === undefined ? 'a node that the given files only mention' : `the node of ${file}`;
     const addressSuffix = addresses.length > 0 ? `, ${addresses.join(', ')}` : '';
-    return [
-      {
-        name: variable,
-        value: name,
-        padding: ' '.repeat(longest - lengthOf(name, variable)),
-        comment: escapeToSingleLine(`assumed: the output of uname -n on ${nodeDescription}${addressSuffix}`),
-      },
-    ];
+    return {
+      name: variable,
+      value: name,
+      padding: ' '.repeat(longest - lengthOf(name, variable)),
+      comment: escapeToSingleLine(`assumed: the output of uname -n on ${nodeDescription}${addressSuffix}`),
+    };
   });
 }
 

@@ -1,14 +1,12 @@
 import type { PartName } from '../../../templates/scripts/index.ts';
 import { toCurrentAgentName } from '../../earlier-releases/agent-names.ts';
 import { getResourceLookupTables } from '../../plan/contents.ts';
-import type { Plan } from '../../plan/plan.ts';
+import type { Plan, PlanAddress } from '../../plan/plan.ts';
 import { hasOrdersAroundClonedService } from '../../plan/ready-service.ts';
 import { findAgentOfFollowedClone, type ReplicationAgent } from '../../plan/replication.ts';
 import { isRetryWrapper, unwrapAgent } from '../../plan/wrapped-agents.ts';
+import { type ScriptName, scriptNames } from '../output-files.ts';
 import { isAgentFile } from './page.ts';
-
-export const scriptNames = ['migrate.sh', 'backup.sh', 'rollback.sh', 'check.sh'] as const;
-export type ScriptName = (typeof scriptNames)[number];
 
 /** A file of shell code from templates/scripts that kp2pcm copies into generated scripts such as migrate.sh. */
 interface ShellLibraryFile {
@@ -57,6 +55,9 @@ const usesKp2pcmVipAgent = (plan: Plan) =>
     /^ocf:kp2pcm:(?:vip|address|addresses)$/.test(toCurrentAgentName(agent)),
   );
 
+const hasVipsOfFamily = (family: PlanAddress['family']) => (plan: Plan) =>
+  getResourceLookupTables(plan).addresses.some((vip) => vip.family === family);
+
 const hasQuorumDevice = ({ cluster }: Plan) => cluster.quorumDevice !== undefined;
 const hasAssumedSettings = ({ assumedSettings = [] }: Plan) => assumedSettings.length > 0;
 const hasWatchdog = ({ cluster }: Plan) => cluster.watchdog !== undefined;
@@ -103,11 +104,7 @@ const parts: readonly ShellLibraryFile[] = [
     when: (plan) => (plan.roleChecks ?? []).length > 0 || hasUserScripts(plan) || followsPrimary(plan),
   },
   { name: 'failover', in: scriptsThatRunChecks },
-  {
-    name: 'ipv4-vips',
-    in: scriptsThatRunChecks,
-    when: (plan) => getResourceLookupTables(plan).addresses.some(({ family }) => family === 'ipv4'),
-  },
+  { name: 'ipv4-vips', in: scriptsThatRunChecks, when: hasVipsOfFamily('ipv4') },
   { name: 'assumed-names', in: allScripts, when: ({ nodes }) => nodes.some(({ variable }) => variable) },
   { name: 'split-brain', in: scriptsThatChangeCluster },
   { name: 'keepalived-settings', in: scriptsThatChangeCluster },
@@ -117,11 +114,7 @@ const parts: readonly ShellLibraryFile[] = [
   { name: 'drop-rules', in: ['migrate.sh'] },
   { name: 'compare-drop-rules', in: ['migrate.sh'] },
   { name: 'rollback-drop-rules', in: ['rollback.sh'] },
-  {
-    name: 'neighbour-proxy',
-    in: ['rollback.sh'],
-    when: (plan) => getResourceLookupTables(plan).addresses.some(({ family }) => family === 'ipv6'),
-  },
+  { name: 'neighbour-proxy', in: ['rollback.sh'], when: hasVipsOfFamily('ipv6') },
   { name: 'corosync-restart', in: scriptsThatChangeCluster },
   { name: 'create-backup', in: ['migrate.sh', 'backup.sh'] },
   { name: 'remove-plan', in: scriptsThatChangeCluster },

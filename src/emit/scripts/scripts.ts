@@ -6,7 +6,7 @@ import type { PcsDialect } from '../../plan/translate-options.ts';
 import { formatTerminalSafeJson } from '../../shell/quote-text.ts';
 import { wrapText } from '../../text/wrap-text.ts';
 import { formatVersionWithChecksum, thisBuild } from '../build-identity.ts';
-import type { Artefact } from '../output-files.ts';
+import { type Artefact, type ScriptName, scriptNames } from '../output-files.ts';
 import { renderTemplate } from '../render.ts';
 import {
   formatScriptSection,
@@ -16,7 +16,7 @@ import {
   type Script,
 } from './carried-scripts.ts';
 import { collectValuesForScriptHeader, isAgentFile } from './page.ts';
-import { type ScriptName, scriptNames, selectLibraryFilesForScript } from './parts.ts';
+import { selectLibraryFilesForScript } from './parts.ts';
 
 /**
  * The name of the checksum file in the output directory. `sha256sum -c kp2pcm.sha256` shows which generated files were

@@ -3,11 +3,10 @@ import { computeKnetLinkTimers, listTotemOptions } from '../../plan/failover-tim
 import type { Constraint, Origin, Plan, Primitive, Property } from '../../plan/plan.ts';
 import { listColocationsAndOrders } from '../../plan/replication.ts';
 import { listSbdOptions } from '../../plan/watchdog.ts';
-import { countCorosyncLinks } from '../commands/commands.ts';
-import { needsPcsForceOption } from '../commands/forced-property.ts';
+import { countCorosyncLinks, needsPcsForceOption } from '../commands/commands.ts';
 import { listQuorumDeviceOptions } from '../commands/quorum-device.ts';
 import { explainOmittedParameters, removeParametersOfNewerAgents } from '../commands/release-parameters.ts';
-import { formatReasonWithConfigLines } from '../commands/words.ts';
+import { formatReasonWithConfigLines, type Values } from '../commands/words.ts';
 import { quoteForAnsible } from '../escaped-text.ts';
 import { listPackagesOfAgents } from '../scripts/needs.ts';
 import {
@@ -67,7 +66,6 @@ type AnsibleValue = string | boolean | ValueByShell | AnsibleListItem[] | Ansibl
 interface AnsibleMapping {
   readonly [name: string]: AnsibleValue;
 }
-type Values = Readonly<Record<string, string>>;
 
 /** Renders ha_cluster.yml, which describes the cluster as variables for the Ansible role ha_cluster. */
 export function renderAnsibleVariables(plan: Plan): string {

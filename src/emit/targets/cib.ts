@@ -13,10 +13,9 @@ import type {
 import { listColocationsAndOrders } from '../../plan/replication.ts';
 import { escapeToSingleLine } from '../../shell/quote-text.ts';
 import { quoteXml, toXmlComment } from '../../text/quote-xml.ts';
-import { formatReasonWithConfigLines } from '../commands/words.ts';
-import { renderHeaderComment } from './head.ts';
+import { formatReasonWithConfigLines, type Values } from '../commands/words.ts';
+import { explainHowToSetCorosyncTimers, renderHeaderComment } from './head.ts';
 import { escapeOptionsForXmlComment, explainWhatProtectionNeedsFirst } from './protection.ts';
-import { explainHowToSetCorosyncTimers } from './token.ts';
 
 /**
  * Returns the score option of a location constraint: either `score` with a fixed value, or `score-attribute` with an
@@ -84,25 +83,18 @@ const advertisedTimeouts: Readonly<Record<string, string>> = {
  * agent's metadata.
  */
 export function listOperationsWithDefaults({ agent, operations }: Primitive): Operation[] {
+  const planned = operations.map(({ name, options }) => ({ name, options: { interval: '0s', ...options } }));
   const timeout = agent.startsWith('ocf:kp2pcm:') ? '20s' : advertisedTimeouts[agent];
-  const defaultOperations = timeout !== undefined && [
+  if (timeout === undefined) return planned;
+  const canMigrate = agent === 'ocf:pacemaker:attribute' || ableToMigrate.test(toCurrentAgentName(agent));
+  const migrations = canMigrate ? ['migrate_to', 'migrate_from'] : [];
+  const defaults = [
     { name: 'monitor', options: { interval: '10s', timeout } },
     { name: 'start', options: { interval: '0s', timeout } },
     { name: 'stop', options: { interval: '0s', timeout: agent === 'ocf:heartbeat:Delay' ? timeout : '20s' } },
-    ...(agent === 'ocf:pacemaker:attribute' || ableToMigrate.test(toCurrentAgentName(agent))
-      ? ['migrate_to', 'migrate_from']
-      : []
-    ).map((name) => ({
-      name,
-      options: { interval: '0s', timeout: '20s' },
-    })),
+    ...migrations.map((name) => ({ name, options: { interval: '0s', timeout: '20s' } })),
   ];
-  return [
-    ...operations.map(({ name, options }) => ({ name, options: { interval: '0s', ...options } })),
-    ...(defaultOperations || []).filter(
-      ({ name }) => !operations.some((operation) => operation.name === name),
-    ),
-  ];
+  return [...planned, ...defaults.filter(({ name }) => !planned.some((own) => own.name === name))];
 }
 
 /**
@@ -169,14 +161,11 @@ export function renderConfigurationXml(plan: Plan): string[] {
   const resources = getResourceLookupTables(plan).outermost.flatMap((resource) =>
     renderResourceXml(resource, plan),
   );
-  const topology = fencingLevels.flatMap(({ id, node, level, devices, origin }) => [
-    renderOriginAsXmlComment(origin),
-    ...renderXmlElement('fencing-level', { id, target: node, index: `${level}`, devices: devices.join(',') }),
-  ]);
-  const alertLines = alerts.flatMap((alert) => [
-    renderOriginAsXmlComment(alert.origin),
-    ...renderAlertXml(alert),
-  ]);
+  const topology = fencingLevels.flatMap(({ id, node, level, devices, origin }) => {
+    const values = { id, target: node, index: `${level}`, devices: devices.join(',') };
+    return addOriginComment(origin, renderXmlElement('fencing-level', values));
+  });
+  const alertLines = alerts.flatMap((alert) => addOriginComment(alert.origin, renderAlertXml(alert)));
   return renderXmlElement('configuration', {}, [
     ...renderXmlElement('crm_config', {}, [
       ...properties.map(({ name, origin }) => toXmlComment(escapeToSingleLine(`${name}: ${origin.why}`))),
@@ -187,10 +176,7 @@ export function renderConfigurationXml(plan: Plan): string[] {
     ...renderXmlElement('nodes', {}, renderNodesXml(plan)),
     ...renderXmlElement('resources', {}, resources),
     ...renderXmlElement('constraints', {}, [
-      ...plan.constraints.flatMap((constraint) => [
-        renderOriginAsXmlComment(constraint.origin),
-        ...renderLocationXml(constraint),
-      ]),
+      ...plan.constraints.flatMap((one) => addOriginComment(one.origin, renderLocationXml(one))),
       ...renderColocationsAndOrdersXml(plan),
     ]),
     ...renderElementUnlessEmpty('fencing-topology', topology),
@@ -209,14 +195,11 @@ function renderNodesXml({ nodes }: Plan): string[] {
 }
 
 function renderResourceXml(resource: Resource, plan: Plan): string[] {
-  if (resource.kind === 'primitive')
-    return [renderOriginAsXmlComment(resource.origin), ...renderPrimitiveXml(resource)];
+  if (resource.kind === 'primitive') return addOriginComment(resource.origin, renderPrimitiveXml(resource));
   const { kind, id, meta, origin } = resource;
   const members = listPrimitivesInGroupOrClone(plan, id).flatMap((member) => renderResourceXml(member, plan));
-  return [
-    renderOriginAsXmlComment(origin),
-    ...renderXmlElement(kind, { id }, [...members, ...renderAttributeSetXml('meta_attributes', id, meta)]),
-  ];
+  const inside = [...members, ...renderAttributeSetXml('meta_attributes', id, meta)];
+  return addOriginComment(origin, renderXmlElement(kind, { id }, inside));
 }
 
 /** Returns the XML lines of a primitive. */
@@ -320,22 +303,17 @@ function renderRuleXml(constraint: AttributeRule): string[] {
 function renderColocationsAndOrdersXml(plan: Plan): string[] {
   const { colocations, orders } = listColocationsAndOrders(plan);
   return [
-    ...colocations.flatMap(({ id, resource, with: other, withRole, score, origin }) => [
-      renderOriginAsXmlComment(origin),
-      ...renderXmlElement('rsc_colocation', {
-        id,
-        rsc: resource,
-        'with-rsc': other,
-        ...(withRole && { 'with-rsc-role': withRole }),
-        score: `${score}`,
-      }),
-    ]),
+    ...colocations.flatMap(({ id, resource, with: other, withRole, score, origin }) => {
+      const role = withRole && { 'with-rsc-role': withRole };
+      const values = { id, rsc: resource, 'with-rsc': other, ...role, score: `${score}` };
+      return addOriginComment(origin, renderXmlElement('rsc_colocation', values));
+    }),
     ...orders.flatMap((order) => {
       const { id, first, second, action, secondAction = action, strength, symmetrical, origin } = order;
       // biome-ignore lint/suspicious/noThenProperty: an attribute of the element
       const before = { id, first, 'first-action': action, then: second, 'then-action': secondAction };
       const after = { kind: strength, ...(!symmetrical && { symmetrical: 'false' }) };
-      return [renderOriginAsXmlComment(origin), ...renderXmlElement('rsc_order', { ...before, ...after })];
+      return addOriginComment(origin, renderXmlElement('rsc_order', { ...before, ...after }));
     }),
   ];
 }
@@ -348,11 +326,9 @@ export function renderAlertXml({ id, path, options, recipients }: Alert): string
   ]);
 }
 
-type Values = Readonly<Record<string, string>>;
-
-/** Returns an XML comment that says why a CIB element exists and which lines of keepalived.conf it comes from. */
-function renderOriginAsXmlComment(origin: Origin): string {
-  return toXmlComment(formatReasonWithConfigLines(origin));
+/** Prepends an XML comment that says why a CIB element exists and which lines of keepalived.conf it comes from. */
+function addOriginComment(origin: Origin, lines: readonly string[]): string[] {
+  return [toXmlComment(formatReasonWithConfigLines(origin)), ...lines];
 }
 
 function renderXmlElement(name: string, values: Values, inside: readonly string[] = []): string[] {

@@ -15,9 +15,8 @@ import {
   renderLocationXml,
   renderPrimitiveXml,
 } from './cib.ts';
-import { renderHeaderComment } from './head.ts';
+import { explainHowToSetCorosyncTimers, renderHeaderComment } from './head.ts';
 import { escapeOptionsForXmlComment, explainWhatProtectionNeedsFirst } from './protection.ts';
-import { explainHowToSetCorosyncTimers } from './token.ts';
 
 // The usage instructions that are written into a comment at the top of configure.crm. They must not contain `--`,
 // because crmsh stores comments as XML comments, where `--` is not allowed.

@@ -1,9 +1,12 @@
 import { getResourceLookupTables } from '../../plan/contents.ts';
+import { estimateFailoverWithFencingDelayMs } from '../../plan/downtime-by-event.ts';
+import { formatSeconds, listTotemOptions } from '../../plan/failover-time.ts';
 import type { Plan } from '../../plan/plan.ts';
 import { buildConstraintsToFollowPrimary, findAgentOfFollowedClone } from '../../plan/replication.ts';
 import { escapeToSingleLine } from '../../shell/quote-text.ts';
 import { wrapText } from '../../text/wrap-text.ts';
 import { buildColocationAndOrderArguments } from '../commands/colocations-and-orders.ts';
+import { formatNameValueArguments } from '../commands/words.ts';
 import { listPackagesOfAgents } from '../scripts/needs.ts';
 
 const width = 100;
@@ -17,6 +20,19 @@ export type ClusterShell = 'pcs' | 'crmsh';
 
 /** A text that is wrapped, or a command that stays on one line so that it can be copied. */
 export type HeaderParagraph = string | { readonly command: string };
+
+/**
+ * Returns instructions for setting Corosync's timers. They are not part of the CIB, so loading a CIB does not set them.
+ */
+export function explainHowToSetCorosyncTimers(plan: Plan, shell: ClusterShell = 'pcs'): string {
+  const failoverMs = estimateFailoverWithFencingDelayMs(plan);
+  const timers = formatNameValueArguments(listTotemOptions(plan.cluster)).join(' ');
+  return (
+    `COROSYNC: the failover time of ${formatSeconds(failoverMs)} in MIGRATION.md needs ${timers}, ` +
+    'which this file does not set. Write them into the totem section of corosync.conf on every node, ' +
+    (shell === 'pcs' ? `or run: pcs cluster config update totem ${timers}` : 'and run: crm corosync reload')
+  );
+}
 
 /** Names the packages without which an agent of the plan fails. Only migrate.sh checks for them. */
 function describeNeededPackages(plan: Plan): string | undefined {

@@ -20,10 +20,9 @@ import { formatCommandsForScript, listShellVariablesForNodeNames } from '../scri
 import { renderAnsibleVariables } from './ansible.ts';
 import { renderCibXml } from './cib.ts';
 import { canCrmshStoreValueIntact, renderCrmshConfiguration } from './crmsh.ts';
-import { renderHeaderComment } from './head.ts';
+import { explainHowToSetCorosyncTimers, renderHeaderComment } from './head.ts';
 import { renderInstallFilesScript } from './install-files.ts';
 import { explainWhatProtectionNeedsFirst } from './protection.ts';
-import { explainHowToSetCorosyncTimers } from './token.ts';
 
 const listUsageInstructions = ({ cluster: { quorumDevice, watchdog } }: Plan) => [
   (quorumDevice || watchdog

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { listOpenTasks } from '../../../src/emit/report/open-tasks.ts';
-import { renderMigrationReport } from '../../../src/emit/report/report.ts';
+import { renderReportAndRunbook } from '../../../src/emit/report/report.ts';
 import { translate } from '../../../src/pipeline/run-stages.ts';
 import { buildTranslateInputForFixture, translatedCases } from '../../fixtures.ts';
 
@@ -8,7 +8,8 @@ it('a comment has one task for each check box of the report that is not a warnin
   for (const fixture of translatedCases) {
     const { plan } = translate(buildTranslateInputForFixture(fixture));
     const boxes =
-      plan && renderMigrationReport(plan).text.match(/^- \[ \] (?!\*\*(?:Warning|Existing problem): )/gm);
+      plan &&
+      renderReportAndRunbook(plan).report.text.match(/^- \[ \] (?!\*\*(?:Warning|Existing problem): )/gm);
     expect(plan && listOpenTasks(plan).length, fixture.name).toBe(boxes?.length ?? 0);
   }
 });

@@ -1,7 +1,8 @@
 import { spawnSync } from 'node:child_process';
 import { parse } from 'unbash';
 import { expect, it } from 'vitest';
-import { scriptNames, selectLibraryFilesForScript } from '../../../src/emit/scripts/parts.ts';
+import { scriptNames } from '../../../src/emit/output-files.ts';
+import { selectLibraryFilesForScript } from '../../../src/emit/scripts/parts.ts';
 import { renderMigrationScripts } from '../../../src/emit/scripts/scripts.ts';
 import { getScriptPart, scriptParts } from '../../../templates/scripts/index.ts';
 import { getFixturePlans } from '../../docs/fixture-plans.ts';

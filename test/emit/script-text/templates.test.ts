@@ -1,9 +1,9 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import Handlebars from 'handlebars';
 import { describe, expect, it } from 'vitest';
+import { scriptNames } from '../../../src/emit/output-files.ts';
 import { renderTemplate } from '../../../src/emit/render.ts';
 import { collectValuesForScriptHeader } from '../../../src/emit/scripts/page.ts';
-import { scriptNames } from '../../../src/emit/scripts/parts.ts';
 import { renderMigrationScripts } from '../../../src/emit/scripts/scripts.ts';
 import { samplePlans } from '../sample-plans.ts';
 

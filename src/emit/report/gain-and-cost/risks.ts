@@ -193,14 +193,14 @@ function listRisksOfDatabases(plan: Plan): Risk[] {
   const products = databases.map(({ product }) => product);
   if (products.length === 0 || (movesData(plan) && !plan.otherStorage)) return [];
   const subject = `The VIPs seem to lead to a database (${products.join(', ')}). kp2pcm infers that from ${createPlaceFormatter(plan)(databases.flatMap(({ from }) => from))}.`;
+  const toRisks = (reason: string): Risk[] => {
+    const text = `${subject} ${reason} See docs/guide/database.md.`;
+    return [{ kind: 'data-maybe-at-risk', finding: riskFindings.unmanagedDatabase, text }];
+  };
   if (hasUnreadNotifyScripts(plan))
-    return [
-      {
-        kind: 'data-maybe-at-risk',
-        finding: riskFindings.unmanagedDatabase,
-        text: `${subject} Your notify scripts may promote it, but kp2pcm was not given all their files. ${explainRiskOfUnawaitedScripts(plan)} See docs/guide/database.md.`,
-      },
-    ];
+    return toRisks(
+      `Your notify scripts may promote it, but kp2pcm was not given all their files. ${explainRiskOfUnawaitedScripts(plan)}`,
+    );
   const splitBrain =
     plan.cluster.fencing !== 'none'
       ? ''
@@ -209,13 +209,9 @@ function listRisksOfDatabases(plan: Plan): Risk[] {
         : ' Without fencing, a node that hangs can keep the VIPs, and the copies then diverge.';
   const dangers = splitBrain + describeFailback(plan);
   if (dangers === '') return [];
-  return [
-    {
-      kind: 'data-maybe-at-risk',
-      finding: riskFindings.unmanagedDatabase,
-      text: `${subject} kp2pcm found nothing that promotes it. If several servers accept writes, only the VIPs keep the clients on one of them.${dangers} See docs/guide/database.md.`,
-    },
-  ];
+  return toRisks(
+    `kp2pcm found nothing that promotes it. If several servers accept writes, only the VIPs keep the clients on one of them.${dangers}`,
+  );
 }
 
 /** Galera has a quorum of its own, so its risks are not those of two independent primaries. */
