@@ -1,13 +1,13 @@
 import type { FailoverCluster } from '../../cluster/failover-cluster.ts';
 import { groupByKey } from '../../collections/group-by-key.ts';
-import type { MountEntry, NodeStorage } from '../../keepalived/node-configuration.ts';
+import type { MountEntry, NodeStorage, NotifyScript } from '../../keepalived/node-configuration.ts';
 import { findSystemdUnitCheckedByCommand } from '../../keepalived/services/script-services.ts';
 import { nfsServerUnits } from '../../keepalived/services/storage-commands.ts';
 import type { BoundDirective } from '../../keepalived/words/bound-directive.ts';
-import { isNotifyEventSupported, type MovingGroup } from './moving-group.ts';
-import { listInstancesAndSyncGroup } from './notify-owners.ts';
+import type { MovingGroup } from './moving-group.ts';
+import { listInstancesAndSyncGroup, listSupportedScripts } from './notify-owners.ts';
 import { sharedFilesystemTypes } from './placed-service.ts';
-import { getEffectiveTrackEntries } from './tracking.ts';
+import { listTrackedNames } from './tracking.ts';
 
 /**
  * The storage that the Keepalived scripts of one instance or sync group manage: the disks that its notify scripts
@@ -17,24 +17,17 @@ export type FoundStorage = ReturnType<typeof findStorageManagedByScripts>;
 
 export function findStorageManagedByScripts(group: MovingGroup, { configurations }: FailoverCluster) {
   const storages = configurations.flatMap(({ storage }) => storage ?? []);
-  const scripts = listInstancesAndSyncGroup(group)
-    .flatMap(({ name: owner, members }) =>
-      members.flatMap(({ configured }) =>
-        configured.scripts.filter(isNotifyEventSupported).map((script) => ({ owner, script })),
-      ),
-    )
-    .map(({ owner, script }) => {
-      const commands = storages.flatMap((storage) => storage.commands.get(script) ?? []);
-      return {
-        owner,
-        script,
-        commands: commands.map((command) =>
-          command.kind === 'mount'
-            ? { ...command, ...fillInMountDetailsFromFstab(command, storages) }
-            : command,
-        ),
-      };
-    });
+  const listCommands = (script: NotifyScript) =>
+    storages
+      .flatMap((storage) => storage.commands.get(script) ?? [])
+      .map((command) =>
+        command.kind === 'mount'
+          ? { ...command, ...fillInMountDetailsFromFstab(command, storages) }
+          : command,
+      );
+  const scripts = listInstancesAndSyncGroup(group).flatMap(({ name: owner, members }) =>
+    listSupportedScripts(members).map((script) => ({ owner, script, commands: listCommands(script) })),
+  );
   const commands = scripts.flatMap(({ script: { from }, commands: scriptCommands }) =>
     scriptCommands.map((command) => ({ ...command, from })),
   );
@@ -96,17 +89,16 @@ export function isSamePath(one: string | undefined, other: string | undefined): 
 }
 
 function findHealthChecksOfNfsServer(
-  { source }: MovingGroup,
+  group: MovingGroup,
   configurations: FailoverCluster['configurations'],
 ): BoundDirective[] {
-  const tracked = new Set(
-    getEffectiveTrackEntries(source).effects.map(({ kind, name }) => `${kind} ${name}`),
-  );
+  const trackedScripts = new Set(listTrackedNames([group], 'script'));
+  const trackedProcesses = new Set(listTrackedNames([group], 'process'));
   return configurations.flatMap(({ scripts, trackProcesses, scriptServices = [] }) => {
     const unitsByScript = new Map(scriptServices.map(({ script, unit }) => [script, unit]));
     const checks = [
-      ...scripts.filter(({ name }) => tracked.has(`script ${name}`)),
-      ...trackProcesses.filter(({ name }) => tracked.has(`process ${name}`)),
+      ...scripts.filter(({ name }) => trackedScripts.has(name)),
+      ...trackProcesses.filter(({ name }) => trackedProcesses.has(name)),
     ];
     return checks
       .filter((check) =>

@@ -56,7 +56,8 @@ export function translateMailForLdirectord(
   const sender = findLastLine('notification_email_from');
   const [from = ''] = sender ? getKeywordArguments(sender) : [];
   const hasUsableSender = /^[^\s"#]+$/.test(from);
-  const lost = [
+  const heloName = findLastLine('smtp_helo_name');
+  const lost: LostMailSetting[] = [
     ...entries
       .filter((entry) => !listWords(entry).every(isUsableRecipient))
       .map((directive) => ({
@@ -64,11 +65,9 @@ export function translateMailForLdirectord(
         what: 'ldirectord sends no mail to this recipient, because it is not a plain address',
         remedy: 'write one plain address per line, and translate again',
       })),
-    ...listLostServerAndSenderSettings({
-      serverOnOtherPort: Number(port) === 25 ? undefined : server,
-      unusableSender: hasUsableSender ? undefined : sender,
-      heloName: findLastLine('smtp_helo_name'),
-    }),
+    ...(Number(port) === 25 ? [] : [{ directive: server, ...lossTexts.serverOnOtherPort }]),
+    ...(sender && !hasUsableSender ? [{ directive: sender, ...lossTexts.unusableSender }] : []),
+    ...(heloName ? [{ directive: heloName, ...lossTexts.heloName }] : []),
   ];
   if (recipients.length === 0) return { ...noMail, lost };
   return {
@@ -95,12 +94,3 @@ const lossTexts = {
     remedy: 'if the mail server checks that name, let it accept the nodes by their addresses',
   },
 };
-
-function listLostServerAndSenderSettings(
-  lines: Readonly<Record<keyof typeof lossTexts, BoundDirective | undefined>>,
-): LostMailSetting[] {
-  return (['serverOnOtherPort', 'unusableSender', 'heloName'] as const).flatMap((name) => {
-    const directive = lines[name];
-    return directive ? { directive, ...lossTexts[name] } : [];
-  });
-}

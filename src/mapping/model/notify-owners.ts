@@ -47,6 +47,11 @@ export function listInstancesAndSyncGroup(resourceGroup: MovingGroup): NotifyOwn
   return [...owners, { type: 'GROUP', name, group: resourceGroup, members }];
 }
 
+/** Returns the notify scripts of all these nodes, without those for events that the cluster does not have. */
+export function listSupportedScripts(members: NotifyOwner['members']): NotifyScript[] {
+  return members.flatMap(({ configured }) => configured.scripts.filter(isNotifyEventSupported));
+}
+
 /**
  * Returns the instances and sync groups whose state changes must run a notify script or be written to a FIFO. A notify
  * script does not count if a Pacemaker resource replaces it.
@@ -68,7 +73,7 @@ export function findVrrpBlocksWithNotifications(
     .map((owner) => ({ ...owner, members: owner.members.map(removeReplacedScripts) }))
     .filter(
       ({ members, group }) =>
-        members.some(({ configured }) => configured.scripts.some(isNotifyEventSupported)) ||
+        listSupportedScripts(members).length > 0 ||
         listFifoPaths(cluster, group.nodes).some(({ configured }) => configured.length > 0),
     );
 }

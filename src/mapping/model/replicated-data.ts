@@ -5,8 +5,8 @@ import { findProductOfUnit } from '../../keepalived/services/server-units.ts';
 import type { PlanDatabase, PlanStorage } from '../../plan/plan.ts';
 import { findReplicationProduct } from '../../plan/replication.ts';
 import { listSourcePositions } from '../contribution.ts';
-import { isNotifyEventSupported, type MovingGroup } from './moving-group.ts';
-import { listInstancesAndSyncGroup } from './notify-owners.ts';
+import type { MovingGroup } from './moving-group.ts';
+import { listInstancesAndSyncGroup, listSupportedScripts } from './notify-owners.ts';
 
 /** True if the VIPs follow a primary, or if a script promotes DRBD or a database. */
 export function hasReplicatedData({
@@ -62,9 +62,7 @@ export function listOtherStorage({ configurations }: FailoverCluster): PlanStora
 }
 
 export function listNotifyScriptsOfGroup(group: MovingGroup): NotifyScript[] {
-  return listInstancesAndSyncGroup(group).flatMap(({ members }) =>
-    members.flatMap(({ configured }) => configured.scripts.filter(isNotifyEventSupported)),
-  );
+  return listInstancesAndSyncGroup(group).flatMap(({ members }) => listSupportedScripts(members));
 }
 
 export function getKeywordOfScript({ from }: NotifyScript): string {

@@ -87,6 +87,12 @@ export function getEffectiveTrackEntries(group: FailoverGroup) {
   return entries;
 }
 
+/** Returns the names of the objects of these kinds that any of the groups tracks. A name can appear several times. */
+export function listTrackedNames(groups: readonly MovingGroup[], ...kinds: readonly TrackedKind[]): string[] {
+  const effects = groups.flatMap(({ source }) => getEffectiveTrackEntries(source).effects);
+  return effects.flatMap(({ kind, name }) => (kinds.includes(kind) ? name : []));
+}
+
 /** Caches what each instance or sync group tracks, because several translation rules need that. */
 const trackings = new WeakMap<FailoverGroup, ReturnType<typeof computeEffectiveTrackEntries>>();
 

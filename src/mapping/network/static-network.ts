@@ -300,37 +300,24 @@ function buildStaticNetworkCommands({ staticAddresses, staticRoutes, staticRules
           mngtmpaddr: unusual.includes('mngtmpaddr'),
           autojoin: unusual.includes('autojoin'),
         });
-        const buildCommand = (verb: string) => [
-          toIpCommandFamilyFlag(address.family),
-          'address',
-          verb,
-          ...addressArguments,
-        ];
-        return {
-          add: [...buildCommand('add'), ...options],
-          del: buildCommand('del'),
-          networkd: buildNetworkdSectionForAddress(entry, device),
-        };
+        const { add, del } = buildAddAndDeleteCommands(address.family, 'address', addressArguments);
+        return { add: [...add, ...options], del, networkd: buildNetworkdSectionForAddress(entry, device) };
       }),
     ...staticRoutes.map((route) => ({
       add: buildRouteCommand(route, route.placement),
       del: buildRouteCommand(route, 'del'),
       networkd: buildNetworkdSectionForRoute(route),
     })),
-    ...staticRules.map((rule) => {
-      const buildCommand = (verb: string) => [
-        toIpCommandFamilyFlag(rule.family),
-        'rule',
-        verb,
-        ...buildArgumentsForIpRule(rule),
-      ];
-      return {
-        add: buildCommand('add'),
-        del: buildCommand('del'),
-        networkd: buildNetworkdSectionForPolicyRule(rule),
-      };
-    }),
+    ...staticRules.map((rule) => ({
+      ...buildAddAndDeleteCommands(rule.family, 'rule', buildArgumentsForIpRule(rule)),
+      networkd: buildNetworkdSectionForPolicyRule(rule),
+    })),
   ];
+}
+
+function buildAddAndDeleteCommands(family: Route['family'], object: string, words: readonly string[]) {
+  const buildCommand = (verb: string) => [toIpCommandFamilyFlag(family), object, verb, ...words];
+  return { add: buildCommand('add'), del: buildCommand('del') };
 }
 
 /**

@@ -4,8 +4,7 @@ import type { Companion } from '../../companion/companion.ts';
 import type { NotifyScript } from '../../keepalived/node-configuration.ts';
 import { type Contribution, listSourcePositions } from '../contribution.ts';
 import { pacemakerFindings } from '../findings.ts';
-import { isNotifyEventSupported } from '../model/moving-group.ts';
-import type { NotifyOwner } from '../model/notify-owners.ts';
+import { listSupportedScripts, type NotifyOwner } from '../model/notify-owners.ts';
 
 /** A cloud CLI call that moves an address or a route, and the resource agent that can replace the call. */
 interface CloudCall {
@@ -165,9 +164,7 @@ export function reportCloudCliCallsInNotifyScripts(
   owner: NotifyOwner,
   companion: Companion | undefined,
 ): Contribution[] {
-  const scripts = owner.members
-    .flatMap(({ configured }) => configured.scripts)
-    .filter(isNotifyEventSupported);
+  const scripts = listSupportedScripts(owner.members);
   const byCall = groupByKey(scripts, (script) => findCloudCliCall(script, companion));
   return [...byCall].flatMap(([call, callingScripts]): Contribution[] => {
     if (!call) return [];

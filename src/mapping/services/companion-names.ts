@@ -9,7 +9,7 @@ import { getCheckNameInResourceId } from '../../plan/element-ids.ts';
 import type { PlanBody, Resource } from '../../plan/plan.ts';
 import type { MovingGroup } from '../model/moving-group.ts';
 import { findResourceGroupsNeedingService } from '../model/named-groups.ts';
-import { getEffectiveTrackEntries } from '../model/tracking.ts';
+import { listTrackedNames } from '../model/tracking.ts';
 
 /** Reports the names in kp2pcm.yaml that refer to nothing, and the names that are used twice. */
 export function validateNamesInKp2pcmYaml(
@@ -23,16 +23,10 @@ export function validateNamesInKp2pcmYaml(
   const names = groups.flatMap(({ source }) => [source.name, ...source.instances.map(({ name }) => name)]);
   const clones = services.filter(({ place }) => place.kind === 'clone').map(({ name }) => name.value);
   const nodes = plan.nodes.map(({ name }) => name);
-  const listTrackedNames = (...kinds: readonly string[]) =>
-    groups.flatMap(({ source }) =>
-      getEffectiveTrackEntries(source).effects.flatMap(({ kind, name }) =>
-        kinds.includes(kind) ? [name] : [],
-      ),
-    );
-  const validateScriptName = createNameValidator('tracked vrrp_script', listTrackedNames('script'));
+  const validateScriptName = createNameValidator('tracked vrrp_script', listTrackedNames(groups, 'script'));
   const validateCheckName = createNameValidator(
     'tracked check',
-    listTrackedNames('script', 'file', 'process'),
+    listTrackedNames(groups, 'script', 'file', 'process'),
   );
   const namesInIds = new Set(
     plan.resources.flatMap((resource) =>

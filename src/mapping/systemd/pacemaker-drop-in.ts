@@ -1,6 +1,7 @@
 import type { NodeConfiguration } from '../../keepalived/node-configuration.ts';
 import type { PlanFile } from '../../plan/plan.ts';
 import { quoteForSystemd } from '../../shell/quote-text.ts';
+import { joinWithAnd } from '../../text/phrases.ts';
 import { explainLinesInReport, findGlobalDefsLines, type RuleOutcome } from '../contribution.ts';
 import type { Rule } from '../rule.ts';
 
@@ -57,10 +58,7 @@ function buildPacemakerDropIn({ globals }: NodeConfiguration): PlanFile[] {
     ...(isLong ? [`TimeoutStartSec=${neededSeconds + unitTimeoutSeconds}`] : []),
     ...usedCommands.map(([, command]) => command),
   ];
-  const keywordList = usedCommands
-    .map(([keyword]) => keyword)
-    .join(', ')
-    .replace(/, (?=\w+$)/, ' and ');
+  const keywordList = joinWithAnd(usedCommands.map(([keyword]) => keyword));
   const content = [`# Keepalived's ${keywordList}.`, '[Service]', ...lines, ''].join('\n');
   const why = `replaces Keepalived's ${keywordList} when Pacemaker starts and stops`;
   return [{ path: dropInPath, mode: '0644', content, why }];

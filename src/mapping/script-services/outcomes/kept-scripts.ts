@@ -3,7 +3,7 @@ import { groupByKey } from '../../../collections/group-by-key.ts';
 import type { Obstacle } from '../../../keepalived/scripts/script-run.ts';
 import { isUnitOfNode } from '../../../keepalived/services/node-units.ts';
 import { formatFileAndLine } from '../../../plan/plan.ts';
-import { getEffectiveTrackEntries } from '../../model/tracking.ts';
+import { listTrackedNames } from '../../model/tracking.ts';
 import type { RuleContext } from '../../rule.ts';
 import { listStoppedChecksOfCluster } from '../choice/stopped-checks-of-cluster.ts';
 import { listDroppedCommandsOfCheck } from './dropped-commands.ts';
@@ -38,11 +38,7 @@ export function reportObstaclesInScripts(context: RuleContext): Diagnostic[] {
 function listObstructedChecks(context: RuleContext): ObstructedScript[] {
   const { cluster, groups, options, services } = context;
   const managedUnits = new Set(services.all.flatMap(({ units }) => units));
-  const tracked = new Set(
-    groups.flatMap(({ source }) =>
-      getEffectiveTrackEntries(source).effects.flatMap(({ kind, name }) => (kind === 'script' ? name : [])),
-    ),
-  );
+  const tracked = new Set(listTrackedNames(groups, 'script'));
   const definitions = groupByKey(
     cluster.configurations.flatMap(({ scripts }) => scripts),
     ({ name }) => name,

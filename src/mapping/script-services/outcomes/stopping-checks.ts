@@ -10,6 +10,7 @@ import {
   copyGroupWithAllServicesRunning,
   copyGroupWithModifiedChecks,
   type ElectionGroup,
+  listTrackedObjects,
   usualConditions,
 } from '../../../keepalived/election.ts';
 import { settle } from '../../../keepalived/run-election.ts';
@@ -50,8 +51,7 @@ function describeEffectOnGroup(
   const own = group.contenders.filter((contender) => contender.node === node);
   if (own.length === 0 || (hasAllFiles && own.length === group.contenders.length)) return undefined;
   const weights = own
-    .flatMap(({ members, syncGroup }) => [...members, ...(syncGroup ? [syncGroup] : [])])
-    .flatMap(({ tracked }) => tracked)
+    .flatMap(listTrackedObjects)
     .flatMap(({ kind, name, weight }) => (kind === 'script' && name === check ? weight : []));
   if (weights.includes(0)) return undefined;
   const trial =
