@@ -1,5 +1,4 @@
-import type { Colocation, Order } from '../plan/plan.ts';
-import type { Contribution } from './contribution.ts';
+import type { Order } from '../plan/plan.ts';
 import type { MovingGroup } from './model/moving-group.ts';
 
 /**
@@ -19,16 +18,16 @@ export function createOptionalOrderConstraint(first: string, second: string, ori
 }
 
 /**
- * Creates the constraints that keep a resource group on a node where a cloned service, such as haproxy, runs.
- * Besides the colocation, order constraints keep the VIPs on the old node until the service has started on the new one.
+ * Creates the order constraints that keep the VIPs of a resource group on the old node until a cloned service, such as
+ * haproxy, has started on the new one.
  * Otherwise Pacemaker would move the VIPs too early, and would have to move them back if the service failed to start.
  */
-export function colocateVipsWithClonedService(
-  colocation: Colocation,
-  { form, vmacs, addresses }: MovingGroup,
+export function orderMoveAfterStartOfClone(
+  { id: group, form, vmacs, addresses }: MovingGroup,
+  clone: string,
+  origin: Order['origin'],
   cloneStartsAfterGroup = false,
-): Required<Pick<Contribution, 'colocations' | 'orders'>> {
-  const { resource: group, with: clone, origin } = colocation;
+): Order[] {
   const why = `the group leaves a node only after ${clone} has started on the next node`;
   const first = [...vmacs, ...addresses][0];
   const order: Order = {
@@ -50,5 +49,5 @@ export function colocateVipsWithClonedService(
   const waitsForClone = usesLiveMigration && !cloneStartsAfterGroup;
   const migration =
     waitsForClone && first ? [createOptionalOrderConstraint(clone, first.id, { ...origin, why })] : [];
-  return { colocations: [colocation], orders: [...migration, order] };
+  return [...migration, order];
 }

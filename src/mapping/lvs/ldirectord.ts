@@ -16,7 +16,7 @@ import {
 } from '../contribution.ts';
 import { pacemakerFindings } from '../findings.ts';
 import type { LdirectordMail, LostMailSetting } from '../model/ldirectord-mail.ts';
-import { colocateVipsWithClonedService } from '../ordering.ts';
+import { orderMoveAfterStartOfClone } from '../ordering.ts';
 import type { Rule } from '../rule.ts';
 import { buildLdirectordFiles, checkScriptPath, type Loss, quorumScriptPath } from './ldirectord-files.ts';
 import { configurePeers, findLvsHealthCheckerSettings, listBalancingPeers } from './virtual-server.ts';
@@ -58,13 +58,8 @@ export const ldirectord: Rule = {
     );
     // Order each resource group after the ldirectord clone, so that a node that rejoins the cluster starts ldirectord
     // before it takes over the VIPs. If ldirectord fails to start, the node still takes over the VIPs.
-    const orders = groups.flatMap((group) => {
-      const origin = describeOriginOfClusterElement(name, 'equivalent', '', []);
-      return colocateVipsWithClonedService(
-        { id: '', resource: group.id, with: clone.id, score: 0, origin },
-        group,
-      ).orders;
-    });
+    const origin = describeOriginOfClusterElement(name, 'equivalent', '', []);
+    const orders = groups.flatMap((group) => orderMoveAfterStartOfClone(group, clone.id, origin));
     return [
       { resources: [agent, clone], constraints, orders },
       ...lvsConfigs.map(configureLdirectordOnNode),

@@ -15,9 +15,9 @@ import {
 } from '../contribution.ts';
 import { findResourceGroupByVrrpName } from '../model/named-groups.ts';
 import { getSystemdUnitFromAgentName, type PlacedService } from '../model/placed-service.ts';
-import { colocateVipsWithClonedService, createOptionalOrderConstraint } from '../ordering.ts';
+import { createOptionalOrderConstraint, orderMoveAfterStartOfClone } from '../ordering.ts';
 import { findQuorumDeviceHost, isFencingEnabled, type Rule, type RuleContext } from '../rule.ts';
-import { colocateGroupWithService } from './service-colocation.ts';
+import { colocateGroupWithService } from './service-resources.ts';
 
 /** This bonus exceeds the difference of two priorities together with several weights, which are at most 254 each. */
 const readyScore = 2000;
@@ -59,8 +59,8 @@ function orderMovesAfterStart(placed: PlacedService): Contribution[] {
   const after = placed.place.kind === 'clone' ? placed.place.after : [];
   return placed.dependentGroups.map((needed) => {
     const startsAfterGroup = after.some((first) => findResourceGroupByVrrpName([needed.group], first.value));
-    const colocation = colocateGroupWithService(needed, placed);
-    return { orders: colocateVipsWithClonedService(colocation, needed.group, startsAfterGroup).orders };
+    const { with: clone, origin } = colocateGroupWithService(needed, placed);
+    return { orders: orderMoveAfterStartOfClone(needed.group, clone, origin, startsAfterGroup) };
   });
 }
 

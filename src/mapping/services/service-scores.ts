@@ -27,21 +27,15 @@ export function preferNodesWithRunningServices(plan: PlanBody): PlanBody {
     );
     if (weighted.length === 0) continue;
     const limited = limitStickiness(group, weighted.length);
+    const weights = weighted.reduce((sum, { score }) => sum + Number(score), 0);
     const others =
       computeScoreRange(locations.get(group.id) ?? []) +
       getStickiness(limited) * group.members.length +
-      weighted.reduce((sum, { score }) => sum + Number(score), 0);
+      weights;
     const bonus = (Math.floor(others / serviceBonusStep) + 1) * serviceBonusStep;
     limitedGroups.set(group, limited);
     for (const colocation of weighted) scores.set(colocation, bonus + Number(colocation.score));
-    offsets.set(
-      group.id,
-      computeOffset(
-        plan,
-        group.id,
-        weighted.map((one) => scores.get(one) ?? 0),
-      ),
-    );
+    offsets.set(group.id, computeOffset(plan, group.id, bonus * weighted.length + weights));
   }
   const shift = (constraint: Constraint): Constraint => {
     const offset = offsets.get(constraint.resource) ?? 0;
@@ -67,14 +61,11 @@ export function preferNodesWithRunningServices(plan: PlanBody): PlanBody {
  * Returns what a node must lose in addition until its checks have reported, so that its services cannot draw the group
  * to it. All preferences rise by as much, because a negative total would ban the node. A primary has its own penalty.
  */
-function computeOffset(plan: PlanBody, group: string, serviceScores: readonly number[]): number {
+function computeOffset(plan: PlanBody, group: string, scoreOfAllServices: number): number {
   const rules = getResourceLookupTables(plan).locations.get(group) ?? [];
   if (!rules.some(({ kind }) => kind === 'unreported') || plan.followed?.some((one) => one.group === group))
     return 0;
-  const total = serviceScores.reduce(
-    (sum, score) => sum + score,
-    computeScoreRange(rules.filter(isPartOfServiceReadiness)),
-  );
+  const total = scoreOfAllServices + computeScoreRange(rules.filter(isPartOfServiceReadiness));
   return Math.ceil(total / 1000) * 1000;
 }
 

@@ -5,11 +5,12 @@ import type { BoundDirective } from '../../../keepalived/words/bound-directive.t
 import { buildDirectiveOutcome, type FateInWords } from '../../../plan/plan.ts';
 import { type Contribution, formatInterval, type RuleOutcome } from '../../contribution.ts';
 import { pacemakerFindings } from '../../findings.ts';
-import { formatServiceName } from '../../model/placed-service.ts';
+import { formatServiceName, type PlacedService } from '../../model/placed-service.ts';
 import { describeRestartPolicy } from '../../model/service-recovery.ts';
 import type { Rule } from '../../rule.ts';
 import { findDependencyCycles } from '../../services/companion-checks.ts';
-import { colocateGroupsWithClonedService, translateServiceToResources } from '../../services/service.ts';
+import { translateServiceToResources } from '../../services/service.ts';
+import { colocateGroupWithService } from '../../services/service-resources.ts';
 import {
   recordHowCheckBlockWasTranslated,
   recordHowTrackLineWasTranslated,
@@ -18,7 +19,6 @@ import { buildTrackedObjectKey } from '../choice/check-targets.ts';
 import type { ServiceDecisions } from '../choice/choose-services.ts';
 import type { CheckServiceMatch } from '../choice/match-checks.ts';
 import { reportHeldBackChecks, reportServiceOfCheck } from './check-messages.ts';
-import { describeHowToSetThreshold } from './threshold-advice.ts';
 
 interface ReplacedCheckTexts {
   readonly id: string;
@@ -115,6 +115,24 @@ function explainWhyCheckIsNoLongerNeeded(match: CheckServiceMatch): RuleOutcome[
     failureText: `A single failed monitor counts as a failure. ${describeRestartPolicy(service)}`,
     thresholdAdvice: `No action is needed unless another number of failures should move the VIPs. In that case, ${describeHowToSetThreshold(service)}.`,
   });
+}
+
+/**
+ * Returns the step that sets how many failures of a cloned service move the VIPs. Other settings depend on the threshold,
+ * such as failure-timeout and the rules that move a primary. So only a new plan may change it.
+ */
+function describeHowToSetThreshold({ name, found, dependentGroups }: PlacedService): string {
+  const id = name.value;
+  const caution = dependentGroups.some(({ group }) => group.following)
+    ? '. Do not set it with pcs, because the rules that move the primary contain the threshold too'
+    : '';
+  if (!found)
+    return `set \`migration-threshold\` in \`meta\` of ${id} in kp2pcm.yaml, and translate again${caution}`;
+  const scores = dependentGroups.map(({ group, score }) => `${JSON.stringify(group.source.name)}: ${score}`);
+  const entry =
+    `${id}: { clone: true, agent: ${JSON.stringify(`systemd:${found.unit}`)}, needed-by: { ${scores.join(', ')} }, ` +
+    `meta: { migration-threshold: ${caution ? 1 : 3} } }`;
+  return `write \`${entry}\` under \`services\` in kp2pcm.yaml, and translate again${caution}`;
 }
 
 function explainThatColocationReplacesTracking({
@@ -231,7 +249,12 @@ function explainHowToRunServiceOnAllNodes({
 /** Describes how often Pacemaker monitors a service, compared with the interval of the check that it replaces. */
 function describeMonitorInterval({ service, intervalMs }: CheckServiceMatch): FateInWords | string {
   const id = service.name.value;
-  if (service.what.kind === 'nfs') return describeDefaultNfsMonitorInterval(id);
+  if (service.what.kind === 'nfs')
+    return buildDirectiveOutcome(
+      'approximate',
+      `Pacemaker monitors ${id}-server every 10 s, the usual interval of its agent.`,
+      `No action is needed unless a failure must be noticed sooner. In that case, run \`pcs resource update ${id}-server op monitor interval=5s\`.`,
+    );
   const configured = service.operations.find(
     ({ name, interval }) => name === 'monitor' && interval,
   )?.interval;
@@ -244,14 +267,6 @@ function describeMonitorInterval({ service, intervalMs }: CheckServiceMatch): Fa
     'approximate',
     `Pacemaker monitors ${id} every ${configured} instead, ${source}.`,
     `No action is needed unless a failure must be noticed sooner. In that case, ${remedy}, and translate again.`,
-  );
-}
-
-function describeDefaultNfsMonitorInterval(id: string): FateInWords {
-  return buildDirectiveOutcome(
-    'approximate',
-    `Pacemaker monitors ${id}-server every 10 s, the usual interval of its agent.`,
-    `No action is needed unless a failure must be noticed sooner. In that case, run \`pcs resource update ${id}-server op monitor interval=5s\`.`,
   );
 }
 
@@ -381,14 +396,14 @@ export const managedService: Rule = {
   translateToPacemaker(context) {
     const { all, keptChecks, clonesBesideChecks } = context.services;
     const clonedServices = all.filter(({ found }) => found?.origin.rule === name);
-    const needing = groupByKey(
-      clonedServices.flatMap(colocateGroupsWithClonedService),
-      ({ colocations }) => colocations[0]?.resource,
+    const colocations = clonedServices.flatMap((placed) =>
+      placed.dependentGroups.map((needed) => colocateGroupWithService(needed, placed)),
     );
+    const needing = groupByKey(colocations, ({ resource }) => resource);
     return [
       ...clonedServices.flatMap((placed) => translateServiceToResources(placed, context)),
-      ...context.groups.flatMap(({ id }) => needing.get(id) ?? []),
       {
+        colocations: context.groups.flatMap(({ id }) => needing.get(id) ?? []),
         diagnostics: [
           ...clonesBesideChecks.map(({ check, tested }) =>
             reportServiceOfCheck(check, tested.unit, context, tested),
