@@ -188,11 +188,7 @@ export const preemptDelay: Rule<PlacementContext> = {
   translateToPacemaker(context) {
     return context.groups.flatMap((group) => {
       const waits = computePreemptDelays(group);
-      const outcomes = explainTranslationOfPreemptDelay(
-        group,
-        waits.length > 0,
-        listPreemptDelayLimitations(group, waits, context),
-      );
+      const outcomes = explainTranslationOfPreemptDelay(group, waits, context);
       return waits.length > 0 ? [...buildPreemptDelayResources(group, waits, context), outcomes] : [outcomes];
     });
   },
@@ -339,9 +335,11 @@ const formatClauseAsSentence = (clause: string) => `${clause[0]?.toUpperCase()}$
 
 function explainTranslationOfPreemptDelay(
   group: MovingGroup,
-  isWaiting: boolean,
-  reasons: readonly string[],
+  waits: PreemptDelays,
+  context: RuleContext,
 ): Contribution {
+  const isWaiting = waits.length > 0;
+  const reasons = listPreemptDelayLimitations(group, waits, context);
   const text = reasons.map(formatClauseAsSentence);
   const { waiting } = computeBaseScores(group);
   if (isWaiting)
