@@ -453,33 +453,28 @@ export class PlacementModel implements Scheduler {
           : this.watched;
         return { name, attributes: computeNodeAttributes(availableAttributes, name, conditions) };
       });
-    const scores = new Map(
-      this.groups.map((group) => {
-        const [activeNode] = before.get(group.id)?.nodes ?? [];
-        return [
-          group.id,
-          new Map(
-            nodes.map((node) => [
-              node.name,
-              computeGroupScores(this.plan, group, node, node.name === activeNode),
-            ]),
-          ),
-        ];
-      }),
-    );
+    const scores = new Map<string, ReadonlyMap<string, Scores>>();
     // Pacemaker places the groups in turn. Of nodes with equal scores, it takes the one with the fewest resources so far.
     const resourceCounts = new Map<string, number>();
     const countResources = (node: string): number => resourceCounts.get(node) ?? 0;
     const placements = this.groups.map((group) => {
+      const [activeNode] = before.get(group.id)?.nodes ?? [];
+      const scoresByNode = new Map(
+        nodes.map((node) => [
+          node.name,
+          computeGroupScores(this.plan, group, node, node.name === activeNode),
+        ]),
+      );
+      scores.set(group.id, scoresByNode);
       const places = nodes
         .map((node) => ({
           name: node.name,
-          sum: sumScores(scores.get(group.id)?.get(node.name) ?? []),
+          sum: sumScores(scoresByNode.get(node.name) ?? []),
           broken: group.members.findIndex((id) => hasResourceFailedOnNode(this.plan, id, node.attributes)),
         }))
         .filter(({ sum }) => sum >= 0)
         .sort((a, b) => countResources(a.name) - countResources(b.name));
-      const placement = this.chooseNodeForResourceGroup(group, places, before.get(group.id)?.nodes[0]);
+      const placement = this.chooseNodeForResourceGroup(group, places, activeNode);
       for (const node of placement.nodes)
         resourceCounts.set(node, countResources(node) + group.members.length);
       return [group.id, placement] as const;

@@ -91,7 +91,9 @@ export function buildVerificationReport(
   const notCompared = ['KP158', 'KP213', 'KP215', 'KP222'].filter((code) =>
     diagnostics.some((diagnostic) => diagnostic.code === code),
   );
-  const counts = {
+  return {
+    format: 'kp2pcm.verify/1',
+    agrees,
     scenarios,
     pairsLeftOut,
     compared,
@@ -100,11 +102,6 @@ export function buildVerificationReport(
     leftOut,
     ...(neverStarted.length > 0 && { neverStarted }),
     ...(notCompared.length > 0 && { notCompared }),
-  };
-  return {
-    format: 'kp2pcm.verify/1',
-    agrees,
-    ...counts,
     differences: reported,
     ...(networkFailures.length > 0 && { networkFailures }),
   };
