@@ -49,6 +49,20 @@ describe('a plan with a quorum device', () => {
     expect(earlierPlan?.cluster.tokenHoldMs).toBeUndefined();
   });
 
+  test('has the same timers as three nodes with a managed service, and as no other three nodes', () => {
+    const check = 'vrrp_script web {\n script "pidof haproxy"\n}\n';
+    const write = (priority: number) => check + instance(10, priority, undefined, 'track_script {\n web\n }');
+    const readTimers = (manageServices: boolean) => {
+      const { plan } = translate({ manageServices }, { lb1: write(150), lb2: write(100), lb3: write(50) });
+      const delay = plan?.properties.find(({ name }) => name === 'transition-delay')?.value;
+      return [plan?.cluster.tokenMs, plan?.cluster.tokenHoldMs, delay];
+    };
+    expect([true, false].map(readTimers)).toEqual([
+      [1190, 50, '400ms'],
+      [1300, undefined, '100ms'],
+    ]);
+  });
+
   test('takes the host from kp2pcm.yaml, unless the option names another', () => {
     const yaml = readYaml('cluster:\n  quorum-device: q1.example.com\n');
     expect(translate(yaml).plan?.cluster.quorumDevice).toMatchObject({

@@ -13,7 +13,7 @@ import type { AgentProfile, Downtime } from '../../plan/plan.ts';
 import { chooseResourceAgentForVip, ipAddr2Agent } from '../addresses/address-agent.ts';
 import { mergeVipsIntoSharedResources } from '../addresses/virtual-address.ts';
 import type { MovingAddress, MovingGroup } from '../model/moving-group.ts';
-import { chooseFencingMode, findQuorumDeviceHost, type RuleContext } from '../rule.ts';
+import { chooseFencingMode, findQuorumDeviceHost, isFencingEnabled, type RuleContext } from '../rule.ts';
 import { quorumDeviceTimers } from './quorum-device.ts';
 import { chooseWatchdogTimeouts } from './watchdog.ts';
 
@@ -37,12 +37,20 @@ export function estimateDowntime(
       estimateStartAndStopTimes(group).length > 1);
   const moveMs = Math.max(0, ...groups.map((group) => estimatePlannedMoveMs(group, stopsSomeVip(group))));
   // The node attributes of a node that leaves interrupt the move, and Pacemaker then waits for transition-delay again.
-  const waits = moveMs > 0 && findQuorumDeviceHost(context.options) && avoidsSchedulerPause(context, profile);
+  const waits = moveMs > 0 && needsThirdMachineToFailOver(context) && avoidsSchedulerPause(context, profile);
   return {
     plannedMoveMs: moveMs + (waits ? voteDelayMs : 0),
     nodeFailureMs: estimateNodeFailureMs(context, groups, tokenMs),
   };
 }
+
+/**
+ * True if the CIB updates of a failover wait for another machine, so that a short transition-delay does not cover them.
+ * That is a quorum device, or another remaining node that reports the state of its services.
+ */
+export const needsThirdMachineToFailOver = (context: RuleContext): boolean =>
+  findQuorumDeviceHost(context.options) !== undefined ||
+  (context.cluster.nodes.length > 2 && context.services.all.length > 0 && !isFencingEnabled(context));
 
 /**
  * True if the plan avoids the scheduler's pause with transition-delay. With fencing, a failover takes so long that this
@@ -67,11 +75,12 @@ export function estimateNodeFailureMs(
 
 /**
  * Returns how long the nodes wait after Corosync has noticed a lost node. They wait for the vote of a quorum device,
- * which may notice the loss later, and for the watchdog of that node.
+ * which may notice the loss later, or for each other's updates, and for the watchdog of that node.
  */
 export function estimateWaitForLostNodeMs(context: RuleContext, tokenMs: number): number {
   const watchdogMs = (chooseWatchdogTimeouts(context, tokenMs)?.waitS ?? 0) * 1000;
-  if (!findQuorumDeviceHost(context.options)) return watchdogMs;
+  if (!findQuorumDeviceHost(context.options))
+    return watchdogMs + (needsThirdMachineToFailOver(context) ? voteDelayMs : 0);
   const lagMs = quorumDeviceTimers.timeoutMs * quorumDeviceTimeoutFactor - tokenMs * tokenFactor;
   return Math.max(0, Math.round(lagMs)) + quorumVoteMs + watchdogMs;
 }

@@ -25,6 +25,7 @@ import {
   estimateFailoverTimeMs,
   estimateNodeFailureMs,
   estimateWaitForLostNodeMs,
+  needsThirdMachineToFailOver,
 } from './downtime.ts';
 import { warnOfDrawbacksOfStandardAgents } from './profile-warnings.ts';
 
@@ -104,10 +105,11 @@ function estimateDowntimeOfAllSetups(
  * finds CIB updates still pending and sleeps a full second. A short delay lets those updates finish first.
  * pcs accepts this value only with --force.
  */
-function buildTransitionDelay({ options }: RuleContext): Property {
-  const [delayMs, effect] = findQuorumDeviceHost(options)
-    ? [voteDelayMs, 'Pacemaker begins before the vote of the quorum device, and then sleeps for two seconds']
-    : [100, 'half of all failovers take a second longer'];
+function buildTransitionDelay(context: RuleContext): Property {
+  const delayMs = needsThirdMachineToFailOver(context) ? voteDelayMs : 100;
+  const effect = findQuorumDeviceHost(context.options)
+    ? 'Pacemaker begins before the vote of the quorum device, and then sleeps for two seconds'
+    : 'half of all failovers take a second longer';
   const why = `without this delay, ${effect}; pcs accepts milliseconds only with --force`;
   const origin = describeOriginOfClusterElement(name, 'equivalent', why, []);
   return { name: 'transition-delay', value: `${delayMs}ms`, origin };
@@ -120,8 +122,8 @@ function buildTransitionDelay({ options }: RuleContext): Property {
 const tokenHoldMs = 50;
 
 /** Below the shortest token that kp2pcm chooses, Corosync's own value is about as short. */
-const shortensTokenHold = ({ options }: RuleContext, tokenMs: number): boolean =>
-  findQuorumDeviceHost(options) !== undefined && tokenMs >= shortestTokenMs;
+const shortensTokenHold = (context: RuleContext, tokenMs: number): boolean =>
+  needsThirdMachineToFailOver(context) && tokenMs >= shortestTokenMs;
 
 /**
  * With a short hold time, a shorter token tolerates the pause (see `computeToleratedPauseMs`). That makes up for a part
