@@ -6,7 +6,12 @@ import { findAnnouncedHolders } from '../../src/rehearsal/announced-holders.ts';
 import { listFailureEvents } from '../../src/rehearsal/events.ts';
 import { deriveLayout, listWhatIsNotRehearsed } from '../../src/rehearsal/layout.ts';
 import { parseRoutes } from '../../src/rehearsal/probed-vips.ts';
-import { findUnitOfCheck, writeCheckSwitch, writeStandInScript } from '../../src/rehearsal/stand-ins.ts';
+import {
+  findUnitOfCheck,
+  stopsKeepalived,
+  writeCheckSwitch,
+  writeStandInScript,
+} from '../../src/rehearsal/stand-ins.ts';
 import { listMachines } from '../../src/rehearsal/wiring.ts';
 import { removeVirtualServers } from '../../src/rehearsal/without-virtual-servers.ts';
 import { createInput, deriveLayoutOfNodes, derivePairLayout, writeConfiguration } from './sample-layout.ts';
@@ -126,6 +131,12 @@ describe('the service of a VIP', () => {
     const findUnit = (name: string) =>
       layout.nodes.map((node) => findUnitOfCheck(layout, node, { kind: 'script', name })?.unit)[0];
     expect([findUnit('web'), findUnit('chk')]).toEqual(['haproxy', undefined]);
+  });
+
+  it('loses Keepalived only with a check whose real script stops it', () => {
+    const stopping = `vrrp_script web {\n script "/bin/sh -c 'pidof haproxy || systemctl stop keepalived'"\n}`;
+    const [node] = derivePairLayout('track_script {\n chk\n web\n}', `${check}\n${stopping}`).nodes;
+    expect(['web', 'chk'].map((name) => node && stopsKeepalived(node, name))).toEqual([true, false]);
   });
 
   it('follows a unit that replaces a check, and the unit fails in its place', () => {
