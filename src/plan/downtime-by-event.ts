@@ -303,7 +303,7 @@ export function findLongestFencingDelayMs(plan: Plan): number {
     [attributes['pcmk_delay_base'], attributes['pcmk_delay_max']].flatMap((text = '') => text.split(/[; ]/)),
   );
   const toMs = (delay = '') => {
-    const [, count = '0', unit = ''] = /(?:^|:)(\d{1,9})(ms|m|h)?[a-z]*$/.exec(delay) ?? [];
+    const [, count = '0', unit = ''] = /(?:^|:)(\d{1,9})(us|ms|m|h)?[a-z]*$/.exec(delay) ?? [];
     return Number(count) * getMsPerTimeUnit(unit);
   };
   // Pacemaker adds this delay if the lost node ran the primary.
