@@ -82,7 +82,11 @@ rm /usr/sbin/policy-rc.d
 for unit in $(ls /lib/systemd/system | grep -vxF "$known"); do
   systemctl disable "$unit" || true
   if [[ $unit == corosync.service ]]; then rm -f /etc/corosync/{corosync.conf,authkey}; fi
-  if [[ $unit == corosync-qnetd.service ]]; then rm -rf /etc/corosync/qnetd/nssdb; fi
+  if [[ $unit == corosync-qnetd.service ]]; then
+    rm -rf /etc/corosync/qnetd/nssdb
+    # New certificates get the owner of this directory.
+    install -d -m 770 -o coroqnetd -g coroqnetd /etc/corosync/qnetd
+  fi
 done
 END
 chmod +x /usr/bin/{rpm,dnf}
