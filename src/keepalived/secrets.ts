@@ -171,7 +171,7 @@ export const passwordForms: readonly PasswordForm[] = [
   afterOption('redis-cli|valkey-cli|keydb-cli', String.raw`a\s+`),
   // Galera's clustercheck takes the user as its first argument and the password as its second.
   afterName(String.raw`\b`, 'clustercheck', String.raw`\s+[^\s"'-]\S*\s+`),
-  afterOption('sshpass|fence_|mongo|rabbitmqadmin|cqlsh', String.raw`p\s*`),
+  afterOption('sshpass|fence_|mongo|rabbitmqadmin|cqlsh|(?:az|docker|podman) login', String.raw`p\s*`),
   afterOption(String.raw`ipmitool|sqlcmd|mosquitto_(?:pub|sub|rr)|check_ldaps?(?![\w.-])`, String.raw`P\s*`),
   afterOption('ldap', String.raw`w\s*`),
 ];

@@ -22,6 +22,8 @@ it.each([
   'rman target sys/hunter2',
   'sqlcmd -U sa -P hunter2',
   'mosquitto_pub -p 1883 -P hunter2',
+  'az login -u app -p hunter2',
+  'docker login -u app -p hunter2 registry.example.com',
   'smbclient -U mon%hunter2 -L localhost',
   'radtest mon hunter2 localhost 0 hunter2',
   'radtest -x -t chap mon hunter2 localhost 0 hunter2',

@@ -41,6 +41,7 @@ it.each([
   'echo «tulip» | sudo -S true',
   'connect(password="«tulip»", port=1)',
   "smtp.login('me@example.com', '«tulip»')",
+  'requests.get(url, auth=("me", "«tulip»"))',
   "my $password = '«tulip»';",
   "settings = {'api_key': '«tulip»'}",
   '//files/share /srv cifs user=me,password=«tulip» 0 0',

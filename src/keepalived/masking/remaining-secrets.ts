@@ -1,6 +1,7 @@
 // No list of patterns finds every secret. So this file lists what is known to be harmless, and reports all the rest.
 
 import type { Assignment, Command, Pipeline, Redirection } from 'unbash';
+import { getFileName } from '../../../grammar/reader/paths.ts';
 import { factsFileName } from '../node-facts.ts';
 import { isStackOverflow, parseShell } from '../scripts/parse-shell.ts';
 import { getProgramName } from '../scripts/script-run.ts';
@@ -18,6 +19,13 @@ const programWithoutSecrets = new RegExp(
   String.raw`^(?:\[|:|test|true|false|exit|return|break|continue|shift|set|local|readonly|cd|sleep|echo|printf|logger|date|` +
     'hostname|cat|e?grep|wc|cut|tr|head|tail|rm|touch|mkdir|ps|pidof|pgrep|p?kill|killall|systemctl|service|ip|ss|netstat|(?:ar)?ping)$',
 );
+
+/** Matches the commands of those programs that do take a secret. */
+const commandWithSecret = /\b(?:set-environment|xfrm)\b/;
+
+/** Matches the standard streams, and a file or a variable that has the name of a log or of a state. */
+const harmlessTarget =
+  /^(?:[12]|\/dev\/(?:null|stdout|stderr|tty)|\/var\/log\/.*)$|(?:log|stat(?:e|us))(?:_?file)?\}?$/i;
 
 /** Matches a short option, a small number, an IPv4 address, a path of the system, an action or a local health check. */
 const harmlessArgument = new RegExp(
@@ -47,12 +55,19 @@ function isSuspicious(line: string): boolean {
   );
 }
 
-/** Returns the positions of all that may pass a secret to a program, or undefined if the code is not valid shell code. */
-function findUncertainCode(code: string): number[] | undefined {
+/**
+ * Returns the positions of all that may pass a secret to a program, or undefined if the code is not valid shell code.
+ * @param isSourced True if another script can pass on the variables of this code, and what its functions print.
+ */
+function findUncertainCode(code: string, isSourced = false): number[] | undefined {
   const functions = new Set([...code.matchAll(/^\s*(?:function +(\w+)|(\w+) *\(\))/gm)].flat());
   const variables = new Set([...code.matchAll(/\$\{?(\w+)/g)].map(([, name]) => name));
-  const isListed = ({ name }: Command): boolean =>
-    !name || programWithoutSecrets.test(getProgramName([name.value])) || functions.has(name.value);
+  const isListed = ({ name, pos, end }: Command): boolean => {
+    if (!name || functions.has(name.value)) return true;
+    const program = getProgramName([name.value]);
+    if (isSourced && /^(?:echo|printf)$/.test(program)) return false;
+    return programWithoutSecrets.test(program) && !commandWithSecret.test(code.slice(pos, end));
+  };
   const isUncertain = (node: Command | Pipeline | Assignment | Redirection): boolean => {
     if (node.type === 'Command')
       return !(
@@ -65,8 +80,8 @@ function findUncertainCode(code: string): number[] | undefined {
     if (node.type === 'Pipeline')
       return node.commands.slice(1).some((one) => one.type !== 'Command' || !isListed(one));
     // A variable that this file does not use is meant for another file or program.
-    if (node.type === 'Assignment') return !variables.has(node.name) && !isHarmless(node.text);
-    if (node.type === 'Redirect') return !/^\d$|^\/dev\/|log|stat(?:e|us)/i.test(node.target?.value ?? '');
+    if (node.type === 'Assignment') return (isSourced || !variables.has(node.name)) && !isHarmless(node.text);
+    if (node.type === 'Redirect') return !harmlessTarget.test(node.target?.value ?? '');
     return node.type === 'HereDoc' || node.type === 'HereString';
   };
   const positions: number[] = [];
@@ -102,14 +117,20 @@ function isUncertainSetting(line: string): boolean {
   return /\?.*=/.test(code) || (/=|^\s*path\s/.test(code) && isSuspicious(code));
 }
 
-function listUncertainLines(text: string, isConfiguration: boolean): number[] | undefined {
+function listUncertainLines(
+  text: string,
+  isConfiguration: boolean,
+  isSourced: boolean,
+): number[] | undefined {
   const lines = text.split(/\r?\n/);
   const select = (test: (line: string) => boolean): number[] =>
     lines.flatMap((line, index) => (line.length > shownCharacters || test(line) ? index + 1 : []));
   if (isConfiguration) return select(isUncertainSetting);
   const isOtherLanguage = /^\ufeff?#!(?!\s*\S*\/(?:env\s+)?(?:ba|da)?sh\s)|\r(?!\n)/.test(text);
   const code = lines.join('\n');
-  const positions = isOtherLanguage ? undefined : findUncertainCode(code);
+  const positions = isOtherLanguage
+    ? undefined
+    : findUncertainCode(code, isSourced || !text.startsWith('#!'));
   return positions
     ?.map((position) => code.slice(0, position).split('\n').length)
     .concat(select(isSuspicious));
@@ -121,12 +142,19 @@ export function listUncertainFiles(
   { configurationPaths, locate }: Masker,
   kept: readonly Secret[],
 ): UncertainFile[] {
+  const sourced = new Set(
+    [...masked.values()].flatMap((text) =>
+      [...text.matchAll(/(?:^|[\s;&|])(?:\.|source)[ \t]+([^\n;&|]*)/g)].flatMap(([, words = '']) =>
+        words.split(/[\s/"']/),
+      ),
+    ),
+  );
   return [...masked].flatMap(([path, text]) => {
     if (path.endsWith(factsFileName)) return [];
     const keptLines = kept.flatMap((secret) =>
       secret.path === path ? locate(secret).map(({ line }) => line) : [],
     );
-    const found = listUncertainLines(text, configurationPaths.has(path));
+    const found = listUncertainLines(text, configurationPaths.has(path), sourced.has(getFileName(path)));
     const lines = found && [...new Set([...found, ...keptLines])].sort((one, other) => one - other);
     return lines?.length === 0 ? [] : { path, lines };
   });

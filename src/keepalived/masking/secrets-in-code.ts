@@ -28,7 +28,7 @@ const beforeSecretInFile: readonly RegExp[] = [
   /(?:^|[\s;])(?:KEY|key)=(?=["']?(?=[^\s"']*(?:[a-z][A-Z]|\d[a-zA-Z]|[a-zA-Z]\d))[^\s"'/:.;$`]{6,}(?![^\s"';]))/g,
   /\b(?:auth[_-]?pass\w*|masterauth|requirepass|bearer|login\s+\S+\s+password)[ \t]+|(?<![\w$])AUTH +/gi,
   /\bpassword(?:\s+|\()(?=\\?')|^[\s#!]*(?:password|key +\d+) +(?=\S+\s*$)/gi,
-  /\.login\([^,()]*, *(?=["'])/g,
+  /(?:\.login|\bauth ?= ?)\([^,()]*, *(?=["'])/g,
   // The program may be in a variable.
   /(?:[\s"']-u|\$\{?\w*(?:MYSQL|MARIA))[^|;&]{0,200}?\s-p(?!\s)/g,
   /\$\{?\w*(?:REDIS|VALKEY|redis|valkey)[^|;&]{0,200}?\s-a\s+/g,
