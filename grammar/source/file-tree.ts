@@ -128,7 +128,13 @@ function detectBinaryFormat(bytes: Uint8Array): BinaryForm | undefined {
     mark.every((byte, index) => bytes[offset + index] === byte),
   );
   if (magicMatch) return magicMatch[0];
-  if (!bytes.includes(lineFeed) && bytes.indexOf(carriageReturn) < bytes.lastIndexOf(carriageReturn))
+  // The reader of scripts has its own message for such line ends.
+  const isScript = /^#! ?\//.test(decodeLatin1(bytes.subarray(0, 4)));
+  if (
+    !isScript &&
+    !bytes.includes(lineFeed) &&
+    bytes.indexOf(carriageReturn) < bytes.lastIndexOf(carriageReturn)
+  )
     return 'old-mac';
   return isBinary(bytes) && bytes.length >= 8 ? detectEncodingWithoutBom(bytes.subarray(0, 4096)) : undefined;
 }

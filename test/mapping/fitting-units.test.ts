@@ -1,5 +1,6 @@
 // These tests show that --manage-services hands over only the units that fit, and gives no false task.
 import { describe, expect, it } from 'vitest';
+import { decodeText } from '../../grammar/source/file-tree.ts';
 import { judgePlan } from '../../src/emit/report/gain-and-cost/verdict.ts';
 import { translate } from '../../src/pipeline/run-stages.ts';
 import { estimateFailoverByChecks } from '../../src/plan/service-checks.ts';
@@ -121,6 +122,7 @@ if [[ $failures != 0 ]]; then systemctl stop keepalived; exit 1; fi`,
 it.each(['#!/bin/sh\rpidof nginx\r', '#!/bin/sh\n# Check\rpidof nginx\r'])(
   'a script whose lines end with a carriage return alone is reported, and replaces nothing: %j',
   (text) => {
+    expect(decodeText(Buffer.from(text))).toMatchObject({ kind: 'text', text });
     const files = { 'main.sh': text };
     const input = buildScriptPair({ lines: [trackCheck], blocks: checkBlock, files, manageServices: true });
     const { plan, diagnostics } = translate(input);
