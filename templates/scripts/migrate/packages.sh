@@ -12,6 +12,13 @@ node_list_missing_programs() { # PROGRAM|AGENT...
   done
 }
 
+node_check_repository() {
+  local name
+  if command -v pcs >/dev/null || command -v apt-get >/dev/null || dnf -q list pcs >/dev/null; then return 0; fi
+  name=$(dnf -q repolist --disabled | grep -ioE '^(ha|ol[0-9]+_addons|(rhel-.*-)?highavailability(-rpms)?) ' || true)
+  echo "problem no enabled repository has pcs. Run: dnf config-manager --set-enabled ${name:-HIGHAVAILABILITY-REPO}"
+}
+
 install_packages() {
   local lacks
   say "Installing the packages on ${nodes[*]}. That can take some minutes."

@@ -3,10 +3,7 @@ node_run_preflight_checks() { # VARIABLES
   local name version text open='trusted .{1,10}active|high-availability|540[45]'
   eval "$1"
   node_list_missing_programs "${requirements[@]}" | paste -sd ' ' | sed -n "s/..*/$lacking/p"
-  if [[ $lacking == say* ]] && ! command -v pcs >/dev/null && ! command -v apt-get >/dev/null && ! dnf -q list pcs >/dev/null; then
-    text=$(dnf -q repolist --disabled | grep -ioE '^(ha|ol[0-9]+_addons|(rhel-.*-)?highavailability(-rpms)?) ' || true)
-    echo "problem no enabled repository has pcs. Run: dnf config-manager --set-enabled ${text:-HIGHAVAILABILITY-REPO}"
-  fi
+  if [[ $lacking == say* ]]; then node_check_repository; fi
   # Warn if firewalld allows cluster traffic now, but its permanent configuration has neither a rule for that nor a
   # `trusted` zone in use. The part `ports` finds a firewall that is closed now.
   if [[ $(firewall-cmd --list-all-zones 2>/dev/null) =~ $open && $(firewall-cmd --get-default-zone) != trusted ]] &&

@@ -72,6 +72,7 @@ check_quorum_device_host() {
   tasks=$(list_device_tasks)
   # Until the daemons run, only the part `ports` can test their ports. This function runs again after the preparation.
   if [[ -n $tasks ]]; then ports=(); fi
+  if [[ $tasks == *install* ]]; then query_nodes "$device_host" node_check_repository && print_messages_from_nodes; fi
   query_nodes "${reachable_nodes[*]}" node_check_quorum_device_host "$device_host" "$severity" "${ports[@]}"
   print_messages_from_nodes
   if ((problems > before)); then

@@ -27,10 +27,11 @@ function createMachine(...has: readonly string[]): StubCorosyncCluster {
   return world;
 }
 
-const migrate = (world: StubCorosyncCluster, options: string) =>
+const migrate = (world: StubCorosyncCluster, options: string, moreStubs = '') =>
   world.callScriptFunctions(
     'migrate.sh',
     `parse_options ${options} --device-password-file "$STUB_WORLD/password"; ${stubs}
+    ${moreStubs}
     find_this_node; find_reachable_nodes; detect_existing_cluster
     check_quorum_device_host; exit_if_problems_found ''; run_hook after_preflight_step; run_hook before_cluster_step`,
   );
@@ -63,6 +64,15 @@ describe('migrate.sh --install, with a login on the quorum device,', () => {
     ]);
     expect(world.readFile('password-witness')).toBe('hacluster:right\n');
     expect(output + world.readFile('calls')).not.toContain('right');
+  });
+
+  it('stops in preflight if no enabled repository has pcs there', () => {
+    const world = createMachine();
+    const rhel = `command() { [[ $2 != @(apt-get|pcs) ]] && builtin command "$@"; }
+      dnf() { [[ $2 == repolist ]] && echo 'highavailability  HighAvailability'; }`;
+    const { status, output } = migrate(world, '--install --yes', rhel);
+    expect(output).toMatch(/witness: no enabled repository has pcs.*--set-enabled highavailability/);
+    expect([status, listChanges(world)]).toEqual([1, []]);
   });
 
   it('only adds pcs to a machine that serves other clusters and is a node of one', () => {
