@@ -27,6 +27,7 @@ import {
 } from './session.ts';
 import { runSurveyCommand } from './survey-command.ts';
 import { runRegenerateCommand } from './translate/regenerate-command.ts';
+import { renderMessagesOfPrintedScript } from './translate/script-instructions.ts';
 import { runCheckCommand, runInitCommand, runTranslateCommand } from './translate/translate-commands.ts';
 import { runVerifyCommand } from './verify/verify-command.ts';
 
@@ -133,11 +134,8 @@ function chooseColours(stream: TextSink, { env }: CliIo, { color }: Presentation
   return color === 'always' || (color === 'auto' && isWanted) ? terminalColours : noColours;
 }
 
-function renderDiagnostics(
-  { diagnostics = [], sources = [], pathOf = (file) => file, fileByMessage }: CommandResult,
-  presentation: Presentation,
-  io: CliIo,
-): string {
+function renderDiagnostics(result: CommandResult, presentation: Presentation, io: CliIo): string {
+  const { diagnostics = [], sources = [], pathOf = (file) => file, fileByMessage } = result;
   switch (presentation.diagnostics) {
     case 'json':
       return renderJson(diagnostics);
@@ -151,7 +149,12 @@ function renderDiagnostics(
         mainFile: sources[0]?.name,
         fileByMessage,
       });
-    case 'human':
-      return renderHuman(diagnostics, { sources, colours: chooseColours(io.stderr, io, presentation) });
+    case 'human': {
+      const render = (messages: readonly Diagnostic[]): string =>
+        renderHuman(messages, { sources, colours: chooseColours(io.stderr, io, presentation) });
+      return result.opening === undefined
+        ? render(diagnostics)
+        : renderMessagesOfPrintedScript(result, render);
+    }
   }
 }

@@ -29,6 +29,15 @@ describe('after migrate.sh, the terminal', () => {
     }
   });
 
+  it('keeps to 200 words with a further warning, which it shows in full', async () => {
+    const text = buildSampleKeepalivedConf(150);
+    write({ 'keepalived.conf': `global_defs {\n vrrp_strict\n}\n${text}` });
+    const { stderr } = await run('keepalived.conf');
+    expect(stderr.trim().split(/\s+/).length).toBeLessThanOrEqual(200);
+    expect(stderr).toMatch(/KP540.*vrrp_strict\n.*help: .*KP202.*KP303[^\n]*\n\n/s);
+    expect((await run('--diagnostics json keepalived.conf')).stderr).toContain('choose a quorum device');
+  });
+
   it('names the lines to read, the commands, and --plain, whose script takes the named arguments', async () => {
     const { stdout, stderr } = await run('keepalived.conf');
     expect(stdout.split('\n')[Number(/first (\d+) lines/.exec(stderr)?.[1])]).toMatch(/^# Below this line/);

@@ -1,11 +1,14 @@
 import type { Diagnostic } from '../../../grammar/source/diagnostic.ts';
+import { clusterFindings } from '../../cluster/findings.ts';
 import { emitArtefacts } from '../../emit/artefacts.ts';
 import { reportFeaturesUnsupportedInPlainMode } from '../../emit/plain/refusals.ts';
 import { nameUnseenInput } from '../../emit/report/gain-and-cost/unseen-input.ts';
 import { chooseFirstStep, judgePlan, listOpenRisks } from '../../emit/report/gain-and-cost/verdict.ts';
 import { isMissingInclude } from '../../emit/report/outcomes.ts';
+import { pacemakerFindings } from '../../mapping/findings.ts';
 import type { Plan } from '../../plan/plan.ts';
 import type { PcsDialect } from '../../plan/translate-options.ts';
+import type { CommandResult } from '../session.ts';
 
 /**
  * Returns the lines that follow a migrate.sh on standard output. A new user reads them first, so they have only the
@@ -34,6 +37,34 @@ export function explainPrintedScript(
     `Next: ${level === 'stay' ? 'read the report. Do not run the script.' : chooseNextStep(script, plan)}`,
     '',
   ].join('\n');
+}
+
+/** Almost every first translation gets these two warnings: about the missing files of the peers, and about fencing. */
+const routineCodes = [clusterFindings.peersUnknown.code, pacemakerFindings.fencingOff.code];
+
+const maxWords = 200;
+
+/**
+ * Renders the messages between the opening and the remark. If that is too much to read, the routine warnings and the
+ * notes keep only their first line, so that the other warnings stand out.
+ */
+export function renderMessagesOfPrintedScript(
+  { opening, diagnostics = [], remark }: CommandResult,
+  render: (messages: readonly Diagnostic[]) => string,
+): string {
+  const full = render(diagnostics);
+  if (`${opening} ${full} ${remark}`.trim().split(/\s+/).length <= maxWords) return full;
+  const shorten = ({ severity, code, summary }: Diagnostic): Diagnostic => ({
+    severity,
+    code,
+    summary,
+    notes: [],
+  });
+  return render(
+    diagnostics.map((one) =>
+      one.severity === 'note' || routineCodes.includes(one.code) ? shorten(one) : one,
+    ),
+  );
 }
 
 function chooseNextStep(script: string, plan: Plan): string {
