@@ -113,7 +113,7 @@ export function testAdvisedPairOn(imitation: Imitation): void {
     const { output, longestGapMs } = await countFailedRequests('run', 'migration/check.sh', '--drill');
     expect(output).toContain('All checks passed.');
     // The drill really moves the VIP, which is down for a moment.
-    expect(longestGapMs).toBeLessThan(3000);
+    expect(longestGapMs).toBeLessThan(1500);
   });
 
   it('gets a further VIP without a failed request', async () => {
