@@ -1,5 +1,5 @@
 import { resolve } from 'node:path';
-import type { Severity } from '../../grammar/source/diagnostic.ts';
+import type { Diagnostic, Severity } from '../../grammar/source/diagnostic.ts';
 import type { FileContent } from '../../grammar/source/file-tree.ts';
 import { catalogue, commandLineFindings } from '../diagnostics/catalogue.ts';
 import { renderGithubAnnotations, renderJson, renderSarif } from '../diagnostics/render-for-programs.ts';
