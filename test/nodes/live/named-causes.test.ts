@@ -37,9 +37,12 @@ const setup: Setup = {
   })),
 };
 
+const riskyCommand = /no-quorum-policy|expected-votes/;
+
 /** The nodes have no mirror, so the package is put together from its installed files. */
 const reinstallQdevice = `set -e; rm -rf /root/deb; mkdir -p /root/deb/DEBIAN; cd /var/lib/dpkg/info
-  for name in preinst postinst prerm postrm conffiles; do cp corosync-qdevice.$name /root/deb/DEBIAN/$name; done
+  for name in preinst postinst prerm postrm; do cp corosync-qdevice.$name /root/deb/DEBIAN/$name; done
+  for file in $(<corosync-qdevice.conffiles); do if [[ -f $file ]]; then echo $file; fi; done >/root/deb/DEBIAN/conffiles
   dpkg -s corosync-qdevice | grep -E '^(Package|Version|Architecture|Maintainer|Description):' >/root/deb/DEBIAN/control
   for file in $(dpkg -L corosync-qdevice); do if [[ -f $file ]]; then cp --parents "$file" /root/deb; fi; done
   dpkg-deb -b /root/deb /root/qdevice.deb; apt-get install -y --reinstall --allow-downgrades /root/qdevice.deb`;
@@ -79,7 +82,7 @@ describe.skipIf(!canRunClusterTests())('check.sh names the cause and a remedy th
     const lines = (await check()).trimEnd().split('\n');
     printLine(`--- ${expect.getState().currentTestName}\n${brief}${lines.join('\n')}`);
     expect.soft(brief).toMatch(/^.{1,200}\n$/);
-    expect.soft(brief).not.toMatch(/no-quorum-policy|expected-votes/);
+    expect.soft(brief).not.toMatch(riskyCommand);
     expect.soft(lines[0]).toMatch(new RegExp(`^NOT OK  ${cause.source}`));
     return lines;
   }
@@ -98,7 +101,7 @@ describe.skipIf(!canRunClusterTests())('check.sh names the cause and a remedy th
   }
 
   async function expectRiskyCommandLastAndRepair(lines: readonly string[]): Promise<void> {
-    expect.soft(lines.filter((line) => line.includes('no-quorum-policy'))).toEqual([lines.at(-1)]);
+    expect.soft(lines.filter((line) => riskyCommand.test(line))).toEqual([lines.at(-1)]);
     await runRemedy(lines, 'lb2');
     await waitForVipOnNode(nodes.cluster, vipOfLb1, 'lb2');
   }
