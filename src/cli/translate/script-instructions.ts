@@ -1,11 +1,9 @@
 import type { Diagnostic } from '../../../grammar/source/diagnostic.ts';
-import { clusterFindings } from '../../cluster/findings.ts';
 import { emitArtefacts } from '../../emit/artefacts.ts';
 import { reportFeaturesUnsupportedInPlainMode } from '../../emit/plain/refusals.ts';
 import { nameUnseenInput } from '../../emit/report/gain-and-cost/unseen-input.ts';
 import { chooseFirstStep, judgePlan, listOpenRisks } from '../../emit/report/gain-and-cost/verdict.ts';
 import { isMissingInclude } from '../../emit/report/outcomes.ts';
-import { pacemakerFindings } from '../../mapping/findings.ts';
 import type { Plan } from '../../plan/plan.ts';
 import type { PcsDialect } from '../../plan/translate-options.ts';
 import type { CommandResult } from '../session.ts';
@@ -40,7 +38,7 @@ export function explainPrintedScript(
 }
 
 /** Almost every first translation gets these two warnings: about the missing files of the peers, and about fencing. */
-const routineCodes = [clusterFindings.peersUnknown.code, pacemakerFindings.fencingOff.code];
+const routineCodes = ['KP202', 'KP303'];
 
 const maxWords = 200;
 
