@@ -3,7 +3,7 @@ import { emitArtefacts } from '../../../src/emit/artefacts.ts';
 import { renderMigrationScripts } from '../../../src/emit/scripts/scripts.ts';
 import type { Plan } from '../../../src/plan/plan.ts';
 import { getFixturePlan } from '../../docs/fixture-plans.ts';
-import { planNodes } from '../../memory-tree.ts';
+import { planNodes, translateSingleFile } from '../../memory-tree.ts';
 import { renderVrrpPair } from '../../vrrp-instance.ts';
 
 const countLines = (text: string) => text.split('\n').length - 1;
@@ -17,14 +17,19 @@ const renderPlanSpecificSection = (plan: Plan) =>
     '',
   );
 
-it('the whole migrate.sh of a bare pair has at most 6,500 lines', () => {
-  expect(countLines(renderMigrateScript(planNodes(renderVrrpPair()).plan))).toBeLessThanOrEqual(6500);
-});
-
-it('the whole plain migrate.sh in the output directory of a bare pair has at most 479 lines', () => {
-  const artefacts = emitArtefacts(planNodes(renderVrrpPair(), { plain: true }).plan);
+// These are the sizes of 0.8.0. From one file, the script must also find the peer. On standard output, the plain script
+// includes its rollback.
+it.each([
+  { files: 2, plain: false, isPrinted: false, limit: 6489 },
+  { files: 2, plain: true, isPrinted: false, limit: 466 },
+  { files: 1, plain: false, isPrinted: true, limit: 6616 },
+  { files: 1, plain: true, isPrinted: true, limit: 613 },
+])('the whole migrate.sh of a bare pair has at most $limit lines', ({ files, plain, isPrinted, limit }) => {
+  const pair = renderVrrpPair();
+  const { plan } = files === 2 ? planNodes(pair, { plain }) : translateSingleFile(pair.lb1, { plain });
+  const artefacts = plan ? emitArtefacts(plan, isPrinted ? ['migrate.sh'] : undefined) : [];
   const script = artefacts.find(({ name }) => name === 'migrate.sh');
-  expect(script && countLines(script.text)).toBeLessThanOrEqual(479);
+  expect(script && countLines(script.text)).toBeLessThanOrEqual(limit);
 });
 
 it('the plan-specific part of migrate.sh has at most 137 lines for the HAProxy pair', () => {
