@@ -9,5 +9,5 @@ form = urllib.parse.urlencode({"username": "hacluster", "password": sys.stdin.bu
 pcsd = http.client.HTTPSConnection(sys.argv[1], 2224, timeout=30, context=ssl._create_unverified_context())
 pcsd.request("POST", "/remote/auth", form, {"Content-Type": "application/x-www-form-urlencoded"})
 answer = pcsd.getresponse()
-sys.exit(0 if answer.status == 200 and answer.read().strip() else 3)' "$1" 2>/dev/null
+sys.exit(1 if answer.status >= 500 else 0 if answer.status == 200 and answer.read().strip() else 3)' "$1" 2>/dev/null
 }
