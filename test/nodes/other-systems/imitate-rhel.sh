@@ -20,6 +20,9 @@ echo 'KEEPALIVED_OPTIONS="-D"' >/etc/sysconfig/keepalived
 write_unit nginx 'ExecStartPre=/usr/sbin/nginx -t' ExecStart=/usr/sbin/nginx KillSignal=SIGQUIT TimeoutStopSec=5 \
   KillMode=mixed PrivateTmp=true
 
+# Debian 11 enables this second daemon of pcsd instead.
+printf '%s\n' '[Unit]' {Requires,After}=pcsd-ruby.service | install -D -m 644 /dev/stdin /etc/systemd/system/pcsd.service.d/ruby.conf
+
 if [[ $1 == firewalld ]]; then
   systemctl disable --now nftables
   dpkg -i /exchange/other-systems/firewalld/*.deb
