@@ -77,11 +77,21 @@ async function runEvents(
 /** Runs the commands of notify_backup on the active node. Returns a failure if the disk is still in use afterwards. */
 async function releaseDisk(cluster: LiveCluster): Promise<string[]> {
   const [active = ''] = await cluster.findNodesWithAddress(vip);
+  // Outdated entries of the kernel's export cache hold the disk until they are cleaned up, at most after two and a half
+  // minutes. A mount that the rollback has left would hold it for good.
   // Opening a device with O_EXCL fails if the device is mounted anywhere.
   const script = `exportfs -ua
-    for _ in {1..10}; do umount /data && break; sleep 1; done
+    until umount /data 2>/dev/null || ((SECONDS > 180)); do
+      if [[ -z \${shown:-} ]] && ((SECONDS > 10)); then
+        shown=yes
+        grep -s /data /proc/net/rpc/nfsd.{export,fh}/content /proc/mounts; fuser -vm /data 2>&1
+      fi
+      sleep 3
+    done
+    echo "umount was tried for $SECONDS s."
     python3 -c 'import os; os.open("/dev/sdb1", os.O_RDONLY | os.O_EXCL)'`;
-  const { status, stderr } = await cluster.tryRun(active, script);
+  const { status, stdout, stderr } = await cluster.tryRun(active, script);
+  printLine(stdout.trim());
   return status === 0 ? [] : [`The disk stays in use after the rollback: ${stderr}`];
 }
 
