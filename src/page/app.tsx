@@ -32,11 +32,7 @@ export function App({ initialData }: { readonly initialData: EmbeddedPageData })
       <main>
         {verdict && (
           <div class={isOld ? 'old' : ''}>
-            <VerdictView
-              verdict={verdict}
-              plan={subject?.plan}
-              onTryOptions={(added) => setOptions({ ...options, ...added })}
-            />
+            <VerdictView verdict={verdict} plan={subject?.plan} />
             {subject && <ClusterView subject={subject} isOld={isOld} missing={current.missing} />}
             {subject && <MigrationView subject={subject} />}
           </div>
