@@ -32,7 +32,11 @@ export function App({ initialData }: { readonly initialData: EmbeddedPageData })
       <main>
         {verdict && (
           <div class={isOld ? 'old' : ''}>
-            <VerdictView verdict={verdict} plan={subject?.plan} />
+            <VerdictView
+              verdict={verdict}
+              plan={subject?.plan}
+              onTryOptions={(added) => setOptions({ ...options, ...added })}
+            />
             {subject && <ClusterView subject={subject} isOld={isOld} missing={current.missing} />}
             {subject && <MigrationView subject={subject} />}
           </div>

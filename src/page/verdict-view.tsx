@@ -6,14 +6,23 @@ import {
   type Plan,
   type Verdict,
 } from '../index.ts';
+import type { PageOptions } from './file-set.ts';
 
 interface VerdictProps {
   readonly verdict: Verdict;
   readonly plan: Plan | undefined;
+  readonly onTryOptions: (added: PageOptions) => void;
 }
 
+const toPageOptions = (words: readonly string[]): PageOptions => ({
+  ...(words.includes('--quorum') && { quorum: 'stop' }),
+  ...(words.includes('--quorum-device') && { quorumDevice: 'vote.example.com' }),
+  ...(words.includes('--manage-services') && { manageServices: true }),
+  ...(words.includes('--upgrade-services') && { upgradeServices: true }),
+});
+
 /** Shows whether the cluster should be migrated, the risks behind that verdict, and what to do next. */
-export function VerdictView({ verdict, plan }: VerdictProps): JSX.Element {
+export function VerdictView({ verdict, plan, onTryOptions }: VerdictProps): JSX.Element {
   const { level, text, provisional, risks, advice } = verdict;
   const firstStep = plan && chooseFirstStep(plan);
   return (
@@ -45,6 +54,9 @@ export function VerdictView({ verdict, plan }: VerdictProps): JSX.Element {
               <li key={point}>{point}</li>
             ))}
           </ul>
+          <button type="button" onClick={() => onTryOptions(toPageOptions(advice.options))}>
+            Try these options
+          </button>
         </details>
       )}
     </section>

@@ -43,6 +43,14 @@ describe.skipIf(!ready)('the web page in Chromium', () => {
     expect({ requests, errors }).toEqual({ requests: [], errors: [] });
   }
 
+  it('tries the advised options with one button', async () => {
+    const open = await openExample();
+    await (await open.page.waitForSelector('summary::-p-text(--quorum-device)'))?.click();
+    await open.click('button', 'Try these options');
+    await open.waitForText('Verdict: the migration is worth it');
+    expectNoRequestsOrErrors(open);
+  });
+
   it('shows the verdict without scrolling, and breaks no "Pacemaker" in the timeline', async () => {
     const { page } = await openExample();
     for (const width of [1100, 1400, 1920]) {
