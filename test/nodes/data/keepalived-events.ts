@@ -26,7 +26,31 @@ async function resetPair(pair: DataPair, primary: NodeName): Promise<void> {
   await pair.forgetLostWrites(primary);
 }
 
-/** Measures faults of the server on db1. In the end, db1 is the primary again. */
+const waitForPromotion = (pair: DataPair, node: NodeName): Promise<void> =>
+  pair.waitOn(node, `${holdsVip} && ${pair.product.isPrimary}`);
+
+/** Moves the primary from db1 to db2. */
+async function movePrimary(pair: DataPair): Promise<void> {
+  await pair.measure('Keepalived: planned move', async () => {
+    await run(pair.nodes, 'db1', pair.product.keepalivedMove);
+    await waitForPromotion(pair, 'db2');
+  });
+}
+
+/** Powers db1 off and on. In the end, it is the primary again. */
+async function killPrimary(pair: DataPair): Promise<void> {
+  await pair.measure('Keepalived: death of the primary', async () => {
+    await pair.nodes.powerOff('db1');
+    await waitForPromotion(pair, 'db2');
+  });
+  await pair.measure('Keepalived: its return', async () => {
+    await pair.nodes.powerOn('db1');
+    await pair.waitOn('db1', 'journalctl -b -u keepalived | grep "Entering BACKUP"');
+  });
+  await resetPair(pair, 'db1');
+}
+
+/** Measures faults of the server on db1, a planned move and a death. In the end, db1 is the primary again. */
 export async function playServerFaultsUnderKeepalived(
   pair: DataPair,
   faults: readonly (keyof typeof serverFaults)[],
@@ -40,6 +64,9 @@ export async function playServerFaultsUnderKeepalived(
     });
     await resetPair(pair, 'db1');
   }
+  await movePrimary(pair);
+  await resetPair(pair, 'db1');
+  await killPrimary(pair);
 }
 
 /**
@@ -48,38 +75,26 @@ export async function playServerFaultsUnderKeepalived(
  */
 export async function playEventsUnderKeepalived(pair: DataPair): Promise<void> {
   const { nodes, product } = pair;
-  const waitForPromotion = (node: NodeName) => pair.waitOn(node, `${holdsVip} && ${product.isPrimary}`);
   const reset = (primary: NodeName) => resetPair(pair, primary);
   const cut = (primary: NodeName) =>
     pair.measure(`Keepalived: cut, primary on ${primary}`, async () => {
       await cutNetwork(nodes);
-      await Promise.all([waitForPromotion(peerOf(primary)), pause(cutMs)]);
+      await Promise.all([waitForPromotion(pair, peerOf(primary)), pause(cutMs)]);
       await healNetwork(nodes);
     });
 
-  await pair.measure('Keepalived: planned move', async () => {
-    await run(nodes, 'db1', product.keepalivedMove);
-    await waitForPromotion('db2');
-  });
+  await movePrimary(pair);
   await reset('db2');
   await cut('db2');
   await reset('db1');
   await cut('db1');
   await reset('db1');
-  await pair.measure('Keepalived: death of the primary', async () => {
-    await nodes.powerOff('db1');
-    await waitForPromotion('db2');
-  });
-  await pair.measure('Keepalived: its return', async () => {
-    await nodes.powerOn('db1');
-    await pair.waitOn('db1', 'journalctl -b -u keepalived | grep "Entering BACKUP"');
-  });
-  await reset('db1');
+  await killPrimary(pair);
   await pair.measure('Keepalived: stalled replication, and a reboot of the primary', async () => {
     await blockReplication(nodes, product.replicationPort);
     await pause(ageingMs);
     await nodes.shutDown('db1');
-    await waitForPromotion('db2');
+    await waitForPromotion(pair, 'db2');
   });
   await unblockReplication(nodes);
   await nodes.powerOn('db1');

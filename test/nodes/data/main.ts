@@ -4,7 +4,7 @@
 //   --seed N [--count 30]   Plays a random sequence instead.
 //   --events A,B,…          Plays these events instead. sequence-events.ts describes them.
 //   --cuts N                Plays N cuts of the network. Each must leave exactly one node on.
-//   --server-faults         Plays an overload, a crash, a full disk and a lost link, under Keepalived and Pacemaker.
+//   --server-faults         Plays an overload, a crash, a full disk, a lost link, a move and a death, under both systems.
 //   --watchdog              Plays the sequence with a watchdog and a quorum device, and without fencing devices.
 //   --quorum-device         Plays it with fencing devices and a quorum device. A death may then cost only 8 s.
 //   --update                Updates a cluster of KP2PCM_RELEASE instead, and rolls it back.
@@ -63,7 +63,11 @@ function parseNumber(text: string): number {
 
 function chooseSequence(): EventName[] | undefined {
   const { events, cuts, seed, count } = options;
-  if (options['server-faults']) return measuredFaults.flatMap((fault) => [fault, 'repair' as const]);
+  if (options['server-faults'])
+    return ([...measuredFaults, 'move', 'kill-primary'] as const).flatMap((event) => [
+      event,
+      'repair' as const,
+    ]);
   if (events !== undefined) return parseSequence(events);
   if (cuts !== undefined) return listCuts(parseNumber(cuts));
   return seed === undefined ? undefined : generateSequence(name, parseNumber(seed), parseNumber(count));
