@@ -58,7 +58,7 @@ describe('a plan with a quorum device', () => {
       return [plan?.cluster.tokenMs, plan?.cluster.tokenHoldMs, delay];
     };
     expect([true, false].map(readTimers)).toEqual([
-      [1190, 50, '400ms'],
+      [1190, 50, '200ms'],
       [1300, undefined, '100ms'],
     ]);
   });

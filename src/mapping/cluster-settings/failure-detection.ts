@@ -106,10 +106,9 @@ function estimateDowntimeOfAllSetups(
  * pcs accepts this value only with --force.
  */
 function buildTransitionDelay(context: RuleContext): Property {
-  const delayMs = needsThirdMachineToFailOver(context) ? voteDelayMs : 100;
-  const effect = findQuorumDeviceHost(context.options)
-    ? 'Pacemaker begins before the vote of the quorum device, and then sleeps for two seconds'
-    : 'half of all failovers take a second longer';
+  const [delayMs, effect] = findQuorumDeviceHost(context.options)
+    ? [voteDelayMs, 'Pacemaker begins before the vote of the quorum device, and then sleeps for two seconds']
+    : [needsThirdMachineToFailOver(context) ? 200 : 100, 'half of all failovers take a second longer'];
   const why = `without this delay, ${effect}; pcs accepts milliseconds only with --force`;
   const origin = describeOriginOfClusterElement(name, 'equivalent', why, []);
   return { name: 'transition-delay', value: `${delayMs}ms`, origin };
