@@ -111,6 +111,14 @@ describe.skipIf(!requireTool('crm_simulate'))('a pair with a cloned service', ()
     });
   });
 
+  it('stops the clones that change a node attribute after the VIP, so that they cannot interrupt its move', () => {
+    const { actions } = prepareSimulation(planPair({ quorumDevice: 'q' }, -60))('healthy', 'standby');
+    const stops = actions.filter((action) => / stop lb2$/.test(action)).map((action) => action.split(' ')[0]);
+    expect(stops[0]).toBe('vip-192.0.2.1');
+    expect(stops).toContain('interface-eth0');
+    expect(actions.indexOf('nginx-ready stop lb2')).toBeGreaterThan(findArrival(actions));
+  });
+
   it('stops a service that needs quorum after all members of a group that can start nowhere', () => {
     const companion = parseKp2pcmYaml(
       'services: { nginx: { clone: true, agent: systemd:nginx, needed-by: [VI_1], meta: { requires: quorum } } }',

@@ -1,6 +1,7 @@
 // Keeps a group from starting on a node that lacks a tracked interface.
 import { groupByKey } from '../../collections/group-by-key.ts';
 import type { Order } from '../../plan/plan.ts';
+import { needsThirdMachineToFailOver } from '../cluster-settings/downtime.ts';
 import { describeOriginOfClusterElement } from '../contribution.ts';
 import type { MovingGroup } from '../model/moving-group.ts';
 import { createOptionalOrderConstraint } from '../ordering.ts';
@@ -16,9 +17,11 @@ export const linkBeforeVip: Rule<PlacementContext> = {
     const linksByGroup = findLinksThatBanGroups(context);
     const orders = context.groups.flatMap((group) =>
       listInterfacesOfVips(group).flatMap((link) =>
-        (linksByGroup.get(group.id)?.get(link) ?? []).map(({ monitor }) =>
-          startGroupAfterLinkMonitor(group.id, `${monitor}-clone`, link),
-        ),
+        (linksByGroup.get(group.id)?.get(link) ?? []).map(({ monitor }) => ({
+          ...startGroupAfterLinkMonitor(group.id, `${monitor}-clone`, link),
+          // ethmonitor deletes its attribute when it stops. During a move, that costs another transition-delay.
+          symmetrical: group.profile === 'standard' && needsThirdMachineToFailOver(context),
+        })),
       ),
     );
     return { orders };
@@ -56,5 +59,5 @@ function listInterfacesOfVips({ addresses, vmacs }: MovingGroup): string[] {
 function startGroupAfterLinkMonitor(group: string, monitor: string, link: string): Order {
   const why = `when nodes boot, ${group} waits for the link monitor, so that it does not start on a node without ${link}`;
   const origin = describeOriginOfClusterElement(name, 'equivalent', why, []);
-  return { ...createOptionalOrderConstraint(monitor, group, origin), symmetrical: false };
+  return createOptionalOrderConstraint(monitor, group, origin);
 }

@@ -36,7 +36,7 @@ export function estimateDowntime(
     (context.services.all.some(({ home }) => home?.id === group.id) &&
       estimateStartAndStopTimes(group).length > 1);
   const moveMs = Math.max(0, ...groups.map((group) => estimatePlannedMoveMs(group, stopsSomeVip(group))));
-  // The node attributes of a node that leaves interrupt the move, and Pacemaker then waits for transition-delay again.
+  // A node attribute that changes during the move interrupts it, and Pacemaker then waits for transition-delay again.
   const waits = moveMs > 0 && needsThirdMachineToFailOver(context) && avoidsSchedulerPause(context, profile);
   return {
     plannedMoveMs: moveMs + (waits ? voteDelayMs : 0),

@@ -27,11 +27,11 @@ export const readyService: Rule = {
   sentence:
     'a cloned service stops only after the VIPs have moved, and a clone of ocf:pacemaker:attribute keeps them away from a node until the service has started there',
   translateToPacemaker(context) {
-    return context.services.all.flatMap((placed) =>
-      stopsAfterVipsHaveMoved(placed, context)
-        ? [orderStopAfterMoves(placed, context), reportStartInAttribute(placed, context)]
-        : orderMovesAfterStart(placed),
-    );
+    return context.services.all.flatMap((placed) => {
+      if (!stopsAfterVipsHaveMoved(placed, context)) return orderMovesAfterStart(placed);
+      const marker = reportStartInAttribute(placed, context);
+      return [orderStopAfterMoves(placed, context, marker.resources?.at(-1)?.id), marker];
+    });
   },
 };
 
@@ -89,14 +89,16 @@ export function keepRunningWithoutQuorum(
 /**
  * A stop that is under way delays every later transition, so it must also wait for groups that do not need the service.
  * On a node without quorum, a group starts nowhere. If the service stops there too, it must wait for the group's stop.
+ * @param marker This clone stops before the service. It waits too, because its attribute would interrupt the move.
  */
-function orderStopAfterMoves(placed: PlacedService, context: RuleContext): Contribution {
+function orderStopAfterMoves(placed: PlacedService, context: RuleContext, marker?: string): Contribution {
   const { value, at } = placed.name;
   const why =
     `the VIPs leave before ${value} stops, so that they do not wait for a slow stop. Add no other order between ` +
     `a group and ${value}-clone: it would form a cycle, and block every move`;
   const origin = describeOriginOfClusterElement(name, 'equivalent', why, [at]);
   const stopsWithoutQuorum = mayGoOnWithoutQuorum(context) && !keepRunningWithoutQuorum(placed, context);
+  const second = marker ?? `${value}-clone`;
   return {
     orders: context.groups.flatMap(({ id }): Order[] => {
       const order = { ...createOptionalOrderConstraint(id, `${value}-clone`, origin), symmetrical: false };
@@ -104,7 +106,7 @@ function orderStopAfterMoves(placed: PlacedService, context: RuleContext): Contr
         ...(stopsWithoutQuorum
           ? [{ ...order, id: `${value}-stops-after-${id}`, action: 'stop' } as const]
           : []),
-        { ...order, id: `${value}-stops-after-move-of-${id}`, secondAction: 'stop' },
+        { ...order, id: `${value}-stops-after-move-of-${id}`, second, secondAction: 'stop' },
       ];
     }),
   };
@@ -127,7 +129,7 @@ function reportStartInAttribute(
     origin: explain(`marks the nodes on which ${value} has started`),
   });
   const [clone, service] = [createClone(marker), `${value}-clone`];
-  const origin = explain(`${id} starts where ${value} has started`);
+  const origin = explain(`${id} starts where ${value} has started, and stops before it`);
   return {
     resources: [marker, clone],
     constraints: dependentGroups.map(({ group }) => ({
@@ -143,6 +145,6 @@ function reportStartInAttribute(
     colocations: [
       { id: `${id}-with-${value}`, resource: clone.id, with: service, score: 'INFINITY', origin },
     ],
-    orders: [{ ...createOptionalOrderConstraint(service, clone.id, origin), symmetrical: false }],
+    orders: [createOptionalOrderConstraint(service, clone.id, origin)],
   };
 }
