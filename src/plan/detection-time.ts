@@ -23,6 +23,6 @@ export function estimateTimeToDetectFailureOrRecovery({
 
 /** Converts a Pacemaker duration to milliseconds. A number without a unit means seconds. */
 export function parseDurationMs(time: string): number {
-  const [, number = '', unit = 's'] = /^(\d+)([a-z]+)?$/.exec(time) ?? [];
+  const [, number = '', unit = 's'] = /^(\d+(?:\.\d+)?)([a-z]+)?$/.exec(time) ?? [];
   return Math.floor(Number(number) * getMsPerTimeUnit(unit));
 }

@@ -51,6 +51,19 @@ describe.skipIf(!requireTool('flock'))('ocf:kp2pcm:track-script', () => {
     expect(getReportedValues('a')).toEqual(values);
   });
 
+  it('repeats a failed script by itself with `interval`, counted from the start of the last run', () => {
+    const command = sandbox.writeExecutable('check', '#!/bin/sh\n');
+    sandbox.startResource('a', { command, fall: '3', interval: '1.5' });
+    sandbox.writeExecutable('check', `#!/bin/sh\ndate +%s.%N >>${sandbox.record}\nsleep 1\nexit 1\n`);
+    sandbox.monitorAndWaitForCheck('a');
+    const [first, ...later] = sandbox.readRecordedLines().map(Number);
+    expect(getReportedValues('a')).toEqual(['0', '1']);
+    expect(later).toHaveLength(2);
+    // Counted from the end of a run, the two intervals would take 5 s.
+    expect(later[1] - first).toBeGreaterThan(2.4);
+    expect(later[1] - first).toBeLessThan(5);
+  });
+
   it.skipIf(!requireRoot('setpriv'))('logs the last line of a check that begins to fail', () => {
     sandbox.writeExecutable('bin/logger', `#!/bin/sh\necho "$4" >>${sandbox.record}\n`);
     const command = sandbox.writeExecutable('check', '#!/bin/sh\necho one; echo two >/dev/stderr; exit 3\n');

@@ -72,6 +72,23 @@ it('the advised pair has one order between its group and its service, and explai
   ]);
 });
 
+it.each<[boolean, number, number, string | undefined, string]>([
+  [true, 2, 0, '2', '1s'],
+  [true, 1, 0, '1', '500ms'],
+  [true, 2, -60, '2', '2s'],
+  [false, 2, 0, undefined, '2s'],
+])(
+  'with manageServices %s, a script with interval %d and weight %d is repeated after %s s, and monitored every %s',
+  (manageServices, interval, weight, repeat, monitor) => {
+    const files = renderVrrpPair({
+      before: `vrrp_script chk {\nscript "pidof nginx"\n}\nvrrp_script site {\nscript "/bin/site"\ninterval ${interval}\nweight ${weight}\n}\n`,
+      lines: 'track_script {\nchk\nsite\n}',
+    });
+    const check = planNodes(files, { manageServices }).plan.resources.find(({ id }) => id === 'check-site');
+    expect([check.attributes.interval, check.operations[0].options.interval]).toEqual([repeat, monitor]);
+  },
+);
+
 describe('the drop-in that lets systemd restart a unit', () => {
   const listDropIns = (yaml: string) =>
     planNodes(pair, { companion: parseKp2pcmYaml(yaml) }).plan.files.filter(({ path }) =>

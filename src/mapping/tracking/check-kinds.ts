@@ -42,6 +42,7 @@ import {
   recordHowTrackLineWasTranslated,
 } from './check-rule.ts';
 import { linkChecks, trackInterface } from './link-checks.ts';
+import { type PacedScript, setPaceOfScripts } from './script-pace.ts';
 
 const markLineAsExactlyTranslated = (reason: string) => ({ fate: 'exact', reason }) as const;
 const markAsUnnecessaryInPacemaker = (reason: string) => ({ fate: 'not-needed', reason }) as const;
@@ -55,14 +56,14 @@ const describeDefaultWeight = (block: string) =>
  */
 const pollInterval = '1s';
 
-const scripts: CheckKind<VrrpScript & { readonly umask?: string | undefined }> = {
+const scripts: CheckKind<PacedScript & { readonly umask?: string | undefined }> = {
   rule: 'track-script',
   sentence:
     'a vrrp_script becomes a cloned agent that runs the script and sets a node attribute; its weight becomes a location rule',
   kind: 'script',
-  checksIn: ({ checks }) => checks.scripts,
+  checksIn: setPaceOfScripts,
   definedIn: (node) => node.scripts.map((script) => ({ ...script, umask: formatUmask(node) })),
-  agent: ({ name, argv, intervalMs, timeoutMs, rise, fall, user, umask }, attribute) => ({
+  agent: ({ name, argv, intervalMs, monitorMs, timeoutMs, rise, fall, user, umask }, attribute) => ({
     agent: 'ocf:kp2pcm:track-script',
     attributes: {
       command: joinAsShellWords(argv),
@@ -70,10 +71,11 @@ const scripts: CheckKind<VrrpScript & { readonly umask?: string | undefined }> =
       rise: String(rise),
       fall: String(fall),
       timeout: String(timeoutMs / 1000),
+      ...(monitorMs && { interval: String(intervalMs / 1000) }),
       ...user,
       ...(umask && { umask }),
     },
-    operations: formatInterval(intervalMs),
+    operations: formatInterval(monitorMs ?? intervalMs),
     meta: retriedAfterFailure,
     description: `runs vrrp_script ${name} and sets ${attribute} to 0 on success and 1 on failure`,
   }),
@@ -81,14 +83,16 @@ const scripts: CheckKind<VrrpScript & { readonly umask?: string | undefined }> =
   states: { up: ['eq', '0', 'succeeds'], down: ['eq', '1', 'fails'] },
   noun: 'script',
   keyword: 'vrrp_script',
-  outcome: ({ id, attribute }) => ({
+  outcome: ({ id, attribute, definition: { monitorMs } }) => ({
     fate: 'equivalent',
     reason: `The agent ${id} runs the script on each node and sets the attribute ${attribute}.`,
     textsByKeyword: {
       script: markLineAsExactlyTranslated(`${id} runs this command exactly as written, without a shell.`),
-      interval: markLineAsExactlyTranslated(
-        `This becomes the monitor interval of ${id}. Each monitor runs the script.`,
-      ),
+      interval: monitorMs
+        ? `${id} runs the script every ${monitorMs / 1000} s, and at this interval while it counts towards rise or fall.`
+        : markLineAsExactlyTranslated(
+            `This becomes the monitor interval of ${id}. Each monitor runs the script.`,
+          ),
       timeout: markLineAsExactlyTranslated(`${id} kills the script after this time and counts a failure.`),
       rise: markLineAsExactlyTranslated(`This becomes a parameter of ${id}.`),
       fall: markLineAsExactlyTranslated(`This becomes a parameter of ${id}.`),

@@ -150,8 +150,8 @@ function recordHowChecksWereTranslated(
       if (!directive) return [];
       const variants = byName.get(name)?.flatMap((check) => check.variants) ?? [];
       const variant = variants.find(({ nodes }) => nodes.includes(configuration.node));
-      if (variant && kind.outcome)
-        return recordHowCheckBlockWasTranslated(directive, kind.outcome({ ...variant, definition }));
+      const own = variant && { ...variant, definition: { ...variant.definition, ...definition } };
+      if (own && kind.outcome) return recordHowCheckBlockWasTranslated(directive, kind.outcome(own));
       if (kind.unmonitoredOutcome && neverUp.has(name) && !kind.agent(definition, ''))
         return recordHowCheckBlockWasTranslated(directive, kind.unmonitoredOutcome);
       const object = `${kind.kind} ${name}`;

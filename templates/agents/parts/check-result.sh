@@ -31,11 +31,22 @@ run_check() { # SECONDS-TO-WAIT [resend, to send even an unchanged result to Pac
   # Take a lock, so that this health check never runs twice at once. If the lock is busy, an interface check waits, so
   # that it misses no link change. All other kinds of check skip this run.
   if [ "$kind" = interface ]; then flock -w 10 9; else flock -n 9; fi || return 0
-  run_in_background run_check_and_save_result "${2:-}"
+  run_in_background run_check_until_result_is_steady "${2:-}"
   # Wait for the background check to finish by taking its lock, which is released when the check exits.
   exec 9>>"$state_file.lock"
   flock -w "$1" 9 || :
   exec 9>&-
+}
+
+# With the parameter `interval`, a script that counts towards rise or fall runs again that long after its last start.
+run_check_until_result_is_steady() { # [resend]
+  while is_descriptor_of_file 9 "$state_file.lock"; do
+    run_check_and_save_result "$1"
+    if [ "$streak" = 0 ] || [ -z "${OCF_RESKEY_interval:-}" ] || [ "$agent" != track-script ]; then return; fi
+    read_uptime_in_hundredths
+    sleep "$(awk -v wait="$OCF_RESKEY_interval" -v spent="$((now - ${started_at:-now}))" \
+      'BEGIN { print (wait > spent / 100 ? wait - spent / 100 : 0) }')"
+  done
 }
 
 run_check_and_save_result() { # [resend, to send even an unchanged result to Pacemaker]
