@@ -1,11 +1,10 @@
 // Keeps a group from starting on a node that lacks a tracked interface.
 import { groupByKey } from '../../collections/group-by-key.ts';
 import type { Order } from '../../plan/plan.ts';
-import { needsThirdMachineToFailOver } from '../cluster-settings/downtime.ts';
 import { describeOriginOfClusterElement } from '../contribution.ts';
 import type { MovingGroup } from '../model/moving-group.ts';
 import { createOptionalOrderConstraint } from '../ordering.ts';
-import type { PlacementContext, Rule } from '../rule.ts';
+import { needsThirdMachineToFailOver, type PlacementContext, type Rule } from '../rule.ts';
 
 const name = 'link-before-vip';
 

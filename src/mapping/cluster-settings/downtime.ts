@@ -13,7 +13,7 @@ import type { AgentProfile, Downtime } from '../../plan/plan.ts';
 import { chooseResourceAgentForVip, ipAddr2Agent } from '../addresses/address-agent.ts';
 import { mergeVipsIntoSharedResources } from '../addresses/virtual-address.ts';
 import type { MovingAddress, MovingGroup } from '../model/moving-group.ts';
-import { chooseFencingMode, findQuorumDeviceHost, isFencingEnabled, type RuleContext } from '../rule.ts';
+import { chooseFencingMode, findQuorumDeviceHost, needsThirdMachineToFailOver, type RuleContext } from '../rule.ts';
 import { quorumDeviceTimers } from './quorum-device.ts';
 import { chooseWatchdogTimeouts } from './watchdog.ts';
 
@@ -43,14 +43,6 @@ export function estimateDowntime(
     nodeFailureMs: estimateNodeFailureMs(context, groups, tokenMs),
   };
 }
-
-/**
- * True if the CIB updates of a failover wait for another machine, so that a short transition-delay does not cover them.
- * That is a quorum device, or another remaining node that reports the state of its services.
- */
-export const needsThirdMachineToFailOver = (context: RuleContext): boolean =>
-  findQuorumDeviceHost(context.options) !== undefined ||
-  (context.cluster.nodes.length > 2 && context.services.all.length > 0 && !isFencingEnabled(context));
 
 /**
  * True if the plan avoids the scheduler's pause with transition-delay. With fencing, a failover takes so long that this

@@ -18,14 +18,13 @@ import { pacemakerFindings } from '../findings.ts';
 import type { MovingGroup } from '../model/moving-group.ts';
 import { decideWhichResourceAgentsToUse } from '../profile.ts';
 import type { Rule, RuleContext } from '../rule.ts';
-import { chooseFencingMode, findQuorumDeviceHost, isFencingEnabled } from '../rule.ts';
+import { chooseFencingMode, findQuorumDeviceHost, isFencingEnabled, needsThirdMachineToFailOver } from '../rule.ts';
 import {
   avoidsSchedulerPause,
   estimateDowntime,
   estimateFailoverTimeMs,
   estimateNodeFailureMs,
   estimateWaitForLostNodeMs,
-  needsThirdMachineToFailOver,
 } from './downtime.ts';
 import { warnOfDrawbacksOfStandardAgents } from './profile-warnings.ts';
 
