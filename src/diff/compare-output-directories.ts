@@ -5,7 +5,6 @@ import type { Plan } from '../plan/plan.ts';
 import { describeVipChanges } from './address-changes.ts';
 import { describeChangedScripts, listStepsAfterMerge } from './after-merge.ts';
 import { comparePlans, describeChangedCommands, diffArtefacts } from './compare-plans.ts';
-import { describeNewAndFixedConfigProblems } from './fault-changes.ts';
 import { listInterruptions } from './interruptions.ts';
 import { listOpenWarnings } from './open-warnings.ts';
 import { describeLoadBalancing } from './real-server-changes.ts';
@@ -13,7 +12,7 @@ import type { ComparedCluster, Comparison } from './render.ts';
 import { reportChangedManualSteps, rewordOldPlanMessagesToMatchNewPlan } from './rewording.ts';
 import { describeCodeChanges, isSameKp2pcmBuild, type WrittenFiles } from './script-changes.ts';
 import { describeNewInexactTranslations, summarizeChanges } from './summary.ts';
-import { describeVerdictChanges, needsDecision } from './verdict-changes.ts';
+import { describeChangedFaults, describeVerdictChanges, needsDecision } from './verdict-changes.ts';
 
 /** One of the two migrations that `kp2pcm diff` compares: its generated files and, if available, its plan. */
 export interface Compared extends WrittenFiles {
@@ -90,7 +89,7 @@ export function getClusterNameAndNodes({ cluster, nodes }: Plan): ComparedCluste
 function describePlanChanges(before: Plan, after: Plan) {
   const changes = comparePlans(before, after);
   const losses = describeNewInexactTranslations(before, after);
-  const faults = describeNewAndFixedConfigProblems(before, after);
+  const faults = describeChangedFaults(before, after);
   const interruptions = changes.length > 0 ? listInterruptions(before, after) : [];
   return {
     summary: summarizeChanges(before, after, changes),

@@ -30,3 +30,22 @@ export function hasOpenRisk({ risks }: Verdict): boolean {
 export function needsDecision(verdict: Verdict, earlierPlan: Plan | undefined): boolean {
   return !earlierPlan || (hasOpenRisk(verdict) && judgePlan(earlierPlan).text !== verdict.text);
 }
+
+/**
+ * Compares the problems that kp2pcm found in the old and in the new keepalived.conf. Returns one sentence for each
+ * problem that is new or has been fixed.
+ */
+export function describeChangedFaults(before: Plan, after: Plan): string[] {
+  const listProblemsOnlyIn = (plan: Plan, other: Plan) => {
+    const otherPlanProblems = new Set(other.faults?.map(({ summary }) => summary));
+    return (plan.faults ?? [])
+      .map(({ summary }) => summary)
+      .filter((summary) => !otherPlanProblems.has(summary));
+  };
+  return [
+    ...listProblemsOnlyIn(after, before).map(
+      (summary) => `New problem in the Keepalived configuration: ${summary}.`,
+    ),
+    ...listProblemsOnlyIn(before, after).map((summary) => `No longer reported as a problem: ${summary}.`),
+  ].map(escapeToSingleLine);
+}

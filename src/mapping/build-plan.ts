@@ -27,7 +27,7 @@ import { monitorVipsOnUntrackedLinksOften } from './addresses/untracked-links.ts
 import { mergeVipsIntoSharedResources } from './addresses/virtual-address.ts';
 import { reportValuesNotStorableInCib } from './carried-values.ts';
 import { computeKeepalivedFailoverMs } from './cluster-settings/failure-detection.ts';
-import { warnOfPlaceholderHost } from './cluster-settings/placeholder-host.ts';
+import { warnOfPlaceholderHost } from './cluster-settings/quorum-device.ts';
 import { returningLink } from './cluster-settings/returning-link.ts';
 import { checkNodeAddresses } from './cluster-settings/transport.ts';
 import {

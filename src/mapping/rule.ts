@@ -61,6 +61,6 @@ export function findQuorumDeviceHost({
  * True if the CIB updates of a failover wait for another machine, so that a short transition-delay does not cover them.
  * That is a quorum device, or another remaining node that reports the state of its services.
  */
-export const needsThirdMachineToFailOver = (context: RuleContext): boolean =>
+export const waitsForThirdMachine = (context: RuleContext): boolean =>
   findQuorumDeviceHost(context.options) !== undefined ||
   (context.cluster.nodes.length > 2 && context.services.all.length > 0 && !isFencingEnabled(context));

@@ -4,7 +4,6 @@ import { clusterRewordings } from './cluster.ts';
 import { firstReleaseRewordings } from './first-release.ts';
 import { mappingRewordings } from './mapping.ts';
 import { splitMergedWarning } from './merged-warnings.ts';
-import { outputRewordings } from './output.ts';
 import { readingRewordings } from './reading.ts';
 import { convertWarningToEarlierWording } from './rewording.ts';
 import { serviceRewordings } from './service.ts';
@@ -16,7 +15,6 @@ const rewordings = [
   mappingRewordings,
   serviceRewordings,
   storageRewordings,
-  outputRewordings,
   firstReleaseRewordings,
 ].flat();
 

@@ -1,8 +1,8 @@
 import type { Rewording } from './rewording.ts';
 
 /**
- * The current and the earlier text of warnings about VIPs, placement, networks and cluster settings. If a user accepted
- * a warning in kp2pcm.yaml by quoting its earlier text, this table keeps the warning accepted.
+ * The current and the earlier text of warnings about VIPs, placement, networks, cluster settings, kp2pcm.yaml and the
+ * output. Add an entry when you change such a warning, so that it stays accepted where kp2pcm.yaml quotes its earlier text.
  */
 export const mappingRewordings: readonly Rewording[] = [
   { code: 'KP115', now: ' has no VIP', earlier: ' has no address' },
@@ -23,4 +23,9 @@ export const mappingRewordings: readonly Rewording[] = [
   { code: 'KP385', now: ' contains a password', earlier: ' has a password' },
   { code: 'KP385', now: 'the command of a vrrp_script ', earlier: 'the command of script ' },
   { code: 'KP391', now: ' the cloud address of ', earlier: ' the cloud’s address of ' },
+  {
+    code: 'KP461',
+    now: ' was last written with {options}, but this time without it',
+    earlier: ' was written with {options} before, and now without it',
+  },
 ];

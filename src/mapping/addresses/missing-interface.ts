@@ -4,7 +4,7 @@ import type { Order } from '../../plan/plan.ts';
 import { describeOriginOfClusterElement } from '../contribution.ts';
 import type { MovingGroup } from '../model/moving-group.ts';
 import { createOptionalOrderConstraint } from '../ordering.ts';
-import { needsThirdMachineToFailOver, type PlacementContext, type Rule } from '../rule.ts';
+import { type PlacementContext, type Rule, waitsForThirdMachine } from '../rule.ts';
 
 const name = 'link-before-vip';
 
@@ -19,7 +19,7 @@ export const linkBeforeVip: Rule<PlacementContext> = {
         (linksByGroup.get(group.id)?.get(link) ?? []).map(({ monitor }) => ({
           ...startGroupAfterLinkMonitor(group.id, `${monitor}-clone`, link),
           // ethmonitor deletes its attribute when it stops. During a move, that costs another transition-delay.
-          symmetrical: group.profile === 'standard' && needsThirdMachineToFailOver(context),
+          symmetrical: group.profile === 'standard' && waitsForThirdMachine(context),
         })),
       ),
     );

@@ -13,7 +13,7 @@ import type { AgentProfile, Downtime } from '../../plan/plan.ts';
 import { chooseResourceAgentForVip, ipAddr2Agent } from '../addresses/address-agent.ts';
 import { mergeVipsIntoSharedResources } from '../addresses/virtual-address.ts';
 import type { MovingAddress, MovingGroup } from '../model/moving-group.ts';
-import { chooseFencingMode, findQuorumDeviceHost, needsThirdMachineToFailOver, type RuleContext } from '../rule.ts';
+import { chooseFencingMode, findQuorumDeviceHost, type RuleContext, waitsForThirdMachine } from '../rule.ts';
 import { quorumDeviceTimers } from './quorum-device.ts';
 import { chooseWatchdogTimeouts } from './watchdog.ts';
 
@@ -37,7 +37,7 @@ export function estimateDowntime(
       estimateStartAndStopTimes(group).length > 1);
   const moveMs = Math.max(0, ...groups.map((group) => estimatePlannedMoveMs(group, stopsSomeVip(group))));
   // A node attribute that changes during the move interrupts it, and Pacemaker then waits for transition-delay again.
-  const waits = moveMs > 0 && needsThirdMachineToFailOver(context) && avoidsSchedulerPause(context, profile);
+  const waits = moveMs > 0 && waitsForThirdMachine(context) && avoidsSchedulerPause(context, profile);
   return {
     plannedMoveMs: moveMs + (waits ? voteDelayMs : 0),
     nodeFailureMs: estimateNodeFailureMs(context, groups, tokenMs),
@@ -72,7 +72,7 @@ export function estimateNodeFailureMs(
 export function estimateWaitForLostNodeMs(context: RuleContext, tokenMs: number): number {
   const watchdogMs = (chooseWatchdogTimeouts(context, tokenMs)?.waitS ?? 0) * 1000;
   if (!findQuorumDeviceHost(context.options))
-    return watchdogMs + (needsThirdMachineToFailOver(context) ? voteDelayMs : 0);
+    return watchdogMs + (waitsForThirdMachine(context) ? voteDelayMs : 0);
   const lagMs = quorumDeviceTimers.timeoutMs * quorumDeviceTimeoutFactor - tokenMs * tokenFactor;
   return Math.max(0, Math.round(lagMs)) + quorumVoteMs + watchdogMs;
 }

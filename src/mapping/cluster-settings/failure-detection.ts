@@ -18,7 +18,7 @@ import { pacemakerFindings } from '../findings.ts';
 import type { MovingGroup } from '../model/moving-group.ts';
 import { decideWhichResourceAgentsToUse } from '../profile.ts';
 import type { Rule, RuleContext } from '../rule.ts';
-import { chooseFencingMode, findQuorumDeviceHost, isFencingEnabled, needsThirdMachineToFailOver } from '../rule.ts';
+import { chooseFencingMode, findQuorumDeviceHost, isFencingEnabled, waitsForThirdMachine } from '../rule.ts';
 import {
   avoidsSchedulerPause,
   estimateDowntime,
@@ -107,7 +107,7 @@ function estimateDowntimeOfAllSetups(
 function buildTransitionDelay(context: RuleContext): Property {
   const [delayMs, effect] = findQuorumDeviceHost(context.options)
     ? [voteDelayMs, 'Pacemaker begins before the vote of the quorum device, and then sleeps for two seconds']
-    : [needsThirdMachineToFailOver(context) ? 200 : 100, 'half of all failovers take a second longer'];
+    : [waitsForThirdMachine(context) ? 200 : 100, 'half of all failovers take a second longer'];
   const why = `without this delay, ${effect}; pcs accepts milliseconds only with --force`;
   const origin = describeOriginOfClusterElement(name, 'equivalent', why, []);
   return { name: 'transition-delay', value: `${delayMs}ms`, origin };
@@ -121,7 +121,7 @@ const tokenHoldMs = 50;
 
 /** Below the shortest token that kp2pcm chooses, Corosync's own value is about as short. */
 const shortensTokenHold = (context: RuleContext, tokenMs: number): boolean =>
-  needsThirdMachineToFailOver(context) && tokenMs >= shortestTokenMs;
+  waitsForThirdMachine(context) && tokenMs >= shortestTokenMs;
 
 /**
  * With a short hold time, a shorter token tolerates the pause (see `computeToleratedPauseMs`). That makes up for a part

@@ -2,6 +2,8 @@ import { type Diagnostic, report, type Span } from '../../../grammar/source/diag
 import { indexVipsByAddress } from '../../cluster/cluster-nodes.ts';
 import { isNodeName } from '../../cluster/node-name.ts';
 import { parseIpAddress, toIpAddressKey } from '../../keepalived/words/ip-address.ts';
+import { thirdMachine } from '../../plan/advice.ts';
+import type { TranslateOptions } from '../../plan/translate-options.ts';
 import { describeOriginOfClusterElement, listSourcePositions } from '../contribution.ts';
 import type { MovingAddress, MovingGroup } from '../model/moving-group.ts';
 import { computeNodeScores } from '../model/scores.ts';
@@ -248,6 +250,19 @@ function reportPolicyThatDefeatsDevice(context: RuleContext): Diagnostic[] {
       detail: 'The node without quorum would keep its VIPs, while the other node starts them too.',
       at: quorum === undefined ? companion?.cluster.quorum?.at : undefined,
       help: 'do not set the quorum policy; with a quorum device it defaults to stop',
+    }),
+  ];
+}
+
+/** Warns if the user has copied the advised command unchanged. That is no error, because 0.6.0 accepted the name. */
+export function warnOfPlaceholderHost(options: TranslateOptions): Diagnostic[] {
+  const given = findQuorumDeviceHost(options);
+  if (given?.value !== thirdMachine) return [];
+  return [
+    report(quorumDeviceFindings.placeholderHost, {
+      summary: `the quorum device is named ${thirdMachine}, which is only a placeholder`,
+      at: given.at,
+      help: `replace ${thirdMachine} with the name or the address of the machine that runs corosync-qnetd`,
     }),
   ];
 }

@@ -1,5 +1,11 @@
 import type { OutcomeEntry } from './entry.ts';
 
+const keepStaticEntries = (example: string): string =>
+  'Before the host restarts, enable the unit that migrate.sh has installed (`systemctl enable --now ' +
+  "kp2pcm-static-network.service`), or add the entries to the host's own network configuration " +
+  '(NetworkManager, netplan, systemd-networkd or /etc/network/interfaces). ' +
+  `To add an entry manually, run a command such as \`${example}\`.`;
+
 /** Describes what happens in the migration to each keyword for interfaces, routes and firewall rules. */
 export const networkOutcomes: readonly OutcomeEntry[] = [
   {
@@ -30,11 +36,7 @@ export const networkOutcomes: readonly OutcomeEntry[] = [
     kind: 'manual',
     reason:
       'Keepalived kept these static addresses on every node while it ran. They stay after the cutover, but are lost when the host restarts.',
-    workaround: (names) =>
-      'Before the host restarts, enable the unit that migrate.sh has installed (`systemctl enable --now ' +
-      "kp2pcm-static-network.service`), or add the entries to the host's own network configuration " +
-      '(NetworkManager, netplan, systemd-networkd or /etc/network/interfaces). To add an entry manually, ' +
-      `run a command such as \`ip address add 192.0.2.7/24 dev ${names.interface}\`.`,
+    workaround: (names) => keepStaticEntries(`ip address add 192.0.2.7/24 dev ${names.interface}`),
     otherKinds: ['not-needed'],
   },
   {
@@ -42,11 +44,7 @@ export const networkOutcomes: readonly OutcomeEntry[] = [
     kind: 'manual',
     reason:
       'Keepalived kept these routes on every node while it ran. They stay after the cutover, but are lost when the host restarts.',
-    workaround:
-      'Before the host restarts, enable the unit that migrate.sh has installed (`systemctl enable --now ' +
-      "kp2pcm-static-network.service`), or add the entries to the host's own network configuration " +
-      '(NetworkManager, netplan, systemd-networkd or /etc/network/interfaces). ' +
-      'To add an entry manually, run a command such as `ip route add 198.51.100.0/24 via 192.0.2.1`.',
+    workaround: keepStaticEntries('ip route add 198.51.100.0/24 via 192.0.2.1'),
     otherKinds: ['not-needed'],
   },
   {
@@ -54,11 +52,7 @@ export const networkOutcomes: readonly OutcomeEntry[] = [
     kind: 'manual',
     reason:
       'Keepalived kept these policy rules on every node while it ran. They stay after the cutover, but are lost when the host restarts.',
-    workaround:
-      'Before the host restarts, enable the unit that migrate.sh has installed (`systemctl enable --now ' +
-      "kp2pcm-static-network.service`), or add the entries to the host's own network configuration " +
-      '(NetworkManager, netplan, systemd-networkd or /etc/network/interfaces). ' +
-      'To add an entry manually, run a command such as `ip rule add from 192.0.2.7 lookup 100`.',
+    workaround: keepStaticEntries('ip rule add from 192.0.2.7 lookup 100'),
     otherKinds: ['not-needed'],
   },
   {

@@ -23,6 +23,7 @@ export interface ReplicationProfile {
 
 /** The wrappers of the databases end an action that makes no progress, so a large database can have this much time. */
 const whileProgressingS = 1800;
+const roleChanges = { promote: whileProgressingS, demote: whileProgressingS, notify: whileProgressingS };
 
 export const replicationProfiles: Readonly<Record<ReplicationProduct, ReplicationProfile>> = {
   DRBD: {
@@ -38,15 +39,8 @@ export const replicationProfiles: Readonly<Record<ReplicationProduct, Replicatio
       'A node that was fenced rejoins by itself, as Secondary.',
   },
   PostgreSQL: {
-    timeoutsS: {
-      monitor: hangLimitS,
-      start: whileProgressingS,
-      stop: 600,
-      promote: whileProgressingS,
-      demote: whileProgressingS,
-      // Before a move, the standby replays its WAL and the primary writes a checkpoint.
-      notify: whileProgressingS,
-    },
+    // In the notify action before a move, the standby replays its WAL and the primary writes a checkpoint.
+    timeoutsS: { monitor: hangLimitS, start: whileProgressingS, stop: 600, ...roleChanges },
     needsGuard: true,
     // pgsqlms cancels a move by failing the promotion. Pacemaker does not promote that node until the failure expires.
     meta: { 'failure-timeout': '60s' },
@@ -60,14 +54,7 @@ export const replicationProfiles: Readonly<Record<ReplicationProduct, Replicatio
   },
   Redis: {
     // A promotion waits until the server has loaded its data. Before a move, the notify action waits for the replicas.
-    timeoutsS: {
-      monitor: hangLimitS,
-      start: 120,
-      stop: 600,
-      promote: whileProgressingS,
-      demote: whileProgressingS,
-      notify: whileProgressingS,
-    },
+    timeoutsS: { monitor: hangLimitS, start: 120, stop: 600, ...roleChanges },
     needsGuard: true,
     // After all nodes were down, the agent then promotes only the last primary. It also no longer gives a replica a
     // higher promotion score than the primary.

@@ -14,9 +14,8 @@ import { isNotifyEventSupported, type MovingGroup } from '../../model/moving-gro
 import { listInstancesAndSyncGroup } from '../../model/notify-owners.ts';
 import type { RuleContext } from '../../rule.ts';
 import { warnOfDroppedCommands } from './dropped-commands.ts';
-import { reportObstaclesInScripts } from './kept-scripts.ts';
+import { listStepsForRestartingChecks, reportObstaclesInScripts } from './kept-scripts.ts';
 import { reportUnitsOfNode } from './node-unit-messages.ts';
-import { listStepsForRestartingChecks } from './restarting-checks.ts';
 import { scriptFindings } from './script-findings.ts';
 
 /** Reports the scripts that are left out of the plan, those that move data, and those that are not understood. */
