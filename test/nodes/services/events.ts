@@ -1,6 +1,6 @@
 import type { FailoverEventName } from '../../../src/plan/failover-events.ts';
 import { waitForExit } from '../data/data-nodes.ts';
-import { type LiveCluster, pause } from '../harness/live-cluster.ts';
+import { type LiveCluster, pause, waitUntil } from '../harness/live-cluster.ts';
 import { checkTimeoutS, openConnections, services, waitForServicesOn } from './service-pair.ts';
 
 export type System = 'Keepalived' | 'Pacemaker';
@@ -56,6 +56,20 @@ const dropTrafficFrom = ({ cluster }: Scene, node: string, peers: readonly strin
   const addresses = peers.map((peer) => peer.replace('lb', '192.0.2.')).join(', ');
   const chain = `chain input { type filter hook input priority -300; ip saddr { ${addresses} } drop; }`;
   return cluster.run(node, 'nft -f -', `table inet cut {\n${chain}\n}`);
+};
+
+/**
+ * All nodes see the load average of the host, to which the client's queued requests add a peak after a pause. Pacemaker
+ * would then throttle itself and start one VIP after the other, but the limits are those of an idle machine.
+ */
+export const waitForIdleHost: Step = async ({ cluster, system, next }) => {
+  const isIdle = `awk '{ exit $1 > 2 }' /proc/loadavg &&
+    ! grep 'New throttle mode' /var/log/pacemaker/pacemaker.log | tail -n 1 | grep -E 'mode: (medium|high|extreme)'`;
+  if (system === 'Pacemaker')
+    await waitUntil('the host is idle', 300, async () => {
+      await pause(2000);
+      return (await cluster.tryRun(next, isIdle)).status === 0;
+    });
 };
 
 // The first events hit services that Pacemaker has only adopted. It has started those of the later events itself.
@@ -184,6 +198,7 @@ export const events: readonly PlayedEvent[] = [
     title: 'a lost link',
     limitMs: 3800,
     estimate: 'lostLink',
+    prepare: waitForIdleHost,
     cause: async ({ cluster, active, next }) => {
       await cluster.setLinkState(active, 'down');
       await waitForServicesOn(cluster, next);
@@ -194,6 +209,7 @@ export const events: readonly PlayedEvent[] = [
     title: 'a power failure',
     limitMs: 3800,
     estimate: 'death',
+    prepare: waitForIdleHost,
     cause: async ({ cluster, active, next }) => {
       await cluster.powerOff(active);
       await waitForServicesOn(cluster, next);

@@ -20,7 +20,7 @@ import { requireExitStatus } from '../harness/plain-scripts.ts';
 import { EventLog, type EventRow } from '../prove/event-row.ts';
 import { publishResults } from '../prove/measured-page.ts';
 import { printLine } from '../prove/watch.ts';
-import { events, type PlayedEvent, type Scene, type System } from './events.ts';
+import { events, type PlayedEvent, type Scene, type System, waitForIdleHost } from './events.ts';
 import { Migration } from './migration.ts';
 import { measureOutage, type Outage, services, startServicePair, waitForServicesOn } from './service-pair.ts';
 
@@ -109,7 +109,7 @@ async function play(system: System, event: PlayedEvent, plan: Plan): Promise<voi
   const active = await gatherVips(system);
   const scene: Scene = { cluster, system, nodes, active, next: active === 'lb1' ? 'lb2' : 'lb1' };
   const before = await readProcessesAndStarts();
-  await event.prepare?.(scene);
+  if (!options.busy || event.prepare !== waitForIdleHost) await event.prepare?.(scene);
   const failure = await measure(system, title, () => event.cause(scene));
   const failedActions = (await cluster.tryRun(scene.next, `crm_mon --output-as=xml | grep '<failure '`))
     .stdout;
