@@ -131,7 +131,7 @@ describe('among several services', () => {
     const ordered = plan.orders.filter(
       ({ first, secondAction }) => first === 'VI_1' && secondAction === 'stop',
     );
-    expect(ordered.map(({ second }) => second)).toEqual(['web-clone', 'logs-clone']);
+    expect(ordered.map(({ second }) => second)).toEqual(['web-ready-clone', 'logs-clone']);
     const timeouts = ['web', 'logs', 'cache', 'proxy'].map((id) => readStopTimeout(plan, id));
     expect(timeouts).toEqual(['100s', '100s', '5s', '5s']);
   });
