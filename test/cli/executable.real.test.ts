@@ -5,6 +5,7 @@ import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, describe, expect, it } from 'vitest';
 import { writeStandaloneExecutable } from '../../build/package/node-program.ts';
+import { runsEverything } from '../all-inputs.ts';
 import { requireRoot, requireTool } from '../require-tool.ts';
 
 const project = fileURLToPath(new URL('../../', import.meta.url));
@@ -14,7 +15,7 @@ afterAll(() => rmSync(folder, { recursive: true }));
 const canRunInChroot =
   ['chroot', 'ldd'].every(requireTool) && requireRoot('the program runs in a root of its own');
 
-describe.skipIf(!canRunInChroot)('the standalone executable', () => {
+describe.runIf(runsEverything && canRunInChroot)('the standalone executable', () => {
   it('gives the same script and web page as the npm package, in a chroot without Node.js', () => {
     const [dist, root] = [join(folder, 'dist'), join(folder, 'root')];
     execFileSync(process.execPath, ['build/build.mjs', dist], { cwd: project, stdio: 'pipe' });

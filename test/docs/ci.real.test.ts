@@ -6,6 +6,7 @@ import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import { parse } from 'yaml';
 import { thisBuild } from '../../src/emit/build-identity.ts';
+import { runsEverything } from '../all-inputs.ts';
 import { buildExampleKeepalivedConf } from '../example-clusters.ts';
 import { requireTool } from '../require-tool.ts';
 import { type MockCommentApi, mockApiToken, startMockCommentApi } from './comment-service.ts';
@@ -159,23 +160,26 @@ describe.skipIf(!isReady)('the CI examples in docs/guide/ci.md:', () => {
     expect(kp2pcmComment).not.toMatch(/up to date|out of date|mail|web/);
   });
 
-  test('the GitLab job names a kp2pcm upgrade as the cause of a difference, and can run again on the same runner', async () => {
-    const service = await openPullRequest('gitlab');
-    await commitToPullRequest('true');
-    expect([(await runGitlabJob(service)).status, service.comments.length]).toEqual([0, 1]);
-    await commitToPullRequest('cp ../other.tgz tools/kp2pcm.tgz');
-    const forgotten = await runGitlabJob(service);
-    expect(forgotten.status).toBe(1);
-    expect(forgotten.output).toContain(`and this is ${thisBuild.version} (script code ${otherChecksum})`);
-    expect(forgotten.output).not.toContain('the configuration or an option has changed');
-    await commitToPullRequest(`${folder}/other/package/dist/kp2pcm.cjs regenerate`);
-    expect(await runGitlabJob(service)).toMatchObject({ status: 0 });
-    const [, kp2pcmComment = '', ...more] = service.comments.map(({ body }) => body);
-    expect(more).toEqual([]);
-    expect(kp2pcmComment).toContain('3 of 3 clusters have changes.\n');
-    expect(kp2pcmComment.match(/Another version of kp2pcm wrote the new files/g)).toHaveLength(3);
-    expect(kp2pcmComment.match(/Script code has changed in .*rollback\.sh/g)).toHaveLength(3);
-  });
+  test.runIf(runsEverything)(
+    'the GitLab job names a kp2pcm upgrade as the cause of a difference, and can run again on the same runner',
+    async () => {
+      const service = await openPullRequest('gitlab');
+      await commitToPullRequest('true');
+      expect([(await runGitlabJob(service)).status, service.comments.length]).toEqual([0, 1]);
+      await commitToPullRequest('cp ../other.tgz tools/kp2pcm.tgz');
+      const forgotten = await runGitlabJob(service);
+      expect(forgotten.status).toBe(1);
+      expect(forgotten.output).toContain(`and this is ${thisBuild.version} (script code ${otherChecksum})`);
+      expect(forgotten.output).not.toContain('the configuration or an option has changed');
+      await commitToPullRequest(`${folder}/other/package/dist/kp2pcm.cjs regenerate`);
+      expect(await runGitlabJob(service)).toMatchObject({ status: 0 });
+      const [, kp2pcmComment = '', ...more] = service.comments.map(({ body }) => body);
+      expect(more).toEqual([]);
+      expect(kp2pcmComment).toContain('3 of 3 clusters have changes.\n');
+      expect(kp2pcmComment.match(/Another version of kp2pcm wrote the new files/g)).toHaveLength(3);
+      expect(kp2pcmComment.match(/Script code has changed in .*rollback\.sh/g)).toHaveLength(3);
+    },
+  );
 
   test('both jobs fail on a shared disk without fencing, although it has no warning', async () => {
     const service = await openPullRequest('gitlab');
@@ -191,7 +195,7 @@ describe.skipIf(!isReady)('the CI examples in docs/guide/ci.md:', () => {
     await runAsPullRequestAuthor(`status=0; ${run} || status=$?; [ $status = 1 ]`);
   });
 
-  test('the pre-commit hook fails until the directory is regenerated', async () => {
+  test.runIf(runsEverything)('the pre-commit hook fails until the directory is regenerated', async () => {
     const [{ entry }] = preCommit.repos[0].hooks;
     await runAsPullRequestAuthor(`git checkout -q -f -B change main; ${raisePriority}
       status=0; ${entry} || status=$?; [ $status = 1 ]

@@ -1,4 +1,5 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { runsEverything } from '../../all-inputs.ts';
 import { CompanyWorkstation } from '../harness/company-workstation.ts';
 import {
   waitForVipOnNode,
@@ -87,7 +88,7 @@ describe.skipIf(!canRunClusterTests())('an active/active pair on company nodes, 
     expect(await readNotifyCalls()).toEqual(callsBefore);
   });
 
-  it('passes the drill, with no VIP ever on two nodes', async () => {
+  it.runIf(runsEverything)('passes the drill, with no VIP ever on two nodes', async () => {
     const results = await pingDuring(cluster, 'the drill', addresses, async () => {
       const { stdout } = await workstation.kp2pcm('run', 'migration/check.sh', '--drill');
       expect(stdout).toContain('All checks passed.');
