@@ -27,7 +27,6 @@ import { monitorVipsOnUntrackedLinksOften } from './addresses/untracked-links.ts
 import { mergeVipsIntoSharedResources } from './addresses/virtual-address.ts';
 import { reportValuesNotStorableInCib } from './carried-values.ts';
 import { computeKeepalivedFailoverMs } from './cluster-settings/failure-detection.ts';
-import { warnOfPlaceholderHost } from './cluster-settings/quorum-device.ts';
 import { returningLink } from './cluster-settings/returning-link.ts';
 import { checkNodeAddresses } from './cluster-settings/transport.ts';
 import {
@@ -173,7 +172,6 @@ export function buildPlan(
       ...warnOfPasswordsInCommands(cluster.configurations),
       ...reportValuesNotStorableInCib(value),
       ...warnOfSystemdUnitsThatNeverFail(value, cluster.configurations),
-      ...warnOfPlaceholderHost(options),
       ...createManualStepsForUntranslatedLines(value.fates).map(({ title, instruction, from: [first] }) =>
         reportManualStep(title.replace('Carry over ', ''), instruction, convertLineAndColumnToRange(first)),
       ),

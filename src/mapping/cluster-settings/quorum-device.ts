@@ -3,7 +3,6 @@ import { indexVipsByAddress } from '../../cluster/cluster-nodes.ts';
 import { isNodeName } from '../../cluster/node-name.ts';
 import { parseIpAddress, toIpAddressKey } from '../../keepalived/words/ip-address.ts';
 import { thirdMachine } from '../../plan/advice.ts';
-import type { TranslateOptions } from '../../plan/translate-options.ts';
 import { describeOriginOfClusterElement, listSourcePositions } from '../contribution.ts';
 import type { MovingAddress, MovingGroup } from '../model/moving-group.ts';
 import { computeNodeScores } from '../model/scores.ts';
@@ -70,6 +69,7 @@ export const quorumDevice: Rule = {
         ...reportHostInsideCluster(host, at, context),
         ...reportOddNodeCount(at, context),
         ...reportPolicyThatDefeatsDevice(context),
+        ...(host === thirdMachine ? [warnOfPlaceholderHost(at)] : []),
       ],
     };
   },
@@ -255,14 +255,9 @@ function reportPolicyThatDefeatsDevice(context: RuleContext): Diagnostic[] {
 }
 
 /** Warns if the user has copied the advised command unchanged. That is no error, because 0.6.0 accepted the name. */
-export function warnOfPlaceholderHost(options: TranslateOptions): Diagnostic[] {
-  const given = findQuorumDeviceHost(options);
-  if (given?.value !== thirdMachine) return [];
-  return [
-    report(quorumDeviceFindings.placeholderHost, {
-      summary: `the quorum device is named ${thirdMachine}, which is only a placeholder`,
-      at: given.at,
-      help: `replace ${thirdMachine} with the name or the address of the machine that runs corosync-qnetd`,
-    }),
-  ];
-}
+const warnOfPlaceholderHost = (at: Span | undefined): Diagnostic =>
+  report(quorumDeviceFindings.placeholderHost, {
+    summary: `the quorum device is named ${thirdMachine}, which is only a placeholder`,
+    at,
+    help: `replace ${thirdMachine} with the name or the address of the machine that runs corosync-qnetd`,
+  });

@@ -1,23 +1,21 @@
 import { type OutcomeEntry, tokenTimeoutAdvice } from './entry.ts';
 
+const explainStartDelay = (event: string): string =>
+  `Keepalived waited this long after ${event} before it joined the election, for example until a switch port or a ` +
+  'service was ready. A systemd drop-in delays the start of Pacemaker by the same time.';
+
 /** Describes what happens in the migration to each keyword for the election of the MASTER, such as `priority`. */
 export const electionOutcomes: readonly OutcomeEntry[] = [
   {
     keywords: { global_defs: ['vrrp_startup_delay'] },
     kind: 'equivalent',
-    reason:
-      'Keepalived waited this long after its start before it joined the election, ' +
-      'for example until a switch port or a service was ready. ' +
-      'A systemd drop-in delays the start of Pacemaker by the same time.',
+    reason: explainStartDelay('its start'),
     otherKinds: ['not-needed'],
   },
   {
     keywords: { global_defs: ['vrrp_delay_after_boot'] },
     kind: 'equivalent',
-    reason:
-      'Keepalived waited this long after the boot before it joined the election, ' +
-      'for example until a switch port or a service was ready. ' +
-      'A systemd drop-in delays the start of Pacemaker by the same time.',
+    reason: explainStartDelay('the boot'),
     otherKinds: ['not-needed'],
   },
   {
