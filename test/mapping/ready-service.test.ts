@@ -89,6 +89,18 @@ it.each<[boolean, number, number, string | undefined, string]>([
   },
 );
 
+it.each([
+  ['', true],
+  [', after: [VI_1]', false],
+])(
+  'with a quorum device and a service with %j, the link monitor stops after the group: %s',
+  (after, isLater) => {
+    const companion = parseKp2pcmYaml(`services: { web: { agent: systemd:nginx, clone: true${after} } }`);
+    const { orders } = planNodes(pair, { companion, quorumDevice: 'q' }).plan;
+    expect(orders.find(({ first }) => first === 'interface-eth0-clone').symmetrical).toBe(isLater);
+  },
+);
+
 describe('the drop-in that lets systemd restart a unit', () => {
   const listDropIns = (yaml: string) =>
     planNodes(pair, { companion: parseKp2pcmYaml(yaml) }).plan.files.filter(({ path }) =>

@@ -79,6 +79,6 @@ function describeCheckTiming({ agent, operations, attributes }: Primitive): stri
   // only a safety net, which is why it runs as rarely as every 30 s.
   if (mayUseWatcher && command === undefined && monitor?.options['interval'] === '30s')
     return 'on every change';
-  const every = interval === undefined ? monitor?.options['interval'] : `${interval}s`;
+  const every = interval === undefined || !mayUseWatcher ? monitor?.options['interval'] : `${interval}s`;
   return `every ${every ?? '?'}${formatThreshold('fall', fall)}${formatThreshold('rise', rise)}`;
 }

@@ -14,12 +14,16 @@ export const linkBeforeVip: Rule<PlacementContext> = {
     'a resource group starts after the link monitors of its VIPs, so that it does not try a node that lacks an interface',
   translateToPacemaker(context) {
     const linksByGroup = findLinksThatBanGroups(context);
+    // A service that starts after a group would close a cycle with an order of the stops.
+    const isChained = context.services.all.some(
+      ({ place }) => place.kind === 'clone' && place.after.length > 0,
+    );
     const orders = context.groups.flatMap((group) =>
       listInterfacesOfVips(group).flatMap((link) =>
         (linksByGroup.get(group.id)?.get(link) ?? []).map(({ monitor }) => ({
           ...startGroupAfterLinkMonitor(group.id, `${monitor}-clone`, link),
           // ethmonitor deletes its attribute when it stops. During a move, that costs another transition-delay.
-          symmetrical: group.profile === 'standard' && waitsForThirdMachine(context),
+          symmetrical: group.profile === 'standard' && waitsForThirdMachine(context) && !isChained,
         })),
       ),
     );

@@ -41,10 +41,12 @@ run_check() { # SECONDS-TO-WAIT [resend, to send even an unchanged result to Pac
 # With the parameter `interval`, a script that counts towards rise or fall runs again that long after its last start.
 run_check_until_result_is_steady() { # [resend]
   while is_descriptor_of_file 9 "$state_file.lock"; do
+    read_uptime_in_hundredths
+    started_at=$now
     run_check_and_save_result "$1"
     if [ "$streak" = 0 ] || [ -z "${OCF_RESKEY_interval:-}" ] || [ "$agent" != track-script ]; then return; fi
     read_uptime_in_hundredths
-    sleep "$(awk -v wait="$OCF_RESKEY_interval" -v spent="$((now - ${started_at:-now}))" \
+    sleep "$(awk -v wait="$OCF_RESKEY_interval" -v spent="$((now - started_at))" \
       'BEGIN { print (wait > spent / 100 ? wait - spent / 100 : 0) }')"
   done
 }

@@ -329,12 +329,14 @@ describe.skipIf(!ready).each([false, true])('beside a cloned service, check.sh w
     runPcs(`pcs constraint order haproxy-clone then VI_1 id=forward --force
       pcs constraint order VI_1 then haproxy-clone kind=Optional id=backward --force
       pcs constraint order set vip-192.0.2.1 haproxy-clone setoptions id=listed
+      pcs constraint order VI_1 then haproxy-ready-clone id=marker --force
       pcs constraint order interface-eth0-clone then haproxy-clone id=harmless`);
     const complaints = listComplaints(managed);
     expect(complaints.map((line) => /the order (\S+) forms a cycle/.exec(line)?.[1])).toEqual([
       'forward',
       'backward',
       'listed',
+      'marker',
     ]);
     runPcs(complaints.map((line) => line.replace(/.*Run: /, '')).join('\n'));
     expect(listComplaints(managed)).toEqual([]);
