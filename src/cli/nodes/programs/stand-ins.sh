@@ -77,7 +77,7 @@ quote_arguments() { # WORD...
 # Like a server that waits for its open connections, the stand-in refuses requests at once, and then takes time to end.
 # A stand-in that has crashed has no main process any more, and ends at once.
 add_unit() { # UNIT enabled|disabled SECONDS-TO-STOP
-  install -D /usr/bin/sleep "$base/units/$1"
+  install -C -D /usr/bin/sleep "$base/units/$1" # At boot, the unit starts meanwhile, so an equal file must stay.
   write_unit "$1" "$base/units/$1 infinity" "$2" \
     "ExecStop=$base/bash -c 'rm -f /run/rehearsal/$1/running; [[ -z \$\$MAINPID ]] || $base/units/$1 $3'"
 }
