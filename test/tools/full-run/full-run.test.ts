@@ -11,7 +11,10 @@ import { Results } from './results.ts';
 const parts = listParts(1);
 
 it('each file of live tests runs either in CI or in a part', () => {
-  const named = parts.flatMap(({ command }) => /live\/([\w-]+)/.exec(command.join(' '))?.[1] ?? []);
+  // The group `inputs` repeats a file of CI with its further tests.
+  const named = parts
+    .filter(({ name }) => !name.startsWith('inputs/'))
+    .flatMap(({ command }) => /live\/([\w-]+)/.exec(command.join(' '))?.[1] ?? []);
   expect([...new Set(named), ...runsInCi].map((name) => `${name}.test.ts`).sort()).toEqual(
     readdirSync('test/nodes/live').filter((name) => name.endsWith('.test.ts')),
   );
