@@ -29,6 +29,8 @@ const common = {
   setupFiles: ['test/setup.ts'],
   pool: 'threads',
   isolate: false,
+  // Keeps the transformed sources between runs, which halves the time of a single test file.
+  experimental: { fsModuleCache: true },
   // Node connects standard input to a socket. Without SHLVL, `bash -c` then assumes that sshd has started it, and reads
   // the user's ~/.bashrc.
   env: { SHLVL: '1' },
