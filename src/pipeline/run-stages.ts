@@ -4,7 +4,7 @@ import { buildVrrpElectionModels, reportChecksThatNeverCauseFailover } from '../
 import { mergeNodeConfigurations } from '../cluster/join.ts';
 import { findAcceptedWarnings } from '../companion/accepted.ts';
 import type { AcceptedMessage } from '../companion/companion.ts';
-import { finalizeMigrationPlan } from '../emit/commands/commands.ts';
+import { finalizeMigrationPlan } from '../emit/commands/finalize-plan.ts';
 import { buildConfigDocument, type ConfigDocument } from '../emit/config-document.ts';
 import { draftKp2pcmYaml } from '../emit/drafts/companion.ts';
 import { reportFeaturesUnsupportedInPlainMode } from '../emit/plain/refusals.ts';

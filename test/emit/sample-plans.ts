@@ -1,4 +1,4 @@
-import { finalizeMigrationPlan } from '../../src/emit/commands/commands.ts';
+import { finalizeMigrationPlan } from '../../src/emit/commands/finalize-plan.ts';
 import { joinAsShellWords } from '../../src/mapping/script-arguments.ts';
 import { deriveLocationConstraintId } from '../../src/plan/element-ids.ts';
 import {

@@ -1,22 +1,18 @@
 import { groupByKey } from '../../collections/group-by-key.ts';
-import { toAgentNameInPlanId } from '../../earlier-releases/agent-names.ts';
 import { getResourceLookupTables, listPrimitivesInGroupOrClone } from '../../plan/contents.ts';
 import { computeKnetLinkTimers, listTotemOptions } from '../../plan/failover-time.ts';
-import {
-  type AttributeRule,
-  type Constraint,
-  type Origin,
-  type Plan,
-  type PlanBody,
-  type PlanNode,
-  type Primitive,
-  type Property,
-  planFormat,
-  type Resource,
+import type {
+  AttributeRule,
+  Constraint,
+  Origin,
+  PlanBody,
+  PlanNode,
+  Primitive,
+  Property,
+  Resource,
 } from '../../plan/plan.ts';
 import { isPartOfServiceReadiness } from '../../plan/ready-service.ts';
 import { listColocationsAndOrders, primaryMoveRule } from '../../plan/replication.ts';
-import { isPartOfLinkWait } from '../../plan/returning-link.ts';
 import type { PcsDialect } from '../../plan/translate-options.ts';
 import { quoteXml } from '../../text/quote-xml.ts';
 import {
@@ -36,59 +32,8 @@ import {
   formatOptionalClause,
   hasNameValuePairs,
   type NodeNameFormatter,
-  replaceVariablesWithDefaults,
   type ScriptCommand,
 } from './words.ts';
-
-/** Computes the plan ID as a hash of what a rollback depends on: the nodes, resources, VIPs and load balancers. */
-function computePlanId({ nodes, resources, instances, balancers, cluster }: PlanBody): string {
-  const kindOf = (resource: Resource) =>
-    resource.kind === 'primitive' ? toAgentNameInPlanId(resource.agent) : resource.kind;
-  return computeShortHash(
-    JSON.stringify([
-      nodes.map(({ name }) => name),
-      // Each rollback.sh removes the wait for a returning link with the rest of the CIB that migrate.sh has recorded.
-      // So the scripts of a release without that wait keep working.
-      resources
-        .filter((resource) => !isPartOfLinkWait(resource) && !isPartOfServiceReadiness(resource))
-        .map((resource) => [resource.id, kindOf(resource)]),
-      instances.map(({ group, addresses }) => [group, addresses]),
-      balancers?.map(({ node, keeper }) => [node, keeper]),
-      // Only the rollback.sh of a plan with a watchdog stops the nodes in an order that resets none of them.
-      ...(cluster.watchdog ? ['watchdog'] : []),
-    ]),
-  );
-}
-
-/**
- * Returns the ID of a plan. Up to 0.3.0, the ID of a load balancer also covered the line numbers of its virtual servers.
- * Such a plan keeps its earlier ID, because the scripts refuse to work on a cluster that runs a plan with another ID.
- */
-function choosePlanId(plan: PlanBody, earlierPlan: Plan | undefined): string {
-  const planId = computePlanId(plan);
-  const isSameLoadBalancer = Array.isArray(earlierPlan?.balancers) && computePlanId(earlierPlan) === planId;
-  return isSameLoadBalancer && /^[0-9a-f]{12}$/.test(earlierPlan.planId) ? earlierPlan.planId : planId;
-}
-
-/**
- * Hashes a text to twelve hexadecimal digits. The hash only distinguishes plans and is not cryptographically secure.
- */
-function computeShortHash(text: string): string {
-  // The loop computes two 32-bit hashes, FNV-1a and a variant with another multiplier. The result uses 48 of the 64
-  // bits.
-  let first = 0x811c9dc5;
-  let second = 0x01000193;
-  for (let index = 0; index < text.length; index++) {
-    const code = text.charCodeAt(index);
-    first = Math.imul(first ^ code, 0x01000193);
-    second = Math.imul(second ^ code, 0x85ebca6b);
-  }
-  return (toHexadecimal(first ^ (second >>> 15)) + toHexadecimal(second ^ (first >>> 13))).slice(0, 12);
-}
-
-function toHexadecimal(value: number): string {
-  return (value >>> 0).toString(16).padStart(8, '0');
-}
 
 /**
  * Returns the pcs commands that create and configure the cluster, in the order in which they must run. The first
@@ -226,22 +171,6 @@ function buildCommandsToCreateGroupOrClone(resource: Resource): ScriptCommand[] 
   const setMeta = buildPcsCommand(['resource', 'meta', id, ...formatNameValueArguments(meta)], origin);
   const heading = 'the stickiness counts once for each member, and must exceed 255 plus all weights';
   return [addMembers, Number(meta['resource-stickiness']) > 0 ? { ...setMeta, heading } : setMeta];
-}
-
-/** Completes a plan by adding its format version, its ID and its commands. */
-export function finalizeMigrationPlan(
-  draftPlan: PlanBody,
-  pcsDialect?: PcsDialect,
-  earlierPlan?: Plan,
-): Plan {
-  const commands = buildOrderedPcsCommands(draftPlan, pcsDialect).map(({ step, words, why, from }) => ({
-    step,
-    argv: replaceVariablesWithDefaults(words),
-    why,
-    from,
-  }));
-  // `format` is the first key of plan.json, because a program needs the format version to interpret the other keys.
-  return { format: planFormat, planId: choosePlanId(draftPlan, earlierPlan), ...draftPlan, commands };
 }
 
 type Reason = Pick<Origin, 'why' | 'from'>;

@@ -3,7 +3,7 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
-import { finalizeMigrationPlan } from '../../../src/emit/commands/commands.ts';
+import { finalizeMigrationPlan } from '../../../src/emit/commands/finalize-plan.ts';
 import type { Plan } from '../../../src/plan/plan.ts';
 import { requireTool } from '../../require-tool.ts';
 import { samplePlans } from '../sample-plans.ts';

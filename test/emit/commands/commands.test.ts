@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { buildOrderedPcsCommands, finalizeMigrationPlan } from '../../../src/emit/commands/commands.ts';
+import { buildOrderedPcsCommands } from '../../../src/emit/commands/commands.ts';
+import { finalizeMigrationPlan } from '../../../src/emit/commands/finalize-plan.ts';
 import { replaceVariablesWithDefaults } from '../../../src/emit/commands/words.ts';
 import type { Plan, PlanBody } from '../../../src/plan/plan.ts';
 import { samplePlans } from '../sample-plans.ts';

@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { emitArtefacts } from '../../../src/emit/artefacts.ts';
-import { buildOrderedPcsCommands, finalizeMigrationPlan } from '../../../src/emit/commands/commands.ts';
+import { buildOrderedPcsCommands } from '../../../src/emit/commands/commands.ts';
+import { finalizeMigrationPlan } from '../../../src/emit/commands/finalize-plan.ts';
 import { quoteWord, replaceVariablesWithDefaults } from '../../../src/emit/commands/words.ts';
 import type { Plan } from '../../../src/plan/plan.ts';
 import type { PcsDialect } from '../../../src/plan/translate-options.ts';

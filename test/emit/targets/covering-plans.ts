@@ -1,4 +1,4 @@
-import { finalizeMigrationPlan } from '../../../src/emit/commands/commands.ts';
+import { finalizeMigrationPlan } from '../../../src/emit/commands/finalize-plan.ts';
 import type { Plan, Resource } from '../../../src/plan/plan.ts';
 import { runsEverything } from '../../all-inputs.ts';
 import { selectInputsCoveringAllFeatures } from '../../cover.ts';

@@ -1,4 +1,4 @@
-import { finalizeMigrationPlan } from '../../../src/emit/commands/commands.ts';
+import { finalizeMigrationPlan } from '../../../src/emit/commands/finalize-plan.ts';
 import type { Plan, Primitive } from '../../../src/plan/plan.ts';
 import { samplePlans } from '../sample-plans.ts';
 
