@@ -91,7 +91,8 @@ export {
   initCompanion,
   translate,
 } from './pipeline/run-stages.ts';
-export { type AddressForm, addressFormsOf, profileOf, servicesOf } from './plan/contents.ts';
+export { type AddressForm, addressFormsOf } from './plan/address-forms.ts';
+export { profileOf, servicesOf } from './plan/contents.ts';
 export type { VerificationSubject } from './plan/pacemaker-state.ts';
 export { type ModelledState, PlacementModel } from './plan/placement-model.ts';
 export type * from './plan/plan.ts';

@@ -2,8 +2,8 @@ import { Command, CommanderError, InvalidArgumentError, Option } from 'commander
 import { type Release, releaseNamed, series } from '../../grammar/source/release.ts';
 import { quorumPolicies } from '../companion/choices.ts';
 import { targetNames, targets } from '../emit/output-files.ts';
+import { addressForms, doVipsShareOneResource } from '../plan/address-forms.ts';
 import { isClusterName } from '../plan/cluster-name.ts';
-import { addressForms, doVipsShareOneResource } from '../plan/contents.ts';
 import { type EventCause, eventCauses } from '../plan/failover-events.ts';
 import { agentProfiles } from '../plan/plan.ts';
 import { lvsKeepers, pcsDialects, type TranslateOptions, vmacKeepings } from '../plan/translate-options.ts';

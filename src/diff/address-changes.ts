@@ -1,10 +1,6 @@
 import { groupByKey } from '../collections/group-by-key.ts';
-import {
-  getResourceLookupTables,
-  listAgent,
-  listPrimitivesInGroupOrClone,
-  migratingAgent,
-} from '../plan/contents.ts';
+import { listAgent, migratingAgent } from '../plan/address-forms.ts';
+import { getResourceLookupTables, listPrimitivesInGroupOrClone } from '../plan/contents.ts';
 import { listVipsDroppedOnNode } from '../plan/dropped-vips.ts';
 import { findPreferredNode, findPreferredNodes } from '../plan/placement-model.ts';
 import type { Plan, PlanAddress, PlanInstance, Primitive } from '../plan/plan.ts';

@@ -1,4 +1,5 @@
-import { type AddressForm, addressFormsOf, doVipsShareOneResource, profileOf } from '../plan/contents.ts';
+import { type AddressForm, addressFormsOf, doVipsShareOneResource } from '../plan/address-forms.ts';
+import { profileOf } from '../plan/contents.ts';
 import type { AgentProfile } from '../plan/plan.ts';
 import type { TranslateOptions } from '../plan/translate-options.ts';
 

@@ -11,9 +11,10 @@ import type { NodeInput } from '../keepalived/node-input.ts';
 import { quorumDeviceFindings } from '../mapping/cluster-settings/quorum-device-findings.ts';
 import { scriptFindings } from '../mapping/script-services/outcomes/script-findings.ts';
 import { failbackTaskTitle } from '../mapping/script-services/outcomes/script-rules.ts';
+import { addressFormsOf } from '../plan/address-forms.ts';
 import { type Advice, thirdMachine } from '../plan/advice.ts';
 import { buildDefaultClusterName } from '../plan/cluster-name.ts';
-import { addressFormsOf, getResourceLookupTables, profileOf } from '../plan/contents.ts';
+import { getResourceLookupTables, profileOf } from '../plan/contents.ts';
 import {
   estimateFailoverWithFencingDelayMs,
   mapGroupsToColocatedServices,

@@ -1,8 +1,6 @@
 import { groupByKey } from '../collections/group-by-key.ts';
-import type { Parameter } from '../companion/parameters.ts';
-import { toCurrentAgentName } from '../earlier-releases/agent-names.ts';
 import { agentsOptionOfOldPlans } from '../earlier-releases/stored-plans.ts';
-import type { AgentProfile, Plan, PlanBody, PlanSecret, Primitive } from './plan.ts';
+import type { AgentProfile, PlanBody, Primitive } from './plan.ts';
 import { unwrapAgent } from './wrapped-agents.ts';
 
 const lookupTableCache = new WeakMap<PlanBody, ReturnType<typeof buildResourceLookupTables>>();
@@ -100,92 +98,6 @@ function buildResourceLookupTables({ resources, instances, constraints }: PlanBo
     /** Maps the name of a node attribute to the primitive resources that set this attribute. */
     setting: groupByKey(primitives, ({ attributes }) => attributes['name']),
   };
-}
-
-/**
- * Converts the parameters from kp2pcm.yaml into resource parameters, with a placeholder for each secret. migrate.sh
- * later passes the real secrets in a file, because any local user could read them on a command line.
- */
-export function replaceSecretsWithPlaceholders(
-  resource: string,
-  parameters: readonly Parameter[],
-): { readonly attributes: Readonly<Record<string, string>>; readonly secrets: readonly PlanSecret[] } {
-  const secrets: PlanSecret[] = [];
-  const pairs = parameters.map(({ name: parameter, value }): [string, string] => {
-    if (typeof value === 'string') return [parameter, value];
-    const placeholder = `@secret:${resource}:${parameter}@`;
-    const source = value.kind === 'file' ? value.path : value.variable;
-    secrets.push({ placeholder, resource, parameter, kind: value.kind, source });
-    return [parameter, placeholder];
-  });
-  return { attributes: Object.fromEntries(pairs), secrets };
-}
-
-/**
- * The ways in which the VIPs of a group become resources.
- * - `migrating`: all VIPs share one resource, which starts on the new node before it stops on the old one.
- * - `single`: each VIP has its own resource, which uses the distribution's agent if possible.
- * - `list`: all VIPs share one resource, which stops on the old node before it starts on the new one.
- */
-export const addressForms = ['migrating', 'single', 'list'] as const;
-export type AddressForm = (typeof addressForms)[number];
-
-/**
- * True if the given value of `--addresses` (`list` or `migrating`) puts all VIPs of a resource group into one resource.
- * These values require `--agents fast`, because only kp2pcm's own resource agents can manage several VIPs at once.
- */
-export function doVipsShareOneResource(addressesOption: AddressForm): boolean {
-  return addressesOption !== 'single';
-}
-
-/**
- * The resource agent that moves VIPs without downtime. It starts them on the new node before it stops them on the old
- * node.
- */
-export const migratingAgent = 'ocf:kp2pcm:vip';
-export const listAgent = 'ocf:kp2pcm:addresses';
-
-const addressFormByAgent: Readonly<Record<string, AddressForm>> = {
-  [migratingAgent]: 'migrating',
-  [listAgent]: 'list',
-  'ocf:heartbeat:IPaddr2': 'single',
-  'ocf:kp2pcm:address': 'single',
-  // Route resources are listed too, because a VRRP instance may have routes but no VIPs.
-  'ocf:heartbeat:Route': 'single',
-};
-
-/** Matches the kp2pcm agents that support the actions migrate_to and migrate_from. */
-export const ableToMigrate = /^ocf:kp2pcm:(?:vip|address|addresses|vmac|ip-route|rule)$/;
-
-/**
- * Returns the value of the option `--addresses` for each resource group of an existing plan. The value is inferred from
- * the group's resource agents. For example, IPaddr2 means `single`, which is one resource per VIP. A group with no
- * recognised agent is left out.
- */
-export function addressFormsOf(plan: Plan): ReadonlyMap<string, AddressForm> {
-  const { resources } = plan;
-  if (profileOf(plan) === 'standard') return new Map(plan.instances.map(({ group }) => [group, 'single']));
-  const byId = new Map(
-    getResourceLookupTables(plan).primitives.map(({ id, agent }) => [
-      id,
-      addressFormByAgent[unwrapAgent(toCurrentAgentName(agent))],
-    ]),
-  );
-  return new Map(
-    resources.flatMap((resource) => {
-      const memberForms = resource.kind === 'group' ? resource.members.map((id) => byId.get(id)) : [];
-      const form =
-        memberForms.find((found) => found === 'list') ?? memberForms.find((found) => found !== undefined);
-      return form === undefined ? [] : [[resource.id, form]];
-    }),
-  );
-}
-
-/** The title of the manual step for an NFS server that the user's scripts check or control. */
-export const unmanagedNfsServerTitle = 'Decide whether the cluster should manage the NFS server';
-
-export function hasUnmanagedNfsServer({ manualSteps }: Pick<Plan, 'manualSteps'>): boolean {
-  return manualSteps.some(({ title }) => title === unmanagedNfsServerTitle);
 }
 
 /** True if a parameter of an agent of kp2pcm holds the command of a check or of a notify script. */

@@ -1,7 +1,7 @@
 import type { QuorumPolicy } from '../companion/choices.ts';
 import type { Companion } from '../companion/companion.ts';
 import type { ReadOptions } from '../keepalived/node-input.ts';
-import type { AddressForm } from './contents.ts';
+import type { AddressForm } from './address-forms.ts';
 import type { AgentProfile, Plan } from './plan.ts';
 
 /**

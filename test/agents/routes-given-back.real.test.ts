@@ -1,5 +1,5 @@
 import { afterEach, describe, expect, it } from 'vitest';
-import type { AddressForm } from '../../src/plan/contents.ts';
+import type { AddressForm } from '../../src/plan/address-forms.ts';
 import type { Plan, Primitive } from '../../src/plan/plan.ts';
 import { planNodes } from '../memory-tree.ts';
 import { requireTool } from '../require-tool.ts';

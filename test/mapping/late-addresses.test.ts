@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import type { AddressForm } from '../../src/plan/contents.ts';
+import type { AddressForm } from '../../src/plan/address-forms.ts';
 import { translateNodes } from '../memory-tree.ts';
 import { renderVrrpPair } from '../vrrp-instance.ts';
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { AddressForm } from '../../src/plan/contents.ts';
+import type { AddressForm } from '../../src/plan/address-forms.ts';
 import type { Plan, Primitive } from '../../src/plan/plan.ts';
 import { listDiagnosticCodes, planNodes, translateNodes, translateSingleFile } from '../memory-tree.ts';
 import { renderVrrpInstance } from '../vrrp-instance.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { AddressForm } from '../../src/plan/contents.ts';
+import type { AddressForm } from '../../src/plan/address-forms.ts';
 import type { Plan } from '../../src/plan/plan.ts';
 import { planNodes, translateNodes } from '../memory-tree.ts';
 import { renderVrrpInstance, renderVrrpPair } from '../vrrp-instance.ts';

@@ -1,11 +1,7 @@
 import { isReleaseAtLeast } from '../../../grammar/source/release.ts';
 import { groupByKey } from '../../collections/group-by-key.ts';
-import {
-  getResourceLookupTables,
-  listPrimitivesInGroupOrClone,
-  migratingAgent,
-  profileOf,
-} from '../../plan/contents.ts';
+import { migratingAgent } from '../../plan/address-forms.ts';
+import { getResourceLookupTables, listPrimitivesInGroupOrClone, profileOf } from '../../plan/contents.ts';
 import { estimateDatabaseEvents } from '../../plan/database-events.ts';
 import { parseDurationMs } from '../../plan/detection-time.ts';
 import {

@@ -1,5 +1,6 @@
 import { toCurrentAgentName } from '../../earlier-releases/agent-names.ts';
-import { ableToMigrate, getResourceLookupTables, listPrimitivesInGroupOrClone } from '../../plan/contents.ts';
+import { ableToMigrate } from '../../plan/address-forms.ts';
+import { getResourceLookupTables, listPrimitivesInGroupOrClone } from '../../plan/contents.ts';
 import type {
   Alert,
   AttributeRule,

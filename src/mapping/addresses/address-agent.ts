@@ -1,7 +1,7 @@
 import { groupByKey } from '../../collections/group-by-key.ts';
 import type { VirtualAddress } from '../../keepalived/node-configuration.ts';
 import { formatIpAddress, isMulticast, toIpAddressKey } from '../../keepalived/words/ip-address.ts';
-import { migratingAgent } from '../../plan/contents.ts';
+import { migratingAgent } from '../../plan/address-forms.ts';
 import type { MovingAddress, MovingGroup } from '../model/moving-group.ts';
 
 export const ipAddr2Agent = 'ocf:heartbeat:IPaddr2';

@@ -1,4 +1,4 @@
-import { ableToMigrate, migratingAgent } from '../../plan/contents.ts';
+import { ableToMigrate, migratingAgent } from '../../plan/address-forms.ts';
 import type { Primitive, Resource } from '../../plan/plan.ts';
 import type { MovingGroup } from '../model/moving-group.ts';
 

@@ -6,7 +6,7 @@ import { getIpv6PreferredLifetime } from '../../keepalived/instances/virtual-add
 import type { VirtualAddress } from '../../keepalived/node-configuration.ts';
 import { findLinesByKeyword } from '../../keepalived/words/bound-directive.ts';
 import { formatIpAddress, isLinkLocal } from '../../keepalived/words/ip-address.ts';
-import { listAgent, migratingAgent } from '../../plan/contents.ts';
+import { listAgent, migratingAgent } from '../../plan/address-forms.ts';
 import type { ElementIds } from '../../plan/element-ids.ts';
 import type { Primitive } from '../../plan/plan.ts';
 import {

@@ -3,8 +3,8 @@ import { fenceKinds } from '../../companion/choices.ts';
 import type { CompanionFencing, FenceDevice, FencedNode } from '../../companion/fencing.ts';
 import { companionFindings } from '../../companion/findings.ts';
 import type { Service } from '../../companion/services.ts';
-import { replaceSecretsWithPlaceholders } from '../../plan/contents.ts';
 import type { ClusterSettings, ManualStep, Origin, PlanSecret, Primitive } from '../../plan/plan.ts';
+import { replaceSecretsWithPlaceholders } from '../../plan/secret-placeholders.ts';
 import {
   type Contribution,
   createPrimitive,

@@ -21,7 +21,7 @@ import type {
   VrrpInstance,
 } from '../../keepalived/node-configuration.ts';
 import { isLinkLocal, toIpAddressKey } from '../../keepalived/words/ip-address.ts';
-import type { AddressForm } from '../../plan/contents.ts';
+import type { AddressForm } from '../../plan/address-forms.ts';
 import type { ElementIds } from '../../plan/element-ids.ts';
 import type { AgentProfile } from '../../plan/plan.ts';
 import type { TranslateOptions } from '../../plan/translate-options.ts';

@@ -1,9 +1,9 @@
 import { type Diagnostic, report } from '../../../grammar/source/diagnostic.ts';
 import type { ReplicatedResource } from '../../companion/replicated.ts';
 import { convertTimeToMs } from '../../companion/shape.ts';
-import { replaceSecretsWithPlaceholders } from '../../plan/contents.ts';
 import type { ManualStep, Operation, Origin } from '../../plan/plan.ts';
 import { findReplicationProduct } from '../../plan/replication.ts';
+import { replaceSecretsWithPlaceholders } from '../../plan/secret-placeholders.ts';
 import { databaseWrappers } from '../../plan/wrapped-agents.ts';
 import { doesPrimaryWinFencingRace } from '../cluster-settings/fencing-race.ts';
 import {

@@ -1,5 +1,5 @@
 import type { Translation } from '../../../src/pipeline/input-and-result.ts';
-import { addressForms } from '../../../src/plan/contents.ts';
+import { addressForms } from '../../../src/plan/address-forms.ts';
 import type { TranslateOptions } from '../../../src/plan/translate-options.ts';
 import { translateNodes } from '../../memory-tree.ts';
 

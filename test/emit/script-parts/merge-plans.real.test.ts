@@ -6,7 +6,7 @@ import { fileURLToPath } from 'node:url';
 import { afterAll, describe, expect, it } from 'vitest';
 import { addParametersForNewerAgents } from '../../../src/emit/commands/release-parameters.ts';
 import { renderCibXml } from '../../../src/emit/targets/cib.ts';
-import type { AddressForm } from '../../../src/plan/contents.ts';
+import type { AddressForm } from '../../../src/plan/address-forms.ts';
 import type { Plan } from '../../../src/plan/plan.ts';
 import { parseKp2pcmYaml } from '../../companion/companion-of.ts';
 import { getFixturePlan } from '../../docs/fixture-plans.ts';

@@ -1,8 +1,9 @@
-import { hasUnmanagedNfsServer, profileOf } from '../../../plan/contents.ts';
+import { profileOf } from '../../../plan/contents.ts';
 import { estimateDowntimeByEvent } from '../../../plan/downtime-by-event.ts';
 import { formatSeconds } from '../../../plan/failover-time.ts';
 import type { Plan } from '../../../plan/plan.ts';
 import { listProtectionsFromSplitBrain } from '../../../plan/protection.ts';
+import { hasUnmanagedNfsServer } from '../../../plan/unmanaged-nfs-server.ts';
 import { formatDowntime } from '../downtime.ts';
 import { readAdvice } from './advice-text.ts';
 import { negligibleMs, type Point, pointIf } from './point.ts';

@@ -1,8 +1,9 @@
 import type { Finding } from '../../../../grammar/source/diagnostic.ts';
 import { riskFindings } from '../../../diagnostics/risk-findings.ts';
-import { getResourceLookupTables, hasUnmanagedNfsServer } from '../../../plan/contents.ts';
+import { getResourceLookupTables } from '../../../plan/contents.ts';
 import type { Plan, PlanStorage, PlanWarning } from '../../../plan/plan.ts';
 import { listProtectionsFromSplitBrain } from '../../../plan/protection.ts';
+import { hasUnmanagedNfsServer } from '../../../plan/unmanaged-nfs-server.ts';
 import { findWarnings } from '../../../plan/warnings.ts';
 import { escapeToSingleLine } from '../../../shell/quote-text.ts';
 import { joinWithAnd } from '../../../text/phrases.ts';

@@ -1,9 +1,10 @@
 // This file has the facts about a cluster from which the risks, gains, costs and options are derived. They all ask
 // here, so that they cannot contradict each other.
 
-import { getResourceLookupTables, hasUnmanagedNfsServer } from '../../../plan/contents.ts';
+import { getResourceLookupTables } from '../../../plan/contents.ts';
 import { estimateDowntimeByEvent, hasRedundantCorosyncLinks } from '../../../plan/downtime-by-event.ts';
 import type { AgentProfile, Plan, PlanDatabase, PlanDataScript, PlanInstance } from '../../../plan/plan.ts';
+import { hasUnmanagedNfsServer } from '../../../plan/unmanaged-nfs-server.ts';
 import { findWarnings } from '../../../plan/warnings.ts';
 import { joinWithAnd } from '../../../text/phrases.ts';
 

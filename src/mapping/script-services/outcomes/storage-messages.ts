@@ -1,7 +1,7 @@
 import { type Diagnostic, report } from '../../../../grammar/source/diagnostic.ts';
 import { groupByKey } from '../../../collections/group-by-key.ts';
-import { unmanagedNfsServerTitle } from '../../../plan/contents.ts';
 import type { ManualStep } from '../../../plan/plan.ts';
+import { unmanagedNfsServerTitle } from '../../../plan/unmanaged-nfs-server.ts';
 import { type Contribution, explainLinesInReport, listSourcePositions } from '../../contribution.ts';
 import { findStorageManagedByScripts, isSamePath } from '../../model/found-storage.ts';
 import type { MovingGroup } from '../../model/moving-group.ts';
