@@ -1,10 +1,11 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { omitDefaultSeries } from '../src/cli/command-options.ts';
 import { runCli } from '../src/cli/dispatch-command.ts';
 import { type CommandLineFile, createDiskFileTree } from '../src/cli/input/disk-file-tree.ts';
 import { kp2pcmYamlName, parseFileArgumentsIntoNodes } from '../src/cli/input/inputs.ts';
-import { omitDefaultSeries, parseArguments } from '../src/cli/parse-arguments.ts';
+import { parseArguments } from '../src/cli/parse-arguments.ts';
 import { type Companion, readCompanion } from '../src/companion/companion.ts';
 import type { ArtefactName } from '../src/emit/output-files.ts';
 import type { TranslateInput } from '../src/pipeline/input-and-result.ts';

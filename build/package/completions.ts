@@ -4,7 +4,7 @@ import {
   commandNames,
   filesByEmitValue,
   listCommandOptions,
-} from '../../src/cli/parse-arguments.ts';
+} from '../../src/cli/command-options.ts';
 import { quoteText } from '../../src/shell/quote-text.ts';
 
 /** The values to complete for options that have a custom parser. Commander has no list of choices for such options. */

@@ -1,4 +1,5 @@
-import { commandNames, parseArguments } from '../../src/cli/parse-arguments.ts';
+import { commandNames } from '../../src/cli/command-options.ts';
+import { parseArguments } from '../../src/cli/parse-arguments.ts';
 import { version } from '../../src/version.ts';
 
 /** Returns the man page of kp2pcm. It consists of the `--help` text of the program and of each subcommand. */

@@ -8,13 +8,15 @@ import { riskFindings } from '../diagnostics/risk-findings.ts';
 import { escapeInvisibleCharacters } from '../shell/quote-text.ts';
 import { version } from '../version.ts';
 import { runCollectCommand } from './collect/collect-command.ts';
+import { severities } from './command-options.ts';
 import { runDiff } from './diff/diff-command.ts';
 import { runRecursiveDiff } from './diff/diff-trees-command.ts';
 import { runExplainCommand } from './explain-command.ts';
+import { examples } from './help-texts.ts';
 import { readFileContent, readStandardInput, statIfExists } from './input/disk-file-tree.ts';
 import { findKeepalivedConf } from './input/inputs.ts';
 import { runPageCommand } from './page/page-command.ts';
-import { examples, type Presentation, parseArguments, severities } from './parse-arguments.ts';
+import { type Presentation, parseArguments } from './parse-arguments.ts';
 import { runRehearseCommand } from './rehearse/rehearse-command.ts';
 import { runScriptCommand } from './run-script/run-script-command.ts';
 import {

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { commandNames, listCommandOptions } from '../../src/cli/parse-arguments.ts';
+import { commandNames, listCommandOptions } from '../../src/cli/command-options.ts';
 import { buildSampleKeepalivedConf, useTemporaryDirectory } from './cli-run.ts';
 
 const { write, kp2pcm } = useTemporaryDirectory();

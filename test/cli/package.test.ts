@@ -9,7 +9,7 @@ import {
   renderZshCompletion,
 } from '../../build/package/completions.ts';
 import { renderManPage } from '../../build/package/man-page.ts';
-import { commandDefinitions } from '../../src/cli/parse-arguments.ts';
+import { commandDefinitions } from '../../src/cli/command-options.ts';
 
 const root = fileURLToPath(new URL('../../', import.meta.url));
 

@@ -11,7 +11,7 @@ import { renderMessageList } from '../../docs/generate/message-list.ts';
 import { renderPlanExample } from '../../docs/generate/plan-example.ts';
 import { generateRulesSection } from '../../docs/generate/rules-table.ts';
 import { generateSchemaFieldTables } from '../../docs/generate/schema-fields.ts';
-import { commandDefinitions } from '../../src/cli/parse-arguments.ts';
+import { commandDefinitions } from '../../src/cli/command-options.ts';
 import { companionSchema } from '../../src/companion/companion.ts';
 import { catalogue } from '../../src/diagnostics/catalogue.ts';
 import { cases, runCliOnFixture } from '../fixtures.ts';

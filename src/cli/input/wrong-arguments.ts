@@ -4,8 +4,8 @@ import { findSimilarName } from '../../../grammar/directives/index.ts';
 import { type Diagnostic, report } from '../../../grammar/source/diagnostic.ts';
 import { commandLineFindings } from '../../diagnostics/catalogue.ts';
 import { quoteText } from '../../shell/quote-text.ts';
+import { commandNames } from '../command-options.ts';
 import { hasKp2pcmPlanFile } from '../output-directory/write-output-directory.ts';
-import { commandNames } from '../parse-arguments.ts';
 import type { Session } from '../session.ts';
 import {
   listDirectory,

@@ -6,8 +6,8 @@ import { comparePlans } from '../../diff/compare-plans.ts';
 import type { Plan, PlanWarning } from '../../plan/plan.ts';
 import { addWarningsToPlan } from '../../plan/warnings.ts';
 import { quoteText } from '../../shell/quote-text.ts';
+import { getOptionHelp } from '../command-options.ts';
 import { tryReadOrUndefined } from '../if-readable.ts';
-import { getOptionHelp } from '../parse-arguments.ts';
 
 export function reportDroppedOption(flag: string, directory: string): Diagnostic {
   return report(commandLineFindings.optionLeftOut, {

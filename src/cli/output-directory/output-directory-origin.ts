@@ -10,11 +10,12 @@ import { isFirstPageOf, planPageName } from '../../emit/scripts/plan-page.ts';
 import { checksumsName } from '../../emit/scripts/scripts.ts';
 import type { Plan } from '../../plan/plan.ts';
 import { quoteText } from '../../shell/quote-text.ts';
+import type { Options } from '../command-options.ts';
 import { tryReadOrUndefined } from '../if-readable.ts';
 import { detectBadEncodingOrMergeConflict, readNormalizedText } from '../input/disk-file-tree.ts';
 import { shellPipe, splitNodeArgument } from '../input/inputs.ts';
 import { type TranslationRequest, translateFiles } from '../input/translate-files.ts';
-import { type Options, parseArguments } from '../parse-arguments.ts';
+import { parseArguments } from '../parse-arguments.ts';
 import { type CommandResult, failWithUsageError, type Session } from '../session.ts';
 import { findFilesFailingChecksum } from './write-output-directory.ts';
 
