@@ -1,0 +1,321 @@
+import {
+  type Diagnostic,
+  type Finding,
+  report,
+  type WarningEffect,
+} from '../../../../grammar/source/diagnostic.ts';
+import { type FailoverCluster, listInstanceConfigsOfAllNodes } from '../../../cluster/failover-cluster.ts';
+import { groupByKey } from '../../../collections/group-by-key.ts';
+import { nameSettingsAgainstFailback } from '../../../keepalived/instances/failback-advice.ts';
+import type { NodeConfiguration, ScriptTouchingKeepalived } from '../../../keepalived/node-configuration.ts';
+import type { ManualStep } from '../../../plan/plan.ts';
+import { type Contribution, listSourcePositions } from '../../contribution.ts';
+import { pacemakerFindings } from '../../findings.ts';
+import type { Rule, RuleContext } from '../../rule.ts';
+import { scriptFindings } from './script-findings.ts';
+import { describeFailoverLostByCheck } from './stopping-checks.ts';
+
+export const failbackTaskTitle = 'Decide whether the VIPs may fail back';
+
+export const keepalivedInScript: Rule = {
+  name: 'keepalived-in-script',
+  sentence:
+    'a script that stops or starts Keepalived, or depends on it in another way, runs unchanged, with a warning',
+  translateToPacemaker(context) {
+    const { cluster, groups, services } = context;
+    const { replacedCheckKeys, analysedChecks, all } = services;
+    const failbackAdvice = adviseAgainstFailback(groups);
+    // The VIPs leave a node on which such a service is stopped, so the cluster does what the stop of Keepalived did.
+    const stopsOnlyWithoutService = (name: string): boolean =>
+      analysedChecks.some(
+        ({ name: other, inScript, tracked }) =>
+          other === name &&
+          inScript.some(
+            ({ unit, needsKeepalivedWhileRunning }) =>
+              !needsKeepalivedWhileRunning &&
+              all.some(
+                ({ units, dependentGroups }) =>
+                  units.includes(unit) &&
+                  tracked.every(({ group }) => dependentGroups.some((needing) => needing.group === group)),
+              ),
+          ),
+      );
+    const found = cluster.configurations.flatMap((configuration) =>
+      (configuration.actingScripts ?? []).flatMap((script) => {
+        const { check, call } = script;
+        const isReplaced = check !== undefined && replacedCheckKeys.has(`script ${check}`);
+        const isCovered =
+          check !== undefined && call?.verb === 'stop' && (isReplaced || stopsOnlyWithoutService(check));
+        const lost = isCovered ? describeGroupsWithoutService(check, configuration.node, context) : undefined;
+        // A vrrp_script that a Pacemaker resource replaces no longer runs.
+        if (isReplaced && !lost) return [];
+        const said = isCovered
+          ? (lost ?? coveredStop)
+          : describeScriptThatControlsKeepalived(script, configuration, cluster, failbackAdvice);
+        return said ? [{ ...script, said }] : [];
+      }),
+    );
+    // All nodes usually have the same script, so equal warnings about it are merged into one.
+    const alike = groupByKey(found, ({ said, server, what }) => said.finding.code + (server ? '' : what));
+    const stopping = analysedChecks.filter(
+      ({ name, inScript }) =>
+        inScript.some(({ stopsKeepalived }) => stopsKeepalived) && stopsOnlyWithoutService(name),
+    );
+    const task: ManualStep = {
+      title: failbackTaskTitle,
+      instruction: `A check stopped Keepalived, which kept the VIPs off that node. They now fail back when its service runs again. ${failbackAdvice}.`,
+      when: 'before',
+      from: listSourcePositions(stopping.flatMap(({ definitions }) => definitions)),
+    };
+    const manualSteps = failbackAdvice && stopping.length > 0 ? [task] : [];
+    return [...[...alike.values()].map(reportScriptsThatControlKeepalived), { manualSteps }];
+  },
+};
+
+interface ScriptWarning {
+  readonly finding: Finding;
+  /** What the user's script does, such as "starts Keepalived". kp2pcm uses this text in the warning's headline. */
+  readonly does: string;
+  readonly detail: string;
+  readonly effect?: WarningEffect | undefined;
+  readonly help: string;
+}
+
+function reportScriptsThatControlKeepalived(
+  scripts: readonly [
+    ScriptTouchingKeepalived & { said: ScriptWarning },
+    ...(ScriptTouchingKeepalived & { said: ScriptWarning })[],
+  ],
+): Contribution {
+  const [{ what, from, said }] = scripts;
+  const { finding, does, detail, effect, help } = said;
+  const diagnostic: Diagnostic = report(finding, {
+    summary: `${what} ${does}`,
+    detail,
+    effect,
+    at: from.directive.span,
+    notes: scripts.flatMap((script, index) => [
+      ...(index > 0 ? [{ text: 'the same applies here', at: script.from.directive.span }] : []),
+      ...(script.at
+        ? [
+            {
+              text: script.call?.verb === 'name' ? 'this line names it' : 'this command does it',
+              at: script.at,
+            },
+          ]
+        : []),
+    ]),
+    help,
+  });
+  if (said === coveredStop) return { diagnostics: [{ ...diagnostic, severity: 'note' }] };
+  // Collect the paths of the scripts that stop or start Keepalived, so that MIGRATION.md can tell the user which files
+  // to edit.
+  const files = [...new Set(scripts.flatMap(({ at }) => at?.file ?? []))];
+  const step: ManualStep = {
+    title: `Change what ${what} does`,
+    instruction: `This script ${does}${files.length > 0 ? ` (${files.join(', ')})` : ''}. ${detail} ${help[0]?.toUpperCase()}${help.slice(1)}.`,
+    when: 'before',
+    from: listSourcePositions(scripts.map((script) => script.from)),
+  };
+  return { diagnostics: [diagnostic], manualSteps: [step] };
+}
+
+/**
+ * Returns advice for a user whose script forces a failover by stopping Keepalived. The advice is to use a vrrp_script
+ * that exits with an error. If any instance uses preemption, the advice adds that the VIPs will then fail back.
+ */
+function suggestAlternativeToStoppingKeepalived(
+  firstSentenceOfAdvice: string,
+  failbackAdvice: string | undefined,
+): string {
+  const tried = `${firstSentenceOfAdvice}. Track it without a weight, and try that with Keepalived first`;
+  return failbackAdvice
+    ? `${tried}. The VIPs then fail back automatically when the check succeeds again. ${failbackAdvice}`
+    : tried;
+}
+
+/** Returns undefined if no group fails back. A group that follows a primary never does. */
+function adviseAgainstFailback(groups: RuleContext['groups']): string | undefined {
+  const instances = groups.flatMap(({ source, following }) =>
+    following ? [] : listInstanceConfigsOfAllNodes(source),
+  );
+  if (!instances.some(({ preempts }) => preempts.value)) return undefined;
+  return `If the service cannot tolerate a failback, as is the case for a database, set ${nameSettingsAgainstFailback(instances)} on all nodes`;
+}
+
+/** A stop of Keepalived moved every instance of the node, but a failed service moves only the groups that need it. */
+function describeGroupsWithoutService(
+  check: string,
+  node: string,
+  { groups, services }: RuleContext,
+): ScriptWarning | undefined {
+  const analysed = services.analysedChecks.find(({ kind, name }) => kind === 'script' && name === check);
+  const needing = services.all
+    .filter(({ units }) => analysed?.inScript.some(({ unit }) => units.includes(unit)))
+    .flatMap(({ dependentGroups }) => dependentGroups);
+  const moved = new Set([...(analysed?.tracked ?? []), ...needing].map(({ group }) => group));
+  const staying = groups.filter(
+    (group) => !moved.has(group) && group.nodes.length > 1 && group.nodes.includes(node),
+  );
+  if (staying.length === 0) return undefined;
+  const names =
+    staying.length > 3 ? 'the other instances' : staying.map(({ source }) => source.name).join(', ');
+  return {
+    effect: 'failover-is-lost',
+    finding: pacemakerFindings.scriptStopsKeepalived,
+    does: 'may stop Keepalived to give up the VIPs',
+    detail: `With Pacemaker, a failure of the service moves only the instances that track the check. The VIPs of ${names} would stay on that node.`,
+    help: `track ${check} in ${names} too. If the service has needed-by in kp2pcm.yaml, add ${names} there instead`,
+  };
+}
+
+const coveredStop: ScriptWarning = {
+  finding: pacemakerFindings.scriptStopsKeepalived,
+  does: 'stops Keepalived only while its service is stopped',
+  detail:
+    'That command no longer has an effect. The cluster itself moves the VIPs off a node without the service.',
+  help: 'no action is needed',
+};
+
+const startWarning: ScriptWarning = {
+  finding: pacemakerFindings.scriptStartsKeepalived,
+  does: 'starts Keepalived',
+  detail: 'After the migration Keepalived would run beside Pacemaker, and both would manage the VIPs.',
+  help: 'remove the command from the script before the cutover. The preflight of migrate.sh fails while it is there',
+};
+
+const statusQueryWarning: ScriptWarning = {
+  finding: pacemakerFindings.scriptAsksForKeepalived,
+  does: 'fails on every node as soon as Keepalived is stopped',
+  detail:
+    'The check tests whether Keepalived is running. With weight 0, no node can hold the VIPs once it fails.',
+  help: 'remove the check before the migration. It never caused a failover, because a stopped Keepalived runs no checks',
+};
+
+function describeDependencyOnKeepalived(verb: 'ask' | 'read' | 'name'): ScriptWarning {
+  const reason = {
+    ask: 'The script tests whether Keepalived is running.',
+    read: 'The script reads the dump or the log of Keepalived, or sends it a signal.',
+    name: 'The script names Keepalived, and kp2pcm cannot tell what it does with it.',
+  }[verb];
+  return {
+    finding: scriptFindings.scriptDependsOnKeepalived,
+    does: 'may depend on Keepalived',
+    detail: `${reason} After the migration, the script still runs, but Keepalived does not.`,
+    help: 'make the script work without Keepalived. To find out whether the node is MASTER, look for the VIP with ip address',
+  };
+}
+
+function describeScriptThatControlsKeepalived(
+  script: ScriptTouchingKeepalived,
+  configuration: NodeConfiguration,
+  cluster: FailoverCluster,
+  failbackAdvice: string | undefined,
+): ScriptWarning | undefined {
+  const { check, server, call } = script;
+  if (call?.verb === 'start')
+    return call.isCertain ? startWarning : { ...startWarning, does: 'may start Keepalived' };
+  if (call?.verb === 'ask' && check !== undefined)
+    return call.isCertain
+      ? statusQueryWarning
+      : {
+          ...statusQueryWarning,
+          does: 'may fail on every node as soon as Keepalived is stopped',
+          help: 'remove that test from the check before the migration. It never caused a failover, because a stopped Keepalived runs no checks',
+        };
+  if (call && call.verb !== 'stop') return describeDependencyOnKeepalived(call.verb);
+  // List all VRRP instances of the node. A script that stops Keepalived makes all of them fail over, so the warning
+  // about that script must name them all.
+  const names = configuration.instances.map(({ name }) => name);
+  if (names.length === 0) return undefined;
+  const change = server
+    ? `track the server of each node in a vrrp_script${suggestReplacementForLvsCheck(server)}`
+    : check === undefined
+      ? 'test the same condition in a vrrp_script that fails with exit 1'
+      : 'let the script fail with exit 1 instead';
+  const stop: ScriptWarning = {
+    effect: 'failover-is-lost',
+    finding: pacemakerFindings.scriptStopsKeepalived,
+    does: `${call?.isCertain ? 'stops' : 'may stop'} Keepalived to give up the VIPs`,
+    detail:
+      'With Pacemaker, stopping Keepalived moves nothing, so this failover of ' +
+      `${names.length > 3 ? 'all instances' : names.join(', ')} would no longer happen.`,
+    help: suggestAlternativeToStoppingKeepalived(change, failbackAdvice),
+  };
+  if (call)
+    return check === undefined
+      ? stop
+      : warnThatTrackScriptStopsKeepalived(script, configuration, cluster, stop, failbackAdvice);
+  // Warn about an LVS script that kp2pcm could not read, if the node balances load only to itself. In that setup, a
+  // notify_down script often stops Keepalived to force a failover.
+  if (!doesNodeLoadBalanceOnlyToItself(script, configuration, cluster)) return undefined;
+  return {
+    ...stop,
+    finding: pacemakerFindings.serverMayStopKeepalived,
+    effect: undefined,
+    detail: `The only real server is the node’s own, and its script is not among the given files. ${stop.detail}`,
+  };
+}
+
+/**
+ * Returns the warning for a vrrp_script that stops Keepalived to force a failover. After the migration, stopping
+ * Keepalived has no effect on the VIPs. Pacemaker moves them only if the script also exits with an error, and only if
+ * the script's weight is 0 or large enough.
+ */
+function warnThatTrackScriptStopsKeepalived(
+  { check, call }: ScriptTouchingKeepalived,
+  { instances }: NodeConfiguration,
+  cluster: FailoverCluster,
+  defaultWarning: ScriptWarning,
+  failbackAdvice: string | undefined,
+): ScriptWarning | undefined {
+  if (!call?.fails || check === undefined) return defaultWarning;
+  const lost = describeFailoverLostByCheck(check, cluster);
+  if (lost) return { ...defaultWarning, ...lost };
+  // A track script that stops Keepalived also prevents failback, because the node no longer takes part in VRRP.
+  // Pacemaker does move the VIPs back when the script succeeds again, which needs a warning. If all instances have
+  // nopreempt, Pacemaker does not move the VIPs back either, so return no warning.
+  if (!failbackAdvice || instances.every(({ preempts }) => !preempts.value)) return undefined;
+  return {
+    ...defaultWarning,
+    effect: 'vips-fail-back',
+    detail: 'Pacemaker moves the VIPs because the check fails, and moves them back when it succeeds again.',
+    help: `${failbackAdvice[0]?.toLowerCase()}${failbackAdvice.slice(1)}`,
+  };
+}
+
+/**
+ * Returns the end of a help text that advises replacing an LVS health check with a vrrp_script. For a TCP_CHECK, the
+ * text shows a `script` line that connects to the same address and port. For other health checks, it gives no example.
+ */
+function suggestReplacementForLvsCheck({
+  checkers,
+}: NonNullable<ScriptTouchingKeepalived['server']>): string {
+  const [check] = checkers;
+  if (check?.kind !== 'TCP_CHECK' || !check.connection.address) return ' with the same check';
+  const { address, port } = check.connection;
+  return `: script "/usr/bin/bash -c ': </dev/tcp/${address.text}/${port}'"`;
+}
+
+/**
+ * True if an LVS virtual server seems to send all traffic to the node itself. kp2pcm assumes this if the node lists a
+ * single real_server that the other nodes do not list.
+ */
+function doesNodeLoadBalanceOnlyToItself(
+  { server }: ScriptTouchingKeepalived,
+  configuration: NodeConfiguration,
+  { configurations }: FailoverCluster,
+): boolean {
+  const service = configuration.virtualServers.find(({ realServers }) =>
+    realServers.some((realServer) => realServer === server),
+  );
+  if (!service || service.realServers.length > 1) return false;
+  const others = configurations.filter((other) => other !== configuration);
+  return others.every(({ virtualServers }) =>
+    virtualServers.every(
+      ({ directive, realServers }) =>
+        directive.path !== service.directive.path ||
+        realServers.every(({ address }) => address.value !== server?.address.value),
+    ),
+  );
+}
