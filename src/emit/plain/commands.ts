@@ -103,7 +103,9 @@ function replaceShellVariablesInPcsSetupCommand(
   const inlinedWords = words.flatMap((word) =>
     isKept(word) ? [word] : replaceVariablesWithDefaults([word]),
   );
-  return words[2] === 'setup' ? ['quietly', ...inlinedWords, '--start', '--wait=120'] : inlinedWords;
+  return words[2] === 'setup'
+    ? ['quietly', ...inlinedWords, '--start', '--wait=120']
+    : ['with_password', ...inlinedWords];
 }
 
 function addCibFileOptionToCommand([program = '', ...rest]: CommandWord[]): CommandWord[] {

@@ -31,6 +31,7 @@ declare -A hooks=(
   [more_ports]=''        # Preflight probes the ports. Prints further ones, as list_cluster_ports does.
   [describe_watchdog]='' # Before any change. Prints the watchdog that the plan needs.
   [agent_checks]=''      # Preflight, and again before the cutover. Asks the installed agents.
+  [more_questions]=''    # The user is about to be asked for confirmation.
   [preview]=''           # A dry run or an update shows what it will change.
   [record_plan]=''       # The state files of a new plan are written.
   [install_files]=''     # The end of the prepare step.

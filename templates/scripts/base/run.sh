@@ -147,12 +147,12 @@ print_advice_on_ssh() { # SCRIPT
     "in there without a prompt, also as an account with passwordless sudo (KP_SSH)."
 }
 
-confirm() { # QUESTION
+confirm() { # QUESTION [TEXT-AFTER-A-REFUSAL]
   local answer
   if [[ ${option[yes]:-$dry_run} == yes ]]; then return 0; fi
   if [[ ! -t 0 ]]; then die "$1 There is no terminal to read the answer from. Add --yes."; fi
-  read -r -p "$1 Type yes to continue: " answer
-  if [[ $answer != yes ]]; then die "Not confirmed."; fi
+  read -r -p "$1 Type yes to continue: " answer || true
+  if [[ $answer != yes ]]; then die "Not confirmed.${2:-}"; fi
 }
 
 take_lock_and_open_log() { # SCRIPT

@@ -130,7 +130,8 @@ print_command_to_run() { # SCRIPT
 # Prints nothing if Pacemaker is in charge of the VIPs.
 describe_unfinished_script() {
   local state='is half done, so failover may not be possible. Unless it is still running,'
-  if [[ -e $WORK_DIR/rollback-begun ]]; then
+  if [[ -e $WORK_DIR/rollback-begun ]] &&
+    { [[ " ${!pacemaker[*]}" != *' runs '* ]] || runs_keepalived "$this_node" || is_in_maintenance_mode; }; then
     echo "the rollback $state $(print_command_to_run "rollback.sh$(<"$WORK_DIR/rollback-begun")")"
   elif [[ -e $WORK_DIR/holding-still ]] && is_in_maintenance_mode; then # An earlier rollback.sh leaves only this file.
     echo "a change or a rollback $state run migrate.sh or rollback.sh again"

@@ -33,19 +33,35 @@ is_cutover_under_way() {
   [[ ! -e $WORK_DIR/holding-still && $(cat "$WORK_DIR/pushed" 2>/dev/null) == "$(compute_plan_checksum)" ]]
 }
 
+# Builds the new configuration on a copy of the CIB from before the migration. The installed configuration was built on
+# the same CIB, so comparing the two shows only what the user has changed.
+build_planned_cib() {
+  local NEW_CIB=$scratch/planned.xml
+  cp "$WORK_DIR/new.xml" "$NEW_CIB"
+  CIB_file=$NEW_CIB cibadmin --replace --scope configuration --xml-file "$WORK_DIR/before.xml"
+  build_configuration
+  merge_plan_into_live_cib
+}
+
+# The preview comes before the question, and so before the installation of the agents. pcs needs them to validate the
+# parameters and to add the default operations.
+add_hook after_prepare_step rebuild_planned_cib_with_agents
+
+rebuild_planned_cib_with_agents() {
+  if [[ $has_unvalidated_resources == no || $dry_run == yes ]]; then return 0; fi
+  read_cluster_status "$this_node"
+  build_planned_cib
+}
+
 preview_plan_update() {
-  local NEW_CIB=$scratch/planned.xml node
+  local node awaits_agents=$dry_run
+  if is_step_selected prepare; then awaits_agents=yes; fi
   for node in ${facts["$this_node member"]}; do
     if [[ " ${nodes[*]} " == *" $node "* ]]; then continue; fi
     if [[ -d $WORK_DIR/backup/$node ]] || grep -qsx "$node" "$WORK_DIR/added-nodes"; then leaving_nodes+="$node "; fi
   done
-  # Build the new configuration on a copy of the CIB from before the migration. The installed configuration was built on
-  # the same CIB, so comparing the two shows only what the user has changed.
-  cp "$WORK_DIR/new.xml" "$NEW_CIB"
-  CIB_file=$NEW_CIB cibadmin --replace --scope configuration --xml-file "$WORK_DIR/before.xml"
   inspect_existing_cluster "$WORK_DIR/before.xml" "$leaving_nodes"
-  build_configuration
-  merge_plan_into_live_cib
+  build_planned_cib
   say "Changes in the plan:"
   for node in $leaving_nodes; do say "  $node leaves the cluster"; done
   for node in ${cluster[missing]}; do say "  $node joins the cluster"; done

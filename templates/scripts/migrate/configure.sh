@@ -27,9 +27,12 @@ queue_plan_command() { # PROGRAM WORD...
   fi
 }
 
+# pcs rejects an agent that is missing, or too old for a parameter. So the preview of an update, which sets
+# awaits_agents, uses --force for the agents that the prepare step may install.
+has_unvalidated_resources=no
 queue_pcs_command() { # CIB-FILE PCS-ARGUMENT...
-  if [[ "$dry_run $changing $2 $3 ${5:-}" == 'yes yes resource create ocf:kp2pcm:'* ]]; then
-    # Use --force, because kp2pcm's resource agents may not be installed in a dry run, and pcs rejects a missing agent.
+  if [[ "${awaits_agents:-} $2 $3" == yes\ @(resource|stonith)\ create && ($5 == ocf:kp2pcm:* || -n ${option[install]:-}) ]]; then
+    has_unvalidated_resources=yes
     queue_cib_command pcs --force -f "$@"
   else
     queue_cib_command pcs -f "$@"
@@ -52,7 +55,11 @@ run_commands_sequentially() { # NUMBER-OF-WORDS PROGRAM WORD...
 run_queued_commands() {
   if [[ $dry_run == yes && $changing == no ]]; then return 0; fi
   run_hook_or_default run_queue run_commands_sequentially "${queued[@]}" 2>&1 | { tee -a "$log_file" || true; } |
-    hide_expected_pcs_output
+    hide_expected_pcs_output | hide_warnings_about_old_agents
+}
+
+hide_warnings_about_old_agents() {
+  if [[ ${awaits_agents:-} == yes ]]; then sed -E '/^Warning: (invalid|required) resource option/d'; else cat; fi
 }
 
 # Removes what pcs says about settings that kp2pcm has chosen on purpose. Its errors and other warnings stay.
@@ -192,6 +199,7 @@ inspect_existing_cluster() { # FILE ["LEAVING-NODE... "]
 
 build_configuration() {
   local node id
+  queued=()
   for_each_pcs_or_cibadmin_command plan queue_plan_command
   remove_transition_delay_of_earlier_plan
   # Ban the new resources from the cluster nodes on which Keepalived did not run.

@@ -1,9 +1,6 @@
 all_steps='preflight backup prepare cluster configure cutover check'
 advice='Nothing has been changed.'
 scratch= # This temporary directory is removed at exit.
-# An update of a migrated cluster installs new resource agents before it asks the user for confirmation. This variable
-# is `yes` until the user confirms. If the script exits before that, it removes the unused agents again.
-has_unconfirmed_agents=no
 # The rollback command shown in messages. KP_WORK_DIR tells rollback.sh where the state files and backups are, because a
 # rollback.sh from an older kp2pcm release may have a different default directory.
 rollback_command="KP_WORK_DIR=$WORK_DIR bash $WORK_DIR/scripts/rollback.sh"
@@ -43,8 +40,8 @@ confirm_before_changes() {
     question='This run has changed nothing yet.'
   fi
   if [[ -z ${cluster[state]} ]]; then detect_existing_cluster; fi
+  run_hook more_questions
   if [[ $changing == yes ]] && { is_step_selected cluster || is_step_selected configure; }; then
-    if is_step_selected prepare; then has_unconfirmed_agents=yes; fi
     preview_plan_update
     question+=" The cluster will keep running during the change."
   elif is_step_selected cutover; then
@@ -56,8 +53,11 @@ confirm_before_changes() {
     read_password
     if [[ ${cluster[state]} == partial ]]; then question+=" ${cluster[text]}"; fi
   fi
+  # Without a terminal, --step counts as the confirmation of steps that leave the VIPs alone.
+  if [[ $question == *yet. && -t 0 && ${option[step]} =~ prepare|cluster|configure ]]; then
+    question+=" These steps will run: ${option[step]}."
+  fi
   if [[ $question != *yet. ]]; then confirm "$question"; fi
-  has_unconfirmed_agents=no
 }
 
 report_cluster_name_and_token_changes() {
@@ -117,9 +117,26 @@ prepare_dry_run() {
 
 clean_up() {
   local status=$?
-  if [[ $has_unconfirmed_agents == yes ]]; then remove_unused_agents "$(read_installed_agent_profile)"; fi
   if ((status != 0)); then alert "$advice"; fi
   rm -rf "$scratch"
+}
+
+print_advice_after_failed_step() { # STEP
+  printf 'Stopped in the %s step. ' "$1"
+  if [[ $1 == @(preflight|backup) ]]; then echo 'Nothing has been changed.' && return 0; fi
+  printf '%s' "Fix the cause and run the script again. It continues from here." \
+    " Or roll back: ${KP_RUN:-${rollback_command%rollback.sh}}rollback.sh"
+  if [[ "$changing $1" == 'no cutover' ]]; then echo " If Keepalived was stopped above, failover is not possible until then."; fi
+}
+
+# Copies the state files and scripts to every node, so that any node can roll back if this run is interrupted.
+distribute_rollback_script() {
+  if [[ $dry_run == yes ]]; then say "+ write rollback.sh and check.sh to $WORK_DIR/scripts on every node" && return 0; fi
+  if [[ $changing == yes && -e $WORK_DIR/scripts ]]; then copy_state_files_to_nodes; else copy_plan_scripts_to_nodes; fi
+  if [[ ${newest[legacy]} == yes ]]; then
+    on_nodes "${nodes[*]}" node_disable_old_rollback_script "$WORK_DIR" \
+      "Do not move this backup. The cluster has another plan. Run $rollback_command"
+  fi
 }
 
 main() {
@@ -146,32 +163,15 @@ main() {
   read_vips_of_all_plans
   for step in $all_steps; do
     if ! is_step_selected "$step"; then continue; fi
-    advice="Stopped in the $step step. Nothing has been changed."
-    if [[ $step != @(preflight|backup) ]]; then
-      advice="Stopped in the $step step. Fix the cause and run the script again. It continues from here."
-      advice+=" Or roll back: ${KP_RUN:-${rollback_command%rollback.sh}}rollback.sh"
-    fi
-    if [[ "$changing $step" == 'no cutover' ]]; then
-      advice+=" If Keepalived was stopped above, failover is not possible until then."
-    fi
-    # Ask the user to confirm, unless that has already happened. A first migration asks after the preflight step.
-    # An update asks after the prepare step, because pcs can show the changes only once the new agents are installed.
-    if [[ $step != preflight && $asked == no && "$changing $step" != yes\ @(backup|prepare) ]]; then
+    if [[ $step != preflight && $asked == no ]]; then
+      advice='Nothing has been changed.'
       confirm_before_changes
       asked=yes
-      if [[ $dry_run == no ]]; then
-        # A closed terminal or pipe must not stop the migration halfway.
-        trap '' HUP PIPE
-        # Copy the state files and scripts to every node, so that any node can roll back if this run is interrupted.
-        if [[ $changing == yes && -e $WORK_DIR/scripts ]]; then copy_state_files_to_nodes; else copy_plan_scripts_to_nodes; fi
-        if [[ ${newest[legacy]} == yes ]]; then
-          on_nodes "${nodes[*]}" node_disable_old_rollback_script "$WORK_DIR" \
-            "Do not move this backup. The cluster has another plan. Run $rollback_command"
-        fi
-      else
-        say "+ write rollback.sh and check.sh to $WORK_DIR/scripts on every node"
-      fi
+      # A closed terminal or pipe must not stop the migration halfway.
+      if [[ $dry_run == no ]]; then trap '' HUP PIPE; fi
+      distribute_rollback_script
     fi
+    advice=$(print_advice_after_failed_step "$step")
     say "== $step"
     run_hook "before_${step}_step"
     "run_${step}_step"

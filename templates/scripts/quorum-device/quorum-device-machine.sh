@@ -2,7 +2,7 @@
 # needs neither pcsd nor qnetd. With --install, it prepares the machine just before the cluster step. It only adds what
 # is missing and restarts nothing, because the machine may serve other clusters.
 add_hook more_ports list_ports_of_quorum_device
-add_hook after_preflight_step confirm_preparation_of_device
+add_hook more_questions confirm_preparation_of_device
 add_hook before_cluster_step prepare_quorum_device
 device_preparation=open # This becomes `confirmed`, and then `done`.
 
@@ -53,7 +53,6 @@ confirm_preparation_of_device() {
 
 prepare_quorum_device() {
   local tasks
-  confirm_preparation_of_device # This asks only if the preflight step was left out.
   if [[ $device_preparation != confirmed ]]; then return 0; fi
   tasks=$(list_device_tasks)
   say "Preparing the quorum device $device_host."

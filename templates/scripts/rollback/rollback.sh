@@ -246,7 +246,7 @@ main() {
     warn_if_keepalived_will_drop_packets
     record_existing_split_brain
     run_hook rollback_checks
-    confirm "Keepalived will take the VIPs back, and this script will $cluster_choice the cluster."
+    confirm "Keepalived will take the VIPs back, and this script will $cluster_choice the cluster." ' Nothing has been changed.'
     trap 'if (($? != 0)); then alert "Fix the cause and run rollback.sh again. It continues from here."; fi' EXIT
     # check.sh advises the rerun with these options.
     write_state_file rollback-begun "${option["keep-cluster"]:+ --keep-cluster}${option["destroy-cluster"]:+ --destroy-cluster}"

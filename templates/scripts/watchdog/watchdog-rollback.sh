@@ -1,9 +1,10 @@
 # This part stops a cluster that is fenced by watchdog, and switches sbd off. A cluster that is kept also keeps sbd.
+add_hook rollback_checks refuse_rollback_that_resets_node
 add_hook before_maintenance prepare_watchdog_for_rollback
 add_hook before_cluster_stop stop_pacemaker_on_all_nodes
 add_hook at_end finish_watchdog_rollback
 
-prepare_watchdog_for_rollback() {
+refuse_rollback_that_resets_node() {
   local node
   if [[ -z $control_node ]]; then return 0; fi
   # The rollback would stop the cluster on each node outside of this partition, and so take quorum from the others there.
@@ -16,7 +17,10 @@ prepare_watchdog_for_rollback() {
     require_all_members_reachable
     require_sbd_in_sync_with_pacemaker
   fi
-  if [[ -n $own_resources ]]; then block_failed_stops; fi
+}
+
+prepare_watchdog_for_rollback() {
+  if [[ -n $control_node && -n $own_resources ]]; then block_failed_stops; fi
 }
 
 finish_watchdog_rollback() {

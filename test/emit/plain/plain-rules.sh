@@ -131,8 +131,7 @@ destroy_cluster_on_node() {
 run_pcs() { # ARGUMENT...
   stub_status=0
   case $* in
-    'host auth witness '*) read -r _ ;;
-    'host auth '*) ;;
+    'host auth '*) read -r _ ;;
     'cluster setup '*) set_up_cluster ;;
     'cluster destroy') destroy_cluster_on_node ;;
     '-f '*' resource unmanage '*) echo yes >"$2" ;;

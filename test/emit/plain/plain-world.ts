@@ -100,7 +100,7 @@ export class PlainWorld extends ReactingWorld {
     { node = this.nodeNames[0] ?? '', typed = 'yes', words = [] as string[] } = {},
   ): StubRun {
     this.writeFile('calls', '');
-    const password = this.hasQuorumDevice && script === 'migrate.sh' ? 'secret\n' : '';
+    const password = script === 'migrate.sh' ? 'secret\n'.repeat(this.hasQuorumDevice ? 2 : 1) : '';
     const { status, output } = this.runScript(script, words, { STUB_NODE: node, TYPED: password + typed });
     return { status, output: this.restorePaths(output) };
   }

@@ -21,8 +21,8 @@ function expectRefusalWithoutChanges(world: PlainWorld, message: string, node = 
   expect([status, world.listChanges(), world.listLeftoverFiles()]).toEqual([1, [], filesBefore]);
 }
 
-function expectStopBeforeCutover(world: PlainWorld, message: string, typed = 'yes'): void {
-  const { status, output } = world.run('migrate.sh', { typed });
+function expectStopBeforeCutover(world: PlainWorld, message: string): void {
+  const { status, output } = world.run('migrate.sh');
   expect(output).toContain(message);
   expect(output).toMatch(/\nKeepalived is still in charge\. .*rollback\.sh.*\n$/);
   expect([status, world.listChanges().filter((call) => call.includes('keepalived'))]).toEqual([1, []]);
@@ -130,10 +130,13 @@ describe('the plain migrate.sh stops before the cutover and leaves Keepalived al
     world.writeFile(file, text);
     expectStopBeforeCutover(world, message);
   });
+});
 
-  it('if the answer is not yes', () => {
-    expectStopBeforeCutover(copyForTest(pair), 'the answer was not yes', 'y');
-  });
+it('the plain migrate.sh changes nothing and advises no rollback if the answer is not yes', () => {
+  const world = copyForTest(withDevice);
+  const { status, output } = world.run('migrate.sh', { typed: 'y' });
+  expect(output).toMatch(/not yes\. Nothing has been changed\.\n$/);
+  expect([status, world.listChanges(), world.listLeftoverFiles()]).toEqual([1, [], []]);
 });
 
 describe('with a quorum device, the plain migrate.sh', () => {
