@@ -49,7 +49,7 @@ run_backup_step() {
   (cd "$directory.new" && find ./*/ -type f -print0 | sort -z | xargs -0 sha256sum >SHA256SUMS)
   chmod -R go= "$directory.new"
   rm -rf "$directory"
-  mv "$directory.new" "$directory"
+  node_rename_durably "$directory.new" "$directory"
   copy_state_files_to_nodes
   say "The backup is in $directory on every node. Only root can read it, because it contains passwords."
 }

@@ -3,9 +3,17 @@ state_files=(serial plan scripts scripts-before backup places left-out added-nod
   before.xml new.xml base.xml planned.xml cutover-begun holding-still removing-plan undo-untold node-names all-places
   quorum-device rollback-begun)
 
+# Renames a file or a directory. Without sync, a power loss within the next 30 s could leave empty files.
+node_rename_durably() { # FROM TO
+  if [[ -d $1 ]]; then node_sync_trees "$1"; else sync -- "$1"; fi && mv -fT -- "$1" "$2" && sync -- "${2%/*}/"
+}
+
+# Syncs single files, because a sync of the whole file system can take minutes on a busy server.
+node_sync_trees() { find "$@" -ignore_readdir_race -type f,d -exec sync {} +; } # PATH...
+
 write_state_file() { # NAME [TEXT]
   if [[ $dry_run == yes ]]; then return 0; fi
-  { printf '%s\n' "${2:-}" >"$WORK_DIR/new" && mv "$WORK_DIR/new" "$WORK_DIR/$1"; } 2>/dev/null ||
+  { printf '%s\n' "${2:-}" >"$WORK_DIR/new" && node_rename_durably "$WORK_DIR/new" "$WORK_DIR/$1"; } 2>/dev/null ||
     warn "$WORK_DIR/$1 cannot be written. Is the disk full?"
 }
 
@@ -13,12 +21,14 @@ remove_state_files() { # NAME...
   local name
   if [[ $dry_run == yes ]]; then return 0; fi
   for name in "$@"; do rm -rf "${WORK_DIR:?}/$name" || warn "$WORK_DIR/$name cannot be removed."; done
+  sync "$WORK_DIR" 2>/dev/null || true
 }
 
 # Copies the state files to all nodes, so that the next script can run on any node. A counter marks the newest version.
 copy_state_files_to_nodes() {
   local node
   if [[ $dry_run == yes ]]; then return 0; fi
+  node_sync_trees "$WORK_DIR" || warn "$WORK_DIR cannot be written to the disk."
   write_state_file serial "$(($(cat "$WORK_DIR/serial" 2>/dev/null || echo 0) + 1))"
   for node in "${reachable_nodes[@]}"; do
     if [[ $node == "$this_node" ]]; then continue; fi
@@ -38,11 +48,11 @@ node_extract_state_files() { # DIRECTORY NAME...
   rm -rf "$1/coming"
   mkdir -p "$1/coming"
   tar -C "$1/coming" -xf -
-  # Without sync, a power failure could leave empty files in place of the old ones.
-  find "$1/coming" -type f -exec sync {} +
+  node_sync_trees "$1/coming"
   (cd "$1" && rm -rf "${@:2}")
   find "$1/coming" -mindepth 1 -maxdepth 1 -exec mv -t "$1" {} +
   rmdir "$1/coming"
+  sync "$1"
 }
 
 # This array locates the newest copy of the migration's state files. It holds the node, the directory and the plan ID.

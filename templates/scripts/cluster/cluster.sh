@@ -304,5 +304,5 @@ node_write_corosync_link_settings() { # "NODE=IP-ADDRESS..." TIMER=VALUE...
     { print }
     $1 == "linknumber:" { print lines }' "$file" "$file" >"$file.kp2pcm-new"
   chmod --reference="$file" "$file.kp2pcm-new"
-  mv -f "$file.kp2pcm-new" "$file"
+  node_rename_durably "$file.kp2pcm-new" "$file"
 }

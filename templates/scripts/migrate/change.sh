@@ -192,7 +192,7 @@ update_cluster_to_new_plan() {
   if [[ $earlier_plan == */planned.xml ]]; then mv "$earlier_plan" "$WORK_DIR/new.xml"; fi
   copy_plan_scripts_to_nodes
   cp "$scratch/planned.xml" "$WORK_DIR/planned.new"
-  mv "$WORK_DIR/planned.new" "$WORK_DIR/planned.xml"
+  node_rename_durably "$WORK_DIR/planned.new" "$WORK_DIR/planned.xml"
   copy_state_files_to_nodes
   run_hook update_recorded
   if [[ -n $taken_over ]] || is_in_maintenance_mode; then start_maintenance_mode; fi

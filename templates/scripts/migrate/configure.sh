@@ -140,6 +140,7 @@ check_new_configuration() { # PREVIOUS-CONFIGURATION
   if ! cibadmin --query --scope configuration | cmp -s - "$1"; then
     die "The cluster's configuration was changed in the meantime. Run the step again."
   fi
+  sync "$1" "$NEW_CIB" # rollback.sh finds the resources of the plan by comparing these files.
   write_state_file pushed "$(compute_plan_checksum)"
 }
 

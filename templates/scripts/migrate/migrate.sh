@@ -88,12 +88,12 @@ copy_plan_scripts_to_nodes() {
     mv "$WORK_DIR/scripts" "$WORK_DIR/scripts-before"
   fi
   rm -rf "$WORK_DIR/scripts"
-  mv "$coming" "$WORK_DIR/scripts"
+  node_rename_durably "$coming" "$WORK_DIR/scripts"
   write_state_file plan "$PLAN_ID"
   remove_state_files rollback-begun
   run_hook record_plan
   sort -u <(print_planned_vips) <(print_vips_of_earlier_plans) >"$WORK_DIR/places.new"
-  mv "$WORK_DIR/places.new" "$WORK_DIR/all-places"
+  node_rename_durably "$WORK_DIR/places.new" "$WORK_DIR/all-places"
   # Leave the VIP list that older kp2pcm releases read (the file named `places`) empty. If it listed a newly added VIP,
   # an old check.sh would advise the user to delete that VIP.
   : >"$WORK_DIR/places"
@@ -184,25 +184,8 @@ main() {
 run_prepare_step() {
   if [[ ${option[install]:-} == yes ]]; then install_packages; fi
   run on_nodes "${nodes[*]}" systemctl enable --now pcsd.service
+  forget_installed_files
   run_hook install_files
-}
-
-# Writes a file atomically. It uses `install`, which gives the file the SELinux context of its directory.
-node_install_file() { # PATH MODE CONTENT
-  # The install of uutils cannot replace a file with the content of a pipe.
-  rm -f "$1.kp2pcm-new"
-  install -D -m "$2" <(printf '%s' "$3") "$1.kp2pcm-new"
-  mv -f "$1.kp2pcm-new" "$1"
-  case $1 in /etc/systemd/*) systemctl daemon-reload ;; esac
-}
-
-install_file() { # PATH MODE [NODE, by default every node] (the content comes from standard input)
-  local node content
-  # The added full stop keeps the command substitution from dropping trailing newlines.
-  content=$(cat && echo .)
-  for node in ${3:-"${nodes[@]}"}; do
-    log_description_and_run "install $1 on $node" on_node "$node" node_install_file "$1" "$2" "${content%.}"
-  done
 }
 
 run_check_step() {

@@ -68,7 +68,7 @@ write_rollback_script() {
   if [[ -e $target || -L $target ]] && mv -T -- "$target" "$target.$number"; then
     say "$target was a different file. It is kept as $target.$number."
   fi
-  if [[ ! -e $target ]] && install -T -- "$source" "$target.kp2pcm-new" && mv -T -- "$target.kp2pcm-new" "$target"; then
+  if [[ ! -e $target ]] && install -T -- "$source" "$target.kp2pcm-new" && node_rename_durably "$target.kp2pcm-new" "$target"; then
     say "Wrote $target. It gives the VIPs back to Keepalived from any step."
   else
     warn "$target cannot be written. To roll back, run on any node: bash $WORK_DIR/scripts/rollback.sh"

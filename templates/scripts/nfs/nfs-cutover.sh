@@ -48,8 +48,9 @@ take_over_nfs_server() {
 # in the file RECORD, for rollback.sh.
 node_disable_nfs_server() { # ACTIVE-NODE RECORD
   if [[ ! -s $2 ]]; then
-    rm -f "$2" # The install of uutils cannot replace a file with the content of a pipe.
-    systemctl show --property=ActiveState,UnitFileState nfs-server.service | install -D -m 600 /dev/stdin "$2"
+    rm -f "$2.new" # The install of uutils cannot replace a file with the content of a pipe.
+    systemctl show --property=ActiveState,UnitFileState nfs-server.service | install -D -m 600 /dev/stdin "$2.new"
+    node_rename_durably "$2.new" "$2"
   fi
   systemctl --quiet disable nfs-server.service
   # Stop the NFS server on a passive node. Stop rpc.statd too, or it could not write its state files after a failover.
@@ -108,5 +109,6 @@ node_add_nfs_vips_to_etc_hosts() { # VIP...
     if getent hosts "$vip" >/dev/null; then continue; fi
     if [[ -n $(tail -c 1 /etc/hosts) ]]; then echo >>/etc/hosts; fi
     echo "$vip nfs-${vip//[.:]/-} # added by kp2pcm for sm-notify" >>/etc/hosts
+    sync /etc/hosts
   done
 }

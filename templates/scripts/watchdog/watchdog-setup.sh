@@ -107,7 +107,7 @@ node_runs_planned_sbd() { [[ -n $(node_print_watchdog_record) ]] && systemctl is
 node_save_sbd_settings() {
   local file
   for file in /etc/{default,sysconfig}/sbd; do
-    if [[ -e $file && ! -e $file.before-kp2pcm ]]; then cp -p "$file" "$file.before-kp2pcm"; fi
+    if [[ -e $file && ! -e $file.before-kp2pcm ]]; then cp -p "$file" "$file.before-kp2pcm" && sync "$file.before-kp2pcm"; fi
   done
 }
 

@@ -18,8 +18,8 @@ const nodeRoot = '/proc/self/fd/17';
 
 /** The only programs of this machine that the scripts can start. Everything else is a stub or is not found. */
 const realPrograms =
-  `awk basename bash cat chmod cp cut dirname echo env grep head install ln ls mkdir mktemp mv paste realpath rm sed
-  seq sha256sum sort tar tee touch tr uniq wc xargs`.split(/\s+/);
+  `awk basename bash cat chmod cp cut dirname echo env find grep head install ln ls mkdir mktemp mv paste realpath rm sed
+  seq sha256sum sort sync tar tee touch tr uniq wc xargs`.split(/\s+/);
 
 /** Matches the recorded calls that change a node or the cluster. `pcs -f FILE` changes only that file. */
 const changingCall =
@@ -27,7 +27,7 @@ const changingCall =
 
 /** Matches the files that a rollback leaves on the nodes on purpose. */
 const keptFile =
-  /\/var\/lib\/kp2pcm\/\w+\/(?:backup\/.*|nodes|last-cib\.xml|\w+\.log|(?:rollback|check)\.sh)$/;
+  /\/var\/lib\/kp2pcm\/\w+\/(?:backup\/.*|nodes|installed-files|last-cib\.xml|\w+\.log|(?:rollback|check)\.sh)$/;
 
 /** Makes the system paths in a plain script point into the directory of the simulated node. */
 function movePathsToNode(script: string): string {
