@@ -106,6 +106,7 @@ const parts: readonly ShellLibraryFile[] = [
   { name: 'failover', in: scriptsThatRunChecks },
   { name: 'ipv4-vips', in: scriptsThatRunChecks, when: hasVipsOfFamily('ipv4') },
   { name: 'assumed-names', in: allScripts, when: ({ nodes }) => nodes.some(({ variable }) => variable) },
+  { name: 'start-at-boot', in: scriptsThatChangeCluster },
   { name: 'split-brain', in: scriptsThatChangeCluster },
   { name: 'keepalived-settings', in: scriptsThatChangeCluster },
   { name: 'setting-differences', in: ['migrate.sh'], when: hasAssumedSettings },

@@ -204,6 +204,9 @@ update_cluster_to_new_plan() {
     # shellcheck disable=SC2086 # one word for each ID
     run node_clear_resource_history $taken_over $remembered "${moving_groups[@]}"
     remove_vips_from_wrong_nodes_or_nics in-place
+    for node in "${nodes[@]}"; do # A rollback that has stopped halfway may have enabled Keepalived.
+      if [[ ${facts["$node UnitFileState"]:-} == enabled ]]; then run on_node "$node" systemctl disable "$KEEPALIVED_UNIT"; fi
+    done
     end_maintenance_mode
     reenable_units_removed_from_plan
   fi

@@ -57,10 +57,12 @@ hand_vips_to_pacemaker() { # "NODE-WITH-KEEPALIVED..."
   # already found Keepalived's VIPs running, and would skip the start. So erase those probe results.
   for group in "${moving_groups[@]}"; do run crm_resource --refresh --resource "$group"; done
   wait_until_idle
+  if [[ -n $1 ]]; then run_hook groups_pinned; fi
+  say "The handover takes a few seconds. If this script is killed now, run it again before you reboot a node."
+  begin_boot_gap handover
+  # Disable Keepalived before killing it, because a reboot would otherwise start it beside Pacemaker.
+  run on_nodes "${nodes[*]}" systemctl disable "$KEEPALIVED_UNIT"
   if [[ -n $1 ]]; then
-    run_hook groups_pinned
-    # Disable Keepalived before killing it, because a reboot would otherwise start it beside Pacemaker.
-    run on_nodes "${nodes[*]}" systemctl disable "$KEEPALIVED_UNIT"
     run on_nodes "${nodes[*]}" node_disable_systemd_auto_restart "$KEEPALIVED_UNIT"
     # Kill Keepalived on all nodes at the same moment, because the last one running would take all VIPs. SIGKILL is used
     # because Keepalived removes its addresses and LVS virtual servers when it gets SIGTERM.
@@ -97,12 +99,15 @@ pin_resource_groups_to_active_node() { # GROUP...
 start_maintenance_mode() {
   write_state_file holding-still
   copy_state_files_to_nodes
+  say "Maintenance mode takes a few seconds. If this script is killed now, run it again before you reboot a node."
+  begin_boot_gap update
   run crm_attribute --type crm_config --name maintenance-mode --update true
   wait_until_idle
 }
 
 end_maintenance_mode() {
   run crm_attribute --type crm_config --name maintenance-mode --update false
+  end_boot_gap
   remove_state_files holding-still
   wait_until_idle
 }

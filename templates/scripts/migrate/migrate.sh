@@ -117,7 +117,7 @@ prepare_dry_run() {
 
 clean_up() {
   local status=$?
-  if ((status != 0)); then alert "$advice"; fi
+  if ((status != 0)); then close_boot_gap_after_failure && alert "$advice"; fi
   rm -rf "$scratch"
 }
 

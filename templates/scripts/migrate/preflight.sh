@@ -211,8 +211,8 @@ run_preflight_step() {
       if runs_keepalived "$node"; then
         problem "Pacemaker holds the VIPs, but Keepalived runs on $node. Run: systemctl disable --now $KEEPALIVED_UNIT"
       # Pacemaker already holds the VIPs, so Keepalived must not start at boot. Report a node where it is enabled. Skip
-      # nodes that are only now joining the cluster, because migrate.sh will disable Keepalived there.
-      elif [[ ${facts["$node UnitFileState"]:-} == enabled && " ${cluster[missing]}" != *" $node "* ]]; then
+      # joining nodes, and all nodes after half a rollback, because migrate.sh will disable Keepalived there.
+      elif [[ ${facts["$node UnitFileState"]:-} == enabled && " ${cluster[missing]}" != *" $node "* ]] && ! is_in_maintenance_mode; then
         problem "Keepalived would start at the next boot of $node: systemctl disable $KEEPALIVED_UNIT"
       fi
     done

@@ -40,10 +40,6 @@ report_what_is_continued() {
   say "This run continues a rollback that was interrupted. Still to do:$left clean up."
 }
 
-has_unit_property_in_backup() { # NODE PROPERTY=VALUE
-  [[ ! -s $WORK_DIR/backup/$1/unit ]] || grep -qx "$2" "$WORK_DIR/backup/$1/unit"
-}
-
 named_vips=() # The VIPs that a text search finds in Keepalived's files or the backup. It misses other IP notations.
 is_vip_in_keepalived_config() { [[ " ${named_vips[*]} " == *" $1 "* ]]; }
 
@@ -170,6 +166,7 @@ return_vips_to_keepalived() {
     if has_unit_property_in_backup "$node" ActiveState=active; then run on_node "$node" "${start[@]}" "$KEEPALIVED_UNIT" || true; fi
     if has_unit_property_in_backup "$node" UnitFileState=enabled; then run on_node "$node" systemctl enable "$KEEPALIVED_UNIT" || true; fi
   done
+  end_boot_gap
   if wait_for_keepalived_vips "${up[@]}"; then return 0; fi
   for resource in "${named_vips[@]}"; do
     if [[ " $missing_vips" != *" ${plan["address $resource"]} "* ]]; then continue; fi
@@ -218,6 +215,16 @@ verify_rollback() {
   finish "Keepalived holds the VIPs${absent:+, except ${absent% }}${split:+, but has ${split% } on several nodes}."
 }
 
+report_stopped_rollback() {
+  local status=$?
+  if ((status == 0)); then return 0; fi
+  close_boot_gap_after_failure
+  if [[ -e $WORK_DIR/cutover-begun && (-n ${plan[followed]} || ${plan[*]} =~ systemd:|:nfsserver|:nginx) ]]; then
+    alert "Until the rollback has finished, the services that the cluster has run may not start at boot."
+  fi
+  alert "Fix the cause and run rollback.sh again. It continues from here."
+}
+
 main() {
   parse_options "$@"
   validate_option without "${nodes[*]}"
@@ -247,12 +254,18 @@ main() {
     record_existing_split_brain
     run_hook rollback_checks
     confirm "Keepalived will take the VIPs back, and this script will $cluster_choice the cluster." ' Nothing has been changed.'
-    trap 'if (($? != 0)); then alert "Fix the cause and run rollback.sh again. It continues from here."; fi' EXIT
+    trap report_stopped_rollback EXIT
+    trap 'exit 130' INT
+    trap 'exit 143' TERM
     # check.sh advises the rerun with these options.
     write_state_file rollback-begun "${option["keep-cluster"]:+ --keep-cluster}${option["destroy-cluster"]:+ --destroy-cluster}"
   fi
   say "== maintenance mode"
   run_hook before_maintenance
+  if [[ -n $own_resources ]]; then
+    say "The handover takes some seconds. If this script is killed now, run it again before you reboot a node."
+    begin_boot_gap handover
+  fi
   enter_maintenance_for_rollback
   # Query the nodes again, because VIPs may have moved before maintenance mode began.
   if [[ $dry_run == no ]]; then collect_node_facts; fi

@@ -1,5 +1,6 @@
 import { afterAll, describe, expect, it } from 'vitest';
 import { runsEverything } from '../../all-inputs.ts';
+import { findProblemAfterReboot } from '../../tools/faults/play.ts';
 import { renderVrrpPair } from '../../vrrp-instance.ts';
 import { copyForTest, describeHealthyState, PlainWorld } from './plain-world.ts';
 
@@ -64,7 +65,9 @@ describe('the plain migrate.sh', () => {
       expect(output).toContain(`The VIP 192.0.2.1 is on lb1.\n${adviceByStep[step]}`);
       expect(status).toBe(1);
       const calls = world.listCallsOfLastRun();
-      expect(calls.filter((later) => !later.includes(': ip -o address show ')).at(-1)).toBe(call);
+      const afterStop = /: (?:ip -o address show |systemctl (?:is-active --quiet|unmask|enable) keepalived)/;
+      expect(calls.filter((later) => !afterStop.test(later)).at(-1)).toBe(call);
+      expect(findProblemAfterReboot(world, output)).toBe('');
       if (step !== '6') expect(world.listSystemdUnits('on').join()).toMatch(/lb1-keepalived.*lb2-keepalived/);
       expectCompleteRollback(world);
     },
@@ -97,10 +100,11 @@ describe('the plain rollback.sh', () => {
     (_, call, turn) => {
       const world = copyForTest(migrated);
       world.injectFault(call, { turn });
-      expect(world.run('rollback.sh')).toEqual({
-        status: 1,
-        output: expect.stringMatching(/The VIP 192\.0\.2\.1 is on lb1\.\n.* run rollback\.sh again\.\n$/),
-      });
+      const { status, output } = world.run('rollback.sh');
+      expect(output).toMatch(
+        /The VIP 192\.0\.2\.1 is on lb1\.\n.* run rollback\.sh again\.\n(?:.* reboot.*\n)?$/,
+      );
+      expect([status, findProblemAfterReboot(world, output)]).toEqual([1, '']);
       expectCompleteRollback(world);
     },
   );

@@ -200,7 +200,7 @@ change_world() { # ARGUMENT...
     'systemctl kill --signal=SIGSTOP keepalived.service') echo yes >"$on-asleep" ;;
     'systemctl kill --signal=SIGCONT keepalived.service') : >"$on-asleep" && react_at_once ;;
     'systemctl kill --signal=SIGKILL keepalived.service') : >"$on-keepalived" >"$on-asleep" && react ;;
-    'systemctl enable keepalived.service') echo yes >"$boot-keepalived" ;;
+    'systemctl enable keepalived.service' | 'systemctl enable keepalived') echo yes >"$boot-keepalived" ;;
     'systemctl disable '*) : >"$boot-${last%.service}" ;;
     'systemctl enable --now '*) echo yes | tee "$on-${last%.service}" >"$boot-${last%.service}" ;;
     'pcs cluster setup '*)

@@ -133,6 +133,27 @@ function findSafetyViolation(world: ReactingWorld, { status, output }: StubRun, 
 }
 
 /**
+ * Reboots a copy of all nodes, without another run of a script. Each VIP must then be on one node, unless the script has
+ * warned of a reboot. A killed script can only have warned beforehand.
+ */
+export function findProblemAfterReboot(stopped: ReactingWorld, output: string, wasKilled = false): string {
+  const world = stopped.copy();
+  try {
+    world.removeInjectedFault();
+    world.writeFile('scripts/reboot', 'for node in $ALL_NODES; do restart_node "$node"; done\n');
+    world.runScript('reboot', []);
+    const hasWarned = output.includes('Do not reboot') || (wasKilled && output.includes('before you reboot'));
+    for (const address of world.vips) {
+      const count = world.listNodesWithVip(address).length;
+      if (count > 1 || (count === 0 && !hasWarned)) return `${address} is on ${count} nodes after a reboot`;
+    }
+    return '';
+  } finally {
+    world.remove();
+  }
+}
+
+/**
  * Checks that the migration or rollback is really complete after the script has reported success. Returns the first
  * problem, or an empty string.
  */
@@ -189,6 +210,7 @@ export function runFaultTest(faultTest: FaultTest): string {
     const wasKilled = first.status === null || fault === 'restart' || fault === 'killed';
     const problem =
       findSafetyViolation(world, first, wasKilled) ||
+      findProblemAfterReboot(world, first.output, first.status === null) ||
       (fault === 'hangup' && first.status !== 0 && world.isInMaintenance && 'stops without its terminal') ||
       (first.status === 0 && part.isLast && findProblemAfterSuccess(world, part.script));
     if (problem) return `${problem}\n${getLastOutputLines(first)}`;
