@@ -107,7 +107,7 @@ set_cluster_properties() { # NAME=VALUE...
 # so the next plan may not overwrite it.
 remove_transition_delay_of_earlier_plan() {
   if [[ $keeps_properties == all || -n ${plan["property transition-delay"]:-} ]]; then return 0; fi
-  if is_cluster_created_by_migration && grep -q 'name="transition-delay" value="[14]00ms"' "$NEW_CIB"; then
+  if is_cluster_created_by_migration && grep -q 'name="transition-delay" value="[124]00ms"' "$NEW_CIB"; then
     queue_cib_command pcs -f "$NEW_CIB" property unset transition-delay
   fi
 }

@@ -17,7 +17,7 @@ list_ports_of_quorum_device() {
 
 node_list_device_tasks() {
   local unit
-  if [[ -n $(node_list_missing_programs pcs corosync-qnetd) ]] || ! getent passwd hacluster >/dev/null; then
+  if [[ -n $(node_list_missing_programs pcs corosync-qnetd) || -e /var/lib/kp2pcm-masked-units ]] || ! getent passwd hacluster >/dev/null; then
     echo 'install pcs and corosync-qnetd'
   fi
   for unit in pcsd corosync-qnetd; do systemctl is-active --quiet "$unit.service" || echo "start $unit"; done
@@ -70,16 +70,18 @@ prepare_quorum_device() {
 # Debian's pcs recommends Pacemaker, whose packages start a cluster. pacemaker-common has only the account hacluster. In
 # case pcs depends on more, the units are masked meanwhile. Those that the machine already has are left alone.
 node_install_device_packages() {
-  local unit new_units=() status=0
+  local unit new_units=() status=0 record=/var/lib/kp2pcm-masked-units
   for unit in corosync.service pacemaker.service; do
-    if [[ $(systemctl show --property=LoadState "$unit") == *=not-found* ]]; then new_units+=("$unit"); fi
+    if [[ $(systemctl show --property=LoadState "$unit") == *=not-found* ]] || grep -qsx "$unit" "$record"; then new_units+=("$unit"); fi
   done
+  printf '%s\n' "${new_units[@]}" >"$record" # If this function is killed, the next run removes the masks.
   for unit in "${new_units[@]}"; do systemctl mask "$unit"; done
   node_install_packages '--no-install-recommends pcs corosync-qnetd pacemaker-common' 'pcs corosync-qnetd' || status=$?
   for unit in "${new_units[@]}"; do
     systemctl unmask "$unit"
     systemctl disable "$unit" 2>/dev/null || true # This fails if the unit still does not exist.
   done
+  rm "$record"
   return "$status"
 }
 

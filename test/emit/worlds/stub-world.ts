@@ -109,6 +109,7 @@ function adaptScriptToStubs(script: string): string {
         '"$STUB_WORLD/files/$STUB_NODE$(node_print_sbd_drop_in_path)" 2>',
       )
       .replaceAll('/etc/{default,sysconfig}/sbd', '$STUB_WORLD/etc/$STUB_NODE/{default,sysconfig}/sbd')
+      .replaceAll('/var/lib/kp2pcm-masked-units', '$STUB_WORLD/masked-units')
       .replace('/run/sbd.pid', '$STUB_WORLD/sbd.pid')
       .replace('mktemp -p /run', 'mktemp -p "$STUB_WORLD"')
       .replace(/^node_(?:check_watchdog|print_watchdog_module)\(\) \{[\s\S]*?^\}$/gm, (text) =>
