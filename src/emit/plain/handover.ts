@@ -6,7 +6,7 @@ import { isPartOfServiceReadiness } from '../../plan/ready-service.ts';
 import { isRetryWrapper, unwrapAgent } from '../../plan/wrapped-agents.ts';
 import { escapeToSingleLine, quoteText } from '../../shell/quote-text.ts';
 import { createNodeNameFormatter } from '../commands/words.ts';
-import { isAgentFile } from '../scripts/page.ts';
+import { isAgentFile } from '../scripts/parts.ts';
 
 /**
  * Builds a shell command that will run on a cluster node, by quoting each argument and joining them with spaces. The

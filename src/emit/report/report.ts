@@ -15,7 +15,7 @@ import { type Artefact, type ArtefactName, runbookMark, runbookName } from '../o
 import { buildReportDataForPlainMode } from '../plain/scripts.ts';
 import { renderTemplate } from '../render.ts';
 import { listPackagesOfAgents } from '../scripts/needs.ts';
-import { isAgentFile } from '../scripts/page.ts';
+import { isAgentFile } from '../scripts/parts.ts';
 import { buildHealthCheckTableRows } from './checks.ts';
 import { buildClusterDrawingLegend, drawClusterDiagram } from './cluster-drawing.ts';
 import { buildDowntimeSection } from './downtime.ts';

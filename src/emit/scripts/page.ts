@@ -1,4 +1,3 @@
-import { agentText } from '../../../templates/agents/index.ts';
 import { profileOf } from '../../plan/contents.ts';
 import { estimateFailoverWithFencingDelayMs } from '../../plan/downtime-by-event.ts';
 import { formatSeconds } from '../../plan/failover-time.ts';
@@ -16,8 +15,13 @@ import {
 } from '../commands/words.ts';
 import { explainQuorum } from '../report/quorum.ts';
 import { renderAssumedSettingsFunction } from './assumed-settings.ts';
+import { formatChangeTable } from './change-table.ts';
+import { listMigrationChanges } from './migration-changes.ts';
 import { listRequirementsAsShellCommands } from './needs.ts';
+import { isAgentFile, selectLibraryFilesForScript } from './parts.ts';
+import { rollbackChanges } from './rollback-changes.ts';
 import { renderScriptCopiesFunction } from './script-copies.ts';
+import { addSourceBlocks } from './source-blocks.ts';
 
 const width = 112;
 
@@ -37,7 +41,11 @@ export function collectValuesForScriptHeader(plan: Plan, pcs: PcsDialect) {
     decisions: listNotesForAdministrator(plan).map((text) =>
       wrapText(escapeToSingleLine(`- ${text}`), width, '  '),
     ),
-    installs: describeInstalledFiles(files),
+    migrationChanges: formatChangeTable(
+      listMigrationChanges(plan),
+      selectLibraryFilesForScript(plan, 'migrate.sh'),
+    ),
+    rollbackChanges: formatChangeTable(rollbackChanges, selectLibraryFilesForScript(plan, 'rollback.sh')),
     scores: wrapText(escapeToSingleLine(explainLocationScores(plan)), width),
     variables: listShellVariablesForNodeNames(plan),
     assumed: listHintsForGuessedNodeNames(plan),
@@ -54,7 +62,12 @@ export function collectValuesForScriptHeader(plan: Plan, pcs: PcsDialect) {
     ),
     deviceCommands: formatCommandsForScript(commands.filter(({ subject }) => subject === 'quorum-device')),
     hasIpAddr2: listIpAddr2Vips(plan).length > 0,
-    planCommands: formatCommandsForScript(commands.filter(({ step }) => step === 'configure')),
+    planCommands: formatCommandsForScript(
+      addSourceBlocks(
+        plan,
+        commands.filter(({ step }) => step === 'configure'),
+      ),
+    ),
     assumedSettings: renderAssumedSettingsFunction(plan),
     scriptCopies: renderScriptCopiesFunction(plan),
     watchdogCommands: formatCommandsForScript(commands.filter(({ subject }) => subject === 'watchdog')),
@@ -75,10 +88,6 @@ export function formatFileForScript({ nodes }: Plan, { node, ...file }: PlanFile
     node: node === undefined ? null : createNodeNameFormatter(nodes)(node),
     why: escapeToSingleLine(file.why),
   };
-}
-
-export function isAgentFile({ content }: Pick<PlanFile, 'content'>): boolean {
-  return Object.values(agentText).some((text) => text === content);
 }
 
 /**
@@ -132,14 +141,6 @@ function listHintsForGuessedNodeNames({ nodes, instances }: Plan): string[] {
     const isUsable = priority !== undefined && /^[\w.:-]+$/.test(instance);
     return [isUsable ? `${variable} priority ${instance} ${priority}` : variable];
   });
-}
-
-function describeInstalledFiles(files: readonly PlanFile[]): string {
-  const kinds = [
-    ...(files.some(isAgentFile) ? ["kp2pcm's agents (listed below)"] : []),
-    ...(files.every(isAgentFile) ? [] : ['the files in install_plan_files() below']),
-  ];
-  return kinds.length > 0 ? kinds.join(' and ') : 'no agents, and packages only with --install';
 }
 
 /**

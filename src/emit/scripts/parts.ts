@@ -1,12 +1,12 @@
+import { agentText } from '../../../templates/agents/index.ts';
 import type { PartName } from '../../../templates/scripts/index.ts';
 import { toCurrentAgentName } from '../../earlier-releases/agent-names.ts';
 import { getResourceLookupTables } from '../../plan/contents.ts';
-import type { Plan, PlanAddress } from '../../plan/plan.ts';
+import type { Plan, PlanAddress, PlanFile } from '../../plan/plan.ts';
 import { hasOrdersAroundClonedService } from '../../plan/ready-service.ts';
 import { findAgentOfFollowedClone, type ReplicationAgent } from '../../plan/replication.ts';
 import { isRetryWrapper, unwrapAgent } from '../../plan/wrapped-agents.ts';
 import { type ScriptName, scriptNames } from '../output-files.ts';
-import { isAgentFile } from './page.ts';
 
 /** A file of shell code from templates/scripts that kp2pcm copies into generated scripts such as migrate.sh. */
 interface ShellLibraryFile {
@@ -27,6 +27,10 @@ const createAgentUsagePredicate = (agentNamePattern: RegExp) => (plan: Plan) =>
   getResourceLookupTables(plan).primitives.some(({ agent }) =>
     agentNamePattern.test(isRetryWrapper(agent) ? unwrapAgent(agent) : agent),
   );
+
+export function isAgentFile({ content }: Pick<PlanFile, 'content'>): boolean {
+  return Object.values(agentText).some((text) => text === content);
+}
 
 /** True if Keepalived runs any user script, even one that the migration replaces or drops. */
 const hasUserScripts = ({ scripts = [], fates }: Plan) =>

@@ -15,8 +15,8 @@ import {
   renderTemplateAsScriptSection,
   type Script,
 } from './carried-scripts.ts';
-import { collectValuesForScriptHeader, isAgentFile } from './page.ts';
-import { selectLibraryFilesForScript } from './parts.ts';
+import { collectValuesForScriptHeader } from './page.ts';
+import { isAgentFile, selectLibraryFilesForScript } from './parts.ts';
 
 /**
  * The name of the checksum file in the output directory. `sha256sum -c kp2pcm.sha256` shows which generated files were

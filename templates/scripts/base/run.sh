@@ -141,6 +141,12 @@ log_description_and_run() { # DESCRIPTION COMMAND...
   done <<<"$output"
 }
 
+# A dry run cannot know every condition, such as what the packages will bring. So it begins with the table of the first
+# page, which has each change with its condition.
+print_listed_changes() {
+  if [[ -f $0 ]]; then sed -n '/^# Changes to the nodes/,/^# systemctl/s/^# //p; /^$/q' "$0"; fi
+}
+
 print_advice_on_ssh() { # SCRIPT
   if [[ -n ${KP_RUN:-} ]]; then echo "Check the connection from your workstation." && return 0; fi
   echo "Run this script from your workstation, which needs no ssh between the nodes: kp2pcm run $1. Or let root log" \

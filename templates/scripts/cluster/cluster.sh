@@ -9,7 +9,7 @@ auth_command=() setup_command=()
 link_timers=()         # Each timer has the form ping_interval=200.
 declare -A links_of=() # Maps each node to its `addr=` arguments for pcs.
 
-record_that_no_cluster_exists() { cluster[state]=none; }
+record_that_no_cluster_exists() { cluster[state]=none cluster[missing]="${nodes[*]} "; }
 
 # Detects which nodes already belong to a Pacemaker cluster, and fills in the array `cluster`. It ignores an unused
 # cluster that was left by the installation of Debian's packages or by an interrupted run of this script.
@@ -88,8 +88,10 @@ read_password() {
 
 set_missing_passwords() {
   local node
-  for node in ${password:+${cluster[missing]}}; do
-    printf 'hacluster:%s\n' "$password" | exec_on_node_with_stdin /dev/stdin "$node" node_set_hacluster_password
+  if [[ $dry_run == no && -z $password ]]; then return 0; fi
+  for node in ${cluster[missing]}; do
+    log_description_and_run "chpasswd on $node, if hacluster has no password" \
+      exec_on_node_with_stdin <(printf 'hacluster:%s\n' "$password") "$node" node_set_hacluster_password
   done
 }
 
@@ -109,6 +111,9 @@ authenticate_nodes() { # ON-NODE COMMAND...
 }
 
 destroy_unused_clusters() {
+  if [[ $dry_run == yes && -z ${cluster[spare]} && -n ${option[install]:-} ]]; then
+    say "+ pcs cluster destroy on ${cluster[missing]% }, if the new packages start an empty cluster"
+  fi
   if [[ -z ${cluster[spare]} ]]; then return 0; fi
   log "${cluster[spare]% }: removing a cluster without resources, left by Debian's packages or by an interrupted run."
   if [[ $dry_run == no ]]; then on_nodes "${cluster[spare]}" node_stop_cluster_if_sbd_runs; fi
@@ -158,7 +163,8 @@ create_cluster() {
     # On busy machines, pcs can time out although the cluster has been created.
     if [[ ${cluster[state]} != there ]]; then die "pcs failed to create the cluster. See above."; fi
   fi
-  run on_nodes "${nodes[*]}" node_shorten_first_dc_election || true
+  log_description_and_run "write an empty cib.xml on ${nodes[*]}, for a faster first election" \
+    on_nodes "${nodes[*]}" node_shorten_first_dc_election || true
   run pcs cluster start --all
 }
 

@@ -63,7 +63,8 @@ hand_vips_to_pacemaker() { # "NODE-WITH-KEEPALIVED..."
   # Disable Keepalived before killing it, because a reboot would otherwise start it beside Pacemaker.
   run on_nodes "${nodes[*]}" systemctl disable "$KEEPALIVED_UNIT"
   if [[ -n $1 ]]; then
-    run on_nodes "${nodes[*]}" node_disable_systemd_auto_restart "$KEEPALIVED_UNIT"
+    log_description_and_run "give $KEEPALIVED_UNIT Restart=no in /run/systemd/system on ${nodes[*]}" \
+      on_nodes "${nodes[*]}" node_disable_systemd_auto_restart "$KEEPALIVED_UNIT"
     # Kill Keepalived on all nodes at the same moment, because the last one running would take all VIPs. SIGKILL is used
     # because Keepalived removes its addresses and LVS virtual servers when it gets SIGTERM.
     log_description_and_run "SIGSTOP, then SIGKILL, to $KEEPALIVED_UNIT on ${nodes[*]} at the same moment" \
@@ -75,7 +76,8 @@ hand_vips_to_pacemaker() { # "NODE-WITH-KEEPALIVED..."
   fi
   run_hook after_stop
   end_maintenance_mode
-  run on_nodes "${nodes[*]}" node_kill_keepalived "$KEEPALIVED_UNIT" asleep
+  log_description_and_run "remove that Restart=no, and kill a Keepalived that is still frozen" \
+    on_nodes "${nodes[*]}" node_kill_keepalived "$KEEPALIVED_UNIT" asleep
   run_hook when_managed
 }
 

@@ -154,6 +154,7 @@ main() {
   copy_scripts_to_temp_directory
   find_this_node
   if [[ $dry_run == yes ]]; then
+    print_listed_changes
     prepare_dry_run
   else
     find_reachable_nodes

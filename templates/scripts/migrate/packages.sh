@@ -22,7 +22,8 @@ node_check_repository() {
 install_packages() {
   local lacks
   say "Installing the packages on ${nodes[*]}. That can take some minutes."
-  run on_nodes "${nodes[*]}" node_install_packages "${plan[debian]# }" "${plan[fedora]# }"
+  log_description_and_run "on ${nodes[*]}: apt-get install${plan[debian]}, or dnf install${plan[fedora]}" \
+    on_nodes "${nodes[*]}" node_install_packages "${plan[debian]# }" "${plan[fedora]# }"
   if [[ $dry_run == yes ]]; then return 0; fi
   lacks=$(on_nodes "${reachable_nodes[*]}" node_list_missing_programs "${requirements[@]}" | sed 's/ / still lacks /')
   if [[ -n $lacks ]]; then

@@ -233,6 +233,7 @@ main() {
   trap '' HUP PIPE
   take_lock_and_open_log rollback
   if [[ $dry_run == yes ]]; then
+    print_listed_changes
     read_vips_of_all_plans
     fake_cluster_state_for_dry_run
   else

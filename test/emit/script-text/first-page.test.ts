@@ -18,9 +18,9 @@ it('the header of migrate.sh lists the steps in the order in which the script ru
 });
 
 it('the header of migrate.sh says whether it installs resource agents', () => {
-  expect(getScriptHeaderComment(simple)).toContain('Installs no agents');
+  expect(getScriptHeaderComment(simple)).not.toContain('write /usr/lib/ocf');
   expect(getScriptHeaderComment(planNodes(renderVrrpPair(), { agents: 'fast' }).plan)).toContain(
-    "Installs kp2pcm's agents",
+    'write /usr/lib/ocf/resource.d/kp2pcm/vip\n',
   );
 });
 
@@ -36,4 +36,20 @@ it('the header of migrate.sh explains how the location scores relate to the prio
 it('migrate.sh does not refer to files that exist only in an output directory, such as MIGRATION.md', () => {
   expect(emitMigrateScript(simple)).not.toMatch(/MIGRATION\.md|plan\.json|bash backup\.sh/);
   expect(getScriptHeaderComment(simple)).not.toMatch(/check\.sh|backup\.sh/);
+});
+
+it('the comment above each resource names its block of keepalived.conf', () => {
+  const paragraphs =
+    emitMigrateScript(getFixturePlan('start/haproxy-pair'))
+      .split('\nplan() {')[1]
+      ?.split('\n}')[0]
+      ?.split('\n\n') ?? [];
+  const findBlock = (id: string) =>
+    paragraphs
+      .find((text) => text.includes(` create ${id} `))
+      ?.replaceAll('\n  # ', ' ')
+      .match(/vrrp_\w+ \w+/)?.[0];
+  for (const id of ['vip-10.20.0.10', 'interface-eth1', 'link-wait'])
+    expect(findBlock(id), id).toBe('vrrp_instance VI_WEB');
+  expect(findBlock('check-chk_haproxy')).toBe('vrrp_script chk_haproxy');
 });

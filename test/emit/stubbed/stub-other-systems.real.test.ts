@@ -28,6 +28,8 @@ it.each([
   expect(call('detect_existing_cluster; echo ${cluster[state]} ${cluster[spare]}').output.trim()).toBe(
     expected,
   );
+  world.writeFile('stored/cib.xml', '<primitive id="database"/>');
+  expect(call('detect_existing_cluster; echo "spare: ${cluster[spare]}"').output).toBe('spare: \n');
 });
 
 it('apt-get does not let needrestart restart services, waits for its lock, and fetches missing lists', () => {

@@ -33,7 +33,7 @@ const migrate = (world: StubCorosyncCluster, options: string, moreStubs = '') =>
     `parse_options ${options} --device-password-file "$STUB_WORLD/password"; ${stubs}
     ${moreStubs}
     find_this_node; find_reachable_nodes; detect_existing_cluster
-    check_quorum_device_host; exit_if_problems_found ''; run_hook after_preflight_step; run_hook before_cluster_step`,
+    check_quorum_device_host; exit_if_problems_found ''; run_hook more_questions; run_hook before_cluster_step`,
   );
 
 const listChanges = (world: StubCorosyncCluster): string[] =>

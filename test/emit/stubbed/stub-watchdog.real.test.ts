@@ -251,6 +251,7 @@ describe('rollback.sh with a watchdog', () => {
     world.writeFile('split', '');
     world.writeFile('calls', '');
     expect(world.runScript('rollback.sh', ['--yes']).output).toContain('they are not in contact');
+    expect(world.readFile('work/rollback-begun')).toBeUndefined();
     expect(world.listChangingCommands()).toEqual([]);
   });
 });

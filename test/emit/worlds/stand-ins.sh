@@ -149,6 +149,9 @@ sleep() {
   SECONDS=$((SECONDS + 1))
 }
 
+# The simulated nodes lose no power. power-loss.real.test.ts uses a real file system.
+sync() { :; }
+
 # Create the lock that protects the simulated state: a pipe on file descriptor 18 that contains one byte. The process
 # that has read the byte holds the lock.
 if [[ ! -e /dev/fd/18 ]]; then

@@ -138,6 +138,13 @@ function adaptScriptToStubs(script: string): string {
       .replace('"$2" "${OCF_ROOT:-/usr/lib/ocf}"', '"$2" "${OCF_ROOT:-$STUB_WORLD/ocf}"')
       .replace('/#ocf//usr/lib/ocf/resource.d}', '/#ocf/$STUB_WORLD/agents}')
       .replace(/^(node_install_file\(\) \{).*$/m, '$1\n  set -- "$STUB_WORLD/files/$STUB_NODE$$1" "${@:2}"')
+      // The simulated nodes share one state directory. The listed paths must also fit a copy of the nodes.
+      .replace(
+        /^(node_record_installed_file\(\) \{).*$/m,
+        '$1\n  cd "$STUB_WORLD" && set -- "$${1#"$STUB_WORLD/"}" "$$2-$STUB_NODE"',
+      )
+      .replace(/^(node_list_damaged_files\(\) \{).*$/m, '$1\n  cd "$STUB_WORLD" && set -- "$$1-$STUB_NODE"')
+      .replace('rm -f "$WORK_DIR/installed-files"', '$&-*')
       .replace(
         /^(node_extract_state_files\(\) \{).*$/m,
         '$1\n  set -- "$STUB_WORLD/copies/$STUB_NODE" "${@:2}"',
@@ -237,6 +244,12 @@ export class StubWorld {
   runScriptWithClosedOutput(script: string, words: readonly string[]): StubRun {
     const program = 'bash "$@" 2>&1 | sleep 0; echo "${PIPESTATUS[0]}"';
     return this.runBash(['-c', program, 'bash', join(this.folder, 'scripts', script), ...words], {});
+  }
+
+  /** Runs a script on a terminal, and types one line. */
+  answerScript(script: string, words: readonly string[], answer: string): StubRun {
+    const command = ['bash', join(this.folder, 'scripts', script), ...words].join(' ');
+    return this.runBash(['-c', 'script -qec "$1" /dev/null <<<"$2"', 'bash', command, answer], {});
   }
 
   private runBash(words: readonly string[], environment: Record<string, string>): StubRun {

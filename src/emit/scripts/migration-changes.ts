@@ -1,0 +1,80 @@
+// Lists what migrate.sh changes on the nodes. test/emit/stubbed/listed-changes.real.test.ts compares it with real runs.
+
+import { groupByKey } from '../../collections/group-by-key.ts';
+import type { Plan } from '../../plan/plan.ts';
+import type { ChangesByStep, NodeChange } from './change-table.ts';
+
+// biome-ignore format: one row on each line
+const clusterStep: readonly NodeChange[] = [
+  ['quorum-device-machine', 'device', 'apt-get install or dnf install pcs and corosync-qnetd, between systemctl mask and systemctl unmask of a new Corosync; pcs qdevice setup; systemctl enable --now pcsd corosync-qnetd; chpasswd for hacluster', 'only what is missing, with --install and after a question of its own'],
+  ['cluster', 'all', 'chpasswd for hacluster', 'if it has no password'],
+  ['cluster', 'all', 'pcs cluster kill; pcs cluster destroy', "only an empty cluster, as Debian's"],
+  ['cluster', 'all', 'pcs host auth; pcs cluster setup, as in cluster() below, which write /etc/corosync/ and /var/lib/pcsd/', 'if there is no cluster'],
+  ['cluster', 'all', 'write /var/lib/pacemaker/; pcs cluster start; pcs cluster enable; crm_attribute --name dc-deadtime', 'in our cluster'],
+  ['cluster', 'all', 'pcs cluster node add', 'if a cluster lacks a node'],
+  ['cluster', 'all', 'pcs cluster config update; pcs cluster reload', 'if our cluster has other timers'],
+  ['quorum-device-setup', 'all', 'pcs host auth; pcs quorum device, as in quorum_device() below', 'unless you have added a device yourself'],
+  ['quorum-device-setup', 'all', 'pcs cluster sync; systemctl enable corosync-qdevice; systemctl restart corosync-qdevice', 'if the device does not vote'],
+  ['corosync-restart', 'all', 'write /etc/systemd/system/corosync.service.d/kp2pcm.conf', 'in our cluster'],
+  ['watchdog-setup', 'all', 'systemctl disable sbd; systemctl stop pacemaker; systemctl stop corosync; pcs stonith sbd enable, as in watchdog() below; pcs cluster start', 'unless sbd is set up'],
+  ['watchdog-setup', 'all', 'write /etc/systemd/system/sbd.service.d/kp2pcm.conf, the same for corosync-qdevice, and sbd.before-kp2pcm beside the settings of sbd', 'unless you have set up sbd yourself'],
+];
+
+// biome-ignore format: one row on each line
+const configureStep: readonly NodeChange[] = [
+  ['watchdog-setup', 'CIB', 'pcs resource op defaults; crm_attribute --name stonith-watchdog-timeout', 'a failed stop fences no node until step 7'],
+  ['configure', 'CIB', 'cibadmin --replace, with plan() below and maintenance mode', 'in a first migration'],
+  ['change', 'CIB', 'cibadmin --patch; crm_resource --set-parameter or --delete-parameter, if necessary in maintenance mode', 'in an update, for the differences'],
+  ['change', 'all', 'pcs cluster node remove; pcs quorum device remove; ip addr del; systemctl enable UNIT, and delete its drop-ins', 'for what an update takes out of the plan'],
+  ['routes', 'all', 'ip route change, to the protocol number of Keepalived', 'if an update changes the agent of a route'],
+];
+
+// biome-ignore format: one row on each line
+const cutoverStep: readonly NodeChange[] = [
+  ['cutover', 'CIB', 'attrd_updater; cibadmin --modify; crm_resource --refresh', 'holds each VIP on its node'],
+  ['current-copy-adoption', 'all', 'reset the records of the database in /var/lib/kp2pcm/', 'marks the primary as the current copy'],
+  ['daemons', 'all', 'busctl call, which moves processes to kp2pcm-daemons-*.scope', 'if your scripts have started daemons'],
+  ['cutover', 'all', 'systemctl disable keepalived; systemctl kill keepalived, with Restart=no in /run/systemd/system/', 'the VIPs stay up'],
+  ['start-at-boot', 'all', 'systemctl enable keepalived', 'only if the script stops here'],
+  ['adopt-states', 'all', 'write the VRRP states to /run/resource-agents/', 'so no notify script runs'],
+  ['virtual-interfaces', 'all', 'crm_resource --force-start; ip addr del; ip link delete, with the sysctl arp_ignore for a second', "for Keepalived's virtual interfaces"],
+  ['nfs-cutover', 'all', 'systemctl disable nfs-server; systemctl stop nfs-server rpc-statd', 'the stop only on a standby node'],
+  ['cutover', 'CIB', 'crm_attribute --name maintenance-mode; cibadmin --delete-all', 'lets Pacemaker manage and move the VIPs'],
+  ['compare-drop-rules', 'all', 'nft delete element; ipset del; ip addr del', 'if Keepalived leaves a rule or stray VIP'],
+  ['unit-handover', 'all', 'systemctl disable UNIT; write a drop-in to /run/systemd/system/', 'for each service, which keeps running'],
+  ['nfs-cutover', 'all', 'write /etc/systemd/system/nfs-server.service.d/kp2pcm.conf', 'if the agent lacks nfs_server_scope'],
+  ['nfs-cutover', 'all', 'add nameless VIPs to /etc/hosts; link statd in /var/lib/nfs/ or on the shared disk', 'for the locks of NFS 3'],
+  ['replication-cutover', 'all', 'write /etc/systemd/system/UNIT.d/kp2pcm-server.conf, and a drop-in to /run/systemd/system/', 'so systemd leaves a database alone'],
+  ['balancers', 'all', 'systemctl enable keepalived-checker; systemctl start keepalived-checker', 'if Keepalived checks the real servers'],
+  ['balancers', 'all', 'ipvsadm --restore; systemd-run', 'keeps failed real servers at weight 0'],
+  ['cutover', 'all', 'systemctl mask keepalived'],
+  ['remove-plan', 'all', 'delete agents in /usr/lib/ocf/resource.d/kp2pcm/', 'if no resource uses them'],
+];
+
+function listInstalledFiles({ files, nodes }: Plan): NodeChange[] {
+  return [...groupByKey(files, ({ path }) => path)].map(([path, copies]) => {
+    const names = copies.flatMap(({ node }) => node ?? []);
+    const isEverywhere = names.length === 0 || names.length === nodes.length;
+    return ['install-files', isEverywhere ? 'all' : names.join(' '), `write ${path}`];
+  });
+}
+
+export function listMigrationChanges(plan: Plan): ChangesByStep {
+  // biome-ignore format: one row on each line
+  return {
+    '1. preflight tests the nodes, their ports and your checks, and begins the log. Then the script asks.': [],
+    '2. backup': [
+      ['create-backup', 'all', 'write a backup, the scripts and their state to /var/lib/kp2pcm/'],
+      ['write-scripts', 'here', 'write rollback.sh beside this script', 'unless it is there'],
+    ],
+    '3. prepare': [
+      ['packages', 'all', 'apt-get install or dnf install pacemaker, corosync, pcs, resource-agents and the packages of declare_needs() below', 'with --install; upgrades none of them'],
+      ['migrate', 'all', 'systemctl enable --now pcsd', 'it listens on TCP port 2224'],
+      ...listInstalledFiles(plan),
+    ],
+    '4. cluster ("our cluster" is one that this script has created)': clusterStep,
+    '5. configure': configureStep,
+    '6. cutover': cutoverStep,
+    '7. check changes nothing.': [],
+  };
+}
