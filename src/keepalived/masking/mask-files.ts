@@ -77,13 +77,19 @@ export function maskAllSecrets(
   scripts: ReadonlyMap<string, string>,
 ): Map<string, string> {
   const texts = new Map([...readings.flatMap(({ text }) => [...text.sources]), ...scripts]);
-  const { files } = splitFiles(readings, texts, maskInCopies);
+  const { files } = splitFiles(readings, texts, maskInCopies, scripts);
   return new Map(
     [...files].map(([path, pieces]) => [path, pieces.map(({ text, mask }) => mask ?? text).join('')]),
   );
 }
 
-function splitFiles(readings: Readings, texts: ReadonlyMap<string, string>, maskInCommands: string) {
+/** Splits the `wanted` files at the secrets that any of the `texts` shows. */
+function splitFiles(
+  readings: Readings,
+  texts: ReadonlyMap<string, string>,
+  maskInCommands: string,
+  wanted = texts,
+) {
   const configurationPaths = new Set(readings.flatMap(({ text }) => [...text.sources.keys()]));
   const configurations = splitAtPasswords(
     new Map([...texts].filter(([path]) => configurationPaths.has(path))),
@@ -125,7 +131,7 @@ function splitFiles(readings: Readings, texts: ReadonlyMap<string, string>, mask
     if (vrrpPasswords.includes(word)) return 'vrrp-password';
     return known.guesses.has(word) || /^\d{1,5}$/.test(word) ? 'guess' : 'other';
   };
-  const files = new Map([...texts].map(([path, text]) => [path, splitFile(path, text)]));
+  const files = new Map([...wanted].map(([path, text]) => [path, splitFile(path, text)]));
   return { configurationPaths, files, classify };
 }
 
@@ -145,11 +151,12 @@ function findKnownSecrets(
     [...new Set(some)].flatMap((line) =>
       findSecretsInLine(line, { variables, values: new Set() }, byLook).map((range) => line.slice(...range)),
     );
-  const written = new Set([...vrrpPasswords, ...listSecrets(lines)]);
+  const linesWithSecrets = [...new Set(lines)].filter((line) => listSecrets([line]).length > 0);
+  const written = new Set([...vrrpPasswords, ...listSecrets(linesWithSecrets)]);
   const passedOn = listSecrets(commands).filter(
     (value) => !written.has(value) && !value.includes(unknownText),
   );
-  const introduced = new Set(listSecrets([...lines, ...commands], false));
+  const introduced = new Set(listSecrets([...linesWithSecrets, ...commands], false));
   return {
     variables,
     values: new Set([...[...written].filter(isDistinctive), ...passedOn]),

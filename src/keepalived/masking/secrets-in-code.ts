@@ -98,6 +98,19 @@ export function findSecretsInLine(line: string, known: KnownSecrets, byLook = tr
   return ranges.sort(([one], [other]) => one - other);
 }
 
+const beginnings = [...passwordForms.flatMap(({ before }) => before ?? []), ...beforeSecretInFile];
+const wholeSecrets = [
+  ...passwordForms.flatMap(({ before, pattern }) => (before ? [] : pattern)),
+  ...wholeSecretInFile,
+];
+
+/** `matchAll` copies its pattern, which takes far longer than a search that finds nothing. */
+function matchAllPatterns(text: string, patterns: readonly RegExp[]): RegExpExecArray[] {
+  return patterns
+    .filter((pattern) => text.search(pattern) >= 0)
+    .flatMap((pattern) => [...text.matchAll(pattern)]);
+}
+
 /** Returns the secrets that a pattern matches as a whole, and the starts of those that reach to the end of a word. */
 function searchPatterns(
   line: string,
@@ -105,20 +118,13 @@ function searchPatterns(
 ): { readonly starts: number[]; readonly ranges: Range[] } {
   const starts: number[] = [];
   const ranges: Range[] = [];
-  const beginnings = [...passwordForms.flatMap(({ before }) => before ?? []), ...beforeSecretInFile];
-  const wholes = [
-    ...passwordForms.flatMap(({ before, pattern }) => (before ? [] : pattern)),
-    ...wholeSecretInFile,
-    ...(byLook ? [randomWord] : []),
-  ];
+  const wholes = byLook ? [...wholeSecrets, randomWord] : wholeSecrets;
   for (let offset = 0; offset < line.length; offset += searchStep) {
     const piece = line.slice(offset, offset + 2 * searchStep);
-    for (const { index, 0: before } of beginnings.flatMap((pattern) => [...piece.matchAll(pattern)]))
+    for (const { index, 0: before } of matchAllPatterns(piece, beginnings))
       if (!declaration.test(piece.slice(0, index + before.length)))
         starts.push(offset + index + before.length);
-    for (const { index, 0: whole, 1: before = '' } of wholes.flatMap((pattern) => [
-      ...piece.matchAll(pattern),
-    ]))
+    for (const { index, 0: whole, 1: before = '' } of matchAllPatterns(piece, wholes))
       if (whole[before.length] !== '$')
         ranges.push([offset + index + before.length, offset + index + whole.length]);
   }
