@@ -31,7 +31,7 @@ export const collectFindings = defineMessageTypes({
   remainingSecret: `KP689 note: a masked file may still hold a secret
     kp2pcm masks the usual forms of a secret, and names each file in which it cannot rule out another one.
     That is a script in another language, a line that passes a value to a program that may log in somewhere,
-    or a comment or word that looks like a password. Most such lines are harmless.`,
+    or a comment or word that looks like a password. With --check, only such a word is named.`,
   connectionLost: `KP649 error: kp2pcm run has lost a connection
     The script was not killed, and the VIPs stay up. A full script stops at its next command on another node, and a
     plain script waits there. Run the same command again soon, because failover may not be possible until it has ended.`,

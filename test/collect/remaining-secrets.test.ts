@@ -1,7 +1,10 @@
 import { expect, it } from 'vitest';
 import { maskCollectedNodes } from '../../src/collect/masked-copies.ts';
+import { useTemporaryDirectory } from '../cli/cli-run.ts';
 import { renderVrrpInstance } from '../vrrp-instance.ts';
-import { collectFiles } from './node-in-memory.ts';
+import { checkOutNodes, collectFiles } from './node-in-memory.ts';
+
+const workplace = useTemporaryDirectory();
 
 async function listUncertainPlaces(
   script: string,
@@ -40,6 +43,28 @@ it.each([
   ['#!/bin/sh\necho tulip >&3\n', '2'],
   ['#!/bin/sh\nsystemctl set-environment W=tulip\n', '2'],
   ['#!/bin/sh\nip xfrm state add enc aes tulip\n', '2'],
+  ...[
+    'f() { cloud "$1"; }; f tulip',
+    'f() { for w; do cloud "$w"; done; }; f tulip',
+    'f() { echo tulip; }; cloud "$(f)"',
+    'for w in tulip; do cloud $w; done',
+    'cloud "${1:-tulip}"',
+    'A=tu; B=${A}lip; cloud "$B"',
+    'set -- tulip; cloud "$@"',
+    'read W <<<tulip; cloud "$W"',
+    'echo tulip | tr a b | nc 192.0.2.9 23',
+    'echo tulip | tee /etc/cloud',
+    'echo tulip | cat >/etc/cloud',
+    'cloud < <(echo tulip)',
+    'sudo -u me timeout 2 cloud tulip',
+    'su - me -c "cloud tulip"',
+    'sed -i s/old/tulip/ /etc/cloud',
+    'curl https://push.example.com/tulip',
+    'curl -d tulip http://localhost/',
+    'docker exec web cloud tulip',
+    'cloud -p 4711',
+    'cloud --pin 4711',
+  ].map((line) => [`#!/bin/bash\n${line}\n`, '2']),
   ['# The password is tulip.\n', '1'],
   ['# cloud -x tulip\n', '1'],
   ['# root, Tulip#42\n', '1'],
@@ -73,4 +98,41 @@ if ! curl -sf http://localhost:8080/healthz >/dev/null || [ "$(ps -C $UNIT | wc 
 fi
 `;
   expect(await listUncertainPlaces(script, 'notify_master "/opt/up master" root')).toEqual([]);
+});
+
+it.each([
+  'nc -z -w 2 127.0.0.1 3306',
+  'PORT=6443; curl -sfk --max-time 2 "https://localhost:$PORT/readyz" -o /dev/null',
+  'TYPE=$1; echo "$3" >/run/role',
+  'echo "now $3" | mail -s "change of $2" ops@example.com',
+  'echo "now $3" | tee -a /var/log/up.log',
+  'CLI="/usr/bin/redis-cli -p 6380"; $CLI info replication | grep -q role:master',
+  'sudo -u postgres psql -Atc "select pg_is_in_recovery()"',
+  'su - postgres -c "pg_ctl promote -D /pg/main"',
+  'timeout 2 bash -c "</dev/tcp/127.0.0.1/80"',
+  'dig +short @127.0.0.1 example.com',
+  'drbdadm primary r0 && mount -t xfs /dev/drbd0 /export',
+  '. /opt/lib; bring_up nginx',
+  '# killall -0 nginx',
+])('does not name a script with %s', async (line) => {
+  const library = { '/opt/lib': 'bring_up() { systemctl start "$1"; }\n' };
+  expect(await listUncertainPlaces(`#!/bin/bash\n${line}\n`, undefined, library)).toEqual([]);
+});
+
+it.each([
+  ['cloud me Tulip4you', ['KP689']],
+  ['fs_cli -p tulip', ['KP630']],
+  ['cloud me KP2PCM_MASKED', null],
+])('the check of CI passes a masked copy with "%s", and gives the notes %j', async (line, codes) => {
+  const configuration = renderVrrpInstance({ lines: ['notify /opt/up'] });
+  const node = await collectFiles('lb1', configuration, { '/opt/up': ':\n' });
+  checkOutNodes(
+    workplace,
+    [...maskCollectedNodes(new Map([['lb1', node]]), () => '').values()].flatMap(({ value }) => value ?? []),
+  );
+  workplace.write({ 'lb1/opt/up': `#!/bin/sh\n${line}\n` });
+  await workplace.kp2pcm(['-o', 'out', 'lb1']);
+  const { exitCode, stderr } = await workplace.kp2pcm(['regenerate', '--check']);
+  expect([exitCode, stderr.match(/(?<=note\[)KP6(?:30|89)/g)]).toEqual([0, codes]);
+  expect(stderr).not.toMatch(/tulip/i);
 });

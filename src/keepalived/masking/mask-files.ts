@@ -19,6 +19,8 @@ export interface Secret {
 export interface Masker {
   readonly secrets: readonly Secret[];
   readonly configurationPaths: ReadonlySet<string>;
+  /** The words that the user has declared harmless. */
+  readonly harmlessWords: ReadonlySet<string>;
   /** Returns all files with these secrets masked. The VRRP passwords always become labels. */
   readonly mask: (secrets: readonly Secret[]) => Map<string, string>;
   /** Returns the numbers of the lines that have the secret, each with the word that precedes it there. */
@@ -41,7 +43,7 @@ export function createMasker(
   texts: ReadonlyMap<string, string>,
   maskInCommands: string = maskInCopies,
 ): Masker {
-  const { configurationPaths, files, classify } = splitFiles(
+  const { configurationPaths, harmlessWords, files, classify } = splitFiles(
     readNodeConfigurations(input).readings,
     texts,
     maskInCommands,
@@ -66,7 +68,7 @@ export function createMasker(
       return mask && text === word ? place : [];
     });
   };
-  return { secrets, configurationPaths, mask, locate };
+  return { secrets, configurationPaths, harmlessWords, mask, locate };
 }
 
 type Readings = ReturnType<typeof readNodeConfigurations>['readings'];
@@ -108,12 +110,12 @@ function splitFiles(
     .map(({ words }) => words.map(quoteText).join(' '));
   const vrrpPasswords = [...passwords.values()].flat();
   const known = findKnownSecrets([...texts.values()], commands, vrrpPasswords);
-  const harmless = new Set(
+  const harmlessWords = new Set(
     readings.flatMap(({ configuration }) => configuration?.facts?.harmlessWords ?? []),
   );
   const splitCode = (code: string, mask = maskInCopies): Piece[] =>
     splitAtSecrets(code, known).map((text, index) =>
-      index % 2 === 0 || text === maskInCopies || harmless.has(text) ? { text } : { text, mask },
+      index % 2 === 0 || text === maskInCopies || harmlessWords.has(text) ? { text } : { text, mask },
     );
   const labelPassword = createPasswordLabeller(passwords);
   const splitPiece = ({ kind, text }: LinePiece): Piece[] => {
@@ -132,7 +134,7 @@ function splitFiles(
     return known.guesses.has(word) || /^\d{1,5}$/.test(word) ? 'guess' : 'other';
   };
   const files = new Map([...wanted].map(([path, text]) => [path, splitFile(path, text)]));
-  return { configurationPaths, files, classify };
+  return { configurationPaths, harmlessWords, files, classify };
 }
 
 /** Matches commands, definitions and URLs. A name or a digest stays, even if it is equal to a password. */

@@ -33,15 +33,20 @@ const beforeSecretInFile: readonly RegExp[] = [
   /(?:[\s"']-u|\$\{?\w*(?:MYSQL|MARIA))[^|;&]{0,200}?\s-p(?!\s)/g,
   /\$\{?\w*(?:REDIS|VALKEY|redis|valkey)[^|;&]{0,200}?\s-a\s+/g,
   /\bsnmp\w+\s[^|;&]{0,200}?-[cAX]\s*|\bsend[eE]mail\s[^|;&]{0,200}?-xp\s+/g,
+  /\bfs_cli\s[^|;&]{0,200}?-p\s+|\bmc\s+alias\s+set\s+\S+\s+\S+:\S+\s+\S+\s+/g,
+  /\b(?:kinit|cryptsetup|chpasswd)\b[^|;&<]{0,200}<<<\s*/g,
+  /\bhttps?\s[^|;&]{0,200}?-(?:a|-auth)[\s=]+["']?[^\s:"']+:/g,
   // A line of .pgpass, but not the groups of an IPv6 address.
   /[\w*]:(?:\d{4,5}|\*):(?!(?:[\da-fA-F]{1,4}:){2})[\w*-]+:[\w*-]+:/g,
 ];
 
 /** In each pattern, the secret is all that follows the first group. */
 const wholeSecretInFile: readonly RegExp[] = [
+  // The command LOGIN of IMAP follows a tag, such as a1.
+  /((?:^|["'])(?:\.|[a-zA-Z]\d{0,4}) LOGIN \S+ )[^\s"'\\]+/g,
   // A hash of crypt(3), as in /etc/shadow.
   /(\$(?:[1567]|2[abxy]|g?y|apr1)\$)[\w./=]+\$[\w./$]+/g,
-  /(\becho\s+(?:-n\s+)?["']?)[^\s"'$][^\s"']*(?=["']?\s*\|\s*(?:sudo\s+-S|kinit|chpasswd|[^|]*--(?:password-)?stdin))/g,
+  /(\becho\s+(?:-n\s+)?["']?)[^\s"'$][^\s"']*(?=["']?\s*\|\s*(?:sudo\s+-S|kinit|cryptsetup|chpasswd|[^|]*--(?:password-)?stdin))/g,
 ];
 
 /** Matches a long, random word after its first group. The name of a disk or the ID of a cloud resource looks the same. */
@@ -80,9 +85,11 @@ export function splitAtSecrets(text: string, known: KnownSecrets): string[] {
  */
 export function findSecretsInLine(line: string, known: KnownSecrets, byLook = true): Range[] {
   const { starts, ranges } = searchPatterns(line, byLook);
-  for (const { index, 0: whole, 1: name = '' } of line.matchAll(/\b(\w+)(?:=|:[-=])/g))
+  for (const { index, 0: whole, 1: name = '' } of matchAllPatterns(line, [/\b(\w+)(?:=|:[-=])/g]))
     if (known.variables.has(name)) starts.push(index + whole.length);
-  for (const { index, 0: word } of line.matchAll(/[^\s"'`;|&()<>]+/g)) {
+  // With few values, a search for each is faster than a look at each word.
+  const mayHaveValue = known.values.size > 20 || [...known.values].some((value) => line.includes(value));
+  for (const { index, 0: word } of mayHaveValue ? line.matchAll(/[^\s"'`;|&()<>]+/g) : []) {
     const value = [word, word.replace(/^(?:[\w-]+[=:]|-\w|[#!]+)/, '')].find((one) => known.values.has(one));
     if (value) ranges.push([index + word.length - value.length, index + word.length]);
   }
@@ -104,6 +111,12 @@ const wholeSecrets = [
   ...wholeSecretInFile,
 ];
 
+/** Matches every line in which one of these patterns or `randomWord` can match. It saves their search in plain prose. */
+const signOfSecret = new RegExp(
+  String.raw`[=:$(|<]|\W-|\w{20}|auth|bearer|key|login|snmp|sendemail|${passwordForms.map(({ sign }) => sign).join('|')}`,
+  'i',
+);
+
 /** `matchAll` copies its pattern, which takes far longer than a search that finds nothing. */
 function matchAllPatterns(text: string, patterns: readonly RegExp[]): RegExpExecArray[] {
   return patterns
@@ -118,6 +131,7 @@ function searchPatterns(
 ): { readonly starts: number[]; readonly ranges: Range[] } {
   const starts: number[] = [];
   const ranges: Range[] = [];
+  if (!signOfSecret.test(line)) return { starts, ranges };
   const wholes = byLook ? [...wholeSecrets, randomWord] : wholeSecrets;
   for (let offset = 0; offset < line.length; offset += searchStep) {
     const piece = line.slice(offset, offset + 2 * searchStep);

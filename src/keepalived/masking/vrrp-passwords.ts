@@ -36,6 +36,12 @@ export function splitAtPasswords(texts: ReadonlyMap<string, string>): Map<string
 }
 
 function splitLine(line: string, passwordVariables: ReadonlySet<string>): LinePiece[] {
+  const [comment] = /^[ \t]*[#!]/.exec(line) ?? [];
+  if (comment)
+    return [
+      { kind: 'syntax', text: comment },
+      { kind: 'comment', text: line.slice(comment.length) },
+    ];
   const [definition = '', variable = ''] = definitionStart.exec(line) ?? [];
   const hmacKey = /^\s*(?:@\S+\s+)?key\s+\d+\s/.exec(line)?.[0];
   const start = hmacKey ?? definition;
