@@ -117,7 +117,7 @@ function buildDataForScriptTemplates(plan: Plan, pcs: PcsDialect) {
 }
 
 /** Returns how many seconds rollback.sh gives Keepalived to start, run its first checks and elect a MASTER. */
-function estimateElectionSeconds({ instances }: Plan): number {
+export function estimateElectionSeconds({ instances }: Plan): number {
   const startS = 3;
   return startS + Math.ceil(Math.max(...instances.map(({ failoverMs }) => failoverMs)) / 1000);
 }
@@ -126,7 +126,7 @@ function estimateElectionSeconds({ instances }: Plan): number {
  * Lists the command-line arguments of the generated migrate.sh and backup.sh. There is one argument for each node whose
  * host name kp2pcm had to guess, so that the user can give the real name.
  */
-function listHostNameArguments({ nodes }: Plan) {
+export function listHostNameArguments({ nodes }: Plan) {
   return nodes
     .flatMap(({ variable, ...node }) => (variable === undefined ? [] : [{ variable, ...node }]))
     .map(({ variable, name, file, addresses }, index) => {
@@ -174,24 +174,5 @@ function describeSearchForKeepalived(plan: Plan) {
     code: copyScriptPart('find-keepalived'),
     files: formatShellCommand(...paths),
     checks: formatShellCommand(...checks),
-  };
-}
-
-/**
- * Returns the values for the sections of the report and the runbook that describe the scripts of the `--plain` option.
- * Returns null if that option was not used.
- */
-export function buildReportDataForPlainMode(plan: Plan) {
-  if (!plan.plain) return null;
-  const nameArguments = listHostNameArguments(plan);
-  const linkLocal = getResourceLookupTables(plan).addresses.filter(({ byInterface }) => byInterface);
-  return {
-    state: getStateDirectoryPath(plan),
-    nameArguments,
-    migrateCommand: ['bash migrate.sh', ...nameArguments.map(({ name }) => name)].join(' '),
-    electionS: estimateElectionSeconds(plan),
-    rollbackS: 2 * estimateElectionSeconds(plan),
-    linkLocal: linkLocal.map(({ address }) => address).join(', '),
-    hasNotifyScripts: hasNotifyScripts(plan),
   };
 }

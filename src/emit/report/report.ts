@@ -12,7 +12,7 @@ import { escapeToSingleLine, formatTerminalSafeJson } from '../../shell/quote-te
 import { joinWithAnd } from '../../text/phrases.ts';
 import { createCommandMasker } from '../masked-commands.ts';
 import { type Artefact, type ArtefactName, runbookMark, runbookName } from '../output-files.ts';
-import { buildReportDataForPlainMode } from '../plain/scripts.ts';
+import { buildReportDataForPlainMode } from '../plain/report-data.ts';
 import { renderTemplate } from '../render.ts';
 import { listPackagesOfAgents } from '../scripts/needs.ts';
 import { isAgentFile } from '../scripts/parts.ts';
