@@ -8,6 +8,7 @@ import type { LvsConfiguration } from './lvs/lvs-configuration.ts';
 import type { RealServer } from './lvs/virtual-server.ts';
 import type { NodeFacts } from './node-facts.ts';
 import type { StaticEntries } from './routing/static-entries.ts';
+import type { StandbyCommand } from './scripts/line-edits.ts';
 import type { Doubt, Obstacle, ScriptFile } from './scripts/script-run.ts';
 import type { BfdInstance, TrackedFile, TrackedProcess } from './tracking/tracked-objects.ts';
 import type { VrrpScript } from './tracking/vrrp-script.ts';
@@ -36,6 +37,8 @@ export interface NodeConfiguration extends StaticEntries, LvsConfiguration {
    * analysed the node's script files.
    */
   readonly actingScripts?: readonly ScriptTouchingKeepalived[];
+  /** The paths of the script files that may have a stop of Keepalived, but none that runs unknown to `actingScripts`. */
+  readonly filesWithKnownStops?: readonly string[];
   /** The scripts that kp2pcm has a copy of, but does not understand completely. */
   readonly doubtfulScripts?: readonly DoubtfulScript[];
   /** True if kp2pcm was given every script file that the notify scripts run. Undefined if there are no notify scripts. */
@@ -94,11 +97,12 @@ export interface ConfiguredScript {
 export interface KeepalivedCall {
   /**
    * - `start`, `stop`: the script starts or stops Keepalived. A restart counts as a start.
+   * - `futile-stop`: it has a command that stops Keepalived, but that command has no effect today.
    * - `ask`: it tests whether Keepalived is running, or reads its pid file.
    * - `read`: it reads Keepalived's dump or journal, or sends it a signal.
    * - `name`: it names Keepalived in a way that kp2pcm does not understand.
    */
-  readonly verb: 'start' | 'stop' | 'ask' | 'read' | 'name';
+  readonly verb: 'start' | 'stop' | 'futile-stop' | 'ask' | 'read' | 'name';
   /** True if the script always exits with a non-zero status after this command. */
   readonly fails: boolean;
   /** True if the script runs the command every time, in at least one VRRP state. */
@@ -109,6 +113,12 @@ export interface KeepalivedCall {
 export interface ScriptTouchingKeepalived extends ConfiguredScript {
   /** What the script does with Keepalived. The field is undefined if kp2pcm has no copy of the script file. */
   readonly call?: KeepalivedCall;
+  /** For a stop: the command line that puts the node on standby instead, and the one that it replaces. */
+  readonly standby?: StandbyCommand & { readonly original: readonly string[] };
+  /** For a stop without `standby`: a clause that says why it is futile, or why it cannot be replaced. */
+  readonly reason?: string;
+  /** For a stop: the paths of the files that may have it. */
+  readonly paths?: readonly string[];
   /** The position of the command in the script file. */
   readonly at?: Span | undefined;
 }

@@ -32,7 +32,6 @@ import {
 import { findDatabases } from './services/databases.ts';
 import { findScriptsThatFence } from './services/fencing-commands.ts';
 import { analyseCheckScripts } from './services/follow-check-script.ts';
-import { findScriptsThatDependOnKeepalived } from './services/keepalived-commands.ts';
 import { collectWordsOfNotifyScripts, listNotifiedUnits } from './services/notified-units.ts';
 import { findOtherStorage } from './services/other-storage.ts';
 import {
@@ -43,6 +42,7 @@ import {
 } from './services/script-calls.ts';
 import { guessServicesCheckedByScripts } from './services/script-services.ts';
 import { findChecksThatNotifyScriptsBreak } from './services/stopped-checks.ts';
+import { analyseUsesOfKeepalived } from './services/stopping-scripts.ts';
 import { readMountsAndNfsExports } from './services/storage-commands.ts';
 import { findUnreadScripts } from './services/unread-scripts.ts';
 import { maskPasswordsInSources } from './shown-source.ts';
@@ -157,7 +157,7 @@ function analyseScripts(
   const calledScripts = listCalledScripts(value);
   const configuration: NodeConfiguration = {
     ...value,
-    actingScripts: findScriptsThatDependOnKeepalived(calledScripts, read),
+    ...analyseUsesOfKeepalived(value, calledScripts, read, { readScript, pathsOnNode }),
     doubtfulScripts: findDoubtfulScripts(calledScripts, read),
     dataScripts: findScriptsThatMoveData(calledScripts, read, readScript),
     demotingScripts: findScriptsThatDemote(calledScripts, read, readScript),

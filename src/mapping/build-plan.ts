@@ -60,6 +60,7 @@ import {
   findChecksReplaceableByAgents,
   replaceScriptsWithClusterServices,
 } from './script-services/choice/choose-services.ts';
+import { chooseStandbys, letChecksRunCopies } from './script-services/choice/choose-standbys.ts';
 import { considerEarlierPlan } from './script-services/choice/held-back-checks.ts';
 import { listChecksOfServices } from './script-services/outcomes/service-checks.ts';
 import { checkCorosyncLinkAddresses, validateServiceDefinitions } from './services/companion-checks.ts';
@@ -144,14 +145,10 @@ export function buildPlan(
   );
   const replaceable = manageServices ? [] : findChecksReplaceableByAgents(allChecks, surroundings);
   const offers = replaceable.filter(({ agent }) => !isUnitOfFollowedServer(agent, groups));
+  const standbys = chooseStandbys({ cluster, groups, services, options });
   const context: RuleContext = {
-    cluster,
-    options,
-    groups,
-    groupsWithOnlyDuplicateVips,
-    checks,
-    services,
-    ids,
+    ...{ cluster, options, groups, groupsWithOnlyDuplicateVips, services, standbys, ids },
+    checks: letChecksRunCopies(checks, standbys),
   };
   const firstStage = applyTranslationRules(firstStageRules, context);
   const constraints = collectFromTranslationResults(firstStage, 'constraints');
@@ -245,6 +242,7 @@ function assemblePlan(
     secrets: collectFromTranslationResults(ruleResults, 'secrets'),
     ...(scripts.length > 0 && { scripts }),
     ...describeGivenFiles(cluster),
+    ...(context.standbys.forPlan && { keepalivedStops: context.standbys.forPlan }),
     ...(replacedScripts.length > 0 && { replacedScripts }),
     ...(dataScripts.length > 0 && { dataScripts }),
     ...(databases.length > 0 && { databases: databases.map(describeDatabaseForPlan) }),

@@ -66,6 +66,7 @@ type PlanLists = Omit<
   | 'offers'
   | 'databases'
   | 'scripts'
+  | 'keepalivedStops'
   | 'fates'
   | 'plain'
   | 'isCollected'

@@ -232,8 +232,7 @@ export const pacemakerFindings = defineMessageTypes({
     it may remove something that the cluster has just started elsewhere, or it may mount a disk twice. kp2pcm drops
     a notify script only if it does nothing except start or stop the service. It never edits your scripts.`,
   scriptStopsKeepalived: `KP382 warning: a script stops Keepalived
-    Keepalived releases its VIPs when it stops, and many scripts use this to force a failover.
-    After the migration, Pacemaker holds the VIPs, so stopping Keepalived moves nothing.
+    After the migration, stopping Keepalived moves nothing. The message says why no standby replaces the stop (KP725).
     If the check then exits with 0, it counts as successful, and the VIPs stay on a node whose service has failed.
     Make the check exit with 1 instead, track it without a weight, and test that with Keepalived first.
     One difference remains: a stopped Keepalived stayed stopped, but now the VIPs fail back as soon as the check

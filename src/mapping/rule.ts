@@ -7,6 +7,7 @@ import type { Contribution } from './contribution.ts';
 import type { MovingGroup } from './model/moving-group.ts';
 import type { Checks } from './model/tracking.ts';
 import type { ServiceDecisions } from './script-services/choice/choose-services.ts';
+import type { StandbyDecisions } from './script-services/choice/choose-standbys.ts';
 
 /** The input of every mapping rule, such as the parsed Keepalived configurations and the command line options. */
 export interface RuleContext {
@@ -20,6 +21,7 @@ export interface RuleContext {
   readonly groupsWithOnlyDuplicateVips: readonly MovingGroup[];
   readonly checks: Checks;
   readonly services: ServiceDecisions;
+  readonly standbys: StandbyDecisions;
 }
 
 /**

@@ -28,6 +28,7 @@ import { getResourceLookupTables, isCommandParameter } from '../plan/contents.ts
 import { listExistingKeepalivedProblems, mergeDuplicateKeepalivedProblems } from '../plan/failover-faults.ts';
 import { listInexactParts } from '../plan/inexact-translation.ts';
 import type { Plan } from '../plan/plan.ts';
+import { applyStandbyChecksToElections } from '../plan/standby-scripts.ts';
 import { addWarningsToPlan } from '../plan/warnings.ts';
 import { adjustVrrpSimulationToMatchPacemaker } from '../verify/deviations.ts';
 import { findAdvice } from './advice.ts';
@@ -92,7 +93,10 @@ function translateConfigurations(
     ...refuseMasksInPlan(body),
   ];
   if (body && !hasErrors([...diagnostics, ...planMessages])) {
-    const elections = buildVrrpElectionModels(cluster.value);
+    const elections = applyStandbyChecksToElections(
+      buildVrrpElectionModels(cluster.value),
+      body.keepalivedStops,
+    );
     const isPlain = options.plain ?? options.earlierPlan?.plain;
     const plan = finalizeMigrationPlan(
       isPlain ? { ...body, plain: true } : body,

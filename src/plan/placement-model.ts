@@ -60,7 +60,7 @@ export interface WatchedAttribute {
  */
 type AttributeEncoder = (state: number, parameters: Primitive['attributes']) => string;
 
-const toCheckFailedFlag: AttributeEncoder = (checkResult) => (checkResult === 0 ? '1' : '0');
+const toCheckFailedFlag = (checkResult: number): string => (checkResult === 0 ? '1' : '0');
 const toCheckSucceededFlag: AttributeEncoder = (checkResult) => (checkResult === 0 ? '0' : '1');
 
 const encodersByAgent: Readonly<Record<string, AttributeEncoder>> = {
@@ -101,9 +101,17 @@ export function listNodeAttributesSetByChecks(
     // Simulate these resources as always successful: the preemption delay, and a track script that cannot fail.
     if (agent === 'ocf:kp2pcm:preempt-delay' || (object && doesCheckAlwaysSucceed(object, objects)))
       return { attribute, nodes, noticedWithinMs, writes: () => encode(1, attributes) };
-    return object
-      ? { attribute, object, nodes, noticedWithinMs, writes: (state) => encode(state, attributes) }
-      : [];
+    if (!object) return [];
+    const result: WatchedAttribute = {
+      attribute,
+      object,
+      nodes,
+      noticedWithinMs,
+      writes: (state) => encode(state, attributes),
+    };
+    return object.kind === 'script' && plan.keepalivedStops?.checks.includes(object.name)
+      ? [result, { ...result, attribute: 'standby', writes: toCheckFailedFlag }]
+      : result;
   });
 }
 
@@ -214,7 +222,9 @@ export function computeNodeAttributes(
         // but Pacemaker records no failure of the haproxy resource. So ignore deliberate stops when computing the node
         // attributes fail-count and last-failure.
         writes(object ? getTrackedObjectState(isCounted ? { away, unusual } : conditions, node, object) : 1),
-      ]),
+      ])
+      // Several checks can set the standby, and none of them ends that of another.
+      .filter(([attribute, value]) => attribute !== 'standby' || value === '1'),
   );
 }
 
@@ -563,6 +573,7 @@ function computeGroupScores(
   { name, attributes }: Node,
   isActiveNode: boolean,
 ): Scores {
+  if (attributes['standby'] === '1') return [Number.NEGATIVE_INFINITY];
   const ofConstraints = (getResourceLookupTables(plan).locations.get(id) ?? []).map((constraint) =>
     computeConstraintScore(name, attributes, constraint),
   );

@@ -2,6 +2,7 @@ import type { Span, WarningEffect } from '../../grammar/source/diagnostic.ts';
 import type { Release } from '../../grammar/source/release.ts';
 import type { Advice, ServiceCheck } from './advice.ts';
 import type { ScriptCopy } from './script-copy.ts';
+import type { KeepalivedStops } from './standby-scripts.ts';
 
 /** A location in an input file, as plan.json stores it. */
 export type Place = Pick<Span, 'file' | 'line' | 'column'>;
@@ -663,6 +664,7 @@ export interface Plan {
   readonly unreadScripts?: readonly string[];
   /** The user's scripts of which kp2pcm has read a copy. Absent if there are none, and up to kp2pcm 0.7.0. */
   readonly scriptCopies?: readonly ScriptCopy[];
+  readonly keepalivedStops?: KeepalivedStops;
   /** True if the files of all given nodes come from `kp2pcm collect`. */
   readonly isCollected?: true;
   /** The user's scripts that the cluster does not run. The field is absent if there are none. */

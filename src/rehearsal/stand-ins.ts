@@ -1,5 +1,6 @@
 import { computePriorityAdjustment } from '../keepalived/election.ts';
 import type { NodeConfiguration } from '../keepalived/node-configuration.ts';
+import { copySuffix } from '../keepalived/scripts/line-edits.ts';
 import { getResourceLookupTables } from '../plan/contents.ts';
 import { formatFileAndLine, type Plan } from '../plan/plan.ts';
 import { quoteText } from '../shell/quote-text.ts';
@@ -69,8 +70,8 @@ export function writeStandInScript(
   const lines = [
     'hide_load_of_host',
     ...new Set(accounts),
-    ...configured.scripts.map(({ argv }) =>
-      callFunction('add_stub', callFunction('act_as_check', findStubNumber(configured, argv)), 0, ...argv),
+    ...configured.scripts.flatMap(({ argv }) =>
+      addStubs(layout, callFunction('act_as_check', findStubNumber(configured, argv)), 0, argv),
     ),
     ...writeNotifyStubs(layout, configuration),
     ...fifos.flatMap(({ script }) =>
@@ -100,23 +101,36 @@ export function writeStandInScript(
   return lines.join('\n');
 }
 
+/**
+ * Adds the stub of a command, and of the one that the cluster runs instead if the script stops Keepalived. A copy that
+ * runs without an interpreter needs none, because migrate.sh copies the stub.
+ */
+function addStubs({ nodes }: Layout, action: string, appended: number, argv: readonly string[]): string[] {
+  const others = nodes
+    .flatMap(({ configuration }) => configuration.actingScripts ?? [])
+    .flatMap(({ standby }) => (standby?.original.join('\0') === argv.join('\0') ? [standby.argv] : []))
+    .filter(([program]) => !program?.endsWith(copySuffix));
+  return [...new Set([argv, ...others].map((words) => callFunction('add_stub', action, appended, ...words)))];
+}
+
 /** Checks with the same command share one stub. It has the number of the first of them. */
 const findStubNumber = ({ scripts }: ConfiguredNode, argv: readonly string[]): number =>
   scripts.findIndex((script) => script.argv.join('\0') === argv.join('\0'));
 
 /** A command that serves several states or instances gets one stub, which logs all of them, such as BACKUP/FAULT. */
-function writeNotifyStubs({ plan, units }: Layout, { instances, syncGroups }: NodeConfiguration): string[] {
+function writeNotifyStubs(layout: Layout, { instances, syncGroups }: NodeConfiguration): string[] {
+  const { plan, units } = layout;
   const scripts = [...instances, ...syncGroups].flatMap(({ name, notifyScripts }) =>
     notifyScripts.map((script) => ({ name, script })),
   );
-  const stubs = scripts.map(({ name, script }) => {
+  const stubs = scripts.flatMap(({ name, script }) => {
     const { event, argv } = script;
     const fate = findReplacementOfScript(plan, script) ? 'replaced' : 'kept';
     // Keepalived appends four arguments to the command of `notify`: the type, the name, the state and the priority.
     if (event === 'any') {
       const unitList = listUnitsThatReplaceScript(plan, name, script).join(' ');
       const action = callFunction('act_as_general_notify_script', fate, unitList);
-      return callFunction('add_stub', `${action} "$@"`, 4, ...argv);
+      return addStubs(layout, `${action} "$@"`, 4, argv);
     }
     const alike = scripts.filter(
       (other) => other.script.event !== 'any' && other.script.argv.join('\0') === argv.join('\0'),
@@ -128,12 +142,7 @@ function writeNotifyStubs({ plan, units }: Layout, { instances, syncGroups }: No
     const calls = listUnitCalls(plan, name, script)
       .filter((call) => units.some((unit) => unit.name === call.unit))
       .flatMap(({ verb, unit }) => [verb, unit]);
-    return callFunction(
-      'add_stub',
-      callFunction('act_as_notify_script', owner, state, fate, ...calls),
-      0,
-      ...argv,
-    );
+    return addStubs(layout, callFunction('act_as_notify_script', owner, state, fate, ...calls), 0, argv);
   });
   return [...new Set(stubs)];
 }

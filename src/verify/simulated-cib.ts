@@ -150,7 +150,7 @@ export function removeFencingDevices(cib: string): string {
     .replace(/<fencing-topology>[\s\S]*?<\/fencing-topology>/, '');
 }
 
-/** True if the node attribute is a promotion score, or if a location rule uses it in a condition or as its score. */
+/** True if the node attribute is a promotion score or the standby, or if a location rule uses it in a condition or as its score. */
 export function isNodeAttributeUsedInCib(cib: string, attribute: string): boolean {
-  return attribute.startsWith('master-') || cib.includes(`attribute=${quoteXml(attribute)}`);
+  return /^master-|^standby$/.test(attribute) || cib.includes(`attribute=${quoteXml(attribute)}`);
 }

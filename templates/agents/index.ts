@@ -86,12 +86,13 @@ export function findTargetOfAgentAlias(name: AgentName): AgentName | undefined {
   return ownAgents[name].aliasOf;
 }
 
-/** The source code of kp2pcm's OCF agents, its mail alert agent and its watcher daemon, keyed by name. */
+/** The source code of kp2pcm's OCF agents, its mail alert agent, kp2pcm-standby and its watcher daemon, keyed by name. */
 export const agentText = {
   ...Object.fromEntries(Object.entries(ownAgents).map(([name, agent]) => [name, assembleAgent(name, agent)])),
   mail: inlineSourcedFiles(getFileText('mail')),
+  standby: getFileText('standby'),
   'watcher.py': getFileText('watcher.py'),
-} as Readonly<Record<AgentName | 'mail' | 'watcher.py', string>>;
+} as Readonly<Record<AgentName | 'mail' | 'standby' | 'watcher.py', string>>;
 
 /** Returns the path at which Pacemaker expects the agent `ocf:kp2pcm:NAME`. */
 export function getAgentInstallPath(name: AgentName): string {

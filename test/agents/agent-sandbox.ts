@@ -156,6 +156,7 @@ function waitUntil(isDone: () => boolean, describeFailure: () => string): void {
 export const shellAgents = Object.keys(agentText).filter((name) => name !== 'watcher.py') as (
   | AgentName
   | 'mail'
+  | 'standby'
 )[];
 
 /** Returns the path of an agent's executable file. agent-folder.ts writes these files before the tests start. */

@@ -29,7 +29,9 @@ describe('the source files of the agents', () => {
   });
 });
 
-describe.each(shellAgents.filter((name): name is AgentName => name !== 'mail'))('ocf:kp2pcm:%s', (name) => {
+const ocfAgents = shellAgents.filter((name): name is AgentName => name !== 'mail' && name !== 'standby');
+
+describe.each(ocfAgents)('ocf:kp2pcm:%s', (name) => {
   const agent = getAgentPath(name);
 
   it.skipIf(!requireTool('xmllint'))('prints its metadata as valid XML', () => {

@@ -25,6 +25,7 @@ describe.each(shellAgents)('the agent %s', (name) => {
   // A wrapper prints the metadata of the distribution's agent.
   it.skipIf(
     name === 'mail' ||
+      name === 'standby' ||
       name in localCausesByAgent ||
       name.startsWith('retry-') ||
       isDatabaseWrapper(`ocf:kp2pcm:${name}`),

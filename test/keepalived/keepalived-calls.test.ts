@@ -8,7 +8,7 @@ import { readScriptText } from './read-script.ts';
 
 /** Lines of a script, by what the translation finds in them and, after the slash, by what preflight finds. */
 const lines = {
-  'stop/names': [
+  'stop/stops': [
     'systemctl stop keepalived',
     '  sudo /usr/bin/systemctl  --no-block stop\tnginx keepalived.service >/dev/null 2>&1',
     'service keepalived stop',
@@ -23,16 +23,19 @@ const lines = {
     "bash -c 'sleep 1; systemctl stop keepalived'",
     'echo "no answer" && systemctl stop keepalived && echo "it is over" >>/var/log/x',
     'pgrep nginx || systemctl stop keepalived',
-    'UNIT=keepalived; pidof nginx || systemctl stop $UNIT',
     'pidof nginx || systemctl stop keepalived>/dev/null',
     'logger "node #1 is down"; systemctl stop keepalived',
     "trap 'pkill keepalived' EXIT",
-    'pkill keepalive',
     'pkill -f "keepalived -D"',
+  ],
+  'stop/names': [
+    'UNIT=keepalived; pidof nginx || systemctl stop $UNIT',
+    'pkill keepalive',
     'pkill -f /etc/keepalived/keepalived.conf',
     'systemctl stop keepalived@vip',
     'systemctl stop snap.keepalived.daemon',
   ],
+  'name/stops': ['echo "systemctl stop keepalived" | at now'],
   'stop/tests': ['pid=$(pidof keepalived); kill "$pid"', 'read -r pid </run/keepalived.pid; kill "$pid"'],
   'start/starts': [
     'systemctl restart keepalived',
@@ -82,7 +85,6 @@ const lines = {
     'grep -q keepalived "$FILE"',
     'kill $PPID',
     '$RUN "pkill keepalive"',
-    'echo "systemctl stop keepalived" | at now',
   ],
   'read/names': [
     'systemctl restart nginx; tail /var/log/keepalived.log',
@@ -154,7 +156,7 @@ it('preflight also searches the files that a script sources or calls, each once'
   write('leave', `${directory}/main.sh\nservice keepalived restart\n`, 0o755);
   write('notes', 'systemctl start keepalived\n', 0o644);
   expect(searchAsPreflight(join(directory, 'main.sh'))).toEqual([
-    `names ${directory}/lib:1`,
+    `stops ${directory}/lib:1`,
     `starts ${directory}/leave:2`,
   ]);
 });
@@ -164,7 +166,7 @@ it('preflight reports a file once if a script sources it under several paths', (
   writeFileSync(common, 'systemctl stop keepalived\n');
   symlinkSync(common, join(directory, 'link'));
   writeFileSync(main, `. ${directory}/./common\n. ${directory}/link\n. ${common}\n`);
-  expect(searchAsPreflight(main)).toEqual([`names ${common}:1`]);
+  expect(searchAsPreflight(main)).toEqual([`stops ${common}:1`]);
 });
 
 it.each([

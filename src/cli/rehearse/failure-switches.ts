@@ -1,3 +1,4 @@
+import { standbyProgram } from '../../keepalived/scripts/line-edits.ts';
 import type { EventCause } from '../../plan/failover-events.ts';
 import type { FailureEvent } from '../../rehearsal/events.ts';
 import type { Layout, RehearsalNode } from '../../rehearsal/layout.ts';
@@ -80,10 +81,11 @@ function switchCheck(target: Target): FailureSwitch {
   };
 }
 
-function switchScriptOrFile(
-  { cluster, layout, system, event, node }: Target,
-  check: NonNullable<FailureEvent['check']>,
-): FailureSwitch {
+/** The earlier date ends the minute that kp2pcm-standby gives a cloned service after the start of the checks. */
+const takeNodeOut = `touch -c -d '2 minutes ago' /run/resource-agents/track-script-*.state; ${standbyProgram} --by=rehearsal`;
+
+function switchScriptOrFile(target: Target, check: NonNullable<FailureEvent['check']>): FailureSwitch {
+  const { cluster, layout, system, event, node } = target;
   const managed = system === 'Pacemaker' ? findUnitOfCheck(layout, node, check) : undefined;
   const set = (fails: boolean) => {
     const unitSwitch = managed?.unit === undefined ? '' : writeUnitSwitch(managed.unit, fails);
@@ -105,12 +107,15 @@ function switchScriptOrFile(
     run: async () => {
       await set(true);
       await runOutsideNodes(cluster, waitUntil(hasFailed));
-      await controlKeepalived(cluster, node, 'stop');
+      await (system === 'Keepalived'
+        ? controlKeepalived(cluster, node, 'stop')
+        : cluster.tryRun(node.machine, takeNodeOut));
     },
-    repair: () => set(false).then(() => controlKeepalived(cluster, node, 'start')),
+    repair: () => set(false).then(switchMembership(target).repair),
   };
+  const doesStopWork = system === 'Keepalived' || layout.plan.keepalivedStops?.checks.includes(check.name);
   return {
-    ...(system === 'Keepalived' && stopsKeepalived(node, check.name) ? stopping : switches),
+    ...(doesStopWork && stopsKeepalived(node, check.name) ? stopping : switches),
     // Fail right after a run of the check. Both systems then need their longest time, and chance decides nothing.
     awaitMoment: () => runOutsideNodes(cluster, `rm -f ${file}; ${waitUntil(`[[ -s ${file} ]]`)}`),
     // If the cluster does not run the check, it is at fault and not the rehearsal. The verdict then shows that.

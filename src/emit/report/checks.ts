@@ -1,6 +1,7 @@
 import { getOwnProperty } from '../../../grammar/source/own-property.ts';
 import { groupByKey } from '../../collections/group-by-key.ts';
 import { didAgentUseWatcherDaemonInOldReleases } from '../../earlier-releases/stored-plans.ts';
+import { runsStandbyCommand } from '../../keepalived/scripts/line-edits.ts';
 import type { Plan, Primitive } from '../../plan/plan.ts';
 import { isPartOfLinkWait } from '../../plan/returning-link.ts';
 
@@ -56,6 +57,10 @@ export function buildHealthCheckTableRows({
       ({ resource: group, node, origin }) =>
         `${group}${node === undefined ? '' : ` on ${node}`}: ${origin.why}`,
     );
+    if (runsStandbyCommand([attributes['command'] ?? '']))
+      effects.push(
+        'puts the node on standby where it stopped Keepalived, until pcs node unstandby or a reboot',
+      );
     const role = roleChecks.find(({ attribute }) => attribute === attributes['name']);
     if (role)
       effects.push(

@@ -1,5 +1,6 @@
 import { findReleasesWithSameParsing } from '../../../grammar/source/release.ts';
 import { groupByKey } from '../../collections/group-by-key.ts';
+import { listEditWords } from '../../keepalived/scripts/line-edits.ts';
 import { getResourceLookupTables } from '../../plan/contents.ts';
 import { getValueThatMeansCheckFailed } from '../../plan/failed-check-value.ts';
 import type { Plan } from '../../plan/plan.ts';
@@ -121,6 +122,21 @@ function listExpectedVersionDeclarations({ release }: Plan): string[][] {
   return [['set_expected_keepalived_version', release, 'from', from, ...(before ? ['before', before] : [])]];
 }
 
+/** Returns the shell commands that say what becomes of the stops of Keepalived in the user's scripts. */
+function listStopDeclarations({ keepalivedStops }: Plan, formatNodeName: NodeNameFormatter): CommandWord[][] {
+  const { copies = [], handled = [] } = keepalivedStops ?? {};
+  return [
+    ...copies.map(({ node, path, edits }) => [
+      'copy_script',
+      'on',
+      formatNodeName(node),
+      path,
+      ...listEditWords(edits),
+    ]),
+    ...handled.map(({ node, path }) => ['accept_stops', 'on', formatNodeName(node), 'in', path]),
+  ];
+}
+
 /** Returns one `declare_role_check` shell command for each check that fails on some nodes by design. */
 function listRoleCheckDeclarations({ roleChecks = [] }: Plan): string[][] {
   return roleChecks.map(({ attribute, succeedsOn }) => ['declare_role_check', attribute, succeedsOn]);
@@ -191,6 +207,7 @@ export function listRequirementsAsShellCommands(plan: Plan): CommandWord[][] {
     ...listAgentRequirements(primitives.map(({ agent }) => agent)),
     ...listChecksThatAffectPlacement(plan),
     ...listRoleCheckDeclarations(plan),
+    ...listStopDeclarations(plan, formatNodeName),
     ...listReplicationDeclarations(plan, formatNodeName),
     ...listFailbackDelays(plan),
     ...listDrillWarnings(plan).map((text) => ['warn_before_drill', text]),

@@ -69,6 +69,7 @@ export function collectValuesForScriptHeader(plan: Plan, pcs: PcsDialect) {
       ),
     ),
     assumedSettings: renderAssumedSettingsFunction(plan),
+    hasEditedCopies: (plan.keepalivedStops?.copies.length ?? 0) > 0,
     scriptCopies: renderScriptCopiesFunction(plan),
     watchdogCommands: formatCommandsForScript(commands.filter(({ subject }) => subject === 'watchdog')),
     needs: needs.map(splitCommandIntoLines),

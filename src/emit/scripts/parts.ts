@@ -1,6 +1,7 @@
 import { agentText } from '../../../templates/agents/index.ts';
 import type { PartName } from '../../../templates/scripts/index.ts';
 import { toCurrentAgentName } from '../../earlier-releases/agent-names.ts';
+import { standbyProgram } from '../../keepalived/scripts/line-edits.ts';
 import { getResourceLookupTables } from '../../plan/contents.ts';
 import type { Plan, PlanAddress, PlanFile } from '../../plan/plan.ts';
 import { hasOrdersAroundClonedService } from '../../plan/ready-service.ts';
@@ -64,6 +65,7 @@ const hasVipsOfFamily = (family: PlanAddress['family']) => (plan: Plan) =>
 
 const hasQuorumDevice = ({ cluster }: Plan) => cluster.quorumDevice !== undefined;
 const hasAssumedSettings = ({ assumedSettings = [] }: Plan) => assumedSettings.length > 0;
+const hasStandbyScripts = ({ files }: Plan) => files.some(({ path }) => path === standbyProgram);
 const hasWatchdog = ({ cluster }: Plan) => cluster.watchdog !== undefined;
 
 const followsPrimary = ({ followed = [] }: Plan): boolean => followed.length > 0;
@@ -157,6 +159,10 @@ const parts: readonly ShellLibraryFile[] = [
   { name: 'notify-drift', in: ['check.sh'], when: createAgentUsagePredicate(/^ocf:kp2pcm:notify$/) },
   { name: 'daemons', in: scriptsThatChangeCluster, when: hasUserScripts },
   { name: 'find-keepalived', in: ['migrate.sh'], when: hasUserScripts },
+  { name: 'unreplaced-stops', in: ['migrate.sh'], when: hasUserScripts },
+  { name: 'standby-copies', in: scriptsThatInspectCluster, when: hasStandbyScripts },
+  { name: 'standby-install', in: ['migrate.sh'], when: hasStandbyScripts },
+  { name: 'standby-rollback', in: ['rollback.sh'], when: hasStandbyScripts },
   { name: 'try-scripts', in: ['migrate.sh'], when: hasUserScripts },
   {
     name: 'compare-scripts',

@@ -93,6 +93,7 @@ function summariseCommands({ commands }: Recording, outcome: Outcome | undefined
     published.set(words, shown);
     return shown;
   };
+  const measureSleep = createSleepMeter(commands);
   const distinct = new Map<string, ScriptCommand>();
   for (const { words, at, inputs, isRemote, step } of commands) {
     const key = JSON.stringify([words, at?.file, at?.line, isRemote]);
@@ -108,9 +109,28 @@ function summariseCommands({ commands }: Recording, outcome: Outcome | undefined
       isNeededForSuccess: needed.has(step) || earlier?.isNeededForSuccess === true,
       leadsToFailure: end !== undefined && !beforeSuccess.has(step) && earlier?.leadsToFailure !== false,
       passes: (earlier?.passes ?? 0) + 1,
+      sleptMs: Math.min(measureSleep(step), earlier?.sleptMs ?? Number.POSITIVE_INFINITY),
     });
   }
   return [...distinct.values()];
+}
+
+/** Returns a function that adds up the calls of `sleep` that lie on every path to a step, in milliseconds. */
+function createSleepMeter(commands: Recording['commands']): (step: Step) => number {
+  const sleepsMs = new Map<Step, number>();
+  for (const { words, step } of commands) {
+    const seconds = /^(?:\/(?:usr\/)?bin\/)?sleep (\d+(?:\.\d+)?)s?$/.exec(words.slice(0, 3).join(' '))?.[1];
+    if (seconds) sleepsMs.set(step, Number(seconds) * 1000);
+  }
+  const sumsMs = new Map<Step | undefined, number>();
+  return (step) => {
+    let sumMs = 0;
+    let passed: Step | undefined = step;
+    for (; passed && !sumsMs.has(passed); passed = passed.dominator) sumMs += sleepsMs.get(passed) ?? 0;
+    sumMs += sumsMs.get(passed) ?? 0;
+    sumsMs.set(step, sumMs);
+    return sumMs;
+  };
 }
 
 function collectSteps(start: Step | undefined, listNext: (step: Step) => readonly Step[]): Set<Step> {

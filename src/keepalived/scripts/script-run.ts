@@ -24,6 +24,8 @@ export interface ScriptCommand {
   readonly leadsToFailure: boolean;
   /** How often the reader has passed this command, for example in several calls of a function. */
   readonly passes: number;
+  /** How long the script is certain to have slept before it reaches this command. */
+  readonly sleptMs: number;
 }
 
 /** The reason why a script, or a part of it, is not understood. */

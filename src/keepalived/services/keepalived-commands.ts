@@ -55,7 +55,7 @@ export function findScriptsThatDependOnKeepalived(
  * Returns the words of a command up to the first `&&`, `;` or vertical bar. The rest never runs as a command, because
  * Keepalived uses no shell and passes those words as arguments.
  */
-function cutAtShellOperator(argv: Words): Words {
+export function cutAtShellOperator(argv: Words): Words {
   const end = argv.findIndex((word) => /^[;&|]/.test(word));
   return end < 0 ? argv : argv.slice(0, end);
 }
@@ -73,8 +73,9 @@ export function findKeepalivedCalls({ commands, doubts, files }: ScriptRun) {
   );
   const calls = classified
     .filter(({ command, verb }) => verb !== 'ask' || !targets.has(command.words))
-    .map(({ command: { words, at, isCertain, leadsToFailure }, verb }) => ({
+    .map(({ command, command: { words, at, isCertain, leadsToFailure }, verb }) => ({
       at,
+      command,
       // A test of Keepalived makes the script fail for certain only if the script does nothing else.
       call: {
         verb,
@@ -92,7 +93,7 @@ export function findKeepalivedCalls({ commands, doubts, files }: ScriptRun) {
   );
   const call: KeepalivedCall = { verb: 'name', fails: false, isCertain: false };
   const named = doubts.length > 0 || hasUnknownTarget ? files.flatMap(findLineThatNamesKeepalived) : [];
-  return [...calls, ...named.map((at) => ({ at, call }))];
+  return [...calls, ...named.map((at) => ({ at, command: undefined, call }))];
 }
 
 /** Returns the commands that start, stop or look for Keepalived, and those that find its process for a signal. */

@@ -109,6 +109,7 @@ export function buildNotifyParameters(
   cluster: FailoverCluster,
   constraints: readonly Constraint[],
   serviceRules: readonly string[],
+  translateCommand: (argv: readonly string[]) => readonly string[],
 ): Record<string, string> {
   const users = members.flatMap(({ configured }) =>
     configured.scripts.map(({ user }) => getUserAndGroupNames(user)),
@@ -129,7 +130,9 @@ export function buildNotifyParameters(
   for (const event of ['master', 'backup', 'fault', 'stop', 'deleted', 'any']) {
     const parameter = event === 'any' ? 'notify' : `notify_${event}`;
     const find = ({ scripts }: NotifyMember) => scripts.find((script) => script.event === event);
-    words[parameter] = buildNotifyParameterForEachNode(members, (member) => find(member)?.argv ?? []);
+    words[parameter] = buildNotifyParameterForEachNode(members, (member) =>
+      translateCommand(find(member)?.argv ?? []),
+    );
     if (commonUser === undefined)
       words[`${parameter}_user`] = buildNotifyParameterForEachNode(members, (member) =>
         getUserAndGroupNames(find(member)?.user),

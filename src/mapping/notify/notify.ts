@@ -71,7 +71,13 @@ function buildNotifyResources({ owner, id, member }: Notifier, context: Placemen
   const lines = owner.members.flatMap(({ configured }) => configured.scripts.map(({ from }) => from));
   const watched = configureServiceMonitoring(owner.group, id, context.services);
   const kind = owner.type === 'GROUP' ? 'sync group' : 'instance';
-  const attributes = buildNotifyParameters(owner, cluster, constraints, watched.ruleWords);
+  const attributes = buildNotifyParameters(
+    owner,
+    cluster,
+    constraints,
+    watched.ruleWords,
+    context.standbys.translateCommand,
+  );
   const scripts = createPrimitive({
     id,
     agent: 'ocf:kp2pcm:notify',

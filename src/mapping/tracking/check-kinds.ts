@@ -2,6 +2,7 @@ import { compareText, type Diagnostic, report } from '../../../grammar/source/di
 import type { FailoverCluster } from '../../cluster/failover-cluster.ts';
 import { groupByKey } from '../../collections/group-by-key.ts';
 import type { VrrpScript } from '../../keepalived/node-configuration.ts';
+import { runsStandbyCommand } from '../../keepalived/scripts/line-edits.ts';
 import { recogniseServiceOrPingCheck } from '../../keepalived/services/service-idioms.ts';
 import type {
   BfdInstance,
@@ -83,11 +84,13 @@ const scripts: CheckKind<PacedScript & { readonly umask?: string | undefined }> 
   states: { up: ['eq', '0', 'succeeds'], down: ['eq', '1', 'fails'] },
   noun: 'script',
   keyword: 'vrrp_script',
-  outcome: ({ id, attribute, definition: { monitorMs } }) => ({
+  outcome: ({ id, attribute, definition: { argv, monitorMs } }) => ({
     fate: 'equivalent',
     reason: `The agent ${id} runs the script on each node and sets the attribute ${attribute}.`,
     textsByKeyword: {
-      script: markLineAsExactlyTranslated(`${id} runs this command exactly as written, without a shell.`),
+      script: runsStandbyCommand(argv)
+        ? `${id} runs this command with a standby in place of its stop of Keepalived.`
+        : markLineAsExactlyTranslated(`${id} runs this command exactly as written, without a shell.`),
       interval: monitorMs
         ? `${id} runs the script every ${monitorMs / 1000} s, and at this interval while it counts towards rise or fall.`
         : markLineAsExactlyTranslated(

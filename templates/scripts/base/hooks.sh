@@ -16,6 +16,7 @@ declare -A hooks=(
   [more_checks]=''       # Checks everything else. check.sh --brief reports a failure as a warning.
   [more_groups]=''       # A failover is simulated. Prints further groups that must move.
   [excuse_failover]=''   # At the same time. Gets a group and its node, and succeeds if the group need not move.
+  [describe_standby]=''  # Gets a node that is on standby, and prints the cause if it knows it.
   [interface_checks]=''  # On a node, for each interface that is up. Gets it and the VIPs, and prints faults.
 
   # check.sh
@@ -67,6 +68,7 @@ declare -A hooks=(
   [ipv6_placeholder]=''    # On a node, an IPv6 VIP has been added to lo. Gets the VIP and its interface.
   [placeholders_added]=''  # Keepalived is about to start on a node. Gets the node, and each VIP with its interface.
   [holders_started]=''     # Keepalived has been started on the active nodes.
+  [stays_out]=''           # Gets one of the other nodes, and succeeds if Keepalived must not start there.
   [after_return]=''        # Keepalived holds the VIPs.
   [before_cluster_stop]='' # Corosync is about to be stopped.
   [at_end]=''              # The plan has left the cluster.

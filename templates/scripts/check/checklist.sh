@@ -161,7 +161,10 @@ check_nodes_can_take_vips() {
   for node in "${nodes[@]}"; do
     case ${pacemaker["node $node"]:-offline}:${facts["$node cluster-runs"]:-} in
       online:*) continue ;;
-      standby:*) text="$node is on standby, so nothing can move there. When it is ready, run: pcs node unstandby $node" ;;
+      standby:*)
+        text=$(run_hook describe_standby "$node")
+        text="$node is on standby, ${text:-so nothing can move there}. When it is ready, run: pcs node unstandby $node"
+        ;;
       maintenance:*) text="$node is in maintenance mode. When its services are healthy, run: pcs node unmaintenance $node" ;;
       *:active) text="$node runs the cluster, but has no contact to $this_node. Repair the network, and open UDP port 5405" ;;
       *:) text="$node is offline. Boot it, or repair its network. If it is up, run there: pcs cluster start" ;;

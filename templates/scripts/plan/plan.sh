@@ -34,6 +34,11 @@ declare_health_check() { # ATTRIBUTE-OR-SERVICE RESOURCE BAD-VALUE GROUP...
   plan["needed $1"]=${4:+ ${*:4} }
 }
 
+# These record the copies that the cluster runs, and the files whose stops of Keepalived are replaced or do no harm.
+script_copies=() handled_stops=()
+copy_script() { script_copies+=("$(quote_words "${@:2}")"); } # on NODE FILE [LINE OLD NEW]...
+accept_stops() { handled_stops+=("$2 $4"); }                  # on NODE in FILE
+
 # Records that a check fails on some nodes by design.
 declare_role_check() { plan["succeeds-on $1"]=$2; } # ATTRIBUTE one-node|some-nodes
 

@@ -40,6 +40,10 @@ report_what_is_continued() {
   say "This run continues a rollback that was interrupted. Still to do:$left clean up."
 }
 
+should_keepalived_run() { # NODE
+  has_unit_property_in_backup "$1" ActiveState=active && ! run_hook_or_default stays_out false "$1"
+}
+
 named_vips=() # The VIPs that a text search finds in Keepalived's files or the backup. It misses other IP notations.
 is_vip_in_keepalived_config() { [[ " ${named_vips[*]} " == *" $1 "* ]]; }
 
@@ -163,7 +167,7 @@ return_vips_to_keepalived() {
       "other nodes now."
   run_hook holders_started # At this point, Keepalived has been started on the active nodes.
   for node in "${reachable_nodes[@]}"; do
-    if has_unit_property_in_backup "$node" ActiveState=active; then run on_node "$node" "${start[@]}" "$KEEPALIVED_UNIT" || true; fi
+    if should_keepalived_run "$node"; then run on_node "$node" "${start[@]}" "$KEEPALIVED_UNIT" || true; fi
     if has_unit_property_in_backup "$node" UnitFileState=enabled; then run on_node "$node" systemctl enable "$KEEPALIVED_UNIT" || true; fi
   done
   end_boot_gap
@@ -201,7 +205,7 @@ verify_rollback() {
     fi
   done
   for node in "${reachable_nodes[@]}"; do
-    if has_unit_property_in_backup "$node" ActiveState=active && ! runs_keepalived "$node"; then problem "Keepalived does not run on $node."; fi
+    if should_keepalived_run "$node" && ! runs_keepalived "$node"; then problem "Keepalived does not run on $node."; fi
     if has_unit_property_in_backup "$node" UnitFileState=enabled && [[ ${facts["$node UnitFileState"]} != enabled* ]]; then
       problem "Keepalived would not start at the next boot of $node."
     fi

@@ -1,5 +1,5 @@
 # Prints "VERB FILE:LINE" for each line of a user's script that names Keepalived, outside comments and messages. VERB is
-# `starts` or `tests` if the line plainly starts Keepalived or tests whether it runs, and otherwise `names`. The scripts
+# `starts`, `stops` or `tests` if the line plainly does that to Keepalived, and otherwise `names`. The scripts
 # that a FILE sources or calls are searched too. The text of a line is not printed, because it may contain a password.
 # A part of the name, another spelling or a similar name counts only on a line that searches or controls something.
 # shellcheck disable=SC2016 # The $ signs are meant for sed.
@@ -28,9 +28,12 @@ node_find_keepalived_in_scripts() { # FILE...
       /\[?k\]?eepalived|\/vrrp\.pid/!d; s/=("[^"$`]*"|\x27[^\x27]*\x27)//g; s/[]["\x27^]//g; s/\$( |$)/\1/g; s/\|\|/;/g
       s~(service |init\.d/)keepalived (\w+)~systemctl \2 keepalived~g
       /systemctl ([^;&|]* )?((reload-or-)?(re)?start|enable --now)( [^;&|]*)?'"$name"'/{s/ .*/ starts/p;d}
-      s/\bp?kill(all)? (-\S+ )*-(s ?|-signal[ =])?0\b/pidof/g; s/ [^;&]*\bp?kill(all)?\b[^;&]*/ /g
+      s/\bp?kill(all)? (-\S+ )*-(s ?|-signal[ =])?0\b/pidof/g; h; s/ [^;&]*\bp?kill(all)?\b[^;&]*/ /g
       /\b(pgrep|pidof|pidwait|ps|systemctl [^;&|]*(is-active|status))\b[^;&]*'"$name"'|\/(keepalived|vrrp)\.pid\b/{s/ .*/ tests/p;d}
       \~/(sys/fs/cgroup|run/systemd/units)/\S*\bkeepalived(@\S*)?\.service\b~{s/ .*/ tests/p;d}
+      g; /kill[^;&|]* -(s ?|-signal[ =])?(1|10|12|3[4-9]|(SIG)?(HUP|USR[12]|RTMIN)|-signum)\b/s/kill//g
+      /(systemctl ([^;&|]* )?(stop|(disable|mask) --now)|\bp?kill(all)?)( [^;&]*)?('"$name"'|\/(keepalived|vrrp)\.pid\b)/{s/ .*/ stops/p;d}
+      /[ /]keepalived\b[^;&]*\| ?xargs [^;&|]*kill\b/{s/ .*/ stops/p;d}
       s/ .*/ names/p' | while read -r word path; do echo "$path $real:$word"; done
     # A path counts if it is sourced, passed to a shell, or executable. It may be relative to the script's directory.
     for word in $(printf '%s\n' "$code" | LC_ALL=C grep -oE '([ ;&/](\.|source|(ba)?sh) [^/;&|]*)?/[[:alnum:]_./-]+' |

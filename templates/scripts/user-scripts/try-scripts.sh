@@ -17,6 +17,7 @@ run_check_scripts_once() {
       for name in command user group timeout fall; do
         words+=("${parameter_of["$id $name@$node"]:-${parameter_of["$id $name"]:-}}")
       done
+      words[0]=${words[0]//.kp2pcm/} # Only the prepare step makes the copy of a script.
       query_nodes "$node" node_run_check_script "${words[@]}"
       read -r _ kind status user <<<"$node_output"
       if [[ $kind == asks-for-keepalived ]]; then
@@ -196,6 +197,8 @@ node_report_lines_that_name_keepalived() { # SCRIPT-FILE
   node_find_keepalived_in_scripts "$1" | while read -r verb place; do
     if [[ $verb == starts ]]; then
       echo "problem $place starts Keepalived, which would run beside Pacemaker. Remove that command."
+    elif [[ $verb == stops ]]; then
+      node_report_stop_of_keepalived "$place" "${user:-root}"
     elif [[ $reported_later != *$'\n'"$place"$'\n'* ]]; then
       echo "warn $place names Keepalived. After the cutover, Keepalived does not run, and stopping it moves no VIP."
     fi

@@ -8,11 +8,14 @@ import { type FailoverCluster, listInstanceConfigsOfAllNodes } from '../../../cl
 import { groupByKey } from '../../../collections/group-by-key.ts';
 import { nameSettingsAgainstFailback } from '../../../keepalived/instances/failback-advice.ts';
 import type { NodeConfiguration, ScriptTouchingKeepalived } from '../../../keepalived/node-configuration.ts';
+import { copySuffix } from '../../../keepalived/scripts/line-edits.ts';
 import type { ManualStep } from '../../../plan/plan.ts';
 import { type Contribution, listSourcePositions } from '../../contribution.ts';
 import { pacemakerFindings } from '../../findings.ts';
 import type { Rule, RuleContext } from '../../rule.ts';
+import { isStopCoveredByService } from '../choice/choose-standbys.ts';
 import { scriptFindings } from './script-findings.ts';
+import { standbyFiles } from './standby-files.ts';
 import { describeFailoverLostByCheck } from './stopping-checks.ts';
 
 export const failbackTaskTitle = 'Decide whether the VIPs may fail back';
@@ -20,46 +23,21 @@ export const failbackTaskTitle = 'Decide whether the VIPs may fail back';
 export const keepalivedInScript: Rule = {
   name: 'keepalived-in-script',
   sentence:
-    'a script that stops or starts Keepalived, or depends on it in another way, runs unchanged, with a warning',
+    'a script that stops Keepalived puts its node on standby instead; one that starts Keepalived, or depends on it in another way, runs unchanged, with a warning',
   translateToPacemaker(context) {
-    const { cluster, groups, services } = context;
-    const { replacedCheckKeys, analysedChecks, all } = services;
+    const { cluster, groups, services, standbys } = context;
     const failbackAdvice = adviseAgainstFailback(groups);
-    // The VIPs leave a node on which such a service is stopped, so the cluster does what the stop of Keepalived did.
-    const stopsOnlyWithoutService = (name: string): boolean =>
-      analysedChecks.some(
-        ({ name: other, inScript, tracked }) =>
-          other === name &&
-          inScript.some(
-            ({ unit, needsKeepalivedWhileRunning }) =>
-              !needsKeepalivedWhileRunning &&
-              all.some(
-                ({ units, dependentGroups }) =>
-                  units.includes(unit) &&
-                  tracked.every(({ group }) => dependentGroups.some((needing) => needing.group === group)),
-              ),
-          ),
-      );
     const found = cluster.configurations.flatMap((configuration) =>
       (configuration.actingScripts ?? []).flatMap((script) => {
-        const { check, call } = script;
-        const isReplaced = check !== undefined && replacedCheckKeys.has(`script ${check}`);
-        const isCovered =
-          check !== undefined && call?.verb === 'stop' && (isReplaced || stopsOnlyWithoutService(check));
-        const lost = isCovered ? describeGroupsWithoutService(check, configuration.node, context) : undefined;
-        // A vrrp_script that a Pacemaker resource replaces no longer runs.
-        if (isReplaced && !lost) return [];
-        const said = isCovered
-          ? (lost ?? coveredStop)
-          : describeScriptThatControlsKeepalived(script, configuration, cluster, failbackAdvice);
+        const said = describeScript(script, configuration, context, failbackAdvice);
         return said ? [{ ...script, said }] : [];
       }),
     );
     // All nodes usually have the same script, so equal warnings about it are merged into one.
     const alike = groupByKey(found, ({ said, server, what }) => said.finding.code + (server ? '' : what));
-    const stopping = analysedChecks.filter(
+    const stopping = services.analysedChecks.filter(
       ({ name, inScript }) =>
-        inScript.some(({ stopsKeepalived }) => stopsKeepalived) && stopsOnlyWithoutService(name),
+        inScript.some(({ stopsKeepalived }) => stopsKeepalived) && isStopCoveredByService(name, services),
     );
     const task: ManualStep = {
       title: failbackTaskTitle,
@@ -68,7 +46,8 @@ export const keepalivedInScript: Rule = {
       from: listSourcePositions(stopping.flatMap(({ definitions }) => definitions)),
     };
     const manualSteps = failbackAdvice && stopping.length > 0 ? [task] : [];
-    return [...[...alike.values()].map(reportScriptsThatControlKeepalived), { manualSteps }];
+    const files = standbys.scripts.size > 0 ? standbyFiles : [];
+    return [...[...alike.values()].map(reportScriptsThatControlKeepalived), { manualSteps, files }];
   },
 };
 
@@ -79,6 +58,49 @@ interface ScriptWarning {
   readonly detail: string;
   readonly effect?: WarningEffect | undefined;
   readonly help: string;
+}
+
+function describeScript(
+  script: ScriptTouchingKeepalived,
+  configuration: NodeConfiguration,
+  context: RuleContext,
+  failbackAdvice: string | undefined,
+): ScriptWarning | undefined {
+  const { cluster, services, standbys } = context;
+  const { check, call } = script;
+  if (standbys.scripts.has(script)) return describeStandby(script);
+  // A vrrp_script that a Pacemaker resource replaces no longer runs.
+  const isReplaced = check !== undefined && services.replacedCheckKeys.has(`script ${check}`);
+  if (check !== undefined && call?.verb === 'stop' && isStopCoveredByService(check, services))
+    return (
+      describeGroupsWithoutService(check, configuration.node, context) ??
+      (isReplaced ? undefined : coveredStop)
+    );
+  if (isReplaced) return undefined;
+  const said = describeScriptThatControlsKeepalived(script, configuration, cluster, failbackAdvice);
+  const obstacle = standbys.obstacles.get(script);
+  return said && obstacle
+    ? { ...said, detail: `${said.detail} No standby replaces the stop, because ${obstacle}.` }
+    : said;
+}
+
+function describeStandby({ standby }: ScriptTouchingKeepalived): ScriptWarning {
+  const copies = (standby?.files ?? []).map(({ path }) => path + copySuffix).join(', ');
+  return {
+    finding: scriptFindings.stopBecomesStandby,
+    does: 'puts its node on standby, where it stopped Keepalived',
+    detail: `${copies && `The cluster runs a copy with that change (${copies}). `}All VIPs leave the node, and it stays out.`,
+    help: 'to let the node in again, run pcs node unstandby NODE, or reboot it',
+  };
+}
+
+function describeFutileStop({ reason }: ScriptTouchingKeepalived): ScriptWarning {
+  return {
+    finding: scriptFindings.stopIsFutile,
+    does: 'has a stop of Keepalived that has no effect',
+    detail: `The script does not stop Keepalived today, because ${reason}. It takes no node out of the cluster either.`,
+    help: 'if the node should give up its VIPs there, make that work with Keepalived, and translate again',
+  };
 }
 
 function reportScriptsThatControlKeepalived(
@@ -107,7 +129,8 @@ function reportScriptsThatControlKeepalived(
     ]),
     help,
   });
-  if (said === coveredStop) return { diagnostics: [{ ...diagnostic, severity: 'note' }] };
+  if (said === coveredStop || diagnostic.severity === 'note')
+    return { diagnostics: [{ ...diagnostic, severity: 'note' }] };
   // Collect the paths of the scripts that stop or start Keepalived, so that MIGRATION.md can tell the user which files
   // to edit.
   const files = [...new Set(scripts.flatMap(({ at }) => at?.file ?? []))];
@@ -223,6 +246,7 @@ function describeScriptThatControlsKeepalived(
           does: 'may fail on every node as soon as Keepalived is stopped',
           help: 'remove that test from the check before the migration. It never caused a failover, because a stopped Keepalived runs no checks',
         };
+  if (call?.verb === 'futile-stop') return describeFutileStop(script);
   if (call && call.verb !== 'stop') return describeDependencyOnKeepalived(call.verb);
   // List all VRRP instances of the node. A script that stops Keepalived makes all of them fail over, so the warning
   // about that script must name them all.

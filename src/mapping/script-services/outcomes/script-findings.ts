@@ -16,6 +16,11 @@ export const scriptFindings = defineMessageTypes({
     kp2pcm does not understand. After the migration, Keepalived no longer runs, and its files no longer change.
     A check that takes the state of the node from them may then always fail, or never test anything.
     Let the script look for the VIP instead, and try that with Keepalived first.`,
+  stopBecomesStandby: `KP725 note: a script that stopped Keepalived puts its node on standby
+    migrate.sh makes a copy of the script on each node, with that one command replaced. The original stays for a rollback.
+    The node stays out until you run pcs node unstandby, or reboot it.`,
+  stopIsFutile: `KP726 note: a stop of Keepalived has no effect
+    The script lacks the right, its timeout kills it first, or Keepalived is already stopping. The cluster runs it unchanged.`,
   scriptPromotesDatabase: `KP573 note: a script promotes a database
     The cluster runs the script as Keepalived did, so each move of the VIPs promotes the database on another node.
     That includes pcs node standby and check.sh --drill. Nothing demotes the previous primary,

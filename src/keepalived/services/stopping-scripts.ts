@@ -1,0 +1,68 @@
+// Finds out whether a script's stop of Keepalived works today, and what can take its place in the cluster.
+
+import type { NodeConfiguration, ScriptTouchingKeepalived } from '../node-configuration.ts';
+import type { ReadCommandLine, ScriptRun } from '../scripts/script-run.ts';
+import {
+  cutAtShellOperator,
+  findKeepalivedCalls,
+  findScriptsThatDependOnKeepalived,
+} from './keepalived-commands.ts';
+import { type NodeScripts, replaceStopsWithStandby } from './replace-stops.ts';
+import type { CalledScript } from './script-calls.ts';
+
+/** Lists the scripts that depend on Keepalived, and the files in which kp2pcm knows each stop that can run. */
+export function analyseUsesOfKeepalived(
+  configuration: NodeConfiguration,
+  scripts: readonly CalledScript[],
+  read: ReadCommandLine,
+  node: NodeScripts,
+): Pick<NodeConfiguration, 'actingScripts' | 'filesWithKnownStops'> {
+  const known = new Set<string>();
+  const actingScripts = scripts.flatMap((script) => {
+    const runs = script.commandLines.map((argv) => read(cutAtShellOperator(argv)));
+    const paths = [...new Set(runs.flatMap(({ files }) => files))]
+      .filter(({ text }) => /stop|kill/.test(text) && /(?<!etc\/)keepalived|vrrp\.pid/.test(text))
+      .map(({ name }) => node.pathsOnNode.get(name) ?? name);
+    const found = findScriptsThatDependOnKeepalived([script], read).map((one) =>
+      one.call?.verb === 'stop' ? { ...one, paths, ...judgeStop(script, runs, configuration, node) } : one,
+    );
+    if (found.some((one) => one.paths) || runs.every(({ doubts }) => doubts.length === 0))
+      for (const path of paths) known.add(path);
+    return found;
+  });
+  return { actingScripts, filesWithKnownStops: [...known] };
+}
+
+function judgeStop(
+  { what, check, notify, commandLines }: CalledScript,
+  runs: readonly ScriptRun[],
+  { scripts }: NodeConfiguration,
+  node: NodeScripts,
+): Partial<ScriptTouchingKeepalived> {
+  const tracked = scripts.find(({ name }) => name === check);
+  const { argv, user: { user = 'root' } = {} } = notify ?? tracked ?? {};
+  if (!argv) return { reason: 'the health checker of the virtual servers runs it, and not the cluster' };
+  const code = [...argv, ...new Set(runs.flatMap(({ files }) => files.map(({ text }) => text)))].join('\n');
+  const call = { verb: 'futile-stop', fails: false, isCertain: false } as const;
+  if (notify?.event === 'stop') return { call, reason: 'it runs only when Keepalived is stopping anyway' };
+  if (tracked && isKilledBeforeStop(runs, code, tracked.timeoutMs))
+    return { call, reason: `it sleeps until its timeout of ${tracked.timeoutMs / 1000} s kills it` };
+  if (user !== 'root')
+    return /\b(?:sudo|doas|pkexec|ssh|docker|podman|supervisorctl)\b/.test(code)
+      ? { reason: `it runs as ${user}, and only root can put a node on standby` }
+      : { call, reason: `it runs as ${user}, who lacks that right unless polkit grants it` };
+  const standby = replaceStopsWithStandby({ what, argv, commandLines, runs }, node);
+  return typeof standby === 'string' ? { reason: standby } : { standby: { ...standby, original: argv } };
+}
+
+/** Matches the ways in which a command can outlive the timeout of its script, or a sleep can take less time. */
+const escapeFromTimeout = /\b(?:trap|setsid|nohup|systemd-run|timeout +\S+ +sleep)\b|(?<![&>|])&(?![&>])/;
+
+function isKilledBeforeStop(runs: readonly ScriptRun[], code: string, timeoutMs: number): boolean {
+  const stops = runs.flatMap(findKeepalivedCalls).filter(({ call }) => call.verb === 'stop');
+  return (
+    timeoutMs > 0 &&
+    !escapeFromTimeout.test(code) &&
+    stops.every(({ command }) => (command?.sleptMs ?? 0) >= timeoutMs)
+  );
+}

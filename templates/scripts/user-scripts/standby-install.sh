@@ -1,0 +1,30 @@
+# This part makes the copies of the scripts that stop Keepalived. The text of a script never leaves its node.
+add_hook preflight check_scripts_can_be_copied
+add_hook install_files install_script_copies
+
+check_scripts_can_be_copied() { for_each_script_copy check_script_can_be_copied; }
+
+check_script_can_be_copied() { # NODE FILE [LINE OLD NEW]...
+  local text="$1: $2 lacks the command that the plan replaces, so its copy may not take the node out."
+  if ! is_reachable "$1" || on_node "$1" node_can_copy_script "${@:2}"; then return 0; fi
+  if [[ ${option["accept-differences"]:-} == yes ]]; then
+    warn "$text"
+  else
+    problem "$text Run kp2pcm collect, and translate again. To continue anyway, add --accept-differences."
+  fi
+}
+
+node_can_copy_script() { node_print_script_copy "$@" >/dev/null; } # FILE [LINE OLD NEW]...
+
+install_script_copies() { for_each_script_copy install_script_copy; }
+
+install_script_copy() { # NODE FILE [LINE OLD NEW]...
+  log_description_and_run "install $2.kp2pcm on $1" on_node "$1" node_install_script_copy "${@:2}"
+}
+
+# The copy has the directory, owner and mode of the original, so that the same accounts can read, run and change it.
+node_install_script_copy() { # FILE [LINE OLD NEW]...
+  if [[ ! -f $1 ]]; then return 0; fi
+  node_install_file "$1.kp2pcm" "$(stat -L -c %a "$1")" "$(node_print_script_copy "$@" || true)"$'\n'
+  chown --no-dereference --reference="$1" "$1.kp2pcm"
+}

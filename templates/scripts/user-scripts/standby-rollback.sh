@@ -1,0 +1,37 @@
+# A node that a script has put on standby stays out after the rollback, as if the script had stopped Keepalived.
+add_hook before_return record_nodes_that_stay_out
+add_hook stays_out does_node_stay_out
+add_hook at_end remove_script_copies
+
+# The cluster is in maintenance mode, so the end of the standby starts nothing.
+record_nodes_that_stay_out() {
+  local node out=()
+  if [[ $dry_run == yes || -z $control_node ]]; then return 0; fi
+  for node in "${nodes[@]}"; do
+    if [[ -n $(on_node "$control_node" node_print_script_behind_standby "$node") ]]; then out+=("$node"); fi
+  done
+  # If all VIPs are down, every Keepalived gets its chance.
+  if ((${#out[@]} > 0 && ${#holders[@]} > 0)); then write_state_file stay-out "${out[*]}"; fi
+  for node in "${out[@]}"; do run on_node "$control_node" crm_attribute --type nodes --node "$node" --name standby --delete; done
+}
+
+nodes_that_stay_out=
+does_node_stay_out() { # NODE
+  if [[ -e $WORK_DIR/stay-out ]]; then nodes_that_stay_out=$(<"$WORK_DIR/stay-out"); fi
+  [[ " $nodes_that_stay_out " == *" $1 "* ]]
+}
+
+remove_script_copies() {
+  local node
+  for_each_script_copy remove_script_copy
+  run on_nodes "${reachable_nodes[*]}" rm -f /usr/local/sbin/kp2pcm-standby \
+    /etc/systemd/system/{kp2pcm-unstandby.service,pacemaker.service.d/kp2pcm-unstandby.conf}
+  run on_nodes "${reachable_nodes[*]}" systemctl daemon-reload
+  for node in "${reachable_nodes[@]}"; do
+    if ! does_node_stay_out "$node"; then continue; fi
+    warn "A script had taken $node out, so it stays out. When it is ready, run there: systemctl start $KEEPALIVED_UNIT"
+  done
+  remove_state_files stay-out
+}
+
+remove_script_copy() { run on_node "$1" rm -f "$2.kp2pcm"; } # NODE FILE
