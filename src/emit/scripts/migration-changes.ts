@@ -71,6 +71,7 @@ export function listMigrationChanges(plan: Plan): ChangesByStep {
       ['packages', 'all', 'apt-get install or dnf install pacemaker, corosync, pcs, resource-agents and the packages of declare_needs() below', 'with --install; upgrades none of them'],
       ['migrate', 'all', 'systemctl enable --now pcsd', 'it listens on TCP port 2224'],
       ...listInstalledFiles(plan),
+      ['standby-install', 'all', 'write FILE.kp2pcm, with the owner and mode of FILE', 'for each copy_script below'],
     ],
     '4. cluster ("our cluster" is one that this script has created)': clusterStep,
     '5. configure': configureStep,

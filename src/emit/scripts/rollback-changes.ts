@@ -14,6 +14,7 @@ export const rollbackChanges: ChangesByStep = {
     ['leave-cluster', 'all', 'systemctl kill keepalived', 'if it is frozen or runs beside Pacemaker'],
   ],
   '2. start Keepalived': [
+    ['standby-rollback', 'CIB', 'crm_attribute --name standby', 'if a script has taken a node out; Keepalived stays stopped there'],
     ['quiet-start', 'active', 'mount --bind over the files of Keepalived; systemd-run', 'hides the notify lines for the start'],
     ['nfs-rollback', 'active', 'umount /var/lib/nfs, and copy its files to the local disk, between systemctl stop and systemctl start of the NFS helpers', 'if it is on the shared disk'],
     ['nfs-rollback', 'all', 'systemctl enable nfs-server; systemctl start nfs-server; edit /etc/hosts', 'as before the migration'],
@@ -36,6 +37,7 @@ export const rollbackChanges: ChangesByStep = {
     ['watchdog-rollback', 'all', 'systemctl stop pacemaker; systemctl stop corosync; systemctl disable sbd, and restore its settings and unit; pcs quorum update', 'unless the cluster is kept'],
     ['corosync-restart', 'all', 'delete /etc/systemd/system/corosync.service.d/kp2pcm.conf'],
     ['services', 'all', 'systemctl enable --now UNIT, and delete its drop-ins', 'for each service that was enabled'],
+    ['standby-rollback', 'all', 'delete each FILE.kp2pcm, /usr/local/sbin/kp2pcm-standby, and the unit and drop-in kp2pcm-unstandby in /etc/systemd/system/'],
     ['remove-plan', 'all', 'delete agents in /usr/lib/ocf/resource.d/kp2pcm/, and their state in /run/resource-agents/', 'if no resource uses them'],
   ],
 };
