@@ -5,16 +5,22 @@ function embedPythonInShellFunction(functionName: string, pythonSource: string):
   return `${functionName}() {\n  run_with_pcs_python_interpreter /dev/fd/3 "$@" 3<<'END_OF_PYTHON'\n${pythonSource}END_OF_PYTHON\n}\n`;
 }
 
+/** Wraps a program that the scripts install in a shell function that prints it. */
+function embedProgramInShellFunction(functionName: string, source: string): string {
+  return `print_${functionName}() {\n  cat <<'END_OF_PROGRAM'\n${source}END_OF_PROGRAM\n}\n`;
+}
+
 /** The name of a part is that of its file, without the directory and the extension. */
 export type PartName = string;
 
 function collectParts(): Record<PartName, string> {
   const parts: Record<PartName, string> = {};
   for (const [path, text] of files) {
-    const [, name, extension] = /([^/]+)\.(sh|py)$/.exec(path) ?? [];
+    const [, name, extension] = /([^/]+)\.(sh|py|bash)$/.exec(path) ?? [];
     if (name === undefined) continue;
     if (name in parts) throw new Error(`two files in templates/scripts have the name ${name}`);
-    parts[name] = extension === 'py' ? embedPythonInShellFunction(name.replaceAll('-', '_'), text) : text;
+    const embed = extension === 'py' ? embedPythonInShellFunction : embedProgramInShellFunction;
+    parts[name] = extension === 'sh' ? text : embed(name.replaceAll('-', '_'), text);
   }
   return parts;
 }

@@ -28,6 +28,5 @@ export const unreachedCalls: Readonly<Record<string, Readonly<Record<string, rea
       'is_check_failure_expected',
       'report_failing_check',
     ],
-    'corosync-restart': ['install_file'],
   },
 };

@@ -44,7 +44,9 @@ stand_in() { # PROGRAM ARGUMENT...
       text=
       case $1 in
         list-unit-files) answer enabled-units ;;
-        is-active) if [[ -d $STUB_WORLD/on ]]; then [[ -s $STUB_WORLD/on/$STUB_NODE-${last%.service} ]]; fi ;;
+        is-active)
+          if [[ -d $STUB_WORLD/on && $last != kp2pcm-own-address* ]]; then [[ -s $STUB_WORLD/on/$STUB_NODE-${last%.service} ]]; fi
+          ;;
         show)
           if [[ -d $STUB_WORLD/on ]]; then
             find_unit "${last%.service}"

@@ -1,0 +1,34 @@
+# Each run installs these files again, which repairs and updates them. An administrator's cluster gets only the sysctl,
+# because its start and its other resources are not the business of this script.
+add_hook preview install_own_address_files
+add_hook cluster_ready install_own_address_files
+
+install_own_address_files() {
+  local node fencing=unfenced
+  install_file /etc/sysctl.d/60-kp2pcm.conf 644 < <(print_sysctl_file)
+  run on_nodes "${nodes[*]}" sh -c 'echo 1 >/proc/sys/net/ipv4/conf/all/promote_secondaries'
+  if [[ -z ${device_host:-} && -e $WORK_DIR/quorum-device ]]; then run on_nodes "${nodes[*]}" node_unpin_quorum_device; fi
+  if [[ ${cluster[state]} != none ]] && ! is_cluster_created_by_migration; then return 0; fi
+  if plan_has_fencing; then fencing=fenced; fi
+  for node in "${nodes[@]}"; do install_own_address_settings "$node"; done
+  install_file /usr/local/sbin/kp2pcm-own-address 755 < <(print_own_address_program)
+  install_file /etc/systemd/system/kp2pcm-own-address.service 644 < <(print_own_address_unit)
+  install_file /etc/systemd/system/corosync.service.d/kp2pcm.conf 644 < <(print_corosync_drop_in "$fencing")
+  run on_nodes "${nodes[*]}" systemctl restart kp2pcm-own-address.service
+}
+
+install_own_address_settings() { # NODE
+  local id name vip text='' vips=()
+  local -A interfaces=()
+  for id in "${planned_ids[@]}" "${resources[@]}"; do
+    for name in nic interface; do
+      name=${parameter_of["$id $name@$1"]:-${parameter_of["$id $name"]:-}}
+      if [[ -n $name ]]; then interfaces["$name"]=; fi
+    done
+  done
+  for vip in "${vip_keys[@]%\%*}"; do
+    if [[ $vip != *:* ]]; then vips+=("$vip"); fi
+  done
+  if [[ $dry_run == no ]]; then text=$(on_node "$1" node_print_own_address_settings "${!interfaces[*]}" "${vips[@]}"); fi
+  install_file /etc/kp2pcm-own-address.conf 644 "$1" <<<"$text"
+}
