@@ -293,13 +293,10 @@ function explainVipRestart(
   return undefined;
 }
 
-/** True for the parameters of an IPv6 VIP that migrate.sh changes without a restart (`HARMLESS` in merge-plans.py). */
+/** True for the parameters of a VIP that migrate.sh changes without a restart (`HARMLESS` in merge-plans.py). */
 function isChangedInPlace(name: string, { agent, ip = '' }: Primitive['attributes']): boolean {
-  return (
-    agent === 'ocf:heartbeat:IPaddr2' &&
-    ip.includes(':') &&
-    ['lvs_ipv6_addrlabel', 'arp_count_refresh'].includes(name)
-  );
+  const names = ip.includes(':') ? ['lvs_ipv6_addrlabel', 'arp_count_refresh'] : ['arp_sender'];
+  return agent === 'ocf:heartbeat:IPaddr2' && names.includes(name);
 }
 
 export function getResourceParametersOnNode(

@@ -21,6 +21,7 @@ interface Requirement {
 
 const requirements: Readonly<Record<string, Requirement>> = {
   'ocf:kp2pcm:no-accept': { programs: ['nft'], debian: 'nftables', fedora: 'nftables' },
+  'ocf:heartbeat:IPaddr2': { programs: ['arping'], debian: 'iputils-arping', fedora: 'iputils' },
   // The ethmonitor agent needs the programs arping and bc. If one is missing, it fails with the error "not installed".
   'ocf:heartbeat:ethmonitor': {
     programs: ['arping', 'bc'],

@@ -47,7 +47,7 @@ function findFirstVipsOnUntrackedLinks(plan: PlanBody): Primitive[] {
 
 /**
  * Each monitor sends arp_count_refresh announcements in the background. If that takes longer than the announcements of
- * a start, the old node can send the last one after a move, because a stop kills only a send_arp that has written a PID
+ * a start, the old node can send the last one after a move, because a stop kills only the sender that is in the PID
  * file. Frequent monitors would make that likely.
  */
 function canRefreshOutlastStart({ attributes }: Primitive): boolean {

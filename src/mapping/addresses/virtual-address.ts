@@ -267,6 +267,8 @@ function createAddressResource(
   // The monitor of IPaddr2 repeats only gratuitous ARP. For an IPv6 VIP it sends nothing, and logs an error.
   if (agent === ipAddr2Agent && vip.address.first.address.family === 'ipv6')
     delete arpParameters['arp_count_refresh'];
+  // The default sender announces nothing if it cannot write its PID file, as when /run is full.
+  else if (agent === ipAddr2Agent) arpParameters['arp_sender'] = 'iputils_arping';
   const nics = Object.entries(vip.interfaces).map(([node, nic]) => ({ node, attributes: { nic } }));
   const resource = createPrimitive({
     id: vip.id,

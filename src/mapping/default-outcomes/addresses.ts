@@ -7,8 +7,7 @@ export const addressOutcomes: readonly OutcomeEntry[] = [
     kind: 'approximate',
     reason:
       'Keepalived announced its VIPs a second time, this many seconds after it became MASTER. ' +
-      'The resource agents announce a VIP only in the first second after it starts (IPaddr2 ' +
-      'sends 10 ARP packets).',
+      'The resource agents announce a VIP only in the first seconds after it starts.',
     workaround: (names) =>
       'No action is needed if the neighbours accept the first announcement. If a neighbour misses it, ' +
       `run \`pcs resource update ${names.vipResource} arp_count_refresh=1\` for each VIP resource. ` +
@@ -51,11 +50,11 @@ export const addressOutcomes: readonly OutcomeEntry[] = [
     kind: 'approximate',
     reason:
       'This setting spread announcements over time, for switches that drop bursts. ' +
-      'The resource agents wait 200 ms between two announcements of the same VIP (arp_interval). ' +
+      'IPaddr2 announces an IPv4 VIP once a second. In all other cases, the resource agents wait 200 ms (arp_interval). ' +
       'They do not limit the rate across different VIPs.',
     workaround: (names) =>
       'No action is needed unless a switch drops announcements. In that case, ' +
-      `run \`pcs resource update ${names.vipResource} arp_interval=1000\` for each VIP resource. ` +
+      `run \`pcs resource update ${names.vipResource} arp_interval=1000\` for each of the other VIPs. ` +
       'Each VIP is then announced five times, once a second.',
   },
   {

@@ -58,6 +58,7 @@ while os.getppid() == parent or awaited and not any(map(os.path.exists, states))
     time.sleep(0.005)
 for number in range(0 if awaited else 1, int(count)):
     time.sleep(min(number, 1) * int(interval) / 1000)
-    if read(pid_file) != str(os.getpid()):
+    # The file is empty if /run is full.
+    if read(pid_file) not in ("", str(os.getpid())):
         break
     announce()

@@ -26,7 +26,7 @@ REFERENCES = "rsc", "with-rsc", "first", "then", "reference"
 PASSING = ("have-watchdog", "dc-version", "cluster-infrastructure", "cluster-name", "last-lrm-refresh",
            "maintenance-mode")
 # Parameters of IPaddr2 that do not alter the address, so that a change needs no restart.
-HARMLESS = "check_link_status", "proto", "lvs_ipv6_addrlabel", "arp_count_refresh"
+HARMLESS = "check_link_status", "proto", "arp_sender", "lvs_ipv6_addrlabel", "arp_count_refresh"
 IPADDR2 = "IPaddr2", "retry-IPaddr2"
 # The agents of the distribution that a plan may run through a wrapper of the same name.
 WRAPPED = "nginx", "Filesystem", "exportfs", "pgsqlms", "redis"
