@@ -99,9 +99,7 @@ function explainTranslationOfGarpSettings(
   limit: RefreshLimit,
 ): RuleOutcome[] {
   const formatTimes = (count: number) => (count === 1 ? 'once' : `${count} times`);
-  const repeatReason =
-    `The resource agent announces a VIP ${formatTimes(repeat.value)} when it starts (arp_count). ` +
-    'IPaddr2 sends both ARP requests and ARP replies.';
+  const repeatReason = `The resource agent announces a VIP ${formatTimes(repeat.value)} when it starts (arp_count).`;
   // Collect the lines of keepalived.conf that configure periodic gratuitous ARP. Skip a line such as vrrp_min_garp,
   // which the migration report already explains under arp_count.
   const lines = [refreshSeconds.from, refreshRepeat.from].filter((line) => line !== repeat.from);

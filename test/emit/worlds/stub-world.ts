@@ -85,9 +85,8 @@ function adaptScriptToStubs(script: string): string {
       .replaceAll(/\(\(EUID (.)= 0\)\)/g, '((${STUB_USER:-0} $1= 0))')
       .replaceAll('/etc/corosync/', '$STUB_WORLD/corosync/$STUB_NODE/')
       .replace('/etc/hosts /etc/cloud/', '$STUB_WORLD/etc/$STUB_NODE/hosts /etc/cloud/')
-      .replace(
-        /^node_(?:(?:un)?pin_quorum_device|check_own_address_service)\(\) \{[\s\S]*?^\}$/gm,
-        (text) => text.replaceAll(/ (?=\/(?:etc|run)\/)|>(?=\/etc\/)/g, '$&$STUB_WORLD/files/$STUB_NODE'),
+      .replace(/^node_(?:(?:un)?pin_quorum_device|check_own_address_service)\(\) \{[\s\S]*?^\}$/gm, (text) =>
+        text.replaceAll(/ (?=\/(?:etc|run)\/)|>(?=\/etc\/)/g, '$&$STUB_WORLD/files/$STUB_NODE'),
       )
       .replace(
         /^(node_remove_own_address_files\(\) \{).*$/m,

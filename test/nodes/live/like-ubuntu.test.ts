@@ -3,5 +3,5 @@ import { canRunClusterTests } from '../harness/require-cluster.ts';
 import { testAdvisedPairOn } from '../other-systems/imitated-system.ts';
 
 describe.skipIf(!canRunClusterTests())('the advised pair on nodes that imitate Ubuntu', () => {
-  testAdvisedPairOn(() => ['imitate-ubuntu.sh']);
+  testAdvisedPairOn('networkd', () => ['imitate-ubuntu.sh']);
 });

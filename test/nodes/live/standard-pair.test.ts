@@ -7,6 +7,7 @@ import {
   waitForVipsOnPreferredNodes,
 } from '../harness/keepalived-nodes.ts';
 import { LiveCluster, waitUntil } from '../harness/live-cluster.ts';
+import { runBeforeBoot } from '../harness/network-managers.ts';
 import { canRunClusterTests } from '../harness/require-cluster.ts';
 import { pingDuring } from '../harness/watched.ts';
 import { clusterPassword } from '../harness/workstation.ts';
@@ -158,13 +159,19 @@ describe.skipIf(!canRunClusterTests())('an active/active pair on company nodes, 
     await waitForRoutesAndNotifyCalls(cluster, 'lb1', 'lb2');
   });
 
-  it('continues with one node when the other dies, and fails back when it returns', async () => {
+  it('continues with one node when the other dies, and fails back when it returns with a late address', async () => {
     const results = await pingDuring(cluster, 'power cut', addresses, async () => {
       await cluster.powerOff('lb2');
       await waitForVipsOnNodes(cluster, new Map(addresses.map((address) => [address, 'lb1'])));
     });
     for (const { twoOwnersMs } of results) expect(twoOwnersMs).toBe(0);
+    await runBeforeBoot(cluster, 'lb2', 'ip -n lb2 -4 address flush eth0');
     await cluster.powerOn('lb2');
+    // The boot is complete. A Pacemaker that ran now would be alone, and take the VIPs.
+    expect
+      .soft((await cluster.tryRun('lb2', 'systemctl is-active ssh pacemaker')).stdout)
+      .toBe('active\ninactive\n');
+    await cluster.run('lb2', 'ip address add 192.0.2.2/24 brd + dev eth0');
     await waitForVipsOnPreferredNodes(cluster, setup);
     await waitForRoutesAndNotifyCalls(cluster, 'lb1', 'lb2');
   });

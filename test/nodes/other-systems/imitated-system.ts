@@ -8,6 +8,7 @@ import { runCommandOrThrow } from '../../../src/cli/nodes/run-command.ts';
 import { CompanyWorkstation } from '../harness/company-workstation.ts';
 import { buildConfigBlock, type Setup, startKeepalived } from '../harness/keepalived-nodes.ts';
 import { LiveCluster } from '../harness/live-cluster.ts';
+import { type NetworkManager, rebootNodes, selectNetworkManager } from '../harness/network-managers.ts';
 import { ensureTestImage } from '../harness/test-image.ts';
 import { countHttpRequestsDuring } from '../harness/web-servers.ts';
 
@@ -57,7 +58,7 @@ async function imitateSystem(cluster: LiveCluster, imitation: Imitation): Promis
 }
 
 /** Declares the tests. Every command of the user runs on the workstation. The quorum machine is lb3. */
-export function testAdvisedPairOn(imitation: Imitation): void {
+export function testAdvisedPairOn(manager: NetworkManager, imitation: Imitation): void {
   let cluster: LiveCluster;
   let workstation: CompanyWorkstation;
 
@@ -80,6 +81,8 @@ export function testAdvisedPairOn(imitation: Imitation): void {
   beforeAll(async () => {
     vi.stubEnv('KP2PCM_SUITE', 'bullseye');
     cluster = await LiveCluster.boot(`test-${process.pid}`, [...pair, 'lb3']);
+    for (const node of pair) await selectNetworkManager(cluster, node, manager);
+    await rebootNodes(cluster, pair);
     workstation = await CompanyWorkstation.setUpWithNodes(cluster);
     await imitateSystem(cluster, imitation);
     for (const node of pair) await cluster.run(node, 'systemctl enable --now nginx');

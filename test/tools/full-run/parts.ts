@@ -65,12 +65,14 @@ export function listParts(seed: number): Part[] {
       .filter((name) => name !== 'kernel' && !runsInCi.includes(name))
       .map((name) => [`live/${name}`, vitest(`test/nodes/live/${name}.test.ts`)] as const),
     ['live/managed-services', tool('prove:services --without-keepalived')],
-    ...['fast', 'plain'].map(
-      (form) =>
-        [
-          `live/check-states-${form}`,
-          ['env', `KP2PCM_FORM=${form}`, ...vitest('test/nodes/live/check-states.test.ts')],
-        ] as [string, string[]],
+    ...['check-states', 'boots'].flatMap((name) =>
+      ['fast', 'plain'].map(
+        (form) =>
+          [
+            `live/${name}-${form}`,
+            ['env', `KP2PCM_FORM=${form}`, ...vitest(`test/nodes/live/${name}.test.ts`)],
+          ] as [string, string[]],
+      ),
     ),
     ...['redis', 'postgresql'].flatMap((product) => [
       [`data/${product}/events`, tool(`prove:data ${product} --without-keepalived`)] as const,
