@@ -155,14 +155,6 @@ export function listCommandsToGiveRoutesToKeepalived(plan: Plan): string[] {
 }
 
 /**
- * Returns the path of the systemd drop-in that restarts Corosync after a crash. Returns '' if the cluster has fencing
- * and needs no drop-in.
- */
-export function getCorosyncDropInPath({ cluster }: Plan): string {
-  return cluster.fencing === 'none' ? '/etc/systemd/system/corosync.service.d/kp2pcm.conf' : '';
-}
-
-/**
  * Returns the commands with which rollback.sh cleans up a node. They remove kp2pcm's resource agents, its systemd
  * drop-ins and the firewall rules for no_accept.
  * Pacemaker does not clean up by itself, because it is in maintenance mode during the rollback.
@@ -181,9 +173,7 @@ export function listCleanupCommands(plan: Plan): string[] {
   const paths = new Set([
     ...installed.map(({ path }) => path),
     ...listManagedSystemdUnits(plan).map(({ pacemakerDropIn }) => pacemakerDropIn),
-    getCorosyncDropInPath(plan),
   ]);
-  paths.delete('');
   const canRetry = getResourceLookupTables(plan).primitives.some(
     ({ agent }) => isRetryWrapper(agent) || /^ocf:kp2pcm:(?:ip-route|rule)$/.test(agent),
   );

@@ -16,7 +16,6 @@ import { collectValuesForDrift } from './drift.ts';
 import {
   describeServicesUnmanagedAfterRollback,
   formatShellCommand,
-  getCorosyncDropInPath,
   hasNotifyScripts,
   listCleanupCommands,
   listCommandsToGiveRoutesToKeepalived,
@@ -26,6 +25,7 @@ import {
   listStateFilesOfReadyMarkers,
 } from './handover.ts';
 import { collectPreflightChecks, collectServiceChecks } from './node-checks.ts';
+import { collectValuesForOwnAddress, listCommandsToRemoveOwnAddressService } from './own-address.ts';
 import { collectValuesForTakeover } from './takeover.ts';
 
 /**
@@ -71,7 +71,7 @@ function buildDataForScriptTemplates(plan: Plan, pcs: PcsDialect) {
     // Use the same lock file and keepalived.service drop-in as the scripts that kp2pcm generates without `--plain`.
     lockFile: '/run/kp2pcm.lock',
     dropIn: '/run/systemd/system/keepalived.service.d/zzzz-kp2pcm.conf',
-    corosyncDropIn: getCorosyncDropInPath(plan),
+    ownAddress: collectValuesForOwnAddress(plan),
     variables,
     hasAssumedNames: variables.length > 0,
     nodes: nodes.map(({ name }) => formatNodeName(name)),
@@ -110,7 +110,7 @@ function buildDataForScriptTemplates(plan: Plan, pcs: PcsDialect) {
     ),
     notifiers: listCommandsToSetInitialVrrpState(plan),
     routeMarks: listCommandsToGiveRoutesToKeepalived(plan),
-    cleanups: listCleanupCommands(plan),
+    cleanups: [...listCleanupCommands(plan), ...listCommandsToRemoveOwnAddressService(plan)],
     leftRunning: describeServicesUnmanagedAfterRollback(plan),
     files: plan.files.map((file) => formatFileForScript(plan, file)),
   };

@@ -134,7 +134,7 @@ function listUsedKp2pcmAgents(plan: Plan) {
   });
 }
 
-/** Lists the processes that run permanently on the nodes in addition to Corosync, Pacemaker and pcsd. */
+/** Lists the processes that run permanently on the nodes in addition to those of every plan. */
 function listBackgroundProcesses(plan: Plan): string[] {
   const { primitives } = getResourceLookupTables(plan);
   const hasReader = primitives.some(

@@ -15,7 +15,9 @@ const clusterStep: readonly NodeChange[] = [
   ['cluster', 'all', 'pcs cluster config update; pcs cluster reload', 'if our cluster has other timers'],
   ['quorum-device-setup', 'all', 'pcs host auth; pcs quorum device, as in quorum_device() below', 'unless you have added a device yourself'],
   ['quorum-device-setup', 'all', 'pcs cluster sync; systemctl enable corosync-qdevice; systemctl restart corosync-qdevice', 'if the device does not vote'],
-  ['corosync-restart', 'all', 'write /etc/systemd/system/corosync.service.d/kp2pcm.conf', 'in our cluster'],
+  ['quorum-device-pin', 'all', 'write the address of the quorum device to /etc/hosts', 'if only DNS knows its name'],
+  ['own-address-setup', 'all', 'write /etc/sysctl.d/60-kp2pcm.conf; set the sysctl promote_secondaries'],
+  ['own-address-setup', 'all', 'write /etc/systemd/system/corosync.service.d/kp2pcm.conf, /etc/systemd/system/kp2pcm-own-address.service, /usr/local/sbin/kp2pcm-own-address and /etc/kp2pcm-own-address.conf; systemctl restart kp2pcm-own-address', 'in our cluster; keeps the VIPs off a node without its own address'],
   ['watchdog-setup', 'all', 'systemctl disable sbd; systemctl stop pacemaker; systemctl stop corosync; pcs stonith sbd enable, as in watchdog() below; pcs cluster start', 'unless sbd is set up'],
   ['watchdog-setup', 'all', 'write /etc/systemd/system/sbd.service.d/kp2pcm.conf, the same for corosync-qdevice, and sbd.before-kp2pcm beside the settings of sbd', 'unless you have set up sbd yourself'],
 ];

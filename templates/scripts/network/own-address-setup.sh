@@ -18,16 +18,13 @@ install_own_address_files() {
 }
 
 install_own_address_settings() { # NODE
-  local id name vip text='' vips=()
+  local id name text='' vips=("${vip_keys[@]%\%*}")
   local -A interfaces=()
   for id in "${planned_ids[@]}" "${resources[@]}"; do
     for name in nic interface; do
       name=${parameter_of["$id $name@$1"]:-${parameter_of["$id $name"]:-}}
       if [[ -n $name ]]; then interfaces["$name"]=; fi
     done
-  done
-  for vip in "${vip_keys[@]%\%*}"; do
-    if [[ $vip != *:* ]]; then vips+=("$vip"); fi
   done
   if [[ $dry_run == no ]]; then text=$(on_node "$1" node_print_own_address_settings "${!interfaces[*]}" "${vips[@]}"); fi
   install_file /etc/kp2pcm-own-address.conf 644 "$1" <<<"$text"

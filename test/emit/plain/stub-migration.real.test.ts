@@ -92,7 +92,13 @@ describe('the plain rollback.sh', () => {
       ...onBothNodes('ip address flush dev lo to 192.0.2.1'),
       ...onBothNodes('ip -4 route flush proto 242', 'ip -6 route flush proto 242'),
       ...onBothNodes('pcs cluster destroy'),
-      ...onBothNodes('rm -f /etc/systemd/system/corosync.service.d/kp2pcm.conf'),
+      ...onBothNodes('systemctl stop kp2pcm-own-address'),
+      ...onBothNodes(
+        'rm -f /etc/systemd/system/kp2pcm-own-address.service /etc/systemd/system/corosync.service.d/kp2pcm.conf',
+      ),
+      ...onBothNodes(
+        'rm -f /usr/local/sbin/kp2pcm-own-address /etc/kp2pcm-own-address.conf /etc/sysctl.d/60-kp2pcm.conf',
+      ),
       ...onBothNodes('systemctl daemon-reload', 'rm -rf /run/resource-agents/*'),
       ...onBothNodes('rm -f pushed new.xml cutover-begun rollback-begun made-cluster'),
     ]);

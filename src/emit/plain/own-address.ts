@@ -1,0 +1,33 @@
+// Gives the plain scripts the files and the service of templates/scripts/network/own-address-setup.sh.
+import { getResourceLookupTables } from '../../plan/contents.ts';
+import type { Plan } from '../../plan/plan.ts';
+import { copyScriptPart, copyShellFunctions } from './copied-functions.ts';
+
+export function collectValuesForOwnAddress(plan: Plan) {
+  const { addresses, primitives } = getResourceLookupTables(plan);
+  const interfaces = new Set([
+    ...addresses.flatMap((vip) => Object.values(vip.interfaces)),
+    ...primitives.flatMap(({ attributes }) => attributes['interface'] ?? []),
+  ]);
+  return {
+    interfaces: [...interfaces].join(' '),
+    fencing: plan.cluster.fencing === 'none' ? 'unfenced' : 'fenced',
+    code: [
+      copyScriptPart('own-address-files'),
+      copyScriptPart('own-address-program'),
+      ...(plan.cluster.quorumDevice ? [copyShellFunctions(['node_pin_quorum_device'])] : []),
+    ].join('\n'),
+  };
+}
+
+export function listCommandsToRemoveOwnAddressService({ cluster }: Plan): string[] {
+  const unit = '/etc/systemd/system/kp2pcm-own-address.service';
+  return [
+    `test ! -s ${unit} || systemctl stop kp2pcm-own-address`,
+    `rm -f ${unit} /etc/systemd/system/corosync.service.d/kp2pcm.conf`,
+    'rm -f /usr/local/sbin/kp2pcm-own-address /etc/kp2pcm-own-address.conf /etc/sysctl.d/60-kp2pcm.conf',
+    ...(cluster.quorumDevice
+      ? ['! grep -qs " # kp2pcm$" /etc/hosts || sed -i --follow-symlinks "/ # kp2pcm$/d" /etc/hosts']
+      : []),
+  ];
+}
