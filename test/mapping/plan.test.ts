@@ -35,7 +35,7 @@ describe('VIPs', () => {
 
   it.each<[AddressForm, string, Primitive['attributes']]>([
     ['migrating', 'ip-VI_1', { ip: '192.0.2.1/24', nic: 'eth0' }],
-    ['single', 'vip-192.0.2.1', { ip: '192.0.2.1', cidr_netmask: '24' }],
+    ['single', 'vip-192.0.2.1', { ip: '192.0.2.1', cidr_netmask: '24', arp_sender: 'iputils_arping' }],
     ['list', 'vips-VI_1', { addresses: '192.0.2.1/24', nic: 'eth0' }],
   ])(
     'get a per-node nic parameter and link monitor if interface names differ: --addresses %s',

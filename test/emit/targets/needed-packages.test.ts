@@ -7,12 +7,12 @@ const { plan } = planNodes(renderVrrpPair());
 const { plan: withoutLinkMonitor } = planNodes(renderVrrpPair({ lines: 'dont_track_primary' }));
 
 it.each(['configure.sh', 'cib.xml', 'configure.crm', 'ha_cluster.yml'] as const)(
-  '%s names the packages of arping and bc if the plan has ethmonitor',
+  '%s names the packages of arping, and of bc if the plan has ethmonitor',
   (target) => {
     expect(emitTarget(plan, target).value).toMatch(
       /Ubuntu:\W+iputils-arping\W+bc\W[\s\S]*Fedora:\W+iputils\W+bc\./,
     );
-    expect(emitTarget(withoutLinkMonitor, target).value).not.toMatch(/PACKAGES|extra_packages/);
+    expect(emitTarget(withoutLinkMonitor, target).value).toMatch(/Ubuntu:\W+iputils-arping\./);
   },
 );
 

@@ -75,7 +75,7 @@ export async function bootBeforeCarrier(cluster: LiveCluster): Promise<void> {
 export async function recoverPair(cluster: LiveCluster): Promise<void> {
   for (const node of pair) {
     await cluster.powerOn(node);
-    const evidence = `ip -br address; crm_mon -1A; journalctl -b -n 25 -u 'corosync*' -u 'kp2pcm*' -u sbd -u keepalived`;
+    const evidence = `ip -o address; ip route; crm_mon -1A; journalctl -b -n 15 -u 'corosync*' -u 'kp2pcm*' -u sbd -u keepalived`;
     printLine((await cluster.tryRun(node, evidence)).stdout);
     await selectNetworkManager(cluster, node, 'NetworkManager');
   }

@@ -150,8 +150,10 @@ describe.skipIf(!canRunClusterTests())(`a pair with network managers and the ${f
       await selectNetworkManager(cluster, 'lb2', 'NetworkManager', { hasCarrier: false });
       await rebootNodes(cluster, ['lb2']);
       await selectNetworkManager(cluster, 'lb2', 'NetworkManager');
-      await cluster.tryRun('lb2', 'systemctl poweroff');
-      await waitUntil('lb2 is off', 30, async () => (await cluster.tryRun('lb2', 'true')).status !== 0);
+      // No command of the test may run in the node meanwhile, because systemd would wait 90 s for a foreign process.
+      await cluster.run('lb2', 'systemd-run sh -c "sleep 1; systemctl poweroff"');
+      const isOff = 'test ! -e "/proc/$(</run/cluster/nodes/lb2/pid)"';
+      await waitUntil('lb2 is off', 30, async () => (await cluster.tryRun('client', isOff)).status === 0);
       await rebootNodes(cluster, ['lb2']);
       await waitUntilPairIsWhole(cluster);
     });
