@@ -9,7 +9,7 @@ const real = 'test/**/*.real.test.ts';
 /** These tests mostly wait, and must keep pace with timers of a few seconds in Keepalived, the agents and the scripts. */
 const timed = [
   'test/daemon/election/*.real.test.ts',
-  'test/agents/{notify-release,watched-network,redis-wrapper,pgsqlms-wrapper}.real.test.ts',
+  'test/agents/{check-forms,notify-release,watched-network,redis-wrapper,pgsqlms-wrapper}.real.test.ts',
   'test/{cli/run-script,emit/script-parts/ports}.real.test.ts',
 ];
 /** These tests try one rule on all fixtures or on many random inputs. */

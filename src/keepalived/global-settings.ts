@@ -74,6 +74,10 @@ export function readGlobalDefs(blocks: readonly BoundDirective[], log: ReadingLo
     notifyFifo: readNotifyFifo(globals, 'notify_fifo', log),
     vrrpNotifyFifo: readNotifyFifo(globals, 'vrrp_notify_fifo', log),
     umask: readUmask(globals, log),
+    hasScriptSecurity:
+      isReleaseAtLeast(log.release, '1.3.0') &&
+      findLinesByKeyword(globals, 'enable_script_security').length > 0,
+    usesSymlinkPaths: readBooleanSetting('use_symlink_paths'),
     startupScript: readStartupOrShutdownScript(globals, 'startup_script', log),
     shutdownScript: readStartupOrShutdownScript(globals, 'shutdown_script', log),
     vrrpVersion: { ...version, value: version.value === 3 ? 3 : 2 } as Setting<2 | 3>,

@@ -21,6 +21,8 @@ export function findScriptFilesRequiredOnNodes({
   services,
 }: RuleContext): NeededScript[] {
   const found = new Map<string, NeededScript>();
+  const secured = cluster.configurations.filter(({ globals }) => globals.hasScriptSecurity);
+  const securedNodes = new Set(secured.map(({ node }) => node));
   const recordScript = (
     node: string,
     { argv, user, from }: Pick<NotifyScript, 'argv' | 'user' | 'from'>,
@@ -29,7 +31,10 @@ export function findScriptFilesRequiredOnNodes({
     for (const { path, access } of files) {
       const key = JSON.stringify([node, path, access, user]);
       const place = toSourcePosition(from.directive.span);
-      if (!found.has(key)) found.set(key, { node, path, access, ...user, from: place });
+      // Keepalived tests only the first word of a command, and not the script behind an interpreter or a wrapper.
+      const mustBeSafe = securedNodes.has(node) && access === 'run' && path === argv[0];
+      const known = found.get(key) ?? { node, path, access, ...user, from: place };
+      found.set(key, { ...known, ...(mustBeSafe && { mustBeSafe }) });
     }
   };
   const tracked = new Set(checks.scripts.map(({ name }) => name));
@@ -46,6 +51,9 @@ export function findScriptFilesRequiredOnNodes({
   for (const configuration of cluster.configurations)
     for (const { script } of listNotifyFifos(configuration))
       if (script) recordScript(configuration.node, script);
+  for (const { node, globals } of secured)
+    for (const script of [globals.startupScript, globals.shutdownScript])
+      if (script) recordScript(node, script);
   // Also record the scripts of LVS virtual servers, such as notify_down, although Pacemaker does not run them.
   // migrate.sh searches them for commands that start or stop Keepalived.
   for (const { node, virtualServers } of cluster.configurations)
@@ -62,23 +70,22 @@ export function findScriptFilesRequiredOnNodes({
 
 export const scriptSecurity: Rule = {
   name: 'script-security',
-  sentence: 'enable_script_security is not needed if root runs only programs from system packages',
+  sentence: 'enable_script_security is not needed if the cluster runs no scripts',
   translateToPacemaker(context) {
-    if (findScriptFilesRequiredOnNodes(context).some(isCustomScriptRunAsRoot)) return {};
+    if (findScriptFilesRequiredOnNodes(context).length > 0) return {};
     return {
       outcomes: explainLinesInReport(
         context.cluster.configurations.flatMap((node) => findGlobalDefsLines(node, 'enable_script_security')),
         'not-needed',
         'Keepalived refused to run a script as root if other users could modify it. ' +
-          'In this configuration, root runs no scripts other than programs from system packages.',
+          'The cluster runs none of your scripts.',
       ),
     };
   },
 };
 
 /**
- * True if a script runs as root and is outside the system's bin directories. Another user might be able to modify such
- * a script.
+ * True if a script runs as root and is outside the system's bin directories.
  */
 export function isCustomScriptRunAsRoot({ user = 'root', access, path }: NeededScript): boolean {
   return user === 'root' && access !== 'look' && !/^\/(?:usr\/)?s?bin\//.test(path);

@@ -258,6 +258,8 @@ export interface NeededScript {
    * - `look`: the cluster never runs it. Only the preflight step of migrate.sh scans its text.
    */
   readonly access: 'run' | 'read' | 'look';
+  /** True if enable_script_security applies to this file. */
+  readonly mustBeSafe?: true;
   /**
    * The account under which the script runs. The default is keepalived_script if that account exists, and otherwise
    * root.

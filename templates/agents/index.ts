@@ -1,4 +1,5 @@
 import files from '../../build/agents.directory';
+import { getScriptPart } from '../scripts/index.ts';
 
 interface Agent {
   /** A short description, which the report and the migration scripts show. */
@@ -60,6 +61,7 @@ export type AgentName = keyof typeof agentTable;
 export const ownAgents: Readonly<Record<AgentName, Agent>> = agentTable;
 
 function getFileText(path: string): string {
+  if (path.startsWith('scripts/')) return getScriptPart(path.slice('scripts/'.length));
   const text = files.get(path);
   if (text === undefined) throw new Error(`templates/agents has no file ${path}`);
   return text;
@@ -67,7 +69,7 @@ function getFileText(path: string): string {
 
 /**
  * Replaces each line such as `. parts/NAME.sh` with that file's text, because an agent is installed as a single file.
- * `$(cat parts/NAME.py)` becomes the quoted Python program.
+ * `$(cat parts/NAME.py)` becomes the quoted Python program, and `. scripts/NAME` a part of the migration scripts.
  */
 export function inlineSourcedFiles(text: string): string {
   return text
@@ -93,6 +95,9 @@ export const agentText = {
   standby: getFileText('standby'),
   'watcher.py': getFileText('watcher.py'),
 } as Readonly<Record<AgentName | 'mail' | 'standby' | 'watcher.py', string>>;
+
+/** The shell program that applies enable_script_security to a command that systemd runs. */
+export const runIfSafeText: string = inlineSourcedFiles(getFileText('run-if-safe'));
 
 /** Returns the path at which Pacemaker expects the agent `ocf:kp2pcm:NAME`. */
 export function getAgentInstallPath(name: AgentName): string {

@@ -1,7 +1,7 @@
 """kp2pcm's watcher passes the kernel's events about links and addresses to the resource agents.
 
   watcher.py start FOLDER NODE   starts the watcher unless a healthy one runs; the agents call this
-  watcher.py run FOLDER NODE     is the watcher
+  watcher.py run FOLDER          is the watcher; KP_NODE names the node, so that `pgrep -f` does not find that name
 
 Only the fast profile installs it. FOLDER holds the state files of the agents. When a tracked link changes, or somebody deletes
 a VIP, the watcher calls the monitor of that resource at once. It decides nothing itself, and never removes a VIP. It exits when
@@ -309,13 +309,13 @@ def find_watcher(folder: str) -> Tuple[Optional[int], bool]:
     return int(words[0]), read_uptime() - int(words[1]) <= HEARTBEAT_S
 
 
-def start_unit(command: List[str]) -> bool:
+def start_unit(command: List[str], node: str) -> bool:
     """Starts the watcher in its own systemd unit.
 
     The unit gives it a clean environment, and keeps needrestart from restarting Pacemaker because of the watcher.
     """
     run_command("systemctl", "stop", UNIT)
-    return run_command("systemd-run", "--collect", "--unit", UNIT, "--property=Restart=on-failure",
+    return run_command("systemd-run", "--collect", "--unit", UNIT, "--property=Restart=on-failure", "--setenv=KP_NODE=" + node,
                        "--description=kp2pcm: reports link changes and deleted VIPs to Pacemaker", *command) is not None
 
 
@@ -328,10 +328,10 @@ def start(folder: str, node: str) -> int:
             return 0
         if pid is not None:
             os.kill(pid, signal.SIGKILL)
-        command = [sys.executable, "-IS", PROGRAM, "run", folder, node]
-        if os.path.realpath(folder) != SYSTEM_FOLDER or not start_unit(command):
+        command = [sys.executable, "-IS", PROGRAM, "run", folder]
+        if os.path.realpath(folder) != SYSTEM_FOLDER or not start_unit(command, node):
             subprocess.Popen(command, stdin=subprocess.DEVNULL, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL,
-                             start_new_session=True, env={"PATH": os.environ.get("PATH", os.defpath)})
+                             start_new_session=True, env={"PATH": os.environ.get("PATH", os.defpath), "KP_NODE": node})
         for _ in range(100):
             if find_watcher(folder)[1]:
                 return 0
@@ -358,15 +358,22 @@ def run(folder: str, node: str) -> int:
     # The watcher restarts itself if resources still need it. This file may have been updated, or an agent may have
     # relied on the heartbeat just before it was removed.
     if read_version() is not None and (read_links(folder) or read_vips(folder)):
-        os.execv(sys.executable, [sys.executable, "-IS", PROGRAM, "run", folder, node])
+        return restart(folder, node)
     return 0
 
 
+def restart(folder: str, node: str) -> int:
+    os.execve(sys.executable, [sys.executable, "-IS", PROGRAM, "run", folder], dict(os.environ, KP_NODE=node))
+
+
 def main(arguments: List[str]) -> int:
+    if len(arguments) == 2 and arguments[0] == "run" and "KP_NODE" in os.environ:
+        return run(arguments[1], os.environ["KP_NODE"])
+    # After an update, the watcher of an earlier release calls `run FOLDER NODE`.
     if len(arguments) != 3 or arguments[0] not in ("start", "run"):
         print(__doc__, file=sys.stderr)
         return 2
-    return (start if arguments[0] == "start" else run)(arguments[1], arguments[2])
+    return (start if arguments[0] == "start" else restart)(arguments[1], arguments[2])
 
 
 if __name__ == "__main__":

@@ -268,7 +268,10 @@ describe.skipIf(!requireTool('flock'))('the attribute of ocf:kp2pcm:track-script
   ])(
     'is compared with the CIB periodically, and sent again only if it differs: the CIB has %s',
     (stored, values) => {
-      sandbox.writeExecutable('bin/crm_attribute', `#!/bin/sh\necho ${stored}\n`);
+      const status = Object.entries({ lb1: stored, lb2: '1' }).map(
+        ([node, value]) => `<node_state id="1" uname="${node}">\n<nvpair name="kp_a" value="${value}"/>`,
+      );
+      sandbox.writeExecutable('bin/cibadmin', `#!/bin/sh\necho '${status.join('\n')}'\n`);
       runChecksWithExitCodes('1');
       const result = `${sandbox.getStateFile('a')}.result`;
       writeFileSync(result, readFileSync(result, 'utf8').replace(/\d+\n$/, '0\n'));

@@ -80,7 +80,7 @@ class Outputs(unittest.TestCase):
 class Unit(unittest.TestCase):
     def test_systemd_runs_the_watcher_as_a_unit_that_it_restarts(self) -> None:
         with mock.patch.object(watcher, "run_command", return_value="") as run_command:
-            self.assertTrue(watcher.start_unit(["python3", "watcher.py"]))
+            self.assertTrue(watcher.start_unit(["python3", "watcher.py"], "lb1"))
         command = run_command.call_args[0]
         self.assertEqual((command[0], command[-2:]), ("systemd-run", ("python3", "watcher.py")))
-        self.assertLessEqual({"kp2pcm-watcher.service", "--property=Restart=on-failure"}, set(command))
+        self.assertLessEqual({"kp2pcm-watcher.service", "--property=Restart=on-failure", "--setenv=KP_NODE=lb1"}, set(command))

@@ -36,7 +36,7 @@ export function listChecksForPlainScripts(plan: Plan) {
           : {
               nodes: listNodesThatRunCheck(plan, resource),
               isOnOneNode: listNodesThatRunCheck(plan, resource).length === 1,
-              trial: bad === '1' && !succeedsOn ? buildTrialCommand(resource) : '',
+              trial: bad === '1' && !succeedsOn ? listTrialArguments(resource) : [],
               warning: escapeToSingleLine(
                 `${resource.id} fails, but the plan assumes that it succeeds on every node.${advice}`,
               ),
@@ -53,12 +53,11 @@ function listNodesThatRunCheck(plan: Plan, { id }: Primitive) {
   return names.map((name) => formatNodeName(name));
 }
 
-/** Returns a command that runs a track script once, as the user that Keepalived runs it as. */
-function buildTrialCommand({ attributes: { command, user, group, timeout = '10' } }: Primitive): string {
-  const account = user === undefined ? '"$(id -un keepalived_script || echo root)"' : quoteText(user);
-  const groupSuffix = group === undefined ? '' : `:${quoteText(group)}`;
-  // The parameter `command` already consists of shell-quoted words.
-  return `chroot --userspec=${account}${groupSuffix} / timeout -k 2 ${quoteText(timeout)} ${command}`;
+/** Returns the arguments of the shell function node_run_script_once. */
+function listTrialArguments({ attributes }: Primitive): string[] {
+  return ['command', 'user', 'group', 'timeout', 'umask', 'use_symlink_paths'].map(
+    (name) => attributes[name] ?? '',
+  );
 }
 
 function buildCommandThatWaitsForResult({ attributes: { name = '', timeout = '10' } }: Primitive): string {

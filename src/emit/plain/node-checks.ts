@@ -1,5 +1,6 @@
 // Selects the `node_…` checks of the full scripts that the plain scripts run, and gives them their arguments.
 
+import { groupByKey } from '../../collections/group-by-key.ts';
 import { getResourceLookupTables, listPrimitivesInGroupOrClone } from '../../plan/contents.ts';
 import type { Plan, Primitive } from '../../plan/plan.ts';
 import { unwrapAgent } from '../../plan/wrapped-agents.ts';
@@ -7,6 +8,7 @@ import { escapeToSingleLine } from '../../shell/quote-text.ts';
 import { countCorosyncLinks } from '../commands/commands.ts';
 import { listIpAddr2Vips, parametersForNewerIpAddr2 } from '../commands/release-parameters.ts';
 import { type CommandWord, createNodeNameFormatter, formatNameValueArguments } from '../commands/words.ts';
+import { listChecksForPlainScripts } from './checks.ts';
 import { wrapShellArguments } from './commands.ts';
 import { copyShellFunctions } from './copied-functions.ts';
 import { listAllowedNodes } from './handover.ts';
@@ -23,8 +25,18 @@ const ocfRoot = '/usr/lib/ocf';
 
 /** Returns the checks in step 1 of migrate.sh. */
 export function collectPreflightChecks(plan: Plan) {
+  const checks = [
+    listHostChecks,
+    listAgentChecks,
+    listServiceChecks,
+    listSecurityChecks,
+    listUnitChecks,
+  ].flatMap((list) => list(plan));
+  const hasTrials = listChecksForPlainScripts(plan).some(({ scripts }) =>
+    scripts.some(({ trial }) => trial.length > 0),
+  );
   return {
-    ...formatChecks(plan, [...listHostChecks(plan), ...listAgentChecks(plan), ...listServiceChecks(plan)]),
+    ...formatChecks(plan, checks, hasTrials ? ['node_run_script_once'] : []),
     ports: listClusterPorts(plan),
   };
 }
@@ -43,15 +55,15 @@ function listClusterPorts({ nodes }: Plan) {
   });
 }
 
-/** Returns the checks of check.sh: nothing on a node may keep a service from starting there. */
+/** Returns the checks of check.sh: nothing on a node may keep a service or a script from starting there. */
 export function collectServiceChecks(plan: Plan) {
-  return formatChecks(plan, listServiceChecks(plan, 'yes'));
+  return formatChecks(plan, [...listServiceChecks(plan, 'yes'), ...listSecurityChecks(plan)]);
 }
 
-function formatChecks({ nodes }: Plan, checks: readonly NodeCheck[]) {
+function formatChecks({ nodes }: Plan, checks: readonly NodeCheck[], moreFunctions: readonly string[] = []) {
   const formatNodeName = createNodeNameFormatter(nodes);
   return {
-    functions: copyShellFunctions(checks.map(({ call: [name] }) => name)),
+    functions: copyShellFunctions([...checks.map(({ call: [name] }) => name), ...moreFunctions]),
     calls: checks.map(({ node, call, failure }) => ({
       lines: wrapShellArguments([
         ...(node === undefined ? ['check_all'] : ['check_on', formatNodeName(node)]),
@@ -76,6 +88,26 @@ function listHostChecks({ nodes, cluster: { quorumDevice } }: Plan): NodeCheck[]
     failure: 'a node cannot use the quorum device. See above.',
   };
   return [host, device];
+}
+
+function listSecurityChecks({ scripts = [], nodes }: Plan): NodeCheck[] {
+  const secured = scripts.filter(({ mustBeSafe }) => mustBeSafe);
+  const alike = groupByKey(secured, ({ user, group, path }) => JSON.stringify([user, group, path]));
+  return [...alike.values()].flatMap((same) => {
+    const [{ user = '', group = '', path }] = same;
+    const check: NodeCheck = {
+      call: ['node_check_script_security', user, group, path],
+      failure: 'the script above is unsafe.',
+    };
+    return same.length === nodes.length ? check : same.map(({ node }) => ({ ...check, node }));
+  });
+}
+
+function listUnitChecks({ scripts = [] }: Plan): NodeCheck[] {
+  if (scripts.length === 0) return [];
+  return [
+    { call: ['node_report_inherited_settings', 'keepalived.service'], failure: 'a node did not answer.' },
+  ];
 }
 
 /** Lists the checks that ask the distribution's agents whether they can run the VIPs and routes. */

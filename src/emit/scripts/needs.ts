@@ -200,8 +200,8 @@ export function listRequirementsAsShellCommands(plan: Plan): CommandWord[][] {
   };
   return [
     ...listExpectedVersionDeclarations(plan),
-    ...files.map(({ node, user = '', group = '', access, path }) => [
-      ...['needs_file', 'on', formatNodeName(node), 'to', access, path],
+    ...files.map(({ node, user = '', group = '', access, path, mustBeSafe }) => [
+      ...['needs_file', 'on', formatNodeName(node), 'to', mustBeSafe ? 'run-if-safe' : access, path],
       ...(user === '' && group === '' ? [] : ['as', user]),
       ...(group === '' ? [] : [group]),
     ]),

@@ -33,6 +33,8 @@ export function isAgentFile({ content }: Pick<PlanFile, 'content'>): boolean {
   return Object.values(agentText).some((text) => text === content);
 }
 
+const hasScriptSecurity = ({ scripts = [] }: Plan) => scripts.some(({ mustBeSafe }) => mustBeSafe);
+
 /** True if Keepalived runs any user script, even one that the migration replaces or drops. */
 const hasUserScripts = ({ scripts = [], fates }: Plan) =>
   scripts.length > 0 ||
@@ -169,6 +171,8 @@ const parts: readonly ShellLibraryFile[] = [
   { name: 'standby-copies', in: scriptsThatInspectCluster, when: hasStandbyScripts },
   { name: 'standby-install', in: ['migrate.sh'], when: hasStandbyScripts },
   { name: 'standby-rollback', in: ['rollback.sh'], when: hasStandbyScripts },
+  { name: 'unsafe-paths', in: scriptsThatRunChecks, when: hasScriptSecurity },
+  { name: 'script-security', in: scriptsThatRunChecks, when: hasScriptSecurity },
   { name: 'try-scripts', in: ['migrate.sh'], when: hasUserScripts },
   {
     name: 'compare-scripts',

@@ -140,19 +140,16 @@ export const notificationOutcomes: readonly OutcomeEntry[] = [
   },
   {
     keywords: { global_defs: ['enable_script_security'] },
-    kind: 'approximate',
+    kind: 'equivalent',
     reason:
-      'Keepalived refused to run a script as root if other users could modify it. The kp2pcm agents do not check this.',
-    workaround:
-      'On every node, make sure that only root can write to the scripts and to all directories above ' +
-      'them. `namei -l /usr/local/bin/check` shows the owner and mode of each.',
+      'Keepalived refused to run a script as root if other users could modify it. The kp2pcm agents test the same when they start, and preflight names such a script.',
     otherKinds: ['not-needed'],
   },
   {
     keywords: { global_defs: ['use_symlink_paths'] },
     kind: 'equivalent',
     reason:
-      'This line made Keepalived run scripts by their configured path, without resolving symbolic links. The kp2pcm agents always do so.',
+      'This line made Keepalived run scripts by their configured path, without resolving symbolic links. The kp2pcm agents do the same.',
   },
   {
     keywords: { global_defs: ['set_supplementary_groups'] },

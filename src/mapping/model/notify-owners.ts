@@ -8,7 +8,7 @@ import type {
 } from '../../keepalived/node-configuration.ts';
 import type { Constraint } from '../../plan/plan.ts';
 import { encodeArgumentsOfAllNodes, joinAsShellWords } from '../script-arguments.ts';
-import { formatUmask } from '../script-umask.ts';
+import { formatScriptSettings, scriptSettingNames } from '../script-settings.ts';
 import { isNotifyEventSupported, type MovingGroup } from './moving-group.ts';
 
 /** The notify scripts and the mail setting that one node configures for an instance or a sync group. */
@@ -153,14 +153,15 @@ export function buildNotifyParameters(
       configured: [...rules.flatMap((rule) => formatLocationRuleForNotifyAgent(rule, node)), ...serviceRules],
     })),
   );
-  words['umask'] = encodeArgumentsOfAllNodes(
-    cluster.configurations
-      .filter(({ node }) => group.nodes.includes(node))
-      .map((configuration) => ({
-        node: configuration.node,
-        configured: [formatUmask(configuration) ?? []].flat(),
-      })),
-  );
+  for (const setting of scriptSettingNames)
+    words[setting] = encodeArgumentsOfAllNodes(
+      cluster.configurations
+        .filter(({ node }) => group.nodes.includes(node))
+        .map((configuration) => ({
+          node: configuration.node,
+          configured: [formatScriptSettings(configuration)[setting] ?? []].flat(),
+        })),
+    );
   words['fifo'] = encodeArgumentsOfAllNodes(listFifoPaths(cluster, group.nodes));
   return Object.fromEntries(
     Object.entries(words).filter((entry): entry is [string, string] => (entry[1] ?? '') !== ''),

@@ -30,7 +30,7 @@ import {
 } from '../model/notify-owners.ts';
 import type { PlacementContext, Rule, RuleContext } from '../rule.ts';
 import { joinAsShellWords } from '../script-arguments.ts';
-import { formatUmask } from '../script-umask.ts';
+import { formatScriptSettings } from '../script-settings.ts';
 import { cloudScriptRisk, findCloudCliCall, reportCloudCliCallsInNotifyScripts } from './cloud-addresses.ts';
 import { type Notifier, orderNotifyScriptsAcrossNodes } from './release.ts';
 import { configureServiceMonitoring } from './services-for-notify.ts';
@@ -260,7 +260,7 @@ function listConfiguredFifos(configuration: NodeConfiguration) {
       owner: joinAsShellWords(getUserAndGroupNames(user)),
       script: joinAsShellWords(script?.argv ?? []),
       script_user: joinAsShellWords(getUserAndGroupNames(script?.user)),
-      umask: (script && formatUmask(configuration)) ?? '',
+      ...(script && formatScriptSettings(configuration)),
     };
     const nonEmptyAttributes = Object.entries(attributes).filter(([, value]) => value !== '');
     const isCommon = index === 0 && configuration.globals.notifyFifo.path !== undefined;

@@ -1,3 +1,4 @@
+import { runIfSafeText } from '../../../templates/agents/index.ts';
 import type { NodeConfiguration } from '../../keepalived/node-configuration.ts';
 import type { PlanFile } from '../../plan/plan.ts';
 import { quoteForSystemd } from '../../shell/quote-text.ts';
@@ -19,7 +20,10 @@ export const processScripts: Rule = {
       nodeFiles.every(({ content }) => content === nodeFiles[0]?.content);
     return {
       // If every node gets the same systemd drop-in, the plan lists the drop-in only once.
-      files: isShared ? configurations.slice(0, 1).flatMap(buildPacemakerDropIn) : nodeFiles,
+      files: [
+        ...(nodeFiles.some(({ content }) => content.includes(securityTest.path)) ? [securityTest] : []),
+        ...(isShared ? configurations.slice(0, 1).flatMap(buildPacemakerDropIn) : nodeFiles),
+      ],
       outcomes: cluster.configurations.flatMap((node) => [
         ...describeStartupAndShutdownScripts(node),
         ...recordHowStartupDelayWasTranslated(node),
@@ -29,6 +33,14 @@ export const processScripts: Rule = {
 };
 
 const dropInPath = '/etc/systemd/system/pacemaker.service.d/kp2pcm.conf';
+
+/** This program lies beside the drop-in that calls it. systemd reads only the files there that end in .conf. */
+const securityTest: PlanFile = {
+  path: '/etc/systemd/system/pacemaker.service.d/kp2pcm-run-if-safe',
+  mode: '0644',
+  content: runIfSafeText,
+  why: 'applies enable_script_security to startup_script and shutdown_script',
+};
 
 /** The default start timeout of pacemaker.service, which also covers the ExecStartPre commands. */
 const unitTimeoutSeconds = 60;
@@ -40,15 +52,17 @@ const unitTimeoutSeconds = 60;
  * runs no resources.
  */
 function buildPacemakerDropIn({ globals }: NodeConfiguration): PlanFile[] {
-  const { startupScript, shutdownScript } = globals;
+  const { startupScript, shutdownScript, hasScriptSecurity } = globals;
   const delay = Math.ceil(globals.startupDelayMs.value / 1000);
   const afterBoot = Math.ceil(globals.delayAfterBootMs.value / 1000);
   const remaining = `read -r up rest </proc/uptime; left=$((${afterBoot} - \${up%%.*})); [ "$left" -le 0 ] || exec /usr/bin/sleep "$left"`;
   const commands = {
-    startup_script: startupScript && `ExecStartPre=-${formatScriptAsSystemdCommand(startupScript)}`,
+    startup_script:
+      startupScript && `ExecStartPre=-${formatScriptAsSystemdCommand(startupScript, hasScriptSecurity)}`,
     vrrp_startup_delay: delay > 0 && `ExecStartPre=/usr/bin/sleep ${delay}`,
     vrrp_delay_after_boot: afterBoot > 0 && `ExecStartPre=/bin/sh -c ${quoteForSystemd(remaining)}`,
-    shutdown_script: shutdownScript && `ExecStopPost=-${formatScriptAsSystemdCommand(shutdownScript)}`,
+    shutdown_script:
+      shutdownScript && `ExecStopPost=-${formatScriptAsSystemdCommand(shutdownScript, hasScriptSecurity)}`,
   };
   const usedCommands = Object.entries(commands).filter(([, command]) => command);
   if (usedCommands.length === 0) return [];
@@ -81,6 +95,7 @@ function recordHowStartupDelayWasTranslated({ globals }: NodeConfiguration): Rul
  */
 function formatScriptAsSystemdCommand(
   script: NonNullable<NodeConfiguration['globals']['startupScript']>,
+  hasScriptSecurity: boolean,
 ): string {
   const { argv, user, timeoutSeconds } = script;
   const account = user && [
@@ -88,7 +103,8 @@ function formatScriptAsSystemdCommand(
     ...(user.group === undefined ? [] : ['-g', user.group]),
     '--',
   ];
-  const words = [...(account ?? []), '/usr/bin/timeout', String(timeoutSeconds), ...argv];
+  const test = hasScriptSecurity ? ['/bin/sh', securityTest.path] : [];
+  const words = [...(account ?? []), '/usr/bin/timeout', String(timeoutSeconds), ...test, ...argv];
   return words.map((word) => (/^[\w./-]+$/.test(word) ? word : quoteForSystemd(word))).join(' ');
 }
 

@@ -35,7 +35,7 @@ import {
 } from '../model/tracking.ts';
 import type { PlacementContext, Rule } from '../rule.ts';
 import { joinAsShellWords } from '../script-arguments.ts';
-import { formatUmask } from '../script-umask.ts';
+import { formatScriptSettings, type ScriptSettings } from '../script-settings.ts';
 import {
   type CheckKind,
   createHealthCheckTranslator,
@@ -57,14 +57,14 @@ const describeDefaultWeight = (block: string) =>
  */
 const pollInterval = '1s';
 
-const scripts: CheckKind<PacedScript & { readonly umask?: string | undefined }> = {
+const scripts: CheckKind<PacedScript & { readonly settings?: ScriptSettings }> = {
   rule: 'track-script',
   sentence:
     'a vrrp_script becomes a cloned agent that runs the script and sets a node attribute; its weight becomes a location rule',
   kind: 'script',
   checksIn: setPaceOfScripts,
-  definedIn: (node) => node.scripts.map((script) => ({ ...script, umask: formatUmask(node) })),
-  agent: ({ name, argv, intervalMs, monitorMs, timeoutMs, rise, fall, user, umask }, attribute) => ({
+  definedIn: (node) => node.scripts.map((script) => ({ ...script, settings: formatScriptSettings(node) })),
+  agent: ({ name, argv, intervalMs, monitorMs, timeoutMs, rise, fall, user, settings }, attribute) => ({
     agent: 'ocf:kp2pcm:track-script',
     attributes: {
       command: joinAsShellWords(argv),
@@ -74,7 +74,7 @@ const scripts: CheckKind<PacedScript & { readonly umask?: string | undefined }> 
       timeout: String(timeoutMs / 1000),
       ...(monitorMs && { interval: String(intervalMs / 1000) }),
       ...user,
-      ...(umask && { umask }),
+      ...settings,
     },
     operations: formatInterval(monitorMs ?? intervalMs),
     meta: retriedAfterFailure,

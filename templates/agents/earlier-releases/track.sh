@@ -18,7 +18,7 @@ monitor and set the seconds between two runs here. A background process then rep
 # Starts the background process that repeats the check, unless that process is already running or is not needed.
 start_check_loop_in_background() {
   if [ -z "$repeat_interval" ]; then return 0; fi
-  setsid -f flock -n "$state_file.repeat" /bin/sh "$0" repeat </dev/null >/dev/null 2>&1
+  { ! flock -n 8 || setsid -f /bin/sh "$0" repeat; } 8>>"$state_file.repeat" </dev/null >/dev/null 2>&1
 }
 
 # Repeats the check in a loop. The loop ends when the resource's stop or start action deletes the loop's lock file.

@@ -1,9 +1,14 @@
 # This part runs notify scripts and FIFO readers, which continue in the background.
 
-# Replaces this process with a notify script or a FIFO reader script, whose exit status is ignored.
-exec_background_script() { # COMMAND ARGUMENT ...
+# Starts a notify script or a FIFO reader script, whose exit status is ignored. Fails if the script is refused.
+start_background_script() { # FILE-THAT-MARKS-TRUST COMMAND ARGUMENT ...
+  if is_script_refused "$1" "$2"; then
+    log_to_syslog "$refusal"
+    return 1
+  fi
+  shift
   signal_option=$(print_option_to_reset_signals)
-  exec_script background setsid "$@" 3>/dev/null
+  start_script background "$@"
 }
 
 # Waits until the command fails. The command is run at most `tries` times, every `pause_s` seconds (default 0.1).

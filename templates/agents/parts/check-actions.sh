@@ -2,7 +2,11 @@
 
 monitor_ms=${OCF_RESKEY_CRM_meta_interval:-0}
 expiry_file=$state_folder/kp2pcm-expires-$name
+# Other agents read the result from this file. See read_attribute in ocf:kp2pcm:notify.
+value_file=$state_folder/kp2pcm-value-$name
 adopted_file=$state_folder/$agent-$id.state.adopted
+# migrate.sh puts the result here if an update restarts a check only to give it a new parameter.
+kept_file=$state_folder/kp2pcm-kept-$id
 # If an update is undone, the agent `track` of the earlier release continues from the result in this file.
 result_for_undo=$state_folder/track-$id.state.adopted
 
@@ -13,10 +17,11 @@ usage() {
 }
 
 start_check() { # INTERFACE|''
-  adopted_result=$(cat "$adopted_file" 2>/dev/null)
-  rm -f "$expiry_file" "$adopted_file" "$state_file".*
+  adopted_result=$({ cat <"$adopted_file" || cat <"$kept_file"; } 2>/dev/null)
+  rm -f "$expiry_file" "$adopted_file" "$kept_file" "$state_file".*
+  signal_option=$(print_option_to_reset_signals)
   # Do not reorder the first three fields, because kp2pcm's watcher daemon reads them by position.
-  save_resource_state "$name" "$kind" "${1:--}" "${run_uid:-0}" "${run_gid:-0}" "$(print_option_to_reset_signals)"
+  save_resource_state "$name" "$kind" "${1:--}" "${run_uid:-0}" "${run_gid:-0}" "$signal_option"
   if [ "$kind" = command ] && [ -n "$adopted_result" ]; then
     # Continue from the adopted result. The script does not run here, because the first monitor follows at once, and two
     # runs in the same moment would count twice towards `fall`.
@@ -45,7 +50,7 @@ adopt_current_result() {
   action=adopt
   validate
   mkdir -p "$state_folder"
-  rm -f "$expiry_file" "$adopted_file"
+  rm -f "$expiry_file" "$adopted_file" "$state_file.trusted"
   signal_option=$(print_option_to_reset_signals)
   exec 9>>"$state_file.lock"
   flock -w 10 9
@@ -66,6 +71,7 @@ stop_check() {
   rm -f "$adopted_file" "$state_file" "$state_file".*
   # A stop must succeed even with invalid parameters, because a failed stop would block the node.
   if ! is_valid_attribute_name "$name"; then return 0; fi
+  rm -f "$value_file"
   echo "$$" >"$expiry_file"
   run_in_background delete_attribute_after_delay
 }
@@ -73,8 +79,8 @@ stop_check() {
 delete_attribute_after_delay() {
   sleep 10
   crm_resource --wait --timeout 60s
-  if [ "$(cat "$expiry_file")" != "$$" ]; then return; fi
-  rm -f "$expiry_file" "$result_for_undo"
+  if [ "$(cat <"$expiry_file")" != "$$" ]; then return; fi
+  rm -f "$expiry_file" "$kept_file" "$result_for_undo"
   # Keep the node attribute if another track resource on this node now uses the same attribute name.
   if ! grep -qs "^$name " "$state_folder"/track*.state; then delete_node_attribute; fi
 }
@@ -82,6 +88,6 @@ delete_attribute_after_delay() {
 # Resets the node attribute to a neutral value when the parameters are invalid, so that a broken check moves no VIP.
 give_up_check() { # NEUTRAL-VALUE
   is_valid_attribute_name "$name" || return 0
-  rm -f "$expiry_file" "$adopted_file" "$result_for_undo" "$state_file" "$state_file".*
+  rm -f "$expiry_file" "$adopted_file" "$value_file" "$result_for_undo" "$state_file" "$state_file".*
   set_node_attribute "$1"
 }

@@ -115,20 +115,21 @@ run_track_process_check() {
 }
 
 # Prints the number of matching processes, using Keepalived's rules for a match. Zombies are not counted.
+# awk reads the words from its input, because a script with `pgrep -f` would find them among its arguments.
 count_processes() { # COMMAND ARGUMENT ...
-  awk -v match_by="$match" -v words="$#" '
+  printf '%s\0' "$@" | awk -v match_by="$match" -v words="$#" '
     function has_name(folder,   line) {
       getline line <(folder "/stat")
       close(folder "/stat")
-      return index(line, " (" ARGV[1] ") ") == index(line, " ") && line != "" && line !~ /\) Z [^)]*$/
+      return index(line, " (" wanted[1] ") ") == index(line, " ") && line != "" && line !~ /\) Z [^)]*$/
     }
     function has_command_line(folder,   file, i, word, is_same) {
       file = folder "/cmdline"
       is_same = 1
       for (i = 1; is_same && i <= (match_by == "command" ? 1 : words); i++) {
         is_same = (getline word <file) > 0
-        if (match_by == "initial" && i == words && i > 1) word = substr(word, 1, length(ARGV[i]))
-        is_same = is_same && word "" == ARGV[i] ""
+        if (match_by == "initial" && i == words && i > 1) word = substr(word, 1, length(wanted[i]))
+        is_same = is_same && word "" == wanted[i] ""
       }
       if (is_same && match_by == "exact") is_same = (getline word <file) <= 0
       close(file)
@@ -136,7 +137,8 @@ count_processes() { # COMMAND ARGUMENT ...
     }
     BEGIN {
       RS = "\0"
-      for (n = words + 1; n < ARGC; n++) count += match_by == "name" ? has_name(ARGV[n]) : has_command_line(ARGV[n])
+      for (n = 1; n <= words; n++) getline wanted[n] <"/dev/stdin"
+      for (n = 1; n < ARGC; n++) count += match_by == "name" ? has_name(ARGV[n]) : has_command_line(ARGV[n])
       print count + 0
-    }' "$@" /proc/[0-9]*
+    }' /proc/[0-9]*
 }

@@ -77,7 +77,9 @@ is_attrd_process_unchanged() {
 # Sends the check's result to Pacemaker only if Pacemaker does not have it yet, because attrd_updater uses more CPU time
 # than the rest of a monitor operation.
 send_result_to_pacemaker() {
-  if [ "$value" = - ] || [ "$value" = "$reported" ]; then return; fi
+  if [ "$value" = - ]; then return; fi
+  if ! read -r shared_value <"$value_file" || [ "$shared_value" != "$value" ]; then echo "$value" >"$value_file"; fi
+  if [ "$value" = "$reported" ]; then return; fi
   attrd=$(pidof -s pacemaker-attrd) || attrd=-
   if set_node_attribute "$value"; then reported=$value; fi
   read_uptime_in_hundredths
@@ -90,13 +92,21 @@ resend_attribute_if_lost() {
   read_uptime_in_hundredths
   if [ "$reported" = - ] || [ "$((now - verified_at))" -lt 2000 ]; then return; fi
   verified_at=$now
-  stored=$(timeout 5 crm_attribute --type status --node "$(get_node_name)" --name "$name" --query --quiet --default none) ||
-    return 0
+  stored=$(read_attribute_from_cib) || return 0
   if [ "$stored" = "$value" ]; then return; fi
   log_to_syslog "Pacemaker has lost the attribute $name; sending it again"
   reported=-
   send_result_to_pacemaker
   attrd_updater --refresh
+}
+
+# Fails if the CIB has no status of this node. crm_attribute would need the names of the check and the node as its
+# arguments, where another check with `pgrep -f` could find them.
+read_attribute_from_cib() {
+  timeout 5 cibadmin --query --scope status | node=" uname=\"$(get_node_name)\"" pair=" name=\"$name\"" awk '
+    /<node_state / { found += (here = index($0, ENVIRON["node"])) }
+    here && index($0, ENVIRON["pair"]) && sub(/.* value="/, "") { sub(/".*/, ""); print }
+    END { exit !found }'
 }
 
 set_check_result() { # VALUE REASON

@@ -9,7 +9,7 @@ print_metadata_for_track_script() { # required|'' (for the parameter command)
     'A command and its arguments, each shell-quoted. The text is split into words once and run without a shell.'
   print_parameter timeout string 10 'Timeout of the script in seconds' \
     'How many seconds one run may take; decimals are allowed. A script that takes longer gets SIGTERM, and SIGKILL two seconds
-later. The run counts as a failure.'
+later. The run counts as a failure, unless the script handles SIGTERM and exits with 0.'
   print_parameter rise integer 1 'Successes until healthy' \
     'How many successful runs in a row make a failed check healthy again.'
   print_parameter fall integer 1 'Failures until failed' \
@@ -19,7 +19,7 @@ later. The run counts as a failure.'
 Keepalived.'
   print_parameter group string '' 'Group' \
     "The only group that the command runs with. If empty, it is the user's primary group."
-  print_metadata_for_umask
+  print_metadata_for_script_settings
 }
 
 validate_track_script() {
@@ -52,14 +52,14 @@ is_number_of_seconds() {
 
 # Runs a track script once, and sets the check's result according to Keepalived's rise and fall counts.
 run_track_command_check() {
-  run_file=$state_file.run output_file=$state_file.output
   status=137 problem=
   if ! is_previous_script_run_stuck; then call_with_split_arguments run_command "$command"; fi
   case $problem in
-    missing)
+    missing | refused)
       streak=0
-      set_check_result absent "the script is missing or not executable: $command"
+      set_check_result absent "$refusal"
       ;;
+    lost) log_to_syslog 'a run of the script has given no result' ;;
     unrunnable)
       if [ "$value" != 0 ]; then
         log_to_syslog "the script has no valid #! line and counts as a success, as in Keepalived: $command"
@@ -73,34 +73,69 @@ run_track_command_check() {
   esac
 }
 
+# The output is saved when its last writer has ended. So there is none if the script has left a daemon behind.
 print_last_output() {
-  tail -c 1000 "$output_file" | tr -cd '[:print:]\n' | awk 'NF { last = $0 } END { if (last != "") print ": " substr(last, 1, 200) }'
+  for _ in 1 2 3 4 5; do [ -s "$state_file.output" ] || sleep 0.02; done
+  tr -cd '[:print:]\n' <"$state_file.output" | awk 'NF { last = $0 } END { if (last != "") print ": " substr(last, 1, 200) }'
 }
 
 # Runs a track script once. Sets `status` to its exit status, and `problem` to the reason if it could not run or timed
-# out. A script that times out gets SIGTERM, and SIGKILL two seconds later.
-run_command() { # COMMAND ARGUMENT ...
-  read_uptime_in_hundredths
-  started_at=$now
-  # The script's user must own the file, or could not open /dev/stderr. Each run empties it.
-  if [ ! -e "$output_file" ]; then install -m 600 -o "$run_uid" /dev/null "$output_file"; fi
-  true >"$output_file"
-  (exec_script check "timeout -k 2 ${OCF_RESKEY_timeout:-10}" "$@") 3>"$run_file" >>"$output_file" 2>&1 9>&-
-  status=$?
-  read -r process_group problem <"$run_file"
-  case $status in 124 | 137) ;; *) return ;; esac
-  read_uptime_in_hundredths
-  if [ "$((now - started_at + 1))" -lt "$(seconds_to_hundredths "${OCF_RESKEY_timeout:-10}")" ]; then return; fi
-  # Kill the script's whole process group, because a child process may have ignored SIGTERM.
-  kill -s KILL -- "-$process_group"
-  problem='the script timed out'
-  echo "$process_group killed" >"$run_file"
+# out. The run has its own session, because Pacemaker kills the process group of a monitor that it cancels.
+run_command() { # PROGRAM
+  if is_script_refused "$state_file.trusted" "$1"; then problem=refused && return; fi
+  refusal="the script is missing or not executable: $1"
+  status=$(
+    restore_signals_at_exec
+    exec setsid /bin/sh "$0" run "$run_uid" "$run_gid" "$signal_option" 3>"$state_file.run" 7>&- 8>&- 9>&-
+  )
+  read -r problem _ <"$state_file.run"
+  if [ "$problem" = killed ]; then problem='the script timed out'; fi
+  is_whole_number "$status" || problem=lost
+}
+
+# This is the action `run`. It prints the exit status of the script, and writes any problem to file descriptor 3.
+run_track_script_with_timeout() { # UID GID SIGNAL-OPTION
+  run_uid=$1 run_gid=$2 signal_option=$3
+  start_track_script | wait_for_track_script
+}
+
+# Prints the PID of the script, and later its exit status. A daemon that the script starts inherits the pipe for the
+# output. tail then reads it for as long as the daemon lives, and keeps only the end.
+start_track_script() {
+  umask 077
+  exec 4>&1 >"$state_file.output"
+  {
+    # The script's user must own the pipe, or could not open /dev/stderr.
+    if [ "$run_uid" != 0 ]; then chown "$run_uid" /proc/self/fd/1; fi
+    call_with_split_arguments start_script "check $command" 2>&1
+    echo "$!" >&4
+    wait "$!"
+    echo "$?" >&4
+    echo
+  } | {
+    trap '' HUP TERM
+    exec tail -c 1000 3>&- 4>&-
+  } &
+}
+
+# As in Keepalived, the process group of a slow script gets SIGTERM. SIGKILL follows if that has killed the script, or
+# after two seconds. A script that handles SIGTERM decides its own result.
+wait_for_track_script() {
+  read -r process_group || return
+  status=$(timeout "${OCF_RESKEY_timeout:-10}" cat)
+  if [ -z "$status" ]; then
+    kill -s TERM -- "-$process_group" || kill -s TERM "$process_group"
+    status=$(timeout 2 cat)
+    if [ "${status:=143}" = 143 ]; then kill -s KILL -- "-$process_group"; fi
+    echo "killed $process_group" >&3
+  fi
+  echo "$status"
 }
 
 # True if the previous run of the track script has survived SIGKILL, for example because it waits for a frozen file
 # system. The script is then not started again, because more stuck processes would pile up.
 is_previous_script_run_stuck() {
-  read -r process_group last_run <"$run_file" && [ "$last_run" = killed ] &&
+  read -r last_run process_group <"$state_file.run" && [ "$last_run" = killed ] &&
     grep -qs ") D [0-9]* $process_group " /proc/[0-9]*/stat
 }
 

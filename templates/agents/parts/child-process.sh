@@ -1,10 +1,16 @@
 # This part runs the user's scripts with the same account, umask and working directory as Keepalived did.
 
 script_umask=${OCF_RESKEY_umask:-0177}
+script_security=${OCF_RESKEY_script_security:-}
+use_symlink_paths=${OCF_RESKEY_use_symlink_paths:-}
 
-print_metadata_for_umask() {
+print_metadata_for_script_settings() {
   print_parameter umask string 0177 'Umask of scripts' \
     "The umask that the scripts inherit, in octal. The default is the same as in Keepalived."
+  print_parameter script_security string false 'Refuse unsafe scripts' \
+    'If true, a script that would have the rights of root does not run if another user can change it at the start.'
+  print_parameter use_symlink_paths string false 'Keep symbolic links' \
+    'If true, a script that is a symbolic link runs by the path of the link, and not by that of its target.'
 }
 
 require_valid_umask() {
@@ -37,18 +43,33 @@ print_option_to_reset_signals() {
   if env --default-signal true 2>/dev/null; then echo --default-signal; fi
 }
 
-# This shell code starts a track or notify script, or reports why the script cannot be started. It writes its process
-# group ID to file descriptor 3, so that the agent can kill the script after a timeout.
+# Does the same with an older `env`, if the shell is bash, as on RHEL 8. exec resets every signal that has a handler.
+restore_signals_at_exec() { trap : INT QUIT; }
+
+# True if script_security forbids this program, and then sets `refusal`. Like Keepalived, the agent trusts a program
+# from its test to the next start. A refused one is tested each time, so that a repair needs no restart.
+is_script_refused() { # FILE-THAT-MARKS-TRUST PROGRAM
+  if [ "$script_security" != true ] || [ -e "$1" ]; then return 1; fi
+  refusal="the script is missing or not executable: $2"
+  unsafe=$(node_list_unsafe_paths "$run_uid" "$run_gid" "$2") || return 0
+  refusal="enable_script_security refuses $2, because other users than root can change ${unsafe%%"$NEWLINE"*}"
+  if [ -n "$unsafe" ]; then return 0; fi
+  true >"$1"
+  return 1
+}
+
+# This shell code starts a track or notify script, or reports why it cannot: for a track script on file descriptor 3.
+# Like Keepalived, it follows a symbolic link to a script, which may look for its files beside `$0`.
 # Only some builds of Keepalived (those with libmagic) run a script that has no `#!` line. This code therefore inspects
 # /usr/sbin/keepalived, and runs a script without `#!` only if the installed Keepalived would run it.
 # shellcheck disable=SC2016 # the inner shell expands it
 launcher='
 report_unrunnable_script() {
-  if [ "$0" = background ]; then logger -t kp2pcm -- "$2: $kp_script"; else echo "$1" >&3; fi
+  if [ "$kp_purpose" = background ]; then logger -t kp2pcm -- "$2: $kp_script"; else echo "$1" >&3; fi
   exit 127
 }
-kp_script=$1
-printf "%s " "$PPID" >&3
+kp_purpose=$1 kp_keeps_link=$2 kp_script=$3
+shift 2
 if [ -r /etc/kp2pcm/environment ]; then set -a; . /etc/kp2pcm/environment; set +a; fi
 kp_file=$1
 case $1 in */*) ;; *)
@@ -66,23 +87,46 @@ if [ -r "$kp_file" ]; then
     "#!"*) read -r kp_interpreter kp_line <<END
 ${kp_line#??}
 END
+      if [ -L "$kp_file" ] && [ "$kp_keeps_link" != true ]; then
+        kp_file=$(readlink /proc/self/fd/0 <"$kp_file")
+        if [ "${kp_file%/*}/${1##*/}" -ef "$kp_file" ]; then kp_file=${kp_file%/*}/${1##*/}; fi
+      fi
       [ -x "$kp_interpreter" ] || report_unrunnable_script unrunnable "the script has no valid #! line and is not run, as in Keepalived" ;;
     *) grep -qs libmagic /usr/sbin/keepalived || report_unrunnable_script unrunnable "the script has no valid #! line and is not run, as in Keepalived" ;;
   esac
 fi
-exec "$@" 3>&-'
+shift
+exec "$kp_file" "$@" 3>&-'
 
-# Replaces this process with the user's script, and runs it as Keepalived does: in /, with the configured umask, user
-# and group. The script inherits only PATH and LANG from the agent's environment. WRAPPER is a command such as `setsid`
-# that gives the script its own process group.
-exec_script() { # check|background WRAPPER COMMAND ARGUMENT ...
-  purpose=$1 wrapper=$2
-  shift 2
+# Starts the user's script in the background as Keepalived does: in /, as the leader of a process group, and with the
+# configured umask, user and group. `$!` is its PID. It inherits only PATH and LANG from the agent's environment.
+# The command passes through a pipe, because a script with `pgrep -f` would find it in the arguments of a process.
+start_script() { # check|background COMMAND ARGUMENT ...
+  print_launcher "$@" | exec_shell_of_script &
+}
+
+print_launcher() { # check|background COMMAND ARGUMENT ...
+  printf '{ exec </dev/null; set -- %s' "$1"
+  shift
+  for word in "$use_symlink_paths" "$@"; do
+    printf " '"
+    while [ "${word#*\'}" != "$word" ]; do
+      printf "%s'\\\\''" "${word%%\'*}"
+      word=${word#*\'}
+    done
+    printf "%s'" "$word"
+  done
+  printf '%s\n}\n' "$launcher"
+}
+
+exec_shell_of_script() {
+  set -- /bin/sh
   if [ "$run_uid:$run_gid" != 0:0 ] && [ "$(id -u)" -eq 0 ]; then
-    wrapper="$wrapper setpriv --reuid $run_uid --regid $run_gid --groups $run_gid --"
+    set -- setpriv --reuid "$run_uid" --regid "$run_gid" --groups "$run_gid" "$@"
   fi
   cd / || exit
   umask "$script_umask"
-  # shellcheck disable=SC2086 # word splitting is intended
-  exec env ${signal_option:-} -i PATH="$PATH" ${LANG:+LANG="$LANG"} $wrapper /bin/sh -c "$launcher" "$purpose" "$@"
+  restore_signals_at_exec
+  # shellcheck disable=SC2086 # the option may be empty
+  exec env ${signal_option:-} -i PATH="$PATH" ${LANG:+LANG="$LANG"} setsid "$@" 4>&- 7>&- 8>&- 9>&-
 }

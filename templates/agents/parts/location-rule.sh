@@ -1,8 +1,11 @@
 # This part evaluates location rules, which compare a node attribute with a value. No rule matches an attribute that is
 # not set.
 
+# A running check also keeps its result in a file. That is read first, because attrd_updater needs the name of the check
+# as an argument, where a script with `pgrep -f` could find it.
 read_attribute() { # ATTRIBUTE
-  attrd_updater -Q -n "$1" 2>/dev/null | sed -n 's/.* value="\([^"]*\)".*/\1/p'
+  grep . 2>/dev/null <"${HA_RSCTMP:-/run/resource-agents}/kp2pcm-value-$1" ||
+    attrd_updater -Q -n "$1" 2>/dev/null | sed -n 's/.* value="\([^"]*\)".*/\1/p'
 }
 
 is_integer() {
@@ -13,7 +16,8 @@ is_integer() {
 # cluster does not answer.
 read_service_state() { # RESOURCE
   timeout 5 crm_mon --output-as=xml --exclude=all --include=resources 2>/dev/null |
-    awk -v id="$1" -v node="<node name=\"$(get_node_name)\"" '
+    id=$1 node="<node name=\"$(get_node_name)\"" awk '
+      BEGIN { id = ENVIRON["id"]; node = ENVIRON["node"] }
       /<resource / {
         healthy = (index($0, " id=\"" id "\"") || index($0, " id=\"" id ":")) && / role="Started"/ && / failed="false"/
       }

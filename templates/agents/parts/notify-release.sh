@@ -30,10 +30,10 @@ wait_for_scripts_of_clone() {
   # Pacemaker has stopped all that it is going to stop, so the scripts must not wait any longer for a VIP to leave.
   : >"$shared_folder/released"
   # The scripts of the previous state can delay the next ones by five seconds. The stop operation may take 20 seconds.
-  flock -w 15 "$shared_folder/pending" true || log_to_pacemaker "the scripts of $clone have not started within 15 seconds"
+  flock -w 15 9 9>>"$shared_folder/pending" || log_to_pacemaker "the scripts of $clone have not started within 15 seconds"
   # A Keepalived that stops or enters FAULT sends priority 0, and its peer takes over after the skew time of up to one
   # second. Give the scripts the same head start, unless they end earlier. A preempting Keepalived gives none.
-  case $(cat "$shared_folder/announced" 2>/dev/null) in
-    STOP | FAULT) flock -w 1 "$shared_folder/turn" true || : ;;
+  case $(cat 2>/dev/null <"$shared_folder/announced") in
+    STOP | FAULT) flock -w 1 9 9>>"$shared_folder/turn" || : ;;
   esac
 }

@@ -110,7 +110,7 @@ get_health_check_result_on_node() { # HEALTH-CHECK-ID NODE
     "${plan["bad $1"]}") echo failing ;;
     '') echo 'not known' ;;
     # A check whose command or user does not exist is not a failure, because Keepalived ignores such a check too.
-    absent) echo 'not tracked, because its command or its user does not exist,' ;;
+    absent) echo 'not tracked, because its command or its user does not exist, or the script is unsafe,' ;;
     *) echo healthy ;;
   esac
 }

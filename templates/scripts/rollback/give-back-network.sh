@@ -28,7 +28,7 @@ node_stop_scripts_that_read_notify_fifos() { # FIFO-RESOURCE...
   for id in "$@"; do
     if [[ -x $agent ]]; then OCF_RESOURCE_INSTANCE=$id "$agent" stop; fi
   done
-  rm -rf /run/resource-agents/kp2pcm-notify
+  rm -rf /run/resource-agents/kp2pcm-{notify,value-*,kept-*}
 }
 
 # Clears the description (`ip link set alias`) of each VMAC interface that a rollback returns to Keepalived. Otherwise a

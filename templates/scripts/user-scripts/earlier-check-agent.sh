@@ -1,7 +1,42 @@
 # Up to kp2pcm 0.5.0, the agent `track` ran the track scripts. Pacemaker restarts a check that gets the agent
 # `track-script`, and the first run after a start counts at once. One failed run, or one successful run of a failing
 # check, could then move the VIPs. So this part lets the new agent continue from the result of the old one.
-add_hook before_update hand_check_results_to_new_agent
+add_hook before_update hand_check_results_to_new_agent keep_results_of_secured_checks
+add_hook preflight try_checks_that_could_not_fail
+
+# Up to 0.8.0, a check with `pgrep -f` found a process of its agent and always succeeded. If what it looks for is gone by
+# now, the new agent would move or stop the VIPs.
+try_checks_that_could_not_fail() {
+  local item id node report=problem
+  if [[ $changing == no ]] || grep -qs print_launcher /usr/lib/ocf/resource.d/kp2pcm/track-script; then return 0; fi
+  if [[ ${option["accept-differences"]:-} == yes ]]; then report=warn; fi
+  read_cluster_status "$this_node"
+  for item in $(list_attributes_set_by_track_scripts); do
+    for node in "${reachable_nodes[@]}"; do
+      id=$(find_check_resource "$item" "$node")
+      if [[ -z $id || $(get_check_value "$item" "$node") != 0 ]] || ! try_check_script "$id" "$node"; then continue; fi
+      if [[ $node_output != "$node status "[1-9]* ]]; then continue; fi
+      "$report" "$node: $id succeeds in the cluster, but fails in a trial. The installed agent hides the failures of" \
+        "checks with pgrep -f, so the update could move or stop VIPs. Repair what it checks, or add --accept-differences."
+    done
+  done
+}
+
+# Up to 0.8.0, a check lacked the parameter script_security. Pacemaker restarts the check to add it.
+keep_results_of_secured_checks() {
+  local id
+  for id in "${planned_ids[@]}"; do
+    if [[ -z ${parameter_of["$id script_security"]:-} ]] || ! cibadmin --query --xpath \
+      "//primitive[@id='$id'][@type='track-script'][not(.//@name='script_security')]" &>/dev/null; then continue; fi
+    log_description_and_run "keep the result of $id during its restart" on_nodes "${nodes[*]}" \
+      node_keep_check_result /run/resource-agents "$id"
+  done
+}
+
+node_keep_check_result() { # STATE-DIRECTORY RESOURCE
+  local result=$1/track-$2.state.script.state.result
+  if [[ -e $result ]]; then ln -f "$result" "$1/kp2pcm-kept-$2"; fi
+}
 
 hand_check_results_to_new_agent() {
   local id

@@ -1,11 +1,12 @@
 # This part finds check and notify scripts that would cause downtime at the cutover. It runs before Keepalived stops.
 add_hook before_stop run_check_scripts_once
+add_hook preflight report_inherited_settings
 add_hook when_managed wait_for_first_check_results
 
 # Runs each track script on every node, and compares the results with what the plan assumes. This also finds a script
 # that works only under Keepalived. After the cutover, such a script would fail and Pacemaker would stop the VIPs.
 run_check_scripts_once() {
-  local item id node name words kind status user succeeding surplus
+  local item id node kind status user succeeding surplus
   query_nodes "${reachable_nodes[*]}" node_report_long_running_scripts "$KEEPALIVED_UNIT"
   print_messages_from_nodes
   for item in $(list_attributes_set_by_track_scripts); do
@@ -13,12 +14,7 @@ run_check_scripts_once() {
     for node in "${reachable_nodes[@]}"; do
       id=$(find_check_resource "$item" "$node")
       if [[ -z $id ]] || ! does_check_matter_on_node "$item" "$node"; then continue; fi
-      words=()
-      for name in command user group timeout fall; do
-        words+=("${parameter_of["$id $name@$node"]:-${parameter_of["$id $name"]:-}}")
-      done
-      words[0]=${words[0]//.kp2pcm/} # Only the prepare step makes the copy of a script.
-      query_nodes "$node" node_run_check_script "${words[@]}"
+      try_check_script "$id" "$node" || continue
       read -r _ kind status user <<<"$node_output"
       if [[ $kind == asks-for-keepalived ]]; then
         if would_check_stop_vips "$item" "$node" 1; then kind=problem; else kind=warn; fi
@@ -37,6 +33,35 @@ run_check_scripts_once() {
     surplus=$(describe_surplus_successes "$item" "${succeeding[@]}")
     if [[ -n $surplus ]]; then warn "$surplus."; fi
   done
+}
+
+# Leaves the output of node_run_check_script in node_output. Fails if enable_script_security forbids the run.
+try_check_script() { # RESOURCE NODE
+  local name words=()
+  for name in command user group timeout fall umask use_symlink_paths script_security; do
+    words+=("${parameter_of["$1 $name@$2"]:-${parameter_of["$1 $name"]:-}}")
+  done
+  words[0]=${words[0]//.kp2pcm/} # Only the prepare step makes the copy of a script.
+  if [[ ${words[7]} == true ]] && is_check_script_refused "$2" "${words[@]}"; then return 1; fi
+  query_nodes "$2" node_run_check_script "${words[@]}"
+}
+
+report_inherited_settings() {
+  if [[ $changing == yes || ${#needed_files[@]} == 0 ]]; then return 0; fi
+  query_nodes "${reachable_nodes[*]}" node_report_inherited_settings "$KEEPALIVED_UNIT"
+  print_messages_from_nodes
+}
+
+# Warns of each limit or sandbox that only one of the two units passes on to the scripts.
+node_report_inherited_settings() { # KEEPALIVED-UNIT
+  local unit settings keys='(Limit|Private|Protect|Restrict|SystemCall|Root)\w+|\w+(Paths|NamespacePath)|User|Group|Nice'
+  keys+='|NoNewPrivileges|CapabilityBoundingSet|TemporaryFileSystem|WorkingDirectory|MemoryMax|CPUQuota'
+  settings=$(for unit in "$1" pacemaker.service; do
+    systemctl cat "$unit" 2>/dev/null | grep -E "^($keys) *=" | sort -u || true
+  done | sort | uniq -u | paste -sd ' ')
+  if [[ -z $settings ]]; then return 0; fi
+  echo "warn your scripts will inherit the limits and the sandbox of pacemaker.service instead of $1." \
+    "Only one of the two has $settings. If a script depends on that, change the script or the unit."
 }
 
 # Adds NODE and COMMAND to the array checks_to_try for each track script that run_check_scripts_once will run in this
@@ -104,7 +129,7 @@ node_report_long_running_scripts() { # UNIT
 # Runs a track script, and prints `status EXIT-STATUS USER`. Like Keepalived, it accepts a failure only after FALL runs,
 # but it runs the script at most five times. If the script tests whether Keepalived runs, it prints
 # `asks-for-keepalived` instead, followed by the places in parentheses if they are in a file.
-node_run_check_script() { # COMMAND USER GROUP TIMEOUT FALL
+node_run_check_script() { # COMMAND USER GROUP TIMEOUT FALL UMASK USE-SYMLINK-PATHS
   local words file run status places user=${2:-root}
   # eval is safe here, because kp2pcm has quoted each word of the command.
   eval "words=($1)"
@@ -119,15 +144,28 @@ node_run_check_script() { # COMMAND USER GROUP TIMEOUT FALL
   fi
   for run in 1 2 3 4 5; do
     status=0
-    # shellcheck disable=SC2016 # the inner shell expands it
-    env -i 'PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin' \
-      sh -ac 'if [ -e "$0" ]; then . "$0"; fi; exec "$@"' /etc/kp2pcm/environment \
-      chroot --userspec="$user${3:+:$3}" --groups='' / \
-      timeout --kill-after=2 "${4:-10}" "${words[@]}" </dev/null &>/dev/null || status=$?
+    node_run_script_once "$1" "$user" "$3" "$4" "${6:-}" "${7:-}" || status=$?
     if ((status == 0 || run >= ${5:-1})); then break; fi
     sleep 1
   done
   echo "status $status $user"
+}
+
+# Runs a script as the agents do. The command passes through a pipe, because a script with `pgrep -f` would find it in
+# the arguments of timeout. With `set -m`, the script leads its own process group.
+node_run_script_once() { # COMMAND USER GROUP TIMEOUT UMASK USE-SYMLINK-PATHS
+  # shellcheck disable=SC2034 # the command may use NEWLINE
+  local words file NEWLINE=$'\n' user=${2:-$(id -un keepalived_script 2>/dev/null || echo root)}
+  eval "words=($1)"
+  file=$(type -P -- "${words[0]}") || return 0
+  if [[ -L $file && $6 != true && $(head -c 2 <"$file") == '#!' ]]; then
+    words[0]=$(realpath -- "$file")
+    if [[ ${words[0]%/*}/${file##*/} -ef $file ]]; then words[0]=${words[0]%/*}/${file##*/}; fi
+  fi
+  printf '%s\n' "umask ${5:-0177}; set -am; . /etc/kp2pcm/environment" \
+    "trap 'kill -- -\$!; sleep 2; kill -9 -- -\$!; wait \$!; exit \$?' TERM" "exec -- ${words[*]@Q} </dev/null & wait \$!" |
+    env -i 'PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin' chroot --userspec="$user${3:+:$3}" --groups='' / \
+      setsid -w timeout --foreground --preserve-status --kill-after=5 "${4:-10}" bash --norc &>/dev/null
 }
 
 # Prints FILE:LINE for each line with which a track script tests whether Keepalived runs. For the command line itself,
@@ -167,7 +205,7 @@ node_verify_required_files_are_accessible() {
   done | awk '!printed[$0]++' # Several scripts may source the same file.
 }
 
-# Checks that USER may access FILE. MODE is `run` (execute it) or `read`. A third mode, `look`, checks no permissions
+# Checks that USER may access FILE. MODE is `run`, `run-if-safe` or `read`. The mode `look` checks no permissions
 # and only searches FILE for lines that name Keepalived. USER's supplementary groups are ignored, because
 # Keepalived runs its scripts without them.
 node_verify_user_can_run_or_read_file() { # USER GROUP MODE FILE
@@ -183,7 +221,7 @@ node_verify_user_can_run_or_read_file() { # USER GROUP MODE FILE
     echo "problem there is no account $user, so $4 has never run. Create it, or change script_user and translate again."
   elif ! chroot --userspec="$user${2:+:$2}" --groups='' / test "$sign" "$file"; then
     echo "problem the user $user may not use $4. Check the permissions of the file and of its directories."
-  elif [[ $3 == run ]]; then
+  elif [[ $3 == run* ]]; then
     node_print_why_file_cannot_execute "$file" |
       while read -r reason; do
         echo "warn $4 $reason, so it has never run. Keepalived and the cluster both count such a check as successful."

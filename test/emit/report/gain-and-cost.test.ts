@@ -128,10 +128,3 @@ describe('kp2pcm survey', () => {
     );
   });
 });
-
-it('the report gives an absolute path in its "namei -l" example, even if the track script is a bare command name', () => {
-  const before =
-    'global_defs {\nenable_script_security\n}\nvrrp_script c {\nscript "killall -0 x"\nuser root\n}\n';
-  const text = renderReportText(planPair({ before, lines: 'track_script {\nc\n}' }));
-  expect(text).toContain('`namei -l /');
-});

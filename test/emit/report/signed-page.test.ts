@@ -56,17 +56,3 @@ test('the legend of the cluster diagram explains only the symbols that the diagr
   const same = renderVrrpInstance();
   expect(listLegendSymbols(planNodes({ lb1: same, lb2: same }).plan)).toEqual(['`?`']);
 });
-
-test('the report warns about the permissions of scripts only if one runs as root, and names that script', () => {
-  const buildConfigsWithScriptUser = (user: string) =>
-    renderVrrpPair({
-      before: `global_defs {\nenable_script_security\n}\nvrrp_script c {\nscript /opt/check\nuser ${user}\n}\n`,
-      lines: 'track_script {\nc\n}',
-    });
-  expect(renderReportText(planNodes(buildConfigsWithScriptUser('root')).plan)).toContain(
-    '`namei -l /opt/check` shows',
-  );
-  expect(renderReportText(planNodes(buildConfigsWithScriptUser('nobody')).plan)).not.toContain(
-    'script as root',
-  );
-});
