@@ -91,3 +91,15 @@ describe.skipIf(!requireTool('flock'))('a track script that gets another agent',
     expect(sandbox.getAttributeHistory('kp_a').at(-1)).toBe('1');
   });
 });
+
+it.skipIf(!requireTool('flock'))(
+  'a track script keeps counting its runs when an update adds script_security',
+  () => {
+    startCheck('track-script', '0');
+    const code = `${getScriptPart('hooks')}${getScriptPart('earlier-check-agent')}node_keep_check_result "$0" a`;
+    execFileSync('bash', ['-euc', code, sandbox.stateFolder]);
+    sandbox.runResourceAction('stop', 'a');
+    startCheck('track-script', '1');
+    expect(monitor(3)).toBe('001');
+  },
+);

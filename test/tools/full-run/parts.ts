@@ -12,6 +12,8 @@ export interface Part {
 const vitest = (file: string): string[] => ['node_modules/.bin/vitest', 'run', '--reporter=verbose', file];
 const tool = (words: string): string[] => ['npm', 'run', '--silent', 'tool', '--', ...words.split(' ')];
 
+/** The commit of kp2pcm 0.8.0, in which a check with `pgrep -f` never failed. */
+const lastReleaseWithVisibleCommands = 'cf3738d1';
 /** The commit of kp2pcm 0.5.0, the first release that made clusters with data. */
 const firstReleaseWithData = '877f7065';
 /** The commit of kp2pcm 0.6.0, the last release that ran databases without a wrapper. */
@@ -103,6 +105,14 @@ export function listParts(seed: number): Part[] {
     [
       'data/postgresql/update',
       ['test/tools/with-release.sh', lastReleaseWithoutWrappers, ...tool('prove:data postgresql --update')],
+    ],
+    [
+      'live/update-of-process-check',
+      [
+        'test/tools/with-release.sh',
+        lastReleaseWithVisibleCommands,
+        ...vitest('test/nodes/live/process-check.test.ts'),
+      ],
     ],
     ['kernel/drbd', tool('prove:data drbd --events break,reboot-primary')],
     ['kernel/nfs', tool('prove:nfs --nodes 2 --skip-drill --files 5000 --files-v3 500')],
