@@ -119,7 +119,7 @@ const mappingLayers: readonly (readonly string[])[] = [
     'profile.ts',
     'node-parameters.ts',
     'script-arguments.ts',
-    'script-umask.ts',
+    'script-settings.ts',
   ],
   // This layer defines the result type of translation rules, and the default outcome for directives that no rule
   // handles.

@@ -126,6 +126,9 @@ exec_shell_of_script() {
   fi
   cd / || exit
   umask "$script_umask"
+  # Pacemaker turns core dumps on for all its children. A service of systemd has them off by default.
+  # shellcheck disable=SC3045 # dash and bash have these options
+  ulimit -S -c 0
   restore_signals_at_exec
   # shellcheck disable=SC2086 # the option may be empty
   exec env ${signal_option:-} -i PATH="$PATH" ${LANG:+LANG="$LANG"} setsid "$@" 4>&- 7>&- 8>&- 9>&-
