@@ -107,6 +107,12 @@ give_servers_back_to_systemd() {
   local node unit boot state remedy
   while read -r node unit boot state; do
     run on_node "$node" node_let_systemd_manage "$unit"
+    # A former primary would start as a second one, to which Keepalived could fail over.
+    if [[ $unit != drbd* && $'\n'$node_output == *$'\n'"$node behind "* ]]; then
+      warn "$node: if another node has the primary, do not start $unit, by hand or at boot, until you have made this copy" \
+        'a replica of it. See "Rejoin" in docs/guide/database.md.'
+      continue
+    fi
     remedy="run: systemctl enable $unit"
     if [[ $unit == postgresql@* ]]; then remedy='write auto into start.conf, and run: systemctl daemon-reload'; fi
     if [[ $boot == disabled ]]; then

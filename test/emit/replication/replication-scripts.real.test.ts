@@ -323,6 +323,15 @@ describe('rollback.sh', () => {
     expect(runFunctions('drbd-nfs', 'rollback.sh', code)).toContain('disk-options --fencing=dont-care r0');
   });
 
+  it('advises no start of a copy that does not follow the primary', () => {
+    const code = `on_node() { :; }
+      node_output=$(printf '%s\\n' 'db1 role stopped' 'db1 behind crashed' db{1,2}' unit postgresql@15-main.service disabled inactive')
+      give_servers_back_to_systemd`;
+    const output = runFunctions('postgresql', 'rollback.sh', code);
+    expect(output).toMatch(/db1: .* do not start postgresql@/);
+    expect(output.match(/db.: nothing starts/g)).toEqual(['db2: nothing starts']);
+  });
+
   const rollBack = (
     holder: string,
     code = '',
