@@ -11,11 +11,13 @@ const clusterStubs = {
       case $1 in --node) [ "$2" = db1 ] || other=$2- ;; --name) name=$2 ;; --update) echo "$2" >"values/$other$name" ;; --delete) rm -f "values/$name" ;; --query) query=yes ;; esac
       shift
     done
-    if [ -n "$query" ] && [ "$name" = db-copy ]; then cat other-copy; fi
+    if [ -n "$query" ] && [ -e "other-\${name#db-}" ]; then cat "other-\${name#db-}"; fi
+    if [ -n "$query" ] && [ -n "$other" ]; then echo "name=\\"$name\\" host=\\"db2\\" value=\\"$(cat "values/$other$name")\\""; exit; fi
     if [ -n "$query" ] && [ -e "values/$name" ]; then echo "name=\\"$name\\" host=\\"db1\\" value=\\"$(cat "values/$name")\\""; fi`,
   crm_resource: 'if [ "$1" = --locate ]; then cat located; else echo true; fi',
   crm_simulate: 'cat transition',
-  crm_master: 'echo 1001',
+  crm_master:
+    'case $* in *--update*) for score; do :; done; echo "$score" >score ;; *) cat score 2>/dev/null || echo 1001 ;; esac',
   crm_attribute: 'echo db2',
   crm_node: 'echo db1',
   crm_mon: 'cat status',
@@ -41,6 +43,8 @@ export class DatabaseSandbox extends AgentSandbox {
     for (const name of ['values', 'records']) mkdirSync(this.pathOf(name));
     for (const name of ['other-copy', 'located', 'transition', 'status']) this.write(name, '');
     Object.assign(this.variables, { HA_SBIN_DIR: this.pathOf('bin'), KP_RECORD_DIR: this.pathOf('records') });
+    // Without this, pgsqlms calls its resource "default".
+    this.variables['OCF_RA_VERSION_MAJOR'] = '1';
     this.variables['CIB_file'] = this.pathOf('cib.xml');
     this.writeCib();
   }

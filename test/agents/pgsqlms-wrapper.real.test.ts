@@ -32,6 +32,24 @@ async function crash(): Promise<string> {
   return count;
 }
 
+/** Lets the agent compare this copy with one on db2 at `TIMELINE#POSITION`, and returns the result of the promotion. */
+function promoteBeside(location: string): number | null {
+  sandbox.write('values/db2-lsn_location-db', location);
+  sandbox.run('notify', {
+    CRM_meta_notify_type: 'pre',
+    CRM_meta_notify_operation: 'promote',
+    CRM_meta_notify_promote_resource: 'db:0',
+    CRM_meta_notify_promote_uname: 'db1',
+  });
+  sandbox.write('values/nodes-db', 'db1 db2');
+  return sandbox.run('promote');
+}
+
+const moveByHand = (): void =>
+  sandbox.writeCib({ constraints: '<rsc_location id="cli-ban-db" rsc="db-clone" node="db1"/>' });
+const isMoveCancelled = (): boolean => !readFileSync(sandbox.pathOf('cib.xml'), 'utf8').includes('cli-ban');
+const currentCopy = (node: string): string => `name="db-copy" host="${node}" value="current"\n`;
+
 describe.skipIf(!bindir || !requireRoot('the user postgres'))('the wrapper of PostgreSQL', () => {
   beforeAll(() => {
     sandbox = new DatabaseSandbox('pgsqlms');
@@ -44,7 +62,7 @@ describe.skipIf(!bindir || !requireRoot('the user postgres'))('the wrapper of Po
     appendFileSync(
       `${data}/postgresql.conf`,
       `listen_addresses = ''\nunix_socket_directories = '${sandbox.pathOf('server')}'\nfsync = off\nmax_connections = 4
-      archive_mode = on\narchive_command = 'test ! -e ../slow-archive || sleep 9'\nmax_standby_streaming_delay = -1
+      archive_mode = on\narchive_command = 'test ! -e ../slow-archive || sleep 9; test ! -e ../full-archive'\ninclude_if_exists = '../tuning.conf'\nmax_standby_streaming_delay = -1
       primary_conninfo = 'host=/nonexistent application_name=db1'\n`,
     );
     // A standby refuses to start with fewer connections than its control file has.
@@ -54,7 +72,9 @@ describe.skipIf(!bindir || !requireRoot('the user postgres'))('the wrapper of Po
   });
 
   beforeEach(() => {
-    sandbox.write('located', '');
+    for (const name of ['located', 'other-copy', 'other-trouble', 'server/tuning.conf'])
+      sandbox.write(name, '');
+    sandbox.writeCib();
     if (query('select pg_is_in_recovery()') === 'f') return;
     expect(sandbox.run('start')).toBe(0);
     control('promote');
@@ -80,13 +100,89 @@ describe.skipIf(!bindir || !requireRoot('the user postgres'))('the wrapper of Po
     );
   });
 
+  it('keeps and promotes a running server whose configuration has a typing error, and names that error', () => {
+    expect(sandbox.run('demote')).toBe(0);
+    sandbox.write('server/tuning.conf', 'work_mem = 64mb\n');
+    expect([sandbox.run('monitor'), promoteBeside('1#1')]).toEqual([roleStatuses.replica, 0]);
+    expect(sandbox.readAttribute('db-trouble')).toMatch(
+      /has an error \(parameter work_mem file \S+tuning.conf\)/,
+    );
+    expect(query('select pg_is_in_recovery()')).toBe('f');
+  });
+
+  it('keeps a server that refuses the login, and cancels a move by hand to such a server', async () => {
+    const rules = readFileSync(sandbox.pathOf('server/data/pg_hba.conf'), 'utf8');
+    sandbox.write('server/data/pg_hba.conf', 'local all all reject\n');
+    control('reload');
+    await expect.poll(() => query('select 1')).toBe('');
+    const status = sandbox.run('monitor');
+    sandbox.write('server/data/pg_hba.conf', rules);
+    control('reload');
+    const trouble = sandbox.readAttribute('db-trouble');
+    expect([status, trouble]).toEqual([roleStatuses.primary, expect.stringContaining('pg_hba.conf')]);
+    sandbox.write('other-trouble', `name="db-trouble" host="db2" value="${trouble}"\n`);
+    sandbox.write('other-copy', currentCopy('db2'));
+    moveByHand();
+    expect([sandbox.announceMove('db1', 'db2'), isMoveCancelled()]).toEqual([0, true]);
+  });
+
+  it('promotes the last primary beside a standby that has the same WAL, but not beside a newer copy', () => {
+    expect(sandbox.run('demote')).toBe(0);
+    const timeline = Number(query('select timeline_id from pg_control_checkpoint()'));
+    const end = Number(query("select pg_last_wal_replay_lsn() - '0/0'"));
+    const locations = [`${timeline + 1}#1`, `${timeline}#${end + 1}`, `${timeline}#${end}`];
+    expect(locations.map(promoteBeside)).toEqual([1, 1, 0]);
+  });
+
+  it('cancels a planned move if no standby has received the shutdown', () => {
+    sandbox.write('other-copy', currentCopy('db2'));
+    moveByHand();
+    expect([sandbox.run('demote'), sandbox.readAttribute('db2-db-copy'), isMoveCancelled()]).toEqual([
+      0,
+      'old',
+      true,
+    ]);
+  });
+
+  it('goes on with a planned move if only another WAL client is lost', async () => {
+    const [, client] = ['db3', 'backup'].map((name) => {
+      const folder = sandbox.pathOf(`server/${name}`);
+      mkdirSync(folder);
+      const source = `host=${sandbox.pathOf('server')} user=postgres application_name=${name}`;
+      return spawn(`${bindir}/pg_receivewal`, ['-n', '--synchronous', '-D', folder, '-d', source], {
+        stdio: 'ignore',
+      });
+    });
+    await expect
+      .poll(() => query("select count(*) from pg_stat_replication where state = 'streaming'"))
+      .toBe('2');
+    const sender = query("select pid from pg_stat_replication where application_name = 'backup'");
+    client?.kill('SIGSTOP');
+    const ss = sandbox.writeExecutable('bin/ss', `#!/bin/sh\necho 'pid=${sender}, timer:(on,1sec,4)'\n`);
+    sandbox.write('other-copy', currentCopy('db3'));
+    moveByHand();
+    const status = sandbox.run('demote');
+    client?.kill('SIGKILL');
+    rmSync(ss);
+    expect([status, sandbox.readAttribute('db3-db-copy'), isMoveCancelled()]).toEqual([0, '', false]);
+  });
+
+  it('does not let a planned move wait for an archive that fails', () => {
+    sandbox.write('server/full-archive', '');
+    query('insert into records values (1); select pg_switch_wal()');
+    moveByHand();
+    expect(sandbox.announceMove('db1', 'db2')).toBe(0);
+    rmSync(sandbox.pathOf('server/full-archive'));
+    expect(sandbox.readAttribute('log')).toContain('the WAL archive of db fails');
+  });
+
   it('does not let a demotion wait for an archive that is behind, and says what the archive lacks', () => {
     sandbox.write('server/slow-archive', '');
     for (let n = 0; n < 5; n++) query('insert into records values (1); select pg_switch_wal()');
     const status = sandbox.run('demote');
     rmSync(sandbox.pathOf('server/slow-archive'));
     expect([status, query('select pg_is_in_recovery()')]).toEqual([0, 't']);
-    expect(sandbox.readAttribute('log')).toMatch(/the WAL archive of db lacks [4-6] segments/);
+    expect(sandbox.readAttribute('log')).toMatch(/the WAL archive of db lacks [4-7] segments/);
   });
 
   it('writes a checkpoint before a move, while it still serves', () => {

@@ -1,5 +1,5 @@
 import { execFileSync, spawn, spawnSync } from 'node:child_process';
-import { chmodSync, existsSync, readFileSync, rmSync } from 'node:fs';
+import { appendFileSync, chmodSync, existsSync, readFileSync, rmSync } from 'node:fs';
 import { type AddressInfo, connect, createServer } from 'node:net';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { requireRoot, requireTool } from '../require-tool.ts';
@@ -29,29 +29,27 @@ async function fillServer() {
   return socket;
 }
 
-/** A server starts with an old copy if nothing proves otherwise. The guard or the administrator then accepts it. */
+/** A server starts with an old copy. The guard or the administrator then accepts it. */
 function startAsPrimary(): void {
   expect(sandbox.run('start')).toBe(0);
   sandbox.write('values/db-copy', 'current');
-  rmSync(sandbox.pathOf('records/db.lost'), { force: true });
   expect(sandbox.run('promote')).toBe(0);
 }
 
-function restartWith(line: string): void {
-  expect(sandbox.run('stop')).toBe(0);
-  sandbox.write('redis.conf', `${readFileSync(sandbox.pathOf('redis.conf'))}${line}\n`);
-  startAsPrimary();
+const configure = (lines: string): void => appendFileSync(sandbox.pathOf('redis.conf'), `${lines}\n`);
+
+const announcePromotion = (type: 'pre' | 'post') =>
+  sandbox.run('notify', { CRM_meta_notify_type: type, CRM_meta_notify_operation: 'promote' });
+
+function promoteOtherNode(): void {
+  sandbox.write('located', 'resource db is running on: db2 Promoted\n');
+  sandbox.write('status', '<resource id="db" role="Promoted" active="true" orphaned="false" failed="false">');
+  announcePromotion('post');
 }
 
 async function crash(): Promise<void> {
   signal('SIGKILL');
   await expect.poll(() => sandbox.run('monitor')).toBe(roleStatuses.failedPrimary);
-}
-
-/** Starts the server again, and returns the mark of its copy and whether the guard is told of a loss. */
-function restartAndJudge(actions = ['demote', 'stop', 'start']) {
-  for (const action of actions) expect(sandbox.run(action)).toBe(0);
-  return [sandbox.readAttribute('db-copy'), existsSync(sandbox.pathOf('records/db.lost'))];
 }
 
 describe.skipIf(!requireTool('redis-server') || !requireRoot('the user redis'))(
@@ -131,30 +129,60 @@ describe.skipIf(!requireTool('redis-server') || !requireRoot('the user redis'))(
       expect(existsSync(sandbox.pathOf(path))).toBe(false);
     });
 
-    it('starts a crashed primary as an old replica, even with a snapshot from after its last answer', async () => {
-      const socket = await fillServer();
-      expect(sandbox.run('monitor')).toBe(roleStatuses.primary);
-      socket.write('save\r\n');
-      await new Promise((resolve) => socket.once('data', resolve));
-      await crash();
-      expect(restartAndJudge()).toEqual(['old', true]);
-      expect(ask('role')).toMatch(/^slave/);
-      expect(ask('info', 'commandstats')).not.toMatch(/slaveof|replicaof/);
-      expect(sandbox.run('promote')).toBe(1);
-    });
-
-    it('takes only the snapshot of an orderly stop for all data, and only until the next start', () => {
-      expect(restartAndJudge()).toEqual(['current', false]);
-      signal('SIGKILL');
-      expect(restartAndJudge(['start'])).toEqual(['old', true]);
-      restartWith('save ""');
-      expect(restartAndJudge()).toEqual(['old', true]);
-    });
-
-    it('does not trust a snapshot that the server ignores, because redis.conf has turned appendonly on', () => {
+    it('promotes no server that it has restarted, and says what that server has', () => {
       ask('set', 'key', '1');
-      sandbox.write('redis.conf', `${readFileSync(sandbox.pathOf('redis.conf'))}appendonly yes\n`);
-      expect([...restartAndJudge(), ask('get', 'key')]).toEqual(['old', true, '']);
+      expect([sandbox.run('demote'), sandbox.run('stop')]).toEqual([0, 0]);
+      sandbox.write('values/db-copy', 'current');
+      expect([sandbox.run('start'), sandbox.run('promote'), sandbox.run('monitor')]).toEqual([0, 1, 0]);
+      expect(ask('info', 'commandstats')).not.toMatch(/slaveof|replicaof/);
+      expect(sandbox.readAttribute('db-contents')).toMatch(/^1 \d+ 0$/);
+    });
+
+    it('marks a crashed primary as old at once, and promotes no replica that was restarted by hand', async () => {
+      await crash();
+      expect(sandbox.readAttribute('db-copy')).toBe('old');
+      sandbox.write('values/db-copy', 'current');
+      configure(`daemonize yes\nreplicaof no-such-master 1\nunixsocket ${sandbox.pathOf('run/redis.sock')}`);
+      execFileSync('redis-server', [sandbox.pathOf('redis.conf')]);
+      await expect.poll(() => ask('role')).toMatch(/^slave/);
+      expect([sandbox.run('promote'), sandbox.readAttribute('db-copy')]).toEqual([1, 'old']);
+    });
+
+    it('keeps what an old replica has in memory before it follows a new primary', () => {
+      ask('set', 'only-here', '1');
+      sandbox.run('monitor');
+      ask('replicaof', 'db2', '1');
+      sandbox.write('values/db-copy', 'old');
+      announcePromotion('pre');
+      expect(ask('role')).toContain('no-such-master');
+      promoteOtherNode();
+      expect([sandbox.run('monitor'), ask('role')]).toEqual([0, expect.stringContaining('db2')]);
+      ask('replicaof', 'no', 'one');
+      expect(ask('flushall')).toBe('OK');
+      expect(readFileSync(sandbox.pathOf('data/db.before-resync/dump.rdb'), 'latin1')).toContain('only-here');
+    });
+
+    it('names a refused password, and reads the right one from an included file and after CONFIG REWRITE', () => {
+      const password = `ä "b' \\n%`;
+      ask('config', 'set', 'requirepass', password);
+      expect(sandbox.run('monitor')).toBe(roleStatuses.primary);
+      expect(sandbox.readAttribute('db-trouble')).toMatch(/^refuses the agent's login, so a failover/);
+      sandbox.write('my secret.conf', ` RequirePass '${password.replace("'", "\\'")}'\r\n`);
+      configure(`requirepass earlier\ninclude "${sandbox.pathOf('my s*.conf')}"`);
+      expect([sandbox.run('monitor'), sandbox.readAttribute('db-trouble')]).toEqual([
+        roleStatuses.primary,
+        '',
+      ]);
+      sandbox.write('my secret.conf', '');
+      execFileSync('chown', ['redis', sandbox.folder, sandbox.pathOf('redis.conf')]);
+      expect(ask('-a', password, 'config', 'rewrite')).toBe('OK');
+      expect([sandbox.run('demote'), sandbox.run('promote')]).toEqual([0, 0]);
+    });
+
+    it('keeps a server whose configuration file is gone, and fails its start on this node only', () => {
+      rmSync(sandbox.pathOf('redis.conf'));
+      const statuses = ['monitor', 'stop', 'start'].map((action) => sandbox.run(action));
+      expect(statuses).toEqual([roleStatuses.primary, 0, roleStatuses.givenUp]);
     });
 
     it('cancels a move by hand while the primary does not answer', () => {
@@ -165,24 +193,6 @@ describe.skipIf(!requireTool('redis-server') || !requireRoot('the user redis'))(
       signal('SIGSTOP');
       expect(sandbox.announceMove('db1', 'db2')).toBe(0);
       expect(readFileSync(sandbox.pathOf('cib.xml'), 'utf8')).not.toContain('cli-ban');
-    });
-
-    it('trusts an append-only file after a crash, if the server loads it and no replica can take over', async () => {
-      ask('config', 'set', 'appendonly', 'yes');
-      await expect
-        .poll(() => sandbox.run('monitor') && existsSync(sandbox.pathOf('records/db.saved')))
-        .toBe(true);
-      await crash();
-      expect(restartAndJudge()).toEqual(['old', true]);
-      restartWith('appendonly yes');
-      expect(restartAndJudge()).toEqual(['current', false]);
-      expect(sandbox.run('promote')).toBe(0);
-      await crash();
-      expect(restartAndJudge()).toEqual(['current', false]);
-      expect(sandbox.run('promote')).toBe(0);
-      sandbox.write('other-copy', 'name="db-copy" host="db2" value="current"\n');
-      await crash();
-      expect(restartAndJudge()).toEqual(['old', false]);
     });
 
     it('finds a primary whose pid file is gone, and stops it', () => {
@@ -231,11 +241,7 @@ describe.skipIf(!requireTool('redis-server') || !requireRoot('the user redis'))(
 
     it('follows a new primary without a pause, and without waiting for the synchronisation', () => {
       expect(sandbox.run('demote')).toBe(0);
-      sandbox.write(
-        'status',
-        '<resource id="db" role="Promoted" active="true" orphaned="false" failed="false">',
-      );
-      sandbox.run('notify', { CRM_meta_notify_type: 'post', CRM_meta_notify_operation: 'promote' });
+      promoteOtherNode();
       expect(sandbox.run('monitor')).toBe(roleStatuses.replica);
       expect(ask('info', 'replication')).toMatch(/master_host:db2\r.*master_link_status:down/s);
       expect(ask('info', 'commandstats')).not.toContain('pause');
@@ -257,7 +263,7 @@ describe.skipIf(!requireTool('redis-server') || !requireRoot('the user redis'))(
     it('advises a command after which a primary that had a full disk can load all its writes', async () => {
       const data = sandbox.pathOf('data');
       expect(sandbox.run('stop')).toBe(0);
-      sandbox.write('redis.conf', `${readFileSync(sandbox.pathOf('redis.conf'))}appendonly yes\n`);
+      configure('appendonly yes');
       execFileSync('mount', ['-t', 'tmpfs', '-o', 'size=64k', 'tmpfs', data]);
       const rewrite = async (command: string) => {
         expect(ask(command)).toContain('rewriting started');

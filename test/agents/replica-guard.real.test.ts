@@ -17,7 +17,7 @@ const monitor = (parameters = {}) =>
 beforeEach(() => {
   sandbox = new AgentSandbox('replica-guard', { resource: 'db', CRM_meta_on_node: 'db1' });
   sandbox.variables['KP_RECORD_DIR'] = pathOf('disk');
-  for (const attribute of ['db-copy', 'db-last-promotion']) mkdirSync(pathOf(attribute));
+  for (const attribute of ['db-copy', 'db-contents', 'db-last-promotion']) mkdirSync(pathOf(attribute));
   const stubs = {
     attrd_updater: attrdUpdaterStub,
     cibadmin: `echo '<primitive id="db" type="redis"><nvpair name="client_bin"/></primitive>'`,
@@ -80,6 +80,12 @@ function bootAlone() {
   setServer('slave');
   sandbox.runAction('start');
   monitor();
+}
+
+/** From now on, the server is a standby of PostgreSQL. */
+function usePostgresql(replicas = '') {
+  sandbox.writeExecutable('bin/setpriv', `#!/bin/sh\necho 'replica 1 100\n${replicas}'\n`);
+  write('state/replica-guard-agent.state.parameters', 'pgsqlms\n/usr/bin\n/tmp\n5432\nroot');
 }
 
 describe('the guard on the primary', () => {
@@ -153,9 +159,11 @@ describe('the guard on the primary', () => {
 });
 
 describe('the guard after a boot', () => {
-  it('lets the last primary be promoted only when the other node has reported', () => {
+  it('lets the last primary of PostgreSQL be promoted only when the other node has reported', () => {
     becomePrimary();
     bootAlone();
+    usePostgresql();
+    monitor();
     expect(markOf('db1')).toBe('');
     write('db-last-promotion/db2', '0 -');
     monitor();
@@ -165,10 +173,11 @@ describe('the guard after a boot', () => {
   it('finds a replica current that has received everything from the demoted primary', () => {
     becomePrimary();
     bootAlone();
-    write('db-last-promotion/db2', '0 - 192.0.2.2');
+    write('db-last-promotion/db2', '0 -');
+    usePostgresql();
     monitor();
     const marks = [99, 100].map((received) => {
-      setServer('slave', { received });
+      usePostgresql(`db2 ${received}`);
       monitor();
       return markOf('db2');
     });
@@ -179,7 +188,9 @@ describe('the guard after a boot', () => {
     becomePrimary();
     bootAlone();
     write('db-last-promotion/db2', '99999999999 db2');
+    usePostgresql();
     monitor();
+    rmSync(pathOf('state/replica-guard-agent.state.parameters'));
     setServer('master');
     sandbox.runAction('monitor');
     expect(markOf('db1')).toBe('');
@@ -203,13 +214,16 @@ describe('the guard after a boot', () => {
     expect(markOf('db2')).toBe('current');
   });
 
-  it('does not trust the last primary after it has lost its data', () => {
+  it('lets the last primary of Redis return only with prefer=availability', () => {
     becomePrimary();
-    write('disk/db.lost', 'lost');
     bootAlone();
     write('db-last-promotion/db2', '0 -');
+    monitor({ prefer: 'availability' });
+    letTimePass(5, 'waiting');
     monitor();
-    expect(markOf('db1')).toBe('old');
+    expect(markOf('db1')).toBe('');
+    monitor({ prefer: 'availability' });
+    expect(markOf('db1')).toBe('current');
   });
 
   it('reports the stream of a replica, also while that replica refuses the guard', () => {
@@ -239,13 +253,16 @@ describe('the guard after a boot', () => {
     expect(markOf('db1')).toBe('old');
   });
 
-  it('lets the last primary start first, even with prefer=availability', () => {
+  it('lets the last primary start first, even with prefer=availability, unless it is empty', () => {
     bootAlone();
     write('db-last-promotion/db2', '7 db2');
     monitor({ prefer: 'availability' });
     letTimePass(40, 'waiting');
     monitor({ prefer: 'availability' });
     expect(markOf('db1')).toBe('');
+    write('db-contents/db2', '0 0 0');
+    monitor({ prefer: 'availability' });
+    expect(markOf('db1')).toBe('current');
   });
 
   it('accepts an old copy by itself only with prefer=availability', () => {

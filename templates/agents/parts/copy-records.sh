@@ -1,13 +1,4 @@
-# This part reads and writes what is known about the copies of a database. The guard and the wrappers share it.
-
-# shellcheck disable=SC2034 # the wrapper of PostgreSQL keeps no record
-record_folder=${KP_RECORD_DIR:-/var/lib/kp2pcm}
-
-write_durably() { # FILE LINE
-  if [ "$(cat "$1" 2>/dev/null)" = "$2" ]; then return 0; fi
-  mkdir -p "${1%/*}"
-  printf '%s\n' "$2" >"$1.new" && sync "$1.new" && mv -f "$1.new" "$1" && sync "${1%/*}"
-}
+# This part reads what is known about the copies of a database. The guard and the wrappers share it.
 
 # Prints `NODE VALUE` for each node that has the attribute.
 list_attribute_values() { # ATTRIBUTE

@@ -34,9 +34,9 @@ confirm_replicas() {
 }
 
 # Without its constraint, a move by hand does not happen. After a standby or shutdown, the cluster waits for this node.
-cancel_move() {
+cancel_move() { # [REASON]
   is_moved_by_hand || return 0
-  logger -t kp2pcm -- "the move of $id is cancelled, because no replica has confirmed all writes"
+  logger -t kp2pcm -- "the move of $id is cancelled, because ${1:-no replica has confirmed all writes}"
   cibadmin --delete-all --force --xpath "$manual_moves"
 }
 
@@ -55,6 +55,9 @@ wait_until_checks_succeed() {
 
 prepare_demotion() {
   is_alive || return 0
+  for node in $(list_attribute_values "$id-trouble" | grep -F "$no_failover" | cut -d ' ' -f 1); do
+    case " ${OCF_RESKEY_CRM_meta_notify_promote_uname:-} " in *" $node "*) cancel_move "the agent fails on $node" ;; esac
+  done
   if is_recovering; then
     if ! wait_for_answer; then
       # No replica can confirm the writes of this server. The file tells a demotion that the server has had its time.

@@ -3,6 +3,8 @@
 
 . parts/postgres-client.sh
 
+. parts/redis-settings.sh
+
 newline='
 '
 
@@ -77,13 +79,13 @@ ask_postgres() {
 }
 
 # Before a promotion, pgsqlms compares the positions of all standbys. A demoted primary reports only the start of its
-# WAL segment. An old standby within the same segment would seem newer, and pgsqlms would refuse the current copy.
+# WAL segment. An old standby within the same segment would seem newer, and pgsqlms would not refuse to promote it.
 begin_new_wal_segment() {
   query_postgres 'select pg_switch_wal()' >/dev/null
 }
 
 ask_redis() { # CLIENT SOCKET CONFIGURATION-FILE
-  password=$(sed -n 's/^\s*requirepass\s*//p' "$3" 2>/dev/null | tail -n 1)
+  password=$(read_redis_setting "$3" requirepass)
   if [ -n "$password" ]; then export REDISCLI_AUTH="$password"; fi
   info=$(timeout 5 "$1" -s "$2" info 2>&1)
   if [ $? -eq 124 ]; then return 0; fi

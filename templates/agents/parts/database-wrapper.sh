@@ -5,6 +5,9 @@
 # A wrapper defines `start`, `stop`, `promote`, `demote`, those that parts/database-handover.sh names, and these functions:
 #   is_alive                True if the server's process exists.
 #   ask_server              Prints `answers`, or `silent` if the server is not ready within answer_limit.
+#   is_login_refused        True if the server does not let the agent log in. login_remedy says what to do then.
+#   run_agent               Runs an action of the distribution's agent on a running server, with a time limit.
+#   check_healthy_server    Runs when that agent has found the server healthy, and calls report_trouble.
 #   print_progress          Prints anything that changes while the server recovers or shuts down.
 #   list_all_processes      Prints the IDs of the server's processes.
 #   monitor_absent_server   Exits with the result of a monitor that has found no process.
@@ -24,6 +27,8 @@ answer_limit=3
 stall_limit=45
 # A server that does not answer gets this many seconds to finish its work, once Pacemaker has chosen another primary.
 handover_limit=10
+# The other nodes look for these words in the attribute RESOURCE-trouble.
+no_failover='a failover to it would fail'
 
 . parts/copy-records.sh
 
@@ -130,23 +135,20 @@ run_while_server_progresses() { # COMMAND...
   wait "$job"
 }
 
-# A wrapper can override this function, which runs when the agent has found the server healthy.
-check_healthy_server() { report_trouble; }
-
-# A server that lives keeps its role, even if it refuses the agent or answers late. The user's own checks decide about
+# A server that lives keeps its role, even if the agent fails or it answers late. The user's own checks decide about
 # a failover then. The monitor fails only if the server neither answers nor progresses for the monitor's timeout.
 monitor() {
   if ! is_alive; then monitor_absent_server; fi
   role=$(read_state role)
   if [ -z "$role" ]; then
-    "$agent" monitor
+    run_agent 0 monitor
   elif [ "$(ask_server)" = silent ]; then
     is_alive || monitor_absent_server
     if [ "${OCF_RESKEY_CRM_meta_interval:-0}" -gt 0 ]; then fail_if_server_hangs; fi
     report_trouble 'runs, but does not answer. It is busy, it recovers, or it hangs'
     return "$role"
   else
-    timeout 15 "$agent" monitor
+    run_agent 15 monitor
   fi
   status=$?
   case $status:$role in
@@ -155,15 +157,19 @@ monitor() {
       check_healthy_server
       return "$status"
       ;;
-    # 124 is the exit code of a timeout.
-    "$OCF_ERR_GENERIC":?* | "$OCF_NOT_RUNNING":?* | 124:?*)
-      is_alive || monitor_absent_server
-      record_role "$role"
-      report_trouble 'refuses new connections, or is too slow for the monitor. Its limit of connections may be reached'
-      return "$role"
-      ;;
-    *) return "$status" ;;
+    *:) return "$status" ;;
   esac
+  is_alive || monitor_absent_server
+  record_role "$role"
+  if is_login_refused; then
+    report_trouble "refuses the agent's login, so $no_failover. $login_remedy"
+  elif [ "$status" -eq "$OCF_ERR_GENERIC" ] || [ "$status" -eq "$OCF_NOT_RUNNING" ] || [ "$status" -eq 124 ]; then
+    # 124 is the exit code of a timeout.
+    report_trouble 'refuses new connections, or is too slow for the monitor. Its limit of connections may be reached'
+  else
+    report_trouble "runs, but its agent cannot use a file or setting, so $no_failover. Pacemaker's log names it"
+  fi
+  return "$role"
 }
 
 # The last quarter of the time is one long wait for an answer, so that a server that is always slow passes.
@@ -175,12 +181,12 @@ fail_if_server_hangs() {
   record_role "$role"
 }
 
-# A wrapper can override this function, which runs before the monitor reports a failed primary.
-give_way_to_replica() { :; }
+# A wrapper can override this function, which runs before the monitor reports a failure.
+expect_restart() { :; }
 
 fail_monitor() { # WHAT-THE-SERVER-DOES
+  expect_restart
   if [ "$(read_state role)" != "$OCF_RUNNING_PROMOTED" ]; then fail "$OCF_ERR_GENERIC" "$1"; fi
-  give_way_to_replica
   fail "$OCF_FAILED_PROMOTED" "$1"
 }
 
@@ -189,24 +195,31 @@ mark_copy_as_old() { # NODE REASON
   attrd_updater --node "$1" --name "$id-copy" --update old
 }
 
+is_own_copy() { list_attribute_values "$id-copy" | grep -qxF "$this_node $1"; } # current|old
+
+has_primary() { crm_resource --locate --resource "$id" 2>/dev/null | grep -qE ' (Promoted|Master)'; }
+
 # The scheduler learns of a new mark with a short delay, and may have ordered the promotion before.
 refuse_to_promote_old_copy() {
-  if list_attribute_values "$id-copy" | grep -qxF "$this_node old"; then
+  if is_own_copy old; then
     echo 'ocf-exit-reason:this copy has just become old' >&2
     exit "$OCF_ERR_GENERIC"
   fi
 }
 
 main() { # ACTION
-  if [ ! -x "$agent" ]; then
+  if [ ! -x "$agent" ] && ! is_alive; then
     echo "ocf-exit-reason:$agent is not installed" >&2
     exit "$OCF_ERR_INSTALLED"
   fi
   case ${1:-} in start | stop | monitor | promote | demote | notify) mkdir -p "$state_folder" ;; *) exec "$agent" "$@" ;; esac
   case $1 in
     start | demote) "$1" && record_role "$OCF_SUCCESS" ;;
-    promote) refuse_to_promote_old_copy && promote && record_role "$OCF_RUNNING_PROMOTED" ;;
+    promote) promote && record_role "$OCF_RUNNING_PROMOTED" ;;
     stop) stop && rm -f "$state_file.role" "$state_file.progress" "$state_file.waited" ;;
     *) "$1" ;;
   esac
+  # The agents report a missing file with 6, at which Pacemaker would stop the servers of all other nodes too.
+  status=$?
+  return "$((status == 6 ? OCF_ERR_INSTALLED : status))"
 }

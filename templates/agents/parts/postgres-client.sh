@@ -7,7 +7,7 @@ run_postgres_client() { # SECONDS PROGRAM ARGUMENT...
   # Before PostgreSQL 10, a client took only one host.
   if [ -e "$bindir/pg_xlogdump" ]; then pghost=${pghost%%,*}; fi
   cd / && timeout "$seconds" setpriv --reuid "$system_user" --regid "$(id -g "$system_user")" --init-groups env -u HOME \
-    "$client" --host "$pghost" --port "$pgport" --dbname postgres "$@" 2>/dev/null
+    "$client" --host "$pghost" --port "$pgport" --dbname postgres "$@"
 }
 
 query_postgres() { # STATEMENT [SECONDS]
@@ -16,10 +16,10 @@ query_postgres() { # STATEMENT [SECONDS]
   if [ -e "$bindir/pg_xlogdump" ]; then
     query=$(echo "$query" | sed 's/wal_flush_/wal_/; s/_wal/_xlog/g; s/_lsn/_location/g; s/stat_xlog/stat_wal/')
   fi
-  run_postgres_client "${2:-20}" psql -qXAtw -c "$query"
+  run_postgres_client "${2:-20}" psql -qXAtw -c "$query" 2>/dev/null
 }
 
 # Succeeds if the server is ready, even if all its connections are in use. Exits with 1 while it starts, recovers or stops.
 ping_postgres() { # SECONDS
-  run_postgres_client "$(($1 + 1))" pg_isready -q -t "$1"
+  run_postgres_client "$(($1 + 1))" pg_isready -q -t "$1" 2>/dev/null
 }

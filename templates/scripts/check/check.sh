@@ -64,7 +64,7 @@ test_node_failover() { # NODE
 #   quorum  the quorum device does not vote           effect  a consequence, such as a missing failover
 #   node    a node is offline, or on standby          later   a setting that matters only at the next boot or failure
 #   fault   any other fault
-RANKS='script data quorum node fault check vip effect later'
+RANKS='script data quorum outage node fault check vip effect later'
 
 # Prints each fault on one line, and its remedy on the following ones.
 print_faults_by_rank() {

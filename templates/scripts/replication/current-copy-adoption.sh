@@ -3,6 +3,10 @@
 add_hook before_handover mark_adopted_primaries
 add_hook before_update mark_adopted_primaries
 add_hook before_update_simulation mark_primaries_in_simulation
+add_hook after_update_simulation remember_restarted_primaries
+add_hook after_update choose_restarted_primaries
+
+declare -A restarted_primary=()
 
 # An update leaves the marks of a running guard alone.
 list_databases_to_mark() {
@@ -29,9 +33,9 @@ mark_adopted_primaries() {
   done
 }
 
-# The files may be left from an earlier migration. Pacemaker writes the attribute to the CIB with a short delay.
+# The file may be left from an earlier migration. Pacemaker writes the attribute to the CIB with a short delay.
 node_reset_mark_of_copy() { # DATABASE current|old
-  rm -f "/var/lib/kp2pcm/$1".{last-promotion,lost}
+  rm -f "/var/lib/kp2pcm/$1.last-promotion"
   attrd_updater --name "$1-copy" --update "$2"
   for _ in {1..50}; do
     if [[ $(crm_attribute --node "$this_node" --name "$1-copy" --lifetime reboot --query --quiet 2>/dev/null) == "$2" ]]; then
@@ -49,5 +53,35 @@ mark_primaries_in_simulation() {
     for node in $(list_promoted_nodes "$database-clone" "$this_node"); do
       CIB_file=$scratch/first.xml crm_attribute --node "$node" --name "$database-copy" --update current --lifetime reboot
     done
+  done
+}
+
+remember_restarted_primaries() { # OUTPUT-OF-CRM-SIMULATE
+  local database
+  for database in $(list_guarded_databases); do
+    if [[ ${plan["agent $database"]} == *:redis ]] && grep -qE "\* Restart +${database}[: ].*(Promoted|Master)" <<<"$1"; then
+      restarted_primary[$database]=$(list_promoted_nodes "$database-clone" "$this_node")
+      say "After the restart, this script chooses the copy of $database on ${restarted_primary[$database]} as the primary again."
+    fi
+  done
+}
+
+# A Redis that has been restarted waits for a person, who has given that answer by confirming the change.
+choose_restarted_primaries() {
+  local database node contents end
+  for database in "${!restarted_primary[@]}"; do
+    node=${restarted_primary[$database]} end=$((SECONDS + 1800))
+    while [[ -z $(list_promoted_nodes "$database-clone" "$this_node") ]] && ((SECONDS < end)); do
+      contents=$(list_values_of_node_attribute "$database-contents")
+      if [[ -n $(list_nodes_with_stopped_server "$database" "$node") ]]; then break; fi
+      # Each server reports when it has loaded its data.
+      if [[ -n $node ]] && (($(grep -c . <<<"$contents") >= $(crm_resource --locate --resource "$database" | wc -l))); then
+        if [[ $(propose_redis_copy "$node" <<<"$contents") != "$node" ]]; then break; fi
+        run attrd_updater --node "$node" --name "$database-copy" --update accepted
+        node='' end=$((SECONDS + 60))
+      fi
+      sleep 1
+    done
+    wait_until_idle
   done
 }

@@ -53,7 +53,8 @@ report_troubled_copies() {
 # Names the cause first, and then the remedy that loses nothing. The command that accepts a loss comes last. It is left
 # out if no server runs, because it would have no effect.
 explain_missing_primaries() {
-  local database old current stopped
+  # shellcheck disable=SC2034 # with this rank, report_failed_check puts the cause of the outage before an absent node
+  local database old current stopped rank=outage
   for database in $(list_guarded_databases); do
     if [[ -n $(list_promoted_nodes "$database-clone" "$this_node") ]]; then continue; fi
     report_troubled_servers "$database"
@@ -81,9 +82,9 @@ explain_wait_for_current_copy() { # DATABASE "OLD-NODE..." "CURRENT-NODE..." "NO
     reason+=" Remove a ban with: pcs resource clear $1-clone."
     reason+=" If its promotion has failed, put $2 on standby, run pcs resource cleanup, and end the standby."
     risk+=" The command leaves $3 on standby, so that you can save its data."
-  elif [[ $last == */unsaved ]]; then
-    reason="The last primary, on ${last%/*}, has stopped without saving its data."
-    risk='Compare the copies, and choose the best one. The writes that it lacks are lost.'
+  elif [[ ${plan["agent $1"]:-} == *:redis ]]; then
+    explain_choice_of_redis_copy "$1" "$2" "$4" "$last"
+    return
   elif [[ $last == - ]]; then
     reason='No node has seen a primary yet.'
     risk='Compare the copies, and choose the best one.'
@@ -98,6 +99,37 @@ explain_wait_for_current_copy() { # DATABASE "OLD-NODE..." "CURRENT-NODE..." "NO
   report_failed_check "$1 has no primary, and the cluster waits, because the copy on ${2// / and } is not known to be current." \
     "$reason"
   offer_last_resort "$risk To promote $last, run: ${first}attrd_updater --node $last --name $1-copy --update accepted"
+}
+
+explain_choice_of_redis_copy() { # DATABASE "OLD-NODE..." "NODE-WITH-STOPPED-SERVER..." LAST-PRIMARY
+  local node keys offset time text contents choice
+  contents=$(list_values_of_node_attribute "$1-contents")
+  report_failed_check "$1 has no primary, and waits until you choose a copy, because each is old or has been restarted." \
+    "Start the cluster on all nodes, and end any standby. The full output of check.sh has the copies and the command."
+  for node in "${nodes[@]}"; do
+    read -r _ keys offset time <<<"$(awk -v node="$node" '$1 == node' <<<"$contents")"
+    text="has $keys keys"
+    if ((offset > 1)); then text+=", up to the replication offset $offset"; fi
+    if ((time > 0)); then text+=". Its append-only file was last written at $(date -d "@$time" '+%F %T')"; fi
+    if [[ -z $keys ]]; then text='is unknown, and may be the best. Its server is down or still loads. Wait for it if you can'; fi
+    if [[ $node == "$4" ]]; then text="(the last known primary) $text"; fi
+    say "note    the copy of $1 on $node $text."
+  done
+  choice=$(propose_redis_copy "$4" <<<"$contents")
+  # A server that runs will report when it has loaded its data, and nothing can be proposed before that.
+  for node in $2; do
+    if [[ " $3 " != *" $node "* && $'\n'$contents != *$'\n'"$node "* ]]; then return 0; fi
+  done
+  offer_last_resort "Of the known copies of $1, that on $choice seems the newest. Any writes that it lacks are LOST." \
+    "To promote $choice, run: attrd_updater --node $choice --name $1-copy --update accepted"
+}
+
+# Reads lines `NODE KEYS OFFSET TIME`. Prints the last primary, unless another copy is clearly newer. A server that has
+# loaded an append-only file does not know its offset, and the clocks of the nodes may differ by some seconds.
+propose_redis_copy() { # LAST-PRIMARY
+  awk -v last="$1" 'NF { print $1 != last, $0 }' | sort | awk '
+    NR == 1 || $3 && (!keys || (time && $5 ? $5 > time + 5 : offset > 1 && $4 > offset)) { node = $2; keys = $3; offset = $4; time = $5 }
+    END { print node }'
 }
 
 # A replica that has just connected needs two monitors of the guard to become current.

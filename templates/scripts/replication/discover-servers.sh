@@ -156,15 +156,24 @@ node_ask_redis() { # USER CLIENT OUTPUT-OF-node_list_sockets
   printf '%s\n' "config_file:${files[0]:-}" "refusal:$refusal"
 }
 
-# Prints the last value of a setting, without quotes.
+# Prints the last value of a setting, without its quotes and escapes.
 node_read_redis_setting() { # FILE NAME [COMMAND-THAT-CHANGES-THE-USER...]
-  node_print_redis_config "$1" 4 "${@:3}" | sed -nE "s/^\s*$2\s+(.*\S)\s*\$/\1/Ip" | sed -nE "\${s/^([\"'])(.*)\1\$/\2/;p;}"
+  local value
+  value=$(node_print_redis_config "$1" 4 "${@:3}" | sed -nE "s/^$2 (.*\S)\s*\$/\1/p" | tail -n 1)
+  case $value in
+    \"*) printf '%b\n' "$(sed -E 's/^"|"$//g; s/(\\x[0-9a-fA-F]{2}|\\[nrtba\\])|\\(.)/\1\2/g' <<<"$value")" ;;
+    \'*) sed -E "s/^'|'\$//g; s/[\\]'/'/g" <<<"$value" ;;
+    ?*) printf '%s\n' "$value" ;;
+  esac
 }
 
+# The additional setting `password-file` says where requirepass is.
 node_print_redis_config() { # FILE LEVELS-OF-INCLUDES [COMMAND-THAT-CHANGES-THE-USER...]
   local name value file
   if [[ ! -f $1 ]] || (($2 < 0)); then return 0; fi
   while read -r name value; do
+    name=${name,,}
+    if [[ $name == requirepass ]]; then echo "password-file $1"; fi
     if [[ $name != include ]]; then printf '%s %s\n' "$name" "$value" && continue; fi
     for file in ${value//[\"\']/}; do node_print_redis_config "$file" $(($2 - 1)) "${@:3}"; done
   done < <("${@:3}" grep -svE '^\s*(#|$)' -- "$1")

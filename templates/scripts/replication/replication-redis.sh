@@ -6,7 +6,7 @@ node_inspect_redis() {
   if [[ -f /etc/redis.conf ]]; then node_set_defaults config /etc/redis.conf; fi
   node_set_defaults config /etc/redis/redis.conf bin /usr/bin/redis-server client_bin /usr/bin/redis-cli user redis \
     port 6379 rundir /var/run/redis socket_name redis.sock pidfile_name redis-server.pid
-  password=$(node_read_password_like_redis_agent)
+  password=$(node_read_redis_setting "${setting[config]}" requirepass)
   if [[ -n $password ]]; then local -x REDISCLI_AUTH=$password; fi
   info=$(timeout 20 "${setting[client_bin]}" -s "${setting[rundir]}/${setting[socket_name]}" info 2>/dev/null |
     tr -d '\r') || true
@@ -45,17 +45,12 @@ node_inspect_redis() {
   if [[ -n $obstacle ]]; then return 0; fi
   if [[ $info == *role:slave* && $info != *master_link_status:up* ]]; then
     echo "behind the replica has no link to $(sed -n 's/^master_host://p' <<<"$info"). The log of Redis says why." \
-      "If another node has the primary and the newest data, run: $(node_print_redis_command) replicaof PRIMARY ${setting[port]}"
+      "If another node has the primary and the newest data, run: $(node_print_redis_command "replicaof PRIMARY ${setting[port]}")"
   else
     sed -n 's/^master_replid:/history /p' <<<"$info"
     node_describe_redis_addresses "$info"
   fi
-  # The remedies for the configuration need the password as the agent reads it.
-  if [[ $(node_read_password_like_redis_agent) == "$(node_read_redis_setting "${setting[config]}" requirepass)" ]]; then
-    node_check_redis_config "$info" "$is_reached"
-  else
-    echo "problem the agent cannot read the password. Write requirepass into ${setting[config]} itself, without quotes."
-  fi
+  node_check_redis_config "$info" "$is_reached"
 }
 
 node_describe_unsupported_redis() { # OUTPUT-OF-INFO yes|no (whether the server has answered on the agent's socket)
@@ -83,7 +78,7 @@ node_describe_denied_redis_access() { # OUTPUT-OF-INFO yes|no (whether the serve
   case $refusal in
     NOAUTH)
       echo "Redis refuses the agent, which logs in as the user default with the requirepass of ${setting[config]}. If" \
-        "that user has its password in an ACL, write the same password there as requirepass, without quotes. That" \
+        "that user has its password in an ACL, write the same password there as requirepass. That" \
         "needs no restart. kp2pcm does not support a server on which the user default is off."
       ;;
     NOPERM)
@@ -121,15 +116,13 @@ node_describe_redis_addresses() { # OUTPUT-OF-INFO
   fi
 }
 
-node_read_password_like_redis_agent() {
-  sed -n 's/^\s*requirepass\s*//p' "${setting[config]}" 2>/dev/null | tail -n 1 || true
-}
-
-node_print_redis_command() {
-  if [[ -n $(node_read_password_like_redis_agent) ]]; then
-    printf "REDISCLI_AUTH=\$(sed -n 's/^\\s*requirepass\\s*//p' %q | tail -n 1) " "${setting[config]}"
-  fi
-  printf '%q -h %q -p %q' "${setting[client_bin]}" "$this_node" "${setting[port]}"
+# Prints a pipeline that sends a command to the server. The client reads the quotes of the password as the server does.
+node_print_redis_command() { # COMMAND, in which \1 is the password
+  local client
+  printf -v client '%q -h %q -p %q' "${setting[client_bin]}" "$this_node" "${setting[port]}"
+  if [[ -z $(node_read_redis_setting "${setting[config]}" requirepass) ]]; then echo "$client $1" && return 0; fi
+  printf "sed -nE '%s' %q | tail -n 2 | %s | tail -n 1" "s/^\\s*requirepass\\s(.*)/auth \\1\\n$1/Ip" \
+    "$(node_read_redis_setting "${setting[config]}" password-file)" "$client"
 }
 
 # The agent tests its programs and its user only when it starts a server.
@@ -196,8 +189,8 @@ node_check_parent_of_redis_rundir() {
 
 # A server that the agent starts has only what is in the file, and its working directory is rundir.
 node_check_redis_config() { # OUTPUT-OF-INFO yes|no (whether the server has answered on the agent's socket)
-  local config=${setting[config]} password directory line append remedy is_configurable=yes
-  password=$(node_read_password_like_redis_agent) directory=$(node_read_redis_setting "$config" dir)
+  local config=${setting[config]} password directory file line append remedy is_configurable=yes
+  password=$(node_read_redis_setting "${setting[config]}" requirepass) directory=$(node_read_redis_setting "$config" dir)
   if [[ -n $password ]]; then local -x REDISCLI_AUTH=$password; fi
   if [[ -n $(node_find_redis_refusal "$2" config set no-such-setting none) ]]; then is_configurable=no; fi
   if [[ -n ${actual[directory]:-} ]] && [[ $directory != /* || ! $directory -ef ${actual[directory]} ]]; then
@@ -216,10 +209,15 @@ node_check_redis_config() { # OUTPUT-OF-INFO yes|no (whether the server has answ
   if [[ -n $password &&
     -z $(node_read_redis_setting "$config" masterauth)$(node_read_redis_setting "$config" primaryauth) ]]; then
     # The running server comes first, because this check reads only the file.
-    remedy="Run: sed -n 's/^\\s*requirepass/config set masterauth/p' ${config@Q} | $(node_print_redis_command) | grep OK &&"
+    remedy="Run: $(node_print_redis_command 'config set masterauth \1') | grep OK &&"
+    file=$(node_read_redis_setting "$config" password-file)
     if [[ $is_configurable == no ]]; then remedy='Redis denies CONFIG SET, so it needs one restart afterwards. Run:'; fi
     echo "problem $config has requirepass but no masterauth, so this server could not become a replica." \
-      "$remedy sed -i '/^\\s*requirepass/{p;s/requirepass/masterauth/}' ${config@Q}"
+      "$remedy sed -i '/^\\s*requirepass/I{p;s/requirepass/masterauth/I}' ${file@Q}"
+  fi
+  if [[ -n $(node_find_redis_refusal "$2" client pause no-time) ]]; then
+    echo "warn Redis denies CLIENT PAUSE to the agent, so a planned move can lose the writes of its last moment. Do not" \
+      "rename CLIENT, and append +client to the ACL rule of the user default."
   fi
   # A replica that still has to be restarted for its socket needs the line until then.
   if [[ $2 == yes ]] && grep -qsiE '^\s*(replica|slave)of\s' "$config"; then
@@ -237,7 +235,7 @@ node_check_redis_config() { # OUTPUT-OF-INFO yes|no (whether the server has answ
     if [[ $(node_print_redis_config "$config" 4 | grep -i '^save ' | tail -n 1) == *@(\"\"|\'\')* ]]; then
       line='Redis saves nothing, so it loses all data when all servers stop, also with pcs cluster stop --all.'
     fi
-    remedy="Run: $(node_print_redis_command) config set appendonly yes | grep OK &&"
+    remedy="Run: $(node_print_redis_command 'config set appendonly yes') | grep OK &&"
     remedy+=" $(node_print_append_command "$config" 'appendonly yes')"
     if [[ $is_configurable == no ]]; then
       remedy="Turn it on with CONFIG SET, which the agent's user may not run, and only then in $config. A server that"

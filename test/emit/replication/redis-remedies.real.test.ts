@@ -86,7 +86,7 @@ describe.skipIf(!requireTool('redis-server') || !requireRoot('namespaces'))('the
   });
 
   it.each([
-    ['-@admin', 'slaveof'],
+    ['-@admin +client', 'slaveof'],
     ['-info', 'info'],
   ])('names the command that %s denies, and never changes the role to find that out', (rule, command) => {
     const [denied, allowed, again, restarted, answer] =
@@ -95,6 +95,21 @@ describe.skipIf(!requireTool('redis-server') || !requireRoot('namespaces'))('the
       sed -i '/^user default/s/$/ +${command}/' "$config"; restart; inspect; cli slaveof no one`);
     expect(denied).toContain(`append +${command} to its rule in /etc/redis/redis.conf`);
     expect([allowed, again, restarted, answer]).toEqual([healthy, healthy, healthy, 'OK\n']);
+  });
+
+  it('reads a password with quotes and escapes from an included file, also in its remedies', () => {
+    const [before, after, password] =
+      run(`add_socket; echo 'RequirePass "hunter\\x32 \\"b"' >secret; append "include $folder/secret"; start
+      inspect | tee findings; run_remedies <findings; inspect; cli -a 'hunter2 "b' config get masterauth`);
+    expect(before).not.toContain('hunter');
+    expect([after, password]).toEqual([healthy, 'masterauth\nhunter2 "b\n']);
+  });
+
+  it('warns if an ACL denies CLIENT PAUSE', () => {
+    const [denied, allowed] =
+      run(`add_socket; append 'user default on nopass +@all ~* -client'; start; inspect
+      cli acl setuser default +client >/dev/null; inspect`);
+    expect([denied, allowed]).toEqual([expect.stringMatching(/^warn .*CLIENT PAUSE.* \+client /m), healthy]);
   });
 
   it('finds a renamed SLAVEOF', () => {

@@ -1,0 +1,87 @@
+# This part of ocf:kp2pcm:pgsqlms shuts a server down, without waiting long for a lost standby or for the archive.
+
+# After a primary has shut down, its archiver gets this many seconds for the last WAL segments.
+archive_limit=5
+
+# A primary that shuts down waits until its standbys have confirmed the last WAL, for up to wal_sender_timeout. This ends
+# the wait for a standby that has left four TCP packets in a row unanswered, which takes 3 s. A slow standby answers.
+release_lost_standbys() {
+  for pid in $(list_processes 'wal ?sender'); do
+    if ss -Htnpo | grep -F "pid=$pid," | grep -qE 'timer:\((on|persist),[^,]*,([4-9]|[0-9]{2,})\)'; then
+      kill -TERM "$pid"
+      lost_senders="${lost_senders:-} $pid"
+    fi
+  done
+}
+
+# The postmaster also waits until the archive has all WAL, which the standby does not need. SIGQUIT ends that wait.
+# An archive that is several segments behind would not catch up in time anyway.
+release_archiver() {
+  if [ -n "$(list_processes 'wal ?sender')" ] || [ "$(read_control_state)" != 'shut down' ]; then return 0; fi
+  count=$(count_unarchived_segments)
+  if [ "$count" -le 3 ] && [ "$now" -lt "${archive_deadline:=$((now + archive_limit))}" ]; then return 0; fi
+  if is_alive; then
+    logger -t kp2pcm -- "the WAL archive of $id lacks $count segments. Take a new base backup"
+    kill -QUIT "$postmaster"
+  fi
+}
+
+count_unarchived_segments() { find "$datadir"/pg_*/archive_status -name '*.ready' 2>/dev/null | grep -c .; }
+
+wait_for_exit() {
+  while is_alive; do sleep 0.1; done
+}
+
+# SIGINT requests the fast shutdown that the agent uses too. Unlike the agent, this needs no connection.
+shut_down() {
+  read_clock
+  is_shutting_down=yes
+  if ! is_alive; then return 0; fi
+  kill -INT "$postmaster"
+  list_all_processes | xargs -r kill -CONT 2>/dev/null
+  run_while_server_progresses wait_for_exit
+}
+
+# The segments that wait for the archive would never get there after the move, so a planned move waits for them.
+# The checkpoint of the shutdown has little to write after a short one. A server that stalls is not waited for, and a
+# failover does not ask one for a checkpoint that has just failed to answer is_recovering.
+prepare_shutdown() {
+  rounds=1
+  if is_move_planned; then
+    rounds=4
+    wait_for_archive
+  elif [ "$ping_status" -gt 1 ]; then
+    return 0
+  fi
+  stall_limit=5
+  for _ in $(seq "$rounds"); do
+    read_clock
+    began=$now
+    if ! run_while_server_progresses query_postgres checkpoint 1800 || [ "$((now - began))" -le 2 ]; then break; fi
+  done
+}
+
+# Waiting helps only while the queue shrinks. After an error, the title of the archiver says "failed on".
+wait_for_archive() {
+  least=''
+  while count=$(count_unarchived_segments) && [ -n "$(list_processes archiver)" ]; do
+    read_clock
+    if [ -z "$least" ]; then logger -t kp2pcm -- "the move of $id waits until $count segments are in the WAL archive"; fi
+    if [ -z "$least" ] || [ "$count" -lt "$least" ]; then least=$count deadline=$((now + stall_limit)); fi
+    if [ "$now" -ge "$deadline" ] || [ "$count" -gt "$((least + 2))" ] || [ -n "$(list_processes 'archiver.* failed on')" ]; then
+      logger -t kp2pcm -- "the WAL archive of $id fails or is too slow, so the move goes on"
+      break
+    fi
+    sleep 0.5
+  done
+}
+
+# Prints `PID NAME` for each WAL sender. If the server cannot be asked, each of them may serve any node.
+list_senders() {
+  query_postgres "select pid || ' ' || application_name from pg_stat_replication" 2 || list_processes 'wal ?sender' | sed 's/$/ */'
+}
+
+has_received_shutdown() { # NODE OUTPUT-OF-list_senders
+  echo "$2" | awk -v node="$1" -v lost="${lost_senders:-} " '
+    $2 == node || $2 == "*" { found++; ended += index(lost, " " $1 " ") } END { exit !found || ended }'
+}
