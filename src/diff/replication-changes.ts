@@ -1,5 +1,6 @@
 import { getResourceLookupTables, listPrimitivesInGroupOrClone } from '../plan/contents.ts';
 import type { Plan } from '../plan/plan.ts';
+import { listRedisDatabases } from '../plan/restarted-redis.ts';
 import { unwrapAgent } from '../plan/wrapped-agents.ts';
 
 /**
@@ -28,6 +29,24 @@ export function listGroupsWithRestartedPrimary(before: Plan, after: Plan): strin
 }
 
 export function describeChangedReplication(before: Plan, after: Plan): string[] {
+  return [...describeChangedServers(before, after), ...describeNewWaits(before, after)];
+}
+
+function describeNewWaits(before: Plan, after: Plan): string[] {
+  const hasWaited = (id: string): boolean =>
+    listRedisDatabases(before).some((old) => old.id === id && old.waitsForPerson);
+  return listRedisDatabases(after)
+    .filter(
+      ({ id, waitsForPerson }) =>
+        waitsForPerson && describeServers(before).has(`${id}-clone`) && !hasWaited(id),
+    )
+    .map(
+      ({ id }) =>
+        `After a full stop, or a restart of the primary without a current replica, ${id} now stays down until you run the command that check.sh prints.`,
+    );
+}
+
+function describeChangedServers(before: Plan, after: Plan): string[] {
   const [oldServers, servers] = [describeServers(before), describeServers(after)];
   return [...new Set([...oldServers.keys(), ...servers.keys()])].flatMap((id) => {
     if (!oldServers.has(id))

@@ -20,7 +20,7 @@ import {
   migrationOverlapMs,
   notifyDelayMs,
 } from '../../plan/failover-time.ts';
-import { agentProfiles, type Plan } from '../../plan/plan.ts';
+import { agentProfiles, type Plan, type Primitive } from '../../plan/plan.ts';
 import { findPromotionTime } from '../../plan/promotion-time.ts';
 import { isPartOfLinkWait, rejoinS } from '../../plan/returning-link.ts';
 import { estimateFailoverByChecks } from '../../plan/service-checks.ts';
@@ -71,7 +71,7 @@ export function buildDowntimeSection(plan: Plan) {
       ...new Set(findWarnings(plan, ...splitBrainCodes).map(({ code }) => code)),
     ]),
     deletedVip: describeDeletedVip(plan),
-    notifyDelay: notifiers.length > 0 ? formatSeconds(notifyDelayMs) : '',
+    notifyDelay: notifiers.some(({ agent }) => runsScriptAsMaster(agent)) ? formatSeconds(notifyDelayMs) : '',
     overlap: formatSeconds(migrationOverlapMs),
     profiles: agentProfiles.map((name) => ({ name, isThisPlan: name === profileOf(plan) })),
     fencingDelay: fencingDelayMs > 0 ? formatSeconds(fencingDelayMs) : '',
@@ -89,6 +89,8 @@ export function buildDowntimeSection(plan: Plan) {
     pause: formatSeconds(Math.floor(computeToleratedPauseMs(tokenMs, tokenHoldMs) / 100) * 100),
     isFenced: fencing !== 'none',
     databases: joinWithAnd(listFollowedClones(plan, true)),
+    hasRedis: primitives.some(({ agent }) => agent === 'ocf:kp2pcm:redis'),
+    hasPostgresql: primitives.some(({ agent }) => agent === 'ocf:kp2pcm:pgsqlms'),
     databaseRows: listDatabaseEvents(plan),
     awaited: joinWithAnd(listResourcesStartedBeforeVips(plan)),
     slowStops: joinWithAnd(listServicesThatDelayMoves(plan).map(({ id }) => id)),
@@ -96,6 +98,11 @@ export function buildDowntimeSection(plan: Plan) {
     hasVirtualMac: primitives.some(({ agent }) => agent === 'ocf:kp2pcm:vmac'),
   };
 }
+
+const runsScriptAsMaster = (notifier: Primitive): boolean =>
+  [notifier, ...(notifier.attributesOnNodes ?? [])].some(
+    ({ attributes }) => 'notify_master' in attributes || 'notify' in attributes,
+  );
 
 /** The kernel tells the watcher of the fast profile about a deleted VIP, so it needs less than this. */
 const watcherReactionMs = 1000;

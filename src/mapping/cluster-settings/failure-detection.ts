@@ -211,9 +211,10 @@ function readSavedTokenTimeoutIfStillValid(
   const hadShortHold = earlierPlan.cluster.tokenHoldMs !== undefined;
   if (fencing === 'none' && hadShortHold !== shortensTokenHold(context, tokenMs)) return undefined;
   const wasConfigured = origins.token.why.startsWith(configuredReasonPrefix);
-  // A token that was only the minimum for fencing follows that minimum.
+  // A token that was only the minimum for fencing rises with that minimum. It never falls, because a node would
+  // then be fenced for a pause that it has survived so far.
   const wasMinimum = fencing !== 'none' && [minTokenWithFencingMs, minTokenWithPrimaryMs].includes(tokenMs);
-  if (wasMinimum && tokenMs !== getShortestSafeToken(context).tokenMs) return undefined;
+  if (wasMinimum && tokenMs < getShortestSafeToken(context).tokenMs) return undefined;
   const isUsable = Number.isSafeInteger(tokenMs) && tokenMs >= shortestTokenMs;
   return isUsable && hasSameTimers && hasSameFencing && !wasConfigured ? tokenMs : undefined;
 }

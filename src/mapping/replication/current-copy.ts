@@ -4,6 +4,7 @@
 import { type Diagnostic, report } from '../../../grammar/source/diagnostic.ts';
 import type { ReplicatedResource } from '../../companion/replicated.ts';
 import type { Origin } from '../../plan/plan.ts';
+import { restartRule } from '../../plan/restarted-redis.ts';
 import {
   buildOperationsThatIgnoreFailures,
   type Contribution,
@@ -36,7 +37,7 @@ export function promoteOnlyCurrentCopy(
     })),
     origin: {
       ...origin,
-      why: `sets ${attribute} to current on the primary, and on each replica that lacks less than ${maxLagS} s of writes`,
+      why: `sets ${attribute} to current on the primary, and on each replica that lacks less than ${maxLagS} s of writes${resource.agent.value.endsWith(':redis') ? restartRule : ''}`,
     },
   });
   const clone = createCloneLimitedToNodes(guard, nodes, cluster, (node) => `${node} has no copy of ${id}`);
@@ -81,8 +82,8 @@ export function describeLimitOfLoss({
       ? `A failover to a current replica normally loses at most ${maxLagS} s of acknowledged writes. If no current copy can be ` +
         'promoted, `prefer: availability` promotes an old one, and the loss has no limit.'
       : `Only a current copy is promoted, so a failover normally loses at most ${maxLagS} s of acknowledged writes. If no copy ` +
-        'is current, the database stays down, and check.sh prints the command that accepts the loss. A planned move loses ' +
-        'nothing.';
+        'is current, the database stays down, and check.sh prints the command that accepts the loss. A move by hand, ' +
+        'a standby or a shutdown normally loses nothing.';
   return (
     `${limit} The loss can be larger in some cases. A primary that ` +
     'is cut off also loses what it acknowledges until it is fenced. A primary that is slow to answer delays the check ' +

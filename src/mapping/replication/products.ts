@@ -66,7 +66,7 @@ export const replicationProfiles: Readonly<Record<ReplicationProduct, Replicatio
       'one restart of each server. systemd must not start Redis at boot.',
     risk:
       'Redis replicates asynchronously. Without `appendonly yes`, a power loss of all nodes loses the writes since ' +
-      'the last snapshot, and the cluster waits until you choose a copy. ' +
+      'the last snapshot. A copy is old after any restart of its server, so also after a stop of the whole cluster. ' +
       'A server that has crashed, or whose node was fenced, rejoins by itself as a replica, and its own data is then replaced.',
   },
 };

@@ -7,6 +7,7 @@ import { findWarnings } from '../../../plan/warnings.ts';
 import { joinWithAnd } from '../../../text/phrases.ts';
 import { formatDowntime } from '../downtime.ts';
 import { countNodesNeededForQuorum } from '../quorum.ts';
+import { listCostsOfProtectingData } from './costs-of-data.ts';
 import { negligibleMs, type Point, pointIf } from './point.ts';
 import { describeWhatStopsWithoutQuorum, estimatePossibleEvents } from './situation.ts';
 
@@ -22,6 +23,7 @@ export function listLossesOfAvailability(plan: Plan): Point[] {
       'With an old resource-agents package, each IPv6 VIP adds seconds to every move (KP394).',
     ),
     ...listNewOutages(plan),
+    ...listCostsOfProtectingData(plan),
     ...listDroppedVips(plan),
   ];
 }
