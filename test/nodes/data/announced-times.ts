@@ -14,6 +14,7 @@ const crash = ['The server process crashes', failedCheck];
 const rowsByEvent: Partial<Record<EventName, readonly string[]>> = {
   move: [stop],
   ban: [stop],
+  'rolling-upgrade': [stop],
   'reboot-primary': [stop],
   'fail-check': [failedCheck],
   'kill-primary': ['The active node dies'],
@@ -21,6 +22,7 @@ const rowsByEvent: Partial<Record<EventName, readonly string[]>> = {
   split: ['The nodes lose contact'],
   'lost-link': ['The active node loses its link'],
   crash,
+  'crash-behind-vip': crash,
   'crash-twice': crash,
   'kill-backend': crash,
   'no-pid-file': crash,

@@ -89,7 +89,10 @@ export class DataPair {
     const paths = readdirSync(root, { recursive: true, encoding: 'utf8' }).filter(
       (path) => path.startsWith('db') && statSync(root + path).isFile(),
     );
-    const files = Object.fromEntries(paths.map((path) => [path, readFileSync(root + path, 'utf8')]));
+    const { editFixture = String } = this.product;
+    const files = Object.fromEntries(
+      paths.map((path) => [path, editFixture(readFileSync(root + path, 'utf8'))]),
+    );
     for (const node of nodeNames) {
       const path = `${node}/etc/keepalived/keepalived.conf`;
       const text = files[path] ?? '';

@@ -20,6 +20,8 @@ const readBlock = (heading: string, index = 0): string =>
 export const query = (statement: string): string =>
   `env -C / runuser -u postgres -- psql -qXAt -c "${statement}"`;
 
+const password = 'battery-staple';
+
 async function rebuildStandby(nodes: DataNodes, node: NodeName): Promise<void> {
   await run(
     nodes,
@@ -47,13 +49,15 @@ export const postgresql: Product = {
       nodes,
       `cd /etc/postgresql/15/main
       printf '%s\\n' "listen_addresses = '*'" "wal_keep_size = '256MB'" >conf.d/replication.conf
-      printf 'host %s all 192.0.2.0/24 trust\\n' all replication >>pg_hba.conf
+      printf 'host %s\\n' 'replication all samehost reject' 'replication all 192.0.2.0/24 scram-sha-256' \\
+        'all all 192.0.2.0/24 trust' >>pg_hba.conf
+      echo '*:*:replication:*:${password}' | install -m 600 -o postgres /dev/stdin ~postgres/.pgpass
       systemctl enable postgresql 2>&1`,
     );
     await run(
       nodes,
       'db1',
-      `systemctl start postgresql@15-main; ${query('create table records (n int); create table report (n int)')}`,
+      `systemctl start postgresql@15-main; ${query(`create table records (n int); create table report (n int); alter user postgres password '${password}'`)}`,
     );
     await rebuildStandby(nodes, 'db2');
   },
@@ -137,6 +141,28 @@ export const redis: Product = {
     needDiskSpace: 'redis-cli info persistence | grep aof_enabled:0 && redis-cli bgsave && sleep 1',
     needsDiskRepair: 'redis-cli info persistence | grep aof_last_write_status:err',
     readDiskRepair: () => readBlock('Repair Redis after a full disk'),
+  },
+};
+
+/** Has a password, and needs seconds to load its data. A delay for each key achieves that without processor time. */
+export const ordinaryRedis: Product = {
+  ...redis,
+  pace: { ...redis.pace, login: [6379, password] },
+  editFixture: (text) => text.replaceAll('/usr/bin/redis-cli', '/usr/local/bin/redis-cli'),
+  async install(nodes) {
+    await runOnBoth(
+      nodes,
+      `printf '%s\\n' {requirepass,masterauth}' ${password}' 'key-load-delay 100' \\
+        'loading-process-events-interval-bytes 1024' >>/etc/redis/redis.conf
+      printf '%s\\n' '#!/bin/sh' 'REDISCLI_AUTH=${password} exec /usr/bin/redis-cli "$@"' |
+        install /dev/stdin /usr/local/bin/redis-cli`,
+    );
+    await redis.install(nodes);
+    await run(
+      nodes,
+      'db1',
+      `redis-cli eval "for n = 1, 12000 do redis.call('set', n, n) end return 1" 0 | grep -x 1`,
+    );
   },
 };
 

@@ -17,7 +17,7 @@ def log_in(protocol: str, address: str) -> socket.socket:
     login = b"user\0postgres\0\0"
     connection.sendall(b"PING\r\n" if protocol == "redis" else struct.pack("!IHH", len(login) + 8, 3, 0) + login)
     answer = b""
-    while not answer.endswith((b"+PONG\r\n", b"Z\0\0\0\5I")):
+    while not answer.endswith((b"+PONG\r\n", b"Authentication required.\r\n", b"Z\0\0\0\5I")):
         part = connection.recv(4096)
         if not part:
             raise ConnectionRefusedError()

@@ -3,7 +3,7 @@ import { emitArtefacts } from '../../../src/emit/artefacts.ts';
 import { getFixturePlan } from '../../docs/fixture-plans.ts';
 import { readAnnouncedTimeS } from './announced-times.ts';
 import { findTimeLimitS, judgeEvent, type Observation } from './judge.ts';
-import { type EventName, eventNames, isFailover } from './sequence.ts';
+import { type EventName, eventNames, isFailover, isPersistence } from './sequence.ts';
 import { findSituation } from './situation.ts';
 import { countWrites, measureOverlap, type Write } from './write-counts.ts';
 
@@ -31,8 +31,10 @@ const waiting = { ...stayed, primaries: [], holders: [], canWrite: false };
 const accepted = { wasLossAccepted: true, lost: 800, lostS: 20 };
 const overloadAndStall: EventName[] = ['snapshots-only', 'lasting-overload', 'passing-stall'];
 type Case = [earlier: EventName[], event: EventName, seen: Partial<Observation>];
+const situationAfter = (earlier: EventName[]) =>
+  findSituation(earlier, earlier.some(isPersistence) ? 'redis' : 'postgresql');
 const judge = (...[earlier, event, seen]: Case) =>
-  judgeEvent({ ...moved, event, ...seen }, findSituation(earlier));
+  judgeEvent({ ...moved, event, ...seen }, situationAfter(earlier));
 
 describe('the judge of a sequence', () => {
   it.each<Case>([
@@ -44,7 +46,8 @@ describe('the judge of a sequence', () => {
     [['stall'], 'reboot-primary', waiting],
     [['replica-off', 'kill-primary'], 'boot-replica', waiting],
     [['fail-check'], 'move', stayed],
-    [['no-persistence'], 'stop-cluster', waiting],
+    [['append-only'], 'stop-cluster', waiting],
+    [['append-only', 'maintenance-stop'], 'repair', { wasLossAccepted: true }],
     [['snapshots-only', 'repair', 'stall', 'crash'], 'repair', accepted],
     [[], 'cut', { fencing: 'devices-and-quorum-device' }],
   ])('accepts %j and then %s with %j', (...given) => {
@@ -59,6 +62,8 @@ describe('the judge of a sequence', () => {
     [overloadAndStall, 'crash', waiting, 'cannot write'],
     [[...overloadAndStall, 'crash'], 'repair', accepted, 'although a copy had all writes'],
     [['stall', 'crash'], 'repair', accepted, 'although a copy had all writes'],
+    [['append-only', 'maintenance-stop'], 'repair', { ...accepted, lostS: 4 }, 'an orderly event'],
+    [['append-only', 'resync-crash'], 'repair', accepted, 'the limit is 15 s'],
     [['short-stall'], 'move', { lost: 141, lostS: 4 }, 'an orderly event'],
     [['short-stall'], 'reboot-primary', { lost: 1 }, 'an orderly event'],
     [['short-stall'], 'move', waiting, 'cannot write'],
@@ -95,7 +100,7 @@ describe('the judge of a sequence', () => {
     [['short-stall'], 'move', { announcedS: 5 }, Infinity],
     [['stall', 'kill-primary'], 'repair', {}, Infinity],
   ])('gives %j and then %s with %j a time limit of %d s', (earlier, event, seen, limitS) => {
-    expect(findTimeLimitS({ ...moved, event, ...seen }, findSituation(earlier))).toBe(limitS);
+    expect(findTimeLimitS({ ...moved, event, ...seen }, situationAfter(earlier))).toBe(limitS);
   });
 });
 

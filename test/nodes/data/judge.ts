@@ -3,6 +3,7 @@ import { type EventName, isCrash, isCut, isFailover, isPlannedMove, isReplicaFau
 import {
   hasTimeLimit,
   isProtected,
+  mayHaveLostMemory,
   mayNeedAdministrator,
   mustStayWritable,
   type Situation,
@@ -62,8 +63,9 @@ type Rule = readonly [isBroken: boolean, text: string];
 /** A loss shows only when there is a primary again, so the earlier events of the round decide too if it is allowed. */
 function listRulesOfLoss(seen: Observation, situation: Situation): Rule[] {
   const { event, lost, lostS } = seen;
-  if (seen.wasLossAccepted)
-    return [[!mayNeedAdministrator(situation), 'the cluster has waited, although a copy had all writes']];
+  if (seen.wasLossAccepted && !mayNeedAdministrator(situation))
+    return [[true, 'the cluster has waited, although a copy had all writes']];
+  if (seen.wasLossAccepted && mayHaveLostMemory(situation)) return [];
   const events = [...situation.round, event];
   const isReplicaBehind = events.some(isReplicaFault);
   const mayLose =
@@ -75,7 +77,10 @@ function listRulesOfLoss(seen: Observation, situation: Situation): Rule[] {
     [lost > 0 && !mayLose, `an orderly event has lost ${lost} writes`],
     // This finds an old snapshot, and writes that have reached a second server through the VIP.
     [
-      lost > 0 && !seen.hasPrimaryMoved && event !== 'crash-twice',
+      lost > 0 &&
+        !seen.hasPrimaryMoved &&
+        !events.includes('crash-twice') &&
+        !events.includes('resync-crash'),
       `the primary has not moved, but lacks ${lost} writes`,
     ],
   ];

@@ -17,7 +17,7 @@ import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { findNamespaceNodes, saveLogs } from './data-nodes.ts';
 import { DataPair } from './data-pair.ts';
-import { postgresql, redis, withQuorumDevice, withTwoLinks, withWatchdog } from './databases.ts';
+import { ordinaryRedis, postgresql, withQuorumDevice, withTwoLinks, withWatchdog } from './databases.ts';
 import { nfsOnDrbd } from './drbd.ts';
 import { playEventsUnderKeepalived, playServerFaultsUnderKeepalived } from './keepalived-events.ts';
 import {
@@ -73,7 +73,7 @@ function chooseSequence(): EventName[] | undefined {
   return seed === undefined ? undefined : generateSequence(name, parseNumber(seed), parseNumber(count));
 }
 
-const products: Readonly<Record<string, Product>> = { redis, postgresql, drbd: nfsOnDrbd };
+const products: Readonly<Record<string, Product>> = { redis: ordinaryRedis, postgresql, drbd: nfsOnDrbd };
 const named = products[name];
 if (!named) throw new Error(`Name one of: ${Object.keys(products).join(', ')}`);
 const sequence = chooseSequence();

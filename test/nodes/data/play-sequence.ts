@@ -31,7 +31,7 @@ const doesItsOwnWaiting = (event: EventName): boolean =>
   isLoad(event) ||
   isCut(event) ||
   isPersistence(event) ||
-  isOneOf(['check', 'repair'])(event);
+  isOneOf(['check', 'repair', 'reconfigure', 'rolling-upgrade'])(event);
 
 function findFencing({ product: { yaml } }: DataPair): Fencing {
   if (yaml.includes('fencing: watchdog')) return 'watchdog';
@@ -45,7 +45,7 @@ async function waitUntilReady(
   primary: NodeName,
   earlier: readonly EventName[],
 ) {
-  const situation = findSituation(earlier);
+  const situation = findSituation(earlier, pair.product.pace.protocol);
   const hasJustBeenChecked = earlier.length > 0 && situation.round.every(isPersistence);
   if (!isProtected(situation) || hasJustBeenChecked) return;
   if (!situation.round.some(isLoad)) await waitUntilProtected(pair, primary);
@@ -104,7 +104,7 @@ export async function playSequence(
   const failures: string[] = [];
   try {
     for (const [index, event] of events.entries()) {
-      const situation = findSituation(events.slice(0, index));
+      const situation = findSituation(events.slice(0, index), product.pace.protocol);
       if (index > 0 || event !== 'repair') await waitUntilReady(pair, event, primary, events.slice(0, index));
       if (index === 0) await disturb?.();
       const replayS = situation.round.includes('slow-replay')

@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { runCommandOrThrow } from '../../../src/cli/nodes/run-command.ts';
 import { pause } from '../harness/live-cluster.ts';
-import { type NodeName, nodeNames, peerOf, run, runOnBoth } from './data-nodes.ts';
+import { type NodeName, nodeNames, peerOf, run, runOnBoth, vip } from './data-nodes.ts';
 import type { DataPair } from './data-pair.ts';
 import { query } from './databases.ts';
 import type { Product } from './product.ts';
@@ -91,6 +91,31 @@ export const postgresqlFaults = {
     const fill = `drop table if exists pages; create table pages (text text) with (fillfactor = 10);
       insert into pages select repeat('x', 1000) from generate_series(1, ${countPages(30)})`;
     await run(nodes, primary, `${query('checkpoint')}; ${query(fill)}; touch /run/slow-checkpoint`);
+  },
+  /** The standby has a typing error in its files, and must still take over. */
+  async 'standby-typo'({ nodes }, primary) {
+    await run(nodes, peerOf(primary), `echo 'work_mem = 64mb' >${settings}/reports.conf; sleep 7`);
+  },
+  /** The standby streams from the VIP, so it cannot catch up without a primary. The crash comes just before a monitor. */
+  async 'crash-behind-vip'(pair, primary) {
+    const { nodes, product } = pair;
+    await runOnBoth(
+      nodes,
+      `cd ${settings}; sed 's/host=db./host=${vip}/' peer.conf >reports.conf; ${query('select pg_reload_conf()')}; sleep 7`,
+    );
+    await pair.waitOn(peerOf(primary), product.isFollowing);
+    await run(
+      nodes,
+      primary,
+      `touch /run/now; until [[ /run/resource-agents/pg.server.role -nt /run/now ]]; do sleep 0.1; done
+      sleep 4.4; pkill -KILL -x postgres`,
+    );
+    await pair.waitForWrites(60);
+    const journal = await run(nodes, primary, 'journalctl --since "@$(stat -c %Y /run/now)"');
+    assert.ok(
+      !journal.includes('is the best candidate'),
+      'the agent has refused to promote the last primary',
+    );
   },
   /** One session is killed, as for lack of memory. The server recovers in 7 s, in which its check fails. */
   async 'kill-backend'(pair, primary) {

@@ -7,6 +7,7 @@ export interface Product {
   readonly fixture: string;
   /** Replaces the files of the fixture. Each path begins with the name of a node. */
   readonly files?: Readonly<Record<string, string>>;
+  editFixture?(text: string): string;
   /** The settings and commands of the manual. */
   readonly yaml: string;
   readonly moveCommand: string;

@@ -17,20 +17,28 @@ import { findSituation, hasTimeLimit, type Situation, sparesPrimary } from './si
 /** The faults begin in this order, because an overloaded or stalled primary cannot cause the others. */
 const faults = [...loads, ...replicaFaults];
 
+type Round = Omit<Situation, 'isRedis'>;
+
+const administration = ['reconfigure', 'typo', 'rolling-upgrade', 'maintenance-stop'] as const;
+
 /** These rounds have once lost writes, or taken minutes. Chance alone would rarely put them into one sequence. */
-const hardRounds: Readonly<Record<string, readonly Situation[]>> = {
+const hardRounds: Readonly<Record<string, readonly Round[]>> = {
   redis: [
+    { persistence: 'append-only', round: administration },
+    { persistence: 'append-only', round: ['move', 'resync-crash'] },
     { persistence: 'snapshots-only', round: ['lasting-overload', 'passing-stall', 'crash'] },
     { persistence: 'append-only', round: ['short-stall', 'move'] },
   ],
   postgresql: [
+    { persistence: 'append-only', round: administration },
+    { persistence: 'append-only', round: ['crash-behind-vip'] },
     { persistence: 'append-only', round: ['slow-replay', 'kill-primary'] },
     { persistence: 'append-only', round: ['blocked-replay', 'move'] },
     { persistence: 'append-only', round: ['short-stall', 'move'] },
   ],
 };
 /** With this many random rounds beside them, all hard rounds are among the first 30 events. */
-const earlyRandomRounds = 4;
+const earlyRandomRounds = 3;
 
 /** Returns a function that draws items like cards: an item is repeated only when no other one fits. */
 function createDeck<T>(items: readonly T[], random: () => number): (fits?: (item: T) => boolean) => T {
@@ -71,9 +79,9 @@ function createRoundDrawer(product: string, random: () => number): (persistence:
     for (let left = drawFaultCount(); left > 0; left--) round.push(drawFault(fits));
     round.splice(0, round.length, ...faults.filter((fault) => round.includes(fault)));
     const length = round.length + (round.length === 0 ? 3 : 2);
-    // After a crash, the seed does not tell which node is still on. A Redis without persistence is empty after a stop.
+    // After a crash, the seed does not tell which node is still on. Redis waits for a person after a stop.
     const isOver = (event: EventName): boolean =>
-      isCrash(event) || (event === 'stop-cluster' && persistence === 'no-persistence');
+      isCrash(event) || (event === 'stop-cluster' && product === 'redis');
     while (round.length < length && !round.some(isOver)) round.push(drawDisturbance(fits));
     if (round.includes('replica-off')) {
       if (!round.some(isOver) && random() < 0.5) round.push('kill-primary');
@@ -84,10 +92,10 @@ function createRoundDrawer(product: string, random: () => number): (persistence:
 }
 
 /** Of the events that disturb the primary, returns how many more have a time limit than have none. */
-export function countSurplusOfTimeLimits(events: readonly EventName[]): number {
+export function countSurplusOfTimeLimits(events: readonly EventName[], product: string): number {
   return events.reduce((surplus, event, index) => {
     if (event === 'repair' || sparesPrimary(event)) return surplus;
-    return surplus + (hasTimeLimit(event, findSituation(events.slice(0, index))) ? 1 : -1);
+    return surplus + (hasTimeLimit(event, findSituation(events.slice(0, index), product)) ? 1 : -1);
   }, 0);
 }
 
@@ -101,7 +109,7 @@ export function generateSequence(product: string, seed: number, count: number): 
   random();
   const drawRound = createRoundDrawer(product, random);
   const drawPersistence = createDeck(product === 'redis' ? persistences : persistences.slice(0, 1), random);
-  const firstRounds = toShuffled<Situation | undefined>(
+  const firstRounds = toShuffled<Round | undefined>(
     [...(hardRounds[product] ?? []), ...Array(earlyRandomRounds).fill(undefined)],
     random,
   );
@@ -109,11 +117,14 @@ export function generateSequence(product: string, seed: number, count: number): 
   for (let index = 0; listCountedEvents(events).length < count; index++) {
     const hard = firstRounds[index];
     const persistence = hard?.persistence ?? drawPersistence();
-    if (persistence !== findSituation(events).persistence) events.push(persistence);
+    if (persistence !== findSituation(events, product).persistence) events.push(persistence);
     let longer: EventName[];
     // A random round is drawn again if it would leave too few time limits. One is kept in reserve for a hard round.
     do longer = [...events, ...(hard?.round ?? drawRound(persistence)), 'repair'];
-    while (!hard && countSurplusOfTimeLimits(longer) < Math.min(1, countSurplusOfTimeLimits(events) + 1));
+    while (
+      !hard &&
+      countSurplusOfTimeLimits(longer, product) < Math.min(1, countSurplusOfTimeLimits(events, product) + 1)
+    );
     events = longer;
   }
   return events;

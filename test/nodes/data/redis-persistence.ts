@@ -1,4 +1,3 @@
-import { pause } from '../harness/live-cluster.ts';
 import { runOnBoth } from './data-nodes.ts';
 import type { DataPair } from './data-pair.ts';
 import type { Persistence } from './sequence.ts';
@@ -15,8 +14,6 @@ const setPersistence =
       while redis-cli info persistence | grep -E '^(aof_rewrite|rdb_bgsave)_(in_progress|scheduled):1'; do sleep 0.2; done
       rm -rf /var/lib/redis/dump.rdb ${appendOnly === 'no' ? '/var/lib/redis/appendonlydir' : ''}`,
     );
-    // The guard asks the server for this setting every 3 s.
-    await pause(4000);
   };
 
 export const persistenceChanges: Readonly<Record<Persistence, (pair: DataPair) => Promise<void>>> = {

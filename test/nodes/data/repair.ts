@@ -27,20 +27,19 @@ export async function endLoads(pair: DataPair): Promise<void> {
 
 /** Brings back a primary, and returns the steps of the manual that were needed. */
 async function restorePrimary(pair: DataPair, last: NodeName, situation: Situation): Promise<string[]> {
-  const { nodes, product } = pair;
+  const { nodes } = pair;
   if ((await pair.findHolders()).length > 0) return [];
   // A server that could not start is tried again after a minute. Once both run, the cluster decides within seconds.
   const mayWait = mayNeedAdministrator(situation);
-  if (mayWait) for (const node of nodeNames) await pair.waitOn(node, product.identifyServer);
+  if (mayWait) for (const node of nodeNames) await pair.waitOn(node, 'redis-cli info | grep ^loading:0');
   if (await succeedsInTime(pair.waitForWrites(mayWait ? 12 : 100))) return [];
   const { stdout } = await nodes.tryRun(last, checkCommand);
   const [, command] = /run: (.*--update accepted.*)/.exec(stdout) ?? [];
   assert.ok(command, `there is no primary, and check.sh has no command for that:\n${stdout}`);
-  const [first = 0, second = 0] = (await runOnBoth(nodes, `${product.listRecords} | wc -l`)).map(Number);
-  const accept = command.replaceAll(/\bNODE\b/g, first >= second ? 'db1' : 'db2');
-  await run(nodes, last, accept);
+  // Up to 0.8.0, the command left the choice of the node to the reader.
+  await run(nodes, last, command.replaceAll(/\bNODE\b/g, last));
   await pair.waitForWrites();
-  return [accept];
+  return [command];
 }
 
 /**

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { pause } from '../harness/live-cluster.ts';
+import { administration } from './administration.ts';
 import { waitForReaction } from './cluster-rest.ts';
 import {
   blockReplication,
@@ -144,6 +145,7 @@ export const causes = {
     const stopped = await administer(pair, primary, `pcs cluster stop ${scope}`);
     return stopped + (await administer(pair, primary, `pcs cluster start ${scope === '--all' ? scope : ''}`));
   },
+  ...administration,
   ...serverFaults,
   ...postgresqlFaults,
   ...persistenceChanges,

@@ -18,13 +18,24 @@ import {
 import { findSituation, hasTimeLimit } from './situation.ts';
 
 const seeds = Array.from({ length: 50 }, (_, index) => index + 1);
-const listSituations = (events: readonly EventName[]) =>
-  events.map((event, index) => ({ event, ...findSituation(events.slice(0, index)) }));
+const listSituations = (events: readonly EventName[], product = 'redis') =>
+  events.map((event, index) => ({ event, ...findSituation(events.slice(0, index), product) }));
 const isFault = (event: EventName): boolean => isReplicaFault(event) || isLoad(event);
 
 describe.each([
-  ['redis', ['snapshots-only: lasting-overload,passing-stall,crash', 'append-only: short-stall,move']],
-  ['postgresql', [': slow-replay,kill-primary', ': blocked-replay,move', ': short-stall,move']],
+  [
+    'redis',
+    [
+      'snapshots-only: lasting-overload,passing-stall,crash',
+      'append-only: short-stall,move',
+      'resync-crash',
+      'typo',
+    ],
+  ],
+  [
+    'postgresql',
+    [': slow-replay,kill-primary', ': blocked-replay,move', ': short-stall,move', 'crash-behind-vip', 'typo'],
+  ],
 ])('a random sequence of 30 events for %s', (product, hardRounds) => {
   const sequences = seeds.map((seed) => generateSequence(product, seed, 30));
 
@@ -41,16 +52,16 @@ describe.each([
 
   it('has a time limit for at least half of its events, and for half of those that disturb the primary', () => {
     for (const events of sequences) {
-      const counted = listSituations(events).filter(
+      const counted = listSituations(events, product).filter(
         ({ event }) => event !== 'repair' && !isPersistence(event),
       );
       const limited = counted.filter((situation) => hasTimeLimit(situation.event, situation));
       expect(limited.length).toBeGreaterThanOrEqual(counted.length / 2);
-      expect(countSurplusOfTimeLimits(events)).toBeGreaterThanOrEqual(0);
+      expect(countSurplusOfTimeLimits(events, product)).toBeGreaterThanOrEqual(0);
     }
   });
 
-  it('has the rounds in which 0.7.0 lost writes or took minutes', () => {
+  it('has the rounds in which earlier releases lost writes or took minutes', () => {
     for (const events of sequences) {
       const rounds = listSituations(events).map(
         ({ persistence, round, event }) =>
@@ -61,7 +72,7 @@ describe.each([
   });
 
   it('has up to two faults at once, and with some seed each fault and each disturbance beside two faults', () => {
-    const situations = sequences.flatMap(listSituations);
+    const situations = sequences.flatMap((events) => listSituations(events));
     expect(Math.max(...situations.map(({ round }) => round.filter(isFault).length))).toBe(2);
     const found = situations
       .filter(({ round }) => round.filter(isFault).length === 2)

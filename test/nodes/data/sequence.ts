@@ -2,7 +2,7 @@
 export const replicaFaults = ['break', 'stall', 'short-stall', 'replica-off'] as const;
 /** The replica has all writes after these faults, so it must still take over. They end when the primary has moved. */
 export const loads = ['slow-replay', 'blocked-replay', 'lasting-overload', 'passing-stall'] as const;
-const unusualLoads = ['slow-archive', 'slow-checkpoint'] as const;
+const unusualLoads = ['slow-archive', 'slow-checkpoint', 'standby-typo'] as const;
 /** With healthy replication, the replica must take over after these events. */
 const failovers = [
   'fail-check',
@@ -35,6 +35,13 @@ export const eventNames = [
   ...persistences,
   'boot-replica',
   'repair',
+  // These need a healthy pair, so a random sequence has them in fixed rounds.
+  'reconfigure',
+  'typo',
+  'rolling-upgrade',
+  'maintenance-stop',
+  'resync-crash',
+  'crash-behind-vip',
   // The other events are never chosen at random.
   ...unusualLoads,
   'overload',
@@ -65,14 +72,23 @@ export const isCrash = isOneOf([
   'hang',
   'kill-backend',
   'crash-twice',
+  'resync-crash',
+  'crash-behind-vip',
 ]);
+export const isFullStop = isOneOf(['stop-cluster', 'maintenance-stop']);
 
 /** Returns the events without the repairs and the settings, which are not counted. */
 export const listCountedEvents = (events: readonly EventName[]): EventName[] =>
   events.filter((event) => event !== 'repair' && !isPersistence(event));
 
-const needsPostgresql = isOneOf(['slow-replay', 'blocked-replay', 'kill-backend', ...unusualLoads]);
-const needsRedis = isOneOf(['no-pid-file', ...persistences]);
+const needsPostgresql = isOneOf([
+  'slow-replay',
+  'blocked-replay',
+  'kill-backend',
+  'crash-behind-vip',
+  ...unusualLoads,
+]);
+const needsRedis = isOneOf(['no-pid-file', 'resync-crash', ...persistences]);
 
 export const suitsProduct = (event: EventName, product: string): boolean =>
   needsPostgresql(event) ? product === 'postgresql' : !needsRedis(event) || product === 'redis';

@@ -2,6 +2,7 @@
 
 Writes numbered records to a server until its standard input is closed. It prints `NUMBER ok` for each record that the
 server has acknowledged, and `NUMBER failed` for each other one. It never repeats a failed record, and reconnects.
+Each line ends with its time, because a busy reader would see a pause where there was none.
 With 0 as the first number, it only probes a database, with a write that changes nothing and that a replica refuses.
 """
 
@@ -10,6 +11,7 @@ import select
 import socket
 import struct
 import sys
+import time
 from typing import Callable, Dict, Optional, Tuple
 
 Write = Callable[[int], None]
@@ -157,12 +159,12 @@ def main() -> None:
         try:
             write = write or protocols[protocol](address, float(timeout), *login)
             write(number)
-            print(number, "ok", flush=True)
+            print(number, "ok", time.time(), flush=True)
         except OSError as error:
             # A probe stays connected to a replica, because each new connection costs PostgreSQL a process.
             if number or not isinstance(error, ReadOnlyError):
                 write = None
-            print(number, "failed", flush=True)
+            print(number, "failed", time.time(), flush=True)
         if select.select([sys.stdin], [], [], float(pause))[0]:
             return
 

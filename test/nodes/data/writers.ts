@@ -37,12 +37,12 @@ export class Writers {
       const [command = '', ...words] = network.buildMachineCommand(machine, 'python3', program, ...options);
       const child = spawn(command, words, { stdio: ['pipe', 'pipe', 'inherit'] });
       createInterface({ input: child.stdout }).on('line', (line) => {
-        const [number, result] = line.split(' ');
+        const [number, result, timeS] = line.split(' ');
         this.writes.push({
           machine,
           number: Number(number),
           isAcknowledged: result === 'ok',
-          timeMs: Date.now(),
+          timeMs: Number(timeS) * 1000,
         });
       });
       return child;

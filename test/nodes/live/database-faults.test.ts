@@ -97,8 +97,8 @@ describe.runIf(canRunClusterTests())('a Redis pair', () => {
       [primary, peerOf(primary)].map((node) => run(pair.nodes, node, 'redis-cli llen records')),
     );
     expect(counts.map((count) => Number(count) > 0)).toEqual([false, true]);
-    const [, accept = ''] = /stopped without saving its data.* run: ([^;]*)/.exec(await check(primary)) ?? [];
-    await run(pair.nodes, primary, accept.replace('NODE', peerOf(primary)));
+    const { stdout } = await pair.nodes.tryRun(primary, checkCommand);
+    await run(pair.nodes, primary, /run: (.* accepted)$/m.exec(stdout)?.[1] ?? 'false');
     await pair.waitForWrites();
     await waitUntilProtected(pair, peerOf(primary));
   });

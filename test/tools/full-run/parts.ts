@@ -20,6 +20,8 @@ const firstReleaseWithData = '877f7065';
 const lastReleaseWithoutWrappers = '085739e1';
 /** The commit of kp2pcm 0.7.0. */
 const firstReleaseWithWrappers = '93634f6b';
+/** The commit of kp2pcm 0.8.0, which kept a record of what Redis had saved. */
+const lastReleaseWithProofs = 'cf3738d1';
 
 /** kp2pcm 0.7.0 fails each of these rounds of `prove:data`. */
 const fixedRounds = {
@@ -30,7 +32,12 @@ const fixedRounds = {
   ],
   'redis/server': ['no-pid-file', 'crash-twice'],
   'postgresql/replay': ['blocked-replay,move', 'slow-replay,kill-primary', 'slow-replay,check'],
-  'postgresql/server': ['slow-archive,fail-check', 'slow-checkpoint,move', 'kill-backend'],
+  'postgresql/server': [
+    'slow-archive,fail-check',
+    'slow-checkpoint,move',
+    'kill-backend',
+    'standby-typo,kill-primary',
+  ],
 };
 
 /** Lists the test files that import all-inputs.ts, or a module that does. */
@@ -87,6 +94,14 @@ export function listParts(seed: number): Part[] {
         `data/${product}/quorum-device`,
         tool(`prove:data ${product} --events kill-primary,repair,kill-primary --quorum-device`),
       ] as const,
+      [
+        `data/${product}/update-proofs`,
+        [
+          'test/tools/with-release.sh',
+          lastReleaseWithProofs,
+          ...tool(`prove:data ${product} --events update,typo,crash`),
+        ],
+      ] as [string, string[]],
       [
         `data/${product}/update-wrappers`,
         ['test/tools/with-release.sh', firstReleaseWithWrappers, ...tool(`prove:data ${product} --update`)],
