@@ -290,8 +290,17 @@ export interface NodeStorage {
   readonly commands: ReadonlyMap<NotifyScript, readonly StorageCommand[]>;
   /** The files that each notify script runs or sources, as far as kp2pcm has a copy. */
   readonly files: ReadonlyMap<NotifyScript, readonly ScriptFile[]>;
+  /** What each vrrp_script does with storage, by its name. */
+  readonly checks: ReadonlyMap<string, StorageCheck>;
   readonly fstab: readonly MountEntry[];
   readonly exports: readonly ExportEntry[];
+}
+
+export interface StorageCheck {
+  readonly commands: readonly StorageCommand[];
+  /** The commands that list the addresses of the node, or search that list. */
+  readonly addressSearches: readonly NamedCommand[];
+  readonly usesNfsServer: boolean;
 }
 
 /**

@@ -76,7 +76,7 @@ export function draftKp2pcmYaml(cluster: FailoverCluster, settings?: ClusterSett
     ],
     draftNodesSection(cluster),
     draftFencingSection(cluster, hasReplicatedData({ cluster, groups })),
-    draftRoleChecks(groups),
+    draftChecksSection(groups, storage),
     draftServicesSection(cluster, usesByUnit, storage, usedNames),
     draftReplicationSection(proposals, usedNames),
     formatExplanatoryYamlComment(
@@ -154,17 +154,27 @@ function draftFencingSection({ nodes }: FailoverCluster, isReplicated: boolean):
   ];
 }
 
-function draftRoleChecks(groups: readonly MovingGroup[]): string[] {
-  const roles = guessRoleChecks(groups);
-  if (roles.size === 0) return [];
+function draftChecksSection(groups: readonly MovingGroup[], storage: readonly GroupStorage[]): string[] {
+  const [server, ...otherServers] = storage.filter(({ found }) => found.nfsLine);
+  const mounting = new Set(
+    otherServers.length > 0 ? [] : server?.found.disks.flatMap(({ check }) => check ?? []),
+  );
+  const roles = [...guessRoleChecks(groups)].filter(([name]) => !mounting.has(name));
+  if (roles.length + mounting.size === 0) return [];
   return [
     ...formatExplanatoryYamlComment(
-      'The checks with "succeeds-on" have a name that suggests a role, such as the primary database. ' +
-        'Enable their lines if they fail on the other nodes by design. ' +
-        'Otherwise check.sh reports each node on which they fail.',
+      mounting.size > 0 &&
+        'The checks with "service" mount the disk of the NFS server. Enable their lines together with that service, so that they no longer run.',
+      roles.length > 0 &&
+        'The checks with "succeeds-on" have a name that suggests a role, such as the primary database. ' +
+          'Enable their lines if they fail on the other nodes by design. ' +
+          'Otherwise check.sh reports each node on which they fail.',
     ),
     ...commentOutYamlLines(['checks:']),
-    ...[...roles].flatMap(([name, succeedsOn]) =>
+    ...[...mounting].flatMap((name) =>
+      commentOutYamlLines([`  ${quoteYaml(name)}:`, '    service: nfs-server']),
+    ),
+    ...roles.flatMap(([name, succeedsOn]) =>
       commentOutYamlLines([`  ${quoteYaml(name)}:`, `    succeeds-on: ${succeedsOn}`]),
     ),
   ];
@@ -247,7 +257,7 @@ function draftReplicationSection(
   }));
   return [
     ...formatExplanatoryYamlComment(
-      'Data that your notify scripts promote. If you enable these lines, the cluster adopts the running primary, ' +
+      'Data that your scripts promote. If you enable these lines, the cluster adopts the running primary, ' +
         'and promotes a replica after a failure. The VIPs, disks and services of the instance follow the primary. ' +
         'This needs fencing. See docs/guide/database.md, and docs/guide/nfs.md for DRBD.',
     ),

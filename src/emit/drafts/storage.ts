@@ -51,7 +51,9 @@ export function proposeDiskAndNfsServices(
   const remarks = [
     ...(serverDisk
       ? warnAboutExampleMountValues(serverDisk)
-      : ['No notify script mounts a disk. If the data is on a shared disk, add the key filesystem.']),
+      : [
+          'No script mounts a disk. If the data is on a shared disk, add the key filesystem. Without it, the cluster does not move the data, and a node can serve an old copy.',
+        ]),
     ...(exports.length > 0
       ? warnAboutExportsWithoutFsid(exports)
       : [
@@ -97,9 +99,7 @@ function warnAboutExampleMountValues(disk: Partial<MountEntry>): string[] {
   if (missingKeys.length === 0) return [];
   const isUnknown = disk.device === undefined && disk.directory === undefined;
   return [
-    ...(isUnknown
-      ? ['A notify script mounts a disk, for example with mount -a, but the disk is unknown.']
-      : []),
+    ...(isUnknown ? ['A script mounts a disk, for example with mount -a, but the disk is unknown.'] : []),
     `These values are examples: ${missingKeys.join(', ')}. findmnt on the active node shows the real ones.`,
   ];
 }

@@ -1,6 +1,7 @@
 import type { NodeConfiguration, ScriptService, VrrpScript } from '../node-configuration.ts';
 import type { ReadCommandLine } from '../scripts/script-run.ts';
 import { listLocalCommands } from './local-commands.ts';
+import { usesLocalNfsServer } from './nfs-checks.ts';
 import { getPathOfUserScriptRunByCommand } from './script-files.ts';
 import {
   guessSystemdUnitOfProcess,
@@ -26,6 +27,10 @@ export function guessServicesCheckedByScripts(
     // Suggest a systemd unit only if the script seems to check exactly one. A script that checks several units cannot
     // be replaced by a single Pacemaker resource.
     if (unit === undefined || others.length > 0) return [];
+    // Clients of NFS have checks with such a name too, so the name counts only if the commands are not known.
+    const run = read(script.argv);
+    const isKnown = run.files.length > 0 && run.doubts.length === 0;
+    if (unit === 'nfs-server' && checkedUnits.size === 0 && isKnown && !usesLocalNfsServer(run)) return [];
     return [{ script: script.name, file, unit }];
   });
 }

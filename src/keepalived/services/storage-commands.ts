@@ -1,4 +1,10 @@
-import type { ExportEntry, NodeConfiguration, NodeStorage, StorageCommand } from '../node-configuration.ts';
+import type {
+  ExportEntry,
+  NodeConfiguration,
+  NodeStorage,
+  StorageCheck,
+  StorageCommand,
+} from '../node-configuration.ts';
 import {
   getProgramName,
   type ReadCommandLine,
@@ -14,6 +20,7 @@ import {
   isDispensableCommand,
   listObstaclesInSyntax,
 } from './listed-commands.ts';
+import { usesLocalNfsServer } from './nfs-checks.ts';
 import { parseRoleCommand } from './role-commands.ts';
 import { listNotifyCommandLines } from './script-calls.ts';
 import { findWhatScriptsRead, type ScriptReads } from './script-logs.ts';
@@ -29,7 +36,7 @@ import { findCommandsForOtherRole } from './storage-roles.ts';
 
 export const nfsServerUnits: readonly string[] = listServiceNamesOfResourceAgent('nfsserver');
 
-/** Reads the storage and NFS commands in a node's notify scripts, and the node's /etc/fstab and /etc/exports. */
+/** Reads the storage and NFS commands in a node's scripts, and the node's /etc/fstab and /etc/exports. */
 export function readMountsAndNfsExports(
   configuration: NodeConfiguration,
   read: ReadCommandLine,
@@ -62,6 +69,9 @@ export function readMountsAndNfsExports(
   return {
     commands: new Map(scripts.map(({ script, commands }) => [script, commands])),
     files: new Map(scripts.map(({ script, files }) => [script, files])),
+    checks: new Map(
+      configuration.scripts.map(({ name, argv }) => [name, readStorageCheck(read(argv), exports)]),
+    ),
     fstab: parseFstab(readText('/etc/fstab') ?? ''),
     exports: exports ?? [],
   };
@@ -69,6 +79,24 @@ export function readMountsAndNfsExports(
 
 /** The entries of a node's /etc/exports, or undefined if kp2pcm has no copy of that file. */
 type ExportsFile = readonly ExportEntry[] | undefined;
+
+const listsAddresses = (words: readonly string[]): boolean =>
+  /^(?:\S*\/)?(?:ip(?: -\w+)* a(?:ddr(?:ess)?)?(?: (?:s|show|list)\b.*)?|ifconfig(?: \S+)?)$/.test(
+    words.join(' '),
+  );
+
+function readStorageCheck(run: ScriptRun, exportsFile: ExportsFile): StorageCheck {
+  const searchesAddresses = ({ words, inputs }: ScriptCommand): boolean =>
+    listsAddresses(words) ||
+    (/^(?:e?grep|wc|test)$/.test(getProgramName(words)) && inputs.some(listsAddresses));
+  return {
+    commands: run.commands.flatMap((found) =>
+      classifyStorageCommand(found, exportsFile).map((command) => ({ ...command, ...nameCommand(found) })),
+    ),
+    addressSearches: run.commands.filter(searchesAddresses).map(nameCommand),
+    usesNfsServer: usesLocalNfsServer(run),
+  };
+}
 
 /**
  * Returns the mount, NFS and DRBD commands that a script may run. Anything else that the script does, and anything that

@@ -10,7 +10,7 @@ import { sharedFilesystemTypes } from './placed-service.ts';
 import { listTrackedNames } from './tracking.ts';
 
 /**
- * The storage that the Keepalived scripts of one instance or sync group manage: the disks that its notify scripts
+ * The storage that the Keepalived scripts of one instance or sync group manage: the disks that its scripts
  * mount, and the NFS server that its scripts start or check.
  */
 export type FoundStorage = ReturnType<typeof findStorageManagedByScripts>;
@@ -29,35 +29,50 @@ export function findStorageManagedByScripts(group: MovingGroup, { configurations
     listSupportedScripts(members).map((script) => ({ owner, script, commands: listCommands(script) })),
   );
   const commands = scripts.flatMap(({ script: { from }, commands: scriptCommands }) =>
-    scriptCommands.map((command) => ({ ...command, from })),
+    scriptCommands.map((command) => ({ ...command, from, check: undefined })),
   );
-  const mounts = commands.filter((command) => command.kind === 'mount');
+  const checkCommands = listStorageCommandsOfChecks(group, configurations).map((command) =>
+    command.kind === 'mount' ? { ...command, ...fillInMountDetailsFromFstab(command, storages) } : command,
+  );
+  const allCommands = [...commands, ...checkCommands];
+  const mounts = allCommands.filter((command) => command.kind === 'mount');
   const nfsLines = [
     ...findHealthChecksOfNfsServer(group, configurations),
     ...commands.flatMap(({ kind, from }) => (kind === 'nfs-server' || kind === 'export' ? [from] : [])),
   ];
   return {
     scripts,
-    /** The disks that the notify scripts mount, without duplicates and without network or cluster file systems. */
+    /** The disks that the scripts mount, without duplicates and without network or cluster file systems. */
     disks: [
       ...groupByKey(
         mounts.filter(isSingleNodeFilesystem),
         (mount) => mount.directory ?? mount.device,
       ).values(),
-    ].map((same) => same.find(({ isCertain }) => isCertain) ?? same[0]),
+    ].map((same) => same.find(({ isCertain, check }) => isCertain && !check) ?? same[0]),
     /** The first keepalived.conf line that checks, starts or configures an NFS server. */
     nfsLine: nfsLines[0],
     /**
-     * The exported NFS directories. The list starts with the exports that the notify scripts create. It continues with
+     * The exported NFS directories. The list starts with the exports that the scripts create. It continues with
      * the entries of /etc/exports, taken from the first node that has any.
      */
     exports: [
-      ...commands.flatMap((command) => (command.kind === 'export' ? command.exports : [])),
+      ...allCommands.flatMap((command) => (command.kind === 'export' ? command.exports : [])),
       ...(storages.find(({ exports }) => exports.length > 0)?.exports ?? []),
     ],
-    /** The DRBD resource that a notify script promotes or demotes. */
-    drbd: commands.find((command) => command.kind === 'drbd')?.resource,
+    /** The DRBD resource that a script promotes or demotes. */
+    drbd: allCommands.find((command) => command.kind === 'drbd')?.resource,
   };
+}
+
+function listStorageCommandsOfChecks(group: MovingGroup, configurations: FailoverCluster['configurations']) {
+  const tracked = new Set(listTrackedNames([group], 'script'));
+  return configurations.flatMap(({ scripts, storage }) =>
+    scripts
+      .filter(({ name }) => tracked.has(name))
+      .flatMap(({ name: check, directive: from }) =>
+        (storage?.checks.get(check)?.commands ?? []).map((command) => ({ ...command, from, check })),
+      ),
+  );
 }
 
 /** True if only one node may mount this file system. `host:/path` and `//host/share` are network file systems. */
@@ -94,17 +109,19 @@ function findHealthChecksOfNfsServer(
 ): BoundDirective[] {
   const trackedScripts = new Set(listTrackedNames([group], 'script'));
   const trackedProcesses = new Set(listTrackedNames([group], 'process'));
-  return configurations.flatMap(({ scripts, trackProcesses, scriptServices = [] }) => {
+  return configurations.flatMap(({ scripts, trackProcesses, storage, scriptServices = [] }) => {
     const unitsByScript = new Map(scriptServices.map(({ script, unit }) => [script, unit]));
     const checks = [
       ...scripts.filter(({ name }) => trackedScripts.has(name)),
       ...trackProcesses.filter(({ name }) => trackedProcesses.has(name)),
     ];
     return checks
-      .filter((check) =>
-        nfsServerUnits.includes(
-          findSystemdUnitCheckedByCommand(check) ?? unitsByScript.get(check.name) ?? '',
-        ),
+      .filter(
+        (check) =>
+          storage?.checks.get(check.name)?.usesNfsServer ||
+          nfsServerUnits.includes(
+            findSystemdUnitCheckedByCommand(check) ?? unitsByScript.get(check.name) ?? '',
+          ),
       )
       .map(({ directive }) => directive);
   });

@@ -3,7 +3,7 @@ import { riskFindings } from '../../../diagnostics/risk-findings.ts';
 import { getResourceLookupTables } from '../../../plan/contents.ts';
 import type { Plan, PlanStorage, PlanWarning } from '../../../plan/plan.ts';
 import { listProtectionsFromSplitBrain } from '../../../plan/protection.ts';
-import { hasUnmanagedNfsServer } from '../../../plan/unmanaged-nfs-server.ts';
+import { hasUnmanagedNfsServer, listExportsWithoutDisk } from '../../../plan/unmanaged-nfs-server.ts';
 import { findWarnings } from '../../../plan/warnings.ts';
 import { escapeToSingleLine } from '../../../shell/quote-text.ts';
 import { joinWithAnd } from '../../../text/phrases.ts';
@@ -47,6 +47,7 @@ export function listRisks(plan: Plan): Risk[] {
     ...listRisksOfMissingLinks(plan),
     ...listRisksOfDataScripts(plan),
     ...listRisksOfUnfencedResources(plan),
+    ...listRisksOfExports(plan),
     ...listRisksOfOtherStorage(plan),
     ...listRisksOfDatabases(plan),
     ...listRisksOfGalera(plan),
@@ -160,6 +161,18 @@ function listRisksOfDataScripts(plan: Plan): Risk[] {
       text: `${managed.join(' ')} The cluster does the same, so the scripts work against it. Fencing does not prevent that.`,
     });
   return risks;
+}
+
+function listRisksOfExports(plan: Plan): Risk[] {
+  const directories = listExportsWithoutDisk(plan);
+  // A disk that a script mounts has a risk of its own.
+  if (directories.length === 0 || plan.dataScripts?.some(({ target }) => target === 'disk')) return [];
+  const text =
+    `The cluster exports ${escapeToSingleLine(joinWithAnd(directories))}, but does not move the data. ` +
+    `If each node has its own copy, a failover loses the writes that were not copied yet.${describeFailback(plan)}`;
+  const firstStep =
+    'add the disk of the exports to kp2pcm.yaml, or make sure that all nodes have the same files';
+  return [{ kind: 'data-maybe-at-risk', finding: riskFindings.unmanagedNfsServer, text, firstStep }];
 }
 
 const storageDescriptions: Readonly<Record<PlanStorage['kind'], string>> = {

@@ -203,6 +203,12 @@ export function isStorageCommandRedundant(
     case 'role':
       return group.following !== undefined && changesRoleOfClone(command, group.following);
     case 'unit':
+      // The agent of DRBD brings its resource up, in place of that unit.
+      if (
+        command.unit === 'drbd' &&
+        findReplicationProduct(group.following?.replicated?.agent.value ?? '') === 'DRBD'
+      )
+        return true;
       return members.some(({ units }) => units.includes(command.unit));
     case 'other':
       return false;

@@ -1,7 +1,7 @@
 // This file names each command that no longer runs, because its script is replaced, and that no resource covers.
 import { type Diagnostic, type Finding, report, type Span } from '../../../../grammar/source/diagnostic.ts';
 import { groupByKey } from '../../../collections/group-by-key.ts';
-import type { NamedCommand, NotifyScript } from '../../../keepalived/node-configuration.ts';
+import type { NamedCommand, NotifyScript, StorageCommand } from '../../../keepalived/node-configuration.ts';
 import { getPathOfUserScriptRunByCommand } from '../../../keepalived/services/script-files.ts';
 import { listServiceAliases } from '../../../keepalived/services/service-idioms.ts';
 import { formatFileAndLine } from '../../../plan/plan.ts';
@@ -50,8 +50,34 @@ export function warnOfDroppedCommands(context: RuleContext): Diagnostic[] {
   return [...checks, ...notifyScripts];
 }
 
+/** Lists the commands of a replaced check that no resource covers. */
+function listDroppedCommandsOfCheck(check: AnalysedCheck, context: RuleContext): NamedCommand[] {
+  const copies = context.cluster.configurations.flatMap(
+    ({ storage }) => storage?.checks.get(check.name) ?? [],
+  );
+  const commands = copies.flatMap((copy) => copy.commands);
+  // The cluster starts and stops the storage with the VIPs. It does not repeat a restart of some other unit.
+  const isCovered = (command: StorageCommand): boolean =>
+    (command.kind !== 'unit' || command.unit === 'drbd') &&
+    check.tracked.some(({ group }) =>
+      isStorageCommandRedundant(
+        command,
+        group,
+        context.services.all.filter(({ home }) => home === group),
+      ),
+    );
+  const identify = ({ name, at }: Partial<NamedCommand>): string => `${name} ${at && formatFileAndLine(at)}`;
+  const byPlace = groupByKey(commands, identify);
+  // A check that mounts the disk searches for the VIP to learn its role.
+  const mountsDisk = commands.some((command) => command.kind === 'mount' && isCovered(command));
+  const searches = new Set(mountsDisk ? copies.flatMap((copy) => copy.addressSearches).map(identify) : []);
+  return listCommandsBeyondMonitor(check, context).filter(
+    (command) => !searches.has(identify(command)) && !byPlace.get(identify(command))?.every(isCovered),
+  );
+}
+
 /** Lists the commands of a replaced check that the monitor of its service does not cover. */
-export function listDroppedCommandsOfCheck(
+export function listCommandsBeyondMonitor(
   { kind, name, idiom, isDeclared, inScript }: AnalysedCheck,
   { cluster }: RuleContext,
 ): readonly NamedCommand[] {

@@ -9,7 +9,7 @@ import { listTrackedNames } from '../../model/tracking.ts';
 import type { RuleContext } from '../../rule.ts';
 import { buildTrackedObjectKey } from '../choice/check-targets.ts';
 import { listStoppedChecksOfCluster } from '../choice/stopped-checks-of-cluster.ts';
-import { listDroppedCommandsOfCheck } from './dropped-commands.ts';
+import { listCommandsBeyondMonitor } from './dropped-commands.ts';
 import { scriptFindings } from './script-findings.ts';
 
 /** A script that does the work of a service, and something else too. */
@@ -64,8 +64,8 @@ function listObstructedChecks(context: RuleContext): ObstructedScript[] {
     if (!obstacle || !at || !tracked.has(script) || !isWanted) return [];
     const isReplaced = services.replacedCheckKeys.has(`script ${script}`);
     const check = services.analysedChecks.find(({ kind, name }) => kind === 'script' && name === script);
-    // A warning names the dropped commands.
-    if (isReplaced && check && (!check.isDeclared || listDroppedCommandsOfCheck(check, context).length > 0))
+    // Other resources cover these commands, or a warning names them.
+    if (isReplaced && check && (!check.isDeclared || listCommandsBeyondMonitor(check, context).length > 0))
       return [];
     if (services.clonesBesideChecks.some((clone) => clone.check === check)) return [];
     return { what: `vrrp_script ${script}`, service: unit, at, obstacle, isReplaced };

@@ -66,10 +66,13 @@ function reportUnmanagedStorage(group: MovingGroup, context: RuleContext): Diagn
   const { all } = context.services;
   const { disks, nfsLine } = findStorageManagedByScripts(group, context.cluster);
   const managed = all.flatMap((service) => getFilesystemThatServiceMounts(service) ?? []);
-  const unmanaged = disks.filter((disk) =>
-    managed.every(
-      ({ device, directory }) => device !== disk.device && !isSamePath(directory, disk.directory),
-    ),
+  // The verdict names a mount in a check (KP657).
+  const unmanaged = disks.filter(
+    (disk) =>
+      disk.check === undefined &&
+      managed.every(
+        ({ device, directory }) => device !== disk.device && !isSamePath(directory, disk.directory),
+      ),
   );
   const block = nfsLine ? 'nfs' : 'filesystem';
   const isSafe = isFencingEnabled(context);

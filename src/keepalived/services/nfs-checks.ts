@@ -1,0 +1,30 @@
+import { getProgramName, isMessageCommand, type ScriptRun } from '../scripts/script-run.ts';
+import { listServiceNamesOfResourceAgent } from './service-idioms.ts';
+
+const serverName = new RegExp(
+  String.raw`^(?:rpc\.)?(?:${listServiceNamesOfResourceAgent('nfsserver').join('|')})(?:\.service)?$`,
+);
+const localHost = /(?:^|[ /])(?:localhost|127\.0\.0\.1|::1)\b/;
+
+/** True if a script tests or controls the NFS server of its own node. A test of a client's mount does not count. */
+export function usesLocalNfsServer({ commands }: ScriptRun): boolean {
+  return commands.some(({ words, inputs, isRemote }) => {
+    if (isRemote || isMessageCommand(words)) return false;
+    const [program, line] = [getProgramName(words), words.join(' ')];
+    if (
+      program === 'exportfs' ||
+      /\/proc\/(?:fs|net\/rpc)\/nfsd|\/init\.d\/nfs(?:-kernel-server|server)? /.test(line)
+    )
+      return true;
+    if (program === 'showmount')
+      return localHost.test(line) || words.slice(1).every((word) => word.startsWith('-'));
+    const sources = [words, ...inputs].map(getProgramName).join(' ');
+    const asksThisNode =
+      localHost.test(line) ||
+      /\b(?:ps|pgrep|pidof|killall|systemctl|service|ss|netstat|lsof|rpcinfo)\b/.test(sources);
+    return (
+      asksThisNode &&
+      words.some((word) => serverName.test(word.replace(/[[\]\\]/g, '')) || /\b2049\b/.test(word))
+    );
+  });
+}
