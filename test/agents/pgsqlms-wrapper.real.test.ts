@@ -32,15 +32,18 @@ async function crash(): Promise<string> {
   return count;
 }
 
-/** Lets the agent compare this copy with one on db2 at `TIMELINE#POSITION`, and returns the result of the promotion. */
-function promoteBeside(location: string): number | null {
-  sandbox.write('values/db2-lsn_location-db', location);
+const announcePromotion = (node: string) =>
   sandbox.run('notify', {
     CRM_meta_notify_type: 'pre',
     CRM_meta_notify_operation: 'promote',
     CRM_meta_notify_promote_resource: 'db:0',
-    CRM_meta_notify_promote_uname: 'db1',
+    CRM_meta_notify_promote_uname: node,
   });
+
+/** Lets the agent compare this copy with one on db2 at `TIMELINE#POSITION`, and returns the result of the promotion. */
+function promoteBeside(location: string): number | null {
+  sandbox.write('values/db2-lsn_location-db', location);
+  announcePromotion('db1');
   sandbox.write('values/nodes-db', 'db1 db2');
   return sandbox.run('promote');
 }
@@ -72,7 +75,7 @@ describe.skipIf(!bindir || !requireRoot('the user postgres'))('the wrapper of Po
   });
 
   beforeEach(() => {
-    for (const name of ['located', 'other-copy', 'other-trouble', 'server/tuning.conf'])
+    for (const name of ['located', 'other-copy', 'other-trouble', 'values/db-copy', 'server/tuning.conf'])
       sandbox.write(name, '');
     sandbox.writeCib();
     if (query('select pg_is_in_recovery()') === 'f') return;
@@ -132,6 +135,13 @@ describe.skipIf(!bindir || !requireRoot('the user postgres'))('the wrapper of Po
     const end = Number(query("select pg_last_wal_replay_lsn() - '0/0'"));
     const locations = [`${timeline + 1}#1`, `${timeline}#${end + 1}`, `${timeline}#${end}`];
     expect(locations.map(promoteBeside)).toEqual([1, 1, 0]);
+  });
+
+  it('lets no promotion wait for a standby that was stopped by hand, and marks its copy as old', () => {
+    expect(sandbox.run('demote')).toBe(0);
+    control('stop');
+    announcePromotion('db2');
+    expect(['lsn_location-db', 'db-copy'].map((name) => sandbox.readAttribute(name))).toEqual(['0#0', 'old']);
   });
 
   it('cancels a planned move if no standby has received the shutdown', () => {
