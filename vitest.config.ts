@@ -1,9 +1,17 @@
 import { availableParallelism } from 'node:os';
+import { fileURLToPath } from 'node:url';
+import { setFlagsFromString } from 'node:v8';
 import { configDefaults, defineConfig } from 'vitest/config';
 import { createViteTemplatePlugin } from './build/vite-plugin.mjs';
 import { runsEverything } from './test/all-inputs.ts';
 import { runsInCi } from './test/nodes/live/in-ci.ts';
 import { SlowFilesFirst } from './test/slow-files-first.ts';
+
+// The tests run much code a few times each. With its defaults, V8 spends about a quarter of their time on compiling
+// that code again and on collecting garbage. The worker threads share these flags.
+setFlagsFromString('--no-flush-bytecode --min-semi-space-size=64');
+// Later releases of Node do not have this flag.
+if (process.version.startsWith('v20.')) setFlagsFromString('--interrupt-budget=2000000');
 
 const real = 'test/**/*.real.test.ts';
 /** These tests mostly wait, and must keep pace with timers of a few seconds in Keepalived, the agents and the scripts. */
@@ -16,6 +24,8 @@ const timed = [
 const sweeps = [
   'test/{laws,tools/fuzz}/*.test.ts',
   'test/{companion/draft,page/file-set,verify/compare,earlier-releases/accepted-warnings}.test.ts',
+  'test/emit/{plain/scripts,script-text/script-wiring,targets/ansible,targets/cib-xml,targets/protection,targets/hostile-values}.test.ts',
+  'test/{companion/schema,docs/config-schema,docs/plan-schema,keepalived/checker-file,verify/simulate}.test.ts',
 ];
 const live = 'test/nodes/live/*.test.ts';
 const usualLive = `test/nodes/live/{${runsInCi.join()}}.test.ts`;
@@ -29,6 +39,10 @@ const common = {
   setupFiles: ['test/setup.ts'],
   pool: 'threads',
   isolate: false,
+  // The built command uses this faster module too. The tests of the built library and of the page use the other one.
+  alias: {
+    '@noble/hashes/sha2.js': fileURLToPath(new URL('src/cli/bundle/node-sha256.ts', import.meta.url)),
+  },
   // Keeps the transformed sources between runs, which halves the time of a single test file.
   experimental: { fsModuleCache: true },
   // Node connects standard input to a socket. Without SHLVL, `bash -c` then assumes that sshd has started it, and reads

@@ -1,9 +1,9 @@
 import { memoryFileTree } from '../grammar/reader/memory-file-tree.ts';
 import type { FileContent, FileTree } from '../grammar/source/file-tree.ts';
 import type { Translation } from '../src/pipeline/input-and-result.ts';
-import { translate } from '../src/pipeline/run-stages.ts';
 import type { Plan } from '../src/plan/plan.ts';
 import type { TranslateOptions } from '../src/plan/translate-options.ts';
+import { translate } from './lazy-advice.ts';
 
 /**
  * Creates an in-memory file tree from paths and file texts. To simulate a file that cannot be read, pass its kind

@@ -373,6 +373,10 @@ function describeFileModeChange(
 
 function computeUnifiedDiffHunks(before: string, after: string): string | undefined {
   if (before === '' || after === '') return diffAddedOrRemovedFile(before, after);
+  // The library needs seconds to reach its limit, which the new lines alone may exceed.
+  const earlierLines = new Set(before.split('\n'));
+  if (after.split('\n').filter((line) => !earlierLines.has(line)).length > maxLineDifferences)
+    return undefined;
   const options = {
     context: contextLines,
     headerOptions: FILE_HEADERS_ONLY,

@@ -1,7 +1,7 @@
 import { mergeAssumedSettings } from '../keepalived/assumed-settings.ts';
 import type { DescribeResult } from '../keepalived/masking/needed-words.ts';
 import { readNodeConfigurations } from '../keepalived/read-nodes.ts';
-import { initCompanion, translate } from './run-stages.ts';
+import { initCompanion, translateAndDeferAdvice } from './run-stages.ts';
 
 /** The defaults, and each option with which a plan uses more of the files. */
 const comparedOptions = [{}, { manageServices: true, lvs: 'ldirectord' }] as const;
@@ -13,7 +13,8 @@ const ignoredKeys: ReadonlySet<string> = new Set(['maskedWords', 'scriptCopies',
 export const describeTranslation: DescribeResult = (input) => {
   const { readings, configurations } = readNodeConfigurations(input);
   const translations = comparedOptions.map((options) => {
-    const { plan, diagnostics } = translate({ ...input, options });
+    // The advice needs no more of the files than these plans do.
+    const [{ plan, diagnostics }] = translateAndDeferAdvice({ ...input, options });
     return [plan, diagnostics.map(({ code, at }) => [code, at?.file, at?.line])];
   });
   // Some findings in the scripts, such as the demotion of a database, count only with kp2pcm.yaml.

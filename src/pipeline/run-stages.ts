@@ -43,25 +43,31 @@ import { warnIfHostsFormSeveralClusters } from './several-clusters.ts';
  * Bad input never causes an exception. Errors are returned as diagnostics, and the plan is then absent.
  */
 export function translate(input: TranslateInput): Translation {
+  const [translation, findItsAdvice] = translateAndDeferAdvice(input);
+  const { plan } = translation;
+  const advice = findItsAdvice?.();
+  return plan && advice ? { ...translation, plan: { ...plan, advice } } : translation;
+}
+
+/** The search for an advice translates up to four more times, so a caller that needs none can leave it out. */
+export function translateAndDeferAdvice(
+  input: TranslateInput,
+): readonly [Translation, (() => Plan['advice'])?] {
   const read = readNodeConfigurations(input);
   const translation = translateConfigurations(input, read);
-  if (!translation.plan) return translation;
+  if (!translation.plan) return [translation];
   const plan = addScriptCopies(translation.plan, read.readings);
-  if (mustStay(plan)) return { ...translation, plan };
+  if (mustStay(plan)) return [{ ...translation, plan }];
   const namesServices = read.configurations.some(
     ({ analysedScripts = [], notifiedUnits = [] }) =>
       notifiedUnits.length > 0 || analysedScripts.some(({ services }) => services.length > 0),
   );
-  const advice = findAdvice(
-    assumeToolsArePrepared(plan),
-    input,
-    namesServices || plan.offers !== undefined,
-    (options) => {
+  const findItsAdvice = (): Plan['advice'] =>
+    findAdvice(assumeToolsArePrepared(plan), input, namesServices || plan.offers !== undefined, (options) => {
       const advised = translateConfigurations({ ...input, options }, read).plan;
       return advised && assumeToolsArePrepared(advised);
-    },
-  );
-  return { ...translation, plan: advice ? { ...plan, advice } : plan };
+    });
+  return [{ ...translation, plan }, findItsAdvice];
 }
 
 /** Runs the stages after the reading. No option that an advice can have changes how the files are read. */

@@ -1,5 +1,5 @@
 import { execFileSync } from 'node:child_process';
-import { readFileSync } from 'node:fs';
+import { cpSync, readFileSync } from 'node:fs';
 import { posix } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { expect, it } from 'vitest';
@@ -10,7 +10,9 @@ import {
 } from '../../build/package/completions.ts';
 import { renderManPage } from '../../build/package/man-page.ts';
 import { commandDefinitions } from '../../src/cli/command-options.ts';
+import { useTemporaryDirectory } from './cli-run.ts';
 
+const workplace = useTemporaryDirectory();
 const root = fileURLToPath(new URL('../../', import.meta.url));
 
 function listBashCompletions(...words: string[]): string[] {
@@ -45,8 +47,15 @@ it('the bash completion offers commands, options and option values, and leaves f
 });
 
 it('the npm package contains every file that its documents link to', () => {
+  // npm 10 builds the whole project in spite of --ignore-scripts, so it gets a copy without the scripts.
+  const { scripts: _, ...manifest } = JSON.parse(readFileSync(`${root}package.json`, 'utf8'));
+  workplace.write({ 'package.json': JSON.stringify(manifest) });
+  for (const name of ['README.md', 'LICENSE', 'CHANGELOG.md', 'CONTRIBUTING.md', 'docs', 'fixtures/start'])
+    cpSync(root + name, workplace.path(name), { recursive: true });
   const words = ['pack', '--dry-run', '--json', '--ignore-scripts'];
-  const [{ files }] = JSON.parse(execFileSync('npm', words, { cwd: root, encoding: 'utf8', stdio: 'pipe' }));
+  const [{ files }] = JSON.parse(
+    execFileSync('npm', words, { cwd: workplace.path(), encoding: 'utf8', stdio: 'pipe' }),
+  );
   const paths: string[] = files.map(({ path }: { path: string }) => path);
   const missing = paths
     .filter((path) => path.endsWith('.md'))

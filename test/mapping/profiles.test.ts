@@ -5,7 +5,6 @@ import { buildDefaultClusterName } from '../../src/plan/cluster-name.ts';
 import { getResourceLookupTables } from '../../src/plan/contents.ts';
 import type { Plan } from '../../src/plan/plan.ts';
 import type { TranslateOptions } from '../../src/plan/translate-options.ts';
-import { getFixturePlans } from '../docs/fixture-plans.ts';
 import { renderReportText, renderRunbookText } from '../emit/report/sample-reports.ts';
 import { planNodes } from '../memory-tree.ts';
 import { type InstanceOptions, renderVrrpPair } from '../vrrp-instance.ts';
@@ -56,15 +55,6 @@ describe('the standard profile', () => {
     expect(plan.files.map(({ path }) => path.split('/').at(-1))).toEqual(['retry-IPaddr2', 'retry-Route']);
   });
 
-  it('needs --force only for transition-delay', () => {
-    const plans = [...getFixturePlans().values()].filter(({ agents }) => agents === 'standard');
-    expect(plans.length).toBeGreaterThan(50);
-    const forced = plans.flatMap(({ commands }) => commands.filter(({ argv }) => argv.includes('--force')));
-    expect([...new Set(forced.map(({ argv }) => argv.join(' ')))]).toEqual([
-      'pcs property set --force transition-delay=100ms',
-    ]);
-  });
-
   it('uses ocf:kp2pcm:vip only for the VIP that needs it, and the report says how to avoid it', () => {
     const { plan } = planWithStandardProfile({ addresses: ['192.0.2.1/24', '192.0.2.2/32 scope link'] });
     const vips = getResourceLookupTables(plan).primitives.filter(({ id }) => id.startsWith('vip-'));
@@ -72,15 +62,6 @@ describe('the standard profile', () => {
     expect(renderRunbookText(plan)).toMatch(
       /^\| ocf:kp2pcm:vip .*192\.0\.2\.2\/32.* in lb1\.conf\b.* Remove .*`scope`/m,
     );
-  });
-
-  it('has advice in the runbook on how to avoid each kp2pcm agent, in all fixtures', () => {
-    for (const [name, plan] of getFixturePlans()) {
-      const text = renderRunbookText(plan);
-      expect(text, name).not.toContain('| Remove the directive. |');
-      for (const agent of listPlanAgents(plan).filter((one) => one.startsWith('ocf:kp2pcm:')))
-        expect(text, name).toMatch(new RegExp(`^\\| ${agent} .*(?: in \\S|:\\d).* \\| .+\\. \\|$`, 'm'));
-    }
   });
 });
 

@@ -6,7 +6,6 @@ import {
 } from '../../src/diff/replication-changes.ts';
 import { emitArtefacts } from '../../src/emit/artefacts.ts';
 import type { Translation } from '../../src/pipeline/input-and-result.ts';
-import { translate } from '../../src/pipeline/run-stages.ts';
 import { getResourceLookupTables } from '../../src/plan/contents.ts';
 import { estimateDatabaseEvents } from '../../src/plan/database-events.ts';
 import {
@@ -16,6 +15,7 @@ import {
 import type { Plan } from '../../src/plan/plan.ts';
 import { useTemporaryDirectory } from '../cli/cli-run.ts';
 import { parseKp2pcmYaml } from '../companion/companion-of.ts';
+import { translate } from '../lazy-advice.ts';
 import { listDiagnosticCodes, translateNodes } from '../memory-tree.ts';
 import { renderVrrpInstance } from '../vrrp-instance.ts';
 import { buildScriptPair, translateScriptPair } from './script-pair.ts';

@@ -1,6 +1,6 @@
 import { posix } from 'node:path';
-import { translate } from '../../src/pipeline/run-stages.ts';
 import { parseKp2pcmYaml } from '../companion/companion-of.ts';
+import { translate } from '../lazy-advice.ts';
 import { createMemoryTree } from '../memory-tree.ts';
 import { renderVrrpInstance } from '../vrrp-instance.ts';
 

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { renderReportAndRunbook } from '../../src/emit/report/report.ts';
-import { translate } from '../../src/pipeline/run-stages.ts';
 import type { TranslateOptions } from '../../src/plan/translate-options.ts';
+import { translate } from '../lazy-advice.ts';
 import { createMemoryTree, listDiagnosticCodes } from '../memory-tree.ts';
 import { renderVrrpInstance } from '../vrrp-instance.ts';
 

@@ -1,6 +1,6 @@
-import { translate } from '../../src/pipeline/run-stages.ts';
 import type { TranslateOptions } from '../../src/plan/translate-options.ts';
 import { deriveLayout } from '../../src/rehearsal/layout.ts';
+import { translate } from '../lazy-advice.ts';
 import { createMemoryTree } from '../memory-tree.ts';
 
 /** Returns a keepalived.conf with one instance. `lines` go into the instance, and `before` in front of it. */

@@ -1,6 +1,6 @@
-import { translate } from '../../../src/pipeline/run-stages.ts';
 import type { Plan } from '../../../src/plan/plan.ts';
 import { buildTranslateInputForFixture, translatedCases } from '../../fixtures.ts';
+import { translate } from '../../lazy-advice.ts';
 
 /** The result of translating every fixture with --plain. */
 export const plainTranslations = translatedCases.map((fixture) => {
