@@ -1,4 +1,5 @@
 import { commandNames } from '../../src/cli/command-options.ts';
+import { examples } from '../../src/cli/help-texts.ts';
 import { parseArguments } from '../../src/cli/parse-arguments.ts';
 import { version } from '../../src/version.ts';
 
@@ -10,7 +11,9 @@ export function renderManPage(): string {
     '.SH NAME',
     'kp2pcm \\- translate keepalived.conf into a Pacemaker migration',
     '.SH SYNOPSIS',
-    ...convertHelpToRoff(getHelpText(), '.SH'),
+    ...convertHelpToRoff(getHelpText().replace(examples, ''), '.SH'),
+    '.SH EXAMPLES',
+    ...convertHelpToRoff(examples, '.SS'),
     ...commands.flatMap((name) => [
       `.SH KP2PCM ${name.toUpperCase()}`,
       ...convertHelpToRoff(getShortenedSubcommandHelp(name), '.SS'),

@@ -1,6 +1,11 @@
-/** The two most common invocations, for the help and the short usage text. */
-export const examples = `  kp2pcm -o migration/ lb1=lb1.conf lb2=lb2.conf    write all scripts and the report
-  kp2pcm lb1=lb1.conf lb2=lb2.conf > migrate.sh     write only migrate.sh
+/** The main uses, with which the help and the short usage text begin. */
+export const examples = `Translate one file:
+  kp2pcm keepalived.conf > migrate.sh                 write only the migration script
+
+Migrate a cluster in production:
+  kp2pcm collect --mask-secrets admin@lb1 admin@lb2   read the nodes with ssh
+  kp2pcm -o migration/ lb1/ lb2/                      write the scripts and the report
+  kp2pcm run migration/migrate.sh --install           migrate, after your review
 `;
 
 /** The text that `--help` prints after the list of commands. */
@@ -8,8 +13,6 @@ export const helpFooter = `
 Settings in kp2pcm.yaml take precedence over the defaults above. An existing output directory
 keeps its cluster name, --agents, --addresses and --plain until you set them again.
 
-Examples:
-${examples}
 Exit codes:
   0   success
   1   a difference was found, a rehearsal failed, or --strict, --fail-on or --fail-on-risk failed

@@ -10,7 +10,7 @@ import {
   messages,
   type Options,
 } from './command-options.ts';
-import { helpFooter } from './help-texts.ts';
+import { examples, helpFooter } from './help-texts.ts';
 
 /**
  * The subcommands that were added to kp2pcm later. A file of the same name takes precedence over them, for backward
@@ -58,6 +58,7 @@ export function parseArguments(
     .usage('[options] [NODE=]FILE...')
     .enablePositionalOptions()
     .helpCommand('help [command]')
+    .addHelpText('before', examples)
     .addHelpText('after', helpFooter)
     .commandsGroup('Commands (kp2pcm help COMMAND shows their options):')
     .configureHelp({

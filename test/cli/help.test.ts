@@ -104,3 +104,9 @@ describe('the default that --help shows is the value that applies without the op
     expect((await readPlan(...pair, 'lb3.conf')).cluster.quorumPolicy).toBe('stop');
   });
 });
+
+test('the help begins with the translation of one file, and the three commands for production', async () => {
+  expect((await kp2pcm(['--help'])).stdout).toMatch(
+    /^.*\n +kp2pcm keepalived.conf > migrate.sh.*\n\n.*\n +kp2pcm collect .*\n +kp2pcm -o .*\n +kp2pcm run .* --install/,
+  );
+});
