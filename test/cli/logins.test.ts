@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { findNearestLogins, listCollectedLogins, recordLogin } from '../../src/cli/collect/logins.ts';
+import { readCarriedScript } from '../../src/cli/run-script/carried-script.ts';
 import type { CliIo } from '../../src/cli/session.ts';
 import { buildSampleKeepalivedConf, useTemporaryDirectory } from './cli-run.ts';
 
@@ -59,3 +60,14 @@ it.each([
     stderr: expect.stringContaining(message),
   });
 });
+
+it.each(['--plain', '--no-plain'])(
+  'kp2pcm run finds the quorum device in the scripts of %s',
+  async (option) => {
+    workplace.write({ 'a.conf': buildSampleKeepalivedConf(100), 'b.conf': buildSampleKeepalivedConf(90) });
+    await workplace.kp2pcm([option, '--quorum-device=vote', '-o', 'out', 'a.conf', 'b.conf']);
+    const io = { ...buildIo('out'), stdin: {}, stdout: {}, stderr: {} } as CliIo;
+    for (const name of ['migrate.sh', 'check.sh'])
+      expect(readCarriedScript([name], io)).toHaveProperty('device', 'vote');
+  },
+);

@@ -29,9 +29,9 @@ export interface CarriedScript {
 /** The scripts look for these files beside themselves. */
 export const siblings = ['rollback.sh', 'check.sh', 'backup.sh', 'kp2pcm.sha256'];
 
-/** Finds the quorum device in a full script, or in a plain migrate.sh. */
+/** Finds the quorum device in a full script, or in a plain migrate.sh or check.sh. */
 const devicePattern =
-  /^(?:quorum_device\(\) \{\s+pcs host auth |device=(?=\S+ # The quorum device))'?([\w.:-]+)/m;
+  /^(?:quorum_device\(\) \{\s+pcs host auth |device=(?=\S+(?:$| # The quorum device)))'?([\w.:-]+)/m;
 
 const readBytes = (path: string): string => readFileSync(path, 'latin1');
 
