@@ -42,7 +42,7 @@ import {
 } from './services/script-calls.ts';
 import { guessServicesCheckedByScripts } from './services/script-services.ts';
 import { findChecksThatNotifyScriptsBreak } from './services/stopped-checks.ts';
-import { analyseUsesOfKeepalived } from './services/stopping-scripts.ts';
+import { analyseUsesOfKeepalived, disregardFutileStops } from './services/stopping-scripts.ts';
 import { readMountsAndNfsExports } from './services/storage-commands.ts';
 import { findUnreadScripts } from './services/unread-scripts.ts';
 import { maskPasswordsInSources } from './shown-source.ts';
@@ -155,9 +155,10 @@ function analyseScripts(
   const read = createScriptReader(readScript);
   const nothingToRead = new Set(facts && [...facts.programs, ...facts.missing]);
   const calledScripts = listCalledScripts(value);
+  const uses = analyseUsesOfKeepalived(value, calledScripts, read, { readScript, pathsOnNode });
   const configuration: NodeConfiguration = {
     ...value,
-    ...analyseUsesOfKeepalived(value, calledScripts, read, { readScript, pathsOnNode }),
+    ...uses,
     doubtfulScripts: findDoubtfulScripts(calledScripts, read),
     dataScripts: findScriptsThatMoveData(calledScripts, read, readScript),
     demotingScripts: findScriptsThatDemote(calledScripts, read, readScript),
@@ -168,7 +169,7 @@ function analyseScripts(
     otherStorage: findOtherStorage(calledScripts, read),
     stoppedChecks: findChecksThatNotifyScriptsBreak(value, read),
     scriptServices: guessServicesCheckedByScripts(value, read),
-    analysedScripts: analyseCheckScripts(value, read),
+    analysedScripts: disregardFutileStops(analyseCheckScripts(value, read), uses.actingScripts),
     notifiedUnits: listNotifiedUnits(value, read),
     notifyWords: collectWordsOfNotifyScripts(value, read),
     hasAllNotifyFiles: areAllNotifyFilesGiven(calledScripts, read, readScript),

@@ -199,7 +199,7 @@ function buildReportTemplateData(plan: Plan) {
     ...buildQuorumAndFencingSection(plan),
     quorumDevice: describeQuorumDevice(plan),
     files: files
-      .filter((file) => !isAgentFile(file) || plan.alerts.some(({ path }) => path === file.path))
+      .filter((file) => !isAgentFile(file) || !file.path.startsWith('/usr/lib/ocf/'))
       .map(({ path, mode, why, node = '' }) => ({ path, mode, why, node })),
   };
 }

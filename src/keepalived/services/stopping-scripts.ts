@@ -1,6 +1,6 @@
 // Finds out whether a script's stop of Keepalived works today, and what can take its place in the cluster.
 
-import type { NodeConfiguration, ScriptTouchingKeepalived } from '../node-configuration.ts';
+import type { AnalysedScript, NodeConfiguration, ScriptTouchingKeepalived } from '../node-configuration.ts';
 import type { ReadCommandLine, ScriptRun } from '../scripts/script-run.ts';
 import {
   cutAtShellOperator,
@@ -31,6 +31,19 @@ export function analyseUsesOfKeepalived(
     return found;
   });
   return { actingScripts, filesWithKnownStops: [...known] };
+}
+
+/** A check whose stop has no effect today counts only with its own weight, also if the cluster runs its service. */
+export function disregardFutileStops(
+  checks: readonly AnalysedScript[],
+  actingScripts: readonly ScriptTouchingKeepalived[] = [],
+): AnalysedScript[] {
+  const futile = new Set(actingScripts.map(({ check, call }) => call?.verb === 'futile-stop' && check));
+  return checks.map((check) =>
+    futile.has(check.name)
+      ? { ...check, services: check.services.map((service) => ({ ...service, stopsKeepalived: false })) }
+      : check,
+  );
 }
 
 function judgeStop(
