@@ -56,7 +56,10 @@ describe('after migrate.sh, the terminal', () => {
 
   it('puts an open risk before the run', async () => {
     write({
-      'keepalived.conf': buildSampleKeepalivedConf(150, 'notify_fault "/bin/systemctl stop keepalived"\n'),
+      'keepalived.conf': buildSampleKeepalivedConf(
+        150,
+        'notify_fault "/bin/systemctl disable --now keepalived"\n',
+      ),
     });
     expect((await run('keepalived.conf')).stderr).toMatch(/\nNext: .*\. Do not run the script yet\.\n$/);
   });

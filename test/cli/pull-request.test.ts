@@ -17,7 +17,7 @@ const trackScript = (command: string): InstanceOptions => ({
   before: `vrrp_script chk {\nscript "${command}"\n}\n`,
   lines: 'track_script {\nchk\n}',
 });
-const stoppingScript = { 'opt/chk.sh': 'pidof nginx || systemctl stop keepalived\n' };
+const stoppingScript = { 'opt/chk.sh': 'pidof nginx || systemctl disable --now keepalived\n' };
 
 function writePair(instance: InstanceOptions = {}, files: Readonly<Record<string, string>> = {}): void {
   write({ 'old/.keep': '' });

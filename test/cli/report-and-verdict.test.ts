@@ -86,7 +86,7 @@ describe('the warnings in the report', () => {
   });
 
   it('are not repeated by the task that follows from them', async () => {
-    const report = await readReport({ lines: 'notify_fault "/bin/systemctl stop keepalived"' });
+    const report = await readReport({ lines: 'notify_fault "/bin/systemctl disable --now keepalived"' });
     expect(report.match(/would no longer happen/g)).toHaveLength(1);
     expect(report).toContain('does.** See KP382 under [“Warnings”](#warnings).');
   });
@@ -108,7 +108,7 @@ it.each([
 });
 
 describe('standard error', () => {
-  const lostFailover = { lines: 'notify_fault "/bin/systemctl stop keepalived"' };
+  const lostFailover = { lines: 'notify_fault "/bin/systemctl disable --now keepalived"' };
 
   it.each([
     [['--emit', 'pcs'], 'the report (add --emit report, or -o DIRECTORY)'],

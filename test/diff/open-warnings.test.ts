@@ -24,7 +24,7 @@ function renderComment(plan: Plan, earlier?: Plan): string {
   return renderRecursiveDiffAsMarkdown({ clusters: cluster ? [cluster] : [], unchanged: [] }, {});
 }
 
-const lostFailover = 'notify_fault "/bin/systemctl stop keepalived"\n';
+const lostFailover = 'notify_fault "/bin/systemctl disable --now keepalived"\n';
 const createWarning = (code: string, summary: string): PlanWarning => ({
   code,
   summary,

@@ -11,7 +11,7 @@ import { renderVrrpInstance } from '../vrrp-instance.ts';
 const scriptWarnings = [
   {
     code: 'KP382',
-    check: 'pidof nginx || systemctl stop keepalived',
+    check: 'pidof nginx || systemctl disable --now keepalived',
     wordings: [
       'vrrp_script chk stops Keepalived to give up the addresses',
       'vrrp_script chk stops Keepalived to give up the VIPs',

@@ -37,7 +37,8 @@ function translateWithTrackScript({
 const filterScriptDiagnostics = (translation: ReturnType<typeof translateWithTrackScript>) =>
   translation.diagnostics.filter(({ code }) => /^KP38[2346]|KP390/.test(code));
 
-const stopKeepalivedCommand = 'pidof nginx || systemctl stop keepalived';
+/** No standby replaces this stop, because it outlasts a reboot. */
+const stopKeepalivedCommand = 'pidof nginx || systemctl disable --now keepalived';
 
 it.each([0, -2])(
   'a check with weight %i that stops Keepalived gets a warning that Pacemaker will not fail over',
@@ -80,7 +81,6 @@ it('checks and notify scripts that test or control Keepalived get warnings and b
     manageServices: true,
   });
   expect(listDiagnosticCodes({ diagnostics: filterScriptDiagnostics(translation) }).sort()).toEqual([
-    'KP382',
     'KP383',
     'KP386',
     'KP386',

@@ -87,23 +87,23 @@ it('the notify script of a sync group is read with the argument GROUP', () => {
 
 it.each([
   ['for unit in nfs keepalived; do systemctl is-active $unit || systemctl restart $unit; done', 'KP383'],
-  ['UNIT=keepalived; pidof nginx || systemctl stop $UNIT', 'KP382'],
-  ['. "$(dirname "$0")/lib.sh"; pidof nginx || give_up', 'KP382'],
-  ['pidof nginx || /etc/keepalived/give-up.sh', 'KP382'],
+  ['UNIT=keepalived; pidof nginx || systemctl stop $UNIT', 'KP725'],
+  ['. "$(dirname "$0")/lib.sh"; pidof nginx || give_up', 'KP725'],
+  ['pidof nginx || /etc/keepalived/give-up.sh', 'KP725'],
   ['pidof nginx || run-one /etc/keepalived/give-up.sh', 'KP382'],
   ['pidof nginx || in-path.sh', 'KP382'],
   ['pidof keepalived', 'KP386'],
   ['kill -USR1 $(cat /run/keepalived.pid); grep -q MASTER /tmp/keepalived.data', 'KP572'],
   ['journalctl -u keepalived | tail -1 | grep -q MASTER', 'KP572'],
   ['#!/usr/bin/python3\nos.system("systemctl stop keepalived")', 'KP572'],
-])('a check script with %j gets the warning %s about its use of Keepalived', (text, code) => {
+])('a check script with %j gets the message %s about its use of Keepalived', (text, code) => {
   const files = {
     'check.sh': text,
     'lib.sh': 'give_up() { pkill keepalived; }',
     'give-up.sh': 'pkill keepalived',
     '../../usr/local/bin/in-path.sh': 'pkill keepalived',
   };
-  expect(translatePair(track, files, check()).find(code)?.summary).toMatch(/^vrrp_script chk may /);
+  expect(translatePair(track, files, check()).find(code)?.summary).toMatch(/^vrrp_script chk (?:may|puts) /);
 });
 
 it.each([
@@ -133,7 +133,7 @@ it('a check that tests its service only conditionally gets a warning that a stan
 });
 
 it('a check that stops Keepalived is reported as still running, and gets no warning if Keepalived ignores it', () => {
-  const files = { 'check.sh': 'killall -0 haproxy || pkill keepalived' };
+  const files = { 'check.sh': 'killall -0 haproxy || systemctl disable --now keepalived' };
   const lines = `${track}\n${stopInBackup}`;
   const text = JSON.stringify(translatePair(lines, files, check()).find('KP358'));
   expect(text).toContain('the check still runs');

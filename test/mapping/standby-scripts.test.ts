@@ -9,6 +9,7 @@ import { applyLineEdits } from '../../src/keepalived/scripts/line-edits.ts';
 import { translate } from '../../src/pipeline/run-stages.ts';
 import type { TranslateOptions } from '../../src/plan/translate-options.ts';
 import { simulate } from '../../src/verify/simulate.ts';
+import { parseKp2pcmYaml } from '../companion/companion-of.ts';
 import { createMemoryTree } from '../memory-tree.ts';
 import { buildNodeFiles, configuration, type Setup, trackScript } from '../obstacles/judged-nodes.ts';
 import { toVerificationSubject } from '../verify/play.ts';
@@ -127,9 +128,26 @@ it.each([
   expect(JSON.stringify(translatePair(setup).plan.resources)).toContain(parameter);
 });
 
-it('the plain scripts make no copy, and the warning names the full ones', () => {
-  const { messages, copies } = translatePair({ script: usual }, {}, { plain: true });
-  expect([messages[0]?.detail, copies]).toEqual([expect.stringContaining('--plain cannot'), []]);
+it.each([
+  ['--plain cannot', { plain: true }],
+  [
+    'replicated data',
+    { companion: parseKp2pcmYaml('instances: {VI_1: {follows: db-clone}}\nfencing: none') },
+  ],
+  [
+    'only on the active node',
+    { companion: parseKp2pcmYaml('services: {app: {agent: "systemd:app", follows: VI_1}}') },
+  ],
+])('some plans get no copy, and the warning says "%s"', (reason, options) => {
+  const { messages, copies } = translatePair({ script: usual }, {}, options);
+  expect([messages[0]?.detail, copies]).toEqual([expect.stringContaining(reason), []]);
+});
+
+it.each([
+  [usual, []],
+  ['pidof nginx && curl -f localhost || systemctl stop keepalived', ['KP725']],
+])('with a managed service, %j gets the messages %j', (script, codes) => {
+  expect(translatePair({ script }, {}, { manageServices: true }).codes).toEqual(codes);
 });
 
 it('the first page shows the replaced command, and nothing else of its line', () => {

@@ -3,7 +3,7 @@ import { buildVerificationReport } from '../../src/verify/report.ts';
 import { judgeNodes, type Setup, trackScript } from '../obstacles/judged-nodes.ts';
 import { renderVrrpInstance } from '../vrrp-instance.ts';
 
-const script = 'curl -f localhost || { systemctl stop keepalived; exit 1; }';
+const script = 'curl -f localhost || { systemctl disable --now keepalived; exit 1; }';
 const findWarning = (setup: Setup) =>
   judgeNodes({ ...setup, script }).diagnostics.find(({ code }) => code === 'KP382');
 

@@ -48,7 +48,7 @@ describe('the report of kp2pcm verify', () => {
   );
 
   it('announces a notify script that stops Keepalived (KP382), and does not claim equal behaviour', () => {
-    const fault = 'notify_fault "systemctl stop keepalived"\n';
+    const fault = 'notify_fault "systemctl disable --now keepalived"\n';
     const { diagnostics } = translateNodes({
       lb1: buildSampleKeepalivedConf(150, fault),
       lb2: buildSampleKeepalivedConf(100, fault),

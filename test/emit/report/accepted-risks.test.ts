@@ -10,7 +10,7 @@ function findReasonsOfRisk(accepted: readonly string[]): string | undefined {
     blocks: checks.map((name) => `vrrp_script ${name} {\nscript /etc/keepalived/${name}.sh\n}\n`).join(''),
     lines: ['track_script {', ...checks, '}'],
     files: Object.fromEntries(
-      checks.map((name) => [`${name}.sh`, `#!/bin/sh\n/opt/${name} || systemctl stop keepalived\n`]),
+      checks.map((name) => [`${name}.sh`, `#!/bin/sh\n/opt/${name} || systemctl disable --now keepalived\n`]),
     ),
     yaml: `accepted:\n${accepted.map((name) => `  - { message: KP382, about: ${name}, reason: ${name} pages us }\n`).join('')}`,
   });

@@ -27,8 +27,8 @@ const trackCommand = (command: string, weight = 0): InstanceOptions => ({
 describe('a script that stops Keepalived', () => {
   const planCheck = (code: string, yaml?: string, blocks = checkBlock): Plan =>
     planWithScripts([trackCheck], { 'main.sh': `#!/bin/sh\n${code}\n` }, yaml, blocks);
-  const stopsAndSucceeds = 'curl -sf http://localhost/ || systemctl stop keepalived';
-  const stopsAndFails = 'curl -sf http://localhost/ || { systemctl stop keepalived; exit 1; }';
+  const stopsAndSucceeds = 'curl -sf http://localhost/ || systemctl disable --now keepalived';
+  const stopsAndFails = 'curl -sf http://localhost/ || { systemctl disable --now keepalived; exit 1; }';
 
   it.each([undefined, watchdog])('opens the report as a lost failover, with the settings %j', (yaml) => {
     const plan = planCheck(stopsAndSucceeds, yaml);

@@ -40,10 +40,15 @@ describe('judgeRisks', () => {
 });
 
 describe.each([
-  ['pidof nginx || systemctl stop keepalived', 0, 'failover-lost'],
+  ['pidof nginx || systemctl disable --now keepalived', 0, 'failover-lost'],
   // Earlier plans do not record that the weight is too small.
-  ['pidof nginx || { systemctl stop keepalived; exit 1; }', -2, 'failover-lost', 'failover-maybe-lost'],
-  ['pidof nginx || { systemctl stop keepalived; exit 1; }', 0, 'vips-move-differently'],
+  [
+    'pidof nginx || { systemctl disable --now keepalived; exit 1; }',
+    -2,
+    'failover-lost',
+    'failover-maybe-lost',
+  ],
+  ['pidof nginx || { systemctl disable --now keepalived; exit 1; }', 0, 'vips-move-differently'],
   ['systemctl start keepalived', 0, 'vips-down'],
 ])('the check "%s" with weight %i has the risk %s', (code, weight, kind, earlierKind = kind) => {
   const { plan } = planNodes(

@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { afterEach, expect, it } from 'vitest';
+import { afterEach, expect, it, onTestFinished } from 'vitest';
 import { getDefaultTranslationOfKeyword } from '../../../src/mapping/default-outcomes/index.ts';
 import type { NeededScript, Plan, Primitive } from '../../../src/plan/plan.ts';
 import { getFixturePlan } from '../../docs/fixture-plans.ts';
@@ -49,7 +49,7 @@ it('preflight stops at a script that restarts Keepalived and names the line, but
     );
     const found = listPreflightWarnings(simulateNodesWithChangedPlan(() => ({ scripts })));
     expect(found.slice(0, 2)).toEqual([
-      `lb1: ${path}:2 names Keepalived. After the cutover, Keepalived does not run, and stopping it moves no VIP.`,
+      expect.stringContaining(`lb1: ${path}:2 stops Keepalived`),
       expect.stringContaining(`lb1: ${path}:3 starts Keepalived`),
     ]);
     expect(found.join()).toContain('Nothing has been changed');
@@ -57,6 +57,25 @@ it('preflight stops at a script that restarts Keepalived and names the line, but
   } finally {
     rmSync(folder, { recursive: true });
   }
+});
+
+it('preflight stops at a stop of Keepalived, unless the plan handles it or the user accepts it', () => {
+  const folder = mkdtempSync(join(tmpdir(), 'kp2pcm-scripts-'));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const file = { node: 'lb1', path: join(folder, 'leave.sh') };
+  writeFileSync(file.path, '#!/bin/sh\nsystemctl stop keepalived\n');
+  const scripts = [
+    { ...file, user: 'root', access: 'look', from: { file: 'lb1.conf', line: 1, column: 1 } } as const,
+  ];
+  const unread = simulateNodesWithChangedPlan(() => ({ scripts }));
+  expect(listPreflightWarnings(unread).join()).toMatch(/kp2pcm collect.*Nothing has been changed/);
+  expect(listPreflightWarnings(unread, '--accept-differences')).toEqual([
+    expect.stringContaining('stops Keepalived'),
+  ]);
+  const keepalivedStops = { checks: [], copies: [], handled: [file] };
+  expect(listPreflightWarnings(simulateNodesWithChangedPlan(() => ({ scripts, keepalivedStops })))).toEqual(
+    [],
+  );
 });
 
 it('preflight reports a VIP that is not on the node where its database is promoted, and a pcs that is too old for the plan', () => {

@@ -1,5 +1,5 @@
 // Plays the same failures under Keepalived and in the cluster, with real scripts that stop Keepalived.
-// With KP2PCM_RELEASE=CHECKOUT, that release makes the cluster that is updated.
+// With KP2PCM_RELEASE=CHECKOUT, that release makes the cluster, and these sources update it.
 import { execFileSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -18,6 +18,7 @@ import { requireExitStatus } from '../harness/plain-scripts.ts';
 import { canRunClusterTests } from '../harness/require-cluster.ts';
 import { buildNoLossSummary, pingDuring, summarizePings } from '../harness/watched.ts';
 
+const release = process.env['KP2PCM_RELEASE'];
 const vips = ['192.0.2.50', '192.0.2.51'];
 const priorities = { lb1: 150, lb2: 100 };
 const scripts = {
@@ -152,12 +153,14 @@ describe.skipIf(!canRunClusterTests())('with checks that stop Keepalived,', () =
     expect(output).toContain('guest.sh:2 tries to stop Keepalived, but runs as hacluster');
   });
 
-  it('an update gives the copies to a cluster without them, and loses no probe', async () => {
-    await upload(['lb1=lb1.conf', 'lb2=lb2.conf'], process.env['KP2PCM_RELEASE']);
-    await runScriptOrThrow(cluster, 'lb1', 'migrate.sh', '--accept-differences');
-    await cluster.run('lb1', 'crm_attribute --name load-threshold --update 0%');
+  it('migrate.sh loses no probe, and gives no right to other users than root', async () => {
+    if (release) {
+      await upload(['lb1/', 'lb2/'], release);
+      await runScriptOrThrow(cluster, 'lb1', 'migrate.sh');
+    }
     await upload(['lb1/', 'lb2/']);
     await expectNoLoss('lb1', () => runScriptOrThrow(cluster, 'lb1', 'migrate.sh'));
+    await cluster.run('lb1', 'crm_attribute --name load-threshold --update 0%');
     expect(await succeeds('lb1', 'runuser -u hacluster -- /usr/local/sbin/kp2pcm-standby --by=x')).toBe(
       false,
     );

@@ -1,0 +1,63 @@
+import { execFileSync } from 'node:child_process';
+import { mkdtempSync, rmSync, utimesSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { describe, expect, it, onTestFinished } from 'vitest';
+import { agentText } from '../../templates/agents/index.ts';
+import { requireRoot, requireTool } from '../require-tool.ts';
+
+/** Runs kp2pcm-standby with Pacemaker's tools on a CIB file. Each step returns the value of the standby. */
+function createNode(resources = '') {
+  const folder = mkdtempSync(join(tmpdir(), 'kp2pcm-standby-'));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const write = (name: string, text: string) => writeFileSync(join(folder, name), text, { mode: 0o755 });
+  write('standby', agentText.standby);
+  for (const [name, answer] of Object.entries({ crm_node: 'lb1', id: '0', systemctl: 'running', logger: '' }))
+    write(name, `#!/bin/sh\necho ${answer}\n`);
+  write('track-script-web.state', '');
+  write(
+    'cib.xml',
+    `<cib validate-with="pacemaker-3.0" epoch="1" num_updates="0" admin_epoch="0"><configuration><crm_config/>
+    <nodes><node id="1" uname="lb1"/></nodes><resources>${resources}</resources><constraints/></configuration>
+    <status><node_state id="1" uname="lb1" join="member"/></status></cib>`,
+  );
+  const env = {
+    PATH: `${folder}:${process.env['PATH']}`,
+    HA_RSCTMP: folder,
+    CIB_file: join(folder, 'cib.xml'),
+  };
+  const step = (command: string): string => {
+    const script = `{ ${command}; } >/dev/null && crm_attribute -t nodes -N lb1 -n standby -G -q -d off`;
+    return execFileSync('sh', ['-c', script], { env, cwd: folder, encoding: 'utf8', timeout: 60_000 }).trim();
+  };
+  return { folder, step };
+}
+
+describe.skipIf(!requireTool('cibadmin'))('kp2pcm-standby', () => {
+  const reboot = 'rm -f kp2pcm-standby.*; standby --after-boot';
+
+  it('keeps the node out at a restart of Pacemaker, and lets it in after a boot', () => {
+    const { step } = createNode();
+    expect(['standby --by=web', 'standby --after-boot', reboot].map(step)).toEqual(['yes', 'yes', 'off']);
+  });
+
+  it('leaves the standby of an administrator alone', () => {
+    const { step } = createNode();
+    step('standby --by=web; crm_attribute -t nodes -N lb1 -n standby -v on');
+    expect(['standby --by=web', reboot].map(step)).toEqual(['on', 'on']);
+  });
+
+  it('does nothing while the node shuts down', () => {
+    const { step } = createNode();
+    expect(step('crm_attribute -t status -N lb1 -n shutdown -v 1700000000; standby --by=web')).toBe('off');
+  });
+
+  it('gives a cloned service time after the start of the checks', () => {
+    const { folder, step } = createNode(
+      '<clone id="c"><primitive id="p" class="systemd" type="squid"/></clone>',
+    );
+    expect(step('standby --by=web')).toBe('off');
+    utimesSync(join(folder, 'track-script-web.state'), 0, 0);
+    expect(step('standby --by=web')).toBe('yes');
+  });
+});
