@@ -295,8 +295,8 @@ function explainVipRestart(
 
 /** True for the parameters of a VIP that migrate.sh changes without a restart (`HARMLESS` in merge-plans.py). */
 function isChangedInPlace(name: string, { agent, ip = '' }: Primitive['attributes']): boolean {
-  const names = ip.includes(':') ? ['lvs_ipv6_addrlabel', 'arp_count_refresh'] : ['arp_sender'];
-  return agent === 'ocf:heartbeat:IPaddr2' && names.includes(name);
+  const isIpv6 = agent === 'ocf:heartbeat:IPaddr2' && ip.includes(':');
+  return name === 'arp_sender' || (isIpv6 && ['lvs_ipv6_addrlabel', 'arp_count_refresh'].includes(name));
 }
 
 export function getResourceParametersOnNode(

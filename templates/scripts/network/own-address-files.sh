@@ -21,11 +21,11 @@ print_own_address_unit() {
 
 # Lists only the interfaces that have an IPv4 address of their own now. The others have none by design.
 node_print_own_address_settings() { # "INTERFACE..." VIP...
-  local interface interfaces=() vips
+  local interface interfaces=() vips cib=/var/lib/pacemaker/cib/cib.xml
   # For IPv6 VIPs, Keepalived needs only the link-local address, which comes with the link.
   if [[ ${*:2} == *.* ]]; then read -ra interfaces <<<"$1"; fi
   # The CIB also has the VIPs that an administrator has added.
-  vips=$(printf '%s\n' "${@:2}" && grep -soP ' name="ip" value="\K[0-9.]+(?=["/])' /var/lib/pacemaker/cib/cib.xml) || true
+  vips=$(printf '%s\n' "${@:2}" && grep -soP ' name="ip" value="\K[0-9.]+(?=["/])' "$cib") || true
   for interface in "${interfaces[@]}"; do
     if ip -o -4 addr show dev "$interface" scope global | awk '{ print $4 }' | grep -vwF "$vips" >/dev/null; then
       echo "interface $interface"

@@ -40,7 +40,7 @@ chroot "$root" systemctl unmask systemd-logind.service
 # - udev and the gettys are masked, because the devices belong to the host, and a node has no terminal.
 # - The timers of apt, dpkg, e2scrub and fstrim are masked. A node has no mirror and no block device, and they would
 #   start at random times during a measurement.
-# - A node has its address before it boots, unless the test selects a network manager (network-managers.ts).
+# - A node has its address before it boots, unless the test selects a network manager (boot-network.ts).
 # - root can log in on all nodes, and the cluster packages are installed. company-nodes.ts undoes both.
 # - The key exchange of SSH is cheaper, and the cluster's init scripts are missing. image.sh gives the reason.
 # - The machine ID is empty, so that each node can get its own.

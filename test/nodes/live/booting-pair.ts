@@ -5,10 +5,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect } from 'vitest';
 import type { TranslateOptions } from '../../../src/plan/translate-options.ts';
+import { rebootNodes, selectNetworkManager } from '../harness/boot-network.ts';
 import { copyOutputToNode, generateOutputFiles, nodeOutputDirectory } from '../harness/bundle.ts';
 import { renderKeepalivedConf, type Setup, waitForVipOnNode } from '../harness/keepalived-nodes.ts';
 import { type LiveCluster, pause, waitUntil } from '../harness/live-cluster.ts';
-import { rebootNodes, selectNetworkManager } from '../harness/network-managers.ts';
 import { printLine } from '../prove/watch.ts';
 
 export const pair = ['lb1', 'lb2'];

@@ -1,6 +1,12 @@
 // KP2PCM_FORM=fast or plain selects other scripts. KP2PCM_RELEASE=CHECKOUT migrates with another built release.
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
 import {
+  rebootNodes,
+  selectNetworkManager,
+  startDhcpAndDns,
+  stopDhcpAndDns,
+} from '../harness/boot-network.ts';
+import {
   copyOutputToNode,
   generateOutputFiles,
   nodeOutputDirectory,
@@ -8,12 +14,6 @@ import {
 } from '../harness/bundle.ts';
 import { startKeepalived, waitForVipOnNode } from '../harness/keepalived-nodes.ts';
 import { LiveCluster, pause, waitUntil } from '../harness/live-cluster.ts';
-import {
-  rebootNodes,
-  selectNetworkManager,
-  startDhcpAndDns,
-  stopDhcpAndDns,
-} from '../harness/network-managers.ts';
 import { requireExitStatus, runPlainMigration, runPlainScript } from '../harness/plain-scripts.ts';
 import { canRunClusterTests } from '../harness/require-cluster.ts';
 import { buildNoLossSummary, pingDuring, summarizePings } from '../harness/watched.ts';

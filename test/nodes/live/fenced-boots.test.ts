@@ -1,8 +1,8 @@
 // KP2PCM_RELEASE=CHECKOUT migrates with another built release.
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
+import { startDhcpAndDns, stopDhcpAndDns } from '../harness/boot-network.ts';
 import { nodeOutputDirectory } from '../harness/bundle.ts';
 import { startKeepalived, waitForVipOnNode } from '../harness/keepalived-nodes.ts';
-import { startDhcpAndDns, stopDhcpAndDns } from '../harness/network-managers.ts';
 import { canRunClusterTests } from '../harness/require-cluster.ts';
 import { optionsByDirectory } from './archived/active-active-setup.ts';
 import {

@@ -1,5 +1,6 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { runsEverything } from '../../all-inputs.ts';
+import { runBeforeBoot } from '../harness/boot-network.ts';
 import { CompanyWorkstation } from '../harness/company-workstation.ts';
 import {
   waitForVipOnNode,
@@ -7,7 +8,6 @@ import {
   waitForVipsOnPreferredNodes,
 } from '../harness/keepalived-nodes.ts';
 import { LiveCluster, waitUntil } from '../harness/live-cluster.ts';
-import { runBeforeBoot } from '../harness/network-managers.ts';
 import { canRunClusterTests } from '../harness/require-cluster.ts';
 import { pingDuring } from '../harness/watched.ts';
 import { clusterPassword } from '../harness/workstation.ts';

@@ -5,10 +5,10 @@ import { afterAll, beforeAll, expect, it, vi } from 'vitest';
 import { getCachePath } from '../../../src/cli/nodes/installed-programs.ts';
 import { buildImageOnce } from '../../../src/cli/nodes/node-image.ts';
 import { runCommandOrThrow } from '../../../src/cli/nodes/run-command.ts';
+import { type NetworkManager, rebootNodes, selectNetworkManager } from '../harness/boot-network.ts';
 import { CompanyWorkstation } from '../harness/company-workstation.ts';
 import { buildConfigBlock, type Setup, startKeepalived } from '../harness/keepalived-nodes.ts';
 import { LiveCluster } from '../harness/live-cluster.ts';
-import { type NetworkManager, rebootNodes, selectNetworkManager } from '../harness/network-managers.ts';
 import { ensureTestImage } from '../harness/test-image.ts';
 import { countHttpRequestsDuring } from '../harness/web-servers.ts';
 
