@@ -125,7 +125,7 @@ const mappingLayers: readonly (readonly string[])[] = [
   // handles.
   ['contribution.ts', 'default-outcomes'],
   // This layer computes facts about resource groups, health checks and services before any translation rule runs.
-  ['model', 'carried-values.ts', 'outcomes.ts'],
+  ['model', 'carried-values.ts', 'failure-timeouts.ts', 'outcomes.ts'],
   // This layer decides which script becomes which service. Every rule gets the result.
   ['script-services/choice'],
   ['rule.ts', 'ordering.ts'],

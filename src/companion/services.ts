@@ -56,7 +56,7 @@ export type ServicePlace =
 
 /**
  * An entry under `needed-by` in kp2pcm.yaml: a VRRP instance that needs a cloned service, such as haproxy. The VIPs of
- * the instance go to the nodes where the service is running, and `score` is the weight of this service among others.
+ * the instance gain `score` on each node where the service is running.
  * With INFINITY, the VIPs are down if no node runs the service.
  */
 export interface NeededBy {
@@ -243,7 +243,7 @@ const serviceKeysValidator = createValidatorForMappingWithFixedKeys(
       }),
       'Instances that may run only on nodes where this clone runs. ' +
         'Alternatively, map each instance to a weight, so that it also stays up if no node runs the clone. ' +
-        'The weight decides between nodes that lack different services.',
+        'As in Keepalived, a weight moves nothing with nopreempt, or unless it exceeds the difference of the priorities.',
     ),
     parameters: defineOptionalYamlListKey(parameters, "The agent's parameters."),
     operations: defineOptionalYamlListKey(

@@ -37,6 +37,10 @@ export function listStepsAfterMerge(
   const run = after.plain
     ? 'write the directory again with --no-plain, and run the new migrate.sh'
     : 'run the new migrate.sh, for example with kp2pcm run migrate.sh';
+  const newDropIns = after.files.filter(
+    ({ path }) => path.includes('.service.d/') && before.files.every((file) => file.path !== path),
+  );
+  const leftover = newDropIns.length > 0 ? ', but it leaves the new systemd drop-ins on the nodes' : '';
   return [
     ...(isUpgrade ? ['Read the section on your release in docs/guide/upgrading.md of kp2pcm.'] : []),
     ...(changedScripts.length > 0 ? ['Copy the scripts named above to the nodes.'] : []),
@@ -47,7 +51,7 @@ export function listStepsAfterMerge(
       ? ['Make any change of keepalived.conf on the nodes too, because a rollback uses their files.']
       : []),
     before.planId === after.planId
-      ? `The plan ID stays ${after.planId}, so the archived rollback.sh still works.${isUpgrade ? ' Replace it with the new one, which has the fixes of this release.' : ''}`
+      ? `The plan ID stays ${after.planId}, so the archived rollback.sh still works${leftover}.${isUpgrade ? ' Replace it with the new one, which has the fixes of this release.' : ''}`
       : `Archive the new rollback.sh, which has the plan ID ${after.planId}. The one with ${before.planId} no longer works then.`,
   ].map(escapeToSingleLine);
 }

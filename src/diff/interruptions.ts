@@ -33,7 +33,9 @@ function listInterruptedServers(before: Plan, after: Plan): string[] {
 function listInterruptedServices(before: Plan, after: Plan, vipChanges: readonly VipChange[]): string[] {
   const { services } = getResourceLookupTables(before);
   const describe = (plan: Plan, id: string): string =>
-    JSON.stringify(Object.entries(getResourceParametersOnNode(plan, id) ?? {}).sort());
+    JSON.stringify(Object.entries(getResourceParametersOnNode(plan, id) ?? {}).sort())
+      // Earlier releases kept this suffix, and an update drops it without a restart.
+      .replace(/("systemd:[^"]+)\.service"/, '$1"');
   const changed = new Set(
     services.map(({ id }) => id).filter((id) => describe(before, id) !== describe(after, id)),
   );

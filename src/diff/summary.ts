@@ -5,7 +5,7 @@ import { explainQuorumOfPlan } from '../emit/report/quorum.ts';
 import type { ClusterEvent, TrackedObject } from '../keepalived/election.ts';
 import { getResourceLookupTables } from '../plan/contents.ts';
 import { estimateFailoverWithFencingDelayMs } from '../plan/downtime-by-event.ts';
-import { attributePrefixes } from '../plan/element-ids.ts';
+import { attributePrefixes, toNodeAttributeName } from '../plan/element-ids.ts';
 import { formatSeconds } from '../plan/failover-time.ts';
 import { findPreferredNode, PlacementModel } from '../plan/placement-model.ts';
 import type { Fate, FateKind, Plan, PlanInstance, Primitive } from '../plan/plan.ts';
@@ -141,6 +141,7 @@ export function summarizeChanges(before: Plan, after: Plan, changes: readonly Pl
   const failover = `If a node fails, its VIPs are up on another node after about ${time}`;
   const changed = [
     ...describeChangedReplication(before, after),
+    ...describeChecksThatRunAgain(before, after),
     ...describeChangedFailovers(renamedOldPlan, after),
     ...describeChangedNodes(before, after),
     ...describeRenamedResourceGroups(before, after),
@@ -198,6 +199,26 @@ function formatSentenceAboutNames(
   return names.length === 0
     ? []
     : [`${joinWithAnd(names)} ${names.length === 1 ? singularVerbPhrase : pluralVerbPhrase}.`];
+}
+
+/** Names the check scripts that a service had replaced. Somebody may have deleted or neglected them since. */
+function describeChecksThatRunAgain(before: Plan, after: Plan): string[] {
+  const { primitives } = getResourceLookupTables(after);
+  const names = (before.replacedScripts ?? []).flatMap(({ script }) => {
+    const attribute = toNodeAttributeName(
+      attributePrefixes.script,
+      /^vrrp_script (\S+)/.exec(script)?.[1] ?? '',
+    );
+    const runs = primitives.some(
+      ({ origin, attributes }) => origin.rule === 'track-script' && attributes['name'] === attribute,
+    );
+    return runs ? script : [];
+  });
+  return formatSentenceAboutNames(
+    names,
+    'runs again, and decides with its own weight where the VIPs run',
+    'run again, and decide with their own weights where the VIPs run',
+  );
 }
 
 function describeChangedNodes(before: Plan, after: Plan): string[] {

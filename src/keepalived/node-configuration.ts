@@ -253,7 +253,7 @@ export interface CheckedService {
   readonly isDoubtful: boolean;
   /**
    * What becomes of the script if the cluster runs the service:
-   * - `replaced`: the resource does its work.
+   * - `replaced`: the resource and a test of its unit can do its work.
    * - `beside`: it tests more, and still runs.
    * - `kept`: it does not show that the service should run on every node, or would work against the cluster.
    */
@@ -264,6 +264,8 @@ export interface CheckedService {
   readonly uncovered: readonly NamedCommand[];
   /** The commands that start or restart the unit. */
   readonly unitStarts?: readonly NamedCommand[];
+  /** True if the script starts or stops the service, with or without systemd. */
+  readonly controlsService?: boolean;
   /** How long the script sleeps while the service is stopped, as far as that is known. */
   readonly pauseMs?: number;
   /** True if the script may stop Keepalived while the service is stopped. */

@@ -38,6 +38,7 @@ import {
   reportManualStep,
 } from './contribution.ts';
 import { pickNamesForExampleCommands } from './default-outcomes/index.ts';
+import { makeFailuresOutlastTransitions } from './failure-timeouts.ts';
 import { pacemakerFindings } from './findings.ts';
 import { type MovingGroup, mapInstancesToResourceGroups } from './model/moving-group.ts';
 import { warnOfSystemdUnitsThatNeverFail } from './model/placed-service.ts';
@@ -65,7 +66,7 @@ import { considerEarlierPlan } from './script-services/choice/held-back-checks.t
 import { listChecksOfServices } from './script-services/outcomes/service-checks.ts';
 import { checkCorosyncLinkAddresses, validateServiceDefinitions } from './services/companion-checks.ts';
 import { validateNamesInKp2pcmYaml } from './services/companion-names.ts';
-import { preferNodesWithRunningServices } from './services/service-scores.ts';
+import { serviceOrder } from './services/service-order.ts';
 import { collectChecksForTrackedObjects } from './tracking/check-kinds.ts';
 import { listRoleChecks } from './tracking/role-checks.ts';
 
@@ -154,10 +155,11 @@ export function buildPlan(
   const constraints = collectFromTranslationResults(firstStage, 'constraints');
   const secondStage = applyTranslationRules(secondStageRules, { ...context, constraints });
   const ruleResults = [...firstStage, ...secondStage];
-  const placed = preferNodesWithRunningServices(
+  const placed = makeFailuresOutlastTransitions(
     prepareMembersForFailures(
       monitorVipsOnUntrackedLinksOften(assemblePlan(context, ruleResults, readerLines.flat(), offers)),
     ),
+    companion,
   );
   const { value, diagnostics } = movePrimariesAfterFailures(placed, cluster);
   return {
@@ -347,9 +349,11 @@ function assembleFinalResourceList(ruleResults: readonly Contribution[]): Resour
   const constrainedIds = new Set(
     ruleResults.flatMap(({ colocations = [], orders = [] }) => [
       ...colocations.flatMap((colocation) => [colocation.resource, colocation.with]),
-      // The orders that concern links restart nothing, so their clones need no interleave.
+      // The orders that concern links or a stop restart nothing, so their clones need no interleave.
       ...orders.flatMap(({ first, second, origin }) =>
-        [linkBeforeVip.name, returningLink.name].includes(origin.rule) ? [] : [first, second],
+        [linkBeforeVip.name, returningLink.name, serviceOrder.name].includes(origin.rule)
+          ? []
+          : [first, second],
       ),
     ]),
   );

@@ -87,18 +87,10 @@ export const pacemakerFindings = defineMessageTypes({
     Pacemaker has no BFD. Instead, the agent ocf:pacemaker:ping pings the neighbour every second from every node,
     and the same weights apply. The agent needs seconds to detect a failure, and it does not test whether the
     neighbour forwards packets. If that is too slow, track a vrrp_script that queries a BFD daemon.`,
-  serviceManaged: `KP351 note: a check becomes the service itself
-    With --manage-services, the service that a check tests becomes a clone. A check that tests nothing else is replaced,
-    and any other check still runs. A colocation constraint keeps the VIPs on a node where the clone runs. migrate.sh
-    disables the unit at boot without stopping it. systemd restarts the service at once after a crash. If it cannot
-    start or ends in another way, the VIPs move, and Pacemaker tries again on that node after 4 s.`,
-  serviceOutweighs: `KP575 note: the VIPs follow a service, whatever its weight
-    In Keepalived, a failed check with a weight moves the VIPs only if the weight is large enough and another
-    node may preempt. When Pacemaker runs the service, the VIPs never stay with a stopped service while another
-    node runs it. The score of the colocation constraint is therefore the weight plus a multiple of 10000,
-    which is more than priorities, other weights and stickiness together. If the VIPs need several services,
-    the node that runs most of them wins. The weights decide between nodes that run equally many.
-    If no node runs the service, the VIPs stay up, as in Keepalived.`,
+  serviceManaged: `KP351 note: the cluster runs the service of a check
+    With --manage-services, the service that a check tests becomes a clone, which Pacemaker starts and restarts. The
+    check still decides where the VIPs run. If its script only restarts the service or stops Keepalived, a test of the
+    unit takes its place. migrate.sh disables the unit at boot without stopping it.`,
   serviceNotStarted: `KP715 warning: a meta attribute keeps Pacemaker from starting a service
     A service in kp2pcm.yaml has is-managed=false, maintenance=true or target-role=Stopped. After the migration, it
     does not start at boot either, so nothing starts it after a reboot. Remove the attribute.`,
@@ -125,10 +117,8 @@ export const pacemakerFindings = defineMessageTypes({
     no remaining check with weight 0 might depend on the service, because the group would then never start. This
     script does not meet the conditions, so the agent ocf:kp2pcm:notify runs it, as it would without the option.`,
   serviceStaysCheck: `KP353 note: a check of a service stays a check
-    With --manage-services, a check is replaced by its service only if a colocation constraint
-    has the same effect as the weights.
-    The weight must be equal on all nodes, it must not use reverse, and the service must have only one check.
-    The check is also kept if the service is already in the plan, if a notify script stops the service,
+    With --manage-services, the service of a check does not become a clone if the check has reverse,
+    if the service is already in the plan, if a notify script stops the service,
     or if the facts show that a node does not run the service in that unit.`,
   checkCovered: `KP354 note: a service replaces a check
     The check only tests whether a service is running, and the cluster now runs that service.

@@ -3,7 +3,7 @@
 
 import { nodeNameOfDirectory, nodeNameOfFile } from '../cluster/node-name.ts';
 import { listLossesOfAvailability } from '../emit/report/gain-and-cost/costs.ts';
-import { describeFasterFailover, listNewAbilities } from '../emit/report/gain-and-cost/gains.ts';
+import { listNewAbilities } from '../emit/report/gain-and-cost/gains.ts';
 import { listOptionsAgainstSplitBrain } from '../emit/report/gain-and-cost/options.ts';
 import { negligibleMs } from '../emit/report/gain-and-cost/point.ts';
 import { judgePlan, listOpenRisks } from '../emit/report/gain-and-cost/verdict.ts';
@@ -15,15 +15,10 @@ import { addressFormsOf } from '../plan/address-forms.ts';
 import { type Advice, thirdMachine } from '../plan/advice.ts';
 import { buildDefaultClusterName } from '../plan/cluster-name.ts';
 import { getResourceLookupTables, profileOf } from '../plan/contents.ts';
-import {
-  estimateFailoverWithFencingDelayMs,
-  mapGroupsToColocatedServices,
-} from '../plan/downtime-by-event.ts';
+import { estimateFailoverWithFencingDelayMs } from '../plan/downtime-by-event.ts';
 import { formatSeconds } from '../plan/failover-time.ts';
 import type { Plan, PlanWarning } from '../plan/plan.ts';
-import { estimateFailoverByChecks } from '../plan/service-checks.ts';
 import type { TranslateOptions } from '../plan/translate-options.ts';
-import { findWarnings } from '../plan/warnings.ts';
 import { quoteText } from '../shell/quote-text.ts';
 import type { TranslateInput } from './input-and-result.ts';
 
@@ -145,6 +140,7 @@ function proposeQuorum(plan: Plan): Candidate[] {
 }
 
 function proposeServices(plan: Plan, { manageServices }: TranslateOptions): Candidate[] {
+  if (listOpenRisks(plan).length === 0) return [];
   // A database with a manager of its own needs no second one.
   if (plan.databases?.some(({ manager, isGalera }) => manager ?? isGalera)) return [];
   const words = [
@@ -152,25 +148,15 @@ function proposeServices(plan: Plan, { manageServices }: TranslateOptions): Cand
     ...(plan.heldBackChecks?.length ? ['--upgrade-services'] : []),
   ];
   const countServices = (one: Plan): number => getResourceLookupTables(one).services.length;
-  // systemd can restart a service under Keepalived too. So the gain is a faster failover, or one that would be lost.
+  // The checks fail over as well without the option, and no start or stop holds them up.
   const hasEffect = (advised: Plan) =>
     countServices(advised) > countServices(plan) &&
-    (failsOverSooner(advised) || countStopsOfKeepalived(advised) < countStopsOfKeepalived(plan));
+    listOpenRisks(advised).length < listOpenRisks(plan).length;
   const need = 'a cluster that recovers your service';
   return words.length > 0
     ? [{ words, options: { manageServices: true, upgradeServices: true }, need, hasEffect }]
     : [];
 }
-
-/** The time of failed requests that `prove:services` allows if a cloned service crashes and cannot start again. */
-const measuredFailoverOfCloneMs = 3000;
-
-function failsOverSooner(advised: Plan): boolean {
-  if (mapGroupsToColocatedServices(advised).size === 0) return describeFasterFailover(advised) !== '';
-  return (estimateFailoverByChecks(advised)?.requestsMs ?? 0) >= measuredFailoverOfCloneMs + negligibleMs;
-}
-
-const countStopsOfKeepalived = (plan: Plan): number => findWarnings(plan, 'KP382').length;
 
 const namesDroppedCommands = ({ code }: PlanWarning): boolean =>
   code === scriptFindings.replacedCheckLosesCommands.code;

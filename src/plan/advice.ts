@@ -19,6 +19,8 @@ export interface Advice {
 export interface ServiceCheck {
   /** The ID of the resource group that tracked the check. */
   readonly group: string;
+  /** The name of the service. Absent in the plans of kp2pcm 0.8.0. */
+  readonly service?: string;
   /** The longest time until the check had failed, or had stopped Keepalived. */
   readonly detectionMs: number;
   /** The priority that the failure cost. With 0, the node gave up the VIPs. */

@@ -51,7 +51,7 @@ export function estimateDowntimeByEvent(
   if (!downtime) return undefined;
   const figuresByGroup = new Map(downtime.groups?.map((figures) => [figures.group, figures]));
   const fencingDelayMs = findLongestFencingDelayMs(plan);
-  const clonedServices = mapGroupsToColocatedServices(plan);
+  const clonedServices = mapGroupsToClonedServices(plan);
   const servicesThatDelayMoves = new Set(listServicesThatDelayMoves(plan));
   const groups = instances.map((instance) => {
     const parts = listPartsOfGroup(plan, instance, clonedServices.get(instance.group) ?? []);
@@ -109,32 +109,36 @@ export function hasVipsOnSeveralInterfaces(plan: Plan): boolean {
   );
 }
 
-/** Maps each resource group to the services outside of it without which it cannot run, such as a clone of haproxy. */
-export function mapGroupsToColocatedServices(plan: Plan): ReadonlyMap<string, readonly Primitive[]> {
+/** Maps each resource group to the cloned services that it is colocated with, or that its checks test. */
+export function mapGroupsToClonedServices(plan: Plan): ReadonlyMap<string, readonly Primitive[]> {
   const services = new Set(getResourceLookupTables(plan).services);
   const found = new Map<string, Primitive[]>();
-  for (const { resource, with: other, score } of plan.colocations) {
-    if (score !== 'INFINITY' && (typeof score !== 'number' || score <= 0)) continue;
+  const ties = [
+    ...plan.colocations.filter(({ score }) => score === 'INFINITY' || Number(score) > 0),
+    ...(Array.isArray(plan.serviceChecks) ? plan.serviceChecks : []).flatMap(({ group, service }) =>
+      service === undefined ? [] : { resource: group, with: `${service}-clone` },
+    ),
+  ];
+  for (const { resource, with: other } of ties) {
     const needed = listPrimitivesInGroupOrClone(plan, other).filter((member) => services.has(member));
-    found.set(resource, [...(found.get(resource) ?? []), ...needed]);
+    found.set(resource, [...new Set([...(found.get(resource) ?? []), ...needed])]);
   }
   return found;
 }
 
 /**
  * Returns the services whose stop a planned move may have to wait for: those that move with the VIPs, and the clones
- * that are ordered among themselves, after a group, or before a primary moves.
+ * that are ordered among themselves, after a group, or before a group moves.
  */
 export function listServicesThatDelayMoves(plan: Plan): Primitive[] {
   const { services, clones, byId } = getResourceLookupTables(plan);
-  const followers = new Set(plan.followed?.map(({ group }) => group));
   const awaited = new Set([
     ...plan.orders.flatMap(({ first, second, origin, secondAction }) =>
       origin.rule === 'service' && secondAction === undefined && byId.get(second)?.kind === 'clone'
         ? [first, second]
         : [],
     ),
-    ...plan.colocations.flatMap((one) => (followers.has(one.resource) ? one.with : [])),
+    ...plan.colocations.map((one) => one.with),
   ]);
   return services.filter(({ id }) => clones.every((clone) => clone.of !== id || awaited.has(clone.id)));
 }
@@ -147,13 +151,13 @@ interface GroupParts {
   readonly checkRules: readonly CheckRule[];
   /** The services that move with the VIPs, and those that run on every node. */
   readonly ownServices: readonly Primitive[];
-  readonly colocatedServices: readonly Primitive[];
+  readonly clonedServices: readonly Primitive[];
 }
 
 function listPartsOfGroup(
   plan: Plan,
   { group, addresses }: PlanInstance,
-  colocatedServices: readonly Primitive[],
+  clonedServices: readonly Primitive[],
 ): GroupParts {
   const { locations, setting, services } = getResourceLookupTables(plan);
   const interfaces = new Set(addresses.flatMap((address) => Object.values(address.interfaces)));
@@ -168,7 +172,7 @@ function listPartsOfGroup(
     linkRules: rules.filter(isAboutLinkOfVips),
     checkRules: rules.filter((rule) => !isAboutLinkOfVips(rule)),
     ownServices: listPrimitivesInGroupOrClone(plan, group).filter((member) => services.includes(member)),
-    colocatedServices,
+    clonedServices,
   };
 }
 
@@ -200,7 +204,7 @@ function estimateVipTimes(
 
 function estimateServiceTimes(
   plan: Plan,
-  { checkRules, ownServices, colocatedServices }: GroupParts,
+  { checkRules, ownServices, clonedServices }: GroupParts,
   profile: AgentProfile,
   servicesThatDelayMoves: ReadonlySet<Primitive>,
 ): Pick<GroupFigures, 'services' | 'detection'> {
@@ -218,18 +222,15 @@ function estimateServiceTimes(
     );
   const sumOwnServices = (action: 'start' | 'stop'): number =>
     ownServices.reduce((sum, service) => sum + estimateActionMs(service, action), 0);
-  // Pacemaker stops a failed service and tries to start it. It then stops it again, before or after it moves the VIPs.
-  // With a threshold of 1, the VIPs move first.
-  const recoveries = [...ownServices, ...colocatedServices].map((service): TimePair => {
-    const isGivenUpAtOnce =
-      service.meta['migration-threshold'] === '1' && !servicesThatDelayMoves.has(service);
-    const stops = servicesThatDelayMoves.has(service) ? 2 : 1;
-    const restartMs = stops * estimateActionMs(service, 'stop') + estimateActionMs(service, 'start');
+  const recoveries = [...ownServices, ...clonedServices].map((service): TimePair => {
+    const [stopMs, startMs] = [estimateActionMs(service, 'stop'), estimateActionMs(service, 'start')];
+    // A check moves the VIPs, but it may have to wait for one action of Pacemaker's restart.
+    if (!servicesThatDelayMoves.has(service))
+      return [0, findLongest([estimateChecks(false), estimateChecks(true)])[1] + Math.max(stopMs, startMs)];
+    // Pacemaker stops a failed service and tries to start it. It then stops it again, and moves the VIPs.
     return [
       0,
-      estimateTimeToDetectFailureOrRecovery(service)(true) +
-        (isGivenUpAtOnce ? 0 : restartMs) +
-        plannedTakeoverMs,
+      estimateTimeToDetectFailureOrRecovery(service)(true) + 2 * stopMs + startMs + plannedTakeoverMs,
     ];
   });
   return {
@@ -269,14 +270,21 @@ function describeTraitsOfGroup(plan: Plan, instance: PlanInstance, parts: GroupP
   const doesWeightMovePrimary = (locations.get(group) ?? []).some(
     (rule) => rule.kind === 'rule' && rule.origin.rule === primaryMoveRule && setting.has(rule.attribute),
   );
+  const hasCheck = weights.length < parts.checkRules.length;
+  const outweighs = (scores: readonly number[]): boolean =>
+    canPreempt && scores.reduce((sum, score) => sum + score, 0) > best - second;
+  const hasEffectiveWeights = doesWeightMovePrimary || outweighs(weights);
+  const scores = plan.colocations.flatMap(({ resource, score }) => (resource === group ? score : []));
+  const followsClone =
+    scores.some((score) => isFollower || score === 'INFINITY') || outweighs(scores.map(Number));
   return {
     canMove,
     failsBack: canPreempt && best > second,
-    hasCheck: weights.length < parts.checkRules.length,
-    hasEffectiveWeights:
-      doesWeightMovePrimary ||
-      (canPreempt && weights.reduce((sum, weight) => sum + weight, 0) > best - second),
-    needsService: parts.ownServices.length + parts.colocatedServices.length > 0,
+    hasCheck,
+    hasEffectiveWeights,
+    needsService:
+      parts.ownServices.length > 0 ||
+      (parts.clonedServices.length > 0 && (hasCheck || hasEffectiveWeights || followsClone)),
     noticesLostLink: !hasRedundantCorosyncLinks(plan) || parts.linkRules.length > 0,
     isProtectedFromSplitBrain: listProtectionsFromSplitBrain(plan).length > 0,
   };

@@ -1,9 +1,9 @@
 import type { Origin, PlanBody } from './plan.ts';
 
-/** The rule that moves the VIPs before a cloned service stops, and only after it has started. */
+/** The rule that moves the VIPs before a cloned service stops. */
 export const readyServiceRule = 'ready-service';
 
-/** True for the clones and constraints of that rule. They time a move, but do not decide where a group ends up. */
+/** True for the orders of that rule, and for the clones NAME-ready in a stored plan of kp2pcm 0.7.0 or 0.8.0. */
 export const isPartOfServiceReadiness = ({ origin }: { readonly origin: Origin }): boolean =>
   origin.rule === readyServiceRule;
 

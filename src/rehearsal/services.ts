@@ -4,7 +4,7 @@ import type { NodeConfiguration, NotifyScript } from '../keepalived/node-configu
 import { isUnitOfNode } from '../keepalived/services/node-units.ts';
 import { parseServiceStartsAndStops } from '../keepalived/services/service-idioms.ts';
 import { getResourceLookupTables, listPrimitivesInGroupOrClone } from '../plan/contents.ts';
-import { listServicesThatDelayMoves, mapGroupsToColocatedServices } from '../plan/downtime-by-event.ts';
+import { listServicesThatDelayMoves, mapGroupsToClonedServices } from '../plan/downtime-by-event.ts';
 import { formatFileAndLine, type Plan, type PlanInstance, type Primitive } from '../plan/plan.ts';
 
 /** A unit that Pacemaker or a notify script starts. A process that only sleeps stands in for it. */
@@ -88,10 +88,10 @@ export function deriveStandInUnits(plan: Plan, configurations: readonly NodeConf
   const cloned = listUnitNames(clones.flatMap(({ id }) => listPrimitivesInGroupOrClone(plan, id)));
   const awaited = listUnitNames(listServicesThatDelayMoves(plan));
   const promisedNotToDelay = cloned.filter((name) => !awaited.includes(name));
-  const colocated = mapGroupsToColocatedServices(plan);
+  const used = mapGroupsToClonedServices(plan);
   const describeManagedUnit = (name: string): StandInUnit => {
     const needsUnit = ({ group }: PlanInstance): boolean =>
-      listUnitNames([...listPrimitivesInGroupOrClone(plan, group), ...(colocated.get(group) ?? [])]).includes(
+      listUnitNames([...listPrimitivesInGroupOrClone(plan, group), ...(used.get(group) ?? [])]).includes(
         name,
       );
     const groups = plan.instances.filter(needsUnit).map(({ group }) => group);

@@ -20,8 +20,6 @@ import {
   type PlanInstance,
   toSourcePosition,
 } from '../plan/plan.ts';
-import { getWeightInServiceScore } from '../plan/service-score.ts';
-import { preferNodesWithMostServices } from './service-preference.ts';
 
 /**
  * An expected difference between the behaviour of Pacemaker and Keepalived, which kp2pcm reports during the
@@ -69,7 +67,6 @@ const adjustmentsByMessageCode: Readonly<Record<string, ElectionAdjustment>> = {
   KP313: (group) => ({ ...group, clamps: false }),
   KP420: copyVrrpInstancesToNodesThatLackThem,
   KP354: replaceWeightsWithColocationScores,
-  KP575: preferNodesWithMostServices,
   // Make the simulated Keepalived imitate Pacemaker: a checked service, such as haproxy, runs only on the node that
   // holds the VIPs, and is stopped on the backup nodes.
   KP356: (group) =>
@@ -199,7 +196,6 @@ function replaceWeightsWithColocationScores(
 ): ElectionGroup {
   const members = listPrimitivesInGroupOrClone(plan, id);
   const services = servicesOf(plan).flatMap((service) => {
-    if (service.origin.rule === 'managed-service') return [];
     const cloneColocation = plan.colocations.find(
       (colocation) => colocation.resource === id && colocation.with === `${service.id}-clone`,
     );
@@ -221,7 +217,7 @@ function replaceWeightsWithColocationScores(
       counted.add(service.id);
       // Convert the colocation score INFINITY to the track script weight 0. Both mean that a node must give up the VIPs
       // when the service fails.
-      const loss = typeof service.score === 'number' ? getWeightInServiceScore(service.score) : 0;
+      const loss = typeof service.score === 'number' ? service.score : 0;
       const { stopped, ...check } = object;
       // This code adjusts a simulated Keepalived check so that it behaves like Pacemaker. A service such as haproxy may
       // be in the resource group of the VIPs. It is then stopped on purpose on the backup nodes, and Pacemaker does not

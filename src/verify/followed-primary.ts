@@ -20,8 +20,8 @@ import {
   type Deviation,
   listDistinctSourceLines,
 } from './deviations.ts';
+import { listChecksOfClonedServices } from './replaced-checks.ts';
 import { changesOf, type Scenario } from './scenarios.ts';
-import { listChecksOfClonedServices } from './service-preference.ts';
 
 /** Adds a stand-in for each followed clone that the user creates, so that the scheduler can promote it. */
 export function addStandInsForClonesOfUser(plan: Plan): Plan {

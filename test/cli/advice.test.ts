@@ -7,6 +7,7 @@ import { useTemporaryDirectory } from './cli-run.ts';
 const { write, path, kp2pcm } = useTemporaryDirectory();
 
 const nodes = ['lb1/', 'lb2/'];
+/** With --plain, no standby replaces this stop, so only --manage-services keeps the failover. */
 const classic =
   'pidof nginx && exit 0\nsystemctl start nginx\nsleep 1\npidof nginx || systemctl stop keepalived';
 
@@ -40,12 +41,10 @@ describe('the advice of the verdict', () => {
       const { stderr } = await kp2pcm(['--cluster-name', 'web', '-o', 'out', ...nodes]);
       const before = listCodes(readPlan('out'));
       const words = findAdvisedArguments(stderr);
-      expect(words.join(' ')).toBe(
-        '--cluster-name=web --quorum-device witness --manage-services -o out lb1/ lb2/',
-      );
+      expect(words.join(' ')).toBe('--cluster-name=web --quorum-device witness -o out lb1/ lb2/');
       expect(stderr).not.toMatch(/Gain:|Cost:/);
-      expect(readText('out', 'MIGRATION.md')).toMatch(/Gain: Pacemaker starts and monitors nginx/);
-      expect(stderr).toContain('worth it if you need protection from split brain or a cluster that recovers');
+      expect(readText('out', 'MIGRATION.md')).toMatch(/Gain: If the nodes lose contact/);
+      expect(stderr).toContain('worth it if you need protection from split brain');
       const followed = await kp2pcm(words);
       expect(followed.stderr).toContain('Verdict: the migration is worth it');
       expect(followed.stderr).not.toContain('gains and costs');
@@ -62,29 +61,30 @@ describe('the advice of the verdict', () => {
     const files = ['a=lb1/', 'lb2/'];
     await kp2pcm([...options, '-o', 'out', ...files]);
     await kp2pcm(findAdvisedArguments(readText('out', 'MIGRATION.md')));
-    await kp2pcm([...options, '--quorum-device', 'witness', '--manage-services', '-o', 'wanted', ...files]);
+    await kp2pcm([...options, '--quorum-device', 'witness', '-o', 'wanted', ...files]);
     expect(readPlan('migration')).toEqual(readPlan('wanted'));
     expect(await kp2pcm(['--check', '-o', 'out'])).toMatchObject({ exitCode: 0 });
   });
 
   it('keeps the quorum device and --no-companion in the command of the report', async () => {
     writePair(classic);
-    await kp2pcm(['--quorum-device', 'vote', '--no-companion', '-o', 'out', ...nodes]);
+    await kp2pcm(['--quorum-device', 'vote', '--no-companion', '--plain', '-o', 'out', ...nodes]);
     expect(findAdvisedArguments(readText('out', 'MIGRATION.md')).join(' ')).toBe(
-      '--quorum-device=vote --no-companion --manage-services -o migration lb1/ lb2/',
+      '--quorum-device=vote --no-companion --plain --manage-services -o migration lb1/ lb2/',
     );
   });
 
-  it('leaves out --manage-services if the check fails over as fast today', async () => {
-    writePair('pidof nginx', 'interval 1');
+  it('leaves out --manage-services without a risk, and the report offers it with its cost', async () => {
+    writePair('pidof nginx');
     await kp2pcm(['-o', 'out', ...nodes]);
+    expect(readText('out', 'MIGRATION.md')).toMatch(/--manage-services.*moves no VIP while a service starts/);
     expect(readPlan('out').advice?.options).toEqual(['--quorum-device', 'HOST']);
   });
 
   it.each([
     ['pidof nginx', 'interval 2\nfall 3', '6.6 s'],
     ['pidof nginx', 'interval 2\nweight -60', '5.6 s'],
-    ['pidof nginx', 'weight -5', 'no failover'],
+    ['pidof nginx', 'weight -5', undefined],
     [classic, 'interval 2\nfall 3\nweight -5', '3.6 s'],
   ])('leads to a report with the time of the check %j with %j: %s', async (script, timing, time) => {
     writePair(script, timing);
@@ -95,7 +95,7 @@ describe('the advice of the verdict', () => {
 
   it('names the new failback of a check that stopped Keepalived, before and after it is followed', async () => {
     writePair(classic);
-    const { stderr } = await kp2pcm(['-o', 'out', ...nodes]);
+    const { stderr } = await kp2pcm(['--plain', '-o', 'out', ...nodes]);
     const before = readText('out', 'MIGRATION.md');
     await kp2pcm(findAdvisedArguments(stderr));
     for (const text of [before, readText('out', 'MIGRATION.md')]) expect(text).toContain('now fail back');
@@ -106,7 +106,7 @@ describe('the advice of the verdict', () => {
     mkdirSync(path('base'));
     await kp2pcm(['-o', 'out', ...nodes]);
     const { stdout } = await kp2pcm(['diff', '--recursive', '--format', 'markdown', 'base', '.']);
-    expect(stdout).toContain('```sh\nkp2pcm --quorum-device HOST --manage-services -o out lb1/ lb2/\n```');
+    expect(stdout).toContain('```sh\nkp2pcm --quorum-device HOST -o out lb1/ lb2/\n```');
   });
 
   it.each(['pidof httpd', 'test -e /run/ready'])(
@@ -119,7 +119,7 @@ describe('the advice of the verdict', () => {
   );
 
   it('is absent if the options leave a risk', async () => {
-    writePair('curl -f http://127.0.0.1/ || systemctl stop keepalived');
+    writePair('curl -f http://127.0.0.1/ || systemctl disable --now keepalived');
     await kp2pcm(['-o', 'out', ...nodes]);
     expect(readPlan('out').advice).toBeUndefined();
   });
@@ -140,9 +140,9 @@ describe('an output directory of 0.6.0', () => {
   }
 
   it('keeps its resources under the same command, until the user follows the advice', async () => {
-    await writeEarlierDirectory(['--manage-services']);
+    await writeEarlierDirectory(['--plain', '--manage-services']);
     expect(await kp2pcm(['regenerate', 'out'])).toMatchObject({ exitCode: 0 });
-    const { stderr } = await kp2pcm(['--manage-services', '-o', 'out', ...nodes]);
+    const { stderr } = await kp2pcm(['--plain', '--manage-services', '-o', 'out', ...nodes]);
     expect(hasService('out')).toBe(false);
     expect(await kp2pcm(findAdvisedArguments(stderr))).toMatchObject({ exitCode: 0 });
     expect(hasService('out')).toBe(true);

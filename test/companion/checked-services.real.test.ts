@@ -40,8 +40,7 @@ describe.skipIf(!['crm_simulate', 'cibadmin'].every(requireTool))(
 
     it.each([
       ['[VI_1, VI_2]', ['KP354']],
-      // A running service outweighs the priorities, however small its weight is.
-      ['{ VI_1: 5, VI_2: 100 }', ['KP354', 'KP575']],
+      ['{ VI_1: 5, VI_2: 100 }', ['KP354']],
     ])(
       'with needed-by %s differs from Keepalived only as the messages %j announce',
       async (neededBy, expectedCodes) => {

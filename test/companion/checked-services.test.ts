@@ -1,6 +1,5 @@
 import { describe, expect, it } from 'vitest';
 import { translate } from '../../src/pipeline/run-stages.ts';
-import { isPartOfServiceReadiness } from '../../src/plan/ready-service.ts';
 import { renderVrrpInstance } from '../vrrp-instance.ts';
 import {
   buildTwoInstanceConfiguration,
@@ -13,9 +12,7 @@ import {
 import { parseKp2pcmYaml } from './companion-of.ts';
 
 const describeColocations = ({ plan }: ReturnType<typeof translateWithServices>) =>
-  plan.colocations
-    .filter((one) => !isPartOfServiceReadiness(one))
-    .map(({ resource, with: other, score }) => `${resource} ${other} ${score}`);
+  plan.colocations.map(({ resource, with: other, score }) => `${resource} ${other} ${score}`);
 const listCheckResourceIds = ({ plan }: ReturnType<typeof translateWithServices>) =>
   plan.resources.flatMap(({ id }) => (/^(?:check|process)-[^.]*(?<!-clone)$/.test(id) ? [id] : []));
 const listServiceDiagnosticCodes = ({ diagnostics }: ReturnType<typeof translateWithServices>) =>
@@ -25,23 +22,15 @@ const listServiceDiagnosticCodes = ({ diagnostics }: ReturnType<typeof translate
     .sort();
 
 describe('kp2pcm init', () => {
-  it('proposes one clone per checked unit, with the weight of each instance, and the clone replaces the checks', () => {
+  it('proposes one clone per checked unit, and keeps the checks', () => {
     const input = buildTwoNodeInput((priorities) => buildTwoInstanceConfiguration(priorities));
     const services = readSuggestedServices(input);
-    expect(services).toMatch(
-      /haproxy:\n {4}agent: "systemd:haproxy"\n {4}clone: true\n {4}needed-by:\n {6}"VI_1": 20\n {6}"VI_2": INFINITY\n/,
-    );
+    expect(services).toMatch(/haproxy:\n {4}agent: "systemd:haproxy"\n {4}clone: true\n/);
     expect(services).not.toContain('haproxy-2');
     const translation = translateWithServices(input, services);
-    expect(describeColocations(translation)).toEqual([
-      'VI_1 haproxy-clone 10020',
-      'VI_2 haproxy-clone INFINITY',
-      'VI_1 nginx-clone 10060',
-      'VI_2 nginx-clone 10060',
-    ]);
-    expect(listCheckResourceIds(translation)).toEqual([]);
-    expect(translation.plan.constraints.filter(({ id }) => /check/.test(id))).toEqual([]);
-    expect(listServiceDiagnosticCodes(translation)).toEqual(['KP354', 'KP354']);
+    expect(describeColocations(translation)).toEqual([]);
+    expect(listCheckResourceIds(translation)).toHaveLength(2);
+    expect(listServiceDiagnosticCodes(translation)).toEqual([]);
   });
 
   it('keeps a check that tests more than the service', () => {
@@ -49,14 +38,14 @@ describe('kp2pcm init', () => {
       `vrrp_script more {\nscript "/bin/sh -c 'pidof nginx && test -e /run/ready'"\nweight 5\n}\n${renderVrrpInstance({ priority, lines: formatTrackScript('more') })}`;
     const input = buildTwoNodeInput(([priority]) => buildConfigWithCompoundCheck(priority));
     const services = readSuggestedServices(input);
-    expect(services).toContain('needed-by:\n');
+    expect(services).not.toContain('needed-by:');
     expect(services).toContain('tests more than whether this');
     expect(listCheckResourceIds(translateWithServices(input, services))).toEqual(['check-more']);
   });
 
   it('proposes a service that gets only one colocation for a sync group', () => {
     const buildSyncGroupConfiguration = ([priority]: readonly [number, number]) =>
-      `${scripts}vrrp_sync_group G {\ngroup {\nVI_1\nVI_2\n}\n}\n${renderVrrpInstance({ priority, lines: formatTrackScript('ha weight 0') })}${renderVrrpInstance({ id: 2, priority, lines: formatTrackScript('ha weight 0') })}`;
+      `vrrp_script ha {\nscript "/bin/sh -c 'pidof haproxy || systemctl start haproxy'"\n}\nvrrp_sync_group G {\ngroup {\nVI_1\nVI_2\n}\n}\n${renderVrrpInstance({ priority, lines: formatTrackScript('ha weight 0') })}${renderVrrpInstance({ id: 2, priority, lines: formatTrackScript('ha weight 0') })}`;
     const input = buildTwoNodeInput(buildSyncGroupConfiguration);
     expect(describeColocations(translateWithServices(input, readSuggestedServices(input)))).toEqual([
       'G haproxy-clone INFINITY',
@@ -164,7 +153,7 @@ describe('a service in kp2pcm.yaml', () => {
           buildClonedServiceYaml('{ VI_1: 20, VI_2: 20 }'),
         ),
       ),
-    ).toEqual(['G web-clone 10020']);
+    ).toEqual(['G web-clone 20']);
     const companion = parseKp2pcmYaml(buildClonedServiceYaml('{ VI_1: 20, VI_2: 30 }'));
     const { plan, diagnostics } = translate({
       ...buildTwoNodeInput(buildSyncGroupConfiguration),

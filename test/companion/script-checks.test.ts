@@ -45,7 +45,7 @@ describe('a check with a script file', () => {
     expect(translation.plan?.scripts?.map(({ path }) => path)).toContain(nginxScript);
   });
 
-  it('becomes the service that kp2pcm.yaml names, and the nodes do not need the file', () => {
+  it('becomes a test of the unit that kp2pcm.yaml names, and the nodes do not need the file', () => {
     const translation = translate(
       buildInputWithTrackScript(nginxScript, undefined, {
         manageServices: true,
@@ -53,8 +53,7 @@ describe('a check with a script file', () => {
       }),
     );
     expect(listResourceAgents(translation)).toContain('systemd:nginx');
-    expect(translation.plan?.resources.map(({ id }) => id)).not.toContain('check-chk');
-    expect(translation.plan?.colocations[0]).toMatchObject({ with: 'nginx-clone', score: 'INFINITY' });
+    expect(translation.plan?.resources.find(({ id }) => id === 'check-chk')?.origin.rule).toBe('track-unit');
     expect(translation.plan?.scripts).toBeUndefined();
   });
 
@@ -116,8 +115,8 @@ describe('kp2pcm init', () => {
     expect(translation.plan?.resources.map(({ id }) => id)).toContain('check-chk');
   });
 
-  it('proposes a service that replaces the check without --manage-services', () => {
-    const input = buildInputWithTrackScript(nginxScript, 'pidof nginx\n');
+  it('proposes a service that replaces a restarting check without --manage-services', () => {
+    const input = buildInputWithTrackScript(nginxScript, 'pidof nginx || systemctl start nginx\n');
     const translation = translate({ ...input, options: { companion: readSuggestedSettings(input) } });
     expect(listResourceAgents(translation)).toContain('systemd:nginx');
     expect(translation.plan?.resources.map(({ id }) => id)).not.toContain('check-chk');

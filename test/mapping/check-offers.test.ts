@@ -9,7 +9,7 @@ const haproxy = 'vrrp_script hap {\nscript "pidof haproxy"\n}\n';
 const buildConfigTrackingScript = (track: string, more = '', definitions = haproxy) =>
   definitions + renderVrrpInstance({ lines: [`track_script {\n${track}\n}`, more] });
 
-describe('the report and --manage-services agree on whether a resource replaces', () => {
+describe('the report and --manage-services agree on whether there is a resource for', () => {
   const useOnBothNodes = (text: string) => ({ lb1: text, lb2: text });
   const startAndStopScripts =
     'notify_master "systemctl start haproxy"\nnotify_backup "systemctl stop haproxy"';
@@ -26,19 +26,19 @@ describe('the report and --manage-services agree on whether a resource replaces'
       'a pidof check (yes)',
       useOnBothNodes(buildConfigTrackingScript('hap')),
       {},
-      ['systemd:haproxy would replace check-hap'],
+      ['systemd:haproxy, found in check-hap'],
     ],
     [
       'a ping check (yes)',
       useOnBothNodes(buildConfigTrackingScript('gate', '', ping)),
       {},
-      ['ocf:pacemaker:ping of 192.0.2.1 would replace check-gate'],
+      ['ocf:pacemaker:ping of 192.0.2.1, found in check-gate'],
     ],
     [
       'a check if kp2pcm.yaml has an unrelated service (yes)',
       useOnBothNodes(buildConfigTrackingScript('hap')),
       memcached,
-      ['systemd:haproxy would replace check-hap'],
+      ['systemd:haproxy, found in check-hap'],
     ],
     ['a check with reverse (no)', useOnBothNodes(buildConfigTrackingScript('hap weight 5 reverse')), {}, []],
     [
@@ -51,7 +51,7 @@ describe('the report and --manage-services agree on whether a resource replaces'
       'a check of a service that notify scripts start and stop (yes)',
       useOnBothNodes(buildConfigTrackingScript('hap', startAndStopScripts)),
       {},
-      ['systemd:haproxy would replace check-hap'],
+      ['systemd:haproxy, found in check-hap'],
     ],
     [
       'a check of a service that kp2pcm.yaml already has (no)',
@@ -61,16 +61,13 @@ describe('the report and --manage-services agree on whether a resource replaces'
     ],
   ])('%s', (_, texts, options, offers) => {
     const { text } = renderReportAndRunbook(planNodes(texts, options).plan).report;
-    expect([...text.matchAll(/^ {2}- (.* would replace check-.*)$/gm)].map(([, line]) => line)).toEqual(
-      offers,
-    );
+    expect([...text.matchAll(/^ {2}- (.*, found in check-.*)$/gm)].map(([, line]) => line)).toEqual(offers);
 
     const managed = planNodes(texts, { ...options, manageServices: true }).plan;
-    const checks = managed.resources.filter(({ id }) => /^check-(?:hap|gate)$/.test(id));
-    const keepsTrackScript = checks.some(
-      (check) => check.kind === 'primitive' && check.agent === 'ocf:kp2pcm:track-script',
+    const isAdded = managed.resources.some(({ origin }) =>
+      /^(?:managed-service|notified-service|ping-script)$/.test(origin.rule),
     );
-    expect(keepsTrackScript).toBe(offers.length === 0);
+    expect(isAdded).toBe(offers.length > 0);
     expect(renderReportAndRunbook(managed).report.text).not.toContain('would replace check-');
   });
 });

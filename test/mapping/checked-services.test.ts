@@ -21,7 +21,11 @@ function run(input: TranslateInput, options: TranslateInput['options'] = {}) {
   return {
     plan,
     agents: plan.resources.flatMap((one) =>
-      one.kind === 'primitive' && /^systemd|track-script/.test(one.agent) ? one.agent.replace(/.*:/, '') : [],
+      one.kind === 'primitive' && /^systemd|track-script/.test(one.agent)
+        ? one.origin.rule === 'track-unit'
+          ? 'track-unit'
+          : one.agent.replace(/.*:/, '')
+        : [],
     ),
     warnings: warnings.map(({ code }) => code),
     find: (code: string) => diagnostics.find((diagnostic) => diagnostic.code === code),
@@ -29,7 +33,7 @@ function run(input: TranslateInput, options: TranslateInput['options'] = {}) {
 }
 
 const giveUp = (isDown: string, start = 'systemctl start nginx', stop = 'systemctl stop keepalived') =>
-  `if ${isDown}; then\n${start}\nsleep 2\nif ${isDown}; then\n${stop}\nfi\nfi`;
+  `if ${isDown}; then\n${start}\nsleep 0.5\nif ${isDown}; then\n${stop}\nfi\nfi`;
 const request = 'curl -fs http://127.0.0.1/healthz';
 
 describe('with --manage-services, a check script', () => {
@@ -42,6 +46,11 @@ describe('with --manage-services, a check script', () => {
     '[ -n "$(pgrep -f nginx)" ]',
     '[ "$(ps aux | grep nginx | wc -l)" -gt 1 ]',
     'for try in 1 2 3; do ss -lntp | grep -q nginx && exit 0; sleep 1; done; exit 1',
+  ])('that only tests its service still runs: %s', (script) => {
+    expect(run(buildPair(script))).toMatchObject({ agents: ['track-script', 'nginx'], warnings: [] });
+  });
+
+  it.each([
     'pidof nginx || systemctl restart nginx',
     giveUp('! pgrep -x nginx >/dev/null'),
     giveUp(
@@ -50,8 +59,8 @@ describe('with --manage-services, a check script', () => {
     ),
     giveUp('[ `ps -C nginx --no-header | wc -l` -eq 0 ]', '/etc/init.d/nginx start', 'killall keepalived'),
     giveUp('[[ $(ps -ef | grep -c "[n]ginx: master") == 0 ]]', undefined, 'kill $(pidof keepalived)'),
-  ])('is replaced by its service, without a warning: %s', (script) => {
-    expect(run(buildPair(script))).toMatchObject({ agents: ['nginx'], warnings: [] });
+  ])('is replaced by a test of its unit, without a warning: %s', (script) => {
+    expect(run(buildPair(script))).toMatchObject({ agents: ['track-unit', 'nginx'], warnings: [] });
   });
 
   it.each([
@@ -65,8 +74,11 @@ describe('with --manage-services, a check script', () => {
     `${request} || { systemctl restart nginx; exit 1; }`,
   ])('stays beside its service, without a warning: %s', (script) => {
     const { agents, warnings, plan } = run(buildPair(script));
-    expect({ agents: agents.sort(), warnings }).toEqual({ agents: ['nginx', 'track-script'], warnings: [] });
-    expect(plan.colocations.map((colocation) => colocation.with)).toContain('nginx-clone');
+    expect({ agents: agents.sort().slice(0, 2), warnings }).toEqual({
+      agents: ['nginx', 'track-script'],
+      warnings: [],
+    });
+    expect(plan.colocations).toEqual([]);
   });
 
   it.each([
@@ -94,8 +106,10 @@ describe('with --manage-services, a check script', () => {
     expect(run(input)).toMatchObject({ agents: ['track-script', 'haproxy'], warnings: ['KP352'] });
   });
 
-  it('still causes a warning if it stops Keepalived because of a hang', () => {
-    const { agents, find } = run(buildPair(giveUp(`! ${request}`)));
+  it('still causes a warning if it disables Keepalived because of a hang', () => {
+    const { agents, find } = run(
+      buildPair(giveUp(`! ${request}`, undefined, 'systemctl disable --now keepalived')),
+    );
     expect(agents).toContain('nginx');
     expect(find('KP382')?.effect).toBe('failover-is-lost');
   });
@@ -106,7 +120,10 @@ describe('with --manage-services, a check script', () => {
       files: { 'main.sh': `#!/bin/sh\n${giveUp('! pidof nginx')}\n` },
     });
     const { plan, warnings } = run(input);
-    expect([plan.colocations[0]?.score, warnings]).toEqual(['INFINITY', []]);
+    expect([plan.constraints.find(({ id }) => id === 'VI_1-check-chk'), warnings]).toMatchObject([
+      { score: '-INFINITY' },
+      [],
+    ]);
     expect(initCompanion(input).text).toContain('"VI_1": INFINITY');
   });
 
@@ -156,7 +173,7 @@ describe('a command that is dropped with its script', () => {
     const stop =
       'curl -u ops:hunter2 https://pager.example\necho down >/run/state\nsystemctl stop keepalived';
     const { agents, find } = run(buildPair(giveUp('! pidof nginx', undefined, stop)));
-    expect(agents).toEqual(['nginx']);
+    expect(agents).toEqual(['track-unit', 'nginx']);
     expect(find('KP579')?.summary).toMatch(/no resource covers curl and a write to \/run\/state$/);
   });
 
@@ -170,14 +187,14 @@ describe('a command that is dropped with its script', () => {
     ['systemctl restart nginx.service', 'systemctl stop keepalived.service', undefined],
   ])('is named if it is a part of the start (%s) or of the stop (%s)', (start, stop, dropped) => {
     const { agents, find } = run(buildPair(giveUp('! pidof nginx', start, stop)));
-    expect([agents, find('KP579')?.summary.split(' covers ')[1]]).toEqual([['nginx'], dropped]);
+    expect([agents, find('KP579')?.summary.split(' covers ')[1]]).toEqual([['track-unit', 'nginx'], dropped]);
   });
 
   it('is no longer named when the script starts the unit that has the arguments, as advised', () => {
     const { find } = run(buildPair(giveUp('! pidof nginx', 'nginx -c /srv/edge.conf')));
     expect(find('KP579')?.help).toMatch(/^give the systemd unit .* systemctl start$/);
     expect(run(buildPair(giveUp('! pidof nginx', 'systemctl start nginx@edge')))).toMatchObject({
-      agents: ['nginx@edge'],
+      agents: ['track-unit', 'nginx@edge'],
       warnings: [],
     });
   });
@@ -228,12 +245,12 @@ describe('the facts of the nodes', () => {
   };
 
   it('leave the question about the unit open if they are those of 0.6.0', () => {
-    expect(withUnits(undefined)).toMatchObject({ agents: ['httpd'], warnings: ['KP352'] });
+    expect(withUnits(undefined)).toMatchObject({ agents: ['track-script', 'httpd'], warnings: ['KP352'] });
   });
 
   it.each(['httpd', 'apache2'])('answer it with the unit %s', (unit) => {
     const result = withUnits([{ name: 'httpd', unit }]);
-    expect(result.agents).toEqual([unit]);
+    expect(result.agents).toEqual(['track-script', unit]);
     expect(result.find('KP352')).toBeUndefined();
   });
 
@@ -267,7 +284,9 @@ it('the advised command causes a warning until its placeholder is replaced', () 
 
 describe('the advice for a check that also sends mail', () => {
   const start = 'mail -s down root; systemctl start nginx';
-  const advise = (script: string) => run(buildPair(script), { manageServices: false }).plan.advice;
+  // The plain scripts cannot replace the stop with a standby.
+  const advise = (script: string) =>
+    run(buildPair(script), { manageServices: false, plain: true }).plan.advice;
 
   it('names the mail as a cost if the service removes a risk', () => {
     const script = giveUp('! pidof nginx', start);
@@ -288,14 +307,12 @@ describe('the draft of init', () => {
     return text.slice(text.indexOf('# services:')).replace(/^# /gm, '');
   };
   const describeCluster = ({ resources, colocations }: Plan) => ({
-    resources: resources
-      .map(({ origin: _, ...resource }) => resource)
-      .sort((a, b) => a.id.localeCompare(b.id)),
+    resources: resources.map(({ id }) => id).sort(),
     colocations: colocations.map(({ resource, with: other, score }) => [resource, other, score]).sort(),
   });
 
-  it.each([giveUp('! pidof nginx'), `pidof nginx && ${request}`])(
-    'gives the cluster of --manage-services with its one block: %s',
+  it.each(['pidof nginx', `pidof nginx && ${request}`])(
+    'gives the resources of --manage-services with its one block: %s',
     (script) => {
       const input = buildPair(script);
       const drafted = run(input, {
@@ -346,7 +363,7 @@ describe('a plan of 0.6.0', () => {
 
   it('gets the service with --upgrade-services, and keeps it without that option', () => {
     const upgraded = run(input, { earlierPlan, upgradeServices: true });
-    expect(upgraded.agents).toEqual(['nginx']);
+    expect(upgraded.agents).toEqual(['track-unit', 'nginx']);
     expect(run(input, { earlierPlan: upgraded.plan }).plan).toEqual(upgraded.plan);
   });
 

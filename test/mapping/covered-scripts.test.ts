@@ -89,12 +89,11 @@ describe('a service in kp2pcm.yaml that follows an instance', () => {
     ).toEqual([]);
   });
 
-  it('proposed by kp2pcm init is accompanied by a service that replaces the track script', () => {
+  it('proposed by kp2pcm init is accompanied by a service that keeps its track script', () => {
     const head = 'vrrp_script up {\nscript "killall -0 named"\n}\n';
     const input = buildTwoInstanceInput([start, stop, 'track_script {\nup\n}'], [], head);
     const result = translateWithServices(input, getProposedServicesYaml(input));
-    expect(result.codes).toEqual(expect.arrayContaining(['KP327', 'KP354']));
-    expect(result.codes).not.toContain('KP353');
+    expect(result.codes).toEqual(['KP327']);
   });
 });
 

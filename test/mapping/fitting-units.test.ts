@@ -59,7 +59,7 @@ describe('a check stays without a clone', () => {
     const { agents, find } = run(pair);
     expect([agents, find('KP353')?.detail]).toEqual([['track-script'], expect.stringContaining(reason)]);
     const earlierPlan = run({ ...pair, facts: [describeUnit('nginx', 'running')] }).plan;
-    expect(run(pair, { earlierPlan }).agents).toEqual(['nginx']);
+    expect(run(pair, { earlierPlan }).agents).toContain('nginx');
   });
 
   it.each(['pgrep dockerd', 'systemctl is-active containerd', 'systemctl is-active k3s', 'pidof libvirtd'])(
@@ -88,12 +88,13 @@ describe('a check stays without a clone', () => {
 
 it('the VIPs do not depend on a service that a check only restarts, while it fails for another', () => {
   const { plan } = run({ check: 'pidof nginx || systemctl start nginx\npidof haproxy' });
-  expect(new Set(plan.colocations.map((colocation) => colocation.with))).toEqual(new Set(['haproxy-clone']));
+  expect(plan.serviceChecks?.map(({ service }) => service)).toEqual(['haproxy']);
 });
 
 it('a container runtime is handed over if kp2pcm.yaml asks for it', () => {
   expect(run({ check: 'pgrep dockerd', yaml: 'checks: { chk: { service: docker } }' }).agents).toEqual([
     'docker',
+    'track-script',
   ]);
 });
 
@@ -114,9 +115,9 @@ for try in $(seq 1 3); do
   if [[ $(pgrep haproxy) == "" ]]; then failures=$(expr $failures + 1); sleep 1; else failures=0; break; fi
 done
 if [[ $failures != 0 ]]; then systemctl stop keepalived; exit 1; fi`,
-])('a check that only repeats its test is replaced: %s', (check) => {
+])('a check that only repeats its test gets its service, and loses no command: %s', (check) => {
   const { agents, find } = run({ check });
-  expect([agents, find('KP579')]).toEqual([['haproxy'], undefined]);
+  expect([agents, find('KP579')]).toEqual([['haproxy', 'track-script'], undefined]);
 });
 
 it.each(['#!/bin/sh\rpidof nginx\r', '#!/bin/sh\n# Check\rpidof nginx\r'])(

@@ -357,7 +357,7 @@ it.each([
   ['process haproxy', true],
   ['process haproxy -f /etc/haproxy/edge.cfg\nparam_match initial', false],
   ['process haproxy\nquorum 2', false],
-])('a vrrp_track_process with %j becomes the monitor of the service: %s', (lines, isReplaced) => {
+])('a vrrp_track_process with %j stays, and its service is managed: %s', (lines, isManaged) => {
   const { plan } = translateScriptPair({
     lines: ['track_process {\nproxy\n}'],
     blocks: `vrrp_track_process proxy {\n${lines}\n}\n`,
@@ -366,8 +366,8 @@ it.each([
   });
   const agents = plan.resources.flatMap((resource) => (resource.kind === 'primitive' ? resource.agent : []));
   expect([agents.includes('systemd:haproxy'), agents.includes('ocf:kp2pcm:track-process')]).toEqual([
-    isReplaced,
-    !isReplaced,
+    isManaged,
+    true,
   ]);
 });
 

@@ -38,15 +38,15 @@ function simulate(cib: string, options: readonly string[] = []) {
 }
 
 const linkIsUp = { ethmonitor_eth0: '1', kp_link_eth0: '0' };
-const ready = { ...linkIsUp, kp_ready_nginx: '1' };
+const ready = { ...linkIsUp, kp_check_chk: '0' };
 const givenUp = { 'fail-count-nginx#start_0': 'INFINITY', 'last-failure-nginx#start_0': '4102444800' };
 
 type Change = (cib: string, node: string) => readonly [cib: string, ...options: string[]];
 const changes = {
   healthy: (cib, node) => [setNodeAttributes(cib, node, ready)],
   standby: (cib, node) => [setNodeAttributes(cib, node, { ...ready, standby: 'on' })],
-  crash: (cib, node) => [setNodeAttributes(cib, node, ready), '-i', `nginx_monitor_1000@${node}=7`],
-  'given up': (cib, node) => [setNodeAttributes(cib, node, { ...ready, ...givenUp })],
+  crash: (cib, node) => [setNodeAttributes(cib, node, ready), '-i', `nginx_monitor_10000@${node}=7`],
+  'given up': (cib, node) => [setNodeAttributes(cib, node, { ...ready, ...givenUp, kp_check_chk: '1' })],
   returning: (cib, node) => [bringNodeBackOnline(cib, node, linkIsUp)],
   dead: (cib, node) => [cib, '--node-fail', node],
 } satisfies Record<string, Change>;
@@ -99,14 +99,11 @@ describe.skipIf(!requireTool('crm_simulate'))('a pair with a cloned service', ()
       expect(orderedStops).toBeGreaterThan(3);
     });
 
-    it('fails back only after the service has started on the returning node', () => {
+    it('fails back only after the check has succeeded on the returning node', () => {
       const play = prepareSimulation(createPlan());
       const { actions } = play('returning', 'healthy');
       expect(findArrival(actions)).toBe(-1);
-      expect(actions.filter((action) => /^nginx\S* start/.test(action))).toEqual([
-        'nginx start lb1',
-        'nginx-ready start lb1',
-      ]);
+      expect(actions).toContain('nginx start lb1');
       expect(findArrival(play('healthy', 'healthy').actions)).not.toBe(-1);
     });
   });
@@ -114,14 +111,12 @@ describe.skipIf(!requireTool('crm_simulate'))('a pair with a cloned service', ()
   it('stops the clones that change a node attribute after the VIP, so that they cannot interrupt its move', () => {
     const { actions } = prepareSimulation(planPair({ quorumDevice: 'q' }, -60))('healthy', 'standby');
     const stops = actions.filter((action) => / stop lb2$/.test(action)).map((action) => action.split(' ')[0]);
-    expect(stops[0]).toBe('vip-192.0.2.1');
-    expect(stops).toContain('interface-eth0');
-    expect(actions.indexOf('nginx-ready stop lb2')).toBeGreaterThan(findArrival(actions));
+    expect(stops.filter((id) => id !== 'check-chk').slice(0, 2)).toEqual(['vip-192.0.2.1', 'interface-eth0']);
   });
 
   it('stops a service that needs quorum after all members of a group that can start nowhere', () => {
     const companion = parseKp2pcmYaml(
-      'services: { nginx: { clone: true, agent: systemd:nginx, needed-by: [VI_1], meta: { requires: quorum } } }',
+      'services: { nginx: { clone: true, agent: systemd:nginx, meta: { requires: quorum } } }',
     );
     const plan = planPair({ companion, quorumDevice: 'q' }, -60, 'notify /bin/true');
     const { actions } = prepareSimulation(plan)('standby', 'standby');
@@ -137,7 +132,7 @@ describe.skipIf(!requireTool('crm_simulate'))('a pair with a cloned service', ()
     expect(actions.filter((action) => /^(?:vip\S*|nginx) /.test(action))).toEqual(['vip-192.0.2.1 stop lb1']);
   });
 
-  it('would have a cycle if an order delayed the failback instead of the marker', () => {
+  it('would have a cycle if an order delayed the failback instead of the check', () => {
     const plan = planPair({}, -60);
     const delays = plan.orders
       .filter(({ id }) => id === 'nginx-stops-after-move-of-VI_1')

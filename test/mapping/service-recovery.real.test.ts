@@ -3,13 +3,9 @@ import { agentProfiles } from '../../src/plan/plan.ts';
 import type { TranslateOptions } from '../../src/plan/translate-options.ts';
 import { chooseFailureScenarios } from '../../src/verify/scenarios.ts';
 import { parseKp2pcmYaml } from '../companion/companion-of.ts';
-import { listDiagnosticCodes, planNodes } from '../memory-tree.ts';
+import { planNodes } from '../memory-tree.ts';
 import { requireTool } from '../require-tool.ts';
-import {
-  describeUnannouncedDifferences,
-  toVerificationSubject,
-  verifyWithCrmSimulate,
-} from '../verify/play.ts';
+import { toVerificationSubject, verifyWithCrmSimulate } from '../verify/play.ts';
 import { type InstanceOptions, renderVrrpPair } from '../vrrp-instance.ts';
 import { SimulatedCluster } from './crm-transitions.ts';
 
@@ -29,21 +25,23 @@ function translatePair(
   return planNodes(texts, { agents: 'standard', manageServices: true, ...options });
 }
 
-const failMonitor = (node: string) => ['--op-inject', `haproxy_monitor_1000@${node}=7`];
+const failMonitor = (node: string) => ['--op-inject', `haproxy_monitor_10000@${node}=7`];
 const nopreempt = ['state BACKUP', 'nopreempt'];
 const vipMove = expect.stringMatching(/^(?:Move|Migrate) (?:ip|vip)-\S+ \( lb1 -> lb2 \)$/);
 
 describe.skipIf(!['crm_simulate', 'cibadmin'].every(requireTool))('a managed service', () => {
   describe.each(agentProfiles)('in the %s profile', (agents) => {
     const start = (weight: number, lines: readonly string[] = []) =>
-      new SimulatedCluster(translatePair({ haproxy: weight }, { lines }, { agents }).plan, {});
+      new SimulatedCluster(translatePair({ haproxy: weight }, { lines }, { agents }).plan, {
+        kp_check_haproxy: '0',
+      });
 
-    it('is restarted where it failed, twice, if kp2pcm.yaml sets a threshold of 3', () => {
+    it('is restarted where it failed, twice, with needed-by', () => {
       const companion = parseKp2pcmYaml(
-        'services: { haproxy: { agent: systemd:haproxy, clone: true, needed-by: [VI_1], meta: { migration-threshold: 3 } } }',
+        'services: { haproxy: { agent: systemd:haproxy, clone: true, needed-by: [VI_1] } }',
       );
       const { plan } = translatePair({ haproxy: 0 }, {}, { agents, companion });
-      expect(plan.resources.find(({ id }) => id === 'haproxy')?.meta['failure-timeout']).toBe('60s');
+      expect(plan.resources.find(({ id }) => id === 'haproxy')?.meta['failure-timeout']).toBe('300s');
       const cluster = new SimulatedCluster(plan, {});
       for (const _ of [1, 2])
         expect(cluster.runTransition('--op-inject', 'haproxy_monitor_2000@lb1=7').summary).toEqual([
@@ -51,29 +49,35 @@ describe.skipIf(!['crm_simulate', 'cibadmin'].every(requireTool))('a managed ser
         ]);
     });
 
-    it.each([
-      [0, []],
-      [2, []],
-      [-2, nopreempt],
-    ])('causes a VIP failover at its first failure, with weight %i and the lines %j', (weight, lines) => {
-      expect(start(weight, lines).runTransition(...failMonitor('lb1')).summary).toContainEqual(vipMove);
+    it.each([0, -60])('is restarted in place, and only its check with weight %i moves the VIP', (weight) => {
+      const cluster = start(weight);
+      expect(cluster.runTransition(...failMonitor('lb1')).summary).toEqual([
+        expect.stringMatching(/^Recover haproxy/),
+      ]);
+      expect(cluster.setAttributes('lb1', { kp_check_haproxy: '1' }).runTransition().summary).toEqual([
+        vipMove,
+      ]);
     });
 
-    it('with a weight leaves the VIP up if it has failed on all nodes', () => {
-      const { summary } = start(2).runTransition(...failMonitor('lb1'), ...failMonitor('lb2'));
-      expect(summary.map((line) => line.replace(/:.*/, ''))).toEqual([
-        'Stop haproxy',
-        'Stop haproxy',
-        'Stop haproxy-ready',
-        'Stop haproxy-ready',
-      ]);
+    it('that can start on no node draws no VIP to the node of its next attempt', () => {
+      const cluster = start(-60);
+      const failed = {
+        kp_check_haproxy: '1',
+        'fail-count-haproxy#start_0': 'INFINITY',
+        'last-failure-haproxy#start_0': '4102444800',
+      };
+      cluster.setAttributes('lb1', failed).setAttributes('lb2', failed).runTransition();
+      const { summary } = cluster
+        .setAttributes('lb2', { ...failed, 'fail-count-haproxy#start_0': '0' })
+        .runTransition();
+      expect(summary).toEqual([expect.stringMatching(/^Start haproxy:\d \( lb2 \)$/)]);
     });
 
     it('does not block a failover after its stop has failed on the standby node', () => {
       const cluster = start(0);
       cluster.runTransition(...failMonitor('lb2'), '--op-fail', 'haproxy_stop_0@lb2=1');
       // The move alone proves nothing. Pacemaker also moves the VIP to a node where the service is failed and blocked.
-      const expired = { 'fail-count-haproxy#monitor_1000': '0' };
+      const expired = { 'fail-count-haproxy#monitor_10000': '0' };
       expect(cluster.setAttributes('lb2', expired).runTransition().summary).toContainEqual(
         expect.stringMatching(/^Start haproxy:\d \( lb2 \)$/),
       );
@@ -86,23 +90,10 @@ describe.skipIf(!['crm_simulate', 'cibadmin'].every(requireTool))('a managed ser
       `services: { web: { agent: systemd:web, follows: VI_1, start: ${start} } }`,
     );
     const cluster = new SimulatedCluster(translatePair({}, {}, { companion }).plan, {});
-    cluster.runTransition('--op-inject', 'web_monitor_10000@lb1=7', '--op-fail', 'web_stop_0@lb1=1');
+    cluster.runTransition('--op-inject', 'web_monitor_100000@lb1=7', '--op-fail', 'web_stop_0@lb1=1');
     const { started, waitsFor } = cluster.runTransition();
     expect(Object.fromEntries(started)).toEqual({ 'vip-192.0.2.1': 'lb2', web: 'lb2' });
     expect(waitsFor('web_start_0 lb2', 'web_stop_0 lb1')).toBe(true);
-  });
-
-  it('has a colocation score above the stickiness of a group with 60 VIPs, but below INFINITY', () => {
-    const addresses = Array.from({ length: 60 }, (_, index) => `192.0.2.${index + 10}/24`);
-    const { plan } = translatePair({ haproxy: 2, nginx: 3 }, { addresses, lines: nopreempt });
-    const stickiness =
-      60 * Number(plan.resources.find(({ id }) => id === 'VI_1')?.meta['resource-stickiness']);
-    const scores = plan.colocations
-      .filter(({ resource }) => resource === 'VI_1')
-      .map(({ score }) => Number(score));
-    expect(Math.min(...scores)).toBeGreaterThan(stickiness + 150);
-    expect(stickiness).toBeGreaterThan(10_000);
-    expect(scores.reduce((sum, score) => sum + score, stickiness)).toBeLessThan(990_000);
   });
 
   const yaml = 'services:\n  haproxy: { agent: systemd:haproxy, clone: true, needed-by: { VI_1: 7 } }\n';
@@ -111,22 +102,17 @@ describe.skipIf(!['crm_simulate', 'cibadmin'].every(requireTool))('a managed ser
     ['nopreempt', { haproxy: -60 }, nopreempt, {}],
     ['two services', { haproxy: -60, nginx: 2 }, [], {}],
     ['a weight in kp2pcm.yaml', { haproxy: 2 }, [], { companion: parseKp2pcmYaml(yaml) }],
-  ])(
-    'moves the VIP in crm_simulate as Keepalived does, except for announced differences, with %s',
-    async (_, weights, lines, options) => {
-      const translation = translatePair(weights, { lines }, options);
-      const subject = toVerificationSubject(translation);
-      if (!subject) throw new Error('no subject');
-      const { scenarios } = chooseFailureScenarios(subject.elections, { count: 12, most: 12, seed: 3 });
-      const failures = Object.keys(weights).map(
-        (name) => [{ kind: 'fails', node: 'lb1', object: { kind: 'script', name } }] as const,
-      );
-      const report = await verifyWithCrmSimulate(subject, [...failures, ...scenarios]);
-      expect(describeUnannouncedDifferences(report)).toBe('');
-      expect(report.differences.flatMap(({ codes }) => codes)).toContain('KP575');
-      expect(listDiagnosticCodes(translation)).not.toContain('KP390');
-    },
-  );
+  ])('moves the VIP in crm_simulate as Keepalived does, with %s', async (_, weights, lines, options) => {
+    const translation = translatePair(weights, { lines }, options);
+    const subject = toVerificationSubject(translation);
+    if (!subject) throw new Error('no subject');
+    const { scenarios } = chooseFailureScenarios(subject.elections, { count: 12, most: 12, seed: 3 });
+    const failures = Object.keys(weights).map(
+      (name) => [{ kind: 'fails', node: 'lb1', object: { kind: 'script', name } }] as const,
+    );
+    const report = await verifyWithCrmSimulate(subject, [...failures, ...scenarios]);
+    expect(report.differences.map(({ sentence }) => sentence)).toEqual([]);
+  });
 });
 
 describe('the stop operation of a systemd resource', () => {

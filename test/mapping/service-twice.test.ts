@@ -81,7 +81,7 @@ it.each(['postgresql', 'postfix', 'openvpn'])(
 );
 
 it.each([
-  ['that replaces a check with interval 3', '', '1s'],
+  ['beside a check with interval 3', '', '10s'],
   [
     'from kp2pcm.yaml whose check has interval 3',
     'services:\n  web:\n    follows: VI_1\n    agent: systemd:nginx\n',

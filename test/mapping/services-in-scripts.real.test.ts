@@ -6,6 +6,7 @@ import { afterAll, describe, expect, it } from 'vitest';
 import { renderConfigurationXml } from '../../src/emit/targets/cib.ts';
 import { type AgentProfile, agentProfiles, type Plan } from '../../src/plan/plan.ts';
 import { setNodeAttributes, setOnlineNodes } from '../../src/verify/simulated-cib.ts';
+import { parseKp2pcmYaml } from '../companion/companion-of.ts';
 import { normaliseCib, normalisePlan } from '../emit/targets/cib-content.ts';
 import { Machine } from '../emit/targets/machine.ts';
 import { planNodes } from '../memory-tree.ts';
@@ -23,7 +24,10 @@ function planWithManagedHaproxy(agents: AgentProfile, addresses?: readonly strin
   const check = 'vrrp_script chk {\nscript "/usr/bin/killall -0 haproxy"\n}\n';
   const lines = 'dont_track_primary\ntrack_script {\nchk\n}';
   const text = renderVrrpPair({ lines, before: check, ...(addresses && { addresses }) });
-  return planNodes(text, { agents, manageServices: true }).plan;
+  const companion = parseKp2pcmYaml(
+    'services: { haproxy: { agent: systemd:haproxy, clone: true, needed-by: VI_1 } }',
+  );
+  return planNodes(text, { agents, companion }).plan;
 }
 
 const folder = mkdtempSync(join(tmpdir(), 'kp2pcm-notified-'));
@@ -57,14 +61,6 @@ class Simulation {
   findActiveNode(id: string): string | undefined {
     const shown = execFileSync('crm_simulate', ['--xml-file', this.file], { encoding: 'utf8' });
     return new RegExp(`\\* ${id}\\t.*:\\t+ *Started (\\w+)`).exec(shown)?.[1];
-  }
-
-  /** Sets the attribute that the start of haproxy-ready sets. crm_simulate runs no agent. */
-  markServiceAsStarted(node: string): void {
-    writeFileSync(
-      this.file,
-      setNodeAttributes(readFileSync(this.file, 'utf8'), node, { kp_ready_haproxy: '1' }),
-    );
   }
 
   /** Marks eth0 of a node as down, so that the resource group must leave that node. */
@@ -173,17 +169,11 @@ describe.skipIf(!['cibadmin', 'crm_simulate'].every(requireTool)).each(agentProf
       const simulation = new Simulation(planWithManagedHaproxy(agents, addresses));
       simulation.runTransition();
       simulation.runTransition('--node-down', 'lb1');
-      simulation.markServiceAsStarted('lb2');
       expect(simulation.runTransition('--node-up', 'lb1', '--op-fail', 'haproxy_start_0@lb1=1')).toEqual([
         'haproxy start on lb1',
       ]);
       simulation.runTransition('--node-down', 'lb1');
-      expect(simulation.runTransition('--node-up', 'lb1')).toEqual([
-        'haproxy start on lb1',
-        'haproxy-ready start on lb1',
-      ]);
-      simulation.markServiceAsStarted('lb1');
-      expect(simulation.runTransition()).toEqual(move);
+      expect(simulation.runTransition('--node-up', 'lb1')).toEqual(['haproxy start on lb1', ...move]);
     });
   },
 );

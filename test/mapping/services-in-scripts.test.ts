@@ -91,7 +91,7 @@ describe('with --manage-services', () => {
       expect(listGroupMembers(plan)).toEqual([['vip-192.0.2.1', 'squid']]);
       expect(listSystemdAgents(plan)).toEqual(['systemd:squid']);
       expect(plan.files.map(({ path }) => path)).toEqual([
-        '/etc/systemd/system/squid.service.d/zzzz-kp2pcm.conf',
+        '/etc/systemd/system/squid.service.d/50-pacemaker.conf',
       ]);
       expect(new Set(listNotifyOutcomes(plan).map((fate) => fate.split(' ')[1]))).toEqual(
         new Set(['equivalent']),
@@ -184,9 +184,7 @@ describe('without --manage-services', () => {
         planNotifyScripts([start, stop], [start, stop], undefined, { manageServices: false }),
       ),
     ).toEqual([]);
-    expect(renderReportWithoutOption([start, stop])).toContain(
-      'systemd:squid in VI_1 would replace notify-VI_1',
-    );
+    expect(renderReportWithoutOption([start, stop])).toContain('systemd:squid in VI_1, found in notify-VI_1');
     expect(renderReportWithoutOption([start, stop], [fault, start])).toContain('systemd:squid');
   });
 

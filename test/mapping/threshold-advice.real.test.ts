@@ -19,6 +19,9 @@ function translateWithCheck(weight: number, service?: string): Plan {
   }).plan;
 }
 
+const describeClone = (score: string, more = ''): string =>
+  `pool: { agent: "systemd:pool", clone: true, needed-by: { VI_1: ${score} }${more} }`;
+
 const findAdvice = ({ fates }: Plan): string =>
   fates.map(({ wayOut = '' }) => wayOut).find((text) => text.includes('migration-threshold')) ?? '';
 
@@ -44,9 +47,10 @@ describe.skipIf(!hasPrograms)(
   'the advised threshold moves a primary and its VIP at the first failure',
   () => {
     it.each([0, -60])('of a cloned service whose check has the weight %i', (weight) => {
-      const advice = findAdvice(translateWithCheck(weight));
-      expect(advice).not.toContain('pcs resource');
-      const plan = translateWithCheck(weight, /`(pool: .*?)`/.exec(advice)?.[1]);
+      const plan = translateWithCheck(
+        weight,
+        describeClone(`${-weight || 'INFINITY'}`, ', meta: { migration-threshold: 1 }'),
+      );
       expect(placeVipAroundFailures(plan, 1)).toBe('n1 n2');
       expect(findAdvice(plan)).toContain('Do not set it with pcs');
     });
@@ -60,7 +64,7 @@ describe.skipIf(!hasPrograms)(
 
 describe.skipIf(!hasPrograms)('the default threshold', () => {
   it('moves a primary and its VIP at the third failed monitor, and not before', () => {
-    const plan = translateWithCheck(0);
+    const plan = translateWithCheck(0, describeClone('INFINITY'));
     expect([2, 3].map((count) => placeVipAroundFailures(plan, count))).toEqual(['n1 n1', 'n1 n2']);
   });
 });

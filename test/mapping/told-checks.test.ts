@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { parseKp2pcmYaml } from '../companion/companion-of.ts';
 import { planNodes } from '../memory-tree.ts';
 import { renderVrrpInstance } from '../vrrp-instance.ts';
 
@@ -6,9 +7,12 @@ const checks =
   'vrrp_script chk {\nscript "pidof nginx"\n}\nvrrp_script gate {\nscript "ping -c1 192.0.2.1"\nweight -30\n}\nvrrp_track_process dns {\nprocess named\nweight 20\n}\n';
 const tracks = 'track_script {\nchk\ngate\n}\ntrack_process {\ndns\n}';
 
-function planWithTrackedChecks(inInstance: string, globals = '', manageServices = true) {
+function planWithTrackedChecks(inInstance: string, globals = '', yaml = 'fencing: none') {
   const text = `global_defs {\n${globals}\n}\n${checks}${renderVrrpInstance({ lines: [tracks, inInstance] })}`;
-  const { plan, diagnostics } = planNodes({ lb1: text, lb2: text }, { manageServices });
+  const { plan, diagnostics } = planNodes(
+    { lb1: text, lb2: text },
+    { manageServices: true, companion: parseKp2pcmYaml(yaml) },
+  );
   const agents = plan.resources.flatMap((resource) => (resource.kind === 'primitive' ? [resource] : []));
   return { plan, diagnostics, agents };
 }
@@ -21,9 +25,15 @@ describe('with --manage-services, a service check', () => {
     ['a notify script', 'notify_fault /etc/keepalived/fault.sh', ''],
     ['a FIFO', '', 'vrrp_notify_fifo /run/kp'],
   ])(
-    'is replaced by the service, and the notify agent monitors that service, if there is %s',
+    'is replaced by a service with needed-by, and the notify agent monitors that service, if there is %s',
     (_, inInstance, globals) => {
-      const result = planWithTrackedChecks(inInstance, globals);
+      const result = planWithTrackedChecks(
+        inInstance,
+        globals,
+        `services:
+  nginx: { agent: systemd:nginx, clone: true, needed-by: VI_1 }
+  named: { agent: systemd:named, clone: true, needed-by: { VI_1: 20 } }`,
+      );
       expect(listSystemdAgents(result)).toEqual(['systemd:nginx', 'systemd:named']);
       const rules = result.agents.find(({ id }) => id === 'notify-VI_1')?.attributes['rules'];
       expect(rules).toMatch(
@@ -38,11 +48,11 @@ describe('with --manage-services, a service check', () => {
     },
   );
 
-  it('is replaced by the service if there is no notify script or FIFO', () => {
+  it('gets its service if there is no notify script or FIFO', () => {
     expect(listSystemdAgents(planWithTrackedChecks(''))).toEqual(['systemd:nginx', 'systemd:named']);
   });
 
-  it('is replaced by the service if the notify scripts are replaced by a service too', () => {
+  it('gets its service if the notify scripts are replaced by a service too', () => {
     const squid = 'notify_master "systemctl start squid"\nnotify_backup "systemctl stop squid"';
     expect(listSystemdAgents(planWithTrackedChecks(squid)).sort()).toEqual([
       'systemd:named',

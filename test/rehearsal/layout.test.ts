@@ -139,7 +139,7 @@ describe('the service of a VIP', () => {
     expect(['web', 'chk'].map((name) => node && stopsKeepalived(node, name))).toEqual([true, false]);
   });
 
-  it('follows a unit that replaces a check, and the unit fails in its place', () => {
+  it('follows a managed unit, which fails together with its check', () => {
     const haproxy = 'vrrp_script chk {\n script "/usr/bin/killall -0 haproxy"\n}';
     const layout = derivePairLayout(tracking, haproxy, { manageServices: true });
     expect(layout.vips).toMatchObject([{ units: ['haproxy'] }]);
@@ -147,7 +147,7 @@ describe('the service of a VIP', () => {
       layout.nodes.map((node) => findUnitOfCheck(layout, node, { kind: 'script', name: 'chk' }))[0],
     ).toEqual({
       unit: 'haproxy',
-      isReplaced: true,
+      isReplaced: false,
     });
   });
 

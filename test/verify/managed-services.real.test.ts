@@ -122,11 +122,9 @@ describe.skipIf(!['crm_simulate', 'cibadmin'].every(requireTool))('with managed 
     },
   );
 
-  it('differs from Keepalived only by moving the VIPs for a failed service with a small weight (KP575)', async () => {
+  it('does not differ from Keepalived, even with a small weight', async () => {
     const { scenarios } = chooseFailureScenarios(subject.elections, { count: 15, most: 15, seed: 3 });
     const report = await verifyWithCrmSimulate(subject, scenarios);
-    expect(report.differences.map(({ codes, sentence }) => `${codes} ${sentence}`)).toEqual([
-      'KP575 After process dns on lb1 goes down: Keepalived keeps the VIPs on lb1, Pacemaker moves the VIPs to lb2 (VI_1)',
-    ]);
+    expect(report.differences.map(({ codes, sentence }) => `${codes} ${sentence}`)).toEqual([]);
   });
 });

@@ -44,6 +44,7 @@ export const serviceRewordings: readonly Rewording[] = [
     'ganesha.nfsd': 'nfs-ganesha',
     dockerd: 'docker',
   }).map(([process, unit]) => ({ code: 'KP352', now: ` service ${unit},`, earlier: ` service ${process},` })),
+  { code: 'KP352', now: ' tests the service ', earlier: ' becomes the service ' },
   { code: 'KP358', now: ' may be unable to take ', earlier: ' can never take ' },
   { code: 'KP358', now: ' may never move ', earlier: ' never moves ' },
   { code: 'KP382', now: ' may stop Keepalived', earlier: ' stops Keepalived' },

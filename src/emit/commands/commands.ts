@@ -23,7 +23,7 @@ import {
 } from '../targets/cib.ts';
 import { buildColocationAndOrderArguments } from './colocations-and-orders.ts';
 import { buildQuorumDeviceCommands } from './quorum-device.ts';
-import { describeLocationScore, serviceScoreFormula } from './score-formulas.ts';
+import { describeLocationScore } from './score-formulas.ts';
 import { buildWatchdogCommands } from './watchdog.ts';
 import {
   type CommandWord,
@@ -85,13 +85,11 @@ export function buildOrderedPcsCommands(plan: PlanBody, pcs: PcsDialect = 'porta
   ];
 }
 
-/** A comment explains the first of these commands, each computed score, and the orders that tolerate no further one. */
+/** A comment explains the first of these commands, and the orders that tolerate no further one. */
 function buildColocationAndOrderCommands(plan: PlanBody): ScriptCommand[] {
   const all = buildColocationAndOrderArguments(listColocationsAndOrders(plan, plan.followed ?? []));
   return all.map(({ words, origin }, index) => {
     const command = buildPcsCommand(words, origin);
-    if (words.some((word) => /^score=\d/.test(word)))
-      return { ...command, heading: `${origin.why}; ${serviceScoreFormula}` };
     const isExplained = isPartOfServiceReadiness({ origin }) && origin !== all[index - 1]?.origin;
     return index === 0 || isExplained ? { ...command, heading: origin.why } : command;
   });

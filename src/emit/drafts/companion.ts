@@ -2,7 +2,6 @@ import type { FailoverCluster, FailoverGroup } from '../../cluster/failover-clus
 import { groupByKey } from '../../collections/group-by-key.ts';
 import { findProductOfUnit } from '../../keepalived/services/server-units.ts';
 import { nfsServerUnits } from '../../keepalived/services/storage-commands.ts';
-import { formatInterval } from '../../mapping/contribution.ts';
 import { type FoundStorage, findStorageManagedByScripts } from '../../mapping/model/found-storage.ts';
 import { type MovingGroup, mapInstancesToResourceGroups } from '../../mapping/model/moving-group.ts';
 import { hasReplicatedData, listDatabases } from '../../mapping/model/replicated-data.ts';
@@ -224,7 +223,7 @@ function draftServicesSection(
       'Services that your scripts check or start. Without these lines, the cluster runs your scripts as ' +
         'Keepalived did. If you enable the lines, Pacemaker starts, monitors and stops the services. ' +
         'A notify script that only starts or stops such a service is then no longer run. ' +
-        'A check that only tests such a service is replaced by "needed-by", with the same weight.',
+        'The checks of a clone are kept. "needed-by" replaces one that restarts the service or stops Keepalived.',
     ),
     ...commentOutYamlLines(['services:']),
     ...storageServices.flatMap(({ name, remarks, lines }) => [
@@ -304,7 +303,10 @@ function draftSystemdServiceYaml(
     ({ group }) => startingGroups.size === 0 && !hasAllNotifyFiles && listNotifyScriptFiles(group).length > 0,
   )?.group;
   const neededByLines = [
-    ...groupByKey(filterByRole('counted', 'tested with more', 'guessed'), ({ group }) => group),
+    ...groupByKey(
+      filterByRole('counted', 'tested with more').filter(({ needsColocation }) => needsColocation),
+      ({ group }) => group,
+    ),
   ].map(
     ([{ source }, groupChecks]) =>
       `      ${quoteYaml(source.name)}: ${convertWeightsToColocationScore(groupChecks.flatMap(({ effects }) => effects))}`,
@@ -332,7 +334,7 @@ function draftSystemdServiceYaml(
       groupWithScriptFiles &&
         `${listNotifyScriptFiles(groupWithScriptFiles).join(' and ')} might start and stop this ` +
           `service when the VIPs of ${groupWithScriptFiles.source.name} move. ` +
-          'If so, remove those commands from the script, and replace "clone" and "needed-by" below with ' +
+          'If so, remove those commands from the script, and replace "clone" and any "needed-by" below with ' +
           `follows: ${quoteYaml(groupWithScriptFiles.source.name)}.`,
     ),
     ...commentOutYamlLines([
@@ -341,16 +343,6 @@ function draftSystemdServiceYaml(
       ...(follows === undefined
         ? ['    clone: true', ...(neededByLines.length > 0 ? ['    needed-by:', ...neededByLines] : [])]
         : [`    follows: ${quoteYaml(follows)}`]),
-      ...draftMonitorInterval(mentions),
     ]),
   ];
-}
-
-/** A service that replaces a check gets its interval anyway. A service beside a check needs it in kp2pcm.yaml. */
-function draftMonitorInterval(uses: readonly ServiceUse[]): string[] {
-  const intervals = uses.flatMap(({ role, intervalMs = [] }) =>
-    role === 'tested with more' || role === 'guessed' ? intervalMs : [],
-  );
-  if (intervals.length === 0 || uses.some(({ role }) => role === 'counted')) return [];
-  return ['    operations:', `      monitor: { interval: ${formatInterval(Math.min(...intervals))} }`];
 }

@@ -45,8 +45,8 @@ export interface ServiceUse {
   readonly effects: readonly TrackEffect[];
   readonly text: string;
   readonly from: BoundDirective;
-  /** The interval of the check. */
-  readonly intervalMs?: number | undefined;
+  /** True if the script of the check cannot go on placing the VIPs beside a clone. */
+  readonly needsColocation?: boolean;
 }
 
 /**
@@ -136,7 +136,9 @@ function findServicesTestedByChecks(group: MovingGroup, cluster: FailoverCluster
     return listUnitsOfCheck(check, inScript, nodes, cluster).map(({ unit, role }) => ({
       ...{ unit, group, effects, text: check.argv.join(' '), from: check.directive },
       role: hasOneWeight || role === 'mentioned' ? role : 'asked besides',
-      intervalMs: 'intervalMs' in check ? check.intervalMs : undefined,
+      needsColocation: inScript.some(
+        (one) => one.stopsKeepalived || (one.role === 'replaced' && one.controlsService),
+      ),
     }));
   });
 }

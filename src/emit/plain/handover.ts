@@ -1,8 +1,7 @@
 import { getAgentInstallPath } from '../../../templates/agents/index.ts';
 import { getResourceLookupTables, listPrimitivesInGroupOrClone } from '../../plan/contents.ts';
-import { mapGroupsToColocatedServices } from '../../plan/downtime-by-event.ts';
+import { mapGroupsToClonedServices } from '../../plan/downtime-by-event.ts';
 import type { Plan, Primitive } from '../../plan/plan.ts';
-import { isPartOfServiceReadiness } from '../../plan/ready-service.ts';
 import { isRetryWrapper, unwrapAgent } from '../../plan/wrapped-agents.ts';
 import { escapeToSingleLine, quoteText } from '../../shell/quote-text.ts';
 import { createNodeNameFormatter } from '../commands/words.ts';
@@ -59,19 +58,14 @@ export function listManagedSystemdUnits(plan: Plan) {
   });
 }
 
-/** For a unit that replaces a check, returns a VIP that this check has guarded. */
+/** For a unit that was found in a check, returns a VIP that this check guards. */
 function findCheckedVip(plan: Plan, unit: Primitive): string | undefined {
   if (unit.origin.rule !== 'managed-service') return undefined;
-  const services = mapGroupsToColocatedServices(plan);
+  const services = mapGroupsToClonedServices(plan);
   return plan.instances.find(({ group }) => services.get(group)?.includes(unit))?.addresses[0]?.address;
 }
 
-/** Lists the state files of the resources that mark where a cloned service has started. */
-export function listStateFilesOfReadyMarkers(plan: Plan): string[] {
-  return getResourceLookupTables(plan)
-    .primitives.filter(isPartOfServiceReadiness)
-    .flatMap(({ attributes }) => attributes['state'] ?? []);
-}
+const aliasDirectory = '/usr/local/lib/systemd/system';
 
 function buildSystemctlCommands({ agent, origin }: Primitive, checkedVip: string | undefined) {
   const name = agent.slice('systemd:'.length);
@@ -79,14 +73,15 @@ function buildSystemctlCommands({ agent, origin }: Primitive, checkedVip: string
   const quoted = quoteText(unit);
   const pacemakerDropIn = `/run/systemd/system/${unit}.d/50-pacemaker.conf`;
   const dropIn = quoteText(pacemakerDropIn);
+  const aliases = `$(systemctl cat ${quoted} | sed -n "/[%@]/d; s/^Alias=//p")`;
   // If notify scripts control a service, the rollback enables it without starting it. Keepalived's notify scripts will
   // start it, and only on the MASTER.
   const start = origin.rule === 'notified-service' ? [] : ['--now', '--no-block'];
-  // A unit can replace a check only if the process that passes the check is the unit's own, and systemd monitors it.
+  // Pacemaker can recover a service only if the process that passes the check is the unit's own, and systemd monitors it.
   const [runs, orIdle] = checkedVip
     ? [
         ` && ! { ip -o address show to ${quoteText(checkedVip)} | grep -q . && systemctl show -p SubState ${quoted} | grep -E "exited|dead|failed"; }`,
-        ` Or systemd monitors no process of it on the node with ${checkedVip}, so it cannot replace the check.`,
+        ` Or systemd monitors no process of it on the node with ${checkedVip}, so the cluster cannot recover it.`,
       ]
     : ['', ''];
   return {
@@ -99,6 +94,9 @@ function buildSystemctlCommands({ agent, origin }: Primitive, checkedVip: string
     // Pacemaker writes the drop-in only for a unit that it starts. Without it, a shutdown would stop the unit before the
     // VIPs have left. `systemctl disable` reloads systemd.
     disable: `test -e ${dropIn} || printf "[Unit]\\nBefore=pacemaker.service\\n" | install -D -m 644 /dev/stdin ${dropIn} && systemctl disable ${quoted}`,
+    // `systemctl disable` removes the aliases in /etc.
+    keepAliases: `for name in ${aliases}; do mkdir -p ${aliasDirectory} && ln -s "$(systemctl show -p FragmentPath --value ${quoted})" ${aliasDirectory}/$name || true; done`,
+    removeAliases: `for name in ${aliases}; do test ! -L ${aliasDirectory}/$name || rm ${aliasDirectory}/$name; done`,
     // `systemctl list-unit-files`, from which the backup is made, omits the instances of template units.
     isInstance: unit.includes('@'),
     isEnabled: formatShellCommand('systemctl', 'is-enabled', '--quiet', unit),
@@ -168,7 +166,7 @@ export function listCleanupCommands(plan: Plan): string[] {
         `test ! -x ${filter} || ${formatShellCommand(`OCF_RESOURCE_INSTANCE=${id}`, filter, 'stop')}`,
     );
   const installed = plan.files.filter(
-    (file) => isAgentFile(file) || /\.d\/(?:zzzz-)?kp2pcm(?:-start)?\.conf$/.test(file.path),
+    (file) => isAgentFile(file) || /\.d\/(?:(?:zzzz-)?kp2pcm(?:-start)?|50-pacemaker)\.conf$/.test(file.path),
   );
   const paths = new Set([
     ...installed.map(({ path }) => path),
@@ -179,6 +177,7 @@ export function listCleanupCommands(plan: Plan): string[] {
   );
   return [
     ...filters,
+    ...listManagedSystemdUnits(plan).map(({ removeAliases }) => removeAliases),
     ...[...paths].map((path) => formatShellCommand('rm', '-f', path)),
     ...(canRetry ? ['rm -rf /run/resource-agents/kp2pcm-retry'] : []),
   ];

@@ -22,7 +22,6 @@ import {
   listCommandsToSetInitialVrrpState,
   listManagedSystemdUnits,
   listResourcesToStartAtCutover,
-  listStateFilesOfReadyMarkers,
 } from './handover.ts';
 import { collectPreflightChecks, collectServiceChecks } from './node-checks.ts';
 import { collectValuesForOwnAddress, listCommandsToRemoveOwnAddressService } from './own-address.ts';
@@ -103,7 +102,6 @@ function buildDataForScriptTemplates(plan: Plan, pcs: PcsDialect) {
     hasNotifyScripts: hasNotifyScripts(plan),
     waiting: listResourcesToStartAtCutover(plan),
     units,
-    readyMarkerFiles: listStateFilesOfReadyMarkers(plan),
     checks,
     banningRoleChecks: checks.flatMap(({ bansByDesign, attribute }) =>
       bansByDesign ? [` name="${attribute}"`] : [],

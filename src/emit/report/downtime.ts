@@ -93,6 +93,14 @@ export function buildDowntimeSection(plan: Plan) {
     hasPostgresql: primitives.some(({ agent }) => agent === 'ocf:kp2pcm:pgsqlms'),
     databaseRows: listDatabaseEvents(plan),
     awaited: joinWithAnd(listResourcesStartedBeforeVips(plan)),
+    shortStops: joinWithAnd(
+      listServicesThatDelayMoves(plan).flatMap(({ id, operations }) => {
+        const stop = operations.find(({ name }) => name === 'stop')?.options;
+        return stop?.['on-fail'] === 'ignore'
+          ? `${id} after ${formatSeconds(parseDurationMs(stop['timeout'] ?? '20s'))}`
+          : [];
+      }),
+    ),
     slowStops: joinWithAnd(listServicesThatDelayMoves(plan).map(({ id }) => id)),
     migrates: migrating.size > 0,
     hasVirtualMac: primitives.some(({ agent }) => agent === 'ocf:kp2pcm:vmac'),

@@ -29,6 +29,7 @@ const agentUses: Readonly<Record<string, readonly [does: string, without: string
       'Move a default route to the network configuration of the nodes.',
   ],
   'virtual-rule': ['adds a policy routing rule', 'Move the rule to the network configuration of every node.'],
+  'track-unit': ['tests whether a unit is active', 'Define the service in kp2pcm.yaml, with `needed-by`.'],
   'track-script': [
     'runs a track script',
     'If the script only checks whether a service is running, list that service under `checks` in ' +
@@ -106,6 +107,8 @@ function explainWhyCustomAgentIsNeeded(
   const fastUse = profileOf(plan) === 'fast' ? getOwnProperty(fastAgentDescriptions, origin.rule) : undefined;
   if (fastUse) return { does: fastUse, without: 'Run kp2pcm with `--agents standard`.' };
   const [does, without] = getOwnProperty(agentUses, origin.rule) ?? [origin.why, 'Remove the directive.'];
+  if (offer && offer.host === undefined)
+    return { does, without: 'Define the service in kp2pcm.yaml, with `needed-by` or `follows`.' };
   return { does, without: offer ? 'Run kp2pcm with `--manage-services`.' : without };
 }
 

@@ -125,7 +125,10 @@ function listPlanElementsWithSourceLines({
     ['totem token', token],
     ['fencing', fencing],
     ...properties.map((property): [string, Origin] => [`property ${property.name}`, property.origin]),
-    ...resources.map((resource): [string, Origin] => [`resource ${resource.id}`, resource.origin]),
+    // A clone has the origin of its primitive.
+    ...resources
+      .filter(({ kind }) => kind !== 'clone')
+      .map((resource): [string, Origin] => [`resource ${resource.id}`, resource.origin]),
     ...constraints.map((constraint): [string, Origin] => [describeConstraint(constraint), constraint.origin]),
   ];
 }

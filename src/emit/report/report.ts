@@ -50,7 +50,7 @@ import { arrangePreparation } from './preparation.ts';
 import { describeMajorityRequirement, explainQuorumOfPlan, listProtectionTableRows } from './quorum.ts';
 import { describeQuorumDevice } from './quorum-device.ts';
 import { listDecisionsAboutData, listReplacedScripts } from './scripts.ts';
-import { describeQuorumCostOfOffers, listServicesThatCouldReplaceNotifyScripts } from './service-offers.ts';
+import { describeCostOfOffers, listServicesThatCouldReplaceNotifyScripts } from './service-offers.ts';
 import { buildWarningSections, removeWarningsFromSteps } from './warnings.ts';
 
 /** Returns the data for the "Load balancing" section of the report, or null if no node has virtual servers. */
@@ -300,7 +300,7 @@ export function listDecisionsForAdministrator(plan: Plan) {
     warnings,
     acceptedWarnings,
     stopsWithoutQuorum: describeWhatStopsWithoutQuorum(plan),
-    quorumCostOfOffers: describeQuorumCostOfOffers(plan),
+    costOfOffers: describeCostOfOffers(plan),
     hasDecisions,
     minority,
     unstopped,

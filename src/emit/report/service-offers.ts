@@ -3,7 +3,11 @@ import { findServicesControlledByNotifyScripts } from '../../mapping/script-serv
 import { getResourceLookupTables } from '../../plan/contents.ts';
 import type { Plan } from '../../plan/plan.ts';
 import { joinWithAnd } from '../../text/phrases.ts';
-import { shortenListOfServices, stopsWithoutQuorum } from './gain-and-cost/situation.ts';
+import {
+  costOfManagedServices,
+  shortenListOfServices,
+  stopsWithoutQuorum,
+} from './gain-and-cost/situation.ts';
 import { listNotifyCommands } from './notify.ts';
 
 /**
@@ -38,13 +42,14 @@ export function listServicesThatCouldReplaceNotifyScripts(plan: Plan) {
 }
 
 /**
- * Returns a sentence about the services that --manage-services would stop on a node without quorum, or '' if there are
- * none. They run on every node today. Without fencing they keep running, and a watchdog resets such a node anyway.
+ * Describes what --manage-services would cost. Without fencing, its services keep running on a node without quorum,
+ * and a watchdog resets such a node anyway.
  */
-export function describeQuorumCostOfOffers(plan: Plan): string {
+export function describeCostOfOffers(plan: Plan): string {
   const units = (plan.offers ?? []).flatMap(({ agent, host }) =>
     host === undefined ? agent.replace(/.*:/, '') : [],
   );
-  if (units.length === 0 || !stopsWithoutQuorum(plan) || plan.cluster.fencing !== 'devices') return '';
-  return `Pacemaker then also stops ${joinWithAnd(shortenListOfServices(units))} on a node without quorum. With Keepalived, that never happened.`;
+  if (units.length === 0 || !stopsWithoutQuorum(plan) || plan.cluster.fencing !== 'devices')
+    return costOfManagedServices;
+  return `${costOfManagedServices} It also stops ${joinWithAnd(shortenListOfServices(units))} on a node without quorum. With Keepalived, that never happened.`;
 }

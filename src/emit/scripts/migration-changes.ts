@@ -27,7 +27,7 @@ const configureStep: readonly NodeChange[] = [
   ['watchdog-setup', 'CIB', 'pcs resource op defaults; crm_attribute --name stonith-watchdog-timeout', 'a failed stop fences no node until step 7'],
   ['configure', 'CIB', 'cibadmin --replace, with plan() below and maintenance mode', 'in a first migration'],
   ['change', 'CIB', 'cibadmin --patch; crm_resource --set-parameter or --delete-parameter, if necessary in maintenance mode', 'in an update, for the differences'],
-  ['change', 'all', 'pcs cluster node remove; pcs quorum device remove; ip addr del; systemctl enable UNIT, and delete its drop-ins', 'for what an update takes out of the plan'],
+  ['change', 'all', 'pcs cluster node remove; pcs quorum device remove; ip addr del; attrd_updater --delete; systemctl enable UNIT, and delete its drop-ins', 'for what an update takes out of the plan'],
   ['routes', 'all', 'ip route change, to the protocol number of Keepalived', 'if an update changes the agent of a route'],
 ];
 
@@ -44,6 +44,7 @@ const cutoverStep: readonly NodeChange[] = [
   ['cutover', 'CIB', 'crm_attribute --name maintenance-mode; cibadmin --delete-all', 'lets Pacemaker manage and move the VIPs'],
   ['compare-drop-rules', 'all', 'nft delete element; ipset del; ip addr del', 'if Keepalived leaves a rule or stray VIP'],
   ['unit-handover', 'all', 'systemctl disable UNIT; write a drop-in to /run/systemd/system/', 'for each service, which keeps running'],
+  ['unit-handover', 'all', 'link its aliases in /usr/local/lib/systemd/system/; delete its drop-ins of earlier releases'],
   ['nfs-cutover', 'all', 'write /etc/systemd/system/nfs-server.service.d/kp2pcm.conf', 'if the agent lacks nfs_server_scope'],
   ['nfs-cutover', 'all', 'add nameless VIPs to /etc/hosts; link statd in /var/lib/nfs/ or on the shared disk', 'for the locks of NFS 3'],
   ['replication-cutover', 'all', 'write /etc/systemd/system/UNIT.d/kp2pcm-server.conf, and a drop-in to /run/systemd/system/', 'so systemd leaves a database alone'],

@@ -2,6 +2,7 @@ import { findReleasesWithSameParsing } from '../../../grammar/source/release.ts'
 import { groupByKey } from '../../collections/group-by-key.ts';
 import { listEditWords } from '../../keepalived/scripts/line-edits.ts';
 import { getResourceLookupTables } from '../../plan/contents.ts';
+import { mapGroupsToClonedServices } from '../../plan/downtime-by-event.ts';
 import { getValueThatMeansCheckFailed } from '../../plan/failed-check-value.ts';
 import type { Plan } from '../../plan/plan.ts';
 import { isPartOfServiceReadiness } from '../../plan/ready-service.ts';
@@ -212,7 +213,10 @@ export function listRequirementsAsShellCommands(plan: Plan): CommandWord[][] {
     ...listReplicationDeclarations(plan, formatNodeName),
     ...listFailbackDelays(plan),
     ...listDrillWarnings(plan).map((text) => ['warn_before_drill', text]),
-    ...recordUnitsOfRule('record_units_that_replace_track_scripts', 'managed-service'),
+    ...[...mapGroupsToClonedServices(plan)].flatMap(([group, services]) =>
+      services.length > 0 ? [['declare_services_of_group', group, ...services.map(({ id }) => id)]] : [],
+    ),
+    ...recordUnitsOfRule('record_units_found_in_track_scripts', 'managed-service'),
     ...recordUnitsOfRule('record_units_that_replace_notify_scripts', 'notified-service'),
     ...addresses.flatMap(({ resource, leaves }) =>
       leaves ? [['mark_vip_for_move_to_base_interface', resource, leaves]] : [],

@@ -37,7 +37,7 @@ export const rollbackChanges: ChangesByStep = {
     ['watchdog-rollback', 'all', 'systemctl stop pacemaker; systemctl stop corosync; systemctl disable sbd, and restore its settings and unit; pcs quorum update', 'unless the cluster is kept'],
     ['own-address-removal', 'all', 'systemctl stop kp2pcm-own-address; delete /etc/systemd/system/corosync.service.d/kp2pcm.conf, /etc/systemd/system/kp2pcm-own-address.service, /usr/local/sbin/kp2pcm-own-address, /etc/kp2pcm-own-address.conf and /etc/sysctl.d/60-kp2pcm.conf'],
     ['quorum-device-unpin', 'all', 'delete the quorum device from /etc/hosts', 'if migrate.sh has added it'],
-    ['services', 'all', 'systemctl enable --now UNIT, and delete its drop-ins', 'for each service that was enabled'],
+    ['services', 'all', 'systemctl enable --now UNIT, and delete its drop-ins and links', 'for each service that was enabled'],
     ['standby-rollback', 'all', 'delete each FILE.kp2pcm, /usr/local/sbin/kp2pcm-standby, and the unit and drop-in kp2pcm-unstandby in /etc/systemd/system/'],
     ['remove-plan', 'all', 'delete agents in /usr/lib/ocf/resource.d/kp2pcm/, and their state in /run/resource-agents/', 'if no resource uses them'],
   ],

@@ -294,6 +294,7 @@ function judgeScript(
     isDoubtful: candidate.isDoubtful || actions.some(({ action }) => action === 'direct'),
     uncovered: [...uncovered.map(nameCommand), ...up.uncoveredParts, ...down.uncoveredParts],
     unitStarts: actions.filter(({ action }) => action === 'start').map(nameCommand),
+    controlsService: actions.length > 0,
     pauseMs: Math.round(sumPauseSeconds(down.commands) * 1000) || 0,
     stopsKeepalived: down.stops.length > 0,
     needsKeepalivedWhileRunning: up.stops.length > 0,

@@ -87,7 +87,7 @@ function explainTranslationOfGarpDelay(
   return explainLinesInReport(
     [from],
     'approximate',
-    'Keepalived announced its VIPs a second time, this many seconds after it became MASTER. ' +
+    'Keepalived announced its VIPs a second time, with a delay after it became MASTER. ' +
       'The resource agents repeat the announcement at each monitor operation, ' +
       `every 10 s (arp_count_refresh).${limit.reason}`,
     limit.workaround,

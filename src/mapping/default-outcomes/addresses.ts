@@ -6,7 +6,7 @@ export const addressOutcomes: readonly OutcomeEntry[] = [
     keywords: { global_defs: ['vrrp_garp_master_delay'], vrrp_instance: ['garp_master_delay'] },
     kind: 'approximate',
     reason:
-      'Keepalived announced its VIPs a second time, this many seconds after it became MASTER. ' +
+      'Keepalived announced its VIPs a second time, with a delay after it became MASTER. ' +
       'The resource agents announce a VIP only in the first seconds after it starts.',
     workaround: (names) =>
       'No action is needed if the neighbours accept the first announcement. If a neighbour misses it, ' +

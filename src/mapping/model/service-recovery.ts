@@ -1,52 +1,20 @@
 import type { ServiceOperation } from '../../companion/services.ts';
-import { retriedAfterFailure } from '../contribution.ts';
-import { getSystemdUnitFromAgentName, type PlacedService } from './placed-service.ts';
-
-/** Returns the systemd unit of a service, if it is of the kind that has a process to restart. */
-export function findUnitThatSystemdRestarts({ what }: PlacedService): string | undefined {
-  if (what.kind === 'ganesha') return 'nfs-ganesha';
-  const unit = what.kind === 'agent' ? getSystemdUnitFromAgentName(what.agent.value) : undefined;
-  return /\.(?:socket|mount|timer|path|target)$/.test(unit ?? '') ? undefined : unit;
-}
-
-/**
- * True if the first failure that Pacemaker sees moves the VIPs. systemd has restarted a crashed unit before that, so a
- * further attempt would only delay the failover. The move of a primary costs more than such an attempt.
- */
-export function failsOverAtFirstFailure(placed: PlacedService): boolean {
-  const { dependentGroups, meta } = placed;
-  return (
-    findUnitThatSystemdRestarts(placed) !== undefined &&
-    dependentGroups.length > 0 &&
-    dependentGroups.every(({ group }) => !group.following) &&
-    meta.every(({ name }) => name !== 'migration-threshold')
-  );
-}
-
-/** The monitor of such a unit only asks systemd for its state, so it can run this often. */
-export const unitMonitorIntervalMs = 1000;
+import type { PlacedService } from './placed-service.ts';
 
 /**
  * Returns the meta attributes that decide when Pacemaker gives a cloned service up on a node, and when it tries again.
- * It does not notice that somebody has repaired and started a service that it has given up, so it must try again soon.
- * With less than 4 s, a failure can expire unhandled while Pacemaker waits for the start or stop of another unit.
- * Giving a service up helps only if VIPs then move away. Any other clone is restarted as often as it fails.
+ * No VIP moves while a start is under way, so the attempts are rare. A threshold helps only if VIPs then move away.
  */
-export function chooseRecoveryOfClone(placed: PlacedService): Readonly<Record<string, string>> {
-  if (failsOverAtFirstFailure(placed)) return { 'migration-threshold': '1', 'failure-timeout': '4s' };
-  return placed.dependentGroups.length > 0
-    ? { 'migration-threshold': '3', 'failure-timeout': '60s' }
-    : retriedAfterFailure;
+export function chooseRecoveryOfClone({ dependentGroups }: PlacedService): Readonly<Record<string, string>> {
+  return { ...(dependentGroups.length > 0 && { 'migration-threshold': '3' }), 'failure-timeout': '300s' };
 }
 
 /** Describes that recovery for the report and the messages. */
-export function describeRestartPolicy(placed: PlacedService): string {
-  const id = placed.name.value;
-  return failsOverAtFirstFailure(placed)
-    ? `systemd restarts ${id} at once after a crash. If it cannot start or ends in another way, the VIPs move, ` +
-        'and Pacemaker tries again on that node after 4 s.'
-    : `Pacemaker restarts ${id} on the node where it fails. If the restart fails, or at the third failure in a row ` +
-        `with less than 60 s between them, Pacemaker gives ${id} up on that node for 60 s. The VIPs move only then.`;
+export function describeRestartPolicy({ name: { value }, dependentGroups }: PlacedService): string {
+  const restart = `Pacemaker restarts ${value} on the node where it fails, unless systemd does.`;
+  return dependentGroups.length > 0
+    ? `${restart} After a failed start or the third failure, it gives ${value} up there for at least five minutes. The VIPs move only then.`
+    : `${restart} It repeats a failed start after at least five minutes.`;
 }
 
 /**

@@ -46,6 +46,8 @@ export interface ObjectCheck<One> {
    * script tests nginx, but Pacemaker runs nginx on one node only. The migration report warns about each listed group.
    */
   readonly groupsWithSingleNodeService?: ReadonlySet<string>;
+  /** True if a failure bans the node, whatever the weight. */
+  readonly givesUpVips?: boolean;
 }
 
 export interface Variant<One> {

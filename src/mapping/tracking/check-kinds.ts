@@ -43,7 +43,6 @@ import {
   recordHowTrackLineWasTranslated,
 } from './check-rule.ts';
 import { linkChecks, trackInterface } from './link-checks.ts';
-import { type PacedScript, setPaceOfScripts } from './script-pace.ts';
 
 const markLineAsExactlyTranslated = (reason: string) => ({ fate: 'exact', reason }) as const;
 const markAsUnnecessaryInPacemaker = (reason: string) => ({ fate: 'not-needed', reason }) as const;
@@ -57,14 +56,14 @@ const describeDefaultWeight = (block: string) =>
  */
 const pollInterval = '1s';
 
-const scripts: CheckKind<PacedScript & { readonly settings?: ScriptSettings }> = {
+export const scripts: CheckKind<VrrpScript & { readonly settings?: ScriptSettings }> = {
   rule: 'track-script',
   sentence:
     'a vrrp_script becomes a cloned agent that runs the script and sets a node attribute; its weight becomes a location rule',
   kind: 'script',
-  checksIn: setPaceOfScripts,
+  checksIn: ({ checks }) => checks.scripts,
   definedIn: (node) => node.scripts.map((script) => ({ ...script, settings: formatScriptSettings(node) })),
-  agent: ({ name, argv, intervalMs, monitorMs, timeoutMs, rise, fall, user, settings }, attribute) => ({
+  agent: ({ name, argv, intervalMs, timeoutMs, rise, fall, user, settings }, attribute) => ({
     agent: 'ocf:kp2pcm:track-script',
     attributes: {
       command: joinAsShellWords(argv),
@@ -72,11 +71,10 @@ const scripts: CheckKind<PacedScript & { readonly settings?: ScriptSettings }> =
       rise: String(rise),
       fall: String(fall),
       timeout: String(timeoutMs / 1000),
-      ...(monitorMs && { interval: String(intervalMs / 1000) }),
       ...user,
       ...settings,
     },
-    operations: formatInterval(monitorMs ?? intervalMs),
+    operations: formatInterval(intervalMs),
     meta: retriedAfterFailure,
     description: `runs vrrp_script ${name} and sets ${attribute} to 0 on success and 1 on failure`,
   }),
@@ -84,18 +82,16 @@ const scripts: CheckKind<PacedScript & { readonly settings?: ScriptSettings }> =
   states: { up: ['eq', '0', 'succeeds'], down: ['eq', '1', 'fails'] },
   noun: 'script',
   keyword: 'vrrp_script',
-  outcome: ({ id, attribute, definition: { argv, monitorMs } }) => ({
+  outcome: ({ id, attribute, definition: { argv } }) => ({
     fate: 'equivalent',
     reason: `The agent ${id} runs the script on each node and sets the attribute ${attribute}.`,
     textsByKeyword: {
       script: runsStandbyCommand(argv)
         ? `${id} runs this command with a standby in place of its stop of Keepalived.`
         : markLineAsExactlyTranslated(`${id} runs this command exactly as written, without a shell.`),
-      interval: monitorMs
-        ? `${id} runs the script every ${monitorMs / 1000} s, and at this interval while it counts towards rise or fall.`
-        : markLineAsExactlyTranslated(
-            `This becomes the monitor interval of ${id}. Each monitor runs the script.`,
-          ),
+      interval: markLineAsExactlyTranslated(
+        `This becomes the monitor interval of ${id}. Each monitor runs the script.`,
+      ),
       timeout: markLineAsExactlyTranslated(`${id} kills the script after this time and counts a failure.`),
       rise: markLineAsExactlyTranslated(`This becomes a parameter of ${id}.`),
       fall: markLineAsExactlyTranslated(`This becomes a parameter of ${id}.`),
@@ -288,7 +284,7 @@ const pings: CheckKind<VrrpScript | TrackedProcess> = {
   kind: 'script',
   checksIn: ({ services }) => services.pings,
   definedIn: ({ scripts }) => scripts,
-  isPingScript: true,
+  replacesScript: true,
   agent: ({ name, argv }, attribute) => {
     const idiom = recogniseServiceOrPingCheck({ argv });
     if (idiom?.kind !== 'ping') return undefined;
@@ -511,7 +507,9 @@ export const waitForFirstCheckResults: Rule<PlacementContext> = {
   sentence:
     'until all its checks have reported, a node that has just started does not take a resource group from another node',
   translateToPacemaker({ checks, services, constraints, groups }) {
-    const agents = [...Object.values(checks), services.pings].flat().flatMap(({ variants }) => variants);
+    const agents = [...Object.values(checks), services.pings, services.unitTests]
+      .flat()
+      .flatMap(({ variants }) => variants);
     const attributesOnNodes = new Set(
       agents.flatMap(({ attribute, nodes }) => nodes.map((node) => `${node} ${attribute}`)),
     );

@@ -95,7 +95,7 @@ export function recordHowTrackLineWasTranslated(
  * group were translated.
  */
 function recordHowTrackBlocksWereTranslated(
-  { kind, states, fidelity = 'equivalent', isPingScript, explainTrackingEntry }: CheckKind,
+  { kind, states, fidelity = 'equivalent', replacesScript, explainTrackingEntry }: CheckKind,
   group: MovingGroup,
   checks: ChecksByKey,
 ): RuleOutcome[] {
@@ -104,9 +104,9 @@ function recordHowTrackBlocksWereTranslated(
     ...listInstanceConfigsOfAllNodes(source),
     ...source.syncGroups.map(({ configured }) => configured),
   ];
-  // Skip the `track_script {` lines when translating ping scripts, so that the migration report lists them only once.
+  // Skip the `track_script {` lines for replaced scripts, so that the migration report lists them only once.
   // The translation of ordinary track scripts already lists them.
-  const blocks = isPingScript
+  const blocks = replacesScript
     ? []
     : parentBlocks.flatMap((parentBlock) => findLinesByKeyword(parentBlock.directive, `track_${kind}`));
   const linkSuffix = kind === 'interface' ? ` on the link's state` : '';
@@ -121,7 +121,7 @@ function recordHowTrackBlocksWereTranslated(
         effect.kind === kind && !effect.isNeverUp && checks.get(getLookupKeyOfTrackEntry(effect))?.check;
       if (!check || check.groupsWithoutCheck?.has(id) || check.groupsWithSingleNodeService?.has(id))
         return [];
-      const rule = `This becomes a ${states ? 'location rule' : 'score'} of ${id}: ${describeWeightAsLocationRule(effect, states)}.`;
+      const rule = `This becomes a ${states ? 'location rule' : 'score'} of ${id}: ${describeWeightAsLocationRule(adaptWeight(effect, check), states)}.`;
       return recordHowTrackLineWasTranslated(effect, group, {
         fate: fidelity,
         reason: explainTrackingEntry?.(effect, id) ?? rule,
@@ -155,7 +155,7 @@ function recordHowChecksWereTranslated(
       if (kind.unmonitoredOutcome && neverUp.has(name) && !kind.agent(definition, ''))
         return recordHowCheckBlockWasTranslated(directive, kind.unmonitoredOutcome);
       const object = `${kind.kind} ${name}`;
-      if (kind.isPingScript || services.replacedCheckKeys.has(object) || usedByRealServers.has(object))
+      if (kind.replacesScript || services.replacedCheckKeys.has(object) || usedByRealServers.has(object))
         return [];
       const reason = 'No instance with VIPs tracks this check, so it has no effect.';
       return explainLinesInReport([directive, ...directive.children], 'not-needed', reason);
@@ -204,6 +204,9 @@ function reportChecksThatDifferBetweenNodes(
   });
 }
 
+const adaptWeight = (effect: TrackEffect, { givesUpVips }: ObjectCheck<Definition>): TrackEffect =>
+  givesUpVips ? { ...effect, weight: 0 } : effect;
+
 function describeWeightAsLocationRule(
   { name, weight, reverse }: TrackEffect,
   states: CheckKind['states'],
@@ -248,8 +251,8 @@ export interface CheckKind<One extends Definition = Definition> {
    * check has different settings on two nodes.
    */
   readonly keyword?: string;
-  /** True for track scripts that only ping a host. kp2pcm translates them separately from all other track scripts. */
-  readonly isPingScript?: true;
+  /** True for a ping or a test of a unit that takes the place of a track script. */
+  readonly replacesScript?: true;
   /**
    * True if the check's resource agent runs only on nodes where a VRRP instance tracks the check. If absent, the agent
    * runs on every node that defines the check.
@@ -384,7 +387,7 @@ function buildLocationRulesFromWeights(
     .flatMap((rule) => {
       const indexedCheck = checks.get(getLookupKeyOfTrackEntry(rule.effect));
       return indexedCheck && !indexedCheck.check.groupsWithoutCheck?.has(group.id)
-        ? [{ ...indexedCheck, ...rule }]
+        ? [{ ...indexedCheck, ...rule, effect: adaptWeight(rule.effect, indexedCheck.check) }]
         : [];
     });
   // Sort the location rules for tracked scripts, processes and BFD sessions, so that every resource group lists these

@@ -26,6 +26,8 @@ declare -A hooks=(
   [excuse_drill]='' # Gets a node, and succeeds if the drill must leave it out.
   [after_drill]=''  # The last node is back from standby.
 
+  [standby_ended]='' # In the drill, a node is back, and its groups should return. Gets the node.
+
   # migrate.sh
   [filter_script]=''     # A script is copied for the nodes. Filters its text.
   [preflight]=''         # The preflight step of a migration or an update.

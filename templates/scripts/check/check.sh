@@ -44,6 +44,7 @@ test_node_failover() { # NODE
   done
   take_node_out_of_standby
   wait_until_idle
+  run_hook standby_ended "$1"
   read_cluster_status "$this_node"
   for group in "${!went_to[@]}"; do
     first=${plan["members $group"]%%[ /]*}
@@ -62,7 +63,7 @@ test_node_failover() { # NODE
 #   script  migrate.sh or rollback.sh is half done    check   a health check fails
 #   data    two primaries accept writes               vip     a VIP or a resource is not where it should be
 #   quorum  the quorum device does not vote           effect  a consequence, such as a missing failover
-#   node    a node is offline, or on standby          later   a setting that matters only at the next boot or failure
+#   node    a node is offline, or on standby          later   a past fault, or a setting for the next boot or failure
 #   fault   any other fault
 RANKS='script data quorum outage node fault check vip effect later'
 
@@ -192,8 +193,8 @@ exit_unless_pacemaker_is_in_charge() {
   if [[ ${option[brief]:-} == yes ]]; then exit_like_nagios_plugin "$status"; else exit 1; fi
 }
 
-# Prints a one-line status and exits like a Nagios plugin: CRITICAL (2) if a VIP is down or not where it should be, or
-# if there are two primaries, WARNING (1) for any other problem, and otherwise OK (0).
+# Prints a one-line status and exits like a Nagios plugin: CRITICAL (2) if a VIP is down or not where it should be, if
+# its service is down, or if there are two primaries, WARNING (1) for any other problem, and otherwise OK (0).
 print_brief_status() {
   local check
   run_hook before_vip_checks

@@ -188,7 +188,7 @@ check_cluster() {
     report_failed_check "the cutover has left temporary constraints. Run migrate.sh --step cutover again"
   fi
   report_manual_constraints
-  moves=$(list_pending_moves --live-check | xargs)
+  moves=$(list_pending_moves --live-check 2>/dev/null | xargs)
   rank=effect run_check_and_print_ok_or_failure "nothing is about to move" "Pacemaker is about to do this: $moves" test -z "$moves"
   run_check_and_print_ok_or_failure "crm_verify accepts the configuration" "crm_verify -LV complains" is_cib_valid --live-check
 }

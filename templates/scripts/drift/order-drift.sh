@@ -11,8 +11,6 @@ report_orders_that_form_cycles() {
     for first in $added; do sequence+=" ${live["parent $first"]:-$first} "; done
     for own in ${planned[constraints]}; do
       read -r first second <<<"${planned["constrained $own"]}"
-      # The order may reach the service through its clone NAME-ready. An added order with either forms the cycle.
-      if [[ $own == *-stops-after-move-of-* && $sequence != *" $second "* ]]; then second=${own%-stops-after-*}-clone; fi
       case "$own:$sequence" in
         *-stops-after-move-of-*:*" $first "*" $second "* | *-after-*:*" $second "*" $first "*)
           report_failed_check "the order $id forms a cycle with the order $own of the plan, which can block every" \

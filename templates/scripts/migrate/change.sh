@@ -213,6 +213,7 @@ update_cluster_to_new_plan() {
   remove_vips_from_wrong_nodes_or_nics
   apply_cib_patch next
   run_hook after_update
+  remove_ready_attributes
   remove_cutover_constraints
   for node in $leaving_nodes; do
     run pcs cluster node remove "$node"
@@ -240,6 +241,16 @@ apply_cib_patch() { # TARGET-CIB-FILE-WITHOUT-EXTENSION
     fi
   done
   die "Pacemaker has refused the change. See above."
+}
+
+# The clones NAME-ready of kp2pcm 0.7.0 and 0.8.0 leave their attributes behind when they are deleted.
+remove_ready_attributes() {
+  local key node name
+  for key in "${!pacemaker[@]}"; do
+    if [[ $key != 'attribute '*' kp_ready_'* ]]; then continue; fi
+    read -r _ node name <<<"$key"
+    if [[ " ${parameter_of[*]} " != *" $name "* ]]; then run attrd_updater --node "$node" --name "$name" --delete; fi
+  done
 }
 
 reenable_units_removed_from_plan() {

@@ -111,12 +111,23 @@ was_unit_enabled() { # NODE UNIT
 # The scripts spell a unit as the plan does, such as nginx. Only the backup lists unit files, such as nginx.service.
 name_unit_file() { if [[ $1 == *.@(socket|mount|timer|path|target) ]]; then echo "$1"; else echo "$1.service"; fi; }
 
-# Removes the drop-ins that Pacemaker and the plan have added to units that the cluster no longer runs.
+# Removes the drop-ins and aliases that Pacemaker and the plan have added to units that the cluster no longer runs.
 remove_drop_ins_of_units() { # NODE UNIT...
-  local unit
+  local unit name
   remove_pacemaker_drop_ins "$@"
   for unit in "${@:2}"; do
-    run on_node "$1" node_remove_drop_in "/etc/systemd/system/$unit.service.d/kp2pcm-start.conf" # Up to 0.7.0
-    run on_node "$1" node_remove_drop_in "/etc/systemd/system/$unit.service.d/zzzz-kp2pcm.conf"
+    run on_node "$1" node_remove_alias_links "$unit"
+    for name in 50-pacemaker zzzz-kp2pcm kp2pcm-start; do # The last two are those of 0.8.0 and 0.7.0.
+      run on_node "$1" node_remove_drop_in "/etc/systemd/system/$unit.service.d/$name.conf"
+    done
   done
+}
+
+node_list_alias_links() { # UNIT
+  { systemctl cat "$1" 2>/dev/null || true; } | sed -n '/[%@]/d; s/^Alias=//p' | xargs -r printf '/usr/local/lib/systemd/system/%s\n'
+}
+
+node_remove_alias_links() { # UNIT
+  local link
+  for link in $(node_list_alias_links "$1"); do if [[ -L $link ]]; then rm "$link"; fi; done
 }

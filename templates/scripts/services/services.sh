@@ -38,7 +38,7 @@ report_systemd_unit_problem() { # NODE KEY UNIT MORE
       ;;
     never-fails)
       if [[ " ${plan[checked_units]} " == *" $3 "* ]]; then
-        problem "$1: $3 has no process that systemd monitors, so it never fails and cannot replace the check." \
+        problem "$1: $3 has no process that systemd monitors, so it never fails and the cluster cannot recover it." \
           "Translate without --manage-services, or name another unit in the check."
       else
         warn "$1: $3 has no process that systemd monitors, so it never fails. The cluster starts and stops it, but" \

@@ -1,22 +1,19 @@
 # This part hands the systemd units of the services over to Pacemaker. It starts and stops none of them.
 
-add_hook preflight check_replaced_units_run
+add_hook preflight check_tested_units_run
 
 # A unit may only be guessed from the name of a process. If that process was started without systemd, Pacemaker would
 # start the unit beside it, and the unit would fail.
-check_replaced_units_run() {
-  local group clone unit node vip
-  while read -r group clone _; do
-    read -r vip _ <<<"${plan["members $group"]:-none}"
-    unit=${plan["agent ${clone%-clone}"]:-} node=${holders[$vip]:-}
-    if [[ $node != +([! ]) || " ${plan[checked_units]} " != *" ${unit#systemd:} "* ]]; then continue; fi
-    if [[ $changing == yes ]] && grep -qsF "<clone id=\"$clone\"" "$WORK_DIR/new.xml"; then continue; fi
-    unit=${unit#systemd:}
+check_tested_units_run() {
+  local group id unit node
+  while read -r group node id unit; do
+    if [[ " ${plan[checked_units]} " != *" $unit "* ]]; then continue; fi
+    if [[ $changing == yes ]] && grep -qsF "<clone id=\"$id-clone\"" "$WORK_DIR/new.xml"; then continue; fi
     if [[ $(on_node "$node" systemctl show --property=ActiveState "$unit") == ActiveState=@(inactive|failed) ]]; then
       problem "$node holds the VIPs of $group, but the unit $unit does not run there. If the service is down, start it." \
         "If it runs without systemd or as another unit, name its unit in the check, or translate without --manage-services."
     fi
-  done < <(printf %s "${planned[colocations]:-}")
+  done < <(list_units_behind_vips)
 }
 
 add_hook preview announce_handover_of_units
@@ -48,9 +45,11 @@ hand_units_over_to_pacemaker() {
         record_enabled_unit "$node" "$unit"
         run on_node "$node" systemctl disable "$unit"
       fi
+      if was_unit_enabled "$node" "$unit"; then
+        run on_node "$node" node_keep_unit_aliases "$unit" || warn "$node: the aliases of $unit no longer work."
+      fi
       run on_node "$node" node_stop_unit_after_pacemaker "$unit"
-      # zzzz-kp2pcm.conf has taken the place of this drop-in of 0.7.0.
-      run on_node "$node" node_remove_drop_in "/etc/systemd/system/$unit.service.d/kp2pcm-start.conf"
+      run on_node "$node" node_remove_earlier_drop_ins "$unit"
     done
   done
 }
@@ -65,7 +64,7 @@ record_enabled_unit() { # NODE UNIT
 
 # Pacemaker writes this drop-in when it starts a unit, and removes it when it stops the unit. A unit that it has only
 # found running lacks it. At the next shutdown, systemd would stop that unit while the node still holds the VIPs.
-# The plan's own drop-in overrides Restart=no, which counts only if somebody deletes that file.
+# The plan's drop-in of the same name hides this one, which counts only if that file is missing.
 node_stop_unit_after_pacemaker() { # UNIT
   local file=/run/systemd/system/$1.service.d/50-pacemaker.conf
   if [[ $1 == *.@(socket|mount|timer|path|target) || -e $file ]] || ! systemctl is-active --quiet "$1"; then return 0; fi
@@ -73,25 +72,21 @@ node_stop_unit_after_pacemaker() { # UNIT
   systemctl daemon-reload
 }
 
-# A rollback stops no resource, so it leaves the state file of ocf:pacemaker:attribute. The next probe would fail on it.
-# That probe comes when a stopped cluster starts with its old configuration, or when a plan adds the resource.
-add_hook before_cluster_step reset_ready_markers
-add_hook check_cib reset_ready_markers
-add_hook before_update reset_ready_markers
-
-reset_ready_markers() {
-  local id
-  for id in "${planned_ids[@]}"; do
-    if [[ ${plan["agent $id"]:-} != ocf:pacemaker:attribute || ${parameter_of["$id name"]:-} != kp_ready_* ]]; then continue; fi
-    run on_nodes "${nodes[*]}" node_reset_ready_marker "$id" "${parameter_of["$id state"]}" "${parameter_of["$id name"]}"
-  done
+# Removes the drop-ins of kp2pcm 0.7.0 and 0.8.0, unless this is a stored plan that still needs them.
+node_remove_earlier_drop_ins() { # UNIT
+  local directory=/etc/systemd/system/$1.service.d
+  if [[ ! -e $directory/50-pacemaker.conf ]]; then return 0; fi
+  node_remove_drop_in "$directory/kp2pcm-start.conf"
+  node_remove_drop_in "$directory/zzzz-kp2pcm.conf"
 }
 
-node_reset_ready_marker() { # RESOURCE STATE-FILE ATTRIBUTE
-  if [[ ! -e $2 ]]; then return 0; fi
-  if systemctl is-active --quiet pacemaker; then
-    if cibadmin --query --xpath "//primitive[@id='$1']" >/dev/null 2>&1; then return 0; fi
-    attrd_updater --name "$3" --delete
-  fi
-  rm "$2"
+# systemctl disable removes aliases such as bind9 for named. With a link in /etc, the unit would still count as enabled.
+node_keep_unit_aliases() { # UNIT
+  local link
+  for link in $(node_list_alias_links "$1"); do
+    if [[ -e $link ]]; then continue; fi
+    mkdir -p "${link%/*}"
+    ln -sf "$(systemctl show --value --property=FragmentPath "$1")" "$link"
+    systemctl daemon-reload
+  done
 }

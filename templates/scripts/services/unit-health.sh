@@ -1,7 +1,46 @@
-# This part asks systemd about the units that the cluster runs. Pacemaker sees no crash that systemd repairs, and it
-# forgets a failed start after a few seconds.
+# This part asks systemd about the units that the cluster runs. Pacemaker sees no crash that systemd repairs.
 add_hook preflight check_units_can_start_without_vips
+add_hook place_checks check_units_behind_vips
 add_hook more_checks check_health_of_units
+add_hook standby_ended wait_for_checks_of_units
+
+# Prints GROUP NODE RESOURCE UNIT for each unit that must run on the node that holds the VIPs of a group.
+list_units_behind_vips() {
+  local group vip id
+  for group in "${moving_groups[@]}"; do
+    read -r vip _ <<<"${plan["members $group"]:-none}"
+    if [[ ${holders[$vip]:-} != +([! ]) ]]; then continue; fi
+    for id in ${plan["services $group"]:-} ${pacemaker["parts $group"]:-}; do
+      if [[ ${plan["agent $id"]:-} != systemd:* || -n ${plan["avoids $id-clone ${holders[$vip]}"]:-} ]]; then continue; fi
+      echo "$group ${holders[$vip]} $id ${plan["agent $id"]#systemd:}"
+    done
+  done
+}
+
+check_units_behind_vips() {
+  local group node id unit
+  while read -r group node id unit; do
+    if is_reachable "$node"; then
+      [[ $(on_node "$node" systemctl show --value --property=ActiveState "$unit") == @(inactive|failed|*activating) ]]
+    else
+      [[ " ${pacemaker["runs $id"]:-} " != *" $node "* ]]
+    fi || continue
+    rank=fault report_failed_check "$unit is down on $node, which holds the VIPs of $group. See: journalctl -u $unit." \
+      "After the repair, run: pcs resource refresh $id"
+  done < <(list_units_behind_vips)
+}
+
+# A standby has stopped the units, so their checks fail at first. The VIPs return only after `rise` successes.
+wait_for_checks_of_units() { # NODE
+  local item patience=120
+  for item in ${plan[watched]}; do
+    while read_cluster_status "$this_node" && ! is_check_failure_expected "$item" "$1" &&
+      [[ -n ${plan["bad $item"]} && $(get_health_check_result_on_node "$item" "$1") == failing ]] && ((patience-- > 0)); do
+      sleep 1
+    done
+  done
+  wait_until_idle
+}
 
 # shellcheck disable=SC2154 # only migrate.sh sets `changing`, and only migrate.sh calls this function
 check_units_can_start_without_vips() {
@@ -13,8 +52,11 @@ check_units_can_start_without_vips() {
 }
 
 check_health_of_units() {
-  local node text
-  while read -r node _ text; do report_failed_check "$node: $text"; done < <(run_for_each_unit node_check_unit_health)
+  local node text rank
+  while read -r node _ text; do
+    if [[ $text == *' keeps crashing. '* ]]; then rank=later; else rank=fault; fi
+    report_failed_check "$node: $text"
+  done < <(run_for_each_unit node_check_unit_health)
 }
 
 run_for_each_unit() { # FUNCTION ARGUMENT...
@@ -71,10 +113,11 @@ node_check_unit_health() { # UNIT clone|member
     if ((patience-- == 0)); then echo "problem $1 is down. See: journalctl -u $1" && return 0; fi
     sleep 1
   done
-  # NRestarts lacks a service that exits with an error, because Pacemaker restarts that. Only its starts count, which
-  # have its description of the unit, so that exits from before the migration do not.
-  count=$(journalctl --quiet --boot --since=-10min --output=cat _PID=1 "UNIT=$1.service" 2>/dev/null | awk '
-    /^(Started|Stopping)/ { up = /^Started.*Cluster Controlled/ } /Scheduled restart/ { n -= failed }
+  # NRestarts lacks the restarts by Pacemaker. Exits from before its start do not count.
+  since=$(TZ=UTC systemctl show --value --property=ActiveEnterTimestamp pacemaker)
+  since=$(($(date +%s) - $(date -d "${since:-@0}" +%s)))
+  count=$(journalctl --quiet --boot "--since=-$((since < 600 ? since : 600))s" --output=cat _PID=1 "UNIT=$1.service" 2>/dev/null | awk '
+    /^(Started|Stopping)/ { up = /^Started/ } /Scheduled restart/ { n -= failed }
     /Failed with result/ { failed = up; n += up; up = 0 } END { print n + 0 }') || true
   if ((${count:-0} >= 3)); then
     echo "problem $1 keeps crashing. It has exited $count times in the last 10 minutes. See: journalctl -u $1"

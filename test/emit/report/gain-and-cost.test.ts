@@ -45,11 +45,17 @@ describe('the section "Verdict"', () => {
     expect(plans.map(hasFailbackCost)).toEqual([true, false, false]);
   });
 
-  it('names the time to recover from an exit where it advises or has a managed service', () => {
-    const cost = /managed service exits, requests fail for up to [\d.]+ s/;
-    expect(planPair(haproxyCheck).advice?.costs.join()).toMatch(cost);
-    expect(readOpening(planPair(haproxyCheck, { manageServices: true }))).toMatch(cost);
-    expect(readOpening(planPair())).not.toMatch(cost);
+  it('says that a managed service can hold up a move', () => {
+    const cost = 'moves no VIP while a service starts or stops';
+    expect(readOpening(planPair(haproxyCheck, { manageServices: true }))).toContain(cost);
+    expect(readOpening(planPair(haproxyCheck))).not.toContain(cost);
+  });
+
+  it('has the failed requests of a service that moves with the VIP', () => {
+    const lines = 'notify_master "systemctl start httpd"\nnotify_backup "systemctl stop httpd"';
+    expect(readOpening(planPair({ lines }, { manageServices: true }))).toMatch(
+      /requests fail for up to 3\.\d s instead of 0.6 s at a planned stop/,
+    );
   });
 
   it('lists what quorum and fencing cost: the nodes or votes needed, and a slower failover', () => {
@@ -67,7 +73,7 @@ describe('the section "Verdict"', () => {
   it.each<[string, InstanceOptions, TranslateOptions, string[]]>([
     ['a plain pair', {}, {}, ['--quorum-device']],
     ['a pair with a quorum device', {}, { quorumDevice: 'qnetd' }, []],
-    ['a check of a service', haproxyCheck, {}, ['--quorum-device', '--manage-services']],
+    ['a check of a service', haproxyCheck, {}, ['--quorum-device']],
     ['many VIPs', { ...haproxyCheck, ...tenVips }, {}, ['--quorum-device', '--agents fast']],
     [
       'a script that mounts a disk',

@@ -140,7 +140,7 @@ describe.skipIf(!ready)('check.sh', () => {
       text.replace('/opt/check', '"pidof haproxy"'),
     );
     const managed = planNodes({ lb1, lb2 }, { manageServices: true }).plan;
-    expect(managed.resources.map(({ id }) => id)).toContain('haproxy-ready');
+    expect(managed.resources.map(({ id }) => id)).toContain('haproxy');
     loadPlan(managed);
     expect(listComplaints(managed)).toEqual([]);
   });
@@ -329,24 +329,14 @@ describe.skipIf(!ready).each([false, true])('beside a cloned service, check.sh w
     runPcs(`pcs constraint order haproxy-clone then VI_1 id=forward --force
       pcs constraint order VI_1 then haproxy-clone kind=Optional id=backward --force
       pcs constraint order set vip-192.0.2.1 haproxy-clone setoptions id=listed
-      pcs constraint order VI_1 then haproxy-ready-clone id=marker --force
       pcs constraint order interface-eth0-clone then haproxy-clone id=harmless`);
     const complaints = listComplaints(managed);
     expect(complaints.map((line) => /the order (\S+) forms a cycle/.exec(line)?.[1])).toEqual([
       'forward',
       'backward',
       'listed',
-      'marker',
     ]);
     runPcs(complaints.map((line) => line.replace(/.*Run: /, '')).join('\n'));
     expect(listComplaints(managed)).toEqual([]);
-  });
-
-  it('reports a higher threshold that the short failure-timeout never lets the service reach', () => {
-    loadPlan(managed);
-    runPcs('pcs resource meta haproxy migration-threshold=3');
-    expect(listComplaints(managed)).toEqual([
-      expect.stringContaining('pcs resource meta haproxy failure-timeout=60s'),
-    ]);
   });
 });

@@ -8,11 +8,11 @@ import { getFixturePlan } from '../../docs/fixture-plans.ts';
 /** @param unit Shell assignments with the properties of the unit, and with what else the stubs answer. */
 function runOnNode(call: string, unit: string): string {
   const script = `set -euo pipefail
-    ActiveState=active NRestarts=0 ControlGroup=/web standby=off nonlocal=0 listens= journal=; ${unit}
+    ActiveState=active NRestarts=0 ControlGroup=/web standby=off nonlocal=0 listens= journal= ActiveEnterTimestamp=; ${unit}
     systemctl() { if [[ $1 == show ]]; then local name=\${3#*=}; echo "\${!name}"; fi; }
     crm_standby() { echo $standby; }; sysctl() { echo $nonlocal; }; sleep() { :; }; find() { echo pid=7,; }
     ss() { for one in $listens; do echo "tcp LISTEN 0 9 \${one/+/ *:* } *:* users:((web,pid=7,fd=3))"; done; }
-    journalctl() { tr , '\\n' <<<"$journal"; }
+    journalctl() { [[ $3 != --since=-600s ]] || tr , '\\n' <<<"$journal"; }
     install() { echo "$5"; cat; }
     ${copyShellFunctions(call.split(' ', 1))}
     ${call}`;
@@ -33,7 +33,7 @@ describe('check.sh', () => {
     [
       'three exits',
       'clone',
-      repeated('Started Cluster Controlled web,Failed with result'),
+      repeated('Started web,Failed with result'),
       /^problem web keeps crashing.* 3 times/,
     ],
   ])('reports %s', (_, kind, unit, finding) => {
@@ -46,14 +46,18 @@ describe('check.sh', () => {
     [
       'starts that have failed',
       'clone',
-      repeated('Started Cluster Controlled web,Stopping web,Starting web,Failed with result'),
+      repeated('Started web,Stopping web,Starting web,Failed with result'),
     ],
     [
       'restarts after reset-failed',
       'clone',
-      repeated('Started Cluster Controlled web,Failed with result,Scheduled restart job'),
+      repeated('Started web,Failed with result,Scheduled restart job'),
     ],
-    ['exits under Keepalived', 'clone', repeated('Started web,Failed with result')],
+    [
+      'exits under Keepalived',
+      'clone',
+      `ActiveEnterTimestamp=now ${repeated('Started web,Failed with result')}`,
+    ],
     ['two restarts', 'clone', restarted(2, '1 minute ago')],
     ['restarts that ended long ago', 'clone', restarted(9, '1 hour ago')],
   ])('accepts %s', (_, kind, unit) => {

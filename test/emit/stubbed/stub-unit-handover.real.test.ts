@@ -42,19 +42,19 @@ it.each([
   answerOnNodes('ActiveState=inactive', 'ActiveState=active');
   const { output } = world.callScriptFunctions(
     'migrate.sh',
-    `holders[vip-192.0.2.1]=${holder}\ncheck_replaced_units_run`,
+    `holders[vip-192.0.2.1]=${holder}\ncheck_tested_units_run`,
   );
   expect(output.includes('lb1 holds the VIPs of VI_1, but the unit haproxy does not run there')).toBe(
     isRefused,
   );
 });
 
-it('preflight refuses a unit that never fails as the replacement of a check', () => {
+it('preflight refuses a unit that never fails as the service of a check', () => {
   const answer = 'printf "%s\\n" Id=haproxy.service ActiveState=active MainPID=0 RemainAfterExit=yes';
   world.writeFile('hook', `if [[ "$name $1" == 'systemctl show' ]]; then ${answer}; exit; fi\n`);
   const code = 'reachable_nodes=(lb1)\ncheck_systemd_units_are_ready';
   expect(world.callScriptFunctions('migrate.sh', code).output).toContain(
-    'lb1: haproxy has no process that systemd monitors, so it never fails and cannot replace the check.',
+    'lb1: haproxy has no process that systemd monitors, so it never fails and the cluster cannot recover it.',
   );
 });
 
@@ -66,4 +66,20 @@ it('rollback.sh enables the unit of a notify script without starting it, also fr
   const record = 'mkdir -p "$WORK_DIR/backup"; echo lb2 app.service >"$WORK_DIR/backup/enabled-units"';
   world.callScriptFunctions('rollback.sh', `reachable_nodes=(lb1 lb2); ${record}\nreenable_systemd_units`);
   expect(listChangesOfUnits()).toEqual(['lb2: enable app']);
+});
+
+it.each([
+  ['lb1', 2, /^CRITICAL - haproxy is down on lb1, which holds the VIPs of VI_1/],
+  ['lb2', 1, /^WARNING - lb1: haproxy is down/],
+])('check.sh --brief, with the VIP on %s and haproxy down on lb1, exits with %i', (holder, code, line) => {
+  answerOnNodes('failed', 'active');
+  const { status, output } = world.callScriptFunctions(
+    'check.sh',
+    `reachable_nodes=(lb1 lb2); holders[vip-192.0.2.1]=${holder}
+    hooks[vip_checks]=; hooks[cause_checks]=; say() { :; }; check_resource_groups() { :; }
+    run_for_each_unit() { printf '%s\\n' 'lb2 problem haproxy keeps crashing. See' 'lb1 problem haproxy is down. See'; }
+    check_health() { check_health_of_units; }
+    print_brief_status`,
+  );
+  expect([status, output]).toEqual([code, expect.stringMatching(line)]);
 });

@@ -32,11 +32,7 @@ const setup: Setup = {
   ],
 };
 const notifyScript = '#!/bin/sh\necho "$(date +%s%3N) $(uname -n) $3" >>/root/notified\n';
-const restartByHand = 'systemctl stop haproxy; sleep 3; systemctl start haproxy';
-/** Starts haproxy as soon as Pacemaker has stopped it after a failure, and before Pacemaker has noticed that. */
-const startDuringPacemakersStop = `crm_resource --fail --resource haproxy --node lb2 &
-  timeout 30 bash -c 'while systemctl is-active --quiet haproxy; do sleep 0.05; done'
-  systemctl start haproxy; wait; timeout 20 crm_resource --wait`;
+const restartByHand = 'systemctl restart haproxy';
 
 let cluster: LiveCluster;
 
@@ -157,25 +153,35 @@ describe.skipIf(!canRunClusterTests())('a pair with a notify script and a manage
     expect([calls, await cluster.findNodesWithAddress(address)]).toEqual([[], ['lb1']]);
   });
 
-  it.each([
-    ['a restart by hand', restartByHand],
-    ['a start by hand during Pacemaker’s stop', startDuringPacemakersStop],
-  ])('fails over after the service on the standby node had %s', async (event, command) => {
-    expect(await failOverAfter('Pacemaker', event, command)).toEqual(['lb1 FAULT', 'lb2 MASTER']);
+  it('fails over after the service on the standby node was restarted by hand', async () => {
+    expect(await failOverAfter('Pacemaker', 'a restart by hand', restartByHand)).toEqual([
+      'lb1 FAULT',
+      'lb2 MASTER',
+    ]);
   });
 
-  it('moves the VIP if the service cannot be restarted, in spite of its small weight', async () => {
+  it('keeps the VIP with a broken service because of its small weight, which is CRITICAL for check.sh', async () => {
     const configuration = '/etc/haproxy/haproxy.cfg';
-    const damage = `mv ${configuration} /root; systemctl stop haproxy`;
-    expect(await move('Pacemaker, broken service', damage, 'lb2')).toEqual(['lb1 BACKUP', 'lb2 MASTER']);
-    const repair = `mv /root/haproxy.cfg ${configuration}; crm_resource --cleanup -r haproxy`;
-    expectFailback(await move('Pacemaker, failback', repair, 'lb1'));
+    await cluster.run('lb1', `mv ${configuration} /root; systemctl stop haproxy`);
+    const { stdout } = await cluster.tryRun('lb1', 'bash /var/lib/kp2pcm/cluster/scripts/check.sh --brief');
+    expect(stdout).toMatch(/^CRITICAL - haproxy is down on lb1/);
+    await waitForIdleCluster();
+    await cluster.run(
+      'lb1',
+      `mv /root/haproxy.cfg ${configuration}; ${/run: (pcs [\w ]+)/.exec(stdout)?.[1]}`,
+    );
+    await waitUntil(
+      'haproxy runs',
+      60,
+      async () => (await cluster.tryRun('lb1', 'systemctl is-active haproxy')).status === 0,
+    );
+    await waitForIdleCluster();
   });
 
-  it('is rolled back without a failed request, and the service gets its Restart=always back', async () => {
+  it('is rolled back without a failed request, and the service keeps its Restart=always', async () => {
     const readRestart = () =>
       Promise.all(nodes.map((node) => cluster.run(node, 'systemctl show --property=Restart haproxy')));
-    expect(await readRestart()).toContain('Restart=no\n');
+    expect(await readRestart()).not.toContain('Restart=no\n');
     const { failed } = await observe('rollback', () => runScriptOrThrow(cluster, 'lb1', 'rollback.sh'));
     expect([failed, ...(await readRestart())]).toEqual([0, 'Restart=always\n', 'Restart=always\n']);
   });

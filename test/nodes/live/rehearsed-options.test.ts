@@ -22,7 +22,7 @@ const nginxLines = ['master start', 'backup stop', 'fault stop', 'stop stop']
 const fenceYaml = 'fencing: { devices: { power: { agent: fence_ipmilan, nodes: [lb1, lb2] } } }\n';
 
 const cases: Readonly<Record<string, Case>> = {
-  'a service that replaces a check': { options: '--manage-services --events check,death', lines: checkLines },
+  'a service beside its check': { options: '--manage-services --events check,death', lines: checkLines },
   'a service that replaces notify scripts': { options: '--manage-services --quick', lines: nginxLines },
   'a service that notify scripts start': { options: '--quick', lines: nginxLines },
   'the fast profile': { options: '--agents fast', lines: checkLines, owners: 2 },

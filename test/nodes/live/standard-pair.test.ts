@@ -133,30 +133,32 @@ describe.skipIf(!canRunClusterTests())('an active/active pair on company nodes, 
     expect(results.filter(({ twoOwnersMs }) => twoOwnersMs > 0)).toEqual([]);
   });
 
-  it('lets systemd restart haproxy after a crash, and fails over if it cannot start, whatever its Restart=', async () => {
-    const show = (property: string) => cluster.run('lb1', `systemctl show --value -p ${property} haproxy`);
-    const readActions = () =>
-      cluster.run('lb1', "journalctl -t pacemaker-controld | grep -cE 'Result of (start|stop)'");
-    const override = '/etc/systemd/system/haproxy.service.d/override.conf';
-    await cluster.writeFile('lb1', override, '[Service]\nRestart=always\nRestartSec=3\n');
-    await cluster.run('lb1', 'systemctl daemon-reload; crm_resource --wait');
-    const actions = await readActions();
-    await cluster.run('lb1', 'systemctl kill --signal=KILL haproxy');
-    await waitUntil(
-      'haproxy runs again',
-      30,
-      async () => `${await show('NRestarts')}${await show('ActiveState')}` === '1\nactive\n',
+  it('fails over while haproxy cannot start, and leaves the unit its own Restart=', async () => {
+    // With one start, systemd gives up at once, however slow the machine is.
+    await cluster.writeFile(
+      'lb1',
+      '/run/systemd/system/haproxy.service.d/limit.conf',
+      '[Unit]\nStartLimitBurst=1\n',
     );
-    expect(await readActions()).toBe(actions);
     await cluster.run(
       'lb1',
-      'echo nonsense >>/etc/haproxy/haproxy.cfg; systemctl kill --signal=KILL haproxy',
+      'systemctl daemon-reload; echo nonsense >>/etc/haproxy/haproxy.cfg; systemctl kill --signal=KILL haproxy',
     );
     await waitForWebServerOn('lb2');
-    await cluster.run('lb1', `sed -i '$d' /etc/haproxy/haproxy.cfg; rm ${override}; systemctl daemon-reload`);
-    // Nobody starts the service or clears its failure. Pacemaker tries again by itself.
+    await waitUntil(
+      'systemd has given haproxy up',
+      30,
+      async () => (await cluster.tryRun('lb1', 'systemctl is-failed haproxy')).status === 0,
+    );
+    // This is the remedy of check.sh. Without it, Pacemaker would try again only after minutes.
+    await cluster.run(
+      'lb1',
+      `sed -i '$d' /etc/haproxy/haproxy.cfg; crm_resource --wait
+      rm /run/systemd/system/haproxy.service.d/limit.conf; systemctl daemon-reload; pcs resource refresh haproxy`,
+    );
     await waitForWebServerOn('lb1');
     await waitForRoutesAndNotifyCalls(cluster, 'lb1', 'lb2');
+    expect(await cluster.run('lb1', 'systemctl show --value -p Restart haproxy')).toBe('always\n');
   });
 
   it('continues with one node when the other dies, and fails back when it returns with a late address', async () => {

@@ -77,16 +77,6 @@ describe.skipIf(!canRunClusterTests())(
       expect(await cluster.run('lb1', 'crm_mon --output-as=xml')).not.toContain('<failure ');
     });
 
-    it('blocks no transition if it is started by hand while Pacemaker stops it', async () => {
-      await cluster.run(
-        'lb2',
-        `crm_resource --fail --resource nginx --node lb2 &
-      while systemctl is-active --quiet nginx; do sleep 0.05; done
-      systemctl start nginx; wait; timeout 30 crm_resource --wait; systemctl is-active nginx
-      crm_resource --cleanup; crm_resource --wait`,
-      );
-    });
-
     it('is enabled by the plain rollback.sh only where it was enabled before', async () => {
       await runUnnoticed('echo yes | bash /root/plain/rollback.sh');
       expect(await readOnBoth('UnitFileState')).toEqual(['enabled', 'disabled']);

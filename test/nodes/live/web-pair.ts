@@ -79,7 +79,7 @@ export const addresses = expectedSummaries.map(({ address }) => address);
 
 export const proxyPort = 8080;
 
-/** Adds a check of haproxy to the first instance. With --manage-services, Pacemaker runs haproxy instead. */
+/** Adds a check of haproxy to the first instance. With --manage-services, Pacemaker also runs haproxy. */
 export const withProxyCheck = ({ lines = [], instances }: Setup): Setup => ({
   lines: [
     ...lines,

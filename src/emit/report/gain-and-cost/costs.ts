@@ -1,4 +1,6 @@
 import { getResourceLookupTables, listOwnAgents } from '../../../plan/contents.ts';
+import { estimateDatabaseEvents } from '../../../plan/database-events.ts';
+import type { EventDowntime } from '../../../plan/downtime-by-event.ts';
 import { listVipsDroppedOnNode } from '../../../plan/dropped-vips.ts';
 import { formatSeconds, linkPollIntervalMs } from '../../../plan/failover-time.ts';
 import type { Plan } from '../../../plan/plan.ts';
@@ -9,13 +11,17 @@ import { formatDowntime } from '../downtime.ts';
 import { countNodesNeededForQuorum } from '../quorum.ts';
 import { listCostsOfProtectingData } from './costs-of-data.ts';
 import { negligibleMs, type Point, pointIf } from './point.ts';
-import { describeWhatStopsWithoutQuorum, estimatePossibleEvents } from './situation.ts';
+import {
+  costOfManagedServices,
+  describeWhatStopsWithoutQuorum,
+  estimatePossibleEvents,
+} from './situation.ts';
 
 /** Lists the events in which this cluster is slower than Keepalived, or in which it is down although Keepalived was not. */
 export function listLossesOfAvailability(plan: Plan): Point[] {
   return [
     ...listSlowerEvents(plan),
-    ...listSlowRestarts(plan),
+    ...listCostsOfServices(plan),
     ...listPolledLinks(plan),
     ...pointIf(
       findWarnings(plan, 'KP394').length > 0,
@@ -24,18 +30,37 @@ export function listLossesOfAvailability(plan: Plan): Point[] {
     ),
     ...listNewOutages(plan),
     ...listCostsOfProtectingData(plan),
+    ...listHangingDatabases(plan),
     ...listDroppedVips(plan),
   ];
 }
 
-/** systemd restarts a unit only after a crash. Pacemaker notices any other failure at its next monitor operation. */
-function listSlowRestarts(plan: Plan): Point[] {
-  const event = estimatePossibleEvents(plan)?.failedService;
-  const time = formatSeconds(event?.pacemakerRequestsMs ?? 0);
+function listCostsOfServices(plan: Plan): Point[] {
+  const { stop, death } = estimatePossibleEvents(plan) ?? {};
+  const compare = (event: EventDowntime | undefined): string =>
+    `${formatSeconds(event?.pacemakerRequestsMs ?? 0)} instead of ${formatSeconds(event?.keepalivedRequestsMs ?? 0)}`;
+  return [
+    ...pointIf(
+      stop?.movesVips === true &&
+        stop.pacemakerRequestsMs >= Math.max(stop.pacemakerMs, stop.keepalivedRequestsMs) + negligibleMs,
+      'services move slowly',
+      `A service moves with the VIPs, so requests fail for up to ${compare(stop)} at a planned stop, and for ${compare(death)} when the active node dies.`,
+    ),
+    ...pointIf(
+      getResourceLookupTables(plan).services.length > 0,
+      'services hold up moves',
+      costOfManagedServices,
+    ),
+  ];
+}
+
+function listHangingDatabases(plan: Plan): Point[] {
+  const events = (plan.followed ?? []).flatMap((followed) => estimateDatabaseEvents(plan, followed));
+  const time = formatSeconds(Math.max(0, ...events.map(({ downtimeMs }) => downtimeMs)));
   return pointIf(
-    event?.movesVips ?? false,
-    `service exit ${time}`,
-    `If a managed service exits, requests fail for up to ${time}. systemd restarts a unit only after a crash, whatever Restart= it had.`,
+    events.length > 0,
+    `hanging database ${time}`,
+    `If the database hangs, writes fail for up to ${time}, unless one of your checks notices it sooner.`,
   );
 }
 
@@ -157,7 +182,7 @@ export function listCostsOfOperation(plan: Plan): Point[] {
     ...pointIf(
       plan.balancers?.[0]?.keeper === 'keepalived',
       'Keepalived stays',
-      'Keepalived keeps running too, as the health checker of the virtual servers.',
+      'Keepalived keeps running too, as the health checker of the virtual servers. If it dies, the VIPs no longer move.',
     ),
   ];
 }

@@ -3,7 +3,6 @@ import { estimateDowntimeByEvent } from '../../../plan/downtime-by-event.ts';
 import { formatSeconds } from '../../../plan/failover-time.ts';
 import type { Plan } from '../../../plan/plan.ts';
 import { listProtectionsFromSplitBrain } from '../../../plan/protection.ts';
-import { estimateFailoverByChecks } from '../../../plan/service-checks.ts';
 import { findWarnings } from '../../../plan/warnings.ts';
 import { joinWithAnd } from '../../../text/phrases.ts';
 import { formatDowntime } from '../downtime.ts';
@@ -46,7 +45,7 @@ export function listNewAbilities(plan: Plan): Point[] {
     ...pointIf(
       ids.length > 0,
       'managed services',
-      `Pacemaker starts and monitors ${names}, and recovers from a failure without your scripts.${describeFasterFailover(plan)}${order}`,
+      `Pacemaker starts and monitors ${names}, and recovers from a failure without your scripts.${order}`,
     ),
     ...pointIf(
       followed.length > 0 && followed.every(({ roleScripts }) => !roleScripts),
@@ -54,16 +53,6 @@ export function listNewAbilities(plan: Plan): Point[] {
       'The VIPs follow the primary copy of the data, so they cannot end up on a replica.',
     ),
   ];
-}
-
-/** Says how much sooner the cluster replaces a service that cannot restart. Returns '' unless it is sooner. */
-export function describeFasterFailover(plan: Plan): string {
-  const event = estimateDowntimeByEvent(plan)?.failedService;
-  const beforeMs = estimateFailoverByChecks(plan)?.requestsMs ?? 0;
-  if (!event?.movesVips || event.pacemakerRequestsMs + negligibleMs > beforeMs) return '';
-  const before =
-    beforeMs === Infinity ? '. Keepalived did not fail over' : ` instead of ${formatSeconds(beforeMs)}`;
-  return ` If a service cannot restart, requests fail for up to ${formatSeconds(event.pacemakerRequestsMs)}${before}.`;
 }
 
 /** Lists the improvements that do not justify a migration by themselves. */

@@ -206,3 +206,6 @@ export function shortenListOfServices(names: readonly string[]): string[] {
   if (unique.length <= maxNamedServices + 1) return unique;
   return [...unique.slice(0, maxNamedServices), `${unique.length - maxNamedServices} other resources`];
 }
+
+export const costOfManagedServices =
+  'Pacemaker moves no VIP while a service starts or stops on any node, so a slow service can delay a failover.';

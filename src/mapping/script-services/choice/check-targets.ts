@@ -177,6 +177,7 @@ export function findServicesOfScript(
         ...lookUpUnitInFacts(unit, nodes, input),
         isDoubtful: same.some(({ isDoubtful }) => isDoubtful),
         uncovered: same.flatMap(({ uncovered }) => uncovered),
+        controlsService: same.some((one) => one.controlsService),
         stopsKeepalived: same.some((one) => one.stopsKeepalived),
         needsKeepalivedWhileRunning: same.some((one) => one.needsKeepalivedWhileRunning),
       },

@@ -29,6 +29,7 @@ import {
 import { settleNotifyScripts } from './replaced-notify-scripts.ts';
 import { listStoppedChecksOfCluster } from './stopped-checks-of-cluster.ts';
 import { judgeMountAndNfsScripts } from './storage-scripts.ts';
+import { listUnitTests } from './unit-tests.ts';
 
 /** Records which services Pacemaker will manage, and which Keepalived checks and notify scripts no longer run. */
 export type ServiceDecisions = ReturnType<typeof replaceScriptsWithClusterServices>['services'];
@@ -81,9 +82,7 @@ export function replaceScriptsWithClusterServices(
   idGenerator: ElementIds | undefined,
 ) {
   const { cluster, groups, companion } = input;
-  const declaredServices = (companion?.services ?? []).map((service) =>
-    linkServiceToResourceGroups(service, groups),
-  );
+  const declaredServices = companion?.services.map((one) => linkServiceToResourceGroups(one, groups)) ?? [];
   const units = declaredServices.flatMap((service) => service.units);
   const analysedChecks = identifyServicesTestedByChecks(allChecks, input);
   const stopped = listStoppedChecksOfCluster(cluster);
@@ -113,7 +112,7 @@ export function replaceScriptsWithClusterServices(
       isStopped: createTestForStoppedService(cluster, stopped, replaced),
     },
     idGenerator,
-    input.earlierAgents,
+    input,
   );
   const findFinalServices = (check: AnalysedCheck) => [clones.get(check) ?? servicesOf(check)].flat();
   const serviceChecks = matchChecksToServices(analysedChecks, findFinalServices, notifiedGroupIds);
@@ -122,7 +121,9 @@ export function replaceScriptsWithClusterServices(
   const pings = idGenerator
     ? analysedChecks.filter((check) => check.idiom?.kind === 'ping' && !replacedChecks.includes(check))
     : [];
-  const replacedCheckKeys = new Set([...replacedChecks, ...pings].map(buildTrackedObjectKey));
+  const unitTests = idGenerator ? listUnitTests(clones, clonesBesideChecks, idGenerator) : [];
+  const tested = unitTests.filter(({ isBesideScript }) => !isBesideScript);
+  const replacedCheckKeys = new Set([...replacedChecks, ...pings, ...tested].map(buildTrackedObjectKey));
   return {
     checks: removeRedundantHealthChecks(allChecks, replacedCheckKeys, findGroupsByRole),
     services: {
@@ -130,7 +131,7 @@ export function replaceScriptsWithClusterServices(
       all: [
         ...declaredServices,
         ...notifyServices,
-        ...[...clones.values(), ...clonesBesideChecks].map(({ service }) => service),
+        ...new Set([...clones.values(), ...clonesBesideChecks].map(({ service }) => service)),
       ],
       analysedChecks,
       heldBackChecks: [...(input.heldBackChecks ?? [])],
@@ -141,6 +142,7 @@ export function replaceScriptsWithClusterServices(
       /** The Keepalived checks that --manage-services could not replace with a resource, each with the reason. */
       keptChecks: keptChecks.filter((check) => !replacedCheckKeys.has(buildTrackedObjectKey(check))),
       waitingFor,
+      unitTests,
       pings: pings.map(mergePingCheckAcrossNodes),
       /** The Keepalived checks that no longer run because a resource replaces them, such as `script chk_nginx`. */
       replacedCheckKeys,
@@ -180,20 +182,21 @@ function mergePingCheckAcrossNodes({
 }
 
 /**
- * Lists the checks that --manage-services would replace, each with the resource agent that would replace it. The
- * migration plan is not changed.
+ * Lists the checks for which --manage-services would add a resource, each with its agent. The plan is not changed.
  */
 export function findChecksReplaceableByAgents(allChecks: Checks, input: ServiceDecisionInput): CheckOffer[] {
-  const { serviceChecks, replacedCheckKeys, analysedChecks } = replaceScriptsWithClusterServices(
+  const { serviceChecks, analysedChecks } = replaceScriptsWithClusterServices(
     allChecks,
     input,
     new ElementIds(),
   ).services;
-  const replaced = new Set(serviceChecks.filter(({ service }) => service.found).map(buildTrackedObjectKey));
+  const replaced = new Set(
+    serviceChecks
+      .filter(({ service, role }) => service.found && role !== 'distant')
+      .map(buildTrackedObjectKey),
+  );
   const replaceableChecks = analysedChecks.filter(
-    (check) =>
-      replacedCheckKeys.has(buildTrackedObjectKey(check)) &&
-      (replaced.has(buildTrackedObjectKey(check)) || check.idiom?.kind === 'ping'),
+    (check) => replaced.has(buildTrackedObjectKey(check)) || check.idiom?.kind === 'ping',
   );
   return replaceableChecks.flatMap(({ check, idiom }) =>
     check.variants.flatMap(({ id }) => {

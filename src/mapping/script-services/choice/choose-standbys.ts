@@ -38,11 +38,12 @@ export function isStopCoveredByService(check: string, services: ServiceDecisions
       inScript.some(
         ({ unit, needsKeepalivedWhileRunning }) =>
           !needsKeepalivedWhileRunning &&
-          services.all.some(
-            ({ units, dependentGroups }) =>
-              units.includes(unit) &&
-              tracked.every(({ group }) => dependentGroups.some((needing) => needing.group === group)),
-          ),
+          (services.unitTests.some((test) => test.name === check) ||
+            services.all.some(
+              ({ units, dependentGroups }) =>
+                units.includes(unit) &&
+                tracked.every(({ group }) => dependentGroups.some((needing) => needing.group === group)),
+            )),
       ),
   );
 }

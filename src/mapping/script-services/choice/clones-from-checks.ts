@@ -8,7 +8,12 @@ import type { ElementIds } from '../../../plan/element-ids.ts';
 import { describeOriginOfClusterElement, formatInterval } from '../../contribution.ts';
 import { createServiceDefinitionForUnit, type PlacedService } from '../../model/placed-service.ts';
 import { chooseSharedOrPerNodeRules, listNodesWithVrrpInstance } from '../../model/tracking.ts';
-import { type AnalysedCheck, isRefuted, type ServiceOfScript } from './check-targets.ts';
+import {
+  type AnalysedCheck,
+  isRefuted,
+  type ServiceDecisionInput,
+  type ServiceOfScript,
+} from './check-targets.ts';
 
 interface OtherOwners {
   /** Tells whether the tested service is already a Pacemaker resource. */
@@ -30,16 +35,16 @@ export function isManageableBesideCheck({ role, unit }: ServiceOfScript): boolea
 
 /**
  * Creates a clone for each service that a check tests. For example, a vrrp_script that tests haproxy becomes a clone of
- * systemd:haproxy. A check that tests more stays beside its clone. Also returns the checks whose service could not
+ * systemd:haproxy. The check still decides where the VIPs run. Also returns the checks whose service could not
  * become a clone, each with the reason.
  */
 export function createClonesOfCheckedServices(
   checks: readonly AnalysedCheck[],
   { isTaken, isStopped }: OtherOwners,
   ids: ElementIds | undefined,
-  earlierAgents: readonly string[] | undefined,
+  { earlierAgents, keepsEarlierServices }: ServiceDecisionInput,
 ) {
-  const clonedUnits = new Set<string>();
+  const clonedUnits = new Map<string, PlacedService>();
   const findReasonToKeepCheck = (check: AnalysedCheck, unit: string, evidence: AnalysedCheck['evidence']) => {
     // Do not create a clone for a service that is already a Pacemaker resource, because a service can be only one
     // resource. The existing resource comes from kp2pcm.yaml or replaces a notify script.
@@ -49,11 +54,10 @@ export function createClonesOfCheckedServices(
     // A standby stops each clone on the node. A resource of the earlier plan stays, as it does for the node's own units.
     if (runsOtherWorkloads(unit) && !check.isDeclared && !earlierAgents?.includes(`systemd:${unit}`))
       return 'workloads';
-    // Two track scripts may test one systemd unit. The unit can be only one resource, so replace only the first script.
-    if (clonedUnits.has(unit)) return 'weights';
-    // Replacing a track script with a cloned service turns its weight into one colocation score for all nodes. So a
-    // script cannot be replaced if it is tracked with `reverse`, or with a different weight on each node.
-    return check.tracked.every(hasSameWeightOnAllNodes) ? undefined : 'weights';
+    if (check.tracked.some(({ effects }) => effects.some(({ reverse }) => reverse))) return 'reverse';
+    // kp2pcm 0.8.0 and earlier needed one weight for all nodes, and an upgrade alone adds no service.
+    const isNew = keepsEarlierServices && !earlierAgents?.includes(`systemd:${unit}`);
+    return isNew && !check.tracked.every(hasSameWeightOnAllNodes) ? 'weights' : undefined;
   };
   const clones = new Map<AnalysedCheck, { service: PlacedService; unit: string; isGuess: false }>();
   const clonesBesideChecks: { check: AnalysedCheck; tested: ServiceOfScript; service: PlacedService }[] = [];
@@ -67,12 +71,12 @@ export function createClonesOfCheckedServices(
   ].filter(({ check, unit }) => check.isDeclared || !mustStayWithSystemd(unit, earlierAgents));
   const keptChecks = wanted.flatMap(({ check, unit, tested }) => {
     const at = check.definitions[0]?.directive.span;
-    const isCloned = listServiceAliases(unit).some((name) => clonedUnits.has(name));
-    if (!ids || !at || (tested && (isCloned || isTaken(check, unit)))) return [];
+    const [cloned] = listServiceAliases(unit).flatMap((name) => clonedUnits.get(name) ?? []);
+    if (!ids || !at || (tested && isTaken(check, unit))) return [];
     const why = findReasonToKeepCheck(check, unit, (tested ?? check).evidence);
-    if (why) return [{ ...check, unit, why } as const];
-    clonedUnits.add(unit);
-    const service = convertTrackScriptToClone(check, unit, ids.reserveId(unit), at);
+    if (why) return tested && cloned ? [] : [{ ...check, unit, why } as const];
+    const service = cloned ?? convertTrackScriptToClone(check, unit, ids.reserveId(unit), at);
+    clonedUnits.set(unit, service);
     if (tested) clonesBesideChecks.push({ check, tested, service });
     else clones.set(check, { service, unit, isGuess: false });
     return [];
@@ -86,25 +90,25 @@ function convertTrackScriptToClone(
   id: string,
   sourcePosition: Span,
 ): PlacedService {
-  const { kind, name, nodes, tracked, intervalMs } = check;
+  const { kind, name, nodes, inScript, intervalMs, definitions } = check;
   const block = `${kind === 'script' ? 'vrrp_script' : 'vrrp_track_process'} ${name}`;
-  const why = `runs ${unit} as a clone, ${check.idiom ? `and replaces ${block}` : `and ${block} still tests it`}`;
-  // Convert each Keepalived weight to a colocation score. For example, weight -20 becomes score 20: penalising the
-  // nodes where the service is down has the same effect as preferring the nodes where it runs.
-  const dependentGroups = tracked.map(({ group, effects: [first] }) => ({
-    group,
-    instance: { value: group.source.name, at: first?.from[0]?.directive.span ?? sourcePosition },
-    score: first?.weight ? Math.abs(first.weight) : ('INFINITY' as const),
-  }));
+  const why = `runs ${unit} on every node, and ${block} still decides where the VIPs run`;
+  // A restart holds up a move, so the check should usually be first. But a script that restarted the service sets the pace.
+  const wasRestarted = inScript.some(({ role, controlsService }) => role === 'replaced' && controlsService);
+  const interval = formatInterval(wasRestarted ? intervalMs : Math.max(intervalMs, 10_000));
   return {
     ...createServiceDefinitionForUnit(id, sourcePosition, {
       unit,
       nodes,
-      origin: describeOriginOfClusterElement('managed-service', 'approximate', why, []),
+      origin: describeOriginOfClusterElement('managed-service', 'approximate', why, definitions),
     }),
-    place: { kind: 'clone', after: [], neededBy: dependentGroups },
-    dependentGroups,
-    operations: [{ name: 'monitor', interval: formatInterval(intervalMs) }],
+    place: { kind: 'clone', after: [], neededBy: [] },
+    dependentGroups: [],
+    // systemd itself gives a start 90 s.
+    operations: [
+      { name: 'monitor', interval },
+      { name: 'start', timeout: '100s' },
+    ],
   };
 }
 

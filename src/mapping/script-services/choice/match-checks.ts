@@ -89,9 +89,7 @@ export function matchChecksToServices(
        * The score for colocating the VIPs with the tested service. A score of 20 makes the VIPs prefer nodes where the
        * service runs, just as a track script with weight 20 did. The weights of several checks are added up.
        */
-      const weight = object.service.found
-        ? object.score
-        : convertWeightsToColocationScore(matchesOfSameService.flatMap(({ effects }) => effects));
+      const weight = convertWeightsToColocationScore(matchesOfSameService.flatMap(({ effects }) => effects));
       return { ...object, weight, role: decideCheckRole(object) };
     });
 }

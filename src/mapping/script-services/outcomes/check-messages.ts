@@ -3,6 +3,7 @@ import { type Diagnostic, report } from '../../../../grammar/source/diagnostic.t
 import { formatNodeNames } from '../../contribution.ts';
 import { pacemakerFindings } from '../../findings.ts';
 import type { MovingGroup } from '../../model/moving-group.ts';
+import type { PlacedService } from '../../model/placed-service.ts';
 import { describeRestartPolicy } from '../../model/service-recovery.ts';
 import type { RuleContext } from '../../rule.ts';
 import type { AnalysedCheck, ServiceOfScript } from '../choice/check-targets.ts';
@@ -18,26 +19,32 @@ const unitsNamedAfterProcess: readonly string[] = ['haproxy', 'nginx', 'squid'];
  */
 export function reportServiceOfCheck(
   check: AnalysedCheck,
-  unit: string,
+  placed: PlacedService,
   { cluster, options, services }: RuleContext,
   beside?: ServiceOfScript,
 ): Diagnostic {
   const { name, idiom, definitions, tracked, inScript } = check;
   const nodes = formatNodeNames(check.nodes, cluster);
-  const placed = services.all.find(({ found }) => found?.unit === unit);
+  const [unit = ''] = placed.units;
+  const isReplaced = services.replacedCheckKeys.has(`${check.kind} ${name}`);
+  // Only the first check of a service has named its unit.
+  const isFirst = placed.name.at === definitions[0]?.directive.span;
   const tested = beside ?? inScript[0];
   const namesOnlyProcess = beside ? beside.process !== undefined : idiom?.kind === 'service' && idiom.isGuess;
   const isGuess =
-    (beside ?? check).evidence !== 'confirmed' && (namesOnlyProcess || tested?.isDoubtful === true);
-  const what = beside
-    ? `${name} still runs beside the service ${unit}`
-    : `${name} becomes the service ${unit}`;
+    isFirst &&
+    (beside ?? check).evidence !== 'confirmed' &&
+    (namesOnlyProcess || tested?.isDoubtful === true);
+  const what = beside ? `${name} still runs beside the service ${unit}` : `${name} tests the service ${unit}`;
   const guess = tested?.isDoubtful ? 'whose unit is a guess' : 'whose name is taken from the process';
   const message = report(isGuess ? pacemakerFindings.unitGuessed : pacemakerFindings.serviceManaged, {
     summary: `${what}, ${isGuess ? guess : 'which the cluster starts and stops'}`,
     detail:
-      `Pacemaker runs systemd:${unit} on ${nodes}. ${placed ? describeRestartPolicy(placed) : ''}` +
-      (beside?.obstacle ? ` The check stays, because ${beside.obstacle.reason}.` : '') +
+      `Pacemaker runs systemd:${unit} on ${nodes}. ${describeRestartPolicy(placed)}` +
+      (isReplaced
+        ? ' A test of the unit takes the place of the script, and decides where the VIPs run.'
+        : ' The check still decides where the VIPs run.') +
+      (beside?.obstacle ? ` The script stays, because ${beside.obstacle.reason}.` : '') +
       (!beside && tested?.stopsKeepalived
         ? ' The script stopped Keepalived, which kept the VIPs off the node. Now they can fail back when the service runs again.'
         : '') +

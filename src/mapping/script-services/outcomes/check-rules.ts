@@ -10,7 +10,6 @@ import { describeRestartPolicy } from '../../model/service-recovery.ts';
 import type { Rule } from '../../rule.ts';
 import { findDependencyCycles } from '../../services/companion-checks.ts';
 import { translateServiceToResources } from '../../services/service.ts';
-import { colocateGroupWithService } from '../../services/service-resources.ts';
 import {
   recordHowCheckBlockWasTranslated,
   recordHowTrackLineWasTranslated,
@@ -77,7 +76,7 @@ export const coveredCheck: Rule = {
   name: 'covered-check',
   sentence:
     'a check that only tests a service that the cluster runs as a clone is replaced by a colocation ' +
-    'constraint; the score comes from needed-by or, with --manage-services, from the weight',
+    'constraint; the score comes from needed-by',
   translateToPacemaker(context) {
     const { serviceChecks, replacedCheckKeys } = context.services;
     const replaced = serviceChecks.filter(({ role }) => role === 'needed-by');
@@ -88,12 +87,7 @@ export const coveredCheck: Rule = {
           : []),
         ...groups.flatMap(explainThatColocationReplacesTracking),
       ],
-      diagnostics: [
-        groups[0].service.found
-          ? reportServiceOfCheck(groups[0], groups[0].unit, context)
-          : reportThatCloneReplacesCheck(groups),
-        ...groups.filter(({ score }) => score !== 'INFINITY').map(reportThatServiceOutweighsPriorities),
-      ],
+      diagnostics: [reportThatCloneReplacesCheck(groups)],
     }));
   },
 };
@@ -101,17 +95,12 @@ export const coveredCheck: Rule = {
 function explainWhyCheckIsNoLongerNeeded(match: CheckServiceMatch): RuleOutcome[] {
   const { service, unit, definitions } = match;
   const id = service.name.value;
-  const optOutStep = service.found
-    ? 'translate without `--manage-services`'
-    : `remove ${id} from kp2pcm.yaml and translate again`;
   return explainWhyServiceReplacesCheck(definitions, {
     id,
     unit,
     interval: describeMonitorInterval(match),
-    weight: service.found
-      ? 'This becomes part of the score of the colocation constraint, unless the tracking entry has its own weight.'
-      : 'The score under needed-by in kp2pcm.yaml replaces this weight.',
-    optOutAdvice: `If the cluster should not start and stop the service, ${optOutStep}. The check then only tests the service, as before.`,
+    weight: 'The score under needed-by in kp2pcm.yaml replaces this weight.',
+    optOutAdvice: `If the cluster should not start and stop the service, remove ${id} from kp2pcm.yaml and translate again. The check then only tests the service, as before.`,
     failureText: `A single failed monitor counts as a failure. ${describeRestartPolicy(service)}`,
     thresholdAdvice: `No action is needed unless another number of failures should move the VIPs. In that case, ${describeHowToSetThreshold(service)}.`,
   });
@@ -121,54 +110,29 @@ function explainWhyCheckIsNoLongerNeeded(match: CheckServiceMatch): RuleOutcome[
  * Returns the step that sets how many failures of a cloned service move the VIPs. Other settings depend on the threshold,
  * such as failure-timeout and the rules that move a primary. So only a new plan may change it.
  */
-function describeHowToSetThreshold({ name, found, dependentGroups }: PlacedService): string {
+function describeHowToSetThreshold({ name, dependentGroups }: PlacedService): string {
   const id = name.value;
   const caution = dependentGroups.some(({ group }) => group.following)
     ? '. Do not set it with pcs, because the rules that move the primary contain the threshold too'
     : '';
-  if (!found)
-    return `set \`migration-threshold\` in \`meta\` of ${id} in kp2pcm.yaml, and translate again${caution}`;
-  const scores = dependentGroups.map(({ group, score }) => `${JSON.stringify(group.source.name)}: ${score}`);
-  const entry =
-    `${id}: { clone: true, agent: ${JSON.stringify(`systemd:${found.unit}`)}, needed-by: { ${scores.join(', ')} }, ` +
-    `meta: { migration-threshold: ${caution ? 1 : 3} } }`;
-  return `write \`${entry}\` under \`services\` in kp2pcm.yaml, and translate again${caution}`;
+  return `set \`migration-threshold\` in \`meta\` of ${id} in kp2pcm.yaml, and translate again${caution}`;
 }
 
 function explainThatColocationReplacesTracking({
   group,
   effects,
-  service: { name, found },
+  service: { name },
   score,
   weight,
 }: CheckServiceMatch): RuleOutcome[] {
-  const isRequired = score === 'INFINITY';
-  const colocated =
-    `${group.id} is colocated with ${name.value}-clone${isRequired ? ', with the score INFINITY' : ''}` +
-    `${found ? '' : ', as set in kp2pcm.yaml'}.`;
   const words = buildDirectiveOutcome(
-    score === weight && isRequired ? 'equivalent' : 'approximate',
-    isRequired ? colocated : `${colocated} ${describeHowVipsFollowService(name.value)}`,
-    score === weight
-      ? `No action is needed unless the VIPs should stay on a node without ${name.value}. In that case, ` +
-          `${found ? 'translate without `--manage-services`' : `remove ${group.source.name} from needed-by of ${name.value}, and translate again`}.`
-      : 'In keepalived.conf, the check has ' +
-          `${weight === 'INFINITY' ? 'weight 0, which corresponds to the score INFINITY' : `a weight that corresponds to ${weight}`}. ` +
-          `To keep that value, write it under needed-by of ${name.value}.`,
+    score === weight ? 'equivalent' : 'approximate',
+    `${group.id} is colocated with ${name.value}-clone, with the score ${score}, as set in kp2pcm.yaml.`,
+    'In keepalived.conf, the check has ' +
+      `${weight === 'INFINITY' ? 'weight 0, which corresponds to the score INFINITY' : `a weight that corresponds to ${weight}`}. ` +
+      `To keep that value, write it under needed-by of ${name.value}.`,
   );
   return effects.flatMap((effect) => recordHowTrackLineWasTranslated(effect, group, words));
-}
-
-const describeHowVipsFollowService = (service: string) =>
-  `If ${service} fails on the active node and is not restarted there, the VIPs move to a node that runs it, ` +
-  `whatever the weight, the priorities and nopreempt. If no node runs ${service}, the VIPs stay up.`;
-
-function reportThatServiceOutweighsPriorities({ group, service, effects }: CheckServiceMatch): Diagnostic {
-  return report(pacemakerFindings.serviceOutweighs, {
-    summary: `the VIPs of ${group.source.name} follow ${service.name.value}, whatever its weight`,
-    detail: describeHowVipsFollowService(service.name.value),
-    at: effects[0]?.from[0]?.directive.span,
-  });
 }
 
 function reportThatCloneReplacesCheck(
@@ -260,13 +224,10 @@ function describeMonitorInterval({ service, intervalMs }: CheckServiceMatch): Fa
   )?.interval;
   if (configured === undefined || configured === formatInterval(intervalMs))
     return `Pacemaker monitors ${id} at least this often.`;
-  const [source, remedy] = service.found
-    ? ['the interval of another check of this service', 'give all checks of the service the same interval']
-    : ['as set in kp2pcm.yaml', `change the monitor operation of ${id} in kp2pcm.yaml`];
   return buildDirectiveOutcome(
     'approximate',
-    `Pacemaker monitors ${id} every ${configured} instead, ${source}.`,
-    `No action is needed unless a failure must be noticed sooner. In that case, ${remedy}, and translate again.`,
+    `Pacemaker monitors ${id} every ${configured} instead, as set in kp2pcm.yaml.`,
+    `No action is needed unless a failure must be noticed sooner. In that case, change the monitor operation of ${id} in kp2pcm.yaml, and translate again.`,
   );
 }
 
@@ -392,21 +353,20 @@ const name = 'managed-service';
 export const managedService: Rule = {
   name,
   sentence:
-    'with --manage-services, the service that a check tests becomes a clone, and the weight becomes a colocation constraint; the check stays only if it tests more',
+    'with --manage-services, the service that a check tests becomes a clone, and the check still decides where the VIPs run',
   translateToPacemaker(context) {
-    const { all, keptChecks, clonesBesideChecks } = context.services;
+    const { all, keptChecks, clonesBesideChecks, serviceChecks } = context.services;
     const clonedServices = all.filter(({ found }) => found?.origin.rule === name);
-    const colocations = clonedServices.flatMap((placed) =>
-      placed.dependentGroups.map((needed) => colocateGroupWithService(needed, placed)),
-    );
-    const needing = groupByKey(colocations, ({ resource }) => resource);
+    const matches = serviceChecks.filter(({ service }) => clonedServices.includes(service));
     return [
       ...clonedServices.flatMap((placed) => translateServiceToResources(placed, context)),
       {
-        colocations: context.groups.flatMap(({ id }) => needing.get(id) ?? []),
         diagnostics: [
-          ...clonesBesideChecks.map(({ check, tested }) =>
-            reportServiceOfCheck(check, tested.unit, context, tested),
+          ...[...groupByKey(matches, buildTrackedObjectKey).values()].map(([match]) =>
+            reportServiceOfCheck(match, match.service, context),
+          ),
+          ...clonesBesideChecks.map(({ check, tested, service }) =>
+            reportServiceOfCheck(check, service, context, tested),
           ),
           ...keptChecks.map(reportWhyCheckWasNotReplaced),
           ...reportHeldBackChecks(context),
@@ -447,10 +407,13 @@ function reportWhyCheckWasNotReplaced({
       detail: `Pacemaker would stop ${unit} on a node in standby, and with it every container, machine or program that it runs there.`,
       help: `no action is needed. If they may all stop, name ${unit} under checks in kp2pcm.yaml`,
     },
+    reverse: {
+      detail: `With reverse, the VIPs prefer a node on which ${unit} is stopped. The cluster would start it there.`,
+      help: 'no action is needed',
+    },
     weights: {
-      detail:
-        'A colocation constraint has one score for all nodes and cannot express reverse. Also, only one check can become the service.',
-      help: 'track the check with the same weight, and without reverse, in every node’s configuration',
+      detail: 'An earlier release needed the same weight on all nodes, and an upgrade alone adds no service.',
+      help: `to let the cluster run ${unit}, write the output directory once with --upgrade-services`,
     },
   }[why];
   return report(pacemakerFindings.serviceStaysCheck, {

@@ -5,11 +5,11 @@ import type { RuleContext } from '../../rule.ts';
 export function listChecksOfServices({ services }: RuleContext): ServiceCheck[] {
   const checks = [
     ...services.serviceChecks.filter(({ role }) => role !== 'distant'),
-    ...services.clonesBesideChecks.flatMap(({ check }) =>
-      check.tracked.map((tracked) => ({ ...check, ...tracked })),
+    ...services.clonesBesideChecks.flatMap(({ check, service }) =>
+      check.tracked.map((tracked) => ({ ...check, ...tracked, service })),
     ),
   ];
-  return checks.map(({ group, effects, check: { variants }, inScript }) => {
+  return checks.map(({ group, effects, check: { variants }, inScript, service }) => {
     const stoppedKeepalived = inScript.some(({ stopsKeepalived }) => stopsKeepalived);
     const pauseMs = Math.max(0, ...inScript.map(({ pauseMs = 0 }) => pauseMs));
     // The kernel tells Keepalived about a tracked process at once. A script that stops Keepalived needs no second run.
@@ -18,6 +18,7 @@ export function listChecksOfServices({ services }: RuleContext): ServiceCheck[] 
     );
     return {
       group: group.id,
+      service: service.name.value,
       detectionMs: Math.max(...pollMs) + pauseMs,
       weight: stoppedKeepalived ? 0 : Math.abs(effects[0]?.weight ?? 0),
     };
