@@ -19,8 +19,7 @@ type Step = (scene: Scene) => Promise<unknown>;
 
 export interface PlayedEvent {
   readonly title: string;
-  /** The time in which requests may fail under Pacemaker, in all. */
-  readonly limitMs?: number | 'as with Keepalived';
+  readonly splitsKeepalived?: true;
   /** The row of the report that estimates that time. */
   readonly estimate?: FailoverEventName;
   /** The time of the user's own check, which the report leaves out. */
@@ -29,7 +28,7 @@ export interface PlayedEvent {
   readonly isHarmless?: true;
   /** True if Pacemaker may record a failed action. */
   readonly failsService?: true;
-  /** What check.sh must report before the repair. */
+  /** What check.sh must report of managed services before the repair. */
   readonly finding?: RegExp;
   /** This step is not measured. */
   readonly prepare?: Step;
@@ -46,9 +45,9 @@ const forEachUnit = (command: string): string =>
   `for unit in ${units}; do ${command}; done; systemctl daemon-reload`;
 const override = '/etc/systemd/system/$unit.service.d/override.conf';
 
-/** Pacemaker's stop may cancel the start. The check of nginx has stopped Keepalived if nginx did not start. */
+/** Pacemaker's stop may cancel the start. The check of nginx has taken the node out if nginx did not start. */
 const startUnits = ({ system }: Scene): string =>
-  `systemctl start ${units} || :; ${system === 'Keepalived' ? 'systemctl start keepalived' : ':'}`;
+  `systemctl start ${units} || :; ${system === 'Keepalived' ? 'systemctl start keepalived' : 'pcs node unstandby'}`;
 const runOnAll = ({ cluster, nodes }: Scene, script: string) =>
   Promise.all(nodes.map((node) => cluster.run(node, script)));
 
@@ -76,7 +75,7 @@ export const waitForIdleHost: Step = async ({ cluster, system, next }) => {
 export const events: readonly PlayedEvent[] = [
   {
     title: 'a crash',
-    limitMs: 500,
+    failsService: true,
     cause: async ({ cluster, active }) => {
       await cluster.run(active, signal('KILL'));
       await waitForServicesOn(cluster, active);
@@ -84,7 +83,6 @@ export const events: readonly PlayedEvent[] = [
   },
   {
     title: 'a crash without a restart, with `Restart=always` and `RestartSec=3`',
-    limitMs: 3000,
     estimate: 'failedService',
     failsService: true,
     finding: /haproxy is down/,
@@ -120,7 +118,7 @@ export const events: readonly PlayedEvent[] = [
     estimate: 'stop',
     cause: async ({ cluster, system, active, next }) => {
       await openConnections(cluster);
-      const standby = `pcs node standby ${active} --wait=60; ! systemctl is-active nginx`;
+      const standby = `pcs node standby ${active} --wait=60`;
       await cluster.run(active, system === 'Keepalived' ? 'systemctl stop keepalived' : standby);
       await waitForServicesOn(cluster, next);
     },
@@ -132,7 +130,7 @@ export const events: readonly PlayedEvent[] = [
   },
   {
     title: 'seven crashes, 9 s apart',
-    limitMs: 2000,
+    failsService: true,
     finding: /haproxy keeps crashing/,
     // Like a request that crashes the service, each crash hits the node that holds the VIP by then.
     cause: async (scene) => {
@@ -148,7 +146,6 @@ export const events: readonly PlayedEvent[] = [
   },
   {
     title: 'a start after a bad configuration on all nodes',
-    limitMs: 10_000,
     failsService: true,
     prepare: (scene) => runOnAll(scene, `${breakConfigurations}; systemctl restart ${units} || :; sleep 12`),
     cause: async (scene) => {
@@ -159,7 +156,6 @@ export const events: readonly PlayedEvent[] = [
   },
   {
     title: 'a hang',
-    limitMs: 'as with Keepalived',
     estimate: 'failedWeightedCheck',
     checkMs: 2 * checkTimeoutS * 1000,
     // Both systems get their worst moment, just after a check. Two single runs could not be compared otherwise.
@@ -172,7 +168,7 @@ export const events: readonly PlayedEvent[] = [
   },
   {
     title: 'a cut between the nodes',
-    limitMs: 0,
+    splitsKeepalived: true,
     isHarmless: true,
     cause: async (scene) => {
       const others = scene.nodes.filter((node) => node !== scene.next);
@@ -186,7 +182,6 @@ export const events: readonly PlayedEvent[] = [
   },
   {
     title: 'a pause of 2.5 s',
-    limitMs: 2800,
     isHarmless: true,
     // Like a snapshot of a virtual machine, this suspends the processes and the network.
     cause: ({ cluster, active }) =>
@@ -196,7 +191,6 @@ export const events: readonly PlayedEvent[] = [
   },
   {
     title: 'a lost link',
-    limitMs: 3800,
     estimate: 'lostLink',
     prepare: waitForIdleHost,
     cause: async ({ cluster, active, next }) => {
@@ -207,7 +201,6 @@ export const events: readonly PlayedEvent[] = [
   },
   {
     title: 'a power failure',
-    limitMs: 3800,
     estimate: 'death',
     prepare: waitForIdleHost,
     cause: async ({ cluster, active, next }) => {

@@ -1,196 +1,24 @@
-// `npm run tool -- prove:services` plays the same events under Keepalived and under Pacemaker, on a pair with nginx,
-// haproxy and a quorum device. It fails if the cluster misses a limit of events.ts or an estimate of its report.
+// `npm run tool -- prove:services` plays the same events under Keepalived and under Pacemaker, on a pair with a quorum
+// device. judge.ts has the rule by which it fails.
 //
+//   --managed              Adds --manage-services.
+//   --plain                Uses the plain scripts.
+//   --update               Migrates with KP2PCM_RELEASE, and updates the cluster with these sources.
+//   --busy                 Keeps Pacemaker from throttling itself, and only prints the missed times of the fixed events.
+// KP2PCM_RELEASE=CHECKOUT uses the built command of another release, and KP2PCM_SUITE=trixie selects Debian 13.
+//
+// By default, it plays fixed events with nginx and haproxy, and also checks the estimates of the report.
 //   --record               Writes the results into docs/reference/measured.md.
 //   --without-keepalived   Plays the events only under Pacemaker.
 //   --only PATTERN         Plays only the events whose titles match.
 //   --three-nodes          Uses three nodes and no quorum device.
 //   --nopreempt            Uses nopreempt, and checks without weights.
-//   --plain                Uses the plain scripts.
-//   --update               Migrates with KP2PCM_RELEASE, and updates the cluster with these sources.
-//   --busy                 Only prints missed times, and keeps Pacemaker from throttling itself on a busy host.
-// KP2PCM_RELEASE=CHECKOUT uses the built command of another release, and KP2PCM_SUITE=trixie selects Debian 13.
-import { parseArgs } from 'node:util';
-import { estimateDowntimeByEvent } from '../../../src/plan/downtime-by-event.ts';
-import type { FailoverEventName } from '../../../src/plan/failover-events.ts';
-import type { Plan } from '../../../src/plan/plan.ts';
-import { isWithinLimit } from '../../../src/rehearsal/announced-limits.ts';
-import { LiveCluster, waitUntil } from '../harness/live-cluster.ts';
-import { requireExitStatus } from '../harness/plain-scripts.ts';
-import { EventLog, type EventRow } from '../prove/event-row.ts';
-import { publishResults } from '../prove/measured-page.ts';
-import { printLine } from '../prove/watch.ts';
-import { events, type PlayedEvent, type Scene, type System, waitForIdleHost } from './events.ts';
-import { Migration } from './migration.ts';
-import { measureOutage, type Outage, services, startServicePair, waitForServicesOn } from './service-pair.ts';
+//
+// With --seed NUMBER, it plays three known pairs of faults and then drawn ones, with squid and other slow servers.
+//   --events COUNT         Draws this many pairs instead of 20.
+//   --only PATTERN         Uses only the services whose names match.
+//   --only-drawn           Leaves out the known pairs.
+//   --watch SECONDS        Ends an event after this time if all services answer, and not after the plan's longest timeout.
+import { options } from './options.ts';
 
-const flag = { type: 'boolean', default: false } as const;
-const { values: options } = parseArgs({
-  options: {
-    ...{ record: flag, 'without-keepalived': flag, 'three-nodes': flag, nopreempt: flag },
-    ...{ plain: flag, update: flag, busy: flag, only: { type: 'string', default: '' } },
-  },
-});
-const release = process.env['KP2PCM_RELEASE'];
-if (options.update && !release) throw new Error('--update needs KP2PCM_RELEASE');
-if (options.record && (release || process.argv.length > 3)) throw new Error('--record takes no other option');
-
-const machines = ['lb1', 'lb2', 'lb3'];
-const nodes = machines.slice(0, options['three-nodes'] ? 3 : 2);
-const variant = { nodes, preempts: !options.nopreempt, isPlain: options.plain };
-const cluster = await LiveCluster.boot(process.env['KP2PCM_CLUSTER'] ?? 'services', machines);
-const migration = new Migration(cluster, variant);
-
-const rows: EventRow[] = [];
-const outagesOfKeepalived = new Map<string, Outage>();
-
-/** Runs an event, and adds a row for each service to the results. */
-async function measure(system: System, event: string, run: () => Promise<unknown>): Promise<Outage> {
-  const outage = await measureOutage(cluster, `${system}, ${event}`, () =>
-    run().catch((error: Error) => check(false, `${event}: ${error.message}`)),
-  );
-  for (const [unit, requests] of outage.requestsByUnit) {
-    const log = new EventLog(cluster, `${unit}, ${system}`, (row) => rows.push(row));
-    await log.addRow(event, [], { ...requests, twoOwnersMs: outage.twoOwnersMs });
-  }
-  return outage;
-}
-
-function check(isMet: boolean, text: string): void {
-  printLine(`${isMet ? 'ok    ' : 'NOT OK'}  ${text}`);
-  if (!isMet) process.exitCode = 1;
-}
-
-function checkTime(isMet: boolean, label: string, { failedMs }: Outage, limit: string): void {
-  const text = `${label}: requests failed for ${failedMs} ms, and ${limit} ms`;
-  if (!isMet && options.busy) printLine(`slow    ${text}`);
-  else check(isMet, text);
-}
-
-function checkEstimate(
-  plan: Plan,
-  label: string,
-  outage: Outage,
-  name: FailoverEventName,
-  furtherMs = 0,
-): void {
-  const limitMs = (estimateDowntimeByEvent(plan)?.[name].pacemakerRequestsMs ?? 0) + furtherMs;
-  checkTime(isWithinLimit(outage.failedMs, limitMs), label, outage, `the estimate is ${limitMs}`);
-}
-
-/** Returns the node that holds both VIPs. With nopreempt, the VIPs may have ended on different nodes. */
-async function gatherVips(system: System): Promise<string> {
-  const [first = 'lb1', second] = await Promise.all(
-    services.map(async ({ vip }) => (await cluster.findNodesWithAddress(vip))[0]),
-  );
-  const active = variant.preempts ? 'lb1' : first;
-  if (!variant.preempts && second && second !== first) {
-    const move = `crm_resource --move --resource VI_2 --node ${first}; crm_resource --wait; crm_resource --clear --resource VI_2`;
-    await cluster.run(second, system === 'Pacemaker' ? move : 'systemctl restart keepalived');
-  }
-  await waitForServicesOn(cluster, active);
-  return active;
-}
-
-async function waitUntilWhole(system: System): Promise<string> {
-  const status = `crm_resource --wait --timeout=30 && crm_mon -1 --inactive >/run/status`;
-  const isWhole = `${status} && grep -q 'Online: . ${nodes.join(' ')}' /run/status && ! grep -E 'Stopped|Failed' /run/status`;
-  if (system === 'Pacemaker')
-    await waitUntil(
-      'the cluster is whole',
-      120,
-      async () => (await cluster.tryRun('lb1', isWhole)).status === 0,
-    );
-  return gatherVips(system);
-}
-
-async function play(system: System, event: PlayedEvent, plan: Plan): Promise<void> {
-  const { title, estimate, checkMs, finding } = event;
-  const active = await gatherVips(system);
-  const scene: Scene = { cluster, system, nodes, active, next: active === 'lb1' ? 'lb2' : 'lb1' };
-  const before = await readProcessesAndStarts();
-  if (!options.busy || event.prepare !== waitForIdleHost) await event.prepare?.(scene);
-  const failure = await measure(system, title, () => event.cause(scene));
-  const failedActions = (await cluster.tryRun(scene.next, `crm_mon --output-as=xml | grep '<failure '`))
-    .stdout;
-  if (finding && system === 'Pacemaker') {
-    const { status, stdout } = await migration.run('check.sh');
-    check(status === 1 && finding.test(stdout), `${title}: check.sh reports that ${finding.source}`);
-  }
-  const recovery = await measure(system, `the end of ${title}`, async () => {
-    await event.repair?.(scene);
-    await waitUntilWhole(system);
-  });
-  // After a split brain, the client may still send to the node that has given up the VIP.
-  await cluster.run('client', 'ip neighbour flush all');
-  if (system === 'Keepalived') {
-    outagesOfKeepalived.set(title, failure);
-    if (event.limitMs === 0) check(failure.twoOwnersMs > 1000, `${title} splits the brain of Keepalived`);
-    return;
-  }
-  const limitMs =
-    typeof event.limitMs === 'string' ? outagesOfKeepalived.get(title)?.failedMs : event.limitMs;
-  if (limitMs !== undefined)
-    checkTime(failure.failedMs <= limitMs, title, failure, `the limit is ${limitMs}`);
-  // With nopreempt, the checks have no weights.
-  const row = !variant.preempts && estimate === 'failedWeightedCheck' ? 'failedCheck' : estimate;
-  if (row) checkEstimate(plan, title, failure, row, checkMs);
-  if (event.isHarmless)
-    check((await readProcessesAndStarts()) === before, `${title}: nothing moves or restarts`);
-  if (event.isHarmless) check(recovery.failedMs === 0, `the end of ${title}: no request fails`);
-  else checkEstimate(plan, `the end of ${title}`, recovery, 'failback');
-  check(failure.twoOwnersMs + recovery.twoOwnersMs === 0, `${title}: no VIP is on two nodes`);
-  if (!event.failsService) check(failedActions === '', `${title}: no action fails ${failedActions}`);
-}
-
-async function readFromNodes(script: string): Promise<string> {
-  const outputs = await Promise.all(nodes.map((node) => cluster.run(node, script)));
-  return outputs.join(' ').trim().replace(/\s+/g, ' ');
-}
-
-/** Returns a property of both services on all nodes. */
-const readUnits = (property: string) =>
-  readFromNodes(`systemctl show --value --property=${property} nginx haproxy`);
-
-const readProcessesAndStarts = async (): Promise<string> =>
-  `${await readUnits('MainPID')} ${await readFromNodes("journalctl -b -t pacemaker-controld | grep -c 'start operation for vip' || :")}`;
-
-async function runUnnoticedScript(script: 'migrate.sh' | 'rollback.sh', unitState: string): Promise<void> {
-  const processes = await readUnits('MainPID');
-  let result = { status: 1, stdout: '', stderr: '' };
-  const { failedMs, twoOwnersMs } = await measure('Pacemaker', script, async () => {
-    result = await migration.run(script);
-  });
-  requireExitStatus(0, result);
-  check(failedMs + twoOwnersMs === 0, `${script}: no request fails`);
-  check((await readUnits('MainPID')) === processes, `${script}: no service restarts`);
-  const states = (await readUnits('UnitFileState')).split(' ');
-  check(
-    states.every((state) => state === unitState),
-    `${script}: the units are ${unitState}`,
-  );
-}
-
-try {
-  const chosen = events.filter(({ title }) => new RegExp(options.only).test(title));
-  await startServicePair(cluster, variant);
-  let plan = await migration.translate(release);
-  const ownSettings = await readUnits('Restart,RestartUSec,DropInPaths');
-  if (!options['without-keepalived']) for (const event of chosen) await play('Keepalived', event, plan);
-  await runUnnoticedScript('migrate.sh', 'disabled');
-  if (options.update) {
-    plan = await migration.translate();
-    await runUnnoticedScript('migrate.sh', 'disabled');
-  }
-  if (options.busy) await cluster.run('lb1', 'crm_attribute --name load-threshold --update 0%');
-  for (const event of chosen) await play('Pacemaker', event, plan);
-  const { status, stdout } = await migration.run('check.sh');
-  check(status === 0, `check.sh finds the cluster healthy${status === 0 ? '' : `\n${stdout}`}`);
-  await runUnnoticedScript('rollback.sh', 'enabled');
-  const settings = await readUnits('Restart,RestartUSec,DropInPaths');
-  check(settings === ownSettings, `rollback.sh: the units have their own settings: ${settings}`);
-  if (options.record) publishResults('advised', rows);
-} finally {
-  migration.remove();
-  await cluster.destroy();
-}
+await (options.seed === undefined ? import('./fixed-run.ts') : import('./drawn-run.ts'));

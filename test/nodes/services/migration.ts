@@ -10,7 +10,7 @@ import type { Plan } from '../../../src/plan/plan.ts';
 import { nodeOutputDirectory, runScript } from '../harness/bundle.ts';
 import type { LiveCluster } from '../harness/live-cluster.ts';
 import { runPlainScript } from '../harness/plain-scripts.ts';
-import { listFilesOfNode, type Variant } from './service-pair.ts';
+import type { Variant } from './service-pair.ts';
 
 const getSourcePath = (path: string): string => fileURLToPath(new URL(`../../../${path}`, import.meta.url));
 
@@ -19,11 +19,11 @@ export class Migration {
   private readonly cluster: LiveCluster;
   private readonly variant: Variant;
 
-  constructor(cluster: LiveCluster, variant: Variant) {
+  constructor(cluster: LiveCluster, variant: Variant, listFiles: (node: string) => Record<string, string>) {
     this.cluster = cluster;
     this.variant = variant;
     for (const node of variant.nodes)
-      for (const [path, text] of Object.entries(listFilesOfNode(variant, node))) {
+      for (const [path, text] of Object.entries(listFiles(node))) {
         const file = join(this.directory, node, path);
         mkdirSync(dirname(file), { recursive: true });
         writeFileSync(file, text, { mode: 0o755 });
@@ -35,22 +35,16 @@ export class Migration {
    * @param release The checkout of another release, whose built command is used instead of these sources.
    */
   async translate(release?: string): Promise<Plan> {
-    const { nodes, isPlain } = this.variant;
+    const { nodes, isPlain, isManaged } = this.variant;
     const program = release
       ? [join(release, 'dist/kp2pcm.cjs')]
       : ['--import', getSourcePath('build/register.mjs'), getSourcePath('src/cli/main.ts')];
     const options = [
       ...(nodes.length === 2 ? ['--quorum-device', 'lb3'] : []),
+      ...(isManaged ? ['--manage-services'] : []),
       ...(isPlain ? ['--plain'] : []),
     ];
-    const words = [
-      ...program,
-      '--manage-services',
-      ...options,
-      '-o',
-      'out',
-      ...nodes.map((node) => `${node}/`),
-    ];
+    const words = [...program, ...options, '-o', 'out', ...nodes.map((node) => `${node}/`)];
     execFileSync(process.execPath, words, { cwd: this.directory, stdio: 'pipe' });
     const read = (name: string): string => readFileSync(join(this.directory, 'out', name), 'utf8');
     for (const name of readdirSync(join(this.directory, 'out')))

@@ -17,6 +17,7 @@ export interface Variant {
   readonly nodes: readonly string[];
   readonly preempts: boolean;
   readonly isPlain: boolean;
+  readonly isManaged: boolean;
 }
 
 export const services = [
@@ -69,14 +70,20 @@ export const listFilesOfNode = (variant: Variant, node: string): Record<string, 
   ...scripts,
 });
 
-export async function startServicePair(cluster: LiveCluster, variant: Variant): Promise<void> {
-  const device = 'systemctl disable --now pacemaker corosync; systemctl enable --now pcsd corosync-qnetd';
-  if (variant.nodes.length === 2) await cluster.run('lb3', device);
-  const haproxy = `defaults\n mode http\n timeout connect 1s\n timeout client 60s\n timeout server 60s
+const haproxyConfiguration = `defaults\n mode http\n timeout connect 1s\n timeout client 60s\n timeout server 60s
 frontend web\n bind *:8080\n http-request return status 200\n`;
+
+export const startQuorumDevice = (cluster: LiveCluster): Promise<string> =>
+  cluster.run(
+    'lb3',
+    'systemctl disable --now pacemaker corosync; systemctl enable --now pcsd corosync-qnetd',
+  );
+
+export async function startServicePair(cluster: LiveCluster, variant: Variant): Promise<void> {
+  if (variant.nodes.length === 2) await startQuorumDevice(cluster);
   for (const node of variant.nodes) {
     for (const [path, text] of Object.entries(scripts)) await cluster.writeFile(node, path, text, '755');
-    await cluster.writeFile(node, '/etc/haproxy/haproxy.cfg', haproxy);
+    await cluster.writeFile(node, '/etc/haproxy/haproxy.cfg', haproxyConfiguration);
     // nginx would start a worker for each processor of the host.
     await cluster.run(node, `sed -i 's/^worker_processes.*/worker_processes 2;/' /etc/nginx/nginx.conf`);
     await cluster.run(node, 'truncate -s 100M /var/www/html/large; systemctl enable --now nginx haproxy');

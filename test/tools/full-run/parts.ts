@@ -73,7 +73,9 @@ export function listParts(seed: number): Part[] {
     ...live
       .filter((name) => name !== 'kernel' && !runsInCi.includes(name))
       .map((name) => [`live/${name}`, vitest(`test/nodes/live/${name}.test.ts`)] as const),
-    ['live/managed-services', tool('prove:services --without-keepalived')],
+    ['live/managed-services', tool('prove:services --managed')],
+    ['live/service-faults', tool('prove:services --seed 90210 --watch 30')],
+    ['live/managed-service-faults', tool('prove:services --managed --seed 90210 --watch 30')],
     ...['check-states', 'boots'].flatMap((name) =>
       ['fast', 'plain'].map(
         (form) =>

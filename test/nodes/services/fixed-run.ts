@@ -1,0 +1,175 @@
+// Plays the events of events.ts on one pair, first under Keepalived and then under Pacemaker.
+import { estimateDowntimeByEvent } from '../../../src/plan/downtime-by-event.ts';
+import type { FailoverEventName } from '../../../src/plan/failover-events.ts';
+import type { Plan } from '../../../src/plan/plan.ts';
+import { isWithinLimit } from '../../../src/rehearsal/announced-limits.ts';
+import { LiveCluster, waitUntil } from '../harness/live-cluster.ts';
+import { requireExitStatus } from '../harness/plain-scripts.ts';
+import { EventLog, type EventRow } from '../prove/event-row.ts';
+import { publishResults } from '../prove/measured-page.ts';
+import { printLine } from '../prove/watch.ts';
+import { events, type PlayedEvent, type Scene, type System, waitForIdleHost } from './events.ts';
+import { allowanceMs } from './judge.ts';
+import { Migration } from './migration.ts';
+import { check, clusterName, machines, options, release, variant } from './options.ts';
+import {
+  listFilesOfNode,
+  measureOutage,
+  type Outage,
+  services,
+  startServicePair,
+  waitForServicesOn,
+} from './service-pair.ts';
+
+const { nodes } = variant;
+const cluster = await LiveCluster.boot(clusterName, machines);
+const migration = new Migration(cluster, variant, (node) => listFilesOfNode(variant, node));
+
+const rows: EventRow[] = [];
+const outagesOfKeepalived = new Map<string, Outage>();
+
+/** Runs an event, and adds a row for each service to the results. */
+async function measure(system: System, event: string, run: () => Promise<unknown>): Promise<Outage> {
+  const outage = await measureOutage(cluster, `${system}, ${event}`, () =>
+    run().catch((error: Error) => check(false, `${event}: ${error.message}`)),
+  );
+  for (const [unit, requests] of outage.requestsByUnit) {
+    const log = new EventLog(cluster, `${unit}, ${system}`, (row) => rows.push(row));
+    await log.addRow(event, [], { ...requests, twoOwnersMs: outage.twoOwnersMs });
+  }
+  return outage;
+}
+
+function checkTime(isMet: boolean, label: string, { failedMs }: Outage, limit: string): void {
+  const text = `${label}: requests failed for ${failedMs} ms, and ${limit} ms`;
+  if (!isMet && options.busy) printLine(`slow    ${text}`);
+  else check(isMet, text);
+}
+
+function checkEstimate(
+  plan: Plan,
+  label: string,
+  outage: Outage,
+  name: FailoverEventName,
+  furtherMs = 0,
+): void {
+  const limitMs = (estimateDowntimeByEvent(plan)?.[name].pacemakerRequestsMs ?? 0) + furtherMs;
+  checkTime(isWithinLimit(outage.failedMs, limitMs), label, outage, `the estimate is ${limitMs}`);
+}
+
+/** Returns the node that holds both VIPs. With nopreempt, the VIPs may have ended on different nodes. */
+async function gatherVips(system: System): Promise<string> {
+  const [first = 'lb1', second] = await Promise.all(
+    services.map(async ({ vip }) => (await cluster.findNodesWithAddress(vip))[0]),
+  );
+  const active = variant.preempts ? 'lb1' : first;
+  if (!variant.preempts && second && second !== first) {
+    const move = `crm_resource --move --resource VI_2 --node ${first}; crm_resource --wait; crm_resource --clear --resource VI_2`;
+    await cluster.run(second, system === 'Pacemaker' ? move : 'systemctl restart keepalived');
+  }
+  await waitForServicesOn(cluster, active);
+  return active;
+}
+
+async function waitUntilWhole(system: System): Promise<string> {
+  const status = `crm_resource --wait --timeout=30 && crm_mon -1 --inactive >/run/status`;
+  const isWhole = `${status} && grep -q 'Online: . ${nodes.join(' ')}' /run/status && ! grep -E 'Stopped|Failed' /run/status`;
+  if (system === 'Pacemaker')
+    await waitUntil(
+      'the cluster is whole',
+      120,
+      async () => (await cluster.tryRun('lb1', isWhole)).status === 0,
+    );
+  return gatherVips(system);
+}
+
+async function play(system: System, event: PlayedEvent, plan: Plan): Promise<void> {
+  const { title, estimate, checkMs, finding } = event;
+  const active = await gatherVips(system);
+  const scene: Scene = { cluster, system, nodes, active, next: active === 'lb1' ? 'lb2' : 'lb1' };
+  const before = await readProcessesAndStarts();
+  if (!options.busy || event.prepare !== waitForIdleHost) await event.prepare?.(scene);
+  const failure = await measure(system, title, () => event.cause(scene));
+  const failedActions = (await cluster.tryRun(scene.next, `crm_mon --output-as=xml | grep '<failure '`))
+    .stdout;
+  if (finding && variant.isManaged && system === 'Pacemaker') {
+    const { status, stdout } = await migration.run('check.sh');
+    check(status === 1 && finding.test(stdout), `${title}: check.sh reports that ${finding.source}`);
+  }
+  const recovery = await measure(system, `the end of ${title}`, async () => {
+    await event.repair?.(scene);
+    if (system === 'Pacemaker' && event.failsService) await cluster.run(active, 'crm_resource --cleanup');
+    await waitUntilWhole(system);
+  });
+  // After a split brain, the client may still send to the node that has given up the VIP.
+  await cluster.run('client', 'ip neighbour flush all');
+  if (system === 'Keepalived') {
+    outagesOfKeepalived.set(title, failure);
+    if (event.splitsKeepalived) check(failure.twoOwnersMs > 1000, `${title} splits the brain of Keepalived`);
+    return;
+  }
+  const limitMs = (outagesOfKeepalived.get(title)?.failedMs ?? Infinity) + allowanceMs;
+  checkTime(failure.failedMs <= limitMs, title, failure, `the limit is ${limitMs}`);
+  // With nopreempt, the checks have no weights.
+  const row = !variant.preempts && estimate === 'failedWeightedCheck' ? 'failedCheck' : estimate;
+  if (row && (variant.isManaged || row !== 'failedService'))
+    checkEstimate(plan, title, failure, row, checkMs);
+  if (event.isHarmless)
+    check((await readProcessesAndStarts()) === before, `${title}: nothing moves or restarts`);
+  if (event.isHarmless) check(recovery.failedMs === 0, `the end of ${title}: no request fails`);
+  else checkEstimate(plan, `the end of ${title}`, recovery, 'failback');
+  check(failure.twoOwnersMs + recovery.twoOwnersMs === 0, `${title}: no VIP is on two nodes`);
+  if (!event.failsService) check(failedActions === '', `${title}: no action fails ${failedActions}`);
+}
+
+async function readFromNodes(script: string): Promise<string> {
+  const outputs = await Promise.all(nodes.map((node) => cluster.run(node, script)));
+  return outputs.join(' ').trim().replace(/\s+/g, ' ');
+}
+
+/** Returns a property of both services on all nodes. */
+const readUnits = (property: string) =>
+  readFromNodes(`systemctl show --value --property=${property} nginx haproxy`);
+
+const readProcessesAndStarts = async (): Promise<string> =>
+  `${await readUnits('MainPID')} ${await readFromNodes("journalctl -b -t pacemaker-controld | grep -c 'start operation for vip' || :")}`;
+
+async function runUnnoticedScript(script: 'migrate.sh' | 'rollback.sh', unitState: string): Promise<void> {
+  const processes = await readUnits('MainPID');
+  let result = { status: 1, stdout: '', stderr: '' };
+  const { failedMs, twoOwnersMs } = await measure('Pacemaker', script, async () => {
+    result = await migration.run(script);
+  });
+  requireExitStatus(0, result);
+  check(failedMs + twoOwnersMs === 0, `${script}: no request fails`);
+  check((await readUnits('MainPID')) === processes, `${script}: no service restarts`);
+  const states = (await readUnits('UnitFileState')).split(' ');
+  check(
+    states.every((state) => state === unitState),
+    `${script}: the units are ${unitState}`,
+  );
+}
+
+try {
+  const chosen = events.filter(({ title }) => new RegExp(options.only).test(title));
+  await startServicePair(cluster, variant);
+  let plan = await migration.translate(release);
+  const ownSettings = await readUnits('Restart,RestartUSec,DropInPaths');
+  if (!options['without-keepalived']) for (const event of chosen) await play('Keepalived', event, plan);
+  await runUnnoticedScript('migrate.sh', variant.isManaged ? 'disabled' : 'enabled');
+  if (options.update) {
+    plan = await migration.translate();
+    await runUnnoticedScript('migrate.sh', variant.isManaged ? 'disabled' : 'enabled');
+  }
+  if (options.busy) await cluster.run('lb1', 'crm_attribute --name load-threshold --update 0%');
+  for (const event of chosen) await play('Pacemaker', event, plan);
+  const { status, stdout } = await migration.run('check.sh');
+  check(status === 0, `check.sh finds the cluster healthy${status === 0 ? '' : `\n${stdout}`}`);
+  await runUnnoticedScript('rollback.sh', 'enabled');
+  const settings = await readUnits('Restart,RestartUSec,DropInPaths');
+  check(settings === ownSettings, `rollback.sh: the units have their own settings: ${settings}`);
+  if (options.record) publishResults('advised', rows);
+} finally {
+  migration.remove();
+  await cluster.destroy();
+}
