@@ -106,7 +106,10 @@ describe.skipIf(!requireRoot('root must own the scripts'))('enable_script_securi
 
   it('stops preflight with a command that repairs the script, and never tries an unsafe check', () => {
     const sandbox = new AgentSandbox('fifo', {});
-    const world = new StubWorld(prepare(sandbox).plan);
+    const { plan } = prepare(sandbox);
+    // A plan from one file lists the scripts of only one node.
+    const scripts = plan.scripts?.filter(({ node }) => node === 'lb1') ?? [];
+    const world = new StubWorld({ ...plan, scripts });
     onTestFinished(() => world.remove());
     const runPreflight = (...options: string[]) =>
       world.runScript('migrate.sh', ['--step', 'preflight', ...options]);

@@ -90,7 +90,9 @@ function listHostChecks({ nodes, cluster: { quorumDevice } }: Plan): NodeCheck[]
   return [host, device];
 }
 
+/** A node whose keepalived.conf was not translated runs the scripts of the others. */
 function listSecurityChecks({ scripts = [], nodes }: Plan): NodeCheck[] {
+  const assumed = nodes.flatMap(({ name, file }) => (file === undefined ? name : []));
   const secured = scripts.filter(({ mustBeSafe }) => mustBeSafe);
   const alike = groupByKey(secured, ({ user, group, path }) => JSON.stringify([user, group, path]));
   return [...alike.values()].flatMap((same) => {
@@ -99,7 +101,8 @@ function listSecurityChecks({ scripts = [], nodes }: Plan): NodeCheck[] {
       call: ['node_check_script_security', user, group, path],
       failure: 'the script above is unsafe.',
     };
-    return same.length === nodes.length ? check : same.map(({ node }) => ({ ...check, node }));
+    const names = [...same.map(({ node }) => node), ...assumed];
+    return names.length === nodes.length ? check : names.map((node) => ({ ...check, node }));
   });
 }
 

@@ -26,11 +26,14 @@ report_unsafe_scripts() {
   while read -r node _ text && [[ -n $text ]]; do report_failed_check "$node: $text"; done <<<"$node_output"
 }
 
+# The plan lists no scripts for a node whose keepalived.conf was not translated. That node runs those of the others.
 node_check_security_of_scripts() { # NODE USER GROUP MODE FILE...
+  local at own=
+  for ((at = 1; at < $#; at += 5)); do if [[ ${!at} == "$this_node" ]]; then own=$this_node; fi; done
   while (($# > 0)); do
-    if [[ "$1 $4" == "$this_node run-if-safe" ]]; then node_check_script_security "$2" "$3" "$5"; fi
+    if [[ "$1 $4" == "${own:-$1} run-if-safe" ]]; then node_check_script_security "$2" "$3" "$5"; fi
     shift 5
-  done
+  done | sort -u
 }
 
 is_check_script_refused() { # NODE COMMAND USER GROUP

@@ -56,7 +56,7 @@ echo "$4" >>/run/runs-of-$1
 `;
 const startApplication = `systemd-run --unit shop bash -c 'exec -a storefront sleep infinity' 2>&1`;
 
-describe.skipIf(!canRunClusterTests())('a pair with a `pgrep -f` check and enable_script_security', () => {
+describe.skipIf(!canRunClusterTests())('a pair with a `pgrep -f` check', { timeout: 1_800_000 }, () => {
   const workplace = useTemporaryDirectory();
   let cluster: LiveCluster;
   let inheritedFromKeepalived: string;
