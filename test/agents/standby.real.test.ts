@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { agentText } from '../../templates/agents/index.ts';
-import { requireRoot, requireTool } from '../require-tool.ts';
+import { requireTool } from '../require-tool.ts';
 
 /** Runs kp2pcm-standby with Pacemaker's tools on a CIB file. Each step returns the value of the standby. */
 function createNode(resources = '') {

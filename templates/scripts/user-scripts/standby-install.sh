@@ -16,7 +16,10 @@ check_script_can_be_copied() { # NODE FILE [LINE OLD NEW]...
 
 node_can_copy_script() { node_print_script_copy "$@" >/dev/null; } # FILE [LINE OLD NEW]...
 
-install_script_copies() { for_each_script_copy install_script_copy; }
+install_script_copies() {
+  for_each_script_copy install_script_copy
+  remove_state_files stay-out # An interrupted rollback leaves this file.
+}
 
 install_script_copy() { # NODE FILE [LINE OLD NEW]...
   log_description_and_run "install $2.kp2pcm on $1" on_node "$1" node_install_script_copy "${@:2}"
@@ -24,7 +27,10 @@ install_script_copy() { # NODE FILE [LINE OLD NEW]...
 
 # The copy has the directory, owner and mode of the original, so that the same accounts can read, run and change it.
 node_install_script_copy() { # FILE [LINE OLD NEW]...
+  local copy
   if [[ ! -f $1 ]]; then return 0; fi
-  node_install_file "$1.kp2pcm" "$(stat -L -c %a "$1")" "$(node_print_script_copy "$@" || true)"$'\n'
-  chown --no-dereference --reference="$1" "$1.kp2pcm"
+  copy=$(readlink -f -- "$1").kp2pcm
+  node_install_file "$copy" "$(stat -L -c %a "$1")" "$(node_print_script_copy "$@" || true)"$'\n'
+  chown --no-dereference --reference="$1" "$copy"
+  if [[ -L $1 ]]; then ln -sfT "$copy" "$1.kp2pcm"; fi
 }

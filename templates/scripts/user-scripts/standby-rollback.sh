@@ -34,4 +34,6 @@ remove_script_copies() {
   remove_state_files stay-out
 }
 
-remove_script_copy() { run on_node "$1" rm -f "$2.kp2pcm"; } # NODE FILE
+remove_script_copy() { log_description_and_run "delete $2.kp2pcm on $1" on_node "$1" node_remove_script_copy "$2"; } # NODE FILE
+
+node_remove_script_copy() { rm -f "$1.kp2pcm" "$(readlink -m -- "$1").kp2pcm"; } # FILE

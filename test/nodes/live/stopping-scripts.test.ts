@@ -83,6 +83,7 @@ describe.skipIf(!canRunClusterTests())('with checks that stop Keepalived,', () =
       for (const path of [`${node}.conf`, `${node}/etc/keepalived/keepalived.conf`])
         writeFileSync(join(directory, path), configuration);
     }
+    await cluster.runOnAll('mv /etc/keepalived/web.sh /etc/ && ln -s /etc/web.sh /etc/keepalived/');
     await cluster.runOnAll(installServers);
     await startKeepalived(cluster, setup);
   });
@@ -198,7 +199,7 @@ describe.skipIf(!canRunClusterTests())('with checks that stop Keepalived,', () =
   it('check.sh notices an edit of the original', async () => {
     await cluster.run('lb2', 'echo true >>/etc/keepalived/web.sh');
     expect(requireExitStatus(1, await runCheck())).toContain('web.sh on lb2 no longer matches');
-    await cluster.run('lb2', "sed -i '$d' /etc/keepalived/web.sh");
+    await cluster.run('lb2', "sed -i '$d' /etc/web.sh");
   });
 
   it('a restart of the cluster and the rollback both leave the node out', async () => {
