@@ -25,8 +25,8 @@ check_units_behind_vips() {
     else
       [[ " ${pacemaker["runs $id"]:-} " != *" $node "* ]]
     fi || continue
-    rank=fault report_failed_check "$unit is down on $node, which holds the VIPs of $group. See: journalctl -u $unit." \
-      "After the repair, run: pcs resource refresh $id"
+    rank=fault report_failed_check "$unit is down on $node, which holds the VIPs of $group. Repair it, and run there:" \
+      "systemctl reset-failed $unit; pcs resource refresh $id"
   done < <(list_units_behind_vips)
 }
 

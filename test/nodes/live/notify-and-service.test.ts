@@ -168,7 +168,7 @@ describe.skipIf(!canRunClusterTests())('a pair with a notify script and a manage
     await waitForIdleCluster();
     await cluster.run(
       'lb1',
-      `mv /root/haproxy.cfg ${configuration}; ${/run: (pcs [\w ]+)/.exec(stdout)?.[1]}`,
+      `mv /root/haproxy.cfg ${configuration}; ${/run there: ([\w ;-]+)/.exec(stdout)?.[1]}`,
     );
     await waitUntil(
       'haproxy runs',
