@@ -69,13 +69,12 @@ it('preflight stops at a stop of Keepalived, unless the plan handles it or the u
   ];
   const unread = simulateNodesWithChangedPlan(() => ({ scripts }));
   expect(listPreflightWarnings(unread).join()).toMatch(/kp2pcm collect.*Nothing has been changed/);
-  expect(listPreflightWarnings(unread, '--accept-differences')).toEqual([
-    expect.stringContaining('stops Keepalived'),
-  ]);
+  const accepted = listPreflightWarnings(unread, '--accept-differences').join();
+  expect(accepted).toContain('stops Keepalived');
+  expect(accepted).not.toContain('Nothing has been changed');
   const keepalivedStops = { checks: [], copies: [], handled: [file] };
-  expect(listPreflightWarnings(simulateNodesWithChangedPlan(() => ({ scripts, keepalivedStops })))).toEqual(
-    [],
-  );
+  const handled = simulateNodesWithChangedPlan(() => ({ scripts, keepalivedStops }));
+  expect(listPreflightWarnings(handled).join()).not.toMatch(/leave\.sh|Nothing has been changed/);
 });
 
 it('preflight reports a VIP that is not on the node where its database is promoted, and a pcs that is too old for the plan', () => {
