@@ -24,3 +24,22 @@ describe.skipIf(!requireRoot('namespaces'))('an update that adds the guard', () 
     );
   });
 });
+
+describe.skipIf(!requireRoot('namespaces'))('an update that restarts Redis', () => {
+  it('chooses the last primary again, unless that has come back empty', () => {
+    const code = `plan['agent redis']=ocf:kp2pcm:redis this_node=db1
+      list_guarded_databases() { echo redis; }
+      list_promoted_nodes() { echo "$primary"; }
+      list_values_of_node_attribute() { echo 'db1 5 0 1000' && echo "db2 $keys 0 1000"; }
+      crm_resource() { printf 'resource redis is running on: %s\\n' db1 db2; }
+      run() { echo "$keys keys: $*" && primary=db2; }
+      wait_until_idle() { :; }
+      say() { :; }
+      primary=db2
+      remember_restarted_primaries '  * Restart    redis:0    ( Promoted db2 )  due to resource definition change'
+      for keys in 0 5; do primary=; choose_restarted_primaries; done`;
+    expect(runIsolatedScript(getFixturePlan('replicated/redis'), 'migrate.sh', code)).toBe(
+      '5 keys: attrd_updater --node db2 --name redis-copy --update accepted\n',
+    );
+  });
+});

@@ -6,9 +6,10 @@ import { runIsolatedScript } from '../isolated-script.ts';
 /** Returns the lines of check.sh for a database without a primary. Each attribute is given as its lines `NODE VALUE`. */
 function explain(
   state: { copy: string; promotion: string; running: string; trouble?: string; contents?: string },
-  product = 'redis',
+  agent = 'redis',
 ): string[] {
   const code = `list_guarded_databases() { echo redis; }
+nodes=(db1 db2) plan['agent redis']=ocf:kp2pcm:${agent}
 list_promoted_nodes() { :; }
 report_failed_check() { echo "$*"; }
 say() { echo "$*"; }
@@ -18,9 +19,7 @@ list_values_of_node_attribute() {
     *-contents) printf '${state.contents ?? ''}' ;; *) printf '${state.promotion}' ;; esac
 }
 explain_missing_primaries`;
-  return runIsolatedScript(getFixturePlan(`replicated/${product}`), 'check.sh', code)
-    .trimEnd()
-    .split('\n');
+  return runIsolatedScript(getFixturePlan('replicated/redis'), 'check.sh', code).trimEnd().split('\n');
 }
 
 const bothKnowDb1 = 'db1 7 db1\\ndb2 7 db1\\n';
@@ -67,7 +66,7 @@ describe.skipIf(!requireRoot('namespaces'))('check.sh, for a database without a 
   });
 
   it('tells the last primary of PostgreSQL, which has booted alone, when its promotion loses nothing', () => {
-    expect(explain({ copy: '', promotion: 'db1 7 db1\\n', running: 'db1' }, 'postgresql')).toEqual([
+    expect(explain({ copy: '', promotion: 'db1 7 db1\\n', running: 'db1' }, 'pgsqlms')).toEqual([
       expect.stringMatching(/Start the cluster on all nodes\.$/),
       expect.stringMatching(
         /no other node has been promoted, db1 has all data.* loses nothing.* --node db1 /,
