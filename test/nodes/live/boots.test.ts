@@ -122,6 +122,8 @@ describe.skipIf(!canRunClusterTests())(`a pair with network managers and the ${f
 
     it('keeps an address that was added after the VIP, and announces the VIP although /run is full', async () => {
       const own = '192.0.2.1/24 dev eth0';
+      // NetworkManager would restore a deleted address itself, but not its route.
+      await cluster.run('lb1', 'systemctl stop NetworkManager');
       await cluster.run(
         'lb1',
         `ip address del ${own}; ip address add ${own}; ip address replace ${vip}/24 dev eth0`,
