@@ -52,6 +52,11 @@ export function createPair(options: TranslateOptions = { quorumDevice: 'witness'
   world.writeCorosyncFiles({ name: 'lb1-lb2' });
   world.writeFile('hosts', `${world.readFile('hosts')}192.0.2.9 witness\n`);
   world.writeFile('work/made-cluster', '');
+  for (const node of Object.keys(texts))
+    world.writeFile(
+      `files/${node}/etc/systemd/system/corosync.service.d/kp2pcm.conf`,
+      '[Unit]\nWants=kp2pcm-own-address.service\n',
+    );
   world.writeFile('voting', renderMembers('A,V,NMW'));
   world.writeFile('hook', pcsHook);
   world.writeFile('password', 'right\n');
