@@ -48,7 +48,7 @@ const argumentsByProgram: readonly (readonly [RegExp, RegExp])[] = Object.entrie
   'docker podman supervisorctl': String.raw`.*\n(?:ps|inspect|compose|up|down)|(?:(?:re)?start|stop|status|inspect|-f|--filter|--format|.*\}\})\n.*`,
   mount: String.raw`-t\n.*|.*\n(?:[\w.-]+:)?/[\w./-]*|-o\n[a-z_,]+`,
   export: String.raw`.*\n(?:PATH|LANG|LC_ALL)`,
-  trap: String.raw`.*\n\w+`,
+  'trap (?:(?:re)?start|stop)_service': String.raw`.*\n[\w-]+`,
 }).map(([programs, pattern]) => [matchAny(programs), new RegExp(`^(?:${pattern})$`)]);
 
 /** Matches the name of a variable or option whose value is a name, a place or a number. */

@@ -16,7 +16,7 @@ export interface UncertainFile {
 
 /** Matches text that speaks of a secret. */
 const wordAboutSecrets =
-  /pass(?!e[ds]|ing|ive)|pwd?\b|secret|token|credential|key\b|login|kennwort|senha|contrase|парол|密码|口令/i;
+  /pass(?!e[ds]|ing|ive)|(?<![-$(`]|&& )pwd?\b|secret|token|credential|key\b|login|kennwort|senha|contrase|парол|密码|口令/i;
 
 /** Matches a word with digits and letters, with many digits, or with capitals inside, unless it names an interface or a file. */
 const unusualWord =
@@ -24,7 +24,10 @@ const unusualWord =
 
 /** True if a comment or a message may hold a secret. */
 function isSuspicious(line: string): boolean {
-  const text = line.replace(/auth_type\s+\w+|(?:\w+[\s=]+["']?)?KP2PCM_MASKED|^#!.*/g, '');
+  const text = line.replace(
+    /auth_type\s+\w+|(?:\w+[\s=]+["']?)?KP2PCM_MASKED|^#!.*|\\(?:033|e)\[[\d;]*m/g,
+    '',
+  );
   return (
     wordAboutSecrets.test(text) ||
     isUncertainDisabledCommand(text) ||

@@ -16,7 +16,7 @@ import {
 
 /** Matches the standard streams, and a file or a variable that has the name of a log or of a state. */
 const harmlessTarget =
-  /^(?:[12-]|\/dev\/(?:null|stdout|stderr|tty|console)|\/var\/log\/.*)$|(?:log|stat(?:e|us))(?:_?(?:file|path))?\}?$/i;
+  /^(?:[12-]|\/dev\/(?:null|stdout|stderr|tty|console)|\/proc\/1\/fd\/[12]|\/var\/log\/.*)$|(?:log|stat(?:e|us))(?:_?(?:file|path))?\}?$/i;
 
 /** These stand for a value that is not written in the script, and for one that may be any text of the script. */
 const [foreignValue, unknownValue] = ['0', '\0'];
@@ -202,7 +202,7 @@ class TextFlow {
       if (node.type !== 'Command') return isInlineInput(node);
       const [program = '', ...rest] = this.listWords(node);
       if (this.functions.has(program) || /^(?:(?:ba)?sh|su|runuser|eval)$/.test(program)) return true;
-      if (/^(?:g?awk|jq)$/.test(program)) return /"[^"]{4}|\w=/.test(rest.join(' '));
+      if (/^(?:g?awk|jq)$/.test(program)) return /"[^"]{4}|\w=[^\s=]/.test(rest.join(' '));
       return /^(?:echo|printf|sed)$/.test(program) && !rest.every(isHarmlessValue);
     });
   }
