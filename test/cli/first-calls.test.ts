@@ -78,9 +78,12 @@ describe('a wrong call', () => {
     expect((await run(corrected)).exitCode).toBe(0);
   });
 
-  it.each(['admin@a', 'admin@a admin@b'])('with the logins %s is sent to collect', async (logins) => {
-    expect((await run(logins)).stderr).toContain(`kp2pcm collect ${logins}\n`);
-  });
+  it.each(['admin@a', 'admin@a admin@b'])(
+    'with the logins %s in place of files suggests kp2pcm collect',
+    async (logins) => {
+      expect((await run(logins)).stderr).toContain(`kp2pcm collect ${logins}\n`);
+    },
+  );
 });
 
 it.each(['-o . keepalived.conf', '-o . site/a site/b', '-o site/a site/a site/b'])(

@@ -35,7 +35,8 @@ export function listPromotedServers(
     // A mere hint of a promotion, such as a trigger file, is no evidence of a further server.
     const commands = ofProduct.filter(({ script }) => script.words);
     const servers = commands.length > 0 ? commands : ofProduct;
-    // The nodes may word a command differently, so the unidentified servers are counted on one node.
+    // Two nodes may promote the same server with different commands. If no command names its server, use only the
+    // node with the most commands, so that no server is counted twice.
     const unidentified = servers.filter(({ identifier }) => identifier === undefined);
     const [ofOneNode = []] = [...groupByKey(unidentified, ({ node }) => node).values()].sort(
       (one, other) => other.length - one.length,

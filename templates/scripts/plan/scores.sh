@@ -1,8 +1,8 @@
 # This part calculates the score of a group on a node from the plan and the current results of the checks. The score is
 # the priority that Keepalived would have: the configured priority plus the weights.
 
-# Maps each group, and each node attribute or service, to its rules. A rule is one word, whose fields are described at
-# store_rule.
+# The location rules, separated by spaces, in the format of store_rule. Each rule is stored twice: under its group, and
+# under the node attribute or service that it tests.
 declare -A rules_of=()
 
 store_rules_of_checks() {
