@@ -57,7 +57,11 @@ function explainWarning({ detail = '', help }: OpenWarning): string {
  * Renders the warnings for a comment, in the fullest form that fits into this number of characters: with explanations,
  * with one line for each, or with the first ones and a count for each code.
  */
-export function renderOpenWarnings(warnings: readonly OpenWarning[], characters: number): string {
+export function renderOpenWarnings(
+  warnings: readonly OpenWarning[],
+  characters: number,
+  isBrief = false,
+): string {
   if (warnings.length === 0) return '';
   const heading = '**Open warnings** (fix them, or accept them in kp2pcm.yaml):\n\n';
   const toLine = (warning: OpenWarning): string => renderListItem(summarizeWarning(warning));
@@ -75,7 +79,7 @@ export function renderOpenWarnings(warnings: readonly OpenWarning[], characters:
     ([code, { length }]) => `${length} × ${code}`,
   );
   const total = renderListItem(escapeToSingleLine(`MIGRATION.md lists all warnings: ${counts.join(', ')}.`));
-  const shown = [explained, lines].find((form) => form.join('\n').length < room) ?? [
+  const shown = (isBrief ? [lines] : [explained, lines]).find((form) => form.join('\n').length < room) ?? [
     ...keepFirstItems(lines, room - total.length),
     total,
   ];

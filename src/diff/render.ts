@@ -239,7 +239,7 @@ export function explainHeadline({ verdict, needsDecision, firstStep, costs = [] 
       ({ code, text, accepted }) => `${accepted === undefined ? 'Risk' : 'Accepted risk'} (${code}): ${text}`,
     ),
     ...(firstStep === undefined ? [] : [`First ${firstStep}.`]),
-    ...costs.map((cost) => `Cost as configured: ${cost}`),
+    ...costs.map((cost) => `Cost: ${cost}`),
   ].map(escapeToSingleLine);
 }
 
@@ -268,10 +268,14 @@ export function renderMarkdownBody(
   options: RenderOptions,
   characters: number,
 ): string {
-  const { commands, artefacts } = comparison;
+  const { artefacts } = comparison;
+  const isNew = comparison.changes === undefined;
+  // The reviewer of a new cluster reads its report and its plan, which have the explanations and the commands.
+  const isBrief = isNew && !options.texts;
+  const commands = isBrief ? [] : comparison.commands;
   const openItems = [
-    renderOpenWarnings(comparison.warnings ?? [], characters / 2),
-    renderOpenTasks(comparison, characters / 4),
+    renderOpenWarnings(comparison.warnings ?? [], characters / 2, isBrief),
+    renderOpenTasks(comparison, characters / 4, isBrief),
     renderStepsAfterMerge(comparison, characters / 4),
   ].filter((list) => list !== '');
   const summary = renderSummaryBulletList(
@@ -286,8 +290,6 @@ export function renderMarkdownBody(
   );
   const more =
     shownCommands.length < commands.length ? [`and ${commands.length - shownCommands.length} more`] : [];
-  // Only a new cluster has commands without a comparison of two plans.
-  const isNew = comparison.changes === undefined;
   const list = renderCollapsedBlock(
     `${commands.length} ${isNew ? 'commands define the cluster' : 'changed commands'}`,
     `${[...shownCommands, ...more].join('\n')}\n`,
@@ -306,13 +308,15 @@ export function renderMarkdownBody(
 }
 
 /** Renders the tasks with their instructions, or only their titles if more does not fit. */
-function renderOpenTasks({ tasks = [], changes }: Comparison, characters: number): string {
+function renderOpenTasks({ tasks = [], changes }: Comparison, characters: number, isBrief: boolean): string {
   if (tasks.length === 0) return '';
   const heading = `**${changes ? 'New' : 'Open'} tasks** of MIGRATION.md:\n\n`;
   const room = characters - heading.length;
-  const explained = tasks.map(({ title, instruction }) => renderListItem(`${title}. ${instruction}`));
+  const explained = tasks.map(({ title, instruction }) =>
+    renderListItem(`${title}. ${instruction.replace(/`([^`]+)`/g, '“$1”')}`),
+  );
   const titles = tasks.map(({ title }) => renderListItem(`${title}.`));
-  return `${heading}${(explained.join('\n').length < room ? explained : keepFirstItems(titles, room)).join('\n')}\n`;
+  return `${heading}${(!isBrief && explained.join('\n').length < room ? explained : keepFirstItems(titles, room)).join('\n')}\n`;
 }
 
 function renderStepsAfterMerge({ stepsAfterMerge = [] }: Comparison, characters: number): string {

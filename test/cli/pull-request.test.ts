@@ -11,8 +11,8 @@ const translate = (...options: string[]) =>
   kp2pcm([...options, '-o', 'out', 'lb1', 'lb2'], { cwd: path('new') });
 const check = (...options: string[]) => kp2pcm(['regenerate', '--check', ...options, 'new']);
 const merge = (): void => cpSync(path('new'), path('old'), { recursive: true });
-const readComment = async (): Promise<string> =>
-  (await kp2pcm(['diff', '-r', '--format', 'markdown', 'old', 'new'])).stdout;
+const readComment = async (...options: string[]): Promise<string> =>
+  (await kp2pcm(['diff', '-r', ...options, '--format', 'markdown', 'old', 'new'])).stdout;
 const trackScript = (command: string): InstanceOptions => ({
   before: `vrrp_script chk {\nscript "${command}"\n}\n`,
   lines: 'track_script {\nchk\n}',
@@ -164,20 +164,22 @@ it('CI gets no notice that needs no action, and an accepted warning does not adv
 });
 
 describe('the comment', () => {
-  it('on a new cluster begins with the verdict, and shows the commands as migrate.sh has them', async () => {
+  it('on a new cluster begins with the verdict, and with --texts shows the commands as migrate.sh has them', async () => {
     writePair(trackScript('/opt/chk.sh'), stoppingScript);
     await translate();
     const comment = await readComment();
     expect(comment).toMatch(/^<!-- kp2pcm -->\n\*\*Verdict: do not migrate yet: a failover is lost\.\*\*/);
     const [command] =
       /pcs resource create vip.*/.exec(read('new/out/migrate-plan.txt').replace(/\\\n +/g, '')) ?? [];
-    expect(comment.split('<details>')[1]).toContain(`+ ${command}\n`);
+    expect(comment).not.toContain('pcs resource');
+    expect((await readComment('--texts')).split('<details>')[1]).toContain(`+ ${command}\n`);
   });
 
-  it('on a new cluster has each open task with its instruction, above the folded commands', async () => {
+  it('on a new cluster names each open task, and with --texts has its instruction', async () => {
     writePair({ lines: 'notify_master "/opt/role up"\nnotify_backup "/opt/role down"' });
     await translate();
-    expect(await readComment()).toMatch(
+    expect(await readComment()).toMatch(/lacks notify\\?_fault and notify\\?_stop\.\n/);
+    expect(await readComment('--texts')).toMatch(
       /Open tasks.*VI\\?_1 lacks notify\\?_fault and notify\\?_stop\. A service .*<details><summary>\d+ commands/s,
     );
   });

@@ -134,7 +134,7 @@ describe('kp2pcm diff --recursive', () => {
     expect(text).toContain('The cluster has the VIP 10.0.9.100.');
     expect(text).toContain('not all of these files were found (KP458)');
     expect(text).toMatch(
-      /in added\/out\n\n\*\*Verdict.*\n\n- This verdict.*\n(?:- Cost as configured.*\n){2}\nWith --quorum-device.*\n\n```sh\ncd added && kp2pcm /,
+      /in added\/out\n\n\*\*Verdict.*\n\n- This verdict.*\n(?:- Cost.*\n){2}\nWith --quorum-device.*\n\n```sh\ncd added && kp2pcm /,
     );
     expect(text).toMatch(
       /in forgotten\/out\n\n- The output directory is out of date: the configuration[\s\S]*now active on b/,

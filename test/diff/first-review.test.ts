@@ -54,7 +54,7 @@ describe('a service of kp2pcm.yaml', () => {
 it('only the first comment has the first step and the costs', () => {
   const { plan } = planNodes(differentVips);
   expect(explainHeadline(compare(plan)).join('\n')).toMatch(
-    /^First look at the existing problem \(KP204\).*\nCost as configured: /,
+    /^First look at the existing problem \(KP204\).*\nCost: /,
   );
   expect(explainHeadline(compare(plan, plan))).toEqual([]);
 });

@@ -15,13 +15,13 @@ async function translatePair(priority: number, lines = '', blocks = ''): Promise
   return JSON.parse((await kp2pcm(['--emit', 'plan', 'a.conf', 'b.conf'])).stdout);
 }
 
-function renderComment(plan: Plan, earlier?: Plan): string {
+function renderComment(plan: Plan, earlier?: Plan, texts = false): string {
   const cluster = compareOldAndNewOutputDirectory({
     directory: 'out',
     before: earlier && { plan: earlier, artefacts: [] },
     after: { plan, artefacts: [] },
   });
-  return renderRecursiveDiffAsMarkdown({ clusters: cluster ? [cluster] : [], unchanged: [] }, {});
+  return renderRecursiveDiffAsMarkdown({ clusters: cluster ? [cluster] : [], unchanged: [] }, { texts });
 }
 
 const lostFailover = 'notify_fault "/bin/systemctl disable --now keepalived"\n';
@@ -33,10 +33,11 @@ const createWarning = (code: string, summary: string): PlanWarning => ({
 });
 
 describe('the comment on a new cluster', () => {
-  it('explains each open warning and each command, and lists no accepted warning as open', async () => {
+  it('with --texts explains each open warning and each command, and lists no accepted warning as open', async () => {
     write({ 'kp2pcm.yaml': 'accepted: [{message: KP303, reason: No data.}]\n' });
     const plan = await translatePair(100, lostFailover);
-    const [, section] = renderComment(plan).split('Open warnings');
+    expect(renderComment(plan)).toMatch(/\(KP205.*\n(?! )/);
+    const [, section] = renderComment(plan, undefined, true).split('Open warnings');
     for (const code of ['KP205', 'KP382']) expect(section).toMatch(new RegExp(`\\(${code}.*\n  - \\w`));
     expect(section).not.toContain('KP303');
     for (const { why } of plan.commands) expect(section).toContain(`\n# ${why}\n+ pcs `);

@@ -104,7 +104,9 @@ export function listInexactTranslations(plan: Plan) {
   const isAlreadyListed = ({ from }: Origin) =>
     from.length > 0 && from.every((place) => listedPositions.has(formatFileLineAndColumn(place)));
   const approximatedElements = listPlanElementsWithSourceLines(plan).filter(
-    ([, origin]) => origin.fidelity === 'approximate' && !isAlreadyListed(origin),
+    // The section on quorum describes that property.
+    ([name, origin]) =>
+      origin.fidelity === 'approximate' && !isAlreadyListed(origin) && name !== 'property no-quorum-policy',
   );
   return [...groupByKey(approximatedElements, ([, { why }]) => why)].map(([why, all]) => ({
     why,

@@ -54,7 +54,7 @@ export const quorumDevice: Rule = {
           title: `Prepare the quorum device ${host}`,
           instruction:
             `${host} must run pcsd and corosync-qnetd, and every node needs the package corosync-qdevice. ` +
-            'The section “The quorum device” has the commands.',
+            'The section “The quorum device” of RUNBOOK.md has the commands.',
           when: 'before',
           from: listSourcePositions([at]),
         },
