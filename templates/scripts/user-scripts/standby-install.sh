@@ -8,7 +8,7 @@ check_script_can_be_copied() { # NODE FILE [LINE OLD NEW]...
   local text="$1: $2 lacks the command that the plan replaces, so its copy may not take the node out."
   if ! is_reachable "$1" || on_node "$1" node_can_copy_script "${@:2}"; then return 0; fi
   if [[ ${option["accept-differences"]:-} == yes ]]; then
-    warn "$text"
+    say "$text The script continues (--accept-differences)."
   else
     problem "$text Run kp2pcm collect, and translate again. To continue anyway, add --accept-differences."
   fi
