@@ -49,6 +49,15 @@ export async function waitUntilPairIsWhole(cluster: LiveCluster): Promise<void> 
   await waitForVipOnNode(cluster, vip, 'lb1');
 }
 
+/** With a watchdog, sbd delays its start by 30 s, and Pacemaker then waits for missing nodes and fences them. */
+export function waitForVipAfterBoot(cluster: LiveCluster): Promise<void> {
+  return waitUntil(
+    'lb1 has the VIP',
+    120,
+    async () => (await cluster.findNodesWithAddress(vip)).join() === 'lb1',
+  );
+}
+
 /** Both nodes finish their boot before the switch does. Their host names are not their node names. */
 export async function bootBeforeCarrier(cluster: LiveCluster): Promise<void> {
   for (const node of pair) {
@@ -65,7 +74,7 @@ export async function bootBeforeCarrier(cluster: LiveCluster): Promise<void> {
   await pause(10_000);
   const start = Date.now();
   await Promise.all(pair.map((node) => cluster.setLinkState(node, 'up')));
-  await waitForVipOnNode(cluster, vip, 'lb1');
+  await waitForVipAfterBoot(cluster);
   printLine(`late carrier: the VIP is up after ${Date.now() - start} ms`);
   await waitUntilPairIsWhole(cluster);
   for (const node of pair) await cluster.run(node, `hostname ${node}`);

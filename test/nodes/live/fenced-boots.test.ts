@@ -2,7 +2,7 @@
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
 import { startDhcpAndDns, stopDhcpAndDns } from '../harness/boot-network.ts';
 import { nodeOutputDirectory } from '../harness/bundle.ts';
-import { startKeepalived, waitForVipOnNode } from '../harness/keepalived-nodes.ts';
+import { startKeepalived } from '../harness/keepalived-nodes.ts';
 import { canRunClusterTests } from '../harness/require-cluster.ts';
 import { optionsByDirectory } from './archived/active-active-setup.ts';
 import {
@@ -11,7 +11,7 @@ import {
   recoverPair,
   setup,
   uploadScripts,
-  vip,
+  waitForVipAfterBoot,
   waitUntilPairIsWhole,
 } from './booting-pair.ts';
 import { DevicePair } from './device-pair.ts';
@@ -43,7 +43,7 @@ describe.skipIf(!canRunClusterTests())(
       await cluster.run('lb1', 'cp /root/hosts /etc/hosts');
       await Promise.all(pair.map((node) => cluster.powerOff(node)));
       await cluster.powerOn('lb1');
-      await waitForVipOnNode(cluster, vip, 'lb1').finally(() => startDhcpAndDns(cluster));
+      await waitForVipAfterBoot(cluster).finally(() => startDhcpAndDns(cluster));
       await cluster.powerOn('lb2');
       await waitUntilPairIsWhole(cluster);
     }
