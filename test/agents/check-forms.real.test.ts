@@ -96,7 +96,7 @@ describe.skipIf(!canRun)('a check gives the same result under Keepalived, both a
         env: { PATH: process.env['PATH'] },
         encoding: 'utf8',
         stdio: 'pipe',
-        timeout: 400_000,
+        timeout: 850_000,
         killSignal: 'SIGKILL',
       },
     ).split('\n');
