@@ -43,10 +43,10 @@ const setup = (node: string): Setup => ({
   ],
 });
 
-/** Records what a script inherits. */
+/** Records what a script inherits, except for the nice value, which the harness changes for a whole node. */
 const probe = `#!/bin/bash
 (
-  echo "$PWD $PATH $LANG $(umask) $(id -G) $(nice) $(ps -o cls= $$) $(($(ps -o pgid= $$) == $$))"
+  echo "$PWD $PATH $LANG $(umask) $(id -G) $(ps -o cls= $$) $(($(ps -o pgid= $$) == $$))"
   ls /proc/self/fd
   grep -E '^(Sig(Blk|Ign)|Cap|NoNewPrivs|Seccomp)' /proc/self/status
   cat /proc/self/{limits,oom_score_adj}
