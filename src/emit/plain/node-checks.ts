@@ -99,7 +99,7 @@ function listSecurityChecks({ scripts = [], nodes }: Plan): NodeCheck[] {
     const [{ user = '', group = '', path }] = same;
     const check: NodeCheck = {
       call: ['node_check_script_security', user, group, path],
-      failure: 'the script above is unsafe.',
+      failure: 'a script is unsafe, or its node did not answer. See above.',
     };
     const names = [...same.map(({ node }) => node), ...assumed];
     return names.length === nodes.length ? check : names.map((node) => ({ ...check, node }));
