@@ -28,6 +28,7 @@ const configureStep: readonly NodeChange[] = [
   ['configure', 'CIB', 'cibadmin --replace, with plan() below and maintenance mode', 'in a first migration'],
   ['change', 'CIB', 'cibadmin --patch; crm_resource --set-parameter or --delete-parameter, if necessary in maintenance mode', 'in an update, for the differences'],
   ['change', 'all', 'pcs cluster node remove; pcs quorum device remove; ip addr del; attrd_updater --delete; systemctl enable UNIT, and delete its drop-ins', 'for what an update takes out of the plan'],
+  ['earlier-database-agents', 'all', 'delete the records and drop-ins that earlier releases kept for a database', 'in an update'],
   ['routes', 'all', 'ip route change, to the protocol number of Keepalived', 'if an update changes the agent of a route'],
 ];
 
