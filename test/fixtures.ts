@@ -4,7 +4,7 @@ import { fileURLToPath } from 'node:url';
 import { omitDefaultSeries } from '../src/cli/command-options.ts';
 import { runCli } from '../src/cli/dispatch-command.ts';
 import { type CommandLineFile, createDiskFileTree } from '../src/cli/input/disk-file-tree.ts';
-import { kp2pcmYamlName, parseFileArgumentsIntoNodes } from '../src/cli/input/inputs.ts';
+import { companionFileName, parseFileArgumentsIntoNodes } from '../src/cli/input/inputs.ts';
 import { parseArguments } from '../src/cli/parse-arguments.ts';
 import { type Companion, readCompanion } from '../src/companion/companion.ts';
 import type { ArtefactName } from '../src/emit/output-files.ts';
@@ -94,7 +94,7 @@ export function buildTranslateInputForFixture({
       absolute === undefined ? [] : [[path, { path: absolute }]],
     ),
   );
-  const companion = readKp2pcmYamlIfPresent(folder, yamlOption);
+  const companion = readCompanionIfPresent(folder, yamlOption);
   return {
     nodes: inputs.nodes,
     files: createDiskFileTree({ root: inputs.root, given: inputFiles }),
@@ -102,11 +102,11 @@ export function buildTranslateInputForFixture({
   };
 }
 
-function readKp2pcmYamlIfPresent(
+function readCompanionIfPresent(
   folder: string,
   yamlOption: string | false | undefined,
 ): Companion | undefined {
-  const name = yamlOption ?? kp2pcmYamlName;
+  const name = yamlOption ?? companionFileName;
   if (name === false || !existsSync(join(folder, name))) return undefined;
   return readCompanion(readFileSync(join(folder, name), 'utf8'), name).value;
 }

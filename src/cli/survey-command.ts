@@ -18,7 +18,7 @@ import {
 } from '../survey/survey.ts';
 import { resolveRealPath, statIfExists } from './input/disk-file-tree.ts';
 import { type FoundHost, findHosts } from './input/find-hosts.ts';
-import { findKeepalivedConf, kp2pcmYamlName, parseFileArgumentsIntoNodes } from './input/inputs.ts';
+import { companionFileName, findKeepalivedConf, parseFileArgumentsIntoNodes } from './input/inputs.ts';
 import { readKeepalivedConfOfHost } from './input/read-host.ts';
 import { translateFiles } from './input/translate-files.ts';
 import { formatCommandLineArguments } from './output-directory/output-directory-origin.ts';
@@ -89,8 +89,8 @@ async function translateConfigsOfOneCluster(
   const { root } = parseFileArgumentsIntoNodes({ words, cwd: session.io.cwd }).value;
   // If kp2pcm.yaml does not exist, tell the translation not to look for it. Otherwise the translation would list the
   // whole directory to find misspellings such as kp2pcm.yml. Doing that for every cluster makes a large survey slow.
-  const hasKp2pcmYaml = statIfExists(join(root, kp2pcmYamlName)) !== undefined;
-  const options = hasKp2pcmYaml ? session.options : { ...session.options, companion: false as const };
+  const hasCompanion = statIfExists(join(root, companionFileName)) !== undefined;
+  const options = hasCompanion ? session.options : { ...session.options, companion: false as const };
   const translated = await translateFiles({ ...session, words, options });
   return 'exitCode' in translated ? { diagnostics: translated.diagnostics ?? [] } : translated;
 }

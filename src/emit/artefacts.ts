@@ -1,7 +1,7 @@
 import type { Plan } from '../plan/plan.ts';
 import type { PcsDialect } from '../plan/translate-options.ts';
 import { type Artefact, type ArtefactName, scriptNames } from './output-files.ts';
-import { renderSimplifiedMigrationScripts } from './plain/scripts.ts';
+import { renderPlainScripts } from './plain/scripts.ts';
 import { renderPlanJson, renderReportAndRunbook } from './report/report.ts';
 import { planPageName, renderPlanPage } from './scripts/plan-page.ts';
 import { renderMigrationScripts } from './scripts/scripts.ts';
@@ -14,7 +14,7 @@ import { renderMigrationScripts } from './scripts/scripts.ts';
 export function emitArtefacts(plan: Plan, names?: readonly ArtefactName[], pcs?: PcsDialect): Artefact[] {
   const wanted = (name: ArtefactName) => names === undefined || names.includes(name);
   const scripts = scriptNames.filter(wanted);
-  const emit = plan.plain ? renderSimplifiedMigrationScripts : renderMigrationScripts;
+  const emit = plan.plain ? renderPlainScripts : renderMigrationScripts;
   const documents = wanted('MIGRATION.md') || wanted('RUNBOOK.md') ? renderReportAndRunbook(plan) : undefined;
   return [
     ...(scripts.length > 0 ? emit(plan, scripts, pcs) : []),

@@ -65,7 +65,7 @@ import { chooseStandbys, letChecksRunCopies } from './script-services/choice/cho
 import { considerEarlierPlan } from './script-services/choice/held-back-checks.ts';
 import { listChecksOfServices } from './script-services/outcomes/service-checks.ts';
 import { checkCorosyncLinkAddresses, validateServiceDefinitions } from './services/companion-checks.ts';
-import { validateNamesInKp2pcmYaml } from './services/companion-names.ts';
+import { validateNamesInCompanion } from './services/companion-names.ts';
 import { serviceOrder } from './services/service-order.ts';
 import { collectChecksForTrackedObjects } from './tracking/check-kinds.ts';
 import { listRoleChecks } from './tracking/role-checks.ts';
@@ -167,7 +167,7 @@ export function buildPlan(
     diagnostics: [
       ...diagnostics,
       ...collectFromTranslationResults(ruleResults, 'diagnostics'),
-      ...(companion ? validateKp2pcmYaml(companion, context, value) : []),
+      ...(companion ? validateCompanion(companion, context, value) : []),
       ...warnOfPasswordsInCommands(cluster.configurations),
       ...reportValuesNotStorableInCib(value),
       ...warnOfSystemdUnitsThatNeverFail(value, cluster.configurations),
@@ -279,13 +279,13 @@ function collectFromTranslationResults<
   );
 }
 
-function validateKp2pcmYaml(
+function validateCompanion(
   companion: Companion,
   { cluster, groups }: RuleContext,
   plan: PlanBody,
 ): Diagnostic[] {
   return [
-    ...validateNamesInKp2pcmYaml(companion, groups, plan),
+    ...validateNamesInCompanion(companion, groups, plan),
     ...checkNodeAddresses(companion, cluster),
     ...checkCorosyncLinkAddresses(companion, plan.nodes),
     ...validateServiceDefinitions(companion, groups),

@@ -197,7 +197,7 @@ export function buildTranslationInput(files: readonly PageFile[], options: PageO
   const named = mains.map((file, index) => determineNodeNamesForConfigFile(file, index, isOnlyFile));
   return {
     input: { nodes: named.flatMap(({ nodes }) => nodes), files: toFileTree(files), options: others },
-    parsedYaml: settings && parseKp2pcmYaml(settings),
+    parsedYaml: settings && parseCompanion(settings),
     commandArguments: [...flags, ...named.flatMap(({ words }) => words)],
   };
 }
@@ -231,7 +231,7 @@ function determineNodeNamesForConfigFile(file: PageFile, index: number, isOnlyFi
   return { nodes: [{ ...input, name, named: !isUnnamed }], words: [word] };
 }
 
-function parseKp2pcmYaml({ path, content }: PageFile): ReadSettings {
+function parseCompanion({ path, content }: PageFile): ReadSettings {
   const text = content.kind === 'text' ? content.text : '';
   const { value: companion, diagnostics } = readCompanion(text, path);
   return { companion, diagnostics, sources: [{ name: path, lines: shownCompanion(text) }] };

@@ -6,7 +6,7 @@ import { findAcceptedWarnings } from '../companion/accepted.ts';
 import type { AcceptedMessage } from '../companion/companion.ts';
 import { finalizeMigrationPlan } from '../emit/commands/finalize-plan.ts';
 import { buildConfigDocument, type ConfigDocument } from '../emit/config-document.ts';
-import { draftKp2pcmYaml } from '../emit/drafts/companion.ts';
+import { draftCompanion } from '../emit/drafts/companion.ts';
 import { reportFeaturesUnsupportedInPlainMode } from '../emit/plain/refusals.ts';
 import { assumeToolsArePrepared } from '../emit/report/gain-and-cost/advice-text.ts';
 import { warnOfRisks, warnOfUnreadScripts } from '../emit/report/gain-and-cost/risk-messages.ts';
@@ -254,7 +254,7 @@ export function initCompanion(input: TranslateInput): Draft {
   if (errors.length > 0) return { diagnostics: errors, sources };
   const { value: plan } = buildPlan(cluster.value, readerLines, input.options);
   return {
-    text: draftKp2pcmYaml(cluster.value, plan?.cluster),
+    text: draftCompanion(cluster.value, plan?.cluster),
     diagnostics: warnIfHostsFormSeveralClusters(input.nodes, configurations),
     sources,
   };

@@ -10,7 +10,7 @@ import { getResourceLookupTables } from '../../src/plan/contents.ts';
 import type { Plan, Primitive } from '../../src/plan/plan.ts';
 import { localCausesByAgent, unwrapAgent } from '../../src/plan/wrapped-agents.ts';
 import { runsEverything } from '../all-inputs.ts';
-import { parseKp2pcmYaml } from '../companion/companion-of.ts';
+import { parseCompanion } from '../companion/companion-of.ts';
 import { SimulatedCluster } from '../mapping/crm-transitions.ts';
 import { planNodes } from '../memory-tree.ts';
 import { requireTool } from '../require-tool.ts';
@@ -30,7 +30,7 @@ afterEach(destroyTestHosts);
 const [success, notInstalled, notConfigured] = [0, 5, 6];
 
 function planServices(services: object, before = '', lines: readonly string[] = []): Plan {
-  const companion = parseKp2pcmYaml(JSON.stringify({ fencing: 'none', services }));
+  const companion = parseCompanion(JSON.stringify({ fencing: 'none', services }));
   return planNodes(renderVrrpPair({ before, lines }), { agents: 'standard', companion }).plan;
 }
 

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { findNearestLogins, listCollectedLogins, recordLogin } from '../../src/cli/collect/logins.ts';
-import { readCarriedScript } from '../../src/cli/run-script/carried-script.ts';
+import { readScriptToRun } from '../../src/cli/run-script/script-to-run.ts';
 import type { CliIo } from '../../src/cli/session.ts';
 import { buildSampleKeepalivedConf, useTemporaryDirectory } from './cli-run.ts';
 
@@ -68,6 +68,6 @@ it.each(['--plain', '--no-plain'])(
     await workplace.kp2pcm([option, '--quorum-device=vote', '-o', 'out', 'a.conf', 'b.conf']);
     const io = { ...buildIo('out'), stdin: {}, stdout: {}, stderr: {} } as CliIo;
     for (const name of ['migrate.sh', 'check.sh'])
-      expect(readCarriedScript([name], io)).toHaveProperty('device', 'vote');
+      expect(readScriptToRun([name], io)).toHaveProperty('device', 'vote');
   },
 );

@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { findWarnings } from '../../src/plan/warnings.ts';
 import { planNodes } from '../memory-tree.ts';
 import { renderVrrpInstance } from '../vrrp-instance.ts';
-import { parseKp2pcmYaml } from './companion-of.ts';
+import { parseCompanion } from './companion-of.ts';
 
 it.each([
   ['LAN_2', ['LAN_2', 'LAN_20'], ['LAN_2']],
@@ -16,7 +16,7 @@ it.each([
     names
       .map((name, index) => renderVrrpInstance({ name, id: index + 1, priority, lines: 'use_vmac' }))
       .join('');
-  const companion = parseKp2pcmYaml(`accepted: [{ message: KP321, about: ${about}, reason: known }]`);
+  const companion = parseCompanion(`accepted: [{ message: KP321, about: ${about}, reason: known }]`);
   const warnings = findWarnings(planNodes({ a: render(150), b: render(100) }, { companion }).plan, 'KP321');
   expect(warnings).toHaveLength(names.length);
   expect(warnings.flatMap(({ accepted, summary }) => (accepted ? summary.split(' ')[3] : []))).toEqual(

@@ -1,7 +1,7 @@
 import { initCompanion, translate } from '../../src/pipeline/run-stages.ts';
 import { createMemoryTree } from '../memory-tree.ts';
 import { renderVrrpInstance } from '../vrrp-instance.ts';
-import { parseKp2pcmYaml } from './companion-of.ts';
+import { parseCompanion } from './companion-of.ts';
 
 export const scripts =
   'vrrp_script ha {\nscript "killall -0 haproxy"\nweight -20\n}\nvrrp_script ng {\nscript "pidof nginx"\nweight 60\n}\n';
@@ -34,7 +34,7 @@ export function readSuggestedServices(input: ReturnType<typeof buildTwoNodeInput
 }
 
 export function translateWithServices(input: ReturnType<typeof buildTwoNodeInput>, services: string) {
-  const translation = translate({ ...input, options: { companion: parseKp2pcmYaml(services) } });
+  const translation = translate({ ...input, options: { companion: parseCompanion(services) } });
   if (!translation.plan) throw new Error(JSON.stringify(translation.diagnostics));
   return { ...translation, plan: translation.plan };
 }

@@ -17,7 +17,7 @@ import {
   readSuggestedServices,
   translateWithServices,
 } from './checked-pair.ts';
-import { parseKp2pcmYaml } from './companion-of.ts';
+import { parseCompanion } from './companion-of.ts';
 
 const agents = '/usr/lib/ocf/resource.d/heartbeat';
 
@@ -91,7 +91,7 @@ describe.skipIf(!requireTool('/usr/lib/ocf/resource.d/heartbeat/IPaddr2'))(
   'an installed resource agent with a promote action',
   () => {
     const listServiceDiagnostics = (lines: string) => {
-      const companion = parseKp2pcmYaml(`fencing: none\nservices:\n  one:\n${lines}`);
+      const companion = parseCompanion(`fencing: none\nservices:\n  one:\n${lines}`);
       const translation = translate({
         ...buildTwoNodeInput((priorities) => buildTwoInstanceConfiguration(priorities)),
         options: { companion },

@@ -9,7 +9,7 @@ import {
   scripts,
   translateWithServices,
 } from './checked-pair.ts';
-import { parseKp2pcmYaml } from './companion-of.ts';
+import { parseCompanion } from './companion-of.ts';
 
 const describeColocations = ({ plan }: ReturnType<typeof translateWithServices>) =>
   plan.colocations.map(({ resource, with: other, score }) => `${resource} ${other} ${score}`);
@@ -132,7 +132,7 @@ describe('a service in kp2pcm.yaml', () => {
       scripts +
       renderVrrpInstance({ priority, lines: formatTrackScript('ng weight 0') }) +
       renderVrrpInstance({ id: 2, priority, lines: formatTrackScript('ha weight 0') });
-    const companion = parseKp2pcmYaml(text);
+    const companion = parseCompanion(text);
     const { plan, diagnostics } = translate({
       ...buildTwoNodeInput(buildConfigWithUnweightedChecks),
       options: { companion },
@@ -154,7 +154,7 @@ describe('a service in kp2pcm.yaml', () => {
         ),
       ),
     ).toEqual(['G web-clone 20']);
-    const companion = parseKp2pcmYaml(buildClonedServiceYaml('{ VI_1: 20, VI_2: 30 }'));
+    const companion = parseCompanion(buildClonedServiceYaml('{ VI_1: 20, VI_2: 30 }'));
     const { plan, diagnostics } = translate({
       ...buildTwoNodeInput(buildSyncGroupConfiguration),
       options: { companion },
@@ -174,7 +174,7 @@ describe('a service in kp2pcm.yaml', () => {
     [' and another instance needs the clone', '    needed-by: VI_2\n'],
   ])('is refused if a clone uses the same systemd unit%s', (_, neededBy) => {
     const services = `services:\n  two:\n    agent: systemd:haproxy.service\n    follows: VI_1\n  one:\n    agent: systemd:haproxy\n    clone: true\n${neededBy}`;
-    const companion = parseKp2pcmYaml(services);
+    const companion = parseCompanion(services);
     const { diagnostics } = translate({
       ...buildTwoNodeInput((priorities) => buildTwoInstanceConfiguration(priorities)),
       options: { companion },
@@ -190,7 +190,7 @@ describe('a service in kp2pcm.yaml', () => {
 
 describe('the agent of a service in kp2pcm.yaml', () => {
   const listServiceDiagnostics = (lines: string) => {
-    const companion = parseKp2pcmYaml(`fencing: none\nservices:\n  one:\n${lines}`);
+    const companion = parseCompanion(`fencing: none\nservices:\n  one:\n${lines}`);
     const translation = translate({
       ...buildTwoNodeInput((priorities) => buildTwoInstanceConfiguration(priorities)),
       options: { companion },

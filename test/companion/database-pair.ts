@@ -2,7 +2,7 @@ import type { Plan } from '../../src/plan/plan.ts';
 import type { TranslateOptions } from '../../src/plan/translate-options.ts';
 import { planNodes } from '../memory-tree.ts';
 import { renderVrrpInstance } from '../vrrp-instance.ts';
-import { parseKp2pcmYaml } from './companion-of.ts';
+import { parseCompanion } from './companion-of.ts';
 
 export const roleDeclarations =
   'checks: { is_primary: { succeeds-on: one-node }, is_replica: { succeeds-on: some-nodes } }';
@@ -34,6 +34,6 @@ export function buildDatabasePair(command = '/opt/role'): Record<string, string>
 }
 
 export function planDatabasePair(yaml: string, options: TranslateOptions = {}, command?: string): Plan {
-  const companion = parseKp2pcmYaml(yaml);
+  const companion = parseCompanion(yaml);
   return planNodes(buildDatabasePair(command), { agents: 'standard', companion, ...options }).plan;
 }

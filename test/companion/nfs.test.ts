@@ -8,7 +8,7 @@ import { getResourceLookupTables } from '../../src/plan/contents.ts';
 import { buildTranslateInputForFixture, cases } from '../fixtures.ts';
 import { createMemoryTree, listDiagnosticCodes } from '../memory-tree.ts';
 import { renderVrrpInstance } from '../vrrp-instance.ts';
-import { parseKp2pcmYaml } from './companion-of.ts';
+import { parseCompanion } from './companion-of.ts';
 
 /**
  * Returns the translation input for two identical nodes. `lines` are added to their vrrp_instance. `files` are
@@ -45,7 +45,7 @@ const service = `services:
 `;
 
 const translateWithSettings = (input: TranslateInput, settings: string) =>
-  translate({ ...input, options: { companion: parseKp2pcmYaml(settings) } });
+  translate({ ...input, options: { companion: parseCompanion(settings) } });
 const listStorageDiagnosticCodes = (input: TranslateInput, settings = '') =>
   listDiagnosticCodes(translateWithSettings(input, settings)).filter((code) => code.startsWith('KP50'));
 const readSuggestedSettings = (input: TranslateInput) =>
@@ -90,7 +90,7 @@ describe('the translation of an NFS server or a mounted disk', () => {
   ])('recognises the mount in: %s', (command) => {
     const input = buildTwoNodeInput(['notify_master /opt/up.sh'], { '/opt/up.sh': `${command}\n` });
     expect(listStorageDiagnosticCodes(input)).toEqual(['KP501']);
-    expect(parseKp2pcmYaml(readSuggestedSettings(input)).services).toMatchObject([
+    expect(parseCompanion(readSuggestedSettings(input)).services).toMatchObject([
       { what: { filesystem: { directory: '/srv/data' } } },
     ]);
   });
@@ -188,7 +188,7 @@ describe('kp2pcm init', () => {
     const input = buildTranslateInputForFixture(fixture);
     const settings = readFileSync(`${fixture.folder}/kp2pcm.yaml`, 'utf8');
     const serializeServices = (text: string) =>
-      parseKp2pcmYaml(text).services.map(({ what }) =>
+      parseCompanion(text).services.map(({ what }) =>
         JSON.stringify(what, (key, value) => (key === 'at' ? undefined : value)),
       );
     expect(serializeServices(readSuggestedSettings(input))).toEqual(serializeServices(settings));
@@ -200,7 +200,7 @@ describe('kp2pcm init', () => {
     expect(text).toContain('These values are examples: type.');
     expect(text).toContain('The export is an example');
     expect(text).toMatch(/- directory: "?\/data\/share/);
-    expect(parseKp2pcmYaml(text.replace(/^# /gm, '')).services).toMatchObject([
+    expect(parseCompanion(text.replace(/^# /gm, '')).services).toMatchObject([
       { what: { nfs: { filesystem: { device: '/dev/sdb1', directory: '/data' } } } },
     ]);
   });
@@ -212,7 +212,7 @@ describe('kp2pcm init', () => {
       '/etc/exports': exports,
     });
     const proposals = readSuggestedSettings(input);
-    expect(parseKp2pcmYaml(proposals)).toMatchObject({
+    expect(parseCompanion(proposals)).toMatchObject({
       instances: [{ follows: { value: 'drbd-r0' } }],
       services: [
         {

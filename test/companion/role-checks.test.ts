@@ -3,7 +3,7 @@ import { readCompanion } from '../../src/companion/companion.ts';
 import { emitArtefacts } from '../../src/emit/artefacts.ts';
 import { initCompanion } from '../../src/pipeline/run-stages.ts';
 import { createMemoryTree, listDiagnosticCodes, planNodes, translateNodes } from '../memory-tree.ts';
-import { parseKp2pcmYaml } from './companion-of.ts';
+import { parseCompanion } from './companion-of.ts';
 import { buildDatabasePair, planDatabasePair, roleDeclarations } from './database-pair.ts';
 
 describe('succeeds-on in kp2pcm.yaml', () => {
@@ -27,14 +27,14 @@ describe('succeeds-on in kp2pcm.yaml', () => {
       ]),
     );
     const managesService = (yaml: string) =>
-      planNodes(texts, { manageServices: true, companion: parseKp2pcmYaml(yaml) }).plan.resources.some(
+      planNodes(texts, { manageServices: true, companion: parseCompanion(yaml) }).plan.resources.some(
         (resource) => resource.kind === 'primitive' && resource.agent === 'systemd:haproxy',
       );
     expect([managesService(''), managesService(roleDeclarations)]).toEqual([true, false]);
   });
 
   it('needs the name of a tracked check', () => {
-    const companion = parseKp2pcmYaml('checks: { is_primry: { succeeds-on: one-node } }');
+    const companion = parseCompanion('checks: { is_primry: { succeeds-on: one-node } }');
     expect(listDiagnosticCodes(translateNodes(buildDatabasePair(), { companion }))).toContain('KP439');
   });
 

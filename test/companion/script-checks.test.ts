@@ -5,7 +5,7 @@ import { initCompanion, translate } from '../../src/pipeline/run-stages.ts';
 import type { TranslateOptions } from '../../src/plan/translate-options.ts';
 import { createMemoryTree, listDiagnosticCodes } from '../memory-tree.ts';
 import { renderVrrpInstance } from '../vrrp-instance.ts';
-import { parseKp2pcmYaml } from './companion-of.ts';
+import { parseCompanion } from './companion-of.ts';
 
 /**
  * Returns the translation input for two nodes whose only track script runs `file`. If `content` is given, the input
@@ -34,7 +34,7 @@ const listResourceAgents = ({ plan }: Translation) =>
   plan?.resources.flatMap((resource) => (resource.kind === 'primitive' ? resource.agent : [])) ?? [];
 
 const nginxScript = '/etc/keepalived/check_nginx.sh';
-const settingsWithNginxCheck = parseKp2pcmYaml('checks: { chk: { service: nginx.service } }');
+const settingsWithNginxCheck = parseCompanion('checks: { chk: { service: nginx.service } }');
 
 describe('a check with a script file', () => {
   it('is not replaced by --manage-services unless kp2pcm.yaml names its service', () => {
@@ -76,7 +76,7 @@ describe('a check with a script file', () => {
   });
 
   it('is reported as unknown if its name in kp2pcm.yaml matches no tracked vrrp_script', () => {
-    const companion = parseKp2pcmYaml('checks: { chk2: { service: nginx } }');
+    const companion = parseCompanion('checks: { chk2: { service: nginx } }');
     const { diagnostics } = translate(buildInputWithTrackScript(nginxScript, undefined, { companion }));
     expect(diagnostics.filter(({ code }) => code === 'KP439')).toMatchObject([{ help: 'known names: chk' }]);
   });
@@ -93,7 +93,7 @@ describe('a check with a script file', () => {
 
 describe('kp2pcm init', () => {
   const readSuggestedSettings = (input: TranslateInput) =>
-    parseKp2pcmYaml((initCompanion(input).text ?? '').replace(/^# /gm, ''));
+    parseCompanion((initCompanion(input).text ?? '').replace(/^# /gm, ''));
 
   it.each([
     [nginxScript, undefined, ['nginx']],

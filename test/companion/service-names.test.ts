@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { listDiagnosticCodes, planNodes } from '../memory-tree.ts';
 import { renderVrrpInstance } from '../vrrp-instance.ts';
 import { formatTrackScript } from './checked-pair.ts';
-import { parseKp2pcmYaml } from './companion-of.ts';
+import { parseCompanion } from './companion-of.ts';
 
 /**
  * Translates two nodes that track `script`, with the given `services` in kp2pcm.yaml. Returns the diagnostic codes
@@ -13,7 +13,7 @@ function translateScriptAndServices(script: string, services: string) {
     `vrrp_script chk {\nscript "${script}"\n}\n${renderVrrpInstance({ id: 1, priority: first, lines: formatTrackScript('chk') })}${renderVrrpInstance({ id: 2, priority: second, lines: formatTrackScript('chk') })}`;
   const translation = planNodes(
     { lb1: buildNodeConfiguration(150, 100), lb2: buildNodeConfiguration(100, 150) },
-    { companion: parseKp2pcmYaml(`fencing: none\nservices:\n${services}`) },
+    { companion: parseCompanion(`fencing: none\nservices:\n${services}`) },
   );
   const codes = listDiagnosticCodes(translation).filter((code) => /^KP(?:35|45)/.test(code));
   return { codes, counts: translation.plan.constraints.some(({ id }) => id === 'VI_1-check-chk') };

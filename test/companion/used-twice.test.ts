@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { assignFsidsToNfsExports } from '../../src/mapping/model/export-fsids.ts';
 import { translateNodes } from '../memory-tree.ts';
 import { renderVrrpInstance } from '../vrrp-instance.ts';
-import { parseKp2pcmYaml } from './companion-of.ts';
+import { parseCompanion } from './companion-of.ts';
 
 const independentInstances = renderVrrpInstance({ id: 1 }) + renderVrrpInstance({ id: 2 });
 const instancesInSyncGroup = `vrrp_sync_group G {\ngroup {\nVI_1\nVI_2\n}\n}\n${independentInstances}`;
@@ -10,7 +10,7 @@ const instancesInSyncGroup = `vrrp_sync_group G {\ngroup {\nVI_1\nVI_2\n}\n}\n${
 const translateWithServices = (services: string, text = independentInstances) =>
   translateNodes(
     { lb1: text, lb2: text },
-    { companion: parseKp2pcmYaml(`fencing: none\nservices:\n${services}`) },
+    { companion: parseCompanion(`fencing: none\nservices:\n${services}`) },
   );
 
 const listErrorCodesAndLines = (services: string, configuration?: string) =>

@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { stringify } from 'yaml';
 import { comparePlans } from '../../src/diff/compare-plans.ts';
 import type { Plan } from '../../src/plan/plan.ts';
-import { parseKp2pcmYaml } from '../companion/companion-of.ts';
+import { parseCompanion } from '../companion/companion-of.ts';
 import { planNodes } from '../memory-tree.ts';
 import { renderVrrpInstance } from '../vrrp-instance.ts';
 
@@ -17,7 +17,7 @@ const createIpmiFenceDevice = (node: string) => ({
   nodes: node,
   parameters: { ip: `${node}-bmc` },
 });
-const companion = parseKp2pcmYaml(
+const companion = parseCompanion(
   stringify({
     nodes: { lb1: { addresses: ['10.0.0.1'] }, lb2: { addresses: ['10.0.0.2'] } },
     fencing: { devices: { ipmi1: createIpmiFenceDevice('lb1'), ipmi2: createIpmiFenceDevice('lb2') } },

@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { Ajv2020 } from 'ajv/dist/2020.js';
 import { expect, it } from 'vitest';
 import { fateKinds, planFormat } from '../../src/plan/plan.ts';
-import { parseKp2pcmYaml } from '../companion/companion-of.ts';
+import { parseCompanion } from '../companion/companion-of.ts';
 import { samplePlans } from '../emit/sample-plans.ts';
 import { planNodes } from '../memory-tree.ts';
 import { renderVrrpPair } from '../vrrp-instance.ts';
@@ -21,7 +21,7 @@ const syncedFiles = planNodes(
   renderVrrpPair({
     lines: ['notify_master "/usr/sbin/csync2 -x Hx71pq"', 'authentication {\nauth_pass Hx71pq\n}'],
   }),
-  { companion: parseKp2pcmYaml('accepted: [{message: KP303, reason: a test bed}]') },
+  { companion: parseCompanion('accepted: [{message: KP303, reason: a test bed}]') },
 ).plan;
 
 const galera = planNodes(renderVrrpPair({ lines: 'notify_fault /opt/galera-alarm' })).plan;

@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { findAcceptedWarnings } from '../../src/companion/accepted.ts';
 import { listWordingsOfWarning } from '../../src/earlier-releases/warning-lines/index.ts';
 import { translate } from '../../src/index.ts';
-import { parseKp2pcmYaml } from '../companion/companion-of.ts';
+import { parseCompanion } from '../companion/companion-of.ts';
 import { checkBlock, trackCheck, translateScriptPair } from '../mapping/script-pair.ts';
 import { createMemoryTree } from '../memory-tree.ts';
 import { renderVrrpInstance } from '../vrrp-instance.ts';
@@ -51,7 +51,7 @@ it.each(scriptWarnings)('$code can be accepted with the wording of every release
     files: { 'main.sh': check, 'leave.sh': notify },
   }).find(code);
   const isAccepted = (about: string) => {
-    const { accepted } = parseKp2pcmYaml(
+    const { accepted } = parseCompanion(
       JSON.stringify({ accepted: [{ message: code, about, reason: 'reviewed' }] }),
     );
     return found !== undefined && findAcceptedWarnings([found], accepted).has(found);

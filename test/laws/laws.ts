@@ -3,7 +3,7 @@ import { Ajv2020 } from 'ajv/dist/2020.js';
 import { expect } from 'vitest';
 import { extractKeywordsFromPath } from '../../docs/generate/keywords-of.ts';
 import { type Diagnostic, hasErrors } from '../../grammar/source/diagnostic.ts';
-import { kp2pcmYamlName } from '../../src/cli/input/inputs.ts';
+import { companionFileName } from '../../src/cli/input/inputs.ts';
 import { emitConfig } from '../../src/emit/config-document.ts';
 import { listPossibleOutcomesForKeyword } from '../../src/mapping/default-outcomes/index.ts';
 import type { Translation } from '../../src/pipeline/input-and-result.ts';
@@ -100,7 +100,7 @@ function findInvalidSourceLocations(
   return findSourceLocations(plan).filter(({ file, line, column }) => {
     // For kp2pcm.yaml, check only that line and column are positive. The translation receives the parsed settings of
     // that file, so its text is not available here.
-    if (file === kp2pcmYamlName) return line < 1 || column < 1;
+    if (file === companionFileName) return line < 1 || column < 1;
     // A warning can also name a line of a script file, and such files are not among the sources.
     const script = lines.has(file) ? undefined : files.read(file);
     const text = (script?.kind === 'text' ? script.text.split('\n') : lines.get(file))?.[line - 1];

@@ -2,14 +2,14 @@ import { describe, expect, it } from 'vitest';
 import { renderMigrationScripts } from '../../src/emit/scripts/scripts.ts';
 import { emitTarget } from '../../src/emit/targets/target.ts';
 import { getResourceLookupTables } from '../../src/plan/contents.ts';
-import { parseKp2pcmYaml } from '../companion/companion-of.ts';
+import { parseCompanion } from '../companion/companion-of.ts';
 import { planNodes } from '../memory-tree.ts';
 import { type InstanceOptions, renderVrrpPair } from '../vrrp-instance.ts';
 
 const planPair = (instance: InstanceOptions, yaml?: string) =>
   planNodes(renderVrrpPair(instance), {
     agents: 'standard',
-    ...(yaml && { companion: parseKp2pcmYaml(yaml) }),
+    ...(yaml && { companion: parseCompanion(yaml) }),
   }).plan;
 const listMembers = (instance: InstanceOptions, prefix: string, yaml?: string) =>
   getResourceLookupTables(planPair(instance, yaml)).primitives.filter(({ id }) => id.startsWith(prefix));

@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { reportUnacceptedRisks } from '../../src/emit/report/gain-and-cost/risk-messages.ts';
 import { getResourceLookupTables } from '../../src/plan/contents.ts';
 import type { TranslateOptions } from '../../src/plan/translate-options.ts';
-import { parseKp2pcmYaml } from '../companion/companion-of.ts';
+import { parseCompanion } from '../companion/companion-of.ts';
 import { planNodes } from '../memory-tree.ts';
 import { type InstanceOptions, renderVrrpInstance } from '../vrrp-instance.ts';
 
@@ -25,7 +25,7 @@ const addLine = (onA: string, onB = onA): Edit => replace('virtual_router_id', `
 const addOptions =
   (options: TranslateOptions): Edit =>
   (given) => ({ ...given, options });
-const addYaml = (yaml: string): Edit => addOptions({ companion: parseKp2pcmYaml(yaml) });
+const addYaml = (yaml: string): Edit => addOptions({ companion: parseCompanion(yaml) });
 const copyEntries: Edit = (given, help) => addYaml(help.slice(help.indexOf('accepted: [')))(given, help);
 const translatePair = ({ options, ...nodes }: Pair) => planNodes(nodes, options);
 

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { renderReportAndRunbook } from '../../src/emit/report/report.ts';
 import type { TranslateOptions } from '../../src/plan/translate-options.ts';
-import { parseKp2pcmYaml } from '../companion/companion-of.ts';
+import { parseCompanion } from '../companion/companion-of.ts';
 import { planNodes } from '../memory-tree.ts';
 import { renderVrrpInstance } from '../vrrp-instance.ts';
 
@@ -15,10 +15,10 @@ describe('the report and --manage-services agree on whether there is a resource 
     'notify_master "systemctl start haproxy"\nnotify_backup "systemctl stop haproxy"';
   const ping = 'vrrp_script gate {\nscript "ping -c1 192.0.2.1"\n}\n';
   const memcached = {
-    companion: parseKp2pcmYaml('services:\n  memcached:\n    agent: "systemd:memcached"\n    clone: true\n'),
+    companion: parseCompanion('services:\n  memcached:\n    agent: "systemd:memcached"\n    clone: true\n'),
   };
   const haproxyServiceOptions = {
-    companion: parseKp2pcmYaml('services:\n  web:\n    agent: "systemd:haproxy"\n    clone: true\n'),
+    companion: parseCompanion('services:\n  web:\n    agent: "systemd:haproxy"\n    clone: true\n'),
   };
 
   it.each<[string, ReturnType<typeof useOnBothNodes>, TranslateOptions, string[]]>([

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import type { TranslateInput } from '../../src/pipeline/input-and-result.ts';
 import { initCompanion, translate } from '../../src/pipeline/run-stages.ts';
 import type { Plan } from '../../src/plan/plan.ts';
-import { parseKp2pcmYaml } from '../companion/companion-of.ts';
+import { parseCompanion } from '../companion/companion-of.ts';
 import { renderVrrpInstance } from '../vrrp-instance.ts';
 import { buildScriptPair, checkBlock, type Files, trackCheck } from './script-pair.ts';
 
@@ -200,7 +200,7 @@ describe('a command that is dropped with its script', () => {
   });
 
   it('is named if an entry under checks replaces the script', () => {
-    const companion = parseKp2pcmYaml('checks:\n  chk:\n    service: nginx\n');
+    const companion = parseCompanion('checks:\n  chk:\n    service: nginx\n');
     expect(run(buildPair(request), { companion }).find('KP578')?.summary).toMatch(/covers curl$/);
     expect(run(buildPair('pidof nginx'), { companion }).warnings).toEqual([]);
   });
@@ -317,7 +317,7 @@ describe('the draft of init', () => {
       const input = buildPair(script);
       const drafted = run(input, {
         manageServices: false,
-        companion: parseKp2pcmYaml(enableServices(input)),
+        companion: parseCompanion(enableServices(input)),
       });
       expect(describeCluster(drafted.plan)).toEqual(describeCluster(run(input).plan));
       expect(drafted.warnings).toEqual([]);
@@ -326,7 +326,7 @@ describe('the draft of init', () => {
 
   it('keeps a tested service on every node if notify_master only restarts it', () => {
     const input = buildPair('pidof nginx', {}, ['notify_master "/bin/systemctl restart nginx"']);
-    const runWith = (yaml: string) => run(input, { manageServices: false, companion: parseKp2pcmYaml(yaml) });
+    const runWith = (yaml: string) => run(input, { manageServices: false, companion: parseCompanion(yaml) });
     expect(describeCluster(runWith(enableServices(input)).plan)).toEqual(describeCluster(run(input).plan));
     const following = runWith('services: { web: { agent: "systemd:nginx", follows: VI_1 } }');
     expect(following.find('KP327')?.summary).toContain('that start nginx');
@@ -344,7 +344,7 @@ describe('the draft of init', () => {
   });
 
   it('gets a warning if the user makes that service a clone', () => {
-    const companion = parseKp2pcmYaml('services:\n  sip: { agent: "systemd:sip", clone: true }\n');
+    const companion = parseCompanion('services:\n  sip: { agent: "systemd:sip", clone: true }\n');
     expect(run(oneNode, { companion }).find('KP357')?.summary).toContain('stops sip');
   });
 });
@@ -368,7 +368,7 @@ describe('a plan of 0.6.0', () => {
   });
 
   it('loses its check to a service of kp2pcm.yaml only if that service is new', () => {
-    const companion = parseKp2pcmYaml(
+    const companion = parseCompanion(
       'services:\n  web: { agent: "systemd:nginx", clone: true, needed-by: VI_1 }\n',
     );
     const options = { companion, manageServices: false };

@@ -10,7 +10,7 @@ import { listServicesThatDelayMoves } from '../../src/plan/downtime-by-event.ts'
 import type { Plan } from '../../src/plan/plan.ts';
 import { isPartOfServiceReadiness } from '../../src/plan/ready-service.ts';
 import { deriveStandInUnits } from '../../src/rehearsal/services.ts';
-import { parseKp2pcmYaml } from '../companion/companion-of.ts';
+import { parseCompanion } from '../companion/companion-of.ts';
 import { planNodes } from '../memory-tree.ts';
 import { renderVrrpPair } from '../vrrp-instance.ts';
 import { buildScriptPair, checkBlock, trackCheck, translateScriptPair } from './script-pair.ts';
@@ -103,7 +103,7 @@ it.each([
 ])('with %i VIPs and the service %j, failures expire after %j', (count, service, timeouts) => {
   const addresses = Array.from({ length: count }, (_, index) => `192.0.2.${index + 10}/24`);
   const options = service
-    ? { companion: parseKp2pcmYaml(`services: { web: { agent: systemd:web, ${service} } }`) }
+    ? { companion: parseCompanion(`services: { web: { agent: systemd:web, ${service} } }`) }
     : {};
   const { resources } = planNodes(renderVrrpPair({ addresses }), options).plan;
   expect([...new Set(resources.flatMap(({ meta }) => meta['failure-timeout'] ?? []))]).toEqual(timeouts);
@@ -112,7 +112,7 @@ it.each([
 describe('the comment on an update', () => {
   const planService = (lines: string): Plan =>
     planNodes(pair, {
-      companion: parseKp2pcmYaml(`services: { web: { agent: systemd:nginx, clone: true${lines} } }`),
+      companion: parseCompanion(`services: { web: { agent: systemd:nginx, clone: true${lines} } }`),
     }).plan;
   const after = planService('');
 
@@ -150,7 +150,7 @@ it.each([
 ])(
   'with a quorum device and a service with %j, the link monitor stops after the group: %s',
   (after, isLater) => {
-    const companion = parseKp2pcmYaml(`services: { web: { agent: systemd:nginx, clone: true${after} } }`);
+    const companion = parseCompanion(`services: { web: { agent: systemd:nginx, clone: true${after} } }`);
     const { orders } = planNodes(pair, { companion, quorumDevice: 'q' }).plan;
     expect(orders.find(({ first }) => first === 'interface-eth0-clone').symmetrical).toBe(isLater);
   },
@@ -158,7 +158,7 @@ it.each([
 
 describe('the drop-in that lets systemd restart a unit', () => {
   const listDropIns = (yaml: string) =>
-    planNodes(pair, { companion: parseKp2pcmYaml(yaml) }).plan.files.filter(({ path }) =>
+    planNodes(pair, { companion: parseCompanion(yaml) }).plan.files.filter(({ path }) =>
       path.includes('/50-'),
     );
 
@@ -184,7 +184,7 @@ services: { tftp: { agent: systemd:tftp.socket, clone: true } }`;
 });
 
 describe('among several services', () => {
-  const companion = parseKp2pcmYaml(`services:
+  const companion = parseCompanion(`services:
   web: { clone: true, agent: systemd:nginx, needed-by: [VI_1] }
   logs: { clone: true, agent: systemd:vector }
   cache: { clone: true, agent: systemd:varnish, needed-by: [VI_1] }
@@ -219,7 +219,7 @@ it.each([
   ['fencing', { quorumDevice: 'q', fencing: 'watchdog' }, '', undefined],
   ['a choice of the user', { quorumDevice: 'q' }, ', meta: { requires: quorum }', 'quorum'],
 ] as const)('a cloned unit gets the fitting value of requires with %s', (_, options, meta, requires) => {
-  const companion = parseKp2pcmYaml(`services:\n  web: { clone: true, agent: systemd:nginx${meta} }\n`);
+  const companion = parseCompanion(`services:\n  web: { clone: true, agent: systemd:nginx${meta} }\n`);
   const { plan } = planNodes(pair, { ...options, companion });
   expect(getResourceLookupTables(plan).primitive('web')?.meta['requires']).toBe(requires);
 });

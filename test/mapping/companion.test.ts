@@ -10,13 +10,13 @@ import { emitTarget } from '../../src/emit/targets/target.ts';
 import { isStoredUnchangedInCib } from '../../src/mapping/carried-values.ts';
 import type { Plan } from '../../src/plan/plan.ts';
 import type { TranslateOptions } from '../../src/plan/translate-options.ts';
-import { parseKp2pcmYaml } from '../companion/companion-of.ts';
+import { parseCompanion } from '../companion/companion-of.ts';
 import { translateNodes } from '../memory-tree.ts';
 import { replaceMain } from '../script-loader.ts';
 import { renderVrrpPair } from '../vrrp-instance.ts';
 
 const translateWithYaml = (companion: object, options: TranslateOptions = {}) =>
-  translateNodes(renderVrrpPair(), { ...options, companion: parseKp2pcmYaml(stringify(companion)) });
+  translateNodes(renderVrrpPair(), { ...options, companion: parseCompanion(stringify(companion)) });
 
 const listWarningAndErrorCodes = (companion: object, options?: TranslateOptions) =>
   translateWithYaml(companion, options)

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { stringify } from 'yaml';
 import { emitArtefacts } from '../../src/emit/artefacts.ts';
-import { parseKp2pcmYaml } from '../companion/companion-of.ts';
+import { parseCompanion } from '../companion/companion-of.ts';
 import { planNodes } from '../memory-tree.ts';
 import { renderVrrpInstance } from '../vrrp-instance.ts';
 
@@ -25,7 +25,7 @@ function translateInstances(instances: readonly Instance[], subnetsInYaml: reado
       .join('');
   const listNodeAddresses = (host: number) => subnetsInYaml.map((subnet) => `10.0.${subnet}.${host}`);
   const nodes = { lb1: { addresses: listNodeAddresses(1) }, lb2: { addresses: listNodeAddresses(2) } };
-  const options = subnetsInYaml.length > 0 ? { companion: parseKp2pcmYaml(stringify({ nodes })) } : {};
+  const options = subnetsInYaml.length > 0 ? { companion: parseCompanion(stringify({ nodes })) } : {};
   const { plan, diagnostics } = planNodes({ lb1: buildNodeConfig(1), lb2: buildNodeConfig(2) }, options);
   return { plan, warnings: diagnostics.filter(({ code }) => code === 'KP224').map(({ summary }) => summary) };
 }

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { initCompanion, translate } from '../../src/pipeline/run-stages.ts';
-import { parseKp2pcmYaml } from '../companion/companion-of.ts';
+import { parseCompanion } from '../companion/companion-of.ts';
 import { createMemoryTree } from '../memory-tree.ts';
 import { renderVrrpInstance } from '../vrrp-instance.ts';
 
@@ -30,7 +30,7 @@ function translateWithServices(
   services: string,
   options: { readonly manageServices?: true } = {},
 ) {
-  const translation = translate({ ...input, options: { ...options, companion: parseKp2pcmYaml(services) } });
+  const translation = translate({ ...input, options: { ...options, companion: parseCompanion(services) } });
   if (!translation.plan) throw new Error(JSON.stringify(translation.diagnostics));
   const { plan } = translation;
   return {

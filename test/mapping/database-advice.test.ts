@@ -2,11 +2,11 @@ import { expect, it } from 'vitest';
 import { formatVerdictAndNextStep } from '../../src/emit/report/gain-and-cost/verdict.ts';
 import { estimateFailoverWithFencingDelayMs } from '../../src/plan/downtime-by-event.ts';
 import { formatSeconds } from '../../src/plan/failover-time.ts';
-import { parseKp2pcmYaml } from '../companion/companion-of.ts';
+import { parseCompanion } from '../companion/companion-of.ts';
 import { planNodes } from '../memory-tree.ts';
 import { renderVrrpPair } from '../vrrp-instance.ts';
 
-const companion = parseKp2pcmYaml(`fencing: { devices: { hv: { kind: xvm, nodes: [lb1, lb2] } } }
+const companion = parseCompanion(`fencing: { devices: { hv: { kind: xvm, nodes: [lb1, lb2] } } }
 replicated: { db: { agent: "ocf:heartbeat:redis" } }
 instances: { VI_1: { follows: db } }`);
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { parseKp2pcmYaml } from '../companion/companion-of.ts';
+import { parseCompanion } from '../companion/companion-of.ts';
 import { planNodes } from '../memory-tree.ts';
 import { requireTool } from '../require-tool.ts';
 import { renderVrrpInstance } from '../vrrp-instance.ts';
@@ -21,7 +21,7 @@ function startCluster(...more: readonly string[]): SimulatedCluster {
   ];
   const addresses = ['192.0.2.5/24', '192.0.2.6/24'];
   const render = (priority: number) => check + renderVrrpInstance({ priority, lines, addresses });
-  const companion = parseKp2pcmYaml('services:\n  app: { follows: VI_1, agent: "systemd:app" }\n');
+  const companion = parseCompanion('services:\n  app: { follows: VI_1, agent: "systemd:app" }\n');
   return new SimulatedCluster(planNodes({ lb1: render(150), lb2: render(100) }, { companion }).plan, healthy);
 }
 

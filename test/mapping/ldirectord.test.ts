@@ -193,9 +193,9 @@ describe('with --lvs ldirectord,', () => {
     const vip = renderVrrpInstance({ addresses: ['198.51.100.1/24'] });
     const { plan, diagnostics } = translateNodes({ n1: vip + text, n2: vip + text }, { lvs: 'ldirectord' });
     if (!plan) throw new Error(`no plan: ${JSON.stringify(diagnostics)}`);
-    const fatesBelow = (block: string) =>
+    const outcomesBelow = (block: string) =>
       [...new Set(plan.fates.filter(({ path }) => path.includes(block)).map(({ fate }) => fate))].sort();
-    return { plan, diagnostics, fatesBelow };
+    return { plan, diagnostics, outcomesBelow };
   };
   const commands = 'quorum_up "/etc/up.sh"\nquorum_down "/etc/down.sh"';
   const quorumFile = 'ldirectord-quorum';
@@ -215,9 +215,9 @@ describe('with --lvs ldirectord,', () => {
   ])(
     'quorum_up and quorum_down are approximate for %s, and run only for address services',
     (_, text, expectedCount) => {
-      const { plan, fatesBelow } = translateForLdirectord(text);
-      expect(fatesBelow('quorum_up')).toEqual(['approximate']);
-      expect(fatesBelow('quorum_down')).toEqual(['approximate']);
+      const { plan, outcomesBelow } = translateForLdirectord(text);
+      expect(outcomesBelow('quorum_up')).toEqual(['approximate']);
+      expect(outcomesBelow('quorum_down')).toEqual(['approximate']);
       const own = plan.files.filter(({ node }) => node === 'n1');
       const cf = own.find(({ path }) => path.endsWith('.cf'))?.content ?? '';
       expect(cf.match(/fallbackcommand/g) ?? []).toHaveLength(expectedCount);
@@ -228,16 +228,16 @@ describe('with --lvs ldirectord,', () => {
   it('every line is approximate if real servers mix SSL_GET and MISC_CHECK', () => {
     const tls = `SSL_GET {\nurl {\npath /a\ndigest 0123456789abcdef0123456789abcdef\nstatus_code 200\nregex ok\n}\nvirtualhost w.x\nconnect_ip 198.51.100.7\nenable_sni\n}`;
     const misc = 'MISC_CHECK {\nmisc_path /bin/true\nuser nobody\n}';
-    const { fatesBelow } = translateForLdirectord(
+    const { outcomesBelow } = translateForLdirectord(
       buildVirtualServer(`${buildRealServer(tls)}\n${buildRealServer(misc, '198.51.100.3 80')}`),
     );
-    expect(fatesBelow('SSL_GET')).toEqual(['approximate']);
-    expect(fatesBelow('MISC_CHECK')).toEqual(['approximate']);
+    expect(outcomesBelow('SSL_GET')).toEqual(['approximate']);
+    expect(outcomesBelow('MISC_CHECK')).toEqual(['approximate']);
   });
 
   it('among mixed checks, TCP_CHECK is equivalent, but MISC_CHECK and an unchecked server are approximate', () => {
     const misc = buildRealServer('MISC_CHECK {\nmisc_path /bin/true\n}');
-    const { fatesBelow } = translateForLdirectord(
+    const { outcomesBelow } = translateForLdirectord(
       buildVirtualServer(
         [
           misc,
@@ -246,9 +246,9 @@ describe('with --lvs ldirectord,', () => {
         ].join('\n'),
       ),
     );
-    expect(fatesBelow('198.51.100.3 80')).toEqual(['approximate']);
-    expect(fatesBelow('TCP_CHECK')).toEqual(['equivalent']);
-    expect(fatesBelow('MISC_CHECK')).toEqual(['approximate']);
+    expect(outcomesBelow('198.51.100.3 80')).toEqual(['approximate']);
+    expect(outcomesBelow('TCP_CHECK')).toEqual(['equivalent']);
+    expect(outcomesBelow('MISC_CHECK')).toEqual(['approximate']);
   });
 
   it('the SSL block is manual if an SSL_GET uses it, and otherwise not-needed', () => {
@@ -261,7 +261,7 @@ describe('with --lvs ldirectord,', () => {
     expect(ofTls).toHaveLength(10);
     expect(tls.diagnostics.some(({ summary }) => /sends no client certificate/.test(summary))).toBe(true);
     const none = translateForLdirectord(certificate + buildVirtualServer(buildRealServer('')));
-    expect(none.fatesBelow('SSL')).toEqual(['not-needed']);
+    expect(none.outcomesBelow('SSL')).toEqual(['not-needed']);
   });
 });
 

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { emitTarget } from '../../src/emit/targets/target.ts';
 import type { TranslateOptions } from '../../src/plan/translate-options.ts';
-import { parseKp2pcmYaml } from '../companion/companion-of.ts';
+import { parseCompanion } from '../companion/companion-of.ts';
 import { planNodes, translateNodes, translateSingleFile } from '../memory-tree.ts';
 import { renderVrrpInstance } from '../vrrp-instance.ts';
 
@@ -138,7 +138,7 @@ describe('Corosync link addresses', () => {
   });
 
   it('are left out of the pcs commands and ha_cluster.yml if kp2pcm.yaml gives them for only one node', () => {
-    const companion = parseKp2pcmYaml('nodes:\n  lb1:\n    addresses: [10.0.0.1]\n');
+    const companion = parseCompanion('nodes:\n  lb1:\n    addresses: [10.0.0.1]\n');
     const { plan, diagnostics } = planNodes(
       { lb1: buildUnicastInstance(1, {}), lb2: buildUnicastInstance(1, {}) },
       { companion },
@@ -184,7 +184,7 @@ describe('Corosync link addresses', () => {
     ['KP463', '203.0.113.1', '10.0.0.2', '203.0.113.1 is a VIP'],
     ['KP464', '10.7.0.2', '10.0.0.2', '10.7.0.2 is given for lb1, but lb2 sends its adverts from it'],
   ])('in kp2pcm.yaml cause %s if lb1 has [%s] and lb2 has [%s]', (code, lb1, lb2, summary) => {
-    const companion = parseKp2pcmYaml(
+    const companion = parseCompanion(
       `nodes:\n  lb1:\n    addresses: [${lb1}]\n  lb2:\n    addresses: [${lb2}]\n`,
     );
     const { diagnostics } = translateCorosyncLinks(

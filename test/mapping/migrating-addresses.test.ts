@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { Plan } from '../../src/plan/plan.ts';
 import type { TranslateOptions } from '../../src/plan/translate-options.ts';
-import { parseKp2pcmYaml } from '../companion/companion-of.ts';
+import { parseCompanion } from '../companion/companion-of.ts';
 import { planNodes } from '../memory-tree.ts';
 import { renderVrrpInstance, renderVrrpPair } from '../vrrp-instance.ts';
 
@@ -161,7 +161,7 @@ describe('live migration (allow-migrate) in the fast profile', () => {
   });
 
   it('is disabled if the instance follows another cluster resource', () => {
-    const companion = parseKp2pcmYaml('instances:\n  VI_1:\n    follows: db-clone\n');
+    const companion = parseCompanion('instances:\n  VI_1:\n    follows: db-clone\n');
     const { plan } = planFastProfile(renderVrrpPair({ lines: routes }), { companion });
     expect(listGroupMembers(plan).flat()).toContain('ip-VI_1');
     expect(listLiveMigratingIds(plan)).toEqual([]);

@@ -14,7 +14,7 @@ import {
 } from '../../src/plan/downtime-by-event.ts';
 import type { Plan } from '../../src/plan/plan.ts';
 import { useTemporaryDirectory } from '../cli/cli-run.ts';
-import { parseKp2pcmYaml } from '../companion/companion-of.ts';
+import { parseCompanion } from '../companion/companion-of.ts';
 import { translate } from '../lazy-advice.ts';
 import { listDiagnosticCodes, translateNodes } from '../memory-tree.ts';
 import { renderVrrpInstance } from '../vrrp-instance.ts';
@@ -30,7 +30,7 @@ const drbd = 'agent: "ocf:linbit:drbd", parameters: { drbd_resource: r0 }';
 
 function translateYaml(yaml: string) {
   const texts = ['n1', 'n2'].map((node, index) => [node, renderVrrpInstance({ priority: 150 - 10 * index })]);
-  return translateNodes(Object.fromEntries(texts), { companion: parseKp2pcmYaml(yaml) });
+  return translateNodes(Object.fromEntries(texts), { companion: parseCompanion(yaml) });
 }
 
 function getPlan({ plan, diagnostics }: Translation) {
@@ -93,7 +93,7 @@ describe('a replicated resource', () => {
       n3: renderVrrpInstance({ name: 'OTHER', id: 9, addresses: ['192.0.2.99/24'] }),
     };
     const result = translateNodes(texts, {
-      companion: parseKp2pcmYaml(`fencing: watchdog\n${follow(drbd)}`),
+      companion: parseCompanion(`fencing: watchdog\n${follow(drbd)}`),
     });
     expect(findResource(result, 'db-clone')?.meta['clone-max']).toBe('2');
     expect(getPlan(result).constraints).toContainEqual(
@@ -250,7 +250,7 @@ describe('a notify script that changes the role', () => {
 describe('the systemd unit of a replicated server', () => {
   const translateCheck = (command: string, manageServices = false, services = '') => {
     const text = `vrrp_script chk {\nscript "${command}"\n}\n${renderVrrpInstance({ lines: ['track_script {', 'chk', '}'] })}`;
-    const companion = parseKp2pcmYaml(fencing + follow(redis) + services);
+    const companion = parseCompanion(fencing + follow(redis) + services);
     return translateNodes({ n1: text, n2: text }, { companion, manageServices });
   };
 
@@ -292,7 +292,7 @@ describe('the advice', () => {
     return stdout + stderr;
   }
   const enableSuggestions = (draft: string) =>
-    parseKp2pcmYaml(draft.replace(/^(?!#).*$/gm, '').replace(/^# /gm, ''));
+    parseCompanion(draft.replace(/^(?!#).*$/gm, '').replace(/^# /gm, ''));
 
   it.each([[['init']], [['--emit', 'report']], [['--quorum-device', 'q.example.com', '--emit', 'report']]])(
     'of kp2pcm %s never suggests going without fencing for replicated data',

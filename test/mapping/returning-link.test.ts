@@ -1,12 +1,12 @@
 import { expect, it } from 'vitest';
 import { isPartOfLinkWait } from '../../src/plan/returning-link.ts';
-import { parseKp2pcmYaml } from '../companion/companion-of.ts';
+import { parseCompanion } from '../companion/companion-of.ts';
 import { planNodes } from '../memory-tree.ts';
 import { renderVrrpInstance, renderVrrpPair } from '../vrrp-instance.ts';
 
 const pair = renderVrrpPair({});
 const three = { ...pair, lb3: renderVrrpInstance({ priority: 50 }) };
-const twoLinks = parseKp2pcmYaml(
+const twoLinks = parseCompanion(
   'nodes:\n  lb1:\n    addresses: [192.0.2.11, 10.0.0.1]\n  lb2:\n    addresses: [192.0.2.12, 10.0.0.2]\n',
 );
 

@@ -4,7 +4,7 @@ import { describe, expect, it } from 'vitest';
 import { renderReportAndRunbook } from '../../src/emit/report/report.ts';
 import { listRequirementsAsShellCommands } from '../../src/emit/scripts/needs.ts';
 import { initCompanion, translate } from '../../src/pipeline/run-stages.ts';
-import { parseKp2pcmYaml } from '../companion/companion-of.ts';
+import { parseCompanion } from '../companion/companion-of.ts';
 import { createMemoryTree } from '../memory-tree.ts';
 import { renderVrrpInstance } from '../vrrp-instance.ts';
 
@@ -23,7 +23,7 @@ function buildPair(lines: string, files: Files, before = '', yaml?: string) {
     ...{ name, named: true, path: `${name}/etc/keepalived/keepalived.conf` },
     absoluteIncludes: 'own-tree' as const,
   }));
-  const options = { agents: 'standard' as const, ...(yaml && { companion: parseKp2pcmYaml(yaml) }) };
+  const options = { agents: 'standard' as const, ...(yaml && { companion: parseCompanion(yaml) }) };
   return { nodes, files: createMemoryTree(Object.fromEntries(entries)), options };
 }
 

@@ -1,5 +1,5 @@
 import { posix } from 'node:path';
-import { parseKp2pcmYaml } from '../companion/companion-of.ts';
+import { parseCompanion } from '../companion/companion-of.ts';
 import { translate } from '../lazy-advice.ts';
 import { createMemoryTree } from '../memory-tree.ts';
 import { renderVrrpInstance } from '../vrrp-instance.ts';
@@ -31,7 +31,7 @@ export function buildScriptPair(pair: ScriptPair) {
       ...own,
     }).map(([name, text]) => [`n${index + 1}${posix.resolve('/etc/keepalived', name)}`, text]),
   );
-  const options = { manageServices, ...(yaml && { companion: parseKp2pcmYaml(yaml) }) };
+  const options = { manageServices, ...(yaml && { companion: parseCompanion(yaml) }) };
   return { nodes, files: createMemoryTree(Object.fromEntries(entries)), options };
 }
 

@@ -8,7 +8,7 @@ import { renderCibXml } from '../../src/emit/targets/cib.ts';
 import type { Plan } from '../../src/plan/plan.ts';
 import type { TranslateOptions } from '../../src/plan/translate-options.ts';
 import { bringNodeBackOnline, setNodeAttributes, setOnlineNodes } from '../../src/verify/simulated-cib.ts';
-import { parseKp2pcmYaml } from '../companion/companion-of.ts';
+import { parseCompanion } from '../companion/companion-of.ts';
 import { planNodes } from '../memory-tree.ts';
 import { requireTool } from '../require-tool.ts';
 import { renderVrrpPair } from '../vrrp-instance.ts';
@@ -71,7 +71,7 @@ function prepareSimulation(plan: Plan): (lb1: State, lb2: State) => ReturnType<t
 const findArrival = (actions: readonly string[]): number =>
   actions.findIndex((action) => /^v?ip\S* (?:start|migrate_from) /.test(action));
 
-const twoServices = parseKp2pcmYaml(`services:
+const twoServices = parseCompanion(`services:
   cache: { clone: true, agent: systemd:varnish, needed-by: [VI_1] }
   proxy: { clone: true, agent: systemd:haproxy, after: [cache] }
 `);
@@ -115,7 +115,7 @@ describe.skipIf(!requireTool('crm_simulate'))('a pair with a cloned service', ()
   });
 
   it('stops a service that needs quorum after all members of a group that can start nowhere', () => {
-    const companion = parseKp2pcmYaml(
+    const companion = parseCompanion(
       'services: { nginx: { clone: true, agent: systemd:nginx, meta: { requires: quorum } } }',
     );
     const plan = planPair({ companion, quorumDevice: 'q' }, -60, 'notify /bin/true');

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { agentProfiles } from '../../src/plan/plan.ts';
 import type { TranslateOptions } from '../../src/plan/translate-options.ts';
 import { chooseFailureScenarios } from '../../src/verify/scenarios.ts';
-import { parseKp2pcmYaml } from '../companion/companion-of.ts';
+import { parseCompanion } from '../companion/companion-of.ts';
 import { planNodes } from '../memory-tree.ts';
 import { requireTool } from '../require-tool.ts';
 import { toVerificationSubject, verifyWithCrmSimulate } from '../verify/play.ts';
@@ -37,7 +37,7 @@ describe.skipIf(!['crm_simulate', 'cibadmin'].every(requireTool))('a managed ser
       });
 
     it('is restarted where it failed, twice, with needed-by', () => {
-      const companion = parseKp2pcmYaml(
+      const companion = parseCompanion(
         'services: { haproxy: { agent: systemd:haproxy, clone: true, needed-by: [VI_1] } }',
       );
       const { plan } = translatePair({ haproxy: 0 }, {}, { agents, companion });
@@ -86,7 +86,7 @@ describe.skipIf(!['crm_simulate', 'cibadmin'].every(requireTool))('a managed ser
   });
 
   it.each(['before', 'after'])('is stopped again after a failed stop if it starts %s the VIP', (start) => {
-    const companion = parseKp2pcmYaml(
+    const companion = parseCompanion(
       `services: { web: { agent: systemd:web, follows: VI_1, start: ${start} } }`,
     );
     const cluster = new SimulatedCluster(translatePair({}, {}, { companion }).plan, {});
@@ -101,7 +101,7 @@ describe.skipIf(!['crm_simulate', 'cibadmin'].every(requireTool))('a managed ser
     ['a small weight', { haproxy: 2 }, [], {}],
     ['nopreempt', { haproxy: -60 }, nopreempt, {}],
     ['two services', { haproxy: -60, nginx: 2 }, [], {}],
-    ['a weight in kp2pcm.yaml', { haproxy: 2 }, [], { companion: parseKp2pcmYaml(yaml) }],
+    ['a weight in kp2pcm.yaml', { haproxy: 2 }, [], { companion: parseCompanion(yaml) }],
   ])('moves the VIP in crm_simulate as Keepalived does, with %s', async (_, weights, lines, options) => {
     const translation = translatePair(weights, { lines }, options);
     const subject = toVerificationSubject(translation);
@@ -117,7 +117,7 @@ describe.skipIf(!['crm_simulate', 'cibadmin'].every(requireTool))('a managed ser
 
 describe('the stop operation of a systemd resource', () => {
   const readStop = (service: string) => {
-    const companion = parseKp2pcmYaml(`services:\n  web: { agent: systemd:nginx, ${service} }\n`);
+    const companion = parseCompanion(`services:\n  web: { agent: systemd:nginx, ${service} }\n`);
     const web = planNodes(renderVrrpPair(), { companion }).plan.resources.find(({ id }) => id === 'web');
     return web?.kind === 'primitive' && web.operations.find(({ name }) => name === 'stop')?.options;
   };

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { initCompanion } from '../../src/pipeline/run-stages.ts';
 import type { TranslateOptions } from '../../src/plan/translate-options.ts';
-import { parseKp2pcmYaml } from '../companion/companion-of.ts';
+import { parseCompanion } from '../companion/companion-of.ts';
 import { createMemoryTree, translateNodes } from '../memory-tree.ts';
 import { renderVrrpInstance } from '../vrrp-instance.ts';
 
@@ -18,7 +18,7 @@ function translateWithServices(
   options: TranslateOptions = {},
 ) {
   const text = buildConfigWithTrackScript(check, lines);
-  const companion = parseKp2pcmYaml(`fencing: none\n${services}`);
+  const companion = parseCompanion(`fencing: none\n${services}`);
   return translateNodes({ lb1: text, lb2: text }, { ...options, companion });
 }
 

@@ -6,7 +6,7 @@ import { afterAll, describe, expect, it } from 'vitest';
 import { renderConfigurationXml } from '../../src/emit/targets/cib.ts';
 import { type AgentProfile, agentProfiles, type Plan } from '../../src/plan/plan.ts';
 import { setNodeAttributes, setOnlineNodes } from '../../src/verify/simulated-cib.ts';
-import { parseKp2pcmYaml } from '../companion/companion-of.ts';
+import { parseCompanion } from '../companion/companion-of.ts';
 import { normaliseCib, normalisePlan } from '../emit/targets/cib-content.ts';
 import { Machine } from '../emit/targets/machine.ts';
 import { planNodes } from '../memory-tree.ts';
@@ -24,7 +24,7 @@ function planWithManagedHaproxy(agents: AgentProfile, addresses?: readonly strin
   const check = 'vrrp_script chk {\nscript "/usr/bin/killall -0 haproxy"\n}\n';
   const lines = 'dont_track_primary\ntrack_script {\nchk\n}';
   const text = renderVrrpPair({ lines, before: check, ...(addresses && { addresses }) });
-  const companion = parseKp2pcmYaml(
+  const companion = parseCompanion(
     'services: { haproxy: { agent: systemd:haproxy, clone: true, needed-by: VI_1 } }',
   );
   return planNodes(text, { agents, companion }).plan;

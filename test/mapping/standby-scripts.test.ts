@@ -9,7 +9,7 @@ import { applyLineEdits } from '../../src/keepalived/scripts/line-edits.ts';
 import { translate } from '../../src/pipeline/run-stages.ts';
 import type { TranslateOptions } from '../../src/plan/translate-options.ts';
 import { simulate } from '../../src/verify/simulate.ts';
-import { parseKp2pcmYaml } from '../companion/companion-of.ts';
+import { parseCompanion } from '../companion/companion-of.ts';
 import { createMemoryTree } from '../memory-tree.ts';
 import { buildNodeFiles, configuration, type Setup, trackScript } from '../obstacles/judged-nodes.ts';
 import { toVerificationSubject } from '../verify/play.ts';
@@ -130,13 +130,10 @@ it.each([
 
 it.each([
   ['--plain cannot', { plain: true }],
-  [
-    'replicated data',
-    { companion: parseKp2pcmYaml('instances: {VI_1: {follows: db-clone}}\nfencing: none') },
-  ],
+  ['replicated data', { companion: parseCompanion('instances: {VI_1: {follows: db-clone}}\nfencing: none') }],
   [
     'only on the active node',
-    { companion: parseKp2pcmYaml('services: {app: {agent: "systemd:app", follows: VI_1}}') },
+    { companion: parseCompanion('services: {app: {agent: "systemd:app", follows: VI_1}}') },
   ],
 ])('some plans get no copy, and the warning says "%s"', (reason, options) => {
   const { messages, copies } = translatePair({ script: usual }, {}, options);

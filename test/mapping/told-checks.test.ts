@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { parseKp2pcmYaml } from '../companion/companion-of.ts';
+import { parseCompanion } from '../companion/companion-of.ts';
 import { planNodes } from '../memory-tree.ts';
 import { renderVrrpInstance } from '../vrrp-instance.ts';
 
@@ -11,7 +11,7 @@ function planWithTrackedChecks(inInstance: string, globals = '', yaml = 'fencing
   const text = `global_defs {\n${globals}\n}\n${checks}${renderVrrpInstance({ lines: [tracks, inInstance] })}`;
   const { plan, diagnostics } = planNodes(
     { lb1: text, lb2: text },
-    { manageServices: true, companion: parseKp2pcmYaml(yaml) },
+    { manageServices: true, companion: parseCompanion(yaml) },
   );
   const agents = plan.resources.flatMap((resource) => (resource.kind === 'primitive' ? [resource] : []));
   return { plan, diagnostics, agents };

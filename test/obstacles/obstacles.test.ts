@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import type { NodeConfiguration } from '../../src/keepalived/node-configuration.ts';
 import { warnOfUnsupportedSystems } from '../../src/obstacles/systems.ts';
 import type { Followed } from '../../src/plan/plan.ts';
-import { parseKp2pcmYaml } from '../companion/companion-of.ts';
+import { parseCompanion } from '../companion/companion-of.ts';
 import { planNodes } from '../memory-tree.ts';
 import { renderVrrpPair } from '../vrrp-instance.ts';
 import { configuration, judgeNodes, type Setup, trackScript } from './judged-nodes.ts';
@@ -129,7 +129,7 @@ describe('a file that a node lacks', () => {
   it('causes no warning once a service replaces the check', () => {
     const setup = { ...trackScript('/usr/bin/killall -0 nginx'), facts };
     expect(judgeNodes(setup).obstacles).toHaveLength(1);
-    const companion = parseKp2pcmYaml(
+    const companion = parseCompanion(
       'services: { web: { agent: systemd:nginx, clone: true, needed-by: VI_1 } }',
     );
     expect(judgeNodes(setup, { companion }).obstacles).toEqual([]);

@@ -6,7 +6,7 @@ import {
   mergeDuplicateKeepalivedProblems,
 } from '../../src/plan/failover-faults.ts';
 import type { Plan } from '../../src/plan/plan.ts';
-import { parseKp2pcmYaml } from '../companion/companion-of.ts';
+import { parseCompanion } from '../companion/companion-of.ts';
 import { translateNodes } from '../memory-tree.ts';
 import { renderVrrpInstance, renderVrrpPair } from '../vrrp-instance.ts';
 
@@ -56,7 +56,7 @@ it('an existing Keepalived problem is the first task in MIGRATION.md, unless kp2
   expect(getFirstTask(translateNodes(pair).plan)).toMatch(
     /^- \[ \] \*\*Existing problem: vrrp_script chk never moves VI_1 away from lb1\.\*\* .* The migration does not change this\. Fix: .*lb1\.conf/,
   );
-  const companion = parseKp2pcmYaml('accepted:\n  - message: KP390\n    reason: a test\n');
+  const companion = parseCompanion('accepted:\n  - message: KP390\n    reason: a test\n');
   expect(getFirstTask(translateNodes(pair, { companion }).plan)).not.toContain('Existing problem');
 });
 

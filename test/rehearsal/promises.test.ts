@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { Plan } from '../../src/plan/plan.ts';
 import type { Observation, ObservedEvent } from '../../src/rehearsal/result.ts';
-import { parseKp2pcmYaml } from '../companion/companion-of.ts';
+import { parseCompanion } from '../companion/companion-of.ts';
 import { judgeInWords, type MadeUpVip, makeUp } from './made-up-observations.ts';
 import { deriveLayoutOfNodes, derivePairLayout, writeConfiguration } from './sample-layout.ts';
 
@@ -127,7 +127,7 @@ describe('the time of failed requests', () => {
   it('may include the restart of a service only if that service has failed', () => {
     const checks =
       'vrrp_script chk {\n script /opt/chk\n}\nvrrp_script web {\n script "pidof nginx"\n interval 10\n}';
-    const companion = parseKp2pcmYaml('services: { nginx: { agent: systemd:nginx, follows: VI_1 } }');
+    const companion = parseCompanion('services: { nginx: { agent: systemd:nginx, follows: VI_1 } }');
     const { plan } = derivePairLayout('track_script {\n chk\n web\n}', checks, { companion });
     const event = {
       keepalived: makeUp({ failedRequestsMs: 1600 }),

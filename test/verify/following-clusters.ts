@@ -1,5 +1,5 @@
 import type { VerificationSubject } from '../../src/plan/pacemaker-state.ts';
-import { parseKp2pcmYaml } from '../companion/companion-of.ts';
+import { parseCompanion } from '../companion/companion-of.ts';
 import { planNodes } from '../memory-tree.ts';
 import { renderVrrpInstance } from '../vrrp-instance.ts';
 import { toVerificationSubject } from './play.ts';
@@ -45,7 +45,7 @@ export function translateFollowingCluster(cluster: FollowingCluster): Verificati
     service ? `services: { pool: { agent: "systemd:pool", ${service} } }` : '',
   ].join('\n');
   const subject = toVerificationSubject(
-    planNodes(Object.fromEntries(texts), { companion: parseKp2pcmYaml(yaml) }),
+    planNodes(Object.fromEntries(texts), { companion: parseCompanion(yaml) }),
   );
   if (!subject) throw new Error('no subject');
   return subject;

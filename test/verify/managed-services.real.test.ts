@@ -4,7 +4,7 @@ import type { VerificationSubject } from '../../src/plan/pacemaker-state.ts';
 import type { TranslateOptions } from '../../src/plan/translate-options.ts';
 import { chooseFailureScenarios } from '../../src/verify/scenarios.ts';
 import { simulate } from '../../src/verify/simulate.ts';
-import { parseKp2pcmYaml } from '../companion/companion-of.ts';
+import { parseCompanion } from '../companion/companion-of.ts';
 import { fixtureSubjects, getCachedTranslation } from '../laws/subjects.ts';
 import { planNodes } from '../memory-tree.ts';
 import { requireTool } from '../require-tool.ts';
@@ -99,7 +99,7 @@ describe.skipIf(!['crm_simulate', 'cibadmin'].every(requireTool))(
     );
 
     it('moves to that instance only in Pacemaker (KP356) if kp2pcm.yaml makes the service follow it', async () => {
-      const companion = parseKp2pcmYaml('services:\n  web: { agent: systemd:haproxy, follows: VI_1 }\n');
+      const companion = parseCompanion('services:\n  web: { agent: systemd:haproxy, follows: VI_1 }\n');
       const report = await verifyTwoInstanceCluster('', { companion });
       expect(describeUnannouncedDifferences(report)).toBe('');
       expect(report.differences.map(({ codes, sentence }) => `${codes} ${sentence}`)).toContain(

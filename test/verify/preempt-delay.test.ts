@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { chooseFailureScenarios } from '../../src/verify/scenarios.ts';
-import { parseKp2pcmYaml } from '../companion/companion-of.ts';
+import { parseCompanion } from '../companion/companion-of.ts';
 import { listDiagnosticCodes, translateNodes } from '../memory-tree.ts';
 import { delayOnBothNodes, delayOnPreferredNode, renderPreemptDelayConfig } from './delayed-pair.ts';
 import { toVerificationSubject, verifyWithModel } from './play.ts';
@@ -55,7 +55,7 @@ describe('the outcome of preempt_delay', () => {
     ['needs', 'approximate', '\n    needed-by: VI_1'],
     ['does not need', 'equivalent', ''],
   ])('for a group that %s a cloned service is %s', (_, fate, needed) => {
-    const companion = parseKp2pcmYaml(
+    const companion = parseCompanion(
       `services:\n  web:\n    agent: systemd:nginx\n    clone: true${needed}\n`,
     );
     expect(

@@ -1,6 +1,6 @@
 import type { VerificationSubject } from '../../src/plan/pacemaker-state.ts';
 import type { TranslateOptions } from '../../src/plan/translate-options.ts';
-import { parseKp2pcmYaml } from '../companion/companion-of.ts';
+import { parseCompanion } from '../companion/companion-of.ts';
 import { translateNodes } from '../memory-tree.ts';
 import { renderVrrpInstance } from '../vrrp-instance.ts';
 import { toVerificationSubject } from './play.ts';
@@ -35,7 +35,7 @@ export function withFencingDevices(count: number, delayed?: string): TranslateOp
     (node) =>
       `    ipmi-${node}: { kind: ipmi, nodes: ${node}, parameters: { ip: 192.0.2.99 }${node === delayed ? ', delay: 1min' : ''} }\n`,
   );
-  return { companion: parseKp2pcmYaml(`fencing:\n  devices:\n${devices.join('')}`) };
+  return { companion: parseCompanion(`fencing:\n  devices:\n${devices.join('')}`) };
 }
 
 export const withQuorumDevice: TranslateOptions = { quorumDevice: 'qnetd' };

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { quorumPolicies } from '../../src/companion/choices.ts';
-import { parseKp2pcmYaml } from '../companion/companion-of.ts';
+import { parseCompanion } from '../companion/companion-of.ts';
 import { translateNodes } from '../memory-tree.ts';
 import { requireTool } from '../require-tool.ts';
 import { renderVrrpInstance } from '../vrrp-instance.ts';
@@ -32,7 +32,7 @@ describe.skipIf(!ready)('without quorum, the Pacemaker model places the groups a
         ] as const,
     ),
   )('with the policy %s, %s', async (quorum, _, yaml) => {
-    const companion = parseKp2pcmYaml(yaml);
+    const companion = parseCompanion(yaml);
     const subject = toVerificationSubject(translateNodes(texts, { quorum, companion }));
     if (!subject) throw new Error('not translated');
     expect((await verifyWithCrmSimulate(subject, [])).compared).toBeGreaterThan(0);

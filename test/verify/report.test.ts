@@ -3,7 +3,7 @@ import { Ajv2020 } from 'ajv/dist/2020.js';
 import { describe, expect, it } from 'vitest';
 import { buildVerificationReport, renderVerification } from '../../src/verify/report.ts';
 import { buildSampleKeepalivedConf } from '../cli/cli-run.ts';
-import { parseKp2pcmYaml } from '../companion/companion-of.ts';
+import { parseCompanion } from '../companion/companion-of.ts';
 import { translateNodes } from '../memory-tree.ts';
 import { parseXml } from '../xml.ts';
 import { sampleScenarios, toVerificationSubject, verifyWithModel } from './play.ts';
@@ -88,7 +88,7 @@ describe('the report of kp2pcm verify', () => {
   });
 
   it('does not show the VIPs on a dead node that Pacemaker has not fenced yet', async () => {
-    const companion = parseKp2pcmYaml(
+    const companion = parseCompanion(
       'fencing:\n  devices:\n    pdu: { agent: fence_apc_snmp, nodes: { n1: 1, n2: 2, n3: 3 }, parameters: { ip: 192.0.2.9 } }\n',
     );
     const [n1, n2, n3] = [150, 100, 50].map((priority) => buildSampleKeepalivedConf(priority)) as [

@@ -239,19 +239,19 @@ function listClusterNodesForConfigFile(
 }
 
 /** The name of kp2pcm's settings file. kp2pcm looks for it in the directory that contains all input files. */
-export const kp2pcmYamlName = 'kp2pcm.yaml';
+export const companionFileName = 'kp2pcm.yaml';
 
 /**
  * Reads kp2pcm.yaml, if there is one. The YAML parser is loaded only in that case.
  * @param root the common directory of all configurations
  * @returns the file's absolute path, its name in generated files, and the result of parsing it
  */
-export async function readKp2pcmYaml(
+export async function readCompanionFile(
   { options: { companion: companionOption }, io, readOnce }: Session,
   root: string,
 ) {
   if (companionOption === false) return undefined;
-  const path = resolve(companionOption === undefined ? root : io.cwd, companionOption ?? kp2pcmYamlName);
+  const path = resolve(companionOption === undefined ? root : io.cwd, companionOption ?? companionFileName);
   if (companionOption === undefined && (root === '/' || !statIfExists(path)?.isFile())) return undefined;
   const name = toDisplayName(path, root);
   const content = await readOnce(path);
@@ -294,13 +294,13 @@ export function reportMisnamedOrMisplacedYaml(
   return directories.flatMap((directory) => {
     const names = listDirectory(directory) ?? [];
     // Do not warn about similar file names if the directory also has a real kp2pcm.yaml. They are probably backups.
-    const hasKp2pcmYaml = names.includes(kp2pcmYamlName);
-    const unreadFiles = hasKp2pcmYaml
-      ? [kp2pcmYamlName].filter(() => directory !== root)
-      : names.filter(resemblesKp2pcmYaml);
-    const [reason, remedy] = hasKp2pcmYaml
+    const hasCompanion = names.includes(companionFileName);
+    const unreadFiles = hasCompanion
+      ? [companionFileName].filter(() => directory !== root)
+      : names.filter(resemblesCompanion);
+    const [reason, remedy] = hasCompanion
       ? ['it is not in the common directory of the configurations', 'move']
-      : [`the file must be named ${kp2pcmYamlName}`, 'rename'];
+      : [`the file must be named ${companionFileName}`, 'rename'];
     return unreadFiles.map((name) => {
       const path = relative(cwd, join(directory, name));
       return report(companionFindings.nearlyNamed, {
@@ -311,7 +311,7 @@ export function reportMisnamedOrMisplacedYaml(
   });
 }
 
-function resemblesKp2pcmYaml(name: string): boolean {
+function resemblesCompanion(name: string): boolean {
   const [, stem = ''] = /^([a-z\d]+)[^.]*(?:\.(?:ya?ml|json|txt))+(?:\.\w+)?~?$/i.exec(name) ?? [];
   // Remove all digits first, so that kp3pcm.yaml is recognised as a typo of kp2pcm.yaml. `findSimilarName` alone would
   // miss it, because it assumes that names such as eth0 and eth1 differ on purpose.

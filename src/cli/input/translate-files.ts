@@ -9,7 +9,7 @@ import { omitDefaultSeries } from '../command-options.ts';
 import { keepWarningsAboutDroppedOptions } from '../output-directory/dropped-options.ts';
 import { type CommandResult, exitCodes, type Session } from '../session.ts';
 import { type CommandLineFile, createDiskFileTree, statIfExists, toRelativePath } from './disk-file-tree.ts';
-import { parseFileArgumentsIntoNodes, readKp2pcmYaml, reportMisnamedOrMisplacedYaml } from './inputs.ts';
+import { parseFileArgumentsIntoNodes, readCompanionFile, reportMisnamedOrMisplacedYaml } from './inputs.ts';
 import { explainFailedArguments, suggestIntendedPath } from './wrong-arguments.ts';
 
 export interface TranslationRequest extends Session {
@@ -99,7 +99,7 @@ export async function translateFiles(request: TranslationRequest): Promise<Trans
   const { companion: companionOption, bystander } = request.options;
   const warnOfIgnoredYaml = (seenFrom: string) =>
     companionOption === undefined ? reportMisnamedOrMisplacedYaml(configurations, root, seenFrom) : [];
-  const read = await readKp2pcmYaml(request, root);
+  const read = await readCompanionFile(request, root);
   const translation = translateGiven(input, { read, bystander });
   const { elections = [], sources } = translation;
   // The plan must not depend on the working directory, so it names an ignored file as seen from the input files.

@@ -14,7 +14,7 @@ import {
   statIfExists,
   toRelativePath,
 } from './disk-file-tree.ts';
-import { findKeepalivedConf, kp2pcmYamlName, splitNodeArgument } from './inputs.ts';
+import { companionFileName, findKeepalivedConf, splitNodeArgument } from './inputs.ts';
 
 /**
  * Returns a hint for a file argument that is not a file. For a directory, the hint says what it contains. For a
@@ -77,7 +77,7 @@ export function explainFailedArguments(
   return [
     report(commandLineFindings.wrongUse, {
       summary: `'${settings}' is not the configuration of a node`,
-      help: `leave it out if it is the ${kp2pcmYamlName} in the common directory of the other files, or write --companion ${quoteText(settings)}`,
+      help: `leave it out if it is the ${companionFileName} in the common directory of the other files, or write --companion ${quoteText(settings)}`,
     }),
   ];
 }

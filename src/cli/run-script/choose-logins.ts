@@ -6,8 +6,8 @@ import {
   listCollectedLogins,
 } from '../collect/logins.ts';
 import { type CommandResult, failWithUsageError, type Session } from '../session.ts';
-import type { CarriedScript } from './carried-script.ts';
 import { haveSameShortName } from './host-names.ts';
+import type { ScriptToRun } from './script-to-run.ts';
 
 /** A host to log in to. */
 export interface Login {
@@ -25,7 +25,7 @@ export const refuseLogins = (summary: string, help = loginHelp): CommandResult =
   failWithUsageError(commandLineFindings.wrongUse, { summary, help });
 
 /** Returns the logins of the nodes, followed by that of the quorum device. */
-export function chooseLogins(script: CarriedScript, session: Session): Login[] | CommandResult {
+export function chooseLogins(script: ScriptToRun, session: Session): Login[] | CommandResult {
   const { login, deviceLogin } = session.options;
   const logins =
     login?.map((destination): Login => ({ destination })) ?? findCollectedLogins(script, session);
@@ -39,7 +39,7 @@ export function chooseLogins(script: CarriedScript, session: Session): Login[] |
   return checkDestinations(all.map(({ destination }) => destination)) ?? all;
 }
 
-function findCollectedLogins({ nodes, path }: CarriedScript, { io }: Session): Login[] | CommandResult {
+function findCollectedLogins({ nodes, path }: ScriptToRun, { io }: Session): Login[] | CommandResult {
   if (nodes === undefined || path === undefined)
     return refuseLogins('the script does not have the names of its nodes');
   const collected = listCollectedLogins(path, io);
@@ -60,7 +60,7 @@ function findCollectedLogins({ nodes, path }: CarriedScript, { io }: Session): L
  * @param name The host's `uname -n`.
  */
 export function isLoginOfNode(
-  script: CarriedScript,
+  script: ScriptToRun,
   logins: readonly Login[],
   login: Login,
   name: string,

@@ -2,8 +2,8 @@ import { randomBytes } from 'node:crypto';
 import { StringDecoder } from 'node:string_decoder';
 import { ConnectionError } from '../collect/remote-shell.ts';
 import type { CliIo } from '../session.ts';
-import { type CarriedScript, storeRollbackScript } from './carried-script.ts';
 import type { RelayConnection } from './relay-connection.ts';
+import { type ScriptToRun, storeRollbackScript } from './script-to-run.ts';
 
 /** A connection that is silent for this long is lost. The scripts give their own ssh the same time. */
 const silenceLimitS = 15;
@@ -15,7 +15,7 @@ export const pauseLimitS = 600;
  * A full script stops when it loses the other nodes, and a second run continues from the state that it finds. A plain
  * script cannot do that, so it is paused at its next call of ssh, and the same command resumes it.
  */
-export const isResumable = ({ isPlain, isCheck }: CarriedScript): boolean => isPlain && !isCheck;
+export const isResumable = ({ isPlain, isCheck }: ScriptToRun): boolean => isPlain && !isCheck;
 
 /** The script's exit status, or the connection that was lost. */
 type Outcome = number | { readonly relay: RelayConnection; readonly error: ConnectionError };
@@ -45,7 +45,7 @@ export function findPausedRun(relays: readonly RelayConnection[]): PausedRun | s
  * @param paused The run to resume.
  */
 export async function runThroughRelays(
-  script: CarriedScript,
+  script: ScriptToRun,
   relays: readonly RelayConnection[],
   hosts: Readonly<Record<string, number>>,
   paused: string | undefined,
@@ -134,7 +134,7 @@ async function forwardInput(relay: RelayConnection, flow: InputFlow, { stdin }: 
 async function forwardMessages(
   relay: RelayConnection,
   relays: readonly RelayConnection[],
-  script: CarriedScript,
+  script: ScriptToRun,
   input: InputFlow,
   io: CliIo,
 ): Promise<number> {

@@ -6,11 +6,11 @@ import { escapeToSingleLine } from '../../shell/quote-text.ts';
 import { checkDestinations, getHostOfDestination } from '../collect/logins.ts';
 import { ConnectionError, createRootLogin, type LogIn, type RemoteShell } from '../collect/remote-shell.ts';
 import { type CommandResult, exitCodes, failWithUsageError, type Session } from '../session.ts';
-import { type CarriedScript, readCarriedScript } from './carried-script.ts';
 import { chooseLogins, isLoginOfNode, type Login, loginHelp, refuseLogins } from './choose-logins.ts';
 import { findPausedRun, isResumable, pauseLimitS, runThroughRelays } from './forward-messages.ts';
 import { allowAnyDomain, assignHosts, haveSameShortName } from './host-names.ts';
 import { RelayConnection } from './relay-connection.ts';
+import { readScriptToRun, type ScriptToRun } from './script-to-run.ts';
 import { readStoredScript } from './stored-script.ts';
 import { describeWorkstationCommands } from './workstation-commands.ts';
 
@@ -22,7 +22,7 @@ export async function runScriptCommand(session: Session): Promise<CommandResult>
   if (wrongUse) return wrongUse;
   const fromNode = options.onNode ? await fetchScript(session, logIn) : undefined;
   if (fromNode && !(fromNode instanceof Map)) return fromNode;
-  const script = readCarriedScript(words, io, fromNode);
+  const script = readScriptToRun(words, io, fromNode);
   if (typeof script === 'string')
     return failWithUsageError(commandLineFindings.wrongUse, {
       summary: script,
@@ -88,7 +88,7 @@ async function fetchScript(
 
 /** Logs in to one host after the other, because ssh and sudo may prompt. Adds each connection to `opened`. */
 async function connect(
-  script: CarriedScript,
+  script: ScriptToRun,
   logins: readonly Login[],
   opened: RelayConnection[],
   logIn: LogIn,
@@ -130,7 +130,7 @@ async function connect(
 }
 
 async function runOnHosts(
-  script: CarriedScript,
+  script: ScriptToRun,
   logins: readonly Login[],
   reached: ReadonlyMap<RelayConnection, Login>,
   session: Session,

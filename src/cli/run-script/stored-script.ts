@@ -1,7 +1,7 @@
 import { basename, dirname } from 'node:path/posix';
 import { quoteText } from '../../shell/quote-text.ts';
 import type { RemoteShell } from '../collect/remote-shell.ts';
-import { siblings } from './carried-script.ts';
+import { siblings } from './script-to-run.ts';
 
 /** Reads a script on a node, and the files beside it. Returns the bytes of those that exist, by their names. */
 export async function readStoredScript(shell: RemoteShell, path: string): Promise<Map<string, string>> {

@@ -1,8 +1,8 @@
 import { dirname } from 'node:path';
 import { quoteText } from '../../shell/quote-text.ts';
 import type { Session } from '../session.ts';
-import type { CarriedScript } from './carried-script.ts';
 import type { RelayConnection } from './relay-connection.ts';
+import type { ScriptToRun } from './script-to-run.ts';
 
 const defaultWorkDirectory = '/var/lib/kp2pcm/cluster';
 
@@ -12,7 +12,7 @@ const defaultWorkDirectory = '/var/lib/kp2pcm/cluster';
  * @param hosts The index in `relays` for each name that the script may use.
  */
 export function describeWorkstationCommands(
-  script: CarriedScript,
+  script: ScriptToRun,
   nodeLogins: readonly string[],
   relays: readonly RelayConnection[],
   hosts: Readonly<Record<string, number>>,

@@ -33,7 +33,7 @@ const width = 100;
  * the translation until the user edits it.
  * @param settings The cluster name and token timeout to suggest. Absent if kp2pcm could not make a plan.
  */
-export function draftKp2pcmYaml(cluster: FailoverCluster, settings?: ClusterSettings): string {
+export function draftCompanion(cluster: FailoverCluster, settings?: ClusterSettings): string {
   const sources = cluster.configurations.map(({ file }) => file).join(', ');
   const groups = mapInstancesToResourceGroups(cluster, new ElementIds(), {}).filter(
     ({ addresses }) => addresses.length > 0,

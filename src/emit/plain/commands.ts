@@ -20,7 +20,7 @@ import { copyScriptPart } from './copied-functions.ts';
 const lineWidth = 120;
 
 /**
- * Formats the pcs commands of a plan for the simplified migrate.sh that `--plain` generates. Each command gets a
+ * Formats the pcs commands of a plan for the migrate.sh that `--plain` generates. Each command gets a
  * comment that says why it is needed and which lines of keepalived.conf it comes from.
  */
 export function formatPcsCommandsWithComments(plan: Plan, pcs: PcsDialect) {
@@ -89,7 +89,7 @@ function formatCommandComment({ words, why }: ScriptCommand, from: readonly Plac
 }
 
 /**
- * Adapts the command `pcs host auth` or `pcs cluster setup` for the simplified migrate.sh that `--plain` generates.
+ * Adapts the command `pcs host auth` or `pcs cluster setup` for the migrate.sh that `--plain` generates.
  * That script does not define shell variables such as TOKEN, so their values are written directly into the command.
  * `pcs cluster setup` also gets the option --start, so that it starts the new cluster.
  */

@@ -12,7 +12,7 @@ interface UnsupportedFeature {
 }
 
 /**
- * Checks whether the simplified scripts that `--plain` generates can migrate this plan safely. Returns one error for
+ * Checks whether the scripts that `--plain` generates can migrate this plan safely. Returns one error for
  * each unsupported feature, such as a load balancer.
  */
 export function reportFeaturesUnsupportedInPlainMode(

@@ -36,10 +36,10 @@ export function getStateDirectoryPath({ planId }: Plan): string {
 }
 
 /**
- * Renders the simplified scripts (migrate.sh, rollback.sh and so on) that kp2pcm generates with the `--plain` option.
+ * Renders the scripts (migrate.sh, rollback.sh and so on) that kp2pcm generates with the `--plain` option.
  * If only migrate.sh is requested, it contains the text of rollback.sh and writes that file when it runs.
  */
-export function renderSimplifiedMigrationScripts(
+export function renderPlainScripts(
   plan: Plan,
   names: readonly ScriptName[],
   pcs: PcsDialect = 'portable',

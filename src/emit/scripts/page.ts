@@ -18,7 +18,7 @@ import { renderAssumedSettingsFunction } from './assumed-settings.ts';
 import { formatChangeTable } from './change-table.ts';
 import { listMigrationChanges } from './migration-changes.ts';
 import { listRequirementsAsShellCommands } from './needs.ts';
-import { isAgentFile, selectLibraryFilesForScript } from './parts.ts';
+import { isAgentFile, selectPartsOfScript } from './parts.ts';
 import { rollbackChanges } from './rollback-changes.ts';
 import { renderScriptCopiesFunction } from './script-copies.ts';
 import { addSourceBlocks } from './source-blocks.ts';
@@ -41,11 +41,8 @@ export function collectValuesForScriptHeader(plan: Plan, pcs: PcsDialect) {
     decisions: listNotesForAdministrator(plan).map((text) =>
       wrapText(escapeToSingleLine(`- ${text}`), width, '  '),
     ),
-    migrationChanges: formatChangeTable(
-      listMigrationChanges(plan),
-      selectLibraryFilesForScript(plan, 'migrate.sh'),
-    ),
-    rollbackChanges: formatChangeTable(rollbackChanges, selectLibraryFilesForScript(plan, 'rollback.sh')),
+    migrationChanges: formatChangeTable(listMigrationChanges(plan), selectPartsOfScript(plan, 'migrate.sh')),
+    rollbackChanges: formatChangeTable(rollbackChanges, selectPartsOfScript(plan, 'rollback.sh')),
     scores: wrapText(escapeToSingleLine(explainLocationScores(plan)), width),
     variables: listShellVariablesForNodeNames(plan),
     assumed: listHintsForGuessedNodeNames(plan),

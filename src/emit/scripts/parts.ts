@@ -10,7 +10,7 @@ import { isRetryWrapper, unwrapAgent } from '../../plan/wrapped-agents.ts';
 import { type ScriptName, scriptNames } from '../output-files.ts';
 
 /** A file of shell code from templates/scripts that kp2pcm copies into generated scripts such as migrate.sh. */
-interface ShellLibraryFile {
+interface ScriptPart {
   readonly name: PartName;
   /** The generated scripts that contain this file. */
   readonly in: readonly ScriptName[];
@@ -85,10 +85,10 @@ const mayFollowDatabase = (plan: Plan): boolean =>
 const hasNfsServer = createAgentUsagePredicate(/^ocf:heartbeat:nfsserver$/);
 
 /**
- * The shell library files in templates/scripts, in the order in which they are joined into a generated script.
+ * The parts in templates/scripts, in the order in which they are joined into a generated script.
  * The order matters, because the functions of a hook run in the order in which the files have added them.
  */
-const parts: readonly ShellLibraryFile[] = [
+const parts: readonly ScriptPart[] = [
   { name: 'run', in: allScripts },
   { name: 'hooks', in: allScripts },
   { name: 'nodes', in: allScripts },
@@ -304,7 +304,7 @@ const parts: readonly ShellLibraryFile[] = [
 ];
 
 /** Returns the names of the files in templates/scripts that a generated script needs for the given plan, in order. */
-export function selectLibraryFilesForScript(plan: Plan, script: ScriptName): PartName[] {
+export function selectPartsOfScript(plan: Plan, script: ScriptName): PartName[] {
   return parts
     .filter((part) => part.in.includes(script) && (part.when?.(plan) ?? true))
     .map(({ name }) => name);

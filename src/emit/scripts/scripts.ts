@@ -9,14 +9,14 @@ import { formatVersionWithChecksum, thisBuild } from '../build-identity.ts';
 import { type Artefact, type ScriptName, scriptNames } from '../output-files.ts';
 import { renderTemplate } from '../render.ts';
 import {
-  formatScriptSection,
+  formatScriptPart,
   lastLines,
   renderHelperScriptForEmbedding,
-  renderTemplateAsScriptSection,
+  renderScriptPart,
   type Script,
-} from './carried-scripts.ts';
+} from './embedded-scripts.ts';
 import { collectValuesForScriptHeader } from './page.ts';
-import { isAgentFile, selectLibraryFilesForScript } from './parts.ts';
+import { isAgentFile, selectPartsOfScript } from './parts.ts';
 
 /**
  * The name of the checksum file in the output directory. `sha256sum -c kp2pcm.sha256` shows which generated files were
@@ -59,20 +59,20 @@ export function renderMigrationScripts(
   const embeddedScripts = new Map<ScriptName, Script>(
     embeddedNames.map((name) => [
       name,
-      assembleShellScript(name, headerData, selectLibraryFilesForScript(plan, name)),
+      assembleShellScript(name, headerData, selectPartsOfScript(plan, name)),
     ]),
   );
   return names.map((name) => {
-    const parts = selectLibraryFilesForScript(plan, name);
-    const extraSections =
+    const parts = selectPartsOfScript(plan, name);
+    const generatedParts =
       name === 'migrate.sh' ? renderEmbeddedAgentsAndScripts(plan, parts, [...embeddedScripts.values()]) : [];
-    const script = embeddedScripts.get(name) ?? assembleShellScript(name, headerData, parts, extraSections);
+    const script = embeddedScripts.get(name) ?? assembleShellScript(name, headerData, parts, generatedParts);
     return { name, text: script.header + script.fixed, executable: true };
   });
 }
 
-/** A section of a generated script. `titles` are its entries in the table of contents at the top of the script. */
-interface Section {
+/** A part of a generated script. `titles` are its entries in the table of contents at the top of the script. */
+interface GeneratedPart {
   readonly titles: readonly string[];
   readonly text: string;
 }
@@ -81,14 +81,12 @@ function assembleShellScript(
   name: ScriptName,
   page: ReturnType<typeof collectValuesForScriptHeader>,
   parts: readonly PartName[],
-  extraSections: readonly Section[] = [],
+  generatedParts: readonly GeneratedPart[] = [],
 ): Script {
-  const fixed = [
-    ...parts.map(renderTemplateAsScriptSection),
-    ...extraSections.map(({ text }) => text),
-    lastLines,
-  ].join('');
-  const titles = [...parts, ...extraSections.flatMap((section) => section.titles)];
+  const fixed = [...parts.map(renderScriptPart), ...generatedParts.map(({ text }) => text), lastLines].join(
+    '',
+  );
+  const titles = [...parts, ...generatedParts.flatMap((part) => part.titles)];
   const view = {
     ...page,
     version: formatVersionWithChecksum(thisBuild),
@@ -99,19 +97,19 @@ function assembleShellScript(
 }
 
 /**
- * Returns the sections that only migrate.sh has: the embedded resource agents, and the embedded rollback.sh and
+ * Returns the parts that only migrate.sh has: the embedded resource agents, and the embedded rollback.sh and
  * check.sh.
  */
 function renderEmbeddedAgentsAndScripts(
   plan: Plan,
   parts: readonly PartName[],
   embeddedScripts: readonly Script[],
-): Section[] {
+): GeneratedPart[] {
   const agents = plan.files.filter(isAgentFile);
   const titles = agents.map(({ path }) => `agent ${path.split('/').at(-1)}`);
   return [
     ...(agents.length > 0
-      ? [{ titles, text: formatScriptSection('agents', renderInstallAgentsFunction(agents)) }]
+      ? [{ titles, text: formatScriptPart('agents', renderInstallAgentsFunction(agents)) }]
       : []),
     ...embeddedScripts.map((script) => ({
       titles: [`text of ${script.name}`],
@@ -132,8 +130,8 @@ function renderInstallAgentsFunction(agents: readonly PlanFile[]): string {
 const checksumCache = new Map<string, string>();
 
 /**
- * Returns the SHA-256 checksum of the shell library code in a generated script, and caches the result. The cache stays
- * small without a size limit, because most migration plans use the same library code.
+ * Returns the SHA-256 checksum of the fixed code in a generated script, and caches the result. The cache stays
+ * small without a size limit, because most migration plans use the same fixed code.
  */
 function computeChecksumWithCache(text: string): string {
   const sum = checksumCache.get(text) ?? computeSha256(text);

@@ -7,14 +7,14 @@ type Words = readonly string[];
 const mountTable = /^\/(?:proc\/(?:self\/)?mount(?:s|info)|etc\/mtab)$/;
 
 /** A condition that asks whether one path exists or is mounted. `mount` is true of the device of a mount too. */
-export interface PathQuestion {
+export interface TestOfPath {
   readonly target: string;
   readonly asks: 'existence' | 'block device' | 'directory' | 'mount' | 'mount point';
   readonly isNegated: boolean;
 }
 
 /** Each pattern captures a `!` and the path. */
-const questionsAboutPath: readonly (readonly [PathQuestion['asks'], RegExp])[] = [
+const testsOfPath: readonly (readonly [TestOfPath['asks'], RegExp])[] = [
   ['existence', /^test (! )?-e (\/[\w./@:+-]*)$/],
   ['block device', /^test (! )?-b (\/[\w./@:+-]*)$/],
   ['directory', /^test (! )?-d (\/[\w./@:+-]*)$/],
@@ -35,7 +35,7 @@ export function classifyStorageCondition({
   inputs,
 }: Pick<ScriptCommand, 'words' | 'inputs'>): StorageCommand[] | undefined {
   if (printsMountTable(words)) return [];
-  const question = parsePathQuestion(words, inputs);
+  const question = parseTestOfPath(words, inputs);
   if (question)
     return [{ kind: 'test', target: question.target, asksForMount: question.asks.startsWith('mount') }];
   // The commands that have printed the output are classified on their own.
@@ -44,7 +44,7 @@ export function classifyStorageCondition({
   const testsAnswer =
     testOfOutput.test(formatCondition(words)) &&
     questions.length > 0 &&
-    questions.every((input) => parsePathQuestion(input, tables) !== undefined);
+    questions.every((input) => parseTestOfPath(input, tables) !== undefined);
   return testsAnswer ? [] : undefined;
 }
 
@@ -80,9 +80,9 @@ function printsMountTable(words: Words): boolean {
   return words[0] === '<' ? mountTable.test(words[1] ?? '') : /^mount(?: -l)?$/.test(formatCondition(words));
 }
 
-export function parsePathQuestion(words: Words, inputs: readonly Words[]): PathQuestion | undefined {
+export function parseTestOfPath(words: Words, inputs: readonly Words[]): TestOfPath | undefined {
   if (!/^[ef]?grep$/.test(getProgramName(words)))
-    return questionsAboutPath.flatMap(([asks, pattern]) => {
+    return testsOfPath.flatMap(([asks, pattern]) => {
       const [, negation, target] = pattern.exec(formatCondition(words)) ?? [];
       return target === undefined ? [] : { target, asks, isNegated: Boolean(negation) };
     })[0];

@@ -13,7 +13,7 @@ import {
 import { findObstacleWithFailures } from './decisive-failures.ts';
 import { listWrittenFiles } from './local-commands.ts';
 import { parseRoleCommand } from './role-commands.ts';
-import { evaluateTestOfOutput, type PathQuestion, parsePathQuestion } from './storage-conditions.ts';
+import { evaluateTestOfOutput, parseTestOfPath, type TestOfPath } from './storage-conditions.ts';
 import { describeChange } from './storage-roles.ts';
 
 type Words = readonly string[];
@@ -116,7 +116,7 @@ class NodeInFailover {
   answer(words: Words, inputs: readonly Words[]): boolean | undefined {
     // The only question about a role asks for standby.signal, which PostgreSQL has while it is a standby.
     if (parseRoleCommand(words)) return this.isPrimary === words.includes('!');
-    const question = parsePathQuestion(words, inputs);
+    const question = parseTestOfPath(words, inputs);
     const answer = question
       ? this.answerQuestion(question)
       : evaluateTestOfOutput(words, inputs, (input) => this.answers.get(input.join(' ')));
@@ -125,7 +125,7 @@ class NodeInFailover {
     return answer;
   }
 
-  private answerQuestion({ target, asks, isNegated }: PathQuestion): boolean | undefined {
+  private answerQuestion({ target, asks, isNegated }: TestOfPath): boolean | undefined {
     const path = trimSlash(target);
     const isOfOtherKind = asks === (isDevice(path) ? 'directory' : 'block device');
     if (isOfOtherKind || (asks === 'mount point' && isDevice(path))) return isNegated;

@@ -34,14 +34,14 @@ export const followedResource: Rule = {
  */
 export function linkGroupToPromotableClone(
   group: MovingGroup,
-  kp2pcmYaml: Companion | undefined,
+  companion: Companion | undefined,
 ): MovingGroup {
-  const following = kp2pcmYaml?.instances?.find(({ name }) =>
+  const following = companion?.instances?.find(({ name }) =>
     findResourceGroupByVrrpName([group], name.value),
   );
   if (!following) return group;
   const { value, at } = following.follows;
-  const replicated = kp2pcmYaml?.replicated?.find(({ name }) =>
+  const replicated = companion?.replicated?.find(({ name }) =>
     [name.value, `${name.value}-clone`].includes(value),
   );
   if (!replicated) return { ...group, following };

@@ -12,7 +12,7 @@ import { findResourceGroupsNeedingService } from '../model/named-groups.ts';
 import { listTrackedNames } from '../model/tracking.ts';
 
 /** Reports the names in kp2pcm.yaml that refer to nothing, and the names that are used twice. */
-export function validateNamesInKp2pcmYaml(
+export function validateNamesInCompanion(
   companion: Companion,
   groups: readonly MovingGroup[],
   plan: PlanBody,

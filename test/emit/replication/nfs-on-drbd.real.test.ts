@@ -4,13 +4,13 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { emitTarget } from '../../../src/emit/targets/target.ts';
-import { parseKp2pcmYaml } from '../../companion/companion-of.ts';
+import { parseCompanion } from '../../companion/companion-of.ts';
 import { planNodes } from '../../memory-tree.ts';
 import { requireTool } from '../../require-tool.ts';
 import { renderVrrpPair } from '../../vrrp-instance.ts';
 import { StubWorld } from '../worlds/stub-world.ts';
 
-const companion = parseKp2pcmYaml(`fencing: none
+const companion = parseCompanion(`fencing: none
 instances: { VI_1: { follows: drbd-clone } }
 services:
   nfs:

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import type { TranslateOptions } from '../../../src/plan/translate-options.ts';
-import { parseKp2pcmYaml } from '../../companion/companion-of.ts';
+import { parseCompanion } from '../../companion/companion-of.ts';
 import { planNodes } from '../../memory-tree.ts';
 import { renderVrrpInstance } from '../../vrrp-instance.ts';
 import { renderReportText } from './sample-reports.ts';
@@ -38,7 +38,7 @@ function renderReportOfTwoNetworks({
 function linkCorosyncOn(...subnets: readonly number[]): TranslateOptions {
   const describeNode = (host: number) =>
     `lb${host}: {addresses: [${subnets.map((at) => `10.0.${at}.${host}`)}]}`;
-  return { companion: parseKp2pcmYaml(`nodes: {${describeNode(1)}, ${describeNode(2)}}`) };
+  return { companion: parseCompanion(`nodes: {${describeNode(1)}, ${describeNode(2)}}`) };
 }
 
 const trackEth0 = (weight = ''): readonly [string, string] => ['', `track_interface {\neth0 ${weight}\n}`];

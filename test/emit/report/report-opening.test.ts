@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { Plan } from '../../../src/plan/plan.ts';
 import type { TranslateOptions } from '../../../src/plan/translate-options.ts';
-import { parseKp2pcmYaml } from '../../companion/companion-of.ts';
+import { parseCompanion } from '../../companion/companion-of.ts';
 import { checkBlock, type Files, trackCheck, translateScriptPair } from '../../mapping/script-pair.ts';
 import { planNodes } from '../../memory-tree.ts';
 import { type InstanceOptions, renderVrrpInstance, renderVrrpPair } from '../../vrrp-instance.ts';
@@ -195,7 +195,7 @@ describe('a database that no script promotes', () => {
     ['asks Patroni for its leader', leader, ''],
     ['is declared to succeed on one node', '/opt/is-writer', 'checks: {chk: {succeeds-on: one-node}}'],
   ])('already has a protection from split brain if its check %s', (_name, command, yaml) => {
-    const options = yaml === '' ? {} : { companion: parseKp2pcmYaml(yaml) };
+    const options = yaml === '' ? {} : { companion: parseCompanion(yaml) };
     const opening = readOpening(planNodes(renderThreeNodes(trackCommand(command)), options).plan);
     expect(opening).toContain('You already have a protection from split brain');
     expect(opening).not.toMatch(/only one side keeps|failback|at risk/);
@@ -219,10 +219,7 @@ describe('a database that no script promotes', () => {
 
   it.each<[string, TranslateOptions]>([
     ['an option', { fencing: 'none' }],
-    [
-      'an accepted warning',
-      { companion: parseKp2pcmYaml('accepted: [{message: KP303, reason: no device}]') },
-    ],
+    ['an accepted warning', { companion: parseCompanion('accepted: [{message: KP303, reason: no device}]') }],
   ])('does not ask for a decision on fencing that %s has made', (_name, options) => {
     for (const command of ['mysqladmin ping', '/usr/bin/clustercheck']) {
       const files = renderVrrpPair({ ...trackCommand(command), lines: [trackCheck, 'nopreempt'] });
@@ -306,7 +303,7 @@ it('the runbook says why the scores are not the priorities', () => {
 
 describe('the costs', () => {
   const apiServers = renderThreeNodes(trackCommand('killall -0 kube-apiserver'));
-  const companion = parseKp2pcmYaml(
+  const companion = parseCompanion(
     'fencing: {devices: {power: {agent: fence_dummy, nodes: [lb1, lb2, lb3]}}}',
   );
 
@@ -330,7 +327,7 @@ describe('the costs', () => {
     const yaml =
       'nodes:\n  lb1: {addresses: [192.0.2.11, 198.51.100.11]}\n  lb2: {addresses: [192.0.2.12, 198.51.100.12]}\n';
     const files = renderVrrpPair({ lines: ['version 3', 'advert_int 0.6'] });
-    expect(readOpening(planNodes(files, { companion: parseKp2pcmYaml(yaml) }).plan)).toMatch(
+    expect(readOpening(planNodes(files, { companion: parseCompanion(yaml) }).plan)).toMatch(
       /loses its link, the VIPs are down for up to 3\.\d s instead of 2\.2 s/,
     );
     expect(readOpening(planNodes(files, { quorumDevice: 'qnetd' }).plan)).toContain(

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import type { Plan } from '../../../src/plan/plan.ts';
 import type { TranslateOptions } from '../../../src/plan/translate-options.ts';
-import { parseKp2pcmYaml } from '../../companion/companion-of.ts';
+import { parseCompanion } from '../../companion/companion-of.ts';
 import { planNodes } from '../../memory-tree.ts';
 import { renderVrrpPair } from '../../vrrp-instance.ts';
 import { renderReportText, renderRunbookText } from './sample-reports.ts';
@@ -32,7 +32,7 @@ it.each([false, true])('the runbook begins with five lines for the person on cal
 
 it('a difference stays in the report, and its optional workaround is in the runbook', () => {
   const plan = planProxies({
-    companion: parseKp2pcmYaml('services: { web: { agent: systemd:haproxy, clone: true, needed-by: VI_1 } }'),
+    companion: parseCompanion('services: { web: { agent: systemd:haproxy, clone: true, needed-by: VI_1 } }'),
   });
   expect(renderReportText(plan)).toMatch(/A single failed monitor.*\n.*RUNBOOK.md#optional-workarounds/);
   expect(renderRunbookText(plan)).toContain('set `migration-threshold`');

@@ -8,7 +8,7 @@ import { addParametersForNewerAgents } from '../../../src/emit/commands/release-
 import { renderCibXml } from '../../../src/emit/targets/cib.ts';
 import type { AddressForm } from '../../../src/plan/address-forms.ts';
 import type { Plan } from '../../../src/plan/plan.ts';
-import { parseKp2pcmYaml } from '../../companion/companion-of.ts';
+import { parseCompanion } from '../../companion/companion-of.ts';
 import { getFixturePlan } from '../../docs/fixture-plans.ts';
 import { translatedCases } from '../../fixtures.ts';
 import { planNodes } from '../../memory-tree.ts';
@@ -121,7 +121,7 @@ describe.skipIf(!requireTool('python3'))('merge-plans.py, which updates the CIB 
   });
 
   it('switches a running service from the heartbeat agent to the kp2pcm wrapper without stopping it, even in a clone', () => {
-    const companion = parseKp2pcmYaml(`services:
+    const companion = parseCompanion(`services:
       data: { follows: VI_1, filesystem: { device: tmpfs, directory: /srv, type: tmpfs } }
       web: { clone: true, nginx: {} }`);
     const { plan } = planNodes(renderVrrpPair(), { companion });
@@ -130,7 +130,7 @@ describe.skipIf(!requireTool('python3'))('merge-plans.py, which updates the CIB 
   });
 
   it('removes the suffix .service from running units, and neither stops them nor gives them back to systemd', () => {
-    const companion = parseKp2pcmYaml(`services:
+    const companion = parseCompanion(`services:
       app: { follows: VI_1, agent: "systemd:app.service" }
       web: { clone: true, agent: "systemd:nginx.service" }`);
     const { plan } = planNodes(renderVrrpPair(), { companion });

@@ -8,7 +8,7 @@ import { emitTarget } from '../../../src/emit/targets/target.ts';
 import type { Plan } from '../../../src/plan/plan.ts';
 import { setNodeAttributes, setOnlineNodes } from '../../../src/verify/simulated-cib.ts';
 import { runsEverything } from '../../all-inputs.ts';
-import { parseKp2pcmYaml } from '../../companion/companion-of.ts';
+import { parseCompanion } from '../../companion/companion-of.ts';
 import { planNodes } from '../../memory-tree.ts';
 import { requireRoot, requireTool } from '../../require-tool.ts';
 import { replaceMain } from '../../script-loader.ts';
@@ -239,7 +239,7 @@ describe.skipIf(!ready)('check.sh', () => {
       planNodes(
         { lb1: renderNode(150), lb2: renderNode(100) },
         {
-          companion: parseKp2pcmYaml(
+          companion: parseCompanion(
             `fencing: none\nservices: { web: { follows: VI_1, agent: "systemd:haproxy"${settings} } }`,
           ),
         },

@@ -2,7 +2,7 @@ import { spawnSync } from 'node:child_process';
 import { parse } from 'unbash';
 import { expect, it } from 'vitest';
 import { scriptNames } from '../../../src/emit/output-files.ts';
-import { selectLibraryFilesForScript } from '../../../src/emit/scripts/parts.ts';
+import { selectPartsOfScript } from '../../../src/emit/scripts/parts.ts';
 import { renderMigrationScripts } from '../../../src/emit/scripts/scripts.ts';
 import { getScriptPart, scriptParts } from '../../../templates/scripts/index.ts';
 import { getFixturePlans } from '../../docs/fixture-plans.ts';
@@ -73,7 +73,7 @@ const scripts = plans.flatMap(([fixture, plan]) =>
     name,
     fixture,
     page: text.slice(0, text.indexOf('\n# Below this line')),
-    parts: selectLibraryFilesForScript(plan, name),
+    parts: selectPartsOfScript(plan, name),
   })),
 );
 

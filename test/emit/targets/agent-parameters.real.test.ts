@@ -5,7 +5,7 @@ import type { Plan, Primitive } from '../../../src/plan/plan.ts';
 import { unwrapAgent } from '../../../src/plan/wrapped-agents.ts';
 import type { AgentName } from '../../../templates/agents/index.ts';
 import { getAgentPath } from '../../agents/agent-sandbox.ts';
-import { parseKp2pcmYaml } from '../../companion/companion-of.ts';
+import { parseCompanion } from '../../companion/companion-of.ts';
 import { fixtureSubjects, getCachedTranslation } from '../../laws/subjects.ts';
 import { planNodes } from '../../memory-tree.ts';
 import { requireTool } from '../../require-tool.ts';
@@ -51,7 +51,7 @@ const settingsWithAllKinds = {
 };
 
 const buildPlanWithSettings = (settings: object): Plan =>
-  planNodes(renderVrrpPair(), { companion: parseKp2pcmYaml(stringify(settings)) }).plan;
+  planNodes(renderVrrpPair(), { companion: parseCompanion(stringify(settings)) }).plan;
 
 const planWithAllKinds = buildPlanWithSettings(settingsWithAllKinds);
 const plans = [

@@ -93,7 +93,7 @@ export const yamlValueCases: Readonly<
 };
 
 /** Translates a sample two-node configuration with the given kp2pcm.yaml. Returns undefined if the YAML is invalid. */
-export function translateWithKp2pcmYaml(settings: object): Translation | undefined {
+export function translateWithCompanion(settings: object): Translation | undefined {
   const { value } = readCompanion(stringify(settings), 'kp2pcm.yaml');
   return value && translateNodes(renderVrrpPair(), { companion: value });
 }

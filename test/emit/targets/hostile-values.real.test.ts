@@ -12,7 +12,7 @@ import { parseKeepalivedConf } from '../../keepalived/understand-text.ts';
 import { translateNodes } from '../../memory-tree.ts';
 import { requireRoot, requireTool } from '../../require-tool.ts';
 import { type ClusterContent, normaliseCib, normalisePlan } from './cib-content.ts';
-import { anyText, buildFenceDevice, translateWithKp2pcmYaml, yamlValueCases } from './hostile-companion.ts';
+import { anyText, buildFenceDevice, translateWithCompanion, yamlValueCases } from './hostile-companion.ts';
 import { Machine } from './machine.ts';
 
 const hasPrerequisites =
@@ -61,14 +61,14 @@ describe.skipIf(!hasPrerequisites)('an arbitrary text in kp2pcm.yaml', () => {
           const devices = Object.fromEntries(
             more.flatMap((text, index) => {
               const made = buildFenceDevice({ username: text }, text);
-              const isTaken = translateWithKp2pcmYaml({ fencing: { devices: { f: made } } })?.plan;
+              const isTaken = translateWithCompanion({ fencing: { devices: { f: made } } })?.plan;
               return [[`f${index}`, isTaken ? made : buildFenceDevice({ username: text })]];
             }),
           );
           for (const [index, clusterServices] of groupServicesIntoClusters(services).entries()) {
             // Add the fence devices to the first cluster only, because pcs is slow to query fence agents.
             const fencing = index === 0 ? { devices } : 'none';
-            const plan = translateWithKp2pcmYaml({ fencing, services: clusterServices })?.plan;
+            const plan = translateWithCompanion({ fencing, services: clusterServices })?.plan;
             if (!plan) throw new Error('what is taken without devices is not taken with them');
             expectValuesUnchangedInCib(plan);
             expectValuesUnchangedForAnsible(plan);
@@ -88,7 +88,7 @@ describe.skipIf(!hasPrerequisites)('an arbitrary text in kp2pcm.yaml', () => {
 function groupServicesIntoClusters(services: readonly object[]): Record<string, object>[] {
   const serviceSets: Record<string, object>[] = [];
   const isAccepted = (clusterServices: Record<string, object>) =>
-    translateWithKp2pcmYaml({ fencing: 'none', services: clusterServices })?.plan !== undefined;
+    translateWithCompanion({ fencing: 'none', services: clusterServices })?.plan !== undefined;
   for (const [index, service] of services.entries()) {
     const added = { [`s${index}`]: service };
     if (!isAccepted(added)) continue;

@@ -6,7 +6,7 @@ import {
   anyText,
   buildFenceDevice,
   dummyService,
-  translateWithKp2pcmYaml,
+  translateWithCompanion,
   yamlValueCases,
 } from './hostile-companion.ts';
 
@@ -24,7 +24,7 @@ describe('an arbitrary text in kp2pcm.yaml', () => {
       fc.property(names, anyText, (name, text) => {
         const place = yamlValueCases[name];
         if (!place) throw new Error(name);
-        const made = translateWithKp2pcmYaml({ fencing: 'none', services: { s: place.buildService(text) } });
+        const made = translateWithCompanion({ fencing: 'none', services: { s: place.buildService(text) } });
         const value = `${place.prefix ?? ''}${text}`;
         if (!made) return;
         const [suffix, list, key] = place.parameterLocation;
@@ -44,7 +44,7 @@ describe('an arbitrary text in kp2pcm.yaml', () => {
   it('is refused if it equals the placeholder for the password of another resource', () => {
     const secret = { password: { file: '/root/x' } };
     const collectErrorsForParameter = (fake: string) =>
-      translateWithKp2pcmYaml({
+      translateWithCompanion({
         fencing: { devices: { f: buildFenceDevice(secret) } },
         services: { s: { ...dummyService, parameters: { fake } } },
       })?.diagnostics.filter(({ severity }) => severity === 'error');

@@ -1,5 +1,5 @@
 import type { Plan } from '../../../src/plan/plan.ts';
-import { parseKp2pcmYaml } from '../../companion/companion-of.ts';
+import { parseCompanion } from '../../companion/companion-of.ts';
 import { planNodes } from '../../memory-tree.ts';
 import { renderNodes, withQuorumDevice, withWatchdog } from '../../verify/protected-clusters.ts';
 import { renderVrrpInstance } from '../../vrrp-instance.ts';
@@ -47,5 +47,5 @@ const fencing = `fencing:
 /** A pair with all that the role reads in another way for crmsh: rules for one node, scores from attributes, and levels. */
 export const rulesPlan: Plan = planNodes(
   renderPair(files, (node) => `track_file {\nload\n${node === 'lb1' ? 'Drain\n' : ''}}`),
-  { agents: 'standard', companion: parseKp2pcmYaml(fencing) },
+  { agents: 'standard', companion: parseCompanion(fencing) },
 ).plan;

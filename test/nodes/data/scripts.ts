@@ -5,7 +5,7 @@ import { dirname, join, resolve } from 'node:path';
 import { spawnSync } from '../../../src/cli/nodes/run-command.ts';
 import { emitArtefacts } from '../../../src/emit/artefacts.ts';
 import { translate } from '../../../src/pipeline/run-stages.ts';
-import { parseKp2pcmYaml } from '../../companion/companion-of.ts';
+import { parseCompanion } from '../../companion/companion-of.ts';
 import { createMemoryTree } from '../../memory-tree.ts';
 import { nodeNames } from './data-nodes.ts';
 
@@ -24,7 +24,7 @@ export function generateScripts(files: Files, yaml: string): Script[] {
       absoluteIncludes: 'own-tree',
     })),
     files: createMemoryTree(files),
-    options: { companion: parseKp2pcmYaml(yaml) },
+    options: { companion: parseCompanion(yaml) },
   });
   assert.ok(plan, JSON.stringify(diagnostics));
   return emitArtefacts(plan).filter(({ name }) => isScriptOrReport(name));

@@ -2,7 +2,7 @@
 // a database. KP2PCM_FORM=fast or KP2PCM_FORM=plain selects other scripts than those of the default profile.
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { emitArtefacts } from '../../../src/emit/artefacts.ts';
-import { parseKp2pcmYaml } from '../../companion/companion-of.ts';
+import { parseCompanion } from '../../companion/companion-of.ts';
 import { planNodes } from '../../memory-tree.ts';
 import { copyOutputToNode, nodeOutputDirectory, runScript } from '../harness/bundle.ts';
 import {
@@ -57,7 +57,7 @@ describe.skipIf(!canRunClusterTests())(`in a database pair with role checks (${f
     const texts = Object.fromEntries(nodes.map((node) => [node, renderKeepalivedConf(setup, node)]));
     const { plan } = planNodes(texts, {
       agents: form === 'fast' ? 'fast' : 'standard',
-      companion: parseKp2pcmYaml(yaml),
+      companion: parseCompanion(yaml),
       ...(form === 'plain' && { plain: true }),
     });
     await copyOutputToNode(cluster, 'lb1', emitArtefacts(plan));

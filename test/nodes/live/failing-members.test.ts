@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { AgentProfile } from '../../../src/plan/plan.ts';
-import { parseKp2pcmYaml } from '../../companion/companion-of.ts';
+import { parseCompanion } from '../../companion/companion-of.ts';
 import { copyOutputToNode, generateOutputFiles, runScriptInDirectory } from '../harness/bundle.ts';
 import { startKeepalived, waitForVipOnNode, waitForVipsOnNodes } from '../harness/keepalived-nodes.ts';
 import { LiveCluster, pause, waitUntil } from '../harness/live-cluster.ts';
@@ -67,7 +67,7 @@ async function runScript(folder: string, script: 'migrate.sh' | 'rollback.sh'): 
 async function migrate(agents: AgentProfile): Promise<void> {
   // In the fast profile, systemd keeps the service. pcs refuses the order that it would need behind a migrating route.
   if (agents === 'fast') await cluster.run('lb2', 'systemctl start web');
-  const services = agents === 'standard' && { companion: parseKp2pcmYaml(yaml) };
+  const services = agents === 'standard' && { companion: parseCompanion(yaml) };
   const files = generateOutputFiles(setup, nodes, { agents, ...services });
   await copyOutputToNode(cluster, 'lb1', files, '/root/new');
   await runScript('/root/new', 'migrate.sh');

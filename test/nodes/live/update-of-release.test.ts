@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { parseKp2pcmYaml } from '../../companion/companion-of.ts';
+import { parseCompanion } from '../../companion/companion-of.ts';
 import { copyOutputToNode, generateOutputFiles, runScriptInDirectory } from '../harness/bundle.ts';
 import { listSetupVips, startKeepalived, waitForVipOnNode } from '../harness/keepalived-nodes.ts';
 import { LiveCluster, waitUntil } from '../harness/live-cluster.ts';
@@ -56,7 +56,7 @@ describe.skipIf(!canRunClusterTests())(
         'mkdir -p /root/old; base64 -d | tar -C /root/old -xz; echo password >/root/old/password';
       await cluster.run('lb1', unpack, archive);
       await run('/root/old', 'migrate.sh');
-      const files = generateOutputFiles(setup, nodes, { companion: parseKp2pcmYaml(yaml) });
+      const files = generateOutputFiles(setup, nodes, { companion: parseCompanion(yaml) });
       await copyOutputToNode(cluster, 'lb1', files, '/root/new');
     }, 900_000);
     afterAll(() => cluster?.destroy());

@@ -1,6 +1,6 @@
 import { emitArtefacts } from '../../../src/emit/artefacts.ts';
 import type { Artefact } from '../../../src/emit/output-files.ts';
-import { parseKp2pcmYaml } from '../../companion/companion-of.ts';
+import { parseCompanion } from '../../companion/companion-of.ts';
 import { planNodes } from '../../memory-tree.ts';
 import { readExample } from './example-cluster.ts';
 
@@ -10,6 +10,6 @@ export function translateExample(servers: readonly string[]): readonly Artefact[
     .replace('kind: xvm', 'agent: fence_switch')
     .replace(/nodes: \[.*\]/, `nodes: [${servers.join(', ')}]`);
   const texts = servers.map((node) => [node, readExample(`${node}/etc/keepalived/keepalived.conf`)]);
-  const options = { agents: 'standard', companion: parseKp2pcmYaml(settings) } as const;
+  const options = { agents: 'standard', companion: parseCompanion(settings) } as const;
   return emitArtefacts(planNodes(Object.fromEntries(texts), options).plan);
 }

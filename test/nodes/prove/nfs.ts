@@ -29,7 +29,7 @@ const setup: Setup = {
   ],
 };
 
-const kp2pcmYaml = `
+const companionText = `
 fencing: none
 services:
   files:
@@ -86,7 +86,7 @@ export async function measureNfsFailover(
   // Start Keepalived on lb1 first. If lb2 became MASTER even briefly, it would keep the shared disk mounted.
   await startKeepalived(cluster, setup, ['lb1']);
   await startKeepalived(cluster, setup);
-  const { value } = readCompanion(kp2pcmYaml, 'kp2pcm.yaml');
+  const { value } = readCompanion(companionText, 'kp2pcm.yaml');
   if (!value) throw new Error('kp2pcm.yaml is not read.');
   await copyOutputToNode(cluster, 'lb1', generateOutputFiles(setup, cluster.nodes, { companion: value }));
   const client = startNfsWriter(cluster, perSecond);

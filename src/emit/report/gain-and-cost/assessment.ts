@@ -9,7 +9,7 @@ import type { Point } from './point.ts';
 import { riskKinds } from './risk-kinds.ts';
 import { isAboutData, listRisks } from './risks.ts';
 import { findCheckOfPrimary, hasUnreadNotifyScripts, movesData, mustStay } from './situation.ts';
-import { chooseFirstStep, chooseStepForData, judgePlan, judgeRisks, listOpenRisks } from './verdict.ts';
+import { adviseHowToProtectData, chooseFirstStep, judgePlan, judgeRisks, listOpenRisks } from './verdict.ts';
 
 /** The gain and cost of one migration in a few words. */
 export interface GainAndCost {
@@ -80,7 +80,7 @@ export function buildGainAndCostSection(plan: Plan) {
     firstStep: chooseFirstStep(plan) ?? '',
     // A risk with a code already has its task among the warnings.
     stepForData:
-      chooseStepForData(
+      adviseHowToProtectData(
         plan,
         openRisks.find((risk) => isAboutData(risk) && !risk.code),
       ) ?? '',

@@ -99,7 +99,7 @@ export function chooseFirstStep(plan: Plan): string | undefined {
   if (plan.fates.some(isMissingInclude)) return 'run kp2pcm with the included files that were missing';
   const [gravest] = risks;
   if (gravest?.code) return `resolve the warning ${gravest.code}`;
-  if (gravest) return chooseStepForData(plan, gravest);
+  if (gravest) return adviseHowToProtectData(plan, gravest);
   if (faultCount === 0) return undefined;
   const codes = new Set(
     plan.warnings?.flatMap(({ code, isExisting, accepted }) =>
@@ -111,7 +111,7 @@ export function chooseFirstStep(plan: Plan): string | undefined {
 }
 
 /** Returns what the user should do about a risk to data that has no warning of its own. */
-export function chooseStepForData(plan: Plan, risk: Risk | undefined): string | undefined {
+export function adviseHowToProtectData(plan: Plan, risk: Risk | undefined): string | undefined {
   if (!risk || risk.firstStep) return risk?.firstStep;
   const oneWriter = 'make sure that only one node at a time can write to the data';
   if (plan.cluster.fencing !== 'none') return oneWriter;

@@ -83,7 +83,7 @@ function adviseAgainstStoppingUnitInScripts(
 }
 
 /** Tells the user of an output directory of an earlier release how to get the services of its checks. */
-export function reportHeldBackChecks({ services }: RuleContext): Diagnostic[] {
+export function suggestUpgradeServicesOption({ services }: RuleContext): Diagnostic[] {
   return services.analysedChecks
     .filter(({ kind, name }) => kind === 'script' && services.heldBackChecks.includes(name))
     .map(({ name, definitions }) =>

@@ -17,7 +17,7 @@ import {
 import { buildTrackedObjectKey } from '../choice/check-targets.ts';
 import type { ServiceDecisions } from '../choice/choose-services.ts';
 import type { CheckServiceMatch } from '../choice/match-checks.ts';
-import { reportHeldBackChecks, reportServiceOfCheck } from './check-messages.ts';
+import { reportServiceOfCheck, suggestUpgradeServicesOption } from './check-messages.ts';
 
 interface ReplacedCheckTexts {
   readonly id: string;
@@ -369,7 +369,7 @@ export const managedService: Rule = {
             reportServiceOfCheck(check, service, context, tested),
           ),
           ...keptChecks.map(reportWhyCheckWasNotReplaced),
-          ...reportHeldBackChecks(context),
+          ...suggestUpgradeServicesOption(context),
         ],
       },
     ];

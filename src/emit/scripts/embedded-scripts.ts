@@ -20,31 +20,31 @@ const lineWidth = 119;
 export const lastLines = 'cache_shell_functions_for_nodes\nmain "$@"\n';
 
 /**
- * Puts a `# === title ===` heading above a section of a generated script. templates/scripts/migrate/write-scripts.sh finds the
- * sections by these headings.
+ * Puts a `# === title ===` heading above a part of a generated script. templates/scripts/migrate/write-scripts.sh finds the
+ * parts by these headings.
  */
-export function formatScriptSection(title: string, text: string): string {
+export function formatScriptPart(title: string, text: string): string {
   return `${`# === ${title} `.padEnd(lineWidth, '=')}\n${text}`;
 }
 
-export function renderTemplateAsScriptSection(name: PartName): string {
-  return formatScriptSection(name, getScriptPart(name));
+export function renderScriptPart(name: PartName): string {
+  return formatScriptPart(name, getScriptPart(name));
 }
 
 /**
  * Embeds a helper script, such as rollback.sh, in migrate.sh. Returns a shell function that prints the helper script.
- * @param sectionsInMigrateScript The names of the files from templates/scripts that are included in migrate.sh.
+ * @param partsInMigrateScript The names of the files from templates/scripts that are included in migrate.sh.
  */
 export function renderHelperScriptForEmbedding(
   { name, header, parts }: Script,
-  sectionsInMigrateScript: readonly PartName[],
+  partsInMigrateScript: readonly PartName[],
 ): string {
   const sharedFrom = header.indexOf('\n# Written by kp2pcm ') + 1;
   const sharedTo = header.lastIndexOf('\n# Below this line') + 1;
   const lineNumber = header.split('\nCLUSTER_NAME=').length;
   const pieces: (string | PartName[])[] = [header.slice(sharedTo)];
   // migrate.sh creates rollback.sh and other helper scripts by printing them piece by piece. A piece is either literal
-  // text or a list of code sections to copy from migrate.sh itself. Each piece costs one shell command. So merge
+  // text or a list of parts to copy from migrate.sh itself. Each piece costs one shell command. So merge
   // neighbouring pieces of the same kind, to keep migrate.sh short.
   const appendPiece = (piece: string | PartName[]) => {
     const last = pieces.at(-1);
@@ -52,19 +52,19 @@ export function renderHelperScriptForEmbedding(
     else if (Array.isArray(last) && Array.isArray(piece)) last.push(...piece);
     else pieces.push(piece);
   };
-  // Store only the name of a code section that migrate.sh already contains, so that the code is not embedded twice.
+  // Store only the name of a part that migrate.sh already contains, so that the code is not embedded twice.
   for (const part of parts)
-    appendPiece(sectionsInMigrateScript.includes(part) ? [part] : renderTemplateAsScriptSection(part));
+    appendPiece(partsInMigrateScript.includes(part) ? [part] : renderScriptPart(part));
   appendPiece(lastLines);
   const commands = [
     renderHereDocumentCommand(header.slice(0, sharedFrom)),
     `  print_shared_script_header ${lineNumber}\n`,
     ...pieces.map((piece) =>
-      typeof piece === 'string' ? renderHereDocumentCommand(piece) : buildCommandToPrintScriptSections(piece),
+      typeof piece === 'string' ? renderHereDocumentCommand(piece) : buildCommandToPrintParts(piece),
     ),
   ];
   const body = `print_${name.replace('.sh', '')}_script() {\n${commands.join('')}}\n`;
-  return formatScriptSection(`text of ${name}`, body);
+  return formatScriptPart(`text of ${name}`, body);
 }
 
 function renderHereDocumentCommand(text: string): string {
@@ -73,9 +73,9 @@ function renderHereDocumentCommand(text: string): string {
 
 /**
  * migrate.sh writes helper scripts, such as rollback.sh, that need some of the same shell code as migrate.sh. Returns a
- * shell command that copies the named sections of code from migrate.sh into a helper script. migrate.sh then needs no
+ * shell command that copies the named parts of code from migrate.sh into a helper script. migrate.sh then needs no
  * second copy of that code.
  */
-function buildCommandToPrintScriptSections(sectionNames: readonly PartName[]): string {
-  return `  print_script_sections ${sectionNames.join(' ')}\n`;
+function buildCommandToPrintParts(partNames: readonly PartName[]): string {
+  return `  print_script_sections ${partNames.join(' ')}\n`;
 }

@@ -9,7 +9,7 @@ import type { ScriptStart } from './relay-protocol.ts';
 import startScript from './start-script.sh?raw';
 
 /** A generated script of any release, with all that it needs from the workstation. */
-export interface CarriedScript {
+export interface ScriptToRun {
   /** The absolute path on the workstation, or undefined for a script that comes from a node. */
   readonly path: string | undefined;
   /** The names of the nodes, or undefined if the script learns them only when it runs. */
@@ -39,16 +39,16 @@ const readBytes = (path: string): string => readFileSync(path, 'latin1');
  * Reads a script and the files that its options name. Returns the problem as a clause if that fails.
  * @param fromNode The script and its siblings by their names, if they are not to be read from the workstation.
  */
-export function readCarriedScript(
+export function readScriptToRun(
   words: readonly string[],
   io: CliIo,
   fromNode?: ReadonlyMap<string, string>,
-): CarriedScript | string {
+): ScriptToRun | string {
   const [given = '', ...options] = words;
   const path = resolve(io.cwd, given);
   const files: Record<string, string> = { 'relay_ssh.py': relaySsh, 'start-script.sh': startScript };
   const passwords: Record<number, string> = {};
-  const carriedWords = [basename(path), ...options];
+  const wordsOnNode = [basename(path), ...options];
   let [reading, text] = [given, ''];
   try {
     text = fromNode?.get(basename(path)) ?? readBytes(path);
@@ -58,7 +58,7 @@ export function readCarriedScript(
         passwords[index + 1] = `${readBytes(resolve(io.cwd, reading)).slice(0, 4000).split('\n')[0]}\n`;
       if (option !== '--rollback') continue;
       files['given-rollback.sh'] = readBytes(resolve(io.cwd, reading));
-      carriedWords[index + 1] = '../given-rollback.sh';
+      wordsOnNode[index + 1] = '../given-rollback.sh';
     }
   } catch (error) {
     return `'${reading}' cannot be read: ${describeSystemError(error)}`;
@@ -89,7 +89,7 @@ export function readCarriedScript(
       .update(JSON.stringify([text, options]))
       .digest('hex')
       .slice(0, 12),
-    start: { files, words: carriedWords, passwords, variables: pickVariables(text, io), terminalStreams },
+    start: { files, words: wordsOnNode, passwords, variables: pickVariables(text, io), terminalStreams },
   };
 }
 
@@ -124,7 +124,7 @@ function pickVariables(text: string, { env }: CliIo): Record<string, string> {
  * Writes the rollback.sh that has come back beside the script. As on a node, a different file of that name is kept as
  * rollback.sh.1, .2 and so on. Returns a line for the user.
  */
-export function storeRollbackScript({ path }: CarriedScript, bytes: string): string {
+export function storeRollbackScript({ path }: ScriptToRun, bytes: string): string {
   if (path === undefined) return '';
   const target = join(dirname(path), 'rollback.sh');
   if (tryReadOrUndefined(() => readBytes(target)) === bytes) return '';
