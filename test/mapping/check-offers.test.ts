@@ -42,10 +42,10 @@ describe('the report and --manage-services agree on whether there is a resource 
     ],
     ['a check with reverse (no)', useOnBothNodes(buildConfigTrackingScript('hap weight 5 reverse')), {}, []],
     [
-      'a check whose weight differs between nodes (no)',
+      'a check whose weight differs between nodes (yes)',
       { lb1: buildConfigTrackingScript('hap weight 5'), lb2: buildConfigTrackingScript('hap weight 9') },
       {},
-      [],
+      ['systemd:haproxy, found in check-hap'],
     ],
     [
       'a check of a service that notify scripts start and stop (yes)',
@@ -68,6 +68,6 @@ describe('the report and --manage-services agree on whether there is a resource 
       /^(?:managed-service|notified-service|ping-script)$/.test(origin.rule),
     );
     expect(isAdded).toBe(offers.length > 0);
-    expect(renderReportAndRunbook(managed).report.text).not.toContain('would replace check-');
+    expect(renderReportAndRunbook(managed).report.text).not.toContain(', found in check-');
   });
 });

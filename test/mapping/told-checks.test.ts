@@ -7,11 +7,16 @@ const checks =
   'vrrp_script chk {\nscript "pidof nginx"\n}\nvrrp_script gate {\nscript "ping -c1 192.0.2.1"\nweight -30\n}\nvrrp_track_process dns {\nprocess named\nweight 20\n}\n';
 const tracks = 'track_script {\nchk\ngate\n}\ntrack_process {\ndns\n}';
 
-function planWithTrackedChecks(inInstance: string, globals = '', yaml = 'fencing: none') {
+function planWithTrackedChecks(
+  inInstance: string,
+  globals = '',
+  yaml = 'fencing: none',
+  manageServices = true,
+) {
   const text = `global_defs {\n${globals}\n}\n${checks}${renderVrrpInstance({ lines: [tracks, inInstance] })}`;
   const { plan, diagnostics } = planNodes(
     { lb1: text, lb2: text },
-    { manageServices: true, companion: parseCompanion(yaml) },
+    { manageServices, companion: parseCompanion(yaml) },
   );
   const agents = plan.resources.flatMap((resource) => (resource.kind === 'primitive' ? [resource] : []));
   return { plan, diagnostics, agents };
@@ -64,7 +69,7 @@ describe('with --manage-services, a service check', () => {
 
 describe('without --manage-services', () => {
   it('the plan offers replacements for the checks even if the instance has a notify script', () => {
-    const { plan } = planWithTrackedChecks('notify_fault /etc/keepalived/fault.sh', '', false);
+    const { plan } = planWithTrackedChecks('notify_fault /etc/keepalived/fault.sh', '', undefined, false);
     expect(plan.offers?.map(({ agent }) => agent)).toEqual([
       'systemd:nginx',
       'ocf:pacemaker:ping',

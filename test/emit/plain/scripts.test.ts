@@ -39,9 +39,9 @@ describe.each([
     expect(splitIntoLines(getGeneratedFileText(plan, 'migrate.sh')).length).toBeLessThan(480);
   });
 
-  it('write the same rollback.sh from standard output, before the first step', () => {
+  it('write the same rollback.sh from standard output, before the cluster is created', () => {
     const script = emitStandaloneMigrateScript(plan);
-    expect(script).toMatch(/^print_rollback_script >.*\n.*\nmv .*\/rollback\.sh"\n\necho "1\. /m);
+    expect(script).toMatch(/^print_rollback_script >.*\n.*\nmv .*\/rollback\.sh"\n[\s\S]*^echo "3\. Create/m);
     expect(script).toContain(
       `<<'END_OF_ROLLBACK'\n${getGeneratedFileText(plan, 'rollback.sh')}END_OF_ROLLBACK\n`,
     );

@@ -61,8 +61,8 @@ describe('the scripts of a plan', () => {
   });
 
   it('contain the pcs commands as an administrator would type them, with a comment above a group', () => {
-    expect(getScriptText('pair', 'migrate.sh')).toContain(
-      '\n\n  # the addresses of VI_1 move together\n  pcs resource create VI_1_ip1 ocf:heartbeat:IPaddr2 ip=192.0.2.50 ',
+    expect(getScriptText('pair', 'migrate.sh')).toMatch(
+      /\n\n {2}# the addresses of VI_1 move together \(from .+\)\n {2}pcs resource create VI_1_ip1 ocf:heartbeat:IPaddr2 ip=192\.0\.2\.50 /,
     );
     expect(getScriptText('pair', 'migrate.sh')).toContain(
       '  pcs constraint location VI_1 prefers lb1=1150 lb2=1100\n',
