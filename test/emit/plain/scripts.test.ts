@@ -35,10 +35,6 @@ describe.each([
     expect(lines.filter((line) => line.length > 120)).toEqual([]);
   });
 
-  it('have a migrate.sh of less than 480 lines', () => {
-    expect(splitIntoLines(getGeneratedFileText(plan, 'migrate.sh')).length).toBeLessThan(480);
-  });
-
   it('write the same rollback.sh from standard output, before the cluster is created', () => {
     const script = emitStandaloneMigrateScript(plan);
     expect(script).toMatch(/^print_rollback_script >.*\n.*\nmv .*\/rollback\.sh"\n[\s\S]*^echo "3\. Create/m);

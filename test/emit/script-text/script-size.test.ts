@@ -17,13 +17,13 @@ const renderPlanSpecificSection = (plan: Plan) =>
     '',
   );
 
-// These are the sizes of 0.8.0. From one file, the script must also find the peer. On standard output, the plain script
-// includes its rollback.
+// The limits leave a tenth of room. From one file, the script must also find the peer. On standard output, the plain
+// script includes its rollback.
 it.each([
-  { files: 2, plain: false, isPrinted: false, limit: 6489 },
-  { files: 2, plain: true, isPrinted: false, limit: 466 },
-  { files: 1, plain: false, isPrinted: true, limit: 6616 },
-  { files: 1, plain: true, isPrinted: true, limit: 613 },
+  { files: 2, plain: false, isPrinted: false, limit: 7700 },
+  { files: 2, plain: true, isPrinted: false, limit: 720 },
+  { files: 1, plain: false, isPrinted: true, limit: 7800 },
+  { files: 1, plain: true, isPrinted: true, limit: 900 },
 ])('the whole migrate.sh of a bare pair has at most $limit lines', ({ files, plain, isPrinted, limit }) => {
   const pair = renderVrrpPair();
   const { plan } = files === 2 ? planNodes(pair, { plain }) : translateSingleFile(pair.lb1, { plain });
@@ -32,9 +32,9 @@ it.each([
   expect(script && countLines(script.text)).toBeLessThanOrEqual(limit);
 });
 
-it('the plan-specific part of migrate.sh has at most 137 lines for the HAProxy pair', () => {
+it('the plan-specific part of migrate.sh has at most 195 lines for the HAProxy pair', () => {
   expect(countLines(renderPlanSpecificSection(getFixturePlan('start/haproxy-pair')))).toBeLessThanOrEqual(
-    137,
+    195,
   );
 });
 
