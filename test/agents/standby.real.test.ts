@@ -41,6 +41,10 @@ describe.skipIf(!requireTool('cibadmin'))('kp2pcm-standby', () => {
     expect(['standby --by=web', 'standby --after-boot', reboot].map(step)).toEqual(['yes', 'yes', 'off']);
   });
 
+  it('records the name of the script without its commas', () => {
+    expect(createNode().step(`standby --by=w,e,b && grep 'value="web"' cib.xml`)).toBe('yes');
+  });
+
   it('leaves the standby of an administrator alone', () => {
     const { step } = createNode();
     step('standby --by=web; crm_attribute -t nodes -N lb1 -n standby -v on');

@@ -118,8 +118,11 @@ it('a node whose script has no stop gets an unchanged copy', () => {
 });
 
 it.each([
-  [trackScript(`/bin/sh -c '${usual}'`), "|| /usr/local/sbin/kp2pcm-standby --by=vrrp_script_web'"],
-  [{ lines: ['notify_fault "/bin/systemctl stop keepalived"'] }, 'kp2pcm-standby --by=notify_fault_of_VI_1'],
+  [trackScript(`/bin/sh -c '${usual}'`), "|| /usr/local/sbin/kp2pcm-standby --by=vrrp_script_w,e,b'"],
+  [
+    { lines: ['notify_fault "/bin/systemctl stop keepalived"'] },
+    'kp2pcm-standby --by=notify_fault_of_V,I,_,1',
+  ],
   [
     { lines: ['notify /opt/run.sh'], script: '[ $3 = FAULT ] && pkill keepalived' },
     '"notify":"/opt/run.sh.kp2pcm"',

@@ -74,8 +74,18 @@ function listOtherTargets(words: Words): Words {
 }
 
 /** The name needs no quotes, because the command may stand within any kind of them. */
-const formatStandby = (script: string): string =>
-  `${standbyProgram} --by=${script.replace(/[^\w./@+-]/g, '_')}`;
+const simplifyName = (script: string): string => script.replace(/[^\w./@+-]/g, '_');
+
+const formatStandby = (script: string): string => `${standbyProgram} --by=${simplifyName(script)}`;
+
+/**
+ * An inline command is among the arguments of its shell, where `pgrep -f [n]ginx` would find the name chk_nginx. So the
+ * name gets a comma between its letters, which the program removes.
+ */
+function formatInlineStandby(what: string): string {
+  const nameAt = what.lastIndexOf(' ') + 1;
+  return formatStandby(what.slice(0, nameAt)) + [...simplifyName(what.slice(nameAt))].join(',');
+}
 
 /** Proposes to call the copies where a line of code names their originals. */
 function proposeCallsOfCopies(code: string, paths: Iterable<string>): Omit<LineEdit, 'line'>[] {
@@ -113,7 +123,7 @@ function proposeFileEdits(runs: readonly ScriptRun[], { pathsOnNode }: NodeScrip
 }
 
 function proposeCommandLine({ what, argv, runs }: StoppingScript, copied: readonly string[]): Words {
-  const standby = formatStandby(what);
+  const standby = formatInlineStandby(what);
   const isInline = runs.flatMap(findKeepalivedCalls).some(({ call, at }) => call.verb === 'stop' && !at);
   const isOneCommand = isInline && argv.every((word) => /^[\w./@=-]+$/.test(word));
   return (isOneCommand ? ['/bin/sh', '-c', argv.join(' ')] : argv).map((word) => {

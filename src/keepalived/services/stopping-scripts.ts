@@ -69,7 +69,7 @@ function judgeStop(
 }
 
 /** Matches the ways in which a command can outlive the timeout of its script, or a sleep can take less time. */
-const escapeFromTimeout = /\b(?:trap|setsid|nohup|systemd-run|timeout +\S+ +sleep)\b|(?<![&>|])&(?![&>])/;
+const escapeFromTimeout = /\b(?:trap|setsid|nohup|systemd-run|(?<!-)timeout(?= ))\b|(?<![&>|])&(?![&>])/;
 
 function isKilledBeforeStop(runs: readonly ScriptRun[], code: string, timeoutMs: number): boolean {
   const stops = runs.flatMap(findKeepalivedCalls).filter(({ call }) => call.verb === 'stop');

@@ -26,7 +26,7 @@ node_find_keepalived_in_scripts() { # FILE...
       /\b([efz]?grep|[gm]?awk|sed) [^;&]*(VRRP_(Instance|Script|Group)|Entering (MASTER|BACKUP|FAULT))/s/$/ ;keepalived/
       s~keepalived([_-]\w+|\.(log|sh|state)|::|/)|(\w[_-]|::)keepalived~~g
       /\[?k\]?eepalived|\/vrrp\.pid/!d; s/=("[^"$`]*"|\x27[^\x27]*\x27)//g; s/[]["\x27^]//g; s/\$( |$)/\1/g; s/\|\|/;/g
-      s~(service |init\.d/)keepalived (\w+)~systemctl \2 keepalived~g
+      s~(service |invoke-rc\.d |init\.d/)keepalived(\.service)? (\w+)~systemctl \3 keepalived~g
       /systemctl ([^;&|]* )?((reload-or-)?(re)?start|enable --now)( [^;&|]*)?'"$name"'/{s/ .*/ starts/p;d}
       s/\bp?kill(all)? (-\S+ )*-(s ?|-signal[ =])?0\b/pidof/g; h; s/ [^;&]*\bp?kill(all)?\b[^;&]*/ /g
       /\b(pgrep|pidof|pidwait|ps|systemctl [^;&|]*(is-active|status))\b[^;&]*'"$name"'|\/(keepalived|vrrp)\.pid\b/{s/ .*/ tests/p;d}

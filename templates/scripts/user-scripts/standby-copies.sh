@@ -41,7 +41,10 @@ check_script_copy() { # NODE FILE [LINE OLD NEW]...
 }
 
 node_is_script_copy_current() { # FILE [LINE OLD NEW]...
-  [[ ! -e $1 && ! -e $1.kp2pcm ]] || [[ $(node_print_script_copy "$@") == "$(cat "$1.kp2pcm" 2>/dev/null)" ]]
+  if [[ ! -e $1 && ! -e $1.kp2pcm ]]; then return 0; fi
+  # enable_script_security judges the copy by its own owner and mode.
+  [[ $(node_print_script_copy "$@") == "$(cat "$1.kp2pcm" 2>/dev/null)" &&
+  $(stat -L -c %a:%u:%g "$1") == "$(stat -L -c %a:%u:%g "$1.kp2pcm")" ]]
 }
 
 # Prints the script that has put a node on standby. kp2pcm-standby writes `yes`, where pcs writes `on`.

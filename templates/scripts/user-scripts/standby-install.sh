@@ -5,13 +5,21 @@ add_hook install_files install_script_copies
 check_scripts_can_be_copied() { for_each_script_copy check_script_can_be_copied; }
 
 check_script_can_be_copied() { # NODE FILE [LINE OLD NEW]...
-  local text="$1: $2 lacks the command that the plan replaces, so its copy may not take the node out."
-  if ! is_reachable "$1" || on_node "$1" node_can_copy_script "${@:2}"; then return 0; fi
+  local line text="$1: $2 lacks the command that the plan replaces, so its copy may not take the node out."
+  if ! is_reachable "$1"; then return 0; fi
+  for line in $(on_node "$1" node_list_stops_left_in_copy "${@:2}"); do
+    warn "$1: line $line of $2 still stops Keepalived in the copy. If that line can run, collect and translate again."
+  done
+  if on_node "$1" node_can_copy_script "${@:2}"; then return 0; fi
   if [[ ${option["accept-differences"]:-} == yes ]]; then
     say "$text The script continues (--accept-differences)."
   else
     problem "$text Run kp2pcm collect, and translate again. To continue anyway, add --accept-differences."
   fi
+}
+
+node_list_stops_left_in_copy() { # FILE [LINE OLD NEW]...
+  node_find_keepalived_in_scripts <(node_print_script_copy "$@") | sed -n 's~^stops /dev/fd/.*:~~p'
 }
 
 node_can_copy_script() { node_print_script_copy "$@" >/dev/null; } # FILE [LINE OLD NEW]...

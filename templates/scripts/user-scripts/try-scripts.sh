@@ -199,6 +199,7 @@ node_verify_required_files_are_accessible() {
   for ((at = 0; at < ${#checks_to_try[@]}; at += 2)); do
     if [[ ${checks_to_try[at]} != "$this_node" ]]; then continue; fi
     reported_later+=$(node_list_lines_that_test_keepalived "${checks_to_try[at + 1]}")$'\n'
+    node_report_stop_in_command_line "${checks_to_try[at + 1]}"
   done
   for ((at = 0; at < ${#needed_files[@]}; at += 5)); do
     if [[ ${needed_files[at]} == "$this_node" ]]; then node_verify_user_can_run_or_read_file "${needed_files[@]:at+1:4}"; fi

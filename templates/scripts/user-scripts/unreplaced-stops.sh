@@ -15,3 +15,10 @@ node_report_stop_of_keepalived() { # FILE:LINE USER
   echo "${stop_severity:-problem} $1 stops Keepalived, which would no longer move the VIPs. $cause. Run kp2pcm collect," \
     "translate its directories, and follow the warnings. To continue without this failover, add --accept-differences."
 }
+
+# Without a shell, the words after an operator are only arguments.
+node_report_stop_in_command_line() { # COMMAND-OF-A-CHECK
+  if [[ $1 != *'sh -c '* || $(node_find_keepalived_in_scripts <(echo "$1")) != 'stops /dev/fd/'* ]]; then return 0; fi
+  echo "${stop_severity:-problem} a vrrp_script stops Keepalived in its command line, which would no longer move the" \
+    "VIPs (KP382). Change it, run kp2pcm collect, and translate again. To continue, add --accept-differences."
+}
