@@ -1,6 +1,6 @@
 # This part finds check and notify scripts that would cause downtime at the cutover. It runs before Keepalived stops.
 add_hook before_stop run_check_scripts_once
-add_hook preflight report_inherited_settings
+add_hook preflight report_inherited_settings try_checks_that_update_adds
 add_hook when_managed wait_for_first_check_results
 
 # Runs each track script on every node, and compares the results with what the plan assumes. This also finds a script
@@ -32,6 +32,23 @@ run_check_scripts_once() {
     done
     surplus=$(describe_surplus_successes "$item" "${succeeding[@]}")
     if [[ -n $surplus ]]; then warn "$surplus."; fi
+  done
+}
+
+# The first result of a new check counts at once. If it bans a group from every node, the update stops those VIPs.
+try_checks_that_update_adds() {
+  local item id node report=problem
+  if [[ $changing == no ]]; then return 0; fi
+  if [[ ${option["accept-differences"]:-} == yes ]]; then report=warn; fi
+  for item in $(list_attributes_set_by_track_scripts); do
+    if [[ " $earlier_ids " == *" ${plan["tracker $item"]} "* ]]; then continue; fi
+    for node in "${reachable_nodes[@]}"; do
+      id=$(find_check_resource "$item" "$node")
+      if [[ -z $id || -z $(list_groups_banned_by_check "$item" "$node" 1) ]] || ! try_check_script "$id" "$node"; then continue 2; fi
+      if [[ $node_output != "$node status "[1-9]* ]]; then continue 2; fi
+    done
+    "$report" "The update adds $id, which fails on every node, so Pacemaker would stop its VIPs. Repair the check, or" \
+      "add --accept-differences."
   done
 }
 

@@ -56,6 +56,20 @@ describe('an update of a migrated cluster to a new plan', () => {
     expect([status, output.includes('Done.')]).toEqual([1, false]);
   });
 
+  it.each([
+    ['/bin/false', 1],
+    ['/bin/true', 0],
+  ])('tries a check that it adds: with %s, preflight exits with %i', (command, expected) => {
+    const world = copyMigratedNodes();
+    const text = `vrrp_script web {\nscript ${command}\n}\n${renderVrrpInstance({ lines: 'track_script {\nweb\n}' })}`;
+    world.replaceScriptsWithNextPlan(planNodes({ lb1: text, lb2: text }).plan);
+    const { status, output } = world.runScript('migrate.sh', ['--step', 'preflight']);
+    expect([status, output.includes('adds check-web, which fails')], output).toEqual([
+      expected,
+      expected === 1,
+    ]);
+  });
+
   it('prints an undo command for the workstation under kp2pcm run', () => {
     const world = copyMigratedNodes();
     world.editScript('migrate.sh', /^set -euo pipefail$/m, "$&; KP_RUN_ON_NODE='kp2pcm run --on-node'");
