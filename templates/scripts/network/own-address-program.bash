@@ -34,7 +34,7 @@ inspect_interfaces() {
 # A node that still has an address on another interface, and is in the cluster, may serve other VIPs.
 has_lost_address() {
   inspect_interfaces
-  [[ -n $bare ]] && { [[ -z $addressed ]] || ! has_corosync_address '[0-7]'; }
+  [[ -n $bare && $(read_setting standby) != never ]] && { [[ -z $addressed ]] || ! has_corosync_address '[0-7]'; }
 }
 
 # Corosync's address may never come, as on a direct cable to a node that is off. It then finds itself by the host name.

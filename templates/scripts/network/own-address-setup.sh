@@ -27,5 +27,7 @@ install_own_address_settings() { # NODE
     done
   done
   if [[ $dry_run == no ]]; then text=$(on_node "$1" node_print_own_address_settings "${!interfaces[*]}" "${vips[@]}"); fi
+  # A standby would stop a primary whose replica cannot confirm its writes, and leave no current copy.
+  if [[ -n ${plan[followed]} ]]; then text+=$'\nstandby never'; fi
   install_file /etc/kp2pcm-own-address.conf 644 "$1" <<<"$text"
 }
