@@ -19,6 +19,9 @@ refuse_change_of_watchdog() {
       text="The cluster is fenced by watchdog, and this plan is not."
     elif [[ -n $found ]]; then
       text="The watchdog is set up for $found, and this plan needs it for $wanted."
+    elif [[ $(on_nodes "${reachable_nodes[*]}" node_print_watchdog_record) == *" $wanted"* ]] &&
+      on_node "$node" systemctl is-active --quiet sbd.service; then
+      continue # Only the drop-in with the record is damaged, and this run restores it.
     elif [[ $changing == yes ]] && is_cluster_created_by_migration; then
       text="This plan is fenced by watchdog, and $node is not."
     else
