@@ -265,6 +265,19 @@ describe('the guard after a boot', () => {
     expect(markOf('db1')).toBe('current');
   });
 
+  it('lets an empty last primary wait for a copy that may still be loading', () => {
+    bootAlone();
+    write('db-last-promotion/db2', '7 db1');
+    write('db-contents/db1', '0 0 0');
+    monitor({ prefer: 'availability' });
+    letTimePass(40, 'waiting');
+    monitor({ prefer: 'availability' });
+    expect(markOf('db1')).toBe('');
+    write('db-contents/db2', '0 0 0');
+    monitor({ prefer: 'availability' });
+    expect(markOf('db1')).toBe('current');
+  });
+
   it('accepts an old copy by itself only with prefer=availability', () => {
     bootAlone();
     monitor({ prefer: 'availability' });

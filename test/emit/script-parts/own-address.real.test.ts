@@ -29,6 +29,7 @@ describe.skipIf(!requireRoot('network namespaces') || !requireTool('ip'))('kp2pc
     ['stands by', 'only a VIP is left', 'watch eth1; lose 1'],
     ['stands by', 'the address of Corosync is lost, and another is left', 'watch "eth0 eth1"; lose 0'],
     ['serves', 'the address of Corosync is left, and another is lost', 'watch "eth0 eth1"; lose 1'],
+    ['serves', 'the node has replicated data', 'watch eth0; echo standby never >>"$settings"; lose 0'],
     ['serves', 'the interface has no address by design', 'watch eth2'],
     ['serves', 'the link is down, which its monitor reports', 'watch eth0; lose 0; ip link set far0 down'],
     ['serves', 'all VIPs are IPv6', 'node_print_own_address_settings eth0 2001:db8::1 >"$settings"; lose 0'],
