@@ -53,9 +53,18 @@ rebuild_planned_cib_with_agents() {
   build_planned_cib
 }
 
+# Goes through the installation as a dry run, and prints each agent that it would add or change on this node.
+list_outdated_agents() {
+  (
+    # shellcheck disable=SC2317 # the hook calls it
+    install_file() { cmp -s - "$1" || echo "$1"; }
+    dry_run=yes log_file=/dev/null run_hook install_files
+  ) | grep '^/usr/lib/ocf/' || true
+}
+
 preview_plan_update() {
   local node awaits_agents=$dry_run
-  if is_step_selected prepare; then awaits_agents=yes; fi
+  if is_step_selected prepare && [[ -n ${option[install]:-}$(list_outdated_agents) ]]; then awaits_agents=yes; fi
   for node in ${facts["$this_node member"]}; do
     if [[ " ${nodes[*]} " == *" $node "* ]]; then continue; fi
     if [[ -d $WORK_DIR/backup/$node ]] || grep -qsx "$node" "$WORK_DIR/added-nodes"; then leaving_nodes+="$node "; fi
