@@ -20,7 +20,6 @@ const released = [...text.matchAll(/^(\S+) (KP\d+) (.*)$/gm)].map(
 
 /** The warnings that a fixture no longer gets, because the cluster does not have the problem. */
 const corrected = [
-  { fixture: 'companion/checked-services', code: 'KP390' },
   // A standby replaces the stop. The warning had three wordings.
   ...[1, 2, 3].map(() => ({ fixture: 'mistakes/scripts-on-keepalived', code: 'KP382' })),
   // Release 0.3.0 overestimated the time for each further VIP.

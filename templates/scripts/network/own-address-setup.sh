@@ -18,7 +18,7 @@ install_own_address_files() {
 }
 
 install_own_address_settings() { # NODE
-  local id name text='' vips=("${vip_keys[@]%\%*}")
+  local id name text='' vip_addresses=("${vip_keys[@]%\%*}")
   local -A interfaces=()
   for id in "${planned_ids[@]}" "${resources[@]}"; do
     for name in nic interface; do
@@ -26,7 +26,7 @@ install_own_address_settings() { # NODE
       if [[ -n $name ]]; then interfaces["$name"]=; fi
     done
   done
-  if [[ $dry_run == no ]]; then text=$(on_node "$1" node_print_own_address_settings "${!interfaces[*]}" "${vips[@]}"); fi
+  if [[ $dry_run == no ]]; then text=$(on_node "$1" node_print_own_address_settings "${!interfaces[*]}" "${vip_addresses[@]}"); fi
   # A standby would stop a primary whose replica cannot confirm its writes, and leave no current copy.
   if [[ -n ${plan[followed]} ]]; then text+=$'\nstandby never'; fi
   install_file /etc/kp2pcm-own-address.conf 644 "$1" <<<"$text"

@@ -173,7 +173,7 @@ describe('preflight', () => {
     ['redis', 'running[omitted-options]=maxmemory', /has maxmemory on its command line/],
     ['redis', 'configure "dir ./"', /would start Redis without its data/],
     ['redis', 'configure "port 7000"', /would start Redis on another port/],
-    ['redis', `configure 'requirepass "hunter2"'`, /cannot read the password/],
+    ['redis', `configure 'requirepass "hunter2"'`, /has requirepass but no masterauth/],
     ['drbd-nfs', 'fake_disks=UpToDate/Diskless', /disks UpToDate\/Diskless/],
     ['drbd-nfs', 'fake_release=3.0.0', /too old for Pacemaker 3.0.0.* 9.28 or later/],
     ['drbd-nfs', 'use_handlers 9.15', /too old for Pacemaker 2.1.5/],

@@ -41,7 +41,7 @@ describe('migrate.sh, on a cluster that runs another plan,', () => {
     return world;
   }
 
-  it('reports a different profile, cluster name and token before it asks, and leaves no agents behind without confirmation', () => {
+  it('reports a different profile, cluster name and token before it asks, and installs no agent without confirmation', () => {
     const fast = buildPlanForProfile('fast');
     const world = copyClusterWithNewScripts({
       ...fast,
@@ -56,7 +56,7 @@ describe('migrate.sh, on a cluster that runs another plan,', () => {
     );
     expect(before).toContain('The cluster keeps its name, lb1-lb2,');
     expect(before).toMatch(/token changes from (\d+) ms to 3000 ms.* token: \1ms /);
-    expect(world.readFile('work/migrate.log')).toContain('install /usr/lib/ocf/resource.d/kp2pcm/vip on lb1');
+    expect(world.readFile('work/migrate.log')).not.toContain('install /usr/lib/ocf/');
     expect(listInstalledAgents(world)).toEqual([]);
   });
 

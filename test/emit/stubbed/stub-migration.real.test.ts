@@ -105,6 +105,7 @@ describe('the scripts, on two simulated nodes,', () => {
       ]),
       'lb1: pcs cluster stop --all',
       ...[1, 2].map(() => expect.stringMatching(/^lb[12]: pcs cluster disable$/)),
+      ...[1, 2].map(() => expect.stringMatching(/^lb[12]: systemctl stop kp2pcm-own-address.service$/)),
     ]);
   });
 
