@@ -55,6 +55,8 @@ report_forgotten_failures() { # RESOURCE PLANNED-INTERVAL LIVE-INTERVAL
     expires_before_next_monitor "$planned_timeout" "$2"; then return 0; fi
   if ! expires_before_next_monitor "$timeout" "$3"; then return 0; fi
   seconds=$((2 * $(print_seconds "$3")))
+  # A shorter timeout than the planned one could expire during another action.
+  if [[ $planned_timeout == +([0-9])s ]] && ((seconds < ${planned_timeout%s})); then seconds=${planned_timeout%s}; fi
   report_failed_check "$1 is monitored every $3, but its failures expire after $timeout, so it is restarted again and" \
     "again without a failover. Run: pcs resource meta $1 failure-timeout=$((seconds < 60 ? 60 : seconds))s"
 }

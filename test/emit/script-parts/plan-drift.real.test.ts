@@ -259,12 +259,12 @@ describe.skipIf(!ready)('check.sh', () => {
       [setMonitor('interface-eth0-monitor-interval-3s', 'interval="0s"'), /a monitor of interface-eth0 is/],
       [setMonitor('check-c-monitor-interval-1s', 'enabled="false"'), /a monitor of check-c is/],
       [
-        setMonitor('web-monitor-interval-10s', 'interval="90s"'),
-        /web is monitored every 90s, but .* after 60s.*=180s$/,
+        setMonitor('web-monitor-interval-10s', 'interval="600s"'),
+        /web is monitored every 600s, but .* after 120s.*=1200s$/,
       ],
       [setScore('VI_1-check-a', -20), /together no longer move it/],
       [setScore('VI_1-check-a', 30), /together no longer move it/],
-      [setMonitor('web-monitor-interval-10s', 'interval="PT1M"'), /web is monitored every PT1M/],
+      [setMonitor('web-monitor-interval-10s', 'interval="PT10M"'), /web is monitored every PT10M/],
       ['pcs resource meta VI_1 failure-timeout=10', /web is monitored every 10s, but .* after 10,/],
       ['pcs resource op remove web monitor', /a monitor of web is/],
     ] as const;
