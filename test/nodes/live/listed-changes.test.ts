@@ -76,7 +76,7 @@ describe.skipIf(!canRunClusterTests())('the files of two nodes', () => {
   async function decline(folder: string, command = 'migrate.sh --password-file password'): Promise<void> {
     const { stdout } = await cluster.tryRun(
       'lb1',
-      `cd ${folder}; script -qec 'bash ${command}' /dev/null < <(echo no; sleep 300 2>&-)`,
+      `cd ${folder}; script -qec 'bash ${command}' /dev/null <<<no`,
     );
     expect(stdout).toMatch(/Not confirmed\.[\s!]*Nothing has been changed\.\s*$/);
   }
