@@ -37,7 +37,7 @@ function simulate(cib: string, options: readonly string[] = []) {
   };
 }
 
-const linkIsUp = { ethmonitor_eth0: '1', kp_link_eth0: '0' };
+const linkIsUp = { ethmonitor_eth0: '1', kp_interface_eth0: '0' };
 const ready = { ...linkIsUp, kp_check_chk: '0' };
 const givenUp = { 'fail-count-nginx#start_0': 'INFINITY', 'last-failure-nginx#start_0': '4102444800' };
 

@@ -89,7 +89,7 @@ describe.skipIf(!requireTool('pcs'))('with the real pcs,', () => {
         ) ?? [];
       const functionUnderTest = text.replace('file=/etc/corosync/corosync.conf', 'file=$FILE');
       expect(functionUnderTest).not.toMatch(/\/etc\//);
-      const program = `${functionUnderTest}\nnode_write_corosync_link_settings "$@"`;
+      const program = `. templates/scripts/base/state-files.sh\n${functionUnderTest}\nnode_write_corosync_link_settings "$@"`;
       const arguments_ = ['-euc', program, 'bash', 'lb1=192.0.2.1 lb2=192.0.2.2', ...timers.slice(1)];
       execFileSync('bash', arguments_, { env: { ...process.env, FILE: file }, stdio: 'pipe' });
       // Sort the lines in each section of corosync.conf before comparing, because their order does not matter.
