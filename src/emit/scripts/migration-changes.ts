@@ -9,7 +9,7 @@ const clusterStep: readonly NodeChange[] = [
   ['quorum-device-machine', 'device', 'apt-get install or dnf install pcs and corosync-qnetd, between systemctl mask and systemctl unmask of a new Corosync; pcs qdevice setup; systemctl enable --now pcsd corosync-qnetd; chpasswd for hacluster', 'only what is missing, with --install and after a question of its own'],
   ['cluster', 'all', 'chpasswd for hacluster', 'if it has no password'],
   ['cluster', 'all', 'pcs cluster kill; pcs cluster destroy', "only an empty cluster, as Debian's"],
-  ['cluster', 'all', 'pcs host auth; pcs cluster setup, as in cluster() below, which write /etc/corosync/ and /var/lib/pcsd/', 'if there is no cluster'],
+  ['cluster', 'all', 'pcs host auth; pcs cluster setup, as in cluster() below, which write /etc/corosync/, /etc/pacemaker/ and /var/lib/pcsd/', 'if there is no cluster'],
   ['cluster', 'all', 'write /var/lib/pacemaker/; pcs cluster start; pcs cluster enable; crm_attribute --name dc-deadtime', 'in our cluster'],
   ['cluster', 'all', 'pcs cluster node add', 'if a cluster lacks a node'],
   ['cluster', 'all', 'pcs cluster config update; pcs cluster reload', 'if our cluster has other timers'],

@@ -4,7 +4,7 @@ import { isFileListed, readChangeTable } from '../../emit/worlds/listed-changes.
 import { otherRelease } from '../data/manual.ts';
 import { copyOutputToNode, generateOutputFiles, runScriptInDirectory } from '../harness/bundle.ts';
 import { buildConfigBlock, renderKeepalivedConf, startKeepalived } from '../harness/keepalived-nodes.ts';
-import { LiveCluster } from '../harness/live-cluster.ts';
+import { LiveCluster, waitUntil } from '../harness/live-cluster.ts';
 import { canRunClusterTests } from '../harness/require-cluster.ts';
 import { buildNoLossSummary, pingDuring, summarizePings } from '../harness/watched.ts';
 import { Workstation } from '../harness/workstation.ts';
@@ -54,6 +54,15 @@ describe.skipIf(!canRunClusterTests())('the files of two nodes', () => {
       generateOutputFiles(setup, nodes, { manageServices: true, agents: 'fast' }),
       '/root/next',
     );
+    // Debian's own cluster writes its CIB when it has elected a DC.
+    const hasElectedDc =
+      'grep -q cluster-name /var/lib/pacemaker/cib/cib.xml && crmadmin -S node1 2>&1 | grep -q S_IDLE';
+    for (const node of nodes)
+      await waitUntil(
+        `the cluster of ${node} is idle`,
+        90,
+        async () => (await cluster.tryRun(node, hasElectedDc)).status === 0,
+      );
   });
   afterAll(() => cluster?.destroy());
 
