@@ -156,6 +156,10 @@ describe.skipIf(!requireTool('redis-server') || !requireRoot('the user redis'))(
       announcePromotion('pre');
       expect(ask('role')).toContain('no-such-master');
       promoteOtherNode();
+      chmodSync(sandbox.pathOf('data'), 0o555);
+      expect([sandbox.run('monitor'), ask('role')]).toEqual([0, expect.stringContaining('no-such-master')]);
+      expect(sandbox.readAttribute('db-trouble')).toContain('cannot keep its files');
+      chmodSync(sandbox.pathOf('data'), 0o755);
       expect([sandbox.run('monitor'), ask('role')]).toEqual([0, expect.stringContaining('db2')]);
       ask('replicaof', 'no', 'one');
       expect(ask('flushall')).toBe('OK');
