@@ -15,7 +15,7 @@ const moveOfMemberMs = 1000;
 /**
  * Raises each failure-timeout to the whole minutes that cover the longest start, the longest stop, and a move of the
  * largest group. A value from kp2pcm.yaml stays. Replicated data is left out, because its actions may run for as long
- * as they make progress, and a copy must return sooner than that.
+ * as they make progress, and a copy must return sooner than that. The wrappers report a lasting failure again instead.
  */
 export function makeFailuresOutlastTransitions(plan: PlanBody, companion: Companion | undefined): PlanBody {
   const { primitives, groups } = getResourceLookupTables(plan);

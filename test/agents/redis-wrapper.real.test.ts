@@ -148,6 +148,12 @@ describe.skipIf(!requireTool('redis-server') || !requireRoot('the user redis'))(
       expect([sandbox.run('promote'), sandbox.readAttribute('db-copy')]).toEqual([1, 'old']);
     });
 
+    it('reports a crash again before the failure can expire', async () => {
+      await crash();
+      await expect.poll(() => sandbox.run('monitor'), { interval: 1000, timeout: 15_000 }).toBe(99);
+      expect(sandbox.run('probe')).toBe(roleStatuses.stopped);
+    });
+
     it('keeps what an old replica has in memory before it follows a new primary', () => {
       ask('set', 'only-here', '1');
       sandbox.run('monitor');

@@ -77,7 +77,7 @@ give_up() { # WHAT-THE-SERVER-DOES
 # Remembers the role for the times when the server cannot be asked.
 record_role() { # EXIT-CODE-OF-THE-MONITOR
   echo "$1" >"$state_file.role"
-  rm -f "$state_file.progress" "$state_file.waited"
+  rm -f "$state_file.progress" "$state_file.waited" "$state_file.failed"
 }
 
 is_stalled_for() { # SECONDS
@@ -207,6 +207,15 @@ refuse_to_promote_old_copy() {
   fi
 }
 
+# Pacemaker hears of a monitor only when its result changes, and can forget a failure that expires during a long action
+# elsewhere. So a lasting failure has another exit code for every other 10 s. Pacemaker takes 99 for an ordinary error.
+renew_lasting_failure() { # EXIT-CODE-OF-THE-MONITOR
+  case $1:${OCF_RESKEY_CRM_meta_interval:-0} in "$OCF_RUNNING_PROMOTED":* | *:0) return "$1" ;; esac
+  read_clock
+  since=$(read_state failed || echo "$now" | tee "$state_file.failed")
+  return "$(((now - since) / 10 % 2 ? 99 : $1))"
+}
+
 main() { # ACTION
   if [ ! -x "$agent" ] && ! is_alive; then
     echo "ocf-exit-reason:$agent is not installed" >&2
@@ -217,6 +226,7 @@ main() { # ACTION
     start | demote) "$1" && record_role "$OCF_SUCCESS" ;;
     promote) promote && record_role "$OCF_RUNNING_PROMOTED" ;;
     stop) stop && rm -f "$state_file.role" "$state_file.progress" "$state_file.waited" ;;
+    monitor) (monitor) || renew_lasting_failure $? ;;
     *) "$1" ;;
   esac
   # The agents report a missing file with 6, at which Pacemaker would stop the servers of all other nodes too.
