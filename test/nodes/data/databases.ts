@@ -148,7 +148,9 @@ export const redis: Product = {
 export const ordinaryRedis: Product = {
   ...redis,
   pace: { ...redis.pace, login: [6379, password] },
-  editFixture: (text) => text.replaceAll('/usr/bin/redis-cli', '/usr/local/bin/redis-cli'),
+  // The check gets no password. With one, it would fail in an overload, and move the VIP under Keepalived too.
+  editFixture: (text) =>
+    text.replaceAll('/usr/bin/redis-cli replicaof', '/usr/local/bin/redis-cli replicaof'),
   async install(nodes) {
     await runOnBoth(
       nodes,
