@@ -25,7 +25,7 @@ node_record_installed_file() { # PATH LIST
   sha256sum "$1" >>"$2.new" && node_rename_durably "$2.new" "$2"
 }
 
-# A whole run installs all files of its plan again, which also repairs them.
+# A whole run installs all files of its plan again, which also repairs them. Single steps install only some.
 forget_installed_files() {
-  if [[ $dry_run == no ]]; then on_nodes "${nodes[*]}" rm -f "$WORK_DIR/installed-files"; fi
+  if [[ $dry_run == no && -z ${option[step]:-} ]]; then on_nodes "${nodes[*]}" rm -f "$WORK_DIR/installed-files"; fi
 }

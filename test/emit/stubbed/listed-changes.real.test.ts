@@ -132,6 +132,8 @@ it('check.sh names an installed file that is empty, and migrate.sh repairs it', 
   expect(world.runScript('migrate.sh', ['--yes', '--step', 'prepare']).status).toBe(0);
   expect(world.readFile(path)).toBe(migrated.readFile(path));
   expect(world.runScript('check.sh', []).output).not.toContain('damaged');
+  world.writeFile('files/lb2/etc/sysctl.d/60-kp2pcm.conf', '');
+  expect(world.runScript('check.sh', []).output).toContain('60-kp2pcm.conf on lb2 is missing, damaged');
 });
 
 it.each([
