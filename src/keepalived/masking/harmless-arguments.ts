@@ -47,6 +47,7 @@ const message = String.raw`(?=.*\b(?:[Ff]ail|FAIL|[Ss]tate|down|DOWN|MASTER|BACK
 const argumentsByProgram: readonly (readonly [RegExp, RegExp])[] = Object.entries({
   'nc ncat netcat telnet nmap': String.raw`.*\n[\w.:-]+`,
   curl: String.raw`.*\n-[fsSkLIivg46]+|(?:-[a-zA-Z]*[woXm]|--write-out|--output|--resolve)\n.*|-H\n(?:Host|Accept|Content-Type):.*`,
+  socat: String.raw`.*\n(?:stdio|STDIO|(?:unix-connect|UNIX-CONNECT):/[\w./-]+)`,
   wget: String.raw`.*\n-q?O-`,
   'dig drill': String.raw`.*\n(?:@?[\w.-]+|\+[\w=]+)`,
   'mailx? sendmail': String.raw`-s\n.*|.*\n[\w.@,+-]+`,
@@ -72,6 +73,7 @@ const harmlessValue = new RegExp(
     String.raw`(?:[a-z]{3,5}:/*)?(?:(?:\d+\.){3}\d+|localhost|::1)(?:[:/]\d+)? (?:eth|en[ops]|bond|vlan)\d[\da-z.:]{0,5}`,
     String.raw`(?:(?:0:)?${systemDirectory}|[0.]/)[\w./:-]*`,
     'master backup fault stop (?:re)?start reload status ping true false yes no on off',
+    String.raw`show\s(?:info|stat) select\s1;?`,
     String.raw`(?:https?://[\w.-]+|localhost|0|(?:\d+\.){3}\d+)(?::\d+)?(?:/(?:0|api|v\d|-|\w+\.(?:html?|php|jsp|txt)|` +
       '[a-z_-]{0,12}(?:health|ready|live|stat|ping|check|version|metrics|primary|master|leader)[a-z_-]{0,6})?){0,4}',
   ).source,
