@@ -22,6 +22,8 @@ export function stripComment(line: TextWithPositions, release: Release) {
   if (!isReleaseAtLeast(release, '1.2.20')) return { line: stripCommentLikeOldKeepalived(line) };
   // Most lines have no comment sign and no backslash, so they only need to be trimmed.
   if (!/[#!\\]/.test(text)) return { line: trimBlanks(line) };
+  // A line that is only a comment becomes empty, unless a backslash may continue it.
+  if (/^[#!][^\\]*$/.test(text)) return { line: sliceTextKeepingPositions(line, 0, 0) };
   // Since Keepalived 2.0, `\#` and `\!` stand for the literal characters and start no comment.
   const escapes = isReleaseAtLeast(release, '2.0.0');
   const keptParts: TextWithPositions[] = [];

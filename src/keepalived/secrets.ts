@@ -181,7 +181,9 @@ const mayIntroducePassword = new RegExp(
   'i',
 );
 
-const anyPasswordSign = new RegExp(passwordForms.map(({ sign }) => sign).join('|'), 'i');
+export const passwordSigns: string = [...new Set(passwordForms.map(({ sign }) => sign))].join('|');
+
+const anyPasswordSign = new RegExp(passwordSigns, 'i');
 
 /** Masks the passwords in a command line, as far as they can be recognised from options and variable names. */
 export function maskCommandPasswords(line: string): string {

@@ -84,8 +84,10 @@ function createSecretMasker(configurations: readonly NodeConfiguration[]): (line
     lengths.set(head, (lengths.get(head) ?? new Set()).add(secret.length));
   }
   const longestFirst = new Map([...lengths].map(([head, some]) => [head, [...some].sort((a, b) => b - a)]));
+  const heads = [...lengths.keys()];
   return (line) => {
-    if (secrets.size === 0) return line;
+    // With few secrets, a search for each is faster than a look at each position.
+    if (heads.length <= 20 && !heads.some((head) => line.includes(head))) return line;
     let [shown, from] = ['', 0];
     for (let at = 0; at + shortestSecret <= line.length; at++) {
       const candidates = longestFirst.get(line.slice(at, at + shortestSecret));

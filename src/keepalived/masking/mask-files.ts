@@ -145,15 +145,18 @@ function findKnownSecrets(
   commands: readonly string[],
   vrrpPasswords: readonly string[],
 ): KnownSecrets & { readonly guesses: ReadonlySet<string> } {
-  const lines = texts.flatMap((text) => text.split('\n'));
+  const lines = texts.join('\n').split('\n');
   const variables = new Set(
     lines.flatMap((line) => listVariablesUsedAsPasswords(line.slice(0, shownCharacters))),
   );
+  const known: KnownSecrets = { variables, values: new Set() };
   const listSecrets = (some: readonly string[], byLook = true): string[] =>
     [...new Set(some)].flatMap((line) =>
-      findSecretsInLine(line, { variables, values: new Set() }, byLook).map((range) => line.slice(...range)),
+      findSecretsInLine(line, known, byLook).map((range) => line.slice(...range)),
     );
-  const linesWithSecrets = [...new Set(lines)].filter((line) => listSecrets([line]).length > 0);
+  const plainLines = new Set(lines);
+  const linesWithSecrets = [...plainLines].filter((line) => findSecretsInLine(line, known).length > 0);
+  for (const line of linesWithSecrets) plainLines.delete(line);
   const written = new Set([...vrrpPasswords, ...listSecrets(linesWithSecrets)]);
   const passedOn = listSecrets(commands).filter(
     (value) => !written.has(value) && !value.includes(unknownText),
@@ -161,6 +164,7 @@ function findKnownSecrets(
   const introduced = new Set(listSecrets([...linesWithSecrets, ...commands], false));
   return {
     variables,
+    plainLines,
     values: new Set([...[...written].filter(isDistinctive), ...passedOn]),
     guesses: new Set([...written, ...passedOn].filter((value) => !introduced.has(value))),
   };

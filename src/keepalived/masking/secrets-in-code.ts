@@ -1,7 +1,7 @@
 // This file finds the secrets in shell code and similar text. Unlike a line in a message, a masked file is read again,
 // so a secret includes no quote, operator or line end.
 
-import { passwordForms } from '../secrets.ts';
+import { passwordForms, passwordSigns } from '../secrets.ts';
 
 /** Replaces a secret in the copy of a file. Asterisks would be a wildcard in a shell. */
 export const maskInCopies = 'KP2PCM_MASKED';
@@ -10,6 +10,8 @@ export const maskInCopies = 'KP2PCM_MASKED';
 export interface KnownSecrets {
   readonly variables: ReadonlySet<string>;
   readonly values: ReadonlySet<string>;
+  /** The lines in which the patterns have found nothing. They need no second search. */
+  readonly plainLines?: ReadonlySet<string>;
 }
 
 type Range = readonly [start: number, end: number];
@@ -84,11 +86,12 @@ export function splitAtSecrets(text: string, known: KnownSecrets): string[] {
  * @param byLook False leaves out the words that only look random, and that nothing introduces as a secret.
  */
 export function findSecretsInLine(line: string, known: KnownSecrets, byLook = true): Range[] {
+  // With few values, a search for each is faster than a look at each word.
+  const mayHaveValue = known.values.size > 20 || [...known.values].some((value) => line.includes(value));
+  if (!mayHaveValue && (known.plainLines?.has(line) || !signOfSecret.test(line))) return [];
   const { starts, ranges } = searchPatterns(line, byLook);
   for (const { index, 0: whole, 1: name = '' } of matchAllPatterns(line, [/\b(\w+)(?:=|:[-=])/g]))
     if (known.variables.has(name)) starts.push(index + whole.length);
-  // With few values, a search for each is faster than a look at each word.
-  const mayHaveValue = known.values.size > 20 || [...known.values].some((value) => line.includes(value));
   for (const { index, 0: word } of mayHaveValue ? line.matchAll(/[^\s"'`;|&()<>]+/g) : []) {
     const value = [word, word.replace(/^(?:[\w-]+[=:]|-\w|[#!]+)/, '')].find((one) => known.values.has(one));
     if (value) ranges.push([index + word.length - value.length, index + word.length]);
@@ -113,7 +116,7 @@ const wholeSecrets = [
 
 /** Matches every line in which one of these patterns or `randomWord` can match. It saves their search in plain prose. */
 const signOfSecret = new RegExp(
-  String.raw`[=:$(|<]|\W-|\w{20}|auth|bearer|key|login|snmp|sendemail|${passwordForms.map(({ sign }) => sign).join('|')}`,
+  String.raw`[=:$(|<]|\W-|\b\w{20}|auth|bearer|key|login|snmp|sendemail|${passwordSigns}`,
   'i',
 );
 

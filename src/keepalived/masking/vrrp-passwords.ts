@@ -15,7 +15,8 @@ const definitionStart = /^\s*(?:@\S+\s+)?\$(\w+)\s*=\s*/;
 /** Splits each line of each file. This also finds the passwords in lines that no given node reads. */
 export function splitAtPasswords(texts: ReadonlyMap<string, string>): Map<string, LinePiece[][]> {
   const files = [...texts].map(([path, text]) => ({ path, lines: text.split('\n') }));
-  const all = files.flatMap(({ lines }) => lines);
+  // Only a line with a dollar sign can define or use a variable.
+  const all = files.flatMap(({ lines }) => lines.filter((line) => line.includes('$')));
   const definitions = groupByKey(all, (line) => definitionStart.exec(line)?.[1]);
   const variables = new Set<string>();
   const addVariables = (line: string): void => {

@@ -190,15 +190,17 @@ function findPromotionsInText(files: ScriptRun['files'], commands: ScriptRun['co
       /^mount\b/.test(getProgramName(words)) ? `${at?.file}:${at?.line}` : [],
     ),
   );
-  const lines = files
-    .flatMap(({ name, text }) =>
-      text.split('\n').map((line, index) => ({
-        place: `${name}:${index + 1}`,
-        // A list of arguments, such as ["drbdadm", "primary"], becomes one command line.
-        code: line.slice(0, 1024).replace(/["'], ?["']/g, ' '),
-      })),
-    )
-    .filter(({ code }) => !code.trimStart().startsWith('#'));
+  const lines = files.flatMap(({ name, text }) =>
+    text.split('\n').flatMap((line, index) =>
+      line.trimStart().startsWith('#')
+        ? []
+        : {
+            place: `${name}:${index + 1}`,
+            // A list of arguments, such as ["drbdadm", "primary"], becomes one command line.
+            code: line.slice(0, 1024).replace(/["'], ?["']/g, ' '),
+          },
+    ),
+  );
   const targets = promotionPatterns.flatMap(([target, pattern]) =>
     lines.some(({ code }) => pattern.test(code)) ? [target] : [],
   );
