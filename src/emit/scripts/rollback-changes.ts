@@ -7,18 +7,18 @@ import type { ChangesByStep } from './change-table.ts';
 // biome-ignore format: one row on each line
 export const rollbackChanges: ChangesByStep = {
   '1. maintenance mode': [
-    ['state-files', 'all', 'write the log and the state to /var/lib/kp2pcm/'],
-    ['watchdog-rollback', 'CIB', 'pcs resource op defaults', 'meanwhile, a failed stop fences no node'],
-    ['leave-cluster', 'CIB', 'crm_attribute --name maintenance-mode', 'the VIPs stay up'],
+    ['state-files', 'all', 'write /var/lib/kp2pcm/cluster/rollback.log, and the state to /var/lib/kp2pcm/'],
+    ['watchdog-rollback', 'all', 'pcs resource op defaults', 'meanwhile, a failed stop fences no node'],
+    ['leave-cluster', 'all', 'crm_attribute --name maintenance-mode', 'the VIPs stay up'],
     ['leave-cluster', 'all', 'systemctl stop pacemaker corosync; edit /var/lib/pacemaker/', 'only outside of the running cluster'],
     ['leave-cluster', 'all', 'systemctl kill keepalived', 'if it is frozen or runs beside Pacemaker'],
   ],
   '2. start Keepalived': [
-    ['standby-rollback', 'CIB', 'crm_attribute --name standby', 'if a script has taken a node out; Keepalived stays stopped there'],
+    ['standby-rollback', 'all', 'crm_attribute --name standby', 'if a script has taken a node out; Keepalived stays stopped there'],
     ['quiet-start', 'active', 'mount --bind over the files of Keepalived; systemd-run', 'hides the notify lines for the start'],
     ['nfs-rollback', 'active', 'umount /var/lib/nfs, and copy its files to the local disk, between systemctl stop and systemctl start of the NFS helpers', 'if it is on the shared disk'],
     ['nfs-rollback', 'all', 'systemctl enable nfs-server; systemctl start nfs-server; edit /etc/hosts', 'as before the migration'],
-    ['replication-rollback', 'CIB', 'crm_resource --set-parameter is-managed', 'for a promotable clone of your own'],
+    ['replication-rollback', 'all', 'crm_resource --set-parameter is-managed', 'for a promotable clone of your own'],
     ['replication-rollback', 'all', 'delete /etc/systemd/system/UNIT.d/kp2pcm-server.conf', 'a database keeps running'],
     ['replication-drbd', 'all', 'drbdadm --fencing=dont-care', "if DRBD's fencing needs Pacemaker"],
     ['balancers', 'all', 'systemctl disable keepalived-checker; systemctl kill keepalived-checker; systemctl stop keepalived-checker, and delete its files', 'or pkill for ldirectord'],
@@ -31,7 +31,7 @@ export const rollbackChanges: ChangesByStep = {
     ['quiet-start', 'active', 'umount; systemctl stop kp2pcm-quiet-start; systemctl reload keepalived', 'a restart if a VIP has moved'],
   ],
   '3. leave the cluster': [
-    ['leave-cluster', 'CIB', 'cibadmin --delete-all; crm_resource --refresh', 'removes manual moves, and from a kept cluster the plan'],
+    ['leave-cluster', 'all', 'cibadmin --delete-all; crm_resource --refresh', 'deletes the constraints of manual moves, and the resources of plan() if the cluster is kept'],
     ['leave-cluster', 'all', 'pcs cluster stop; pcs cluster disable', 'unless the cluster is kept'],
     ['leave-cluster', 'all', 'pcs cluster destroy', 'with --destroy-cluster'],
     ['watchdog-rollback', 'all', 'systemctl stop pacemaker; systemctl stop corosync; systemctl disable sbd, and restore its settings and unit; pcs quorum update', 'unless the cluster is kept'],

@@ -19,8 +19,8 @@ it('the header of migrate.sh lists the steps in the order in which the script ru
 
 it('the header of migrate.sh says whether it installs resource agents', () => {
   expect(getScriptHeaderComment(simple)).not.toContain('write /usr/lib/ocf');
-  expect(getScriptHeaderComment(planNodes(renderVrrpPair(), { agents: 'fast' }).plan)).toContain(
-    'write /usr/lib/ocf/resource.d/kp2pcm/vip\n',
+  expect(getScriptHeaderComment(planNodes(renderVrrpPair(), { agents: 'fast' }).plan)).toMatch(
+    / \/usr\/lib\/ocf\/resource\.d\/kp2pcm\/vip,?\n/,
   );
 });
 
