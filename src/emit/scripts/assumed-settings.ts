@@ -9,23 +9,29 @@ import { createNodeNameFormatter, quoteWord } from '../commands/words.ts';
 export function renderAssumedSettingsFunction({ assumedSettings = [], nodes }: Plan): string {
   if (assumedSettings.length === 0) return '';
   const formatNodeName = createNodeNameFormatter(nodes);
-  const renderLine = ({ setting, node }: { readonly setting: string; readonly node?: string }) =>
-    node === undefined
-      ? `  echo ${quoteText(setting)}`
-      : `  if [[ $1 == ${quoteWord(formatNodeName(node))} ]]; then echo ${quoteText(setting)}; fi`;
+  const quoteNode = (node: string): string => quoteWord(formatNodeName(node));
   const peers = nodes.flatMap(({ name, file }) =>
-    file === undefined ? { setting: 'peer', node: name } : [],
+    file === undefined ? `  if [[ $1 == ${quoteNode(name)} ]]; then echo peer; fi` : [],
   );
+  const settings = assumedSettings.map(({ setting, node }) => {
+    const [block = '', ...rest] = setting.split(' > ');
+    return { block, text: rest.join(' > '), node };
+  });
+  const lines = settings.flatMap(({ block, text, node }, index) => [
+    ...(block === settings[index - 1]?.block ? [] : [`  block=${quoteText(block)}`]),
+    `  assume ${quoteText(text)}${node === undefined ? '' : ` ${quoteNode(node)}`}`,
+  ]);
   return [
     '# The plan assumes these settings in keepalived.conf. The script compares them with the file on each node.',
     ...(peers.length > 0 ? ['# The file of a peer was not translated, so its priority may differ.'] : []),
     ...(assumedSettings.some(({ setting }) => /[$`\\]/.test(setting))
-      ? [
-          '# shellcheck disable=SC2016,SC2028,SC1003 # special characters in single quotes are meant literally',
-        ]
+      ? ['# shellcheck disable=SC2016,SC1003 # special characters in single quotes are meant literally']
       : []),
     'print_assumed_settings() { # NODE',
-    ...[...peers, ...assumedSettings].map(renderLine),
+    '  local node=$1 block',
+    '  assume() { if [[ $# == 1 || $2 == "$node" ]]; then echo "$block > $1"; fi; } # SETTING [NODE]',
+    ...peers,
+    ...lines,
     '}',
     '',
   ].join('\n');
