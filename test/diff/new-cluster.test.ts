@@ -70,7 +70,7 @@ it('a further VIP lengthens the overlap in a partition, which the summary of the
   const planVips = (...addresses: string[]): Plan =>
     planNodes(renderVrrpPair({ addresses }), { quorumDevice: 'arbiter' }).plan;
   const readOverlap = (plan: Plan): number =>
-    Number(/reach it, its VIPs .* for up to ([\d.]+) s/.exec(renderReportText(plan))?.[1]);
+    Number(/without quorum, so the VIPs .* for up to ([\d.]+) s/.exec(renderReportText(plan))?.[1]);
   const [one, two] = [planVips('192.0.2.1/24'), planVips('192.0.2.1/24', '192.0.2.2/24')];
   expect(readOverlap(two)).toBeGreaterThan(readOverlap(one));
   expect(compare(two, one).summary.join()).not.toContain('lose contact');

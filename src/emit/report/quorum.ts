@@ -71,16 +71,30 @@ export function explainQuorum(
     ' Unlike with Keepalived, a failure of Corosync’s network affects all VIPs, even if the other networks that VRRP used still work.';
   const overlapTime =
     plannedMoveMs === undefined
-      ? `${formatSeconds(schedulerPauseMs)} plus the time that it needs to stop them`
+      ? `${formatSeconds(schedulerPauseMs)} plus the time to stop them`
       : `up to ${formatSeconds(schedulerPauseMs + plannedMoveMs)}`;
   const overlap =
-    ' Without fencing, the other nodes do not wait for a node that has lost quorum. If clients still reach it, its VIPs ' +
+    ' Without fencing, a takeover does not wait for the side without quorum, so the VIPs ' +
     `can be active on two nodes for ${overlapTime}.`;
   return {
     partition:
       partition + (reliesOnQuorumAlone(cluster, nodeCount) ? overlap : '') + (isLinked ? '' : difference),
     singleNodeStart,
+    withKeepalived: texts.withKeepalived,
   };
+}
+
+/**
+ * Describes a partition for the first page of migrate.sh. If quorum leaves the VIPs on one side, the details are only in
+ * the report. Any other outcome is a risk, and is told in full.
+ */
+export function summarizePartition(cluster: ClusterSettings, nodeCount: number): string {
+  const hasOneWinner = cluster.quorumDevice !== undefined || nodeCount % 2 === 1;
+  if (!hasOneWinner || cluster.quorumPolicy !== 'stop' || cluster.unlinkedInterfaces)
+    return explainQuorum(cluster, nodeCount).partition;
+  return cluster.fencing === 'none'
+    ? 'If the nodes lose contact, only the side with quorum keeps the VIPs. Both sides can hold them briefly.'
+    : 'If the nodes lose contact, the side without quorum is fenced.';
 }
 
 /** Returns the rows of the table that lists the choices against split brain, and marks those of this plan. */

@@ -13,7 +13,7 @@ import {
   splitCommandIntoLines,
   triggersShellCheckWarning,
 } from '../commands/words.ts';
-import { explainQuorum } from '../report/quorum.ts';
+import { summarizePartition } from '../report/quorum.ts';
 import { renderAssumedSettingsFunction } from './assumed-settings.ts';
 import { formatChangeTable } from './change-table.ts';
 import { listMigrationChanges } from './migration-changes.ts';
@@ -159,8 +159,9 @@ function explainLocationScores({ instances }: Plan): string {
     return `${start}, adjusted for what the group tracks or follows. An added thousand ${reason}. ${rule}`;
   if (offset === 0) return `${start}. ${rule}`;
   // The generated script explains location scores with an example, such as "1150 stands for priority 150". Always use
-  // 150 here, not a real priority, so that the text stays the same when the user edits a priority.
-  return `${start} plus ${offset}: ${offset + 150} stands for priority 150. The ${offset} ${reason}. ${rule}`;
+  // 150 here, not a real priority, so that the text stays the same when the user edits a priority. The comment above
+  // the scores in plan() has the reason for the offset.
+  return `${start} plus ${offset}: ${offset + 150} stands for priority 150. ${rule}`;
 }
 
 /**
@@ -177,6 +178,6 @@ function listNotesForAdministrator(plan: Plan): string[] {
     cluster.fencing === 'none'
       ? 'Fencing is off. A node that hangs may keep VIPs that another node has taken over.'
       : 'Fencing is on: a node that stops responding is fenced before its VIPs start on another node.',
-    explainQuorum(cluster, nodes.length).partition,
+    summarizePartition(cluster, nodes.length),
   ];
 }
