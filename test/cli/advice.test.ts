@@ -89,7 +89,7 @@ describe('the advice of the verdict', () => {
   ])('leads to a report with the time of the check %j with %j: %s', async (script, timing, time) => {
     writePair(script, timing);
     await kp2pcm(['--manage-services', '-o', 'out', ...nodes]);
-    const rows = readText('out', 'MIGRATION.md').match(/^\| A service fails.*/gm);
+    const rows = readText('out', 'MIGRATION.md').match(/^\|[^|\n]* A service fails.*/gm);
     expect(rows?.at(-1)?.split(' | ')[1]).toBe(time);
   });
 

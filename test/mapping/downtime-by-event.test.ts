@@ -157,8 +157,9 @@ describe('the estimated downtime of each event', () => {
 
   it('is printed in the report beside the time of Keepalived', () => {
     const { text } = renderReportAndRunbook(planNodes(renderVrrpPair(withCheck(-60))).plan).report;
-    expect(text).toContain('| Failback to the preferred node | none | 0.2 s | none |');
-    expect(text).toContain('| A check with a weight fails | none | 0.2 s | none |');
+    expect(text).toContain(
+      '| Failback to the preferred node<br> A check with a weight fails | none | 0.2 s | none |',
+    );
     expect(text).not.toContain('A check without a weight fails');
   });
 });

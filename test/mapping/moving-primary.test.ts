@@ -57,8 +57,8 @@ describe('the report of a database', () => {
       (name) => files.find((file) => file.name === name)?.text,
     );
     expect(report).toContain('the figures are the time without writes');
-    expect(report).toMatch(/^\| A check with a weight fails \| none \| 5\.\d s /m);
-    const [, death] = /^\| The active node dies \|[^|]*\| up to (\S+ s) /m.exec(report) ?? [];
+    expect(report).toMatch(/ A check with a weight fails[^|]* \| none \| 5\.\d s /m);
+    const [, death] = / The active node dies[^|]* \|[^|]*\| up to (\S+ s) /m.exec(report) ?? [];
     expect(script).toContain(` ${death}`);
     expect(report).not.toContain('up on another node after');
   });

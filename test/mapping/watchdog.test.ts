@@ -48,7 +48,7 @@ describe('a plan with fencing by watchdog', () => {
   test('states the failover time with the wait in the report', () => {
     const report = emitArtefacts(planThree().plan).find(({ name }) => name === 'MIGRATION.md')?.text;
     expect(report).toContain('**A failover after a node failure takes about 23.9 s.**');
-    expect(report).toMatch(/^\| The active node dies \| up to 3\.\d s \| up to 23\.9 s \|/m);
+    expect(report).toMatch(/ The active node dies[^|]* \| up to 3\.\d s \| up to 23\.9 s \|/m);
   });
 
   test('is the same if kp2pcm.yaml asks for it, and the option overrides the file', () => {

@@ -63,9 +63,9 @@ export function buildDowntimeSection(plan: Plan) {
   const fencingDelayMs = findLongestFencingDelayMs(plan);
   const preemptionWaitMs = standard?.failedWeightedCheck.movesVips ? standard.death.keepalivedMs : 0;
   return {
-    rows,
+    rows: joinRowsWithEqualTimes(rows),
     hasSeveralGroups: plan.instances.length > 1,
-    requestRows: listEventsWithFailedRequests(plan),
+    requestRows: joinRowsWithEqualTimes(listEventsWithFailedRequests(plan)),
     scriptDowntimes: describeDowntimeOfScripts(plan),
     problemsToFixFirst: joinWithAnd([
       ...new Set(findWarnings(plan, ...splitBrainCodes).map(({ code }) => code)),
@@ -107,6 +107,18 @@ export function buildDowntimeSection(plan: Plan) {
   };
 }
 
+interface EventRow {
+  readonly event: string;
+  readonly times: readonly string[];
+}
+
+function joinRowsWithEqualTimes(rows: readonly EventRow[]): { events: string[]; times: readonly string[] }[] {
+  return [...groupByKey(rows, ({ times }) => times.join()).values()].map((same) => ({
+    events: same.map(({ event }) => event),
+    times: same[0].times,
+  }));
+}
+
 const runsScriptAsMaster = (notifier: Primitive): boolean =>
   [notifier, ...(notifier.attributesOnNodes ?? [])].some(
     ({ attributes }) => 'notify_master' in attributes || 'notify' in attributes,
@@ -133,19 +145,16 @@ function describeDeletedVip(plan: Plan): { time: string; didKeepalivedNotice: bo
 }
 
 /** Lists the events in which requests to the service fail for longer than the VIPs are down. */
-function listEventsWithFailedRequests(plan: Plan) {
+function listEventsWithFailedRequests(plan: Plan): EventRow[] {
   const estimates = estimatePossibleEvents(plan);
   return failoverEventNames.flatMap((name) => {
     const estimate = estimates?.[name];
     if (!estimate?.movesVips || estimate.pacemakerRequestsMs === estimate.pacemakerMs) return [];
     const { title, isNewInPacemaker } = failoverEvents[name];
-    return {
-      event: title,
-      keepalived: isNewInPacemaker
-        ? formatKeepalivedTimeOfFailedService(plan, 'requestsMs')
-        : formatDowntime(estimate.keepalivedRequestsMs),
-      pacemaker: formatDowntime(estimate.pacemakerRequestsMs),
-    };
+    const keepalived = isNewInPacemaker
+      ? formatKeepalivedTimeOfFailedService(plan, 'requestsMs')
+      : formatDowntime(estimate.keepalivedRequestsMs);
+    return { event: title, times: [keepalived, formatDowntime(estimate.pacemakerRequestsMs)] };
   });
 }
 

@@ -14,7 +14,7 @@ test('the report, migrate.sh and kp2pcm diff state the same failover time', () =
   const { plan } = planNodes(renderVrrpPair({ addresses }), { addresses: 'single' });
   const time = formatSeconds(plan.cluster.failoverMs);
   expect(time).not.toBe(formatSeconds(before.cluster.failoverMs));
-  expect(renderReportText(plan)).toContain(`| The active node dies | up to 3.6 s | up to ${time} |`);
+  expect(renderReportText(plan)).toContain(` The active node dies | up to 3.6 s | up to ${time} |`);
   expect(renderMigrationScripts(plan, ['migrate.sh'])[0]?.text).toContain(
     `are up elsewhere in about ${time}\n`,
   );

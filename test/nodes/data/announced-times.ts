@@ -42,7 +42,9 @@ export function readAnnouncedTimeS(report: string, event: EventName): number {
   const readTime = (cells: readonly string[]): number =>
     Number(/([\d.]+) s$/.exec((cells.length === 4 ? cells[2] : cells.at(-1)) ?? '')?.[1] ?? 0);
   for (const title of rowsByEvent[event] ?? []) {
-    const times = rows.filter(([first]) => first?.startsWith(title)).map(readTime);
+    const times = rows
+      .filter(([first]) => first?.split('<br> ').some((line) => line.startsWith(title)))
+      .map(readTime);
     if (times.length > 0)
       return Math.max(...times) + (event === 'kill-primary' || isCut(event) ? fencingDeviceS : 0);
   }
