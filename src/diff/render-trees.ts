@@ -87,9 +87,12 @@ function renderOpening(trees: TreeComparison): string {
   const interruptions = clusters.flatMap(({ interruptions: own = [], directory }) =>
     areSeveral && own.length > 0 ? `in ${directory}, ${own.join(', ')}` : own,
   );
+  const isCountObvious =
+    first?.kind === 'added' && !areSeveral && trees.unchanged.length === 0 && !isOutdated(first);
   const paragraphs = [
     first && !areSeveral ? renderVerdict(first, maxVerdictLength) : renderVerdictsByLevel(clusters),
-    `### What changes in the Pacemaker migration\n\n${describeHowManyClustersChanged(trees)}\n\n`,
+    '### What changes in the Pacemaker migration\n\n',
+    isCountObvious ? '' : `${describeHowManyClustersChanged(trees)}\n\n`,
     renderInterruptions(interruptions),
   ];
   return `${commentMarker}\n${paragraphs.join('').trimEnd()}\n`;
@@ -116,11 +119,13 @@ function formatClusterHeading({ cluster, directory }: ClusterComparison): string
     : `Directory ${directory}`;
 }
 
+const isOutdated = ({ state }: ClusterComparison): boolean => state !== undefined && state !== 'up-to-date';
+
 function describeHowManyClustersChanged({ clusters, unchanged }: TreeComparison): string {
   const total = clusters.length + unchanged.length;
   const ofAll = formatCount(total, 'cluster');
   if (clusters.length === 0) return `No difference in ${ofAll}.`;
-  const outdated = clusters.filter(({ state }) => state !== undefined && state !== 'up-to-date').length;
+  const outdated = clusters.filter(isOutdated).length;
   const directories = outdated === 1 ? 'output directory is' : 'output directories are';
   const warning = outdated > 0 ? ` ${outdated} ${directories} not up to date.` : '';
   return `${clusters.length} of ${ofAll} ${clusters.length === 1 ? 'has' : 'have'} changes.${warning}`;

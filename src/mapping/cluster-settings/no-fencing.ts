@@ -33,7 +33,7 @@ export function warnOfMissingFencing(context: RuleContext): Diagnostic {
 
 export function askForDecisionOnFencing(context: RuleContext): ManualStep {
   const risk = findQuorumDeviceHost(context.options)
-    ? 'The quorum device protects the VIPs when the nodes lose contact, but it does not stop a node that hangs.'
+    ? 'The quorum device does not stop a node that hangs.'
     : 'A node that hangs may keep the VIPs while another node takes them over (split brain).';
   return {
     title: 'Decide on fencing',

@@ -9,7 +9,7 @@ export const addressOutcomes: readonly OutcomeEntry[] = [
       'Keepalived announced its VIPs a second time, with a delay after it became MASTER. ' +
       'The resource agents announce a VIP only in the first seconds after it starts.',
     workaround: (names) =>
-      'No action is needed if the neighbours accept the first announcement. If a neighbour misses it, ' +
+      'No action is needed unless a neighbour misses the first announcement. In that case, ' +
       `run \`pcs resource update ${names.vipResource} arp_count_refresh=1\` for each VIP resource. ` +
       'The agent then repeats the announcement at each monitor operation.',
   },

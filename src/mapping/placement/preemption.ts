@@ -117,9 +117,8 @@ function warnThatPreemptionSettingsDiffer({ source }: MovingGroup, isFailbackDis
   return {
     example,
     wayOut:
-      'No action is needed if the group may always ' +
-      `${isFailbackDisabled ? 'stay where it is' : 'fail back to the preferred node'}. ` +
-      `Otherwise use nopreempt ${where}, or nowhere, and translate again.`,
+      `No action is needed unless the group must ${isFailbackDisabled ? '' : 'not '}fail back to the preferred node. ` +
+      `In that case, use nopreempt ${where}, or nowhere, and translate again.`,
     diagnostic: report(pacemakerFindings.nopreemptOnSomeNodes, { at, ...details }),
   };
 }

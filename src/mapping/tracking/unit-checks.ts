@@ -34,7 +34,7 @@ function describeUnitTest(test: UnitTest): CheckKind<VrrpScript> {
     },
     outcome: ({ id }) => ({
       fate: 'approximate',
-      reason: `The script no longer runs. ${id} tests whether ${unit} is active, and Pacemaker restarts that unit.`,
+      reason: `Instead of the script, ${id} tests whether ${unit} is active, and Pacemaker restarts that unit.`,
       wayOut: 'To keep the script, translate without `--manage-services`.',
       textsByKeyword: {
         script: `${id} runs \`systemctl is-active ${unit}\` instead.`,
