@@ -35,15 +35,15 @@ it.each([
 });
 
 it.each([
-  ['weight 60', 'b', 'b (priority 100, plus the weights of its checks). It fails over to a (priority 150)'],
-  ['weight 20', 'a', 'a (priority 150). It fails over to b (priority 100)'],
-  ['weight -60', 'a', 'a (priority 150). It fails over to b (priority 100)'],
-])('with a check of %s on node b only, the report names node %s as active', (weight, active, words) => {
+  ['weight 60', 'b (priority 100, plus the weights of its checks). It fails over to a (priority 150)'],
+  ['weight 20', 'a (priority 150). It fails over to b (priority 100)'],
+  ['weight -60', 'a (priority 150). It fails over to b (priority 100)'],
+])('with a check of %s on node b only, the report says that the group runs on %s', (weight, words) => {
   const check = `vrrp_script chk {\nscript /bin/true\n${weight}\n}\n`;
   const { plan } = translateNodes({
     a: renderVrrpInstance({ id: 1, priority: 150 }),
     b: check + renderVrrpInstance({ id: 1, priority: 100, lines: 'track_script {\nchk\n}' }),
   });
-  expect(plan && describeClusterLayout(plan)).toContain(`: ${active} is active`);
+  expect(plan && describeClusterLayout(plan)).toBe('The new cluster is active/passive.');
   expect(plan && buildVrrpInstancesSection(plan)[0]?.placement).toContain(words);
 });

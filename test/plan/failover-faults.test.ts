@@ -78,9 +78,7 @@ it.each([
   const [masters, check, ...more] = plan?.faults ?? [];
   expect(masters?.detail).toMatch(/(?:The migration fixes this:|After the migration,) .*one node/);
   expect([check?.summary, check?.from.length, more]).toEqual([expect.stringContaining('never runs'), 2, []]);
-  expect(plan && renderReportAndRunbook(plan).report.text).toContain(
-    'The new cluster is active/passive: lb1',
-  );
+  expect(plan && renderReportAndRunbook(plan).report.text).toContain('The new cluster is active/passive.');
 });
 
 it.each([

@@ -169,8 +169,9 @@ export function describeClusterLayout(plan: Plan): string {
   const failbackPhrase =
     `${allGroupsFailBack || isMixed ? 'fail back' : 'do not fail back'}` +
     `${isMixed ? `, except for ${joinWithAnd(groupsWithoutFailback)}` : ''}`;
-  if (activeNodes.length === 1 && passiveNodes.length === 1)
-    return `The new cluster is active/passive: ${activeNames} is active, and ${passiveNames} is passive.`;
+  if (activeNodes.length === 1 && passiveNodes.length === 1) return 'The new cluster is active/passive.';
+  // The list below the drawing has the nodes and the failback of each group, so one group needs no summary.
+  if (instances.length === 1) return 'The new cluster has several passive nodes (N+M).';
   const failbackSentence = `When a failed node recovers, its resource groups ${failbackPhrase}`;
   if (passiveNodes.length > 1)
     return (

@@ -59,6 +59,7 @@ export function linkReferences(
 function replaceNameOfReport(text: string): string {
   return text
     .replaceAll('” of MIGRATION.md', '”')
+    .replace(/The section (“[^”]+”) of RUNBOOK\.md/g, '$1 in RUNBOOK.md')
     .replace(/([.!?]\** |^- )?(?<![\w/.-])MIGRATION\.md\b/gm, (_, start?: string) =>
       start === undefined ? 'this report' : `${start}This report`,
     );

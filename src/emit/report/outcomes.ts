@@ -30,14 +30,18 @@ const maxListedDirectives = 6;
  * `approximate`. Directives are grouped together if they have the same reason for that outcome and the same workaround.
  * A directive that occurs several times is listed once.
  */
-export function groupDirectivesByReason(directiveOutcomes: readonly Fate[], outcomeKind: FateKind) {
+export function groupDirectivesByReason(
+  directiveOutcomes: readonly Fate[],
+  outcomeKind: FateKind,
+  allFiles: readonly string[] = [],
+) {
   const matchingDirectives = directiveOutcomes.filter(({ fate }) => fate === outcomeKind);
   const groups = groupByKey(matchingDirectives, ({ reason, wayOut }) => JSON.stringify([reason, wayOut]));
   return [...groups.values()].map((members) => {
     const [{ reason, wayOut = '' }] = members;
     const directives = [...groupByKey(members, ({ path }) => path)].map(([path, places]) => ({
       path,
-      places: formatSourceFileNames(places),
+      places: formatSourceFileNames(places, allFiles),
     }));
     return {
       reason,
@@ -111,7 +115,10 @@ export function listInexactTranslations(plan: Plan) {
   return [...groupByKey(approximatedElements, ([, { why }]) => why)].map(([why, all]) => ({
     why,
     names: all.map(([name]) => name).join(', the '),
-    places: formatSourceFileNames(all.flatMap(([, { from }]) => from)),
+    places: formatSourceFileNames(
+      all.flatMap(([, { from }]) => from),
+      plan.sources,
+    ),
   }));
 }
 
@@ -143,8 +150,11 @@ function describeConstraint(constraint: Constraint): string {
 
 /**
  * Formats the file names of source locations, such as `lb1.conf, lb2.conf`. Line numbers are omitted, so that adding a
- * comment to keepalived.conf does not change the report.
+ * comment to keepalived.conf does not change the report. A list of `allFiles` is shortened, because the report ends with it.
  */
-export function formatSourceFileNames(places: readonly Place[]): string {
-  return [...new Set(places.map(({ file }) => file))].join(', ');
+export function formatSourceFileNames(places: readonly Place[], allFiles: readonly string[] = []): string {
+  const files = [...new Set(places.map(({ file }) => file))];
+  const areAll =
+    files.length > 1 && files.length === allFiles.length && allFiles.every((file) => files.includes(file));
+  return areAll ? 'all files' : files.join(', ');
 }

@@ -22,7 +22,7 @@ import { buildDowntimeSection } from './downtime.ts';
 import { listStopsThatDoNotFence } from './failed-stops.ts';
 import { buildGainAndCostSection } from './gain-and-cost/assessment.ts';
 import { hasDataBeyondFencing } from './gain-and-cost/risks.ts';
-import { describeWhatStopsWithoutQuorum, movesData, mustStay } from './gain-and-cost/situation.ts';
+import { movesData, mustStay } from './gain-and-cost/situation.ts';
 import { buildSectionAboutChangesOnNodes } from './installed.ts';
 import {
   buildVrrpInstancesSection,
@@ -196,7 +196,7 @@ function buildReportTemplateData(plan: Plan) {
     ignored: groupDirectivesByReason(others, 'ignored'),
     fates: formatDirectiveCounts(plan),
     inexact: plan.inexact?.join(', ') ?? '',
-    ...buildQuorumAndFencingSection(plan),
+    ...buildQuorumAndFencingSection(plan, gainAndCost.comparesPartition),
     quorumDevice: describeQuorumDevice(plan),
     files: files
       .filter((file) => !isAgentFile(file) || !file.path.startsWith('/usr/lib/ocf/'))
@@ -204,10 +204,10 @@ function buildReportTemplateData(plan: Plan) {
   };
 }
 
-const describeStep = ({ title, instruction, from }: ManualStep) => ({
+const describeStep = ({ title, instruction, from }: ManualStep, { sources }: Plan) => ({
   title,
   instruction,
-  places: formatSourceFileNames(from),
+  places: formatSourceFileNames(from, sources),
 });
 
 /** Collects what the administrator must prepare, and where the scripts run. */
@@ -221,7 +221,7 @@ export function buildProcedure(plan: Plan, hasStepForData: boolean) {
   const plain = buildReportDataForPlainMode(plan);
   return {
     ...preparation,
-    stepsBefore: steps.map(describeStep),
+    stepsBefore: steps.map((step) => describeStep(step, plan)),
     hasOwnPreparation:
       hasStepForData || obstacle !== undefined || steps.length + secrets.length + assumedNodes.length > 0,
     rehearsalObstacle: obstacle?.summary ?? '',
@@ -246,16 +246,31 @@ function referToOptionalWorkaround(group: DirectiveGroup): DirectiveGroup {
   return hasOptionalWorkaround(group) ? { ...group, wayOut: 'See “Optional workarounds”.' } : group;
 }
 
+/** Replaces the example at the end of a reason with the code of an open warning that has the same example. */
+function referToExampleInWarning(group: DirectiveGroup, { warnings = [] }: Plan): DirectiveGroup {
+  const reason = group.reason.replace(/Example: .*/, (example) => {
+    const warning = warnings.find(
+      ({ detail, accepted }) => accepted === undefined && detail?.includes(example),
+    );
+    return warning ? `${warning.code} above has an example.` : example;
+  });
+  return { ...group, reason };
+}
+
 /** Collects what behaves differently. The differences of notify scripts stand in the section about these scripts. */
 function listDifferences(plan: Plan, hasNotifySection: boolean, hasDeviations: boolean) {
   const { fates } = plan;
   const belongsInNotifySection = (directive: Fate) => hasNotifySection && isNotifyScriptDirective(directive);
   const withoutScripts = fates.filter((directive) => !belongsInNotifySection(directive));
-  const differs = groupDirectivesByReason(withoutScripts, 'approximate');
-  const notifyDiffers = groupDirectivesByReason(fates.filter(belongsInNotifySection), 'approximate');
+  const differs = groupDirectivesByReason(withoutScripts, 'approximate', plan.sources);
+  const notifyDiffers = groupDirectivesByReason(
+    fates.filter(belongsInNotifySection),
+    'approximate',
+    plan.sources,
+  );
   const approximations = listInexactTranslations(plan);
   return {
-    differs: differs.map(referToOptionalWorkaround),
+    differs: differs.map((group) => referToExampleInWarning(referToOptionalWorkaround(group), plan)),
     notifyDiffers: notifyDiffers.map(referToOptionalWorkaround),
     optionalWorkarounds: [...differs, ...notifyDiffers].filter(hasOptionalWorkaround),
     approximations,
@@ -273,7 +288,7 @@ export function listDecisionsForAdministrator(plan: Plan) {
   const manual = groupDirectivesByReason(findManualWorkWithoutInstructions(plan), 'manual');
   const stepsAfter = [
     ...listDecisionsAboutData(plan),
-    ...steps.filter(({ when }) => when === 'after').map(describeStep),
+    ...steps.filter(({ when }) => when === 'after').map((step) => describeStep(step, plan)),
   ];
   /**
    * Suggestions to use --manage-services. Each one pairs a check or notify script with the Pacemaker resource that
@@ -299,7 +314,6 @@ export function listDecisionsForAdministrator(plan: Plan) {
   return {
     warnings,
     acceptedWarnings,
-    stopsWithoutQuorum: describeWhatStopsWithoutQuorum(plan),
     costOfOffers: describeCostOfOffers(plan),
     hasDecisions,
     minority,
@@ -311,13 +325,17 @@ export function listDecisionsForAdministrator(plan: Plan) {
   };
 }
 
-function buildQuorumAndFencingSection(plan: Plan) {
+function buildQuorumAndFencingSection(plan: Plan, isPartitionCompared: boolean) {
+  const { partition, singleNodeStart, withKeepalived } = explainQuorumOfPlan(plan);
   const { cluster, nodes, fencingLevels, secrets, followed = [], dataScripts = [] } = plan;
   const isBeyondFencing = hasDataBeyondFencing(plan);
   const isReplicated = followed.length > 0 || dataScripts.some(({ target }) => target !== 'disk');
   return {
     quorumPolicy: cluster.quorumPolicy,
-    quorum: explainQuorumOfPlan(plan),
+    quorum: {
+      partition: isPartitionCompared ? partition.replace(` ${withKeepalived}`, '') : partition,
+      singleNodeStart,
+    },
     protections: listProtectionTableRows(cluster, nodes.length, isReplicated).map((row) => ({
       ...row,
       protects: isBeyondFencing

@@ -235,7 +235,7 @@ describe('a database that no script promotes', () => {
     const listFailbacks = (command: string) =>
       renderReportText(planNodes(renderThreeNodes(trackCommand(command))).plan).match(failback);
     expect(listFailbacks(leader)).toBeNull();
-    expect(listFailbacks('curl -sf http://127.0.0.1/')).toHaveLength(3);
+    expect(listFailbacks('curl -sf http://127.0.0.1/')).toHaveLength(2);
   });
 
   it.each([
@@ -256,7 +256,7 @@ describe('a Galera cluster', () => {
     expect(readVerdict(plan)).toContain('data may be at risk');
     expect(readOpening(plan)).toMatch(/Galera cluster.*transactions that conflict then fail/);
     expect(renderReportText(plan).match(/only if the Galera servers still reached each other/g)).toHaveLength(
-      2,
+      1,
     );
     expect(readOpening(plan)).not.toMatch(/copies (?:then )?diverge|data is old|not recognised/);
   });

@@ -201,7 +201,9 @@ test('the report lists an approximate constraint with its reason', () => {
     origin: { ...constraint.origin, fidelity: 'approximate' as const, why: 'its file is not known' },
   }));
   const text = renderReportText({ ...pair, constraints });
-  expect(text).toMatch(/^- The score 1150 of VI_1 on lb1.*: its file is not known\. \(lb1\.conf.*\)$/m);
+  expect(text).toMatch(
+    /^- The score 1150 of VI_1 on lb1.*: its file is not known\. \((?:lb1\.conf|all files)\)$/m,
+  );
 });
 
 test('the report states the plan ID', () => {

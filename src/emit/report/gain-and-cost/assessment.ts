@@ -34,6 +34,7 @@ export function summarizeGainAndCost(plan: Plan): GainAndCost {
 export function buildGainAndCostSection(plan: Plan) {
   const listTexts = (points: readonly Point[]) => points.map(({ text }) => text);
   const abilities = listNewAbilities(plan);
+  const losses = listLossesOfAvailability(plan);
   const advice = readAdvice(plan);
   // The verdict already has the advised options, with their command.
   const options = listBestOptions(plan).filter(
@@ -85,8 +86,12 @@ export function buildGainAndCostSection(plan: Plan) {
         openRisks.find((risk) => isAboutData(risk) && !risk.code),
       ) ?? '',
     abilities: listTexts(abilities),
+    /** True if the verdict says which nodes held the VIPs with Keepalived when they lost contact. */
+    comparesPartition: !mustStay(plan) && abilities.some(({ label }) => label === 'quorum'),
     smallGains: listTexts(listSmallGains(plan)),
-    losses: listTexts(listLossesOfAvailability(plan)),
+    losses: listTexts(losses),
+    /** True if the costs in the report say how many nodes or votes the cluster needs, and what stops without them. */
+    statesNeedForQuorum: !mustStay(plan) && losses.some(({ label }) => /^needs \d/.test(label)),
     work: listTexts(listCostsOfOperation(plan)),
     options: listTexts(options),
     hasTwoOptions: options.length > 1,
