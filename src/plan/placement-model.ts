@@ -98,8 +98,11 @@ export function listNodeAttributesSetByChecks(
     const encode = encodersByAgent[agent];
     if (!encode) return [];
     const object = findKeepalivedCheckForResource(resource, objects);
+    // The test of a unit can fail even if the script that it replaces would always succeed.
+    const cannotFail =
+      object && resource.origin.rule !== 'track-unit' && doesCheckAlwaysSucceed(object, objects);
     // Simulate these resources as always successful: the preemption delay, and a track script that cannot fail.
-    if (agent === 'ocf:kp2pcm:preempt-delay' || (object && doesCheckAlwaysSucceed(object, objects)))
+    if (agent === 'ocf:kp2pcm:preempt-delay' || cannotFail)
       return { attribute, nodes, noticedWithinMs, writes: () => encode(1, attributes) };
     if (!object) return [];
     const result: WatchedAttribute = {
