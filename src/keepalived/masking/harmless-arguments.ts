@@ -3,8 +3,6 @@
 const matchAny = (...lists: readonly string[]): RegExp =>
   new RegExp(`^(?:${lists.join(' ').replaceAll(' ', '|')})$`);
 
-export const systemDirectory: string = String.raw`/(?:etc|usr|s?bin|lib|opt|var|run|srv|mnt|data|tmp|dev|proc|sys|root|home)\b`;
-
 /** Matches the programs that log in nowhere, and that start no other program with their arguments. */
 export const programWithoutSecrets = matchAny(
   String.raw`\[ : test true false exit return break continue shift set local readonly declare let expr seq read unset`,
@@ -31,14 +29,8 @@ export const commandWrapper =
 /** Matches the start of a command whose last argument is shell code. */
 export const shellWrapper = /^(?:(?:ba)?sh -c|(?:su|runuser)(?: -l?)? \S+ -c|eval)$/;
 
-/** Matches a command whose input is shell code. */
-export const shellThatReadsInput = /^(?:(?:ba)?sh|(?:su|runuser)(?: -l?)? [\w-]+)$/;
-
 /** Matches a query that has no string, in which a password would be. */
 const query = '(?:select|show|start|stop|SELECT|SHOW|START|STOP) [^\'"]*';
-
-/** Matches a sentence about a failover or a failure. */
-const message = String.raw`(?=.*\b(?:[Ff]ail|FAIL|[Ss]tate|down|DOWN|MASTER|BACKUP|FAULT|[Kk]eepalived))[\w[]\S*(?: [^\s=-][^\s=]*){2,}`;
 
 /**
  * Programs that take a secret only in particular places. Each pattern matches an argument, after the argument before
@@ -47,7 +39,6 @@ const message = String.raw`(?=.*\b(?:[Ff]ail|FAIL|[Ss]tate|down|DOWN|MASTER|BACK
 const argumentsByProgram: readonly (readonly [RegExp, RegExp])[] = Object.entries({
   'nc ncat netcat telnet nmap': String.raw`.*\n[\w.:-]+`,
   curl: String.raw`.*\n-[fsSkLIivg46]+|(?:-[a-zA-Z]*[woXm]|--write-out|--output|--resolve)\n.*|-H\n(?:Host|Accept|Content-Type):.*`,
-  socat: String.raw`.*\n(?:stdio|STDIO|(?:unix-connect|UNIX-CONNECT):/[\w./-]+)`,
   wget: String.raw`.*\n-q?O-`,
   'dig drill': String.raw`.*\n(?:@?[\w.-]+|\+[\w=]+)`,
   'mailx? sendmail': String.raw`-s\n.*|.*\n[\w.@,+-]+`,
@@ -56,24 +47,21 @@ const argumentsByProgram: readonly (readonly [RegExp, RegExp])[] = Object.entrie
   '(?:redis|valkey)-cli': String.raw`(?:-[hp]|0|[\d.]{7,})\n\d+|-h\n.*|(?!-a\n).*\n(?:info|role|replication|slaveof|replicaof|no|one|INFO|ROLE|SLAVEOF|REPLICAOF|NO|ONE)`,
   'docker podman supervisorctl': String.raw`.*\n(?:ps|inspect|compose|up|down)|(?:(?:re)?start|stop|status|inspect|-f|--filter|--format|.*\}\})\n.*`,
   mount: String.raw`-t\n.*|.*\n(?:[\w.-]+:)?/[\w./-]*|-o\n[a-z_,]+`,
-  command: String.raw`-v\n.*`,
-  [String.raw`(?:send_?)?(?:alert|notify)(?:\.sh|\.py)?`]: String.raw`(?!-).*\n${message}`,
   export: String.raw`.*\n(?:PATH|LANG|LC_ALL)`,
   'trap (?:(?:re)?start|stop)_service': String.raw`.*\n[\w-]+`,
 }).map(([programs, pattern]) => [matchAny(programs), new RegExp(`^(?:${pattern})$`)]);
 
 /** Matches the name of a variable or option whose value is a name, a place or a number. */
 const harmlessName =
-  /(?:^|^pg|[_-]|(?=port|host|file|dir))(?:port|host(?:name)?|v?ip|addr(?:ess)?|user|db_?name|database|interface|iface|dev|service|unit|container|state|file|dir|path|timeout|lang|lc_all)$/i;
+  /(?:^|[_-]|(?=port|host|file|dir))(?:port|host(?:name)?|v?ip|addr(?:ess)?|user|interface|iface|dev|service|unit|container|state|file|dir|path|timeout|lang|lc_all)$/i;
 
 /** Matches a short option, a small number, an address, a path, an action, or a URL without a token. 0 is a variable. */
 const harmlessValue = new RegExp(
   matchAny(
     String.raw` = -[a-z]{0,3} -[a-z]\d{1,2} --[a-z-]* \d{1,3}[sm]? (?:-p|\w+:)?KP2PCM_MASKED`,
     String.raw`(?:[a-z]{3,5}:/*)?(?:(?:\d+\.){3}\d+|localhost|::1)(?:[:/]\d+)? (?:eth|en[ops]|bond|vlan)\d[\da-z.:]{0,5}`,
-    String.raw`(?:(?:0:)?${systemDirectory}|[0.]/)[\w./:-]*`,
+    String.raw`(?:(?:0:)?/(?:etc|usr|s?bin|lib|opt|var|run|srv|mnt|data|tmp|dev|proc|sys|root|home)\b|[0.]/)[\w./:-]*`,
     'master backup fault stop (?:re)?start reload status ping true false yes no on off',
-    String.raw`show\s(?:info|stat) select\s1;?`,
     String.raw`(?:https?://[\w.-]+|localhost|0|(?:\d+\.){3}\d+)(?::\d+)?(?:/(?:0|api|v\d|-|\w+\.(?:html?|php|jsp|txt)|` +
       '[a-z_-]{0,12}(?:health|ready|live|stat|ping|check|version|metrics|primary|master|leader)[a-z_-]{0,6})?){0,4}',
   ).source,
@@ -82,10 +70,7 @@ const harmlessValue = new RegExp(
 
 export function isHarmlessValue(word: string): boolean {
   const [, name = '', value = word] = /^([\w-]+)=(.*)$/s.exec(word) ?? [];
-  return (
-    harmlessValue.test(value) ||
-    (harmlessName.test(name) && /^(?:[\w./-]*|\d{2,5}(?: \d{2,5})+)$/.test(value))
-  );
+  return harmlessValue.test(value) || (harmlessName.test(name) && /^[\w./-]*$/.test(value));
 }
 
 export function isHarmlessArgument(program: string, before: string, word: string): boolean {

@@ -3,7 +3,6 @@
 import { getFileName } from '../../../grammar/reader/paths.ts';
 import { factsFileName } from '../node-facts.ts';
 import { shownCharacters } from '../shown-source.ts';
-import { findNames, omitHarmlessText, omitLinksAndSignals, omitLocalPaths } from './harmless-words.ts';
 import type { Masker, Secret } from './mask-files.ts';
 import { findUncertainCode } from './uncertain-code.ts';
 
@@ -24,18 +23,17 @@ const unusualWord =
   /^(?!(?:eth|en[ops]|wlp|bond|vlan)\d|.*\.(?:sh|py|pl|php|conf|log|pid|jsp|html)$)(?:(?=.*\d)(?=.*[a-zA-Z]).{6}|.*\d{6}|.*[a-z][A-Z].*[a-z][A-Z])/;
 
 /** True if a comment or a message may hold a secret. */
-function isSuspicious(line: string, names?: ReadonlySet<string>): boolean {
-  const text = omitHarmlessText(line).replace(
+function isSuspicious(line: string): boolean {
+  const text = line.replace(
     /auth_type\s+\w+|(?:\w+[\s=]+["']?)?KP2PCM_MASKED|^#!.*|\\(?:033|e)\[[\d;]*m/g,
     '',
   );
   return (
     wordAboutSecrets.test(text) ||
     isUncertainDisabledCommand(text) ||
-    omitLocalPaths(text)
+    text
       .replace(/^\s*\w+=|\$\{?\w+/g, (name) => (/^[\s${]*[A-Za-z_]+\d?=?$/.test(name) ? ' ' : name))
       .split(/[^!-~]|["'`/;|&<>(){}=:,]/)
-      .filter((word) => !names?.has(word.replace(/^\$|\.+$/g, '')))
       .some((word) => unusualWord.test(word.replace(/^[#!]+|^\$[A-Z\d_]+$/, '')))
   );
 }
@@ -43,7 +41,7 @@ function isSuspicious(line: string, names?: ReadonlySet<string>): boolean {
 /** A comment with an option, an assignment or a URL may be a command that was disabled. */
 function isUncertainDisabledCommand(line: string): boolean {
   const [, comment = ''] = /(?:^!|(?:^|\s)#)#*(.*)/.exec(line) ?? [];
-  if (!/\s-\w|\w=|\w:\/\//.test(omitLinksAndSignals(comment))) return false;
+  if (!/\s-\w|\w=|\w:\/\//.test(comment)) return false;
   return /#|^\s*\w+:\/\//.test(comment) || findUncertainCode(comment, true)?.length !== 0;
 }
 
@@ -95,10 +93,9 @@ function listUncertainLines(
   // An unknown command may be a function of a sourced file.
   const isExplained =
     libraries !== '' && !isSourced && findUncertainCode(`${libraries}\n${code}`)?.length === 0;
-  const names = findNames(code);
   return (isExplained ? [] : positions)
     .map((position) => code.slice(0, position).split('\n').length)
-    .concat(select((line) => isSuspicious(line, names)));
+    .concat(select(isSuspicious));
 }
 
 function listSourcedNames(text: string): string[] {

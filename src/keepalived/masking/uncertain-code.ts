@@ -11,7 +11,6 @@ import {
   isHarmlessValue,
   programThatTakesMessage,
   programWithoutSecrets,
-  shellThatReadsInput,
   shellWrapper,
 } from './harmless-arguments.ts';
 
@@ -52,6 +51,8 @@ function listNodes(tree: SyntaxNode): SyntaxNode[] {
   return nodes;
 }
 
+const isInlineInput = ({ type }: SyntaxNode): boolean => type === 'HereDoc' || type === 'HereString';
+
 const listArguments = ({ suffix }: Command): CommandArgument[] =>
   suffix.filter((part) => part.type === 'Word' || part.type === 'Assignment');
 
@@ -88,10 +89,7 @@ class TextFlow {
       case 'Command':
         return this.passesText(node) || this.writesText(node, [...node.prefix, ...node.suffix]);
       case 'Redirected':
-        return (
-          node.redirects.some((part) => this.isInputWithText(part)) ||
-          this.writesText(node.command, node.redirects)
-        );
+        return node.redirects.some(isInlineInput) || this.writesText(node.command, node.redirects);
       case 'Pipeline':
         return this.pipesText(node);
       case 'Assignment':
@@ -177,31 +175,12 @@ class TextFlow {
     }
   }
 
-  /** True for a here-document, and for a here-string that can have text of the script. */
-  private isInputWithText(node: SyntaxNode): boolean {
-    if (node.type !== 'HereString') return node.type === 'HereDoc';
-    return !node.target || this.expand(node.target) !== foreignValue;
-  }
-
-  /** A line that starts with an unknown word may be the answer to a password prompt, and not a command. */
-  private isHarmlessShellInput(input: SyntaxNode): boolean {
-    if (input.type !== 'HereDoc') return false;
-    const code = input.body.parts?.map((part) => this.expand(part)).join('') ?? input.body.text;
-    const startsWithCommands = [...code.matchAll(/^[ \t]*(\S+)/gm)].every(
-      ([, word = '']) => programWithoutSecrets.test(word) || /^(?:\.|source|export|0?\/.*\/.*)$/.test(word),
-    );
-    return startsWithCommands && code.length < this.code.length && findUncertainCode(code)?.length === 0;
-  }
-
   private passesText(command: Command): boolean {
     const words = this.listWords(command);
     const [program = '', ...rest] = words;
     const showsInput =
       programThatTakesMessage.test(program) || (!this.isSourced && /^(?:cat|e?grep|logger)$/.test(program));
-    const inputs = [...command.prefix, ...command.suffix].filter((part) => this.isInputWithText(part));
-    if (inputs.length > 0 && command.prefix.length === 0 && shellThatReadsInput.test(words.join(' ')))
-      return !inputs.every((input) => this.isHarmlessShellInput(input));
-    if (inputs.length > 0 && !showsInput) return true;
+    if ([...command.prefix, ...command.suffix].some(isInlineInput) && !showsInput) return true;
     if (this.functions.has(program) || (/^(?:\.|source)$/.test(program) && rest.length === 1)) return false;
     const printsToCaller =
       this.isSourced && !command.suffix.some((part) => part.type === 'Redirect' && !part.descriptor);
@@ -220,7 +199,7 @@ class TextFlow {
   /** True if the output of this code can have text of the script that is not known to be harmless. */
   private printsText(tree: SyntaxNode): boolean {
     return listNodes(tree).some((node) => {
-      if (node.type !== 'Command') return this.isInputWithText(node);
+      if (node.type !== 'Command') return isInlineInput(node);
       const [program = '', ...rest] = this.listWords(node);
       if (this.functions.has(program) || /^(?:(?:ba)?sh|su|runuser|eval)$/.test(program)) return true;
       if (/^(?:g?awk|jq)$/.test(program)) return /"[^"]{4}|\w=[^\s=]/.test(rest.join(' '));
