@@ -87,11 +87,13 @@ export const administration = {
   /** In such an upgrade, the new primary crashes while it still writes the append-only file of its resync. */
   async 'resync-crash'(pair, primary) {
     const replica = peerOf(primary);
+    // The old file must load before the server answers anything. Otherwise 0.8.0 distrusts it for another reason.
+    await run(pair.nodes, replica, 'redis-cli bgrewriteaof; sleep 2');
     await putOnStandby(pair, replica);
     await run(
       pair.nodes,
       replica,
-      `printf '%s\\n' 'key-load-delay 0' 'rdb-key-save-delay 900000' >>${redisConfig}`,
+      `printf '%s\\n' 'key-load-delay 0' 'loading-process-events-interval-bytes 64mb' 'rdb-key-save-delay 900000' >>${redisConfig}`,
     );
     await pause(10_000);
     await endStandby(pair, replica);
@@ -105,7 +107,7 @@ export const administration = {
     await run(
       pair.nodes,
       replica,
-      `sed -i '/^key-load-delay 0/d' ${redisConfig}; pcs node unstandby ${primary}`,
+      `sed -i '/^key-load-delay 0/,+1d' ${redisConfig}; pcs node unstandby ${primary}`,
     );
   },
 } as const satisfies Record<string, (pair: DataPair, primary: NodeName) => Promise<void>>;

@@ -7,6 +7,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { runCommandOrThrow } from '../../../src/cli/nodes/run-command.ts';
 import { pause } from '../harness/live-cluster.ts';
+import { waitForReaction } from './cluster-rest.ts';
 import { type NodeName, nodeNames, peerOf, run, runOnBoth, vip } from './data-nodes.ts';
 import type { DataPair } from './data-pair.ts';
 import { query } from './databases.ts';
@@ -110,6 +111,8 @@ export const postgresqlFaults = {
       `touch /run/now; until [[ /run/resource-agents/pg.server.role -nt /run/now ]]; do sleep 0.1; done
       sleep 4.4; pkill -KILL -x postgres`,
     );
+    // Until the cluster has reacted, the last successful writes can be those from before the crash.
+    await waitForReaction(pair);
     await pair.waitForWrites(60);
     const journal = await run(nodes, primary, 'journalctl --since "@$(stat -c %Y /run/now)"');
     assert.ok(
