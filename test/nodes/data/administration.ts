@@ -93,7 +93,7 @@ export const administration = {
     await run(
       pair.nodes,
       replica,
-      `printf '%s\\n' 'key-load-delay 0' 'loading-process-events-interval-bytes 64mb' 'rdb-key-save-delay 900000' >>${redisConfig}`,
+      `printf '%s\\n' 'key-load-delay 0' 'loading-process-events-interval-bytes 64000000' 'rdb-key-save-delay 900000' >>${redisConfig}`,
     );
     await pause(10_000);
     await endStandby(pair, replica);
