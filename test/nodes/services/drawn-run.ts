@@ -71,10 +71,16 @@ async function play(
   const actions = onStandby === nothing && onActive === leave ? [] : await readServiceActions(migrated);
   const format = ({ failedMs, answersInTheEnd }: Observation): string =>
     `${failedMs} ms${answersInTheEnd ? '' : ' and down'}`;
-  for (const { unit, keepalived, pacemaker, verdict } of await observe(sinceMs, actions)) {
+  const results = await observe(sinceMs, actions);
+  for (const { unit, keepalived, pacemaker, verdict } of results) {
     const text = `${unit}: Keepalived ${format(keepalived)}, Pacemaker ${format(pacemaker)} (${verdict})`;
     if (keepalived.failedMs + pacemaker.failedMs > 0) check(verdict === 'ok' || verdict === 'held up', text);
   }
+  if (results.some(({ verdict }) => verdict === 'slow' || verdict === 'down'))
+    for (const node of pair)
+      printLine(
+        await migrated.run(node, `journalctl -o short-precise --since @${Math.floor(sinceMs / 1000) - 5}`),
+      );
 }
 
 /** Does what a person would do, and waits until every check succeeds and every VIP is back. */
