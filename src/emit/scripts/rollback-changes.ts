@@ -15,7 +15,7 @@ export const rollbackChanges: ChangesByStep = {
   ],
   '2. start Keepalived': [
     ['standby-rollback', 'all', 'crm_attribute --name standby', 'if a script has taken a node out; Keepalived stays stopped there'],
-    ['quiet-start', 'active', 'mount --bind over the files of Keepalived; systemd-run', 'hides the notify lines for the start'],
+    ['quiet-start', 'active', 'mount --bind over the files of Keepalived; systemd-run', 'for the start: no notify lines, and a longer advert_int where BACKUP'],
     ['nfs-rollback', 'active', 'umount /var/lib/nfs, and copy its files to the local disk, between systemctl stop and systemctl start of the NFS helpers', 'if it is on the shared disk'],
     ['nfs-rollback', 'all', 'systemctl enable nfs-server; systemctl start nfs-server; edit /etc/hosts', 'as before the migration'],
     ['replication-rollback', 'all', 'crm_resource --set-parameter is-managed', 'for a promotable clone of your own'],

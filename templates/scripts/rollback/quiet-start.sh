@@ -25,8 +25,15 @@ find_displaced_group() {
   done
 }
 
+list_addresses_held_elsewhere() { # NODE
+  local resource
+  for resource in "${resources[@]}"; do
+    if [[ " ${holders[$resource]:-$1} " != *" $1 "* ]]; then printf '%s ' "${plan["key $resource $1"]:-}"; fi
+  done
+}
+
 suppress_notify_scripts_at_start() {
-  local node active=() displaced
+  local node active=() displaced elsewhere=
   for node in "${reachable_nodes[@]}"; do
     if [[ -n $(list_vips_on_node "$node") ]]; then active+=("$node"); fi
   done
@@ -41,7 +48,9 @@ suppress_notify_scripts_at_start() {
   for node in "${active[@]}"; do
     if runs_keepalived "$node"; then continue; fi
     held_before[$node]=$(list_vips_on_node "$node")
-    run on_node "$node" node_disable_notify_scripts "$KEEPALIVED_UNIT" "$((TAKEOVER + 120))" ||
+    # The real configuration must be back before the wait of a slowed instance ends.
+    if ((TAKEOVER < 20)); then elsewhere=$(list_addresses_held_elsewhere "$node"); fi
+    run on_node "$node" node_disable_notify_scripts "$KEEPALIVED_UNIT" "$((TAKEOVER + 90))" "$elsewhere" ||
       warn "Keepalived runs its notify scripts when it starts on $node, so their services are down for a few seconds."
   done
 }
@@ -70,8 +79,21 @@ restore_notify_scripts() {
   done
 }
 
+# Gives the instances of these VIPs a long advert_int, with which a BACKUP waits two minutes for a MASTER. Otherwise a
+# Keepalived that starts 0.2 s before that of the active node would take the VIPs, but not start their services.
+node_slow_down_instances() { # "VIP..." <CONFIGURATION
+  awk -v vips=" $1 " '
+    function flush() { printf "%s", found ? slowed : original; original = slowed = found = "" }
+    /^[^#!]*vrrp_instance/ { flush() }
+    { original = original $0 "\n"; split($1, address, "/") }
+    address[1] != "" && index(vips, " " tolower(address[1]) " ") { found = 1 }
+    /^[ \t]*virtual_router_id[^\\]*$/ { slowed = slowed "advert_int 40\n" }
+    { sub(/advert_int[ \t]+[0-9.]+/, "advert_int 40"); slowed = slowed $0 "\n" }
+    END { flush() }'
+}
+
 # Turns Keepalived's notify scripts off. Each configuration file is hidden by a bind-mounted copy without notify lines.
-node_disable_notify_scripts() { # UNIT SECONDS
+node_disable_notify_scripts() { # UNIT SECONDS "VIP-ON-ANOTHER-NODE..."
   local files file count=0 directory=/run/kp2pcm-quiet-start keyword='notify(_master|_backup|_fault)?\s'
   local line="^\s*(@\S+\s+)?$keyword"
   node_restore_notify_scripts "$1" reload
@@ -87,10 +109,12 @@ node_disable_notify_scripts() { # UNIT SECONDS
   printf '%s\n' "${files[@]}" >"$directory/files"
   { declare -f node_restore_notify_scripts && echo "node_restore_notify_scripts ${1@Q} reload"; } >"$directory/restore"
   # Start a timer that turns the notify scripts back on after SECONDS, in case the rollback is interrupted.
-  systemd-run --quiet --collect --unit=kp2pcm-quiet-start --on-active="$2" bash "$directory/restore"
+  systemd-run --quiet --collect --unit=kp2pcm-quiet-start --on-active="$2" --timer-property=AccuracySec=1s \
+    bash "$directory/restore"
   for file in "${files[@]}"; do
     count=$((count + 1))
-    if ! { cp --preserve=all "$file" "$directory/$count" && sed -E "s/$line.*//" "$file" >"$directory/$count" &&
+    if ! { cp --preserve=all "$file" "$directory/$count" &&
+      sed -E "s/$line.*//" "$file" | node_slow_down_instances "$3" >"$directory/$count" &&
       mount --bind "$directory/$count" "$file"; }; then
       node_restore_notify_scripts "$1" reload
       return 1

@@ -54,7 +54,7 @@ export const setup: Setup = {
       priorities: { lb1: 100, lb2: 150 },
       lines: ['notify /usr/local/bin/tell.sh'],
     },
-    // Keep the priorities far apart. Otherwise the node that starts first in a rollback could briefly become MASTER.
+    // Keep the priorities far apart. Otherwise the node that starts first in a plain rollback could briefly become MASTER.
     { name: 'VI_6', routerId: 53, addresses: ['2001:db8:77::60/64'], priorities: { lb1: 100, lb2: 150 } },
   ],
 };
@@ -171,6 +171,12 @@ export async function waitForRoutesAndNotifyCalls(
   });
 }
 
+async function readLastMoves(cluster: LiveCluster): Promise<string> {
+  const pattern = 'VI_1.*(STATE|priority)|timed.out|(Move|Migrate|Recover) .*(50|haproxy)';
+  const command = `journalctl -o short-precise | grep -E '${pattern}' | tail -n 8`;
+  return (await Promise.all(nodes.map((node) => cluster.tryRun(node, command)))).map(({ stdout }) => stdout).join('');
+}
+
 /**
  * Runs an action, such as a migration, while a client pings every VIP and sends HTTP requests to the web server.
  * Expects that no ping and no request fails, and that each VIP stays on its preferred node.
@@ -185,7 +191,8 @@ export async function expectNoInterruptionDuring(
   const vips = expectedPings.map(({ address }) => address);
   const pings = await pingDuring(cluster, label, vips, async () => {
     const requests = await countHttpRequestsDuring(cluster, webVip, ports, run);
-    expect(requests).toMatchObject(ports.map((port) => ({ port, failed: 0 })));
+    const moves = requests.some(({ failed }) => failed > 0) ? await readLastMoves(cluster) : '';
+    expect(requests, moves).toMatchObject(ports.map((port) => ({ port, failed: 0 })));
     for (const { sent } of requests) expect(sent).toBeGreaterThan(100);
   });
   expect(pings.map(summarizePings)).toEqual(expectedPings);
