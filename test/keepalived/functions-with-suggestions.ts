@@ -3,7 +3,7 @@ import { createRequire } from 'node:module';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { build } from 'esbuild';
-import ts from 'typescript';
+import ts from 'typescript6';
 import { createEsbuildTemplatePlugin } from '../../build/esbuild-plugin.mjs';
 
 const root = join(import.meta.dirname, '../..');

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { build } from 'esbuild';
-import ts from 'typescript';
+import ts from 'typescript6';
 import { createEsbuildTemplatePlugin } from '../../build/esbuild-plugin.mjs';
 
 interface CountedSources {
