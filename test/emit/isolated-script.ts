@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect } from 'vitest';
 import { emitArtefacts } from '../../src/emit/artefacts.ts';
+import type { ArtefactName } from '../../src/index.ts';
 import type { Plan } from '../../src/plan/plan.ts';
 import { replaceMain } from '../script-loader.ts';
 
@@ -18,11 +19,11 @@ run_remedies() { sed -n 's/.* Run: //p' | while IFS= read -r remedy; do eval "$r
  * Runs code in place of the function `main` of a generated script, and returns its output. The code has its own
  * network, processes and host name, and empty directories such as /run. The servers that it starts end with it.
  */
-export function runIsolatedScript(plan: Plan, name: string, code: string): string {
+export function runIsolatedScript(plan: Plan, name: ArtefactName, code: string): string {
   const folder = mkdtempSync(join(tmpdir(), 'kp2pcm-isolated-'));
   try {
     chmodSync(folder, 0o755);
-    const text = emitArtefacts(plan).find((artefact) => artefact.name === name)?.text ?? '';
+    const text = emitArtefacts(plan, [name])[0]?.text ?? '';
     writeFileSync(join(folder, name), replaceMain(text, `${prelude}\n${code}`));
     const namespaces = ['--net', '--uts', '--ipc', '--pid', '--fork', '--kill-child', '--mount-proc'];
     const env = { ...process.env, KP_SSH: 'false', KP_WORK_DIR: folder, KP_LOCK_FILE: join(folder, 'lock') };

@@ -11,7 +11,7 @@ const folder = mkdtempSync(join(tmpdir(), 'kp2pcm-includes-'));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
 const { plan } = planNodes(renderVrrpPair({ lines: 'notify /bin/tell' }), { plain: true });
-const rollback = emitArtefacts(plan).find(({ name }) => name === 'rollback.sh')?.text ?? '';
+const rollback = emitArtefacts(plan, ['rollback.sh'])[0]?.text ?? '';
 
 /** Runs the functions of rollback.sh, its warning up to the question, and the loop that hides the notify lines. */
 function runQuietStart(line: string, includedText: string): string {

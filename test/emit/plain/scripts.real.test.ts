@@ -50,7 +50,7 @@ describe('the plain scripts', () => {
 
   it('give pcs exactly the commands of the plan, with the parameters for newer agents', () => {
     for (const { name, plan } of plainPlans.filter(({ plan }) => plan.secrets.length === 0)) {
-      const text = emitArtefacts(plan).find((artefact) => artefact.name === 'migrate.sh')?.text ?? '';
+      const text = emitArtefacts(plan, ['migrate.sh'])[0]?.text ?? '';
       const [, section = ''] =
         /^pcs cluster cib new\.xml .*\n(?:#.*\n)*\{\n([\s\S]*?)^\} 2>&1 /m.exec(text) ?? [];
       const recorders = `pcs() { printf '%s\\0' pcs "\${@:3}"; }; cibadmin() { printf '%s\\0' cibadmin "$@"; }`;

@@ -18,7 +18,7 @@ const { plan } = translateFollowingCluster({
   weights: { pool: 0, uplink: -30 },
   service: 'clone: true, needed-by: { VI_1: INFINITY }',
 });
-const check = emitArtefacts(plan).find(({ name }) => name === 'check.sh')?.text ?? '';
+const check = emitArtefacts(plan, ['check.sh'])[0]?.text ?? '';
 
 function runOnCib(commands: string): string[] {
   const script = join(folder, 'script');

@@ -35,8 +35,7 @@ on() { if [[ $this_node == db1 ]]; then echo "$1"; else echo "$2"; fi; }
 `;
 
 function runFunctions(fixture: string, script: string, code: string, edit = (text: string) => text) {
-  const text =
-    emitArtefacts(getFixturePlan(`replicated/${fixture}`)).find(({ name }) => name === script)?.text ?? '';
+  const text = emitArtefacts(getFixturePlan(`replicated/${fixture}`), [script])[0]?.text ?? '';
   const input = replaceMain(edit(text), `${pair}\n${code}\necho "problems: $problems"`);
   const file = join(folder, 'script.sh');
   writeFileSync(file, input);

@@ -53,7 +53,7 @@ const loadPlan = (loaded: Plan) => writeFileSync(cib, emitTarget(loaded, 'cib.xm
 
 /** Runs the part of check.sh that compares the cluster with the plan, and then `more`. Returns the lines of output. */
 function runComparison(checked: Plan, more = ''): string[] {
-  const text = emitArtefacts(checked).find(({ name }) => name === 'check.sh')?.text ?? '';
+  const text = emitArtefacts(checked, ['check.sh'])[0]?.text ?? '';
   const script = checked.plain
     ? text
         .replace(
