@@ -3,7 +3,8 @@ node_print_backup_archive() { # UNIT
   directory=$(mktemp -d)
   systemctl show --property=UnitFileState,ActiveState,FragmentPath,DropInPaths,Restart,KillMode "$1" >"$directory/unit"
   systemctl cat "$1" >"$directory/unit-file" 2>&1 || true
-  systemctl list-unit-files --no-legend --state=enabled | awk '{ print $1, "enabled" }' >"$directory/services"
+  # Without --root, systemd itself reads all units. On a busy node, that times out, and holds up the health checks.
+  systemctl list-unit-files --root=/ --no-legend --state=enabled | awk '{ print $1, "enabled" }' >"$directory/services"
   node_test_keepalived_config "$1" >"$directory/complaints"
   ip -o addr show >"$directory/addresses"
   ip route show table all >"$directory/routes"

@@ -24,6 +24,9 @@ printf '%s\n' virtio_pci virtio_blk ext4 crc32c_generic >"$root/etc/initramfs-to
 # The client uses this disk too, so each server enables its own services.
 chroot "$root" systemctl disable nfs-server corosync pacemaker pcsd pcsd-ruby
 chroot "$root" systemctl enable systemd-networkd
+# The emulator needs 30 s to list all units, and pcs gives up after 25 s. So let pcs list only those that it looks for.
+sed -i 's/"list-unit-files", "--full"/&, "corosync*", "pacemaker*", "sbd*", "pcsd*"/' \
+  "$root/usr/lib/python3/dist-packages/pcs/common/services/drivers/systemd.py"
 echo '127.0.0.1 localhost' >"$root/etc/hosts"
 for number in 1 2 3; do
   echo "192.0.2.$number node$number" >>"$root/etc/hosts"

@@ -18,6 +18,8 @@ start_keepalived() {
   for number in 1 2; do
     tar -C "$example/node$number" --owner=0 --group=0 -c etc/exports etc/keepalived | on "$number" 'tar -x -C /'
     sed 's,/dev/sdb1,/dev/vdb,' "$example/node$number/etc/fstab" | on "$number" 'cat >>/etc/fstab'
+    # An emulated systemd does not answer for many seconds while it reloads its units.
+    on "$number" "sed -i '/interval 2/a timeout 60' /etc/keepalived/keepalived.conf"
     on "$number" 'mkdir /data; systemctl -q enable --now nfs-server keepalived; sync'
     wait_until 120 serves 1
   done
