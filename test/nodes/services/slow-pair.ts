@@ -94,16 +94,23 @@ export async function readOutages(cluster: LiveCluster): Promise<(vip: string) =
   };
 }
 
-/** Returns the periods in which Pacemaker has waited for the start or stop of a service. */
+/** Pacemaker gives up a monitor after its timeout and cluster-delay. */
+const longestMonitorMs = 80_000;
+
+/**
+ * Returns the periods in which Pacemaker has waited for the start or stop of a service. If systemd has begun that, it
+ * waits for a monitor whose result is `pending`.
+ */
 export async function readServiceActions(cluster: LiveCluster): Promise<Period[]> {
-  const pattern = `(execution|Result) of (start|stop) operation for (${slowUnits.replaceAll(' ', '|')}) on (lb.)`;
-  const command = `journalctl -t pacemaker-controld -o short-unix | grep -E '${pattern}' || :`;
+  const pattern = `(execution|Result) of (start|stop|monitor) operation for (${slowUnits.replaceAll(' ', '|')}) on (lb.)`;
+  const command = `journalctl -t pacemaker-controld -o short-unix | grep -E '${pattern}' | grep -v ': pending' || :`;
   const logs = await Promise.all(pair.map((node) => cluster.run(node, command)));
   const entries = [...logs.join('').matchAll(new RegExp(`^(\\S+) .*${pattern}`, 'gm'))].map(
     ([, time, kind, ...action]) => ({ timeMs: Number(time) * 1000, kind, action: action.join() }),
   );
   return entries.flatMap(({ timeMs, kind, action }, index): Period[] => {
     const result = entries.slice(index + 1).find((entry) => entry.action === action);
-    return kind === 'execution' ? [[timeMs, result?.timeMs ?? Infinity]] : [];
+    const latestMs = action.startsWith('monitor') ? timeMs + longestMonitorMs : Infinity;
+    return kind === 'execution' ? [[timeMs, Math.min(result?.timeMs ?? Infinity, latestMs)]] : [];
   });
 }
