@@ -27,6 +27,8 @@ chroot "$root" systemctl enable systemd-networkd
 # The emulator needs 30 s to list all units, and pcs gives up after 25 s. So let pcs list only those that it looks for.
 sed -i 's/"list-unit-files", "--full"/&, "corosync*", "pacemaker*", "sbd*", "pcsd*"/' \
   "$root/usr/lib/python3/dist-packages/pcs/common/services/drivers/systemd.py"
+# With its init script, each change of a unit reloads systemd three times, which takes the emulator a minute.
+rm -f "$root"/etc/{init.d/,rc?.d/[SK]??}{corosync*,pacemaker,pcsd*,sbd,keepalived}
 echo '127.0.0.1 localhost' >"$root/etc/hosts"
 for number in 1 2 3; do
   echo "192.0.2.$number node$number" >>"$root/etc/hosts"
