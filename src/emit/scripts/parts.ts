@@ -33,7 +33,14 @@ export function isAgentFile({ content }: Pick<PlanFile, 'content'>): boolean {
   return Object.values(agentText).some((text) => text === content);
 }
 
-const hasScriptSecurity = ({ scripts = [] }: Plan) => scripts.some(({ mustBeSafe }) => mustBeSafe);
+/** The setting also applies to a check that runs a program of the system, which is not among the plan's scripts. */
+const hasScriptSecurity = (plan: Plan): boolean =>
+  (plan.scripts ?? []).some(({ mustBeSafe }) => mustBeSafe) ||
+  getResourceLookupTables(plan).primitives.some((primitive) =>
+    [primitive, ...(primitive.attributesOnNodes ?? [])].some(
+      ({ attributes }) => 'script_security' in attributes,
+    ),
+  );
 
 /** True if Keepalived runs any user script, even one that the migration replaces or drops. */
 const hasUserScripts = ({ scripts = [], fates }: Plan) =>

@@ -5,7 +5,7 @@ export const conditionalCalls: Readonly<Record<string, RegExp>> = {
   check_virtual_interface: /^ +mark_vip_for_move_to_base_interface /m,
   collect_checks_to_try: /^ +needs_file /m,
   does_ipaddr2_have_nodad: / nodad=true/,
-  is_check_script_refused: / to run-if-safe /,
+  is_check_script_refused: / script_security=/,
   is_sbd_left_to_administrator: / stonith-[a-z-]*timeout=/,
   node_release_drbd: / ocf:linbit:drbd /,
   node_verify_required_files_are_accessible: /^ +needs_file /m,
