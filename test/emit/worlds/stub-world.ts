@@ -99,6 +99,7 @@ function adaptScriptToStubs(script: string): string {
       .replace('[[ -d /etc/pve ]]', '[[ -d $STUB_WORLD/etc/$STUB_NODE/pve ]]')
       .replace(/^(node_remove_drop_in\(\) \{).*$/m, '$1\n  set -- "$STUB_WORLD/files/$STUB_NODE$$1"')
       .replaceAll('{file:-/etc/keepalived/', '{file:-$STUB_WORLD/etc/$STUB_NODE/')
+      .replace('print_launcher /usr/', 'print_launcher $STUB_WORLD/files/$STUB_NODE/usr/')
       .replaceAll('/run/kp2pcm-quiet-start', '$STUB_WORLD/quiet-$STUB_NODE')
       .replace('/run/resource-agents/kp2pcm/heartbeat', '$STUB_WORLD/heartbeat')
       .replaceAll('/run/kp2pcm.undo', '$STUB_WORLD/undo-$STUB_NODE')
