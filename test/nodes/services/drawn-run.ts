@@ -94,7 +94,8 @@ async function repair(): Promise<void> {
   );
   const listens = slowServices.map(({ port }) => `: </dev/tcp/127.0.0.1/${port}`).join(' && ');
   const isQuiet = `! crm_mon -1Ar | grep -E 'kp_check.*: 1|Stopp|Starting|FAILED'`;
-  await waitUntil('both pairs are whole', 240, async () => {
+  // A start that fails right after the cleanup is tried again only when that failure has expired.
+  await waitUntil('both pairs are whole', 480, async () => {
     await pause(2000);
     if ((await migrated.tryRun('lb1', isQuiet)).status !== 0) return false;
     for (const cluster of clusters) {
