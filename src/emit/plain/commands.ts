@@ -91,7 +91,7 @@ function formatCommandComment({ words, why }: ScriptCommand, from: readonly Plac
 /**
  * Adapts the command `pcs host auth` or `pcs cluster setup` for the migrate.sh that `--plain` generates.
  * That script does not define shell variables such as TOKEN, so their values are written directly into the command.
- * `pcs cluster setup` also gets the option --start, so that it starts the new cluster, and more time for busy nodes.
+ * `pcs cluster setup` also gets the option --start, so that it starts the new cluster.
  */
 function replaceShellVariablesInPcsSetupCommand(
   words: CommandWord[],
@@ -104,7 +104,7 @@ function replaceShellVariablesInPcsSetupCommand(
     isKept(word) ? [word] : replaceVariablesWithDefaults([word]),
   );
   return words[2] === 'setup'
-    ? ['quietly', ...inlinedWords, '--start', '--wait=120', '--request-timeout=300']
+    ? ['quietly', ...inlinedWords, '--start', '--wait=120']
     : ['with_password', ...inlinedWords];
 }
 

@@ -156,8 +156,7 @@ create_cluster() {
   authenticate_nodes "$this_node" "${auth_command[@]}"
   remove_state_files made-cluster
   write_state_file making-cluster "$CLUSTER_NAME $TOKEN 0"
-  # pcsd stops and disables many units, for which a busy node needs more than the usual 60 s.
-  if ! run "${setup_command[@]::4}" "${words[@]}" --request-timeout=300; then
+  if ! run "${setup_command[@]::4}" "${words[@]}"; then
     detect_existing_cluster
     # If pcs has not created a cluster, delete the state file that says that migrate.sh is creating one.
     if [[ -z ${cluster[inside]}${cluster[spare]} ]]; then remove_state_files making-cluster; fi
@@ -190,7 +189,7 @@ add_missing_nodes() {
     if [[ $changing == yes ]]; then run on_node "$node" systemctl disable "$KEEPALIVED_UNIT"; fi
     if [[ $dry_run == no ]]; then printf '%s\n' "$node" >>"$WORK_DIR/added-nodes"; fi
     # shellcheck disable=SC2086 # one word for each link
-    run on_node "$member" pcs cluster node add "$node" $links --start --enable --wait=60 --request-timeout=300 ||
+    run on_node "$member" pcs cluster node add "$node" $links --start --enable --wait=60 ||
       say "Checking whether $node has joined the cluster anyway."
   done
   if [[ $dry_run == yes ]]; then return 0; fi

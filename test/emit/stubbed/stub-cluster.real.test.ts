@@ -258,7 +258,7 @@ setup_command=(pcs cluster setup lb1 lb1 lb2 transport knet totem token=1318 --e
 create_cluster`,
     );
     expect(output).toContain(
-      '+ pcs cluster setup lb1 lb1 addr=192.0.2.1 lb2 addr=192.0.2.2 transport knet totem token=1318 --enable --request-timeout=300\n',
+      '+ pcs cluster setup lb1 lb1 addr=192.0.2.1 lb2 addr=192.0.2.2 transport knet totem token=1318 --enable\n',
     );
   });
 });
@@ -292,7 +292,7 @@ describe('migrate.sh, if only some of the nodes are in the existing cluster,', (
     const added = world.listPcsClusterCommands();
     expect(added).toHaveLength(1);
     expect(added[0]).toMatch(`${member}: cluster node add ${missing} `);
-    expect(added[0]).toMatch(/ --start --enable --wait=60 --request-timeout=300$/);
+    expect(added[0]).toMatch(/ --start --enable --wait=60$/);
     expect(world.listCalls('pcs').find(({ words: [verb] }) => verb === 'host')?.node).toBe(member);
     expect(world.readFile('authorized')).toBe('s3cr3t word\n');
     expect(world.readFile('calls')).not.toContain('s3cr3t');

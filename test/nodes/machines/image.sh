@@ -27,6 +27,8 @@ chroot "$root" systemctl enable systemd-networkd
 # The emulator needs 30 s to list all units, and pcs gives up after 25 s. So let pcs list only those that it looks for.
 sed -i 's/"list-unit-files", "--full"/&, "corosync*", "pacemaker*", "sbd*", "pcsd*"/' \
   "$root/usr/lib/python3/dist-packages/pcs/common/services/drivers/systemd.py"
+# `pcs cluster setup` waits 60 s for pcsd, and refuses the option --request-timeout that its error message advises.
+echo 'default_request_timeout = 300' >>"$root/usr/lib/python3/dist-packages/pcs/settings.py"
 # With its init script, each change of a unit reloads systemd three times, which takes the emulator a minute.
 rm -f "$root"/etc/{init.d/,rc?.d/[SK]??}{corosync*,pacemaker,pcsd*,sbd,keepalived}
 echo '127.0.0.1 localhost' >"$root/etc/hosts"
