@@ -1,5 +1,6 @@
 # Checks that Pacemaker can take over the NFS server while it runs. These checks are read-only.
 add_hook preflight check_nfs_server
+add_hook before_handover check_nfs_disks_again
 
 check_nfs_server() {
   local id active directory exports=()
@@ -16,11 +17,7 @@ check_nfs_server() {
   active=$(find_node_with_nfs_vips)
   # Skip the NFS checks unless exactly one node holds the VIPs. find_active_nodes reports the other cases as problems.
   if [[ $active != +([! ]) ]] || ! is_reachable "$active"; then return 0; fi
-  for id in $(list_nfs_group_resources Filesystem); do
-    query_nodes "$(list_nfs_nodes)" node_check_nfs_disk "$active" "${parameter_of["$id device"]:-}" \
-      "${parameter_of["$id directory"]}" "${parameter_of["$id fstype"]:-}"
-    print_messages_from_nodes
-  done
+  check_nfs_disks "$active"
   for id in ${nfs[exports]}; do
     directory=${parameter_of["$id directory"]:-}
     exports+=("${directory%/}" "${parameter_of["$id clientspec"]:-}" "${parameter_of["$id fsid"]:-}")
@@ -29,6 +26,26 @@ check_nfs_server() {
   print_messages_from_nodes
   query_nodes "$active" node_check_nfs_server "${nfs[state]}" "${exports[@]}"
   print_messages_from_nodes
+}
+
+check_nfs_disks() { # ACTIVE-NODE
+  local id
+  for id in $(list_nfs_group_resources Filesystem); do
+    query_nodes "$(list_nfs_nodes)" node_check_nfs_disk "$1" "${parameter_of["$id device"]:-}" \
+      "${parameter_of["$id directory"]}" "${parameter_of["$id fstype"]:-}"
+    print_messages_from_nodes
+  done
+}
+
+# Keepalived may have failed over since preflight, and have left the disk mounted on two nodes.
+check_nfs_disks_again() {
+  local active
+  local -A nfs
+  read_nfs_plan
+  active=${active_node[${nfs[group]:-none}]:-}
+  if [[ -z ${nfs[server]} || -z $active || $dry_run == yes || -e $WORK_DIR/cutover-begun ]]; then return 0; fi
+  check_nfs_disks "$active"
+  exit_if_problems_found "Keepalived has not been touched."
 }
 
 node_check_nfs_disk() { # ACTIVE-NODE DEVICE DIRECTORY TYPE

@@ -68,6 +68,17 @@ const listNfsServerUnitChanges = () =>
     .filter((call) => call.includes('nfs-server'))
     .sort();
 
+it('the cutover stops if Keepalived has mounted the disk on a second node since preflight', () => {
+  const runHook = () =>
+    callScriptOnActiveNode('migrate.sh', 'active_node[VI_NFS]=node1; check_nfs_disks_again');
+  expect(runHook().status).toBe(0);
+  world.writeFile('disk', `node1 ${world.folder}/data\nnode2 /data\n`);
+  expect(runHook()).toMatchObject({
+    status: 1,
+    output: expect.stringMatching(/node2: .*Two mounts destroy/),
+  });
+});
+
 describe('the preflight for an NFS server', () => {
   function runPreflight() {
     const { output, status } = callScriptOnActiveNode('migrate.sh', 'check_nfs_server; exit "$problems"');
