@@ -181,7 +181,11 @@ describe.skipIf(!canRunClusterTests())('an active/active pair on company nodes, 
 
   it('is rolled back without a lost ping or a failed request, and rollback.sh can run a second time', async () => {
     // As on a busy node, Keepalived starts later on lb1 than on lb2.
-    await cluster.writeFile('lb1', '/run/systemd/system/keepalived.service.d/late.conf', '[Service]\nExecStartPre=sleep 1\n');
+    await cluster.writeFile(
+      'lb1',
+      '/run/systemd/system/keepalived.service.d/late.conf',
+      '[Service]\nExecStartPre=sleep 1\n',
+    );
     await expectNoFailedRequestDuring('rollback.sh', async () => {
       await workstation.kp2pcm('run', 'migration/rollback.sh');
       await workstation.kp2pcm('run', 'migration/rollback.sh', '--destroy-cluster');

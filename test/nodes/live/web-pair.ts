@@ -174,7 +174,9 @@ export async function waitForRoutesAndNotifyCalls(
 async function readLastMoves(cluster: LiveCluster): Promise<string> {
   const pattern = 'VI_1.*(STATE|priority)|timed.out|(Move|Migrate|Recover) .*(50|haproxy)';
   const command = `journalctl -o short-precise | grep -E '${pattern}' | tail -n 8`;
-  return (await Promise.all(nodes.map((node) => cluster.tryRun(node, command)))).map(({ stdout }) => stdout).join('');
+  return (await Promise.all(nodes.map((node) => cluster.tryRun(node, command))))
+    .map(({ stdout }) => stdout)
+    .join('');
 }
 
 /**
