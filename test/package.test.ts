@@ -11,9 +11,11 @@ describe('the npm package', () => {
     const { devDependencies, dependencies } = JSON.parse(read('package.json'));
     // Expect no runtime dependencies. The build bundles all libraries, so that users download only one package.
     expect(dependencies).toBeUndefined();
-    expect(Object.values<string>(devDependencies).filter((range) => !/^\d+\.\d+\.\d+$/.test(range))).toEqual(
-      [],
-    );
+    expect(
+      Object.values<string>(devDependencies).filter(
+        (range) => !/^(?:npm:[a-z]+@)?\d+\.\d+\.\d+$/.test(range),
+      ),
+    ).toEqual([]);
   });
 
   it('has no registry URLs in its lockfile, so that any registry can be used', () => {
