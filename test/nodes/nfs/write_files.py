@@ -71,9 +71,8 @@ def write_files(planned_files: int) -> None:
     # A buffer would hide the next line from select.
     commands = open(0, "rb", buffering=0)
     print("started", flush=True)
-    pause = SECONDS_BETWEEN_BATCHES * max(1, BATCHES / planned_files)
     while True:
-        if not select.select([commands], [], [], pause)[0]:
+        if not select.select([commands], [], [], SECONDS_BETWEEN_BATCHES)[0]:
             for _ in range(max(1, planned_files // BATCHES)):
                 writer.write_next_file()
             continue
