@@ -1,14 +1,16 @@
 # shellcheck disable=SC2120 # only check.sh passes an argument
 wait_until_idle() { # [SECONDS, after which it returns without a warning]
-  local began=$SECONDS
+  local began=$SECONDS asked
   if [[ $dry_run == yes ]]; then return 0; fi
   # Poll until Pacemaker has no pending actions. crm_resource --wait would be slower, as it polls only every 2 s.
   for _ in {1..400}; do
+    asked=$SECONDS
     if [[ ! $(crm_simulate --simulate --live-check 2>&1) =~ (Resource|Cluster)' action: ' ]]; then return 0; fi
-    if (($# > 0)) && ((SECONDS - began >= $1)); then return 0; fi
-    sleep 0.2
+    if ((SECONDS - began >= ${1:-600})); then break; fi
+    # On a slow node, constant polling would take the processor from the actions, which then exceed their timeouts.
+    sleep "$((SECONDS - asked > 1 ? 2 * (SECONDS - asked) : 0)).2"
   done
-  warn "The cluster is still busy after two minutes."
+  if (($# == 0)); then warn "The cluster is still busy after $((SECONDS - began)) s."; fi
 }
 
 read_cluster_property() { # NAME
