@@ -71,13 +71,14 @@ node_copy_nfs_state() { # DIRECTORY
     if [[ ! -e $1/$name || -L $1/$name ]]; then continue; fi
     owner=$(stat -c %u:%g "/var/lib/nfs/$name" 2>/dev/null) || owner=0:0
     cp -R --preserve=mode "$1/$name" /var/lib/nfs/ && chown -R "$owner" "/var/lib/nfs/$name" || return 1
+    find "/var/lib/nfs/$name" ! -type l -exec sync /var/lib/nfs {} +
   done
 }
 
 # Restores the NFS server's systemd unit to its state before the migration, and removes the VIPs from /etc/hosts.
 node_restore_nfs_server() { # RECORD
   local marker=' # added by kp2pcm for sm-notify$'
-  if grep -q "$marker" /etc/hosts; then sed -i "/$marker/d" /etc/hosts; fi
+  if grep -q "$marker" /etc/hosts; then sed -i "/$marker/d" /etc/hosts && sync /etc/hosts /etc; fi
   if [[ ! -s $1 ]]; then
     systemctl is-enabled --quiet nfs-server.service ||
       echo "warn If systemd started the NFS server before the migration: systemctl enable --now nfs-server"
