@@ -1,14 +1,23 @@
 # Each run installs these files again, which repairs and updates them. An administrator's cluster gets only the sysctl,
 # because its start and its other resources are not the business of this script.
+add_hook more_questions warn_of_missing_own_address_service
 add_hook preview install_own_address_files
 add_hook cluster_ready install_own_address_files
+
+is_cluster_of_administrator() { [[ ${cluster[state]} != none ]] && ! is_cluster_created_by_migration; }
+
+warn_of_missing_own_address_service() {
+  if [[ $changing == yes ]] || ! is_step_selected cluster || ! is_cluster_of_administrator; then return 0; fi
+  warn "This script does not change how your cluster starts. Unless quorum prevents it, a node that lacks its own" \
+    "address can take the VIPs, which it does not with Keepalived."
+}
 
 install_own_address_files() {
   local node fencing=unfenced
   install_file /etc/sysctl.d/60-kp2pcm.conf 644 < <(print_sysctl_file)
   run on_nodes "${nodes[*]}" sh -c 'echo 1 >/proc/sys/net/ipv4/conf/all/promote_secondaries'
   if [[ -z ${device_host:-} && -e $WORK_DIR/quorum-device ]]; then run on_nodes "${nodes[*]}" node_unpin_quorum_device; fi
-  if [[ ${cluster[state]} != none ]] && ! is_cluster_created_by_migration; then return 0; fi
+  if is_cluster_of_administrator; then return 0; fi
   if plan_has_fencing; then fencing=fenced; fi
   for node in "${nodes[@]}"; do install_own_address_settings "$node"; done
   install_file /usr/local/sbin/kp2pcm-own-address 755 < <(print_own_address_program)
