@@ -71,3 +71,8 @@ it.each([
   const { find } = translateScriptPair({ blocks, lines: [trackCheck], files: { [name]: `${text}\n` } });
   expect(find('KP500') !== undefined).toBe(isServer);
 });
+
+it('a check that promotes DRBD and mounts an unknown device gets a DRBD resource', () => {
+  const { plan } = followDraft('drbdadm primary r7; mount /data; systemctl start nfs-server');
+  expect(plan.resources).toContainEqual(expect.objectContaining({ attributes: { drbd_resource: 'r7' } }));
+});

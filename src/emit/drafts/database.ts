@@ -44,7 +44,8 @@ export function proposeReplicatedResources(
     // The instance follows DRBD, because it cannot mount its disk anywhere else.
     .sort((one, other) => Number(other.script.target === 'DRBD') - Number(one.script.target === 'DRBD'));
   const { drbd, disks } = findStorageManagedByScripts(group, cluster);
-  if (first?.script.target !== 'DRBD' && disks.some(({ device }) => device?.startsWith('/dev/drbd'))) {
+  const mountsDrbd = disks.some(({ device }) => device?.startsWith('/dev/drbd') ?? drbd !== undefined);
+  if (first?.script.target !== 'DRBD' && mountsDrbd) {
     // DRBD 9 promotes a resource when it is mounted, so no command needs to name it.
     const [only, ...more] = running.filter(({ product }) => product === 'DRBD');
     const drafted =
