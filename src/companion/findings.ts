@@ -92,6 +92,9 @@ export const companionFindings = defineMessageTypes({
     Word processors, chat programs and web pages often insert these characters.
     YAML treats them as ordinary letters, so they become part of the key or value.
     Use straight quotes and normal spaces. If the character is intended, put the whole value in straight quotes.`,
+  shortFailureTimeout: `KP727 warning: the failure-timeout of a service is too short
+    Pacemaker acts on a failure only after the starts and stops that are under way.
+    If the failure has expired by then, the service can count as started, and nothing recovers it.`,
   acceptsNothing: `KP467 note: an entry of \`accepted\` matches no warning
     kp2pcm.yaml accepts a warning that does not occur, perhaps because its cause has been fixed.
     Errors cannot be accepted.`,

@@ -38,7 +38,7 @@ import {
   reportManualStep,
 } from './contribution.ts';
 import { pickNamesForExampleCommands } from './default-outcomes/index.ts';
-import { makeFailuresOutlastTransitions } from './failure-timeouts.ts';
+import { makeFailuresOutlastTransitions, warnOfShortFailureTimeouts } from './failure-timeouts.ts';
 import { pacemakerFindings } from './findings.ts';
 import { type MovingGroup, mapInstancesToResourceGroups } from './model/moving-group.ts';
 import { warnOfSystemdUnitsThatNeverFail } from './model/placed-service.ts';
@@ -168,6 +168,7 @@ export function buildPlan(
       ...diagnostics,
       ...collectFromTranslationResults(ruleResults, 'diagnostics'),
       ...(companion ? validateCompanion(companion, context, value) : []),
+      ...(companion ? warnOfShortFailureTimeouts(value, companion) : []),
       ...warnOfPasswordsInCommands(cluster.configurations),
       ...reportValuesNotStorableInCib(value),
       ...warnOfSystemdUnitsThatNeverFail(value, cluster.configurations),

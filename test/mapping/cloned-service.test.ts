@@ -109,6 +109,18 @@ it.each([
   expect([...new Set(resources.flatMap(({ meta }) => meta['failure-timeout'] ?? []))]).toEqual(timeouts);
 });
 
+it.each([
+  ['9s', ['remove failure-timeout, or set it to 180s or more']],
+  ['3min', []],
+  ['0', []],
+])('a failure-timeout of %s in kp2pcm.yaml gets the advice %j', (timeout, advice) => {
+  const companion = parseCompanion(
+    `services: { web: { agent: systemd:web, clone: true, meta: { failure-timeout: ${timeout} } } }`,
+  );
+  const { diagnostics } = planNodes(renderVrrpPair(), { companion });
+  expect(diagnostics.filter(({ code }) => code === 'KP727').map(({ help }) => help)).toEqual(advice);
+});
+
 describe('the comment on an update', () => {
   const planService = (lines: string): Plan =>
     planNodes(pair, {

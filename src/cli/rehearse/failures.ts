@@ -22,7 +22,7 @@ async function waitUntilPacemakerIsIdle({ cluster, layout }: Stage): Promise<voi
 
 const hasOneHolderEach = ({ holders }: Snapshot): boolean => holders.every((nodes) => nodes.length === 1);
 
-/** A VIP that stays down is watched for this long, which is longer than Pacemaker's failure-timeout of 60 s. */
+/** A VIP that stays down is watched for this long, which outlasts the shortest failure-timeout of 60 s. */
 const longestOutageMs = 75_000;
 /** The notify agent runs BACKUP and FAULT at its next monitor, which can be this much later than under Keepalived. */
 const lateNotifyMs = 6000;
