@@ -13,7 +13,7 @@ scp() { # [OPTION]... FILE... NODE:DIRECTORY
   done
   for file in "${@:1:$#-1}"; do
     tar -C "$(dirname -- "$file")" -chf - -- "$(basename -- "$file")" |
-      ssh "${target%%:*}" tar -C "${target#*:}" -xf - || return
+      ssh "${target%%:*}" tar -C "${target#*:}" --warning=no-timestamp -xf - || return
   done
 }
 

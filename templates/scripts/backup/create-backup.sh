@@ -37,7 +37,7 @@ run_backup_step() {
   mkdir -p "$directory.new"
   for node in "${nodes[@]}"; do
     mkdir "$directory.new/$node"
-    on_node "$node" node_print_backup_archive "$KEEPALIVED_UNIT" | tar -C "$directory.new/$node" -xf - ||
+    on_node "$node" node_print_backup_archive "$KEEPALIVED_UNIT" | tar -C "$directory.new/$node" --warning=no-timestamp -xf - ||
       die "The backup is not complete. See above."
     # Merge in the old backup's list of enabled units, so that a rollback re-enables units that an earlier run disabled.
     if [[ ! -e $directory/units-returned ]]; then cat "$directory/$node/services" >>"$directory.new/$node/services" 2>/dev/null || true; fi

@@ -47,7 +47,7 @@ node_extract_state_files() { # DIRECTORY NAME...
   umask 077
   rm -rf "$1/coming"
   mkdir -p "$1/coming"
-  tar -C "$1/coming" -xf -
+  tar -C "$1/coming" --warning=no-timestamp -xf -
   node_sync_trees "$1/coming"
   (cd "$1" && rm -rf "${@:2}")
   find "$1/coming" -mindepth 1 -maxdepth 1 -exec mv -t "$1" {} +
