@@ -37,7 +37,7 @@ jobs:
       - run: git config --global --add safe.directory "$PWD"
       - run: .ci/install && npm ci
       - if: matrix.parts == 'kernel'
-        run: apt-get install -q -y --no-install-recommends user-mode-linux kmod
+        run: apt-get install -q -y --no-install-recommends user-mode-linux kmod qemu-system-x86 python3-pyghmi
       - run: npm run test:all -- ${{ matrix.parts }}
       - if: always()
         uses: actions/upload-artifact@v7

@@ -133,6 +133,7 @@ export function listParts(seed: number): Part[] {
     ],
     ['kernel/drbd', tool('prove:data drbd --events break,reboot-primary')],
     ['kernel/nfs', tool('prove:nfs --nodes 2 --skip-drill --files 5000 --files-v3 500')],
+    ['kernel/machines', tool('prove:machines')],
     ['kernel/balancer', tool('in-kernel test:cluster live/kernel -t balancer')],
     ['kernel/networks', tool('in-kernel test:cluster live/kernel -t VLAN')],
   ];
