@@ -16,6 +16,7 @@ jobs:
       matrix:
         # A job may take six hours, and the group live takes longer than that.
         parts:
+          - gate
           - inputs
           - mistakes
           - sabotage

@@ -24,6 +24,7 @@ case $name in
   compare:daemon) run test/daemon/main.ts "$@" ;;
   faults) run test/tools/faults/main.ts "$@" ;;
   fuzz) run test/tools/fuzz/main.ts "$@" ;;
+  gate) run test/nodes/gate/main.ts "$@" ;;
   in-kernel)
     run test/nodes/harness/main.ts image
     test/nodes/harness/in-kernel.sh npm run tool -- "$@"

@@ -25,7 +25,7 @@ export function generateOutputFiles(
 export async function copyOutputToNode(
   cluster: LiveCluster,
   node: string,
-  outputFiles: readonly Artefact[],
+  outputFiles: readonly { readonly name: string; readonly text: string }[],
   folder = nodeOutputDirectory,
 ): Promise<void> {
   for (const { name, text } of outputFiles) await cluster.writeFile(node, `${folder}/${name}`, text);

@@ -1,2 +1,2 @@
-/** These live tests run with every change: a pair in the default profile, and Redis. */
-export const runsInCi: readonly string[] = ['standard-pair', 'replicated-data'];
+/** These live tests run with every change: the default plan, and a managed pair behind a firewall. */
+export const runsInCi: readonly string[] = ['short-gate', 'standard-pair'];

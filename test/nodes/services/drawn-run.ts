@@ -3,6 +3,7 @@ import { parseDurationMs } from '../../../src/plan/detection-time.ts';
 import type { Plan } from '../../../src/plan/plan.ts';
 import { LiveCluster, pause, waitUntil } from '../harness/live-cluster.ts';
 import { requireExitStatus } from '../harness/plain-scripts.ts';
+import { measureOverlapMs, type Period, readOutages } from '../harness/request-log.ts';
 import { printLine } from '../prove/watch.ts';
 import { drawFaultPairs, type FaultPair, knownPairs, leave, nothing } from './drawn-faults.ts';
 import { judgeService, type Observation } from './judge.ts';
@@ -11,9 +12,7 @@ import { check, clusterName, options, release, variant } from './options.ts';
 import { startQuorumDevice } from './service-pair.ts';
 import {
   listFilesOfSlowNode,
-  type Period,
   pair,
-  readOutages,
   readServiceActions,
   slowServices,
   slowUnits,
@@ -29,15 +28,6 @@ const migration = new Migration(migrated, variant, listFilesOfSlowNode);
 
 /** A service answers in the end if it has done so for longer than mayfly lives. */
 const steadyMs = 6000;
-
-/** Returns for how long since a moment all of these lists have had a period under way. */
-function measureOverlapMs(sinceMs: number, ...lists: readonly (readonly Period[])[]): number {
-  const moments = Array.from({ length: (Date.now() - sinceMs) / 50 }, (_, index) => sinceMs + 50 * index);
-  return (
-    50 *
-    moments.filter((at) => lists.every((list) => list.some(([from, to]) => from <= at && at < to))).length
-  );
-}
 
 async function observe(sinceMs: number, actions: readonly Period[] = []) {
   const [before, after] = await Promise.all([readOutages(reference), readOutages(migrated)]);

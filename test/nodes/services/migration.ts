@@ -7,22 +7,21 @@ import { fileURLToPath } from 'node:url';
 import type { CommandResult } from '../../../src/cli/nodes/run-command.ts';
 import { writeAnsweredPlainMigration } from '../../../src/cli/rehearse/generated-scripts.ts';
 import type { Plan } from '../../../src/plan/plan.ts';
-import { nodeOutputDirectory, runScript } from '../harness/bundle.ts';
+import { copyOutputToNode, nodeOutputDirectory, runScript } from '../harness/bundle.ts';
 import type { LiveCluster } from '../harness/live-cluster.ts';
 import { runPlainScript } from '../harness/plain-scripts.ts';
 import type { Variant } from './service-pair.ts';
 
 const getSourcePath = (path: string): string => fileURLToPath(new URL(`../../../${path}`, import.meta.url));
 
-export class Migration {
+/** A temporary directory with the files of the nodes, as `kp2pcm collect` writes them. */
+export class CollectedNodes {
   private readonly directory = mkdtempSync(join(tmpdir(), 'kp2pcm-services-'));
-  private readonly cluster: LiveCluster;
-  private readonly variant: Variant;
+  private readonly nodes: readonly string[];
 
-  constructor(cluster: LiveCluster, variant: Variant, listFiles: (node: string) => Record<string, string>) {
-    this.cluster = cluster;
-    this.variant = variant;
-    for (const node of variant.nodes)
+  constructor(nodes: readonly string[], listFiles: (node: string) => Record<string, string>) {
+    this.nodes = nodes;
+    for (const node of nodes)
       for (const [path, text] of Object.entries(listFiles(node))) {
         const file = join(this.directory, node, path);
         mkdirSync(dirname(file), { recursive: true });
@@ -31,26 +30,46 @@ export class Migration {
   }
 
   /**
-   * Writes the output directory, over that of an earlier call, and copies it to lb1.
+   * Writes the output directory, over that of an earlier call, and returns its files.
    * @param release The checkout of another release, whose built command is used instead of these sources.
    */
-  async translate(release?: string): Promise<Plan> {
-    const { nodes, isPlain, isManaged } = this.variant;
+  translate(options: readonly string[], release?: string): { name: string; text: string }[] {
     const program = release
       ? [join(release, 'dist/kp2pcm.cjs')]
       : ['--import', getSourcePath('build/register.mjs'), getSourcePath('src/cli/main.ts')];
+    const words = [...program, ...options, '-o', 'out', ...this.nodes.map((node) => `${node}/`)];
+    execFileSync(process.execPath, words, { cwd: this.directory, stdio: 'pipe' });
+    const output = join(this.directory, 'out');
+    return readdirSync(output).map((name) => ({ name, text: readFileSync(join(output, name), 'utf8') }));
+  }
+
+  remove(): void {
+    rmSync(this.directory, { recursive: true });
+  }
+}
+
+export class Migration {
+  private readonly collected: CollectedNodes;
+  private readonly cluster: LiveCluster;
+  private readonly variant: Variant;
+
+  constructor(cluster: LiveCluster, variant: Variant, listFiles: (node: string) => Record<string, string>) {
+    this.cluster = cluster;
+    this.variant = variant;
+    this.collected = new CollectedNodes(variant.nodes, listFiles);
+  }
+
+  /** Copies the output of these sources, or of another release, to lb1. */
+  async translate(release?: string): Promise<Plan> {
+    const { nodes, isPlain, isManaged } = this.variant;
     const options = [
       ...(nodes.length === 2 ? ['--quorum-device', 'lb3'] : []),
       ...(isManaged ? ['--manage-services'] : []),
       ...(isPlain ? ['--plain'] : []),
     ];
-    const words = [...program, ...options, '-o', 'out', ...nodes.map((node) => `${node}/`)];
-    execFileSync(process.execPath, words, { cwd: this.directory, stdio: 'pipe' });
-    const read = (name: string): string => readFileSync(join(this.directory, 'out', name), 'utf8');
-    for (const name of readdirSync(join(this.directory, 'out')))
-      await this.cluster.writeFile('lb1', `${nodeOutputDirectory}/${name}`, read(name));
-    await this.cluster.writeFile('lb1', `${nodeOutputDirectory}/password`, 'password\n', '600');
-    return JSON.parse(read('plan.json'));
+    const files = this.collected.translate(options, release);
+    await copyOutputToNode(this.cluster, 'lb1', files);
+    return JSON.parse(files.find(({ name }) => name === 'plan.json')?.text ?? '');
   }
 
   run(script: 'migrate.sh' | 'check.sh' | 'rollback.sh'): Promise<CommandResult> {
@@ -71,6 +90,6 @@ export class Migration {
   }
 
   remove(): void {
-    rmSync(this.directory, { recursive: true });
+    this.collected.remove();
   }
 }

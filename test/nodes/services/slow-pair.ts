@@ -7,6 +7,7 @@ import {
   startKeepalived,
 } from '../harness/keepalived-nodes.ts';
 import type { LiveCluster } from '../harness/live-cluster.ts';
+import { type Period, startRequestLog } from '../harness/request-log.ts';
 import { options } from './options.ts';
 
 export const pair = ['lb1', 'lb2'];
@@ -54,9 +55,7 @@ const readProgram = (name: string): string => readFileSync(new URL(name, import.
 export async function startSlowPair(cluster: LiveCluster): Promise<void> {
   await Promise.all(pair.map((node) => startServices(cluster, node)));
   await startKeepalived(cluster, setup, pair);
-  const targets = slowServices.map(({ vip, port }) => `${vip}:${port}`).join(' ');
-  const client = `program=$(cat); setsid -f python3 -c "$program" ${targets} </dev/null &>/run/cluster/requests`;
-  await cluster.run('client', client, readProgram('request-log.py'));
+  await startRequestLog(cluster, slowServices);
 }
 
 async function startServices(cluster: LiveCluster, node: string): Promise<void> {
@@ -76,22 +75,6 @@ Restart=on-failure\n${settings}\n[Install]\nWantedBy=multi-user.target\nAlias=ol
     );
   }
   await cluster.run(node, `systemctl enable --now ${slowUnits}`);
-}
-
-export type Period = readonly [fromMs: number, toMs: number];
-
-/** Returns the periods in which each VIP has not answered. One that still lasts ends at infinity. */
-export async function readOutages(cluster: LiveCluster): Promise<(vip: string) => Period[]> {
-  const lines = (await cluster.run('client', 'cat /run/cluster/requests'))
-    .split('\n')
-    .map((line) => line.split(' '));
-  return (vip) => {
-    const changes = lines.filter(([, address]) => address === vip);
-    if (changes.length === 0) return [[0, Infinity]];
-    return changes.flatMap(([timeMs, , state], index): Period[] =>
-      state === 'down' ? [[Number(timeMs), Number(changes[index + 1]?.[0] ?? Infinity)]] : [],
-    );
-  };
 }
 
 /** Pacemaker gives up a monitor after its timeout and cluster-delay. */

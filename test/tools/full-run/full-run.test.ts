@@ -53,3 +53,12 @@ it('a later run skips only the parts that have passed with its sources', () => {
   expect([listPassed('one'), listPassed('two'), listPassed('two', true)]).toEqual([[good], [], [good]]);
   expect(readFileSync(join(directory, 'a/good.log'), 'utf8')).toBe('1\n');
 });
+
+it('a result of the gate outlasts a commit, but not a change of its scripts', () => {
+  const directory = mkdtempSync(join(tmpdir(), 'kp2pcm-results-'));
+  onTestFinished(() => rmSync(directory, { recursive: true }));
+  const withScripts = (scripts) => ({ name: 'gate/a', command: ['true'], identifySources: () => scripts });
+  new Results(directory, 'one').run(withScripts('old'));
+  const later = new Results(directory, 'two');
+  expect(['old', 'new'].map((scripts) => later.hasPassed(withScripts(scripts)))).toEqual([true, false]);
+});

@@ -1,4 +1,6 @@
 import { basename, dirname } from 'node:path';
+import { forms } from '../../nodes/gate/forms.ts';
+import { identifyForm } from '../../nodes/gate/scripts.ts';
 import { runsInCi } from '../../nodes/live/in-ci.ts';
 import { readProjectFiles } from '../../project-files.ts';
 import { rounds } from '../sabotage/table.ts';
@@ -7,6 +9,8 @@ export interface Part {
   /** GROUP/NAME. The scheduled workflow has at least one job for each group. */
   readonly name: string;
   readonly command: readonly string[];
+  /** Names what the result depends on, if that is less than all sources. */
+  readonly identifySources?: () => string;
 }
 
 const vitest = (file: string): string[] => ['node_modules/.bin/vitest', 'run', '--reporter=verbose', file];
@@ -137,7 +141,12 @@ export function listParts(seed: number): Part[] {
     ['kernel/balancer', tool('in-kernel test:cluster live/kernel -t balancer')],
     ['kernel/networks', tool('in-kernel test:cluster live/kernel -t VLAN')],
   ];
-  return commands.map(([name, command]) => ({ name, command }));
+  const gate = Object.entries(forms).map(([name, form]) => ({
+    name: `gate/${name}`,
+    command: tool(`gate ${name} --seed ${seed}`),
+    identifySources: () => identifyForm(form),
+  }));
+  return [...gate, ...commands.map(([name, command]) => ({ name, command }))];
 }
 
 /** For the shard `2/3`, returns every third part, beginning with the second. An invalid shard gives undefined. */

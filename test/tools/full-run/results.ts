@@ -22,6 +22,7 @@ interface Result {
 export class Results {
   readonly #directory: string;
   readonly #sources: string;
+  readonly #sourcesByPart = new Map<Part, string>();
 
   constructor(directory: string, sources: string) {
     this.#directory = directory;
@@ -33,14 +34,22 @@ export class Results {
     return existsSync(path) ? JSON.parse(readFileSync(path, 'utf8')) : undefined;
   }
 
+  #identify(part: Part): string {
+    const sources = this.#sourcesByPart.get(part) ?? part.identifySources?.() ?? this.#sources;
+    this.#sourcesByPart.set(part, sources);
+    return sources;
+  }
+
   hasPassed(part: Part, acceptsOtherSources = false): boolean {
     const result = this.#read(part);
-    return result?.hasPassed === true && (acceptsOtherSources || result.sources === this.#sources);
+    return result?.hasPassed === true && (acceptsOtherSources || result.sources === this.#identify(part));
   }
 
   /** Runs a part. If this process is killed meanwhile, the part has no result. */
-  run({ name, command: [program = '', ...words] }: Part): void {
-    const path = join(this.#directory, name);
+  run(part: Part): void {
+    const [program = '', ...words] = part.command;
+    const sources = this.#identify(part);
+    const path = join(this.#directory, part.name);
     mkdirSync(dirname(path), { recursive: true });
     rmSync(`${path}.json`, { force: true });
     const [log, beganMs] = [openSync(`${path}.log`, 'w'), Date.now()];
@@ -56,7 +65,7 @@ export class Results {
     if (error) writeFileSync(log, `${error.message}\n`);
     closeSync(log);
     const seconds = Math.round((Date.now() - beganMs) / 1000);
-    const result: Result = { hasPassed: status === 0, seconds, sources: this.#sources };
+    const result: Result = { hasPassed: status === 0, seconds, sources };
     writeFileSync(`${path}.new`, JSON.stringify(result));
     renameSync(`${path}.new`, `${path}.json`);
   }
@@ -65,7 +74,7 @@ export class Results {
     const result = this.#read(part);
     if (!result) return `${'not run'.padEnd(16)}${part.name}`;
     const { hasPassed, seconds, sources } = result;
-    const age = sources === this.#sources ? '' : ` (with ${sources})`;
+    const age = sources === this.#identify(part) ? '' : ` (with ${sources})`;
     const log = hasPassed ? '' : `, see ${join(this.#directory, part.name)}.log`;
     return `${hasPassed ? 'passed' : 'FAILED'}${`${seconds} s`.padStart(8)}  ${part.name}${age}${log}`;
   }

@@ -1,0 +1,138 @@
+import { createSeededRandom, toShuffled } from '../prove/random-numbers.ts';
+import { getOwnAddress, getPeer, web } from './forms.ts';
+import type { Pair } from './pair.ts';
+
+export type Target = 'active' | 'other' | 'both';
+type Step = (pair: Pair, node: string) => Promise<unknown>;
+
+export interface GateEvent {
+  readonly cause: Step;
+  /** An event without this step ends by itself. */
+  readonly repair?: Step;
+  /** True if the node cannot serve until the repair, so that its peer must. */
+  readonly disablesNode?: true;
+  /** True if the node must get the same role as with Keepalived, also before the repair. */
+  readonly comparesRole?: true;
+  /** What the first fault of check.sh must say on that node before the repair. */
+  readonly finding?: RegExp;
+  /** By default, an event hits each target in each form. */
+  readonly only?: { readonly target: Target; readonly forms: readonly string[] };
+}
+
+const run =
+  (underKeepalived: string, underPacemaker = underKeepalived): Step =>
+  ({ cluster, isMigrated }, node) =>
+    cluster.run(
+      node,
+      `own=${getOwnAddress(node)}/24 peer=${getOwnAddress(getPeer(node))}
+      ${isMigrated ? underPacemaker : underKeepalived}`,
+    );
+
+const powerOn: Step = ({ cluster }, node) => cluster.powerOn(node);
+const crash = 'pkill -KILL -x nginx';
+const breakService = `echo typo >/etc/nginx/conf.d/typo.conf; ${crash}`;
+// A check or Pacemaker may start or stop the unit at the same moment, which cancels this start.
+const repairService =
+  'rm /etc/nginx/conf.d/typo.conf; systemctl reset-failed nginx; systemctl start nginx || :';
+const [loseAddress, restoreAddress] = ['ip address del $own dev eth0', 'ip address add $own brd + dev eth0'];
+
+/** Moves the node's address, and names the new interface in keepalived.conf or in the resources. */
+const changeInterface = (from: string, to: string, commands: string): Step =>
+  run(
+    `${commands}; sed -i s/${from}/${to}/ /etc/keepalived/keepalived.conf; systemctl restart keepalived`,
+    `${commands}; crm_resource -r vip-${web.vip} -p nic -v ${to}; crm_resource -r interface-eth0 -p interface -v ${to}`,
+  );
+
+export const brokenService = {
+  cause: run(breakService),
+  repair: run(repairService),
+  disablesNode: true,
+  comparesRole: true,
+} as const;
+
+export const events: Readonly<Record<string, GateEvent>> = {
+  reboot: { cause: (pair, node) => pair.shutDown(node), repair: powerOn, disablesNode: true },
+  power: { cause: ({ cluster }, node) => cluster.powerOff(node), repair: powerOn, disablesNode: true },
+  cable: {
+    cause: ({ cluster }, node) => cluster.setLinkState(node, 'down'),
+    repair: ({ cluster }, node) => cluster.setLinkState(node, 'up'),
+    disablesNode: true,
+    comparesRole: true,
+  },
+  address: {
+    cause: run(loseAddress),
+    repair: run(restoreAddress),
+    disablesNode: true,
+    comparesRole: true,
+    finding: /no address of its own on eth0/,
+  },
+  // The node keeps its carrier, but reaches no machine. On both nodes, this is a restart of the switch.
+  cut: {
+    cause: ({ cluster }, node) => cluster.runNetworkScript(`ip link set port-${node} nomaster`),
+    repair: ({ cluster }, node) => cluster.runNetworkScript(`ip link set port-${node} master segment`),
+    disablesNode: true,
+  },
+  crash: { cause: run(crash), repair: run('systemctl start nginx || :') },
+  broken: brokenService,
+  restarts: { cause: run('for _ in 1 2 3; do systemctl try-restart nginx haproxy || :; sleep 1; done') },
+  // The repair is that of any node on which Keepalived has stopped.
+  standby: {
+    cause: run('systemctl stop keepalived', 'crm_standby --update on'),
+    disablesNode: true,
+    comparesRole: true,
+  },
+  // Keepalived restarts its VRRP process, so the cluster gets no command either.
+  daemons: {
+    cause: run('pkill -KILL --newest -x keepalived', "pkill -KILL '^(corosync|pacemaker)'"),
+  },
+  // The client and the quorum device still reach both nodes.
+  split: {
+    cause: run(
+      'nft "add table ip cut; add chain ip cut in { type filter hook input priority 0; ip saddr $peer drop; }"',
+    ),
+    repair: run('nft delete table ip cut'),
+    only: { target: 'both', forms: ['default', 'quorum'] },
+  },
+  // A tool for configuration management removes the files that it does not know. Then the service fails.
+  purge: {
+    ...brokenService,
+    cause: run(`rm -f /etc/keepalived/*.kp2pcm; ${breakService}`),
+    only: { target: 'active', forms: ['default', 'managed'] },
+  },
+  bridge: {
+    cause: changeInterface(
+      'eth0',
+      'br0',
+      `ip link add br0 up address $(</sys/class/net/eth0/address) type bridge
+      ip -4 address flush eth0; ip link set eth0 master br0; ip address add $own dev br0`,
+    ),
+    repair: changeInterface('br0', 'eth0', `ip link delete br0; ${restoreAddress}`),
+    only: { target: 'both', forms: ['default'] },
+  },
+  // A VIP that the plan does not have must not count as the node's own address.
+  'added-vip': {
+    cause: run(
+      loseAddress,
+      `pcs resource create added ocf:heartbeat:IPaddr2 ip=192.0.2.30 cidr_netmask=24 nic=eth0
+      pcs constraint colocation add added with VI_1; crm_resource --wait; ${loseAddress}`,
+    ),
+    repair: run(
+      restoreAddress,
+      `${restoreAddress}
+      for _ in {1..30}; do if [[ $(crm_mon -1) == *'Online: [ lb1 lb2 ]'* ]]; then break; fi; sleep 1; done
+      pcs resource delete added`,
+    ),
+    disablesNode: true,
+    comparesRole: true,
+    only: { target: 'active', forms: ['default'] },
+  },
+};
+
+/** Lists the events of a form as EVENT:TARGET, in the order that the seed gives. */
+export function drawEvents(form: string, seed: number): readonly string[] {
+  const all = Object.entries(events).flatMap(([name, { only }]) => {
+    if (only) return only.forms.includes(form) ? [`${name}:${only.target}`] : [];
+    return ['active', 'other', 'both'].map((target) => `${name}:${target}`);
+  });
+  return toShuffled(all, createSeededRandom(seed));
+}

@@ -1,0 +1,116 @@
+// One of the two pairs of a run. The witness keeps Keepalived, and the other pair is migrated.
+import type { CommandResult } from '../../../src/cli/nodes/run-command.ts';
+import { writeAnsweredPlainMigration } from '../../../src/cli/rehearse/generated-scripts.ts';
+import { waitForExit } from '../data/data-nodes.ts';
+import { nodeOutputDirectory } from '../harness/bundle.ts';
+import { waitForVipOnNode } from '../harness/keepalived-nodes.ts';
+import { type LiveCluster, pause } from '../harness/live-cluster.ts';
+import { runPlainScript } from '../harness/plain-scripts.ts';
+import { startRequestLog } from '../harness/request-log.ts';
+import { startQuorumDevice } from '../services/service-pair.ts';
+import { type Form, listKeepalivedFiles, nodes, roleFile, web } from './forms.ts';
+import type { PairState } from './judge.ts';
+
+/** A shutdown that takes this long has failed the gate, and ends with a power cut. */
+const longestShutdownMs = 60_000;
+
+const writeHaproxyConfiguration = (node: string): string => `defaults
+ mode http\n timeout connect 1s\n timeout client 60s\n timeout server 60s
+frontend web\n bind *:8080\n http-request return status 200 content-type text/plain string ${node}\n`;
+
+export class Pair {
+  readonly cluster: LiveCluster;
+  readonly form: Form;
+  isMigrated = false;
+  /** The longest shutdown in the current event. */
+  shutdownMs = 0;
+
+  constructor(cluster: LiveCluster, form: Form) {
+    this.cluster = cluster;
+    this.form = form;
+  }
+
+  async startKeepalived(): Promise<void> {
+    if (this.cluster.nodes.includes('lb3')) await startQuorumDevice(this.cluster);
+    await Promise.all(nodes.map((node) => this.#installServices(node)));
+    // With nopreempt, lb1 must be the first.
+    for (const node of nodes) {
+      await this.cluster.run(node, 'systemctl enable --now keepalived');
+      await waitForVipOnNode(this.cluster, web.vip, 'lb1');
+    }
+    await startRequestLog(this.cluster, this.form.services);
+  }
+
+  async #installServices(node: string): Promise<void> {
+    const { cluster, form } = this;
+    for (const [path, text] of Object.entries(listKeepalivedFiles(form, node)))
+      await cluster.writeFile(node, path, text, path.endsWith('.sh') ? '755' : '644');
+    for (const [path, text] of Object.entries(form.unitFiles ?? {}))
+      await cluster.writeFile(node, `/etc/systemd/system/${path}`, text);
+    await cluster.writeFile(node, '/etc/haproxy/haproxy.cfg', writeHaproxyConfiguration(node));
+    await cluster.run(
+      node,
+      `sed -i 's/^worker_processes.*/worker_processes 1;/' /etc/nginx/nginx.conf
+      hostname >/var/www/html/index.html; systemctl enable --now nginx`,
+    );
+  }
+
+  async runOnBoth(script: string): Promise<void> {
+    await Promise.all(nodes.map((node) => this.cluster.run(node, script)));
+  }
+
+  async shutDown(node: string): Promise<void> {
+    const beganMs = Date.now();
+    await this.cluster.tryRun(node, 'systemctl poweroff --no-block');
+    await Promise.race([
+      waitForExit(this.cluster, `/run/cluster/nodes/${node}/pid`),
+      pause(longestShutdownMs),
+    ]);
+    this.shutdownMs = Math.max(this.shutdownMs, Date.now() - beganMs);
+    await this.cluster.powerOff(node);
+  }
+
+  async readState(): Promise<PairState> {
+    const { cluster, form } = this;
+    const isIn = this.isMigrated
+      ? `timeout 5 crm_mon -1 | grep -qF 'Online: [ ${nodes.join(' ')} ]'`
+      : 'systemctl is-active --quiet keepalived';
+    const script = `echo "$(tail -n 1 ${roleFile})"; ${isIn} && echo in || echo out; ip -br -4 address | xargs`;
+    const [reports, answers] = await Promise.all([
+      Promise.all(nodes.map(async (node) => (await cluster.tryRun(node, script)).stdout.split('\n'))),
+      Promise.all(
+        form.services.map(({ vip, port }) =>
+          cluster.tryRun(
+            'client',
+            `timeout 1 bash -c 'exec 3<>/dev/tcp/${vip}/${port}; printf "GET / HTTP/1.0\\r\\n\\r\\n" >&3; tail -n 1 <&3'`,
+          ),
+        ),
+      ),
+    ]);
+    return {
+      roles: Object.fromEntries(nodes.map((node, index) => [node, reports[index]?.[0] ?? ''])),
+      nodesOut: nodes.filter((_, index) => reports[index]?.[1] !== 'in'),
+      vips: form.services.map(({ vip }, service) => ({
+        vip,
+        holders: nodes.filter((_, index) => reports[index]?.[2]?.includes(` ${vip}/`)),
+        server: answers[service]?.stdout.trim() ?? '',
+      })),
+    };
+  }
+
+  migrate(): Promise<CommandResult> {
+    const { options } = this.form;
+    const device = options.includes('--quorum-device') ? '--device-password-file password' : '';
+    const command = options.includes('--plain')
+      ? writeAnsweredPlainMigration('bash migrate.sh')
+      : `bash migrate.sh --yes --password-file password ${device} 2>&1`;
+    return this.cluster.tryRun('lb1', `cd ${nodeOutputDirectory}\n${command}`);
+  }
+
+  /** Runs the copy of a script that the migration has stored on a node. */
+  runStoredScript(node: string, name: 'check.sh' | 'rollback.sh'): Promise<CommandResult> {
+    return this.form.options.includes('--plain')
+      ? runPlainScript(this.cluster, node, `"$(ls -t /var/lib/kp2pcm/*/${name} | head -n 1)"`)
+      : this.cluster.tryRun(node, `bash /var/lib/kp2pcm/cluster/scripts/${name} --yes 2>&1`);
+  }
+}

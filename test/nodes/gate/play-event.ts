@@ -1,0 +1,147 @@
+// Plays one event on the witness and on the migrated pair at the same time.
+import { pause } from '../harness/live-cluster.ts';
+import { measureOverlapMs, readOutages } from '../harness/request-log.ts';
+import { printLine } from '../prove/watch.ts';
+import type { GateEvent, Target } from './events.ts';
+import { getPeer, nodes } from './forms.ts';
+import {
+  allowanceMs,
+  describeTimes,
+  getActiveNode,
+  judgeRecovery,
+  judgeRole,
+  judgeServer,
+  judgeTimes,
+} from './judge.ts';
+import type { Pair } from './pair.ts';
+
+/** A cause lasts at least this long, so that both systems notice it. */
+const shortestCauseMs = 7000;
+/** Pacemaker remembers a failed action for up to five minutes, and check.sh reports it for that long. */
+const longestFailureMs = 330_000;
+
+/** Waits until two looks in a row find no fault. Returns the faults that are left when the time is up. */
+export async function waitUntilFaultless(
+  limitMs: number,
+  listFaults: () => Promise<string[]>,
+): Promise<string[]> {
+  const endMs = Date.now() + limitMs;
+  for (let wasFaultless = false; ; await pause(1000)) {
+    const faults = await listFaults();
+    if (faults.length === 0 ? wasFaultless : Date.now() > endMs) return faults;
+    wasFaultless = faults.length === 0;
+  }
+}
+
+export function waitForRecovery(pair: Pair): Promise<string[]> {
+  const preempts = !pair.form.listInstanceLines('lb1').flat().includes('nopreempt');
+  return waitUntilFaultless(3 * allowanceMs, async () => judgeRecovery(await pair.readState(), preempts));
+}
+
+export async function waitForCheckScript(pair: Pair, node: string): Promise<string[]> {
+  for (const beganMs = Date.now(); ; await pause(5000)) {
+    const { status, stdout } = await pair.runStoredScript(node, 'check.sh');
+    if (status === 0) return [];
+    const limitMs = /actions have failed|Failed Resource/.test(stdout) ? longestFailureMs : allowanceMs;
+    if (Date.now() - beganMs > limitMs) return [`check.sh says on ${node}:\n${stdout}`];
+  }
+}
+
+/** A pair, and its nodes that an event hits. With nopreempt, these can differ between the pairs. */
+interface Side {
+  readonly pair: Pair;
+  readonly hit: readonly string[];
+}
+
+async function chooseNodes(pair: Pair, target: Target): Promise<Side> {
+  const active = getActiveNode(await pair.readState());
+  return { pair, hit: { active: [active], other: [getPeer(active)], both: nodes }[target] };
+}
+
+async function judgeDuringCause(event: GateEvent, witness: Side, tested: Side): Promise<string[]> {
+  const [expected, state] = await Promise.all([witness.pair.readState(), tested.pair.readState()]);
+  const [witnessNode = '', node = ''] = [witness.hit[0], tested.hit[0]];
+  const faults = state.vips
+    .filter(({ server }, index) => !server && expected.vips[index]?.server)
+    .map(({ vip }) => `${vip} answers only with Keepalived`);
+  if (event.disablesNode && tested.hit.length === 1)
+    faults.push(
+      ...judgeServer(expected, getPeer(witnessNode)).map((fault) => `with Keepalived, ${fault}`),
+      ...judgeServer(state, getPeer(node)),
+    );
+  if (event.comparesRole)
+    faults.push(
+      ...tested.hit.flatMap((one, at) => judgeRole(state, one, expected.roles[witness.hit[at] ?? ''])),
+    );
+  return faults;
+}
+
+async function judgeFinding({ finding }: GateEvent, { pair, hit: [node = ''] }: Side): Promise<string[]> {
+  if (!finding) return [];
+  const { stdout } = await pair.runStoredScript(node, 'check.sh');
+  const namesCause = finding.test(/^NOT OK.*/m.exec(stdout)?.[0] ?? '');
+  return namesCause && !/unstandby|systemctl start/.test(stdout) ? [] : [`check.sh misleads:\n${stdout}`];
+}
+
+/** Starts Keepalived where it has stopped. Only then does the cluster get a command too, which check.sh must print. */
+async function letNodesIn(witness: Side, { pair, hit }: Side): Promise<void> {
+  const { nodesOut } = await witness.pair.readState();
+  const allowed = hit.filter((_, index) => nodesOut.includes(witness.hit[index] ?? ''));
+  if (allowed.length === 0) return;
+  const { stdout } = await pair.runStoredScript('lb1', 'check.sh');
+  const advised = allowed.map((node) => `pcs node unstandby ${node}`).filter((line) => stdout.includes(line));
+  await Promise.all([
+    ...nodesOut.map((node) => witness.pair.cluster.run(node, 'systemctl start keepalived')),
+    pair.cluster.run('lb1', advised.join('\n')),
+  ]);
+}
+
+async function measureDowntimeMs({ cluster, form }: Pair, sinceMs: number): Promise<number[]> {
+  const listOutages = await readOutages(cluster);
+  return form.services.map(({ vip }) => measureOverlapMs(sinceMs, listOutages(vip)));
+}
+
+async function compareTimes(witness: Pair, tested: Pair, sinceMs: number): Promise<string[]> {
+  const [before, after] = [
+    await measureDowntimeMs(witness, sinceMs),
+    await measureDowntimeMs(tested, sinceMs),
+  ];
+  const rows = tested.form.services.map(({ vip }, index): [string, number, number] => [
+    `downtime of ${vip}`,
+    before[index] ?? 0,
+    after[index] ?? 0,
+  ]);
+  if (tested.shutdownMs > 0) rows.push(['shutdown', witness.shutdownMs, tested.shutdownMs]);
+  printLine(`        ${rows.map((row) => describeTimes(...row)).join(', ')}`);
+  return rows.flatMap((row) => judgeTimes(...row));
+}
+
+/** Returns the faults of the migrated pair. Throws if Keepalived itself does not recover. */
+export async function playEvent(
+  event: GateEvent,
+  target: Target,
+  witness: Pair,
+  tested: Pair,
+): Promise<string[]> {
+  const sides = await Promise.all([chooseNodes(witness, target), chooseNodes(tested, target)]);
+  const applyStep = (step: GateEvent['repair']): Promise<unknown> =>
+    Promise.all(sides.flatMap(({ pair, hit }) => hit.map((node) => step?.(pair, node))));
+  for (const { pair } of sides) pair.shutdownMs = 0;
+  const sinceMs = Date.now();
+
+  await applyStep(event.cause);
+  await pause(shortestCauseMs);
+  const during = await waitUntilFaultless(allowanceMs, () => judgeDuringCause(event, ...sides));
+  during.push(...(await judgeFinding(event, sides[1])));
+
+  await applyStep(event.repair);
+  await letNodesIn(...sides);
+  const [ofWitness, after] = await Promise.all([waitForRecovery(witness), waitForRecovery(tested)]);
+  if (ofWitness.length > 0) throw new Error(`Keepalived does not recover: ${ofWitness.join('; ')}`);
+  if (after.length === 0) after.push(...(await waitForCheckScript(tested, sides[1].hit[0] ?? '')));
+  return [
+    ...during.map((fault) => `before the repair, ${fault}`),
+    ...after.map((fault) => `after the repair, ${fault}`),
+    ...(await compareTimes(witness, tested, sinceMs)),
+  ];
+}

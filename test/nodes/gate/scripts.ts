@@ -1,0 +1,23 @@
+import { createHash } from 'node:crypto';
+import { readProjectFiles } from '../../project-files.ts';
+import { CollectedNodes } from '../services/migration.ts';
+import { type Form, listKeepalivedFiles, nodes } from './forms.ts';
+
+/** Returns the scripts that these sources, or the checkout of another release, write for a form. */
+export function translateForm(form: Form, release?: string): { name: string; text: string }[] {
+  const collected = new CollectedNodes(nodes, (node) => listKeepalivedFiles(form, node));
+  try {
+    return collected.translate(form.options, release).filter(({ name }) => name.endsWith('.sh'));
+  } finally {
+    collected.remove();
+  }
+}
+
+/** Returns a checksum of all that the result of a form depends on: its scripts, the gate and the test nodes. */
+export function identifyForm(form: Form): string {
+  const gate = ['test/nodes/gate', 'test/nodes/harness', 'src/cli/nodes'].flatMap((directory) =>
+    ['.ts', '.sh', '.py'].flatMap((suffix) => readProjectFiles(directory, suffix)),
+  );
+  const inputs = [translateForm(form, process.env['KP2PCM_RELEASE']), gate, process.env['KP2PCM_SUITE']];
+  return `scripts ${createHash('sha256').update(JSON.stringify(inputs)).digest('hex').slice(0, 8)}`;
+}
