@@ -119,6 +119,16 @@ describe('a node that goes into standby', () => {
     expect(waitForLines(2)).toEqual(['FAULT', 'STOP']);
   });
 
+  it('runs FAULT and no STOP if the cause is a lost address', () => {
+    const parameters = becomeMaster();
+    setAttribute('standby', 'yes');
+    stopGroup();
+    runCloneAction('stop', parameters);
+    setAttribute('standby', 'off');
+    runCloneAction('start', parameters);
+    expect(waitForLines(2)).toEqual(['FAULT', 'BACKUP']);
+  });
+
   it('runs BACKUP if the standby ends before the clone has stopped', () => {
     const parameters = becomeMaster();
     setAttribute('standby', 'true');

@@ -18,6 +18,7 @@ export function collectValuesForDrift(plan: Plan, pcs: PcsDialect) {
     hasOrders: hasOrdersAroundClonedService(plan),
     functions: [
       copyShellFunctions(['quote_words', 'node_read_xml', 'print_command_for_last_nodes']),
+      copyShellFunctions(['describe_lost_address', 'advise_on_standby']),
       copyScriptPart('pcs-commands'),
       copyScriptPart('plan-drift'),
       copyScriptPart('operation-drift'),

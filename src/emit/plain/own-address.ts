@@ -1,16 +1,9 @@
 // Gives the plain scripts the files and the service of templates/scripts/network/own-address-setup.sh.
-import { getResourceLookupTables } from '../../plan/contents.ts';
 import type { Plan } from '../../plan/plan.ts';
 import { copyScriptPart, copyShellFunctions } from './copied-functions.ts';
 
 export function collectValuesForOwnAddress(plan: Plan) {
-  const { addresses, primitives } = getResourceLookupTables(plan);
-  const interfaces = new Set([
-    ...addresses.flatMap((vip) => Object.values(vip.interfaces)),
-    ...primitives.flatMap(({ attributes }) => attributes['interface'] ?? []),
-  ]);
   return {
-    interfaces: [...interfaces].join(' '),
     fencing: plan.cluster.fencing === 'none' ? 'unfenced' : 'fenced',
     code: [
       copyScriptPart('own-address-files'),

@@ -166,20 +166,21 @@ print_command_for_last_nodes() { # NUMBER-OF-NODES-THAT-ARE-LEFT
 
 # Without a manager of the VIPs on this node, most checks would only repeat that one cause, or give wrong advice.
 exit_unless_pacemaker_is_in_charge() {
-  local unfinished status=2 advice='' is_running=yes
+  local cause status=2 advice='' is_running=yes
   if [[ -z $this_node ]]; then return 0; fi
   collect_node_facts
   try_read_cluster_status "$this_node" 2>/dev/null || is_running=no
-  unfinished=$(describe_unfinished_script)
-  if [[ -z $unfinished ]]; then
+  cause=$(describe_unfinished_script)
+  cause=${cause:-$(describe_lost_address "$this_node")}
+  if [[ -z $cause ]]; then
     if [[ $is_running == no ]] && on_node "$this_node" systemctl is-active --quiet pacemaker.service; then return 0; fi
     if [[ $is_running == yes && (-n ${pacemaker[quorum]:-} || $(read_cluster_property no-quorum-policy) == ignore) ]]; then return 0; fi
     run_hook before_vip_checks
   fi
   rank=vip run_hook vip_checks # The later checks ask Pacemaker.
   if ((problems == 0)); then status=1 advice=', but the VIPs are up'; fi
-  if [[ -n $unfinished ]]; then
-    rank=script report_failed_check "$unfinished"
+  if [[ -n $cause ]]; then
+    rank=script report_failed_check "$cause"
   elif [[ $is_running == no ]]; then
     rank=node report_failed_check "the cluster is not running on $this_node$advice. Run there: pcs cluster start"
   elif [[ ${#holders[@]} == 0 && -n $(list_unseen_nodes) ]] && run_hook_or_default is_outvoted false; then

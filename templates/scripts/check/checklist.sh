@@ -161,10 +161,7 @@ check_nodes_can_take_vips() {
   for node in "${nodes[@]}"; do
     case ${pacemaker["node $node"]:-offline}:${facts["$node cluster-runs"]:-} in
       online:*) continue ;;
-      standby:*)
-        text=$(run_hook describe_standby "$node")
-        text="$node is on standby, ${text:-so nothing can move there}. When it is ready, run: pcs node unstandby $node"
-        ;;
+      standby:*) text=$(advise_on_standby "$node" "$(run_hook describe_standby "$node")") ;;
       maintenance:*) text="$node is in maintenance mode. When its services are healthy, run: pcs node unmaintenance $node" ;;
       *:active) text="$node runs the cluster, but has no contact to $this_node. Repair the network, and open UDP port 5405" ;;
       *:) text="$node is offline. Boot it, or repair its network. If it is up, run there: pcs cluster start" ;;
@@ -176,6 +173,15 @@ check_nodes_can_take_vips() {
   text='When all services are healthy, run: pcs property set maintenance-mode=false'
   rank=node run_check_and_print_ok_or_failure "the cluster is not in maintenance mode" \
     "the cluster is in maintenance mode, so it manages nothing. $text" test "$(read_cluster_property maintenance-mode)" != true
+}
+
+# kp2pcm-own-address sets a transient standby, which `pcs node unstandby` does not end.
+advise_on_standby() { # NODE [OTHER-CAUSE]
+  if [[ $(attrd_updater --name standby --query --node "$1" 2>/dev/null) == *'value="yes"'* ]]; then
+    echo "$1 is on standby, because it has lost its own address. If that is back, run there: systemctl restart kp2pcm-own-address"
+  else
+    echo "$1 is on standby, ${2:-so nothing can move there}. When it is ready, run: pcs node unstandby $1"
+  fi
 }
 
 check_cluster() {

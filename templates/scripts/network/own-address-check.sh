@@ -19,3 +19,10 @@ node_check_own_address_service() {
     echo "would take the VIPs without its own address. Run there: systemctl start $unit"
   fi
 }
+
+# Prints nothing if this node has its address. Otherwise its view of the other nodes and the quorum device is wrong.
+describe_lost_address() { # THIS-NODE
+  local interfaces
+  interfaces=$(cat /run/kp2pcm-own-address/lost 2>/dev/null) || return 0
+  echo "$1 has no address of its own on$interfaces. Repair the network, and its standby ends by itself"
+}

@@ -16,21 +16,15 @@ print_own_address_unit() {
   printf '%s\n' '[Unit]' 'Description=kp2pcm: keeps the VIPs off this node while it lacks its own address' \
     After=network-online.target 'Before=corosync.service sbd.service' '[Service]' \
     'ExecStartPre=/usr/local/sbin/kp2pcm-own-address defer' 'ExecStart=/usr/local/sbin/kp2pcm-own-address watch' \
-    Restart=always RestartSec=5s
+    RuntimeDirectory=kp2pcm-own-address Restart=always RestartSec=5s
 }
 
-# Lists only the interfaces that have an IPv4 address of their own now. The others have none by design.
-node_print_own_address_settings() { # "INTERFACE..." VIP...
-  local interface interfaces=() vips cib=/var/lib/pacemaker/cib/cib.xml
-  # For IPv6 VIPs, Keepalived needs only the link-local address, which comes with the link.
-  if [[ ${*:2} == *.* ]]; then read -ra interfaces <<<"$1"; fi
+# An interface that has no IPv4 address of its own now is unnumbered by design.
+node_print_own_address_settings() { # VIP...
+  local vips numbered cib=/var/lib/pacemaker/cib/cib.xml
   # The CIB also has the VIPs that an administrator has added.
-  vips=$(printf '%s\n' "${@:2}" && grep -soP ' name="ip" value="\K[0-9.]+(?=["/])' "$cib") || true
-  for interface in "${interfaces[@]}"; do
-    if ip -o -4 addr show dev "$interface" scope global | awk '{ print $4 }' | grep -vwF "$vips" >/dev/null; then
-      echo "interface $interface"
-    fi 2>/dev/null
-  done
-  printf 'vip %s\n' "${@:2}"
+  vips=$(printf '%s\n' "$@" && grep -soP ' name="ip" value="\K[0-9.]+(?=["/])' "$cib") || true
+  numbered=$(ip -o -4 addr show scope global | awk '{ print $2, $4 }' | grep -vwF "$vips" | cut -d ' ' -f 1) || true
+  ip -o link show | awk -F ': |@' '{ print $2 }' | grep -vxF "$numbered" | sed 's/^/unnumbered /' || true
   { grep -s ' # kp2pcm$' /etc/hosts || true; } | sed 's/^/hosts /'
 }

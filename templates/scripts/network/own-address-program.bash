@@ -4,6 +4,8 @@
 #   watch   makes up for that start. It then keeps the node on standby whenever the node has lost its address.
 settings=/etc/kp2pcm-own-address.conf
 deferred=/run/kp2pcm-deferred-start
+lost=/run/kp2pcm-own-address/lost # While the address is missing, this file names the interfaces for check.sh.
+cib=/var/lib/pacemaker/cib/cib.xml
 
 read_setting() { sed -n "s/^$1 //p" "$settings"; } # KEY
 
@@ -18,17 +20,32 @@ has_corosync_address() { # LINK-PATTERN
   return 1
 }
 
-# Sets `addressed` to the interfaces with an address that is no VIP, and `bare` to the others that have a link.
+# Pacemaker's file has every change with pcs, and can be read before the cluster starts.
+read_resource_parameters() { # AGENT-PATTERN NAME-PATTERN
+  sed -nE "/<primitive .*type=\"($1)\"(.*[^/])?>/,/<\/primitive>/p" "$cib" 2>/dev/null |
+    grep -E " name=\"($2)\"" | grep -oP ' value="\K[^"]+' | sort -u
+}
+
+# A port of a bridge or bond has no address by design, but a member of a VRF has one.
+should_have_address() { # INTERFACE
+  local link
+  link=$(ip -o -d link show dev "$1")
+  [[ $link == *LOWER_UP* && ($link != *' master '* || $link == *vrf_slave*) ]] && ! read_setting unnumbered | grep -qxF "$1"
+}
+
+# Sorts the interfaces of the cluster: `addressed` have an address that is no VIP, and `bare` should have one.
 inspect_interfaces() {
-  local interface
+  local interface vips
   addressed='' bare=''
+  # For IPv6 VIPs, Keepalived needs only the link-local address, which comes with the link.
+  vips=$(read_resource_parameters '(retry-)?IPaddr2?|vip|address(es)?' ip | grep -oE '([0-9]+\.){3}[0-9]+') || return 0
   while read -r interface; do
-    if ip -o -4 addr show dev "$interface" scope global | awk '{ print $4 }' | grep -qvwFf <(read_setting vip); then
+    if ip -o -4 addr show dev "$interface" scope global | awk '{ print $4 }' | grep -qvwF "$vips"; then
       addressed+=" $interface"
-    elif [[ $(ip -o link show dev "$interface") == *LOWER_UP* ]]; then
+    elif should_have_address "$interface"; then
       bare+=" $interface"
     fi
-  done < <(read_setting interface) 2>/dev/null
+  done < <(read_resource_parameters '[^"]*' 'nic|interface|base') 2>/dev/null
 }
 
 # A node that still has an address on another interface, and is in the cluster, may serve other VIPs.
@@ -58,9 +75,22 @@ start_deferred_cluster() {
 }
 
 # The attribute lasts until Pacemaker stops. Its value `yes` tells it from a standby of the administrator.
-read_standby() { attrd_updater --name standby --query 2>/dev/null | sed -n 's/.* value="\(.*\)"/\1/p'; }
+read_standby() {
+  local node
+  node=$(crm_node --name) || return
+  # Without --node, attrd_updater before Pacemaker 3.0 prints the values of all nodes.
+  attrd_updater --name standby --query --node "$node" 2>/dev/null | sed -n 's/.* value="\(.*\)"/\1/p'
+}
+
 runs_pacemaker() { systemctl is-active --quiet pacemaker.service; }
-end_standby() { if runs_pacemaker && [[ $(read_standby) == yes ]]; then attrd_updater --name standby --delete; fi; }
+
+# Fails if Pacemaker runs, but does not answer.
+end_standby() {
+  local value
+  runs_pacemaker || return 0
+  value=$(read_standby) || return
+  if [[ $value == yes ]]; then attrd_updater --name standby --delete; fi
+}
 
 # Corosync gets 5 s to find the other nodes. A node that is still alone would start the VIPs beside their holder.
 stand_by_until_address_returns() {
@@ -69,11 +99,13 @@ stand_by_until_address_returns() {
   while ((patience-- > 0)); do
     if has_lost_address; then
       patience=5
+      echo "$bare" >"$lost"
       if runs_pacemaker && [[ -z $(read_standby) ]]; then attrd_updater --name standby --update yes; fi
     fi
     sleep 1
   done
   until end_standby; do sleep 1; done
+  rm -f "$lost"
   echo 'The standby has ended.'
 }
 

@@ -27,15 +27,8 @@ install_own_address_files() {
 }
 
 install_own_address_settings() { # NODE
-  local id name text='' vip_addresses=("${vip_keys[@]%\%*}")
-  local -A interfaces=()
-  for id in "${planned_ids[@]}" "${resources[@]}"; do
-    for name in nic interface; do
-      name=${parameter_of["$id $name@$1"]:-${parameter_of["$id $name"]:-}}
-      if [[ -n $name ]]; then interfaces["$name"]=; fi
-    done
-  done
-  if [[ $dry_run == no ]]; then text=$(on_node "$1" node_print_own_address_settings "${!interfaces[*]}" "${vip_addresses[@]}"); fi
+  local text=''
+  if [[ $dry_run == no ]]; then text=$(on_node "$1" node_print_own_address_settings "${vip_keys[@]%\%*}"); fi
   # A standby would stop a primary whose replica cannot confirm its writes, and leave no current copy.
   if [[ -n ${plan[followed]} ]]; then text+=$'\nstandby never'; fi
   install_file /etc/kp2pcm-own-address.conf 644 "$1" <<<"$text"

@@ -10,8 +10,13 @@ for n in 0 1 2; do ip link add eth$n up type veth peer name far$n; ip link set f
 for n in 0 1; do ip addr add 10.0.$n.5/24 dev eth$n; done
 printf '%s\\n' 'name: lb1' 'ring0_addr: 10.0.0.5' 'name: lb2' 'ring0_addr: 10.0.0.6' >/run/corosync.conf
 . templates/scripts/network/own-address-files.sh
-. <(sed -E 's,/etc/(corosync/)?,/run/,' ${program}) none
-watch() { node_print_own_address_settings "$1" 10.0.{0,1,2}.50 >"$settings"; }
+. <(sed -E 's,/etc/(corosync/)?|/var/lib/pacemaker/cib/|/run/kp2pcm-own-address/,/run/,' ${program}) none
+node_print_own_address_settings 10.0.{0,1,2}.50 >"$settings"
+add() { # AGENT IP INTERFACE
+  printf '<primitive id="r" type="%s">\\n<nvpair name="ip" value="%s"/>\\n<nvpair name="nic" value="%s"/>\\n</primitive>\\n' "$@" >>"$cib"
+}
+watch() { for name in $1; do add IPaddr2 "10.0.\${name#eth}.50" "$name"; done; }
+bridge() { ip link add br0 up type bridge; lose 0; ip link set eth0 master br0; }
 lose() { ip addr del "10.0.$1.5/24" dev "eth$1"; }
 slept=0; sleep() { ((++slept < 35)) || { echo waits; exit; }; }`;
 
@@ -32,16 +37,38 @@ describe.skipIf(!requireRoot('network namespaces') || !requireTool('ip'))('kp2pc
     ['serves', 'the node has replicated data', 'watch eth0; echo standby never >>"$settings"; lose 0'],
     ['serves', 'the interface has no address by design', 'watch eth2'],
     ['serves', 'the link is down, which its monitor reports', 'watch eth0; lose 0; ip link set far0 down'],
-    ['serves', 'all VIPs are IPv6', 'node_print_own_address_settings eth0 2001:db8::1 >"$settings"; lose 0'],
+    ['serves', 'all VIPs are IPv6', 'add IPaddr2 2001:db8::1 eth0; lose 0'],
+    [
+      'stands by',
+      'only a later VIP is left',
+      'watch eth1; add retry-IPaddr2 10.0.1.9 eth1; lose 1; ip addr add 10.0.1.9 dev eth1',
+    ],
+    ['stands by', 'only a VIP of a list is left', 'add vip "10.0.1.9/24 10.0.1.50/32%eth1" eth1; lose 1'],
+    ['serves', 'a fence device names the address', 'watch eth1; add fence_virsh 10.0.1.5 eth1'],
+    ['serves', 'the address has moved to a bridge', 'watch eth0; bridge; ip addr add 10.0.0.5/24 dev br0'],
+    ['stands by', 'a later interface has no address', 'bridge; add IPaddr2 10.0.0.50 br0'],
   ])('%s if %s', (state, _, code) => {
     expect(runOnNode(`${code}; has_lost_address && echo stands by || echo serves`)).toBe(`${state}\n`);
   });
 
-  it('ends its own standby, and no other', () => {
-    const code = `systemctl() { :; }
-      attrd_updater() { if [[ $3 == --query ]]; then echo "name=\\"standby\\" value=\\"$value\\""; else echo "$3 $value"; fi; }
-      for value in on true yes; do end_standby; done`;
-    expect(runOnNode(code)).toBe('--delete yes\n');
+  // Like Pacemaker 2.1.5, the stub also prints the peer's value unless the query names a node.
+  const pacemaker = `systemctl() { :; }; crm_node() { echo lb1; }
+    attrd_updater() {
+      if [[ $3 != --query ]]; then stored=$4; echo "$3" $4; return; fi
+      if [[ "$4 $5" != '--node lb1' ]]; then echo 'name="standby" host="lb2" value="yes"'; fi
+      printf 'name="standby" host="lb1" value="%s"\\n' "$stored"
+    }`;
+
+  it('sets a standby and ends it when the address returns, although the peer has one too', () => {
+    const code = `${pacemaker}; watch eth0; lose 0; sleep() { ip addr replace 10.0.0.5/24 dev eth0; }
+      stand_by_until_address_returns | grep -e --`;
+    expect(runOnNode(code)).toBe('--update yes\n--delete\n');
+  });
+
+  it('leaves the standby of an administrator alone', () => {
+    expect(runOnNode(`${pacemaker}; for stored in on true; do end_standby; done; echo "$stored"`)).toBe(
+      'true\n',
+    );
   });
 
   it.each([
