@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { agentText } from '../../templates/agents/index.ts';
 import { requireTool } from '../require-tool.ts';
+import { TrackAgentSandbox } from './track-agent-sandbox.ts';
 
 /** Runs kp2pcm-standby with Pacemaker's tools on a CIB file. Each step returns the value of the standby. */
 function createNode(resources = '') {
@@ -14,7 +15,6 @@ function createNode(resources = '') {
   write('standby', agentText.standby);
   for (const [name, answer] of Object.entries({ crm_node: 'lb1', id: '0', systemctl: 'running', logger: '' }))
     write(name, `#!/bin/sh\necho ${answer}\n`);
-  write('track-script-web.state', '');
   write(
     'cib.xml',
     `<cib validate-with="pacemaker-3.0" epoch="1" num_updates="0" admin_epoch="0"><configuration><crm_config/>
@@ -30,7 +30,7 @@ function createNode(resources = '') {
     const script = `{ ${command}; } >/dev/null && crm_attribute -t nodes -N lb1 -n standby -G -q -d off`;
     return execFileSync('sh', ['-c', script], { env, cwd: folder, encoding: 'utf8', timeout: 60_000 }).trim();
   };
-  return { folder, step };
+  return { folder, env, step };
 }
 
 describe.skipIf(!requireTool('cibadmin'))('kp2pcm-standby', () => {
@@ -56,12 +56,28 @@ describe.skipIf(!requireTool('cibadmin'))('kp2pcm-standby', () => {
     expect(step('crm_attribute -t status -N lb1 -n shutdown -v 1700000000; standby --by=web')).toBe('off');
   });
 
-  it('gives a cloned service time after the start of the checks', () => {
-    const { folder, step } = createNode(
+  it('gives a cloned service a minute to start, in which its check has no result despite `exit 0`', () => {
+    const { folder, env, step } = createNode(
       '<clone id="c"><primitive id="p" class="systemd" type="squid"/></clone>',
     );
-    expect(step('standby --by=web')).toBe('off');
-    utimesSync(join(folder, 'track-script-web.state'), 0, 0);
-    expect(step('standby --by=web')).toBe('yes');
+    const sandbox = new TrackAgentSandbox('track-script');
+    onTestFinished(() => sandbox.close());
+    const command = sandbox.writeExecutable(
+      'web.sh.kp2pcm',
+      `#!/bin/sh
+      export PATH="${env.PATH}" CIB_file=${env.CIB_file} HA_RSCTMP=${sandbox.stateFolder}
+      test -e ${folder}/answers || standby --by=web
+      exit 0`,
+    );
+    const readState = () => [step('true'), sandbox.getAttributeHistory('kp_web').join(' ')];
+    sandbox.startResource('web', { command });
+    expect(readState()).toEqual(['off', 'gone']);
+    step('touch answers');
+    sandbox.monitorAndWaitForCheck('web');
+    expect(readState()).toEqual(['off', 'gone 0']);
+    step('rm answers');
+    utimesSync(sandbox.getStateFile('web'), 0, 0);
+    sandbox.monitorAndWaitForCheck('web');
+    expect(readState()).toEqual(['yes', 'gone 0 gone']);
   });
 });

@@ -82,7 +82,7 @@ function switchCheck(target: Target): FailureSwitch {
 }
 
 /** The earlier date ends the minute that kp2pcm-standby gives a cloned service after the start of the checks. */
-const takeNodeOut = `touch -c -d '2 minutes ago' /run/resource-agents/track-script-*.state; ${standbyProgram} --by=rehearsal`;
+const takeNodeOut = `touch -c -d '2 minutes ago' /run/resource-agents/track-*.script.state; ${standbyProgram} --by=rehearsal`;
 
 function switchScriptOrFile(target: Target, check: NonNullable<FailureEvent['check']>): FailureSwitch {
   const { cluster, layout, system, event, node } = target;

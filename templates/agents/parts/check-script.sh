@@ -59,6 +59,7 @@ run_track_command_check() {
       streak=0
       set_check_result absent "$refusal"
       ;;
+    standby) withdraw_check_result ;;
     lost) log_to_syslog 'a run of the script has given no result' ;;
     unrunnable)
       if [ "$value" != 0 ]; then
@@ -73,6 +74,14 @@ run_track_command_check() {
   esac
 }
 
+# A script that asks for a standby has found its service down, whatever its exit status and weight are. Without a result,
+# the node ranks below all others. So no VIP returns to it after the standby, until the script has passed.
+withdraw_check_result() {
+  value=- memory=- streak=0 reported=-
+  rm -f "$value_file"
+  delete_node_attribute
+}
+
 # The output is saved when its last writer has ended. So there is none if the script has left a daemon behind.
 print_last_output() {
   for _ in 1 2 3 4 5; do [ -s "$state_file.output" ] || sleep 0.02; done
@@ -84,6 +93,8 @@ print_last_output() {
 run_command() { # PROGRAM
   if is_script_refused "$state_file.trusted" "$1"; then problem=refused && return; fi
   refusal="the script is missing or not executable: $1"
+  # kp2pcm-standby writes to this file. The cutover needs a result from the action `adopt` in any case.
+  case ${action:-}:$command in adopt:*) rm -f "$state_file.callers" ;; *kp2pcm*) true >"$state_file.callers" ;; esac
   status=$(
     restore_signals_at_exec
     exec setsid /bin/sh "$0" run "$run_uid" "$run_gid" "$signal_option" 3>"$state_file.run" 7>&- 8>&- 9>&-
@@ -127,8 +138,10 @@ wait_for_track_script() {
     kill -s TERM -- "-$process_group" || kill -s TERM "$process_group"
     status=$(timeout 2 cat)
     if [ "${status:=143}" = 143 ]; then kill -s KILL -- "-$process_group"; fi
-    echo "killed $process_group" >&3
+    problem="killed $process_group"
   fi
+  if [ -s "$state_file.callers" ] && grep -qx "$process_group" <"$state_file.callers"; then problem=standby; fi
+  if [ -n "${problem:-}" ]; then echo "$problem" >&3; fi
   echo "$status"
 }
 
