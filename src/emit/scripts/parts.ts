@@ -165,6 +165,7 @@ const parts: readonly ScriptPart[] = [
   },
   { name: 'check', in: ['check.sh'] },
   { name: 'installed-files', in: ['check.sh'] },
+  { name: 'absent-checks', in: ['check.sh'], when: createAgentUsagePredicate(/^ocf:kp2pcm:track/) },
   { name: 'check-drift', in: ['check.sh'] },
   { name: 'plan-drift', in: ['check.sh'] },
   { name: 'operation-drift', in: ['check.sh'] },

@@ -91,6 +91,7 @@ print_last_output() {
 # Runs a track script once. Sets `status` to its exit status, and `problem` to the reason if it could not run or timed
 # out. The run has its own session, because Pacemaker kills the process group of a monitor that it cancels.
 run_command() { # PROGRAM
+  restore_script_copies "$command"
   if is_script_refused "$state_file.trusted" "$1"; then problem=refused && return; fi
   refusal="the script is missing or not executable: $1"
   # kp2pcm-standby writes to this file. The cutover needs a result from the action `adopt` in any case.
@@ -160,3 +161,5 @@ apply_rise_and_fall() { # 0|1 REASON
   if [ "$memory" = - ] || [ "$streak" -ge "$needed" ]; then memory=$1 streak=0; fi
   set_check_result "$memory" "$2"
 }
+
+. parts/spare-copies.sh

@@ -35,6 +35,10 @@ node_print_script_copy() { # FILE [LINE OLD NEW]...
 check_script_copies() { for_each_script_copy check_script_copy; }
 
 check_script_copy() { # NODE FILE [LINE OLD NEW]...
+  if on_node "$1" test -e "$2" -a ! -e "$2.kp2pcm"; then
+    report_failed_check "$2.kp2pcm is missing on $1, so that script cannot run. Run migrate.sh again to restore it"
+    return 0
+  fi
   rank=later run_check_and_print_ok_or_failure "$2.kp2pcm matches its original on $1" \
     "$2 on $1 no longer matches $2.kp2pcm, which the cluster runs. Run kp2pcm collect, translate again, and run migrate.sh" \
     on_node "$1" node_is_script_copy_current "${@:2}"

@@ -40,5 +40,14 @@ node_install_script_copy() { # FILE [LINE OLD NEW]...
   copy=$(readlink -f -- "$1").kp2pcm
   node_install_file "$copy" "$(stat -L -c %a "$1")" "$(node_print_script_copy "$@" || true)"$'\n'
   chown --no-dereference --reference="$1" "$copy"
-  if [[ -L $1 ]]; then ln -sfT "$copy" "$1.kp2pcm"; fi
+  node_keep_spare_copy "$copy"
+  if [[ -L $1 ]]; then ln -sfT "$copy" "$1.kp2pcm" && node_keep_spare_copy "$1.kp2pcm"; fi
+}
+
+# The agents restore a deleted copy from this spare. install-files.sh runs this function with sh.
+node_keep_spare_copy() { # COPY [ROOT]
+  set -- "${2:-}$1" "${2:-}/var/lib/kp2pcm/spare-copies$1"
+  (umask 077 && mkdir -p "${2%/*}")
+  cp -pPT --remove-destination "$1" "$2"
+  sync "$2" "${2%/*}"
 }

@@ -24,7 +24,7 @@ does_node_stay_out() { # NODE
 remove_script_copies() {
   local node
   for_each_script_copy remove_script_copy
-  run on_nodes "${reachable_nodes[*]}" rm -f /usr/local/sbin/kp2pcm-standby \
+  run on_nodes "${reachable_nodes[*]}" rm -rf /usr/local/sbin/kp2pcm-standby /var/lib/kp2pcm/spare-copies \
     /etc/systemd/system/{kp2pcm-unstandby.service,pacemaker.service.d/kp2pcm-unstandby.conf}
   run on_nodes "${reachable_nodes[*]}" systemctl daemon-reload
   for node in "${reachable_nodes[@]}"; do

@@ -64,7 +64,7 @@ it('check.sh fails if a check is failing on one node and has no result on the ot
   expect(status).toBe(1);
 });
 
-it('check.sh fails if a mandatory check leaves no node to fail over to, but only notes a check whose command is missing', () => {
+it('check.sh fails if a mandatory check leaves no node to fail over to, or cannot run', () => {
   const bad = runCheckWithEditedStatus(
     (text) => text.replace(attribute, (found) => found.replace('0', '1')),
     planWithMandatoryCheck,
@@ -75,6 +75,6 @@ it('check.sh fails if a mandatory check leaves no node to fail over to, but only
     (text) => text.replace(attribute, (found) => found.replace('0', 'absent')),
     planWithMandatoryCheck,
   );
-  expect(absent.lines[0]).toMatch(/^note {4}chk_haproxy is not tracked, .* on lb1$/);
-  expect(absent.status).toBe(0);
+  expect(absent.lines[0]).toMatch(/^NOT OK {2}chk_haproxy cannot run on lb1/);
+  expect(absent.status).toBe(1);
 });

@@ -1,0 +1,32 @@
+import { execFileSync } from 'node:child_process';
+import { chmodSync, rmSync, statSync, symlinkSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, it, onTestFinished } from 'vitest';
+import { agentText } from '../../templates/agents/index.ts';
+import { getScriptPart } from '../../templates/scripts/index.ts';
+import { TrackAgentSandbox } from './track-agent-sandbox.ts';
+
+it('a check still runs after a purge of its copy and of the copy that it calls, but not without its original', () => {
+  const sandbox = new TrackAgentSandbox('track-script');
+  onTestFinished(() => sandbox.close());
+  const { folder } = sandbox;
+  const relocate = (code: string) => code.replaceAll('/var/lib/kp2pcm', join(folder, 'lib'));
+  const shell = (code: string) => execFileSync('bash', ['-ec', relocate(code)], { cwd: folder });
+  sandbox.writeExecutable('track-script', relocate(agentText['track-script']));
+  chmodSync(sandbox.writeExecutable('my helper', `echo original >>${sandbox.record}\n`), 0o640);
+  symlinkSync(sandbox.writeExecutable('target', `#!/bin/sh\n. '${folder}/my helper'\n`), join(folder, 'web'));
+  shell(`add_hook() { :; }
+    ${['state-files', 'install-files', 'standby-copies', 'standby-install'].map(getScriptPart).join('\n')}
+    node_install_script_copy "$PWD/web" 2 helper helper.kp2pcm
+    node_install_script_copy "$PWD/my helper" 1 original copy`);
+  sandbox.startResource('web', { command: join(folder, 'web.kp2pcm') });
+
+  shell('rm ./*.kp2pcm');
+  sandbox.monitorAndWaitForCheck('web');
+  expect(sandbox.readRecordedLines()).toEqual(['copy', 'copy']);
+  expect(statSync(join(folder, 'my helper.kp2pcm')).mode & 0o777).toBe(0o640);
+
+  for (const name of ['web', 'web.kp2pcm']) rmSync(join(folder, name));
+  sandbox.monitorAndWaitForCheck('web');
+  expect(sandbox.getAttributeHistory('kp_web')).toEqual(['0', 'absent']);
+});
