@@ -168,22 +168,21 @@ it.each([
   },
 );
 
-describe('the drop-in that lets systemd restart a unit', () => {
+describe('the drop-in with a start limit', () => {
   const listDropIns = (yaml: string) =>
     planNodes(pair, { companion: parseCompanion(yaml) }).plan.files.filter(({ path }) =>
-      path.includes('/50-'),
+      path.includes('.service.d/'),
     );
 
   it.each([
     ['clone: true', false],
     ['clone: true, needed-by: VI_1', true],
     ['follows: VI_1', true],
-  ])('sets no Restart= with %s, and has a start limit: %s', (place, isLimited) => {
-    const [file] = listDropIns(`services: { web: { agent: systemd:nginx, ${place} } }`);
-    expect(file?.path).toBe('/etc/systemd/system/nginx.service.d/50-pacemaker.conf');
-    expect(file?.content).toContain('\nBefore=pacemaker.service\n');
-    expect(file?.content).not.toMatch(/^Restart/m);
-    expect(file?.content.includes('StartLimitIntervalSec=5min')).toBe(isLimited);
+  ])('is written with %s: %s', (place, isLimited) => {
+    const path = '/etc/systemd/system/nginx.service.d/kp2pcm-start.conf';
+    expect(listDropIns(`services: { web: { agent: systemd:nginx, ${place} } }`)).toMatchObject(
+      isLimited ? [{ path, content: expect.stringContaining('StartLimitIntervalSec=5min') }] : [],
+    );
   });
 
   it('is not written for a replicated server or a socket', () => {

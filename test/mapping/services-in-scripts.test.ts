@@ -91,7 +91,7 @@ describe('with --manage-services', () => {
       expect(listGroupMembers(plan)).toEqual([['vip-192.0.2.1', 'squid']]);
       expect(listSystemdAgents(plan)).toEqual(['systemd:squid']);
       expect(plan.files.map(({ path }) => path)).toEqual([
-        '/etc/systemd/system/squid.service.d/50-pacemaker.conf',
+        '/etc/systemd/system/squid.service.d/kp2pcm-start.conf',
       ]);
       expect(new Set(listNotifyOutcomes(plan).map((fate) => fate.split(' ')[1]))).toEqual(
         new Set(['equivalent']),

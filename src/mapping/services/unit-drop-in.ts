@@ -3,8 +3,9 @@ import { getSystemdUnitFromAgentName, type PlacedService } from '../model/placed
 import type { RuleContext } from '../rule.ts';
 
 /**
- * Returns the drop-in that lets a unit keep its own Restart=. Pacemaker writes Restart=no into a drop-in in /run, and
- * systemd reads only the file in /etc if both have the same name.
+ * Returns the drop-in that limits the starts of a unit on which VIPs depend. With a RestartSec of some seconds, a unit
+ * that cannot start never reaches systemd's default limit, and stays "activating". Pacemaker before 3.0.1 takes that
+ * for a pending action, so only a check would move the VIPs.
  * @param nodes The nodes on which the cluster runs the unit.
  */
 export function buildUnitDropIn(
@@ -15,28 +16,19 @@ export function buildUnitDropIn(
   const named = what.kind === 'agent' ? getSystemdUnitFromAgentName(what.agent.value) : undefined;
   const unit = what.kind === 'ganesha' ? 'nfs-ganesha' : named;
   if (unit === undefined || /\.(?:socket|mount|timer|path|target)$/.test(unit)) return [];
-  const placesVips = place.kind === 'follows' || dependentGroups.length > 0;
+  if (place.kind !== 'follows' && dependentGroups.length === 0) return [];
   const lines = [
-    "# Written by kp2pcm. This file hides Pacemaker's drop-in of the same name, which has Restart=no.",
+    '# Written by kp2pcm. Pacemaker sees a failure only when systemd gives up.',
     '[Unit]',
-    'Before=pacemaker.service',
-    ...(placesVips ? startLimit : []),
+    'StartLimitIntervalSec=5min',
+    'StartLimitBurst=5',
   ];
   const file = {
-    path: `/etc/systemd/system/${unit}.service.d/50-pacemaker.conf`,
+    // The rollback scripts of earlier releases remove a file of this name too.
+    path: `/etc/systemd/system/${unit}.service.d/kp2pcm-start.conf`,
     mode: '0644',
     content: `${lines.join('\n')}\n`,
-    why: `lets ${unit} keep its own Restart=${placesVips ? ', for up to five starts in five minutes' : ''}`,
+    why: `limits ${unit} to five starts in five minutes`,
   } as const;
   return nodes.length < cluster.nodes.length ? nodes.map((node) => ({ ...file, node })) : [file];
 }
-
-/**
- * With a RestartSec of some seconds, a unit that cannot start never reaches systemd's default limit, and stays
- * "activating". Pacemaker before 3.0.1 takes that for a pending action, so only a check would move the VIPs.
- */
-const startLimit = [
-  '# Pacemaker sees a failure only when systemd gives up.',
-  'StartLimitIntervalSec=5min',
-  'StartLimitBurst=5',
-];

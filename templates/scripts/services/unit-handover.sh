@@ -48,8 +48,9 @@ hand_units_over_to_pacemaker() {
       if was_unit_enabled "$node" "$unit"; then
         run on_node "$node" node_keep_unit_aliases "$unit" || warn "$node: the aliases of $unit no longer work."
       fi
+      keep_restart_of_unit "$node" "$unit"
       run on_node "$node" node_stop_unit_after_pacemaker "$unit"
-      run on_node "$node" node_remove_earlier_drop_ins "$unit"
+      remove_earlier_drop_ins "$node" "$unit"
     done
   done
 }
@@ -64,7 +65,6 @@ record_enabled_unit() { # NODE UNIT
 
 # Pacemaker writes this drop-in when it starts a unit, and removes it when it stops the unit. A unit that it has only
 # found running lacks it. At the next shutdown, systemd would stop that unit while the node still holds the VIPs.
-# The plan's drop-in of the same name hides this one, which counts only if that file is missing.
 node_stop_unit_after_pacemaker() { # UNIT
   local file=/run/systemd/system/$1.service.d/50-pacemaker.conf
   if [[ $1 == *.@(socket|mount|timer|path|target) || -e $file ]] || ! systemctl is-active --quiet "$1"; then return 0; fi
@@ -72,12 +72,28 @@ node_stop_unit_after_pacemaker() { # UNIT
   systemctl daemon-reload
 }
 
-# Removes the drop-ins of kp2pcm 0.7.0 and 0.8.0, unless this is a stored plan that still needs them.
-node_remove_earlier_drop_ins() { # UNIT
-  local directory=/etc/systemd/system/$1.service.d
-  if [[ ! -e $directory/50-pacemaker.conf ]]; then return 0; fi
-  node_remove_drop_in "$directory/kp2pcm-start.conf"
-  node_remove_drop_in "$directory/zzzz-kp2pcm.conf"
+keep_restart_of_unit() { # NODE UNIT
+  local text file=/etc/systemd/system/$2.service.d/51-kp2pcm.conf
+  text=$(on_node "$1" node_print_restart_drop_in "$2")
+  if [[ -n $text ]]; then install_file "$file" 644 "$1" <<<"$text"; else run on_node "$1" node_remove_drop_in "$file"; fi
+}
+
+# Pacemaker's drop-in has Restart=no, so a later one repeats the unit's own value. Pacemaker's must stay visible: if its
+# Before= outlasted a stop, systemd and Pacemaker would wait for each other at a shutdown. override.conf sorts after both.
+node_print_restart_drop_in() { # UNIT
+  if [[ $1 == @(keepalived-checker|*.@(socket|mount|timer|path|target)) ]]; then return 0; fi
+  { systemctl cat "$1" 2>/dev/null || true; } | LC_ALL=C awk -F / '
+    /^# \/.*\/systemd\/.*\.d\/[^\/]*\.conf$/ { is_later = $NF >= "50-pacemaker.conf" }
+    !is_later && sub(/^[ \t]*Restart[ \t]*=[ \t]*/, "") { value = $0 }
+    END { if (value ~ /^(on-|always)/) print "# kp2pcm repeats this value of the unit, because Pacemaker overrides it.\n[Service]\nRestart=" value }'
+}
+
+# Removes the drop-ins of kp2pcm 0.7.0 to 0.9.0, except those that this plan installs.
+remove_earlier_drop_ins() { # NODE UNIT
+  local file
+  for file in "/etc/systemd/system/$2.service.d/"{kp2pcm-start,zzzz-kp2pcm,50-pacemaker}.conf; do
+    if [[ $(declare -f install_plan_files) != *"$file"* ]]; then run on_node "$1" node_remove_drop_in "$file"; fi
+  done
 }
 
 # systemctl disable removes aliases such as bind9 for named. With a link in /etc, the unit would still count as enabled.

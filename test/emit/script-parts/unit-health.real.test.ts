@@ -109,3 +109,19 @@ it('an adopted unit is ordered before Pacemaker, so that a shutdown stops it aft
     /^\/run\/systemd\/system\/kp2pcm-web.service.d\/50-pacemaker.conf\n\[Unit\]\nBefore=pacemaker.service\n/,
   );
 });
+
+it.each([
+  ['Restart=always', '50-pacemaker', 'Restart=no', 'Restart=always'],
+  ['Restart=always', '10-site', 'Restart = on-failure', 'Restart=on-failure'],
+  ['RestartSec=5', '51-kp2pcm', 'Restart=always', undefined],
+  ['Restart=no', 'override', 'Restart=always', undefined],
+])(
+  'a unit with %s, whose drop-in %s has %s, gets %s after the drop-in of Pacemaker',
+  (own, name, added, line) => {
+    const input = `# /lib/systemd/system/web.service\n${own}\n\n# /etc/systemd/system/web.service.d/${name}.conf\n${added}\n`;
+    const script = `systemctl() { cat; }\n${copyShellFunctions(['node_print_restart_drop_in'])}node_print_restart_drop_in web`;
+    expect(spawnSync('bash', ['-c', script], { input, encoding: 'utf8' }).stdout.split('\n').at(-2)).toBe(
+      line,
+    );
+  },
+);
