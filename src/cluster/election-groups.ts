@@ -285,11 +285,13 @@ const highestWeight = 253;
  * Reports weighted checks whose failure never causes a failover, for example because the weight is too small. A check
  * is reported only if this is true both with Keepalived and after the migration to Pacemaker.
  * @param toPacemakerModel Returns how the given VRRP election will behave after the migration.
+ * @param describeMigration Returns what the migration means for a check, if there is more to say than usual.
  */
 export function reportChecksThatNeverCauseFailover(
   { nodes }: FailoverCluster,
   elections: readonly ElectionGroup[],
   toPacemakerModel: (group: ElectionGroup) => ElectionGroup,
+  describeMigration: (group: ElectionGroup, check: TrackedObject) => string | undefined,
 ): Diagnostic[] {
   // Do not look for ineffective weights if a node's keepalived.conf is missing, because its priorities are unknown.
   if (nodes.length < 2 || nodes.some(({ file }) => file === undefined)) return [];
@@ -297,8 +299,10 @@ export function reportChecksThatNeverCauseFailover(
   // reports that problem elsewhere. This function looks only for weights that never cause a failover, so it simulates
   // the VRRP elections with all services running.
   return elections.flatMap((group) =>
-    reportChecksWithIneffectiveWeight(copyGroupWithAllServicesRunning(group), () =>
-      copyGroupWithAllServicesRunning(toPacemakerModel(group)),
+    reportChecksWithIneffectiveWeight(
+      copyGroupWithAllServicesRunning(group),
+      () => copyGroupWithAllServicesRunning(toPacemakerModel(group)),
+      (check) => describeMigration(group, check),
     ),
   );
 }
@@ -306,6 +310,7 @@ export function reportChecksThatNeverCauseFailover(
 function reportChecksWithIneffectiveWeight(
   group: ElectionGroup,
   buildPacemakerModel: () => ElectionGroup,
+  describeMigration: (check: TrackedObject) => string | undefined,
 ): Diagnostic[] {
   const weightedChecks = group.contenders.map(listWeightedChecks);
   // Do not look for ineffective weights if a check is a track_file or has `reverse`, because the resulting priority is
@@ -321,7 +326,7 @@ function reportChecksWithIneffectiveWeight(
   if (ineffectiveChecks.length === 0) return [];
   return ineffectiveChecks
     .filter(isIneffectiveIn(buildPacemakerModel()))
-    .map((object) => reportCheckThatCausesNoFailover(group, first, object));
+    .map((object) => reportCheckThatCausesNoFailover(group, first, object, describeMigration(object)));
 }
 
 const isSameTrackedObject = (one: TrackedObject, other: TrackedObject) =>
@@ -389,6 +394,7 @@ function reportCheckThatCausesNoFailover(
   group: ElectionGroup,
   index: number,
   object: TrackedObject,
+  afterMigration: string | undefined,
 ): Diagnostic {
   const { name, kind, from } = object;
   const node = group.contenders[index]?.node;
@@ -396,6 +402,7 @@ function reportCheckThatCausesNoFailover(
   return report(clusterFindings.checkMovesNothing, {
     summary: `${keywords[kind]} ${name} never moves ${group.name} away from ${node}`,
     detail: `The VIPs stay on that node when the check fails: ${describeWhyCheckCausesNoFailover(group, index, object)}.`,
+    after: afterMigration,
     at: from[0],
     help: `to cause a failover, give the check ${neededWeightText}weight 0; with weight 0, a node releases the VIPs while the check fails`,
   });

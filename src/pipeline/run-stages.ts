@@ -1,6 +1,6 @@
 import { parserFindings } from '../../grammar/reader/findings.ts';
 import { type Diagnostic, hasErrors } from '../../grammar/source/diagnostic.ts';
-import { buildVrrpElectionModels, reportChecksThatNeverCauseFailover } from '../cluster/election-groups.ts';
+import { buildVrrpElectionModels } from '../cluster/election-groups.ts';
 import { mergeNodeConfigurations } from '../cluster/join.ts';
 import { findAcceptedWarnings } from '../companion/accepted.ts';
 import type { AcceptedMessage } from '../companion/companion.ts';
@@ -23,6 +23,7 @@ import { pacemakerFindings } from '../mapping/findings.ts';
 import { omitElectionAdviceWithoutEffect } from '../mapping/placement/election-advice.ts';
 import { addParametersFromFacts } from '../mapping/replication/collected-parameters.ts';
 import { reportChecksThatFailOnStandby } from '../mapping/script-services/outcomes/standby-checks.ts';
+import { warnOfWeakWeights } from '../mapping/services/weak-weights.ts';
 import { warnOfObstacles } from '../obstacles/obstacles.ts';
 import { getResourceLookupTables, isCommandParameter } from '../plan/contents.ts';
 import { listExistingKeepalivedProblems, mergeDuplicateKeepalivedProblems } from '../plan/failover-faults.ts';
@@ -116,7 +117,7 @@ function translateConfigurations(
       adjustVrrpSimulationToMatchPacemaker(group, translation);
     const all = [
       ...omitElectionAdviceWithoutEffect([...diagnostics, ...planMessages], cluster.value, options.companion),
-      ...reportChecksThatNeverCauseFailover(cluster.value, elections, toPacemakerElection),
+      ...warnOfWeakWeights(plan, cluster.value, elections, toPacemakerElection),
       ...reportChecksThatFailOnStandby(elections, toPacemakerElection, plan),
       ...warnOfObstacles(readings, sources, plan),
     ];

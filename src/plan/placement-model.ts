@@ -126,6 +126,8 @@ const healthyAttributesCache = new WeakMap<Plan, ReadonlyMap<string, Attributes>
 
 /** Returns the attributes of each node while every check succeeds and every tracked file contains 0. */
 function computeAttributesOfHealthyNodes(plan: Plan): ReadonlyMap<string, Attributes> {
+  const cached = healthyAttributesCache.get(plan);
+  if (cached) return cached;
   const byNode = new Map(plan.nodes.map(({ name }) => [name, {} as Record<string, string>]));
   for (const resource of getResourceLookupTables(plan).primitives) {
     const { agent, attributes } = resource;
@@ -135,7 +137,35 @@ function computeAttributesOfHealthyNodes(plan: Plan): ReadonlyMap<string, Attrib
     for (const [node, nodeAttributes] of byNode)
       if (nodes.includes(node)) nodeAttributes[attributes['name'] ?? ''] = value;
   }
+  healthyAttributesCache.set(plan, byNode);
   return byNode;
+}
+
+/** Returns the node attributes that change when a check fails, or when a tracked file contains 1. */
+export function computeAttributesOfFailedCheck(plan: Plan, { agent, attributes }: Primitive): Attributes {
+  const { name = '' } = attributes;
+  const value = encodersByAgent[agent]?.(agent === 'ocf:kp2pcm:track-file' ? 1 : 0, attributes);
+  const setsStandby = plan.keepalivedStops?.checks.some(
+    (check) => toNodeAttributeName(attributePrefixes.script, check) === name,
+  );
+  return { ...(value !== undefined && { [name]: value }), ...(setsStandby && { standby: '1' }) };
+}
+
+/** Returns the score of a group on a node that is healthy, apart from the `changed` attributes. */
+export function computeTotalScore(
+  plan: Plan,
+  id: string,
+  name: string,
+  isActive: boolean,
+  changed: Attributes = {},
+): number {
+  const group = getResourceLookupTables(plan).byId.get(id);
+  const healthy = computeAttributesOfHealthyNodes(plan).get(name) ?? {};
+  // A copy would take too long for a plan with very many checks.
+  const attributes: Attributes = Object.assign(Object.create(healthy), changed);
+  return group?.kind === 'group'
+    ? sumScores(computeGroupScores(plan, group, { name, attributes }, isActive))
+    : 0;
 }
 
 /** A failure timestamp in the year 2100, so that no failure-timeout expires during a simulation. */
@@ -519,8 +549,7 @@ export class PlacementModel implements Scheduler {
  * that currently runs the group.
  */
 export function rankHealthyNodes(plan: Plan, { group: id, nodes }: PlanInstance, activeNode?: string) {
-  const healthyAttributes = healthyAttributesCache.get(plan) ?? computeAttributesOfHealthyNodes(plan);
-  healthyAttributesCache.set(plan, healthyAttributes);
+  const healthyAttributes = computeAttributesOfHealthyNodes(plan);
   const group = getResourceLookupTables(plan).byId.get(id);
   return nodes
     .map((member) => {
