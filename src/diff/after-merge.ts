@@ -2,7 +2,9 @@ import { groupByKey } from '../collections/group-by-key.ts';
 import type { Plan } from '../plan/plan.ts';
 import { escapeToSingleLine } from '../shell/quote-text.ts';
 import { joinWithAnd } from '../text/phrases.ts';
+import { listVipChanges } from './address-changes.ts';
 import type { Comparison } from './render.ts';
+import { findOwnAddressProgram, isSameKp2pcmBuild, type WrittenFiles } from './script-changes.ts';
 
 /**
  * Returns a sentence for each check or notify script whose copy is new or was edited.
@@ -23,35 +25,64 @@ export function describeChangedScripts(before: Plan, after: Plan, isOtherBuild: 
   });
 }
 
+type PlannedFiles = WrittenFiles & { readonly plan: Plan };
+
 /** Lists what the administrator of a migrated cluster must do once the change is merged. */
 export function listStepsAfterMerge(
-  before: Plan,
-  after: Plan,
+  before: PlannedFiles,
+  after: PlannedFiles,
   { changes = [], changedScripts = [], code = [] }: Pick<Comparison, 'changes' | 'changedScripts' | 'code'>,
-  isOtherBuild: boolean,
 ): string[] {
   const changesCluster = changes.some(({ area }) => area !== 'manual step');
-  const changesSettings = JSON.stringify(before.assumedSettings) !== JSON.stringify(after.assumedSettings);
-  const isUpgrade = isOtherBuild && code.length > 0;
+  const changesSettings =
+    JSON.stringify(before.plan.assumedSettings) !== JSON.stringify(after.plan.assumedSettings);
+  const isUpgrade = !isSameKp2pcmBuild(before.build, after.build) && code.length > 0;
   if (!changesCluster && !changesSettings && !isUpgrade && changedScripts.length === 0) return [];
-  const run = after.plain
+  const run = after.plan.plain
     ? 'write the directory again with --no-plain, and run the new migrate.sh'
     : 'run the new migrate.sh, for example with kp2pcm run migrate.sh';
-  const newDropIns = after.files.filter(
-    ({ path }) => path.includes('.service.d/') && before.files.every((file) => file.path !== path),
-  );
-  const leftover = newDropIns.length > 0 ? ', but it leaves the new systemd drop-ins on the nodes' : '';
   return [
     ...(isUpgrade ? ['Read the section on your release in docs/guide/upgrading.md of kp2pcm.'] : []),
     ...(changedScripts.length > 0 ? ['Copy the scripts named above to the nodes.'] : []),
-    changesCluster
-      ? `To apply the change, ${run}.`
-      : `The plan stays the same, so migrate.sh need not run. To ${isUpgrade ? 'give the nodes the new check.sh and rollback.sh' : 'check the nodes'}, ${run}.`,
+    // migrate.sh also installs programs and settings that are not in the plan.
+    changesCluster || isUpgrade
+      ? `To apply the change, ${run}.${isUpgrade ? warnOfUndo(before, after) : ''}`
+      : `The plan stays the same, so migrate.sh need not run. To check the nodes, ${run}.`,
     ...(changesSettings || (changesCluster && !isUpgrade)
       ? ['Make any change of keepalived.conf on the nodes too, because a rollback uses their files.']
       : []),
-    before.planId === after.planId
-      ? `The plan ID stays ${after.planId}, so the archived rollback.sh still works${leftover}.${isUpgrade ? ' Replace it with the new one, which has the fixes of this release.' : ''}`
-      : `Archive the new rollback.sh, which has the plan ID ${after.planId}. The one with ${before.planId} no longer works then.`,
+    describeArchivedRollback(before, after, isUpgrade),
   ].map(escapeToSingleLine);
+}
+
+/** A plain migrate.sh cannot change a cluster, and so cannot undo anything. */
+function warnOfUndo(before: PlannedFiles, after: PlannedFiles): string {
+  const changes = before.plan.plain ? [] : listVipChanges(after.plan, before.plan, before.build);
+  return changes.some(({ ofGroup }) => ofGroup?.verb === 'restarts')
+    ? ' Undoing it with the earlier migrate.sh restarts VIPs, with a short downtime.'
+    : '';
+}
+
+/** The sentences of an upgrade have no plan ID, so that many clusters can share them. */
+function describeArchivedRollback(before: PlannedFiles, after: PlannedFiles, isUpgrade: boolean): string {
+  const [oldId, id] = [before.plan.planId, after.plan.planId];
+  if (before.plan.plain)
+    return 'Once the full migrate.sh has run, the plain rollback.sh refuses to work. Archive the new rollback.sh then.';
+  if (oldId !== id)
+    return isUpgrade
+      ? 'Archive the new rollback.sh. The plan ID changes, so the earlier one no longer works then.'
+      : `Archive the new rollback.sh, which has the plan ID ${id}. The one with ${oldId} no longer works then.`;
+  const hasNewDropIns = after.plan.files.some(
+    ({ path }) => path.includes('.service.d/') && before.plan.files.every((file) => file.path !== path),
+  );
+  const hasNewService = isUpgrade && !findOwnAddressProgram(before) && findOwnAddressProgram(after);
+  const left = [
+    ...(hasNewService ? ['kp2pcm-own-address.service with its files'] : []),
+    ...(hasNewDropIns ? ['the new systemd drop-ins'] : []),
+  ];
+  const otherwise = isUpgrade ? ', but it may leave files of the new release on the nodes' : '';
+  const works = `still works${left.length > 0 ? `, but it leaves ${joinWithAnd(left)} on the nodes` : otherwise}`;
+  return isUpgrade
+    ? `Archive the new rollback.sh. The plan ID stays the same, so the earlier one ${works}.`
+    : `The plan ID stays ${id}, so the archived rollback.sh ${works}.`;
 }

@@ -6,6 +6,7 @@ import { describeVipChanges } from './address-changes.ts';
 import { describeChangedScripts, listStepsAfterMerge } from './after-merge.ts';
 import { comparePlans, describeChangedCommands, diffArtefacts } from './compare-plans.ts';
 import { listInterruptions } from './interruptions.ts';
+import { describeLostFailovers } from './lost-failovers.ts';
 import { listOpenWarnings } from './open-warnings.ts';
 import { describeLoadBalancing } from './real-server-changes.ts';
 import type { ComparedCluster, Comparison } from './render.ts';
@@ -27,7 +28,8 @@ export function compareBundles(before: Compared, after: Compared): Comparison {
     before.plan && after.plan && mayBeReworded
       ? rewordOldPlanMessagesToMatchNewPlan(before.plan, after.plan)
       : before.plan;
-  const planComparison = rewordedOldPlan && after.plan && describePlanChanges(rewordedOldPlan, after.plan);
+  const planComparison =
+    rewordedOldPlan && after.plan && describePlanChanges(rewordedOldPlan, after.plan, after.build);
   const artefacts = diffArtefacts(before.artefacts, after.artefacts);
   const plans = before.plan && after.plan && ([before.plan, after.plan] as const);
   const changedScripts = plans ? describeChangedScripts(...plans, mayBeReworded) : [];
@@ -37,7 +39,13 @@ export function compareBundles(before: Compared, after: Compared): Comparison {
     ...(before.plan && rewordedOldPlan ? reportChangedManualSteps(before.plan, rewordedOldPlan) : []),
   ];
   const verdictChanges = plans ? describeVerdictChanges(...plans) : [];
-  const steps = plans ? listStepsAfterMerge(...plans, { changes, changedScripts, code }, mayBeReworded) : [];
+  const steps = plans
+    ? listStepsAfterMerge(
+        { ...before, plan: plans[0] },
+        { ...after, plan: plans[1] },
+        { changes, changedScripts, code },
+      )
+    : [];
   const plan = after.plan ?? before.plan;
   return {
     ...(plan && { cluster: getClusterNameAndNodes(plan) }),
@@ -86,14 +94,16 @@ export function getClusterNameAndNodes({ cluster, nodes }: Plan): ComparedCluste
   return { name: cluster.name, nodes: nodes.map(({ name }) => name) };
 }
 
-function describePlanChanges(before: Plan, after: Plan) {
+function describePlanChanges(before: Plan, after: Plan, build: Compared['build']) {
   const changes = comparePlans(before, after);
   const losses = describeNewInexactTranslations(before, after);
   const faults = describeChangedFaults(before, after);
-  const interruptions = changes.length > 0 ? listInterruptions(before, after) : [];
+  const interruptions = changes.length > 0 ? listInterruptions(before, after, build) : [];
+  const lostFailovers = changes.length > 0 ? describeLostFailovers(before, after) : [];
   return {
+    ...(lostFailovers.length > 0 && { lostFailovers }),
     summary: summarizeChanges(before, after, changes),
-    moves: describeVipChanges(before, after),
+    moves: describeVipChanges(before, after, build),
     ...describeChangedCommands(before, after),
     changes,
     ...(interruptions.length > 0 && { interruptions }),

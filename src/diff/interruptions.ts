@@ -1,4 +1,5 @@
 import { groupByKey } from '../collections/group-by-key.ts';
+import type { BuildIdentity } from '../emit/build-identity.ts';
 import { getResourceLookupTables, listPrimitivesInGroupOrClone } from '../plan/contents.ts';
 import type { Plan } from '../plan/plan.ts';
 import { escapeToSingleLine } from '../shell/quote-text.ts';
@@ -6,8 +7,8 @@ import { getResourceParametersOnNode, listVipChanges, type VipChange } from './a
 import { listGroupsWithRestartedPrimary } from './replication-changes.ts';
 
 /** Lists what restarts, stops or goes down when migrate.sh applies a new plan, such as "web restarts". */
-export function listInterruptions(before: Plan, after: Plan): string[] {
-  const vipChanges = listVipChanges(before, after);
+export function listInterruptions(before: Plan, after: Plan, build?: BuildIdentity): string[] {
+  const vipChanges = listVipChanges(before, after, build);
   const all = [
     ...listInterruptedServers(before, after),
     ...listInterruptedServices(before, after, vipChanges),

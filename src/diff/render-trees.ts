@@ -11,14 +11,17 @@ import {
   explainHeadline,
   formatClusterNameWithNodes,
   formatHeadline,
+  listLinesOfLostFailovers,
   maxVerdictLength,
   type RenderOptions,
   renderBoldParagraph,
   renderInterruptions,
+  renderLostFailovers,
   renderMarkdownBody,
   renderText,
   renderVerdict,
 } from './render.ts';
+import { extractSharedLines } from './shared-lines.ts';
 
 /** An invisible marker at the start of the pull request comment. A CI job uses it to find its earlier comment. */
 const commentMarker = '<!-- kp2pcm -->';
@@ -44,7 +47,14 @@ export function renderRecursiveDiffAsText(
       renderText(cluster, options, colours),
     ].join('\n'),
   );
-  return [`${describeHowManyClustersChanged(trees)}\n`, ...sections].join('\n');
+  const lost = listLinesOfLostFailovers(listLostFailovers(trees));
+  return [...lost, `${describeHowManyClustersChanged(trees)}\n`, ...sections].join('\n');
+}
+
+function listLostFailovers({ clusters }: TreeComparison): string[] {
+  return clusters.flatMap(({ directory, lostFailovers = [] }) =>
+    lostFailovers.map((sentence) => escapeToSingleLine(`${directory}: ${sentence}`)),
+  );
 }
 
 function listOpeningLines(cluster: ClusterComparison): string[] {
@@ -62,15 +72,33 @@ function listOpeningLines(cluster: ClusterComparison): string[] {
 export function renderRecursiveDiffAsMarkdown(trees: TreeComparison, options: RenderOptions): string {
   const areSeveral = trees.clusters.length > 1;
   const parts = [renderOpening(trees), ...(areSeveral ? [renderTableOfChangedClusters(trees.clusters)] : [])];
-  let room = maxCommentLength - parts.join('\n').length;
-  const shown = trees.clusters.slice(0, Math.floor(room / minSectionLength));
-  for (const [index, cluster] of shown.entries()) {
+  const shared = extractSharedLines(trees.clusters);
+  const isShared = shared.sections.length > 0 && shared.sections.join('\n').length <= maxTableLength;
+  const clusters = isShared ? shared.clusters : trees.clusters;
+  const renderSection = (cluster: ClusterComparison, characters: number): string => {
     const heading = `#### ${escapeForPullRequestComment(escapeToSingleLine(formatClusterHeading(cluster)).slice(0, 300))}\n\n`;
+    const share = characters - heading.length;
+    const verdict = areSeveral ? renderVerdict(cluster, share / 3) : '';
+    return heading + verdict + renderMarkdownBody(cluster, options, share - verdict.length);
+  };
+  if (isShared) {
+    parts.push(...shared.sections);
+    const renderAll = (omitted: Partial<ClusterComparison>) =>
+      [...parts, ...clusters.map((one) => renderSection({ ...one, ...omitted }, maxCommentLength))].join(
+        '\n',
+      );
+    const hint = '\nThe changed commands do not fit into a comment; see `kp2pcm diff --recursive`.\n';
+    const whole = [renderAll({}), renderAll({ commands: [] }) + hint].find(
+      ({ length }) => length <= maxCommentLength,
+    );
+    if (whole !== undefined) return whole;
+  }
+  let room = maxCommentLength - parts.join('\n').length;
+  const shown = clusters.slice(0, Math.floor(room / minSectionLength));
+  for (const [index, cluster] of shown.entries()) {
     // Give each remaining cluster an equal share of the characters that are left in the pull request comment. If one
     // cluster needs less than its share, the following clusters get more.
-    const share = room / (shown.length - index) - heading.length;
-    const verdict = areSeveral ? renderVerdict(cluster, share / 3) : '';
-    const section = heading + verdict + renderMarkdownBody(cluster, options, share - verdict.length);
+    const section = renderSection(cluster, room / (shown.length - index));
     parts.push(section);
     room -= section.length + 1;
   }
@@ -90,6 +118,7 @@ function renderOpening(trees: TreeComparison): string {
   const isCountObvious =
     first?.kind === 'added' && !areSeveral && trees.unchanged.length === 0 && !isOutdated(first);
   const paragraphs = [
+    renderLostFailovers(listLostFailovers(trees)),
     first && !areSeveral ? renderVerdict(first, maxVerdictLength) : renderVerdictsByLevel(clusters),
     '### What changes in the Pacemaker migration\n\n',
     isCountObvious ? '' : `${describeHowManyClustersChanged(trees)}\n\n`,
@@ -162,6 +191,7 @@ function listKindsOfChange(comparison: ClusterComparison): string[] {
   const areas = [
     ...(kind === 'added' ? ['new'] : kind === 'removed' ? ['removed'] : []),
     ...(changes.length > 0 ? [interruptions ? 'the plan (with a restart or downtime)' : 'the plan'] : []),
+    ...(comparison.lostFailovers ? ['a lost failover or failback'] : []),
     ...(comparison.changedScripts ? ['a check or notify script'] : []),
     ...(kind === 'changed' && verdictChanges ? ['the verdict or accepted warnings'] : []),
     ...(comparison.warnings?.some(({ isNew }) => isNew) ? ['new warnings'] : []),

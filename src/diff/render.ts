@@ -41,6 +41,8 @@ export interface Comparison {
   readonly warnings?: readonly OpenWarning[];
   /** Sentences about the load balancing of the new version. Absent if it has none. */
   readonly loadBalancing?: string;
+  /** Sentences about the events after which VIPs moved in the old plan, and stay in the new one. */
+  readonly lostFailovers?: readonly string[];
   /** What restarts, stops or goes down when the change is applied, such as "web restarts". Absent if nothing does. */
   readonly interruptions?: readonly string[];
   /** Warnings that `kp2pcm diff` prints first, for example that the output directory is out of date. */
@@ -75,6 +77,9 @@ export interface Comparison {
   /** What to do on a migrated cluster once the change is merged, in this order. */
   readonly stepsAfterMerge?: readonly string[];
 }
+
+/** A comparison within a longer text, which has already `said` some of its sentences. */
+type Section = Comparison & { readonly said?: ReadonlySet<string> };
 
 export interface RenderOptions {
   /** If true, the changed lines of the generated files are shown too. */
@@ -131,6 +136,23 @@ function listSummarySentences(
   ];
 }
 
+function listRemainingSentences(section: Section, options: RenderOptions): string[] {
+  return listSummarySentences(section, options).filter(
+    (sentence) => !section.said?.has(sentence) && !section.lostFailovers?.includes(sentence),
+  );
+}
+
+const lostFailoversHeading = 'This change removes a failover or failback:';
+
+export function listLinesOfLostFailovers(sentences: readonly string[] = []): string[] {
+  return sentences.length > 0 ? [lostFailoversHeading, ...sentences.map((sentence) => `  ${sentence}`)] : [];
+}
+
+export function renderLostFailovers(sentences: readonly string[] = []): string {
+  const items = keepFirstItems(sentences.map(renderListItem), maxVerdictLength);
+  return items.length > 0 ? `${renderBoldParagraph(lostFailoversHeading)}${items.join('\n')}\n\n` : '';
+}
+
 /** Returns the sentences about what happens to each VIP. The list is empty if the two plans do not differ. */
 function describeEffectOnVips({ changes = [], moves = [] }: Comparison): readonly string[] {
   return changes.length > 0 ? moves : [];
@@ -158,12 +180,19 @@ export function renderText(
   // The summary of a change already has the new problems of the Keepalived configuration.
   const shownWarnings = warnings.filter(({ isNew, isExisting }) => (changes ? isNew && !isExisting : true));
   const sentences = [
-    ...listSummarySentences(comparison, options),
+    ...listRemainingSentences(comparison, options),
     ...(changes || loadBalancing === undefined ? [] : [loadBalancing]),
     ...shownWarnings.map(summarizeWarning),
     ...(changes ? [] : (comparison.tasks ?? []).map(({ title }) => `Task: ${title}.`)),
   ];
-  return [notices, head, sentences, paintLines(commands), ...patches]
+  return [
+    listLinesOfLostFailovers(comparison.lostFailovers),
+    notices,
+    head,
+    sentences,
+    paintLines(commands),
+    ...patches,
+  ]
     .filter((lines) => lines.length > 0)
     .map((lines) => `${lines.join('\n')}\n`)
     .join('\n');
@@ -201,7 +230,11 @@ export function renderMarkdown(comparison: Comparison, options: RenderOptions = 
     artefacts.length + changes.length > 0
       ? comparison
       : { summary: [], commands: [], artefacts, edited: comparison.edited ?? [] };
-  const head = renderVerdict(shown, maxVerdictLength) + heading + renderInterruptions(interruptions);
+  const head =
+    renderLostFailovers(comparison.lostFailovers) +
+    renderVerdict(shown, maxVerdictLength) +
+    heading +
+    renderInterruptions(interruptions);
   return head + renderMarkdownBody(shown, options, maxCommentLength - head.length);
 }
 
@@ -263,11 +296,7 @@ export function renderBoldParagraph(sentence: string): string {
  * Renders a comparison as Markdown of limited length: the summary and the warnings, followed by collapsed lists of the
  * changed commands and files.
  */
-export function renderMarkdownBody(
-  comparison: Comparison,
-  options: RenderOptions,
-  characters: number,
-): string {
+export function renderMarkdownBody(comparison: Section, options: RenderOptions, characters: number): string {
   const { artefacts } = comparison;
   const isNew = comparison.changes === undefined;
   // The reviewer of a new cluster reads its report and its plan, which have the explanations and the commands.
@@ -319,7 +348,7 @@ function renderOpenTasks({ tasks = [], changes }: Comparison, characters: number
   return `${heading}${(!isBrief && explained.join('\n').length < room ? explained : keepFirstItems(titles, room)).join('\n')}\n`;
 }
 
-function renderStepsAfterMerge({ stepsAfterMerge = [] }: Comparison, characters: number): string {
+export function renderStepsAfterMerge({ stepsAfterMerge = [] }: Comparison, characters: number): string {
   const steps = stepsAfterMerge.map((step, index) => `${index + 1}. ${escapeForPullRequestComment(step)}\n`);
   const text = `**After the merge**, if the cluster is migrated already:\n\n${steps.join('')}`;
   return steps.length > 0 && text.length <= characters ? text : '';
@@ -333,7 +362,7 @@ function explainCommands({ commands, commandReasons = [] }: Comparison): string[
   });
 }
 
-function renderSummaryBulletList(comparison: Comparison, options: RenderOptions, characters: number): string {
+function renderSummaryBulletList(comparison: Section, options: RenderOptions, characters: number): string {
   const notices = keepFirstItems((comparison.notices ?? []).map(renderListItem), characters);
   const addresses = describeEffectOnVips(comparison).map((line) => `  ${renderListItem(line)}`);
   const head = [
@@ -348,7 +377,7 @@ function renderSummaryBulletList(comparison: Comparison, options: RenderOptions,
     text === undefined ? [] : escapeToSingleLine(text),
   );
   const sentences = keepFirstItems(
-    [...listSummarySentences(comparison, options), ...remarks].map(renderListItem),
+    [...listRemainingSentences(comparison, options), ...remarks].map(renderListItem),
     characters - head.join('\n').length,
   );
   return `${[...head, ...sentences].join('\n')}\n`;

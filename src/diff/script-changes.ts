@@ -60,7 +60,26 @@ export function describeCodeChanges(
     ...(agents.length > 0
       ? [`The code of the agent${agents.length > 1 ? 's' : ''} ${joinWithAnd(agents)} has changed.`]
       : []),
+    ...describeOwnAddressService(before, after),
   ];
+}
+
+/** Returns the program of kp2pcm-own-address.service. It is no file of the plan, because it is the same for all plans. */
+export function findOwnAddressProgram({ artefacts }: WrittenFiles): string | undefined {
+  const script = artefacts.find(({ name }) => name === 'migrate.sh')?.text ?? '';
+  const program = /^print_own_address_program\(\) \{$.*?^END_OF_PROGRAM$/ms.exec(script)?.[0];
+  return program && removeComments(program);
+}
+
+function describeOwnAddressService(before: WrittenFiles, after: WrittenFiles): string[] {
+  if (!findChangedScripts(before, after).some(({ name }) => name === 'migrate.sh')) return [];
+  const [old, program] = [before, after].map(findOwnAddressProgram);
+  if (old === program) return [];
+  const service = 'kp2pcm-own-address.service, which runs as root on every node';
+  if (program === undefined) return [`The new scripts neither update nor remove ${service}.`];
+  return old === undefined
+    ? [`migrate.sh adds ${service}. It keeps the VIPs off a node that lacks its own address.`]
+    : [`migrate.sh replaces the program of ${service}.`];
 }
 
 /** True if two kp2pcm builds have the same version number and the same checksum of their script code. */
