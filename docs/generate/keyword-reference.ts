@@ -28,11 +28,12 @@ import { type Blocks, renderMarkdownTable } from './marked-blocks.ts';
 export function generateKeywordSections(): Blocks {
   const all = listKeywordsWithPaths();
   const blocks = all.filter(({ spec }) => spec.children !== undefined);
+  const blockOfRow = new Map<string, string>();
   const sections = blocks.map(({ path, spec }) =>
     [
       `### ${path.join('/')}`,
       `${escapeMarkdown(spec.meaning)}${formatKeywordNotes(spec)}`,
-      renderKeywordTable(spec.children ?? [], path),
+      renderKeywordTable(spec.children ?? [], path, path.length > 2 ? blockOfRow : undefined),
     ].join('\n\n'),
   );
   const lists = Object.entries(entryShapes).map(([kind, shape]) =>
@@ -51,7 +52,12 @@ function formatLinkToHeading(heading: string): string {
   return `[${heading}](#${heading.toLowerCase().replaceAll('/', '')})`;
 }
 
-function renderKeywordTable(table: DirectiveTable, block: readonly string[]): string {
+/** @param blockOfRow The block that has shown each row first. The checkers share most rows, so a repeated one is a link. */
+function renderKeywordTable(
+  table: DirectiveTable,
+  block: readonly string[],
+  blockOfRow = new Map<string, string>(),
+): string {
   const rows = table.map((spec) => [
     `\`${describeKeywordSyntax(spec)}\``,
     escapeMarkdown(describeValidRange(spec) ?? ''),
@@ -62,7 +68,15 @@ function renderKeywordTable(table: DirectiveTable, block: readonly string[]): st
       `${spec.children ? '' : formatKeywordNotes(spec)}`,
     renderOutcomeCell([...block, spec.keyword]),
   ]);
-  return renderMarkdownTable(['Keyword', 'Range', 'Default', 'Since', 'Meaning', 'In Pacemaker'], rows);
+  const name = block.join('/');
+  for (const row of rows) if (!blockOfRow.has(row.join())) blockOfRow.set(row.join(), name);
+  return [...groupByKey(rows, (row) => blockOfRow.get(row.join()) ?? name)]
+    .map(([first, same]) =>
+      first === name
+        ? renderMarkdownTable(['Keyword', 'Range', 'Default', 'Since', 'Meaning', 'In Pacemaker'], same)
+        : `As in ${formatLinkToHeading(first)}: ${same.map(([syntax]) => syntax).join(', ')}.`,
+    )
+    .join('\n\n');
 }
 
 function describeReleases({ since, until }: DirectiveSpec): string {
