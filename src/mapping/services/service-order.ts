@@ -12,7 +12,7 @@ import { colocateGroupWithService } from './service-resources.ts';
 export const serviceOrder: Rule = {
   name,
   sentence:
-    'a cloned service stops only after the VIPs have moved; with needed-by, the VIPs move only after it has started',
+    'a cloned service without needed-by or after stops only after the VIPs have moved; with needed-by, the VIPs wait for its start instead',
   translateToPacemaker(context) {
     return context.services.all.flatMap((placed) =>
       stopsAfterVipsHaveMoved(placed, context)
