@@ -21,7 +21,7 @@ import {
   renderText,
   renderVerdict,
 } from './render.ts';
-import { extractSharedLines } from './shared-lines.ts';
+import { extractSharedLines, keepOnlyNews } from './repeated-lines.ts';
 
 /** An invisible marker at the start of the pull request comment. A CI job uses it to find its earlier comment. */
 const commentMarker = '<!-- kp2pcm -->';
@@ -74,7 +74,7 @@ export function renderRecursiveDiffAsMarkdown(trees: TreeComparison, options: Re
   const parts = [renderOpening(trees), ...(areSeveral ? [renderTableOfChangedClusters(trees.clusters)] : [])];
   const shared = extractSharedLines(trees.clusters);
   const isShared = shared.sections.length > 0 && shared.sections.join('\n').length <= maxTableLength;
-  const clusters = isShared ? shared.clusters : trees.clusters;
+  const clusters = isShared ? shared.clusters.map(keepOnlyNews) : trees.clusters;
   const renderSection = (cluster: ClusterComparison, characters: number): string => {
     const heading = `#### ${escapeForPullRequestComment(escapeToSingleLine(formatClusterHeading(cluster)).slice(0, 300))}\n\n`;
     const share = characters - heading.length;
@@ -83,15 +83,15 @@ export function renderRecursiveDiffAsMarkdown(trees: TreeComparison, options: Re
   };
   if (isShared) {
     parts.push(...shared.sections);
-    const renderAll = (omitted: Partial<ClusterComparison>) =>
-      [...parts, ...clusters.map((one) => renderSection({ ...one, ...omitted }, maxCommentLength))].join(
-        '\n',
-      );
-    const hint = '\nThe changed commands do not fit into a comment; see `kp2pcm diff --recursive`.\n';
-    const whole = [renderAll({}), renderAll({ commands: [] }) + hint].find(
-      ({ length }) => length <= maxCommentLength,
+    const renderAll = (all: readonly ClusterComparison[]) =>
+      [...parts, ...all.map((one) => renderSection(one, maxCommentLength))].join('\n');
+    const whole = renderAll(shared.clusters);
+    if (whole.length <= maxCommentLength) return whole;
+    parts.push(
+      'To fit, the upgrades below omit their commands (see `kp2pcm diff --recursive`), and their known warnings and risks (see MIGRATION.md).\n',
     );
-    if (whole !== undefined) return whole;
+    const brief = renderAll(clusters);
+    if (brief.length <= maxCommentLength) return brief;
   }
   let room = maxCommentLength - parts.join('\n').length;
   const shown = clusters.slice(0, Math.floor(room / minSectionLength));

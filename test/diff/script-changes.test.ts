@@ -72,7 +72,7 @@ test.each<[string, OutputSettings, string[] | undefined]>([
 });
 
 test('the heading of the Markdown diff names the cluster and its nodes', () => {
-  expect(renderMarkdown(compareFakeOutputDirectories({}, { priority: 160 }))).toMatch(
+  expect(renderMarkdown(compareFakeOutputDirectories({}, { priority: 155 }))).toMatch(
     /^### .* of the cluster web \(lb1, lb2\)\n/,
   );
 });

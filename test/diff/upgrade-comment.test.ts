@@ -66,6 +66,7 @@ it('the comment on 72 upgrades has each cluster, and says their common lines onc
   const clusters = Array.from({ length: 72 }, (_, index) => ({
     ...(index < 70 ? usual : other),
     ...(index === 69 && { lostFailovers: ['It stays.'] }),
+    commands: Array.from({ length: 50 }, () => '+ pcs resource create'),
     directory: `c${index}`,
     kind: 'changed' as const,
   }));
@@ -73,7 +74,7 @@ it('the comment on 72 upgrades has each cluster, and says their common lines onc
   const texts = ['#### Cluster ', 'Another version', 'KP303', 'After the merge'];
   expect(texts.map((text) => comment.split(text).length - 1)).toEqual([72, 1, 1, 2]);
   expect(comment).toMatch(/^<!-- kp2pcm -->\n\*\*This change removes a failover.*\n\n- c69: It stays/);
-  expect(comment).toMatch(/except c70 and c71\n[^#]*still works[^#]*#### For c70 and c71\n[^#]*--no-plain/);
+  expect(comment).toMatch(/except c70, c71\n[^#]*still works[^#]*#### For c70, c71\n[^#]*--no-plain/);
 });
 
 it('a removed check or failback is a loss, but a renamed or replaced check is not', () => {

@@ -1,7 +1,6 @@
 // An upgrade of kp2pcm changes all clusters in much the same way. The comment says such lines once.
 import { groupByKey } from '../collections/group-by-key.ts';
 import { escapeToSingleLine } from '../shell/quote-text.ts';
-import { joinWithAnd } from '../text/phrases.ts';
 import { escapeForPullRequestComment, renderListItem } from './comment-text.ts';
 import type { ClusterComparison } from './compare-trees.ts';
 import { summarizeWarning } from './open-warnings.ts';
@@ -31,7 +30,9 @@ export function extractSharedLines(clusters: readonly ClusterComparison[]) {
     ...summary,
     ...warnings.filter(({ isNew }) => isNew === false).map(summarizeWarning),
   ]).filter(({ count }) => count > upgraded.length / 2);
-  const steps = findShared((cluster) => (cluster.stepsAfterMerge ? [renderSteps(cluster)] : []));
+  const steps = findShared((cluster) =>
+    cluster.stepsAfterMerge && !cluster.changedScripts ? [renderSteps(cluster)] : [],
+  );
   const blocks = [
     ...lines.map((line) => ({ ...line, text: `${renderListItem(line.text)}\n` })),
     ...steps.map((list) => ({ ...list, text: `\n${list.text}` })),
@@ -60,9 +61,21 @@ export function extractSharedLines(clusters: readonly ClusterComparison[]) {
   };
 }
 
+/** Leaves out the commands of an upgraded cluster, and the warnings and risks that earlier comments have shown. */
+export function keepOnlyNews(cluster: ClusterComparison): ClusterComparison {
+  const { verdict, loadBalancing: _, warnings = [], ...rest } = cluster;
+  if (cluster.code === undefined) return cluster;
+  return {
+    ...rest,
+    ...(verdict && cluster.needsDecision && { verdict }),
+    commands: [],
+    warnings: warnings.filter(({ isNew }) => isNew !== false),
+  };
+}
+
 function nameClusters(some: readonly ClusterComparison[], all: readonly ClusterComparison[]): string {
   const join = (clusters: readonly ClusterComparison[]) =>
-    escapeForPullRequestComment(escapeToSingleLine(joinWithAnd(clusters.map(({ directory }) => directory))));
+    escapeForPullRequestComment(escapeToSingleLine(clusters.map(({ directory }) => directory).join(', ')));
   const others = all.filter((cluster) => !some.includes(cluster));
   if (others.length >= some.length) return join(some);
   return `all these clusters${others.length > 0 ? ` except ${join(others)}` : ''}`;
