@@ -141,7 +141,15 @@ describe('the comment on an update', () => {
   });
 
   it('says that the archived rollback.sh leaves a new drop-in', () => {
-    const steps = listStepsAfterMerge({ ...after, files: [] }, after, { code: ['changed'] }, true);
+    const files = [
+      { path: '/etc/systemd/system/a.service.d/b.conf', mode: '0644', content: '', why: '' },
+    ] as const;
+    const old = { plan: after, artefacts: [], build: { version: '0.8.0' } };
+    const steps = listStepsAfterMerge(
+      old,
+      { plan: { ...after, files }, artefacts: [] },
+      { code: ['changed'] },
+    );
     expect(steps.at(-1)).toContain('leaves the new systemd drop-ins');
   });
 });
