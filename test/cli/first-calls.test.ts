@@ -38,20 +38,13 @@ describe('after migrate.sh, the terminal', () => {
     expect((await run('--diagnostics json keepalived.conf')).stderr).toContain('choose a quorum device');
   });
 
-  it('names the lines to read, the commands, and --plain, whose script takes the named arguments', async () => {
+  it('names the lines to read, and the arguments of a plain script, but offers no other form', async () => {
     const { stdout, stderr } = await run('keepalived.conf');
     expect(stdout.split('\n')[Number(/first (\d+) lines/.exec(stderr)?.[1])]).toMatch(/^# Below this line/);
     const plain = await run('--plain keepalived.conf');
-    const [short, full] = [plain.stdout, stdout].map((script) => script.match(/\n/g)?.length);
-    expect(stderr).toContain(`With --plain, the script has ${short} lines instead of ${full}.`);
+    expect(stderr).not.toMatch(/--plain|--agents/);
     expect(plain.stdout.length).toBeLessThan(stdout.length / 3);
     expect(plain.stdout).toContain(`usage: bash $0 ${/bash migrate.sh (.*) \(/.exec(plain.stderr)?.[1]}"`);
-  });
-
-  it('does not offer --plain where that is refused', async () => {
-    write({ 'keepalived.conf': buildSampleKeepalivedConf(150, 'use_vmac\n') });
-    expect((await run('--vmac macvlan keepalived.conf')).stderr).not.toContain('--plain');
-    expect((await run('--vmac macvlan --plain keepalived.conf')).exitCode).toBe(3);
   });
 
   it('puts an open risk before the run', async () => {

@@ -1,37 +1,22 @@
 import type { Diagnostic } from '../../../grammar/source/diagnostic.ts';
-import { emitArtefacts } from '../../emit/artefacts.ts';
-import { reportFeaturesUnsupportedInPlainMode } from '../../emit/plain/refusals.ts';
 import { nameUnseenInput } from '../../emit/report/gain-and-cost/unseen-input.ts';
 import { chooseFirstStep, judgePlan, listOpenRisks } from '../../emit/report/gain-and-cost/verdict.ts';
 import { isMissingInclude } from '../../emit/report/outcomes.ts';
 import type { Plan } from '../../plan/plan.ts';
-import type { PcsDialect } from '../../plan/translate-options.ts';
 import type { CommandResult } from '../session.ts';
 
 /**
  * Returns the lines that follow a migrate.sh on standard output. A new user reads them first, so they have only the
  * verdict and one next step. The report has the reasons.
  */
-export function explainPrintedScript(
-  script: string,
-  plan: Plan,
-  diagnostics: readonly Diagnostic[],
-  pcs: PcsDialect | undefined,
-): string {
+export function explainPrintedScript(script: string, plan: Plan): string {
   const { level, text, provisional, advice } = judgePlan(plan);
   const advised = advice ? `, and advises ${advice.options.join(' ')}` : '';
-  const offersPlain =
-    level !== 'stay' && !plan.plain && reportFeaturesUnsupportedInPlainMode(plan, diagnostics).length === 0;
-  const [plain] = offersPlain ? emitArtefacts({ ...plan, plain: true }, ['migrate.sh'], pcs) : [];
-  const countLines = (code: string): number => code.split('\n').length - 1;
   return [
     '',
     `Verdict: ${text}.`,
     ...(provisional ? [`This is provisional: kp2pcm has not read ${nameUnseenInput(plan)}.`] : []),
     `The report (--emit report) has the gains and costs${advised}.`,
-    ...(plain
-      ? [`With --plain, the script has ${countLines(plain.text)} lines instead of ${countLines(script)}.`]
-      : []),
     `Next: ${level === 'stay' ? 'read the report. Do not run the script.' : chooseNextStep(script, plan)}`,
     '',
   ].join('\n');

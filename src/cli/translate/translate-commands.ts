@@ -116,16 +116,12 @@ async function runCommandOnInputFiles(
  */
 async function translateFilesThenPrintOrWriteResult(
   session: TranslationRequest,
-  printOrWritePlan: (
-    plan: Plan,
-    session: TranslationRequest,
-    messages: readonly Diagnostic[],
-  ) => CommandResult | Promise<CommandResult>,
+  printOrWritePlan: (plan: Plan, session: TranslationRequest) => CommandResult | Promise<CommandResult>,
 ): Promise<CommandResult> {
   const translated = await translateFiles(session);
   if ('exitCode' in translated) return translated;
   const { plan, diagnostics, sources, pathOf } = translated;
-  const result = await printOrWritePlan(plan, session, diagnostics);
+  const result = await printOrWritePlan(plan, session);
   const { strict, failOnRisk, check } = session.options;
   const strictModeWarnings =
     strict && result.exitCode === exitCodes.done ? reportInexactTranslation(plan) : [];
@@ -156,7 +152,7 @@ function reportInexactTranslation({ inexact }: Plan): Diagnostic[] {
 }
 
 /** Prints the file that --emit selects. */
-function printOneGeneratedFile(plan: Plan, session: Session, messages: readonly Diagnostic[]): CommandResult {
+function printOneGeneratedFile(plan: Plan, session: Session): CommandResult {
   const { emit = 'migrate.sh', pcs } = session.options;
   const wanted = generatedFileNames.filter((name) => name === emit);
   const [file] = emitArtefacts(plan, wanted, pcs);
@@ -165,7 +161,7 @@ function printOneGeneratedFile(plan: Plan, session: Session, messages: readonly 
       ...toCommandResult(file.text),
       // Without this line, the warnings that follow would look as if the command had failed.
       opening: 'The configuration is translated.\n',
-      remark: explainPrintedScript(file.text, plan, messages, pcs),
+      remark: explainPrintedScript(file.text, plan),
     };
   const reportName =
     emit === 'MIGRATION.md' ? 'the report' : 'the report (add --emit report, or -o DIRECTORY)';
