@@ -43,10 +43,11 @@ describe('the advice of the verdict', () => {
       const words = findAdvisedArguments(stderr);
       expect(words.join(' ')).toBe('--cluster-name=web --quorum-device witness -o out lb1/ lb2/');
       expect(stderr).not.toMatch(/Gain:|Cost:/);
-      expect(readText('out', 'MIGRATION.md')).toMatch(/Gain: If the nodes lose contact/);
+      expect(readText('out', 'MIGRATION.md')).not.toMatch(/Gain:|Cost:/);
       expect(stderr).toContain('worth it if you need protection from split brain');
       const followed = await kp2pcm(words);
       expect(followed.stderr).toContain('Verdict: the migration is worth it');
+      expect(readText('out', 'MIGRATION.md')).toMatch(/only one side keeps the VIPs.*needs 2 of 3 votes/s);
       expect(followed.stderr).not.toContain('gains and costs');
       expect(before).toEqual(expect.arrayContaining(listCodes(readPlan('out'))));
     },
@@ -74,10 +75,11 @@ describe('the advice of the verdict', () => {
     );
   });
 
-  it('leaves out --manage-services without a risk, and the report offers it with its cost', async () => {
+  it('leaves out --manage-services without a risk, and the report offers it as experimental', async () => {
     writePair('pidof nginx');
     await kp2pcm(['-o', 'out', ...nodes]);
-    expect(readText('out', 'MIGRATION.md')).toMatch(/--manage-services.*moves no VIP while a service starts/);
+    expect(readText('out', 'MIGRATION.md')).toContain('the experimental `--manage-services`');
+    expect(readText('out', 'RUNBOOK.md')).toMatch(/--manage-services.*moves no VIP while a service starts/);
     expect(readPlan('out').advice?.options).toEqual(['--quorum-device', 'HOST']);
   });
 
@@ -96,7 +98,8 @@ describe('the advice of the verdict', () => {
   it('names the new failback of a check that stopped Keepalived, before and after it is followed', async () => {
     writePair(classic);
     const { stderr } = await kp2pcm(['--plain', '-o', 'out', ...nodes]);
-    const before = readText('out', 'MIGRATION.md');
+    const before = readPlan('out').advice?.costs.join();
+    expect(stderr).toContain('Managed services are experimental.');
     await kp2pcm(findAdvisedArguments(stderr));
     for (const text of [before, readText('out', 'MIGRATION.md')]) expect(text).toContain('now fail back');
   });

@@ -19,6 +19,8 @@ it('diff counts the fencing delay of a cluster with data, as MIGRATION.md does',
 });
 
 it('migrate.sh and cib.xml name the same failover time as MIGRATION.md', () => {
-  expect(renderMigrationScripts(plan, ['migrate.sh'])[0]?.text).toContain(`in about ${timeInReport}\n`);
+  expect(renderMigrationScripts(plan, ['migrate.sh'])[0]?.text).toContain(
+    `takes about ${timeInReport}, plus fencing.`,
+  );
   expect(emitTarget(plan, 'cib.xml').value).toContain(`failover time of ${timeInReport} `);
 });

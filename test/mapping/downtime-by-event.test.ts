@@ -158,7 +158,7 @@ describe('the estimated downtime of each event', () => {
   it('is printed in the report beside the time of Keepalived', () => {
     const { text } = renderReportAndRunbook(planNodes(renderVrrpPair(withCheck(-60))).plan).report;
     expect(text).toContain(
-      '| Failback to the preferred node<br> A check with a weight fails | none | 0.2 s | none |',
+      '| Failback to the preferred node<br> A check with a weight fails | none | 0.2 s |\n',
     );
     expect(text).not.toContain('A check without a weight fails');
   });

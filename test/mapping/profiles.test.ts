@@ -34,7 +34,7 @@ describe('the standard profile', () => {
       'ocf:heartbeat:Delay',
     ]);
     expect(plan.files).toEqual([]);
-    expect(renderReportText(plan)).toContain('No kp2pcm resource agent is installed.');
+    expect(renderReportText(plan)).toContain('no vendor maintains: kp2pcm-own-address (a root daemon).');
   });
 
   it('installs only the wrappers of IPaddr2 and Route for IPv6 VIPs and routes', () => {

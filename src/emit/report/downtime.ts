@@ -20,7 +20,7 @@ import {
   migrationOverlapMs,
   notifyDelayMs,
 } from '../../plan/failover-time.ts';
-import { agentProfiles, type Plan, type Primitive } from '../../plan/plan.ts';
+import type { Plan, Primitive } from '../../plan/plan.ts';
 import { findPromotionTime } from '../../plan/promotion-time.ts';
 import { isPartOfLinkWait, rejoinS } from '../../plan/returning-link.ts';
 import { estimateFailoverByChecks } from '../../plan/service-checks.ts';
@@ -47,21 +47,21 @@ export function formatDowntime(timeMs: number): string {
 export function buildDowntimeSection(plan: Plan) {
   const { tokenMs, tokenHoldMs, failoverMs, fencing } = plan.cluster;
   const { primitives, migrating, notifiers } = getResourceLookupTables(plan);
-  const [standard, fast] = agentProfiles.map((profile) => estimatePossibleEvents(plan, profile));
+  const events = estimatePossibleEvents(plan);
   const rows = failoverEventNames.flatMap((name) => {
-    if (!standard?.[name].movesVips || !fast) return [];
+    if (!events?.[name].movesVips) return [];
     const { title, isOrderly, isNewInPacemaker } = failoverEvents[name];
     const format = (timeMs: number) => (timeMs > 0 && !isOrderly ? 'up to ' : '') + formatDowntime(timeMs);
     const keepalived = isNewInPacemaker
       ? formatKeepalivedTimeOfFailedService(plan, 'downMs')
-      : format(standard[name].keepalivedMs);
+      : format(events[name].keepalivedMs);
     return {
       event: title,
-      times: [keepalived, format(standard[name].pacemakerMs), format(fast[name].pacemakerMs)],
+      times: [keepalived, format(events[name].pacemakerMs)],
     };
   });
   const fencingDelayMs = findLongestFencingDelayMs(plan);
-  const preemptionWaitMs = standard?.failedWeightedCheck.movesVips ? standard.death.keepalivedMs : 0;
+  const preemptionWaitMs = events?.failedWeightedCheck.movesVips ? events.death.keepalivedMs : 0;
   return {
     rows: joinRowsWithEqualTimes(rows),
     hasSeveralGroups: plan.instances.length > 1,
@@ -73,18 +73,12 @@ export function buildDowntimeSection(plan: Plan) {
     deletedVip: describeDeletedVip(plan),
     notifyDelay: notifiers.some(({ agent }) => runsScriptAsMaster(agent)) ? formatSeconds(notifyDelayMs) : '',
     overlap: formatSeconds(migrationOverlapMs),
-    profiles: agentProfiles.map((name) => ({ name, isThisPlan: name === profileOf(plan) })),
     fencingDelay: fencingDelayMs > 0 ? formatSeconds(fencingDelayMs) : '',
     preemptionWait: preemptionWaitMs > 0 ? formatSeconds(preemptionWaitMs) : '',
-    canSplit: standard?.splitBrainEnds.movesVips ?? false,
-    hasOneLink: rows.length > 0 && !hasRedundantCorosyncLinks(plan),
-    linkPoll:
-      standard?.splitBrainEnds.movesVips && hasVipsOnSeveralInterfaces(plan)
-        ? formatSeconds(linkPollIntervalMs)
-        : '',
+    canSplit: events?.splitBrainEnds.movesVips ?? false,
+    ...describeCorosyncLink(plan, rows.length > 0),
     linkWait:
       plan.resources.filter(isPartOfLinkWait).map(({ id }) => ({ id, seconds: `${rejoinS}` }))[0] ?? null,
-    hasLastingSplitBrain: canLostLinkCauseLastingSplitBrain(plan),
     nodeFailure: formatSeconds(failoverMs),
     pause: formatSeconds(Math.floor(computeToleratedPauseMs(tokenMs, tokenHoldMs) / 100) * 100),
     isFenced: fencing !== 'none',
@@ -104,6 +98,18 @@ export function buildDowntimeSection(plan: Plan) {
     slowStops: joinWithAnd(listServicesThatDelayMoves(plan).map(({ id }) => id)),
     migrates: migrating.size > 0,
     hasVirtualMac: primitives.some(({ agent }) => agent === 'ocf:kp2pcm:vmac'),
+  };
+}
+
+function describeCorosyncLink(plan: Plan, hasTable: boolean) {
+  const hasOneLink = hasTable && !hasRedundantCorosyncLinks(plan);
+  const isPolled = estimatePossibleEvents(plan)?.splitBrainEnds.movesVips && hasVipsOnSeveralInterfaces(plan);
+  const hasLastingSplitBrain = canLostLinkCauseLastingSplitBrain(plan);
+  return {
+    hasOneLink,
+    hasRiskOfOneLink: hasOneLink && (isPolled || hasLastingSplitBrain),
+    linkPoll: isPolled ? formatSeconds(linkPollIntervalMs) : '',
+    hasLastingSplitBrain,
   };
 }
 
@@ -168,7 +174,7 @@ function listDatabaseEvents(plan: Plan) {
 }
 
 /** Lists the scripts that can interrupt a VIP, each with these VIPs and the longest of their downtimes. */
-function describeDowntimeOfScripts({ instances }: Plan) {
+export function describeDowntimeOfScripts({ instances }: Plan) {
   const vips = instances.flatMap((instance) =>
     instance.addresses.map((vip) => ({
       address: vip.address,
@@ -192,7 +198,7 @@ function describeDowntimeOfScripts({ instances }: Plan) {
  * Lists the resources that a VIP must wait for: services that start before it in its group, and clones whose time for
  * a promotion is not known.
  */
-function listResourcesStartedBeforeVips(plan: Plan): string[] {
+export function listResourcesStartedBeforeVips(plan: Plan): string[] {
   const { services } = getResourceLookupTables(plan);
   const before = plan.instances.flatMap(({ group, addresses }) => {
     const members = listPrimitivesInGroupOrClone(plan, group);

@@ -137,6 +137,17 @@ function listUsedKp2pcmAgents(plan: Plan) {
   });
 }
 
+/** Lists the programs and units of kp2pcm that run on the nodes, except for resource agents and kp2pcm-own-address. */
+export function listOwnPrograms(plan: Plan): string[] {
+  const installed = plan.files.flatMap(({ path, mode }) =>
+    (mode === '0755' && !path.startsWith('/usr/lib/ocf/')) || /\/kp2pcm-[^/]*\.service$/.test(path)
+      ? path.replace(/.*\/|\.service$/g, '')
+      : [],
+  );
+  const watcher = profileOf(plan) === 'fast' ? ['kp2pcm-watcher'] : [];
+  return [...new Set([...watcher, ...installed])];
+}
+
 /** Lists the processes that run permanently on the nodes in addition to those of every plan. */
 function listBackgroundProcesses(plan: Plan): string[] {
   const { primitives } = getResourceLookupTables(plan);
@@ -165,7 +176,7 @@ export function buildSectionAboutChangesOnNodes(plan: Plan) {
   const ownAgents = listUsedKp2pcmAgents(plan);
   return {
     ownAgents,
-    agentNames: [...new Set(ownAgents.map(({ agent }) => agent))].join(', '),
+    ownCode: [...new Set([...listOwnPrograms(plan), ...ownAgents.map(({ agent }) => agent)])],
     residents: listBackgroundProcesses(plan).join('; '),
     tokenMs: `${cluster.tokenMs}`,
     tokenHoldMs: `${cluster.tokenHoldMs ?? ''}`,

@@ -102,7 +102,7 @@ function describeInstanceNamesAndVrids({
   ].join('; ');
 }
 
-function describeInterfaces({ interfaces }: PlanAddress): string {
+export function describeInterfaces({ interfaces }: PlanAddress): string {
   const names = [...new Set(Object.values(interfaces))];
   if (names.length < 2) return names[0] ?? 'unknown';
   return Object.entries(interfaces)

@@ -84,14 +84,16 @@ export function explainQuorum(
   };
 }
 
-/**
- * Describes a partition for the first page of migrate.sh. If quorum leaves the VIPs on one side, the details are only in
- * the report. Any other outcome is a risk, and is told in full.
- */
-export function summarizePartition(cluster: ClusterSettings, nodeCount: number): string {
-  const hasOneWinner = cluster.quorumDevice !== undefined || nodeCount % 2 === 1;
+/** Describes a partition for the first lines of migrate.sh. The report has the details of the common cases. */
+export function summarizePartition(plan: Plan): string {
+  const { cluster, nodes } = plan;
+  if (cluster.quorumPolicy === 'ignore' && cluster.fencing === 'none' && !findCheckOfPrimary(plan))
+    return cluster.unlinkedInterfaces
+      ? 'If Corosync loses contact, each side activates all VIPs (split brain), even if other networks work.'
+      : 'Without contact, each side activates all VIPs (split brain), as with Keepalived.';
+  const hasOneWinner = cluster.quorumDevice !== undefined || nodes.length % 2 === 1;
   if (!hasOneWinner || cluster.quorumPolicy !== 'stop' || cluster.unlinkedInterfaces)
-    return explainQuorum(cluster, nodeCount).partition;
+    return explainQuorumOfPlan(plan).partition;
   return cluster.fencing === 'none'
     ? 'If the nodes lose contact, only the side with quorum keeps the VIPs. Both sides can hold them briefly.'
     : 'If the nodes lose contact, the side without quorum is fenced.';

@@ -51,6 +51,7 @@ import { describeMajorityRequirement, explainQuorumOfPlan, listProtectionTableRo
 import { describeQuorumDevice } from './quorum-device.ts';
 import { listDecisionsAboutData, listReplacedScripts } from './scripts.ts';
 import { describeCostOfOffers, listServicesThatCouldReplaceNotifyScripts } from './service-offers.ts';
+import { nameFeaturesOutsideStableTier } from './tiers.ts';
 import { buildWarningSections, removeWarningsFromSteps } from './warnings.ts';
 
 /** Returns the data for the "Load balancing" section of the report, or null if no node has virtual servers. */
@@ -182,6 +183,7 @@ function buildReportTemplateData(plan: Plan) {
     hasScoreOffset: scores.includes(' + '),
     silent: listVipsDownDuringRollback(plan),
     gainAndCost,
+    tiers: nameFeaturesOutsideStableTier(plan),
     downtime: buildDowntimeSection(plan),
     installed: buildSectionAboutChangesOnNodes(plan),
     ...listDecisionsForAdministrator(plan),
@@ -196,7 +198,7 @@ function buildReportTemplateData(plan: Plan) {
     ignored: groupDirectivesByReason(others, 'ignored'),
     fates: formatDirectiveCounts(plan),
     inexact: plan.inexact?.join(', ') ?? '',
-    ...buildQuorumAndFencingSection(plan, gainAndCost.comparesPartition),
+    ...buildQuorumAndFencingSection(plan, gainAndCost),
     quorumDevice: describeQuorumDevice(plan),
     files: files
       .filter((file) => !isAgentFile(file) || !file.path.startsWith('/usr/lib/ocf/'))
@@ -325,7 +327,7 @@ export function listDecisionsForAdministrator(plan: Plan) {
   };
 }
 
-function buildQuorumAndFencingSection(plan: Plan, isPartitionCompared: boolean) {
+function buildQuorumAndFencingSection(plan: Plan, verdict: ReturnType<typeof buildGainAndCostSection>) {
   const { partition, singleNodeStart, withKeepalived } = explainQuorumOfPlan(plan);
   const { cluster, nodes, fencingLevels, secrets, followed = [], dataScripts = [] } = plan;
   const isBeyondFencing = hasDataBeyondFencing(plan);
@@ -333,8 +335,16 @@ function buildQuorumAndFencingSection(plan: Plan, isPartitionCompared: boolean) 
   return {
     quorumPolicy: cluster.quorumPolicy,
     quorum: {
-      partition: isPartitionCompared ? partition.replace(` ${withKeepalived}`, '') : partition,
+      partition: verdict.comparesPartition ? partition.replace(` ${withKeepalived}`, '') : partition,
       singleNodeStart,
+      /** True if the verdict says that there is no protection, as with Keepalived, and nothing else is at stake. */
+      isSaidByVerdict:
+        verdict.gainsLittle &&
+        verdict.movesAsKeepalived &&
+        cluster.quorumPolicy === 'ignore' &&
+        !cluster.unlinkedInterfaces &&
+        !plan.databases &&
+        verdict.checkOfPrimary === '',
     },
     protections: listProtectionTableRows(cluster, nodes.length, isReplicated).map((row) => ({
       ...row,

@@ -22,7 +22,7 @@ export function renderAssumedSettingsFunction({ assumedSettings = [], nodes }: P
     `  assume ${quoteText(text)}${node === undefined ? '' : ` ${quoteNode(node)}`}`,
   ]);
   return [
-    '# The plan assumes these settings in keepalived.conf. The script compares them with the file on each node.',
+    '# The plan assumes these settings in keepalived.conf. The script checks each node.',
     ...(peers.length > 0 ? ['# The file of a peer was not translated, so its priority may differ.'] : []),
     ...(assumedSettings.some(({ setting }) => /[$`\\]/.test(setting))
       ? ['# shellcheck disable=SC2016,SC1003 # special characters in single quotes are meant literally']

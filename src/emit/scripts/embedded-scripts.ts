@@ -56,8 +56,10 @@ export function renderHelperScriptForEmbedding(
   for (const part of parts)
     appendPiece(partsInMigrateScript.includes(part) ? [part] : renderScriptPart(part));
   appendPiece(lastLines);
+  // The lines about the VIPs depend on the plan, so they are copied from the first page of migrate.sh.
+  const aroundVips = header.slice(0, sharedFrom).split(/^# VIPs [\s\S]*?^#\n/m);
   const commands = [
-    renderHereDocumentCommand(header.slice(0, sharedFrom)),
+    aroundVips.map(renderHereDocumentCommand).join(`  sed -n '/^#/!d; /^# VIPs /,/^#$/p; /^#$/q' "$0"\n`),
     `  print_shared_script_header ${lineNumber}\n`,
     ...pieces.map((piece) =>
       typeof piece === 'string' ? renderHereDocumentCommand(piece) : buildCommandToPrintParts(piece),

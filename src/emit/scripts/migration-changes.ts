@@ -6,60 +6,75 @@ import type { ChangesByStep, NodeChange } from './change-table.ts';
 
 // biome-ignore format: one row on each line
 const clusterStep: readonly NodeChange[] = [
-  ['quorum-device-machine', 'device', 'apt-get install or dnf install pcs and corosync-qnetd, between systemctl mask and systemctl unmask of a new Corosync; pcs qdevice setup; systemctl enable --now pcsd corosync-qnetd; chpasswd for hacluster', 'only what is missing, with --install and after a question of its own'],
-  ['cluster', 'all', 'chpasswd for hacluster, with the password that you enter', 'if it has none'],
-  ['cluster', 'all', 'pcs cluster kill; pcs cluster destroy', "only an empty cluster that Debian's packages or an interrupted run left"],
-  ['cluster', 'all', 'pcs host auth; pcs cluster setup, as in cluster() below; crm_attribute --name dc-deadtime; pcs cluster start; write /etc/corosync/, /etc/pacemaker/, /var/lib/pacemaker/ and /var/lib/pcsd/; pcs cluster enable', 'creates or starts our cluster; one of yours is used instead'],
-  ['cluster', 'all', 'pcs cluster node add; pcs cluster config update; pcs cluster reload', 'if a cluster lacks a node, or ours has other timers'],
-  ['quorum-device-setup', 'all', 'pcs host auth; pcs quorum device, as in quorum_device() below; pcs cluster sync; systemctl enable corosync-qdevice; systemctl restart corosync-qdevice', 'makes the device vote; keeps a device that you have added'],
-  ['quorum-device-pin', 'all', 'write the address of the quorum device to /etc/hosts', 'if only DNS knows its name'],
-  ['own-address-setup', 'all', 'write /etc/sysctl.d/60-kp2pcm.conf; set the sysctl promote_secondaries to 1', 'so stopping a VIP removes no other address'],
-  ['own-address-setup', 'all', 'write /etc/systemd/system/corosync.service.d/kp2pcm.conf, /etc/systemd/system/kp2pcm-own-address.service, /usr/local/sbin/kp2pcm-own-address and /etc/kp2pcm-own-address.conf; systemctl restart kp2pcm-own-address', 'in our cluster; this daemon starts with Corosync. While the node lacks its non-virtual IP address, it delays the cluster or puts the node on standby'],
-  ['watchdog-setup', 'all', 'systemctl disable sbd; systemctl stop pacemaker; systemctl stop corosync; pcs stonith sbd enable, as in watchdog() below; pcs cluster start', 'unless sbd is set up'],
-  ['watchdog-setup', 'all', 'write /etc/systemd/system/sbd.service.d/kp2pcm.conf, the same for corosync-qdevice, and sbd.before-kp2pcm beside the settings of sbd', 'unless you have set up sbd yourself'],
+  ['quorum-device-machine', 'With --install, and after a question of its own, sets up what the quorum device lacks. A new Corosync is masked there meanwhile.', 'systemctl mask; apt-get install pcs corosync-qnetd (or dnf install); systemctl unmask; pcs qdevice setup; systemctl enable --now pcsd corosync-qnetd; chpasswd (for hacluster)'],
+  ['cluster', 'If hacluster has no password, sets the one you enter.', 'chpasswd'],
+  ['cluster', "Removes only an EMPTY cluster, left by Debian's packages or an interrupted run.", 'pcs cluster kill; pcs cluster destroy'],
+  ['cluster', 'Creates and starts cluster() below.', 'pcs host auth; pcs cluster setup; crm_attribute --name dc-deadtime; pcs cluster start; pcs cluster enable', '/etc/corosync/ /etc/pacemaker/ /var/lib/pacemaker/ /var/lib/pcsd/'],
+  ['quorum-device-setup', 'Makes quorum_device() below vote. A device that you have added stays.', 'pcs host auth; pcs quorum device; pcs cluster sync; systemctl enable corosync-qdevice; systemctl restart corosync-qdevice'],
+  ['quorum-device-pin', 'Records the address of the quorum device, if only DNS knows its name.', '', '/etc/hosts'],
+  ['own-address-setup', 'Sets promote_secondaries=1, so stopping a VIP removes no other address.', '', '/etc/sysctl.d/60-kp2pcm.conf'],
+  ['own-address-setup', 'Starts a daemon with Corosync. While a node lacks its non-virtual address, it delays the cluster or puts the node on standby.', 'systemctl restart kp2pcm-own-address', '/usr/local/sbin/kp2pcm-own-address /etc/systemd/system/kp2pcm-own-address.service /etc/kp2pcm-own-address.conf /etc/systemd/system/corosync.service.d/kp2pcm.conf'],
+  ['watchdog-setup', 'Unless sbd is set up, restarts the cluster with watchdog() below.', 'systemctl disable sbd; systemctl stop pacemaker; systemctl stop corosync; pcs stonith sbd enable; pcs cluster start'],
+  ['watchdog-setup', 'Unless you have set up sbd yourself, keeps its settings as sbd.before-kp2pcm, and adds drop-ins.', '', '/etc/systemd/system/sbd.service.d/kp2pcm.conf /etc/systemd/system/corosync-qdevice.service.d/kp2pcm.conf'],
 ];
 
 // biome-ignore format: one row on each line
 const configureStep: readonly NodeChange[] = [
-  ['watchdog-setup', 'all', 'pcs resource op defaults; crm_attribute --name stonith-watchdog-timeout', 'a failed stop fences no node until step 7'],
-  ['configure', 'all', 'cibadmin --replace, with plan() below and maintenance mode', 'first migration; your resources stay'],
-  ['change', 'all', 'cibadmin --patch; crm_resource --set-parameter or --delete-parameter, if necessary in maintenance mode', 'in an update, for the differences'],
-  ['change', 'all', 'pcs cluster node remove; pcs quorum device remove; ip addr del; attrd_updater --delete; systemctl enable UNIT, and delete our drop-ins for it', 'for what an update takes out of the plan'],
-  ['earlier-database-agents', 'all', 'delete the records and drop-ins that earlier releases kept for a database', 'in an update'],
-  ['routes', 'all', 'ip route change, to the protocol number of Keepalived', 'if an update changes the agent of a route'],
+  ['watchdog-setup', 'Keeps a failed stop from fencing a node until step 7.', 'pcs resource op defaults; crm_attribute --name stonith-watchdog-timeout'],
+  ['configure', 'Loads plan() below in maintenance mode.', 'cibadmin --replace'],
 ];
 
 // biome-ignore format: one row on each line
 const cutoverStep: readonly NodeChange[] = [
-  ['cutover', 'all', 'attrd_updater; cibadmin --modify; crm_resource --refresh', 'adds constraints that pin the VIPs'],
-  ['current-copy-adoption', 'all', 'reset the records of the database in /var/lib/kp2pcm/', 'marks the primary as the current copy'],
-  ['daemons', 'all', 'busctl call, which creates kp2pcm-daemons-*.scope', 'if your scripts have started daemons, which must outlive Keepalived'],
-  ['cutover', 'all', 'systemctl disable keepalived; systemctl kill keepalived, with a temporary Restart=no in /run/systemd/system/', 'the VIPs stay up'],
-  ['start-at-boot', 'all', 'systemctl enable keepalived', 'only if the handover is aborted'],
-  ['adopt-states', 'all', 'write the VRRP states to /run/resource-agents/', 'so no notify script runs'],
-  ['virtual-interfaces', 'all', 'crm_resource --force-start; ip addr del; ip link delete, with the sysctl arp_ignore for a second', "for Keepalived's virtual interfaces"],
-  ['nfs-cutover', 'all', 'systemctl disable nfs-server; systemctl stop nfs-server rpc-statd', 'the stop only on a standby node'],
-  ['cutover', 'all', 'crm_attribute --name maintenance-mode; cibadmin --delete-all', 'ends maintenance mode, and deletes those constraints'],
-  ['compare-drop-rules', 'all', 'nft delete element; ipset del; ip addr del', 'if Keepalived leaves a rule or stray VIP'],
-  ['unit-handover', 'all', 'systemctl disable UNIT; write a drop-in to /run/systemd/system/; link its aliases in /usr/local/lib/systemd/system/; delete our drop-ins of earlier releases', 'the service keeps running'],
-  ['nfs-cutover', 'all', 'write /etc/systemd/system/nfs-server.service.d/kp2pcm.conf', 'if the agent lacks nfs_server_scope'],
-  ['nfs-cutover', 'all', 'add nameless VIPs to /etc/hosts; link statd in /var/lib/nfs/ or on the shared disk', 'for the locks of NFS 3'],
-  ['replication-cutover', 'all', 'write /etc/systemd/system/UNIT.d/kp2pcm-server.conf, and a drop-in to /run/systemd/system/', 'so systemd leaves a database alone'],
-  ['balancers', 'all', 'systemctl enable keepalived-checker; systemctl start keepalived-checker', 'if Keepalived checks the real servers'],
-  ['balancers', 'all', 'ipvsadm --restore; systemd-run', 'keeps failed real servers at weight 0'],
-  ['cutover', 'all', 'systemctl mask keepalived; delete unused agents in /usr/lib/ocf/resource.d/kp2pcm/'],
+  ['cutover', 'Pins the VIPs with temporary constraints.', 'attrd_updater; cibadmin --modify; crm_resource --refresh'],
+  ['current-copy-adoption', 'Resets the records of the database, to mark the primary as the current copy.', '', '/var/lib/kp2pcm/'],
+  ['cutover', 'Kills Keepalived, which leaves the VIPs up.', 'systemctl disable keepalived; systemctl kill keepalived', '/run/systemd/system/ (a temporary Restart=no)'],
+  ['adopt-states', 'Records the VRRP states, so no notify script runs.', '', '/run/resource-agents/'],
+  ['virtual-interfaces', "Takes the VIPs off Keepalived's virtual interfaces, with the sysctl arp_ignore for a second.", 'crm_resource --force-start; ip addr del; ip link delete'],
+  ['nfs-cutover', 'Takes the NFS server from systemd, and stops it only on a standby node.', 'systemctl disable nfs-server; systemctl stop nfs-server rpc-statd'],
+  ['cutover', 'Lets Pacemaker take over, and deletes only those constraints.', 'crm_attribute --name maintenance-mode; cibadmin --delete-all --xpath'],
+  ['unit-handover', 'Hands the UNIT of each managed service to Pacemaker. It keeps running.', 'systemctl disable UNIT', '/run/systemd/system/ (a drop-in) /usr/local/lib/systemd/system/ (links for its aliases)'],
+  ['nfs-cutover', 'Sets the scope of the NFS server, if the agent lacks nfs_server_scope.', '', '/etc/systemd/system/nfs-server.service.d/kp2pcm.conf'],
+  ['nfs-cutover', 'For the locks of NFS 3, gives nameless VIPs a name, and links statd.', '', '/etc/hosts /var/lib/nfs/ (or the shared disk)'],
+  ['replication-cutover', 'Makes systemd leave the UNIT of a database alone.', '', '/etc/systemd/system/UNIT.d/kp2pcm-server.conf /run/systemd/system/ (a drop-in)'],
+  ['balancers', 'Starts the health checker, if it is Keepalived. Failed real servers keep weight 0.', 'systemctl enable keepalived-checker; systemctl start keepalived-checker; ipvsadm --restore; systemd-run'],
+  ['cutover', 'Keeps Keepalived from starting.', 'systemctl mask keepalived'],
 ];
+
+/** The changes of updates and rare cases, which stand after the plan. */
+// biome-ignore format: one row on each line
+export const otherMigrationChanges: ChangesByStep = {
+  '4. cluster': [
+    ['cluster', 'Uses your cluster if you have one, with your resources and without kp2pcm-own-address.'],
+    ['cluster', 'Adds a missing node. Corrects the timers, unless the cluster is yours.', 'pcs cluster node add; pcs cluster config update; pcs cluster reload'],
+  ],
+  '5. configure': [
+    ['change', 'An update applies only the differences, if necessary in maintenance mode.', 'cibadmin --patch; crm_resource --set-parameter or --delete-parameter'],
+    ['change', "It removes what has left the plan, also our drop-ins for a service's UNIT.", 'pcs cluster node remove; pcs quorum device remove; ip addr del; attrd_updater --delete; systemctl enable UNIT'],
+    ['earlier-database-agents', 'It deletes the records and drop-ins that earlier releases kept for a database.'],
+    ['routes', "If it changes the agent of a route, it sets Keepalived's protocol number.", 'ip route change'],
+  ],
+  '6. cutover': [
+    ['daemons', 'Lets daemons of your scripts outlive Keepalived, in kp2pcm-daemons-*.scope.', 'busctl call'],
+    ['start-at-boot', 'Enables Keepalived after an aborted handover.', 'systemctl enable keepalived'],
+    ['compare-drop-rules', "Deletes Keepalived's leftover rules and stray VIPs.", 'nft delete element; ipset del; ip addr del'],
+    ['unit-handover', 'Deletes the drop-ins that earlier releases wrote for a service.'],
+    ['cutover', 'Deletes unused agents in /usr/lib/ocf/resource.d/kp2pcm/.'],
+  ],
+  'Any step': [['run', 'Tells systemd about changed or stopped units.', 'systemctl daemon-reload; systemctl reset-failed']],
+};
 
 function listInstalledFiles({ files, nodes }: Plan): NodeChange[] {
   const placed = [...groupByKey(files, ({ path }) => path)].map(([path, copies]) => {
     const names = copies.flatMap(({ node }) => node ?? []);
     const isEverywhere = names.length === 0 || names.length === nodes.length;
-    return { path, where: isEverywhere ? 'all' : names.join(' ') };
+    return { path, where: isEverywhere ? '' : ` only on ${names.join(', ')}` };
   });
   return [...groupByKey(placed, ({ where }) => where)].map(([where, same]) => [
     'install-files',
-    where,
-    `write ${same.map(({ path }) => path).join(', ')}`,
+    `Installs the plan's files${where}.`,
+    '',
+    same.map(({ path }) => path).join(' '),
   ]);
 }
 
@@ -71,20 +86,20 @@ export function listMigrationChanges(plan: Plan): ChangesByStep {
   ];
   // biome-ignore format: one row on each line
   return {
-    '1. preflight tests the nodes, ports and your checks, and begins /var/lib/kp2pcm/cluster/migrate.log. Then it asks.': [],
+    '1. preflight': [['preflight', 'Tests the nodes, ports and your checks. Then it asks.', '', '/var/lib/kp2pcm/cluster/migrate.log']],
     '2. backup': [
-      ['create-backup', 'all', 'copy the Keepalived, network and cluster configuration, these scripts and their state to /var/lib/kp2pcm/'],
-      ['write-scripts', 'here', 'write rollback.sh beside this script', 'renames another file of that name'],
+      ['create-backup', 'Saves the Keepalived, network and cluster configuration, these scripts and their state.', '', '/var/lib/kp2pcm/'],
+      ['write-scripts', 'Writes rollback.sh beside this script, and renames any other.'],
     ],
     '3. prepare': [
-      ['packages', 'all', `apt-get install or dnf install ${packages.join(', ')} and the packages of declare_needs() below`, 'with --install; upgrades none of them'],
-      ['migrate', 'all', 'systemctl enable --now pcsd', 'it listens on TCP port 2224'],
+      ['packages', 'With --install, adds these packages and those of declare_needs(), but upgrades none.', `apt-get install ${packages.join(' ')} (or dnf install)`],
+      ['migrate', 'Starts pcsd on TCP port 2224.', 'systemctl enable --now pcsd'],
       ...listInstalledFiles(plan),
-      ['standby-install', 'all', 'write FILE.kp2pcm, with the owner and mode of FILE', 'for each copy_script below'],
+      ['standby-install', 'Copies the FILE of each copy_script below, with its owner and mode.', '', 'FILE.kp2pcm'],
     ],
-    '4. cluster ("our cluster" is one that this script has created)': clusterStep,
+    '4. cluster': clusterStep,
     '5. configure': configureStep,
     '6. cutover': cutoverStep,
-    '7. check changes nothing.': [],
+    '7. check': [['migrate', 'Changes nothing.']],
   };
 }

@@ -1,6 +1,4 @@
 import { profileOf } from '../../plan/contents.ts';
-import { estimateFailoverWithFencingDelayMs } from '../../plan/downtime-by-event.ts';
-import { formatSeconds } from '../../plan/failover-time.ts';
 import type { Plan, PlanFile } from '../../plan/plan.ts';
 import type { PcsDialect } from '../../plan/translate-options.ts';
 import { escapeToSingleLine, quoteText } from '../../shell/quote-text.ts';
@@ -13,17 +11,17 @@ import {
   splitCommandIntoLines,
   triggersShellCheckWarning,
 } from '../commands/words.ts';
-import { summarizePartition } from '../report/quorum.ts';
 import { renderAssumedSettingsFunction } from './assumed-settings.ts';
 import { formatChangeTable } from './change-table.ts';
-import { listMigrationChanges } from './migration-changes.ts';
+import { listMigrationChanges, otherMigrationChanges } from './migration-changes.ts';
 import { listRequirementsAsShellCommands } from './needs.ts';
 import { isAgentFile, selectPartsOfScript } from './parts.ts';
 import { rollbackChanges } from './rollback-changes.ts';
 import { renderScriptCopiesFunction } from './script-copies.ts';
 import { addSourceBlocks } from './source-blocks.ts';
+import { summarizeScripts } from './summary.ts';
 
-const width = 112;
+const width = 118;
 
 /**
  * Builds the template data for the top part of each generated script, such as migrate.sh. That part contains everything
@@ -34,14 +32,14 @@ export function collectValuesForScriptHeader(plan: Plan, pcs: PcsDialect) {
   const toNodeArgument = createNodeNameFormatter(nodes);
   const commands = buildOrderedPcsCommands(addParametersForNewerAgents(plan), pcs);
   const needs = listRequirementsAsShellCommands(plan);
+  const parts = selectPartsOfScript(plan, 'migrate.sh');
   const takeoverMs = Math.max(0, ...instances.map(({ failoverMs }) => failoverMs));
   return {
     planId,
     sources: escapeToSingleLine(plan.sources.join(', ')),
-    decisions: listNotesForAdministrator(plan).map((text) =>
-      wrapText(escapeToSingleLine(`- ${text}`), width, '  '),
-    ),
-    migrationChanges: formatChangeTable(listMigrationChanges(plan), selectPartsOfScript(plan, 'migrate.sh')),
+    summary: summarizeScripts(plan),
+    migrationChanges: formatChangeTable(listMigrationChanges(plan), parts),
+    otherMigrationChanges: formatChangeTable(otherMigrationChanges, parts),
     rollbackChanges: formatChangeTable(rollbackChanges, selectPartsOfScript(plan, 'rollback.sh')),
     scores: wrapText(escapeToSingleLine(explainLocationScores(plan)), width),
     variables: listShellVariablesForNodeNames(plan),
@@ -50,7 +48,6 @@ export function collectValuesForScriptHeader(plan: Plan, pcs: PcsDialect) {
     profile: profileOf(plan),
     clusterName: cluster.name,
     tokenMs: `${cluster.tokenMs}`,
-    failover: formatSeconds(estimateFailoverWithFencingDelayMs(plan)),
     takeoverS: `${Math.ceil(takeoverMs / 1000)}`,
     /** The pcs version whose syntax the commands use, or null if the commands work with all supported versions. */
     pcs: pcs === 'portable' ? null : pcs,
@@ -60,10 +57,7 @@ export function collectValuesForScriptHeader(plan: Plan, pcs: PcsDialect) {
     deviceCommands: formatCommandsForScript(commands.filter(({ subject }) => subject === 'quorum-device')),
     hasIpAddr2: listIpAddr2Vips(plan).length > 0,
     planCommands: formatCommandsForScript(
-      addSourceBlocks(
-        plan,
-        commands.filter(({ step }) => step === 'configure'),
-      ),
+      addSourceBlocks(plan, omitRepeatedHeadings(commands.filter(({ step }) => step === 'configure'))),
     ),
     assumedSettings: renderAssumedSettingsFunction(plan),
     hasEditedCopies: (plan.keepalivedStops?.copies.length ?? 0) > 0,
@@ -77,6 +71,14 @@ export function collectValuesForScriptHeader(plan: Plan, pcs: PcsDialect) {
      */
     files: files.filter((file) => !isAgentFile(file)).map((file) => formatFileForScript(plan, file)),
   };
+}
+
+/** Lets neighbouring commands with the same comment share it. */
+function omitRepeatedHeadings(commands: readonly ScriptCommand[]): ScriptCommand[] {
+  return commands.map((command, index) => {
+    const { heading, ...withoutHeading } = command;
+    return heading === commands[index - 1]?.heading ? withoutHeading : command;
+  });
 }
 
 export function formatFileForScript({ nodes }: Plan, { node, ...file }: PlanFile) {
@@ -146,8 +148,8 @@ function listHintsForGuessedNodeNames({ nodes, instances }: Plan): string[] {
  * priorities, as in "1150 stands for priority 150".
  */
 function explainLocationScores({ instances }: Plan): string {
-  const rule = 'The node with the highest total score runs the group.';
-  const start = 'A score in "prefers NODE=SCORE" is the priority of that node in keepalived.conf';
+  const rule = 'The highest total wins.';
+  const start = `A score after "prefers" is Keepalived's priority`;
   // Compute how much kp2pcm added to each node's VRRP priority to get its location score. For example, priority 150 and
   // score 1150 give 1000.
   const scoreOffsets = (instances[0]?.nodes ?? []).flatMap(({ score, priority }) =>
@@ -162,22 +164,4 @@ function explainLocationScores({ instances }: Plan): string {
   // 150 here, not a real priority, so that the text stays the same when the user edits a priority. The comment above
   // the scores in plan() has the reason for the offset.
   return `${start} plus ${offset}: ${offset + 150} stands for priority 150. ${rule}`;
-}
-
-/**
- * Returns short notes on what the administrator must accept or do before running migrate.sh. MIGRATION.md has the
- * details.
- */
-function listNotesForAdministrator(plan: Plan): string[] {
-  const { cluster, nodes, manualSteps } = plan;
-  const preparationSteps = manualSteps
-    .filter(({ when }) => when === 'before')
-    .map(({ title }) => title.replace(/\.$/, ''));
-  return [
-    ...(preparationSteps.length > 0 ? [`To do before the migration: ${preparationSteps.join('; ')}.`] : []),
-    cluster.fencing === 'none'
-      ? 'Fencing is off. A node that hangs may keep VIPs that another node has taken over.'
-      : 'Fencing is on: a node that stops responding is fenced before its VIPs start on another node.',
-    summarizePartition(cluster, nodes.length),
-  ];
 }

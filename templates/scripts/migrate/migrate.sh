@@ -57,7 +57,15 @@ confirm_before_changes() {
   if [[ $question == *yet. && -t 0 && ${option[step]} =~ prepare|cluster|configure ]]; then
     question+=" These steps will run: ${option[step]}."
   fi
+  if [[ $changing == no && -f $0 ]]; then repeat_verdict_against_migration; fi
   if [[ $question != *yet. ]]; then confirm "$question"; fi
+}
+
+# The verdict is read from its comment. As a variable, `kp2pcm diff` would report an accepted risk as changed code.
+repeat_verdict_against_migration() {
+  local verdict
+  verdict=$(sed -nE 's/^# Verdict +(Stay|Do not|Check)/\1/p; /^$/q' "$0")
+  if [[ -n $verdict ]]; then say "Verdict: $verdict The report of kp2pcm has the reasons."; fi
 }
 
 report_cluster_name_and_token_changes() {

@@ -320,7 +320,7 @@ describe('the costs', () => {
   it('keep --manage-services from being recommended if it would stop a service without quorum', () => {
     const { plan } = planNodes(apiServers, { companion });
     expect(readOpening(plan)).not.toContain('--manage-services');
-    expect(listDecisions(plan).join()).toContain('also stops kube-apiserver on a node without quorum');
+    expect(renderRunbookText(plan)).toContain('also stops kube-apiserver on a node without quorum');
   });
 
   it('include a lost link that takes longer than with Keepalived', () => {

@@ -55,6 +55,6 @@ it.each<[TranslateOptions, string]>([
   [{ agents: 'fast' }, 'within 1 s'],
   [{ agents: 'fast', addresses: 'list' }, 'within 10 s'],
   [{ keepalived: '1.3' }, 'Keepalived 1 did not notice it.'],
-])('with %j, the report says of a deleted VIP: %s', (options, text) => {
-  expect(/deletes a VIP.*/.exec(renderReportText(planProxies(options)))?.[0]).toContain(text);
+])('with %j, the runbook says of a deleted VIP: %s', (options, text) => {
+  expect(/deletes a VIP.*/.exec(renderRunbookText(planProxies(options)))?.[0]).toContain(text);
 });

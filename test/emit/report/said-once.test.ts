@@ -26,6 +26,7 @@ test('events with equal figures share a row', () => {
 });
 
 test('the first page promises one active side only if quorum decides', () => {
-  expect(renderPlanPage(withDevice).text).toContain('only the side with quorum keeps the VIPs');
-  expect(renderPlanPage(unprotected).text).toContain('activates all VIPs (split brain)');
+  const readPage = (plan: typeof withDevice) => renderPlanPage(plan).text.replaceAll(/\n# +/g, ' ');
+  expect(readPage(withDevice)).toContain('only the side with quorum keeps the VIPs');
+  expect(readPage(unprotected)).toContain('activates all VIPs (split brain)');
 });

@@ -15,9 +15,7 @@ test('the report, migrate.sh and kp2pcm diff state the same failover time', () =
   const time = formatSeconds(plan.cluster.failoverMs);
   expect(time).not.toBe(formatSeconds(before.cluster.failoverMs));
   expect(renderReportText(plan)).toContain(` The active node dies | up to 3.6 s | up to ${time} |`);
-  expect(renderMigrationScripts(plan, ['migrate.sh'])[0]?.text).toContain(
-    `are up elsewhere in about ${time}\n`,
-  );
+  expect(renderMigrationScripts(plan, ['migrate.sh'])[0]?.text).toContain(`dead node takes about ${time}.`);
   expect(summarizeChanges(before, plan, comparePlans(before, plan)).join(' ')).toContain(
     `are up on another node after about ${time} instead of`,
   );
@@ -30,7 +28,7 @@ test('the report states a downtime for a planned move in the standard profile, a
         .split('\n')
         .find((line) => line.startsWith(`| ${start}`))
         ?.split('|') ?? [];
-    const column = readRow('Event').findIndex((head) => head.includes('this plan'));
+    const column = readRow('Event').findIndex((head) => head.includes('This plan'));
     return readRow('The active node stops')[column]?.trim();
   };
   expect(getDowntimeOfPlannedMove(planNodes(renderVrrpPair(), { agents: 'fast' }).plan)).toBe('none');

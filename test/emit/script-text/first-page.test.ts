@@ -18,19 +18,19 @@ it('the header of migrate.sh lists the steps in the order in which the script ru
 });
 
 it('the header of migrate.sh says whether it installs resource agents', () => {
-  expect(getScriptHeaderComment(simple)).not.toContain('write /usr/lib/ocf');
+  expect(getScriptHeaderComment(simple)).not.toContain(' /usr/lib/ocf');
   expect(getScriptHeaderComment(planNodes(renderVrrpPair(), { agents: 'fast' }).plan)).toMatch(
-    / \/usr\/lib\/ocf\/resource\.d\/kp2pcm\/vip,?\n/,
+    / \/usr\/lib\/ocf\/resource\.d\/kp2pcm\/vip\s/,
   );
 });
 
 it('the header of migrate.sh explains how the location scores relate to the priorities', () => {
   const raised = getFixturePlan('start/haproxy-pair');
   expect(emitMigrateScript(raised)).toContain(' prefers lb1=1150 lb2=1100\n');
-  expect(getScriptHeaderComment(raised).replaceAll('\n# ', ' ')).toContain(
+  expect(emitMigrateScript(raised).replaceAll('\n# ', ' ')).toContain(
     'plus 1000: 1150 stands for priority 150.',
   );
-  expect(getScriptHeaderComment(simple)).toContain('is the priority of that node in keepalived.conf. ');
+  expect(emitMigrateScript(simple)).toContain("is Keepalived's priority. ");
 });
 
 it('migrate.sh does not refer to files that exist only in an output directory, such as MIGRATION.md', () => {

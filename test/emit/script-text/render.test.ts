@@ -12,7 +12,7 @@ const createRenderCallWith = (change: Partial<Record<keyof typeof templateData, 
 describe('rendering the template of migrate.sh', () => {
   it('throws if the text of a comment contains a line break', () => {
     expect(createRenderCallWith({ sources: 'a.conf\nrm -rf /' })).toThrow(/comment/);
-    expect(createRenderCallWith({ failover: 'a\rb' })).toThrow(/comment/);
+    expect(createRenderCallWith({ scores: ['a\rb'] })).toThrow(/comment/);
   });
 
   it('throws if a shell argument is missing or is not a string', () => {

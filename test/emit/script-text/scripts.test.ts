@@ -53,7 +53,7 @@ describe('the scripts of a plan', () => {
   it('say in the header of migrate.sh that fencing is off, and leave out the list of differences', () => {
     const text = getScriptText('pair', 'migrate.sh');
     const head = text.slice(0, text.indexOf('\n\n'));
-    expect(head).toMatch(/^# - Fencing is off/m);
+    expect(head).toMatch(/^# Risks +Fencing is off/m);
     const sentences = head.replaceAll(/\n# */g, ' ');
     const differences = samplePlans['pair']?.fates.filter(({ fate }) => fate === 'approximate') ?? [];
     expect(differences).not.toEqual([]);

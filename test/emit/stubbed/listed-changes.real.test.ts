@@ -55,6 +55,7 @@ function expectNoTraceOfRefusal(world: ReactingWorld, script: string, ...options
   world.writeFile('calls', '');
   const { status, output } = world.answerScript(script, options, 'no');
   expect(output).toMatch(/Type yes.*Not confirmed\.[\s!]*Nothing has been changed\.\s*$/s);
+  expect(output).not.toContain('Verdict');
   expect([status, listCallsThatMayChange(world), hashFiles(world)]).toEqual([1, [], before]);
 }
 
@@ -120,6 +121,14 @@ describe('the answer "no" leaves no trace', () => {
   });
 
   it('of a rollback', () => expectNoTraceOfRefusal(removeAfterTest(migrated.copy()), 'rollback.sh'));
+});
+
+it('the question repeats a verdict against migrating', () => {
+  const plan = translateFixtureToPlan(fixture);
+  const world = removeAfterTest(new ReactingWorld({ ...plan, databases: [{ product: 'Redis', from: [] }] }));
+  expect(world.answerScript('migrate.sh', [], 'no').output).toMatch(
+    /Verdict: Check before you migrate: data may be at risk\..*\s+.*Type yes/,
+  );
 });
 
 it('check.sh names an installed file that is empty, and migrate.sh repairs it', () => {

@@ -21,17 +21,19 @@ export function listCallsThatMayChange(world: StubWorld): string[] {
   return [...new Set(calls)].filter((call) => !readingCalls.some((pattern) => pattern.test(call)));
 }
 
-/** Returns the table from a script or from the output of its dry run. */
+/** Returns the lists of changes from a script or from the output of its dry run. */
 export function readChangeTable(text: string): string {
-  return /^Changes to the nodes.*?^systemctl [^\n]*/ms.exec(text.replaceAll(/^# /gm, ''))?.[0] ?? '';
+  const [page = ''] = text.split('\n# Below this line');
+  const lists = page
+    .replaceAll(/^# /gm, '')
+    .match(/^Changes to the nodes.*\n(?:(?:\d\. |Any step| {14}).*\n)+/gm);
+  return lists?.join('') ?? '';
 }
 
-/** Returns the commands and files of the table's second column, and of its last line. */
-function listEntries(table: string): string[] {
-  const cells = table.replaceAll(/^ {2}.{8}( *\S+(?: \S+)*)?.*/gm, (_, cell = '') =>
-    /^ {3}/.test(cell) ? '  ' : cell || '  ',
-  );
-  return cells.replaceAll(/\n {2}/g, ' ').split(/\n|[;,] (?:and )?| or /);
+/** Returns the commands after each `$` of the table, or the files after each `>`. */
+function listEntries(table: string, mark: '$' | '>'): string[] {
+  const lines = table.replaceAll(/\n {18}/g, ' ').split('\n');
+  return lines.filter((line) => line.trimStart().startsWith(mark)).flatMap((line) => line.split('; '));
 }
 
 /** Returns the words that say what a call does: the program, its verb, and for systemctl the unit. */
@@ -48,12 +50,12 @@ function listTellingWords(call: string): string[] {
 /** @param units The services of the plan, for which the table says UNIT. */
 export function isCallListed(table: string, call: string, units: readonly string[] = []): boolean {
   const words = listTellingWords(call).map((word) => (units.includes(word) ? 'UNIT' : word));
-  return listEntries(table).some((entry) => words.every((word) => entry.split(' ').includes(word)));
+  return listEntries(table, '$').some((entry) => words.every((word) => entry.split(/[ ()]/).includes(word)));
 }
 
 /** True if the table says that the script writes this file, or into a directory above it. */
 export function isFileListed(table: string, path: string): boolean {
-  const written = listEntries(table).filter((entry) => !entry.startsWith('delete'));
+  const written = listEntries(table, '>');
   return (written.join(' ').match(/(?<= )\/\S+/g) ?? []).some((listed) =>
     new RegExp(
       `^${listed.replaceAll('.', '\\.').replaceAll(/[A-Z]{4,}|\*/g, '[^/]+')}${listed.endsWith('/') ? '' : '$'}`,

@@ -35,8 +35,9 @@ export function introduceAdvice({ options, benefit, remainingWarning }: ShownAdv
   const machine = options.includes(thirdMachine)
     ? ` Replace ${thirdMachine} with a small third machine, which many clusters can share.`
     : '';
+  const tier = options.includes('--manage-services') ? ' Managed services are experimental.' : '';
   const condition = remainingWarning ? ` and once ${remainingWarning} is resolved,` : '';
-  return `With ${options.join(' ')},${condition} ${benefit ?? 'the migration is worth it if you need its gains'}.${machine}`;
+  return `With ${options.join(' ')},${condition} ${benefit ?? 'the migration is worth it if you need its gains'}.${machine}${tier}`;
 }
 
 export function listGainsAndCostsOfAdvice({ gains, costs }: Advice): string[] {

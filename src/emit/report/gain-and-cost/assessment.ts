@@ -1,7 +1,7 @@
 import { getResourceLookupTables } from '../../../plan/contents.ts';
 import type { Plan } from '../../../plan/plan.ts';
 import { escapeToSingleLine } from '../../../shell/quote-text.ts';
-import { introduceAdvice, listGainsAndCostsOfAdvice, readAdvice } from './advice-text.ts';
+import { introduceAdvice, readAdvice } from './advice-text.ts';
 import { listCostsOfOperation, listLossesOfAvailability } from './costs.ts';
 import { listNewAbilities, listSmallGains } from './gains.ts';
 import { listBestOptions } from './options.ts';
@@ -58,7 +58,6 @@ export function buildGainAndCostSection(plan: Plan) {
       ? {
           introduction: introduceAdvice(advice),
           command: escapeToSingleLine(advice.command),
-          points: listGainsAndCostsOfAdvice(advice),
         }
       : null,
     mustStay: mustStay(plan),
@@ -90,8 +89,10 @@ export function buildGainAndCostSection(plan: Plan) {
     comparesPartition: !mustStay(plan) && abilities.some(({ label }) => label === 'quorum'),
     smallGains: listTexts(listSmallGains(plan)),
     losses: listTexts(losses),
-    /** True if the costs in the report say how many nodes or votes the cluster needs, and what stops without them. */
-    statesNeedForQuorum: !mustStay(plan) && losses.some(({ label }) => /^needs \d/.test(label)),
+    /** False if a single node starts as with Keepalived, or if the costs already say how many votes it needs. */
+    explainsSingleStart:
+      (plan.cluster.quorumPolicy !== 'ignore' || plan.cluster.fencing !== 'none') &&
+      (mustStay(plan) || !losses.some(({ label }) => /^needs \d/.test(label))),
     work: listTexts(listCostsOfOperation(plan)),
     options: listTexts(options),
     hasTwoOptions: options.length > 1,

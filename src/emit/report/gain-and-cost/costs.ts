@@ -147,7 +147,7 @@ function listNewOutages(plan: Plan): Point[] {
 }
 
 /** Keepalived loses its firewall rules at a reload of the firewall, and the cluster does not. */
-function listDroppedVips(plan: Plan): Point[] {
+export function listDroppedVips(plan: Plan): Point[] {
   return pointIf(
     plan.nodes.some(({ name }) => listVipsDroppedOnNode(plan, name).length > 0),
     'drops packets to VIPs',

@@ -6,7 +6,7 @@ import { listProtectionsFromSplitBrain } from '../../../plan/protection.ts';
 import { hasUnmanagedNfsServer } from '../../../plan/unmanaged-nfs-server.ts';
 import { formatDowntime } from '../downtime.ts';
 import { readAdvice } from './advice-text.ts';
-import { negligibleMs, type Point, pointIf } from './point.ts';
+import { type Point, pointIf } from './point.ts';
 import { hasDataBeyondFencing } from './risks.ts';
 import {
   findCheckOfPrimary,
@@ -99,12 +99,15 @@ export function listOptionsAgainstSplitBrain(plan: Plan): Point[] {
   ];
 }
 
+/** The default profile is tested more, so tenths of a second are no reason to leave it. */
+const gainThatJustifiesFastProfileMs = 1000;
+
 function listOptionsForFasterMoves(plan: Plan): Point[] {
   const [own, fast] = [estimateDowntimeByEvent(plan), estimateDowntimeByEvent(plan, 'fast')];
   if (!own || !fast || profileOf(plan) === 'fast') return [];
   const { keepalivedMs, pacemakerMs } = own.stop;
   return pointIf(
-    pacemakerMs >= Math.max(keepalivedMs, fast.stop.pacemakerMs) + negligibleMs,
+    pacemakerMs >= Math.max(keepalivedMs, fast.stop.pacemakerMs) + gainThatJustifiesFastProfileMs,
     '--agents fast',
     `\`--agents fast\` cuts the downtime of a move from ${formatSeconds(pacemakerMs)} to ` +
       `${formatDowntime(fast.stop.pacemakerMs)}. It uses agents of kp2pcm for the VIPs.`,

@@ -131,7 +131,7 @@ export function formatVerdictAndNextStep(plan: Plan, report: string): string {
   const verdict = judgePlan(plan);
   const lines = [
     ...listLinesOfVerdict(verdict),
-    ...(verdict.advice ? listLinesOfAdvice(verdict.advice, ['The report has the gains and costs.']) : []),
+    ...(verdict.advice ? listLinesOfAdvice(verdict.advice, ['Its report has the gains and costs.']) : []),
   ];
   return `${lines.join('\n')}\nNext: read ${report}${next}\n`;
 }
