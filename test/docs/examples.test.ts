@@ -4,7 +4,7 @@ import { expect, it } from 'vitest';
 import { fillMarkedBlocks } from '../../docs/generate/marked-blocks.ts';
 import { readCompanion } from '../../src/companion/companion.ts';
 import { useTemporaryDirectory } from '../cli/cli-run.ts';
-import { renderDowntimeTable, renderPlainOffer, renderSizeTable } from './readme-tables.ts';
+import { renderCutover, renderDowntimeTable, renderSizeTable, renderTierTable } from './readme-tables.ts';
 
 // These tests run the examples of the manual with the configurations that the pages show.
 
@@ -73,9 +73,8 @@ it('the pcs commands in the README are those that kp2pcm generates for its examp
   expect(splitCommands(stdout)).toEqual(expect.arrayContaining(shown));
 });
 
-it('the README has the real sizes of the files, and the recorded downtimes', async () => {
+it('the README has the real cutover, tiers and sizes of the files, and the recorded downtimes', async () => {
   workplace.write({ 'keepalived.conf': readSideOfExample(0) });
-  const plain = await workplace.kp2pcm(['--plain', 'keepalived.conf']);
   const full = await workplace.kp2pcm(['keepalived.conf']);
   for (const node of ['lb1', 'lb2']) {
     const text = readRepositoryFile(`fixtures/start/haproxy-pair/${node}.conf`);
@@ -83,22 +82,13 @@ it('the README has the real sizes of the files, and the recorded downtimes', asy
   }
   expect(readRepositoryFile('README.md')).toContain(`kp2pcm ${translation.join(' ')}\n`);
   await workplace.kp2pcm(translation);
-  await workplace.kp2pcm(['--plain', '-o', 'plain/', 'lb1/', 'lb2/']);
   const filled = fillMarkedBlocks(readRepositoryFile('README.md'), {
-    plain: renderPlainOffer(plain.stdout, full.stdout),
+    cutover: renderCutover(full.stdout),
+    tiers: renderTierTable(),
     sizes: renderSizeTable((path) => readFileSync(workplace.path(path), 'utf8')),
     downtime: renderDowntimeTable(),
   });
   await expect(filled).toMatchFileSnapshot(`${root}README.md`);
-});
-
-it('the README shows real lines of the plain migrate.sh', async () => {
-  writeMasterAndBackupConfigs(firstPair);
-  const { stdout } = await workplace.kp2pcm(['--plain', 'lb1.conf', 'lb2.conf']);
-  const excerpt = findCodeBlocks('README.md', 'sh').find((block) => block.includes('kill_keepalived')) ?? '';
-  const parts = excerpt.split('…\n');
-  expect(parts).toHaveLength(2);
-  for (const part of parts) expect(stdout).toContain(part);
 });
 
 it('docs/reference/scripts.md gives the size of the fixed code to within a tenth', () => {

@@ -1,4 +1,5 @@
 import { renderMarkdownTable } from '../../docs/generate/marked-blocks.ts';
+import { tiers } from '../../src/emit/report/tiers.ts';
 import { readResults } from '../nodes/prove/results.ts';
 
 /** Keeps two digits, so that a small change of a script rarely changes the README. */
@@ -7,7 +8,7 @@ const formatRounded = (value: number): string =>
 
 const countLines = (text: string): number => text.split('\n').length - 1;
 
-/** Returns the table of file sizes. `readOutput` reads from the output directories `migration` and `plain`. */
+/** Returns the table of file sizes. `readOutput` reads from the output directory `migration`. */
 export function renderSizeTable(readOutput: (path: string) => string): string {
   const renderRow = (label: string, path: string, contents: string): string[] => {
     const text = readOutput(path);
@@ -28,30 +29,34 @@ export function renderSizeTable(readOutput: (path: string) => string): string {
         'The first page of migrate.sh, with the pcs commands',
       ),
       renderRow('migrate.sh', 'migration/migrate.sh', 'That page, and the fixed code of kp2pcm'),
-      renderRow(
-        'migrate.sh with `--plain`',
-        'plain/migrate.sh',
-        'An alternative for teams that read every line',
-      ),
     ],
   );
 }
 
-/** Returns the sentences that name `--plain` beside the main command. The arguments are the two printed scripts. */
-export function renderPlainOffer(plainScript: string, fullScript: string): string {
-  const [plain, full] = [plainScript, fullScript].map((text) => formatRounded(countLines(text)));
-  return (
-    `For a script that you can read in full, add \`--plain\`. For the example above, it has about ${plain} lines ` +
-    `instead of ${full}, including its rollback. It does not install the packages.`
+/** Returns the step "cutover" from the first page of a migrate.sh. */
+export function renderCutover(script: string): string {
+  const [lines] = /^# 6\. cutover.*?(?=^# 7\.)/ms.exec(script) ?? [];
+  if (!lines) throw new Error('the script lists no cutover');
+  return `\`\`\`text\n${lines}\`\`\``;
+}
+
+export function renderTierTable(): string {
+  return renderMarkdownTable(
+    ['Tier', 'Meaning', 'Features'],
+    tiers.map(({ name, meaning, features }) => [
+      name,
+      meaning,
+      features.map(([feature]) => feature).join(', '),
+    ]),
   );
 }
 
 const eventPatterns: Readonly<Record<string, RegExp>> = {
   'migrate.sh and rollback.sh': /^(?:migrate|rollback)\.sh$/,
-  'The active node is taken out of service': /^planned move$|^a (?:standby|reboot)/,
-  'A failback': /: failback$|^the end of a (?:standby|reboot|hang|lost link|power)/,
-  'The active node loses its link': /^(?:cable pulled|a lost link)$/,
-  'The active node dies': /^(?:the active node dies|a power failure)$/,
+  'The active node is taken out of service': /^a (?:standby|reboot)/,
+  'A failback': /^the end of a (?:standby|reboot|hang|lost link|power)/,
+  'The active node loses its link': /^a lost link$/,
+  'The active node dies': /^a power failure$/,
   'The service crashes': /^a crash$/,
   'The service crashes, and cannot start again': /^a crash without a restart/,
   'The service hangs': /^a hang$/,
@@ -59,8 +64,7 @@ const eventPatterns: Readonly<Record<string, RegExp>> = {
 
 const clusterPatterns: Readonly<Record<string, RegExp>> = {
   Keepalived: /Keepalived$/,
-  'Default pair': /^standard$/,
-  'Advised pair': /, Pacemaker$/,
+  Pacemaker: /, Pacemaker$/,
 };
 
 function formatRange(timesMs: readonly number[]): string {
@@ -72,7 +76,7 @@ function formatRange(timesMs: readonly number[]): string {
 
 /** Returns the table of downtimes. It shows the range of all runs, because either system can win a single run. */
 export function renderDowntimeTable(): string {
-  const results = Object.values(readResults()).flat();
+  const results = readResults()['advised'] ?? [];
   const rows = Object.entries(eventPatterns).map(([label, eventPattern]) => {
     const runs = results.filter(({ event }) => eventPattern.test(event));
     if (runs.length === 0) throw new Error(`measured.json has no run of "${label}"`);
