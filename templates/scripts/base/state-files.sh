@@ -9,7 +9,7 @@ node_rename_durably() { # FROM TO
 }
 
 # Syncs single files, because a sync of the whole file system can take minutes on a busy server.
-node_sync_trees() { find "$@" -ignore_readdir_race -type f,d -exec sync {} +; } # PATH...
+node_sync_trees() { find "$@" -ignore_readdir_race \( -type f -o -type d \) -exec sync {} +; } # PATH...
 
 write_state_file() { # NAME [TEXT]
   if [[ $dry_run == yes ]]; then return 0; fi
