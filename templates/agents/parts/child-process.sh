@@ -84,9 +84,9 @@ if [ -r "$kp_file" ]; then
   IFS= read -r kp_line <"$kp_file"
   case $kp_line in
     ?ELF*) ;;
-    "#!"*) read -r kp_interpreter kp_line <<END
-${kp_line#??}
-END
+    "#!"*) kp_line=${kp_line#??}
+      kp_line=${kp_line#"${kp_line%%[![:blank:]]*}"}
+      kp_interpreter=${kp_line%%[[:blank:]]*}
       if [ -L "$kp_file" ] && [ "$kp_keeps_link" != true ]; then
         kp_file=$(readlink /proc/self/fd/0 <"$kp_file")
         if [ "${kp_file%/*}/${1##*/}" -ef "$kp_file" ]; then kp_file=${kp_file%/*}/${1##*/}; fi

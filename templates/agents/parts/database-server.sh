@@ -61,9 +61,9 @@ ask_server() {
     rm -f "$state_file.parameters"
     return 0
   fi
-  read -r role run_id position receiver <<END
-$answer
-END
+  # shellcheck disable=SC2086 # the first line has only names and numbers
+  set -- ${answer%%"$newline"*}
+  role=${1:-} run_id=${2:-} position=${3:-} receiver=${4:-}${5:+ $5}
   replicas=${answer#*"$newline"}
 }
 

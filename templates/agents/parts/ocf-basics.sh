@@ -16,18 +16,18 @@ id=${instance%%:*}
 state_folder=${HA_RSCTMP:-/run/resource-agents}
 state_file=$state_folder/$agent-$id.state
 
+# No action of Pacemaker may use a here-document. The sh of RHEL 8 writes it to /tmp, which may be full.
 print_description() { # SHORT-DESCRIPTION LONG-DESCRIPTION
-  cat <<END
-<?xml version="1.0"?>
+  printf '<?xml version="1.0"?>
 <!DOCTYPE resource-agent SYSTEM "ra-api-1.dtd">
-<resource-agent name="$agent" version="1.0">
+<resource-agent name="%s" version="1.0">
 <version>1.0</version>
 <longdesc lang="en">
-$2
+%s
 </longdesc>
-<shortdesc lang="en">$1</shortdesc>
+<shortdesc lang="en">%s</shortdesc>
 <parameters>
-END
+' "$agent" "$2" "$1"
 }
 
 # Prints the metadata of one parameter. DEFAULT is the default value, or one of these words: `required`, `unique`
@@ -40,15 +40,14 @@ print_parameter() { # NAME TYPE DEFAULT SHORT-DESCRIPTION LONG-DESCRIPTION
     unique) unique=1 required=1 ;;
     *) default=" default=\"$3\"" ;;
   esac
-  cat <<END
-<parameter name="$1" unique="$unique" required="$required">
+  printf '<parameter name="%s" unique="%s" required="%s">
 <longdesc lang="en">
-$5
+%s
 </longdesc>
-<shortdesc lang="en">$4</shortdesc>
-<content type="$2"$default/>
+<shortdesc lang="en">%s</shortdesc>
+<content type="%s"%s/>
 </parameter>
-END
+' "$1" "$unique" "$required" "$5" "$4" "$2" "$default"
 }
 
 # An agent that supports more than the standard actions sets this variable to their <action> elements.
@@ -56,17 +55,16 @@ more_actions=
 
 meta_data() {
   describe_agent
-  cat <<END
-</parameters>
+  printf '</parameters>
 <actions>
-$more_actions<action name="start" timeout="20s"/>
+%s<action name="start" timeout="20s"/>
 <action name="stop" timeout="20s"/>
 <action name="monitor" timeout="20s" interval="10s" depth="0"/>
 <action name="meta-data" timeout="5s"/>
 <action name="validate-all" timeout="20s"/>
 </actions>
 </resource-agent>
-END
+' "$more_actions"
 }
 
 print_usage() { # WHAT-IT-DOES EXAMPLE
