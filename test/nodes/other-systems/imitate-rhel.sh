@@ -1,12 +1,19 @@
 #!/usr/bin/env bash
 # Usage: imitate-rhel.sh firewalld|nftables
-# Runs on a test node with Debian 11 and without the cluster packages. Makes it behave like RHEL 8 where a migration can
-# tell the difference. docs/reference/systems.md lists these points.
+# Runs on a test node with Debian 11. Makes it behave like RHEL 8 where a migration can tell the difference.
+# docs/reference/systems.md lists these points.
 set -euo pipefail
 
 printf '%s\n' ID=rhel ID_LIKE=fedora 'VERSION_ID="8.10"' >/usr/lib/os-release
+mkdir -p /etc/{sysconfig,nftables,sudoers.d} /etc/systemd/system/nftables.service.d /usr/lib/hidden
 echo 'Defaults secure_path = /sbin:/bin:/usr/sbin:/usr/bin' >/etc/sudoers.d/path
-mkdir -p /etc/{sysconfig,nftables} /etc/systemd/system/nftables.service.d /usr/lib/hidden
+
+cp -a /exchange/rhel-programs /opt/
+for program in /opt/rhel-programs/programs/*; do
+  for path in {,/usr}/{bin,sbin}/"${program##*/}"; do
+    if [[ -e $path ]]; then ln -s "$program" "$path.new" && mv "$path.new" "$path"; fi
+  done
+done
 
 write_unit() { # NAME SETTING...
   printf '%s\n' '[Unit]' After=network-online.target '[Service]' Type=forking "PIDFile=/run/$1.pid" "${@:2}" \

@@ -11,10 +11,11 @@ import { buildConfigBlock, type Setup, startKeepalived } from '../harness/keepal
 import { LiveCluster } from '../harness/live-cluster.ts';
 import { ensureTestImage } from '../harness/test-image.ts';
 import { countHttpRequestsDuring } from '../harness/web-servers.ts';
+import { ensureRhelPrograms } from './rhel-programs.ts';
 
 const pair = ['lb1', 'lb2'];
-const vip = '192.0.2.50';
-const setup: Setup = {
+export const vip = '192.0.2.50';
+export const setup: Setup = {
   lines: [
     ...buildConfigBlock('global_defs', 'script_user root'),
     ...buildConfigBlock('vrrp_script chk_nginx', 'script "/usr/bin/killall -0 nginx"', 'interval 2'),
@@ -35,13 +36,14 @@ const getPath = (name: string) => fileURLToPath(new URL(name, import.meta.url));
 /** Returns the name of a script in this directory, and its arguments. */
 type Imitation = (machine: string) => readonly [string, ...string[]];
 
-async function imitateSystem(cluster: LiveCluster, imitation: Imitation): Promise<void> {
+export async function imitateSystem(cluster: LiveCluster, imitation: Imitation): Promise<void> {
   const [image, downloader] = [await ensureTestImage(), getPath('packages.sh')];
   const packages = getCachePath('other-systems', `${image}\n${readFileSync(downloader, 'utf8')}`);
   await buildImageOnce(downloader, packages, image);
-  await runCommandOrThrow(
-    cluster.buildNamespaceCommand('cp', '-rT', packages, '/run/cluster/exchange/other-systems'),
-  );
+  const share = (folder: string, name: string) =>
+    runCommandOrThrow(cluster.buildNamespaceCommand('cp', '-rT', folder, `/run/cluster/exchange/${name}`));
+  await share(packages, 'other-systems');
+  if (imitation('lb1')[0] === 'imitate-rhel.sh') await share(await ensureRhelPrograms(), 'rhel-programs');
   await Promise.all(
     cluster.nodes.map(async (machine) => {
       const [script, ...words] = imitation(machine);
@@ -49,7 +51,6 @@ async function imitateSystem(cluster: LiveCluster, imitation: Imitation): Promis
       await cluster.run(
         machine,
         `export DEBIAN_FRONTEND=noninteractive
-        dpkg --purge --force-depends corosync-qdevice corosync-qnetd resource-agents-paf pacemaker-resource-agents
         cp /exchange/other-systems/*.deb /var/cache/apt/archives/
         /root/imitate.sh ${words.join(' ')}`,
       );
@@ -84,6 +85,9 @@ export function testAdvisedPairOn(manager: NetworkManager, imitation: Imitation)
     for (const node of pair) await selectNetworkManager(cluster, node, manager);
     await rebootNodes(cluster, pair);
     workstation = await CompanyWorkstation.setUpWithNodes(cluster);
+    await cluster.runOnAll(
+      'DEBIAN_FRONTEND=noninteractive dpkg --purge --force-depends corosync-qdevice corosync-qnetd resource-agents-paf pacemaker-resource-agents',
+    );
     await imitateSystem(cluster, imitation);
     for (const node of pair) await cluster.run(node, 'systemctl enable --now nginx');
     await startKeepalived(cluster, setup, pair);
