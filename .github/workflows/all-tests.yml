@@ -35,6 +35,11 @@ jobs:
           # Some tests build an earlier release.
           fetch-depth: 0
       - run: git config --global --add safe.directory "$PWD"
+      # The tests install the basic programs of RHEL 8 with it.
+      - uses: mamba-org/setup-micromamba@v2
+        with:
+          micromamba-binary-path: /usr/local/bin/micromamba
+          init-shell: none
       - run: .ci/install && npm ci
       - if: matrix.parts == 'kernel'
         run: apt-get install -q -y --no-install-recommends user-mode-linux kmod qemu-system-x86 python3-pyghmi
