@@ -87,3 +87,6 @@ is_cluster_created_by_migration() {
     if [[ -n $noted && -n ${facts["$node marks"]:-} && " ${facts["$node marks"]} " != *" $noted "* ]]; then return 1; fi
   done
 }
+
+# Debian's package `arping` conflicts with iputils-arping. Its program has the same name, but other options.
+node_has_other_arping() { [[ $(arping -h 2>&1 || true) == *Habets* ]]; }

@@ -202,7 +202,7 @@ def hold_back_harmless_parameters(old, new, live):
         # The monitor of an IPv6 VIP only logs an error for arp_count_refresh. For IPv4 it is an ordinary parameter.
         held_back = HARMLESS if ":" in wanted["ip"] else HARMLESS[:-1]
         changes += [(name, key, wanted.get(key, "")) for key in held_back if (key in now) != (key in wanted)
-                    and (key in wanted or key in was or key == "arp_count_refresh")]
+                    and (key in wanted or key in was or key == "arp_count_refresh" or now[key] == "iputils_arping")]
         for pairs in earlier[name].findall("instance_attributes") + planned[name].findall("instance_attributes"):
             pairs[:] = [pair for pair in pairs if pair.get("name") not in held_back]
     return changes

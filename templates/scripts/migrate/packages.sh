@@ -39,8 +39,9 @@ node_install_packages() { # "DEBIAN-PACKAGE..." "FEDORA-PACKAGE..."
   if command -v apt-get >/dev/null; then
     # On Ubuntu 24.04, needrestart would restart each service with an outdated library, on all nodes at the same time.
     export DEBIAN_FRONTEND=noninteractive NEEDRESTART_SUSPEND=1
+    if node_has_other_arping; then set -- "${1/iputils-arping/}"; fi
     # unattended-upgrades may hold the lock. The lists of packages may be outdated, or missing as in a cloud image.
-    set -- apt-get -q -y -o DPkg::Lock::Timeout=300 --no-upgrade install $1
+    set -- apt-get -q -y -o DPkg::Lock::Timeout=300 --no-upgrade --no-remove install $1
     "$@" || { apt-get -q update && "$@"; }
   else
     # ELRepo has DRBD's agent in drbd9x-utils, and no package drbd-pacemaker.

@@ -1,6 +1,6 @@
 # This part adapts the VIPs of ocf:heartbeat:IPaddr2 to all releases of that agent.
 add_hook agent_checks check_ipaddr2
-add_hook edit_cib add_parameters_for_newer_ipaddr2
+add_hook edit_cib add_parameters_for_newer_ipaddr2 choose_arp_sender
 add_hook after_update change_parameters_of_running_vips
 
 # plan() gives every VIP these parameters, so that a later upgrade of resource-agents changes nothing. Older agents
@@ -41,6 +41,19 @@ add_parameters_for_newer_ipaddr2() { # CIB-FILE
   done
   for pairs in "${!ids_with[@]}"; do
     edit_cib_file sed -i -E "s/<instance_attributes id=\"(${ids_with[$pairs]#|})-instance_attributes\">/&$pairs/" "$1"
+  done
+}
+
+# The plan's arp_sender needs the arping of iputils. Without that parameter, IPaddr2 uses its own program.
+choose_arp_sender() { # CIB-FILE
+  local node ids
+  if [[ ${parameter_of[*]} != *iputils_arping* ]]; then return 0; fi
+  for node in "${reachable_nodes[@]}"; do
+    on_node "$node" node_has_other_arping || continue
+    say "The arping of $node is not that of iputils, so IPaddr2 will announce the VIPs with its own send_arp."
+    ids=$(IFS='|' && printf '%s' "${resources[*]//./\\.}")
+    edit_cib_file sed -i -E "s/<nvpair[^>]* id=\"($ids)-instance_attributes-arp_sender\"[^>]*>//" "$1"
+    return 0
   done
 }
 

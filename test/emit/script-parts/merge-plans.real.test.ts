@@ -147,6 +147,18 @@ describe.skipIf(!requireTool('python3'))('merge-plans.py, which updates the CIB 
     expect(normaliseCib(cib)).toEqual(normaliseCib(renderCibXml(plan)));
   });
 
+  it('removes arp_sender from a running VIP without a restart, also after an interrupted update', () => {
+    const { plan } = planNodes(renderVrrpPair({ addresses: [one] }));
+    const next: Plan = JSON.parse(
+      JSON.stringify(plan, (key, value) => (key === 'arp_sender' ? undefined : value)),
+    );
+    for (const earlier of [plan, next]) {
+      const { said, cib } = runMergePlansScript(earlier, next, () => renderCibXml(plan));
+      expect(said).toContain('later vip-192.0.2.10/arp_sender= ; VI_1\n');
+      expect(normaliseCib(cib)).toEqual(normaliseCib(renderCibXml(plan)));
+    }
+  });
+
   it('recognises a renamed group by its VIPs, and keeps the resources and constraints added by hand', () => {
     const added = '<primitive id="own" class="ocf" provider="heartbeat" type="Dummy"/></group>';
     const applyManualChanges = (cib: string) =>
