@@ -7,11 +7,13 @@ pin_quorum_device() { has_device_of_administrator || run on_nodes "${nodes[*]}" 
 
 # Writes the addresses that DNS has for the device into /etc/hosts, unless the administrator has put the name there.
 node_pin_quorum_device() { # HOST
-  local lines
+  local lines pinned
   if [[ $1 == *:* || $1 != *[!0-9.]* ]]; then return 0; fi
-  if ! grep -qsF " $1 # kp2pcm" /etc/hosts && getent -s files ahosts "$1" >/dev/null; then return 0; fi
-  lines=$(getent -s dns ahosts "$1" | awk -v name="$1" '!seen[$1]++ { print $1, name, "# kp2pcm" }') || return 0
-  node_unpin_quorum_device
+  # systemd-resolved answers from /etc/hosts too, and looks for changes of that file every 2 s.
+  if pinned=$(grep -s ' # kp2pcm$' /etc/hosts); then node_unpin_quorum_device && sleep 2.1; fi
+  if getent -s files ahosts "$1" >/dev/null; then return 0; fi
+  lines=$(getent -s dns ahosts "$1" | awk -v name="$1" '!seen[$1]++ { print $1, name, "# kp2pcm" }') || lines=$pinned
+  if [[ -z $lines ]]; then return 0; fi
   if [[ -n $(tail -c 1 /etc/hosts) ]]; then echo >>/etc/hosts; fi
   echo "$lines" >>/etc/hosts && sync /etc/hosts
 }
