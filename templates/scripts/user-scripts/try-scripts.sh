@@ -1,6 +1,6 @@
 # This part finds check and notify scripts that would cause downtime at the cutover. It runs before Keepalived stops.
 add_hook before_stop run_check_scripts_once
-add_hook preflight report_inherited_settings try_checks_that_update_adds
+add_hook preflight report_inherited_settings report_checks_that_ask_systemd try_checks_that_update_adds
 add_hook when_managed wait_for_first_check_results
 
 # Runs each track script on every node, and compares the results with what the plan assumes. This also finds a script
@@ -61,6 +61,31 @@ try_check_script() { # RESOURCE NODE
   words[0]=${words[0]//.kp2pcm/} # Only the prepare step makes the copy of a script.
   if [[ ${words[7]} == true ]] && is_check_script_refused "$2" "${words[@]}"; then return 1; fi
   query_nodes "$2" node_run_check_script "${words[@]}"
+}
+
+report_checks_that_ask_systemd() {
+  local item id node name words
+  for item in $(list_attributes_set_by_track_scripts); do
+    for node in "${reachable_nodes[@]}"; do
+      id=$(find_check_resource "$item" "$node") words=()
+      if [[ -z $id ]]; then continue; fi
+      for name in command timeout fall; do words+=("${parameter_of["$id $name@$node"]:-${parameter_of["$id $name"]:-}}"); done
+      query_nodes "$node" node_report_check_that_asks_systemd "$id" "${words[@]}"
+      print_messages_from_nodes
+    done
+  done
+}
+
+# systemd answers no query during a daemon-reload, or while it lists the unit files for pcs.
+node_report_check_that_asks_systemd() { # RESOURCE COMMAND TIMEOUT FALL
+  local file query='(systemctl [^;&|]*(is-[a-z]+|status|show)|(service +|init\.d/)\S+ +status)'
+  if awk "BEGIN { exit ${3:-10} * ${4:-1} < 10 }"; then return 0; fi
+  for file in '' $(grep -oE '/[[:alnum:]_./-]+' <<<"${2//.kp2pcm/}" || true); do
+    grep -qIE "^[^#]*\b$query\b" <(if [[ -f $file && -s $file ]]; then head -c 65536 "$file"; else echo "$2"; fi) || continue
+    echo "warn the check $1 asks systemd, which migrate.sh keeps busy. On a loaded node, it can exceed its timeout of $3 s" \
+      "and cause a failover. To prevent that, give its vrrp_script 'timeout 10', reload Keepalived if it runs, and translate again."
+    return 0
+  done
 }
 
 report_inherited_settings() {
