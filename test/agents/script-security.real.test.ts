@@ -80,6 +80,20 @@ describe.skipIf(!requireRoot('root must own the scripts'))('enable_script_securi
     expect(sandbox.waitForRecordedLines(lines.length)).toEqual(lines);
   });
 
+  it('tests a trusted notify script again at the next start', () => {
+    const sandbox = new AgentSandbox('notify', { CRM_meta_on_node: 'lb1' });
+    const { script, getParameters } = prepare(sandbox);
+    const parameters = { ...getParameters('notify-VI_1'), fifo: '', rules: '' };
+    const run = (action: string) => sandbox.runAction(action, parameters, undefined, 'notify-VI_1');
+    chmodSync(script, 0o755);
+    run('start');
+    run('stop');
+    chmodSync(script, 0o777);
+    run('start');
+    sandbox.runAction('start', { tell: 'notify-VI_1' });
+    expect(sandbox.waitForRecordedLines(1)).toEqual(['refuses', 'refuses']);
+  });
+
   it('refuses the reader of a FIFO', () => {
     const sandbox = new AgentSandbox('fifo', {});
     const parameters = prepare(sandbox).getParameters('fifo-pipe');
