@@ -217,6 +217,10 @@ run_check_step() {
       ! cmp -s "$WORK_DIR"/scripts{,-before}/migrate.sh; then
       say "If you have changed keepalived.conf, change it on the nodes too, because a rollback uses their files."
       say "To undo the change: KP_WORK_DIR=$WORK_DIR ${KP_RUN_ON_NODE:-bash} $WORK_DIR/scripts-before/migrate.sh"
+      # Scripts before 0.9.0 cannot remove this parameter in place. The brackets keep this line from matching itself.
+      if grep -q 'arp_sender[=]iputils' "$WORK_DIR/scripts/migrate.sh" && ! grep -q arp_sender "$WORK_DIR/scripts-before/migrate.sh"; then
+        say "That earlier script can restart the IPv4 VIPs, with a short downtime."
+      fi
     fi
   fi
   if [[ -e $WORK_DIR/undo-untold ]]; then remove_state_files undo-untold && copy_state_files_to_nodes; fi

@@ -70,17 +70,19 @@ describe('an update of a migrated cluster to a new plan', () => {
     ]);
   });
 
-  it('prints an undo command for the workstation under kp2pcm run', () => {
+  it('prints an undo command for the workstation under kp2pcm run, and warns of an old script', () => {
     const world = copyMigratedNodes();
+    const earlier = 'work/scripts/migrate.sh';
+    world.writeFile(earlier, world.readFile(earlier)?.replaceAll('arp_sender', 'other') ?? '');
     world.editScript('migrate.sh', /^set -euo pipefail$/m, "$&; KP_RUN_ON_NODE='kp2pcm run --on-node'");
     expect(applyPlanChange(world).output).toMatch(
-      /^To undo the change: \S+ kp2pcm run --on-node \S+\/scripts-before\/migrate\.sh$/m,
+      /^To undo the change: \S+ kp2pcm run --on-node \S+\/scripts-before\/migrate\.sh\n.*restart the IPv4/m,
     );
   });
 
   it('prints an undo command that restores the previous plan, and that run prints an undo command too', () => {
     const world = copyMigratedNodes();
-    const undo = /^To undo the change: KP_WORK_DIR=(\S+) bash \1\/scripts-before\/migrate\.sh$/m;
+    const undo = /^To undo the change: KP_WORK_DIR=(\S+) bash \1\/scripts-before\/migrate\.sh$(?!\nThat)/m;
     const text = world.readFile('scripts/migrate.sh');
     const before = world.readFile('work/scripts/migrate.sh');
     expect(before).not.toBe(text);
