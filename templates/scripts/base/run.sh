@@ -144,7 +144,7 @@ log_description_and_run() { # DESCRIPTION COMMAND...
 # A dry run cannot know every condition, such as what the packages will bring. So it begins with the table of the first
 # page, which has each change with its condition.
 print_listed_changes() {
-  if [[ -f $0 ]]; then sed -n '/^# Changes to the nodes/,/^# systemctl/s/^# //p; /^$/q' "$0"; fi
+  if [[ -f $0 ]]; then sed -n '/^# Changes to the nodes/,/^$/s/^# //p; /^# Below this line/q' "$0"; fi
 }
 
 print_advice_on_ssh() { # SCRIPT

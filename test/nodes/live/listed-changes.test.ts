@@ -33,7 +33,7 @@ const filesOfCommands = [
   ['pcs cluster start', /^\/var\/lib\/corosync\//],
   ['systemctl disable keepalived', /^\/etc\/(?:systemd\/system\/.*\/|rc.\.d\/...)keepalived(?:\.service)?$/],
   ['systemctl mask keepalived', /^\/etc\/systemd\/system\/keepalived\.service$/],
-  ['write rollback.sh beside', /^\/root\/first\/rollback\.sh$/],
+  ['Writes rollback.sh beside', /^\/root\/first\/rollback\.sh$/],
 ] as const;
 
 /** The scripts write a log before they ask. ssh, systemd and the scheduler keep records of their own. */
