@@ -1,7 +1,8 @@
 import { execFileSync } from 'node:child_process';
-import { existsSync, readFileSync } from 'node:fs';
+import { existsSync, readFileSync, symlinkSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
+import { ensureRhelPrograms } from '../nodes/other-systems/rhel-programs.ts';
 import { requireRoot, requireTool } from '../require-tool.ts';
 import { asAdmin, asRoot, env, renderScript, useMockHosts } from './mock-hosts.ts';
 
@@ -75,6 +76,15 @@ describe.skipIf(!canRun)('the login of kp2pcm run', () => {
     const logs = read('hosts/web-1/log_input') + read('hosts/web-2/log_input');
     expect(logs).toContain('kp2pcm-direct');
     expect(logs).not.toMatch(/hunter|sesame/);
+  });
+
+  it.skipIf(!requireTool('micromamba'))('passes through sudo with the bash of RHEL 8', async () => {
+    setUp('$KP_SSH -n lb2 bash --version');
+    symlinkSync(`${await ensureRhelPrograms()}/programs/bash`, workplace.path('bin/bash'));
+    workplace.write({ 'hosts/web-2/NOPASSWD': '' });
+    const { stdout, stderr } = await run([...asAdmin, 'out/migrate.sh'], { askPassword });
+    expect(stdout, stderr).toContain('version 4.4.');
+    expect(read('hosts/web-1/attempts')).toBe('open sesame\n');
   });
 
   it('warns before the script asks for a password, if the connection has to pass through sudo', async () => {

@@ -62,13 +62,14 @@ const marks = {
  * sudo gets its input from a feeder, which can let go of the connection for `takeOverConnection`. The mark `root` is
  * followed by the process IDs of the feeder and of sudo.
  */
-const becomeRoot = `if ((EUID == 0)); then echo ${marks.root}; else
-exec 3<&0; exec 3< <(exec <&3 2>/dev/null; while IFS= read -r line && [[ $line != ${marks.direct} ]]; do
+const startSudo = `exec 3<&0; exec 3< <(exec <&3 2>/dev/null; while IFS= read -r line && [[ $line != ${marks.direct} ]]; do
   printf '%s\\n' "$line"; [[ $line != ${marks.throughSudo} ]] || exec cat; done)
 announce="echo; echo ${marks.root} $! $$"
 if sudo -n bash --norc -s </dev/null &>/dev/null; then eval "$announce"; exec sudo -n bash --norc -s <&3
-else exec sudo -k -S -p ${quoteText(marks.password)} bash --norc -c "$announce; exec bash --norc -s" <&3; fi; fi
-`;
+else exec sudo -k -S -p ${quoteText(marks.password)} bash --norc -c "$announce; exec bash --norc -s" <&3; fi`;
+
+/** bash 4.4 frees a buffer twice if it redirects a copy of the descriptor from which it reads its code. -c avoids that. */
+const becomeRoot = `if ((EUID == 0)); then echo ${marks.root}; else exec bash --norc -c ${quoteText(startSudo)}; fi\n`;
 
 /**
  * With log_input or log_output, sudo records its standard streams, and so would record passwords. The root shell
