@@ -88,6 +88,7 @@ copy_plan_scripts_to_nodes() {
   rm -rf "$coming"
   mkdir "$coming"
   find "$scratch/scripts" -type f -exec install -t "$coming" {} +
+  node_sync_trees "$coming" # If this fails, the stored rollback.sh is still in its place.
   # Keep the scripts of the last completed migration in the directory `scripts-before`, to allow undoing this update.
   if [[ $changing == yes && -e $WORK_DIR/scripts && ! -e $WORK_DIR/planned.xml ]] &&
     ! cmp -s "$coming/migrate.sh" "$WORK_DIR/scripts/migrate.sh"; then
