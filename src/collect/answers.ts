@@ -83,6 +83,7 @@ export function parseFactLines(lines: readonly string[]): {
       inContainer: lines.includes('in-container') || undefined,
     },
     configurationAgents: listValues('configuration-agent'),
+    controls: parseControls(listValues('control')),
     // The order on one interface is kept, because its primary address comes first.
     addresses: addresses
       .filter(isFixedAddress)
@@ -97,6 +98,20 @@ export function parseFactLines(lines: readonly string[]): {
       .slice(0, 10)
       .map((text) => text.slice(0, 500)),
   };
+}
+
+/** Reads the lines of `node_find_keepalived_controls`. The translation itself reads the commands in keepalived.conf. */
+function parseControls(lines: readonly string[]): NodeFacts['controls'] {
+  const controls = lines.flatMap((text) => {
+    const [, kind, subject, file, line] =
+      /^(job|bound|restart|revives|boots) (\S{1,255}) (.{1,1000}):([1-9]\d{0,8})$/.exec(
+        text.replace(/\p{C}/gu, '?'),
+      ) ?? [];
+    return kind && file
+      ? { kind, subject: subject === '-' ? undefined : subject, file, line: Number(line) }
+      : [];
+  });
+  return controls.length > 0 ? controls : undefined;
 }
 
 /** Reads the lines of `node_discover_servers`. The facts that only preflight needs are left out. */

@@ -1,7 +1,10 @@
 import { resolvePath } from '../../grammar/reader/paths.ts';
 import { compareText, type Diagnostic, type Reported, report } from '../../grammar/source/diagnostic.ts';
 import { decodeLatin1 } from '../../grammar/source/file-tree.ts';
+import findControls from '../../templates/scripts/keepalived/find-controls.sh?raw';
 import keepalivedOptions from '../../templates/scripts/keepalived/keepalived-options.sh?raw';
+import keepalivedSettings from '../../templates/scripts/keepalived/keepalived-settings.sh?raw';
+import scanCommands from '../../templates/scripts/keepalived/scan-commands.sh?raw';
 import discoverServers from '../../templates/scripts/replication/discover-servers.sh?raw';
 import type { NodeConfiguration } from '../keepalived/node-configuration.ts';
 import {
@@ -39,6 +42,8 @@ type AnsweredRequest = FileRequest & { readonly answer: FileAnswer | 'reserved' 
 
 export const usualConfiguration = '/etc/keepalived/keepalived.conf';
 
+const sharedParts = [discoverServers, keepalivedOptions, keepalivedSettings, scanCommands, findControls];
+
 /** Asks a node for its facts, and for all files that a translation reads. */
 export async function collectNode(host: string, ask: AskNode): Promise<Reported<CollectedNode | undefined>> {
   const refuse = (problem: string, help?: string): Reported<undefined> => ({
@@ -47,7 +52,7 @@ export async function collectNode(host: string, ask: AskNode): Promise<Reported<
   });
   const copyYourself = 'copy the files of this node yourself: docs/reference/collect.md shows the layout';
   const { facts, doubts } = parseFactLines(
-    await ask(`${discoverServers}\n${keepalivedOptions}\n${nodeFunctions}\nnode_print_facts`),
+    await ask([...sharedParts, nodeFunctions, 'node_print_facts'].join('\n')),
   );
   const invalid = findInvalidFact(facts);
   if (invalid !== undefined) return refuse(`the fact '${invalid}' is missing or not valid`, copyYourself);

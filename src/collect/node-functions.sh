@@ -53,7 +53,9 @@ node_is_in_container() { # PROCESS
 }
 
 node_print_keepalived_facts() {
-  local daemons process program=keepalived arguments file
+  local daemons process program=keepalived arguments file id
+  # shellcheck disable=SC2034 # node_expand_keepalived_file uses it.
+  local -A definitions=()
   daemons=$(node_list_keepalived_daemons)
   process=${daemons%%$'\n'*}
   # This is the running program, even if an update has replaced its file.
@@ -64,7 +66,9 @@ node_print_keepalived_facts() {
   # A daemon leaves the directory in which it was started, but its environment still names that directory.
   if [[ $file != /* ]]; then file=$(tr '\0' '\n' <"/proc/${process:-0}/environ" | sed -n 's/^PWD=//p')/$file; fi
   echo "configuration $(realpath -sm -- "$file")"
-  echo "config-id $(printf '%s\n' "$arguments" | node_read_keepalived_option i config-id)"
+  id=$(printf '%s\n' "$arguments" | node_read_keepalived_option i config-id)
+  echo "config-id $id"
+  node_expand_keepalived_file "${id:-$(uname -n)}" 0 "$file" | node_find_keepalived_controls keepalived.service | sed 's/^/control /'
   "$program" --version 2>&1 | sed -nE '1s/^Keepalived v([0-9]+\.[0-9]+\.[0-9]+).*/release \1/p'
   if [[ -z $process ]]; then
     for process in $(node_list_keepalived_processes); do

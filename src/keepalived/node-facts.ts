@@ -28,6 +28,8 @@ export interface NodeFacts {
   };
   /** The units of configuration management that are enabled or active, such as `puppet`. */
   readonly configurationAgents?: readonly string[] | undefined;
+  /** What stops or starts Keepalived from outside. Absent if nothing does, and in the facts before kp2pcm 0.9.1. */
+  readonly controls?: readonly KeepalivedControl[] | undefined;
   readonly addresses: readonly FixedAddress[];
   readonly servers: readonly RunningServer[];
   /** The services that the scripts name. Absent in the facts of kp2pcm 0.6.0. */
@@ -46,6 +48,15 @@ export interface NodeFacts {
   readonly maskedWith?: readonly string[] | undefined;
   /** The words that `--not-secret` has named, and that are therefore not masked. */
   readonly harmlessWords?: readonly string[] | undefined;
+}
+
+export interface KeepalivedControl {
+  /** find-controls.sh lists the kinds. An unknown one is ignored. */
+  readonly kind: string;
+  /** The unit that Keepalived is bound to, or the value of Restart=. */
+  readonly subject?: string | undefined;
+  readonly file: string;
+  readonly line: number;
 }
 
 /** A global address that Keepalived does not manage. */
@@ -154,6 +165,8 @@ export function findInvalidFact(facts: unknown): string | undefined {
   const parameters: FindInvalid = (value) =>
     isRecord(value) && Object.entries(value).every((entry) => isPublicParameter(...entry)) ? undefined : '';
   const flag = allowAbsence((value) => (typeof value === 'boolean' ? undefined : ''));
+  const positive: FindInvalid = (value) =>
+    Number.isSafeInteger(value) && Number(value) > 0 ? undefined : '';
   return expectKeys({
     name: expectText(/^[A-Za-z0-9][\w.-]{0,254}$/),
     distribution: allowAbsence(line),
@@ -165,6 +178,9 @@ export function findInvalidFact(facts: unknown): string | undefined {
       inContainer: flag,
     }),
     configurationAgents: allowAbsence(expectList(expectText(unitNamePattern))),
+    controls: allowAbsence(
+      expectList(expectKeys({ kind: line, subject: allowAbsence(line), file: line, line: positive })),
+    ),
     addresses: expectList((value) => (isFixedAddress(value) ? undefined : '')),
     servers: expectList(
       expectKeys({
@@ -181,9 +197,7 @@ export function findInvalidFact(facts: unknown): string | undefined {
           name: line,
           unit: allowAbsence(expectText(unitNamePattern)),
           state: allowAbsence(line),
-          stopTimeoutMs: allowAbsence((value) =>
-            Number.isSafeInteger(value) && Number(value) > 0 ? undefined : '',
-          ),
+          stopTimeoutMs: allowAbsence(positive),
         }),
       ),
     ),

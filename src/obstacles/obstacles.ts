@@ -8,6 +8,7 @@ import type { Plan } from '../plan/plan.ts';
 import { joinWithAnd } from '../text/phrases.ts';
 import { obstacleFindings } from './findings.ts';
 import { type NodeWithScripts, warnOfMissingScripts } from './missing-scripts.ts';
+import { warnOfOutsideControls } from './outside-controls.ts';
 import { warnOfOwners } from './owners.ts';
 import { warnOfUnsupportedSystems } from './systems.ts';
 
@@ -19,6 +20,7 @@ export function warnOfObstacles(
   const configurations = nodes.flatMap(({ configuration }) => configuration ?? []);
   return [
     ...warnOfOwners(configurations, sources, plan),
+    ...warnOfOutsideControls(configurations, plan),
     ...warnOfUnsupportedSystems(configurations, plan),
     ...warnOfMissingScripts(nodes, plan),
     ...warnOfNodesWithoutFacts(configurations),

@@ -3,6 +3,7 @@
 import { groupByKey } from '../../collections/group-by-key.ts';
 import { getResourceLookupTables, listPrimitivesInGroupOrClone } from '../../plan/contents.ts';
 import type { Plan, Primitive } from '../../plan/plan.ts';
+import { findWarnings } from '../../plan/warnings.ts';
 import { unwrapAgent } from '../../plan/wrapped-agents.ts';
 import { escapeToSingleLine } from '../../shell/quote-text.ts';
 import { countCorosyncLinks } from '../commands/commands.ts';
@@ -10,7 +11,7 @@ import { listIpAddr2Vips, parametersForNewerIpAddr2 } from '../commands/release-
 import { type CommandWord, createNodeNameFormatter, formatNameValueArguments } from '../commands/words.ts';
 import { listChecksForPlainScripts } from './checks.ts';
 import { wrapShellArguments } from './commands.ts';
-import { copyShellFunctions } from './copied-functions.ts';
+import { copyScriptPart, copyShellFunctions } from './copied-functions.ts';
 import { listAllowedNodes } from './handover.ts';
 
 /** The call of a function that prints its findings. Without `node`, it runs on every node. */
@@ -35,8 +36,20 @@ export function collectPreflightChecks(plan: Plan) {
   const hasTrials = listChecksForPlainScripts(plan).some(({ scripts }) =>
     scripts.some(({ trial }) => trial.length > 0),
   );
+  const { functions, calls } = formatChecks(plan, checks, [
+    ...(hasTrials ? ['node_run_script_once'] : []),
+    'node_list_unit_files',
+  ]);
+  // The translation has read the command lines of the checks, and knows whether a stop in them matters.
+  const losesCheck = findWarnings(plan, 'KP382').some(({ effect }) => effect === 'failover-is-lost');
   return {
-    ...formatChecks(plan, checks, hasTrials ? ['node_run_script_once'] : []),
+    functions: [
+      functions,
+      ...['describe-controls', 'find-controls', 'scan-commands'].map(copyScriptPart),
+    ].join('\n'),
+    calls,
+    lostControls: ['job', 'bound', 'inline', 'notify', ...(losesCheck ? ['check'] : [])],
+    handledStops: [...new Set(plan.keepalivedStops?.handled.map(({ path }) => `stops ${path}:`))],
     ports: listClusterPorts(plan),
   };
 }

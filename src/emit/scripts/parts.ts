@@ -126,6 +126,10 @@ const parts: readonly ScriptPart[] = [
   { name: 'keepalived-settings', in: scriptsThatChangeCluster },
   { name: 'setting-differences', in: ['migrate.sh'], when: hasAssumedSettings },
   { name: 'compare-settings', in: ['migrate.sh'], when: hasAssumedSettings },
+  { name: 'scan-commands', in: ['migrate.sh'] },
+  { name: 'find-controls', in: ['migrate.sh'] },
+  { name: 'describe-controls', in: ['migrate.sh'] },
+  { name: 'report-controls', in: ['migrate.sh'] },
   // Every plan needs these parts, because Keepalived or an earlier plan may drop packets that this plan accepts.
   { name: 'drop-rules', in: ['migrate.sh'] },
   { name: 'compare-drop-rules', in: ['migrate.sh'] },

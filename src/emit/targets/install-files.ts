@@ -28,7 +28,8 @@ export function renderInstallFilesScript({ files, nodes, sources, planId, keepal
     nodeList: names.join(' or '),
     files: files.map(({ node = null, ...file }) => ({ ...file, node, why: escapeToSingleLine(file.why) })),
     copies: copies.map(({ node, path, edits }) => ({ node, words: [path, ...listEditWords(edits)] })),
-    printCopy: copies.length > 0 ? copyShellFunctions(['node_print_script_copy', 'node_keep_spare_copy']) : '',
+    printCopy:
+      copies.length > 0 ? copyShellFunctions(['node_print_script_copy', 'node_keep_spare_copy']) : '',
     hasUnits: files.some(({ path }) => path.startsWith('/etc/systemd/')),
   });
 }

@@ -67,10 +67,13 @@ export interface StubRun {
   readonly output: string;
 }
 
-/** The simulated nodes have no network, so they offer no port to the probe. ports.real.test.ts tests it. */
+/**
+ * The simulated nodes have no network, so they offer no port to the probe. They have no jobs or processes of their own
+ * either. ports.real.test.ts and controls.real.test.ts test these functions.
+ */
 export function omitPortProbe(script: string): string {
   return script.replace(
-    /^(?:node_listen_on_ports|node_report_closed_ports|check_port)\(\) \{.*$/gm,
+    /^(?:node_listen_on_ports|node_report_closed_ports|check_port|node_find_keepalived_controls)\(\) \{.*$/gm,
     '$&\n  return 0',
   );
 }

@@ -70,6 +70,24 @@ export const graveWarnings: readonly GraveWarning[] = [
     text: 'A check stops Keepalived, which kept the VIPs off that node until somebody started it again. With Pacemaker they fail back as soon as the check succeeds.',
   },
   {
+    code: 'KP730',
+    kind: 'failover-lost',
+    isNew: true,
+    text: 'A job or systemd gives up the VIPs by stopping Keepalived. With Pacemaker, they stay on a node whose service has failed.',
+  },
+  {
+    code: 'KP731',
+    kind: 'return-lost',
+    isNew: true,
+    text: 'A stopped Keepalived is started again today, but a standby lasts. After one short failure on each node, the VIPs stay down.',
+  },
+  {
+    code: 'KP732',
+    kind: 'managed-by-tool',
+    isNew: true,
+    text: 'A job can start Keepalived beside Pacemaker.',
+  },
+  {
     code: 'KP615',
     kind: 'failover-lost',
     isNew: true,

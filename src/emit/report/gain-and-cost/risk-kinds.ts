@@ -25,6 +25,7 @@ export const riskKinds = {
   },
   'unsupported-system': { stake: 'migration', harm: 'certain', phrase: 'the system is not supported' },
   'failover-lost': { stake: 'failover', harm: 'certain', phrase: 'a failover is lost' },
+  'return-lost': { stake: 'placement', harm: 'certain', phrase: 'a node no longer returns by itself' },
   'data-at-risk': { stake: 'data', harm: 'certain', phrase: 'data is at risk' },
   'vips-down': { stake: 'vips', harm: 'certain', phrase: 'the VIPs can go down' },
   'split-brain': { stake: 'one-owner', harm: 'certain', phrase: 'a lost link can cause a split brain' },

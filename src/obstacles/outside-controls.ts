@@ -1,0 +1,72 @@
+// Reports the jobs and unit settings that control Keepalived. describe-controls.sh gives the same remedies on the nodes.
+
+import { type Diagnostic, report } from '../../grammar/source/diagnostic.ts';
+import { groupByKey } from '../collections/group-by-key.ts';
+import type { NodeConfiguration } from '../keepalived/node-configuration.ts';
+import type { KeepalivedControl } from '../keepalived/node-facts.ts';
+import { standbyProgram } from '../keepalived/scripts/line-edits.ts';
+import type { Plan } from '../plan/plan.ts';
+import { joinWithAnd } from '../text/phrases.ts';
+import { obstacleFindings } from './findings.ts';
+
+export function warnOfOutsideControls(
+  configurations: readonly NodeConfiguration[],
+  plan: Plan,
+): Diagnostic[] {
+  const hasStandby = plan.files.some(({ path }) => path === standbyProgram);
+  const controls = configurations.flatMap(({ node, facts }) =>
+    (facts?.controls ?? []).map((control) => ({ ...control, node })),
+  );
+  const alike = groupByKey(controls, ({ kind, subject, file }) => `${kind} ${subject} ${file}`);
+  return [...alike.values()].flatMap((same) => {
+    const places = [...groupByKey(same, ({ file, line }) => `${file}:${line}`)].map(
+      ([place, found]) => `${place} on ${joinWithAnd(found.map(({ node }) => node))}`,
+    );
+    return warnOfControl(same[0], `See ${places.join(', ')}.`, hasStandby) ?? [];
+  });
+}
+
+const lastSteps = 'Try that with Keepalived, and collect again';
+
+function formatCheckOfUnit(unit: string): string {
+  const name = `chk_${unit.replace(/[^A-Za-z0-9]/g, '_')}`;
+  return `
+vrrp_script ${name} {
+  script "/usr/bin/systemctl is-active --quiet ${unit}"
+}
+track_script { # in each vrrp_instance
+  ${name}
+}`;
+}
+
+function warnOfControl(
+  { kind, subject = 'SERVICE', file }: KeepalivedControl,
+  places: string,
+  hasStandby: boolean,
+): Diagnostic | undefined {
+  const detail = `With Pacemaker, that moves no VIP, so this failover is lost. ${places}`;
+  if (kind === 'job')
+    return report(obstacleFindings.stoppedFromOutside, {
+      summary: `a job stops Keepalived in ${file}`,
+      detail,
+      help: `test the same in a check, and then remove the job. ${lastSteps}:${formatCheckOfUnit(subject)}`,
+    });
+  if (kind === 'bound')
+    return report(obstacleFindings.stoppedFromOutside, {
+      summary: `systemd stops Keepalived together with ${subject}`,
+      detail,
+      help: `add this check on the nodes. ${lastSteps}:${formatCheckOfUnit(subject)}`,
+    });
+  if (hasStandby && (kind === 'restart' || kind === 'revives'))
+    return report(obstacleFindings.returnIsLost, {
+      summary: `${kind === 'restart' ? `Restart=${subject}` : file} restarts Keepalived after a script has stopped it`,
+      detail: `In the cluster, that node stays on standby until you let it in. ${places}`,
+      help: `let a check fail with exit 1 in place of the stop, and track it in each vrrp_instance without a weight. ${kind === 'revives' ? 'Then remove the job. ' : ''}${lastSteps}`,
+    });
+  if (kind !== 'revives' && kind !== 'boots') return undefined;
+  return report(obstacleFindings.startedFromOutside, {
+    summary: `a job starts Keepalived in ${file}`,
+    detail: `After the migration, Keepalived must stay stopped. ${places}`,
+    help: 'remove that command, at the latest at the cutover, and collect again',
+  });
+}

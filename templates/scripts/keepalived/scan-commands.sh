@@ -1,0 +1,111 @@
+# This part searches crontabs, units and scripts for commands that control Keepalived. It runs none of them.
+
+# Scans the files and the scripts that they call, up to five levels deep.
+node_follow_commands() { # FILE...
+  local LC_ALL=C found verb file start seen=$'\n'
+  for _ in 1 2 3 4 5 6; do
+    found=$(node_scan_commands "$@") || true
+    grep -vE '^(call|source) ' <<<"$found" || true
+    set --
+    while read -r verb _ file; do
+      [[ -f $file && $seen != *$'\n'"$file"$'\n'* && ! $file =~ ^/(proc|sys|dev)/|init\.d/keepalived|\.kp2pcm$ ]] || continue
+      seen+=$file$'\n' start=
+      read -rd '' -n 200 start <"$file" || true
+      if [[ $start == '#!'* || $file == *.sh || (-x $file && $start != ?ELF*) || $verb == source ]]; then
+        set -- "$@" "$file" && echo "read - $file"
+      fi
+    done < <(grep -E '^(call|source) ' <<<"$found" | sort -ru)
+    if (($# == 0)); then break; fi
+  done 2>/dev/null
+}
+
+# Prints "VERB CONTEXT FILE:LINE" for each command that controls Keepalived, and "call - PATH" for each possible script.
+# `term` and `kill` are signals. `yield` is a restart under a condition that is not about Keepalived itself.
+# shellcheck disable=SC2016 # The $ signs are meant for awk.
+node_scan_commands() { # FILE... (- is the output of node_expand_keepalived_file)
+  LC_ALL=C timeout 20 awk "$(node_print_awk_for_commands)"'
+    BEGIN {
+      for (argument = 1; argument < ARGC; argument++) {
+        folder = file = ARGV[argument]; sub(/\/[^\/]*$/, "", folder); split("", value); directory = folder; value["HOME"] = "/root"
+        asks = has_condition = depends = number = 0; monit_stop = ending = ""
+        if (file ~ /^\/proc\/[0-9]+\/cmdline$/) reader = "tr \"\\0\" \" \" <" file; else reader = ""
+        while ((reader ? (reader | getline line) : (getline line <file)) > 0 && number < 5000) {
+          place = file ":" ++number; context = file ~ /rc\.local$/ || line ~ /^@reboot/ ? "boot" : "-"
+          if (line ~ /^# (Written by |ocf:)kp2pcm/) break
+          while (!reader && sub(/\\\r?$/, " ", line) && (getline more <file) > 0) { line = line more; number++ }
+          if (file == "-") { place = line; sub(/\t.*/, "", place); sub(/^[^\t]*\t/, "", line) }
+          line = " " substr(line, 1, 4000); gsub(/[\t\r]/, " ", line)
+          if (ending) { if (line ~ "^ *" ending " *$") ending = ""; continue }
+          if (line ~ /^ *[#;]/) continue
+          if (line ~ /(cat|mailx?) .*[^<]<<-? *["\047]?[A-Z]|cat <<-? *["\047]?[A-Z]/) { ending = line; sub(/.*<<[^A-Z]*/, "", ending); sub(/[^A-Za-z_0-9].*/, "", ending) }
+          if (file == "-") {
+            context = line ~ /^ *script/ ? (line ~ /sh -c/ ? "check" : "-") : line ~ /^ *[a-z]+_(up|down|path)/ ? "inline" : "notify"
+            if (line ~ /^ *notify_stop/ || !sub(/^ *(script|notify[a-z_]*|quorum_(up|down)|misc_path) /, " ", line)) continue
+          } else if (file ~ /\.service($|\.d\/)|^\/etc\/supervisor.*\.(conf|ini)$/) {
+            if (!sub(/^ *(Exec[A-Za-z]+|command) *= *[-@+!:]*/, " ", line)) continue
+          } else if (file ~ /crontab|\/cron(\.d)?\/[^\/.]*$/) asks = has_condition = 0
+          if (line ~ /^ *check /) { depends = 0; monit_stop = ""; if (file ~ /^\/etc\/monit/ && line !~ /check program/) continue }
+          if (file ~ /^\/etc\/monit/ && line ~ /^ *depends|then stop/) depends = 1
+          is_stop_program = file ~ /^\/etc\/monit/ && line ~ /^ *stop[ =]/
+          scan(line)
+          if (depends && monit_stop) print "stop -", monit_stop
+        }
+        close(reader ? reader : file)
+      }
+    }' "$@"
+}
+
+# shellcheck disable=SC2016 # The $ signs are meant for awk.
+node_print_awk_for_commands() {
+  printf %s '
+    function has(words) { return command ~ "[ /](" words ") " }
+    function cut(words) { gsub("[ /](" words ") [^|]*", " ", command) }
+    # Judges one simple command or pipeline.
+    function judge(   verb, count, at, word) {
+      gsub(/[][(){}`,="\047]/, " ", command); gsub(/\|/, " | ", command); cut("echo|printf?|logger|mailx?|grep -v")
+      if (has("keepalived(\\.service|\\.pid)?|vrrp\\.pid")) {
+        if (has("p?kill|killall")) {
+          verb = has("-?(9|(SIG)?KILL)") ? "kill" : "term"
+          if (command ~ /kill[^|]* -(s *|-signal +)?(0|1|10|12|3[4-9]|(SIG)?(HUP|USR[12]|RTMIN[^ ]*)|-signum) /) verb = ""
+        } else if (has("systemctl|service|invoke-rc\\.d|monit|supervisorctl|init\\.d/keepalived") && !has("status|is-active")) {
+          if (has("stop") || has("disable|mask") && has("--now")) verb = "stop"
+          else if (has("restart") && has_condition && !asks) verb = "yield"
+          else if (has("(re)?start|--now")) verb = "start"
+        } else asks = 1
+      }
+      cut("test|s?cp|mv|rm|ls|ln|tar|g?zip|rsync|git|diff|cmp|cat|stat|ch(mod|own)|[a-z0-9]+sum|[ep]?grep|pidof|sed|find")
+      if (!verb && !has("p?kill|killall") && has("s?bin/keepalived") && command !~ / -([tvh]|-(config-t|vers|sign|genh))/) verb = "start"
+      # monit runs a stop program for a restart too. Only a dependency or a rule leaves Keepalived stopped.
+      if (verb && is_stop_program) monit_stop = place; else if (verb) print verb, context, place
+      count = is_stop_program ? 0 : split(command, word, " ")
+      for (at = 1; at <= count; at++) {
+        verb = word[at - 1] ~ /^(\.|source|(.*\/)?((ba|da)?sh|python3?|perl))$/ ? "source - " : "call - "
+        if (word[at - 1] == "cd") directory = word[at]
+        else if (word[at] ~ /^\//) print verb word[at]
+        else if (word[at] ~ /\/|\.(sh|py)$/) { sub(/^\.\//, "", word[at]); print verb directory "/" word[at] }
+        if (word[at] ~ /^[A-Za-z][-A-Za-z0-9_.]*$/ && !tried[word[at]]++) print verb "/usr/local/bin/" word[at] "\n" verb "/usr/local/sbin/" word[at]
+      }
+    }
+    # Expands the variables of a line, records an assignment, and splits the rest into commands.
+    function scan(text,   kept, name, count, at, parts) {
+      gsub(/\$\(dirname [^)]*\)|`dirname [^`]*`|\$\{0%\/\*\}/, folder, text); gsub(/\[k\]/, "k", text)
+      for (gsub(/ ~\//, " $HOME/", text); match(text, /\$\{?[A-Za-z_][A-Za-z0-9_]*\}?/); text = substr(text, RSTART + RLENGTH)) {
+        name = substr(text, RSTART, RLENGTH); gsub(/[${}]/, "", name); kept = kept substr(text, 1, RSTART - 1) value[name]
+      }
+      text = kept text; kept = ""
+      if (text ~ /^ *((export|local|readonly) +)?[A-Za-z_0-9]+=("[^"]*"|\047[^\047]*\047|`.*`|\$\(.*\)|[^ ]*) *$/ || text ~ /^ *for [a-zA-Z_]+ in [^;]*(; *do)? *$/) {
+        name = text; sub(/(=| in ).*/, "", name); at = length(name) + 2; sub(/.* /, "", name)
+        value[name] = substr(text, at, 300); gsub(/["\047;]|\$\(cd +|[ "]*(&&|;) *pwd.*/, "", value[name])
+        if (text !~ /\$\(|`/) return
+      }
+      # A quoted sentence is a message, unless it stands where a command is expected.
+      for (; match(text, /"[^"]*"|\047[^\047]*\047/); text = substr(text, at + length(name))) {
+        at = RSTART; name = substr(text, at, RLENGTH); kept = kept substr(text, 1, at - 1)
+        if (name !~ / / || kept ~ /(^|[ "]-[a-z]*c"?|=|exec|eval|program|ssh .*|kill[^;&|]*|(system|run|call|[Pp]open|output)\() *$/) kept = kept substr(name, 2, length(name) - 2)
+      }
+      text = kept text; sub(/ #.*/, "", text); gsub(/[0-9&]?>+ *&?[^ ;&|]*|\[ +!? *-[efrsx] [^]]*\]/, "", text)
+      if (text ~ / if |\|\|/) has_condition = 1
+      count = split(text, parts, /[;&]|\|\|/)
+      for (at = 1; at <= count; at++) { command = " " parts[at] " "; judge() }
+    }'
+}

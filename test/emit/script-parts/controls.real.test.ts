@@ -1,0 +1,206 @@
+import { spawnSync } from 'node:child_process';
+import { describe, expect, it } from 'vitest';
+import { parseFactLines } from '../../../src/collect/answers.ts';
+import { renderMigrationScripts } from '../../../src/emit/scripts/scripts.ts';
+import { getScriptPart } from '../../../templates/scripts/index.ts';
+import { useTemporaryDirectory } from '../../cli/cli-run.ts';
+import { planNodes } from '../../memory-tree.ts';
+import { readAdvisedCheck } from '../../obstacles/advised-check.ts';
+import {
+  buildNodeFiles,
+  configuration,
+  judgeNodes,
+  type Setup,
+  trackScript,
+} from '../../obstacles/judged-nodes.ts';
+import { requireRoot, requireTool } from '../../require-tool.ts';
+import { renderVrrpPair } from '../../vrrp-instance.ts';
+
+type Files = Readonly<Record<string, string>>;
+
+const workplace = useTemporaryDirectory();
+const parts = [
+  'keepalived-options',
+  'keepalived-settings',
+  'scan-commands',
+  'find-controls',
+  'describe-controls',
+];
+const search =
+  'node_expand_keepalived_conf keepalived.service 2>/dev/null | node_find_keepalived_controls keepalived.service';
+let nodeCount = 0;
+
+/** Runs code in namespaces whose /etc, /opt and /var/spool have only these files. systemctl reads the units there. */
+function runOnNode(setup: Setup, files: Files, code = search, awk = 'awk'): string[] {
+  const root = `node${nodeCount++}`;
+  const own = Object.entries(buildNodeFiles(setup)).flatMap(([path, text]) =>
+    path.startsWith('lb1/') ? [[path.slice(3), text]] : [],
+  );
+  workplace.write(
+    Object.fromEntries([...own, ...Object.entries(files)].map(([path, text]) => [root + path, `${text}\n`])),
+  );
+  const input = `set -euo pipefail
+    mkdir -p etc/alternatives opt var/spool run; chmod -R +x .
+    ln -s "$(realpath "$(type -P ${awk})")" etc/alternatives/awk
+    for directory in etc opt var/spool run; do mount --bind $directory /$directory; done
+    ${parts.map(getScriptPart).join('\n')}
+    systemctl() { if [[ $1 != show ]]; then command systemctl --root=/ "$@"; fi; }
+    ${code}`;
+  const { status, stdout, stderr } = spawnSync('unshare', ['-mnpf', '--mount-proc', 'bash', '--norc'], {
+    input,
+    cwd: workplace.path(root),
+    encoding: 'utf8',
+    env: { PATH: '/usr/sbin:/usr/bin:/sbin:/bin' },
+  });
+  expect([status, stderr]).toEqual([0, '']);
+  return stdout.split('\n').slice(0, -1);
+}
+
+function collectAndTranslate(setup: Setup, files: Files) {
+  const { controls } = parseFactLines(runOnNode(setup, files).map((line) => `control ${line}`)).facts;
+  const { verdict, diagnostics } = judgeNodes({ ...setup, facts: [{ controls }, { controls }] });
+  return { verdict, messages: diagnostics.filter(({ code }) => /^KP73[012]/.test(code)) };
+}
+
+const stop = 'pidof nginx || systemctl stop keepalived';
+const units = '/etc/systemd/system';
+const dropIn = `${units}/keepalived.service.d/local.conf`;
+
+describe.skipIf(!requireRoot('namespaces') || !['unshare', 'systemctl'].every(requireTool))(
+  'the search for what controls Keepalived',
+  () => {
+    const stopping = [
+      stop,
+      'mysql -pSesame -e "select 1" && systemctl start nginx || /etc/init.d/keepalived stop',
+      'pidof keepalived >/dev/null && sudo service keepalived stop\r',
+      'UNIT="keepalived"\nsystemctl stop "${UNIT}.service"',
+      'PID=$(cat /run/keepalived.pid)\nkill $PID',
+      'kill -9 "$(pidof keepalived)"',
+      "ps ax | grep [k]eepalived | awk '{print $1}' | xargs kill",
+      "su -c 'date; pkill keepalived'",
+      'for unit in nginx keepalived; do\nsystemctl disable --now $unit; done',
+      'subprocess.run(["systemctl", "stop", "keepalived"])',
+      'os.system("killall keepalived")',
+    ];
+    const harmless = [
+      `# ${stop}`,
+      'systemctl reload keepalived; pkill -HUP keepalived; killall -0 keepalived',
+      'kill -s $(keepalived --signum=DATA) $(cat /run/keepalived.pid)',
+      'systemctl is-active keepalived || alert "down; run systemctl start keepalived"',
+      'pidof /usr/sbin/keepalived || echo systemctl restart keepalived | mail root',
+      'cat <<END\nsystemctl stop keepalived\nEND',
+      '[ -x /opt/by-hand ] && cp -a /opt/by-hand /etc/keepalived /backup',
+      'tar czf /backup/ha.tgz \\\n/opt/by-hand /usr/sbin/keepalived',
+      '/usr/sbin/keepalived -t; systemctl stop keepalived-exporter',
+      'ps ax | grep nginx | grep -v keepalived | xargs kill',
+    ];
+
+    it.for(['mawk', 'gawk'])('tells stops from other commands, with %s', (awk, { skip }) => {
+      if (spawnSync(awk, ['BEGIN {}']).status !== 0) skip();
+      const jobs = [...stopping, ...harmless].map((text, at) => [`/etc/cron.hourly/job${at + 10}`, text]);
+      expect(runOnNode({}, { ...Object.fromEntries(jobs), '/opt/by-hand': stop }, search, awk)).toEqual(
+        stopping.map((text, at) => `job - /etc/cron.hourly/job${at + 10}:${text.split('\n').length}`),
+      );
+    });
+
+    it('reads each kind of job, and the scripts that it calls', () => {
+      const called = ['boot', 'cron', 'loop', 'monit', 'sourced', 'supervised', 'timed'];
+      const files = {
+        ...Object.fromEntries([...called, 'unused'].map((name) => [`/opt/${name}`, stop])),
+        '/opt/loop': `while sleep 60; do ${stop}; done`,
+        '/var/spool/cron/crontabs/root': '*/5 * * * * cd /opt && flock -n /run/lock ./cron >/dev/null 2>&1',
+        '/etc/cron.daily/guard': 'HERE=$(cd "$(dirname "$0")" && pwd)\nLIB=/opt\n. "$LIB/sourced"',
+        '/etc/rc.local': 'nohup /opt/boot &\n/usr/sbin/keepalived -D',
+        '/etc/monit/conf.d/web':
+          'check host web with address localhost\nif failed port 80 then exec "/opt/monit now"',
+        '/etc/monit/conf.d/vip':
+          'check process vip\nstop program = "/bin/systemctl stop keepalived"\ndepends on web',
+        '/etc/supervisord.d/guard.ini': '[program:guard]\ncommand=/bin/sh /opt/supervised',
+        [`${units}/timed.service`]: '[Service]\nExecStart=-/opt/timed',
+        [`${units}/off.service`]: '[Service]\nExecStart=/opt/unused\n[Install]\nWantedBy=multi-user.target',
+      };
+      expect(
+        runOnNode({}, files, `(cd /opt; exec sh loop) & until pidof -q sleep; do :; done; ${search}`),
+      ).toEqual([
+        'boots - /etc/rc.local:2',
+        'job - /etc/monit/conf.d/vip:2',
+        ...called.map((name) => `job - /opt/${name}:1`),
+      ]);
+    });
+
+    it('finds nothing in the scripts of kp2pcm, or in a usual unit of Keepalived', () => {
+      const scripts = renderMigrationScripts(planNodes(renderVrrpPair()).plan);
+      const files = {
+        ...Object.fromEntries(scripts.map(({ name, text }) => [`/opt/${name}`, text])),
+        '/etc/crontab': scripts.map(({ name }) => `@daily root bash /opt/${name}`).join('\n'),
+        [dropIn]:
+          'Requires=network-online.target NetworkManager.service\nRestart=always\nExecStop=/bin/pkill keepalived',
+      };
+      expect(runOnNode({ ...trackScript('/opt/run.sh'), script: stop }, files)).toEqual([]);
+    });
+
+    it.each([
+      ['Restart=on-failure', 'pkill keepalived', 0],
+      ['Restart=on-failure', 'pkill -9 keepalived', 1],
+      ['Restart=always\nRestart=no', 'pkill keepalived', 0],
+    ])('with %j and a check that runs %j, has %i findings', (settings, script, count) => {
+      expect(runOnNode({ ...trackScript('/opt/run.sh'), script }, { [dropIn]: settings })).toHaveLength(
+        count,
+      );
+    });
+
+    it('finds a stop in a notify command, and a restart that moves the VIPs because of nopreempt', () => {
+      const lines = [
+        'nopreempt',
+        'notify_fault "/bin/systemctl stop keepalived"',
+        'notify_stop "/bin/pkill keepalived"',
+      ];
+      const crontab = ['nginx', 'keepalived'].map(
+        (name) => `* * * * * root pidof ${name} || systemctl restart keepalived`,
+      );
+      expect(runOnNode({ lines }, { '/etc/crontab': crontab.join('\n') })).toEqual([
+        'job - /etc/crontab:1',
+        expect.stringContaining(`notify - ${configuration}:`),
+        'revives - /etc/crontab:2',
+      ]);
+    });
+
+    it.each([
+      ['job', { '/etc/cron.d/guard': `* * * * * root ${stop}` }],
+      ['bound', { [dropIn]: 'BindsTo=nginx.service' }],
+    ])('reports the failover of the kind %s as lost, until the printed check is there', (kind, files) => {
+      const { verdict, messages } = collectAndTranslate({}, files);
+      expect(verdict.text).toBe('do not migrate yet: a failover is lost');
+      expect(messages).toMatchObject([
+        { detail: expect.stringContaining(`${Object.keys(files)[0]}:1 on lb1 and lb2`) },
+      ]);
+      const help = messages[0]?.help ?? '';
+      const [onNode = ''] = runOnNode(
+        {},
+        files,
+        `node_describe_keepalived_controls keepalived.service ${kind}`,
+      );
+      const check = readAdvisedCheck(help, 'nginx');
+      expect(readAdvisedCheck(onNode.replaceAll('\\n', '\n'), 'nginx')).toEqual(check);
+      expect(collectAndTranslate(check, help.includes('remove the job') ? {} : files).verdict.risks).toEqual(
+        [],
+      );
+    });
+
+    it.each([{ [dropIn]: 'Restart=always' }, { '/etc/crontab': '* * * * * root service keepalived start' }])(
+      'reports the return by %j as lost, until the check fails instead',
+      (files) => {
+        const translateWith = (command = '', jobs: Files = files) =>
+          collectAndTranslate({ ...trackScript('/opt/run.sh'), script: `pidof nginx || ${command}` }, jobs);
+        const { verdict, messages } = translateWith('pkill keepalived');
+        expect(verdict.text).toBe('do not migrate yet: a node no longer returns by itself');
+        const help = messages[0]?.help ?? '';
+        const advised = /fail with (.*) in place of the stop/.exec(help)?.[1];
+        expect(advised).toBe('exit 1');
+        expect(translateWith(advised, help.includes('remove the job') ? {} : files).verdict.risks).toEqual(
+          [],
+        );
+      },
+    );
+  },
+);
