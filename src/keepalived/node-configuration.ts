@@ -117,6 +117,12 @@ export interface ScriptTouchingKeepalived extends ConfiguredScript {
   readonly standby?: StandbyCommand & { readonly original: readonly string[] };
   /** For a stop without `standby`: a clause that says why it is futile, or why it cannot be replaced. */
   readonly reason?: string;
+  /** For a stop without `standby`: the change that removes `reason`, if there is a simple one. */
+  readonly remedy?: string;
+  /** For a stop with `standby`: what is wrong with the #! line of the script, and so of its copy. */
+  readonly defect?: 'crlf' | 'no-interpreter' | undefined;
+  /** For a start: true if the script stops Keepalived first. */
+  readonly isRestart?: boolean;
   /** For a stop: the paths of the files that may have it. */
   readonly paths?: readonly string[];
   /** The position of the command in the script file. */

@@ -29,4 +29,6 @@ export const obstacleFindings = defineMessageTypes({
     Restart= or a job starts a stopped Keepalived again, but does not end a standby. Let the check fail instead.`,
   startedFromOutside: `KP732 warning: a job starts Keepalived
     After the migration, the job fails, or starts Keepalived beside Pacemaker.`,
+  checkNeedsPeer: `KP733 warning today: a check needs the peer of DRBD
+    The check fails on the surviving node, and so prevents the failover.`,
 });

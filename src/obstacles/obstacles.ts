@@ -6,6 +6,7 @@ import { factsFileName } from '../keepalived/node-facts.ts';
 import type { ShownSource } from '../keepalived/shown-source.ts';
 import type { Plan } from '../plan/plan.ts';
 import { joinWithAnd } from '../text/phrases.ts';
+import { warnOfChecksThatNeedPeer } from './checks-of-peer.ts';
 import { obstacleFindings } from './findings.ts';
 import { type NodeWithScripts, warnOfMissingScripts } from './missing-scripts.ts';
 import { warnOfOutsideControls } from './outside-controls.ts';
@@ -23,6 +24,7 @@ export function warnOfObstacles(
     ...warnOfOutsideControls(configurations, plan),
     ...warnOfUnsupportedSystems(configurations, plan),
     ...warnOfMissingScripts(nodes, plan),
+    ...warnOfChecksThatNeedPeer(nodes, plan),
     ...warnOfNodesWithoutFacts(configurations),
   ];
 }

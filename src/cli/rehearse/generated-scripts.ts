@@ -1,6 +1,7 @@
 import { getStateDirectoryPath } from '../../emit/plain/scripts.ts';
 import { checksumsName } from '../../emit/scripts/scripts.ts';
 import type { Plan } from '../../plan/plan.ts';
+import { findWarnings } from '../../plan/warnings.ts';
 import { changesMacAddress } from '../../rehearsal/layout.ts';
 import type { ScriptRun } from '../../rehearsal/result.ts';
 import { summariseScriptRun } from '../../rehearsal/script-output.ts';
@@ -63,7 +64,9 @@ function writeScriptCommand(name: ScriptName, plan: Plan): string {
   const devicePassword = plan.cluster.quorumDevice ? ' --device-password-file /root/password' : '';
   const newMac = changesMacAddress(plan) ? ' --accept-new-mac' : '';
   // The nodes have stand-ins for the user's scripts.
-  const standIns = plan.scriptCopies ? ' --accept-differences' : '';
+  // Preflight also stops at a command in keepalived.conf that controls Keepalived, whose loss a rehearsal should show.
+  const standIns =
+    plan.scriptCopies || findWarnings(plan, 'KP382', 'KP383').length > 0 ? ' --accept-differences' : '';
   const options = {
     'migrate.sh': `--yes --password-file /root/password${devicePassword}${newMac}${standIns}`,
     'check.sh': '',

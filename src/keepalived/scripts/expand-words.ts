@@ -314,7 +314,13 @@ export class WordExpansion {
     };
     switch (operation?.type) {
       case 'Default':
-        return this.expandDefault(parameter, values, operation, mode, isQuoted);
+        return this.expandDefault(
+          parameter,
+          isScalar && this.takesDefaultPath(parameter, operation) ? [''] : values,
+          operation,
+          mode,
+          isQuoted,
+        );
       case 'Remove': {
         const patterns = this.runPerhaps(() => this.expand(operation.operand, 'pattern'));
         const texts = values.flatMap((text) =>
@@ -338,6 +344,20 @@ export class WordExpansion {
       default:
         return giveUp();
     }
+  }
+
+  /**
+   * True for `${NAME:-/PATH}` if nothing in the script may have set NAME. The unit of Keepalived could still set it, but
+   * preflight warns of that, and no resource replaces such a script unless kp2pcm.yaml says so.
+   */
+  private takesDefaultPath(name: string, { operator, operand }: ParameterDefaultOperation): boolean {
+    return (
+      /^[A-Za-z]\w*:[-=]\//.test(name + operator + operand.value) &&
+      !this.state.numbers.has(name) &&
+      !changingVariable.test(name) &&
+      !isListedEnvironmentVariable(name) &&
+      this.context.recording.doubts.length === 0
+    );
   }
 
   /** Expands `${NAME:-WORD}` and its relatives. An empty variable and an unset one are not told apart. */

@@ -44,7 +44,15 @@ export function findScriptsThatDependOnKeepalived(
       return first ? [{ ...script, at: first.at, call: { ...first.call, fails } }] : [];
     };
     // A script that stops Keepalived and starts it again has the effect of a start.
-    const found = [...findFirst('start', 'stop'), ...findFirst('ask', 'read')];
+    const isRestart = calls.some(
+      ({ call, command }) => call.verb === 'stop' || command?.words.includes('restart'),
+    );
+    const found = [
+      ...findFirst('start', 'stop').map((one) =>
+        one.call.verb === 'start' && isRestart ? { ...one, isRestart } : one,
+      ),
+      ...findFirst('ask', 'read'),
+    ];
     if (calls.length > 0) return found.length > 0 ? found : findFirst('name');
     // If kp2pcm cannot read a real server's notify_down script, assume that the script might stop Keepalived.
     return script.server && runs.every(({ files }) => files.length === 0) ? [script] : [];
@@ -92,7 +100,10 @@ export function findKeepalivedCalls({ commands, doubts, files }: ScriptRun) {
       words.includes(unknownText),
   );
   const call: KeepalivedCall = { verb: 'name', fails: false, isCertain: false };
-  const named = doubts.length > 0 || hasUnknownTarget ? files.flatMap(findLineThatNamesKeepalived) : [];
+  const named =
+    doubts.length > 0 || hasUnknownTarget
+      ? files.flatMap((file) => findLineThatNamesKeepalived(file, commands))
+      : [];
   return [...calls, ...named.map((at) => ({ at, command: undefined, call }))];
 }
 
@@ -106,8 +117,18 @@ export function listCommandsThatControlKeepalived({ commands }: ScriptRun): Set<
 }
 
 /** Searches a file that is not understood for the first line that may refer to Keepalived. */
-function findLineThatNamesKeepalived({ name: file, text }: ScriptFile) {
-  const line = text.split('\n').findIndex(mayLineReferToKeepalived) + 1;
+function findLineThatNamesKeepalived({ name: file, text }: ScriptFile, commands: readonly ScriptCommand[]) {
+  const messages = commands.flatMap(({ words }) => (isMessageCommand(words) ? words : [])).join('\n');
+  // A sentence that a function of the script only prints does nothing to Keepalived.
+  const isMessage = (code: string): boolean => {
+    const sentence = /^\s*\w+(?: \w+)? (["'])([^"'$`]{1,256})\1\s*$/.exec(code)?.[2] ?? '';
+    return (
+      sentence.includes(' ') &&
+      !/systemctl|kill|service keep|init\.d/.test(sentence) &&
+      messages.includes(sentence)
+    );
+  };
+  const line = text.split('\n').findIndex((code) => mayLineReferToKeepalived(code) && !isMessage(code)) + 1;
   return line === 0 ? [] : [{ file, line, column: 1, endLine: line, endColumn: 1 }];
 }
 

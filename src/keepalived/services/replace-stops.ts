@@ -156,22 +156,41 @@ function describeOtherWork(run: ScriptRun): string {
   return JSON.stringify([[...new Set(lines)].sort(), run.doubts.length]);
 }
 
+interface Refusal {
+  /** A clause that says why no standby can replace the stop. */
+  readonly reason: string;
+  readonly remedy?: string;
+}
+
 /** Returns why the edited script cannot take the place of the original, if there is a reason. */
-function compareRuns(original: ScriptRun, edited: ScriptRun): string | undefined {
+function compareRuns(original: ScriptRun, edited: ScriptRun): Refusal | undefined {
   const stops = findKeepalivedCalls(original).filter(({ call }) => call.verb === 'stop');
-  const left = new Set(findKeepalivedCalls(edited).map(({ call }) => call.verb));
-  if (stops.some(({ command }) => command?.isRemote)) return 'it stops Keepalived on another host';
-  if (left.has('stop') || (left.has('name') && edited.doubts.length > 0))
-    return 'the command is not a plain stop on one line of shell code';
-  if (left.has('ask')) return 'the script first looks for the process of Keepalived';
+  const left = new Map(
+    findKeepalivedCalls(edited).map(({ call, at }) => [
+      call.verb,
+      at ? `${at.file}:${at.line}` : 'the command',
+    ]),
+  );
+  if (stops.some(({ command }) => command?.isRemote))
+    return { reason: 'it stops Keepalived on another host' };
+  if (left.has('stop')) return { reason: 'the command is not a plain stop on one line of shell code' };
+  if (left.has('ask'))
+    return {
+      reason: 'the script first looks for the process of Keepalived',
+      remedy: `remove the test for Keepalived in ${left.get('ask')}, which always succeeds today, and keep the stop`,
+    };
+  if (left.has('name') && edited.doubts.length > 0)
+    return {
+      reason: `${left.get('name')} names Keepalived too, and the script is not understood completely`,
+    };
   const hasStandby = edited.commands.some(({ words }) => words[0] === standbyProgram);
   return hasStandby === stops.length > 0 && describeOtherWork(original) === describeOtherWork(edited)
     ? undefined
-    : 'a copy under another name, or without that command, would do other things';
+    : { reason: 'a copy under another name, or without that command, would do other things' };
 }
 
-/** Returns the command that takes the node out, or a clause that says why there is none. */
-export function replaceStopsWithStandby(script: StoppingScript, node: NodeScripts): StandbyCommand | string {
+/** Returns the command that takes the node out, or says why there is none. */
+export function replaceStopsWithStandby(script: StoppingScript, node: NodeScripts): StandbyCommand | Refusal {
   const edited = proposeFileEdits(script.runs, node);
   const argv = proposeCommandLine(script, [...edited.keys()]);
   const readEdited = createScriptReader((path, isGuess) => {

@@ -1,5 +1,6 @@
 // Finds out whether a script's stop of Keepalived works today, and what can take its place in the cluster.
 
+import { isReleaseAtLeast } from '../../../grammar/source/release.ts';
 import type { AnalysedScript, NodeConfiguration, ScriptTouchingKeepalived } from '../node-configuration.ts';
 import type { ReadCommandLine, ScriptRun } from '../scripts/script-run.ts';
 import {
@@ -28,7 +29,9 @@ export function analyseUsesOfKeepalived(
     );
     if (found.some((one) => one.paths) || runs.every(({ doubts }) => doubts.length === 0))
       for (const path of paths) known.add(path);
-    return found;
+    // The message about the stop already names a test that only guards it.
+    const isGuard = found.some((one) => 'remedy' in one) && succeedsWithoutKeepalived(script, read);
+    return found.filter(({ call }) => !isGuard || call?.verb !== 'ask');
   });
   return { actingScripts, filesWithKnownStops: [...known] };
 }
@@ -49,7 +52,7 @@ export function disregardFutileStops(
 function judgeStop(
   { what, check, notify, commandLines }: CalledScript,
   runs: readonly ScriptRun[],
-  { scripts }: NodeConfiguration,
+  { scripts, release }: NodeConfiguration,
   node: NodeScripts,
 ): Partial<ScriptTouchingKeepalived> {
   const tracked = scripts.find(({ name }) => name === check);
@@ -58,14 +61,46 @@ function judgeStop(
   const code = [...argv, ...new Set(runs.flatMap(({ files }) => files.map(({ text }) => text)))].join('\n');
   const call = { verb: 'futile-stop', fails: false, isCertain: false } as const;
   if (notify?.event === 'stop') return { call, reason: 'it runs only when Keepalived is stopping anyway' };
-  if (tracked && isKilledBeforeStop(runs, code, tracked.timeoutMs))
-    return { call, reason: `it sleeps until its timeout of ${tracked.timeoutMs / 1000} s kills it` };
+  if (tracked && isKilledBeforeStop(runs, code, tracked.timeoutMs)) {
+    const timeout = `its timeout of ${tracked.timeoutMs / 1000} s`;
+    if (isReleaseAtLeast(release, '1.3.0')) return { call, reason: `it sleeps until ${timeout} kills it` };
+    // Earlier releases signal only their own child process, so the script goes on (measured with 1.2.19).
+    const sleptMs = Math.max(
+      ...runs.flatMap(findKeepalivedCalls).map(({ command }) => command?.sleptMs ?? 0),
+    );
+    return {
+      reason: `the cluster kills the script at ${timeout}, unlike this release of Keepalived`,
+      remedy: `set timeout ${Math.ceil(sleptMs / 1000) + 10} in ${what}`,
+    };
+  }
   if (user !== 'root')
     return /\b(?:sudo|doas|pkexec|ssh|docker|podman|supervisorctl)\b/.test(code)
       ? { reason: `it runs as ${user}, and only root can put a node on standby` }
       : { call, reason: `it runs as ${user}, who lacks that right unless polkit grants it` };
   const standby = replaceStopsWithStandby({ what, argv, commandLines, runs }, node);
-  return typeof standby === 'string' ? { reason: standby } : { standby: { ...standby, original: argv } };
+  if ('reason' in standby) return standby;
+  // The copy is made all the same, because an editor or Git may have changed only the file that kp2pcm has read.
+  const file = runs[0]?.files.find(({ name }) => node.pathsOnNode.get(name) === argv[0]);
+  const defect = file && findDefectOfFirstLine(file.text);
+  return { standby: { ...standby, original: argv }, defect };
+}
+
+function findDefectOfFirstLine(text: string): ScriptTouchingKeepalived['defect'] {
+  if (!text.startsWith('#!')) return 'no-interpreter';
+  return /^#![ \t]*\S+\r\n/.test(text) ? 'crlf' : undefined;
+}
+
+/** True if a script cannot fail once its tests for Keepalived do. */
+function succeedsWithoutKeepalived({ commandLines }: CalledScript, read: ReadCommandLine): boolean {
+  return commandLines.every((argv) => {
+    const tests = findKeepalivedCalls(read(argv)).flatMap(
+      ({ call, command }) => (call.verb === 'ask' && command?.words.join(' ')) || [],
+    );
+    return (
+      read(argv, { assumeStatus: (words) => (tests.includes(words.join(' ')) ? false : undefined) })
+        .succeeds === true
+    );
+  });
 }
 
 /** Matches the ways in which a command can outlive the timeout of its script, or a sleep can take less time. */

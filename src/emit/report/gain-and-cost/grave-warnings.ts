@@ -88,6 +88,25 @@ export const graveWarnings: readonly GraveWarning[] = [
     text: 'A job can start Keepalived beside Pacemaker.',
   },
   {
+    code: 'KP733',
+    kind: 'failover-broken-today',
+    isNew: false,
+    text: 'A check fails without the peer of DRBD, so the VIPs go down when either node dies. The migration does not fix that.',
+  },
+  {
+    code: 'KP734',
+    kind: 'failover-broken-today',
+    isNew: false,
+    text: 'A script that should give up the VIPs has no valid #! line. The migration does not fix that.',
+  },
+  {
+    code: 'KP383',
+    effect: 'failover-is-lost',
+    kind: 'failover-maybe-lost',
+    isNew: true,
+    text: 'With nopreempt, a script that restarts Keepalived gives up the VIPs. With Pacemaker that moves nothing.',
+  },
+  {
     code: 'KP615',
     kind: 'failover-lost',
     isNew: true,

@@ -68,7 +68,7 @@ function describeScript(
 ): ScriptWarning | undefined {
   const { cluster, services, standbys } = context;
   const { check, call } = script;
-  if (standbys.scripts.has(script)) return describeStandby(script);
+  if (standbys.scripts.has(script)) return describeStandby(script, configuration);
   // A vrrp_script that a Pacemaker resource replaces no longer runs.
   const isReplaced = check !== undefined && services.replacedCheckKeys.has(`script ${check}`);
   if (check !== undefined && call?.verb === 'stop' && isStopCoveredByService(check, services))
@@ -80,11 +80,30 @@ function describeScript(
   const said = describeScriptThatControlsKeepalived(script, configuration, cluster, failbackAdvice);
   const obstacle = standbys.obstacles.get(script);
   return said && obstacle
-    ? { ...said, detail: `${said.detail} No standby replaces the stop, because ${obstacle}.` }
+    ? {
+        ...said,
+        detail: `${said.detail} No standby replaces the stop, because ${obstacle}.`,
+        help: (obstacle === script.reason && script.remedy) || said.help,
+      }
     : said;
 }
 
-function describeStandby({ standby }: ScriptTouchingKeepalived): ScriptWarning {
+function describeStandby(
+  { standby, defect }: ScriptTouchingKeepalived,
+  { facts }: NodeConfiguration,
+): ScriptWarning {
+  // The Keepalived of these systems is built with libmagic, and passes a file without #! to sh.
+  const hasLibmagic = /^(?:rhel|centos|rocky|almalinux|ol|fedora)\b/.test(facts?.distribution ?? '');
+  if (defect === 'crlf' || (defect && !hasLibmagic))
+    return {
+      finding: scriptFindings.stopCannotRun,
+      does: 'cannot run, so it never gives up the VIPs',
+      detail:
+        defect === 'crlf'
+          ? 'The script has Windows line endings (CRLF), so neither Keepalived nor the cluster can start it.'
+          : 'The first two bytes of the script are not #!. Keepalived and the cluster start such a file only on systems like RHEL.',
+      help: 'save it with a #! line at the top, Unix line endings and no byte order mark, and try it with Keepalived first',
+    };
   const copies = (standby?.files ?? []).map(({ path }) => path + copySuffix).join(', ');
   return {
     finding: scriptFindings.stopBecomesStandby,
@@ -148,10 +167,19 @@ function reportScriptsThatControlKeepalived(
  * that exits with an error. If any instance uses preemption, the advice adds that the VIPs will then fail back.
  */
 function suggestAlternativeToStoppingKeepalived(
-  firstSentenceOfAdvice: string,
+  { check, server, isRestart }: ScriptTouchingKeepalived,
   failbackAdvice: string | undefined,
 ): string {
-  const tried = `${firstSentenceOfAdvice}. Track it without a weight, and try that with Keepalived first`;
+  const change = server
+    ? `let each node test its own server in a vrrp_script${suggestReplacementForLvsCheck(server)}`
+    : check === undefined
+      ? 'test the same condition in a vrrp_script that fails with exit 1'
+      : 'let the script fail with exit 1 instead';
+  const removal =
+    check === undefined
+      ? `. Then remove the command that ${isRestart ? 'restarts' : 'stops'} Keepalived`
+      : '';
+  const tried = `${change}. Track it in each instance without a weight, and try that with Keepalived first${removal}`;
   return failbackAdvice
     ? `${tried}. The VIPs then fail back automatically when the check succeeds again. ${failbackAdvice}`
     : tried;
@@ -207,6 +235,23 @@ const startWarning: ScriptWarning = {
   help: 'remove the command from the script before the cutover. The preflight of migrate.sh fails while it is there',
 };
 
+function describeStart(
+  script: ScriptTouchingKeepalived,
+  { instances }: NodeConfiguration,
+  failbackAdvice: string | undefined,
+): ScriptWarning {
+  const start = script.call?.isCertain ? startWarning : { ...startWarning, does: 'may start Keepalived' };
+  // A notify script for another state than MASTER runs when the node has already given up the VIPs.
+  const mayHoldVips = !script.notify || /^(?:master|any)$/.test(script.notify.event);
+  if (!script.isRestart || !mayHoldVips || instances.every(({ preempts }) => preempts.value)) return start;
+  return {
+    ...start,
+    effect: 'failover-is-lost',
+    detail: `${start.detail} Because of nopreempt, the restart also moves the VIPs today, so its removal alone would lose that failover.`,
+    help: suggestAlternativeToStoppingKeepalived(script, failbackAdvice),
+  };
+}
+
 const statusQueryWarning: ScriptWarning = {
   finding: pacemakerFindings.scriptAsksForKeepalived,
   does: 'fails on every node as soon as Keepalived is stopped',
@@ -235,9 +280,8 @@ function describeScriptThatControlsKeepalived(
   cluster: FailoverCluster,
   failbackAdvice: string | undefined,
 ): ScriptWarning | undefined {
-  const { check, server, call } = script;
-  if (call?.verb === 'start')
-    return call.isCertain ? startWarning : { ...startWarning, does: 'may start Keepalived' };
+  const { check, call } = script;
+  if (call?.verb === 'start') return describeStart(script, configuration, failbackAdvice);
   if (call?.verb === 'ask' && check !== undefined)
     return call.isCertain
       ? statusQueryWarning
@@ -252,11 +296,6 @@ function describeScriptThatControlsKeepalived(
   // about that script must name them all.
   const names = configuration.instances.map(({ name }) => name);
   if (names.length === 0) return undefined;
-  const change = server
-    ? `track the server of each node in a vrrp_script${suggestReplacementForLvsCheck(server)}`
-    : check === undefined
-      ? 'test the same condition in a vrrp_script that fails with exit 1'
-      : 'let the script fail with exit 1 instead';
   const stop: ScriptWarning = {
     effect: 'failover-is-lost',
     finding: pacemakerFindings.scriptStopsKeepalived,
@@ -264,7 +303,7 @@ function describeScriptThatControlsKeepalived(
     detail:
       'With Pacemaker, stopping Keepalived moves nothing, so this failover of ' +
       `${names.length > 3 ? 'all instances' : names.join(', ')} would no longer happen.`,
-    help: suggestAlternativeToStoppingKeepalived(change, failbackAdvice),
+    help: suggestAlternativeToStoppingKeepalived(script, failbackAdvice),
   };
   if (call)
     return check === undefined
@@ -318,7 +357,7 @@ function suggestReplacementForLvsCheck({
   const [check] = checkers;
   if (check?.kind !== 'TCP_CHECK' || !check.connection.address) return ' with the same check';
   const { address, port } = check.connection;
-  return `: script "/usr/bin/bash -c ': </dev/tcp/${address.text}/${port}'"`;
+  return `, as for ${address.text}: script "/usr/bin/bash -c ': </dev/tcp/${address.text}/${port}'"`;
 }
 
 /**
