@@ -17,7 +17,12 @@ export function warnOfOutsideControls(
   const controls = configurations.flatMap(({ node, facts }) =>
     (facts?.controls ?? []).map((control) => ({ ...control, node })),
   );
-  const alike = groupByKey(controls, ({ kind, subject, file }) => `${kind} ${subject} ${file}`);
+  // The removal of a job that stops Keepalived also removes its starts.
+  const jobs = new Set(controls.flatMap(({ kind, file }) => (kind === 'job' ? file : [])));
+  const alike = groupByKey(
+    controls.filter(({ kind, file }) => kind === 'job' || !jobs.has(file)),
+    ({ kind, subject, file }) => `${kind} ${subject} ${file}`,
+  );
   return [...alike.values()].flatMap((same) => {
     const places = [...groupByKey(same, ({ file, line }) => `${file}:${line}`)].map(
       ([place, found]) => `${place} on ${joinWithAnd(found.map(({ node }) => node))}`,
@@ -28,11 +33,13 @@ export function warnOfOutsideControls(
 
 const lastSteps = 'Try that with Keepalived, and collect again';
 
-function formatCheckOfUnit(unit: string): string {
+function adviseCheckOfUnit(unit: string, nextSteps: string): string {
+  const script = `script "/usr/bin/systemctl is-active --quiet ${unit}"`;
   const name = `chk_${unit.replace(/[^A-Za-z0-9]/g, '_')}`;
-  return `
+  return `let each instance track a check without a weight, such as ${script}. ${nextSteps}
+
 vrrp_script ${name} {
-  script "/usr/bin/systemctl is-active --quiet ${unit}"
+  ${script}
 }
 track_script { # in each vrrp_instance
   ${name}
@@ -49,13 +56,13 @@ function warnOfControl(
     return report(obstacleFindings.stoppedFromOutside, {
       summary: `a job stops Keepalived in ${file}`,
       detail,
-      help: `test the same in a check, and then remove the job. ${lastSteps}:${formatCheckOfUnit(subject)}`,
+      help: adviseCheckOfUnit(subject, `It must test the same as the job. Then remove the job. ${lastSteps}`),
     });
   if (kind === 'bound')
     return report(obstacleFindings.stoppedFromOutside, {
       summary: `systemd stops Keepalived together with ${subject}`,
       detail,
-      help: `add this check on the nodes. ${lastSteps}:${formatCheckOfUnit(subject)}`,
+      help: adviseCheckOfUnit(subject, lastSteps),
     });
   if (hasStandby && (kind === 'restart' || kind === 'revives'))
     return report(obstacleFindings.returnIsLost, {

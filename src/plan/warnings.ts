@@ -61,7 +61,8 @@ function listPlaces(items: readonly { readonly at?: Span }[]): Place[] {
 
 function describeRemedy({ help, suggestion }: Diagnostic): string | undefined {
   const correction = suggestion?.text.trim() ?? '';
-  return help ?? (correction === '' ? undefined : `write ${correction}`);
+  // The report has one line for a remedy. An example after an empty line is only for the terminal.
+  return help?.split('\n\n')[0] ?? (correction === '' ? undefined : `write ${correction}`);
 }
 
 /** Returns the warnings with one of the codes, whether they are accepted or not. */

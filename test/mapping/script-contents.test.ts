@@ -98,7 +98,7 @@ it.each([
   ['#!/usr/bin/python3\nos.system("systemctl stop keepalived")', 'KP572'],
 ])('a check script with %j gets the message %s about its use of Keepalived', (text, code) => {
   const files = {
-    'check.sh': `#!/bin/bash\n${text}`,
+    'check.sh': text.startsWith('#!') ? text : `#!/bin/sh\n${text}`,
     'lib.sh': 'give_up() { pkill keepalived; }',
     'give-up.sh': 'pkill keepalived',
     '../../usr/local/bin/in-path.sh': 'pkill keepalived',

@@ -15,7 +15,8 @@ node_describe_keepalived_controls() { # UNIT LOST-KIND...
           "node. Let a check fail with exit 1 in place of the stop, and track it in each vrrp_instance without a weight."
         ;;
       bound) echo "problem $place stops Keepalived together with $subject. That failover would be lost. Add this check:$check" ;;
-      *) echo "problem $place stops or restarts Keepalived. That failover would be lost. Test the same in a check, and then remove that job or command:$check" ;;
+      *) echo "problem $place stops or restarts Keepalived. That failover would be lost. Test the same in a check, as this one" \
+        "does for the unit SERVICE. Then remove that job or command:$check" ;;
     esac
   done
 }

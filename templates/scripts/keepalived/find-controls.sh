@@ -39,8 +39,10 @@ node_find_keepalived_controls() { # UNIT
 
 node_list_job_files() { # UNIT
   local file name used
-  used=$(printf '%s\n' /etc/systemd/system/*.{wants,requires}/* /run/systemd/units/* | sed -E 's/.*[/:]//; s/@.*/@./'
-    grep -shE '^(Unit|OnFailure)=' /etc/systemd/system/{*.timer,*/*.timer,*.service,*.d/*.conf} | sed 's/@.*/@./' | tr '= ' '\n')
+  used=$(
+    printf '%s\n' /etc/systemd/system/*.{wants,requires}/* /run/systemd/units/* | sed -E 's/.*[/:]//; s/@.*/@./'
+    grep -shE '^(Unit|OnFailure)=' /etc/systemd/system/{*.timer,*/*.timer,*.service,*.d/*.conf} | sed 's/@.*/@./' | tr '= ' '\n'
+  )
   for file in /etc/{crontab,anacrontab,cron.*/*,rc.local,rc.d/rc.local} /var/spool/cron/{,crontabs/}* \
     /etc/{monitrc,monit.conf,monit.d/*,monit/{monitrc,conf.d/*,conf-enabled/*}} \
     /etc/{supervisord.conf,supervisord.d/*.{ini,conf},supervisor/{,conf.d/}*.conf} \
@@ -62,7 +64,7 @@ node_list_job_files() { # UNIT
 node_list_shell_loops() { # UNIT
   local process program file
   for process in /proc/[0-9]*; do
-    read -rd '' program <"$process/cmdline" && [[ $program =~ (^|/)(ba|da)?sh$ ]] || continue
+    if ! read -rd '' program <"$process/cmdline" || [[ ! $program =~ (^|/)(ba|da)?sh$ ]]; then continue; fi
     if [[ ! $process/ns/pid -ef /proc/self/ns/pid ]] || grep -qE "/($1|pacemaker|kp2pcm|keepalived-checker)" "$process/cgroup"; then continue; fi
     for file in "$process"/{fd/255,fd/10,cmdline}; do
       if [[ ! -f $file ]]; then continue; fi

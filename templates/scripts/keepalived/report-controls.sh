@@ -2,11 +2,11 @@
 add_hook preflight report_keepalived_controls
 
 report_keepalived_controls() {
-  local node kind text report=problem before=$problems lost=(job bound inline)
+  local node kind text report=problem before=$problems lost_kinds=(job bound inline)
   # A standby replaces the stop in a notify command, and a replicated resource replaces the whole failover.
-  if [[ $(list_hook_functions describe_standby) == *by_script* ]]; then lost+=(restart revives); elif [[ -z ${plan[followed]} ]]; then lost+=(notify); fi
+  if [[ $(list_hook_functions describe_standby) == *by_script* ]]; then lost_kinds+=(restart revives); elif [[ -z ${plan[followed]} ]]; then lost_kinds+=(notify); fi
   if [[ $changing == yes || -e $WORK_DIR/cutover-begun || ${option["accept-differences"]:-} == yes ]]; then report=warn; fi
-  query_nodes "${reachable_nodes[*]}" node_describe_keepalived_controls "$KEEPALIVED_UNIT" "${lost[@]}"
+  query_nodes "${reachable_nodes[*]}" node_describe_keepalived_controls "$KEEPALIVED_UNIT" "${lost_kinds[@]}"
   while read -r node kind text; do
     case $kind in problem | warn) "${kind/problem/$report}" "$node: ${text//\\n/$'\n'}" ;; esac
   done <<<"$node_output"
