@@ -41,7 +41,7 @@ node_list_job_files() { # UNIT
   local file name used
   used=$(
     printf '%s\n' /etc/systemd/system/*.{wants,requires}/* /run/systemd/units/* | sed -E 's/.*[/:]//; s/@.*/@./'
-    grep -shE '^(Unit|OnFailure)=' /etc/systemd/system/{*.timer,*/*.timer,*.service,*.d/*.conf} | sed 's/@.*/@./' | tr '= ' '\n'
+    grep -shE '^(Unit|OnFailure)=' /etc/systemd/system/{*.timer,*/*.timer,*.service,*.d/*.conf} | sed 's/@.*/@./' | tr '= ' '\n' || true
   )
   for file in /etc/{crontab,anacrontab,cron.*/*,rc.local,rc.d/rc.local} /var/spool/cron/{,crontabs/}* \
     /etc/{monitrc,monit.conf,monit.d/*,monit/{monitrc,conf.d/*,conf-enabled/*}} \
