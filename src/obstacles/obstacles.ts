@@ -6,8 +6,10 @@ import { factsFileName } from '../keepalived/node-facts.ts';
 import type { ShownSource } from '../keepalived/shown-source.ts';
 import type { Plan } from '../plan/plan.ts';
 import { joinWithAnd } from '../text/phrases.ts';
+import { warnOfChecksThatNeedPeer } from './checks-of-peer.ts';
 import { obstacleFindings } from './findings.ts';
 import { type NodeWithScripts, warnOfMissingScripts } from './missing-scripts.ts';
+import { warnOfOutsideControls } from './outside-controls.ts';
 import { warnOfOwners } from './owners.ts';
 import { warnOfUnsupportedSystems } from './systems.ts';
 
@@ -19,8 +21,10 @@ export function warnOfObstacles(
   const configurations = nodes.flatMap(({ configuration }) => configuration ?? []);
   return [
     ...warnOfOwners(configurations, sources, plan),
+    ...warnOfOutsideControls(configurations, plan),
     ...warnOfUnsupportedSystems(configurations, plan),
     ...warnOfMissingScripts(nodes, plan),
+    ...warnOfChecksThatNeedPeer(nodes, plan),
     ...warnOfNodesWithoutFacts(configurations),
   ];
 }
