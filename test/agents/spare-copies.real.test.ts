@@ -2,7 +2,7 @@ import { execFileSync } from 'node:child_process';
 import { chmodSync, rmSync, statSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
-import { agentText } from '../../templates/agents/index.ts';
+import { agentText, inlineSourcedFiles } from '../../templates/agents/index.ts';
 import { getScriptPart } from '../../templates/scripts/index.ts';
 import { TrackAgentSandbox } from './track-agent-sandbox.ts';
 
@@ -29,4 +29,16 @@ it('a check still runs after a purge of its copy and of the copy that it calls, 
   for (const name of ['web', 'web.kp2pcm']) rmSync(join(folder, name));
   sandbox.monitorAndWaitForCheck('web');
   expect(sandbox.getAttributeHistory('kp_web')).toEqual(['0', 'absent']);
+});
+
+it('a notify script still runs after a purge of its copy', () => {
+  const sandbox = new TrackAgentSandbox();
+  onTestFinished(() => sandbox.close());
+  const script = sandbox.writeExecutable('leave', '#!/bin/sh\necho has run\n');
+  const code = `${inlineSourcedFiles('. parts/child-process.sh\n. parts/background-script.sh\n')}
+    log_to_syslog() { :; }
+    spare_copies=${sandbox.folder}/spare run_uid=0 run_gid=0
+    install -D ${script} $spare_copies${script}.kp2pcm
+    start_background_script /dev/null ${script}.kp2pcm; wait`;
+  expect(execFileSync('sh', ['-c', code], { encoding: 'utf8' })).toBe('has run\n');
 });

@@ -2,6 +2,7 @@
 
 # Starts a notify script or a FIFO reader script, whose exit status is ignored. Fails if the script is refused.
 start_background_script() { # FILE-THAT-MARKS-TRUST COMMAND ARGUMENT ...
+  restore_script_copies "$*"
   if is_script_refused "$1" "$2"; then
     log_to_syslog "$refusal"
     return 1
@@ -18,3 +19,5 @@ wait_while_command_succeeds() { # COMMAND ARGUMENT ...
     tries=$((tries - 1))
   done
 }
+
+. parts/spare-copies.sh
