@@ -277,7 +277,7 @@ node_report_lines_that_name_keepalived() { # SCRIPT-FILE
   local verb place
   node_find_keepalived_in_scripts "$1" | while read -r verb place; do
     if [[ $verb == starts ]]; then
-      echo "problem $place starts Keepalived, which would run beside Pacemaker. Remove that command."
+      echo "problem $place starts Keepalived, which would run beside Pacemaker. Remove that command. If it moves the VIPs, add a check first."
     elif [[ $verb == stops ]]; then
       node_report_stop_of_keepalived "$place" "${user:-root}"
     elif [[ $reported_later != *$'\n'"$place"$'\n'* ]]; then
