@@ -95,7 +95,7 @@ export function listMigrationChanges(plan: Plan): ChangesByStep {
       ['packages', 'With --install, adds these packages and those of declare_needs(), but upgrades none.', `apt-get install ${packages.join(' ')} (or dnf install)`],
       ['migrate', 'Starts pcsd on TCP port 2224.', 'systemctl enable --now pcsd'],
       ...listInstalledFiles(plan),
-      ['standby-install', 'Copies the FILE of each copy_script below, with its owner and mode.', '', 'FILE.kp2pcm'],
+      ['standby-install', 'Copies the FILE of each copy_script below, with its owner and mode.', '', 'FILE.kp2pcm /var/lib/kp2pcm/spare-copies/'],
     ],
     '4. cluster': clusterStep,
     '5. configure': configureStep,

@@ -38,7 +38,7 @@ export const rollbackChanges: ChangesByStep = {
     ['own-address-removal', 'Stops our daemon. Deletes /etc/systemd/system/corosync.service.d/kp2pcm.conf, /etc/systemd/system/kp2pcm-own-address.service, /usr/local/sbin/kp2pcm-own-address, /etc/kp2pcm-own-address.conf and /etc/sysctl.d/60-kp2pcm.conf.', 'systemctl stop kp2pcm-own-address'],
     ['quorum-device-unpin', 'Deletes the quorum device from /etc/hosts, if migrate.sh has added it.'],
     ['services', 'Gives systemd the UNIT of each service that was enabled, and deletes its drop-ins and links.', 'systemctl enable --now UNIT'],
-    ['standby-rollback', 'Deletes each FILE.kp2pcm, /usr/local/sbin/kp2pcm-standby, and the unit and drop-in kp2pcm-unstandby in /etc/systemd/system/.'],
+    ['standby-rollback', 'Deletes each FILE.kp2pcm, /var/lib/kp2pcm/spare-copies/, /usr/local/sbin/kp2pcm-standby, and the unit and drop-in kp2pcm-unstandby in /etc/systemd/system/.'],
     ['remove-plan', 'Deletes unused agents in /usr/lib/ocf/resource.d/kp2pcm/, and their state in /run/resource-agents/.'],
   ],
   'Any step': [['run', 'Tells systemd about changed or stopped units.', 'systemctl daemon-reload; systemctl reset-failed']],
