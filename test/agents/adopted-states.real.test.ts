@@ -2,7 +2,6 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { requireTool } from '../require-tool.ts';
 import {
-  folder,
   runCloneAction,
   runNotifyAgent,
   setAttribute,
@@ -60,13 +59,7 @@ describe.skipIf(!requireTool('flock'))('ocf:kp2pcm:notify after the action adopt
     const parameters = { name: 'VI_1', notify: writeLoggerScript(), user: 'root', rules };
     writeExecutable('bin/crm_resource', `#!/bin/sh\necho '${rules}'\n`);
     writeExecutable('bin/crm_node', '#!/bin/sh\necho lb1\n');
-    // Like that of Pacemaker 2.1.5, this attrd_updater prints the values of all nodes unless it is told the node.
-    writeExecutable(
-      'bin/attrd_updater',
-      `#!/bin/sh
-      [ -n "$OCF_RESKEY_CRM_meta_on_node" ] || echo 'name="kp_check_db" host="lb2" value="0"'
-      [ "$3" != kp_check_db ] || echo "name=\\"$3\\" host=\\"lb1\\" value=\\"$(cat ${folder}/attributes/$3)\\""\n`,
-    );
+    setAttribute('kp_check_db', '0', 'lb2');
     setAttribute('kp_check_db', '1');
     // The sandbox passes only the action to the shell that runs the agent, so this shell adds the state.
     const shell = writeExecutable('as-backup', '#!/bin/sh\nexec /bin/sh "$@" BACKUP\n');

@@ -1,10 +1,38 @@
+import { mkdirSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+
 /**
- * Keeps each node attribute in the file ATTRIBUTE/NODE. Like Pacemaker 2.1.5, it answers only for the local node if the
- * environment names that node.
+ * Returns a program that answers as attrd_updater 2.1.5 does in real-answers.ts. It keeps each node attribute in the
+ * file FOLDER/ATTRIBUTE/NODE.
  */
-export const attrdUpdaterStub = `node=\${NODE:-db1}
-while [ $# -gt 0 ]; do case $1 in --node) node=$2;; --name) name=$2;; --update) value=$2;; esac; shift; done
-if [ -n "\${value:-}" ]; then echo "$value" >"$name/$node"; exit; fi
-for file in "$name"/\${OCF_RESKEY_CRM_meta_on_node:-*}; do
-  read -r value <"$file" && echo "name=\\"$name\\" host=\\"\${file#*/}\\" value=\\"$value\\""
-done`;
+export const buildAttrdUpdaterStub = (folder: string, localNode: string): string => `#!/bin/sh
+node=$OCF_RESKEY_CRM_meta_on_node action= value=
+while [ $# -gt 0 ]; do
+  case $1 in
+    -N | --node) node=$2 ;;
+    -n | --name) name=$2 ;;
+    -U | --update) action=write value=$2 ;;
+    -D | --delete) action=write ;;
+    -Q | --query) action=query ;;
+  esac
+  shift
+done
+values=${folder}/$name
+case $action in
+  write)
+    [ -d "$values" ] || mkdir -p "$values"
+    echo "$value" >"$values/\${node:-${localNode}}" ;;
+  query)
+    [ -d "$values" ] || exit 78
+    for file in "$values"/\${node:-*}; do
+      value=
+      [ ! -e "$file" ] || read -r value <"$file"
+      printf 'name="%s" host="%s" value="%s"\\n' "$name" "\${file##*/}" "$value"
+    done ;;
+esac
+`;
+
+export function setStubbedAttribute(folder: string, name: string, node: string, value: string): void {
+  mkdirSync(join(folder, name), { recursive: true });
+  writeFileSync(join(folder, name, node), value);
+}

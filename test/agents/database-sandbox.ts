@@ -2,18 +2,13 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { onTestFailed } from 'vitest';
 import { AgentSandbox } from './agent-sandbox.ts';
+import { buildAttrdUpdaterStub, setStubbedAttribute } from './attrd-updater-stub.ts';
 import { readFileOrEmpty } from './watching-process.ts';
 
 export const roleStatuses = { replica: 0, givenUp: 5, stopped: 7, primary: 8, failedPrimary: 9 } as const;
 
 const clusterStubs = {
-  attrd_updater: `while [ $# -gt 0 ]; do
-      case $1 in --node) [ "$2" = db1 ] || other=$2- ;; --name) name=$2 ;; --update) echo "$2" >"values/$other$name" ;; --delete) rm -f "values/$name" ;; --query) query=yes ;; esac
-      shift
-    done
-    if [ -n "$query" ] && [ -e "other-\${name#db-}" ]; then cat "other-\${name#db-}"; fi
-    if [ -n "$query" ] && [ -n "$other" ]; then echo "name=\\"$name\\" host=\\"db2\\" value=\\"$(cat "values/$other$name")\\""; exit; fi
-    if [ -n "$query" ] && [ -e "values/$name" ]; then echo "name=\\"$name\\" host=\\"db1\\" value=\\"$(cat "values/$name")\\""; fi`,
+  attrd_updater: buildAttrdUpdaterStub('values', 'db1'),
   crm_resource: 'if [ "$1" = --locate ]; then cat located; else echo true; fi',
   crm_simulate: 'cat transition',
   crm_master:
@@ -21,7 +16,7 @@ const clusterStubs = {
   crm_attribute: 'echo db2',
   crm_node: 'echo db1',
   crm_mon: 'cat status',
-  logger: 'echo "$*" >>values/log',
+  logger: 'echo "$*" >>syslog',
 };
 
 /**
@@ -41,7 +36,7 @@ export class DatabaseSandbox extends AgentSandbox {
     for (const [name, text] of Object.entries(clusterStubs))
       this.writeExecutable(`bin/${name}`, `#!/bin/sh\ncd ${this.folder}\n${text}\n`);
     for (const name of ['values', 'records']) mkdirSync(this.pathOf(name));
-    for (const name of ['other-copy', 'located', 'transition', 'status']) this.write(name, '');
+    for (const name of ['located', 'transition', 'status']) this.write(name, '');
     Object.assign(this.variables, { HA_SBIN_DIR: this.pathOf('bin'), KP_RECORD_DIR: this.pathOf('records') });
     // Without this, pgsqlms calls its resource "default".
     this.variables['OCF_RA_VERSION_MAJOR'] = '1';
@@ -95,7 +90,15 @@ export class DatabaseSandbox extends AgentSandbox {
     return status;
   }
 
-  readAttribute(name: string): string {
-    return readFileOrEmpty(this.pathOf(`values/${name}`)).trim();
+  setAttribute(name: string, value: string, node = 'db1'): void {
+    setStubbedAttribute(this.pathOf('values'), name, node, value);
+  }
+
+  readSyslog(): string {
+    return readFileOrEmpty(this.pathOf('syslog'));
+  }
+
+  readAttribute(name: string, node = 'db1'): string {
+    return readFileOrEmpty(this.pathOf(`values/${name}/${node}`)).trim();
   }
 }

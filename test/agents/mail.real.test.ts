@@ -1,5 +1,5 @@
 import { spawn } from 'node:child_process';
-import { chmodSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { chmodSync, existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -8,6 +8,7 @@ import { joinAsShellWords } from '../../src/mapping/script-arguments.ts';
 import { hostileTexts } from '../emit/sample-plans.ts';
 import { requireTool } from '../require-tool.ts';
 import { getAgentPath } from './agent-sandbox.ts';
+import { buildAttrdUpdaterStub, setStubbedAttribute } from './attrd-updater-stub.ts';
 
 const agent = getAgentPath('mail');
 
@@ -20,12 +21,8 @@ function writeExecutable(name: string, text: string): void {
 
 beforeEach(() => {
   folder = mkdtempSync(join(tmpdir(), 'kp2pcm-mail-'));
-  mkdirSync(join(folder, 'attributes'));
   writeExecutable('crm_node', '#!/bin/sh\necho lb1\n');
-  writeExecutable(
-    'attrd_updater',
-    `#!/bin/sh\n[ -f "${folder}/attributes/$3" ] || exit 105\nprintf 'name="%s" host="lb1" value="%s"\\n' "$3" "$(cat "${folder}/attributes/$3")"\n`,
-  );
+  writeExecutable('attrd_updater', buildAttrdUpdaterStub(join(folder, 'attributes'), 'lb1'));
   writeExecutable(
     'sendmail',
     `#!/bin/sh\nprintf '%s\\0' "$@" >>${folder}/arguments\ncat >>${folder}/mails\n`,
@@ -35,7 +32,8 @@ beforeEach(() => {
 
 afterEach(() => rmSync(folder, { recursive: true, force: true }));
 
-const setAttribute = (name: string, value: string) => writeFileSync(join(folder, 'attributes', name), value);
+const setAttribute = (name: string, value: string, node = 'lb1') =>
+  setStubbedAttribute(join(folder, 'attributes'), name, node, value);
 const readSentMails = () =>
   existsSync(join(folder, 'mails')) ? readFileSync(join(folder, 'mails'), 'utf8') : '';
 
@@ -118,6 +116,9 @@ describe('the mail alert agent', () => {
       ...options,
       faults: 'other kp_other eq 1 vip-192.0.2.10 kp_chk eq 1 vip-192.0.2.10 kp_link lt 1',
     };
+    // The attributes of the other node must not count.
+    setAttribute('kp_chk', '0', 'lb2');
+    setAttribute('shutdown', '1795775200', 'lb2');
     setAttribute('kp_other', '1');
     setAttribute('kp_chk', '0');
     await runMailAlert({ task: 'stop' }, alertOptions);

@@ -1,7 +1,8 @@
-import { mkdirSync, writeFileSync } from 'node:fs';
+import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach } from 'vitest';
 import { AgentSandbox } from './agent-sandbox.ts';
+import { buildAttrdUpdaterStub, setStubbedAttribute } from './attrd-updater-stub.ts';
 
 let sandbox: AgentSandbox;
 export let folder = '';
@@ -14,12 +15,7 @@ export function useNotifyAgentSandbox(): void {
     sandbox = new AgentSandbox('notify', { CRM_meta_on_node: 'lb1' });
     ({ folder, record } = sandbox);
     for (const name of ['attributes', 'addresses']) mkdirSync(join(folder, name));
-    // This stub of attrd_updater answers queries in the output format of Pacemaker 2.1.5. It reads the value of each node
-    // attribute from a file.
-    writeExecutable(
-      'bin/attrd_updater',
-      `#!/bin/sh\n[ -f "${folder}/attributes/$3" ] || exit 105\nprintf 'name="%s" host="lb1" value="%s"\\n' "$3" "$(cat "${folder}/attributes/$3")"\n`,
-    );
+    writeExecutable('bin/attrd_updater', buildAttrdUpdaterStub(join(folder, 'attributes'), 'lb1'));
     writeExecutable(
       'bin/crm_attribute',
       `#!/bin/sh\nif [ -f ${folder}/standby ]; then echo on; else echo off; fi\n`,
@@ -34,8 +30,8 @@ export function useNotifyAgentSandbox(): void {
   afterEach(() => sandbox.close());
 }
 
-export const setAttribute = (name: string, value: string) =>
-  writeFileSync(join(folder, 'attributes', name), value);
+export const setAttribute = (name: string, value: string, node = 'lb1') =>
+  setStubbedAttribute(join(folder, 'attributes'), name, node, value);
 
 /**
  * Creates a script that appends its arguments as one line to the test's output file. Returns the path of the script.

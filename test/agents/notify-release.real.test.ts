@@ -114,7 +114,7 @@ describe('a node that goes into standby', () => {
     setAttribute('kp_chk', '1');
     stopGroup();
     enterStandby();
-    rmSync(join(folder, 'attributes', 'kp_chk'));
+    setAttribute('kp_chk', '');
     runCloneAction('monitor', parameters);
     expect(waitForLines(2)).toEqual(['FAULT', 'STOP']);
   });

@@ -127,11 +127,6 @@ describe('the agent ocf:kp2pcm:notify', () => {
   ])(
     'enters %s before the next poll of ethmonitor if the link of a leaving group %s',
     (state, _, statusOfIp) => {
-      const stub = readFileSync(join(folder, 'bin/attrd_updater'), 'utf8');
-      writeExecutable(
-        'bin/attrd_updater',
-        stub.replace('\n', `\nif [ "$3" = -U ]; then exec echo "$4" >${folder}/attributes/$2; fi\n`),
-      );
       writeExecutable('bin/cibadmin', `#!/bin/sh\necho '<nvpair name="interface" value="eth0.7"/>'\n`);
       setAttribute('ethmonitor_eth0_7', '1');
       runCloneAction('start', { ...createScriptsForAllStates(), rules: 'ethmonitor_eth0_7 eq 0 -INFINITY' });
@@ -146,7 +141,7 @@ describe('the agent ocf:kp2pcm:notify', () => {
   it('runs the STOP scripts, not BACKUP, when the node shuts down, whichever resource stops first', () => {
     const scripts = createScriptsForAllStates();
     for (const order of ['member', 'clone']) {
-      rmSync(join(folder, 'attributes', 'shutdown'), { force: true });
+      setAttribute('shutdown', '');
       runCloneAction('start', scripts);
       runGroupMemberAction('start');
       waitForLines(4);

@@ -42,16 +42,15 @@ const announcePromotion = (node: string) =>
 
 /** Lets the agent compare this copy with one on db2 at `TIMELINE#POSITION`, and returns the result of the promotion. */
 function promoteBeside(location: string): number | null {
-  sandbox.write('values/db2-lsn_location-db', location);
+  sandbox.setAttribute('lsn_location-db', location, 'db2');
   announcePromotion('db1');
-  sandbox.write('values/nodes-db', 'db1 db2');
+  sandbox.setAttribute('nodes-db', 'db1 db2');
   return sandbox.run('promote');
 }
 
 const moveByHand = (): void =>
   sandbox.writeCib({ constraints: '<rsc_location id="cli-ban-db" rsc="db-clone" node="db1"/>' });
 const isMoveCancelled = (): boolean => !readFileSync(sandbox.pathOf('cib.xml'), 'utf8').includes('cli-ban');
-const currentCopy = (node: string): string => `name="db-copy" host="${node}" value="current"\n`;
 
 describe.skipIf(!bindir || !requireRoot('the user postgres'))('the wrapper of PostgreSQL', () => {
   beforeAll(() => {
@@ -75,8 +74,9 @@ describe.skipIf(!bindir || !requireRoot('the user postgres'))('the wrapper of Po
   });
 
   beforeEach(() => {
-    for (const name of ['located', 'other-copy', 'other-trouble', 'values/db-copy', 'server/tuning.conf'])
-      sandbox.write(name, '');
+    for (const name of ['located', 'server/tuning.conf']) sandbox.write(name, '');
+    for (const node of ['db1', 'db2', 'db3']) sandbox.setAttribute('db-copy', '', node);
+    sandbox.setAttribute('db-trouble', '', 'db2');
     sandbox.writeCib();
     if (query('select pg_is_in_recovery()') === 'f') return;
     expect(sandbox.run('start')).toBe(0);
@@ -123,8 +123,8 @@ describe.skipIf(!bindir || !requireRoot('the user postgres'))('the wrapper of Po
     control('reload');
     const trouble = sandbox.readAttribute('db-trouble');
     expect([status, trouble]).toEqual([roleStatuses.primary, expect.stringContaining('pg_hba.conf')]);
-    sandbox.write('other-trouble', `name="db-trouble" host="db2" value="${trouble}"\n`);
-    sandbox.write('other-copy', currentCopy('db2'));
+    sandbox.setAttribute('db-trouble', trouble, 'db2');
+    sandbox.setAttribute('db-copy', 'current', 'db2');
     moveByHand();
     expect([sandbox.announceMove('db1', 'db2'), isMoveCancelled()]).toEqual([0, true]);
   });
@@ -145,9 +145,9 @@ describe.skipIf(!bindir || !requireRoot('the user postgres'))('the wrapper of Po
   });
 
   it('cancels a planned move if no standby has received the shutdown', () => {
-    sandbox.write('other-copy', currentCopy('db2'));
+    sandbox.setAttribute('db-copy', 'current', 'db2');
     moveByHand();
-    expect([sandbox.run('demote'), sandbox.readAttribute('db2-db-copy'), isMoveCancelled()]).toEqual([
+    expect([sandbox.run('demote'), sandbox.readAttribute('db-copy', 'db2'), isMoveCancelled()]).toEqual([
       0,
       'old',
       true,
@@ -169,12 +169,16 @@ describe.skipIf(!bindir || !requireRoot('the user postgres'))('the wrapper of Po
     const sender = query("select pid from pg_stat_replication where application_name = 'backup'");
     client?.kill('SIGSTOP');
     const ss = sandbox.writeExecutable('bin/ss', `#!/bin/sh\necho 'pid=${sender}, timer:(on,1sec,4)'\n`);
-    sandbox.write('other-copy', currentCopy('db3'));
+    sandbox.setAttribute('db-copy', 'current', 'db3');
     moveByHand();
     const status = sandbox.run('demote');
     client?.kill('SIGKILL');
     rmSync(ss);
-    expect([status, sandbox.readAttribute('db3-db-copy'), isMoveCancelled()]).toEqual([0, '', false]);
+    expect([status, sandbox.readAttribute('db-copy', 'db3'), isMoveCancelled()]).toEqual([
+      0,
+      'current',
+      false,
+    ]);
   });
 
   it('does not let a planned move wait for an archive that fails', () => {
@@ -183,7 +187,7 @@ describe.skipIf(!bindir || !requireRoot('the user postgres'))('the wrapper of Po
     moveByHand();
     expect(sandbox.announceMove('db1', 'db2')).toBe(0);
     rmSync(sandbox.pathOf('server/full-archive'));
-    expect(sandbox.readAttribute('log')).toContain('the WAL archive of db fails');
+    expect(sandbox.readSyslog()).toContain('the WAL archive of db fails');
   });
 
   it('does not let a demotion wait for an archive that is behind, and says what the archive lacks', () => {
@@ -192,7 +196,7 @@ describe.skipIf(!bindir || !requireRoot('the user postgres'))('the wrapper of Po
     const status = sandbox.run('demote');
     rmSync(sandbox.pathOf('server/slow-archive'));
     expect([status, query('select pg_is_in_recovery()')]).toEqual([0, 't']);
-    expect(sandbox.readAttribute('log')).toMatch(/the WAL archive of db lacks [4-7] segments/);
+    expect(sandbox.readSyslog()).toMatch(/the WAL archive of db lacks [4-7] segments/);
   });
 
   it('writes a checkpoint before a move, while it still serves', () => {

@@ -1,32 +1,22 @@
-import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { AgentSandbox, ocfStatuses } from './agent-sandbox.ts';
+import { buildAttrdUpdaterStub, setStubbedAttribute } from './attrd-updater-stub.ts';
 
 let sandbox: AgentSandbox;
 
-/**
- * Returns the text of an attrd_updater stub. The stub answers queries with values from files, and records the arguments
- * of all other calls.
- */
-const buildAttrdUpdaterStub = (folder: string) => `#!/bin/sh
-if [ "$1" = -Q ]; then
-  [ -f "${folder}/daemon/$3" ] || exit 105
-  printf 'name="%s" host="lb1" value="%s"\\n' "$3" "$(cat "${folder}/daemon/$3")"
-else
-  echo "$*" >>${folder}/attributes
-fi
-`;
-
 beforeEach(() => {
   sandbox = new AgentSandbox('preempt-delay', {
+    CRM_meta_on_node: 'lb1',
     name: 'kp_test',
     delay: '60',
     addresses: '192.0.2.1 2001:db8::1',
     watch: 'kp_link lt 1 kp_check eq 1',
   });
-  mkdirSync(join(sandbox.folder, 'daemon'));
-  sandbox.writeExecutable('bin/attrd_updater', buildAttrdUpdaterStub(sandbox.folder));
+  const updater = buildAttrdUpdaterStub(join(sandbox.folder, 'daemon'), 'lb1');
+  const recorder = `[ "$1" = -Q ] || echo "$*" >>${sandbox.folder}/attributes`;
+  sandbox.writeExecutable('bin/attrd_updater', `#!/bin/sh\n${recorder}\n${updater}`);
   // This stub of `ip` takes its last argument as an IP address. It prints that address only if the test has created a
   // marker file for it.
   sandbox.writeExecutable(
@@ -37,7 +27,7 @@ beforeEach(() => {
 afterEach(() => sandbox.close());
 
 const setNodeAttribute = (attribute: string, value: string) =>
-  writeFileSync(join(sandbox.folder, 'daemon', attribute), value);
+  setStubbedAttribute(join(sandbox.folder, 'daemon'), attribute, 'lb1', value);
 const simulateVipAdded = (address: string) => writeFileSync(join(sandbox.folder, `has ${address}`), '');
 const simulateVipRemoved = (address: string) => rmSync(join(sandbox.folder, `has ${address}`));
 

@@ -32,7 +32,7 @@ async function fillServer() {
 /** A server starts with an old copy. The guard or the administrator then accepts it. */
 function startAsPrimary(): void {
   expect(sandbox.run('start')).toBe(0);
-  sandbox.write('values/db-copy', 'current');
+  sandbox.setAttribute('db-copy', 'current');
   expect(sandbox.run('promote')).toBe(0);
 }
 
@@ -132,7 +132,7 @@ describe.skipIf(!requireTool('redis-server') || !requireRoot('the user redis'))(
     it('promotes no server that it has restarted, and says what that server has', () => {
       ask('set', 'key', '1');
       expect([sandbox.run('demote'), sandbox.run('stop')]).toEqual([0, 0]);
-      sandbox.write('values/db-copy', 'current');
+      sandbox.setAttribute('db-copy', 'current');
       expect([sandbox.run('start'), sandbox.run('promote'), sandbox.run('monitor')]).toEqual([0, 1, 0]);
       expect(ask('info', 'commandstats')).not.toMatch(/slaveof|replicaof/);
       expect(sandbox.readAttribute('db-contents')).toMatch(/^1 \d+ 0$/);
@@ -141,7 +141,7 @@ describe.skipIf(!requireTool('redis-server') || !requireRoot('the user redis'))(
     it('marks a crashed primary as old at once, and promotes no replica that was restarted by hand', async () => {
       await crash();
       expect(sandbox.readAttribute('db-copy')).toBe('old');
-      sandbox.write('values/db-copy', 'current');
+      sandbox.setAttribute('db-copy', 'current');
       configure(`daemonize yes\nreplicaof no-such-master 1\nunixsocket ${sandbox.pathOf('run/redis.sock')}`);
       execFileSync('redis-server', [sandbox.pathOf('redis.conf')]);
       await expect.poll(() => ask('role')).toMatch(/^slave/);
@@ -158,7 +158,7 @@ describe.skipIf(!requireTool('redis-server') || !requireRoot('the user redis'))(
       ask('set', 'only-here', '1');
       sandbox.run('monitor');
       ask('replicaof', 'db2', '1');
-      sandbox.write('values/db-copy', 'old');
+      sandbox.setAttribute('db-copy', 'old');
       announcePromotion('pre');
       expect(ask('role')).toContain('no-such-master');
       promoteOtherNode();
@@ -235,7 +235,7 @@ describe.skipIf(!requireTool('redis-server') || !requireRoot('the user redis'))(
     });
 
     it('marks a replica as old that has not confirmed the last write before a standby', () => {
-      sandbox.write('other-copy', 'name="db-copy" host="db2" value="current"\n');
+      sandbox.setAttribute('db-copy', 'current', 'db2');
       const parameters = [
         'redis',
         'redis-cli',
@@ -244,9 +244,12 @@ describe.skipIf(!requireTool('redis-server') || !requireRoot('the user redis'))(
         sandbox.pathOf('redis.conf'),
       ];
       sandbox.write('state/replica-guard-db-guard.state.parameters', `${parameters.join('\n')}\n`);
-      expect([sandbox.announceMove('db1', 'db2'), sandbox.readAttribute('db2-db-copy')]).toEqual([0, '']);
+      expect([sandbox.announceMove('db1', 'db2'), sandbox.readAttribute('db-copy', 'db2')]).toEqual([
+        0,
+        'current',
+      ]);
       sandbox.writeCib({ attributeOfNode: '<nvpair id="standby" name="standby" value="on"/>' });
-      expect([sandbox.run('demote'), sandbox.readAttribute('db2-db-copy')]).toEqual([0, 'old']);
+      expect([sandbox.run('demote'), sandbox.readAttribute('db-copy', 'db2')]).toEqual([0, 'old']);
     });
 
     it('follows a new primary without a pause, and without waiting for the synchronisation', () => {
@@ -265,7 +268,7 @@ describe.skipIf(!requireTool('redis-server') || !requireRoot('the user redis'))(
         roleStatuses.primary,
         roleStatuses.primary,
       ]);
-      sandbox.write('other-copy', 'name="db-copy" host="db2" value="current"\n');
+      sandbox.setAttribute('db-copy', 'current', 'db2');
       const statuses = ['monitor', 'demote', 'stop', 'probe'].map((action) => sandbox.run(action));
       expect(statuses).toEqual([roleStatuses.failedPrimary, 0, 0, roleStatuses.stopped]);
     });

@@ -7,7 +7,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { findPostgresPrograms } from '../postgresql-programs.ts';
 import { requireRoot } from '../require-tool.ts';
 import { AgentSandbox } from './agent-sandbox.ts';
-import { attrdUpdaterStub } from './attrd-updater-stub.ts';
+import { buildAttrdUpdaterStub } from './attrd-updater-stub.ts';
 import { readFileOrEmpty } from './watching-process.ts';
 
 const { bindir } = findPostgresPrograms() ?? {};
@@ -61,7 +61,7 @@ function writeClusterStubs(): void {
   const pairs = entries.map(([name]) => `<nvpair name="${name}"/>`).join('');
   const answers = entries.map(([name, value]) => `*' ${name} '*) echo "${value}" ;;`).join(' ');
   const stubs = {
-    attrd_updater: attrdUpdaterStub,
+    attrd_updater: buildAttrdUpdaterStub('.', 'db1'),
     cibadmin: `echo '<primitive id="db" type="pgsqlms">${pairs}</primitive>'`,
     crm_resource: `case "$* " in --locate*) cat located ;; ${answers} esac`,
     crm_attribute: 'echo "$*" >>record',

@@ -4,7 +4,7 @@ import { mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { AgentSandbox } from './agent-sandbox.ts';
-import { attrdUpdaterStub } from './attrd-updater-stub.ts';
+import { buildAttrdUpdaterStub } from './attrd-updater-stub.ts';
 import { readFileOrEmpty } from './watching-process.ts';
 
 let sandbox: AgentSandbox;
@@ -19,7 +19,7 @@ beforeEach(() => {
   sandbox.variables['KP_RECORD_DIR'] = pathOf('disk');
   for (const attribute of ['db-copy', 'db-contents', 'db-last-promotion']) mkdirSync(pathOf(attribute));
   const stubs = {
-    attrd_updater: attrdUpdaterStub,
+    attrd_updater: buildAttrdUpdaterStub('.', 'db1'),
     cibadmin: `echo '<primitive id="db" type="redis"><nvpair name="client_bin"/></primitive>'`,
     crm_resource: 'if [ "$1" = --locate ]; then cat located; else echo client; fi',
     crm_attribute: 'echo "$4=$6" >>record',
