@@ -182,10 +182,15 @@ note_doubles() {
 change_world() { # ARGUMENT...
   local node on=$STUB_WORLD/on/$STUB_NODE boot=$STUB_WORLD/boot/$STUB_NODE masked=$STUB_WORLD/masked/$STUB_NODE
   case "$name $*" in
+    'crm_resource --version' | 'cibadmin --empty') ;;
+    # These calls need a Pacemaker that runs on this node.
+    'crm_attribute '* | 'crm_mon '* | 'crm_resource '* | 'cibadmin '* | 'attrd_updater '*)
+      if [[ ! -s $on-pacemaker ]]; then stub_status=102 && return 0; fi
+      ;;&
+    crm_*' --live-check'*) if [[ ! -s $on-pacemaker ]]; then stub_status=66; fi ;;
     'systemctl mask '*) echo yes >"$masked-${last%.service}" ;;
     'systemctl '*unmask' '*) : >"$masked-${last%.service}" ;;
-    # Ignore `systemctl start` and `systemctl enable` for a masked unit, because systemd refuses both.
-    'systemctl start '* | 'systemctl enable '*) if [[ -s $masked-${last%.service} ]]; then return 0; fi ;;&
+    'systemctl start '* | 'systemctl enable '*) if [[ -s $masked-${last%.service} ]]; then stub_status=1 && return 0; fi ;;&
     'systemctl start keepalived.service')
       # Remove the VIPs that are already on the node, as Keepalived does when it starts.
       if [[ ! -s $on-keepalived ]]; then leave "$STUB_NODE"; fi
@@ -200,9 +205,9 @@ change_world() { # ARGUMENT...
     'systemctl kill --signal=SIGSTOP keepalived.service') echo yes >"$on-asleep" ;;
     'systemctl kill --signal=SIGCONT keepalived.service') : >"$on-asleep" && react_at_once ;;
     'systemctl kill --signal=SIGKILL keepalived.service') : >"$on-keepalived" >"$on-asleep" && react ;;
-    'systemctl enable keepalived.service' | 'systemctl enable keepalived') echo yes >"$boot-keepalived" ;;
     'systemctl disable '*) : >"$boot-${last%.service}" ;;
     'systemctl enable --now '*) echo yes | tee "$on-${last%.service}" >"$boot-${last%.service}" ;;
+    'systemctl enable '*) echo yes >"$boot-${last%.service}" ;;
     'pcs cluster setup '*)
       cp -r "$STUB_WORLD/made/." "$STUB_WORLD/corosync"
       for node in $ALL_NODES; do echo yes >"$STUB_WORLD/boot/$node-pacemaker"; done

@@ -3,6 +3,7 @@
 # The stubs are shell functions, because starting processes would take most of the test time.
 # Each stub appends the node, the program name and the arguments to the file `calls`, separated by NUL characters. It
 # then answers from the files that the test has written to the directory $STUB_WORLD.
+# test/real-answers.ts has the answers of the real programs.
 
 stand_in() { # PROGRAM ARGUMENT...
   local name=$1 last=${*: -1} address holder interface length device line text stub_status=''
@@ -40,27 +41,7 @@ stand_in() { # PROGRAM ARGUMENT...
         fi
       done <"$STUB_WORLD/addresses"
       ;;
-    systemctl)
-      text=
-      case $1 in
-        list-unit-files) answer enabled-units ;;
-        is-active)
-          if [[ -d $STUB_WORLD/on && $last != kp2pcm-own-address* ]]; then [[ -s $STUB_WORLD/on/$STUB_NODE-${last%.service} ]]; fi
-          ;;
-        show)
-          if [[ -d $STUB_WORLD/on ]]; then
-            find_unit "${last%.service}"
-          elif [[ -e $STUB_WORLD/$last ]]; then
-            text=$(<"$STUB_WORLD/$last")
-          else
-            text=$(<"$STUB_WORLD/unit")
-          fi
-          while read -r line; do
-            if [[ ,${2#--property=}, == *,"${line%%=*}",* ]]; then echo "$line"; fi
-          done <<<"$text"
-          ;;
-      esac
-      ;;
+    systemctl) answer_systemctl "$@" ;;
     pcs)
       case $* in
         --version) echo 0.11.5 ;;
@@ -84,22 +65,50 @@ stand_in() { # PROGRAM ARGUMENT...
       ;;
     df | corosync-quorumtool) answer "$name" ;;
     crm_attribute)
-      if [[ $* != *' --update '* ]]; then
-        answer "$4"
-      elif [[ -z ${CIB_file:-} ]]; then
-        printf '%s\n' "$last" >"$STUB_WORLD/$4"
-      fi
+      text=" $* " && text=${text#* --name } && text=${text%% *}
+      case "${CIB_file:+file} $* " in
+        *' --query '*) [[ -s $STUB_WORLD/$text ]] && answer "$text" || return 105 ;;
+        file*) ;;
+        *' --update '*) printf '%s\n' "$last" >"$STUB_WORLD/$text" ;;
+        *' --delete '*) if [[ -s $STUB_WORLD/$text ]]; then : >"$STUB_WORLD/$text"; fi ;;
+      esac
       ;;
     # Print the name of the new CIB file instead of a patch. For `cibadmin --patch`, rules.sh then loads that file.
-    crm_diff) if [[ $(<"$2") != "$(<"$4")" ]]; then echo "$4"; fi ;;
+    crm_diff) if [[ $(<"$2") != "$(<"$4")" ]]; then echo "$4" && return 1; fi ;;
     cibadmin)
       case $* in
         *' --scope resources') answer primitives ;;
         '--query --scope configuration')
           if [[ -f $STUB_WORLD/cib ]]; then answer cib; else echo '<configuration/>'; fi
           ;;
-        '--query '*'--xpath '*) [[ ! -e $STUB_WORLD/nothing-found ]] ;;
+        '--query '*'--xpath '*) [[ ! -e $STUB_WORLD/nothing-found ]] || return 105 ;;
       esac
+      ;;
+  esac
+}
+
+answer_systemctl() { # ARGUMENT...
+  local text='' line wanted="$* "
+  if [[ $1 == list-unit-files ]]; then answer enabled-units; fi
+  if [[ $1 != @(show|is-active|is-enabled) ]]; then return 0; fi
+  if [[ -d $STUB_WORLD/on ]]; then
+    find_unit "${last%.service}"
+  elif [[ -e $STUB_WORLD/$last ]]; then
+    text=$(<"$STUB_WORLD/$last")
+  else
+    text=$(<"$STUB_WORLD/unit")
+  fi
+  # Only the nodes of rules.sh know which units run. Elsewhere every unit counts as active and enabled.
+  if [[ $1 != show && (! -d $STUB_WORLD/on || $last == kp2pcm-own-address*) ]]; then return 0; fi
+  case $1 in
+    is-active) [[ $text == *ActiveState=active* ]] || return 3 ;;
+    is-enabled) [[ $text == *UnitFileState=enabled* ]] || return 1 ;;
+    show)
+      wanted=${wanted#*--property=}
+      while read -r line; do
+        if [[ ,${wanted%% *}, != *,"${line%%=*}",* ]]; then continue; fi
+        if [[ $* == *' --value '* ]]; then echo "${line#*=}"; else echo "$line"; fi
+      done <<<"$text"
       ;;
   esac
 }
@@ -109,13 +118,13 @@ answer() { # FILE
   if [[ -f $STUB_WORLD/$1 ]]; then IFS= read -r -d '' text <"$STUB_WORLD/$1" || printf %s "$text"; fi
 }
 
-# Prints what crm_simulate would show if a node failed. By default all resources move to another node. A test can
+# Prints what crm_simulate would show if a node failed. By default all resources start on another node. A test can
 # provide different output in the file `failover`.
 simulate_failure() { # NODE
   local line
   if [[ -f $STUB_WORLD/failover ]]; then answer failover && return 0; fi
   while read -r line; do
-    if [[ $line =~ ^\<resource\ id=\"([^\"]*) ]]; then echo "  * Move  ${BASH_REMATCH[1]}  ( $1 -> other )"; fi
+    if [[ $line =~ ^\<resource\ id=\"([^\"]*) ]]; then echo "  * Start  ${BASH_REMATCH[1]}  ( other )"; fi
   done <"$STUB_WORLD/status"
 }
 
