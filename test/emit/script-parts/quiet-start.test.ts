@@ -5,9 +5,28 @@ import { getScriptPart } from '../../../templates/scripts/index.ts';
 const renderInstance = (id, lines = '') =>
   `vrrp_instance V${id} {\n${lines}virtual_router_id ${id}\nvirtual_ipaddress {\n192.0.2.${id}/24 dev eth0\n}\n}\n`;
 
+function slowDown(input: string): string {
+  const script = `add_hook() { :; }\n${getScriptPart('quiet-start')}\nnode_slow_down_instances 192.0.2.50`;
+  return execFileSync('bash', ['-c', script], { input, encoding: 'utf8' });
+}
+
 it('a rollback slows down only the instance that has the VIP, even if a later block names it', () => {
   const rest = `${renderInstance(60)}virtual_server_group web {\n192.0.2.50 80\n}\n`;
-  const script = `add_hook() { :; }\n${getScriptPart('quiet-start')}\nnode_slow_down_instances 192.0.2.50`;
-  const output = execFileSync('bash', ['-c', script], { input: renderInstance(50) + rest, encoding: 'utf8' });
-  expect(output).toBe(renderInstance(50, 'advert_int 40\n') + rest);
+  expect(slowDown(renderInstance(50) + rest)).toBe(renderInstance(50, 'advert_int 40\n') + rest);
 });
+
+// Keepalived uses the last advert_int of an instance.
+it.each(['1', '0.5'])(
+  'a rollback replaces the advert_int %s of an instance that it slows down',
+  (seconds) => {
+    const render = (id: number) =>
+      renderInstance(id).replace('virtual_ipaddress', `advert_int ${seconds}\n$&`);
+    expect(slowDown(render(50) + render(60)).match(/V\d+|(?<=advert_int ).*/g)).toEqual([
+      'V50',
+      '40',
+      '40',
+      'V60',
+      seconds,
+    ]);
+  },
+);
