@@ -22,7 +22,7 @@ list_moves_to_replicas() {
         continue
       fi
       describe_failback_to_replica "$clone" "$group" "$holder"
-      # If another group moves when Keepalived starts, quiet-start.sh lets the notify scripts run.
+      # If another group moves when Keepalived starts, quiet-start.sh restarts it with the notify scripts.
       if ! runs_keepalived "$holder"; then
         displaced=$(run_hook displaced_group)
         if [[ -n $displaced ]]; then

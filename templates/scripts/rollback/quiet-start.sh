@@ -1,6 +1,7 @@
-# This part turns the notify scripts off while a rollback starts Keepalived on an active node. Without it, Keepalived
-# would run notify_backup, and notify_master only seconds later, so services would be down in between.
-# Keepalived gets a configuration without notify lines first, and reloads the real one once it holds the VIPs.
+# A rollback starts Keepalived on the active nodes with a changed copy of its configuration. Keepalived reloads the real
+# one once it holds the VIPs. The copy prevents two outages:
+# - Keepalived would run notify_backup, and notify_master only seconds later, so services would be down in between.
+# - The node that starts first would take the VIPs of a node whose Keepalived starts late.
 add_hook before_return suppress_notify_scripts_at_start
 add_hook holders_started restore_notify_scripts
 add_hook displaced_group find_displaced_group
@@ -33,25 +34,13 @@ list_addresses_held_elsewhere() { # NODE
 }
 
 suppress_notify_scripts_at_start() {
-  local node active=() displaced elsewhere=
+  local node
   for node in "${reachable_nodes[@]}"; do
-    if [[ -n $(list_vips_on_node "$node") ]]; then active+=("$node"); fi
-  done
-  displaced=$(find_displaced_group)
-  # Leave the notify scripts on if Keepalived is likely to move a VIP right after it starts. Without notify scripts,
-  # services such as haproxy would not follow the VIP to its new node.
-  if ((${#active[@]} > 1)) && [[ -n $displaced ]]; then
-    warn "$displaced is not on its preferred node. Keepalived therefore runs its notify scripts when it starts, and" \
-      "the services that they control are down for a few seconds."
-    return 0
-  fi
-  for node in "${active[@]}"; do
-    if runs_keepalived "$node"; then continue; fi
+    if [[ -z $(list_vips_on_node "$node") ]] || runs_keepalived "$node"; then continue; fi
     held_before[$node]=$(list_vips_on_node "$node")
-    # The real configuration must be back before the wait of a slowed instance ends.
-    if ((TAKEOVER < 20)); then elsewhere=$(list_addresses_held_elsewhere "$node"); fi
-    run on_node "$node" node_disable_notify_scripts "$KEEPALIVED_UNIT" "$((TAKEOVER + 90))" "$elsewhere" ||
-      warn "Keepalived runs its notify scripts when it starts on $node, so their services are down for a few seconds."
+    run on_node "$node" node_disable_notify_scripts "$KEEPALIVED_UNIT" "$TAKEOVER" "$(list_addresses_held_elsewhere "$node")" ||
+      warn "Keepalived runs any notify scripts when it starts on $node, and may take the VIPs of a slower node." \
+        "Services may be down for a few seconds."
   done
 }
 
@@ -69,14 +58,16 @@ has_node_gained_or_lost_vip() { # NODE
 
 # Turns Keepalived's notify scripts back on, on all reachable nodes. This also cleans up after an interrupted rollback.
 restore_notify_scripts() {
-  local node action
+  local node
   if [[ $dry_run == no ]]; then collect_node_facts; fi
   for node in "${reachable_nodes[@]}"; do
-    action=reload
     # If the node gained or lost a VIP while its notify scripts were off, restart Keepalived so that they run now.
-    if [[ -v held_before[$node] ]] && has_node_gained_or_lost_vip "$node"; then action=restart; fi
-    run on_node "$node" node_restore_notify_scripts "$KEEPALIVED_UNIT" "$action"
+    if [[ -v held_before[$node] ]] && has_node_gained_or_lost_vip "$node"; then
+      run on_node "$node" node_restore_notify_scripts "$KEEPALIVED_UNIT" restart
+    fi
   done
+  # The reloads run in parallel, because a failback can follow the first one, and needs the scripts of both nodes.
+  run on_nodes "${reachable_nodes[*]}" node_restore_notify_scripts "$KEEPALIVED_UNIT" reload
 }
 
 # Gives the instances of these VIPs a long advert_int, with which a BACKUP waits two minutes for a MASTER. Otherwise a
@@ -94,29 +85,42 @@ node_slow_down_instances() { # "VIP..." <CONFIGURATION
     END { flush() }'
 }
 
-# Turns Keepalived's notify scripts off. Each configuration file is hidden by a bind-mounted copy without notify lines.
-node_disable_notify_scripts() { # UNIT SECONDS "VIP-ON-ANOTHER-NODE..."
-  local files file count=0 directory=/run/kp2pcm-quiet-start keyword='notify(_master|_backup|_fault)?\s'
-  local line="^\s*(@\S+\s+)?$keyword"
-  node_restore_notify_scripts "$1" reload
+node_blank_notify_lines() { sed -E 's/^\s*(@\S+\s+)?notify(_master|_backup|_fault)?\s.*//' "$@"; } # FILE...
+
+node_has_notify_keyword() { grep -qE '^[^#!]*\bnotify(_master|_backup|_fault)?\s' "$@"; } # FILE...
+
+# Prints Keepalived's configuration files. Fails if a notify keyword is in the middle of a line. Disabling only some
+# scripts is unsafe: notify_backup could stop a service that the disabled notify_master would never start again.
+node_list_files_to_hide() { # UNIT
+  local file list
   file=$(node_find_config_file "$1")
-  files=$(node_list_included_files 0 "${file:-/etc/keepalived/keepalived.conf}" | sort -u) || return 1
-  if [[ -z $files ]]; then return 1; fi
-  mapfile -t files <<<"$files"
-  # This function disables notify scripts by blanking the lines that begin with a notify keyword. If such a keyword is
-  # in the middle of a line, disable nothing and fail. Disabling only some scripts is unsafe: notify_backup could stop a
-  # service that the disabled notify_master would never start again.
-  if grep -E "^[^#!]*\b$keyword" < <(grep -hvE "$line" "${files[@]}") >/dev/null; then return 1; fi
+  list=$(node_list_included_files 0 "${file:-/etc/keepalived/keepalived.conf}" | sort -u | grep .) || return 1
+  while IFS= read -r file; do
+    if node_has_notify_keyword <<<"$(node_blank_notify_lines "$file")"; then return 1; fi
+  done <<<"$list"
+  echo "$list"
+}
+
+# Hides each configuration file behind a bind-mounted copy, which has no notify lines and slows down other nodes' VIPs.
+node_disable_notify_scripts() { # UNIT FAILOVER-SECONDS "VIP-ON-ANOTHER-NODE..."
+  local list files file elsewhere='' count=0 directory=/run/kp2pcm-quiet-start
+  node_restore_notify_scripts "$1" reload
+  list=$(node_list_files_to_hide "$1") || return 1
+  mapfile -t files <<<"$list"
+  # The real configuration must be back before the wait of a slowed instance ends.
+  if (($2 < 20)); then elsewhere=$3; fi
+  if [[ -z $elsewhere ]] && ! node_has_notify_keyword "${files[@]}"; then return 0; fi
   install -d -m 700 "$directory"
+  if node_has_notify_keyword "${files[@]}"; then : >"$directory/has-scripts"; fi
   printf '%s\n' "${files[@]}" >"$directory/files"
   { declare -f node_restore_notify_scripts && echo "node_restore_notify_scripts ${1@Q} reload"; } >"$directory/restore"
   # Start a timer that turns the notify scripts back on after SECONDS, in case the rollback is interrupted.
-  systemd-run --quiet --collect --unit=kp2pcm-quiet-start --on-active="$2" --timer-property=AccuracySec=1s \
-    bash "$directory/restore"
+  systemd-run --quiet --collect --unit=kp2pcm-quiet-start --on-active="$(($2 + 90))" \
+    --timer-property=AccuracySec=1s bash "$directory/restore"
   for file in "${files[@]}"; do
     count=$((count + 1))
     if ! { cp --preserve=all "$file" "$directory/$count" &&
-      sed -E "s/$line.*//" "$file" | node_slow_down_instances "$3" >"$directory/$count" &&
+      node_blank_notify_lines "$file" | node_slow_down_instances "$elsewhere" >"$directory/$count" &&
       mount --bind "$directory/$count" "$file"; }; then
       node_restore_notify_scripts "$1" reload
       return 1
@@ -125,13 +129,15 @@ node_disable_notify_scripts() { # UNIT SECONDS "VIP-ON-ANOTHER-NODE..."
 }
 
 node_restore_notify_scripts() { # KEEPALIVED-UNIT SYSTEMCTL-ACTION (reload or restart)
-  local file count=0 directory=/run/kp2pcm-quiet-start
+  local file action=reload count=0 directory=/run/kp2pcm-quiet-start
   if [[ ! -e $directory/files ]]; then return 0; fi
   while IFS= read -r file; do
     count=$((count + 1))
     if [[ $file -ef $directory/$count ]]; then umount --lazy "$file"; fi
   done <"$directory/files"
-  if systemctl is-active --quiet "$1"; then systemctl "$2" "$1"; fi
+  # A restart takes the VIPs down, and is only needed to run the notify scripts.
+  if [[ -e $directory/has-scripts ]]; then action=$2; fi
+  if systemctl is-active --quiet "$1"; then systemctl "$action" "$1"; fi
   systemctl stop kp2pcm-quiet-start.timer 2>/dev/null || true
   rm -rf "$directory"
 }
