@@ -42,6 +42,8 @@ hand_vips_to_pacemaker() { # "NODE-WITH-KEEPALIVED..."
   if [[ -n $1 && $dry_run == no ]]; then
     run_hook before_stop # The preflight step runs these checks too.
     exit_if_problems_found "Keepalived has not been touched."
+    forget_earlier_migration
+    end_standby_of_earlier_migration "$1"
   fi
   run_hook before_handover
   if [[ -n $1 && $dry_run == no ]]; then
@@ -79,6 +81,28 @@ hand_vips_to_pacemaker() { # "NODE-WITH-KEEPALIVED..."
   log_description_and_run "remove that Restart=no, and kill a Keepalived that is still frozen" \
     on_nodes "${nodes[*]}" node_kill_keepalived "$KEEPALIVED_UNIT" asleep
   run_hook when_managed
+}
+
+# While Keepalived runs, Pacemaker has started nothing, so any state file of the plan is from an earlier migration. The
+# rollback.sh of 0.9.0 and earlier leaves these files, and so does an interrupted rollback.
+forget_earlier_migration() {
+  local id ids
+  remove_agent_states
+  ids=$(awk '{ print $2 }' <<<"$node_output" | sort -u)
+  for id in $ids; do run crm_resource --refresh --resource "$id"; done
+  if [[ -n $ids ]]; then wait_until_idle; fi
+}
+
+# A rollback starts Keepalived even on a node that is on standby, and the stopped cluster remembers that standby. In a
+# cluster with other resources, the standby may still be wanted.
+end_standby_of_earlier_migration() { # "NODE-WITH-KEEPALIVED..."
+  local node others
+  read_cluster_status "$this_node"
+  for node in $1; do
+    if [[ ${pacemaker["node $node"]:-} != standby ]] || ! is_cluster_created_by_migration; then continue; fi
+    others=$(cibadmin --query --scope resources | node_extract_resource_ids | grep -vxFf <(printf '%s\n' "${planned_ids[@]}")) || true
+    if [[ -z $others ]]; then run crm_attribute --type nodes --node "$node" --name standby --delete; fi
+  done
 }
 
 pin_resource_groups_to_active_node() { # GROUP...
@@ -158,9 +182,9 @@ node_suspend_and_kill_keepalived() { # UNIT ID-OF-THIS-ATTEMPT EXPECTED-VIP-LOCA
   node_send_signal_to_systemd_unit SIGSTOP "$1"
   there=$(node_find_addresses "${@:4}" | sed "s/^/$this_node address-of /")
   if [[ $there != "$(grep "^$this_node address-of " <<<"$3")" ]]; then state=moved; fi
-  # Keepalived is suspended now. Wait up to 3 s for migrate.sh to order the kill, and resume Keepalived otherwise. A node
-  # that gets the order passes it on through the cluster, for a node whose connection has just broken. This ensures that
-  # Keepalived is killed on all nodes or on none.
+  # Keepalived is suspended now. Wait up to 3 s for migrate.sh to order the kill, and resume Keepalived otherwise. A
+  # node that gets the order passes it on through the cluster, for a node whose connection has just broken. This ensures
+  # that Keepalived is killed on all nodes or on none.
   if echo "$state" && read -r -t 3 _; then
     timeout 2 attrd_updater --private --name kp-cutover --update "$2" || true
   elif [[ $(timeout 1 attrd_updater --query --all --name kp-cutover 2>/dev/null) != *"\"$2\""* ]]; then

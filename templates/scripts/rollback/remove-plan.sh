@@ -80,6 +80,29 @@ node_remove_agent_state_files() { # RESOURCE-OR-PATTERN...
   done
 }
 
+# A rollback stops no resource. An agent that keeps its state in a file would therefore tell the next migration that its
+# resource still runs. This deletes these files, as a reboot would. node_output lists the resources that had one.
+remove_agent_states() {
+  local id agent words=()
+  for id in "${planned_ids[@]}"; do
+    agent=${plan["agent $id"]:-}
+    if [[ $agent == ocf:* ]]; then words+=("${agent##*:}" "$id"); fi
+  done
+  if [[ $dry_run == no ]]; then query_nodes "${reachable_nodes[*]}" node_remove_agent_states "${words[@]}"; fi
+}
+
+node_remove_agent_states() { # [AGENT RESOURCE]...
+  local file
+  cd "${HA_RSCTMP:-/run/resource-agents}" 2>/dev/null || return 0
+  while (($# > 0)); do
+    # The last two names are those of ocf:heartbeat:Delay and ocf:heartbeat:ethmonitor.
+    for file in {,kp2pcm-}"$1-$2".state{,.*} "$1_$2" "$2"; do
+      if [[ -f $file ]]; then rm -f -- "$file" && echo "$2"; fi
+    done
+    shift 2
+  done
+}
+
 remove_unused_agents() { # [PROFILE]
   log_description_and_run "remove the kp2pcm agents that no resource uses" \
     on_nodes "${reachable_nodes[*]}" node_remove_unused_agents "${1:-}" || warn "Some unused agents are still installed."
