@@ -13,10 +13,12 @@ function findShellFunction(name: string): string {
 /** Returns the definitions of these shell functions, and of the `node_…` functions that they call. */
 export function copyShellFunctions(names: readonly string[]): string {
   const needed = new Set(names);
-  // The loop also visits the names that it adds.
+  // The loop also visits the names that it adds. A function that is looked up with compgen is optional.
   return Array.from(needed.values(), (name) => {
     const text = findShellFunction(name);
-    for (const [called] of text.replace(/^ *#.*/gm, '').matchAll(/(?<![$\w{])node_\w+(?=[ ;)\n])/g))
+    for (const [called] of text
+      .replace(/^ *#.*/gm, '')
+      .matchAll(/(?<![$\w{]|-A function )node_\w+(?=[ ;)\n])/g))
       needed.add(called);
     return text;
   }).join('\n');

@@ -23,6 +23,7 @@ import {
   listManagedSystemdUnits,
   listResourcesToStartAtCutover,
 } from './handover.ts';
+import { collectHandoverFunctions } from './handover-functions.ts';
 import { collectPreflightChecks, collectServiceChecks } from './node-checks.ts';
 import { collectValuesForOwnAddress, listCommandsToRemoveOwnAddressService } from './own-address.ts';
 import { collectValuesForTakeover } from './takeover.ts';
@@ -67,9 +68,9 @@ function buildDataForScriptTemplates(plan: Plan, pcs: PcsDialect) {
     sources: escapeToSingleLine(plan.sources.join(', ')),
     version: formatVersionWithChecksum(thisBuild),
     state: getStateDirectoryPath(plan),
-    // Use the same lock file and keepalived.service drop-in as the scripts that kp2pcm generates without `--plain`.
+    // Use the same lock file as the scripts that kp2pcm generates without `--plain`.
     lockFile: '/run/kp2pcm.lock',
-    dropIn: '/run/systemd/system/keepalived.service.d/zzzz-kp2pcm.conf',
+    handover: collectHandoverFunctions(plan),
     ownAddress: collectValuesForOwnAddress(plan),
     variables,
     hasAssumedNames: variables.length > 0,
@@ -149,7 +150,7 @@ function listRequiredPrograms(plan: Plan): string[] {
     'pcs',
     'corosync',
     'crm_simulate',
-    'pkill',
+    'pgrep',
     ...(plan.cluster.quorumDevice ? ['corosync-qdevice'] : []),
     ...agentPrograms.map(pathOf),
   ];

@@ -1,15 +1,13 @@
-import { getResourceLookupTables } from '../../plan/contents.ts';
 import { listVipsDroppedOnNode } from '../../plan/dropped-vips.ts';
 import type { Plan } from '../../plan/plan.ts';
 import { createNodeNameFormatter } from '../commands/words.ts';
 import { renderAssumedSettingsFunction } from '../scripts/assumed-settings.ts';
 import { renderScriptCopiesFunction } from '../scripts/script-copies.ts';
 import { copyScriptPart, copyShellFunctions } from './copied-functions.ts';
-import { hasNotifyScripts } from './handover.ts';
 
 /**
- * Returns the values with which the plain scripts compare the nodes with the plan, and with which a rollback keeps IPv6
- * VIPs reachable and finds included files. The shell functions are the same as in the full scripts.
+ * Returns the values with which the plain scripts compare the nodes with the plan.
+ * The shell functions are the same as in the full scripts.
  */
 export function collectValuesForTakeover(plan: Plan) {
   const formatNodeName = createNodeNameFormatter(plan.nodes);
@@ -17,7 +15,6 @@ export function collectValuesForTakeover(plan: Plan) {
   const drops = plan.nodes
     .map(({ name }) => ({ node: formatNodeName(name), vips: listVipsDroppedOnNode(plan, name) }))
     .filter(({ vips }) => vips.length > 0);
-  const hasIpv6Vips = getResourceLookupTables(plan).addresses.some(({ family }) => family === 'ipv6');
   const scriptCopies = renderScriptCopiesFunction(plan);
   return {
     assumedSettings,
@@ -32,11 +29,6 @@ export function collectValuesForTakeover(plan: Plan) {
         : []),
       ...(scriptCopies ? [scriptCopies, copyShellFunctions(['node_report_other_script'])] : []),
       ...(drops.length > 0 ? [copyScriptPart('drop-rules')] : []),
-    ].join('\n'),
-    usesNeighbourProxy: hasIpv6Vips,
-    rollbackFunctions: [
-      ...(hasIpv6Vips ? [copyScriptPart('neighbour-proxy')] : []),
-      ...(hasNotifyScripts(plan) ? [copyScriptPart('included-files')] : []),
     ].join('\n'),
   };
 }

@@ -3,7 +3,8 @@ node_disable_systemd_auto_restart() { # UNIT
   if [[ $(systemctl show --property=Restart,ExecStopPost "$1") == Restart=no ]]; then return 0; fi
   mkdir -p "/run/systemd/system/$1.d"
   # Write a drop-in that lasts until the next boot. The prefix zzzz makes systemd apply it after override.conf.
-  printf '[Service]\nRestart=no\nRestartForceExitStatus=\nExecStopPost=\n' >"/run/systemd/system/$1.d/zzzz-kp2pcm.conf"
+  printf '[Service]\nRestart=no\nRestartForceExitStatus=\nExecStopPost=\n' \
+    >"/run/systemd/system/$1.d/zzzz-kp2pcm.conf"
   systemctl daemon-reload
   if [[ $(systemctl show --property=Restart "$1") != Restart=no ]]; then
     echo "systemd would restart $1. See systemctl cat $1" >&2

@@ -12,13 +12,15 @@ has_unit_property_in_backup() { # NODE PROPERTY=VALUE
   [[ ! -s $WORK_DIR/backup/$1/unit ]] || grep -qx "$2" "$WORK_DIR/backup/$1/unit"
 }
 
+may_hold_vip() { [[ " ${holders[*]} ${placeholders[*]} " == *" $1 "* ]] || ! is_reachable "$1"; } # NODE
+
 # False if another node holds a VIP without sending adverts, or may do so. A booting Keepalived would take that VIP too.
 can_boot_with_keepalived() { # NODE
   local node
   if runs_keepalived "$1"; then return 0; fi
   for node in "${nodes[@]}"; do
     if [[ $node == "$1" ]] || runs_keepalived "$node"; then continue; fi
-    if [[ " ${holders[*]} ${placeholders[*]} " == *" $node "* ]] || ! is_reachable "$node"; then return 1; fi
+    if may_hold_vip "$node"; then return 1; fi
   done
 }
 

@@ -67,8 +67,9 @@ node_list_temporary_vips_on_lo() {
 # Undoes temporary changes to routes and ARP settings, by running the commands saved in /run/kp2pcm.undo.
 node_undo_temporary_network_changes() {
   # During a rollback, lo holds temporary copies of the VIPs. Undo nothing until the last copy has been removed.
-  if [[ ! -e /run/kp2pcm.undo ]] || grep -qwFf <(node_list_temporary_vips_on_lo) <<<"$(ip -o addr show dev lo)"; then return 0; fi
-  tac /run/kp2pcm.undo | bash --norc 2>/dev/null || true # Errors are ignored, because an interface may no longer exist.
+  if [[ ! -e /run/kp2pcm.undo ]]; then return 0; fi
+  if grep -qwFf <(node_list_temporary_vips_on_lo) <<<"$(ip -o addr show dev lo)"; then return 0; fi
+  tac /run/kp2pcm.undo | bash --norc 2>/dev/null || true # An interface may no longer exist.
   rm -f /run/kp2pcm.undo
 }
 
@@ -76,7 +77,10 @@ node_remove_temporary_vips_from_lo() { # ADDRESS...
   local address
   for address in "$@"; do
     # The guard of the placeholder may be faster. A placeholder that remains is reported at the end of the script.
-    if [[ $address == *:* ]]; then node_remove_address "$address" lo/128; else node_remove_address "$address" lo/32; fi || true
+    case $address in
+      *:*) node_remove_address "$address" lo/128 || true ;;
+      *) node_remove_address "$address" lo/32 || true ;;
+    esac
     # Stop answering neighbour solicitations for this VIP at once, because another node may hold it now.
     grep -sF "del proxy $address " /run/kp2pcm.undo | bash --norc 2>/dev/null || true
   done

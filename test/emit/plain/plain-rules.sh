@@ -23,7 +23,7 @@ fi
 
 # A failed stub must return to its caller, as a failed program does. Without `|| return`, `set -e` would end the script
 # inside the stub.
-for program in "$STUB_WORLD"/bin/* crm_node corosync-{qdevice,qdevice-tool,qnetd-tool,quorumtool} mount umount pkill ps sysctl timeout; do
+for program in "$STUB_WORLD"/bin/* crm_node corosync-{qdevice,qdevice-tool,qnetd-tool,quorumtool} mount umount ps sysctl; do
   eval "${program##*/}() { stand_in ${program##*/} \"\$@\" || return; }"
 done
 eval "$node_root/usr/lib/ocf/resource.d/kp2pcm/notify() { stand_in notify \"\$@\" || return; }"
@@ -34,11 +34,17 @@ for program in install mkdir rm touch; do
 done
 
 record_and_run() { # PROGRAM ARGUMENT...
-  # The calls that the stubs themselves make are not recorded.
-  if [[ ! -v stub_status ]]; then stand_in "$@" || return; fi
+  # The calls that the stubs themselves make are not recorded, and neither are those for temporary files.
+  if [[ ! -v stub_status && ${*: -1} != "$STUB_WORLD"/scratch/* ]]; then stand_in "$@" || return; fi
   # Like the install of uutils, refuse to replace a file with the content of a pipe.
   if [[ $1 == install && ${*: -2:1} == /dev/stdin && -e ${*: -1} ]]; then return 1; fi
   command "$@"
+}
+
+# The wait for the answers of the nodes is real. A node that has failed never answers, and a busy machine is slow.
+timeout() { # SECONDS COMMAND...
+  stand_in timeout "$@" || return
+  if [[ $2 == head ]]; then command timeout 10 "${@:2}"; fi
 }
 
 mktemp() { command mktemp -d -p "$STUB_WORLD/scratch"; }
@@ -96,20 +102,6 @@ start_keepalived() {
   fi
 }
 
-# Keepalived leaves its VIPs up only if it is frozen and then killed. Its VRRP process removes them after SIGTERM, and
-# also when it sees its parent die. A frozen process does not act on SIGTERM.
-signal_keepalived() { # -SIGNAL
-  local is_frozen=no
-  if [[ ! -s $STUB_WORLD/on/$STUB_NODE-keepalived ]]; then stub_status=1 && return 0; fi
-  if [[ -s $STUB_WORLD/on/$STUB_NODE-asleep ]]; then is_frozen=yes; fi
-  case "$1 $is_frozen" in
-    '-STOP '* | '-CONT '*) act_as systemctl kill "--signal=SIG${1#-}" keepalived.service ;;
-    # No VIP moves at once, because VRRP needs seconds to notice a killed node.
-    '-KILL yes') : >"$STUB_WORLD/on/$STUB_NODE-keepalived" >"$STUB_WORLD/on/$STUB_NODE-asleep" ;;
-    *' no') act_as systemctl stop keepalived.service ;;
-  esac
-}
-
 set_up_cluster() {
   local node
   for node in $ALL_NODES; do echo "ring0_addr: $node" >"$STUB_WORLD/nodes/$node/etc/corosync/corosync.conf"; done
@@ -163,17 +155,14 @@ report_link_up_on_all_nodes() { # ATTRIBUTE
 change_plain_world() { # ARGUMENT...
   case "$name $*" in
     'pcs '*) run_pcs "$@" ;;
-    'pkill '*' -x keepalived') signal_keepalived "$1" ;;
     'pgrep '*) [[ -s $STUB_WORLD/on/$STUB_NODE-keepalived ]] || stub_status=1 ;;
     'systemctl is-enabled '*) [[ -s $STUB_WORLD/boot/$STUB_NODE-$last ]] || stub_status=1 ;;
-    'systemctl start --no-block keepalived') start_keepalived ;;
+    'systemctl start keepalived.service') start_keepalived ;;
     'systemctl enable --now keepalived') act_as systemctl enable keepalived.service && start_keepalived ;;
-    'systemctl reload-or-restart keepalived') load_keepalived_conf reloads ;;
-    'ip address replace '*) take_away "$STUB_NODE" "$3" "$5" && act_as ip addr add "$3/32" dev "$5" ;;
-    'ip address del '*) act_as ip addr del "$3" dev "$5" ;;
-    'ip address flush dev '*) take_away "$STUB_NODE" "$last" "$4" ;;
-    'ip route show '*) echo '192.0.2.0/24 scope link' ;;
+    'systemctl reload keepalived.service') load_keepalived_conf reloads ;;
+    'ip -4 route show '*) echo '192.0.2.0/24 scope link' ;;
     'ip -o route get '*) if is_listed local-addresses "$STUB_NODE $last"; then echo "local $last"; fi ;;
+    'systemd-run '*.guard) rm "$last" ;; # The guard begins by deleting its own file.
     # A hard link is the same file under two names, as a bind mount is.
     'mount --bind '*) mv "$3" "$3.hidden" && ln "$2" "$3" ;;
     'umount '*) mv "$last.hidden" "$last" || stub_status=1 ;;

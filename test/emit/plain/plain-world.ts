@@ -18,12 +18,12 @@ const nodeRoot = '/proc/self/fd/17';
 
 /** The only programs of this machine that the scripts can start. Everything else is a stub or is not found. */
 const realPrograms =
-  `awk basename bash cat chmod cp cut dirname echo env find grep head install ln ls mkdir mktemp mv paste realpath rm sed
-  seq sha256sum sort sync tar tee touch tr uniq wc xargs`.split(/\s+/);
+  `awk basename bash cat chmod cksum cp cut dirname echo env find grep head install ln ls mkdir mkfifo mktemp mv paste
+  printf realpath rm sed seq sha256sum sort sync tac tar tee timeout touch tr uniq wc xargs`.split(/\s+/);
 
 /** Matches the recorded calls that change a node or the cluster. `pcs -f FILE` changes only that file. */
 const changingCall =
-  /^\S+ (?:systemctl (?!is-|show|cat|list-)|ip (?:-[46] )?\w+ (?:replace|del|flush) |pcs (?!-f|status|cluster cib(?: \w+\.xml)?$)|(?:pkill|sysctl|scp|install|touch|rm|mount|umount|nft|notify) |mkdir .* \/)/;
+  /^\S+ (?:systemctl (?!is-|show|cat|list-)|ip (?:-[46] )?\w+ (?:add|replace|del|flush) |pcs (?!-f|status|cluster cib(?: \w+\.xml)?$)|(?:sysctl|scp|install|touch|rm|mount|umount|nft|notify) |mkdir .* \/)/;
 
 /** Matches the files that a rollback leaves on the nodes on purpose. */
 const keptFile =
@@ -33,12 +33,19 @@ const keptFile =
 function movePathsToNode(script: string): string {
   return script
     .replaceAll(/(?<![\w/}*.!])(?=\/(?:etc|run|var|usr|opt|s?bin|sys|proc\/sys)\b)/g, nodeRoot)
+    .replaceAll(' /{etc,run,', ` ${nodeRoot}/{etc,run,`)
     .replaceAll('tar -C / ', `tar -C ${nodeRoot} `);
 }
 
-/** The simulated election and the vote of the quorum device take no time, so the scripts need to look only once. */
-function shortenWaits(script: string): string {
-  return script.replace(/^election=\d+/m, 'election=1').replace('for _ in {1..30}', 'for _ in 1');
+/**
+ * The simulated election and the vote of the quorum device take no time, so the scripts need to look only once. The order
+ * to kill Keepalived may take longer on a busy machine.
+ */
+function adaptWaits(script: string): string {
+  return script
+    .replace(/^election=\d+/m, 'election=1')
+    .replace('for _ in {1..30}', 'for _ in 1')
+    .replace('read -r -t 3 _', 'read -r -t 15 _');
 }
 
 function findProgram(name: string): string {
@@ -63,7 +70,7 @@ export class PlainWorld extends ReactingWorld {
     for (const name of ['bin-real', 'scratch']) mkdirSync(join(this.folder, name), { recursive: true });
     for (const name of realPrograms) symlinkSync(findProgram(name), join(this.folder, 'bin-real', name));
     for (const { name, text, executable } of emitArtefacts(plan, scripts))
-      if (executable) this.writeFile(`scripts/${name}`, omitPortProbe(shortenWaits(movePathsToNode(text))));
+      if (executable) this.writeFile(`scripts/${name}`, omitPortProbe(adaptWaits(movePathsToNode(text))));
     for (const [node, text] of Object.entries(texts)) this.installNode(node, movePathsToNode(text));
     this.writeFile('nodes/witness/run/kp2pcm.lock', '');
     this.writeFile('hosts', `${this.readFile('hosts')}192.0.2.99 witness\n`);
@@ -87,6 +94,13 @@ export class PlainWorld extends ReactingWorld {
     // Debian's packages start this empty cluster.
     this.writeFile(`nodes/${node}/etc/corosync/corosync.conf`, 'ring0_addr: 127.0.0.1\n');
     this.writeFile(`nodes/${node}/run/kp2pcm.lock`, '');
+    for (const setting of [
+      'all/arp_ignore',
+      'eth0/arp_ignore',
+      'eth0/promote_secondaries',
+      'lo/promote_secondaries',
+    ])
+      this.writeFile(`nodes/${node}/proc/sys/net/ipv4/conf/${setting}`, '0\n');
     for (const agent of ['IPaddr2', 'ethmonitor', 'Delay']) {
       const path = `nodes/${node}/usr/lib/ocf/resource.d/heartbeat/${agent}`;
       this.writeFile(path, '#!/bin/sh\nexit 7\n');
@@ -119,7 +133,7 @@ export class PlainWorld extends ReactingWorld {
   injectFault(call: string, { code = 'stub_status=1', turn = 1 } = {}): void {
     this.writeFile(
       'fault-before',
-      `call="$STUB_NODE: $name $*" && call=\${call//"$node_root"/}
+      `call="$STUB_NODE: $name $*" && call=\${call//"$node_root"/} && call=\${call//"$STUB_WORLD/nodes/$STUB_NODE"/}
 if [[ \${call//"$STUB_WORLD/"/} == ${quoteText(call)} ]]; then
   echo >>"$STUB_WORLD/turns"
   mapfile -t turns <"$STUB_WORLD/turns"
@@ -136,9 +150,16 @@ fi
     );
   }
 
-  /** Lists the calls of the last run that change a node or the cluster. */
+  /** Lists the calls of the last run that change a node or the cluster. Equal calls in a row are sorted by node. */
   listChanges(): string[] {
-    return this.listCallsOfLastRun().filter((call) => changingCall.test(call));
+    const calls = this.listCallsOfLastRun().filter((call) => changingCall.test(call));
+    const rows: string[][] = [];
+    for (const call of calls) {
+      const row = rows.at(-1);
+      if (row?.[0]?.endsWith(call.slice(call.indexOf(':')))) row.push(call);
+      else rows.push([call]);
+    }
+    return rows.flatMap((row) => row.sort());
   }
 
   /** Describes which daemon is in charge, and what has gone wrong with the VIPs since the nodes were set up. */

@@ -12,11 +12,12 @@ afterAll(() => {
   for (const world of [pair, migrated, rolledBack]) world.remove();
 });
 
-/** Matches the commands whose failure does no harm, so that the scripts continue. */
-const optionalCommand = /: (?:systemctl (?:reset-failed|mask)|nft|pkill -CONT) /;
+/** Matches the commands after whose failure the scripts continue, because it does no harm or they try again. */
+const optionalCommand =
+  /: (?:systemctl (?:reset-failed|mask|kill --signal=SIGSTOP) |nft |ip -4 route del |ip addr del .* lo$|rm .*\.undo$)/;
 
-/** Returns the program of a call, with the subcommand of pcs and systemctl. Each kill is a kind of its own. */
-const getKind = (call: string): string => /: ((?:pcs|systemctl) \S+|(?!pkill)\w+)/.exec(call)?.[1] ?? call;
+/** Returns the program of a call, with the subcommand of pcs and systemctl. */
+const getKind = (call: string): string => /: ((?:pcs|systemctl) \S+|\w+)/.exec(call)?.[1] ?? call;
 
 /**
  * Lists the changing commands of the last run. Without KP2PCM_ALL, it lists only the first command of each kind. If that
@@ -25,8 +26,7 @@ const getKind = (call: string): string => /: ((?:pcs|systemctl) \S+|(?!pkill)\w+
 function listCommandsToFail(world: PlainWorld) {
   const calls = world.listChanges().filter((call) => !optionalCommand.test(call));
   const isRepeatedOnLb2 = (call: string) =>
-    calls.some((other) => other !== call && other.replace('lb2:', 'lb1:') === call) &&
-    !call.includes('pkill');
+    calls.some((other) => other !== call && other.replace('lb2:', 'lb1:') === call);
   const all = calls.map((call, index) => {
     const turn = calls.slice(0, index + 1).filter((other) => other === call).length;
     const title = `${call.replaceAll(world.stateDirectory, 'STATE').slice(0, 100)}${turn > 1 ? ` (call ${turn})` : ''}`;
@@ -64,18 +64,24 @@ describe('the plain migrate.sh', () => {
       const step = output.match(/^\d(?=\. )/gm)?.at(-1) ?? '';
       expect(output).toContain(`The VIP 192.0.2.1 is on lb1.\n${adviceByStep[step]}`);
       expect(status).toBe(1);
-      const calls = world.listCallsOfLastRun();
-      const afterStop = /: (?:ip -o address show |systemctl (?:is-active --quiet|unmask|enable) keepalived)/;
-      expect(calls.filter((later) => !afterStop.test(later)).at(-1)).toBe(call);
+      // The boot guard runs after the stop, and the kill runs on all nodes at once.
+      const afterStop = /: systemctl (?:reset-failed|enable|kill \S+) keepalived/;
+      const calls =
+        call === unmanage
+          ? world.listCallsOfLastRun().filter((one) => !one.includes(' show '))
+          : world.listChanges();
+      expect(calls.filter((later) => later === call || !afterStop.test(later)).at(-1)).toBe(call);
       expect(findProblemAfterReboot(world, output)).toBe('');
       if (step !== '6') expect(world.listSystemdUnits('on').join()).toMatch(/lb1-keepalived.*lb2-keepalived/);
       expectCompleteRollback(world);
     },
   );
 
-  it('stops with advice and can be rolled back if it gets SIGTERM between the two kills', () => {
+  it('stops with advice and can be rolled back if it gets SIGTERM during the kill', () => {
     const world = copyForTest(pair);
-    world.injectFault('lb2: pkill -KILL -x keepalived', { code: 'kill -TERM $$' });
+    world.injectFault('lb2: systemctl kill --signal=SIGKILL keepalived.service', {
+      code: 'kill -TERM "$(<"$STUB_WORLD/main")"',
+    });
     expect(world.run('migrate.sh')).toEqual({
       status: 1,
       output: expect.stringContaining(`${adviceByStep[6]}`),

@@ -15,7 +15,6 @@ afterAll(() => {
 
 const onBothNodes = (...commands: readonly string[]) =>
   ['lb1', 'lb2'].flatMap((node) => commands.map((command) => `${node}: ${command}`));
-const dropIn = '/run/systemd/system/keepalived.service.d/zzzz-kp2pcm.conf';
 
 describe('the plain migrate.sh', () => {
   it('hands the VIP to Pacemaker without downtime or a split brain', () => {
@@ -23,21 +22,15 @@ describe('the plain migrate.sh', () => {
     expect(migrated.describeState()).toEqual(describeHealthyState('pacemaker'));
   });
 
-  it('freezes and kills Keepalived, last on the MASTER, before Pacemaker manages the VIP', () => {
+  it('freezes Keepalived on all nodes, and then kills it, before Pacemaker manages the VIP', () => {
     const changes = migrated.listChanges();
     expect(changes.slice(changes.indexOf('lb1: pcs cluster cib-push new.xml --config') + 1)).toEqual([
-      ...onBothNodes(`rm -f ${dropIn}`, `install -D -m 644 /dev/stdin ${dropIn}`),
-      ...onBothNodes(
-        `touch ${state}/cutover-begun`,
-        'systemctl disable keepalived',
-        'systemctl daemon-reload',
-      ),
-      'lb2: pkill -STOP -x keepalived',
-      'lb2: pkill -KILL -x keepalived',
-      'lb1: pkill -STOP -x keepalived',
-      'lb1: pkill -KILL -x keepalived',
+      ...onBothNodes(`touch ${state}/cutover-begun`, 'systemctl disable keepalived'),
+      ...onBothNodes('systemctl kill --signal=SIGSTOP keepalived.service'),
+      ...onBothNodes('systemctl kill --signal=SIGKILL keepalived.service'),
       'lb1: pcs resource manage VI_1',
-      ...onBothNodes('systemctl reset-failed keepalived', 'systemctl mask keepalived'),
+      ...onBothNodes('systemctl reset-failed keepalived.service'),
+      ...onBothNodes('systemctl mask keepalived'),
       ...onBothNodes(`pcs cluster cib ${state}/new.xml`, `touch ${state}/pushed`),
       ...onBothNodes('nft delete table ip keepalived', 'nft delete table ip6 keepalived'),
     ]);
@@ -63,7 +56,31 @@ describe('the plain migrate.sh', () => {
         'Keepalived has moved a VIP since step 1.\nThe VIP 192.0.2.1 is on lb2.',
       ),
     });
-    expect(world.listChanges().join()).not.toContain('pkill');
+    expect(world.listChanges().join()).not.toContain('systemctl kill');
+  });
+
+  it('resumes Keepalived on all nodes if the VIP moves just before the kill', () => {
+    const world = copyForTest(pair);
+    world.injectFault('lb1: systemctl kill --signal=SIGSTOP keepalived.service', {
+      code: 'in_turn swap_nodes; in_turn take_away lb1 192.0.2.1 eth0',
+    });
+    expect(world.run('migrate.sh').status).toBe(1);
+    expect(world.listChanges().join()).not.toContain('SIGKILL');
+    expect(world.describeState()).toMatchObject({ frozen: [], vips: ['lb2 192.0.2.1 eth0 24'] });
+  });
+
+  it('tries the kill again if a node has answered too late', () => {
+    const world = copyForTest(pair);
+    world.injectFault('lb1: timeout 2 head -n 2');
+    expect(world.runToEnd('migrate.sh').describeState()).toEqual(describeHealthyState('pacemaker'));
+    expect(world.listChanges()).toContain('lb2: systemctl kill --signal=SIGCONT keepalived.service');
+  });
+
+  it('deletes the state files that the agents of an earlier cluster have left', () => {
+    const world = copyForTest(pair);
+    const file = 'nodes/lb2/run/resource-agents/notify-release-VI_1.state';
+    world.writeFile(file, 'started\n');
+    expect(world.runToEnd('migrate.sh').readFile(file)).toBeUndefined();
   });
 
   it('causes no split brain if the standby reboots in the middle of the cutover', () => {
@@ -80,17 +97,16 @@ describe('the plain rollback.sh', () => {
     expect(world.listChanges()).toEqual([
       ...onBothNodes(`touch ${state}/rollback-begun`),
       ...onBothNodes('pcs property set maintenance-mode=true'),
-      ...onBothNodes('pkill -CONT -x keepalived'),
-      ...onBothNodes(`rm -f ${dropIn}`),
-      ...onBothNodes('systemctl unmask keepalived', 'systemctl daemon-reload'),
-      'lb1: ip address replace 192.0.2.1 dev lo',
-      'lb1: ip route replace 192.0.2.0/24 dev eth0 metric 4242 proto 242',
-      'lb1: sysctl -q net.ipv4.conf.all.promote_secondaries=1',
-      'lb1: ip address del 192.0.2.1/24 dev eth0',
-      'lb1: systemctl start --no-block keepalived',
+      ...onBothNodes('systemctl reset-failed keepalived.service'),
+      ...onBothNodes('systemctl unmask keepalived'),
+      'lb1: ip addr add 192.0.2.1/32 dev lo',
+      'lb1: ip -4 route replace 192.0.2.0/24 dev eth0 metric 4242',
+      'lb1: ip addr del 192.0.2.1/24 dev eth0',
+      'lb1: systemctl start keepalived.service',
+      'lb1: ip addr del 192.0.2.1/32 dev lo',
+      'lb1: ip -4 route del 192.0.2.0/24 dev eth0 metric 4242',
+      'lb1: rm -f /run/kp2pcm.undo',
       ...onBothNodes('systemctl enable --now keepalived'),
-      ...onBothNodes('ip address flush dev lo to 192.0.2.1'),
-      ...onBothNodes('ip -4 route flush proto 242', 'ip -6 route flush proto 242'),
       ...onBothNodes('pcs cluster destroy'),
       ...onBothNodes('systemctl stop kp2pcm-own-address'),
       ...onBothNodes(
@@ -122,7 +138,10 @@ describe('the plain rollback.sh', () => {
 
   it('keeps the VIP on lo and keeps the cluster if Keepalived does not take the VIP', () => {
     const world = copyForTest(migrated);
-    world.writeFile('fault', 'if [[ $name == sleep ]]; then in_turn take_away lb1 192.0.2.1 eth0; fi\n');
+    world.writeFile(
+      'fault',
+      'if [[ $name == systemctl && $1 == @(start|enable) ]]; then in_turn take_away lb1 192.0.2.1 eth0; fi\n',
+    );
     expect(world.run('rollback.sh')).toEqual({
       status: 1,
       output: expect.stringContaining('no Keepalived has taken 192.0.2.1.'),
@@ -213,7 +232,16 @@ it('the plain scripts leave each VIP of an active/active pair on its node, in a 
   worlds.push(world);
   const vips = ['lb1 192.0.2.1 eth0 24', 'lb2 192.0.2.2 eth0 24'];
   expect(world.runToEnd('migrate.sh').describeState()).toEqual(describeHealthyState('pacemaker', { vips }));
+  world.injectFault('lb2: systemctl start keepalived.service', {
+    code: 'cp "$node_root/etc/keepalived/keepalived.conf" "$STUB_WORLD/at-start"',
+  });
   expect(world.runToEnd('rollback.sh').describeState()).toEqual(describeHealthyState('keepalived', { vips }));
+  expect(world.readFile('at-start')?.match(/VI_\d|advert_int 40/g)).toEqual([
+    'VI_1',
+    'advert_int 40',
+    'VI_2',
+  ]);
+  expect(world.listLeftoverFiles()).toEqual([]);
 });
 
 it('a plain migrate.sh that was made from one file takes the node names, and writes a working rollback.sh', () => {

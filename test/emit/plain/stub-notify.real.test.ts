@@ -11,7 +11,7 @@ afterAll(() => {
 describe('with a notify script, the plain migrate.sh', () => {
   it('tells the notify agent the state of each node before Pacemaker starts the agent', () => {
     const changes = migrated.listChanges();
-    const last = changes.indexOf('lb1: pkill -KILL -x keepalived');
+    const last = changes.indexOf('lb2: systemctl kill --signal=SIGKILL keepalived.service');
     expect(changes.slice(last + 1, last + 4)).toEqual([
       'lb1: notify adopt MASTER',
       'lb2: notify adopt BACKUP',
@@ -53,11 +53,23 @@ describe('the plain rollback.sh starts the MASTER without its notify script, and
 
   it('if no command fails', () => expectQuietRollback(copyForTest(migrated)));
 
+  it('if Keepalived takes the VIP later than an election needs', () => {
+    const world = copyForTest(migrated);
+    world.writeFile(
+      'fault',
+      `case "$name $1" in
+        'systemctl start') in_turn take_away lb1 192.0.2.1 eth0 ;;
+        'sleep '*) if [[ -v has_slept ]]; then in_turn react; else has_slept=yes; fi ;;
+      esac\n`,
+    );
+    expectQuietRollback(world);
+  });
+
   it.each([
-    'mount --bind /run/kp2pcm-quiet.conf /etc/keepalived/keepalived.conf',
-    'systemctl start --no-block keepalived',
+    'mount --bind /run/kp2pcm-quiet-start/1 /etc/keepalived/keepalived.conf',
+    'systemctl start keepalived.service',
     'umount --lazy /etc/keepalived/keepalived.conf',
-    'systemctl reload-or-restart keepalived',
+    'systemctl reload keepalived.service',
   ])('in a second run, after a failure of %s', (command) => {
     const world = copyForTest(migrated);
     world.injectFault(`lb1: ${command}`);
@@ -67,5 +79,30 @@ describe('the plain rollback.sh starts the MASTER without its notify script, and
     });
     world.removeInjectedFault();
     expectQuietRollback(world);
+  });
+});
+
+describe('if keepalived.conf includes other files, the plain rollback.sh', () => {
+  function rollBack(line: string) {
+    const world = copyForTest(migrated);
+    world.writeFile('nodes/lb1/etc/keepalived/keepalived.conf', `${line}\nnotify /bin/tell\n`);
+    world.writeFile('nodes/lb1/etc/keepalived/other.conf', 'notify_backup /bin/stop\n');
+    const { status, output } = world.run('rollback.sh');
+    expect(status, output).toBe(0);
+    return { output, hidden: world.listCalls('mount').map(({ words }) => words[2]?.split('/').at(-1)) };
+  }
+
+  it('hides their notify lines too', () => {
+    expect(rollBack('@lb1 include oth*.conf\nscript "/bin/check --include $web"')).toEqual({
+      output: expect.not.stringContaining('Warning'),
+      hidden: ['keepalived.conf', 'other.conf'],
+    });
+  });
+
+  it('warns before it asks, and hides no notify line, if it cannot list them', () => {
+    expect(rollBack('include $DIRECTORY/other.conf')).toEqual({
+      output: expect.stringMatching(/Warning: .* on lb1.*notify_backup.*Type yes to continue/s),
+      hidden: [],
+    });
   });
 });

@@ -172,7 +172,7 @@ const beforeCutover: KillPoints = {
 
 const inCutover: KillPoints = {
   'in step 6, before Pacemaker manages the VIP': 'pcs resource manage',
-  'in step 6, before the MASTER is killed': 'on "$master"',
+  'in step 6, before the MASTER is killed': 'run_synchronized_on_nodes',
   'after step 6': 'echo "7.',
 };
 
