@@ -56,6 +56,8 @@ ssh() { # OPTION... NODE COMMAND...
     shift
   done
   if is_listed unreachable "$1"; then return 255; fi
+  # ssh makes its output non-blocking. That matters for the pipe from which the script reads the answers of all nodes.
+  if [[ /dev/fd/1 -ef /dev/fd/7 ]]; then dd oflag=nonblock count=0 status=none; fi
   # A subshell is faster than a new bash. It drops the options and the main variables of the script.
   (
     set +eu +o pipefail

@@ -18,7 +18,7 @@ const nodeRoot = '/proc/self/fd/17';
 
 /** The only programs of this machine that the scripts can start. Everything else is a stub or is not found. */
 const realPrograms =
-  `awk basename bash cat chmod cksum cp cut dirname echo env find grep head install ln ls mkdir mkfifo mktemp mv paste
+  `awk basename bash cat chmod cksum cp cut dd dirname echo env find grep head install ln ls mkdir mkfifo mktemp mv paste
   printf realpath rm sed seq sha256sum sort sync tac tar tee timeout touch tr uniq wc xargs`.split(/\s+/);
 
 /** Matches the recorded calls that change a node or the cluster. `pcs -f FILE` changes only that file. */

@@ -186,7 +186,9 @@ describe('the plain check.sh', () => {
   it('begins with a standby and its remedy', () => {
     const world = copyForTest(migrated);
     world.writeFile('cluster-status', '  * Node lb2: standby\n');
-    expect(world.run('check.sh').output).toMatch(/^NOT OK: lb2 is on standby\.\n.*pcs node unstandby lb2\n/);
+    expect(world.run('check.sh').output).toMatch(
+      /^NOT OK: lb2 is on standby, .*\n.*pcs node unstandby lb2\n/,
+    );
   });
 
   it('needs no ssh, not even to its own node', () => {
