@@ -57,6 +57,10 @@ const hasNotifyScripts = (plan: Plan) =>
     ({ agent, origin }) => agent === 'ocf:kp2pcm:notify' || origin.rule === 'notified-service',
   );
 
+const hasSeveralGroups = ({ instances }: Plan) => new Set(instances.map(({ group }) => group)).size > 1;
+
+const needsQuietStart = (plan: Plan) => hasNotifyScripts(plan) || hasSeveralGroups(plan);
+
 /**
  * True if the plan has so many pcs commands that migrate.sh should run them all in one pcs process. Each start of pcs
  * takes about half a second.
@@ -162,11 +166,7 @@ const parts: readonly ScriptPart[] = [
   { name: 'migrate', in: ['migrate.sh'] },
   { name: 'backup', in: ['backup.sh'] },
   { name: 'rollback', in: ['rollback.sh'] },
-  {
-    name: 'placeholder-guard',
-    in: ['rollback.sh'],
-    when: ({ instances }) => new Set(instances.map(({ group }) => group)).size > 1,
-  },
+  { name: 'placeholder-guard', in: ['rollback.sh'], when: hasSeveralGroups },
   { name: 'check', in: ['check.sh'] },
   { name: 'installed-files', in: ['check.sh'] },
   { name: 'absent-checks', in: ['check.sh'], when: createAgentUsagePredicate(/^ocf:kp2pcm:track/) },
@@ -201,8 +201,8 @@ const parts: readonly ScriptPart[] = [
     in: scriptsThatRunChecks,
     when: ({ files }) => files.some(({ path }) => path.endsWith('/watcher.py')),
   },
-  { name: 'included-files', in: ['rollback.sh'], when: hasNotifyScripts },
-  { name: 'quiet-start', in: ['rollback.sh'], when: hasNotifyScripts },
+  { name: 'included-files', in: ['rollback.sh'], when: needsQuietStart },
+  { name: 'quiet-start', in: ['rollback.sh'], when: needsQuietStart },
   {
     name: 'allow-migrate',
     in: ['migrate.sh'],
