@@ -153,12 +153,12 @@ describe.skipIf(!canRunClusterTests())('when kp2pcm run loses its connection', (
       await breakAt(plainMigrate, matchOutput('Create the cluster'));
       // A full script would have stopped after this time.
       await pause(20_000);
-      await breakAt(plainMigrate, /"command": ?"pkill -STOP/, { isSilent: true });
+      await breakAt(plainMigrate, goSignal, { skip: 1 });
       expect((await workstation.kp2pcm(...plainMigrate)).stderr).toContain('Resuming the interrupted run');
     });
     await workstation.kp2pcm('run', 'plain/check.sh');
     await expectUndisturbedVips('plain rollback.sh', async () => {
-      await breakAt(['run', 'plain/rollback.sh'], /"command": ?"ip address del/);
+      await breakAt(['run', 'plain/rollback.sh'], /'node_move_vips_to_lo'/);
       await workstation.kp2pcm('run', 'plain/rollback.sh');
     });
     await expectKeepalivedToRunAgain(cluster);
