@@ -26,6 +26,7 @@ const configureStep: readonly NodeChange[] = [
 
 // biome-ignore format: one row on each line
 const cutoverStep: readonly NodeChange[] = [
+  ['cutover', 'After a rollback, deletes old agent states and a standby.', 'crm_attribute --name standby', '/run/resource-agents/'],
   ['cutover', 'Pins the VIPs with temporary constraints.', 'attrd_updater; cibadmin --modify; crm_resource --refresh'],
   ['current-copy-adoption', 'Resets the records of the database, to mark the primary as the current copy.', '', '/var/lib/kp2pcm/'],
   ['cutover', 'Kills Keepalived, which leaves the VIPs up.', 'systemctl disable keepalived; systemctl kill keepalived', '/run/systemd/system/ (a temporary Restart=no)'],
