@@ -32,6 +32,7 @@ export function collectPreflightChecks(plan: Plan) {
     listServiceChecks,
     listSecurityChecks,
     listUnitChecks,
+    listTimeoutChecks,
   ].flatMap((list) => list(plan));
   const hasTrials = listChecksForPlainScripts(plan).some(({ scripts }) =>
     scripts.some(({ trial }) => trial.length > 0),
@@ -124,6 +125,15 @@ function listUnitChecks({ scripts = [] }: Plan): NodeCheck[] {
   return [
     { call: ['node_report_inherited_settings', 'keepalived.service'], failure: 'a node did not answer.' },
   ];
+}
+
+function listTimeoutChecks(plan: Plan): NodeCheck[] {
+  return getResourceLookupTables(plan).primitives.flatMap(({ id, agent, attributes }): NodeCheck[] => {
+    const { command, timeout = '', fall = '' } = attributes;
+    if (!agent.startsWith('ocf:kp2pcm:track') || command === undefined) return [];
+    const call = ['node_report_check_that_asks_systemd', id, command, timeout, fall] as const;
+    return [{ call, failure: 'a node did not answer.' }];
+  });
 }
 
 /** Lists the checks that ask the distribution's agents whether they can run the VIPs and routes. */
