@@ -9,6 +9,7 @@ import type { Artefact, ScriptName } from '../output-files.ts';
 import { renderTemplate } from '../render.ts';
 import { listAgentRequirements } from '../scripts/needs.ts';
 import { formatFileForScript } from '../scripts/page.ts';
+import { summarizeScripts } from '../scripts/summary.ts';
 import { listChecksForPlainScripts } from './checks.ts';
 import { formatPcsCommandsWithComments, wrapShellArguments } from './commands.ts';
 import { copyScriptPart, copyShellFunctions } from './copied-functions.ts';
@@ -66,6 +67,7 @@ function buildDataForScriptTemplates(plan: Plan, pcs: PcsDialect) {
   const vips = new Set(getResourceLookupTables(plan).addresses.map(({ address }) => address));
   return {
     sources: escapeToSingleLine(plan.sources.join(', ')),
+    summary: summarizeScripts(plan),
     version: formatVersionWithChecksum(thisBuild),
     state: getStateDirectoryPath(plan),
     // Use the same lock file as the scripts that kp2pcm generates without `--plain`.
