@@ -103,6 +103,8 @@ function buildSystemctlCommands({ agent, origin }: Primitive, checkedVip: string
     enabledLine: `${unit} enabled`,
     enable: formatShellCommand('systemctl', 'enable', ...start, unit),
     pacemakerDropIn,
+    unit,
+    restartDropIn: `/etc/systemd/system/${unit}.d/51-kp2pcm.conf`,
   };
 }
 
@@ -170,7 +172,10 @@ export function listCleanupCommands(plan: Plan): string[] {
   );
   const paths = new Set([
     ...installed.map(({ path }) => path),
-    ...listManagedSystemdUnits(plan).map(({ pacemakerDropIn }) => pacemakerDropIn),
+    ...listManagedSystemdUnits(plan).flatMap(({ pacemakerDropIn, restartDropIn }) => [
+      pacemakerDropIn,
+      restartDropIn,
+    ]),
   ]);
   const canRetry = getResourceLookupTables(plan).primitives.some(
     ({ agent }) => isRetryWrapper(agent) || /^ocf:kp2pcm:(?:ip-route|rule)$/.test(agent),

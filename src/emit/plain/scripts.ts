@@ -105,6 +105,7 @@ function buildDataForScriptTemplates(plan: Plan, pcs: PcsDialect) {
     hasNotifyScripts: hasNotifyScripts(plan),
     waiting: listResourcesToStartAtCutover(plan),
     units,
+    unitFunctions: units.length > 0 ? copyShellFunctions(['node_print_restart_drop_in']) : '',
     checks,
     banningRoleChecks: checks.flatMap(({ bansByDesign, attribute }) =>
       bansByDesign ? [` name="${attribute}"`] : [],

@@ -34,7 +34,7 @@ const cutoverStep: readonly NodeChange[] = [
   ['virtual-interfaces', "Takes the VIPs off Keepalived's virtual interfaces, with the sysctl arp_ignore for a second.", 'crm_resource --force-start; ip addr del; ip link delete'],
   ['nfs-cutover', 'Takes the NFS server from systemd, and stops it only on a standby node.', 'systemctl disable nfs-server; systemctl stop nfs-server rpc-statd'],
   ['cutover', 'Lets Pacemaker take over, and deletes only those constraints.', 'crm_attribute --name maintenance-mode; cibadmin --delete-all --xpath'],
-  ['unit-handover', 'Hands the UNIT of each managed service to Pacemaker. It keeps running.', 'systemctl disable UNIT', '/run/systemd/system/ (a drop-in) /usr/local/lib/systemd/system/ (links for its aliases)'],
+  ['unit-handover', 'Hands the UNIT of each managed service to Pacemaker. It keeps running.', 'systemctl disable UNIT', '/etc/systemd/system/UNIT.d/51-kp2pcm.conf (keeps its Restart=) /run/systemd/system/ (a drop-in) /usr/local/lib/systemd/system/ (links for its aliases)'],
   ['nfs-cutover', 'Sets the scope of the NFS server, if the agent lacks nfs_server_scope.', '', '/etc/systemd/system/nfs-server.service.d/kp2pcm.conf'],
   ['nfs-cutover', 'For the locks of NFS 3, gives nameless VIPs a name, and links statd.', '', '/etc/hosts /var/lib/nfs/ (or the shared disk)'],
   ['replication-cutover', 'Makes systemd leave the UNIT of a database alone.', '', '/etc/systemd/system/UNIT.d/kp2pcm-server.conf /run/systemd/system/ (a drop-in)'],

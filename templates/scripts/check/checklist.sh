@@ -178,7 +178,8 @@ check_nodes_can_take_vips() {
 # kp2pcm-own-address sets a transient standby, which `pcs node unstandby` does not end.
 advise_on_standby() { # NODE [OTHER-CAUSE]
   if [[ $(attrd_updater --name standby --query --node "$1" 2>/dev/null) == *'value="yes"'* ]]; then
-    echo "$1 is on standby, because it has lost its own address. If that is back, run there: systemctl restart kp2pcm-own-address"
+    echo "$1 is on standby, because it has lost its own address." \
+      "If that is back, run there: systemctl restart kp2pcm-own-address"
   else
     echo "$1 is on standby, ${2:-so nothing can move there}. When it is ready, run: pcs node unstandby $1"
   fi

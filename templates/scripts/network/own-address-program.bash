@@ -30,7 +30,8 @@ read_resource_parameters() { # AGENT-PATTERN NAME-PATTERN
 should_have_address() { # INTERFACE
   local link
   link=$(ip -o -d link show dev "$1")
-  [[ $link == *LOWER_UP* && ($link != *' master '* || $link == *vrf_slave*) ]] && ! read_setting unnumbered | grep -qxF "$1"
+  [[ $link == *LOWER_UP* && ($link != *' master '* || $link == *vrf_slave*) ]] &&
+    ! read_setting unnumbered | grep -qxF "$1"
 }
 
 # Sorts the interfaces of the cluster: `addressed` have an address that is no VIP, and `bare` should have one.

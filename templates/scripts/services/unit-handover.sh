@@ -79,13 +79,17 @@ keep_restart_of_unit() { # NODE UNIT
 }
 
 # Pacemaker's drop-in has Restart=no, so a later one repeats the unit's own value. Pacemaker's must stay visible: if its
-# Before= outlasted a stop, systemd and Pacemaker would wait for each other at a shutdown. override.conf sorts after both.
+# Before= outlasted a stop, systemd and Pacemaker would wait for each other at a shutdown.
+# An override.conf sorts after both files, and so needs no copy.
 node_print_restart_drop_in() { # UNIT
   if [[ $1 == @(keepalived-checker|*.@(socket|mount|timer|path|target)) ]]; then return 0; fi
   { systemctl cat "$1" 2>/dev/null || true; } | LC_ALL=C awk -F / '
     /^# \/.*\/systemd\/.*\.d\/[^\/]*\.conf$/ { is_later = $NF >= "50-pacemaker.conf" }
     !is_later && sub(/^[ \t]*Restart[ \t]*=[ \t]*/, "") { value = $0 }
-    END { if (value ~ /^(on-|always)/) print "# kp2pcm repeats this value of the unit, because Pacemaker overrides it.\n[Service]\nRestart=" value }'
+    END {
+      if (value !~ /^(on-|always)/) exit
+      print "# kp2pcm repeats this value of the unit, because Pacemaker overrides it.\n[Service]\nRestart=" value
+    }'
 }
 
 # Removes the drop-ins of kp2pcm 0.7.0 to 0.9.0, except those that this plan installs.

@@ -26,11 +26,13 @@ it.each([
     const lasting = join(world.folder, 'files/lb2/etc/systemd/system/haproxy.service.d');
     mkdirSync(lasting, { recursive: true });
     files.push(
-      ...['50-pacemaker', 'zzzz-kp2pcm', 'kp2pcm-start'].map((name) => join(lasting, `${name}.conf`)),
+      ...['51-kp2pcm', '50-pacemaker', 'zzzz-kp2pcm', 'kp2pcm-start'].map((name) =>
+        join(lasting, `${name}.conf`),
+      ),
     );
     for (const file of files) writeFileSync(file, '');
     world.callScriptFunctions(script, call);
-    expect(files.map((file) => existsSync(file))).toEqual([false, true, false, false, false]);
+    expect(files.map((file) => existsSync(file))).toEqual([false, true, false, false, false, false]);
     expect(world.listCalls('systemctl')).toContainEqual({
       node: 'lb2',
       program: 'systemctl',
