@@ -1,5 +1,5 @@
 import { createSeededRandom, toShuffled } from '../prove/random-numbers.ts';
-import { getOwnAddress, getPeer, web } from './forms.ts';
+import { earlyVipFile, getOwnAddress, getPeer, web } from './forms.ts';
 import type { Pair } from './pair.ts';
 
 export type Target = 'active' | 'other' | 'both';
@@ -15,6 +15,8 @@ export interface GateEvent {
   readonly comparesRole?: true;
   /** What the first fault of check.sh must say on that node before the repair. */
   readonly finding?: RegExp;
+  /** A command that prints further faults on that node after the recovery. */
+  readonly inspection?: string;
   /** By default, an event hits each target in each form. */
   readonly only?: { readonly target: Target; readonly forms: readonly string[] };
 }
@@ -98,6 +100,14 @@ export const events: Readonly<Record<string, GateEvent>> = {
     ...brokenService,
     cause: run(`rm -f /etc/keepalived/*.kp2pcm; ${breakService}`),
     only: { target: 'active', forms: ['default', 'managed'] },
+  },
+  // The check takes the node out, which it does only after a minute of grace. That stops the slow clone.
+  return: {
+    ...brokenService,
+    cause: run('sleep 50; chmod 0 /var/www/html/index.html'),
+    repair: run('chmod 644 /var/www/html/index.html'),
+    inspection: `sed -n '/192/s/^/nginx was still starting when the node had /p' ${earlyVipFile}`,
+    only: { target: 'active', forms: ['managed'] },
   },
   bridge: {
     cause: changeInterface(

@@ -19,6 +19,8 @@ export interface Form {
 }
 
 export const web = { unit: 'nginx', vip: '192.0.2.50', port: 80 };
+/** In the managed form, this file names the VIP if the node had it before the last start of nginx was done. */
+export const earlyVipFile = '/run/early-vip';
 export const roleFile = '/var/log/roles';
 
 const request = 'wget -q -T 2 -t 1 -O /dev/null http://127.0.0.1/';
@@ -66,7 +68,7 @@ fi`,
       ],
     ],
     unitFiles: {
-      'nginx.service.d/slow.conf': '[Service]\nExecStartPre=/bin/sleep 3\n',
+      'nginx.service.d/slow.conf': `[Service]\nExecStartPre=/bin/sh -c 'sleep 3; ip -br address show to ${web.vip} >${earlyVipFile}'\n`,
       'keepalived.service.d/order.conf': '[Unit]\nAfter=nginx.service\n',
     },
   },

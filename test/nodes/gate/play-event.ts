@@ -138,7 +138,10 @@ export async function playEvent(
   await letNodesIn(...sides);
   const [ofWitness, after] = await Promise.all([waitForRecovery(witness), waitForRecovery(tested)]);
   if (ofWitness.length > 0) throw new Error(`Keepalived does not recover: ${ofWitness.join('; ')}`);
-  if (after.length === 0) after.push(...(await waitForCheckScript(tested, sides[1].hit[0] ?? '')));
+  const [node = ''] = sides[1].hit;
+  if (after.length === 0) after.push(...(await waitForCheckScript(tested, node)));
+  if (event.inspection)
+    after.push(...((await tested.cluster.run(node, event.inspection)).match(/.+/g) ?? []));
   return [
     ...during.map((fault) => `before the repair, ${fault}`),
     ...after.map((fault) => `after the repair, ${fault}`),
