@@ -56,28 +56,36 @@ describe.skipIf(!requireTool('cibadmin'))('kp2pcm-standby', () => {
     expect(step('crm_attribute -t status -N lb1 -n shutdown -v 1700000000; standby --by=web')).toBe('off');
   });
 
-  it('gives a cloned service a minute to start, in which its check has no result despite `exit 0`', () => {
-    const { folder, env, step } = createNode(
-      '<clone id="c"><primitive id="p" class="systemd" type="squid"/></clone>',
-    );
-    const sandbox = new TrackAgentSandbox('track-script');
-    onTestFinished(() => sandbox.close());
-    const command = sandbox.writeExecutable(
-      'web.sh.kp2pcm',
-      `#!/bin/sh
+  it.each(['a minute is over', 'it serves a VIP'])(
+    'lets a cloned service start, without a result despite `exit 0`, until %s',
+    (end) => {
+      const { folder, env, step } = createNode(
+        '<clone id="c"><primitive id="p" class="systemd" type="squid"/></clone>' +
+          '<primitive id="v" class="ocf" provider="heartbeat" type="IPaddr2"/>',
+      );
+      if (end === 'it serves a VIP')
+        step(
+          'crm_simulate -x $CIB_file --node-up lb1 --op-inject v_start_0@lb1=0 --save-input new >/dev/null; mv new $CIB_file',
+        );
+      const sandbox = new TrackAgentSandbox('track-script');
+      onTestFinished(() => sandbox.close());
+      const command = sandbox.writeExecutable(
+        'web.sh.kp2pcm',
+        `#!/bin/sh
       export PATH="${env.PATH}" CIB_file=${env.CIB_file} HA_RSCTMP=${sandbox.stateFolder}
       test -e ${folder}/answers || standby --by=web
       exit 0`,
-    );
-    const readState = () => [step('true'), sandbox.getAttributeHistory('kp_web').join(' ')];
-    sandbox.startResource('web', { command });
-    expect(readState()).toEqual(['off', 'gone']);
-    step('touch answers');
-    sandbox.monitorAndWaitForCheck('web');
-    expect(readState()).toEqual(['off', 'gone 0']);
-    step('rm answers');
-    utimesSync(sandbox.getStateFile('web'), 0, 0);
-    sandbox.monitorAndWaitForCheck('web');
-    expect(readState()).toEqual(['yes', 'gone 0 gone']);
-  });
+      );
+      const readState = () => [step('true'), sandbox.getAttributeHistory('kp_web').join(' ')];
+      sandbox.startResource('web', { command });
+      expect(readState()).toEqual(['off', 'gone']);
+      step('touch answers');
+      sandbox.monitorAndWaitForCheck('web');
+      expect(readState()).toEqual(['off', 'gone 0']);
+      step('rm answers');
+      if (end === 'a minute is over') utimesSync(sandbox.getStateFile('web'), 0, 0);
+      sandbox.monitorAndWaitForCheck('web');
+      expect(readState()).toEqual(['yes', 'gone 0 gone']);
+    },
+  );
 });
