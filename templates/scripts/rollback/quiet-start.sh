@@ -76,9 +76,10 @@ node_slow_down_instances() { # "VIP..." <CONFIGURATION
   awk -v vips=" $1 " '
     function flush() { printf "%s", found ? slowed : original; original = slowed = found = "" }
     /^[^#!]*vrrp_instance/ { flush() }
-    { original = original $0 "\n"; split($1, address, "/") }
+    { original = original $0 "\n" }
     /^[^#!]*virtual_ipaddress/ { in_list = 1 }
-    in_list && address[1] != "" && index(vips, " " tolower(address[1]) " ") { found = 1 }
+    in_list { line = tolower($0); sub(/^[^#!]*[{]/, "", line); gsub(/[\/}]/, " ", line); split(line, words) }
+    in_list && words[1] != "" && index(vips, " " words[1] " ") { found = 1 }
     /^[^#!]*[}]/ { in_list = 0 }
     /^[ \t]*virtual_router_id[^\\]*$/ { slowed = slowed "advert_int 40\n" }
     { sub(/advert_int[ \t]+[0-9.]+/, "advert_int 40"); slowed = slowed $0 "\n" }

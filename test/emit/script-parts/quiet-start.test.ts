@@ -30,3 +30,8 @@ it.each(['1', '0.5'])(
     ]);
   },
 );
+
+it('a rollback slows down an instance whose list of VIPs is on one line', () => {
+  const instance = 'vrrp_instance V {\nvirtual_router_id 5\nvirtual_ipaddress { 192.0.2.50/24 }\n}\n';
+  expect(slowDown(instance)).toContain('advert_int 40');
+});
