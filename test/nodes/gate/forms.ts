@@ -21,7 +21,8 @@ export interface Form {
 export const web = { unit: 'nginx', vip: '192.0.2.50', port: 80 };
 /** In the managed form, this file names the VIP if the node had it before the last start of nginx was done. */
 export const earlyVipFile = '/run/early-vip';
-export const roleFile = '/var/log/roles';
+/** Keepalived does not wait for its scripts, so each line begins with the start time and the PID of its script. */
+export const roleFile = '/run/roles';
 
 const request = 'wget -q -T 2 -t 1 -O /dev/null http://127.0.0.1/';
 const trackScript = buildConfigBlock('track_script', 'check_web');
@@ -103,6 +104,6 @@ export function listKeepalivedFiles(form: Form, node: string): Record<string, st
   return {
     '/etc/keepalived/keepalived.conf': renderKeepalivedConf({ lines, instances }, node),
     '/etc/keepalived/check_web.sh': `#!/bin/bash\n${form.check}\n`,
-    '/etc/keepalived/role.sh': `#!/bin/sh\necho "$1" >>${roleFile}\n`,
+    '/etc/keepalived/role.sh': `#!/bin/sh\necho "$(cut -d ' ' -f 22 /proc/$$/stat) $$ $1" >>${roleFile}\n`,
   };
 }

@@ -75,7 +75,7 @@ export class Pair {
     const isIn = this.isMigrated
       ? `timeout 5 crm_mon -1 | grep -qF 'Online: [ ${nodes.join(' ')} ]'`
       : 'systemctl is-active --quiet keepalived';
-    const script = `echo "$(tail -n 1 ${roleFile})"; ${isIn} && echo in || echo out; ip -br -4 address | xargs`;
+    const script = `echo "$(sort -V ${roleFile} | tail -n 1 | cut -d ' ' -f 3)"; ${isIn} && echo in || echo out; ip -br -4 address | xargs`;
     const [reports, answers] = await Promise.all([
       Promise.all(nodes.map(async (node) => (await cluster.tryRun(node, script)).stdout.split('\n'))),
       Promise.all(

@@ -103,7 +103,7 @@ export async function playRound(form: Form, steps: readonly string[], release?: 
         throw error;
       });
       for (const fault of faults) printLine(`NOT OK  ${fault}`);
-      if (faults.length > 0) await printJournals(tested, sinceMs);
+      if (faults.length > 0) for (const pair of [witness, tested]) await printJournals(pair, sinceMs);
       else printLine(`ok      after ${Math.round((Date.now() - sinceMs) / 1000)} s`);
       found.push(...faults.map((fault) => `${step}: ${fault}`));
     }
