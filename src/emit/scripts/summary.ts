@@ -120,6 +120,8 @@ function describeDowntime(plan: Plan): Sentence[] {
     plan.fates.some(({ path, fate }) => path === 'global_defs/lvs_flush' && fate !== 'ignored');
   return [
     `${interruption ? `Up to ${interruption.time} for some VIPs` : 'None'}${condition}.`,
+    findWarnings(plan, 'KP347').length > 0 &&
+      'But the scripts and routes of instances without a VIP move too, and can be down for seconds (KP347).',
     isFlushed && 'But lvs_flush interrupts the virtual servers.',
     'Failover is briefly impossible at the cutover.',
   ];
@@ -132,7 +134,8 @@ function listRisksOfCluster(plan: Plan): Sentence[] {
     ),
   );
   return [
-    listDroppedVips(plan).length > 0 && 'Packets to VIPs with vrrp_strict or no_accept are dropped.',
+    listDroppedVips(plan).length > 0 &&
+      'Packets to VIPs with vrrp_strict or no_accept are dropped, as keepalived.conf demands.',
     plan.cluster.fencing === 'none'
       ? 'Fencing is off, so a hanging node may keep its VIPs after a failover.'
       : 'A node that stops responding is fenced before its VIPs start on another node.',
