@@ -9,18 +9,24 @@ node_find_keepalived_controls() { # UNIT
   local LC_ALL=C conf own checks files key value place unit
   conf=$(cat)
   own=$(node_follow_commands - <<<"$conf")
-  checks=$(awk '$2 ~ /^vrrp_(script|track_process)$/ { name = $3 } { named[$2] }
-    $2 ~ /^(script|process)$/ { line[name] = $0 } END { for (name in line) if (name in named) print line[name] }' <<<"$conf")
-  checks=$(cut -f 2- <<<"$checks" && node_follow_commands - <<<"$checks" | sed -n 's/^read - //p' | xargs -rd '\n' sed 's/#.*//') || true
+  # A check with a weight may never move a VIP. The weight in a track block overrides that of the definition.
+  checks=$(awk '$2 ~ /^vrrp_(script|track_process)$/ { name = $3 } $2 == "weight" { weight[name] = $3 + 0 }
+    $3 != "weight" { named[$2] } $3 == "weight" && $4 == 0 { zero[$2] }
+    $2 ~ /^(script|process)$/ { line[name] = $0 }
+    END { for (name in line) if (name in zero || name in named && !weight[name]) print line[name] }' <<<"$conf")
+  checks=$(cut -f 2- <<<"$checks" && node_follow_commands - <<<"$checks" | sed -n 's/^read - //p' |
+    xargs -rd '\n' sed 's/#.*//') || true
   mapfile -t files < <(node_list_job_files "$1" && node_list_shell_loops "$1")
   {
-    sed -nE 's/^(stop|term|kill) (check|notify|inline) /\2 - /p; s/^(start|yield) (check|notify|inline) /inline - /p' <<<"$own"
+    sed -nE 's/^(stop|term|kill) (check|notify|inline) /\2 - /p
+      s/^(start|yield) (check|notify|inline) /inline - /p' <<<"$own"
     # Only with nopreempt does a restart leave the VIPs on another node.
     if [[ $conf == *nopreempt* ]]; then key=job; else key=revives; fi
     node_follow_commands /dev/null "${files[@]:-/dev/null}" | sed -nE "s/^(start|yield) boot/boots -/p
       s/^(stop|term|kill) \S+/job -/p; s/^yield \S+/$key -/p; s/^start \S+/revives -/p"
     node_list_unit_files "$1" | xargs -d '\n' grep -sHnE '^\s*(Restart|BindsTo|PartOf|Requires)\s*=' | tr -d '\r' |
-      sed -E 's/^([^:]*:[0-9]+):\s*(\w+)\s*=\s*/\2|\1|/' | tac | awk '!/^Restart/ || !seen++' | while IFS='|' read -r key place value; do
+      sed -E 's/^([^:]*:[0-9]+):\s*(\w+)\s*=\s*/\2|\1|/' | tac | awk '
+        !/^Restart/ || !seen++' | while IFS='|' read -r key place value; do
       for unit in $value; do
         case $key=$unit in
           Restart=always) if grep -qE '^(term|kill) ' <<<"$own"; then echo "restart $unit $place"; fi ;;
@@ -28,7 +34,9 @@ node_find_keepalived_controls() { # UNIT
           Restart=on-[fa]*) if grep -q '^kill ' <<<"$own"; then echo "restart $unit $place"; fi ;;
           *=[Nn]etwork* | *=systemd-* | *syslog.* | *=dbus*) ;;
           *.service | *.mount)
-            if [[ $checks == *"${unit%.*}"* || $(systemctl show --property=Type -- "$unit") == *=oneshot ]]; then continue; fi
+            if [[ $checks == *"${unit%.*}"* || $(systemctl show --property=Type -- "$unit") == *=oneshot ]]; then
+              continue
+            fi
             echo "bound $unit $place"
             ;;
         esac
@@ -41,7 +49,8 @@ node_list_job_files() { # UNIT
   local file name used
   used=$(
     printf '%s\n' /etc/systemd/system/*.{wants,requires}/* /run/systemd/units/* | sed -E 's/.*[/:]//; s/@.*/@./'
-    grep -shE '^(Unit|OnFailure)=' /etc/systemd/system/{*.timer,*/*.timer,*.service,*.d/*.conf} | sed 's/@.*/@./' | tr '= ' '\n' || true
+    grep -shE '^(Unit|OnFailure)=' /etc/systemd/system/{*.timer,*/*.timer,*.service,*.d/*.conf} |
+      sed 's/@.*/@./' | tr '= ' '\n' || true
   )
   for file in /etc/{crontab,anacrontab,cron.*/*,rc.local,rc.d/rc.local} /var/spool/cron/{,crontabs/}* \
     /etc/{monitrc,monit.conf,monit.d/*,monit/{monitrc,conf.d/*,conf-enabled/*}} \
@@ -53,7 +62,8 @@ node_list_job_files() { # UNIT
       /etc/cron.*/*.*) [[ ! -e /etc/debian_version ]] || continue ;; # The cron of Debian ignores a name with a dot.
       /etc/cron.*ly/* | */rc.local) [[ -x $file ]] || continue ;;
       *.service) [[ $'\n'$used == *$'\n'"$name".* ]] ||
-        [[ $file != /lib/* && $(systemctl is-enabled -- "$name.service" "$name.timer" 2>&1) != *disabled* ]] || continue ;;
+        [[ $file != /lib/* && $(systemctl is-enabled -- "$name.service" "$name.timer" 2>&1) != *disabled* ]] ||
+        continue ;;
     esac
     if [[ -f $file ]]; then echo "$file"; fi
   done
@@ -65,10 +75,13 @@ node_list_shell_loops() { # UNIT
   local process program file
   for process in /proc/[0-9]*; do
     if ! read -rd '' program <"$process/cmdline" || [[ ! $program =~ (^|/)(ba|da)?sh$ ]]; then continue; fi
-    if [[ ! $process/ns/pid -ef /proc/self/ns/pid ]] || grep -qE "/($1|pacemaker|kp2pcm|keepalived-checker)" "$process/cgroup"; then continue; fi
+    if [[ ! $process/ns/pid -ef /proc/self/ns/pid ]]; then continue; fi
+    if grep -qE "/($1|pacemaker|kp2pcm|keepalived-checker)" "$process/cgroup"; then continue; fi
     for file in "$process"/{fd/255,fd/10,cmdline}; do
       if [[ ! -f $file ]]; then continue; fi
-      if grep -qawE 'while|until|for' "$file" && grep -qaw sleep "$file"; then readlink -e "$file" || echo "$file"; fi
+      if grep -qawE 'while|until|for' "$file" && grep -qaw sleep "$file"; then
+        readlink -e "$file" || echo "$file"
+      fi
       break
     done
   done 2>/dev/null

@@ -81,9 +81,14 @@ describe.skipIf(!requireRoot('namespaces') || !['unshare', 'systemctl'].every(re
       'for unit in nginx keepalived; do\nsystemctl disable --now $unit; done',
       'subprocess.run(["systemctl", "stop", "keepalived"])',
       'os.system("killall keepalived")',
+      'SVC=keepalived # unit\nsystemctl stop $SVC',
+      'SVC="${SVC:-keepalived}"\nsystemctl stop "$SVC"',
+      'if pidof nginx; then action=start; else action=stop; fi\nsystemctl $action keepalived',
     ];
     const harmless = [
       `# ${stop}`,
+      'restic backup /opt/by-hand; kill -hup $(cat /run/keepalived.pid)',
+      'echo "To fix it, run:\nsystemctl stop keepalived\n" | mail root',
       'systemctl reload keepalived; pkill -HUP keepalived; killall -0 keepalived',
       'kill -s $(keepalived --signum=DATA) $(cat /run/keepalived.pid)',
       'systemctl is-active keepalived || alert "down; run systemctl start keepalived"',
@@ -125,6 +130,40 @@ describe.skipIf(!requireRoot('namespaces') || !['unshare', 'systemctl'].every(re
         'boots - /etc/rc.local:2',
         'job - /etc/monit/conf.d/vip:2',
         ...called.map((name) => `job - /opt/${name}:1`),
+      ]);
+    });
+
+    it('finds scripts through directories, and passes over the files that monit watches', () => {
+      const called = ['bin/guard', 'helper', 'parts/guard', 'unit.sh'];
+      const files = {
+        ...Object.fromEntries(called.map((name) => [`/opt/${name}`, stop])),
+        '/etc/crontab': 'PATH=/opt/bin:/bin\n@daily root guard; /opt/caller; run-parts /opt/parts',
+        '/opt/caller': 'DIR="$( cd "$( dirname "$(readlink -f "$0")" )" && pwd )"\n"$DIR/helper"',
+        [`${units}/guard.service`]: '[Service]\nExecStart=/bin/sh unit.sh\nWorkingDirectory=/opt',
+        '/etc/monitrc': 'stop program = "/etc/init.d/keepalived stop"\ndepends on keepalived_bin',
+      };
+      expect(runOnNode({}, files)).toEqual(called.map((name) => `job - /opt/${name}:1`));
+    });
+
+    it.each([
+      ['weight 2', '', 1],
+      ['', 'weight 2', 1],
+      ['weight 2', 'weight 0', 0],
+    ])('with BindsTo= and a check with %j, tracked with %j, has %i findings', (own, tracked, count) => {
+      const text = `vrrp_script c {\nscript "pidof nginx"\n${own}\n}\ntrack_script {\nc ${tracked}\n}`;
+      expect(runOnNode({}, { [configuration]: text, [dropIn]: 'BindsTo=nginx.service' })).toHaveLength(count);
+    });
+
+    it.each([
+      ['job', 'pidof keepalived || exit 0\nif ! pidof nginx; then\nsystemctl restart keepalived; fi'],
+      ['job', '/etc/keepalived/check.sh || systemctl restart keepalived'],
+      ['job', 'pidof nginx && exit\nsystemctl restart keepalived'],
+      ['revives', 'pidof keepalived\nif [ $? != 0 ]; then systemctl restart keepalived; fi'],
+      ['revives', 'systemctl reload keepalived || systemctl restart keepalived'],
+      ['revives', 'systemctl stop keepalived\ntar cf /backup /etc\nsystemctl start keepalived'],
+    ])('with nopreempt, gives the kind %s to %j', (kind, text) => {
+      expect(runOnNode({ lines: ['nopreempt'] }, { '/etc/cron.daily/job': text })).toEqual([
+        `${kind} - /etc/cron.daily/job:${text.split('\n').length}`,
       ]);
     });
 
