@@ -33,7 +33,7 @@ beforeEach(() => {
     'bin/cibadmin',
     `#!/bin/sh\n[ ! -e ${sandbox.folder}/gone ] || exit 102\n${cib} exec cibadmin "$@"\n`,
   );
-  sandbox.writeExecutable('bin/attrd_updater', '#!/bin/sh\nexit 105\n');
+  sandbox.writeExecutable('bin/attrd_updater', '#!/bin/sh\nexit 78\n');
   sandbox.writeExecutable('bin/crm_attribute', '#!/bin/sh\necho off\n');
   sandbox.writeExecutable('script', `#!/bin/sh\necho "$*" >>${sandbox.record}\n`);
 });

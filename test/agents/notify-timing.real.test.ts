@@ -9,7 +9,7 @@ const getSandboxPath = (name: string) => join(sandbox.folder, name);
 
 beforeEach(() => {
   sandbox = new AgentSandbox('notify', { CRM_meta_on_node: 'lb1' });
-  sandbox.writeExecutable('bin/attrd_updater', '#!/bin/sh\nexit 105\n');
+  sandbox.writeExecutable('bin/attrd_updater', '#!/bin/sh\nexit 78\n');
   sandbox.writeExecutable('bin/crm_attribute', '#!/bin/sh\necho off\n');
   sandbox.writeExecutable('bin/logger', `#!/bin/sh\necho "$*" >>${getSandboxPath('log')}\n`);
   // This stub of `ip` always reports that the VIP is on this node. It also counts its calls, so that a test can see how

@@ -25,7 +25,7 @@ export class TrackAgentSandbox extends AgentSandbox {
     super(agent, { user: 'root', CRM_meta_on_node: 'lb1' });
     // Replace these tools with stubs that fail, so that the agent never sees a real cluster on this machine.
     for (const name of ['cibadmin', 'crm_attribute', 'crm_mon', 'crmadmin', 'crm_resource', 'pidof'])
-      this.writeExecutable(`bin/${name}`, '#!/bin/sh\nexit 1\n');
+      this.writeExecutable(`bin/${name}`, `#!/bin/sh\nexit ${name === 'pidof' ? 1 : 102}\n`);
     this.useAgent(agent);
   }
 

@@ -255,7 +255,7 @@ describe.skipIf(!requireTool('flock'))('the attribute of ocf:kp2pcm:track-script
 
   it('is sent again after attrd_updater has failed', () => {
     const updater = readFileSync(getSandboxPath('bin/attrd_updater'), 'utf8');
-    sandbox.writeExecutable('bin/attrd_updater', '#!/bin/sh\nexit 1\n');
+    sandbox.writeExecutable('bin/attrd_updater', '#!/bin/sh\nexit 102\n');
     runChecksWithExitCodes('1');
     sandbox.writeExecutable('bin/attrd_updater', updater);
     sandbox.monitorAndWaitForCheck('a');

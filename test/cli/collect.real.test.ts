@@ -175,7 +175,8 @@ mysql -p$X </usr/local/etc/up.sql`,
 
     it('records the agents of configuration management that are enabled or active', async () => {
       const login = `systemctl() { case $* in 'is-enabled chef-client.timer') echo enabled;;
-        'is-active puppet.service') echo active;; is-enabled*) echo static;; esac; }; export -f systemctl`;
+        'is-active puppet.service') echo active;; is-enabled*) echo static;;
+        is-active*) echo inactive; return 3;; esac; }; export -f systemctl`;
       writeHost('lb1', { [main]: withScript, login });
       await collect('lb1');
       const facts = JSON.parse(readDirectory('lb1')['kp2pcm-facts.json'] ?? '');

@@ -149,16 +149,20 @@ run_pcs_in_cluster() { # ARGUMENT...
   esac
 }
 
-report_link_up_on_all_nodes() { # ATTRIBUTE
+ask_pacemaker() { # COMMAND-THAT-PRINTS-THE-ANSWER...
+  if [[ -s $STUB_WORLD/on/$STUB_NODE-pacemaker ]]; then stub_status=0 && "$@"; else stub_status=102; fi
+}
+
+report_link_up() { # ATTRIBUTE "NODE..."
   local node
-  for node in $ALL_NODES; do echo "name=\"$1\" host=\"$node\" value=\"1\""; done
+  for node in $2; do echo "name=\"$1\" host=\"$node\" value=\"1\""; done
 }
 
 change_plain_world() { # ARGUMENT...
   case "$name $*" in
     'pcs '*) run_pcs "$@" ;;
     'pgrep '*) [[ -s $STUB_WORLD/on/$STUB_NODE-keepalived ]] || stub_status=1 ;;
-    'systemctl is-enabled '*) [[ -s $STUB_WORLD/boot/$STUB_NODE-$last ]] || stub_status=1 ;;
+    'systemctl is-enabled '*) [[ -s $STUB_WORLD/boot/$STUB_NODE-${last%.service} ]] || stub_status=1 ;;
     'systemctl start keepalived.service') start_keepalived ;;
     'systemctl enable --now keepalived') act_as systemctl enable keepalived.service && start_keepalived ;;
     'systemctl reload keepalived.service') load_keepalived_conf reloads ;;
@@ -168,8 +172,10 @@ change_plain_world() { # ARGUMENT...
     # A hard link is the same file under two names, as a bind mount is.
     'mount --bind '*) mv "$3" "$3.hidden" && ln "$2" "$3" ;;
     'umount '*) mv "$last.hidden" "$last" || stub_status=1 ;;
-    'crm_mon '*) answer cluster-status && stub_status=0 ;;
-    'attrd_updater -Q '*) report_link_up_on_all_nodes "$last" ;;
+    'crm_mon '*) ask_pacemaker answer cluster-status ;;
+    'crm_node --name' | 'crm_node -n') ask_pacemaker echo "$STUB_NODE" ;;
+    'attrd_updater -Q -A '*) ask_pacemaker report_link_up "$last" "$ALL_NODES" ;;
+    'attrd_updater -Q -n '*' -N '*) ask_pacemaker report_link_up "$3" "$last" ;;
     'ps -o unit= '*) answer "units-of-keepalived-$STUB_NODE" ;;
     'ps -o etimes='*) answer "children-of-keepalived-$STUB_NODE" ;;
     'corosync-qdevice-tool '*) answer qdevice-status ;;

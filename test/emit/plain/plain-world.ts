@@ -78,7 +78,7 @@ export class PlainWorld extends ReactingWorld {
       'votes',
       this.nodeNames.map((node, index) => `  ${index + 1}  1  A,V,NMW ${node}\n`).join(''),
     );
-    this.writeFile('failover', 'Revised Cluster Status:\n  * vip\t(ocf:heartbeat:IPaddr2):\t Started\n');
+    this.writeFile('failover', 'Revised Cluster Status:\n  * vip\t(ocf:heartbeat:IPaddr2):\t Started lb2\n');
     this.writeFile('maintenance-mode', '');
     this.writeFile('stand-ins', `${this.readFile('stand-ins')}\nnode_root=${nodeRoot}\n${plainRules}`);
     this.filesAtStart = this.listFilesOfNodes();

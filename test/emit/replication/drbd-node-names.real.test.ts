@@ -52,7 +52,7 @@ const hasPrograms = ['drbdadm', 'crm_simulate'].every(requireTool) && requireRoo
 
 describe.skipIf(!hasPrograms)('DRBD on a host whose name has a domain that the node name lacks', () => {
   it('stops preflight until the plan has the name of the host', () => {
-    const [before, after] = run(`crm_node() { return 1; }; systemctl() { :; }
+    const [before, after] = run(`crm_node() { return 102; }; systemctl() { :; }
       node_with_settings node_inspect_drbd drbd_resource=r0; echo ---; this_node=db1.example.com; inspect`);
     expect(before).toMatch(
       /^problem DRBD needs a node name .* Translate again with db1.example.com= before/m,

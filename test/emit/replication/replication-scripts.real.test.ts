@@ -21,7 +21,7 @@ declare -A cluster=()
 read_plan
 holders[vip-192.0.2.50]=db1
 on_node() { (this_node=$1 && "\${@:2}"); }
-cibadmin() { return 1; }
+cibadmin() { return 102; }
 pgrep() { return 1; }
 ps() { return 1; }
 runuser() { "\${@:4}"; }
@@ -297,12 +297,12 @@ describe('check.sh', () => {
       echo "$started" >${folder}/replica
       sleep() { SECONDS=$((SECONDS + 200)); }
       log() { if [[ $1 == '+ '* ]]; then echo "$1"; fi; }
-      crm_simulate() { echo "* Promote $promoted:1"; }
+      crm_simulate() { echo "  * Promote    $promoted:1    ( Unpromoted -> Promoted db2 )"; }
       crm_resource() {
         case $* in
           *--ban*) : >${folder}/replica ;;
           *--clear*) echo "$started" >${folder}/replica ;;
-          *) printf 'running %s\\n' 'on: db1 Promoted' "$(<${folder}/replica)" ;;
+          *) printf 'resource redis is running %s\\n' 'on: db1 Promoted' "$(<${folder}/replica)" | grep on: ;;
         esac
       }`;
       const output = runFunctions(

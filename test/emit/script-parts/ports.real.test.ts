@@ -25,7 +25,7 @@ ip link add eth1 netns lb1 type veth peer name eth1 netns lb2
 for number in 1 2; do
   ip -n lb$number address add 2001:db8::$number/64 dev eth1 nodad && ip -n lb$number link set eth1 up
 done
-systemctl() { if [[ $1 == show ]]; then echo 'ExecStart={ argv[]=/usr/sbin/nft -f /run/nftables.conf }'; fi; }
+systemctl() { if [[ $1 == show ]]; then echo 'ExecStart={ path=/usr/sbin/nft ; argv[]=/usr/sbin/nft -f /run/nftables.conf ; ignore_errors=no }'; fi; }
 firewall-cmd() { false; }
 ufw() { false; }
 export -f systemctl firewall-cmd ufw

@@ -4,7 +4,7 @@ import { addDevice, createPair, pcsHook, renderMembers } from '../worlds/quorum-
 describe('check.sh --brief, on a node that is not part of a cluster with quorum,', () => {
   const withoutQuorum = '<node name="lb1" online="true"/>\n';
   const vipOnLb2 = 'lb2 192.0.2.1 eth0 24\n';
-  const stopped = `${pcsHook}\nif [[ $name == crm_mon || $* == *is-active*pacemaker* ]]; then exit 3; fi\n`;
+  const stopped = `${pcsHook}\nif [[ $name == crm_mon ]]; then exit 102; elif [[ $* == *is-active*pacemaker* ]]; then exit 3; fi\n`;
   const cutOff = { status: withoutQuorum, unreachable: 'lb2\n', addresses: vipOnLb2 };
 
   it.each<[string, Record<string, string>, number, RegExp]>([

@@ -116,7 +116,7 @@ describe('the removal of unused agents', () => {
       world.writeFile('states/kp2pcm/alive', '');
       const { status, output } = world.callScriptFunctions(
         'rollback.sh',
-        `cibadmin() { false; }\nnode_remove_unused_agents ${profile}`,
+        `cibadmin() { return 102; }\nnode_remove_unused_agents ${profile}`,
       );
       expect(status, output).toBe(0);
       expect(listInstalledAgents(world)).toEqual(kept);

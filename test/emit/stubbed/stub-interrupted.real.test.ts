@@ -78,7 +78,10 @@ describe('after an interrupted cutover,', () => {
 describe('an interrupted rollback', () => {
   it('starts Keepalived on a node whose order arrives only through the cluster', () => {
     const world = simulateNodesOfFixture('pairs/notify');
-    world.writeFile('hook', `if [[ "$name $1" == 'attrd_updater --query' ]]; then echo 'value="7"'; fi\n`);
+    world.writeFile(
+      'hook',
+      `if [[ "$name $1" == 'attrd_updater --query' ]]; then echo 'name="kp-rollback" host="lb2" value="7"'; fi\n`,
+    );
     const silentInput = 'timeout() { "${@:2}"; }; exec 0<> <(:)';
     world.callScriptFunctions('rollback.sh', `${silentInput}; node_start_keepalived_when_all_ready unit 7`);
     expect(world.listChangingCommands()).toEqual([expect.stringMatching(/: systemctl start unit$/)]);

@@ -22,7 +22,7 @@ killall() { :; }
 umount() { [[ ! -e $STUB_WORLD/busy ]] && rm "$1" && mkdir "$1"; }
 exportfs() { answer exports; }
 pgrep() { [[ $* == *rpc.statd ]] && grep . "$STUB_WORLD/statd"; }
-systemctl() { [[ $1 != is-active || ! -e $STUB_WORLD/server-stopped ]] && stand_in systemctl "$@"; }`;
+systemctl() { [[ $1 != is-active || ! -e $STUB_WORLD/server-stopped ]] || return 3; stand_in systemctl "$@"; }`;
 
 let world: StubWorld;
 
