@@ -191,6 +191,17 @@ describe('the plain check.sh', () => {
     );
   });
 
+  it('begins with a stopped Pacemaker and its remedy', () => {
+    const world = copyForTest(migrated);
+    world.writeFile('on/lb1-pacemaker', '');
+    expect(world.run('check.sh')).toEqual({
+      status: 1,
+      output: expect.stringMatching(
+        /^NOT OK: Pacemaker does not run on this machine.\n.*pcs cluster start\n/,
+      ),
+    });
+  });
+
   it('needs no ssh, not even to its own node', () => {
     const world = copyForTest(migrated);
     world.writeFile('unreachable', 'lb1\nlb2\n');
