@@ -106,9 +106,11 @@ node_check_nonlocal_bind() { # UNIT clone|member VIP...
 }
 
 node_check_unit_health() { # UNIT clone|member
-  local count since patience=5
+  local count since lifetime patience=5
   if ! systemctl is-active --quiet pacemaker; then return 0; fi
-  if [[ $(crm_standby --query --quiet 2>/dev/null) == @(on|true|yes|1) ]]; then return 0; fi
+  for lifetime in forever reboot; do # Without a lifetime, a permanent "off" hides a transient standby.
+    if [[ $(crm_standby --query --quiet --lifetime "$lifetime" 2>/dev/null) == @(on|true|yes|1) ]]; then return 0; fi
+  done
   while [[ $2 == clone && $(systemctl show --value --property=ActiveState "$1") == @(inactive|failed|*activating) ]]; do
     if ((patience-- == 0)); then echo "problem $1 is down. See: journalctl -u $1" && return 0; fi
     sleep 1

@@ -10,7 +10,8 @@ function runOnNode(call: string, unit: string): string {
   const script = `set -euo pipefail
     ActiveState=active NRestarts=0 ControlGroup=/web standby=off nonlocal=0 listens= journal= ActiveEnterTimestamp=; ${unit}
     systemctl() { if [[ $1 == show ]]; then local name=\${3#*=}; echo "\${!name}"; fi; }
-    crm_standby() { echo $standby; }; sysctl() { echo $nonlocal; }; sleep() { :; }; find() { echo pid=7,; }
+    crm_standby() { if [[ $* == *reboot ]]; then grep . <<<"\${transient:-}" || return 105; else echo $standby; fi; }
+    sysctl() { echo $nonlocal; }; sleep() { :; }; find() { echo pid=7,; }
     ss() { for one in $listens; do echo "tcp LISTEN 0 9 \${one/+/ *:* } *:* users:((web,pid=7,fd=3))"; done; }
     journalctl() { [[ $3 != --since=-600s ]] || tr , '\\n' <<<"$journal"; }
     install() { echo "$5"; cat; }
@@ -42,6 +43,7 @@ describe('check.sh', () => {
 
   it.each([
     ['a stopped clone on a node in standby', 'clone', 'ActiveState=inactive standby=on'],
+    ['a stopped clone in a transient standby', 'clone', 'ActiveState=inactive transient=yes'],
     ['a stopped member of a group', 'member', 'ActiveState=inactive'],
     [
       'starts that have failed',
