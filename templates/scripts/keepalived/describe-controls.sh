@@ -1,22 +1,32 @@
 # Prints a problem for each control of Keepalived whose kind is among the lost ones, and a warning for any other start.
 # The remedies are those of KP730 to KP732. `\n` stands for a line break.
 node_describe_keepalived_controls() { # UNIT LOST-KIND...
-  local kind subject place check
-  node_find_keepalived_controls "$1" < <(node_expand_keepalived_conf "$1" 2>/dev/null) | while read -r kind subject place; do
+  local kind subject place name check found
+  found=$(node_find_keepalived_controls "$1" < <(node_expand_keepalived_conf "$1" 2>/dev/null))
+  while read -r kind subject place && [[ -n $kind ]]; do
     if [[ $kind != bound ]]; then subject=SERVICE; fi
-    check="\n   vrrp_script chk_${subject//[^A-Za-z0-9]/_} {\n     script \"/usr/bin/systemctl is-active --quiet $subject\"\n   }"
-    check+="\n   track_script { # in each vrrp_instance\n     chk_${subject//[^A-Za-z0-9]/_}\n   }"
+    name=chk_${subject//[^A-Za-z0-9]/_}
+    check="\n   vrrp_script $name {\n     script \"/usr/bin/systemctl is-active --quiet $subject\"\n   }"
+    check+="\n   track_script { # in each vrrp_instance\n     $name\n   }"
     if [[ " ${*:2} " != *" $kind "* ]]; then kind=harmless-$kind; fi
     case $kind in
-      harmless-revives | harmless-boots) echo "warn $place starts Keepalived, which must stay stopped. Remove that command at the cutover." ;;
+      harmless-revives | harmless-boots)
+        echo "warn $place starts Keepalived, which must stay stopped. Remove that command at the cutover."
+        ;;
       harmless-*) ;;
       restart | revives)
-        echo "problem $place restarts Keepalived after a script has stopped it, but nothing would end the standby of that" \
-          "node. Let a check fail with exit 1 in place of the stop, and track it in each vrrp_instance without a weight."
+        echo "problem $place restarts Keepalived after a script has stopped it, but nothing would end the standby of" \
+          "that node. Let a check fail with exit 1 in place of the stop, and track it in each vrrp_instance without a" \
+          "weight."
         ;;
-      bound) echo "problem $place stops Keepalived together with $subject. That failover would be lost. Add this check:$check" ;;
-      *) echo "problem $place stops or restarts Keepalived. That failover would be lost. Test the same in a check, as this one" \
-        "does for the unit SERVICE. Then remove that job or command:$check" ;;
+      bound)
+        echo "problem $place stops Keepalived together with $subject. That failover would be lost." \
+          "Add this check:$check"
+        ;;
+      *)
+        echo "problem $place stops or restarts Keepalived. That failover would be lost. Test the same in a check, as" \
+          "this one does for the unit SERVICE. Then remove that job or command:$check"
+        ;;
     esac
-  done
+  done <<<"$found"
 }
