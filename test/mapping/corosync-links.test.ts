@@ -68,15 +68,13 @@ it.each<[string, readonly Instance[], readonly number[]]>([
   expect(translateInstances(instances, subnets).warnings).toEqual([]);
 });
 
-it('the report says that a partition behaves as with Keepalived only if each interface has a Corosync link', () => {
-  const getReportLineOnPartition = (instances: readonly Instance[]) => {
-    const report = emitArtefacts(translateInstances(instances).plan).find(
-      ({ name }) => name === 'MIGRATION.md',
-    );
-    return /Network partition.*/.exec(report?.text ?? '')?.[0];
+it('a partition is said to behave as with Keepalived only if each interface has a Corosync link', () => {
+  const getLineOnPartition = (file: string, instances: readonly Instance[]) => {
+    const page = emitArtefacts(translateInstances(instances).plan).find(({ name }) => name === file);
+    return /Network partition.*/.exec(page?.text ?? '')?.[0];
   };
-  expect(getReportLineOnPartition([['eth0']])).toContain('as with Keepalived');
-  const unlinked = getReportLineOnPartition([['eth0'], ['eth1']]);
+  expect(getLineOnPartition('RUNBOOK.md', [['eth0']])).toContain('as with Keepalived');
+  const unlinked = getLineOnPartition('MIGRATION.md', [['eth0'], ['eth1']]);
   expect(unlinked).not.toContain('as with Keepalived');
   expect(unlinked).toContain('Unlike with Keepalived');
 });
