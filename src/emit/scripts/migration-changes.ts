@@ -26,7 +26,6 @@ const configureStep: readonly NodeChange[] = [
 
 // biome-ignore format: one row on each line
 const cutoverStep: readonly NodeChange[] = [
-  ['cutover', 'After a rollback, deletes old agent states and a standby.', 'crm_attribute --name standby', '/run/resource-agents/'],
   ['cutover', 'Pins the VIPs with temporary constraints.', 'attrd_updater; cibadmin --modify; crm_resource --refresh'],
   ['current-copy-adoption', 'Resets the records of the database, to mark the primary as the current copy.', '', '/var/lib/kp2pcm/'],
   ['cutover', 'Kills Keepalived, which leaves the VIPs up.', 'systemctl disable keepalived; systemctl kill keepalived', '/run/systemd/system/ (a temporary Restart=no)'],
@@ -57,6 +56,7 @@ export const otherMigrationChanges: ChangesByStep = {
   ],
   '6. cutover': [
     ['daemons', 'Lets daemons of your scripts outlive Keepalived, in kp2pcm-daemons-*.scope.', 'busctl call'],
+    ['cutover', 'After a rollback, deletes old agent states and a standby.', 'crm_attribute --name standby', '/run/resource-agents/'],
     ['start-at-boot', 'Enables Keepalived after an aborted handover.', 'systemctl enable keepalived'],
     ['compare-drop-rules', "Deletes Keepalived's leftover rules and stray VIPs.", 'nft delete element; ipset del; ip addr del'],
     ['unit-handover', 'Deletes the drop-ins that earlier releases wrote for a service.'],
