@@ -69,10 +69,9 @@ async function judgeDuringCause(event: GateEvent, witness: Side, tested: Side): 
       ...judgeServer(expected, getPeer(witnessNode)).map((fault) => `with Keepalived, ${fault}`),
       ...judgeServer(state, getPeer(node)),
     );
-  if (event.comparesRole)
-    faults.push(
-      ...tested.hit.flatMap((one, at) => judgeRole(state, one, expected.roles[witness.hit[at] ?? ''])),
-    );
+  // When Keepalived stops, it can kill its own STOP script before that has written the role.
+  const roles = witness.hit.map((one) => (expected.nodesOut.includes(one) ? 'STOP' : expected.roles[one]));
+  if (event.comparesRole) faults.push(...tested.hit.flatMap((one, at) => judgeRole(state, one, roles[at])));
   return faults;
 }
 
