@@ -16,6 +16,7 @@ function createWorld(planOfWorld = plan): ReactingWorld {
 
 describe('the cutover of a second migration', () => {
   const handOver = `this_node=lb1; set_reachable_nodes lb1 lb2; export HA_RSCTMP=$STUB_WORLD/states
+    echo yes >"$STUB_WORLD/on/lb1-pacemaker"
     is_cluster_created_by_migration() { :; }
     read_cluster_status() { pacemaker=(['node lb1']=online ['node lb2']=standby); }
     run_hook() { :; }
