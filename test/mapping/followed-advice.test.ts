@@ -103,6 +103,7 @@ it('Keepalived 1.2 reaches a stop after the timeout, and so does the cluster wit
 it.each([
   ['#!/bin/bash\r\n', 'rocky 9', 'KP734'],
   ['\ufeff#!/bin/bash\n', 'debian 12', 'KP734'],
+  ['#!/usr/bin/env bash\r\n', 'debian 12', 'KP734'],
   ['', 'debian 12', 'KP734'],
   ['', 'rocky 9', 'KP725'],
 ])('a script that begins with %j on %s gets %s', (head, distribution, code) => {

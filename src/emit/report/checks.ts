@@ -40,7 +40,9 @@ export function buildHealthCheckTableRows({
   resources,
   constraints,
   roleChecks = [],
-}: Pick<Plan, 'resources' | 'constraints' | 'roleChecks'>) {
+  warnings = [],
+}: Pick<Plan, 'resources' | 'constraints' | 'roleChecks' | 'warnings'>) {
+  const doubt = warnings.some(({ code }) => code === 'KP734') ? 'unless it cannot run (KP734), it ' : '';
   const rules = groupByKey(
     constraints
       .filter((constraint) => !isPartOfLinkWait(constraint))
@@ -59,7 +61,7 @@ export function buildHealthCheckTableRows({
     );
     if (runsStandbyCommand([attributes['command'] ?? '']))
       effects.push(
-        'puts the node on standby where it stopped Keepalived, until pcs node unstandby or a reboot',
+        `${doubt}puts the node on standby where it stopped Keepalived, until pcs node unstandby or a reboot`,
       );
     const role = roleChecks.find(({ attribute }) => attribute === attributes['name']);
     if (role)

@@ -87,7 +87,7 @@ function judgeStop(
 
 function findDefectOfFirstLine(text: string): ScriptTouchingKeepalived['defect'] {
   if (!text.startsWith('#!')) return 'no-interpreter';
-  return /^#![ \t]*\S+\r\n/.test(text) ? 'crlf' : undefined;
+  return /^#![^\n]*\r\n/.test(text) ? 'crlf' : undefined;
 }
 
 /** True if a script cannot fail once its tests for Keepalived do. */

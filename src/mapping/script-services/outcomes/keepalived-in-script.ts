@@ -97,7 +97,7 @@ function describeStandby(
   if (defect === 'crlf' || (defect && !hasLibmagic))
     return {
       finding: scriptFindings.stopCannotRun,
-      does: 'cannot run, so it never gives up the VIPs',
+      does: 'cannot run, so it never takes its node out',
       detail:
         defect === 'crlf'
           ? 'The script has Windows line endings (CRLF), so neither Keepalived nor the cluster can start it.'

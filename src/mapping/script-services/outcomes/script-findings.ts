@@ -22,7 +22,7 @@ export const scriptFindings = defineMessageTypes({
   stopIsFutile: `KP726 note: a stop of Keepalived has no effect
     The script lacks the right, its timeout kills it first, or Keepalived is already stopping. The cluster runs it unchanged.`,
   stopCannotRun: `KP734 warning today: a script that should stop Keepalived cannot run
-    Its #! line is missing or damaged. Such a check always counts as successful.`,
+    Its #! line is missing or damaged. Such a check has the same result whatever the service does.`,
   scriptPromotesDatabase: `KP573 note: a script promotes a database
     The cluster runs the script as Keepalived did, so each move of the VIPs promotes the database on another node.
     That includes pcs node standby and check.sh --drill. Nothing demotes the previous primary,
