@@ -2,6 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { compareBundles } from '../../src/diff/compare-output-directories.ts';
 import { describeLostFailovers } from '../../src/diff/lost-failovers.ts';
 import { renderMarkdown, renderText } from '../../src/diff/render.ts';
+import { judgePlan } from '../../src/emit/report/gain-and-cost/verdict.ts';
 import type { Plan } from '../../src/plan/plan.ts';
 import { parseCompanion } from '../companion/companion-of.ts';
 import { SimulatedCluster } from '../mapping/crm-transitions.ts';
@@ -65,6 +66,7 @@ describe.skipIf(!requireTool('crm_simulate'))('an upgrade that removes a failove
     const [old, plan] = [planAsEarlierRelease(cluster), translateWithWeight(weight, cluster)];
     const warnings = listWarnings(plan);
     expect(warnings).toMatchObject([{ code, detail: expect.stringContaining('loses that failover') }]);
+    if (code === 'KP735') expect(judgePlan(plan).text).toMatch(/failover/);
     const comparison = compareBundles({ plan: old, artefacts: [] }, { plan, artefacts: [] });
     for (const text of [renderText(comparison), renderMarkdown(comparison)])
       expect(text).toMatch(/^\W*This change removes a failover.*\W+If haproxy fails on lb1.* stays there/);

@@ -100,6 +100,12 @@ export const graveWarnings: readonly GraveWarning[] = [
     text: 'A script that should give up the VIPs has no valid #! line. The migration does not fix that.',
   },
   {
+    code: 'KP735',
+    kind: 'failover-maybe-lost',
+    isNew: true,
+    text: 'A weight leaves the VIPs on a node whose managed service cannot run.',
+  },
+  {
     code: 'KP383',
     effect: 'failover-is-lost',
     kind: 'failover-maybe-lost',
