@@ -76,6 +76,7 @@ export const tiers: readonly Tier[] = [
     meaning: 'Has no regular live test',
     features: [
       ['five or more nodes', ({ nodes }) => nodes.length > 4],
+      ['instances without a VIP', ({ warnings = [] }) => warnings.some(({ code }) => code === 'KP347')],
       ['`track_file`', usesRule('track-file')],
       ['`track_process`', usesRule('track-process')],
       ['ping monitors', usesRule('track-bfd', 'ping-script')],
