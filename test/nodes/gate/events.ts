@@ -13,6 +13,8 @@ export interface GateEvent {
   readonly disablesNode?: true;
   /** True if the node must get the same role as with Keepalived, also before the repair. */
   readonly comparesRole?: true;
+  /** With a quorum device, the node may get this role instead. The lost quorum also stops its link monitor. */
+  readonly roleWithoutQuorum?: string;
   /** What the first fault of check.sh must say on that node before the repair. */
   readonly finding?: RegExp;
   /** A command that prints further faults on that node after the recovery. */
@@ -60,6 +62,7 @@ export const events: Readonly<Record<string, GateEvent>> = {
     repair: ({ cluster }, node) => cluster.setLinkState(node, 'up'),
     disablesNode: true,
     comparesRole: true,
+    roleWithoutQuorum: 'BACKUP',
   },
   address: {
     cause: run(loseAddress),

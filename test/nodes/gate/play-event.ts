@@ -71,7 +71,10 @@ async function judgeDuringCause(event: GateEvent, witness: Side, tested: Side): 
     );
   // When Keepalived stops, it can kill its own STOP script before that has written the role.
   const roles = witness.hit.map((one) => (expected.nodesOut.includes(one) ? 'STOP' : expected.roles[one]));
-  if (event.comparesRole) faults.push(...tested.hit.flatMap((one, at) => judgeRole(state, one, roles[at])));
+  const otherRole = tested.pair.form.options.includes('--quorum-device') && event.roleWithoutQuorum;
+  for (const [at, one] of tested.hit.entries())
+    if (event.comparesRole && state.roles[one] !== otherRole)
+      faults.push(...judgeRole(state, one, roles[at]));
   return faults;
 }
 
