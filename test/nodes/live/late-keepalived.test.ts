@@ -47,7 +47,7 @@ describe.skipIf(!canRunClusterTests()).each([
     await expectNoInterruptionDuring(cluster, label, migrateAndRollBack, expectedPings);
     await expectKeepalivedToRunAgain(cluster);
     const listLeftovers =
-      'find /run/resource-agents -name "*.state"; grep keepalived.conf /proc/mounts; true';
+      'find /run/resource-agents -name "*.state"; grep keepalived.conf /proc/mounts || true';
     for (const node of nodes) expect(await cluster.run(node, listLeftovers)).toBe('');
   }
 
