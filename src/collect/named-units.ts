@@ -3,7 +3,12 @@ import { compareText } from '../../grammar/source/diagnostic.ts';
 import { getOwnProperty } from '../../grammar/source/own-property.ts';
 import { groupByKey } from '../collections/group-by-key.ts';
 import type { CheckedService, NodeConfiguration } from '../keepalived/node-configuration.ts';
-import { type NamedUnit, unitNamePattern, unitStates } from '../keepalived/node-facts.ts';
+import {
+  type NamedUnit,
+  restartAfterCrashPattern,
+  unitNamePattern,
+  unitStates,
+} from '../keepalived/node-facts.ts';
 import type { ReadCommandLine } from '../keepalived/scripts/script-run.ts';
 import { analyseCheckScripts } from '../keepalived/services/follow-check-script.ts';
 import { listNotifiedUnits } from '../keepalived/services/notified-units.ts';
@@ -48,18 +53,31 @@ export async function askForUnits(
   const lines = await ask(calls.join('\n'));
   if (lines.length !== services.length) return undefined;
   return services.flatMap(({ unit: name, movesWithVips }, index): NamedUnit[] => {
-    const [kind, unit = '', word, ...timeout] = lines[index]?.split(' ') ?? [];
+    const [head = '', ...properties] = lines[index]?.split(';') ?? [];
+    const [kind, unit = '', word] = head.split(' ');
+    const read = (key: string): string =>
+      properties.find((one) => one.startsWith(`${key}=`))?.slice(key.length + 1) ?? '';
     if (kind === 'none') return [{ name }];
     const isValid = kind === 'unit' && unitNamePattern.test(unit);
     const state = movesWithVips ? undefined : unitStates.find((one) => one === word);
-    return isValid ? [{ name, unit, state, stopTimeoutMs: parseTimeSpanMs(timeout) }] : [];
+    const stopTimeoutMs = parseTimeSpanMs(read('TimeoutStopUSec'));
+    return isValid ? [{ name, unit, state, stopTimeoutMs, endlessRestart: findEndlessRestart(read) }] : [];
   });
+}
+
+/** Returns Restart= if the start limit is off, or if the pauses between the restarts alone keep a unit below it. */
+function findEndlessRestart(read: (property: string) => string): string | undefined {
+  const [burst, interval] = [read('StartLimitBurst'), read('StartLimitIntervalUSec')];
+  const pausesMs = Number(burst) * (parseTimeSpanMs(read('RestartUSec')) ?? 0);
+  const isEndless = burst === '0' || interval === '0' || pausesMs >= (parseTimeSpanMs(interval) ?? Infinity);
+  return isEndless ? restartAfterCrashPattern.exec(read('Restart'))?.[0] : undefined;
 }
 
 const millisecondsPerUnit: Readonly<Record<string, number>> = { ms: 1, s: 1000, min: 60_000, h: 3_600_000 };
 
 /** Parses a time span as systemd prints it, such as `1min 30s`. Returns undefined for `infinity`. */
-function parseTimeSpanMs(parts: readonly string[]): number | undefined {
+function parseTimeSpanMs(text: string): number | undefined {
+  const parts = text.split(' ');
   const sum = parts.reduce((total, part) => {
     const [, amount, unit = ''] = /^(\d{1,4}(?:\.\d{1,6})?)([a-z]+)$/.exec(part) ?? [];
     return total + Number(amount) * (getOwnProperty(millisecondsPerUnit, unit) ?? Number.NaN);

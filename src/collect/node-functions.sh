@@ -129,10 +129,11 @@ node_send_names() { # DIRECTORY
   if [[ -d $1 ]]; then echo "data $(ls -A --literal "$1/" | base64 -w 0)"; else echo missing; fi
 }
 
-# Prints one line: the unit that runs a service, its state and its TimeoutStopSec, `none` if there is no such unit, or
+# Prints one line: the unit that runs a service, its state and some properties, `none` if there is no such unit, or
 # `unknown` if systemd does not answer. PROCESS is empty if a script names the unit itself.
 node_print_unit() { # UNIT PROCESS
   local id state process owner unit='' is_elsewhere=no
+  local properties=TimeoutStopUSec,Restart,RestartUSec,StartLimitIntervalUSec,StartLimitBurst
   state=$(systemctl show --property=LoadState -- "$1.service" 2>/dev/null) || state=
   if [[ -z $state ]]; then echo unknown && return; fi
   id=$(systemctl show --property=Id -- "$1.service" | cut -d = -f 2)
@@ -153,5 +154,5 @@ node_print_unit() { # UNIT PROCESS
     ActiveState=*) state=idle ;;
     *) state=unknown ;;
   esac
-  echo "unit ${unit%.service} $state $(systemctl show --property=TimeoutStopUSec -- "$unit" | cut -d = -f 2)"
+  echo "unit ${unit%.service} $state;$(systemctl show --property="$properties" -- "$unit" | tr '\n' ';')"
 }

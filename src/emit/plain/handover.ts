@@ -168,7 +168,9 @@ export function listCleanupCommands(plan: Plan): string[] {
         `test ! -x ${filter} || ${formatShellCommand(`OCF_RESOURCE_INSTANCE=${id}`, filter, 'stop')}`,
     );
   const installed = plan.files.filter(
-    (file) => isAgentFile(file) || /\.d\/(?:(?:zzzz-)?kp2pcm(?:-start)?|50-pacemaker)\.conf$/.test(file.path),
+    (file) =>
+      isAgentFile(file) ||
+      /\.d\/(?:(?:zzzz-)?kp2pcm(?:-start)?|50-pacemaker)\.conf$|\/kp2pcm-wait@/.test(file.path),
   );
   const paths = new Set([
     ...installed.map(({ path }) => path),

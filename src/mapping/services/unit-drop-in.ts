@@ -1,34 +1,97 @@
+// systemd, Pacemaker and administrators all start and stop a managed unit. These files keep them from blocking each other.
 import type { PlanFile } from '../../plan/plan.ts';
 import { getSystemdUnitFromAgentName, type PlacedService } from '../model/placed-service.ts';
 import type { RuleContext } from '../rule.ts';
 
+interface Settings {
+  readonly text: string;
+  readonly why: string;
+}
+
 /**
- * Returns the drop-in that limits the starts of a unit on which VIPs depend. With a RestartSec of some seconds, a unit
- * that cannot start never reaches systemd's default limit, and stays "activating". Pacemaker before 3.0.1 takes that
- * for a pending action, so only a check would move the VIPs.
+ * With a RestartSec of some seconds, a unit that cannot start never reaches systemd's default limit, and stays
+ * "activating". Pacemaker before 3.0.1 takes that for a pending action, so only a check would move the VIPs.
+ * systemd counts every start. A stop on request differs from a crash in that it has a job.
+ */
+const startLimit: Settings = {
+  text: `# Pacemaker sees a failure only when systemd gives up. A stop or restart on request resets the count.
+[Unit]
+StartLimitIntervalSec=5min
+StartLimitBurst=5
+[Service]
+ExecStopPost=-+/bin/sh -c 'if systemctl list-jobs %n | grep -qE " (stop|restart) "; then systemctl reset-failed %n; fi'
+`,
+  why: 'ends the restarts after five crashes in five minutes',
+};
+
+/**
+ * Pacemaker before 3.0.1 polls until a unit that it stops is inactive. After a start by hand, it would poll until its
+ * timeout, and move no VIP in that time. A unit stays inactive while its start waits for another unit.
+ * Only a clone may start after such a stop, because any other service may by then run on another node.
+ */
+const startAfterStop: Settings = {
+  text: `# A start by hand waits until Pacemaker has finished a stop.
+[Unit]
+Wants=kp2pcm-wait@%N.service
+After=kp2pcm-wait@%N.service
+`,
+  why: 'lets a start by hand wait for a stop by Pacemaker',
+};
+
+/** Pacemaker deletes its drop-in before a stop, and writes it before a start. So most starts skip this unit. */
+const waitingUnit = String.raw`# Written by kp2pcm. Any error ends the wait, and the service starts.
+[Unit]
+Description=Wait until Pacemaker has finished its stop of %i
+DefaultDependencies=no
+ConditionPathExists=!/run/systemd/system/%i.service.d/50-pacemaker.conf
+StartLimitIntervalSec=0
+[Service]
+Type=oneshot
+TimeoutStartSec=100
+StandardOutput=null
+ExecStart=-/bin/sh -c "systemctl is-active pacemaker && node=$$(timeout 1 crm_node --cluster-id) && \
+  while timeout 1 cibadmin --query --xpath \
+    \"//node_state[@id=$$node]//lrm_resource[@type='%i']/*[@operation='stop'][@op-status=-1]\"; do sleep 0.3; done"
+`;
+
+/** migrate.sh repeats this value anyway, but the outputs for other tools do not. */
+const keepRestart = (value: string): Settings => ({
+  text: `# Pacemaker does not monitor this unit, so systemd must restart it.\n[Service]\nRestart=${value}\n`,
+  why: `keeps Restart=${value}`,
+});
+
+/**
+ * Returns the drop-in of a managed unit, and the unit that it names.
  * @param nodes The nodes on which the cluster runs the unit.
  */
 export function buildUnitDropIn(
-  { what, place, dependentGroups }: PlacedService,
+  { what, place, dependentGroups, found }: PlacedService,
   nodes: readonly string[],
   { cluster }: RuleContext,
 ): PlanFile[] {
   const named = what.kind === 'agent' ? getSystemdUnitFromAgentName(what.agent.value) : undefined;
   const unit = what.kind === 'ganesha' ? 'nfs-ganesha' : named;
   if (unit === undefined || /\.(?:socket|mount|timer|path|target)$/.test(unit)) return [];
-  if (place.kind !== 'follows' && dependentGroups.length === 0) return [];
-  const lines = [
-    '# Written by kp2pcm. Pacemaker sees a failure only when systemd gives up.',
-    '[Unit]',
-    'StartLimitIntervalSec=5min',
-    'StartLimitBurst=5',
+  const isClone = place.kind === 'clone';
+  const settings = [
+    ...(isClone ? [startAfterStop] : []),
+    ...(!isClone || dependentGroups.length > 0 ? [startLimit] : []),
+    ...(found?.endlessRestart ? [keepRestart(found.endlessRestart)] : []),
   ];
-  const file = {
+  const waiting: PlanFile = {
+    path: `/etc/systemd/system/kp2pcm-wait@${unit}.service`,
+    mode: '0644',
+    content: waitingUnit,
+    why: `waits while Pacemaker stops ${unit}`,
+  };
+  const dropIn: PlanFile = {
     // The rollback scripts of earlier releases remove a file of this name too.
     path: `/etc/systemd/system/${unit}.service.d/kp2pcm-start.conf`,
     mode: '0644',
-    content: `${lines.join('\n')}\n`,
-    why: `limits ${unit} to five starts in five minutes`,
-  } as const;
-  return nodes.length < cluster.nodes.length ? nodes.map((node) => ({ ...file, node })) : [file];
+    content: `# Written by kp2pcm.\n${settings.map(({ text }) => text).join('')}`,
+    why: settings.map(({ why }) => why).join(', and '),
+  };
+  return [...(isClone ? [waiting] : []), dropIn].flatMap((file) =>
+    nodes.length < cluster.nodes.length ? nodes.map((node) => ({ ...file, node })) : file,
+  );
 }

@@ -143,6 +143,7 @@ remove_drop_ins_of_units() { # NODE UNIT...
     for name in 51-kp2pcm kp2pcm-start 50-pacemaker zzzz-kp2pcm; do # The last two are those of 0.9.0 and 0.8.0.
       run on_node "$1" node_remove_drop_in "/etc/systemd/system/$unit.service.d/$name.conf"
     done
+    run on_node "$1" node_remove_drop_in "/etc/systemd/system/kp2pcm-wait@$unit.service"
   done
 }
 
