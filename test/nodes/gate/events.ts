@@ -1,43 +1,9 @@
 import { createSeededRandom, toShuffled } from '../prove/random-numbers.ts';
-import { earlyVipFile, getOwnAddress, getPeer, web } from './forms.ts';
-import type { Pair } from './pair.ts';
-
-export type Target = 'active' | 'other' | 'both';
-type Step = (pair: Pair, node: string) => Promise<unknown>;
-
-export interface GateEvent {
-  readonly cause: Step;
-  /** An event without this step ends by itself. */
-  readonly repair?: Step;
-  /** True if the node cannot serve until the repair, so that its peer must. */
-  readonly disablesNode?: true;
-  /** True if the node must get the same role as with Keepalived, also before the repair. */
-  readonly comparesRole?: true;
-  /** With a quorum device, the node may get this role instead. The lost quorum also stops its link monitor. */
-  readonly roleWithoutQuorum?: string;
-  /** What the first fault of check.sh must say on that node before the repair. */
-  readonly finding?: RegExp;
-  /** A command that prints further faults on that node after the recovery. */
-  readonly inspection?: string;
-  /** By default, an event hits each target in each form. */
-  readonly only?: { readonly target: Target; readonly forms: readonly string[] };
-}
-
-const run =
-  (underKeepalived: string, underPacemaker = underKeepalived): Step =>
-  ({ cluster, isMigrated }, node) =>
-    cluster.run(
-      node,
-      `own=${getOwnAddress(node)}/24 peer=${getOwnAddress(getPeer(node))}
-      ${isMigrated ? underPacemaker : underKeepalived}`,
-    );
+import { breakService, brokenService, crash, type GateEvent, run, type Step, takeNodeOut } from './event.ts';
+import { web } from './forms.ts';
+import { serviceEvents } from './service-events.ts';
 
 const powerOn: Step = ({ cluster }, node) => cluster.powerOn(node);
-const crash = 'pkill -KILL -x nginx';
-const breakService = `echo typo >/etc/nginx/conf.d/typo.conf; ${crash}`;
-// A check or Pacemaker may start or stop the unit at the same moment, which cancels this start.
-const repairService =
-  'rm /etc/nginx/conf.d/typo.conf; systemctl reset-failed nginx; systemctl start nginx || :';
 const [loseAddress, restoreAddress] = ['ip address del $own dev eth0', 'ip address add $own brd + dev eth0'];
 
 /** Moves the node's address, and names the new interface in keepalived.conf or in the resources. */
@@ -46,13 +12,6 @@ const changeInterface = (from: string, to: string, commands: string): Step =>
     `${commands}; sed -i s/${from}/${to}/ /etc/keepalived/keepalived.conf; systemctl restart keepalived`,
     `${commands}; crm_resource -r vip-${web.vip} -p nic -v ${to}; crm_resource -r interface-eth0 -p interface -v ${to}`,
   );
-
-export const brokenService = {
-  cause: run(breakService),
-  repair: run(repairService),
-  disablesNode: true,
-  comparesRole: true,
-} as const;
 
 export const events: Readonly<Record<string, GateEvent>> = {
   reboot: { cause: (pair, node) => pair.shutDown(node), repair: powerOn, disablesNode: true },
@@ -80,9 +39,8 @@ export const events: Readonly<Record<string, GateEvent>> = {
   crash: { cause: run(crash), repair: run('systemctl start nginx || :') },
   broken: brokenService,
   restarts: { cause: run('for _ in 1 2 3; do systemctl try-restart nginx haproxy || :; sleep 1; done') },
-  // The repair is that of any node on which Keepalived has stopped.
   standby: {
-    cause: run('systemctl stop keepalived', 'crm_standby --update on'),
+    cause: takeNodeOut,
     disablesNode: true,
     comparesRole: true,
   },
@@ -104,14 +62,7 @@ export const events: Readonly<Record<string, GateEvent>> = {
     cause: run(`rm -f /etc/keepalived/*.kp2pcm; ${breakService}`),
     only: { target: 'active', forms: ['default', 'managed'] },
   },
-  // The check takes the node out, which it does only after a minute of grace. That stops the slow clone.
-  return: {
-    ...brokenService,
-    cause: run('sleep 50; chmod 0 /var/www/html/index.html'),
-    repair: run('chmod 644 /var/www/html/index.html'),
-    inspection: `sed -n '/192/s/^/nginx was still starting when the node had /p' ${earlyVipFile}`,
-    only: { target: 'active', forms: ['managed'] },
-  },
+  ...serviceEvents,
   bridge: {
     cause: changeInterface(
       'eth0',

@@ -1,4 +1,5 @@
 // The four pairs of the gate. Each has Debian's nginx, a check script and notify scripts.
+import type { NamedUnit } from '../../../src/keepalived/node-facts.ts';
 import { buildConfigBlock, type Instance, renderKeepalivedConf } from '../harness/keepalived-nodes.ts';
 
 export const nodes = ['lb1', 'lb2'];
@@ -16,6 +17,8 @@ export interface Form {
   readonly listInstanceLines: (node: string) => readonly (readonly string[])[];
   /** These files exist only on the nodes. kp2pcm does not get them. */
   readonly unitFiles?: Readonly<Record<string, string>>;
+  /** What `kp2pcm collect` finds out about the units. A round compares that with the nodes. */
+  readonly units?: readonly NamedUnit[];
 }
 
 export const web = { unit: 'nginx', vip: '192.0.2.50', port: 80 };
@@ -23,6 +26,17 @@ export const web = { unit: 'nginx', vip: '192.0.2.50', port: 80 };
 export const earlyVipFile = '/run/early-vip';
 /** Keepalived does not wait for its scripts, so each line begins with the start time and the PID of its script. */
 export const roleFile = '/run/roles';
+
+/** With this file, the unit pool takes 20 s to stop. It then deletes the file, if a VIP has answered meanwhile. */
+export const slowStopFile = '/run/slow-stop';
+
+/** Returns a unit that serves the name of its node. It exits at once while /run/UNIT.broken exists. */
+const writeServerUnit = (port: number, ...settings: readonly string[]): string => `[Service]
+ExecStart=/bin/sh -c 'test ! -e /run/%N.broken && sed s/8080/${port}/ /etc/haproxy/haproxy.cfg >/run/%N.cfg && exec haproxy -db -f /run/%N.cfg'
+${settings.join('\n')}
+[Install]
+WantedBy=multi-user.target
+`;
 
 const request = 'wget -q -T 2 -t 1 -O /dev/null http://127.0.0.1/';
 const trackScript = buildConfigBlock('track_script', 'check_web');
@@ -55,23 +69,49 @@ fi`,
         ...lines,
       ]),
   },
-  // nginx becomes a clone, and needs 3 s to start. haproxy follows the second VIP.
+  // nginx becomes a clone, and needs 3 s to start. haproxy follows the second VIP. The third VIP needs two more
+  // clones, whose checks only test them: systemd restarts api without end, and only Pacemaker restarts pool.
   managed: {
     options: ['--manage-services'],
-    services: [web, { unit: 'haproxy', vip: '192.0.2.51', port: 8080 }],
+    services: [
+      web,
+      { unit: 'haproxy', vip: '192.0.2.51', port: 8080 },
+      { unit: 'api', vip: '192.0.2.52', port: 8081 },
+    ],
     check: `pidof nginx >/dev/null && ${request} || systemctl stop keepalived`,
     checkSettings: ['interval 2', 'timeout 10'],
+    globalLines: ['api', 'pool'].flatMap((unit) =>
+      buildConfigBlock(
+        `vrrp_script check_${unit}`,
+        `script "/usr/bin/systemctl is-active ${unit}"`,
+        'interval 2',
+        'fall 2',
+        'rise 2',
+      ),
+    ),
     listInstanceLines: () => [
       [...trackScript, ...notifyScripts],
       [
         'notify_master "/usr/bin/systemctl start haproxy"',
         ...['backup', 'fault', 'stop'].map((role) => `notify_${role} "/usr/bin/systemctl stop haproxy"`),
       ],
+      buildConfigBlock('track_script', 'check_api', 'check_pool'),
     ],
     unitFiles: {
       'nginx.service.d/slow.conf': `[Service]\nExecStartPre=/bin/sh -c 'sleep 3; ip -br address show to ${web.vip} >${earlyVipFile}'\n`,
-      'keepalived.service.d/order.conf': '[Unit]\nAfter=nginx.service\n',
+      'keepalived.service.d/order.conf': '[Unit]\nAfter=nginx.service api.service pool.service\n',
+      'haproxy.service.d/10-pause.conf': '[Service]\nRestartSec=2\n',
+      'api.service': writeServerUnit(8081, 'Restart=always', 'RestartSec=5'),
+      'pool.service': writeServerUnit(
+        8082,
+        `ExecStop=/bin/sh -c 'test ! -e ${slowStopFile} || { sleep 10; wget -q -T 2 -t 1 -O /dev/null ${web.vip} && sleep 10 && rm ${slowStopFile}; }'`,
+      ),
     },
+    units: [
+      { name: 'api', unit: 'api', state: 'running', stopTimeoutMs: 90_000, endlessRestart: 'always' },
+      { name: 'nginx', unit: 'nginx', state: 'running', stopTimeoutMs: 5000 },
+      { name: 'pool', unit: 'pool', state: 'running', stopTimeoutMs: 90_000 },
+    ],
   },
   plain: {
     options: ['--plain'],

@@ -1,6 +1,9 @@
 // One of the two pairs of a run. The witness keeps Keepalived, and the other pair is migrated.
+
+import { readFileSync } from 'node:fs';
 import type { CommandResult } from '../../../src/cli/nodes/run-command.ts';
 import { writeAnsweredPlainMigration } from '../../../src/cli/rehearse/generated-scripts.ts';
+import { askForUnits } from '../../../src/collect/named-units.ts';
 import { waitForExit } from '../data/data-nodes.ts';
 import { nodeOutputDirectory } from '../harness/bundle.ts';
 import { waitForVipOnNode } from '../harness/keepalived-nodes.ts';
@@ -13,6 +16,11 @@ import type { PairState } from './judge.ts';
 
 /** A shutdown that takes this long has failed the gate, and ends with a power cut. */
 const longestShutdownMs = 60_000;
+
+const functionsOfCollect = readFileSync(
+  new URL('../../../src/collect/node-functions.sh', import.meta.url),
+  'utf8',
+);
 
 const writeHaproxyConfiguration = (node: string): string => `defaults
  mode http\n timeout connect 1s\n timeout client 60s\n timeout server 60s
@@ -48,11 +56,18 @@ export class Pair {
     for (const [path, text] of Object.entries(form.unitFiles ?? {}))
       await cluster.writeFile(node, `/etc/systemd/system/${path}`, text);
     await cluster.writeFile(node, '/etc/haproxy/haproxy.cfg', writeHaproxyConfiguration(node));
+    const names = form.units?.map(({ name }) => name) ?? [];
     await cluster.run(
       node,
       `sed -i 's/^worker_processes.*/worker_processes 1;/' /etc/nginx/nginx.conf
-      hostname >/var/www/html/index.html; systemctl enable --now nginx`,
+      hostname >/var/www/html/index.html; systemctl enable --now nginx ${names.join(' ')}`,
     );
+    const found = await askForUnits(
+      names.map((unit) => ({ unit })),
+      async (code) => (await cluster.run(node, 'bash', `${functionsOfCollect}\n${code}`)).trim().split('\n'),
+    );
+    if (JSON.stringify(found) !== JSON.stringify(form.units))
+      throw new Error(`collect finds other units: ${JSON.stringify(found)}`);
   }
 
   async runOnBoth(script: string): Promise<void> {

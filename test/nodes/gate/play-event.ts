@@ -2,7 +2,7 @@
 import { pause } from '../harness/live-cluster.ts';
 import { measureOverlapMs, readOutages } from '../harness/request-log.ts';
 import { printLine } from '../prove/watch.ts';
-import type { GateEvent, Target } from './events.ts';
+import type { GateEvent, Target } from './event.ts';
 import { getPeer, nodes } from './forms.ts';
 import {
   allowanceMs,
@@ -69,6 +69,9 @@ async function judgeDuringCause(event: GateEvent, witness: Side, tested: Side): 
       ...judgeServer(expected, getPeer(witnessNode)).map((fault) => `with Keepalived, ${fault}`),
       ...judgeServer(state, getPeer(node)),
     );
+  faults.push(
+    ...judgeServer({ ...state, vips: state.vips.filter(({ vip }) => vip === event.movedVip) }, getPeer(node)),
+  );
   // When Keepalived stops, it can kill its own STOP script before that has written the role.
   const roles = witness.hit.map((one) => (expected.nodesOut.includes(one) ? 'STOP' : expected.roles[one]));
   const otherRole = tested.pair.form.options.includes('--quorum-device') && event.roleWithoutQuorum;

@@ -1,11 +1,21 @@
 import { createHash } from 'node:crypto';
 import { readProjectFiles } from '../../project-files.ts';
 import { CollectedNodes } from '../services/migration.ts';
-import { type Form, listKeepalivedFiles, nodes } from './forms.ts';
+import { type Form, getOwnAddress, listKeepalivedFiles, nodes } from './forms.ts';
+
+const writeFacts = ({ units }: Form, name: string): string =>
+  JSON.stringify({
+    ...{ format: 'kp2pcm-facts/1', name, keepalived: { configuration: '/etc/keepalived/keepalived.conf' } },
+    addresses: [{ interface: 'eth0', address: getOwnAddress(name), prefixLength: 24 }],
+    ...{ servers: [], units, programs: ['/usr/bin/systemctl'], missing: [] },
+  });
 
 /** Returns the scripts that these sources, or the checkout of another release, write for a form. */
 export function translateForm(form: Form, release?: string): { name: string; text: string }[] {
-  const collected = new CollectedNodes(nodes, (node) => listKeepalivedFiles(form, node));
+  const collected = new CollectedNodes(nodes, (node) => ({
+    ...listKeepalivedFiles(form, node),
+    ...(form.units && { '/kp2pcm-facts.json': writeFacts(form, node) }),
+  }));
   try {
     return collected.translate(form.options, release).filter(({ name }) => name.endsWith('.sh'));
   } finally {

@@ -1,0 +1,51 @@
+// What an event of the gate consists of, and the steps that several events share.
+import { getOwnAddress, getPeer } from './forms.ts';
+import type { Pair } from './pair.ts';
+
+export type Target = 'active' | 'other' | 'both';
+export type Step = (pair: Pair, node: string) => Promise<unknown>;
+
+export interface GateEvent {
+  readonly cause: Step;
+  /** An event without this step ends by itself. */
+  readonly repair?: Step;
+  /** True if the node cannot serve until the repair, so that its peer must. */
+  readonly disablesNode?: true;
+  /** The peer must serve this VIP before the repair, even if it does not with Keepalived. */
+  readonly movedVip?: string;
+  /** True if the node must get the same role as with Keepalived, also before the repair. */
+  readonly comparesRole?: true;
+  /** With a quorum device, the node may get this role instead. The lost quorum also stops its link monitor. */
+  readonly roleWithoutQuorum?: string;
+  /** What the first fault of check.sh must say on that node before the repair. */
+  readonly finding?: RegExp;
+  /** A command that prints further faults on that node after the recovery. */
+  readonly inspection?: string;
+  /** By default, an event hits each target in each form. */
+  readonly only?: { readonly target: Target; readonly forms: readonly string[] };
+}
+
+export const run =
+  (underKeepalived: string, underPacemaker = underKeepalived): Step =>
+  ({ cluster, isMigrated }, node) =>
+    cluster.run(
+      node,
+      `own=${getOwnAddress(node)}/24 peer=${getOwnAddress(getPeer(node))}
+      ${isMigrated ? underPacemaker : underKeepalived}`,
+    );
+
+export const crash = 'pkill -KILL -x nginx';
+export const breakService = `echo typo >/etc/nginx/conf.d/typo.conf; ${crash}`;
+// A check or Pacemaker may start or stop the unit at the same moment, which cancels this start.
+const repairService =
+  'rm /etc/nginx/conf.d/typo.conf; systemctl reset-failed nginx; systemctl start nginx || :';
+
+export const brokenService = {
+  cause: run(breakService),
+  repair: run(repairService),
+  disablesNode: true,
+  comparesRole: true,
+} as const;
+
+/** The repair is that of any node on which Keepalived has stopped. */
+export const takeNodeOut = run('systemctl stop keepalived', 'crm_standby --update on');

@@ -1,0 +1,89 @@
+// The events that only the managed form has. An earlier release has failed each of them.
+import { brokenService, type GateEvent, run, type Step, type Target, takeNodeOut } from './event.ts';
+import { earlyVipFile, getPeer, slowStopFile } from './forms.ts';
+
+const onlyOn = (target: Target): NonNullable<GateEvent['only']> => ({ target, forms: ['managed'] });
+
+const onPeer =
+  (step: Step): Step =>
+  (pair, node) =>
+    step(pair, getPeer(node));
+
+const inTurn =
+  (...steps: readonly Step[]): Step =>
+  async (pair, node) => {
+    for (const step of steps) await step(pair, node);
+  };
+
+const crashLoop = {
+  cause: run('touch /run/api.broken; systemctl kill --signal=KILL api; sleep 12'),
+  repair: run('rm /run/api.broken; until systemctl is-active api; do sleep 0.5; done'),
+};
+
+const leaveSlowly = inTurn(run(`touch ${slowStopFile}`), takeNodeOut);
+const printTroubledStops = "crm_mon -1 | grep -E 'pool.*Stopping|pool.stop' || :";
+const printFaultsOfSlowStop = `test ! -e ${slowStopFile} || echo 'pool got no time to stop, or the VIPs waited for it'
+  ${printTroubledStops}`;
+
+export const serviceEvents: Readonly<Record<string, GateEvent>> = {
+  // The check takes the node out, which it does only after a minute of grace. That stops the slow clone.
+  return: {
+    ...brokenService,
+    cause: run('sleep 50; chmod 0 /var/www/html/index.html'),
+    repair: run('chmod 644 /var/www/html/index.html'),
+    inspection: `sed -n '/192/s/^/nginx was still starting when the node had /p' ${earlyVipFile}`,
+    only: onlyOn('active'),
+  },
+  'own-restart': { ...crashLoop, movedVip: '192.0.2.52', finding: /api/, only: onlyOn('active') },
+  // The changed attribute stands for any reason to begin a transition.
+  'looping-peer': {
+    cause: inTurn(
+      onPeer(crashLoop.cause),
+      run('sleep 3', 'attrd_updater -n other -U $RANDOM; sleep 3'),
+      takeNodeOut,
+    ),
+    repair: onPeer(crashLoop.repair),
+    movedVip: '192.0.2.50',
+    only: onlyOn('active'),
+  },
+  // No check tests haproxy, so Keepalived leaves its VIP where it is. The manual has the commands after the repair.
+  'broken-follower': {
+    cause: run('echo typo >>/etc/haproxy/haproxy.cfg; systemctl kill --signal=KILL haproxy; sleep 15'),
+    repair: inTurn(
+      run('sed -i /^typo/d /etc/haproxy/haproxy.cfg; systemctl reset-failed haproxy'),
+      run('systemctl start haproxy', 'pcs resource cleanup'),
+    ),
+    movedVip: '192.0.2.51',
+    only: onlyOn('active'),
+  },
+  // Pacemaker reloads systemd before its stop, and first asks for the result after 2 s.
+  'start-during-recovery': {
+    cause: run(
+      'systemctl stop pool; sleep 5; systemctl start pool',
+      `systemctl stop pool; grep -q -m 1 Reloading <(timeout 25 journalctl -f -n 0 _PID=1 2>&-)
+      sleep 1; systemctl start pool`,
+    ),
+    inspection: printTroubledStops,
+    only: onlyOn('both'),
+  },
+  'ten-restarts': {
+    cause: run(
+      'for _ in {1..10}; do systemctl try-restart haproxy api pool || :; sleep 3; done 2>/run/refusals',
+    ),
+    inspection: "cat /run/refusals; journalctl -q --since=-50s -u haproxy | grep 'too quickly' || :",
+    only: onlyOn('active'),
+  },
+  'slow-stop': {
+    cause: leaveSlowly,
+    disablesNode: true,
+    inspection: printFaultsOfSlowStop,
+    only: onlyOn('active'),
+  },
+  // Pacemaker must remember a crash that it cannot handle at once. Nobody else starts pool in the cluster.
+  'crash-during-stop': {
+    cause: inTurn(leaveSlowly, onPeer(run('sleep 4; systemctl kill --signal=KILL pool'))),
+    repair: onPeer(run('systemctl start pool', ':')),
+    inspection: printFaultsOfSlowStop,
+    only: onlyOn('other'),
+  },
+};
