@@ -38,10 +38,19 @@ export function waitForRecovery(pair: Pair): Promise<string[]> {
   return waitUntilFaultless(3 * allowanceMs, async () => judgeRecovery(await pair.readState(), preempts));
 }
 
+/** True if resources have failed, and none of these failures should have expired by now. */
+async function hasOnlyRecentFailures({ cluster }: Pair, node: string): Promise<boolean> {
+  const dates = `crm_mon -1f | sed -n "s/.*last-failure='\\([^']*\\)'.*/\\1/p" | date -f - +%s`;
+  const timesS = (await cluster.run(node, dates)).match(/\d+/g);
+  return timesS?.every((timeS) => Date.now() - Number(timeS) * 1000 < longestFailureMs) ?? false;
+}
+
 export async function waitForCheckScript(pair: Pair, node: string): Promise<string[]> {
   for (const beganMs = Date.now(); ; await pause(5000)) {
     const { status, stdout } = await pair.runStoredScript(node, 'check.sh');
     if (status === 0) return [];
+    const findings = stdout.match(/^NOT OK.*/gm)?.join();
+    if (findings === 'NOT OK  actions have failed.' && (await hasOnlyRecentFailures(pair, node))) return [];
     const limitMs = /actions have failed|Failed Resource/.test(stdout) ? longestFailureMs : allowanceMs;
     if (Date.now() - beganMs > limitMs) return [`check.sh says on ${node}:\n${stdout}`];
   }
