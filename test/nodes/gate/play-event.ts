@@ -17,6 +17,8 @@ import type { Pair } from './pair.ts';
 
 /** A cause lasts at least this long, so that both systems notice it. */
 const shortestCauseMs = 7000;
+/** With a cloned service, a script takes an idle node out only after this time. The downtime keeps its own limit. */
+const graceOfClonesMs = 60_000;
 /** Pacemaker remembers a failed action for up to five minutes, and check.sh reports it for that long. */
 const longestFailureMs = 330_000;
 
@@ -145,7 +147,8 @@ export async function playEvent(
 
   await applyStep(event.cause);
   await pause(shortestCauseMs);
-  const during = await waitUntilFaultless(allowanceMs, () => judgeDuringCause(event, ...sides));
+  const graceMs = tested.form.options.includes('--manage-services') ? graceOfClonesMs : 0;
+  const during = await waitUntilFaultless(allowanceMs + graceMs, () => judgeDuringCause(event, ...sides));
   during.push(...(await judgeFinding(event, sides[1])));
 
   await applyStep(event.repair);
