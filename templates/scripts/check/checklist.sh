@@ -127,7 +127,7 @@ report_track_check_results() {
       places+="$node "
       state=$(get_health_check_result_on_node "$item" "$node")
       # Wait for the health check's first result, because the check may have only just started.
-      while [[ $state == 'not known' ]] && ((patience-- > 0)); do
+      while [[ $state == 'not known' && ${pacemaker["node $node"]:-} != standby ]] && ((patience-- > 0)); do
         sleep 1
         read_cluster_status "$this_node"
         state=$(get_health_check_result_on_node "$item" "$node")
