@@ -17,7 +17,7 @@ const systemctl = `systemctl() {
     *ActiveState*:web.service) printf '%s\\n' Type=notify MainPID=7 RemainAfterExit=no ActiveState=active ;;
     *ActiveState*:off.service) printf '%s\\n' Type=notify MainPID=0 RemainAfterExit=no ActiveState=failed ;;
     *ActiveState*:init.service) printf '%s\\n' Type=forking MainPID=0 RemainAfterExit=yes ActiveState=active ;;
-    *TimeoutStopUSec:*) echo 'TimeoutStopUSec=1min 30.5s' ;;
+    *TimeoutStopUSec*) printf '%s\\n' Restart=no RestartUSec=100ms 'TimeoutStopUSec=1min 30.5s' ;;
   esac
 }`;
 

@@ -176,21 +176,20 @@ it.each([
   },
 );
 
-describe('the drop-in with a start limit', () => {
+describe('the drop-in of a unit', () => {
   const listDropIns = (yaml: string) =>
     planNodes(pair, { companion: parseCompanion(yaml) }).plan.files.filter(({ path }) =>
       path.includes('.service.d/'),
     );
 
   it.each([
-    ['clone: true', false],
-    ['clone: true, needed-by: VI_1', true],
-    ['follows: VI_1', true],
-  ])('is written with %s: %s', (place, isLimited) => {
-    const path = '/etc/systemd/system/nginx.service.d/kp2pcm-start.conf';
-    expect(listDropIns(`services: { web: { agent: systemd:nginx, ${place} } }`)).toMatchObject(
-      isLimited ? [{ path, content: expect.stringContaining('StartLimitIntervalSec=5min') }] : [],
-    );
+    ['clone: true', ['Wants']],
+    ['clone: true, needed-by: VI_1', ['Wants', 'StartLimitBurst', 'ExecStopPost']],
+    ['follows: VI_1', ['StartLimitBurst', 'ExecStopPost']],
+  ])('with %s has the settings %s', (place, settings) => {
+    const [{ path, content }] = listDropIns(`services: { web: { agent: systemd:nginx, ${place} } }`);
+    expect(path).toBe('/etc/systemd/system/nginx.service.d/kp2pcm-start.conf');
+    expect(content.match(/^(Wants|StartLimitBurst|ExecStopPost|Restart)(?==)/gm)).toEqual(settings);
   });
 
   it('is not written for a replicated server or a socket', () => {

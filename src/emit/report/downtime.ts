@@ -27,6 +27,7 @@ import { estimateFailoverByChecks } from '../../plan/service-checks.ts';
 import { findWarnings } from '../../plan/warnings.ts';
 import { joinWithAnd } from '../../text/phrases.ts';
 import { canLostLinkCauseLastingSplitBrain, estimatePossibleEvents } from './gain-and-cost/situation.ts';
+import { describeDelaysByUnits } from './unit-delays.ts';
 
 /** Keepalived restarts no service. It fails over if a check notices the failure. */
 function formatKeepalivedTimeOfFailedService(plan: Plan, kind: 'downMs' | 'requestsMs'): string {
@@ -96,6 +97,7 @@ export function buildDowntimeSection(plan: Plan) {
       }),
     ),
     slowStops: joinWithAnd(listServicesThatDelayMoves(plan).map(({ id }) => id)),
+    unitDelays: describeDelaysByUnits(plan),
     migrates: migrating.size > 0,
     hasVirtualMac: primitives.some(({ agent }) => agent === 'ocf:kp2pcm:vmac'),
   };

@@ -141,7 +141,7 @@ function listUsedKp2pcmAgents(plan: Plan) {
 export function listOwnPrograms(plan: Plan): string[] {
   const installed = plan.files.flatMap(({ path, mode }) =>
     (mode === '0755' && !path.startsWith('/usr/lib/ocf/')) || /\/kp2pcm-[^/]*\.service$/.test(path)
-      ? path.replace(/.*\/|\.service$/g, '')
+      ? path.replace(/.*\/|(?:@.*)?\.service$/g, '')
       : [],
   );
   const watcher = profileOf(plan) === 'fast' ? ['kp2pcm-watcher'] : [];

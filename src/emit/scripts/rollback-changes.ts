@@ -37,7 +37,7 @@ export const rollbackChanges: ChangesByStep = {
     ['watchdog-rollback', 'Unless the cluster is kept, turns sbd off, and restores its settings and unit.', 'systemctl stop pacemaker; systemctl stop corosync; systemctl disable sbd; pcs quorum update'],
     ['own-address-removal', 'Stops our daemon. Deletes /etc/systemd/system/corosync.service.d/kp2pcm.conf, /etc/systemd/system/kp2pcm-own-address.service, /usr/local/sbin/kp2pcm-own-address, /etc/kp2pcm-own-address.conf and /etc/sysctl.d/60-kp2pcm.conf.', 'systemctl stop kp2pcm-own-address'],
     ['quorum-device-unpin', 'Deletes the quorum device from /etc/hosts, if migrate.sh has added it.'],
-    ['services', 'Gives systemd the UNIT of each service that was enabled, and deletes its drop-ins and links.', 'systemctl enable --now UNIT'],
+    ['services', 'Gives systemd the UNIT of each service that was enabled, and deletes its drop-ins, its links and its unit kp2pcm-wait.', 'systemctl enable --now UNIT'],
     ['standby-rollback', 'Deletes each FILE.kp2pcm, /var/lib/kp2pcm/spare-copies/, /usr/local/sbin/kp2pcm-standby, and the unit and drop-in kp2pcm-unstandby in /etc/systemd/system/.'],
     ['remove-plan', 'Deletes unused agents in /usr/lib/ocf/resource.d/kp2pcm/, and their state in /run/resource-agents/.'],
   ],

@@ -29,10 +29,11 @@ it.each([
       ...['51-kp2pcm', '50-pacemaker', 'zzzz-kp2pcm', 'kp2pcm-start'].map((name) =>
         join(lasting, `${name}.conf`),
       ),
+      join(lasting, '../kp2pcm-wait@haproxy.service'),
     );
     for (const file of files) writeFileSync(file, '');
     world.callScriptFunctions(script, call);
-    expect(files.map((file) => existsSync(file))).toEqual([false, true, false, false, false, false]);
+    expect(files.map((file) => existsSync(file))).toEqual([false, true, false, false, false, false, false]);
     expect(world.listCalls('systemctl')).toContainEqual({
       node: 'lb2',
       program: 'systemctl',
