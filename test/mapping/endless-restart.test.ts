@@ -1,5 +1,7 @@
 import { expect, it } from 'vitest';
 import { askForUnits } from '../../src/collect/named-units.ts';
+import { comparePlans } from '../../src/diff/compare-plans.ts';
+import { summarizeChanges } from '../../src/diff/summary.ts';
 import { describeDelaysByUnits } from '../../src/emit/report/unit-delays.ts';
 import { translate } from '../../src/pipeline/run-stages.ts';
 import { getResourceLookupTables } from '../../src/plan/contents.ts';
@@ -52,6 +54,14 @@ it('a clone that systemd restarts without end has no monitor, and keeps its Rest
   expect(describeDelaysByUnits(plan).monitored).toBe('');
 });
 
+it('diff says that a service loses its monitor', () => {
+  const [before, after] = [
+    translatePair('pidof nginx').plan,
+    translatePair('pidof nginx', 'always', 'always').plan,
+  ];
+  expect(summarizeChanges(before, after, comparePlans(before, after))[0]).toMatch(/^nginx loses its monitor/);
+});
+
 it.each([
   ['the facts do not say that', 'pidof nginx', undefined, undefined],
   ['one node differs', 'pidof nginx', 'always', undefined],
@@ -59,7 +69,11 @@ it.each([
 ])('the monitor stays, and the report has its delay, if %s', (_, check, first, second) => {
   const { plan } = translatePair(check, first, second);
   expect(readMonitor(plan).enabled).toBeUndefined();
-  expect(describeDelaysByUnits(plan)).toEqual({ action: '100 s', monitored: 'nginx', crashLoop: '80 s' });
+  expect(describeDelaysByUnits(plan)).toMatchObject({
+    action: '100 s',
+    monitored: 'nginx',
+    crashLoop: '80 s',
+  });
 });
 
 it('facts with another value than those of Restart= are refused', () => {

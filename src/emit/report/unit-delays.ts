@@ -1,7 +1,7 @@
 import { getResourceLookupTables } from '../../plan/contents.ts';
-import { parseDurationMs } from '../../plan/detection-time.ts';
+import { isMonitored, parseDurationMs } from '../../plan/detection-time.ts';
 import { formatSeconds } from '../../plan/failover-time.ts';
-import type { Operation, Plan } from '../../plan/plan.ts';
+import type { Operation, Plan, Primitive } from '../../plan/plan.ts';
 import { joinWithAnd } from '../../text/phrases.ts';
 import { shortenListOfServices } from './gain-and-cost/situation.ts';
 
@@ -14,20 +14,28 @@ const findLongestTimeoutMs = (operations: readonly Operation[]): number =>
     0,
   );
 
-const isEnabledMonitor = ({ name, options }: Operation): boolean =>
-  name === 'monitor' && options['enabled'] !== 'false';
+const formatNames = (units: readonly Primitive[]): string =>
+  joinWithAnd(shortenListOfServices(units.map(({ id }) => id)));
 
 /** Returns for how long the managed units can hold up a failover, or null if the plan has none. */
 export function describeDelaysByUnits(
   plan: Plan,
-): Record<'action' | 'monitored' | 'crashLoop', string> | null {
-  const units = getResourceLookupTables(plan).services.filter(({ agent }) => agent.startsWith('systemd:'));
+): Record<'action' | 'monitored' | 'crashLoop' | 'followers' | 'stopOfFollowers', string> | null {
+  const { services, clones } = getResourceLookupTables(plan);
+  const units = services.filter(({ agent }) => agent.startsWith('systemd:'));
   if (units.length === 0) return null;
   const operations = units.flatMap((unit) => unit.operations);
-  const monitored = units.filter((unit) => unit.operations.some(isEnabledMonitor));
+  const monitored = units.filter(isMonitored);
+  const cloned = new Set(clones.map((clone) => clone.of));
+  const followers = units.filter(({ id }) => !cloned.has(id));
+  const stops = followers.flatMap((unit) => unit.operations.filter(({ name }) => name === 'stop'));
   return {
     action: formatSeconds(findLongestTimeoutMs(operations.filter(({ name }) => name !== 'monitor'))),
-    monitored: joinWithAnd(shortenListOfServices(monitored.map(({ id }) => id))),
-    crashLoop: formatSeconds(findLongestTimeoutMs(operations.filter(isEnabledMonitor)) + clusterDelayMs),
+    monitored: formatNames(monitored),
+    followers: formatNames(followers),
+    stopOfFollowers: formatSeconds(findLongestTimeoutMs(stops)),
+    crashLoop: formatSeconds(
+      findLongestTimeoutMs(operations.filter(({ name }) => name === 'monitor')) + clusterDelayMs,
+    ),
   };
 }
