@@ -60,6 +60,13 @@ export function computeToleratedPauseMs(tokenMs: number, holdMs: number | undefi
 export const schedulerPauseMs = 1000;
 
 /**
+ * At a shutdown, systemd stops an unmanaged service and Pacemaker at the same moment. Requests then fail until Pacemaker
+ * begins the move. That takes half a second with the transition-delay of a quorum device, and a busy node can add a
+ * second.
+ */
+export const rebootDelayMs = 1500;
+
+/**
  * The time by which one member of a resource group prolongs a move when it starts and when it stops. To measure the
  * times, run `npm run tool -- cluster:prove profiles`, or `kp2pcm rehearse` with several VIPs.
  */

@@ -19,6 +19,7 @@ import {
   linkPollIntervalMs,
   migrationOverlapMs,
   notifyDelayMs,
+  rebootDelayMs,
 } from '../../plan/failover-time.ts';
 import type { Plan, Primitive } from '../../plan/plan.ts';
 import { findPromotionTime } from '../../plan/promotion-time.ts';
@@ -97,6 +98,7 @@ export function buildDowntimeSection(plan: Plan) {
       }),
     ),
     slowStops: joinWithAnd(listServicesThatDelayMoves(plan).map(({ id }) => id)),
+    rebootDelay: formatSeconds(rebootDelayMs),
     unitDelays: describeDelaysByUnits(plan),
     migrates: migrating.size > 0,
     hasVirtualMac: primitives.some(({ agent }) => agent === 'ocf:kp2pcm:vmac'),

@@ -1,4 +1,5 @@
 import type { FailoverEventName } from '../../../src/plan/failover-events.ts';
+import { rebootDelayMs } from '../../../src/plan/failover-time.ts';
 import { waitForExit } from '../data/data-nodes.ts';
 import { type LiveCluster, pause, waitUntil } from '../harness/live-cluster.ts';
 import { checkTimeoutS, openConnections, services, waitForServicesOn } from './service-pair.ts';
@@ -24,6 +25,8 @@ export interface PlayedEvent {
   readonly estimate?: FailoverEventName;
   /** The time of the user's own check, which the report leaves out. */
   readonly checkMs?: number;
+  /** What the report adds to that row for services that the cluster does not manage. */
+  readonly unmanagedMs?: number;
   /** True if Pacemaker must move no VIP and restart no service. */
   readonly isHarmless?: true;
   /** True if Pacemaker may record a failed action. */
@@ -103,6 +106,7 @@ export const events: readonly PlayedEvent[] = [
   {
     title: 'a reboot with open connections',
     estimate: 'stop',
+    unmanagedMs: rebootDelayMs,
     cause: async ({ cluster, active, next }) => {
       await openConnections(cluster);
       await cluster.tryRun(active, 'systemctl poweroff --no-block');

@@ -84,7 +84,7 @@ async function waitUntilWhole(system: System): Promise<string> {
 }
 
 async function play(system: System, event: PlayedEvent, plan: Plan): Promise<void> {
-  const { title, estimate, checkMs, finding } = event;
+  const { title, estimate, checkMs = 0, unmanagedMs = 0, finding } = event;
   const active = await gatherVips(system);
   const scene: Scene = { cluster, system, nodes, active, next: active === 'lb1' ? 'lb2' : 'lb1' };
   const before = await readProcessesAndStarts();
@@ -113,7 +113,7 @@ async function play(system: System, event: PlayedEvent, plan: Plan): Promise<voi
   // With nopreempt, the checks have no weights.
   const row = !variant.preempts && estimate === 'failedWeightedCheck' ? 'failedCheck' : estimate;
   if (row && (variant.isManaged || row !== 'failedService'))
-    checkEstimate(plan, title, failure, row, checkMs);
+    checkEstimate(plan, title, failure, row, checkMs + (variant.isManaged ? 0 : unmanagedMs));
   if (event.isHarmless)
     check((await readProcessesAndStarts()) === before, `${title}: nothing moves or restarts`);
   if (event.isHarmless) check(recovery.failedMs === 0, `the end of ${title}: no request fails`);
