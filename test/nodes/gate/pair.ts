@@ -22,6 +22,9 @@ const functionsOfCollect = readFileSync(
   'utf8',
 );
 
+/** Now and then, pcsd 0.11.5 hangs in its handler of SIGTERM. This is the remedy of the manual. */
+const shortStopOfPcsd = { 'pcsd.service.d/override.conf': '[Service]\nTimeoutStopSec=15\n' };
+
 const writeHaproxyConfiguration = (node: string): string => `defaults
  mode http\n timeout connect 1s\n timeout client 60s\n timeout server 60s
 frontend web\n bind *:8080\n http-request return status 200 content-type text/plain string ${node}\n`;
@@ -53,7 +56,7 @@ export class Pair {
     const { cluster, form } = this;
     for (const [path, text] of Object.entries(listKeepalivedFiles(form, node)))
       await cluster.writeFile(node, path, text, path.endsWith('.sh') ? '755' : '644');
-    for (const [path, text] of Object.entries(form.unitFiles ?? {}))
+    for (const [path, text] of Object.entries({ ...shortStopOfPcsd, ...form.unitFiles }))
       await cluster.writeFile(node, `/etc/systemd/system/${path}`, text);
     await cluster.writeFile(node, '/etc/haproxy/haproxy.cfg', writeHaproxyConfiguration(node));
     const names = form.units?.map(({ name }) => name) ?? [];
