@@ -51,9 +51,14 @@ export async function waitForCheckScript(pair: Pair, node: string): Promise<stri
   for (const beganMs = Date.now(); ; await pause(5000)) {
     const { status, stdout } = await pair.runStoredScript(node, 'check.sh');
     if (status === 0) return [];
-    const findings = stdout.match(/^NOT OK.*/gm)?.join();
-    if (findings === 'NOT OK  actions have failed.' && (await hasOnlyRecentFailures(pair, node))) return [];
-    const limitMs = /actions have failed|Failed Resource/.test(stdout) ? longestFailureMs : allowanceMs;
+    // For ten minutes, check.sh rightly reports a unit that the events have made crash three times.
+    const findings = stdout
+      .match(/^NOT OK.*/gm)
+      ?.filter((line) => !line.endsWith(' keeps crashing.'))
+      .join();
+    const hasOnlyFailedActions = findings === 'NOT OK  actions have failed.';
+    if (findings === '' || (hasOnlyFailedActions && (await hasOnlyRecentFailures(pair, node)))) return [];
+    const limitMs = hasOnlyFailedActions || /Failed Resource/.test(stdout) ? longestFailureMs : allowanceMs;
     if (Date.now() - beganMs > limitMs) return [`check.sh says on ${node}:\n${stdout}`];
   }
 }
