@@ -9,6 +9,7 @@ import {
   type Situation,
   sparesPrimary,
 } from './situation.ts';
+import { switchRestartS } from './switch-faults.ts';
 import type { WriteCounts } from './write-counts.ts';
 
 /** The manual promises that no event loses the writes of a longer time. */
@@ -22,6 +23,10 @@ const clientTimeoutS = 2;
 const deathLimitS = 8;
 /** A promotion may take as long as the replay needs. This leaves room for the estimate, but not for a second replay. */
 const replayFactor = 1.25;
+/** After the switch is back, the nodes must find each other, start the checks and promote a server in this time. */
+const regroupingS = 15;
+/** The manual gives the reader of a logical slot this time, which the report does not count. */
+const readerLimitS = 3;
 
 export type Fencing = 'devices' | 'devices-and-quorum-device' | 'watchdog';
 
@@ -52,8 +57,10 @@ export interface Observation extends WriteCounts {
 export function findTimeLimitS(seen: Observation, situation: Situation): number {
   const { event, announcedS } = seen;
   if (!hasTimeLimit(event, situation)) return Infinity;
+  if (event === 'switch-restart') return switchRestartS + regroupingS;
+  const readerS = isFailover(event) && situation.round.includes('stuck-reader') ? readerLimitS : 0;
   const isFastDeath = event === 'kill-primary' && seen.fencing === 'devices-and-quorum-device';
-  const limitS = Math.min(announcedS + clientTimeoutS, isFastDeath ? deathLimitS : Infinity);
+  const limitS = Math.min(announcedS + readerS + clientTimeoutS, isFastDeath ? deathLimitS : Infinity);
   const replayS = event === 'repair' || sparesPrimary(event) ? 0 : seen.replayS;
   return Math.round((limitS + replayS * replayFactor) * 10) / 10;
 }

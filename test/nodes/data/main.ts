@@ -84,6 +84,9 @@ for (const option of ['watchdog', 'quorum-device', 'resume', 'seed', 'cuts', 'se
 for (const option of ['watchdog', 'quorum-device', 'resume'] as const)
   if (options[option] && !sequence) throw new Error(`--${option} needs --seed, --events or --cuts`);
 if (options.watchdog && options['quorum-device']) throw new Error('--watchdog has its own quorum device');
+if (sequence?.includes('switch-restart') && !options['quorum-device'])
+  throw new Error('switch-restart needs --quorum-device');
+if (sequence?.includes('switch-reset') && !options.watchdog) throw new Error('switch-reset needs --watchdog');
 if (options.update && !process.env['KP2PCM_RELEASE']) throw new Error('--update needs KP2PCM_RELEASE');
 let product = prepareForFaults(named, sequence ?? []);
 if (options.watchdog) product = withWatchdog(product);

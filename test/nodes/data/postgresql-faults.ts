@@ -57,6 +57,8 @@ export function prepareForFaults(product: Product, events: readonly EventName[])
           `printf '%s\\n' 'archive_mode = on' "archive_command = 'test ! -e /run/slow-archive || sleep 5'" \\
             >${settings}/archive.conf`,
         );
+      if (events.includes('stuck-reader'))
+        await runOnBoth(nodes, `echo 'wal_level = logical' >${settings}/logical.conf`);
       await product.install(nodes);
     },
   };
@@ -92,6 +94,17 @@ export const postgresqlFaults = {
     const fill = `drop table if exists pages; create table pages (text text) with (fillfactor = 10);
       insert into pages select repeat('x', 1000) from generate_series(1, ${countPages(30)})`;
     await run(nodes, primary, `${query('checkpoint')}; ${query(fill)}; touch /run/slow-checkpoint`);
+  },
+  /** pg_recvlogical reads a logical slot, but nothing takes its output, so it confirms nothing. */
+  async 'stuck-reader'(pair, primary) {
+    const reader = `/usr/lib/postgresql/15/bin/pg_recvlogical -h ${vip} -U postgres -d postgres -S changes`;
+    await run(
+      pair.nodes,
+      peerOf(primary),
+      `${reader} --create-slot; systemd-run -q -u reader sh -c '${reader} --start -n -f - | sleep 900'`,
+    );
+    await pair.waitOn(primary, `${query('select active from pg_replication_slots')} | grep -x t`, 20);
+    await run(pair.nodes, primary, writeWal(1));
   },
   /** The standby has a typing error in its files, and must still take over. */
   async 'standby-typo'({ nodes }, primary) {
@@ -150,6 +163,8 @@ export async function endPostgresqlFaults({ nodes }: DataPair): Promise<void> {
   const endReport = query(
     `select pg_reload_conf(), (select count(pg_terminate_backend(pid)) ${findSession})`,
   );
-  const script = `rm -f /run/slow-{replay,archive,checkpoint}; rm ${settings}/reports.conf && ${endReport}`;
+  const dropSlot = query("select pg_drop_replication_slot('changes')");
+  const script = `systemctl stop reader; test -e ${settings}/logical.conf && ${dropSlot}
+    rm -f /run/slow-{replay,archive,checkpoint}; rm ${settings}/reports.conf && ${endReport}`;
   await Promise.all(nodeNames.map((node) => nodes.tryRun(node, script)));
 }

@@ -24,6 +24,7 @@ import { repairPair } from './repair.ts';
 import type { EventName } from './sequence.ts';
 import { serverFaults } from './server-faults.ts';
 import type { Situation } from './situation.ts';
+import { switchFaults } from './switch-faults.ts';
 
 /** A replica that has missed the writes of this time cannot be promoted within the limit. */
 export const ageingMs = (lossLimitS + 3) * 1000;
@@ -147,6 +148,7 @@ export const causes = {
   },
   ...administration,
   ...serverFaults,
+  ...switchFaults,
   ...postgresqlFaults,
   ...persistenceChanges,
   /** Shows what check.sh says. It must warn of a replay that is behind. */

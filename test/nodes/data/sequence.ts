@@ -2,7 +2,7 @@
 export const replicaFaults = ['break', 'stall', 'short-stall', 'replica-off'] as const;
 /** The replica has all writes after these faults, so it must still take over. They end when the primary has moved. */
 export const loads = ['slow-replay', 'blocked-replay', 'lasting-overload', 'passing-stall'] as const;
-const unusualLoads = ['slow-archive', 'slow-checkpoint', 'standby-typo'] as const;
+const unusualLoads = ['slow-archive', 'slow-checkpoint', 'standby-typo', 'stuck-reader'] as const;
 /** With healthy replication, the replica must take over after these events. */
 const failovers = [
   'fail-check',
@@ -49,6 +49,8 @@ export const eventNames = [
   'kill-backend',
   'no-pid-file',
   'crash-twice',
+  'switch-restart',
+  'switch-reset',
   'check',
   'update',
 ] as const;
@@ -75,7 +77,7 @@ export const isCrash = isOneOf([
   'resync-crash',
   'crash-behind-vip',
 ]);
-export const isFullStop = isOneOf(['stop-cluster', 'maintenance-stop']);
+export const isFullStop = isOneOf(['stop-cluster', 'maintenance-stop', 'switch-reset']);
 
 /** Returns the events without the repairs and the settings, which are not counted. */
 export const listCountedEvents = (events: readonly EventName[]): EventName[] =>
