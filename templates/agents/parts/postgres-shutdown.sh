@@ -1,7 +1,10 @@
-# This part of ocf:kp2pcm:pgsqlms shuts a server down, without waiting long for a lost standby or for the archive.
+# This part of ocf:kp2pcm:pgsqlms shuts a server down, without waiting long for a lost standby, for the reader of a
+# logical slot, or for the archive.
 
 # After a primary has shut down, its archiver gets this many seconds for the last WAL segments.
 archive_limit=5
+# In a shutdown, the readers of logical slots get this many seconds to confirm the last changes.
+reader_limit=3
 
 # A primary that shuts down waits until its standbys have confirmed the last WAL, for up to wal_sender_timeout. This ends
 # the wait for a standby that has left four TCP packets in a row unanswered, which takes 3 s. A slow standby answers.
@@ -11,6 +14,23 @@ release_lost_standbys() {
       kill -TERM "$pid"
       lost_senders="${lost_senders:-} $pid"
     fi
+  done
+}
+
+# Selects from the WAL senders of logical slots. A server without slots is not asked, because it may hang.
+query_readers() { # EXPRESSION
+  [ -n "$(ls "$datadir/pg_replslot" 2>/dev/null)" ] &&
+    query_postgres "select $1 from pg_stat_replication join pg_replication_slots on pid = active_pid where slot_type = 'logical'" 2
+}
+
+# The shutdown would wait without a limit for a reader that answers but confirms nothing. A sender whose socket is full
+# needs a second signal, because it hangs when it reports the first one.
+release_readers() {
+  reader_seconds=$((reader_seconds + 1))
+  if [ "$reader_seconds" -lt "$reader_limit" ]; then return 0; fi
+  for pid in $(list_processes 'wal ?sender' | grep -xF "$readers"); do
+    logger -t kp2pcm -- "the shutdown of $id disconnects the reader of a logical slot, which has not confirmed all changes"
+    kill -TERM "$pid"
   done
 }
 
@@ -37,6 +57,7 @@ shut_down() {
   read_clock
   is_shutting_down=yes
   if ! is_alive; then return 0; fi
+  readers=$(query_readers pid) reader_seconds=0
   kill -INT "$postmaster"
   list_all_processes | xargs -r kill -CONT 2>/dev/null
   run_while_server_progresses wait_for_exit
@@ -49,6 +70,7 @@ prepare_shutdown() {
   rounds=1
   if is_move_planned; then
     rounds=4
+    wait_for_readers
     wait_for_archive
   elif [ "$ping_status" -gt 1 ]; then
     return 0
@@ -58,6 +80,17 @@ prepare_shutdown() {
     read_clock
     began=$now
     if ! run_while_server_progresses query_postgres checkpoint 1800 || [ "$((now - began))" -le 2 ]; then break; fi
+  done
+}
+
+# A slot does not move with the primary. So a planned move waits for readers that are megabytes behind and catch up.
+wait_for_readers() {
+  least=''
+  while megabytes=$(query_readers 'sum(div(pg_current_wal_lsn() - sent_lsn, 1048576))') && [ "${megabytes:-0}" -gt 0 ]; do
+    if [ -n "$least" ] && [ "$megabytes" -ge "$least" ]; then break; fi
+    least=$megabytes
+    logger -t kp2pcm -- "the move of $id waits for the readers of logical slots, which are $megabytes MB behind"
+    sleep 5
   done
 }
 
