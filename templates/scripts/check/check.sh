@@ -61,7 +61,7 @@ test_node_failover() { # NODE
 
 # A fault with an earlier rank can explain those with a later one, and so is printed before them:
 #   script  migrate.sh or rollback.sh is half done    check   a health check fails
-#   data    two primaries accept writes               vip     a VIP or a resource is not where it should be
+#   data    two primaries, or no writes               vip     a VIP or a resource is not where it should be
 #   quorum  the quorum device does not vote           effect  a consequence, such as a missing failover
 #   node    a node is offline, or on standby          later   a past fault, or a setting for the next boot or failure
 #   fault   any other fault
@@ -195,7 +195,7 @@ exit_unless_pacemaker_is_in_charge() {
 }
 
 # Prints a one-line status and exits like a Nagios plugin: CRITICAL (2) if a VIP is down or not where it should be, if
-# its service is down, or if there are two primaries, WARNING (1) for any other problem, and otherwise OK (0).
+# its service is down, or unless exactly one server accepts writes, WARNING (1) for any other problem, and otherwise OK (0).
 print_brief_status() {
   local check
   run_hook before_vip_checks

@@ -34,19 +34,22 @@ list_nodes_with_stopped_server() { # DATABASE "NODE..."
   done | xargs
 }
 
-# The wrapper of the database's agent publishes why a server does not work.
-report_troubled_servers() { # DATABASE
-  local node text
+# The wrapper of the database's agent publishes why a server does not work. That needs no ssh to its node.
+report_troubled_servers() { # DATABASE [PROMOTED-NODE]
+  local node text urgency
   while read -r node text; do
-    report_failed_check "the server of $1 on $node $text"
+    urgency=${rank:-fault}
+    if [[ $node == "${2:-}" && $text == @(refuses all writes|runs, but does not answer)* ]]; then urgency=data; fi
+    rank=$urgency report_failed_check "the server of $1 on $node $text"
   done < <(list_values_of_node_attribute "$1-trouble")
 }
 
 # The user's checks of such a server fail too. That is only a consequence, so the cause is reported before them.
 report_troubled_copies() {
-  local database
+  local database promoted
   for database in $(list_guarded_databases); do
-    if [[ -n $(list_promoted_nodes "$database-clone" "$this_node") ]]; then report_troubled_servers "$database"; fi
+    promoted=$(list_promoted_nodes "$database-clone" "$this_node")
+    if [[ -n $promoted ]]; then report_troubled_servers "$database" "$promoted"; fi
   done
 }
 

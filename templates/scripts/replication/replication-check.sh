@@ -33,6 +33,7 @@ check_replicas() {
       text="$clone has a primary on each of $primaries. Stop the server on the node without the VIP, and keep its data"
       rank=data report_failed_check "$text"
     fi
+    report_primary_without_writes "$clone"
     while read -r node text; do
       if [[ " $(list_nodes_with_role unknown) " == *" $node "* ]]; then
         report_failed_check "$clone on $node: $text"
@@ -54,6 +55,17 @@ check_replicas() {
         report_passed_check "the replica of $clone on $node follows the primary"
       fi
     done
+  done
+}
+
+# Pacemaker lists a server as promoted, and leaves it the VIP, until a monitor has failed or the demotion has ended.
+report_primary_without_writes() { # CLONE
+  local node text
+  for node in $(list_promoted_nodes "$1" "$this_node"); do
+    text=$(sed -n "s/^$node refuses //p; s/^$node role stopped/is stopped/p; s/^$node role replica/is a replica/p" <<<"$node_output")
+    if [[ -z $text ]]; then continue; fi
+    text="$1 accepts no writes, because its server on $node ${text%%$'\n'*}"
+    if [[ $quiet == yes ]]; then warn "$text"; else rank=data report_failed_check "$text"; fi
   done
 }
 

@@ -21,11 +21,14 @@ node_inspect_pgsqlms() {
   node_check_postgres_parameters
   if ! recovery=$(node_query_postgres 'select pg_is_in_recovery()'); then
     echo 'role unknown'
+    # A server that only refuses this login, or has no free connection, counts as ready.
+    "${setting[bindir]}/pg_isready" -q -h "${setting[pghost]}" -p "${setting[pgport]}" -U "${setting[system_user]}" ||
+      echo 'refuses shuts down, recovers or hangs'
     echo "behind PostgreSQL runs as process $pid, but does not answer, so its state is unknown. It may be starting." \
       "The agent must be able to log in without a password. To see the reason, try: $(node_print_psql_command 'select 1')"
     return 0
   fi
-  if [[ $recovery == f ]]; then echo 'role primary'; else echo 'role replica'; fi
+  if [[ $recovery == f ]]; then echo 'role primary' && node_check_postgres_writes; else echo 'role replica'; fi
   if [[ $(node_query_postgres 'show is_superuser') == off ]]; then
     echo "problem the agent logs in as ${setting[system_user]}, and that role must be a superuser of PostgreSQL."
     return 0
@@ -40,6 +43,12 @@ node_inspect_pgsqlms() {
     if [[ $recovery == t ]]; then node_check_postgres_replay; fi
   fi
   node_check_postgres_settings
+}
+
+node_check_postgres_writes() {
+  node_query_postgres "select 'refuses has default_transaction_read_only on' where current_setting('transaction_read_only')::bool
+    union select 'refuses waits for a synchronous standby' from pg_stat_activity
+      where wait_event = 'SyncRep' and not exists (select from pg_stat_replication where sync_priority > 0)" || true
 }
 
 # A promotion first replays all WAL that the standby has received. A healthy standby needs a moment for that.

@@ -36,6 +36,7 @@ node_inspect_redis() {
   obstacle=$(node_describe_unsupported_redis "$info" "$is_reached")
   obstacle=${obstacle:-$(node_describe_denied_redis_access "$info" "$is_reached")}
   if [[ -n $obstacle ]]; then echo "problem $obstacle"; else node_check_redis_rundir "$pid" "$is_reached"; fi
+  if [[ $info != *role:slave* ]]; then node_check_redis_writes; fi
   if [[ $info != *role:* ]]; then
     echo 'role unknown'
     echo "behind Redis runs as process $pid, but does not answer in the way that the agent asks, so its state is unknown."
@@ -51,6 +52,14 @@ node_inspect_redis() {
     node_describe_redis_addresses "$info"
   fi
   node_check_redis_config "$info" "$is_reached"
+}
+
+# Redis treats SETRANGE with an empty text as a write, but neither creates nor changes the key.
+node_check_redis_writes() {
+  local answer
+  answer=$(timeout 5 "${setting[client_bin]}" -s "${setting[rundir]}/${setting[socket_name]}" setrange kp2pcm 0 '' 2>&1) ||
+    if (($? == 124)); then echo 'refuses hangs or is paused'; fi
+  if [[ $answer =~ ^(MISCONF|OOM|NOREPLICAS|LOADING|BUSY) ]]; then echo "refuses answers them with ${BASH_REMATCH[1]}"; fi
 }
 
 node_describe_unsupported_redis() { # OUTPUT-OF-INFO yes|no (whether the server has answered on the agent's socket)

@@ -46,6 +46,7 @@ node_describe_clone() { # CLONE
 # Inspects the data of a clone on each node, and leaves these lines in node_output. For an unknown agent it has none.
 #   NODE role primary|replica|stopped|unknown    the last is a server that runs, but cannot be asked
 #   NODE behind TEXT          why a replica does not follow the primary
+#   NODE refuses TEXT         why this server would accept no writes as the primary
 #   NODE slow TEXT            why a promotion of this replica would take long
 #   NODE volatile TEXT        why a restart of the server would lose its data, and the remedy
 #   NODE history ID           the same on a primary and on each replica that follows it
