@@ -281,6 +281,19 @@ function warnOfFencingWithoutQuorum(at: Span | undefined): Diagnostic {
 
 type QuorumChoice = Pick<Origin, 'why' | 'fidelity'> & { readonly policy: ClusterSettings['quorumPolicy'] };
 
+/**
+ * A Redis that has been stopped is not promoted by itself, whereas PostgreSQL and DRBD are. Without fencing, a demoted
+ * primary would return with its mark as a current copy, although another node has taken writes since.
+ */
+function mustRedisOutlastQuorum(context: RuleContext): boolean {
+  const { cluster, options } = context;
+  const canLoseQuorum = cluster.nodes.length > 2 || findQuorumDeviceHost(options) !== undefined;
+  const hasRedis = context.groups.some(({ following }) =>
+    following?.replicated?.agent.value.endsWith(':redis'),
+  );
+  return hasRedis && canLoseQuorum && isFencingEnabled(context);
+}
+
 export function chooseQuorumPolicy(context: RuleContext): QuorumChoice {
   const { cluster, options } = context;
   const configured = options.companion?.cluster.quorum;
@@ -289,6 +302,10 @@ export function chooseQuorumPolicy(context: RuleContext): QuorumChoice {
     const why = options.quorum === undefined ? `as set in ${configured?.at.file}` : 'as chosen with --quorum';
     // The no-quorum-policy `fence` is written with its older name `suicide`, which every Pacemaker release accepts.
     return { policy: chosen === 'fence' ? 'suicide' : chosen, why, fidelity: 'approximate' };
+  }
+  if (mustRedisOutlastQuorum(context)) {
+    const why = 'a node without quorum stops its VIPs, and keeps Redis running as a replica';
+    return { policy: 'demote', why, fidelity: 'approximate' };
   }
   if (findQuorumDeviceHost(options)) {
     const why = 'a node that has neither a majority nor the vote of the quorum device stops its VIPs';

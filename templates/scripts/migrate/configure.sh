@@ -86,6 +86,10 @@ set_cluster_properties() { # NAME=VALUE...
       names='stonith-enabled fencing-enabled stonith-watchdog-timeout fencing-watchdog-timeout'
       if printf '%s\n' 3.0.2 "$version" | sort -VC; then wanted=fencing-enabled=${wanted#*=}; fi
     fi
+    if [[ $wanted == no-quorum-policy=demote && $version == @(1.*|2.0.[0-4]*) ]]; then
+      warn "Pacemaker $version lacks $wanted, so the cluster gets stop. A loss of quorum then stops the database servers."
+      wanted=no-quorum-policy=stop
+    fi
     kept=
     # Do not overwrite a cluster property that the administrator has set, except to enable fencing for data safety.
     if [[ $keeps_properties == yes && $wanted != *-enabled=true ]]; then
