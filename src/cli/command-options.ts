@@ -121,7 +121,7 @@ const cluster: OptionDefinitions = {
   ],
   '--quorum <policy>': [
     `the no-quorum-policy of Pacemaker: ${joinChoicesWithOr(quorumPolicies)} (default: ` +
-      'ignore for two nodes without fencing or a quorum device, otherwise stop)',
+      'ignore for two nodes without fencing or a quorum device, otherwise stop, or demote for Redis)',
     quorumPolicies,
   ],
   '--quorum-device <host>':

@@ -92,7 +92,7 @@ export function summarizePartition(plan: Plan): string {
       ? 'If Corosync loses contact, each side activates all VIPs (split brain), even if other networks work.'
       : 'Without contact, each side activates all VIPs (split brain), as with Keepalived.';
   const hasOneWinner = cluster.quorumDevice !== undefined || nodes.length % 2 === 1;
-  if (!hasOneWinner || cluster.quorumPolicy !== 'stop' || cluster.unlinkedInterfaces)
+  if (!hasOneWinner || !['stop', 'demote'].includes(cluster.quorumPolicy) || cluster.unlinkedInterfaces)
     return explainQuorumOfPlan(plan).partition;
   return cluster.fencing === 'none'
     ? 'If the nodes lose contact, only the side with quorum keeps the VIPs. Both sides can hold them briefly.'
@@ -184,7 +184,7 @@ function explainNoQuorumPolicy(
         ? 'The nodes of a partition without quorum are fenced.'
         : 'The nodes of a partition without quorum should be fenced. ' +
           'Fencing is off here, so the policy cannot be enforced. Choose another policy, or add fencing.',
-    demote: `${stop} Promoted resources are demoted instead of stopped, but this plan does not create any.`,
+    demote: `${stop} Promoted resources are demoted instead of stopped.`,
   };
   return {
     partition: partitions[quorumPolicy],

@@ -11,8 +11,17 @@ import type { ClusterShell, HeaderParagraph } from './head.ts';
 
 /** Says what must be run before configure.sh, cib.xml or configure.crm, which cannot set up the device or sbd. */
 export function explainWhatProtectionNeedsFirst(plan: Plan, shell: ClusterShell = 'pcs'): HeaderParagraph[] {
-  return [...explainHowToAddQuorumDevice(plan, shell), ...explainHowToStartSbd(plan, shell)];
+  return [
+    ...explainHowToAddQuorumDevice(plan, shell),
+    ...explainHowToStartSbd(plan, shell),
+    ...explainReleaseForDemote(plan),
+  ];
 }
+
+const explainReleaseForDemote = ({ cluster }: Plan): string[] =>
+  cluster.quorumPolicy === 'demote'
+    ? ['no-quorum-policy=demote needs Pacemaker 2.0.5. For an older release, translate with --quorum stop.']
+    : [];
 
 /**
  * Adapts the options of the commands to cib.xml and crmsh, which store comments as XML. XML forbids two hyphens in a row
@@ -184,5 +193,6 @@ export function explainProtectionForAnsible(plan: Plan): HeaderParagraph[] {
         'cluster to start sbd, and only then sets stonith-watchdog-timeout. Never keep that property ' +
         'without ha_cluster_sbd_enabled, because Pacemaker shuts down on a node where sbd does not run.',
     ...explainDropInsForSbd(plan),
+    ...explainReleaseForDemote(plan),
   ].filter((paragraph) => paragraph !== undefined);
 }

@@ -2,6 +2,17 @@ import { computeToleratedPauseMs, formatSeconds } from '../../../plan/failover-t
 import type { Plan } from '../../../plan/plan.ts';
 import { listRedisDatabases } from '../../../plan/restarted-redis.ts';
 import { type Point, pointIf } from './point.ts';
+import { stopsWithoutQuorum } from './situation.ts';
+
+/** Says when a loss of quorum on all nodes restarts Redis. sbd resets such nodes with every policy. */
+function describeRestartOfSwitch(plan: Plan): string {
+  const { fencing, quorumPolicy } = plan.cluster;
+  if (fencing === 'watchdog') return ' A restart of the switch can reset all nodes, which is a full stop.';
+  if (!stopsWithoutQuorum(plan)) return '';
+  return quorumPolicy === 'demote'
+    ? ' That also happens if the primary is fenced after all nodes have lost quorum.'
+    : ' A restart of the switch can cause a full stop.';
+}
 
 /** Lists the outages that the cluster accepts to protect data. */
 export function listCostsOfProtectingData(plan: Plan): Point[] {
@@ -15,7 +26,7 @@ export function listCostsOfProtectingData(plan: Plan): Point[] {
     ...pointIf(
       databases.length > 0,
       'Redis is experimental',
-      `The support for Redis is experimental. After a full stop, or a restart without a current replica, ${effect}. Consider Redis Sentinel instead.`,
+      `The support for Redis is experimental. After a full stop, or a restart without a current replica, ${effect}.${describeRestartOfSwitch(plan)} Consider Redis Sentinel instead.`,
     ),
     ...pointIf(
       fencing !== 'none',

@@ -187,15 +187,18 @@ export function describeWhatStopsWithoutQuorum(plan: Plan): string {
   if (plan.cluster.fencing === 'watchdog')
     return 'A node without quorum is reset. That stops every service on it, even if the cluster does not manage the service.';
   const { services, notifiers } = getResourceLookupTables(plan);
+  const clones = (plan.followed ?? []).map(({ resource }) => resource);
+  const demotes = plan.cluster.quorumPolicy === 'demote' && clones.length > 0;
   const names = [
     ...services.flatMap(({ id, meta }) => (meta['requires'] === 'nothing' ? [] : id)),
-    ...(plan.followed ?? []).map(({ resource }) => resource),
+    ...(demotes ? [] : clones),
     ...(plan.balancers?.[0]?.keeper === 'ldirectord' ? ['ldirectord'] : []),
   ];
   const stopped = joinWithAnd(['its VIPs', ...shortenListOfServices(names)]);
   const scripts =
     notifiers.length > 0 ? ' It also runs the notify scripts of a failover, which may stop services.' : '';
-  return `A node without quorum stops ${stopped}.${scripts}`;
+  const demoted = demotes ? `, and demotes ${joinWithAnd(shortenListOfServices(clones))}` : '';
+  return `A node without quorum stops ${stopped}${demoted}.${scripts}`;
 }
 
 const maxNamedServices = 4;
