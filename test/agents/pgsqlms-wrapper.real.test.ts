@@ -64,6 +64,7 @@ describe.skipIf(!bindir || !requireRoot('the user postgres'))('the wrapper of Po
     appendFileSync(
       `${data}/postgresql.conf`,
       `listen_addresses = ''\nunix_socket_directories = '${sandbox.pathOf('server')}'\nfsync = off\nmax_connections = 4
+      wal_level = logical
       archive_mode = on\narchive_command = 'test ! -e ../slow-archive || sleep 9; test ! -e ../full-archive'\ninclude_if_exists = '../tuning.conf'\nmax_standby_streaming_delay = -1
       primary_conninfo = 'host=/nonexistent application_name=db1'\n`,
     );
@@ -179,6 +180,29 @@ describe.skipIf(!bindir || !requireRoot('the user postgres'))('the wrapper of Po
       'current',
       false,
     ]);
+  });
+
+  it('disconnects a stuck logical reader in a move, and lets a healthy one receive the last change', async () => {
+    const [stuck] = ['stuck', 'healthy'].map((name) => {
+      query(`select pg_create_logical_replication_slot('${name}', 'test_decoding')`);
+      const source = `host=${sandbox.pathOf('server')} user=postgres dbname=postgres`;
+      const words = ['--start', '-n', '-S', name, '-d', source, '-f', sandbox.pathOf(name)];
+      return spawn(`${bindir}/pg_recvlogical`, words, { stdio: 'ignore' });
+    });
+    await expect
+      .poll(() => query("select count(*) from pg_stat_replication where state = 'streaming'"))
+      .toBe('2');
+    stuck?.kill('SIGSTOP');
+    // This fills the socket of the stuck reader.
+    query('insert into records select generate_series(1, 50000)');
+    query('insert into records select generate_series(50001, 99999)');
+    moveByHand();
+    const statuses = [sandbox.announceMove('db1', 'db2'), sandbox.run('demote')];
+    stuck?.kill('SIGKILL');
+    query('select pg_drop_replication_slot(slot_name) from pg_replication_slots');
+    expect(statuses).toEqual([0, 0]);
+    expect(sandbox.readSyslog()).toMatch(/waits for the readers.*disconnects the reader/s);
+    expect(readFileSync(sandbox.pathOf('healthy'), 'utf8').slice(-99)).toMatch(/:99999\nCOMMIT/);
   });
 
   it('does not let a planned move wait for an archive that fails', () => {

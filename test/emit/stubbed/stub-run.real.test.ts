@@ -59,6 +59,16 @@ describe('migrate.sh', () => {
     expect(existsSync('/tmp/kp2pcm-injected')).toBe(false);
   });
 
+  it.each([
+    ['2.0.3', 'stop'],
+    ['2.0.5', 'demote'],
+  ])('gives Pacemaker %s the quorum policy %s if the plan has demote', (release, policy) => {
+    const { world } = createSimulatedNodes('single file');
+    world.editScript('migrate.sh', /(?<=^ *pcs property set .*no-quorum-policy=)ignore/m, 'demote');
+    world.runScript('migrate.sh', ['--step', 'configure', '--yes'], { STUB_PACEMAKER: release });
+    expect(listPcsCallsOnCibFile(world).flat()).toContain(`no-quorum-policy=${policy}`);
+  });
+
   it('uses a node name that was edited in the script, and the property fencing-enabled with Pacemaker 3.0.2', () => {
     const { world } = createSimulatedNodes('single file');
     world.editScript('migrate.sh', /^NODE2=.*$/m, "NODE2='lb2.example.net'");

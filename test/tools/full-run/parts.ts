@@ -27,7 +27,7 @@ const firstReleaseWithWrappers = '93634f6b';
 /** The commit of kp2pcm 0.8.0, which kept a record of what Redis had saved. */
 const lastReleaseWithProofs = 'cf3738d1';
 
-/** kp2pcm 0.7.0 fails each of these rounds of `prove:data`. */
+/** kp2pcm 0.7.0 or 0.9.0 fails each of these rounds of `prove:data`. */
 const fixedRounds = {
   'redis/old-copies': [
     'short-stall,move',
@@ -39,6 +39,7 @@ const fixedRounds = {
   'postgresql/server': [
     'slow-archive,fail-check',
     'slow-checkpoint,move',
+    'stuck-reader,move',
     'kill-backend',
     'standby-typo,kill-primary',
   ],
@@ -98,8 +99,11 @@ export function listParts(seed: number): Part[] {
       ] as const,
       [
         `data/${product}/quorum-device`,
-        tool(`prove:data ${product} --events kill-primary,repair,kill-primary --quorum-device`),
+        tool(
+          `prove:data ${product} --events switch-restart,kill-primary,repair,kill-primary --quorum-device`,
+        ),
       ] as const,
+      [`data/${product}/reset`, tool(`prove:data ${product} --events switch-reset --watchdog`)] as const,
       [
         `data/${product}/update-proofs`,
         [
