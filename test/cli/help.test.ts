@@ -97,7 +97,7 @@ describe('the default that --help shows is the value that applies without the op
   test('--quorum and --cluster-name, whose defaults depend on the nodes', async () => {
     write(files);
     expect(await readDefaultFromHelp('translate', '--quorum')).toBe(
-      'ignore for two nodes without fencing or a quorum device, otherwise stop',
+      'ignore for two nodes without fencing or a quorum device, otherwise stop, or demote for Redis',
     );
     expect(await readDefaultFromHelp('translate', '--cluster-name')).toBe('the node names, such as lb1-lb2');
     expect((await readPlan(...pair)).cluster).toMatchObject({ quorumPolicy: 'ignore', name: 'lb1-lb2' });
