@@ -44,9 +44,12 @@ jobs:
       - run: .ci/install && npm ci
       - if: matrix.parts == 'kernel'
         run: apt-get install -q -y --no-install-recommends user-mode-linux kmod qemu-system-x86 python3-pyghmi
-      - run: npm run test:all -- ${{ matrix.parts }}
+      # Without the committed results, every part runs again.
+      - run: rm docs/design/test-results.md && npm run test:all -- ${{ matrix.parts }}
       - if: always()
         uses: actions/upload-artifact@v7
         with:
           name: results-${{ strategy.job-index }}
-          path: test-results
+          path: |
+            test-results
+            docs/design/test-results.md

@@ -9,6 +9,14 @@ import { listParts, selectShard } from './parts.ts';
 import { Results } from './results.ts';
 
 const parts = listParts(1);
+const openResults = (directory, sources, all) =>
+  new Results({
+    page: join(directory, 'page.md'),
+    logDirectory: directory,
+    parts: all,
+    commit: 'abc',
+    sources,
+  });
 
 it('each file of live tests runs either in CI or in a part', () => {
   // The group `inputs` repeats a file of CI with its further tests.
@@ -47,18 +55,23 @@ it('a later run skips only the parts that have passed with its sources', () => {
   onTestFinished(() => rmSync(directory, { recursive: true }));
   const good = { name: 'a/good', command: ['sh', '-c', 'echo $KP2PCM_ALL'] };
   const tried = [good, { name: 'a/bad', command: ['false'] }, { name: 'a/missing', command: ['/missing'] }];
-  for (const part of tried) new Results(directory, 'one').run(part);
+  for (const part of tried) openResults(directory, 'one', tried).run(part);
   const listPassed = (sources, acceptsOthers) =>
-    tried.filter((part) => new Results(directory, sources).hasPassed(part, acceptsOthers));
+    tried.filter((part) => openResults(directory, sources, tried).hasPassed(part, acceptsOthers));
   expect([listPassed('one'), listPassed('two'), listPassed('two', true)]).toEqual([[good], [], [good]]);
   expect(readFileSync(join(directory, 'a/good.log'), 'utf8')).toBe('1\n');
+  rmSync(join(directory, 'a'), { recursive: true });
+  expect(listPassed('one'), 'the page alone is enough').toEqual([good]);
+  expect(readFileSync(join(directory, 'page.md'), 'utf8')).toMatch(
+    /1 of 3 parts.*\| a\/bad \| FAILED \| \d+ s \| abc \|/s,
+  );
 });
 
 it('a result of the gate outlasts a commit, but not a change of its scripts', () => {
   const directory = mkdtempSync(join(tmpdir(), 'kp2pcm-results-'));
   onTestFinished(() => rmSync(directory, { recursive: true }));
   const withScripts = (scripts) => ({ name: 'gate/a', command: ['true'], identifySources: () => scripts });
-  new Results(directory, 'one').run(withScripts('old'));
-  const later = new Results(directory, 'two');
+  openResults(directory, 'one', [withScripts('old')]).run(withScripts('old'));
+  const later = openResults(directory, 'two', []);
   expect(['old', 'new'].map((scripts) => later.hasPassed(withScripts(scripts)))).toEqual([true, false]);
 });

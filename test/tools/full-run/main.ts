@@ -4,18 +4,24 @@ import { createHash } from 'node:crypto';
 import { Command } from 'commander';
 import { listParts, type Part, selectShard } from './parts.ts';
 import { Results } from './results.ts';
+import { resultsPage } from './results-page.ts';
 
 const git = (words: string, input = ''): string =>
   execFileSync('git', words.split(' '), { encoding: 'utf8', input, maxBuffer: 2 ** 28 });
 
-/** Returns the commit, followed by a checksum of the uncommitted changes if there are any. */
-function identifySources(): string {
-  const commit = git('rev-parse --short=8 HEAD').trim();
+/** Returns the commit, and a checksum of all files. Both disregard the page, so that its commit outdates no result. */
+function identifySources(): { commit: string; sources: string } {
+  const files = `-- . :!${resultsPage}`;
   const changes =
-    git('diff HEAD') + git('hash-object --stdin-paths', git('ls-files --others --exclude-standard'));
-  return changes === ''
-    ? commit
-    : `${commit}+${createHash('sha256').update(changes).digest('hex').slice(0, 8)}`;
+    git(`diff HEAD ${files}`) +
+    git('hash-object --stdin-paths', git(`ls-files --others --exclude-standard ${files}`));
+  return {
+    commit: git('rev-parse --short=8 HEAD').trim() + (changes === '' ? '' : '+'),
+    sources: createHash('sha256')
+      .update(git(`ls-files --stage ${files}`) + changes)
+      .digest('hex')
+      .slice(0, 8),
+  };
 }
 
 const command = new Command('npm run test:all --')
@@ -26,12 +32,12 @@ const command = new Command('npm run test:all --')
     'also skip the parts that have passed with other sources, as after the fix of a test',
   )
   .option('--shard <number/count>', 'run only a share of the parts, such as 2/3', '1/1')
-  .option('--results <directory>', 'where the logs and results are kept', 'test-results')
+  .option('--results <directory>', 'where the logs are kept', 'test-results')
   .parse();
 const options = command.opts<{ list?: true; keepPassed?: true; shard: string; results: string }>();
 
-const sources = identifySources();
-// Each commit plays other random events. The log of a part has their list.
+const { commit, sources } = identifySources();
+// Other sources play other random events. The log of a part has their list.
 const parts = listParts(Number.parseInt(sources.slice(0, 5), 16) + 1);
 const isNamed = ({ name }: Part, word: string): boolean => `${name}/`.startsWith(word.replace(/\/?$/, '/'));
 for (const word of command.args)
@@ -44,7 +50,7 @@ const selected =
   selectShard(named, options.shard) ??
   command.error(`There is no shard ${options.shard}. The second of three is 2/3.`, { exitCode: 2 });
 
-const results = new Results(options.results, sources);
+const results = new Results({ page: resultsPage, logDirectory: options.results, parts, commit, sources });
 const hasPassed = (part: Part): boolean => results.hasPassed(part, options.keepPassed);
 for (const part of selected) {
   if (!options.list && !hasPassed(part)) results.run(part);

@@ -1,5 +1,7 @@
 import { basename, dirname } from 'node:path';
+import { drawEvents } from '../../nodes/gate/events.ts';
 import { forms } from '../../nodes/gate/forms.ts';
+import { closingSteps } from '../../nodes/gate/round.ts';
 import { identifyForm } from '../../nodes/gate/scripts.ts';
 import { runsInCi } from '../../nodes/live/in-ci.ts';
 import { readProjectFiles } from '../../project-files.ts';
@@ -18,6 +20,8 @@ const tool = (words: string): string[] => ['npm', 'run', '--silent', 'tool', '--
 
 /** The commit of kp2pcm 0.8.0, in which a check with `pgrep -f` never failed. */
 const lastReleaseWithVisibleCommands = 'cf3738d1';
+/** The commit of kp2pcm 0.9.0, which hid Pacemaker's drop-in of a managed unit behind its own. */
+const lastReleaseWithHiddenDropIn = 'e22d5701';
 /** The commit of kp2pcm 0.5.0, the first release that made clusters with data. */
 const firstReleaseWithData = '877f7065';
 /** The commit of kp2pcm 0.6.0, the last release that ran databases without a wrapper. */
@@ -53,6 +57,29 @@ function listTestsWithMoreInputs(files: ReturnType<typeof readProjectFiles>): st
     for (const { path, text } of files)
       if (new RegExp(` from '\\.[^']*/${basename(imported)}';`).test(text)) found.add(path);
   return [...found].filter((path) => path.endsWith('.test.ts')).sort();
+}
+
+function listPartsOfGate(seed: number): Part[] {
+  return Object.entries(forms).flatMap(([name, form]) => {
+    const round = tool(`gate ${name} --seed ${seed}`);
+    const steps = ['update', ...drawEvents(name, seed), ...closingSteps].join(' ');
+    const afterUpdate = [
+      'test/tools/with-release.sh',
+      lastReleaseWithHiddenDropIn,
+      ...tool(`gate ${name} ${steps}`),
+    ];
+    const commands = {
+      [name]: name === 'managed' ? afterUpdate : round,
+      ...(['default', 'managed'].includes(name) && {
+        [`${name}-debian-13`]: ['env', 'KP2PCM_SUITE=trixie', ...round],
+      }),
+    };
+    return Object.entries(commands).map(([part, command]) => ({
+      name: `gate/${part}`,
+      command,
+      identifySources: () => identifyForm(form),
+    }));
+  });
 }
 
 /** Lists everything that .ci/run leaves out. A new test file or round of sabotage is found by itself. */
@@ -145,12 +172,7 @@ export function listParts(seed: number): Part[] {
     ['kernel/balancer', tool('in-kernel test:cluster live/kernel -t balancer')],
     ['kernel/networks', tool('in-kernel test:cluster live/kernel -t VLAN')],
   ];
-  const gate = Object.entries(forms).map(([name, form]) => ({
-    name: `gate/${name}`,
-    command: tool(`gate ${name} --seed ${seed}`),
-    identifySources: () => identifyForm(form),
-  }));
-  return [...gate, ...commands.map(([name, command]) => ({ name, command }))];
+  return [...listPartsOfGate(seed), ...commands.map(([name, command]) => ({ name, command }))];
 }
 
 /** For the shard `2/3`, returns every third part, beginning with the second. An invalid shard gives undefined. */

@@ -1,47 +1,47 @@
 import { spawnSync } from 'node:child_process';
-import {
-  closeSync,
-  existsSync,
-  mkdirSync,
-  openSync,
-  readFileSync,
-  renameSync,
-  rmSync,
-  writeFileSync,
-} from 'node:fs';
+import { closeSync, existsSync, mkdirSync, openSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import type { Part } from './parts.ts';
+import { parseResultsPage, type Result, renderResultsPage } from './results-page.ts';
 
-interface Result {
-  readonly hasPassed: boolean;
-  readonly seconds: number;
-  readonly sources: string;
+interface Run extends Pick<Result, 'commit' | 'sources'> {
+  readonly page: string;
+  readonly logDirectory: string;
+  /** All parts, also those that this run leaves out. */
+  readonly parts: readonly Part[];
 }
 
-/** A directory with the log and the result of each part. A result counts only for the sources that it has tested. */
+/** Runs parts, and keeps their logs and results. A result counts only for the sources that it has tested. */
 export class Results {
-  readonly #directory: string;
-  readonly #sources: string;
+  readonly #run: Run;
   readonly #sourcesByPart = new Map<Part, string>();
 
-  constructor(directory: string, sources: string) {
-    this.#directory = directory;
-    this.#sources = sources;
+  constructor(run: Run) {
+    this.#run = run;
   }
 
-  #read({ name }: Part): Result | undefined {
-    const path = join(this.#directory, `${name}.json`);
-    return existsSync(path) ? JSON.parse(readFileSync(path, 'utf8')) : undefined;
+  #readPage(): Map<string, Result> {
+    return parseResultsPage(existsSync(this.#run.page) ? readFileSync(this.#run.page, 'utf8') : '');
+  }
+
+  #record({ name }: Part, result?: Result): void {
+    const { page, parts } = this.#run;
+    const results = this.#readPage();
+    if (result) results.set(name, result);
+    else results.delete(name);
+    const names = parts.map((part) => part.name);
+    writeFileSync(`${page}.new`, renderResultsPage(names, results));
+    renameSync(`${page}.new`, page);
   }
 
   #identify(part: Part): string {
-    const sources = this.#sourcesByPart.get(part) ?? part.identifySources?.() ?? this.#sources;
+    const sources = this.#sourcesByPart.get(part) ?? part.identifySources?.() ?? this.#run.sources;
     this.#sourcesByPart.set(part, sources);
     return sources;
   }
 
   hasPassed(part: Part, acceptsOtherSources = false): boolean {
-    const result = this.#read(part);
+    const result = this.#readPage().get(part.name);
     return result?.hasPassed === true && (acceptsOtherSources || result.sources === this.#identify(part));
   }
 
@@ -49,9 +49,9 @@ export class Results {
   run(part: Part): void {
     const [program = '', ...words] = part.command;
     const sources = this.#identify(part);
-    const path = join(this.#directory, part.name);
+    const path = join(this.#run.logDirectory, part.name);
     mkdirSync(dirname(path), { recursive: true });
-    rmSync(`${path}.json`, { force: true });
+    this.#record(part);
     const [log, beganMs] = [openSync(`${path}.log`, 'w'), Date.now()];
     // With CI, a test fails if a program is missing. It would otherwise be skipped.
     const env = {
@@ -65,17 +65,15 @@ export class Results {
     if (error) writeFileSync(log, `${error.message}\n`);
     closeSync(log);
     const seconds = Math.round((Date.now() - beganMs) / 1000);
-    const result: Result = { hasPassed: status === 0, seconds, sources };
-    writeFileSync(`${path}.new`, JSON.stringify(result));
-    renameSync(`${path}.new`, `${path}.json`);
+    this.#record(part, { hasPassed: status === 0, seconds, commit: this.#run.commit, sources });
   }
 
   describe(part: Part): string {
-    const result = this.#read(part);
+    const result = this.#readPage().get(part.name);
     if (!result) return `${'not run'.padEnd(16)}${part.name}`;
-    const { hasPassed, seconds, sources } = result;
-    const age = sources === this.#identify(part) ? '' : ` (with ${sources})`;
-    const log = hasPassed ? '' : `, see ${join(this.#directory, part.name)}.log`;
+    const { hasPassed, seconds, commit, sources } = result;
+    const age = sources === this.#identify(part) ? '' : ` (with the sources of ${commit})`;
+    const log = hasPassed ? '' : `, see ${join(this.#run.logDirectory, part.name)}.log`;
     return `${hasPassed ? 'passed' : 'FAILED'}${`${seconds} s`.padStart(8)}  ${part.name}${age}${log}`;
   }
 }
