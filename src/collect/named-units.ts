@@ -3,12 +3,7 @@ import { compareText } from '../../grammar/source/diagnostic.ts';
 import { getOwnProperty } from '../../grammar/source/own-property.ts';
 import { groupByKey } from '../collections/group-by-key.ts';
 import type { CheckedService, NodeConfiguration } from '../keepalived/node-configuration.ts';
-import {
-  type NamedUnit,
-  restartAfterCrashPattern,
-  unitNamePattern,
-  unitStates,
-} from '../keepalived/node-facts.ts';
+import { type NamedUnit, unitNamePattern, unitStates } from '../keepalived/node-facts.ts';
 import type { ReadCommandLine } from '../keepalived/scripts/script-run.ts';
 import { analyseCheckScripts } from '../keepalived/services/follow-check-script.ts';
 import { listNotifiedUnits } from '../keepalived/services/notified-units.ts';
@@ -61,16 +56,17 @@ export async function askForUnits(
     const isValid = kind === 'unit' && unitNamePattern.test(unit);
     const state = movesWithVips ? undefined : unitStates.find((one) => one === word);
     const stopTimeoutMs = parseTimeSpanMs(read('TimeoutStopUSec'));
-    return isValid ? [{ name, unit, state, stopTimeoutMs, endlessRestart: findEndlessRestart(read) }] : [];
+    const restartsWithoutEnd = (state === 'running' && isRestartEndless(read)) || undefined;
+    return isValid ? [{ name, unit, state, stopTimeoutMs, restartsWithoutEnd }] : [];
   });
 }
 
-/** Returns Restart= if the start limit is off, or if the pauses between the restarts alone keep a unit below it. */
-function findEndlessRestart(read: (property: string) => string): string | undefined {
+/** True if systemd restarts a failed unit, and its start limit is off, or the pauses alone keep it below that limit. */
+function isRestartEndless(read: (property: string) => string): boolean {
   const [burst, interval] = [read('StartLimitBurst'), read('StartLimitIntervalUSec')];
   const pausesMs = Number(burst) * (parseTimeSpanMs(read('RestartUSec')) ?? 0);
   const isEndless = burst === '0' || interval === '0' || pausesMs >= (parseTimeSpanMs(interval) ?? Infinity);
-  return isEndless ? restartAfterCrashPattern.exec(read('Restart'))?.[0] : undefined;
+  return isEndless && ['always', 'on-failure'].includes(read('Restart'));
 }
 
 const millisecondsPerUnit: Readonly<Record<string, number>> = { ms: 1, s: 1000, min: 60_000, h: 3_600_000 };

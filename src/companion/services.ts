@@ -82,8 +82,6 @@ export interface ServiceOperation {
   readonly interval?: string;
   readonly timeout?: string;
   readonly onFail?: string;
-  /** kp2pcm.yaml has no key for this. */
-  readonly enabled?: 'false';
   /** The value of OCF_CHECK_LEVEL, which selects a more thorough monitor operation. */
   readonly checkLevel?: number;
 }

@@ -4,7 +4,6 @@ import { buildHealthCheckTableRows } from '../emit/report/checks.ts';
 import { explainQuorumOfPlan } from '../emit/report/quorum.ts';
 import type { ClusterEvent, TrackedObject } from '../keepalived/election.ts';
 import { getResourceLookupTables } from '../plan/contents.ts';
-import { isMonitored } from '../plan/detection-time.ts';
 import { estimateFailoverWithFencingDelayMs } from '../plan/downtime-by-event.ts';
 import { attributePrefixes, toNodeAttributeName } from '../plan/element-ids.ts';
 import { formatSeconds } from '../plan/failover-time.ts';
@@ -143,7 +142,6 @@ export function summarizeChanges(before: Plan, after: Plan, changes: readonly Pl
   const changed = [
     ...describeChangedReplication(before, after),
     ...describeChecksThatRunAgain(before, after),
-    ...describeLostMonitors(before, after),
     ...describeChangedFailovers(renamedOldPlan, after),
     ...describeChangedNodes(before, after),
     ...describeRenamedResourceGroups(before, after),
@@ -220,18 +218,6 @@ function describeChecksThatRunAgain(before: Plan, after: Plan): string[] {
     names,
     'runs again, and decides with its own weight where the VIPs run',
     'run again, and decide with their own weights where the VIPs run',
-  );
-}
-
-function describeLostMonitors(before: Plan, after: Plan): string[] {
-  const names = getResourceLookupTables(after).services.flatMap((service) => {
-    const earlier = getResourceLookupTables(before).primitive(service.id);
-    return earlier && isMonitored(earlier) && !isMonitored(service) ? service.id : [];
-  });
-  return formatSentenceAboutNames(
-    names,
-    'loses its monitor, so only systemd restarts it, as its Restart= says',
-    'lose their monitors, so only systemd restarts them, as their Restart= says',
   );
 }
 

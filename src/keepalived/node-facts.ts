@@ -75,15 +75,12 @@ export interface NamedUnit {
   readonly state?: (typeof unitStates)[number] | undefined;
   /** TimeoutStopSec of the unit. Absent if it has no limit. */
   readonly stopTimeoutMs?: number | undefined;
-  /** Restart= of the unit, if a crash loop never reaches its start limit. Absent in the facts before kp2pcm 0.9.1. */
-  readonly endlessRestart?: string | undefined;
+  /** True if a crash loop of a running unit would never reach its start limit. Absent before kp2pcm 0.9.1. */
+  readonly restartsWithoutEnd?: boolean | undefined;
 }
 
 /** A unit never fails if systemd monitors no process of it, as with a oneshot unit or an init script. */
 export const unitStates = ['running', 'idle', 'never-fails'] as const;
-
-/** With these values of Restart=, systemd restarts a unit after every kind of crash. */
-export const restartAfterCrashPattern = /^(?:always|on-failure)$/;
 
 export const unitNamePattern = /^[\w:@][\w:@.+-]{0,200}$/;
 
@@ -203,7 +200,7 @@ export function findInvalidFact(facts: unknown): string | undefined {
           unit: allowAbsence(expectText(unitNamePattern)),
           state: allowAbsence(line),
           stopTimeoutMs: allowAbsence(positive),
-          endlessRestart: allowAbsence(expectText(restartAfterCrashPattern)),
+          restartsWithoutEnd: flag,
         }),
       ),
     ),

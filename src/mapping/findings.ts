@@ -119,7 +119,7 @@ export const pacemakerFindings = defineMessageTypes({
   serviceStaysCheck: `KP353 note: a check of a service stays a check
     With --manage-services, the service of a check does not become a clone if the check has reverse,
     if the service is already in the plan, if a notify script stops the service,
-    or if the facts show that a node does not run the service in that unit.`,
+    or if the facts show that a node does not run the service in that unit, or that systemd restarts it without end.`,
   checkCovered: `KP354 note: a service replaces a check
     The check only tests whether a service is running, and the cluster now runs that service.
     The service is either in kp2pcm.yaml, or --manage-services has created it from notify scripts. For a clone,

@@ -21,10 +21,6 @@ export function estimateTimeToDetectFailureOrRecovery({
   return (isFailure) => everyMs * Number(isFailure ? fall : rise) + repeatMs;
 }
 
-/** False for a resource whose failure Pacemaker does not notice by itself. */
-export const isMonitored = ({ operations }: Primitive): boolean =>
-  operations.some(({ name, options }) => name === 'monitor' && options['enabled'] !== 'false');
-
 /** Converts a Pacemaker duration to milliseconds. A number without a unit means seconds. */
 export function parseDurationMs(time: string): number {
   const [, number = '', unit = 's'] = /^(\d+(?:\.\d+)?)([a-z]+)?$/.exec(time) ?? [];

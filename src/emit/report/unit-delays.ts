@@ -1,5 +1,5 @@
 import { getResourceLookupTables } from '../../plan/contents.ts';
-import { isMonitored, parseDurationMs } from '../../plan/detection-time.ts';
+import { parseDurationMs } from '../../plan/detection-time.ts';
 import { formatSeconds } from '../../plan/failover-time.ts';
 import type { Operation, Plan, Primitive } from '../../plan/plan.ts';
 import { joinWithAnd } from '../../text/phrases.ts';
@@ -20,18 +20,17 @@ const formatNames = (units: readonly Primitive[]): string =>
 /** Returns for how long the managed units can hold up a failover, or null if the plan has none. */
 export function describeDelaysByUnits(
   plan: Plan,
-): Record<'action' | 'monitored' | 'crashLoop' | 'followers' | 'stopOfFollowers', string> | null {
+): Record<'action' | 'units' | 'crashLoop' | 'followers' | 'stopOfFollowers', string> | null {
   const { services, clones } = getResourceLookupTables(plan);
   const units = services.filter(({ agent }) => agent.startsWith('systemd:'));
   if (units.length === 0) return null;
   const operations = units.flatMap((unit) => unit.operations);
-  const monitored = units.filter(isMonitored);
   const cloned = new Set(clones.map((clone) => clone.of));
   const followers = units.filter(({ id }) => !cloned.has(id));
   const stops = followers.flatMap((unit) => unit.operations.filter(({ name }) => name === 'stop'));
   return {
     action: formatSeconds(findLongestTimeoutMs(operations.filter(({ name }) => name !== 'monitor'))),
-    monitored: formatNames(monitored),
+    units: formatNames(units),
     followers: formatNames(followers),
     stopOfFollowers: formatSeconds(findLongestTimeoutMs(stops)),
     crashLoop: formatSeconds(

@@ -95,8 +95,6 @@ export interface PlacedService extends Service {
     readonly origin: Origin;
     /** The notify scripts that started and stopped the unit. */
     readonly scripts?: readonly NotifyScript[];
-    /** The unit's Restart=, if systemd alone restarts it. Pacemaker's monitor is then disabled. */
-    readonly endlessRestart?: string | undefined;
   };
 }
 

@@ -10,10 +10,8 @@ export function chooseRecoveryOfClone({ dependentGroups }: PlacedService): Reado
 }
 
 /** Describes that recovery for the report and the messages. */
-export function describeRestartPolicy({ name: { value }, dependentGroups, found }: PlacedService): string {
-  const restart = found?.endlessRestart
-    ? `Pacemaker does not monitor ${value}, because systemd restarts it without end.`
-    : `Pacemaker restarts ${value} on the node where it fails, unless systemd does.`;
+export function describeRestartPolicy({ name: { value }, dependentGroups }: PlacedService): string {
+  const restart = `Pacemaker restarts ${value} on the node where it fails, unless systemd does.`;
   return dependentGroups.length > 0
     ? `${restart} After a failed start or the third failure, it gives ${value} up there for at least five minutes. The VIPs move only then.`
     : `${restart} It repeats a failed start after at least five minutes.`;

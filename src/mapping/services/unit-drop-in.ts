@@ -12,16 +12,17 @@ interface Settings {
  * With a RestartSec of some seconds, a unit that cannot start never reaches systemd's default limit, and stays
  * "activating". Pacemaker before 3.0.1 takes that for a pending action, so only a check would move the VIPs.
  * systemd counts every start. A stop on request differs from a crash in that it has a job.
+ * systemd 257 keeps the count over a reload, so the interval must be over when Pacemaker tries again, usually after 240 s.
  */
 const startLimit: Settings = {
   text: `# Pacemaker sees a failure only when systemd gives up. A stop or restart on request resets the count.
 [Unit]
-StartLimitIntervalSec=5min
+StartLimitIntervalSec=4min
 StartLimitBurst=5
 [Service]
 ExecStopPost=-+/bin/sh -c 'if systemctl list-jobs %n | grep -qE " (stop|restart) "; then systemctl reset-failed %n; fi'
 `,
-  why: 'ends the restarts after five crashes in five minutes',
+  why: 'ends the restarts after five crashes in four minutes',
 };
 
 /**
@@ -54,18 +55,12 @@ ExecStart=-/bin/sh -c "systemctl is-active pacemaker && node=$$(timeout 1 crm_no
     \"//node_state[@id=$$node]//lrm_resource[@type='%i']/*[@operation='stop'][@op-status=-1]\"; do sleep 0.3; done"
 `;
 
-/** migrate.sh repeats this value anyway, but the outputs for other tools do not. */
-const keepRestart = (value: string): Settings => ({
-  text: `# Pacemaker does not monitor this unit, so systemd must restart it.\n[Service]\nRestart=${value}\n`,
-  why: `keeps Restart=${value}`,
-});
-
 /**
  * Returns the drop-in of a managed unit, and the unit that it names.
  * @param nodes The nodes on which the cluster runs the unit.
  */
 export function buildUnitDropIn(
-  { what, place, dependentGroups, found }: PlacedService,
+  { what, place, dependentGroups }: PlacedService,
   nodes: readonly string[],
   { cluster }: RuleContext,
 ): PlanFile[] {
@@ -76,7 +71,6 @@ export function buildUnitDropIn(
   const settings = [
     ...(isClone ? [startAfterStop] : []),
     ...(!isClone || dependentGroups.length > 0 ? [startLimit] : []),
-    ...(found?.endlessRestart ? [keepRestart(found.endlessRestart)] : []),
   ];
   const waiting: PlanFile = {
     path: `/etc/systemd/system/kp2pcm-wait@${unit}.service`,

@@ -21,7 +21,6 @@ report_changed_monitor() { # RESOURCE PLANNED-OPTION...
       role=Promoted | role=Master) kind=promoted ;;
       OCF_CHECK_LEVEL=*) planned_level=${word#*=} ;;
       interval=*) planned_interval=${word#*=} ;;
-      enabled=false) return 0 ;;
     esac
   done
   if [[ $planned_interval != *[1-9]* ]]; then return 0; fi

@@ -1,6 +1,5 @@
 // Runs the functions that inspect and adopt a unit on a node, with stubs for systemd and the kernel.
 import { spawnSync } from 'node:child_process';
-import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { copyShellFunctions } from '../../../src/emit/plain/copied-functions.ts';
 import { listManagedSystemdUnits } from '../../../src/emit/plain/handover.ts';
@@ -128,13 +127,3 @@ it.each([
     );
   },
 );
-
-it.each([
-  ['interval=10s', /a monitor of web is missing/],
-  ['interval=10s enabled=false', /^$/],
-])('for a disabled monitor that was planned with %s, check.sh prints %s', (options, text) => {
-  const script = `report_failed_check() { echo "$1"; }; quote_words() { :; }
-    ${readFileSync('templates/scripts/drift/operation-drift.sh', 'utf8')}
-    declare -A live=(['monitors web']='web-monitor||0|10s|false'); report_changed_monitor web ${options} 2>&1`;
-  expect(spawnSync('bash', ['-c', script], { encoding: 'utf8' }).stdout).toMatch(text);
-});

@@ -70,7 +70,7 @@ fi`,
       ]),
   },
   // nginx becomes a clone, and needs 3 s to start. haproxy follows the second VIP. The third VIP needs two more
-  // clones, whose checks only test them: systemd restarts api without end, and only Pacemaker restarts pool.
+  // units, whose checks only test them: systemd restarts api without end, and gives pool up after five seconds.
   managed: {
     options: ['--manage-services'],
     services: [
@@ -104,11 +104,13 @@ fi`,
       'api.service': writeServerUnit(8081, 'Restart=always', 'RestartSec=5'),
       'pool.service': writeServerUnit(
         8082,
+        'Restart=on-failure',
+        'RestartSec=1',
         `ExecStop=/bin/sh -c 'test ! -e ${slowStopFile} || { sleep 10; wget -q -T 2 -t 1 -O /dev/null ${web.vip} && sleep 10 && rm ${slowStopFile}; }'`,
       ),
     },
     units: [
-      { name: 'api', unit: 'api', state: 'running', stopTimeoutMs: 90_000, endlessRestart: 'always' },
+      { name: 'api', unit: 'api', state: 'running', stopTimeoutMs: 90_000, restartsWithoutEnd: true },
       { name: 'nginx', unit: 'nginx', state: 'running', stopTimeoutMs: 5000 },
       { name: 'pool', unit: 'pool', state: 'running', stopTimeoutMs: 90_000 },
     ],

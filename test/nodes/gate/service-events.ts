@@ -34,7 +34,16 @@ export const serviceEvents: Readonly<Record<string, GateEvent>> = {
     inspection: `sed -n '/192/s/^/nginx was still starting when the node had /p' ${earlyVipFile}`,
     only: onlyOn('active'),
   },
-  'own-restart': { ...crashLoop, movedVip: '192.0.2.52', finding: /api/, only: onlyOn('active') },
+  'own-restart': {
+    cause: run('touch /run/pool.broken; systemctl kill --signal=KILL pool'),
+    repair: inTurn(
+      run('rm /run/pool.broken; systemctl reset-failed pool'),
+      run('systemctl start pool', 'pcs resource cleanup'),
+    ),
+    movedVip: '192.0.2.52',
+    finding: /pool/,
+    only: onlyOn('active'),
+  },
   // The changed attribute stands for any reason to begin a transition.
   'looping-peer': {
     cause: inTurn(
@@ -79,9 +88,9 @@ export const serviceEvents: Readonly<Record<string, GateEvent>> = {
     inspection: printFaultsOfSlowStop,
     only: onlyOn('active'),
   },
-  // Pacemaker must remember a crash that it cannot handle at once. Nobody else starts pool in the cluster.
+  // Pacemaker must remember an exit that it cannot handle at once. Nobody else starts pool in the cluster.
   'crash-during-stop': {
-    cause: inTurn(leaveSlowly, onPeer(run('sleep 4; systemctl kill --signal=KILL pool'))),
+    cause: inTurn(leaveSlowly, onPeer(run('sleep 4; systemctl kill pool'))),
     repair: onPeer(run('systemctl start pool', ':')),
     inspection: printFaultsOfSlowStop,
     only: onlyOn('other'),

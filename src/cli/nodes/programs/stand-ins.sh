@@ -119,8 +119,6 @@ switch_unit() { # failing|healthy UNIT
     systemctl kill --signal=KILL "$2.service" 2>/dev/null || true
   else
     rm -f "$state/failing-unit-$2"
-    # If the plan has a Restart= for the unit, the probe of the cleanup must not meet a restart: it would stay pending.
-    while [[ $(systemctl is-active "$2.service") == activating ]]; do sleep 0.1; done
     crm_resource --cleanup --node "$HOSTNAME" >/dev/null || true
   fi
 }

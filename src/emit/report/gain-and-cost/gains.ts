@@ -1,5 +1,4 @@
 import { getResourceLookupTables } from '../../../plan/contents.ts';
-import { isMonitored } from '../../../plan/detection-time.ts';
 import { estimateDowntimeByEvent } from '../../../plan/downtime-by-event.ts';
 import { formatSeconds } from '../../../plan/failover-time.ts';
 import type { Plan } from '../../../plan/plan.ts';
@@ -18,7 +17,7 @@ export function listNewAbilities(plan: Plan): Point[] {
   const { cluster, followed = [] } = plan;
   const { services, hasMounts } = getResourceLookupTables(plan);
   const isFenced = cluster.fencing !== 'none';
-  const ids = services.filter(isMonitored).map(({ id }) => id);
+  const ids = services.map(({ id }) => id);
   const names =
     ids.length > maxNamedServices ? `${ids.length} services and other resources` : joinWithAnd(ids);
   const hasOneOwner = findCheckOfPrimary(plan) !== undefined;

@@ -35,9 +35,9 @@ export interface ServiceDecisionInput {
 }
 
 /** What the facts say about a unit. */
-type Evidence = 'confirmed' | 'no-unit' | 'idle' | 'never-fails' | 'none';
+type Evidence = 'confirmed' | 'no-unit' | 'idle' | 'never-fails' | 'restarts-without-end' | 'none';
 
-/** True if the facts show that the unit cannot run the service on every node. */
+/** True if the facts show that the unit does not suit a clone. */
 export const isRefuted = (evidence: Evidence) => evidence !== 'confirmed' && evidence !== 'none';
 
 /** A vrrp_script or vrrp_track_process, together with the service or host that it tests. */
@@ -221,9 +221,9 @@ export function lookUpUnitInFacts(
   const answers = new Set(entries.flatMap((entry) => (entry ? [entry.unit] : [])));
   const [unit] = answers;
   const isComplete = answers.size === 1 && !entries.includes(undefined);
-  const flaw = (['never-fails', 'idle'] as const).find((one) =>
-    entries.some((entry) => entry?.state === one),
-  );
+  // In a crash loop, a unit is "activating". Pacemaker before 3.0.1 then moves no VIP until its monitor has timed out.
+  const states = entries.map((entry) => (entry?.restartsWithoutEnd ? 'restarts-without-end' : entry?.state));
+  const flaw = (['never-fails', 'idle', 'restarts-without-end'] as const).find((one) => states.includes(one));
   const isFlawed = flaw !== undefined && !earlierAgents.includes(`systemd:${unit}`);
   if (isComplete && unit === name && !isFlawed) return { unit, evidence: 'confirmed' };
   const declared = (companion?.services ?? []).flatMap(({ what }) =>

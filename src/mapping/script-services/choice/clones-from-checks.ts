@@ -42,7 +42,7 @@ export function createClonesOfCheckedServices(
   checks: readonly AnalysedCheck[],
   { isTaken, isStopped }: OtherOwners,
   ids: ElementIds | undefined,
-  { cluster, earlierAgents, keepsEarlierServices }: ServiceDecisionInput,
+  { earlierAgents, keepsEarlierServices }: ServiceDecisionInput,
 ) {
   const clonedUnits = new Map<string, PlacedService>();
   const findReasonToKeepCheck = (check: AnalysedCheck, unit: string, evidence: AnalysedCheck['evidence']) => {
@@ -69,20 +69,13 @@ export function createClonesOfCheckedServices(
       check.inScript.filter(isManageableBesideCheck).map((tested) => ({ check, unit: tested.unit, tested })),
     ),
   ].filter(({ check, unit }) => check.isDeclared || !mustStayWithSystemd(unit, earlierAgents));
-  // Such a script may have started even a unit that somebody had stopped, and only a monitor can replace that.
-  const restarted = new Set(
-    wanted.flatMap(({ check, unit }) =>
-      check.isDeclared || isRestartReplaced(check) ? listServiceAliases(unit) : [],
-    ),
-  );
   const keptChecks = wanted.flatMap(({ check, unit, tested }) => {
     const at = check.definitions[0]?.directive.span;
     const [cloned] = listServiceAliases(unit).flatMap((name) => clonedUnits.get(name) ?? []);
     if (!ids || !at || (tested && isTaken(check, unit))) return [];
     const why = findReasonToKeepCheck(check, unit, (tested ?? check).evidence);
     if (why) return tested && cloned ? [] : [{ ...check, unit, why } as const];
-    const restart = restarted.has(unit) ? undefined : findEndlessRestart(unit, cluster);
-    const service = cloned ?? convertTrackScriptToClone(check, unit, ids.reserveId(unit), at, restart);
+    const service = cloned ?? convertTrackScriptToClone(check, unit, ids.reserveId(unit), at);
     clonedUnits.set(unit, service);
     if (tested) clonesBesideChecks.push({ check, tested, service });
     else clones.set(check, { service, unit, isGuess: false });
@@ -91,49 +84,29 @@ export function createClonesOfCheckedServices(
   return { clones, clonesBesideChecks, keptChecks };
 }
 
-const isRestartReplaced = ({ inScript }: AnalysedCheck): boolean =>
-  inScript.some(({ role, controlsService }) => role === 'replaced' && controlsService);
-
-/**
- * Returns the Restart= of a unit that systemd never gives up, on any node. In a crash loop, such a unit is "activating".
- * Pacemaker before 3.0.1 then repeats its monitor in the next transition, and moves no VIP until that has timed out.
- */
-function findEndlessRestart(
-  unit: string,
-  { configurations }: ServiceDecisionInput['cluster'],
-): string | undefined {
-  const [first, ...others] = configurations.map(
-    ({ facts }) => facts?.units?.find((one) => one.unit === unit)?.endlessRestart,
-  );
-  return others.every((other) => other === first) ? first : undefined;
-}
-
 function convertTrackScriptToClone(
   check: AnalysedCheck,
   unit: string,
   id: string,
   sourcePosition: Span,
-  endlessRestart: string | undefined,
 ): PlacedService {
-  const { kind, name, nodes, intervalMs, definitions } = check;
+  const { kind, name, nodes, inScript, intervalMs, definitions } = check;
   const block = `${kind === 'script' ? 'vrrp_script' : 'vrrp_track_process'} ${name}`;
-  const why =
-    `runs ${unit} on every node, and ${block} still decides where the VIPs run` +
-    (endlessRestart ? '; systemd restarts it, and a monitor would delay failovers in a crash loop' : '');
+  const why = `runs ${unit} on every node, and ${block} still decides where the VIPs run`;
   // A restart holds up a move, so the check should usually be first. But a script that restarted the service sets the pace.
-  const interval = formatInterval(isRestartReplaced(check) ? intervalMs : Math.max(intervalMs, 10_000));
+  const wasRestarted = inScript.some(({ role, controlsService }) => role === 'replaced' && controlsService);
+  const interval = formatInterval(wasRestarted ? intervalMs : Math.max(intervalMs, 10_000));
   return {
     ...createServiceDefinitionForUnit(id, sourcePosition, {
       unit,
       nodes,
-      endlessRestart,
       origin: describeOriginOfClusterElement('managed-service', 'approximate', why, definitions),
     }),
     place: { kind: 'clone', after: [], neededBy: [] },
     dependentGroups: [],
     // systemd itself gives a start 90 s.
     operations: [
-      { name: 'monitor', interval, ...(endlessRestart && { enabled: 'false' }) },
+      { name: 'monitor', interval },
       { name: 'start', timeout: '100s' },
     ],
   };

@@ -403,6 +403,10 @@ function reportWhyCheckWasNotReplaced({
       detail: `According to the facts, systemd monitors no process of ${unit}. The unit stays active after a crash, which only the check notices.`,
       help: `no action is needed. To let the cluster run ${unit}, give it a unit with a main process, and collect again`,
     },
+    'restarts-without-end': {
+      detail: `According to the facts, systemd restarts ${unit} without end. As a resource, its crash loop on any node could delay every failover by 80 s.`,
+      help: `no action is needed. To let the cluster run ${unit} anyway, name it under checks in kp2pcm.yaml`,
+    },
     workloads: {
       detail: `Pacemaker would stop ${unit} on a node in standby, and with it every container, machine or program that it runs there.`,
       help: `no action is needed. If they may all stop, name ${unit} under checks in kp2pcm.yaml`,
