@@ -38,8 +38,12 @@ function startAsPrimary(): void {
 
 const configure = (lines: string): void => appendFileSync(sandbox.pathOf('redis.conf'), `${lines}\n`);
 
-const announcePromotion = (type: 'pre' | 'post') =>
-  sandbox.run('notify', { CRM_meta_notify_type: type, CRM_meta_notify_operation: 'promote' });
+const announcePromotion = (type: 'pre' | 'post', node = 'db2') =>
+  sandbox.run('notify', {
+    CRM_meta_notify_type: type,
+    CRM_meta_notify_operation: 'promote',
+    CRM_meta_notify_promote_uname: node,
+  });
 
 function promoteOtherNode(): void {
   sandbox.write('located', 'resource db is running on: db2 Promoted\n');
@@ -146,6 +150,26 @@ describe.skipIf(!requireTool('redis-server') || !requireRoot('the user redis'))(
       execFileSync('redis-server', [sandbox.pathOf('redis.conf')]);
       await expect.poll(() => ask('role')).toMatch(/^slave/);
       expect([sandbox.run('promote'), sandbox.readAttribute('db-copy')]).toEqual([1, 'old']);
+    });
+
+    it('gives the primary the best score, unless the scores are those of replica-priority', () => {
+      const scoresAfter = (action: string, waits = 'true') => {
+        sandbox.setAttribute('master-db', '1');
+        sandbox.setAttribute('master-db', '1000', 'db2');
+        sandbox.run(action, { wait_last_known_master: waits });
+        return ['db1', 'db2'].map((node) => sandbox.readAttribute('master-db', node)).join();
+      };
+      expect([scoresAfter('monitor'), scoresAfter('monitor', 'false')]).toEqual(['1000,1', '1,1000']);
+      expect(sandbox.run('demote')).toBe(0);
+      expect([scoresAfter('monitor'), scoresAfter('promote')]).toEqual(['1,1000', '1000,1']);
+    });
+
+    it('tells the guard whether the last announced promotion was that of another copy', () => {
+      const answers = ['db2', 'db1'].map((node) => {
+        announcePromotion('pre', node);
+        return existsSync(sandbox.pathOf('state/db.server.replaced'));
+      });
+      expect(answers).toEqual([true, false]);
     });
 
     it('reports a crash again before the failure can expire', async () => {

@@ -116,6 +116,20 @@ describe('the guard on the primary', () => {
     expect([markOf('db1'), markOf('db2')]).toEqual(['current', 'old']);
   });
 
+  it.each([
+    ['current', 'no other copy was promoted', 'located', ''],
+    ['old', 'another copy is promoted', 'located', 'resource db is running on: db2 Promoted'],
+    ['old', 'another copy was promoted', 'db-last-promotion/db2', '99999999999 db2'],
+    ['old', 'another promotion was announced', 'state/db.server.replaced', ''],
+    ['old', 'it has been restarted', 'db-copy/db1', 'old'],
+  ])('leaves a demoted Redis %s at its stop if %s', (mark, _, file, text) => {
+    setServer('slave');
+    write('located', '');
+    write(file, text);
+    sandbox.runAction('stop');
+    expect(markOf('db1')).toBe(mark);
+  });
+
   it('confirms a planned move only when a replica has the last write', () => {
     setServer('master', { position: 200, received: 200 });
     renameSync(pathOf('info'), pathOf('later'));

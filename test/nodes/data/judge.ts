@@ -110,6 +110,7 @@ export function judgeEvent(seen: Observation, situation: Situation): string[] {
     [isCut(event) && survivors.length !== 1, `the cut has left ${survivors.length} nodes on`],
     [isCut(event) && seen.fencing === 'devices' && hasPrimaryMoved, 'the primary has lost the fencing race'],
     [event.endsWith('overload') && hasPrimaryMoved, 'the overload has moved the primary'],
+    [event === 'switch-restart' && situation.isRedis && hasPrimaryMoved, 'the primary has changed nodes'],
     [event === 'kill-backend' && seen.outages > 1, `one crash has caused ${seen.outages} outages`],
     [mustMove && !hasPrimaryMoved, 'the current replica has not taken over'],
   ];

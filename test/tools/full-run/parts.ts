@@ -127,7 +127,7 @@ export function listParts(seed: number): Part[] {
       [
         `data/${product}/quorum-device`,
         tool(
-          `prove:data ${product} --events switch-restart,kill-primary,repair,kill-primary --quorum-device`,
+          `prove:data ${product} --events move,switch-restart,kill-primary,repair,kill-primary --quorum-device`,
         ),
       ] as const,
       [`data/${product}/reset`, tool(`prove:data ${product} --events switch-reset --watchdog`)] as const,
