@@ -18,6 +18,7 @@ const buildQuery = (statement: string) =>
   asPostgres('psql', '-qXAt', '-h', sandbox.pathOf('server'), '-c', statement);
 const run = (words: string[]) => spawnSync('runuser', words, { cwd: '/', encoding: 'utf8' }).stdout.trim();
 const query = (statement: string) => run(buildQuery(statement));
+const hold = () => spawn('runuser', buildQuery('select pg_sleep(120)'), { cwd: '/', stdio: 'ignore' });
 const control = (...words: string[]) =>
   run(asPostgres('pg_ctl', '-D', sandbox.pathOf('server/data'), ...words));
 
@@ -92,7 +93,6 @@ describe.skipIf(!bindir || !requireRoot('the user postgres'))('the wrapper of Po
   });
 
   it('keeps a primary that has no free connection, can still demote it, and keeps its log', async () => {
-    const hold = () => spawn('runuser', buildQuery('select pg_sleep(120)'), { cwd: '/', stdio: 'ignore' });
     await expect.poll(() => hold() && query('select 1'), { interval: 200 }).toBe('');
     await expect
       .poll(() => hold() && sandbox.run('monitor') && sandbox.readAttribute('db-trouble'))
@@ -203,6 +203,29 @@ describe.skipIf(!bindir || !requireRoot('the user postgres'))('the wrapper of Po
     expect(statuses).toEqual([0, 0]);
     expect(sandbox.readSyslog()).toMatch(/waits for the readers.*disconnects the reader/s);
     expect(readFileSync(sandbox.pathOf('healthy'), 'utf8').slice(-99)).toMatch(/:99999\nCOMMIT/);
+  });
+
+  it('disconnects a stuck logical reader without a free connection, and no physical one', async () => {
+    query("select pg_create_logical_replication_slot('stuck', 'test_decoding')");
+    const source = `host=${sandbox.pathOf('server')} user=postgres dbname=postgres`;
+    const receive = (program: string, ...words: string[]) =>
+      spawn(`${bindir}/${program}`, ['-n', '-d', source, ...words], { stdio: 'ignore' });
+    mkdirSync(sandbox.pathOf('wal'));
+    receive('pg_receivewal', '--synchronous', '-D', sandbox.pathOf('wal'));
+    const stuck = receive('pg_recvlogical', '--start', '-S', 'stuck', '-f', '-');
+    await expect
+      .poll(() => query("select count(*) from pg_stat_replication where state = 'streaming'"))
+      .toBe('2');
+    stuck.kill('SIGSTOP');
+    query('insert into records values (1)');
+    const senders = query('select pid from pg_stat_replication order by application_name').split('\n');
+    await expect.poll(() => hold() && query('select 1'), { interval: 200 }).toBe('');
+    hold();
+    const status = sandbox.run('demote');
+    stuck.kill('SIGKILL');
+    query("select pg_drop_replication_slot('stuck')");
+    const log = readFileSync(sandbox.pathOf('server/log'), 'utf8');
+    expect([status, ...senders.map((pid) => log.includes(`[${pid}] FATAL`))]).toEqual([0, false, true]);
   });
 
   it('does not let a planned move wait for an archive that fails', () => {

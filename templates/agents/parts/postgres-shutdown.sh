@@ -17,10 +17,22 @@ release_lost_standbys() {
   done
 }
 
+has_slots() { [ -n "$(ls "$datadir/pg_replslot" 2>/dev/null)" ]; }
+
 # Selects from the WAL senders of logical slots. A server without slots is not asked, because it may hang.
 query_readers() { # EXPRESSION
-  [ -n "$(ls "$datadir/pg_replslot" 2>/dev/null)" ] &&
+  has_slots &&
     query_postgres "select $1 from pg_stat_replication join pg_replication_slots on pid = active_pid where slot_type = 'logical'" 2
+}
+
+# Finds these senders without a connection, while they hold up the last checkpoint. The sender of a standby has the same
+# title at first, but says "streaming" once it has read any WAL. So the title is read after the open files.
+list_readers_by_title() {
+  has_slots || return 0
+  reading=$(for pid in $(list_processes 'wal ?sender'); do
+    if readlink "/proc/$pid/fd/"* | grep -qE '/[0-9A-F]{24}$'; then echo "$pid"; fi
+  done)
+  [ "$(read_control_state)" = 'in production' ] && list_processes 'wal ?sender .* (START_REPLICATION|idle) *$' | grep -xF "$reading"
 }
 
 # The shutdown would wait without a limit for a reader that answers but confirms nothing. A sender whose socket is full
@@ -28,7 +40,7 @@ query_readers() { # EXPRESSION
 release_readers() {
   reader_seconds=$((reader_seconds + 1))
   if [ "$reader_seconds" -lt "$reader_limit" ]; then return 0; fi
-  for pid in $(list_processes 'wal ?sender' | grep -xF "$readers"); do
+  for pid in $(list_processes 'wal ?sender' | grep -xF -e "$readers" -e "$(list_readers_by_title)"); do
     logger -t kp2pcm -- "the shutdown of $id disconnects the reader of a logical slot, which has not confirmed all changes"
     kill -TERM "$pid"
   done
