@@ -45,8 +45,10 @@ node_inspect_pgsqlms() {
   node_check_postgres_settings
 }
 
+# A setting of the agent's own role or database says nothing about the clients.
 node_check_postgres_writes() {
-  node_query_postgres "select 'refuses has default_transaction_read_only on' where current_setting('transaction_read_only')::bool
+  node_query_postgres "select 'refuses has default_transaction_read_only on' from pg_settings
+      where name = 'default_transaction_read_only' and setting = 'on' and source in ('configuration file', 'command line', 'global')
     union select 'refuses waits for a synchronous standby' from pg_stat_activity
       where wait_event = 'SyncRep' and not exists (select from pg_stat_replication where sync_priority > 0)" || true
 }

@@ -66,6 +66,8 @@ describe.skipIf(!requireRoot('namespaces'))('check.sh --brief', () => {
       run_program initdb -N -A trust
       printf '%s\\n' "unix_socket_directories = '$folder'" 'fsync = off' >>db/postgresql.conf
       run_program pg_ctl -w -l log start; brief
+      run_program psql -c 'alter role postgres set default_transaction_read_only = on'; brief
+      run_program psql -c 'begin read write; alter role postgres reset all; commit'
       configure 'default_transaction_read_only = on'; brief
       configure 'default_transaction_read_only = off' 'synchronous_standby_names = db2'
       run_program psql -c 'create table records ()' 2>/dev/null &
@@ -73,6 +75,7 @@ describe.skipIf(!requireRoot('namespaces'))('check.sh --brief', () => {
       echo 'local all all reject' >db/pg_hba.conf; run_program pg_ctl reload; wait_for grep SIGHUP log; brief
       run_program pg_ctl -W -m smart stop; wait_for grep 'smart shutdown' log; brief`;
       expect(run('postgresql', code)).toEqual([
+        'OK',
         'OK',
         critical('has default_transaction_read_only on'),
         critical('waits for a synchronous standby'),
