@@ -63,7 +63,7 @@ describe_old_qnetd() { # HOST
 }
 
 check_quorum_device() {
-  local node host without stopped renewal='If the device has been reinstalled, run migrate.sh to renew the certificates'
+  local node host policy without stopped renewal='If the device has been reinstalled, run migrate.sh to renew the certificates'
   host=$(node_print_quorum_device_settings | sed -n 's/^host=//p')
   if [[ -z $host ]]; then
     report_failed_check "the cluster has no quorum device, but the plan has $device_host. Run migrate.sh again"
@@ -86,8 +86,11 @@ check_quorum_device() {
   fi
   if is_connected_to_old_qnetd; then rank=later report_failed_check "$(describe_old_qnetd "$host")"; fi
   if [[ $(read_cluster_property no-quorum-policy) == ignore ]]; then
+    policy=${plan["property no-quorum-policy"]}
+    # migrate.sh also sets stop where Pacemaker lacks demote.
+    if [[ $policy == demote && $(crm_resource --version 2>/dev/null) == 'Pacemaker '@(1.|2.0.[0-4])* ]]; then policy=stop; fi
     rank=later report_failed_check "the quorum device has no effect, because no-quorum-policy is ignore. When it votes" \
-      "again, run: pcs property set no-quorum-policy=${plan["property no-quorum-policy"]}"
+      "again, run: pcs property set no-quorum-policy=$policy"
   fi
   for node in "${reachable_nodes[@]}"; do
     if [[ ${facts["$node cluster-boot"]:-} != enabled ]]; then continue; fi

@@ -323,4 +323,16 @@ describe('check.sh', () => {
     world.writeFile(file, text);
     expect(runFunction(world, 'check_quorum_device', 'check.sh').output).toMatch(expected);
   });
+
+  it('advises the policy demote only if Pacemaker has it', () => {
+    const world = createPair();
+    addDevice(world, 'witness', 'migrate.sh');
+    world.writeFile('no-quorum-policy', 'ignore\n');
+    const commands = `plan["property no-quorum-policy"]=demote
+      for release in 2.0.3 2.0.5; do STUB_PACEMAKER=$release check_quorum_device; done`;
+    expect(runFunction(world, commands, 'check.sh').output.match(/(?<=policy=)\w+/g)).toEqual([
+      'stop',
+      'demote',
+    ]);
+  });
 });
