@@ -275,7 +275,7 @@ function warnOfFencingWithoutQuorum(at: Span | undefined): Diagnostic {
     summary: 'no-quorum-policy=ignore, and fencing is on',
     detail: 'When the nodes lose contact, the partitions fence each other.',
     at,
-    help: 'do not set the quorum policy; with fencing it defaults to stop',
+    help: 'do not set the quorum policy; with fencing it defaults to stop, or to demote for Redis',
   });
 }
 

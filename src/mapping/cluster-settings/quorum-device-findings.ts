@@ -20,5 +20,5 @@ export const quorumDeviceFindings = defineMessageTypes({
   policyDefeatsDevice: `KP533 error: the quorum policy makes the quorum device useless
     A quorum device prevents split brain because the node without quorum stops its VIPs.
     With no-quorum-policy=ignore that node keeps them. With freeze it also keeps them, unless it is fenced.
-    Leave out --quorum, and quorum in kp2pcm.yaml: with a quorum device, the policy defaults to stop.`,
+    Leave out --quorum, and quorum in kp2pcm.yaml: with a quorum device, the policy defaults to stop, or to demote for Redis.`,
 });

@@ -249,7 +249,7 @@ function reportPolicyThatDefeatsDevice(context: RuleContext): Diagnostic[] {
       summary: `a quorum device has no effect with no-quorum-policy=${policy}`,
       detail: 'The node without quorum would keep its VIPs, while the other node starts them too.',
       at: quorum === undefined ? companion?.cluster.quorum?.at : undefined,
-      help: 'do not set the quorum policy; with a quorum device it defaults to stop',
+      help: 'do not set the quorum policy; with a quorum device it defaults to stop, or to demote for Redis',
     }),
   ];
 }

@@ -11,5 +11,5 @@ export const watchdogFindings = defineMessageTypes({
     The cluster cannot see whether a lost node has been reset. It assumes so after a wait,
     because that node has no quorum. With no-quorum-policy=ignore, a node that boots without contact to the others
     would assume the same of them. It would start the VIPs and mount the disks that they still use.
-    Leave out --quorum, and quorum in kp2pcm.yaml: the policy then defaults to stop.`,
+    Leave out --quorum, and quorum in kp2pcm.yaml: the policy then defaults to stop, or to demote for Redis.`,
 });

@@ -95,7 +95,7 @@ function reportIgnoredQuorum({ options: { quorum, companion } }: RuleContext): D
       summary: 'fencing by watchdog does not work with no-quorum-policy=ignore',
       detail: 'A node that boots without contact to the others would start the VIPs that they still hold.',
       at: quorum === undefined ? companion?.cluster.quorum?.at : undefined,
-      help: 'do not set the quorum policy; with fencing it defaults to stop',
+      help: 'do not set the quorum policy; with fencing it defaults to stop, or to demote for Redis',
     }),
   ];
 }
