@@ -122,6 +122,7 @@ describe('the guard on the primary', () => {
     ['old', 'another copy was promoted', 'db-last-promotion/db2', '99999999999 db2'],
     ['old', 'another promotion was announced', 'state/db.server.replaced', ''],
     ['old', 'it has been restarted', 'db-copy/db1', 'old'],
+    ['old', 'its loss was only accepted', 'db-copy/db1', 'accepted'],
   ])('leaves a demoted Redis %s at its stop if %s', (mark, _, file, text) => {
     setServer('slave');
     write('located', '');
