@@ -109,8 +109,10 @@ reenable_systemd_units() {
       elif was_unit_enabled "$node" "$unit"; then
         if [[ " ${plan[notified_units]} " == *" $unit "* ]]; then
           run on_node "$node" systemctl enable "$unit"
-        else
-          run on_node "$node" systemctl enable --now "$unit"
+        elif ! run on_node "$node" systemctl enable --now "$unit"; then
+          # A broken service must not keep the other units from being enabled.
+          run on_node "$node" systemctl enable "$unit"
+          warn "$unit does not start on $node. Repair it, and run there: systemctl start $unit"
         fi
       elif [[ " ${plan[notified_units]} " != *" $unit "* ]]; then
         warn "The cluster no longer runs $unit on $node, and systemd does not start it at boot. If systemd did so" \

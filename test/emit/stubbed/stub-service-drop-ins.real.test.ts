@@ -41,3 +41,17 @@ it.each([
     });
   },
 );
+
+it('rollback.sh enables a unit that cannot start, warns, and goes on to the next node', () => {
+  world = new StubWorld(planNodes(pair, { agents: 'standard', manageServices: true }).plan);
+  const result = world.callScriptFunctions(
+    'rollback.sh',
+    `reachable_nodes=(lb1 lb2); was_unit_enabled() { :; }
+    on_node() { echo UnitFileState=disabled; [[ $* != 'lb1 systemctl enable --now haproxy' ]]; }
+    reenable_systemd_units 2>&1`,
+  );
+  expect(result.status).toBe(0);
+  expect(JSON.stringify(result)).toMatch(
+    /lb1 systemctl enable haproxy.*haproxy does not start on lb1.*lb2 systemctl enable --now haproxy/,
+  );
+});
