@@ -1,4 +1,4 @@
-// The events that only the managed form has. An earlier release has failed each of them.
+// The events that only the managed form has.
 import { brokenService, type GateEvent, run, type Step, type Target, takeNodeOut } from './event.ts';
 import { earlyVipFile, getPeer, slowStopFile } from './forms.ts';
 
