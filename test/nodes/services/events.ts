@@ -100,7 +100,7 @@ export const events: readonly PlayedEvent[] = [
     repair: (scene) =>
       scene.cluster.run(
         scene.active,
-        `${forEachUnit(`rm ${override}`)}; ${fixConfigurations}; ${startUnits(scene)}`,
+        `${fixConfigurations}; ${forEachUnit(`rm ${override}`)}; ${startUnits(scene)}`,
       ),
   },
   {
