@@ -17,15 +17,28 @@ const findLongestTimeoutMs = (operations: readonly Operation[]): number =>
 const formatNames = (units: readonly Primitive[]): string =>
   joinWithAnd(shortenListOfServices(units.map(({ id }) => id)));
 
+const listUnits = (plan: Plan): Primitive[] =>
+  getResourceLookupTables(plan).services.filter(({ agent }) => agent.startsWith('systemd:'));
+
+/**
+ * The monitor of a unit that systemd keeps restarting stays pending, and the next transition waits for it.
+ * With op_no_wait, it would not wait, but Pacemaker would overlook a failure that the monitor reports in that transition.
+ */
+export function estimateCrashLoopDelayMs(plan: Plan): number {
+  const monitors = listUnits(plan).flatMap((unit) =>
+    unit.operations.filter(({ name }) => name === 'monitor'),
+  );
+  return monitors.length === 0 ? 0 : findLongestTimeoutMs(monitors) + clusterDelayMs;
+}
+
 /** Returns for how long the managed units can hold up a failover, or null if the plan has none. */
 export function describeDelaysByUnits(
   plan: Plan,
 ): Record<'action' | 'units' | 'crashLoop' | 'followers' | 'stopOfFollowers', string> | null {
-  const { services, clones } = getResourceLookupTables(plan);
-  const units = services.filter(({ agent }) => agent.startsWith('systemd:'));
+  const units = listUnits(plan);
   if (units.length === 0) return null;
   const operations = units.flatMap((unit) => unit.operations);
-  const cloned = new Set(clones.map((clone) => clone.of));
+  const cloned = new Set(getResourceLookupTables(plan).clones.map((clone) => clone.of));
   const followers = units.filter(({ id }) => !cloned.has(id));
   const stops = followers.flatMap((unit) => unit.operations.filter(({ name }) => name === 'stop'));
   return {
@@ -33,8 +46,6 @@ export function describeDelaysByUnits(
     units: formatNames(units),
     followers: formatNames(followers),
     stopOfFollowers: formatSeconds(findLongestTimeoutMs(stops)),
-    crashLoop: formatSeconds(
-      findLongestTimeoutMs(operations.filter(({ name }) => name === 'monitor')) + clusterDelayMs,
-    ),
+    crashLoop: formatSeconds(estimateCrashLoopDelayMs(plan)),
   };
 }

@@ -96,9 +96,10 @@ export function waitForVipOnNode(cluster: LiveCluster, address: string, node: st
 export async function waitForVipsOnNodes(
   cluster: LiveCluster,
   expectedNodes: ReadonlyMap<string, string>,
+  limitS = 60,
 ): Promise<void> {
   const text = [...expectedNodes].map(([address, node]) => `${address} on ${node}`).join(', ');
-  await waitUntil(`each address is on one node: ${text}`, 60, async () => {
+  await waitUntil(`each address is on one node: ${text}`, limitS, async () => {
     const found = await cluster.mapAddressesToNodes();
     return [...expectedNodes].every(([address, node]) => found.get(address)?.join() === node);
   });

@@ -27,6 +27,8 @@ export interface PlayedEvent {
   readonly checkMs?: number;
   /** What the report adds to that row for services that the cluster does not manage. */
   readonly unmanagedMs?: number;
+  /** True if systemd keeps restarting the units. For managed units, the report names a further delay. */
+  readonly isCrashLoop?: true;
   /** True if Pacemaker must move no VIP and restart no service. */
   readonly isHarmless?: true;
   /** True if Pacemaker may record a failed action. */
@@ -87,6 +89,7 @@ export const events: readonly PlayedEvent[] = [
   {
     title: 'a crash without a restart, with `Restart=always` and `RestartSec=3`',
     estimate: 'failedService',
+    isCrashLoop: true,
     failsService: true,
     finding: /haproxy is down/,
     prepare: ({ cluster, active }) => {
@@ -95,7 +98,7 @@ export const events: readonly PlayedEvent[] = [
     },
     cause: async ({ cluster, active, next }) => {
       await cluster.run(active, signal('KILL'));
-      await waitForServicesOn(cluster, next);
+      await waitForServicesOn(cluster, next, 120);
     },
     repair: (scene) =>
       scene.cluster.run(

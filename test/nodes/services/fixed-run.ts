@@ -1,4 +1,5 @@
 // Plays the events of events.ts on one pair, first under Keepalived and then under Pacemaker.
+import { estimateCrashLoopDelayMs } from '../../../src/emit/report/unit-delays.ts';
 import { estimateDowntimeByEvent } from '../../../src/plan/downtime-by-event.ts';
 import type { FailoverEventName } from '../../../src/plan/failover-events.ts';
 import type { Plan } from '../../../src/plan/plan.ts';
@@ -110,12 +111,13 @@ async function play(system: System, event: PlayedEvent, plan: Plan): Promise<voi
     if (event.splitsKeepalived) check(failure.twoOwnersMs > 1000, `${title} splits the brain of Keepalived`);
     return;
   }
-  const limitMs = (outagesOfKeepalived.get(title)?.failedMs ?? Infinity) + allowanceMs;
+  const loopMs = event.isCrashLoop ? estimateCrashLoopDelayMs(plan) : 0;
+  const limitMs = (outagesOfKeepalived.get(title)?.failedMs ?? Infinity) + allowanceMs + loopMs;
   checkTime(failure.failedMs <= limitMs, title, failure, `the limit is ${limitMs}`);
   // With nopreempt, the checks have no weights.
   const row = !variant.preempts && estimate === 'failedWeightedCheck' ? 'failedCheck' : estimate;
   if (row && (variant.isManaged || row !== 'failedService'))
-    checkEstimate(plan, title, failure, row, checkMs + (variant.isManaged ? 0 : unmanagedMs));
+    checkEstimate(plan, title, failure, row, checkMs + (variant.isManaged ? loopMs : unmanagedMs));
   if (event.isHarmless)
     check((await readProcessesAndStarts()) === before, `${title}: nothing moves or restarts`);
   if (event.isHarmless) check(recovery.failedMs === 0, `the end of ${title}: no request fails`);

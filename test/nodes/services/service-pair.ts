@@ -102,8 +102,8 @@ export async function openConnections(cluster: LiveCluster): Promise<void> {
 }
 
 /** Waits until both VIPs are on a node, and both services answer there. */
-export async function waitForServicesOn(cluster: LiveCluster, node: string): Promise<void> {
-  await waitForVipsOnNodes(cluster, new Map(services.map(({ vip }) => [vip, node])));
+export async function waitForServicesOn(cluster: LiveCluster, node: string, limitS?: number): Promise<void> {
+  await waitForVipsOnNodes(cluster, new Map(services.map(({ vip }) => [vip, node])), limitS);
   const requests = services.map(({ port }) => request(port)).join(' && ');
   await waitUntil(
     `the services answer on ${node}`,
