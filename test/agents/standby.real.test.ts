@@ -56,17 +56,29 @@ describe.skipIf(!requireTool('cibadmin'))('kp2pcm-standby', () => {
     expect(step('crm_attribute -t status -N lb1 -n shutdown -v 1700000000; standby --by=web')).toBe('off');
   });
 
+  const cloneAndVip =
+    '<clone id="c"><primitive id="p" class="systemd" type="squid"/></clone>' +
+    '<primitive id="v" class="ocf" provider="heartbeat" type="IPaddr2"/>';
+  const startVip =
+    'crm_simulate -x $CIB_file --node-up lb1 --op-inject v_start_0@lb1=0 --save-input new >/dev/null; mv new $CIB_file';
+
+  it('ignores a notify script while the check of a starting clone fails, although the node has another VIP', () => {
+    const { step } = createNode(cloneAndVip);
+    step(startVip);
+    const sandbox = new TrackAgentSandbox('track-script');
+    onTestFinished(() => sandbox.close());
+    sandbox.startResource('web', { command: '/bin/false' });
+    const notify = `HA_RSCTMP=${sandbox.stateFolder} standby --by=notify || :`;
+    expect([sandbox.getAttributeHistory('kp_web').join(), step(notify)]).toEqual(['1', 'off']);
+    utimesSync(sandbox.getStateFile('web'), 0, 0);
+    expect(step(notify)).toBe('yes');
+  });
+
   it.each(['a minute is over', 'it serves a VIP'])(
     'lets a cloned service start, without a result despite `exit 0`, until %s',
     (end) => {
-      const { folder, env, step } = createNode(
-        '<clone id="c"><primitive id="p" class="systemd" type="squid"/></clone>' +
-          '<primitive id="v" class="ocf" provider="heartbeat" type="IPaddr2"/>',
-      );
-      if (end === 'it serves a VIP')
-        step(
-          'crm_simulate -x $CIB_file --node-up lb1 --op-inject v_start_0@lb1=0 --save-input new >/dev/null; mv new $CIB_file',
-        );
+      const { folder, env, step } = createNode(cloneAndVip);
+      if (end === 'it serves a VIP') step(startVip);
       const sandbox = new TrackAgentSandbox('track-script');
       onTestFinished(() => sandbox.close());
       const command = sandbox.writeExecutable(
