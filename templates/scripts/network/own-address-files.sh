@@ -26,5 +26,6 @@ node_print_own_address_settings() { # VIP...
   vips=$(printf '%s\n' "$@" && grep -soP ' name="ip" value="\K[0-9.]+(?=["/])' "$cib") || true
   numbered=$(ip -o -4 addr show scope global | awk '{ print $2, $4 }' | grep -vwF "$vips" | cut -d ' ' -f 1) || true
   ip -o link show | awk -F ': |@' '{ print $2 }' | grep -vxF "$numbered" | sed 's/^/unnumbered /' || true
+  awk 'NF && !seen[$0]++ { print "numbered", $0 }' <<<"$numbered"
   { grep -s ' # kp2pcm$' /etc/hosts || true; } | sed 's/^/hosts /'
 }

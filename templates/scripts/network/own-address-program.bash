@@ -6,6 +6,7 @@ settings=/etc/kp2pcm-own-address.conf
 deferred=/run/kp2pcm-deferred-start
 lost=/run/kp2pcm-own-address/lost # While the address is missing, this file names the interfaces for check.sh.
 cib=/var/lib/pacemaker/cib/cib.xml
+declare -A had_address=()
 
 read_setting() { sed -n "s/^$1 //p" "$settings"; } # KEY
 
@@ -27,11 +28,13 @@ read_resource_parameters() { # AGENT-PATTERN NAME-PATTERN
 }
 
 # A port of a bridge or bond has no address by design, but a member of a VRF has one.
+# An interface that is newer than the settings counts once it has had an address.
 should_have_address() { # INTERFACE
   local link
   link=$(ip -o -d link show dev "$1")
   [[ $link == *LOWER_UP* && ($link != *' master '* || $link == *vrf_slave*) ]] &&
-    ! read_setting unnumbered | grep -qxF "$1"
+    ! read_setting unnumbered | grep -qxF "$1" &&
+    { [[ -n ${had_address[$1]} ]] || read_setting numbered | grep -qxF "$1"; }
 }
 
 # Sorts the interfaces of the cluster: `addressed` have an address that is no VIP, and `bare` should have one.
@@ -43,6 +46,7 @@ inspect_interfaces() {
   while read -r interface; do
     if ip -o -4 addr show dev "$interface" scope global | awk '{ print $4 }' | grep -qvwF "$vips"; then
       addressed+=" $interface"
+      had_address[$interface]=yes
     elif should_have_address "$interface"; then
       bare+=" $interface"
     fi

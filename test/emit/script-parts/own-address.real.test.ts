@@ -46,7 +46,16 @@ describe.skipIf(!requireRoot('network namespaces') || !requireTool('ip'))('kp2pc
     ['stands by', 'only a VIP of a list is left', 'add vip "10.0.1.9/24 10.0.1.50/32%eth1" eth1; lose 1'],
     ['serves', 'a fence device names the address', 'watch eth1; add fence_virsh 10.0.1.5 eth1'],
     ['serves', 'the address has moved to a bridge', 'watch eth0; bridge; ip addr add 10.0.0.5/24 dev br0'],
-    ['stands by', 'a later interface has no address', 'bridge; add IPaddr2 10.0.0.50 br0'],
+    [
+      'stands by',
+      'a later interface loses its address',
+      'bridge; add IPaddr2 10.0.0.50 br0; ip addr add 10.0.0.5/24 dev br0; has_lost_address; ip addr flush br0',
+    ],
+    [
+      'serves',
+      'a later interface has never had an address',
+      'watch "eth2 eth3"; ip link add eth3 up type veth peer name far3; ip link set far3 up',
+    ],
   ])('%s if %s', (state, _, code) => {
     expect(runOnNode(`${code}; has_lost_address && echo stands by || echo serves`)).toBe(`${state}\n`);
   });
