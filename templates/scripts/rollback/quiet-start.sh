@@ -103,6 +103,7 @@ node_list_files_to_hide() { # UNIT
 }
 
 # Hides each configuration file behind a bind-mounted copy, which has no notify lines and slows down other nodes' VIPs.
+# It has no startup delay either. After a reload during that delay, Keepalived 2.2.8 to 2.3.1 ignores all adverts.
 node_disable_notify_scripts() { # UNIT FAILOVER-SECONDS "VIP-ON-ANOTHER-NODE..."
   local list files file elsewhere='' count=0 directory=/run/kp2pcm-quiet-start
   node_restore_notify_scripts "$1" reload
@@ -121,7 +122,8 @@ node_disable_notify_scripts() { # UNIT FAILOVER-SECONDS "VIP-ON-ANOTHER-NODE..."
   for file in "${files[@]}"; do
     count=$((count + 1))
     if ! { cp --preserve=all "$file" "$directory/$count" &&
-      node_blank_notify_lines "$file" | node_slow_down_instances "$elsewhere" >"$directory/$count" &&
+      node_blank_notify_lines "$file" | sed -E 's/\bvrrp_startup_delay\s+\S+//' |
+      node_slow_down_instances "$elsewhere" >"$directory/$count" &&
       mount --bind "$directory/$count" "$file"; }; then
       node_restore_notify_scripts "$1" reload
       return 1
@@ -138,7 +140,9 @@ node_restore_notify_scripts() { # KEEPALIVED-UNIT SYSTEMCTL-ACTION (reload or re
   done <"$directory/files"
   # A restart takes the VIPs down, and is only needed to run the notify scripts.
   if [[ -e $directory/has-scripts ]]; then action=$2; fi
-  if systemctl is-active --quiet "$1"; then systemctl "$action" "$1"; fi
+  if systemctl is-active --quiet "$1"; then # A unit without ExecReload needs the signal.
+    systemctl "$action" "$1" || systemctl kill --kill-who=main --signal=HUP "$1"
+  fi
   systemctl stop kp2pcm-quiet-start.timer 2>/dev/null || true
   rm -rf "$directory"
 }
